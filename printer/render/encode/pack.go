@@ -17,48 +17,89 @@ const (
 // maxRun is the largest number of pixels in a run.
 const maxRun = 128
 
-// pack appends the runs of a line. Its pixels have size bytes.
+// pack appends the runs of a line. Its pixels have size bytes: 1 or 3.
 func (p packing) pack(out, line []byte, size int) []byte {
+	if size == 3 {
+		return p.packColors(out, line)
+	}
 	for len(line) > 0 {
-		rest := line[:min(len(line), maxRun*size)]
-		n := same(rest, size)
-		pixels := line[:size]
-		repeated := n > size+2 // fewer take no less room than as a part of a sequence
-		if !repeated {
-			n = different(rest, size)
-			pixels = line[:n]
+		rest := line[:min(len(line), maxRun)]
+		n := same(rest, 1)
+		if n >= 4 { // fewer take no less room than as a part of a sequence
+			out = append(out, p.code(n, true), line[0])
+		} else {
+			n = different(rest)
+			out = append(append(out, p.code(n, false)), line[:n]...)
 		}
-		code := byte(n/size - 1)
-		if repeated == bool(p) {
-			code = -code // 257-n; 0 for one pixel, like the other kind
-		}
-		out = append(append(out, code), pixels...)
 		line = line[n:]
 	}
 	return out
 }
 
-// same returns the length in bytes of the run of equal pixels at the beginning of a line. A pixel has size bytes.
+func (p packing) packColors(out, line []byte) []byte {
+	for len(line) > 0 {
+		rest := line[:min(len(line), 3*maxRun)]
+		n := same(rest, 3) / 3
+		if n >= 2 {
+			out = append(out, p.code(n, true), line[0], line[1], line[2])
+		} else {
+			n = differentColors(rest) / 3
+			out = append(append(out, p.code(n, false)), line[:3*n]...)
+		}
+		line = line[3*n:]
+	}
+	return out
+}
+
+// code returns the code before a run of n pixels.
+func (p packing) code(n int, repeated bool) byte {
+	if repeated == bool(p) {
+		return byte(257 - n) // 0 for one pixel, like the other kind
+	}
+	return byte(n - 1)
+}
+
+// differ compares the first eight bytes of a and b. The result has a zero byte for each that is equal.
+func differ(a, b []byte) uint64 { return binary.LittleEndian.Uint64(a) ^ binary.LittleEndian.Uint64(b) }
+
+// same returns the length in bytes of the run of equal pixels at the beginning of a line. It may end within a pixel.
 func same(line []byte, size int) int {
 	i := size
 	for ; i+8 <= len(line); i += 8 { // a fast way through white paper
-		if d := binary.LittleEndian.Uint64(line[i:]) ^ binary.LittleEndian.Uint64(line[i-size:]); d != 0 {
-			i += bits.TrailingZeros64(d) / 8
-			return i - i%size
+		if d := differ(line[i:i+8], line[i-size:]); d != 0 {
+			return i + bits.TrailingZeros64(d)/8
 		}
 	}
 	for i < len(line) && line[i] == line[i-size] {
 		i++
 	}
-	return i - i%size
+	return i
 }
 
-// different returns how many bytes precede the first pixels that are repeated for at least three bytes. The first pixel is not.
-func different(line []byte, size int) int {
-	next := line[size:]
-	for i := size; i+4 <= len(next); i += size {
-		if (binary.LittleEndian.Uint32(line[i:i+4])^binary.LittleEndian.Uint32(next[i:i+4]))<<8 == 0 {
+// different returns how many bytes precede the first four equal ones, unless these end the line.
+func different(line []byte) int {
+	const ones = 0x0101010101010101
+	i := 0
+	for ; i+12 <= len(line); i += 8 { // eight places at a time
+		w := line[i : i+12]
+		d := differ(w, w[1:]) | differ(w, w[2:]) | differ(w, w[3:]) // has a zero byte where four equal ones begin
+		if zeros := (d - ones) &^ d & (ones << 7); zeros != 0 {
+			return i + bits.TrailingZeros64(zeros)/8
+		}
+	}
+	for ; i+4 < len(line); i++ {
+		if binary.LittleEndian.Uint32(line[i:]) == uint32(line[i])*0x01010101 {
 			return i
+		}
+	}
+	return len(line)
+}
+
+// differentColors returns how many bytes precede the first two equal pixels, unless these end the line.
+func differentColors(line []byte) int {
+	for rest := line; len(rest) > 6; rest = rest[3:] {
+		if (binary.LittleEndian.Uint32(rest)^binary.LittleEndian.Uint32(rest[3:7]))<<8 == 0 {
+			return len(line) - len(rest)
 		}
 	}
 	return len(line)
