@@ -24,7 +24,7 @@ func visible(r *nethttp.Request, s *node.JobStatus) api.Job {
 func jobOf(s *node.JobStatus) api.Job {
 	j := s.Job
 	job := api.Job{
-		ID: j.Id, Printer: j.Printer, State: queue.JobState(j.State).String(), Reason: j.Reason, Waits: s.Waits,
+		ID: j.Id, Printer: j.Printer, State: queue.JobState(j.State).String(), Reason: j.Reason, Waits: s.Waits, Failure: queue.FailureOf(j),
 		Name: j.Name, User: userOf(j), Owner: j.Owner, Format: j.Format, Bytes: j.Bytes, SHA256: hex.EncodeToString(j.Sha256),
 		Pages: j.Pages, Units: j.Units, Printed: j.Printed, Copies: j.Copies, Priority: j.Priority, Of: j.Of, DuplicateOf: j.DuplicateOf,
 		Submitted: api.Submitted{

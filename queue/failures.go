@@ -1,5 +1,7 @@
 package queue
 
+import "slices"
+
 // failures words why an attempt could not go on (Done.failure). The codes are those of the driver, the devices and the
 // renderer. They are also the reasons of the jobs that are held for them.
 var failures = map[string]string{
@@ -26,4 +28,13 @@ func Failure(code string, values ...string) string {
 		return fill(text, values)
 	}
 	return code
+}
+
+// FailureOf returns in words why a held job could not be printed. It is empty for all other jobs.
+func FailureOf(j *Job) string {
+	others := []string{reasonIncoming, reasonHold, reasonHeldNew, reasonDuplicate, reasonInDoubt}
+	if JobState(j.State) != Held || slices.Contains(others, j.Reason) {
+		return ""
+	}
+	return Failure(j.Reason, j.ReasonValues...)
 }

@@ -38,7 +38,9 @@ type Job struct {
 	Reason string `json:"reason,omitempty"`
 	// Waits says in a sentence what the job is waiting for. It is empty after the job's end, and while pages come out.
 	Waits string `json:"waits,omitempty"`
-	Name  string `json:"name"`
+	// Failure says in a sentence why a held job could not be printed. It is empty if the job is held for another reason.
+	Failure string `json:"failure,omitempty"`
+	Name    string `json:"name"`
 	// User is for whom the job was submitted, in its submitter's words.
 	User string `json:"user"`
 	// Owner is who submitted the job, as verified. It is empty if the submitter did not say who it is. Callers who may

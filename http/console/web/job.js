@@ -40,6 +40,7 @@ function summary(job, p) {
   const [, word, why] = stateOf(job, p), all = total(job);
   if (job.state === "processing") return `${upper(unitName(job, Math.min(job.printed + 1, all)))} of ${number(job.units)} is printing on`;
   if (job.reason === "in-doubt") return "Waits until somebody looks at the paper at";
+  if (job.failure) return "Could not be printed on";
   return `${word}${why ? `, ${why},` : ""} ${job.state === "completed" ? "on" : "at"}`;
 }
 

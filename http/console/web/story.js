@@ -58,6 +58,7 @@ function* finish(job, events, began, out, all) {
   if (job.reason === "in-doubt" && job.state === "held") yield { key: "doubt", is: "now", doubt: true, pages: [out + 1, all] };
   else if (ended) yield { key: "end", time: job.ended, is: "now", what: { completed: "All of it is printed", canceled: "It was canceled", aborted: "It failed" }[job.state], pages: out < all ? [out + 1, all] : undefined, note: comfort(job, events) };
   else if (job.state === "processing" || job.state === "stopped") yield { key: "now", time: began?.line.time, is: "now", what: from > 1 ? `${upper(unitName(job, from))} was sent, and the rest follows` : "It is printing", pages: [from, all] };
+  else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: `${upper(job.failure)}.`, note: "If you release it, it prints from its first page.", pages: [out + 1, all] };
   else yield { key: "now", is: "ahead", what: job.state === "held" ? "It is held" : "It waits for its turn", pages: [out + 1, all] };
 }
 

@@ -147,6 +147,7 @@ export function stateOf(job, printer) {
     case "aborted": return ["canceled", "Failed", ""];
   }
   if (job.reason === "in-doubt") return ["doubt", "In doubt", job.in_doubt ? unitName(job, doubtOf(job).from) : ""];
+  if (job.failure) return ["stopped", "Held", "could not be printed"];
   return ["held", "Held", job.duplicate_of ? `same as job ${job.duplicate_of}` : ""];
 }
 
