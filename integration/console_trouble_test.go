@@ -3,12 +3,14 @@ package integration
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/chromedp/chromedp"
 
+	"printq/http/api"
 	"printq/integration/emulator"
 )
 
@@ -36,4 +38,32 @@ func TestConsoleFailure(t *testing.T) {
 	b.open(fmt.Sprintf("#/jobs/%d", id))
 	b.reads("The document is damaged: open it in another program")
 	b.usable("a job that failed")
+}
+
+// A job can leave a printer that has died in the middle of it.
+func TestConsoleDeadPrinter(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	laser := emulator.NewJetDirect(small(emulator.Options{}, time.Millisecond))
+	h.add(ctx, "laser", "Laser", "Finance", socketOf(t, laser, "?pjl=on"))
+	laser.DuringPage(4, laser.PaperOut)
+	id := h.submitAs(ctx, "laser", "Cheques", "Ana", cheques(20).Text())
+	until(ctx, t, "the job has stopped halfway", func() bool { j := h.job(ctx, id); return j.Printed > 1 && j.State == "stopped" })
+	laser.PowerOff()
+	h.must(ctx, http.MethodPost, "/v1/printers/kitchen/pause", api.Cause{}, nil)
+	b.open(fmt.Sprintf("#/jobs/%d", id))
+	b.reads("does not answer")
+	b.choose("Move")
+	b.sees("dialog[open]")
+	b.choose("Move it")
+	b.reads("Cheques moves to Kitchen when Laser has said what came out")
+	b.choose("Do not wait")
+	b.reads("Pages may come out twice")
+	b.choose("Move it now")
+	b.reads("Cheques prints on Kitchen")
+	b.reads("It waits for its turn")
+	b.sees(".story > :last-child .pages > :nth-child(20)") // all pages are still to come
+	h.must(ctx, http.MethodPost, "/v1/printers/kitchen/resume", api.Cause{}, nil)
+	b.reads("Pages 1 to 20 printed")
+	b.usable("a job that was moved")
 }

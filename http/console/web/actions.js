@@ -1,6 +1,6 @@
 // What people can do with jobs and printers. Each says before what will be lost, and after how to undo it.
 
-import { attempt, chosen, confirmed } from "./dialog.js";
+import { attempt, chosen, confirmed, say } from "./dialog.js";
 import { html } from "./html.js";
 import { may, me, post } from "./server.js";
 import { printers } from "./watch.js";
@@ -8,7 +8,7 @@ import { byName, jobName, printerName, range, total, unitOf } from "./words.js";
 
 const ended = (job) => ["completed", "canceled", "aborted"].includes(job.state);
 const owns = (job) => Boolean(job.owner) && job.owner === me.value?.name;
-const begun = (job) => job.state === "processing" || job.state === "stopped";
+export const begun = (job) => job.state === "processing" || job.state === "stopped";
 const act = (job, verb, body) => post(`/v1/jobs/${job.id}/${verb}`, body);
 
 /** Why the user cannot do something with a job now; "": nothing speaks against it. */
@@ -54,13 +54,26 @@ export async function cancel(job) {
   await attempt("canceled", () => act(job, "cancel"), { text: `${jobName(job)} is canceled.` });
 }
 
+const named = (printer) => printerName(printers.value.get(printer)) || printer;
+
 export async function move(job) {
+  if (job.stopping === "move") return moveNow(job);
   const others = byName(printers.value.values()).filter((p) => p.name !== job.printer && p.accepting);
   const to = await chosen({
     title: `Move ${jobName(job)} to another printer`, text: begun(job) ? "It has begun. There it prints from its first page again." : "",
     yes: "Move it", choices: others.map((p) => [p.name, printerName(p)]),
   });
-  if (to) await attempt("moved", () => act(job, "move", { printer: to }), { text: `${jobName(job)} prints on ${printerName(printers.value.get(to))}.` });
+  if (!to || !await attempt("moved", async () => { job = await act(job, "move", { printer: to }); })) return;
+  if (!job.stopping) say(`${jobName(job)} prints on ${named(to)}.`);
+  else say(`${jobName(job)} moves to ${named(to)} when ${named(job.printer)} has said what came out.`, job.state === "stopped" && ["Do not wait", () => moveNow(job)]);
+}
+
+/** Ends a move that waits for the old printer, which may never answer. */
+async function moveNow(job) {
+  if (await confirmed({
+    title: `Move ${jobName(job)} without waiting?`, yes: "Move it now", no: "Wait",
+    text: `${named(job.printer)} has not said what came out. All of it prints on ${named(job.move_to)}. Pages may come out twice, also later.`,
+  })) await attempt("moved", () => act(job, "move", { printer: job.move_to, force: true }), { text: `${jobName(job)} prints on ${named(job.move_to)}.` });
 }
 
 export async function reprint(job) {

@@ -1,7 +1,7 @@
 // Jobs: find some, and act on many.
 
 import { useEffect, useRef, useState } from "preact/hooks";
-import { cancel, hold, jobActions, move, obstacle, release } from "./actions.js";
+import { begun, cancel, hold, jobActions, move, obstacle, release } from "./actions.js";
 import { attempt, chosen, confirmed, say } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
@@ -102,12 +102,13 @@ async function actOn(jobs, act) {
   const [title, verb] = jobActions.find(([, , does]) => does === act), able = jobs.filter((job) => !obstacle(job, verb));
   if (!able.length && jobs.length) return say(`${obstacle(jobs[0], verb)}.`);
   if (able.length < 2) return able.length && act(able[0]);
-  const lost = verb === "cancel" || verb === "hold" && able.some((job) => job.state === "processing");
+  const again = verb !== "release" && able.some(begun) ? "Those that have begun print from their first page again." : "";
+  const text = verb === "cancel" ? "What is not on paper yet will not print." : again;
   let to;
   if (verb === "move") {
-    to = await chosen({ title: `Move ${able.length} jobs`, yes: "Move them", choices: byName(printers.value.values()).map((p) => [p.name, printerName(p)]) });
+    to = await chosen({ title: `Move ${able.length} jobs`, text, yes: "Move them", choices: byName(printers.value.values()).map((p) => [p.name, printerName(p)]) });
     if (!to) return;
-  } else if (lost && !await confirmed({ title: `${title} ${able.length} jobs?`, text: verb === "cancel" ? "What is not on paper yet will not print." : "Those that have begun print from their first page again.", yes: title })) return;
+  } else if (text && !await confirmed({ title: `${title} ${able.length} jobs?`, text, yes: title })) return;
   const done = { hold: "held", release: "released", move: "moved", cancel: "canceled" }[verb];
   await attempt(done, () => Promise.all(able.map((job) => post(`/v1/jobs/${job.id}/${verb}`, to ? { printer: to } : {}))), { text: `${count(able.length, "job")} are ${done}.` });
 }

@@ -27,8 +27,13 @@ export function storyOf(job, lines) {
   for (const line of lines) {
     if (["submit", "create", "reprint", "part"].includes(line.type)) add(line, [`${personOf(line)} sent it`]);
     else if (line.type === "printed" || line.type === "done") printed(line);
-    else if (line.type === "start") leader = line.term;
-    else if (line.type === "resume" && leader && line.term !== leader) {
+    else if (line.type === "start") {
+      leader = line.term;
+      if (line.from < out) { // it prints again, after a hold or a move
+        close();
+        out = line.from;
+      }
+    } else if (line.type === "resume" && leader && line.term !== leader) {
       printed(line);
       close();
       leader = line.term;
@@ -44,7 +49,8 @@ export function storyOf(job, lines) {
     }
   }
   if (lines.length) printed({ ...lines.at(-1), printed: job.printed }); // the job may have been read after its lines
-  out = Math.max(out, job.printed);
+  if (job.state === "pending") close();
+  out = job.state === "pending" ? job.printed : Math.max(out, job.printed);
   if (!lines.length) events.push({ key: "sent", time: job.submitted.time, what: "Sent" }, ...(out ? [{ key: "out", time: job.began, what: range(job, 1, out, [" printed", " printed"]), pages: [1, out] }] : []));
   return [...finish(job, events, began, out, all)];
 }
@@ -57,6 +63,7 @@ function* finish(job, events, began, out, all) {
   const from = began && job.state !== "held" ? began.from : out + 1;
   if (job.reason === "in-doubt" && job.state === "held") yield { key: "doubt", is: "now", doubt: true, pages: [out + 1, all] };
   else if (ended) yield { key: "end", time: job.ended, is: "now", what: { completed: "All of it is printed", canceled: "It was canceled", aborted: "It failed" }[job.state], pages: out < all ? [out + 1, all] : undefined, note: comfort(job, events) };
+  else if (job.state === "stopped" && job.stopping) yield { key: "now", is: "now", what: "It waits until the printer says what came out", note: job.stopping === "move" && "If the printer is broken, press Move again.", pages: [from, all] };
   else if (job.state === "processing" || job.state === "stopped") yield { key: "now", time: began?.line.time, is: "now", what: from > 1 ? `${upper(unitName(job, from))} was sent, and the rest follows` : "It is printing", pages: [from, all] };
   else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: `${upper(job.failure)}.`, note: "If you release it, it prints from its first page.", pages: [out + 1, all] };
   else yield { key: "now", is: "ahead", what: job.state === "held" ? "It is held" : "It waits for its turn", pages: [out + 1, all] };
