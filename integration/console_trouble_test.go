@@ -67,3 +67,23 @@ func TestConsoleDeadPrinter(t *testing.T) {
 	b.reads("Pages 1 to 20 printed")
 	b.usable("a job that was moved")
 }
+
+// A job that is in doubt again is asked about again, on the page that is still open.
+func TestConsoleDoubtTwice(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	b.open("#/doubt")
+	b.reads("Nothing is in doubt")
+	h.payslips.PaperOut()
+	h.submitAs(ctx, "payslips", "Cheques", "Ana", cheques(20).Text())
+	for range 2 {
+		until(ctx, t, "the printer has a part of a page", func() bool { return h.payslips.Buffered() > 0 })
+		h.payslips.PowerOff()
+		if err := h.payslips.PowerOn(); err != nil {
+			t.Fatal(err)
+		}
+		b.reads("Look at the paper")
+		b.choose("No, missing or half printed")
+		b.reads("There is no other question")
+	}
+}

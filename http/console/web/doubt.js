@@ -12,24 +12,27 @@ import { accident, doubtOf, jobName, lower, number, printerName, question, range
 /** How long an answer can be taken back, in seconds. */
 const patience = 5;
 
+/** Names a question. A job may be in doubt more than once. */
+const keyOf = (job) => `${job.id}/${job.changed}`;
+
 export function Doubt({ id }) {
   const { doubts, reload } = useDoubts();
   const [done, setDone] = useState([]); // what was answered here, until the servers' list says so, too
   const [said, setSaid] = useState(); // what the last answer did
   if (!doubts) return null;
-  const open = doubts.filter((job) => may("operate", job.printer) && !done.includes(job.id));
+  const open = doubts.filter((job) => may("operate", job.printer) && !done.includes(keyOf(job)));
   const job = open.find((j) => String(j.id) === id) ?? open[0];
   if (!job) return html`<div class="head"><div role="status">${said
     ? html`<h1>${said[0]}</h1><p>${said[1]} There is no other question.</p>`
     : html`<h1>Nothing is in doubt</h1><p>If a printer cannot say whether a page came out, you are asked here.</p>`}</div></div>`;
   const others = open.filter((j) => j !== job);
   const answered = (...text) => {
-    setDone([...done, job.id]);
+    setDone([...done, keyOf(job)]);
     setSaid(text);
     if (others.length > 0) say(text.join(" "));
     reload();
   };
-  return html`<${Ask} key=${`${job.id}/${job.changed}`} job=${job} answered=${answered}/>
+  return html`<${Ask} key=${keyOf(job)} job=${job} answered=${answered}/>
     ${others.length > 0 && html`<section class="section">
       <div class="bar"><h2>${others.length === 1 ? "Then this one" : "Then these"}</h2></div>
       <ul class="rows">${others.map((j) => html`<li key=${j.id}><b>${printerName(printers.value.get(j.printer)) || j.printer}</b>
