@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
 	"printq/http/api"
@@ -86,4 +88,22 @@ func TestConsoleDoubtTwice(t *testing.T) {
 		b.choose("No, missing or half printed")
 		b.reads("There is no other question")
 	}
+}
+
+// A page whose server dies before the other pages have come shows the way to another server.
+func TestConsoleHalfLoaded(t *testing.T) {
+	t.Parallel()
+	_, b, h := atConsole(t)
+	b.run(chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		lost := &network.BlockPattern{URLPattern: "http://" + h.members[0].addr + "/console/pages.js", Block: true}
+		_, err := cdp.Call(ctx, t, network.SetBlockedURLs, network.SetBlockedURLsParams{URLPatterns: []*network.BlockPattern{lost}})
+		return err
+	}), chromedp.Reload())
+	b.reads("printers are fine")
+	b.open("#/print")
+	b.reads("This page did not load")
+	h.kill(h.members[0])
+	b.reads("This page goes on with server")
+	b.press("Load it again")
+	b.reads("Drop a file here")
 }

@@ -25,12 +25,20 @@ const pages = {
 
 /** The components that are loaded, by name. The first view does not wait for those of the other pages. */
 const components = signal({ Board });
-const loadOthers = () => import("./pages.js").then((others) => { components.value = { Board, ...others }; }, () => setTimeout(loadOthers, 1000));
+const loadOthers = () => import("./pages.js").then((others) => { components.value = { Board, ...others }; }, () => { components.value = { Board, Missing }; });
+
+/** Stands for the pages that did not load. A browser does not ask for a module twice, so only a new document helps. */
+function Missing() {
+  const load = () => (server.value === location.origin ? location.reload() : location.assign(`${server.value}/console/${location.hash}`));
+  return html`<div class="head"><div><h1>This page did not load</h1><p>Its server did not answer. No job is lost.</p></div>
+    <div class="btns"><button class="btn ink" type="button" onClick=${load}>Load it again</button></div></div>`;
+}
 
 function App() {
   const [path, query] = place.value.replace(/^#\/?/, "").split("?");
   const [word, id] = path.split("/").map(decodeURIComponent);
-  const [name, at, title] = word === "jobs" && id ? ["Job", "jobs", "Job"] : pages[word] ?? pages[""], Page = components.value[name];
+  const [name, at, title] = word === "jobs" && id ? ["Job", "jobs", "Job"] : pages[word] ?? pages[""];
+  const Page = components.value[name] ?? components.value.Missing;
   const shown = cluster.value !== null;
   useEffect(() => { if (shown) loadOthers(); }, [shown]);
   useEffect(() => { document.title = `${title} · printq`; }, [title]);
