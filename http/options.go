@@ -12,6 +12,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/admission"
+	"printq/node"
 )
 
 // Options configure a Server. Zero values select the defaults given with each field.
@@ -70,6 +71,8 @@ type Options struct {
 	Pictures Pictures
 	// IPP handles requests of type application/ipp. Default: they are answered with 404.
 	IPP nethttp.Handler
+	// Choices returns what print dialogs offer for a printer, as in [api.Printer]. Default: nothing.
+	Choices func(*node.PrinterStatus) map[string][]string
 	// Registry is where the metrics are registered and gathered. Default: a new one.
 	Registry *prometheus.Registry
 	// Collectors are additional metrics, such as those of the log, the transport and the driver.

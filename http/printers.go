@@ -35,7 +35,11 @@ func (s *Server) showPrinter(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	return w.json(nethttp.StatusOK, printerOf(p))
+	shown := printerOf(p)
+	if s.options.Choices != nil {
+		shown.Choices = s.options.Choices(p)
+	}
+	return w.json(nethttp.StatusOK, shown)
 }
 
 // A printerCommand returns the command that an action proposes for a printer.

@@ -16,7 +16,10 @@ type Printer struct {
 	Retention  string            `json:"retention"`
 	Durability string            `json:"durability"`
 	Offers     map[string]string `json:"offers,omitempty"`
-	Paused     bool              `json:"paused"`
+	// Choices are the values of the job options sides and media that people can choose from, the default first. They come from
+	// Offers or from the devices. Lists of printers leave them out.
+	Choices map[string][]string `json:"choices,omitempty"`
+	Paused  bool                `json:"paused"`
 	// Accepting says whether the printer accepts new jobs.
 	Accepting bool `json:"accepting"`
 	// Default marks the printer for clients that do not name one.

@@ -8,7 +8,7 @@ import { ask, may, me, Problem } from "./server.js";
 import { Sheet, sheetLabel } from "./sheet.js";
 import { storyOf } from "./story.js";
 import { printers } from "./watch.js";
-import { clock, doubtOf, jobName, number, printerName, question, stateOf, total, unitName, unitOf, upper } from "./words.js";
+import { clock, doubtOf, jobName, number, paperName, printerName, question, stateOf, total, unitName, unitOf, upper } from "./words.js";
 
 export function Job({ id }) {
   const { data: job, problem } = useFetched(`/v1/jobs/${id}`);
@@ -77,7 +77,7 @@ function Side({ job }) {
   count.waiting = all - count.printed - count.printing - count.doubt;
   const ended = job.state === "canceled" || job.state === "aborted";
   const row = (name, word) => html`<div><dt><span class="state" data-state=${name}><${Icon} name=${name} class=""/>${name === "doubt" && count.doubt ? html`<mark>${word}</mark>` : word}</span></dt><dd class="num">${number(count[name])}</dd></div>`;
-  const { media, sides } = job.options ?? {}, paper = [media, sides && (sides === "one-sided" ? "one side" : "both sides")].filter(Boolean).join(", ");
+  const { media, sides } = job.options ?? {}, paper = [media && paperName(media), sides && (sides === "one-sided" ? "one side" : "both sides")].filter(Boolean).join(", ");
   const fact = (name, value) => value && html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
   const mine = Boolean(job.owner) && job.owner === me.value.name && !job.document_gone;
   return html`<aside class="side">

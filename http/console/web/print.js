@@ -6,7 +6,7 @@ import { keep, kept } from "./frame.js";
 import { html } from "./html.js";
 import { call, may } from "./server.js";
 import { printers } from "./watch.js";
-import { byName, failure, isAway, notice, printerName, trouble } from "./words.js";
+import { byName, failure, isAway, notice, paperName, printerName, trouble } from "./words.js";
 
 export function Print() {
   const [file, setFile] = useState(null);
@@ -58,7 +58,7 @@ export function Print() {
           <label class="field"><span>Copies</span><input name="copies" type="number" defaultValue="1" min="1" max="9999" inputmode="numeric" required/></label>
           <label class="field"><span>Pages</span><input name="page-ranges" defaultValue="All" pattern="All|[0-9]+(-[0-9]+)?(, ?[0-9]+(-[0-9]+)?)*" title="All, or numbers such as 2-5"/></label>
         </div>
-        <${Offers} offers=${settings?.offers}/>
+        ${settings?.name === p.name && html`<${Choices} key=${p.name} ...${settings.choices}/>`}
         <label class="check"><input name="hold" type="checkbox" value="true"/>Hold it until I release it</label>
         <div>${problem && html`<div class="problem" role="alert"><p><mark>${problem[0]}</mark> ${problem[1]}</p></div>`}
           <button class="btn ink tall full" aria-disabled=${sending ? "true" : undefined}>${sending ? "Sending" : file ? "Print" : "Choose a file to print"}</button></div>
@@ -73,12 +73,11 @@ function readiness(p) {
 }
 
 /** What the printer lets people choose. What it does not offer is not asked. */
-function Offers({ offers = {} }) {
-  const values = (name) => (offers[name] ?? "").split(",").filter(Boolean), sides = values("sides"), media = values("media");
+function Choices({ sides = [], media = [] }) {
   return html`${sides.length > 1 && html`<fieldset class="field"><legend>Sides</legend><div class="choice">
       <label><input type="radio" name="sides" value="one-sided" defaultChecked=${sides[0] === "one-sided"}/>One</label>
       <label><input type="radio" name="sides" value="two-sided-long-edge" defaultChecked=${sides[0] !== "one-sided"}/>Both</label></div></fieldset>`}
-    ${media.length > 1 && html`<label class="field"><span>Paper</span><select name="media">${media.map((m) => html`<option value=${m}>${m.replaceAll("_", " ")}</option>`)}</select></label>`}`;
+    ${media.length > 1 && html`<label class="field"><span>Paper</span><select name="media">${media.map((m) => html`<option value=${m}>${paperName(m)}</option>`)}</select></label>`}`;
 }
 
 /** The file as far as a browser can show it without its server: pictures, and the beginning of a text. */

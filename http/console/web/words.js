@@ -27,6 +27,9 @@ export const byName = (printers) => [...printers].sort((a, b) => compare(printer
 export const jobName = (job) => job.name || `Job ${job.id}`;
 export const personOf = (line) => upper(line.for || line.by || "somebody");
 
+/** "A4 (210 × 297 mm)" for iso_a4_210x297mm. */
+export const paperName = (media) => upper(media.replace(/^[a-z]+_(.+)_([\d.]+)x([\d.]+)(mm|in)$/, "$1 ($2 × $3 $4)"));
+
 /** What a job's units are called. A document that prints in one piece is one. */
 export function unitOf(job) {
   if (job.per_sheet > 1) return "sheet";

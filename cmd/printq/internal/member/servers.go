@@ -35,7 +35,8 @@ func (m *Member) newHTTPServer() error {
 		return err
 	}
 	m.http, err = http.New(http.Options{
-		Node: watchedNode{m.node, m.opener}, Access: m.access, Limiter: m.limiter, IPP: m.ipp, Pictures: m.pictures, Member: m.ID, CheckDevice: m.opener.Check,
+		Node: watchedNode{m.node, m.opener}, Access: m.access, Limiter: m.limiter, IPP: m.ipp, Choices: ipp.Choices,
+		Pictures: m.pictures, Member: m.ID, CheckDevice: m.opener.Check,
 		MaxDocument: m.MaxDocument, AllowedHosts: m.hostNames(), TLS: &tls.Config{GetCertificate: m.certificate.get},
 		Insecure: m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}}, Version: m.Version, Logger: m.logger,
 	})

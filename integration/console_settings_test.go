@@ -1,0 +1,30 @@
+package integration
+
+import (
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+
+	"printq/integration/emulator"
+)
+
+// People choose from what an IPP printer says that it can do.
+func TestConsoleChoices(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	p := emulator.NewIPP(emulator.IPPOptions{})
+	t.Cleanup(func() { p.Close() })
+	uri, err := p.Start()
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.add(ctx, "admissions", "Admissions", "Main entrance", uri)
+	b.choose("Print a file")
+	b.reads("Letter (8.5 × 11 in)")
+	b.drop("letter.txt", "Dear patient,")
+	b.tabTo("One")
+	b.run(chromedp.KeyEvent(kb.ArrowRight))
+	b.choose("Print")
+	b.reads("A4 (210 × 297 mm), both sides")
+}
