@@ -1,11 +1,13 @@
 package integration
 
 import (
+	"net/http"
 	"testing"
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"printq/http/api"
 	"printq/integration/emulator"
 )
 
@@ -27,4 +29,22 @@ func TestConsoleChoices(t *testing.T) {
 	b.run(chromedp.KeyEvent(kb.ArrowRight))
 	b.choose("Print")
 	b.reads("A4 (210 × 297 mm), both sides")
+}
+
+// An administrator adds a receipt printer and changes its settings.
+func TestConsoleSettings(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	b.choose("Add a printer")
+	b.sees("dialog[open]")
+	b.run(chromedp.KeyEvent("Till"))
+	b.tabTo("Kind")
+	b.run(chromedp.KeyEvent("Receipt"))
+	b.fill("Address", "localhost:1")
+	b.reads("Prints on")
+	p := new(api.Printer)
+	h.must(ctx, http.MethodGet, "/v1/printers/till", nil, p)
+	if p.Device != "socket://localhost:1?speaks=escpos" {
+		t.Errorf("the printer is %+v", p)
+	}
 }

@@ -11,7 +11,9 @@ const kinds = [
   ["Office printer (IPP, AirPrint)", "ipp://", "/ipp/print"],
   ["Network printer, port 9100", "socket://", ""],
   ["Label printer that knows ZPL", "socket://", "?status=zpl"],
-  ["Other label or receipt printer", "socket://", "?pjl=off"],
+  ["Label printer that knows EPL", "socket://", "?speaks=epl"],
+  ["Label printer that knows TSPL", "socket://", "?speaks=tspl"],
+  ["Receipt printer (ESC/POS)", "socket://", "?speaks=escpos"],
   ["Print head beside the printer", "head://", ""],
   ["Something else, by its URI", "", ""],
 ];
@@ -25,12 +27,12 @@ function partsOf(uri) {
   return [kinds.at(-1), uri];
 }
 
-/** The URIs that were filled in. A whole URI is taken as it is, whatever its kind. */
+/** The URIs that were filled in. A whole URI is taken as it is, whatever its kind. HOST:PORT is not one. */
 function urisOf(form) {
   const chosen = form.getAll("kind");
   return form.getAll("address").map((typed, i) => {
     const address = typed.trim(), [, begin, end] = kinds[chosen[i]];
-    return /^[a-z]+:/.test(address) ? address : begin + address + end;
+    return /^[a-z]+:(?!\d+$)/.test(address) ? address : begin + address + end;
   });
 }
 
