@@ -57,7 +57,8 @@ func (b *browser) passwords(ctx context.Context, h *hospital) {
 	b.tabTo("At one printer")
 	b.run(chromedp.KeyEvent("Print"), chromedp.KeyEvent(kb.Tab), chromedp.KeyEvent("Kitchen"))
 	b.usable("a new password")
-	b.choose("Make the password")
+	// A double click makes one password.
+	b.run(chromedp.Evaluate[chromedp.Void](`{ const yes = document.querySelector("dialog .ink"); yes.click(); yes.click(); }`))
 	b.reads("pq1_")
 	may("submit:kitchen")
 	b.choose("Done")
@@ -76,6 +77,7 @@ func (b *browser) passwords(ctx context.Context, h *hospital) {
 	may("submit:kitchen")
 	b.choose("Take back: ben")
 	b.choose("Take it back")
+	b.reads("That password of ben no longer works")
 	b.reads("One password is in use")
 }
 

@@ -105,6 +105,6 @@ export async function adopt(p) {
   await attempt("changed", () => change(p, "adopt"), { text: `${printerName(p)} prints again.` });
 }
 
-export const setAccepting = (p, on) => attempt("changed", () => change(p, on ? "accept" : "reject"));
-export const makeDefault = (p) => attempt("changed", () => change(p, "default"));
+export const setAccepting = (p, on) => attempt("changed", () => change(p, on ? "accept" : "reject"), { text: `${printerName(p)} takes ${on ? "new jobs again" : "no new jobs"}.` });
+export const makeDefault = (p) => attempt("changed", () => change(p, "default"), { text: `${printerName(p)} is used when no printer is named.` });
 export const testPage = (p) => attempt("sent", () => change(p, "test"), { text: `A test page is on its way to ${printerName(p)}.` });

@@ -54,7 +54,8 @@ function Devices({ uris }) {
 
 /** Changes the devices of a printer. save gets their URIs. */
 export const changeDevices = (name, uris, save) => confirmed({
-  title: `What ${name} prints on`, fields: html`<${Devices} uris=${uris}/>`, yes: "Change it", done: "changed", work: (form) => save(urisOf(form)),
+  title: `What ${name} prints on`, fields: html`<${Devices} uris=${uris}/>`, yes: "Change it", done: "changed",
+  after: `${name} prints there from now on.`, work: (form) => save(urisOf(form)),
 });
 
 /** A name for commands and addresses, made from what people call the printer. */

@@ -11,7 +11,7 @@ const said = signal(null);
 /**
  * Asks the user in a dialog. Returns its form's data if the answer is yes, else null. fields are what there is to fill in.
  * work gets the data first, and while it fails the dialog stays, with all that was typed. done is the word for it, as in
- * "Not changed". no is the way back; "": there is none, because all is done.
+ * "Not changed", and after is what to say when it is done. no is the way back; "": there is none, because all is done.
  */
 export function confirmed({ no = "Go back", ...asked }) {
   return new Promise((answer) => { question.value = { no, ...asked, answer }; });
@@ -25,7 +25,7 @@ export async function chosen({ choices, value, ...asked }) {
 }
 
 export function Question() {
-  const dialog = useRef(), asked = question.value;
+  const dialog = useRef(), working = useRef(), asked = question.value;
   const [problem, setProblem] = useState(null);
   useEffect(() => { if (asked) { setProblem(null); dialog.current.showModal(); } }, [asked]);
   if (!asked) return null;
@@ -37,9 +37,13 @@ export function Question() {
   };
   const submit = async (event) => {
     event.preventDefault();
+    if (working.current === asked) return; // a double click
+    working.current = asked;
     const data = new FormData(event.target), failed = await problemOf(asked.done, () => asked.work?.(data));
-    if (failed) setProblem(failed);
-    else answer(data);
+    working.current = null;
+    if (failed) return setProblem(failed);
+    if (asked.after) say(asked.after);
+    answer(data);
   };
   return html`<dialog ref=${dialog} aria-labelledby="question" onCancel=${(event) => { event.preventDefault(); answer(null); }}>
     <form onSubmit=${submit}>

@@ -95,6 +95,7 @@ async function change(p) {
 async function takeBack(p) {
   const own = p.name === me.value.name ? " If it is the one that you use now, you are signed out." : "";
   await confirmed({
-    title: `Take back the password of ${p.name}?`, text: `It stops working at once. The jobs stay.${own}`, yes: "Take it back", done: "taken back", work: () => remove(`/v1/tokens/${p.id}`),
+    title: `Take back the password of ${p.name}?`, text: `It stops working at once. The jobs stay.${own}`, yes: "Take it back",
+    done: "taken back", after: `That password of ${p.name} no longer works.`, work: () => remove(`/v1/tokens/${p.id}`),
   });
 }

@@ -5,7 +5,7 @@ import { changeDevices, placeOf } from "./devices.js";
 import { attempt, chosen, confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { call, may, post, put } from "./server.js";
-import { printerName } from "./words.js";
+import { lower, printerName } from "./words.js";
 
 const doubts = { hold: ["Ask a person", "Never twice, never lost. The job waits for an answer."], reprint: ["Print it again", "It may come out twice."], skip: ["Go on after it", "It may be missing."] };
 const pools = { balanced: "To the one that has been idle longest", ordered: "To the first that is idle", standby: "To the first that works" };
@@ -21,10 +21,11 @@ export function Settings({ p, settings }) {
   };
   const pick = (field, title, options, note) => html`<${Row} title=${title} value=${options[settings[field]] ?? settings[field]} note=${note} change=${admin && (async () => {
     const value = await chosen({ title, choices: Object.entries({ [settings[field]]: settings[field], ...options }), value: settings[field], yes: "Change it" });
-    if (value) await attempt("changed", () => save({ [field]: value }));
+    if (value) await attempt("changed", () => save({ [field]: value }), { text: `${title}: ${lower(options[value] ?? value)}.` });
   })}/>`;
   const describe = () => confirmed({
-    title: "What people call it", yes: "Change it", done: "changed", work: (form) => post(`${path}/describe`, Object.fromEntries(form)),
+    title: "What people call it", yes: "Change it", done: "changed", after: "Its name and place are changed.",
+    work: (form) => post(`${path}/describe`, Object.fromEntries(form)),
     fields: html`<label class="field"><span>Name</span><input name="info" value=${p.info}/></label><label class="field"><span>Place</span><input name="location" value=${p.location}/></label>`,
   });
   return html`<section class="section">
@@ -53,7 +54,7 @@ const Switch = ({ label, on, change }) => html`<input class="switch" type="check
 
 /** Changes which networks print without a password. */
 const changeNetworks = (old, path) => confirmed({
-  title: "Who prints without a password", yes: "Change it", done: "changed",
+  title: "Who prints without a password", yes: "Change it", done: "changed", after: "The addresses are changed.",
   fields: html`<label class="field"><span>Addresses or networks</span><input name="networks" defaultValue=${old.join(", ")} spellcheck="false" placeholder="10.1.0.0/16, 10.2.0.7"/></label>`,
   work: async (form) => {
     const wanted = form.get("networks").split(/[\s,;]+/).filter(Boolean);

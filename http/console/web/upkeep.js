@@ -63,7 +63,7 @@ async function pin(pinned) {
     title: "Who leads", text: "While you work on the network, the servers can keep their parts.", yes: "Change it", value: pinned ? "0s" : "30m",
     choices: [["0s", "The servers decide"], ["30m", "Nothing changes for half an hour"], ["2h", "Nothing changes for two hours"], ["24h", "Nothing changes for a day"]],
   });
-  if (lasts) await attempt("changed", () => post("/v1/leader/pin", { lasts }));
+  if (lasts) await attempt("changed", () => post("/v1/leader/pin", { lasts }), { text: lasts === "0s" ? "The servers decide who leads." : "The servers keep their parts for now." });
 }
 
 const holdVersion = (held) => attempt("changed", () => post(`/v1/version/${held ? "hold" : "release"}`), {
@@ -72,5 +72,5 @@ const holdVersion = (held) => attempt("changed", () => post(`/v1/version/${held 
 
 const renewAuthority = () => confirmed({
   title: "Change the certificates?", text: "Everybody, you too, then needs a new password. Computers and browsers that were told to trust the old certificates have to be told again.",
-  yes: "Change them", done: "changed", work: () => post("/v1/authority"),
+  yes: "Change them", done: "changed", after: "The certificates are changed. Give out new passwords under People.", work: () => post("/v1/authority"),
 });
