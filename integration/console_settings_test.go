@@ -42,9 +42,20 @@ func TestConsoleSettings(t *testing.T) {
 	b.run(chromedp.KeyEvent("Receipt"))
 	b.fill("Address", "localhost:1")
 	b.reads("Prints on")
+	b.choose("Change: People can choose")
+	b.tabTo("Both sides")
+	b.run(chromedp.KeyEvent(" "))
+	b.usable("the offers")
+	b.choose("Change it")
+	b.reads("One side or both")
+	b.choose("Change: Jobs are listed")
+	b.sees("dialog[open]")
+	b.run(chromedp.KeyEvent(kb.ArrowDown))
+	b.choose("Change it")
+	b.reads("Jobs are listed: one week")
 	p := new(api.Printer)
 	h.must(ctx, http.MethodGet, "/v1/printers/till", nil, p)
-	if p.Device != "socket://localhost:1?speaks=escpos" {
+	if p.Device != "socket://localhost:1?speaks=escpos" || p.Retention != "168h0m0s" || len(p.Choices["sides"]) != 3 {
 		t.Errorf("the printer is %+v", p)
 	}
 }

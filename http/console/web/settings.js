@@ -5,13 +5,14 @@ import { changeDevices, placeOf } from "./devices.js";
 import { attempt, chosen, confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { call, may, post, put } from "./server.js";
-import { lower, printerName } from "./words.js";
+import { lower, paperName, printerName, upper } from "./words.js";
 
 const doubts = { hold: ["Ask a person", "Never twice, never lost. The job waits for an answer."], reprint: ["Print it again", "It may come out twice."], skip: ["Go on after it", "It may be missing."] };
 const pools = { balanced: "To the one that has been idle longest", ordered: "To the first that is idle", standby: "To the first that works" };
 const safeties = { majority: "When most servers have it", zones: "When most servers have it, and one in each place", all: "When all servers have it" };
 const waits = { "0s": "As long as it takes", "1h0m0s": "One hour", "24h0m0s": "One day" };
 const keeps = { "1h0m0s": "One hour after the last page, to print them again", "24h0m0s": "One day after the last page, to print them again", "168h0m0s": "One week after the last page, to print them again" };
+const retentions = { "24h0m0s": "One day after they have ended", "168h0m0s": "One week after they have ended", "720h0m0s": "One month after they have ended" };
 
 export function Settings({ p, settings }) {
   const admin = may("admin", p.name), path = `/v1/printers/${encodeURIComponent(p.name)}`;
@@ -36,9 +37,11 @@ export function Settings({ p, settings }) {
       ${pick("in_doubt", "When a page is in doubt", Object.fromEntries(Object.entries(doubts).map(([key, [text]]) => [key, text])), doubts[settings.in_doubt]?.[1])}
       ${pick("ttl", "A job may wait", waits)}
       ${pick("keep", "Files are kept", keeps)}
+      ${pick("retention", "Jobs are listed", retentions)}
       <li><b>Used when none is named</b><span>${p.default ? "Yes" : "No"}</span><${Switch} label="Used when none is named" on=${Boolean(p.default)} change=${admin && !p.default && (() => makeDefault(p))}/></li>
       <${Row} title="Name and place" value=${[printerName(p), p.location].filter(Boolean).join(", ")} change=${admin && describe}/>
       <${Row} title="Prints on" value=${settings.devices.map(placeOf).join(", ")} change=${admin && (() => changeDevices(printerName(p), settings.devices, (devices) => save({ devices })))}/>
+      <${Row} title="People can choose" value=${choicesOf(settings.choices)} change=${admin && (() => changeOffers(settings.offers, (offers) => save({ offers })))}/>
       ${settings.devices.length > 1 && pick("pool", "The next job goes", pools)}
       ${pick("durability", "A job is taken", safeties)}
       <${Row} title="Prints without a password" value=${["Who sits at a server", ...settings.networks ?? []].join(", ")} note="For devices and programs that cannot say who they are." change=${admin && (() => changeNetworks(settings.networks ?? [], path))}/>
@@ -51,6 +54,23 @@ export const Row = ({ title, value, note, change, verb = "Change" }) => html`<li
   ${change && html`<button class="word" type="button" aria-label=${`${verb}: ${title}`} onClick=${change}>${verb}</button>`}</li>`;
 
 const Switch = ({ label, on, change }) => html`<input class="switch" type="checkbox" role="switch" aria-label=${label} checked=${on} disabled=${!change} onChange=${(event) => { event.preventDefault(); change(!on); }}/>`;
+
+const choicesOf = ({ sides = [], media = [] } = {}) => upper([sides.length > 1 && "one side or both", media.length > 1 && "the paper"].filter(Boolean).join(", and ") || "nothing");
+
+const bothSides = "one-sided,two-sided-long-edge,two-sided-short-edge";
+const papers = ["iso_a4_210x297mm", "iso_a5_148x210mm", "iso_a3_297x420mm", "na_letter_8.5x11in", "na_legal_8.5x14in"];
+
+/** Changes the sides and papers that a printer offers. Its other offers stay. */
+function changeOffers({ sides, media, ...others } = {}, save) {
+  const old = media?.split(",") ?? [], duplex = sides?.includes("two-sided");
+  const box = (name, value, on, text) => html`<label class="check"><input type="checkbox" name=${name} value=${value} defaultChecked=${on}/>${text}</label>`;
+  return confirmed({
+    title: "What people can choose", text: "An office printer with IPP says that by itself.", yes: "Change it", done: "changed", after: "People can choose that from now on.",
+    fields: html`<fieldset class="field tasks"><legend>It prints on</legend>${box("sides", duplex ? sides : bothSides, duplex, "Both sides")}
+      ${[...new Set([...old, ...papers])].map((paper) => box("media", paper, old.includes(paper), paperName(paper)))}</fieldset>`,
+    work: (form) => save({ ...others, sides: form.get("sides") ?? (duplex ? undefined : sides), media: form.getAll("media").join(",") || undefined }),
+  });
+}
 
 /** Changes which networks print without a password. */
 const changeNetworks = (old, path) => confirmed({
