@@ -38,7 +38,7 @@ var deviceOptions = map[string]string{
 }
 
 // checkDevices refuses options that a printer cannot carry out: nobody should wait in vain for staples. printq has no way to ask
-// socket: and file: devices for them. An administrator can say with the printer's offers that it does them anyway.
+// socket:, file: and head: devices for them. An administrator can say with the printer's offers that it does them anyway.
 func (s *Server) checkDevices(t *ticket) error {
 	asked := slices.DeleteFunc(slices.Clone(t.options), func(o *queuepb.Option) bool { return !needsDevice(o) })
 	if len(asked) == 0 {
@@ -48,7 +48,10 @@ func (s *Server) checkDevices(t *ticket) error {
 	if err != nil {
 		return nil // the submit says so
 	}
-	onlyBytes := func(uri string) bool { return strings.HasPrefix(uri, "socket:") || strings.HasPrefix(uri, "file:") }
+	onlyBytes := func(uri string) bool {
+		scheme, _, _ := strings.Cut(uri, ":")
+		return scheme == "socket" || scheme == "file" || scheme == "head"
+	}
 	if !slices.ContainsFunc(p.Settings.Devices, onlyBytes) {
 		return nil
 	}

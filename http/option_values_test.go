@@ -33,6 +33,7 @@ func TestOptionsOfRawPrinters(t *testing.T) {
 	s := newServer(t, nodetest.New("p"))
 	for path, body := range map[string]string{
 		"/v1/printers/raw":     `{"device":"socket://127.0.0.1"}`,
+		"/v1/printers/head":    `{"device":"head://127.0.0.3"}`,
 		"/v1/printers/offered": `{"device":"socket://127.0.0.2","offers":{"finishings":"3,4"}}`,
 	} {
 		if w := ask(s, "PUT", path, body); w.Code >= 300 {
@@ -42,8 +43,8 @@ func TestOptionsOfRawPrinters(t *testing.T) {
 	for submit, want := range map[string]int{
 		"raw/jobs?finishings=4": 400, "raw/jobs?finishings=3": 201, "raw/jobs?media=letterhead": 400,
 		"raw/jobs?print-quality=5": 400, "raw/jobs?print-quality=4": 201, "raw/jobs?printer-resolution=1200dpi": 400,
-		"raw/jobs?media=iso_a4_210x297mm": 201,
-		"offered/jobs?finishings=4":       201, "offered/jobs?finishings=4&output-bin=top": 400, "p/jobs?finishings=4&media=letterhead": 201,
+		"raw/jobs?media=iso_a4_210x297mm": 201, "head/jobs?finishings=4": 400,
+		"offered/jobs?finishings=4": 201, "offered/jobs?finishings=4&output-bin=top": 400, "p/jobs?finishings=4&media=letterhead": 201,
 	} {
 		if w := ask(s, "POST", "/v1/printers/"+submit, "x"); w.Code != want {
 			t.Errorf("%s: %d %s", submit, w.Code, w.Body)
