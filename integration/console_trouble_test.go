@@ -64,7 +64,7 @@ func TestConsoleDeadPrinter(t *testing.T) {
 	b.choose("Move it now")
 	b.reads("Cheques prints on Kitchen")
 	b.reads("It waits for its turn")
-	b.sees(".story > :last-child .pages > :nth-child(20)") // all pages are still to come
+	b.sees(".story > :last-child .pages > :nth-child(20 of [data-state=waiting])") // all pages are still to come
 	h.must(ctx, http.MethodPost, "/v1/printers/kitchen/resume", api.Cause{}, nil)
 	b.reads("Pages 1 to 20 printed")
 	b.usable("a job that was moved")

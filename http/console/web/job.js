@@ -1,6 +1,6 @@
 // A job: where are my pages, and who did what?
 
-import { jobActions, obstacle } from "./actions.js";
+import { begun, jobActions, obstacle } from "./actions.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
@@ -54,7 +54,8 @@ const Event = ({ job, event }) => html`<li data-is=${event.is}>
 
 export function pageState(job, n) {
   if (n <= job.printed) return "printed";
-  if (job.in_doubt && n >= doubtOf(job).from && n <= doubtOf(job).to) return "doubt";
+  const goesOn = job.state === "pending" || begun(job); // after a move by force, pages in doubt print again
+  if (job.in_doubt && !goesOn && n >= doubtOf(job).from && n <= doubtOf(job).to) return "doubt";
   return job.state === "processing" && n === job.printed + 1 ? "printing" : "waiting";
 }
 

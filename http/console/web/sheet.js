@@ -41,7 +41,7 @@ function picture(job, path, wanted) {
 function maySee(job, unit) {
   if (job.document_gone) return false;
   if (job.owner && job.owner === me.value?.name) return true;
-  if (!job.in_doubt || !may("operate", job.printer)) return false;
+  if (!job.in_doubt || job.state !== "held" || !may("operate", job.printer)) return false;
   const { from, to } = doubtOf(job);
   return unit >= from - 1 && unit <= to + 1;
 }
