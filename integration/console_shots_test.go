@@ -69,9 +69,11 @@ func TestScreenshots(t *testing.T) {
 		}
 	}
 	shoot("sign-in", "#/sign-in", 1280, "light")
+	shoot("sign-in", "#/sign-in", 1280, "dark")
 	b.run(chromedp.SendKeys(chromedp.CSS("input[name=password]"), h.password+"\r"))
 	b.reads("Ana")
 	shoot("first-run", "#/", 1280, "light")
+	shoot("first-run", "#/", 1280, "dark")
 	h.furnish(ctx)
 	h.work(ctx)
 	h.must(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: "ruth.hollis", Roles: []string{"submit", "operate"}}, nil)
