@@ -40,7 +40,7 @@ function summary(job, p) {
   const [, word, why] = stateOf(job, p), all = total(job);
   if (job.state === "processing") return `${upper(unitName(job, Math.min(job.printed + 1, all)))} of ${number(job.units)} is printing on`;
   if (job.reason === "in-doubt") return "Waits until somebody looks at the paper at";
-  if (job.failure) return "Could not be printed on";
+  if (job.failure) return html`<mark>Could not be printed</mark> on`;
   return `${word}${why ? `, ${why},` : ""} ${job.state === "completed" ? "on" : "at"}`;
 }
 
@@ -49,7 +49,7 @@ const Event = ({ job, event }) => html`<li data-is=${event.is}>
     <p><b>${event.doubt ? html`<mark>${question(job)}</mark>` : event.what}</b>${event.more && ` ${event.more}`}</p>
     ${event.note && html`<p class="note">${event.note}</p>`}
     ${event.doubt && may("operate", job.printer) && html`<p class="after"><a class="btn ink" href=${`#/doubt/${job.id}`}>Answer</a></p>`}
-    ${event.pages && html`<${Pages} job=${job} from=${event.pages[0]} to=${event.pages[1]}/>`}
+    ${event.pages && html`<${Pages} job=${job} from=${event.pages[0]} to=${event.pages[1]} fixed=${event.state}/>`}
   </div></li>`;
 
 export function pageState(job, n) {
@@ -62,11 +62,11 @@ export function pageState(job, n) {
 /** So many pages are shown one by one. Of more, those in the middle are a number. */
 const many = 60;
 
-function Pages({ job, from, to }) {
+function Pages({ job, from, to, fixed }) {
   const all = Array.from({ length: to - from + 1 }, (_, i) => from + i), near = job.printed + 1;
   const shown = all.length <= many ? all : all.filter((n) => n < from + 3 || n > to - 1 || Math.abs(n - near) <= 3 || pageState(job, n) === "doubt" && n < near + 20);
   return html`<ol class="pages">${shown.map((n, i) => {
-    const state = pageState(job, n), gap = i > 0 ? n - shown[i - 1] - 1 : 0;
+    const state = fixed ?? pageState(job, n), gap = i > 0 ? n - shown[i - 1] - 1 : 0;
     return html`${gap > 0 && html`<li key=${`gap ${n}`} class="gap"><p>${number(gap)} more</p></li>`}
       <li key=${n} data-state=${state}><${Sheet} job=${job} unit=${n} state=${state} label=${upper(sheetLabel(job, n, state))}/><p aria-hidden="true">${n}${state === "printing" && ", now"}</p></li>`;
   })}</ol>`;

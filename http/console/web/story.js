@@ -4,12 +4,13 @@ import { personOf, range, total, unitName, upper } from "./words.js";
 
 const people = {
   hold: (who) => [`${who} held it`], release: (who) => [`${who} released it`], cancel: (who) => [`${who} canceled it`],
-  move: (who, line) => [`${who} moved it`, `to ${line.to}`], "job-set": (who, line) => [`${who} ${line.priority ? "changed its turn" : "changed it"}`], "job-reordered": (who) => [`${who} changed its turn`],
+  move: (who, line) => [`${who} moved it`, `to ${line.to}${line.force ? ", without waiting" : ""}`],
+  "job-set": (who, line) => [`${who} ${line.priority ? "changed its turn" : "changed it"}`], "job-reordered": (who) => [`${who} changed its turn`],
 };
 
 /**
- * Returns the events in their order: {what, more, note, time, is, pages, doubt}. pages are the first and the last unit
- * that came out then. Every page of the job is in one event: those still to come are in the last.
+ * Returns the events in their order: {what, more, note, time, is, pages, state, doubt}. pages are the first and the last unit
+ * that came out then; they keep their state if the job begins again. Those that are still to come are in the last event.
  */
 export function storyOf(job, lines) {
   const events = [], all = total(job);
@@ -21,7 +22,7 @@ export function storyOf(job, lines) {
     out = line.printed;
   };
   const close = () => {
-    if (began) add(began.line, [range(job, began.from, out, [" printed", " printed"])], { pages: [began.from, out] });
+    if (began) add(began.line, [range(job, began.from, out, [" printed", " printed"])], { pages: [began.from, out], state: "printed" });
     began = null;
   };
   for (const line of lines) {
@@ -65,7 +66,7 @@ function* finish(job, events, began, out, all) {
   else if (ended) yield { key: "end", time: job.ended, is: "now", what: { completed: "All of it is printed", canceled: "It was canceled", aborted: "It failed" }[job.state], pages: out < all ? [out + 1, all] : undefined, note: comfort(job, events) };
   else if (job.state === "stopped" && job.stopping) yield { key: "now", is: "now", what: "It waits until the printer says what came out", note: job.stopping === "move" && "If the printer is broken, press Move again.", pages: [from, all] };
   else if (job.state === "processing" || job.state === "stopped") yield { key: "now", time: began?.line.time, is: "now", what: from > 1 ? `${upper(unitName(job, from))} was sent, and the rest follows` : "It is printing", pages: [from, all] };
-  else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: `${upper(job.failure)}.`, note: "If you release it, it prints from its first page.", pages: [out + 1, all] };
+  else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: `${upper(job.failure)}.`, note: "Release tries it again, from its first page.", pages: [out + 1, all] };
   else yield { key: "now", is: "ahead", what: job.state === "held" ? "It is held" : "It waits for its turn", pages: [out + 1, all] };
 }
 
