@@ -53,6 +53,10 @@ func TestConsoleSettings(t *testing.T) {
 	b.run(chromedp.KeyEvent(kb.ArrowDown))
 	b.choose("Change it")
 	b.reads("Jobs are listed: one week")
+	top, err := chromedp.Run(b.ctx, chromedp.Evaluate[float64](`scrollTo(0, 400); document.querySelector(".said-last").getBoundingClientRect().top`))
+	if err != nil || top < 0 {
+		t.Errorf("what was done is said %v pixels above the window: %v", -top, err)
+	}
 	p := new(api.Printer)
 	h.must(ctx, http.MethodGet, "/v1/printers/till", nil, p)
 	if p.Device != "socket://localhost:1?speaks=escpos" || p.Retention != "168h0m0s" || len(p.Choices["sides"]) != 3 {

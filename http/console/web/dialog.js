@@ -82,7 +82,7 @@ export async function attempt(done, work, { text, back } = {}) {
 /** What was said last. It goes with the page that it was said on. */
 export function Said() {
   const { what, text, back } = said.value ?? {};
-  return html`<div role="status">${said.value && html`<div class="problem said-last">
+  return html`<div class="in-sight" role="status">${said.value && html`<div class="problem said-last">
     <p>${what && html`<mark>${what}</mark> `}${text}</p>
     ${back && html`<button class="word" type="button" onClick=${() => { said.value = null; back[1](); }}>${back[0]}</button>`}
   </div>`}</div>`;
