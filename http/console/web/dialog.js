@@ -1,7 +1,7 @@
 // Questions, forms, and what to say after something was done.
 
 import { signal } from "@preact/signals";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { html } from "./html.js";
 import { failure } from "./words.js";
 
@@ -27,7 +27,7 @@ export async function chosen({ choices, value, ...asked }) {
 export function Question() {
   const dialog = useRef(), working = useRef(), asked = question.value;
   const [problem, setProblem] = useState(null);
-  useEffect(() => { if (asked) { setProblem(null); dialog.current.showModal(); } }, [asked]);
+  useLayoutEffect(() => { if (asked) { setProblem(null); dialog.current.showModal(); } }, [asked]); // before the next key
   if (!asked) return null;
   const answer = (data) => {
     if (question.value !== asked) return; // answered twice
