@@ -63,7 +63,8 @@ func (b *browser) printerByKeyboard() {
 	b.fill("Short name", "reception-2")
 	b.reads("--device-path")
 	b.fill("Address", "127.0.0.1:1")
-	b.reads("Reception\n") // its page
+	b.reads("Prints on") // its page: the board has another Reception
+	b.reads("Reception\n")
 	for _, step := range []struct{ control, typed, says string }{
 		{"Pause", "", "Reception is paused"},
 		{"Let it print", "", "Reception prints again"},
