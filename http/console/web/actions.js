@@ -3,7 +3,7 @@
 import { attempt, chosen, confirmed, say } from "./dialog.js";
 import { html } from "./html.js";
 import { may, me, post } from "./server.js";
-import { printers } from "./watch.js";
+import { printers, titleOf } from "./watch.js";
 import { byName, jobName, printerName, range, total, unitOf } from "./words.js";
 
 const ended = (job) => ["completed", "canceled", "aborted"].includes(job.state);
@@ -54,8 +54,6 @@ export async function cancel(job) {
   await attempt("canceled", () => act(job, "cancel"), { text: `${jobName(job)} is canceled.` });
 }
 
-const named = (printer) => printerName(printers.value.get(printer)) || printer;
-
 export async function move(job) {
   if (job.stopping === "move") return moveNow(job);
   const others = byName(printers.value.values()).filter((p) => p.name !== job.printer && p.accepting);
@@ -64,16 +62,16 @@ export async function move(job) {
     yes: "Move it", choices: others.map((p) => [p.name, printerName(p)]),
   });
   if (!to || !await attempt("moved", async () => { job = await act(job, "move", { printer: to }); })) return;
-  if (!job.stopping) say(`${jobName(job)} prints on ${named(to)}.`);
-  else say(`${jobName(job)} moves to ${named(to)} when ${named(job.printer)} has said what came out.`, job.state === "stopped" && ["Do not wait", () => moveNow(job)]);
+  if (!job.stopping) say(`${jobName(job)} prints on ${titleOf(to)}.`);
+  else say(`${jobName(job)} moves to ${titleOf(to)} when ${titleOf(job.printer)} has said what came out.`, job.state === "stopped" && ["Do not wait", () => moveNow(job)]);
 }
 
 /** Ends a move that waits for the old printer, which may never answer. */
 async function moveNow(job) {
   if (await confirmed({
     title: `Move ${jobName(job)} without waiting?`, yes: "Move it now", no: "Wait",
-    text: `${named(job.printer)} has not said what came out. All of it prints on ${named(job.move_to)}. Pages may come out twice, also later.`,
-  })) await attempt("moved", () => act(job, "move", { printer: job.move_to, force: true }), { text: `${jobName(job)} prints on ${named(job.move_to)}.` });
+    text: `${titleOf(job.printer)} has not said what came out. All of it prints on ${titleOf(job.move_to)}. Pages may come out twice, also later.`,
+  })) await attempt("moved", () => act(job, "move", { printer: job.move_to, force: true }), { text: `${jobName(job)} prints on ${titleOf(job.move_to)}.` });
 }
 
 export async function reprint(job) {

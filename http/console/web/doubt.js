@@ -6,7 +6,7 @@ import { useDoubts, useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { may, post } from "./server.js";
 import { Sheet, sheetLabel } from "./sheet.js";
-import { printers } from "./watch.js";
+import { printers, titleOf } from "./watch.js";
 import { accident, doubtOf, jobName, lower, number, printerName, question, range, total, unitName, unitOf, upper } from "./words.js";
 
 /** How long an answer can be taken back, in seconds. */
@@ -35,7 +35,7 @@ export function Doubt({ id }) {
   return html`<${Ask} key=${keyOf(job)} job=${job} answered=${answered}/>
     ${others.length > 0 && html`<section class="section">
       <div class="bar"><h2>${others.length === 1 ? "Then this one" : "Then these"}</h2></div>
-      <ul class="rows">${others.map((j) => html`<li key=${j.id}><b>${printerName(printers.value.get(j.printer)) || j.printer}</b>
+      <ul class="rows">${others.map((j) => html`<li key=${j.id}><b>${titleOf(j.printer)}</b>
         <span>${question(j)}<span class="note">${accident(j)} ${jobName(j)}.</span></span>
         <a class="btn" href=${`#/doubt/${j.id}`}>Look at this one first</a></li>`)}</ul></section>`}`;
 }

@@ -8,7 +8,7 @@ import { html } from "./html.js";
 import { Icon } from "./icons.js";
 import { useKeys } from "./keys.js";
 import { may, me, post } from "./server.js";
-import { printers } from "./watch.js";
+import { printers, titleOf } from "./watch.js";
 import { byName, clock, count, jobName, number, printerName, stateOf, total } from "./words.js";
 
 const states = { All: "", Waiting: "pending", Printing: "processing,stopped", Held: "held", Ended: "completed,canceled,aborted" };
@@ -94,7 +94,7 @@ export function Progress({ job }) {
 const Line = ({ job, selected, cursor, toggle }) => html`<tr id=${`job-${job.id}`} aria-selected=${selected ? "true" : undefined} data-cursor=${cursor ? "" : undefined}>
   <td class="pick"><input type="checkbox" aria-label=${`Select job ${job.id}`} checked=${selected} onChange=${toggle}/></td>
   <td class="no note">${job.id}</td><td class="what"><a href=${linkOf(job)}>${jobName(job)}</a></td><td class="who">${job.user}</td>
-  <td class="st"><${State} job=${job}/></td><td class="pr">${printerName(printers.value.get(job.printer)) || job.printer}</td>
+  <td class="st"><${State} job=${job}/></td><td class="pr">${titleOf(job.printer)}</td>
   <td class="num pg"><${Progress} job=${job}/></td><td class="num tm">${clock(job.submitted.time)}</td></tr>`;
 
 /** Acts on one job as its page does, and on several at once after one question. */

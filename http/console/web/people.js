@@ -5,7 +5,7 @@ import { useFetched } from "./fetched.js";
 import { Command } from "./first-run.js";
 import { html } from "./html.js";
 import { get, me, post, Problem, remove } from "./server.js";
-import { printers } from "./watch.js";
+import { printers, titleOf } from "./watch.js";
 import { byName, compare, count, day, printerName, upper } from "./words.js";
 
 /** What the roles let people do: everywhere, and at one printer. */
@@ -16,7 +16,7 @@ const tasks = {
 
 function taskOf(role) {
   const [name, printer] = role.split(":"), [everywhere, at] = tasks[name];
-  return printer ? `${at} ${printerName(printers.value.get(printer)) || printer}` : everywhere;
+  return printer ? `${at} ${titleOf(printer)}` : everywhere;
 }
 
 /** All that a password may be for: what everybody can choose, then its own single printers. */

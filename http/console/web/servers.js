@@ -7,8 +7,8 @@ import { notices } from "./frame.js";
 import { html } from "./html.js";
 import { administers, ask, get, may, post, Problem, stranded } from "./server.js";
 import { Upkeep } from "./upkeep.js";
-import { cluster, jobs, printers } from "./watch.js";
-import { clock, count, lower, number, personOf, printerName, upper } from "./words.js";
+import { cluster, jobs, titleOf } from "./watch.js";
+import { clock, count, lower, number, personOf, upper } from "./words.js";
 
 export function Servers() {
   const known = cluster.value;
@@ -90,7 +90,7 @@ async function getLog(path, from) {
 /** A line in words; null: it matters only to the servers. */
 function told(line, names) {
   const who = personOf(line), job = line.job && html`<a href=${`#/jobs/${line.job}`}>${names.get(line.job) || jobs.value.get(line.job)?.name || `job ${line.job}`}</a>`;
-  const p = line.printer && html`<a href=${`#/printers/${line.printer}`}>${printerName(printers.value.get(line.printer)) || line.printer}</a>`;
+  const p = line.printer && html`<a href=${`#/printers/${line.printer}`}>${titleOf(line.printer)}</a>`;
   const why = line.why && (line.by || line.via) ? `: “${line.why}”` : "";
   switch (line.type) {
     case "submit": return html`${who} sent ${job}`;

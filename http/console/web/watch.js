@@ -2,6 +2,7 @@
 
 import { effect, signal } from "@preact/signals";
 import { ask, changes, goOn, me, server, servers, stranded, whoAmI } from "./server.js";
+import { printerName } from "./words.js";
 
 /** The printers by name, and the jobs at their devices by id. */
 export const printers = signal(new Map());
@@ -124,3 +125,6 @@ function until(holds) {
     const end = effect(() => { if (holds()) queueMicrotask(() => { end(); done(); }); });
   });
 }
+
+/** What people call the printer with this short name. */
+export const titleOf = (name) => printerName(printers.value.get(name)) || name;
