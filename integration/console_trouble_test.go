@@ -70,7 +70,7 @@ func TestConsoleDeadPrinter(t *testing.T) {
 	b.usable("a job that was moved")
 }
 
-// A job that is in doubt again is asked about again, on the page that is still open.
+// An open page asks again when the same job is in doubt a second time.
 func TestConsoleDoubtTwice(t *testing.T) {
 	t.Parallel()
 	ctx, b, h := atConsole(t)

@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// Runs of any length at any place come back as they were, and no sequence hides a run that is worth a code.
+// A packed line unpacks to the same pixels, and repeated pixels are written only once.
 func TestPack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p, size := packing(rapid.Bool().Draw(t, "packing")), rapid.SampledFrom([]int{1, 3}).Draw(t, "size")
