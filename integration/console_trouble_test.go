@@ -42,16 +42,40 @@ func TestConsoleFailure(t *testing.T) {
 	b.usable("a job that failed")
 }
 
+// strandCheques returns a job whose printer has died after some pages.
+func (h *hospital) strandCheques(ctx context.Context) uint64 {
+	h.t.Helper()
+	laser := emulator.NewJetDirect(small(emulator.Options{}, time.Millisecond))
+	h.add(ctx, "laser", "Laser", "Finance", socketOf(h.t, laser, "?pjl=on"))
+	laser.DuringPage(4, laser.PaperOut)
+	id := h.submitAs(ctx, "laser", "Cheques", "Ana", cheques(20).Text())
+	until(ctx, h.t, "the job has stopped halfway", func() bool { j := h.job(ctx, id); return j.Printed > 1 && j.State == "stopped" })
+	laser.PowerOff()
+	return id
+}
+
+// Whoever moves several jobs reads which of them still waits for its printer.
+func TestConsoleMoveSeveral(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	jobs := []uint64{h.strandCheques(ctx), h.submitAs(ctx, "laser", "Letter", "Ana", letter(1))}
+	b.open("#/jobs")
+	for _, id := range jobs {
+		b.tabTo(fmt.Sprintf("Select job %d", id))
+		b.run(chromedp.KeyEvent(" "))
+	}
+	b.reads("2 selected")
+	b.run(chromedp.KeyEvent("m"))
+	b.reads("Those that have begun print from their first page again")
+	b.choose("Move them")
+	b.reads("Two jobs are moved, but Cheques only when the printer has said what came out")
+}
+
 // A job can leave a printer that has died in the middle of it.
 func TestConsoleDeadPrinter(t *testing.T) {
 	t.Parallel()
 	ctx, b, h := atConsole(t)
-	laser := emulator.NewJetDirect(small(emulator.Options{}, time.Millisecond))
-	h.add(ctx, "laser", "Laser", "Finance", socketOf(t, laser, "?pjl=on"))
-	laser.DuringPage(4, laser.PaperOut)
-	id := h.submitAs(ctx, "laser", "Cheques", "Ana", cheques(20).Text())
-	until(ctx, t, "the job has stopped halfway", func() bool { j := h.job(ctx, id); return j.Printed > 1 && j.State == "stopped" })
-	laser.PowerOff()
+	id := h.strandCheques(ctx)
 	h.must(ctx, http.MethodPost, "/v1/printers/kitchen/pause", api.Cause{}, nil)
 	b.open(fmt.Sprintf("#/jobs/%d", id))
 	b.reads("does not answer")

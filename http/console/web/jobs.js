@@ -110,7 +110,11 @@ async function actOn(jobs, act) {
     if (!to) return;
   } else if (text && !await confirmed({ title: `${title} ${able.length} jobs?`, text, yes: title })) return;
   const done = { hold: "held", release: "released", move: "moved", cancel: "canceled" }[verb];
-  await attempt(done, () => Promise.all(able.map((job) => post(`/v1/jobs/${job.id}/${verb}`, to ? { printer: to } : {}))), { text: `${count(able.length, "job")} are ${done}.` });
+  await attempt(done, async () => {
+    const changed = await Promise.all(able.map((job) => post(`/v1/jobs/${job.id}/${verb}`, to ? { printer: to } : {})));
+    const waiting = changed.filter((job) => job.stopping).map(jobName).join(", ");
+    say(`${count(able.length, "job")} are ${done}${waiting && `, but ${waiting} only when the printer has said what came out`}.`);
+  });
 }
 
 function Bulk({ jobs, none }) {
