@@ -47,7 +47,7 @@ func (s *State) newPrinter(name string) *printer {
 
 // setPrinter makes a printer or changes its settings.
 func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
-	settings, err := settingsOf(m)
+	settings, err := t.settingsOf(m)
 	if err != nil {
 		return err
 	}
@@ -74,7 +74,7 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 }
 
 // settingsOf checks settings and normalizes defaults.
-func settingsOf(m *queuepb.SetPrinter) (*queuepb.PrinterSettings, error) {
+func (t *transition) settingsOf(m *queuepb.SetPrinter) (*queuepb.PrinterSettings, error) {
 	in := m.Settings
 	s := &queuepb.PrinterSettings{
 		Devices: in.GetDevices(), InDoubt: in.GetInDoubt(), Ttl: in.GetTtl(), Keep: in.GetKeep(), Retention: in.GetRetention(),
@@ -99,11 +99,11 @@ func settingsOf(m *queuepb.SetPrinter) (*queuepb.PrinterSettings, error) {
 		return nil, refuse("negative", "keep")
 	case s.Retention < 0:
 		return nil, refuse("negative", "retention")
-	case s.InDoubt != "" && s.InDoubt != "reprint" && s.InDoubt != "skip":
+	case !t.knows("in_doubt", s.InDoubt):
 		return nil, refuse("in-doubt-policy", s.InDoubt)
-	case s.Pool != poolBalanced && s.Pool != poolOrdered && s.Pool != poolStandby:
+	case !t.knows("pool", s.Pool):
 		return nil, refuse("pool-policy", s.Pool)
-	case !Durability(s.Durability).Valid():
+	case !t.knows("durability", s.Durability):
 		return nil, refuse("durability", s.Durability)
 	case len(s.Devices) > MaxDevices:
 		return nil, refuse("too-many", "devices", MaxDevices, len(s.Devices))

@@ -2,7 +2,8 @@ package queue
 
 import (
 	"fmt"
-	"reflect"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"printq/queue/queuepb"
 )
@@ -12,19 +13,34 @@ import (
 //
 //  1. A cluster begins with the first version. The leader raises it when the programs of all members know a newer one.
 //  2. Nothing that needs a version is proposed before the cluster has it.
-//  3. Apply does what the cluster version says, however new the program is. A command that is newer than the cluster is
-//     unknown to every member.
+//  3. Apply does what the cluster version says, however new the program is. A command, field or keyword that is newer
+//     than the cluster is unknown to every member.
 //
 // A change of what Apply does, or of a limit, needs a new version: it asks State.Version and keeps the old rule beside the
-// new one. A new command is also listed in since.
+// new one. A new command or field is also listed in since, and a new value of a setting in keywords. TestSchema fails
+// until it is.
 const (
 	// Version is the newest cluster version that this program can apply.
 	Version      = 1
 	firstVersion = 1
 )
 
-// since holds the version in which a command was added, by the type of its body, unless it is the first.
-var since = map[reflect.Type]uint32{}
+// since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of
+// Command.
+var since = map[protoreflect.FullName]uint32{}
+
+// keywords holds the values that each printer setting takes, with the version in which they were added.
+var keywords = map[string]map[string]uint32{
+	"in_doubt":   {"": firstVersion, "reprint": firstVersion, "skip": firstVersion},
+	"pool":       {poolBalanced: firstVersion, poolOrdered: firstVersion, poolStandby: firstVersion},
+	"durability": {string(ByMajority): firstVersion, string(InAllZones): firstVersion, string(ByAll): firstVersion},
+}
+
+// knows reports whether a setting takes the value in the cluster's version.
+func (s *State) knows(setting, value string) bool {
+	added, ok := keywords[setting][value]
+	return ok && added <= s.version
+}
 
 // Version returns the cluster version that entries are applied by.
 func (s *State) Version() uint32 { return s.version }
@@ -32,11 +48,29 @@ func (s *State) Version() uint32 { return s.version }
 // VersionHeld reports whether the cluster version is not to be raised.
 func (s *State) VersionHeld() bool { return s.versionHeld }
 
-// forgetNewer removes the body of a command that is newer than the cluster, as if this program could not read it.
+// forgetNewer removes from a command what is newer than the cluster, as if this program could not read it.
 func (t *transition) forgetNewer(c *queuepb.Command) {
-	if since[reflect.TypeOf(c.Body)] > t.version {
-		c.Body = nil
+	if t.version < Version {
+		clearNewer(c.ProtoReflect(), t.version)
 	}
+}
+
+// clearNewer clears the fields of m, and of the messages in it, that were added after the version.
+func clearNewer(m protoreflect.Message, version uint32) {
+	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+		switch {
+		case since[f.FullName()] > version:
+			m.Clear(f)
+		case f.Message() == nil:
+		case f.IsList():
+			for i := range v.List().Len() {
+				clearNewer(v.List().Get(i).Message(), version)
+			}
+		default:
+			clearNewer(v.Message(), version)
+		}
+		return true
+	})
 }
 
 func (t *transition) raise(c *queuepb.RaiseVersion) error {

@@ -1,31 +1,93 @@
 package queue
 
 import (
-	"reflect"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
 	"strings"
 	"testing"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"printq/queue/queuepb"
 )
 
-// Before the cluster has its version, a program that knows a command does with it what an older program does, which
-// cannot read it.
-func TestNewCommandIsUnknownBeforeItsVersion(t *testing.T) {
-	newer := reflect.TypeFor[*queuepb.Command_SetPrinter]()
-	since[newer] = firstVersion + 1
-	t.Cleanup(func() { delete(since, newer) })
-	var worlds []*world
-	for _, c := range []*queuepb.Command{setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/p"}}), {}} {
-		w := newWorld(t)
-		if _, err := w.ask(c); err == nil {
-			t.Error("the command has an effect")
+func TestClearNewer(t *testing.T) {
+	command := func(pool, value string) *queuepb.Command {
+		return setPrinter("p", &queuepb.PrinterSettings{Pool: pool, Offers: []*queuepb.Option{{Name: "n", Value: value}}})
+	}
+	for field, want := range map[protoreflect.FullName]*queuepb.Command{
+		"printq.queue.v1.Command.set_printer":  {},
+		"printq.queue.v1.PrinterSettings.pool": command("", "v"),
+		"printq.queue.v1.Option.value":         command("ordered", ""),
+	} {
+		since[field] = 7
+		before, after := command("ordered", "v"), command("ordered", "v")
+		clearNewer(before.ProtoReflect(), 6)
+		clearNewer(after.ProtoReflect(), 7)
+		delete(since, field)
+		if !proto.Equal(before, want) || !proto.Equal(after, command("ordered", "v")) {
+			t.Errorf("%s: {%v} before its version, {%v} in it", field, before, after)
 		}
-		worlds = append(worlds, w)
 	}
-	a, b := worlds[0], worlds[1]
-	if a.Chain() != b.Chain() || a.Digest() != b.Digest() {
-		t.Errorf("two versions of the program differ:\n%s\n%s", a.lines, b.lines)
+}
+
+// TestSchema fixes the commands, fields and keywords of each cluster version. One that was added without a version
+// shows up in the first.
+func TestSchema(t *testing.T) {
+	for version := uint32(firstVersion); version <= Version; version++ {
+		name, got := fmt.Sprintf("testdata/schema-v%d.txt", version), addedIn(version)
+		if *write && version == Version {
+			must(t, os.WriteFile(name, []byte(strings.Join(got, "\n")+"\n"), 0o644))
+		}
+		text, err := os.ReadFile(name)
+		must(t, err)
+		want := strings.Split(strings.TrimSpace(string(text)), "\n")
+		for _, line := range slices.Concat(got, want) {
+			if !slices.Contains(want, line) {
+				t.Errorf("version %d does not have %s: give it a new version in since or keywords", version, line)
+			} else if !slices.Contains(got, line) {
+				t.Errorf("version %d has lost %s", version, line)
+			}
+		}
 	}
+	// Records hold a command's options as they came, so an older program would store a field that a newer one clears.
+	if new(queuepb.Option).ProtoReflect().Descriptor().Fields().Len() != 2 {
+		t.Error("Option cannot get a new field")
+	}
+}
+
+// addedIn lists what a version added to the commands.
+func addedIn(version uint32) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(schema(version))), func(line string) bool {
+		return version > firstVersion && schema(version - 1)[line]
+	})
+}
+
+func schema(version uint32) map[string]bool {
+	lines := map[string]bool{}
+	var walk func(protoreflect.MessageDescriptor)
+	walk = func(m protoreflect.MessageDescriptor) {
+		for i := range m.Fields().Len() {
+			if f := m.Fields().Get(i); since[f.FullName()] <= version {
+				lines[fmt.Sprintf("%s.%s = %d %s %s", m.Name(), f.Name(), f.Number(), f.Cardinality(), f.Kind())] = true
+				if f.Message() != nil {
+					walk(f.Message())
+				}
+			}
+		}
+	}
+	walk(new(queuepb.Batch).ProtoReflect().Descriptor())
+	for setting, values := range keywords {
+		for value := range values {
+			if (&State{version: version}).knows(setting, value) {
+				lines[fmt.Sprintf("keyword %s %q", setting, value)] = true
+			}
+		}
+	}
+	return lines
 }
 
 func TestVersionIsHeld(t *testing.T) {
