@@ -9,6 +9,7 @@ require (
 	github.com/chromedp/chromedp v0.24.8
 	github.com/cockroachdb/datadriven v1.0.3
 	github.com/go-text/typesetting v0.3.5
+	github.com/gorilla/mux v1.8.1
 	github.com/klauspost/compress v1.20.1
 	github.com/klippa-app/go-pdfium v1.21.5
 	github.com/libp2p/zeroconf/v2 v2.2.0

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gorilla/mux"
+
 	"printq/http/access"
 	"printq/http/command"
 )
@@ -88,35 +90,24 @@ func (s *Server) routes() []route {
 }
 
 // newRouter returns the handler for all routes, or an error if package access does not say who may use one of them.
-func (s *Server) newRouter() (*nethttp.ServeMux, error) {
-	m := nethttp.NewServeMux()
+func (s *Server) newRouter() (*router, error) {
+	m := &router{routes: mux.NewRouter()}
 	for _, route := range s.routes() {
 		h := s.wrap(route.path, s.limitOf(route.path), s.admit(route.path, route.handle))
 		for _, method := range strings.Fields(route.methods) {
 			if _, ok := access.Route(method, route.path); !ok {
 				return nil, fmt.Errorf("http: the table of package access has no right for %s %s", method, route.path)
 			}
-			m.Handle(method+" "+exact(route.path), h)
 		}
+		m.handle(route, h)
 	}
-	m.Handle(otherPaths, s.wrap(noRoute, nil, func(_ *response, r *nethttp.Request) error {
-		if methods := allowed(m, r); len(methods) > 0 {
+	m.unmatched = s.wrap(noRoute, nil, func(_ *response, r *nethttp.Request) error {
+		if methods := m.allowed(r); len(methods) > 0 {
 			return &methodError{methods}
 		}
 		return fmt.Errorf("%w: %s: see /openapi.json", errNoRoute, r.URL.Path)
-	}))
+	})
 	return m, nil
-}
-
-// otherPaths is the pattern for requests that match no route.
-const otherPaths = "/"
-
-// exact returns the pattern that matches a path alone, and not what lies below it.
-func exact(path string) string {
-	if strings.HasSuffix(path, "/") {
-		return path + "{$}"
-	}
-	return path
 }
 
 // noRoute is the route label of the metrics for requests that match no route.
@@ -145,17 +136,4 @@ func (s *Server) wrap(route string, l *limit, h handler) nethttp.Handler {
 			w.fail(r, err)
 		}
 	})
-}
-
-// allowed returns the methods that the path of r supports, for the Allow header.
-func allowed(m *nethttp.ServeMux, r *nethttp.Request) []string {
-	var methods []string
-	for _, method := range []string{"GET", "HEAD", "POST", "PUT", "DELETE"} {
-		other := *r
-		other.Method = method
-		if _, pattern := m.Handler(&other); pattern != otherPaths {
-			methods = append(methods, method)
-		}
-	}
-	return methods
 }
