@@ -13,11 +13,12 @@ import (
 // testPrinter submits a test page.
 func (s *Server) testPrinter(w *response, r *nethttp.Request) error {
 	var body api.Cause
-	if _, err := s.readCause(w, r, &body, &body); err != nil {
+	cause, err := s.readCause(w, r, &body, &body)
+	if err != nil {
 		return err
 	}
 	t := &ticket{
-		printer: r.PathValue("printer"), key: r.Header.Get(api.HeaderKey), name: "printq test page", user: body.For,
+		printer: r.PathValue("printer"), key: r.Header.Get(api.HeaderKey), name: "printq test page", user: cause.For,
 		copies: 1, priority: queue.DefaultPriority,
 	}
 	if err := checkKey(t.key); err != nil {

@@ -2,6 +2,7 @@ package http
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
@@ -56,5 +57,9 @@ func (s *Server) readCause(w *response, r *nethttp.Request, body any, cause *api
 }
 
 func causeOf(c api.Cause) (*queuepb.Cause, error) {
-	return &queuepb.Cause{For: c.For, Why: c.Why}, errors.Join(checkText("for", c.For), checkText("why", c.Why))
+	name := cmp.Or(c.For, c.By)
+	if c.By != "" && c.By != name {
+		return nil, invalid(`"by" is an alias of "for", but they differ: send only one of them`)
+	}
+	return &queuepb.Cause{For: name, Why: c.Why}, errors.Join(checkText("by", c.By), checkText("for", c.For), checkText("why", c.Why))
 }

@@ -76,5 +76,7 @@ func copyFrom(ctx context.Context, c *client.Client, path string, w io.Writer) e
 // causeFlags adds the flags that say for whom an action is, and why. Both are recorded in the job log.
 func (a *app) causeFlags(c *cobra.Command, cause *api.Cause) {
 	c.Flags().StringVar(&cause.For, "for", a.getenv("USER"), "record in the log that this is for `NAME`")
+	c.Flags().StringVar(&cause.For, "by", cause.For, "alias of --for")
+	_ = c.Flags().MarkHidden("by")
 	c.Flags().StringVar(&cause.Why, "why", "", "record `REASON` in the log")
 }

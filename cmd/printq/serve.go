@@ -69,6 +69,7 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p.StringSliceVar(&f.Hosts, "host", nil, "let clients call this server `NAME`, beside its addresses; NAME:PORT if web pages come through a proxy there; repeatable")
 
 	p.StringVar(&f.IPP, "ipp", "", "listen on `ADDR` as on --http, for clients that insist on the standard port 631")
+	p.StringVar(&f.IPPS, "ipps", "", "listen on `ADDR` as on --http, for clients that expect a separate port for TLS")
 	p.StringVar(&f.CertFile, "tls-cert", "", "certificate for clients, a PEM `FILE` (default one signed by the cluster's authority)")
 	p.StringVar(&f.KeyFile, "tls-key", "", "key of --tls-cert, a PEM `FILE`")
 	p.StringVar(&f.LPD, "lpd", "", "listen on `ADDR` for LPD (standard port: 515)")

@@ -126,6 +126,7 @@ type Description struct {
 type Cause struct {
 	For string `json:"for,omitempty"`
 	Why string `json:"why,omitempty"`
+	By  string `json:"by,omitempty"` // an alias of For
 }
 
 // Move is the body of POST /v1/jobs/{id}/move.

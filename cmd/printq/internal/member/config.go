@@ -36,8 +36,8 @@ type Config struct {
 	AdvertiseHTTP, AdvertisePeer string
 	// Zone is the place that this member may fail with, such as a building.
 	Zone string
-	// IPP is a second port like HTTP, and LPD one for that protocol. Empty: none.
-	IPP, LPD string
+	// IPP and IPPS are further ports like HTTP, and LPD is one for that protocol. Empty: none.
+	IPP, IPPS, LPD string
 	// Raw are ports that take documents without any protocol.
 	Raw []RawPort
 	// Pprof is a loopback address for Go's profiles. Empty: none, and nothing is sampled.
@@ -117,6 +117,7 @@ func (c *Config) addresses() []address {
 		{"--advertise-http", c.AdvertiseHTTP},
 		{"--advertise-peer", c.AdvertisePeer},
 		{"--ipp", c.IPP},
+		{"--ipps", c.IPPS},
 		{"--lpd", c.LPD},
 	}
 	for _, r := range c.Raw {

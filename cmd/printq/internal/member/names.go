@@ -16,7 +16,7 @@ func (m *Member) hostNames() []string {
 	if name, err := os.Hostname(); err == nil {
 		names = append(names, name)
 	}
-	for _, addr := range []string{m.AdvertiseHTTP, m.HTTP, m.IPP} {
+	for _, addr := range []string{m.AdvertiseHTTP, m.HTTP, m.IPP, m.IPPS} {
 		if host, _, err := net.SplitHostPort(addr); err == nil {
 			names = append(names, host)
 		}
@@ -30,7 +30,7 @@ func (m *Member) hostNames() []string {
 // clientNames returns all names and addresses by which clients reach this member, sorted. They may change while it runs.
 func (m *Member) clientNames() []string {
 	names := append(m.hostNames(), "localhost", "127.0.0.1", "::1")
-	for _, l := range []net.Listener{m.ports.http, m.ports.ipp} {
+	for _, l := range []net.Listener{m.ports.http, m.ports.ipp, m.ports.ipps} {
 		if l != nil {
 			names = append(names, reachedAt(l.Addr().(*net.TCPAddr).AddrPort().Addr())...)
 		}

@@ -10,8 +10,8 @@ import (
 
 // ports are a member's listeners. One that was not asked for is nil.
 type ports struct {
-	http, peer, ipp, lpd, pprof net.Listener
-	raw                         []net.Listener // one for each of Config.Raw
+	http, peer, ipp, ipps, lpd, pprof net.Listener
+	raw                               []net.Listener // one for each of Config.Raw
 }
 
 // listen opens all ports, or returns the first error.
@@ -26,7 +26,7 @@ func (m *Member) listen() (err error) {
 		return l
 	}
 	m.ports = ports{
-		http: open("--http", m.HTTP), peer: open("--peer", m.Peer), ipp: open("--ipp", m.IPP),
+		http: open("--http", m.HTTP), peer: open("--peer", m.Peer), ipp: open("--ipp", m.IPP), ipps: open("--ipps", m.IPPS),
 		lpd: open("--lpd", m.LPD), pprof: open("--pprof", m.Pprof),
 	}
 	for _, r := range m.Raw {
@@ -45,7 +45,7 @@ func portError(flag, addr string, err error) error {
 
 // all returns the listeners that are open.
 func (p *ports) all() []net.Listener {
-	all := append([]net.Listener{p.http, p.peer, p.ipp, p.lpd, p.pprof}, p.raw...)
+	all := append([]net.Listener{p.http, p.peer, p.ipp, p.ipps, p.lpd, p.pprof}, p.raw...)
 	return slices.DeleteFunc(all, func(l net.Listener) bool { return l == nil })
 }
 

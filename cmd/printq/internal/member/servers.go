@@ -82,6 +82,7 @@ func (m *Member) serveClients(ctx context.Context) error {
 	}
 	serve(m.ports.http, "http", m.http.Serve)
 	serve(m.ports.ipp, "ipp", m.http.Serve)
+	serve(m.ports.ipps, "ipps", m.http.Serve)
 	serve(m.ports.lpd, "lpd", m.lpd.Serve)
 	for i, l := range m.ports.raw {
 		serve(l, "raw documents for "+m.Raw[i].Printer, m.raw[i].Serve)
