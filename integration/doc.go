@@ -1,11 +1,7 @@
 // Package integration tests printq as a whole, with real processes, sockets, disks and signals.
 //
-// A test starts a cluster of three members, makes something go wrong, and ends with an audit: every acknowledged
-// document must have come out exactly as it was sent, and all members must have the same log. The audit reads the
-// trays' ledgers, not what printq reports. The tests in selftest_*_test.go show that the audit finds violations.
-//
-// TestFaultCampaign combines kills, pauses and broken links (package link) with every kind of request. Failures that
-// are hard to repeat here should be looked for in the simulation (package sim).
+// This package tests how a cluster is set up, and which packages may import each other. Every other subject has a
+// package below it, which docs/testing.md lists. They all start their clusters with package internal/harness.
 //
 // With -short only tests of a few seconds run. PRINTQ_LONG=1 runs all tests at full size. -artifacts keeps the
 // members' output.

@@ -11,18 +11,19 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/integration/internal/harness"
 )
 
 // TestFirstSteps takes the steps of "Start" in docs/operating.md, on five machines: three members, a printer, and the
 // computer of somebody who prints.
 func TestFirstSteps(t *testing.T) {
 	t.Parallel()
-	ctx := within(t, 60*time.Second)
+	ctx := harness.Within(t, 60*time.Second)
 	const printer, computer = "10.0.0.9", "10.0.0.100"
 	members := []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"}
 	w := &walk{ctx: ctx, t: t, hosts: newHosts(t, append(members, printer, computer)...), exports: map[*host]string{}}
-	if _, ok := program("lp"); !ok {
-		cupsMissing(t, "lp")
+	if _, ok := harness.LookPath("lp"); !ok {
+		harness.CUPSMissing(t, "lp")
 	}
 	p := emulator.NewIPP(emulator.IPPOptions{PageTime: time.Millisecond})
 	t.Cleanup(func() { p.Close() })
@@ -47,9 +48,9 @@ func TestFirstSteps(t *testing.T) {
 	}
 	// What a CUPS queue does whose URI has the password. With ipp, CUPS encrypts once it is told to.
 	for _, scheme := range []string{"ipp", "ipps"} {
-		w.take(w.byAddr[computer], fmt.Sprintf("DEVICE_URI=%s://any:TOKEN@10.0.0.2:8631/ipp/print/office %s/backend/%[1]s 1 bob report 1 '' report.txt 2>backend.log", scheme, cupsBinaries))
+		w.take(w.byAddr[computer], fmt.Sprintf("DEVICE_URI=%s://any:TOKEN@10.0.0.2:8631/ipp/print/office %s/backend/%[1]s 1 bob report 1 '' report.txt 2>backend.log", scheme, harness.CUPSBinaries))
 	}
-	until(ctx, t, "five reports are printed", func() bool { return len(p.Pages()) == 5 })
+	harness.Until(ctx, t, "five reports are printed", func() bool { return len(p.Pages()) == 5 })
 	if said := w.take(w.byAddr[computer], "printq jobs --printer office -o json"); strings.Count(said, `"owner": "ann"`) != 5 {
 		t.Errorf("the jobs belong to others: %s", said)
 	}
@@ -104,7 +105,7 @@ type walk struct {
 	token   string
 }
 
-func (w *walk) serve(at *host, command string) *process {
+func (w *walk) serve(at *host, command string) *harness.Process {
 	w.t.Helper()
 	output, err := os.Create(filepath.Join(w.t.ArtifactDir(), fmt.Sprintf("member-%d.log", at.pid)))
 	if err != nil {
@@ -112,16 +113,16 @@ func (w *walk) serve(at *host, command string) *process {
 	}
 	defer output.Close()
 	c := w.command(context.WithoutCancel(w.ctx), at, "exec "+command)
-	killWithParent(c)
+	harness.KillWithParent(c)
 	c.Stdout, c.Stderr = output, output
-	p, err := w.launcher.begin(c)
+	p, err := w.launcher.Begin(c)
 	if err != nil {
 		w.t.Fatal(err)
 	}
 	w.t.Cleanup(func() {
-		p.kill()
+		p.Kill()
 		if w.t.Failed() {
-			w.t.Logf("a member said at last:\n%s", tailOf(output.Name(), 20))
+			w.t.Logf("a member said at last:\n%s", harness.TailOf(output.Name(), 20))
 		}
 	})
 	return p
@@ -138,7 +139,7 @@ func (w *walk) take(at *host, command string) string {
 	var out string
 	var err error
 	if strings.HasPrefix(command, "lp ") {
-		out, err = typePassword(w.ctx, fmt.Sprintf("nsenter -t %d -n -m --wd=%s %s", at.pid, at.home, command), w.token)
+		out, err = harness.TypePassword(w.ctx, fmt.Sprintf("nsenter -t %d -n -m --wd=%s %s", at.pid, at.home, command), w.token)
 	} else {
 		c := w.command(w.ctx, at, w.exports[at]+command)
 		c.Stdin = strings.NewReader(w.token + "\n")

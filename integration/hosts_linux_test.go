@@ -14,13 +14,15 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"printq/integration/internal/harness"
 )
 
 // hosts are machines on one network, by address. Each is a process with a network and a view of the file system of its own:
 // /etc, /var/lib and the home directory are private. All of it is gone when the test ends in whatever way.
 type hosts struct {
 	t        *testing.T
-	launcher launcher
+	launcher harness.Launcher
 	byAddr   map[string]*host
 }
 
@@ -32,7 +34,7 @@ type host struct {
 // newHosts makes hosts with these addresses in 10.0.0.0/24. It skips the test where that is not possible.
 func newHosts(t *testing.T, addrs ...string) *hosts {
 	t.Helper()
-	n := &hosts{t, newLauncher(t), map[string]*host{}}
+	n := &hosts{t, harness.NewLauncher(t), map[string]*host{}}
 	missing := func(err error) {
 		if os.Getenv("PRINTQ_NETWORK") == "required" {
 			t.Fatal(err)
@@ -66,25 +68,25 @@ func newHosts(t *testing.T, addrs ...string) *hosts {
 
 // add makes a host without a network. It lives as long as a process that does nothing.
 func (n *hosts) add(dir string) (*host, error) {
-	if _, ok := program("nsenter"); !ok {
+	if _, ok := harness.LookPath("nsenter"); !ok {
 		return nil, errors.New("nsenter is not installed")
 	}
 	idle := exec.Command("cat") // until its input ends
-	killWithParent(idle)
+	harness.KillWithParent(idle)
 	idle.SysProcAttr.Cloneflags = syscall.CLONE_NEWNET | syscall.CLONE_NEWNS
 	idle.SysProcAttr.Unshareflags = syscall.CLONE_NEWNS // makes its mounts private
-	p, err := n.launcher.begin(idle)
+	p, err := n.launcher.Begin(idle)
 	if err != nil {
 		return nil, err
 	}
-	n.t.Cleanup(p.kill)
+	n.t.Cleanup(p.Kill)
 	return &host{idle.Process.Pid, dir}, nil
 }
 
 // command returns a shell command that will run on a host.
 func (n *hosts) command(ctx context.Context, h *host, line string) *exec.Cmd {
 	c := exec.CommandContext(ctx, "nsenter", "-t", fmt.Sprint(h.pid), "-n", "-m", "--wd="+h.home, "sh", "-ec", line)
-	c.Env = []string{"HOME=" + h.home, "PATH=" + filepath.Dir(exe) + ":" + os.Getenv("PATH")}
+	c.Env = []string{"HOME=" + h.home, "PATH=" + filepath.Dir(harness.Program()) + ":" + os.Getenv("PATH")}
 	return c
 }
 

@@ -8,18 +8,20 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"printq/integration/internal/harness"
 )
 
 // TestLostMember loses a machine with its disk, and takes the steps of "A member is lost" in docs/operating.md, as somebody
 // does who knows nothing else. The new machine gets nothing but the line that the command prints.
 func TestLostMember(t *testing.T) {
-	notShort(t, "a new member votes after it has kept up for ten seconds")
+	harness.NotShort(t, "a new member votes after it has kept up for ten seconds")
 	t.Parallel()
-	ctx := within(t, 60*time.Second)
+	ctx := harness.Within(t, 60*time.Second)
 	const computer, lost, fresh = "10.0.0.100", "10.0.0.2", "10.0.0.7"
 	members := []string{"10.0.0.1", lost, "10.0.0.3"}
 	w := &walk{ctx: ctx, t: t, hosts: newHosts(t, append(members, fresh, computer)...), exports: map[*host]string{}}
-	processes := map[string]*process{}
+	processes := map[string]*harness.Process{}
 	for _, s := range stepsOf(t, "../docs/operating.md", "## Start\n", 10) {
 		serve := regexp.MustCompile(`--http ([0-9.]+):`).FindStringSubmatch(s.command)
 		switch {
@@ -34,7 +36,7 @@ func TestLostMember(t *testing.T) {
 			w.take(w.byAddr[s.on], s.command)
 		}
 	}
-	processes[lost].kill()
+	processes[lost].Kill()
 	if err := os.RemoveAll(filepath.Join(filepath.Dir(w.byAddr[lost].home), "lib", "printq")); err != nil {
 		t.Fatal(err)
 	}
@@ -44,10 +46,10 @@ func TestLostMember(t *testing.T) {
 		out, _ := w.command(ctx, w.byAddr[computer], w.exports[w.byAddr[computer]]+command).Output()
 		return string(out)
 	}
-	until(ctx, t, "the status names the remedy", func() bool { return strings.Contains(ask(steps[0].command), steps[1].command) })
+	harness.Until(ctx, t, "the status names the remedy", func() bool { return strings.Contains(ask(steps[0].command), steps[1].command) })
 	w.serve(w.byAddr[fresh], strings.TrimSpace(w.take(w.byAddr[computer], steps[1].command)))
 	var said string
-	until(ctx, t, "the new member has taken the place of the old one", func() bool {
+	harness.Until(ctx, t, "the new member has taken the place of the old one", func() bool {
 		said = ask("printq member list")
 		return strings.Count(said, "voter") == 2 && !strings.Contains(said, lost)
 	})
@@ -55,6 +57,6 @@ func TestLostMember(t *testing.T) {
 	if !strings.Contains(said, fresh+":8631") || !strings.Contains(said, fresh+":8632") {
 		t.Errorf("the new member is not where the others reach it:\n%s", said)
 	}
-	processes["10.0.0.3"].kill()
+	processes["10.0.0.3"].Kill()
 	w.take(w.byAddr[computer], fmt.Sprintf("printq --server %s,10.0.0.1 printer set office --device ipp://10.0.0.9/ipp/print", fresh))
 }

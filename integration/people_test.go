@@ -6,30 +6,32 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"printq/integration/internal/harness"
 )
 
 // TestPeople makes an access token through one member and uses it at another one at once, and until it is revoked.
 func TestPeople(t *testing.T) {
 	t.Parallel()
-	ctx := within(t, 60*time.Second)
-	c := startCluster(ctx, t)
-	c.printer(ctx, "office", "")
-	first, last := c.members[0], c.members[size-1]
+	ctx := harness.Within(t, 60*time.Second)
+	c := harness.StartCluster(ctx, t)
+	c.Printer(ctx, "office", "")
+	first, last := c.Members[0], c.Members[harness.ClusterSize-1]
 	// Whoever can open the data directory is the administrator.
-	if out := command(ctx, t, "whoami", "--server", first.dir); !strings.Contains(out.stdout, "administrator") {
-		t.Fatalf("at the socket of %s: %+v", first.dir, out)
+	if out := harness.Command(ctx, t, "whoami", "--server", first.Dir); !strings.Contains(out.Stdout, "administrator") {
+		t.Fatalf("at the socket of %s: %+v", first.Dir, out)
 	}
-	made := command(ctx, t, "token", "new", "ann", "--server", first.dir)
-	if made.code != 0 {
-		t.Fatal(made.stderr)
+	made := harness.Command(ctx, t, "token", "new", "ann", "--server", first.Dir)
+	if made.Code != 0 {
+		t.Fatal(made.Stderr)
 	}
 	ask := func(method, path, document string) int {
 		t.Helper()
-		r, err := http.NewRequestWithContext(ctx, method, "http://"+last.addr+path, strings.NewReader(document))
+		r, err := http.NewRequestWithContext(ctx, method, "http://"+last.Addr+path, strings.NewReader(document))
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(made.stdout))
+		r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(made.Stdout))
 		resp, err := http.DefaultClient.Do(r)
 		if err != nil {
 			t.Fatal(err)
@@ -37,7 +39,7 @@ func TestPeople(t *testing.T) {
 		resp.Body.Close()
 		return resp.StatusCode
 	}
-	c.mustSubmit(ctx, c.client, textOf("office", "letter", 1, 1)) // job 1 belongs to the administrator
+	c.MustSubmit(ctx, c.Client, harness.TextOf("office", "letter", 1, 1)) // job 1 belongs to the administrator
 	for _, step := range []struct {
 		method, path, document string
 		status                 int
@@ -51,10 +53,10 @@ func TestPeople(t *testing.T) {
 			t.Errorf("%s %s: %d, want %d", step.method, step.path, status, step.status)
 		}
 	}
-	if out := command(ctx, t, "token", "revoke", "ann", "--server", filepath.Clean(first.dir)); out.code != 0 {
-		t.Fatal(out.stderr)
+	if out := harness.Command(ctx, t, "token", "revoke", "ann", "--server", filepath.Clean(first.Dir)); out.Code != 0 {
+		t.Fatal(out.Stderr)
 	}
-	until(ctx, t, "the revocation reaches the other member", func() bool {
+	harness.Until(ctx, t, "the revocation reaches the other member", func() bool {
 		return ask(http.MethodGet, "/v1/jobs/2/document", "") == http.StatusUnauthorized
 	})
 }

@@ -1,0 +1,144 @@
+package console
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/log"
+	"github.com/chromedp/cdproto/runtime"
+	"github.com/chromedp/chromedp"
+
+	"printq/integration/internal/harness"
+)
+
+// A browser is one tab of a real Chromium.
+type browser struct {
+	t   *testing.T
+	ctx context.Context
+
+	mu       sync.Mutex
+	mistakes []string // what the page wrote to its console as an error; guarded by mu
+}
+
+// openBrowser starts Chromium. Without one it skips the test, or fails it if PRINTQ_BROWSER=required.
+func openBrowser(ctx context.Context, t *testing.T) *browser {
+	t.Helper()
+	harness.NotShort(t, "it drives a browser")
+	path, err := exec.LookPath("chromium")
+	if err != nil {
+		if os.Getenv("PRINTQ_BROWSER") == "required" {
+			t.Fatal(err)
+		}
+		t.Skip("chromium is not installed (Debian: apt-get install chromium)")
+	}
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.Flag("force-prefers-reduced-motion", true))
+	ctx, endProcess := chromedp.NewExecAllocator(ctx, options...)
+	ctx, endTab := chromedp.NewContext(ctx)
+	b := &browser{t: t, ctx: ctx}
+	var listeners sync.WaitGroup
+	t.Cleanup(func() { endTab(); endProcess(); listeners.Wait() })
+	b.run(
+		chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+			_, err := cdp.Call(ctx, t, log.Enable, cdp.Empty{})
+			return err
+		}),
+	)
+	exceptions, entries := chromedp.Events(ctx, runtime.ExceptionThrown), chromedp.Events(ctx, log.EntryAdded)
+	listeners.Go(func() { note(b, exceptions, thrown) })
+	listeners.Go(func() { note(b, entries, b.reported) })
+	return b
+}
+
+func thrown(e runtime.EventExceptionThrown) string {
+	if e.ExceptionDetails.Exception == nil {
+		return e.ExceptionDetails.Text
+	}
+	return e.ExceptionDetails.Text + " " + e.ExceptionDetails.Exception.Description
+}
+
+// reported returns an error that the browser shows in its console. Some are expected: a picture that cannot be drawn is a
+// white sheet with its number, a form shows why it was refused, and when a server dies, the others are asked whether they are
+// ready.
+func (b *browser) reported(e log.EventEntryAdded) string {
+	text := e.Entry.Text + " " + e.Entry.URL
+	switch {
+	case e.Entry.Level != log.EntryLevelError:
+		return ""
+	case strings.Contains(e.Entry.URL, "/pages/"), strings.Contains(e.Entry.Text, "status of 400"), strings.HasSuffix(e.Entry.URL, "/readyz"), strings.Contains(e.Entry.Text, "net::ERR_"):
+		b.t.Log("expected:", text) // shown if the test fails
+		return ""
+	}
+	return text
+}
+
+// note keeps what events report, until the browser ends.
+func note[E any](b *browser, events iter.Seq2[E, error], mistake func(E) string) {
+	for event, err := range events {
+		if err != nil {
+			return
+		}
+		if text := mistake(event); text != "" {
+			b.mu.Lock()
+			b.mistakes = append(b.mistakes, text)
+			b.mu.Unlock()
+		}
+	}
+}
+
+func (b *browser) run(actions ...chromedp.Action[chromedp.Void]) {
+	b.t.Helper()
+	if err := chromedp.Do(b.ctx, actions...); err != nil {
+		b.t.Fatalf("in the browser: %v\nthe page says:\n%s", err, b.text())
+	}
+}
+
+// text returns what a person reads on the page.
+func (b *browser) text() string {
+	text, _ := chromedp.Run(b.ctx, chromedp.Evaluate[string](`document.body?.innerText ?? ""`))
+	return text
+}
+
+// reads waits until the page says something.
+func (b *browser) reads(text string) {
+	b.t.Helper()
+	said := ""
+	defer func() {
+		if b.t.Failed() {
+			b.t.Logf("the page said:\n%s", said)
+			b.clean("until then")
+		}
+	}()
+	harness.Until(b.ctx, b.t, fmt.Sprintf("the page says %q", text), func() bool {
+		if now := b.text(); now != "" {
+			said = now
+		}
+		return strings.Contains(said, text)
+	})
+}
+
+// sees waits until the page has an element.
+func (b *browser) sees(selector string) {
+	b.t.Helper()
+	harness.Until(b.ctx, b.t, "the page has "+selector, func() bool {
+		is, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool](fmt.Sprintf("document.querySelector(%q) !== null", selector)))
+		return err == nil && is
+	})
+}
+
+// clean fails the test if the page has reported an error.
+func (b *browser) clean(where string) {
+	b.t.Helper()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, mistake := range b.mistakes {
+		b.t.Errorf("%s: the console says: %s", where, mistake)
+	}
+	b.mistakes = nil
+}

@@ -1,0 +1,202 @@
+package console
+
+import (
+	"compress/gzip"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"printq/integration/internal/harness"
+)
+
+// TestConsole is a payroll clerk's day: she drops a file, watches it print, its server dies, she looks at the paper and
+// says what is there. Then each page is on the paper once.
+func TestConsole(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 60*time.Second)
+	b := openBrowser(ctx, t)
+	h := openHospital(ctx, t)
+	h.furnish(ctx)
+	leader := h.Leader(ctx)
+	b.run(chromedp.Navigate("http://" + leader.Addr)) // it sends browsers to the console
+	b.signIn(h.password)
+
+	cheques := cheques(8)
+	b.run(chromedp.Click(chromedp.CSS(".print-btn")))
+	b.reads("Drop a file here")
+	b.run(chromedp.SetValue(chromedp.CSS(".options select"), "payslips"))
+	b.drop("cheques.txt", string(cheques.Text()))
+	b.reads("cheques.txt")
+	killLeader := h.killLeaderAt(ctx, 3)
+	b.press("Print")
+	b.reads("is printing on")
+	killLeader()
+	b.reads("This page goes on with server")
+	b.reads("Is page")
+
+	b.press("Answer")
+	b.reads("No, missing or half printed")
+	doubt := h.job(ctx, 1).InDoubt.From
+	right, wrong, was := "No, missing or half printed", "Yes, it is complete", "was not there"
+	if len(cheques.Out(h.payslips.Pages())[doubt-1]) > 0 {
+		right, wrong, was = wrong, right, "was there"
+	}
+	b.press(wrong) // a slip, which she takes back
+	b.reads("Press again to take it back")
+	b.press(wrong)
+	b.press(right)
+	b.reads("There is no other question")
+	b.run(chromedp.Evaluate[chromedp.Void](`location.hash = "#/jobs/1"`))
+	b.reads("All of it is printed")
+	b.reads(fmt.Sprintf("page %d %s", doubt, was))
+	h.rests(ctx)
+	for i, places := range cheques.Out(h.payslips.Pages()) {
+		if len(places) != 1 {
+			t.Errorf("page %d is on the paper %d times", i+1, len(places))
+		}
+	}
+	b.clean("the whole day")
+}
+
+// Every page works at both widths, and for people who do not see it or use no pointer.
+func TestConsolePages(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 60*time.Second)
+	b := openBrowser(ctx, t)
+	h := openHospital(ctx, t)
+	home := "http://" + h.Members[0].Addr + "/console/"
+	b.run(chromedp.Navigate(home + "#/sign-in"))
+	b.usable("sign in")
+	b.signIn(h.password)
+	b.reads("Now\u00a0a\u00a0printer")
+	b.usable("first run")
+	h.furnish(ctx)
+	h.work(ctx)
+	long := strings.Repeat("interdisciplinary", 7)
+	h.add(ctx, "long", long, long, "tray:"+filepath.ToSlash(filepath.Join(h.Dir, "tray-long"))+"?delay=20s")
+	for range 2 {
+		h.submitAs(ctx, "long", long, long, letter(2))
+	}
+	for _, page := range [][2]string{
+		{"#/", "need a person"},
+		{"#/doubt", "Look at the paper"},
+		{"#/jobs", "Annual report"},
+		{"#/jobs/3", "is printing on"},
+		{"#/jobs/1", "Is page"},
+		{"#/printers/print-room", "Settings"},
+		{"#/printers/long", "Settings"},
+		{"#/jobs/15", "is printing on"},
+		{"#/servers", "All three servers work"},
+		{"#/people", "One password is in use"},
+		{"#/print", "Drop a file here"},
+		{"#/wall", "need a person"},
+	} {
+		for _, width := range []int64{1280, 390} {
+			b.run(chromedp.EmulateViewport(width, 844), chromedp.Evaluate[chromedp.Void](fmt.Sprintf("location.hash = %q", page[0])))
+			b.reads(page[1])
+			b.usable(fmt.Sprintf("%s at %d pixels", page[0], width))
+		}
+	}
+}
+
+// Without a majority nothing prints. The pages say so, and still show what the last server knows.
+func TestConsoleWithoutMajority(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 60*time.Second)
+	b := openBrowser(ctx, t)
+	h := openHospital(ctx, t)
+	h.add(ctx, "kitchen", "Kitchen", "Basement", "tray:"+filepath.ToSlash(filepath.Join(h.Dir, "tray-kitchen")))
+	h.submitAs(ctx, "kitchen", "Menu, week 52", "Kitchen", letter(1))
+	b.run(chromedp.Navigate("http://" + h.Members[0].Addr))
+	b.signIn(h.password)
+	h.Kill(h.Members[1])
+	h.Kill(h.Members[2])
+	b.reads("Nothing prints until another server is back")
+	b.open("#/jobs")
+	b.reads("Menu, week 52")
+	b.open("#/servers")
+	b.reads("Two servers do not answer")
+	h.Start(h.Members[1])
+	b.reads("One server does not answer")
+	b.open("#/")
+	b.reads("The printer is fine")
+}
+
+func (b *browser) signIn(password string) {
+	b.t.Helper()
+	const field = chromedp.CSS("input[name=password]")
+	if !strings.Contains(b.text(), "No password yet") {
+		b.run(chromedp.Click(chromedp.CSS(`a[href="#/sign-in"]`)))
+	}
+	b.run(chromedp.WaitVisible(field), chromedp.SendKeys(field, password+"\n"))
+	b.reads("Print a file")
+}
+
+// press clicks on the button or link with a text.
+func (b *browser) press(text string) {
+	b.t.Helper()
+	b.run(chromedp.Click(fmt.Sprintf(`//main//*[self::button or self::a][starts-with(normalize-space(.), %q)]`, text)))
+}
+
+// drop drops a file on the page.
+func (b *browser) drop(name, content string) {
+	b.t.Helper()
+	b.run(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`{
+		const dataTransfer = new DataTransfer();
+		dataTransfer.items.add(new File([%q], %q, {type: "text/plain"}));
+		document.querySelector("[data-drop], form.submit").dispatchEvent(new DragEvent("drop", {dataTransfer, bubbles: true, cancelable: true}));
+	}`, content, name)))
+}
+
+// usable fails the test if the page has reported an error, if it is wider than the window, or if axe-core finds that
+// some people cannot use it.
+func (b *browser) usable(where string) {
+	b.t.Helper()
+	b.clean(where)
+	b.run(chromedp.Evaluate[chromedp.Void](axe(b)))
+	found, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](`axe.run().then((found) => JSON.stringify({
+		wide: document.documentElement.scrollWidth > innerWidth,
+		violations: found.violations.filter((v) => v.impact === "serious" || v.impact === "critical")
+			.map((v) => v.help + ": " + v.nodes.map((n) => n.html + " " + n.failureSummary).join("\n"))}))`, chromedp.EvalAwaitPromise))
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	var report struct {
+		Wide       bool
+		Violations []string
+	}
+	if err := json.Unmarshal([]byte(found), &report); err != nil {
+		b.t.Fatal(err)
+	}
+	if report.Wide {
+		b.t.Errorf("%s: the page is wider than the window", where)
+	}
+	for _, v := range report.Violations {
+		b.t.Errorf("%s: %s", where, v)
+	}
+}
+
+func axe(b *browser) string {
+	b.t.Helper()
+	f, err := os.Open("testdata/axe/axe.min.js.gz")
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	defer f.Close()
+	r, err := gzip.NewReader(f)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	script, err := io.ReadAll(r)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	return string(script)
+}

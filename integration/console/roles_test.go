@@ -1,0 +1,91 @@
+package console
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"printq/http/api"
+	"printq/integration/internal/harness"
+)
+
+// offers is what each role is offered: on every page, and on some. What the servers refuse is in
+// http/access/testdata/rights.txt.
+const offers = `
+submit: Printers, Jobs, Find a job, Print a file
+  #/printers/kitchen: Print a test page
+  #/print: Choose a file, Choose a file to print
+operate: Printers, Jobs, In doubt, Servers, Find a job
+  #/: Answer
+  #/jobs/1: Cancel, Answer
+  #/doubt: Yes, it is complete, No, missing or half printed, An earlier page is missing, too, Do not print the rest
+  #/printers/kitchen: Let it print, Takes new jobs
+admin: Printers, Jobs, Servers, People, Find a job
+  #/: Add a printer
+  #/printers/kitchen: Change: When a page is in doubt, Change: A job may wait, Change: Files are kept, Change: Jobs are listed, Used when none is named, Change: Name and place, Change: Prints on, Change: People can choose, Change: A job is taken, Change: Prints without a password, Remove this printer
+  #/servers: Let server N lead, Let server N lead, Add one: Another server, Replace it: A server is lost, Remove it: A server is not needed, Change: Who leads, Let them wait: After an update, Change the certificates: A machine was stolen
+  #/people: Give somebody a password, Change: Ana, Take back: Ana, Change: Ben, Take back: Ben, Change: Ben, Take back: Ben, Change: Ben, Take back: Ben
+audit: Printers, Jobs, Servers, Find a job
+  #/servers: Only what people did
+operate:kitchen: Printers, Jobs, In doubt, Servers, Find a job
+  #/printers/kitchen: Let it print, Takes new jobs
+admin:kitchen: Printers, Jobs, Servers, Find a job
+  #/printers/kitchen: Change: When a page is in doubt, Change: A job may wait, Change: Files are kept, Change: Jobs are listed, Used when none is named, Change: Name and place, Change: Prints on, Change: People can choose, Change: A job is taken, Change: Prints without a password, Remove this printer
+`
+
+// People are offered what their roles allow, and nothing else.
+func TestConsoleRoles(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 60*time.Second)
+	b := openBrowser(ctx, t)
+	h := openHospital(ctx, t)
+	h.furnish(ctx)
+	h.work(ctx)
+	home := "http://" + h.Members[0].Addr + "/console/#/?sign-in="
+	var got strings.Builder
+	for _, role := range []string{"submit", "operate", "admin", "audit", "operate:kitchen", "admin:kitchen"} {
+		made := new(api.AccessToken)
+		h.must(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: "Ben", Roles: []string{role}}, made)
+		b.run(chromedp.EmulateViewport(1280, 844), chromedp.Navigate("about:blank"), chromedp.Navigate(home+made.Token))
+		b.reads("Ready")
+		fmt.Fprintf(&got, "\n%s: %s", role, b.offered("header"))
+		for _, page := range [][2]string{ // and what is there last
+			{"#/", "[data-state=doubt]"}, {"#/jobs", "table"}, {"#/jobs/1", ".side"}, {"#/doubt", "h1"}, {"#/printers/kitchen", ".side"}, {"#/servers", "h1 + p"}, {"#/people", "h1"}, {"#/print", "h1"},
+		} {
+			b.open(page[0])
+			b.sees("main " + page[1])
+			if names := b.offered("main"); names != "" {
+				fmt.Fprintf(&got, "\n  %s: %s", page[0], names)
+			}
+		}
+	}
+	if got.String()+"\n" != offers {
+		t.Errorf("got: %s\nwant: %s", got.String(), offers)
+	}
+}
+
+// open goes to another page, and waits until the one before is gone.
+func (b *browser) open(page string) {
+	b.t.Helper()
+	b.run(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`new Promise((gone) => {
+		if (location.hash === %[1]q) return gone();
+		addEventListener("hashchange", () => requestAnimationFrame(() => setTimeout(gone)));
+		location.hash = %[1]q;
+	})`, page), chromedp.EvalAwaitPromise))
+}
+
+// offered returns the names of the links and buttons in a part of the page that somebody could press now.
+func (b *browser) offered(part string) string {
+	b.t.Helper()
+	names, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](fmt.Sprintf(`[...document.querySelectorAll("%[1]s :is(nav a, a.btn, main button, [role=switch])")]
+		.filter((e) => e.checkVisibility() && !e.disabled && e.ariaDisabled !== "true")
+		.map((e) => (e.ariaLabel ?? (e.querySelector("b") ?? e).innerText).split("\n")[0].trim().replace(/server \d/, "server N")).join(", ")`, part)))
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	return names
+}

@@ -1,0 +1,135 @@
+package console
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/network"
+	"github.com/chromedp/chromedp"
+
+	"printq/http/api"
+	"printq/integration/emulator"
+	"printq/integration/internal/harness"
+	"printq/integration/internal/press"
+)
+
+// atConsole opens the console of a hospital with two printers: one for payslips, and a tray in the kitchen.
+func atConsole(t *testing.T) (context.Context, *browser, *hospital) {
+	t.Helper()
+	ctx := harness.Within(t, 90*time.Second)
+	b := openBrowser(ctx, t)
+	h := openHospital(ctx, t)
+	h.add(ctx, "payslips", "Payslips", "Finance", socketOf(t, h.payslips, "?pjl=off"))
+	h.add(ctx, "kitchen", "Kitchen", "Basement", "tray:"+filepath.ToSlash(filepath.Join(h.Dir, "tray-kitchen")))
+	b.run(chromedp.Navigate("http://" + h.Members[0].Addr))
+	b.signIn(h.password)
+	return ctx, b, h
+}
+
+// Whoever sends a document that cannot be printed reads why, and what to do.
+func TestConsoleFailure(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	h.add(ctx, "laser", "Laser", "Finance", socketOf(t, emulator.NewJetDirect(emulator.Options{}), "?speaks=pcl"))
+	id := h.submitAs(ctx, "laser", "Menu", "Ana", []byte("%PDF-1.7\nand nothing else"))
+	b.open("#/jobs")
+	b.reads("could not be printed")
+	b.open(fmt.Sprintf("#/jobs/%d", id))
+	b.reads("The document is damaged: open it in another program")
+	b.usable("a job that failed")
+}
+
+// strandCheques returns a job whose printer has died after some pages.
+func (h *hospital) strandCheques(ctx context.Context) uint64 {
+	h.T.Helper()
+	laser := emulator.NewJetDirect(press.Small(emulator.Options{}, time.Millisecond))
+	h.add(ctx, "laser", "Laser", "Finance", socketOf(h.T, laser, "?pjl=on"))
+	laser.DuringPage(4, laser.PaperOut)
+	id := h.submitAs(ctx, "laser", "Cheques", "Ana", cheques(20).Text())
+	harness.Until(ctx, h.T, "the job has stopped halfway", func() bool { j := h.job(ctx, id); return j.Printed > 1 && j.State == "stopped" })
+	laser.PowerOff()
+	return id
+}
+
+// Whoever moves several jobs reads which of them still waits for its printer.
+func TestConsoleMoveSeveral(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	jobs := []uint64{h.strandCheques(ctx), h.submitAs(ctx, "laser", "Letter", "Ana", letter(1))}
+	b.open("#/jobs")
+	for _, id := range jobs {
+		b.tabTo(fmt.Sprintf("Select job %d", id))
+		b.run(chromedp.KeyEvent(" "))
+	}
+	b.reads("2 selected")
+	b.run(chromedp.KeyEvent("m"))
+	b.reads("Those that have begun print from their first page again")
+	b.choose("Move them")
+	b.reads("Two jobs are moved, but Cheques only when the printer has said what came out")
+}
+
+// A job can leave a printer that has died in the middle of it.
+func TestConsoleDeadPrinter(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	id := h.strandCheques(ctx)
+	h.must(ctx, http.MethodPost, "/v1/printers/kitchen/pause", api.Cause{}, nil)
+	b.open(fmt.Sprintf("#/jobs/%d", id))
+	b.reads("does not answer")
+	b.choose("Move")
+	b.sees("dialog[open]")
+	b.choose("Move it")
+	b.reads("Cheques moves to Kitchen when Laser has said what came out")
+	b.choose("Do not wait")
+	b.reads("Pages may come out twice")
+	b.choose("Move it now")
+	b.reads("Cheques prints on Kitchen")
+	b.reads("It waits for its turn")
+	b.sees(".story > :last-child .pages > :nth-child(20 of [data-state=waiting])") // all pages are still to come
+	h.must(ctx, http.MethodPost, "/v1/printers/kitchen/resume", api.Cause{}, nil)
+	b.reads("Pages 1 to 20 printed")
+	b.usable("a job that was moved")
+}
+
+// An open page asks again when the same job is in doubt a second time.
+func TestConsoleDoubtTwice(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	b.open("#/doubt")
+	b.reads("Nothing is in doubt")
+	h.payslips.PaperOut()
+	h.submitAs(ctx, "payslips", "Cheques", "Ana", cheques(20).Text())
+	for range 2 {
+		harness.Until(ctx, t, "the printer has a part of a page", func() bool { return h.payslips.Buffered() > 0 })
+		h.payslips.PowerOff()
+		if err := h.payslips.PowerOn(); err != nil {
+			t.Fatal(err)
+		}
+		b.reads("Look at the paper")
+		b.choose("No, missing or half printed")
+		b.reads("There is no other question")
+	}
+}
+
+// A page whose server dies before the other pages have come shows the way to another server.
+func TestConsoleHalfLoaded(t *testing.T) {
+	t.Parallel()
+	_, b, h := atConsole(t)
+	b.run(chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		lost := &network.BlockPattern{URLPattern: "http://" + h.Members[0].Addr + "/console/pages.js", Block: true}
+		_, err := cdp.Call(ctx, t, network.SetBlockedURLs, network.SetBlockedURLsParams{URLPatterns: []*network.BlockPattern{lost}})
+		return err
+	}), chromedp.Reload())
+	b.reads("printers are fine")
+	b.open("#/print")
+	b.reads("This page did not load")
+	h.Kill(h.Members[0])
+	b.reads("This page goes on with server")
+	b.press("Load it again")
+	b.reads("Drop a file here")
+}

@@ -1,0 +1,71 @@
+package harness
+
+import (
+	"crypto/rand"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"testing"
+)
+
+// exe is the program under test. Main builds it.
+var exe string
+
+// Program returns the path of the printq binary under test.
+func Program() string { return exe }
+
+// secretVariable holds the secret of all clusters.
+const secretVariable = "PRINTQ_SECRET"
+
+// Main builds printq, runs the tests of a package, and returns the exit code.
+func Main(m *testing.M) int {
+	dir, err := os.MkdirTemp("", "printq-integration-*")
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1
+	}
+	defer os.RemoveAll(dir)
+	_ = os.Setenv(secretVariable, rand.Text()) // so that no member reads or writes the user's own
+	runMoreAtOnce()
+	exe = filepath.Join(dir, "printq")
+	if runtime.GOOS == "windows" {
+		exe += ".exe"
+	}
+	if out, err := exec.Command("go", "build", "-o", exe, "printq/cmd/printq").CombinedOutput(); err != nil {
+		fmt.Fprintf(os.Stderr, "build printq: %v\n%s", err, out)
+		return 1
+	}
+	return m.Run()
+}
+
+// Long reports whether PRINTQ_LONG=1 asks for the full size of tests, however long they take.
+func Long() bool { return os.Getenv("PRINTQ_LONG") == "1" }
+
+// NotShort skips the test with -short, and says why.
+func NotShort(t *testing.T, why string) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("left out with -short: " + why)
+	}
+}
+
+// OnlyLong skips the test without PRINTQ_LONG=1, and says why.
+func OnlyLong(t *testing.T, why string) {
+	t.Helper()
+	if !Long() {
+		t.Skip("left out without PRINTQ_LONG=1: " + why)
+	}
+}
+
+// runMoreAtOnce raises the number of parallel tests unless -parallel is set, because clusters mostly wait.
+func runMoreAtOnce() {
+	flag.Parse()
+	set := false
+	flag.Visit(func(f *flag.Flag) { set = set || f.Name == "test.parallel" })
+	if !set {
+		_ = flag.Set("test.parallel", fmt.Sprint(max(4, runtime.GOMAXPROCS(0)))) // a valid number
+	}
+}

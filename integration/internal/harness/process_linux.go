@@ -1,0 +1,32 @@
+package harness
+
+import (
+	"fmt"
+	"os/exec"
+	"syscall"
+)
+
+// KillWithParent has Linux kill the command when the thread that starts it ends. Start it with a Launcher.
+func KillWithParent(cmd *exec.Cmd) {
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+}
+
+// Mount mounts a file system for the launcher's processes only.
+func (n Launcher) Mount(source, target, kind string, flags uintptr, data string) error {
+	return n.Do(func() error {
+		if err := syscall.Unshare(syscall.CLONE_NEWNS); err != nil {
+			return fmt.Errorf("unshare: %w", err)
+		}
+		if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
+			return fmt.Errorf("make mounts private: %w", err)
+		}
+		return syscall.Mount(source, target, kind, flags, data)
+	})
+}
+
+// Do runs fn in the launcher's thread.
+func (n Launcher) Do(fn func() error) error {
+	done := make(chan error, 1)
+	n <- func() { done <- fn() }
+	return <-done
+}

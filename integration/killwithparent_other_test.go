@@ -1,8 +1,0 @@
-//go:build !linux
-
-package integration
-
-import "os/exec"
-
-// killWithParent does nothing: here processes end only with their standard input.
-func killWithParent(*exec.Cmd) {}
