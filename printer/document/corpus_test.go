@@ -8,16 +8,15 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"printq/integration/outside"
 )
 
 // TestPDFCorpus counts the pages of damaged and unusual PDFs. testdata/pdf-pages.txt has the number that pdfinfo
 // (poppler 22.12) reports for each, or "?" if it cannot open the file. Every count must be that number, or 0: not
 // known.
 func TestPDFCorpus(t *testing.T) {
-	corpus := filepath.Join("..", "..", "..", "shared", "corpus", "pdf")
-	if _, err := os.Stat(corpus); err != nil {
-		t.Skipf("the corpus is kept outside of the repository: %v", err)
-	}
+	corpus := outside.Path(t, "pdfs")
 	counts, err := os.Open(filepath.Join("testdata", "pdf-pages.txt"))
 	if err != nil {
 		t.Fatal(err)

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/integration/outside"
 	"printq/printer/render"
 	"printq/printer/render/failure"
 	"printq/printer/render/rendertest"
@@ -27,10 +28,7 @@ import (
 // For pictures that differ, testdata/unlike-poppler.txt has what a language model saw in both: which program is wrong, or that
 // neither can be read for want of a font, or that the two are the same but for colours, thin lines and frames around links.
 func TestCorpus(t *testing.T) {
-	corpus := filepath.Join("..", "..", "..", "shared", "corpus", "pdf")
-	if _, err := os.Stat(corpus); err != nil {
-		t.Skipf("the corpus is kept outside of the repository: %v", err)
-	}
+	corpus := outside.Path(t, "pdfs")
 	files, err := filepath.Glob(filepath.Join(corpus, "*.pdf"))
 	if err != nil || len(files) == 0 {
 		t.Fatal(files, err)
