@@ -81,7 +81,7 @@ func TestCUPSOneName(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := c.Launcher.Mount(file, "/etc/hosts", "", syscall.MS_BIND, ""); err != nil {
-		t.Skipf("a name cannot be given to the members here, which takes root: %v", err)
+		harness.Missing(t, "PRINTQ_NETWORK", "a name cannot be given to the members here, which takes root: "+err.Error())
 	}
 	c.Start(c.Members...)
 	c.Ready(ctx, c.Members...)

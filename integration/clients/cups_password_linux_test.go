@@ -16,7 +16,7 @@ import (
 func TestCUPSPassword(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("script"); err != nil {
-		t.Skip("script is not installed: nothing can type a password")
+		harness.Missing(t, "PRINTQ_CUPS", "script is not installed: nothing can type a password")
 	}
 	if _, ok := harness.LookPath("cupsdisable"); !ok {
 		harness.CUPSMissing(t, "cupsdisable")

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -22,26 +23,25 @@ import (
 type browser struct {
 	t   *testing.T
 	ctx context.Context
+	axe string // the source of axe-core
 
 	mu       sync.Mutex
 	mistakes []string // what the page wrote to its console as an error; guarded by mu
 }
 
-// openBrowser starts Chromium. Without one it skips the test, or fails it if PRINTQ_BROWSER=required.
+// openBrowser starts Chromium. It skips the test if Chromium or axe-core is missing.
 func openBrowser(ctx context.Context, t *testing.T) *browser {
 	t.Helper()
 	harness.NotShort(t, "it drives a browser")
 	path, err := exec.LookPath("chromium")
 	if err != nil {
-		if os.Getenv("PRINTQ_BROWSER") == "required" {
-			t.Fatal(err)
-		}
-		t.Skip("chromium is not installed (Debian: apt-get install chromium)")
+		harness.Missing(t, "PRINTQ_BROWSER", "chromium is not installed (Debian: apt-get install chromium)")
 	}
+	axe := readAxe(t)
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.NoSandbox, chromedp.Flag("force-prefers-reduced-motion", true))
 	ctx, endProcess := chromedp.NewExecAllocator(ctx, options...)
 	ctx, endTab := chromedp.NewContext(ctx)
-	b := &browser{t: t, ctx: ctx}
+	b := &browser{t: t, ctx: ctx, axe: axe}
 	var listeners sync.WaitGroup
 	t.Cleanup(func() { endTab(); endProcess(); listeners.Wait() })
 	b.run(
@@ -141,4 +141,16 @@ func (b *browser) clean(where string) {
 		b.t.Errorf("%s: the console says: %s", where, mistake)
 	}
 	b.mistakes = nil
+}
+
+// readAxe returns the source of axe-core, which it finds through NODE_PATH.
+func readAxe(t *testing.T) string {
+	t.Helper()
+	for _, dir := range filepath.SplitList(os.Getenv("NODE_PATH")) {
+		if script, err := os.ReadFile(filepath.Join(dir, "axe-core", "axe.min.js")); err == nil {
+			return string(script)
+		}
+	}
+	harness.Missing(t, "PRINTQ_BROWSER", "axe-core is not in NODE_PATH (see docs/testing.md)")
+	return ""
 }

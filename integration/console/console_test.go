@@ -1,11 +1,8 @@
 package console
 
 import (
-	"compress/gzip"
 	"encoding/json"
 	"fmt"
-	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -160,7 +157,7 @@ func (b *browser) drop(name, content string) {
 func (b *browser) usable(where string) {
 	b.t.Helper()
 	b.clean(where)
-	b.run(chromedp.Evaluate[chromedp.Void](axe(b)))
+	b.run(chromedp.Evaluate[chromedp.Void](b.axe))
 	found, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](`axe.run().then((found) => JSON.stringify({
 		wide: document.documentElement.scrollWidth > innerWidth,
 		violations: found.violations.filter((v) => v.impact === "serious" || v.impact === "critical")
@@ -181,22 +178,4 @@ func (b *browser) usable(where string) {
 	for _, v := range report.Violations {
 		b.t.Errorf("%s: %s", where, v)
 	}
-}
-
-func axe(b *browser) string {
-	b.t.Helper()
-	f, err := os.Open("testdata/axe/axe.min.js.gz")
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	defer f.Close()
-	r, err := gzip.NewReader(f)
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	script, err := io.ReadAll(r)
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	return string(script)
 }

@@ -19,7 +19,7 @@ func TestConsoleTabs(t *testing.T) {
 	for range 7 {
 		tab, end := chromedp.NewContext(b.ctx)
 		defer end()
-		pages = append(pages, &browser{t: t, ctx: tab})
+		pages = append(pages, &browser{t: t, ctx: tab, axe: b.axe})
 	}
 	for _, page := range pages {
 		page.run(chromedp.Navigate("http://" + h.Members[0].Addr + "/console/#/?sign-in=" + h.password))

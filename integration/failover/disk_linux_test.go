@@ -32,7 +32,7 @@ func mountSmallDisk(t *testing.T, n harness.Launcher, dir string, bytes int) *sm
 	}
 	d := &smallDisk{t, n, dir}
 	if err := n.Mount("printq", dir, "tmpfs", 0, fmt.Sprintf("size=%d", bytes)); err != nil {
-		t.Skipf("a small disk cannot be mounted here, which takes root: %v", err)
+		harness.Missing(t, "PRINTQ_NETWORK", "a small disk cannot be mounted here, which takes root: "+err.Error())
 	}
 	return d
 }

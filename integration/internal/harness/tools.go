@@ -11,13 +11,19 @@ import (
 	"testing"
 )
 
+// Missing skips a test that cannot run on this machine, or fails it if the environment variable is "required".
+func Missing(t *testing.T, variable, why string) {
+	t.Helper()
+	if os.Getenv(variable) == "required" {
+		t.Fatal(why)
+	}
+	t.Skip(why)
+}
+
 // CUPSMissing skips the test because a part of CUPS is not installed, or fails it if PRINTQ_CUPS=required.
 func CUPSMissing(t *testing.T, what string) {
 	t.Helper()
-	if os.Getenv("PRINTQ_CUPS") == "required" {
-		t.Fatalf("%s is not installed (Debian: cups-daemon, cups-client, cups-filters)", what)
-	}
-	t.Skipf("%s is not installed (Debian: cups-daemon, cups-client, cups-filters)", what)
+	Missing(t, "PRINTQ_CUPS", what+" is not installed (Debian: cups-daemon, cups-client, cups-filters)")
 }
 
 // LookPath finds a program, also in /usr/sbin.
