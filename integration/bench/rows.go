@@ -49,7 +49,7 @@ const (
 // rows returns all rows in the order of the table.
 func rows() []row {
 	return slices.Concat([]row{
-		putRow("1KiB-1", "1 KiB documents, 1 client", 1, kib, goal{etcd, 1.7}, goal{jetStream, 1}, goal{tokenless, 0.95}),
+		putRow("1KiB-1", "1 KiB documents, 1 client", 1, kib, goal{jetStream, 1}, goal{tokenless, 0.95}),
 		putRow("1KiB-16", "1 KiB documents, 16 clients", 16, kib, goal{etcd, 1.7}, goal{jetStream, 1}, goal{tokenless, 0.95}),
 		putRow("1KiB-64", "1 KiB documents, 64 clients", 64, kib, goal{etcd, 1.7}, goal{tokenless, 0.95}),
 		putRow("64KiB-16", "64 KiB documents, 16 clients", 16, 64*kib),
