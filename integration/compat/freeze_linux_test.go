@@ -1,0 +1,187 @@
+package compat
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/json"
+	"flag"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/OpenPrinting/goipp"
+
+	"printq/http/api"
+)
+
+var freeze = flag.String("freeze", "", "let the release with this `name` write testdata/NAME.zip")
+
+// TestFreeze writes the data that TestFrozenData opens.
+func TestFreeze(t *testing.T) {
+	if *freeze == "" {
+		t.Skip("runs only with -freeze")
+	}
+	i := slices.IndexFunc(releases, func(r release) bool { return r.name == *freeze })
+	if i < 0 {
+		t.Fatalf("-freeze: %q is not in releases", *freeze)
+	}
+	target, err := filepath.Abs(filepath.Join("testdata", *freeze+".zip"))
+	check(t, err)
+	source, dir := releases[i].checkout(t), t.TempDir()
+	advanceClock(t, source)
+	writeFile(t, filepath.Join(dir, "head-secret"), "secret-of-the-head\n")
+	writeFile(t, filepath.Join(dir, "device-secrets"), "head://"+headAddr+" secret-of-the-head\n")
+	s := startSite(t, compile(t, source).program, dir)
+
+	r := &record{Jobs: map[string]uint64{}}
+	s.makeRestingJobs(r.Jobs)
+	r.Token = s.call(http.MethodPost, "/v1/tokens", api.NewToken{Name: "ward", Roles: []string{"submit:office"}})["token"].(string)
+	s.makeDoubt(r.Jobs)
+	stop(s.ctx, s.Cluster, s.member) // so that these jobs are in the state file, and the next ones in the write-ahead log
+	s.Start(s.member)
+	s.Ready(s.ctx, s.member)
+	r.Answers = s.answers(r.Jobs)
+	s.makeJobAtHead(r.Jobs)
+	s.makeJobsAtTrays(r.Jobs)
+	r.Log = s.log()
+	s.Kill(s.member)
+	if s.tray("slow") == text("half in the tray") {
+		t.Fatal("the tray finished its job before the member was killed: try again")
+	}
+
+	encoded, err := json.MarshalIndent(r, "", "\t")
+	check(t, err)
+	writeFile(t, recordFile, string(encoded))
+	writeFile(t, target, pack(t))
+}
+
+// advanceClock makes a release stamp its entries 70 years ahead, so that no job, document or key expires in later tests.
+func advanceClock(t *testing.T, source string) {
+	const now, later = "Wall: t.Round(0)", "Wall: t.Round(0).AddDate(70, 0, 0)"
+	path := filepath.Join(source, "node", "loop.go")
+	code := string(readFile(t, path))
+	if strings.Count(code, now) != 1 {
+		t.Fatalf("%s does not read the clock with %q", path, now)
+	}
+	writeFile(t, path, strings.Replace(code, now, later, 1))
+}
+
+func (s *site) makeRestingJobs(jobs map[string]uint64) {
+	s.setDevice("office", "tray:"+here+"office")
+	jobs["completed"] = s.await(s.submit("office", "completed"), "completed").ID
+	s.Post(s.ctx, "/v1/printers/office/pause")
+	jobs["aborted"] = s.await(s.submit("office", "aborted", "ttl=1s"), "aborted").ID
+	jobs["canceled"] = s.submit("office", "canceled")
+	s.Post(s.ctx, jobPath(jobs["canceled"])+"/cancel")
+	jobs["held"] = s.await(s.submit("office", "held", "hold=true"), "held").ID
+	jobs["pending"] = s.await(s.submit("office", "pending"), "pending").ID
+	jobs["urgent"] = s.submit("office", "urgent", "priority=90", "copies=2")
+	jobs["incoming"] = s.ipp(goipp.OpCreateJob, "")
+}
+
+// answers returns the jobs and their printers' settings, without sentences for people.
+func (s *site) answers(jobs map[string]uint64) map[string]any {
+	answers := map[string]any{}
+	for _, id := range jobs {
+		job := s.call(http.MethodGet, jobPath(id), nil)
+		delete(job, "waits")
+		if doubt, ok := job["in_doubt"].(map[string]any); ok {
+			delete(doubt, "why")
+		}
+		path := "/v1/printers/" + job["printer"].(string)
+		var settings api.PrinterSettings
+		check(s.T, s.Call(s.ctx, http.MethodGet, path, nil, &settings))
+		answers[jobPath(id)], answers[path] = job, settings
+	}
+	return answers
+}
+
+// makeDoubt disconnects a blind printer during page 2.
+func (s *site) makeDoubt(jobs map[string]uint64) {
+	port, first := s.pipe("labels"), pages("in doubt")[0]
+	s.setDevice("labels", "file:"+here+"labels")
+	id := s.submit("labels", "in doubt")
+	_, err := io.CopyN(io.Discard, port, int64(len(first))+1)
+	check(s.T, err)
+	check(s.T, os.Remove("labels"))
+	writeFile(s.T, "labels", first)
+	check(s.T, port.Close())
+	if job := s.await(id, "held"); job.InDoubt == nil {
+		s.T.Fatalf("the job is not in doubt: %+v", job)
+	}
+	jobs["in doubt"] = id
+}
+
+// makeJobAtHead kills the head during page 3. Only its store knows that this page was begun.
+func (s *site) makeJobAtHead(jobs map[string]uint64) {
+	port, out := s.pipe("till"), strings.Join(pages("half at the head")[:2], "")
+	s.setDevice("till", "head://"+headAddr)
+	id := s.submit("till", "half at the head")
+	_, err := io.CopyN(io.Discard, port, int64(len(out))+1)
+	check(s.T, err)
+	s.head.Kill()
+	l, err := net.Listen("tcp", headAddr) // the member keeps dialing it
+	check(s.T, err)
+	s.T.Cleanup(func() { l.Close() })
+	jobs["half at the head"] = s.await(id, "stopped").ID
+	check(s.T, os.Remove("till"))
+	writeFile(s.T, "till", out)
+}
+
+// makeJobsAtTrays leaves one job stopping, and one printing.
+func (s *site) makeJobsAtTrays(jobs map[string]uint64) {
+	s.setDevice("stuck", "tray:"+here+"stuck?delay=1h")
+	jobs["stopping"] = s.await(s.submit("stuck", "stopping"), "processing").ID
+	s.setDevice("slow", "tray:"+here+"slow?delay=50ms")
+	s.call(http.MethodPost, jobPath(jobs["stopping"])+"/move", api.Move{Printer: "office"})
+	jobs["half in the tray"] = s.submit("slow", "half in the tray")
+	_, err := s.Out(s.ctx, jobs["half in the tray"], 3)
+	check(s.T, err)
+	if job := s.call(http.MethodGet, jobPath(jobs["stopping"]), nil); job["stopping"] != "move" {
+		s.T.Fatalf("the job is not stopping: %v", job)
+	}
+}
+
+// pipe makes a FIFO that stands for a printer's port.
+func (s *site) pipe(name string) *os.File {
+	check(s.T, syscall.Mkfifo(name, 0o600))
+	port, err := os.OpenFile(name, os.O_RDWR, 0)
+	check(s.T, err)
+	s.T.Cleanup(func() { port.Close() })
+	deadline, _ := s.ctx.Deadline()
+	check(s.T, port.SetReadDeadline(deadline))
+	return port
+}
+
+// pack returns a ZIP archive of the regular files in the working directory, which must not depend on its location.
+func pack(t *testing.T) string {
+	var archive bytes.Buffer
+	w := zip.NewWriter(&archive)
+	check(t, filepath.WalkDir(".", func(path string, entry os.DirEntry, err error) error {
+		if err != nil || !entry.Type().IsRegular() {
+			return err
+		}
+		data := readFile(t, path)
+		if bytes.Contains(data, []byte(t.Name())) { // as all temporary folders do
+			t.Fatalf("%s names a temporary folder", path)
+		}
+		file, err := w.Create(path)
+		if err == nil {
+			_, err = file.Write(data)
+		}
+		return err
+	}))
+	check(t, w.Close())
+	return archive.String()
+}
+
+func writeFile(t *testing.T, path, content string) {
+	t.Helper()
+	check(t, os.WriteFile(path, []byte(content), 0o600))
+}

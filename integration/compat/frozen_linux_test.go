@@ -1,0 +1,115 @@
+package compat
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/OpenPrinting/goipp"
+
+	"printq/http/api"
+	"printq/integration/internal/harness"
+	"printq/queue"
+)
+
+// TestFrozenData runs the current binary on the data directory, trays and head store that each release left behind when
+// it was killed. TestFreeze shows how the jobs got into their states.
+func TestFrozenData(t *testing.T) {
+	for _, release := range releases {
+		t.Run(release.name, func(t *testing.T) {
+			s := startSite(t, harness.Program(), unzip(t, readFile(t, "testdata", release.name+".zip")))
+			var r record
+			check(t, json.Unmarshal(readFile(t, recordFile), &r))
+			harness.Until(s.ctx, t, "the cluster version is current", func() bool {
+				status := s.member.Status(s.ctx)
+				return status != nil && status.Version == queue.Version
+			})
+			s.checkRemembered(r)
+			s.finishInterruptedJobs(r.Jobs)
+			s.finishRestingJobs(r.Jobs)
+			if log := s.log(); len(log) < len(r.Log) || !slices.Equal(log[:len(r.Log)], r.Log) {
+				t.Errorf("the log does not begin with the lines in %s:\n%s", recordFile, strings.Join(log, "\n"))
+			}
+		})
+	}
+}
+
+// checkRemembered checks jobs, printer settings, idempotency keys and the access token.
+func (s *site) checkRemembered(r record) {
+	for path, answer := range r.Answers {
+		wantKept(s.T, leaves(path, answer), leaves(path, s.call(http.MethodGet, path, nil)))
+	}
+	for _, name := range []string{"completed", "canceled", "pending"} {
+		if id := s.submit("office", name); id != r.Jobs[name] {
+			s.T.Errorf("the key of job %d (%s) made job %d", r.Jobs[name], name, id)
+		}
+	}
+	s.T.Setenv("PRINTQ_TOKEN", r.Token)
+	if out := harness.Command(s.ctx, s.T, "whoami", "--server", s.member.Addr); !strings.Contains(out.Stdout, "submit:office") {
+		s.T.Errorf("the access token has lost its role: %+v", out)
+	}
+}
+
+func (s *site) finishInterruptedJobs(jobs map[string]uint64) {
+	s.await(jobs["half in the tray"], "completed")
+	s.wantPaper(s.tray("slow"), "half in the tray")
+
+	s.resolve(jobs["in doubt"], 2)
+	s.wantPaper(string(readFile(s.T, "labels")), "in doubt")
+	s.resolve(jobs["half at the head"], 3)
+	s.wantPaper(string(readFile(s.T, "till")), "half at the head")
+
+	s.await(jobs["stopping"], "pending")
+	s.wantPaper(s.tray("stuck"))
+}
+
+// resolve expects a job to be in doubt from a page on, and lets it finish from there.
+func (s *site) resolve(id uint64, page uint32) {
+	s.T.Helper()
+	if job := s.await(id, "held"); job.InDoubt == nil || job.InDoubt.From != page {
+		s.T.Fatalf("job %d is held (%s) with doubt %+v, want page %d in doubt", id, job.Reason, job.InDoubt, page)
+	}
+	s.call(http.MethodPost, jobPath(id)+"/resolve", api.Resolve{Printed: new(page - 1)})
+	s.await(id, "completed")
+}
+
+func (s *site) finishRestingJobs(jobs map[string]uint64) {
+	s.wantPaper(s.tray("office"), "completed")
+	s.Post(s.ctx, "/v1/printers/office/resume")
+	s.await(jobs["stopping"], "completed")
+	s.Post(s.ctx, jobPath(jobs["held"])+"/release")
+	s.ipp(goipp.OpSendDocument, text("incoming"),
+		goipp.MakeAttribute("job-id", goipp.TagInteger, goipp.Integer(jobs["incoming"])),
+		goipp.MakeAttribute("last-document", goipp.TagBoolean, goipp.Boolean(true)))
+	s.Post(s.ctx, jobPath(jobs["completed"])+"/reprint")
+	s.await(s.submit("office", "new"), "completed")
+	s.wantPaper(s.tray("office"), "completed", "urgent", "urgent", "pending", "stopping", "held", "incoming", "completed", "new")
+}
+
+// wantPaper checks that paper is exactly the documents with these names.
+func (s *site) wantPaper(paper string, names ...string) {
+	s.T.Helper()
+	if paper != text(names...) {
+		s.T.Errorf("want the documents %q, got pages that begin with %.30q", names, strings.Split(paper, "\f"))
+	}
+}
+
+// leaves lists the values in decoded JSON with their paths.
+func leaves(path string, v any) (facts []string) {
+	switch v := v.(type) {
+	case map[string]any:
+		for key, child := range v {
+			facts = append(facts, leaves(path+" "+key, child)...)
+		}
+	case []any:
+		for i, child := range v {
+			facts = append(facts, leaves(fmt.Sprint(path, " ", i), child)...)
+		}
+	default:
+		return []string{fmt.Sprintf("%s = %#v", path, v)}
+	}
+	return facts
+}

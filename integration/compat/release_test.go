@@ -1,0 +1,117 @@
+package compat
+
+import (
+	"archive/zip"
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"printq/integration/internal/harness"
+)
+
+// A release is a commit that users run.
+type release struct{ name, commit string }
+
+var releases = []release{
+	{"07a762b", "07a762bba9555a09861728c1a846687469bd13c1"},
+}
+
+// root is the folder of the current source.
+const root = "../.."
+
+func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }
+
+// A build is a source tree and the binary that was built from it.
+type build struct{ source, program string }
+
+// TestReleases builds each release from the git history, and compares it with the current code.
+func TestReleases(t *testing.T) {
+	harness.NotShort(t, "it builds the releases")
+	current := build{root, harness.Program()}
+	for _, r := range releases {
+		t.Run(r.name, func(t *testing.T) {
+			old := compile(t, r.checkout(t))
+			t.Run("commands", func(t *testing.T) { wantKept(t, commands(t, old), commands(t, current)) })
+			t.Run("openapi", func(t *testing.T) { wantKept(t, operations(t, old), operations(t, current)) })
+			t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
+			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old) })
+			t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
+		})
+	}
+}
+
+// checkout returns a temporary folder with the source of the release.
+func (r release) checkout(t *testing.T) string {
+	t.Helper()
+	archive, err := run(t, root, "git", "archive", "--format=zip", "-0", r.commit)
+	if err != nil {
+		missing(t, "a git history with release "+r.name+" (git fetch --unshallow)", err)
+	}
+	return unzip(t, []byte(archive))
+}
+
+func compile(t *testing.T, source string) build {
+	t.Helper()
+	if _, err := run(t, source, "go", "list", "-buildvcs=false", "-deps", "./cmd/printq"); err != nil {
+		missing(t, "the modules that the release depends on", err)
+	}
+	program := filepath.Join(t.TempDir(), filepath.Base(harness.Program()))
+	mustRun(t, source, "go", "build", "-buildvcs=false", "-o", program, "./cmd/printq")
+	return build{source, program}
+}
+
+// missing skips a test that lacks something, but fails it in CI.
+func missing(t *testing.T, what string, err error) {
+	t.Helper()
+	if os.Getenv("CI") == "true" {
+		t.Fatalf("CI needs %s: %v", what, err)
+	}
+	t.Skipf("needs %s: %v", what, err)
+}
+
+// run runs a program in dir, and returns its standard output.
+func run(t *testing.T, dir, program string, args ...string) (string, error) {
+	var stderr bytes.Buffer
+	cmd := exec.CommandContext(t.Context(), program, args...)
+	cmd.Dir, cmd.Stderr = dir, &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("%s %s: %w\n%s", program, strings.Join(args, " "), err, &stderr)
+	}
+	return string(out), nil
+}
+
+func mustRun(t *testing.T, dir, program string, args ...string) string {
+	t.Helper()
+	out, err := run(t, dir, program, args...)
+	check(t, err)
+	return out
+}
+
+// unzip extracts an archive into a temporary folder.
+func unzip(t *testing.T, archive []byte) (dir string) {
+	t.Helper()
+	files, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+	check(t, err)
+	dir = t.TempDir()
+	check(t, os.CopyFS(dir, files))
+	return dir
+}
+
+func readFile(t *testing.T, path ...string) []byte {
+	t.Helper()
+	data, err := os.ReadFile(filepath.Join(path...))
+	check(t, err)
+	return data
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

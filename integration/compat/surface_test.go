@@ -1,0 +1,152 @@
+package compat
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// wantKept checks that every old fact is among the current ones. It does not list the details of a missing fact.
+func wantKept(t *testing.T, old, current []string) {
+	t.Helper()
+	if len(old) == 0 {
+		t.Fatal("found nothing to compare")
+	}
+	slices.Sort(old)
+	slices.Sort(current)
+	var reported string
+	for _, fact := range slices.Compact(old) {
+		if _, found := slices.BinarySearch(current, fact); !found && !strings.HasPrefix(fact, reported+" ") {
+			reported = fact
+			t.Errorf("removed or changed: %s", fact)
+		}
+	}
+}
+
+// The parts of a help text below its usage line.
+var (
+	commandLine = regexp.MustCompile(`(?m)^  ([a-z][a-z-]*) +[A-Z]`)
+	flagLine    = regexp.MustCompile(`(?m)^  (?:(-\w), |    )(--[\w-]+)( \S+)?`)
+)
+
+// commands lists a command, its flags and its subcommands, as their help shows them.
+func commands(t *testing.T, b build, path ...string) []string {
+	name := strings.Join(append([]string{"printq"}, path...), " ")
+	_, usage, _ := strings.Cut(mustRun(t, "", b.program, slices.Concat(path, []string{"--help"})...), "Usage:")
+	facts := []string{name}
+	for _, m := range flagLine.FindAllStringSubmatch(usage, -1) {
+		short, long, value := m[1], m[2], m[3]
+		if short != "" {
+			facts = append(facts, name+" "+short+" for "+long)
+		}
+		if value != "" {
+			facts = append(facts, name+" "+long+"=VALUE")
+		}
+		if value == "" || strings.Contains(value, "[=") {
+			facts = append(facts, name+" "+long)
+		}
+	}
+	if strings.Contains(usage, name+" [command]") {
+		for _, m := range commandLine.FindAllStringSubmatch(usage, -1) {
+			facts = append(facts, commands(t, b, slices.Concat(path, m[1:])...)...)
+		}
+	}
+	return facts
+}
+
+// operations lists the routes in openapi.json with their parameters, statuses, headers, fields, types and enum values.
+// The tests of package http check that the server does what this file says.
+func operations(t *testing.T, b build) []string {
+	var d openAPI
+	check(t, json.Unmarshal(readFile(t, b.source, "http", "openapi.json"), &d))
+	return d.facts("paths", d["paths"], nil)
+}
+
+type openAPI map[string]any
+
+// facts flattens v, without its prose. It follows references, except those that it is already within.
+func (d openAPI) facts(path string, v any, within []string) []string {
+	facts := []string{path}
+	switch v := v.(type) {
+	case map[string]any:
+		for key, child := range v {
+			text, isText := child.(string)
+			switch {
+			case key == "example", key == "examples", isText && (key == "description" || key == "summary"):
+			case key != "$ref":
+				facts = append(facts, d.facts(path+" "+key, child, within)...)
+			case !slices.Contains(within, text):
+				facts = append(facts, d.facts(path, d.resolve(text), append(within, text))...)
+			}
+		}
+		if name, isParameter := v["name"].(string); isParameter {
+			for i := range facts {
+				facts[i] += " (" + name + ")"
+			}
+		}
+	case []any:
+		for _, child := range v {
+			facts = append(facts, d.facts(path, child, within)...)
+		}
+	default:
+		return []string{fmt.Sprint(path, " ", v)}
+	}
+	return facts
+}
+
+func (d openAPI) resolve(ref string) map[string]any {
+	for key := range strings.SplitSeq(strings.TrimPrefix(ref, "#/"), "/") {
+		d, _ = d[key].(map[string]any)
+	}
+	return d
+}
+
+// jsonFields lists the JSON names in the exported types of the API and of the print head's protocol. apidiff ignores tags.
+func jsonFields(t *testing.T, b build) (facts []string) {
+	const format = `{{range .GoFiles}}{{$.Dir}}/{{.}}{{"\n"}}{{end}}`
+	for path := range strings.Lines(mustRun(t, b.source, "go", "list", "-f", format, "./http/api", "./printer/head", "./printer/device")) {
+		file, err := parser.ParseFile(token.NewFileSet(), strings.TrimSpace(path), nil, parser.SkipObjectResolution)
+		check(t, err)
+		for n := range ast.Preorder(file) {
+			if spec, ok := n.(*ast.TypeSpec); ok && spec.Name.IsExported() {
+				facts = append(facts, jsonFieldsOf(file.Name.Name, spec)...)
+			}
+		}
+	}
+	return facts
+}
+
+func jsonFieldsOf(pkg string, spec *ast.TypeSpec) (facts []string) {
+	for n := range ast.Preorder(spec) {
+		if f, ok := n.(*ast.Field); ok && f.Tag != nil && len(f.Names) > 0 {
+			name, _, _ := strings.Cut(reflect.StructTag(strings.Trim(f.Tag.Value, "`")).Get("json"), ",")
+			facts = append(facts, fmt.Sprintf("%s.%s.%s as %q", pkg, spec.Name, f.Names[0], cmp.Or(name, f.Names[0].Name)))
+		}
+	}
+	return facts
+}
+
+// testGoAPI lets apidiff compare all packages that are not internal.
+func testGoAPI(t *testing.T, old build) {
+	apidiff, err := run(t, root, "go", "tool", "-modfile=.ci/tools.mod", "-n", "apidiff")
+	if err != nil {
+		missing(t, "apidiff", err)
+	}
+	apidiff = strings.TrimSpace(apidiff)
+	exported := filepath.Join(t.TempDir(), "api")
+	mustRun(t, old.source, apidiff, "-m", "-w", exported, "printq")
+	for change := range strings.Lines(mustRun(t, root, apidiff, "-m", "-incompatible", exported, "printq")) {
+		if !strings.HasPrefix(change, "- ./queue.Version: value changed") { // with each new cluster version
+			t.Error(strings.TrimSpace(change))
+		}
+	}
+}
