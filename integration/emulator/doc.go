@@ -43,7 +43,7 @@
 //     allows.
 //   - Pages are not rendered. PostScript, PDF and URF documents are printed as a whole, with the pages that Options.Pages or
 //     Options.OtherPages says.
-//   - PJL lacks the file system, passwords, RDYMSG and similar commands, EXECUTE, and job ids. SET and DEFAULT do not
+//   - PJL lacks the file system, passwords, RDYMSG and similar commands, and EXECUTE. SET and DEFAULT do not
 //     change what is printed.
 //   - SNMP, IPP subscriptions and authentication are missing.
 package emulator

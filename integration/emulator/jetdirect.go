@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net"
 	"sync"
+	"time"
 )
 
 // A JetDirect is a printer for raw TCP. NewJetDirect makes it, Start or Serve let it accept connections, and Close ends
@@ -16,6 +17,9 @@ type JetDirect struct {
 	gate    *gate
 	session *session // nil: no connection is served
 	count   int      // the page counter, which survives a power failure
+	cancel  bool     // CancelJob was called, and no job has noticed yet
+	// countedAt has the time from which the counter shows a page, for those that it does not show yet.
+	countedAt []time.Time
 
 	serving sync.WaitGroup
 }

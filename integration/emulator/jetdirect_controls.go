@@ -1,5 +1,10 @@
 package emulator
 
+import (
+	"slices"
+	"time"
+)
+
 // PowerOff turns the power off. The sheet that is being printed is torn, the input buffer is lost, and the connection
 // is reset. Connections are refused until PowerOn.
 func (p *JetDirect) PowerOff() {
@@ -82,8 +87,13 @@ func (p *JetDirect) Buffered() int {
 func (p *JetDirect) PageCount() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.count
+	p.countedAt = slices.DeleteFunc(p.countedAt, time.Now().After)
+	return p.count - len(p.countedAt)
 }
+
+// CancelJob cancels the job of the next sheet, as the key on the control panel does. That sheet and the rest of the job
+// are dropped, and the job still ends with END (chapter 5, "Job Cancellation").
+func (p *JetDirect) CancelJob() { p.press(&p.cancel, true) }
 
 // PaperOut is like [Engine.PaperOut]. It also reports the change to a host that asked for USTATUS DEVICE, and so do the
 // methods below.

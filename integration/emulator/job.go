@@ -1,8 +1,11 @@
 package emulator
 
 import (
+	"bytes"
 	"fmt"
 	"math"
+	"slices"
+	"time"
 )
 
 // A job prints pages and counts them. It lasts from the JOB command to EOJ, or else as long as the connection (chapter
@@ -21,6 +24,8 @@ type job struct {
 	front *Page
 	// died means that the power failed, so that nothing more is printed.
 	died bool
+	// canceled means that pages are dropped until EOJ.
+	canceled bool
 }
 
 // begin carries out the JOB command, which names the job and resets the counts. Within a job, it only has to be matched
@@ -49,8 +54,34 @@ func (j *job) end(c command) {
 	if j.depth--; j.depth > 0 {
 		return
 	}
-	j.s.report("JOB", append(named("END", c), fmt.Sprintf("PAGES=%d", j.printed))...)
+	j.s.report("JOB", slices.Concat(named("END", c), []string{fmt.Sprintf("PAGES=%d", j.printed)}, j.result())...)
+	j.canceled = false
 	j.name, j.id, j.count, j.printed, j.from, j.to = "", 0, 0, 0, 0, 0
+}
+
+// result returns the lines that SET JOBID=ON adds to the status at the end of a job.
+func (j *job) result() []string {
+	switch id := fmt.Sprintf("ID=%d", j.id); {
+	case j.s.pjl.set["JOBID"] != "ON" || j.s.p.options.NoResult:
+		return nil
+	case j.canceled:
+		return []string{id, "RESULT=USER_CANCELED"}
+	default:
+		return []string{id, "RESULT=OK"}
+	}
+}
+
+// drops reports whether the job is canceled, and tells the host when it first is.
+func (j *job) drops() bool {
+	j.s.p.mu.Lock()
+	pressed := j.s.p.cancel
+	j.s.p.cancel = false
+	j.s.p.mu.Unlock()
+	j.canceled = j.canceled || pressed
+	if pressed && !j.s.p.options.NoCanceled {
+		j.s.report("JOB", append([]string{"CANCELED", fmt.Sprintf("NAME=%q", j.name)}, j.result()...)...)
+	}
+	return j.canceled
 }
 
 // named returns the lines of a job status: what happened, and the name that the command gave.
@@ -63,7 +94,7 @@ func named(what string, c command) []string {
 
 // page prints a page, in duplex mode together with the next one.
 func (j *job) page(data []byte) {
-	if j.died {
+	if j.died || j.s.p.options.SkipsBlank && len(bytes.TrimSpace(data)) == 0 {
 		return
 	}
 	p := j.s.p.page(data)
@@ -91,6 +122,9 @@ func (j *job) eject() {
 
 // sheet prints a sheet, or skips it in the non-printing mode.
 func (j *job) sheet(pages ...Page) {
+	if j.drops() {
+		return
+	}
 	first := j.count + 1
 	for i := range pages {
 		pages[i].Number = first + i
@@ -134,6 +168,12 @@ func (e *Engine) newJob() int {
 func (s *session) countPages(pages int) bool {
 	s.p.mu.Lock()
 	defer s.p.mu.Unlock()
+	if s.p.options.CountsSheets {
+		pages = 1
+	}
 	s.p.count += pages
+	if lag := s.p.options.CounterLag; lag > 0 {
+		s.p.countedAt = append(s.p.countedAt, slices.Repeat([]time.Time{time.Now().Add(lag)}, pages)...)
+	}
 	return s.alive()
 }

@@ -7,7 +7,7 @@ var (
 	// LaserJet4 is an HP LaserJet 4 with a JetDirect card. The answers are those in the PJL manual, whose examples are from this
 	// model. It is older than PCL XL, and than INFO PAGECOUNT.
 	LaserJet4 = Options{
-		ID: "LASERJET 4", Languages: []string{"PCL"}, NoPageCount: true,
+		ID: "LASERJET 4", Languages: []string{"PCL"}, NoPageCount: true, NoResult: true, NoCanceled: true,
 		Configuration: strings.Split("IN TRAYS [2 ENUMERATED]\n\tINTRAY1 MP\n\tINTRAY2 PC\nOUT TRAYS [1 ENUMERATED]\n\tNORMAL FACEDOWN\n"+
 			"LANGUAGES [1 ENUMERATED]\n\tPCL\nUSTATUS [4 ENUMERATED]\n\tDEVICE\n\tJOB\n\tPAGE\n\tTIMED\nMEMORY=2097152", "\n"),
 	}

@@ -50,6 +50,14 @@ type Options struct {
 	NoPageCount bool
 	// NoPageStatus and NoStatus say that the printer does not know USTATUS PAGE, or any USTATUS.
 	NoPageStatus, NoStatus bool
+	// NoResult says that the printer ignores SET JOBID=ON, and NoCanceled that it does not report CANCELED.
+	NoResult, NoCanceled bool
+	// CounterLag is the time until the page counter shows a page that has come out.
+	CounterLag time.Duration
+	// CountsSheets adds one to the page counter for a duplex sheet.
+	CountsSheets bool
+	// SkipsBlank neither prints nor counts pages that have only white space.
+	SkipsBlank bool
 	// SaysSkipped also reports the status of pages that are skipped in the non-printing mode.
 	SaysSkipped bool
 	// SaysUnknown answers unknown commands with "?". Otherwise they are ignored. Every model answers INFO and INQUIRE
