@@ -67,11 +67,12 @@ type JobEvent int
 // The events of an unsolicited job status.
 const (
 	JobStarted JobEvent = iota
-	JobEnded            // all pages before the EOJ command are out
+	JobEnded            // the printer is done with the pages before the EOJ command, but may have dropped some
 	JobCanceled
 )
 
-// Job returns an unsolicited job status and the name of the job, which is empty if the printer does not report it.
+// Job returns an unsolicited job status and the name of the job, which is empty if the printer does not report it. An
+// END whose RESULT is not OK is JobCanceled (chapter 5, "Job Cancellation").
 func (m Message) Job() (event JobEvent, name string, ok bool) {
 	if m.Head != "USTATUS JOB" || len(m.Lines) == 0 {
 		return 0, "", false
@@ -80,12 +81,29 @@ func (m Message) Job() (event JobEvent, name string, ok bool) {
 	case "START":
 	case "END":
 		event = JobEnded
+		if m.value("RESULT") != "" && !m.JobSucceeded() {
+			event = JobCanceled
+		}
 	case "CANCELED", "CANCELLED":
 		event = JobCanceled
 	default:
 		return 0, "", false
 	}
 	return event, m.value("NAME"), true
+}
+
+// JobSucceeded reports whether a job status says that the job's last page has reached the output bin. Printers say so
+// only after SET JOBID = ON, and many never do.
+func (m Message) JobSucceeded() bool { return strings.EqualFold(m.value("RESULT"), "OK") }
+
+// JobPages returns how many pages were printed, from the status at the end of a job. Each side of a duplex sheet is a
+// page. Pages that were skipped in non-printing mode do not count.
+func (m Message) JobPages() (int, bool) {
+	n, err := strconv.ParseUint(m.value("PAGES"), 10, 24)
+	if err != nil {
+		return 0, false
+	}
+	return int(n), true
 }
 
 // value returns the value of a line NAME=value, without quotes.

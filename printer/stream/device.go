@@ -64,6 +64,8 @@ type Device struct {
 	answers bool     // the printer has answered an ECHO, now or to an earlier leader
 	counts  bool     // and INFO PAGECOUNT
 
+	counting counting
+
 	status       pjl.Status // reported last
 	warning      pjl.Status // the last warning, until the printer reports that all is well
 	warned       bool       // the reason that the caller was given last is a warning
@@ -139,7 +141,7 @@ func (d *Device) identify(ctx context.Context, c *connection) (device.State, err
 		if err != nil {
 			return state, err
 		}
-		state.Class, state.Counts, state.Counter, state.Skips = queue.Counted, true, counter, d.o.Start
+		state.Class, state.Counts, state.Counter, state.Skips = queue.Counted, !d.counting.withheld, counter, d.o.Start
 	}
 	state.Window, state.Formats, state.Drawing = d.window(), d.formats(), d.o.drawing(d.speaks)
 	return state, nil
@@ -208,7 +210,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		return device.Readiness{}, err
 	}
 	c.job = pjlJob{attempt: j.Attempt, framed: d.answers || d.o.PJL == OneWay}
-	d.conn = c
+	d.conn, d.counting.withheld = c, false
 	if !d.counts {
 		return device.Readiness{Single: c.job.single(j)}, nil
 	}

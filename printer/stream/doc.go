@@ -30,8 +30,10 @@
 //
 // A printer that answers ECHO and INFO PAGECOUNT is counted. Open waits until it is idle, so that its counter includes
 // what an older connection sent. Most printers serve one connection at a time, so an answer also says that the older
-// connection is over. A page is out when the printer says so, by a page status or by its counter. A document with an
-// unknown number of pages is out when the printer reports the end of its job, or when the printer is idle again.
+// connection is over. A page is out when the printer says so: by a page status, at the end of the job or by its counter.
+// A document with an unknown number of pages is out when at least one is, and the printer reports the end of its job or
+// is idle again. If the job is canceled at the printer, or its pages do not add up, Send returns device.ErrUnclear and
+// Open reports no counter until the next Ready, so the rest of the window is in doubt.
 //
 // Any other printer is blind. A unit is out when the printer's network stack has acknowledged its last byte; with
 // status=zpl, when the printer has said twice that it has nothing left to print.

@@ -13,7 +13,7 @@ import (
 // A pjlJob is the PJL around an attempt's units on one connection, and what the printer has reported about it.
 //
 // If units are pages, one PJL job contains all of them, so that the printer numbers the pages of the whole attempt. If
-// a unit is a whole document, each unit has a PJL job of its own, whose end says that the unit is out.
+// a unit is a whole document, each unit has a PJL job of its own, whose end says how many pages it had.
 type pjlJob struct {
 	attempt uint64
 	framed  bool // the printer understands PJL
@@ -26,9 +26,33 @@ type pjlJob struct {
 
 	reportsJobs  bool // the printer sends job statuses
 	reportsPages bool // the printer sends page statuses
-	ended        int  // the last unit whose PJL job has ended; if one PJL job contains all units, their number
-	statuses     int  // page statuses for the open PJL job
+	statuses     int  // page statuses for the open PJL job; with a PJL job for each unit, for the window
 	pages        int  // pages of it that are out
+	pagesBefore  int  // those of earlier windows
+
+	endsDue   int         // EOJ commands that the printer has not reported yet
+	succeeded bool        // the last one was reported with RESULT=OK
+	unitPages map[int]int // by unit of the window, the pages with which its own PJL job has ended
+	canceled  bool
+}
+
+// beginWindow is called before the first byte of a window.
+func (p *pjlJob) beginWindow() {
+	p.unitPages = map[int]int{}
+	if p.open {
+		p.pagesBefore = max(p.pagesBefore, p.pages)
+	} else {
+		p.statuses, p.pages, p.pagesBefore = 0, 0, 0
+	}
+}
+
+// ended reports whether the printer has reported the end of every PJL job that was begun.
+func (p *pjlJob) ended() bool { return !p.open && p.endsDue == 0 }
+
+func (p *pjlJob) endJob(c pjl.Commands) pjl.Commands {
+	p.open = false
+	p.endsDue++
+	return c.EndJob(p.name)
 }
 
 // jobPerUnit reports whether each unit is a PJL job.
@@ -47,8 +71,7 @@ func (p *pjlJob) begin(w *device.Window, number int, head []byte, rawLines, repo
 	}
 	c := p.leave()
 	if p.open && jobPerUnit(w.Job) {
-		c = c.EndJob(p.name)
-		p.open = false
+		c = p.endJob(c)
 	}
 	if !p.open {
 		p.name = w.Job.Title()
@@ -60,10 +83,12 @@ func (p *pjlJob) begin(w *device.Window, number int, head []byte, rawLines, repo
 			start = w.Pages + 1
 		}
 		if report {
-			c = c.UnsolicitedStatus()
+			// JOBID asks for the job's RESULT. It is set twice, because JOB both uses it and resets the environment.
+			c = c.UnsolicitedStatus().Set("JOBID", "ON").Job(p.name, start).Set("JOBID", "ON")
+		} else {
+			c = c.Job(p.name, start)
 		}
-		c = setOptions(c.Job(p.name, start), w.Job)
-		p.open, p.pages, p.statuses = true, 0, 0
+		c, p.open = setOptions(c, w.Job), true
 	}
 	p.inLanguage = true
 	c = c.EnterLanguage(languageOf(w.Job.Format, head))
@@ -92,8 +117,7 @@ func (p *pjlJob) eject(last bool) []byte {
 	}
 	c := p.leave()
 	if last && p.open {
-		c = c.EndJob(p.name)
-		p.open = false
+		c = p.endJob(c)
 	}
 	return c
 }
@@ -118,24 +142,26 @@ func (p *pjlJob) pageStatus(n int) {
 	p.pages = max(p.pages, n, p.statuses)
 }
 
-// jobStatus records a job status and reports whether our job was canceled. It ignores the names of other jobs, which a
-// document may contain.
-func (p *pjlJob) jobStatus(event pjl.JobEvent, name string, j device.Job) bool {
-	title := j.Title()
+// jobStatus records a job status. It ignores the names of other jobs, which a document may contain.
+func (p *pjlJob) jobStatus(m pjl.Message, w *device.Window) {
+	event, name, _ := m.Job()
+	title := w.Job.Title()
 	// The printer may have shortened the name.
-	if len(name) < len("printq/") || !strings.HasPrefix(name, title) && !strings.HasPrefix(title, name) {
-		return event == pjl.JobCanceled && name == ""
-	}
-	switch event {
-	case pjl.JobStarted:
+	ours := len(name) >= len("printq/") && (strings.HasPrefix(name, title) || strings.HasPrefix(title, name))
+	switch {
+	case event == pjl.JobCanceled && (ours || name == ""):
+		p.canceled = true
+	case event == pjl.JobStarted && ours:
 		p.reportsJobs = true
-	case pjl.JobEnded:
-		p.ended = j.Total()
-		if jobPerUnit(j) {
-			p.ended = unitNumber(name, title)
+	case event == pjl.JobEnded && ours:
+		p.endsDue, p.succeeded = max(p.endsDue-1, 0), m.JobSucceeded()
+		pages, known := m.JobPages()
+		if n := unitNumber(name, title); known && n > w.From && n <= w.To && p.unitPages != nil {
+			p.unitPages[n] = pages
+		} else if p.ended() {
+			p.pages = max(p.pages, pages)
 		}
 	}
-	return event == pjl.JobCanceled
 }
 
 // unitNumber returns the number at the end of a PJL job's name, or 0 if the printer has cut it off.

@@ -1,11 +1,8 @@
 package stream
 
 import (
-	"fmt"
-	"math"
 	"time"
 
-	"printq/printer/device"
 	"printq/printer/pjl"
 )
 
@@ -15,43 +12,47 @@ const (
 	// The printer is asked for its state when nothing has happened for this long: one that does not report pages, and
 	// one that does.
 	pollSilent, pollReporting = time.Second, stallTime
-	// A printer that has read everything and stays idle for idleTime has printed it; for idleTimeNoEnd, if it should
+	// A printer that has read everything and stays idle for idleTime is done with it; for idleTimeNoEnd, if it should
 	// have reported the end of the job and has not.
 	idleTime, idleTimeNoEnd = 3 * time.Second, 30 * time.Second
 )
 
 // A progress knows how far the printer is with a window, from what the printer reports and from the data that it takes.
 type progress struct {
-	s           *sending
-	pagesBefore int       // pages of the PJL job that were out before the window
-	changed     time.Time // when anything last happened, our questions included
-	advanced    time.Time // when the document or its pages last advanced
-	inFlight    int       // bytes that were not acknowledged
+	s        *sending
+	changed  time.Time // when anything last happened, our questions included
+	advanced time.Time // when the document or its pages last advanced
+	inFlight int       // bytes that were not acknowledged
 
-	counted                bool // the printer has reported its counter
-	counter, counterBefore uint64
+	counted                 bool // the printer has reported its counter
+	counter, counterAtStart uint64
+	counterBefore           uint64 // what counterAtStart would be without lag
+	blanks                  blanks
 
 	echo      string // text of the ECHO that was not answered yet; empty: none
 	polled    time.Time
-	idleSince time.Time // zero: the printer is not idle
-	idle      bool      // it has been for long enough
+	idleSince time.Time     // zero: the printer is not idle
+	idleFor   time.Duration // at its last answer
 
-	canceled       bool
 	reason, detail string // reported last by reportWaiting
 }
 
 func (p *progress) begin(s *sending) {
 	now := time.Now()
-	p.s, p.pagesBefore, p.changed, p.advanced = s, s.job.pages, now, now
+	p.s, p.changed, p.advanced = s, now, now
+	p.blanks.units = map[int]bool{}
 }
 
 // start is called before the first byte.
-func (p *progress) start() { p.counterBefore, p.changed = p.counter, time.Now() }
+func (p *progress) start() {
+	p.counterAtStart, p.counterBefore, p.changed = p.counter, p.s.d.counting.base(p.counter), time.Now()
+	p.s.job.beginWindow()
+}
 
 // advance records that the document or its pages have advanced.
 func (p *progress) advance() {
 	now := time.Now()
-	p.changed, p.advanced, p.idleSince = now, now, time.Time{}
+	p.changed, p.advanced, p.idleSince, p.idleFor = now, now, time.Time{}, 0
 }
 
 // inactive returns how long nothing has happened.
@@ -80,12 +81,15 @@ func (p *progress) question() pjl.Commands {
 // receive processes a message from the printer.
 func (p *progress) receive(m pjl.Message) {
 	job := &p.s.job
+	if job.canceled { // a page that is ejected now may be incomplete, and the job's END looks like any other
+		return
+	}
 	if n, ok := m.Page(); ok {
 		job.pageStatus(n)
 		p.advance()
 	}
-	if event, name, ok := m.Job(); ok {
-		p.canceled = job.jobStatus(event, name, p.s.w.Job) || p.canceled
+	if _, _, ok := m.Job(); ok {
+		job.jobStatus(m, p.s.w)
 		p.advance()
 	}
 	if status, ok := m.Status(); ok {
@@ -112,83 +116,58 @@ func (p *progress) poll() error {
 	if p.s.d.o.HostStatus {
 		return p.s.pollLabelPrinter()
 	}
-	interval := pollReporting
-	if !p.s.job.reportsPages {
+	job, interval := &p.s.job, pollReporting
+	switch {
+	case job.ended() && p.polled.IsZero(): // only the counter is missing
+		interval = 0
+	case job.ended() || !job.reportsPages:
 		interval = pollSilent
 	}
 	if !p.s.answers || p.echo != "" || p.inactive() < interval || time.Since(p.polled) < interval {
 		return nil
 	}
+	var commands []byte
+	if job.open && p.idleEnough() {
+		// The pages do not add up. Some printers count only at the end of a job, and only there do they report its result.
+		// The next window begins another one.
+		commands = job.eject(true)
+		p.idleSince, p.idleFor = time.Time{}, 0
+	}
 	p.echo, p.polled = newEchoToken(), time.Now()
-	return p.s.writeCommands(p.question().Echo(p.echo))
+	return p.s.writeCommands(append(commands, p.question().Echo(p.echo)...))
 }
 
-// updateIdle is called when the printer has answered a poll, so it has read everything that was sent. If it stays idle,
-// it has printed that.
+// updateIdle is called when the printer has answered a poll, so it has read everything that was sent.
 func (p *progress) updateIdle() {
-	status, needed := p.s.d.status, idleTime
-	last := p.s.begun == p.s.w.Job.Total()
-	endMissing := p.s.job.reportsJobs && (last || jobPerUnit(p.s.w.Job))
-	if status.Code == 0 || !status.Idle() || endMissing {
-		needed = idleTimeNoEnd
-	}
-	switch {
+	switch status := p.s.d.status; {
 	case status.Busy() || status.Stopped():
-		p.idleSince = time.Time{}
+		p.idleSince, p.idleFor = time.Time{}, 0
 	case p.idleSince.IsZero():
 		p.idleSince = time.Now()
 	default:
-		p.idle = time.Since(p.idleSince) >= needed
+		p.idleFor = time.Since(p.idleSince)
 	}
+}
+
+// idleEnough reports whether the printer has been idle for so long that it will print nothing more.
+func (p *progress) idleEnough() bool {
+	if job := &p.s.job; !p.s.d.status.Idle() || job.reportsJobs && job.endsDue > 0 {
+		return p.idleFor >= idleTimeNoEnd
+	}
+	return p.idleFor >= idleTime
 }
 
 // out returns how many units are out.
 func (p *progress) out() int {
-	s, job := p.s, &p.s.job
-	switch {
+	switch s := p.s; {
 	case s.d.o.HostStatus && s.labels.idleAnswers < idleAnswersNeeded:
 		return s.w.From
 	case s.d.o.HostStatus:
 		return s.begun
-	case !s.d.counts:
-		return s.acknowledged
-	case p.idle:
-		return s.begun
+	case s.d.counts:
+		return p.unitsCounted()
+	case s.job.canceled:
+		return s.sent.Out
 	}
-	units := s.w.From
-	perUnit := s.w.Job.PagesPerUnit()
-	// With a PJL job for each unit, a page can belong to any unit that was sent, unless there is only one.
-	attributable := !jobPerUnit(s.w.Job) || !job.reportsJobs && s.begun == units+1
-	if perUnit > 0 && attributable {
-		units += min(p.pagesOut(), s.begun*perUnit) / perUnit
-	}
-	return min(max(units, job.ended), s.begun)
-}
-
-// pagesOut returns how many pages of the window are out. There are two sources, and the one that is further counts: the
-// page statuses, of which a printer may leave some out, and the page counter.
-func (p *progress) pagesOut() (pages int) {
-	if job := &p.s.job; job.reportsPages {
-		before := p.pagesBefore
-		if jobPerUnit(p.s.w.Job) {
-			before = 0
-		}
-		pages = max(0, job.pages-before)
-	}
-	if p.counted && p.counter > p.counterBefore {
-		pages = max(pages, int(min(p.counter-p.counterBefore, math.MaxInt32))+p.s.w.Pages)
-	}
-	return pages
-}
-
-// nothingPrinted returns device.ErrFormat if the printer has read the beginning of the attempt, is idle and has printed
-// nothing.
-func (p *progress) nothingPrinted() error {
-	s := p.s
-	if !p.idle || !p.counted || p.counter != p.counterBefore || s.job.reportsPages || s.job.ended > 0 ||
-		s.w.From != s.w.Job.Start || s.w.Pages > 0 {
-		return nil
-	}
-	return fmt.Errorf("%w: %s has received the whole document, is idle (%v) and has printed nothing: it may not support %s",
-		device.ErrFormat, s.d.name, s.d.status, s.w.Job.Format)
+	return p.s.acknowledged
 }

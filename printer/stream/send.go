@@ -21,6 +21,8 @@ const (
 // errStopped says that Stop was closed in the middle of a document, or while the printer made no progress.
 var errStopped = errors.New("stopped")
 
+var errCanceled = fmt.Errorf("%w: the job was canceled at the printer", errLost)
+
 // A documentError is an error from reading the document.
 type documentError struct{ error }
 
@@ -90,13 +92,14 @@ func (s *sending) run() error {
 	}
 	if s.begun > s.w.From {
 		if s.job.inLanguage { // the last unit of the window was not sent
-			if err := s.writeCommands(s.job.eject(document != nil)); err != nil {
+			if err := s.writeCommands(s.job.eject(document != nil || jobPerUnit(s.w.Job))); err != nil {
 				return err
 			}
 		}
 		if err := s.awaitOut(); err != nil {
 			return err
 		}
+		s.progress.carryOver()
 	}
 	return document
 }
@@ -108,8 +111,12 @@ func (s *sending) awaitReady() error {
 		return s.awaitLabelPrinter()
 	}
 	for s.answers {
+		s.receiveAll() // query would drop a cancellation that came between two windows
 		if err := s.query(s.ctx, s.d.answerTimeout(), s.progress.question(), s.progress.receive); err != nil {
 			return err
+		}
+		if s.job.canceled {
+			return errCanceled
 		}
 		if !s.d.status.Stopped() {
 			break
@@ -129,20 +136,15 @@ func (s *sending) awaitReady() error {
 // check processes everything that has happened and reports progress. It returns an error if the window cannot go on.
 func (s *sending) check() error {
 	readErr := s.readError() // first, so that messages from before the end are processed below
-	for len(s.messages) > 0 {
-		s.progress.receive(<-s.messages)
-	}
-	s.labels.receiveAll()
-	// Before progress is reported: what an idle printer has not printed is not out.
-	if err := s.progress.nothingPrinted(); err != nil {
-		return err
-	}
+	s.receiveAll()
 	writeErr := s.updateAcknowledged()
 	s.report()
 	s.progress.reportWaiting()
-	switch {
-	case s.progress.canceled:
-		return errors.New("the job was canceled at the printer")
+	switch shortfall := s.progress.shortfall(); {
+	case s.job.canceled:
+		return errCanceled
+	case shortfall != nil:
+		return shortfall
 	case writeErr != nil:
 		return writeErr
 	case readErr != nil && (s.answers || s.d.o.HostStatus || !errors.Is(readErr, io.EOF)):
@@ -151,6 +153,13 @@ func (s *sending) check() error {
 		return errStopped
 	}
 	return s.ctx.Err()
+}
+
+func (s *sending) receiveAll() {
+	for len(s.messages) > 0 {
+		s.progress.receive(<-s.messages)
+	}
+	s.labels.receiveAll()
 }
 
 // updateAcknowledged counts the units that have arrived at the other side.
@@ -226,12 +235,16 @@ func (s *sending) awaitOut() error {
 // finish decides what happens to the connection after run has returned err, and what Send returns.
 func (s *sending) finish(err error) (device.Sent, error) {
 	s.progress.end()
+	if s.job.canceled && s.begun > s.w.From {
+		s.progress.carryOver()
+	}
 	var document documentError
 	stopped, unread := errors.Is(err, errStopped), errors.As(err, &document)
-	settled := s.begun <= s.sent.Out // nothing is in doubt
+	lost := errors.Is(err, errLost)
+	settled := s.begun <= s.sent.Out && !lost // nothing is in doubt
 	switch {
 	case err == nil && s.begun < s.w.Job.Total() && !s.stopping() && !s.job.single(s.w.Job): // the next window uses the connection
-	case err == nil, settled && unread, errors.Is(err, device.ErrFormat):
+	case err == nil, settled && unread, lost && !s.partial, errors.Is(err, device.ErrFormat):
 		s.d.finishJob(s.ctx)
 	case s.ctx.Err() != nil && !s.partial:
 		// Only whole units are on their way. Close gently, so that the printer receives them: to reset the connection
@@ -249,7 +262,9 @@ func (s *sending) finish(err error) (device.Sent, error) {
 		return s.sent, nil
 	case errors.Is(err, device.ErrFormat), settled && (unread || s.ctx.Err() != nil):
 		return s.sent, err
-	case s.begun == s.w.From:
+	case lost && !s.d.counting.lose(lostUnit{s.w.Job.ID, s.sent.Out + 1}):
+		return s.sent, fmt.Errorf("%w: %s has stopped at the same place %d times: %w", device.ErrFormat, s.d.name, maxLosses, err)
+	case s.begun == s.w.From && !lost:
 		return s.sent, s.d.unreachable(readable(err))
 	}
 	s.sent.Unclear = !settled

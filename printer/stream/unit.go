@@ -51,6 +51,7 @@ func (s *sending) sendWhole(number int, piece device.Piece) error {
 	if err := s.awaitWindow(len(body) + maxFraming); err != nil {
 		return err
 	}
+	s.progress.blanks.add(s.w.Job, number, body)
 	whole := slices.Concat(s.header(number, body[:min(len(body), document.SniffLen)]), body, s.trailer(number))
 	s.partial = true
 	if err := s.writeData(number, whole); err != nil {
@@ -67,6 +68,7 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 	if err := s.writeCommands(s.header(number, head)); err != nil {
 		return err
 	}
+	s.progress.blanks.add(s.w.Job, number, nil)
 	size, buffer := int64(0), make([]byte, chunkSize)
 	s.partial = true
 	for {
@@ -108,7 +110,7 @@ func (s *sending) trailer(number int) []byte {
 	if number < s.w.To {
 		return nil
 	}
-	return s.job.eject(number == s.w.Job.Total())
+	return s.job.eject(number == s.w.Job.Total() || jobPerUnit(s.w.Job))
 }
 
 func (s *sending) writeData(number int, p []byte) error {

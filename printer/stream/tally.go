@@ -1,0 +1,199 @@
+package stream
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/document"
+)
+
+// Neither the end of a job nor an idle printer proves that pages are out: a printer that has dropped them looks the
+// same. So the pages of a window must add up. There are three sources, and the highest counts, because each may lag or
+// be missing: the page statuses, the number of pages at the end of a job, and the page counter.
+
+const (
+	// lagTime is how far the page counter may be behind the paper.
+	lagTime = 15 * time.Second
+	// maxLosses is how many times in a row a job may lose the same unit. With in_doubt=reprint, a document that the
+	// printer never finishes would otherwise be printed until the paper runs out.
+	maxLosses = 3
+)
+
+// errLost means that the printer has received pages and will not print them.
+var errLost = errors.New("pages may be missing")
+
+// counting is what earlier windows have shown about a printer's page counter.
+type counting struct {
+	sides bool // it counts both sides of a sheet
+
+	// due is the value that the counter reaches by dueBy without another page. A counter that is only catching up says
+	// nothing about the next window.
+	due   uint64
+	dueBy time.Time
+
+	// withheld means that the last window ended with errLost. The counter cannot tell which pages are missing, nor
+	// whether they are still wanted, so Open does not report it.
+	withheld bool
+	lost     lostUnit
+	losses   int // of that unit, in a row
+}
+
+type lostUnit struct {
+	job    uint64
+	number int
+}
+
+// base returns the value above which the counter counts new pages.
+func (c *counting) base(counter uint64) uint64 {
+	if time.Now().Before(c.dueBy) {
+		return max(counter, c.due)
+	}
+	return counter
+}
+
+// lose records that a window has ended with errLost, and reports whether its job may be tried again.
+func (c *counting) lose(unit lostUnit) bool {
+	if unit != c.lost {
+		c.lost, c.losses = unit, 0
+	}
+	c.withheld = true
+	c.losses++
+	return c.losses < maxLosses
+}
+
+// blanks are the pages of a window that a printer may skip, or print without counting them.
+type blanks struct {
+	all      int
+	trailing int          // those after the last page with content
+	units    map[int]bool // by number, those without any content
+}
+
+// add adds a unit. Its body is nil if it is too large to be kept.
+func (b *blanks) add(j device.Job, number int, body []byte) {
+	switch {
+	case body != nil && document.Canonical(j.Format) == document.Text && len(bytes.TrimSpace(body)) == 0:
+		b.units[number] = true
+		b.all += max(j.PagesPerUnit(), 1)
+		b.trailing += max(j.PagesPerUnit(), 1)
+	case j.Sides == 2 && number%j.Units == 0: // the last sheet of a copy may have no back
+		b.all, b.trailing = b.all+1, 1
+	default:
+		b.trailing = 0
+	}
+}
+
+// unitsCounted returns how many units are out at a counted printer.
+func (p *progress) unitsCounted() int {
+	s, job := p.s, &p.s.job
+	units, perUnit := s.w.From, s.w.Job.PagesPerUnit()
+	switch {
+	case !job.canceled && (p.idleEnough() || job.ended()) && p.addsUp():
+		return s.begun
+	// With a PJL job for each unit, a page can belong to any unit that was sent, unless there is only one.
+	case perUnit > 0 && (!jobPerUnit(s.w.Job) || !job.reportsJobs && s.begun == units+1):
+		units += p.pagesOut() / perUnit
+	default:
+		for skipped := s.w.Pages; job.unitPages[units+1] >= max(perUnit-skipped, 1); skipped = 0 {
+			units++
+		}
+	}
+	return min(units, s.begun)
+}
+
+// pagesSent returns how many pages of the window were sent, at least.
+func (p *progress) pagesSent() int {
+	return (p.s.begun - p.s.w.From) * max(p.s.w.Job.PagesPerUnit(), 1)
+}
+
+// sheetsSent returns how many sheets these pages take.
+func (p *progress) sheetsSent() int {
+	switch j := p.s.w.Job; {
+	case j.Sides != 2 && !strings.HasPrefix(sides(j), "two-sided"):
+		return p.pagesSent()
+	case jobPerUnit(j):
+		return (p.s.begun - p.s.w.From) * max((j.PagesPerUnit()+1)/2, 1)
+	}
+	return (p.pagesSent() + 1) / 2
+}
+
+// pagesOut returns how many pages of the window are out, including those that the printer was told to skip.
+func (p *progress) pagesOut() int {
+	pages := p.pagesReported()
+	if p.counted && p.counter > p.counterBefore {
+		pages = max(pages, int(min(p.counter-p.counterBefore, math.MaxInt32/2))+p.s.w.Pages)
+	}
+	return pages
+}
+
+// pagesReported is like pagesOut, but without the counter.
+func (p *progress) pagesReported() int {
+	job := &p.s.job
+	ended := 0
+	for _, pages := range job.unitPages {
+		ended += pages
+	}
+	if ended > 0 {
+		ended += p.s.w.Pages
+	}
+	return max(job.pages-job.pagesBefore, ended)
+}
+
+// addsUp reports whether a printer that has finished the window has printed all of it. Fewer pages than were sent need
+// an explanation that fits their number exactly.
+func (p *progress) addsUp() bool {
+	out, sent, job := p.pagesOut(), p.pagesSent(), &p.s.job
+	bySheet := out == p.sheetsSent() && !p.s.d.counting.sides
+	switch {
+	case p.copyIsShort():
+		return false
+	case out >= sent-p.blanks.trailing:
+		return true
+	case job.ended() && job.succeeded:
+		return bySheet || out == sent-p.blanks.all
+	}
+	return bySheet && p.pagesReported() == 0 // PJL defines that statuses count sides
+}
+
+// copyIsShort reports whether a copy has ended with too few pages and another with more. The sum may hide that.
+func (p *progress) copyIsShort() bool {
+	fewest, most := math.MaxInt, 0
+	for number, pages := range p.s.job.unitPages {
+		if p.blanks.units[number] {
+			continue
+		}
+		if number == p.s.w.From+1 {
+			pages += p.s.w.Pages
+		}
+		fewest, most = min(fewest, pages), max(most, pages)
+	}
+	return fewest < most && fewest < max(p.s.w.Job.PagesPerUnit(), 1)
+}
+
+// carryOver is called when a window is out or canceled. It keeps late reports of its pages from counting for the next one.
+func (p *progress) carryOver() {
+	c, out := &p.s.d.counting, p.pagesOut()
+	p.s.job.pagesBefore += out
+	c.due, c.dueBy = p.counterBefore+uint64(max(out-p.s.w.Pages, 0)), time.Now().Add(lagTime)
+	if sheets := p.sheetsSent(); sheets < p.pagesSent() && out > sheets {
+		c.sides = true
+	}
+}
+
+// shortfall returns an error if the printer has finished the window, its counter has had time to catch up, and the pages
+// do not add up. It is device.ErrFormat if the printer has shown no sign of understanding the attempt.
+func (p *progress) shortfall() error {
+	s := p.s
+	switch {
+	case !s.d.counts || !p.idleEnough() || p.idleFor < lagTime || p.addsUp():
+		return nil
+	case p.counted && p.counter == p.counterAtStart && !s.job.reportsPages && !s.job.ended() && s.w.From == s.w.Job.Start && s.w.Pages == 0:
+		return fmt.Errorf("%w: %s has received the whole document, is idle (%v) and has printed nothing: it may not support %s",
+			device.ErrFormat, s.d.name, s.d.status, s.w.Job.Format)
+	}
+	return fmt.Errorf("%w: the printer is idle and has counted %d of the last %d", errLost, p.pagesOut(), p.pagesSent())
+}
