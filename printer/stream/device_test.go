@@ -65,6 +65,15 @@ func TestSeparatePagesAreOneSided(t *testing.T) {
 	}
 }
 
+// A unit of a PDF that has both sides of a sheet is printed on both.
+func TestSheetsAreTwoSided(t *testing.T) {
+	job := textJob(2)
+	job.Format, job.Sides, job.Options = "application/pdf", 2, map[string]string{"sides": "two-sided-long-edge"}
+	if got := string(setOptions(nil, job)); !strings.Contains(got, "SET DUPLEX = ON") {
+		t.Errorf("%q", got)
+	}
+}
+
 // Nothing tells a printer without PJL where a PDF ends but the end of the connection.
 func TestSingleUnits(t *testing.T) {
 	for format, want := range map[string]bool{"application/pdf": true, "text/plain": false} {

@@ -67,7 +67,7 @@ func setOptions(c pjl.Commands, j device.Job) pjl.Commands {
 // sides returns the value of the option sides. If each page is a document of its own, it is also on a sheet of its own,
 // whose blank back would be counted as a page. So these are printed on one side.
 func sides(j device.Job) string {
-	if jobPerUnit(j) || joined(j) {
+	if jobPerUnit(j) || joined(j) || j.Sides == 2 {
 		return j.Options["sides"]
 	}
 	return "one-sided"
