@@ -7,24 +7,20 @@ import (
 	"io"
 	"os"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"printq/printer/pjl"
 )
 
-const (
-	// writeSlice limits one write, so that the context and the printer's messages are looked at while the printer takes
-	// nothing.
-	writeSlice = 100 * time.Millisecond
-	// close waits for the printer to close its side for linger, and for lingerUnsent while data is still on its way.
-	linger, lingerUnsent = time.Second, 3 * time.Second
-)
+// writeSlice limits one write, so that the context and the printer's messages are looked at while the printer takes
+// nothing.
+const writeSlice = 100 * time.Millisecond
 
 var errNoAnswer = errors.New("no answer")
 
-// A connection is one connection to a printer. A goroutine reads from it until abort or close, which wait for that
-// goroutine.
+// A connection is one connection to a printer. A goroutine reads from it until end, which waits for that goroutine.
 type connection struct {
 	conn      Conn
 	answers   bool // the printer answers PJL
@@ -37,6 +33,10 @@ type connection struct {
 	readErr  error         // why; valid once ended is closed
 	quit     chan struct{}
 	reading  sync.WaitGroup
+	heard    atomic.Bool // the printer has sent something since awaitEnd last looked
+
+	unconfirmed bool // a unit was sent that the printer has not reported as printed
+	halfClosed  bool // our side of a socket is closed
 
 	written     int64
 	lastWrite   time.Time
@@ -73,41 +73,11 @@ func (c *connection) readError() error {
 	}
 }
 
-// abort resets the connection: data that the printer has not received yet is dropped.
-func (c *connection) abort() {
-	if tcp, ok := c.conn.(interface{ SetLinger(int) error }); ok {
-		_ = tcp.SetLinger(0) // the connection is closed in any case
-	}
-	c.end()
-}
-
-// close ends our side of the connection first and reads until the printer ends its own. To close with unread data would
-// reset the connection, and some printers then discard what they have not printed.
-func (c *connection) close() {
-	half, ok := c.conn.(interface{ CloseWrite() error })
-	if ok && half.CloseWrite() == nil {
-		timer := time.NewTimer(linger)
-		defer timer.Stop()
-		begun := time.Now()
-		for open := true; open; {
-			select {
-			case <-c.messages:
-			case <-c.ended:
-				open = false
-			case <-timer.C:
-				unsent, _, err := c.unacknowledged()
-				open = err == nil && unsent > 0 && time.Since(begun) < lingerUnsent
-				timer.Reset(linger)
-			}
-		}
-	}
-	c.end()
-}
-
-func (c *connection) end() {
-	close(c.quit)
-	_ = c.conn.Close() // whatever matters was acknowledged before
-	c.reading.Wait()
+// Read is for the goroutine that reads.
+func (c *connection) Read(p []byte) (int, error) {
+	n, err := c.conn.Read(p)
+	c.heard.Store(true)
+	return n, err
 }
 
 // write writes as much as the printer takes within a writeSlice.

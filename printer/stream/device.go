@@ -60,6 +60,8 @@ type Device struct {
 	o    Options
 	conn *connection // made by Ready, used by Send; nil: none
 
+	lingering chan struct{} // has an element for each connection that is closing in the background
+
 	speaks  []string // names of languages; none: not known
 	answers bool     // the printer has answered an ECHO, now or to an earlier leader
 	counts  bool     // and INFO PAGECOUNT
@@ -78,7 +80,7 @@ var _ device.Stream = (*Device)(nil)
 func New(name string, dial Dial, o Options) *Device {
 	o.Connect = cmp.Or(o.Connect, 5*time.Second)
 	o.Probe = cmp.Or(o.Probe, 3*time.Second)
-	return &Device{name: name, dial: dial, o: o}
+	return &Device{name: name, dial: dial, o: o, lingering: make(chan struct{}, maxLingering)}
 }
 
 // The values of device.State.Learned: how the printer reacted to a PJL question. A printer that does not know PJL prints the
@@ -90,7 +92,7 @@ const (
 
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
-	d.abort()
+	_ = d.Release() // it never fails
 	d.answers = o.Learned == answersPJL
 	c, err := d.connect(ctx, d.o.PJL == On || d.o.PJL == Auto && o.Learned != silent)
 	if err != nil {
@@ -108,7 +110,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		c.abort()
 		return device.State{}, d.unreachable(err)
 	}
-	c.close()
+	d.close(c)
 	return state, nil
 }
 
@@ -201,7 +203,7 @@ func (d *Device) window() int {
 
 // Ready implements device.Stream.
 func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, error) {
-	d.abort()
+	_ = d.Release() // it never fails
 	if err := d.checkFormat(j.Format); err != nil {
 		return device.Readiness{}, err
 	}
@@ -240,11 +242,8 @@ func (d *Device) Release() error {
 func (d *Device) finishJob(ctx context.Context) {
 	c := d.conn
 	d.conn = nil
-	if _, err := c.writeAll(ctx, time.Second, c.job.finish(c.answers)); err != nil {
-		c.abort()
-		return
-	}
-	c.close()
+	_, _ = c.writeAll(ctx, time.Second, c.job.finish(c.answers)) // a printer that takes nothing now may still have pages to read
+	d.close(c)
 }
 
 // abort resets the connection, if there is one: data that the printer has not received yet is dropped.

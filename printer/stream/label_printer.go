@@ -43,7 +43,7 @@ func newLabelPrinter() labelPrinter { return labelPrinter{answers: make(chan zpl
 
 func (c *connection) readHostStatus() {
 	defer close(c.ended)
-	r := zpl.NewReader(c.conn)
+	r := zpl.NewReader(c)
 	for {
 		s, err := r.Next()
 		if err != nil {

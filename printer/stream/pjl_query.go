@@ -22,7 +22,7 @@ var errNotPJL = fmt.Errorf("%w in the first %d bytes, which are not PJL", errNoA
 
 func (c *connection) readPJL() {
 	defer close(c.ended)
-	limit := garbageLimit{from: c.conn, left: maxGarbage, exceeded: func() { close(c.notPJL) }}
+	limit := garbageLimit{from: c, left: maxGarbage, exceeded: func() { close(c.notPJL) }}
 	r := pjl.NewReader(&limit)
 	for {
 		m, err := r.Next()

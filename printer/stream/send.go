@@ -242,14 +242,17 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	stopped, unread := errors.Is(err, errStopped), errors.As(err, &document)
 	lost := errors.Is(err, errLost)
 	settled := s.begun <= s.sent.Out && !lost // nothing is in doubt
+	if s.begun > s.w.From {
+		s.unconfirmed = !settled || !s.d.counts && !s.d.o.HostStatus
+	}
 	switch {
 	case err == nil && s.begun < s.w.Job.Total() && !s.stopping() && !s.job.single(s.w.Job): // the next window uses the connection
-	case err == nil, settled && unread, lost && !s.partial, errors.Is(err, device.ErrFormat):
+	case err == nil, settled && (unread || stopped), lost && !s.partial, errors.Is(err, device.ErrFormat):
 		s.d.finishJob(s.ctx)
 	case s.ctx.Err() != nil && !s.partial:
 		// Only whole units are on their way. Close gently, so that the printer receives them: to reset the connection
 		// would tear one.
-		s.d.conn.close()
+		s.d.close(s.connection)
 		s.d.conn = nil
 	default:
 		s.d.abort()

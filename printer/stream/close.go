@@ -1,0 +1,82 @@
+package stream
+
+import "time"
+
+// Closing too early loses data. If a printer sends anything to a closed socket, the system resets the connection, and the
+// printer may discard what it has acknowledged but not read. Closing a USB port cancels the pending transfer.
+
+const (
+	// The caller of close waits for linger, and for lingerUnsent while data is still on its way.
+	linger, lingerUnsent = time.Second, 3 * time.Second
+	// After that a connection stays open in the background until the printer has been silent for lingerSilent, as long as
+	// in the socket backend of CUPS, and for at most lingerLimit.
+	lingerSilent, lingerLimit = 90 * time.Second, 15 * time.Minute
+	// maxLingering limits such connections for each device. Some printers never close theirs.
+	maxLingering = 32
+)
+
+// abort resets the connection: data that the printer has not received yet is dropped.
+func (c *connection) abort() {
+	if tcp, ok := c.conn.(interface{ SetLinger(int) error }); ok {
+		_ = tcp.SetLinger(0) // the connection is closed in any case
+	}
+	c.end()
+}
+
+// close ends a connection so that the printer keeps what it was sent. Nobody waits for the goroutine that it may leave:
+// the next job and a handover must not depend on a printer that never closes.
+func (d *Device) close(c *connection) {
+	half, ok := c.conn.(interface{ CloseWrite() error })
+	c.halfClosed = ok && half.CloseWrite() == nil
+	over := c.awaitEnd(linger) || c.unsent() && c.awaitEnd(lingerUnsent-linger)
+	if over || !c.unconfirmed && !c.unsent() {
+		c.end()
+		return
+	}
+	select {
+	case d.lingering <- struct{}{}:
+		go func() {
+			c.awaitEnd(lingerLimit)
+			c.end()
+			<-d.lingering
+		}()
+	default:
+		c.end()
+	}
+}
+
+// awaitEnd drops what the printer sends until it has closed its side of a socket, or has taken all data from a device.
+// It reports whether that has happened within the limit.
+func (c *connection) awaitEnd(limit time.Duration) bool {
+	until := time.Now().Add(limit)
+	silentUntil := time.Now().Add(lingerSilent)
+	for pause := time.Millisecond; c.halfClosed || c.unsent(); pause = min(2*pause, 250*time.Millisecond) {
+		if c.heard.Swap(false) || c.unsent() {
+			silentUntil = time.Now().Add(lingerSilent)
+		}
+		left := min(time.Until(until), time.Until(silentUntil))
+		if left <= 0 {
+			return false
+		}
+		select {
+		case <-c.messages:
+		case <-c.labels.answers:
+		case <-c.ended:
+			return true
+		case <-time.After(min(pause, left)):
+		}
+	}
+	return true
+}
+
+// unsent reports whether data is known to be on its way.
+func (c *connection) unsent() bool {
+	n, _, err := c.unacknowledged()
+	return err == nil && n > 0
+}
+
+func (c *connection) end() {
+	close(c.quit)
+	_ = c.conn.Close() // whatever matters was acknowledged before
+	c.reading.Wait()
+}

@@ -1,0 +1,138 @@
+package stream
+
+import (
+	"context"
+	"io"
+	"net"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"printq/printer/device"
+)
+
+// A fakeSocket leads to a printer that acknowledges everything at once, and closes only when a test does.
+type fakeSocket struct {
+	net.Conn
+	printer net.Conn
+	closed  atomic.Bool
+}
+
+func (*fakeSocket) Write(p []byte) (int, error)  { return len(p), nil }
+func (*fakeSocket) Unacknowledged() (int, error) { return 0, nil }
+func (*fakeSocket) CloseWrite() error            { return nil }
+
+func (s *fakeSocket) Close() error {
+	s.closed.Store(true)
+	return s.Conn.Close()
+}
+
+func socketDevice() *Device {
+	return New("socket://printer", func(context.Context) (Conn, error) {
+		here, there := net.Pipe()
+		return &fakeSocket{Conn: here, printer: there}, nil
+	}, Options{PJL: Off})
+}
+
+// sendFirst sends the first unit of a job and returns its connection.
+func sendFirst(t *testing.T, d *Device, job device.Job) Conn {
+	t.Helper()
+	if _, err := d.Ready(t.Context(), job); err != nil {
+		t.Fatal(err)
+	}
+	conn := d.conn.conn
+	if sent, err := d.Send(t.Context(), window(job, 0, 1, page)); err != nil || sent.Out != 1 {
+		t.Fatalf("%+v, %v", sent, err)
+	}
+	return conn
+}
+
+func TestLateStatusFindsConnectionOpen(t *testing.T) {
+	for name, units := range map[string]int{"job is complete": 1, "job is left for the next": 2} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				d := socketDevice()
+				s := sendFirst(t, d, textJob(units)).(*fakeSocket)
+				if _, err := d.Ready(t.Context(), textJob(1)); err != nil {
+					t.Fatal(err)
+				}
+				_ = d.Release()
+				for range 3 {
+					time.Sleep(time.Minute)
+					if _, err := io.WriteString(s.printer, "%%[ status: busy ]%%"); err != nil {
+						t.Fatal(err)
+					}
+				}
+				s.printer.Close()
+				synctest.Wait()
+				if !s.closed.Load() {
+					t.Error("the connection stays open after the printer has closed it")
+				}
+			})
+		})
+	}
+}
+
+func TestPrinterThatNeverCloses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := socketDevice()
+		var sockets []*fakeSocket
+		for range maxLingering + 5 {
+			begun := time.Now()
+			sockets = append(sockets, sendFirst(t, d, textJob(1)).(*fakeSocket))
+			if err := d.Release(); err != nil || time.Since(begun) > linger {
+				t.Errorf("a job took %v of virtual time: %v", time.Since(begun), err)
+			}
+		}
+		for _, want := range []int{maxLingering, 0} {
+			open := 0
+			for _, s := range sockets {
+				if !s.closed.Load() {
+					open++
+				}
+			}
+			if open != want {
+				t.Errorf("%d connections are open, want %d", open, want)
+			}
+			time.Sleep(lingerSilent)
+		}
+	})
+}
+
+// A fakePort takes some time for each transfer, and cancels a pending one when it is closed, as usblp does.
+type fakePort struct {
+	Conn
+	transfer time.Duration
+	done     time.Time
+	canceled chan bool
+}
+
+func (*fakePort) WriteOnly() bool                  { return true }
+func (*fakePort) SetWriteDeadline(time.Time) error { return nil }
+
+func (p *fakePort) Write(b []byte) (int, error) {
+	p.done = time.Now().Add(p.transfer)
+	return len(b), nil
+}
+
+func (p *fakePort) Unacknowledged() (int, error) {
+	return int(max(0, min(1, time.Until(p.done)))), nil
+}
+
+func (p *fakePort) Close() error {
+	p.canceled <- time.Now().Before(p.done)
+	return nil
+}
+
+func TestPortIsClosedAfterLastTransfer(t *testing.T) {
+	for _, transfer := range []time.Duration{time.Millisecond, 5 * time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			p := &fakePort{transfer: transfer, canceled: make(chan bool, 1)}
+			sendFirst(t, New("file:port", func(context.Context) (Conn, error) { return p, nil }, Options{PJL: OneWay}), textJob(1))
+			if <-p.canceled {
+				t.Errorf("a transfer of %v was canceled", transfer)
+			}
+		})
+	}
+}
