@@ -20,6 +20,9 @@ func (c *connection) abort() {
 	if tcp, ok := c.conn.(interface{ SetLinger(int) error }); ok {
 		_ = tcp.SetLinger(0) // the connection is closed in any case
 	}
+	if port, ok := c.conn.(interface{ Discard() }); ok {
+		port.Discard()
+	}
 	c.end()
 }
 
@@ -35,9 +38,11 @@ func (d *Device) close(c *connection) {
 	}
 	select {
 	case d.lingering <- struct{}{}:
+		d.draining.Store(!ok)
 		go func() {
 			c.awaitEnd(lingerLimit)
 			c.end()
+			d.draining.Store(false)
 			<-d.lingering
 		}()
 	default:

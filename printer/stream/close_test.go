@@ -2,6 +2,7 @@ package stream
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net"
 	"sync/atomic"
@@ -129,7 +130,11 @@ func TestPortIsClosedAfterLastTransfer(t *testing.T) {
 	for _, transfer := range []time.Duration{time.Millisecond, 5 * time.Minute} {
 		synctest.Test(t, func(t *testing.T) {
 			p := &fakePort{transfer: transfer, canceled: make(chan bool, 1)}
-			sendFirst(t, New("file:port", func(context.Context) (Conn, error) { return p, nil }, Options{PJL: OneWay}), textJob(1))
+			d := New("file:port", func(context.Context) (Conn, error) { return p, nil }, Options{PJL: OneWay})
+			sendFirst(t, d, textJob(1))
+			if _, err := d.Ready(t.Context(), textJob(1)); errors.Is(err, device.ErrUsed) != (transfer > lingerUnsent) {
+				t.Errorf("the next job, after a transfer of %v: %v", transfer, err)
+			}
 			if <-p.canceled {
 				t.Errorf("a transfer of %v was canceled", transfer)
 			}

@@ -14,6 +14,9 @@ import (
 // connect makes a connection. If ask is set, it also makes sure that the printer answers on it: then the printer serves
 // this connection and no other.
 func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
+	if d.draining.Load() {
+		return nil, fmt.Errorf("%w: %s has not yet taken the end of the last job: check that it has paper and is on line", device.ErrUsed, d.name)
+	}
 	limited, cancel := context.WithTimeout(ctx, d.o.Connect)
 	conn, err := d.dial(limited)
 	cancel()

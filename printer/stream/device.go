@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 	"time"
 
 	"printq/printer/device"
@@ -61,6 +62,7 @@ type Device struct {
 	conn *connection // made by Ready, used by Send; nil: none
 
 	lingering chan struct{} // has an element for each connection that is closing in the background
+	draining  atomic.Bool   // one of them is to a port, which two connections cannot share
 
 	speaks  []string // names of languages; none: not known
 	answers bool     // the printer has answered an ECHO, now or to an earlier leader

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
 
@@ -16,37 +18,90 @@ import (
 type file struct {
 	*os.File
 	plain    bool
+	fifo     bool
 	readable bool
 	synced   bool // everything written is on the disk
 }
 
-// openFile opens a path for writing, and a character device also for reading if read is set. It does not wait for the
-// reader of a FIFO or for a serial line's carrier. A missing path is created as a plain file.
-func openFile(_ context.Context, policy *reach.Policy, path string, read bool) (Conn, error) {
-	info, err := policy.Stat(path)
+// deviceDir is where the system keeps device nodes.
+const deviceDir = "/dev"
+
+// A port is the path of a file: URI, and how it is opened.
+type port struct {
+	policy  *reach.Policy
+	path    string
+	read    bool // a character device is also opened for reading
+	line    serialLine
+	devices string // deviceDir, except in tests
+	special bool   // the path has been a device or a FIFO
+}
+
+// open is a Dial. It does not wait for the reader of a FIFO or for a serial line's carrier. A missing path is created as
+// a plain file, unless a device belongs there: an unplugged printer has no node.
+func (p *port) open(context.Context) (Conn, error) {
+	info, err := p.policy.Stat(p.path)
+	missing := errors.Is(err, os.ErrNotExist)
 	switch {
-	case errors.Is(err, os.ErrNotExist):
-		return openPlain(policy, path)
+	case missing && (p.special || p.line.given() || p.amongDevices()):
+		return nil, fmt.Errorf("the printer is unplugged or turned off, or the path is wrong: %w", err)
+	case missing:
+		return openPlain(p.policy, p.path)
 	case err != nil:
 		return nil, err
-	case info.Mode().IsRegular():
-		return openPlain(policy, path)
 	case info.IsDir():
-		return nil, fmt.Errorf("%s is a directory", path)
+		return nil, fmt.Errorf("%s is a directory", p.path)
+	case !info.Mode().IsRegular():
+		p.special = true
+		return p.openSpecial(info.Mode())
+	case p.amongDevices():
+		return nil, fmt.Errorf("%s is a plain file, not a device: remove it, then plug the printer in again", p.path)
+	case p.line.given():
+		return nil, errNotSerial
 	}
+	return openPlain(p.policy, p.path)
+}
+
+// amongDevices reports whether the path leads below /dev, also by links whose targets are missing. /dev/shm is an
+// ordinary file system.
+func (p *port) amongDevices() bool {
+	const maxLinks = 40
+	path := p.path
+	for range maxLinks {
+		if dir, err := filepath.EvalSymlinks(filepath.Dir(path)); err == nil {
+			path = filepath.Join(dir, filepath.Base(path))
+		}
+		target, err := os.Readlink(path)
+		if err != nil {
+			break
+		}
+		if !filepath.IsAbs(target) {
+			target = filepath.Join(filepath.Dir(path), target)
+		}
+		path = target
+	}
+	name, below := strings.CutPrefix(path, p.devices+"/")
+	return below && !strings.HasPrefix(name, "shm/")
+}
+
+func (p *port) openSpecial(mode os.FileMode) (Conn, error) {
+	fifo := mode&os.ModeNamedPipe != 0
 	flags := os.O_WRONLY
-	if read && info.Mode()&os.ModeCharDevice != 0 {
+	if p.read && mode&os.ModeCharDevice != 0 {
 		flags = os.O_RDWR
 	}
-	f, err := policy.OpenFile(path, flags|openFlags, 0)
-	if errors.Is(err, syscall.ENXIO) {
+	f, err := p.policy.OpenFile(p.path, flags|openFlags, 0)
+	if fifo && errors.Is(err, syscall.ENXIO) {
 		return nil, fmt.Errorf("no process reads from the FIFO: %w", err)
 	} else if err != nil {
 		return nil, err
 	}
+	if err := p.line.configure(f); err != nil {
+		_ = f.Close() // nothing was written
+		return nil, fmt.Errorf("set up the port: %w", err)
+	}
 	// Read only if a read can be interrupted: else it would outlive the connection.
 	readable := flags == os.O_RDWR && f.SetReadDeadline(time.Time{}) == nil
-	return &file{File: f, readable: readable}, nil
+	return &file{File: f, fifo: fifo, readable: readable}, nil
 }
 
 func openPlain(policy *reach.Policy, path string) (Conn, error) {
@@ -79,8 +134,7 @@ func (f *file) Write(p []byte) (int, error) {
 // Unacknowledged syncs a plain file to the disk. For a device it returns what the kernel has not sent yet, if it tells.
 func (f *file) Unacknowledged() (int, error) {
 	if !f.plain {
-		n, _, err := unacknowledged(f)
-		return n, err
+		return f.pending()
 	}
 	if f.synced {
 		return 0, nil

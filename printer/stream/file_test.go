@@ -124,7 +124,7 @@ func TestDecodeLines(t *testing.T) {
 
 // Closing the connection ends a read from a device that sends nothing.
 func TestAbortEndsReading(t *testing.T) {
-	conn, err := openFile(t.Context(), reach.Unlimited(), "/dev/ptmx", true)
+	conn, err := (&port{policy: reach.Unlimited(), path: "/dev/ptmx", read: true}).open(t.Context())
 	if err != nil {
 		t.Skip(err)
 	}

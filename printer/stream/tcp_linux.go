@@ -23,7 +23,6 @@ func unacknowledged(conn Conn) (n int, known bool, err error) {
 	}
 	_, tcp := conn.(*net.TCPConn)
 	control := raw.Control(func(fd uintptr) {
-		// SIOCOUTQ equals TIOCOUTQ, so this works for serial lines, too.
 		if n, err = unix.IoctlGetInt(int(fd), unix.SIOCOUTQ); err != nil {
 			n, err = 0, nil
 			return

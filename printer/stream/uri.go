@@ -61,6 +61,11 @@ func File(address string, options url.Values, policy *reach.Policy) (*Device, er
 	if !filepath.IsAbs(path) {
 		return nil, errors.New("the path must be absolute, as in file:/dev/usb/lp0")
 	}
+	options = maps.Clone(options)
+	line, err := takeSerialLine(options)
+	if err != nil {
+		return nil, err
+	}
 	o, err := parseOptions(options, Off)
 	if err != nil {
 		return nil, err
@@ -70,7 +75,8 @@ func File(address string, options url.Values, policy *reach.Policy) (*Device, er
 		return nil, err
 	}
 	read := o.PJL == On || o.PJL == Auto || o.HostStatus
-	return New("file:"+path, func(ctx context.Context) (Conn, error) { return openFile(ctx, policy, path, read) }, o), nil
+	p := &port{policy: policy, path: path, read: read, line: line, devices: deviceDir}
+	return New("file:"+path, p.open, o), nil
 }
 
 // errOption hides the value of an option that does not exist: it may be a password.
@@ -81,7 +87,7 @@ func parseOptions(options url.Values, pjl Mode) (o Options, err error) {
 	for _, name := range slices.Sorted(maps.Keys(options)) {
 		value := options.Get(name)
 		if err := o.set(name, value); errors.Is(err, errOption) {
-			return o, fmt.Errorf("%w %q: %s", err, name, "the options are pjl, speaks, dpi, color, media, status, unit, window, start, lines, timeout, probe and member")
+			return o, fmt.Errorf("%w %q: %s", err, name, "the options are pjl, speaks, dpi, color, media, status, unit, window, start, lines, timeout, probe and member; for a serial port also baud and flow")
 		} else if err != nil {
 			return o, fmt.Errorf("%s=%s: %w", name, value, err)
 		}

@@ -1,0 +1,175 @@
+package stream
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"printq/printer/device"
+	"printq/printer/reach"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// terminal returns both ends of a new pseudoterminal, with the system's default settings.
+func terminal(t *testing.T) (printer, host *os.File) {
+	t.Helper()
+	printer, err := os.OpenFile("/dev/ptmx", os.O_RDWR|openFlags, 0)
+	if err != nil {
+		t.Skipf("no pseudoterminal: %v", err)
+	}
+	t.Cleanup(func() { printer.Close() })
+	var number uint32
+	must(t, control(printer, func(fd int) (err error) {
+		number, err = unix.IoctlGetUint32(fd, unix.TIOCGPTN)
+		return errors.Join(err, unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0))
+	}))
+	host, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|openFlags, 0)
+	must(t, err)
+	t.Cleanup(func() { host.Close() })
+	must(t, printer.SetDeadline(time.Now().Add(time.Minute)))
+	return printer, host
+}
+
+func dialFile(t *testing.T, path, query string) (*file, error) {
+	t.Helper()
+	options, err := url.ParseQuery(query)
+	must(t, err)
+	d, err := File(path, options, reach.Unlimited())
+	if err != nil {
+		return nil, err
+	}
+	conn, err := d.dial(t.Context())
+	if err != nil {
+		return nil, err
+	}
+	t.Cleanup(func() { conn.Close() })
+	return conn.(*file), nil
+}
+
+func TestSerialPortPassesEveryByte(t *testing.T) {
+	printer, host := terminal(t)
+	f, err := dialFile(t, host.Name(), "pjl=on&flow=none")
+	must(t, err)
+	must(t, f.SetDeadline(time.Now().Add(time.Minute)))
+	for round, way := range [][2]io.ReadWriter{{f, printer}, {printer, f}, {f, printer}} { // the last would find an echo
+		var sent, got [256]byte
+		for i := range sent {
+			sent[i] = byte(i + round)
+		}
+		_, err := way[0].Write(sent[:])
+		must(t, err)
+		if _, err := io.ReadFull(way[1], got[:]); err != nil || got != sent {
+			t.Fatalf("round %d: %q, %v", round, got, err)
+		}
+	}
+}
+
+func TestSerialOptions(t *testing.T) {
+	_, host := terminal(t)
+	for _, c := range []struct {
+		query        string
+		cflag, iflag uint32
+	}{
+		{"baud=115200&flow=rtscts", unix.B115200 | unix.CRTSCTS, 0},
+		{"", unix.B115200 | unix.CRTSCTS, 0},
+		{"flow=xonxoff", unix.B115200, unix.IXON},
+		{"baud=9600", unix.B9600, unix.IXON},
+		{"flow=none", unix.B9600, 0},
+	} {
+		_, err := dialFile(t, host.Name(), c.query)
+		must(t, err)
+		got, err := unix.IoctlGetTermios(int(host.Fd()), unix.TCGETS)
+		if err != nil || got.Cflag&(unix.CBAUD|unix.CRTSCTS) != c.cflag || got.Iflag&(unix.IXON|unix.IXOFF) != c.iflag {
+			t.Errorf("%q: %+v, %v", c.query, got, err)
+		}
+	}
+	plain := filepath.Join(t.TempDir(), "plain")
+	must(t, os.WriteFile(plain, nil, 0o600))
+	for query, want := range map[string]string{"baud=9601": "115200", "flow=dtr": "rtscts", "baud=9600": "not a serial port"} {
+		if _, err := dialFile(t, plain, query); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v", query, err)
+		}
+	}
+}
+
+// A stopped pseudoterminal looks like usblp during a transfer: no output queue, and no POLLOUT.
+func TestDataIsPendingUntilPollOut(t *testing.T) {
+	printer, host := terminal(t)
+	f, err := dialFile(t, host.Name(), "")
+	must(t, err)
+	for _, action := range []int{unix.TCOOFF, unix.TCOON} {
+		must(t, unix.IoctlSetInt(int(host.Fd()), unix.TCXONC, action))
+		if n, err := f.Unacknowledged(); err != nil || (n > 0) != (action == unix.TCOOFF) {
+			t.Errorf("after action %d: %d, %v", action, n, err)
+		}
+	}
+	printer.Close()
+	if _, err := f.Unacknowledged(); !errors.Is(err, unix.ENODEV) {
+		t.Errorf("unplugged: %v", err)
+	}
+}
+
+func TestDataIsPendingUntilFIFOIsRead(t *testing.T) {
+	for read, want := range map[int]error{3: unix.EPIPE, 4: nil} {
+		path := filepath.Join(t.TempDir(), "fifo")
+		must(t, unix.Mkfifo(path, 0o600))
+		reader, err := os.OpenFile(path, os.O_RDONLY|openFlags, 0)
+		must(t, err)
+		f, err := dialFile(t, path, "")
+		must(t, err)
+		_, err = f.Write([]byte("page"))
+		must(t, err)
+		_, err = reader.Read(make([]byte, read))
+		must(t, err)
+		if n, err := f.Unacknowledged(); n != 4-read || err != nil {
+			t.Errorf("%d of 4 bytes were read: %d are pending, %v", read, n, err)
+		}
+		reader.Close()
+		if _, err := f.Unacknowledged(); !errors.Is(err, want) {
+			t.Errorf("closed after %d of 4 bytes: %v", read, err)
+		}
+	}
+}
+
+func TestNoFileTakesThePlaceOfADevice(t *testing.T) {
+	root, err := filepath.EvalSymlinks(t.TempDir())
+	must(t, err)
+	t.Chdir(root)
+	must(t, errors.Join(os.MkdirAll("dev/shm", 0o700), os.WriteFile("dev/left", nil, 0o600),
+		os.Symlink("dev", "folder"), os.Symlink("dev/lp0", "link"), os.Symlink("lp0", "dev/labels")))
+	for path, want := range map[string]string{
+		"dev/lp0": "unplugged", "dev/usb/lp0": "unplugged", "folder/lp0": "unplugged", "link": "unplugged", "dev/labels": "unplugged",
+		"dev/left": "is a plain file", "dev/shm/out": "", "devout": "",
+	} {
+		p := &port{policy: reach.Unlimited(), path: filepath.Join(root, path), devices: filepath.Join(root, "dev")}
+		_, err := New(path, p.open, Options{PJL: Off}).Open(t.Context(), device.Opening{})
+		if errors.Is(err, device.ErrUnreachable) != (want != "") || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: %v", path, err)
+		}
+	}
+	if _, err := os.Stat("dev/lp0"); err == nil {
+		t.Error("dev/lp0 was created")
+	}
+
+	must(t, unix.Mkfifo("fifo", 0o600))
+	d := newFile(t, filepath.Join(root, "fifo"))
+	_, _ = d.Open(t.Context(), device.Opening{}) // it has no reader
+	must(t, os.Remove("fifo"))
+	if _, err := d.Ready(t.Context(), textJob(1)); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("a FIFO that is gone: %v", err)
+	}
+}

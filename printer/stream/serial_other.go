@@ -1,0 +1,15 @@
+//go:build !linux && !darwin
+
+package stream
+
+import (
+	"errors"
+	"os"
+)
+
+func (l serialLine) configure(*os.File) error {
+	if l.given() {
+		return errors.New("baud and flow work only on Linux and macOS: remove them, and set up the port with the system's tools")
+	}
+	return nil
+}
