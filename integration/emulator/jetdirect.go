@@ -110,8 +110,8 @@ func (p *JetDirect) serve(g *gate) error {
 func (p *JetDirect) begin(conn net.Conn, powered func() bool) *session {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for p.session != nil && !p.session.alive() && !p.closed {
-		p.cond.Wait() // until the session that lost its power has ended
+	for p.session != nil && (!p.session.alive() || p.session.closing) && !p.closed {
+		p.cond.Wait() // until the session that lost its power, or is closing its connection, has ended
 	}
 	if p.off || p.closed || p.session != nil || !powered() {
 		return nil

@@ -36,6 +36,7 @@ type session struct {
 	queue    []message
 	sending  bool
 	finished bool // nothing more will be queued
+	closing  bool // everything is sent, and the host may see the connection end
 }
 
 // A message is a text for the host.
@@ -75,6 +76,7 @@ func (s *session) finish() {
 		s.p.cond.Wait()
 	}
 	lost := !s.alive()
+	s.closing = true
 	s.p.mu.Unlock()
 	if lost {
 		reset(s.conn)

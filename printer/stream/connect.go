@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"syscall"
 	"time"
 
 	"printq/printer/device"
@@ -20,7 +21,9 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 	limited, cancel := context.WithTimeout(ctx, d.o.Connect)
 	conn, err := d.dial(limited)
 	cancel()
-	if err != nil {
+	if isReset(err) { // the printer accepted the connection, and reset it before dial returned
+		return nil, d.closesAtOnce(err)
+	} else if err != nil {
 		return nil, d.unreachable(err)
 	}
 	c := newConnection(conn, d.o.HostStatus)
@@ -61,6 +64,16 @@ func (d *Device) probe(ctx context.Context, c *connection) error {
 	case errors.Is(err, errNoAnswer), errors.Is(err, io.EOF) && !required && c.stillAccepts(ctx):
 		return nil
 	}
+	return d.closesAtOnce(err)
+}
+
+// isReset reports whether the other side has reset the connection.
+func isReset(err error) bool {
+	const windowsReset = syscall.Errno(10054) // WSAECONNRESET
+	return errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, windowsReset)
+}
+
+func (d *Device) closesAtOnce(err error) error {
 	return fmt.Errorf("%w: %s closes connections at once: it is serving another host, or does not allow this one to print (%w)",
 		device.ErrUsed, d.name, err)
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"testing/iotest"
 	"testing/synctest"
@@ -347,5 +348,15 @@ func TestGarbage(t *testing.T) {
 				t.Errorf("%d bytes were read", n)
 			}
 		})
+	}
+}
+
+// A busy printer accepts a connection and resets it. The reset may arrive before or after dial returns.
+func TestResetWhileDialing(t *testing.T) {
+	for cause, want := range map[error]error{syscall.ECONNRESET: device.ErrUsed, syscall.ECONNREFUSED: device.ErrUnreachable} {
+		d := New("socket://printer", func(context.Context) (Conn, error) { return nil, &net.OpError{Op: "dial", Err: cause} }, Options{})
+		if _, err := d.Open(t.Context(), device.Opening{}); !errors.Is(err, want) {
+			t.Errorf("%v: %v", cause, err)
+		}
 	}
 }
