@@ -31,7 +31,7 @@ func (s *session) interpret() {
 	switch {
 	case s.p.options.HostStatus:
 		i.begin("ZPL")
-		i.split = &zplSplitter{hostStatus: s.hostStatus}
+		i.split = &zplSplitter{hostStatus: s.hostStatus, errorStatus: s.errorStatus}
 	case s.p.options.PJL == PJLPrinted && s.p.options.Languages == nil:
 		i.begin("PCL")
 	case s.p.options.PJL == PJLPrinted:

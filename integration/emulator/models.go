@@ -26,7 +26,7 @@ var (
 	BrotherHLL2350DW = Options{ID: "Brother HL-L2350DW series", Languages: []string{"HBP", "URF"}}
 
 	// ZebraZD420 is a label printer (Zebra, ZPL II Programming Guide). It ignores PJL.
-	ZebraZD420 = Options{HostStatus: true}
+	ZebraZD420 = Options{HostStatus: true, SilentWhenStopped: true}
 
 	// EpsonTMT20 is a receipt printer with Ethernet (Epson, ESC/POS Command Reference). It prints PJL as text.
 	EpsonTMT20 = Options{PJL: PJLPrinted, Languages: []string{"ESCPOS"}}

@@ -67,6 +67,12 @@ type Options struct {
 	BareCount bool
 	// HostStatus makes a label printer, which answers the ~HS command of ZPL between labels and does not know PJL.
 	HostStatus bool
+	// SilentWhenStopped ignores ~HS without labels or with an open head, as Zebra's guide says.
+	SilentWhenStopped bool
+	// NoErrorStatus says that the label printer does not know ~HQES.
+	NoErrorStatus bool
+	// PrintMode is that field of the answer to ~HS. The default is 2, tear-off.
+	PrintMode string
 
 	// Delay is added to everything that the printer sends.
 	Delay time.Duration

@@ -103,9 +103,10 @@ func (s *sensing) rest(page func([]byte)) {
 // A zplSplitter makes a page of each label, from ^XA to ^XZ, and repeats it as often as ^PQ says. It ignores everything
 // else.
 type zplSplitter struct {
-	label      []byte
-	in         bool
-	hostStatus func() // called for ~HS between labels; may be nil
+	label       []byte
+	in          bool
+	hostStatus  func() // called for ~HS between labels; may be nil
+	errorStatus func() // the same for ~HQES
 }
 
 func (z *zplSplitter) write(b byte, page func([]byte)) {
@@ -126,6 +127,10 @@ func (z *zplSplitter) write(b byte, page func([]byte)) {
 	case "~HS":
 		if !z.in && z.hostStatus != nil {
 			z.hostStatus()
+		}
+	case "QES":
+		if !z.in && z.errorStatus != nil && bytes.HasSuffix(z.label, []byte("~HQES")) {
+			z.errorStatus()
 		}
 	}
 }

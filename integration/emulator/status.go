@@ -189,13 +189,26 @@ func (s *session) variables() []string {
 func (s *session) hostStatus() {
 	s.p.mu.Lock()
 	defer s.p.mu.Unlock()
-	flag := func(so bool) int {
-		if so {
-			return 1
-		}
-		return 0
-	}
 	p := s.p
-	s.sayLocked(fmt.Sprintf("\x02030,%d,%d,1245,000,0,0,0,000,0,0,0\x03\r\n\x02000,0,%d,0,1,2,4,0,00000000,1,000\x03\r\n\x021234,0\x03\r\n",
-		flag(p.noPaper), flag(p.stopped()), flag(p.coverOpen)))
+	if p.options.SilentWhenStopped && (p.noPaper || p.coverOpen) {
+		return
+	}
+	s.sayLocked(fmt.Sprintf("\x02030,%d,%d,1245,000,0,0,0,000,0,0,0\x03\r\n\x02000,0,%d,0,1,%s,4,0,00000000,1,000\x03\r\n\x021234,0\x03\r\n",
+		bit(p.noPaper), bit(p.stopped()), bit(p.coverOpen), cmp.Or(p.options.PrintMode, "2")))
+}
+
+// errorStatus answers the ~HQES command.
+func (s *session) errorStatus() {
+	s.p.mu.Lock()
+	defer s.p.mu.Unlock()
+	if bits := bit(s.p.noPaper) | bit(s.p.coverOpen)<<2; !s.p.options.NoErrorStatus {
+		s.sayLocked(fmt.Sprintf("\x02\r\n  PRINTER STATUS\r\n   ERRORS:   %d 00000000 %08X\r\n   WARNINGS: 0 00000000 00000000\r\n\x03", bit(bits != 0), bits))
+	}
+}
+
+func bit(set bool) int {
+	if set {
+		return 1
+	}
+	return 0
 }

@@ -127,8 +127,8 @@ func (d *Device) identify(ctx context.Context, c *connection) (device.State, err
 		state.Learned = silent
 	}
 	if d.o.HostStatus {
-		if err := c.probeLabelPrinter(ctx, d.o.Probe); err != nil {
-			return state, d.noHostStatus(err)
+		if err := d.probeLabelPrinter(ctx, c); err != nil {
+			return state, err
 		}
 		state.About = "a label printer that answers ~HS: a label is out when the printer has nothing left to print"
 	}

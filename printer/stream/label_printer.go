@@ -14,6 +14,9 @@ import (
 // With status=zpl a label printer is asked for its state with ~HS. The answer does not say which question it belongs
 // to. So before a label there is one question at a time, and no label is sent before the answer. After the label any
 // answer will do, because all questions since then were sent after the label.
+//
+// A printer that has stopped may ignore ~HS, so a silent one is asked with ~HQES. Answers come in order: that one also
+// shows that the questions before it were dropped.
 
 const (
 	// idleAnswersNeeded is how many times in a row the printer must say that nothing is left to print, idleInterval
@@ -26,7 +29,12 @@ const (
 	// hostStatusTimeout is how long the answer may take before the first byte of a label. Some printers do not answer
 	// while they have stopped, nor afterwards.
 	hostStatusTimeout = 30 * time.Second
+	// errorsInterval is how long the printer may be silent before it is asked with ~HQES.
+	errorsInterval = time.Second
 )
+
+// silenceCauses are the usual reasons why a label printer ignores ~HS.
+const silenceCauses = "it may be out of labels or ribbon, or its print head may be open"
 
 // A labelPrinter is what a label printer has answered on a connection. The zero value is for a printer that is not
 // asked.
@@ -37,6 +45,9 @@ type labelPrinter struct {
 	interval        time.Duration // until the next question
 	status          zpl.Status
 	idleAnswers     int // in a row, that nothing is left to print
+
+	silentSince time.Time // of the first ~HS since the last answer to one; zero: there was none
+	errorsAfter int       // the value of asked when ~HQES was sent; 0: it was answered
 }
 
 func newLabelPrinter() labelPrinter { return labelPrinter{answers: make(chan zpl.Status, 16)} }
@@ -62,7 +73,20 @@ func (c *connection) readHostStatus() {
 func (l *labelPrinter) unanswered() bool { return l.asked > l.answered }
 
 func (l *labelPrinter) receive(s zpl.Status) {
-	l.status, l.answered = s, min(l.answered+1, l.asked)
+	if s.ErrorsOnly {
+		if !l.silentSince.IsZero() { // else ~HS was only slow, and its answer says more
+			if l.status.Stopped() { // the silence until now had a reason
+				l.silentSince = time.Now()
+			}
+			l.status, l.idleAnswers = s, 0
+		}
+		if !s.Stopped() { // only now is ~HS worth repeating
+			l.answered = max(l.answered, l.errorsAfter)
+		}
+		l.errorsAfter = 0
+		return
+	}
+	l.status, l.answered, l.silentSince = s, min(l.answered+1, l.asked), time.Time{}
 	if s.Idle() {
 		l.idleAnswers, l.interval = l.idleAnswers+1, idleInterval
 	} else {
@@ -78,10 +102,10 @@ func (l *labelPrinter) receiveAll() {
 
 // waitingFor returns why the printer does not print, as it reports or as its silence suggests.
 func (l *labelPrinter) waitingFor() (reason, detail string) {
-	switch silent := time.Since(l.lastAsked); {
-	case l.unanswered() && silent > stallTime:
-		return timedOut, fmt.Sprintf("the printer has not answered for %v: it may be out of labels or ribbon, or its print head may be open",
-			silent.Round(time.Second))
+	explained := l.status.ErrorsOnly && l.status.Stopped()
+	switch silent := time.Since(l.silentSince); {
+	case !l.silentSince.IsZero() && silent > stallTime && !explained:
+		return timedOut, fmt.Sprintf("the printer has not answered for %v: %s", silent.Round(time.Second), silenceCauses)
 	case l.status.Stopped():
 		return l.status.Reason(), fmt.Sprintf("the printer reports: %v", l.status)
 	}
@@ -89,43 +113,54 @@ func (l *labelPrinter) waitingFor() (reason, detail string) {
 }
 
 // probeLabelPrinter makes sure that the printer answers ~HS.
-func (c *connection) probeLabelPrinter(ctx context.Context, limit time.Duration) error {
+func (d *Device) probeLabelPrinter(ctx context.Context, c *connection) error {
 	if c.writeOnly {
-		return errors.New("it cannot be read from: remove status=zpl")
+		return d.unreachable(errors.New("it cannot be read from: remove status=zpl"))
 	}
-	if _, err := c.writeAll(ctx, limit, []byte(zpl.HostStatus)); err != nil {
-		return err
+	status, err := c.queryLabelPrinter(ctx, zpl.HostStatus, d.o.Probe)
+	if errors.Is(err, errNoAnswer) {
+		status, err = c.queryLabelPrinter(ctx, zpl.ErrorStatus, min(d.o.Probe, errorsInterval))
 	}
-	timer := time.NewTimer(limit)
-	defer timer.Stop()
-	select {
-	case <-c.labels.answers:
-		return nil
-	case <-c.ended:
-		return c.readErr
-	case <-timer.C:
-		return fmt.Errorf("%w to ~HS within %v", errNoAnswer, limit)
-	case <-ctx.Done():
-		return ctx.Err()
+	switch {
+	case status.ErrorsOnly && status.Stopped():
+		return &device.Trouble{Reason: status.Reason(), Detail: fmt.Sprintf("%s reports: %v", d.name, status)}
+	case status.ErrorsOnly, errors.Is(err, errNoAnswer):
+		return fmt.Errorf("%s does not answer ~HS within %v: %s; otherwise %w by another host, or does not know ~HS (then remove status=zpl)",
+			d.name, d.o.Probe, silenceCauses, device.ErrUsed)
+	case errors.Is(err, io.EOF), isReset(err):
+		return d.closesAtOnce(readable(err))
+	case err != nil:
+		return d.unreachable(err)
 	}
+	return nil
 }
 
-// noHostStatus explains an error of probeLabelPrinter.
-func (d *Device) noHostStatus(err error) error {
-	if errors.Is(err, errNoAnswer) || errors.Is(err, io.EOF) {
-		return fmt.Errorf("%w: %s: %w: it is serving another host, has stopped, or does not know ~HS (then remove status=zpl)",
-			device.ErrUsed, d.name, readable(err))
+// queryLabelPrinter sends a question and returns the next answer.
+func (c *connection) queryLabelPrinter(ctx context.Context, question string, limit time.Duration) (s zpl.Status, err error) {
+	if _, err := c.writeAll(ctx, limit, []byte(question)); err != nil {
+		return s, err
 	}
-	return d.unreachable(err)
+	select {
+	case s = <-c.labels.answers:
+		return s, nil
+	case <-c.ended:
+		return s, c.readErr
+	case <-time.After(limit):
+		return s, errNoAnswer
+	case <-ctx.Done():
+		return s, ctx.Err()
+	}
 }
 
 // awaitLabelPrinter waits until the printer would print the next label at once. Nothing of the label is sent meanwhile.
 func (s *sending) awaitLabelPrinter() error {
 	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
-		if !s.labels.unanswered() {
-			if err := s.askLabelPrinter(); err != nil {
-				return err
-			}
+		ask := s.askLabelPrinter
+		if s.labels.unanswered() {
+			ask = s.askErrors
+		}
+		if err := ask(); err != nil {
+			return err
 		}
 		if err := sleep(s.ctx, pause); err != nil {
 			return err
@@ -134,14 +169,14 @@ func (s *sending) awaitLabelPrinter() error {
 			return err
 		}
 		switch {
-		case !s.labels.unanswered() && !s.labels.status.Stopped() && s.labels.status.Formats == 0:
+		case !s.labels.unanswered() && !s.labels.status.ErrorsOnly && !s.labels.status.Stopped() && s.labels.status.Formats == 0:
 			s.labels.idleAnswers, s.labels.interval = 0, 0 // ask again right after the label
 			s.progress.start()
 			return nil
 		case s.stopping():
 			return errStopped
 		case s.labels.unanswered() && time.Since(s.labels.lastAsked) > hostStatusTimeout:
-			return fmt.Errorf("%w to ~HS within %v", errNoAnswer, hostStatusTimeout)
+			return fmt.Errorf("%w to ~HS within %v: %s", errNoAnswer, hostStatusTimeout, silenceCauses)
 		}
 	}
 }
@@ -149,14 +184,27 @@ func (s *sending) awaitLabelPrinter() error {
 func (s *sending) askLabelPrinter() error {
 	s.labels.asked++
 	s.labels.lastAsked = time.Now()
+	if s.labels.silentSince.IsZero() {
+		s.labels.silentSince = s.labels.lastAsked
+	}
 	return s.writeCommands([]byte(zpl.HostStatus))
+}
+
+// askErrors asks a printer that has not answered ~HS for the reason, one question at a time.
+func (s *sending) askErrors() error {
+	l := &s.labels
+	if !l.unanswered() || l.errorsAfter > 0 || time.Since(l.lastAsked) < errorsInterval {
+		return nil
+	}
+	l.errorsAfter, l.lastAsked = l.asked, time.Now()
+	return s.writeCommands([]byte(zpl.ErrorStatus))
 }
 
 // pollLabelPrinter asks what is left to print, after all labels of the window were sent.
 func (s *sending) pollLabelPrinter() error {
 	since := time.Since(s.labels.lastAsked)
 	if since < s.labels.interval || s.labels.unanswered() && since < stallTime+time.Second {
-		return nil
+		return s.askErrors()
 	}
 	return s.askLabelPrinter()
 }

@@ -1,7 +1,8 @@
 // Package zpl reads the state of label printers that know Zebra's ZPL II: the answer to the command ~HS ("ZPL II
-// Programming Guide", Host Status Return).
+// Programming Guide", Host Status Return). A printer without labels or ribbon, or whose head is open or too hot, may
+// ignore ~HS. The answer to ~HQES (Host Query) then says why.
 //
-// The answer is three lines of numbers, each between STX and ETX. It does not say which ~HS it belongs to, so the
+// The answer to ~HS is three lines, each between STX and ETX. It does not say which ~HS it belongs to, so the
 // caller has to count. The [Reader] skips what it does not understand, and keeps at most [MaxLine] bytes.
 package zpl
 
@@ -16,7 +17,10 @@ import (
 // HostStatus is the command that asks for a Status. It must not be sent inside a label format.
 const HostStatus = "~HS\r\n"
 
-// MaxLine is the most bytes of a line of the answer. Those in the guide have about 40.
+// ErrorStatus is the command that asks for a Status with ErrorsOnly. Older printers ignore it.
+const ErrorStatus = "~HQES\r\n"
+
+// MaxLine is the most bytes between STX and ETX, with repeated spaces counted once. Answers have up to about 90.
 const MaxLine = 128
 
 // A Status is the state of a label printer.
@@ -28,10 +32,14 @@ type Status struct {
 	Waiting bool
 	// Formats is the number of formats in the receive buffer; Labels that of labels left in the batch that prints.
 	Formats, Labels int
+	// ErrorsOnly marks an answer to ~HQES. It tells only NoLabels, NoRibbon, HeadOpen and TooHot, and is never idle.
+	ErrorsOnly bool
 }
 
 // Idle reports whether the printer has nothing left to print.
-func (s Status) Idle() bool { return !s.Stopped() && !s.Partial && s.Formats == 0 && s.Labels == 0 }
+func (s Status) Idle() bool {
+	return !s.ErrorsOnly && !s.Stopped() && !s.Partial && s.Formats == 0 && s.Labels == 0
+}
 
 // Stopped reports whether nothing is printed until a person intervenes.
 func (s Status) Stopped() bool { return s.Reason() != "" }
@@ -76,7 +84,7 @@ func (s Status) String() string {
 	return fmt.Sprintf("%d formats and %d labels left to print", s.Formats, s.Labels)
 }
 
-// A Reader reads answers to ~HS.
+// A Reader reads answers to ~HS and ~HQES.
 type Reader struct{ from *bufio.Reader }
 
 // NewReader returns a Reader of what a printer sends.
@@ -86,34 +94,41 @@ const (
 	stx, etx = 2, 3
 	// The number of fields of the first and the second line, which tells them apart. The third is not used.
 	fields1, fields2 = 12, 11
+	// printMode is the field of the second line that may be a letter, such as K for kiosk. It is not used.
+	printMode = 5
 )
 
 // Next returns the next status. Its error is that of the underlying reader.
 func (r *Reader) Next() (Status, error) {
 	for previous := []int(nil); ; {
-		line, err := r.line()
-		switch {
-		case err != nil:
+		text, err := r.line()
+		if err != nil {
 			return Status{}, err
-		case len(previous) == fields1 && len(line) == fields2:
+		}
+		if s, ok := errorStatus(text); ok {
+			return s, nil
+		}
+		line := numbers(text)
+		if len(previous) == fields1 && len(line) == fields2 {
 			return newStatus(previous, line), nil
 		}
 		previous = line
 	}
 }
 
-// line returns the numbers of the next line between STX and ETX, or none if it is not valid.
-func (r *Reader) line() ([]int, error) {
+// line returns the next text between STX and ETX.
+func (r *Reader) line() (string, error) {
 	var text []byte
 	for inside := false; ; {
 		b, err := r.from.ReadByte()
 		switch {
 		case err != nil:
-			return nil, err
+			return "", err
 		case b == stx:
 			inside, text = true, text[:0]
 		case inside && b == etx:
-			return numbers(string(text)), nil
+			return string(text), nil
+		case inside && b == ' ' && len(text) > 0 && text[len(text)-1] == ' ':
 		case inside && len(text) < MaxLine:
 			text = append(text, b)
 		default:
@@ -122,8 +137,13 @@ func (r *Reader) line() ([]int, error) {
 	}
 }
 
+// numbers returns the fields of a line, or none if it is not valid.
 func numbers(text string) (parsed []int) {
-	for _, field := range strings.Split(text, ",") {
+	fields := strings.Split(text, ",")
+	if len(fields) == fields2 {
+		fields[printMode] = "0"
+	}
+	for _, field := range fields {
 		n, err := strconv.Atoi(strings.TrimSpace(field))
 		if err != nil || n < 0 {
 			return nil
@@ -140,4 +160,15 @@ func newStatus(one, two []int) Status {
 		TooCold: one[10] == 1, TooHot: one[11] == 1,
 		HeadOpen: two[2] == 1, NoRibbon: two[3] == 1, Waiting: two[7] == 1, Labels: two[8],
 	}
+}
+
+// errorStatus decodes an answer to ~HQES, which has a line such as "ERRORS: 1 00000000 00000005".
+func errorStatus(text string) (Status, bool) {
+	_, line, _ := strings.Cut(text, "ERRORS:")
+	fields := strings.Fields(line)
+	if len(fields) < 3 {
+		return Status{}, false
+	}
+	bits, err := strconv.ParseUint(fields[2], 16, 32)
+	return Status{ErrorsOnly: true, NoLabels: bits&0x1 != 0, NoRibbon: bits&0x2 != 0, HeadOpen: bits&0x4 != 0, TooHot: bits&0x10 != 0}, err == nil
 }

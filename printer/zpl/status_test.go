@@ -2,6 +2,7 @@ package zpl
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 	"testing"
@@ -14,6 +15,10 @@ const (
 	well3 = "\x021234,0\x03\r\n"
 )
 
+func errorsText(flags string) string {
+	return fmt.Sprintf("\x02\r\n\r\n%-44s\r\n   ERRORS:         %-25s\r\n   WARNINGS:       %-25s\r\n\x03", "  PRINTER STATUS", flags, "1 00000000 00000002")
+}
+
 func TestReader(t *testing.T) {
 	for text, want := range map[string]Status{
 		well + well2 + well3: {},
@@ -24,6 +29,12 @@ func TestReader(t *testing.T) {
 		strings.Repeat("\x02"+strings.Repeat("0", 10*MaxLine), 3) + well + well2:                               {},
 		well + well3 + well + well2: {},
 		well + well + well2:         {}, // the first answer is incomplete
+
+		well + "\x02000,0,0,0,0,K,4,0,00000002,1,000\x03": {Labels: 2},
+
+		errorsText("0 00000000 00000000"): {ErrorsOnly: true},
+		errorsText("1 00000000 00000005"): {ErrorsOnly: true, NoLabels: true, HeadOpen: true},
+		errorsText("1 00000000 0001001A"): {ErrorsOnly: true, NoRibbon: true, TooHot: true},
 	} {
 		r := NewReader(iotest.OneByteReader(strings.NewReader(text)))
 		if got, err := r.Next(); err != nil || got != want {
@@ -38,6 +49,7 @@ func TestReader(t *testing.T) {
 func TestReason(t *testing.T) {
 	for s, want := range map[Status]string{
 		{}:                             "",
+		{ErrorsOnly: true}:             "",
 		{Formats: 1}:                   "",
 		{NoLabels: true, Paused: true}: "media-empty",
 		{HeadOpen: true, Paused: true}: "cover-open",
@@ -55,6 +67,7 @@ func TestReason(t *testing.T) {
 func FuzzReader(f *testing.F) {
 	f.Add(well + well2 + well3)
 	f.Add("\x02\x03\x02,\x03")
+	f.Add(errorsText("1 00000000 00000005"))
 	f.Fuzz(func(t *testing.T, text string) {
 		r := NewReader(strings.NewReader(text + well + well2))
 		last := Status{Paused: true}
