@@ -76,8 +76,20 @@ func fromBits(bits []byte) (line []byte) {
 	return line
 }
 
+// zplPicture joins the graphic fields of a label, which are bands from top to bottom.
 func zplPicture(sheet []byte) (*image.Gray, error) {
-	_, field, _ := bytes.Cut(sheet, []byte("^GFA,"))
+	var lines [][]byte
+	for _, field := range bytes.Split(sheet, []byte("^GFA,"))[1:] {
+		band, err := zplBand(field)
+		if err != nil {
+			return nil, err
+		}
+		lines = append(lines, band...)
+	}
+	return pictureOf(lines), nil
+}
+
+func zplBand(field []byte) ([][]byte, error) {
 	var size, total, row int
 	if _, err := fmt.Sscanf(string(field[:min(len(field), 40)]), "%d,%d,%d,:Z64:", &size, &total, &row); err != nil {
 		return nil, err
@@ -96,7 +108,7 @@ func zplPicture(sheet []byte) (*image.Gray, error) {
 	for l := range slices.Chunk(bits, row) {
 		lines = append(lines, fromBits(l))
 	}
-	return pictureOf(lines), nil
+	return lines, nil
 }
 
 // rollImage is the beginning of an image in ESC/POS.

@@ -8,7 +8,7 @@ import (
 	"io"
 )
 
-// zpl writes ZPL II: each page is a label with one compressed graphic field (Zebra, ZPL II Programming Guide, ^GF and its
+// zpl writes ZPL II: each page is a label with compressed graphic fields (Zebra, ZPL II Programming Guide, ^GF and its
 // appendix on alternative data compression).
 type zpl struct{}
 
@@ -17,21 +17,37 @@ func newZPL(Setup) (language, error) { return zpl{}, nil }
 func (zpl) header() []byte { return nil }
 func (zpl) footer() []byte { return nil }
 
+// zplFieldBytes is the most bytes that a graphic field may have before compression. A larger picture is cut into bands.
+const zplFieldBytes = 99_999
+
 // page also resets what an earlier label may have set: ^PO (upside down) and ^LH (an offset).
 func (zpl) page(w *bufio.Writer, p *picture, _ bool) {
+	_, _ = fmt.Fprintf(w, "^XA^PW%d^LL%d^PON^LH0,0", p.width, p.height)
 	row := (p.width + 7) / 8
-	_, _ = fmt.Fprintf(w, "^XA^PW%d^LL%d^PON^LH0,0^FO0,0^GFA,%d,%[3]d,%d,:Z64:", p.width, p.height, row*p.height, row)
+	lines := max(zplFieldBytes/row, 1)
+	for top := 0; top < p.height; top += lines {
+		bottom := min(top+lines, p.height)
+		_, _ = fmt.Fprintf(w, "^FO0,%d^GFA,%d,%[2]d,%d,", top, row*(bottom-top), row)
+		writeZ64(w, p, top, bottom)
+		_, _ = w.WriteString("^FS")
+	}
+	_, _ = w.WriteString("^XZ\n")
+}
+
+// writeZ64 writes the lines from top to before bottom as the data of a graphic field.
+func writeZ64(w *bufio.Writer, p *picture, top, bottom int) {
+	_, _ = w.WriteString(":Z64:")
 	var sum crc16
 	text := base64.NewEncoder(base64.StdEncoding, io.MultiWriter(w, &sum))
 	z := zlib.NewWriter(text)
 	var bits []byte
-	for y := range p.height {
+	for y := top; y < bottom; y++ {
 		bits = p.bits(bits, y, 0)
 		_, _ = z.Write(bits)
 	}
 	_ = z.Close()
 	_ = text.Close()
-	_, _ = fmt.Fprintf(w, ":%04X^FS^XZ\n", sum)
+	_, _ = fmt.Fprintf(w, ":%04X", sum)
 }
 
 // crc16 is the checksum of what is written to it, with the polynomial of the CCITT and the initial value 0.
