@@ -64,11 +64,6 @@ func serialLine(t *testing.T) (*serial, string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { held.Close() })
-	raw := &unix.Termios{Cflag: unix.CS8 | unix.CREAD | unix.B38400}
-	raw.Cc[unix.VMIN] = 1
-	if err := unix.IoctlSetTermios(int(held.Fd()), unix.TCSETS, raw); err != nil {
-		t.Fatal(err)
-	}
 	return &serial{os.NewFile(uintptr(fd), path)}, path
 }
 

@@ -3,7 +3,6 @@ package socket
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -25,8 +24,6 @@ type jet struct {
 	state  device.State
 	text   func(n int) string
 	stop   chan struct{}
-	// patient: a printer that is in use is asked again, as the driver does.
-	patient bool
 
 	mu   sync.Mutex
 	told []device.Sent
@@ -70,7 +67,7 @@ func textJob(attempt uint64, n int) device.Job {
 // print prints a job from a unit on, window by window, and answers as the last Send did.
 func (j *jet) print(ctx context.Context, job device.Job) (device.Sent, error) {
 	j.t.Helper()
-	ready, err := j.ready(ctx, job)
+	ready, err := j.device.Ready(ctx, job)
 	if err != nil {
 		return device.Sent{}, err
 	}
@@ -80,7 +77,7 @@ func (j *jet) print(ctx context.Context, job device.Job) (device.Sent, error) {
 			to = job.Total()
 		}
 		if ready.Single && sent.Out > job.Start {
-			if _, err := j.ready(ctx, job); err != nil {
+			if _, err := j.device.Ready(ctx, job); err != nil {
 				return sent, err
 			}
 		}
@@ -92,14 +89,6 @@ func (j *jet) print(ctx context.Context, job device.Job) (device.Sent, error) {
 			return sent, fmt.Errorf("Send answered %+v of a window to %d", sent, to)
 		}
 	}
-}
-
-func (j *jet) ready(ctx context.Context, job device.Job) (device.Readiness, error) {
-	r, err := j.device.Ready(ctx, job)
-	for errors.Is(err, device.ErrUsed) && ctx.Err() == nil && j.patient { // the connection before is not over there yet
-		r, err = j.device.Ready(ctx, job)
-	}
-	return r, err
 }
 
 func (j *jet) stopping() bool {

@@ -43,7 +43,6 @@ func TestSocketClasses(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			j := newJet(t, c.o, c.options)
-			j.patient = c.o.RefusesSecond
 			j.open()
 			if j.state.Class != c.class || j.state.Window != c.window || j.state.About == "" {
 				t.Fatalf("%+v", j.state)
