@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"printq/queue/queuepb"
 )
 
 // TestPure replays a log into a second state that is drained and reloaded at random points. Lines, digests, records and
@@ -16,7 +18,12 @@ func TestPure(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		a, b := newWorld(t), newWorld(t)
 		g := &gibberish{rnd: rand.New(rand.NewPCG(rapid.Uint64().Draw(r, "seed"), 0)), w: a}
-		for range rapid.IntRange(1, 200).Draw(r, "entries") {
+		raiseAt := rapid.IntRange(0, 200).Draw(r, "raise")
+		for i := range rapid.IntRange(1, 200).Draw(r, "entries") {
+			if i == raiseAt {
+				a.raise(Version)
+				b.replay(a.log[len(a.log)-1])
+			}
 			g.entry()
 			e := a.log[len(a.log)-1]
 			x := g.last
@@ -75,7 +82,7 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 		if bound := j.device != nil; bound != (j.state() == Processing || j.state() == Stopped) || bound && j.device.job != j {
 			r.Fatalf("job %d is %s, bound to %+v", j.Id, j.state(), j.device)
 		}
-		if (j.waitingSlot != 0) != (j.state() == Pending) || (j.deadlineSlot != 0) != (j.Ttl > 0 && len(j.Attempts) == 0 || j.incoming()) {
+		if (j.waitingSlot != 0) != (j.state() == Pending && j.Reserved == 0) || (j.deadlineSlot != 0) != (j.Ttl > 0 && len(j.Attempts) == 0 || j.incoming()) {
 			r.Fatalf("job %d is %s in slots %d, %d", j.Id, j.state(), j.waitingSlot, j.deadlineSlot)
 		}
 		if j.Printed > j.total() || j.Start > j.total() {
@@ -88,8 +95,11 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 	checkOpen(r, s)
 	checkFirst(r, s)
 	for _, d := range s.devices {
-		if d.idle() && d.printer.waiting.first() != nil {
-			r.Fatalf("device %d is idle while job %d waits", d.Id, d.printer.waiting.first().Id)
+		if d.idle() && d.next() != nil {
+			r.Fatalf("device %d is idle while job %d waits", d.Id, d.next().Id)
+		}
+		if j := d.reserved; j != nil && (j.Reserved != d.Id || j.printer != d.printer || j.state().Ended() || d.job != nil && d.job != j) {
+			r.Fatalf("device %d has job %d, and is reserved for %v", d.Id, d.Job, j)
 		}
 		if d.job != nil && d.job.device != d {
 			r.Fatalf("device %d has job %d, which is not bound to it", d.Id, d.job.Id)
@@ -137,11 +147,17 @@ func FuzzApply(f *testing.F) {
 	w := newWorld(f)
 	saga(w)
 	clericalSaga(w)
-	for _, e := range w.log {
+	waited := newWorld(f)
+	waitSaga(waited)
+	for _, e := range slices.Concat(w.log, waited.log) {
 		f.Add(e.Data, uint8(0))
 	}
 	f.Fuzz(func(t *testing.T, data []byte, term uint8) {
 		w := setUp(t, nil)
+		if term&2 == 0 {
+			w.raise(Version)
+			w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a"}, InDoubt: "wait"}))
+		}
 		w.submit("p", 2, 2)
 		w.submit("p", 1, 1)
 		for range 2 {

@@ -14,11 +14,12 @@ import (
 type device struct {
 	record
 	Device
-	address address // of Uri
-	printer *printer
-	job     *job
-	changed uint64 // index of the last entry that may have changed its Drive
-	removed bool
+	address  address // of Uri
+	printer  *printer
+	job      *job
+	reserved *job   // the only job that it may print; nil: any
+	changed  uint64 // index of the last entry that may have changed its Drive
+	removed  bool
 }
 
 func (d *device) bucket() Bucket { return Devices }
@@ -37,7 +38,7 @@ func (d *device) resetFlight(units uint32) {
 
 // idle reports whether the device can take a job.
 func (d *device) idle() bool {
-	return d.Token != nil && d.Resumed && d.job == nil && d.Closing == 0 && !d.Stopped && !d.removed && !d.printer.Paused && d.needed()
+	return d.Token != nil && d.Resumed && d.job == nil && d.Closing == 0 && !d.Stopped && !d.removed && !d.printer.Paused
 }
 
 // A Class says how much a device can tell about what it printed. The values are stored.
@@ -106,8 +107,12 @@ func (p *printer) checkRemoval(uris map[address]string) error {
 		return nil
 	}
 	for _, d := range p.devices {
-		if _, stays := uris[d.address]; !stays && d.job != nil {
+		switch _, stays := uris[d.address]; {
+		case stays:
+		case d.job != nil:
 			return refuse("device-busy", d.Uri, d.job.Id)
+		case d.reserved != nil:
+			return refuse("device-reserved", d.Uri, d.reserved.Id)
 		}
 	}
 	return nil
@@ -207,7 +212,13 @@ func (s *State) Device(id uint64) *Device {
 		return nil
 	}
 	m := proto.Clone(d).(*Device)
-	m.Detail = d.explanation()
+	m.Reason, m.Detail = d.reason(), d.explanation()
+	if j := d.waitsFor(); j != nil {
+		m.WaitsFor = j.Id
+		if m.Reason == Reserved {
+			m.Detail = j.blocks()
+		}
+	}
 	if d.job != nil {
 		m.Progress = d.job.Printed
 	}

@@ -6,6 +6,21 @@ import (
 	"printq/queue/queuepb"
 )
 
+// The values of PrinterSettings.in_doubt that ask a person, as they are stored.
+const (
+	policyHold = ""     // other jobs print meanwhile
+	policyWait = "wait" // the job keeps its device
+)
+
+// defaultPolicy returns the in_doubt value for settings that name none. p is nil for a new printer. A printer that has
+// hold keeps it, so that setting it again never makes it block.
+func (t *transition) defaultPolicy(p *printer) string {
+	if t.version >= WaitVersion && (p == nil || p.Settings.InDoubt == policyWait || p.WaitsByDefault && p.Settings.InDoubt != policyHold) {
+		return policyWait
+	}
+	return policyHold
+}
+
 // inDoubt ends the current attempt because nobody can know what came out after the recorded progress, up to the unit
 // last (0: to the end). A stopping job stops; any other goes on as the printer's in_doubt setting says.
 func (t *transition) inDoubt(d *device, last uint32, why string, values ...any) {
@@ -54,7 +69,20 @@ func (t *transition) recordDoubt(j *job, last uint32, why string, values ...any)
 	if last != 0 && (last-1)/j.Units == next/j.Units {
 		doubt.To = (last-1)%j.Units + 1
 	}
+	if t.version >= WaitVersion {
+		doubt.Id = j.attempt().Number
+	}
 	j.InDoubt = doubt
+}
+
+// identifyDoubts gives ids to the unanswered doubts from cluster version 1.
+func (t *transition) identifyDoubts() {
+	for _, j := range t.order {
+		if j.inDoubt() && j.InDoubt.Id == 0 {
+			j.InDoubt.Id = j.attempt().Number
+			t.jobChanged(j)
+		}
+	}
 }
 
 // writeDoubt adds a job's doubt to the line.
@@ -79,6 +107,7 @@ func (t *transition) writeDoubt(j *job) {
 		t.scratch = append(t.scratch, ':')
 		t.scratch = strconv.AppendUint(t.scratch, uint64(f.n), 10)
 	}
+	t.opt("id", d.Id)
 	t.str("why", d.Why)
 	t.strs("values", d.Values)
 	t.scratch = append(t.scratch, '}')

@@ -104,6 +104,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.Attempt, w.Stopping, w.Start = d.Attempt, j.Stopping != notStopping, int(j.attempt().From)
 		w.Intended, w.Sent, w.PagesOut, w.Remote = int(d.Intended), int(d.Sent), int(d.Pages), d.Remote
 		w.CanPlan = j.canPlan(d)
+		drive.Others = drive.Others && d.reserved == nil
 		drive.Work = w
 	}
 	return drive

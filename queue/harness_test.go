@@ -246,6 +246,21 @@ func reprintJob(id uint64, from uint32) *queuepb.Command {
 	return &queuepb.Command{Body: &queuepb.Command_Reprint{Reprint: &queuepb.Reprint{Job: id, From: from}}}
 }
 
+func resolveJob(id uint64, printed uint32, doubt uint64) *queuepb.Command {
+	return &queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{
+		Job: id, Answer: &queuepb.Resolve_Printed{Printed: printed}, Doubt: doubt,
+	}}}
+}
+
+func stepAside(id, doubt uint64) *queuepb.Command {
+	return &queuepb.Command{Body: &queuepb.Command_StepAside{StepAside: &queuepb.StepAside{Job: id, Doubt: doubt}}}
+}
+
+func (w *world) raise(version uint32) {
+	w.Helper()
+	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: version}}}))
+}
+
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

@@ -150,9 +150,7 @@ func (t *transition) to(j *job, state JobState, reason string, values ...string)
 		j.State = uint32(state)
 		p.counts[state]++
 		t.counts[state]++
-		if state == Pending {
-			p.waiting.push(j)
-		}
+		j.lineUp()
 		if state.Ended() {
 			t.retire(j)
 		}
@@ -163,10 +161,20 @@ func (t *transition) to(j *job, state JobState, reason string, values ...string)
 	} else if doubted && !now {
 		t.doubts--
 	}
+	if state.Ended() || reason == reasonHold {
+		t.unreserve(j)
+	}
 	if state == Pending {
 		t.reconsider(p)
 	}
 	t.jobChanged(j)
+}
+
+// lineUp puts a pending job into its printer's queue, unless it has a device reserved.
+func (j *job) lineUp() {
+	if j.state() == Pending && j.Reserved == 0 {
+		j.printer.waiting.push(j)
+	}
 }
 
 // withdraw takes a job out of its state, before it enters another one or moves.
@@ -194,6 +202,7 @@ func (t *transition) retire(j *job) {
 // transfer moves a job to another printer.
 func (t *transition) transfer(j *job, to *printer, state JobState, reason string) {
 	t.withdraw(j)
+	t.unreserve(j)
 	j.Printer, j.printer = to.Name, to
 	t.to(j, state, reason)
 }

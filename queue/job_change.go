@@ -80,12 +80,9 @@ func (t *transition) applyChange(j *job, m *queuepb.SetJob) {
 		j.Copies = *m.Copies
 	}
 	if m.Priority != nil && *m.Priority != j.Priority {
-		waiting := &j.printer.waiting
-		waiting.remove(j)
+		j.printer.waiting.remove(j)
 		j.Priority = *m.Priority
-		if j.state() == Pending {
-			waiting.push(j)
-		}
+		j.lineUp()
 	}
 }
 

@@ -24,14 +24,13 @@ func (t *transition) reorder(m *queuepb.Reorder) error {
 	case j.state() != Pending:
 		return refuse("not-waiting", j.Id, j.state())
 	}
-	waiting := &j.printer.waiting
-	waiting.remove(j)
+	j.printer.waiting.remove(j)
 	priority, place, err := t.placeAfter(j, m.After)
 	if err == nil {
 		j.Priority = priority
 		j.Place = place
 	}
-	waiting.push(j)
+	j.lineUp()
 	if err != nil {
 		return err
 	}

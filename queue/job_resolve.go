@@ -27,9 +27,23 @@ func (j *job) pagesInDoubt() string {
 	return fmt.Sprintf("pages %d to %d of copy %d", from, to, d.Copy)
 }
 
+// jobInDoubt returns the live job that an answer is for. If the answer names a doubt, that one must be open (R12).
+func (t *transition) jobInDoubt(id, doubt uint64) (*job, error) {
+	j, err := t.liveJob(id)
+	switch {
+	case err != nil || doubt == 0:
+		return j, err
+	case !j.inDoubt():
+		return nil, refuse("doubt-answered", j.Id, doubt, j.state())
+	case j.InDoubt.Id != doubt:
+		return nil, refuse("doubt-stale", j.Id, doubt, j.InDoubt.Id)
+	}
+	return j, nil
+}
+
 // resolve takes somebody's answer to what came out of a job that is held after an attempt.
 func (t *transition) resolve(m *queuepb.Resolve) error {
-	j, err := t.liveJob(m.Job)
+	j, err := t.jobInDoubt(m.Job, m.Doubt)
 	if err != nil {
 		return err
 	}
@@ -50,6 +64,7 @@ func (t *transition) resolve(m *queuepb.Resolve) error {
 	t.begin("resolve", j.printer.Name, j.Id)
 	t.str("state", j.state().String())
 	t.num("printed", uint64(out))
+	t.opt("doubt_id", m.Doubt)
 	t.cause(m.Cause)
 	t.end()
 	return nil

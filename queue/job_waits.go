@@ -14,7 +14,7 @@ func (s *State) Waits(id uint64) string {
 		return ""
 	case j.inDoubt():
 		why := bracketed(Sentence(j.InDoubt.Why, j.InDoubt.Values))
-		return fmt.Sprintf("in doubt, %s%s: look at the paper, then run printq job resolve %d", j.pagesInDoubt(), why, id)
+		return fmt.Sprintf("in doubt, %s%s: look at the paper, then run %s", j.pagesInDoubt(), why, j.resolveCommand())
 	case j.incoming():
 		return "waiting for its document"
 	case j.state() == Held && j.Reason == reasonDuplicate:
@@ -24,11 +24,27 @@ func (s *State) Waits(id uint64) string {
 	case j.state() == Held && j.Reason == reasonHold:
 		return fmt.Sprintf("held by a user: run printq job release %d", id)
 	case j.state() == Held:
-		return fmt.Sprintf("held: %s; printq job release %d prints it from the beginning", Failure(j.Reason, j.ReasonValues...), id)
+		return fmt.Sprintf("held: %s; printq job release %d prints it from %s", Failure(j.Reason, j.ReasonValues...), id, j.restart())
 	case j.device != nil:
 		return j.device.waits()
 	}
 	return s.waitsInQueue(j)
+}
+
+// resolveCommand returns the command that answers the job's present doubt, and no later one.
+func (j *job) resolveCommand() string {
+	if j.InDoubt.Id == 0 {
+		return fmt.Sprintf("printq job resolve %d", j.Id)
+	}
+	return fmt.Sprintf("printq job resolve %d --doubt %d", j.Id, j.InDoubt.Id)
+}
+
+// restart says where the job's next attempt begins.
+func (j *job) restart() string {
+	if j.Start == 0 {
+		return "the beginning"
+	}
+	return "where it was last continued"
 }
 
 func (s *State) waitsInQueue(j *job) string {
@@ -38,6 +54,11 @@ func (s *State) waitsInQueue(j *job) string {
 		return fmt.Sprintf("printer %s has no device", p.Name)
 	case p.Paused:
 		return fmt.Sprintf("printer %s is paused: run printq printer resume %s", p.Name, p.Name)
+	case j.Reserved != 0:
+		d := s.devices[j.Reserved]
+		return fmt.Sprintf("waiting for device %s, which has its first pages%s; printq job step-aside %d lets it go on at any device", d.Uri, d.reported(), j.Id)
+	case j.waitsFor() != nil:
+		return j.waitsFor().blocks()
 	}
 	before := -1 // the walk may visit j itself
 	p.waiting.walk(manyBefore+1, func(x *job) bool { return !p.waiting.before(j, x) }, func(*job) { before++ })

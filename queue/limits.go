@@ -13,6 +13,8 @@ const (
 	MaxNumberUp     = 16  // pages on one side of a sheet
 	MaxParts        = 100 // further documents of one job
 	MaxAttempts     = 100 // attempts kept in a job's record; the oldest are dropped
+	MaxInside       = 32  // other jobs that a job names as lying inside it
+	MaxReceipts     = 100 // idempotency keys of actions kept for a job or a printer; the oldest are dropped
 	MaxFinished     = 100_000
 	DefaultPriority = 50
 	DefaultKeep     = time.Hour      // for which an ended job's document is kept

@@ -14,10 +14,10 @@ import (
 	"printq/queue/queuepb"
 )
 
-// The lines of the committed job log, cluster version 1. Every line begins with seq, index, term, time and type, then
+// The lines of the committed job log. Every line begins with seq, index, term, time and type, then
 // printer and job if it is about one, and ends with hash. Fields in brackets are left out if they are empty. A doubt
-// has copy, from, to and, unless everything after them is in doubt, last, which counts over all copies; then why and
-// its values. [Sentence] puts every why and its values into words.
+// has copy, from, to and, unless everything after them is in doubt, last, which counts over all copies; then [id], why and
+// its values. [Sentence] puts every why and its values into words. Cluster version 2 added step-aside, inside, and ids of doubts.
 //
 // A line that a client's request has written ends, before the hash, with who made it: [for why by] via [from]. Only by
 // is verified: it names an access token's user, or Administrator. For whom and why are the client's own words. via is a
@@ -34,7 +34,8 @@ import (
 //	job-reordered    priority [after]
 //	job-set          state [name copies priority options hold]: what changed
 //	move             to state [stopping force doubt]
-//	resolve          state printed
+//	resolve          state printed [doubt_id]
+//	step-aside       device state: other jobs may use the device that was reserved for the job (R11)
 //	printer-set      devices (id and uri each) [in_doubt pool ttl_ns keep_ns retention_ns offers]
 //	printer-removed printer-paused printer-resumed printer-adopted
 //	printer-accepting printer-rejecting default-set
@@ -60,7 +61,8 @@ import (
 //	resume           device token identity epoch [attempt outcome printed state doubt closing class counter]
 //	                 outcome: begin, continue, completed, stopped, in-doubt, attempt-closed
 //	stopped          device token reason [values]: the device must be adopted before it prints
-//	start            device token attempt from (units before the first): a device gets a job (R4)
+//	start            device token attempt from (units before the first) [inside]: a device gets a job (R4)
+//	                 inside: the jobs that the device has printed since the pages that this attempt continues
 //	plan             device attempt pages units [layout]: each sheet of the document is a unit now
 //	intent           device attempt units [counter base pages]: units that may be out from now on
 //	remote           device attempt id: the device's own id of the job

@@ -38,6 +38,26 @@ func TestGoldenV1Clerical(t *testing.T) {
 	})
 }
 
+// TestGoldenV2 fixes what cluster version 2 added. The checkpoint covers its records.
+func TestGoldenV2(t *testing.T) {
+	w := newWorld(t)
+	waitSaga(w)
+	golden(t, w, "testdata/golden-v2.ndjson", []string{"version", "step-aside", "resolve", "checkpoint"})
+}
+
+func waitSaga(w *world) {
+	w.raise(2)
+	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
+	a := w.submit("p", 4, 1)
+	w.submit("p", 2, 1)
+	doubt := w.breakAt(1, 2)
+	w.must(stepAside(a, doubt))
+	w.finish(1)
+	w.must(withKey("k", resolveJob(a, 2, doubt)))
+	w.breakAt(1, 3)
+	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Checkpoint{Checkpoint: &queuepb.Checkpoint{}}}))
+}
+
 func golden(t *testing.T, w *world, name string, kinds []string) {
 	t.Helper()
 	verify(t, w.lines)

@@ -154,15 +154,20 @@ func (l *loader) job(key, value []byte) error {
 	if j.device != nil {
 		j.device.job = j
 	}
+	if j.Reserved != 0 {
+		d := l.devices[j.Reserved]
+		if d == nil || d.reserved != nil {
+			return fmt.Errorf("%w: device %d cannot be reserved for job %d", errRecords, j.Reserved, j.Id)
+		}
+		d.reserved = j
+	}
 	l.admit(j)
 	j.printer.counts[j.State]++
 	l.counts[j.State]++
 	if j.inDoubt() {
 		l.doubts++
 	}
-	if j.state() == Pending {
-		j.printer.waiting.push(j)
-	}
+	j.lineUp()
 	switch {
 	case j.incoming():
 		l.incoming.push(j)

@@ -65,10 +65,14 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 	if p == nil {
 		p = t.newPrinter(m.Name)
 		p.Created, t.access = t.entry.Index, nil
+		p.WaitsByDefault = t.version >= WaitVersion
 	}
 	p.Settings, p.Changed = settings, t.entry.Index
 	t.configChanged(p)
 	t.setDevices(p, uris)
+	if settings.InDoubt != policyWait {
+		t.unreserveAll(p)
+	}
 	t.writePrinterSet(p, m.Cause)
 	return nil
 }
@@ -89,8 +93,11 @@ func (t *transition) settingsOf(m *queuepb.SetPrinter) (*queuepb.PrinterSettings
 	if s.Durability == "majority" {
 		s.Durability = string(ByMajority)
 	}
-	if s.InDoubt == "hold" {
-		s.InDoubt = ""
+	switch s.InDoubt {
+	case "":
+		s.InDoubt = t.defaultPolicy(t.printers[m.Name])
+	case "hold":
+		s.InDoubt = policyHold
 	}
 	switch {
 	case s.Ttl < 0:
@@ -265,7 +272,7 @@ func (s *State) Printer(name string) *Printer {
 	}
 	for _, d := range p.devices {
 		if m.Reason == "" {
-			m.Reason = d.Reason
+			m.Reason = d.reason()
 		}
 	}
 	return m

@@ -21,7 +21,7 @@ func (t *transition) choose() {
 	var idle []*device
 	for _, p := range t.consider {
 		p.considered = false
-		if p.waiting.first() == nil || p.historyLost() {
+		if p.counts[Pending] == 0 || p.historyLost() {
 			continue
 		}
 		for _, d := range p.devices {
@@ -32,16 +32,29 @@ func (t *transition) choose() {
 	}
 	slices.SortFunc(idle, byPool)
 	for _, d := range idle {
-		if j := d.printer.waiting.first(); j != nil {
+		if j := d.next(); j != nil {
 			j.Printed = j.Start
+			inside := j.noteInside(d)
 			t.bind(d, j)
 			t.beginDeviceLine("start", d)
 			t.token(d.token())
 			t.num("attempt", d.Attempt)
 			t.num("from", uint64(j.Start))
+			t.ids("inside", inside)
 			t.end()
 		}
 	}
+}
+
+// next returns the job that an idle device begins; nil: none.
+func (d *device) next() *job {
+	switch {
+	case d.reserved == nil && d.needed():
+		return d.printer.waiting.first()
+	case d.reserved != nil && d.reserved.state() == Pending:
+		return d.reserved
+	}
+	return nil
 }
 
 // bind begins an attempt. Its number is the index of the current entry.
@@ -74,6 +87,10 @@ func (t *transition) unbind(d *device, outcome string) {
 	j := d.job
 	a := j.attempt()
 	a.Printed, a.Outcome = j.Printed, outcome
+	if t.version >= WaitVersion && leftPaper(a) {
+		d.noteOutput(j)
+		d.reserve(j)
+	}
 	j.device, j.Device = nil, 0
 	d.job, d.Job, d.Attempt, d.Recovering = nil, 0, 0, false
 	d.resetFlight(0)
@@ -144,4 +161,4 @@ func (d *device) needed() bool {
 
 // canPrint reports whether nothing is known that keeps the device from printing. One that has not answered in this term
 // may be fine.
-func (d *device) canPrint() bool { return !d.Stopped && !d.OutOfOrder && !Blocking(d.Reason) }
+func (d *device) canPrint() bool { return !d.Stopped && !d.OutOfOrder && !Blocking(d.reason()) }

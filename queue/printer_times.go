@@ -28,8 +28,8 @@ type printerState struct {
 func (p *printer) state() printerState {
 	s := printerState{paused: p.Paused, busy: p.counts[Processing]+p.counts[Stopped] > 0, devices: len(p.devices)}
 	for _, d := range p.devices {
-		if d.Reason != "" {
-			s.reasons += d.Reason + "\n"
+		if reason := d.reason(); reason != "" {
+			s.reasons += reason + "\n"
 		}
 	}
 	return s

@@ -28,11 +28,11 @@ func (g *gibberish) entry() {
 		g.last = w.entry()
 		return
 	}
-	for id := uint64(1); id <= 3; id++ { // claim and resume devices first, mostly
-		switch d := w.Drive(id); {
-		case d.Removed:
+	for _, d := range w.Drives() { // claim and resume devices first, mostly
+		switch {
+		case d.Stopped && g.n(5) > 0:
 		case d.Token == Token{} && g.n(1) == 0:
-			g.last = w.entry(w.tag(claim(id)))
+			g.last = w.entry(w.tag(claim(d.Device)))
 			return
 		case !d.Resumed && g.n(1) == 0:
 			g.last = w.entry(w.tag(g.resume(d)))
@@ -48,6 +48,9 @@ func (g *gibberish) entry() {
 			c.Session, c.Seq, c.Member = uint64(1+g.n(5)), uint64(g.n(int(g.seq))), 1
 			c.Floor = uint64(max(0, int(g.seq)-8))
 		}
+		if g.n(3) == 0 {
+			c.Key = fmt.Sprint(g.n(3))
+		}
 		c.Term = w.epoch - min(w.epoch, uint64(g.n(8)/8))
 		payload = append(payload, make([]byte, c.Payload)...)
 		cmds = append(cmds, c)
@@ -59,6 +62,14 @@ func (g *gibberish) command() *queuepb.Command {
 	w, job := g.w, max(1, g.w.nextJob-min(g.w.nextJob, uint64(1+g.n(6))))
 	printer := fmt.Sprintf("p%d", g.n(1))
 	device := uint64(1 + g.n(3))
+	if drives := w.Drives(); len(drives) > 0 && g.n(9) > 0 {
+		device = drives[g.n(len(drives)-1)].Device
+	}
+	for j := range w.LiveJobs(0) { // jobs that have been at a device are the interesting ones
+		if len(j.Attempts) > 0 && g.n(3) == 0 {
+			job = j.Id
+		}
+	}
 	d := w.Drive(device)
 	attempt, units := uint64(0), uint32(0)
 	if d.Work != nil {
@@ -84,10 +95,13 @@ func (g *gibberish) command() *queuepb.Command {
 	case 8:
 		return reprintJob(job, uint32(g.n(2)))
 	case 9:
-		return &queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{Job: job, Answer: &queuepb.Resolve_Printed{Printed: uint32(g.n(3))}}}}
+		if g.n(2) == 0 {
+			return stepAside(job, 0)
+		}
+		return resolveJob(job, uint32(g.n(3)), uint64(g.n(2)/2))
 	case 10:
 		devices := []string{"tray:/" + printer, "tray:/x" + printer}
-		return setPrinter(printer, &queuepb.PrinterSettings{Devices: devices[:1+g.n(1)], InDoubt: []string{"", "reprint", "skip"}[g.n(2)], Keep: int64(g.n(1)), Retention: int64(g.n(1))})
+		return setPrinter(printer, &queuepb.PrinterSettings{Devices: devices[:1+g.n(1)], InDoubt: []string{"", "wait", "hold", "reprint", "skip"}[g.n(4)], Keep: int64(g.n(1)), Retention: int64(g.n(1))})
 	case 11:
 		return claim(device)
 	case 12:

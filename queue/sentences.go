@@ -36,7 +36,7 @@ var sentences = map[string]sentence{
 	"resolve":             {ErrInvalid, "say what came out of job %[1]s: printed, 0 to %[2]s, reprint_from, 1 to %[2]s, or done"},
 	"reprint-from":        {ErrInvalid, "job %s can be printed again from page 1 to %s, got %s"},
 	"printer-name":        {ErrInvalid, "printer name %q must be 1 to %s of A-Z a-z 0-9 . _ - and not begin with . or -"},
-	"in-doubt-policy":     {ErrInvalid, "in_doubt must be hold, reprint or skip, got %q"},
+	"in-doubt-policy":     {ErrInvalid, "in_doubt must be hold, reprint, skip or, from cluster version 2 on, wait, got %q"},
 	"durability":          {ErrInvalid, "durability must be majority, zones or all, got %q"},
 	"pin-too-long":        {ErrInvalid, "leadership can be pinned for %s at most"},
 	"pool-policy":         {ErrInvalid, "pool must be balanced, ordered or standby, got %q"},
@@ -65,6 +65,8 @@ var sentences = map[string]sentence{
 	"copies-fixed":        {ErrState, "job %s has been at a device: the number of copies can no longer change"},
 	"options-fixed":       {ErrState, "job %s has been at a device: its options can no longer change"},
 	"not-resolvable":      {ErrState, "job %s is %s: only a job that is held after printing began can be resolved"},
+	"doubt-answered":      {ErrState, "doubt %[2]s of job %[1]s is not open: the job is %[3]s, and nothing was changed"},
+	"doubt-stale":         {ErrState, "the answer is for doubt %[2]s, but job %[1]s has doubt %[3]s now: nothing was changed; look at the paper again"},
 	"not-waiting":         {ErrState, "job %s is %s: only a pending job can be reordered"},
 	"nothing-follows":     {ErrState, "job %s is %s at printer %s: no other job can follow it there"},
 	"not-ended":           {ErrState, "job %s is %s: only an ended job can be printed again"},
@@ -77,6 +79,7 @@ var sentences = map[string]sentence{
 	"too-many-uploads":    {ErrState, "%s uploads are open: try again later"},
 	"device-taken":        {ErrState, "%s is a device of printer %s"},
 	"device-busy":         {ErrState, "device %s prints job %s: wait, or move or cancel the job first"},
+	"device-reserved":     {ErrState, "device %s has the first pages of job %s: resolve or cancel that job first, or run printq job step-aside %[2]s"},
 	"printer-busy":        {ErrState, "printer %s has jobs that have not ended (%s): move or cancel them first"},
 	"job-subscription":    {ErrState, "subscription %s lasts as long as job %s: it cannot be renewed"},
 
@@ -90,6 +93,7 @@ var sentences = map[string]sentence{
 	"network-not-allowed": {ErrState, "network %s is not among those that may use printer %s"},
 
 	"key-reused":             {ErrKeyReused, "key %q was used for job %s, which is another request"},
+	"action-key-reused":      {ErrKeyReused, "key %q was used for a different %s request"},
 	"not-accepting":          {ErrNotAccepting, "printer %s accepts no new jobs"},
 	"upload-gone":            {ErrNoUpload, "the upload has expired: send the document again"},
 	"upload-incomplete":      {ErrNoUpload, "the upload has %s of %s chunks and %s of %s bytes: send the document again"},

@@ -11,7 +11,8 @@ import (
 // The cluster version says which rules entries are applied by, so that members with different programs agree while one
 // after the other is upgraded:
 //
-//  1. A cluster begins with the first version. The leader raises it when the programs of all members know a newer one.
+//  1. A cluster begins with the newest version that all its founders know. The leader raises it when the programs of all
+//     members know a newer one.
 //  2. Nothing that needs a version is proposed before the cluster has it.
 //  3. Apply does what the cluster version says, however new the program is. A command, field or keyword that is newer
 //     than the cluster is unknown to every member.
@@ -21,17 +22,23 @@ import (
 // until it is.
 const (
 	// Version is the newest cluster version that this program can apply.
-	Version      = 1
+	Version      = 2
 	firstVersion = 1
+	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts, and keys of actions (R12).
+	WaitVersion = 2
 )
 
 // since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of
 // Command.
-var since = map[protoreflect.FullName]uint32{}
+var since = map[protoreflect.FullName]uint32{
+	"printq.queue.v1.Command.key":        WaitVersion,
+	"printq.queue.v1.Command.step_aside": WaitVersion,
+	"printq.queue.v1.Resolve.doubt":      WaitVersion,
+}
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.
 var keywords = map[string]map[string]uint32{
-	"in_doubt":   {"": firstVersion, "reprint": firstVersion, "skip": firstVersion},
+	"in_doubt":   {policyHold: firstVersion, "reprint": firstVersion, "skip": firstVersion, policyWait: WaitVersion},
 	"pool":       {poolBalanced: firstVersion, poolOrdered: firstVersion, poolStandby: firstVersion},
 	"durability": {string(ByMajority): firstVersion, string(InAllZones): firstVersion, string(ByAll): firstVersion},
 }
@@ -81,6 +88,7 @@ func (t *transition) raise(c *queuepb.RaiseVersion) error {
 		t.broken = fmt.Errorf("cluster version is raised to %d: this program knows %d, install a newer one", c.Version, Version)
 	case c.Version > t.version:
 		t.version = c.Version
+		t.identifyDoubts()
 		t.begin("version", "", 0)
 		t.num("version", uint64(c.Version))
 		t.end()

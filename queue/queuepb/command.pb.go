@@ -106,6 +106,8 @@ type Command struct {
 	// on the administrator's socket.
 	Via  uint32 `protobuf:"varint,8,opt,name=via,proto3" json:"via,omitempty"`
 	From []byte `protobuf:"bytes,9,opt,name=from,proto3" json:"from,omitempty"`
+	// The client's Idempotency-Key for an action on a job or a printer; empty: none. Commands that make a job have their own.
+	Key string `protobuf:"bytes,10,opt,name=key,proto3" json:"key,omitempty"`
 	// Types that are valid to be assigned to Body:
 	//
 	//	*Command_Submit
@@ -146,6 +148,7 @@ type Command struct {
 	//	*Command_HoldVersion
 	//	*Command_PinLeader
 	//	*Command_RenewAuthority
+	//	*Command_StepAside
 	//	*Command_Claim
 	//	*Command_Resume
 	//	*Command_Printed
@@ -259,6 +262,13 @@ func (x *Command) GetFrom() []byte {
 		return x.From
 	}
 	return nil
+}
+
+func (x *Command) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
 }
 
 func (x *Command) GetBody() isCommand_Body {
@@ -610,6 +620,15 @@ func (x *Command) GetRenewAuthority() *RenewAuthority {
 	return nil
 }
 
+func (x *Command) GetStepAside() *StepAside {
+	if x != nil {
+		if x, ok := x.Body.(*Command_StepAside); ok {
+			return x.StepAside
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetClaim() *Claim {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Claim); ok {
@@ -920,6 +939,10 @@ type Command_RenewAuthority struct {
 	RenewAuthority *RenewAuthority `protobuf:"bytes,71,opt,name=renew_authority,json=renewAuthority,proto3,oneof"`
 }
 
+type Command_StepAside struct {
+	StepAside *StepAside `protobuf:"bytes,75,opt,name=step_aside,json=stepAside,proto3,oneof"`
+}
+
 type Command_Claim struct {
 	// Decisions.
 	Claim *Claim `protobuf:"bytes,48,opt,name=claim,proto3,oneof"`
@@ -1065,6 +1088,8 @@ func (*Command_PinLeader) isCommand_Body() {}
 
 func (*Command_RenewAuthority) isCommand_Body() {}
 
+func (*Command_StepAside) isCommand_Body() {}
+
 func (*Command_Claim) isCommand_Body() {}
 
 func (*Command_Resume) isCommand_Body() {}
@@ -1106,7 +1131,7 @@ const file_command_proto_rawDesc = "" +
 	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fdecisions.proto\x1a\vfacts.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xa0\x1b\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xef\x1b\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1116,7 +1141,9 @@ const file_command_proto_rawDesc = "" +
 	"\apayload\x18\x06 \x01(\rR\apayload\x12\x0e\n" +
 	"\x02by\x18\a \x01(\tR\x02by\x12\x10\n" +
 	"\x03via\x18\b \x01(\rR\x03via\x12\x12\n" +
-	"\x04from\x18\t \x01(\fR\x04from\x121\n" +
+	"\x04from\x18\t \x01(\fR\x04from\x12\x10\n" +
+	"\x03key\x18\n" +
+	" \x01(\tR\x03key\x121\n" +
 	"\x06submit\x18\x10 \x01(\v2\x17.printq.queue.v1.SubmitH\x00R\x06submit\x12.\n" +
 	"\x05chunk\x18\x11 \x01(\v2\x16.printq.queue.v1.ChunkH\x00R\x05chunk\x121\n" +
 	"\x06cancel\x18\x12 \x01(\v2\x17.printq.queue.v1.CancelH\x00R\x06cancel\x12+\n" +
@@ -1161,7 +1188,9 @@ const file_command_proto_rawDesc = "" +
 	"\fhold_version\x18F \x01(\v2\x1c.printq.queue.v1.HoldVersionH\x00R\vholdVersion\x12;\n" +
 	"\n" +
 	"pin_leader\x18H \x01(\v2\x1a.printq.queue.v1.PinLeaderH\x00R\tpinLeader\x12J\n" +
-	"\x0frenew_authority\x18G \x01(\v2\x1f.printq.queue.v1.RenewAuthorityH\x00R\x0erenewAuthority\x12.\n" +
+	"\x0frenew_authority\x18G \x01(\v2\x1f.printq.queue.v1.RenewAuthorityH\x00R\x0erenewAuthority\x12;\n" +
+	"\n" +
+	"step_aside\x18K \x01(\v2\x1a.printq.queue.v1.StepAsideH\x00R\tstepAside\x12.\n" +
 	"\x05claim\x180 \x01(\v2\x16.printq.queue.v1.ClaimH\x00R\x05claim\x121\n" +
 	"\x06resume\x181 \x01(\v2\x17.printq.queue.v1.ResumeH\x00R\x06resume\x124\n" +
 	"\aprinted\x182 \x01(\v2\x18.printq.queue.v1.PrintedH\x00R\aprinted\x12+\n" +
@@ -1237,23 +1266,24 @@ var file_command_proto_goTypes = []any{
 	(*HoldVersion)(nil),     // 37: printq.queue.v1.HoldVersion
 	(*PinLeader)(nil),       // 38: printq.queue.v1.PinLeader
 	(*RenewAuthority)(nil),  // 39: printq.queue.v1.RenewAuthority
-	(*Claim)(nil),           // 40: printq.queue.v1.Claim
-	(*Resume)(nil),          // 41: printq.queue.v1.Resume
-	(*Printed)(nil),         // 42: printq.queue.v1.Printed
-	(*Done)(nil),            // 43: printq.queue.v1.Done
-	(*Closed)(nil),          // 44: printq.queue.v1.Closed
-	(*Report)(nil),          // 45: printq.queue.v1.Report
-	(*Expire)(nil),          // 46: printq.queue.v1.Expire
-	(*Checkpoint)(nil),      // 47: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),    // 48: printq.queue.v1.RaiseVersion
-	(*Intent)(nil),          // 49: printq.queue.v1.Intent
-	(*Remote)(nil),          // 50: printq.queue.v1.Remote
-	(*Doubtful)(nil),        // 51: printq.queue.v1.Doubtful
-	(*Yield)(nil),           // 52: printq.queue.v1.Yield
-	(*PromoteMembers)(nil),  // 53: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),   // 54: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),        // 55: printq.queue.v1.UseSpare
-	(*Plan)(nil),            // 56: printq.queue.v1.Plan
+	(*StepAside)(nil),       // 40: printq.queue.v1.StepAside
+	(*Claim)(nil),           // 41: printq.queue.v1.Claim
+	(*Resume)(nil),          // 42: printq.queue.v1.Resume
+	(*Printed)(nil),         // 43: printq.queue.v1.Printed
+	(*Done)(nil),            // 44: printq.queue.v1.Done
+	(*Closed)(nil),          // 45: printq.queue.v1.Closed
+	(*Report)(nil),          // 46: printq.queue.v1.Report
+	(*Expire)(nil),          // 47: printq.queue.v1.Expire
+	(*Checkpoint)(nil),      // 48: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),    // 49: printq.queue.v1.RaiseVersion
+	(*Intent)(nil),          // 50: printq.queue.v1.Intent
+	(*Remote)(nil),          // 51: printq.queue.v1.Remote
+	(*Doubtful)(nil),        // 52: printq.queue.v1.Doubtful
+	(*Yield)(nil),           // 53: printq.queue.v1.Yield
+	(*PromoteMembers)(nil),  // 54: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),   // 55: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),        // 56: printq.queue.v1.UseSpare
+	(*Plan)(nil),            // 57: printq.queue.v1.Plan
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1295,28 +1325,29 @@ var file_command_proto_depIdxs = []int32{
 	37, // 36: printq.queue.v1.Command.hold_version:type_name -> printq.queue.v1.HoldVersion
 	38, // 37: printq.queue.v1.Command.pin_leader:type_name -> printq.queue.v1.PinLeader
 	39, // 38: printq.queue.v1.Command.renew_authority:type_name -> printq.queue.v1.RenewAuthority
-	40, // 39: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
-	41, // 40: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
-	42, // 41: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
-	43, // 42: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
-	44, // 43: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
-	45, // 44: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
-	46, // 45: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
-	47, // 46: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
-	48, // 47: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
-	49, // 48: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
-	50, // 49: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
-	51, // 50: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
-	52, // 51: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
-	53, // 52: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
-	54, // 53: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
-	55, // 54: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
-	56, // 55: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
-	56, // [56:56] is the sub-list for method output_type
-	56, // [56:56] is the sub-list for method input_type
-	56, // [56:56] is the sub-list for extension type_name
-	56, // [56:56] is the sub-list for extension extendee
-	0,  // [0:56] is the sub-list for field type_name
+	40, // 39: printq.queue.v1.Command.step_aside:type_name -> printq.queue.v1.StepAside
+	41, // 40: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
+	42, // 41: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
+	43, // 42: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
+	44, // 43: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
+	45, // 44: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
+	46, // 45: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
+	47, // 46: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
+	48, // 47: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
+	49, // 48: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
+	50, // 49: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
+	51, // 50: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
+	52, // 51: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
+	53, // 52: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
+	54, // 53: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
+	55, // 54: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
+	56, // 55: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
+	57, // 56: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
+	57, // [57:57] is the sub-list for method output_type
+	57, // [57:57] is the sub-list for method input_type
+	57, // [57:57] is the sub-list for extension type_name
+	57, // [57:57] is the sub-list for extension extendee
+	0,  // [0:57] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1365,6 +1396,7 @@ func file_command_proto_init() {
 		(*Command_HoldVersion)(nil),
 		(*Command_PinLeader)(nil),
 		(*Command_RenewAuthority)(nil),
+		(*Command_StepAside)(nil),
 		(*Command_Claim)(nil),
 		(*Command_Resume)(nil),
 		(*Command_Printed)(nil),

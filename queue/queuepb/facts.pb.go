@@ -2014,8 +2014,10 @@ type Resolve struct {
 	//	*Resolve_Printed
 	//	*Resolve_ReprintFrom
 	//	*Resolve_Done
-	Answer        isResolve_Answer `protobuf_oneof:"answer"`
-	Cause         *Cause           `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
+	Answer isResolve_Answer `protobuf_oneof:"answer"`
+	Cause  *Cause           `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
+	// The id of the doubt that is answered; 0: whichever the job has.
+	Doubt         uint64 `protobuf:"varint,6,opt,name=doubt,proto3" json:"doubt,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2098,6 +2100,13 @@ func (x *Resolve) GetCause() *Cause {
 	return nil
 }
 
+func (x *Resolve) GetDoubt() uint64 {
+	if x != nil {
+		return x.Doubt
+	}
+	return 0
+}
+
 type isResolve_Answer interface {
 	isResolve_Answer()
 }
@@ -2123,6 +2132,68 @@ func (*Resolve_ReprintFrom) isResolve_Answer() {}
 
 func (*Resolve_Done) isResolve_Answer() {}
 
+// StepAside frees the device that is reserved for a job, so that other jobs go first (rule R11).
+type StepAside struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Job   uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
+	Cause *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	// As in Resolve.
+	Doubt         uint64 `protobuf:"varint,3,opt,name=doubt,proto3" json:"doubt,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StepAside) Reset() {
+	*x = StepAside{}
+	mi := &file_facts_proto_msgTypes[28]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StepAside) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StepAside) ProtoMessage() {}
+
+func (x *StepAside) ProtoReflect() protoreflect.Message {
+	mi := &file_facts_proto_msgTypes[28]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StepAside.ProtoReflect.Descriptor instead.
+func (*StepAside) Descriptor() ([]byte, []int) {
+	return file_facts_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *StepAside) GetJob() uint64 {
+	if x != nil {
+		return x.Job
+	}
+	return 0
+}
+
+func (x *StepAside) GetCause() *Cause {
+	if x != nil {
+		return x.Cause
+	}
+	return nil
+}
+
+func (x *StepAside) GetDoubt() uint64 {
+	if x != nil {
+		return x.Doubt
+	}
+	return 0
+}
+
 type SetPrinter struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -2134,7 +2205,7 @@ type SetPrinter struct {
 
 func (x *SetPrinter) Reset() {
 	*x = SetPrinter{}
-	mi := &file_facts_proto_msgTypes[28]
+	mi := &file_facts_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2146,7 +2217,7 @@ func (x *SetPrinter) String() string {
 func (*SetPrinter) ProtoMessage() {}
 
 func (x *SetPrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[28]
+	mi := &file_facts_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2159,7 +2230,7 @@ func (x *SetPrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPrinter.ProtoReflect.Descriptor instead.
 func (*SetPrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{28}
+	return file_facts_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SetPrinter) GetName() string {
@@ -2186,7 +2257,8 @@ func (x *SetPrinter) GetCause() *Cause {
 type PrinterSettings struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Devices []string               `protobuf:"bytes,1,rep,name=devices,proto3" json:"devices,omitempty"`
-	// What to do with a job in doubt: hold (or empty), reprint or skip.
+	// What to do with a job in doubt: wait, hold, reprint or skip. Empty means hold in a record, and the printer's default
+	// in a command.
 	InDoubt string `protobuf:"bytes,2,opt,name=in_doubt,json=inDoubt,proto3" json:"in_doubt,omitempty"`
 	// Nanoseconds. ttl 0: none; keep and retention 0: the defaults.
 	Ttl       int64 `protobuf:"varint,3,opt,name=ttl,proto3" json:"ttl,omitempty"`
@@ -2206,7 +2278,7 @@ type PrinterSettings struct {
 
 func (x *PrinterSettings) Reset() {
 	*x = PrinterSettings{}
-	mi := &file_facts_proto_msgTypes[29]
+	mi := &file_facts_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2218,7 +2290,7 @@ func (x *PrinterSettings) String() string {
 func (*PrinterSettings) ProtoMessage() {}
 
 func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[29]
+	mi := &file_facts_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2231,7 +2303,7 @@ func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterSettings.ProtoReflect.Descriptor instead.
 func (*PrinterSettings) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{29}
+	return file_facts_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *PrinterSettings) GetDevices() []string {
@@ -2300,7 +2372,7 @@ type RemovePrinter struct {
 
 func (x *RemovePrinter) Reset() {
 	*x = RemovePrinter{}
-	mi := &file_facts_proto_msgTypes[30]
+	mi := &file_facts_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2312,7 +2384,7 @@ func (x *RemovePrinter) String() string {
 func (*RemovePrinter) ProtoMessage() {}
 
 func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[30]
+	mi := &file_facts_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2325,7 +2397,7 @@ func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovePrinter.ProtoReflect.Descriptor instead.
 func (*RemovePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{30}
+	return file_facts_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *RemovePrinter) GetName() string {
@@ -2352,7 +2424,7 @@ type PausePrinter struct {
 
 func (x *PausePrinter) Reset() {
 	*x = PausePrinter{}
-	mi := &file_facts_proto_msgTypes[31]
+	mi := &file_facts_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2364,7 +2436,7 @@ func (x *PausePrinter) String() string {
 func (*PausePrinter) ProtoMessage() {}
 
 func (x *PausePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[31]
+	mi := &file_facts_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2377,7 +2449,7 @@ func (x *PausePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PausePrinter.ProtoReflect.Descriptor instead.
 func (*PausePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{31}
+	return file_facts_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *PausePrinter) GetName() string {
@@ -2404,7 +2476,7 @@ type ResumePrinter struct {
 
 func (x *ResumePrinter) Reset() {
 	*x = ResumePrinter{}
-	mi := &file_facts_proto_msgTypes[32]
+	mi := &file_facts_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2416,7 +2488,7 @@ func (x *ResumePrinter) String() string {
 func (*ResumePrinter) ProtoMessage() {}
 
 func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[32]
+	mi := &file_facts_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2429,7 +2501,7 @@ func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumePrinter.ProtoReflect.Descriptor instead.
 func (*ResumePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{32}
+	return file_facts_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ResumePrinter) GetName() string {
@@ -2457,7 +2529,7 @@ type AdoptPrinter struct {
 
 func (x *AdoptPrinter) Reset() {
 	*x = AdoptPrinter{}
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2469,7 +2541,7 @@ func (x *AdoptPrinter) String() string {
 func (*AdoptPrinter) ProtoMessage() {}
 
 func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2482,7 +2554,7 @@ func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptPrinter.ProtoReflect.Descriptor instead.
 func (*AdoptPrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{33}
+	return file_facts_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *AdoptPrinter) GetName() string {
@@ -2512,7 +2584,7 @@ type SetMember struct {
 
 func (x *SetMember) Reset() {
 	*x = SetMember{}
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2524,7 +2596,7 @@ func (x *SetMember) String() string {
 func (*SetMember) ProtoMessage() {}
 
 func (x *SetMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2537,7 +2609,7 @@ func (x *SetMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMember.ProtoReflect.Descriptor instead.
 func (*SetMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{34}
+	return file_facts_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *SetMember) GetId() uint64 {
@@ -2584,7 +2656,7 @@ type InviteMember struct {
 
 func (x *InviteMember) Reset() {
 	*x = InviteMember{}
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2596,7 +2668,7 @@ func (x *InviteMember) String() string {
 func (*InviteMember) ProtoMessage() {}
 
 func (x *InviteMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2609,7 +2681,7 @@ func (x *InviteMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteMember.ProtoReflect.Descriptor instead.
 func (*InviteMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{35}
+	return file_facts_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *InviteMember) GetSha256() []byte {
@@ -2657,7 +2729,7 @@ type JoinMember struct {
 
 func (x *JoinMember) Reset() {
 	*x = JoinMember{}
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2669,7 +2741,7 @@ func (x *JoinMember) String() string {
 func (*JoinMember) ProtoMessage() {}
 
 func (x *JoinMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2682,7 +2754,7 @@ func (x *JoinMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinMember.ProtoReflect.Descriptor instead.
 func (*JoinMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{36}
+	return file_facts_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *JoinMember) GetSha256() []byte {
@@ -2732,7 +2804,7 @@ type RemoveMember struct {
 
 func (x *RemoveMember) Reset() {
 	*x = RemoveMember{}
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2744,7 +2816,7 @@ func (x *RemoveMember) String() string {
 func (*RemoveMember) ProtoMessage() {}
 
 func (x *RemoveMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2757,7 +2829,7 @@ func (x *RemoveMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMember.ProtoReflect.Descriptor instead.
 func (*RemoveMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{37}
+	return file_facts_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *RemoveMember) GetMember() uint64 {
@@ -2786,7 +2858,7 @@ type RenewAuthority struct {
 
 func (x *RenewAuthority) Reset() {
 	*x = RenewAuthority{}
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2798,7 +2870,7 @@ func (x *RenewAuthority) String() string {
 func (*RenewAuthority) ProtoMessage() {}
 
 func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2811,7 +2883,7 @@ func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewAuthority.ProtoReflect.Descriptor instead.
 func (*RenewAuthority) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{38}
+	return file_facts_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *RenewAuthority) GetSha256() []byte {
@@ -2839,7 +2911,7 @@ type PinLeader struct {
 
 func (x *PinLeader) Reset() {
 	*x = PinLeader{}
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2851,7 +2923,7 @@ func (x *PinLeader) String() string {
 func (*PinLeader) ProtoMessage() {}
 
 func (x *PinLeader) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2864,7 +2936,7 @@ func (x *PinLeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinLeader.ProtoReflect.Descriptor instead.
 func (*PinLeader) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{39}
+	return file_facts_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *PinLeader) GetUntil() int64 {
@@ -2892,7 +2964,7 @@ type HoldVersion struct {
 
 func (x *HoldVersion) Reset() {
 	*x = HoldVersion{}
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2904,7 +2976,7 @@ func (x *HoldVersion) String() string {
 func (*HoldVersion) ProtoMessage() {}
 
 func (x *HoldVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2917,7 +2989,7 @@ func (x *HoldVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldVersion.ProtoReflect.Descriptor instead.
 func (*HoldVersion) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{40}
+	return file_facts_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *HoldVersion) GetHold() bool {
@@ -3105,14 +3177,19 @@ const file_facts_proto_rawDesc = "" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinter\x18\x03 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03key\x18\x04 \x01(\tR\x03key\x12,\n" +
-	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\xaa\x01\n" +
+	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\xc0\x01\n" +
 	"\aResolve\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x1a\n" +
 	"\aprinted\x18\x02 \x01(\rH\x00R\aprinted\x12#\n" +
 	"\freprint_from\x18\x03 \x01(\rH\x00R\vreprintFrom\x12\x14\n" +
 	"\x04done\x18\x04 \x01(\bH\x00R\x04done\x12,\n" +
-	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05causeB\b\n" +
-	"\x06answer\"\x8c\x01\n" +
+	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
+	"\x05doubt\x18\x06 \x01(\x04R\x05doubtB\b\n" +
+	"\x06answer\"a\n" +
+	"\tStepAside\x12\x10\n" +
+	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
+	"\x05doubt\x18\x03 \x01(\x04R\x05doubt\"\x8c\x01\n" +
 	"\n" +
 	"SetPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
@@ -3183,7 +3260,7 @@ func file_facts_proto_rawDescGZIP() []byte {
 	return file_facts_proto_rawDescData
 }
 
-var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
+var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
 var file_facts_proto_goTypes = []any{
 	(*Cause)(nil),           // 0: printq.queue.v1.Cause
 	(*Submit)(nil),          // 1: printq.queue.v1.Submit
@@ -3213,19 +3290,20 @@ var file_facts_proto_goTypes = []any{
 	(*Move)(nil),            // 25: printq.queue.v1.Move
 	(*Reprint)(nil),         // 26: printq.queue.v1.Reprint
 	(*Resolve)(nil),         // 27: printq.queue.v1.Resolve
-	(*SetPrinter)(nil),      // 28: printq.queue.v1.SetPrinter
-	(*PrinterSettings)(nil), // 29: printq.queue.v1.PrinterSettings
-	(*RemovePrinter)(nil),   // 30: printq.queue.v1.RemovePrinter
-	(*PausePrinter)(nil),    // 31: printq.queue.v1.PausePrinter
-	(*ResumePrinter)(nil),   // 32: printq.queue.v1.ResumePrinter
-	(*AdoptPrinter)(nil),    // 33: printq.queue.v1.AdoptPrinter
-	(*SetMember)(nil),       // 34: printq.queue.v1.SetMember
-	(*InviteMember)(nil),    // 35: printq.queue.v1.InviteMember
-	(*JoinMember)(nil),      // 36: printq.queue.v1.JoinMember
-	(*RemoveMember)(nil),    // 37: printq.queue.v1.RemoveMember
-	(*RenewAuthority)(nil),  // 38: printq.queue.v1.RenewAuthority
-	(*PinLeader)(nil),       // 39: printq.queue.v1.PinLeader
-	(*HoldVersion)(nil),     // 40: printq.queue.v1.HoldVersion
+	(*StepAside)(nil),       // 28: printq.queue.v1.StepAside
+	(*SetPrinter)(nil),      // 29: printq.queue.v1.SetPrinter
+	(*PrinterSettings)(nil), // 30: printq.queue.v1.PrinterSettings
+	(*RemovePrinter)(nil),   // 31: printq.queue.v1.RemovePrinter
+	(*PausePrinter)(nil),    // 32: printq.queue.v1.PausePrinter
+	(*ResumePrinter)(nil),   // 33: printq.queue.v1.ResumePrinter
+	(*AdoptPrinter)(nil),    // 34: printq.queue.v1.AdoptPrinter
+	(*SetMember)(nil),       // 35: printq.queue.v1.SetMember
+	(*InviteMember)(nil),    // 36: printq.queue.v1.InviteMember
+	(*JoinMember)(nil),      // 37: printq.queue.v1.JoinMember
+	(*RemoveMember)(nil),    // 38: printq.queue.v1.RemoveMember
+	(*RenewAuthority)(nil),  // 39: printq.queue.v1.RenewAuthority
+	(*PinLeader)(nil),       // 40: printq.queue.v1.PinLeader
+	(*HoldVersion)(nil),     // 41: printq.queue.v1.HoldVersion
 }
 var file_facts_proto_depIdxs = []int32{
 	2,  // 0: printq.queue.v1.Submit.options:type_name -> printq.queue.v1.Option
@@ -3250,23 +3328,24 @@ var file_facts_proto_depIdxs = []int32{
 	0,  // 19: printq.queue.v1.Move.cause:type_name -> printq.queue.v1.Cause
 	0,  // 20: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
 	0,  // 21: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
-	29, // 22: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
-	0,  // 23: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
-	2,  // 24: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
-	0,  // 25: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 26: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 27: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 28: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 29: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 30: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 31: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
-	0,  // 32: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
-	0,  // 33: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
-	34, // [34:34] is the sub-list for method output_type
-	34, // [34:34] is the sub-list for method input_type
-	34, // [34:34] is the sub-list for extension type_name
-	34, // [34:34] is the sub-list for extension extendee
-	0,  // [0:34] is the sub-list for field type_name
+	0,  // 22: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
+	30, // 23: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
+	0,  // 24: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
+	2,  // 25: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
+	0,  // 26: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 27: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 28: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 29: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 30: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 31: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 32: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
+	0,  // 33: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
+	0,  // 34: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
+	35, // [35:35] is the sub-list for method output_type
+	35, // [35:35] is the sub-list for method input_type
+	35, // [35:35] is the sub-list for extension type_name
+	35, // [35:35] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_facts_proto_init() }
@@ -3287,7 +3366,7 @@ func file_facts_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_facts_proto_rawDesc), len(file_facts_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   41,
+			NumMessages:   42,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

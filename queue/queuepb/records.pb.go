@@ -152,8 +152,10 @@ type Doubt struct {
 	// The last unit in doubt, over all copies; 0: all to the end.
 	Last uint32 `protobuf:"varint,4,opt,name=last,proto3" json:"last,omitempty"`
 	// Why it is not known what came out: a code with values, which queue.Sentence puts into words.
-	Why           string   `protobuf:"bytes,5,opt,name=why,proto3" json:"why,omitempty"`
-	Values        []string `protobuf:"bytes,6,rep,name=values,proto3" json:"values,omitempty"`
+	Why    string   `protobuf:"bytes,5,opt,name=why,proto3" json:"why,omitempty"`
+	Values []string `protobuf:"bytes,6,rep,name=values,proto3" json:"values,omitempty"`
+	// Tells the doubts of a job apart: the number of the attempt that ended in it. 0 in cluster version 1.
+	Id            uint64 `protobuf:"varint,7,opt,name=id,proto3" json:"id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -230,6 +232,68 @@ func (x *Doubt) GetValues() []string {
 	return nil
 }
 
+func (x *Doubt) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+// Receipt records an action that was carried out under an idempotency key.
+type Receipt struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A hash of the key, the kind of action and who asked for it.
+	Key []byte `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// A hash of the action's arguments, to tell a repeat from another request under the same key.
+	Fingerprint   []byte `protobuf:"bytes,2,opt,name=fingerprint,proto3" json:"fingerprint,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Receipt) Reset() {
+	*x = Receipt{}
+	mi := &file_records_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Receipt) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Receipt) ProtoMessage() {}
+
+func (x *Receipt) ProtoReflect() protoreflect.Message {
+	mi := &file_records_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
+func (*Receipt) Descriptor() ([]byte, []int) {
+	return file_records_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Receipt) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *Receipt) GetFingerprint() []byte {
+	if x != nil {
+		return x.Fingerprint
+	}
+	return nil
+}
+
 type Attempt struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Token   *Token                 `protobuf:"bytes,1,opt,name=token,proto3" json:"token,omitempty"`
@@ -246,7 +310,7 @@ type Attempt struct {
 
 func (x *Attempt) Reset() {
 	*x = Attempt{}
-	mi := &file_records_proto_msgTypes[3]
+	mi := &file_records_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -258,7 +322,7 @@ func (x *Attempt) String() string {
 func (*Attempt) ProtoMessage() {}
 
 func (x *Attempt) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[3]
+	mi := &file_records_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -271,7 +335,7 @@ func (x *Attempt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Attempt.ProtoReflect.Descriptor instead.
 func (*Attempt) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{3}
+	return file_records_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Attempt) GetToken() *Token {
@@ -396,14 +460,23 @@ type Job struct {
 	// From the Plan.
 	Layout string `protobuf:"bytes,43,opt,name=layout,proto3" json:"layout,omitempty"`
 	// The values of the reason's sentence, if it is a failure (Done).
-	ReasonValues  []string `protobuf:"bytes,44,rep,name=reason_values,json=reasonValues,proto3" json:"reason_values,omitempty"`
+	ReasonValues []string `protobuf:"bytes,44,rep,name=reason_values,json=reasonValues,proto3" json:"reason_values,omitempty"`
+	// The device that prints no other job before this one has ended (rule R11); 0: none.
+	Reserved uint64 `protobuf:"varint,45,opt,name=reserved,proto3" json:"reserved,omitempty"`
+	// Jobs whose pages lie between this one's, and whether there are more than the list holds.
+	Inside     []uint64 `protobuf:"varint,46,rep,packed,name=inside,proto3" json:"inside,omitempty"`
+	MoreInside bool     `protobuf:"varint,47,opt,name=more_inside,json=moreInside,proto3" json:"more_inside,omitempty"`
+	// Oldest first.
+	Receipts []*Receipt `protobuf:"bytes,48,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	// The held job that keeps this one from printing; 0: none. Set when the record is read, and not stored.
+	WaitsFor      uint64 `protobuf:"varint,49,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Job) Reset() {
 	*x = Job{}
-	mi := &file_records_proto_msgTypes[4]
+	mi := &file_records_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -415,7 +488,7 @@ func (x *Job) String() string {
 func (*Job) ProtoMessage() {}
 
 func (x *Job) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[4]
+	mi := &file_records_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -428,7 +501,7 @@ func (x *Job) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Job.ProtoReflect.Descriptor instead.
 func (*Job) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{4}
+	return file_records_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Job) GetId() uint64 {
@@ -739,6 +812,41 @@ func (x *Job) GetReasonValues() []string {
 	return nil
 }
 
+func (x *Job) GetReserved() uint64 {
+	if x != nil {
+		return x.Reserved
+	}
+	return 0
+}
+
+func (x *Job) GetInside() []uint64 {
+	if x != nil {
+		return x.Inside
+	}
+	return nil
+}
+
+func (x *Job) GetMoreInside() bool {
+	if x != nil {
+		return x.MoreInside
+	}
+	return false
+}
+
+func (x *Job) GetReceipts() []*Receipt {
+	if x != nil {
+		return x.Receipts
+	}
+	return nil
+}
+
+func (x *Job) GetWaitsFor() uint64 {
+	if x != nil {
+		return x.WaitsFor
+	}
+	return 0
+}
+
 type Printer struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Name     string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -757,14 +865,18 @@ type Printer struct {
 	// New jobs are held.
 	HoldNew bool `protobuf:"varint,11,opt,name=hold_new,json=holdNew,proto3" json:"hold_new,omitempty"`
 	// Clients in these networks may print without saying who they are. Sorted.
-	Networks      []string `protobuf:"bytes,12,rep,name=networks,proto3" json:"networks,omitempty"`
+	Networks []string `protobuf:"bytes,12,rep,name=networks,proto3" json:"networks,omitempty"`
+	// Settings without in_doubt mean wait. Printers from cluster version 1 keep hold as their default.
+	WaitsByDefault bool `protobuf:"varint,13,opt,name=waits_by_default,json=waitsByDefault,proto3" json:"waits_by_default,omitempty"`
+	// Oldest first.
+	Receipts      []*Receipt `protobuf:"bytes,14,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Printer) Reset() {
 	*x = Printer{}
-	mi := &file_records_proto_msgTypes[5]
+	mi := &file_records_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -776,7 +888,7 @@ func (x *Printer) String() string {
 func (*Printer) ProtoMessage() {}
 
 func (x *Printer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[5]
+	mi := &file_records_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -789,7 +901,7 @@ func (x *Printer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Printer.ProtoReflect.Descriptor instead.
 func (*Printer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{5}
+	return file_records_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Printer) GetName() string {
@@ -876,6 +988,20 @@ func (x *Printer) GetNetworks() []string {
 	return nil
 }
 
+func (x *Printer) GetWaitsByDefault() bool {
+	if x != nil {
+		return x.WaitsByDefault
+	}
+	return false
+}
+
+func (x *Printer) GetReceipts() []*Receipt {
+	if x != nil {
+		return x.Receipts
+	}
+	return nil
+}
+
 // PrinterDescription has texts for people.
 type PrinterDescription struct {
 	state              protoimpl.MessageState `protogen:"open.v1"`
@@ -892,7 +1018,7 @@ type PrinterDescription struct {
 
 func (x *PrinterDescription) Reset() {
 	*x = PrinterDescription{}
-	mi := &file_records_proto_msgTypes[6]
+	mi := &file_records_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -904,7 +1030,7 @@ func (x *PrinterDescription) String() string {
 func (*PrinterDescription) ProtoMessage() {}
 
 func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[6]
+	mi := &file_records_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -917,7 +1043,7 @@ func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterDescription.ProtoReflect.Descriptor instead.
 func (*PrinterDescription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{6}
+	return file_records_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *PrinterDescription) GetInfo() string {
@@ -980,7 +1106,7 @@ type PrinterTimes struct {
 
 func (x *PrinterTimes) Reset() {
 	*x = PrinterTimes{}
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -992,7 +1118,7 @@ func (x *PrinterTimes) String() string {
 func (*PrinterTimes) ProtoMessage() {}
 
 func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1005,7 +1131,7 @@ func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterTimes.ProtoReflect.Descriptor instead.
 func (*PrinterTimes) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{7}
+	return file_records_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *PrinterTimes) GetState() int64 {
@@ -1038,7 +1164,7 @@ type Unseen struct {
 
 func (x *Unseen) Reset() {
 	*x = Unseen{}
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1050,7 +1176,7 @@ func (x *Unseen) String() string {
 func (*Unseen) ProtoMessage() {}
 
 func (x *Unseen) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1063,7 +1189,7 @@ func (x *Unseen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unseen.ProtoReflect.Descriptor instead.
 func (*Unseen) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{8}
+	return file_records_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Unseen) GetJob() uint64 {
@@ -1118,7 +1244,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1130,7 +1256,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1143,7 +1269,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{9}
+	return file_records_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Subscription) GetId() uint64 {
@@ -1254,7 +1380,7 @@ type AccessToken struct {
 
 func (x *AccessToken) Reset() {
 	*x = AccessToken{}
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1266,7 +1392,7 @@ func (x *AccessToken) String() string {
 func (*AccessToken) ProtoMessage() {}
 
 func (x *AccessToken) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1279,7 +1405,7 @@ func (x *AccessToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccessToken.ProtoReflect.Descriptor instead.
 func (*AccessToken) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{10}
+	return file_records_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *AccessToken) GetId() uint64 {
@@ -1386,14 +1512,18 @@ type Device struct {
 	// The epoch that the device has to end when it is adopted, because it printed for a log that is gone.
 	Renew string `protobuf:"bytes,37,opt,name=renew,proto3" json:"renew,omitempty"`
 	// From the last Resume, until the URI changes.
-	Learned       string `protobuf:"bytes,38,opt,name=learned,proto3" json:"learned,omitempty"`
+	Learned string `protobuf:"bytes,38,opt,name=learned,proto3" json:"learned,omitempty"`
+	// The last jobs that may have put out paper here, each once, the latest last.
+	Output []uint64 `protobuf:"varint,39,rep,packed,name=output,proto3" json:"output,omitempty"`
+	// The held job that the device is reserved for; 0: none. Set when the record is read, and not stored.
+	WaitsFor      uint64 `protobuf:"varint,40,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1405,7 +1535,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1418,7 +1548,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{11}
+	return file_records_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Device) GetId() uint64 {
@@ -1687,6 +1817,20 @@ func (x *Device) GetLearned() string {
 	return ""
 }
 
+func (x *Device) GetOutput() []uint64 {
+	if x != nil {
+		return x.Output
+	}
+	return nil
+}
+
+func (x *Device) GetWaitsFor() uint64 {
+	if x != nil {
+		return x.WaitsFor
+	}
+	return 0
+}
+
 // RemovedDevice keeps last_attempt of a device that no printer has any more.
 type RemovedDevice struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1698,7 +1842,7 @@ type RemovedDevice struct {
 
 func (x *RemovedDevice) Reset() {
 	*x = RemovedDevice{}
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1710,7 +1854,7 @@ func (x *RemovedDevice) String() string {
 func (*RemovedDevice) ProtoMessage() {}
 
 func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1723,7 +1867,7 @@ func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedDevice.ProtoReflect.Descriptor instead.
 func (*RemovedDevice) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{12}
+	return file_records_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *RemovedDevice) GetIdentity() string {
@@ -1753,7 +1897,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1765,7 +1909,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1778,7 +1922,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{13}
+	return file_records_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Upload) GetId() []byte {
@@ -1824,7 +1968,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1836,7 +1980,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1849,7 +1993,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{14}
+	return file_records_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Session) GetId() uint64 {
@@ -1909,7 +2053,7 @@ type SessionAnswer struct {
 
 func (x *SessionAnswer) Reset() {
 	*x = SessionAnswer{}
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1921,7 +2065,7 @@ func (x *SessionAnswer) String() string {
 func (*SessionAnswer) ProtoMessage() {}
 
 func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1934,7 +2078,7 @@ func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionAnswer.ProtoReflect.Descriptor instead.
 func (*SessionAnswer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{15}
+	return file_records_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SessionAnswer) GetSeq() uint64 {
@@ -1991,7 +2135,7 @@ type Key struct {
 
 func (x *Key) Reset() {
 	*x = Key{}
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2003,7 +2147,7 @@ func (x *Key) String() string {
 func (*Key) ProtoMessage() {}
 
 func (x *Key) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2016,7 +2160,7 @@ func (x *Key) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Key.ProtoReflect.Descriptor instead.
 func (*Key) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{16}
+	return file_records_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Key) GetJob() uint64 {
@@ -2068,7 +2212,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2080,7 +2224,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2093,7 +2237,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{17}
+	return file_records_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Member) GetId() uint64 {
@@ -2204,7 +2348,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2216,7 +2360,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2229,7 +2373,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{18}
+	return file_records_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Meta) GetTerm() uint64 {
@@ -2377,14 +2521,18 @@ const file_records_proto_rawDesc = "" +
 	"\bPosition\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x12\n" +
-	"\x04time\x18\x03 \x01(\x03R\x04time\"}\n" +
+	"\x04time\x18\x03 \x01(\x03R\x04time\"\x8d\x01\n" +
 	"\x05Doubt\x12\x12\n" +
 	"\x04copy\x18\x01 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x0e\n" +
 	"\x02to\x18\x03 \x01(\rR\x02to\x12\x12\n" +
 	"\x04last\x18\x04 \x01(\rR\x04last\x12\x10\n" +
 	"\x03why\x18\x05 \x01(\tR\x03why\x12\x16\n" +
-	"\x06values\x18\x06 \x03(\tR\x06values\"\xc7\x01\n" +
+	"\x06values\x18\x06 \x03(\tR\x06values\x12\x0e\n" +
+	"\x02id\x18\a \x01(\x04R\x02id\"=\n" +
+	"\aReceipt\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
+	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\"\xc7\x01\n" +
 	"\aAttempt\x12,\n" +
 	"\x05token\x18\x01 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x16\n" +
@@ -2392,7 +2540,8 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\xbf\t\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\xe7\n" +
+	"\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -2439,7 +2588,13 @@ const file_records_proto_rawDesc = "" +
 	"\x05owner\x18) \x01(\tR\x05owner\x12\x18\n" +
 	"\aplanned\x18* \x01(\bR\aplanned\x12\x16\n" +
 	"\x06layout\x18+ \x01(\tR\x06layout\x12#\n" +
-	"\rreason_values\x18, \x03(\tR\freasonValues\"\x8f\x03\n" +
+	"\rreason_values\x18, \x03(\tR\freasonValues\x12\x1a\n" +
+	"\breserved\x18- \x01(\x04R\breserved\x12\x16\n" +
+	"\x06inside\x18. \x03(\x04R\x06inside\x12\x1f\n" +
+	"\vmore_inside\x18/ \x01(\bR\n" +
+	"moreInside\x124\n" +
+	"\breceipts\x180 \x03(\v2\x18.printq.queue.v1.ReceiptR\breceipts\x12\x1b\n" +
+	"\twaits_for\x181 \x01(\x04R\bwaitsFor\"\xef\x03\n" +
 	"\aPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
 	"\bsettings\x18\x02 \x01(\v2 .printq.queue.v1.PrinterSettingsR\bsettings\x12\x16\n" +
@@ -2453,7 +2608,9 @@ const file_records_proto_rawDesc = "" +
 	"\vdescription\x18\n" +
 	" \x01(\v2#.printq.queue.v1.PrinterDescriptionR\vdescription\x12\x19\n" +
 	"\bhold_new\x18\v \x01(\bR\aholdNew\x12\x1a\n" +
-	"\bnetworks\x18\f \x03(\tR\bnetworks\"\xec\x01\n" +
+	"\bnetworks\x18\f \x03(\tR\bnetworks\x12(\n" +
+	"\x10waits_by_default\x18\r \x01(\bR\x0ewaitsByDefault\x124\n" +
+	"\breceipts\x18\x0e \x03(\v2\x18.printq.queue.v1.ReceiptR\breceipts\"\xec\x01\n" +
 	"\x12PrinterDescription\x12\x12\n" +
 	"\x04info\x18\x01 \x01(\tR\x04info\x12\x1a\n" +
 	"\blocation\x18\x02 \x01(\tR\blocation\x12!\n" +
@@ -2492,7 +2649,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\x89\b\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xbe\b\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -2536,7 +2693,9 @@ const file_records_proto_rawDesc = "" +
 	"\rreason_values\x18# \x03(\tR\freasonValues\x12!\n" +
 	"\flast_attempt\x18$ \x01(\x04R\vlastAttempt\x12\x14\n" +
 	"\x05renew\x18% \x01(\tR\x05renew\x12\x18\n" +
-	"\alearned\x18& \x01(\tR\alearned\"E\n" +
+	"\alearned\x18& \x01(\tR\alearned\x12\x16\n" +
+	"\x06output\x18' \x03(\x04R\x06output\x12\x1b\n" +
+	"\twaits_for\x18( \x01(\x04R\bwaitsFor\"E\n" +
 	"\rRemovedDevice\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\"y\n" +
@@ -2615,50 +2774,53 @@ func file_records_proto_rawDescGZIP() []byte {
 	return file_records_proto_rawDescData
 }
 
-var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_records_proto_goTypes = []any{
 	(*Extent)(nil),             // 0: printq.queue.v1.Extent
 	(*Position)(nil),           // 1: printq.queue.v1.Position
 	(*Doubt)(nil),              // 2: printq.queue.v1.Doubt
-	(*Attempt)(nil),            // 3: printq.queue.v1.Attempt
-	(*Job)(nil),                // 4: printq.queue.v1.Job
-	(*Printer)(nil),            // 5: printq.queue.v1.Printer
-	(*PrinterDescription)(nil), // 6: printq.queue.v1.PrinterDescription
-	(*PrinterTimes)(nil),       // 7: printq.queue.v1.PrinterTimes
-	(*Unseen)(nil),             // 8: printq.queue.v1.Unseen
-	(*Subscription)(nil),       // 9: printq.queue.v1.Subscription
-	(*AccessToken)(nil),        // 10: printq.queue.v1.AccessToken
-	(*Device)(nil),             // 11: printq.queue.v1.Device
-	(*RemovedDevice)(nil),      // 12: printq.queue.v1.RemovedDevice
-	(*Upload)(nil),             // 13: printq.queue.v1.Upload
-	(*Session)(nil),            // 14: printq.queue.v1.Session
-	(*SessionAnswer)(nil),      // 15: printq.queue.v1.SessionAnswer
-	(*Key)(nil),                // 16: printq.queue.v1.Key
-	(*Member)(nil),             // 17: printq.queue.v1.Member
-	(*Meta)(nil),               // 18: printq.queue.v1.Meta
-	(*Token)(nil),              // 19: printq.queue.v1.Token
-	(*Option)(nil),             // 20: printq.queue.v1.Option
-	(*PrinterSettings)(nil),    // 21: printq.queue.v1.PrinterSettings
+	(*Receipt)(nil),            // 3: printq.queue.v1.Receipt
+	(*Attempt)(nil),            // 4: printq.queue.v1.Attempt
+	(*Job)(nil),                // 5: printq.queue.v1.Job
+	(*Printer)(nil),            // 6: printq.queue.v1.Printer
+	(*PrinterDescription)(nil), // 7: printq.queue.v1.PrinterDescription
+	(*PrinterTimes)(nil),       // 8: printq.queue.v1.PrinterTimes
+	(*Unseen)(nil),             // 9: printq.queue.v1.Unseen
+	(*Subscription)(nil),       // 10: printq.queue.v1.Subscription
+	(*AccessToken)(nil),        // 11: printq.queue.v1.AccessToken
+	(*Device)(nil),             // 12: printq.queue.v1.Device
+	(*RemovedDevice)(nil),      // 13: printq.queue.v1.RemovedDevice
+	(*Upload)(nil),             // 14: printq.queue.v1.Upload
+	(*Session)(nil),            // 15: printq.queue.v1.Session
+	(*SessionAnswer)(nil),      // 16: printq.queue.v1.SessionAnswer
+	(*Key)(nil),                // 17: printq.queue.v1.Key
+	(*Member)(nil),             // 18: printq.queue.v1.Member
+	(*Meta)(nil),               // 19: printq.queue.v1.Meta
+	(*Token)(nil),              // 20: printq.queue.v1.Token
+	(*Option)(nil),             // 21: printq.queue.v1.Option
+	(*PrinterSettings)(nil),    // 22: printq.queue.v1.PrinterSettings
 }
 var file_records_proto_depIdxs = []int32{
-	19, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
+	20, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
 	1,  // 1: printq.queue.v1.Job.submitted:type_name -> printq.queue.v1.Position
 	0,  // 2: printq.queue.v1.Job.document:type_name -> printq.queue.v1.Extent
-	20, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
-	3,  // 4: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
+	21, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
+	4,  // 4: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
 	2,  // 5: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
-	21, // 6: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
-	6,  // 7: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
-	19, // 8: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	19, // 9: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	19, // 10: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	0,  // 11: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	15, // 12: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	13, // [13:13] is the sub-list for method output_type
-	13, // [13:13] is the sub-list for method input_type
-	13, // [13:13] is the sub-list for extension type_name
-	13, // [13:13] is the sub-list for extension extendee
-	0,  // [0:13] is the sub-list for field type_name
+	3,  // 6: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
+	22, // 7: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	7,  // 8: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
+	3,  // 9: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
+	20, // 10: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	20, // 11: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	20, // 12: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	0,  // 13: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	16, // 14: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	15, // [15:15] is the sub-list for method output_type
+	15, // [15:15] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }
@@ -2674,7 +2836,7 @@ func file_records_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_records_proto_rawDesc), len(file_records_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

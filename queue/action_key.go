@@ -1,0 +1,88 @@
+package queue
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+
+	"printq/queue/queuepb"
+)
+
+// An action is a command on a job or a printer that honours Command.key (R12). A repeat that arrives late could otherwise
+// print: it would answer a second doubt, or undo a later hold or pause.
+type action struct {
+	kind    string
+	job     uint64
+	printer string
+	// What makes it a different request. Who it is for, why, and the doubt that it names do not.
+	arguments []any
+}
+
+// actionOf returns the action that a command is. For any other command it names neither a job nor a printer.
+func actionOf(c *queuepb.Command) action {
+	switch b := c.Body.(type) {
+	case *queuepb.Command_Resolve:
+		m := b.Resolve
+		return action{kind: "resolve", job: m.Job, arguments: []any{m.GetPrinted(), m.GetReprintFrom(), m.GetDone()}}
+	case *queuepb.Command_StepAside:
+		return action{kind: "step-aside", job: b.StepAside.Job}
+	case *queuepb.Command_Cancel:
+		return action{kind: "cancel", job: b.Cancel.Job}
+	case *queuepb.Command_Hold:
+		return action{kind: "hold", job: b.Hold.Job}
+	case *queuepb.Command_Release:
+		return action{kind: "release", job: b.Release.Job}
+	case *queuepb.Command_Move:
+		return action{kind: "move", job: b.Move.Job, arguments: []any{b.Move.Printer, b.Move.Force}}
+	case *queuepb.Command_PausePrinter:
+		return action{kind: "pause", printer: b.PausePrinter.Name}
+	case *queuepb.Command_ResumePrinter:
+		return action{kind: "resume", printer: b.ResumePrinter.Name}
+	case *queuepb.Command_AdoptPrinter:
+		return action{kind: "adopt", printer: b.AdoptPrinter.Name}
+	}
+	return action{}
+}
+
+// executeOnce carries out a command, unless it is an action that was carried out under its key before. A refused action
+// does not use up its key.
+func (t *transition) executeOnce(c *queuepb.Command) (job uint64, repeated bool, err error) {
+	if c.Key == "" {
+		return t.execute(c)
+	}
+	a := actionOf(c)
+	subject, receipts := t.receiptsOf(a)
+	if subject == nil {
+		return t.execute(c)
+	}
+	receipt := &queuepb.Receipt{Key: shortHash(a.kind, c.By, c.Key), Fingerprint: shortHash(a.arguments...)}
+	if i := slices.IndexFunc(*receipts, func(r *queuepb.Receipt) bool { return bytes.Equal(r.Key, receipt.Key) }); i >= 0 {
+		if !bytes.Equal((*receipts)[i].Fingerprint, receipt.Fingerprint) {
+			return a.job, false, refuse("action-key-reused", c.Key, a.kind)
+		}
+		return a.job, true, nil
+	}
+	if job, repeated, err = t.execute(c); err == nil {
+		*receipts = append((*receipts)[max(0, len(*receipts)+1-MaxReceipts):], receipt)
+		t.touch(subject)
+	}
+	return job, repeated, err
+}
+
+// receiptsOf returns the job or printer that an action is about, and its receipts; nil if it does not exist.
+func (t *transition) receiptsOf(a action) (kept, *[]*queuepb.Receipt) {
+	if p := t.printers[a.printer]; p != nil {
+		return p, &p.Receipts
+	}
+	if j := t.find(a.job); j != nil {
+		return j, &j.Receipts
+	}
+	return nil, nil
+}
+
+// shortHash returns 128 bits that tell lists of values apart.
+func shortHash(values ...any) []byte {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%x", canonical(values)))
+	return sum[:16]
+}

@@ -1,0 +1,101 @@
+package queue
+
+import (
+	"fmt"
+
+	"printq/queue/queuepb"
+)
+
+// This file is rule R11. On a printer with in_doubt=wait, a job that is interrupted with some of its pages out keeps its
+// device. The device prints no other job, and the job goes on at no other device, until the job ends or a person gives the
+// device up: by StepAside, by holding or moving the job, or by changing the setting.
+
+// Reserved is the reason that a device shows while it is reserved for a job that needs a person. It is not stored.
+const Reserved = "reserved-for-job"
+
+// reserve keeps the device for a job whose attempt there has just left paper.
+func (d *device) reserve(j *job) {
+	if d.printer.Settings.GetInDoubt() == policyWait && j.Printed < j.total() && j.severalSheets() {
+		d.reserved, j.Reserved = j, d.Id
+	}
+}
+
+// severalSheets reports whether the job is known to take more than one sheet or label.
+func (j *job) severalSheets() bool { return j.total() > 1 || !j.Planned && j.Pages > 1 }
+
+// unreserve frees the device that is reserved for a job, if there is one.
+func (t *transition) unreserve(j *job) {
+	if j.Reserved == 0 {
+		return
+	}
+	d := t.devices[j.Reserved]
+	d.reserved, j.Reserved = nil, 0
+	j.lineUp()
+	t.reconsider(d.printer)
+	t.deviceChanged(d)
+	t.jobChanged(j)
+}
+
+func (t *transition) unreserveAll(p *printer) {
+	for _, d := range p.devices {
+		if d.reserved != nil {
+			t.unreserve(d.reserved)
+		}
+	}
+}
+
+// stepAside lets other jobs use the device that is reserved for a job.
+func (t *transition) stepAside(m *queuepb.StepAside) error {
+	j, err := t.jobInDoubt(m.Job, m.Doubt)
+	if err != nil || j.Reserved == 0 {
+		return err
+	}
+	t.begin("step-aside", j.Printer, j.Id)
+	t.num("device", j.Reserved)
+	t.str("state", j.state().String())
+	t.cause(m.Cause)
+	t.end()
+	t.unreserve(j)
+	return nil
+}
+
+// waitsFor returns the held job that the device is reserved for; nil: none.
+func (d *device) waitsFor() *job {
+	if d.reserved != nil && d.reserved.state() == Held {
+		return d.reserved
+	}
+	return nil
+}
+
+// reason returns why the device does not print, or else its notice. What the device reports itself comes first.
+func (d *device) reason() string {
+	if d.waitsFor() != nil && !Blocking(d.Reason) {
+		return Reserved
+	}
+	return d.Reason
+}
+
+// waitsFor returns the held job that keeps a pending one from printing; nil if there is none, or another device works.
+func (j *job) waitsFor() (held *job) {
+	if j.state() != Pending || j.Reserved != 0 {
+		return nil
+	}
+	for _, d := range j.printer.devices {
+		if d.canPrint() {
+			return nil
+		}
+		if held == nil {
+			held = d.waitsFor()
+		}
+	}
+	return held
+}
+
+// blocks tells those who wait for a held job why they do, and what ends it.
+func (j *job) blocks() string {
+	state, remedy := "is partly printed and has failed", "release or cancel it"
+	if j.inDoubt() {
+		state, remedy = "may be partly printed", "look at the paper and run "+j.resolveCommand()
+	}
+	return fmt.Sprintf("waiting for job %d, which %s: %s, or let the others go first with printq job step-aside %[1]d", j.Id, state, remedy)
+}
