@@ -33,6 +33,8 @@ type probe struct {
 	Member  uint64            `json:"member"`
 	Key     []byte            `json:"key"` // public
 	Members map[uint64]string `json:"members"`
+	// The newest cluster version that its program knows. Programs that know only the first do not say.
+	Version uint32 `json:"version,omitempty"`
 	// Set once the member has a manifest. Members that joined later do not have the birth record.
 	Cluster string `json:"cluster,omitempty"`
 	Birth   birth  `json:"birth,omitzero"`
@@ -64,7 +66,7 @@ func (p *probe) decide(answers map[uint64]*probe) (m *manifest, waiting string, 
 	if running := oldest(answers); running != nil {
 		return p.join(running)
 	}
-	keys := map[uint64][]byte{p.Member: p.Key}
+	keys, version := map[uint64][]byte{p.Member: p.Key}, p.Version
 	var silent []string
 	for _, id := range slices.Sorted(maps.Keys(p.Members)) {
 		switch a := answers[id]; {
@@ -79,7 +81,7 @@ func (p *probe) decide(answers map[uint64]*probe) (m *manifest, waiting string, 
 			return nil, fmt.Sprintf("member %d was given another --cluster list (%s, not %s): start all members with the same one",
 				id, formatMembers(a.Members), formatMembers(p.Members)), nil
 		default:
-			keys[id] = a.Key
+			keys[id], version = a.Key, min(version, a.Version)
 		}
 	}
 	if len(silent) > 0 {
@@ -88,7 +90,7 @@ func (p *probe) decide(answers map[uint64]*probe) (m *manifest, waiting string, 
 	if lowest := slices.Min(slices.Collect(maps.Keys(p.Members))); lowest != p.Member {
 		return nil, fmt.Sprintf("waiting for member %d to form the cluster", lowest), nil
 	}
-	birth := birth{Members: p.Members, Keys: keys}
+	birth := birth{Members: p.Members, Keys: keys, Version: version}
 	return &manifest{Format: manifestFormat, Cluster: randomHex(8), Member: p.Member, Birth: birth}, "", nil
 }
 

@@ -12,12 +12,13 @@ import (
 	"time"
 
 	"printq/node/consensus"
+	"printq/queue"
 )
 
 // bootstrap forms a cluster with the other members that Options name, or joins the one that they have formed, and
 // writes this member's first state. It tries until it succeeds, must not start, or ctx ends.
 func (n *Node) bootstrap(ctx context.Context, key ed25519.PublicKey) (*manifest, error) {
-	self := &probe{Member: n.cfg.ID, Members: n.cfg.Members, Key: key}
+	self := &probe{Member: n.cfg.ID, Members: n.cfg.Members, Key: key, Version: queue.Version}
 	n.setProbe(self)
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -30,7 +31,7 @@ func (n *Node) bootstrap(ctx context.Context, key ed25519.PublicKey) (*manifest,
 			if err := n.dir.makeAuthority(m); err != nil {
 				return nil, fmt.Errorf("make the certificate authority: %w", err)
 			}
-			if err := writeFirstState(n.dir, m, consensus.FirstBatch(m.Cluster, m.Birth.founders())); err != nil {
+			if err := writeFirstState(n.dir, m, consensus.FirstBatchAt(m.Cluster, m.Birth.founders(), m.Birth.Version)); err != nil {
 				return nil, fmt.Errorf("write first state: %w", err)
 			}
 			return m, nil

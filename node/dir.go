@@ -55,6 +55,8 @@ func (m *manifest) checkRemoved() error {
 type birth struct {
 	Members map[uint64]string `json:"members"` // peer addresses
 	Keys    map[uint64][]byte `json:"keys"`    // public keys
+	// The cluster version of the first state: the newest that all founders knew. 0 means the first.
+	Version uint32 `json:"version,omitempty"`
 }
 
 // founders returns the members that formed the cluster, as its first state lists them.

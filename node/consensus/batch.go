@@ -179,7 +179,12 @@ func (v view) Get(bucket queue.Bucket, key []byte) ([]byte, error) {
 // FirstBatch returns the first batch of every member of a new cluster: all founders are voters. The log begins at index 1
 // as if it had been compacted there, since the first configuration is in no entry.
 func FirstBatch(cluster string, founders []*queue.Member) *Batch {
-	state, conf := queue.New(cluster), &raftpb.ConfState{}
+	return FirstBatchAt(cluster, founders, 0)
+}
+
+// FirstBatchAt is FirstBatch for a cluster that begins with the given cluster version; 0 means the first.
+func FirstBatchAt(cluster string, founders []*queue.Member, version uint32) *Batch {
+	state, conf := queue.NewAt(cluster, version), &raftpb.ConfState{}
 	state.Found(founders)
 	for _, m := range founders {
 		conf.Voters = append(conf.Voters, m.GetId())
