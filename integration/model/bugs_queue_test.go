@@ -22,6 +22,9 @@ func (m *model) misreadCommand(n *node, c *queuepb.Command) *queuepb.Command {
 		return c
 	}
 	c = proto.CloneOf(c)
+	if m.bug == noKey {
+		c.Key = ""
+	}
 	live := func(device uint64, t *queuepb.Token) {
 		if d := n.drives[device-1].Token; m.bug == anyToken {
 			t.Term, t.Index = d.Term, d.Index
@@ -31,6 +34,10 @@ func (m *model) misreadCommand(n *node, c *queuepb.Command) *queuepb.Command {
 	case *queuepb.Command_Submit:
 		if m.bug == lastFirst {
 			b.Submit.Priority = uint32(len(n.jobs) + 1)
+		}
+	case *queuepb.Command_SetPrinter:
+		if m.bug == noReserve {
+			b.SetPrinter.Settings.InDoubt = "hold"
 		}
 	case *queuepb.Command_Move:
 		b.Move.Force = b.Move.Force || m.bug == moveAtOnce
@@ -73,8 +80,16 @@ func (m *model) misreadCommand(n *node, c *queuepb.Command) *queuepb.Command {
 
 // recordsWithBug returns the records that a state machine with the bug would use.
 func (m *model) recordsWithBug(n *node, c *queuepb.Command) *node {
-	var change func(*queue.Device)
+	change, changeJob := func(*queue.Device) {}, func(*queue.Job) {}
 	switch r := c.GetResume(); {
+	case m.bug == reserveEndsEarly && c.GetResolve() != nil:
+		changeJob = func(j *queue.Job) {
+			if queue.JobState(j.State) == queue.Held {
+				j.Reserved = 0
+			}
+		}
+	case m.bug == noInside:
+		change = func(d *queue.Device) { d.Output = nil }
 	case m.bug == resumeTwice && r != nil:
 		change = func(d *queue.Device) { d.Resumed = false }
 	case m.bug == tornIsWhole && r != nil:
@@ -96,6 +111,7 @@ func (m *model) recordsWithBug(n *node, c *queuepb.Command) *node {
 	}
 	g := &node{records: maps.Clone(n.records)}
 	edit(g, queue.Devices, change)
+	edit(g, queue.Live, changeJob)
 	g.sum()
 	return g
 }

@@ -37,28 +37,32 @@ const (
 	// A bug of the log.
 	noTag // an old leader's decision commits with the tag of the new term (no R1)
 	// Bugs of the state machine.
-	anyToken        // accepts every token (no R5 for tokens)
-	noDoneAttempt   // Done ends whatever the device is printing (no R5 for Done)
-	resumeTwice     // a claim can be resumed more than once
-	anyMark         // treats every mark as one of the recovering attempt
-	unbound         // a recovering job can go to another device
-	moveAtOnce      // a move does not wait until the attempt is closed
-	noForcedClose   // an attempt that was moved by force is not closed
-	resolveCloses   // resolving a job removes the pending close
-	resolveEarly    // a resolved job starts one page too early
-	policyFromStart // what is in doubt restarts from the beginning
-	policyTooFar    // skip leaves out one unit too many
-	lateDoubt       // the first unit that was not recorded is not in doubt
-	alwaysClear     // assumes that no unit was begun that is not known to be out
-	tornIsWhole     // a counted page is always whole
-	keepsTaken      // a device that ends the connection still prints what it received
-	countsBack      // assumes that a counter never goes back
-	lastRemote      // the last id of an attempt wins
-	yieldsAnnounced // a device can give back units that were announced
-	classForgets    // a device that changes its class has nothing under way
-	noRevoke        // a new term does not void claims (no R2)
-	lastFirst       // the newest job starts first
-	noHistory       // what a device has printed for a log that is gone stops nothing (no R10)
+	anyToken         // accepts every token (no R5 for tokens)
+	noDoneAttempt    // Done ends whatever the device is printing (no R5 for Done)
+	resumeTwice      // a claim can be resumed more than once
+	anyMark          // treats every mark as one of the recovering attempt
+	unbound          // a recovering job can go to another device
+	moveAtOnce       // a move does not wait until the attempt is closed
+	noForcedClose    // an attempt that was moved by force is not closed
+	resolveCloses    // resolving a job removes the pending close
+	resolveEarly     // a resolved job starts one page too early
+	policyFromStart  // what is in doubt restarts from the beginning
+	policyTooFar     // skip leaves out one unit too many
+	lateDoubt        // the first unit that was not recorded is not in doubt
+	alwaysClear      // assumes that no unit was begun that is not known to be out
+	tornIsWhole      // a counted page is always whole
+	keepsTaken       // a device that ends the connection still prints what it received
+	countsBack       // assumes that a counter never goes back
+	lastRemote       // the last id of an attempt wins
+	yieldsAnnounced  // a device can give back units that were announced
+	classForgets     // a device that changes its class has nothing under way
+	noRevoke         // a new term does not void claims (no R2)
+	lastFirst        // the newest job starts first
+	noHistory        // what a device has printed for a log that is gone stops nothing (no R10)
+	noReserve        // an interrupted job gives its device up (no R11)
+	reserveEndsEarly // an answered job waits for its turn
+	noInside         // a job that goes on behind others does not name them
+	noKey            // an action ignores its key (no R12)
 )
 
 // bugs lists the bugs with the checks that must find them, in about the smallest bounds in which they show.
@@ -130,6 +134,14 @@ var bugs = []struct {
 	{"a claim that is resumed twice", resumeTwice, []string{"inv 15"}, bounds{terms: 1, jobs: two, duplicated: 1}},
 	{"a done without its attempt", noDoneAttempt, []string{"inv 6", "inv 7"}, bounds{terms: 1, jobs: two, duplicated: 1}},
 	{"claims that outlive their term", noRevoke, []string{"inv 4"}, bounds{terms: 2, jobs: one}},
+	{"a job in doubt that gives its device up", noReserve, []string{"inv 16"}, interrupted(blind, resolvePrinted(1, 1))},
+	{"a failed job that gives its device up", noReserve, []string{"inv 16"}, bounds{terms: 1, jobs: short, damaged: 1, facts: commands{resolvePrinted(1, 1)}}},
+	{"an answered job that waits for its turn", reserveEndsEarly, []string{"inv 16"}, bounds{
+		terms: 1, printers: blind, jobs: commands{held(submit(1, 1)), submit(2, 1)}, exclusive: true, window: 1, lost: 1,
+		facts: commands{release(1), resolvePrinted(2, 1)},
+	}},
+	{"a job that does not name those inside it", noInside, []string{"inv 16"}, interrupted(blind, stepAside(1), resolvePrinted(1, 1))},
+	{"an answer that ignores its key", noKey, []string{"inv 17"}, answeredTwice},
 	// Devices without a fence.
 	{"blind: no intent", noIntent, []string{"inv 8"}, bounds{terms: 1, printers: blind, jobs: one, exclusive: true}},
 	{"blind: an intent after the page", intentLate, []string{"inv 8"}, bounds{terms: 1, printers: blind, jobs: one, exclusive: true}},

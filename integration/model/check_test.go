@@ -23,6 +23,7 @@ func (m *model) check(s *state) string {
 	for _, t := range s.trays {
 		if t.class == queue.Fenced || m.exclusive || m.unmixed || t.class == queue.WholeJob && m.wipes+m.aborts == 0 {
 			s.checkPaper(t)
+			m.checkUnmixed(s, t)
 		}
 	}
 	for _, j := range s.node.jobs {
@@ -151,8 +152,8 @@ func (s *state) ended() bool {
 	return true
 }
 
-// stopped reports whether the job waits at a printer whose devices are all stopped: they have changed, or belong to
-// another printer. One that has printed for a log that is gone stops the whole printer.
+// stopped reports whether the job waits at a printer whose devices are all stopped: they have changed, belong to
+// another printer, or are reserved for a held job. One that has printed for a log that is gone stops the whole printer.
 func (s *state) stopped(j *queue.Job) bool {
 	for _, d := range s.node.drives {
 		if d.Printer == j.Printer && historyLost(d) && (j.Device == 0 || j.Device == d.Device) {
@@ -160,7 +161,7 @@ func (s *state) stopped(j *queue.Job) bool {
 		}
 	}
 	for _, d := range s.node.drives {
-		if d.Printer == j.Printer && !d.Stopped {
+		if d.Printer == j.Printer && !d.Stopped && !s.waitsForPerson(d.Device) {
 			return false
 		}
 	}

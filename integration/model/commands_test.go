@@ -61,6 +61,20 @@ func release(job uint64) *queuepb.Command {
 	return &queuepb.Command{Body: &queuepb.Command_Release{Release: &queuepb.Release{Job: job}}}
 }
 
+func stepAside(job uint64) *queuepb.Command {
+	return &queuepb.Command{Body: &queuepb.Command_StepAside{StepAside: &queuepb.StepAside{Job: job}}}
+}
+
+func held(submit *queuepb.Command) *queuepb.Command {
+	submit.GetSubmit().Hold = true
+	return submit
+}
+
+func keyed(c *queuepb.Command) *queuepb.Command {
+	c.Key = "k"
+	return c
+}
+
 func reprint(job uint64) *queuepb.Command { return reprintFrom(job, 0) }
 
 func reprintFrom(job uint64, page uint32) *queuepb.Command {

@@ -80,7 +80,7 @@ func endsInDoubt(was, j *queue.Job) bool {
 // inTurn checks that a job that was chosen was next in order (invariant 9).
 func (s *state) inTurn(j *queue.Job) {
 	for _, other := range s.node.jobs[:j.Id-1] {
-		if queue.JobState(other.State) == queue.Pending && other.Printer == j.Printer {
+		if queue.JobState(other.State) == queue.Pending && other.Printer == j.Printer && j.Reserved == 0 && other.Reserved == 0 {
 			s.wrong("inv 9: job %d starts before job %d", j.Id, other.Id)
 		}
 	}

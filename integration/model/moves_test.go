@@ -42,12 +42,15 @@ func (m *model) next(s *state, emit emit) {
 		emit(m.say("late: %v", exchange{r, 0, answered}), false, &t)
 	}
 	for k, c := range m.facts {
-		if s.asked&(1<<k) != 0 {
+		if s.asked&(1<<k) != 0 && c.Key == "" { // a request with a key may be repeated
 			continue
 		}
 		t := *s
 		t.asked |= 1 << k
 		if m.commit(&t, c) {
+			if t.asked == s.asked {
+				t.wrong("inv 17: %s has an effect again", said{c})
+			}
 			emit(m.say("a client asks: %s", said{c}), false, &t)
 		}
 	}

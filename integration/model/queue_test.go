@@ -74,7 +74,7 @@ func (l *library) apply(n *node, term uint64, c *queuepb.Command) *node {
 	}
 	s, err := queue.Load(l.recordsWithBug(n, c).each)
 	if n.index == 0 {
-		s, err = queue.New("c"), nil
+		s, err = queue.NewAt("c", queue.Version), nil
 	}
 	if err == nil {
 		_, err = s.Apply(queue.Entry{Index: n.index + 1, Term: term, Data: data}, n)
@@ -179,6 +179,7 @@ func (n *node) device(value []byte, group func(device int) uint64) {
 	d.num(uint64(r.Class))
 	d.flag(r.OutOfOrder)
 	n.flight(r)
+	d.text(fmt.Sprint(r.Output))
 	d.group = 0 // it is compared with those of the printer's other devices
 	d.index(r.Used)
 }
@@ -206,6 +207,9 @@ func nameJob(d *ident, j *queue.Job, group func(device int) uint64, streams bool
 	}
 	d.flag(j.Planned)
 	d.num(j.Device)
+	d.num(j.Reserved)
+	d.text(fmt.Sprint(j.Inside))
+	d.num(uint64(len(j.Receipts)))
 	d.num(uint64(len(j.Attempts)))
 	for _, a := range j.Attempts {
 		d.num(a.Device)

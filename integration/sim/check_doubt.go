@@ -49,7 +49,7 @@ func (h *committedLog) observeAttempts(r queue.Result) {
 		if j.fromStart || !j.begun {
 			j.roundStart = d.Work.Start
 		}
-		j.fromStart, j.begun = false, true
+		j.fromStart, j.begun, j.latest = false, true, d.Work.Attempt
 		a.round = j.round
 		h.attempts[attemptKey{d.Work.Job, d.Work.Attempt}] = a
 	}
@@ -148,7 +148,7 @@ func (p *paper) checkPlainPage(x *plainPrinter, i printedUnit) {
 		w.violated(5, "device %d: pages of job %d (attempt %d) and job %d (attempt %d) are mixed", t.number, i.job, i.attempt, p.open[t.number].job, p.open[t.number].attempt)
 	}
 	p.started[key], p.open[t.number] = true, key
-	p.sheets = append(p.sheets, sheet{t.number, i.job, i.attempt, i.unit})
+	p.add(sheet{t.number, i.job, i.attempt, i.unit})
 	c := p.round(i.job, i.attempt)
 	if i.torn {
 		c.torn[i.unit] = true

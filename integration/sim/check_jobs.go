@@ -25,6 +25,9 @@ type jobHistory struct {
 	round, roundStart int
 	canceled          bool
 	abortedAt         time.Duration
+	// The last entry in which a person gave up the job's device.
+	gaveUp uint64
+	latest uint64 // attempt
 	// When the submission was committed.
 	submittedAt time.Duration
 }
@@ -149,6 +152,7 @@ func (h *committedLog) observeLine(l line) {
 		j = &jobHistory{attempts: map[uint64]bool{}, mayStart: true}
 		h.jobs[l.Job] = j
 	}
+	h.observePerson(l, j)
 	switch l.Type {
 	case "start":
 		h.checkStart(l, j)
@@ -204,7 +208,10 @@ func (h *committedLog) checkStart(l line, j *jobHistory) {
 		h.w.violated(9, "job %d begins, but does not exist: %v", l.Job, err)
 	}
 	for other := range h.state.LiveJobs(0) {
-		if other.Printer != l.Printer || queue.JobState(other.State) != queue.Pending {
+		if began.Reserved != 0 && other.Printer == l.Printer && queue.JobState(other.State) == queue.Pending {
+			h.w.counts.add("job goes on before a waiting one")
+		}
+		if other.Printer != l.Printer || queue.JobState(other.State) != queue.Pending || began.Reserved != 0 || other.Reserved != 0 {
 			continue
 		}
 		if other.Priority > began.Priority || other.Priority == began.Priority && other.Id < began.Id {

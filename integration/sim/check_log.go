@@ -26,6 +26,7 @@ type committedLog struct {
 	attempts     map[attemptKey]*attemptFacts
 	doubts       map[uint64]map[int]bool // units that were ever in doubt, by job
 	members      memberHistory
+	raised       uint64   // the last entry that was applied in a version without rule R11
 	pastCommits  []uint64 // the last index of each of the last three seconds
 }
 
@@ -43,7 +44,7 @@ type leader struct {
 
 func (h *committedLog) init(w *World) {
 	h.w = w
-	h.state = queue.New(clusterID)
+	h.state = queue.NewAt(clusterID, w.plan.Version)
 	h.state.Found(founders(w.plan.Members))
 	h.leaders, h.jobs, h.claims = map[uint64]leader{}, map[uint64]*jobHistory{}, map[queue.Token]bool{}
 	h.reprints = map[string]bool{}
@@ -126,6 +127,9 @@ func (h *committedLog) apply(e entry) {
 		q.Data = e.data
 	case raftpb.EntryConfChangeV2:
 		q.Data = h.changeConf(e)
+	}
+	if h.state.Version() < queue.WaitVersion {
+		h.raised = q.Index
 	}
 	before := h.state.Term()
 	r, err := h.state.Apply(q, nil)

@@ -76,7 +76,7 @@ func (p *paper) checkPage(t *tray, u device.Unit, body []byte) {
 		p.fenced[key][unit] = true
 	}
 	p.open[t.number] = attemptKey{u.Job, u.Attempt}
-	p.sheets = append(p.sheets, sheet{t.number, u.Job, u.Attempt, unit})
+	p.add(sheet{t.number, u.Job, u.Attempt, unit})
 }
 
 // checkAttempt checks that a page belongs to the attempt that the log has the device at.

@@ -3,6 +3,9 @@ package sim
 import (
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
+	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -35,6 +38,49 @@ func (c *clients) operate() {
 		}
 	}
 	w.after(2*time.Second, c.operate)
+}
+
+// attend is a person at the printers while the faults last, who answers doubts or lets other jobs go first.
+func (c *clients) attend() {
+	w := c.w
+	if w.healed {
+		return
+	}
+	for j := range w.committed.state.LiveJobs(0) {
+		switch doubt := j.InDoubt.GetId(); {
+		case queue.JobState(j.State) != queue.Held:
+		case j.Reserved != 0 && (j.Reason != "in-doubt" || doubt%3 == 0):
+			c.command(&queuepb.Command{Body: &queuepb.Command_StepAside{StepAside: &queuepb.StepAside{Job: j.Id}}})
+		case j.Reason == "in-doubt" && doubt != 0:
+			c.answer(j)
+		}
+	}
+	w.after(3*time.Second, c.attend)
+}
+
+// answer resolves a job. Once that has succeeded, copies of the request keep arriving: some have only its key, and some
+// only name the doubt.
+func (c *clients) answer(j *queue.Job) {
+	cmd, m := c.resolve(j), c.w.anyMember()
+	if cmd == nil || m == nil {
+		return
+	}
+	cmd.Key = lookedAt(j.InDoubt.Id)
+	cmd.GetResolve().Doubt, cmd.GetResolve().Cause = j.InDoubt.Id, &queuepb.Cause{Why: cmd.Key}
+	m.propose(proto.CloneOf(cmd), nil, func(_ node.Answer, err error) {
+		for i := 1; i <= 8 && err == nil; i++ {
+			again := proto.CloneOf(cmd)
+			if i%2 == 0 {
+				again.Key = ""
+			} else {
+				again.GetResolve().Doubt = 0
+			}
+			c.w.after(time.Duration(i)*time.Second, func() {
+				c.w.counts.add("answer sent again")
+				c.command(again)
+			})
+		}
+	})
 }
 
 func (c *clients) resolve(j *queue.Job) *queuepb.Command {

@@ -135,7 +135,7 @@ func Required() []string {
 		"fault: member ended with an open connection, counted", "race: new leader's connection waits for the old one's",
 		"printer ends a silent connection", "printer in use", "window waits for paper", "counter went back", "spooler forgot its jobs",
 		"job found at a spooler by its name", "job in doubt resolved by looking at the paper",
-		"history checked",
+		"history checked", "answer sent again", "job goes on behind another", "job goes on before a waiting one",
 		"one key acknowledged twice", "read answered", "line tailed", "job in doubt", "job expired",
 		"frame lost", "frame duplicated", "frame delayed", "frame lost in a partition", "frame lost with its connection",
 		"request to a device duplicated", "request to a device delayed", "device's reply lost", "repeated page not printed again",

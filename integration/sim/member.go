@@ -74,14 +74,14 @@ const (
 )
 
 func newMember(w *World, id uint64) *member {
-	return &member{w: w, id: id, key: founderKey(id, 0), disk: logtest.New(), store: newStore(firstBatch(w.plan.Members))}
+	return &member{w: w, id: id, key: founderKey(id, 0), disk: logtest.New(), store: newStore(firstBatch(w.plan))}
 }
 
 const clusterID = "c1"
 
 // firstBatch is the store of a member of a new cluster.
-func firstBatch(members int) *consensus.Batch {
-	return consensus.FirstBatch(clusterID, founders(members))
+func firstBatch(p Plan) *consensus.Batch {
+	return consensus.FirstBatchAt(clusterID, founders(p.Members), p.Version)
 }
 
 func founders(members int) (list []*queue.Member) {

@@ -78,7 +78,7 @@ func (m *member) wipe() bool {
 		m.w.clients.joinTwice(m.invited)
 		return true
 	}
-	m.disk, m.store = logtest.New(), newStore(firstBatch(m.w.plan.Members))
+	m.disk, m.store = logtest.New(), newStore(firstBatch(m.w.plan))
 	if !m.w.mutant.WipedReturns {
 		m.wipes++
 		m.birthRecord, m.key = nil, founderKey(m.id, m.wipes)

@@ -64,6 +64,30 @@ var sourceBugs = []sourceBug{
 		focus: []Kind{RestoreDisks},
 	},
 	{
+		name:  "device-not-reserved",
+		old:   `&& j.Printed < j.total() && j.severalSheets() {`,
+		new:   `&& j.Printed < j.total() && j.severalSheets() && !PLANTED {`,
+		focus: []Kind{CutMidUnit, Submit, Submit},
+	},
+	{
+		name:  "jobs-inside-not-named",
+		old:   `addInside(&j.Job, others)`,
+		new:   `if !PLANTED { addInside(&j.Job, others) }`,
+		focus: []Kind{CutMidUnit, Submit, Submit},
+	},
+	{
+		name:  "action-ignores-its-key",
+		old:   `if c.Key == "" {`,
+		new:   `if c.Key == "" || PLANTED {`,
+		focus: []Kind{CutMidUnit, CutMidUnit},
+	},
+	{
+		name:  "stale-answer-counts",
+		old:   `case j.InDoubt.Id != doubt:`,
+		new:   `case j.InDoubt.Id != doubt && !PLANTED:`,
+		focus: []Kind{CutMidUnit, CutMidUnit},
+	},
+	{
 		name: "order-by-submission-only",
 		old:  `{ return sortKey{^j.Priority, j.place()} }`,
 		new:  `{ if PLANTED { return sortKey{0, j.place()} }; return sortKey{^j.Priority, j.place()} }`,

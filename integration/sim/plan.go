@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"printq/queue"
 )
 
 // A Plan is everything that happens to the world from outside: what clients ask for and which faults occur. It follows
@@ -16,8 +18,10 @@ type Plan struct {
 	Pool bool
 	// Devices says what kind each device is. Without it all are trays.
 	Devices []DeviceKind `json:",omitempty"`
-	// InDoubt is the printers' in-doubt policy; empty means hold.
+	// InDoubt is the printers' in-doubt policy; empty means the default.
 	InDoubt string
+	// Version is the cluster version at the start; 0 means the first, which the leader soon raises.
+	Version uint32 `json:",omitempty"`
 	Length  time.Duration
 	Steps   []Step
 	// Dropped holds the indices of steps that are left out.
@@ -161,6 +165,9 @@ func PlanOf(seed uint64, focus ...Kind) Plan {
 	p.addDevices()
 	p.addResetStorm()
 	p.addMemberChanges()
+	if rand.New(rand.NewPCG(seed, 0x7e5)).IntN(4) > 0 {
+		p.Version = queue.Version
+	}
 	if r := rand.New(rand.NewPCG(seed, 0xbac)); r.IntN(6) == 0 {
 		p.Steps = append(p.Steps, Step{At: 5*time.Second + time.Duration(r.Int64N(int64(p.Length-10*time.Second))), Kind: RestoreDisks})
 	}

@@ -179,6 +179,7 @@ func (w *World) run() {
 		}
 	}
 	w.after(100*time.Millisecond, w.clients.configure)
+	w.after(time.Second, w.clients.attend)
 	w.after(time.Second, w.watchExpiry)
 	w.after(time.Second, w.watchLearners)
 	w.runUntil(w.plan.Length)

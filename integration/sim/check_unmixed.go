@@ -1,0 +1,64 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+
+	"printq/queue/queuepb"
+)
+
+// add puts a sheet on its device's paper.
+func (p *paper) add(s sheet) {
+	var others []uint64
+	for _, before := range slices.Backward(p.sheets) {
+		if before.tray != s.tray {
+			continue
+		}
+		if before.job == s.job {
+			p.checkUnmixed(before, s, others)
+			break
+		}
+		others = append(others, before.job)
+	}
+	p.sheets = append(p.sheets, s)
+}
+
+// checkUnmixed checks the other jobs that came out between two sheets of a job. The job must name them and, where
+// in_doubt is wait, a person must have given its device up (invariant 16).
+func (p *paper) checkUnmixed(before, s sheet, others []uint64) {
+	if len(others) == 0 {
+		return
+	}
+	h := &p.w.committed
+	j, _ := h.state.Job(s.job, nil)
+	anew := func(a *queuepb.Attempt) bool {
+		return a.From == 0 && before.attempt < a.Number && a.Number <= s.attempt
+	}
+	if j == nil || slices.ContainsFunc(j.Attempts, anew) {
+		return
+	}
+	p.w.counts.add("job goes on behind another")
+	for _, other := range others {
+		if !slices.Contains(j.Inside, other) && !j.MoreInside && before.attempt > h.raised {
+			p.w.violated(16, "device %d: job %d lies inside job %d, which does not name it", s.tray, other, s.job)
+		}
+	}
+	if h.state.Settings(j.Printer).InDoubt == "wait" && h.jobs[s.job].gaveUp < before.attempt {
+		p.w.violated(16, "device %d: job %d goes on behind jobs %v, and nobody let them go first", s.tray, s.job, others)
+	}
+}
+
+// observePerson notes that a person gave up a job's device, and checks that an answer counts only for the attempt whose
+// paper the person has seen (invariant 17).
+func (h *committedLog) observePerson(l line, j *jobHistory) {
+	switch l.Type {
+	case "step-aside", "hold", "move":
+		j.gaveUp = h.last()
+	case "resolve":
+		if l.Why != "" && l.Why != lookedAt(j.latest) {
+			h.w.violated(17, "job %d is resolved after attempt %d by somebody who %s", l.Job, j.latest, l.Why)
+		}
+	}
+}
+
+func lookedAt(attempt uint64) string { return fmt.Sprint("looked at attempt ", attempt) }
