@@ -27,6 +27,8 @@ type zplScanner struct {
 	skip      int64
 
 	command []byte // the current command with its parameters; nil outside of one
+
+	observe func(name string, parameters []byte) // is shown each command; may be nil
 }
 
 func newZPLScanner() *zplScanner {
@@ -89,6 +91,7 @@ func (z *zplScanner) byte(b byte, unit func(Span)) {
 		z.command = append(z.command, b)
 		z.payload()
 	default:
+		z.show()
 		z.command = nil
 	}
 }
@@ -122,11 +125,18 @@ func (z *zplScanner) change(b byte) {
 
 // leave ends the current command, whose parameters are complete.
 func (z *zplScanner) leave() {
+	z.show()
 	if len(z.command) < 3 || string(z.command[1:3]) != "PQ" {
 		return
 	}
 	if n, err := strconv.Atoi(z.parameters()[0]); err == nil && n > 0 {
 		z.quantity = min(n, 99_999_999) // the guide's largest
+	}
+}
+
+func (z *zplScanner) show() {
+	if z.observe != nil && len(z.command) >= 3 {
+		z.observe(string(z.command[1:3]), z.command[3:])
 	}
 }
 
