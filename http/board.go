@@ -108,10 +108,11 @@ func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped,
 	}
 	for _, d := range s.Devices {
-		if p.Reason == "" {
+		if p.Reason == "" || d.Reason == queue.Reserved && !queue.Blocking(p.Reason) {
 			p.Reason, p.Detail = d.Reason, d.Detail
 		}
 		p.Recovering = p.Recovering || d.Recovering
+		p.WaitsFor = cmp.Or(p.WaitsFor, d.WaitsFor)
 		if d.Job != 0 {
 			p.Jobs = append(p.Jobs, d.Job)
 		}

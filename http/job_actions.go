@@ -1,7 +1,6 @@
 package http
 
 import (
-	"errors"
 	nethttp "net/http"
 
 	"printq/http/api"
@@ -40,7 +39,7 @@ func (s *Server) proposeForJob(w *response, r *nethttp.Request, body any, cause 
 	if err != nil {
 		return node.Answer{}, err
 	}
-	answer, err := s.propose(r.Context(), cmd, nil)
+	answer, err := s.proposeAction(w, r, cmd)
 	if err != nil {
 		return node.Answer{}, &jobError{id, err}
 	}
@@ -81,7 +80,7 @@ func (s *Server) reprint(w *response, r *nethttp.Request) error {
 	answer, err := s.proposeForJob(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
 		return &queuepb.Command{Body: &queuepb.Command_Reprint{
 			Reprint: &queuepb.Reprint{Job: id, From: body.From, Printer: body.Printer, Key: key, Cause: c},
-		}}, errors.Join(checkKey(key), checkText("printer", body.Printer))
+		}}, checkText("printer", body.Printer)
 	})
 	if err != nil {
 		return err
@@ -92,7 +91,7 @@ func (s *Server) reprint(w *response, r *nethttp.Request) error {
 func (s *Server) resolve(w *response, r *nethttp.Request) error {
 	var body api.Resolve
 	return s.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
-		resolve := &queuepb.Resolve{Job: id, Cause: c}
+		resolve := &queuepb.Resolve{Job: id, Doubt: body.Doubt, Cause: c}
 		answers := 0
 		if body.Printed != nil {
 			resolve.Answer = &queuepb.Resolve_Printed{Printed: *body.Printed}
@@ -110,5 +109,12 @@ func (s *Server) resolve(w *response, r *nethttp.Request) error {
 			return nil, invalid(`say what was printed, in one of three ways: {"printed":N}, {"reprint_from":N} or {"done":true}`)
 		}
 		return &queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: resolve}}, nil
+	})
+}
+
+func (s *Server) stepAside(w *response, r *nethttp.Request) error {
+	var body api.StepAside
+	return s.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		return &queuepb.Command{Body: &queuepb.Command_StepAside{StepAside: &queuepb.StepAside{Job: id, Doubt: body.Doubt, Cause: c}}}, nil
 	})
 }

@@ -8,6 +8,7 @@ import (
 	nethttp "net/http"
 
 	"printq/http/access"
+	"printq/http/api"
 	"printq/node"
 	"printq/printer/document"
 	"printq/printer/render/failure"
@@ -22,7 +23,36 @@ type Pictures interface {
 // who have to say whether it came out.
 func (s *Server) picture(w *response, r *nethttp.Request) error {
 	q := parseQuery(r, "consistency", "why", "width")
-	why, width := q.text("why"), q.number("width", 1, 2000, 800)
+	width := q.number("width", 1, 2000, 800)
+	return s.showPage(w, r, q, func(job *node.JobStatus, doc io.ReadSeeker, page int) error {
+		png, err := s.draw(r.Context(), job, doc, page, int(width))
+		if err == nil {
+			w.write(nethttp.StatusOK, "image/png", png)
+		}
+		return err
+	})
+}
+
+// labelFields answers with the texts of a ZPL label, which printq cannot draw, to those who may see its picture.
+func (s *Server) labelFields(w *response, r *nethttp.Request) error {
+	return s.showPage(w, r, parseQuery(r, "consistency", "why"), func(job *node.JobStatus, doc io.ReadSeeker, page int) error {
+		switch {
+		case job.Format != document.ZPL:
+			return invalid("only ZPL labels have fields, and this document is %s", job.Format)
+		case page > int(job.Units):
+			return failure.NoPage
+		}
+		fields, err := document.LabelFields(doc, page)
+		if err != nil {
+			return err
+		}
+		return w.json(nethttp.StatusOK, api.LabelFields{Fields: append([]string{}, fields...)})
+	})
+}
+
+// showPage opens the document for the page that the path names, if the caller may see that page, and lets show answer.
+func (s *Server) showPage(w *response, r *nethttp.Request, q *query, show func(*node.JobStatus, io.ReadSeeker, int) error) error {
+	why := q.text("why")
 	page, err := parseNumber("the page", r.PathValue("page"), 1, 1<<31-1)
 	if err != nil {
 		return err
@@ -31,18 +61,15 @@ func (s *Server) picture(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	ctx := access.OfPage(access.Because(r.Context(), why), int(page))
-	doc, err := s.openDocument(ctx, job)
+	doc, err := s.openDocument(access.OfPage(access.Because(r.Context(), why), int(page)), job)
 	if err != nil {
 		return err
 	}
 	defer doc.Close()
-	png, err := s.draw(ctx, job, doc, int(page), int(width))
-	if err != nil {
+	w.Header().Set("Cache-Control", "private, no-cache")
+	if err := show(job, doc, int(page)); err != nil {
 		return &jobError{job.Id, err}
 	}
-	w.Header().Set("Cache-Control", "private, no-cache")
-	w.write(nethttp.StatusOK, "image/png", png)
 	return nil
 }
 

@@ -31,8 +31,8 @@ func (s *Server) settingsOf(v *api.PrinterSettings) (settings *queuepb.PrinterSe
 	if settings.Offers, err = offersOf(v.Offers); err != nil {
 		return nil, err
 	}
-	if !slices.Contains([]string{"", "hold", "reprint", "skip"}, v.InDoubt) {
-		return nil, invalid("in_doubt must be hold, reprint or skip, got %q", v.InDoubt)
+	if !slices.Contains([]string{"", "wait", "hold", "reprint", "skip"}, v.InDoubt) {
+		return nil, invalid("in_doubt must be wait, hold, reprint or skip, got %q", v.InDoubt)
 	}
 	if !slices.Contains([]string{"", "balanced", "ordered", "standby"}, v.Pool) {
 		return nil, invalid("pool must be balanced, ordered or standby, got %q", v.Pool)

@@ -24,7 +24,7 @@ func (s *Server) testPrinter(w *response, r *nethttp.Request) error {
 	if err := checkKey(t.key); err != nil {
 		return err
 	}
-	doc, err := receiveInline(testPage(t.printer, s.options.Member), document.Text)
+	doc, err := receiveInline(testPage(t.printer), document.Text)
 	if err != nil {
 		return err
 	}
@@ -35,11 +35,11 @@ func (s *Server) testPrinter(w *response, r *nethttp.Request) error {
 	return s.submitted(w, r, answer, 0)
 }
 
-// testPage returns the same text whenever the printer and the member are the same, because a request that is repeated
+// testPage returns the same text on every member, because a request that is repeated
 // with its key must have the same document.
-func testPage(printer string, member uint64) []byte {
+func testPage(printer string) []byte {
 	var page bytes.Buffer
-	fmt.Fprintf(&page, "printq test page\r\n\r\nprinter  %s\r\nmember   %d\r\n\r\n", printer, member)
+	fmt.Fprintf(&page, "printq test page\r\n\r\nprinter  %s\r\n\r\n", printer)
 	for c := byte('!'); c <= '~'; c++ {
 		page.WriteByte(c)
 		if (c-'!')%47 == 46 {

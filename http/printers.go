@@ -67,7 +67,7 @@ func (s *Server) proposeForPrinter(w *response, r *nethttp.Request, body any, ca
 	if err != nil {
 		return err
 	}
-	answer, err := s.propose(r.Context(), cmd, nil)
+	answer, err := s.proposeAction(w, r, cmd)
 	w.at = answer.Position
 	return err
 }

@@ -32,6 +32,7 @@ func jobOf(s *node.JobStatus) api.Job {
 		},
 		Attempts: make([]api.Attempt, len(j.Attempts)),
 		PerSheet: perSheet(j), Stopping: stoppingOf(j.Stopping), MoveTo: j.MoveTo, DocumentGone: j.DocumentGone, Changed: j.Changed,
+		Start: j.Start, Reserved: j.Reserved, WaitsFor: j.WaitsFor, Inside: j.Inside, MoreInside: j.MoreInside,
 	}
 	if j.Ttl > 0 {
 		job.TTL = time.Duration(j.Ttl).String()
@@ -44,7 +45,7 @@ func jobOf(s *node.JobStatus) api.Job {
 	}
 	if d := j.InDoubt; d != nil {
 		job.InDoubt = &api.Doubt{
-			Copy: d.Copy, From: d.From, To: d.To, Last: cmp.Or(d.Last, j.Units*j.Copies), Why: queue.Sentence(d.Why, d.Values), Code: d.Why,
+			Copy: d.Copy, From: d.From, To: d.To, Last: cmp.Or(d.Last, j.Units*j.Copies), Why: queue.Sentence(d.Why, d.Values), Code: d.Why, ID: d.Id,
 		}
 	}
 	if len(j.Options) > 0 {
@@ -142,7 +143,7 @@ func deviceOf(d *queue.Device) api.Device {
 	device := api.Device{
 		ID: d.Id, URI: d.Uri, Token: tokenOf(d.Token), Resumed: d.Resumed, Identity: d.Identity, Epoch: d.Epoch,
 		Job: d.Job, Attempt: d.Attempt, Printed: d.Progress, Recovering: d.Recovering,
-		Reason: d.Reason, Detail: d.Detail, Stopped: d.Stopped, About: d.About, Formats: d.Formats, Remote: d.Remote,
+		Reason: d.Reason, Detail: d.Detail, Stopped: d.Stopped, About: d.About, Formats: d.Formats, Remote: d.Remote, WaitsFor: d.WaitsFor,
 	}
 	if d.Known {
 		class := queue.Class(d.Class)

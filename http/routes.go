@@ -32,6 +32,7 @@ func (s *Server) routes() []route {
 		{"GET HEAD", "/v1/jobs/{id}", s.job},
 		{"GET HEAD", "/v1/jobs/{id}/document", s.document},
 		{"GET HEAD", "/v1/jobs/{id}/pages/{page}", s.picture},
+		{"GET HEAD", "/v1/jobs/{id}/pages/{page}/fields", s.labelFields},
 		{"GET HEAD", "/v1/jobs/{id}/events", s.events},
 		{"POST", "/v1/jobs/{id}/cancel", s.jobAction(command.Cancel)},
 		{"POST", "/v1/jobs/{id}/hold", s.jobAction(command.Hold)},
@@ -40,6 +41,7 @@ func (s *Server) routes() []route {
 		{"POST", "/v1/jobs/{id}/move", s.move},
 		{"POST", "/v1/jobs/{id}/reprint", s.reprint},
 		{"POST", "/v1/jobs/{id}/resolve", s.resolve},
+		{"POST", "/v1/jobs/{id}/step-aside", s.stepAside},
 
 		{"GET HEAD", "/v1/printers", s.printers},
 		{"GET HEAD", "/v1/printers/{printer}", s.printer},

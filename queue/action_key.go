@@ -35,6 +35,8 @@ func actionOf(c *queuepb.Command) action {
 		return action{kind: "release", job: b.Release.Job}
 	case *queuepb.Command_Move:
 		return action{kind: "move", job: b.Move.Job, arguments: []any{b.Move.Printer, b.Move.Force}}
+	case *queuepb.Command_SetJob: // only a change of priority comes with a key
+		return action{kind: "priority", job: b.SetJob.Job, arguments: []any{b.SetJob.GetPriority()}}
 	case *queuepb.Command_PausePrinter:
 		return action{kind: "pause", printer: b.PausePrinter.Name}
 	case *queuepb.Command_ResumePrinter:

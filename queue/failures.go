@@ -13,6 +13,8 @@ var failures = map[string]string{
 	"document-unknown":      "only PDF, JPEG, PNG, text and most TIFF documents can be drawn: save it as a PDF, and use that",
 	"no-such-page":          "the document has no such page",
 	"options-unsupported":   "the printer does not know the paper source or another option of the job: submit the document again without it",
+	"sides-unsupported":     "the printer cannot print on both sides as the job asks: submit the document again one-sided, or move the job to another printer",
+	"number-up-unsupported": "the printer cannot put that many pages on a side, and takes no pages that printq renders: submit the document again without number-up",
 	"page-too-large":        "the page is too large or too complicated to be drawn: save it with a lower resolution, and use that",
 	"page-too-slow":         "the page takes too long to draw: try it smaller",
 	"renderer-broken":       "the program that draws pages has failed: try again",

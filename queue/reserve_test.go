@@ -124,8 +124,12 @@ func TestWhichJobsBlock(t *testing.T) {
 		units, copies, pages uint32
 		next                 uint64
 	}{
-		{"wait", 1, 1, 1, 2}, {"wait", 1, 1, 0, 2}, {"hold", 4, 1, 4, 2},
-		{"wait", 1, 2, 1, 0}, {"wait", 1, 1, 3, 0}, {"wait", 2, 1, 2, 0},
+		{"wait", 1, 1, 1, 2},
+		{"wait", 1, 1, 0, 2},
+		{"hold", 4, 1, 4, 2},
+		{"wait", 1, 2, 1, 0},
+		{"wait", 1, 1, 3, 0},
+		{"wait", 2, 1, 2, 0},
 	} {
 		t.Run(fmt.Sprint(c), func(t *testing.T) {
 			w := blindWorld(t, &queuepb.PrinterSettings{InDoubt: c.policy}, 1)

@@ -64,18 +64,34 @@ func (t *transition) forgetNewer(c *queuepb.Command) {
 
 // clearNewer clears the fields of m, and of the messages in it, that were added after the version.
 func clearNewer(m protoreflect.Message, version uint32) {
+	eachField(m, func(m protoreflect.Message, f protoreflect.FieldDescriptor) {
+		if since[f.FullName()] > version {
+			m.Clear(f)
+		}
+	})
+}
+
+// VersionOf returns the cluster version that the fields of a command need; 0 if every version knows them.
+func VersionOf(c *queuepb.Command) (version uint32) {
+	eachField(c.ProtoReflect(), func(_ protoreflect.Message, f protoreflect.FieldDescriptor) {
+		version = max(version, since[f.FullName()])
+	})
+	return version
+}
+
+// eachField visits the fields that are set in m and in the messages within it. visit may clear its field.
+func eachField(m protoreflect.Message, visit func(protoreflect.Message, protoreflect.FieldDescriptor)) {
 	m.Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
 		switch {
-		case since[f.FullName()] > version:
-			m.Clear(f)
 		case f.Message() == nil:
 		case f.IsList():
 			for i := range v.List().Len() {
-				clearNewer(v.List().Get(i).Message(), version)
+				eachField(v.List().Get(i).Message(), visit)
 			}
 		default:
-			clearNewer(v.Message(), version)
+			eachField(v.Message(), visit)
 		}
+		visit(m, f)
 		return true
 	})
 }

@@ -36,7 +36,7 @@ func refuse(kind error, format string, args ...any) error {
 // roleOf is the role that a right asks for.
 var roleOf = map[Right]string{
 	Look: queue.RoleSubmit, Print: queue.RoleSubmit, Continue: queue.RoleSubmit, Own: queue.RoleOperate, Read: queue.RoleAdmin,
-	Operate: queue.RoleOperate, Watch: queue.RoleOperate, Admin: queue.RoleAdmin, Audit: queue.RoleAudit,
+	Operate: queue.RoleOperate, Watch: queue.RoleOperate, Admin: queue.RoleAdmin, Audit: queue.RoleAudit, Answer: queue.RoleOperate,
 }
 
 // Enter checks a request as soon as it arrives, by what its address says. An empty printer means that it is about none,
@@ -59,6 +59,8 @@ func (c *Caller) mayHave(right Right, printer string) bool {
 		return c.has(queue.RoleSubmit, at)
 	case Own:
 		return c.Name != "" && c.has(queue.RoleSubmit, somewhere) || c.has(queue.RoleOperate, at)
+	case Answer:
+		return c.mayHave(Own, printer) || c.has(queue.RoleAdmin, at)
 	case Read:
 		return c.Name != "" || c.all
 	case Operate:
@@ -154,6 +156,11 @@ func (g *Gate) allowJob(ctx context.Context, c *Caller, right Right, j *queue.Jo
 			return nil
 		}
 		return refuse(ErrForbidden, "job %d belongs to somebody else, who alone can add documents to it", j.Id)
+	case Answer:
+		if c.has(queue.RoleAdmin, j.Printer) {
+			return nil
+		}
+		fallthrough
 	case Own:
 		if c.owns(j.Owner) && c.has(queue.RoleSubmit, somewhere) || c.has(queue.RoleOperate, j.Printer) {
 			return nil

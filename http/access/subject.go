@@ -33,6 +33,8 @@ func subjectOf(cmd *queuepb.Command) subject {
 		return subject{message: b.Reorder, job: b.Reorder.Job}
 	case *queuepb.Command_Resolve:
 		return subject{message: b.Resolve, job: b.Resolve.Job}
+	case *queuepb.Command_StepAside:
+		return subject{message: b.StepAside, job: b.StepAside.Job}
 	case *queuepb.Command_Move:
 		return subject{message: b.Move, job: b.Move.Job, printer: b.Move.Printer}
 	case *queuepb.Command_Reprint:

@@ -26,7 +26,7 @@ const (
 	// Own: the owner of the job, if it has the role submit; or operate at its printer.
 	Own
 	// Read: the owner of the job's document; or admin at its printer, with a reason, which the log keeps. A page in doubt, and
-	// the ones next to it, also operate at the printer.
+	// the ones next to it, also operate or admin at the printer, without a reason.
 	Read
 	// Operate: operate at the printer.
 	Operate
@@ -36,6 +36,8 @@ const (
 	Admin
 	// Audit: audit at the printer; for what is about no printer, audit for all.
 	Audit
+	// Answer: as Own, or admin at the job's printer.
+	Answer
 )
 
 // table is the one place that says which right something needs. Routes are a method and a path; HEAD is like GET.
@@ -95,15 +97,20 @@ var table = []struct {
 		commands: []any{(*queuepb.Cancel)(nil), (*queuepb.Hold)(nil), (*queuepb.Release)(nil), (*queuepb.SetJob)(nil)},
 	},
 	{
+		right:    Answer,
+		routes:   []string{"POST /v1/jobs/{id}/resolve", "POST /v1/jobs/{id}/step-aside"},
+		commands: []any{(*queuepb.Resolve)(nil), (*queuepb.StepAside)(nil)},
+	},
+	{
 		right:      Read,
-		routes:     []string{"GET /v1/jobs/{id}/document", "GET /v1/jobs/{id}/pages/{page}", "POST /v1/jobs/{id}/reprint"},
+		routes:     []string{"GET /v1/jobs/{id}/document", "GET /v1/jobs/{id}/pages/{page}", "GET /v1/jobs/{id}/pages/{page}/fields", "POST /v1/jobs/{id}/reprint"},
 		operations: []goipp.Op{goipp.OpRestartJob, goipp.OpReprocessJob, goipp.OpResubmitJob, goipp.OpCupsGetDocument},
 		commands:   []any{(*queuepb.Reprint)(nil), (*queuepb.ReadDocument)(nil)},
 	},
 	{
 		right: Operate,
 		routes: []string{
-			"POST /v1/jobs/{id}/move", "POST /v1/jobs/{id}/resolve",
+			"POST /v1/jobs/{id}/move",
 			"POST /v1/printers/{printer}/pause", "POST /v1/printers/{printer}/resume",
 			"POST /v1/printers/{printer}/accept", "POST /v1/printers/{printer}/reject",
 		},
@@ -114,7 +121,7 @@ var table = []struct {
 			goipp.OpCupsAcceptJobs, goipp.OpCupsRejectJobs,
 		},
 		commands: []any{
-			(*queuepb.Move)(nil), (*queuepb.Resolve)(nil), (*queuepb.Reorder)(nil), (*queuepb.PausePrinter)(nil), (*queuepb.ResumePrinter)(nil),
+			(*queuepb.Move)(nil), (*queuepb.Reorder)(nil), (*queuepb.PausePrinter)(nil), (*queuepb.ResumePrinter)(nil),
 			(*queuepb.SetAccepting)(nil), (*queuepb.HoldNew)(nil),
 		},
 	},

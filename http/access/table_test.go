@@ -84,7 +84,7 @@ func (w *world) tryRoute(c caller, route string) string {
 	if strings.HasSuffix(path, "/document") || strings.HasSuffix(path, "/reprint") {
 		job = "2"
 	}
-	if strings.HasSuffix(path, "/document") || strings.HasSuffix(path, "/pages/{page}") {
+	if strings.HasSuffix(path, "/document") || strings.Contains(path, "/pages/{page}") {
 		query = "?why=a+test"
 	}
 	target := strings.NewReplacer("{id}", job, "{printer}", "p", "{icon}", "printer-48.png", "{token}", "1", "{page}", "1").Replace(path) + query

@@ -80,6 +80,8 @@ type Device struct {
 	// Stopped says that the device is not the one that it was, or has printed for a log that is gone. It prints nothing
 	// until the printer is adopted.
 	Stopped bool `json:"stopped,omitempty"`
+	// WaitsFor is the held job that the device is reserved for.
+	WaitsFor uint64 `json:"waits_for,omitempty"`
 }
 
 // Printers lists all printers by name.
@@ -92,8 +94,8 @@ type PrinterSettings struct {
 	// Either Device or, for a pool, Devices is required.
 	Device  string   `json:"device,omitempty"`
 	Devices []string `json:"devices,omitempty"`
-	// InDoubt is what happens to units that may or may not have been printed: hold the job (default), reprint them or
-	// skip them.
+	// InDoubt is what happens to units that may or may not have been printed: ask a person while other jobs wait (wait)
+	// or go on (hold), reprint them or skip them. A new printer's default is wait; one that has hold or wait keeps it.
 	InDoubt string `json:"in_doubt,omitempty"`
 	// Pool selects the device for the next job: balanced (default) takes the one that has been idle for longest,
 	// ordered the first that is idle, and standby uses a device only while all before it are out of order.
@@ -162,6 +164,15 @@ type Resolve struct {
 	ReprintFrom *uint32 `json:"reprint_from,omitempty"`
 	// Done says that everything is printed.
 	Done bool `json:"done,omitempty"`
+	// Doubt is the ID of the doubt that is answered. If the job has another one by now, or none, the status is 409.
+	Doubt uint64 `json:"doubt,omitempty"`
+	Cause
+}
+
+// StepAside is the body of POST /v1/jobs/{id}/step-aside.
+type StepAside struct {
+	// Doubt is as in Resolve.
+	Doubt uint64 `json:"doubt,omitempty"`
 	Cause
 }
 

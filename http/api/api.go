@@ -17,7 +17,7 @@ const (
 	HeaderMember = "Printq-Member"
 	// HeaderRepeated is "true" if the same request was carried out before, under the same key.
 	HeaderRepeated = "Printq-Repeated"
-	// HeaderKey is the request header that makes a submit safe to repeat.
+	// HeaderKey is the request header that makes a submit or an action safe to repeat.
 	HeaderKey = "Idempotency-Key"
 )
 
@@ -60,6 +60,8 @@ type Job struct {
 	Printed  uint32 `json:"printed"`
 	Copies   uint32 `json:"copies"`
 	Priority uint32 `json:"priority"`
+	// Start is the number of units that a release or a move does not print again, such as those of an earlier answer.
+	Start uint32 `json:"start,omitempty"`
 	// Of is the job that this one reprints.
 	Of uint64 `json:"of,omitempty"`
 	// DuplicateOf is an equal job whose client may not have received the answer, and so may have submitted this one as
@@ -74,6 +76,14 @@ type Job struct {
 	// unless the printer's setting in_doubt lets it continue; then these units may be missing or printed twice.
 	InDoubt  *Doubt    `json:"in_doubt,omitempty"`
 	Attempts []Attempt `json:"attempts"`
+	// Reserved is the id of the device that has the job's first pages, and prints no other job until this one has ended or
+	// steps aside. WaitsFor is the held job that keeps this one from printing in that way.
+	Reserved uint64 `json:"reserved,omitempty"`
+	WaitsFor uint64 `json:"waits_for,omitempty"`
+	// Inside lists up to 32 jobs whose pages lie between this job's or, while it is in doubt, on top of them. MoreInside
+	// says that there are more.
+	Inside     []uint64 `json:"inside,omitempty"`
+	MoreInside bool     `json:"more_inside,omitempty"`
 	// Stopping is what happens once the device has stopped printing the job: cancel, hold or move (to the printer
 	// MoveTo).
 	Stopping string `json:"stopping,omitempty"`
@@ -114,6 +124,13 @@ type Doubt struct {
 	// Why says how the doubt arose, and Code is the same as a keyword.
 	Why  string `json:"why,omitempty"`
 	Code string `json:"code,omitempty"`
+	// ID tells the doubts of a job apart. It is 0 before cluster version 2.
+	ID uint64 `json:"id,omitempty"`
+}
+
+// LabelFields are the texts of a ZPL label, barcodes included, in the order of its source.
+type LabelFields struct {
+	Fields []string `json:"fields"`
 }
 
 // An Attempt is one try to print a job on a device.

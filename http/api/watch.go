@@ -39,6 +39,8 @@ type WatchedPrinter struct {
 	Stopped    int  `json:"stopped"`
 	// Jobs are the ids of the jobs at its devices.
 	Jobs []uint64 `json:"jobs,omitempty"`
+	// WaitsFor is a held job that one of its devices is reserved for.
+	WaitsFor uint64 `json:"waits_for,omitempty"`
 }
 
 // A WatchedJob is what a board of printers shows of a Job. Callers who may not know whose it is get it without name, user
