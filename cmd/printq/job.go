@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"io"
 	"net/http"
 	"strconv"
@@ -16,7 +18,7 @@ func (a *app) newJobCmd() *cobra.Command {
 	c := &cobra.Command{Use: "job", Short: "Show or change a job"}
 	c.AddCommand(
 		a.newJobShowCmd(), a.newJobEventsCmd(), a.newJobDocumentCmd(), a.newJobPriorityCmd(), a.newJobMoveCmd(), a.newJobReprintCmd(),
-		a.newJobResolveCmd(),
+		a.newJobResolveCmd(), a.newJobStepAsideCmd(),
 		a.newJobActionCmd("cancel", "Cancel a job; if it is printing, it stops after the current page"),
 		a.newJobActionCmd("hold", "Hold a job until it is released"),
 		a.newJobActionCmd("release", "Release a held job"),
@@ -27,12 +29,14 @@ func (a *app) newJobCmd() *cobra.Command {
 // newJobActionCmd makes a command for an action that needs only the job.
 func (a *app) newJobActionCmd(action, short string) *cobra.Command {
 	var cause api.Cause
+	var key string
 	c := &cobra.Command{
 		Use: action + " ID", Short: short, Example: "  printq job " + action + " 17 --why 'wrong paper'", Args: cobra.ExactArgs(1),
 		RunE: a.onJob(func(ctx context.Context, c *client.Client, id uint64) error {
-			return a.postJob(ctx, c, client.JobPath(id)+"/"+action, "", cause)
+			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/" + action, Key: key}, cause)
 		}),
 	}
+	keyFlag(c, &key)
 	a.causeFlags(c, &cause)
 	return c
 }
@@ -52,11 +56,12 @@ func (a *app) onJob(do func(ctx context.Context, c *client.Client, id uint64) er
 	}
 }
 
-// postJob makes a request that changes or makes a job, and prints the job. With a key the request is safe to repeat.
-func (a *app) postJob(ctx context.Context, c *client.Client, path, key string, body any) error {
-	r := &client.Request{Method: http.MethodPost, Path: path, Key: key, Repeatable: key != ""}
+// postJob makes a request that changes or makes a job, and prints the job. A request without a key gets a random one.
+// That alone does not make an action repeatable: cluster version 1 ignores its key.
+func (a *app) postJob(ctx context.Context, c *client.Client, r client.Request, body any) error {
+	r.Method, r.Key = http.MethodPost, cmp.Or(r.Key, rand.Text())
 	var job api.Job
-	if err := c.Call(ctx, r, body, &job); err != nil {
+	if err := c.Call(ctx, &r, body, &job); err != nil {
 		return err
 	}
 	return printJobs(a, job)
@@ -71,6 +76,10 @@ func copyFrom(ctx context.Context, c *client.Client, path string, w io.Writer) e
 	defer resp.Body.Close()
 	_, err = io.Copy(w, resp.Body)
 	return err
+}
+
+func keyFlag(c *cobra.Command, key *string) {
+	c.Flags().StringVar(key, "key", "", "idempotency `KEY`: repeating the command with the same key does nothing more (default random)")
 }
 
 // causeFlags adds the flags that say for whom an action is, and why. Both are recorded in the job log.

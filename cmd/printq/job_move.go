@@ -11,6 +11,7 @@ import (
 
 func (a *app) newJobMoveCmd() *cobra.Command {
 	var body api.Move
+	var key string
 	c := &cobra.Command{
 		Use: "move ID --to PRINTER", Short: "Move a job to another printer",
 		Long: `Move a job to another printer, where it starts at page 1. If it is printing, it stops first.
@@ -21,11 +22,12 @@ Use --force if the old printer does not answer. Pages that it may have printed a
 			if body.Printer == "" {
 				return usage("--to is missing: name the printer to move the job to; printq printers lists them")
 			}
-			return a.postJob(ctx, c, client.JobPath(id)+"/move", "", body)
+			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/move", Key: key}, body)
 		}),
 	}
 	c.Flags().StringVar(&body.Printer, "to", "", "move the job to `PRINTER`")
 	c.Flags().BoolVar(&body.Force, "force", false, "do not wait for the old printer")
+	keyFlag(c, &key)
 	a.causeFlags(c, &body.Cause)
 	return c
 }

@@ -1,9 +1,7 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"crypto/rand"
 
 	"github.com/spf13/cobra"
 
@@ -18,12 +16,12 @@ func (a *app) newJobReprintCmd() *cobra.Command {
 		Use: "reprint ID", Short: "Print a job's document again, as a new job",
 		Example: "  printq job reprint 17 --from 5 -p backup", Args: cobra.ExactArgs(1),
 		RunE: a.onJob(func(ctx context.Context, c *client.Client, id uint64) error {
-			return a.postJob(ctx, c, client.JobPath(id)+"/reprint", cmp.Or(key, rand.Text()), body)
+			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/reprint", Key: key, Repeatable: true}, body)
 		}),
 	}
 	c.Flags().Uint32Var(&body.From, "from", 1, "start at page `N`")
 	c.Flags().StringVarP(&body.Printer, "printer", "p", "", "print on `PRINTER` instead of the job's own printer")
-	c.Flags().StringVar(&key, "key", "", "idempotency `KEY`: repeating the command with the same key prints once (default random)")
+	keyFlag(c, &key)
 	a.causeFlags(c, &body.Cause)
 	return c
 }

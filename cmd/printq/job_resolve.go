@@ -12,12 +12,16 @@ import (
 func (a *app) newJobResolveCmd() *cobra.Command {
 	var body api.Resolve
 	var printed, from uint32
+	var key string
 	c := &cobra.Command{
 		Use: "resolve ID --printed N|--reprint-from N|--done", Short: "Say which pages of a job in doubt came out",
 		Long: `Say which pages of a job in doubt came out, so that it can go on.
 
 A job is in doubt when the printer cannot say whether a page was printed. Look at the paper in its tray and count the
-pages of this job, over all copies.`,
+pages of this job, over all copies.
+
+The answer is for the doubt that --doubt names (printq job show has its id), or else for the one that the job has now.
+If the job has another doubt by the time the answer arrives, nothing is changed.`,
 		Example: `  printq job resolve 17 --printed 12         # 12 pages came out: go on with page 13
   printq job resolve 17 --reprint-from 12    # page 12 is missing or spoiled: print it and all that follow
   printq job resolve 17 --done               # everything came out, or nobody needs the rest`,
@@ -26,6 +30,8 @@ pages of this job, over all copies.`,
 	c.Flags().Uint32Var(&printed, "printed", 0, "`N` pages came out; print the rest")
 	c.Flags().Uint32Var(&from, "reprint-from", 0, "print page `N` and all that follow")
 	c.Flags().BoolVar(&body.Done, "done", false, "print nothing more; the job is completed")
+	c.Flags().Uint64Var(&body.Doubt, "doubt", 0, "answer only the doubt with this `ID` (default the present one)")
+	keyFlag(c, &key)
 	a.causeFlags(c, &body.Cause)
 	c.RunE = a.onJob(func(ctx context.Context, cl *client.Client, id uint64) error {
 		given := 0
@@ -43,7 +49,22 @@ pages of this job, over all copies.`,
 		if c.Flags().Changed("reprint-from") {
 			body.ReprintFrom = &from
 		}
-		return a.postJob(ctx, cl, client.JobPath(id)+"/resolve", "", body)
+		if body.Doubt == 0 {
+			var job api.Job
+			if err := cl.Get(ctx, client.JobPath(id), nil, &job); err != nil {
+				return err
+			}
+			body.Doubt = openDoubt(&job)
+		}
+		return a.postJob(ctx, cl, client.Request{Path: client.JobPath(id) + "/resolve", Key: key, Repeatable: body.Doubt != 0}, body)
 	})
 	return c
+}
+
+// openDoubt returns the id of the doubt that waits for an answer; 0 if there is none, or the cluster gives no ids.
+func openDoubt(j *api.Job) uint64 {
+	if j.Reason != "in-doubt" || j.InDoubt == nil {
+		return 0
+	}
+	return j.InDoubt.ID
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -36,6 +37,12 @@ func jobFacts(w io.Writer, j *api.Job) {
 	if j.InDoubt != nil {
 		fact(w, "in doubt", doubt(j))
 	}
+	if j.Reserved != 0 && j.State == "held" {
+		fact(w, "reserved", fmt.Sprintf("device %d prints no other job meanwhile: printq job step-aside %d lets them go first", j.Reserved, j.ID))
+	}
+	if len(j.Inside) > 0 {
+		fact(w, "inside", inside(j))
+	}
 	fact(w, "name", j.Name)
 	fact(w, "user", j.User)
 	fact(w, "owner", j.Owner)
@@ -60,6 +67,18 @@ func jobFacts(w io.Writer, j *api.Job) {
 		}
 		fact(w, "attempt", text+", "+cmp.Or(at.Outcome, "not finished"))
 	}
+}
+
+// inside names the jobs that have printed in the middle of a job.
+func inside(j *api.Job) string {
+	var names []string
+	for _, id := range j.Inside {
+		names = append(names, fmt.Sprint("job ", id))
+	}
+	if j.MoreInside {
+		names = append(names, "and more")
+	}
+	return "pages of " + strings.Join(names, ", ")
 }
 
 // printed says how much of a job is out, over all copies.
@@ -87,7 +106,11 @@ func doubt(j *api.Job) string {
 		text += " (" + d.Why + ")"
 	}
 	if j.State == "held" {
-		return text + fmt.Sprintf(" may or may not be printed: check the paper, then run printq job resolve %d --help", j.ID)
+		text += fmt.Sprintf(" may or may not be printed: check the paper, then run printq job resolve %d", j.ID)
+		if id := openDoubt(j); id != 0 {
+			text += fmt.Sprintf(" --doubt %d", id)
+		}
+		return text + " --help"
 	}
 	return text + " may be missing or printed twice"
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"net/http"
@@ -29,25 +30,35 @@ func (a *app) newPrinterCmd() *cobra.Command {
 // newPrinterActionCmd makes a command for an action that needs only the printer.
 func (a *app) newPrinterActionCmd(name, method, suffix, short string) *cobra.Command {
 	var cause api.Cause
+	var key string
+	keyed := name == "pause" || name == "resume" || name == "adopt"
 	c := &cobra.Command{
 		Use: name + " NAME", Short: short, Example: "  printq printer " + name + " office", Args: cobra.ExactArgs(1),
 		RunE: a.onPrinter(func(ctx context.Context, c *client.Client, printer string) error {
 			r := &client.Request{Method: method, Path: client.PrinterPath(printer) + suffix, Repeatable: method == http.MethodPost}
+			if keyed {
+				r.Key = cmp.Or(key, rand.Text())
+			}
 			return a.changePrinter(ctx, c, r, cause)
 		}),
+	}
+	if keyed {
+		keyFlag(c, &key)
 	}
 	a.causeFlags(c, &cause)
 	return c
 }
 
 func (a *app) newPrinterTestCmd() *cobra.Command {
+	var key string
 	var cause api.Cause
 	c := &cobra.Command{
 		Use: "test NAME", Short: "Print a test page", Example: "  printq printer test office", Args: cobra.ExactArgs(1),
 		RunE: a.onPrinter(func(ctx context.Context, c *client.Client, name string) error {
-			return a.postJob(ctx, c, client.PrinterPath(name)+"/test", rand.Text(), cause)
+			return a.postJob(ctx, c, client.Request{Path: client.PrinterPath(name) + "/test", Key: key, Repeatable: true}, cause)
 		}),
 	}
+	keyFlag(c, &key)
 	a.causeFlags(c, &cause)
 	return c
 }

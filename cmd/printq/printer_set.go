@@ -18,6 +18,9 @@ func (a *app) newPrinterSetCmd() *cobra.Command {
 		Use: "set NAME --device URI...", Short: "Create a printer or replace its settings",
 		Long: `Create a printer or replace its settings. A setting that is left out goes back to its default.
 
+With --in-doubt wait or hold, a person is asked about a page in doubt. With wait, other jobs wait for the answer, so that no
+two jobs mix; with hold they go on. A printer that has one of the two keeps it when the flag is left out.
+
 Devices: tray:/DIR (a directory that stands for a printer), socket://HOST:9100, ipp://HOST/ipp/print, ipps://HOST/ipp/print,
 file:/dev/usb/lp0 and head://HOST:8634 (see printq head).`,
 		Example: `  printq printer set office --device ipp://10.0.0.9/ipp/print
@@ -38,7 +41,7 @@ file:/dev/usb/lp0 and head://HOST:8634 (see printq head).`,
 	p := c.Flags()
 	p.StringArrayVar(&body.Devices, "device", nil, "print on the device at `URI`; repeat it for a pool of devices")
 	p.StringVar(&body.Pool, "pool", "", "choose among several devices by `RULE`: balanced, ordered or standby (default balanced)")
-	p.StringVar(&body.InDoubt, "in-doubt", "", "what to do if nobody knows whether a page came out: `ACTION` is hold, reprint or skip (default hold)")
+	p.StringVar(&body.InDoubt, "in-doubt", "", "what to do if nobody knows whether a page came out: `ACTION` is wait, hold, reprint or skip (default wait for a new printer)")
 	p.StringVar(&body.TTL, "ttl", "", "abort jobs that have not started after `TIME`, such as 2h (default never)")
 	p.StringVar(&body.Keep, "keep", "", "keep documents for reprints for `TIME` after the job (default 1h)")
 	p.StringVar(&body.Retention, "retention", "", "keep finished jobs in lists for `TIME` (default 24h)")

@@ -139,7 +139,7 @@ func (f *failure) giveUp(r *Request, err error) error {
 	var p *api.Problem
 	var stranger *StrangerError
 	switch {
-	case f.unknown && r.Key != "":
+	case f.unknown && r.Key != "" && r.Repeatable:
 		return fmt.Errorf("%w: the request may have been carried out: repeat it with --key %s, which prints only once (%w)", ErrUnknown, r.Key, withoutURL(err))
 	case f.unknown:
 		return fmt.Errorf("%w: the request may have been carried out: check before you repeat it (%w)", ErrUnknown, withoutURL(err))
