@@ -12,8 +12,12 @@ import (
 func TestFilesAreThere(t *testing.T) {
 	named := regexp.MustCompile(`(?:from |import |src=|href=|url\(|: )"(?:\./)?([a-z0-9-]+\.(?:m?js|css|svg|woff2))"`)
 	size, found := 0, 0
+	first := map[string]bool{} // the other modules are loaded after the first view
+	addImports(first, files(), "main.js")
 	for name, file := range files() {
-		size += len(file.Content)
+		if first[name] || !strings.HasSuffix(name, ".js") {
+			size += len(file.Content)
+		}
 		for _, m := range named.FindAllStringSubmatch(string(file.Content), -1) {
 			found++
 			if Find(m[1]) == nil {
@@ -50,7 +54,7 @@ func TestActions(t *testing.T) {
 			pages.Write(file.Content)
 		}
 	}
-	last := regexp.MustCompile(`/([a-z:]+)(?:/\{[a-z]+\})?$`)
+	last := regexp.MustCompile(`/([a-z:-]+)(?:/\{[a-z]+\})?$`)
 	for path, methods := range api.Paths {
 		_, posted := methods["post"]
 		_, put := methods["put"]

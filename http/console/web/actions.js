@@ -2,12 +2,11 @@
 
 import { attempt, chosen, confirmed, say } from "./dialog.js";
 import { html } from "./html.js";
-import { may, me, post } from "./server.js";
+import { may, owns, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { byName, jobName, printerName, range, total, unitOf } from "./words.js";
+import { byName, jobName, printerName, range, restart, total, unitOf } from "./words.js";
 
 const ended = (job) => ["completed", "canceled", "aborted"].includes(job.state);
-const owns = (job) => Boolean(job.owner) && job.owner === me.value?.name;
 export const begun = (job) => job.state === "processing" || job.state === "stopped";
 const act = (job, verb, body) => post(`/v1/jobs/${job.id}/${verb}`, body);
 
@@ -30,12 +29,17 @@ export function obstacle(job, verb) {
 
 export async function hold(job) {
   if (begun(job) && !await confirmed({
-    title: `Hold ${jobName(job)}?`, text: "It has begun. When you release it, it prints from its first page again.", yes: "Hold it", no: "Let it print",
+    title: `Hold ${jobName(job)}?`, text: `It has begun. Other jobs go first then. When you release it, it prints from ${restart(job)} again.`, yes: "Hold it", no: "Let it print",
   })) return;
   await attempt("held", () => act(job, "hold"), { text: `${jobName(job)} is held.`, back: ["Release it", () => release(job)] });
 }
 
 export const release = (job) => attempt("released", () => act(job, "release"), { text: `${jobName(job)} prints when it is its turn.` });
+
+/** Frees the printer that a partly printed job keeps. */
+export const stepAside = (job) => attempt("changed", () => act(job, "step-aside", { doubt: job.reason === "in-doubt" ? job.in_doubt.id : undefined }), {
+  text: `The others go first. Their pages will lie on top of ${jobName(job)}.`,
+});
 
 /** The priority of jobs that print before all others. */
 const urgent = 100;
@@ -58,7 +62,7 @@ export async function move(job) {
   if (job.stopping === "move") return moveNow(job);
   const others = byName(printers.value.values()).filter((p) => p.name !== job.printer && p.accepting);
   const to = await chosen({
-    title: `Move ${jobName(job)} to another printer`, text: begun(job) ? "It has begun. There it prints from its first page again." : "",
+    title: `Move ${jobName(job)} to another printer`, text: begun(job) ? `It has begun. There it prints from ${restart(job)} again.` : "",
     yes: "Move it", choices: others.map((p) => [p.name, printerName(p)]),
   });
   if (!to || !await attempt("moved", async () => { job = await act(job, "move", { printer: to }); })) return;

@@ -4,7 +4,7 @@ import { addPrinter } from "./devices.js";
 import { useDoubts } from "./fetched.js";
 import { FirstRun } from "./first-run.js";
 import { html, memo } from "./html.js";
-import { administers, may, stranded } from "./server.js";
+import { administers, mayAnswer, stranded } from "./server.js";
 import { Sheet } from "./sheet.js";
 import { cluster, inDoubt, jobs, printers } from "./watch.js";
 import { accident, byName, compare, count, doubtOf, isAway, jobName, notice, number, plural, printerName, question, total, trouble, unitOf, word } from "./words.js";
@@ -17,13 +17,13 @@ export function Board({ wall = false }) {
   if (!cluster.value) return null; // the stream has not begun
   const all = byName(printers.value.values());
   if (!all.length) return html`<${FirstRun}/>`;
-  const doubtAt = new Map(doubts?.toReversed().map((job) => [job.printer, job]));
-  const stopped = (p) => p.state === "stopped" && !p.paused;
+  const doubtAt = new Map(doubts?.toReversed().sort((a, b) => Boolean(a.reserved) - Boolean(b.reserved)).map((job) => [job.printer, job]));
+  const stopped = (p) => (p.state === "stopped" && !p.paused) || p.waits_for;
   const needed = all.filter((p) => doubtAt.has(p.name) || stopped(p));
   const printing = all.filter((p) => !needed.includes(p) && p.processing > 0);
   const ready = all.filter((p) => !needed.includes(p) && !printing.includes(p));
   return html`
-    <${Call} all=${all} needed=${needed.length} printing=${printing.length} answers=${!wall && doubts?.some((job) => may("operate", job.printer))}/>
+    <${Call} all=${all} needed=${needed.length} printing=${printing.length} answers=${!wall && doubts?.some(mayAnswer)}/>
     ${needed.length > 0 && html`<ul class="bays wide">${needed.map((p) => doubtAt.has(p.name)
       ? html`<${DoubtBay} key=${p.name} p=${p} job=${doubtAt.get(p.name)}/>`
       : html`<${StoppedBay} key=${p.name} p=${p}/>`)}</ul>`}
@@ -61,15 +61,15 @@ const Bay = ({ state, sheet, tally, p, to, heading = "h2", children }) => html`<
 </li>`;
 
 function DoubtBay({ p, job }) {
-  const { from } = doubtOf(job), answers = may("operate", p.name);
+  const { from } = doubtOf(job), answers = mayAnswer(job);
   return html`<${Bay} state="doubt" p=${p} to=${answers ? `#/doubt/${job.id}` : undefined} tally=${[total(job) - job.printed, "to go"]}
     sheet=${html`<${Sheet} job=${job} unit=${from} state="doubt" style="--w:84px;--out:88px"/>`}>
-    <p class="says"><mark>${question(job)}</mark></p><p>${accident(job)}</p><//>`;
+    <p class="says"><mark>${question(job)}</mark></p><p>${accident(job)}${job.reserved && p.state === "stopped" && p.pending > 0 && ` ${count(p.pending, "job")} ${p.pending === 1 ? "waits" : "wait"} for the answer.`}</p><//>`;
 }
 
 function StoppedBay({ p }) {
   const [what, remedy] = trouble(p), away = isAway(p), job = { id: 0, units: 1, copies: 1, pages: 1, format: /label/i.test(what) ? "label" : "" };
-  return html`<${Bay} state=${away ? "away" : "stopped"} p=${p} tally=${[p.pending + p.stopped + p.processing, "waiting"]}
+  return html`<${Bay} state=${away ? "away" : "stopped"} p=${p} to=${p.waits_for && `#/jobs/${p.waits_for}`} tally=${[p.pending + p.stopped + p.processing, "waiting"]}
     sheet=${!away && html`<${Sheet} job=${job} unit=${1} state="none" style=${job.format ? "--w:92px;--out:58px" : "--w:84px;--out:58px"}/>`}>
     <p class="says"><mark>${what}</mark></p><p>${remedy}</p><//>`;
 }

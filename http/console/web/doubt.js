@@ -1,10 +1,11 @@
 // In doubt: did this page come out? One question fills the page, and the others wait below.
 
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { stepAside } from "./actions.js";
 import { attempt, confirmed, say } from "./dialog.js";
 import { useDoubts, useFetched } from "./fetched.js";
 import { html } from "./html.js";
-import { may, post } from "./server.js";
+import { mayAnswer, post } from "./server.js";
 import { Sheet, sheetLabel } from "./sheet.js";
 import { printers, titleOf } from "./watch.js";
 import { accident, doubtOf, jobName, lower, number, printerName, question, range, total, unitName, unitOf, upper } from "./words.js";
@@ -13,23 +14,23 @@ import { accident, doubtOf, jobName, lower, number, printerName, question, range
 const patience = 5;
 
 /** Names a question. A job may be in doubt more than once. */
-const keyOf = (job) => `${job.id}/${job.changed}`;
+const keyOf = (job) => `${job.id}/${job.in_doubt.id ?? job.changed}`;
 
 export function Doubt({ id }) {
   const { doubts, reload } = useDoubts();
   const [done, setDone] = useState([]); // what was answered here, until the servers' list says so, too
   const [said, setSaid] = useState(); // what the last answer did
   if (!doubts) return null;
-  const open = doubts.filter((job) => may("operate", job.printer) && !done.includes(keyOf(job)));
+  const open = doubts.filter((job) => mayAnswer(job) && !done.includes(keyOf(job)));
   const job = open.find((j) => String(j.id) === id) ?? open[0];
   if (!job) return html`<div class="head"><div role="status">${said
     ? html`<h1>${said[0]}</h1><p>${said[1]} There is no other question.</p>`
-    : html`<h1>Nothing is in doubt</h1><p>If a printer cannot say whether a page came out, you are asked here.</p>`}</div></div>`;
-  const others = open.filter((j) => j !== job);
+    : html`<h1>${doubts.length ? "None of your jobs is in doubt" : "Nothing is in doubt"}</h1><p>If a printer cannot say whether a page came out, you are asked here.</p>`}</div></div>`;
+  const others = open.filter((j) => j !== job), here = location.hash;
   const answered = (...text) => {
-    setDone([...done, keyOf(job)]);
+    setDone((before) => [...before, keyOf(job)]);
     setSaid(text);
-    if (others.length > 0) say(text.join(" "));
+    if (others.length > 0 || location.hash !== here) say(text.join(" "));
     reload();
   };
   return html`<${Ask} key=${keyOf(job)} job=${job} answered=${answered}/>
@@ -48,9 +49,14 @@ function Ask({ job, answered }) {
   const send = async (body) => {
     const next = body.done ? all + 1 : body.reprint_from ?? body.printed + 1;
     const text = next <= all ? `${range(job, next, all, [" prints now", " print now"])}.` : `${jobName(job)} has ended.`;
-    if (await attempt("answered", () => post(`/v1/jobs/${job.id}/resolve`, body))) answered(text, `${where}.${body.reprint_from ? " Do not use a half printed sheet." : ""}`);
+    // An answer that names its doubt is safe to repeat at another server. keepalive lets it outlive the page.
+    const doubt = job.in_doubt.id, resolve = () => post(`/v1/jobs/${job.id}/resolve`, { ...body, doubt }, { repeatable: Boolean(doubt), keepalive: true });
+    if (await attempt("answered", resolve)) answered(text, `${where}.${body.reprint_from ? " Do not use a half printed sheet." : ""}`);
   };
+  const pending = usePending(send);
+  const show = (asRow, pressed) => { pending.takeBack(); setRow(asRow); setLast(pressed); };
   const nobody = async () => {
+    pending.takeBack();
     const left = from === to && from === all ? "" : `${range(job, from, all, [" will not print", " will not print"])}.`;
     if (await confirmed({ title: `End ${jobName(job)} here?`, text: left, yes: "Do not print the rest", no: "Go back" })) await send({ done: true });
   };
@@ -61,18 +67,19 @@ function Ask({ job, answered }) {
       <h1><span>${accident(job)}</span>Look at the paper: ${row && !whole
         ? html`press the <mark>last ${unitOf(job)}</mark> that is there and whole`
         : html`is <mark>${whole ? "the document" : unitName(job, from)}</mark> there, complete?`}</h1>
-      <p>Go to <b>${printerName(p) || job.printer}</b>${p?.location && `, ${p.location}`}. <${Lies} job=${job} what=${several ? "The last one" : `If ${unitName(job, from)} came out, it`}/> The job is <a href=${`#/jobs/${job.id}`}>${jobName(job)}</a>.</p>
+      <p>Go to <b>${printerName(p) || job.printer}</b>${p?.location && `, ${p.location}`}. <${Lies} job=${job} what=${several ? "The last one" : `If ${unitName(job, from)} came out, it`}/> The job is <a href=${`#/jobs/${job.id}`}>${jobName(job)}</a>.${job.reserved && " Nothing else prints there until you answer."}</p>
     </div>
     <div class=${row && !whole ? "evidence row" : "evidence"}>${row && !whole
-      ? html`<${Row} job=${job} from=${from} to=${to} last=${last} press=${setLast}/>`
+      ? html`<${Row} job=${job} from=${from} to=${to} last=${last} press=${(n) => show(true, n)}/>`
       : html`<${Neighbours} job=${job} unit=${from}/>`}</div>
-    <${Answers} key=${`${row}/${last}`} job=${job} send=${send} answers=${row && !whole
+    <${Answers} key=${`${row}/${last}`} pending=${pending} answers=${row && !whole
       ? last === null ? [] : [[Full, last ? `${upper(unitName(job, last))} is the last one` : "None of them is there", rest(last), { printed: last }]]
       : [[Full, "Yes, it is complete", rest(from), { printed: from }],
         [Torn, "No, missing or half printed", `${upper(unitName(job, from))} prints again${from < all ? `, then ${from + 1 === all ? "" : `${number(from + 1)} to `}${number(all)}` : ""}`, { reprint_from: from }]]}>
-      ${!whole && (!row ? html`<button class="word" type="button" onClick=${() => setRow(true)}>An earlier page is missing, too</button>`
-        : !several && html`<button class="word" type="button" onClick=${() => { setRow(false); setLast(null); }}>Back to the question</button>`)}
+      ${!whole && (!row ? html`<button class="word" type="button" onClick=${() => show(true, null)}>An earlier page is missing, too</button>`
+        : !several && html`<button class="word" type="button" onClick=${() => show(false, null)}>Back to the question</button>`)}
       <button class="word" type="button" onClick=${nobody}>Do not print the rest</button>
+      ${job.reserved && html`<button class="word" type="button" onClick=${() => stepAside(job)}>Let the others go first</button>`}
     <//>
   </article>`;
 }
@@ -81,7 +88,7 @@ function Ask({ job, answered }) {
 function Lies({ job, what }) {
   const { data } = useFetched(`/v1/jobs?printer=${encodeURIComponent(job.printer)}&limit=20`);
   if (!data) return null;
-  const since = data.jobs.some((j) => j.id !== job.id && j.changed > job.changed && j.printed > 0);
+  const since = !job.reserved && (job.inside || data.jobs.some((j) => j.id !== job.id && j.changed > job.changed && j.printed > 0));
   return `${what} ${since ? "may lie under sheets of other jobs" : "lies on top"}.`;
 }
 
@@ -106,23 +113,47 @@ const Full = () => html`<svg viewBox="0 0 40 52" aria-hidden="true"><path d="M5 
 const Torn = () => html`<svg viewBox="0 0 40 52" aria-hidden="true"><path d="M5 25V3h30v19l-5 4-5-3-6 5-5-3-4 3z" fill="currentColor" fill-opacity=".08"/><path d="M11 11h12M11 18h18"/><path d="M5 31v18h30V29" stroke-dasharray="2.5 3"/></svg>`;
 
 /**
- * The answers, of which none is the main one. One is sent when nobody has taken it back for a while. The second click of a
- * double click does nothing: it may have begun on another page.
+ * The answer that was pressed. It is sent when nobody has taken it back for a while, or at once when the question goes out
+ * of sight: the person walks on, and believes that it is answered.
  */
-function Answers({ answers, send, children }) {
+function usePending(send) {
   const [pressed, setPressed] = useState(null);
   const [left, setLeft] = useState(patience);
+  const unsent = useRef(null);
+  const flush = () => {
+    const go = unsent.current;
+    unsent.current = null;
+    if (!go) return;
+    setLeft(0);
+    go().then(() => setPressed(null));
+  };
+  useLayoutEffect(() => {
+    document.addEventListener("visibilitychange", flush);
+    addEventListener("pagehide", flush);
+    return () => {
+      document.removeEventListener("visibilitychange", flush);
+      removeEventListener("pagehide", flush);
+      flush();
+    };
+  }, []);
   useEffect(() => {
-    if (pressed === null) return;
-    if (left === 0) { send(answers[pressed][3]).then(() => setPressed(null)); return; }
-    const timer = setTimeout(() => setLeft(left - 1), 1000);
+    if (pressed === null || left === 0) return;
+    const timer = setTimeout(() => (left > 1 ? setLeft(left - 1) : flush()), 1000);
     return () => clearTimeout(timer);
   }, [pressed, left]);
-  const press = (i) => { setLeft(patience); setPressed(pressed === i ? null : i); };
+  return {
+    pressed, left,
+    press: (i, body) => { unsent.current = () => send(body); setLeft(patience); setPressed(i); },
+    takeBack: () => { unsent.current = null; setPressed(null); },
+  };
+}
+
+/** The answers, of which none is the main one. The second click of a double click does nothing: it may have begun on another page. */
+function Answers({ answers, pending: { pressed, left, press, takeBack }, children }) {
   return html`<div class="answers">
-    ${answers.map(([Drawing, title, does], i) => html`<button class="answer" type="button" aria-pressed=${pressed === i} onClick=${(event) => event.detail < 2 && press(i)}>
+    ${answers.map(([Drawing, title, does, body], i) => html`<button class="answer" type="button" aria-pressed=${pressed === i} onClick=${(event) => event.detail < 2 && (pressed === i ? takeBack() : press(i, body))}>
       <${Drawing}/><b>${title}</b><span>${pressed === i && left > 0 ? `Sent in ${left} s. Wrong? Press again to take it back.` : does}</span></button>`)}
-    <p class="sr" role="status">${pressed !== null && `${answers[pressed][1]}: sent in ${patience} seconds. Press again to take it back. Closing the page sends nothing.`}</p>
+    <p class="sr" role="status">${pressed !== null && `${answers[pressed][1]}: sent in ${patience} seconds. Press again to take it back. Leaving the page sends it at once.`}</p>
     <div class="others">${children}</div>
   </div>`;
 }

@@ -7,9 +7,11 @@ import { administers, may, me, server, servers, signOut } from "./server.js";
 import { cluster, hasMajority, heard, home, inDoubt, live } from "./watch.js";
 import { clock } from "./words.js";
 
+const answersAll = () => may("operate") || may("admin");
+
 /** The main links: [name, address, title, who gets it], the last if not everybody does. */
 const pages = [
-  ["printers", "#/", "Printers"], ["jobs", "#/jobs", "Jobs"], ["doubt", "#/doubt", "In doubt", () => may("operate")],
+  ["printers", "#/", "Printers"], ["jobs", "#/jobs", "Jobs"], ["doubt", "#/doubt", "In doubt", () => answersAll() || (me.value.name && may("submit"))],
   ["servers", "#/servers", "Servers", () => may("operate") || may("admin") || may("audit")], ["people", "#/people", "People", administers],
 ];
 const isOffered = ([, , , gets]) => !gets || gets();
@@ -20,7 +22,7 @@ export const offers = (name) => pages.every((page) => page[0] !== name || isOffe
 export const Top = ({ at }) => html`<div class="top">
   <a class="brand" href="#/">printq</a>
   <nav class="nav" aria-label="Main">${pages.filter(isOffered).map(([name, to, title]) => html`
-    <a href=${to} aria-current=${at === name ? "page" : undefined}><${Icon} name=${name}/>${title}${name === "doubt" && inDoubt.value > 0 && html` <span class="count">${inDoubt.value}<span class="sr"> to answer</span></span>`}</a>`)}
+    <a href=${to} aria-current=${at === name ? "page" : undefined}><${Icon} name=${name}/>${title}${name === "doubt" && inDoubt.value > 0 && answersAll() && html` <span class="count">${inDoubt.value}<span class="sr"> to answer</span></span>`}</a>`)}
   </nav>
   <div class="tools">
     <a class="btn bare find-btn" href="#/jobs?find"><${Icon} name="find"/>Find a job <kbd>/</kbd></a>

@@ -1,10 +1,10 @@
 // A job: where are my pages, and who did what?
 
-import { begun, jobActions, obstacle } from "./actions.js";
+import { begun, jobActions, obstacle, stepAside } from "./actions.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
-import { ask, may, me, Problem } from "./server.js";
+import { ask, may, mayAnswer, owns, Problem } from "./server.js";
 import { Sheet, sheetLabel } from "./sheet.js";
 import { storyOf } from "./story.js";
 import { printers } from "./watch.js";
@@ -12,7 +12,7 @@ import { clock, doubtOf, jobName, number, paperName, printerName, question, stat
 
 export function Job({ id }) {
   const { data: job, problem } = useFetched(`/v1/jobs/${id}`);
-  const own = job && (may("operate", job.printer) || Boolean(job.owner) && job.owner === me.value.name);
+  const own = job && (may("operate", job.printer) || owns(job));
   const { data: lines } = useFetched(own ? `/v1/jobs/${id}/events` : null, getLines);
   if (!job) return problem?.status === 404 && html`<div class="head"><div><h1>There is no job ${id}</h1><p>It may have ended long ago. <a href="#/jobs">All jobs</a></p></div></div>`;
   const p = printers.value.get(job.printer), actions = jobActions.filter(([, verb]) => own && (verb !== "move" || may("operate", job.printer)));
@@ -23,10 +23,30 @@ export function Job({ id }) {
         return html`<button class="btn" type="button" aria-disabled=${why ? "true" : undefined} title=${why || undefined} onClick=${() => why || act(job)}>${title}</button>`;
       })}</div>
     </div>
+    <${Others} job=${job}/>
     <div class="with-side">
       <ol class="story" aria-label="What happened">${storyOf(job, lines ?? []).map((event) => html`<${Event} key=${event.key} job=${job} event=${event}/>`)}</ol>
       <${Side} job=${job}/>
     </div>`;
+}
+
+/** What the job has to do with others: whom it waits for, who waits for it, and whose pages lie inside it. */
+function Others({ job }) {
+  const keeps = job.reserved && job.state !== "processing";
+  if (!keeps && !job.waits_for && !job.inside) return null;
+  return html`<ul class="rows neighbours">
+    ${job.waits_for && html`<li><b>Waits for</b><span><${JobLink} id=${job.waits_for}/></span></li>`}
+    ${keeps && html`<li><b>Keeps the printer</b><span>Other jobs wait, so that their pages do not get inside this one.</span>
+      ${mayAnswer(job) && html`<button class="btn" type="button" onClick=${() => stepAside(job)}>Let the others go first</button>`}</li>`}
+    ${job.inside && html`<li><b><mark>Other pages lie inside</mark></b><span>
+      ${job.inside.map((id, i) => html`${i > 0 && "; "}<${JobLink} key=${id} id=${id}/>`)}${job.more_inside && "; and more"}
+      <span class="note">Take them out before you hand this job on.</span></span></li>`}</ul>`;
+}
+
+/** Another job by its name and sender, as far as the user may know them. They do not change, so they are read seldom. */
+function JobLink({ id }) {
+  const { data: job = { id } } = useFetched(`/v1/jobs/${id}`, undefined, 60000);
+  return html`<a href=${`#/jobs/${id}`}><bdi>${jobName(job)}</bdi></a>${job.user && html`, from <bdi>${job.user}</bdi>`}`;
 }
 
 /** The lines of the log about a job. They come one in a line. */
@@ -48,7 +68,7 @@ const Event = ({ job, event }) => html`<li data-is=${event.is}>
   <time datetime=${event.time}>${event.time ? clock(event.time) : "Now"}</time><div>
     <p><b>${event.doubt ? html`<mark>${question(job)}</mark>` : event.what}</b>${event.more && ` ${event.more}`}</p>
     ${event.note && html`<p class="note">${event.note}</p>`}
-    ${event.doubt && may("operate", job.printer) && html`<p class="after"><a class="btn ink" href=${`#/doubt/${job.id}`}>Answer</a></p>`}
+    ${event.doubt && mayAnswer(job) && html`<p class="after"><a class="btn ink" href=${`#/doubt/${job.id}`}>Answer</a></p>`}
     ${event.pages && html`<${Pages} job=${job} from=${event.pages[0]} to=${event.pages[1]} fixed=${event.state}/>`}
   </div></li>`;
 
@@ -80,7 +100,7 @@ function Side({ job }) {
   const row = (name, word) => html`<div><dt><span class="state" data-state=${name}><${Icon} name=${name} class=""/>${name === "doubt" && count.doubt ? html`<mark>${word}</mark>` : word}</span></dt><dd class="num">${number(count[name])}</dd></div>`;
   const { media, sides } = job.options ?? {}, paper = [media && paperName(media), sides && (sides === "one-sided" ? "one side" : "both sides")].filter(Boolean).join(", ");
   const fact = (name, value) => value && html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
-  const mine = Boolean(job.owner) && job.owner === me.value.name && !job.document_gone;
+  const mine = owns(job) && !job.document_gone;
   return html`<aside class="side">
     <h2>${upper(unitOf(job) === "document" ? "copie" : unitOf(job))}s</h2>
     <dl class="facts">${row("printed", "Printed")}${row("printing", "Printing")}${row("doubt", "In doubt")}${row("waiting", ended ? "Not printed" : "Waiting")}</dl>

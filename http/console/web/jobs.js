@@ -7,7 +7,7 @@ import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
 import { useKeys } from "./keys.js";
-import { may, me, post } from "./server.js";
+import { may, mayAnswer, me, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
 import { byName, clock, count, jobName, number, printerName, stateOf, total } from "./words.js";
 
@@ -78,7 +78,7 @@ function List({ jobs }) {
     <p class="note asked wide-only"><kbd>j</kbd> <kbd>k</kbd> down and up, <kbd>x</kbd> select, <kbd>Enter</kbd> open, <kbd>?</kbd> all keys</p>`;
 }
 
-export const linkOf = (job) => `#/${job.reason === "in-doubt" && may("operate", job.printer) ? "doubt" : "jobs"}/${job.id}`;
+export const linkOf = (job) => `#/${job.reason === "in-doubt" && mayAnswer(job) ? "doubt" : "jobs"}/${job.id}`;
 
 export const State = ({ job, alone = false }) => {
   const [drawing, word, why] = stateOf(job, printers.value.get(job.printer)), needed = drawing === "doubt" || drawing === "stopped";

@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { useFetched } from "./fetched.js";
 import { keep, kept } from "./frame.js";
 import { html } from "./html.js";
-import { call, may } from "./server.js";
+import { call, may, newKey } from "./server.js";
 import { printers } from "./watch.js";
 import { byName, failure, isAway, notice, paperName, printerName, trouble } from "./words.js";
 
@@ -22,7 +22,7 @@ export function Print() {
 
   const take = (next) => { // the same file under the same key cannot print twice, however often it is sent
     if (!next) return;
-    key.current = crypto.randomUUID?.() ?? String(Math.random()) + Date.now();
+    key.current = newKey();
     setFile(next);
     setProblem(null);
   };

@@ -63,7 +63,7 @@ const promises = {
 function Side({ p, settings }) {
   const supplies = settings.status.map((d) => notice({ ...p, paused: false, accepting: true, reason: d.reason })).filter(Boolean);
   const state = (d) => (d.reason && !/-(warning|report)$/.test(d.reason) ? lower(trouble({ ...p, ...d })[0]) : d.job ? "printing" : "ready");
-  const now = isAway(p) ? "Not known" : p.state === "stopped" && !p.paused ? trouble(p)[0] : supplies[0] ?? "Nothing is missing";
+  const now = isAway(p) ? "Not known" : p.state === "stopped" && !p.paused && p.reason !== "reserved-for-job" ? trouble(p)[0] : supplies[0] ?? "Nothing is missing";
   return html`<aside class="side">
     <h2>Supplies</h2>
     <dl class="facts"><div><dt>Now</dt><dd>${now}</dd></div></dl>

@@ -18,9 +18,9 @@ let pass = "";
 
 /** What a server answered instead of what was asked for. Its outcome says whether anything was done. */
 export class Problem extends Error {
-  constructor({ status = 0, detail = "", outcome = "", type = "" }) {
+  constructor({ status = 0, detail = "", outcome = "", type = "", code = "" }) {
     super(detail);
-    Object.assign(this, { status, outcome, type });
+    Object.assign(this, { status, outcome, type, code });
   }
 }
 
@@ -36,12 +36,12 @@ export function ask(path, options = {}) {
 }
 
 /** Sends a request until a server answers, and returns the JSON. What may be done twice is not sent twice. */
-export async function call(method, path, { body, headers, repeatable = method === "GET" } = {}) {
+export async function call(method, path, { body, headers, keepalive, repeatable = method === "GET" } = {}) {
   for (;;) {
     const asked = server.value;
     let answer;
     try {
-      answer = await ask(path, { method, body, headers });
+      answer = await ask(path, { method, body, headers, keepalive });
     } catch {
       await goOn(asked);
       if (repeatable) continue;
@@ -57,8 +57,12 @@ export const get = (path) => call("GET", path);
 /** How often the user has changed something: what the page shows is then read again at once. */
 export const changes = signal(0);
 
-const changing = (method) => async (path, body = {}) => {
-  const answer = await call(method, path, { body: JSON.stringify(body), repeatable: method !== "POST" });
+/** A new idempotency key. Pages without TLS have no crypto.randomUUID. */
+export const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join("-");
+
+// Every change has a key, because browsers and proxies repeat requests by themselves.
+const changing = (method) => async (path, body = {}, options = {}) => {
+  const answer = await call(method, path, { body: JSON.stringify(body), headers: { "Idempotency-Key": newKey() }, repeatable: method !== "POST", ...options });
   changes.value++;
   return answer;
 };
@@ -142,6 +146,11 @@ export function may(role, printer) {
     return name === role && (!only || !printer || only === printer);
   });
 }
+
+export const owns = (job) => Boolean(job.owner) && job.owner === me.value?.name;
+
+/** Whether the user may say what came out of a job, and let others go before it. */
+export const mayAnswer = (job) => may("operate", job.printer) || may("admin", job.printer) || (owns(job) && may("submit"));
 
 /** Whether the user looks after everything, and not only after some printers. */
 export const administers = () => me.value.roles.includes("admin");

@@ -7,7 +7,11 @@ import { html } from "./html.js";
 import { call, may, post, put } from "./server.js";
 import { lower, paperName, printerName, upper } from "./words.js";
 
-const doubts = { hold: ["Ask a person", "Never twice, never lost. The job waits for an answer."], reprint: ["Print it again", "It may come out twice."], skip: ["Go on after it", "It may be missing."] };
+const doubts = {
+  wait: ["Ask a person, and wait", "Never twice, never lost, never mixed. Other jobs wait behind one that is partly printed."],
+  hold: ["Ask a person, and print other jobs", "Never twice, never lost. Pages of other jobs may lie inside the job."],
+  reprint: ["Print it again", "It may come out twice."], skip: ["Go on after it", "It may be missing."],
+};
 const pools = { balanced: "To the one that has been idle longest", ordered: "To the first that is idle", standby: "To the first that works" };
 const safeties = { majority: "When most servers have it", zones: "When most servers have it, and one in each place", all: "When all servers have it" };
 const waits = { "0s": "As long as it takes", "1h0m0s": "One hour", "24h0m0s": "One day" };

@@ -1,8 +1,8 @@
-// A page on the screen: its picture if it can be drawn, else a white sheet with its number.
+// A page on the screen: its picture if it can be drawn, the texts of a ZPL label, or else a white sheet with its number.
 
 import { useEffect, useState } from "preact/hooks";
 import { html } from "./html.js";
-import { ask, may, me } from "./server.js";
+import { ask, mayAnswer, owns } from "./server.js";
 import { doubtOf, pageOf, unitName, unitOf } from "./words.js";
 
 const kept = new Map(); // pictures by path, oldest first; null: there is none
@@ -10,13 +10,16 @@ const keep = 300;
 const undrawn = new Set(); // formats of documents that the servers do not draw
 let turn = Promise.resolve(); // ends when no picture is on its way
 
-/** Reads a picture of a page: {url, width, height}, or null if there is none. */
+const isZPL = (job) => /zpl/.test(job.format);
+
+/** Reads a picture of a page: {url, width, height}, {fields} for a ZPL label, or null if there is none. */
 async function readPicture(job, path) {
   const answer = await ask(path);
   if (!answer.ok) {
     if ((await answer.json()).code === "document-unknown") undrawn.add(job.format);
     return null;
   }
+  if (isZPL(job)) return answer.json();
   const blob = await answer.blob(), image = await createImageBitmap(blob);
   return { url: URL.createObjectURL(blob), width: image.width, height: image.height };
 }
@@ -32,7 +35,7 @@ function picture(job, path, wanted) {
     if (kept.size <= keep) return;
     const [oldest, old] = kept.entries().next().value;
     kept.delete(oldest);
-    if (old) URL.revokeObjectURL(old.url);
+    if (old?.url) URL.revokeObjectURL(old.url);
   }).catch(() => {}); // its server has died
   return turn.then(() => kept.get(path));
 }
@@ -40,8 +43,8 @@ function picture(job, path, wanted) {
 /** Whether the user may see a page: the job's owner, and if it is in doubt or next to one that is, who answers for it. */
 function maySee(job, unit) {
   if (job.document_gone) return false;
-  if (job.owner && job.owner === me.value?.name) return true;
-  if (!job.in_doubt || job.state !== "held" || !may("operate", job.printer)) return false;
+  if (owns(job)) return true;
+  if (!job.in_doubt || job.state !== "held" || !mayAnswer(job)) return false;
   const { from, to } = doubtOf(job);
   return unit >= from - 1 && unit <= to + 1;
 }
@@ -52,18 +55,19 @@ function maySee(job, unit) {
  */
 export function Sheet({ job, unit, state, width = 160, style, label }) {
   const page = pageOf(job, unit), see = maySee(job, unit) && state !== "none";
-  const path = `/v1/jobs/${job.id}/pages/${page}?width=${width}`, [image, setImage] = useState(kept.get(path));
+  const path = `/v1/jobs/${job.id}/pages/${page}${isZPL(job) ? "/fields" : `?width=${width}`}`, [image, setImage] = useState(kept.get(path));
   useEffect(() => {
     let ended = false;
     setImage(kept.get(path));
     if (see && !kept.has(path)) picture(job, path, () => !ended).then((found) => { if (!ended) setImage(found); });
     return () => { ended = true; };
   }, [path, see]);
-  const small = unitOf(job) === "label", [w, h] = image ? [image.width, image.height] : small ? [100, 70] : [210, 297];
-  return html`<span class="sheet" data-state=${state} style=${`aspect-ratio: ${w} / ${h}; ${style ?? ""}`} role=${label && "img"} aria-label=${label} aria-hidden=${label ? undefined : "true"}>
-    <svg viewBox=${`0 0 ${w} ${h}`}>${image
+  const fields = image?.fields?.length > 0 && image.fields;
+  const small = unitOf(job) === "label", [w, h] = image?.url ? [image.width, image.height] : small ? [100, 70] : [210, 297];
+  return html`<span class="sheet" data-state=${state} style=${`aspect-ratio: ${w} / ${h}; ${style ?? ""}`} role=${label && "img"} aria-label=${label && fields ? `${label}: ${fields.join(", ")}` : label} aria-hidden=${label ? undefined : "true"}>
+    ${fields ? html`<span class="fields">${fields.map((text) => html`<bdi>${text}</bdi>`)}</span>` : html`<svg viewBox=${`0 0 ${w} ${h}`}>${image?.url
       ? html`<image href=${image.url} width=${w} height=${h}/>`
-      : html`<text x=${w / 2} y=${h / 2} font-size=${h / 4} text-anchor="middle" dominant-baseline="central" fill="currentColor">${unitOf(job) === "document" ? "" : page}</text>`}</svg>
+      : html`<text x=${w / 2} y=${h / 2} font-size=${h / 4} text-anchor="middle" dominant-baseline="central" fill="currentColor">${unitOf(job) === "document" ? "" : page}</text>`}</svg>`}
     ${state === "doubt" && width <= 160 && html`<b class="q">?</b>`}
   </span>`;
 }

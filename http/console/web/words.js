@@ -66,6 +66,9 @@ export function range(job, from, to, [one, many] = ["", ""]) {
   return `${upper(unit === "copy" ? "copies" : `${unit}s`)} ${named(from)} to ${named(to)}${many}`;
 }
 
+/** Where a job begins again after a release or a move: where a person last let it go on. */
+export const restart = (job) => (job.start ? unitName(job, job.start + 1) : "its first page");
+
 /** The first and the last unit in doubt, counted over all copies. */
 export function doubtOf(job) {
   const from = (job.in_doubt.copy - 1) * job.units + job.in_doubt.from;
@@ -76,7 +79,7 @@ export function doubtOf(job) {
 export function accident(job) {
   const page = unitName(job, doubtOf(job).from);
   return {
-    "device-cannot-tell": `A server stopped while ${page} was printing.`,
+    "device-cannot-tell": `The connection was lost while ${page} was printing.`,
     "stopped-unclear": `The job was stopped while ${page} was printing.`,
     "moved-by-force": `The job was moved away while ${page} was printing.`,
     "cut-off": `The printer was cut off while ${page} was printing.`,
@@ -110,6 +113,7 @@ const troubles = [
   ["paused", () => ["Paused at the printer", "Press its button to go on."]],
   ["offline", () => ["Switched off line", "Press its button to go on."]],
   ["timed-out", away], ["connecting-to-device", away], ["shutdown", away],
+  ["reserved-for-job", (p) => [`Waits for job ${p.waits_for}`, "That job is partly printed. Finish it, cancel it, or let the others go first."]],
   ["history-lost", () => ["Needs whoever looks after the printers", "It has printed pages that the servers no longer know of."]],
   ["identity-changed", () => ["Needs whoever looks after the printers", "Another printer is at its place."]],
 ];
@@ -142,7 +146,7 @@ export function notice(p) {
 /** The state of a job as [its drawing, its word, why]. */
 export function stateOf(job, printer) {
   switch (job.state) {
-    case "pending": return ["waiting", "Waiting", waitsFor(printer)];
+    case "pending": return ["waiting", "Waiting", job.waits_for ? `for job ${job.waits_for}, which needs a person` : waitsFor(printer)];
     case "processing": return ["printing", "Printing", job.stopping ? "stops after this page" : slow(printer)];
     case "stopped": return ["stopped", "Cannot go on", printer ? lower(trouble(printer)[0]) : ""];
     case "completed": return ["printed", "Printed", ""];
@@ -167,6 +171,8 @@ function waitsFor(p) {
 export function failure(problem, done) {
   if (problem.outcome === "unknown") return [`Not known whether it was ${done}.`, problem.message];
   if (problem.outcome === "done") return [`It was ${done}.`, "Only the answer was lost."];
+  if (problem.code === "doubt-answered") return [`Not ${done}.`, "Somebody has answered already."];
+  if (problem.code === "doubt-stale") return [`Not ${done}.`, "Somebody has answered already, and there is a new question. Look at the paper again."];
   if (problem.status === 403) return [`Not ${done}.`, "You may not do this. Ask whoever looks after the printers."];
   if (problem.status === 503) return [`Not ${done}.`, "The servers are busy or not connected. Try again."];
   return [`Not ${done}.`, `${upper(problem.message)}${/[.?]$/.test(problem.message) ? "" : "."}`];

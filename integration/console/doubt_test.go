@@ -1,0 +1,80 @@
+package console
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"printq/http/api"
+	"printq/integration/emulator"
+	"printq/integration/internal/harness"
+)
+
+// A nurse who may only print answers for her own labels, and so does the administrator of the first run. Both walk on
+// before their five seconds are over.
+func TestConsoleAtThePrinter(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 60*time.Second)
+	b := openBrowser(ctx, t)
+	h := openHospital(ctx, t)
+	zebra := emulator.NewJetDirect(emulator.Options{HostStatus: true, PageTime: time.Millisecond})
+	h.add(ctx, "samples", "Sample labels", "Ward 4", socketOf(t, zebra, "?status=zpl"))
+	signIn := func(name string, roles ...string) {
+		made := new(api.AccessToken)
+		h.must(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: name, Roles: roles}, made)
+		b.run(chromedp.Navigate("about:blank"), chromedp.Navigate("http://"+h.Members[0].Addr+"/console/#/?sign-in="+made.Token))
+		b.reads(name)
+	}
+	shows := func(name, page, text string) {
+		t.Helper()
+		b.open(page)
+		b.reads(text)
+		for _, width := range []int64{390, 1280} {
+			b.run(chromedp.EmulateViewport(width, 844))
+			b.usable(name)
+		}
+	}
+	var labels strings.Builder
+	for n := range 5 {
+		fmt.Fprintf(&labels, "^XA^CI28^FDBed 12, <b>Zoë</b>^FS^FDTube %d of 5^FS^BC^FD0042-%[1]d^FS^XZ", n+1)
+	}
+
+	signIn("nurse", "submit")
+	zebra.DuringPage(2, zebra.Reset)
+	b.run(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`fetch("/v1/printers/samples/jobs?name=Tubes", {method: "POST", body: new Blob([%q])})`, labels.String())))
+	b.reads("Is label 2 complete?")
+	h.submitAs(ctx, "samples", "Urgent sample", "Laboratory", []byte("^XA^FDother^FS^XZ"))
+	shows("board", "#/", "One job waits for the answer")
+	shows("waiting", "#/jobs/2", "It waits for job 1")
+	shows("keeping", "#/jobs/1", "Keeps the printer")
+	shows("question", "#/doubt", "Bed 12, <b>Zoë</b>\nTube 3 of 5\n0042-3")
+	b.press("Let the others go first")
+	b.reads("may lie under sheets of other jobs")
+	zebra.DuringPage(2, zebra.Reset)
+	b.press("Yes, it is complete")
+	b.open("#/jobs/1")
+	b.reads("Is label 4 complete?")
+	b.reads("Nurse let the others go first")
+
+	signIn("admin", "admin", "submit")
+	shows("inside", "#/jobs/1", "Urgent sample, from Laboratory")
+	b.press("Answer")
+	b.reads("Tube 4 of 5")
+	b.press("No, missing or half printed")
+	b.press("An earlier page is missing, too") // takes the answer back
+	b.press("Back to the question")
+	b.press("Yes, it is complete")
+	b.run(chromedp.Navigate("about:blank"))
+	harness.Until(ctx, t, "the job is completed", func() bool { return h.job(ctx, 1).State == "completed" })
+	if n := len(zebra.Pages()); n != 6 {
+		t.Errorf("%d labels came out, want 6", n)
+	}
+	_, events, err := h.Do(ctx, &harness.Request{Method: http.MethodGet, Path: "/v1/jobs/1/events"})
+	if err != nil || strings.Count(string(events), `"doubt_id"`) != 2 {
+		t.Errorf("both answers must name their doubts: %v\n%s", err, events)
+	}
+}
