@@ -16,7 +16,7 @@ import (
 
 // TestDeviceCampaign is the promise for every class of device: leaders, print heads and printers fail, again and again, in the middle of
 // jobs. What came out is what the log says, or the job says of which units nobody can know; and once somebody has looked at the
-// paper of those, every page is out.
+// paper of those, every page is out, and no job lies inside another.
 func TestDeviceCampaign(t *testing.T) {
 	harness.NotShort(t, "accidents take their time")
 	t.Parallel()
@@ -58,6 +58,7 @@ func misfortune(ctx context.Context, c *harness.Cluster, presses []*press.Press,
 	for n := range rounds {
 		for _, p := range presses {
 			p.Submit(ctx, c, 4+random.IntN(16))
+			p.Attend(ctx, c) // after the next job has had its chance to go first
 		}
 		pause()
 		victim := presses[random.IntN(len(presses))]
@@ -75,7 +76,7 @@ func misfortune(ctx context.Context, c *harness.Cluster, presses []*press.Press,
 		}
 		if n%10 == 9 { // so that no queue grows beyond what can be waited for
 			for _, p := range presses {
-				p.Settle(ctx, c)
+				p.Finish(ctx, c)
 			}
 		}
 	}

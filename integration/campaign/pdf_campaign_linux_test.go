@@ -38,6 +38,7 @@ func TestPDFCampaign(t *testing.T) {
 	for round := range rounds {
 		for _, p := range g.presses {
 			p.Submit(ctx, c, pages)
+			p.Submit(ctx, c, 2) // it must not get inside the first
 		}
 		for page := range pages {
 			g.awaitPage(ctx, page+1)
@@ -129,23 +130,14 @@ func (g *pdfCampaign) awaitPage(ctx context.Context, page int) {
 			if at != nil && at.isReached() {
 				return true
 			}
-			j := g.lastJob(ctx, p)
+			p.Attend(ctx, g.Cluster)
+			j, err := g.WaitJob(ctx, p.Jobs[len(p.Jobs)-2], func(*api.Job) bool { return true })
+			if err != nil {
+				g.T.Fatal(err)
+			}
 			return api.Ended(j.State) || at == nil && int(j.Printed) >= page
 		})
 	}
-}
-
-// lastJob returns the last job of a press. If pages of it are in doubt, it looks at the paper and has the others printed.
-func (g *pdfCampaign) lastJob(ctx context.Context, p *press.Press) *api.Job {
-	g.T.Helper()
-	j, err := g.WaitJob(ctx, p.Jobs[len(p.Jobs)-1], func(*api.Job) bool { return true })
-	if err != nil {
-		g.T.Fatal(err)
-	}
-	if j.State == "held" && p.Rests() {
-		p.Resolve(ctx, g.Cluster, []*api.Job{j})
-	}
-	return j
 }
 
 func (g *pdfCampaign) killLeader(ctx context.Context) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,12 +13,13 @@ import (
 	"time"
 
 	"printq/integration/internal/harness"
+	"printq/queue"
 )
 
 // nextVersion makes of the present program one that calls itself the next version and knows one command more, in a field
 // that the present one cannot read. As a leader it proposes the command every second, also when it should not yet.
 var nextVersion = map[string]struct{ old, new string }{
-	"queue/version.go": {"	Version      = 1\n", "	Version      = 2\n"},
+	"queue/version.go": {fmt.Sprintln("	Version      =", queue.Version), fmt.Sprintln("	Version      =", queue.Version+1)},
 	"queue/apply.go":   {`return refuse("unknown-command", t.version)`, `return t.note(c)`},
 	"node/consensus/leadership.go": {
 		"	if !c.decides() || c.queue.VersionHeld() {\n",
@@ -41,7 +43,7 @@ func Note(term uint64) *queuepb.Command {
 }
 
 func (t *transition) note(c *queuepb.Command) error {
-	if t.version < 2 || len(c.ProtoReflect().GetUnknown()) == 0 {
+	if t.version < Version || len(c.ProtoReflect().GetUnknown()) == 0 {
 		return refuse("unknown-command", t.version)
 	}
 	t.begin("note", "", 0)
@@ -111,11 +113,11 @@ func TestTwoVersions(t *testing.T) {
 		c.Ready(ctx, m)
 		t.Logf("member %d has the next version, and led: the first command that it should not have proposed is line %d", m.ID, void)
 	}
-	if v := c.Leader(ctx).Status(ctx); v.Version != 1 || !v.VersionHeld {
+	if v := c.Leader(ctx).Status(ctx); v.Version != queue.Version || !v.VersionHeld {
 		t.Errorf("the cluster version is %d, held %v", v.Version, v.VersionHeld)
 	}
 	c.Post(ctx, "/v1/version/release")
-	raised := lineOf(ctx, c, `"type":"version","version":2`, 0)
+	raised := lineOf(ctx, c, fmt.Sprint(`"type":"version","version":`, queue.Version+1), 0)
 	lineOf(ctx, c, `"type":"note"`, raised)
 
 	// The present program cannot be used any more.

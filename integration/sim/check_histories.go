@@ -69,7 +69,7 @@ func (l *clientHistories) beginCommand(cmd *queuepb.Command) *operation {
 		}
 		return job(doMove, b.Move.Job)
 	case *queuepb.Command_Resolve:
-		return job(doResolve, b.Resolve.Job)
+		return l.begin(jobName(b.Resolve.Job), opInput{verb: doResolve, keyed: cmd.Key != ""})
 	case *queuepb.Command_SetPrinter:
 		return printer(doSet, b.SetPrinter.Name, b.SetPrinter.Settings.Retention)
 	case *queuepb.Command_PausePrinter:

@@ -211,6 +211,9 @@ func (v *jobView) step(in opInput, out opOutput) {
 				stays |= p
 			}
 		})
+		if in.keyed {
+			to |= v.may
+		}
 		switch out.status {
 		case refused:
 			v.may = stays &^ missing

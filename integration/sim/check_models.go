@@ -34,6 +34,7 @@ type opInput struct {
 	verb  verb
 	value int64 // the new value of a setting
 	hold  bool  // for a submit
+	keyed bool  // it may be a repeat, which succeeds without an effect
 }
 
 func (a opInput) String() string {

@@ -31,6 +31,7 @@ type Press struct {
 	// Jobs that were in doubt, and units; of those that are pages, which.
 	Doubts, inDoubt int
 	doubted         []paper.Unit
+	whys            map[string]int
 }
 
 // Emulated is what the emulators have in common.
@@ -74,7 +75,8 @@ func (p *Press) Submit(ctx context.Context, c *harness.Cluster, pages int) {
 	p.Documents, p.Jobs = append(p.Documents, d), append(p.Jobs, sent.Job)
 }
 
-// Settle waits until each job is completed or held, and the printer is at rest. It returns the jobs that are held.
+// Settle waits until each job is completed, held or behind a held one, and the printer is at rest. It returns the jobs that
+// are held.
 func (p *Press) Settle(ctx context.Context, c *harness.Cluster) (held []*api.Job) {
 	c.T.Helper()
 	for _, id := range p.Jobs {
@@ -87,6 +89,9 @@ func (p *Press) Settle(ctx context.Context, c *harness.Cluster) (held []*api.Job
 		case j.State != "completed":
 			c.T.Errorf("%s: job %d is %s (%s)", p.Name, id, j.State, j.Reason)
 		}
+		if j.Reserved != 0 {
+			break
+		}
 	}
 	harness.Until(ctx, c.T, p.Name+" is at rest", p.Rests)
 	return held
@@ -96,6 +101,7 @@ func (p *Press) Settle(ctx context.Context, c *harness.Cluster) (held []*api.Job
 // agrees.
 func (p *Press) Resolve(ctx context.Context, c *harness.Cluster, held []*api.Job) (agrees bool) {
 	c.T.Helper()
+	p.noteDoubts(held)
 	pages := p.Pages()
 	agrees = true
 	for _, j := range held {
@@ -113,7 +119,7 @@ func (p *Press) Resolve(ctx context.Context, c *harness.Cluster, held []*api.Job
 		p.inDoubt += int(lastDoubt(j) - j.Printed)
 		p.doubt(j)
 		printed := uint32(out)
-		if err := c.Call(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/resolve", j.ID), api.Resolve{Printed: &printed}, nil); err != nil {
+		if err := c.Call(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/resolve", j.ID), api.Resolve{Printed: &printed, Doubt: j.InDoubt.ID}, nil); err != nil {
 			c.T.Fatal(err)
 		}
 	}
@@ -165,7 +171,7 @@ func doubtful(j *api.Job, places [][]int) error {
 func (p *Press) Verdict(pages []emulator.Page) (t paper.Tally, wrong []string) {
 	pages = slices.DeleteFunc(pages, func(s emulator.Page) bool { return s.Torn })
 	t = paper.Count(pages, p.Documents...)
-	if t.Lost > 0 || t.Doubled > p.inDoubt || t.Mixed > p.Doubts {
+	if t.Lost > 0 || t.Doubled > p.inDoubt || t.Mixed > 0 {
 		wrong = append(wrong, fmt.Sprintf("%s: %v; %d jobs with %d units were in doubt", p.Name, t, p.Doubts, p.inDoubt))
 	}
 	for _, at := range paper.Unexplained(pages, p.Documents, p.doubted) {
