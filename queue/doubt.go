@@ -80,7 +80,7 @@ func (t *transition) identifyDoubts() {
 	for _, j := range t.order {
 		if j.inDoubt() && j.InDoubt.Id == 0 {
 			j.InDoubt.Id = j.attempt().Number
-			t.jobChanged(j)
+			t.touch(j) // not jobChanged: nothing has happened to the job
 		}
 	}
 }
