@@ -17,7 +17,7 @@ const maxTXT = 255
 func DNSSDName(p *node.PrinterStatus) string { return truncate(p.Name, 63) }
 
 // TXT returns the strings of a printer's DNS-SD TXT record, for clients that reach this server at host, which includes the
-// port, and have to sign in or not. The keys are those of the Bonjour Printing Specification 1.2.1, AirPrint and Mopria.
+// port, and have to sign in or not. The keys are those of the Bonjour Printing Specification 1.2.1 and AirPrint.
 func (h *Handler) TXT(p *node.PrinterStatus, host string, secure, signIn bool) []string {
 	var attrs goipp.Attributes
 	for _, g := range h.printerAttributes(base{host: host, secure: secure}, p) {
@@ -47,7 +47,7 @@ func (h *Handler) TXT(p *node.PrinterStatus, host string, secure, signIn bool) [
 		"priority=50", "UUID=" + strings.TrimPrefix(text("printer-uuid"), "urn:uuid:"), "URF=" + text("urf-supported"),
 		"Color=" + flag(text("color-supported") == "true"), "Duplex=" + flag(slices.Contains(values("sides-supported"), "two-sided-long-edge")),
 		"Copies=" + flag(find(attrs, "copies-supported") != nil), "air=" + air,
-		"mopria-certified=" + text("mopria-certified"), "kind=" + text("printer-kind"), "TLS=1.2",
+		"kind=" + text("printer-kind"), "TLS=1.2",
 	}
 	for i, s := range record {
 		record[i] = truncateList(s)

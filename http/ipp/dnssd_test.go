@@ -39,6 +39,9 @@ func TestTXT(t *testing.T) {
 			t.Errorf("%s is missing", key)
 		}
 	}
+	if keys["mopria-certified"] {
+		t.Error("the record claims a certificate that printq does not have")
+	}
 	// The path is the same with and without TLS.
 	for _, secure := range []bool{false, true} {
 		if record := h.TXT(p, "a-printq-8631.local:8631", secure, true); !slices.Contains(record, "rp=ipp/print/office.2") || !slices.Contains(record, "air=username,password") {

@@ -83,7 +83,6 @@ func (h *Handler) printerAttributes(b base, p *node.PrinterStatus) []attributeGr
 		[]goipp.Attribute{ // for the class drivers of Windows and Mopria
 			names("printer-firmware-name", "printq"), texts("printer-firmware-patches", ""),
 			texts("printer-firmware-string-version", h.options.Version), octetStrings("printer-firmware-version", truncate(h.options.Version, 64)),
-			texts("mopria-certified", "1.3"),
 		})
 	return []attributeGroup{
 		{"printer-description", description},
