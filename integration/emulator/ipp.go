@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/OpenPrinting/goipp"
 )
 
 // An IPP is an IPP/2.0 printer. NewIPP makes it, Start or Serve let it accept connections, and Close ends it.
@@ -24,6 +26,7 @@ type IPP struct {
 	lastID  int
 	count   int // the page counter, which survives a power failure
 	faults  []fault
+	tickets map[int]goipp.Attributes // by Page.Job
 	conns   map[net.Conn]bool
 
 	serving sync.WaitGroup
@@ -50,7 +53,7 @@ func NewIPP(o IPPOptions) *IPP {
 		o.OpenTime = 2 * time.Minute
 	}
 	p := &IPP{
-		options: o, uuid: newUUID(), started: time.Now(), conns: map[net.Conn]bool{},
+		options: o, uuid: newUUID(), started: time.Now(), conns: map[net.Conn]bool{}, tickets: map[int]goipp.Attributes{},
 	}
 	p.init(o.PageTime, o.Sums)
 	return p

@@ -47,6 +47,9 @@ func boolean(name string, value bool) goipp.Attribute {
 // jobState returns job-state. While the printer is stopped, a job that is being printed is stopped as well.
 func (p *IPP) jobState(j *ippJob) goipp.Attribute {
 	s := j.state
+	if s == held && p.options.EmptyState != 0 {
+		s = state(p.options.EmptyState)
+	}
 	if s == processing && p.stopped() && p.sheet == nil {
 		s = stopped
 	}
@@ -55,6 +58,9 @@ func (p *IPP) jobState(j *ippJob) goipp.Attribute {
 
 func (p *IPP) jobReasons(j *ippJob) goipp.Attribute {
 	reasons := j.reasons
+	if j.state == held && p.options.EmptyReason != "" {
+		reasons = []string{p.options.EmptyReason}
+	}
 	if j.state == processing && j.canceled {
 		reasons = append([]string{"processing-to-stop-point"}, reasons...)
 	}
@@ -74,11 +80,13 @@ func (p *IPP) jobAttributes(j *ippJob) goipp.Attributes {
 		uris("job-uri", p.jobURI(j)), integer("job-id", j.id), uris("job-printer-uri", p.uri()),
 		uris("job-uuid", j.uuid), names("job-name", j.name), names("job-originating-user-name", j.user),
 		p.jobState(j), p.jobReasons(j),
-		integer("job-k-octets", (j.octets+1023)/1024), integer("number-of-documents", j.documents),
 		p.at("time-at-creation", j.created), p.at("time-at-processing", j.processed), p.at("time-at-completed", j.finish),
 		integer("job-printer-up-time", p.upTime(time.Now())),
 		strs("document-format", goipp.TagMimeType, []string{j.format}),
 		integer("copies", j.copies), keywords("sides", sides),
+	}
+	if p.options.EmptyState == 0 {
+		out = append(out, integer("job-k-octets", (j.octets+1023)/1024), integer("number-of-documents", j.documents))
 	}
 	if !p.options.NoImpressions {
 		out.Add(integer("job-impressions-completed", j.impressions))

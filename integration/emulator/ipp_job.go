@@ -32,6 +32,7 @@ type ippJob struct {
 	id                         int
 	uuid, name, user, format   string
 	copies                     int
+	ticket                     goipp.Attributes
 	duplex                     bool
 	state                      state
 	reasons                    []string
@@ -48,7 +49,13 @@ func (p *IPP) accept(q *ippRequest) (j *ippJob, unsupported goipp.Attributes, st
 	j = &ippJob{
 		uuid: newUUID(), name: q.text("job-name"), user: q.text("requesting-user-name"),
 		copies: q.number(q.Job, "copies", 1), state: held, reasons: []string{"job-incoming", "job-data-insufficient"},
-		created: time.Now(),
+		created: time.Now(), ticket: q.Job,
+	}
+	if p.lists("printer-is-accepting-jobs", goipp.Boolean(false)) {
+		return nil, nil, goipp.StatusErrorBusy
+	}
+	if state(p.options.EmptyState) == processing {
+		j.processed = j.created
 	}
 	if j.name == "" {
 		j.name = "untitled"
@@ -65,10 +72,11 @@ func (p *IPP) accept(q *ippRequest) (j *ippJob, unsupported goipp.Attributes, st
 	}
 	if v := q.find(q.Job, "sides"); len(v) > 0 {
 		sides := v[0].V.String()
-		if !slices.Contains(sidesSupported, sides) {
+		if p.lists("sides-supported", goipp.String(sides)) {
+			j.duplex = strings.HasPrefix(sides, "two-sided-")
+		} else {
 			unsupported.Add(keywords("sides", sides))
 		}
-		j.duplex = strings.HasPrefix(sides, "two-sided-")
 	}
 	switch {
 	case len(unsupported) == 0:
@@ -82,7 +90,7 @@ func (p *IPP) accept(q *ippRequest) (j *ippJob, unsupported goipp.Attributes, st
 // format sets the format of a job, if the printer supports it.
 func (p *IPP) format(q *ippRequest, j *ippJob) goipp.Status {
 	format := p.formatOf(q)
-	if !slices.Contains(p.options.Formats, format) {
+	if q.text("document-format") != "" && !p.lists("document-format-supported", goipp.String(format)) {
 		return goipp.StatusErrorDocumentFormatNotSupported
 	}
 	if c := q.text("compression"); c != "" && c != "none" {
@@ -131,17 +139,26 @@ func (p *IPP) read(q *ippRequest, body io.Reader) {
 	}
 }
 
-// load adds the document of a request to a job, which can then be printed.
-func (p *IPP) load(j *ippJob, q *ippRequest) {
+// load adds the document of a request to a job, which can then be printed. It returns false if the printer cannot
+// read the document.
+func (p *IPP) load(j *ippJob, q *ippRequest) bool {
 	j.documents++
 	j.octets += q.octets
 	if q.broken != nil {
 		p.end(j, aborted, "submission-interrupted")
-		return
+		return true
+	}
+	if slices.Contains(p.options.Unreadable, j.format) {
+		p.end(j, aborted, "document-format-error")
+		return false
+	}
+	if j.format == "image/pwg-raster" || j.format == "image/urf" {
+		j.copies = 1 // whatever copies-supported says: real printers stream raster and keep none of it
 	}
 	j.pages = q.pages
 	j.state, j.reasons = pending, []string{"none"}
 	p.cond.Broadcast()
+	return true
 }
 
 // end ends a job. It forgets the oldest jobs that ended, if there are more than IPPOptions.History.
@@ -180,6 +197,13 @@ func (p *IPP) Jobs() []JobView {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.views()
+}
+
+// Ticket returns the Job Template attributes with which a page was requested.
+func (p *IPP) Ticket(page Page) goipp.Attributes {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.tickets[page.Job]
 }
 
 // WaitJobs waits until enough returns true for the jobs, and returns them. It also ends with ctx. enough must not use

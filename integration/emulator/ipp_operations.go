@@ -40,7 +40,9 @@ func (p *IPP) printDocument(q *ippRequest) *goipp.Message {
 	j, unsupported, status := p.accept(q)
 	if j != nil {
 		p.add(j)
-		p.load(j, q)
+		if !p.load(j, q) {
+			status = goipp.StatusErrorDocumentFormatError
+		}
 	}
 	return p.jobReply(q, status, j, unsupported)
 }
@@ -73,7 +75,9 @@ func (p *IPP) send(q *ippRequest) *goipp.Message {
 	if !last {
 		return q.answer(goipp.StatusErrorMultipleJobsNotSupported)
 	}
-	p.load(j, q)
+	if !p.load(j, q) {
+		return p.jobReply(q, goipp.StatusErrorDocumentFormatError, j, nil)
+	}
 	return p.jobReply(q, goipp.StatusOk, j, nil)
 }
 

@@ -1,6 +1,10 @@
 package emulator
 
-import "time"
+import (
+	"time"
+
+	"github.com/OpenPrinting/goipp"
+)
 
 // IPPOptions describe an IPP printer. The zero value prints at once, knows Create-Job, and reports each page.
 type IPPOptions struct {
@@ -28,4 +32,16 @@ type IPPOptions struct {
 	// OpenTime is the time for which a job waits for its document (multiple-operation-time-out). The default is two
 	// minutes.
 	OpenTime time.Duration
+
+	// Describe edits or replaces the printer attributes, for example with those of a real model. The printer obeys
+	// operations-supported, document-format-supported, sides-supported and printer-is-accepting-jobs. Describe must not
+	// use the printer.
+	Describe func(goipp.Attributes) goipp.Attributes
+	// EmptyState and EmptyReason are job-state and job-state-reasons of a job that waits for its document. Most real
+	// printers say 5 (processing) and none. With EmptyState set, jobs also lack number-of-documents and job-k-octets, as
+	// theirs do. The default is pending-held and job-incoming.
+	EmptyState  int
+	EmptyReason string
+	// Unreadable are supported formats in which the printer rejects every document with document-format-error.
+	Unreadable []string
 }

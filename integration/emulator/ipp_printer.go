@@ -1,6 +1,7 @@
 package emulator
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -73,7 +74,23 @@ func (p *IPP) printerAttributes() goipp.Attributes {
 		keywords("job-creation-attributes-supported", "copies", "sides", "document-format", "job-name"),
 	}
 	out = append(out, templateAttributes()...)
-	return append(out, integer("printer-impressions-completed", p.count), integer("printer-media-sheets-completed", p.sheets))
+	out = append(out, integer("printer-impressions-completed", p.count), integer("printer-media-sheets-completed", p.sheets))
+	if p.options.Describe != nil {
+		return p.options.Describe(out)
+	}
+	return out
+}
+
+// lists reports whether a printer attribute has a value.
+func (p *IPP) lists(name string, value goipp.Value) bool {
+	return slices.ContainsFunc(p.printerAttributes(), func(a goipp.Attribute) bool {
+		for _, v := range a.Values {
+			if a.Name == name && goipp.ValueEqual(v.V, value) {
+				return true
+			}
+		}
+		return false
+	})
 }
 
 // templateAttributes returns what a job can ask for (RFC 8011 §5.2), and what PWG 5100.12 §6.2 requires.

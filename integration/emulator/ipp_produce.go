@@ -31,6 +31,9 @@ func (p *IPP) next() (*ippJob, int) {
 
 // printJob prints the copies of a job, each with all its pages, and ends the job.
 func (p *IPP) printJob(j *ippJob, boot, ledgerID int) {
+	p.mu.Lock()
+	p.tickets[ledgerID] = j.ticket
+	p.mu.Unlock()
 	pages := j.pages
 	step := 1
 	if j.duplex {

@@ -111,7 +111,7 @@ func (p *IPP) operate(q *ippRequest) *goipp.Message {
 		return q.answer(status)
 	}
 	p.expire()
-	if p.options.NoCreateJob && (q.op == goipp.OpCreateJob || q.op == goipp.OpSendDocument) {
+	if !p.lists("operations-supported", goipp.Integer(q.op)) {
 		return q.answer(goipp.StatusErrorOperationNotSupported)
 	}
 	switch q.op {
