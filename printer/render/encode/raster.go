@@ -3,6 +3,9 @@ package encode
 import (
 	"bufio"
 	"encoding/binary"
+	"slices"
+	"strconv"
+	"strings"
 
 	"printq/printer/render/raster"
 )
@@ -20,16 +23,17 @@ func (l pwg) page(w *bufio.Writer, p *picture, back bool) {
 		p.turn(l.Setup)
 	}
 	h := raster.PWGHeader{
-		HWResolution: [2]uint32{uint32(l.DPI), uint32(l.DPI)},
-		NumCopies:    1,
-		PageSize:     [2]uint32{uint32(dots(l.Width, 72)), uint32(dots(l.Height, 72))},
-		Width:        uint32(p.width),
-		Height:       uint32(p.height),
-		BitsPerColor: 8,
-		BitsPerPixel: uint32(8 * p.depth),
-		BytesPerLine: uint32(p.width * p.depth),
-		ColorSpace:   raster.SGray,
-		NumColors:    uint32(p.depth),
+		HWResolution:  [2]uint32{uint32(l.DPI), uint32(l.DPI)},
+		MediaPosition: uint32(mediaPosition(l.Source)),
+		NumCopies:     1,
+		PageSize:      [2]uint32{uint32(dots(l.Width, 72)), uint32(dots(l.Height, 72))},
+		Width:         uint32(p.width),
+		Height:        uint32(p.height),
+		BitsPerColor:  8,
+		BitsPerPixel:  uint32(8 * p.depth),
+		BytesPerLine:  uint32(p.width * p.depth),
+		ColorSpace:    raster.SGray,
+		NumColors:     uint32(p.depth),
 
 		TotalPageCount:     uint32(l.Pages),
 		CrossFeedTransform: sign(p.mirrored),
@@ -48,9 +52,34 @@ func (l pwg) page(w *bufio.Writer, p *picture, back bool) {
 		h.Tumble = 1
 	}
 	copy(h.PwgRaster[:], "PwgRaster")
-	copy(h.PageSizeName[:], l.Media)
+	copy(h.PageSizeName[:63], l.Media) // a zero byte ends each text
+	copy(h.MediaType[:63], l.Type)
 	_ = binary.Write(w, binary.BigEndian, &h)
 	rasterLines(w, p)
+}
+
+// namedPositions are the first values of media-source in the order of MediaPosition (PWG 5102.4).
+var namedPositions = []string{
+	"auto", "main", "alternate", "large-capacity", "manual", "envelope", "disc", "photo", "hagaki", "main-roll",
+	"alternate-roll", "top", "middle", "bottom", "side", "left", "right", "center", "rear", "by-pass-tray",
+}
+
+// mediaPosition returns the number of a media-source, or 0 (auto) if it has none.
+func mediaPosition(source string) int {
+	kind, number, _ := strings.Cut(source, "-")
+	switch n, _ := strconv.Atoi(number); {
+	case kind == "tray" && 1 <= n && n <= 20:
+		return 19 + n
+	case kind == "roll" && 1 <= n && n <= 10:
+		return 39 + n
+	}
+	return max(0, slices.Index(namedPositions, source))
+}
+
+// appleTypes are the values of media-type in the order of their numbers in Apple raster.
+var appleTypes = []string{
+	"auto", "stationery", "transparency", "envelope", "cardstock", "labels", "stationery-letterhead", "disc",
+	"photographic-matte", "photographic-satin", "photographic-semi-gloss", "photographic-glossy", "photographic-high-gloss", "other",
 }
 
 func sign(turned bool) int32 {
@@ -99,13 +128,15 @@ func (l apple) page(w *bufio.Writer, p *picture, back bool) {
 		p.turn(l.Setup)
 	}
 	h := raster.AppleHeader{
-		BitsPerPixel: uint8(8 * p.depth),
-		ColorSpace:   raster.AppleSGray,
-		Duplex:       1,
-		Quality:      uint8(l.Quality),
-		Width:        uint32(p.width),
-		Height:       uint32(p.height),
-		Resolution:   uint32(l.DPI),
+		BitsPerPixel:  uint8(8 * p.depth),
+		ColorSpace:    raster.AppleSGray,
+		Duplex:        1,
+		Quality:       uint8(l.Quality),
+		MediaType:     uint8(max(0, slices.Index(appleTypes, l.Type))),
+		MediaPosition: uint8(mediaPosition(l.Source)),
+		Width:         uint32(p.width),
+		Height:        uint32(p.height),
+		Resolution:    uint32(l.DPI),
 	}
 	if l.Color {
 		h.ColorSpace = raster.AppleSRGB

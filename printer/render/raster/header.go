@@ -54,15 +54,17 @@ type PWGHeader struct {
 // An AppleHeader precedes each page of Apple raster, in big-endian order. Apple has not published the format: the fields
 // are those of CUPS and PAPPL.
 type AppleHeader struct {
-	BitsPerPixel uint8
-	ColorSpace   uint8
-	Duplex       uint8 // 1: one-sided; 2: two-sided, turned over the short edge; 3: over the long edge
-	Quality      uint8 // as in IPP
-	_            [8]uint8
-	Width        uint32 // in pixels
-	Height       uint32
-	Resolution   uint32 // in dots per inch
-	_            [2]uint32
+	BitsPerPixel  uint8
+	ColorSpace    uint8
+	Duplex        uint8 // 1: one-sided; 2: two-sided, turned over the short edge; 3: over the long edge
+	Quality       uint8 // as in IPP
+	MediaType     uint8
+	MediaPosition uint8 // as in PWG raster
+	_             [6]uint8
+	Width         uint32 // in pixels
+	Height        uint32
+	Resolution    uint32 // in dots per inch
+	_             [2]uint32
 }
 
 // The words that documents begin with. In Apple raster the number of pages follows, in four bytes.
