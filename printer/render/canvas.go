@@ -16,13 +16,32 @@ type canvas struct {
 	pix   []byte
 }
 
+// maxCanvas is the size of the largest canvas, in bytes: enough for A3 and Ledger in color at 600 dpi.
+const maxCanvas = 280 << 20
+
+// fits reports whether a picture takes no more than limit bytes.
+func fits(size image.Point, depth, limit int) bool {
+	return size.X > 0 && size.Y > 0 && size.Y <= limit/depth/size.X
+}
+
+// newCanvas returns a white canvas, which must be freed.
 func newCanvas(size image.Point, turns int, color bool) (*canvas, error) {
-	look := Look{Gray: !color}
-	if !look.allows(size) {
+	depth := Look{Gray: !color}.depth()
+	if !fits(size, depth, maxCanvas) {
 		return nil, failure.TooLarge
 	}
-	return &canvas{size, turns, look.depth(), bytes.Repeat([]byte{0xff}, size.X*size.Y*look.depth())}, nil
+	pix, err := allocatePixels(size.X * size.Y * depth)
+	if err != nil {
+		return nil, failure.TooLarge
+	}
+	white := bytes.Repeat([]byte{0xff}, 16<<10)
+	for rest := pix; len(rest) > 0; {
+		rest = rest[copy(rest, white):]
+	}
+	return &canvas{size, turns, depth, pix}, nil
 }
+
+func (c *canvas) free() { freePixels(c.pix) }
 
 // image returns the turned picture.
 func (c *canvas) image() image.Image {
@@ -37,11 +56,10 @@ func (c *canvas) image() image.Image {
 	return &image.RGBA{Pix: c.pix, Stride: 4 * size.X, Rect: bounds}
 }
 
-// put copies a picture to the middle of a place, and cuts it off at the edges of the area. It may change the picture.
-func (c *canvas) put(picture image.Image, place, area image.Rectangle) {
+// put copies a picture to a point, and cuts it off at the edges of the area. It may change the picture.
+func (c *canvas) put(picture image.Image, at image.Point, area image.Rectangle) {
 	pixels, stride := pixelsOf(picture)
 	size := picture.Bounds().Size()
-	at := place.Min.Add(place.Size().Sub(size).Div(2))
 	visible := image.Rectangle{at, at.Add(size)}.Intersect(area)
 	for y := visible.Min.Y; y < visible.Max.Y; y++ {
 		row := pixels[(y-at.Y)*stride+(visible.Min.X-at.X)*c.depth:][:visible.Dx()*c.depth]

@@ -18,6 +18,7 @@ type child struct {
 	command *exec.Cmd
 	started time.Time
 	pipe
+	compiled bool // it compiled PDFium when it started
 	said     message
 	end      sync.Once
 	document *Document   // the one that it has open
@@ -47,10 +48,12 @@ func start(life context.Context, command []string) (*child, error) {
 	c.pipe = newPipe(out, in)
 	late := time.AfterFunc(startTimeout, c.kill)
 	defer late.Stop()
-	if _, err := c.receiveAnswer(); err != nil {
+	ready, err := c.receiveAnswer()
+	if err != nil {
 		c.kill()
 		return nil, fmt.Errorf("start a renderer: %v: %s", c.command.ProcessState, c.said.String())
 	}
+	c.compiled = ready.Compiled
 	return c, nil
 }
 

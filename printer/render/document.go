@@ -44,7 +44,7 @@ type Look struct {
 	Gray bool `json:",omitempty"`
 }
 
-// allows reports whether a picture may have this size. Its limit is half of maxMemory, because the child holds it twice.
+// allows reports whether a picture may have this size. The parent has to hold it.
 func (l Look) allows(size image.Point) bool {
 	fits := func(n, limit int) bool { return n > 0 && n <= maxMemory && (limit == 0 || n <= limit) }
 	return fits(size.X, l.Fit.X) && fits(size.Y, l.Fit.Y) && size.X*size.Y*l.depth() <= maxMemory/2

@@ -22,10 +22,13 @@ type engine struct {
 type pages interface {
 	count() int
 	size(page int) (Size, error)
-	// draw returns an image.Gray or an image.RGBA. Its pixels may be used until free is called.
-	draw(page int, l Look) (picture image.Image, free func(), err error)
+	draw(page int, l Look, put sink) error
 	close()
 }
+
+// A sink takes the picture of a page in bands, so that only the canvas has to hold all of it. A band is an image.Gray or an
+// image.RGBA with the lines from top on. It is valid during the call, which may change it. size is that of the whole picture.
+type sink func(band image.Image, top int, size image.Point) error
 
 // open closes the open document and opens another. A text is laid out for the paper.
 func (e *engine) open(s *source, paper text.Paper) (err error) {

@@ -39,3 +39,11 @@ func (m memory) Reallocate(size uint64) []byte {
 }
 
 func (m memory) Free() { _ = syscall.Munmap(m) }
+
+// allocatePixels returns memory outside Go's heap. The heap keeps its address space, so a freed canvas would still count for
+// the limit.
+func allocatePixels(size int) ([]byte, error) {
+	return syscall.Mmap(-1, 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_PRIVATE|syscall.MAP_ANON|syscall.MAP_POPULATE)
+}
+
+func freePixels(pixels []byte) { _ = syscall.Munmap(pixels) }

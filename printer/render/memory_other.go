@@ -20,3 +20,7 @@ func (m memory) Reallocate(size uint64) []byte {
 }
 
 func (memory) Free() {}
+
+func allocatePixels(size int) ([]byte, error) { return make([]byte, size), nil }
+
+func freePixels([]byte) {}

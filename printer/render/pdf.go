@@ -70,31 +70,64 @@ func (d *pdf) page(n int) requests.Page {
 
 const drawFlags = enums.FPDF_RENDER_FLAG_PRINTING | enums.FPDF_RENDER_FLAG_ANNOT
 
-// draw returns a picture whose pixels are in PDFium's memory until free is called.
-func (d *pdf) draw(page int, l Look) (picture image.Image, free func(), err error) {
-	if l.Gray && !d.hasForm {
-		return d.drawGray(page, l)
+// maxBand is how much of a picture PDFium holds at a time, in bytes. Each band interprets the page again.
+const maxBand = 48 << 20
+
+func (d *pdf) draw(page int, l Look, put sink) error {
+	paper, err := d.size(page)
+	if err != nil {
+		return err
 	}
-	format := requests.RenderImageFormatRGBA
+	size := paper.pixels(l.scale(paper))
+	switch {
+	case !fits(size, l.depth(), maxMemory):
+		return failure.TooLarge
+	case l.Gray && !d.hasForm:
+		return d.drawGray(page, size, put)
+	}
+	q := requests.RenderPageInPixels{
+		Page: d.page(page), Width: l.Fit.X, Height: l.Fit.Y, ImageFormat: requests.RenderImageFormatRGBA, RenderFlags: drawFlags, RenderForm: true,
+	}
 	if l.Gray {
-		format = requests.RenderImageFormatGrayscale
+		q.ImageFormat = requests.RenderImageFormatGrayscale
+	}
+	if !fits(size, l.depth(), maxBand) {
+		return d.drawBands(q, paper, size, max(1, maxBand/l.depth()/size.X), put)
 	}
 	if l.DPI != 0 {
 		r, err := d.pdfium.RenderPageInDPI(&requests.RenderPageInDPI{
-			Page: d.page(page), DPI: l.DPI, ImageFormat: format, RenderFlags: drawFlags, RenderForm: true,
+			Page: q.Page, DPI: l.DPI, ImageFormat: q.ImageFormat, RenderFlags: drawFlags, RenderForm: true,
 		})
 		if err != nil {
-			return nil, nil, failure.TooLarge
+			return failure.TooLarge
 		}
-		return r.Result.RenderedImage, r.Cleanup, nil
+		defer r.Cleanup()
+		return put(r.Result.RenderedImage, 0, r.Result.RenderedImage.Bounds().Size())
 	}
-	r, err := d.pdfium.RenderPageInPixels(&requests.RenderPageInPixels{
-		Page: d.page(page), Width: l.Fit.X, Height: l.Fit.Y, ImageFormat: format, RenderFlags: drawFlags, RenderForm: true,
-	})
+	r, err := d.pdfium.RenderPageInPixels(&q)
 	if err != nil {
-		return nil, nil, failure.TooLarge
+		return failure.TooLarge
 	}
-	return r.Result.RenderedImage, r.Cleanup, nil
+	defer r.Cleanup()
+	return put(r.Result.RenderedImage, 0, r.Result.RenderedImage.Bounds().Size())
+}
+
+// drawBands draws a page in bands of that many lines.
+func (d *pdf) drawBands(q requests.RenderPageInPixels, paper Size, size image.Point, lines int, put sink) error {
+	line := paper.Width / float64(size.X) // in points
+	q.Width, q.Height = size.X, 0
+	for top := 0; top < size.Y; top += lines {
+		q.Crop = &requests.RenderPageCrop{Y: float64(top) * line, Width: paper.Width, Height: float64(min(lines, size.Y-top)) * line}
+		r, err := d.pdfium.RenderPageInPixels(&q)
+		if err != nil {
+			return failure.TooLarge
+		}
+		err = put(r.Result.RenderedImage, top, size)
+		if r.Cleanup(); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (d *pdf) close() { closePDF(d.pdfium, d.document) }

@@ -61,10 +61,9 @@ func (p photo) size(int) (Size, error) {
 // pixel is the size of a photo's pixel, in points: there are 300 in an inch. What files say about it has no meaning, as a rule.
 const pixel = 72.0 / 300
 
-func (p photo) draw(_ int, l Look) (image.Image, func(), error) {
+func (p photo) draw(_ int, l Look, put sink) error {
 	size, _ := p.size(1)
-	picture, err := scale(p.Image, p.held, size, l)
-	return picture, func() {}, err
+	return scale(p.Image, p.held, size, l, put)
 }
 
 func (photo) close() {}
@@ -73,23 +72,28 @@ func (photo) close() {}
 const stripHeight = 64
 
 // scale draws a picture upright on white paper, as a page of the given size.
-func scale(picture image.Image, held position, page Size, l Look) (image.Image, error) {
+func scale(picture image.Image, held position, page Size, l Look, put sink) error {
 	size := page.pixels(l.scale(page))
-	if !l.allows(size) {
-		return nil, failure.TooLarge
-	}
-	var scaled draw.Image = image.NewRGBA(image.Rectangle{Max: size})
-	if l.Gray {
-		scaled = image.NewGray(scaled.Bounds())
+	if !fits(size, l.depth(), maxMemory) {
+		return failure.TooLarge
 	}
 	upright := held.upright(picture.Bounds().Size(), size)
 	strip := image.NewRGBA(image.Rect(0, 0, size.X, stripHeight))
+	var band draw.Image = strip
+	if l.Gray {
+		band = image.NewGray(strip.Rect)
+	}
 	for top := 0; top < size.Y; top += stripHeight {
 		draw.Draw(strip, strip.Rect, image.White, image.Point{}, draw.Src)
 		place := upright
 		place[5] -= float64(top)
 		draw.BiLinear.Transform(strip, place, picture, picture.Bounds(), draw.Over, nil)
-		draw.Draw(scaled, strip.Rect.Add(image.Pt(0, top)), strip, image.Point{}, draw.Src)
+		if l.Gray {
+			draw.Draw(band, strip.Rect, strip, image.Point{}, draw.Src)
+		}
+		if err := put(band, top, size); err != nil {
+			return err
+		}
 	}
-	return scaled, nil
+	return nil
 }

@@ -53,6 +53,8 @@ type answer struct {
 	Need *section `json:",omitempty"`
 	Part int      `json:",omitempty"` // its length in bytes
 
+	Compiled bool `json:",omitempty"` // in the first answer: the child had to compile PDFium
+
 	Failure failure.Code `json:",omitempty"`
 	Pages   int          `json:",omitempty"`
 	Missing failure.NoFont

@@ -2,8 +2,8 @@ package render
 
 import (
 	"errors"
-	"image"
 	"io"
+	"runtime"
 
 	"printq/printer/document"
 	"printq/printer/render/failure"
@@ -40,6 +40,8 @@ func (d *rasterDocument) read(page int) (err error) {
 		}
 	}
 	for d.last < page {
+		d.page = raster.Page{}
+		runtime.GC() // the next page takes the memory of this one
 		next, err := d.reader.Next()
 		if err != nil {
 			d.reader = nil
@@ -66,13 +68,12 @@ func (d *rasterDocument) size(page int) (Size, error) {
 	return Size{float64(pixels.X) * 72 / float64(max(dpi.X, 1)), float64(pixels.Y) * 72 / float64(max(dpi.Y, 1))}, nil
 }
 
-func (d *rasterDocument) draw(page int, l Look) (image.Image, func(), error) {
+func (d *rasterDocument) draw(page int, l Look, put sink) error {
 	size, err := d.size(page)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
-	picture, err := scale(d.page.Picture, 0, size, l)
-	return picture, func() {}, err
+	return scale(d.page.Picture, 0, size, l, put)
 }
 
 func (d *rasterDocument) close() {}

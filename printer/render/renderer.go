@@ -63,9 +63,7 @@ func (r *Renderer) Close() {
 	for range cap(r.places) {
 		r.places <- struct{}{}
 	}
-	for c := r.takeIdle(nil); c != nil; c = r.takeIdle(nil) {
-		c.kill()
-	}
+	r.killIdle()
 	for range cap(r.places) {
 		<-r.places
 	}
@@ -89,7 +87,9 @@ const maxPages = 200
 func (r *Renderer) ask(ctx context.Context, d *Document, q request, w io.Writer) (answer, error) {
 	out := &output{Writer: w, limit: 2*d.size + maxMemory}
 	a, err := r.askOne(ctx, d, q, out)
-	if errors.Is(err, failure.Broken) && out.written == 0 {
+	if (errors.Is(err, failure.Broken) || errors.Is(err, failure.TooLarge)) && out.written == 0 {
+		// A child keeps the memory that earlier documents took, so only a new one can tell that a page is too large.
+		r.killIdle()
 		a, err = r.askOne(ctx, d, q, out)
 	}
 	if errors.Is(err, errCrashed) {
@@ -140,6 +140,10 @@ func (r *Renderer) take(ctx context.Context, d *Document) (*child, error) {
 	r.starting.Lock()
 	defer r.starting.Unlock()
 	c, err := start(r.life, r.options.Command) // even if the caller has given up: the next one profits from what is compiled
+	if err == nil && c.compiled {              // the heap that this took counts for its memory limit
+		c.kill()
+		c, err = start(r.life, r.options.Command)
+	}
 	if err != nil {
 		<-r.places
 		if r.life.Err() == nil {
@@ -161,6 +165,12 @@ func (r *Renderer) takeIdle(d *Document) *child {
 	r.idle = slices.Delete(r.idle, i, i+1)
 	c.rest.Stop()
 	return c
+}
+
+func (r *Renderer) killIdle() {
+	for c := r.takeIdle(nil); c != nil; c = r.takeIdle(nil) {
+		c.kill()
+	}
 }
 
 // put gives back the place of a child and, unless it has been killed (nil), the child.

@@ -132,14 +132,14 @@ func (d *scan) size(page int) (Size, error) {
 	return size, nil
 }
 
-func (d *scan) draw(page int, l Look) (image.Image, func(), error) {
+func (d *scan) draw(page int, l Look, put sink) error {
 	size, err := d.size(page)
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
 	picture, err := tiff.Decode(d.file(page))
 	if err != nil {
-		return nil, nil, scanFailure(err)
+		return scanFailure(err)
 	}
 	p := d.pages[page-1]
 	if gray, is := picture.(*image.Gray); is && p.fax && p.blackZero { // package tiff takes 0 for white then
@@ -147,8 +147,7 @@ func (d *scan) draw(page int, l Look) (image.Image, func(), error) {
 			gray.Pix[i] ^= 0xff
 		}
 	}
-	scaled, err := scale(picture, p.held, size, l)
-	return scaled, func() {}, err
+	return scale(picture, p.held, size, l, put)
 }
 
 func scanFailure(err error) error {

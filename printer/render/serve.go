@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"image"
 	"io"
+	"io/fs"
+	"os"
 	"runtime"
 	"runtime/debug"
 
@@ -28,6 +30,7 @@ func Serve(in io.Reader, out io.Writer, cache string) error {
 }
 
 func serve(p pipe, cache string) error {
+	before := cached(cache)
 	e, err := newEngine(cache)
 	if err != nil {
 		return err
@@ -39,7 +42,7 @@ func serve(p pipe, cache string) error {
 	if err := limitMemory(); err != nil {
 		return fmt.Errorf("limit the renderer's memory: %w", err)
 	}
-	if err := p.send(answer{}); err != nil {
+	if err := p.send(answer{Compiled: cached(cache) != before}); err != nil {
 		return err
 	}
 	for {
@@ -52,6 +55,12 @@ func serve(p pipe, cache string) error {
 		}
 		runtime.GC()
 	}
+}
+
+// cached returns the number of compiled programs in a cache.
+func cached(cache string) int {
+	files, _ := fs.Glob(os.DirFS(cache), "*/*") // the pattern is valid
+	return len(files)
 }
 
 // serve answers a request. Its error is that of the pipe.
@@ -95,17 +104,25 @@ func (e *engine) show(page int, l Look, w result) (paper Size, size image.Point,
 	if paper, err = e.pages.size(page); err != nil || l == (Look{}) {
 		return paper, size, err
 	}
-	picture, free, err := e.pages.draw(page, l)
+	var c *canvas
+	err = e.pages.draw(page, l, func(band image.Image, top int, size image.Point) (err error) {
+		if c == nil {
+			if !l.allows(size) {
+				return failure.TooLarge
+			}
+			if c, err = newCanvas(size, 0, !l.Gray); err != nil {
+				return err
+			}
+		}
+		c.put(band, image.Pt(0, top), image.Rectangle{Max: size})
+		return nil
+	})
+	if c != nil {
+		defer c.free()
+	}
 	if err != nil {
 		return paper, size, err
 	}
-	defer free()
-	bounds := image.Rectangle{Max: picture.Bounds().Size()}
-	c, err := newCanvas(bounds.Max, 0, !l.Gray)
-	if err != nil {
-		return paper, size, err
-	}
-	c.put(picture, bounds, bounds)
 	_, err = w.Write(c.pix)
 	return paper, c.size, err
 }

@@ -2,6 +2,7 @@ package render
 
 import (
 	"context"
+	"image"
 	"io"
 
 	"printq/printer/render/encode"
@@ -60,40 +61,40 @@ func (e *engine) print(s Sheet, w io.Writer) error {
 		return err
 	}
 	for i, pages := range s.sides() {
-		side, err := e.side(s, pages)
-		if err != nil {
-			return err
-		}
-		if err := encoder.Page(w, side.image(), i == 1); err != nil {
+		if err := e.side(s, pages, func(side image.Image) error { return encoder.Page(w, side, i == 1) }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// side draws one side of a sheet.
-func (e *engine) side(s Sheet, pages []int) (*canvas, error) {
+// side draws one side of a sheet and writes it.
+func (e *engine) side(s Sheet, pages []int, write func(image.Image) error) error {
 	sizes := make([]Size, len(pages))
 	for i, page := range pages {
 		var err error
 		if sizes[i], err = e.pages.size(page); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	l := s.arrange(sizes, e.hasPhoto())
 	c, err := newCanvas(l.size, l.turns, s.Color)
 	if err != nil {
-		return nil, err
+		return err
 	}
+	defer c.free()
 	for i, page := range pages {
-		picture, free, err := e.pages.draw(page, Look{Fit: l.places[i].Size(), Gray: !s.Color})
+		place := l.places[i]
+		err := e.pages.draw(page, Look{Fit: place.Size(), Gray: !s.Color}, func(band image.Image, top int, size image.Point) error {
+			at := place.Min.Add(place.Size().Sub(size).Div(2))
+			c.put(band, at.Add(image.Pt(0, top)), l.area.Intersect(image.Rectangle{at, at.Add(size)}))
+			return nil
+		})
 		if err != nil {
-			return nil, err
+			return err
 		}
-		c.put(picture, l.places[i], l.area)
-		free()
 	}
-	return c, nil
+	return write(c.image())
 }
 
 func (e *engine) hasPhoto() bool {

@@ -3,6 +3,7 @@ package render
 import (
 	"image"
 	"image/draw"
+	"runtime"
 	"runtime/debug"
 
 	"printq/printer/render/failure"
@@ -34,24 +35,29 @@ func (d textDocument) size(page int) (Size, error) {
 	return Size{width, height}, nil
 }
 
-func (d textDocument) draw(page int, l Look) (image.Image, func(), error) {
+func (d textDocument) draw(page int, l Look, put sink) error {
 	defer collectGarbage()()
 	paper, _ := d.size(page)
-	scale, depth := l.scale(paper), l.depth()
-	if !l.Gray {
-		depth++ // it is first drawn in gray
+	scale := l.scale(paper)
+	if !fits(paper.pixels(scale), 1, maxMemory/2) {
+		return failure.TooLarge
 	}
-	size := paper.pixels(scale)
-	if !l.allows(size) || size.X*size.Y*depth > maxMemory/2 {
-		return nil, nil, failure.TooLarge
+	if !l.Gray {
+		runtime.GC() // beside a canvas in color there is no room for the page before
 	}
 	gray := d.Draw(page, 72*scale)
+	size := gray.Rect.Size()
 	if l.Gray {
-		return gray, func() {}, nil
+		return put(gray, 0, size)
 	}
-	picture := image.NewRGBA(gray.Rect)
-	draw.Draw(picture, picture.Rect, gray, image.Point{}, draw.Src)
-	return picture, func() {}, nil
+	strip := image.NewRGBA(image.Rect(0, 0, size.X, stripHeight))
+	for top := 0; top < size.Y; top += stripHeight {
+		draw.Draw(strip, strip.Rect, gray, image.Pt(0, top), draw.Src)
+		if err := put(strip, top, size); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (textDocument) close() {}
