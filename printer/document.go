@@ -9,6 +9,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/internal/collate"
 	"printq/printer/render"
 	"printq/queue"
 )
@@ -86,7 +87,7 @@ func (r *documentReader) fill(ctx context.Context, d *Driver, op *Operation, u *
 	piece, err := r.makeUnit(ctx, d, op, (u.Copy-1)*w.Units+u.Page)
 	if err == nil && op.Drawing != nil {
 		var f *device.Frame
-		if f, err = frame(op.Drawing, w); err == nil {
+		if f, err = frame(op.Drawing, w, 1); err == nil {
 			piece = piece.Within(f, true, true)
 		}
 	}
@@ -141,6 +142,13 @@ func (r *documentReader) rest(ctx context.Context, d *Driver, op *Operation) (de
 	case whole:
 		size := r.document.Size()
 		return device.Piece{Size: size, Body: io.NewSectionReader(r.document, 0, size)}, copies, nil
+	case collate.IsRaster(w.Format):
+		j, number := device.Job{Format: w.Format, Options: w.Options, Units: w.Units, Pages: w.Pages}, w.Start
+		return device.Piece{Size: -1, Body: collate.Raster(ctx, j, w.Start, last, func(ctx context.Context) (device.Piece, error) {
+			number++
+			err := r.seek(w, (number-1)%w.Units+1)
+			return device.Piece{Body: r.span.Reader(r.document)}, err
+		})}, copies, nil
 	}
 	if !document.Joins(w.Format, w.Units) {
 		return device.Piece{}, 0, fmt.Errorf("%w: it makes no copies, and %s cannot be joined: submit the document once for each copy",

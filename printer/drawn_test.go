@@ -219,7 +219,7 @@ func TestUndrawable(t *testing.T) {
 func TestUnknownPaperSource(t *testing.T) {
 	d := coarse
 	d.Format, d.Source = document.PCL, "tray-9"
-	if _, err := frame(&d, &queue.Work{Units: 1}); documentFault(err) != failureOptions {
+	if _, err := frame(&d, &queue.Work{Units: 1}, 1); documentFault(err) != failureOptions {
 		t.Error(err)
 	}
 }

@@ -108,7 +108,7 @@ func (op *Operation) job() (device.Job, error) {
 	}
 	var err error
 	if op.Drawing != nil {
-		j.Frame, err = frame(op.Drawing, w)
+		j.Frame, err = frame(op.Drawing, w, op.To-op.From)
 	}
 	if op.makesUnits() {
 		j.Options, j.Bytes = deviceOptions(op), 0 // their size is not known
@@ -117,7 +117,7 @@ func (op *Operation) job() (device.Job, error) {
 		j.Sides, j.Pages = s.Sides, w.Units*s.Sides
 	}
 	if op.ExpandCopies { // one copy of a longer document
-		j.Units, j.Pages, j.Copies = w.Units*w.Copies, j.Pages*w.Copies, 1
+		j.Units, j.Pages, j.Copies, j.Expanded = w.Units*w.Copies, j.Pages*w.Copies, 1, true
 	}
 	return j, err
 }

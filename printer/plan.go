@@ -45,19 +45,6 @@ func (p *planner) mayCount(w *queue.Work) bool {
 	return false
 }
 
-// drawing returns how pages of a job are drawn for the device, or nil if the device reads the document itself.
-func (p *planner) drawing(w *queue.Work) *device.Drawing {
-	s, format := p.session.state, document.Canonical(w.Format)
-	// A text with a layout is always drawn, and so is a PDF whose pages the device cannot arrange.
-	readsItself := slices.Contains(s.Formats, format) && w.Layout == "" &&
-		(format != document.PDF || s.Drawing.Arranges || !changesPages(w.Options))
-	if s.Drawing.Format == "" || !draws(format) || readsItself {
-		return nil
-	}
-	d := s.Drawing.For(w.Options)
-	return &d
-}
-
 // accepted returns the formats that a device can print, as they are or drawn. None means that they are not known.
 func accepted(s device.State) []string {
 	if len(s.Formats) == 0 || s.Drawing.Format == "" {

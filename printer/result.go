@@ -54,7 +54,8 @@ func (c *Core) Result(now time.Time, r Result) {
 func (c *Core) failed(now time.Time, op *Operation, r Result) {
 	fault := documentFault(r.Err)
 	switch {
-	case op.Kind == SendWindow && (fault == "" || !untouched(r.Err)):
+	case op.Kind == SendWindow && errors.Is(r.Err, device.ErrRejected) && c.fallBack(op),
+		op.Kind == SendWindow && (fault == "" || !untouched(r.Err)):
 		c.interrupt(now, op, r)
 	case errors.Is(r.Err, device.ErrStale), errors.Is(r.Err, device.ErrRefused), errors.Is(r.Err, errClass):
 		c.breakSession(now, op)
@@ -78,7 +79,10 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 // documentFault returns the failure if the document is to blame for the error.
 func documentFault(err error) string {
 	var undrawn failure.Code
+	var option device.Unsupported
 	switch {
+	case errors.As(err, &option):
+		return string(option) + "-unsupported"
 	case errors.As(err, &undrawn) && undrawn != failure.Broken:
 		return string(undrawn)
 	case errors.As(err, new(failure.NoFont)):
@@ -159,6 +163,18 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 		if r.Outcome.End != device.Open {
 			c.session.ended = ended{op.Work.Attempt, r.Outcome}
 		}
+		if r.Outcome.Rejected {
+			c.documentRejected(op)
+		}
+	}
+}
+
+// documentRejected lets a job begin again with rendered pages, or fails it if that is not possible.
+func (c *Core) documentRejected(op *Operation) {
+	if c.fallBack(op) {
+		c.session.ended.End, c.session.failed = device.Untouched, failedAttempt{}
+	} else {
+		c.session.failed = failedAttempt{attempt: op.Work.Attempt, reason: failureFormat}
 	}
 }
 

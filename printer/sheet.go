@@ -12,6 +12,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/internal/collate"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/failure"
@@ -54,16 +55,22 @@ func deviceOptions(op *Operation) map[string]string {
 		for _, done := range []string{"number-up", "print-scaling", "orientation-requested", "presentation-direction-number-up"} {
 			delete(options, done)
 		}
-		if s := op.Work.Sheets; s == nil || s.Sides == 1 {
-			options["sides"] = "one-sided"
+		if collate.IsRaster(op.Drawing.Format) {
+			options["printer-resolution"] = fmt.Sprint(op.Drawing.DPI, "dpi")
 		}
+	}
+	if s := op.Work.Sheets; (op.Drawing != nil || op.ExpandCopies) && (s == nil || s.Sides == 1) {
+		options["sides"] = "one-sided"
 	}
 	return options
 }
 
-// frame returns what surrounds the drawn sheets of a job.
-func frame(d *device.Drawing, w *queue.Work) (*device.Frame, error) {
+// frame returns what surrounds the drawn sheets of a job. units says how many the device gets at once.
+func frame(d *device.Drawing, w *queue.Work, units int) (*device.Frame, error) {
 	s := setup(d, w)
+	if s.Format == document.URF { // it begins with the number of its pages
+		s.Pages = s.Pages / w.Units * units
+	}
 	if s.Height == 0 { // labels differ in size, but begin and end in the same way
 		s.Height = s.Width
 	}
@@ -178,7 +185,7 @@ func (r *documentReader) extractRest(ctx context.Context, d *Driver, op *Operati
 
 // drawRest returns the units from Start to last as one document, which is drawn while it is read.
 func (r *documentReader) drawRest(ctx context.Context, d *Driver, op *Operation, last int) (device.Piece, error) {
-	f, err := frame(op.Drawing, op.Work)
+	f, err := frame(op.Drawing, op.Work, last-op.Work.Start)
 	if err != nil {
 		return device.Piece{}, err
 	}
@@ -193,17 +200,6 @@ func (r *documentReader) drawRest(ctx context.Context, d *Driver, op *Operation,
 // rearranged reports whether a job selects pages, or puts several on a side.
 func rearranged(options map[string]string) bool {
 	return options["page-ranges"] != "" || options["number-up"] != "" && options["number-up"] != "1"
-}
-
-// changesPages reports whether options ask for pages of another size or place than those of the document. Monochrome is not among
-// them: PJL asks for it, and a drawn page would be less sharp.
-func changesPages(options map[string]string) bool {
-	for name, usual := range map[string]string{"number-up": "1", "print-scaling": "auto", "orientation-requested": ""} {
-		if value := options[name]; value != "" && value != usual {
-			return true
-		}
-	}
-	return false
 }
 
 // isASCII reports whether a document has only characters that every device knows.

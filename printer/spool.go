@@ -2,6 +2,7 @@ package printer
 
 import (
 	"printq/printer/device"
+	"printq/printer/internal/collate"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -27,6 +28,7 @@ func (p *planner) spool(w *queue.Work) {
 			p.stopOperation()
 		}
 		p.begin(p.remoteOperation(FollowJob, w))
+	case p.drain: // without an ID in the log, the next leader knows that no document was sent
 	case p.session.created.attempt == w.Attempt:
 		p.propose(remote, &queuepb.Command{Body: &queuepb.Command_Remote{Remote: &queuepb.Remote{
 			Device: p.drive.Device, Token: p.token(), Attempt: w.Attempt, Id: p.session.created.id,
@@ -46,7 +48,8 @@ func (p *planner) remoteOperation(kind Kind, w *queue.Work) *Operation {
 // mustExpandCopies reports whether the device makes fewer copies than are left.
 func (p *planner) mustExpandCopies(w *queue.Work) bool {
 	left := w.Copies - w.Start/w.Units
-	return w.Start%w.Units == 0 && left > 1 && left > p.session.state.Copies
+	raster := p.drawing(w) != nil || collate.IsRaster(w.Format)
+	return w.Start%w.Units == 0 && left > 1 && (raster || left > p.session.state.Copies)
 }
 
 func (p *planner) cancel(w *queue.Work) {

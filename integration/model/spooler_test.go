@@ -205,6 +205,9 @@ func (m *model) gives(r remote, move func(string, bool, func(*state, *remote))) 
 	if r.state != prints {
 		return
 	}
+	if r.out == r.work.Work.Start {
+		move("the document is rejected, and can be rendered instead", true, func(s *state, x *remote) { s.aborts--; x.state = untouched })
+	}
 	move("aborted", true, func(s *state, x *remote) { s.aborts--; x.state = aborted })
 	move("aborted, and it cannot say where", true, func(s *state, x *remote) { s.aborts--; x.state, x.unknown = aborted, true })
 	move("canceled there in the middle of a page", true, func(s *state, x *remote) {

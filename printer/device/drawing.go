@@ -22,6 +22,15 @@ type Drawing struct {
 	Arranges bool
 }
 
+// Choices are the values of job options that decide whether and how pages are rendered for a device.
+type Choices struct {
+	// Resolutions are those that a job may choose instead of Drawing.DPI.
+	Resolutions []int
+	// Arrangements are the options that the device carries out in documents that it reads itself, although Drawing.Arranges is
+	// not set: with one value, as in "number-up=2", or with all, as in "page-ranges".
+	Arrangements []string
+}
+
 // For returns the Drawing for a job with the given options.
 func (d Drawing) For(options map[string]string) Drawing {
 	if width, height, ok := MediaSize(options["media"]); ok {

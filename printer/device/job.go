@@ -12,6 +12,8 @@ type Job struct {
 	Options    map[string]string // IPP job template attributes by name (RFC 8011 §5.2)
 	// Units and Pages are per copy. Pages is 0 if not known.
 	Units, Copies, Pages int
+	// Expanded means that the driver makes the copies: the job is one copy of a document that holds them all.
+	Expanded bool
 	// Sides is how many printed sides each unit has, if it is a sheet, else 0.
 	Sides int
 	// Frame is set if units that follow each other are parts of one document.

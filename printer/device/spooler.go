@@ -11,7 +11,7 @@ type Spooler interface {
 	Device
 	// Create finds the job at the device by its Title or creates it there, and returns the device's ID for it. It
 	// prints nothing. The driver sends the document only after the log has the ID, so a job that was created in
-	// vain prints nothing.
+	// vain prints nothing. It calls Create only while the log has no ID, so a job that is found has no document.
 	Create(context.Context, Job) (id string, err error)
 	// Follow sends the document, unless the device has it, and waits until the job has ended there or Stop is
 	// closed. Any member may call it any number of times for one ID: the document prints once.
@@ -61,6 +61,8 @@ type Outcome struct {
 	// Out is how many units came out: exactly that many if Known is set, otherwise at least.
 	Out   int
 	Known bool
+	// Rejected means that the device could not read the document, and that nothing of it came out.
+	Rejected bool
 	// Detail is the device's explanation, if it gives one.
 	Detail string
 }

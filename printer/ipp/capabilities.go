@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/OpenPrinting/goipp"
@@ -25,8 +26,11 @@ var spoolerOperations = []goipp.Op{
 	goipp.OpCreateJob, goipp.OpSendDocument, goipp.OpGetJobAttributes, goipp.OpGetJobs, goipp.OpCancelJob,
 }
 
-// Open asks the printer for its capabilities. An IPP printer keeps no fence, so the token is not used.
-func (p *Printer) Open(ctx context.Context, _ device.Opening) (device.State, error) {
+// Open asks the printer for its capabilities. An IPP printer keeps no fence, so it is not told the token.
+func (p *Printer) Open(ctx context.Context, o device.Opening) (device.State, error) {
+	if o.Token.Term != p.term { // another leader may have sent the document since
+		p.term, p.delivery.created = o.Token.Term, false
+	}
 	p.capabilities = nil
 	defer p.closeConnections()
 	c, err := p.getCapabilities(ctx)
@@ -36,6 +40,7 @@ func (p *Printer) Open(ctx context.Context, _ device.Opening) (device.State, err
 	return device.State{
 		Class: p.class(c), Mark: device.Mark{Closed: true}, Identity: c.text("printer-uuid"), Copies: c.maxCopies(),
 		About: clip(p.describe(c), 1023), Formats: c.formats(), Drawing: c.drawing(), Capabilities: c.encoded,
+		Options: device.Choices{Resolutions: c.resolutions(), Arrangements: c.arrangements()},
 	}, nil
 }
 
@@ -44,7 +49,7 @@ func (p *Printer) getCapabilities(ctx context.Context) (*capabilities, error) {
 	if p.capabilities != nil {
 		return p.capabilities, nil
 	}
-	m, err := p.getPrinterAttributes(ctx, "printer-description", "job-template")
+	m, err := p.negotiate(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -54,6 +59,18 @@ func (p *Printer) getCapabilities(ctx context.Context) (*capabilities, error) {
 	}
 	p.capabilities = c
 	return c, nil
+}
+
+// negotiate asks for the capabilities in one version of IPP after another, and keeps the first that the printer accepts.
+// Old firmware calls a version that it does not know a bad request.
+func (p *Printer) negotiate(ctx context.Context) (m *goipp.Message, err error) {
+	for _, p.version = range []goipp.Version{goipp.MakeVersion(2, 0), goipp.MakeVersion(1, 1), goipp.MakeVersion(1, 0)} {
+		m, err = p.getPrinterAttributes(ctx, "printer-description", "job-template")
+		if s := statusOf(err); s != goipp.StatusErrorVersionNotSupported && s != goipp.StatusErrorBadRequest && !errors.Is(err, errBadRequest) {
+			break
+		}
+	}
+	return m, err
 }
 
 func (p *Printer) getPrinterAttributes(ctx context.Context, requested ...string) (*goipp.Message, error) {
@@ -125,7 +142,8 @@ func (c *capabilities) maxCopies() int {
 	return max(n, 1)
 }
 
-// check returns device.ErrFormat if the printer does not support the job's format or its number of copies.
+// check returns device.ErrFormat if the printer does not support the job's format or its number of copies, and
+// device.Unsupported if its sheets would not be those that the log has planned.
 func (c *capabilities) check(j device.Job) error {
 	formats := c.formats()
 	same := func(f string) bool { return strings.EqualFold(f, j.Format) }
@@ -134,6 +152,13 @@ func (c *capabilities) check(j device.Job) error {
 	}
 	if copies, _ := remaining(j); copies > c.maxCopies() {
 		return fmt.Errorf("%w in %d copies: the printer makes at most %d", device.ErrFormat, copies, c.maxCopies())
+	}
+	sides := j.Options["sides"]
+	if j.Sides == 2 && sides != "" && !c.has("sides-supported", sides) {
+		return device.Unsupported("sides")
+	}
+	if n, _ := strconv.Atoi(j.Options["number-up"]); j.Sides > 0 && n > 1 && !c.allows("number-up-supported", n) {
+		return device.Unsupported("number-up")
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ type client struct {
 	timeout   time.Duration // of a request without a document
 	http      *http.Client
 	requestID atomic.Uint32
-	version11 atomic.Bool // the printer refused IPP 2.0
+	version   *goipp.Version // Printer.version
 }
 
 // connect returns the client. It makes no connection yet.
@@ -56,7 +56,7 @@ func (p *Printer) connect() (*client, error) {
 		MaxConnsPerHost: 2, MaxIdleConns: 2, IdleConnTimeout: 10 * time.Second,
 		MaxResponseHeaderBytes: 64 << 10, DisableCompression: true,
 	}
-	p.client = &client{address: p.address, timeout: p.options.Request, http: &http.Client{
+	p.client = &client{address: p.address, version: &p.version, timeout: p.options.Request, http: &http.Client{
 		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
@@ -120,9 +120,6 @@ func (c *client) do(ctx context.Context, q request, d *documentBody) (*goipp.Mes
 	}
 	defer cancel()
 	m, err := c.post(limited, q, d)
-	if err == nil && goipp.Status(m.Code) == goipp.StatusErrorVersionNotSupported && d == nil && !c.version11.Swap(true) {
-		m, err = c.post(limited, q, d)
-	}
 	switch {
 	case err == nil:
 		return m, checkStatus(q.op, m)

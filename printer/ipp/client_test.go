@@ -98,16 +98,6 @@ func TestMalformedResponses(t *testing.T) {
 	}
 }
 
-func TestFallsBackToVersion11(t *testing.T) {
-	f := newFake(t).start()
-	f.fail(goipp.OpGetPrinterAttributes, fault{status: goipp.StatusErrorVersionNotSupported})
-	p := f.printer("")
-	opened(t, p)
-	if !p.client.version11.Load() {
-		t.Error("the printer's version was not remembered")
-	}
-}
-
 // The printer may answer before it has read the document, and never read it.
 func TestResponseBeforeDocumentIsRead(t *testing.T) {
 	f := newFake(t).start()

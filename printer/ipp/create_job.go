@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/OpenPrinting/goipp"
 
@@ -24,17 +25,39 @@ func (p *Printer) Create(ctx context.Context, j device.Job) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if id, err := c.findJob(ctx, j.Title()); err != nil {
+	if found, err := c.findJob(ctx, j); err != nil {
 		return "", err
-	} else if id != 0 {
-		return strconv.Itoa(id), nil
+	} else if found != nil {
+		// Its id is not in the log, so it has no document, whatever its state says. It is used, not canceled: if this leader has
+		// been replaced, it is the job of the next one.
+		p.delivery = delivery{id: strconv.Itoa(found.id), title: j.Title(), created: !found.state.ended() && !found.hasDocument()}
+		return p.delivery.id, nil
+	}
+	if err := p.checkReady(ctx); err != nil { // only now: a printer may be busy with the job that was looked for
+		return "", err
 	}
 	id, err := c.createJob(ctx, capabilities, j)
 	if err != nil {
 		return "", err
 	}
 	p.delivery = delivery{id: strconv.Itoa(id), title: j.Title(), created: true}
-	return p.delivery.id, c.checkName(ctx, id, j.Title())
+	return p.delivery.id, c.checkName(ctx, id, jobName(j))
+}
+
+// expanded ends the name of a job whose document holds all copies. The number of copies is fixed when a job is created, so a
+// leader that would send the other kind of document must be able to tell.
+const expanded = "+"
+
+func jobName(j device.Job) string {
+	if j.Expanded {
+		return j.Title() + expanded
+	}
+	return j.Title()
+}
+
+// belongsTo reports whether the printer's job was created for the attempt.
+func (s *jobStatus) belongsTo(j device.Job) bool {
+	return strings.TrimSuffix(s.name, expanded) == j.Title()
 }
 
 // remaining returns how many copies are left to print of a document, and how many units that document has. An attempt
@@ -49,35 +72,35 @@ func remaining(j device.Job) (copies, units int) {
 	return 1, j.Total() - j.Start
 }
 
-// findJob returns the id of the job with that name, or 0. It ignores jobs that ended without a document: they were
+// findJob returns the job of an attempt, or nil. It ignores jobs that ended without a document: they were
 // created and never used.
-func (c *client) findJob(ctx context.Context, title string) (int, error) {
+func (c *client) findJob(ctx context.Context, j device.Job) (*jobStatus, error) {
 	open, err := c.getJobs(ctx, "not-completed", 1000)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	for _, s := range open {
-		if s.name == title {
-			return s.id, nil
+		if s.belongsTo(j) {
+			return s, nil
 		}
 	}
 	// A printer may refuse to list ended jobs. Then none of them is ours: a job is not used before its id is in the
 	// log.
 	ended, err := c.getJobs(ctx, "completed", 200)
 	if err != nil && statusOf(err) == 0 {
-		return 0, err
+		return nil, err
 	}
 	for _, s := range ended {
-		if s.name == title && (s.state == completed || s.mayHavePrinted()) {
-			return s.id, nil
+		if s.belongsTo(j) && (s.state == completed || s.hasDocument()) {
+			return s, nil
 		}
 	}
-	return 0, nil
+	return nil, nil
 }
 
 func (c *client) createJob(ctx context.Context, capabilities *capabilities, j device.Job) (int, error) {
 	m, err := c.do(ctx, request{op: goipp.OpCreateJob, once: true, operation: goipp.Attributes{
-		requestingUser(), name("job-name", j.Title()), boolean("ipp-attribute-fidelity", false),
+		requestingUser(), name("job-name", jobName(j)), boolean("ipp-attribute-fidelity", false),
 	}, job: capabilities.jobTemplate(j)}, nil)
 	if err != nil {
 		return 0, err

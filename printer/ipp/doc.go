@@ -8,16 +8,17 @@
 //
 // # What the package promises
 //
-//  1. Create-Job prints nothing. The job's name is [device.Job.Title], by which it is found again if the response was
-//     lost. A job is touched only if both its id and its name match, because a printer may reuse ids after a reboot.
-//  2. A document is sent only to a job that has none: a job that this process created and has not used, or one that the
+//  1. Create-Job prints nothing. The job's name begins with [device.Job.Title], by which it is found again if the
+//     response was lost.
+//     A job is touched only if both its id and its name match, because a printer may reuse ids after a reboot.
+//  2. A document is sent only to a job that has none: a job that Create returned in this term, or one that the
 //     printer reports as empty. It is sent with last-document=true, so the printer refuses a second one.
 //  3. A job whose document broke off is canceled, and is never reported as known to be complete.
 //  4. [device.Untouched] is reported only if no document was ever sent, or if the printer never processed the job.
 //  5. [device.Completed] is known to be complete only if the printer says so, something confirms it, and nothing
 //     contradicts it. It is confirmed if the printer acknowledged the whole document (to this process, or to another
 //     that recorded it in the log: device.RemoteJob.Delivered), or if job-impressions-completed is at least the number
-//     of pages. Too few impressions or octets, a second document and job-completed-with-errors contradict it, and so do
+//     of sides in all copies. Too few impressions or octets, a second document and an error contradict it, and so do
 //     no impressions at all from a printer that counts those of other jobs. A complete job-k-octets does not confirm
 //     it, because the last, partial KiB could be missing.
 //  6. The progress of a job that ended early is known if its units are pages, one copy was left to print, and the

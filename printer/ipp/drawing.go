@@ -1,6 +1,7 @@
 package ipp
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,60 +11,108 @@ import (
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/render/encode"
+	"printq/queue"
 )
 
-// drawing returns how the printer gets the pages of documents that it does not know: as PWG raster (PWG 5102.4), or as Apple
-// raster. It is empty if the printer supports neither in gray or color of 8 bits.
-func (c *capabilities) drawing() device.Drawing {
-	var d device.Drawing
-	gray := false
-	formats := c.texts("document-format-supported")
-	switch {
-	case slices.Contains(formats, document.PWG):
-		d.Setup, gray = c.pwg()
-	case slices.Contains(formats, document.URF):
-		d.Setup, gray = c.apple()
+// A language is a raster format with what the printer supports in it.
+type language struct {
+	format, back string
+	gray, color  bool // of 8 bits
+	resolutions  []int
+}
+
+// language returns the first raster format that printq can write for the printer: PWG raster (PWG 5102.4), or Apple raster.
+// Some printers list a format without the attributes that describe it. The result is empty if none is usable.
+func (c *capabilities) language() language {
+	for _, l := range []language{c.pwg(), c.apple()} {
+		l.resolutions = slices.DeleteFunc(l.resolutions, func(dpi int) bool { return dpi < 1 })
+		if c.has("document-format-supported", l.format) && (l.gray || l.color) && len(l.resolutions) > 0 {
+			return l
+		}
 	}
-	if d.DPI == 0 || !d.Color && !gray {
+	return language{}
+}
+
+// drawing returns how the printer gets the pages of documents that it does not know. It is empty without a language.
+func (c *capabilities) drawing() device.Drawing {
+	l := c.language()
+	if l.format == "" {
 		return device.Drawing{}
 	}
-	d.ColorOnly, d.Arranges = !gray, true
+	d := device.Drawing{Setup: encode.Setup{Format: l.format, Color: l.color}, ColorOnly: !l.gray}
+	if len(c.values("sides-supported")) > 1 { // printers without a duplex unit name a transform, too
+		d.Back = l.back
+	}
+	for _, dpi := range l.resolutions {
+		d.DPI = better(d.DPI, dpi)
+	}
 	d.Media, d.Width, d.Height, d.Margin = c.defaultMedia()
 	return d
 }
 
-func (c *capabilities) pwg() (s encode.Setup, gray bool) {
-	s = encode.Setup{Format: document.PWG, Back: c.text("pwg-raster-document-sheet-back")}
-	types := c.texts("pwg-raster-document-type-supported")
-	s.Color, gray = slices.Contains(types, "srgb_8"), slices.Contains(types, "sgray_8")
-	for _, v := range c.values("pwg-raster-document-resolution-supported") {
-		if r, ok := v.V.(goipp.Resolution); ok && r.Units == goipp.UnitsDpi && r.Xres == r.Yres {
-			s.DPI = better(s.DPI, r.Xres)
-		}
-	}
-	return s, gray
+// maxDPI is the highest resolution that a job can choose. Above it, large color sheets exceed the renderer's memory.
+const maxDPI = 600
+
+// resolutions returns device.Choices.Resolutions.
+func (c *capabilities) resolutions() []int {
+	return slices.DeleteFunc(c.language().resolutions, func(dpi int) bool { return dpi > maxDPI })
 }
 
-// apple reads urf-supported, whose keywords Apple has not documented. These are as in CUPS.
-func (c *capabilities) apple() (s encode.Setup, gray bool) {
-	s.Format = document.URF
+// arrangements returns device.Choices.Arrangements.
+func (c *capabilities) arrangements() (options []string) {
+	for n := 2; n <= queue.MaxNumberUp; n++ {
+		if c.allows("number-up-supported", n) {
+			options = append(options, "number-up="+strconv.Itoa(n))
+		}
+	}
+	for _, name := range []string{"print-scaling", "orientation-requested"} {
+		for _, v := range c.values(name + "-supported") {
+			options = append(options, name+"="+strings.ToLower(v.V.String()))
+		}
+	}
+	if ranges, _ := c.boolean("page-ranges-supported"); ranges {
+		options = append(options, "page-ranges")
+	}
+	return options
+}
+
+const sheetBack = "pwg-raster-document-sheet-back"
+
+func (c *capabilities) pwg() language {
+	const types = "pwg-raster-document-type-supported"
+	l := language{format: document.PWG, gray: c.has(types, "sgray_8"), color: c.has(types, "srgb_8")}
+	// Brother adds a suffix to the attribute's name. The duplex unit is the same in both languages.
+	l.back = strings.ToLower(cmp.Or(c.text(sheetBack), c.text(sheetBack+"-supported"), c.apple().back))
+	for _, v := range c.values("pwg-raster-document-resolution-supported") {
+		if r, ok := v.V.(goipp.Resolution); ok && r.Units == goipp.UnitsDpi && r.Xres == r.Yres {
+			l.resolutions = append(l.resolutions, r.Xres)
+		}
+	}
+	return l
+}
+
+// apple reads urf-supported, whose keywords Apple has not documented. These are as in CUPS. Each may list several numbers,
+// as in W8-16.
+func (c *capabilities) apple() language {
+	l := language{format: document.URF}
 	for _, keyword := range c.texts("urf-supported") {
-		switch {
-		case keyword == "SRGB24":
-			s.Color = true
-		case keyword == "W8":
-			gray = true
-		case keyword == "DM1", keyword == "DM2", keyword == "DM3", keyword == "DM4":
-			s.Back = []string{"normal", "flipped", "rotated", "manual-tumble"}[keyword[2]-'1']
-		case strings.HasPrefix(keyword, "RS"):
-			for resolution := range strings.SplitSeq(keyword[2:], "-") {
-				if n, err := strconv.Atoi(resolution); err == nil {
-					s.DPI = better(s.DPI, n)
-				}
+		kind := strings.TrimRight(keyword, "0123456789-")
+		for number := range strings.SplitSeq(keyword[len(kind):], "-") {
+			n, err := strconv.Atoi(number)
+			switch kind := strings.ToUpper(kind); {
+			case err != nil:
+			case kind == "SRGB" && n == 24:
+				l.color = true
+			case kind == "W" && n == 8:
+				l.gray = true
+			case kind == "DM" && 1 <= n && n <= 4:
+				l.back = []string{"normal", "flipped", "rotated", "manual-tumble"}[n-1]
+			case kind == "RS":
+				l.resolutions = append(l.resolutions, n)
 			}
 		}
 	}
-	return s, gray
+	return l
 }
 
 // better returns the better one of two resolutions: 300 dpi or a little more. Others take more time or look coarse.

@@ -33,7 +33,9 @@ func (e *StatusError) Is(target error) bool {
 		goipp.StatusErrorDevice, goipp.StatusErrorTooManyJobs, goipp.StatusErrorPrinterIsDeactivated:
 		return target == device.ErrUnreachable
 	case goipp.StatusErrorDocumentFormatNotSupported, goipp.StatusErrorDocumentFormatError,
-		goipp.StatusErrorDocumentUnprintable, goipp.StatusErrorRequestEntity:
+		goipp.StatusErrorDocumentUnprintable:
+		return target == device.ErrFormat || target == device.ErrRejected
+	case goipp.StatusErrorRequestEntity:
 		return target == device.ErrFormat
 	}
 	return false
@@ -60,6 +62,8 @@ func checkStatus(op goipp.Op, m *goipp.Message) error {
 	return &StatusError{op, goipp.Status(m.Code), clip(group(m.Operation).text("status-message"), 255)}
 }
 
+var errBadRequest = errors.New("HTTP 400 Bad Request")
+
 // httpError explains an HTTP response that is not 200 OK and so carries no IPP.
 func httpError(r *http.Response) error {
 	switch r.StatusCode {
@@ -69,6 +73,8 @@ func httpError(r *http.Response) error {
 		return fmt.Errorf("HTTP %s: the printer requires another user and password: write ipp://USER@HOST/…, and the password into the file of printq serve --device-secrets", r.Status)
 	case http.StatusUpgradeRequired:
 		return fmt.Errorf("HTTP %s: the printer requires TLS: write ipps://", r.Status)
+	case http.StatusBadRequest:
+		return fmt.Errorf("%w: is this a printer? Most printers have the path /ipp/print", errBadRequest)
 	case http.StatusNotFound:
 		return fmt.Errorf("HTTP %s: there is no printer at this path: most printers have /ipp/print", r.Status)
 	}

@@ -57,6 +57,8 @@ type fake struct {
 	seen   map[goipp.Op]int
 	paper  []string // pages that came out
 
+	version goipp.Version // of the last request
+
 	ops     []goipp.Op
 	formats []string
 	copies  int // copies-supported
@@ -121,6 +123,7 @@ func (f *fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	op := goipp.Op(m.Code)
 	f.mu.Lock()
 	f.seen[op]++
+	f.version = m.Version
 	var now fault
 	if queued := f.faults[op]; len(queued) > 0 {
 		now, f.faults[op] = queued[0], queued[1:]

@@ -1,7 +1,6 @@
 package ipp
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -86,8 +85,13 @@ func (p *Printer) Follow(ctx context.Context, s device.RemoteJob) (device.Outcom
 		if err != nil {
 			return device.Outcome{}, err
 		}
+		if now != nil && (now.gone || now.state.ended()) { // the outcome depends on the response to the document
+			if err := m.unreadable(ctx); err != nil {
+				return device.Outcome{}, err
+			}
+		}
 		if o, err := m.advance(ctx, now); err != nil || o.End != device.Open {
-			return o, cmp.Or(err, m.unreadable(ctx))
+			return o, err
 		}
 		if m.sleep(ctx, s.Stop) {
 			m.awaitTransfer(ctx)
@@ -118,7 +122,7 @@ func (m *monitor) poll(ctx context.Context) (*jobStatus, error) {
 		return nil, nil
 	}
 	m.notFound = 0
-	now.gone = now.name != m.remote.Job.Title()
+	now.gone = !now.belongsTo(m.remote.Job)
 	return now, m.update(ctx, now)
 }
 
@@ -142,12 +146,15 @@ func (m *monitor) update(ctx context.Context, now *jobStatus) error {
 	return nil
 }
 
+const forgotten = "it was restarted, or keeps no history of jobs; if this happens to every job, turn on its job history " +
+	"or add ?class=blind to its URI"
+
 // advance does the next step for the job, if there is one. now is nil if the job's status is not known.
 func (m *monitor) advance(ctx context.Context, now *jobStatus) (device.Outcome, error) {
 	switch {
 	case now == nil:
 	case now.gone:
-		return device.Outcome{End: device.Gone, Out: m.out, Detail: "the printer has no job with this name and id"}, nil
+		return device.Outcome{End: device.Gone, Out: m.out, Detail: forgotten}, nil
 	case now.state.ended():
 		return m.outcome(ctx, now, false), nil
 	case m.transfer != nil:
@@ -159,7 +166,7 @@ func (m *monitor) advance(ctx context.Context, now *jobStatus) (device.Outcome, 
 			// The printer forgot its jobs, and then a delayed request created this one again.
 			return device.Outcome{End: device.Gone, Out: m.out, Detail: "the printer no longer has the document"}, nil
 		}
-	case m.delivery.broken:
+	case m.delivery.broken, m.needsDocument(now) && m.otherKind():
 		return m.cancelAndWait(ctx)
 	case m.needsDocument(now):
 		return device.Outcome{}, m.sendDocument(ctx)
@@ -172,8 +179,11 @@ func (m *monitor) advance(ctx context.Context, now *jobStatus) (device.Outcome, 
 
 // needsDocument reports whether it is certain that the job has no document and that nobody is sending one.
 func (m *monitor) needsDocument(now *jobStatus) bool {
-	return !m.delivery.unclear && !m.closed && (m.delivery.created || now.isEmpty())
+	return !m.delivery.unclear && !m.closed && !now.hasOutput() && (m.delivery.created || now.isEmpty())
 }
+
+// otherKind reports whether the job's creator and this leader disagree on who makes the copies.
+func (m *monitor) otherKind() bool { return m.last.name != jobName(m.remote.Job) }
 
 // stalled reports whether there was no progress for d, although the printer reports no reason for it.
 func (m *monitor) stalled(d time.Duration) bool { return m.waiting == "" && time.Since(m.changed) >= d }

@@ -1,6 +1,7 @@
 package ipp
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/OpenPrinting/goipp"
@@ -68,6 +69,26 @@ func (g group) text(name string) string {
 		return texts[0]
 	}
 	return ""
+}
+
+// has reports whether an attribute has a value. Case is ignored, because some printers capitalize keywords.
+func (g group) has(name, value string) bool {
+	for _, v := range g.values(name) {
+		if strings.EqualFold(v.V.String(), value) {
+			return true
+		}
+	}
+	return false
+}
+
+// allows reports whether n is among the integers and ranges of an attribute.
+func (g group) allows(name string, n int) bool {
+	for _, v := range g.values(name) {
+		if r, ok := v.V.(goipp.Range); ok && r.Lower <= n && n <= r.Upper {
+			return true
+		}
+	}
+	return g.has(name, strconv.Itoa(n))
 }
 
 // isNoValue reports whether the attribute has the out-of-band value no-value (RFC 8011 §5.1.1).

@@ -10,34 +10,29 @@ import (
 	"printq/printer/document"
 )
 
-// job-impressions-completed counts printed sides of sheets. Printers differ in how they count copies and the blank
+// job-impressions-completed counts printed sides of sheets, in all copies. Printers differ in how they count the blank
 // backs of two-sided sheets, and some count sheets. So impressions are compared with pages only where the two can be
 // relied on to agree.
 
-// minImpressions returns the least number of impressions that the complete job has, or 0 if that is not certain.
-func (m *monitor) minImpressions() int {
+// impressions returns the least number of impressions that the complete job has, and the number that proves it complete. Both
+// are 0 if they are not certain.
+func (m *monitor) impressions() (least, proof int) {
 	j := m.remote.Job
-	if j.Sides > 0 && m.impressionsArePages() {
-		_, sheets := remaining(j)
-		return sheets
+	copies, units := remaining(j)
+	pages, format := units*j.PagesPerUnit(), document.Canonical(j.Format)
+	switch {
+	case !m.impressionsArePages():
+		return 0, 0
+	case j.Sides == 2 && format == document.PDF: // the last back may be missing, and a part of a PDF prints nothing
+		return copies * units, copies * (pages - 1)
+	case j.Sides > 0:
+		return copies * units, copies * pages
+	case format != document.PDF && !strings.HasPrefix(format, "image/"):
+		return 0, 0
+	case m.twoSided():
+		return copies * ((pages + 1) / 2), copies * pages
 	}
-	n := j.Pages
-	switch document.Canonical(j.Format) {
-	case document.PWG:
-		if j.Start%max(j.Units, 1) != 0 {
-			n = j.Total() - j.Start
-		}
-	case document.PDF, document.URF:
-	default:
-		return 0
-	}
-	if n < 1 || !m.impressionsArePages() {
-		return 0
-	}
-	if m.twoSided() {
-		n = (n + 1) / 2
-	}
-	return n
+	return copies * pages, copies * pages
 }
 
 // impressionsArePages reports whether no option puts several pages on a side, omits pages or adds some.
@@ -61,7 +56,8 @@ func (m *monitor) twoSided() bool {
 func (m *monitor) unitsAreImpressions() bool {
 	j := m.remote.Job
 	copies, _ := remaining(j)
-	return copies == 1 && j.Units == j.Pages && m.minImpressions() > 0 && !m.twoSided()
+	least, _ := m.impressions()
+	return copies == 1 && j.Units == j.Pages && least > 0 && !m.twoSided() && !m.otherKind()
 }
 
 // countsImpressions reports whether the printer counts impressions at all, as its other jobs show.

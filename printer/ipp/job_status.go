@@ -91,7 +91,7 @@ func (c *client) getJobs(ctx context.Context, which string, limit int) ([]*jobSt
 
 // mayHavePrinted reports whether some of the job could have come out.
 func (s *jobStatus) mayHavePrinted() bool {
-	return s.impressions > 0 || s.sheets > 0 || s.processed || s.state == processing || s.state == stopped
+	return s.hasOutput() || s.processed || s.state == processing || s.state == stopped
 }
 
 // awaitsData reports whether the printer waits for a document, or for the rest of one.
@@ -99,10 +99,26 @@ func (s *jobStatus) awaitsData() bool {
 	return slices.Contains(s.reasons, "job-incoming") || slices.Contains(s.reasons, "job-data-insufficient")
 }
 
+// hasOutput reports whether the printer has counted a page of the job.
+func (s *jobStatus) hasOutput() bool { return s.impressions > 0 || s.sheets > 0 }
+
+// hasDocument reports whether the printer says that it has received something for the job.
+func (s *jobStatus) hasDocument() bool { return s.documents > 0 || s.kOctets > 0 || s.hasOutput() }
+
+// hasReason reports whether the job has one of the reasons. Some printers leave out the prefix job-.
+func (s *jobStatus) hasReason(reasons ...string) bool {
+	return slices.ContainsFunc(s.reasons, func(r string) bool { return slices.Contains(reasons, r) || slices.Contains(reasons, "job-"+r) })
+}
+
+// unreadable reports whether the printer could not interpret the document.
+func (s *jobStatus) unreadable() bool {
+	return s.hasReason("document-format-error", "document-unprintable-error", "unsupported-document-format")
+}
+
 // isEmpty reports whether the printer says that the job has no document.
 func (s *jobStatus) isEmpty() bool {
 	switch {
-	case s.state.ended(), s.documents > 0, s.kOctets > 0, s.impressions > 0, s.sheets > 0:
+	case s.state.ended(), s.hasDocument():
 		return false
 	case s.documents == 0:
 		return true

@@ -2,7 +2,6 @@ package ipp
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -32,7 +31,7 @@ func (c *capabilities) jobTemplate(j device.Job) goipp.Attributes {
 	var t goipp.Attributes
 	if copies, _ := remaining(j); copies > 1 {
 		t.Add(integer("copies", copies))
-		if collated := "separate-documents-collated-copies"; slices.Contains(c.texts("multiple-document-handling-supported"), collated) {
+		if collated := "separate-documents-collated-copies"; c.has("multiple-document-handling-supported", collated) {
 			t.Add(keywords("multiple-document-handling", collated))
 		}
 	}
@@ -42,7 +41,9 @@ func (c *capabilities) jobTemplate(j device.Job) goipp.Attributes {
 			if !given || len(c.values(name+"-supported")) == 0 {
 				continue
 			}
-			if option := encodeOption(name, s.tag, value); len(option.Values) > 0 {
+			option := encodeOption(name, s.tag, value)
+			// The resolution of a raster need not be one of the print engine.
+			if len(option.Values) > 0 && (s.tag != goipp.TagResolution || c.has(name+"-supported", option.Values[0].V.String())) {
 				t.Add(option)
 			}
 		}

@@ -1,8 +1,6 @@
 package ipp
 
 import (
-	"slices"
-
 	"github.com/OpenPrinting/goipp"
 
 	"printq/printer/device"
@@ -11,10 +9,9 @@ import (
 // media returns the media or media-col attribute for a job; a request must not have both. The source and type of the
 // media can only be members of media-col (PWG 5100.7 §6.3), and then the size has to be one, too.
 func (c *capabilities) media(options map[string]string) goipp.Attributes {
-	members := c.texts("media-col-supported")
 	var col goipp.Collection
 	for _, name := range []string{"media-source", "media-type"} {
-		if options[name] != "" && slices.Contains(members, name) {
+		if options[name] != "" && c.has("media-col-supported", name) {
 			col.Add(keywords(name, options[name]))
 		}
 	}

@@ -6,12 +6,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/OpenPrinting/goipp"
+
 	"printq/printer/device"
 )
 
 // outcome weighs what is known about a job that has ended. canceledByUs says that this call canceled it.
 func (m *monitor) outcome(ctx context.Context, s *jobStatus, canceledByUs bool) device.Outcome {
 	o := device.Outcome{Out: m.out, Detail: s.detail()}
+	if m.rejected(ctx, s) {
+		o.End, o.Known, o.Rejected = device.Aborted, true, true
+		return o
+	}
 	if s.state == completed {
 		o.End = device.Completed
 		if doubt := m.doubt(ctx, s); doubt != "" {
@@ -41,8 +47,25 @@ func (m *monitor) outcome(ctx context.Context, s *jobStatus, canceledByUs bool) 
 	return o
 }
 
+// rejected reports whether the printer could not read the document, and printed none of it. A printer may also stumble over a
+// later page, and some always report 0 impressions. So that count is believed only together with an error in response to the
+// document, or from a printer that counts other jobs.
+func (m *monitor) rejected(ctx context.Context, s *jobStatus) bool {
+	refusal := m.delivery.refusal
+	switch {
+	case refusal == 0 && (!s.unreadable() || s.state == canceled), s.hasOutput(), m.out > m.remote.Job.Start, m.delivery.broken:
+		return false
+	case refusal == goipp.StatusErrorDocumentFormatNotSupported, m.neverProcessed(s):
+		return true
+	}
+	return s.impressions == 0 && (refusal != 0 || m.countsImpressions(ctx))
+}
+
 // neverProcessed reports whether it is certain that the printer did not begin to print the job.
 func (m *monitor) neverProcessed(s *jobStatus) bool {
+	if m.delivery.created && !m.delivery.offered { // most printers call a job processing before it has a document
+		return true
+	}
 	if m.delivery.processed || s.processed {
 		return false
 	}
@@ -56,21 +79,24 @@ func refusedDocument(s *jobStatus) bool {
 
 // doubt explains why a completed job may not have printed everything. It is empty if the job is known to be complete.
 func (m *monitor) doubt(ctx context.Context, s *jobStatus) string {
-	impressions, kOctets := m.minImpressions(), m.documentKOctets()
+	impressions, sides := m.impressions()
+	kOctets := m.documentKOctets()
 	switch {
 	case m.delivery.broken:
 		return "the transfer of the document broke off, but the printer completed the job"
 	case s.documents > 1:
 		return fmt.Sprintf("the printer has %d documents in the job: it may have printed more than once", s.documents)
-	case slices.Contains(s.reasons, "job-completed-with-errors"):
+	case s.hasReason("job-completed-with-errors"), s.unreadable(), m.delivery.refusal != 0:
 		return "the printer completed the job with errors: " + s.detail()
 	case s.kOctets > 0 && s.kOctets < kOctets:
 		return fmt.Sprintf("the printer completed the job with %d KiB of a document of %d KiB", s.kOctets, kOctets)
 	case s.impressions > 0 && s.impressions < impressions:
 		return fmt.Sprintf("the printer completed the job with %d impressions, at least %d were expected", s.impressions, impressions)
+	case m.remote.Job.Sides == 2 && s.sheets > 0 && s.sheets < impressions:
+		return fmt.Sprintf("the printer completed the job with %d sheets, %d were expected", s.sheets, impressions)
 	case s.impressions == 0 && s.sheets <= 0 && m.countsImpressions(ctx):
 		return "the printer completed the job without any impression, although it counts those of other jobs"
-	case m.delivery.accepted, impressions > 0 && s.impressions >= impressions:
+	case m.delivery.accepted, sides > 0 && s.impressions >= sides:
 		return ""
 	}
 	return "the printer completed the job, but nothing confirms that it received the whole document"
@@ -81,7 +107,7 @@ func (m *monitor) documentKOctets() int {
 	size := m.remote.Job.Bytes
 	if m.document != nil {
 		size = m.document.size
-	} else if m.remote.Job.Start > 0 {
+	} else if m.remote.Job.Start > 0 || m.otherKind() {
 		size = 0
 	}
 	return int(min(max(size, 0)/1024, 1<<31-1))

@@ -3,12 +3,12 @@ package ipp
 import (
 	"context"
 	"fmt"
-	"io"
 
 	"github.com/OpenPrinting/goipp"
 
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/internal/collate"
 )
 
 // Ready implements device.Stream: it checks that the printer accepts jobs.
@@ -18,17 +18,15 @@ func (p *Printer) Ready(ctx context.Context, j device.Job) (device.Readiness, er
 	if err != nil {
 		return device.Readiness{}, err
 	}
-	m, err := p.getPrinterAttributes(ctx, "printer-state", "printer-state-reasons", "printer-state-message", "printer-is-accepting-jobs")
-	if err != nil {
+	// Each sheet of a PDF is a document. So is each copy that the printer cannot make.
+	single := document.Canonical(j.Format) == document.PDF && (j.Units > 1 || j.Copies > capabilities.maxCopies())
+	if single || collate.IsRaster(j.Format) {
+		j.Copies, j.Start = 1, 0
+	}
+	if err := capabilities.check(j); err != nil {
 		return device.Readiness{}, err
 	}
-	g := group(m.Printer)
-	if accepting, found := g.boolean("printer-is-accepting-jobs"); found && !accepting {
-		return device.Readiness{}, fmt.Errorf("%w: the printer is not accepting jobs: %s", device.ErrUnreachable,
-			clip(g.text("printer-state-message"), 255))
-	}
-	pages := j.Units > 1 && document.Canonical(j.Format) == document.PDF // each is a document
-	return device.Readiness{Single: pages}, capabilities.check(j)
+	return device.Readiness{Single: single}, p.checkReady(ctx)
 }
 
 // Send implements device.Stream: it prints the window with one Print-Job request. The units count as out when the
@@ -50,16 +48,17 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 	}
 	job := w.Job
 	job.Start = w.From
-	if !w.Last() {
+	if !w.Last() || collate.IsRaster(job.Format) {
 		job.Units, job.Copies, job.Start = w.To-w.From, 1, 0
 	}
+	_, units := remaining(job)
 	sending, cancel := withStop(ctx, w.Stop)
 	defer cancel()
 	operation := goipp.Attributes{requestingUser(), name("job-name", job.Title()), boolean("ipp-attribute-fidelity", false)}
 	_, err = c.do(sending, request{
 		op: goipp.OpPrintJob, once: true,
 		operation: append(operation, documentAttributes(job)...), job: capabilities.jobTemplate(job),
-	}, joinUnits(ctx, job, first, w.Next))
+	}, joinUnits(ctx, w, units, first))
 	switch {
 	case err == nil:
 		sent.Whole, sent.Out = w.To, w.To
@@ -92,29 +91,23 @@ func withStop(ctx context.Context, stop <-chan struct{}) (context.Context, func(
 	}
 }
 
-// joinUnits returns the units that are left of a copy as one document.
-func joinUnits(ctx context.Context, j device.Job, first device.Piece, next func(context.Context) (device.Piece, error)) *documentBody {
-	_, units := remaining(j)
-	number, size := 0, int64(-1)
-	body := device.Join(ctx, units, func(ctx context.Context) (piece device.Piece, err error) {
+// joinUnits returns that many units of a window as one document. The first has been read already.
+func joinUnits(ctx context.Context, w device.Window, units int, first device.Piece) *documentBody {
+	j, number := w.Job, 0
+	next := func(ctx context.Context) (device.Piece, error) {
 		if number++; number == 1 {
-			piece = first
-		} else if piece, err = next(ctx); err != nil {
-			return piece, err
+			return first, nil
 		}
-		if j.Frame != nil {
-			return piece.Within(j.Frame, number == 1, number == units), nil
-		}
-		if number > 1 && document.Canonical(j.Format) == document.PWG {
-			// Every unit begins with the synchronization word, but a document has only one (PWG 5102.4 §4.1).
-			if _, err := io.CopyN(io.Discard, piece.Body, 4); err != nil {
-				return piece, fmt.Errorf("page without a synchronization word: %w", err)
-			}
-		}
-		return piece, nil
-	})
-	if units == 1 && j.Frame == nil {
-		size = first.Size
+		return w.Next(ctx)
 	}
-	return &documentBody{size: size, Reader: body}
+	all := device.Piece{Size: -1, Body: device.Join(ctx, units, next)}
+	switch {
+	case j.Frame != nil:
+		all = all.Within(j.Frame, true, true)
+	case units == 1:
+		all = first
+	case collate.IsRaster(j.Format):
+		all.Body = collate.Raster(ctx, j, w.From, w.To, next)
+	}
+	return &documentBody{size: all.Size, Reader: all.Body}
 }

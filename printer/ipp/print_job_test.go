@@ -66,8 +66,8 @@ func TestPrintJob(t *testing.T) {
 		t.Errorf("document %q", got)
 	}
 	j.Start = 3
-	j.Copies = 3
-	if _, err := p.Send(t.Context(), window(j, "RaS2one\n", "RaS2two\n", "RaS2three\n")); err != nil || f.jobs[2].copies != 2 {
+	j.Format, j.Copies = "text/plain", 3
+	if _, err := p.Send(t.Context(), window(j, "one\n", "two\n", "three\n")); err != nil || f.jobs[2].copies != 2 {
 		t.Errorf("%d copies, %v", f.jobs[2].copies, err)
 	}
 }

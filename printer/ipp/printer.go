@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/OpenPrinting/goipp"
+
 	"printq/printer/device"
 	"printq/printer/reach"
 )
@@ -45,6 +47,8 @@ type Printer struct {
 	client       *client       // nil until the first request
 	capabilities *capabilities // as the printer reported them last; nil: to be asked for
 	delivery     delivery      // of the job of the last call
+	version      goipp.Version // of IPP, found together with the capabilities
+	term         uint64        // of the last Open
 }
 
 var (
@@ -56,11 +60,13 @@ var (
 // restart it is empty, and more jobs end in doubt.
 type delivery struct {
 	id, title string
-	created   bool // this process created the job and has sent it nothing
-	accepted  bool // the printer acknowledged the whole document
-	broken    bool // the transfer broke off
-	unclear   bool // the whole document was sent, and the response was lost
-	processed bool // the printer was seen processing the job
+	created   bool         // Create returned the job in this term, and the printer has taken no document for it
+	offered   bool         // a transfer has reached the printer
+	refusal   goipp.Status // with which the printer rejected the document's format or content; 0: none
+	accepted  bool         // the printer acknowledged the whole document
+	broken    bool         // the transfer broke off
+	unclear   bool         // the whole document was sent, and the response was lost
+	processed bool         // the printer was seen processing the job
 }
 
 // New returns the printer at an address. It makes no connection. The policy applies to each one, and to the file

@@ -1,9 +1,13 @@
 package ipp
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
+
+	"printq/printer/device"
 )
 
 // connecting is the printer-state-reasons keyword for a printer that does not answer.
@@ -20,26 +24,68 @@ func (m *monitor) reportWaiting(reason, detail string) {
 	}
 }
 
-// printerStopped is a value of printer-state (RFC 8011 §5.4.11).
-const printerStopped = 5
+// Values of printer-state (RFC 8011 §5.4.11).
+const (
+	printerProcessing = 4
+	printerStopped    = 5
+)
+
+func (p *Printer) getState(ctx context.Context) (group, error) {
+	m, err := p.getPrinterAttributes(ctx, "printer-state", "printer-state-reasons", "printer-state-message", "printer-is-accepting-jobs")
+	if err != nil {
+		return nil, err
+	}
+	return group(m.Printer), nil
+}
 
 // checkPrinter asks the printer why the job makes no progress.
 func (m *monitor) checkPrinter(ctx context.Context) error {
-	response, err := m.printer.getPrinterAttributes(ctx, "printer-state", "printer-state-reasons", "printer-state-message")
+	g, err := m.printer.getState(ctx)
 	if err != nil {
 		return ctx.Err() // the printer has just answered for the job: ask again at the next poll
 	}
-	g := group(response.Printer)
-	reason := stoppingReason(g.reasons("printer-state-reasons"))
-	if state, _ := g.integer("printer-state"); reason == "" && state == printerStopped {
-		reason = "paused"
-	}
-	detail := g.text("printer-state-message")
-	if detail == "" && reason != "" {
-		detail = "the printer reports " + reason
-	}
-	m.reportWaiting(reason, detail)
+	t := troubleOf(g)
+	m.reportWaiting(t.Reason, t.Detail)
 	return nil
+}
+
+// checkReady returns why the printer would not print a new job. A stopped printer gets none: somebody may switch it off, which
+// would put the job in doubt.
+func (p *Printer) checkReady(ctx context.Context) error {
+	g, err := p.getState(ctx)
+	if err != nil {
+		return err
+	}
+	state, _ := g.integer("printer-state")
+	accepting, found := g.boolean("printer-is-accepting-jobs")
+	switch t := troubleOf(g); {
+	case state != printerStopped && (accepting || !found):
+		return nil
+	case t.Reason != "":
+		return &t
+	case state == printerProcessing:
+		return &device.Trouble{Reason: connecting, Detail: "the printer is busy with another job"}
+	default:
+		return fmt.Errorf("%w: the printer is not accepting jobs: %s", device.ErrUnreachable, cmp.Or(t.Detail, "look at its control panel"))
+	}
+}
+
+// troubleOf returns what keeps a printer from printing. The reason is empty if nothing does.
+func troubleOf(g group) device.Trouble {
+	const reasons = "printer-state-reasons"
+	t := device.Trouble{Reason: stoppingReason(g.reasons(reasons)), Detail: clip(g.text("printer-state-message"), 255)}
+	switch state, _ := g.integer("printer-state"); {
+	case t.Reason != "":
+	case state != printerStopped:
+		return t
+	case g.has(reasons, "other-error"), g.has(reasons, "other"):
+		t.Reason = "other"
+		t.Detail = cmp.Or(t.Detail, "the printer has stopped with an error that it does not name") + ": look at its control panel"
+	default:
+		t.Reason = "paused"
+	}
+	t.Detail = cmp.Or(t.Detail, "the printer reports "+t.Reason)
+	return t
 }
 
 // harmless are reasons that do not stop a printer.

@@ -18,6 +18,10 @@ const (
 func encodePublic(printer goipp.Attributes) []byte {
 	m, left := goipp.NewResponse(goipp.DefaultVersion, goipp.StatusOk, 1), maxPublic-64
 	m.Operation = charsetAndLanguage()
+	if back := (&capabilities{group: group(printer)}).pwg().back; back != "" { // under its standard name
+		m.Printer.Add(keywords(sheetBack, clip(back, 32)))
+		left -= 128
+	}
 	for _, a := range printer {
 		if !isPublic(a.Name) {
 			continue

@@ -15,11 +15,7 @@ type request struct {
 }
 
 func (q request) encode(c *client) ([]byte, error) {
-	version := goipp.MakeVersion(2, 0)
-	if c.version11.Load() {
-		version = goipp.MakeVersion(1, 1)
-	}
-	m := goipp.NewRequest(version, q.op, c.requestID.Add(1)&(1<<31-1))
+	m := goipp.NewRequest(*c.version, q.op, c.requestID.Add(1)&(1<<31-1))
 	// RFC 8011 §4.1.4 requires charset and language first, in this order, and then the target.
 	m.Operation = append(charsetAndLanguage(),
 		goipp.MakeAttr("printer-uri", goipp.TagURI, goipp.String(c.address.printerURI())))

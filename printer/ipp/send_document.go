@@ -68,6 +68,10 @@ func (m *monitor) finishTransfer() error {
 	t.cancel()
 	m.transfer, m.changed, m.interval = nil, time.Now(), m.printer.options.PollMin
 	sent := m.document.sent.Load()
+	m.delivery.offered = m.delivery.offered || sent > 0
+	if errors.Is(t.err, device.ErrRejected) {
+		m.delivery.refusal = statusOf(t.err)
+	}
 	switch {
 	case t.err == nil:
 		m.delivery.accepted = true

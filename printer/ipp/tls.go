@@ -25,12 +25,27 @@ func handshake(ctx context.Context, conn net.Conn, config *tls.Config, limit tim
 		return secure, nil
 	}
 	_ = conn.Close()
-	if bad, ok := errors.AsType[*tls.CertificateVerificationError](err); ok && len(bad.UnverifiedCertificates) > 0 {
-		err = fmt.Errorf("%w; if this is the right printer, add ?pin=%s to its URI, or ?ca=FILE with the certificate of its issuer",
-			err, fingerprint(bad.UnverifiedCertificates[0]))
-	}
-	return nil, &dialError{fmt.Errorf("TLS: %w", err)}
+	return nil, &dialError{fmt.Errorf("TLS: %w%s", err, remedy(err))}
 }
+
+// remedy returns what to add to the error of a handshake.
+func remedy(err error) string {
+	if bad, ok := errors.AsType[*tls.CertificateVerificationError](err); ok && len(bad.UnverifiedCertificates) > 0 {
+		return fmt.Sprintf("; if this is the right printer, add ?pin=%s to its URI, or ?ca=FILE with the certificate of its issuer",
+			fingerprint(bad.UnverifiedCertificates[0]))
+	}
+	switch {
+	case errors.Is(err, errOtherKey), errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+		return ""
+	case errors.As(err, new(tls.RecordHeaderError)):
+		return "; the printer does not speak TLS on this port: name its TLS port, or write ipp://"
+	}
+	// Old firmware sends an alert, answers in its own version, or just closes the connection.
+	return "; the printer probably offers only RSA key exchange or TLS 1.0 and 1.1, which printq refuses as insecure: " +
+		"update its firmware or turn on TLS 1.2 with ECDHE there, or write ipp:// on a trusted network"
+}
+
+var errOtherKey = errors.New("not the pinned one")
 
 // fingerprint returns the SHA-256 of a certificate's public key, in hex.
 func fingerprint(c *x509.Certificate) string {
@@ -60,7 +75,7 @@ func (a *Address) tlsConfig(policy *reach.Policy) (*tls.Config, error) {
 		config.VerifyConnection = func(s tls.ConnectionState) error {
 			seen := sha256.Sum256(s.PeerCertificates[0].RawSubjectPublicKeyInfo)
 			if subtle.ConstantTimeCompare(seen[:], a.Pin) != 1 {
-				return fmt.Errorf("the printer's key is %x, which is not the pinned one; if the printer has a new key, write ?pin=%[1]x", seen)
+				return fmt.Errorf("the printer's key is %x, which is %w; if the printer has a new key, write ?pin=%[1]x", seen, errOtherKey)
 			}
 			return nil
 		}
