@@ -142,13 +142,8 @@ func (r *documentReader) rest(ctx context.Context, d *Driver, op *Operation) (de
 	case whole:
 		size := r.document.Size()
 		return device.Piece{Size: size, Body: io.NewSectionReader(r.document, 0, size)}, copies, nil
-	case collate.IsRaster(w.Format):
-		j, number := device.Job{Format: w.Format, Options: w.Options, Units: w.Units, Pages: w.Pages}, w.Start
-		return device.Piece{Size: -1, Body: collate.Raster(ctx, j, w.Start, last, func(ctx context.Context) (device.Piece, error) {
-			number++
-			err := r.seek(w, (number-1)%w.Units+1)
-			return device.Piece{Body: r.span.Reader(r.document)}, err
-		})}, copies, nil
+	case collate.Needed(w.Format):
+		return device.Piece{Size: -1, Body: r.collated(ctx, w, last)}, copies, nil
 	}
 	if !document.Joins(w.Format, w.Units) {
 		return device.Piece{}, 0, fmt.Errorf("%w: it makes no copies, and %s cannot be joined: submit the document once for each copy",
@@ -163,6 +158,20 @@ func (r *documentReader) rest(ctx context.Context, d *Driver, op *Operation) (de
 	}
 	size, body, err := document.Join(w.Format, spans, r.document)
 	return device.Piece{Size: size, Body: body}, copies, err
+}
+
+// collated returns the units from Start to last as one document, which is assembled while it is read.
+func (r *documentReader) collated(ctx context.Context, w *queue.Work, last int) io.Reader {
+	number := w.Start
+	next := func(context.Context) (device.Piece, error) {
+		err := r.seek(w, number%w.Units+1)
+		number++
+		return device.Piece{Size: r.span.Size(), Body: r.span.Reader(r.document)}, err
+	}
+	if !collate.IsRaster(w.Format) {
+		return device.Join(ctx, last-w.Start, next)
+	}
+	return collate.Raster(ctx, device.Job{Format: w.Format, Options: w.Options, Units: w.Units, Pages: w.Pages}, w.Start, last, next)
 }
 
 // seek reads up to the unit with that number within a copy. The document must have exactly the units that the log

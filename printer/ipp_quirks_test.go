@@ -181,3 +181,19 @@ func TestIPPRasterHeader(t *testing.T) {
 		expect(t, got+"; "+values(x.emulated.Ticket(page), "printer-resolution"), c.want)
 	}
 }
+
+// Printer applications pass a document in the printer's own language through once, whatever copies says.
+func TestIPPCopiesInPrinterLanguage(t *testing.T) {
+	t.Parallel()
+	for format, page := range map[string]string{document.ZPL: "^XA^FDa^FS^XZ", document.PCL: "\x1bEa\f\x1bE"} {
+		for _, blind := range []bool{false, true} {
+			x := newIPPRig(t, nil, emulator.IPPOptions{Formats: []string{format}, NoCreateJob: blind})
+			x.submit(format, []byte(page), 3)
+			x.awaitUnits(1, 3)
+			await(t, func() string { return fmt.Sprint(x.emulated.Idle()) }, "true")
+			if n := len(x.emulated.Pages()); n != 3 {
+				t.Errorf("%s, blind %t: %d of 3 copies", format, blind, n)
+			}
+		}
+	}
+}

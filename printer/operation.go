@@ -59,7 +59,7 @@ type Operation struct {
 
 	// Remote is the device's ID of the job, for FollowJob and CancelJob.
 	Remote string
-	// Delivered means that the device has the whole document, for FollowJob.
+	// Delivered means that the device has the whole document, for FollowJob and CancelJob.
 	Delivered bool
 	// ExpandCopies means that a spooler gets the units of every copy, because it cannot make the copies itself.
 	ExpandCopies bool

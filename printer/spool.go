@@ -41,15 +41,15 @@ func (p *planner) spool(w *queue.Work) {
 func (p *planner) remoteOperation(kind Kind, w *queue.Work) *Operation {
 	return &Operation{
 		Kind: kind, Work: w, Cluster: p.drive.Cluster, Remote: w.Remote,
-		Delivered: kind == FollowJob && w.Sent >= w.Units*w.Copies, ExpandCopies: p.mustExpandCopies(w),
+		Delivered: w.Sent >= w.Units*w.Copies, ExpandCopies: p.mustExpandCopies(w),
 	}
 }
 
 // mustExpandCopies reports whether the device makes fewer copies than are left.
 func (p *planner) mustExpandCopies(w *queue.Work) bool {
 	left := w.Copies - w.Start/w.Units
-	raster := p.drawing(w) != nil || collate.IsRaster(w.Format)
-	return w.Start%w.Units == 0 && left > 1 && (raster || left > p.session.state.Copies)
+	streamed := p.drawing(w) != nil || collate.Needed(w.Format)
+	return w.Start%w.Units == 0 && left > 1 && (streamed || left > p.session.state.Copies)
 }
 
 func (p *planner) cancel(w *queue.Work) {

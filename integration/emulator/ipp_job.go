@@ -152,8 +152,8 @@ func (p *IPP) load(j *ippJob, q *ippRequest) bool {
 		p.end(j, aborted, "document-format-error")
 		return false
 	}
-	if j.format == "image/pwg-raster" || j.format == "image/urf" {
-		j.copies = 1 // whatever copies-supported says: real printers stream raster and keep none of it
+	if j.format == "image/pwg-raster" || j.format == "image/urf" || strings.HasPrefix(j.format, "application/vnd.") {
+		j.copies = 1 // whatever copies-supported says: real printers stream raster and their own language, and keep none of it
 	}
 	j.pages = q.pages
 	j.state, j.reasons = pending, []string{"none"}

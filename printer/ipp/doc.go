@@ -18,11 +18,11 @@
 //  5. [device.Completed] is known to be complete only if the printer says so, something confirms it, and nothing
 //     contradicts it. It is confirmed if the printer acknowledged the whole document (to this process, or to another
 //     that recorded it in the log: device.RemoteJob.Delivered), or if job-impressions-completed is at least the number
-//     of sides in all copies. Too few impressions or octets, a second document and an error contradict it, and so do
+//     of sides in all copies of a PDF. Too few impressions or octets, a second document and an error contradict it, as do
 //     no impressions at all from a printer that counts those of other jobs. A complete job-k-octets does not confirm
 //     it, because the last, partial KiB could be missing.
 //  6. The progress of a job that ended early is known if its units are pages, one copy was left to print, and the
-//     printer counts impressions.
+//     printer counts impressions. Unless the document is a PDF, the printer must also have acknowledged it.
 //  7. While the printer cannot be reached, Follow and Cancel keep asking until their context ends. They return
 //     [device.ErrUnreachable] only if no byte of a document was sent.
 //

@@ -44,7 +44,8 @@ func TestFollow(t *testing.T) {
 	if len(reported) != 4 || reported[0] != 0 || reported[3] != 3 { // the first report says that the printer has the document
 		t.Errorf("reported %v", reported)
 	}
-	if o := followed(t, f.printer(""), remoteJob(j, id)); o.End != device.Completed || !o.Known || f.count(goipp.OpSendDocument) != 1 {
+	sh.Delivered = true
+	if o := followed(t, f.printer(""), sh); o.End != device.Completed || !o.Known || f.count(goipp.OpSendDocument) != 1 {
 		t.Errorf("followed by another member: %+v, document sent %d times", o, f.count(goipp.OpSendDocument))
 	}
 	if pages := f.pages(); strings.Join(strings.Fields(pages), " ") != "one two three" {
@@ -218,6 +219,7 @@ func TestCompletedNeedsEvidence(t *testing.T) {
 	} {
 		f := newFake(t).start()
 		j := aJob()
+		j.Format = "application/pdf"
 		p := f.printer("")
 		id := created(t, p, j)
 		f.set(func() {

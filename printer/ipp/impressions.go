@@ -14,25 +14,38 @@ import (
 // backs of two-sided sheets, and some count sheets. So impressions are compared with pages only where the two can be
 // relied on to agree.
 
-// impressions returns the least number of impressions that the complete job has, and the number that proves it complete. Both
-// are 0 if they are not certain.
-func (m *monitor) impressions() (least, proof int) {
+// minImpressions returns the least number of impressions that the complete job has, or 0 if that is not certain.
+func (m *monitor) minImpressions() int {
 	j := m.remote.Job
 	copies, units := remaining(j)
 	pages, format := units*j.PagesPerUnit(), document.Canonical(j.Format)
 	switch {
 	case !m.impressionsArePages():
-		return 0, 0
-	case j.Sides == 2 && format == document.PDF: // the last back may be missing, and a part of a PDF prints nothing
-		return copies * units, copies * (pages - 1)
+		return 0
 	case j.Sides > 0:
-		return copies * units, copies * pages
+		return copies * units
 	case format != document.PDF && !strings.HasPrefix(format, "image/"):
-		return 0, 0
+		return 0
 	case m.twoSided():
-		return copies * ((pages + 1) / 2), copies * pages
+		return copies * ((pages + 1) / 2)
 	}
-	return copies * pages, copies * pages
+	return copies * pages
+}
+
+// mayBeTorn reports whether the last counted page may be incomplete. Printers count a streamed page when it begins, and fill it
+// with white if the document breaks off. A PDF cannot be streamed.
+func (m *monitor) mayBeTorn() bool {
+	return !m.delivery.accepted && document.Canonical(m.remote.Job.Format) != document.PDF
+}
+
+// countsAllSides reports whether the impressions prove the job complete.
+func (m *monitor) countsAllSides(s *jobStatus) bool {
+	copies, units := remaining(m.remote.Job)
+	sides := units * m.remote.Job.PagesPerUnit()
+	if m.remote.Job.Sides == 2 {
+		sides-- // the last back may be blank
+	}
+	return m.minImpressions() > 0 && !m.mayBeTorn() && s.impressions >= copies*sides
 }
 
 // impressionsArePages reports whether no option puts several pages on a side, omits pages or adds some.
@@ -56,8 +69,7 @@ func (m *monitor) twoSided() bool {
 func (m *monitor) unitsAreImpressions() bool {
 	j := m.remote.Job
 	copies, _ := remaining(j)
-	least, _ := m.impressions()
-	return copies == 1 && j.Units == j.Pages && least > 0 && !m.twoSided() && !m.otherKind()
+	return copies == 1 && j.Units == j.Pages && m.minImpressions() > 0 && !m.twoSided() && !m.otherKind()
 }
 
 // countsImpressions reports whether the printer counts impressions at all, as its other jobs show.
@@ -76,7 +88,11 @@ func (m *monitor) reportProgress(s *jobStatus) {
 	if s.impressions <= 0 || !m.unitsAreImpressions() {
 		return
 	}
-	if out := min(m.remote.Job.Start+s.impressions, m.remote.Job.Total()); out > m.out {
+	out := min(m.remote.Job.Start+s.impressions, m.remote.Job.Total())
+	if m.mayBeTorn() {
+		out--
+	}
+	if out > m.out {
 		m.out = out
 		m.report()
 	}

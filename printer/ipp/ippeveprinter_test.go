@@ -136,7 +136,7 @@ func TestIPPEvePrinter(t *testing.T) {
 		t.Error("the printer received a different document")
 	}
 	// The next leader finds the job at the printer.
-	if o := followed(t, New(p.address, p.policy, p.options), remoteJob(j, id)); o.End != device.Completed || !o.Known {
+	if o := followed(t, New(p.address, p.policy, p.options), remoteJob(j, id)); o.End != device.Completed || o.Known || o.Out != 2 { // it has seen no acknowledgement
 		t.Errorf("followed by another member: %+v", o)
 	}
 	if o := followed(t, p, remoteJob(j, "77")); o.End != device.Gone {

@@ -13,6 +13,7 @@ import (
 
 // outcome weighs what is known about a job that has ended. canceledByUs says that this call canceled it.
 func (m *monitor) outcome(ctx context.Context, s *jobStatus, canceledByUs bool) device.Outcome {
+	m.reportProgress(s) // the document may have been acknowledged since the poll
 	o := device.Outcome{Out: m.out, Detail: s.detail()}
 	if m.rejected(ctx, s) {
 		o.End, o.Known, o.Rejected = device.Aborted, true, true
@@ -42,7 +43,7 @@ func (m *monitor) outcome(ctx context.Context, s *jobStatus, canceledByUs bool) 
 	case nothingOut:
 		o.Known = !m.delivery.broken && m.countsImpressions(ctx)
 	default:
-		o.Known = !m.delivery.broken && m.unitsAreImpressions()
+		o.Known = !m.delivery.broken && m.unitsAreImpressions() && !m.mayBeTorn()
 	}
 	return o
 }
@@ -79,8 +80,7 @@ func refusedDocument(s *jobStatus) bool {
 
 // doubt explains why a completed job may not have printed everything. It is empty if the job is known to be complete.
 func (m *monitor) doubt(ctx context.Context, s *jobStatus) string {
-	impressions, sides := m.impressions()
-	kOctets := m.documentKOctets()
+	impressions, kOctets := m.minImpressions(), m.documentKOctets()
 	switch {
 	case m.delivery.broken:
 		return "the transfer of the document broke off, but the printer completed the job"
@@ -96,7 +96,7 @@ func (m *monitor) doubt(ctx context.Context, s *jobStatus) string {
 		return fmt.Sprintf("the printer completed the job with %d sheets, %d were expected", s.sheets, impressions)
 	case s.impressions == 0 && s.sheets <= 0 && m.countsImpressions(ctx):
 		return "the printer completed the job without any impression, although it counts those of other jobs"
-	case m.delivery.accepted, sides > 0 && s.impressions >= sides:
+	case m.delivery.accepted, m.countsAllSides(s):
 		return ""
 	}
 	return "the printer completed the job, but nothing confirms that it received the whole document"

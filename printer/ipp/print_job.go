@@ -20,7 +20,7 @@ func (p *Printer) Ready(ctx context.Context, j device.Job) (device.Readiness, er
 	}
 	// Each sheet of a PDF is a document. So is each copy that the printer cannot make.
 	single := document.Canonical(j.Format) == document.PDF && (j.Units > 1 || j.Copies > capabilities.maxCopies())
-	if single || collate.IsRaster(j.Format) {
+	if single || collate.Needed(j.Format) {
 		j.Copies, j.Start = 1, 0
 	}
 	if err := capabilities.check(j); err != nil {
@@ -48,7 +48,7 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 	}
 	job := w.Job
 	job.Start = w.From
-	if !w.Last() || collate.IsRaster(job.Format) {
+	if !w.Last() || collate.Needed(job.Format) {
 		job.Units, job.Copies, job.Start = w.To-w.From, 1, 0
 	}
 	_, units := remaining(job)

@@ -251,3 +251,17 @@ func TestRejectedLater(t *testing.T) {
 		}
 	}
 }
+
+// PAPPL and ippeveprinter count a raster page when it begins, and complete a job whose document ends within a page.
+func TestLastCountedPageMayBeTorn(t *testing.T) {
+	for _, state := range []jobState{completed, aborted} {
+		for impressions := 1; impressions <= 3; impressions++ {
+			f, j := newFake(t).start(), aJob()
+			s := remoteJob(j, created(t, f.printer(""), j))
+			f.set(func() { f.jobs[0].state, f.jobs[0].imp = state, impressions })
+			if o := followed(t, f.printer(""), s); o.Known || o.Out != impressions-1 {
+				t.Errorf("state %d with %d impressions: %+v", state, impressions, o)
+			}
+		}
+	}
+}

@@ -1,5 +1,5 @@
-// Package collate makes copies of PWG and Apple raster documents. Printers stream these formats and keep no page, so most
-// make one copy, whatever their copies-supported says.
+// Package collate is for the copies that printers do not make. They stream raster and their own languages and keep no page, so
+// most print such a document once, whatever their copies-supported says.
 package collate
 
 import (
@@ -15,6 +15,15 @@ import (
 	"printq/printer/document"
 	"printq/printer/render/raster"
 )
+
+// Needed reports whether the driver has to make the copies of a format. Except for rasters, they simply follow each other.
+func Needed(format string) bool {
+	switch document.Canonical(format) {
+	case document.ZPL, document.EPL, document.TSPL, document.ESCPOS, document.PCL, document.PCLXL, document.OctetStream:
+		return true
+	}
+	return IsRaster(format)
+}
 
 // IsRaster reports whether a format is PWG raster or Apple raster.
 func IsRaster(format string) bool {
