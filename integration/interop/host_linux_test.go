@@ -1,0 +1,125 @@
+package interop
+
+import (
+	"context"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"printq/integration/internal/harness"
+)
+
+// A host runs the programs of one test. They have a private /run and home directory, so they cannot reach the machine's
+// D-Bus and Avahi, or the sockets and lock files of another test.
+type host struct {
+	t        *testing.T
+	launcher harness.Launcher
+	dir      string
+}
+
+// newHost returns a host, and the context for everything that its test waits for.
+func newHost(t *testing.T) (context.Context, *host) {
+	t.Helper()
+	harness.NotShort(t, "it waits for an election and for another program")
+	if errNotIsolated != nil {
+		harness.Missing(t, "PRINTQ_NETWORK", errNotIsolated.Error())
+	}
+	t.Parallel()
+	h := &host{t: t, dir: t.TempDir(), launcher: harness.NewLauncher(t)}
+	if err := h.launcher.Mount("tmpfs", "/run", "tmpfs", 0, ""); err != nil {
+		harness.Missing(t, "PRINTQ_NETWORK", "mount a private /run: "+err.Error())
+	}
+	return harness.Within(t, time.Minute), h
+}
+
+// find returns the path of a program that the test needs.
+func (h *host) find(name string) string {
+	h.t.Helper()
+	path, ok := harness.LookPath(name)
+	if !ok {
+		harness.Missing(h.t, "PRINTQ_CUPS", name+" is not installed (see docs/testing.md)")
+	}
+	return path
+}
+
+// start starts a program, which ends with the test at the latest.
+func (h *host) start(name string, args ...string) *harness.Process {
+	h.t.Helper()
+	cmd := exec.Command(h.find(name), args...)
+	output, err := os.CreateTemp(h.t.ArtifactDir(), name+"-*.log")
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	defer output.Close()
+	cmd.Stdout, cmd.Stderr = output, output
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + h.dir, "TMPDIR=" + h.dir}
+	harness.KillWithParent(cmd)
+	p, err := h.launcher.Begin(cmd)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	h.t.Cleanup(func() {
+		p.Kill()
+		if tail := harness.TailOf(output.Name(), 30); h.t.Failed() && tail != "" {
+			h.t.Logf("the last output of %s:\n%s", name, tail)
+		}
+	})
+	return p
+}
+
+// run runs a program, which must succeed.
+func (h *host) run(ctx context.Context, name string, args ...string) {
+	h.t.Helper()
+	p := h.start(name, args...)
+	harness.Until(ctx, h.t, name+" exits", func() bool { return !p.Running() })
+	if p.Err != nil {
+		h.t.Fatalf("%s %q: %v", name, args, p.Err)
+	}
+}
+
+// serve starts a server, and waits until it listens at an address.
+func (h *host) serve(ctx context.Context, network, addr, name string, args ...string) {
+	h.t.Helper()
+	p := h.start(name, args...)
+	harness.Until(ctx, h.t, name+" listens at "+addr, func() bool {
+		if !p.Running() {
+			h.t.Fatalf("%s has exited: %v", name, p.Err)
+		}
+		err := h.launcher.Do(func() error { // only the launcher's thread sees the private /run
+			conn, err := net.Dial(network, addr)
+			if err != nil {
+				return err
+			}
+			return conn.Close()
+		})
+		return err == nil
+	})
+}
+
+// write creates a file in the home directory, and returns its path.
+func (h *host) write(name, text string) string {
+	h.t.Helper()
+	path := filepath.Join(h.dir, name)
+	if err := os.WriteFile(path, []byte(text), 0o700); err != nil {
+		h.t.Fatal(err)
+	}
+	return path
+}
+
+// startAvahi starts an Avahi that publishes nothing. ippeveprinter needs one even if it does not advertise.
+func (h *host) startAvahi(ctx context.Context) {
+	h.t.Helper()
+	const bus = "/run/dbus/system_bus_socket"
+	h.run(ctx, "mkdir", filepath.Dir(bus))
+	h.serve(ctx, "unix", bus, "dbus-daemon", "--session", "--nofork", "--address=unix:path="+bus)
+	config := h.write("avahi.conf", "[server]\nallow-interfaces=none\n[wide-area]\nenable-wide-area=no\n[publish]\ndisable-publishing=yes\n")
+	h.start("avahi-daemon", "--no-drop-root", "--no-chroot", "--no-rlimits", "--file", config)
+	send := h.find("dbus-send")
+	harness.Until(ctx, h.t, "Avahi answers", func() bool {
+		ask := exec.CommandContext(ctx, send, "--bus=unix:path="+bus, "--print-reply", "--dest=org.freedesktop.Avahi", "/", "org.freedesktop.Avahi.Server.GetState")
+		return h.launcher.Do(ask.Run) == nil
+	})
+}
