@@ -36,7 +36,7 @@ func TestLargePagesTornAreInDoubt(t *testing.T) {
 				old := c.Leader(ctx)
 				c.Kill(old)
 				c.Start(old)
-				p.Settle(ctx, c)
+				p.Finish(ctx, c)
 			}
 			press.Reckon(ctx, c, []*press.Press{p})
 			if p.Doubts == 0 {

@@ -22,7 +22,7 @@ func TestResetLosesNothing(t *testing.T) {
 		p.Submit(ctx, c, 16)
 		jet.DuringPage(4, jet.Reset)
 		jet.DuringPage(10, jet.Reset)
-		p.Settle(ctx, c)
+		p.Finish(ctx, c)
 	}
 	press.Reckon(ctx, c, []*press.Press{p})
 }
