@@ -237,3 +237,22 @@ func TestCutOffIsInDoubt(t *testing.T) {
 		t.Errorf("in doubt: %v", j.InDoubt)
 	}
 }
+
+// After a takeover, a counter that lags or counts sheets looks as if pages had not come out. They must not print again unasked.
+func TestCounterShowsLessThanWasTaken(t *testing.T) {
+	for _, c := range []struct {
+		version, counted uint32
+		want             JobState
+	}{{Version, 0, Held}, {Version, 2, Held}, {Version, 4, Processing}, {firstVersion, 2, Processing}} {
+		w := newWorld(t)
+		w.raise(c.version)
+		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}}))
+		w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100})
+		id := w.send(submitPages("p", 8, 1, 8))
+		must(t, errors.Join(w.intends(1, &queuepb.Intent{Units: 6, Counts: true, Counter: 100}), w.sent(1, 0, 4)))
+		w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100 + uint64(c.counted)})
+		if j := w.job(id); JobState(j.State) != c.want || j.Printed != c.counted || c.want == Held && j.InDoubt.Last != 6 {
+			t.Errorf("%+v: %v", c, j)
+		}
+	}
+}

@@ -157,6 +157,7 @@ var sentences = map[string]sentence{
 	"counter-unknown":    {nil, "the device's page counter was not known before"},
 	"counter-back":       {nil, "the device's page counter went back"},
 	"counter-behind":     {nil, "the device's page counter shows less than was recorded"},
+	"counter-short":      {nil, "the device has counted fewer pages than it received"},
 	"counter-beyond":     {nil, "the device printed more than it was given: others print there, too"},
 
 	// Why a device is stopped until it is adopted.
