@@ -62,7 +62,7 @@ func (c configuration) agreed(condition func(id uint64) bool) bool {
 // memberHistory is what the log has said about the members.
 type memberHistory struct {
 	conf, before configuration     // now, and before the last change
-	changedAt    uint64            // the entry of the last change
+	changedAt    uint64            // the entry that last changed who votes
 	keys         map[uint64]string // of all members that ever joined
 }
 
@@ -81,7 +81,10 @@ func (h *committedLog) changeConf(e entry) []byte {
 		h.w.violated(1, "entry %d holds no change of the configuration: %v", h.last(), err)
 	}
 	x := &h.members
-	x.before, x.conf, x.changedAt = x.conf, x.conf.change(cc), h.last()
+	x.before, x.conf = x.conf, x.conf.change(cc)
+	if !slices.Equal(x.before.voters, x.conf.voters) || !slices.Equal(x.before.outgoing, x.conf.outgoing) {
+		x.changedAt = h.last()
+	}
 	h.w.trace.logf(h.w.now, "CONFIGURATION %+v", x.conf)
 	if l := h.leaders[e.term].member; l != nil && !slices.Contains(x.conf.voters, l.id) {
 		h.w.violated(0, "member %d leads in term %d, and ends its own vote", l.id, e.term)
