@@ -142,6 +142,8 @@ func (c *Cluster) CompareLogs(ctx context.Context) (lines [][]byte) {
 			c.T.Errorf("the log of member %d: %v", m.ID, err)
 		}
 	}
-	c.T.Logf("log verified on %d members: %d lines, byte for byte the same", len(c.Members), len(lines))
+	if !c.T.Failed() {
+		c.T.Logf("log verified on %d members: %d lines, byte for byte the same", len(c.Members), len(lines))
+	}
 	return lines
 }
