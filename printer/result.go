@@ -53,7 +53,11 @@ func (c *Core) Result(now time.Time, r Result) {
 
 func (c *Core) failed(now time.Time, op *Operation, r Result) {
 	fault := documentFault(r.Err)
+	var lost device.Lost
 	switch {
+	case fault == "" && errors.As(r.Err, &lost): // a new claim would learn nothing more
+		c.session.unclear = op.Work.Attempt
+		c.session.failed = failedAttempt{attempt: op.Work.Attempt, reason: truncate(string(lost))}
 	case op.Kind == SendWindow && errors.Is(r.Err, device.ErrRejected) && c.fallBack(op),
 		op.Kind == SendWindow && (fault == "" || !untouched(r.Err)):
 		c.interrupt(now, op, r)

@@ -1,6 +1,7 @@
 package socket
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -34,6 +35,9 @@ func TestCanceledAtThePanel(t *testing.T) {
 		held := p.Settle(ctx, c)
 		if len(held) != 1 || len(p.Pages()) != 1 || !p.Resolve(ctx, c, held) {
 			t.Fatalf("%s: %d pages are out\n%s", p.Name, len(p.Pages()), c.Describe(p.Jobs))
+		}
+		if why := held[0].InDoubt.Why; !strings.Contains(why, map[string]string{"direct": "canceled at the printer", "silent": "counted 1 of the last 3", "head": "cut off"}[p.Name]) {
+			t.Errorf("%s is in doubt because %s", p.Name, why)
 		}
 		held = p.Settle(ctx, c)
 		if tally, wrong := p.Verdict(p.Pages()); len(held) > 0 || len(wrong) > 0 || len(p.Pages()) != 3 {

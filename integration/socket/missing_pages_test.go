@@ -125,3 +125,19 @@ func TestRepeatedLoss(t *testing.T) {
 		}
 	})
 }
+
+// A counter that has been behind the paper cannot say what came out after a reset: it would have pages printed twice.
+func TestLaggingCounterIsNoEvidence(t *testing.T) {
+	for _, lag := range []time.Duration{0, 10 * time.Second} {
+		model := emulator.Options{CounterLag: lag, PageTime: time.Second}
+		inVirtualTime(t, lag.String(), model, stream.Options{Window: 2}, func(t *testing.T, j *jet) {
+			j.DuringPage(3, j.Reset)
+			if _, err := j.print(t.Context(), textJob(1, 4)); !errors.Is(err, device.ErrUnclear) {
+				t.Fatal(err)
+			}
+			if j.open(); j.state.Counts != (lag == 0) {
+				t.Errorf("the counter is reported: %v", j.state.Counts)
+			}
+		})
+	}
+}

@@ -21,7 +21,7 @@ const (
 // errStopped says that Stop was closed in the middle of a document, or while the printer made no progress.
 var errStopped = errors.New("stopped")
 
-var errCanceled = fmt.Errorf("%w: the job was canceled at the printer", errLost)
+const errCanceled = device.Lost("the job was canceled at the printer")
 
 // A documentError is an error from reading the document.
 type documentError struct{ error }
@@ -240,7 +240,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	}
 	var document documentError
 	stopped, unread := errors.Is(err, errStopped), errors.As(err, &document)
-	lost := errors.Is(err, errLost)
+	lost := errors.As(err, new(device.Lost))
 	settled := s.begun <= s.sent.Out && !lost // nothing is in doubt
 	if s.begun > s.w.From {
 		s.unconfirmed = !settled || !s.d.counts && !s.d.o.HostStatus
@@ -273,6 +273,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	s.sent.Unclear = !settled
 	// With start=on the counter is trusted to the page, so a lost connection takes nothing back.
 	s.sent.Broken = s.d.counts && s.ctx.Err() == nil && !stopped && !(s.d.o.Start && jobPerUnit(s.w.Job))
+	s.d.counting.withheld = lost || s.d.counting.inexact
 	if stopped {
 		return s.sent, nil
 	}

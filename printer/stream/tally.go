@@ -2,7 +2,6 @@ package stream
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -24,20 +23,18 @@ const (
 	maxLosses = 3
 )
 
-// errLost means that the printer has received pages and will not print them.
-var errLost = errors.New("pages may be missing")
-
 // counting is what earlier windows have shown about a printer's page counter.
 type counting struct {
-	sides bool // it counts both sides of a sheet
+	sides   bool // it counts both sides of a sheet
+	inexact bool // it has shown fewer pages than were out
 
 	// due is the value that the counter reaches by dueBy without another page. A counter that is only catching up says
 	// nothing about the next window.
 	due   uint64
 	dueBy time.Time
 
-	// withheld means that the last window ended with errLost. The counter cannot tell which pages are missing, nor
-	// whether they are still wanted, so Open does not report it.
+	// withheld means that the last window lost pages, or broke off while the counter is inexact. The counter cannot tell
+	// which pages are missing then, so Open does not report it.
 	withheld bool
 	lost     lostUnit
 	losses   int // of that unit, in a row
@@ -48,15 +45,16 @@ type lostUnit struct {
 	number int
 }
 
-// base returns the value above which the counter counts new pages.
+// base takes the counter before a window, and returns the value above which it counts new pages.
 func (c *counting) base(counter uint64) uint64 {
+	c.inexact = c.inexact || counter < c.due
 	if time.Now().Before(c.dueBy) {
 		return max(counter, c.due)
 	}
 	return counter
 }
 
-// lose records that a window has ended with errLost, and reports whether its job may be tried again.
+// lose records that a window has ended with a device.Lost, and reports whether its job may be tried again.
 func (c *counting) lose(unit lostUnit) bool {
 	if unit != c.lost {
 		c.lost, c.losses = unit, 0
@@ -179,6 +177,7 @@ func (p *progress) carryOver() {
 	c, out := &p.s.d.counting, p.pagesOut()
 	p.s.job.pagesBefore += out
 	c.due, c.dueBy = p.counterBefore+uint64(max(out-p.s.w.Pages, 0)), time.Now().Add(lagTime)
+	c.inexact = c.inexact || out < p.pagesSent() && !p.s.job.canceled
 	if sheets := p.sheetsSent(); sheets < p.pagesSent() && out > sheets {
 		c.sides = true
 	}
@@ -195,5 +194,5 @@ func (p *progress) shortfall() error {
 		return fmt.Errorf("%w: %s has received the whole document, is idle (%v) and has printed nothing: it may not support %s",
 			device.ErrFormat, s.d.name, s.d.status, s.w.Job.Format)
 	}
-	return fmt.Errorf("%w: the printer is idle and has counted %d of the last %d", errLost, p.pagesOut(), p.pagesSent())
+	return device.Lost(fmt.Sprintf("the printer is idle and has counted %d of the last %d pages", p.pagesOut(), p.pagesSent()))
 }
