@@ -33,6 +33,9 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, amnesia bool) 
 	j, a := d.job, d.job.attempt()
 	same := mark.GetAttempt() == d.Attempt
 	units, mapped := j.unit(mark)
+	if t.version >= WaitVersion && j.Units == 1 && units == j.total() && !mark.GetClosed() {
+		mapped = false // the last unit closes its attempt, so the mark counts the sheets of a plan that the log has lost
+	}
 	switch {
 	case amnesia:
 		t.inDoubt(d, 0, "mark-new")

@@ -101,3 +101,13 @@ func TestUnclearMark(t *testing.T) {
 		t.Errorf("the attempt is not closed first: %+v", d)
 	}
 }
+
+// If the disks are rolled back to before a document's Plan, the mark of its first sheet looks like that of the whole
+// document, except that the attempt is open.
+func TestMarkOfAForgottenPlan(t *testing.T) {
+	w := setUp(t, nil)
+	w.raise(Version)
+	id := w.send(submitPages("p", 1, 1, 2))
+	w.takeOver(1, &queuepb.Mark{Attempt: w.Drive(1).Work.Attempt, Copy: 1, Page: 1}, "e1")
+	w.is(id, Held, reasonInDoubt)
+}

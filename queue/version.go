@@ -24,8 +24,8 @@ const (
 	// Version is the newest cluster version that this program can apply.
 	Version      = 2
 	firstVersion = 1
-	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12), and the
-	// doubt about units that a device took and did not count.
+	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12). Its recovery
+	// also doubts a counter that is short, and an open mark of a whole document.
 	WaitVersion = 2
 )
 

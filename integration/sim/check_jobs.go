@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -228,8 +229,10 @@ func (h *committedLog) checkDoubt(l line, j *jobHistory) {
 	if j.forceMoved {
 		return
 	}
+	job, _ := h.state.Job(l.Job, nil)
 	for _, t := range h.w.trays {
-		if t.deviceID() == l.Device && (t.timesForgotten > 0 || t.plain != nil || t.head != nil && t.head.crashedMidUnit > 0) {
+		planLost := t.printedBefore != nil && job.GetFormat() == document.PDF && !job.GetPlanned() // with the disks
+		if t.deviceID() == l.Device && (planLost || t.timesForgotten > 0 || t.plain != nil || t.head != nil && t.head.crashedMidUnit > 0) {
 			return
 		}
 	}
