@@ -24,7 +24,7 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		}
 	}
 	e := d.evidence(m, replaced)
-	if t.version >= WaitVersion && e.doubt == 0 && e.out < d.Sent && !(d.Skips && j.Units == 1) {
+	if t.version >= WaitVersion && d.class() == Counted && e.doubt == 0 && e.out < d.Sent && !(d.Skips && j.Units == 1) {
 		// The device has taken units that its counter does not show. It may have dropped them, or its counter may lag, or
 		// count sheets. Only a device that can skip into a document is trusted to the page.
 		e = evidence{out: e.out, doubt: d.Intended, why: "counter-short"}

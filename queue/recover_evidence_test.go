@@ -250,9 +250,36 @@ func TestCounterShowsLessThanWasTaken(t *testing.T) {
 		w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100})
 		id := w.send(submitPages("p", 8, 1, 8))
 		must(t, errors.Join(w.intends(1, &queuepb.Intent{Units: 6, Counts: true, Counter: 100}), w.sent(1, 0, 4)))
+		w.epoch++
 		w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100 + uint64(c.counted)})
 		if j := w.job(id); JobState(j.State) != c.want || j.Printed != c.counted || c.want == Held && j.InDoubt.Last != 6 {
 			t.Errorf("%+v: %v", c, j)
 		}
+	}
+}
+
+// A device that keeps jobs has no counter to be short: the next leader follows the job there.
+func TestDeliveredJobIsFollowed(t *testing.T) {
+	w := blindWorld(t, &queuepb.PrinterSettings{}, 1)
+	id := w.send(submitPages("p", 8, 1, 8))
+	w.breakAt(1, 2)
+	w.answers(1, &queuepb.Resume{Class: uint32(WholeJob)})
+	w.must(resolveJob(id, 2, 0))
+	must(t, errors.Join(w.remoteIs(1, "17"), w.sent(1, 3, 8)))
+	w.answers(1, &queuepb.Resume{Class: uint32(WholeJob)})
+	w.is(id, Processing, reasonPrinting)
+}
+
+// The printer resets the connection and ejects half a page. The leader claims again, and dies before it has said why.
+func TestResetAndThenTakeover(t *testing.T) {
+	w := blindWorld(t, &queuepb.PrinterSettings{}, 1)
+	w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100})
+	id := w.send(submitPages("p", 8, 1, 8))
+	must(t, errors.Join(w.intends(1, &queuepb.Intent{Units: 8, Counts: true, Counter: 100}), w.sent(1, 1, 2)))
+	w.entry(w.tag(claim(1)))
+	w.epoch++
+	w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 102})
+	if d := w.job(id).InDoubt; d.GetFrom() != 2 || d.GetWhy() != "page-torn" {
+		t.Errorf("in doubt: %v", d)
 	}
 }

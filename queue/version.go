@@ -25,7 +25,7 @@ const (
 	Version      = 2
 	firstVersion = 1
 	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12). Its recovery
-	// also doubts a counter that is short, and an open mark of a whole document.
+	// also doubts a counter that is short, a page that was counted after a second claim, and an open mark of a whole document.
 	WaitVersion = 2
 )
 
