@@ -74,7 +74,7 @@ func (t *transition) claim(m *queuepb.Claim) error {
 		t.stopForHistory(d, s.Epoch)
 		return nil
 	}
-	if t.version >= WaitVersion && d.Token != nil && d.job != nil && d.class() == Counted {
+	if t.version >= WaitVersion && d.Token != nil && d.job != nil && d.counterMayMislead() {
 		// A second claim in one term follows a broken connection, so the device may have lost what it had taken. The Resume
 		// says whether it has, but this leader may die before that.
 		d.Sent = d.job.Printed

@@ -24,9 +24,9 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		}
 	}
 	e := d.evidence(m, replaced)
-	if t.version >= WaitVersion && d.class() == Counted && e.doubt == 0 && e.out < d.Sent && !(d.Skips && j.Units == 1) {
+	if t.version >= WaitVersion && d.counterMayMislead() && e.doubt == 0 && e.out < d.Sent {
 		// The device has taken units that its counter does not show. It may have dropped them, or its counter may lag, or
-		// count sheets. Only a device that can skip into a document is trusted to the page.
+		// count sheets.
 		e = evidence{out: e.out, doubt: d.Intended, why: "counter-short"}
 	}
 	j.Printed, d.Pages = max(j.Printed, e.out), e.pages
@@ -46,6 +46,12 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 	}
 	t.updateJobState(d)
 	return "continue"
+}
+
+// counterMayMislead reports whether the device has a counter that is not trusted to the page for its job. It is trusted
+// where the device can skip into a document.
+func (d *device) counterMayMislead() bool {
+	return d.class() == Counted && (!d.Skips || d.job.Units > 1)
 }
 
 // evidence is what a device's answer says about the units that were announced.
