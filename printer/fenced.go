@@ -2,6 +2,7 @@ package printer
 
 import (
 	"printq/printer/device"
+	"printq/printer/internal/setting"
 	"printq/queue"
 )
 
@@ -26,10 +27,14 @@ func (p *planner) printUnit(w *queue.Work, n int) {
 	if w.Sheets != nil {
 		sides = w.Sheets.Sides
 	}
+	var options string
+	if p.drawing(w) == nil { // rendered pages contain their commands
+		options = setting.Encode(w.Options)
+	}
 	p.begin(&Operation{Kind: PrintUnit, Work: w, Number: page, Unit: device.Unit{
 		Token: p.drive.Token, Epoch: p.drive.Epoch, Attempt: w.Attempt, Job: w.Job,
 		Copy: n/w.Units + 1, Page: page, PerCopy: w.Units,
-		First: n == w.Start, Last: n+1 == w.Units*w.Copies, Sides: sides,
+		First: n == w.Start, Last: n+1 == w.Units*w.Copies, Sides: sides, Options: options,
 	}})
 }
 

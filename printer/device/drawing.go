@@ -29,13 +29,21 @@ type Choices struct {
 	// Arrangements are the options that the device carries out in documents that it reads itself, although Drawing.Arranges is
 	// not set: with one value, as in "number-up=2", or with all, as in "page-ranges".
 	Arrangements []string
+	// Carries reports whether the device carries out a job option, such as sides or media, for a document that it gets
+	// unchanged in the given format, or for rendered pages if the format is Rendered. It is nil if that is not known.
+	Carries func(format, name, value string) bool
+	// PJL says that the device understands PJL.
+	PJL bool
 }
+
+// Rendered stands for rendered pages in calls of Choices.Carries.
+const Rendered = "rendered"
 
 // For returns the Drawing for a job with the given options.
 func (d Drawing) For(options map[string]string) Drawing {
-	if width, height, ok := MediaSize(options["media"]); ok {
-		d.Media, d.Width, d.Height = options["media"], width, height
-	}
+	d, _ = d.On(options["media"])
+	d.Darkness, _ = strconv.Atoi(options["print-darkness"])
+	d.Speed, _ = strconv.Atoi(options["print-speed"])
 	switch options["print-color-mode"] {
 	case "monochrome", "process-monochrome", "bi-level", "process-bi-level":
 		d.Color = d.ColorOnly

@@ -113,11 +113,10 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	default:
 		d.expect(identity)
 	}
-	return device.State{
-		Class: queue.Fenced, Mark: s.Mark.device(), Epoch: s.Epoch, Cluster: s.Cluster, High: s.Token.queue(),
-		Identity: identityPrefix + d.reached(),
-		About:    "a print head: " + s.About, Formats: s.Formats, Drawing: s.Drawing,
-	}, nil
+	state := description{s.Formats, s.Drawing, s.Options, s.PJL}.state()
+	state.Class, state.Mark, state.Epoch, state.Cluster, state.High = queue.Fenced, s.Mark.device(), s.Epoch, s.Cluster, s.Token.queue()
+	state.Identity, state.About = identityPrefix+d.reached(), "a print head: "+s.About
+	return state, nil
 }
 
 // Close implements device.Fenced.
@@ -131,7 +130,7 @@ func (d *Device) Close(ctx context.Context, c device.Closing) (device.Mark, erro
 func (d *Device) Print(ctx context.Context, u device.Unit) error {
 	header, err := json.Marshal(Unit{
 		Token: tokenOf(u.Token), Epoch: u.Epoch, Attempt: u.Attempt, Job: u.Job, Copy: u.Copy, Page: u.Page, PerCopy: u.PerCopy,
-		First: u.First, Last: u.Last, Sides: u.Sides, Format: u.Format, Size: u.Size,
+		First: u.First, Last: u.Last, Sides: u.Sides, Format: u.Format, Size: u.Size, Options: u.Options,
 	})
 	if err != nil {
 		return fmt.Errorf("encode the unit: %w", err)

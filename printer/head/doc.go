@@ -76,6 +76,7 @@ type Unit struct {
 	Sides   int    `json:"sides,omitempty"`
 	Format  string `json:"format,omitempty"`
 	Size    int64  `json:"size"`
+	Options string `json:"options,omitempty"`
 }
 
 // Mark is the last unit that came out. See [device.Mark].
@@ -98,6 +99,9 @@ type State struct {
 	Formats []string `json:"formats,omitempty"`
 	// Drawing says how the printer gets the pages of documents in other formats.
 	Drawing device.Drawing `json:"drawing,omitzero"`
+	// Options says that the head passes a unit's job options on to its printer, and PJL that the printer understands PJL.
+	Options bool `json:"options,omitempty"`
+	PJL     bool `json:"pjl,omitempty"`
 }
 
 // Status is the response of /v1/status.

@@ -315,7 +315,10 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 // state returns the record as a response. The caller holds mu.
 func (s *Server) state() *State {
 	f := s.store.record.fence()
-	return &State{Mark: markOf(f.Mark), Epoch: f.Epoch, Cluster: f.Cluster, Token: s.store.record.High, About: s.about.About, Formats: s.about.Formats, Drawing: s.about.Drawing}
+	return &State{
+		Mark: markOf(f.Mark), Epoch: f.Epoch, Cluster: f.Cluster, Token: s.store.record.High, About: s.about.About,
+		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, PJL: s.about.Options.PJL,
+	}
 }
 
 func (s *Server) status() *Status {

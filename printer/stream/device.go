@@ -147,7 +147,8 @@ func (d *Device) identify(ctx context.Context, c *connection) (device.State, err
 		}
 		state.Class, state.Counts, state.Counter, state.Skips = queue.Counted, !d.counting.withheld, counter, d.o.Start
 	}
-	state.Window, state.Formats, state.Drawing = d.window(), d.formats(), d.o.drawing(d.speaks)
+	state.Window = d.window()
+	d.describe(&state)
 	return state, nil
 }
 
@@ -213,7 +214,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 	if err != nil {
 		return device.Readiness{}, err
 	}
-	c.job = pjlJob{attempt: j.Attempt, framed: d.answers || d.o.PJL == OneWay}
+	c.job = pjlJob{attempt: j.Attempt, framed: d.printer().PJL}
 	d.conn, d.counting.withheld = c, false
 	if !d.counts {
 		return device.Readiness{Single: c.job.single(j)}, nil

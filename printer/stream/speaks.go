@@ -54,10 +54,13 @@ func roll(format string, width int) device.Drawing {
 	return device.Drawing{Setup: encode.Setup{Format: format, DPI: 203, Width: width, Cut: format == document.ESCPOS}}
 }
 
+// listable are the languages that are used if a printer lists them, with their names in PJL.
+var listable = []struct{ name, listed string }{{"pclxl", "PCLXL"}, {"pcl", "PCL"}, {"ps", "POSTSCRIPT"}}
+
 // languagesOf returns the names of languages that a printer has listed, the best first. PDF is not among them: many
 // printers read it slowly, or only simple ones, so it has to be asked for (speaks=pdf).
 func languagesOf(listed []string) (names []string) {
-	for _, l := range []struct{ name, listed string }{{"pclxl", "PCLXL"}, {"pcl", "PCL"}, {"ps", "POSTSCRIPT"}} {
+	for _, l := range listable {
 		if slices.Contains(listed, l.listed) {
 			names = append(names, l.name)
 		}
@@ -82,9 +85,7 @@ func (o *Options) drawing(speaks []string) device.Drawing {
 	}
 	drawing := languages[speaks[0]].drawing
 	drawing.Color, drawing.DPI = o.Color && encode.Color(drawing.Format), cmp.Or(o.DPI, drawing.DPI)
-	if width, height, ok := device.MediaSize(o.Media); ok {
-		drawing.Media, drawing.Width, drawing.Height = o.Media, width, height
-	}
+	drawing, _ = drawing.Loaded(o.Media)
 	return drawing
 }
 

@@ -31,6 +31,9 @@ type Setup struct {
 	Back string
 	// Cut cuts the paper after the last page, if it comes from a roll.
 	Cut bool
+	// Darkness is IPP's print-darkness, from -100 to 100, and Speed its print-speed, in hundredths of a millimeter per second.
+	// Only label printers have them. 0: as the printer is set.
+	Darkness, Speed int `json:",omitempty"`
 }
 
 // IPP's values of sides.
@@ -56,16 +59,17 @@ var languages = map[string]struct {
 	create func(Setup) (language, error)
 	color  bool // it knows RGB
 	cuts   bool // it can cut paper from a roll
+	roll   bool // its printers take labels or receipts
 }{
 	document.PWG:        {create: newPWG, color: true},
 	document.URF:        {create: newApple, color: true},
 	document.PCLXL:      {create: newPCLXL, color: true},
 	document.PostScript: {create: newPostScript, color: true},
 	document.PCL:        {create: newPCL},
-	document.ZPL:        {create: newZPL},
-	document.EPL:        {create: newEPL, cuts: true},
-	document.TSPL:       {create: newTSPL, cuts: true},
-	document.ESCPOS:     {create: newESCPOS, cuts: true},
+	document.ZPL:        {create: newZPL, roll: true},
+	document.EPL:        {create: newEPL, cuts: true, roll: true},
+	document.TSPL:       {create: newTSPL, cuts: true, roll: true},
+	document.ESCPOS:     {create: newESCPOS, cuts: true, roll: true},
 }
 
 // Formats returns the media types of all languages.

@@ -21,9 +21,9 @@ func (l epl) footer() []byte {
 
 // page clears the image buffer, sets the width of the label, fills the buffer and prints it once. The printer knows the length
 // of its labels.
-func (epl) page(w *bufio.Writer, p *picture, _ bool) {
+func (l epl) page(w *bufio.Writer, p *picture, _ bool) {
 	row := (p.width + 7) / 8
-	_, _ = fmt.Fprintf(w, "\nN\nq%d\nGW0,0,%d,%d,", row*8, row, p.height)
+	_, _ = fmt.Fprintf(w, "\n%sN\nq%d\nGW0,0,%d,%d,", l.eplSettings(), row*8, row, p.height)
 	whiteBits(w, p)
 	_, _ = w.WriteString("\nP1\n")
 }
@@ -43,7 +43,7 @@ func (l tspl) footer() []byte {
 }
 
 func (l tspl) page(w *bufio.Writer, p *picture, _ bool) {
-	_, _ = fmt.Fprintf(w, "SIZE %d.%02d mm,%d.%02d mm\r\nCLS\r\n", l.Width/100, l.Width%100, l.Height/100, l.Height%100)
+	_, _ = fmt.Fprintf(w, "SIZE %d.%02d mm,%d.%02d mm\r\n%sCLS\r\n", l.Width/100, l.Width%100, l.Height/100, l.Height%100, l.tsplSettings())
 	_, _ = fmt.Fprintf(w, "BITMAP 0,0,%d,%d,0,", (p.width+7)/8, p.height)
 	whiteBits(w, p)
 	_, _ = w.WriteString("\r\nPRINT 1,1\r\n")

@@ -75,7 +75,7 @@ func (s Setup) tray() (tray, error) {
 // paperType returns the name of the sheet's type, or an empty string if it has none.
 func (s Setup) paperType() (string, error) {
 	name, ok := paperTypes[s.Type]
-	if s.Type != "" && !ok {
+	if s.Type != "" && s.Type != "auto" && !ok {
 		return "", fmt.Errorf("%s has no command for the paper type %q", s.Format, s.Type)
 	}
 	return name, nil

@@ -12,9 +12,7 @@ import (
 // document: a reset between pages would make it wait for each of them.
 type pcl struct {
 	Setup
-	paper     paper
-	tray      tray
-	paperType string
+	paper paper
 }
 
 func newPCL(s Setup) (language, error) {
@@ -25,14 +23,16 @@ func newPCL(s Setup) (language, error) {
 	if !ok {
 		return nil, fmt.Errorf("PCL 5 has no paper of %g by %g mm", float64(s.Width)/100, float64(s.Height)/100)
 	}
-	tray, errTray := s.tray()
-	name, errType := s.paperType()
-	return pcl{s, paper, tray, name}, cmp.Or(errTray, errType)
+	_, errTray := s.tray()
+	_, errType := s.paperType()
+	return pcl{s, paper}, cmp.Or(errTray, errType)
 }
 
-func (l pcl) header() []byte {
-	b := []byte("\x1bE")
-	switch l.Sides {
+const pclReset = "\x1bE"
+
+// pclSettings returns the commands for the sides, and for the source and the type of the paper.
+func (s Setup) pclSettings() (b []byte) {
+	switch s.Sides {
 	case oneSided:
 		b = append(b, "\x1b&l0S"...)
 	case longEdge:
@@ -40,18 +40,23 @@ func (l pcl) header() []byte {
 	case shortEdge:
 		b = append(b, "\x1b&l2S"...)
 	}
-	if l.Source != "" {
-		b = fmt.Appendf(b, "\x1b&l%dH", l.tray.pcl)
+	if tray, ok := trays[s.Source]; ok {
+		b = fmt.Appendf(b, "\x1b&l%dH", tray.pcl)
 	}
-	if l.paperType != "" {
-		b = fmt.Appendf(b, "\x1b&n%dWd%s", 1+len(l.paperType), l.paperType)
+	if name, ok := paperTypes[s.Type]; ok {
+		b = fmt.Appendf(b, "\x1b&n%dWd%s", 1+len(name), name)
 	}
+	return b
+}
+
+func (l pcl) header() []byte {
+	b := append([]byte(pclReset), l.pclSettings()...)
 	// The paper in portrait, without a margin at the top, and no skipping of the perforation between pages.
 	b = fmt.Appendf(b, "\x1b&l%da0o0e0L", l.paper.pcl)
 	return fmt.Appendf(b, "\x1b*t%dR", l.DPI)
 }
 
-func (pcl) footer() []byte { return []byte("\x1bE") }
+func (pcl) footer() []byte { return []byte(pclReset) }
 
 // page writes the part of the picture that is on the logical page.
 func (l pcl) page(w *bufio.Writer, p *picture, _ bool) {

@@ -10,9 +10,9 @@ import (
 
 // zpl writes ZPL II: each page is a label with compressed graphic fields (Zebra, ZPL II Programming Guide, ^GF and its
 // appendix on alternative data compression).
-type zpl struct{}
+type zpl struct{ Setup }
 
-func newZPL(Setup) (language, error) { return zpl{}, nil }
+func newZPL(s Setup) (language, error) { return zpl{s}, nil }
 
 func (zpl) header() []byte { return nil }
 func (zpl) footer() []byte { return nil }
@@ -21,8 +21,9 @@ func (zpl) footer() []byte { return nil }
 const zplFieldBytes = 99_999
 
 // page also resets what an earlier label may have set: ^PO (upside down) and ^LH (an offset).
-func (zpl) page(w *bufio.Writer, p *picture, _ bool) {
-	_, _ = fmt.Fprintf(w, "^XA^PW%d^LL%d^PON^LH0,0", p.width, p.height)
+func (l zpl) page(w *bufio.Writer, p *picture, _ bool) {
+	set, undo := l.zplSettings()
+	_, _ = fmt.Fprintf(w, "^XA^PW%d^LL%d^PON^LH0,0%s", p.width, p.height, set)
 	row := (p.width + 7) / 8
 	lines := max(zplFieldBytes/row, 1)
 	for top := 0; top < p.height; top += lines {
@@ -31,7 +32,7 @@ func (zpl) page(w *bufio.Writer, p *picture, _ bool) {
 		writeZ64(w, p, top, bottom)
 		_, _ = w.WriteString("^FS")
 	}
-	_, _ = w.WriteString("^XZ\n")
+	_, _ = w.WriteString("^XZ\n" + undo)
 }
 
 // writeZ64 writes the lines from top to before bottom as the data of a graphic field.

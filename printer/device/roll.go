@@ -1,0 +1,87 @@
+package device
+
+import (
+	"strings"
+
+	"printq/printer/document"
+)
+
+// Widths, in hundredths of a millimeter.
+const (
+	usualHead  = 10400 // of label printers: 4.09 in
+	widestHead = 22000
+	overhang   = 600 // by which a label may be wider than the head that prints it
+)
+
+// HeadWidth returns how wide a label or receipt printer prints, in hundredths of a millimeter. It is 0 for other printers.
+// The size of the loaded labels says only that the print head is at least as wide.
+func (d Drawing) HeadWidth() int {
+	switch {
+	case !d.Roll():
+		return 0
+	case d.Height == 0:
+		return d.Width
+	}
+	return max(d.Width, usualHead)
+}
+
+// Loaded returns the Drawing of a printer that is loaded with the named media: a size or, for a roll, a width such as 58mm.
+// It returns d and false if the name is neither.
+func (d Drawing) Loaded(media string) (Drawing, bool) {
+	width, height, ok := d.measure(media)
+	if !ok {
+		return d, false
+	}
+	// Wristbands are often named length first. 6x4in is left alone: there are heads that wide.
+	if d.Roll() && height > 0 && width > height && (width > widestHead || width > usualHead+overhang && width >= 4*height) {
+		width, height = height, width
+	}
+	d.Media, d.Width, d.Height = media, width, height
+	return d, true
+}
+
+// On returns the Drawing for a job that names its media. It returns d and false if the printer cannot take that media.
+func (d Drawing) On(media string) (Drawing, bool) {
+	width, height, ok := d.measure(media)
+	if head := d.HeadWidth(); head > 0 {
+		if width > head+overhang && height > 0 {
+			width, height = height, width
+		}
+		ok, width = ok && width <= head+overhang, min(width, head)
+	}
+	if ok {
+		d.Media, d.Width, d.Height = media, width, height
+	}
+	return d, ok
+}
+
+// Nominal returns the size of a job's media as it was named, whether or not it fits the printer that way.
+func (d Drawing) Nominal(options map[string]string) (width, height int) {
+	for _, media := range []string{options["media"], d.Media} {
+		if width, height, ok := MediaSize(media); ok {
+			return width, height
+		}
+	}
+	return d.Width, d.Height
+}
+
+// measure returns the size of the sheets of some media. The height is 0 if they can have any length.
+func (d Drawing) measure(media string) (width, height int, ok bool) {
+	if width, height, ok = MediaSize(media); !ok && d.Roll() && !strings.Contains(media, "_") {
+		_, width, ok = MediaSize("1x" + media)
+	}
+	if d.Format == document.ESCPOS {
+		return receiptLine(width), 0, ok
+	}
+	return width, height, ok
+}
+
+// receiptLine returns how wide receipt printers print on a standard roll. Any other width is taken for that of the line itself.
+func receiptLine(paper int) int {
+	for _, roll := range []struct{ from, to, line int }{{5700, 5850, 4800}, {7600, 8300, 7200}, {11000, 11400, 10400}} {
+		if roll.from <= paper && paper <= roll.to {
+			return roll.line
+		}
+	}
+	return paper
+}

@@ -1,0 +1,78 @@
+package encode
+
+import (
+	"fmt"
+	"math"
+
+	"printq/printer/document"
+)
+
+// Roll reports whether the language is one of label or receipt printers.
+func (s Setup) Roll() bool { return languages[s.Format].roll }
+
+// Around returns the commands that apply the Setup to a document that is in the printer's language already, and those that
+// undo them afterwards, as far as the language can. Commands in the document take precedence. For plain text they are in PCL.
+// Settings for which there is no command are left out.
+func (s Setup) Around() (before, after []byte) {
+	switch s.Format {
+	case document.ZPL:
+		if set, undo := s.zplSettings(); set != "" {
+			return []byte("^XA" + set + "^XZ\n"), []byte(undo)
+		}
+	case document.EPL:
+		if set := s.eplSettings(); set != "" {
+			return []byte("\n" + set), nil
+		}
+	case document.TSPL:
+		return []byte(s.tsplSettings()), nil
+	case document.Text:
+		set := s.pclSettings()
+		if paper, ok := s.paper(); ok {
+			set = fmt.Appendf(set, "\x1b&l%dA", paper.pcl)
+		}
+		if len(set) > 0 {
+			return append([]byte(pclReset), set...), []byte(pclReset)
+		}
+	}
+	return nil, nil
+}
+
+// zplSettings returns commands for the inside of a format, and a format that prints nothing and restores the darkness. ^MD is
+// relative to the printer's own setting. The speed has no such command, and lasts until the printer is turned off.
+func (s Setup) zplSettings() (set, undo string) {
+	if s.Darkness != 0 {
+		set, undo = fmt.Sprintf("^MD%d", share(s.Darkness, 30)), "^XA^MD0^XZ\n"
+	}
+	return set + s.speedCommand("^PR%d", 14), undo
+}
+
+func (s Setup) eplSettings() string {
+	return s.densityCommand("D%d\n", 10) + s.speedCommand("S%d\n", 6)
+}
+
+func (s Setup) tsplSettings() string {
+	return s.densityCommand("DENSITY %d\r\n", 8) + s.speedCommand("SPEED %d\r\n", 14)
+}
+
+// densityCommand formats the darkness for a language that has only absolute values, 0 to 15, and starts out at usual.
+func (s Setup) densityCommand(command string, usual int) string {
+	switch {
+	case s.Darkness < 0:
+		return fmt.Sprintf(command, usual+share(s.Darkness, usual))
+	case s.Darkness > 0:
+		return fmt.Sprintf(command, usual+share(s.Darkness, 15-usual))
+	}
+	return ""
+}
+
+// speedCommand formats the speed in whole inches per second, unless the language has no such speed.
+func (s Setup) speedCommand(command string, fastest int) string {
+	if inches := dots(s.Speed, 1); 1 <= inches && inches <= fastest {
+		return fmt.Sprintf(command, inches)
+	}
+	return ""
+}
+
+func share(percent, of int) int {
+	return int(math.Round(float64(min(max(percent, -100), 100)*of) / 100))
+}

@@ -1,0 +1,34 @@
+package stream
+
+import (
+	"slices"
+
+	"printq/printer/device"
+	"printq/printer/internal/setting"
+)
+
+// Describe returns the Formats, Drawing and Options that Open would, without asking the printer. accepted and learned are the
+// formats and the State.Learned in the log's record of the device. Both are empty before the first Open; a printer that will
+// be asked is then expected to answer PJL.
+func (d *Device) Describe(accepted []string, learned string) device.State {
+	known := Device{o: d.o, speaks: d.o.Speaks, answers: d.o.PJL == On || d.o.PJL == Auto && learned != silent}
+	if len(d.o.Speaks) == 0 {
+		for _, l := range listable {
+			if slices.Contains(accepted, languages[l.name].drawing.Format) {
+				known.speaks = append(known.speaks, l.name)
+			}
+		}
+	}
+	var state device.State
+	known.describe(&state)
+	return state
+}
+
+func (d *Device) describe(state *device.State) {
+	p := d.printer()
+	state.Formats, state.Drawing, state.Options = d.formats(), p.Drawing, device.Choices{Carries: p.Carries, PJL: p.PJL}
+}
+
+func (d *Device) printer() setting.Printer {
+	return setting.Printer{Drawing: d.o.drawing(d.speaks), PJL: d.answers || d.o.PJL == OneWay}
+}
