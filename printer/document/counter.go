@@ -18,13 +18,16 @@ type scanner interface {
 	broken() bool
 }
 
-func newScanner(format string) scanner {
+func newScanner(edition uint32, format string) scanner {
 	switch Canonical(format) {
 	case Text:
-		return new(textScanner)
+		return &textScanner{trims: edition > 0}
 	case PWG:
 		return newRasterScanner(pwgFormat())
 	case ZPL:
+		if edition > 0 {
+			return newLabelScanner()
+		}
 		return newZPLScanner()
 	case PDF:
 		return newPDFScanner()
@@ -36,6 +39,10 @@ func newScanner(format string) scanner {
 		return &whole{count: new(pclCounter)}
 	case JPEG, PNG:
 		return &whole{count: fixed(1)}
+	case GIF:
+		if edition > 0 {
+			return &whole{count: fixed(1)}
+		}
 	}
 	return &whole{count: fixed(0)}
 }
@@ -49,7 +56,7 @@ type Counter struct {
 }
 
 // NewCounter returns a Counter for a document in the given format.
-func NewCounter(format string) *Counter { return &Counter{scan: newScanner(format)} }
+func NewCounter(format string) *Counter { return &Counter{scan: newScanner(0, format)} }
 
 // maxPJL is how much of a document is searched for a PJL header.
 const maxPJL = 16 << 10

@@ -10,7 +10,7 @@ import (
 // screen. Printers print its bytes as text, on hundreds of sheets.
 func Foreign(format string) bool {
 	format = Canonical(format)
-	if slices.Contains([]string{JPEG, PNG, TIFF, PWG, URF}, format) {
+	if slices.Contains([]string{JPEG, PNG, GIF, TIFF, PWG, URF}, format) {
 		return false
 	}
 	return slices.ContainsFunc([]string{
@@ -25,7 +25,6 @@ func sniffForeign(head []byte) string {
 		at            int
 		magic, format string
 	}{
-		{0, "GIF8", "image/gif"},
 		{8, "WEBP", "image/webp"},
 		{4, "ftyp", "image/heif"},
 		{0, "PK\x03\x04", "application/zip"},                          // also of new office files

@@ -19,6 +19,7 @@ const (
 	ESCPOS      = "application/vnd.escpos"     // no standard name
 	JPEG        = "image/jpeg"
 	PNG         = "image/png"
+	GIF         = "image/gif"
 	TIFF        = "image/tiff"
 	Text        = "text/plain"
 	OctetStream = "application/octet-stream"
@@ -55,7 +56,7 @@ func Canonical(format string) string {
 
 var extensions = map[string]string{
 	PDF: "pdf", PostScript: "ps", PWG: "pwg", URF: "urf", ZPL: "zpl", PCL: "pcl", PCLXL: "pxl", EPL: "epl", TSPL: "tspl", ESCPOS: "escpos",
-	JPEG: "jpg", PNG: "png", TIFF: "tif", Text: "txt",
+	JPEG: "jpg", PNG: "png", GIF: "gif", TIFF: "tif", Text: "txt",
 }
 
 // Ext returns the file name extension of a format, without a dot, or "bin" if the format is not known.

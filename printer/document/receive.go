@@ -2,6 +2,7 @@ package document
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 )
@@ -46,10 +47,7 @@ func Receive[Stored any](body io.Reader, format string, store func(io.Reader) (S
 	}
 	count := NewCounter(format)
 	stored, err := store(io.TeeReader(whole, count))
-	if source.err != nil && source.err != io.EOF {
-		err = &ReadError{source.err}
-	}
-	if err != nil {
+	if err = cmp.Or(source.failure(), err); err != nil {
 		var none Stored
 		return none, Info{}, err
 	}
@@ -69,6 +67,14 @@ func Detect(body io.Reader) (format string, whole io.Reader) {
 type stickyReader struct {
 	r   io.Reader
 	err error
+}
+
+// failure returns a [ReadError] if the document has broken off.
+func (s *stickyReader) failure() error {
+	if s.err == nil || s.err == io.EOF {
+		return nil
+	}
+	return &ReadError{s.err}
 }
 
 func (s *stickyReader) Read(p []byte) (n int, err error) {

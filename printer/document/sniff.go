@@ -14,18 +14,8 @@ const SniffLen = 1024
 // ([Foreign]), or OctetStream if it is not known.
 func Sniff(head []byte) string {
 	head = head[:min(len(head), SniffLen)]
-	for _, m := range [...]struct{ magic, format string }{
-		{pwgSync, PWG},
-		{urfSync, URF},
-		{"\xff\xd8\xff", JPEG},
-		{"\x89PNG\r\n\x1a\n", PNG},
-		{"II*\x00", TIFF},
-		{"MM\x00*", TIFF},
-		{") HP-PCL XL", PCLXL},
-	} {
-		if bytes.HasPrefix(head, []byte(m.magic)) {
-			return m.format
-		}
+	if format := sniffMagic(head); format != "" {
+		return format
 	}
 	if rest, ok := bytes.CutPrefix(head, []byte("\x1b%-12345X")); ok {
 		return sniffPJL(rest)
@@ -47,6 +37,25 @@ func Sniff(head []byte) string {
 		return Text
 	}
 	return OctetStream
+}
+
+// sniffMagic returns the format with whose signature head begins, or "".
+func sniffMagic(head []byte) string {
+	for _, m := range [...]struct{ magic, format string }{
+		{pwgSync, PWG},
+		{urfSync, URF},
+		{"\xff\xd8\xff", JPEG},
+		{"\x89PNG\r\n\x1a\n", PNG},
+		{"GIF8", GIF},
+		{"II*\x00", TIFF},
+		{"MM\x00*", TIFF},
+		{") HP-PCL XL", PCLXL},
+	} {
+		if bytes.HasPrefix(head, []byte(m.magic)) {
+			return m.format
+		}
+	}
+	return ""
 }
 
 // sniffPJL returns the format of a document that begins with a Universal Exit Language sequence, of which rest is what

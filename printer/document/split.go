@@ -47,9 +47,14 @@ type Splitter struct {
 // Split cuts a document of size bytes into units, the number that [Counter.Units] returned for it. If that is 1 or
 // less, the document stays whole.
 func Split(format string, units int, document io.ReaderAt, size int64) *Splitter {
+	return SplitEdition(0, format, units, document, size)
+}
+
+// SplitEdition is like [Split] for the [Payload] of a document that [Read] has counted under the given edition.
+func SplitEdition(edition uint32, format string, units int, document io.ReaderAt, size int64) *Splitter {
 	s := &Splitter{document: document, size: size}
 	if units > 1 {
-		s.scan = newScanner(format)
+		s.scan = newScanner(edition, format)
 	} else {
 		s.ready, s.ended = []Span{{Len: size}}, true
 	}

@@ -14,6 +14,10 @@ type textScanner struct {
 	ended     int
 	lines     int // of this page
 	long      bool
+
+	trims   bool // a blank remainder after the last form feed is no page
+	inked   bool // this page has a visible character
+	escaped bool // the last byte was ESC, so the next one is a command
 }
 
 func (t *textScanner) write(p []byte, unit func(Span)) {
@@ -24,24 +28,36 @@ func (t *textScanner) write(p []byte, unit func(Span)) {
 		t.lines += bytes.Count(page, []byte("\n"))
 		t.long = t.long || t.lines > textLines
 		if !ended {
+			t.look(page)
 			return
 		}
 		t.at++
 		unit(Span{Off: t.start, Len: t.at - t.start})
 		t.start, t.lines, p = t.at, 0, rest
+		t.inked, t.escaped = false, false
 		t.ended++
 	}
 }
 
+// look searches a part of the current page for a visible character.
+func (t *textScanner) look(p []byte) {
+	for i := 0; i < len(p) && !t.inked; i++ {
+		t.inked, t.escaped = p[i] > ' ' && !t.escaped, p[i] == esc
+	}
+}
+
+// begun reports whether a page follows the last form feed.
+func (t *textScanner) begun() bool { return t.at > t.start && (t.inked || !t.trims || t.ended == 0) }
+
 func (t *textScanner) rest() (Span, bool) {
-	return Span{Off: t.start, Len: t.at - t.start}, t.at > t.start
+	return Span{Off: t.start, Len: t.at - t.start}, t.begun()
 }
 
 func (t *textScanner) pages() int {
 	switch {
 	case t.long, t.broken():
 		return 0
-	case t.at > t.start:
+	case t.begun():
 		return t.ended + 1
 	}
 	return t.ended

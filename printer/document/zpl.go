@@ -175,6 +175,7 @@ func (z *zplScanner) payload() {
 	if n, err := strconv.ParseInt(length, 10, 32); err == nil && n > 0 {
 		z.skip = n
 	}
+	z.show()
 	z.command = nil
 }
 

@@ -1,0 +1,231 @@
+package document
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/base64"
+	"regexp"
+	"slices"
+	"strings"
+
+	"printq/internal/pjlline"
+)
+
+// cpcl is the language of Zebra's mobile printers. It is recognized only so that it is not printed as text.
+const cpcl = "application/vnd.zebra-cpcl"
+
+// languages names the formats that only a printer can interpret.
+var languages = map[string]string{
+	PostScript: "PostScript", PCL: "PCL", PCLXL: "PCL XL", ZPL: "ZPL", EPL: "EPL", TSPL: "TSPL", ESCPOS: "ESC/POS", cpcl: "CPCL",
+}
+
+// nameOf returns what people call a format.
+func nameOf(format string) string {
+	switch format {
+	case PDF, JPEG, PNG, GIF, TIFF:
+		_, subtype, _ := strings.Cut(format, "/")
+		return strings.ToUpper(subtype)
+	case OctetStream:
+		return "binary data in no known format"
+	}
+	return cmp.Or(languages[format], format)
+}
+
+// A detector finds the format of a document of edition 1. The zero value goes by the bytes alone.
+type detector struct {
+	declared string   // Text for all kinds of plain text; "": none
+	formats  []string // that the device reads; nil: not known
+	raw      bool
+	wide     bool // text has several bytes for each character, so any byte may occur in it
+}
+
+var wideCharset = regexp.MustCompile(`(?i)^(?:utf|ucs)[-_]?(?:16|32|2|4)`)
+
+func newDetector(h Hints) detector {
+	d := detector{
+		declared: declaredFormat(h.Declared), wide: wideCharset.MatchString(h.Charset),
+		raw: h.Raw || strings.HasPrefix(strings.ToLower(h.Declared), "application/vnd.cups-raw"),
+	}
+	if strings.HasPrefix(d.declared, "text/") && !Foreign(d.declared) && d.declared != "text/rtf" || d.declared == "application/csv" {
+		d.declared = Text
+	}
+	for _, format := range h.Speaks {
+		if format = Canonical(format); format != OctetStream {
+			d.formats = append(d.formats, format)
+		}
+	}
+	return d
+}
+
+func (d detector) speaks(format string) bool   { return slices.Contains(d.formats, format) }
+func (d detector) maySpeak(format string) bool { return d.formats == nil || d.speaks(format) }
+
+// format returns the format of the job whose document begins with head.
+func (d detector) format(head []byte, pjl header) (string, error) {
+	// A text about PJL may begin with a command, but has no exit sequence.
+	wrapped := pjl.language != "" || bytes.Contains(head[:pjl.size], []byte(pjlline.UEL))
+	content := d.sniff(head[pjl.size:])
+	if wrapped {
+		content = entered(pjl.language, content)
+	}
+	format := d.weigh(content)
+	switch {
+	case d.raw && languages[format] != "" && d.maySpeak(format):
+		return format, nil
+	case d.raw:
+		return OctetStream, nil
+	case pjl.size > maxHeader, len(pjl.settings) > maxSettings && unwraps(format):
+		return "", unreadable("its PJL header has more than %d bytes or %d settings; %s", maxHeader, maxSettings, rawRemedy)
+	case wrapped && format == OctetStream && (d.speaks(PCL) || d.speaks(PostScript)): // it may be the maker's own language
+		return format, nil
+	case content == Text:
+		if err := checkEncoding(head); err != nil {
+			return "", err
+		}
+	}
+	return format, d.check(format)
+}
+
+// entered returns the format of what follows a PJL header, which enters the given language, or none.
+func entered(language, content string) string {
+	named := map[string]string{"POSTSCRIPT": PostScript, "PDF": PDF, "PCLXL": PCLXL}[language]
+	switch {
+	case unwraps(content), content == PCLXL, language == "" && languages[content] != "":
+		return content
+	case named == "" && (language == "" || strings.HasPrefix(language, "PCL")):
+		return PCL
+	}
+	return cmp.Or(named, OctetStream)
+}
+
+// weigh decides between what the sender declared and what the content looks like.
+func (d detector) weigh(content string) string {
+	known := content != Text && content != OctetStream
+	switch {
+	case d.declared == "", unwraps(content) && (unwraps(d.declared) || languages[d.declared] != ""):
+		return content
+	case d.declared == Text: // the default of many HTTP clients
+		if content == "text/html" || content == OctetStream && d.formats == nil {
+			return Text
+		}
+		return content
+	case d.declared == "application/vnd.ms-excel" && content == Text: // what browsers on Windows call CSV
+		return Text
+	case !known, languages[d.declared] != "", !unwraps(d.declared) && (d.speaks(d.declared) || Foreign(content)):
+		return d.declared
+	}
+	return content
+}
+
+const rawRemedy = "to send it unchanged, set the option raw"
+
+// check returns an error if the device surely does not read a format, and printq cannot render it.
+func (d detector) check(format string) error {
+	if format == Text || unwraps(format) || d.maySpeak(format) {
+		return nil
+	}
+	var names []string
+	for _, f := range d.formats {
+		if format == OctetStream && languages[f] == "" && f != PDF && f != Text {
+			return nil // an IPP printer, which detects formats itself and refuses the others
+		}
+		if languages[f] != "" {
+			names = append(names, languages[f])
+		}
+	}
+	return unreadable("it is %s; send %s, an image or text, or, %s", nameOf(format), strings.Join(append(names, "PDF"), ", "), rawRemedy)
+}
+
+// postScriptBeginning and pdfMention tell these formats from a text that begins with the same characters.
+var (
+	postScriptBeginning = regexp.MustCompile(`^%!(?: ?PS|[ \t]*[\r\n%/])`)
+	pdfMention          = regexp.MustCompile(`^%PDF-\S*(?: +\pL+){2}`)
+)
+
+// sniff returns the format that head looks like. It has no PJL header.
+func (d detector) sniff(head []byte) string {
+	start := head[:min(len(head), SniffLen)]
+	signed := cmp.Or(sniffMagic(start), sniffForeign(start))
+	if signed == PCLXL || signed == "application/rtf" || signed != "" && signed != "text/html" && !isText(start) {
+		return signed
+	}
+	rest := bytes.TrimLeft(bytes.TrimPrefix(head, []byte(utf8Mark)), pjlPadding)
+	switch {
+	case postScriptBeginning.Match(rest), hasPrefix(rest, "%!") && (d.declared != Text && d.maySpeak(PostScript) && isText(start)):
+		return PostScript
+	case hasPrefix(rest, "%PDF-") && !pdfMention.Match(rest):
+		return PDF
+	case pdfStart(head) >= 0 && (len(head) >= window || bytes.Contains(head, []byte("%%EOF")) || !isText(head)):
+		return PDF
+	case signed == "text/html":
+		return signed
+	case isUTF16(start):
+		return Text
+	}
+	if format := d.labelLanguage(rest); format != "" {
+		return format
+	}
+	if d.wide {
+		return Text
+	}
+	if format := d.escapeLanguage(head); format != "" {
+		return format
+	}
+	if isLinePrinterText(head) {
+		return Text
+	}
+	return OctetStream
+}
+
+const utf8Mark = "\xef\xbb\xbf"
+
+// isLinePrinterText reports whether head is text in any code page, perhaps with padding and the controls of a dot matrix printer.
+// Of the bytes of compressed data, one in twenty is another control character.
+func isLinePrinterText(head []byte) bool {
+	var padding, odd, solid int
+	for i := 0; i < len(head); i++ {
+		switch b := head[i]; {
+		case b == 0xff: // a letter in some code pages, and much of any bitmap
+			solid++
+		case b >= ' ':
+		case b == 0:
+			padding++
+		case b == esc: // a command and its parameter
+			i += 2
+		case b < '\a', b == dle, b > 0x15 && b != 0x18 && b != 0x1a: // 0x15 ends a line in EBCDIC
+			odd++
+		}
+	}
+	n := len(head) - padding
+	return n > 0 && odd <= (n+40)/50 && solid <= n/3
+}
+
+// base64Text is base64 as an API returns it: bare, quoted, or as a data URL.
+var base64Text = regexp.MustCompile(`^\s*(?:b?["'])?(?:data:[\w/.+;=-]*base64,)?([\w+/-]{16}[\w+/\\\r\n-]*)=*["']?\s*$`)
+
+var base64Variants = strings.NewReplacer("-", "+", "_", "/", `\/`, "/", `\r`, "", `\n`, "")
+
+// checkEncoding returns an error if a text is a document in another format that its sender has not decoded.
+func checkEncoding(head []byte) error {
+	head = bytes.TrimPrefix(head[:min(len(head), SniffLen)], []byte(utf8Mark))
+	if MarkedUTF16(head) {
+		head = bytes.ReplaceAll(head[2:], []byte{0}, nil)
+		if format := (detector{}).labelLanguage(head); format != "" {
+			return unreadable("it is %s in UTF-16; save it as UTF-8", nameOf(format))
+		}
+	}
+	match := base64Text.FindSubmatch(head)
+	if match == nil {
+		return nil
+	}
+	decoded, _ := base64.RawStdEncoding.DecodeString(base64Variants.Replace(string(match[1]))) // head may end anywhere
+	pjl := parseHeader(decoded)
+	format := detector{}.sniff(decoded[pjl.size:])
+	if pjl.size > 0 {
+		format = entered(pjl.language, format)
+	}
+	if format == Text || format == OctetStream {
+		return nil
+	}
+	return unreadable("it is %s encoded as base64; decode it before sending it", nameOf(format))
+}

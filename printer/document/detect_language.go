@@ -1,0 +1,131 @@
+package document
+
+import (
+	"bytes"
+	"regexp"
+)
+
+// The languages of label and receipt printers have no signature, so they are recognized by their grammar. Less evidence is
+// needed for a language that the device speaks.
+
+const (
+	dle, esc, fs, gs = 0x10, 0x1b, 0x1c, 0x1d
+
+	pclReset = "\x1bE"
+)
+
+var (
+	// zplLead is what programs put before ZPL: control characters, tags, comments, a quote, or the mark for passing through a driver.
+	zplLead = regexp.MustCompile(`^(?:[\x00-\x20"']|\$\{|<[^<>^]*>|(?:[#;]|//|/\*|--)[^\n^]*\n)*`)
+	// zplCommands is a beginning that a sentence about a command does not have.
+	zplCommands = regexp.MustCompile(`^(?:CT~~C|! U1? +(?:[sg]etvar|do) +"|\{\}\{"|~C[CDT][[:punct:]]|(?i:~D[BEGSTUY][\w:. -]+,)|` +
+		`(?:(?i:\^FX)[^^]*|[~^][A-Za-z]{2}[^\s^~]*\s*)*(?:(?i:\^XA)(?:[^\s^~]*\s*|\s*[\n;/][^^]*)[~^][A-Za-z]|\^XA\s*$)|` +
+		`(?:~(?:[HJPRW][A-Z]|SD|TA|EG|KB)[A-Z\d,.-]{0,4}\s*)+$)`)
+	zplLabelLine = regexp.MustCompile(`\n\^XA\s*[~^][A-Z]`)
+
+	cpclBeginning = regexp.MustCompile(`^! +\d+ +\d+ +\d+ +\d+ +\d+\s`)
+)
+
+// A lineLanguage has one command on each line.
+type lineLanguage struct {
+	format  string
+	command *regexp.Regexp // a line that may be a command
+	sure    *regexp.Regexp // a line that is hardly anything else
+}
+
+var lineLanguages = []lineLanguage{
+	{
+		EPL,
+		regexp.MustCompile(`^(?:;|EPL2$|[A-Za-z^?@]{1,3}(?:$|[\d,+"-]\S*$)|[VC]\d+,\d)`),
+		regexp.MustCompile(`^(?:[AB] ?\d+, ?\d+, ?[0-7], ?\w+, ?\d+, ?\d+,.*["VCT]|b\d+,\d+,[ADMPQ],|(?:GW|L[OEWS]|X)\d+,\d+,\d+,\d|GG\d+,\d+,"|(?:F[KRS]|G[KM])"[^"]+"\d*$)`),
+	},
+	{
+		TSPL,
+		regexp.MustCompile(`(?i)^(?:(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|(?:BACK|LIMIT)?FEED|SOUND|PRINT) +[\d.-]|` +
+			`(?:SET|CODEPAGE|REM|KILL) |(?:CLS|HOME|CUT|FORMFEED)$|\x1b!|;)`),
+		regexp.MustCompile(`(?i)^(?:(?:TEXT|BARCODE|PUTBMP|PUTPCX) +[\d.]+ *, *[\d.]+ *, *"|QRCODE +\d+ *, *\d+ *, *[LMQH] *,|` +
+			`(?:BITMAP|BLOCK|DMATRIX|PDF417) +(?:\d+ *, *){4}|DOWNLOAD +(?:[FE] *, *)?"[^"]+\.\w+"|(?:GAP|BLINE) +[\d.]+ *(?:mm|dot)? *, *[\d.]+ *(?:mm|dot)?$)`),
+	},
+}
+
+// xpmlTags surround the commands of Seagull's drivers, in every language.
+var xpmlTags = regexp.MustCompile(`<xpml>.*?</xpml>`)
+
+// labelLanguage returns the label language in which head is written, or "".
+func (d detector) labelLanguage(head []byte) string {
+	if hasPrefix(head, "<xpml>") {
+		head = xpmlTags.ReplaceAll(head, nil)
+	}
+	if zplCommands.Match(head[len(zplLead.Find(head)):]) {
+		return ZPL
+	}
+	if cpclBeginning.Match(head) {
+		return cpcl
+	}
+	for _, l := range lineLanguages {
+		if l.matches(head, d.speaks(l.format)) {
+			return l.format
+		}
+	}
+	// A printer skips a title before its labels. A text that quotes a label is mostly something else, or goes on after it.
+	if at := zplLabelLine.FindIndex(head); at != nil && d.speaks(ZPL) && at[0] < min(len(head)/4, SniffLen) &&
+		(len(head) >= window || bytes.HasSuffix(bytes.TrimSpace(head), []byte("^XZ"))) {
+		return ZPL
+	}
+	return ""
+}
+
+// matches reports whether head has only commands up to one that is unmistakable. If the device speaks the language, every
+// second one may be unknown, and it is enough that a label is cleared and then printed.
+func (l lineLanguage) matches(head []byte, spoken bool) bool {
+	known, cleared := 0, false
+	for line := range bytes.FieldsFuncSeq(head[:min(len(head), 4<<10)], func(r rune) bool { return r == '\r' || r == '\n' }) {
+		switch line = bytes.TrimSpace(line); {
+		case len(line) == 0:
+		case l.sure.Match(line):
+			return true
+		case l.command.Match(line):
+			if cleared && spoken && printCommand.Match(line) {
+				return true
+			}
+			known, cleared = known+1, cleared || string(line) == "N" || string(line) == "CLS"
+		case !spoken || known == 0:
+			return false
+		default:
+			known--
+		}
+	}
+	return false
+}
+
+var (
+	printCommand = regexp.MustCompile(`^P(?:RINT +)?\d+(?:, *\d+)?$`)
+	// pclSequence is a parameterized escape sequence. Those of ESC/P and ESC/POS have binary parameters instead of digits.
+	pclSequence = regexp.MustCompile(`^(?:\x1b[E9]\s*)*\x1b(?:[&*][a-z][-+]?[\d.]*|[()]s?[\d.]+|%-?\d+)[A-Za-z]`)
+	// escposCommand is any command, and escposOnly one that ESC/P does not have: a cut, an image, a barcode, a character size,
+	// bold with a parameter, or a pulse for the drawer.
+	escposCommand = regexp.MustCompile(`^(?:\x1b[ -Z\\a-{]|\x1d[!$(*/:BHILPVW\\abfhkrvw]|\x1d8L|\x1c[!&(.CSWpq-]|\x10[\x04\x05\x14])`)
+	escposOnly    = regexp.MustCompile(`\x1d(?:V[\x00\x0101AB]|v0|\([kL]|8L|k[\x00-\x06A-I]|![\x00\x01\x10\x11])|\x1bE[\x00\x01]|\x1b[im]\s*$|\x1bp[\x00\x0101](?s:..)$`)
+)
+
+// escapeLanguage returns the language of the first control sequence in head, or "" if there is none or it may be part of a text.
+func (d detector) escapeLanguage(head []byte) string {
+	at := bytes.IndexAny(head, string([]byte{dle, esc, fs, gs}))
+	if at < 0 {
+		return ""
+	}
+	before, commands := bytes.Trim(head[:at], "\x00"), head[at:]
+	switch {
+	case len(before) > 0 && !isLinePrinterText(before):
+		return ""
+	case pclSequence.Match(commands):
+		return PCL
+	case escposCommand.Match(commands) && (d.speaks(ESCPOS) || escposOnly.Match(commands)):
+		return ESCPOS
+	case hasPrefix(head, pclReset) && d.maySpeak(PCL) && !bytes.Contains(head, []byte("\x1bF")): // in ESC/P, bold on and off
+		return PCL
+	case commands[0] == esc && d.formats == nil: // the sender knows more about the printer than printq does
+		return OctetStream
+	}
+	return ""
+}

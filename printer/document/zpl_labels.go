@@ -1,0 +1,70 @@
+package document
+
+import (
+	"math"
+	"strings"
+)
+
+// labelScanner makes every ZPL format that prints a unit. Formats that only store, delete or set something belong to the next
+// label, and whatever follows the last label belongs to that. So the units together are the whole document.
+type labelScanner struct {
+	*zplScanner
+	draws  bool // this format has a field
+	stores bool // this format is saved instead of printed
+	last   Span // the latest label, which is not reported until another follows
+	count  int
+	unsure bool // a stored format has a quantity of its own
+}
+
+func newLabelScanner() *labelScanner {
+	l := &labelScanner{zplScanner: newZPLScanner()}
+	l.observe = l.note
+	return l
+}
+
+func (l *labelScanner) note(name string, _ []byte) {
+	if !l.inFormat || l.command[0] != l.caret {
+		return
+	}
+	switch name {
+	case "FD", "FV", "SN", "GB", "GC", "GD", "GE", "GF", "XG", "IM", "IL", "XF":
+		l.draws = true
+	case "DF":
+		l.stores = true
+	case "IS": // ^ISname,print
+		p := l.parameters()
+		l.stores = l.stores || len(p) > 1 && strings.EqualFold(p[1], "N")
+	}
+}
+
+// endFormat reports whether the format that has just ended prints.
+func (l *labelScanner) endFormat() bool {
+	prints := l.draws && !l.stores
+	l.unsure = l.unsure || l.stores && l.quantity > 1
+	l.draws, l.stores = false, false
+	return prints
+}
+
+func (l *labelScanner) write(p []byte, unit func(Span)) {
+	l.zplScanner.write(p, func(Span) {
+		if !l.endFormat() {
+			return
+		}
+		if l.last.Len > 0 {
+			unit(l.last)
+		}
+		start := l.last.Off + l.last.Len
+		l.last, l.count = Span{Off: start, Len: l.at - start}, min(l.count+l.quantity, math.MaxInt32)
+	})
+}
+
+func (l *labelScanner) rest() (Span, bool) {
+	return Span{Off: l.last.Off, Len: l.at - l.last.Off}, l.at > 0
+}
+
+func (l *labelScanner) pages() int {
+	if l.unsure {
+		return 0
+	}
+	return l.count
+}
