@@ -54,6 +54,9 @@ func jobOf(s *node.JobStatus) api.Job {
 			job.Options[o.Name] = o.Value
 		}
 	}
+	for _, w := range queue.WarningsOf(j.Warnings) {
+		job.Warnings = append(job.Warnings, api.Warning(w))
+	}
 	for i, a := range j.Attempts {
 		job.Attempts[i] = api.Attempt{
 			Token: tokenOf(a.Token), Number: a.Number, Device: a.Device, From: a.From, Printed: a.Printed, Outcome: a.Outcome,
@@ -96,7 +99,7 @@ func printerOf(s *node.PrinterStatus) api.Printer {
 		Name: s.Name, Devices: append([]string{}, s.Settings.Devices...), InDoubt: s.Settings.InDoubt, Pool: s.Settings.Pool,
 		TTL: s.Settings.TTL.String(), Keep: s.Settings.Keep.String(), Retention: s.Settings.Retention.String(),
 		Durability: cmp.Or(string(s.Settings.Durability), "majority"),
-		Offers:     s.Settings.Offers, Paused: s.Paused, Accepting: !s.Rejecting, Default: s.Default,
+		Offers:     s.Settings.Offers, Defaults: s.Settings.Defaults, Paused: s.Paused, Accepting: !s.Rejecting, Default: s.Default,
 		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: stateOf(s), Reason: s.Reason,
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped,
 		Status: make([]api.Device, len(s.Devices)), Created: s.Created, Changed: s.Changed,

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"net/netip"
 	"slices"
+	"strings"
 
 	"google.golang.org/protobuf/proto"
 
@@ -15,6 +16,9 @@ import (
 
 // An Access has the access tokens, and the networks whose clients may print without one. It never changes: the State
 // makes a new one when something in it does. So any goroutine can look up a client in it.
+//
+// There is also a new one when the cluster version, a printer's settings or a device's capabilities change. What is derived
+// from these can be cached for as long as the Access stays the same.
 type Access struct {
 	authority []byte
 	tokens    []*AccessToken // by id
@@ -61,6 +65,24 @@ func (a *Access) Tokens() []*AccessToken { return a.tokens }
 func (a *Access) HasPrinter(name string) bool {
 	_, exists := a.networks[name]
 	return exists
+}
+
+// PrinterNamed returns the name of the printer that somebody means: name itself, unless there is no such printer, and
+// exactly one whose name differs only in case.
+func (a *Access) PrinterNamed(name string) string {
+	if a.HasPrinter(name) {
+		return name
+	}
+	var alike []string
+	for printer := range a.networks {
+		if strings.EqualFold(printer, name) {
+			alike = append(alike, printer)
+		}
+	}
+	if len(alike) != 1 {
+		return name
+	}
+	return alike[0]
 }
 
 // Allows reports whether clients at an address may print at a printer without saying who they are.

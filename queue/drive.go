@@ -62,6 +62,11 @@ type Work struct {
 	Sheets  *Sheets
 	Layout  string
 	CanPlan bool
+	// Edition names the rules by which the document was counted. With Selects, Units and Pages count only those that the
+	// option page-ranges selects.
+	Edition  uint32
+	Selects  bool
+	Warnings []Warning
 	// Stopping asks the driver to close the attempt at the device and to propose Done with stopped set (R9).
 	Stopping bool
 
@@ -114,6 +119,7 @@ func (j *job) work() *Work {
 	w := &Work{
 		Job: j.Id, Units: int(j.Units), Copies: int(j.Copies), Printed: int(j.Printed), Start: int(j.Start), Pages: int(j.Pages),
 		Name: j.Name, User: j.User, Format: j.Format, Options: byName(j.Options), Bytes: int64(j.Bytes), Document: extentsOf(j.Document),
+		Edition: j.Edition, Selects: j.Selects, Warnings: WarningsOf(j.Warnings),
 	}
 	copy(w.SHA256[:], j.Sha256)
 	if j.Planned {

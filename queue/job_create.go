@@ -17,7 +17,7 @@ func (j *job) incoming() bool { return j.Open != 0 }
 func (t *transition) create(m *queuepb.CreateJob) (id uint64, repeated bool, err error) {
 	j := &job{Job: Job{
 		Printer: m.Printer, Key: m.Key, Name: m.Name, User: m.User, Copies: max(m.Copies, 1), Priority: cmp.Or(m.Priority, DefaultPriority),
-		Hold: m.Hold, Ttl: m.Ttl, PageRanges: m.PageRanges, Options: m.Options, Created: true, Owner: t.origin.By,
+		Hold: m.Hold, Ttl: m.Ttl, PageRanges: m.PageRanges, Options: m.Options, Warnings: m.Warnings, Created: true, Owner: t.origin.By,
 	}}
 	if len(m.PageRanges) > MaxRanges {
 		return 0, false, refuse("too-long", "page_ranges", MaxRanges, len(m.PageRanges))
@@ -82,9 +82,9 @@ func (t *transition) attach(m *queuepb.AttachDocument) (repeated bool, err error
 	}
 	doc := &job{Job: Job{
 		Sha256: m.Sha256, Bytes: m.Bytes, Format: m.Format, Pages: m.Pages, Units: max(m.Units, 1), Copies: j.Copies,
-		Options: mergeOptions(j.Options, m.Options),
+		Options: mergeOptions(j.Options, m.Options), Warnings: j.Warnings,
 	}}
-	if err := cmp.Or(doc.checkDocument(), checkOptions(doc.Options)); err != nil {
+	if err := cmp.Or(doc.checkDocument(), checkOptions(doc.Options), t.takeIn(doc, m.Intake)); err != nil {
 		return false, err
 	}
 	if j.Document, err = t.document(m.Upload, m.Chunks, m.Bytes); err != nil {
@@ -98,7 +98,8 @@ func (t *transition) attach(m *queuepb.AttachDocument) (repeated bool, err error
 func (t *transition) setDocument(j, doc *job, unseenFor int64) {
 	j.Sha256, j.Bytes, j.Format, j.Pages, j.Units = doc.Sha256, doc.Bytes, doc.Format, doc.Pages, doc.Units
 	changed := !equalOptions(j.Options, doc.Options)
-	j.Options = doc.Options
+	copies := j.Copies
+	j.Options, j.Copies, j.Edition, j.Selects, j.Warnings = doc.Options, doc.Copies, doc.Edition, doc.Selects, doc.Warnings
 	j.DuplicateOf = t.awaitSeen(j, unseenFor)
 	t.stopWaiting(j)
 	t.enqueue(j)
@@ -114,6 +115,10 @@ func (t *transition) setDocument(j, doc *job, unseenFor int64) {
 	if changed {
 		t.options("options", j.Options)
 	}
+	if copies != j.Copies {
+		t.num("copies", uint64(j.Copies))
+	}
+	t.writeWarnings(j)
 	t.end()
 }
 

@@ -71,7 +71,11 @@ func (s *State) keep(printer string) int64 {
 }
 
 func (s *State) retention(printer string) int64 {
-	return orDefault(s.printers[printer].settings().GetRetention(), DefaultRetain)
+	usual := DefaultRetain
+	if s.version >= TicketVersion { // a document goes with its job
+		usual = max(usual, time.Duration(s.keep(printer)))
+	}
+	return orDefault(s.printers[printer].settings().GetRetention(), usual)
 }
 
 func orDefault(nanoseconds int64, d time.Duration) int64 {

@@ -21,6 +21,9 @@ func (t *transition) submit(m *queuepb.Submit) (id uint64, repeated bool, err er
 	if id, err := t.madeBefore(j); id != 0 || err != nil {
 		return id, err == nil, err
 	}
+	if err := t.takeIn(j, m.Intake); err != nil {
+		return 0, false, err
+	}
 	p, err := t.acceptingPrinter(m.Printer)
 	if err != nil {
 		return 0, false, err
@@ -66,7 +69,7 @@ func (j *job) checkTicket() error {
 	case len(j.Key) > MaxKey:
 		return refuse("too-long", "key", MaxKey, len(j.Key))
 	}
-	return checkOptions(j.Options)
+	return cmp.Or(checkOptions(j.Options), checkWarnings(j.Warnings))
 }
 
 // acceptingPrinter returns the printer for a new job.
@@ -124,6 +127,7 @@ func (t *transition) writeSubmit(kind string, j *job, claimed, why string) {
 	t.opt("ttl_ns", uint64(j.Ttl))
 	t.str("key", j.Key)
 	t.options("options", j.Options)
+	t.writeWarnings(j)
 	t.opt("part_of", j.PartOf)
 	if j.Of != 0 {
 		t.num("of", j.Of)

@@ -9,6 +9,7 @@ const (
 	MaxKey          = 255  // bytes of an idempotency key
 	MaxCopies       = 9999
 	MaxOptions      = 32
+	MaxWarnings     = 32
 	MaxRanges       = 255 // bytes of page ranges
 	MaxNumberUp     = 16  // pages on one side of a sheet
 	MaxParts        = 100 // further documents of one job

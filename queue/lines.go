@@ -23,10 +23,10 @@ import (
 // is verified: it names an access token's user, or Administrator. For whom and why are the client's own words. via is a
 // Via, and from the client's address.
 //
-//	submit           state [reason name] format bytes sha256 pages units copies priority [ttl_ns key]
+//	submit           state [reason name] format bytes sha256 pages units copies priority [ttl_ns key options warnings]
 //	reprint          as submit, then of, from_page
 //	create           state reason [name] copies priority [hold ttl_ns page_ranges options key]
-//	attach           state [reason] format bytes sha256 pages units [duplicate_of options]: a created job gets its document
+//	attach           state [reason] format bytes sha256 pages units [duplicate_of options copies warnings]: a created job gets its document
 //	part             as submit, then part_of: a job for a further document of a created job
 //	close            state reason: a created job gets no further document
 //	seen             jobs: their clients have received the answer to attach
@@ -36,7 +36,7 @@ import (
 //	move             to state [stopping force doubt]
 //	resolve          state printed [doubt_id]
 //	step-aside       device state: other jobs may use the device that was reserved for the job (R11)
-//	printer-set      devices (id and uri each) [in_doubt pool ttl_ns keep_ns retention_ns offers]
+//	printer-set      devices (id and uri each) [in_doubt pool ttl_ns keep_ns retention_ns offers defaults]
 //	printer-removed printer-paused printer-resumed printer-adopted
 //	printer-accepting printer-rejecting default-set
 //	new-jobs-held new-jobs-released   [jobs]: the released jobs
@@ -64,6 +64,7 @@ import (
 //	start            device token attempt from (units before the first) [inside]: a device gets a job (R4)
 //	                 inside: the jobs that the device has printed since the pages that this attempt continues
 //	plan             device attempt pages units [layout]: each sheet of the document is a unit now
+//	warn             device attempt [warnings]: all that the job has now
 //	intent           device attempt units [counter base pages]: units that may be out from now on
 //	remote           device attempt id: the device's own id of the job
 //	yield            device attempt [reason detail]: the device could not begin the job

@@ -26,6 +26,7 @@ func (t *transition) plan(m *queuepb.Plan) error {
 		return refuse("units", math.MaxInt32, units, j.Copies)
 	}
 	j.Planned, j.Pages, j.Units, j.Layout = true, m.Pages, uint32(units), m.Layout
+	j.Selects = false                     // the sheets do
 	if doubt := j.InDoubt; doubt != nil { // all pages are in doubt, as the document was
 		doubt.To, doubt.Last = j.Units, doubt.Last*j.Units
 	}

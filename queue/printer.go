@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -64,10 +65,10 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 	}
 	if p == nil {
 		p = t.newPrinter(m.Name)
-		p.Created, t.access = t.entry.Index, nil
+		p.Created = t.entry.Index
 		p.WaitsByDefault = t.version >= WaitVersion
 	}
-	p.Settings, p.Changed = settings, t.entry.Index
+	p.Settings, p.Changed, t.access = settings, t.entry.Index, nil
 	t.configChanged(p)
 	t.setDevices(p, uris)
 	if settings.InDoubt != policyWait {
@@ -82,9 +83,9 @@ func (t *transition) settingsOf(m *queuepb.SetPrinter) (*queuepb.PrinterSettings
 	in := m.Settings
 	s := &queuepb.PrinterSettings{
 		Devices: in.GetDevices(), InDoubt: in.GetInDoubt(), Ttl: in.GetTtl(), Keep: in.GetKeep(), Retention: in.GetRetention(),
-		Pool: in.GetPool(), Offers: in.GetOffers(), Durability: in.GetDurability(),
+		Pool: in.GetPool(), Offers: in.GetOffers(), Durability: in.GetDurability(), Defaults: in.GetDefaults(),
 	}
-	if err := checkOptions(s.Offers); err != nil {
+	if err := cmp.Or(checkOptions(s.Offers), checkOptions(s.Defaults)); err != nil {
 		return nil, err
 	}
 	if s.Pool == "balanced" {
@@ -151,6 +152,7 @@ func (t *transition) writePrinterSet(p *printer, c *queuepb.Cause) {
 	t.opt("keep_ns", uint64(p.Settings.Keep))
 	t.opt("retention_ns", uint64(p.Settings.Retention))
 	t.options("offers", p.Settings.Offers)
+	t.options("defaults", p.Settings.Defaults)
 	t.cause(c)
 	t.end()
 }
@@ -236,6 +238,8 @@ type Settings struct {
 	// Offers lists what the devices can do, as set by the administrator: comma-separated values by IPP job template
 	// attribute.
 	Offers map[string]string
+	// Defaults are options for jobs that do not set them.
+	Defaults map[string]string
 }
 
 // SettingsOf returns the settings p with defaults filled in.
@@ -252,12 +256,16 @@ func SettingsOf(p *queuepb.PrinterSettings) Settings {
 		Devices: slices.Clone(p.GetDevices()), InDoubt: inDoubt, Pool: pool, TTL: time.Duration(p.GetTtl()),
 		Keep:      time.Duration(orDefault(p.GetKeep(), DefaultKeep)),
 		Retention: time.Duration(orDefault(p.GetRetention(), DefaultRetain)),
-		Offers:    byName(p.GetOffers()), Durability: Durability(p.GetDurability()),
+		Offers:    byName(p.GetOffers()), Defaults: byName(p.GetDefaults()), Durability: Durability(p.GetDurability()),
 	}
 }
 
 // Settings returns the settings of a printer, or the defaults if it does not exist.
-func (s *State) Settings(name string) Settings { return SettingsOf(s.printers[name].settings()) }
+func (s *State) Settings(name string) Settings {
+	settings := SettingsOf(s.printers[name].settings())
+	settings.Retention = time.Duration(s.retention(name))
+	return settings
+}
 
 // Printer returns a printer; nil if it does not exist. Its Reason is "paused", or the reason of the first device that
 // has one.

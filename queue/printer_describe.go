@@ -92,7 +92,7 @@ func (t *transition) describe(m *queuepb.DescribePrinter) error {
 	if proto.Equal(d, p.Description) || p.Description == nil && proto.Size(d) == 0 {
 		return nil
 	}
-	p.Description = d
+	p.Description, t.access = d, nil
 	t.configChanged(p)
 	t.begin("printer-described", p.Name, 0)
 	for _, f := range fields {

@@ -22,11 +22,14 @@ import (
 // until it is.
 const (
 	// Version is the newest cluster version that this program can apply.
-	Version      = 2
+	Version      = 3
 	firstVersion = 1
 	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12). Its recovery
 	// also doubts a counter that is short, a page that was counted after a second claim, and an open mark of a whole document.
 	WaitVersion = 2
+	// TicketVersion added edition 1 of the rules for documents, warnings on jobs and default options of printers. By
+	// default, it also keeps an ended job at least as long as its document.
+	TicketVersion = 3
 )
 
 // since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of
@@ -35,6 +38,12 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.key":        WaitVersion,
 	"printq.queue.v1.Command.step_aside": WaitVersion,
 	"printq.queue.v1.Resolve.doubt":      WaitVersion,
+
+	"printq.queue.v1.Submit.intake":            TicketVersion,
+	"printq.queue.v1.AttachDocument.intake":    TicketVersion,
+	"printq.queue.v1.CreateJob.warnings":       TicketVersion,
+	"printq.queue.v1.PrinterSettings.defaults": TicketVersion,
+	"printq.queue.v1.Command.warn":             TicketVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.
@@ -104,7 +113,7 @@ func (t *transition) raise(c *queuepb.RaiseVersion) error {
 	case c.Version > Version:
 		t.broken = fmt.Errorf("cluster version is raised to %d: this program knows %d, install a newer one", c.Version, Version)
 	case c.Version > t.version:
-		t.version = c.Version
+		t.version, t.access = c.Version, nil
 		t.identifyDoubts()
 		t.begin("version", "", 0)
 		t.num("version", uint64(c.Version))

@@ -8,7 +8,7 @@ type Printer struct {
 	// Device is the first of Devices.
 	Device  string   `json:"device"`
 	Devices []string `json:"devices"`
-	// InDoubt, Pool, TTL, Keep, Retention, Durability and Offers are as in PrinterSettings. A TTL of "0s" means none.
+	// InDoubt, Pool, TTL, Keep, Retention, Durability, Offers and Defaults are as in PrinterSettings. A TTL of "0s" means none.
 	InDoubt    string            `json:"in_doubt"`
 	Pool       string            `json:"pool"`
 	TTL        string            `json:"ttl"`
@@ -16,6 +16,7 @@ type Printer struct {
 	Retention  string            `json:"retention"`
 	Durability string            `json:"durability"`
 	Offers     map[string]string `json:"offers,omitempty"`
+	Defaults   map[string]string `json:"defaults,omitempty"`
 	// Choices are the values of the job options sides and media that people can choose from, the default first. They come from
 	// Offers or from the devices. Lists of printers leave them out.
 	Choices map[string][]string `json:"choices,omitempty"`
@@ -113,6 +114,8 @@ type PrinterSettings struct {
 	// values are separated by commas, the default first. Clients see these offers and choose among them; the device is
 	// responsible for carrying out the choice.
 	Offers map[string]string `json:"offers,omitempty"`
+	// Defaults are options for jobs that do not set them. They need cluster version 3.
+	Defaults map[string]string `json:"defaults,omitempty"`
 	Cause
 }
 

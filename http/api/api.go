@@ -72,6 +72,8 @@ type Job struct {
 	TTL string `json:"ttl,omitempty"`
 	// Options are the job's options, by the names in JobOptions.
 	Options map[string]string `json:"options,omitempty"`
+	// Warnings say how the job may differ from what its sender expects. More may be added before its first page prints.
+	Warnings []Warning `json:"warnings,omitempty"`
 	// InDoubt is the part of the job that may or may not have been printed. The job is held until a person resolves it,
 	// unless the printer's setting in_doubt lets it continue; then these units may be missing or printed twice.
 	InDoubt  *Doubt    `json:"in_doubt,omitempty"`
@@ -99,6 +101,15 @@ type Job struct {
 	// Changed is the index of the log entry that last changed the job. A long poll from there waits for the next
 	// change.
 	Changed uint64 `json:"changed"`
+}
+
+// A Warning says that a job may not come out as its sender expects.
+type Warning struct {
+	// Option is the job option that is not carried out, or the one that would help.
+	Option string `json:"option,omitempty"`
+	// Code is the kind of warning as a keyword, and Message says it in a sentence.
+	Code    string `json:"code"`
+	Message string `json:"message"`
 }
 
 // Ended reports whether a job state is final.

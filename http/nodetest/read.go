@@ -107,7 +107,7 @@ func (n *Node) Printer(name string) (*node.PrinterStatus, error) {
 	}
 	counts := n.state.Counts(name)
 	status := &node.PrinterStatus{
-		Printer: p, Settings: n.state.Settings(name),
+		Printer: p, Settings: n.state.Settings(name), Edition: queue.Edition(n.state.Version()),
 		Pending: counts.Pending, Held: counts.Held, Processing: counts.Processing, Stopped: counts.Stopped,
 	}
 	status.StateChanged, status.ConfigChanged = n.state.PrinterTimes(name)

@@ -166,6 +166,7 @@ type Command struct {
 	//	*Command_DismissMember
 	//	*Command_UseSpare
 	//	*Command_Plan
+	//	*Command_Warn
 	Body          isCommand_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -782,6 +783,15 @@ func (x *Command) GetPlan() *Plan {
 	return nil
 }
 
+func (x *Command) GetWarn() *Warn {
+	if x != nil {
+		if x, ok := x.Body.(*Command_Warn); ok {
+			return x.Warn
+		}
+	}
+	return nil
+}
+
 type isCommand_Body interface {
 	isCommand_Body()
 }
@@ -1012,6 +1022,10 @@ type Command_Plan struct {
 	Plan *Plan `protobuf:"bytes,74,opt,name=plan,proto3,oneof"`
 }
 
+type Command_Warn struct {
+	Warn *Warn `protobuf:"bytes,76,opt,name=warn,proto3,oneof"`
+}
+
 func (*Command_Submit) isCommand_Body() {}
 
 func (*Command_Chunk) isCommand_Body() {}
@@ -1124,6 +1138,8 @@ func (*Command_UseSpare) isCommand_Body() {}
 
 func (*Command_Plan) isCommand_Body() {}
 
+func (*Command_Warn) isCommand_Body() {}
+
 var File_command_proto protoreflect.FileDescriptor
 
 const file_command_proto_rawDesc = "" +
@@ -1131,7 +1147,7 @@ const file_command_proto_rawDesc = "" +
 	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fdecisions.proto\x1a\vfacts.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xef\x1b\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x9c\x1c\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1209,7 +1225,8 @@ const file_command_proto_rawDesc = "" +
 	"\x0fpromote_members\x18@ \x01(\v2\x1f.printq.queue.v1.PromoteMembersH\x00R\x0epromoteMembers\x12G\n" +
 	"\x0edismiss_member\x18A \x01(\v2\x1e.printq.queue.v1.DismissMemberH\x00R\rdismissMember\x128\n" +
 	"\tuse_spare\x18I \x01(\v2\x19.printq.queue.v1.UseSpareH\x00R\buseSpare\x12+\n" +
-	"\x04plan\x18J \x01(\v2\x15.printq.queue.v1.PlanH\x00R\x04planB\x06\n" +
+	"\x04plan\x18J \x01(\v2\x15.printq.queue.v1.PlanH\x00R\x04plan\x12+\n" +
+	"\x04warn\x18L \x01(\v2\x15.printq.queue.v1.WarnH\x00R\x04warnB\x06\n" +
 	"\x04bodyB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
 var (
@@ -1284,6 +1301,7 @@ var file_command_proto_goTypes = []any{
 	(*DismissMember)(nil),   // 55: printq.queue.v1.DismissMember
 	(*UseSpare)(nil),        // 56: printq.queue.v1.UseSpare
 	(*Plan)(nil),            // 57: printq.queue.v1.Plan
+	(*Warn)(nil),            // 58: printq.queue.v1.Warn
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1343,11 +1361,12 @@ var file_command_proto_depIdxs = []int32{
 	55, // 54: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
 	56, // 55: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
 	57, // 56: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
-	57, // [57:57] is the sub-list for method output_type
-	57, // [57:57] is the sub-list for method input_type
-	57, // [57:57] is the sub-list for extension type_name
-	57, // [57:57] is the sub-list for extension extendee
-	0,  // [0:57] is the sub-list for field type_name
+	58, // 57: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
+	58, // [58:58] is the sub-list for method output_type
+	58, // [58:58] is the sub-list for method input_type
+	58, // [58:58] is the sub-list for extension type_name
+	58, // [58:58] is the sub-list for extension extendee
+	0,  // [0:58] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1414,6 +1433,7 @@ func file_command_proto_init() {
 		(*Command_DismissMember)(nil),
 		(*Command_UseSpare)(nil),
 		(*Command_Plan)(nil),
+		(*Command_Warn)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

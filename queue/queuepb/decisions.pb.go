@@ -540,6 +540,75 @@ func (x *Plan) GetLayout() string {
 	return ""
 }
 
+// Warn replaces the warnings of a device's job, now that the device and the content are known.
+type Warn struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
+	Token         *Token                 `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
+	Attempt       uint64                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	Warnings      []*Warning             `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Warn) Reset() {
+	*x = Warn{}
+	mi := &file_decisions_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Warn) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Warn) ProtoMessage() {}
+
+func (x *Warn) ProtoReflect() protoreflect.Message {
+	mi := &file_decisions_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Warn.ProtoReflect.Descriptor instead.
+func (*Warn) Descriptor() ([]byte, []int) {
+	return file_decisions_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Warn) GetDevice() uint64 {
+	if x != nil {
+		return x.Device
+	}
+	return 0
+}
+
+func (x *Warn) GetToken() *Token {
+	if x != nil {
+		return x.Token
+	}
+	return nil
+}
+
+func (x *Warn) GetAttempt() uint64 {
+	if x != nil {
+		return x.Attempt
+	}
+	return 0
+}
+
+func (x *Warn) GetWarnings() []*Warning {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
+}
+
 // Printed reports progress: the units of the attempt that are out, over all copies.
 type Printed struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -555,7 +624,7 @@ type Printed struct {
 
 func (x *Printed) Reset() {
 	*x = Printed{}
-	mi := &file_decisions_proto_msgTypes[6]
+	mi := &file_decisions_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -567,7 +636,7 @@ func (x *Printed) String() string {
 func (*Printed) ProtoMessage() {}
 
 func (x *Printed) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[6]
+	mi := &file_decisions_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -580,7 +649,7 @@ func (x *Printed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Printed.ProtoReflect.Descriptor instead.
 func (*Printed) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{6}
+	return file_decisions_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Printed) GetDevice() uint64 {
@@ -639,7 +708,7 @@ type Done struct {
 
 func (x *Done) Reset() {
 	*x = Done{}
-	mi := &file_decisions_proto_msgTypes[7]
+	mi := &file_decisions_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -651,7 +720,7 @@ func (x *Done) String() string {
 func (*Done) ProtoMessage() {}
 
 func (x *Done) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[7]
+	mi := &file_decisions_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -664,7 +733,7 @@ func (x *Done) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Done.ProtoReflect.Descriptor instead.
 func (*Done) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{7}
+	return file_decisions_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Done) GetDevice() uint64 {
@@ -743,7 +812,7 @@ type Intent struct {
 
 func (x *Intent) Reset() {
 	*x = Intent{}
-	mi := &file_decisions_proto_msgTypes[8]
+	mi := &file_decisions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -755,7 +824,7 @@ func (x *Intent) String() string {
 func (*Intent) ProtoMessage() {}
 
 func (x *Intent) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[8]
+	mi := &file_decisions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -768,7 +837,7 @@ func (x *Intent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Intent.ProtoReflect.Descriptor instead.
 func (*Intent) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{8}
+	return file_decisions_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Intent) GetDevice() uint64 {
@@ -840,7 +909,7 @@ type Remote struct {
 
 func (x *Remote) Reset() {
 	*x = Remote{}
-	mi := &file_decisions_proto_msgTypes[9]
+	mi := &file_decisions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -852,7 +921,7 @@ func (x *Remote) String() string {
 func (*Remote) ProtoMessage() {}
 
 func (x *Remote) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[9]
+	mi := &file_decisions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -865,7 +934,7 @@ func (x *Remote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Remote.ProtoReflect.Descriptor instead.
 func (*Remote) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{9}
+	return file_decisions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Remote) GetDevice() uint64 {
@@ -910,7 +979,7 @@ type Doubtful struct {
 
 func (x *Doubtful) Reset() {
 	*x = Doubtful{}
-	mi := &file_decisions_proto_msgTypes[10]
+	mi := &file_decisions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -922,7 +991,7 @@ func (x *Doubtful) String() string {
 func (*Doubtful) ProtoMessage() {}
 
 func (x *Doubtful) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[10]
+	mi := &file_decisions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -935,7 +1004,7 @@ func (x *Doubtful) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Doubtful.ProtoReflect.Descriptor instead.
 func (*Doubtful) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{10}
+	return file_decisions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Doubtful) GetDevice() uint64 {
@@ -987,7 +1056,7 @@ type Yield struct {
 
 func (x *Yield) Reset() {
 	*x = Yield{}
-	mi := &file_decisions_proto_msgTypes[11]
+	mi := &file_decisions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -999,7 +1068,7 @@ func (x *Yield) String() string {
 func (*Yield) ProtoMessage() {}
 
 func (x *Yield) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[11]
+	mi := &file_decisions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1012,7 +1081,7 @@ func (x *Yield) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Yield.ProtoReflect.Descriptor instead.
 func (*Yield) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{11}
+	return file_decisions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Yield) GetDevice() uint64 {
@@ -1061,7 +1130,7 @@ type Closed struct {
 
 func (x *Closed) Reset() {
 	*x = Closed{}
-	mi := &file_decisions_proto_msgTypes[12]
+	mi := &file_decisions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1073,7 +1142,7 @@ func (x *Closed) String() string {
 func (*Closed) ProtoMessage() {}
 
 func (x *Closed) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[12]
+	mi := &file_decisions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1086,7 +1155,7 @@ func (x *Closed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Closed.ProtoReflect.Descriptor instead.
 func (*Closed) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{12}
+	return file_decisions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Closed) GetDevice() uint64 {
@@ -1125,7 +1194,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_decisions_proto_msgTypes[13]
+	mi := &file_decisions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1137,7 +1206,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[13]
+	mi := &file_decisions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1150,7 +1219,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{13}
+	return file_decisions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Report) GetDevice() uint64 {
@@ -1207,7 +1276,7 @@ type Expire struct {
 
 func (x *Expire) Reset() {
 	*x = Expire{}
-	mi := &file_decisions_proto_msgTypes[14]
+	mi := &file_decisions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1219,7 +1288,7 @@ func (x *Expire) String() string {
 func (*Expire) ProtoMessage() {}
 
 func (x *Expire) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[14]
+	mi := &file_decisions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1232,7 +1301,7 @@ func (x *Expire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expire.ProtoReflect.Descriptor instead.
 func (*Expire) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{14}
+	return file_decisions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Expire) GetTtl() []uint64 {
@@ -1307,7 +1376,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_decisions_proto_msgTypes[15]
+	mi := &file_decisions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1319,7 +1388,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[15]
+	mi := &file_decisions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1332,7 +1401,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{15}
+	return file_decisions_proto_rawDescGZIP(), []int{16}
 }
 
 type RaiseVersion struct {
@@ -1344,7 +1413,7 @@ type RaiseVersion struct {
 
 func (x *RaiseVersion) Reset() {
 	*x = RaiseVersion{}
-	mi := &file_decisions_proto_msgTypes[16]
+	mi := &file_decisions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1356,7 +1425,7 @@ func (x *RaiseVersion) String() string {
 func (*RaiseVersion) ProtoMessage() {}
 
 func (x *RaiseVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[16]
+	mi := &file_decisions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1369,7 +1438,7 @@ func (x *RaiseVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseVersion.ProtoReflect.Descriptor instead.
 func (*RaiseVersion) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{16}
+	return file_decisions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *RaiseVersion) GetVersion() uint32 {
@@ -1390,7 +1459,7 @@ type PromoteMembers struct {
 
 func (x *PromoteMembers) Reset() {
 	*x = PromoteMembers{}
-	mi := &file_decisions_proto_msgTypes[17]
+	mi := &file_decisions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1402,7 +1471,7 @@ func (x *PromoteMembers) String() string {
 func (*PromoteMembers) ProtoMessage() {}
 
 func (x *PromoteMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[17]
+	mi := &file_decisions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1415,7 +1484,7 @@ func (x *PromoteMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteMembers.ProtoReflect.Descriptor instead.
 func (*PromoteMembers) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{17}
+	return file_decisions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *PromoteMembers) GetMembers() []uint64 {
@@ -1435,7 +1504,7 @@ type DismissMember struct {
 
 func (x *DismissMember) Reset() {
 	*x = DismissMember{}
-	mi := &file_decisions_proto_msgTypes[18]
+	mi := &file_decisions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1447,7 +1516,7 @@ func (x *DismissMember) String() string {
 func (*DismissMember) ProtoMessage() {}
 
 func (x *DismissMember) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[18]
+	mi := &file_decisions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1460,7 +1529,7 @@ func (x *DismissMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DismissMember.ProtoReflect.Descriptor instead.
 func (*DismissMember) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{18}
+	return file_decisions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *DismissMember) GetMember() uint64 {
@@ -1481,7 +1550,7 @@ type UseSpare struct {
 
 func (x *UseSpare) Reset() {
 	*x = UseSpare{}
-	mi := &file_decisions_proto_msgTypes[19]
+	mi := &file_decisions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1493,7 +1562,7 @@ func (x *UseSpare) String() string {
 func (*UseSpare) ProtoMessage() {}
 
 func (x *UseSpare) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[19]
+	mi := &file_decisions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1506,7 +1575,7 @@ func (x *UseSpare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UseSpare.ProtoReflect.Descriptor instead.
 func (*UseSpare) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{19}
+	return file_decisions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *UseSpare) GetSpare() uint64 {
@@ -1527,7 +1596,7 @@ var File_decisions_proto protoreflect.FileDescriptor
 
 const file_decisions_proto_rawDesc = "" +
 	"\n" +
-	"\x0fdecisions.proto\x12\x0fprintq.queue.v1\"1\n" +
+	"\x0fdecisions.proto\x12\x0fprintq.queue.v1\x1a\vfacts.proto\"1\n" +
 	"\x05Token\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\x04R\x05index\"R\n" +
@@ -1570,7 +1639,12 @@ const file_decisions_proto_rawDesc = "" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
 	"\aattempt\x18\x03 \x01(\x04R\aattempt\x12\x14\n" +
 	"\x05pages\x18\x04 \x01(\rR\x05pages\x12\x16\n" +
-	"\x06layout\x18\x05 \x01(\tR\x06layout\"\x93\x01\n" +
+	"\x06layout\x18\x05 \x01(\tR\x06layout\"\x9c\x01\n" +
+	"\x04Warn\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
+	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
+	"\aattempt\x18\x03 \x01(\x04R\aattempt\x124\n" +
+	"\bwarnings\x18\x04 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\"\x93\x01\n" +
 	"\aPrinted\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -1655,7 +1729,7 @@ func file_decisions_proto_rawDescGZIP() []byte {
 	return file_decisions_proto_rawDescData
 }
 
-var file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_decisions_proto_goTypes = []any{
 	(*Token)(nil),          // 0: printq.queue.v1.Token
 	(*Claim)(nil),          // 1: printq.queue.v1.Claim
@@ -1663,20 +1737,22 @@ var file_decisions_proto_goTypes = []any{
 	(*Mark)(nil),           // 3: printq.queue.v1.Mark
 	(*Resume)(nil),         // 4: printq.queue.v1.Resume
 	(*Plan)(nil),           // 5: printq.queue.v1.Plan
-	(*Printed)(nil),        // 6: printq.queue.v1.Printed
-	(*Done)(nil),           // 7: printq.queue.v1.Done
-	(*Intent)(nil),         // 8: printq.queue.v1.Intent
-	(*Remote)(nil),         // 9: printq.queue.v1.Remote
-	(*Doubtful)(nil),       // 10: printq.queue.v1.Doubtful
-	(*Yield)(nil),          // 11: printq.queue.v1.Yield
-	(*Closed)(nil),         // 12: printq.queue.v1.Closed
-	(*Report)(nil),         // 13: printq.queue.v1.Report
-	(*Expire)(nil),         // 14: printq.queue.v1.Expire
-	(*Checkpoint)(nil),     // 15: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),   // 16: printq.queue.v1.RaiseVersion
-	(*PromoteMembers)(nil), // 17: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),  // 18: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),       // 19: printq.queue.v1.UseSpare
+	(*Warn)(nil),           // 6: printq.queue.v1.Warn
+	(*Printed)(nil),        // 7: printq.queue.v1.Printed
+	(*Done)(nil),           // 8: printq.queue.v1.Done
+	(*Intent)(nil),         // 9: printq.queue.v1.Intent
+	(*Remote)(nil),         // 10: printq.queue.v1.Remote
+	(*Doubtful)(nil),       // 11: printq.queue.v1.Doubtful
+	(*Yield)(nil),          // 12: printq.queue.v1.Yield
+	(*Closed)(nil),         // 13: printq.queue.v1.Closed
+	(*Report)(nil),         // 14: printq.queue.v1.Report
+	(*Expire)(nil),         // 15: printq.queue.v1.Expire
+	(*Checkpoint)(nil),     // 16: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),   // 17: printq.queue.v1.RaiseVersion
+	(*PromoteMembers)(nil), // 18: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),  // 19: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),       // 20: printq.queue.v1.UseSpare
+	(*Warning)(nil),        // 21: printq.queue.v1.Warning
 }
 var file_decisions_proto_depIdxs = []int32{
 	2,  // 0: printq.queue.v1.Claim.stale:type_name -> printq.queue.v1.StaleClaim
@@ -1686,19 +1762,21 @@ var file_decisions_proto_depIdxs = []int32{
 	3,  // 4: printq.queue.v1.Resume.mark:type_name -> printq.queue.v1.Mark
 	0,  // 5: printq.queue.v1.Resume.before:type_name -> printq.queue.v1.Token
 	0,  // 6: printq.queue.v1.Plan.token:type_name -> printq.queue.v1.Token
-	0,  // 7: printq.queue.v1.Printed.token:type_name -> printq.queue.v1.Token
-	0,  // 8: printq.queue.v1.Done.token:type_name -> printq.queue.v1.Token
-	0,  // 9: printq.queue.v1.Intent.token:type_name -> printq.queue.v1.Token
-	0,  // 10: printq.queue.v1.Remote.token:type_name -> printq.queue.v1.Token
-	0,  // 11: printq.queue.v1.Doubtful.token:type_name -> printq.queue.v1.Token
-	0,  // 12: printq.queue.v1.Yield.token:type_name -> printq.queue.v1.Token
-	0,  // 13: printq.queue.v1.Closed.token:type_name -> printq.queue.v1.Token
-	0,  // 14: printq.queue.v1.Report.token:type_name -> printq.queue.v1.Token
-	15, // [15:15] is the sub-list for method output_type
-	15, // [15:15] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	0,  // 7: printq.queue.v1.Warn.token:type_name -> printq.queue.v1.Token
+	21, // 8: printq.queue.v1.Warn.warnings:type_name -> printq.queue.v1.Warning
+	0,  // 9: printq.queue.v1.Printed.token:type_name -> printq.queue.v1.Token
+	0,  // 10: printq.queue.v1.Done.token:type_name -> printq.queue.v1.Token
+	0,  // 11: printq.queue.v1.Intent.token:type_name -> printq.queue.v1.Token
+	0,  // 12: printq.queue.v1.Remote.token:type_name -> printq.queue.v1.Token
+	0,  // 13: printq.queue.v1.Doubtful.token:type_name -> printq.queue.v1.Token
+	0,  // 14: printq.queue.v1.Yield.token:type_name -> printq.queue.v1.Token
+	0,  // 15: printq.queue.v1.Closed.token:type_name -> printq.queue.v1.Token
+	0,  // 16: printq.queue.v1.Report.token:type_name -> printq.queue.v1.Token
+	17, // [17:17] is the sub-list for method output_type
+	17, // [17:17] is the sub-list for method input_type
+	17, // [17:17] is the sub-list for extension type_name
+	17, // [17:17] is the sub-list for extension extendee
+	0,  // [0:17] is the sub-list for field type_name
 }
 
 func init() { file_decisions_proto_init() }
@@ -1706,13 +1784,14 @@ func file_decisions_proto_init() {
 	if File_decisions_proto != nil {
 		return
 	}
+	file_facts_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_decisions_proto_rawDesc), len(file_decisions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   20,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

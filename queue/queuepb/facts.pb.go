@@ -103,7 +103,8 @@ type Submit struct {
 	// How to print it: IPP job template attributes (RFC 8011 section 5.2), sorted by name.
 	Options []*Option `protobuf:"bytes,16,rep,name=options,proto3" json:"options,omitempty"`
 	// As in PrinterSettings. The stronger of the two counts.
-	Durability    string `protobuf:"bytes,17,opt,name=durability,proto3" json:"durability,omitempty"`
+	Durability    string  `protobuf:"bytes,17,opt,name=durability,proto3" json:"durability,omitempty"`
+	Intake        *Intake `protobuf:"bytes,18,opt,name=intake,proto3" json:"intake,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -257,6 +258,166 @@ func (x *Submit) GetDurability() string {
 	return ""
 }
 
+func (x *Submit) GetIntake() *Intake {
+	if x != nil {
+		return x.Intake
+	}
+	return nil
+}
+
+// Intake is what the receiving member made of a request, given the printer as it was then. It may differ when the request
+// is repeated, so it does not count when requests with the same idempotency key are compared.
+type Intake struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The rules by which the document was detected and counted. Drivers split and paginate it by the same ones.
+	Edition uint32 `protobuf:"varint,1,opt,name=edition,proto3" json:"edition,omitempty"`
+	// Replaces the request's format, unless it is empty.
+	Format string `protobuf:"bytes,2,opt,name=format,proto3" json:"format,omitempty"`
+	// Replaces the request's number of copies, unless it is 0.
+	Copies uint32 `protobuf:"varint,3,opt,name=copies,proto3" json:"copies,omitempty"`
+	// Changes the request's options: adds defaults, and removes those with an empty value. Sorted by name.
+	Options  []*Option  `protobuf:"bytes,4,rep,name=options,proto3" json:"options,omitempty"`
+	Warnings []*Warning `protobuf:"bytes,5,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// The request's pages and units count only those that the option page-ranges selects.
+	Selects       bool `protobuf:"varint,6,opt,name=selects,proto3" json:"selects,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Intake) Reset() {
+	*x = Intake{}
+	mi := &file_facts_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Intake) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Intake) ProtoMessage() {}
+
+func (x *Intake) ProtoReflect() protoreflect.Message {
+	mi := &file_facts_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Intake.ProtoReflect.Descriptor instead.
+func (*Intake) Descriptor() ([]byte, []int) {
+	return file_facts_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Intake) GetEdition() uint32 {
+	if x != nil {
+		return x.Edition
+	}
+	return 0
+}
+
+func (x *Intake) GetFormat() string {
+	if x != nil {
+		return x.Format
+	}
+	return ""
+}
+
+func (x *Intake) GetCopies() uint32 {
+	if x != nil {
+		return x.Copies
+	}
+	return 0
+}
+
+func (x *Intake) GetOptions() []*Option {
+	if x != nil {
+		return x.Options
+	}
+	return nil
+}
+
+func (x *Intake) GetWarnings() []*Warning {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
+}
+
+func (x *Intake) GetSelects() bool {
+	if x != nil {
+		return x.Selects
+	}
+	return false
+}
+
+// Warning says that a job may not come out as its sender expects.
+type Warning struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The option that is not carried out, or that would help; may be empty.
+	Option        string `protobuf:"bytes,1,opt,name=option,proto3" json:"option,omitempty"`
+	Code          string `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`
+	Message       string `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Warning) Reset() {
+	*x = Warning{}
+	mi := &file_facts_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Warning) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Warning) ProtoMessage() {}
+
+func (x *Warning) ProtoReflect() protoreflect.Message {
+	mi := &file_facts_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Warning.ProtoReflect.Descriptor instead.
+func (*Warning) Descriptor() ([]byte, []int) {
+	return file_facts_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Warning) GetOption() string {
+	if x != nil {
+		return x.Option
+	}
+	return ""
+}
+
+func (x *Warning) GetCode() string {
+	if x != nil {
+		return x.Code
+	}
+	return ""
+}
+
+func (x *Warning) GetMessage() string {
+	if x != nil {
+		return x.Message
+	}
+	return ""
+}
+
 // Option is an IPP job template attribute with its value as text, such as sides = two-sided-long-edge.
 type Option struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -268,7 +429,7 @@ type Option struct {
 
 func (x *Option) Reset() {
 	*x = Option{}
-	mi := &file_facts_proto_msgTypes[2]
+	mi := &file_facts_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -280,7 +441,7 @@ func (x *Option) String() string {
 func (*Option) ProtoMessage() {}
 
 func (x *Option) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[2]
+	mi := &file_facts_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -293,7 +454,7 @@ func (x *Option) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Option.ProtoReflect.Descriptor instead.
 func (*Option) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{2}
+	return file_facts_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Option) GetName() string {
@@ -323,7 +484,7 @@ type Chunk struct {
 
 func (x *Chunk) Reset() {
 	*x = Chunk{}
-	mi := &file_facts_proto_msgTypes[3]
+	mi := &file_facts_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -335,7 +496,7 @@ func (x *Chunk) String() string {
 func (*Chunk) ProtoMessage() {}
 
 func (x *Chunk) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[3]
+	mi := &file_facts_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -348,7 +509,7 @@ func (x *Chunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chunk.ProtoReflect.Descriptor instead.
 func (*Chunk) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{3}
+	return file_facts_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Chunk) GetUpload() []byte {
@@ -389,14 +550,15 @@ type CreateJob struct {
 	// The wanted pages, such as "1-3,7", for the member that receives the document and cuts it. Empty: all.
 	PageRanges string `protobuf:"bytes,9,opt,name=page_ranges,json=pageRanges,proto3" json:"page_ranges,omitempty"`
 	// As in Submit.
-	Options       []*Option `protobuf:"bytes,10,rep,name=options,proto3" json:"options,omitempty"`
+	Options       []*Option  `protobuf:"bytes,10,rep,name=options,proto3" json:"options,omitempty"`
+	Warnings      []*Warning `protobuf:"bytes,11,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CreateJob) Reset() {
 	*x = CreateJob{}
-	mi := &file_facts_proto_msgTypes[4]
+	mi := &file_facts_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -408,7 +570,7 @@ func (x *CreateJob) String() string {
 func (*CreateJob) ProtoMessage() {}
 
 func (x *CreateJob) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[4]
+	mi := &file_facts_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -421,7 +583,7 @@ func (x *CreateJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateJob.ProtoReflect.Descriptor instead.
 func (*CreateJob) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{4}
+	return file_facts_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *CreateJob) GetPrinter() string {
@@ -494,6 +656,13 @@ func (x *CreateJob) GetOptions() []*Option {
 	return nil
 }
 
+func (x *CreateJob) GetWarnings() []*Warning {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
+}
+
 // AttachDocument gives a created job its document, as in Submit. The same document again changes nothing. A further
 // document becomes a job of its own that names the first one.
 type AttachDocument struct {
@@ -516,13 +685,14 @@ type AttachDocument struct {
 	Number uint32 `protobuf:"varint,11,opt,name=number,proto3" json:"number,omitempty"`
 	// Options that depend on the document, in addition to those of the CreateJob.
 	Options       []*Option `protobuf:"bytes,12,rep,name=options,proto3" json:"options,omitempty"`
+	Intake        *Intake   `protobuf:"bytes,13,opt,name=intake,proto3" json:"intake,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *AttachDocument) Reset() {
 	*x = AttachDocument{}
-	mi := &file_facts_proto_msgTypes[5]
+	mi := &file_facts_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -534,7 +704,7 @@ func (x *AttachDocument) String() string {
 func (*AttachDocument) ProtoMessage() {}
 
 func (x *AttachDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[5]
+	mi := &file_facts_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -547,7 +717,7 @@ func (x *AttachDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachDocument.ProtoReflect.Descriptor instead.
 func (*AttachDocument) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{5}
+	return file_facts_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *AttachDocument) GetJob() uint64 {
@@ -634,6 +804,13 @@ func (x *AttachDocument) GetOptions() []*Option {
 	return nil
 }
 
+func (x *AttachDocument) GetIntake() *Intake {
+	if x != nil {
+		return x.Intake
+	}
+	return nil
+}
+
 // CloseJob says that no further document follows. A created job without any document is aborted.
 type CloseJob struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -645,7 +822,7 @@ type CloseJob struct {
 
 func (x *CloseJob) Reset() {
 	*x = CloseJob{}
-	mi := &file_facts_proto_msgTypes[6]
+	mi := &file_facts_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -657,7 +834,7 @@ func (x *CloseJob) String() string {
 func (*CloseJob) ProtoMessage() {}
 
 func (x *CloseJob) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[6]
+	mi := &file_facts_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -670,7 +847,7 @@ func (x *CloseJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseJob.ProtoReflect.Descriptor instead.
 func (*CloseJob) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{6}
+	return file_facts_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *CloseJob) GetJob() uint64 {
@@ -706,7 +883,7 @@ type SetJob struct {
 
 func (x *SetJob) Reset() {
 	*x = SetJob{}
-	mi := &file_facts_proto_msgTypes[7]
+	mi := &file_facts_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -718,7 +895,7 @@ func (x *SetJob) String() string {
 func (*SetJob) ProtoMessage() {}
 
 func (x *SetJob) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[7]
+	mi := &file_facts_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -731,7 +908,7 @@ func (x *SetJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetJob.ProtoReflect.Descriptor instead.
 func (*SetJob) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{7}
+	return file_facts_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *SetJob) GetJob() uint64 {
@@ -795,7 +972,7 @@ type SetAccepting struct {
 
 func (x *SetAccepting) Reset() {
 	*x = SetAccepting{}
-	mi := &file_facts_proto_msgTypes[8]
+	mi := &file_facts_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -807,7 +984,7 @@ func (x *SetAccepting) String() string {
 func (*SetAccepting) ProtoMessage() {}
 
 func (x *SetAccepting) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[8]
+	mi := &file_facts_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -820,7 +997,7 @@ func (x *SetAccepting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetAccepting.ProtoReflect.Descriptor instead.
 func (*SetAccepting) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{8}
+	return file_facts_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *SetAccepting) GetPrinter() string {
@@ -855,7 +1032,7 @@ type SetDefault struct {
 
 func (x *SetDefault) Reset() {
 	*x = SetDefault{}
-	mi := &file_facts_proto_msgTypes[9]
+	mi := &file_facts_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -867,7 +1044,7 @@ func (x *SetDefault) String() string {
 func (*SetDefault) ProtoMessage() {}
 
 func (x *SetDefault) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[9]
+	mi := &file_facts_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -880,7 +1057,7 @@ func (x *SetDefault) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetDefault.ProtoReflect.Descriptor instead.
 func (*SetDefault) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{9}
+	return file_facts_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SetDefault) GetPrinter() string {
@@ -917,7 +1094,7 @@ type DescribePrinter struct {
 
 func (x *DescribePrinter) Reset() {
 	*x = DescribePrinter{}
-	mi := &file_facts_proto_msgTypes[10]
+	mi := &file_facts_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -929,7 +1106,7 @@ func (x *DescribePrinter) String() string {
 func (*DescribePrinter) ProtoMessage() {}
 
 func (x *DescribePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[10]
+	mi := &file_facts_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -942,7 +1119,7 @@ func (x *DescribePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribePrinter.ProtoReflect.Descriptor instead.
 func (*DescribePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{10}
+	return file_facts_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *DescribePrinter) GetPrinter() string {
@@ -1020,7 +1197,7 @@ type HoldNew struct {
 
 func (x *HoldNew) Reset() {
 	*x = HoldNew{}
-	mi := &file_facts_proto_msgTypes[11]
+	mi := &file_facts_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1032,7 +1209,7 @@ func (x *HoldNew) String() string {
 func (*HoldNew) ProtoMessage() {}
 
 func (x *HoldNew) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[11]
+	mi := &file_facts_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1045,7 +1222,7 @@ func (x *HoldNew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldNew.ProtoReflect.Descriptor instead.
 func (*HoldNew) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{11}
+	return file_facts_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *HoldNew) GetPrinter() string {
@@ -1082,7 +1259,7 @@ type Reorder struct {
 
 func (x *Reorder) Reset() {
 	*x = Reorder{}
-	mi := &file_facts_proto_msgTypes[12]
+	mi := &file_facts_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1094,7 +1271,7 @@ func (x *Reorder) String() string {
 func (*Reorder) ProtoMessage() {}
 
 func (x *Reorder) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[12]
+	mi := &file_facts_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1107,7 +1284,7 @@ func (x *Reorder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reorder.ProtoReflect.Descriptor instead.
 func (*Reorder) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{12}
+	return file_facts_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Reorder) GetJob() uint64 {
@@ -1141,7 +1318,7 @@ type Seen struct {
 
 func (x *Seen) Reset() {
 	*x = Seen{}
-	mi := &file_facts_proto_msgTypes[13]
+	mi := &file_facts_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1153,7 +1330,7 @@ func (x *Seen) String() string {
 func (*Seen) ProtoMessage() {}
 
 func (x *Seen) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[13]
+	mi := &file_facts_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1166,7 +1343,7 @@ func (x *Seen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seen.ProtoReflect.Descriptor instead.
 func (*Seen) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{13}
+	return file_facts_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Seen) GetJobs() []uint64 {
@@ -1195,7 +1372,7 @@ type Subscribe struct {
 
 func (x *Subscribe) Reset() {
 	*x = Subscribe{}
-	mi := &file_facts_proto_msgTypes[14]
+	mi := &file_facts_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1207,7 +1384,7 @@ func (x *Subscribe) String() string {
 func (*Subscribe) ProtoMessage() {}
 
 func (x *Subscribe) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[14]
+	mi := &file_facts_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1220,7 +1397,7 @@ func (x *Subscribe) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscribe.ProtoReflect.Descriptor instead.
 func (*Subscribe) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{14}
+	return file_facts_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Subscribe) GetPrinter() string {
@@ -1290,7 +1467,7 @@ type Renew struct {
 
 func (x *Renew) Reset() {
 	*x = Renew{}
-	mi := &file_facts_proto_msgTypes[15]
+	mi := &file_facts_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1302,7 +1479,7 @@ func (x *Renew) String() string {
 func (*Renew) ProtoMessage() {}
 
 func (x *Renew) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[15]
+	mi := &file_facts_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1315,7 +1492,7 @@ func (x *Renew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renew.ProtoReflect.Descriptor instead.
 func (*Renew) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{15}
+	return file_facts_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Renew) GetSubscription() uint64 {
@@ -1341,7 +1518,7 @@ type Unsubscribe struct {
 
 func (x *Unsubscribe) Reset() {
 	*x = Unsubscribe{}
-	mi := &file_facts_proto_msgTypes[16]
+	mi := &file_facts_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1353,7 +1530,7 @@ func (x *Unsubscribe) String() string {
 func (*Unsubscribe) ProtoMessage() {}
 
 func (x *Unsubscribe) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[16]
+	mi := &file_facts_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1366,7 +1543,7 @@ func (x *Unsubscribe) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unsubscribe.ProtoReflect.Descriptor instead.
 func (*Unsubscribe) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{16}
+	return file_facts_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Unsubscribe) GetSubscription() uint64 {
@@ -1394,7 +1571,7 @@ type AddToken struct {
 
 func (x *AddToken) Reset() {
 	*x = AddToken{}
-	mi := &file_facts_proto_msgTypes[17]
+	mi := &file_facts_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1406,7 +1583,7 @@ func (x *AddToken) String() string {
 func (*AddToken) ProtoMessage() {}
 
 func (x *AddToken) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[17]
+	mi := &file_facts_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1419,7 +1596,7 @@ func (x *AddToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddToken.ProtoReflect.Descriptor instead.
 func (*AddToken) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{17}
+	return file_facts_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *AddToken) GetSha256() []byte {
@@ -1467,7 +1644,7 @@ type RevokeToken struct {
 
 func (x *RevokeToken) Reset() {
 	*x = RevokeToken{}
-	mi := &file_facts_proto_msgTypes[18]
+	mi := &file_facts_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1479,7 +1656,7 @@ func (x *RevokeToken) String() string {
 func (*RevokeToken) ProtoMessage() {}
 
 func (x *RevokeToken) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[18]
+	mi := &file_facts_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1492,7 +1669,7 @@ func (x *RevokeToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeToken.ProtoReflect.Descriptor instead.
 func (*RevokeToken) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{18}
+	return file_facts_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *RevokeToken) GetToken() uint64 {
@@ -1522,7 +1699,7 @@ type ChangeRole struct {
 
 func (x *ChangeRole) Reset() {
 	*x = ChangeRole{}
-	mi := &file_facts_proto_msgTypes[19]
+	mi := &file_facts_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1534,7 +1711,7 @@ func (x *ChangeRole) String() string {
 func (*ChangeRole) ProtoMessage() {}
 
 func (x *ChangeRole) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[19]
+	mi := &file_facts_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1547,7 +1724,7 @@ func (x *ChangeRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRole.ProtoReflect.Descriptor instead.
 func (*ChangeRole) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{19}
+	return file_facts_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ChangeRole) GetToken() uint64 {
@@ -1592,7 +1769,7 @@ type AllowNetwork struct {
 
 func (x *AllowNetwork) Reset() {
 	*x = AllowNetwork{}
-	mi := &file_facts_proto_msgTypes[20]
+	mi := &file_facts_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1604,7 +1781,7 @@ func (x *AllowNetwork) String() string {
 func (*AllowNetwork) ProtoMessage() {}
 
 func (x *AllowNetwork) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[20]
+	mi := &file_facts_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1617,7 +1794,7 @@ func (x *AllowNetwork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllowNetwork.ProtoReflect.Descriptor instead.
 func (*AllowNetwork) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{20}
+	return file_facts_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *AllowNetwork) GetPrinter() string {
@@ -1659,7 +1836,7 @@ type ReadDocument struct {
 
 func (x *ReadDocument) Reset() {
 	*x = ReadDocument{}
-	mi := &file_facts_proto_msgTypes[21]
+	mi := &file_facts_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1671,7 +1848,7 @@ func (x *ReadDocument) String() string {
 func (*ReadDocument) ProtoMessage() {}
 
 func (x *ReadDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[21]
+	mi := &file_facts_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1684,7 +1861,7 @@ func (x *ReadDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadDocument.ProtoReflect.Descriptor instead.
 func (*ReadDocument) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{21}
+	return file_facts_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ReadDocument) GetJob() uint64 {
@@ -1711,7 +1888,7 @@ type Cancel struct {
 
 func (x *Cancel) Reset() {
 	*x = Cancel{}
-	mi := &file_facts_proto_msgTypes[22]
+	mi := &file_facts_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1723,7 +1900,7 @@ func (x *Cancel) String() string {
 func (*Cancel) ProtoMessage() {}
 
 func (x *Cancel) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[22]
+	mi := &file_facts_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1736,7 +1913,7 @@ func (x *Cancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cancel.ProtoReflect.Descriptor instead.
 func (*Cancel) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{22}
+	return file_facts_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Cancel) GetJob() uint64 {
@@ -1763,7 +1940,7 @@ type Hold struct {
 
 func (x *Hold) Reset() {
 	*x = Hold{}
-	mi := &file_facts_proto_msgTypes[23]
+	mi := &file_facts_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1775,7 +1952,7 @@ func (x *Hold) String() string {
 func (*Hold) ProtoMessage() {}
 
 func (x *Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[23]
+	mi := &file_facts_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1788,7 +1965,7 @@ func (x *Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hold.ProtoReflect.Descriptor instead.
 func (*Hold) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{23}
+	return file_facts_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Hold) GetJob() uint64 {
@@ -1815,7 +1992,7 @@ type Release struct {
 
 func (x *Release) Reset() {
 	*x = Release{}
-	mi := &file_facts_proto_msgTypes[24]
+	mi := &file_facts_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1827,7 +2004,7 @@ func (x *Release) String() string {
 func (*Release) ProtoMessage() {}
 
 func (x *Release) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[24]
+	mi := &file_facts_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1840,7 +2017,7 @@ func (x *Release) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Release.ProtoReflect.Descriptor instead.
 func (*Release) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{24}
+	return file_facts_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Release) GetJob() uint64 {
@@ -1870,7 +2047,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_facts_proto_msgTypes[25]
+	mi := &file_facts_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1882,7 +2059,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[25]
+	mi := &file_facts_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1895,7 +2072,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{25}
+	return file_facts_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Move) GetJob() uint64 {
@@ -1942,7 +2119,7 @@ type Reprint struct {
 
 func (x *Reprint) Reset() {
 	*x = Reprint{}
-	mi := &file_facts_proto_msgTypes[26]
+	mi := &file_facts_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1954,7 +2131,7 @@ func (x *Reprint) String() string {
 func (*Reprint) ProtoMessage() {}
 
 func (x *Reprint) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[26]
+	mi := &file_facts_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1967,7 +2144,7 @@ func (x *Reprint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reprint.ProtoReflect.Descriptor instead.
 func (*Reprint) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{26}
+	return file_facts_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Reprint) GetJob() uint64 {
@@ -2024,7 +2201,7 @@ type Resolve struct {
 
 func (x *Resolve) Reset() {
 	*x = Resolve{}
-	mi := &file_facts_proto_msgTypes[27]
+	mi := &file_facts_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2036,7 +2213,7 @@ func (x *Resolve) String() string {
 func (*Resolve) ProtoMessage() {}
 
 func (x *Resolve) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[27]
+	mi := &file_facts_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2049,7 +2226,7 @@ func (x *Resolve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resolve.ProtoReflect.Descriptor instead.
 func (*Resolve) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{27}
+	return file_facts_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Resolve) GetJob() uint64 {
@@ -2145,7 +2322,7 @@ type StepAside struct {
 
 func (x *StepAside) Reset() {
 	*x = StepAside{}
-	mi := &file_facts_proto_msgTypes[28]
+	mi := &file_facts_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2157,7 +2334,7 @@ func (x *StepAside) String() string {
 func (*StepAside) ProtoMessage() {}
 
 func (x *StepAside) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[28]
+	mi := &file_facts_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2170,7 +2347,7 @@ func (x *StepAside) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StepAside.ProtoReflect.Descriptor instead.
 func (*StepAside) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{28}
+	return file_facts_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *StepAside) GetJob() uint64 {
@@ -2205,7 +2382,7 @@ type SetPrinter struct {
 
 func (x *SetPrinter) Reset() {
 	*x = SetPrinter{}
-	mi := &file_facts_proto_msgTypes[29]
+	mi := &file_facts_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2217,7 +2394,7 @@ func (x *SetPrinter) String() string {
 func (*SetPrinter) ProtoMessage() {}
 
 func (x *SetPrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[29]
+	mi := &file_facts_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2230,7 +2407,7 @@ func (x *SetPrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPrinter.ProtoReflect.Descriptor instead.
 func (*SetPrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{29}
+	return file_facts_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *SetPrinter) GetName() string {
@@ -2271,14 +2448,16 @@ type PrinterSettings struct {
 	// first value is the default.
 	Offers []*Option `protobuf:"bytes,7,rep,name=offers,proto3" json:"offers,omitempty"`
 	// Which members must have a job before its client is answered: a majority (empty), one in each zone (zones) or all.
-	Durability    string `protobuf:"bytes,8,opt,name=durability,proto3" json:"durability,omitempty"`
+	Durability string `protobuf:"bytes,8,opt,name=durability,proto3" json:"durability,omitempty"`
+	// Options for jobs that do not set them, sorted by name.
+	Defaults      []*Option `protobuf:"bytes,9,rep,name=defaults,proto3" json:"defaults,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PrinterSettings) Reset() {
 	*x = PrinterSettings{}
-	mi := &file_facts_proto_msgTypes[30]
+	mi := &file_facts_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2290,7 +2469,7 @@ func (x *PrinterSettings) String() string {
 func (*PrinterSettings) ProtoMessage() {}
 
 func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[30]
+	mi := &file_facts_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2303,7 +2482,7 @@ func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterSettings.ProtoReflect.Descriptor instead.
 func (*PrinterSettings) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{30}
+	return file_facts_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *PrinterSettings) GetDevices() []string {
@@ -2362,6 +2541,13 @@ func (x *PrinterSettings) GetDurability() string {
 	return ""
 }
 
+func (x *PrinterSettings) GetDefaults() []*Option {
+	if x != nil {
+		return x.Defaults
+	}
+	return nil
+}
+
 type RemovePrinter struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -2372,7 +2558,7 @@ type RemovePrinter struct {
 
 func (x *RemovePrinter) Reset() {
 	*x = RemovePrinter{}
-	mi := &file_facts_proto_msgTypes[31]
+	mi := &file_facts_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2384,7 +2570,7 @@ func (x *RemovePrinter) String() string {
 func (*RemovePrinter) ProtoMessage() {}
 
 func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[31]
+	mi := &file_facts_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2397,7 +2583,7 @@ func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovePrinter.ProtoReflect.Descriptor instead.
 func (*RemovePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{31}
+	return file_facts_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *RemovePrinter) GetName() string {
@@ -2424,7 +2610,7 @@ type PausePrinter struct {
 
 func (x *PausePrinter) Reset() {
 	*x = PausePrinter{}
-	mi := &file_facts_proto_msgTypes[32]
+	mi := &file_facts_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2436,7 +2622,7 @@ func (x *PausePrinter) String() string {
 func (*PausePrinter) ProtoMessage() {}
 
 func (x *PausePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[32]
+	mi := &file_facts_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2449,7 +2635,7 @@ func (x *PausePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PausePrinter.ProtoReflect.Descriptor instead.
 func (*PausePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{32}
+	return file_facts_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *PausePrinter) GetName() string {
@@ -2476,7 +2662,7 @@ type ResumePrinter struct {
 
 func (x *ResumePrinter) Reset() {
 	*x = ResumePrinter{}
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2488,7 +2674,7 @@ func (x *ResumePrinter) String() string {
 func (*ResumePrinter) ProtoMessage() {}
 
 func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2501,7 +2687,7 @@ func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumePrinter.ProtoReflect.Descriptor instead.
 func (*ResumePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{33}
+	return file_facts_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ResumePrinter) GetName() string {
@@ -2529,7 +2715,7 @@ type AdoptPrinter struct {
 
 func (x *AdoptPrinter) Reset() {
 	*x = AdoptPrinter{}
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2541,7 +2727,7 @@ func (x *AdoptPrinter) String() string {
 func (*AdoptPrinter) ProtoMessage() {}
 
 func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2554,7 +2740,7 @@ func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptPrinter.ProtoReflect.Descriptor instead.
 func (*AdoptPrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{34}
+	return file_facts_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *AdoptPrinter) GetName() string {
@@ -2584,7 +2770,7 @@ type SetMember struct {
 
 func (x *SetMember) Reset() {
 	*x = SetMember{}
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2596,7 +2782,7 @@ func (x *SetMember) String() string {
 func (*SetMember) ProtoMessage() {}
 
 func (x *SetMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2609,7 +2795,7 @@ func (x *SetMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMember.ProtoReflect.Descriptor instead.
 func (*SetMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{35}
+	return file_facts_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *SetMember) GetId() uint64 {
@@ -2656,7 +2842,7 @@ type InviteMember struct {
 
 func (x *InviteMember) Reset() {
 	*x = InviteMember{}
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2668,7 +2854,7 @@ func (x *InviteMember) String() string {
 func (*InviteMember) ProtoMessage() {}
 
 func (x *InviteMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2681,7 +2867,7 @@ func (x *InviteMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteMember.ProtoReflect.Descriptor instead.
 func (*InviteMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{36}
+	return file_facts_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *InviteMember) GetSha256() []byte {
@@ -2729,7 +2915,7 @@ type JoinMember struct {
 
 func (x *JoinMember) Reset() {
 	*x = JoinMember{}
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2741,7 +2927,7 @@ func (x *JoinMember) String() string {
 func (*JoinMember) ProtoMessage() {}
 
 func (x *JoinMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2754,7 +2940,7 @@ func (x *JoinMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinMember.ProtoReflect.Descriptor instead.
 func (*JoinMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{37}
+	return file_facts_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *JoinMember) GetSha256() []byte {
@@ -2804,7 +2990,7 @@ type RemoveMember struct {
 
 func (x *RemoveMember) Reset() {
 	*x = RemoveMember{}
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2816,7 +3002,7 @@ func (x *RemoveMember) String() string {
 func (*RemoveMember) ProtoMessage() {}
 
 func (x *RemoveMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2829,7 +3015,7 @@ func (x *RemoveMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMember.ProtoReflect.Descriptor instead.
 func (*RemoveMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{38}
+	return file_facts_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *RemoveMember) GetMember() uint64 {
@@ -2858,7 +3044,7 @@ type RenewAuthority struct {
 
 func (x *RenewAuthority) Reset() {
 	*x = RenewAuthority{}
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2870,7 +3056,7 @@ func (x *RenewAuthority) String() string {
 func (*RenewAuthority) ProtoMessage() {}
 
 func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2883,7 +3069,7 @@ func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewAuthority.ProtoReflect.Descriptor instead.
 func (*RenewAuthority) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{39}
+	return file_facts_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *RenewAuthority) GetSha256() []byte {
@@ -2911,7 +3097,7 @@ type PinLeader struct {
 
 func (x *PinLeader) Reset() {
 	*x = PinLeader{}
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2923,7 +3109,7 @@ func (x *PinLeader) String() string {
 func (*PinLeader) ProtoMessage() {}
 
 func (x *PinLeader) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2936,7 +3122,7 @@ func (x *PinLeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinLeader.ProtoReflect.Descriptor instead.
 func (*PinLeader) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{40}
+	return file_facts_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *PinLeader) GetUntil() int64 {
@@ -2964,7 +3150,7 @@ type HoldVersion struct {
 
 func (x *HoldVersion) Reset() {
 	*x = HoldVersion{}
-	mi := &file_facts_proto_msgTypes[41]
+	mi := &file_facts_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2976,7 +3162,7 @@ func (x *HoldVersion) String() string {
 func (*HoldVersion) ProtoMessage() {}
 
 func (x *HoldVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[41]
+	mi := &file_facts_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2989,7 +3175,7 @@ func (x *HoldVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldVersion.ProtoReflect.Descriptor instead.
 func (*HoldVersion) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{41}
+	return file_facts_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *HoldVersion) GetHold() bool {
@@ -3013,7 +3199,7 @@ const file_facts_proto_rawDesc = "" +
 	"\vfacts.proto\x12\x0fprintq.queue.v1\"+\n" +
 	"\x05Cause\x12\x10\n" +
 	"\x03for\x18\x01 \x01(\tR\x03for\x12\x10\n" +
-	"\x03why\x18\x02 \x01(\tR\x03why\"\xab\x03\n" +
+	"\x03why\x18\x02 \x01(\tR\x03why\"\xdc\x03\n" +
 	"\x06Submit\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x16\n" +
@@ -3034,14 +3220,26 @@ const file_facts_proto_rawDesc = "" +
 	"\aoptions\x18\x10 \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x12\x1e\n" +
 	"\n" +
 	"durability\x18\x11 \x01(\tR\n" +
-	"durability\"2\n" +
+	"durability\x12/\n" +
+	"\x06intake\x18\x12 \x01(\v2\x17.printq.queue.v1.IntakeR\x06intake\"\xd5\x01\n" +
+	"\x06Intake\x12\x18\n" +
+	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
+	"\x06format\x18\x02 \x01(\tR\x06format\x12\x16\n" +
+	"\x06copies\x18\x03 \x01(\rR\x06copies\x121\n" +
+	"\aoptions\x18\x04 \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x124\n" +
+	"\bwarnings\x18\x05 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x12\x18\n" +
+	"\aselects\x18\x06 \x01(\bR\aselects\"O\n" +
+	"\aWarning\x12\x16\n" +
+	"\x06option\x18\x01 \x01(\tR\x06option\x12\x12\n" +
+	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\"2\n" +
 	"\x06Option\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value\"?\n" +
 	"\x05Chunk\x12\x16\n" +
 	"\x06upload\x18\x01 \x01(\fR\x06upload\x12\f\n" +
 	"\x01n\x18\x02 \x01(\rR\x01n\x12\x10\n" +
-	"\x03job\x18\x03 \x01(\x04R\x03job\"\x8d\x02\n" +
+	"\x03job\x18\x03 \x01(\x04R\x03job\"\xc3\x02\n" +
 	"\tCreateJob\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x16\n" +
@@ -3054,7 +3252,8 @@ const file_facts_proto_rawDesc = "" +
 	"\vpage_ranges\x18\t \x01(\tR\n" +
 	"pageRanges\x121\n" +
 	"\aoptions\x18\n" +
-	" \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\"\xc2\x02\n" +
+	" \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x124\n" +
+	"\bwarnings\x18\v \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\"\xf3\x02\n" +
 	"\x0eAttachDocument\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x16\n" +
 	"\x06upload\x18\x02 \x01(\fR\x06upload\x12\x16\n" +
@@ -3069,7 +3268,8 @@ const file_facts_proto_rawDesc = "" +
 	"\x04last\x18\n" +
 	" \x01(\bR\x04last\x12\x16\n" +
 	"\x06number\x18\v \x01(\rR\x06number\x121\n" +
-	"\aoptions\x18\f \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\"J\n" +
+	"\aoptions\x18\f \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x12/\n" +
+	"\x06intake\x18\r \x01(\v2\x17.printq.queue.v1.IntakeR\x06intake\"J\n" +
 	"\bCloseJob\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\x95\x02\n" +
@@ -3194,7 +3394,7 @@ const file_facts_proto_rawDesc = "" +
 	"SetPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
 	"\bsettings\x18\x02 \x01(\v2 .printq.queue.v1.PrinterSettingsR\bsettings\x12,\n" +
-	"\x05cause\x18\x03 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\xef\x01\n" +
+	"\x05cause\x18\x03 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\xa4\x02\n" +
 	"\x0fPrinterSettings\x12\x18\n" +
 	"\adevices\x18\x01 \x03(\tR\adevices\x12\x19\n" +
 	"\bin_doubt\x18\x02 \x01(\tR\ainDoubt\x12\x10\n" +
@@ -3205,7 +3405,8 @@ const file_facts_proto_rawDesc = "" +
 	"\x06offers\x18\a \x03(\v2\x17.printq.queue.v1.OptionR\x06offers\x12\x1e\n" +
 	"\n" +
 	"durability\x18\b \x01(\tR\n" +
-	"durability\"Q\n" +
+	"durability\x123\n" +
+	"\bdefaults\x18\t \x03(\v2\x17.printq.queue.v1.OptionR\bdefaults\"Q\n" +
 	"\rRemovePrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"P\n" +
@@ -3260,92 +3461,100 @@ func file_facts_proto_rawDescGZIP() []byte {
 	return file_facts_proto_rawDescData
 }
 
-var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 42)
+var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
 var file_facts_proto_goTypes = []any{
 	(*Cause)(nil),           // 0: printq.queue.v1.Cause
 	(*Submit)(nil),          // 1: printq.queue.v1.Submit
-	(*Option)(nil),          // 2: printq.queue.v1.Option
-	(*Chunk)(nil),           // 3: printq.queue.v1.Chunk
-	(*CreateJob)(nil),       // 4: printq.queue.v1.CreateJob
-	(*AttachDocument)(nil),  // 5: printq.queue.v1.AttachDocument
-	(*CloseJob)(nil),        // 6: printq.queue.v1.CloseJob
-	(*SetJob)(nil),          // 7: printq.queue.v1.SetJob
-	(*SetAccepting)(nil),    // 8: printq.queue.v1.SetAccepting
-	(*SetDefault)(nil),      // 9: printq.queue.v1.SetDefault
-	(*DescribePrinter)(nil), // 10: printq.queue.v1.DescribePrinter
-	(*HoldNew)(nil),         // 11: printq.queue.v1.HoldNew
-	(*Reorder)(nil),         // 12: printq.queue.v1.Reorder
-	(*Seen)(nil),            // 13: printq.queue.v1.Seen
-	(*Subscribe)(nil),       // 14: printq.queue.v1.Subscribe
-	(*Renew)(nil),           // 15: printq.queue.v1.Renew
-	(*Unsubscribe)(nil),     // 16: printq.queue.v1.Unsubscribe
-	(*AddToken)(nil),        // 17: printq.queue.v1.AddToken
-	(*RevokeToken)(nil),     // 18: printq.queue.v1.RevokeToken
-	(*ChangeRole)(nil),      // 19: printq.queue.v1.ChangeRole
-	(*AllowNetwork)(nil),    // 20: printq.queue.v1.AllowNetwork
-	(*ReadDocument)(nil),    // 21: printq.queue.v1.ReadDocument
-	(*Cancel)(nil),          // 22: printq.queue.v1.Cancel
-	(*Hold)(nil),            // 23: printq.queue.v1.Hold
-	(*Release)(nil),         // 24: printq.queue.v1.Release
-	(*Move)(nil),            // 25: printq.queue.v1.Move
-	(*Reprint)(nil),         // 26: printq.queue.v1.Reprint
-	(*Resolve)(nil),         // 27: printq.queue.v1.Resolve
-	(*StepAside)(nil),       // 28: printq.queue.v1.StepAside
-	(*SetPrinter)(nil),      // 29: printq.queue.v1.SetPrinter
-	(*PrinterSettings)(nil), // 30: printq.queue.v1.PrinterSettings
-	(*RemovePrinter)(nil),   // 31: printq.queue.v1.RemovePrinter
-	(*PausePrinter)(nil),    // 32: printq.queue.v1.PausePrinter
-	(*ResumePrinter)(nil),   // 33: printq.queue.v1.ResumePrinter
-	(*AdoptPrinter)(nil),    // 34: printq.queue.v1.AdoptPrinter
-	(*SetMember)(nil),       // 35: printq.queue.v1.SetMember
-	(*InviteMember)(nil),    // 36: printq.queue.v1.InviteMember
-	(*JoinMember)(nil),      // 37: printq.queue.v1.JoinMember
-	(*RemoveMember)(nil),    // 38: printq.queue.v1.RemoveMember
-	(*RenewAuthority)(nil),  // 39: printq.queue.v1.RenewAuthority
-	(*PinLeader)(nil),       // 40: printq.queue.v1.PinLeader
-	(*HoldVersion)(nil),     // 41: printq.queue.v1.HoldVersion
+	(*Intake)(nil),          // 2: printq.queue.v1.Intake
+	(*Warning)(nil),         // 3: printq.queue.v1.Warning
+	(*Option)(nil),          // 4: printq.queue.v1.Option
+	(*Chunk)(nil),           // 5: printq.queue.v1.Chunk
+	(*CreateJob)(nil),       // 6: printq.queue.v1.CreateJob
+	(*AttachDocument)(nil),  // 7: printq.queue.v1.AttachDocument
+	(*CloseJob)(nil),        // 8: printq.queue.v1.CloseJob
+	(*SetJob)(nil),          // 9: printq.queue.v1.SetJob
+	(*SetAccepting)(nil),    // 10: printq.queue.v1.SetAccepting
+	(*SetDefault)(nil),      // 11: printq.queue.v1.SetDefault
+	(*DescribePrinter)(nil), // 12: printq.queue.v1.DescribePrinter
+	(*HoldNew)(nil),         // 13: printq.queue.v1.HoldNew
+	(*Reorder)(nil),         // 14: printq.queue.v1.Reorder
+	(*Seen)(nil),            // 15: printq.queue.v1.Seen
+	(*Subscribe)(nil),       // 16: printq.queue.v1.Subscribe
+	(*Renew)(nil),           // 17: printq.queue.v1.Renew
+	(*Unsubscribe)(nil),     // 18: printq.queue.v1.Unsubscribe
+	(*AddToken)(nil),        // 19: printq.queue.v1.AddToken
+	(*RevokeToken)(nil),     // 20: printq.queue.v1.RevokeToken
+	(*ChangeRole)(nil),      // 21: printq.queue.v1.ChangeRole
+	(*AllowNetwork)(nil),    // 22: printq.queue.v1.AllowNetwork
+	(*ReadDocument)(nil),    // 23: printq.queue.v1.ReadDocument
+	(*Cancel)(nil),          // 24: printq.queue.v1.Cancel
+	(*Hold)(nil),            // 25: printq.queue.v1.Hold
+	(*Release)(nil),         // 26: printq.queue.v1.Release
+	(*Move)(nil),            // 27: printq.queue.v1.Move
+	(*Reprint)(nil),         // 28: printq.queue.v1.Reprint
+	(*Resolve)(nil),         // 29: printq.queue.v1.Resolve
+	(*StepAside)(nil),       // 30: printq.queue.v1.StepAside
+	(*SetPrinter)(nil),      // 31: printq.queue.v1.SetPrinter
+	(*PrinterSettings)(nil), // 32: printq.queue.v1.PrinterSettings
+	(*RemovePrinter)(nil),   // 33: printq.queue.v1.RemovePrinter
+	(*PausePrinter)(nil),    // 34: printq.queue.v1.PausePrinter
+	(*ResumePrinter)(nil),   // 35: printq.queue.v1.ResumePrinter
+	(*AdoptPrinter)(nil),    // 36: printq.queue.v1.AdoptPrinter
+	(*SetMember)(nil),       // 37: printq.queue.v1.SetMember
+	(*InviteMember)(nil),    // 38: printq.queue.v1.InviteMember
+	(*JoinMember)(nil),      // 39: printq.queue.v1.JoinMember
+	(*RemoveMember)(nil),    // 40: printq.queue.v1.RemoveMember
+	(*RenewAuthority)(nil),  // 41: printq.queue.v1.RenewAuthority
+	(*PinLeader)(nil),       // 42: printq.queue.v1.PinLeader
+	(*HoldVersion)(nil),     // 43: printq.queue.v1.HoldVersion
 }
 var file_facts_proto_depIdxs = []int32{
-	2,  // 0: printq.queue.v1.Submit.options:type_name -> printq.queue.v1.Option
-	2,  // 1: printq.queue.v1.CreateJob.options:type_name -> printq.queue.v1.Option
-	2,  // 2: printq.queue.v1.AttachDocument.options:type_name -> printq.queue.v1.Option
-	0,  // 3: printq.queue.v1.CloseJob.cause:type_name -> printq.queue.v1.Cause
-	0,  // 4: printq.queue.v1.SetJob.cause:type_name -> printq.queue.v1.Cause
-	2,  // 5: printq.queue.v1.SetJob.options:type_name -> printq.queue.v1.Option
-	0,  // 6: printq.queue.v1.SetAccepting.cause:type_name -> printq.queue.v1.Cause
-	0,  // 7: printq.queue.v1.SetDefault.cause:type_name -> printq.queue.v1.Cause
-	0,  // 8: printq.queue.v1.DescribePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 9: printq.queue.v1.HoldNew.cause:type_name -> printq.queue.v1.Cause
-	0,  // 10: printq.queue.v1.Reorder.cause:type_name -> printq.queue.v1.Cause
-	0,  // 11: printq.queue.v1.AddToken.cause:type_name -> printq.queue.v1.Cause
-	0,  // 12: printq.queue.v1.RevokeToken.cause:type_name -> printq.queue.v1.Cause
-	0,  // 13: printq.queue.v1.ChangeRole.cause:type_name -> printq.queue.v1.Cause
-	0,  // 14: printq.queue.v1.AllowNetwork.cause:type_name -> printq.queue.v1.Cause
-	0,  // 15: printq.queue.v1.ReadDocument.cause:type_name -> printq.queue.v1.Cause
-	0,  // 16: printq.queue.v1.Cancel.cause:type_name -> printq.queue.v1.Cause
-	0,  // 17: printq.queue.v1.Hold.cause:type_name -> printq.queue.v1.Cause
-	0,  // 18: printq.queue.v1.Release.cause:type_name -> printq.queue.v1.Cause
-	0,  // 19: printq.queue.v1.Move.cause:type_name -> printq.queue.v1.Cause
-	0,  // 20: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
-	0,  // 21: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
-	0,  // 22: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
-	30, // 23: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
-	0,  // 24: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
-	2,  // 25: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
-	0,  // 26: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 27: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 28: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 29: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 30: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 31: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 32: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
-	0,  // 33: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
-	0,  // 34: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
-	35, // [35:35] is the sub-list for method output_type
-	35, // [35:35] is the sub-list for method input_type
-	35, // [35:35] is the sub-list for extension type_name
-	35, // [35:35] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	4,  // 0: printq.queue.v1.Submit.options:type_name -> printq.queue.v1.Option
+	2,  // 1: printq.queue.v1.Submit.intake:type_name -> printq.queue.v1.Intake
+	4,  // 2: printq.queue.v1.Intake.options:type_name -> printq.queue.v1.Option
+	3,  // 3: printq.queue.v1.Intake.warnings:type_name -> printq.queue.v1.Warning
+	4,  // 4: printq.queue.v1.CreateJob.options:type_name -> printq.queue.v1.Option
+	3,  // 5: printq.queue.v1.CreateJob.warnings:type_name -> printq.queue.v1.Warning
+	4,  // 6: printq.queue.v1.AttachDocument.options:type_name -> printq.queue.v1.Option
+	2,  // 7: printq.queue.v1.AttachDocument.intake:type_name -> printq.queue.v1.Intake
+	0,  // 8: printq.queue.v1.CloseJob.cause:type_name -> printq.queue.v1.Cause
+	0,  // 9: printq.queue.v1.SetJob.cause:type_name -> printq.queue.v1.Cause
+	4,  // 10: printq.queue.v1.SetJob.options:type_name -> printq.queue.v1.Option
+	0,  // 11: printq.queue.v1.SetAccepting.cause:type_name -> printq.queue.v1.Cause
+	0,  // 12: printq.queue.v1.SetDefault.cause:type_name -> printq.queue.v1.Cause
+	0,  // 13: printq.queue.v1.DescribePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 14: printq.queue.v1.HoldNew.cause:type_name -> printq.queue.v1.Cause
+	0,  // 15: printq.queue.v1.Reorder.cause:type_name -> printq.queue.v1.Cause
+	0,  // 16: printq.queue.v1.AddToken.cause:type_name -> printq.queue.v1.Cause
+	0,  // 17: printq.queue.v1.RevokeToken.cause:type_name -> printq.queue.v1.Cause
+	0,  // 18: printq.queue.v1.ChangeRole.cause:type_name -> printq.queue.v1.Cause
+	0,  // 19: printq.queue.v1.AllowNetwork.cause:type_name -> printq.queue.v1.Cause
+	0,  // 20: printq.queue.v1.ReadDocument.cause:type_name -> printq.queue.v1.Cause
+	0,  // 21: printq.queue.v1.Cancel.cause:type_name -> printq.queue.v1.Cause
+	0,  // 22: printq.queue.v1.Hold.cause:type_name -> printq.queue.v1.Cause
+	0,  // 23: printq.queue.v1.Release.cause:type_name -> printq.queue.v1.Cause
+	0,  // 24: printq.queue.v1.Move.cause:type_name -> printq.queue.v1.Cause
+	0,  // 25: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
+	0,  // 26: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
+	0,  // 27: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
+	32, // 28: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
+	0,  // 29: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
+	4,  // 30: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
+	4,  // 31: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
+	0,  // 32: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 33: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 34: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 35: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 36: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 37: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 38: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
+	0,  // 39: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
+	0,  // 40: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
+	41, // [41:41] is the sub-list for method output_type
+	41, // [41:41] is the sub-list for method input_type
+	41, // [41:41] is the sub-list for extension type_name
+	41, // [41:41] is the sub-list for extension extendee
+	0,  // [0:41] is the sub-list for field type_name
 }
 
 func init() { file_facts_proto_init() }
@@ -3353,9 +3562,9 @@ func file_facts_proto_init() {
 	if File_facts_proto != nil {
 		return
 	}
-	file_facts_proto_msgTypes[7].OneofWrappers = []any{}
-	file_facts_proto_msgTypes[10].OneofWrappers = []any{}
-	file_facts_proto_msgTypes[27].OneofWrappers = []any{
+	file_facts_proto_msgTypes[9].OneofWrappers = []any{}
+	file_facts_proto_msgTypes[12].OneofWrappers = []any{}
+	file_facts_proto_msgTypes[29].OneofWrappers = []any{
 		(*Resolve_Printed)(nil),
 		(*Resolve_ReprintFrom)(nil),
 		(*Resolve_Done)(nil),
@@ -3366,7 +3575,7 @@ func file_facts_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_facts_proto_rawDesc), len(file_facts_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   42,
+			NumMessages:   44,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

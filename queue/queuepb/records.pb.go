@@ -469,7 +469,11 @@ type Job struct {
 	// Oldest first.
 	Receipts []*Receipt `protobuf:"bytes,48,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	// The held job that keeps this one from printing; 0: none. Set when the record is read, and not stored.
-	WaitsFor      uint64 `protobuf:"varint,49,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
+	WaitsFor uint64 `protobuf:"varint,49,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
+	// From the Intake. A Plan ends selects, and a Warn replaces the warnings.
+	Edition       uint32     `protobuf:"varint,50,opt,name=edition,proto3" json:"edition,omitempty"`
+	Selects       bool       `protobuf:"varint,51,opt,name=selects,proto3" json:"selects,omitempty"`
+	Warnings      []*Warning `protobuf:"bytes,52,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -845,6 +849,27 @@ func (x *Job) GetWaitsFor() uint64 {
 		return x.WaitsFor
 	}
 	return 0
+}
+
+func (x *Job) GetEdition() uint32 {
+	if x != nil {
+		return x.Edition
+	}
+	return 0
+}
+
+func (x *Job) GetSelects() bool {
+	if x != nil {
+		return x.Selects
+	}
+	return false
+}
+
+func (x *Job) GetWarnings() []*Warning {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
 }
 
 type Printer struct {
@@ -2540,8 +2565,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\xe7\n" +
-	"\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\xd1\v\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -2594,7 +2618,10 @@ const file_records_proto_rawDesc = "" +
 	"\vmore_inside\x18/ \x01(\bR\n" +
 	"moreInside\x124\n" +
 	"\breceipts\x180 \x03(\v2\x18.printq.queue.v1.ReceiptR\breceipts\x12\x1b\n" +
-	"\twaits_for\x181 \x01(\x04R\bwaitsFor\"\xef\x03\n" +
+	"\twaits_for\x181 \x01(\x04R\bwaitsFor\x12\x18\n" +
+	"\aedition\x182 \x01(\rR\aedition\x12\x18\n" +
+	"\aselects\x183 \x01(\bR\aselects\x124\n" +
+	"\bwarnings\x184 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\"\xef\x03\n" +
 	"\aPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
 	"\bsettings\x18\x02 \x01(\v2 .printq.queue.v1.PrinterSettingsR\bsettings\x12\x16\n" +
@@ -2798,7 +2825,8 @@ var file_records_proto_goTypes = []any{
 	(*Meta)(nil),               // 19: printq.queue.v1.Meta
 	(*Token)(nil),              // 20: printq.queue.v1.Token
 	(*Option)(nil),             // 21: printq.queue.v1.Option
-	(*PrinterSettings)(nil),    // 22: printq.queue.v1.PrinterSettings
+	(*Warning)(nil),            // 22: printq.queue.v1.Warning
+	(*PrinterSettings)(nil),    // 23: printq.queue.v1.PrinterSettings
 }
 var file_records_proto_depIdxs = []int32{
 	20, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
@@ -2808,19 +2836,20 @@ var file_records_proto_depIdxs = []int32{
 	4,  // 4: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
 	2,  // 5: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
 	3,  // 6: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
-	22, // 7: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
-	7,  // 8: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
-	3,  // 9: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
-	20, // 10: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	20, // 11: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	20, // 12: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	0,  // 13: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	16, // 14: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	15, // [15:15] is the sub-list for method output_type
-	15, // [15:15] is the sub-list for method input_type
-	15, // [15:15] is the sub-list for extension type_name
-	15, // [15:15] is the sub-list for extension extendee
-	0,  // [0:15] is the sub-list for field type_name
+	22, // 7: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
+	23, // 8: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	7,  // 9: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
+	3,  // 10: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
+	20, // 11: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	20, // 12: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	20, // 13: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	0,  // 14: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	16, // 15: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	16, // [16:16] is the sub-list for method output_type
+	16, // [16:16] is the sub-list for method input_type
+	16, // [16:16] is the sub-list for extension type_name
+	16, // [16:16] is the sub-list for extension extendee
+	0,  // [0:16] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }

@@ -1,0 +1,30 @@
+package queue
+
+import (
+	"cmp"
+
+	"printq/queue/queuepb"
+)
+
+// Edition returns the edition of the rules by which a cluster of that version detects, counts and paginates new documents.
+// A job keeps its edition, so all members find the same pages in it, before and after an upgrade.
+func Edition(version uint32) uint32 {
+	if version >= TicketVersion {
+		return 1
+	}
+	return 0
+}
+
+// takeIn changes a new job as the receiving member has decided. The job's fingerprint must be taken before.
+func (t *transition) takeIn(j *job, m *queuepb.Intake) error {
+	if m == nil {
+		return nil
+	}
+	if m.Edition > Edition(t.version) {
+		return refuse("unknown-command", t.version)
+	}
+	j.Edition, j.Selects, j.Warnings = m.Edition, m.Selects, m.Warnings
+	j.Format, j.Copies = cmp.Or(m.Format, j.Format), cmp.Or(m.Copies, j.Copies)
+	j.Options = mergeOptions(j.Options, m.Options)
+	return cmp.Or(j.checkDocument(), j.checkTicket())
+}

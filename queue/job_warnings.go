@@ -1,0 +1,64 @@
+package queue
+
+import (
+	"slices"
+
+	"printq/queue/queuepb"
+)
+
+// A Warning says that a job may not come out as its sender expects.
+type Warning struct {
+	// Option is the job option that is not carried out, or the one that would help. It may be empty.
+	Option string
+	// Code is the kind of warning as a keyword, and Message says it in a sentence.
+	Code, Message string
+}
+
+// WarningsOf returns the warnings of a record or a command.
+func WarningsOf(list []*queuepb.Warning) (warnings []Warning) {
+	for _, w := range list {
+		warnings = append(warnings, Warning{w.GetOption(), w.GetCode(), w.GetMessage()})
+	}
+	return warnings
+}
+
+func checkWarnings(list []*queuepb.Warning) error {
+	if len(list) > MaxWarnings {
+		return refuse("too-many", "warnings", MaxWarnings, len(list))
+	}
+	for _, w := range list {
+		if n := max(len(w.GetOption()), len(w.GetCode()), len(w.GetMessage())); n > MaxText {
+			return refuse("too-long", "a warning", MaxText, n)
+		}
+	}
+	return nil
+}
+
+// warn replaces the warnings of the job that a device is about to print.
+func (t *transition) warn(m *queuepb.Warn) error {
+	d, err := t.deviceAtAttempt(m.Device, m.Token, m.Attempt)
+	if err != nil {
+		return err
+	}
+	j := d.job
+	if err := checkWarnings(m.Warnings); err != nil || slices.Equal(WarningsOf(m.Warnings), WarningsOf(j.Warnings)) {
+		return err
+	}
+	j.Warnings = m.Warnings
+	t.deviceChanged(d)
+	t.jobChanged(j)
+	t.beginDeviceLine("warn", d)
+	t.num("attempt", d.Attempt)
+	t.writeWarnings(j)
+	t.end()
+	return nil
+}
+
+// writeWarnings adds the messages of a job's warnings to the line.
+func (t *transition) writeWarnings(j *job) {
+	var messages []string
+	for _, w := range j.Warnings {
+		messages = append(messages, w.Message)
+	}
+	t.strs("warnings", messages)
+}
