@@ -1,21 +1,18 @@
 package printer
 
 import (
-	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
 	"slices"
-	"unicode/utf8"
 
+	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/collate"
 	"printq/printer/render"
 	"printq/printer/render/encode"
-	"printq/printer/render/failure"
 	"printq/queue"
 )
 
@@ -79,53 +76,6 @@ func frame(d *device.Drawing, w *queue.Work, units int) (*device.Frame, error) {
 		return nil, fmt.Errorf("%w: %w", errOptions, err)
 	}
 	return &device.Frame{Begin: e.Header(), End: e.Footer()}, nil
-}
-
-// countPages returns how many pages the document has, or 0 if it is to stay as it is.
-func (r *documentReader) countPages(ctx context.Context, d *Driver, op *Operation) (int, error) {
-	if err := r.open(ctx, d, op); err != nil || r.drawn == nil {
-		return 0, err
-	}
-	readsItself, isText := op.Drawing == nil, document.Canonical(op.Work.Format) == document.Text
-	if readsItself && isText && !rearranged(op.Work.Options) && isASCII(r.document) {
-		return 0, nil
-	}
-	pages, err := r.drawn.Pages(ctx)
-	if err == nil && isText {
-		err = r.drawn.CheckFonts(ctx)
-	}
-	var refused failure.Code
-	if readsItself && (errors.As(err, &refused) || err == nil && !isText && op.Work.Pages != 0 && pages != op.Work.Pages) {
-		return 0, nil // the device may read it differently
-	}
-	option := func(name string) string { return op.Work.Options[name] }
-	sheets := queue.NewSheets(pages, option)
-	switch {
-	case err != nil:
-		return 0, err
-	case sheets.Count() == 0:
-		return 0, failure.NoPage
-	case op.DrawAll:
-		return pages, r.drawAll(ctx, op, sheets)
-	}
-	return pages, nil
-}
-
-// drawAll draws all sheets and keeps none. If one of them cannot be drawn, nothing of the document is printed.
-func (r *documentReader) drawAll(ctx context.Context, op *Operation, sheets queue.Sheets) error {
-	w := *op.Work
-	w.Sheets, w.Units = &sheets, sheets.Count()
-	for n := range w.Units {
-		select {
-		case <-op.stop: // the job has been canceled or held
-			return nil
-		default:
-		}
-		if err := r.drawn.Print(ctx, sheet(op.Drawing, &w, sheets.On(n+1)), io.Discard); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // makeUnit returns a unit that is drawn or extracted for the device, numbered from 1 over all copies.
@@ -197,18 +147,7 @@ func (r *documentReader) drawRest(ctx context.Context, d *Driver, op *Operation,
 	return device.Piece{Size: -1, Body: units}.Within(f, true, true), nil
 }
 
-// rearranged reports whether a job selects pages, or puts several on a side.
-func rearranged(options map[string]string) bool {
-	return options["page-ranges"] != "" || options["number-up"] != "" && options["number-up"] != "1"
-}
-
-// isASCII reports whether a document has only characters that every device knows.
-func isASCII(d Document) bool {
-	r := bufio.NewReader(io.NewSectionReader(d, 0, d.Size()))
-	for {
-		b, err := r.ReadByte()
-		if err != nil || b >= utf8.RuneSelf {
-			return errors.Is(err, io.EOF)
-		}
-	}
+// layoutWarnings returns what may surprise the sender of a document that is rendered. op has the job with its sheets.
+func (r *documentReader) layoutWarnings(context.Context, *Operation) ([]ticket.Warning, error) {
+	return nil, nil
 }

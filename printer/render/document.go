@@ -19,6 +19,8 @@ type Document struct {
 	size     int64
 	// Paper is the paper for which a text is laid out. The zero value means A4. It must be set before the first call.
 	Paper text.Paper
+	// Format is the media type. If it is empty, it is detected. It must be set before the first call.
+	Format string
 }
 
 // Document returns a document of size bytes, which is read while its methods run. It needs no Close.

@@ -1,0 +1,89 @@
+package ticket
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A Range is the pages from First to Last, numbered from 1.
+type Range struct{ First, Last int }
+
+// Ranges are ascending and do not overlap.
+type Ranges []Range
+
+// lastPage ends a range that goes to the end of the document, as in CUPS.
+const lastPage = math.MaxInt32
+
+// ParseRanges parses a value of page-ranges, such as "7,1-3", "5-" or "-2". It returns nil if the value is empty or invalid.
+func ParseRanges(value string) Ranges {
+	var typed, merged Ranges
+	for part := range strings.SplitSeq(strings.NewReplacer("–", "-", ";", ",").Replace(value), ",") {
+		r, ok := parseRange(strings.TrimSpace(part))
+		if !ok {
+			return nil
+		}
+		typed = append(typed, r)
+	}
+	slices.SortFunc(typed, func(a, b Range) int { return cmp.Compare(a.First, b.First) })
+	for _, r := range typed {
+		if n := len(merged); n > 0 && r.First <= merged[n-1].Last {
+			merged[n-1].Last = max(merged[n-1].Last, r.Last)
+		} else {
+			merged = append(merged, r)
+		}
+	}
+	return merged
+}
+
+func parseRange(part string) (Range, bool) {
+	low, high, isRange := strings.Cut(part, "-")
+	if !isRange {
+		high = low
+	}
+	first, errFirst := strconv.ParseUint(cmp.Or(strings.TrimSpace(low), "1"), 10, 31)
+	last, errLast := strconv.ParseUint(cmp.Or(strings.TrimSpace(high), strconv.Itoa(lastPage)), 10, 64)
+	return Range{int(first), int(min(last, lastPage))}, low+high != "" && errFirst == nil && errLast == nil && 1 <= first && first <= last
+}
+
+func pageRanges(typed string) string { return ParseRanges(typed).String() }
+
+// String returns the ranges as they are stored.
+func (r Ranges) String() string {
+	var parts []string
+	for _, x := range r {
+		if x.First == x.Last {
+			parts = append(parts, strconv.Itoa(x.First))
+		} else {
+			parts = append(parts, fmt.Sprintf("%d-%d", x.First, x.Last))
+		}
+	}
+	return strings.Join(parts, ",")
+}
+
+// Has reports whether a page is selected.
+func (r Ranges) Has(page int) bool {
+	return slices.ContainsFunc(r, func(x Range) bool { return x.First <= page && page <= x.Last })
+}
+
+// Count returns how many pages are selected from a document with that many.
+func (r Ranges) Count(pages int) (n int) {
+	for _, x := range r {
+		n += max(0, min(x.Last, pages)-x.First+1)
+	}
+	return n
+}
+
+// Nth returns the document's number of the n-th selected page, counted from 1, or 0 if fewer are selected.
+func (r Ranges) Nth(n int) int {
+	for _, x := range r {
+		if n <= x.Last-x.First+1 {
+			return x.First + n - 1
+		}
+		n -= x.Last - x.First + 1
+	}
+	return 0
+}

@@ -1,0 +1,32 @@
+package ticket
+
+import (
+	"slices"
+	"strings"
+
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// A Warning says that a job may not come out as its sender expects.
+type Warning = queue.Warning
+
+// The codes of warnings about options. Those about a document's content begin with Content.
+const (
+	// Ignored: the option was left out when the job was accepted.
+	Ignored = "option-ignored"
+	// Unsupported: the job has the option, but its device does not carry it out. Another device might.
+	Unsupported = "option-unsupported"
+	Content     = "content-"
+)
+
+// Record returns warnings for a command: each once, and within the queue's limits.
+func Record(warnings []Warning) (list []*queuepb.Warning) {
+	clip := func(s string) string { return strings.ToValidUTF8(s[:min(len(s), queue.MaxText)], "") }
+	for i, w := range warnings {
+		if len(list) < queue.MaxWarnings && !slices.Contains(warnings[:i], w) {
+			list = append(list, &queuepb.Warning{Option: clip(w.Option), Code: w.Code, Message: clip(w.Message)})
+		}
+	}
+	return list
+}
