@@ -70,7 +70,7 @@ func (s *Server) pinLeader(w *response, r *nethttp.Request) error {
 		return err
 	}
 	lasts := time.Duration(0)
-	if body.Lasts != "0s" {
+	if !isZero(body.Lasts) {
 		if lasts, err = parseDuration("lasts", body.Lasts, queue.MaxPin); err != nil {
 			return err
 		}

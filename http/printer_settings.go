@@ -3,6 +3,7 @@ package http
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"printq/http/api"
@@ -45,13 +46,17 @@ func (s *Server) settingsOf(v *api.PrinterSettings) (settings *queuepb.PrinterSe
 	return settings, setDurations(settings, v)
 }
 
-// setDurations sets the times that are given. Empty and "0s" mean the defaults.
+// setDurations sets the times that are given. Empty and 0 mean the defaults, so keeping nothing is the shortest time above 0.
 func setDurations(settings *queuepb.PrinterSettings, v *api.PrinterSettings) error {
 	for _, d := range []struct {
 		name, value string
 		field       *int64
 	}{{"ttl", v.TTL, &settings.Ttl}, {"keep", v.Keep, &settings.Keep}, {"retention", v.Retention, &settings.Retention}} {
-		if d.value == "" || d.value == "0s" {
+		if d.value == "" || isZero(d.value) {
+			continue
+		}
+		if d.field == &settings.Keep && strings.EqualFold(d.value, "none") {
+			settings.Keep = int64(time.Nanosecond)
 			continue
 		}
 		value, err := parseDuration(d.name, d.value, 10*365*24*time.Hour)

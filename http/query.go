@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"printq/internal/typed"
 	"printq/queue"
 )
 
@@ -117,13 +118,19 @@ func parseFlag(name, value string) (bool, error) {
 	return on, nil
 }
 
-// parseDuration parses a positive duration in Go's syntax.
+// parseDuration parses a positive duration.
 func parseDuration(name, value string, longest time.Duration) (time.Duration, error) {
-	d, err := time.ParseDuration(value)
+	d, err := typed.Duration(value)
 	if err != nil || d <= 0 || d > longest {
-		return 0, invalid("%s must be a duration such as 30s or 2h, at most %v, got %q", name, longest, value)
+		return 0, invalid("%s must be a duration such as 30s, 2h or 7d, at most %v, got %q", name, longest, value)
 	}
 	return d, nil
+}
+
+// isZero reports whether value is a duration of 0, in any unit.
+func isZero(value string) bool {
+	d, err := typed.Duration(value)
+	return err == nil && d == 0
 }
 
 // checkText rejects text that cannot be stored (invalid UTF-8) or displayed (control characters).

@@ -9,6 +9,7 @@ import (
 	nethttp "net/http"
 
 	"printq/http/api"
+	"printq/internal/typed"
 	"printq/queue/queuepb"
 )
 
@@ -32,7 +33,8 @@ func (s *Server) readBody(w *response, r *nethttp.Request, v any) error {
 		return unread(err)
 	case len(body) > maxJSON:
 		return invalid("the body may have at most %d bytes", maxJSON)
-	case len(body) == 0:
+	}
+	if body = typed.Text(body); len(body) == 0 {
 		return nil
 	}
 	// A misspelled field must be an error, not an action other than the intended one.

@@ -6,10 +6,12 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/login"
 	"printq/cmd/printq/internal/secret"
+	"printq/internal/typed"
 )
 
 // globalFlags are the flags of every command that talks to a server.
@@ -54,4 +56,30 @@ func (a *app) client() (*client.Client, error) {
 	}
 	c.SignIn(login.Sources{Token: a.getenv(login.Env), Secret: secret.Source{Text: a.getenv(secret.Env)}}.Identity(c.Servers()))
 	return c, nil
+}
+
+// acceptDays lets the duration flags of c and of all commands below it take days and weeks.
+func acceptDays(c *cobra.Command) {
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if f.Value.Type() == "duration" {
+			f.Value = longDuration{f.Value}
+			if f.DefValue == "0s" {
+				f.DefValue = "" // no "(default 0s)"
+			}
+		}
+	})
+	for _, sub := range c.Commands() {
+		acceptDays(sub)
+	}
+}
+
+type longDuration struct{ pflag.Value }
+
+// Set implements pflag.Value.
+func (v longDuration) Set(text string) error {
+	d, err := typed.Duration(text)
+	if err != nil {
+		return err
+	}
+	return v.Value.Set(d.String())
 }

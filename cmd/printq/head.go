@@ -11,11 +11,11 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"printq/internal/typed"
 	"printq/printer"
 	"printq/printer/device"
 	"printq/printer/head"
@@ -118,7 +118,7 @@ func (f *headFlags) secret(identity string) (string, error) {
 		raw = []byte(head.NewSecret(identity))
 		err = os.WriteFile(path, raw, 0o600)
 	}
-	secret := strings.TrimSpace(string(raw))
+	secret := typed.Word(raw)
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("the head's secret: %w", err)

@@ -17,6 +17,7 @@ import (
 	"printq/cmd/printq/internal/login"
 	"printq/http/access"
 	"printq/http/api"
+	"printq/internal/typed"
 )
 
 func (a *app) newLoginCmd() *cobra.Command {
@@ -89,7 +90,7 @@ func (a *app) readToken() (string, error) {
 	if err != nil && !errors.Is(err, io.EOF) {
 		return "", err
 	}
-	return strings.TrimSpace(line), nil
+	return typed.Word([]byte(line)), nil
 }
 
 func (a *app) newWhoAmICmd() *cobra.Command {

@@ -41,6 +41,7 @@ Exit codes:
 	addGroup(root, "Servers:", serve, secret, head, demo)
 	root.AddCommand(a.newVersionCmd(), newRendererCmd())
 	checkUsage(root)
+	acceptDays(root)
 	trimUsage(root, serve, secret, head, demo, draw)
 	return root
 }

@@ -7,6 +7,7 @@ import (
 
 	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/internal/typed"
 )
 
 // A waitTime is the value of --wait: a duration, or forever.
@@ -23,13 +24,13 @@ func (w *waitTime) Set(text string) error {
 		*w = waitForever
 		return nil
 	}
-	d, err := time.ParseDuration(text)
+	d, err := typed.Duration(text)
 	*w = waitTime(d)
 	return err
 }
 
 // Type implements pflag.Value.
-func (w *waitTime) Type() string { return "duration" }
+func (w *waitTime) Type() string { return "time" }
 
 func (w *waitTime) String() string {
 	if *w == 0 {

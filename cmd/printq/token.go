@@ -12,6 +12,7 @@ import (
 
 	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/internal/typed"
 )
 
 func (a *app) newTokenCmd() *cobra.Command {
@@ -45,9 +46,9 @@ command line uses the token; print dialogs take it as the password, with any use
 		RunE: func(c *cobra.Command, args []string) error {
 			body.Name = args[0]
 			if lasts != "" {
-				d, err := parseDays(lasts)
-				if err != nil {
-					return err
+				d, err := typed.Duration(lasts)
+				if err != nil || d <= 0 {
+					return usage("--expires must be a time such as 12h or 365d, got %q", lasts)
 				}
 				body.Expires = time.Now().Add(d).UTC().Round(time.Second)
 			}
@@ -70,21 +71,6 @@ command line uses the token; print dialogs take it as the password, with any use
 	c.Flags().StringVar(&lasts, "expires", "", "end it after `TIME`, such as 12h or 365d (default never)")
 	a.causeFlags(c, &body.Cause)
 	return c
-}
-
-// parseDays parses a duration in Go's format, or a number of days such as 365d.
-func parseDays(text string) (time.Duration, error) {
-	const day = 24 * time.Hour
-	d, err := time.ParseDuration(text)
-	if days, ok := strings.CutSuffix(text, "d"); ok {
-		var n uint64
-		n, err = strconv.ParseUint(days, 10, 16)
-		d = time.Duration(n) * day
-	}
-	if err != nil || d <= 0 {
-		return 0, usage("--expires must be a time such as 12h or 365d, got %q", text)
-	}
-	return d, nil
 }
 
 var tokenColumns = []column[api.AccessToken]{

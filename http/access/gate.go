@@ -9,9 +9,11 @@ import (
 	"net"
 	nethttp "net/http"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
+	"printq/internal/typed"
 	"printq/node"
 	"printq/node/authority"
 	"printq/queue"
@@ -42,7 +44,7 @@ type Options struct {
 // goroutine.
 type Gate struct {
 	node          Node
-	administrator [32]byte // the hash of the token; zero: none
+	administrator *[][32]byte // the hashes of its token, one for each encoding of the secret
 	insecure      bool
 	failures      *failures
 	logger        *slog.Logger
@@ -54,11 +56,13 @@ func New(o Options) (*Gate, error) {
 		return nil, errors.New("access: the option Node is required")
 	}
 	logger := cmp.Or(o.Logger, slog.Default())
-	g := &Gate{node: o.Node, insecure: o.Insecure, failures: newFailures(logger), logger: logger}
+	var hashes [][32]byte
 	if o.Secret != "" {
-		g.administrator = AdministratorToken(o.Secret).Hash()
+		for _, secret := range typed.Encodings(o.Secret) {
+			hashes = append(hashes, AdministratorToken(secret).Hash())
+		}
 	}
-	return g, nil
+	return &Gate{node: o.Node, administrator: &hashes, insecure: o.Insecure, failures: newFailures(logger), logger: logger}, nil
 }
 
 // Insecure reports whether anybody may do anything.
@@ -128,7 +132,7 @@ func (g *Gate) signIn(r *nethttp.Request, c *Caller, text string) error {
 		return fmt.Errorf("check who signs in: %w", cmp.Or(noQuorum(err), err))
 	}
 	hash := shown.token
-	if g.administrator != ([32]byte{}) && hash == g.administrator && c.local {
+	if c.local && slices.Contains(*g.administrator, hash) {
 		c.Name, c.all, c.session = queue.Administrator, true, shown
 		return nil
 	}

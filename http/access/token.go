@@ -7,6 +7,8 @@ import (
 	"encoding/base32"
 	"errors"
 	"strings"
+
+	"printq/internal/typed"
 )
 
 // A Token is the secret with which a client identifies itself: 256 random bits. Its text is
@@ -40,7 +42,7 @@ func AdministratorToken(secret string) Token {
 
 // ParseToken reads a token's text.
 func ParseToken(text string) (t Token, err error) {
-	text, ok := strings.CutPrefix(strings.ToLower(strings.TrimSpace(text)), tokenPrefix)
+	text, ok := strings.CutPrefix(strings.ToLower(typed.Word([]byte(text))), tokenPrefix)
 	secret, _, _ := strings.Cut(text, "_")
 	raw, err := encoding.DecodeString(secret)
 	if !ok || err != nil || len(raw) != len(t) {
@@ -51,7 +53,7 @@ func ParseToken(text string) (t Token, err error) {
 
 // AuthorityIn returns the hash of the certificate authority in a token's text. Without one, ok is false.
 func AuthorityIn(text string) (hash [32]byte, ok bool) {
-	parts := strings.Split(strings.ToLower(strings.TrimSpace(text)), "_")
+	parts := strings.Split(strings.ToLower(typed.Word([]byte(text))), "_")
 	raw, err := encoding.DecodeString(parts[len(parts)-1])
 	if len(parts) != 3 || err != nil || len(raw) != len(hash) {
 		return hash, false

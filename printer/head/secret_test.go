@@ -87,3 +87,14 @@ func TestSecretNamesHead(t *testing.T) {
 		t.Errorf("%v, %d requests", err, asked.Load())
 	}
 }
+
+// A member's file has the mark if the secret was pasted from a file that has one.
+func TestSecretWithByteOrderMark(t *testing.T) {
+	_, d := start(t, t.TempDir(), new(fakePrinter))
+	for secret, right := range map[string]bool{"\ufeffs": true, "\ufefft": false, "\ufeff": false} {
+		d.secret = secret
+		if _, err := d.Open(t.Context(), opening(5)); (err == nil) != right {
+			t.Errorf("%q: %v", secret, err)
+		}
+	}
+}

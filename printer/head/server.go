@@ -12,10 +12,12 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"printq/internal/typed"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -150,8 +152,10 @@ func (s *Server) serve(r *http.Request) (any, error) {
 
 func (s *Server) allowed(r *http.Request) bool {
 	given := sha256.Sum256([]byte(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer ")))
-	want := sha256.Sum256([]byte(s.options.Secret))
-	return subtle.ConstantTimeCompare(given[:], want[:]) == 1
+	return slices.ContainsFunc(typed.Encodings(s.options.Secret), func(secret string) bool {
+		want := sha256.Sum256([]byte(secret))
+		return subtle.ConstantTimeCompare(given[:], want[:]) == 1
+	})
 }
 
 func read(body io.Reader, v any) error {

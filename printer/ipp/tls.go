@@ -12,6 +12,7 @@ import (
 	"net"
 	"time"
 
+	"printq/internal/typed"
 	"printq/printer/reach"
 )
 
@@ -66,7 +67,7 @@ func (a *Address) tlsConfig(policy *reach.Policy) (*tls.Config, error) {
 			return nil, fmt.Errorf("read the option ca: %w", err)
 		}
 		config.RootCAs = x509.NewCertPool()
-		if !config.RootCAs.AppendCertsFromPEM(file) {
+		if !config.RootCAs.AppendCertsFromPEM(typed.Text(file)) {
 			return nil, fmt.Errorf("read the option ca: %s contains no certificate in PEM", a.CA)
 		}
 	}

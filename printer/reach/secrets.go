@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"net"
 	"net/url"
-	"os"
 	"strings"
+
+	"printq/internal/typed"
 )
 
 // ports are the default ports of the devices that have passwords.
@@ -20,7 +21,7 @@ var ports = map[string]string{"ipp": "631", "ipps": "631", "head": "8634"}
 // Empty lines and those that begin with # are skipped. The result has the passwords by SCHEME://[USER@]HOST:PORT. Errors
 // contain no password.
 func ReadSecrets(path string) (map[string]string, error) {
-	raw, err := os.ReadFile(path)
+	raw, err := typed.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("--device-secrets: %w", err)
 	}

@@ -43,3 +43,17 @@ func TestSecrets(t *testing.T) {
 		}
 	}
 }
+
+func TestSecretsAsEditorsSaveThem(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "secrets")
+	const windows = "head://a one\r\nhead://b two\r\n"
+	utf16 := "\xff\xfe" + strings.Join(strings.Split(windows, ""), "\x00") + "\x00"
+	for _, saved := range []string{"\ufeff" + windows, utf16, "head://a one\rhead://b two\r"} {
+		if err := os.WriteFile(path, []byte(saved), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := ReadSecrets(path); got["head://a:8634"] != "one" || got["head://b:8634"] != "two" {
+			t.Errorf("%q: %q, %v", saved, got, err)
+		}
+	}
+}

@@ -76,7 +76,7 @@ func New(servers string, timeout time.Duration) (*Client, error) {
 func baseURL(server string) (string, error) {
 	if !strings.Contains(server, "://") {
 		scheme := "https://"
-		if printqhttp.IsLoopback(server) {
+		if host, _, _ := strings.Cut(server, "/"); printqhttp.IsLoopback(host) {
 			scheme = "http://"
 		}
 		server = scheme + server

@@ -4,17 +4,28 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
 // Socket is the name of the administrator's socket in a member's data directory.
 const Socket = "admin.sock"
 
-// isPath reports whether a server is given as a member's data directory.
+// isPath reports whether a server is given as a member's data directory. An address with a slash after it is none, unless
+// such a directory exists.
 func isPath(server string) bool {
-	return strings.ContainsRune(server, filepath.Separator) && !strings.Contains(server, "://")
+	if !strings.ContainsRune(server, filepath.Separator) || strings.Contains(server, "://") {
+		return false
+	}
+	_, err := os.Stat(server)
+	return err == nil || !address.MatchString(server)
 }
+
+// address matches a host with a port, a dotted name or an IP address, and then a slash. A bare name such as data/ may be a
+// directory that its member has yet to create.
+var address = regexp.MustCompile(`^([^/]+:\d+/.*|(localhost|[\w-]+(\.[\w-]+)+|\[[^/]+\])/)$`)
 
 // sockets are the paths of sockets by the names that stand for them in URLs.
 type sockets map[string]string

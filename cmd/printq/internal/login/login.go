@@ -25,6 +25,7 @@ import (
 	"printq/cmd/printq/internal/secret"
 	"printq/http"
 	"printq/http/access"
+	"printq/internal/typed"
 )
 
 // Env is the environment variable that may hold a token.
@@ -39,7 +40,7 @@ type Sources struct {
 // Identity returns who the user is for a list of servers, which belong to one cluster. An error in a file of this user counts
 // like its absence: the server will say what is missing.
 func (s Sources) Identity(servers []string) *Identity {
-	i := &Identity{token: s.Token, named: s.Token != "", secret: s.Secret}
+	i := &Identity{token: typed.Word([]byte(s.Token)), named: s.Token != "", secret: s.Secret}
 	if i.token == "" {
 		kept, _ := read()
 		i.token, i.named = choose(kept, servers)
@@ -180,7 +181,7 @@ func read() (map[string]string, error) {
 	if err != nil {
 		return kept, err
 	}
-	raw, err := os.ReadFile(path)
+	raw, err := typed.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return kept, nil
 	}

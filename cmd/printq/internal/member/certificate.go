@@ -41,7 +41,7 @@ func (c *Config) checkCertificate() error {
 	if c.CertFile == "" || c.KeyFile == "" {
 		return errors.New("--tls-cert and --tls-key must be given together")
 	}
-	if _, err := tls.LoadX509KeyPair(c.CertFile, c.KeyFile); err != nil {
+	if _, err := loadKeyPair(c.CertFile, c.KeyFile); err != nil {
 		return fmt.Errorf("--tls-cert and --tls-key: %w", err)
 	}
 	return nil

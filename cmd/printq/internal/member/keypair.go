@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -9,6 +10,8 @@ import (
 	"os"
 	"sync/atomic"
 	"time"
+
+	"printq/internal/typed"
 )
 
 // reloadInterval is how often the files of a certificate are checked for a new one.
@@ -62,11 +65,21 @@ func (p *keyPair) refresh() (changed bool, err error) {
 	if err != nil {
 		return true, err
 	}
-	c, err := tls.LoadX509KeyPair(p.certFile, p.keyFile)
+	c, err := loadKeyPair(p.certFile, p.keyFile)
 	if err == nil {
 		p.current.Store(&c)
 	}
 	return true, err
+}
+
+// loadKeyPair is tls.LoadX509KeyPair for files that any editor may have saved.
+func loadKeyPair(certFile, keyFile string) (tls.Certificate, error) {
+	cert, errCert := typed.ReadFile(certFile)
+	key, errKey := typed.ReadFile(keyFile)
+	if err := cmp.Or(errCert, errKey); err != nil {
+		return tls.Certificate{}, err
+	}
+	return tls.X509KeyPair(cert, key)
 }
 
 // sameFile reports whether a file was neither replaced nor written to. A nil FileInfo is a file that does not exist.

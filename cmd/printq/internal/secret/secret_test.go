@@ -86,3 +86,16 @@ func TestNoHome(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 }
+
+func TestAsEditorsSaveIt(t *testing.T) {
+	word := New()
+	for saved, want := range map[string]string{
+		"\xff\xfe" + strings.Join(strings.Split(word+"\r\n", ""), "\x00") + "\x00": word,
+		word + "\r":              word,
+		"\ufeff" + word + "\r\n": "\ufeff" + word, // what a released member with the same file expects
+	} {
+		if got, err := check(saved); got != want {
+			t.Errorf("%q: %q, %v", saved, got, err)
+		}
+	}
+}
