@@ -69,7 +69,7 @@ func (c *child) kill() {
 // should.
 func (c *child) ask(d *Document, q request, w *output) (answer, error) {
 	if c.document != d {
-		c.document, q.New, q.Size, q.Paper = nil, true, d.size, d.Paper
+		c.document, q.New, q.Size, q.Paper, q.Format = nil, true, d.size, d.Paper, d.Format
 	}
 	if c.send(q) != nil {
 		return answer{}, failure.Broken

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"image"
 	"io"
+	"regexp"
+	"slices"
 
 	"github.com/klippa-app/go-pdfium"
 
@@ -31,28 +33,29 @@ type pages interface {
 type sink func(band image.Image, top int, size image.Point) error
 
 // open closes the open document and opens another. A text is laid out for the paper.
-func (e *engine) open(s *source, paper text.Paper) (err error) {
+func (e *engine) open(s *source, declared string, paper text.Paper) (err error) {
 	if e.pages != nil {
 		e.pages.close()
 		e.pages = nil
 	}
-	head := make([]byte, min(s.size, document.SniffLen))
+	head := make([]byte, min(s.size, blockSize))
 	if _, err := io.ReadFull(s, head); err != nil {
 		return failure.Damaged
 	}
 	_, _ = s.Seek(0, io.SeekStart)
 	var opened pages
-	switch format := document.Sniff(head); {
+	switch format := formatOf(head, document.Canonical(declared)); {
 	case format == document.JPEG && canStream(s):
 		opened, err = openStreamed(e.pdfium, s)
-	case format == document.JPEG, format == document.PNG:
+	case format == document.JPEG, format == document.PNG, format == gifFormat:
 		opened, err = openPhoto(s)
 	case format == document.TIFF:
 		opened, err = openScan(s)
 	case format == document.PWG, format == document.URF:
 		opened, err = openRaster(s, format)
-	case bytes.Contains(head, []byte("%PDF")):
-		opened, err = openPDF(e.pdfium, s)
+	case format == document.PDF:
+		junk := int64(max(0, bytes.Index(head, []byte("%PDF")))) // PDFium skips no more than 1 KiB
+		opened, err = openPDF(e.pdfium, io.NewSectionReader(s, junk, s.size-junk))
 	case format == document.Text:
 		opened, err = openText(s, paper)
 	default:
@@ -62,4 +65,28 @@ func (e *engine) open(s *source, paper text.Paper) (err error) {
 		e.pages = opened
 	}
 	return err
+}
+
+const gifFormat = "image/gif"
+
+// pdfObjects matches the header of a PDF and its first object, which a text that only mentions %PDF lacks.
+var pdfObjects = regexp.MustCompile(`(?s)%PDF.*?\d\s+\d+\s*obj\b`)
+
+// formatOf returns the format in which a document is read. The signature of an image outweighs the declared format, which often
+// comes from a wrong file name.
+func formatOf(head []byte, declared string) string {
+	start := head[:min(len(head), document.SniffLen)]
+	sniffed := document.Sniff(start)
+	switch {
+	case declared == document.Text:
+		return declared
+	case slices.Contains([]string{document.JPEG, document.PNG, document.TIFF, document.PWG, document.URF}, sniffed):
+		return sniffed
+	case bytes.HasPrefix(head, []byte("GIF8")):
+		return gifFormat
+	case declared == document.PDF,
+		bytes.Contains(start, []byte("%PDF")) && (sniffed != document.Text || pdfObjects.Match(head)):
+		return document.PDF
+	}
+	return sniffed
 }

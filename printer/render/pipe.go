@@ -27,6 +27,8 @@ type request struct {
 	Size int64 `json:",omitempty"`
 	// Paper is the paper for which a new text is laid out.
 	Paper text.Paper
+	// Format is the media type of a new document, if it is known.
+	Format string `json:",omitempty"`
 	// Page is numbered from 1. Look is zero if no picture is needed.
 	Page int `json:",omitempty"`
 	Look Look

@@ -66,7 +66,7 @@ func cached(cache string) int {
 // serve answers a request. Its error is that of the pipe.
 func (e *engine) serve(p pipe, q request) error {
 	if q.New {
-		if err := e.open(&source{pipe: p, size: q.Size}, q.Paper); err != nil {
+		if err := e.open(&source{pipe: p, size: q.Size}, q.Format, q.Paper); err != nil {
 			return p.refuse(err)
 		}
 	}
