@@ -20,6 +20,7 @@ type unguarded struct{ Node }
 // context.
 func (s *Server) admit(path string, h handler) handler {
 	return func(w *response, r *nethttp.Request) error {
+		s.resolvePrinter(path, r)
 		caller, err := s.callerOf(path, r)
 		if err != nil {
 			return err
@@ -35,13 +36,5 @@ func (s *Server) callerOf(path string, r *nethttp.Request) (*access.Caller, erro
 		return nil, err
 	}
 	right, _ := access.Route(r.Method, path)
-	return caller, s.options.Access.Enter(caller, right, printerIn(path, r))
-}
-
-// printerIn returns the printer that a request is about; empty: none, or all.
-func printerIn(path string, r *nethttp.Request) string {
-	if path == logPath { // it shows only the lines of this printer
-		return r.URL.Query().Get("printer")
-	}
-	return r.PathValue("printer")
+	return caller, s.options.Access.Enter(caller, right, r.PathValue("printer"))
 }

@@ -68,7 +68,7 @@ func (s *Server) move(w *response, r *nethttp.Request) error {
 			return nil, invalid(`the printer to move the job to is missing: {"printer":"NAME"}`)
 		}
 		return &queuepb.Command{Body: &queuepb.Command_Move{
-			Move: &queuepb.Move{Job: id, Printer: body.Printer, Force: body.Force, Cause: c},
+			Move: &queuepb.Move{Job: id, Printer: s.printerNamed(body.Printer), Force: body.Force, Cause: c},
 		}}, checkText("printer", body.Printer)
 	})
 }
@@ -79,7 +79,7 @@ func (s *Server) reprint(w *response, r *nethttp.Request) error {
 	key := r.Header.Get(api.HeaderKey)
 	answer, err := s.proposeForJob(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
 		return &queuepb.Command{Body: &queuepb.Command_Reprint{
-			Reprint: &queuepb.Reprint{Job: id, From: body.From, Printer: body.Printer, Key: key, Cause: c},
+			Reprint: &queuepb.Reprint{Job: id, From: body.From, Printer: s.printerNamed(body.Printer), Key: key, Cause: c},
 		}}, checkText("printer", body.Printer)
 	})
 	if err != nil {

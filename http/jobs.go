@@ -20,15 +20,16 @@ const (
 
 // jobs lists jobs, newest first, one page at a time.
 func (s *Server) jobs(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "printer", "state", "reason", "user", "find", "limit", "cursor")
+	q := parseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "find", "limit", "cursor")
 	filter := node.JobFilter{
-		Printer: q.text("printer"), User: q.text("user"), States: q.states("state"), Before: q.cursor("cursor"),
+		Printer: s.printerNamed(q.text("printer")), User: q.text("user"), States: q.states("state"), Before: q.cursor("cursor"),
 		Limit: int(q.number("limit", 1, maxList, defaultList)),
 	}
 	caller, reason, find := access.From(r.Context()), q.text("reason"), strings.ToLower(q.text("find"))
+	failed := q.flag("failed")
 	filter.Visible = func(j *queue.Job) bool {
 		// Callers who may not see the name and the owner of a job cannot search by them either.
-		return (filter.User == "" || caller.Sees(j)) && (reason == "" || reason == j.Reason) &&
+		return (filter.User == "" || caller.Sees(j)) && (reason == "" || reason == j.Reason) && (!failed || queue.FailureOf(j) != "") &&
 			(find == "" || find == strconv.FormatUint(j.Id, 10) || names(j, find) && caller.Sees(j))
 	}
 	if err := s.read(w, r, q); err != nil {

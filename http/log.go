@@ -16,9 +16,10 @@ const logPath = "/v1/log"
 // committed.
 func (s *Server) log(w *response, r *nethttp.Request) error {
 	q := parseQuery(r, "consistency", "from", "follow", "printer", "job", "format")
+	q.text("printer") // only checks it: resolvePrinter has found its real name
 	t := &tail{
 		server: s, w: w, follow: q.flag("follow"), sse: q.wantsSSE(r),
-		printer: q.text("printer"), job: q.number("job", 1, maxNumber, 0),
+		printer: r.PathValue("printer"), job: q.number("job", 1, maxNumber, 0),
 	}
 	from, given := q.from(r)
 	if err := s.read(w, r, q); err != nil {

@@ -1,6 +1,7 @@
 package http
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/ipp"
+	jobticket "printq/internal/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -32,6 +34,11 @@ func (s *Server) settingsOf(v *api.PrinterSettings) (settings *queuepb.PrinterSe
 	if settings.Offers, err = offersOf(v.Offers); err != nil {
 		return nil, err
 	}
+	defaults, err := jobticket.ParseDefaults(v.Defaults)
+	if err != nil {
+		return nil, invalid("defaults: %v", err)
+	}
+	settings.Defaults = defaults.List()
 	if !slices.Contains([]string{"", "wait", "hold", "reprint", "skip"}, v.InDoubt) {
 		return nil, invalid("in_doubt must be wait, hold, reprint or skip, got %q", v.InDoubt)
 	}
@@ -66,6 +73,15 @@ func setDurations(settings *queuepb.PrinterSettings, v *api.PrinterSettings) err
 		*d.field = int64(value)
 	}
 	return nil
+}
+
+// settingWarnings names the settings of a printer that may not do what its administrator expects.
+func settingWarnings(s *queue.Settings) []api.Warning {
+	if s.Retention >= s.Keep || s.Keep == queue.DefaultKeep {
+		return nil
+	}
+	return []api.Warning{{Code: "retention-short", Message: fmt.Sprintf(
+		"documents are deleted with their jobs after %v: to keep them for %v, make the retention as long", s.Retention, s.Keep)}}
 }
 
 func durabilityOf(value string) (queue.Durability, error) {

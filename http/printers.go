@@ -1,9 +1,12 @@
 package http
 
 import (
+	"errors"
+	"fmt"
 	nethttp "net/http"
 
 	"printq/http/api"
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -30,12 +33,13 @@ func (s *Server) printer(w *response, r *nethttp.Request) error {
 }
 
 // showPrinter answers with the printer that the path names.
-func (s *Server) showPrinter(w *response, r *nethttp.Request) error {
+func (s *Server) showPrinter(w *response, r *nethttp.Request, warnings ...api.Warning) error {
 	p, err := s.node.Printer(r.PathValue("printer"))
 	if err != nil {
 		return err
 	}
 	shown := printerOf(p)
+	shown.Warnings = append(warnings, settingWarnings(&p.Settings)...)
 	if s.options.Choices != nil {
 		shown.Choices = s.options.Choices(p)
 	}
@@ -74,13 +78,21 @@ func (s *Server) proposeForPrinter(w *response, r *nethttp.Request, body any, ca
 
 // setPrinter creates a printer or replaces all of its settings.
 func (s *Server) setPrinter(w *response, r *nethttp.Request) error {
+	var warnings []api.Warning
+	if other := s.printerNamed(r.PathValue("printer")); other != r.PathValue("printer") {
+		warnings = []api.Warning{{Code: "name-alike", Message: "this is a new printer: " + other + ", whose name differs only in case, is unchanged"}}
+	}
 	var body api.PrinterSettings
-	return s.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
+	err := s.proposeForPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
 		settings, err := s.settingsOf(&body)
 		return &queuepb.Command{Body: &queuepb.Command_SetPrinter{
 			SetPrinter: &queuepb.SetPrinter{Name: name, Settings: settings, Cause: c},
 		}}, err
 	})
+	if err != nil {
+		return err
+	}
+	return s.showPrinter(w, r, warnings...)
 }
 
 func (s *Server) removePrinter(w *response, r *nethttp.Request) error {
@@ -92,6 +104,8 @@ func (s *Server) removePrinter(w *response, r *nethttp.Request) error {
 	})
 	if err == nil {
 		w.WriteHeader(nethttp.StatusNoContent)
+	} else if name := s.printerNamed(r.PathValue("printer")); errors.Is(err, queue.ErrNoPrinter) && name != r.PathValue("printer") {
+		return fmt.Errorf("%w; to remove %s, spell its name exactly", err, name)
 	}
 	return err
 }

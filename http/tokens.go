@@ -59,6 +59,9 @@ func (s *Server) addToken(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
+	for i, role := range body.Roles {
+		body.Roles[i] = s.roleNamed(role)
+	}
 	token := access.NewToken()
 	hash := token.Hash()
 	m := &queuepb.AddToken{Sha256: hash[:], Name: body.Name, Roles: body.Roles, Cause: cause}
@@ -107,7 +110,7 @@ func (s *Server) changeRole(w *response, r *nethttp.Request) error {
 	err := s.proposeForToken(w, r, &body, &body.Cause, func(token uint64, c *queuepb.Cause) *queuepb.Command {
 		id = token
 		return &queuepb.Command{Body: &queuepb.Command_ChangeRole{
-			ChangeRole: &queuepb.ChangeRole{Token: id, Role: body.Role, Take: body.Take, Cause: c},
+			ChangeRole: &queuepb.ChangeRole{Token: id, Role: s.roleNamed(body.Role), Take: body.Take, Cause: c},
 		}}
 	})
 	if err != nil {

@@ -34,6 +34,9 @@ func jobFacts(w io.Writer, j *api.Job) {
 	fact(w, "printer", j.Printer)
 	fact(w, "state", j.State)
 	fact(w, "why", why(j))
+	for _, warning := range j.Warnings {
+		fact(w, "warning", warning.Message)
+	}
 	if j.InDoubt != nil {
 		fact(w, "in doubt", doubt(j))
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -22,7 +23,7 @@ var jobColumns = []column[api.Job]{
 	{"PRIORITY", func(j *api.Job) any { return j.Priority }},
 	{"USER", func(j *api.Job) any { return j.User }},
 	{"NAME", func(j *api.Job) any { return j.Name }},
-	{"WHY", func(j *api.Job) any { return why(j) }},
+	{"WHY", func(j *api.Job) any { return whyAndWarnings(j) }},
 }
 
 func printJobs(a *app, jobs ...api.Job) error { return printList(a, jobs, jobColumns) }
@@ -39,6 +40,14 @@ func why(j *api.Job) string {
 		return ""
 	}
 	return j.Reason
+}
+
+// whyAndWarnings is why, with a pointer to the job's warnings, which are too long for a table.
+func whyAndWarnings(j *api.Job) string {
+	if len(j.Warnings) == 0 {
+		return why(j)
+	}
+	return strings.TrimPrefix(fmt.Sprintf("%s; has warnings: printq job show %d", why(j), j.ID), "; ")
 }
 
 func (a *app) newJobsCmd() *cobra.Command {

@@ -83,5 +83,8 @@ func (a *app) changePrinter(ctx context.Context, c *client.Client, r *client.Req
 	if err := c.Call(ctx, r, body, &p); err != nil {
 		return err
 	}
+	if r.Method == http.MethodPut {
+		a.warn("printer "+p.Name, p.Warnings)
+	}
 	return printPrinters(a, p)
 }

@@ -13,7 +13,7 @@ import (
 
 func (a *app) newPrinterSetCmd() *cobra.Command {
 	var body api.PrinterSettings
-	var offers []string
+	var offers, defaults []string
 	c := &cobra.Command{
 		Use: "set NAME --device URI...", Short: "Create a printer or replace its settings",
 		Long: `Create a printer or replace its settings. A setting that is left out goes back to its default.
@@ -25,10 +25,14 @@ Devices: tray:/DIR (a directory that stands for a printer), socket://HOST:9100, 
 file:/dev/usb/lp0 and head://HOST:8634 (see printq head).`,
 		Example: `  printq printer set office --device ipp://10.0.0.9/ipp/print
   printq printer set labels --device socket://10.0.0.7 --device socket://10.0.0.8 --in-doubt reprint
-  printq printer set floor2 --device socket://10.0.0.9 --offer sides=one-sided,two-sided-long-edge`,
+  printq printer set floor2 --device socket://10.0.0.9 --offer sides=one-sided,two-sided-long-edge
+  printq printer set accounts --device socket://10.0.0.6 --default media=Letter --default charset=cp850 --keep 7d`,
 		Args: cobra.ExactArgs(1),
 		RunE: a.onPrinter(func(ctx context.Context, c *client.Client, name string) (err error) {
 			if body.Offers, err = parseOffers(offers); err != nil {
+				return err
+			}
+			if body.Defaults, err = parseOptions(defaults); err != nil {
 				return err
 			}
 			if len(body.Devices) == 0 {
@@ -47,6 +51,7 @@ file:/dev/usb/lp0 and head://HOST:8634 (see printq head).`,
 	p.StringVar(&body.Retention, "retention", "", "keep finished jobs in lists for `TIME`; their documents go with them (default 24h, or --keep if longer)")
 	p.StringVar(&body.Durability, "durability", "", "accept a job when `MEMBERS` have it: majority, zones (also one in each --zone) or all (default majority)")
 	p.StringArrayVar(&offers, "offer", nil, "option that the device has but does not report: `NAME=VALUE,...`, its default first; repeatable")
+	p.StringArrayVar(&defaults, "default", nil, "print option for jobs that do not set it: `NAME=VALUE`, as in printq submit --help; repeatable")
 	a.causeFlags(c, &body.Cause)
 	return c
 }

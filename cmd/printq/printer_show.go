@@ -42,6 +42,9 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	for _, name := range slices.Sorted(maps.Keys(p.Offers)) {
 		fact(w, "offer", name+"="+p.Offers[name])
 	}
+	for _, name := range slices.Sorted(maps.Keys(p.Defaults)) {
+		fact(w, "default option", name+"="+p.Defaults[name])
+	}
 	for _, network := range p.Networks {
 		fact(w, "open to", network)
 	}
@@ -52,9 +55,16 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	if p.TTL != "0s" {
 		fact(w, "ttl", p.TTL)
 	}
-	fact(w, "keep", p.Keep)
+	if p.Keep == "1ns" {
+		fact(w, "keep", "none")
+	} else {
+		fact(w, "keep", p.Keep)
+	}
 	fact(w, "retention", p.Retention)
 	fact(w, "durability", p.Durability)
+	for _, warning := range p.Warnings {
+		fact(w, "warning", warning.Message)
+	}
 	for i := range p.Status {
 		fmt.Fprintln(w)
 		deviceFacts(w, &p.Status[i])

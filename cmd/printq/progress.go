@@ -45,6 +45,15 @@ func (b *bar) set(now int64, note string) {
 	fmt.Fprintf(b.w, "\r\x1b[K%s [%s%s] %3.0f%% %s", printable(b.label), strings.Repeat("=", full), strings.Repeat(" ", width-full), 100*share, printable(note))
 }
 
+// clear makes room for a line of text. The next set draws the bar again.
+func (b *bar) clear() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.drawn {
+		fmt.Fprint(b.w, "\r\x1b[K")
+	}
+}
+
 func (b *bar) done() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -10,9 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
-	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -28,7 +26,8 @@ type submitFlags struct {
 	hold                             bool
 	ttl                              time.Duration
 	wait                             waitTime
-	options                          map[string]string
+	typed                            []string          // the values of --option
+	options                          map[string]string // check parses them
 	durability                       string
 }
 
@@ -41,8 +40,11 @@ func (a *app) newSubmitCmd() *cobra.Command {
 
 A job is safe once this command succeeds. If it does not, repeat it with the same --key: the document prints once.
 
-Names for --option, as in -O sides=two-sided-long-edge:
-` + optionNames(),
+An option is carried out, refused, or named in a warning on standard error. Some warnings are only found when the job starts:
+--wait shows them, and printq render shows them beforehand.
+
+Options, as in -O media=Letter -O landscape:
+` + optionHelp(),
 		Example: `  printq submit report.pdf -p office
   printq submit label1.zpl label2.zpl -p labels --copies 2 --priority 90
   make-invoice | printq submit - -p office --name invoice-17 --key invoice-17 --wait=5m`,
@@ -53,8 +55,7 @@ Names for --option, as in -O sides=two-sided-long-edge:
 	p.StringVarP(&f.printer, "printer", "p", a.getenv("PRINTQ_PRINTER"), "print on `PRINTER` (environment: PRINTQ_PRINTER)")
 	p.IntVarP(&f.copies, "copies", "n", 1, "print `N` copies, collated")
 	p.IntVar(&f.priority, "priority", 50, "priority `N`, from 1 to 100; higher prints first")
-	p.StringToStringVarP(&f.options, "option", "O", nil, "set a print option: `NAME=VALUE`; repeatable")
-	p.Lookup("option").DefValue = "" // no "(default [])"
+	p.StringArrayVarP(&f.typed, "option", "O", nil, "set a print option: `NAME=VALUE`; repeatable")
 	p.BoolVar(&f.hold, "hold", false, "do not print until printq job release")
 	p.DurationVar(&f.ttl, "ttl", 0, "abort the job if it has not started after `TIME`, such as 2h (default the printer's setting)")
 	p.Var(&f.wait, "wait", "wait until the job has ended, for at most `TIME`, such as 5m")
@@ -67,7 +68,7 @@ Names for --option, as in -O sides=two-sided-long-edge:
 	return c
 }
 
-func (f *submitFlags) check(files []string) error {
+func (f *submitFlags) check(files []string) (err error) {
 	stdin := 0
 	for _, file := range files {
 		if file == "-" {
@@ -88,21 +89,8 @@ func (f *submitFlags) check(files []string) error {
 	case f.ttl < 0 || f.wait < 0:
 		return usage("--ttl and --wait must not be negative")
 	}
-	for name := range f.options {
-		if !slices.Contains(api.JobOptions, name) {
-			return usage("unknown print option %q: see printq submit --help", name)
-		}
-	}
-	return nil
-}
-
-// optionNames lists the names for --option, a few on each line.
-func optionNames() string {
-	var lines []string
-	for names := range slices.Chunk(api.JobOptions, 6) {
-		lines = append(lines, "  "+strings.Join(names, ", "))
-	}
-	return strings.Join(lines, ",\n")
+	f.options, err = parseOptions(f.typed)
+	return err
 }
 
 func (f *submitFlags) query(file string) url.Values {
@@ -191,6 +179,7 @@ func (a *app) submitFile(ctx context.Context, c *client.Client, f submitFlags, f
 		return nil, err
 	}
 	a.hint("job %d is accepted", job.ID)
+	a.warn(fmt.Sprint("job ", job.ID), job.Warnings)
 	for _, id := range job.MissingMembers {
 		fmt.Fprintf(a.stderr, "printq: job %d is accepted, but member %d does not have it yet: see printq status\n", job.ID, id)
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"printq/cmd/printq/internal/client"
@@ -45,7 +46,15 @@ func (a *app) await(ctx context.Context, c *client.Client, job *api.Job, wait ti
 	defer bar.done()
 	limited, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	job, err := c.WaitJob(limited, job, func(j *api.Job) { bar.set(int64(j.Printed), why(j)) })
+	known := job.Warnings
+	job, err := c.WaitJob(limited, job, func(j *api.Job) {
+		if !slices.Equal(j.Warnings, known) {
+			bar.clear()
+			a.warn(fmt.Sprint("job ", j.ID), j.Warnings, known...)
+			known = j.Warnings
+		}
+		bar.set(int64(j.Printed), why(j))
+	})
 	state := job.State
 	if w := why(job); w != "" {
 		state += " (" + w + ")"

@@ -35,6 +35,8 @@ type Printer struct {
 	Held       int `json:"held"`
 	Processing int `json:"processing"`
 	Stopped    int `json:"stopped"`
+	// Warnings name settings that may not do what was meant. Lists of printers leave them out.
+	Warnings []Warning `json:"warnings,omitempty"`
 	// Networks are those whose clients may print without an access token, such as 10.1.0.0/16.
 	Networks []string `json:"networks,omitempty"`
 	// Status describes the devices in the order of Devices, followed by those that are being removed.
@@ -103,9 +105,11 @@ type PrinterSettings struct {
 	Pool string `json:"pool,omitempty"`
 	// TTL is how long a job may wait to be started. Default: forever.
 	TTL string `json:"ttl,omitempty"`
-	// Keep is how long documents are kept after their jobs have ended, for reprints. Default: 1h.
+	// Keep is how long documents are kept after their jobs have ended, for reprints; "none" is stored as 1ns. Default, also
+	// for 0: 1h.
 	Keep string `json:"keep,omitempty"`
-	// Retention is how long jobs are kept after they have ended. Default: 24h.
+	// Retention is how long jobs are kept after they have ended. Their documents go with them. Default: 24h, or Keep if
+	// that is longer.
 	Retention string `json:"retention,omitempty"`
 	// Durability says which members must have a job before its client is told that it is accepted: a majority (default),
 	// also one in each zone (zones), or all. If that takes longer than 5 seconds, the answer names those that are missing.
