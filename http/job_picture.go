@@ -9,9 +9,11 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	jobticket "printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
 	"printq/printer/render/failure"
+	"printq/queue"
 )
 
 // Pictures draws pages of documents, as a picture.Album does.
@@ -42,7 +44,7 @@ func (s *Server) labelFields(w *response, r *nethttp.Request) error {
 		case page > int(job.Units):
 			return failure.NoPage
 		}
-		fields, err := document.LabelFields(doc, page)
+		fields, err := document.LabelFieldsEdition(job.Edition, doc, documentPage(job, page))
 		if err != nil {
 			return err
 		}
@@ -77,11 +79,26 @@ func (s *Server) draw(ctx context.Context, job *node.JobStatus, doc io.ReadSeeke
 	if s.options.Pictures == nil {
 		return nil, fmt.Errorf("%w: this member draws none", errNoPicture)
 	}
-	png, err := s.options.Pictures.Page(ctx, document.Stored{SHA256: job.Sha256, Size: int64(job.Bytes), File: readerAt{doc}}, job.Layout, page, width)
+	stored := document.Stored{SHA256: job.Sha256, Size: int64(job.Bytes), File: readerAt{doc}}
+	if job.Edition > 0 {
+		stored.Format = job.Format
+	}
+	if page = documentPage(job, page); page == 0 {
+		return nil, failure.NoPage
+	}
+	png, err := s.options.Pictures.Page(ctx, stored, job.Layout, page, width)
 	if code := failure.Code(""); errors.As(err, &code) && code != failure.NoPage && code != failure.Broken {
 		err = fmt.Errorf("%w: %w", errNoPicture, code)
 	}
 	return png, err
+}
+
+// documentPage returns the document's number for a page of a job, or 0. A job that selects units numbers only those.
+func documentPage(job *node.JobStatus, page int) int {
+	if !job.Selects {
+		return page
+	}
+	return jobticket.ParseRanges(queue.OptionValue(job.Options, jobticket.PageRanges)).Nth(page)
 }
 
 // A readerAt reads a document for one goroutine.

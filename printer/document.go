@@ -25,14 +25,13 @@ type unitError struct{ error }
 
 func (e unitError) Unwrap() error { return e.error }
 
-// A documentReader reads the units of the document that is being printed: parts of its bytes, which are found one after
-// another, or pages that are made for the device.
+// A documentReader reads the units of the document that is being printed: parts of its bytes, or pages that are made
+// for the device.
 type documentReader struct {
 	job      uint64
-	document Document // nil: none is open
-	units    *document.Splitter
-	number   int // of span within the copy, from 1; 0: none was read
-	span     document.Span
+	document Document    // nil: none is open
+	units    *unitReader // nil: none were read
+	token    queue.Token // of the claim under which they were read
 
 	drawn   *render.Document // nil: its pages cannot be drawn
 	layout  string           // of drawn
@@ -61,6 +60,9 @@ func (r *documentReader) open(ctx context.Context, d *Driver, op *Operation) err
 		return err
 	}
 	document, err := d.log.Document(ctx, w)
+	if err == nil && w.Edition > 0 {
+		document, err = payloadOf(w.Format, document)
+	}
 	if err != nil {
 		return fmt.Errorf("document of job %d: %w", w.Job, err)
 	}
@@ -68,8 +70,35 @@ func (r *documentReader) open(ctx context.Context, d *Driver, op *Operation) err
 	if d.options.Renderer != nil && draws(w.Format) {
 		r.drawn = d.options.Renderer.Document(document, document.Size())
 		r.drawn.Paper = paper
+		if w.Edition > 0 {
+			r.drawn.Format = w.Format
+		}
 	}
 	return nil
+}
+
+// payloadOf returns a document without the PJL or junk around it. After an error, stored is closed.
+func payloadOf(format string, stored Document) (Document, error) {
+	part, err := document.Payload(format, stored, stored.Size())
+	if err != nil {
+		return nil, errors.Join(err, stored.Close())
+	}
+	return struct {
+		*io.SectionReader
+		io.Closer
+	}{io.NewSectionReader(stored, part.Off, part.Len), stored}, nil
+}
+
+// part returns a unit that is a part of the document's bytes, see unitReader.unit. After any error of a device there is a new
+// claim, so a printer that may have lost its settings and downloads gets them again.
+func (r *documentReader) part(op *Operation, number int, ended bool) (piece device.Piece, err error) {
+	if r.units == nil || r.token != op.Token || r.units.work.Attempt != op.Work.Attempt {
+		if r.units, err = newUnitReader(r.document, op.Work); err != nil {
+			return piece, err
+		}
+		r.token = op.Token
+	}
+	return r.units.unit(number, ended)
 }
 
 // fill sets the format, size and body of the operation's unit.
@@ -80,8 +109,8 @@ func (r *documentReader) fill(ctx context.Context, d *Driver, op *Operation, u *
 	}
 	u.Ext, u.Format = document.Ext(op.format()), document.Canonical(op.format())
 	if !op.makesUnits() {
-		err := r.seek(w, op.Number)
-		u.Size, u.Body = r.span.Size(), r.span.Reader(r.document)
+		piece, err := r.part(op, (u.Copy-1)*w.Units+op.Number, false)
+		u.Size, u.Body = piece.Size, piece.Body
 		return err
 	}
 	piece, err := r.makeUnit(ctx, d, op, (u.Copy-1)*w.Units+u.Page)
@@ -98,7 +127,6 @@ func (r *documentReader) fill(ctx context.Context, d *Driver, op *Operation, u *
 // piece returns a unit, numbered from 1 over all copies, for a device that takes several units in one request. Rule
 // R6 holds for each.
 func (r *documentReader) piece(ctx context.Context, d *Driver, op *Operation, number int) (device.Piece, error) {
-	w := op.Work
 	if err := r.open(ctx, d, op); err != nil {
 		return device.Piece{}, err
 	}
@@ -106,14 +134,8 @@ func (r *documentReader) piece(ctx context.Context, d *Driver, op *Operation, nu
 		piece, err := r.makeUnit(ctx, d, op, number)
 		return piece, cmp.Or(err, d.checkLeads(ctx, op))
 	}
-	if err := r.seek(w, (number-1)%w.Units+1); err != nil {
-		return device.Piece{}, err
-	}
-	if err := d.checkLeads(ctx, op); err != nil {
-		return device.Piece{}, err
-	}
-	size, body, err := document.Ended(w.Format, r.span, r.document)
-	return device.Piece{Size: size, Body: body}, err
+	piece, err := r.part(op, number, true)
+	return piece, cmp.Or(err, d.checkLeads(ctx, op))
 }
 
 // rest returns what follows the first Start units of a job as one document, and how many copies of it to print. If
@@ -139,80 +161,31 @@ func (r *documentReader) rest(ctx context.Context, d *Driver, op *Operation) (de
 	case w.Sheets != nil && !(whole && w.Sheets.All()):
 		piece, err := r.extractRest(ctx, d, op, last)
 		return piece, copies, err
-	case whole:
-		size := r.document.Size()
-		return device.Piece{Size: size, Body: io.NewSectionReader(r.document, 0, size)}, copies, nil
+	}
+	units, err := newUnitReader(r.document, w)
+	var piece device.Piece
+	switch {
+	case err != nil:
+	case whole && !w.Selects:
+		piece, err = units.all()
 	case collate.Needed(w.Format):
-		return device.Piece{Size: -1, Body: r.collated(ctx, w, last)}, copies, nil
+		piece = device.Piece{Size: -1, Body: collated(ctx, units, last)}
+	default:
+		piece, err = units.join(w.Start, last)
 	}
-	if !document.Joins(w.Format, w.Units) {
-		return device.Piece{}, 0, fmt.Errorf("%w: it makes no copies, and %s cannot be joined: submit the document once for each copy",
-			device.ErrFormat, w.Format)
-	}
-	var spans []document.Span
-	for n := w.Start; n < last; n++ {
-		if err := r.seek(w, n%w.Units+1); err != nil {
-			return device.Piece{}, 0, err
-		}
-		spans = append(spans, r.span)
-	}
-	size, body, err := document.Join(w.Format, spans, r.document)
-	return device.Piece{Size: size, Body: body}, copies, err
+	return piece, copies, err
 }
 
 // collated returns the units from Start to last as one document, which is assembled while it is read.
-func (r *documentReader) collated(ctx context.Context, w *queue.Work, last int) io.Reader {
+func collated(ctx context.Context, units *unitReader, last int) io.Reader {
+	w := units.work
 	number := w.Start
 	next := func(context.Context) (device.Piece, error) {
-		err := r.seek(w, number%w.Units+1)
 		number++
-		return device.Piece{Size: r.span.Size(), Body: r.span.Reader(r.document)}, err
+		return units.unit(number, false)
 	}
 	if !collate.IsRaster(w.Format) {
 		return device.Join(ctx, last-w.Start, next)
 	}
 	return collate.Raster(ctx, device.Job{Format: w.Format, Options: w.Options, Units: w.Units, Pages: w.Pages}, w.Start, last, next)
-}
-
-// seek reads up to the unit with that number within a copy. The document must have exactly the units that the log
-// counted, so that none is left out or invented.
-func (r *documentReader) seek(w *queue.Work, number int) error {
-	if r.units == nil || number < r.number {
-		r.units, r.number = document.Split(w.Format, w.Units, r.document, r.document.Size()), 0
-	}
-	for r.number < number {
-		if err := r.next(w.Units); err != nil {
-			return fmt.Errorf("document of job %d: %w", w.Job, err)
-		}
-	}
-	return nil
-}
-
-// next reads the next unit of a copy with that many units.
-func (r *documentReader) next(units int) error {
-	span, err := r.units.Next()
-	if errors.Is(err, io.EOF) {
-		return fmt.Errorf("%w: there is no unit %d", errUnits, r.number+1)
-	}
-	if err == nil && r.number+1 == units {
-		err = r.checkEnd(units)
-	}
-	if err != nil {
-		r.units = nil
-		return err
-	}
-	r.span = span
-	r.number++
-	return nil
-}
-
-// checkEnd returns an error unless all units were read.
-func (r *documentReader) checkEnd(units int) error {
-	switch _, err := r.units.Next(); {
-	case err == nil:
-		return fmt.Errorf("%w: more than %d", errUnits, units)
-	case !errors.Is(err, io.EOF):
-		return err
-	}
-	return nil
 }

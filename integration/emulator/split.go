@@ -2,6 +2,7 @@ package emulator
 
 import (
 	"bytes"
+	"regexp"
 	"slices"
 	"strconv"
 )
@@ -118,7 +119,7 @@ func (z *zplSplitter) write(b byte, page func([]byte)) {
 	case "^XA":
 		z.in, z.label = true, z.label[len(z.label)-3:]
 	case "^XZ":
-		if z.in {
+		if z.in && z.prints() {
 			for range z.quantity() {
 				page(z.label)
 			}
@@ -134,6 +135,14 @@ func (z *zplSplitter) write(b byte, page func([]byte)) {
 		}
 	}
 }
+
+var (
+	zplField = regexp.MustCompile(`(?i)\^(F[DV]|G[B-F]|SN|X[FG]|I[LM])`)
+	zplStore = regexp.MustCompile(`(?i)\^(DF|IS[^^]*,N)`)
+)
+
+// prints reports whether the format has a field, and is not only stored.
+func (z *zplSplitter) prints() bool { return zplField.Match(z.label) && !zplStore.Match(z.label) }
 
 func (z *zplSplitter) quantity() int {
 	_, after, found := bytes.Cut(bytes.ToUpper(z.label), []byte("^PQ"))

@@ -1,6 +1,9 @@
 package document
 
-import "regexp"
+import (
+	"io"
+	"regexp"
+)
 
 // MaxUnits is the largest number of units that a document is cut into; a document with more is a single unit.
 // Multiplied by the largest number of copies (9999), it still fits into the 31 bits of an IPP integer.
@@ -57,6 +60,13 @@ type Counter struct {
 
 // NewCounter returns a Counter for a document in the given format.
 func NewCounter(format string) *Counter { return &Counter{scan: newScanner(0, format)} }
+
+// CountUnits returns the number of units of a document that [Read] has found separable under the given edition.
+func CountUnits(edition uint32, format string, payload io.Reader) (int, error) {
+	c := &Counter{scan: newScanner(edition, format)}
+	_, err := io.Copy(c, payload)
+	return c.Units(), err
+}
 
 // maxPJL is how much of a document is searched for a PJL header.
 const maxPJL = 16 << 10

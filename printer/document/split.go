@@ -53,9 +53,12 @@ func Split(format string, units int, document io.ReaderAt, size int64) *Splitter
 // SplitEdition is like [Split] for the [Payload] of a document that [Read] has counted under the given edition.
 func SplitEdition(edition uint32, format string, units int, document io.ReaderAt, size int64) *Splitter {
 	s := &Splitter{document: document, size: size}
-	if units > 1 {
+	switch {
+	case units > 1:
 		s.scan = newScanner(edition, format)
-	} else {
+	case edition > 0 && size > 0 && Canonical(format) == Text:
+		s.scan = &singleText{textScanner{trims: true}}
+	default:
 		s.ready, s.ended = []Span{{Len: size}}, true
 	}
 	return s

@@ -7,4 +7,6 @@ type Stored struct {
 	SHA256 []byte
 	Size   int64
 	File   io.ReaderAt
+	// Format is what [Read] has found. It is empty for a job of edition 0.
+	Format string
 }

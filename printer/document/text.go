@@ -64,3 +64,15 @@ func (t *textScanner) pages() int {
 }
 
 func (t *textScanner) broken() bool { return MarkedUTF16(t.head) }
+
+// singleText makes a text one unit, without a blank remainder.
+type singleText struct{ textScanner }
+
+func (t *singleText) write(p []byte, _ func(Span)) { t.textScanner.write(p, func(Span) {}) }
+
+func (t *singleText) rest() (Span, bool) {
+	if t.begun() || t.broken() || bytes.IndexByte(t.head, 0) >= 0 { // with a zero, it may be UTF-16 without a mark
+		return Span{Len: t.at}, true
+	}
+	return Span{Len: t.start}, true
+}

@@ -3,6 +3,7 @@ package document
 import (
 	"bytes"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -17,7 +18,7 @@ const zplMaxParameters = 128
 // Binary payloads (^GFB, ^GFC, binary ~DY) are skipped by their length. A document may replace the caret, the tilde and
 // the comma (^CC, ^CT, ^CD; ZPL II programming guide).
 type zplScanner struct {
-	caret, tilde, comma byte
+	zplSyntax
 
 	start, at int64
 	inFormat  bool
@@ -27,12 +28,16 @@ type zplScanner struct {
 	skip      int64
 
 	command []byte // the current command with its parameters; nil outside of one
+	from    int64  // its offset
 
 	observe func(name string, parameters []byte) // is shown each command; may be nil
+	begins  func()                               // is called when a command begins; may be nil
 }
 
+type zplSyntax struct{ caret, tilde, comma byte }
+
 func newZPLScanner() *zplScanner {
-	return &zplScanner{caret: '^', tilde: '~', comma: ',', blank: true}
+	return &zplScanner{zplSyntax: zplSyntax{caret: '^', tilde: '~', comma: ','}, blank: true}
 }
 
 func (z *zplScanner) write(p []byte, unit func(Span)) {
@@ -79,7 +84,10 @@ func (z *zplScanner) byte(b byte, unit func(Span)) {
 	case b == z.caret || b == z.tilde:
 		z.leave()
 		z.blank = false
-		z.command = append(make([]byte, 0, 16), b)
+		z.command, z.from = append(slices.Grow(z.command[:0], 32), b), z.at-1
+		if z.begins != nil {
+			z.begins()
+		}
 	case len(z.command) < 3:
 		z.command = append(z.command, upper(b))
 		if z.is("XA") {

@@ -17,13 +17,19 @@ const maxLabelFields = 40
 // LabelFields returns the field data of one unit of a ZPL document, numbered from 1: its texts and the content of its
 // barcodes. It returns the first 40 fields, and the first 125 bytes of each.
 func LabelFields(document io.Reader, unit int) ([]string, error) {
+	return LabelFieldsEdition(0, document, unit)
+}
+
+// LabelFieldsEdition is like [LabelFields] for the units of the given edition.
+func LabelFieldsEdition(edition uint32, document io.Reader, unit int) ([]string, error) {
 	var (
 		fields  []string
 		escape  byte   // set by ^FH for one field; 0: none
 		charset string // set by ^CI until the next one
 	)
-	z, current := newZPLScanner(), 1
+	z, current := newLabelScanner(), 1
 	z.observe = func(name string, data []byte) {
+		z.note(name, data)
 		switch name {
 		case "CI":
 			charset = z.parameters()[0]
@@ -47,7 +53,13 @@ func LabelFields(document io.Reader, unit int) ([]string, error) {
 	}
 	for block := make([]byte, splitBlock); current <= unit; {
 		n, err := document.Read(block)
-		z.write(block[:n], func(Span) { current++ })
+		z.zplScanner.write(block[:n], func(Span) {
+			if z.endFormat() || edition == 0 {
+				current++
+			} else if current == unit {
+				fields = nil
+			}
+		})
 		if err == io.EOF {
 			break
 		} else if err != nil {

@@ -7,10 +7,12 @@ package picture
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"image"
 	"image/png"
+	"io"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -52,8 +54,8 @@ func (a *Album) Page(ctx context.Context, d document.Stored, layout string, page
 	if err != nil {
 		return nil, err
 	}
-	size := fmt.Sprintf("%.0fx%.0f-%.0f", paper.Width, paper.Height, paper.MarginX)
-	name := filepath.Join(a.dir, fmt.Sprintf("%x-%s-%d-%d-%s.png", d.SHA256, size, page, width, render.Version()))
+	look := sha256.Sum256([]byte(d.Format + "\n" + layout))
+	name := filepath.Join(a.dir, fmt.Sprintf("%x-%x-%d-%d-%s.png", d.SHA256, look[:8], page, width, render.Version()))
 	if kept, err := os.ReadFile(name); err == nil {
 		now := time.Now()
 		_ = os.Chtimes(name, now, now) // otherwise it is only drawn again
@@ -65,8 +67,12 @@ func (a *Album) Page(ctx context.Context, d document.Stored, layout string, page
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	document := a.renderer.Document(d.File, d.Size)
-	document.Paper = paper
+	payload, err := document.Payload(d.Format, d.File, d.Size)
+	if err != nil {
+		return nil, err
+	}
+	document := a.renderer.Document(io.NewSectionReader(d.File, payload.Off, payload.Len), payload.Len)
+	document.Paper, document.Format = paper, d.Format
 	drawn, err := document.Draw(ctx, page, render.Look{Fit: image.Pt(width, 4*width)})
 	if err != nil {
 		return nil, err

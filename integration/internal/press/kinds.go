@@ -89,7 +89,7 @@ func Label(t *testing.T, page time.Duration) *Press {
 	p.Pages = func() []emulator.Page {
 		pages := jet.Pages()
 		for i, s := range pages {
-			pages[i].Data = bytes.TrimSuffix(bytes.TrimPrefix(s.Data, []byte("^XA")), []byte("^XZ"))
+			pages[i].Data = bytes.TrimSuffix(bytes.TrimPrefix(s.Data, []byte("^XA^FD")), []byte("^XZ"))
 		}
 		return pages
 	}

@@ -60,7 +60,7 @@ func (p *Press) Submit(ctx context.Context, c *harness.Cluster, pages int) {
 	sent := harness.TextOf(p.Name, d.Name, pages, 1)
 	sent.Data = harness.InMemory(d.Text())
 	if p.labels {
-		sent.Data = harness.InMemory([]byte("^XA" + strings.ReplaceAll(strings.TrimSuffix(string(d.Text()), "\f"), "\f", "^XZ^XA") + "^XZ"))
+		sent.Data = harness.InMemory([]byte("^XA^FD" + strings.ReplaceAll(strings.TrimSuffix(string(d.Text()), "\f"), "\f", "^XZ^XA^FD") + "^XZ"))
 	}
 	if p.codes {
 		sent.Data, sent.Pages = harness.InMemory(codedPDF(len(p.Documents), pages)), make([]harness.Body, 1)

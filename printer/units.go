@@ -1,0 +1,157 @@
+package printer
+
+import (
+	"errors"
+	"fmt"
+	"io"
+
+	"printq/internal/ticket"
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/queue"
+)
+
+// A unitReader reads the units of a job that are parts of its document's bytes. They are found one after another.
+type unitReader struct {
+	document Document
+	work     *queue.Work
+	total    int           // units of the document
+	ranges   ticket.Ranges // those that the job prints; nil: all
+
+	splitter *document.Splitter
+	number   int // of span within the document, from 1; 0: none was read
+	span     document.Span
+
+	labels *document.LabelSetup // nil: the units are not labels
+}
+
+// newUnitReader returns a unitReader for a device that has received nothing of the job.
+func newUnitReader(doc Document, w *queue.Work) (r *unitReader, err error) {
+	r = &unitReader{document: doc, work: w, total: w.Units}
+	if w.Edition > 0 && document.Canonical(w.Format) == document.ZPL {
+		r.labels = document.NewLabelSetup(doc)
+	}
+	if !w.Selects {
+		return r, nil
+	}
+	r.ranges = ticket.ParseRanges(w.Options[ticket.PageRanges])
+	if r.total, err = document.CountUnits(w.Edition, w.Format, io.NewSectionReader(doc, 0, doc.Size())); err != nil {
+		return nil, fmt.Errorf("document of job %d: %w", w.Job, err)
+	}
+	if n := r.ranges.Count(r.total); n != w.Units && (n == 0 || !r.joined()) {
+		return nil, fmt.Errorf("document of job %d: %w: %d are selected", w.Job, errUnits, n)
+	}
+	return r, nil
+}
+
+// joined reports whether all selected pages are one unit, as those of two-sided PostScript are.
+func (r *unitReader) joined() bool {
+	return r.work.Selects && r.work.Units == 1 && document.Canonical(r.work.Format) == document.PostScript
+}
+
+// unit returns a unit, numbered from 1 over all copies. With ended, it ends so that another can follow on the same connection.
+func (r *unitReader) unit(number int, ended bool) (piece device.Piece, err error) {
+	w := r.work
+	if r.joined() {
+		return r.join(number-1, number)
+	}
+	if err := r.seek((number-1)%w.Units + 1); err != nil {
+		return piece, err
+	}
+	switch {
+	case r.labels != nil:
+		var end int64
+		if number%w.Units == 0 {
+			end = r.document.Size()
+		}
+		piece.Size, piece.Body, err = r.labels.Label(r.span, number > w.Units, end)
+		if errors.Is(err, document.ErrUnreadable) {
+			err = fmt.Errorf("%w: %w", device.ErrFormat, err)
+		}
+	case ended:
+		piece.Size, piece.Body, err = document.Ended(w.Format, r.span, r.document)
+	default:
+		piece.Size, piece.Body = r.span.Size(), r.span.Reader(r.document)
+	}
+	return piece, err
+}
+
+// all returns one copy of a job that selects no pages.
+func (r *unitReader) all() (device.Piece, error) {
+	size := r.document.Size()
+	if w := r.work; w.Edition > 0 && w.Sheets == nil && document.Canonical(w.Format) == document.Text {
+		if err := r.seek(w.Units); err != nil {
+			return device.Piece{}, err
+		}
+		size = r.span.Off + r.span.Len // a blank remainder would be another sheet
+	}
+	return device.Piece{Size: size, Body: io.NewSectionReader(r.document, 0, size)}, nil
+}
+
+// join returns the units after from, up to to, as one document. Both count over all copies.
+func (r *unitReader) join(from, to int) (device.Piece, error) {
+	format, perCopy := r.work.Format, r.work.Units
+	if to-from > 1 && (r.joined() || !document.Joins(format, r.total)) {
+		return device.Piece{}, fmt.Errorf("%w: it makes no copies, and %s cannot be joined: submit the document once for each copy",
+			device.ErrFormat, format)
+	}
+	if r.joined() {
+		perCopy = r.ranges.Count(r.total)
+		from, to = 0, perCopy
+	}
+	var spans []document.Span
+	for n := from; n < to; n++ {
+		if err := r.seek(n%perCopy + 1); err != nil {
+			return device.Piece{}, err
+		}
+		spans = append(spans, r.span)
+	}
+	size, body, err := document.Join(format, spans, r.document)
+	return device.Piece{Size: size, Body: body}, err
+}
+
+// seek reads up to the unit with that number within a copy. The document must have exactly the units that the log
+// counted, so that none is left out or invented.
+func (r *unitReader) seek(number int) error {
+	w := r.work
+	if w.Selects {
+		number = r.ranges.Nth(number)
+	}
+	if r.splitter == nil || number < r.number {
+		r.splitter, r.number = document.SplitEdition(w.Edition, w.Format, r.total, r.document, r.document.Size()), 0
+	}
+	for r.number < number {
+		if err := r.next(); err != nil {
+			return fmt.Errorf("document of job %d: %w", w.Job, err)
+		}
+	}
+	return nil
+}
+
+func (r *unitReader) next() error {
+	span, err := r.splitter.Next()
+	if errors.Is(err, io.EOF) {
+		return fmt.Errorf("%w: there is no unit %d", errUnits, r.number+1)
+	}
+	if err == nil && r.number+1 == r.total {
+		err = r.checkEnd()
+	}
+	if err != nil {
+		r.splitter = nil
+		return err
+	}
+	r.span = span
+	r.number++
+	return nil
+}
+
+// checkEnd returns an error unless all units were read.
+func (r *unitReader) checkEnd() error {
+	switch _, err := r.splitter.Next(); {
+	case err == nil:
+		return fmt.Errorf("%w: more than %d", errUnits, r.total)
+	case !errors.Is(err, io.EOF):
+		return err
+	}
+	return nil
+}
