@@ -24,6 +24,7 @@ type scanned struct {
 	dpi       [2]float64
 	held      position
 	fax       bool // it is compressed as in a fax
+	tiled     bool
 	blackZero bool // 0 is black, 1 is white
 }
 
@@ -89,6 +90,8 @@ func (d *scan) describe(at uint32) (next uint32, err error) {
 			if dpi := d.fraction(d.order.Uint32(fields[8:])); dpi >= 1 {
 				page.dpi[tag-282] = dpi
 			}
+		case tag == 322:
+			page.tiled = true
 		case tag == 296 && short == 3:
 			unit = 2.54 // dots in a centimeter
 		}
@@ -137,17 +140,24 @@ func (d *scan) draw(page int, l Look, put sink) error {
 	if err != nil {
 		return err
 	}
-	picture, err := tiff.Decode(d.file(page))
+	picture, err := d.decode(page)
 	if err != nil {
 		return scanFailure(err)
 	}
 	p := d.pages[page-1]
-	if gray, is := picture.(*image.Gray); is && p.fax && p.blackZero { // package tiff takes 0 for white then
+	if gray, is := picture.(*image.Gray); is && p.fax && p.blackZero { // both decoders take 0 for white
 		for i := range gray.Pix {
 			gray.Pix[i] ^= 0xff
 		}
 	}
 	return scale(picture, p.held, size, l, put)
+}
+
+func (d *scan) decode(page int) (image.Image, error) {
+	if p := d.pages[page-1]; !p.fax || p.tiled {
+		return tiff.Decode(d.file(page))
+	}
+	return d.decodeFax(page)
 }
 
 func scanFailure(err error) error {

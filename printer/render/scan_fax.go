@@ -1,0 +1,106 @@
+package render
+
+import (
+	"image"
+
+	"golang.org/x/image/tiff"
+
+	"printq/printer/internal/fax"
+	"printq/printer/render/failure"
+)
+
+// Tags of TIFF 6.0.
+const (
+	compressionTag  = 259
+	fillOrderTag    = 266
+	stripOffsetsTag = 273
+	rowsPerStripTag = 278
+	stripBytesTag   = 279
+	t4OptionsTag    = 292
+)
+
+const (
+	maxFaxBytes = 32 << 20 // of a compressed page
+	maxFaxSide  = 1 << 16  // pixels
+	// A received fax often has a few rows that noise on the line has destroyed. A page with more is damaged.
+	maxBadPercent = 5
+)
+
+// decodeFax decodes a page of fax-compressed strips, whose size has been checked.
+func (d *scan) decodeFax(page int) (image.Image, error) {
+	config, err := tiff.DecodeConfig(d.file(page))
+	if err != nil || max(config.Width, config.Height) > maxFaxSide {
+		return nil, failure.Damaged
+	}
+	fields, _, err := readDirectory(d.source, d.order, d.pages[page-1].directory)
+	if err != nil {
+		return nil, err
+	}
+	first := func(tag uint16) int64 { return append(d.numbers(fields, tag), 0)[0] }
+	format := fax.Format{Coding: faxCoding(first(compressionTag), first(t4OptionsTag)), LowBitFirst: first(fillOrderTag) == 2}
+	rows := config.Height
+	if n := first(rowsPerStripTag); n > 0 && n < int64(rows) {
+		rows = int(n)
+	}
+	offsets, lengths := d.numbers(fields, stripOffsetsTag), d.numbers(fields, stripBytesTag)
+	picture := image.NewGray(image.Rect(0, 0, config.Width, config.Height))
+	for i, bad, read := 0, 0, int64(0); i*rows < config.Height; i++ {
+		if i >= min(len(offsets), len(lengths)) {
+			return nil, failure.Damaged
+		}
+		length := min(lengths[i], d.source.size-offsets[i])
+		if read += length; length < 0 || read > maxFaxBytes {
+			return nil, failure.Damaged
+		}
+		data := make([]byte, length)
+		if _, err := d.source.ReadAt(data, offsets[i]); err != nil {
+			return nil, err
+		}
+		n, err := format.Decode(picture.SubImage(image.Rect(0, i*rows, config.Width, (i+1)*rows)).(*image.Gray), data)
+		if bad += n; err != nil || 100*bad > maxBadPercent*config.Height {
+			return nil, failure.Damaged
+		}
+	}
+	return picture, nil
+}
+
+func faxCoding(compression, t4Options int64) fax.Coding {
+	switch {
+	case compression == 2:
+		return fax.Huffman
+	case compression == 4:
+		return fax.Group4
+	case t4Options&1 == 1:
+		return fax.Group3TwoD
+	}
+	return fax.Group3
+}
+
+// numbers returns the values of a field of type SHORT or LONG, or none if they cannot be read.
+func (d *scan) numbers(fields []byte, tag uint16) (values []int64) {
+	for len(fields) > 0 && d.order.Uint16(fields) != tag {
+		fields = fields[fieldSize:]
+	}
+	if len(fields) == 0 {
+		return nil
+	}
+	const short = 3
+	size, count, data := 4, int(min(d.order.Uint32(fields[4:]), maxFaxSide)), fields[8:]
+	if d.order.Uint16(fields[2:]) == short {
+		size = 2
+	}
+	if size*count > 4 {
+		data = make([]byte, size*count)
+		if _, err := d.source.ReadAt(data, int64(d.order.Uint32(fields[8:]))); err != nil {
+			return nil
+		}
+	}
+	for i := range count {
+		if size == 2 {
+			values = append(values, int64(d.order.Uint16(data[2*i:])))
+		} else {
+			values = append(values, int64(d.order.Uint32(data[4*i:])))
+		}
+	}
+	return values
+}
