@@ -1,4 +1,7 @@
-// Package charset resolves the names of character sets, as people and programs spell them.
+// Package charset resolves the names of character sets, and finds out which one a text is in.
+//
+// The result decides where the pages of a text break, so it must be the same on every member. A change to [Sniff] or [Detect]
+// needs a new edition of the layout (see text.Paper).
 package charset
 
 import (
