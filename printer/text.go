@@ -4,28 +4,106 @@ import (
 	"bufio"
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"strings"
 	"unicode/utf8"
 
 	"printq/internal/ticket"
+	"printq/printer/internal/lineprinter"
+	"printq/printer/render/text"
 	"printq/queue"
 )
 
-// printsAsIs reports whether a text comes out right on a printer that reads text itself.
-func printsAsIs(d Document, _ *queue.Work) bool { return isASCII(d) }
+// A PCL printer has at least this many columns and lines on A4 and Letter with its factory settings. It cuts off longer lines.
+const pclColumns, pclRows = 77, 60
 
-// textWarnings returns what may surprise the sender of a text that is rendered. op has the job with its sheets.
-func (r *documentReader) textWarnings(context.Context, *Operation) ([]ticket.Warning, error) {
-	return nil, nil
+// printsAsIs reports whether a text comes out right on a printer that reads text itself.
+func printsAsIs(d Document, w *queue.Work) bool {
+	if w.Edition == 0 {
+		return allBytes(d, func(_, b byte) bool { return b < utf8.RuneSelf })
+	}
+	plain := func(previous, b byte) bool {
+		return b == '\n' || b == '\f' || b == '\r' || previous != '\r' && (b == '\t' || ' ' <= b && b <= '~')
+	}
+	if !allBytes(d, plain) {
+		return false
+	}
+	s, err := summarize(d, text.Paper{})
+	return err == nil && s.Columns <= pclColumns && s.Rows <= pclRows
 }
 
-// isASCII reports whether a document has only characters that every device knows.
-func isASCII(d Document) bool {
+// allBytes reports whether a document can be read, and ok accepts each of its bytes.
+func allBytes(d Document, ok func(previous, b byte) bool) bool {
 	r := bufio.NewReader(io.NewSectionReader(d, 0, d.Size()))
-	for {
+	for previous := byte(0); ; {
 		b, err := r.ReadByte()
-		if err != nil || b >= utf8.RuneSelf {
+		if err != nil || !ok(previous, b) {
 			return errors.Is(err, io.EOF)
 		}
+		previous = b
 	}
+}
+
+func summarize(d Document, p text.Paper) (*lineprinter.Summary, error) {
+	return lineprinter.Print(d, d.Size(), lineprinter.Options{Charset: p.Charset, ASA: p.ASA}, func(string, lineprinter.Style) {})
+}
+
+// textWarnings returns what may surprise the sender of a text that is rendered.
+func (r *documentReader) textWarnings(_ context.Context, op *Operation) ([]ticket.Warning, error) {
+	paper, err := paperOf(op.Layout)
+	if err != nil || paper.Edition == 0 {
+		return nil, err
+	}
+	s, err := summarize(r.document, paper)
+	if err != nil {
+		return nil, err
+	}
+	return append(readingWarnings(s, paper.Charset), fitWarnings(s, paper)...), nil
+}
+
+func textWarning(option, code, format string, args ...any) ticket.Warning {
+	return ticket.Warning{Option: option, Code: ticket.Content + code, Message: fmt.Sprintf(format, args...)}
+}
+
+// readingWarnings returns where the characters on paper may not be those that the sender meant.
+func readingWarnings(s *lineprinter.Summary, declared string) (all []ticket.Warning) {
+	switch {
+	case declared == "" && s.Guessed:
+		all = append(all, textWarning(ticket.Charset, "charset-guessed",
+			"the text does not name its character set, and %s is a guess: check letters and units, and set %s", s.Charset, ticket.Charset))
+	case !strings.HasPrefix(s.Charset, declared): // utf-16 becomes utf-16le
+		all = append(all, textWarning(ticket.Charset, "charset-mismatch",
+			"the text does not look like %s, and was read as %s: check letters and units, and correct %s", declared, s.Charset, ticket.Charset))
+	}
+	if s.Invalid.N > 0 {
+		all = append(all, textWarning(ticket.Charset, "invalid-characters",
+			"characters that are not valid in %s print as \ufffd (%d in all, the first in line %d): check %s",
+			s.Charset, s.Invalid.N, s.Invalid.Line, ticket.Charset))
+	}
+	if s.BadASA.N > 0 {
+		all = append(all, textWarning(ticket.CarriageControl, "carriage-control",
+			"line %d does not begin with a space, 0, -, 1 or + (%d in all): if the text has no ASA carriage control, set %s=none",
+			s.BadASA.Line, s.BadASA.N, ticket.CarriageControl))
+	}
+	if s.Skipped > 0 {
+		all = append(all, textWarning(ticket.Raw, "commands-skipped",
+			"printer commands in the text were skipped (%d in all): if this printer understands them, set %s=true", s.Skipped, ticket.Raw))
+	}
+	return all
+}
+
+// fitWarnings returns where lines and pages are broken that the sender may have meant to stay whole.
+func fitWarnings(s *lineprinter.Summary, p text.Paper) (all []ticket.Warning) {
+	columns, rows := p.Capacity(s.Columns, s.Condensed)
+	if n := s.Wider(columns); n > 0 {
+		all = append(all, textWarning(ticket.Columns, "lines-wrapped",
+			"lines longer than %d columns are wrapped (%d in all, the longest has %d): to keep them whole, change %s, %s or the orientation",
+			columns, n, s.Columns, ticket.Columns, ticket.CPI))
+	}
+	if s.Paged && s.Rows > rows && p.Height != 0 {
+		all = append(all, textWarning(ticket.LPI, "page-overflow",
+			"pages of the text have up to %d lines, but only %d fit, so the rest goes on extra pages: set a higher %s", s.Rows, rows, ticket.LPI))
+	}
+	return all
 }

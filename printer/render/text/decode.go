@@ -11,7 +11,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// decode returns a text in UTF-8, whose only control characters are tabs, line feeds and form feeds.
+// decode returns a text in UTF-8, whose only control characters are tabs, line feeds and form feeds. It is for edition 0,
+// which knows UTF-8, UTF-16 and Windows-1252.
 func decode(data []byte) string {
 	switch {
 	case bytes.HasPrefix(data, []byte("\xff\xfe")), bytes.HasPrefix(data, []byte("\xfe\xff")):

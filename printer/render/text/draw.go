@@ -18,9 +18,12 @@ func (d *Document) Draw(page int, dpi float64) *image.Gray {
 		d.ink = newInk(d.shaper, d.grid, scale)
 	}
 	x, y := d.paper.MarginX*scale, d.paper.MarginY*scale
-	for row := range d.rowsOf(d.pages[page-1]) {
+	for row, styles := range d.rowsOf(d.pages[page-1]) {
 		for _, w := range row {
 			d.ink.draw(picture, w.word, x+float64(w.x)*d.ink.unit, y)
+			if styles != nil {
+				d.ink.restrike(picture, w.word, styles[w.start:], x+float64(w.x)*d.ink.unit, y)
+			}
 		}
 		y += d.grid.row * scale
 	}

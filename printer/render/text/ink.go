@@ -16,13 +16,18 @@ type ink struct {
 	scale  float64 // pixels in a point
 	unit   float64 // pixels in a unit
 	row    float64 // the height of a row in pixels
+	tall   float64 // how much higher than usual letters are
 	glyphs map[glyphKey]*image.Alpha
 	kept   int // bytes in glyphs
 	raster vector.Rasterizer
 }
 
 func newInk(s *shaper, g grid, scale float64) *ink {
-	return &ink{shaper: s, scale: scale, unit: g.column / column * scale, row: g.row * scale, glyphs: map[glyphKey]*image.Alpha{}}
+	k := &ink{shaper: s, tall: 1, scale: scale, unit: g.column / column * scale, row: g.row * scale, glyphs: map[glyphKey]*image.Alpha{}}
+	if g.size != 0 {
+		k.tall = g.size * scale / (em * k.unit)
+	}
+	return k
 }
 
 type glyphKey struct {
@@ -50,7 +55,7 @@ func (k *ink) draw(picture *image.Gray, w *word, x, y float64) {
 			}
 			k.glyphs[key] = mask
 		}
-		press(picture, mask, image.Pt(at>>2, int(y)+int(math.Round(baseline-float64(g.y)*k.unit))))
+		press(picture, mask, image.Pt(at>>2, int(y)+int(math.Round(baseline-float64(g.y)*k.unit*k.tall))))
 	}
 }
 
@@ -64,7 +69,7 @@ func (k *ink) place(t *typeface) (baseline, wider, higher float64) {
 		return baseline, 1 + (1+1./phases)/(column*k.unit), baseline / (top * k.unit)
 	}
 	const ascent, descent = 1901, 483 // of Latin letters
-	return (k.row + (ascent-descent)*k.unit) / 2, 1, 1
+	return (k.row + (ascent-descent)*k.unit*k.tall) / 2, 1, k.tall
 }
 
 // glyph returns the mask of a glyph, whose origin is at 0, 0.

@@ -112,7 +112,8 @@ func (l *line) findBreaks() {
 // A placed word begins at x, from the left margin.
 type placed struct {
 	*word
-	x int
+	x     int
+	start int // in the line, of its first character
 }
 
 // place puts the words of a row where they are drawn. A row that runs from right to left begins at the right margin.
@@ -130,7 +131,7 @@ func (l *line) place(row []piece, limit int) (words []placed) {
 	reorder(row)
 	for _, p := range row {
 		if p.word != nil {
-			words = append(words, placed{p.word, x})
+			words = append(words, placed{p.word, x, p.start})
 		}
 		x += p.width
 	}

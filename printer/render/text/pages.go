@@ -91,14 +91,14 @@ func (d *Document) rows(text string) [][]placed {
 	return l.rows(d.grid.columns * column)
 }
 
-// rowsOf yields the rows of a page.
-func (d *Document) rowsOf(p page) iter.Seq[[]placed] {
-	return func(yield func([]placed) bool) {
+// rowsOf yields the rows of a page, each with the styles of its line.
+func (d *Document) rowsOf(p page) iter.Seq2[[]placed, []style] {
+	return func(yield func([]placed, []style) bool) {
 		for left, offset := p.rows, p.offset; left > 0; {
 			line, next, _ := lineAt(d.text, offset)
-			rows := d.rows(line)[p.skip:]
+			rows, styles := d.rows(line)[p.skip:], d.styles(line, offset)
 			for _, row := range rows[:min(left, len(rows))] {
-				if !yield(row) {
+				if !yield(row, styles) {
 					return
 				}
 				left--

@@ -11,6 +11,21 @@ type Paper struct {
 	Columns int
 	// Cut leaves out what does not fit on a page. Then only form feeds begin a new one.
 	Cut bool
+
+	// Edition selects the rules by which a text is read and laid out. The pages of a released edition never change. Edition 0
+	// ignores the fields below. Edition 1 reads a text as a line printer does, and takes a Width of 0 for text that runs
+	// along a roll.
+	Edition int
+	// Charset is the IANA name of the declared charset, in lower case. If it is empty, the charset is guessed.
+	Charset string
+	// ASA says that the first character of each line is carriage control, as in Fortran.
+	ASA bool
+	// CPI and LPI are the characters and the lines per inch. 0: as many as suit the paper and the text.
+	CPI, LPI float64
+	// Landscape makes room for 132 columns and 66 rows on a sheet. It does not swap Width and Height.
+	Landscape bool
+	// ReceiptColumns is how many columns the font of a receipt printer has on this paper. 0: it is no receipt.
+	ReceiptColumns int
 }
 
 // A4 is a sheet with margins that all printers can keep.
@@ -20,6 +35,7 @@ var A4 = Paper{Width: 595.3, Height: 841.9, MarginX: 18, MarginY: 18}
 type grid struct {
 	columns, rows int
 	column, row   float64 // width and height in points
+	size          float64 // the height of an em in points; 0: in proportion to the column
 }
 
 // maxRows is how many rows a page of a roll has at most: about three metres.
@@ -43,13 +59,17 @@ func (p Paper) newGrid(columns int, width, leading float64) grid {
 // large enough.
 const smallest = 370
 
+func (p Paper) isSheet() bool {
+	return p.Width-2*p.MarginX >= smallest && p.Height-2*p.MarginY >= smallest
+}
+
 // grids returns the grids that suit the paper, the one with the largest letters first.
 func (p Paper) grids() (all []grid) {
 	width := p.Width - 2*p.MarginX
 	if p.Columns != 0 {
 		return []grid{p.newGrid(p.Columns, width/float64(p.Columns), 5./3)}
 	}
-	if width >= smallest && p.Height-2*p.MarginY >= smallest {
+	if p.isSheet() {
 		columns := max(int(width/7.2), 80) // 10 characters an inch
 		return []grid{p.newGrid(columns, width/float64(columns), 5./3)}
 	}

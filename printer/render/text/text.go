@@ -5,7 +5,7 @@
 // columns begin where a terminal would show them.
 //
 // The fonts are part of the program, and no others are used. So the same text has the same pages on every machine. [Version]
-// changes whenever they might not be the same.
+// or [Paper.Edition] changes whenever they might not be the same.
 package text
 
 import (
@@ -21,7 +21,8 @@ type Document struct {
 	paper  Paper
 	grid   grid
 	text   string
-	rtl    bool // tables run from right to left, as the first letter of the text
+	spans  []span // of text, in order
+	rtl    bool   // tables run from right to left, as the first letter of the text
 	pages  []page
 	shaper *shaper
 	ink    *ink
@@ -30,8 +31,7 @@ type Document struct {
 // maxSize is how long a text may be, in bytes. It has about 10,000 pages then.
 const maxSize = 32 << 20
 
-// Read reads a text in UTF-8, UTF-16 or Windows-1252, and lays it out. A form feed ends a page. Its errors are those of r,
-// and failure.TooLarge.
+// Read reads a text and lays it out. A form feed ends a page. Its errors are those of r, and failure.TooLarge.
 func Read(r io.Reader, p Paper) (*Document, error) {
 	data, err := io.ReadAll(io.LimitReader(r, maxSize+1))
 	if err != nil {
@@ -40,10 +40,19 @@ func Read(r io.Reader, p Paper) (*Document, error) {
 	if len(data) > maxSize {
 		return nil, failure.TooLarge
 	}
-	d := &Document{paper: p, text: decode(data), shaper: newShaper()}
+	d := &Document{paper: p, shaper: newShaper()}
+	var grids []grid
+	if p.Edition == 0 {
+		d.text, grids = decode(data), p.grids()
+	} else {
+		s, err := d.print(data)
+		if err != nil {
+			return nil, err
+		}
+		grids = p.gridsFor(s.Columns, s.Condensed)
+	}
 	d.rtl = runsRTL(d.text)
 	d.shaper.japanese = isJapanese(d.text)
-	grids := p.grids()
 	for i, g := range grids {
 		d.grid = g
 		if d.divide(i == len(grids)-1) {
@@ -71,6 +80,9 @@ func (d *Document) Missing() (letter rune, page int) {
 
 // Size returns the size of a page, which is numbered from 1, in points.
 func (d *Document) Size(page int) (width, height float64) {
+	if d.paper.Width == 0 {
+		return max(2*d.paper.MarginX+float64(d.grid.columns)*d.grid.column, d.paper.Height+1), d.paper.Height
+	}
 	if d.paper.Height != 0 {
 		return d.paper.Width, d.paper.Height
 	}

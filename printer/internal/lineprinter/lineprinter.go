@@ -1,0 +1,167 @@
+// Package lineprinter reads plain text as a line printer does. It decodes the charset, and carries out control characters,
+// escape sequences and ASA carriage control. What remains are characters with a style, tabs, line feeds and form feeds.
+//
+// It holds one line at a time, of at most 64 KiB. Its output decides where pages break, so a change to it needs a new
+// edition of the layout (see text.Paper).
+package lineprinter
+
+import (
+	"bufio"
+	"bytes"
+	"io"
+	"strings"
+	"unicode/utf8"
+
+	"printq/internal/charset"
+)
+
+// Options say how a text is to be read.
+type Options struct {
+	// Charset is the canonical name of the declared charset. If it is empty, the charset is guessed.
+	Charset string
+	// ASA says that the first character of each line moves the paper, as in Fortran.
+	ASA bool
+}
+
+// A Style is how characters are printed.
+type Style struct {
+	Bold, Underline bool
+	// Over is printed on top of each character. 0: nothing.
+	Over rune
+}
+
+// maxColumns is the width of the widest line that a [Summary] tells apart from wider ones.
+const maxColumns = 1000
+
+// A Summary describes a text that has been read.
+type Summary struct {
+	// Charset is the one in which the text was read. Guessed says that neither the sender nor the bytes made it certain.
+	Charset string
+	Guessed bool
+	// Invalid are the bytes that mean nothing in Charset. They are printed as U+FFFD.
+	Invalid Count
+	// BadASA are the lines that begin with something other than a supported carriage control character.
+	BadASA Count
+	// Skipped counts the printer commands that were not carried out.
+	Skipped int
+	// Condensed says that the text asks for more than 10 characters per inch.
+	Condensed bool
+	// Columns is the width of the widest line. Rows is the most lines between two form feeds, up to the last printed one.
+	Columns, Rows int
+	// Paged says that a form feed stands between two printed lines.
+	Paged bool
+
+	widths [maxColumns + 2]int // the number of lines of each width
+}
+
+// Wider returns the number of lines with more than so many columns.
+func (s *Summary) Wider(columns int) (lines int) {
+	for _, n := range s.widths[min(columns, maxColumns)+1:] {
+		lines += n
+	}
+	return lines
+}
+
+// A Count says how often something was found, and in which line first.
+type Count struct{ N, Line int }
+
+func (c *Count) add(line int) {
+	if c.N++; c.N == 1 {
+		c.Line = line
+	}
+}
+
+// Print reads a text, and calls put with one piece of its output after another. Its errors are those of r.
+func Print(r io.ReaderAt, size int64, o Options, put func(string, Style)) (*Summary, error) {
+	s := &Summary{}
+	in := input{r: r, size: size}
+	if err := in.detect(o.Charset, s); err != nil {
+		return nil, err
+	}
+	ends := "\n\f\u0085\u2028\u2029"
+	if !hasLineFeed(in.open(&Summary{})) {
+		ends += "\r"
+	}
+	c := carriage{summary: s, put: put, asa: o.ASA, line: 1}
+	lines := bufio.NewScanner(in.open(s))
+	lines.Buffer(nil, 2*maxLine)
+	lines.Split(splitAfter(ends))
+	for lines.Scan() {
+		line := strings.TrimRight(lines.Text(), ends)
+		c.print(line, string(lines.Bytes()[len(line):]))
+	}
+	if c.open {
+		c.endRow("")
+	}
+	return s, lines.Err()
+}
+
+// An input is a text that can be read several times.
+type input struct {
+	r    io.ReaderAt
+	size int64
+	// The parameters of commands are bytes, so most charsets are decoded after the commands are gone. Those in which ASCII
+	// bytes mean something else are decoded before. One of the two names is empty.
+	before, after string
+}
+
+// detect finds the charset.
+func (in *input) detect(declared string, s *Summary) error {
+	head, err := io.ReadAll(io.NewSectionReader(in.r, 0, min(in.size, charset.HeadLen)))
+	if err != nil {
+		return err
+	}
+	if s.Charset, s.Guessed = charset.Sniff(head, declared); s.Charset != "" {
+		in.before = s.Charset
+		return nil
+	}
+	s.Charset, s.Guessed, err = charset.Detect(in.open(&Summary{}), declared)
+	if in.after = s.Charset; in.after == "iso-8859-1" {
+		in.after = "windows-1252" // a superset, which is often sent under this name
+	}
+	return err
+}
+
+// open returns the text in UTF-8, with its commands replaced as a [filter] does.
+func (in *input) open(s *Summary) io.Reader {
+	r := decode(io.NewSectionReader(in.r, 0, in.size), in.before)
+	return decode(&filter{in: bufio.NewReader(r), summary: s}, in.after)
+}
+
+func decode(r io.Reader, name string) io.Reader {
+	if _, e, ok := charset.Lookup(name); ok {
+		return e.NewDecoder().Reader(r)
+	}
+	return r
+}
+
+// hasLineFeed leaves errors to whoever reads the text next.
+func hasLineFeed(r io.Reader) bool {
+	for in := bufio.NewReader(r); ; {
+		if c, _, err := in.ReadRune(); err != nil || c == '\n' || c == '\u0085' {
+			return err != io.EOF
+		}
+	}
+}
+
+// maxLine is the length of the longest line in bytes. What follows becomes another one.
+const maxLine = 64 << 10
+
+// splitAfter splits a text after each of the given characters.
+func splitAfter(ends string) bufio.SplitFunc {
+	isEnd := func(r rune) bool { return (r < ' ' || r > '~') && strings.ContainsRune(ends, r) }
+	return func(data []byte, atEOF bool) (int, []byte, error) {
+		n := min(len(data), maxLine)
+		if i := bytes.IndexFunc(data[:n], isEnd); i >= 0 {
+			_, size := utf8.DecodeRune(data[i:])
+			return i + size, data[:i+size], nil
+		}
+		if n == 0 || n == len(data) && !atEOF {
+			return 0, nil, nil
+		}
+		for n < len(data) && n > maxLine-utf8.UTFMax && !utf8.RuneStart(data[n]) {
+			n--
+		}
+		return n, data[:n], nil
+	}
+}
