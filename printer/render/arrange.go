@@ -9,9 +9,15 @@ import (
 // turned to the way in which it runs through the printer.
 type arrangement struct {
 	size   image.Point
-	area   image.Rectangle // that can be printed
-	places []image.Rectangle
+	places []place
 	turns  int // quarter turns, clockwise
+}
+
+// A place is where a page goes.
+type place struct {
+	page  image.Rectangle // may reach beyond the paper
+	clip  image.Rectangle // what may be printed of it
+	scale float64         // dots per point
 }
 
 // IPP's values of orientation-requested.
@@ -22,39 +28,27 @@ const (
 	reversePortrait  = "6"
 )
 
-// arrange places pages of the given sizes on one side. photo says that they are photos, whose sizes have no meaning on paper.
-func (s Sheet) arrange(pages []Size, photo bool) arrangement {
+// arrange places pages on one side.
+func (s Sheet) arrange(pages []content) arrangement {
 	sheet := image.Pt(s.dots(s.Width), s.dots(s.Height))
-	page := Size{float64(sheet.X), float64(sheet.Y)}
-	if len(pages) > 0 {
-		page = pages[0]
+	if len(pages) == 0 {
+		return arrangement{size: sheet}
 	}
-	columns, rows, wide := s.grid(sheet, page)
-	a := arrangement{size: sheet, turns: s.turns(wide != (sheet.X > sheet.Y))}
-	if a.turns%2 == 1 {
+	columns, rows, across := s.grid(sheet, pages[0])
+	a := arrangement{size: sheet, turns: s.turns(across)}
+	if across {
 		a.size = image.Pt(sheet.Y, sheet.X)
 	}
-	a.area = image.Rectangle{Max: a.size}.Inset(s.dots(s.Margin))
-	for i, p := range pages {
-		cell := cellOf(a.area, i%columns, i/columns, columns, rows)
-		a.places = append(a.places, s.place(p, cell, a.size, photo))
+	paper := image.Rectangle{Max: a.size}
+	for i, c := range pages {
+		cell := cellOf(paper.Inset(s.dots(s.Margin)), i%columns, i/columns, columns, rows)
+		a.places = append(a.places, s.place(c, cell, paper, across))
 	}
 	return a
 }
 
-// cut returns the size of the sheet that a page takes from a roll. A page that is too wide is turned if it fits then. Photos
-// become as wide as the roll.
-func (s Sheet) cut(page Size, photo bool) (width, height int) {
-	w, h := page.Width*2540/72, page.Height*2540/72
-	roll := float64(s.Width)
-	if w > roll && h <= roll {
-		w, h = h, w
-	}
-	if w > roll || photo {
-		w, h = roll, h*roll/w
-	}
-	return int(math.Round(w)), max(1, int(math.Round(h)))
-}
+// actual returns the dots per point of a page at full size.
+func (s Sheet) actual() float64 { return float64(s.DPI) / 72 }
 
 // dots converts hundredths of a millimeter.
 func (s Sheet) dots(length int) int { return int(math.Round(float64(length) * float64(s.DPI) / 2540)) }
@@ -71,26 +65,35 @@ func (s Sheet) turns(across bool) int {
 	return turns
 }
 
-// grid returns the columns and rows in which the pages are largest, and whether the side is wider than high.
-func (s Sheet) grid(sheet image.Point, page Size) (columns, rows int, wide bool) {
-	long, short := float64(max(sheet.X, sheet.Y)), float64(min(sheet.X, sheet.Y))
-	best := 0.0
-	for _, w := range []bool{sheet.X > sheet.Y, sheet.X <= sheet.Y} {
-		if s.Orientation != "" && w != (s.Orientation == landscape || s.Orientation == reverseLandscape) {
-			continue
-		}
-		width, height := short, long
+// allowedWays returns whether a side may be turned across the sheet: false, true or both.
+func (s Sheet) allowedWays(first content) []bool {
+	switch {
+	case s.ways != nil:
+		return s.ways
+	case s.landscape(), s.portrait():
+		return []bool{s.landscape() != (s.Width > s.Height)}
+	case s.TopLeft, s.Roll() && s.takes(first, false) && s.keepsSize(first, false):
+		return []bool{false}
+	}
+	return []bool{false, true}
+}
+
+// grid returns the columns and rows in which the pages are largest, and whether the side is turned across the sheet.
+func (s Sheet) grid(sheet image.Point, page content) (columns, rows int, across bool) {
+	best := -1.0
+	for _, w := range s.allowedWays(page) {
+		width, height := float64(sheet.X), float64(sheet.Y)
 		if w {
-			width, height = long, short
+			width, height = height, width
 		}
 		for c := 1; c <= s.PerSide; c++ {
 			r := (s.PerSide + c - 1) / c
 			if scale := min(width/float64(c)/page.Width, height/float64(r)/page.Height); scale > best*1.001 {
-				best, columns, rows, wide = scale, c, r, w
+				best, columns, rows, across = scale, c, r, w
 			}
 		}
 	}
-	return columns, rows, wide
+	return columns, rows, across
 }
 
 func cellOf(area image.Rectangle, column, row, columns, rows int) image.Rectangle {
@@ -99,23 +102,43 @@ func cellOf(area image.Rectangle, column, row, columns, rows int) image.Rectangl
 	return image.Rect(x(column), y(row), x(column+1), y(row+1))
 }
 
-// place returns where a page goes. It keeps its proportions, and is in the middle of the cell; a single page that is not
-// scaled is in the middle of the paper.
-func (s Sheet) place(p Size, cell image.Rectangle, paper image.Point, photo bool) image.Rectangle {
-	fit := min(float64(cell.Dx())/p.Width, float64(cell.Dy())/p.Height)
-	fill := max(float64(cell.Dx())/p.Width, float64(cell.Dy())/p.Height)
-	actual := float64(s.DPI) / 72
-	const tolerance = 1.01 // paper sizes are rounded
-	fits := p.Width*actual <= float64(paper.X)*tolerance && p.Height*actual <= float64(paper.Y)*tolerance
-	scale := fit
+// keepsSize reports whether a page prints at full size.
+func (s Sheet) keepsSize(c content, across bool) bool {
+	if s.PerSide > 1 || s.Scaling == "fit" || s.Scaling == "fill" {
+		return false
+	}
+	return s.Scaling == "none" || !c.sizeless && s.takes(c, across)
+}
+
+// maxEnlarged limits how far a small part of a page is enlarged, in dots of the whole page, which has to be rendered.
+const maxEnlarged = 96 << 20
+
+// place returns where a page goes. It keeps its proportions, and is aligned with the cell. A whole page at full size has
+// margins of its own, and is aligned with the paper.
+func (s Sheet) place(c content, cell, paper image.Rectangle, across bool) place {
+	byWidth, byHeight := float64(cell.Dx())/c.Width, float64(cell.Dy())/c.Height
+	p := place{clip: cell, scale: min(byWidth, byHeight)}
 	switch {
 	case s.Scaling == "fill":
-		scale = fill
-	case s.Scaling == "fit", photo && s.Scaling != "none", s.PerSide > 1:
-	case s.Scaling == "none", fits:
-		scale, cell = actual, image.Rectangle{Max: paper}
+		p.scale = max(byWidth, byHeight)
+	case s.keepsSize(c, across):
+		if p.scale = s.actual(); !c.cropped {
+			cell = paper
+		}
 	}
-	size := p.pixels(scale)
-	at := cell.Min.Add(cell.Size().Sub(size).Div(2))
-	return image.Rectangle{at, at.Add(size)}
+	if c.cropped && p.scale > s.actual() {
+		p.scale = max(s.actual(), min(p.scale, math.Sqrt(maxEnlarged/c.page.Width/c.page.Height)))
+	}
+	shown := c.dots(p.scale)
+	at := cell.Min.Sub(shown.Min)
+	if !s.TopLeft {
+		at = at.Add(cell.Size().Sub(shown.Size()).Div(2))
+	}
+	p.page = image.Rectangle{Max: c.page.pixels(p.scale)}.Add(at)
+	return p
+}
+
+// dots returns where a box is in a picture of its page.
+func (b box) dots(scale float64) image.Rectangle {
+	return image.Rectangle{Max: b.pixels(scale)}.Add(image.Pt(int(math.Round(b.x*scale)), int(math.Round(b.y*scale))))
 }

@@ -91,6 +91,17 @@ func (c *canvas) putRow(row []byte, x, y int) {
 	}
 }
 
+// saturate makes the shades up to dark black, and those from light on white.
+func (c *canvas) saturate(dark, light byte) {
+	for i, v := range c.pix {
+		if v >= light {
+			c.pix[i] = 0xff
+		} else if v <= dark {
+			c.pix[i] = 0
+		}
+	}
+}
+
 // pixelsOf returns the pixels of an image.Gray or an image.RGBA.
 func pixelsOf(i image.Image) (pixels []byte, stride int) {
 	if i, gray := i.(*image.Gray); gray {

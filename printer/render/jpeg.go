@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"image"
 	"image/color"
 	"image/jpeg"
 	"io"
@@ -17,7 +18,12 @@ import (
 
 // A streamedPhoto is a JPEG that PDFium draws as the page of a PDF. PDFium decodes it line by line, so a photo of 200 megapixels
 // takes little more memory than a small one.
-type streamedPhoto struct{ *pdf }
+type streamedPhoto struct {
+	*pdf
+	stated resolution
+}
+
+func (p streamedPhoto) resolution() resolution { return p.stated }
 
 // canStream reports whether a JPEG is complete, and has all colors of a line together, as cameras write it. PDFium would draw the
 // missing part in gray. Of other kinds it needs all lines in memory, and if there is too little, it draws a black picture without
@@ -54,7 +60,7 @@ func hasEnd(r io.Reader) bool {
 }
 
 func openStreamed(p pdfium.Pdfium, s *source) (streamedPhoto, error) {
-	held := positionOf(s)
+	held, stated := positionOf(s), resolutionOf(s)
 	_, _ = s.Seek(0, io.SeekStart)
 	config, err := jpeg.DecodeConfig(s)
 	if err != nil {
@@ -67,7 +73,8 @@ func openStreamed(p pdfium.Pdfium, s *source) (streamedPhoto, error) {
 	case color.CMYKModel:
 		colors = "/DeviceCMYK /Decode [1 0 1 0 1 0 1 0]" // 0 is full ink, as Adobe writes it
 	}
-	width, height := float64(config.Width)*pixel, float64(config.Height)*pixel
+	size := stated.size(image.Pt(config.Width, config.Height))
+	width, height := size.Width, size.Height
 	mirrored, turned := held.turns()
 	place := fmt.Sprintf("%g 0 0 %g 0 0 cm /Photo Do", width, height)
 	if mirrored {
@@ -81,7 +88,7 @@ func openStreamed(p pdfium.Pdfium, s *source) (streamedPhoto, error) {
 		fmt.Sprintf("<< /Type /Page /Parent 3 0 R /MediaBox [0 0 %g %g] /Rotate %d /Resources << /XObject << /Photo 1 0 R >> >> /Contents 5 0 R >>", width, height, turned),
 		fmt.Sprintf("<< /Length %d >>\nstream\n%s\nendstream", len(place), place),
 	))
-	return streamedPhoto{d}, err
+	return streamedPhoto{d, stated}, err
 }
 
 // wrap returns a PDF. Its object 1 is a stream with the data of s, and the others follow, from the catalog on.

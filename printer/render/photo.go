@@ -3,8 +3,9 @@ package render
 import (
 	"image"
 	"image/color"
-	_ "image/jpeg" // a format that openPhoto reads
-	_ "image/png"  // another one
+	_ "image/gif" // the formats that openPhoto reads
+	_ "image/jpeg"
+	_ "image/png"
 	"io"
 
 	"golang.org/x/image/draw"
@@ -12,10 +13,11 @@ import (
 	"printq/printer/render/failure"
 )
 
-// A photo is an open PNG, or a JPEG that is not a streamedPhoto. It has one page.
+// A photo is an open PNG, the first frame of a GIF, or a JPEG that is not a streamedPhoto. It has one page.
 type photo struct {
 	image.Image
-	held position // of the camera
+	held   position // of the camera
+	stated resolution
 }
 
 func openPhoto(s *source) (photo, error) {
@@ -33,7 +35,13 @@ func openPhoto(s *source) (photo, error) {
 	if err != nil {
 		return photo{}, failure.Damaged
 	}
-	return photo{picture, held}, nil
+	if frame, is := picture.(*image.Paletted); is { // that of a GIF may begin anywhere
+		frame.Rect = frame.Rect.Sub(frame.Rect.Min)
+	}
+	if picture.Bounds().Empty() {
+		return photo{}, failure.Damaged
+	}
+	return photo{picture, held, resolutionOf(s)}, nil
 }
 
 // canHold reports whether there is enough memory for all pixels of a picture.
@@ -51,15 +59,14 @@ func canHold(picture image.Config) bool {
 func (photo) count() int { return 1 }
 
 func (p photo) size(int) (Size, error) {
-	size := p.Bounds().Size()
+	size := p.stated.size(p.Bounds().Size())
 	if p.held.sideways() {
-		size.X, size.Y = size.Y, size.X
+		size.Width, size.Height = size.Height, size.Width
 	}
-	return Size{float64(size.X) * pixel, float64(size.Y) * pixel}, nil
+	return size, nil
 }
 
-// pixel is the size of a photo's pixel, in points: there are 300 in an inch. What files say about it has no meaning, as a rule.
-const pixel = 72.0 / 300
+func (p photo) resolution() resolution { return p.stated }
 
 func (p photo) draw(_ int, l Look, put sink) error {
 	size, _ := p.size(1)
@@ -78,6 +85,10 @@ func scale(picture image.Image, held position, page Size, l Look, put sink) erro
 		return failure.TooLarge
 	}
 	upright := held.upright(picture.Bounds().Size(), size)
+	var interpolator draw.Interpolator = draw.BiLinear
+	if from := picture.Bounds().Size(); size.X+size.Y >= 2*(from.X+from.Y) && isBlackAndWhite(picture) {
+		interpolator = draw.NearestNeighbor // blurred bars would get ragged edges from the halftone
+	}
 	strip := image.NewRGBA(image.Rect(0, 0, size.X, stripHeight))
 	var band draw.Image = strip
 	if l.Gray {
@@ -87,7 +98,7 @@ func scale(picture image.Image, held position, page Size, l Look, put sink) erro
 		draw.Draw(strip, strip.Rect, image.White, image.Point{}, draw.Src)
 		place := upright
 		place[5] -= float64(top)
-		draw.BiLinear.Transform(strip, place, picture, picture.Bounds(), draw.Over, nil)
+		interpolator.Transform(strip, place, picture, picture.Bounds(), draw.Over, nil)
 		if l.Gray {
 			draw.Draw(band, strip.Rect, strip, image.Point{}, draw.Src)
 		}
@@ -96,4 +107,17 @@ func scale(picture image.Image, held position, page Size, l Look, put sink) erro
 		}
 	}
 	return nil
+}
+
+// isBlackAndWhite reports whether most of a picture has no shades. The caption of a barcode may have some.
+func isBlackAndWhite(picture image.Image) bool {
+	const samples = 64 // in each direction
+	size, shaded := picture.Bounds().Size(), 0
+	for i := range samples * samples {
+		r, g, b, a := picture.At(i%samples*size.X/samples, i/samples*size.Y/samples).RGBA()
+		if onPaper := ((r+g+b)/3 + 0xffff - a) >> 8; nearBlack < onPaper && onPaper < nearWhite {
+			shaded++
+		}
+	}
+	return shaded < samples*samples/20
 }

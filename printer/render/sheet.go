@@ -21,6 +21,20 @@ type Sheet struct {
 	Margin int
 	// Scaling and Orientation are the values of IPP's print-scaling and orientation-requested, which may be empty.
 	Scaling, Orientation string
+	// Crop places only the part of a page that has ink. TopLeft places pages in that corner, and does not rotate them to fit.
+	Crop, TopLeft bool
+	// BiLevel prints each shade as black or as white, without a halftone.
+	BiLevel bool
+	// Mode is set by the methods of Document.
+	Mode mode
+
+	ways []bool // the result of allowedWays, once a roll has been cut for a page
+}
+
+// A mode asks the child for something else than the printer's language.
+type mode struct {
+	View    *view
+	Inspect bool
 }
 
 // Print draws a sheet and writes it in the printer's language, without the header and the footer of a document
@@ -37,31 +51,36 @@ func (d *Document) Extract(ctx context.Context, pages []int, w io.Writer) error 
 	return err
 }
 
-// sides returns the pages on each side.
-func (s Sheet) sides() (sides [][]int) {
-	front := min(s.PerSide, len(s.Pages))
-	sides = append(sides, s.Pages[:front])
+// sides divides the pages of a sheet among its sides.
+func sides[T any](s Sheet, pages []T) [][]T {
+	front := min(s.PerSide, len(pages))
 	if s.Backs {
-		sides = append(sides, s.Pages[front:])
+		return [][]T{pages[:front], pages[front:]}
 	}
-	return sides
+	return [][]T{pages[:front]}
 }
 
 // print draws and writes a sheet.
 func (e *engine) print(s Sheet, w io.Writer) error {
-	if s.Height == 0 && len(s.Pages) > 0 {
-		page, err := e.pages.size(s.Pages[0])
-		if err != nil {
-			return err
-		}
-		s.Width, s.Height = s.cut(page, e.hasPhoto())
+	if s.Mode.Inspect {
+		return e.inspect(s, w)
+	}
+	s, contents, err := e.settle(s)
+	if err != nil {
+		return err
 	}
 	encoder, err := encode.New(s.Setup)
 	if err != nil {
 		return err
 	}
-	for i, pages := range s.sides() {
-		if err := e.side(s, pages, func(side image.Image) error { return encoder.Page(w, side, i == 1) }); err != nil {
+	for i, pages := range sides(s, s.Pages) {
+		switch a, v := s.arrange(sides(s, contents)[i]), s.Mode.View; {
+		case v == nil:
+			err = e.side(s, pages, a, func(side image.Image) error { return encoder.Page(w, side, i == 1) })
+		case v.Side == i:
+			err = e.side(s, pages, a, func(side image.Image) error { return v.write(w, s, encoder, side) })
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -69,38 +88,28 @@ func (e *engine) print(s Sheet, w io.Writer) error {
 }
 
 // side draws one side of a sheet and writes it.
-func (e *engine) side(s Sheet, pages []int, write func(image.Image) error) error {
-	sizes := make([]Size, len(pages))
-	for i, page := range pages {
-		var err error
-		if sizes[i], err = e.pages.size(page); err != nil {
-			return err
-		}
-	}
-	l := s.arrange(sizes, e.hasPhoto())
-	c, err := newCanvas(l.size, l.turns, s.Color)
+func (e *engine) side(s Sheet, pages []int, a arrangement, write func(image.Image) error) error {
+	c, err := newCanvas(a.size, a.turns, s.Color)
 	if err != nil {
 		return err
 	}
 	defer c.free()
 	for i, page := range pages {
-		place := l.places[i]
-		err := e.pages.draw(page, Look{Fit: place.Size(), Gray: !s.Color}, func(band image.Image, top int, size image.Point) error {
-			at := place.Min.Add(place.Size().Sub(size).Div(2))
-			c.put(band, at.Add(image.Pt(0, top)), l.area.Intersect(image.Rectangle{at, at.Add(size)}))
+		p := a.places[i]
+		err := e.pages.draw(page, Look{Fit: longSide(p.page.Size()), Gray: !s.Color}, func(band image.Image, top int, size image.Point) error {
+			at := p.page.Min
+			c.put(band, at.Add(image.Pt(0, top)), p.clip.Intersect(image.Rectangle{at, at.Add(size)}))
 			return nil
 		})
 		if err != nil {
 			return err
 		}
 	}
-	return write(c.image())
-}
-
-func (e *engine) hasPhoto() bool {
-	switch e.pages.(type) {
-	case photo, streamedPhoto:
-		return true
+	switch {
+	case s.BiLevel && !s.Color:
+		c.saturate(0x7f, 0x80)
+	case s.Roll(): // its dots are so large that a halftone would speckle the paper, and punch holes into bars
+		c.saturate(nearBlack, nearWhite)
 	}
-	return false
+	return write(c.image())
 }

@@ -20,6 +20,8 @@ type Setup struct {
 	Width, Height int
 	// Media is the name of the sheet (PWG 5101.1), if it has one.
 	Media string
+	// Mixed says that the sheets of a document differ in size, so that each has to name its own.
+	Mixed bool `json:",omitempty"`
 	// Sides, Source and Type are the values of IPP's sides, media-source and media-type. Empty: as the printer is set.
 	Sides, Source, Type string
 	// Quality is IPP's print-quality, or 0.

@@ -145,7 +145,7 @@ func TestRefusals(t *testing.T) {
 		{func(s *encode.Setup) { s.Cut = true }, document.PCL},
 		{func(s *encode.Setup) { s.Source = "tray-9" }, document.PCL},
 		{func(s *encode.Setup) { s.Source = "tray-9" }, document.PCLXL},
-		{func(s *encode.Setup) { s.Source = "tray-1" }, document.PostScript},
+		{func(s *encode.Setup) { s.Source = "tray-9" }, document.PostScript},
 		{func(s *encode.Setup) { s.Type = "disc" }, document.PCLXL},
 	} {
 		s := a4(c.format, 300, false)

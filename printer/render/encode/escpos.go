@@ -3,6 +3,7 @@ package encode
 import (
 	"bufio"
 	"bytes"
+	"slices"
 )
 
 // escPOS writes ESC/POS, the language of receipt printers (Epson, ESC/POS Command Reference). The paper comes from a roll, and a
@@ -24,24 +25,20 @@ func (l escPOS) footer() []byte {
 // escPOSLines is the largest number of lines in an image that all printers take.
 const escPOSLines = 255
 
-func (escPOS) page(w *bufio.Writer, p *picture, _ bool) {
-	end := p.height
-	bits := p.bits(nil, end-1, 0)
-	for end > 1 && len(bytes.Trim(bits, "\x00")) == 0 {
-		end--
-		bits = p.bits(bits, end-1, 0)
-	}
+func (l escPOS) page(w *bufio.Writer, p *picture, _ bool) {
 	row := (p.width + 7) / 8
-	for y := 0; y < end; y += escPOSLines {
-		n := min(escPOSLines, end-y)
+	for image := range slices.Chunk(l.bitmap(p), escPOSLines*row) {
+		n := len(image) / row
 		_, _ = w.Write([]byte{0x1d, 'v', '0', 0, byte(row), byte(row >> 8), byte(n), byte(n >> 8)})
-		image := make([]byte, 0, n*row)
-		for i := range n {
-			bits = p.bits(bits, y+i, 0)
-			image = append(image, bits...)
-		}
-		_, _ = w.Write(withoutCommands(image))
+		_, _ = w.Write(image)
 	}
+}
+
+// bitmap returns the lines up to the last black one, but at least one.
+func (escPOS) bitmap(p *picture) []byte {
+	bits, row := p.bitmap(0), (p.width+7)/8
+	lines := max(1, (len(bytes.TrimRight(bits, "\x00"))+row-1)/row)
+	return withoutCommands(bits[:lines*row])
 }
 
 // withoutCommands changes a pixel wherever an image contains the beginning of a real-time command: DLE with EOT, ENQ or DC4.

@@ -3,6 +3,8 @@ package encode
 import (
 	"fmt"
 	"slices"
+
+	"printq/printer/document"
 )
 
 // A paper is a size that PCL and PCL XL know by a number.
@@ -13,6 +15,9 @@ type paper struct {
 	// left is where PCL's logical page begins in portrait, in 1/300 inch. It ends as far from the right edge.
 	left int
 }
+
+// cutSheets is how many of the papers are common office paper. They come first.
+const cutSheets = 7
 
 var papers = []paper{
 	{width: 21000, height: 29700, pcl: 26, pclXL: 2, left: 71},   // A4
@@ -43,16 +48,43 @@ func (s Setup) paper() (paper, bool) {
 	return papers[i], true
 }
 
-// A tray is a paper source of LaserJets in PCL and PCL XL.
-type tray struct{ pcl, pclXL int }
+// Holding returns the Setup with the paper for a page of some size, in portrait. If the language has no such paper, it is the
+// smallest one that is larger. A page that is too large or too small for office printers leaves the paper as it is.
+func (s Setup) Holding(width, height int) Setup {
+	own := s
+	own.Media, own.Width, own.Height = "", min(width, height), max(width, height)
+	best, known := own.paper()
+	switch {
+	case own.Width < 7600 || own.Width > 33100 || own.Height > 48300: // 3 in, and 13 by 19
+		return s
+	case !known && s.Format != document.PCL:
+		return own
+	case !known:
+		for _, p := range papers[:cutSheets] {
+			if p.width >= own.Width && p.height >= own.Height && (!known || p.width*p.height < best.width*best.height) {
+				best, known = p, true
+			}
+		}
+	}
+	if !known {
+		return s
+	}
+	own.Width, own.Height = best.width, best.height
+	return own
+}
+
+// A tray is a paper source of LaserJets in PCL and PCL XL, and its MediaPosition in PostScript.
+type tray struct{ pcl, pclXL, postScript int }
+
+const noPosition = -1
 
 // trays are the paper sources by IPP's media-source. The numbers are those of HP's Software Technical References, for example
-// that of the LaserJet Enterprise 600. Older models and other makers may use others.
+// that of the LaserJet Enterprise 600, and of HP's PPD files. Older models and other makers may use others.
 var trays = map[string]tray{
-	"auto": {7, 1}, "manual": {2, 2}, "envelope": {6, 6},
-	"by-pass-tray": {4, 3}, "tray-1": {4, 3},
-	"main": {1, 4}, "tray-2": {1, 4},
-	"tray-3": {5, 5}, "tray-4": {8, 7},
+	"auto": {7, 1, noPosition}, "manual": {2, 2, noPosition}, "envelope": {6, 6, 2},
+	"by-pass-tray": {4, 3, 3}, "tray-1": {4, 3, 3},
+	"main": {1, 4, 0}, "tray-2": {1, 4, 0},
+	"tray-3": {5, 5, 1}, "tray-4": {8, 7, 4},
 }
 
 // paperTypes are the names that LaserJets have for IPP's media-type, in all their languages.

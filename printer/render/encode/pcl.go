@@ -50,17 +50,23 @@ func (s Setup) pclSettings() (b []byte) {
 }
 
 func (l pcl) header() []byte {
-	b := append([]byte(pclReset), l.pclSettings()...)
-	// The paper in portrait, without a margin at the top, and no skipping of the perforation between pages.
-	b = fmt.Appendf(b, "\x1b&l%da0o0e0L", l.paper.pcl)
-	return fmt.Appendf(b, "\x1b*t%dR", l.DPI)
+	return slices.Concat([]byte(pclReset), l.pclSettings(), l.sheet())
 }
+
+// sheet selects the paper in portrait, without a margin at the top, and no skipping of the perforation between pages.
+func (l pcl) sheet() []byte { return fmt.Appendf(nil, "\x1b&l%da0o0e0L\x1b*t%dR", l.paper.pcl, l.DPI) }
+
+// left returns where the logical page begins, in dots.
+func (l pcl) left() int { return l.paper.left * l.DPI / 300 }
 
 func (pcl) footer() []byte { return []byte(pclReset) }
 
 // page writes the part of the picture that is on the logical page.
-func (l pcl) page(w *bufio.Writer, p *picture, _ bool) {
-	left := l.paper.left * l.DPI / 300
+func (l pcl) page(w *bufio.Writer, p *picture, back bool) {
+	if l.Mixed && !back { // a page size begins a new sheet
+		_, _ = w.Write(l.sheet())
+	}
+	left := l.left()
 	_, _ = w.WriteString("\x1b*p0x0Y\x1b*r1A\x1b*b2M")
 	blank := 0
 	var line, packed []byte

@@ -2,6 +2,7 @@ package encode
 
 import (
 	"bufio"
+	"cmp"
 	"compress/zlib"
 	"encoding/ascii85"
 	"fmt"
@@ -11,52 +12,62 @@ import (
 // zlib does. The document conforms to the Document Structuring Conventions 3.0, so that spoolers find its pages.
 type postScript struct {
 	Setup
-	paperType string
-	pages     int // so far
+	pages int // so far
 }
 
 func newPostScript(s Setup) (language, error) {
-	if s.Source != "" && s.Source != "auto" && s.Source != "manual" {
-		return nil, fmt.Errorf("each PostScript printer has numbers of its own for paper sources like %q", s.Source)
+	_, errTray := s.tray()
+	_, errType := s.paperType()
+	return &postScript{Setup: s}, cmp.Or(errTray, errType)
+}
+
+// pageDevice returns the keys and values for setpagedevice.
+func (s Setup) pageDevice() (b []byte) {
+	if s.Width > 0 {
+		b = fmt.Appendf(b, " /PageSize [%d %d]", dots(s.Width, 72), dots(s.Height, 72))
 	}
-	name, err := s.paperType()
-	return &postScript{Setup: s, paperType: name}, err
+	if s.Sides != "" {
+		b = fmt.Appendf(b, " /Duplex %t /Tumble %t", s.twoSided(), s.Sides == shortEdge)
+	}
+	if tray, ok := trays[s.Source]; ok {
+		b = fmt.Appendf(b, " /ManualFeed %t", s.Source == "manual")
+		if tray.postScript != noPosition {
+			b = fmt.Appendf(b, " /MediaPosition %d", tray.postScript)
+		}
+	}
+	if name, ok := paperTypes[s.Type]; ok {
+		b = fmt.Appendf(b, " /MediaType (%s)", name)
+	}
+	return b
 }
 
 func (l *postScript) header() []byte {
 	width, height := dots(l.Width, 72), dots(l.Height, 72)
 	b := fmt.Appendf(nil, "%%!PS-Adobe-3.0\n%%%%BoundingBox: 0 0 %d %d\n", width, height)
 	b = append(b, "%%LanguageLevel: 3\n%%DocumentData: Clean7Bit\n%%Pages: (atend)\n%%EndComments\n%%BeginProlog\n%%EndProlog\n%%BeginSetup\n"...)
-	b = fmt.Appendf(b, "<< /PageSize [%d %d]", width, height)
-	if l.Sides != "" {
-		b = fmt.Appendf(b, " /Duplex %t /Tumble %t", l.twoSided(), l.Sides == shortEdge)
-	}
-	if l.Source != "" {
-		b = fmt.Appendf(b, " /ManualFeed %t", l.Source == "manual")
-	}
-	if l.paperType != "" {
-		b = fmt.Appendf(b, " /MediaType (%s)", l.paperType)
-	}
-	return append(b, " >> setpagedevice\n%%EndSetup\n"...)
+	return fmt.Appendf(b, "<<%s >> setpagedevice\n%%%%EndSetup\n", l.pageDevice())
 }
 
 func (l *postScript) footer() []byte {
 	return fmt.Appendf(nil, "%%%%Trailer\n%%%%Pages: %d\n%%%%EOF\n", l.pages)
 }
 
-func (l *postScript) page(w *bufio.Writer, p *picture, _ bool) {
+func (l *postScript) page(w *bufio.Writer, p *picture, back bool) {
 	l.pages++
+	_, _ = fmt.Fprintf(w, "%%%%Page: %d %[1]d\n", l.pages)
+	if l.Mixed && !back { // setpagedevice begins a new sheet
+		_, _ = fmt.Fprintf(w, "%%%%BeginPageSetup\n<<%s >> setpagedevice\n%%%%EndPageSetup\n", l.pageDevice())
+	}
 	space, decode := "Gray", "0 1"
 	if l.Color {
 		space, decode = "RGB", "0 1 0 1 0 1"
 	}
 	// Each pixel of the picture becomes one of the printer's. The data begins after exec, and flushfile reads its end.
-	_, _ = fmt.Fprintf(w, `%%%%Page: %d %[1]d
-gsave 72 %d div dup scale /Device%s setcolorspace
+	_, _ = fmt.Fprintf(w, `gsave 72 %d div dup scale /Device%s setcolorspace
 /data currentfile /ASCII85Decode filter def
-{ << /ImageType 1 /Width %d /Height %d /ImageMatrix [1 0 0 -1 0 %[5]d] /BitsPerComponent 8 /Decode [%s]
+{ << /ImageType 1 /Width %d /Height %d /ImageMatrix [1 0 0 -1 0 %[4]d] /BitsPerComponent 8 /Decode [%s]
 /DataSource data /FlateDecode filter >> image data flushfile } exec
-`, l.pages, l.DPI, space, p.width, p.height, decode)
+`, l.DPI, space, p.width, p.height, decode)
 	text := ascii85.NewEncoder(&wrapper{w: w})
 	z, _ := zlib.NewWriterLevel(text, zlib.BestSpeed)
 	for y := range p.height {

@@ -25,13 +25,17 @@ func (s Setup) Around() (before, after []byte) {
 		}
 	case document.TSPL:
 		return []byte(s.tsplSettings()), nil
+	case document.PostScript:
+		if set := s.pageDevice(); len(set) > 0 { // a printer that lacks a feature must still print the document
+			return fmt.Appendf(nil, "%%!PS\nmark { <<%s >> setpagedevice } stopped cleartomark\n", set), nil
+		}
 	case document.Text:
 		set := s.pclSettings()
 		if paper, ok := s.paper(); ok {
 			set = fmt.Appendf(set, "\x1b&l%dA", paper.pcl)
 		}
 		if len(set) > 0 {
-			return append([]byte(pclReset), set...), []byte(pclReset)
+			return set, []byte(pclReset)
 		}
 	}
 	return nil, nil

@@ -1,0 +1,127 @@
+package render
+
+import (
+	"image"
+	"math"
+	"slices"
+
+	"github.com/klippa-app/go-pdfium/requests"
+)
+
+// A box is a part of a page, in points from its top left corner.
+type box struct {
+	x, y float64
+	Size
+}
+
+// A content is a page that is about to be placed.
+type content struct {
+	page Size
+	// box is the part that has to fit on the paper. If it is cropped, ink reaches its edges.
+	box
+	cropped bool
+	// sizeless says that the page is an image whose size on paper is not known.
+	sizeless bool
+}
+
+func whole(page Size) content { return content{page: page, box: box{Size: page}} }
+
+// measure returns a page as a sheet takes it.
+func (e *engine) measure(s Sheet, page int) (content, error) {
+	size, err := e.pages.size(page)
+	if err != nil {
+		return content{}, err
+	}
+	c, crop := whole(size), s.Crop
+	if p, is := e.pages.(bitmap); is {
+		var dotForDot bool
+		c, dotForDot = s.measureImage(size, p.resolution())
+		crop = crop || dotForDot && s.automatic() && !s.holds(c) // carriers pad their labels with white
+	}
+	trim := s.receipt() && !c.sizeless && !s.TopLeft && !s.landscape() && c.Width > points(s.Width)
+	if !crop && !trim {
+		return c, nil
+	}
+	switch ink, err := e.ink(s, page, c.page); {
+	case err != nil || ink.Width == 0:
+		return c, err
+	case crop:
+		c.box, c.cropped = ink, true
+	default: // A receipt's page is as wide as the paper, and the printer's line is narrower. Blank margins go first.
+		c.Width, c.cropped = max(points(s.Width), ink.Width), true
+		c.x = min(max((c.page.Width-c.Width)/2, ink.x+ink.Width-c.Width), ink.x)
+	}
+	return c, nil
+}
+
+// measureImage decides how large an image is. dotForDot says that it was made for a label or receipt printer like this one,
+// where any scaling would change the widths of bars.
+func (s Sheet) measureImage(size Size, r resolution) (c content, dotForDot bool) {
+	c = whole(size)
+	c.sizeless = r == resolution{} || r.ofScreen() && !s.holds(c)
+	if !s.Roll() {
+		return c, false
+	}
+	ratio := r.orUsual().x / float64(s.DPI)
+	inDots := whole(Size{size.Width * ratio, size.Height * ratio})
+	spans := func(side float64) bool { return side >= 0.9*points(s.Width) && within(side, points(s.Width)) }
+	if c.sizeless {
+		dotForDot = s.Scaling == "none" || spans(inDots.Width) || spans(inDots.Height) && !s.receipt()
+	} else {
+		dotForDot = math.Abs(ratio-1) < 0.02 // 8 dots per millimeter are called 200 or 203 dpi
+	}
+	if dotForDot {
+		return inDots, true
+	}
+	return c, false
+}
+
+const (
+	// maxInkPixels limits the picture in which ink is looked for.
+	maxInkPixels = 8 << 20
+	// Shades from nearWhite on are paper, as in scans. Those up to nearBlack are full ink, such as the black of CMYK.
+	nearWhite, nearBlack = 0xf0, 0x30
+)
+
+// ink returns the smallest box with all that a page of the given size shows. It is zero if the page is blank.
+func (e *engine) ink(s Sheet, page int, size Size) (box, error) {
+	scale := 1.0
+	if s.Roll() { // here each dot counts
+		scale = s.actual()
+	}
+	scale = min(scale, math.Sqrt(maxInkPixels/size.Width/size.Height))
+	var ink image.Rectangle
+	err := e.pages.draw(page, Look{Fit: longSide(size.pixels(scale)), Gray: true}, func(band image.Image, top int, all image.Point) error {
+		pixels, stride := pixelsOf(band)
+		for y := range min(band.Bounds().Dy(), all.Y-top) {
+			line := pixels[y*stride:][:band.Bounds().Dx()]
+			if left := slices.IndexFunc(line, func(v byte) bool { return v < nearWhite }); left >= 0 {
+				for line[len(line)-1] >= nearWhite {
+					line = line[:len(line)-1]
+				}
+				ink = ink.Union(image.Rect(left, top+y, len(line), top+y+1))
+			}
+		}
+		return nil
+	})
+	at := func(pixels int) float64 { return float64(pixels) / scale }
+	return box{at(ink.Min.X), at(ink.Min.Y), Size{at(ink.Dx()), at(ink.Dy())}}, err
+}
+
+// longSide returns a Look's Fit for a size. Rounding the short side of a receipt or a wristband must not change its length.
+func longSide(size image.Point) image.Point {
+	if size.X > size.Y {
+		return image.Pt(size.X, 0)
+	}
+	return image.Pt(0, size.Y)
+}
+
+// forbidsScaling reports whether the document is a PDF with /PrintScaling /None (ISO 32000-1 §12.2).
+func (e *engine) forbidsScaling() bool {
+	d, is := e.pages.(*pdf)
+	if !is {
+		return false
+	}
+	r, err := d.pdfium.FPDF_VIEWERREF_GetPrintScaling(&requests.FPDF_VIEWERREF_GetPrintScaling{Document: d.document})
+	return err == nil && !r.PreferPrintScaling
+}

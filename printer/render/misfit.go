@@ -1,0 +1,105 @@
+package render
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"image"
+	"io"
+	"math"
+	"slices"
+
+	"printq/printer/render/failure"
+)
+
+// A Misfit is a page that does not come out whole and at full size, although the job did not ask for that.
+type Misfit struct {
+	Page int
+	Size Size
+	// Percent is the size at which the page prints. If it is 100, some of its ink is cut off.
+	Percent int
+	// InkFits says that the page's ink alone would fit at full size, and Turned that the whole page would if it were rotated.
+	InkFits, Turned bool
+}
+
+const (
+	// maxInspected is the number of page sizes that Misfits looks at. Each may cost a rendering at a low resolution.
+	maxInspected = 6
+	// noticeable is the percentage below which a page counts as scaled down.
+	noticeable = 98
+)
+
+// Misfits returns what goes wrong if s.Pages are printed on as many sheets like s as they need. Of the pages that have the same
+// size, it looks only at the first.
+func (d *Document) Misfits(ctx context.Context, s Sheet) (misfits []Misfit, err error) {
+	if s.PerSide > 1 || s.Scaling == "fill" {
+		return nil, nil
+	}
+	s.Mode.Inspect = true
+	var b bytes.Buffer
+	if err := d.Print(ctx, s, &b); err != nil {
+		return nil, err
+	}
+	if b.Len() > maxLine || json.Unmarshal(b.Bytes(), &misfits) != nil {
+		return nil, failure.Broken
+	}
+	return misfits, nil
+}
+
+// inspect writes the result of Misfits.
+func (e *engine) inspect(s Sheet, w io.Writer) error {
+	pages := s.Pages
+	if _, is := e.pages.(*rasterDocument); is { // a page has to be decoded to find the next one
+		pages = pages[:min(1, len(pages))]
+	}
+	var misfits []Misfit
+	seen := map[[2]image.Point]bool{}
+	var front image.Point
+	for i, page := range pages {
+		size, err := e.pages.size(page)
+		if err != nil {
+			return err
+		}
+		if s.Mixed && s.Backs && i%2 == 1 { // the front decides on the paper
+			s.Pages = pages[i-1 : i+1]
+		} else {
+			s.Pages, front = pages[i:i+1], size.pixels(1)
+		}
+		if kind := [2]image.Point{front, size.pixels(1)}; !seen[kind] && len(seen) < maxInspected {
+			seen[kind] = true
+			m, err := e.misfit(s)
+			if err != nil {
+				return err
+			}
+			misfits = append(misfits, m)
+		}
+	}
+	return json.NewEncoder(w).Encode(slices.DeleteFunc(misfits, func(m Misfit) bool { return m == Misfit{} }))
+}
+
+// misfit inspects the last page of a sheet. The result is zero if all is well.
+func (e *engine) misfit(paper Sheet) (Misfit, error) {
+	s, contents, err := e.settle(paper)
+	if err != nil {
+		return Misfit{}, err
+	}
+	if paper.Height != 0 {
+		paper = s
+	}
+	last := len(contents) - 1
+	c, p := contents[last], s.arrange(contents[last:]).places[0]
+	m := Misfit{Page: s.Pages[last], Size: c.page, Percent: int(math.Round(100 * p.scale / s.actual())), Turned: paper.holds(c)}
+	_, isImage := e.pages.(bitmap)
+	expected := !s.automatic() || c.sizeless || isImage && !s.Roll() // nobody prints a photo to scale
+	scaled := m.Percent < noticeable && !expected
+	visible := p.clip.Inset(-s.dots(70)) // ink is measured to a point
+	if !scaled && (m.Percent != 100 || p.page.In(visible)) {
+		return Misfit{}, nil
+	}
+	ink, err := e.ink(s, m.Page, c.page)
+	if err != nil || ink.Width == 0 || !scaled && ink.dots(p.scale).Add(p.page.Min).In(visible) {
+		return Misfit{}, err
+	}
+	m.InkFits = !s.Crop && paper.holds(content{box: ink, cropped: true})
+	return m, nil
+}
