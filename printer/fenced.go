@@ -29,7 +29,7 @@ func (p *planner) printUnit(w *queue.Work, n int) {
 	}
 	var options string
 	if p.drawing(w) == nil { // rendered pages contain their commands
-		options = setting.Encode(w.Options)
+		options = setting.Encode(w.Format, w.Options)
 	}
 	p.begin(&Operation{Kind: PrintUnit, Work: w, Number: page, Unit: device.Unit{
 		Token: p.drive.Token, Epoch: p.drive.Epoch, Attempt: w.Attempt, Job: w.Job,

@@ -17,7 +17,7 @@ import (
 )
 
 // drawnFormats are the formats whose pages printq can draw, for devices that do not know them.
-var drawnFormats = []string{document.PDF, document.JPEG, document.PNG, document.TIFF, document.PWG, document.URF, document.Text}
+var drawnFormats = []string{document.PDF, document.JPEG, document.PNG, document.GIF, document.TIFF, document.PWG, document.URF, document.Text}
 
 func draws(format string) bool { return slices.Contains(drawnFormats, document.Canonical(format)) }
 
@@ -26,7 +26,12 @@ func setup(d *device.Drawing, w *queue.Work) encode.Setup {
 	s := d.Setup
 	s.Sides, s.Pages = "one-sided", w.Units
 	if sides := w.Sheets; sides != nil && sides.Sides == 2 {
-		s.Sides, s.Pages = w.Options["sides"], 2*w.Units
+		s.Sides, s.Pages = w.Options[ticket.Sides], 2*w.Units
+	}
+	if w.Options[ticket.Media] == "auto" {
+		if s.Mixed = !s.Roll(); s.Roll() {
+			s.Width, s.Height = d.HeadWidth(), 0
+		}
 	}
 	return s
 }
@@ -35,7 +40,8 @@ func setup(d *device.Drawing, w *queue.Work) encode.Setup {
 func sheet(d *device.Drawing, w *queue.Work, pages []int) render.Sheet {
 	s := render.Sheet{
 		Setup: setup(d, w), Margin: d.Margin, Pages: pages, PerSide: 1,
-		Scaling: w.Options["print-scaling"], Orientation: w.Options["orientation-requested"],
+		Scaling: w.Options[ticket.Scaling], Orientation: w.Options[ticket.Orientation],
+		Crop: w.Options[ticket.Crop] == "ink", TopLeft: w.Options[ticket.Position] == "top-left", BiLevel: w.Options[ticket.ColorMode] == "bi-level",
 	}
 	if w.Sheets != nil {
 		s.PerSide, s.Backs = w.Sheets.PerSide, w.Sheets.Sides == 2
@@ -47,23 +53,38 @@ func sheet(d *device.Drawing, w *queue.Work, pages []int) render.Sheet {
 func deviceOptions(op *Operation) map[string]string {
 	options := map[string]string{}
 	maps.Copy(options, op.Work.Options)
-	delete(options, "page-ranges")
+	delete(options, ticket.PageRanges)
+	if options[ticket.Media] == "auto" { // each sheet names its own
+		delete(options, ticket.Media)
+	}
 	if op.Drawing != nil {
-		for _, done := range []string{"number-up", "print-scaling", "orientation-requested", "presentation-direction-number-up"} {
+		for _, done := range []string{ticket.NumberUp, ticket.Scaling, ticket.Orientation, ticket.Crop, ticket.Position, "presentation-direction-number-up"} {
 			delete(options, done)
 		}
 		if collate.IsRaster(op.Drawing.Format) {
-			options["printer-resolution"] = fmt.Sprint(op.Drawing.DPI, "dpi")
+			options[ticket.Resolution] = fmt.Sprint(op.Drawing.DPI, "dpi")
 		}
 	}
 	if s := op.Work.Sheets; (op.Drawing != nil || op.ExpandCopies) && (s == nil || s.Sides == 1) {
-		options["sides"] = "one-sided"
+		options[ticket.Sides] = "one-sided"
 	}
 	return options
 }
 
 // frame returns what surrounds the drawn sheets of a job. units says how many the device gets at once.
 func frame(d *device.Drawing, w *queue.Work, units int) (*device.Frame, error) {
+	e, err := encoder(d, w, units)
+	if err != nil {
+		return nil, err
+	}
+	if d.Cut { // writeUnit ends each copy, however the units are grouped
+		return &device.Frame{Begin: e.Header()}, nil
+	}
+	return &device.Frame{Begin: e.Header(), End: e.Footer()}, nil
+}
+
+// encoder returns an Encoder for the header and the footer of that many units.
+func encoder(d *device.Drawing, w *queue.Work, units int) (*encode.Encoder, error) {
 	s := setup(d, w)
 	if s.Format == document.URF { // it begins with the number of its pages
 		s.Pages = s.Pages / w.Units * units
@@ -75,7 +96,7 @@ func frame(d *device.Drawing, w *queue.Work, units int) (*device.Frame, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errOptions, err)
 	}
-	return &device.Frame{Begin: e.Header(), End: e.Footer()}, nil
+	return e, nil
 }
 
 // makeUnit returns a unit that is drawn or extracted for the device, numbered from 1 over all copies.
@@ -105,6 +126,18 @@ func (r *documentReader) writeUnit(ctx context.Context, op *Operation, unit int,
 	if op.Drawing == nil {
 		return r.drawn.Extract(ctx, w.Sheets.On(unit), to)
 	}
+	if err := r.drawUnit(ctx, op, unit, to); err != nil || !op.Drawing.Cut || unit < w.Units {
+		return err
+	}
+	e, err := encoder(op.Drawing, w, 1)
+	if err == nil {
+		_, err = to.Write(e.Footer())
+	}
+	return err
+}
+
+func (r *documentReader) drawUnit(ctx context.Context, op *Operation, unit int, to io.Writer) error {
+	w := op.Work
 	if w.Sheets != nil {
 		return r.drawn.Print(ctx, sheet(op.Drawing, w, w.Sheets.On(unit)), to)
 	}
@@ -145,9 +178,4 @@ func (r *documentReader) drawRest(ctx context.Context, d *Driver, op *Operation,
 		return r.makeUnit(ctx, d, op, number)
 	})
 	return device.Piece{Size: -1, Body: units}.Within(f, true, true), nil
-}
-
-// layoutWarnings returns what may surprise the sender of a document that is rendered. op has the job with its sheets.
-func (r *documentReader) layoutWarnings(context.Context, *Operation) ([]ticket.Warning, error) {
-	return nil, nil
 }

@@ -2,10 +2,9 @@ package device
 
 import (
 	"cmp"
-	"math"
 	"strconv"
-	"strings"
 
+	"printq/internal/ticket"
 	"printq/printer/render/encode"
 )
 
@@ -41,16 +40,16 @@ const Rendered = "rendered"
 
 // For returns the Drawing for a job with the given options.
 func (d Drawing) For(options map[string]string) Drawing {
-	d, _ = d.On(options["media"])
-	d.Darkness, _ = strconv.Atoi(options["print-darkness"])
-	d.Speed, _ = strconv.Atoi(options["print-speed"])
-	switch options["print-color-mode"] {
+	d, _ = d.On(options[ticket.Media])
+	d.Darkness, _ = strconv.Atoi(options[ticket.Darkness])
+	d.Speed, _ = strconv.Atoi(options[ticket.Speed])
+	switch options[ticket.ColorMode] {
 	case "monochrome", "process-monochrome", "bi-level", "process-bi-level":
 		d.Color = d.ColorOnly
 	}
-	d.Source = cmp.Or(options["media-source"], d.Source)
-	d.Type = cmp.Or(options["media-type"], d.Type)
-	if quality, err := strconv.Atoi(options["print-quality"]); err == nil {
+	d.Source = cmp.Or(options[ticket.MediaSource], d.Source)
+	d.Type = cmp.Or(options[ticket.MediaType], d.Type)
+	if quality, err := strconv.Atoi(options[ticket.Quality]); err == nil {
 		d.Quality = quality
 	}
 	return d
@@ -59,17 +58,5 @@ func (d Drawing) For(options map[string]string) Drawing {
 // MediaSize parses a self-describing media name such as iso_a4_210x297mm (PWG 5101.1 §5). The result is in hundredths of a
 // millimeter, and less than 100 m.
 func MediaSize(name string) (width, height int, ok bool) {
-	last := name[strings.LastIndex(name, "_")+1:]
-	size, unit := strings.TrimSuffix(last, "mm"), 100.0
-	if size == last {
-		size, unit = strings.TrimSuffix(last, "in"), 2540
-	}
-	x, y, both := strings.Cut(size, "x")
-	w, err := strconv.ParseFloat(x, 64)
-	h, err2 := strconv.ParseFloat(y, 64)
-	w, h = w*unit, h*unit
-	if size == last || !both || err != nil || err2 != nil || !(w > 0 && w < 1e7 && h > 0 && h < 1e7) {
-		return 0, 0, false
-	}
-	return int(math.Round(w)), int(math.Round(h)), true
+	return ticket.MediaSize(name)
 }

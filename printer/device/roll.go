@@ -1,8 +1,7 @@
 package device
 
 import (
-	"strings"
-
+	"printq/internal/ticket"
 	"printq/printer/document"
 )
 
@@ -57,7 +56,7 @@ func (d Drawing) On(media string) (Drawing, bool) {
 
 // Nominal returns the size of a job's media as it was named, whether or not it fits the printer that way.
 func (d Drawing) Nominal(options map[string]string) (width, height int) {
-	for _, media := range []string{options["media"], d.Media} {
+	for _, media := range []string{options[ticket.Media], d.Media} {
 		if width, height, ok := MediaSize(media); ok {
 			return width, height
 		}
@@ -67,8 +66,8 @@ func (d Drawing) Nominal(options map[string]string) (width, height int) {
 
 // measure returns the size of the sheets of some media. The height is 0 if they can have any length.
 func (d Drawing) measure(media string) (width, height int, ok bool) {
-	if width, height, ok = MediaSize(media); !ok && d.Roll() && !strings.Contains(media, "_") {
-		_, width, ok = MediaSize("1x" + media)
+	if width, height, ok = MediaSize(media); !ok && d.Roll() {
+		width, ok = ticket.RollWidth(media)
 	}
 	if d.Format == document.ESCPOS {
 		return receiptLine(width), 0, ok

@@ -99,7 +99,7 @@ func (s Sheet) cut(c content) Sheet {
 // turnsOnRoll reports whether the lines of a page run along a roll. Receipts are upright unless the job says otherwise.
 func (s Sheet) turnsOnRoll(c content) bool {
 	if s.landscape() {
-		return !s.takes(c, false) || !s.receipt() && c.Width < c.Height
+		return !s.takes(c, false) || c.Width < c.Height
 	}
 	return !s.receipt() && !s.portrait() && !s.TopLeft && !s.takes(c, false) && s.takes(c, true)
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/internal/setting"
 	"printq/printer/pjl"
 	"printq/queue"
 )
@@ -207,7 +208,7 @@ func (d *Device) window() int {
 // Ready implements device.Stream.
 func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, error) {
 	_ = d.Release() // it never fails
-	if err := d.checkFormat(j.Format); err != nil {
+	if err := d.checkFormat(j.Format); err != nil && !setting.Raw(j.Options) {
 		return device.Readiness{}, err
 	}
 	c, err := d.connect(ctx, d.answers)

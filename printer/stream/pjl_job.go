@@ -24,6 +24,8 @@ type pjlJob struct {
 	end        []byte // of the data in that language
 	dataSent   bool   // a unit was sent without PJL
 
+	settingsSent bool // in the language of the document
+
 	reportsJobs  bool // the printer sends job statuses
 	reportsPages bool // the printer sends page statuses
 	statuses     int  // page statuses for the open PJL job; with a PJL job for each unit, for the window

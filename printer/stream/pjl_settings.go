@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"maps"
 
+	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/setting"
@@ -42,7 +43,7 @@ func languageOf(format string, head []byte) string {
 func setOptions(c pjl.Commands, j device.Job) pjl.Commands {
 	options := map[string]string{}
 	maps.Copy(options, j.Options)
-	options["sides"] = sides(j)
+	options[ticket.Sides] = sides(j)
 	return setting.PJL(c, options)
 }
 
@@ -50,7 +51,7 @@ func setOptions(c pjl.Commands, j device.Job) pjl.Commands {
 // whose blank back would be counted as a page. So these are printed on one side.
 func sides(j device.Job) string {
 	if jobPerUnit(j) || joined(j) || j.Sides == 2 {
-		return j.Options["sides"]
+		return j.Options[ticket.Sides]
 	}
 	return "one-sided"
 }

@@ -68,10 +68,18 @@ func languagesOf(listed []string) (names []string) {
 	return names
 }
 
+// otherNames are what data sheets call the languages, in lower case and without punctuation.
+var otherNames = map[string]string{
+	"pcl5": "pcl", "pcl5c": "pcl", "pcl5e": "pcl", "pcl6": "pclxl", "pxl": "pclxl", "postscript": "ps", "postscript3": "ps", "ps3": "ps",
+	"zpl2": "zpl", "zplii": "zpl", "epl2": "epl", "tspl2": "tspl",
+}
+
 func parseLanguages(value string) ([]string, error) {
 	names := strings.Split(value, ",")
-	for _, name := range names {
-		if _, known := languages[name]; !known {
+	for i, name := range names {
+		name = strings.NewReplacer(" ", "", "-", "", "_", "", "/", "").Replace(strings.ToLower(name))
+		names[i] = cmp.Or(otherNames[name], name)
+		if _, known := languages[names[i]]; !known {
 			return nil, fmt.Errorf("must be one or more of %s", strings.Join(slices.Sorted(maps.Keys(languages)), ","))
 		}
 	}
@@ -94,6 +102,9 @@ func (o *Options) checkDrawing(speaks []string) error {
 	drawing := o.drawing(speaks)
 	if drawing.Format == "" {
 		return nil
+	}
+	if _, ok := drawing.Loaded(o.Media); !ok && o.Media != "" {
+		return fmt.Errorf("media=%s is the width of a roll, but %s prints on sheets: name a size such as A4", o.Media, speaks[0])
 	}
 	drawing.Height = cmp.Or(drawing.Height, drawing.Width) // a label is as long as its page
 	_, err := encode.New(drawing.Setup)
@@ -127,7 +138,7 @@ func (d *Device) checkText(format string, page []byte) error {
 // bytes as text, on hundreds of pages.
 func (d *Device) checkFormat(format string) error {
 	format = document.Canonical(format)
-	drawn := []string{document.PDF, document.PWG, document.URF, document.JPEG, document.PNG, document.TIFF}
+	drawn := []string{document.PDF, document.PWG, document.URF, document.JPEG, document.PNG, document.GIF, document.TIFF}
 	switch formats := d.formats(); {
 	case len(formats) > 0 && !slices.Contains(formats, format), document.Foreign(format):
 		return fmt.Errorf("%w: %s does not read %s", device.ErrFormat, d.name, format)

@@ -10,6 +10,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/internal/setting"
 )
 
 const (
@@ -45,14 +46,15 @@ func (s *sending) sendWhole(number int, piece device.Piece) error {
 	if size := int64(len(body)); size != piece.Size {
 		return wrongSize(number, size, piece.Size)
 	}
-	if err := s.d.checkText(s.w.Job.Format, body); err != nil {
+	if err := s.d.checkText(s.w.Job.Format, body); err != nil && !setting.Raw(s.w.Job.Options) {
 		return documentError{err}
 	}
 	if err := s.awaitWindow(len(body) + maxFraming); err != nil {
 		return err
 	}
 	s.progress.blanks.add(s.w.Job, number, body)
-	whole := slices.Concat(s.header(number, body[:min(len(body), document.SniffLen)]), body, s.trailer(number))
+	header, used := s.header(number, body)
+	whole := slices.Concat(header, body[used:], s.trailer(number))
 	s.partial = true
 	if err := s.writeData(number, whole); err != nil {
 		return err
@@ -63,13 +65,15 @@ func (s *sending) sendWhole(number int, piece device.Piece) error {
 
 // sendChunks writes a large unit as it is read.
 func (s *sending) sendChunks(number int, piece device.Piece) error {
-	body := bufio.NewReaderSize(piece.Body, document.SniffLen)
-	head, _ := body.Peek(document.SniffLen) // Read returns the error again
-	if err := s.writeCommands(s.header(number, head)); err != nil {
+	body := bufio.NewReaderSize(piece.Body, chunkSize)
+	head, _ := body.Peek(chunkSize) // Read returns the error again
+	header, used := s.header(number, head)
+	_, _ = body.Discard(used) // they are in the buffer
+	if err := s.writeCommands(header); err != nil {
 		return err
 	}
 	s.progress.blanks.add(s.w.Job, number, nil)
-	size, buffer := int64(0), make([]byte, chunkSize)
+	size, buffer := int64(used), make([]byte, chunkSize)
 	s.partial = true
 	for {
 		n, err := body.Read(buffer)
@@ -99,18 +103,24 @@ func wrongSize(number int, got, want int64) error {
 	return documentError{fmt.Errorf("read unit %d: got %d bytes, want %d: %w", number, got, want, io.ErrUnexpectedEOF)}
 }
 
-// header returns the PJL before a unit, whose data begins with head.
-func (s *sending) header(number int, head []byte) []byte {
-	return s.job.begin(s.w, number, head, s.d.o.RawLines, s.answers)
+// header returns the PJL and the settings before a unit, whose data begins with head. They include the first used bytes of it.
+func (s *sending) header(number int, head []byte) (header []byte, used int) {
+	before, _ := s.settings(number)
+	if len(before) > 0 {
+		used, s.job.settingsSent = settingsAt(s.w.Job.Format, head), true
+	}
+	rawLines := s.d.o.RawLines || setting.Raw(s.w.Job.Options)
+	return slices.Concat(s.job.begin(s.w, number, head, rawLines, s.answers), head[:used], before), used
 }
 
-// trailer returns the PJL after a unit. After the last of a window it makes the printer eject the page without waiting
+// trailer returns the commands after a unit. After the last of a window they make the printer eject the page without waiting
 // for more data.
 func (s *sending) trailer(number int) []byte {
+	_, after := s.settings(number)
 	if number < s.w.To {
-		return nil
+		return after
 	}
-	return s.job.eject(number == s.w.Job.Total() || jobPerUnit(s.w.Job))
+	return append(after, s.job.eject(number == s.w.Job.Total() || jobPerUnit(s.w.Job))...)
 }
 
 func (s *sending) writeData(number int, p []byte) error {

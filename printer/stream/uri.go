@@ -14,7 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"printq/printer/device"
+	"printq/internal/ticket"
+	"printq/internal/typed"
 	"printq/printer/reach"
 )
 
@@ -128,16 +129,13 @@ func (o *Options) set(name, value string) (err error) {
 	case "speaks":
 		o.Speaks, err = parseLanguages(value)
 	case "dpi":
-		if o.DPI, err = strconv.Atoi(value); err != nil || o.DPI < 72 || o.DPI > 1200 {
+		if o.DPI, err = strconv.Atoi(strings.TrimSuffix(strings.ToLower(value), "dpi")); err != nil || o.DPI < 72 || o.DPI > 1200 {
 			err = errors.New("must be 72 to 1200")
 		}
 	case "color":
 		o.Color, err = choose(value, map[string]bool{"off": false, "on": true})
 	case "media":
-		o.Media = value
-		if _, _, ok := device.MediaSize(value); !ok {
-			err = errors.New("must be a size such as 100x50mm, 4x6in or iso_a4_210x297mm")
-		}
+		o.Media, err = parseMedia(value)
 	case "timeout":
 		o.Connect, err = duration(value)
 	case "probe":
@@ -148,8 +146,20 @@ func (o *Options) set(name, value string) (err error) {
 	return err
 }
 
+func parseMedia(value string) (string, error) {
+	if _, _, ok := ticket.MediaSize(value); ok {
+		return value, nil
+	}
+	media, _ := ticket.Find(ticket.Media).Normalize(value) // empty after an error
+	_, _, isSize := ticket.MediaSize(media)
+	if _, isWidth := ticket.RollWidth(media); !isSize && !isWidth {
+		return "", errors.New("must be a size such as 100x50mm, 4x6in, A4 or Letter, or the width of a roll such as 58mm")
+	}
+	return media, nil
+}
+
 func choose[T any](value string, choices map[string]T) (T, error) {
-	chosen, ok := choices[value]
+	chosen, ok := choices[strings.ToLower(value)]
 	if !ok {
 		return chosen, fmt.Errorf("must be one of %s", strings.Join(slices.Sorted(maps.Keys(choices)), ", "))
 	}
@@ -157,7 +167,7 @@ func choose[T any](value string, choices map[string]T) (T, error) {
 }
 
 func duration(value string) (time.Duration, error) {
-	d, err := time.ParseDuration(value)
+	d, err := typed.Duration(value)
 	if err != nil || d < 100*time.Millisecond || d > 10*time.Minute {
 		return 0, errors.New("must be a duration from 100ms to 10m, such as 5s")
 	}

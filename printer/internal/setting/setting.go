@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"strconv"
 
+	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/render/encode"
@@ -17,45 +18,63 @@ type Printer struct {
 	PJL bool
 }
 
-// Around returns the commands before and after a document that is passed through.
+// Raw reports whether nothing may be added to the data of a job.
+func Raw(options map[string]string) bool { return options[ticket.Raw] == "true" }
+
+// Around returns the commands before and after a document that is passed through. The sides and the size are left to PJL where
+// it has them. The tray is set in both ways, because many printers have no PJL variable for it.
 func (p Printer) Around(format string, options map[string]string) (before, after []byte) {
-	d := device.Drawing{Setup: encode.Setup{Format: document.Canonical(format), Sides: options["sides"]}}
+	s := device.Drawing{Setup: encode.Setup{Format: document.Canonical(format)}}.For(options).Setup
 	mayLackPCL := !p.PJL && (p.Drawing.Format == "" || p.Drawing.Roll())
-	if options["raw"] == "true" || d.Format == document.Text && mayLackPCL {
+	if Raw(options) || s.Format == document.Text && mayLackPCL {
 		return nil, nil
 	}
-	return d.For(options).Around()
+	if !p.PJL {
+		s.Sides = options[ticket.Sides]
+	}
+	if p.sets(ticket.Media, s.Media) {
+		s.Width, s.Height = 0, 0
+	}
+	return s.Around()
+}
+
+// sets reports whether an option becomes a PJL command.
+func (p Printer) sets(name, value string) bool {
+	return p.PJL && len(PJL(nil, map[string]string{name: value})) > 0
 }
 
 // Carries implements device.Choices.Carries.
 func (p Printer) Carries(format, name, value string) bool {
-	option := map[string]string{name: value}
-	switch {
+	switch format = document.Canonical(format); {
 	case p.always(name, value):
 		return true
 	case format == device.Rendered:
 		return p.Drawing.Format != "" && p.renders(name, value)
-	case p.PJL && len(PJL(nil, option)) > 0:
+	case name == ticket.Media && value == "auto": // a printer's own language names its paper
+		return format != document.PDF
+	case name == ticket.Sides && value != "one-sided" && format == document.Text: // its units are pages, and a window may end on a front
+		return false
+	case p.sets(name, value):
 		// The orientation is a default for text. Other documents place their own content.
-		return name != "orientation-requested" || document.Canonical(format) == document.Text
+		return name != ticket.Orientation || format == document.Text
 	}
-	before, _ := p.Around(format, option)
+	before, _ := p.Around(format, map[string]string{name: value})
 	return len(before) > 0
 }
 
 // always reports whether an option asks for what the printer does without a command.
 func (p Printer) always(name, value string) bool {
 	switch name {
-	case "media-source", "media-type", "output-bin":
+	case ticket.MediaSource, ticket.MediaType, ticket.OutputBin:
 		return value == "auto"
-	case "print-color-mode":
+	case ticket.ColorMode:
 		return value == "auto" || p.Drawing.Roll() && isGray(value)
-	case "sides":
+	case ticket.Sides:
 		return value == "one-sided" && p.Drawing.Roll()
-	case "media":
+	case ticket.Media:
 		d, ok := p.Drawing.On(value)
 		return ok && d.Roll() && d.Width == p.Drawing.Width && d.Height == p.Drawing.Height
-	case "print-darkness", "print-speed":
+	case ticket.Darkness, ticket.Speed:
 		return value == "0"
 	}
 	return false
@@ -65,20 +84,20 @@ func (p Printer) always(name, value string) bool {
 func (p Printer) renders(name, value string) bool {
 	d := p.Drawing.For(map[string]string{name: value})
 	switch name {
-	case "media":
+	case ticket.Media:
 		if value == "auto" {
 			return true
 		}
 		_, ok := p.Drawing.On(value)
 		return ok && (d.Roll() || encodes(d))
-	case "sides", "media-source", "media-type":
+	case ticket.Sides, ticket.MediaSource, ticket.MediaType:
 		return !d.Roll() && encodes(d)
-	case "print-darkness", "print-speed":
+	case ticket.Darkness, ticket.Speed:
 		before, _ := d.Around()
 		return len(before) > 0
-	case "print-color-mode":
+	case ticket.ColorMode:
 		return isGray(value) || value == "color" && d.Color
-	case "printer-resolution":
+	case ticket.Resolution:
 		dpi := strconv.Itoa(d.DPI)
 		return value == dpi+"dpi" || value == dpi+"x"+dpi+"dpi"
 	}
@@ -93,12 +112,12 @@ func encodes(d device.Drawing) bool {
 // isGray reports whether a value of print-color-mode takes the color out of rendered pages.
 func isGray(mode string) bool {
 	color := device.Drawing{Setup: encode.Setup{Color: true}}
-	return !color.For(map[string]string{"print-color-mode": mode}).Color
+	return !color.For(map[string]string{ticket.ColorMode: mode}).Color
 }
 
 // Encode returns the options that may become commands, as device.Unit.Options has them.
-func Encode(options map[string]string) string {
-	names := []string{"raw", "media-type", "print-darkness", "print-speed"}
+func Encode(format string, options map[string]string) string {
+	names := []string{ticket.Raw, ticket.MediaType, ticket.Darkness, ticket.Speed}
 	for _, v := range variables {
 		names = append(names, v.option)
 	}
@@ -107,6 +126,9 @@ func Encode(options map[string]string) string {
 		if value := options[name]; value != "" {
 			query.Set(name, value)
 		}
+	}
+	if document.Canonical(format) == document.Text { // each of its pages is sent alone
+		query.Del(ticket.Sides)
 	}
 	return query.Encode()
 }

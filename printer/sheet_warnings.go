@@ -1,0 +1,66 @@
+package printer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"printq/internal/ticket"
+	"printq/printer/document"
+	"printq/printer/render"
+	"printq/printer/render/failure"
+)
+
+// inspectedSheets is how many sheets at the beginning of a job are checked for warnings. The first one waits for that.
+const inspectedSheets = 50
+
+// layoutWarnings returns what may surprise the sender of a document that is rendered. op has the job with its sheets.
+func (r *documentReader) layoutWarnings(ctx context.Context, op *Operation) ([]ticket.Warning, error) {
+	w := op.Work
+	if op.Drawing == nil || document.Canonical(w.Format) == document.Text { // text is laid out to fit
+		return nil, nil
+	}
+	s := sheet(op.Drawing, w, []int{1})
+	if w.Sheets != nil {
+		s.Pages = nil
+		for n := range min(w.Sheets.Count(), inspectedSheets) {
+			s.Pages = append(s.Pages, w.Sheets.On(n+1)...)
+		}
+	}
+	misfits, err := r.drawn.Misfits(ctx, s)
+	if errors.As(err, new(failure.Code)) { // the pages before a bad one still print
+		return nil, nil
+	}
+	var warnings []ticket.Warning
+	for _, m := range misfits {
+		warning := misfitWarning(s, m)
+		if !slices.ContainsFunc(warnings, func(w ticket.Warning) bool { return w.Code == warning.Code }) {
+			warnings = append(warnings, warning)
+		}
+	}
+	return warnings, err
+}
+
+// misfitWarning says what happens to a page, and which option helps.
+func misfitWarning(s render.Sheet, m render.Misfit) ticket.Warning {
+	w := ticket.Warning{Option: ticket.Media, Code: "content-scaled"}
+	problem, remedy := fmt.Sprintf("is scaled down to %d%%", m.Percent), "full size needs larger media"
+	use := func(option, value, effect string) { w.Option, remedy = option, option+"="+value+" "+effect }
+	switch {
+	case m.Percent == 100:
+		w.Code, problem = "content-cut-off", "is cut off at the edge of the printable area"
+		use(ticket.Scaling, "fit", "prints all of it")
+	case m.Turned && s.TopLeft:
+		use(ticket.Position, "center", "rotates it and prints it at full size")
+	case m.Turned:
+		use(ticket.Orientation, "none", "prints it at full size")
+	case m.InkFits && (s.Roll() || m.Percent < 60): // between office papers, cropping would only move the content
+		use(ticket.Crop, "ink", "prints its content at full size")
+	case !s.Roll() && !s.Mixed:
+		use(ticket.Media, "auto", "prints it on paper of its own size")
+	}
+	const millimeters = 25.4 / 72
+	w.Message = fmt.Sprintf("page %d (%.0f x %.0f mm) %s: %s", m.Page, m.Size.Width*millimeters, m.Size.Height*millimeters, problem, remedy)
+	return w
+}
