@@ -5,12 +5,12 @@ import "slices"
 // failures words why an attempt could not go on (Done.failure). The codes are those of the driver, the devices and the
 // renderer. They are also the reasons of the jobs that are held for them.
 var failures = map[string]string{
-	"character-unknown":     "page %s has a character for which there is no font, %s: open the text in a program that shows it, save it as a PDF, and use that",
+	"character-unknown":     "page %s has a character for which there is no font, %s: open the document in a program that shows it, save it as a PDF with embedded fonts, and use that",
 	"document-damaged":      "the document is damaged: open it in another program, save it as a new PDF, and use that",
 	"document-format-error": "the printer does not take the document's format, or finds the document broken: save it as a PDF, and use that",
 	"document-form":         "the PDF is a form that only Adobe Reader can show: open it there, print it to a new PDF, and use that",
 	"document-locked":       "the PDF is locked with a password: save a copy without the password, and use that",
-	"document-unknown":      "only PDF, JPEG, PNG, text and most TIFF documents can be drawn: save it as a PDF, and use that",
+	"document-unknown":      "only PDF, JPEG, PNG, GIF, text and most TIFF documents can be drawn: save it as a PDF, and use that",
 	"no-such-page":          "the document has no such page",
 	"options-unsupported":   "the printer does not know the paper source or another option of the job: submit the document again without it",
 	"sides-unsupported":     "the printer cannot print on both sides as the job asks: submit the document again one-sided, or move the job to another printer",

@@ -91,6 +91,9 @@ func (t *transition) attach(m *queuepb.AttachDocument) (repeated bool, err error
 		return false, err
 	}
 	j.More = !m.Last
+	if j.More && m.Intake != nil {
+		j.Asked = &queuepb.CreateJob{Copies: j.Copies, Options: j.Options, Warnings: j.Warnings}
+	}
 	t.setDocument(j, doc, m.UnseenFor)
 	return false, nil
 }

@@ -51,6 +51,9 @@ var (
 // media also takes names that are no sizes, because IPP printers may know them.
 func media(typed string) string { return cmp.Or(knownMedia(typed), keyword(typed)) }
 
+// IsMedia reports whether a value of media means something to printq itself.
+func IsMedia(value string) bool { return knownMedia(value) != "" }
+
 func knownMedia(typed string) string {
 	plain := sizeSigns.Replace(strings.ToLower(typed))
 	if _, _, ok := MediaSize(plain); ok {

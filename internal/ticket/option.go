@@ -123,6 +123,14 @@ func (o *Option) Flags() (flags []string) {
 	return flags
 }
 
+// Say returns the option with a value as people know it: by its word, if IPP has a number for it.
+func (o *Option) Say(value string) string {
+	if names := words(o.spellings[value]); o.Syntax == goipp.TagEnum && len(names) > 0 {
+		value = names[0]
+	}
+	return o.Name + "=" + value
+}
+
 // maxValue is the length of the longest value, which is that of an IPP keyword.
 const maxValue = 255
 

@@ -114,7 +114,7 @@ var Table = []Option{
 	},
 	{
 		Name: Columns, Syntax: goipp.TagInteger, Stage: Typesetting, Edition: 1,
-		Help: "characters per line of a text", Takes: "8 to 400", parse: integer(8, 400),
+		Help: "characters per line of a text", Takes: "10 to 400", parse: integer(10, 400),
 	},
 	{
 		Name: CarriageControl, Syntax: goipp.TagKeyword, Stage: Typesetting, Edition: 1, Neutral: words("none"),
@@ -130,7 +130,7 @@ var Table = []Option{
 		Help: "how fast a label prints", Takes: "a speed such as 4ips or 100mm/s", parse: speed, spellings: spellings{"0": "auto"},
 	},
 	{
-		Name: ColorMode, Syntax: goipp.TagKeyword, Stage: Printing, Neutral: words("auto"), Aliases: words("ColorModel color colour output-mode"),
+		Name: ColorMode, Syntax: goipp.TagKeyword, Stage: Printing, Neutral: words("auto"), Aliases: words("ColorModel color colour output-mode RENDERMODE"),
 		Help: "color or black", Takes: "auto, color or monochrome", Values: words("auto color monochrome"), parse: keyword,
 		spellings: spellings{"color": "colour RGB CMYK on yes true", "monochrome": "mono gray grey grayscale greyscale black bw off no false"},
 	},
@@ -144,12 +144,12 @@ var Table = []Option{
 		Help: "the resolution", Takes: "a resolution such as 600dpi", parse: resolution,
 	},
 	{
-		Name: Finishings, Syntax: goipp.TagEnum, Several: true, Stage: Printing, Essential: true, Neutral: words("3"),
+		Name: Finishings, Syntax: goipp.TagEnum, Several: true, Stage: Printing, Essential: true, Neutral: words("3"), Aliases: words("FINISH"),
 		Help: "staples, holes and folds", Takes: "none, staple, punch, fold or IPP's numbers", parse: integer(3, 1<<31-1),
 		spellings: spellings{"3": "none", "4": "staple", "5": "punch", "10": "fold", "11": "trim", "20": "staple-top-left"},
 	},
 	{
-		Name: OutputBin, Syntax: goipp.TagKeyword, Stage: Printing, Essential: true, Neutral: words("face-down auto"),
+		Name: OutputBin, Syntax: goipp.TagKeyword, Stage: Printing, Essential: true, Neutral: words("face-down auto"), Aliases: words("OUTBIN"),
 		Help: "where the sheets come out", Takes: "one of the printer's bins", parse: keyword,
 	},
 	{

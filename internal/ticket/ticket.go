@@ -5,6 +5,7 @@
 package ticket
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -106,4 +107,15 @@ func ParseDefaults(typed map[string]string) (Options, error) {
 		return nil, fmt.Errorf("%s must be %s, got %q", Media, Find(Media).Takes, o[Media])
 	}
 	return o, nil
+}
+
+// Offered returns the stored forms of the comma-separated values that an administrator offers for an option. Values that only
+// the printer knows stay as they are.
+func Offered(name, values string) (offered []string) {
+	for typed := range strings.SplitSeq(values, ",") {
+		if typed = strings.TrimSpace(typed); Find(name) != nil {
+			offered = append(offered, cmp.Or(Find(name).normalize(typed), typed))
+		}
+	}
+	return offered
 }

@@ -3,6 +3,7 @@ package ticket
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -22,7 +23,14 @@ const (
 
 // Record returns warnings for a command: each once, and within the queue's limits.
 func Record(warnings []Warning) (list []*queuepb.Warning) {
-	clip := func(s string) string { return strings.ToValidUTF8(s[:min(len(s), queue.MaxText)], "") }
+	clip := func(s string) string {
+		return strings.Map(func(r rune) rune {
+			if unicode.IsControl(r) { // warnings quote senders, and are shown in terminals
+				return -1
+			}
+			return r
+		}, strings.ToValidUTF8(s[:min(len(s), queue.MaxText)], ""))
+	}
 	for i, w := range warnings {
 		if len(list) < queue.MaxWarnings && !slices.Contains(warnings[:i], w) {
 			list = append(list, &queuepb.Warning{Option: clip(w.Option), Code: w.Code, Message: clip(w.Message)})

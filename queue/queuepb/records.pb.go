@@ -471,9 +471,12 @@ type Job struct {
 	// The held job that keeps this one from printing; 0: none. Set when the record is read, and not stored.
 	WaitsFor uint64 `protobuf:"varint,49,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
 	// From the Intake. A Plan ends selects, and a Warn replaces the warnings.
-	Edition       uint32     `protobuf:"varint,50,opt,name=edition,proto3" json:"edition,omitempty"`
-	Selects       bool       `protobuf:"varint,51,opt,name=selects,proto3" json:"selects,omitempty"`
-	Warnings      []*Warning `protobuf:"bytes,52,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	Edition  uint32     `protobuf:"varint,50,opt,name=edition,proto3" json:"edition,omitempty"`
+	Selects  bool       `protobuf:"varint,51,opt,name=selects,proto3" json:"selects,omitempty"`
+	Warnings []*Warning `protobuf:"bytes,52,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// The copies, options and warnings of a created job before its first document changed them. Further documents start
+	// from these.
+	Asked         *CreateJob `protobuf:"bytes,53,opt,name=asked,proto3" json:"asked,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -868,6 +871,13 @@ func (x *Job) GetSelects() bool {
 func (x *Job) GetWarnings() []*Warning {
 	if x != nil {
 		return x.Warnings
+	}
+	return nil
+}
+
+func (x *Job) GetAsked() *CreateJob {
+	if x != nil {
+		return x.Asked
 	}
 	return nil
 }
@@ -2565,7 +2575,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\xd1\v\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\x83\f\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -2621,7 +2631,8 @@ const file_records_proto_rawDesc = "" +
 	"\twaits_for\x181 \x01(\x04R\bwaitsFor\x12\x18\n" +
 	"\aedition\x182 \x01(\rR\aedition\x12\x18\n" +
 	"\aselects\x183 \x01(\bR\aselects\x124\n" +
-	"\bwarnings\x184 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\"\xef\x03\n" +
+	"\bwarnings\x184 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x120\n" +
+	"\x05asked\x185 \x01(\v2\x1a.printq.queue.v1.CreateJobR\x05asked\"\xef\x03\n" +
 	"\aPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
 	"\bsettings\x18\x02 \x01(\v2 .printq.queue.v1.PrinterSettingsR\bsettings\x12\x16\n" +
@@ -2826,7 +2837,8 @@ var file_records_proto_goTypes = []any{
 	(*Token)(nil),              // 20: printq.queue.v1.Token
 	(*Option)(nil),             // 21: printq.queue.v1.Option
 	(*Warning)(nil),            // 22: printq.queue.v1.Warning
-	(*PrinterSettings)(nil),    // 23: printq.queue.v1.PrinterSettings
+	(*CreateJob)(nil),          // 23: printq.queue.v1.CreateJob
+	(*PrinterSettings)(nil),    // 24: printq.queue.v1.PrinterSettings
 }
 var file_records_proto_depIdxs = []int32{
 	20, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
@@ -2837,19 +2849,20 @@ var file_records_proto_depIdxs = []int32{
 	2,  // 5: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
 	3,  // 6: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
 	22, // 7: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
-	23, // 8: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
-	7,  // 9: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
-	3,  // 10: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
-	20, // 11: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	20, // 12: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	20, // 13: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	0,  // 14: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	16, // 15: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	16, // [16:16] is the sub-list for method output_type
-	16, // [16:16] is the sub-list for method input_type
-	16, // [16:16] is the sub-list for extension type_name
-	16, // [16:16] is the sub-list for extension extendee
-	0,  // [0:16] is the sub-list for field type_name
+	23, // 8: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
+	24, // 9: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	7,  // 10: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
+	3,  // 11: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
+	20, // 12: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	20, // 13: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	20, // 14: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	0,  // 15: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	16, // 16: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	17, // [17:17] is the sub-list for method output_type
+	17, // [17:17] is the sub-list for method input_type
+	17, // [17:17] is the sub-list for extension type_name
+	17, // [17:17] is the sub-list for extension extendee
+	0,  // [0:17] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }

@@ -1,0 +1,70 @@
+// Package profile says what a device can do, from its record in the log. Every member gets the same answer, and none asks
+// the device.
+package profile
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"printq/internal/ticket"
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/printer/head"
+	"printq/printer/ipp"
+	"printq/printer/reach"
+	"printq/printer/stream"
+	"printq/queue"
+)
+
+// State returns the Formats, Drawing and Options that opening the device would give. They are empty as far as neither its URI
+// nor an earlier answer tells.
+func State(d *queue.Device) device.State {
+	scheme, rest := split(d.Uri)
+	switch scheme {
+	case "ipp", "ipps":
+		return ipp.Describe(d.Capabilities)
+	case "head":
+		return head.Describe(d.Learned)
+	case "socket":
+		return streamState(d, rest, stream.Socket)
+	case "file":
+		return streamState(d, rest, stream.File)
+	}
+	return device.State{}
+}
+
+func split(uri string) (scheme, rest string) {
+	scheme, rest, _ = strings.Cut(uri, ":")
+	return strings.ToLower(scheme), rest
+}
+
+func streamState(d *queue.Device, uri string, parse func(string, url.Values, *reach.Policy) (*stream.Device, error)) device.State {
+	address, query, _ := strings.Cut(uri, "?")
+	options, _ := url.ParseQuery(query) // it was checked when the printer was set
+	for name, values := range options {
+		options.Set(name, values[len(values)-1])
+	}
+	options.Del("member") // these two are the driver's
+	options.Del("render")
+	s, err := parse(address, options, reach.Unlimited())
+	if err != nil {
+		return device.State{}
+	}
+	return s.Describe(d.Formats, d.Learned)
+}
+
+// Device returns a device's capabilities for ticket.Assign.
+func Device(uri string, s device.State) ticket.Device {
+	scheme, _ := split(uri)
+	d := ticket.Device{Renders: s.Drawing.Format != "", Spools: scheme == "ipp" || scheme == "ipps", Stores: scheme == "tray"}
+	for _, format := range s.Formats {
+		d.Reads = append(d.Reads, document.Canonical(format))
+	}
+	d.Carries = func(format, name, value string) bool {
+		arranges := s.Drawing.Arranges && ticket.Find(name).Stage != ticket.Printing ||
+			slices.Contains(s.Options.Arrangements, name) || slices.Contains(s.Options.Arrangements, name+"="+value)
+		return arranges || s.Options.Carries != nil && s.Options.Carries(format, name, value)
+	}
+	return d
+}

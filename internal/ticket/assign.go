@@ -1,0 +1,193 @@
+package ticket
+
+import (
+	"slices"
+
+	"printq/printer/document"
+)
+
+// Renderable are the formats whose pages printq can render.
+var Renderable = []string{document.PDF, document.JPEG, document.PNG, document.GIF, document.TIFF, document.PWG, document.URF, document.Text}
+
+// Rendered stands for rendered pages in calls of Device.Carries.
+const Rendered = "rendered"
+
+// A Device is what [Assign] needs to know of a device.
+type Device struct {
+	// Reads are the formats that it reads itself; none: not known.
+	Reads []string
+	// Renders says that printq can render pages for it.
+	Renders bool
+	// Carries reports whether it carries out an option for a document in that format, or for Rendered pages.
+	Carries func(format, name, value string) bool
+	// Spools says that it takes whole jobs with their options, by IPP. Stores says that it is a folder.
+	Spools, Stores bool
+}
+
+// A Document is what [Assign] needs to know of a document.
+type Document struct {
+	Format  string
+	Edition uint32
+	// Separable says that printq can pick pages from it without rendering them.
+	Separable bool
+	// Split says that its pages are sent one by one.
+	Split bool
+	// Route is set once the job has begun on one.
+	Route Route
+}
+
+// A Route is the way on which a document gets to a device.
+type Route uint8
+
+const (
+	Undecided   Route = iota
+	PassThrough       // in its own format
+	Render            // as pages that printq renders in the device's language
+)
+
+// An Actor is who carries out an option.
+type Actor uint8
+
+const (
+	Nobody Actor = iota
+	Printq
+	Printer
+	Moot // there is nothing to do
+)
+
+// An Assignment says who does what for a job.
+type Assignment struct {
+	Route Route
+	// By has the actor of each option that asks for something.
+	By map[string]Actor
+	// Warnings name the options that nobody carries out, in the order of the Table.
+	Warnings []Warning
+}
+
+// Assign decides how a document gets to a device, and who carries out each option. A device gets a document that it can read
+// as it is, unless rendering would carry out an option that is lost otherwise.
+func Assign(options Options, doc Document, dev Device) Assignment {
+	j := job{options, doc, dev}
+	a := Assignment{Route: j.route()}
+	for _, o := range j.asked() {
+		if a.By == nil {
+			a.By = map[string]Actor{}
+		}
+		if a.By[o.Name] = j.actor(o, a.Route); a.By[o.Name] == Nobody {
+			message := o.Say(options[o.Name]) + " is ignored: " + j.obstacle(o)
+			a.Warnings = append(a.Warnings, Warning{Option: o.Name, Code: Unsupported, Message: message})
+		}
+	}
+	return a
+}
+
+type job struct {
+	options Options
+	Document
+	Device
+}
+
+func (j job) asked() (asked []*Option) {
+	for i := range Table {
+		if o := &Table[i]; j.options[o.Name] != "" && j.options.Asks(o.Name) {
+			asked = append(asked, o)
+		}
+	}
+	return asked
+}
+
+func (j job) canRender() bool {
+	return j.Renders && slices.Contains(Renderable, j.Format) && !j.options.Asks(Raw)
+}
+
+func (j job) route() Route {
+	switch {
+	case !j.canRender():
+		return PassThrough
+	case !slices.Contains(j.Reads, j.Format):
+		return Render
+	case j.Route != Undecided:
+		return j.Route
+	case slices.ContainsFunc(j.asked(), j.needsRendering):
+		return Render
+	}
+	return PassThrough
+}
+
+func (j job) needsRendering(o *Option) bool {
+	// Rendering changes what a unit is. Jobs of edition 0 keep the units that older members give them.
+	if j.Edition == 0 && (o.Stage == Printing || j.Format == document.Text && o.Name != PageRanges && o.Name != NumberUp) {
+		return false
+	}
+	return j.actor(o, PassThrough) == Nobody && j.actor(o, Render) != Nobody
+}
+
+func (j job) actor(o *Option, r Route) Actor {
+	switch {
+	case o.Stage == Receiving:
+		return Printq
+	case o.Name == Charset && j.Format != document.Text:
+		return Moot
+	case o.Stage == Typesetting && j.Format != document.Text:
+		return Nobody
+	case r == PassThrough:
+		return j.passingActor(o)
+	case o.Stage != Printing:
+		return Printq
+	case j.Carries(Rendered, o.Name, j.options[o.Name]):
+		return Printer
+	}
+	return Nobody
+}
+
+// passingActor returns who carries out an option if the document is passed through.
+func (j job) passingActor(o *Option) Actor {
+	value, format := j.options[o.Name], j.Format
+	if j.options.Asks(Raw) {
+		format = document.OctetStream // no commands are put into it
+	}
+	isText, isRaster := j.Format == document.Text, j.Format == document.PWG || j.Format == document.URF
+	switch {
+	case o.Name == Charset && (j.Renders || j.Stores || value == "utf-8" || value == "us-ascii"):
+		return Moot // a text that is not ASCII is rendered, or held
+	case isText && j.canRender() && j.Route == Undecided && (o.Stage != Printing || o.Name == Sides):
+		return Nobody // only rendering shows where its pages end
+	case o.Stage == Selecting && j.Separable:
+		return Printq
+	case o.Name == Sides && j.sheetPerPage():
+		return Nobody
+	case j.Carries(format, o.Name, value):
+		return Printer
+	case isRaster && (o.Name == Scaling || o.Name == Orientation): // the client has done it
+		return Moot
+	case !j.canRender() && (o.Name == Orientation && value == "3" || o.Name == Scaling && value == "none" || o.Name == Media && value == "auto"):
+		return Moot // these ask for the document as it is
+	}
+	return Nobody
+}
+
+// sheetPerPage reports whether the printer begins a new sheet for each page, because each comes as a document of its own.
+func (j job) sheetPerPage() bool {
+	return j.Split && !j.Spools && (j.Format == document.PostScript || j.Format == document.Text)
+}
+
+// obstacle says why nobody carries out an option.
+func (j job) obstacle(o *Option) string {
+	switch {
+	case o.Stage == Typesetting && j.Format != document.Text:
+		return "it applies only to plain text"
+	case o.Stage == Selecting:
+		return "the pages of this document cannot be separated"
+	case j.Stores:
+		return "this printer is a folder, which stores pages as they are"
+	case o.Name == Sides && j.sheetPerPage() && j.Carries(j.Format, o.Name, j.options[o.Name]):
+		return "the pages of this document go to the printer one by one"
+	case o.Stage != Printing && len(j.Reads) == 0 && slices.Contains(Renderable, j.Format):
+		return "the printer's language is not known"
+	case o.Stage != Printing, j.Renders && j.Carries(Rendered, o.Name, j.options[o.Name]):
+		return "the document goes to the printer as it is"
+	case j.Spools:
+		return "the printer does not support it"
+	}
+	return "printq cannot ask this printer for it"
+}
