@@ -3,61 +3,110 @@ package printer
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 
+	"printq/internal/ticket"
+	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/render/failure"
 	"printq/queue"
 )
 
-// countPages returns how many pages the document has, or 0 if it is to stay as it is.
-func (r *documentReader) countPages(ctx context.Context, d *Driver, op *Operation) (int, error) {
-	if err := r.open(ctx, d, op); err != nil || r.drawn == nil {
-		return 0, err
+// An inspection is what CountPages needs to know of the device.
+type inspection struct {
+	drawing *device.Drawing // also for a text that turns out to need rendering
+	formats []string
+}
+
+// inspect reads a document before it prints. It returns how many pages it has, or 0 if it is to stay as it is, and warnings
+// about its content.
+func (r *documentReader) inspect(ctx context.Context, d *Driver, op *Operation) (int, []ticket.Warning, error) {
+	if err := r.open(ctx, d, op); err != nil {
+		return 0, nil, err
 	}
+	if op.Work.Format == document.OctetStream {
+		return 0, nil, r.checkReadable(op)
+	}
+	pages, err := r.countPages(ctx, op)
+	if err != nil || pages == 0 {
+		return 0, nil, err
+	}
+	planned := op.withPlan(pages)
+	switch {
+	case planned.Work.Units == 0:
+		return 0, nil, failure.NoPage
+	case planned.Drawing == nil:
+		return pages, nil, nil
+	}
+	warnings, err := r.review(ctx, planned)
+	return pages, warnings, err
+}
+
+// checkReadable refuses bytes that the device surely cannot read. Its language may not have been known when they arrived.
+func (r *documentReader) checkReadable(op *Operation) error {
+	hints := document.Hints{Edition: op.Work.Edition, Speaks: op.inspection.formats}
+	_, _, err := document.Read(io.NewSectionReader(r.document, 0, r.document.Size()), hints, func(io.Reader) (any, error) { return nil, nil })
+	if errors.Is(err, document.ErrUnreadable) {
+		return fmt.Errorf("%w: %w", device.ErrFormat, err)
+	}
+	return err
+}
+
+// countPages returns how many pages the document has, or 0 if it is to stay as it is.
+func (r *documentReader) countPages(ctx context.Context, op *Operation) (int, error) {
 	readsItself, isText := op.Drawing == nil, document.Canonical(op.Work.Format) == document.Text
-	if readsItself && isText && !rearranged(op.Work.Options) && printsAsIs(r.document, op.Work) {
+	if r.drawn == nil || readsItself && isText && printsAsIs(r.document, op.Work) {
 		return 0, nil
 	}
 	pages, err := r.drawn.Pages(ctx)
-	if err == nil && isText {
-		err = r.drawn.CheckFonts(ctx)
-	}
 	var refused failure.Code
-	if readsItself && (errors.As(err, &refused) || err == nil && !isText && op.Work.Pages != 0 && pages != op.Work.Pages) {
+	if readsItself && (errors.As(err, &refused) && (!isText || op.Work.Edition == 0) || err == nil && !isText && op.Work.Pages != 0 && pages != op.Work.Pages) {
 		return 0, nil // the device may read it differently
 	}
-	option := func(name string) string { return op.Work.Options[name] }
-	sheets := queue.NewSheets(pages, option)
-	switch {
-	case err != nil:
-		return 0, err
-	case sheets.Count() == 0:
-		return 0, failure.NoPage
-	case op.DrawAll:
-		return pages, r.drawAll(ctx, op, sheets)
+	return pages, err
+}
+
+// withPlan returns the operation as it would be once the log has a plan for that many pages.
+func (op *Operation) withPlan(pages int) *Operation {
+	planned, w := *op, *op.Work
+	sheets := queue.NewSheets(pages, func(name string) string { return w.Options[name] })
+	w.Sheets, w.Pages, w.Units, w.Layout, w.Selects = &sheets, pages, sheets.Count(), op.Layout, false
+	planned.Work = &w
+	if document.Canonical(w.Format) == document.Text {
+		planned.Drawing = op.inspection.drawing
 	}
-	return pages, nil
+	return &planned
+}
+
+// review checks a document whose pages are rendered.
+func (r *documentReader) review(ctx context.Context, op *Operation) (warnings []ticket.Warning, err error) {
+	if err = r.drawn.CheckFonts(ctx); err == nil && op.DrawAll {
+		err = r.drawAll(ctx, op)
+	}
+	if err != nil || op.Work.Edition == 0 {
+		return nil, err
+	}
+	if document.Canonical(op.Work.Format) == document.Text {
+		if warnings, err = r.textWarnings(ctx, op); err != nil {
+			return nil, err
+		}
+	}
+	layout, err := r.layoutWarnings(ctx, op)
+	return append(warnings, layout...), err
 }
 
 // drawAll draws all sheets and keeps none. If one of them cannot be drawn, nothing of the document is printed.
-func (r *documentReader) drawAll(ctx context.Context, op *Operation, sheets queue.Sheets) error {
-	w := *op.Work
-	w.Sheets, w.Units = &sheets, sheets.Count()
-	for n := range w.Units {
+func (r *documentReader) drawAll(ctx context.Context, op *Operation) error {
+	for n := range op.Work.Units {
 		select {
 		case <-op.stop: // the job has been canceled or held
 			return nil
 		default:
 		}
-		if err := r.drawn.Print(ctx, sheet(op.Drawing, &w, sheets.On(n+1)), io.Discard); err != nil {
+		if err := r.writeUnit(ctx, op, n+1, io.Discard); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-// rearranged reports whether a job selects pages, or puts several on a side.
-func rearranged(options map[string]string) bool {
-	return options["page-ranges"] != "" || options["number-up"] != "" && options["number-up"] != "1"
 }

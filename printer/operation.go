@@ -2,8 +2,10 @@ package printer
 
 import (
 	"errors"
+	"maps"
 	"time"
 
+	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -45,6 +47,8 @@ type Operation struct {
 	Drawing *device.Drawing
 	// Layout says how a text is divided into pages, if that may be needed.
 	Layout string
+	// inspection is set for CountPages.
+	inspection *inspection
 
 	Opening device.Opening // OpenDevice
 	Closing device.Closing // CloseAttempt
@@ -77,15 +81,16 @@ type Operation struct {
 
 // A Result is the outcome of an operation.
 type Result struct {
-	ID      uint64           // of the operation
-	State   device.State     // OpenDevice
-	Mark    device.Mark      // CloseAttempt
-	Ready   device.Readiness // ReadyDevice
-	Sent    device.Sent      // SendWindow
-	Remote  string           // CreateJob
-	Outcome device.Outcome   // FollowJob, CancelJob
-	Pages   int              // CountPages; 0: the document stays one unit
-	Err     error
+	ID       uint64           // of the operation
+	State    device.State     // OpenDevice
+	Mark     device.Mark      // CloseAttempt
+	Ready    device.Readiness // ReadyDevice
+	Sent     device.Sent      // SendWindow
+	Remote   string           // CreateJob
+	Outcome  device.Outcome   // FollowJob, CancelJob
+	Pages    int              // CountPages; 0: the document stays one unit
+	Warnings []queue.Warning  // CountPages
+	Err      error
 }
 
 // makesUnits reports whether the units are made from the document, and are not parts of its bytes.
@@ -112,6 +117,10 @@ func (op *Operation) job() (device.Job, error) {
 	}
 	if op.makesUnits() {
 		j.Options, j.Bytes = deviceOptions(op), 0 // their size is not known
+	}
+	if w.Selects {
+		j.Options, j.Bytes = maps.Clone(j.Options), 0
+		delete(j.Options, ticket.PageRanges)
 	}
 	if s := w.Sheets; s != nil {
 		j.Sides, j.Pages = s.Sides, w.Units*s.Sides

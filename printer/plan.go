@@ -3,6 +3,7 @@ package printer
 import (
 	"slices"
 
+	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/queue"
@@ -18,10 +19,12 @@ func (p *planner) planned(w *queue.Work) bool {
 	case p.stops(w):
 		p.stopOperation()
 		return true
-	case !w.CanPlan || !mayCount && !drawAll:
-		return true
+	case !w.CanPlan || !mayCount && !drawAll && !p.inspects(w):
+		return p.warned(w)
 	case counted.attempt != w.Attempt:
-		p.begin(&Operation{Kind: CountPages, Work: w, DrawAll: drawAll})
+		p.begin(p.countOperation(w, drawAll))
+		return false
+	case !p.warned(w): // before the plan, after which the next leader may not read the document again
 		return false
 	case !mayCount || counted.units == 0:
 		return true
@@ -32,8 +35,21 @@ func (p *planner) planned(w *queue.Work) bool {
 	return false
 }
 
+func (c *Core) countOperation(w *queue.Work, drawAll bool) *Operation {
+	return &Operation{Kind: CountPages, Work: w, DrawAll: drawAll, inspection: &inspection{c.drawingFor(w), c.session.state.Formats}}
+}
+
+// inspects reports whether a document is checked before it prints, even if its pages need not be counted.
+func (c *Core) inspects(w *queue.Work) bool {
+	unknown := w.Format == document.OctetStream && len(c.session.state.Formats) > 0 && !ticket.Options(w.Options).Asks(ticket.Raw)
+	return w.Edition > 0 && (unknown || c.drawing(w) != nil)
+}
+
 // mayCount reports whether the pages of a job may have to be counted: those of PDFs always, and others if they are drawn.
 func (p *planner) mayCount(w *queue.Work) bool {
+	if ticket.Options(w.Options).Asks(ticket.Raw) {
+		return false
+	}
 	switch document.Canonical(w.Format) {
 	case document.PDF:
 		return w.Sheets == nil
@@ -50,7 +66,7 @@ func accepted(s device.State) []string {
 	if len(s.Formats) == 0 || s.Drawing.Format == "" {
 		return s.Formats
 	}
-	formats := slices.Concat(s.Formats, drawnFormats)
+	formats := slices.Concat(s.Formats, ticket.Renderable)
 	slices.Sort(formats)
 	return slices.Compact(formats)
 }

@@ -25,6 +25,7 @@ const (
 	doubtful
 	yield
 	plan
+	warn
 	decisions // their number
 )
 

@@ -159,7 +159,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 			c.session.ready = readiness{}
 		}
 	case CountPages:
-		c.session.counted, c.session.layout = progress{op.Work.Attempt, r.Pages}, op.Layout
+		c.session.counted, c.session.layout, c.session.content = progress{op.Work.Attempt, r.Pages}, op.Layout, r.Warnings
 	case CreateJob:
 		c.session.created = created{op.Work.Attempt, r.Remote}
 	case FollowJob, CancelJob:

@@ -19,8 +19,9 @@ type session struct {
 	failed  failedAttempt
 	unclear uint64 // the attempt of which one unit may or may not be out
 
-	counted progress // pages of the document, once it was read
-	layout  string   // of the text when they were counted
+	counted progress        // pages of the document, once it was read
+	layout  string          // of the text when they were counted
+	content []queue.Warning // what reading it has shown
 
 	// Of a stream: the units that it accepted completely, and what it answered to Ready.
 	accepted progress

@@ -30,7 +30,7 @@ func (w *worker) run(ctx context.Context, d *Driver, uri string, op *Operation) 
 	r := Result{ID: op.ID}
 	if op.Kind == CountPages {
 		defer op.tellIfSlow()()
-		r.Pages, r.Err = w.document.countPages(ctx, d, op)
+		r.Pages, r.Warnings, r.Err = w.document.inspect(ctx, d, op)
 		return r
 	}
 	if r.Err = w.open(d, uri); r.Err != nil {

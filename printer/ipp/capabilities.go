@@ -11,6 +11,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -37,11 +38,27 @@ func (p *Printer) Open(ctx context.Context, o device.Opening) (device.State, err
 	if err != nil {
 		return device.State{}, err
 	}
+	s := c.state()
+	s.Class, s.Mark, s.Identity, s.Copies = p.class(c), device.Mark{Closed: true}, c.text("printer-uuid"), c.maxCopies()
+	s.About, s.Capabilities = clip(p.describe(c), 1023), c.encoded
+	return s, nil
+}
+
+// Describe returns the Formats, Drawing and Options of a printer, given the State.Capabilities of its last Open. It returns
+// the zero State if there are none.
+func Describe(encoded []byte) device.State {
+	var m goipp.Message
+	if m.DecodeBytes(encoded) != nil {
+		return device.State{}
+	}
+	return (&capabilities{group: group(m.Printer)}).state()
+}
+
+func (c *capabilities) state() device.State {
 	return device.State{
-		Class: p.class(c), Mark: device.Mark{Closed: true}, Identity: c.text("printer-uuid"), Copies: c.maxCopies(),
-		About: clip(p.describe(c), 1023), Formats: c.formats(), Drawing: c.drawing(), Capabilities: c.encoded,
-		Options: device.Choices{Resolutions: c.resolutions(), Arrangements: c.arrangements()},
-	}, nil
+		Formats: c.formats(), Drawing: c.drawing(),
+		Options: device.Choices{Resolutions: c.resolutions(), Carries: c.carries},
+	}
 }
 
 // getCapabilities returns what the printer reported before, or asks for it.
@@ -153,12 +170,12 @@ func (c *capabilities) check(j device.Job) error {
 	if copies, _ := remaining(j); copies > c.maxCopies() {
 		return fmt.Errorf("%w in %d copies: the printer makes at most %d", device.ErrFormat, copies, c.maxCopies())
 	}
-	sides := j.Options["sides"]
+	sides := j.Options[ticket.Sides]
 	if j.Sides == 2 && sides != "" && !c.has("sides-supported", sides) {
-		return device.Unsupported("sides")
+		return device.Unsupported(ticket.Sides)
 	}
-	if n, _ := strconv.Atoi(j.Options["number-up"]); j.Sides > 0 && n > 1 && !c.allows("number-up-supported", n) {
-		return device.Unsupported("number-up")
+	if n, _ := strconv.Atoi(j.Options[ticket.NumberUp]); j.Sides > 0 && n > 1 && !c.allows(ticket.NumberUp+"-supported", n) {
+		return device.Unsupported(ticket.NumberUp)
 	}
 	return nil
 }

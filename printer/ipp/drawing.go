@@ -11,7 +11,6 @@ import (
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/render/encode"
-	"printq/queue"
 )
 
 // A language is a raster format with what the printer supports in it.
@@ -56,24 +55,6 @@ const maxDPI = 600
 // resolutions returns device.Choices.Resolutions.
 func (c *capabilities) resolutions() []int {
 	return slices.DeleteFunc(c.language().resolutions, func(dpi int) bool { return dpi > maxDPI })
-}
-
-// arrangements returns device.Choices.Arrangements.
-func (c *capabilities) arrangements() (options []string) {
-	for n := 2; n <= queue.MaxNumberUp; n++ {
-		if c.allows("number-up-supported", n) {
-			options = append(options, "number-up="+strconv.Itoa(n))
-		}
-	}
-	for _, name := range []string{"print-scaling", "orientation-requested"} {
-		for _, v := range c.values(name + "-supported") {
-			options = append(options, name+"="+strings.ToLower(v.V.String()))
-		}
-	}
-	if ranges, _ := c.boolean("page-ranges-supported"); ranges {
-		options = append(options, "page-ranges")
-	}
-	return options
 }
 
 const sheetBack = "pwg-raster-document-sheet-back"

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
 )
@@ -50,14 +51,8 @@ func (m *monitor) countsAllSides(s *jobStatus) bool {
 
 // impressionsArePages reports whether no option puts several pages on a side, omits pages or adds some.
 func (m *monitor) impressionsArePages() bool {
-	for name, neutral := range map[string]string{
-		"number-up": "1", "page-ranges": "", "imposition-template": "none", "job-sheets": "none", "page-delivery": "",
-	} {
-		if value := m.remote.Job.Options[name]; value != "" && value != neutral {
-			return false
-		}
-	}
-	return true
+	o := ticket.Options(m.remote.Job.Options)
+	return !o.Asks(ticket.NumberUp) && !o.Asks(ticket.PageRanges) && !o.Asks(ticket.JobSheets)
 }
 
 func (m *monitor) twoSided() bool {

@@ -1,32 +1,16 @@
 package ipp
 
 import (
-	"cmp"
+	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/ticket"
 	"printq/printer/device"
 )
 
-// templateSyntaxes are the Job Template attributes that are passed on, by their syntax (RFC 8011 §5.2, PWG 5100
-// series).
-var templateSyntaxes = []struct {
-	tag   goipp.Tag
-	names []string
-}{
-	{goipp.TagKeyword, []string{
-		"sides", "print-color-mode", "output-bin", "print-scaling", "print-content-optimize", "presentation-direction-number-up",
-		"print-rendering-intent", "page-delivery", "imposition-template", "job-sheets",
-	}},
-	{goipp.TagEnum, []string{"print-quality", "orientation-requested", "finishings"}},
-	{goipp.TagInteger, []string{"number-up"}},
-	{goipp.TagRange, []string{"page-ranges"}},
-	{goipp.TagResolution, []string{"printer-resolution"}},
-}
-
-// jobTemplate returns the Job Template attributes for a job. Options that the printer does not support are left out.
+// jobTemplate returns the Job Template attributes for a job. Options that the printer does not know are left out.
 func (c *capabilities) jobTemplate(j device.Job) goipp.Attributes {
 	var t goipp.Attributes
 	if copies, _ := remaining(j); copies > 1 {
@@ -35,59 +19,50 @@ func (c *capabilities) jobTemplate(j device.Job) goipp.Attributes {
 			t.Add(keywords("multiple-document-handling", collated))
 		}
 	}
-	for _, s := range templateSyntaxes {
-		for _, name := range s.names {
-			value, given := j.Options[name]
-			if !given || len(c.values(name+"-supported")) == 0 {
-				continue
-			}
-			option := encodeOption(name, s.tag, value)
-			// The resolution of a raster need not be one of the print engine.
-			if len(option.Values) > 0 && (s.tag != goipp.TagResolution || c.has(name+"-supported", option.Values[0].V.String())) {
-				t.Add(option)
-			}
+	for _, o := range ticket.Table {
+		a := ticket.Attribute(o.Name, j.Options[o.Name])
+		switch {
+		case len(a.Values) == 0, len(c.values(o.Name+"-supported")) == 0, o.Stage == ticket.Typesetting:
+		case o.Name == ticket.Media, slices.Contains(mediaMembers, o.Name):
+		case o.Name == ticket.Resolution && !c.lists(a): // that of a raster need not be one of the print engine
+		case !ticket.Options(j.Options).Asks(o.Name) && !c.lists(a):
+		default:
+			t.Add(a)
 		}
 	}
 	return append(t, c.media(j.Options)...)
 }
 
-// encodeOption encodes an option whose values are separated by commas. Values that are not valid are left out.
-func encodeOption(name string, tag goipp.Tag, value string) goipp.Attribute {
-	a := goipp.Attribute{Name: name}
-	for v := range strings.SplitSeq(value, ",") {
-		v = strings.TrimSpace(v)
-		low, high, _ := strings.Cut(v, "-")
-		n, err := strconv.ParseInt(low, 10, 32)
-		switch tag {
-		case goipp.TagKeyword:
-			if v != "" && len(v) <= 255 {
-				a.Values.Add(tag, goipp.String(v))
-			}
-		case goipp.TagEnum, goipp.TagInteger:
-			if err == nil && high == "" {
-				a.Values.Add(tag, goipp.Integer(n))
-			}
-		case goipp.TagRange:
-			if upper, e := strconv.ParseInt(cmp.Or(high, low), 10, 32); err == nil && e == nil {
-				a.Values.Add(tag, goipp.Range{Lower: int(n), Upper: int(upper)})
-			}
-		case goipp.TagResolution:
-			if r, ok := parseResolution(v); ok {
-				a.Values.Add(tag, r)
-			}
+// lists reports whether the printer supports all values of an attribute.
+func (c *capabilities) lists(a goipp.Attribute) bool {
+	for _, v := range a.Values {
+		n, isInteger := v.V.(goipp.Integer)
+		if !c.has(a.Name+"-supported", v.V.String()) && !(isInteger && c.allows(a.Name+"-supported", int(n))) {
+			return false
 		}
 	}
-	return a
+	return len(a.Values) > 0
 }
 
-// parseResolution parses 600dpi or 600x1200dpi.
-func parseResolution(v string) (goipp.Resolution, bool) {
-	digits, ok := strings.CutSuffix(v, "dpi")
-	cross, feed, both := strings.Cut(digits, "x")
-	if !both {
-		feed = cross
+// carries implements device.Choices.Carries.
+func (c *capabilities) carries(format, name, value string) bool {
+	listed, reported := c.lists(ticket.Attribute(name, value)), len(c.values(name+"-supported")) > 0
+	switch name {
+	case ticket.Charset: // charset-supported is about attributes
+		return false
+	case ticket.PageRanges:
+		return c.has(name+"-supported", "true")
+	case ticket.Media:
+		return value == "auto" || !reported || c.mediaName(value) != "" || c.takesCustom(value)
+	case ticket.MediaSource, ticket.MediaType:
+		return c.has("media-col-supported", name) && (listed || !reported)
+	case ticket.Darkness: // print-darkness-supported is the number of levels
+		return reported
+	case ticket.ColorMode:
+		color, known := c.boolean("color-supported")
+		return listed || value == "monochrome" && (known && !color || format == ticket.Rendered && c.language().gray)
+	case ticket.Resolution:
+		return listed || format == ticket.Rendered && slices.ContainsFunc(c.resolutions(), func(dpi int) bool { return value == strconv.Itoa(dpi)+"dpi" })
 	}
-	x, err := strconv.ParseUint(cross, 10, 16)
-	y, err2 := strconv.ParseUint(feed, 10, 16)
-	return goipp.Resolution{Xres: int(x), Yres: int(y), Units: goipp.UnitsDpi}, ok && err == nil && err2 == nil && x > 0 && y > 0
+	return listed
 }

@@ -1,34 +1,70 @@
 package ipp
 
 import (
+	"cmp"
+	"strings"
+
 	"github.com/OpenPrinting/goipp"
 
-	"printq/printer/device"
+	"printq/internal/ticket"
 )
 
-// media returns the media or media-col attribute for a job; a request must not have both. The source and type of the
-// media can only be members of media-col (PWG 5100.7 §6.3), and then the size has to be one, too.
+// mediaMembers are the options that can only be members of media-col (PWG 5100.7 §6.3).
+var mediaMembers = []string{ticket.MediaSource, ticket.MediaType}
+
+// media returns the media or media-col attribute for a job; a request must not have both. With a source or a type, the
+// size has to be a member of media-col, too. So has a custom size.
 func (c *capabilities) media(options map[string]string) goipp.Attributes {
 	var col goipp.Collection
-	for _, name := range []string{"media-source", "media-type"} {
+	for _, name := range mediaMembers {
 		if options[name] != "" && c.has("media-col-supported", name) {
 			col.Add(keywords(name, options[name]))
 		}
 	}
-	size := options["media"]
-	if col != nil && size != "" {
-		if x, y, ok := device.MediaSize(size); ok {
-			dimensions := goipp.Collection{integer("x-dimension", x), integer("y-dimension", y)}
-			col.Add(goipp.MakeAttr("media-size", goipp.TagBeginCollection, dimensions))
-		} else {
-			col = nil // the right size matters more than the right tray
-		}
+	name := c.mediaName(options[ticket.Media])
+	size := cmp.Or(name, options[ticket.Media])
+	switch x, y, ok := ticket.MediaSize(size); {
+	case size == "" || size == "auto":
+		size = ""
+	case !ok:
+		col = nil // the right size matters more than the right tray
+	case col != nil || name == "" && c.takesCustom(size) && c.has("media-col-supported", "media-size"):
+		dimensions := goipp.Collection{integer("x-dimension", x), integer("y-dimension", y)}
+		col.Add(goipp.MakeAttr("media-size", goipp.TagBeginCollection, dimensions))
+	case !strings.Contains(size, "_"):
+		size = ticket.MediaName(x, y)
 	}
 	switch {
 	case col != nil:
 		return goipp.Attributes{goipp.MakeAttr("media-col", goipp.TagBeginCollection, col)}
 	case size != "" && len(c.values("media-supported")) > 0:
-		return goipp.Attributes{encodeOption("media", goipp.TagKeyword, size)}
+		return goipp.Attributes{keywords(ticket.Media, clip(size, 255))}
 	}
 	return nil
+}
+
+// mediaName returns the printer's own name for some media, or "" if it lists none of that size.
+func (c *capabilities) mediaName(media string) (alike string) {
+	for _, name := range c.texts("media-supported") {
+		if strings.EqualFold(name, media) {
+			return name
+		}
+		if alike == "" && ticket.SameSize(name, media) && !strings.Contains(name, "_min_") && !strings.Contains(name, "_max_") {
+			alike = name
+		}
+	}
+	return alike
+}
+
+// takesCustom reports whether a size is within the printer's limits, such as custom_min_3x5in and roll_max_4x100in
+// (PWG 5101.1 §5.2).
+func (c *capabilities) takesCustom(media string) bool {
+	x, y, ok := ticket.MediaSize(media)
+	var largeEnough, smallEnough bool
+	for _, name := range c.texts("media-supported") {
+		width, height, isSize := ticket.MediaSize(name)
+		largeEnough = largeEnough || isSize && strings.Contains(name, "_min") && x >= width && y >= height
+		smallEnough = smallEnough || isSize && strings.Contains(name, "_max") && x <= width && y <= height
+	}
+	return ok && largeEnough && smallEnough
 }
