@@ -33,14 +33,17 @@ type batchItem struct {
 //
 // With an Idempotency-Key, the n-th document (from 1) has the key KEY/n, unless the header of its part has a key.
 func (s *Server) submitBatch(w *response, r *nethttp.Request) error {
-	t, err := newTicket(r)
+	t, err := newSubmission(r)
 	if err != nil {
 		return err
 	}
 	if t.wait > 0 {
 		return invalid("a batch does not support wait: poll its jobs instead")
 	}
-	if err := s.checkDevices(t); err != nil {
+	if err := s.findPrinter(r.Context(), t); err != nil {
+		return err
+	}
+	if err := t.to.Check(&t.Request); err != nil {
 		return err
 	}
 	items, err := s.readBatch(s.openBody(w, r), r.Header.Get("Content-Type"), t)
@@ -52,7 +55,7 @@ func (s *Server) submitBatch(w *response, r *nethttp.Request) error {
 	return w.json(nethttp.StatusOK, results)
 }
 
-func (s *Server) readBatch(body io.Reader, contentType string, t *ticket) ([]batchItem, error) {
+func (s *Server) readBatch(body io.Reader, contentType string, t *submission) ([]batchItem, error) {
 	mr, err := newMultipartReader(body, contentType)
 	if err != nil {
 		return nil, err
@@ -107,7 +110,7 @@ func (s *Server) readDocument(p *multipart.Part, n int, total *int) ([]byte, err
 }
 
 // newBatchItem returns the item for the n-th document. It changes its own copy of the ticket.
-func newBatchItem(t ticket, p *multipart.Part, document []byte, n int) batchItem {
+func newBatchItem(t submission, p *multipart.Part, document []byte, n int) batchItem {
 	t.setFromHeader(p)
 	if key := p.Header.Get(api.HeaderKey); key != "" {
 		t.key = key
@@ -117,11 +120,12 @@ func newBatchItem(t ticket, p *multipart.Part, document []byte, n int) batchItem
 	if err := checkKey(t.key); err != nil {
 		return batchItem{err: err}
 	}
-	doc, err := receiveInline(document, t.format)
+	doc, err := receiveInline(document, &t)
 	if err != nil {
 		return batchItem{err: err}
 	}
-	return batchItem{command: t.command(doc), payload: document}
+	cmd, err := t.command(doc)
+	return batchItem{cmd, document, err}
 }
 
 // proposeBatch submits the documents and returns the result of each, and the position of the last job.

@@ -9,6 +9,8 @@ import (
 	"path"
 	"strings"
 
+	"printq/http/internal/intake"
+	"printq/internal/ticket"
 	"printq/node"
 	"printq/queue"
 )
@@ -31,14 +33,14 @@ func isFile(p *multipart.Part) bool {
 	return p.FormName() == "" || p.FormName() == "file" || p.FileName() != ""
 }
 
-// receiveForm receives the only document of a form. Parameters may come before or after it, except for the format,
-// which is needed to count the pages as they arrive.
-func (s *Server) receiveForm(ctx context.Context, body io.Reader, contentType string, t *ticket) (*received, error) {
+// receiveForm receives the only document of a form. Parameters may come before or after it, except for format and
+// raw, which are needed to count the pages as they arrive.
+func (s *Server) receiveForm(ctx context.Context, body io.Reader, contentType string, t *submission) (*intake.Document, error) {
 	mr, err := newMultipartReader(body, contentType)
 	if err != nil {
 		return nil, err
 	}
-	var doc *received
+	var doc *intake.Document
 	for {
 		p, err := mr.NextPart()
 		if err == io.EOF {
@@ -53,9 +55,9 @@ func (s *Server) receiveForm(ctx context.Context, body io.Reader, contentType st
 			return nil, invalid("the form has more than one file: submit them to jobs:batch, or one by one")
 		case file:
 			t.setFromHeader(p)
-			doc, err = s.receive(ctx, p, -1, t.format)
-		case doc != nil && p.FormName() == "format":
-			err = invalid("the field format must come before the file")
+			doc, err = s.receive(ctx, p, -1, t)
+		case doc != nil && (p.FormName() == "format" || ticket.Find(p.FormName()) == ticket.Find(ticket.Raw)):
+			err = invalid("the field %s must come before the file", p.FormName())
 		default:
 			err = t.setField(p)
 		}
@@ -70,17 +72,15 @@ func (s *Server) receiveForm(ctx context.Context, body io.Reader, contentType st
 }
 
 // setFromHeader takes the document's name and format from the header of its part, unless the request has set them.
-func (t *ticket) setFromHeader(p *multipart.Part) {
+func (t *submission) setFromHeader(p *multipart.Part) {
 	if name := path.Base(strings.ReplaceAll(p.FileName(), `\`, "/")); t.name == "" && name != "." && checkText("name", name) == nil {
 		t.name = name
 	}
-	if t.format == "" {
-		t.format = formatOf(p.Header.Get("Content-Type"))
-	}
+	t.declare(p.Header.Get("Content-Type"))
 }
 
 // setField sets the parameter that a part holds.
-func (t *ticket) setField(p *multipart.Part) error {
+func (t *submission) setField(p *multipart.Part) error {
 	value, err := readPart(p, queue.MaxText)
 	if err != nil {
 		return err

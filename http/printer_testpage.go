@@ -6,6 +6,7 @@ import (
 	nethttp "net/http"
 
 	"printq/http/api"
+	"printq/http/internal/intake"
 	"printq/printer/document"
 	"printq/queue"
 )
@@ -17,22 +18,21 @@ func (s *Server) testPrinter(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	t := &ticket{
+	t := &submission{
 		printer: r.PathValue("printer"), key: r.Header.Get(api.HeaderKey), name: "printq test page", user: cause.For,
-		copies: 1, priority: queue.DefaultPriority,
+		Request: intake.Request{Declared: document.Text}, priority: queue.DefaultPriority,
 	}
 	if err := checkKey(t.key); err != nil {
 		return err
 	}
-	doc, err := receiveInline(testPage(t.printer), document.Text)
+	if err := s.findPrinter(r.Context(), t); err != nil {
+		return err
+	}
+	doc, err := receiveInline(testPage(t.printer), t)
 	if err != nil {
 		return err
 	}
-	answer, err := s.propose(r.Context(), t.command(doc), doc.Inline)
-	if err != nil {
-		return err
-	}
-	return s.submitted(w, r, answer, 0)
+	return s.submitDocument(w, r, t, doc)
 }
 
 // testPage returns the same text on every member, because a request that is repeated

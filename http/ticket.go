@@ -1,13 +1,17 @@
 package http
 
 import (
-	"bytes"
+	"errors"
+	"maps"
 	nethttp "net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/intake"
+	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -16,36 +20,42 @@ import (
 // submitParameters are the parameters of a submit, given in the query or as fields of a form.
 var submitParameters = append([]string{"name", "user", "copies", "priority", "hold", "ttl", "wait", "format", "durability"}, api.JobOptions...)
 
-// A ticket holds what a submit says about its document.
-type ticket struct {
+// A submission holds what a submit says about its document.
+type submission struct {
 	printer, key, name, user string
-	// Media type; empty: to be detected.
-	format           string
-	copies, priority uint32
-	hold             bool
-	ttl              time.Duration
-	// Sorted by name.
-	options    []*queuepb.Option
+	intake.Request
+	priority   uint32
+	hold       bool
+	ttl        time.Duration
 	durability queue.Durability
+	// to is the printer, once it has been looked up.
+	to *intake.Printer
 	// How long the response may wait for the job to end.
 	wait time.Duration
 }
 
-func newTicket(r *nethttp.Request) (*ticket, error) {
-	t := &ticket{printer: r.PathValue("printer"), key: r.Header.Get(api.HeaderKey), copies: 1, priority: queue.DefaultPriority}
+func newSubmission(r *nethttp.Request) (*submission, error) {
+	t := &submission{printer: r.PathValue("printer"), key: r.Header.Get(api.HeaderKey), priority: queue.DefaultPriority}
+	t.Strict = true
 	if err := checkText("the printer's name", t.printer); err != nil {
 		return nil, err
 	}
 	if err := checkKey(t.key); err != nil {
 		return nil, err
 	}
-	q := parseQuery(r, submitParameters...)
-	for name, values := range q.values {
-		if q.err == nil {
-			q.err = t.set(name, values[0])
+	values, err := url.ParseQuery(r.URL.RawQuery)
+	if err != nil {
+		return nil, invalid("the query is not well formed: %v", err)
+	}
+	for _, name := range slices.Sorted(maps.Keys(values)) { // two names may set the same option
+		if n := len(values[name]); n > 1 {
+			return nil, invalid("%s is given %d times: give it once", name, n)
+		}
+		if err := t.set(name, values.Get(name)); err != nil {
+			return nil, err
 		}
 	}
-	return t, q.err
+	return t, nil
 }
 
 func checkKey(key string) error {
@@ -56,7 +66,7 @@ func checkKey(key string) error {
 }
 
 // set sets one parameter.
-func (t *ticket) set(name, value string) (err error) {
+func (t *submission) set(name, value string) (err error) {
 	var n uint64
 	switch name {
 	case "name":
@@ -64,12 +74,15 @@ func (t *ticket) set(name, value string) (err error) {
 	case "user":
 		t.user, err = value, checkText(name, value)
 	case "format":
-		if t.format = formatOf(value); t.format == "" && document.Canonical(value) != document.OctetStream {
+		if strings.EqualFold(value, ticket.Raw) {
+			return t.Set(ticket.Raw, "")
+		}
+		if t.Declared = value; formatOf(value) == "" && document.Canonical(value) != document.OctetStream {
 			err = invalid("format must be a media type such as application/pdf, got %q", value)
 		}
 	case "copies":
 		n, err = parseNumber(name, value, 1, queue.MaxCopies)
-		t.copies = uint32(n)
+		t.Copies = uint32(n)
 	case "priority":
 		n, err = parseNumber(name, value, 1, 100)
 		t.priority = uint32(n)
@@ -82,25 +95,20 @@ func (t *ticket) set(name, value string) (err error) {
 	case "wait":
 		t.wait, err = parseDuration(name, value, maxWait)
 	default:
-		if !slices.Contains(api.JobOptions, name) {
-			return unknownParameter(name, submitParameters)
+		if err = t.Set(name, value); errors.Is(err, ticket.ErrUnknown) {
+			err = unknownParameter(name, submitParameters)
+		} else if err != nil {
+			err = invalid("%v", err)
 		}
-		err = t.setOption(name, value)
 	}
 	return err
 }
 
-// setOption sets a job option. If a form has it more than once, the last one counts.
-func (t *ticket) setOption(name, value string) error {
-	if value == "" || len(value) > 255 {
-		return invalid("%s must have 1 to 255 bytes, got %d", name, len(value))
+// declare takes the document's media type from a header, unless a parameter has named it.
+func (t *submission) declare(contentType string) {
+	if t.Declared == "" || strings.EqualFold(t.Declared, document.OctetStream) {
+		t.Declared = contentType
 	}
-	i, found := slices.BinarySearchFunc(t.options, name, func(o *queuepb.Option, name string) int { return strings.Compare(o.Name, name) })
-	if !found {
-		t.options = slices.Insert(t.options, i, &queuepb.Option{Name: name})
-	}
-	t.options[i].Value = value
-	return checkOption(name, value)
 }
 
 // formatOf returns the document format for a media type, or "" if the media type does not name one.
@@ -119,12 +127,12 @@ func formatOf(mediaType string) string {
 }
 
 // command returns the command that submits doc.
-func (t *ticket) command(doc *received) *queuepb.Command {
-	return &queuepb.Command{Body: &queuepb.Command_Submit{Submit: &queuepb.Submit{
-		Printer: t.printer, Key: t.key, Name: t.name, User: t.user,
-		Upload: doc.Upload, Chunks: doc.Chunks, Bytes: uint64(doc.Bytes), Sha256: bytes.Clone(doc.SHA256[:]),
-		Format: doc.Format, Pages: doc.Pages, Units: document.Units(doc.Format, queue.OptionValue(t.options, "sides"), doc.Units),
-		Copies: t.copies, Priority: t.priority, Hold: t.hold, Ttl: int64(t.ttl),
-		Options: t.options, Durability: string(t.durability),
-	}}}
+func (t *submission) command(doc *intake.Document) (*queuepb.Command, error) {
+	job, err := t.to.Decide(&t.Request, doc)
+	if err != nil {
+		return nil, err
+	}
+	m := job.Submit()
+	m.Key, m.Name, m.User, m.Priority, m.Hold, m.Ttl, m.Durability = t.key, t.name, t.user, t.priority, t.hold, int64(t.ttl), string(t.durability)
+	return &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, nil
 }

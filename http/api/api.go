@@ -1,12 +1,15 @@
-// Package api defines the JSON types of printq's HTTP API, for servers and clients. It does not depend on other
-// packages of printq.
+// Package api defines the JSON types of printq's HTTP API, for servers and clients.
 //
 // Times are in RFC 3339 format and UTC. Durations are strings in Go's format, such as "30s" or "24h". Ids, indexes,
 // pages and seqs are JSON numbers. Clients must ignore fields that they do not know, because new ones may be added.
 // Fields are never removed.
 package api
 
-import "time"
+import (
+	"time"
+
+	"printq/internal/ticket"
+)
 
 // HTTP headers. Every response has the first three.
 const (
@@ -160,12 +163,9 @@ type Attempt struct {
 	Remote string `json:"remote,omitempty"`
 }
 
-// JobOptions are the names of the options that a submit can set. They are IPP job template attributes (RFC 8011 §5.2,
-// PWG 5100.2, PWG 5100.13). Devices ignore options that they do not support.
-var JobOptions = []string{
-	"finishings", "job-sheets", "media", "media-source", "media-type", "number-up", "orientation-requested", "output-bin", "page-ranges",
-	"print-color-mode", "print-content-optimize", "print-quality", "print-rendering-intent", "print-scaling", "printer-resolution", "sides",
-}
+// JobOptions are the names of the options that a submit can set. Most are IPP job template attributes (RFC 8011 §5.2,
+// PWG 5100.2, PWG 5100.13). An option that is not carried out is refused, or named in the job's Warnings.
+var JobOptions = ticket.Names()
 
 // Jobs is one page of a list of jobs, newest first.
 type Jobs struct {

@@ -7,6 +7,8 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/http/internal/intake"
+	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
@@ -18,7 +20,7 @@ import (
 //
 //  1. the administrator, with "printq printer set --offer" (queue.Settings.Offers);
 //  2. the printer's ipp:// devices, as far as they all report the same;
-//  3. trayOffers, if all devices are trays, or drawnOffers, if printq draws the pages for all devices;
+//  3. trayOffers, if all devices are trays, or what takes effect where printq renders the pages;
 //  4. jobTemplateAttributes and other defaults, which describe what happens anyway.
 type capabilities struct {
 	template []templateAttribute
@@ -26,21 +28,20 @@ type capabilities struct {
 	sizes    []mediaSize
 	// Printer attributes that replace those that this package would make. One without values is left out.
 	reported map[string]goipp.Attribute
-	// The device can leave out pages that printq cannot.
-	skipsPages bool
+	// margin is what the device leaves blank at each edge, in hundredths of a millimetre.
+	margin int
+	// dpi is the device's only resolution; 0: not known.
+	dpi int
+
+	printer *intake.Printer
+	offers  map[string]string
 }
 
 // trayOffers is what print dialogs expect of an office printer. A tray records the options of a job without applying them: see
 // docs/decisions/023-offers.md.
 var trayOffers = map[string]string{
-	"sides": "one-sided,two-sided-long-edge,two-sided-short-edge", "number-up": "1,2,4", "job-sheets": "none,standard",
-	"print-color-mode": "auto,color,monochrome",
-}
-
-// drawnOffers take effect where pages are drawn, whatever the device can do.
-var drawnOffers = map[string]string{
-	"number-up": "1,2,4,6,9,16", "orientation-requested": "3,4,5,6", "print-color-mode": "auto,monochrome",
-	"print-scaling": "auto,auto-fit,fill,fit,none",
+	ticket.Sides: "one-sided,two-sided-long-edge,two-sided-short-edge", ticket.NumberUp: "1,2,4", ticket.JobSheets: "none,standard",
+	ticket.ColorMode: "auto,color,monochrome",
 }
 
 // defaultFormats are accepted if the devices do not report their formats. Only the administrator knows which of them the device
@@ -69,23 +70,18 @@ var reportedMedia = []string{
 func capabilitiesOf(p *node.PrinterStatus) *capabilities {
 	c := &capabilities{
 		template: slices.Clone(jobTemplateAttributes), formats: defaultFormats, sizes: defaultSizes, reported: map[string]goipp.Attribute{},
+		margin: margin, printer: intake.For(p), offers: p.Settings.Offers,
 	}
 	notTray := func(uri string) bool { return !strings.HasPrefix(uri, "tray:") }
 	if report := commonReport(p.Devices); report != nil {
 		c.setReported(report)
 	} else if len(p.Settings.Devices) > 0 && !slices.ContainsFunc(p.Settings.Devices, notTray) {
 		c.setOffers(trayOffers)
-	} else if len(p.Devices) > 0 && !slices.ContainsFunc(p.Devices, readsItself) {
-		c.setOffers(drawnOffers)
 	}
+	c.setRendered()
 	c.setOffers(p.Settings.Offers)
+	c.setDefaults()
 	return c
-}
-
-// readsItself reports whether a device may get documents as they are, which other devices get as drawn pages. Of the devices
-// that report no capabilities, none reads raster itself.
-func readsItself(d *queue.Device) bool {
-	return len(d.Capabilities) > 0 || !slices.Contains(d.Formats, document.PWG)
 }
 
 // capabilitiesAt returns the capabilities of the printer that a job is at. If the printer is gone, they are the defaults.
@@ -103,28 +99,35 @@ func (h *Handler) capabilitiesAt(printer string) (*capabilities, error) {
 // setOffers sets attributes to comma-separated values, of which the first is the default.
 func (c *capabilities) setOffers(offers map[string]string) {
 	for name, values := range offers {
-		if a, ok := optionAttribute(name, values); ok {
-			c.set(name, a.Values[:1], a.Values)
-		}
+		c.offer(name, ticket.Offered(name, values)...)
+	}
+}
+
+// offer sets an option's values, of which the first is the default.
+func (c *capabilities) offer(name string, values ...string) {
+	if a := ticket.Attribute(name, strings.Join(values, ",")); len(a.Values) > 0 {
+		c.set(name, a.Values[:1], a.Values)
 	}
 }
 
 // set replaces the values that jobs may choose from.
 func (c *capabilities) set(name string, defaults, supported goipp.Values) {
 	switch name {
-	case "media":
+	case ticket.Media:
 		if sizes := parseSizes(supported); sizes != nil {
 			c.sizes = sizes
 			for _, name := range append(reportedMedia, "media-size-supported") {
 				delete(c.reported, name)
 			}
 		}
-	case "media-source", "media-type": // members of media-col
+	case ticket.MediaSource, ticket.MediaType: // members of media-col
 		c.reported[name+"-supported"] = goipp.Attribute{Name: name + "-supported", Values: supported}
 	default:
-		if a := c.find(name); a != nil {
-			a.defaults.Values, a.supported.Values = defaults, supported
+		if c.find(name) == nil {
+			c.template = append(c.template, templateAttribute{name: name})
 		}
+		a := c.find(name)
+		a.defaults, a.supported = goipp.Attribute{Name: name + "-default", Values: defaults}, goipp.Attribute{Name: name + "-supported", Values: supported}
 	}
 }
 
@@ -195,9 +198,9 @@ func contains(values goipp.Values, v goipp.Value) bool {
 func (c *capabilities) setReported(report goipp.Attributes) {
 	c.setReportedFormats(report)
 	c.keepReported(report, reportedAttributes)
-	for name := range optionSyntax {
+	for _, name := range offerable() {
 		supported := find(report, name+"-supported")
-		if supported == nil || name == "media" || name == "page-ranges" {
+		if supported == nil || name == ticket.Media || ticket.Find(name).Edition > 0 {
 			continue
 		}
 		defaults := supported.Values[:1]
@@ -205,9 +208,6 @@ func (c *capabilities) setReported(report goipp.Attributes) {
 			defaults = a.Values
 		}
 		c.set(name, defaults, supported.Values)
-	}
-	if a := find(report, "page-ranges-supported"); a != nil {
-		c.skipsPages = a.Values[0].V == goipp.Boolean(true)
 	}
 	if a := find(report, "media-supported"); a != nil {
 		if sizes := parseSizes(a.Values); sizes != nil {

@@ -11,7 +11,6 @@ import (
 func Choices(p *node.PrinterStatus) map[string][]string {
 	c := capabilitiesOf(p)
 	template := c.templateGroup()
-	c.setDefaultMedia(template, p.Description.GetMedia())
 	choices := map[string][]string{}
 	for _, v := range c.find("sides").supported.Values {
 		choices["sides"] = append(choices["sides"], v.V.String())

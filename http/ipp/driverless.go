@@ -1,6 +1,7 @@
 package ipp
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -67,12 +68,16 @@ func (c *capabilities) rasterCapabilities() []goipp.Attribute {
 	if c.color() {
 		urf = append(urf, "SRGB24")
 	}
-	urf = append(urf, "RS300-600", "IS1", "MT1", "OB10", "PQ4")
+	supported, apple := resolutions, "RS300-600"
+	if c.dpi != 0 { // any other would be resampled, which blurs barcodes
+		supported, apple = []int{c.dpi}, fmt.Sprint("RS", c.dpi)
+	}
+	urf = append(urf, apple, "IS1", "MT1", "OB10", "PQ4")
 	if c.duplex() {
 		urf = append(urf, "DM1") // two-sided, with the back side not rotated
 	}
 	return []goipp.Attribute{
-		dpi("pwg-raster-document-resolution-supported", resolutions...),
+		dpi("pwg-raster-document-resolution-supported", supported...),
 		keywords("pwg-raster-document-type-supported", "black_1", "sgray_8", "srgb_8", "srgb_16", "cmyk_8"),
 		keywords("pwg-raster-document-sheet-back", "normal"),
 		keywords("urf-supported", urf...),

@@ -8,6 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
@@ -45,8 +46,8 @@ func jobTemplate(j *node.JobStatus) []goipp.Attribute {
 		integers("copies", int(max(j.Copies, 1))), integers("job-priority", int(j.Priority)), keywords("job-hold-until", hold),
 	}
 	attrs = append(attrs, optionAttributes(j.Options)...)
-	if ranges := parsePageRanges(j.PageRanges); ranges != nil && find(attrs, "page-ranges") == nil {
-		attrs = append(attrs, ranges.attribute())
+	if ranges := ticket.Attribute(ticket.PageRanges, j.PageRanges); len(ranges.Values) > 0 && find(attrs, ranges.Name) == nil {
+		attrs = append(attrs, ranges)
 	}
 	return attrs
 }
@@ -61,7 +62,7 @@ func (h *Handler) jobDescription(b base, j *node.JobStatus) []goipp.Attribute {
 		integers("job-id", int(j.Id)), uris("job-uri", b.job(j.Id)), uris("job-printer-uri", b.printer(j.Printer)),
 		uris("job-uuid", uuid(h.clusterID(), "job", id)), uris("job-more-info", b.uri("http", "v1", "jobs", id)),
 		names("job-name", j.Name), names("job-originating-user-name", cmp.Or(j.Owner, j.User)),
-		enums("job-state", int(j.State)), keywords("job-state-reasons", jobStateReasons(j.Job)...), texts("job-state-message", printable(j.Waits)),
+		enums("job-state", int(j.State)), keywords("job-state-reasons", jobStateReasons(j.Job)...), texts("job-state-message", stateMessage(j)),
 		documentFormat(j), integers("number-of-documents", documents),
 	}
 	attrs = append(attrs, jobTimes(j)...)
@@ -74,6 +75,15 @@ func (h *Handler) jobDescription(b base, j *node.JobStatus) []goipp.Attribute {
 	sheets := sheetsOf(j.Job, each)
 	return append(attrs, integers("job-impressions", each), integers("job-impressions-completed", completed),
 		integers("job-media-sheets", sheets), integers("job-media-sheets-completed", completed/each*sheets+sheetsOf(j.Job, completed%each)))
+}
+
+// stateMessage returns what a job waits for, and its warnings.
+func stateMessage(j *node.JobStatus) string {
+	sentences := []string{j.Waits}
+	for _, w := range j.Warnings {
+		sentences = append(sentences, w.Message)
+	}
+	return truncate(printable(strings.TrimPrefix(strings.Join(sentences, "; "), "; ")), queue.MaxText)
 }
 
 // jobStateReasons returns job-state-reasons.

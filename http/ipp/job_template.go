@@ -5,6 +5,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/ticket"
 	"printq/queue"
 )
 
@@ -22,34 +23,35 @@ var overrideScopes = []string{"pages", "document-copies", "document-number", "do
 
 // jobTemplateAttributes are the Job Template attributes that every printer supports. What would need the device's help has one
 // value, which is what happens anyway. capabilitiesOf adds what the devices can do.
-var jobTemplateAttributes = []templateAttribute{
+var jobTemplateAttributes = withOptions([]templateAttribute{
 	{"copies", integers("copies-default", 1), rangeOfInteger("copies-supported", 1, queue.MaxCopies)},
 	{"job-priority", integers("job-priority-default", queue.DefaultPriority), integers("job-priority-supported", 100)},
 	{"job-hold-until", keywords("job-hold-until-default", "no-hold"), keywords("job-hold-until-supported", "no-hold", "indefinite")},
-	{"job-sheets", keywords("job-sheets-default", "none"), keywords("job-sheets-supported", "none")},
 	// Each document of a job is printed with all its copies. For a job of one document both values mean the same.
 	{
 		"multiple-document-handling", keywords("multiple-document-handling-default", "separate-documents-uncollated-copies"),
 		keywords("multiple-document-handling-supported", "separate-documents-uncollated-copies", "separate-documents-collated-copies"),
 	},
-	{name: "media"}, // described by mediaTemplate
+	{name: ticket.Media}, // described by mediaTemplate
 	{name: "media-col"},
-	{"finishings", enums("finishings-default", 3), enums("finishings-supported", 3)},
-	{"number-up", integers("number-up-default", 1), integers("number-up-supported", 1)},
-	{"orientation-requested", enums("orientation-requested-default", 3), enums("orientation-requested-supported", 3)},
-	{"output-bin", keywords("output-bin-default", "face-down"), keywords("output-bin-supported", "face-down")},
-	{"print-color-mode", keywords("print-color-mode-default", "auto"), keywords("print-color-mode-supported", "auto")},
-	{"print-content-optimize", keywords("print-content-optimize-default", "auto"), keywords("print-content-optimize-supported", "auto")},
-	{"print-quality", enums("print-quality-default", 4), enums("print-quality-supported", 4)},
-	{"print-rendering-intent", keywords("print-rendering-intent-default", "auto"), keywords("print-rendering-intent-supported", "auto")},
-	{"print-scaling", keywords("print-scaling-default", "auto"), keywords("print-scaling-supported", "auto")},
-	{"printer-resolution", dpi("printer-resolution-default", 300), dpi("printer-resolution-supported", resolutions...)},
-	{"sides", keywords("sides-default", "one-sided"), keywords("sides-supported", "one-sided")},
-	{name: "page-ranges", supported: boolean("page-ranges-supported", true)},
+	{ticket.Orientation, enums(ticket.Orientation+"-default", 3), enums(ticket.Orientation+"-supported", 3)},
+	{ticket.Resolution, dpi(ticket.Resolution+"-default", 300), dpi(ticket.Resolution+"-supported", resolutions...)},
+	{name: ticket.PageRanges, supported: boolean(ticket.PageRanges+"-supported", true)},
 	{name: "overrides", supported: keywords("overrides-supported", overrideScopes...)},
+})
+
+// withOptions adds the other options of IPP Everywhere, each with its default alone.
+func withOptions(template []templateAttribute) []templateAttribute {
+	c := capabilities{template: template}
+	for _, o := range ticket.Table {
+		if c.find(o.Name) == nil && o.Edition == 0 && o.Name != ticket.MediaSource && o.Name != ticket.MediaType {
+			c.offer(o.Name, o.Neutral[0])
+		}
+	}
+	return c.template
 }
 
-// unsupportedIn returns the job attributes that the printer does not support, as the response lists them (RFC 8011 §4.1.7): an
+// unsupportedIn returns the job attributes, other than options, that the printer does not support, as the response lists them (RFC 8011 §4.1.7): an
 // unknown attribute without its value, a known one with the unsupported values.
 func (c *capabilities) unsupportedIn(job goipp.Attributes) (unsupported goipp.Attributes) {
 	for _, a := range job {
@@ -77,15 +79,6 @@ func (c *capabilities) supports(a *templateAttribute, v goipp.Value) bool {
 	case "job-priority": // job-priority-supported is the number of levels
 		n, ok := v.(goipp.Integer)
 		return ok && 1 <= n && n <= 100
-	case "media":
-		return slices.Contains(c.mediaNames(), v.String())
-	case "media-col":
-		col, ok := v.(goipp.Collection)
-		_, known, given := c.findSize(goipp.Attributes(col))
-		return ok && (known || !given)
-	case "page-ranges":
-		r, ok := v.(goipp.Range)
-		return ok && 1 <= r.Lower && r.Lower <= r.Upper
 	case "overrides":
 		return c.supportsOverride(v)
 	}

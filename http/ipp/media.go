@@ -1,12 +1,14 @@
 package ipp
 
 import (
+	"cmp"
+	"errors"
 	"slices"
 	"strings"
 
-	"github.com/OpenPrinting/goipp"
+	"printq/internal/ticket"
 
-	"printq/printer/device"
+	"github.com/OpenPrinting/goipp"
 )
 
 // A mediaSize has a self-describing name (PWG 5101.1), and its dimensions in hundredths of a millimetre.
@@ -33,10 +35,13 @@ var defaultSizes = []mediaSize{
 // margin is what laser printers leave blank at each edge, in hundredths of a millimetre.
 const margin = 423
 
-// parseSize parses a self-describing name such as iso_a4_210x297mm (PWG 5101.1 §5.1). Names for the limits of custom sizes are
-// not sizes.
+// parseSize parses a self-describing name such as iso_a4_210x297mm (PWG 5101.1 §5.1), or a size alone. Names for the limits
+// of custom sizes are not sizes.
 func parseSize(name string) (s mediaSize, ok bool) {
-	x, y, ok := device.MediaSize(name)
+	x, y, ok := ticket.MediaSize(name)
+	if ok && !strings.Contains(name, "_") {
+		name = ticket.MediaName(x, y)
+	}
 	return mediaSize{name, x, y}, ok && strings.Count(name, "_") == 2 && !strings.HasPrefix(name, "custom_m") && len(name) <= 255
 }
 
@@ -56,7 +61,7 @@ func (s mediaSize) dimensions() goipp.Collection {
 }
 
 // collection returns the size as a media-col collection.
-func (s mediaSize) collection() goipp.Collection {
+func (s mediaSize) collection(margin int) goipp.Collection {
 	return goipp.Collection{
 		keywords("media-size-name", s.name), collections("media-size", s.dimensions()),
 		integers("media-bottom-margin", margin), integers("media-left-margin", margin),
@@ -74,7 +79,7 @@ func (c *capabilities) mediaNames() (names []string) {
 
 func (c *capabilities) mediaCollections() (cols []goipp.Collection) {
 	for _, s := range c.sizes {
-		cols = append(cols, s.collection())
+		cols = append(cols, s.collection(c.margin))
 	}
 	return cols
 }
@@ -90,65 +95,59 @@ func (c *capabilities) mediaTemplate() []goipp.Attribute {
 		keywords("media-default", names[0]),
 		keywords("media-ready", names...),
 		keywords("media-supported", names...),
-		collections("media-col-default", c.sizes[0].collection()),
+		collections("media-col-default", c.sizes[0].collection(c.margin)),
 		collections("media-col-ready", c.mediaCollections()...),
 		keywords("media-col-supported", "media-bottom-margin", "media-left-margin", "media-right-margin", "media-size",
 			"media-size-name", "media-source", "media-top-margin", "media-type"),
-		integers("media-bottom-margin-supported", margin), integers("media-left-margin-supported", margin),
-		integers("media-right-margin-supported", margin), integers("media-top-margin-supported", margin),
+		integers("media-bottom-margin-supported", c.margin), integers("media-left-margin-supported", c.margin),
+		integers("media-right-margin-supported", c.margin), integers("media-top-margin-supported", c.margin),
 		collections("media-size-supported", sizes...),
 		keywords("media-source-supported", "auto"), keywords("media-type-supported", "stationery"),
 	}
 }
 
-// findSize returns the size that the members of a media-col ask for. given is false if they name none.
-func (c *capabilities) findSize(col goipp.Attributes) (s mediaSize, known, given bool) {
-	var i int
+// addMediaOptions adds the size, source and type that the members of a media-col ask for.
+func (c *capabilities) addMediaOptions(options ticket.Options, col goipp.Attributes) (err error) {
 	if a := find(col, "media-size-name"); a != nil {
-		i = slices.IndexFunc(c.sizes, func(s mediaSize) bool { return s.name == a.Values[0].V.String() })
+		err = options.Set(ticket.Media, ticket.Typed(a.Values))
 	} else if a := find(col, "media-size"); a != nil {
 		dimensions, _ := a.Values[0].V.(goipp.Collection)
-		x, givenX, errX := valueOf[goipp.Integer](goipp.Attributes(dimensions), "x-dimension", goipp.TagInteger)
-		y, givenY, errY := valueOf[goipp.Integer](goipp.Attributes(dimensions), "y-dimension", goipp.TagInteger)
-		if !givenX || !givenY || errX != nil || errY != nil {
-			return mediaSize{}, false, true
+		x, _, _ := valueOf[goipp.Integer](goipp.Attributes(dimensions), "x-dimension", goipp.TagInteger)
+		y, _, _ := valueOf[goipp.Integer](goipp.Attributes(dimensions), "y-dimension", goipp.TagInteger)
+		if x < 1 || y < 1 {
+			return errors.New("media-size needs an x-dimension and a y-dimension")
 		}
-		// Inches are rounded in different ways, so sizes within half a millimetre are the same.
-		near := func(a, b int) bool { return a-b < 50 && b-a < 50 }
-		i = slices.IndexFunc(c.sizes, func(s mediaSize) bool { return near(s.x, int(x)) && near(s.y, int(y)) })
-	} else {
-		return mediaSize{}, false, false
+		options[ticket.Media] = c.listedName(ticket.MediaName(int(x), int(y)))
 	}
-	if i < 0 {
-		return mediaSize{}, false, true
-	}
-	return c.sizes[i], true, true
-}
-
-// addMediaOptions adds the size, source and type that the members of a media-col ask for, as far as they are supported.
-func (c *capabilities) addMediaOptions(options map[string]string, col goipp.Attributes) {
-	if s, known, _ := c.findSize(col); known {
-		options["media"] = s.name
-	}
-	for _, name := range []string{"media-source", "media-type"} {
-		if a := find(col, name); a != nil && contains(c.reported[name+"-supported"].Values, a.Values[0].V) {
-			options[name] = formatOption(a.Values[0].V)
+	for _, name := range []string{ticket.MediaSource, ticket.MediaType} {
+		a := find(col, name)
+		if a == nil {
+			continue
+		}
+		err = cmp.Or(err, options.Set(name, ticket.Typed(a.Values)))
+		if !options.Asks(name) && !contains(c.reported[name+"-supported"].Values, a.Values[0].V) {
+			delete(options, name) // it is from this package's own collections
 		}
 	}
+	return err
 }
 
-// setDefaultMedia makes a supported size the default in the attributes that describe the Job Template.
-func (c *capabilities) setDefaultMedia(template []goipp.Attribute, name string) {
-	i := slices.Index(c.mediaNames(), name)
-	if i < 0 {
+// listedName returns the name under which the printer lists a size, or else the given one.
+func (c *capabilities) listedName(size string) string {
+	names := c.mediaNames()
+	if i := slices.IndexFunc(names, func(name string) bool { return ticket.SameSize(name, size) }); i >= 0 && !slices.Contains(names, size) {
+		return names[i]
+	}
+	return size
+}
+
+// setDefaultMedia makes a size the first one, and the default.
+func (c *capabilities) setDefaultMedia(name string) {
+	s, ok := parseSize(c.listedName(name))
+	if !ok {
 		return
 	}
-	for k, a := range template {
-		switch a.Name {
-		case "media-default":
-			template[k] = keywords(a.Name, name)
-		case "media-col-default":
-			template[k] = collections(a.Name, c.sizes[i].collection())
-		}
-	}
+	c.sizes = append([]mediaSize{s}, slices.DeleteFunc(slices.Clone(c.sizes), func(other mediaSize) bool { return other.name == s.name })...)
+	delete(c.reported, "media-default")
+	delete(c.reported, "media-col-default")
 }

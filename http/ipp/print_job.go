@@ -1,44 +1,45 @@
 package ipp
 
 import (
-	"bytes"
 	"context"
 	"errors"
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/ticket"
 	"printq/node"
-	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response, error) {
-	job, c, err := h.newTicket(ctx, q, t)
+	job, c, err := h.newSubmission(ctx, q, t)
 	if err != nil {
 		return nil, err
 	}
-	doc, err := h.receive(ctx, q, c, h.uploadFor(0), job.ranges)
+	doc, err := h.receive(ctx, q, c, h.uploadFor(0), &job.Request)
 	if err != nil {
 		return nil, err
 	}
-	if job.fidelity && doc.uncut != nil {
-		return nil, unsupported(doc.uncut...)
-	}
-	a, err := h.propose(ctx, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: &queuepb.Submit{
-		Printer: job.printer, Name: job.name, User: job.user, Copies: job.copies, Priority: job.priority, Hold: job.hold,
-		Upload: doc.Upload, Chunks: doc.Chunks, Bytes: uint64(doc.Bytes), Sha256: bytes.Clone(doc.SHA256[:]),
-		Format: doc.Format, Pages: doc.Pages, Units: document.Units(doc.Format, queue.OptionValue(job.options, "sides"), doc.Units),
-		Options: doc.withPageRanges(job.options),
-	}}}, doc.Inline)
+	decided, err := c.printer.Decide(&job.Request, doc)
 	if err != nil {
 		return nil, err
 	}
-	return h.newJobResponse(ctx, q, a.Job, append(job.unsupported, doc.uncut...)), nil
+	unmet := optionAttributes(decided.Unmet.List())
+	if job.fidelity && unmet != nil {
+		return nil, unsupported(unmet...)
+	}
+	m := decided.Submit()
+	m.Name, m.User, m.Priority, m.Hold = job.name, job.user, job.priority, job.hold
+	a, err := h.propose(ctx, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, doc.Inline)
+	if err != nil {
+		return nil, err
+	}
+	return h.newJobResponse(ctx, q, a.Job, append(job.unsupported, unmet...)), nil
 }
 
 func (h *Handler) validateJob(ctx context.Context, q *request, t target) (*response, error) {
-	job, c, err := h.newTicket(ctx, q, t)
+	job, c, err := h.newSubmission(ctx, q, t)
 	if err != nil {
 		return nil, err
 	}
@@ -54,18 +55,25 @@ func (h *Handler) validateJob(ctx context.Context, q *request, t target) (*respo
 // createJob makes a job whose document follows in Send-Document. If its outcome is unknown it is safe to repeat, because a
 // job without a document prints nothing and is aborted after a while.
 func (h *Handler) createJob(ctx context.Context, q *request, t target) (*response, error) {
-	job, _, err := h.newTicket(ctx, q, t)
+	job, c, err := h.newSubmission(ctx, q, t)
 	if err != nil {
 		return nil, err
 	}
-	if job.fidelity && job.ranges != nil {
+	ranges := job.Options[ticket.PageRanges]
+	delete(job.Options, ticket.PageRanges)
+	if job.fidelity && ranges != "" {
 		// Only the document will show whether pages can be cut out of it, and then it is too late to refuse the job.
-		return nil, unsupported(job.ranges.attribute())
+		return nil, unsupported(ticket.Attribute(ticket.PageRanges, ranges))
 	}
-	a, err := h.propose(ctx, &queuepb.Command{Body: &queuepb.Command_CreateJob{CreateJob: &queuepb.CreateJob{
-		Printer: job.printer, Name: job.name, User: job.user, Copies: job.copies, Priority: job.priority, Hold: job.hold,
-		PageRanges: job.ranges.String(), Options: job.options,
-	}}}, nil)
+	m := &queuepb.CreateJob{
+		Printer: job.printer, Name: job.name, User: job.user, Copies: job.Copies, Priority: job.priority, Hold: job.hold,
+		PageRanges: ticket.Typed(ticket.Attribute(ticket.PageRanges, ranges).Values), // older members need 5-5 for 5
+		Options:    job.Options.List(),
+	}
+	if c.printer.Edition > 0 {
+		m.Warnings = ticket.Record(job.Warnings)
+	}
+	a, err := h.propose(ctx, &queuepb.Command{Body: &queuepb.Command_CreateJob{CreateJob: m}}, nil)
 	if errors.Is(err, node.ErrUnknown) {
 		return nil, fail(goipp.StatusErrorTemporary, "the job was not created in time, and nothing was printed: send it again")
 	}
@@ -75,9 +83,9 @@ func (h *Handler) createJob(ctx context.Context, q *request, t target) (*respons
 	return h.newJobResponse(ctx, q, a.Job, job.unsupported), nil
 }
 
-// newTicket finds the printer and reads the job's attributes, before the document is read: a client that misspells a printer
+// newSubmission finds the printer and reads the job's attributes, before the document is read: a client that misspells a printer
 // need not send a gigabyte first. A printer that is known here needs no barrier, because the command fails if it is gone.
-func (h *Handler) newTicket(ctx context.Context, q *request, t target) (*ticket, *capabilities, error) {
+func (h *Handler) newSubmission(ctx context.Context, q *request, t target) (*submission, *capabilities, error) {
 	p, err := h.node.Printer(t.printer)
 	if err != nil {
 		p, err = h.targetPrinter(ctx, t)
@@ -86,7 +94,7 @@ func (h *Handler) newTicket(ctx context.Context, q *request, t target) (*ticket,
 		return nil, nil, err
 	}
 	c := capabilitiesOf(p)
-	job, err := q.ticket(p.Name, c)
+	job, err := q.submission(p.Name, c)
 	return job, c, err
 }
 

@@ -76,7 +76,6 @@ func (q *request) forClient(printer string, attrs []goipp.Attribute) []goipp.Att
 func (h *Handler) printerAttributes(b base, p *node.PrinterStatus) []attributeGroup {
 	c := capabilitiesOf(p)
 	template := c.templateGroup()
-	c.setDefaultMedia(template, p.Description.GetMedia())
 	description := slices.Concat(
 		printerStatus(p), h.printerIdentity(b, p, c), c.replaceReported(h.printerCapabilities(c)), subscriptionCapabilities(),
 		printerAlerts(p), c.replaceReported(c.rasterCapabilities()),

@@ -7,26 +7,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/http/internal/intake"
+	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
-	"printq/queue/queuepb"
 )
-
-// A received document is stored on this member, or in memory if it is small.
-type received struct {
-	*node.Document
-	document.Info
-	// uncut is the page-ranges attribute if nobody can select pages of the format. left are the ranges if that is done
-	// when the document is printed, by printq or by the device.
-	uncut goipp.Attributes
-	left  pageRanges
-}
 
 // A store keeps a document that streams to it, or only describes it.
 type store func(ctx context.Context, r io.Reader, max int64) (*node.Document, error)
@@ -57,12 +46,14 @@ func compare(_ context.Context, r io.Reader, max int64) (*node.Document, error) 
 	return &node.Document{Bytes: n, SHA256: [32]byte(sum.Sum(nil))}, nil
 }
 
-// receive takes the document that follows a request: decompressed, and only the pages in ranges if they can be selected
-// here. The size limit applies to the decompressed document, which is never held in memory as a whole.
-func (h *Handler) receive(ctx context.Context, q *request, c *capabilities, store store, ranges pageRanges) (*received, error) {
-	format, err := q.format(c)
-	if err != nil {
+// receive takes the document that follows a request, and adds what the request says about it to r. The size limit applies to
+// the decompressed document, which is never held in memory as a whole.
+func (h *Handler) receive(ctx context.Context, q *request, c *capabilities, store store, r *intake.Request) (d *intake.Document, err error) {
+	if r.Declared, err = q.format(c); err != nil {
 		return nil, err
+	}
+	if a := find(q.operation, "document-charset"); a != nil {
+		r.Try(a.Name, ticket.Typed(a.Values))
 	}
 	compression, err := q.compression()
 	if err != nil {
@@ -72,20 +63,10 @@ func (h *Handler) receive(ctx context.Context, q *request, c *capabilities, stor
 	if err != nil {
 		return nil, err
 	}
-	if format == "" {
-		format, body = document.Detect(body)
+	if c.printer.Edition == 0 {
+		body = cutPages(body, r)
 	}
-	d := &received{}
-	if ranges != nil {
-		if selected, ok := document.Pick(format, body, ranges.has); ok {
-			body = selected
-		} else if c.skipsPages || format == document.PDF {
-			d.left = ranges
-		} else {
-			d.uncut.Add(ranges.attribute())
-		}
-	}
-	d.Document, d.Info, err = document.Receive(body, format, func(r io.Reader) (*node.Document, error) {
+	d, err = c.printer.Receive(r, body, func(r io.Reader) (*node.Document, error) {
 		return store(ctx, r, h.options.MaxDocument)
 	})
 	if err != nil {
@@ -109,11 +90,19 @@ func receiveError(err error) error {
 	return err
 }
 
-// withPageRanges returns the options with the page-ranges that are left, if there are any.
-func (d *received) withPageRanges(options []*queuepb.Option) []*queuepb.Option {
-	if d.left == nil {
-		return options
+// cutPages applies page-ranges to an arriving document if its format allows that. Drivers select the pages of an edition 0
+// job only from a PDF.
+func cutPages(body io.Reader, r *intake.Request) io.Reader {
+	ranges := ticket.ParseRanges(r.Options[ticket.PageRanges])
+	if ranges == nil {
+		return body
 	}
-	i, _ := slices.BinarySearchFunc(options, "page-ranges", func(o *queuepb.Option, name string) int { return strings.Compare(o.Name, name) })
-	return slices.Insert(slices.Clone(options), i, &queuepb.Option{Name: "page-ranges", Value: d.left.String()})
+	if format := document.Canonical(r.Declared); format == "" || format == document.OctetStream {
+		r.Declared, body = document.Detect(body)
+	}
+	if selected, ok := document.Pick(r.Declared, body, ranges.Has); ok {
+		delete(r.Options, ticket.PageRanges)
+		return selected
+	}
+	return body
 }

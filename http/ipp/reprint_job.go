@@ -47,7 +47,7 @@ func (h *Handler) resubmitJob(ctx context.Context, q *request, t target) (*respo
 }
 
 // copyFrom adds the attributes of an old job that the request does not give itself. media and media-col stand for the same, so
-// either replaces both. Page ranges are not copied: the other pages were cut out when the document was received.
+// either replaces both.
 func (q *request) copyFrom(j *queue.Job) {
 	media := find(q.job, "media") != nil || find(q.job, "media-col") != nil
 	for _, a := range append(optionAttributes(j.Options), integers("copies", int(max(j.Copies, 1))), integers("job-priority", int(j.Priority))) {

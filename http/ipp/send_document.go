@@ -2,14 +2,16 @@ package ipp
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"io"
 
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
+	"printq/http/internal/intake"
+	"printq/internal/ticket"
 	"printq/node"
-	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -44,22 +46,35 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 	if j.Bytes != 0 && !j.More {
 		return h.resendDocument(ctx, q, j, c)
 	}
-	doc, err := h.receive(ctx, q, c, h.uploadFor(j.Id), parsePageRanges(j.PageRanges))
+	asked := c.requestOf(j.Job)
+	doc, err := h.receive(ctx, q, c, h.uploadFor(j.Id), asked)
 	if err != nil {
 		return nil, err
 	}
-	if err := h.attach(ctx, &queuepb.AttachDocument{
-		Job: j.Id, Upload: doc.Upload, Chunks: doc.Chunks, Bytes: uint64(doc.Bytes), Sha256: bytes.Clone(doc.SHA256[:]),
-		Format: doc.Format, Pages: doc.Pages, Units: document.Units(doc.Format, queue.OptionValue(j.Options, "sides"), doc.Units),
-		Options: doc.withPageRanges(nil), UnseenFor: int64(max(h.options.DuplicateWindow, 0)), Last: bool(last), Number: q.documentNumber(j.Id),
-	}, doc.Inline); err != nil {
+	decided, err := c.printer.Decide(asked, doc)
+	if err != nil {
+		return nil, err
+	}
+	m := decided.Attach(j.Job)
+	m.UnseenFor, m.Last, m.Number = int64(max(h.options.DuplicateWindow, 0)), bool(last), q.documentNumber(j.Id)
+	if err := h.attach(ctx, m, doc.Inline); err != nil {
 		return nil, err
 	}
 	if last {
 		h.reportWhenSeen(q, j.Id)
 	}
 	h.countDocuments(q, j.Id, bool(last))
-	return h.jobResponse(q, j.Id, doc.uncut), nil
+	return h.jobResponse(q, j.Id, optionAttributes(decided.Unmet.List())), nil
+}
+
+// requestOf returns what a created job asks for each of its documents.
+func (c *capabilities) requestOf(j *queue.Job) *intake.Request {
+	asked := cmp.Or(j.Asked, &queuepb.CreateJob{Copies: j.Copies, Options: j.Options, Warnings: j.Warnings})
+	r := &intake.Request{Copies: asked.Copies, Options: ticket.Of(asked.Options), Usual: c.usual(), Warnings: queue.WarningsOf(asked.Warnings)}
+	if j.PageRanges != "" {
+		r.Try(ticket.PageRanges, j.PageRanges)
+	}
+	return r
 }
 
 // canTakeDocument checks, before the document is read, that the job waits for one or has one that this may repeat.
@@ -75,7 +90,7 @@ func canTakeDocument(j *node.JobStatus) error {
 
 // resendDocument answers a Send-Document for a closed job: it succeeds if the job has that document already.
 func (h *Handler) resendDocument(ctx context.Context, q *request, j *node.JobStatus, c *capabilities) (*response, error) {
-	doc, err := h.receive(ctx, q, c, compare, parsePageRanges(j.PageRanges))
+	doc, err := h.receive(ctx, q, c, compare, c.requestOf(j.Job))
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +101,7 @@ func (h *Handler) resendDocument(ctx context.Context, q *request, j *node.JobSta
 	for _, d := range all {
 		if d != nil && uint64(doc.Bytes) == d.Bytes && bytes.Equal(doc.SHA256[:], d.Sha256) {
 			h.reportWhenSeen(q, j.Id)
-			return h.jobResponse(q, j.Id, doc.uncut), nil
+			return h.jobResponse(q, j.Id, nil), nil
 		}
 	}
 	return nil, fail(goipp.StatusErrorNotPossible, "job %d is closed and takes no further document: print it as a new job", j.Id)

@@ -1,22 +1,31 @@
 package ipp
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
-	"strings"
 
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/command"
+	"printq/http/internal/intake"
+	"printq/internal/ticket"
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 // settableJobAttributes is job-settable-attributes-supported.
-var settableJobAttributes = []string{
-	"copies", "finishings", "job-hold-until", "job-name", "job-priority", "job-sheets", "media", "media-col", "number-up", "orientation-requested",
-	"output-bin", "print-color-mode", "print-content-optimize", "print-quality", "print-rendering-intent", "print-scaling",
-	"printer-resolution", "sides",
-}
+var settableJobAttributes = func() []string {
+	names := []string{"copies", "job-hold-until", "job-name", "job-priority", "media-col"}
+	for _, o := range ticket.Table {
+		if o.Stage > ticket.Selecting { // the others have decided what the job's units are
+			names = append(names, o.Name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}()
 
 // setJobAttributes changes a job that has not begun to print. It sets all attributes, or none (RFC 3380 §4.2).
 func (h *Handler) setJobAttributes(ctx context.Context, q *request, t target) (*response, error) {
@@ -31,7 +40,7 @@ func (h *Handler) setJobAttributes(ctx context.Context, q *request, t target) (*
 	if err != nil {
 		return nil, err
 	}
-	m, err := c.parseSetJob(q.job)
+	m, err := c.parseSetJob(j.Job, q.job)
 	switch {
 	case err != nil:
 		return nil, err
@@ -48,12 +57,16 @@ func (h *Handler) setJobAttributes(ctx context.Context, q *request, t target) (*
 }
 
 // parseSetJob checks the attributes to set, and fails if one is not settable or has an unsupported value.
-func (c *capabilities) parseSetJob(job goipp.Attributes) (*queuepb.SetJob, error) {
+func (c *capabilities) parseSetJob(j *queue.Job, job goipp.Attributes) (*queuepb.SetJob, error) {
 	m := &queuepb.SetJob{}
-	var notSettable, bad goipp.Attributes
+	var notSettable, bad, changes goipp.Attributes
 	for _, a := range job {
+		name := a.Name
+		if o := ticket.Find(name); o != nil {
+			name = o.Name
+		}
 		switch wrong := c.unsupportedIn(goipp.Attributes{a}); {
-		case !slices.Contains(settableJobAttributes, a.Name):
+		case !slices.Contains(settableJobAttributes, name):
 			notSettable.Add(outOfBand(a.Name, goipp.TagNotSettable))
 		case a.Name == "job-name":
 			name, err := textOf(job, a.Name)
@@ -67,12 +80,12 @@ func (c *capabilities) parseSetJob(job goipp.Attributes) (*queuepb.SetJob, error
 			} else {
 				setJobField(m, a)
 			}
-		case a.Values[0].T != goipp.TagDeleteAttr:
-			bad = append(bad, wrong...)
+		default:
+			changes.Add(a)
 		}
 	}
-	options, err := c.changedOptions(job)
-	switch {
+	options, wrong, err := c.changedOptions(changes)
+	switch bad = append(bad, wrong...); {
 	case err != nil:
 		return nil, err
 	case notSettable != nil:
@@ -80,7 +93,11 @@ func (c *capabilities) parseSetJob(job goipp.Attributes) (*queuepb.SetJob, error
 	case bad != nil:
 		return nil, unsupported(bad...)
 	}
-	m.Options = options
+	if unmet := c.printer.Unmet(j, options); unmet != nil {
+		name := unmet[0].Option
+		return nil, &failure{goipp.StatusErrorAttributesOrValues, unmet[0].Message, goipp.Attributes{ticket.Attribute(name, options[name])}}
+	}
+	m.Options = options.List()
 	return m, nil
 }
 
@@ -100,22 +117,19 @@ func setJobField(m *queuepb.SetJob, a goipp.Attribute) {
 
 // changedOptions returns the options that a request sets, and those that it deletes with an empty value. Deleting media-col
 // deletes everything that it may have set.
-func (c *capabilities) changedOptions(job goipp.Attributes) ([]*queuepb.Option, error) {
-	options, err := c.deviceOptions(job)
+func (c *capabilities) changedOptions(job goipp.Attributes) (options ticket.Options, unsupported goipp.Attributes, err error) {
+	t := &submission{Request: intake.Request{Options: ticket.Options{}}}
+	options = ticket.Options{}
 	for _, a := range job {
-		if a.Values[0].T != goipp.TagDeleteAttr {
-			continue
-		}
-		names := []string{a.Name}
-		if a.Name == "media-col" {
-			names = []string{"media", "media-source", "media-type"}
-		}
-		for _, name := range names {
-			if !slices.ContainsFunc(options, func(o *queuepb.Option) bool { return o.Name == name }) {
-				options = append(options, &queuepb.Option{Name: name})
-			}
+		switch {
+		case a.Values[0].T != goipp.TagDeleteAttr:
+			err = cmp.Or(err, t.readOption(a, c))
+		case a.Name == "media-col":
+			options[ticket.Media], options[ticket.MediaSource], options[ticket.MediaType] = "", "", ""
+		default:
+			options[ticket.Find(a.Name).Name] = ""
 		}
 	}
-	slices.SortFunc(options, func(a, b *queuepb.Option) int { return strings.Compare(a.Name, b.Name) })
-	return options, err
+	maps.Copy(options, t.Options)
+	return options, t.unsupported, err
 }

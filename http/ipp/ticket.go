@@ -2,59 +2,80 @@ package ipp
 
 import (
 	"cmp"
+	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/http/internal/intake"
+	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/queue"
-	"printq/queue/queuepb"
 )
 
-// A ticket holds what a request says about the job that it makes.
-type ticket struct {
+// A submission holds what a request says about the job that it makes.
+type submission struct {
+	intake.Request
 	printer, name, user string
-	copies, priority    uint32
+	priority            uint32
 	hold, fidelity      bool
-	ranges              pageRanges
-	options             []*queuepb.Option // sorted by name
 	// Job attributes and values that the printer does not support.
 	unsupported goipp.Attributes
 }
 
-// ticket reads the job attributes. With ipp-attribute-fidelity, an unsupported one refuses the job.
-func (q *request) ticket(printer string, c *capabilities) (*ticket, error) {
-	t := &ticket{printer: printer, copies: 1, priority: queue.DefaultPriority, unsupported: c.unsupportedIn(q.job)}
-	fidelity, _, err := valueOf[goipp.Boolean](q.operation, "ipp-attribute-fidelity", goipp.TagBoolean)
-	if err != nil {
+// submission reads the job attributes. With ipp-attribute-fidelity, an unsupported one refuses the job.
+func (q *request) submission(printer string, c *capabilities) (*submission, error) {
+	fidelity, _, errFidelity := valueOf[goipp.Boolean](q.operation, "ipp-attribute-fidelity", goipp.TagBoolean)
+	t, err := c.readTemplate(q.job)
+	if err = cmp.Or(errFidelity, err); err != nil {
 		return nil, err
 	}
-	if t.fidelity = bool(fidelity); t.fidelity && len(t.unsupported) > 0 {
+	if t.printer, t.fidelity = printer, bool(fidelity); t.fidelity && len(t.unsupported) > 0 {
 		return nil, unsupported(t.unsupported...)
 	}
 	var errUser, errName error
 	t.user, errUser = q.user()
 	t.name, errName = q.jobName()
-	return t, cmp.Or(errUser, errName, t.readTemplate(q.job, c))
+	return t, cmp.Or(errUser, errName)
 }
 
-// readTemplate reads the supported Job Template attributes.
-func (t *ticket) readTemplate(job goipp.Attributes, c *capabilities) error {
-	supported := slices.DeleteFunc(slices.Clone(job), func(a goipp.Attribute) bool { return find(t.unsupported, a.Name) != nil })
-	copies, given, errCopies := valueOf[goipp.Integer](supported, "copies", goipp.TagInteger)
-	if given {
-		t.copies = uint32(copies)
+// readTemplate reads the Job Template attributes.
+func (c *capabilities) readTemplate(job goipp.Attributes) (*submission, error) {
+	t := &submission{Request: intake.Request{Options: ticket.Options{}, Usual: c.usual()}}
+	var queueing goipp.Attributes
+	for _, a := range job {
+		if a.Name == "media-col" || ticket.Find(a.Name) != nil {
+			if err := t.readOption(a, c); err != nil {
+				return nil, err
+			}
+		} else if wrong := c.unsupportedIn(goipp.Attributes{a}); wrong != nil {
+			t.ignore(a, wrong[0])
+		} else {
+			queueing.Add(a)
+		}
 	}
-	priority, given, errPriority := valueOf[goipp.Integer](supported, "job-priority", goipp.TagInteger)
-	if given {
-		t.priority = uint32(priority)
+	copies, _, errCopies := valueOf[goipp.Integer](queueing, "copies", goipp.TagInteger)
+	priority, _, errPriority := valueOf[goipp.Integer](queueing, "job-priority", goipp.TagInteger)
+	hold, errHold := textOf(queueing, "job-hold-until")
+	t.Copies, t.priority, t.hold = max(uint32(copies), 1), cmp.Or(uint32(priority), queue.DefaultPriority), hold == "indefinite"
+	return t, cmp.Or(errCopies, errPriority, errHold)
+}
+
+// remarks are attributes that clients add by themselves, and that ask for nothing on paper.
+var remarks = regexp.MustCompile(`^(job-(name|uuid|originating-|cancel-after|account|billing|retain)|(date-)?time-at-|document-|notify-|printer-|marker-|device-uri|com\.apple\.|AP_)`)
+
+// ignore reports an attribute that is no option as unsupported.
+func (t *submission) ignore(a, reported goipp.Attribute) {
+	t.unsupported.Add(reported)
+	switch typed := ticket.Typed(a.Values); {
+	case remarks.MatchString(a.Name), strings.EqualFold(a.Name+"="+typed, "collate=true"): // copies always are
+	case reported.Values[0].T == goipp.TagUnsupportedValue:
+		t.Ignore(truncate(a.Name, 64), ticket.ErrUnknown)
+	default:
+		t.Ignore(a.Name, fmt.Errorf("the printer does not support %.64q", typed))
 	}
-	var errRanges, errOptions error
-	t.ranges, errRanges = readPageRanges(supported)
-	t.options, errOptions = c.deviceOptions(supported)
-	hold, errHold := textOf(supported, "job-hold-until")
-	t.hold = hold == "indefinite"
-	return cmp.Or(errCopies, errPriority, errRanges, errOptions, errHold)
 }
 
 func (q *request) jobName() (string, error) {
@@ -66,18 +87,15 @@ func (q *request) jobName() (string, error) {
 	return "Untitled", nil
 }
 
-// format returns document-format, or "" if it is to be detected from the document.
+// format returns document-format as it was sent.
 func (q *request) format(c *capabilities) (string, error) {
 	given, _, err := valueOf[goipp.String](q.operation, "document-format", goipp.TagMimeType)
 	if err != nil {
 		return "", err
 	}
 	format := document.Canonical(string(given))
-	switch {
-	case format == "" || format == document.OctetStream:
-		return "", nil
-	case slices.Contains(c.formats, format):
-		return format, nil
+	if format == "" || slices.Contains(c.formats, format) || c.printer.MayPrint(format) {
+		return string(given), nil
 	}
 	return "", &failure{
 		goipp.StatusErrorDocumentFormatNotSupported, "the printer cannot print " + format + ": convert the document, for example to PDF",

@@ -1,16 +1,16 @@
 package tcpserver
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"time"
 
+	"printq/http/internal/intake"
 	"printq/node"
 	"printq/printer/document"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -18,16 +18,34 @@ import (
 type Document struct {
 	*node.Document
 	document.Info
+
+	// Both are nil if the caller has made the Document.
+	printer  *intake.Printer
+	received *intake.Document
 }
 
-// Receive stores a document of at most limit bytes that ends with body. Its errors are those of [document.Receive] and
-// Node.Upload.
+// Receive is [ReceiveFor] for a printer that is not known yet. The document's job gets no default options, and its format
+// is detected from its first bytes alone.
 func Receive(ctx context.Context, n Node, body io.Reader, limit int64) (*Document, error) {
-	stored, info, err := document.Receive(body, "", func(r io.Reader) (*node.Document, error) { return n.Upload(ctx, r, limit) })
+	return receive(ctx, n, &intake.Printer{}, body, limit)
+}
+
+// ReceiveFor stores a document of at most limit bytes that ends with body. Its errors are a [document.ReadError],
+// node.ErrFormat, and those of Node.Printer and Node.Upload.
+func ReceiveFor(ctx context.Context, n Node, printer string, body io.Reader, limit int64) (*Document, error) {
+	status, err := n.Printer(printer)
 	if err != nil {
 		return nil, err
 	}
-	return &Document{stored, info}, nil
+	return receive(ctx, n, intake.For(status), body, limit)
+}
+
+func receive(ctx context.Context, n Node, p *intake.Printer, body io.Reader, limit int64) (*Document, error) {
+	d, err := p.Receive(&intake.Request{}, body, func(r io.Reader) (*node.Document, error) { return n.Upload(ctx, r, limit) })
+	if err != nil {
+		return nil, err
+	}
+	return &Document{d.Document, d.Info, p, d}, nil
 }
 
 // A Job describes how a document is printed. Copies 0 means 1.
@@ -36,18 +54,25 @@ type Job struct {
 	Copies              uint32
 	// Key is the idempotency key. If it is empty, every submission makes another job.
 	Key string
+	// Request has the options that the protocol carries; nil: none.
+	Request *intake.Request
 }
 
 // Submit makes a job of a document. If the error is node.ErrUnknown, the job was not committed within timeout, but may
 // still be.
 func Submit(ctx context.Context, n Node, j Job, d *Document, timeout time.Duration) (node.Answer, error) {
+	request := *cmp.Or(j.Request, &intake.Request{})
+	request.Copies = j.Copies
+	received := cmp.Or(d.received, &intake.Document{Document: d.Document, Found: document.Found{Info: d.Info, Original: d.Format}})
+	job, err := cmp.Or(d.printer, &intake.Printer{}).Decide(&request, received)
+	if err != nil {
+		return node.Answer{}, err
+	}
+	m := job.Submit()
+	m.Printer, m.Key, m.Name, m.User = j.Printer, j.Key, j.Name, j.User
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	a, err := n.Propose(ctx, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: &queuepb.Submit{
-		Printer: j.Printer, Key: j.Key, Name: j.Name, User: j.User,
-		Upload: d.Upload, Chunks: d.Chunks, Bytes: uint64(d.Bytes), Sha256: bytes.Clone(d.SHA256[:]),
-		Format: d.Format, Pages: d.Pages, Units: d.Units, Copies: max(j.Copies, 1), Priority: queue.DefaultPriority,
-	}}}, d.Inline)
+	a, err := n.Propose(ctx, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, d.Inline)
 	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
 		err = fmt.Errorf("%w: %w", node.ErrUnknown, err)
 	}

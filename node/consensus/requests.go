@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -108,7 +109,7 @@ func (c *Core) admit(cmd *queuepb.Command, payload []byte) error {
 		return fmt.Errorf("%w on member %d: retry in a second, or ask another member", ErrOpenFiles, c.id)
 	}
 	if s := cmd.GetSubmit(); s != nil {
-		return c.Accepts(s.GetPrinter(), s.GetFormat())
+		return c.Accepts(s.GetPrinter(), cmp.Or(s.GetIntake().GetFormat(), s.GetFormat()))
 	}
 	return nil
 }

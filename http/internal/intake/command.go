@@ -1,0 +1,68 @@
+package intake
+
+import (
+	"bytes"
+
+	"printq/internal/ticket"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// Submit returns the command for the job. The caller adds its name, user, key and place in the queue.
+func (j *Job) Submit() *queuepb.Submit {
+	d := j.document
+	// An idempotency key covers what the sender asked for. LPD's keys are made from the request itself.
+	var asked ticket.Options
+	if j.printer.Edition == 0 {
+		asked = j.Options
+	} else if j.request.Strict {
+		asked = j.request.Options
+	}
+	copies := max(j.request.Copies, 1)
+	return &queuepb.Submit{
+		Printer: j.printer.Name, Upload: d.Upload, Chunks: d.Chunks, Bytes: uint64(d.Bytes), Sha256: bytes.Clone(d.SHA256[:]),
+		Format: d.Original, Pages: j.Pages, Units: j.Units, Copies: copies, Priority: queue.DefaultPriority,
+		Options: asked.List(), Intake: j.intake(asked, copies),
+	}
+}
+
+// Attach returns the command that gives the document to a created job.
+func (j *Job) Attach(created *queue.Job) *queuepb.AttachDocument {
+	d, has := j.document, ticket.Of(created.Options)
+	delete(has, ticket.PageRanges) // further documents do not inherit it
+	m := &queuepb.AttachDocument{
+		Job: created.Id, Upload: d.Upload, Chunks: d.Chunks, Bytes: uint64(d.Bytes), Sha256: bytes.Clone(d.SHA256[:]),
+		Format: d.Original, Pages: j.Pages, Units: j.Units, Intake: j.intake(has, created.Copies),
+	}
+	if m.Intake == nil {
+		m.Options = j.changes(has)
+	}
+	return m
+}
+
+// intake returns how the job differs from one with these options and copies.
+func (j *Job) intake(options ticket.Options, copies uint32) *queuepb.Intake {
+	if j.printer.Edition == 0 {
+		return nil
+	}
+	m := &queuepb.Intake{Edition: j.printer.Edition, Options: j.changes(options), Warnings: ticket.Record(j.Warnings), Selects: j.Selects}
+	if j.Format != j.document.Original {
+		m.Format = j.Format
+	}
+	if j.Copies != copies {
+		m.Copies = j.Copies
+	}
+	return m
+}
+
+func (j *Job) changes(from ticket.Options) []*queuepb.Option {
+	changes := ticket.Options{}
+	for _, options := range []ticket.Options{from, j.Options} {
+		for name := range options {
+			if from[name] != j.Options[name] {
+				changes[name] = j.Options[name]
+			}
+		}
+	}
+	return changes.List()
+}

@@ -1,0 +1,114 @@
+package intake
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"printq/internal/ticket"
+	"printq/printer/document"
+	"printq/queue"
+)
+
+// A Job is what becomes of a request and its document.
+type Job struct {
+	// Info counts only the selected pages if Selects is set.
+	document.Info
+	Selects  bool
+	Copies   uint32
+	Options  ticket.Options
+	Warnings []ticket.Warning
+	// Unmet are the request's options that are not carried out, apart from those that the printer offers.
+	Unmet ticket.Options
+
+	printer  *Printer
+	request  *Request
+	document *Document
+	wanted   ticket.Options // by the request or by the document, as opposed to defaults
+}
+
+// Decide merges the options of the request, of the document's PJL header and of the printer, in this order of rank, and
+// settles what nobody would carry out. Its errors are queue.ErrInvalid and queue.ErrState.
+func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
+	j := &Job{Info: d.Info, Copies: max(r.Copies, 1), Warnings: slices.Clone(r.Warnings), printer: p, request: r, document: d}
+	if err := j.merge(); err != nil || len(j.Options) == 0 {
+		return j, err
+	}
+	if err := j.selectPages(); err != nil {
+		return nil, err
+	}
+	if j.Options.Asks(ticket.Sides) && !j.Selects && j.staysWhole() {
+		j.Units = 1
+	}
+	return j, j.settle()
+}
+
+func invalid(format string, args ...any) error {
+	return refusal{queue.ErrInvalid, fmt.Sprintf(format, args...)}
+}
+
+func (j *Job) merge() error {
+	p, r := j.printer, j.request
+	header, copies, warnings := ticket.FromPJL(j.document.Settings, j.Format)
+	if copies > queue.MaxCopies/int(j.Copies) {
+		return invalid("the PJL header asks for %d copies: a job can have at most %d in all", copies, queue.MaxCopies)
+	}
+	j.Copies, j.Warnings, j.wanted, j.Options = j.Copies*uint32(copies), append(j.Warnings, warnings...), header, ticket.Options{}
+	if p.Edition > 0 {
+		implied := r.implied()
+		maps.Copy(j.Options, p.Defaults)
+		maps.Copy(j.wanted, implied.Options)
+		if j.Format == document.Text {
+			j.Warnings = append(j.Warnings, implied.Warnings...)
+		}
+	}
+	for name, value := range r.Options {
+		switch {
+		case !p.knows(name, value) && r.Strict:
+			return refusal{queue.ErrState, fmt.Sprintf("%s=%s needs cluster version %d: upgrade all members, and run printq version release if the version is held",
+				name, value, queue.TicketVersion)}
+		case !p.knows(name, value), p.Edition == 0 && name == ticket.Orientation && !r.Options.Asks(name): // older drivers take none for portrait
+		case value == r.Usual[name]:
+			j.Options[name] = value
+		default:
+			j.wanted[name] = value
+		}
+	}
+	maps.Copy(j.Options, j.wanted)
+	if j.Format != document.Text {
+		delete(j.Options, ticket.Charset)
+	}
+	return nil
+}
+
+// selectPages counts the selected pages of a document whose units are pages.
+func (j *Job) selectPages() error {
+	ranges := ticket.ParseRanges(j.Options[ticket.PageRanges])
+	if ranges == nil || j.printer.Edition == 0 || j.Format == document.PDF {
+		return nil
+	}
+	pages := int(j.Pages)
+	if j.document.Separable {
+		pages = int(j.Units)
+	}
+	// A text may get more pages when it is rendered.
+	certain := pages > 0 && (j.Format != document.Text || !slices.ContainsFunc(j.printer.Devices, Device.mayRender))
+	switch n := ranges.Count(pages); {
+	case n == 0 && certain:
+		return invalid("%s selects no page: the document has %d", ticket.PageRanges, pages)
+	case n > 0 && j.document.Separable:
+		j.Selects, j.Units, j.Pages = true, uint32(n), min(j.Pages, uint32(n))
+	case n == pages && certain:
+		delete(j.Options, ticket.PageRanges)
+	}
+	return nil
+}
+
+func (d Device) mayRender() bool { return d.Renders || d.unheard }
+
+// staysWhole reports whether a two-sided document has to be one unit, because its pages would not share sheets otherwise.
+func (j *Job) staysWhole() bool {
+	return j.Format == document.PostScript || j.Format == document.Text && j.printer.Edition > 0 && slices.ContainsFunc(j.printer.Devices, func(d Device) bool {
+		return !d.mayRender() && !d.Spools && d.Carries(j.Format, ticket.Sides, j.Options[ticket.Sides])
+	})
+}

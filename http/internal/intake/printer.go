@@ -1,0 +1,110 @@
+// Package intake turns a request of any protocol into a job.
+//
+// A server fills a [Request], lets the [Printer] receive the document, and then lets it decide what becomes of each option.
+// So the same request gives the same paper by every protocol.
+package intake
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"printq/internal/profile"
+	"printq/internal/ticket"
+	"printq/node"
+	"printq/printer/device"
+	"printq/printer/document"
+)
+
+// A Printer is what a member knows of a printer when a request arrives. It does not change.
+type Printer struct {
+	Name string
+	// Edition is that of new jobs. Those of edition 0 can have neither warnings nor defaults.
+	Edition  uint32
+	Defaults ticket.Options
+	Devices  []Device
+
+	offers map[string]string
+	speaks []string // what the devices read; nil if that is not known of one
+}
+
+// A Device is one of a printer's devices.
+type Device struct {
+	ticket.Device
+	Drawing device.Drawing
+	// unheard says that it has yet to tell what it can do.
+	unheard bool
+}
+
+// For returns the Printer with that status.
+func For(status *node.PrinterStatus) *Printer {
+	p := &Printer{Name: status.GetName(), Edition: status.Edition, Defaults: ticket.Options{}, offers: status.Settings.Offers}
+	if media := status.GetDescription().GetMedia(); media != "" { // set over IPP
+		p.Defaults[ticket.Media] = media
+	}
+	maps.Copy(p.Defaults, status.Settings.Defaults)
+	for _, record := range status.Devices {
+		state := profile.State(record)
+		d := Device{Device: profile.Device(record.Uri, state), Drawing: state.Drawing}
+		d.unheard = !d.Stores && len(d.Reads) == 0 && (!record.Known || state.Options.Carries == nil)
+		p.Devices, p.speaks = append(p.Devices, d), append(p.speaks, d.Reads...)
+	}
+	if slices.ContainsFunc(p.Devices, func(d Device) bool { return len(d.Reads) == 0 }) {
+		p.speaks = nil
+	}
+	return p
+}
+
+// MayPrint reports whether a document that is declared to have a format may print, as it is or rendered.
+func (p *Printer) MayPrint(format string) bool {
+	if p.Edition > 0 && strings.HasPrefix(format, "text/") && !document.Foreign(format) {
+		format = document.Text
+	}
+	return slices.ContainsFunc(p.Devices, func(d Device) bool {
+		return slices.Contains(d.Reads, format) || (d.Renders || len(d.Reads) == 0) && slices.Contains(ticket.Renderable, format)
+	})
+}
+
+// MayCarry reports whether an option may be carried out, depending on the document.
+func (p *Printer) MayCarry(name, value string) bool {
+	options := ticket.Options{name: value}
+	return p.knows(name, value) && (!options.Asks(name) || slices.ContainsFunc(p.Devices, func(d Device) bool {
+		return slices.ContainsFunc([]string{document.PDF, document.Text}, func(format string) bool {
+			return d.warnings(options, ticket.Document{Format: format, Edition: p.Edition, Separable: true}) == nil
+		})
+	}))
+}
+
+// knows reports whether the drivers of all members know an option.
+func (p *Printer) knows(name, value string) bool {
+	if _, isRoll := ticket.RollWidth(value); name == ticket.Media && (isRoll || value == "auto") {
+		return p.Edition > 0
+	}
+	o := ticket.Find(name)
+	return o != nil && o.Edition <= p.Edition
+}
+
+// offered reports whether the administrator says that the devices carry out an option by themselves.
+func (p *Printer) offered(name, value string) bool {
+	values, ok := p.offers[name]
+	return ok && (ticket.Find(name).Essential || slices.Contains(ticket.Offered(name, values), value))
+}
+
+// warnings names the options that the device surely does not carry out. While its language is open, these are only the ones
+// for which no language has a command. The driver warns of the others.
+func (d Device) warnings(options ticket.Options, doc ticket.Document) []ticket.Warning {
+	awaitsLanguage := len(d.Reads) == 0 && !d.Stores && doc.Format != document.Text && slices.Contains(ticket.Renderable, doc.Format)
+	var sure []ticket.Warning
+	for _, w := range ticket.Assign(options, doc, d.Device).Warnings {
+		if !d.unheard && !awaitsLanguage || d.hasNoCommand(w.Option, options[w.Option]) {
+			sure = append(sure, w)
+		}
+	}
+	return sure
+}
+
+// hasNoCommand reports whether only an IPP printer could be asked for an option, and this is none.
+func (d Device) hasNoCommand(name, value string) bool {
+	o := ticket.Find(name)
+	return !d.Spools && !d.Stores && (o.Essential && o.Stage == ticket.Printing || name == ticket.Media && !ticket.IsMedia(value))
+}

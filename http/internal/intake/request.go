@@ -1,0 +1,100 @@
+package intake
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"mime"
+	"strings"
+
+	"printq/internal/ticket"
+	"printq/node"
+	"printq/printer/document"
+	"printq/queue"
+)
+
+// A Request says how a document is to be printed.
+type Request struct {
+	// Declared is the document's media type as it was sent, with its parameters; "": none.
+	Declared string
+	// Copies is 0 or 1 for one copy.
+	Copies  uint32
+	Options ticket.Options
+	// Usual are the defaults that the client was told, and may have sent back unasked. They count as defaults.
+	Usual ticket.Options
+	// Warnings name what the server has already left out.
+	Warnings []ticket.Warning
+	// Strict says that the sender sees a refusal. Otherwise the job prints without the option, and has a warning.
+	Strict bool
+}
+
+// Set sets an option from any of its spellings.
+func (r *Request) Set(name, typed string) error {
+	if r.Options == nil {
+		r.Options = ticket.Options{}
+	}
+	return r.Options.Set(name, typed)
+}
+
+// Try sets an option, or adds a warning that says why it cannot.
+func (r *Request) Try(name, typed string) {
+	if err := r.Set(name, typed); err != nil {
+		r.Ignore(name, err)
+	}
+}
+
+// Ignore adds a warning about an option that is left out.
+func (r *Request) Ignore(name string, why error) {
+	message := name + " is ignored: " + why.Error()
+	if errors.Is(why, ticket.ErrUnknown) {
+		message = name + " is ignored: printq has no such option"
+	}
+	if len(r.Warnings) < queue.MaxWarnings/2 { // leave room for those about the options that printq knows
+		r.Warnings = append(r.Warnings, ticket.Warning{Option: name, Code: ticket.Ignored, Message: message})
+	}
+}
+
+// implied returns the options that the declared media type implies.
+func (r *Request) implied() (implied Request) {
+	if strings.HasPrefix(strings.ToLower(r.Declared), "application/vnd.cups-raw") {
+		implied.Try(ticket.Raw, "")
+	}
+	if strings.Contains(r.Declared, ";") {
+		if _, parameters, _ := mime.ParseMediaType(r.Declared); parameters["charset"] != "" {
+			implied.Try(ticket.Charset, parameters["charset"])
+		}
+	}
+	return implied
+}
+
+// A Document was received completely.
+type Document struct {
+	*node.Document
+	document.Found
+}
+
+// Receive passes a document to store as it arrives, and finds out what it is. Of the request it needs the declared type and
+// the options raw and charset. Its errors are a [document.ReadError], node.ErrFormat and those of store.
+func (p *Printer) Receive(r *Request, body io.Reader, store func(io.Reader) (*node.Document, error)) (*Document, error) {
+	implied := r.implied().Options
+	option := func(name string) string { return cmp.Or(r.Options[name], implied[name], p.Defaults[name]) }
+	stored, found, err := document.Read(body, document.Hints{
+		Edition: p.Edition, Declared: r.Declared, Charset: option(ticket.Charset), Raw: option(ticket.Raw) == "true", Speaks: p.speaks,
+	}, store)
+	if errors.Is(err, document.ErrUnreadable) {
+		return nil, refusal{node.ErrFormat, err.Error()}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &Document{stored, found}, nil
+}
+
+// A refusal is an error of a kind that all servers know, with a message of its own.
+type refusal struct {
+	kind    error
+	message string
+}
+
+func (r refusal) Error() string { return r.message }
+func (r refusal) Unwrap() error { return r.kind }

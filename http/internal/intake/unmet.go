@@ -1,0 +1,111 @@
+package intake
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"printq/internal/ticket"
+	"printq/printer/document"
+	"printq/queue"
+)
+
+// settle refuses, leaves out or warns of the options that are not carried out.
+func (j *Job) settle() error {
+	p := j.printer
+	doc := ticket.Document{Format: j.Format, Edition: p.Edition, Separable: j.Selects || j.Format == document.PDF, Split: j.Units > 1}
+	j.Unmet = ticket.Options{}
+	var open []ticket.Warning
+	for _, u := range p.unmet(j.Options, doc) {
+		name, value := u.Option, j.Options[u.Option]
+		offered := u.stored || p.offered(name, value)
+		switch asked := j.request.Options[name] == value; {
+		case asked && j.request.Strict && u.essential && !p.offered(name, value):
+			return p.refuse(u.Warning, value)
+		case !u.everywhere, p.Edition == 0 && (j.request.Strict || offered): // the driver warns, if it can
+		case j.wanted[name] == "" && (p.speaks != nil || value != p.Defaults[name] || u.stored): // a default that does not apply
+			delete(j.Options, name)
+		case offered:
+			open = append(open, u.Warning)
+		case p.speaks == nil && !u.essential: // it may take effect once the language is known
+			open, j.Unmet[name] = append(open, u.Warning), value
+		default:
+			u.Code = ticket.Ignored
+			j.Warnings, j.Unmet[name] = append(j.Warnings, u.Warning), value
+			delete(j.Options, name)
+		}
+	}
+	j.Warnings = append(j.Warnings, open...)
+	maps.DeleteFunc(j.Unmet, func(name, value string) bool { return j.request.Options[name] != value })
+	return nil
+}
+
+// An unmet option is one that some of a printer's devices do not carry out.
+type unmet struct {
+	ticket.Warning
+	everywhere bool // none of them does
+	essential  bool // the paper would be wasted
+	stored     bool // a tray accepts it, and only records it
+}
+
+func (p *Printer) unmet(options ticket.Options, doc ticket.Document) (all []*unmet) {
+	devices := map[string]int{}
+	for _, d := range p.Devices {
+		for _, w := range d.warnings(options, doc) {
+			i := slices.IndexFunc(all, func(u *unmet) bool { return u.Option == w.Option })
+			if i < 0 {
+				i, all = len(all), append(all, &unmet{Warning: w})
+			}
+			devices[w.Option]++
+			wrongTray := w.Option == ticket.MediaSource && !d.Spools && d.Carries(ticket.Rendered, w.Option, "main") &&
+				!d.Carries(ticket.Rendered, w.Option, options[w.Option])
+			u := all[i]
+			u.essential = u.essential || w.Option == ticket.PageRanges || wrongTray || d.hasNoCommand(w.Option, options[w.Option])
+			u.everywhere, u.stored = devices[w.Option] == len(p.Devices), d.Stores && !u.essential
+		}
+	}
+	return all
+}
+
+func (p *Printer) refuse(w ticket.Warning, value string) error {
+	switch o := ticket.Find(w.Option); o.Name {
+	case ticket.Media, ticket.MediaSource:
+		return invalid("%s must be %s for printer %s, got %q", o.Name, o.Takes, p.Name, value)
+	case ticket.PageRanges:
+		return invalid("%s: send it as a PDF, or leave the option out", refused(w).Message)
+	}
+	return invalid("printer %s cannot do %s=%s: leave it out, or choose a printer with an ipp: device", p.Name, w.Option, value)
+}
+
+// refused words a warning as the reason for a refusal.
+func refused(w ticket.Warning) ticket.Warning {
+	w.Message = strings.Replace(w.Message, " is ignored: ", " cannot be carried out: ", 1)
+	return w
+}
+
+// Check refuses a request with an option that the printer carries out for no document.
+func (p *Printer) Check(r *Request) error {
+	_, err := p.Decide(r, &Document{Found: document.Found{Info: document.Info{Format: document.PDF}}})
+	return err
+}
+
+// Unmet returns why changes of a job's options would not be carried out.
+func (p *Printer) Unmet(j *queue.Job, changes ticket.Options) (warnings []ticket.Warning) {
+	if j.Bytes == 0 { // its document will show
+		return nil
+	}
+	for _, o := range changes.List() {
+		if o.Value != "" && ticket.Find(o.Name).Edition > j.Edition {
+			return []ticket.Warning{{Option: o.Name, Message: o.Name + " cannot be set for a job from before the upgrade: submit it again"}}
+		}
+	}
+	options := ticket.Of(j.Options)
+	maps.Copy(options, changes)
+	doc := ticket.Document{Format: j.Format, Edition: j.Edition, Separable: j.Selects || j.Format == document.PDF, Split: j.Units > 1}
+	for _, u := range p.unmet(options, doc) {
+		if changes[u.Option] != "" && u.everywhere && !u.stored && !(u.essential && p.offered(u.Option, options[u.Option])) {
+			warnings = append(warnings, refused(u.Warning))
+		}
+	}
+	return warnings
+}
