@@ -7,8 +7,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"printq/internal/pjlline"
 )
 
 // cpcl is the language of Zebra's mobile printers. It is recognized only so that it is not printed as text.
@@ -26,7 +24,7 @@ func nameOf(format string) string {
 		_, subtype, _ := strings.Cut(format, "/")
 		return strings.ToUpper(subtype)
 	case OctetStream:
-		return "binary data in no known format"
+		return "in no format that printq knows"
 	}
 	return cmp.Or(languages[format], format)
 }
@@ -62,11 +60,12 @@ func (d detector) maySpeak(format string) bool { return d.formats == nil || d.sp
 
 // format returns the format of the job whose document begins with head.
 func (d detector) format(head []byte, pjl header) (string, error) {
-	// A text about PJL may begin with a command, but has no exit sequence.
-	wrapped := pjl.language != "" || bytes.Contains(head[:pjl.size], []byte(pjlline.UEL))
+	wrapped := pjl.language != "" || pjl.exits
 	content := d.sniff(head[pjl.size:])
 	if wrapped {
 		content = entered(pjl.language, content)
+	} else if pjl.size > 0 && pjl.size == len(head) {
+		content = Text
 	}
 	format := d.weigh(content)
 	switch {
@@ -77,6 +76,8 @@ func (d detector) format(head []byte, pjl header) (string, error) {
 	case pjl.size > maxHeader, len(pjl.settings) > maxSettings && unwraps(format):
 		return "", unreadable("its PJL header has more than %d bytes or %d settings; %s", maxHeader, maxSettings, rawRemedy)
 	case wrapped && format == OctetStream && (d.speaks(PCL) || d.speaks(PostScript)): // it may be the maker's own language
+		return format, nil
+	case len(head) == 0:
 		return format, nil
 	case content == Text:
 		if err := checkEncoding(head); err != nil {
@@ -133,7 +134,7 @@ func (d detector) check(format string) error {
 			names = append(names, languages[f])
 		}
 	}
-	return unreadable("it is %s; send %s, an image or text, or, %s", nameOf(format), strings.Join(append(names, "PDF"), ", "), rawRemedy)
+	return unreadable("it is %s; send %s, an image or text; %s", nameOf(format), strings.Join(append(names, "PDF"), ", "), rawRemedy)
 }
 
 // postScriptBeginning and pdfMention tell these formats from a text that begins with the same characters.
@@ -207,7 +208,7 @@ var base64Variants = strings.NewReplacer("-", "+", "_", "/", `\/`, "/", `\r`, ""
 
 // checkEncoding returns an error if a text is a document in another format that its sender has not decoded.
 func checkEncoding(head []byte) error {
-	head = bytes.TrimPrefix(head[:min(len(head), SniffLen)], []byte(utf8Mark))
+	head = bytes.TrimPrefix(head[:min(len(head), 512)], []byte(utf8Mark))
 	if MarkedUTF16(head) {
 		head = bytes.ReplaceAll(head[2:], []byte{0}, nil)
 		if format := (detector{}).labelLanguage(head); format != "" {
@@ -224,7 +225,9 @@ func checkEncoding(head []byte) error {
 	if pjl.size > 0 {
 		format = entered(pjl.language, format)
 	}
-	if format == Text || format == OctetStream {
+	// A serial number may decode to a few bytes that look like a command.
+	byChance := pjl.size == 0 && (format == PCL && !pclSequence.Match(decoded) || format == ESCPOS && !escposCommand.Match(decoded))
+	if format == Text || format == OctetStream || byChance {
 		return nil
 	}
 	return unreadable("it is %s encoded as base64; decode it before sending it", nameOf(format))

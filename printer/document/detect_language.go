@@ -24,6 +24,8 @@ var (
 	zplLabelLine = regexp.MustCompile(`\n\^XA\s*[~^][A-Z]`)
 
 	cpclBeginning = regexp.MustCompile(`^! +\d+ +\d+ +\d+ +\d+ +\d+\s`)
+	// otherLabels begins a label in Printronix's IGP, Datamax's DPL, SATO's SBPL or Intermec's IPL.
+	otherLabels = regexp.MustCompile(`^(?:(?:[~^][A-Z]+\S*\s+)*[~^](?:CREATE|EXECUTE);\w|(?:[\x01\x02]\w+\s*)*\x02L\s*[A-Z\d]\d|\x02?\x1bA\s*\x1b|<STX><ESC>)`)
 )
 
 // A lineLanguage has one command on each line.
@@ -61,6 +63,9 @@ func (d detector) labelLanguage(head []byte) string {
 	}
 	if cpclBeginning.Match(head) {
 		return cpcl
+	}
+	if otherLabels.Match(head) {
+		return OctetStream
 	}
 	for _, l := range lineLanguages {
 		if l.matches(head, d.speaks(l.format)) {

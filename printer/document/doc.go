@@ -1,8 +1,11 @@
 // Package document finds out what a document is: its format, its number of pages, and where each page begins.
 //
-// It looks at a document twice: when it arrives ([Receive], [Counter]) and when it is printed ([Split]). Progress is
+// It looks at a document twice: when it arrives ([Read], [Counter]) and when it is printed ([Split]). Progress is
 // counted in units, so both must find the same units, on every member and after every restart. That is why both use the
 // same scanners, and why the number of units is stored with the job and given to Split.
+//
+// The rules have editions, and a job keeps the one under which it was accepted. Functions without an edition, such as
+// [Sniff] and [Receive], follow edition 0 and must never change their results.
 //
 // A unit is the smallest piece that a device gets at once: a page if the format's pages can stand alone (text, PWG and
 // Apple raster, PostScript that follows the structuring conventions), a label (ZPL), or else the whole document.

@@ -38,7 +38,8 @@ func sniffForeign(head []byte) string {
 	if len(head) >= 10 && string(head[:2]) == "BM" && string(head[6:10]) == "\x00\x00\x00\x00" {
 		return "image/bmp"
 	}
-	text := bytes.ToLower(bytes.TrimSpace(bytes.TrimPrefix(head, []byte("\xef\xbb\xbf"))))
+	text := bytes.TrimSpace(bytes.TrimPrefix(head, []byte(utf8Mark)))
+	text = bytes.ToLower(text[:min(len(text), 32)])
 	if bytes.HasPrefix(text, []byte("<!doctype html")) || bytes.HasPrefix(text, []byte("<html")) {
 		return "text/html"
 	}

@@ -65,35 +65,41 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 	if unwraps(format) {
 		found.Settings, payload.skip = pjl.settings, payloadStart(format, head, pjl)
 	}
-	wrapped, longText := unwraps(format) && pjl.size > 0, format == Text && source.err == nil
-	if wrapped || longText {
+	if unwraps(format) && pjl.size > 0 || format == Text && len(head) >= window {
 		payload.hold = maxTrailer
 	}
 	stored, err := store(io.TeeReader(io.MultiReader(bytes.NewReader(head), source), payload))
-	if err = cmp.Or(source.failure(), err); err != nil {
-		return none, Found{}, err
-	}
-	if wrapped {
-		payload.tail = payload.tail[:len(payload.tail)-trailerLen(payload.tail)]
-	}
-	_, _ = payload.to.Write(payload.tail)
-	found.Info = infoOf(format, payload.to)
-	switch {
-	case format == Text && (d.wide || MarkedUTF16(head)), !wrapped && pjl.asksForCopies():
-		found.Pages, found.Units = 0, 1
-	case longText && d.escapeLanguage(payload.tail) == ESCPOS: // the only command of a receipt may be the cut
-		found.Info, err = Info{Format: ESCPOS, Units: 1}, d.check(ESCPOS)
-	case d.raw && format == PostScript: // each page would get a copy of the prolog
-		found.Units = 1
-	case format == Text:
-		found.Separable = payload.to.units < MaxUnits
-	default:
-		found.Separable = found.Pages == found.Units && slices.Contains([]string{ZPL, PostScript, PWG, URF}, format)
+	if err = cmp.Or(source.failure(), err); err == nil {
+		found.Info, found.Separable, err = d.finish(format, pjl, payload.to, payload.tail)
 	}
 	if err != nil {
 		return none, Found{}, err
 	}
 	return stored, found, nil
+}
+
+// finish describes a document of which count has seen all but the tail.
+func (d detector) finish(format string, pjl header, count *Counter, tail []byte) (info Info, separable bool, err error) {
+	if unwraps(format) {
+		tail = tail[:len(tail)-trailerLen(tail)]
+	}
+	_, _ = count.Write(tail)
+	info = infoOf(format, count)
+	switch {
+	case format == Text && (d.wide || count.scan.broken()), languages[format] != "" && (pjl.asksForCopies() || pjl.size > 0 && !pjl.exits):
+		info.Pages, info.Units = 0, 1
+	case format == Text && d.escapeLanguage(tail) == ESCPOS: // the only command of a long receipt may be the cut
+		info, err = Info{Format: ESCPOS, Units: 1}, d.check(ESCPOS)
+	case format == Text:
+		separable = count.units < MaxUnits
+	case format == PDF && pjl.size > 0 && count.scan.(*whole).count.(*pdfCounter).headers > 1: // only one of them would print
+		err = unreadable("its PJL contains several PDFs; send each as a job of its own; %s", rawRemedy)
+	case format == PostScript && d.raw: // each page would get a copy of the prolog
+		info.Units = 1
+	default:
+		separable = info.Pages == info.Units && slices.Contains([]string{ZPL, PostScript, PWG, URF}, format)
+	}
+	return info, separable, err
 }
 
 // declaredFormat returns the format that a media type names, or "". curl sends a form's type unless it is told another.

@@ -30,6 +30,7 @@ type Setting struct{ Name, Value string }
 type header struct {
 	size     int    // 0: there is none
 	language string // that it enters, in upper case
+	exits    bool   // it has an exit sequence, which a text about PJL does not
 	settings []Setting
 }
 
@@ -53,6 +54,7 @@ func parseHeader(head []byte) (h header) {
 	for rest := bytes.TrimPrefix(head, []byte(pclReset)); h.language == ""; h.size = len(head) - len(rest) {
 		var exit bool
 		if rest, exit = bytes.CutPrefix(bytes.TrimLeft(rest, pjlPadding), []byte(pjlline.UEL)); exit {
+			h.exits = true
 			continue
 		}
 		if !hasPrefix(rest, pjlline.Prefix) {
