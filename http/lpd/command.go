@@ -68,6 +68,9 @@ type file struct {
 // maxFileName is the maximum length of a file name.
 const maxFileName = 255
 
+// uncounted is the size that Windows announces without "LPR byte counting". It means the same as 0.
+const uncounted = 125899906843000
+
 func parseFile(line []byte) (f file, err error) {
 	if len(line) == 1 && line[0] == subAbort {
 		return file{code: subAbort}, nil
@@ -79,6 +82,9 @@ func parseFile(line []byte) (f file, err error) {
 	f = file{code: line[0], name: strings.TrimSpace(name)}
 	if f.size, err = strconv.ParseInt(size, 10, 64); err != nil || f.size < 0 || f.name == "" || len(f.name) > maxFileName {
 		return f, refuse("%w: a file is announced as %.80q: want its size and its name", errCommand, line[1:])
+	}
+	if f.code == subData && f.size == uncounted {
+		f.size = 0
 	}
 	return f, nil
 }

@@ -95,7 +95,7 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 		return n.receiveControl(j, f)
 	}
 	if f.size > n.options.MaxDocument {
-		return refuse("data file %s has %d bytes: it may have %d (on Windows, set LPR byte counting)", f.name, f.size, n.options.MaxDocument)
+		return refuse("data file %s has %d bytes: it may have %d", f.name, f.size, n.options.MaxDocument)
 	}
 	if j.files[f.name] == nil && len(j.files) == maxFiles {
 		return refuse("the job has more than %d files", maxFiles)
