@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -17,6 +18,7 @@ import (
 	"printq/cmd/printq/internal/member"
 	"printq/cmd/printq/internal/secret"
 	"printq/http/access"
+	"printq/http/raw"
 )
 
 // serveFlags are the flags of printq serve. Most of them are the member's configuration.
@@ -73,7 +75,8 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p.StringVar(&f.CertFile, "tls-cert", "", "certificate for clients, a PEM `FILE` (default one signed by the cluster's authority)")
 	p.StringVar(&f.KeyFile, "tls-key", "", "key of --tls-cert, a PEM `FILE`")
 	p.StringVar(&f.LPD, "lpd", "", "listen on `ADDR` for LPD (standard port: 515)")
-	p.Func("raw", "print raw documents that arrive at this address: `HOST:PORT=PRINTER` (standard port: 9100); repeatable", f.addRaw)
+	p.Func("raw", "print raw documents that arrive at this address: `HOST:PORT=PRINTER` (standard port: 9100); repeatable. "+
+		"Add ,end=cut or ,end=label for clients that keep the connection open", f.addRaw)
 	p.BoolVar(&f.Advertise, "advertise", false, "announce the printers on the local network (DNS-SD, Bonjour) while this member leads")
 	p.StringArrayVar(&f.FetchFrom, "fetch-from", nil, "let IPP clients print documents from below `URI`, such as http://HOST/FOLDER/; repeatable")
 
@@ -122,10 +125,15 @@ func (f *serveFlags) setJoin(text string) error {
 // addRaw parses a value of --raw.
 func (f *serveFlags) addRaw(text string) error {
 	addr, printer, _ := strings.Cut(text, "=")
+	printer, option, hasOption := strings.Cut(printer, ",")
+	end := map[string]raw.End{"end=cut": raw.EndAtCut, "end=label": raw.EndAtLabel, "end=^xz": raw.EndAtLabel}[strings.ToLower(option)]
+	if hasOption && end == "" {
+		return fmt.Errorf("unknown option %q: want end=cut or end=label", option)
+	}
 	if addr == "" || printer == "" {
 		return errors.New("it names no printer: want HOST:PORT=PRINTER, such as 127.0.0.1:9100=labels")
 	}
-	f.Raw = append(f.Raw, member.RawPort{Addr: addr, Printer: printer})
+	f.Raw = append(f.Raw, member.RawPort{Addr: addr, Printer: printer, End: end})
 	return nil
 }
 

@@ -15,8 +15,13 @@
 //     not say how long a document is.
 //  4. A connection that sends nothing, or only asks questions, makes no job. So software may probe the port.
 //  5. A connection that begins as an HTTP request or a TLS handshake makes no job. Otherwise any web page could print.
-//  6. A client must close its connection after each job. One that keeps it open for the next document gets no job; such
-//     software has a setting for this.
+//  6. A job also ends before the connection does in two cases: at each cut or label if [Options.End] says so, and where a
+//     status question follows a cut or a label. It is committed before the next answer, and a later reset does not undo it.
+//
+// # Label and receipt printers
+//
+// Status questions in ZPL, Set-Get-Do, EPL, TSPL and ESC/POS are answered from the state of the printer's devices. Those outside
+// a label or a receipt do not reach the printer.
 //
 // # PJL
 //
@@ -41,6 +46,15 @@ import (
 	"printq/http/tcpserver"
 )
 
+// An End is a place where a job ends although its connection stays open.
+type End string
+
+// The places where a job may end.
+const (
+	EndAtCut   End = "cut"   // after each cut of ESC/POS, and after a lone pulse for the cash drawer
+	EndAtLabel End = "label" // after each ^XZ of ZPL
+)
+
 // Options of a Server. Every field except Node, Printer and Access has a default.
 type Options struct {
 	// Node takes the jobs, for the given printer.
@@ -48,6 +62,8 @@ type Options struct {
 	Printer string
 	// Access decides who may do what. Clients cannot say who they are: their addresses count.
 	Access *access.Gate
+	// End is for clients that keep their connection open, which may then be idle for a day between jobs. "": none.
+	End End
 	// MaxDocument is the size of the largest document in bytes. 0: 4 GiB - 1.
 	MaxDocument int64
 	// Limiter limits the connections. nil: a new one, for this server alone.
@@ -70,6 +86,9 @@ func (o *Options) fill() error {
 	if o.MaxDocument < 0 || o.IdleTimeout < 0 || o.CommitTimeout < 0 || o.DrainTimeout < 0 {
 		return fmt.Errorf("raw: limits must not be negative: %d bytes, %v, %v, %v",
 			o.MaxDocument, o.IdleTimeout, o.CommitTimeout, o.DrainTimeout)
+	}
+	if o.End != "" && o.End != EndAtCut && o.End != EndAtLabel {
+		return fmt.Errorf("raw: End must be %q or %q, got %q", EndAtCut, EndAtLabel, o.End)
 	}
 	o.Node = tcpserver.Guard(o.Node, o.Access)
 	o.MaxDocument = cmp.Or(o.MaxDocument, 1<<32-1)

@@ -10,13 +10,14 @@ import (
 	"strings"
 
 	"printq/http/tcpserver"
+	"printq/internal/pjlline"
 )
 
 // PJL commands are lines that begin with @PJL, after the Universal Exit Language sequence (HP, Printer Job Language
 // Technical Reference).
 const (
-	uel = "\x1b%-12345X"
-	pjl = "@PJL"
+	uel = pjlline.UEL
+	pjl = pjlline.Prefix
 	// A longer line, or more PJL, belongs to the document.
 	maxLine     = 4 << 10
 	maxPreamble = 64 << 10
@@ -99,14 +100,12 @@ func (p *preamble) line(r *bufio.Reader) (line []byte, more bool, err error) {
 
 // handle answers a line or keeps it.
 func (p *preamble) handle(line []byte, w io.Writer) error {
-	text, is := strings.CutPrefix(string(line), pjl)
-	if text = strings.TrimSpace(text); !is && text != "" {
+	c, is := pjlline.Parse(string(line))
+	if !is && len(bytes.TrimSpace(line)) > 0 {
 		p.kept, p.prints = append(p.kept, line...), true
 		return nil
 	}
-	command, rest, _ := strings.Cut(text, " ")
-	command, rest = strings.ToUpper(command), strings.TrimSpace(rest)
-	switch command {
+	switch command, rest := c.Name, c.Rest; command {
 	case "ECHO":
 		return answer(w, pjl+" ECHO "+rest)
 	case "INFO":
@@ -114,9 +113,9 @@ func (p *preamble) handle(line []byte, w io.Writer) error {
 	case "INQUIRE", "DINQUIRE":
 		return answer(w, pjl+" "+command+" "+rest, `"?"`)
 	case "JOB":
-		p.name = cmp.Or(value(rest, "NAME"), p.name)
+		p.name = cmp.Or(tcpserver.Text([]byte(c.Value("NAME"))), p.name)
 	case "SET":
-		p.name = cmp.Or(value(rest, "JOBNAME"), p.name)
+		p.name = cmp.Or(tcpserver.Text([]byte(c.Value("JOBNAME"))), p.name)
 	case "", "COMMENT", "EOJ", "USTATUS", "USTATUSOFF":
 	default:
 		// ENTER, which the document follows, and commands that change the printer.
@@ -143,26 +142,4 @@ func info(category string) []string {
 		return []string{"CODE=10001", `DISPLAY="READY"`, "ONLINE=TRUE"}
 	}
 	return []string{`"?"`}
-}
-
-// value returns the value of an option from a list such as NAME = "value" OTHER=x. Spaces and quotes are optional.
-func value(options, name string) string {
-	for options != "" {
-		key, rest, found := strings.Cut(options, "=")
-		if !found {
-			return ""
-		}
-		words := strings.Fields(key)
-		rest = strings.TrimLeft(rest, " \t")
-		var v string
-		if quoted, ok := strings.CutPrefix(rest, `"`); ok {
-			v, options, _ = strings.Cut(quoted, `"`)
-		} else {
-			v, options, _ = strings.Cut(rest, " ")
-		}
-		if len(words) > 0 && strings.EqualFold(words[len(words)-1], name) {
-			return tcpserver.Text([]byte(v))
-		}
-	}
-	return ""
 }

@@ -2,12 +2,12 @@ package raw
 
 import (
 	"bufio"
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
 	"io"
 	"net"
+	"time"
 
 	"printq/http/access"
 	"printq/http/tcpserver"
@@ -34,55 +34,79 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	}, s.serve)
 }
 
-// serve takes one job. Closing the connection in good order acknowledges it.
+// betweenJobs is how long a connection may be idle between jobs, with Options.End.
+const betweenJobs = 24 * time.Hour
+
+// serve takes the jobs of a connection. Closing it in good order acknowledges them.
 func (s *Server) serve(ctx context.Context, c *tcpserver.Conn) {
-	job, err := s.receive(ctx, c)
+	err := s.receive(ctx, c)
 	if err == nil {
 		c.End()
-	} else {
-		c.Reset()
+		return
 	}
-	log := s.options.Logger.With("printer", s.options.Printer, "host", c.Host())
-	switch {
-	case errors.Is(err, tcpserver.ErrStopping):
-	case err != nil:
-		log.Warn("reset a raw connection without a job", "error", err)
-	case job != 0:
-		log.Debug("submitted a job over raw TCP", "job", job)
+	c.Reset()
+	if !errors.Is(err, tcpserver.ErrStopping) {
+		s.options.Logger.Warn("reset a raw connection without a job", "printer", s.options.Printer, "host", c.Host(), "error", err)
 	}
 }
 
-// receive returns the job that the connection made, or 0 if there was nothing to print.
-func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) (job uint64, err error) {
-	r := bufio.NewReaderSize(c, maxLine)
-	if _, err := r.Peek(1); err != nil {
-		return 0, ignoreEOF(err)
+// receive answers questions and submits jobs until the client ends its side.
+func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
+	o := &s.options
+	printer := o.Printer
+	n := &session{r: bufio.NewReaderSize(c, maxLine), w: c, end: o.End, status: func() status { return s.status(printer) }}
+	ctx, denied := tcpserver.Admit(ctx, o.Access, c, queue.ViaRaw, access.Print, printer)
+	denied = cmp.Or(c.Refused(), denied)
+	n.idle = func(idle bool) {
+		c.Busy(!idle)
+		if c.SetIdle(o.IdleTimeout); idle && o.End != "" && denied == nil {
+			c.SetIdle(betweenJobs)
+		}
 	}
-	if err := c.Refused(); err != nil {
-		return 0, err
+	n.idle(true)
+	if _, err := n.r.Peek(1); err != nil {
+		return ignoreEOF(err)
 	}
-	c.Busy(true)
-	if err := checkForeign(r); err != nil {
-		return 0, err
+	if denied != nil {
+		return denied
 	}
-	ctx, err = tcpserver.Admit(ctx, s.options.Access, c, queue.ViaRaw, access.Print, s.options.Printer)
+	n.idle(false)
+	if err := checkForeign(n.r); err != nil {
+		return err
+	}
+	if err := tcpserver.CheckPrinter(ctx, o.Node, printer, o.CommitTimeout); err != nil {
+		return err
+	}
+	n.known = n.status()
+	for {
+		body, name, err := n.nextJob()
+		if err != nil {
+			return ignoreEOF(err)
+		}
+		if err := s.submit(ctx, tcpserver.Job{Printer: printer, Name: cmp.Or(name, "raw from "+c.Host()), User: c.Host()}, body); err != nil {
+			return err
+		}
+	}
+}
+
+func (s *Server) submit(ctx context.Context, j tcpserver.Job, body io.Reader) error {
+	doc, err := tcpserver.Receive(ctx, s.options.Node, body, s.options.MaxDocument)
 	if err != nil {
-		return 0, err
+		return err
 	}
-	if err := tcpserver.CheckPrinter(ctx, s.options.Node, s.options.Printer, s.options.CommitTimeout); err != nil {
-		return 0, err
-	}
-	p, err := readPreamble(r, c)
-	if err != nil || !p.prints {
-		return 0, err
-	}
-	doc, err := tcpserver.Receive(ctx, s.options.Node, io.MultiReader(bytes.NewReader(p.kept), r), s.options.MaxDocument)
-	if err != nil {
-		return 0, err
-	}
-	j := tcpserver.Job{Printer: s.options.Printer, Name: cmp.Or(p.name, "raw from "+c.Host()), User: c.Host()}
 	a, err := tcpserver.Submit(ctx, s.options.Node, j, doc, s.options.CommitTimeout)
-	return a.Job, err
+	if err == nil {
+		s.options.Logger.Debug("submitted a job over raw TCP", "printer", j.Printer, "host", j.User, "job", a.Job)
+	}
+	return err
+}
+
+func (s *Server) status(printer string) status {
+	p, err := s.options.Node.Printer(printer)
+	if err != nil {
+		return status{stopped: true}
+	}
+	return statusOf(p)
 }
 
 func ignoreEOF(err error) error {

@@ -9,6 +9,7 @@ import (
 	"printq/http"
 	"printq/http/access"
 	"printq/http/fetch"
+	"printq/http/raw"
 )
 
 // Config is what a member is told at its start. All addresses are HOST:PORT. Errors call the fields by the flags of
@@ -77,7 +78,10 @@ type Config struct {
 }
 
 // A RawPort takes documents for one printer.
-type RawPort struct{ Addr, Printer string }
+type RawPort struct {
+	Addr, Printer string
+	End           raw.End
+}
 
 // Check reports the first setting that is missing or wrong. It opens no port, and reads only the certificate and the
 // passwords of devices.

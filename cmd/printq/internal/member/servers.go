@@ -56,7 +56,7 @@ func (m *Member) newLegacyServers() (err error) {
 	for _, r := range m.Raw {
 		s, err := raw.New(raw.Options{
 			Node: m.node, Access: m.access, Limiter: m.limiter, Printer: r.Printer, MaxDocument: m.MaxDocument, CommitTimeout: m.RequestTimeout,
-			Logger: m.logger,
+			End: r.End, Logger: m.logger,
 		})
 		if err != nil {
 			return err

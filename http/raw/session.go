@@ -1,0 +1,100 @@
+package raw
+
+import (
+	"bufio"
+	"bytes"
+	"io"
+	"slices"
+	"strings"
+
+	"printq/printer/document"
+)
+
+// A session divides what a client sends into questions and jobs.
+type session struct {
+	r      *bufio.Reader // its source keeps returning its first error
+	w      io.Writer
+	end    End
+	status func() status // of the printer, now
+	known  status        // when the session began
+	// idle is told when the session begins and ceases to wait between jobs.
+	idle func(bool)
+
+	jobs     int
+	answered bool
+	writeErr error
+}
+
+// fillers print nothing by themselves. Clients send them around questions and after jobs.
+var fillers = []string{
+	"\r", "\n", " ", "\x00", "\x1a", "\x1b@", "\x1b=\x01", "}$", "<xpml></page></xpml>", "<xpml><end/></xpml>",
+}
+
+// nextJob answers questions until a job begins. It returns the job's document and its name, if it has one, or io.EOF.
+func (s *session) nextJob() (body io.Reader, name string, err error) {
+	kept, err := s.awaitJob()
+	if err != nil {
+		return nil, "", err
+	}
+	p, err := readPreamble(s.r, s.w)
+	if err != nil {
+		return nil, "", err
+	}
+	if !p.prints && (len(kept) == 0 || len(p.kept) > 0 || s.answered || s.jobs > 0) {
+		return nil, "", io.EOF
+	}
+	s.jobs++
+	return io.MultiReader(bytes.NewReader(append(kept, p.kept...)), s.newJobReader(p.kept)), p.name, nil
+}
+
+// awaitJob reads questions and fillers, and returns the fillers that belong to the next job.
+func (s *session) awaitJob() (kept []byte, err error) {
+	for lineEnds := false; len(kept) < maxPreamble; {
+		s.idle(true)
+		_, err := s.r.Peek(1)
+		s.idle(false)
+		if err != nil {
+			return kept, ignoreEOF(err)
+		}
+		if q, asked := peekQuestion(s.r, s.known); q != nil {
+			s.answer(q, asked)
+			_, _ = s.r.Discard(len(asked))
+			// A client may repeat the same fillers before each of its questions all day.
+			if kept, lineEnds = bytes.TrimSpace(kept), asked[0] > ' '; bytes.Equal(kept[:len(kept)/2], kept[len(kept)/2:]) {
+				kept = kept[:len(kept)/2]
+			}
+			continue
+		}
+		i := slices.IndexFunc(fillers, func(f string) bool { return continues(s.r, f) })
+		if i < 0 {
+			break
+		}
+		_, _ = s.r.Discard(len(fillers[i]))
+		if lineEnds = lineEnds && strings.Contains("\r\n", fillers[i]); !lineEnds {
+			kept = append(kept, fillers[i]...)
+		}
+	}
+	return kept, nil
+}
+
+// answer answers a question. A client need not read answers, so a failure does not end the session.
+func (s *session) answer(q *question, asked string) {
+	if s.answered = true; s.writeErr == nil {
+		_, s.writeErr = io.WriteString(s.w, q.answer(s.status(), asked[len(q.begins):]))
+	}
+}
+
+// receipts reports whether the port is known to be one of a receipt printer.
+func (s *session) receipts() bool { return s.end == EndAtCut || s.known.speaks(document.ESCPOS) }
+
+// continues is like startsWith, but leaves an error to the next read.
+func continues(r *bufio.Reader, text string) bool {
+	is, _ := startsWith(r, text)
+	return is
+}
+
+// arrived returns up to n of the next bytes without waiting.
+func arrived(r *bufio.Reader, n int) []byte {
+	p, _ := r.Peek(min(n, r.Buffered()))
+	return p
+}
