@@ -9,7 +9,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	jobticket "printq/internal/ticket"
+	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
 	"printq/printer/render/failure"
@@ -98,7 +98,7 @@ func documentPage(job *node.JobStatus, page int) int {
 	if !job.Selects {
 		return page
 	}
-	return jobticket.ParseRanges(queue.OptionValue(job.Options, jobticket.PageRanges)).Nth(page)
+	return ticket.ParseRanges(queue.OptionValue(job.Options, ticket.PageRanges)).Nth(page)
 }
 
 // A readerAt reads a document for one goroutine.

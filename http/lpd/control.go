@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"printq/http/internal/intake"
 	"printq/http/tcpserver"
 	"printq/queue"
 )
@@ -22,8 +23,9 @@ type control struct {
 	name            string // of the file itself
 	host, job, user string
 	prints          []printed
-	sources         []string // of the files, in the order of their lines
-	removes         []string // files to remove after printing
+	sources         []string       // of the files, in the order of their lines
+	removes         []string       // files to remove after printing
+	request         intake.Request // for all files
 }
 
 // A printed is a data file that the control file prints.
@@ -31,6 +33,7 @@ type printed struct {
 	file   string
 	source string
 	copies uint32
+	filter byte // the code of its first print line
 }
 
 func parseControl(name string, text []byte) (*control, error) {
@@ -46,7 +49,7 @@ func parseControl(name string, text []byte) (*control, error) {
 	if len(c.prints) == 0 {
 		// When CUPS's backend sends a job again, it omits the print lines. Use those that remove the files afterwards.
 		for _, file := range c.removes {
-			if err := c.print(file); err != nil {
+			if err := c.print('l', file); err != nil {
 				return nil, err
 			}
 		}
@@ -79,12 +82,14 @@ func (c *control) line(code byte, value []byte) error {
 	case code == 'U' && !slices.Contains(c.removes, file) && len(c.removes) <= maxFiles:
 		c.removes = append(c.removes, file)
 	case strings.IndexByte(printLines, code) >= 0:
-		return c.print(file)
+		return c.print(code, file)
+	default:
+		c.option(code, tcpserver.Text(value))
 	}
 	return nil
 }
 
-func (c *control) print(file string) error {
+func (c *control) print(filter byte, file string) error {
 	if file == "" || len(file) > maxFileName {
 		return refuse("control file %s prints a file without a valid name", c.name)
 	}
@@ -99,7 +104,7 @@ func (c *control) print(file string) error {
 	if len(c.prints) == maxFiles {
 		return refuse("control file %s prints more than %d files", c.name, maxFiles)
 	}
-	c.prints = append(c.prints, printed{file: file, copies: 1})
+	c.prints = append(c.prints, printed{file: file, copies: 1, filter: filter})
 	return nil
 }
 

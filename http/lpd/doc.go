@@ -30,12 +30,12 @@
 // # How a job is printed
 //
 // Each data file that the control file prints becomes a job, in that order. A file that is printed several times
-// becomes one job with copies. All files print as they are: the filter that a print line names (f, l, o, p, r, ...) is
-// ignored, and there are no banner pages. The job's name is the source of the file (N), or else the job name (J). Its
-// user is P. Other lines are ignored.
+// becomes one job with copies. The format is detected, whatever filter a print line names. The lines r, W, Z and O become
+// options, and those that ask for a banner, mail, an indent or another filter become warnings. The job's name is the source of
+// the file (N), or else the job name (J). Its user is P.
 //
-// A data file of 0 bytes ends with the connection, a common extension; its control file must come first. Source ports
-// are not checked.
+// A data file of 0 bytes, or of the size that Windows announces without byte counting, ends with the connection; its control
+// file must come first. Source ports are not checked.
 package lpd
 
 import (

@@ -96,6 +96,7 @@ func (n *session) serveCommand(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	c.queue = n.options.Access.PrinterNamed(c.queue)
 	if ctx, err = tcpserver.Admit(ctx, n.options.Access, n.Conn, queue.ViaLPD, rights[c.code], c.queue); err != nil {
 		return refuse("%w", err)
 	}

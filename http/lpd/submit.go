@@ -22,6 +22,7 @@ func (n *session) submit(ctx context.Context, j *job) (*identity, error) {
 	r := n.sent.next(id, n.options.RepeatWindow)
 	for i, p := range j.control.prints {
 		of := tcpserver.Job{Printer: n.printer, Name: j.control.title(p, n.Host()), User: cmp.Or(j.control.user, n.Host()), Copies: p.copies}
+		of.Request = j.control.requestFor(p)
 		a, err := n.submitFile(ctx, of, j.files[p.file], &r, func(round int) string { return id.key(n.Host(), i, round) })
 		if err != nil {
 			return nil, refuse("%w", err)
@@ -69,6 +70,9 @@ func identify(host, printer string, j *job) (id identity) {
 	fmt.Fprintf(h, "%q %q %q %q %q %q", host, printer, c.name, c.host, c.job, c.user)
 	for _, p := range c.prints {
 		fmt.Fprintf(h, " %q %q %d %x", p.file, p.source, p.copies, j.files[p.file].SHA256)
+		if options := c.requestFor(p).Options; len(options) > 0 {
+			fmt.Fprintf(h, " %q", map[string]string(options)) // sorted by name
+		}
 	}
 	return identity(h.Sum(nil))
 }

@@ -53,7 +53,7 @@ func (s *Server) serve(ctx context.Context, c *tcpserver.Conn) {
 // receive answers questions and submits jobs until the client ends its side.
 func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
 	o := &s.options
-	printer := o.Printer
+	printer := o.Access.PrinterNamed(o.Printer)
 	n := &session{r: bufio.NewReaderSize(c, maxLine), w: c, end: o.End, status: func() status { return s.status(printer) }}
 	ctx, denied := tcpserver.Admit(ctx, o.Access, c, queue.ViaRaw, access.Print, printer)
 	denied = cmp.Or(c.Refused(), denied)
@@ -90,7 +90,7 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
 }
 
 func (s *Server) submit(ctx context.Context, j tcpserver.Job, body io.Reader) error {
-	doc, err := tcpserver.Receive(ctx, s.options.Node, body, s.options.MaxDocument)
+	doc, err := tcpserver.ReceiveFor(ctx, s.options.Node, j.Printer, body, s.options.MaxDocument)
 	if err != nil {
 		return err
 	}
