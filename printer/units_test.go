@@ -1,0 +1,65 @@
+package printer
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"printq/internal/ticket"
+	"printq/printer/document"
+	"printq/queue"
+)
+
+type textDocument struct{ *strings.Reader }
+
+func (textDocument) Close() error { return nil }
+
+const storedFormat, labelA, labelB, labelC = "^XA^DFA^FN1^XZ", "^XA^FDa^XZ", "^XA^FDb^XZ", "^XA^FDc^XZ"
+
+func TestSetupAfterNewClaim(t *testing.T) {
+	r := &documentReader{document: textDocument{strings.NewReader(storedFormat + labelA + labelB + labelC)}}
+	op := &Operation{Work: &queue.Work{Edition: 1, Format: document.ZPL, Units: 3, Copies: 1}}
+	for i, want := range []string{storedFormat + labelA, labelB, storedFormat + labelC} {
+		op.Token.Index = uint64(i / 2)
+		piece, err := r.part(op, i+1, true)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := io.ReadAll(piece.Body); string(got) != want {
+			t.Errorf("label %d: got %q, want %q", i+1, got, want)
+		}
+	}
+}
+
+// leadingLog is a Log that only says that it leads.
+type leadingLog struct{ Log }
+
+func (leadingLog) Leads(uint64) bool { return true }
+
+func TestUnitsForSpooler(t *testing.T) {
+	page := func(gray string) string {
+		return "\x08" + strings.Repeat("\x00", 14) + "\x01\x00\x00\x00\x01" + strings.Repeat("\x00", 14) + gray
+	}
+	const labels = storedFormat + labelA + labelB + labelC
+	for _, c := range []struct {
+		work              queue.Work
+		doc, ranges, want string
+	}{
+		{queue.Work{Format: document.ZPL, Units: 4, Start: 2}, labels, "", labelB + labelC},
+		{queue.Work{Edition: 1, Format: document.ZPL, Units: 3, Start: 2}, labels, "", storedFormat + labelC},
+		{queue.Work{Edition: 1, Format: document.ZPL, Units: 1}, labels, "2", storedFormat + labelB},
+		{queue.Work{Edition: 1, Format: document.Text, Units: 2}, "a\fb\fc", "1,3-", "a\fc\f"},
+		{queue.Work{Edition: 1, Format: document.Text, Units: 1}, "a\f\x1a", "", "a\f"},
+		{queue.Work{Edition: 1, Format: document.URF, Units: 1, Pages: 1}, "UNIRAST\x00\x00\x00\x00\x02" + page("a") + page("b"), "2", "UNIRAST\x00\x00\x00\x00\x01" + page("b")},
+	} {
+		c.work.Copies, c.work.Selects, c.work.Options = 1, c.ranges != "", map[string]string{ticket.PageRanges: c.ranges}
+		r := &documentReader{document: textDocument{strings.NewReader(c.doc)}}
+		piece, _, err := r.rest(t.Context(), &Driver{log: leadingLog{}}, &Operation{Work: &c.work})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := io.ReadAll(piece.Body); err != nil || string(got) != c.want {
+			t.Errorf("%q: got %q, %v; want %q", c.doc, got, err, c.want)
+		}
+	}
+}
