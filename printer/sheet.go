@@ -16,10 +16,7 @@ import (
 	"printq/queue"
 )
 
-// drawnFormats are the formats whose pages printq can draw, for devices that do not know them.
-var drawnFormats = []string{document.PDF, document.JPEG, document.PNG, document.GIF, document.TIFF, document.PWG, document.URF, document.Text}
-
-func draws(format string) bool { return slices.Contains(drawnFormats, document.Canonical(format)) }
+func draws(format string) bool { return slices.Contains(ticket.Renderable, document.Canonical(format)) }
 
 // setup returns how the sheets of a job are drawn.
 func setup(d *device.Drawing, w *queue.Work) encode.Setup {
@@ -46,6 +43,9 @@ func sheet(d *device.Drawing, w *queue.Work, pages []int) render.Sheet {
 	if w.Sheets != nil {
 		s.PerSide, s.Backs = w.Sheets.PerSide, w.Sheets.Sides == 2
 	}
+	if s.Roll() && len(pages) <= s.PerSide { // a blank back would be a blank label
+		s.Backs = false
+	}
 	return s
 }
 
@@ -58,9 +58,12 @@ func deviceOptions(op *Operation) map[string]string {
 		delete(options, ticket.Media)
 	}
 	if op.Drawing != nil {
-		for _, done := range []string{ticket.NumberUp, ticket.Scaling, ticket.Orientation, ticket.Crop, ticket.Position, "presentation-direction-number-up"} {
-			delete(options, done)
+		for _, o := range ticket.Table {
+			if o.Stage != ticket.Printing {
+				delete(options, o.Name)
+			}
 		}
+		delete(options, "presentation-direction-number-up")
 		if collate.IsRaster(op.Drawing.Format) {
 			options[ticket.Resolution] = fmt.Sprint(op.Drawing.DPI, "dpi")
 		}

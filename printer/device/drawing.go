@@ -36,7 +36,7 @@ type Choices struct {
 }
 
 // Rendered stands for rendered pages in calls of Choices.Carries.
-const Rendered = "rendered"
+const Rendered = ticket.Rendered
 
 // For returns the Drawing for a job with the given options.
 func (d Drawing) For(options map[string]string) Drawing {

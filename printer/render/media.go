@@ -22,6 +22,7 @@ func (s Sheet) automatic() bool { return s.Scaling == "" || s.Scaling == "auto" 
 func (s Sheet) landscape() bool {
 	return s.Orientation == landscape || s.Orientation == reverseLandscape
 }
+
 func (s Sheet) portrait() bool { return s.Orientation == portrait || s.Orientation == reversePortrait }
 
 // takes reports whether a content fits on the paper at full size, upright or turned across it.
