@@ -58,6 +58,11 @@ func newDetector(h Hints) detector {
 func (d detector) speaks(format string) bool   { return slices.Contains(d.formats, format) }
 func (d detector) maySpeak(format string) bool { return d.formats == nil || d.speaks(format) }
 
+// senses reports whether the device is an IPP printer or server, which detects formats itself. Only those list images.
+func (d detector) senses() bool {
+	return slices.ContainsFunc(d.formats, func(f string) bool { return languages[f] == "" && f != PDF && f != Text })
+}
+
 // format returns the format of the job whose document begins with head.
 func (d detector) format(head []byte, pjl header) (string, error) {
 	wrapped := pjl.language != "" || pjl.exits
@@ -77,6 +82,8 @@ func (d detector) format(head []byte, pjl header) (string, error) {
 		return "", unreadable("its PJL header has more than %d bytes or %d settings; %s", maxHeader, maxSettings, rawRemedy)
 	case wrapped && format == OctetStream && (d.speaks(PCL) || d.speaks(PostScript)): // it may be the maker's own language
 		return format, nil
+	case format == ESCPOS && !d.speaks(format) && d.senses(): // it has no media type that the device could list
+		return OctetStream, nil
 	case len(head) == 0:
 		return format, nil
 	case content == Text:
@@ -122,14 +129,11 @@ const rawRemedy = "to send it unchanged, set the option raw"
 
 // check returns an error if the device surely does not read a format, and printq cannot render it.
 func (d detector) check(format string) error {
-	if format == Text || unwraps(format) || d.maySpeak(format) {
+	if format == Text || unwraps(format) || d.maySpeak(format) || format == OctetStream && d.senses() {
 		return nil
 	}
 	var names []string
 	for _, f := range d.formats {
-		if format == OctetStream && languages[f] == "" && f != PDF && f != Text {
-			return nil // an IPP printer, which detects formats itself and refuses the others
-		}
 		if languages[f] != "" {
 			names = append(names, languages[f])
 		}

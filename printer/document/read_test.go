@@ -69,7 +69,7 @@ func TestReadLanguages(t *testing.T) {
 					t.Errorf("%.60q with %v: got %v, want %v", doc, h, got, c.want)
 				}
 			}
-			_, _, err := Read(strings.NewReader(doc), on(PWG, OctetStream), io.ReadAll)
+			_, _, err := Read(strings.NewReader(doc), on(PDF, OctetStream), io.ReadAll)
 			if !errors.Is(err, ErrUnreadable) || !strings.Contains(err.Error(), "it is "+nameOf(c.want.Format)) {
 				t.Errorf("%.60q on another printer: %v", doc, err)
 			}
@@ -126,6 +126,7 @@ func TestReadHints(t *testing.T) {
 		{"\x1b@Tea\n", on(ESCPOS), Info{ESCPOS, 0, 1}},
 		{"\x0c\x01a\x00", Hints{Edition: 1, Charset: "UTF-16LE"}, Info{Text, 0, 1}},
 		{pjlline.UEL + "@PJL ENTER LANGUAGE=HBP\n\x01\x02", on(PCL), Info{OctetStream, 0, 1}},
+		{in("labels/init.escpos"), on(PWG, OctetStream), Info{OctetStream, 0, 1}},
 		{igp, on(), Info{OctetStream, 0, 1}},
 	} {
 		got := mustRead(t, c.doc, c.hints)
