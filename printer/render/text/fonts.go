@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"embed"
 	"encoding/hex"
+	"slices"
 	"sync"
 
 	"github.com/go-text/typesetting/font"
@@ -96,6 +97,18 @@ func (t *typeface) open() *font.Font {
 		t.font = face.Font
 	})
 	return t.font
+}
+
+// FontFor returns the font for a character, or one that draws a box. A letter that gets a box is not printable.
+func FontFor(r rune) (f *font.Font, printable bool) {
+	for _, t := range typefaces {
+		if !t.japanese && slices.ContainsFunc(t.ranges, func(span [2]rune) bool { return span[0] <= r && r <= span[1] }) {
+			if _, ok := t.open().NominalGlyph(r); ok {
+				return t.open(), true
+			}
+		}
+	}
+	return typefaces[latin].open(), !isLetter(r)
 }
 
 // Fallback returns a TrueType font with the characters of Chinese, Japanese and Korean, for documents that bring none.
