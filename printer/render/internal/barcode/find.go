@@ -1,0 +1,135 @@
+// Package barcode redraws the linear barcodes of a rendered page so that all modules have the same whole number of dots.
+//
+// It works on pixels, so it makes no difference whether a document has its bars as paths, as an image or as a font. It decodes
+// nothing: a barcode is a row of equally long bars that, like their spaces, are one to four modules wide.
+package barcode
+
+import "image"
+
+// Zoom is how many times finer than the dots bars are measured.
+const Zoom = 16
+
+// A Probe renders one row or column of the page again, stretched Zoom times along its length. It returns nil if it cannot.
+type Probe func(line image.Rectangle) []byte
+
+const (
+	minBars   = 15
+	minHeight = 16  // of bars, in dots
+	maxModule = 6   // in dots; wider ones are accurate enough as they are
+	maxProbes = 256 // in each direction
+)
+
+// A view is a picture, or its transpose, in which bars are upright.
+type view struct {
+	pix           []byte
+	width, height int
+	dx, dy        int // offsets in pix
+}
+
+func (v view) at(x, y int) *byte  { return &v.pix[x*v.dx+y*v.dy] }
+func (v view) dark(x, y int) bool { return *v.at(x, y) < 0x80 }
+
+// A row is the dots from left to before right in row y.
+type row struct{ left, right, y int }
+
+// Align redraws the horizontal and vertical barcodes of a page whose bounds begin at the origin.
+func Align(page *image.Gray, probe Probe) {
+	w, h := page.Rect.Dx(), page.Rect.Dy()
+	view{page.Pix, w, h, 1, page.Stride}.align(func(r row) []byte { return probe(image.Rect(r.left, r.y, r.right, r.y+1)) })
+	view{page.Pix, h, w, page.Stride, 1}.align(func(r row) []byte { return probe(image.Rect(r.y, r.left, r.y+1, r.right)) })
+}
+
+func (v view) align(probe func(row) []byte) {
+	done := make([]int, v.width) // for each column, the first row that is not part of stripes that were looked at
+	probes := 0
+	for y := minHeight / 2; y+minHeight/2 < v.height; y += minHeight / 2 {
+		for _, r := range v.stripes(y, done) {
+			if probes++; probes > maxProbes {
+				return
+			}
+			seen := []image.Rectangle{v.extent(r)}
+			for _, c := range codes(edges(probe(r), r.left)) {
+				seen = append(seen, v.redraw(c, y))
+			}
+			for _, s := range seen {
+				for x := s.Min.X; x < s.Max.X; x++ {
+					done[x] = max(done[x], s.Max.Y)
+				}
+			}
+		}
+	}
+}
+
+// stripes returns the parts of a row in which many bars reach as far up as down, with two dots on either side.
+func (v view) stripes(y int, done []int) (found []row) {
+	var first, last, bars int
+	end := func() {
+		if bars >= minBars {
+			found = append(found, row{max(0, first-2), min(v.width, last+3), y})
+		}
+		bars = 0
+	}
+	for x := range v.width {
+		switch {
+		case !v.dark(x, y):
+			if x-last > 4*maxModule+1 {
+				end()
+			}
+		case y < done[x] || !v.upright(x, y):
+			end()
+		case bars == 0:
+			first, last, bars = x, x, 1
+		case last < x-1:
+			last, bars = x, bars+1
+		default:
+			last = x
+		}
+	}
+	end()
+	return found
+}
+
+func (v view) upright(x, y int) bool {
+	for i := y - minHeight/2; i < y+minHeight/2; i++ {
+		if !alike(*v.at(x, i), *v.at(x, y)) {
+			return false
+		}
+	}
+	return true
+}
+
+// alike allows for the noise of a JPEG.
+func alike(a, b byte) bool { return max(a, b)-min(a, b) < 0x30 }
+
+// extent returns the rows around r that look like it.
+func (v view) extent(r row) image.Rectangle {
+	same := func(y int) bool {
+		return v.all(image.Rect(r.left, y, r.right, y+1), func(x int, shade byte) bool { return alike(shade, *v.at(x, r.y)) })
+	}
+	e := image.Rect(r.left, r.y, r.right, r.y+1)
+	for same(e.Min.Y - 1) {
+		e.Min.Y--
+	}
+	for same(e.Max.Y) {
+		e.Max.Y++
+	}
+	return e
+}
+
+// all reports whether an area is inside the picture, and all its dots meet a condition.
+func (v view) all(area image.Rectangle, meets func(x int, shade byte) bool) bool {
+	if area.Min.X < 0 || area.Min.Y < 0 || area.Max.X > v.width || area.Max.Y > v.height {
+		return false
+	}
+	for y := area.Min.Y; y < area.Max.Y; y++ {
+		for x := area.Min.X; x < area.Max.X; x++ {
+			if !meets(x, *v.at(x, y)) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func white(_ int, shade byte) bool { return shade >= 0xe0 }
+func black(_ int, shade byte) bool { return shade < 0x80 }
