@@ -7,5 +7,5 @@
 //
 // A [Renderer] is the parent's side. It keeps a few children, and makes a [Document] of whatever can be read.
 //
-// Only this package imports PDFium.
+// Only this package imports PDFium. It hands the running instance to internal/fpdf.
 package render

@@ -3,6 +3,7 @@ package render
 import (
 	"bytes"
 	"context"
+	"errors"
 	"image"
 	"io"
 	"math"
@@ -78,9 +79,14 @@ func (d *Document) Pages(ctx context.Context) (int, error) {
 	return a.Pages, err
 }
 
-// CheckFonts returns a failure.NoFont if there is no font for a letter of a text. [Document.Draw] draws a box for it.
+// CheckFonts returns a failure.NoFont if there is no font for a letter of a text or a PDF. [Document.Draw] draws a box for it.
+//
+// A long PDF is searched only for a tenth of the page timeout. [Document.Print] returns the same error for the pages after that.
 func (d *Document) CheckFonts(ctx context.Context) error {
-	a, err := d.renderer.ask(ctx, d, request{}, io.Discard)
+	a, err := d.renderer.ask(ctx, d, request{CheckFonts: d.renderer.options.PageTimeout / 10}, io.Discard)
+	if errors.Is(err, failure.TooSlow) || errors.Is(err, failure.TooLarge) { // the page to blame may not be among those to print
+		a, err = d.renderer.ask(ctx, d, request{}, io.Discard)
+	}
 	if err == nil && a.Missing.Page != 0 {
 		return a.Missing
 	}

@@ -47,7 +47,7 @@ func (e *engine) open(s *source, declared string, paper text.Paper) (err error) 
 	switch format := formatOf(head, document.Canonical(declared)); {
 	case format == document.JPEG && canStream(s):
 		opened, err = openStreamed(e.pdfium, s)
-	case format == document.JPEG, format == document.PNG, format == gifFormat:
+	case format == document.JPEG, format == document.PNG, format == document.GIF:
 		opened, err = openPhoto(s)
 	case format == document.TIFF:
 		opened, err = openScan(s)
@@ -67,8 +67,6 @@ func (e *engine) open(s *source, declared string, paper text.Paper) (err error) 
 	return err
 }
 
-const gifFormat = "image/gif"
-
 // pdfObjects matches the header of a PDF and its first object, which a text that only mentions %PDF lacks.
 var pdfObjects = regexp.MustCompile(`(?s)%PDF.*?\d\s+\d+\s*obj\b`)
 
@@ -83,7 +81,7 @@ func formatOf(head []byte, declared string) string {
 	case slices.Contains([]string{document.JPEG, document.PNG, document.TIFF, document.PWG, document.URF}, sniffed):
 		return sniffed
 	case bytes.HasPrefix(head, []byte("GIF8")):
-		return gifFormat
+		return document.GIF
 	case declared == document.PDF,
 		bytes.Contains(start, []byte("%PDF")) && (sniffed != document.Text || pdfObjects.Match(head)):
 		return document.PDF

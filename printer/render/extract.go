@@ -3,37 +3,60 @@ package render
 import (
 	"bufio"
 	"io"
+	"slices"
 
 	"github.com/klippa-app/go-pdfium/references"
 	"github.com/klippa-app/go-pdfium/requests"
 
 	"printq/printer/render/failure"
+	"printq/printer/render/internal/fpdf"
 )
 
-// extract writes a PDF with only some pages of the document.
+// extract writes a PDF with only some pages of the document. Page 0 is blank.
 func (d *pdf) extract(pages []int, w io.Writer) error {
-	if increasing(pages) {
-		return d.saveOnly(d.partWith(pages[0], pages[len(pages)-1]), pages, w)
+	order := slices.DeleteFunc(slices.Clone(pages), func(page int) bool { return page == 0 })
+	distinct := slices.Compact(slices.Sorted(slices.Values(order)))
+	kept, err := d.keepOnly(d.partWith(distinct[0], distinct[len(distinct)-1]), distinct)
+	if err != nil {
+		return err
 	}
-	return d.saveCopies(pages, w)
-}
-
-func increasing(pages []int) bool {
-	for i := 1; i < len(pages); i++ {
-		if pages[i] <= pages[i-1] {
-			return false
+	defer kept.close()
+	if err := kept.fillFields(distinct); err != nil {
+		return err
+	}
+	for i, page := range order {
+		order[i], _ = slices.BinarySearch(distinct, page)
+	}
+	result := kept.document
+	if len(order) > len(distinct) {
+		created, err := d.pdfium.FPDF_CreateNewDocument(&requests.FPDF_CreateNewDocument{})
+		if err != nil {
+			return failure.Damaged
+		}
+		result = created.Document
+		defer closePDF(d.pdfium, result)
+		if kept.copyTo(result, order) != nil {
+			return failure.Damaged
+		}
+	} else if !slices.IsSorted(order) {
+		if _, err := d.pdfium.FPDF_MovePages(&requests.FPDF_MovePages{Document: result, PageIndices: order}); err != nil {
+			return failure.Damaged
 		}
 	}
-	return true
+	for i, page := range pages {
+		if page == 0 && d.insertBlank(result, i) != nil {
+			return failure.Damaged
+		}
+	}
+	return d.save(result, w)
 }
 
-// saveOnly deletes all other pages of a part. Pages that are copied would lose what was filled into forms, and layers.
-func (d *pdf) saveOnly(from part, pages []int, w io.Writer) error {
-	opened, err := d.pdfium.OpenDocument(&requests.OpenDocument{FileReader: from.file, FileReaderSize: from.file.Size()})
+// keepOnly opens a part and deletes all but these pages, which are sorted. Unlike copies, they keep their forms and layers.
+func (d *pdf) keepOnly(from part, pages []int) (*pdf, error) {
+	opened, err := openPDF(d.pdfium, from.file)
 	if err != nil {
-		return failure.Damaged
+		return nil, err
 	}
-	defer closePDF(d.pdfium, opened.Document)
 	kept := 0
 	for i := range from.pages {
 		if kept < len(pages) && pages[kept] == from.before+i+1 {
@@ -41,58 +64,41 @@ func (d *pdf) saveOnly(from part, pages []int, w io.Writer) error {
 			continue
 		}
 		// The last pages would take much longer to delete while the first ones are there.
-		if _, err := d.pdfium.FPDFPage_Delete(&requests.FPDFPage_Delete{Document: opened.Document, PageIndex: kept}); err != nil {
-			return failure.Damaged
+		if _, err := d.pdfium.FPDFPage_Delete(&requests.FPDFPage_Delete{Document: opened.document, PageIndex: kept}); err != nil {
+			opened.close()
+			return nil, failure.Damaged
 		}
 	}
-	return d.save(opened.Document, w)
+	return opened, nil
 }
 
-// saveCopies copies pages, which may repeat or be blank, to a new document. Forms become a part of the page before.
-func (d *pdf) saveCopies(pages []int, w io.Writer) error {
-	opened, err := d.pdfium.OpenDocument(&requests.OpenDocument{FileReader: d.file, FileReaderSize: d.file.Size()})
-	if err != nil {
-		return failure.Damaged
-	}
-	defer closePDF(d.pdfium, opened.Document)
-	created, err := d.pdfium.FPDF_CreateNewDocument(&requests.FPDF_CreateNewDocument{})
-	if err != nil {
-		return failure.Damaged
-	}
-	defer closePDF(d.pdfium, created.Document)
-	var indexes []int
-	for _, page := range pages {
-		if page == 0 {
+// fillFields writes the values of a form into the appearances of its fields: many printers show nothing else. The pages had
+// these numbers in the whole document.
+func (d *pdf) fillFields(numbers []int) error {
+	for i, number := range numbers {
+		if !d.hasForm || d.content.Load(i+1) != nil { // the printer may be able to read it
 			continue
 		}
-		indexes = append(indexes, page-1)
-		if d.flatten(requests.Page{ByIndex: &requests.PageByIndex{Document: opened.Document, Index: page - 1}}) != nil {
-			return failure.Damaged
+		if letter, err := d.content.FillFields(); err != nil {
+			return pageFailure(err)
+		} else if letter != 0 {
+			return failure.NoFont{Letter: letter, Page: number}
 		}
+		tidy(i + 1)
 	}
-	_, err = d.pdfium.FPDF_ImportPagesByIndex(&requests.FPDF_ImportPagesByIndex{Source: opened.Document, Destination: created.Document, PageIndices: indexes})
-	if err != nil {
-		return failure.Damaged
-	}
-	for i, page := range pages {
-		if page == 0 && d.insertBlank(created.Document, i) != nil {
-			return failure.Damaged
-		}
-	}
-	return d.save(created.Document, w)
+	return nil
 }
 
-// flatten makes forms a part of the page. PDFium forgets the size of the page then, unless the page has one of its own.
-func (d *pdf) flatten(page requests.Page) error {
-	size, err := d.pdfium.FPDF_GetPageBoundingBox(&requests.FPDF_GetPageBoundingBox{Page: page})
-	if err != nil {
-		return err
+// copyTo copies the pages with these indexes to an empty document. It has no form, so fields become a part of the page.
+func (d *pdf) copyTo(to references.FPDF_DOCUMENT, indexes []int) error {
+	_, err := d.pdfium.FPDF_ImportPagesByIndex(&requests.FPDF_ImportPagesByIndex{Source: d.document, Destination: to, PageIndices: indexes})
+	copies := fpdf.Open(d.pdfium.GetImplementation(), to)
+	defer copies.Close()
+	for page := 1; page <= len(indexes) && err == nil; page++ {
+		if err = copies.Load(page); err == nil {
+			err = copies.Flatten()
+		}
 	}
-	r := size.Rect
-	if _, err := d.pdfium.FPDFPage_SetMediaBox(&requests.FPDFPage_SetMediaBox{Page: page, Left: r.Left, Bottom: r.Bottom, Right: r.Right, Top: r.Top}); err != nil {
-		return err
-	}
-	_, err = d.pdfium.FPDFPage_Flatten(&requests.FPDFPage_Flatten{Page: page, Usage: requests.FPDFPage_FlattenUsagePrint})
 	return err
 }
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/tetratelabs/wazero"
 
-	"printq/printer/render/text"
+	"printq/printer/render/internal/substitute"
 )
 
 // fontFolders maps the folders where PDFium looks for fonts to those where this system keeps them.
@@ -25,10 +25,14 @@ func fontFolders() map[string]string {
 	return map[string]string{"usr/share/fonts": "/usr/share/fonts", "usr/local/share/fonts": "/usr/local/share/fonts"}
 }
 
-// fonts returns the file system that PDFium sees: the system's fonts, and an embedded one for Chinese, Japanese and Korean. It
-// is read-only, and no link leads out of it.
+// fonts returns the file system that PDFium sees: the system's fonts, and the built-in ones. It is read-only, and no link
+// leads out of it.
 func fonts() wazero.FSConfig {
-	folders := fontFS{"usr/share/X11/fonts/TTF": fstest.MapFS{"fallback.ttf": {Data: text.Fallback()}}}
+	builtIn := fstest.MapFS{}
+	for name, data := range substitute.Files() {
+		builtIn[name] = &fstest.MapFile{Data: data}
+	}
+	folders := fontFS{"usr/share/X11/fonts/TTF": builtIn}
 	for place, host := range fontFolders() {
 		if folder, err := os.OpenRoot(host); err == nil {
 			folders[place] = folder.FS()

@@ -31,13 +31,22 @@ func (d *pdf) partWith(first, last int) part {
 			pages[i] = first + i
 		}
 		var b limitedBuffer
-		if d.saveOnly(whole, pages, &b) == nil {
+		if d.savePart(whole, pages, &b) == nil {
 			d.part.file = bytes.NewReader(b.Bytes())
 		} else {
 			d.part = whole
 		}
 	}
 	return d.part
+}
+
+func (d *pdf) savePart(from part, pages []int, w io.Writer) error {
+	kept, err := d.keepOnly(from, pages)
+	if err != nil {
+		return err
+	}
+	defer kept.close()
+	return d.save(kept.document, w)
 }
 
 // A limitedBuffer takes no more than partSize.

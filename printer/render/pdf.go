@@ -2,7 +2,6 @@ package render
 
 import (
 	"errors"
-	"image"
 
 	"github.com/klippa-app/go-pdfium"
 	"github.com/klippa-app/go-pdfium/enums"
@@ -11,16 +10,19 @@ import (
 	"github.com/klippa-app/go-pdfium/requests"
 
 	"printq/printer/render/failure"
+	"printq/printer/render/internal/fpdf"
 )
 
 // A pdf is an open PDF.
 type pdf struct {
 	pdfium   pdfium.Pdfium
 	document references.FPDF_DOCUMENT
+	content  *fpdf.Document
 	file     file
 	pages    int
 	hasForm  bool
-	part     part // from which pages were extracted last
+	part     part   // from which pages were extracted last
+	sheet    *Sheet // for which pages are drawn; nil: for a preview
 }
 
 func openPDF(p pdfium.Pdfium, f file) (*pdf, error) {
@@ -31,7 +33,7 @@ func openPDF(p pdfium.Pdfium, f file) (*pdf, error) {
 	case err != nil:
 		return nil, failure.Damaged
 	}
-	d := &pdf{pdfium: p, document: opened.Document, file: f}
+	d := &pdf{pdfium: p, document: opened.Document, content: fpdf.Open(p.GetImplementation(), opened.Document), file: f}
 	if err := d.check(); err != nil {
 		d.close()
 		return nil, err
@@ -57,80 +59,17 @@ func (d *pdf) check() error {
 func (d *pdf) count() int { return d.pages }
 
 func (d *pdf) size(page int) (Size, error) {
-	s, err := d.pdfium.GetPageSize(&requests.GetPageSize{Page: d.page(page)})
+	s, err := d.pdfium.FPDF_GetPageSizeByIndex(&requests.FPDF_GetPageSizeByIndex{Document: d.document, Index: page - 1})
 	if err != nil {
 		return Size{}, failure.Damaged
 	}
 	return Size{s.Width, s.Height}, nil
 }
 
-func (d *pdf) page(n int) requests.Page {
-	return requests.Page{ByIndex: &requests.PageByIndex{Document: d.document, Index: n - 1}}
+func (d *pdf) close() {
+	d.content.Close()
+	closePDF(d.pdfium, d.document)
 }
-
-const drawFlags = enums.FPDF_RENDER_FLAG_PRINTING | enums.FPDF_RENDER_FLAG_ANNOT
-
-// maxBand is how much of a picture PDFium holds at a time, in bytes. Each band interprets the page again.
-const maxBand = 48 << 20
-
-func (d *pdf) draw(page int, l Look, put sink) error {
-	paper, err := d.size(page)
-	if err != nil {
-		return err
-	}
-	size := paper.pixels(l.scale(paper))
-	switch {
-	case !fits(size, l.depth(), maxMemory):
-		return failure.TooLarge
-	case l.Gray && !d.hasForm:
-		return d.drawGray(page, size, put)
-	}
-	q := requests.RenderPageInPixels{
-		Page: d.page(page), Width: l.Fit.X, Height: l.Fit.Y, ImageFormat: requests.RenderImageFormatRGBA, RenderFlags: drawFlags, RenderForm: true,
-	}
-	if l.Gray {
-		q.ImageFormat = requests.RenderImageFormatGrayscale
-	}
-	if !fits(size, l.depth(), maxBand) {
-		return d.drawBands(q, paper, size, max(1, maxBand/l.depth()/size.X), put)
-	}
-	if l.DPI != 0 {
-		r, err := d.pdfium.RenderPageInDPI(&requests.RenderPageInDPI{
-			Page: q.Page, DPI: l.DPI, ImageFormat: q.ImageFormat, RenderFlags: drawFlags, RenderForm: true,
-		})
-		if err != nil {
-			return failure.TooLarge
-		}
-		defer r.Cleanup()
-		return put(r.Result.RenderedImage, 0, r.Result.RenderedImage.Bounds().Size())
-	}
-	r, err := d.pdfium.RenderPageInPixels(&q)
-	if err != nil {
-		return failure.TooLarge
-	}
-	defer r.Cleanup()
-	return put(r.Result.RenderedImage, 0, r.Result.RenderedImage.Bounds().Size())
-}
-
-// drawBands draws a page in bands of that many lines.
-func (d *pdf) drawBands(q requests.RenderPageInPixels, paper Size, size image.Point, lines int, put sink) error {
-	line := paper.Width / float64(size.X) // in points
-	q.Width, q.Height = size.X, 0
-	for top := 0; top < size.Y; top += lines {
-		q.Crop = &requests.RenderPageCrop{Y: float64(top) * line, Width: paper.Width, Height: float64(min(lines, size.Y-top)) * line}
-		r, err := d.pdfium.RenderPageInPixels(&q)
-		if err != nil {
-			return failure.TooLarge
-		}
-		err = put(r.Result.RenderedImage, top, size)
-		if r.Cleanup(); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (d *pdf) close() { closePDF(d.pdfium, d.document) }
 
 func closePDF(p pdfium.Pdfium, d references.FPDF_DOCUMENT) {
 	_, _ = p.FPDF_CloseDocument(&requests.FPDF_CloseDocument{Document: d}) // nothing can be done about an error

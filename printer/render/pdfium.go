@@ -42,8 +42,11 @@ const (
 	maxGrowth = 480 << 20
 )
 
+// revision counts the changes to how this package draws, and to its substitute fonts.
+const revision = "2"
+
 // Version names the PDFium and the fonts that draw. Others may draw the same page differently.
-func Version() string { return pdfiumVersion() + "-" + text.Version() }
+func Version() string { return pdfiumVersion() + "-" + revision + "-" + text.Version() }
 
 func pdfiumVersion() string {
 	if info, ok := debug.ReadBuildInfo(); ok {

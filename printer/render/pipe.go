@@ -6,6 +6,7 @@ import (
 	"errors"
 	"image"
 	"io"
+	"time"
 
 	"printq/printer/render/failure"
 	"printq/printer/render/text"
@@ -36,6 +37,8 @@ type request struct {
 	Sheet *Sheet `json:",omitempty"`
 	// Extract lists the pages of an extract.
 	Extract []int `json:",omitempty"`
+	// CheckFonts is how long a PDF is searched for a letter without a font.
+	CheckFonts time.Duration `json:",omitempty"`
 }
 
 // pages returns the pages that are asked for.
@@ -65,8 +68,11 @@ type answer struct {
 }
 
 func (a answer) err() error {
-	if a.Failure == "" {
+	switch a.Failure {
+	case "":
 		return nil
+	case failure.Character:
+		return a.Missing
 	}
 	return a.Failure
 }
@@ -90,8 +96,11 @@ func (p pipe) send(message any) error {
 	return err
 }
 
-// refuse answers with a failure.Code.
+// refuse answers with a failure.Code or a failure.NoFont.
 func (p pipe) refuse(err error) error {
+	if missing, is := errors.AsType[failure.NoFont](err); is {
+		return p.send(answer{Failure: failure.Character, Missing: missing})
+	}
 	code := failure.Broken
 	errors.As(err, &code)
 	return p.send(answer{Failure: code})

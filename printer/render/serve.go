@@ -80,12 +80,18 @@ func (e *engine) serve(p pipe, q request) error {
 			return p.refuse(failure.NoPage)
 		}
 	}
+	d, isPDF := e.pages.(*pdf)
+	if isPDF {
+		d.sheet = q.Sheet
+	}
 	var err error
 	switch {
+	case q.CheckFonts != 0 && isPDF:
+		a.Missing, err = d.findMissing(q.CheckFonts)
 	case q.Sheet != nil:
 		err = e.print(*q.Sheet, result{p})
 	case q.Extract != nil:
-		if d, is := e.pages.(*pdf); is {
+		if isPDF {
 			err = d.extract(q.Extract, result{p})
 		} else {
 			err = failure.Unknown

@@ -30,7 +30,8 @@ func (f Code) Error() string { return queue.Failure(string(f)) }
 // Character is the code of a NoFont.
 const Character = "character-unknown"
 
-// A NoFont says that there is no font for a letter on a page of a text.
+// A NoFont says that there is no font for a letter on a page of a text or a PDF. The letter is U+FFFD if a PDF does not say
+// which one it means.
 type NoFont struct {
 	Letter rune
 	Page   int

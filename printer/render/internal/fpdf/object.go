@@ -1,0 +1,125 @@
+package fpdf
+
+import "math"
+
+// Kinds of page objects, from fpdf_edit.h.
+const textObject, pathObject, imageObject, formObject = 1, 2, 3, 5
+
+// An object is a text, a path, an image or a form XObject on the page.
+type object struct {
+	handle
+	parent *object // the form XObject that it is in, or nil
+	index  handle  // among the objects of the page: its own, or that of its outermost parent
+	toPage matrix  // from the space of its bounds
+}
+
+// walk visits all objects of a kind, from the bottom to the top. PDFium limits how deep form XObjects nest.
+func (d *Document) walk(kind handle, visit func(object)) {
+	for i := range d.count("FPDFPage_CountObjects", d.page) {
+		d.descend(object{handle: d.call("FPDFPage_GetObject", d.page, i), index: i, toPage: identity}, kind, visit)
+	}
+}
+
+func (d *Document) descend(o object, kind handle, visit func(object)) {
+	switch d.call("FPDFPageObj_GetType", o.handle) {
+	case kind:
+		visit(o)
+	case formObject:
+		parent, toPage := o, d.matrix("FPDFPageObj_GetMatrix", o.handle).then(o.toPage)
+		for i := range d.count("FPDFFormObj_CountObjects", o.handle) {
+			d.descend(object{d.call("FPDFFormObj_GetObject", o.handle, i), &parent, o.index, toPage}, kind, visit)
+		}
+	}
+}
+
+func (d *Document) bounds(object handle) box {
+	d.into(4, "FPDFPageObj_GetBounds", object)
+	return box{d.float(0), d.float(1), d.float(2), d.float(3)}
+}
+
+// clip returns a box on the page outside which nothing of the object shows.
+func (d *Document) clip(o *object) box {
+	if o == nil {
+		return d.rect("FPDF_GetPageBoundingBox", d.page)
+	}
+	visible, clip := d.clip(o.parent), d.call("FPDFPageObj_GetClipPath", o.handle)
+	for path := range d.count("FPDFClipPath_CountPaths", clip) {
+		around := nothing
+		for i := range d.count("FPDFClipPath_CountPathSegments", clip, path) {
+			around = around.with(o.toPage.apply(d.point(d.call("FPDFClipPath_GetPathSegment", clip, path, i))))
+		}
+		visible = visible.intersect(around)
+	}
+	return visible
+}
+
+func (d *Document) point(segment handle) point {
+	d.into(2, "FPDFPathSegment_GetPoint", segment)
+	return point{d.float(0), d.float(1)}
+}
+
+// matrix calls a function that writes an FS_MATRIX.
+func (d *Document) matrix(name string, args ...handle) matrix {
+	d.into(1, name, args...)
+	return matrix{d.float(0), d.float(1), d.float(2), d.float(3), d.float(4), d.float(5)}
+}
+
+// rect calls a function that writes an FS_RECTF.
+func (d *Document) rect(name string, of handle) box {
+	d.into(1, name, of)
+	return nothing.with(point{d.float(0), d.float(1)}).with(point{d.float(2), d.float(3)})
+}
+
+type point struct{ x, y float64 }
+
+type box struct{ left, bottom, right, top float64 }
+
+// nothing is the box around no points.
+var nothing = box{math.Inf(1), math.Inf(1), math.Inf(-1), math.Inf(-1)}
+
+func (b box) width() float64  { return b.right - b.left }
+func (b box) height() float64 { return b.top - b.bottom }
+
+func (b box) with(p point) box {
+	return box{min(b.left, p.x), min(b.bottom, p.y), max(b.right, p.x), max(b.top, p.y)}
+}
+
+func (b box) intersect(c box) box {
+	return box{max(b.left, c.left), max(b.bottom, c.bottom), min(b.right, c.right), min(b.top, c.top)}
+}
+
+// upright returns the size of a box as it is seen after that many quarter turns clockwise, and the matrix from that view, whose
+// origin is its lower left corner, to the space of the box.
+func (b box) upright(turns handle) (width, height float64, m matrix) {
+	switch turns {
+	case 1:
+		return b.height(), b.width(), matrix{0, 1, -1, 0, b.right, b.bottom}
+	case 2:
+		return b.width(), b.height(), matrix{-1, 0, 0, -1, b.right, b.top}
+	case 3:
+		return b.height(), b.width(), matrix{0, -1, 1, 0, b.left, b.top}
+	}
+	return b.width(), b.height(), matrix{1, 0, 0, 1, b.left, b.bottom}
+}
+
+// A matrix is a transformation as PDF writes it.
+type matrix [6]float64
+
+var identity = scale(1, 1)
+
+func scale(x, y float64) matrix { return matrix{x, 0, 0, y, 0, 0} }
+func shift(x, y float64) matrix { return matrix{1, 0, 0, 1, x, y} }
+
+func (m matrix) apply(p point) point {
+	return point{p.x*m[0] + p.y*m[2] + m[4], p.x*m[1] + p.y*m[3] + m[5]}
+}
+
+func (m matrix) then(n matrix) matrix {
+	origin := n.apply(point{m[4], m[5]})
+	return matrix{m[0]*n[0] + m[1]*n[2], m[0]*n[1] + m[1]*n[3], m[2]*n[0] + m[3]*n[2], m[2]*n[1] + m[3]*n[3], origin.x, origin.y}
+}
+
+func (m matrix) inverse() matrix {
+	det := m[0]*m[3] - m[1]*m[2]
+	return shift(-m[4], -m[5]).then(matrix{m[3] / det, -m[1] / det, -m[2] / det, m[0] / det, 0, 0})
+}

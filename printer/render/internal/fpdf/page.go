@@ -1,0 +1,111 @@
+package fpdf
+
+import (
+	"cmp"
+	"errors"
+	"image"
+)
+
+// ErrPage says that a page is damaged. Any other error means that PDFium is out of memory or has aborted.
+var ErrPage = errors.New("the page cannot be read")
+
+var errMemory = errors.New("PDFium is out of memory")
+
+// A Document is an open PDF with at most one loaded page.
+type Document struct {
+	*library
+	document, page handle
+	number         int          // of the page, from 1
+	form, formInfo handle       // PDFium's form environment; 0 until a page has a field
+	missing        map[int]rune // by page, the first letter that no font has
+	annotated      map[int]bool // by page: changes to annotations last, unlike those to its content
+	fonts          map[handle]*font
+}
+
+// Load loads a page, numbered from 1, without changes to its content that were made before.
+func (d *Document) Load(number int) error {
+	page := d.call("FPDF_LoadPage", d.document, handle(number-1))
+	d.call("FPDF_ClosePage", d.page) // only now, so that the fonts of both are not parsed again
+	d.page, d.number, d.fonts = page, number, map[handle]*font{}
+	if page == 0 {
+		return cmp.Or(d.err, ErrPage)
+	}
+	return nil
+}
+
+// Close releases the page and the form.
+func (d *Document) Close() {
+	d.call("FPDF_ClosePage", d.page)
+	d.call("FPDFDOC_ExitFormFillEnvironment", d.form)
+	d.call("free", d.formInfo)
+	d.call("free", d.out)
+}
+
+// Complete adds to the page what Render would leave out. It returns the first letter that no font has, or 0. The document must
+// not be saved afterwards.
+func (d *Document) Complete() (missing rune, err error) {
+	d.supplyLetters()
+	if !d.annotated[d.number] {
+		d.annotated[d.number] = true
+		d.fillFields()
+		d.showAnnotations()
+	}
+	return d.missing[d.number], d.err
+}
+
+// lacks notes a letter that no font has, unless it is 0.
+func (d *Document) lacks(letter rune) {
+	if letter != 0 && d.missing[d.number] == 0 {
+		d.missing[d.number] = letter
+	}
+}
+
+// Constants of fpdfview.h.
+const (
+	bitmapGray, bitmapBGRA = 1, 4
+
+	renderAnnotations = 0x01
+	renderAsRGBA      = 0x10
+	renderForPrinting = 0x800
+)
+
+// A Bitmap is a rendered part of a page in PDFium's memory.
+type Bitmap struct {
+	library *library
+	bitmap  handle
+	size    image.Point
+	gray    bool
+}
+
+// Render renders a part of the page, which as a whole has that size in pixels. The caller frees the bitmap.
+func (d *Document) Render(size image.Point, part image.Rectangle, gray bool) (Bitmap, error) {
+	var format, flags, paper handle = bitmapGray, renderAnnotations | renderForPrinting, 0xffffffff
+	if !gray {
+		format, flags = bitmapBGRA, flags|renderAsRGBA
+		if d.call("FPDFPage_HasTransparency", d.page) != 0 {
+			paper = 0 // it takes no part in blending
+		}
+	}
+	width, height := handle(part.Dx()), handle(part.Dy())
+	bitmap := d.call("FPDFBitmap_CreateEx", width, height, format, 0, 0)
+	if bitmap == 0 {
+		return Bitmap{}, errMemory
+	}
+	d.call("FPDFBitmap_FillRect", bitmap, 0, 0, width, height, paper)
+	d.call("FPDF_RenderPageBitmap", bitmap, d.page, handle(-part.Min.X), handle(-part.Min.Y), handle(size.X), handle(size.Y), 0, flags)
+	return Bitmap{d.library, bitmap, part.Size(), gray}, d.err
+}
+
+// Image returns an image.Gray or an image.RGBA, which is valid until PDFium is called again.
+func (b Bitmap) Image() image.Image {
+	l := b.library
+	stride := l.call("FPDFBitmap_GetStride", b.bitmap)
+	pixels := l.bytes(l.call("FPDFBitmap_GetBuffer", b.bitmap), stride*handle(b.size.Y))
+	if b.gray {
+		return &image.Gray{Pix: pixels, Stride: int(stride), Rect: image.Rectangle{Max: b.size}}
+	}
+	return &image.RGBA{Pix: pixels, Stride: int(stride), Rect: image.Rectangle{Max: b.size}}
+}
+
+// Free releases the pixels.
+func (b Bitmap) Free() { b.library.call("FPDFBitmap_Destroy", b.bitmap) }

@@ -1,0 +1,136 @@
+package render
+
+import (
+	"bytes"
+	"errors"
+	"image"
+	"runtime"
+	"time"
+
+	"printq/printer/render/failure"
+	"printq/printer/render/internal/barcode"
+	"printq/printer/render/internal/fpdf"
+)
+
+const (
+	// maxBand is how much of a picture PDFium holds at a time, in bytes. Each band interprets the page again.
+	maxBand = 48 << 20
+	// maxCoarse is the highest resolution at which edges and barcodes are aligned to the dots.
+	maxCoarse = 406
+)
+
+// load loads a page with all its letters and form values, and returns the first letter for which there is no font, if any.
+func (d *pdf) load(page int) (missing failure.NoFont, err error) {
+	if err := d.content.Load(page); err != nil {
+		return missing, pageFailure(err)
+	}
+	letter, err := d.content.Complete()
+	if letter != 0 {
+		missing = failure.NoFont{Letter: letter, Page: page}
+	}
+	return missing, pageFailure(err)
+}
+
+func pageFailure(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, fpdf.ErrPage):
+		return failure.Damaged
+	}
+	return failure.TooLarge
+}
+
+// findMissing looks for a letter without a font on as many pages as it can in that time.
+func (d *pdf) findMissing(limit time.Duration) (failure.NoFont, error) {
+	for page, begun := 1, time.Now(); page <= d.pages && time.Since(begun) < limit; page++ {
+		if missing, err := d.load(page); missing.Page != 0 || errors.Is(err, failure.TooLarge) {
+			return missing, err
+		}
+		tidy(page)
+	}
+	return failure.NoFont{}, nil
+}
+
+// tidy collects garbage now and then in a loop over pages. The collector is off while PDFium may run.
+func tidy(page int) {
+	if page%32 == 0 {
+		runtime.GC()
+	}
+}
+
+func (d *pdf) draw(page int, l Look, put sink) error {
+	paper, err := d.size(page)
+	if err != nil {
+		return err
+	}
+	size := paper.pixels(l.scale(paper))
+	if !fits(size, l.depth(), maxMemory) {
+		return failure.TooLarge
+	}
+	switch missing, err := d.load(page); {
+	case err != nil:
+		return err
+	case d.sheet != nil && missing.Page != 0:
+		return missing
+	}
+	if d.sheet != nil && d.sheet.DPI <= maxCoarse {
+		undo := d.content.Snap(size)
+		if l.Gray && fits(size, 1, maxBand) {
+			return d.drawAligned(size, undo, put)
+		}
+	}
+	lines := max(1, maxBand/l.depth()/size.X)
+	for top := 0; top < size.Y; top += lines {
+		band, err := d.content.Render(size, image.Rect(0, top, size.X, min(top+lines, size.Y)), l.Gray)
+		if err != nil {
+			return failure.TooLarge
+		}
+		err = put(band.Image(), top, size)
+		if band.Free(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// drawAligned draws the loaded page in gray, with barcodes in whole dots. They are measured as they were before snapping.
+func (d *pdf) drawAligned(size image.Point, unsnap func(), put sink) error {
+	page, err := d.gray(size, image.Rectangle{Max: size})
+	if err != nil {
+		return err
+	}
+	unsnap()
+	barcode.Align(page, func(line image.Rectangle) (shades []byte) {
+		stretch := func(p image.Point) image.Point {
+			if line.Dy() == 1 {
+				return image.Pt(p.X*barcode.Zoom, p.Y)
+			}
+			return image.Pt(p.X, p.Y*barcode.Zoom)
+		}
+		var probe *image.Gray
+		if probe, err = d.gray(stretch(size), image.Rectangle{stretch(line.Min), stretch(line.Max)}); err != nil {
+			return nil
+		}
+		for y := range probe.Rect.Dy() {
+			shades = append(shades, probe.Pix[y*probe.Stride:][:probe.Rect.Dx()]...)
+		}
+		return shades
+	})
+	if err != nil {
+		return err
+	}
+	return put(page, 0, size)
+}
+
+// gray returns a part of the loaded page, outside PDFium's memory.
+func (d *pdf) gray(size image.Point, part image.Rectangle) (*image.Gray, error) {
+	bitmap, err := d.content.Render(size, part, true)
+	if err != nil {
+		return nil, failure.TooLarge
+	}
+	defer bitmap.Free()
+	picture := bitmap.Image().(*image.Gray)
+	picture.Pix = bytes.Clone(picture.Pix)
+	return picture, nil
+}

@@ -1,0 +1,186 @@
+package render_test
+
+import (
+	"bytes"
+	"fmt"
+	"image"
+	"strings"
+	"testing"
+
+	"printq/integration/field"
+	"printq/printer/render"
+	"printq/printer/render/rendertest"
+)
+
+const helvetica = "/Subtype /Type1 /BaseFont /Helvetica /Encoding /WinAnsiEncoding"
+
+// formWith returns a form with one field. Object 8 is an appearance with a square.
+func formWith(entries string) sample {
+	return sample{
+		font: helvetica, catalog: "/AcroForm << /Fields [7 0 R] /DR << /Font << /F 5 0 R >> >> >>", page: "/Annots [7 0 R]",
+		objects: []string{
+			"<< /Type /Annot /Subtype /Widget /T (a) /F 4 /Rect [10 10 190 90] /DA (/F 20 Tf 0 g) " + entries + " >>",
+			pdfStream("/Subtype /Form /BBox [0 0 180 80]", "9 9 20 20 re f"),
+		},
+	}
+}
+
+func extracted(t *testing.T, d *render.Document, pages ...int) []byte {
+	t.Helper()
+	var b bytes.Buffer
+	if err := d.Extract(t.Context(), pages, &b); err != nil {
+		t.Fatal(err)
+	}
+	return b.Bytes()
+}
+
+func TestPrintFlags(t *testing.T) {
+	t.Parallel()
+	r := rendertest.New(t, render.Options{})
+	for name, data := range map[string][]byte{
+		"no AcroForm": field.Input(t, "office/form-no-acroform.pdf"),
+		"flags":       field.Input(t, "office/form-print-flags.pdf"),
+	} {
+		d, want := open(r, data), printedByGS(t, data, 1, 144)
+		checkMarks(t, name+" in gray", grayPage(t, d, gray144), want)
+		checkMarks(t, name+" in color", grayPage(t, d, render.Look{DPI: 144}), want)
+		checkMarks(t, name+" extracted", printedByGS(t, extracted(t, d, 1, 0), 1, 144), want)
+		checkMarks(t, name+" twice", printedByGS(t, extracted(t, d, 1, 1), 2, 144), want)
+	}
+}
+
+func TestLayers(t *testing.T) {
+	t.Parallel()
+	const layer = "<< /Type /OCG /Name (a) /Usage << /Print << /PrintState /%s >> /View << /ViewState /%s >> >> >>"
+	data := sample{
+		page:    "/Resources << /Properties << /Off 6 0 R /Paper 7 0 R /Screen 8 0 R >> >>",
+		content: "/OC /Off BDC 10 9 9 9 re f EMC /OC /Paper BDC 50 9 9 9 re f EMC /OC /Screen BDC 90 9 9 9 re f EMC",
+		objects: []string{fmt.Sprintf(layer, "ON", "OFF"), fmt.Sprintf(layer, "OFF", "ON")},
+		catalog: "/OCProperties << /OCGs [6 0 R 7 0 R 8 0 R] /D << /OFF [6 0 R] /AS [<< /Event /Print /Category [/Print] /OCGs [7 0 R 8 0 R] >>] >> >>",
+	}.pdf()
+	r := rendertest.New(t, render.Options{})
+	for _, data := range [][]byte{data, extracted(t, open(r, data), 1, 0)} {
+		if found := marks(grayPage(t, open(r, data), gray144)); len(found) != 1 || found[0].Min.X != 100 {
+			t.Errorf("marks at %v", found)
+		}
+	}
+}
+
+func TestAnnotationsWithoutAppearance(t *testing.T) {
+	t.Parallel()
+	r := rendertest.New(t, render.Options{})
+	annotated := func(entries string) []byte {
+		return sample{page: "/Annots [<< /Type /Annot /F 4 /Rect [5 5 195 95] /Subtype " + entries + " >>]"}.pdf()
+	}
+	if found := marks(grayPage(t, open(r, annotated("/FreeText /C [1 1 .5] /DA (/F 20 Tf) /Contents "+hex16("\ufeffZałą"))), gray144)); len(found) != 4 {
+		t.Errorf("free text: marks at %v", found)
+	}
+	for _, entries := range []string{"/Line /L [10 10 190 90]", "/Polygon /Vertices [10 10 90 90 190 10]", "/PolyLine /Vertices [10 10 90 90 190 10]"} {
+		data := annotated(entries + " /C [0 0 1] /Border [0 0 3]")
+		checkMarks(t, entries, grayPage(t, open(r, data), gray144), shownByPoppler(t, data, 144))
+	}
+}
+
+func TestFieldInBands(t *testing.T) {
+	t.Parallel()
+	notRacing(t)
+	const scale = 30 // the second band begins inside the square
+	d := open(rendertest.New(t, render.Options{}), formWith("/FT /Tx /AP << /N 8 0 R >>").pdf())
+	p, err := d.Draw(t.Context(), 1, render.Look{DPI: 72 * scale})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for y := scale / 2; y < 100*scale; y += scale {
+		if red, _, _, _ := p.At(30*scale, y).RGBA(); (red == 0) != (61*scale < y && y < 81*scale) {
+			t.Errorf("line %d: %d", y, red)
+		}
+	}
+}
+
+// Ghostscript, like many printers, shows stale appearances and no values in other scripts. It gets them from an extract.
+func TestFormValues(t *testing.T) {
+	t.Parallel()
+	d := open(rendertest.New(t, render.Options{}), field.Input(t, "office/form.pdf"))
+	page := grayPage(t, d, gray144)
+	for i, letters := range []string{"20mgdaily", "NEW5mg", "valuehere", "Ło´dz´Тест東亠京丿丶u", "□✓", "STAMP", "", "", "PRINTONLY"} {
+		n := 0
+		for _, m := range marks(page) {
+			if m.In(image.Rect(490, 70, 1150, 145).Add(image.Pt(0, 80*i))) {
+				n++
+			}
+		}
+		if n != len([]rune(letters)) {
+			t.Errorf("%d marks for %q", n, letters)
+		}
+	}
+	for _, pages := range [][]int{{1}, {2, 1}, {1, 2, 0, 1}} {
+		checkMarks(t, fmt.Sprint(pages), printedByGS(t, extracted(t, d, pages...), len(pages), 144), page)
+	}
+}
+
+func TestFields(t *testing.T) {
+	t.Parallel()
+	r := rendertest.New(t, render.Options{})
+	value := func(s string) string { return hex16("\ufeff" + s) }
+	stale := formWith("/FT /Tx /V " + value("กก") + " /AP << /N 9 0 R >>")
+	stale.font = simpleFont("Type1", "Helvetica", "/uni0E01")
+	stale.objects = append(stale.objects, pdfStream("/Subtype /Form /BBox [0 0 180 80] /Resources << /Font << /F 5 0 R >> >>", showText("(AA)")))
+	if n := len(marks(grayPage(t, open(r, stale.pdf()), gray144))); n != 2 {
+		t.Errorf("an appearance in a font that lacks its letters: %d marks", n)
+	}
+	for _, c := range []struct {
+		name, entries string
+		marks         int
+	}{
+		{"an empty appearance dictionary", "/FT /Tx /V (404) /AP << >>", 3},
+		{"a text with a state", "/FT /Tx /V (404) /AS /N /AP << /N 8 0 R >>", 1},
+		{"an unticked box without a state", "/FT /Btn /AP << /N << /A 8 0 R >> >>", 0},
+		{"a ticked box without a state", "/FT /Btn /V /A /AP << /N << /A 8 0 R >> >>", 1},
+		{"joined Arabic", "/FT /Tx /V " + value("محمد محمد"), 2},
+		{"a border", "/FT /Tx /MK << /BC [0] >> /V " + value("Он"), 3},
+		{"a comb", "/FT /Tx /Ff 16777216 /MaxLen 5 /V " + value("Он"), 2},
+		{"too many lines", "/FT /Tx /Ff 4096 /V " + value(strings.Repeat("О Н ", 30)+"\rО"), 61},
+		{"too long a line", "/FT /Tx /V " + value(strings.Repeat("О Н ", 10)), 20},
+		{"a choice", "/FT /Ch /Ff 131072 /V (1) /Opt [[(1) " + value("Он") + "]]", 2},
+	} {
+		d := open(r, formWith(c.entries).pdf())
+		for way, d := range map[string]*render.Document{"rendered": d, "copied": open(r, extracted(t, d, 1, 1))} {
+			if n := len(marks(grayPage(t, d, gray144))); n != c.marks {
+				t.Errorf("%s, %s: %d marks, want %d", c.name, way, n, c.marks)
+			}
+		}
+	}
+}
+
+// The first letter of a Hebrew value, here the tall one, is at the right.
+func TestFieldRightToLeft(t *testing.T) {
+	t.Parallel()
+	d := open(rendertest.New(t, render.Options{}), formWith("/FT /Tx /V "+hex16("\ufeffלם")).pdf())
+	if found := marks(grayPage(t, d, gray144)); len(found) != 2 || found[0].Min.X < found[1].Min.X {
+		t.Errorf("from the top: %v", found)
+	}
+}
+
+// Programs that repeat a page let the copies share its fields.
+func TestFieldOnTwoPages(t *testing.T) {
+	t.Parallel()
+	r := rendertest.New(t, render.Options{Children: 1})
+	const page = "<< /Type /Page /Parent 2 0 R /MediaBox [0 0 200 100] /Annots [5 0 R] >>"
+	d := open(r, rendertest.Assemble("/Root 1 0 R", "<< /Type /Catalog /Pages 2 0 R /AcroForm << /Fields [5 0 R] >> >>",
+		"<< /Type /Pages /Count 2 /Kids [3 0 R 4 0 R] >>", page, page, formWith("/FT /Tx /V " + hex16("\ufeffОн")).objects[0]))
+	for _, number := range []int{1, 2, 1} {
+		if p, err := d.Draw(t.Context(), number, gray144); err != nil || len(marks(p.(*image.Gray))) != 2 {
+			t.Errorf("page %d lacks the value, or %v", number, err)
+		}
+	}
+	checkMarks(t, "extracted", printedByGS(t, extracted(t, d, 1, 2), 2, 144), grayPage(t, d, gray144))
+}
+
+func TestCopiesKeepInheritedResources(t *testing.T) {
+	t.Parallel()
+	r := rendertest.New(t, render.Options{})
+	s := formWith("/FT /Tx /AP << /N 8 0 R >>")
+	s.font, s.content = "/Subtype /Type1 /BaseFont /Courier", showText("(llllllll)")
+	d := open(r, s.pdf())
+	checkMarks(t, "copy", grayPage(t, open(r, extracted(t, d, 1, 1)), gray144), grayPage(t, d, gray144))
+}
