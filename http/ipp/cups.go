@@ -65,6 +65,7 @@ func (h *Handler) cupsMoveJob(ctx context.Context, q *request, t target) (*respo
 	if to.printer == "" {
 		return nil, badRequest("job-printer-uri names no printer: use ipp://HOST/ipp/print/NAME")
 	}
+	to.printer = h.options.Access.PrinterNamed(to.printer)
 	move := func(id uint64, c *queuepb.Cause) *queuepb.Command {
 		return &queuepb.Command{Body: &queuepb.Command_Move{Move: &queuepb.Move{Job: id, Printer: to.printer, Cause: c}}}
 	}
