@@ -215,6 +215,7 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 		{"POST", "/v1/printers/{printer}/jobs", "/v1/printers/none/jobs", "x", ""},
 		{"PUT", "/v1/printers/{printer}/jobs", "/v1/printers/p/jobs", "x", ""},
 		{"POST", "/v1/printers/{printer}/jobs:batch", "/v1/printers/p/jobs:batch", body, header},
+		{"POST", "/v1/printers/{printer}/preview", "/v1/printers/p/preview", "x", ""},
 		{"GET", "/v1/jobs", "/v1/jobs?limit=2", "", ""},
 		{"GET", "/v1/jobs/{id}", "/v1/jobs/1", "", ""},
 		{"GET", "/v1/jobs/{id}", "/v1/jobs/99", "", ""},
@@ -308,7 +309,7 @@ func TestFieldsAreDocumented(t *testing.T) {
 		"Reprint": api.Reprint{}, "Resolve": api.Resolve{}, "StepAside": api.StepAside{}, "LabelFields": api.LabelFields{}, "Settings": api.PrinterSettings{}, "Transfer": api.Transfer{},
 		"Description": api.Description{}, "Caller": api.Caller{}, "AccessToken": api.AccessToken{}, "AccessTokens": api.AccessTokens{},
 		"Session": api.Session{}, "Watch": api.Watch{}, "WatchedPrinter": api.WatchedPrinter{}, "WatchedJob": api.WatchedJob{},
-		"WatchedCluster": api.WatchedCluster{}, "WatchedMember": api.WatchedMember{}, "Warning": api.Warning{},
+		"WatchedCluster": api.WatchedCluster{}, "WatchedMember": api.WatchedMember{}, "Warning": api.Warning{}, "Preview": api.Preview{},
 		"NewToken": api.NewToken{}, "ChangeRole": api.ChangeRole{}, "AllowNetwork": api.AllowNetwork{},
 		"Invite": api.Invite{}, "Invitation": api.Invitation{}, "Join": api.Join{}, "Removal": api.Removal{}, "Welcome": api.Welcome{}, "KnownMember": api.KnownMember{},
 	} {

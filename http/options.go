@@ -1,6 +1,7 @@
 package http
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/admission"
+	"printq/internal/preview"
 	"printq/node"
 )
 
@@ -69,6 +71,10 @@ type Options struct {
 
 	// Pictures draws pages of documents. Default: nothing can be drawn.
 	Pictures Pictures
+	// Preview renders a sheet of a job that was not submitted, as printer.Preview does. Default: there are no previews.
+	Preview func(context.Context, preview.Request) (*preview.Result, error)
+	// TempDir holds documents during their previews. It is made when it is needed. Default: that of the system.
+	TempDir string
 	// IPP handles requests of type application/ipp. Default: they are answered with 404.
 	IPP nethttp.Handler
 	// Choices returns what print dialogs offer for a printer, as in [api.Printer]. Default: nothing.

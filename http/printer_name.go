@@ -13,7 +13,7 @@ func (s *Server) printerNamed(name string) string {
 	if name == "" {
 		return ""
 	}
-	return s.node.Access().PrinterNamed(name)
+	return s.options.Access.PrinterNamed(name)
 }
 
 // resolvePrinter puts the printer's real name into a request, once, so that the check of rights and the handler see the same.

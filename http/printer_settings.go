@@ -9,7 +9,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/ipp"
-	jobticket "printq/internal/ticket"
+	"printq/internal/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -34,7 +34,7 @@ func (s *Server) settingsOf(v *api.PrinterSettings) (settings *queuepb.PrinterSe
 	if settings.Offers, err = offersOf(v.Offers); err != nil {
 		return nil, err
 	}
-	defaults, err := jobticket.ParseDefaults(v.Defaults)
+	defaults, err := ticket.ParseDefaults(v.Defaults)
 	if err != nil {
 		return nil, invalid("defaults: %v", err)
 	}

@@ -27,6 +27,7 @@ func (s *Server) routes() []route {
 	return []route{
 		{"POST PUT", "/v1/printers/{printer}/jobs", s.submit},
 		{"POST", "/v1/printers/{printer}/jobs:batch", s.submitBatch},
+		{"POST", "/v1/printers/{printer}/preview", s.preview},
 
 		{"GET HEAD", "/v1/jobs", s.jobs},
 		{"GET HEAD", "/v1/jobs/{id}", s.job},

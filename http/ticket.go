@@ -2,6 +2,7 @@ package http
 
 import (
 	"errors"
+	"io"
 	"maps"
 	nethttp "net/http"
 	"net/url"
@@ -12,6 +13,7 @@ import (
 	"printq/http/api"
 	"printq/http/internal/intake"
 	"printq/internal/ticket"
+	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -30,6 +32,8 @@ type submission struct {
 	durability queue.Durability
 	// to is the printer, once it has been looked up.
 	to *intake.Printer
+	// store takes the document instead of the log, unless it is nil.
+	store func(io.Reader) (*node.Document, error)
 	// How long the response may wait for the job to end.
 	wait time.Duration
 }

@@ -9,7 +9,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/nodetest"
-	jobticket "printq/internal/ticket"
+	"printq/internal/ticket"
 )
 
 func TestPrinterNameInAnotherCase(t *testing.T) {
@@ -90,13 +90,13 @@ func TestDefaultsInSavedJSON(t *testing.T) {
 
 func TestOptionsAreDocumented(t *testing.T) {
 	documented := resolveRef(openapiDocument(t), object{"$ref": "#/components/parameters/options/schema/properties"})
-	for _, o := range jobticket.Table {
+	for _, o := range ticket.Table {
 		want := o.Help + ": " + o.Takes
 		if got, _ := documented[o.Name].(object); got["description"] != want {
 			t.Errorf("openapi.json needs this line in the parameter options:\n"+`%q: {"type": "string", "description": %q},`, o.Name, want)
 		}
 	}
-	if names := slices.Sorted(maps.Keys(documented)); !slices.Equal(names, jobticket.Names()) {
+	if names := slices.Sorted(maps.Keys(documented)); !slices.Equal(names, ticket.Names()) {
 		t.Errorf("documented options: %q", names)
 	}
 }

@@ -2,12 +2,7 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"image"
-	"image/png"
-	"io/fs"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,97 +10,110 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/renderer"
+	"printq/http/api"
+	"printq/internal/ticket"
 	"printq/printer/render"
 )
 
 // renderFlags are the flags of printq render.
 type renderFlags struct {
-	page, dpi, width int
-	file             string
+	page, dpi, width      int
+	file, printer, format string
+	back                  bool
+	options               ticket.Options
+}
+
+// onSheet reports whether the picture shows a sheet as it prints, and not a page as the document has it.
+func (f *renderFlags) onSheet() bool { return f.printer != "" || len(f.options) > 0 }
+
+func (f *renderFlags) side() int {
+	if f.back {
+		return 2
+	}
+	return 1
 }
 
 func (a *app) newRenderCmd() *cobra.Command {
 	f := new(renderFlags)
+	var options []string
 	c := &cobra.Command{
-		Use: "render FILE", Short: "Make a picture of a page of a document",
-		Long: `Make a picture (PNG) of a page of a PDF, JPEG, PNG, TIFF or text document, as printq sees it. This needs no server, and nothing else installed.
+		Use: "render FILE", Short: "Preview a document without printing it",
+		Long: `Make a picture (PNG) of a PDF, JPEG, PNG, GIF, TIFF or text document.
 
-The first run prepares itself for some seconds, and keeps 25 MB in the user's cache folder.`,
-		Example: `  printq render report.pdf
-  printq render report.pdf --page 3 -o page.png
-  printq render report.pdf --width 400`,
+With -p, it shows a sheet as that printer will get it, and the job's warnings. The command fails if the job would be refused or
+held. There is no picture of a document in the printer's own language; the texts of a ZPL label are listed instead.
+
+Without -p, it needs no server, and shows a page of the document, or with -O a sheet of an office printer with A4. The first run
+prepares itself for some seconds, and keeps 25 MB in the user's cache folder.`,
+		Example: `  printq render label.pdf -p labels -O crop=ink
+  printq render report.txt -O landscape
+  printq render report.pdf --page 3 --width 400 -o page.png`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error { return a.render(c.Context(), args[0], f) },
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			switch f.options, err = parseOptions(options); {
+			case err != nil:
+				return err
+			case f.page < 1 || f.dpi < 1 || f.width < 0:
+				return usage("--page, --dpi and --width must be at least 1")
+			case f.onSheet() && c.Flags().Changed("dpi"):
+				return usage("with -p or -O, the printer decides the resolution: use --width instead of --dpi")
+			case f.back && !f.onSheet():
+				return usage("--back needs a two-sided job: add -O duplex")
+			}
+			return a.render(c.Context(), args[0], f)
+		},
 	}
-	c.Flags().IntVar(&f.page, "page", 1, "draw page `N`")
-	c.Flags().StringVarP(&f.file, "output", "o", "", "write to `PICTURE`, which is replaced (default FILE-N.png in this folder; - for standard output)")
-	c.Flags().IntVar(&f.dpi, "dpi", 150, "draw `N` dots per inch")
-	c.Flags().IntVar(&f.width, "width", 0, "make the picture `PIXELS` wide instead")
+	p := c.Flags()
+	p.StringVarP(&f.printer, "printer", "p", "", "show what `PRINTER` will get")
+	p.StringArrayVarP(&options, "option", "O", nil, "set a print option: `NAME=VALUE`, as in printq submit --help; repeatable")
+	p.StringVar(&f.format, "format", "", "media `TYPE` of the document, such as application/pdf (default detected)")
+	p.IntVar(&f.page, "page", 1, "draw page `N`, or with -p or -O sheet N")
+	p.BoolVar(&f.back, "back", false, "draw the back of the sheet")
+	p.StringVarP(&f.file, "output", "o", "", "write to `PICTURE`, which is replaced (default FILE-N.png in this folder; - for standard output)")
+	p.IntVar(&f.dpi, "dpi", 150, "draw `N` dots per inch")
+	p.IntVar(&f.width, "width", 0, "make the picture `PIXELS` wide instead; a sheet gets at most the printer's own dots")
 	return c
 }
 
 func (a *app) render(ctx context.Context, name string, f *renderFlags) error {
-	if f.page < 1 || f.dpi < 1 || f.width < 0 {
-		return usage("--page, --dpi and --width must be at least 1")
+	p, err := a.preview(ctx, name, f)
+	if err == nil {
+		err = a.describePreview(name, p, f)
 	}
-	look := render.Look{DPI: f.dpi}
-	if f.width != 0 {
-		look = render.Look{Fit: image.Pt(f.width, 0)}
-	}
-	picture, err := a.draw(ctx, name, f.page, look)
-	if err != nil {
+	switch {
+	case err != nil:
 		return fmt.Errorf("%s: %w", name, err)
-	}
-	if f.file == "-" {
-		return png.Encode(a.stdout, picture)
-	}
-	if f.file == "" {
-		base := filepath.Base(name)
-		f.file = fmt.Sprintf("%s-%d.png", strings.TrimSuffix(base, filepath.Ext(base)), f.page)
-	}
-	out, err := os.Create(f.file)
-	if err != nil {
+	case p.PNG == nil && f.file != "":
+		return fmt.Errorf("%s: there is no picture to write", name)
+	case p.PNG == nil:
+		return nil
+	case f.file == "-":
+		_, err := a.stdout.Write(p.PNG)
 		return err
+	case f.file == "":
+		base, side := filepath.Base(name), ""
+		if f.back {
+			side = "-back"
+		}
+		f.file = fmt.Sprintf("%s-%d%s.png", strings.TrimSuffix(base, filepath.Ext(base)), f.page, side)
 	}
-	if err := errors.Join(png.Encode(out, picture), out.Close()); err != nil {
+	if err := os.WriteFile(f.file, p.PNG, 0o666); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintln(a.stdout, f.file)
 	return err
 }
 
-func (a *app) draw(ctx context.Context, name string, page int, look render.Look) (image.Image, error) {
-	file, err := os.Open(name)
-	if err != nil {
-		return nil, errors.Unwrap(err) // it names the file, too
-	}
-	defer file.Close()
-	info, err := file.Stat()
+func (a *app) preview(ctx context.Context, name string, f *renderFlags) (*api.Preview, error) {
+	doc, err := a.openDocument(name)
 	if err != nil {
 		return nil, err
 	}
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		return nil, err
+	defer doc.close()
+	if f.printer != "" {
+		return a.previewAt(ctx, doc, f)
 	}
-	cache = filepath.Join(cache, "printq", "renderer")
-	if _, err := os.Stat(cache); errors.Is(err, fs.ErrNotExist) {
-		a.hint("Preparing to draw pages. This takes some seconds, and only once.")
-	}
-	r, err := renderer.New(cache, slog.New(slog.NewTextHandler(a.stderr, nil)))
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	document := r.Document(file, info.Size())
-	pages, err := document.Pages(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if page > pages {
-		return nil, fmt.Errorf("there is no page %d: the last one is %d", page, pages)
-	}
-	return document.Draw(ctx, page, look)
+	return a.previewHere(ctx, doc, f)
 }
 
 // newRendererCmd returns the command that draws pages for another process of this program.

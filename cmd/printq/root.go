@@ -42,7 +42,7 @@ Exit codes:
 	root.AddCommand(a.newVersionCmd(), newRendererCmd())
 	checkUsage(root)
 	acceptDays(root)
-	trimUsage(root, serve, secret, head, demo, draw)
+	trimUsage(root, serve, secret, head, demo)
 	return root
 }
 

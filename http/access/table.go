@@ -74,7 +74,7 @@ var table = []struct {
 		right: Print,
 		routes: []string{
 			"POST /v1/printers/{printer}/jobs", "PUT /v1/printers/{printer}/jobs", "POST /v1/printers/{printer}/jobs:batch",
-			"POST /v1/printers/{printer}/test",
+			"POST /v1/printers/{printer}/test", "POST /v1/printers/{printer}/preview",
 		},
 		operations: []goipp.Op{goipp.OpPrintJob, goipp.OpPrintURI, goipp.OpValidateJob, goipp.OpCreateJob, goipp.OpIdentifyPrinter},
 		commands:   []any{(*queuepb.Submit)(nil), (*queuepb.CreateJob)(nil)},
@@ -156,7 +156,7 @@ var table = []struct {
 			(*queuepb.Chunk)(nil), (*queuepb.SetMember)(nil), (*queuepb.Claim)(nil), (*queuepb.Resume)(nil), (*queuepb.Printed)(nil),
 			(*queuepb.Done)(nil), (*queuepb.Closed)(nil), (*queuepb.Report)(nil), (*queuepb.Expire)(nil), (*queuepb.Checkpoint)(nil),
 			(*queuepb.RaiseVersion)(nil), (*queuepb.Intent)(nil), (*queuepb.Remote)(nil), (*queuepb.Doubtful)(nil), (*queuepb.Yield)(nil), (*queuepb.UseSpare)(nil), (*queuepb.Plan)(nil),
-			(*queuepb.PromoteMembers)(nil), (*queuepb.DismissMember)(nil),
+			(*queuepb.PromoteMembers)(nil), (*queuepb.DismissMember)(nil), (*queuepb.Warn)(nil),
 		},
 	},
 }

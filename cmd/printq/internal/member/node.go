@@ -33,9 +33,12 @@ func (m *Member) announced() (httpAddr, peerAddr string) {
 	return cmp.Or(m.AdvertiseHTTP, m.ports.http.Addr().String()), cmp.Or(m.AdvertisePeer, m.ports.peer.Addr().String())
 }
 
+// pagesDir is the folder for temporary pages and documents. It is emptied at each start.
+func (m *Member) pagesDir() string { return filepath.Join(m.Dir, "pages") }
+
 // newDriver makes the driver of the printers.
 func (m *Member) newDriver() error {
-	pages := filepath.Join(m.Dir, "pages")
+	pages := m.pagesDir()
 	if err := os.RemoveAll(pages); err != nil { // an earlier process may have left some
 		return err
 	}

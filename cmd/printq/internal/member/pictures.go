@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"printq/cmd/printq/internal/renderer"
+	"printq/internal/preview"
+	"printq/printer"
 	"printq/printer/picture"
 )
 
@@ -16,6 +18,10 @@ func (m *Member) newPictures() (err error) {
 	m.renderer, err = renderer.New(renderer.Cache(filepath.Join(m.Dir, "renderer")), m.logger)
 	m.pictures = picture.New(m.renderer, filepath.Join(m.Dir, "pictures"), maxPictures, m.logger)
 	return err
+}
+
+func (m *Member) preview(ctx context.Context, q preview.Request) (*preview.Result, error) {
+	return printer.Preview(ctx, m.renderer, q)
 }
 
 // prepareAfter is when a member prepares its renderer, which keeps a processor busy for some seconds. By then the cluster

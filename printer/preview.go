@@ -1,0 +1,223 @@
+package printer
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"image/png"
+	"io"
+	"maps"
+	"math"
+	"slices"
+
+	"printq/internal/preview"
+	"printq/internal/profile"
+	"printq/internal/ticket"
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/printer/render"
+	"printq/printer/render/encode"
+	"printq/printer/render/failure"
+	"printq/printer/stream"
+	"printq/queue"
+)
+
+// Preview takes a job through the driver's steps up to one of its sheets. It touches neither the log nor the device, so any
+// member may call it. A job that would be held is no error. A sheet that the job does not have is a [failure.NoPage].
+func Preview(ctx context.Context, renderer *render.Renderer, q preview.Request) (*preview.Result, error) {
+	r := &dryRun{request: q, driver: New(previewLog{document: q.Document}, Options{Renderer: renderer})}
+	defer r.reader.close()
+	r.result = preview.Result{Pages: q.Work.Pages, Sides: 1, Warnings: q.Work.Warnings}
+	err := r.run(ctx)
+	if errors.Is(err, errNoSheet) {
+		return nil, fmt.Errorf("%w: side %d of sheet %d: the last is side %d of sheet %d", failure.NoPage, q.Side, q.Sheet, r.result.Sides, r.result.Sheets)
+	}
+	if r.result.Reason = documentFault(err); r.result.Reason == "" {
+		return &r.result, err
+	}
+	var values []string
+	if missing, ok := errors.AsType[failure.NoFont](err); ok {
+		values = missing.Values()
+	}
+	r.result.Failure = queue.Failure(r.result.Reason, values...)
+	return &r.result, nil
+}
+
+// errNoSheet is the request's fault, unlike the failure.NoPage of a job that selects no page.
+var errNoSheet = errors.New("no such sheet")
+
+// A dryRun makes one preview.
+type dryRun struct {
+	request preview.Request
+	driver  *Driver
+	reader  documentReader
+	result  preview.Result
+}
+
+// A previewLog has one document. Nothing else is asked of it.
+type previewLog struct {
+	Log
+	document *io.SectionReader
+}
+
+func (l previewLog) Document(context.Context, *queue.Work) (Document, error) {
+	return borrowed{l.document}, nil
+}
+
+// A borrowed document is closed by its owner.
+type borrowed struct{ *io.SectionReader }
+
+func (borrowed) Close() error { return nil }
+
+func (r *dryRun) run(ctx context.Context) error {
+	state := profile.State(r.request.Device)
+	op, warnings, err := r.plan(ctx, state, r.request.Work)
+	if err != nil {
+		return err
+	}
+	if r.result.Pages = op.Work.Pages; op.Work.Edition > 0 {
+		r.result.Warnings = queue.WarningsOf(ticket.Record(warnings))
+	}
+	if op.Drawing == nil {
+		return r.passThrough(ctx, state, op.Work)
+	}
+	if _, err := frame(op.Drawing, op.Work, 1); err != nil {
+		return err
+	}
+	err = r.draw(ctx, op)
+	r.result.Exact = r.result.PNG != nil
+	return err
+}
+
+// plan does what planner.planned does by way of the log. It returns the operation that would print the job, and its warnings.
+func (r *dryRun) plan(ctx context.Context, state device.State, work queue.Work) (*Operation, []ticket.Warning, error) {
+	p, w := &planner{Core: &Core{drive: queue.Drive{URI: r.request.Device.Uri}, session: session{state: state}}}, &work
+	w.Job, w.Attempt, w.CanPlan = 1, 1, true
+	if p.mayCount(w) || p.inspects(w) {
+		op := p.countOperation(w, false)
+		op.Drawing, op.Layout = p.drawing(w), p.layout(w)
+		pages, content, err := r.reader.inspect(ctx, r.driver, op)
+		if err != nil {
+			return nil, nil, err
+		}
+		p.session.counted, p.session.content = progress{w.Attempt, pages}, content
+		if p.mayCount(w) && pages > 0 {
+			w = op.withPlan(pages).Work
+		}
+	}
+	return &Operation{Work: w, Drawing: p.drawing(w), Layout: p.layout(w)}, p.warnings(w), nil
+}
+
+// draw renders the side that was asked for.
+func (r *dryRun) draw(ctx context.Context, op *Operation) error {
+	q, w, pages := r.request, op.Work, []int{1}
+	if r.result.Sheets = w.Units; w.Sheets != nil {
+		r.result.Sides = w.Sheets.Sides
+	}
+	if q.Sheet > r.result.Sheets || q.Side > r.result.Sides {
+		return errNoSheet
+	}
+	if w.Sheets != nil {
+		pages = w.Sheets.On(q.Sheet)
+	}
+	if err := r.reader.open(ctx, r.driver, op); err != nil {
+		return err
+	}
+	picture, paper, err := r.reader.drawn.Preview(ctx, sheet(op.Drawing, w, pages), q.Side-1, q.Width)
+	if errors.Is(err, failure.TooLarge) && r.reader.writeUnit(ctx, op, q.Sheet, io.Discard) == nil {
+		r.result.Note = "the sheet prints, but its picture is too large: ask for a smaller width"
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	var b bytes.Buffer
+	err = (&png.Encoder{CompressionLevel: png.BestSpeed}).Encode(&b, picture)
+	hundredths := func(points float64) int { return int(math.Round(points * 2540 / 72)) }
+	r.result.PNG, r.result.Width, r.result.Height = b.Bytes(), hundredths(paper.Width), hundredths(paper.Height)
+	return err
+}
+
+// passThrough says what can be said of a document that the device gets in its own format.
+func (r *dryRun) passThrough(ctx context.Context, state device.State, w *queue.Work) error {
+	raw := ticket.Options(w.Options).Asks(ticket.Raw)
+	if err := r.checkFormat(state, w.Format); err != nil && !raw {
+		return err
+	}
+	r.result.Note = "the printer gets this document as it is, and printq cannot show what it makes of it"
+	switch {
+	case w.Format == document.ZPL && w.Pages > 0:
+		return r.readLabel(w)
+	case raw || !draws(w.Format):
+		return nil
+	}
+	if err := r.approximate(ctx, state); documentFault(err) == "" { // the printer may read what printq cannot
+		return err
+	}
+	return nil
+}
+
+// checkFormat returns the error with which the device would refuse the document.
+func (r *dryRun) checkFormat(state device.State, format string) error {
+	record := r.request.Device
+	switch d := profile.Device(record.Uri, state); {
+	case d.Stores, d.Spools, slices.Contains(d.Reads, format):
+		return nil
+	case len(d.Reads) > 0:
+		return device.ErrFormat
+	case !record.Known: // it may yet name its language
+		return nil
+	}
+	opened, _ := Open(record.Uri) // connects to nothing
+	s, ok := opened.(*stream.Device)
+	if !ok {
+		s = new(stream.Device) // the one behind a print head
+	}
+	return s.Check(format, io.NewSectionReader(r.request.Document, 0, r.request.Document.Size()))
+}
+
+func (r *dryRun) readLabel(w *queue.Work) (err error) {
+	q, label := r.request, r.request.Sheet
+	r.result.Sheets, r.result.Note = w.Units, "the printer draws this label itself, so only its texts are shown"
+	if label > w.Units || q.Side > 1 {
+		return errNoSheet
+	}
+	if w.Selects {
+		label = ticket.ParseRanges(w.Options[ticket.PageRanges]).Nth(label)
+	}
+	r.result.Fields, err = document.LabelFieldsEdition(w.Edition, io.NewSectionReader(q.Document, 0, q.Document.Size()), label)
+	return err
+}
+
+// approximate renders a document as if the device could not read it, without the options that nobody carries out.
+func (r *dryRun) approximate(ctx context.Context, state device.State) error {
+	w := r.request.Work
+	w.Options = map[string]string{}
+	maps.Copy(w.Options, r.request.Work.Options)
+	for _, warning := range r.result.Warnings {
+		if warning.Code == ticket.Unsupported {
+			delete(w.Options, warning.Option)
+		}
+	}
+	if state.Drawing.Format == "" { // nothing is known of its paper
+		state.Drawing.Setup = encode.Setup{Format: document.PostScript, DPI: 150, Color: true, Width: 21000, Height: 29700}
+		if w.Format == document.Text {
+			state.Drawing.Margin = 1000
+		} else {
+			w.Options[ticket.Media] = cmp.Or(w.Options[ticket.Media], "auto")
+		}
+	}
+	op, _, err := r.plan(ctx, device.State{Drawing: state.Drawing}, w)
+	if err != nil {
+		return err
+	}
+	if err = r.draw(ctx, op); r.result.PNG != nil {
+		r.result.Note = "this is an approximation: the printer reads the document itself, so margins, fonts and size may differ"
+		if len(state.Formats) == 0 && !r.request.Device.Known {
+			r.result.Note = "this is an approximation: the printer has not answered yet, so its language and paper are not known"
+		}
+	}
+	return err
+}
