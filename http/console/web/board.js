@@ -1,32 +1,36 @@
 // The board: does anything need me, and what prints now?
 
 import { addPrinter } from "./devices.js";
-import { useDoubts } from "./fetched.js";
+import { useDoubts, useFailed, useMishaps } from "./fetched.js";
 import { FirstRun } from "./first-run.js";
 import { html, memo } from "./html.js";
+import { AskLanguage, unknownLanguage } from "./language.js";
 import { administers, mayAnswer, stranded } from "./server.js";
 import { Sheet } from "./sheet.js";
-import { cluster, inDoubt, jobs, printers } from "./watch.js";
-import { accident, byName, compare, count, doubtOf, isAway, jobName, notice, number, plural, printerName, question, total, trouble, unitOf, word } from "./words.js";
+import { cluster, inDoubt, jobs, printers, titleOf } from "./watch.js";
+import { accident, byName, compare, count, doubtOf, failureOf, isAway, jobName, notice, number, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
 
 /** So many printers are too many to draw each one. */
 const many = 30;
 
 export function Board({ wall = false }) {
-  const { doubts } = useDoubts();
+  const { doubts } = useDoubts(), failedAt = Map.groupBy(useFailed(), (job) => job.printer), mishaps = useMishaps();
   if (!cluster.value) return null; // the stream has not begun
   const all = byName(printers.value.values());
   if (!all.length) return html`<${FirstRun}/>`;
   const doubtAt = new Map(doubts?.toReversed().sort((a, b) => Boolean(a.reserved) - Boolean(b.reserved)).map((job) => [job.printer, job]));
   const stopped = (p) => (p.state === "stopped" && !p.paused) || p.waits_for;
-  const needed = all.filter((p) => doubtAt.has(p.name) || stopped(p));
+  const needed = all.filter((p) => doubtAt.has(p.name) || stopped(p) || failedAt.has(p.name));
   const printing = all.filter((p) => !needed.includes(p) && p.processing > 0);
   const ready = all.filter((p) => !needed.includes(p) && !printing.includes(p));
   return html`
-    <${Call} all=${all} needed=${needed.length} printing=${printing.length} answers=${!wall && doubts?.some(mayAnswer)}/>
+    <${Call} all=${all} needed=${needed.length} aborted=${mishaps.filter((job) => job.state === "aborted").length} printing=${printing.length} answers=${!wall && doubts?.some(mayAnswer)}/>
     ${needed.length > 0 && html`<ul class="bays wide">${needed.map((p) => doubtAt.has(p.name)
       ? html`<${DoubtBay} key=${p.name} p=${p} job=${doubtAt.get(p.name)}/>`
-      : html`<${StoppedBay} key=${p.name} p=${p}/>`)}</ul>`}
+      : stopped(p) ? html`<${StoppedBay} key=${p.name} p=${p}/>`
+      : html`<${FailedBay} key=${p.name} p=${p} failed=${failedAt.get(p.name)} wall=${wall}/>`)}</ul>`}
+    ${mishaps.length > 0 && html`<section class="section"><div class="bar"><h2>Check these jobs</h2></div>
+      <ul class="rows">${mishaps.map((job) => html`<${Mishap} key=${job.id} job=${job}/>`)}</ul></section>`}
     ${printing.length > 0 && html`<section class="section"><div class="bar"><h2>Printing now</h2></div>
       ${printing.length < many
         ? html`<ul class="bays">${printing.map((p) => html`<${PrintingBay} key=${p.name} p=${p} job=${jobAt(p)}/>`)}</ul>`
@@ -38,13 +42,14 @@ export function Board({ wall = false }) {
 }
 
 /** The headline is the answer. */
-function Call({ all, needed, printing, answers }) {
+function Call({ all, needed, aborted, printing, answers }) {
   if (stranded.value) return html`<section class="call" role="status"><h1><mark>Nothing prints</mark> until another server is back</h1><p>No job is lost.</p></section>`;
   const doubts = inDoubt.value;
   const looks = doubts === 1 ? "One job is in doubt" : `${count(doubts, "job")} are in doubt`;
   return html`<section class="call" role="status">
     <h1>${needed
       ? html`<mark>${count(needed, "printer")}</mark> ${needed === 1 ? "needs" : "need"} a person`
+      : aborted ? html`<mark>${count(aborted, "job")}</mark> ${aborted === 1 ? "has" : "have"} failed`
       : all.length === 1 ? "The printer is fine" : `All ${number(all.length)} printers are fine`}</h1>
     <p>${doubts
       ? `${looks}: only someone who looks at the paper can say what came out.`
@@ -73,6 +78,17 @@ function StoppedBay({ p }) {
     sheet=${!away && html`<${Sheet} job=${job} unit=${1} state="none" style=${job.format ? "--w:92px;--out:58px" : "--w:84px;--out:58px"}/>`}>
     <p class="says"><mark>${what}</mark></p><p>${remedy}</p><//>`;
 }
+
+function FailedBay({ p, failed, wall }) {
+  const asks = failed.find((job) => job.reason === unknownLanguage), job = asks ?? failed[0];
+  return html`<${Bay} state="stopped" p=${p} to=${`#/jobs/${job.id}`} tally=${[failed.length, "held"]}
+    sheet=${html`<${Sheet} job=${job} unit=${1} state="none" style="--w:84px;--out:58px"/>`}>
+    <p class="says"><mark>${jobName(job)} could not be printed</mark></p><p>${failureOf(job)}</p>
+    ${asks && !wall && html`<p class="asked"><${AskLanguage} printer=${p.name}/></p>`}<//>`;
+}
+
+const Mishap = ({ job }) => html`<li><b><a href=${`#/jobs/${job.id}`}>${jobName(job)}</a></b>
+  <span><mark>${job.state === "aborted" ? "It failed" : warningOf(job.warnings[0])[0]}</mark><span class="note">${titleOf(job.printer)}</span></span></li>`;
 
 const jobAt = (p) => (p.jobs ?? []).map((id) => jobs.value.get(id)).find(Boolean);
 

@@ -52,6 +52,12 @@ function Devices({ uris }) {
     <button class="word" type="button" onClick=${() => setRows([...rows, { key: rows.at(-1).key + 1 }])}>Add another one, to share the jobs</button>`;
 }
 
+/** Changes a part of a printer's settings. The servers replace all of them, so the others are sent as they are. */
+export function saveSettings(settings, part) {
+  const { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults } = { ...settings, ...part };
+  return put(`/v1/printers/${encodeURIComponent(settings.name)}`, { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults });
+}
+
 /** Changes the devices of a printer. save gets their URIs. */
 export const changeDevices = (name, uris, save) => confirmed({
   title: `What ${name} prints on`, fields: html`<${Devices} uris=${uris}/>`, yes: "Change it", done: "changed",
@@ -73,7 +79,7 @@ export async function addPrinter() {
   let made = ""; // the printer that an earlier try has added, but not described
   const work = async (form) => {
     const { name, info, location } = Object.fromEntries(form);
-    if (name !== made && printers.value.has(name)) throw new Problem({ detail: `there is already a printer with the short name ${name}` });
+    if (name !== made && [...printers.value.keys()].some((other) => other.toLowerCase() === name.toLowerCase())) throw new Problem({ detail: `there is already a printer with the short name ${name}` });
     await put(`/v1/printers/${encodeURIComponent(name)}`, { devices: urisOf(form) });
     made = name;
     await post(`/v1/printers/${encodeURIComponent(name)}/describe`, { info, location });

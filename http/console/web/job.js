@@ -4,9 +4,11 @@ import { begun, jobActions, obstacle, stepAside } from "./actions.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
+import { AskLanguage, unknownLanguage } from "./language.js";
 import { ask, may, mayAnswer, owns, Problem } from "./server.js";
 import { Sheet, sheetLabel } from "./sheet.js";
 import { storyOf } from "./story.js";
+import { Warnings } from "./warnings.js";
 import { printers } from "./watch.js";
 import { clock, doubtOf, jobName, number, paperName, printerName, question, stateOf, total, unitName, unitOf, upper } from "./words.js";
 
@@ -23,6 +25,7 @@ export function Job({ id }) {
         return html`<button class="btn" type="button" aria-disabled=${why ? "true" : undefined} title=${why || undefined} onClick=${() => why || act(job)}>${title}</button>`;
       })}</div>
     </div>
+    ${job.warnings && html`<${Warnings} warnings=${job.warnings}/>`}
     <${Others} job=${job}/>
     <div class="with-side">
       <ol class="story" aria-label="What happened">${storyOf(job, lines ?? []).map((event) => html`<${Event} key=${event.key} job=${job} event=${event}/>`)}</ol>
@@ -69,6 +72,7 @@ const Event = ({ job, event }) => html`<li data-is=${event.is}>
     <p><b>${event.doubt ? html`<mark>${question(job)}</mark>` : event.what}</b>${event.more && ` ${event.more}`}</p>
     ${event.note && html`<p class="note">${event.note}</p>`}
     ${event.doubt && mayAnswer(job) && html`<p class="after"><a class="btn ink" href=${`#/doubt/${job.id}`}>Answer</a></p>`}
+    ${event.is === "now" && job.reason === unknownLanguage && html`<p class="after"><${AskLanguage} printer=${job.printer}/></p>`}
     ${event.pages && html`<${Pages} job=${job} from=${event.pages[0]} to=${event.pages[1]} fixed=${event.state}/>`}
   </div></li>`;
 

@@ -9,7 +9,7 @@ import { Icon } from "./icons.js";
 import { useKeys } from "./keys.js";
 import { may, mayAnswer, me, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { byName, clock, count, jobName, number, printerName, stateOf, total } from "./words.js";
+import { byName, clock, count, jobName, lower, number, printerName, stateOf, total, warningOf } from "./words.js";
 
 const states = { All: "", Waiting: "pending", Printing: "processing,stopped", Held: "held", Ended: "completed,canceled,aborted" };
 
@@ -82,7 +82,7 @@ export const linkOf = (job) => `#/${job.reason === "in-doubt" && mayAnswer(job) 
 
 export const State = ({ job, alone = false }) => {
   const [drawing, word, why] = stateOf(job, printers.value.get(job.printer)), needed = drawing === "doubt" || drawing === "stopped";
-  return html`<span class="state" data-state=${drawing}><${Icon} name=${drawing} class=""/>${needed ? html`<mark>${word}</mark>` : word}</span>${why && !alone && html` <span class="note why">${why}</span>`}`;
+  return html`<span class="state" data-state=${drawing}><${Icon} name=${drawing} class=""/>${needed ? html`<mark>${word}</mark>` : word}</span>${why && !alone && html` <span class="note why">${why}</span>`}${job.warnings && html` <span class="note why"><mark>${lower(warningOf(job.warnings[0])[0])}</mark></span>`}`;
 };
 
 export function Progress({ job }) {

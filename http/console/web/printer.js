@@ -11,7 +11,8 @@ import { Sheet } from "./sheet.js";
 import { jobs, printers } from "./watch.js";
 import { count, isAway, jobName, lower, notice, number, printerName, total, trouble, unitName, upper } from "./words.js";
 
-export function Printer({ id: name }) {
+export function Printer({ id }) {
+  const alike = [...printers.value.keys()].filter((other) => other.toLowerCase() === id.toLowerCase()), name = alike.length === 1 ? alike[0] : id;
   const p = printers.value.get(name), path = encodeURIComponent(name);
   const { data } = useFetched(p && `/v1/jobs?printer=${path}&state=pending,held,processing,stopped&limit=100`);
   const { data: settings } = useFetched(p && `/v1/printers/${path}`);
@@ -31,7 +32,9 @@ export function Printer({ id: name }) {
 
 function summary(p, queue) {
   const doubts = queue.filter((job) => job.reason === "in-doubt").length, waiting = p.pending + p.stopped;
+  const failed = queue.filter((job) => job.failure).length;
   const waits = doubts ? `${lower(count(doubts, "job"))} ${doubts === 1 ? "is" : "are"} in doubt`
+    : failed ? `${lower(count(failed, "job"))} could not be printed`
     : waiting ? `${lower(count(waiting, "job"))} ${waiting === 1 ? "waits" : "wait"}` : "nothing waits";
   const state = p.paused ? "Paused" : p.state === "stopped" ? trouble(p)[0] : p.processing ? "Printing" : "Ready";
   return `${state}, and ${waits}`;

@@ -1,10 +1,12 @@
 // The settings of a printer.
 
 import { makeDefault, setAccepting } from "./actions.js";
-import { changeDevices, placeOf } from "./devices.js";
+import { changeDefaults, defaultsOf } from "./defaults.js";
+import { changeDevices, placeOf, saveSettings } from "./devices.js";
 import { attempt, chosen, confirmed } from "./dialog.js";
 import { html } from "./html.js";
-import { call, may, post, put } from "./server.js";
+import { askLanguage, withoutLanguage } from "./language.js";
+import { call, may, post } from "./server.js";
 import { lower, paperName, printerName, upper } from "./words.js";
 
 const doubts = {
@@ -15,15 +17,17 @@ const doubts = {
 const pools = { balanced: "To the one that has been idle longest", ordered: "To the first that is idle", standby: "To the first that works" };
 const safeties = { majority: "When most servers have it", zones: "When most servers have it, and one in each place", all: "When all servers have it" };
 const waits = { "0s": "As long as it takes", "1h0m0s": "One hour", "24h0m0s": "One day" };
-const keeps = { "1h0m0s": "One hour after the last page, to print them again", "24h0m0s": "One day after the last page, to print them again", "168h0m0s": "One week after the last page, to print them again" };
+const keeps = { "1ns": "Not at all, so they cannot be printed again", "1h0m0s": "One hour after the last page, to print them again", "24h0m0s": "One day after the last page, to print them again", "168h0m0s": "One week after the last page, to print them again" };
 const retentions = { "24h0m0s": "One day after they have ended", "168h0m0s": "One week after they have ended", "720h0m0s": "One month after they have ended" };
+
+const hours = (time) => Number(time?.match(/^(\d+)h/)?.[1] ?? 0);
+
+/** A file goes when its job is no longer listed, so keeping files longer lists jobs longer. */
+const following = (settings, { keep }) => hours(keep) > hours(settings.retention) && { retention: keep };
 
 export function Settings({ p, settings }) {
   const admin = may("admin", p.name), path = `/v1/printers/${encodeURIComponent(p.name)}`;
-  const save = (part) => {
-    const { devices, in_doubt, pool, ttl, keep, retention, durability, offers } = { ...settings, ...part };
-    return put(path, { devices, in_doubt, pool, ttl, keep, retention, durability, offers });
-  };
+  const save = (part) => saveSettings(settings, { ...part, ...following(settings, part) });
   const pick = (field, title, options, note) => html`<${Row} title=${title} value=${options[settings[field]] ?? settings[field]} note=${note} change=${admin && (async () => {
     const value = await chosen({ title, choices: Object.entries({ [settings[field]]: settings[field], ...options }), value: settings[field], yes: "Change it" });
     if (value) await attempt("changed", () => save({ [field]: value }), { text: `${title}: ${lower(options[value] ?? value)}.` });
@@ -40,11 +44,13 @@ export function Settings({ p, settings }) {
         <${Switch} label="Takes new jobs" on=${p.accepting} change=${may("operate", p.name) && ((on) => setAccepting(p, on))}/></li>
       ${pick("in_doubt", "When a page is in doubt", Object.fromEntries(Object.entries(doubts).map(([key, [text]]) => [key, text])), doubts[settings.in_doubt]?.[1])}
       ${pick("ttl", "A job may wait", waits)}
-      ${pick("keep", "Files are kept", keeps)}
+      ${pick("keep", "Files are kept", keeps, settings.warnings?.some((w) => w.code === "retention-short") && "They go sooner, because jobs are not listed that long.")}
       ${pick("retention", "Jobs are listed", retentions)}
       <li><b>Used when none is named</b><span>${p.default ? "Yes" : "No"}</span><${Switch} label="Used when none is named" on=${Boolean(p.default)} change=${admin && !p.default && (() => makeDefault(p))}/></li>
       <${Row} title="Name and place" value=${[printerName(p), p.location].filter(Boolean).join(", ")} change=${admin && describe}/>
       <${Row} title="Prints on" value=${settings.devices.map(placeOf).join(", ")} change=${admin && (() => changeDevices(printerName(p), settings.devices, (devices) => save({ devices })))}/>
+      ${withoutLanguage(settings).length > 0 && html`<${Row} title="Language" value="Not known" note="It cannot print PDFs and pictures until somebody says." change=${admin && (() => askLanguage(p.name))}/>`}
+      <${Row} title="Default options" value=${defaultsOf(settings.defaults)} change=${admin && (() => changeDefaults(settings.defaults ?? {}, (defaults) => save({ defaults })))}/>
       <${Row} title="People can choose" value=${choicesOf(settings.choices)} change=${admin && (() => changeOffers(settings.offers, (offers) => save({ offers })))}/>
       ${settings.devices.length > 1 && pick("pool", "The next job goes", pools)}
       ${pick("durability", "A job is taken", safeties)}

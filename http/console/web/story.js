@@ -1,6 +1,6 @@
 // Turns the log's lines about a job into what happened, for people.
 
-import { personOf, range, restart, total, unitName, upper } from "./words.js";
+import { failureOf, personOf, range, restart, total, unitName, upper } from "./words.js";
 
 const people = {
   hold: (who) => [`${who} held it`], release: (who) => [`${who} released it`], cancel: (who) => [`${who} canceled it`],
@@ -67,7 +67,7 @@ function* finish(job, events, began, out, all) {
   else if (ended) yield { key: "end", time: job.ended, is: "now", what: { completed: "All of it is printed", canceled: "It was canceled", aborted: "It failed" }[job.state], pages: out < all ? [out + 1, all] : undefined, note: comfort(job, events) };
   else if (job.state === "stopped" && job.stopping) yield { key: "now", is: "now", what: "It waits until the printer says what came out", note: job.stopping === "move" && "If the printer is broken, press Move again.", pages: [from, all] };
   else if (job.state === "processing" || job.state === "stopped") yield { key: "now", time: began?.line.time, is: "now", what: from > 1 ? `${upper(unitName(job, from))} was sent, and the rest follows` : "It is printing", pages: [from, all] };
-  else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: `${upper(job.failure)}.`, note: `Release tries it again, from ${restart(job)}.`, pages: [out + 1, all] };
+  else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: failureOf(job), note: `Release tries it again, from ${restart(job)}.`, pages: [out + 1, all] };
   else if (job.waits_for) yield { key: "now", is: "ahead", what: `It waits for job ${job.waits_for}.`, more: "That job is partly printed, and needs a person.", pages: [out + 1, all] };
   else yield { key: "now", is: "ahead", what: job.state === "held" ? "It is held" : "It waits for its turn", pages: [out + 1, all] };
 }

@@ -11,6 +11,7 @@ export const number = new Intl.NumberFormat("en").format;
 export const compare = new Intl.Collator("en", { numeric: true }).compare;
 export const lower = (text) => text.charAt(0).toLowerCase() + text.slice(1);
 export const upper = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+export const sentence = (text) => `${upper(text)}${/[.?]$/.test(text) ? "" : "."}`;
 
 /** "14:06", with the day if it is not today. A list has many: toLocaleString would take most of its time. */
 export function clock(time, seconds = false) {
@@ -167,6 +168,28 @@ function waitsFor(p) {
   return p.processing ? "for the jobs before it" : "";
 }
 
+const wrongLetters = ["Some letters may be wrong", "Check names and units such as µg in the preview. If they are wrong, say what the text is written in."];
+
+// By the code of a warning, or its code and option: what is wrong, and what to do on the print page.
+const warnings = {
+  "option-ignored": ["An option is left out"], "option-unsupported": ["An option is left out"],
+  "content-scaled": ["It comes out smaller", "The page is larger than the paper, or lies across it."],
+  "content-scaled crop": ["It comes out small", "Most of the page is blank, and barcodes may not scan. Cut off the blank edges to print it at full size."],
+  "content-cut-off": ["A part is cut off", "Fit it to the paper to print all of it."],
+  "content-charset-guessed": wrongLetters, "content-charset-mismatch": wrongLetters, "content-invalid-characters": wrongLetters,
+  "content-lines-wrapped": ["Long lines are broken", "If it is a table, print it sideways or with narrower letters."],
+  "content-page-overflow": ["Pages run over", "Set the lines closer to keep each page on one sheet."],
+};
+
+/** A warning as [what is wrong, the servers' words, what to do on the print page]. */
+export function warningOf({ code, option = "", message }) {
+  const [what, remedy] = warnings[`${code} ${option}`] ?? warnings[code] ?? ["It may not look as meant"];
+  return [what, sentence(message), remedy];
+}
+
+/** Why a job is held that could not be printed. */
+export const failureOf = (job) => (job.reason === "language-unknown" ? "Nobody has said which language this printer speaks." : sentence(job.failure));
+
 /** What to say of a request that failed, as [that it did, what to do]. done is what did not happen, as in "sent". */
 export function failure(problem, done) {
   if (problem.outcome === "unknown") return [`Not known whether it was ${done}.`, problem.message];
@@ -175,5 +198,5 @@ export function failure(problem, done) {
   if (problem.code === "doubt-stale") return [`Not ${done}.`, "Somebody has answered already, and there is a new question. Look at the paper again."];
   if (problem.status === 403) return [`Not ${done}.`, "You may not do this. Ask whoever looks after the printers."];
   if (problem.status === 503) return [`Not ${done}.`, "The servers are busy or not connected. Try again."];
-  return [`Not ${done}.`, `${upper(problem.message)}${/[.?]$/.test(problem.message) ? "" : "."}`];
+  return [`Not ${done}.`, sentence(problem.message)];
 }

@@ -1,0 +1,53 @@
+// A printer's default options.
+
+import { confirmed } from "./dialog.js";
+import { html } from "./html.js";
+import { paperName } from "./words.js";
+
+/** @typedef {Record<string, string>} Options */
+
+/**
+ * The options that have a field of their own, with its title and an example.
+ * @type {Record<string, [string, string]>}
+ */
+const common = {
+  media: ["Paper", "A4, Letter, 4x6in or 58mm"],
+  "media-source": ["Tray", "tray-2 or manual"],
+  charset: ["Character set", "windows-1250 or cp850"],
+  "print-darkness": ["Darkness", "-100 to 100, for labels"],
+};
+
+/** @param {Options} defaults */
+export const defaultsOf = (defaults = {}) =>
+  Object.entries(defaults)
+    .map(([name, value]) => `${common[name]?.[0] ?? name}: ${name === "media" ? paperName(value) : value}`)
+    .join(", ") || "None";
+
+/**
+ * @param {Options} defaults
+ * @param {(defaults: Options) => Promise<unknown>} save
+ */
+export function changeDefaults(defaults, save) {
+  const others = Object.entries(defaults).filter(([name]) => !common[name]);
+  /** @type {(name: string, words: [string, string], value?: string) => unknown} */
+  const field = (name, [title, example], value) =>
+    html`<label class="field"><span>${title}</span><input name=${name} defaultValue=${value} placeholder=${example} spellcheck="false" autocapitalize="off"/></label>`;
+  /** @param {FormData} form */
+  const work = (form) => {
+    const filled = Object.keys(common).map((name) => [name, String(form.get(name)).trim()]);
+    const listed = [...String(form.get("others")).matchAll(/([^\s;=]+)(?:\s*=([^;]*))?/g)].map(([, name, value = ""]) => [name, value.trim()]);
+    return save(Object.fromEntries([...filled.filter(([, value]) => value), ...listed]));
+  };
+  return confirmed({
+    title: "Default options",
+    text: "They apply to new jobs that do not say otherwise.",
+    fields: [
+      ...Object.entries(common).map(([name, words]) => field(name, words, defaults[name])),
+      field("others", ["Other options", "duplex; cpi=12"], others.map((option) => option.join("=")).join("; ")),
+    ],
+    yes: "Change it",
+    done: "changed",
+    after: "The default options are changed.",
+    work,
+  });
+}

@@ -1,0 +1,77 @@
+// Asks which language a printer speaks, if it does not tell.
+
+import { placeOf, saveSettings } from "./devices.js";
+import { attempt, confirmed } from "./dialog.js";
+import { html } from "./html.js";
+import { get, may, owns, post } from "./server.js";
+import { titleOf } from "./watch.js";
+
+/** The reason of jobs that are held for it. */
+export const unknownLanguage = "language-unknown";
+
+const languages = {
+  pcl: "PCL: most office printers",
+  pclxl: "PCL 6 (PCL XL)",
+  ps: "PostScript",
+  pdf: "PDF",
+  zpl: "ZPL: Zebra label printers",
+  epl: "EPL: older Zebra and Eltron label printers",
+  tspl: "TSPL: TSC label printers",
+  escpos: "ESC/POS: receipt printers",
+};
+
+/** @typedef {{status: {uri: string, class?: string, formats?: string[]}[]}} Printer */
+
+/**
+ * The URIs of the devices that have answered without naming a language, and that can be given one.
+ * @param {Printer} printer
+ */
+export const withoutLanguage = (printer) =>
+  printer.status.filter((d) => d.class && !d.formats && /^(socket|file):(?!.*[?&]speaks=)/.test(d.uri)).map((d) => d.uri);
+
+/**
+ * The jobs that are held for the language and that the user may release, oldest first.
+ * @param {string} name
+ */
+async function heldAt(name) {
+  /** @type {{jobs: {id: number, printed: number}[]}} */
+  const { jobs } = await get(`/v1/jobs?printer=${encodeURIComponent(name)}&state=held&reason=${unknownLanguage}&limit=1000`);
+  return jobs.filter((job) => may("operate", name) || (owns(job) && may("submit"))).reverse();
+}
+
+/** @param {string} name */
+export async function askLanguage(name) {
+  const printer = await get(`/v1/printers/${encodeURIComponent(name)}`);
+  const begun = (await heldAt(name)).some((job) => job.printed > 0);
+  const uris = withoutLanguage(printer);
+  /** @param {string} uri */
+  const field = (uri) => html`<label class="field"><span>${uris.length > 1 ? placeOf(uri) : "Language"}</span><select name=${uri} required>
+    <option value="">Choose one</option>${Object.entries(languages).map(([value, text]) => html`<option value=${value}>${text}</option>`)}</select></label>`;
+  /** @param {FormData} form */
+  const work = async (form) => {
+    /** @param {string} uri */
+    const answered = (uri) => (form.has(uri) ? `${uri}${uri.includes("?") ? "&" : "?"}speaks=${form.get(uri)}` : uri);
+    if (uris.length) await saveSettings(printer, { devices: printer.devices.map(answered) });
+    for (const job of await heldAt(name)) await post(`/v1/jobs/${job.id}/release`);
+  };
+  await confirmed({
+    title: `Which language does ${titleOf(name)} speak?`,
+    text: uris.length
+      ? "Its manual or its configuration page says so. With the wrong one, it prints pages of nonsense."
+      : "Somebody has answered already, or it has a print head. Then add speaks= to the head’s --device first.",
+    fields: [uris.map(field), begun && html`<p class="asked">A job that has begun prints from its first page again.</p>`],
+    yes: uris.length ? "Save it" : "Try again",
+    done: "saved",
+    after: may("operate", name) ? "Jobs that waited for the language go on." : "Saved. Held jobs of other people print when they or an operator release them.",
+    work,
+  });
+}
+
+/**
+ * The way to answer, or whom to ask.
+ * @param {{printer: string}} props
+ */
+export const AskLanguage = ({ printer }) =>
+  may("admin", printer)
+    ? html`<button class="btn" type="button" onClick=${() => attempt("saved", () => askLanguage(printer))}>Choose its language</button>`
+    : "Ask whoever looks after the printers to choose its language.";

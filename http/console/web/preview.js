@@ -1,0 +1,105 @@
+// The sheet as the printer will get it, before paper is spent.
+
+import { useEffect, useRef, useState } from "preact/hooks";
+import { confirmed } from "./dialog.js";
+import { html } from "./html.js";
+import { call } from "./server.js";
+import { number, sentence } from "./words.js";
+
+/**
+ * @typedef {object} Preview The schema of that name in openapi.json, as far as it is shown here.
+ * @property {number} sheets
+ * @property {number} sides
+ * @property {string} [png]
+ * @property {number} width
+ * @property {number} height
+ * @property {string[]} [fields]
+ * @property {string} [note]
+ */
+
+/** How long the options must stay the same before the file is sent again, in milliseconds. */
+const pause = 250;
+
+/**
+ * Follows the preview of a file. The last one stays while the next is on its way, and is stale then.
+ * @param {File | null} file
+ * @param {string | undefined} printer
+ * @param {string} options The parameters of the job.
+ * @param {string} revision Changes when the printer does.
+ */
+export function usePreview(file, printer, options, revision) {
+  const job = `${printer} ${options} ${revision}`;
+  const [turned, setTurned] = useState({});
+  const [answer, setAnswer] = useState({});
+  const { sheet = 1, side = 1 } = turned.file === file && turned.job === job ? turned : {};
+  const asked = `${job} ${sheet} ${side}`;
+  const last = useRef(Promise.resolve()); // one request at a time: a browser has few connections, and Print needs one
+  useEffect(() => {
+    if (!file || !printer) return;
+    let wanted = true;
+    const read = async () => {
+      if (!wanted) return;
+      const path = `/v1/printers/${encodeURIComponent(printer)}/preview?${options}&sheet=${sheet}&side=${side}`;
+      const request = { body: file, headers: { "Content-Type": "application/octet-stream" }, repeatable: false };
+      const found = await call("POST", path, request).then(
+        (preview) => ({ preview }),
+        (problem) => ({ problem }),
+      );
+      if (wanted) setAnswer({ ...found, file, asked });
+    };
+    const timer = setTimeout(() => {
+      last.current = last.current.then(read);
+    }, pause);
+    return () => {
+      wanted = false;
+      clearTimeout(timer);
+    };
+  }, [file, asked]);
+  const { preview, problem } = answer.file === file ? answer : {};
+  /** @param {number} by Sides forward. */
+  const turn = (by) => {
+    const at = (sheet - 1) * preview.sides + side - 1 + by;
+    if (at >= 0 && at < preview.sheets * preview.sides) setTurned({ file, job, sheet: Math.floor(at / preview.sides) + 1, side: (at % preview.sides) + 1 });
+  };
+  return { preview, problem, stale: answer.file !== file || answer.asked !== asked, sheet, side, turn };
+}
+
+/** @param {{name: string, preview?: Preview, stale: boolean}} props */
+export function Paper({ name, preview, stale }) {
+  const shape = preview?.png ? preview.width / preview.height : preview?.fields ? 10 / 7 : 210 / 297;
+  const label = [`Preview of ${name}`, ...(preview?.fields ?? [])].join(", ");
+  const shown = preview?.png
+    ? html`<img src=${`data:image/png;base64,${preview.png}`} alt=""/>`
+    : preview?.fields && html`<span class="fields">${preview.fields.map((text) => html`<bdi>${text}</bdi>`)}</span>`;
+  return html`<div class="sheet preview" data-state=${shown ? "printed" : "none"} style=${`--shape: ${shape}`} role="img" aria-label=${label} aria-busy=${stale}>
+    ${shown || html`<b>${stale ? "Making the preview" : "No preview"}</b>`}</div>`;
+}
+
+/**
+ * Shows a picture large enough to check single letters.
+ * @param {string} png
+ */
+const enlarge = (png) =>
+  confirmed({
+    title: "Preview",
+    fields: html`<div class="enlarged" tabindex="0" role="img" aria-label="The sheet, enlarged"><img src=${`data:image/png;base64,${png}`} alt=""/></div>`,
+    yes: "Close",
+    no: "",
+  });
+
+/** @param {{preview: Preview, sheet: number, side: number, turn: (by: number) => void}} props */
+export function Caption({ preview, sheet, side, turn }) {
+  const { sheets, sides, width, height, note, png } = preview;
+  const facts = [
+    sheets > 0 && `${preview.fields ? "Label" : "Sheet"} ${number(sheet)} of ${number(sheets)}`,
+    png && sides > 1 && (side === 1 ? "front" : "back"),
+    width && `${Math.round(width / 100)} × ${Math.round(height / 100)} mm`,
+  ];
+  /** @type {(text: string, by: number, end: boolean) => unknown} */
+  const button = (text, by, end) =>
+    sheets * sides > 1 && html`<button class="btn" type="button" aria-disabled=${end ? "true" : undefined} onClick=${() => turn(by)}>${text}</button>`;
+  return html`<p class="leaves">${button("Previous", -1, sheet * side === 1)}<span>${facts.filter(Boolean).join(", ")}</span>
+    ${button("Next", 1, sheet === sheets && side === sides)}</p>
+    ${png && html`<p class="note"><button class="word" type="button" onClick=${() => enlarge(png)}>Enlarge</button></p>`}
+    ${note && html`<p class="note">${sentence(note)}</p>`}`;
+}
