@@ -56,7 +56,7 @@ func (r *documentReader) checkReadable(op *Operation) error {
 // countPages returns how many pages the document has, or 0 if it is to stay as it is.
 func (r *documentReader) countPages(ctx context.Context, op *Operation) (int, error) {
 	readsItself, isText := op.Drawing == nil, document.Canonical(op.Work.Format) == document.Text
-	if r.drawn == nil || readsItself && isText && printsAsIs(r.document, op.Work) {
+	if r.drawn == nil || readsItself && isText && printsAsIs(r.document, op.Layout) {
 		return 0, nil
 	}
 	pages, err := r.drawn.Pages(ctx)

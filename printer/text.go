@@ -12,15 +12,12 @@ import (
 	"printq/internal/ticket"
 	"printq/printer/internal/lineprinter"
 	"printq/printer/render/text"
-	"printq/queue"
 )
 
-// A PCL printer has at least this many columns and lines on A4 and Letter with its factory settings. It cuts off longer lines.
-const pclColumns, pclRows = 77, 60
-
 // printsAsIs reports whether a text comes out right on a printer that reads text itself.
-func printsAsIs(d Document, w *queue.Work) bool {
-	if w.Edition == 0 {
+func printsAsIs(d Document, layout string) bool {
+	paper, err := paperOf(layout)
+	if err != nil || paper.Edition == 0 {
 		return allBytes(d, func(_, b byte) bool { return b < utf8.RuneSelf })
 	}
 	plain := func(previous, b byte) bool {
@@ -29,8 +26,11 @@ func printsAsIs(d Document, w *queue.Work) bool {
 	if !allBytes(d, plain) {
 		return false
 	}
-	s, err := summarize(d, text.Paper{})
-	return err == nil && s.Columns <= pclColumns && s.Rows <= pclRows
+	// PCL's defaults are 10 cpi and 6 lpi, with margins of 1/4 inch at the sides and 1/2 inch at the ends. It cuts off long lines.
+	pcl := text.Paper{Width: paper.Width, Height: paper.Height, MarginX: 18, MarginY: 36, CPI: 10, LPI: 6}
+	columns, rows := pcl.Capacity(0, false)
+	s, err := summarize(d, paper)
+	return err == nil && s.Columns <= columns && s.Rows <= rows
 }
 
 // allBytes reports whether a document can be read, and ok accepts each of its bytes.

@@ -121,14 +121,14 @@ func TestTextPagesAndWarnings(t *testing.T) {
 
 func TestTextPrintsAsIs(t *testing.T) {
 	for s, want := range map[string]bool{
-		block(77, 60) + "\fa\tb\n": true, block(78, 1): false, block(1, 61): false, strings.Repeat("\t", 10) + "x": false,
+		block(77, 64) + "\fa\tb\n": true, block(78, 1): false, block(1, 65): false, strings.Repeat("\t", 10) + "x": false,
 		"a\rb": false, "a\f\x1a": false, "a\ba": false, "\x1bEa": false, "a\x00": false,
 	} {
 		d := textFile{strings.NewReader(s)}
-		if got := printsAsIs(d, textJob("")); got != want {
+		if got := printsAsIs(d, layoutOf(laser, textJob(""))); got != want {
 			t.Errorf("%.30q: got %t", s, got)
 		}
-		if !printsAsIs(d, &queue.Work{}) {
+		if !printsAsIs(d, layoutOf(laser, &queue.Work{Format: document.Text})) {
 			t.Errorf("%.30q: edition 0 must send all ASCII unchanged", s)
 		}
 	}
