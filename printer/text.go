@@ -20,17 +20,27 @@ func printsAsIs(d Document, layout string) bool {
 	if err != nil || paper.Edition == 0 {
 		return allBytes(d, func(_, b byte) bool { return b < utf8.RuneSelf })
 	}
-	plain := func(previous, b byte) bool {
-		return b == '\n' || b == '\f' || b == '\r' || previous != '\r' && (b == '\t' || ' ' <= b && b <= '~')
-	}
-	if !allBytes(d, plain) {
-		return false
-	}
 	// PCL's defaults are 10 cpi and 6 lpi, with margins of 1/4 inch at the sides and 1/2 inch at the ends. It cuts off long lines.
 	pcl := text.Paper{Width: paper.Width, Height: paper.Height, MarginX: 18, MarginY: 36, CPI: 10, LPI: 6}
 	columns, rows := pcl.Capacity(0, false)
-	s, err := summarize(d, paper)
-	return err == nil && s.Columns <= columns && s.Rows <= rows
+	column, row := 0, 0
+	return allBytes(d, func(previous, b byte) bool {
+		switch {
+		case b == '\r':
+		case b == '\n':
+			column, row = 0, row+1
+		case b == '\f':
+			column, row = 0, 0
+		case previous == '\r':
+			return false
+		case b == '\t':
+			column += 8 - column%8
+		default:
+			column++
+			return b == ' ' || ' ' < b && b <= '~' && column <= columns && row < rows
+		}
+		return row <= rows
+	})
 }
 
 // allBytes reports whether a document can be read, and ok accepts each of its bytes.
@@ -45,17 +55,14 @@ func allBytes(d Document, ok func(previous, b byte) bool) bool {
 	}
 }
 
-func summarize(d Document, p text.Paper) (*lineprinter.Summary, error) {
-	return lineprinter.Print(d, d.Size(), lineprinter.Options{Charset: p.Charset, ASA: p.ASA}, func(string, lineprinter.Style) {})
-}
-
 // textWarnings returns what may surprise the sender of a text that is rendered.
 func (r *documentReader) textWarnings(_ context.Context, op *Operation) ([]ticket.Warning, error) {
 	paper, err := paperOf(op.Layout)
 	if err != nil || paper.Edition == 0 {
 		return nil, err
 	}
-	s, err := summarize(r.document, paper)
+	options := lineprinter.Options{Charset: paper.Charset, ASA: paper.ASA}
+	s, err := lineprinter.Print(r.document, r.document.Size(), options, func(string, lineprinter.Style) {})
 	if err != nil {
 		return nil, err
 	}
