@@ -17,6 +17,7 @@ func openText(s *source, paper text.Paper) (textDocument, error) {
 	defer collectGarbage()()
 	if paper == (text.Paper{}) {
 		paper = text.A4
+		paper.Edition = 1 // jobs always name their paper
 	}
 	d, err := text.Read(s, paper)
 	return textDocument{d}, err

@@ -2,7 +2,7 @@
 //
 // golang.org/x/image/ccitt reads neither two-dimensional Group 3, nor fill bits, nor a page with a transmission error.
 //
-// Decoding takes time in proportion to the data and the picture, and memory for one row.
+// Decoding allocates one row. The caller limits the size of the picture and of the data.
 package fax
 
 import (

@@ -12,20 +12,22 @@ import (
 
 // An ink draws words at one resolution. It keeps the glyphs that it has drawn.
 type ink struct {
-	shaper *shaper
-	scale  float64 // pixels in a point
-	unit   float64 // pixels in a unit
-	row    float64 // the height of a row in pixels
-	tall   float64 // how much higher than usual letters are
-	glyphs map[glyphKey]*image.Alpha
-	kept   int // bytes in glyphs
-	raster vector.Rasterizer
+	shaper    *shaper
+	scale     float64  // pixels in a point
+	unit      float64  // pixels in a unit
+	row       float64  // the height of a row in pixels
+	tall      float64  // how much higher than usual letters are
+	underline glyphKey // the underscore, if it serves as an underline
+	glyphs    map[glyphKey]*image.Alpha
+	kept      int // bytes in glyphs
+	raster    vector.Rasterizer
 }
 
 func newInk(s *shaper, g grid, scale float64) *ink {
 	k := &ink{shaper: s, tall: 1, scale: scale, unit: g.column / column * scale, row: g.row * scale, glyphs: map[glyphKey]*image.Alpha{}}
 	if g.size != 0 {
 		k.tall = g.size * scale / (em * k.unit)
+		k.underline = glyphKey{face: latin, id: s.word([]rune("_"), latin, false).glyphs[0].id}
 	}
 	return k
 }
@@ -81,6 +83,9 @@ func (k *ink) glyph(key glyphKey, wider, higher float64) *image.Alpha {
 	for i := range outline.Segments {
 		points := outline.Segments[i].ArgsSlice()
 		for j, p := range points {
+			if key.face == k.underline.face && key.id == k.underline.id {
+				p.Y = 1.5*p.Y + 400 // the font's own is thinner than a dot at 203 dpi, and touches the next row
+			}
 			x, y := float64(p.X)*scale*wider+float64(key.phase)/phases, -float64(p.Y)*scale*higher
 			points[j] = opentype.SegmentPoint{X: float32(x), Y: float32(y)}
 			left, top := int(math.Floor(x)), int(math.Floor(y))
