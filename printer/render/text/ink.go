@@ -84,7 +84,8 @@ func (k *ink) glyph(key glyphKey, wider, higher float64) *image.Alpha {
 		points := outline.Segments[i].ArgsSlice()
 		for j, p := range points {
 			if key.face == k.underline.face && key.id == k.underline.id {
-				p.Y = 1.5*p.Y + 400 // the font's own is thinner than a dot at 203 dpi, and touches the next row
+				// The font's own leaves seams, is thinner than a dot at 203 dpi, and touches the next row.
+				p.X, p.Y = 1.06*p.X, 1.5*p.Y+400
 			}
 			x, y := float64(p.X)*scale*wider+float64(key.phase)/phases, -float64(p.Y)*scale*higher
 			points[j] = opentype.SegmentPoint{X: float32(x), Y: float32(y)}
