@@ -8,20 +8,21 @@ import (
 	"printq/http/nodetest"
 )
 
-// A wrong value is refused at once: nobody expects "both" to print on one side.
+// A wrong value is refused at once: nobody expects "back" to print on one side.
 func TestOptionValues(t *testing.T) {
 	s := newServer(t, nodetest.New("p"))
 	for option, want := range map[string]string{
-		"sides=both": "sides must be one-sided, two-sided-long-edge or two-sided-short-edge, got", "sides=two-sided-short-edge": "",
+		"sides=back": "sides must be one-sided, two-sided-long-edge or two-sided-short-edge, got", "sides=two-sided-short-edge": "",
 		"number-up=two": "number-up must be 1 to 16", "number-up=17": "number-up must be", "number-up=16": "",
-		"page-ranges=all": "page-ranges must be pages such as 1-3,7", "page-ranges=2, 5-9": "", "page-ranges=3-": "page-ranges must be",
-		"orientation-requested=landscape": "4 (landscape)", "orientation-requested=4": "",
+		"page-ranges=all": "page-ranges must be pages such as 1-3,7", "page-ranges=2, 5-9": "", "page-ranges=3-1": "page-ranges must be",
+		"page-ranges=3-": "", "page-ranges=4-": "selects no page: the document has 3",
+		"orientation-requested=sideways": "4 (landscape)", "orientation-requested=4": "",
 		"print-scaling=150": "print-scaling must be", "print-scaling=fit": "",
-		"print-quality=best": "print-quality must be", "print-quality=5": "",
+		"print-quality=superb": "print-quality must be", "print-quality=5": "",
 		"media=tray-9": "", "finishings=staple": "", // the device knows
 	} {
 		name, value, _ := strings.Cut(option, "=")
-		w := ask(s, "POST", "/v1/printers/p/jobs?"+url.Values{name: {value}}.Encode(), "x")
+		w := ask(s, "POST", "/v1/printers/p/jobs?"+url.Values{name: {value}}.Encode(), "1\f2\f3")
 		if want == "" && w.Code != 201 || want != "" && (w.Code != 400 || !strings.Contains(w.Body.String(), want)) {
 			t.Errorf("%s: %d %s", option, w.Code, w.Body)
 		}

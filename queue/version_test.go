@@ -54,8 +54,8 @@ func TestSchema(t *testing.T) {
 		}
 	}
 	// Records hold a command's options as they came, so an older program would store a field that a newer one clears.
-	if new(queuepb.Option).ProtoReflect().Descriptor().Fields().Len() != 2 {
-		t.Error("Option cannot get a new field")
+	if new(queuepb.Option).ProtoReflect().Descriptor().Fields().Len() != 2 || new(queuepb.Warning).ProtoReflect().Descriptor().Fields().Len() != 3 {
+		t.Error("Option and Warning cannot get a new field")
 	}
 }
 

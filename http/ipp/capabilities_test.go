@@ -215,11 +215,11 @@ func TestPageRangesAppliedOnce(t *testing.T) {
 		option, printed string
 		want            goipp.Status
 	}{
-		"text":                     {document: text, printed: "two\n\f", want: goipp.StatusOk},
-		"text, and the device can": {report(t, boolean("page-ranges-supported", true)), text, "", "two\n\f", goipp.StatusOk},
-		"PDF":                      {document: "%PDF-1.4\n", option: "page-ranges=2-2", printed: "%PDF-1.4\n", want: goipp.StatusOk},
-		"PCL":                      {document: "\x1bE1", printed: "\x1bE1", want: goipp.StatusOkIgnoredOrSubstituted},
-		"PCL, and the device can":  {report(t, boolean("page-ranges-supported", true)), "\x1bE1", "page-ranges=2-2", "\x1bE1", goipp.StatusOk},
+		"text":                     {document: text, option: "page-ranges=2", printed: "two\n\f", want: goipp.StatusOk},
+		"text, and the device can": {report(t, boolean("page-ranges-supported", true)), text, "page-ranges=2", "two\n\f", goipp.StatusOk},
+		"PDF":                      {document: "%PDF-1.4\n", option: "page-ranges=2", printed: "%PDF-1.4\n", want: goipp.StatusOk},
+		"PCL":                      {device: report(t, boolean("page-ranges-supported", false)), document: "\x1bE1\f2", printed: "\x1bE1\f2", want: goipp.StatusOkIgnoredOrSubstituted},
+		"PCL, and the device can":  {report(t, boolean("page-ranges-supported", true)), "\x1bE1\f2", "page-ranges=2", "\x1bE1\f2", goipp.StatusOk},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNode("office")
@@ -228,7 +228,7 @@ func TestPageRangesAppliedOnce(t *testing.T) {
 			m.Job = goipp.Attributes{rangeOfInteger("page-ranges", 2, 2)}
 			a, _ := post(t, handler(t, n), m, c.document)
 			wantStatus(t, a, c.want)
-			if got := strings.Join(optionTexts(jobs(n)[0].Options), " "); got != c.option || string(n.Document(1)) != c.printed {
+			if got := strings.Join(optionTexts(jobs(n)[0].Options), " "); got != c.option || selected(n) != c.printed {
 				t.Errorf("options %q and document %q are passed to the device", got, n.Document(1))
 			}
 		})
@@ -256,7 +256,7 @@ func TestCertifiedAttributes(t *testing.T) {
 // TestDrawnOffers checks that a printer offers what takes effect on drawn pages, unless one of its devices reads documents itself.
 func TestDrawnOffers(t *testing.T) {
 	drawn := &queuepb.Resume{Formats: []string{document.PCL, document.PDF, document.PWG}}
-	readsPDF := &queuepb.Resume{Formats: []string{document.PCL, document.PDF}}
+	readsPDF := &queuepb.Resume{Formats: []string{document.PDF}}
 	for want, devices := range map[string][]*queuepb.Resume{"auto monochrome": {drawn, drawn}, "auto": {drawn, readsPDF}} {
 		n := newNode("office")
 		n.SetPrinter("office", &queuepb.PrinterSettings{Devices: []string{"socket://a", "socket://b"}})
@@ -271,13 +271,13 @@ func TestDrawnOffers(t *testing.T) {
 }
 
 func TestCheckOffer(t *testing.T) {
-	for _, good := range []string{"sides=one-sided,two-sided-long-edge", "number-up=1, 2", "media=iso_a4_210x297mm", "printer-resolution=600dpi"} {
+	for _, good := range []string{"sides=one-sided,two-sided-long-edge", "number-up=1, 2", "media=iso_a4_210x297mm,Letter,4x6in", "printer-resolution=600dpi"} {
 		name, values, _ := strings.Cut(good, "=")
 		if err := CheckOffer(name, values); err != nil {
 			t.Errorf("%s: %v", good, err)
 		}
 	}
-	for _, bad := range []string{"sides=", "copies=1", "page-ranges=1", "number-up=two", "media=A4", "printer-resolution=600", "finishings=3,,4"} {
+	for _, bad := range []string{"sides=", "copies=1", "page-ranges=1", "number-up=two", "media=large", "printer-resolution=fine", "finishings=3,,4"} {
 		name, values, _ := strings.Cut(bad, "=")
 		if CheckOffer(name, values) == nil {
 			t.Errorf("%s is accepted", bad)

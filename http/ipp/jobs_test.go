@@ -260,7 +260,7 @@ func TestResubmitJob(t *testing.T) {
 	a, _ := post(t, h, m, "one\n\ftwo\n")
 	wantStatus(t, a, goipp.StatusOk)
 	n.Start("office")
-	n.End("office", &queuepb.Done{Units: 6})
+	n.End("office", &queuepb.Done{Units: 3})
 	m = message(goipp.OpResubmitJob, "office", integers("job-id", 1), names("requesting-user-name", "bob"))
 	m.Operation = slices.DeleteFunc(m.Operation, func(a goipp.Attribute) bool { return a.Values[0].V == goipp.String("ann") })
 	m.Job = goipp.Attributes{keywords("sides", "one-sided"), keywords("media", "iso_a5_148x210mm")}
@@ -270,7 +270,7 @@ func TestResubmitJob(t *testing.T) {
 	if again.Name != "poster" || again.User != "bob" || again.Copies != 3 || again.Priority != 70 || again.Format != old.Format || again.Units != old.Units {
 		t.Errorf("the new job is %v, want the other attributes of %v", again, old)
 	}
-	if !slices.Equal(optionTexts(again.Options), []string{"media=iso_a5_148x210mm", "number-up=2", "sides=one-sided"}) {
+	if !slices.Equal(optionTexts(again.Options), []string{"media=iso_a5_148x210mm", "number-up=2", "raw=true", "sides=one-sided"}) {
 		t.Errorf("the options of the new job are %v", again.Options)
 	}
 	if got := string(n.Document(2)); got != "one\n\ftwo\n" {

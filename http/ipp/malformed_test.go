@@ -265,7 +265,7 @@ func FuzzServe(f *testing.F) {
 		m.Operation = append(m.Operation, integers("document-number", 1), integers("notify-subscription-ids", 1), integers("notify-subscription-id", 1))
 		m.Job = goipp.Attributes{
 			integers("copies", 2), keywords("sides", "one-sided"), collections("media-col", defaultSizes[0].collection(margin)),
-			pageRanges{{Lower: 1, Upper: 2}}.attribute(),
+			rangeOfInteger("page-ranges", 1, 2),
 		}
 		m.Printer = goipp.Attributes{texts("printer-info", "x"), keywords("media-default", "iso_a4_210x297mm")}
 		m.Subscription = goipp.Attributes{keywords("notify-events", "job-completed"), keywords("notify-pull-method", "ippget")}

@@ -40,6 +40,7 @@ func TestReleases(t *testing.T) {
 			t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
 			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old) })
 			t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
+			t.Run("numbering", func(t *testing.T) { testNumbering(t, old) })
 		})
 	}
 }

@@ -28,7 +28,8 @@ var fields = []struct {
 		&queue.Job{},
 		"id printer move_to state reason units copies printed start stopping in_doubt device attempts planned reserved inside receipts",
 		"name user format bytes sha256 pages priority of submitted document key ttl ended document_gone changed fingerprint " +
-			"options created open hold duplicate_of began place page_ranges part_of parts more owner layout reason_values more_inside waits_for",
+			"options created open hold duplicate_of began place page_ranges part_of parts more owner layout reason_values more_inside waits_for " +
+			"edition selects warnings asked",
 	},
 	{&queuepb.Attempt{}, "number device from outcome remote printed", "token"},
 	{&queue.Printer{}, "paused", "name settings reason devices created changed rejecting default description hold_new networks waits_by_default receipts"},

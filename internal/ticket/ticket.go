@@ -37,7 +37,7 @@ func (o Options) Set(name, typed string) error {
 			}
 		}
 	}
-	if option.Name == Media && o.setMediaList(typed) {
+	if option.Name == Media && strings.Contains(typed, ",") && o.setMediaList(typed) {
 		return nil
 	}
 	value, err := option.Normalize(typed)

@@ -37,9 +37,7 @@ func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
 	if err := j.selectPages(); err != nil {
 		return nil, err
 	}
-	if j.Options.Asks(ticket.Sides) && !j.Selects && j.staysWhole() {
-		j.Units = 1
-	}
+	j.Units = document.Units(j.Format, j.Options[ticket.Sides], j.Units)
 	return j, j.settle()
 }
 
@@ -105,10 +103,3 @@ func (j *Job) selectPages() error {
 }
 
 func (d Device) mayRender() bool { return d.Renders || d.unheard }
-
-// staysWhole reports whether a two-sided document has to be one unit, because its pages would not share sheets otherwise.
-func (j *Job) staysWhole() bool {
-	return j.Format == document.PostScript || j.Format == document.Text && j.printer.Edition > 0 && slices.ContainsFunc(j.printer.Devices, func(d Device) bool {
-		return !d.mayRender() && !d.Spools && d.Carries(j.Format, ticket.Sides, j.Options[ticket.Sides])
-	})
-}

@@ -46,7 +46,7 @@ func For(status *node.PrinterStatus) *Printer {
 	for _, record := range status.Devices {
 		state := profile.State(record)
 		d := Device{Device: profile.Device(record.Uri, state), Drawing: state.Drawing}
-		d.unheard = !d.Stores && len(d.Reads) == 0 && (!record.Known || state.Options.Carries == nil)
+		d.unheard = !d.Stores && len(d.Reads) == 0 && (state.Options.Carries == nil || state.Options.PJL && !record.Known)
 		p.Devices, p.speaks = append(p.Devices, d), append(p.speaks, d.Reads...)
 	}
 	if slices.ContainsFunc(p.Devices, func(d Device) bool { return len(d.Reads) == 0 }) {
@@ -70,7 +70,7 @@ func (p *Printer) MayCarry(name, value string) bool {
 	options := ticket.Options{name: value}
 	return p.knows(name, value) && (!options.Asks(name) || slices.ContainsFunc(p.Devices, func(d Device) bool {
 		return slices.ContainsFunc([]string{document.PDF, document.Text}, func(format string) bool {
-			return d.warnings(options, ticket.Document{Format: format, Edition: p.Edition, Separable: true}) == nil
+			return (d.unheard || !d.awaitsLanguage(format)) && d.warnings(options, ticket.Document{Format: format, Edition: p.Edition, Separable: true}) == nil
 		})
 	}))
 }
@@ -93,14 +93,18 @@ func (p *Printer) offered(name, value string) bool {
 // warnings names the options that the device surely does not carry out. While its language is open, these are only the ones
 // for which no language has a command. The driver warns of the others.
 func (d Device) warnings(options ticket.Options, doc ticket.Document) []ticket.Warning {
-	awaitsLanguage := len(d.Reads) == 0 && !d.Stores && doc.Format != document.Text && slices.Contains(ticket.Renderable, doc.Format)
 	var sure []ticket.Warning
 	for _, w := range ticket.Assign(options, doc, d.Device).Warnings {
-		if !d.unheard && !awaitsLanguage || d.hasNoCommand(w.Option, options[w.Option]) {
+		if !d.unheard && !d.awaitsLanguage(doc.Format) || d.hasNoCommand(w.Option, options[w.Option]) {
 			sure = append(sure, w)
 		}
 	}
 	return sure
+}
+
+// awaitsLanguage reports whether a job in that format is held until somebody says what the printer speaks.
+func (d Device) awaitsLanguage(format string) bool {
+	return len(d.Reads) == 0 && !d.Stores && !d.Spools && format != document.Text && slices.Contains(ticket.Renderable, format)
 }
 
 // hasNoCommand reports whether only an IPP printer could be asked for an option, and this is none.

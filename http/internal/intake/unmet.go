@@ -23,7 +23,7 @@ func (j *Job) settle() error {
 		case asked && j.request.Strict && u.essential && !p.offered(name, value):
 			return p.refuse(u.Warning, value)
 		case !u.everywhere, p.Edition == 0 && (j.request.Strict || offered): // the driver warns, if it can
-		case j.wanted[name] == "" && (p.speaks != nil || value != p.Defaults[name] || u.stored): // a default that does not apply
+		case j.wanted[name] == "" && !j.keepsDefault(name):
 			delete(j.Options, name)
 		case offered:
 			open = append(open, u.Warning)
@@ -38,6 +38,13 @@ func (j *Job) settle() error {
 	j.Warnings = append(j.Warnings, open...)
 	maps.DeleteFunc(j.Unmet, func(name, value string) bool { return j.request.Options[name] != value })
 	return nil
+}
+
+// keepsDefault reports whether a default that is not carried out stays on the job: a tray records it, and another device
+// may carry it out once its language is known.
+func (j *Job) keepsDefault(name string) bool {
+	applies := j.Format == document.Text || ticket.Find(name).Stage != ticket.Typesetting
+	return j.printer.speaks == nil && applies && j.Options[name] == j.printer.Defaults[name]
 }
 
 // An unmet option is one that some of a printer's devices do not carry out.
