@@ -70,9 +70,6 @@ func identify(host, printer string, j *job) (id identity) {
 	fmt.Fprintf(h, "%q %q %q %q %q %q", host, printer, c.name, c.host, c.job, c.user)
 	for _, p := range c.prints {
 		fmt.Fprintf(h, " %q %q %d %x", p.file, p.source, p.copies, j.files[p.file].SHA256)
-		if options := c.requestFor(p).Options; len(options) > 0 {
-			fmt.Fprintf(h, " %q", map[string]string(options)) // sorted by name
-		}
 	}
 	return identity(h.Sum(nil))
 }
