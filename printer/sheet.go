@@ -36,13 +36,15 @@ func setup(d *device.Drawing, w *queue.Work) encode.Setup {
 // sheet returns how some pages of a job are drawn on one sheet.
 func sheet(d *device.Drawing, w *queue.Work, pages []int) render.Sheet {
 	s := render.Sheet{
-		Setup: setup(d, w), Margin: d.Margin, Pages: pages, PerSide: 1,
+		Setup: setup(d, w), Margin: d.Margin, Pages: pages,
 		Scaling: w.Options[ticket.Scaling], Orientation: w.Options[ticket.Orientation],
 		Crop: w.Options[ticket.Crop] == "ink", TopLeft: w.Options[ticket.Position] == "top-left", BiLevel: w.Options[ticket.ColorMode] == "bi-level",
 	}
-	if w.Sheets != nil {
-		s.PerSide, s.Backs = w.Sheets.PerSide, w.Sheets.Sides == 2
+	sheets := w.Sheets
+	if sheets == nil { // an image
+		sheets = new(queue.NewSheets(1, func(name string) string { return w.Options[name] }))
 	}
+	s.PerSide, s.Backs = sheets.PerSide, sheets.Sides == 2
 	if s.Roll() && len(pages) <= s.PerSide { // a blank back would be a blank label
 		s.Backs = false
 	}
@@ -63,7 +65,6 @@ func deviceOptions(op *Operation) map[string]string {
 				delete(options, o.Name)
 			}
 		}
-		delete(options, "presentation-direction-number-up")
 		if collate.IsRaster(op.Drawing.Format) {
 			options[ticket.Resolution] = fmt.Sprint(op.Drawing.DPI, "dpi")
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/http/internal/intake"
 	"printq/internal/ticket"
 	"printq/queue/queuepb"
 )
@@ -82,19 +83,37 @@ func (c *capabilities) optionsIn(a goipp.Attribute) (ticket.Options, error) {
 // accepts reports whether a job may have an option: if the printer lists the value or, unless the administrator has made
 // that list, if it may be carried out.
 func (c *capabilities) accepts(name, value string) bool {
+	_, restricted := c.offers[name]
+	return c.lists(name, value) || (!restricted || !ticket.Options{name: value}.Asks(name)) && c.printer.MayCarry(name, value)
+}
+
+// lists reports whether the printer tells its clients that it supports a value of an option.
+func (c *capabilities) lists(name, value string) bool {
+	if name == ticket.Media {
+		return slices.ContainsFunc(c.sizes, func(s mediaSize) bool { return ticket.SameSize(s.name, value) })
+	}
 	listed := c.reported[name+"-supported"].Values
 	if t := c.find(name); t != nil {
 		listed = t.supported.Values
 	}
-	lists := true
-	for _, v := range ticket.Attribute(name, value).Values {
-		lists = lists && contains(listed, v.V)
+	values := ticket.Attribute(name, value).Values
+	for _, v := range values {
+		if !contains(listed, v.V) {
+			return false
+		}
 	}
-	if name == ticket.Media {
-		lists = slices.ContainsFunc(c.sizes, func(s mediaSize) bool { return ticket.SameSize(s.name, value) })
+	return len(values) > 0
+}
+
+// unmet returns the unsupported attributes that a job's document has shown. A listed value that stays on the job is not
+// among them.
+func (c *capabilities) unmet(j *intake.Job) (attrs goipp.Attributes) {
+	for _, o := range j.Unmet.List() {
+		if j.Options[o.Name] == "" || !c.lists(o.Name, o.Value) {
+			attrs.Add(ticket.Attribute(o.Name, o.Value))
+		}
 	}
-	_, restricted := c.offers[name]
-	return lists || (!restricted || !ticket.Options{name: value}.Asks(name)) && c.printer.MayCarry(name, value)
+	return attrs
 }
 
 // usual returns the defaults that the printer tells its clients.

@@ -25,7 +25,7 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 	if err != nil {
 		return nil, err
 	}
-	unmet := optionAttributes(decided.Unmet.List())
+	unmet := c.unmet(decided)
 	if job.fidelity && unmet != nil {
 		return nil, unsupported(unmet...)
 	}

@@ -64,7 +64,7 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 		h.reportWhenSeen(q, j.Id)
 	}
 	h.countDocuments(q, j.Id, bool(last))
-	return h.jobResponse(q, j.Id, optionAttributes(decided.Unmet.List())), nil
+	return h.jobResponse(q, j.Id, c.unmet(decided)), nil
 }
 
 // requestOf returns what a created job asks for each of its documents.

@@ -166,3 +166,19 @@ func TestMovedJob(t *testing.T) {
 	wantWarningsOn(t, move(labels, "x", "darkness=20"), ticket.Darkness)
 	wantWarningsOn(t, move(unknown, "x", "cpi=12", ticket.CPI))
 }
+
+func TestDocumentOverridesOption(t *testing.T) {
+	s := newSite(t)
+	for language, option := range map[string]string{
+		"zpl": ticket.Speed, "epl": ticket.Darkness, "tspl": ticket.Speed, "pcl": ticket.MediaSource, "pclxl": ticket.MediaSource, "ps": ticket.MediaSource,
+	} {
+		q, typed := s.addFile(t, language, "dpi=300&pjl=oneway&media=A6&speaks="+language, nil), option+"="+samples[option]
+		maker := s.addFile(t, language+"-maker", "dpi=300&media=A6&speaks="+language, nil)
+		_, plain := maker.print(t, rendertest.PDF(""), "")
+		_, own := maker.print(t, rendertest.PDF(""), typed)
+		job, _ := q.print(t, plain, typed)
+		wantWarningsOn(t, job)
+		job, _ = q.print(t, own, typed)
+		wantWarningsOn(t, job, option)
+	}
+}

@@ -18,7 +18,9 @@ const (
 	Ignored = "option-ignored"
 	// Unsupported: the job has the option, but its device does not carry it out. Another device might.
 	Unsupported = "option-unsupported"
-	Content     = "content-"
+	// Overridden: the printer is told the option, but the document has a command of its own for it.
+	Overridden = "option-overridden"
+	Content    = "content-"
 )
 
 // Record returns warnings for a command: each once, and within the queue's limits.

@@ -71,6 +71,7 @@ func (r *Request) implied() (implied Request) {
 type Document struct {
 	*node.Document
 	document.Found
+	head head // if the request has options
 }
 
 // Receive passes a document to store as it arrives, and finds out what it is. Of the request it needs the declared type and
@@ -78,6 +79,10 @@ type Document struct {
 func (p *Printer) Receive(r *Request, body io.Reader, store func(io.Reader) (*node.Document, error)) (*Document, error) {
 	implied := r.implied().Options
 	option := func(name string) string { return cmp.Or(r.Options[name], implied[name], p.Defaults[name]) }
+	var beginning head
+	if len(r.Options) > 0 {
+		body = io.TeeReader(body, &beginning)
+	}
 	stored, found, err := document.Read(body, document.Hints{
 		Edition: p.Edition, Declared: r.Declared, Charset: option(ticket.Charset), Raw: option(ticket.Raw) == "true", Speaks: p.speaks,
 	}, store)
@@ -87,7 +92,25 @@ func (p *Printer) Receive(r *Request, body io.Reader, store func(io.Reader) (*no
 	if err != nil {
 		return nil, err
 	}
-	return &Document{stored, found}, nil
+	return &Document{stored, found, beginning}, nil
+}
+
+// A head keeps the beginning of a document, where its settings are.
+type head []byte
+
+const maxHead = 64 << 10
+
+func (h *head) Write(p []byte) (int, error) {
+	*h = append(*h, p[:min(len(p), maxHead-len(*h))]...)
+	return len(p), nil
+}
+
+// beginning returns the head of the document, as far as it was kept. Options may have come after it.
+func (d *Document) beginning() []byte {
+	if d.head == nil && d.Document != nil {
+		return d.Inline[:min(len(d.Inline), maxHead)]
+	}
+	return d.head
 }
 
 // A refusal is an error of a kind that all servers know, with a message of its own.

@@ -35,9 +35,19 @@ func (j *Job) settle() error {
 			delete(j.Options, name)
 		}
 	}
-	j.Warnings = append(j.Warnings, open...)
+	j.Warnings = slices.Concat(j.Warnings, j.overrides(), open)
 	maps.DeleteFunc(j.Unmet, func(name, value string) bool { return j.request.Options[name] != value })
 	return nil
+}
+
+// overrides warns of wanted options that the document sets itself. Defaults are meant to give way to it.
+func (j *Job) overrides() []ticket.Warning {
+	if !slices.ContainsFunc(j.printer.Devices, func(d Device) bool { return !d.Spools && !d.Stores }) {
+		return nil
+	}
+	sent := maps.Clone(j.wanted)
+	maps.DeleteFunc(sent, func(name, _ string) bool { return j.Unmet[name] != "" })
+	return ticket.Overrides(sent, j.Format, j.document.beginning())
 }
 
 // keepsDefault reports whether a default that is not carried out stays on the job: a tray records it, and another device
@@ -76,7 +86,9 @@ func (p *Printer) unmet(options ticket.Options, doc ticket.Document) (all []*unm
 
 func (p *Printer) refuse(w ticket.Warning, value string) error {
 	switch o := ticket.Find(w.Option); o.Name {
-	case ticket.Media, ticket.MediaSource:
+	case ticket.MediaSource:
+		return invalid("printq has no command for %s=%s at printer %s: use one of %s", o.Name, value, p.Name, strings.Join(o.Values, ", "))
+	case ticket.Media:
 		return invalid("%s must be %s for printer %s, got %q", o.Name, o.Takes, p.Name, value)
 	case ticket.PageRanges:
 		return invalid("%s: send it as a PDF, or leave the option out", refused(w).Message)

@@ -94,7 +94,7 @@ func (p Printer) renders(name, value string) bool {
 		return !d.Roll() && encodes(d)
 	case ticket.Darkness, ticket.Speed:
 		before, _ := d.Around()
-		return len(before) > 0
+		return d.Roll() && len(before) > 0
 	case ticket.ColorMode:
 		return isGray(value) || value == "color" && d.Color
 	case ticket.Resolution:
