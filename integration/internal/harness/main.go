@@ -4,10 +4,13 @@ import (
 	"crypto/rand"
 	"flag"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"strings"
+	"sync"
 	"testing"
 )
 
@@ -15,7 +18,19 @@ import (
 var exe string
 
 // Program returns the path of the printq binary under test.
-func Program() string { return exe }
+func Program() string {
+	readSources()
+	return exe
+}
+
+// readSources reads the folders that the binary is built from, while a test runs. Otherwise go test would not know that results
+// depend on them, and would reuse those of an older binary.
+var readSources = sync.OnceFunc(func() {
+	dirs, _ := exec.Command("go", "list", "-deps", "-f", "{{if .Module}}{{if .Module.Main}}{{.Dir}}{{end}}{{end}}", "printq/cmd/printq").Output()
+	for dir := range strings.Lines(string(dirs)) {
+		_ = filepath.WalkDir(strings.TrimSpace(dir), func(string, fs.DirEntry, error) error { return nil })
+	}
+})
 
 // secretVariable holds the secret of all clusters.
 const secretVariable = "PRINTQ_SECRET"
