@@ -46,8 +46,9 @@
 //	control_printers.go         pausing printers, rejecting and holding their new jobs, Identify-Printer
 //
 //	capabilities.go             what jobs may ask of a printer, from its devices and its settings
+//	capabilities_rendered.go    what rendering and default options add to that
 //	job_template.go media.go    the Job Template attributes; media and media-col
-//	page_ranges.go options.go   page-ranges; attributes that are stored for the device
+//	options.go                  the attributes that are job options
 //	driverless.go dnssd.go      capabilities in the terms of AirPrint and others; the TXT record of a printer
 //
 //	subscriptions.go            subscriptions to events
