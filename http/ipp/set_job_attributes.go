@@ -94,8 +94,7 @@ func (c *capabilities) parseSetJob(j *queue.Job, job goipp.Attributes) (*queuepb
 		return nil, unsupported(bad...)
 	}
 	if unmet := c.printer.Unmet(j, options); unmet != nil {
-		name := unmet[0].Option
-		return nil, &failure{goipp.StatusErrorAttributesOrValues, unmet[0].Message, goipp.Attributes{ticket.Attribute(name, options[name])}}
+		return nil, &failure{goipp.StatusErrorAttributesOrValues, unmet[0].Message, goipp.Attributes{outOfBand(unmet[0].Option, goipp.TagUnsupportedValue)}}
 	}
 	m.Options = options.List()
 	return m, nil

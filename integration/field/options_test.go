@@ -118,6 +118,14 @@ func TestChangeOfSides(t *testing.T) {
 			t.Errorf("%s: two-sided is %v", input, duplex)
 		}
 	}
+	job, _ := q.print(t, Input(t, "office/six.pdf"), "")
+	q.Post(q.ctx, "/v1/printers/laser/pause")
+	q.Post(q.ctx, fmt.Sprintf("/v1/jobs/%d/reprint", job.ID))
+	reprint := goipp.MakeAttr("job-id", goipp.TagInteger, goipp.Integer(job.ID+1))
+	got := q.ipp(t, goipp.OpSetJobAttributes, nil, goipp.Attributes{ticket.Attribute(ticket.NumberUp, "2")}, reprint)
+	if goipp.Status(got.Code) != goipp.StatusErrorAttributesOrValues {
+		t.Errorf("changing the sheets of a reprint: %v", goipp.Status(got.Code))
+	}
 }
 
 // The request ranks above a PJL header, and that above the defaults. One document's header does not reach the next.

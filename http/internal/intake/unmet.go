@@ -114,7 +114,10 @@ func (p *Printer) Unmet(j *queue.Job, changes ticket.Options) (warnings []ticket
 		return nil
 	}
 	for _, o := range changes.List() {
-		if o.Value != "" && ticket.Find(o.Name).Edition > j.Edition {
+		switch {
+		case j.Planned && len(j.Attempts) == 0 && o.Value != queue.OptionValue(j.Options, o.Name):
+			return []ticket.Warning{{Option: o.Name, Message: o.Name + " cannot be changed: a reprint has the sheets of its original"}}
+		case o.Value != "" && ticket.Find(o.Name).Edition > j.Edition:
 			return []ticket.Warning{{Option: o.Name, Message: o.Name + " cannot be set for a job from before the upgrade: submit it again"}}
 		}
 	}
