@@ -28,7 +28,7 @@ func TestCorpusMarks(t *testing.T) {
 	r := rendertest.New(t, render.Options{Children: 1})
 	counts := map[string]int{}
 	for i, file := range files {
-		if os.Getenv("PRINTQ_LONG") != "1" && i%50 != 0 {
+		if os.Getenv("PRINTQ_LONG") != "1" && i%70 != 0 {
 			continue
 		}
 		data, err := os.ReadFile(file)

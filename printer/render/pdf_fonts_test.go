@@ -79,9 +79,18 @@ func checkMarks(t *testing.T, name string, got, want *image.Gray) {
 	}
 }
 
-func TestLettersAsGhostscript(t *testing.T) {
+// The tests share a child, which takes longer to start than they do to run.
+func TestPDFFonts(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := rendertest.New(t, render.Options{Children: 1})
+	t.Run("LettersAsGhostscript", func(t *testing.T) { testLettersAsGhostscript(t, r) })
+	t.Run("Substitutes", func(t *testing.T) { testSubstitutes(t, r) })
+	t.Run("GlyphNumbers", func(t *testing.T) { testGlyphNumbers(t, r) })
+	t.Run("HiddenLettersStayHidden", func(t *testing.T) { testHiddenLettersStayHidden(t, r) })
+	t.Run("LetterWithoutFont", func(t *testing.T) { testLetterWithoutFont(t, r) })
+}
+
+func testLettersAsGhostscript(t *testing.T, r *render.Renderer) {
 	data := field.Input(t, "office/font-helvetica-latin2.pdf")
 	want := printedByGS(t, data, 1, 144)
 	checkMarks(t, "Latin-2", grayPage(t, open(r, data), gray144), want)
@@ -93,9 +102,7 @@ func TestLettersAsGhostscript(t *testing.T) {
 }
 
 // Every letter has ink in its place, and looks unlike the others: it is neither a blank nor a box.
-func TestSubstitutes(t *testing.T) {
-	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+func testSubstitutes(t *testing.T, r *render.Renderer) {
 	const european, asian = "/rcaron /afii10024 /beta /lessequal /uni20B9", "/uni0E01 /uni10D0 /uni0915 /uni6771 /uniCC98"
 	toUnicode := []string{pdfStream("", "begincmap 5 beginbfchar <41> <0159> <42> <0416> <43> <6771> <44> <CC98> <45> <D83DDC8A> endbfchar endcmap")}
 	samples := map[string]sample{
@@ -131,9 +138,7 @@ func TestSubstitutes(t *testing.T) {
 }
 
 // Some programs write only the numbers that the glyphs have in Arial.
-func TestGlyphNumbers(t *testing.T) {
-	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+func testGlyphNumbers(t *testing.T, r *render.Renderer) {
 	numbered := open(r, sample{font: compositeFont("ArialMT", "Identity-H", "Identity"), content: showText("<002a 0081 0089 00e1 00fe>")}.pdf())
 	named := open(r, sample{font: simpleFont("TrueType", "ArialMT", "/G /udieresis /germandbls /lslash /ccaron"), content: showText("(ABCDE)")}.pdf())
 	if err := numbered.CheckFonts(t.Context()); err != nil || !bytes.Equal(grayPage(t, numbered, gray144).Pix, grayPage(t, named, gray144).Pix) {
@@ -141,9 +146,7 @@ func TestGlyphNumbers(t *testing.T) {
 	}
 }
 
-func TestHiddenLettersStayHidden(t *testing.T) {
-	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+func testHiddenLettersStayHidden(t *testing.T, r *render.Renderer) {
 	for _, content := range []string{"3 Tr %s", "1 g %s", "/OC /Off BDC %s EMC", "0 0 5 5 re W n %s", "%s 1 g 0 0 200 100 re f"} {
 		d := open(r, sample{font: simpleFont("Type1", "Absent", "/uniCC98"), content: fmt.Sprintf(content, showText("(AA)"))}.pdf())
 		if found := marks(grayPage(t, d, gray144)); len(found) > 0 {
@@ -157,9 +160,7 @@ func printPage(t *testing.T, d *render.Document, page int) error {
 	return d.Print(t.Context(), render.Sheet{Setup: setup, Pages: []int{page}, PerSide: 1}, io.Discard)
 }
 
-func TestLetterWithoutFont(t *testing.T) {
-	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+func testLetterWithoutFont(t *testing.T, r *render.Renderer) {
 	rare := simpleFont("Type1", "Helvetica", "/uni1B05 /uni2BD1 /uni200B")
 	const type3 = `/Subtype /Type3 /FontBBox [0 0 1 1] /FontMatrix [1 0 0 1 0 0] /FirstChar 65 /LastChar 65 /Widths [1]
 /Encoding << /Differences [65 /uni1B05] >> /CharProcs << /uni1B05 7 0 R >>`

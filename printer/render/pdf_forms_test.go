@@ -34,9 +34,22 @@ func extracted(t *testing.T, d *render.Document, pages ...int) []byte {
 	return b.Bytes()
 }
 
-func TestPrintFlags(t *testing.T) {
+// The tests share a child, which takes longer to start than they do to run.
+func TestPDFForms(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := rendertest.New(t, render.Options{Children: 1})
+	t.Run("PrintFlags", func(t *testing.T) { testPrintFlags(t, r) })
+	t.Run("Layers", func(t *testing.T) { testLayers(t, r) })
+	t.Run("AnnotationsWithoutAppearance", func(t *testing.T) { testAnnotationsWithoutAppearance(t, r) })
+	t.Run("FieldInBands", func(t *testing.T) { testFieldInBands(t, r) })
+	t.Run("FormValues", func(t *testing.T) { testFormValues(t, r) })
+	t.Run("Fields", func(t *testing.T) { testFields(t, r) })
+	t.Run("FieldRightToLeft", func(t *testing.T) { testFieldRightToLeft(t, r) })
+	t.Run("FieldOnTwoPages", func(t *testing.T) { testFieldOnTwoPages(t, r) })
+	t.Run("CopiesKeepInheritedResources", func(t *testing.T) { testCopiesKeepInheritedResources(t, r) })
+}
+
+func testPrintFlags(t *testing.T, r *render.Renderer) {
 	for name, data := range map[string][]byte{
 		"no AcroForm": field.Input(t, "office/form-no-acroform.pdf"),
 		"flags":       field.Input(t, "office/form-print-flags.pdf"),
@@ -49,8 +62,7 @@ func TestPrintFlags(t *testing.T) {
 	}
 }
 
-func TestLayers(t *testing.T) {
-	t.Parallel()
+func testLayers(t *testing.T, r *render.Renderer) {
 	const layer = "<< /Type /OCG /Name (a) /Usage << /Print << /PrintState /%s >> /View << /ViewState /%s >> >> >>"
 	data := sample{
 		page:    "/Resources << /Properties << /Off 6 0 R /Paper 7 0 R /Screen 8 0 R >> >>",
@@ -58,7 +70,6 @@ func TestLayers(t *testing.T) {
 		objects: []string{fmt.Sprintf(layer, "ON", "OFF"), fmt.Sprintf(layer, "OFF", "ON")},
 		catalog: "/OCProperties << /OCGs [6 0 R 7 0 R 8 0 R] /D << /OFF [6 0 R] /AS [<< /Event /Print /Category [/Print] /OCGs [7 0 R 8 0 R] >>] >> >>",
 	}.pdf()
-	r := rendertest.New(t, render.Options{})
 	for _, data := range [][]byte{data, extracted(t, open(r, data), 1, 0)} {
 		if found := marks(grayPage(t, open(r, data), gray144)); len(found) != 1 || found[0].Min.X != 100 {
 			t.Errorf("marks at %v", found)
@@ -66,9 +77,7 @@ func TestLayers(t *testing.T) {
 	}
 }
 
-func TestAnnotationsWithoutAppearance(t *testing.T) {
-	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+func testAnnotationsWithoutAppearance(t *testing.T, r *render.Renderer) {
 	annotated := func(entries string) []byte {
 		return sample{page: "/Annots [<< /Type /Annot /F 4 /Rect [5 5 195 95] /Subtype " + entries + " >>]"}.pdf()
 	}
@@ -81,11 +90,10 @@ func TestAnnotationsWithoutAppearance(t *testing.T) {
 	}
 }
 
-func TestFieldInBands(t *testing.T) {
-	t.Parallel()
+func testFieldInBands(t *testing.T, r *render.Renderer) {
 	notRacing(t)
 	const scale = 30 // the second band begins inside the square
-	d := open(rendertest.New(t, render.Options{}), formWith("/FT /Tx /AP << /N 8 0 R >>").pdf())
+	d := open(r, formWith("/FT /Tx /AP << /N 8 0 R >>").pdf())
 	p, err := d.Draw(t.Context(), 1, render.Look{DPI: 72 * scale})
 	if err != nil {
 		t.Fatal(err)
@@ -98,9 +106,8 @@ func TestFieldInBands(t *testing.T) {
 }
 
 // Ghostscript, like many printers, shows stale appearances and no values in other scripts. It gets them from an extract.
-func TestFormValues(t *testing.T) {
-	t.Parallel()
-	d := open(rendertest.New(t, render.Options{}), field.Input(t, "office/form.pdf"))
+func testFormValues(t *testing.T, r *render.Renderer) {
+	d := open(r, field.Input(t, "office/form.pdf"))
 	page := grayPage(t, d, gray144)
 	for i, letters := range []string{"20mgdaily", "NEW5mg", "valuehere", "Ło´dz´Тест東亠京丿丶u", "□✓", "STAMP", "", "", "PRINTONLY"} {
 		n := 0
@@ -118,9 +125,7 @@ func TestFormValues(t *testing.T) {
 	}
 }
 
-func TestFields(t *testing.T) {
-	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+func testFields(t *testing.T, r *render.Renderer) {
 	value := func(s string) string { return hex16("\ufeff" + s) }
 	stale := formWith("/FT /Tx /V " + value("กก") + " /AP << /N 9 0 R >>")
 	stale.font = simpleFont("Type1", "Helvetica", "/uni0E01")
@@ -153,18 +158,15 @@ func TestFields(t *testing.T) {
 }
 
 // The first letter of a Hebrew value, here the tall one, is at the right.
-func TestFieldRightToLeft(t *testing.T) {
-	t.Parallel()
-	d := open(rendertest.New(t, render.Options{}), formWith("/FT /Tx /V "+hex16("\ufeffלם")).pdf())
+func testFieldRightToLeft(t *testing.T, r *render.Renderer) {
+	d := open(r, formWith("/FT /Tx /V "+hex16("\ufeffלם")).pdf())
 	if found := marks(grayPage(t, d, gray144)); len(found) != 2 || found[0].Min.X < found[1].Min.X {
 		t.Errorf("from the top: %v", found)
 	}
 }
 
 // Programs that repeat a page let the copies share its fields.
-func TestFieldOnTwoPages(t *testing.T) {
-	t.Parallel()
-	r := rendertest.New(t, render.Options{Children: 1})
+func testFieldOnTwoPages(t *testing.T, r *render.Renderer) {
 	const page = "<< /Type /Page /Parent 2 0 R /MediaBox [0 0 200 100] /Annots [5 0 R] >>"
 	d := open(r, rendertest.Assemble("/Root 1 0 R", "<< /Type /Catalog /Pages 2 0 R /AcroForm << /Fields [5 0 R] >> >>",
 		"<< /Type /Pages /Count 2 /Kids [3 0 R 4 0 R] >>", page, page, formWith("/FT /Tx /V " + hex16("\ufeffОн")).objects[0]))
@@ -176,9 +178,7 @@ func TestFieldOnTwoPages(t *testing.T) {
 	checkMarks(t, "extracted", printedByGS(t, extracted(t, d, 1, 2), 2, 144), grayPage(t, d, gray144))
 }
 
-func TestCopiesKeepInheritedResources(t *testing.T) {
-	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+func testCopiesKeepInheritedResources(t *testing.T, r *render.Renderer) {
 	s := formWith("/FT /Tx /AP << /N 8 0 R >>")
 	s.font, s.content = "/Subtype /Type1 /BaseFont /Courier", showText("(llllllll)")
 	d := open(r, s.pdf())
