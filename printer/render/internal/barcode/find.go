@@ -14,7 +14,8 @@ type Probe func(line image.Rectangle) []byte
 
 const (
 	minBars   = 15
-	minHeight = 16  // of bars, in dots
+	rowStep   = 16  // between the rows that are searched
+	minHeight = 12  // of bars, in dots
 	maxModule = 6   // in dots; wider ones are accurate enough as they are
 	maxProbes = 256 // in each direction
 )
@@ -26,8 +27,7 @@ type view struct {
 	dx, dy        int // offsets in pix
 }
 
-func (v view) at(x, y int) *byte  { return &v.pix[x*v.dx+y*v.dy] }
-func (v view) dark(x, y int) bool { return *v.at(x, y) < 0x80 }
+func (v view) at(x, y int) *byte { return &v.pix[x*v.dx+y*v.dy] }
 
 // A row is the dots from left to before right in row y.
 type row struct{ left, right, y int }
@@ -42,7 +42,7 @@ func Align(page *image.Gray, probe Probe) {
 func (v view) align(probe func(row) []byte) {
 	done := make([]int, v.width) // for each column, the first row that is not part of stripes that were looked at
 	probes := 0
-	for y := minHeight / 2; y+minHeight/2 < v.height; y += minHeight / 2 {
+	for y := minHeight / 2; y+minHeight/2 < v.height; y += rowStep {
 		for _, r := range v.stripes(y, done) {
 			if probes++; probes > maxProbes {
 				return
@@ -62,27 +62,30 @@ func (v view) align(probe func(row) []byte) {
 
 // stripes returns the parts of a row in which many bars reach as far up as down, with two dots on either side.
 func (v view) stripes(y int, done []int) (found []row) {
-	var first, last, bars int
+	var first, begun, last, bars int // where the first bar and the latest one begin, and where that one ends
 	end := func() {
 		if bars >= minBars {
 			found = append(found, row{max(0, first-2), min(v.width, last+3), y})
 		}
 		bars = 0
 	}
-	for x := range v.width {
-		switch {
-		case !v.dark(x, y):
-			if x-last > 4*maxModule+1 {
-				end()
-			}
+	inBar := false
+	for x, i := 0, y*v.dy; x < v.width; x, i = x+1, i+v.dx {
+		switch shade := v.pix[i]; {
+		case shade >= 0xc0:
+			inBar = false
+		case shade >= 0x40:
+		case inBar:
+			last = x
 		case y < done[x] || !v.upright(x, y):
 			end()
-		case bars == 0:
-			first, last, bars = x, x, 1
-		case last < x-1:
-			last, bars = x, bars+1
+			inBar = true
 		default:
-			last = x
+			if x-begun > 8*maxModule || bars == 0 {
+				end()
+				first = x
+			}
+			inBar, begun, last, bars = true, x, x, bars+1
 		}
 	}
 	end()

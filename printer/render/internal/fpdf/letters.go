@@ -35,7 +35,11 @@ type gap struct {
 
 // supplyLetters fills the gaps of the page with outlines, each just above the object that it belongs to.
 func (d *Document) supplyLetters() {
+	if d.gapless[d.number] {
+		return
+	}
 	gaps := d.gaps(d.page, d.runs(d.walk))
+	d.gapless[d.number] = len(gaps) == 0
 	slices.SortStableFunc(gaps, func(a, b gap) int { return cmp.Compare(b.index, a.index) }) // inserting moves what follows
 	type spelling struct {
 		word  string

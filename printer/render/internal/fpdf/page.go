@@ -18,6 +18,7 @@ type Document struct {
 	number         int          // of the page, from 1
 	form, formInfo handle       // PDFium's form environment; 0 until a page has a field
 	missing        map[int]rune // by page, the first letter that no font has
+	gapless        map[int]bool // by page: it need not be searched again
 	annotated      map[int]bool // by page: changes to annotations last, unlike those to its content
 	fonts          map[handle]*font
 }
