@@ -39,6 +39,7 @@ var alreadySo = regexp.MustCompile(`^(` + strings.Join([]string{
 	`\w+/(pdf|png|zpl|ps|ascii)/charset`, `tray/text/charset`,
 	`\w+/png/(page-ranges|sides)`,               // it has one page
 	`\w+/(ascii|text)/(position|print-scaling)`, // it is typeset for the paper
+	`escpos/png/(position|print-scaling)`,       // the receipt is cut to its size
 }, "|") + `)$`)
 
 // TestTable prints each format with each option on each kind of device. The option must change what the device gets, or be
@@ -196,8 +197,9 @@ func (r result) warning(option string) string {
 	return ""
 }
 
-// unique is what differs between equal jobs: their names in PJL, and the ids and dates of extracted PDFs.
-var unique = regexp.MustCompile(`printq/[\w/]+|/ID ?\[[^\]]*\]|\(D:\d+`)
+// unique is what differs between equal jobs: their names in PJL, and the ids and dates of extracted PDFs. The PJL that
+// ends a connection may arrive after the job has completed.
+var unique = regexp.MustCompile(`printq/[\w/]+|/ID ?\[[^\]]*\]|\(D:\d+|\x1b%-12345X(@PJL *\r?\n)?`)
 
 // run prints a document with an option, or with none if the name is empty. LPD and raw TCP get it as the printer's default.
 func (b *bench) run(t *testing.T, protocol string, document []byte, name, value string) (r result) {

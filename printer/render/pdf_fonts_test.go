@@ -88,6 +88,17 @@ func TestPDFFonts(t *testing.T) {
 	t.Run("GlyphNumbers", func(t *testing.T) { testGlyphNumbers(t, r) })
 	t.Run("HiddenLettersStayHidden", func(t *testing.T) { testHiddenLettersStayHidden(t, r) })
 	t.Run("LetterWithoutFont", func(t *testing.T) { testLetterWithoutFont(t, r) })
+	t.Run("MachineReadable", func(t *testing.T) { testMachineReadable(t, r) })
+}
+
+// No other font can stand in for the code line of a cheque, or for a barcode.
+func testMachineReadable(t *testing.T, r *render.Renderer) {
+	for name, held := range map[string]bool{"GnuMICR": true, "MICREncoding": true, "Free3of9": true, "Code#20128": true, "MicrosoftSansSerif": false, "SourceCodePro": false} {
+		err := open(r, sample{font: simpleFont("TrueType", name, ""), content: showText("(123)")}.pdf()).CheckFonts(t.Context())
+		if (err == failure.NoFont{Letter: '1', Page: 1}) != held {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
 }
 
 func testLettersAsGhostscript(t *testing.T, r *render.Renderer) {

@@ -2,6 +2,7 @@ package fpdf
 
 import (
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -17,7 +18,11 @@ type font struct {
 	glyphs   map[rune]bool // the results of has
 	last     rune          // the result of lastGlyph
 	symbols  bool          // it has no letters
+	scanned  bool          // machines read it, so no substitute will do
 }
+
+// scannedFonts matches the names of barcode fonts, and of those for the code line of a cheque.
+var scannedFonts = regexp.MustCompile(`micr($|[^o])|e.?13.?b|cmc.?7|bar.?code|code.?(39|93|128)|3.?of.?9|2.?of.?5|ean.?13|idautomation`)
 
 // Flags of a font descriptor (ISO 32000-1 §9.8.2).
 const fixedPitch, serif, italic = 1, 2, 64
@@ -35,6 +40,7 @@ func (d *Document) fontOf(text handle) *font {
 	size := int(d.word(0))
 	d.fonts[h] = &font{
 		handle: h, glyphs: map[rune]bool{}, last: d.lastGlyph(h, size), symbols: named("dings", "dingbats"),
+		scanned:  scannedFonts.MatchString(name[strings.IndexByte(name, '+')+1:]), // without the tag of a subset
 		embedded: size == 0 || d.call("FPDFFont_GetIsEmbedded", h) != 0,
 		style: substitute.Style{
 			Mono: flags&fixedPitch != 0 || named("courier"), Serif: flags&serif != 0 || named("times"),
