@@ -17,6 +17,7 @@ import (
 type inspection struct {
 	drawing *device.Drawing // also for a text that turns out to need rendering
 	formats []string
+	spools  bool
 }
 
 // inspect reads a document before it prints. It returns how many pages it has, or 0 if it is to stay as it is, and warnings
@@ -56,7 +57,7 @@ func (r *documentReader) checkReadable(op *Operation) error {
 // countPages returns how many pages the document has, or 0 if it is to stay as it is.
 func (r *documentReader) countPages(ctx context.Context, op *Operation) (int, error) {
 	readsItself, isText := op.Drawing == nil, document.Canonical(op.Work.Format) == document.Text
-	if r.drawn == nil || readsItself && isText && printsAsIs(r.document, op.Layout) {
+	if r.drawn == nil || readsItself && isText && printsAsIs(r.document, op.Layout, op.inspection.spools) {
 		return 0, nil
 	}
 	pages, err := r.drawn.Pages(ctx)
@@ -81,7 +82,8 @@ func (op *Operation) withPlan(pages int) *Operation {
 
 // review checks a document whose pages are rendered.
 func (r *documentReader) review(ctx context.Context, op *Operation) (warnings []ticket.Warning, err error) {
-	if err = r.drawn.CheckFonts(ctx); err == nil && op.DrawAll {
+	unscannable, err := r.drawn.InspectFonts(ctx)
+	if err == nil && op.DrawAll {
 		err = r.drawAll(ctx, op)
 	}
 	if err != nil || op.Work.Edition == 0 {
@@ -91,6 +93,10 @@ func (r *documentReader) review(ctx context.Context, op *Operation) (warnings []
 		if warnings, err = r.textWarnings(ctx, op); err != nil {
 			return nil, err
 		}
+	}
+	if unscannable != "" {
+		warnings = append(warnings, ticket.Warning{Code: ticket.Content + "font-replaced", Message: fmt.Sprintf(
+			"the barcode or cheque font %q is not embedded, so it prints as ordinary characters that do not scan: embed it in the PDF", unscannable)})
 	}
 	layout, err := r.layoutWarnings(ctx, op)
 	return append(warnings, layout...), err

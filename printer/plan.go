@@ -3,6 +3,7 @@ package printer
 import (
 	"slices"
 
+	"printq/internal/profile"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
@@ -36,7 +37,8 @@ func (p *planner) planned(w *queue.Work) bool {
 }
 
 func (c *Core) countOperation(w *queue.Work, drawAll bool) *Operation {
-	return &Operation{Kind: CountPages, Work: w, DrawAll: drawAll, inspection: &inspection{c.drawingFor(w), c.session.state.Formats}}
+	d := profile.Device(c.drive.URI, c.session.state)
+	return &Operation{Kind: CountPages, Work: w, DrawAll: drawAll, inspection: &inspection{c.drawingFor(w), d.Reads, d.Spools}}
 }
 
 // inspects reports whether a document is checked before it prints, even if its pages need not be counted.

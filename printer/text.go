@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"strings"
 	"unicode/utf8"
 
@@ -14,8 +15,9 @@ import (
 	"printq/printer/render/text"
 )
 
-// printsAsIs reports whether a text comes out right on a printer that reads text itself.
-func printsAsIs(d Document, layout string) bool {
+// printsAsIs reports whether a text comes out right on a printer that reads text itself. wraps says that the printer
+// breaks long lines and pages.
+func printsAsIs(d Document, layout string, wraps bool) bool {
 	paper, err := paperOf(layout)
 	if err != nil || paper.Edition == 0 {
 		return allBytes(d, func(_, b byte) bool { return b < utf8.RuneSelf })
@@ -23,6 +25,9 @@ func printsAsIs(d Document, layout string) bool {
 	// PCL's defaults are 10 cpi and 6 lpi, with margins of 1/4 inch at the sides and 1/2 inch at the ends. It cuts off long lines.
 	pcl := text.Paper{Width: paper.Width, Height: paper.Height, MarginX: 18, MarginY: 36, CPI: 10, LPI: 6}
 	columns, rows := pcl.Capacity(0, false)
+	if wraps {
+		columns, rows = math.MaxInt, math.MaxInt
+	}
 	column, row := 0, 0
 	return allBytes(d, func(previous, b byte) bool {
 		switch {

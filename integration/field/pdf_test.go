@@ -25,7 +25,10 @@ func TestPDFContent(t *testing.T) {
 			"form-no-acroform":      {image.Rect(250, 42, 350, 66)},
 			"form-print-flags":      {image.Rect(250, 82, 350, 106)},
 		} {
-			_, out := office.print(t, Input(t, "office/"+name+".pdf"), "")
+			job, out := office.print(t, Input(t, "office/"+name+".pdf"), "")
+			if strings.Contains(fmt.Sprint(job.Warnings), "MICRE13B") != (name == "fonts") {
+				t.Errorf("%s has the warnings %v", name, job.Warnings)
+			}
 			page := ghostscript(t, out, 144)[0]
 			for _, p := range places {
 				if rendertest.Ink(page.SubImage(image.Rectangle{p.Min.Mul(2), p.Max.Mul(2)}).(*image.Gray)).Empty() {

@@ -83,14 +83,20 @@ func (d *Document) Pages(ctx context.Context) (int, error) {
 //
 // A long PDF is searched only for a tenth of the page timeout. [Document.Print] returns the same error for the pages after that.
 func (d *Document) CheckFonts(ctx context.Context) error {
+	_, err := d.InspectFonts(ctx)
+	return err
+}
+
+// InspectFonts is CheckFonts, and also returns the name of a barcode or MICR font that has to be replaced, if there is one.
+func (d *Document) InspectFonts(ctx context.Context) (unscannable string, err error) {
 	a, err := d.renderer.ask(ctx, d, request{CheckFonts: d.renderer.options.PageTimeout / 10}, io.Discard)
 	if errors.Is(err, failure.TooSlow) || errors.Is(err, failure.TooLarge) { // the page to blame may not be among those to print
 		a, err = d.renderer.ask(ctx, d, request{}, io.Discard)
 	}
 	if err == nil && a.Missing.Page != 0 {
-		return a.Missing
+		return "", a.Missing
 	}
-	return err
+	return a.Unscannable, err
 }
 
 // Size returns the size of a page, which is numbered from 1.

@@ -93,10 +93,10 @@ func TestPDFFonts(t *testing.T) {
 
 // No other font can stand in for the code line of a cheque, or for a barcode.
 func testMachineReadable(t *testing.T, r *render.Renderer) {
-	for name, held := range map[string]bool{"GnuMICR": true, "MICREncoding": true, "Free3of9": true, "Code#20128": true, "MicrosoftSansSerif": false, "SourceCodePro": false} {
-		err := open(r, sample{font: simpleFont("TrueType", name, ""), content: showText("(123)")}.pdf()).CheckFonts(t.Context())
-		if (err == failure.NoFont{Letter: '1', Page: 1}) != held {
-			t.Errorf("%s: %v", name, err)
+	for name, want := range map[string]bool{"GnuMICR": true, "MICREncoding": true, "Free3of9": true, "Code#20128": true, "MicrosoftSansSerif": false, "SourceCodePro": false} {
+		got, err := open(r, sample{font: simpleFont("TrueType", name, ""), content: showText("(123)")}.pdf()).InspectFonts(t.Context())
+		if err != nil || (got != "") != want {
+			t.Errorf("%s: %q, %v", name, got, err)
 		}
 	}
 }

@@ -60,11 +60,12 @@ type answer struct {
 
 	Compiled bool `json:",omitempty"` // in the first answer: the child had to compile PDFium
 
-	Failure failure.Code `json:",omitempty"`
-	Pages   int          `json:",omitempty"`
-	Missing failure.NoFont
-	Paper   Size
-	Picture image.Point
+	Failure     failure.Code `json:",omitempty"`
+	Pages       int          `json:",omitempty"`
+	Missing     failure.NoFont
+	Unscannable string `json:",omitempty"`
+	Paper       Size
+	Picture     image.Point
 }
 
 func (a answer) err() error {

@@ -88,6 +88,7 @@ func (e *engine) serve(p pipe, q request) error {
 	switch {
 	case q.CheckFonts != 0 && isPDF:
 		a.Missing, err = d.findMissing(q.CheckFonts)
+		a.Unscannable = d.content.Unscannable
 	case q.Sheet != nil:
 		err = e.print(*q.Sheet, result{p})
 	case q.Extract != nil:

@@ -66,7 +66,7 @@ func (p *Press) Submit(ctx context.Context, c *harness.Cluster, pages int) {
 		sent.Data, sent.Pages = harness.InMemory(codedPDF(len(p.Documents), pages)), make([]harness.Body, 1)
 	}
 	r := sent.Request()
-	if p.codes {
+	if p.codes && strings.HasPrefix(p.URI, "ipp:") {
 		r.Query.Set("print-color-mode", "monochrome") // it is drawn faster
 	}
 	if _, err := sent.SendAs(ctx, c.Client, r); err != nil {

@@ -82,6 +82,9 @@ func (d *Document) runs(walk func(kind handle, visit func(object))) map[handle]*
 		}
 		if mode := d.call("FPDFTextObj_GetTextRenderMode", o.handle); mode != invisibleText && mode != clipText && d.color(o.handle)[3] != 0 {
 			runs[o.handle] = &run{o, f}
+			if f.scanned && f.last != unicode.MaxRune {
+				d.Unscannable = d.name("FPDFFont_GetBaseFontName", f.handle)
+			}
 			d.expose(o.handle, mode)
 		}
 	})
@@ -127,9 +130,6 @@ func (d *Document) gaps(page handle, runs map[handle]*run) (gaps []gap) {
 			continue
 		}
 		r := t.at(i)
-		if in.font.scanned && in.font.last != unicode.MaxRune && hasInk(r) {
-			d.lacks(r)
-		}
 		if d.call("FPDFText_HasUnicodeMapError", t.text, i) == 1 {
 			// A composite font takes the code for the number of a glyph. A simple one draws nothing, in any reader.
 			if r > max(in.font.last, spaceGlyph) && !in.font.symbols && (r > 0xff || !t.blank(i)) {

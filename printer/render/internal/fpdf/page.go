@@ -21,6 +21,9 @@ type Document struct {
 	gapless        map[int]bool // by page: it need not be searched again
 	annotated      map[int]bool // by page: changes to annotations last, unlike those to its content
 	fonts          map[handle]*font
+
+	// Unscannable names a barcode or MICR font that had to be replaced, on one of the pages so far.
+	Unscannable string
 }
 
 // Load loads a page, numbered from 1, without changes to its content that were made before.
