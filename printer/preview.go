@@ -214,7 +214,7 @@ func (r *dryRun) approximate(ctx context.Context, state device.State) error {
 		return err
 	}
 	if err = r.draw(ctx, op); r.result.PNG != nil {
-		r.result.Note = "this is an approximation: the printer reads the document itself, so margins, fonts and size may differ"
+		r.result.Note = "this is an approximation: the printer reads the document itself, so margins, fonts and page breaks may differ"
 		if len(state.Formats) == 0 && !r.request.Device.Known {
 			r.result.Note = "this is an approximation: the printer has not answered yet, so its language and paper are not known"
 		}

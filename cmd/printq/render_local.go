@@ -18,6 +18,7 @@ import (
 	"printq/cmd/printq/internal/renderer"
 	"printq/http/api"
 	"printq/internal/preview"
+	"printq/internal/profile"
 	"printq/internal/ticket"
 	"printq/printer"
 	formats "printq/printer/document"
@@ -34,12 +35,14 @@ const officePrinter = "socket://office.invalid?speaks=ps&color=on"
 func (a *app) previewHere(ctx context.Context, doc *document, f *renderFlags) (*api.Preview, error) {
 	edition := queue.Edition(queue.Version)
 	hints := formats.Hints{Edition: edition, Declared: f.format, Charset: f.options[ticket.Charset]}
+	office := &queue.Device{Uri: officePrinter}
+	hints.Speaks = profile.State(office).Formats
 	_, found, err := formats.Read(doc.open(), hints, func(r io.Reader) (int64, error) { return io.Copy(io.Discard, r) })
+	if errors.Is(err, formats.ErrUnreadable) || err == nil && !slices.Contains(ticket.Renderable, found.Format) {
+		err = fmt.Errorf("%w, or name its printer with -p", failure.Unknown)
+	}
 	if err != nil {
 		return nil, err
-	}
-	if !slices.Contains(ticket.Renderable, found.Format) {
-		return nil, fmt.Errorf("%w (it is %s)", failure.Unknown, found.Format)
 	}
 	r, err := a.newRenderer()
 	if err != nil {
@@ -53,7 +56,7 @@ func (a *app) previewHere(ctx context.Context, doc *document, f *renderFlags) (*
 		return drawPage(ctx, d, f)
 	}
 	q := preview.Request{
-		Device: &queue.Device{Uri: officePrinter}, Document: io.NewSectionReader(doc.file, 0, doc.size),
+		Device: office, Document: io.NewSectionReader(doc.file, 0, doc.size),
 		Work:  queue.Work{Edition: edition, Format: found.Format, Options: f.options, Pages: int(found.Pages), Units: 1, Copies: 1},
 		Sheet: f.page, Side: f.side(), Width: cmp.Or(f.width, preview.DefaultWidth),
 	}

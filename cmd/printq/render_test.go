@@ -28,6 +28,9 @@ func TestRender(t *testing.T) {
 	if err := os.WriteFile("program.pdf", []byte("\x7fELF\x02\x01\x01\x00"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	if err := os.WriteFile("bold.txt", []byte("Take \x1bEtwo\x1bF tablets a day\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	for _, c := range []struct {
 		args  []string
 		code  int
@@ -40,6 +43,7 @@ func TestRender(t *testing.T) {
 		{[]string{"two pages.pdf", "--page", "3"}, exitError, "printq: two pages.pdf: there is no page 3: the last one is 2\n", "", 0},
 		{[]string{"two pages.pdf", "--page", "0"}, exitUsage, "printq: --page, --dpi and --width must be at least 1\n", "", 0},
 		{[]string{"two pages.pdf", "-O", "media=A5,number-up=2", "--width", "90"}, exitOK, "format  application/pdf\npages   2\nsheet   1 of 1\npaper   148.0 x 210.0 mm", "two pages-1.png", 90},
+		{[]string{"bold.txt", "--width", "50"}, exitOK, "bold-1.png\n", "bold-1.png", 50},
 		{[]string{"program.pdf"}, exitError, "printq: program.pdf: only PDF", "", 0},
 		{[]string{"none.pdf"}, exitError, "printq: none.pdf: no such file", "", 0},
 	} {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 )
 
@@ -90,6 +91,13 @@ func TestPreviewForetellsTheJob(t *testing.T) {
 	s := newSite(t)
 	labels, pdf := s.addFile(t, "labels", "speaks=zpl", nil), s.addFile(t, "pdf", "speaks=pdf&pjl=oneway", nil)
 	unknown, tray := s.addFile(t, "unknown", "pjl=off", nil), s.add(t, "tray", api.PrinterSettings{Device: "tray:" + s.Dir + "/tray"})
+	device := emulator.NewIPP(emulator.IPPOptions{})
+	t.Cleanup(func() { device.Close() })
+	uri, err := device.Start()
+	if err != nil {
+		t.Fatal(err)
+	}
+	ipp := s.add(t, "ipp", api.PrinterSettings{Device: uri})
 	six, zpl := Input(t, "office/six.pdf"), []byte("^XA^FO9,9^FDone^FS^XZ^XA^FO9,9^FDtwo^FS^XZ")
 	for i, c := range []struct {
 		to            *queue
@@ -104,6 +112,7 @@ func TestPreviewForetellsTheJob(t *testing.T) {
 		{pdf, six, "duplex", "approximation", true},
 		{pdf, []byte("plain\n"), "", "approximation", true},
 		{pdf, Input(t, "office/three.ps"), "", "cannot show", false},
+		{ipp, six, "pages=1-2&duplex", "approximation", true},
 		{tray, six, "landscape", "approximation", true},
 		{unknown, []byte("plain\n"), "", "approximation", true},
 		{unknown, six, "", "which language", false},
