@@ -33,11 +33,12 @@ type documentReader struct {
 	units    *unitReader // nil: none were read
 	token    queue.Token // of the claim under which they were read
 
-	drawn   *render.Document // nil: its pages cannot be drawn
-	layout  string           // of drawn
-	drawer  *drawer          // of units; nil: none were made
-	drawing device.Drawing   // of drawer
-	extract *drawer          // of one unit, a document of all pages that are left; nil: none was made
+	renderer *render.Renderer
+	drawn    *render.Document // nil: its pages cannot be drawn
+	layout   string           // of drawn
+	drawer   *drawer          // of units; nil: none were made
+	drawing  device.Drawing   // of drawer
+	extract  *drawer          // of one unit, a document of all pages that are left; nil: none was made
 }
 
 func (r *documentReader) close() {
@@ -68,7 +69,8 @@ func (r *documentReader) open(ctx context.Context, d *Driver, op *Operation) err
 	}
 	r.job, r.document, r.layout = w.Job, document, op.Layout
 	if d.options.Renderer != nil && draws(w.Format) {
-		r.drawn = d.options.Renderer.Document(document, document.Size())
+		r.renderer = d.options.Renderer
+		r.drawn = r.renderer.Document(document, document.Size())
 		r.drawn.Paper = paper
 		if w.Edition > 0 {
 			r.drawn.Format = w.Format

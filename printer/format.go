@@ -22,6 +22,10 @@ func (c *Core) drawing(w *queue.Work) *device.Drawing {
 // drawingFor returns how pages of a job would be drawn for the device.
 func (c *Core) drawingFor(w *queue.Work) *device.Drawing {
 	s := c.session.state
+	// A PDF that the device could print in color must not lose it because an option needs rendering.
+	if w.Format == document.PDF && s.Drawing.Format == document.PostScript && slices.Contains(s.Formats, document.PDF) {
+		s.Drawing.Color = true
+	}
 	d := s.Drawing.For(w.Options)
 	for _, dpi := range s.Options.Resolutions {
 		if asked := w.Options[ticket.Resolution]; asked == fmt.Sprintf("%ddpi", dpi) || asked == fmt.Sprintf("%dx%[1]ddpi", dpi) {

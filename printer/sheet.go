@@ -145,11 +145,33 @@ func (r *documentReader) drawUnit(ctx context.Context, op *Operation, unit int, 
 	if w.Sheets != nil {
 		return r.drawn.Print(ctx, sheet(op.Drawing, w, w.Sheets.On(unit)), to)
 	}
-	pages, err := r.drawn.Pages(ctx)
+	drawn, err := r.unplanned(w, unit)
+	if err != nil {
+		return err
+	}
+	pages, err := drawn.Pages(ctx)
 	for page := 1; page <= pages && err == nil; page++ {
-		err = r.drawn.Print(ctx, sheet(op.Drawing, w, []int{page}), to)
+		err = drawn.Print(ctx, sheet(op.Drawing, w, []int{page}), to)
 	}
 	return err
+}
+
+// unplanned returns a unit of a job without a plan as a document of its own. Such a job is an image, or has begun on a device
+// that reads its format.
+func (r *documentReader) unplanned(w *queue.Work, unit int) (*render.Document, error) {
+	if w.Units == 1 && !w.Selects {
+		return r.drawn, nil
+	}
+	units, err := newUnitReader(r.document, w) // several units are drawn at once
+	if err == nil {
+		err = units.seek(unit)
+	}
+	if err != nil {
+		return nil, err
+	}
+	drawn := r.renderer.Document(spanReader{units.span, r.document}, units.span.Size())
+	drawn.Paper, drawn.Format = r.drawn.Paper, document.Canonical(w.Format)
+	return drawn, nil
 }
 
 // extractRest returns the pages of the units from Start to last as a PDF.

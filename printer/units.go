@@ -155,3 +155,19 @@ func (r *unitReader) checkEnd() error {
 	}
 	return nil
 }
+
+// A spanReader reads a unit that has no Tail at any offset.
+type spanReader struct {
+	span     document.Span
+	document io.ReaderAt
+}
+
+func (r spanReader) ReadAt(p []byte, off int64) (int, error) {
+	skipped := min(max(0, off-(r.span.Size()-r.span.Len)), r.span.Len)
+	r.span.Off, r.span.Len = r.span.Off+skipped, r.span.Len-skipped
+	body := r.span.Reader(r.document)
+	if _, err := io.CopyN(io.Discard, body, off-skipped); err != nil { // at most the file header
+		return 0, err
+	}
+	return io.ReadFull(body, p)
+}

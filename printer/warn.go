@@ -31,12 +31,15 @@ func (c *Core) warnings(w *queue.Work) []ticket.Warning {
 	withCode := func(prefix string) []ticket.Warning {
 		return slices.DeleteFunc(slices.Clone(w.Warnings), func(x ticket.Warning) bool { return !strings.HasPrefix(x.Code, prefix) })
 	}
-	content, counted := withCode(ticket.Content), false
-	if c.session.counted.attempt == w.Attempt {
-		content, counted = c.session.content, c.session.counted.units > 0
-	}
 	doc := c.document(w)
 	doc.Route = c.assign(w, doc).Route
+	var content []ticket.Warning
+	var counted bool
+	if c.session.counted.attempt == w.Attempt {
+		content, counted = c.session.content, c.session.counted.units > 0
+	} else if doc.Route == ticket.Render || !w.CanPlan {
+		content = withCode(ticket.Content)
+	}
 	if doc.Format == document.PDF && w.Sheets == nil && !counted { // printq cannot read it
 		doc.Separable = false
 	}
