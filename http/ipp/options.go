@@ -47,6 +47,9 @@ func (t *submission) readOption(a goipp.Attribute, c *capabilities) error {
 		return badRequest("%s must have one value", a.Name)
 	}
 	options, err := c.optionsIn(a)
+	if err != nil && a.Name == ticket.PageRanges && len(a.Values) > 1 { // too many, and all pages would be far more
+		return fail(goipp.StatusErrorAttributesOrValues, "%v", err)
+	}
 	supported := err == nil
 	if err != nil {
 		t.Ignore(a.Name, err)

@@ -67,11 +67,10 @@ func (h *Handler) createJob(ctx context.Context, q *request, t target) (*respons
 	}
 	m := &queuepb.CreateJob{
 		Printer: job.printer, Name: job.name, User: job.user, Copies: job.Copies, Priority: job.priority, Hold: job.hold,
-		PageRanges: ticket.Typed(ticket.Attribute(ticket.PageRanges, ranges).Values), // older members need 5-5 for 5
-		Options:    job.Options.List(),
+		PageRanges: ranges, Options: job.Options.List(), Warnings: ticket.Record(job.Warnings),
 	}
-	if c.printer.Edition > 0 {
-		m.Warnings = ticket.Record(job.Warnings)
+	if c.printer.Edition == 0 { // an older member may get the document, and needs 5-5 for 5
+		m.PageRanges, m.Warnings = ticket.Typed(ticket.Attribute(ticket.PageRanges, ranges).Values), nil
 	}
 	a, err := h.propose(ctx, &queuepb.Command{Body: &queuepb.Command_CreateJob{CreateJob: m}}, nil)
 	if errors.Is(err, node.ErrUnknown) {

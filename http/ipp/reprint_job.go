@@ -43,6 +43,7 @@ func (h *Handler) resubmitJob(ctx context.Context, q *request, t target) (*respo
 	defer document.Close()
 	q.body = bufio.NewReaderSize(document, 4096)
 	q.copyFrom(j.Job)
+	q.resubmits = true
 	return h.printJob(ctx, q, target{printer: j.Printer})
 }
 

@@ -34,6 +34,8 @@ type request struct {
 	caller *access.Caller
 	// The response asks the client to identify itself.
 	signIn bool
+	// resubmits says that the document and some attributes are those of an ended job.
+	resubmits bool
 }
 
 // readRequest reads a request and makes the checks common to all operations, in the order of RFC 8011 §4.1. With an error it

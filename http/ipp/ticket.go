@@ -35,6 +35,7 @@ func (q *request) submission(printer string, c *capabilities) (*submission, erro
 	if t.printer, t.fidelity = printer, bool(fidelity); t.fidelity && len(t.unsupported) > 0 {
 		return nil, unsupported(t.unsupported...)
 	}
+	t.Resubmitted = q.resubmits
 	var errUser, errName error
 	t.user, errUser = q.user()
 	t.name, errName = q.jobName()

@@ -13,6 +13,7 @@ import (
 
 	"printq/http/api"
 	"printq/internal/ticket"
+	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
 )
 
@@ -42,6 +43,12 @@ func TestPageRanges(t *testing.T) {
 	wantSamePages(t, ghostscript(t, out, 72), all, 1, 2, 5)
 	laser.lp(t, six, "-P", "5,1-2")
 	wantSamePages(t, ghostscript(t, laser.output(t), 72), all, 1, 2, 5)
+	odd := "1"
+	for page := 3; page < 100; page += 2 {
+		odd += fmt.Sprint(",", page)
+	}
+	laser.lp(t, six, "-P", odd)
+	wantSamePages(t, ghostscript(t, laser.output(t), 72), all, 1, 3, 5)
 	laser.lp(t, six, "-P", "5-")
 	wantSamePages(t, ghostscript(t, laser.output(t), 72), all, 5, 6)
 
@@ -146,8 +153,12 @@ func TestRankOfOptions(t *testing.T) {
 		q.ipp(t, goipp.OpSendDocument, document, nil,
 			goipp.Attribute{Name: "job-id", Values: valuesIn(created.Job, "job-id")}, goipp.MakeAttr("last-document", goipp.TagBoolean, goipp.Boolean(i == 1)))
 	}
-	check(q.settled(t, 2), "2 map[media:na_letter_8.5x11in media-source:tray-2 sides:two-sided-long-edge] []")
+	check(q.settled(t, 2), "2 map[media:na_letter_8.5x11in media-source:tray-2 sides:two-sided-long-edge] "+
+		"[{sides option-ignored sides=one-sided is the printer's default, and gives way to the document's own two-sided-long-edge}]")
 	check(q.settled(t, 3), "1 map[media:na_letter_8.5x11in media-source:tray-3 sides:one-sided] []")
+
+	q.ipp(t, goipp.OpResubmitJob, nil, goipp.Attributes{ticket.Attribute(ticket.Sides, "one-sided")}, goipp.MakeAttr("job-id", goipp.TagInteger, goipp.Integer(1)))
+	check(q.settled(t, 4), "2 map[media:na_letter_8.5x11in media-source:tray-2 sides:one-sided] []")
 }
 
 // The driver checks a job again for the device that gets it.
@@ -188,5 +199,37 @@ func TestDocumentOverridesOption(t *testing.T) {
 		wantWarningsOn(t, job)
 		job, _ = q.print(t, own, typed)
 		wantWarningsOn(t, job, option)
+	}
+}
+
+// A job that has begun in its own format keeps its units on a printer for which they are rendered.
+func TestRestIsRendered(t *testing.T) {
+	s := newSite(t)
+	tray, laser := s.add(t, "tray", api.PrinterSettings{Device: "tray:" + s.Dir + "/tray"}), s.addFile(t, "laser", "speaks=ps&dpi=72", nil)
+	raster := bytes.NewBufferString("RaS2")
+	for page := range 4 {
+		picture := image.NewGray(image.Rect(0, 0, 100*(page+1), 100))
+		e, err := encode.New(encode.Setup{Format: "image/pwg-raster", DPI: 100, Width: 2540 * (page + 1), Height: 2540})
+		if err != nil || e.Page(raster, picture, false) != nil {
+			t.Fatal("cannot make a raster:", err)
+		}
+	}
+	for _, document := range [][]byte{[]byte("1\f2\f3\f4\f"), raster.Bytes()} {
+		_, all := laser.print(t, document, "")
+		job, _ := tray.print(t, document, "page-ranges=1,3-4")
+		if err := s.Call(s.ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/reprint", job.ID), api.Reprint{From: 2, Printer: laser.name}, job); err != nil {
+			t.Fatal(err)
+		}
+		s.settled(t, job.ID)
+		wantSamePages(t, ghostscript(t, laser.output(t), 72), ghostscript(t, all, 72), 3, 4)
+	}
+}
+
+func TestRenderedPDFKeepsColor(t *testing.T) {
+	q := newSite(t).addFile(t, "laser", "speaks=pdf&dpi=72", nil)
+	for options, want := range map[string]bool{"media=A5": true, "media=A5&color=gray": false} {
+		if _, out := q.print(t, rendertest.PDF("1 0 0 rg 0 0 99 99 re f"), options); bytes.Contains(out, []byte("DeviceRGB")) != want {
+			t.Errorf("%s: color is not %v", options, want)
+		}
 	}
 }

@@ -136,6 +136,9 @@ const maxValue = 255
 
 // Normalize returns a value as it is stored. Its error says which values the option takes.
 func (o *Option) Normalize(typed string) (string, error) {
+	if o.Syntax == goipp.TagRange && len(typed) > maxValue && len(typed) <= 2*maxValue { // IPP spells page 5 as 5-5
+		typed = cmp.Or(o.parse(typed), typed)
+	}
 	if typed == "" || len(typed) > maxValue {
 		return "", fmt.Errorf("%s must have 1 to %d bytes, got %d", o.Name, maxValue, len(typed))
 	}

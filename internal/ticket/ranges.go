@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -49,7 +50,17 @@ func parseRange(part string) (Range, bool) {
 	return Range{int(first), int(min(last, lastPage))}, low+high != "" && errFirst == nil && errLast == nil && 1 <= first && first <= last
 }
 
-func pageRanges(typed string) string { return ParseRanges(typed).String() }
+var plainRanges = regexp.MustCompile(`^[1-9]\d{0,8}(-\d{1,9})?( *, *[1-9]\d{0,8}(-\d{1,9})?)*$`)
+
+// pageRanges keeps a value that the queue reads correctly as it is: idempotency keys of older members cover its spelling.
+func pageRanges(typed string) string {
+	ranges, parts := ParseRanges(typed), strings.Split(typed, ",")
+	inOrder := slices.EqualFunc(ranges, parts, func(r Range, part string) bool { return slices.Equal(ParseRanges(part), Ranges{r}) })
+	if inOrder && plainRanges.MatchString(typed) && len(typed) <= maxValue {
+		return typed
+	}
+	return ranges.String()
+}
 
 // String returns the ranges as they are stored.
 func (r Ranges) String() string {

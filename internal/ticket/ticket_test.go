@@ -45,6 +45,7 @@ var spelled = map[string][]string{
 	"orientation-requested=7":   {"landscape=false"},
 	"page-ranges=1-2,5":         {"page-ranges=5,1-2", "pages=-2; 5", "page-ranges=1 – 2,2,5-5"},
 	"page-ranges=5-2147483647":  {"page-ranges=5-", "page-ranges=5-99999999999,7"},
+	"page-ranges=1-1, 3":        {"pages=1-1, 3"},
 	"print-scaling=none":        {"print-scaling=None", "scale=100%"},
 	"print-scaling=fit":         {"fit-to-page"},
 	"sides=two-sided-long-edge": {"duplex", "Duplex=DuplexNoTumble", "sides=Two-Sided", "duplex=on"},
@@ -116,7 +117,7 @@ func FuzzSet(f *testing.F) {
 			if len(sent) > maxValue || strings.Contains(value, ",") && !Find(name).Several {
 				continue
 			}
-			if again, err := Find(name).Normalize(sent); again != value {
+			if again, err := Find(name).Normalize(sent); again != value && (name != PageRanges || !slices.Equal(ParseRanges(again), ParseRanges(value))) {
 				t.Errorf("%s=%q comes back as %q, %v", name, value, again, err)
 			}
 		}

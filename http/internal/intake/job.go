@@ -1,6 +1,7 @@
 package intake
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -48,6 +49,9 @@ func invalid(format string, args ...any) error {
 func (j *Job) merge() error {
 	p, r := j.printer, j.request
 	header, copies, warnings := ticket.FromPJL(j.document.Settings, j.Format)
+	if r.Resubmitted {
+		header, copies = ticket.Options{}, 1
+	}
 	if copies > queue.MaxCopies/int(j.Copies) {
 		return invalid("the PJL header asks for %d copies: a job can have at most %d in all", copies, queue.MaxCopies)
 	}
@@ -60,23 +64,31 @@ func (j *Job) merge() error {
 			j.Warnings = append(j.Warnings, implied.Warnings...)
 		}
 	}
-	for name, value := range r.Options {
-		switch {
+	for _, o := range r.Options.List() {
+		switch name, value := o.Name, o.Value; {
 		case !p.knows(name, value) && r.Strict:
 			return refusal{queue.ErrState, fmt.Sprintf("%s=%s needs cluster version %d: upgrade all members, and run printq version release if the version is held",
 				name, value, queue.TicketVersion)}
 		case !p.knows(name, value), p.Edition == 0 && name == ticket.Orientation && !r.Options.Asks(name): // older drivers take none for portrait
 		case value == r.Usual[name]:
-			j.Options[name] = value
+			if j.Options[name] = value; cmp.Or(j.wanted[name], value) != value { // or did somebody choose it?
+				j.Warnings = append(j.Warnings, ticket.Warning{Option: name, Code: ticket.Ignored, Message: fmt.Sprintf(
+					"%s is the printer's default, and gives way to the document's own %s", ticket.Find(name).Say(value), j.wanted[name])})
+			}
 		default:
 			j.wanted[name] = value
 		}
 	}
 	maps.Copy(j.Options, j.wanted)
-	if j.Format != document.Text {
+	if j.Format != document.Text || p.speaks == nil && r.Options[ticket.Charset] == "" && isPlain(j.document.Inline) {
 		delete(j.Options, ticket.Charset)
 	}
 	return nil
+}
+
+// isPlain reports whether a text reads the same in all code pages.
+func isPlain(text []byte) bool {
+	return len(text) > 0 && !slices.ContainsFunc(text, func(b byte) bool { return b > '~' || b == 0 || b == 0x1b })
 }
 
 // selectPages counts the selected pages of a document whose units are pages.

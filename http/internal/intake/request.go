@@ -24,6 +24,8 @@ type Request struct {
 	Usual ticket.Options
 	// Warnings name what the server has already left out.
 	Warnings []ticket.Warning
+	// Resubmitted says that the copies and options are those of an earlier job, and include what its PJL header asked for.
+	Resubmitted bool
 	// Strict says that the sender sees a refusal. Otherwise the job prints without the option, and has a warning.
 	Strict bool
 }

@@ -53,7 +53,8 @@ func (j *Job) overrides() []ticket.Warning {
 // keepsDefault reports whether a default that is not carried out stays on the job: a tray records it, and another device
 // may carry it out once its language is known.
 func (j *Job) keepsDefault(name string) bool {
-	applies := j.Format == document.Text || ticket.Find(name).Stage != ticket.Typesetting
+	stage := ticket.Find(name).Stage
+	applies := j.Format == document.Text || stage == ticket.Printing || stage == ticket.Arranging && slices.Contains(ticket.Renderable, j.Format)
 	return j.printer.speaks == nil && applies && j.Options[name] == j.printer.Defaults[name]
 }
 
