@@ -156,7 +156,7 @@ func (d detector) sniff(head []byte) string {
 	}
 	rest := bytes.TrimLeft(bytes.TrimPrefix(head, []byte(utf8Mark)), pjlPadding)
 	switch {
-	case postScriptBeginning.Match(rest), hasPrefix(rest, "%!") && (d.declared != Text && d.maySpeak(PostScript) && isText(start)):
+	case hasPrefix(rest, "%!") && (postScriptBeginning.Match(rest) || d.declared != Text && d.maySpeak(PostScript) && isText(start)):
 		return PostScript
 	case hasPrefix(rest, "%PDF-") && !pdfMention.Match(rest):
 		return PDF
@@ -218,6 +218,9 @@ func checkEncoding(head []byte) error {
 		if format := (detector{}).labelLanguage(head); format != "" {
 			return unreadable("it is %s in UTF-16; save it as UTF-8", nameOf(format))
 		}
+	}
+	if bytes.IndexByte(bytes.TrimSpace(head), ' ') >= 0 { // as in most texts, and much faster than the expression
+		return nil
 	}
 	match := base64Text.FindSubmatch(head)
 	if match == nil {

@@ -2,6 +2,7 @@ package document
 
 import (
 	"bytes"
+	"cmp"
 	"regexp"
 )
 
@@ -58,13 +59,15 @@ func (d detector) labelLanguage(head []byte) string {
 	if hasPrefix(head, "<xpml>") {
 		head = xpmlTags.ReplaceAll(head, nil)
 	}
-	if zplCommands.Match(head[len(zplLead.Find(head)):]) {
+	// Every submit comes here, and regular expressions are slow: the cheap tests keep most texts from them.
+	mayBeZPL := indexAny(head, "^~!{") >= 0
+	if mayBeZPL && zplCommands.Match(head[len(zplLead.Find(head)):]) {
 		return ZPL
 	}
-	if cpclBeginning.Match(head) {
+	if hasPrefix(head, "!") && cpclBeginning.Match(head) {
 		return cpcl
 	}
-	if otherLabels.Match(head) {
+	if indexAny(head[:min(len(head), 1)], "~^\x01\x02\x1b<") == 0 && otherLabels.Match(head) {
 		return OctetStream
 	}
 	for _, l := range lineLanguages {
@@ -72,22 +75,38 @@ func (d detector) labelLanguage(head []byte) string {
 			return l.format
 		}
 	}
+	if !mayBeZPL || !d.speaks(ZPL) {
+		return ""
+	}
 	// A printer skips a title before its labels. A text that quotes a label is mostly something else, or goes on after it.
-	if at := zplLabelLine.FindIndex(head); at != nil && d.speaks(ZPL) && at[0] < min(len(head)/4, SniffLen) &&
+	if at := zplLabelLine.FindIndex(head); at != nil && at[0] < min(len(head)/4, SniffLen) &&
 		(len(head) >= window || bytes.HasSuffix(bytes.TrimSpace(head), []byte("^XZ"))) {
 		return ZPL
 	}
 	return ""
 }
 
+// indexAny is bytes.IndexAny for a few bytes, for which it is ten times as fast.
+func indexAny(b []byte, few string) int {
+	first := -1
+	for _, c := range []byte(few) {
+		if i := bytes.IndexByte(b, c); i >= 0 {
+			first, b = i, b[:i]
+		}
+	}
+	return first
+}
+
 // matches reports whether head has only commands up to one that is unmistakable. If the device speaks the language, every
 // second one may be unknown, and it is enough that a label is cleared and then printed.
 func (l lineLanguage) matches(head []byte, spoken bool) bool {
 	known, cleared := 0, false
-	for line := range bytes.FieldsFuncSeq(head[:min(len(head), 4<<10)], func(r rune) bool { return r == '\r' || r == '\n' }) {
+	for rest := head[:min(len(head), 4<<10)]; len(rest) > 0; {
+		line := rest[:cmp.Or(indexAny(rest, "\r\n")+1, len(rest))]
+		rest = rest[len(line):]
 		switch line = bytes.TrimSpace(line); {
 		case len(line) == 0:
-		case l.sure.Match(line):
+		case indexAny(line, `,"`) >= 0 && l.sure.Match(line):
 			return true
 		case l.command.Match(line):
 			if cleared && spoken && printCommand.Match(line) {
@@ -115,7 +134,7 @@ var (
 
 // escapeLanguage returns the language of the first control sequence in head, or "" if there is none or it may be part of a text.
 func (d detector) escapeLanguage(head []byte) string {
-	at := bytes.IndexAny(head, string([]byte{dle, esc, fs, gs}))
+	at := indexAny(head, string([]byte{dle, esc, fs, gs}))
 	if at < 0 {
 		return ""
 	}
