@@ -219,7 +219,8 @@ func checkEncoding(head []byte) error {
 			return unreadable("it is %s in UTF-16; save it as UTF-8", nameOf(format))
 		}
 	}
-	if bytes.IndexByte(bytes.TrimSpace(head), ' ') >= 0 { // as in most texts, and much faster than the expression
+	// The base64 of a document has capitals and no spaces. That is much faster to check than the expression.
+	if bytes.IndexByte(bytes.TrimSpace(head), ' ') >= 0 || !slices.ContainsFunc(head, func(b byte) bool { return 'A' <= b && b <= 'Z' }) {
 		return nil
 	}
 	match := base64Text.FindSubmatch(head)
