@@ -65,6 +65,9 @@ func joined(j device.Job) bool {
 	return j.Frame != nil || document.Canonical(j.Format) == document.Text
 }
 
+// lineFeedEndsLine is PCL's line termination command for LF to mean CR LF.
+const lineFeedEndsLine = "\x1b&k2G"
+
 // begin returns the PJL before a unit, which is counted over all copies. Its data begins with head. With rawLines, text
 // is sent unchanged; with report, the printer is asked to report progress.
 func (p *pjlJob) begin(w *device.Window, number int, head []byte, rawLines, report bool) []byte {
@@ -99,7 +102,7 @@ func (p *pjlJob) begin(w *device.Window, number int, head []byte, rawLines, repo
 		return append(c, frame.Begin...)
 	}
 	if document.Canonical(w.Job.Format) == document.Text && !rawLines {
-		return append(c, "\x1b&k2G"...) // PCL line termination: LF means CR LF
+		return append(c, lineFeedEndsLine...)
 	}
 	return c
 }

@@ -2,6 +2,7 @@ package stream
 
 import (
 	"bytes"
+	"slices"
 
 	"printq/printer/document"
 )
@@ -13,6 +14,9 @@ func (s *sending) settings(number int) (before, after []byte) {
 		return nil, nil
 	}
 	before, after = s.d.printer().Around(j.Format, j.Options)
+	if joined(j) && !s.job.framed && !s.d.o.RawLines && slices.Contains(s.d.formats(), document.PCL) { // pjlJob.begin does it otherwise
+		before = append(before, lineFeedEndsLine...)
+	}
 	if joined(j) { // between two pages of a text, they would begin a new sheet
 		begins := number == s.w.From+1 && (s.job.framed || !s.job.settingsSent)
 		if !begins && (number-1)%j.Units != 0 {
