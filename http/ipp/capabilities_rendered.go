@@ -55,7 +55,7 @@ func (c *capabilities) setStream(d intake.Device) {
 // receiptLength stands for any length of a roll, because dialogs need one. Its blank end is not printed.
 const receiptLength = 29700
 
-// setDefaults shows the printer's default options. Clients send back the defaults that they are told.
+// setDefaults shows the printer's default options. Dialogs send back the defaults that they are told.
 func (c *capabilities) setDefaults() {
 	for name, value := range c.printer.Defaults {
 		t, a := c.find(name), ticket.Attribute(name, value)

@@ -59,7 +59,7 @@ func (t *submission) readOption(a goipp.Attribute, c *capabilities) error {
 		case !c.accepts(o.Name, o.Value):
 			supported = false
 			t.Ignore(o.Name, fmt.Errorf("the printer does not support %s", ticket.Find(o.Name).Say(o.Value)))
-		case t.Options[o.Name] == "" || o.Value != t.Usual[o.Name]: // lp sends the default beside another spelling
+		case t.Options[o.Name] == "" || o.Value != t.Usual[o.Name]: // a dialog may send the default beside another spelling
 			t.Options[o.Name] = o.Value
 		}
 	}

@@ -105,7 +105,10 @@ func TestDeviceMediaOverIPP(t *testing.T) {
 	if wantWarningsOn(t, job, ticket.Media); !bytes.Equal(got, want) {
 		t.Error("A4 has changed the label")
 	}
-	wantWarningsOn(t, q.lp(t, Input(t, "labels/designer.zpl"))) // lp sends the defaults back
+	labels := Input(t, "labels/designer.zpl")
+	wantWarningsOn(t, q.lp(t, labels, "-o", "printer-resolution=203dpi")) // as a dialog sends a default back
+	s.addFile(t, "labels", "speaks=zpl", map[string]string{"media": "Letter", "crop": "ink"})
+	wantWarningsOn(t, q.lp(t, labels), ticket.Media)
 }
 
 func TestChangeOfSides(t *testing.T) {
@@ -148,13 +151,12 @@ func TestRankOfOptions(t *testing.T) {
 	job, _ := q.print(t, wrapped, "sides=short")
 	check(job, "2 map[media:na_letter_8.5x11in media-source:tray-2 sides:two-sided-short-edge] []")
 
-	created := q.ipp(t, goipp.OpCreateJob, nil, goipp.Attributes{ticket.Attribute(ticket.Sides, "one-sided")}) // the default, sent back
+	created := q.ipp(t, goipp.OpCreateJob, nil, goipp.Attributes{ticket.Attribute(ticket.Sides, "one-sided")})
 	for i, document := range [][]byte{wrapped, Input(t, "office/six.pdf")} {
 		q.ipp(t, goipp.OpSendDocument, document, nil,
 			goipp.Attribute{Name: "job-id", Values: valuesIn(created.Job, "job-id")}, goipp.MakeAttr("last-document", goipp.TagBoolean, goipp.Boolean(i == 1)))
 	}
-	check(q.settled(t, 2), "2 map[media:na_letter_8.5x11in media-source:tray-2 sides:two-sided-long-edge] "+
-		"[{sides option-ignored sides=one-sided is the printer's default, and gives way to the document's own two-sided-long-edge}]")
+	check(q.settled(t, 2), "2 map[media:na_letter_8.5x11in media-source:tray-2 sides:one-sided] []")
 	check(q.settled(t, 3), "1 map[media:na_letter_8.5x11in media-source:tray-3 sides:one-sided] []")
 
 	q.ipp(t, goipp.OpResubmitJob, nil, goipp.Attributes{ticket.Attribute(ticket.Sides, "one-sided")}, goipp.MakeAttr("job-id", goipp.TagInteger, goipp.Integer(1)))
@@ -230,6 +232,16 @@ func TestRenderedPDFKeepsColor(t *testing.T) {
 	for options, want := range map[string]bool{"media=A5": true, "media=A5&color=gray": false} {
 		if _, out := q.print(t, rendertest.PDF("1 0 0 rg 0 0 99 99 re f"), options); bytes.Contains(out, []byte("DeviceRGB")) != want {
 			t.Errorf("%s: color is not %v", options, want)
+		}
+	}
+}
+
+// Without this command, each line would begin where the one above it ended.
+func TestLineFeedsWithoutPJL(t *testing.T) {
+	s := newSite(t)
+	for lines, want := range map[string]string{"auto": "\x1b&k2Ga\nb\fc\f", "raw": "a\nb\fc\f"} {
+		if _, out := s.addFile(t, lines, "speaks=pcl&lines="+lines, nil).print(t, []byte("a\nb\fc"), ""); string(out) != want {
+			t.Errorf("lines=%s: %q, want %q", lines, out, want)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package intake
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -64,17 +63,15 @@ func (j *Job) merge() error {
 			j.Warnings = append(j.Warnings, implied.Warnings...)
 		}
 	}
-	for _, o := range r.Options.List() {
-		switch name, value := o.Name, o.Value; {
+	for name, value := range r.Options {
+		switch {
 		case !p.knows(name, value) && r.Strict:
 			return refusal{queue.ErrState, fmt.Sprintf("%s=%s needs cluster version %d: upgrade all members, and run printq version release if the version is held",
 				name, value, queue.TicketVersion)}
 		case !p.knows(name, value), p.Edition == 0 && name == ticket.Orientation && !r.Options.Asks(name): // older drivers take none for portrait
 		case value == r.Usual[name]:
-			if j.Options[name] = value; cmp.Or(j.wanted[name], value) != value { // or did somebody choose it?
-				j.Warnings = append(j.Warnings, ticket.Warning{Option: name, Code: ticket.Ignored, Message: fmt.Sprintf(
-					"%s is the printer's default, and gives way to the document's own %s", ticket.Find(name).Say(value), j.wanted[name])})
-			}
+			j.Options[name] = value
+			delete(j.wanted, name)
 		default:
 			j.wanted[name] = value
 		}

@@ -20,7 +20,7 @@ type Request struct {
 	// Copies is 0 or 1 for one copy.
 	Copies  uint32
 	Options ticket.Options
-	// Usual are the defaults that the client was told, and may have sent back unasked. They count as defaults.
+	// Usual are the defaults that the client was told, and may have sent back unasked. They cause no warning.
 	Usual ticket.Options
 	// Warnings name what the server has already left out.
 	Warnings []ticket.Warning

@@ -24,6 +24,9 @@ func (j *Job) settle() error {
 			return p.refuse(u.Warning, value)
 		case !u.everywhere, p.Edition == 0 && (j.request.Strict || offered): // the driver warns, if it can
 		case j.wanted[name] == "" && !j.keepsDefault(name):
+			if value == p.Defaults[name] && p.speaks != nil && !p.MayCarry(name, value) { // the administrator's mistake
+				j.Warnings = append(j.Warnings, ticket.Warning{Option: name, Code: ticket.Ignored, Message: "the printer's default " + u.Message})
+			}
 			delete(j.Options, name)
 		case offered:
 			open = append(open, u.Warning)
