@@ -13,8 +13,8 @@ import (
 )
 
 // The demo prints an address. Whoever opens it sees a document print, the server of the page die, and the rest print.
+// It does not run beside other browsers, because the page has to load before its server dies.
 func TestDemoInBrowser(t *testing.T) {
-	t.Parallel()
 	ctx := harness.Within(t, 120*time.Second)
 	b := openBrowser(ctx, t)
 	output := filepath.Join(t.TempDir(), "output")
