@@ -100,6 +100,9 @@ func indexAny(b []byte, few string) int {
 // matches reports whether head has only commands up to one that is unmistakable. If the device speaks the language, every
 // second one may be unknown, and it is enough that a label is cleared and then printed.
 func (l lineLanguage) matches(head []byte, spoken bool) bool {
+	if !spoken && indexAny(head, `,"`) < 0 { // each unmistakable command has one of them
+		return false
+	}
 	known, cleared := 0, false
 	for rest := head[:min(len(head), 4<<10)]; len(rest) > 0; {
 		line := rest[:cmp.Or(indexAny(rest, "\r\n")+1, len(rest))]

@@ -77,7 +77,7 @@ func (j *Job) merge() error {
 		}
 	}
 	maps.Copy(j.Options, j.wanted)
-	if j.Format != document.Text || p.speaks == nil && r.Options[ticket.Charset] == "" && isPlain(j.document.Inline) {
+	if j.Format != document.Text || p.speaks == nil && j.Options[ticket.Charset] != r.Options[ticket.Charset] && isPlain(j.document.Inline) {
 		delete(j.Options, ticket.Charset)
 	}
 	return nil
