@@ -12,6 +12,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/api"
+	"printq/integration/internal/harness"
 	"printq/internal/ticket"
 	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
@@ -242,6 +243,20 @@ func TestLineFeedsWithoutPJL(t *testing.T) {
 	for lines, want := range map[string]string{"auto": "\x1b&k2Ga\nb\fc\f", "raw": "a\nb\fc\f"} {
 		if _, out := s.addFile(t, lines, "speaks=pcl&lines="+lines, nil).print(t, []byte("a\nb\fc"), ""); string(out) != want {
 			t.Errorf("lines=%s: %q, want %q", lines, out, want)
+		}
+	}
+}
+
+func TestLinesOfLPD(t *testing.T) {
+	addr := harness.FreeAddrs(t, 1)[0]
+	q := newSite(t, "--lpd", addr).addFile(t, "laser", "speaks=ps&dpi=72", nil)
+	for _, c := range []struct{ input, lines, options string }{
+		{"office/report132.txt", "W132\nfdfA\n", "columns=132"}, {"office/asa.txt", "rdfA\n", "carriage-control=asa"},
+	} {
+		_, want := q.print(t, Input(t, c.input), c.options)
+		sendTCP(t, addr, lpdJob(q.name, c.lines, Input(t, c.input)))
+		if job := q.settled(t, q.newest(t)); job.Pages != 2 || !bytes.Equal(q.output(t), want) {
+			t.Errorf("%q gives %d pages, unlike %s", c.lines, job.Pages, c.options)
 		}
 	}
 }

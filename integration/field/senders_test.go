@@ -80,9 +80,9 @@ func sendTCP(t *testing.T, addr string, data []byte) {
 	_, _ = io.Copy(io.Discard, c)
 }
 
-// lpdJob returns all that an LPD client sends for a document.
-func lpdJob(printer string, document []byte) []byte {
-	control := "J" + rand.Text() + "\nldfA\n"
+// lpdJob returns all that an LPD client sends for a document, whose file is dfA in the lines of the control file.
+func lpdJob(printer, lines string, document []byte) []byte {
+	control := "J" + rand.Text() + "\n" + lines
 	return fmt.Appendf(nil, "\x02%s\n\x02%d cfA\n%s\x00\x03%d dfA\n%s\x00", printer, len(control), control, len(document), document)
 }
 

@@ -227,7 +227,7 @@ func (b *bench) run(t *testing.T, protocol string, document []byte, name, value 
 		b.add(t, b.name, api.PrinterSettings{Device: b.device, Defaults: map[string]string{name: value}})
 		defer b.add(t, b.name, api.PrinterSettings{Device: b.device})
 		if protocol == "lpd" {
-			sendTCP(t, b.lpd, lpdJob(b.name, document))
+			sendTCP(t, b.lpd, lpdJob(b.name, "ldfA\n", document))
 		} else {
 			sendTCP(t, b.raw, document)
 		}
