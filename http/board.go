@@ -9,6 +9,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/internal/ticket"
 	"printq/node"
 	"printq/queue"
 )
@@ -126,7 +127,7 @@ func shownJob(j *queue.Job) *shown {
 		Format: j.Format, Pages: j.Pages, Units: j.Units, Copies: j.Copies, Printed: j.Printed,
 	}
 	if job.PerSheet = perSheet(j); job.PerSheet != 0 {
-		job.PageRanges = queue.OptionValue(j.Options, "page-ranges")
+		job.PageRanges = queue.OptionValue(j.Options, ticket.PageRanges)
 	}
 	whole := encode(job)
 	job.Name, job.User, job.Owner = "", "", ""

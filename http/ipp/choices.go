@@ -3,6 +3,7 @@ package ipp
 import (
 	"slices"
 
+	"printq/internal/ticket"
 	"printq/node"
 )
 
@@ -12,11 +13,11 @@ func Choices(p *node.PrinterStatus) map[string][]string {
 	c := capabilitiesOf(p)
 	template := c.templateGroup()
 	choices := map[string][]string{}
-	for _, v := range c.find("sides").supported.Values {
-		choices["sides"] = append(choices["sides"], v.V.String())
+	for _, v := range c.find(ticket.Sides).supported.Values {
+		choices[ticket.Sides] = append(choices[ticket.Sides], v.V.String())
 	}
 	if !slices.Equal(c.sizes, defaultSizes) {
-		choices["media"] = c.mediaNames()
+		choices[ticket.Media] = c.mediaNames()
 	}
 	for name, values := range choices {
 		if usual := find(template, name+"-default"); usual != nil {

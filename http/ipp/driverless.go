@@ -7,6 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
 )
@@ -26,7 +27,7 @@ func printerType(p *node.PrinterStatus, c *capabilities) int {
 }
 
 func (c *capabilities) duplex() bool {
-	return contains(c.find("sides").supported.Values, goipp.String("two-sided-long-edge"))
+	return contains(c.find(ticket.Sides).supported.Values, goipp.String("two-sided-long-edge"))
 }
 
 // color reports whether the printer prints in color. It is true if nothing is known.

@@ -124,7 +124,7 @@ func impressions(j *queue.Job) (each, completed int) {
 
 // sheetsOf returns how many sheets the given impressions of one copy take.
 func sheetsOf(j *queue.Job, impressions int) int {
-	if strings.HasPrefix(queue.OptionValue(j.Options, "sides"), "two-sided") {
+	if strings.HasPrefix(queue.OptionValue(j.Options, ticket.Sides), "two-sided") {
 		return (impressions + 1) / 2
 	}
 	return impressions

@@ -56,7 +56,7 @@ func (m *monitor) impressionsArePages() bool {
 }
 
 func (m *monitor) twoSided() bool {
-	return strings.HasPrefix(cmp.Or(m.remote.Job.Options["sides"], m.capabilities.text("sides-default")), "two-sided")
+	return strings.HasPrefix(cmp.Or(m.remote.Job.Options[ticket.Sides], m.capabilities.text("sides-default")), "two-sided")
 }
 
 // unitsAreImpressions reports whether each impression is one unit of the job. That is never so for text, because

@@ -11,6 +11,7 @@ import (
 	"io"
 	"strings"
 
+	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/render/raster"
@@ -34,7 +35,7 @@ func IsRaster(format string) bool {
 // Raster joins the units of a job after from, up to to, into one document. Both count over all copies. next returns the
 // units in order, each as a document of its own. In a two-sided job, blank pages let each copy begin on a new sheet.
 func Raster(ctx context.Context, j device.Job, from, to int, next func(context.Context) (device.Piece, error)) io.Reader {
-	perUnit, twoSided := max(j.PagesPerUnit(), 1), strings.HasPrefix(j.Options["sides"], "two-sided")
+	perUnit, twoSided := max(j.PagesPerUnit(), 1), strings.HasPrefix(j.Options[ticket.Sides], "two-sided")
 	needsBack := func(unit int) bool {
 		return twoSided && unit < to && unit%j.Units == 0 && min(j.Units, unit-from)*perUnit%2 == 1
 	}
