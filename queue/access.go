@@ -50,6 +50,13 @@ func (s *State) Access() *Access {
 	return a
 }
 
+// outdateCaches makes a new Access with the same content. Building one takes time in proportion to the number of printers.
+func (s *State) outdateCaches() {
+	if s.access != nil {
+		s.access = new(*s.access)
+	}
+}
+
 // Authority returns the hash of the current certificate authority. Empty: the one that was made when the cluster was
 // formed.
 func (a *Access) Authority() []byte { return a.authority }

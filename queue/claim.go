@@ -190,7 +190,7 @@ func (t *transition) recordAnswer(d *device, m *queuepb.Resume) {
 		t.identities[d.Identity] = d
 	}
 	if !d.Known || d.Learned != m.Learned || !slices.Equal(d.Formats, m.Formats) || !bytes.Equal(d.Capabilities, m.Capabilities) {
-		t.access = nil
+		t.outdateCaches()
 	}
 	d.Known, d.Epoch, d.Adopt, d.Stopped, d.Resumed, d.OutOfOrder = true, m.Epoch, false, false, true, false
 	d.Class, d.Skips, d.About, d.Formats, d.Capabilities = m.Class, m.Skips, m.About, m.Formats, m.Capabilities

@@ -104,3 +104,26 @@ func TestJobOutlivesItsDocument(t *testing.T) {
 		}
 	}
 }
+
+// Servers cache what they know of a printer for as long as the Access stays.
+func TestAccessFollowsPrinters(t *testing.T) {
+	w := setUp(t, nil)
+	answer := func() {
+		w.answers(1, &queuepb.Resume{Mark: &queuepb.Mark{Closed: true}, Epoch: "e1", Identity: w.Device(1).Identity, Formats: []string{"a/b"}})
+	}
+	for i, c := range []struct {
+		change func()
+		renews bool
+	}{
+		{func() { w.raise(3) }, true},
+		{func() { w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a"}, Keep: 1})) }, true},
+		{answer, true},
+		{answer, false},
+		{func() { w.submit("p", 1, 1) }, false},
+	} {
+		before := w.Access()
+		if c.change(); (w.Access() != before) != c.renews {
+			t.Errorf("change %d: a new Access is not %v", i, c.renews)
+		}
+	}
+}

@@ -65,10 +65,11 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 	}
 	if p == nil {
 		p = t.newPrinter(m.Name)
-		p.Created = t.entry.Index
+		p.Created, t.access = t.entry.Index, nil
 		p.WaitsByDefault = t.version >= WaitVersion
 	}
-	p.Settings, p.Changed, t.access = settings, t.entry.Index, nil
+	p.Settings, p.Changed = settings, t.entry.Index
+	t.outdateCaches()
 	t.configChanged(p)
 	t.setDevices(p, uris)
 	if settings.InDoubt != policyWait {

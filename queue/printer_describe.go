@@ -92,7 +92,8 @@ func (t *transition) describe(m *queuepb.DescribePrinter) error {
 	if proto.Equal(d, p.Description) || p.Description == nil && proto.Size(d) == 0 {
 		return nil
 	}
-	p.Description, t.access = d, nil
+	p.Description = d
+	t.outdateCaches()
 	t.configChanged(p)
 	t.begin("printer-described", p.Name, 0)
 	for _, f := range fields {

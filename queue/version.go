@@ -113,7 +113,8 @@ func (t *transition) raise(c *queuepb.RaiseVersion) error {
 	case c.Version > Version:
 		t.broken = fmt.Errorf("cluster version is raised to %d: this program knows %d, install a newer one", c.Version, Version)
 	case c.Version > t.version:
-		t.version, t.access = c.Version, nil
+		t.version = c.Version
+		t.outdateCaches()
 		t.identifyDoubts()
 		t.begin("version", "", 0)
 		t.num("version", uint64(c.Version))
