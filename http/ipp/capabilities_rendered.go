@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/OpenPrinting/goipp"
+
 	"printq/http/internal/intake"
 	"printq/internal/ticket"
 	"printq/printer/document"
@@ -21,6 +23,8 @@ func (c *capabilities) setRendered() {
 			c.offer(o.Name, o.Values...)
 		}
 	}
+	// IPP/1.1 has no enum for none, and says so with a default without a value.
+	c.set(ticket.Orientation, outOfBand("", goipp.TagNoValue).Values, enums("", 3, 4, 5, 6).Values)
 	// As in the IPP Label Printing Extensions: the number of levels, and a range of speeds.
 	zero := integers("", 0).Values
 	if c.printer.MayCarry(ticket.Darkness, "10") {

@@ -92,6 +92,9 @@ func TestDeviceMediaOverIPP(t *testing.T) {
 		"legal":  {"speaks=pcl", map[string]string{"media": "Legal"}, "na_legal_8.5x14in 300dpi 300dpi"},
 	} {
 		printer := s.addFile(t, name, c.device, c.defaults).ipp(t, goipp.OpGetPrinterAttributes, nil, nil).Printer
+		if usual := valuesIn(printer, "orientation-requested-default"); usual[0].T != goipp.TagNoValue {
+			t.Errorf("%s: dialogs would force the orientation %v", name, usual)
+		}
 		var got []string
 		for _, attribute := range []string{"media-default", "printer-resolution-default", "pwg-raster-document-resolution-supported"} {
 			got = append(got, ticket.Typed(valuesIn(printer, attribute)))
