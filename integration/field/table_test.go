@@ -61,6 +61,9 @@ func TestTable(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			b, turn := newBench(t, kind, options), 0
 			for _, format := range slices.Sorted(maps.Keys(formats)) {
+				if format == "ascii" && kind != "pcl" && kind != "ipp" && !harness.Long() { // these two read it themselves
+					continue
+				}
 				document := formats[format]
 				plain := b.run(t, "http", document, "", "")
 				for _, name := range ticket.Names() {
