@@ -55,7 +55,10 @@ func media(typed string) string { return cmp.Or(knownMedia(typed), keyword(typed
 func IsMedia(value string) bool { return knownMedia(value) != "" }
 
 func knownMedia(typed string) string {
-	plain := sizeSigns.Replace(strings.ToLower(typed))
+	plain := strings.ToLower(typed)
+	if !strings.Contains(plain, "_") { // the words in a printer's own name for a size stay
+		plain = sizeSigns.Replace(plain)
+	}
 	if _, _, ok := MediaSize(plain); ok {
 		return keyword(plain)
 	}

@@ -33,12 +33,13 @@ func show(o Options) string {
 }
 
 var spelled = map[string][]string{
-	"media=iso_a4_210x297mm":   {"media=A4", "media=a4", "PageSize=A4", "Media= DIN A4 ", "media=ISO_A4_210x297mm"},
-	"media=na_letter_8.5x11in": {"media=Letter", "paper=US Letter"},
-	"media=4x6in":              {"media=Custom.4x6in", "media=w288h432", "media=Custom.288x432", `media=4" x 6"`, "media=4 X 6 inch"},
-	"media=101.6x50mm":         {"media=101,6x50mm", "media=10.16×5 cm", "media=101.6mm x 50mm"},
-	"media=58mm":               {"media=58 mm", "media=5.8cm"},
-	"media=auto":               {"media=Auto"},
+	"media=iso_a4_210x297mm":     {"media=A4", "media=a4", "PageSize=A4", "Media= DIN A4 ", "media=ISO_A4_210x297mm"},
+	"media=na_letter_8.5x11in":   {"media=Letter", "paper=US Letter"},
+	"media=4x6in":                {"media=Custom.4x6in", "media=w288h432", "media=Custom.288x432", `media=4" x 6"`, "media=4 X 6 inch"},
+	"media=101.6x50mm":           {"media=101,6x50mm", "media=10.16×5 cm", "media=101.6mm x 50mm"},
+	"media=58mm":                 {"media=58 mm", "media=5.8cm"},
+	"media=oe_2inch-label_2x1in": {"PageSize=OE_2inch-label_2x1in"},
+	"media=auto":                 {"media=Auto"},
 	"media=iso_a5_148x210mm&media-source=tray-2&media-type=labels": {"media=A5,Tray2,Labels", "PageSize=A5&InputSlot=Tray2&MediaType=Labels"},
 	"media-source=tray-12":      {"tray=12", "media_source=Tray 12"},
 	"orientation-requested=4":   {"orientation-requested=landscape", "orientation=Landscape", "landscape", "landscape=true", "landscape&portrait=false"},
