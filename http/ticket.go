@@ -3,7 +3,6 @@ package http
 import (
 	"errors"
 	"io"
-	"maps"
 	nethttp "net/http"
 	"net/url"
 	"slices"
@@ -51,7 +50,12 @@ func newSubmission(r *nethttp.Request) (*submission, error) {
 	if err != nil {
 		return nil, invalid("the query is not well formed: %v", err)
 	}
-	for _, name := range slices.Sorted(maps.Keys(values)) { // two names may set the same option
+	names := make([]string, 0, 8)
+	for name := range values {
+		names = append(names, name)
+	}
+	slices.Sort(names) // two of them may set the same option
+	for _, name := range names {
 		if n := len(values[name]); n > 1 {
 			return nil, invalid("%s is given %d times: give it once", name, n)
 		}

@@ -41,7 +41,7 @@ var wideCharset = regexp.MustCompile(`(?i)^(?:utf|ucs)[-_]?(?:16|32|2|4)`)
 
 func newDetector(h Hints) detector {
 	d := detector{
-		declared: declaredFormat(h.Declared), wide: wideCharset.MatchString(h.Charset),
+		declared: declaredFormat(h.Declared), wide: h.Charset != "" && wideCharset.MatchString(h.Charset),
 		raw: h.Raw || strings.HasPrefix(strings.ToLower(h.Declared), "application/vnd.cups-raw"),
 	}
 	if strings.HasPrefix(d.declared, "text/") && !Foreign(d.declared) && d.declared != "text/rtf" || d.declared == "application/csv" {

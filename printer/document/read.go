@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // ErrUnreadable means that the printer would print garbage, or nothing. The error that wraps it names the cause and the remedy.
@@ -48,7 +49,8 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 	}
 	var none S
 	source := &stickyReader{r: body}
-	head, pjl, err := readHead(source)
+	space := headSpaces.Get().(*[headSpace]byte)
+	head, pjl, err := readHead(source, space[:])
 	if err != nil {
 		return none, Found{}, &ReadError{err}
 	}
@@ -75,8 +77,14 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 	if err != nil {
 		return none, Found{}, err
 	}
+	headSpaces.Put(space) // not after an error, when store may still be reading
 	return stored, found, nil
 }
+
+// headSpaces hold the heads of small documents, which would otherwise be most of a submit's garbage.
+var headSpaces = sync.Pool{New: func() any { return new([headSpace]byte) }}
+
+const headSpace = 4 << 10
 
 // finish describes a document of which count has seen all but the tail.
 func (d detector) finish(format string, pjl header, count *Counter, tail []byte) (info Info, separable bool, err error) {

@@ -35,8 +35,8 @@ type header struct {
 }
 
 // readHead reads the PJL header of a document and the window after it.
-func readHead(r io.Reader) (head []byte, h header, err error) {
-	buffer := bytes.NewBuffer(make([]byte, 0, 2<<10))
+func readHead(r io.Reader, space []byte) (head []byte, h header, err error) {
+	buffer := bytes.NewBuffer(space[:0])
 	for err == nil && buffer.Len() < h.size+window && h.size <= maxHeader {
 		_, err = io.CopyN(buffer, r, window)
 		h = parseHeader(buffer.Bytes())
@@ -92,6 +92,9 @@ var pdfBeginning = regexp.MustCompile(`%PDF-\d\.\d[^\r\n]{0,32}[\r\n]\s*(?:%[^\r
 
 // pdfStart returns where a PDF begins in head, or -1.
 func pdfStart(head []byte) int {
+	if !bytes.Contains(head, []byte("%PDF")) {
+		return -1
+	}
 	if at := pdfBeginning.FindIndex(head[:min(len(head), maxJunk+SniffLen)]); at != nil {
 		return at[0]
 	}
@@ -127,7 +130,7 @@ func Payload(format string, doc io.ReaderAt, size int64) (Section, error) {
 	if format = Canonical(format); !unwraps(format) {
 		return Section{Len: size}, nil
 	}
-	head, h, err := readHead(io.NewSectionReader(doc, 0, size))
+	head, h, err := readHead(io.NewSectionReader(doc, 0, size), nil)
 	if err != nil {
 		return Section{}, fmt.Errorf("read the document's header: %w", err)
 	}

@@ -31,6 +31,9 @@ type Job struct {
 // settles what nobody would carry out. Its errors are queue.ErrInvalid and queue.ErrState.
 func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
 	j := &Job{Info: d.Info, Copies: max(r.Copies, 1), Warnings: slices.Clone(r.Warnings), printer: p, request: r, document: d}
+	if len(r.Options)+len(p.Defaults)+len(d.Settings) == 0 && r.implied().isEmpty() { // most jobs
+		return j, nil
+	}
 	if err := j.merge(); err != nil || len(j.Options) == 0 {
 		return j, err
 	}

@@ -69,6 +69,8 @@ func (r *Request) implied() (implied Request) {
 	return implied
 }
 
+func (r Request) isEmpty() bool { return len(r.Options)+len(r.Warnings) == 0 }
+
 // A Document was received completely.
 type Document struct {
 	*node.Document
