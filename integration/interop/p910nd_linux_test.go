@@ -40,9 +40,7 @@ func TestP910ndBidirectional(t *testing.T) {
 		uri:     "socket://" + addr + "?speaks=pcl&dpi=75&pjl=on",
 		midJob:  func() bool { return len(laser.Pages()) >= 3 },
 		advance: laser.Online,
-		idle: func() bool {
-			return served(ctx, t, addr, laser.Online) && laser.Buffered() == 0 && laser.Status().Display == "00 READY"
-		},
+		idle:    func() bool { return true }, // the printer is counted, so printq itself must wait for the pages
 		pages: func() (numbers []int) {
 			for _, p := range laser.Pages() {
 				numbers = append(numbers, pcl.numbers(p.Data)...)
@@ -88,7 +86,7 @@ func attachedPrinter(t *testing.T) (*emulator.JetDirect, string) {
 	var cable sync.WaitGroup
 	t.Cleanup(cable.Wait)
 	end, path := newTerminal(t)
-	laser := emulator.NewJetDirect(emulator.Options{PageTime: 10 * time.Millisecond})
+	laser := emulator.NewJetDirect(emulator.Options{PageTime: 50 * time.Millisecond})
 	t.Cleanup(func() { laser.Close() })
 	addr, err := laser.Start()
 	if err != nil {

@@ -360,3 +360,17 @@ func TestResetWhileDialing(t *testing.T) {
 		}
 	}
 }
+
+// Behind a print server, a printer does not notice that a connection has ended. If a leader died before its EOJ, later
+// jobs are nested in that one, and their page statuses go on from its last number.
+func TestPageStatusesOfAnUnendedJob(t *testing.T) {
+	for _, earlier := range []int{1, 3, 24} {
+		p := &fakePrinter{status: ready, pages: true, earlier: earlier, limit: 2}
+		job := textJob(6)
+		withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
+			if sent, err := d.Send(t.Context(), window(job, 0, 6, page)); !errors.Is(err, device.ErrUnclear) || sent.Out != 2 {
+				t.Errorf("after %d pages: %+v, %v; want 2 pages out and the rest unclear", earlier, sent, err)
+			}
+		})
+	}
+}

@@ -39,6 +39,8 @@ type fakePrinter struct {
 	count   int
 	pages   bool   // sends page statuses
 	silent  int    // sends none from this page on; 0: always
+	earlier int    // pages of an earlier job, which its page statuses include
+	limit   int    // prints no more pages than this; 0: all
 	ends    string // job status that is sent at EOJ; empty: none
 	blank   bool   // prints nothing
 	knows   string // the only language; empty: does not tell
@@ -72,13 +74,13 @@ func (p *fakePrinter) answer(line string, n *int) (answer string) {
 	defer p.mu.Unlock()
 	p.got.WriteString(line)
 	for range strings.Count(line, "\f") {
-		if p.blank {
+		if p.blank || p.limit > 0 && *n == p.limit {
 			continue
 		}
 		*n++
 		p.count++
 		if p.pages && (p.silent == 0 || *n < p.silent) {
-			answer += fmt.Sprintf("@PJL USTATUS PAGE\r\n%d\r\n\f", *n)
+			answer += fmt.Sprintf("@PJL USTATUS PAGE\r\n%d\r\n\f", p.earlier+*n)
 		}
 	}
 	_, command, _ := strings.Cut(strings.TrimSpace(line), "@PJL ")

@@ -31,6 +31,7 @@ type pjlJob struct {
 	statuses     int  // page statuses for the open PJL job; with a PJL job for each unit, for the window
 	pages        int  // pages of it that are out
 	pagesBefore  int  // those of earlier windows
+	foreign      int  // pages of other jobs that the numbers in the page statuses include
 
 	endsDue   int         // EOJ commands that the printer has not reported yet
 	succeeded bool        // the last one was reported with RESULT=OK
@@ -44,7 +45,7 @@ func (p *pjlJob) beginWindow() {
 	if p.open {
 		p.pagesBefore = max(p.pagesBefore, p.pages)
 	} else {
-		p.statuses, p.pages, p.pagesBefore = 0, 0, 0
+		p.statuses, p.pages, p.pagesBefore, p.foreign = 0, 0, 0, 0
 	}
 }
 
@@ -141,10 +142,16 @@ func (p *pjlJob) finish(answers bool) []byte {
 
 // pageStatus records a page status, which says that page n of the PJL job is out. Some models count from 1 again for
 // each sheet or copy, so at least as many pages are out as there were statuses.
-func (p *pjlJob) pageStatus(n int) {
+//
+// A printer that has not reported the start of the job may still be in one that a dead leader never ended, and go on
+// counting. Its first status then stands for one sheet, whatever the number.
+func (p *pjlJob) pageStatus(n int, w *device.Window) {
+	if p.statuses == 0 && !p.reportsJobs {
+		p.foreign = max(n-w.Pages-sheetSides(w.Job), 0)
+	}
 	p.reportsPages = true
 	p.statuses++
-	p.pages = max(p.pages, n, p.statuses)
+	p.pages = max(p.pages, n-p.foreign, p.statuses)
 }
 
 // jobStatus records a job status. It ignores the names of other jobs, which a document may contain.

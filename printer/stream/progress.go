@@ -85,7 +85,7 @@ func (p *progress) receive(m pjl.Message) {
 		return
 	}
 	if n, ok := m.Page(); ok {
-		job.pageStatus(n)
+		job.pageStatus(n, p.s.w)
 		p.advance()
 	}
 	if _, _, ok := m.Job(); ok {

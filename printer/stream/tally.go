@@ -108,10 +108,18 @@ func (p *progress) pagesSent() int {
 	return (p.s.begun - p.s.w.From) * max(p.s.w.Job.PagesPerUnit(), 1)
 }
 
+// sheetSides returns how many pages of a job go on a sheet.
+func sheetSides(j device.Job) int {
+	if j.Sides == 2 || strings.HasPrefix(sides(j), "two-sided") {
+		return 2
+	}
+	return 1
+}
+
 // sheetsSent returns how many sheets these pages take.
 func (p *progress) sheetsSent() int {
 	switch j := p.s.w.Job; {
-	case j.Sides != 2 && !strings.HasPrefix(sides(j), "two-sided"):
+	case sheetSides(j) == 1:
 		return p.pagesSent()
 	case jobPerUnit(j):
 		return (p.s.begun - p.s.w.From) * max((j.PagesPerUnit()+1)/2, 1)
