@@ -3,6 +3,7 @@ package typed
 import (
 	"bytes"
 	"os"
+	"slices"
 	"strings"
 
 	"golang.org/x/text/encoding"
@@ -52,7 +53,12 @@ func ReadFile(path string) ([]byte, error) {
 }
 
 // Word returns the [Text] of a file that holds one value, without the space around it.
-func Word(saved []byte) string { return string(bytes.TrimSpace(Text(saved))) }
+func Word(saved []byte) string {
+	if !slices.ContainsFunc(saved, func(b byte) bool { return b <= ' ' || b > '~' }) { // as the token of almost every request
+		return string(saved)
+	}
+	return string(bytes.TrimSpace(Text(saved)))
+}
 
 // Encodings returns a secret as it is, and as the bytes of each kind of file that it may be saved in.
 //
