@@ -97,6 +97,9 @@ func (d *pdf) draw(page int, l Look, put sink) error {
 // drawAligned draws the loaded page in gray, with barcodes in whole dots. They are measured as they were before snapping.
 func (d *pdf) drawAligned(size image.Point, unsnap func(), put sink) error {
 	page, err := d.gray(size, image.Rectangle{Max: size})
+	if err == nil && d.sheet.Roll() {
+		err = d.sharpen(page)
+	}
 	if err != nil {
 		return err
 	}
@@ -121,6 +124,22 @@ func (d *pdf) drawAligned(size image.Point, unsnap func(), put sink) error {
 		return err
 	}
 	return put(page, 0, size)
+}
+
+// sharpen draws the enlarged images of a page again, with square pixels. A smoothed QR code would get a halftone, and not scan.
+func (d *pdf) sharpen(page *image.Gray) error {
+	d.content.Unsmoothed = true
+	defer func() { d.content.Unsmoothed = false }()
+	for _, area := range d.content.Enlarged(page.Rect.Max) {
+		sharp, err := d.gray(page.Rect.Max, area)
+		if err != nil {
+			return err
+		}
+		for y := range area.Dy() {
+			copy(page.Pix[page.PixOffset(area.Min.X, area.Min.Y+y):], sharp.Pix[y*sharp.Stride:][:area.Dx()])
+		}
+	}
+	return nil
 }
 
 // gray returns a part of the loaded page, outside PDFium's memory.

@@ -18,8 +18,8 @@ var cell = [8][8]byte{
 const edge = 96
 
 // bits returns line y of a gray picture, from the pixel left on, with a bit for each pixel: 1 is black. Areas become a halftone. At
-// edges a pixel is black if more than half of it is covered, so that text stays sharp and barcodes can be read. The result
-// uses the memory of out if there is enough.
+// edges a pixel is black if more than half of it is covered, so that text stays sharp and barcodes can be read. Thin gray
+// strokes may become black. The result uses the memory of out if there is enough.
 func (p *picture) bits(out []byte, y, left int) []byte {
 	line := p.stored(y)[left:]
 	above, below := p.stored(max(y-1, 0))[left:], p.stored(min(y+1, p.height-1))[left:]
@@ -33,6 +33,11 @@ func (p *picture) bits(out []byte, y, left int) []byte {
 			before, after := line[max(x-1, 0)], line[min(x+1, len(line)-1)]
 			if max(before, after, above[x], below[x], v)-min(before, after, above[x], below[x], v) >= edge {
 				black = !black
+			}
+		}
+		if p.thickest > 0 && solid < v && v < blank {
+			if is, covered := p.stroke(left+x, y); is {
+				black = covered
 			}
 		}
 		if black {

@@ -15,12 +15,16 @@ type picture struct {
 	stride        int
 	mirrored      bool // left is right
 	upsideDown    bool // the last line is the first
+	thickest      int  // gray strokes up to this many dots thick are black; 0: none
 	buffer        []byte
 }
 
 func newPicture(i image.Image, s Setup) (*picture, error) {
 	b := i.Bounds()
 	p := &picture{width: b.Dx(), height: b.Dy()}
+	if s.Roll() {
+		p.thickest = dots(thickestStroke, s.DPI)
+	}
 	switch i := i.(type) {
 	case *image.Gray:
 		p.depth, p.pix, p.stride = 1, i.Pix, i.Stride

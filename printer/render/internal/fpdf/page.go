@@ -24,6 +24,8 @@ type Document struct {
 
 	// Unscannable names a barcode or MICR font that had to be replaced, on one of the pages so far.
 	Unscannable string
+	// Unsmoothed makes Render give each dot the shade of one pixel of an image, even if the PDF asks for interpolation.
+	Unsmoothed bool
 }
 
 // Load loads a page, numbered from 1, without changes to its content that were made before.
@@ -71,6 +73,7 @@ const (
 	renderAnnotations = 0x01
 	renderAsRGBA      = 0x10
 	renderForPrinting = 0x800
+	renderUnsmoothed  = 0x2000
 )
 
 // A Bitmap is a rendered part of a page in PDFium's memory.
@@ -84,6 +87,9 @@ type Bitmap struct {
 // Render renders a part of the page, which as a whole has that size in pixels. The caller frees the bitmap.
 func (d *Document) Render(size image.Point, part image.Rectangle, gray bool) (Bitmap, error) {
 	var format, flags, paper handle = bitmapGray, renderAnnotations | renderForPrinting, 0xffffffff
+	if d.Unsmoothed {
+		flags |= renderUnsmoothed
+	}
 	if !gray {
 		format, flags = bitmapBGRA, flags|renderAsRGBA
 		if d.call("FPDFPage_HasTransparency", d.page) != 0 {

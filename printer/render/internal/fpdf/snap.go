@@ -11,9 +11,7 @@ const maxSnapped = 200_000
 // Snap moves the edges of filled rectangles and images to the nearest dots of a page of that size, until undo is called. PDFium
 // rounds their sizes up, so that a bar of 2.03 dots would get 3, and an image made for this resolution would be resampled.
 func (d *Document) Snap(size image.Point) (undo func()) {
-	width, height, toPage := d.clip(nil).upright(d.call("FPDFPage_GetRotation", d.page))
-	toDots := toPage.inverse().then(scale(float64(size.X)/width, float64(size.Y)/height))
-	before := map[handle]matrix{}
+	toDots, before := d.toDots(size), map[handle]matrix{}
 	snap := func(o object, corners []point) {
 		own, outer := d.matrix("FPDFPageObj_GetMatrix", o.handle), o.toPage.then(toDots)
 		if b, ok := rectangle(corners, own.then(outer)); ok && len(before) < maxSnapped {
@@ -22,7 +20,7 @@ func (d *Document) Snap(size image.Point) (undo func()) {
 			d.call("FPDFPageObj_SetMatrix", o.handle, d.floats(m[:]...))
 		}
 	}
-	d.walk(imageObject, func(o object) { snap(o, []point{{0, 0}, {1, 0}, {1, 1}, {0, 1}}) })
+	d.walk(imageObject, func(o object) { snap(o, unitSquare) })
 	d.walk(pathObject, func(o object) {
 		n := d.count("FPDFPath_CountSegments", o.handle)
 		if n != 4 && n != 5 || !d.into(2, "FPDFPath_GetDrawMode", o.handle) || d.word(1) != 0 {
@@ -39,6 +37,15 @@ func (d *Document) Snap(size image.Point) (undo func()) {
 			d.call("FPDFPageObj_SetMatrix", o, d.floats(m[:]...))
 		}
 	}
+}
+
+// unitSquare has the corners of an image in its own space.
+var unitSquare = []point{{0, 0}, {1, 0}, {1, 1}, {0, 1}}
+
+// toDots returns the matrix from the page to a picture of that size, whose origin is its lower left corner.
+func (d *Document) toDots(size image.Point) matrix {
+	width, height, toPage := d.clip(nil).upright(d.call("FPDFPage_GetRotation", d.page))
+	return toPage.inverse().then(scale(float64(size.X)/width, float64(size.Y)/height))
 }
 
 // rectangle returns the box around the transformed corners of a polygon, and whether its sides follow the axes.

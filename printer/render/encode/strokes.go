@@ -1,0 +1,67 @@
+package encode
+
+import "image"
+
+// A halftone needs an area. Of a line or a letter that is only a few dots thick, it leaves some specks or nothing. So on labels
+// and receipts such strokes are black if they lie on blank paper. On office paper that would darken fine backgrounds.
+const (
+	// Shades from blank on are paper. A stroke is darker than faint somewhere. Up to solid, it is black without help.
+	blank, faint, solid = 0xf0, 0xe8, 0x30
+	// thickestStroke is in hundredths of a millimeter. Letters of about 20 pt have such strokes.
+	thickestStroke = 90
+	// core is how far from a pixel the middle of its stroke is looked for.
+	core = 2
+)
+
+// shade returns a pixel of a gray picture. There is paper all around it.
+func (p *picture) shade(x, y int) byte {
+	if x < 0 || x >= p.width || y < 0 || y >= p.height {
+		return 0xff
+	}
+	return p.stored(y)[x]
+}
+
+// stroke reports whether a pixel belongs to a gray stroke, and if so, whether the stroke covers more than half of it.
+func (p *picture) stroke(x, y int) (is, covered bool) {
+	if !p.isThin(x, y) {
+		return false, false
+	}
+	darkest := byte(0xff)
+	for i := range (2*core + 1) * (2*core + 1) {
+		if darkest = min(darkest, p.shade(x-core+i%(2*core+1), y-core+i/(2*core+1))); darkest <= solid {
+			return false, false
+		}
+	}
+	if darkest >= faint || p.isCorner(x, y) {
+		return false, false
+	}
+	return true, 2*int(p.shade(x, y)) < int(darkest)+0xff
+}
+
+// isThin reports whether there is paper on both sides of a pixel, with no more than a stroke in between.
+func (p *picture) isThin(x, y int) bool {
+	for _, d := range [...]image.Point{{0, 1}, {1, 0}, {1, 1}, {1, -1}} {
+		if n := p.run(x, y, d); n < p.thickest && n+p.run(x, y, d.Mul(-1)) < p.thickest {
+			return true
+		}
+	}
+	return false
+}
+
+// run returns how many pixels follow in a direction before there is paper, but at most those of a stroke.
+func (p *picture) run(x, y int, d image.Point) (n int) {
+	for n < p.thickest && p.shade(x+(n+1)*d.X, y+(n+1)*d.Y) < blank {
+		n++
+	}
+	return n
+}
+
+// isCorner reports whether a pixel is the tip of an area, which is thin in one direction only.
+func (p *picture) isCorner(x, y int) bool {
+	for _, d := range [...]image.Point{{1, 1}, {1, -1}, {-1, 1}, {-1, -1}} {
+		if min(p.run(x, y, d), p.run(x, y, image.Pt(d.X, 0)), p.run(x, y, image.Pt(0, d.Y))) == p.thickest {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,38 @@
+package fpdf
+
+import (
+	"image"
+	"math"
+)
+
+const (
+	// An image is enlarged if each pixel is at least minEnlarged dots wide and high. From there on, PDFium smooths an image only
+	// if the PDF asks for it.
+	minEnlarged = 3
+	// maxEnlarged limits the result of Enlarged. Each area costs a rendering.
+	maxEnlarged = 32
+)
+
+// Enlarged returns the areas of the enlarged images on a page of that size.
+func (d *Document) Enlarged(size image.Point) (areas []image.Rectangle) {
+	toDots := d.toDots(size).then(matrix{1, 0, 0, -1, 0, float64(size.Y)})
+	d.walk(imageObject, func(o object) {
+		if len(areas) == maxEnlarged || !d.into(2, "FPDFImageObj_GetImagePixelSize", o.handle) {
+			return
+		}
+		width, height := float64(d.word(0)), float64(d.word(1))
+		m := d.matrix("FPDFPageObj_GetMatrix", o.handle).then(o.toPage).then(toDots)
+		if math.Hypot(m[0], m[1]) < minEnlarged*width || math.Hypot(m[2], m[3]) < minEnlarged*height {
+			return
+		}
+		b := nothing
+		for _, corner := range unitSquare {
+			b = b.with(m.apply(corner))
+		}
+		area := image.Rect(int(b.left), int(b.bottom), int(math.Ceil(b.right)), int(math.Ceil(b.top))).Intersect(image.Rectangle{Max: size})
+		if !area.Empty() {
+			areas = append(areas, area)
+		}
+	})
+	return areas
+}
