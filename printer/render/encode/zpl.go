@@ -20,10 +20,10 @@ func (zpl) footer() []byte { return nil }
 // zplFieldBytes is the most bytes that a graphic field may have before compression. A larger picture is cut into bands.
 const zplFieldBytes = 99_999
 
-// page also resets what an earlier label may have set: ^PO (upside down) and ^LH (an offset).
+// page also resets what an earlier label may have set: ^PO (upside down), ^LH (an offset) and ^PM (a mirror image).
 func (l zpl) page(w *bufio.Writer, p *picture, _ bool) {
 	set, undo := l.zplSettings()
-	_, _ = fmt.Fprintf(w, "^XA^PW%d^LL%d^PON^LH0,0%s", p.width, p.height, set)
+	_, _ = fmt.Fprintf(w, "^XA^PW%d^LL%d^PON^LH0,0^PMN%s", p.width, p.height, set)
 	row := (p.width + 7) / 8
 	lines := max(zplFieldBytes/row, 1)
 	for top := 0; top < p.height; top += lines {

@@ -23,7 +23,7 @@ func TestZPLBands(t *testing.T) {
 			}
 		}
 		s := scanner{t, write(t, encode.Setup{Format: document.ZPL, DPI: dpi, Width: 10160, Height: 15240}, label)}
-		s.scan("^XA", "^LH0,0")
+		s.scan("^XA", "^LH0,0^PMN")
 		for y := 0; y < 6*dpi; {
 			var top, sent, size, row int
 			var text string
