@@ -55,7 +55,7 @@ func (e *engine) open(s *source, declared string, paper text.Paper) (err error) 
 		opened, err = openRaster(s, format)
 	case format == document.PDF:
 		junk := int64(max(0, bytes.Index(head, []byte("%PDF")))) // PDFium skips no more than 1 KiB
-		opened, err = openPDF(e.pdfium, io.NewSectionReader(s, junk, s.size-junk))
+		opened, err = openWithUnits(e.pdfium, io.NewSectionReader(s, junk, s.size-junk))
 	case format == document.Text:
 		opened, err = openText(s, paper)
 	default:

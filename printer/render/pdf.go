@@ -21,6 +21,7 @@ type pdf struct {
 	file     file
 	pages    int
 	hasForm  bool
+	units    userUnits
 	part     part   // from which pages were extracted last
 	sheet    *Sheet // for which pages are drawn; nil: for a preview
 }
@@ -63,7 +64,7 @@ func (d *pdf) size(page int) (Size, error) {
 	if err != nil {
 		return Size{}, failure.Damaged
 	}
-	return Size{s.Width, s.Height}, nil
+	return d.inPoints(page, Size{s.Width, s.Height}), nil
 }
 
 func (d *pdf) close() {

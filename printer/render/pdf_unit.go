@@ -1,0 +1,83 @@
+package render
+
+import (
+	"regexp"
+	"strconv"
+
+	"github.com/klippa-app/go-pdfium"
+	"github.com/klippa-app/go-pdfium/requests"
+)
+
+// A page may measure in another unit than the point: its UserUnit (ISO 32000-1 §8.3.2.3). PDFium neither applies nor reports
+// it, but keeps it in a copy of the page. Making the copy loads all that the page refers to, which may be the whole file.
+const (
+	maxUnitFile  = partSize // the largest PDF whose units are read, in bytes
+	maxUnitSizes = 64       // pages of further sizes get the unit that was read last
+	maxUnit      = 75_000   // as in Acrobat
+)
+
+// userUnits are the units of a PDF's pages, in points. Pages with the same numbers for their size share a unit.
+type userUnits struct {
+	bySize map[Size]float64 // nil: units are not read
+	last   float64
+}
+
+// openWithUnits is like openPDF, but the sizes of pages follow their UserUnit.
+func openWithUnits(p pdfium.Pdfium, f file) (*pdf, error) {
+	d, err := openPDF(p, f)
+	if err == nil && f.Size() <= maxUnitFile {
+		d.units.bySize = map[Size]float64{}
+	}
+	return d, err
+}
+
+// inPoints converts the size that PDFium gives for a page.
+func (d *pdf) inPoints(page int, s Size) Size {
+	u := &d.units
+	if u.bySize == nil {
+		return s
+	}
+	unit, known := u.bySize[s]
+	if !known && len(u.bySize) < maxUnitSizes {
+		u.last = userUnit(d.copyOf(page))
+		u.bySize[s] = u.last
+	}
+	if !known {
+		unit = u.last
+	}
+	return Size{s.Width * unit, s.Height * unit}
+}
+
+// copyOf returns as much as can be had of a PDF with only that page. Its dictionaries are neither compressed nor encrypted.
+func (d *pdf) copyOf(page int) []byte {
+	created, err := d.pdfium.FPDF_CreateNewDocument(&requests.FPDF_CreateNewDocument{})
+	if err != nil {
+		return nil
+	}
+	defer closePDF(d.pdfium, created.Document)
+	var b limitedBuffer
+	_, err = d.pdfium.FPDF_ImportPagesByIndex(&requests.FPDF_ImportPagesByIndex{
+		Source: d.document, Destination: created.Document, PageIndices: []int{page - 1},
+	})
+	if err == nil {
+		_ = d.save(created.Document, &b) // the page's dictionary comes first
+	}
+	return b.Bytes()
+}
+
+var unitEntry = regexp.MustCompile(`/UserUnit ([\d.]+)( 0 R)?`)
+
+// userUnit returns the unit in the result of copyOf, or 1.
+func userUnit(saved []byte) float64 {
+	m := unitEntry.FindSubmatch(saved)
+	if m != nil && m[2] != nil {
+		m = regexp.MustCompile(`\n` + regexp.QuoteMeta(string(m[1])) + ` 0 obj\s*([\d.]+)`).FindSubmatch(saved)
+	}
+	if m == nil {
+		return 1
+	}
+	if unit, err := strconv.ParseFloat(string(m[1]), 64); err == nil && unit > 0 && unit <= maxUnit {
+		return unit
+	}
+	return 1
+}
