@@ -43,5 +43,5 @@ func (c *Core) warnings(w *queue.Work) []ticket.Warning {
 	if doc.Format == document.PDF && w.Sheets == nil && !counted { // printq cannot read it
 		doc.Separable = false
 	}
-	return slices.Concat(withCode(ticket.Ignored), withCode(ticket.Overridden), c.assign(w, doc).Warnings, content)
+	return slices.Concat(withCode(ticket.Flaw), withCode(ticket.Ignored), withCode(ticket.Overridden), c.assign(w, doc).Warnings, content)
 }

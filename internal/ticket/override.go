@@ -1,6 +1,7 @@
 package ticket
 
 import (
+	"fmt"
 	"regexp"
 
 	"printq/printer/document"
@@ -38,4 +39,41 @@ func Overrides(options Options, format string, head []byte) (warnings []Warning)
 		}
 	}
 	return warnings
+}
+
+// several is a number above 1.
+const several = `0*(?:[2-9]|[1-9]\d)`
+
+var (
+	pjlCopies = regexp.MustCompile(`@PJL +SET +(?:COPIES|QTY) *= *` + several)
+	// ownCopies are the commands by which a document asks for copies. In PCL XL it is the attribute PageCopies.
+	ownCopies = map[string]*regexp.Regexp{
+		document.PostScript: regexp.MustCompile(`(?:NumCopies|#copies)\s+` + several),
+		document.PCL:        regexp.MustCompile(`\x1b&l(?:\d*[a-z])*` + several + `\d*[xX]`),
+		document.PCLXL:      regexp.MustCompile(`\x{fffd}[\x02-\x7f]\x00\x{fffd}\x31`),
+	}
+)
+
+// MultipliedCopies warns if a job has several copies of a document which begins with head, and asks for several itself.
+// Drivers that do both give nine copies for three.
+func MultipliedCopies(copies uint32, format string, head []byte) []Warning {
+	own := ownCopies[format]
+	if copies < 2 || format == document.Text || !pjlCopies.Match(head) && (own == nil || !own.Match(head)) {
+		return nil
+	}
+	message := fmt.Sprintf("more than %d copies may come out: the document has its own command for several", copies)
+	return []Warning{{Option: "copies", Code: Overridden, Message: message}}
+}
+
+// Flaws warns of what will not come out of a document on any device.
+func Flaws(found document.Found) []Warning {
+	switch {
+	case found.Portfolio:
+		return []Warning{{Code: Flaw + "portfolio", Message: "only the cover of this PDF portfolio prints: send each of its files as a job"}}
+	case found.Unfinished && found.Format == document.ZPL:
+		return []Warning{{Code: Flaw + "unfinished", Message: "the last label may not print: end it with ^XZ"}}
+	case found.Unfinished:
+		return []Warning{{Code: Flaw + "unfinished", Message: "the last label may not print: end its print command with a line feed"}}
+	}
+	return nil
 }

@@ -12,7 +12,8 @@ import (
 // A Warning says that a job may not come out as its sender expects.
 type Warning = queue.Warning
 
-// The codes of warnings about options. Those about a document's content begin with Content.
+// The codes of warnings about options. Those about a document begin with Content if they depend on the device, and with Flaw
+// if they are found when it is received.
 const (
 	// Ignored: the option was left out when the job was accepted.
 	Ignored = "option-ignored"
@@ -21,6 +22,7 @@ const (
 	// Overridden: the printer is told the option, but the document has a command of its own for it.
 	Overridden = "option-overridden"
 	Content    = "content-"
+	Flaw       = "document-"
 )
 
 // Record returns warnings for a command: each once, and within the queue's limits.

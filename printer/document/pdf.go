@@ -28,6 +28,8 @@ type pdfCounter struct {
 	tree    map[int]int
 	headers int // more than one: several files in one
 	unknown bool
+	// portfolio says that the pages are only a cover for embedded files (§12.3.5).
+	portfolio bool
 
 	inStream bool
 	pending  []byte        // the last bytes of the stream, which may be the beginning of "endstream"
@@ -95,6 +97,8 @@ func (c *pdfCounter) begin(number int) {
 func (c *pdfCounter) define(d *pdfDict) {
 	switch {
 	case c.object <= 0:
+	case d.values[pdfType] == "/Catalog":
+		c.portfolio = d.values[pdfCollection] != ""
 	case d.values[pdfType] == "/Page":
 		c.tree[c.object] = pdfPage
 	case d.values[pdfType] == "/Pages" && d.values[pdfParent] == "":

@@ -11,11 +11,13 @@ const (
 	pdfParms
 	pdfN
 	pdfFirst
+	pdfCollection
 	pdfOther
 )
 
 var pdfKeys = map[string]int{
 	"/Type": pdfType, "/Count": pdfCount, "/Parent": pdfParent, "/Filter": pdfFilter, "/DecodeParms": pdfParms, "/N": pdfN, "/First": pdfFirst,
+	"/Collection": pdfCollection,
 }
 
 // A pdfDict is a dictionary that is being read, token by token.

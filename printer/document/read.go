@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -37,6 +38,10 @@ type Found struct {
 	Settings []Setting
 	// Separable is set if each unit is one page, so that page ranges can select units.
 	Separable bool
+	// Portfolio is set for a PDF whose pages are only a cover for embedded files.
+	Portfolio bool
+	// Unfinished is set if the last label lacks the end that makes the printer print it.
+	Unfinished bool
 }
 
 // Read is like [Receive], but also uses what the sender declared and what the device speaks. store gets the bytes of body
@@ -67,12 +72,13 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 	if unwraps(format) {
 		found.Settings, payload.skip = pjl.settings, payloadStart(format, head, pjl)
 	}
-	if unwraps(format) && pjl.size > 0 || format == Text && len(head) >= window {
+	if unwraps(format) && pjl.size > 0 || format == Text && len(head) >= window || format == EPL || format == TSPL {
 		payload.hold = maxTrailer
 	}
 	stored, err := store(io.TeeReader(io.MultiReader(bytes.NewReader(head), source), payload))
 	if err = cmp.Or(source.failure(), err); err == nil {
 		found.Info, found.Separable, err = d.finish(format, pjl, payload.to, payload.tail)
+		found.noteFlaws(payload.to.scan, payload.tail)
 	}
 	if err != nil {
 		return none, Found{}, err
@@ -108,6 +114,21 @@ func (d detector) finish(format string, pjl header, count *Counter, tail []byte)
 		separable = info.Pages == info.Units && slices.Contains([]string{ZPL, PostScript, PWG, URF}, format)
 	}
 	return info, separable, err
+}
+
+// openPrintCommand is the end of a document in EPL or TSPL whose last print command has no line end.
+var openPrintCommand = regexp.MustCompile(`[\r\n] *P(?:RINT +)?\d+(?:, *\d+)? *$`)
+
+// noteFlaws notes what will not come out of a document that ends with tail.
+func (f *Found) noteFlaws(s scanner, tail []byte) {
+	switch f.Format {
+	case PDF:
+		f.Portfolio = s.(*whole).count.(*pdfCounter).portfolio
+	case ZPL:
+		f.Unfinished = s.(*labelScanner).inFormat && s.(*labelScanner).draws
+	case EPL, TSPL:
+		f.Unfinished = openPrintCommand.Match(tail[max(0, len(tail)-64):])
+	}
 }
 
 // declaredFormat returns the format that a media type names, or "". curl sends a form's type unless it is told another.

@@ -30,7 +30,11 @@ type Job struct {
 // Decide merges the options of the request, of the document's PJL header and of the printer, in this order of rank, and
 // settles what nobody would carry out. Its errors are queue.ErrInvalid and queue.ErrState.
 func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
-	j := &Job{Info: d.Info, Copies: max(r.Copies, 1), Warnings: slices.Clone(r.Warnings), printer: p, request: r, document: d}
+	j := &Job{Info: d.Info, Copies: max(r.Copies, 1), printer: p, request: r, document: d}
+	j.Warnings = slices.Concat(ticket.Flaws(d.Found), r.Warnings)
+	if !r.Resubmitted || len(d.Settings) == 0 { // otherwise its copies are those of the PJL header
+		j.Warnings = append(j.Warnings, ticket.MultipliedCopies(r.Copies, d.Format, d.beginning())...)
+	}
 	if len(r.Options)+len(p.Defaults)+len(d.Settings) == 0 && r.implied().isEmpty() { // most jobs
 		return j, nil
 	}

@@ -75,7 +75,7 @@ func (r Request) isEmpty() bool { return len(r.Options)+len(r.Warnings) == 0 }
 type Document struct {
 	*node.Document
 	document.Found
-	head head // if the request has options
+	head head // if the request has options or copies
 }
 
 // Receive passes a document to store as it arrives, and finds out what it is. Of the request it needs the declared type and
@@ -84,7 +84,7 @@ func (p *Printer) Receive(r *Request, body io.Reader, store func(io.Reader) (*no
 	implied := r.implied().Options
 	option := func(name string) string { return cmp.Or(r.Options[name], implied[name], p.Defaults[name]) }
 	var beginning head
-	if len(r.Options) > 0 {
+	if len(r.Options) > 0 || r.Copies > 1 {
 		body = io.TeeReader(body, &beginning)
 	}
 	stored, found, err := document.Read(body, document.Hints{
