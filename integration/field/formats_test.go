@@ -50,6 +50,23 @@ func TestPrinterLanguages(t *testing.T) {
 	}
 }
 
+func TestBinaryLabelsByLPAndPort(t *testing.T) {
+	addrs := harness.FreeAddrs(t, 2)
+	s := newSite(t, "--raw", addrs[0]+"=epl", "--raw", addrs[1]+"=tspl")
+	for i, language := range []string{"epl", "tspl"} {
+		q, doc := s.speaking(t, language), Input(t, "labels/bin."+language)
+		q.lp(t, doc, "-o", "raw")
+		if out := q.output(t); !bytes.Equal(out, doc) {
+			t.Errorf("%s by lp arrived as %.80q", language, out)
+		}
+		sendTCP(t, addrs[i], doc)
+		q.settled(t, q.newest(t))
+		if out := q.output(t); !bytes.Equal(out, doc) {
+			t.Errorf("%s by its port arrived as %.80q", language, out)
+		}
+	}
+}
+
 func TestLabelKeepsItsTemplate(t *testing.T) {
 	q := newSite(t).speaking(t, "zpl")
 	doc := Input(t, "labels/template.zpl")

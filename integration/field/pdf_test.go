@@ -38,6 +38,17 @@ func TestPDFContent(t *testing.T) {
 		}
 	})
 
+	t.Run("print flags", func(t *testing.T) {
+		form := Input(t, "office/form-print-flags.pdf")
+		_, out := office.print(t, form, "")
+		values := func(document []byte) image.Rectangle {
+			return rendertest.Ink(ghostscript(t, document, 144)[0].SubImage(image.Rect(400, 0, 1100, 400)).(*image.Gray))
+		}
+		if got, want := values(out), values(form); !closeTo(got.Min, want.Min) || !closeTo(got.Max, want.Max) {
+			t.Errorf("the fields have ink in %v, and Ghostscript prints them in %v", got, want)
+		}
+	})
+
 	t.Run("a letter without a font", func(t *testing.T) {
 		office.output(t)
 		job, err := office.submit(bytes.Replace(Input(t, "office/font-helvetica-latin2.pdf"), []byte("eogonek"), []byte("uni1B05"), 1), "", "")
