@@ -21,7 +21,7 @@ func TestPageBoxes(t *testing.T) {
 	for _, p := range pages {
 		documents = append(documents, onePage(p.entries, p.content, "null", "2"))
 	}
-	labels := labelsOf(t, documents...)
+	labels := newSite(t).labelsOf(t, documents...)
 	for i, p := range pages {
 		if !bytes.Equal(labels[i].Pix, labels[0].Pix) {
 			t.Errorf("%s has ink in %v, want the same dots as in %v", p.entries, rendertest.Ink(labels[i]), rendertest.Ink(labels[0]))
@@ -31,7 +31,7 @@ func TestPageBoxes(t *testing.T) {
 
 // A wide letter takes two columns, and a separate accent none.
 func TestColumnsOfWideLetters(t *testing.T) {
-	label := labelsOf(t, []byte("abcdefgh  I\n\n品名数量  I\n\nKrako\u0301w12  I\n\nか\u3099ねじab  I\n"))[0]
+	label := newSite(t).labelsOf(t, []byte("abcdefgh  I\n\n品名数量  I\n\nKrako\u0301w12  I\n\nか\u3099ねじab  I\n"))[0]
 	lines, all := textLines(label)
 	ends := 0
 	for _, line := range lines {

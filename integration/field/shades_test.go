@@ -32,9 +32,9 @@ func streamOf(entries, data string) string {
 const labelBox = "/MediaBox [0 0 288 144]"
 
 // labelsOf prints each document on a label of 4 by 2 inches, without a warning.
-func labelsOf(t *testing.T, documents ...[]byte) []*image.Gray {
+func (s *site) labelsOf(t *testing.T, documents ...[]byte) []*image.Gray {
 	t.Helper()
-	q := newSite(t).addFile(t, "labels", "speaks=zpl&media=4x2in", nil)
+	q := s.addFile(t, "labels", "speaks=zpl&media=4x2in", nil)
 	var all []byte
 	for _, document := range documents {
 		job, out := q.print(t, document, "")
@@ -53,7 +53,7 @@ func blackDots(p *image.Gray) int { return bytes.Count(p.Pix, []byte{0}) }
 func TestThinLines(t *testing.T) {
 	// Each line is 200 points long. They lie differently between the dots.
 	kinds := []string{
-		"0 0 m 200 0 l 199.9 0.1 l 0.1 0.1 l f", "0 0 99 0.1 re 99 0 101 0.1 re f", "0.6 G 0.1 w 0 0 m 200 0 l S", "0.8 G 0.5 w 0 0 m 200 0 l S",
+		"0 0 m 200 0 l 199.9 0.1 l 0.1 0.1 l f", "0 0 99 0.1 re 99 0 101 0.1 re f", "0.6 G 0.1 w 0 0 m 200 0 l S", "0.8 G 0.25 w 0 0 m 200 0 l S",
 		"0 0 m 200 0 l 199.8 0.2 l 0.2 0.2 l W n 0.2 w 0 0.1 m 200 0.1 l S",
 	}
 	const lines = 12
@@ -65,13 +65,23 @@ func TestThinLines(t *testing.T) {
 		}
 		documents = append(documents, onePage(labelBox, content))
 	}
-	for i, label := range labelsOf(t, documents...) {
-		for x := 60; x < 616; x++ {
-			if found, _ := textLines(columnOf(label, x)); len(found) != lines {
-				t.Errorf("%q: column %d crosses %d of %d lines", kinds[i], x, len(found), lines)
-				break
+	check := func(kind string, sheet *image.Gray, from, to int) {
+		for x := from; x < to; x++ {
+			if found, _ := textLines(columnOf(sheet, x)); len(found) != lines {
+				t.Errorf("%q: column %d crosses %d of %d lines", kind, x, len(found), lines)
+				return
 			}
 		}
+	}
+	s := newSite(t)
+	laser := s.addFile(t, "laser", "speaks=pcl", nil)
+	for i, label := range s.labelsOf(t, documents...) {
+		check(kinds[i], label, 60, 616)
+		p, err := laser.preview(documents[i], "position=top-left&width=20000")
+		if err != nil {
+			t.Fatal(err)
+		}
+		check("PCL: "+kinds[i], readPNG(t, bytes.NewReader(p.PNG)), 90, 910)
 	}
 }
 
@@ -85,7 +95,7 @@ func TestColoredText(t *testing.T) {
 	for _, c := range colors {
 		documents = append(documents, onePage(labelBox, c+" rg BT /F 8 Tf 9 99 Td (Tea 2 x 3.80) Tj /F 14 Tf 0 -40 Td (Allergy: penicillin) Tj ET"))
 	}
-	labels := labelsOf(t, append(documents, onePage(labelBox, "0.75 g 0 0 144 72 re f"))...)
+	labels := newSite(t).labelsOf(t, append(documents, onePage(labelBox, "0.75 g 0 0 144 72 re f"))...)
 	black := labels[0]
 	for i, c := range colors {
 		different := 0
@@ -121,7 +131,7 @@ func TestSmoothedQRCode(t *testing.T) {
 		return onePage(labelBox, "90 0 0 90 20 20 cm /I Do",
 			streamOf(fmt.Sprintf("/Subtype /Image /Width %d /Height %[1]d /ColorSpace /DeviceGray /BitsPerComponent 8 %s", side, entry), string(pixels)))
 	}
-	labels := labelsOf(t, with("/Interpolate true"), with(""))
+	labels := newSite(t).labelsOf(t, with("/Interpolate true"), with(""))
 	if !bytes.Equal(labels[0].Pix, labels[1].Pix) {
 		t.Error("the modules are blurred")
 	}
@@ -140,7 +150,7 @@ func TestTransparentLogo(t *testing.T) {
 	if err := png.Encode(&data, logo); err != nil {
 		t.Fatal(err)
 	}
-	if got := blackDots(labelsOf(t, data.Bytes())[0]); got != 100*50 {
+	if got := blackDots(newSite(t).labelsOf(t, data.Bytes())[0]); got != 100*50 {
 		t.Errorf("%d black dots, want only the logo's 5000", got)
 	}
 }

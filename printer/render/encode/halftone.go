@@ -35,7 +35,8 @@ func (p *picture) bits(out []byte, y, left int) []byte {
 				black = !black
 			}
 		}
-		if p.thickest > 0 && solid < v && v < blank {
+		// A rule has paper beside each of its pixels. Testing that first keeps photos fast.
+		if solid < v && v < blank && (!p.rulesOnly || max(line[max(x-1, 0)], line[min(x+1, len(line)-1)], above[x], below[x]) >= blank) {
 			if is, covered := p.stroke(left+x, y); is {
 				black = covered
 			}

@@ -15,15 +15,16 @@ type picture struct {
 	stride        int
 	mirrored      bool // left is right
 	upsideDown    bool // the last line is the first
-	thickest      int  // gray strokes up to this many dots thick are black; 0: none
+	thickest      int  // gray strokes up to this many dots thick are black
+	rulesOnly     bool // other strokes keep their halftone
 	buffer        []byte
 }
 
 func newPicture(i image.Image, s Setup) (*picture, error) {
 	b := i.Bounds()
-	p := &picture{width: b.Dx(), height: b.Dy()}
+	p := &picture{width: b.Dx(), height: b.Dy(), thickest: ruleDots, rulesOnly: true}
 	if s.Roll() {
-		p.thickest = dots(thickestStroke, s.DPI)
+		p.thickest, p.rulesOnly = dots(thickestStroke, s.DPI), false
 	}
 	switch i := i.(type) {
 	case *image.Gray:

@@ -3,12 +3,15 @@ package encode
 import "image"
 
 // A halftone needs an area. Of a line or a letter that is only a few dots thick, it leaves some specks or nothing. So on labels
-// and receipts such strokes are black if they lie on blank paper. On office paper that would darken fine backgrounds.
+// and receipts such strokes are black if they lie on blank paper. On office paper that would darken fine backgrounds, so
+// there it applies only to rules: horizontal and vertical hairlines.
 const (
 	// Shades from blank on are paper. A stroke is darker than faint somewhere. Up to solid, it is black without help.
 	blank, faint, solid = 0xf0, 0xe8, 0x30
 	// thickestStroke is in hundredths of a millimeter. Letters of about 20 pt have such strokes.
 	thickestStroke = 90
+	// A rule is at most ruleDots thick, and has one shade for at least ruleLength dots.
+	ruleDots, ruleLength = 2, 32
 	// core is how far from a pixel the middle of its stroke is looked for.
 	core = 2
 )
@@ -23,7 +26,7 @@ func (p *picture) shade(x, y int) byte {
 
 // stroke reports whether a pixel belongs to a gray stroke, and if so, whether the stroke covers more than half of it.
 func (p *picture) stroke(x, y int) (is, covered bool) {
-	if !p.isThin(x, y) {
+	if p.rulesOnly && !p.isRule(x, y) || !p.rulesOnly && !p.isThin(x, y) {
 		return false, false
 	}
 	darkest := byte(0xff)
@@ -40,12 +43,24 @@ func (p *picture) stroke(x, y int) (is, covered bool) {
 
 // isThin reports whether there is paper on both sides of a pixel, with no more than a stroke in between.
 func (p *picture) isThin(x, y int) bool {
-	for _, d := range [...]image.Point{{0, 1}, {1, 0}, {1, 1}, {1, -1}} {
-		if n := p.run(x, y, d); n < p.thickest && n+p.run(x, y, d.Mul(-1)) < p.thickest {
-			return true
+	return p.isThinAlong(x, y, image.Pt(0, 1)) || p.isThinAlong(x, y, image.Pt(1, 0)) ||
+		p.isThinAlong(x, y, image.Pt(1, 1)) || p.isThinAlong(x, y, image.Pt(1, -1))
+}
+
+func (p *picture) isThinAlong(x, y int, d image.Point) bool {
+	n := p.run(x, y, d)
+	return n < p.thickest && n+p.run(x, y, d.Mul(-1)) < p.thickest
+}
+
+func (p *picture) isRule(x, y int) bool {
+	same := func(dx, dy int) (n int) {
+		for n < ruleLength && p.shade(x+(n+1)*dx, y+(n+1)*dy) == p.shade(x, y) {
+			n++
 		}
+		return n
 	}
-	return false
+	return p.isThinAlong(x, y, image.Pt(0, 1)) && same(1, 0)+same(-1, 0) >= ruleLength ||
+		p.isThinAlong(x, y, image.Pt(1, 0)) && same(0, 1)+same(0, -1) >= ruleLength
 }
 
 // run returns how many pixels follow in a direction before there is paper, but at most those of a stroke.
