@@ -3,6 +3,7 @@ package field
 import (
 	"bytes"
 	"fmt"
+	"strings"
 	"testing"
 
 	"printq/internal/pjlline"
@@ -23,6 +24,7 @@ func TestWarningsAboutDocuments(t *testing.T) {
 		streamOf("/Type /EmbeddedFile /Filter /ASCIIHexDecode", fmt.Sprintf("%x>", rendertest.PDF(""))))
 	attachment := bytes.Replace(portfolio, []byte("/Collection"), []byte("/PieceInfo "), 1)
 	const label, epl, tspl = "^XA^FO9,9^FDlot^FS", "\nN\nA9,9,0,3,1,1,N,\"lot\"\nP1", "CLS\r\nTEXT 9,9,\"3\",0,1,1,\"lot\"\r\nPRINT 1"
+	const figure = "%!PS-Adobe-3.0 EPSF-3.0\n%%BoundingBox: 0 0 9 9\n0 0 moveto 9 9 lineto stroke 0 0 moveto\n"
 	const multiplied, unfinished = "option-overridden", "document-unfinished"
 	for i, c := range []struct{ speaks, document, options, code string }{
 		{"pdf", string(portfolio), "", "document-portfolio"},
@@ -40,6 +42,9 @@ func TestWarningsAboutDocuments(t *testing.T) {
 		{"pclxl", ") HP-PCL XL;2;0\n\xc1\x01\x00\xf8\x31\x44", "copies=2", ""},
 		{"pdf&pjl=oneway", string(Input(t, "office/pjl-pdf-settings.prn")), "copies=2", multiplied},
 
+		{"ps", figure, "", unfinished},
+		{"ps", figure + "showpage\n", "", ""},
+		{"ps", figure + strings.Repeat("1 1 lineto\n", 20_000) + "stroke showpage\n%%EOF\n", "", ""},
 		{"zpl", label + "^XZ" + label, "", unfinished},
 		{"zpl", label + "^XZj\n" + label + "^XZj\n", "", ""},
 		{"epl", epl, "", unfinished},

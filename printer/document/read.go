@@ -40,7 +40,7 @@ type Found struct {
 	Separable bool
 	// Portfolio is set for a PDF whose pages are only a cover for embedded files.
 	Portfolio bool
-	// Unfinished is set if the last label lacks the end that makes the printer print it.
+	// Unfinished is set if the last label, or an EPS figure, lacks the end that makes the printer print it.
 	Unfinished bool
 }
 
@@ -72,13 +72,13 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 	if unwraps(format) {
 		found.Settings, payload.skip = pjl.settings, payloadStart(format, head, pjl)
 	}
-	if unwraps(format) && pjl.size > 0 || format == Text && len(head) >= window || format == EPL || format == TSPL {
+	if unwraps(format) && pjl.size > 0 || format == Text && len(head) >= window || format == EPL || format == TSPL || isFigure(head) {
 		payload.hold = maxTrailer
 	}
 	stored, err := store(io.TeeReader(io.MultiReader(bytes.NewReader(head), source), payload))
 	if err = cmp.Or(source.failure(), err); err == nil {
 		found.Info, found.Separable, err = d.finish(format, pjl, payload.to, payload.tail)
-		found.noteFlaws(payload.to.scan, payload.tail)
+		found.noteFlaws(payload.to.scan, head, payload.tail)
 	}
 	if err != nil {
 		return none, Found{}, err
@@ -119,9 +119,16 @@ func (d detector) finish(format string, pjl header, count *Counter, tail []byte)
 // openPrintCommand is the end of a document in EPL or TSPL whose last print command has no line end.
 var openPrintCommand = regexp.MustCompile(`[\r\n] *P(?:RINT +)?\d+(?:, *\d+)? *$`)
 
-// noteFlaws notes what will not come out of a document that ends with tail.
-func (f *Found) noteFlaws(s scanner, tail []byte) {
+// isFigure reports whether a document is Encapsulated PostScript, which is made to be placed on the page of another.
+func isFigure(head []byte) bool {
+	return bytes.HasPrefix(head, []byte("%!PS-Adobe-")) && bytes.Contains(head[:min(len(head), 24)], []byte(" EPSF"))
+}
+
+// noteFlaws notes what will not come out of a document that begins with head and ends with tail.
+func (f *Found) noteFlaws(s scanner, head, tail []byte) {
 	switch f.Format {
+	case PostScript:
+		f.Unfinished = isFigure(head) && !bytes.Contains(head, []byte("showpage")) && !bytes.Contains(tail, []byte("showpage"))
 	case PDF:
 		f.Portfolio = s.(*whole).count.(*pdfCounter).portfolio
 	case ZPL:
