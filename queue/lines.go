@@ -76,6 +76,8 @@ import (
 //	expire           state reason: a job was aborted
 //	expire           [uploads documents finished keys sessions subscriptions tokens]: what was deleted. Documents and
 //	                 finished list jobs, subscriptions and tokens list themselves, the others are numbers
+//	backup-begun     encrypted: somebody is given a copy of all jobs and documents
+//	backup-saved     encrypted begun sha256: the copy is stored
 //	checkpoint       digest
 //	version          version: the cluster version was raised
 //	version-held     it is not raised from now on

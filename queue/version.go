@@ -22,7 +22,7 @@ import (
 // until it is.
 const (
 	// Version is the newest cluster version that this program can apply.
-	Version      = 3
+	Version      = 4
 	firstVersion = 1
 	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12). Its recovery
 	// also doubts a counter that is short, a page that was counted after a second claim, and an open mark of a whole document.
@@ -30,6 +30,8 @@ const (
 	// TicketVersion added edition 1 of the rules for documents, warnings on jobs and default options of printers. By
 	// default, it also keeps an ended job at least as long as its document.
 	TicketVersion = 3
+	// BackupVersion added records of backups, and the states of jobs and devices after a restore (R13).
+	BackupVersion = 4
 )
 
 // since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of
@@ -44,6 +46,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.CreateJob.warnings":       TicketVersion,
 	"printq.queue.v1.PrinterSettings.defaults": TicketVersion,
 	"printq.queue.v1.Command.warn":             TicketVersion,
+
+	"printq.queue.v1.Command.record_backup": BackupVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

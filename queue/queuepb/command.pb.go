@@ -149,6 +149,7 @@ type Command struct {
 	//	*Command_PinLeader
 	//	*Command_RenewAuthority
 	//	*Command_StepAside
+	//	*Command_RecordBackup
 	//	*Command_Claim
 	//	*Command_Resume
 	//	*Command_Printed
@@ -630,6 +631,15 @@ func (x *Command) GetStepAside() *StepAside {
 	return nil
 }
 
+func (x *Command) GetRecordBackup() *RecordBackup {
+	if x != nil {
+		if x, ok := x.Body.(*Command_RecordBackup); ok {
+			return x.RecordBackup
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetClaim() *Claim {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Claim); ok {
@@ -953,6 +963,10 @@ type Command_StepAside struct {
 	StepAside *StepAside `protobuf:"bytes,75,opt,name=step_aside,json=stepAside,proto3,oneof"`
 }
 
+type Command_RecordBackup struct {
+	RecordBackup *RecordBackup `protobuf:"bytes,77,opt,name=record_backup,json=recordBackup,proto3,oneof"`
+}
+
 type Command_Claim struct {
 	// Decisions.
 	Claim *Claim `protobuf:"bytes,48,opt,name=claim,proto3,oneof"`
@@ -1104,6 +1118,8 @@ func (*Command_RenewAuthority) isCommand_Body() {}
 
 func (*Command_StepAside) isCommand_Body() {}
 
+func (*Command_RecordBackup) isCommand_Body() {}
+
 func (*Command_Claim) isCommand_Body() {}
 
 func (*Command_Resume) isCommand_Body() {}
@@ -1147,7 +1163,7 @@ const file_command_proto_rawDesc = "" +
 	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fdecisions.proto\x1a\vfacts.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x9c\x1c\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xe2\x1c\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1206,7 +1222,8 @@ const file_command_proto_rawDesc = "" +
 	"pin_leader\x18H \x01(\v2\x1a.printq.queue.v1.PinLeaderH\x00R\tpinLeader\x12J\n" +
 	"\x0frenew_authority\x18G \x01(\v2\x1f.printq.queue.v1.RenewAuthorityH\x00R\x0erenewAuthority\x12;\n" +
 	"\n" +
-	"step_aside\x18K \x01(\v2\x1a.printq.queue.v1.StepAsideH\x00R\tstepAside\x12.\n" +
+	"step_aside\x18K \x01(\v2\x1a.printq.queue.v1.StepAsideH\x00R\tstepAside\x12D\n" +
+	"\rrecord_backup\x18M \x01(\v2\x1d.printq.queue.v1.RecordBackupH\x00R\frecordBackup\x12.\n" +
 	"\x05claim\x180 \x01(\v2\x16.printq.queue.v1.ClaimH\x00R\x05claim\x121\n" +
 	"\x06resume\x181 \x01(\v2\x17.printq.queue.v1.ResumeH\x00R\x06resume\x124\n" +
 	"\aprinted\x182 \x01(\v2\x18.printq.queue.v1.PrintedH\x00R\aprinted\x12+\n" +
@@ -1284,24 +1301,25 @@ var file_command_proto_goTypes = []any{
 	(*PinLeader)(nil),       // 38: printq.queue.v1.PinLeader
 	(*RenewAuthority)(nil),  // 39: printq.queue.v1.RenewAuthority
 	(*StepAside)(nil),       // 40: printq.queue.v1.StepAside
-	(*Claim)(nil),           // 41: printq.queue.v1.Claim
-	(*Resume)(nil),          // 42: printq.queue.v1.Resume
-	(*Printed)(nil),         // 43: printq.queue.v1.Printed
-	(*Done)(nil),            // 44: printq.queue.v1.Done
-	(*Closed)(nil),          // 45: printq.queue.v1.Closed
-	(*Report)(nil),          // 46: printq.queue.v1.Report
-	(*Expire)(nil),          // 47: printq.queue.v1.Expire
-	(*Checkpoint)(nil),      // 48: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),    // 49: printq.queue.v1.RaiseVersion
-	(*Intent)(nil),          // 50: printq.queue.v1.Intent
-	(*Remote)(nil),          // 51: printq.queue.v1.Remote
-	(*Doubtful)(nil),        // 52: printq.queue.v1.Doubtful
-	(*Yield)(nil),           // 53: printq.queue.v1.Yield
-	(*PromoteMembers)(nil),  // 54: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),   // 55: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),        // 56: printq.queue.v1.UseSpare
-	(*Plan)(nil),            // 57: printq.queue.v1.Plan
-	(*Warn)(nil),            // 58: printq.queue.v1.Warn
+	(*RecordBackup)(nil),    // 41: printq.queue.v1.RecordBackup
+	(*Claim)(nil),           // 42: printq.queue.v1.Claim
+	(*Resume)(nil),          // 43: printq.queue.v1.Resume
+	(*Printed)(nil),         // 44: printq.queue.v1.Printed
+	(*Done)(nil),            // 45: printq.queue.v1.Done
+	(*Closed)(nil),          // 46: printq.queue.v1.Closed
+	(*Report)(nil),          // 47: printq.queue.v1.Report
+	(*Expire)(nil),          // 48: printq.queue.v1.Expire
+	(*Checkpoint)(nil),      // 49: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),    // 50: printq.queue.v1.RaiseVersion
+	(*Intent)(nil),          // 51: printq.queue.v1.Intent
+	(*Remote)(nil),          // 52: printq.queue.v1.Remote
+	(*Doubtful)(nil),        // 53: printq.queue.v1.Doubtful
+	(*Yield)(nil),           // 54: printq.queue.v1.Yield
+	(*PromoteMembers)(nil),  // 55: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),   // 56: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),        // 57: printq.queue.v1.UseSpare
+	(*Plan)(nil),            // 58: printq.queue.v1.Plan
+	(*Warn)(nil),            // 59: printq.queue.v1.Warn
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1344,29 +1362,30 @@ var file_command_proto_depIdxs = []int32{
 	38, // 37: printq.queue.v1.Command.pin_leader:type_name -> printq.queue.v1.PinLeader
 	39, // 38: printq.queue.v1.Command.renew_authority:type_name -> printq.queue.v1.RenewAuthority
 	40, // 39: printq.queue.v1.Command.step_aside:type_name -> printq.queue.v1.StepAside
-	41, // 40: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
-	42, // 41: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
-	43, // 42: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
-	44, // 43: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
-	45, // 44: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
-	46, // 45: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
-	47, // 46: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
-	48, // 47: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
-	49, // 48: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
-	50, // 49: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
-	51, // 50: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
-	52, // 51: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
-	53, // 52: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
-	54, // 53: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
-	55, // 54: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
-	56, // 55: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
-	57, // 56: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
-	58, // 57: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
-	58, // [58:58] is the sub-list for method output_type
-	58, // [58:58] is the sub-list for method input_type
-	58, // [58:58] is the sub-list for extension type_name
-	58, // [58:58] is the sub-list for extension extendee
-	0,  // [0:58] is the sub-list for field type_name
+	41, // 40: printq.queue.v1.Command.record_backup:type_name -> printq.queue.v1.RecordBackup
+	42, // 41: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
+	43, // 42: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
+	44, // 43: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
+	45, // 44: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
+	46, // 45: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
+	47, // 46: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
+	48, // 47: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
+	49, // 48: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
+	50, // 49: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
+	51, // 50: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
+	52, // 51: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
+	53, // 52: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
+	54, // 53: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
+	55, // 54: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
+	56, // 55: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
+	57, // 56: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
+	58, // 57: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
+	59, // 58: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
+	59, // [59:59] is the sub-list for method output_type
+	59, // [59:59] is the sub-list for method input_type
+	59, // [59:59] is the sub-list for extension type_name
+	59, // [59:59] is the sub-list for extension extendee
+	0,  // [0:59] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1416,6 +1435,7 @@ func file_command_proto_init() {
 		(*Command_PinLeader)(nil),
 		(*Command_RenewAuthority)(nil),
 		(*Command_StepAside)(nil),
+		(*Command_RecordBackup)(nil),
 		(*Command_Claim)(nil),
 		(*Command_Resume)(nil),
 		(*Command_Printed)(nil),

@@ -1878,6 +1878,77 @@ func (x *ReadDocument) GetCause() *Cause {
 	return nil
 }
 
+// RecordBackup records that somebody is about to be given a backup or, with saved, that a backup is safely stored.
+type RecordBackup struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// When the stored backup was begun, in Unix nanoseconds; 0: a backup begins now.
+	Saved     int64 `protobuf:"varint,1,opt,name=saved,proto3" json:"saved,omitempty"`
+	Encrypted bool  `protobuf:"varint,2,opt,name=encrypted,proto3" json:"encrypted,omitempty"`
+	// The hash of the stored file.
+	Sha256        []byte `protobuf:"bytes,3,opt,name=sha256,proto3" json:"sha256,omitempty"`
+	Cause         *Cause `protobuf:"bytes,4,opt,name=cause,proto3" json:"cause,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RecordBackup) Reset() {
+	*x = RecordBackup{}
+	mi := &file_facts_proto_msgTypes[24]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RecordBackup) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RecordBackup) ProtoMessage() {}
+
+func (x *RecordBackup) ProtoReflect() protoreflect.Message {
+	mi := &file_facts_proto_msgTypes[24]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RecordBackup.ProtoReflect.Descriptor instead.
+func (*RecordBackup) Descriptor() ([]byte, []int) {
+	return file_facts_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *RecordBackup) GetSaved() int64 {
+	if x != nil {
+		return x.Saved
+	}
+	return 0
+}
+
+func (x *RecordBackup) GetEncrypted() bool {
+	if x != nil {
+		return x.Encrypted
+	}
+	return false
+}
+
+func (x *RecordBackup) GetSha256() []byte {
+	if x != nil {
+		return x.Sha256
+	}
+	return nil
+}
+
+func (x *RecordBackup) GetCause() *Cause {
+	if x != nil {
+		return x.Cause
+	}
+	return nil
+}
+
 type Cancel struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Job           uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -1888,7 +1959,7 @@ type Cancel struct {
 
 func (x *Cancel) Reset() {
 	*x = Cancel{}
-	mi := &file_facts_proto_msgTypes[24]
+	mi := &file_facts_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1900,7 +1971,7 @@ func (x *Cancel) String() string {
 func (*Cancel) ProtoMessage() {}
 
 func (x *Cancel) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[24]
+	mi := &file_facts_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1913,7 +1984,7 @@ func (x *Cancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cancel.ProtoReflect.Descriptor instead.
 func (*Cancel) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{24}
+	return file_facts_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Cancel) GetJob() uint64 {
@@ -1940,7 +2011,7 @@ type Hold struct {
 
 func (x *Hold) Reset() {
 	*x = Hold{}
-	mi := &file_facts_proto_msgTypes[25]
+	mi := &file_facts_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1952,7 +2023,7 @@ func (x *Hold) String() string {
 func (*Hold) ProtoMessage() {}
 
 func (x *Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[25]
+	mi := &file_facts_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1965,7 +2036,7 @@ func (x *Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hold.ProtoReflect.Descriptor instead.
 func (*Hold) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{25}
+	return file_facts_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Hold) GetJob() uint64 {
@@ -1992,7 +2063,7 @@ type Release struct {
 
 func (x *Release) Reset() {
 	*x = Release{}
-	mi := &file_facts_proto_msgTypes[26]
+	mi := &file_facts_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2004,7 +2075,7 @@ func (x *Release) String() string {
 func (*Release) ProtoMessage() {}
 
 func (x *Release) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[26]
+	mi := &file_facts_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2017,7 +2088,7 @@ func (x *Release) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Release.ProtoReflect.Descriptor instead.
 func (*Release) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{26}
+	return file_facts_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Release) GetJob() uint64 {
@@ -2047,7 +2118,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_facts_proto_msgTypes[27]
+	mi := &file_facts_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2059,7 +2130,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[27]
+	mi := &file_facts_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2072,7 +2143,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{27}
+	return file_facts_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Move) GetJob() uint64 {
@@ -2119,7 +2190,7 @@ type Reprint struct {
 
 func (x *Reprint) Reset() {
 	*x = Reprint{}
-	mi := &file_facts_proto_msgTypes[28]
+	mi := &file_facts_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2131,7 +2202,7 @@ func (x *Reprint) String() string {
 func (*Reprint) ProtoMessage() {}
 
 func (x *Reprint) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[28]
+	mi := &file_facts_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2144,7 +2215,7 @@ func (x *Reprint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reprint.ProtoReflect.Descriptor instead.
 func (*Reprint) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{28}
+	return file_facts_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Reprint) GetJob() uint64 {
@@ -2201,7 +2272,7 @@ type Resolve struct {
 
 func (x *Resolve) Reset() {
 	*x = Resolve{}
-	mi := &file_facts_proto_msgTypes[29]
+	mi := &file_facts_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2213,7 +2284,7 @@ func (x *Resolve) String() string {
 func (*Resolve) ProtoMessage() {}
 
 func (x *Resolve) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[29]
+	mi := &file_facts_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2226,7 +2297,7 @@ func (x *Resolve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resolve.ProtoReflect.Descriptor instead.
 func (*Resolve) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{29}
+	return file_facts_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Resolve) GetJob() uint64 {
@@ -2322,7 +2393,7 @@ type StepAside struct {
 
 func (x *StepAside) Reset() {
 	*x = StepAside{}
-	mi := &file_facts_proto_msgTypes[30]
+	mi := &file_facts_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2334,7 +2405,7 @@ func (x *StepAside) String() string {
 func (*StepAside) ProtoMessage() {}
 
 func (x *StepAside) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[30]
+	mi := &file_facts_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2347,7 +2418,7 @@ func (x *StepAside) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StepAside.ProtoReflect.Descriptor instead.
 func (*StepAside) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{30}
+	return file_facts_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *StepAside) GetJob() uint64 {
@@ -2382,7 +2453,7 @@ type SetPrinter struct {
 
 func (x *SetPrinter) Reset() {
 	*x = SetPrinter{}
-	mi := &file_facts_proto_msgTypes[31]
+	mi := &file_facts_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2394,7 +2465,7 @@ func (x *SetPrinter) String() string {
 func (*SetPrinter) ProtoMessage() {}
 
 func (x *SetPrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[31]
+	mi := &file_facts_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2407,7 +2478,7 @@ func (x *SetPrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPrinter.ProtoReflect.Descriptor instead.
 func (*SetPrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{31}
+	return file_facts_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *SetPrinter) GetName() string {
@@ -2457,7 +2528,7 @@ type PrinterSettings struct {
 
 func (x *PrinterSettings) Reset() {
 	*x = PrinterSettings{}
-	mi := &file_facts_proto_msgTypes[32]
+	mi := &file_facts_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2469,7 +2540,7 @@ func (x *PrinterSettings) String() string {
 func (*PrinterSettings) ProtoMessage() {}
 
 func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[32]
+	mi := &file_facts_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2482,7 +2553,7 @@ func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterSettings.ProtoReflect.Descriptor instead.
 func (*PrinterSettings) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{32}
+	return file_facts_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *PrinterSettings) GetDevices() []string {
@@ -2558,7 +2629,7 @@ type RemovePrinter struct {
 
 func (x *RemovePrinter) Reset() {
 	*x = RemovePrinter{}
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2570,7 +2641,7 @@ func (x *RemovePrinter) String() string {
 func (*RemovePrinter) ProtoMessage() {}
 
 func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2583,7 +2654,7 @@ func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovePrinter.ProtoReflect.Descriptor instead.
 func (*RemovePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{33}
+	return file_facts_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *RemovePrinter) GetName() string {
@@ -2610,7 +2681,7 @@ type PausePrinter struct {
 
 func (x *PausePrinter) Reset() {
 	*x = PausePrinter{}
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2622,7 +2693,7 @@ func (x *PausePrinter) String() string {
 func (*PausePrinter) ProtoMessage() {}
 
 func (x *PausePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2635,7 +2706,7 @@ func (x *PausePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PausePrinter.ProtoReflect.Descriptor instead.
 func (*PausePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{34}
+	return file_facts_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *PausePrinter) GetName() string {
@@ -2662,7 +2733,7 @@ type ResumePrinter struct {
 
 func (x *ResumePrinter) Reset() {
 	*x = ResumePrinter{}
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2674,7 +2745,7 @@ func (x *ResumePrinter) String() string {
 func (*ResumePrinter) ProtoMessage() {}
 
 func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2687,7 +2758,7 @@ func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumePrinter.ProtoReflect.Descriptor instead.
 func (*ResumePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{35}
+	return file_facts_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ResumePrinter) GetName() string {
@@ -2715,7 +2786,7 @@ type AdoptPrinter struct {
 
 func (x *AdoptPrinter) Reset() {
 	*x = AdoptPrinter{}
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2727,7 +2798,7 @@ func (x *AdoptPrinter) String() string {
 func (*AdoptPrinter) ProtoMessage() {}
 
 func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2740,7 +2811,7 @@ func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptPrinter.ProtoReflect.Descriptor instead.
 func (*AdoptPrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{36}
+	return file_facts_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *AdoptPrinter) GetName() string {
@@ -2770,7 +2841,7 @@ type SetMember struct {
 
 func (x *SetMember) Reset() {
 	*x = SetMember{}
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2782,7 +2853,7 @@ func (x *SetMember) String() string {
 func (*SetMember) ProtoMessage() {}
 
 func (x *SetMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2795,7 +2866,7 @@ func (x *SetMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMember.ProtoReflect.Descriptor instead.
 func (*SetMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{37}
+	return file_facts_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *SetMember) GetId() uint64 {
@@ -2842,7 +2913,7 @@ type InviteMember struct {
 
 func (x *InviteMember) Reset() {
 	*x = InviteMember{}
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2854,7 +2925,7 @@ func (x *InviteMember) String() string {
 func (*InviteMember) ProtoMessage() {}
 
 func (x *InviteMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2867,7 +2938,7 @@ func (x *InviteMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteMember.ProtoReflect.Descriptor instead.
 func (*InviteMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{38}
+	return file_facts_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *InviteMember) GetSha256() []byte {
@@ -2915,7 +2986,7 @@ type JoinMember struct {
 
 func (x *JoinMember) Reset() {
 	*x = JoinMember{}
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2927,7 +2998,7 @@ func (x *JoinMember) String() string {
 func (*JoinMember) ProtoMessage() {}
 
 func (x *JoinMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2940,7 +3011,7 @@ func (x *JoinMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinMember.ProtoReflect.Descriptor instead.
 func (*JoinMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{39}
+	return file_facts_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *JoinMember) GetSha256() []byte {
@@ -2990,7 +3061,7 @@ type RemoveMember struct {
 
 func (x *RemoveMember) Reset() {
 	*x = RemoveMember{}
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3002,7 +3073,7 @@ func (x *RemoveMember) String() string {
 func (*RemoveMember) ProtoMessage() {}
 
 func (x *RemoveMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3015,7 +3086,7 @@ func (x *RemoveMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMember.ProtoReflect.Descriptor instead.
 func (*RemoveMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{40}
+	return file_facts_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *RemoveMember) GetMember() uint64 {
@@ -3044,7 +3115,7 @@ type RenewAuthority struct {
 
 func (x *RenewAuthority) Reset() {
 	*x = RenewAuthority{}
-	mi := &file_facts_proto_msgTypes[41]
+	mi := &file_facts_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3056,7 +3127,7 @@ func (x *RenewAuthority) String() string {
 func (*RenewAuthority) ProtoMessage() {}
 
 func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[41]
+	mi := &file_facts_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3069,7 +3140,7 @@ func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewAuthority.ProtoReflect.Descriptor instead.
 func (*RenewAuthority) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{41}
+	return file_facts_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *RenewAuthority) GetSha256() []byte {
@@ -3097,7 +3168,7 @@ type PinLeader struct {
 
 func (x *PinLeader) Reset() {
 	*x = PinLeader{}
-	mi := &file_facts_proto_msgTypes[42]
+	mi := &file_facts_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3109,7 +3180,7 @@ func (x *PinLeader) String() string {
 func (*PinLeader) ProtoMessage() {}
 
 func (x *PinLeader) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[42]
+	mi := &file_facts_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3122,7 +3193,7 @@ func (x *PinLeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinLeader.ProtoReflect.Descriptor instead.
 func (*PinLeader) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{42}
+	return file_facts_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *PinLeader) GetUntil() int64 {
@@ -3150,7 +3221,7 @@ type HoldVersion struct {
 
 func (x *HoldVersion) Reset() {
 	*x = HoldVersion{}
-	mi := &file_facts_proto_msgTypes[43]
+	mi := &file_facts_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3162,7 +3233,7 @@ func (x *HoldVersion) String() string {
 func (*HoldVersion) ProtoMessage() {}
 
 func (x *HoldVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[43]
+	mi := &file_facts_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3175,7 +3246,7 @@ func (x *HoldVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldVersion.ProtoReflect.Descriptor instead.
 func (*HoldVersion) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{43}
+	return file_facts_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *HoldVersion) GetHold() bool {
@@ -3357,7 +3428,12 @@ const file_facts_proto_rawDesc = "" +
 	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"N\n" +
 	"\fReadDocument\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
-	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"H\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\x88\x01\n" +
+	"\fRecordBackup\x12\x14\n" +
+	"\x05saved\x18\x01 \x01(\x03R\x05saved\x12\x1c\n" +
+	"\tencrypted\x18\x02 \x01(\bR\tencrypted\x12\x16\n" +
+	"\x06sha256\x18\x03 \x01(\fR\x06sha256\x12,\n" +
+	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"H\n" +
 	"\x06Cancel\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"F\n" +
@@ -3461,7 +3537,7 @@ func file_facts_proto_rawDescGZIP() []byte {
 	return file_facts_proto_rawDescData
 }
 
-var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 44)
+var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
 var file_facts_proto_goTypes = []any{
 	(*Cause)(nil),           // 0: printq.queue.v1.Cause
 	(*Submit)(nil),          // 1: printq.queue.v1.Submit
@@ -3487,26 +3563,27 @@ var file_facts_proto_goTypes = []any{
 	(*ChangeRole)(nil),      // 21: printq.queue.v1.ChangeRole
 	(*AllowNetwork)(nil),    // 22: printq.queue.v1.AllowNetwork
 	(*ReadDocument)(nil),    // 23: printq.queue.v1.ReadDocument
-	(*Cancel)(nil),          // 24: printq.queue.v1.Cancel
-	(*Hold)(nil),            // 25: printq.queue.v1.Hold
-	(*Release)(nil),         // 26: printq.queue.v1.Release
-	(*Move)(nil),            // 27: printq.queue.v1.Move
-	(*Reprint)(nil),         // 28: printq.queue.v1.Reprint
-	(*Resolve)(nil),         // 29: printq.queue.v1.Resolve
-	(*StepAside)(nil),       // 30: printq.queue.v1.StepAside
-	(*SetPrinter)(nil),      // 31: printq.queue.v1.SetPrinter
-	(*PrinterSettings)(nil), // 32: printq.queue.v1.PrinterSettings
-	(*RemovePrinter)(nil),   // 33: printq.queue.v1.RemovePrinter
-	(*PausePrinter)(nil),    // 34: printq.queue.v1.PausePrinter
-	(*ResumePrinter)(nil),   // 35: printq.queue.v1.ResumePrinter
-	(*AdoptPrinter)(nil),    // 36: printq.queue.v1.AdoptPrinter
-	(*SetMember)(nil),       // 37: printq.queue.v1.SetMember
-	(*InviteMember)(nil),    // 38: printq.queue.v1.InviteMember
-	(*JoinMember)(nil),      // 39: printq.queue.v1.JoinMember
-	(*RemoveMember)(nil),    // 40: printq.queue.v1.RemoveMember
-	(*RenewAuthority)(nil),  // 41: printq.queue.v1.RenewAuthority
-	(*PinLeader)(nil),       // 42: printq.queue.v1.PinLeader
-	(*HoldVersion)(nil),     // 43: printq.queue.v1.HoldVersion
+	(*RecordBackup)(nil),    // 24: printq.queue.v1.RecordBackup
+	(*Cancel)(nil),          // 25: printq.queue.v1.Cancel
+	(*Hold)(nil),            // 26: printq.queue.v1.Hold
+	(*Release)(nil),         // 27: printq.queue.v1.Release
+	(*Move)(nil),            // 28: printq.queue.v1.Move
+	(*Reprint)(nil),         // 29: printq.queue.v1.Reprint
+	(*Resolve)(nil),         // 30: printq.queue.v1.Resolve
+	(*StepAside)(nil),       // 31: printq.queue.v1.StepAside
+	(*SetPrinter)(nil),      // 32: printq.queue.v1.SetPrinter
+	(*PrinterSettings)(nil), // 33: printq.queue.v1.PrinterSettings
+	(*RemovePrinter)(nil),   // 34: printq.queue.v1.RemovePrinter
+	(*PausePrinter)(nil),    // 35: printq.queue.v1.PausePrinter
+	(*ResumePrinter)(nil),   // 36: printq.queue.v1.ResumePrinter
+	(*AdoptPrinter)(nil),    // 37: printq.queue.v1.AdoptPrinter
+	(*SetMember)(nil),       // 38: printq.queue.v1.SetMember
+	(*InviteMember)(nil),    // 39: printq.queue.v1.InviteMember
+	(*JoinMember)(nil),      // 40: printq.queue.v1.JoinMember
+	(*RemoveMember)(nil),    // 41: printq.queue.v1.RemoveMember
+	(*RenewAuthority)(nil),  // 42: printq.queue.v1.RenewAuthority
+	(*PinLeader)(nil),       // 43: printq.queue.v1.PinLeader
+	(*HoldVersion)(nil),     // 44: printq.queue.v1.HoldVersion
 }
 var file_facts_proto_depIdxs = []int32{
 	4,  // 0: printq.queue.v1.Submit.options:type_name -> printq.queue.v1.Option
@@ -3530,31 +3607,32 @@ var file_facts_proto_depIdxs = []int32{
 	0,  // 18: printq.queue.v1.ChangeRole.cause:type_name -> printq.queue.v1.Cause
 	0,  // 19: printq.queue.v1.AllowNetwork.cause:type_name -> printq.queue.v1.Cause
 	0,  // 20: printq.queue.v1.ReadDocument.cause:type_name -> printq.queue.v1.Cause
-	0,  // 21: printq.queue.v1.Cancel.cause:type_name -> printq.queue.v1.Cause
-	0,  // 22: printq.queue.v1.Hold.cause:type_name -> printq.queue.v1.Cause
-	0,  // 23: printq.queue.v1.Release.cause:type_name -> printq.queue.v1.Cause
-	0,  // 24: printq.queue.v1.Move.cause:type_name -> printq.queue.v1.Cause
-	0,  // 25: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
-	0,  // 26: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
-	0,  // 27: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
-	32, // 28: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
-	0,  // 29: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
-	4,  // 30: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
-	4,  // 31: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
-	0,  // 32: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 33: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 34: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 35: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 36: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 37: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 38: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
-	0,  // 39: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
-	0,  // 40: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
-	41, // [41:41] is the sub-list for method output_type
-	41, // [41:41] is the sub-list for method input_type
-	41, // [41:41] is the sub-list for extension type_name
-	41, // [41:41] is the sub-list for extension extendee
-	0,  // [0:41] is the sub-list for field type_name
+	0,  // 21: printq.queue.v1.RecordBackup.cause:type_name -> printq.queue.v1.Cause
+	0,  // 22: printq.queue.v1.Cancel.cause:type_name -> printq.queue.v1.Cause
+	0,  // 23: printq.queue.v1.Hold.cause:type_name -> printq.queue.v1.Cause
+	0,  // 24: printq.queue.v1.Release.cause:type_name -> printq.queue.v1.Cause
+	0,  // 25: printq.queue.v1.Move.cause:type_name -> printq.queue.v1.Cause
+	0,  // 26: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
+	0,  // 27: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
+	0,  // 28: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
+	33, // 29: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
+	0,  // 30: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
+	4,  // 31: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
+	4,  // 32: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
+	0,  // 33: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 34: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 35: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 36: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 37: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 38: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 39: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
+	0,  // 40: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
+	0,  // 41: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
+	42, // [42:42] is the sub-list for method output_type
+	42, // [42:42] is the sub-list for method input_type
+	42, // [42:42] is the sub-list for extension type_name
+	42, // [42:42] is the sub-list for extension extendee
+	0,  // [0:42] is the sub-list for field type_name
 }
 
 func init() { file_facts_proto_init() }
@@ -3564,7 +3642,7 @@ func file_facts_proto_init() {
 	}
 	file_facts_proto_msgTypes[9].OneofWrappers = []any{}
 	file_facts_proto_msgTypes[12].OneofWrappers = []any{}
-	file_facts_proto_msgTypes[29].OneofWrappers = []any{
+	file_facts_proto_msgTypes[30].OneofWrappers = []any{
 		(*Resolve_Printed)(nil),
 		(*Resolve_ReprintFrom)(nil),
 		(*Resolve_Done)(nil),
@@ -3575,7 +3653,7 @@ func file_facts_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_facts_proto_rawDesc), len(file_facts_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   44,
+			NumMessages:   45,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2376,7 +2376,9 @@ type Meta struct {
 	Pinned    int64 `protobuf:"varint,18,opt,name=pinned,proto3" json:"pinned,omitempty"`
 	SpareUsed int64 `protobuf:"varint,19,opt,name=spare_used,json=spareUsed,proto3" json:"spare_used,omitempty"`
 	// The hash of the certificate authority; empty: the one that was made when the cluster was formed.
-	Authority     []byte `protobuf:"bytes,17,opt,name=authority,proto3" json:"authority,omitempty"`
+	Authority []byte `protobuf:"bytes,17,opt,name=authority,proto3" json:"authority,omitempty"`
+	// When the newest stored backup was begun, in Unix nanoseconds; 0: there is none.
+	Backup        int64 `protobuf:"varint,20,opt,name=backup,proto3" json:"backup,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2542,6 +2544,13 @@ func (x *Meta) GetAuthority() []byte {
 		return x.Authority
 	}
 	return nil
+}
+
+func (x *Meta) GetBackup() int64 {
+	if x != nil {
+		return x.Backup
+	}
+	return 0
 }
 
 var File_records_proto protoreflect.FileDescriptor
@@ -2774,7 +2783,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04left\x18\t \x01(\x03R\x04left\x12\x12\n" +
 	"\x04zone\x18\n" +
 	" \x01(\tR\x04zone\x12\x14\n" +
-	"\x05spare\x18\v \x01(\bR\x05spare\"\xa3\x04\n" +
+	"\x05spare\x18\v \x01(\bR\x05spare\"\xbb\x04\n" +
 	"\x04Meta\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04time\x12\x14\n" +
@@ -2798,7 +2807,8 @@ const file_records_proto_rawDesc = "" +
 	"\x06pinned\x18\x12 \x01(\x03R\x06pinned\x12\x1d\n" +
 	"\n" +
 	"spare_used\x18\x13 \x01(\x03R\tspareUsed\x12\x1c\n" +
-	"\tauthority\x18\x11 \x01(\fR\tauthorityB\x16Z\x14printq/queue/queuepbb\x06proto3"
+	"\tauthority\x18\x11 \x01(\fR\tauthority\x12\x16\n" +
+	"\x06backup\x18\x14 \x01(\x03R\x06backupB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
 var (
 	file_records_proto_rawDescOnce sync.Once
