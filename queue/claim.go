@@ -112,6 +112,10 @@ func (t *transition) resume(m *queuepb.Resume) error {
 	if d.Stopped {
 		return refuse("device-stopped", d.printer.Name, d.Reason)
 	}
+	if d.Recall != nil {
+		t.recall(d, m)
+		return nil
+	}
 	if reason, values := t.checkIdentity(d, m); reason != "" {
 		t.stopDevice(d, reason, canonical(values))
 		return nil

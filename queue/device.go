@@ -213,6 +213,9 @@ func (s *State) Device(id uint64) *Device {
 	}
 	m := proto.Clone(d).(*Device)
 	m.Reason, m.Detail = d.reason(), d.explanation()
+	if d.printer.Restored { // also before the device has answered
+		m.Stopped, m.Detail = true, d.printer.restoredSentence()
+	}
 	if j := d.waitsFor(); j != nil {
 		m.WaitsFor = j.Id
 		if m.Reason == Reserved {

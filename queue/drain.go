@@ -128,6 +128,6 @@ func (s *State) meta() []byte {
 		Index: s.index, Term: s.term, Time: s.time, Seq: s.seq, Chain: chain[:], Digest: s.digest, Void: s.void,
 		NextJob: s.nextJob, NextDevice: s.nextDevice, NextSubscription: s.nextSubscription, NextAccessToken: s.nextAccessToken,
 		NextMember: s.nextMember, Pinned: s.pinned, SpareUsed: s.spareUsed, DroppedAttempt: s.droppedAttempt,
-		Backup: s.backup,
+		Backup: s.backup, Gaps: s.gaps,
 	})
 }

@@ -24,6 +24,9 @@ type Drive struct {
 	Learned string
 	// Renew is the epoch that the device has to end when it is adopted, because it printed for a log that is gone.
 	Renew string
+	// Recall is set after a restore, until the device has said what it printed for the old cluster. It is not adopted
+	// before, since a fenced device then forgets its mark.
+	Recall *Recall
 	// Closing is an attempt to close at the device before anything else is printed; 0: none.
 	Closing uint64
 	// Reason is what the device last reported, as an IPP printer-state-reasons keyword, or why it is stopped. Detail
@@ -103,6 +106,9 @@ func (s *State) Drive(id uint64) Drive {
 		Device: id, URI: d.Uri, Printer: d.printer.Name, Cluster: s.cluster, Token: d.token(), Resumed: d.Resumed,
 		Identity: d.Identity, Epoch: d.Epoch, Adopt: d.Adopt, Renew: d.Renew, Learned: d.Learned, Closing: d.Closing,
 		Reason: d.Reason, Detail: d.explanation(), Stopped: d.Stopped, Class: d.class(), Others: len(d.printer.devices) > 1,
+	}
+	if r := d.Recall; r != nil {
+		drive.Recall, drive.Adopt = &Recall{Cluster: r.Cluster, Attempt: r.Attempt, Job: r.Job}, false
 	}
 	if j := d.job; j != nil {
 		w := j.work()

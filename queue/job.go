@@ -156,6 +156,9 @@ func (t *transition) to(j *job, state JobState, reason string, values ...string)
 		}
 	}
 	j.Reason, j.ReasonValues = reason, values
+	if reason != Restored {
+		j.Restored = nil
+	}
 	if now := j.inDoubt(); now && !doubted {
 		t.doubts++
 	} else if doubted && !now {

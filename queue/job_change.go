@@ -100,8 +100,7 @@ func (t *transition) setHold(j *job, m *queuepb.SetJob) bool {
 	case *m.Hold:
 		t.to(j, Held, reasonHold)
 	default:
-		t.to(j, Pending, "")
-		j.Printed = j.Start
+		t.endHold(j)
 	}
 	return true
 }

@@ -47,7 +47,7 @@ func (t *transition) resolve(m *queuepb.Resolve) error {
 	if err != nil {
 		return err
 	}
-	if j.state() != Held || len(j.Attempts) == 0 {
+	if j.state() != Held || len(j.Attempts) == 0 && j.Restored == nil {
 		return refuse("not-resolvable", j.Id, j.state())
 	}
 	out, err := answered(m, j.total())

@@ -67,10 +67,19 @@ func (t *transition) release(m *queuepb.Release) error {
 	case j.state() != Held:
 		return nil
 	}
-	t.to(j, Pending, "")
-	j.Printed = j.Start
+	t.endHold(j)
 	t.writeAction("release", j, m.Cause)
 	return nil
+}
+
+// endHold lets a held job go on. Nothing is left of a restored job that a device has printed to its end (R13).
+func (t *transition) endHold(j *job) {
+	j.Printed = j.Start
+	if Finding(j.Restored.GetFinding()) == Printed {
+		t.to(j, Completed, reasonCompleted)
+	} else {
+		t.to(j, Pending, "")
+	}
 }
 
 func (t *transition) move(m *queuepb.Move) error {
@@ -98,7 +107,7 @@ func (t *transition) move(m *queuepb.Move) error {
 			return err
 		}
 		j.MoveTo = p.Name
-	case j.state() == Held && (j.Reason == reasonHold || j.Reason == reasonDuplicate):
+	case j.state() == Held && (j.Reason == reasonHold || j.Reason == reasonDuplicate || j.Reason == Restored):
 		t.transfer(j, p, Held, j.Reason)
 	default:
 		t.transfer(j, p, Pending, "")

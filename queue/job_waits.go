@@ -23,6 +23,8 @@ func (s *State) Waits(id uint64) string {
 		return fmt.Sprintf("new jobs of the printer are held: run printq job release %d", id)
 	case j.state() == Held && j.Reason == reasonHold:
 		return fmt.Sprintf("held by a user: run printq job release %d", id)
+	case j.Restored != nil:
+		return j.restoredSentence()
 	case j.state() == Held:
 		return fmt.Sprintf("held: %s; printq job release %d prints it from %s", Failure(j.Reason, j.ReasonValues...), id, j.restart())
 	case j.device != nil:
@@ -52,6 +54,8 @@ func (s *State) waitsInQueue(j *job) string {
 	switch {
 	case len(p.devices) == 0:
 		return fmt.Sprintf("printer %s has no device", p.Name)
+	case p.Restored:
+		return fmt.Sprintf("printer %s is stopped: %s", p.Name, p.restoredSentence())
 	case p.Paused:
 		return fmt.Sprintf("printer %s is paused: run printq printer resume %s", p.Name, p.Name)
 	case j.Reserved != 0:

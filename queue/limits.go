@@ -48,6 +48,10 @@ const (
 	MaxFormats        = 128      // that a device says it takes
 	MaxCapability     = 64 << 10 // bytes of a device's IPP attributes
 
+	// Restores.
+	MaxTraces = 20_000 // in one answer of a device
+	MaxGaps   = 64     // the oldest are dropped
+
 	// Members.
 	MaxMembers     = 32        // that belong to the cluster or are invited
 	MaxLeftMembers = 256       // whose keys are kept, to tell them why they are refused

@@ -78,6 +78,9 @@ import (
 //	                 finished list jobs, subscriptions and tokens list themselves, the others are numbers
 //	backup-begun     encrypted: somebody is given a copy of all jobs and documents
 //	backup-saved     encrypted begun sha256: the copy is stored
+//	restored         after cluster old_cluster as_of member next_job: seq has jumped from after, the line before (R13)
+//	job-restored     state reason [doubt]: what became of a job that had not ended
+//	recall           device finding printed: a device has printed some or all of a restored job
 //	checkpoint       digest
 //	version          version: the cluster version was raised
 //	version-held     it is not raised from now on

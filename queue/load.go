@@ -98,7 +98,7 @@ func (l *loader) meta(_, value []byte) error {
 		copy(l.chain[:], New("").chain[:])
 	}
 	l.cluster, l.version, l.versionHeld, l.index, l.term, l.time = m.Cluster, m.Version, m.VersionHeld, m.Index, m.Term, m.Time
-	l.authority, l.backup = m.Authority, m.Backup
+	l.authority, l.backup, l.gaps = m.Authority, m.Backup, m.Gaps
 	l.pinned, l.spareUsed = m.Pinned, m.SpareUsed
 	l.nextSubscription, l.droppedAttempt = max(m.NextSubscription, 1), m.DroppedAttempt
 	l.nextAccessToken, l.nextMember = max(m.NextAccessToken, 1), max(m.NextMember, 1)

@@ -203,7 +203,11 @@ func (t *transition) adopt(m *queuepb.AdoptPrinter) error {
 	if p == nil {
 		return refuse("no-printer", m.Name)
 	}
-	changed := false
+	changed := p.Restored
+	if p.Restored {
+		p.Restored = false
+		t.touch(p)
+	}
 	for _, d := range p.devices {
 		if d.Adopt {
 			continue

@@ -21,7 +21,7 @@ func (t *transition) choose() {
 	var idle []*device
 	for _, p := range t.consider {
 		p.considered = false
-		if p.counts[Pending] == 0 || p.historyLost() {
+		if p.counts[Pending] == 0 || p.Restored || p.historyLost() {
 			continue
 		}
 		for _, d := range p.devices {

@@ -67,9 +67,13 @@ func (d *device) waitsFor() *job {
 	return nil
 }
 
-// reason returns why the device does not print, or else its notice. What the device reports itself comes first.
+// reason returns why the device does not print, or else its notice. What the device reports comes before a
+// reservation.
 func (d *device) reason() string {
-	if d.waitsFor() != nil && !Blocking(d.Reason) {
+	switch {
+	case d.printer.Restored:
+		return Restored
+	case d.waitsFor() != nil && !Blocking(d.Reason):
 		return Reserved
 	}
 	return d.Reason
@@ -94,7 +98,10 @@ func (j *job) waitsFor() (held *job) {
 // blocks tells those who wait for a held job why they do, and what ends it.
 func (j *job) blocks() string {
 	state, remedy := "is partly printed and has failed", "release or cancel it"
-	if j.inDoubt() {
+	switch {
+	case j.Restored != nil:
+		state = "may have been partly printed before the cluster was restored"
+	case j.inDoubt():
 		state, remedy = "may be partly printed", "look at the paper and run "+j.resolveCommand()
 	}
 	return fmt.Sprintf("waiting for job %d, which %s: %s, or let the others go first with printq job step-aside %[1]d", j.Id, state, remedy)

@@ -158,11 +158,13 @@ var sentences = map[string]sentence{
 	"counter-back":       {nil, "the device's page counter went back"},
 	"counter-behind":     {nil, "the device's page counter shows less than was recorded"},
 	"counter-short":      {nil, "the device has counted fewer pages than it received"},
+	"doubt-restored":     {nil, "it was in doubt before the cluster was restored, and may have gone on since"},
 	"counter-beyond":     {nil, "the device printed more than it was given: others print there, too"},
 
 	// Why a device is stopped until it is adopted.
 	"identity-in-use":  {nil, "it is the same device as %s of printer %s"},
 	"identity-changed": {nil, "it was %q, and is %q now"},
 	"other-cluster":    {nil, "it was last driven by cluster %s"},
+	"restored":         {nil, "the cluster was restored"},
 	"history-lost":     {nil, "it has printed for a log that is gone: the members' disks were put back to an earlier time"},
 }

@@ -48,6 +48,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.warn":             TicketVersion,
 
 	"printq.queue.v1.Command.record_backup": BackupVersion,
+	"printq.queue.v1.Resume.traces":         BackupVersion,
+	"printq.queue.v1.Resume.all_traces":     BackupVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.
@@ -116,15 +118,22 @@ func (t *transition) raise(c *queuepb.RaiseVersion) error {
 		return refuse("version-held")
 	case c.Version > Version:
 		t.broken = fmt.Errorf("cluster version is raised to %d: this program knows %d, install a newer one", c.Version, Version)
-	case c.Version > t.version:
-		t.version = c.Version
-		t.outdateCaches()
-		t.identifyDoubts()
-		t.begin("version", "", 0)
-		t.num("version", uint64(c.Version))
-		t.end()
+	default:
+		t.raiseTo(c.Version)
 	}
 	return nil
+}
+
+func (t *transition) raiseTo(version uint32) {
+	if version <= t.version {
+		return
+	}
+	t.version = version
+	t.outdateCaches()
+	t.identifyDoubts()
+	t.begin("version", "", 0)
+	t.num("version", uint64(version))
+	t.end()
 }
 
 func (t *transition) holdVersion(m *queuepb.HoldVersion) error {

@@ -144,6 +144,7 @@ var table = []struct {
 			(*queuepb.DescribePrinter)(nil), (*queuepb.AllowNetwork)(nil),
 			(*queuepb.AddToken)(nil), (*queuepb.RevokeToken)(nil), (*queuepb.ChangeRole)(nil),
 			(*queuepb.InviteMember)(nil), (*queuepb.RemoveMember)(nil), (*queuepb.HoldVersion)(nil), (*queuepb.PinLeader)(nil), (*queuepb.RenewAuthority)(nil),
+			(*queuepb.RecordBackup)(nil),
 		},
 	},
 	{

@@ -1,6 +1,9 @@
 package device
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // A Job describes a job to a device without a fence.
 type Job struct {
@@ -28,6 +31,13 @@ func (j Job) Total() int { return j.Units * j.Copies }
 
 // Title returns a name for the job in the device's own list. No other job or attempt has the same one.
 func (j Job) Title() string { return fmt.Sprintf("printq/%s/%d/%d", j.Cluster, j.ID, j.Attempt) }
+
+// ParseTitle returns the job and the attempt that a Title of the cluster names.
+func ParseTitle(title, cluster string) (job, attempt uint64, ok bool) {
+	numbers, ok := strings.CutPrefix(title, "printq/"+cluster+"/")
+	_, err := fmt.Sscanf(numbers, "%d/%d", &job, &attempt)
+	return job, attempt, ok && err == nil
+}
 
 // PagesPerUnit returns how many pages a page counter counts for each unit, or 0 if that is not known.
 func (j Job) PagesPerUnit() int {

@@ -41,7 +41,10 @@ func (p *Printer) Open(ctx context.Context, o device.Opening) (device.State, err
 	s := c.state()
 	s.Class, s.Mark, s.Identity, s.Copies = p.class(c), device.Mark{Closed: true}, c.text("printer-uuid"), c.maxCopies()
 	s.About, s.Capabilities = clip(p.describe(c), 1023), c.encoded
-	return s, nil
+	if o.Recall != nil && s.Class == queue.WholeJob {
+		s.Traces, err = p.recall(ctx, o.Recall)
+	}
+	return s, err
 }
 
 // Describe returns the Formats, Drawing and Options of a printer, given the State.Capabilities of its last Open. It returns

@@ -299,7 +299,10 @@ type Resume struct {
 	// Units that the device had taken completely.
 	Sent uint32 `protobuf:"varint,17,opt,name=sent,proto3" json:"sent,omitempty"`
 	// What the next leader should know before it asks the device, in the device's own words.
-	Learned       string `protobuf:"bytes,18,opt,name=learned,proto3" json:"learned,omitempty"`
+	Learned string `protobuf:"bytes,18,opt,name=learned,proto3" json:"learned,omitempty"`
+	// The answer to a Recall: the jobs that the device has printed, and whether it has certainly printed no others.
+	Traces        []*Trace `protobuf:"bytes,19,rep,name=traces,proto3" json:"traces,omitempty"`
+	AllTraces     bool     `protobuf:"varint,20,opt,name=all_traces,json=allTraces,proto3" json:"all_traces,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -460,6 +463,108 @@ func (x *Resume) GetLearned() string {
 	return ""
 }
 
+func (x *Resume) GetTraces() []*Trace {
+	if x != nil {
+		return x.Traces
+	}
+	return nil
+}
+
+func (x *Resume) GetAllTraces() bool {
+	if x != nil {
+		return x.AllTraces
+	}
+	return false
+}
+
+// Trace is what a device has of a job that it printed for a log that is gone.
+type Trace struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Job     uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
+	Attempt uint64                 `protobuf:"varint,2,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	// The last unit that came out; 0: not known.
+	Copy uint32 `protobuf:"varint,3,opt,name=copy,proto3" json:"copy,omitempty"`
+	Page uint32 `protobuf:"varint,4,opt,name=page,proto3" json:"page,omitempty"`
+	// The job came out to its end.
+	Whole bool `protobuf:"varint,5,opt,name=whole,proto3" json:"whole,omitempty"`
+	// The sides that the device has counted of a job that it calls completed; 0: not known.
+	Sides         uint32 `protobuf:"varint,6,opt,name=sides,proto3" json:"sides,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Trace) Reset() {
+	*x = Trace{}
+	mi := &file_decisions_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Trace) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Trace) ProtoMessage() {}
+
+func (x *Trace) ProtoReflect() protoreflect.Message {
+	mi := &file_decisions_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Trace.ProtoReflect.Descriptor instead.
+func (*Trace) Descriptor() ([]byte, []int) {
+	return file_decisions_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Trace) GetJob() uint64 {
+	if x != nil {
+		return x.Job
+	}
+	return 0
+}
+
+func (x *Trace) GetAttempt() uint64 {
+	if x != nil {
+		return x.Attempt
+	}
+	return 0
+}
+
+func (x *Trace) GetCopy() uint32 {
+	if x != nil {
+		return x.Copy
+	}
+	return 0
+}
+
+func (x *Trace) GetPage() uint32 {
+	if x != nil {
+		return x.Page
+	}
+	return 0
+}
+
+func (x *Trace) GetWhole() bool {
+	if x != nil {
+		return x.Whole
+	}
+	return false
+}
+
+func (x *Trace) GetSides() uint32 {
+	if x != nil {
+		return x.Sides
+	}
+	return 0
+}
+
 // Plan says that the pages of a document can be printed one by one, and how many it has. Each sheet of paper is a unit from
 // then on. It must commit before anything of the job is announced or out.
 type Plan struct {
@@ -477,7 +582,7 @@ type Plan struct {
 
 func (x *Plan) Reset() {
 	*x = Plan{}
-	mi := &file_decisions_proto_msgTypes[5]
+	mi := &file_decisions_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -489,7 +594,7 @@ func (x *Plan) String() string {
 func (*Plan) ProtoMessage() {}
 
 func (x *Plan) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[5]
+	mi := &file_decisions_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -502,7 +607,7 @@ func (x *Plan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Plan.ProtoReflect.Descriptor instead.
 func (*Plan) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{5}
+	return file_decisions_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Plan) GetDevice() uint64 {
@@ -553,7 +658,7 @@ type Warn struct {
 
 func (x *Warn) Reset() {
 	*x = Warn{}
-	mi := &file_decisions_proto_msgTypes[6]
+	mi := &file_decisions_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -565,7 +670,7 @@ func (x *Warn) String() string {
 func (*Warn) ProtoMessage() {}
 
 func (x *Warn) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[6]
+	mi := &file_decisions_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -578,7 +683,7 @@ func (x *Warn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Warn.ProtoReflect.Descriptor instead.
 func (*Warn) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{6}
+	return file_decisions_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Warn) GetDevice() uint64 {
@@ -624,7 +729,7 @@ type Printed struct {
 
 func (x *Printed) Reset() {
 	*x = Printed{}
-	mi := &file_decisions_proto_msgTypes[7]
+	mi := &file_decisions_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -636,7 +741,7 @@ func (x *Printed) String() string {
 func (*Printed) ProtoMessage() {}
 
 func (x *Printed) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[7]
+	mi := &file_decisions_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -649,7 +754,7 @@ func (x *Printed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Printed.ProtoReflect.Descriptor instead.
 func (*Printed) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{7}
+	return file_decisions_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Printed) GetDevice() uint64 {
@@ -708,7 +813,7 @@ type Done struct {
 
 func (x *Done) Reset() {
 	*x = Done{}
-	mi := &file_decisions_proto_msgTypes[8]
+	mi := &file_decisions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -720,7 +825,7 @@ func (x *Done) String() string {
 func (*Done) ProtoMessage() {}
 
 func (x *Done) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[8]
+	mi := &file_decisions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -733,7 +838,7 @@ func (x *Done) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Done.ProtoReflect.Descriptor instead.
 func (*Done) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{8}
+	return file_decisions_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Done) GetDevice() uint64 {
@@ -812,7 +917,7 @@ type Intent struct {
 
 func (x *Intent) Reset() {
 	*x = Intent{}
-	mi := &file_decisions_proto_msgTypes[9]
+	mi := &file_decisions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -824,7 +929,7 @@ func (x *Intent) String() string {
 func (*Intent) ProtoMessage() {}
 
 func (x *Intent) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[9]
+	mi := &file_decisions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -837,7 +942,7 @@ func (x *Intent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Intent.ProtoReflect.Descriptor instead.
 func (*Intent) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{9}
+	return file_decisions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Intent) GetDevice() uint64 {
@@ -909,7 +1014,7 @@ type Remote struct {
 
 func (x *Remote) Reset() {
 	*x = Remote{}
-	mi := &file_decisions_proto_msgTypes[10]
+	mi := &file_decisions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -921,7 +1026,7 @@ func (x *Remote) String() string {
 func (*Remote) ProtoMessage() {}
 
 func (x *Remote) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[10]
+	mi := &file_decisions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -934,7 +1039,7 @@ func (x *Remote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Remote.ProtoReflect.Descriptor instead.
 func (*Remote) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{10}
+	return file_decisions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Remote) GetDevice() uint64 {
@@ -979,7 +1084,7 @@ type Doubtful struct {
 
 func (x *Doubtful) Reset() {
 	*x = Doubtful{}
-	mi := &file_decisions_proto_msgTypes[11]
+	mi := &file_decisions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -991,7 +1096,7 @@ func (x *Doubtful) String() string {
 func (*Doubtful) ProtoMessage() {}
 
 func (x *Doubtful) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[11]
+	mi := &file_decisions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1004,7 +1109,7 @@ func (x *Doubtful) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Doubtful.ProtoReflect.Descriptor instead.
 func (*Doubtful) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{11}
+	return file_decisions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Doubtful) GetDevice() uint64 {
@@ -1056,7 +1161,7 @@ type Yield struct {
 
 func (x *Yield) Reset() {
 	*x = Yield{}
-	mi := &file_decisions_proto_msgTypes[12]
+	mi := &file_decisions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1068,7 +1173,7 @@ func (x *Yield) String() string {
 func (*Yield) ProtoMessage() {}
 
 func (x *Yield) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[12]
+	mi := &file_decisions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1081,7 +1186,7 @@ func (x *Yield) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Yield.ProtoReflect.Descriptor instead.
 func (*Yield) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{12}
+	return file_decisions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Yield) GetDevice() uint64 {
@@ -1130,7 +1235,7 @@ type Closed struct {
 
 func (x *Closed) Reset() {
 	*x = Closed{}
-	mi := &file_decisions_proto_msgTypes[13]
+	mi := &file_decisions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1142,7 +1247,7 @@ func (x *Closed) String() string {
 func (*Closed) ProtoMessage() {}
 
 func (x *Closed) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[13]
+	mi := &file_decisions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1155,7 +1260,7 @@ func (x *Closed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Closed.ProtoReflect.Descriptor instead.
 func (*Closed) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{13}
+	return file_decisions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Closed) GetDevice() uint64 {
@@ -1194,7 +1299,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_decisions_proto_msgTypes[14]
+	mi := &file_decisions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1206,7 +1311,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[14]
+	mi := &file_decisions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1219,7 +1324,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{14}
+	return file_decisions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Report) GetDevice() uint64 {
@@ -1276,7 +1381,7 @@ type Expire struct {
 
 func (x *Expire) Reset() {
 	*x = Expire{}
-	mi := &file_decisions_proto_msgTypes[15]
+	mi := &file_decisions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1288,7 +1393,7 @@ func (x *Expire) String() string {
 func (*Expire) ProtoMessage() {}
 
 func (x *Expire) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[15]
+	mi := &file_decisions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1301,7 +1406,7 @@ func (x *Expire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expire.ProtoReflect.Descriptor instead.
 func (*Expire) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{15}
+	return file_decisions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Expire) GetTtl() []uint64 {
@@ -1376,7 +1481,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_decisions_proto_msgTypes[16]
+	mi := &file_decisions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1388,7 +1493,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[16]
+	mi := &file_decisions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1401,7 +1506,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{16}
+	return file_decisions_proto_rawDescGZIP(), []int{17}
 }
 
 type RaiseVersion struct {
@@ -1413,7 +1518,7 @@ type RaiseVersion struct {
 
 func (x *RaiseVersion) Reset() {
 	*x = RaiseVersion{}
-	mi := &file_decisions_proto_msgTypes[17]
+	mi := &file_decisions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1425,7 +1530,7 @@ func (x *RaiseVersion) String() string {
 func (*RaiseVersion) ProtoMessage() {}
 
 func (x *RaiseVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[17]
+	mi := &file_decisions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1438,7 +1543,7 @@ func (x *RaiseVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseVersion.ProtoReflect.Descriptor instead.
 func (*RaiseVersion) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{17}
+	return file_decisions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *RaiseVersion) GetVersion() uint32 {
@@ -1459,7 +1564,7 @@ type PromoteMembers struct {
 
 func (x *PromoteMembers) Reset() {
 	*x = PromoteMembers{}
-	mi := &file_decisions_proto_msgTypes[18]
+	mi := &file_decisions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1471,7 +1576,7 @@ func (x *PromoteMembers) String() string {
 func (*PromoteMembers) ProtoMessage() {}
 
 func (x *PromoteMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[18]
+	mi := &file_decisions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1484,7 +1589,7 @@ func (x *PromoteMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteMembers.ProtoReflect.Descriptor instead.
 func (*PromoteMembers) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{18}
+	return file_decisions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *PromoteMembers) GetMembers() []uint64 {
@@ -1504,7 +1609,7 @@ type DismissMember struct {
 
 func (x *DismissMember) Reset() {
 	*x = DismissMember{}
-	mi := &file_decisions_proto_msgTypes[19]
+	mi := &file_decisions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1516,7 +1621,7 @@ func (x *DismissMember) String() string {
 func (*DismissMember) ProtoMessage() {}
 
 func (x *DismissMember) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[19]
+	mi := &file_decisions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1529,7 +1634,7 @@ func (x *DismissMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DismissMember.ProtoReflect.Descriptor instead.
 func (*DismissMember) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{19}
+	return file_decisions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *DismissMember) GetMember() uint64 {
@@ -1550,7 +1655,7 @@ type UseSpare struct {
 
 func (x *UseSpare) Reset() {
 	*x = UseSpare{}
-	mi := &file_decisions_proto_msgTypes[20]
+	mi := &file_decisions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1562,7 +1667,7 @@ func (x *UseSpare) String() string {
 func (*UseSpare) ProtoMessage() {}
 
 func (x *UseSpare) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[20]
+	mi := &file_decisions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1575,7 +1680,7 @@ func (x *UseSpare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UseSpare.ProtoReflect.Descriptor instead.
 func (*UseSpare) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{20}
+	return file_decisions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *UseSpare) GetSpare() uint64 {
@@ -1613,7 +1718,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x04copy\x18\x02 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\rR\x04page\x12\x16\n" +
 	"\x06closed\x18\x04 \x01(\bR\x06closed\x12\x18\n" +
-	"\aunclear\x18\x05 \x01(\bR\aunclear\"\x81\x04\n" +
+	"\aunclear\x18\x05 \x01(\bR\aunclear\"\xd0\x04\n" +
 	"\x06Resume\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12)\n" +
@@ -1633,7 +1738,17 @@ const file_decisions_proto_rawDesc = "" +
 	"\x05units\x18\x0f \x01(\rR\x05units\x12\x14\n" +
 	"\x05clear\x18\x10 \x01(\bR\x05clear\x12\x12\n" +
 	"\x04sent\x18\x11 \x01(\rR\x04sent\x12\x18\n" +
-	"\alearned\x18\x12 \x01(\tR\alearned\"\x94\x01\n" +
+	"\alearned\x18\x12 \x01(\tR\alearned\x12.\n" +
+	"\x06traces\x18\x13 \x03(\v2\x16.printq.queue.v1.TraceR\x06traces\x12\x1d\n" +
+	"\n" +
+	"all_traces\x18\x14 \x01(\bR\tallTraces\"\x87\x01\n" +
+	"\x05Trace\x12\x10\n" +
+	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
+	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x12\n" +
+	"\x04copy\x18\x03 \x01(\rR\x04copy\x12\x12\n" +
+	"\x04page\x18\x04 \x01(\rR\x04page\x12\x14\n" +
+	"\x05whole\x18\x05 \x01(\bR\x05whole\x12\x14\n" +
+	"\x05sides\x18\x06 \x01(\rR\x05sides\"\x94\x01\n" +
 	"\x04Plan\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -1729,30 +1844,31 @@ func file_decisions_proto_rawDescGZIP() []byte {
 	return file_decisions_proto_rawDescData
 }
 
-var file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
 var file_decisions_proto_goTypes = []any{
 	(*Token)(nil),          // 0: printq.queue.v1.Token
 	(*Claim)(nil),          // 1: printq.queue.v1.Claim
 	(*StaleClaim)(nil),     // 2: printq.queue.v1.StaleClaim
 	(*Mark)(nil),           // 3: printq.queue.v1.Mark
 	(*Resume)(nil),         // 4: printq.queue.v1.Resume
-	(*Plan)(nil),           // 5: printq.queue.v1.Plan
-	(*Warn)(nil),           // 6: printq.queue.v1.Warn
-	(*Printed)(nil),        // 7: printq.queue.v1.Printed
-	(*Done)(nil),           // 8: printq.queue.v1.Done
-	(*Intent)(nil),         // 9: printq.queue.v1.Intent
-	(*Remote)(nil),         // 10: printq.queue.v1.Remote
-	(*Doubtful)(nil),       // 11: printq.queue.v1.Doubtful
-	(*Yield)(nil),          // 12: printq.queue.v1.Yield
-	(*Closed)(nil),         // 13: printq.queue.v1.Closed
-	(*Report)(nil),         // 14: printq.queue.v1.Report
-	(*Expire)(nil),         // 15: printq.queue.v1.Expire
-	(*Checkpoint)(nil),     // 16: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),   // 17: printq.queue.v1.RaiseVersion
-	(*PromoteMembers)(nil), // 18: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),  // 19: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),       // 20: printq.queue.v1.UseSpare
-	(*Warning)(nil),        // 21: printq.queue.v1.Warning
+	(*Trace)(nil),          // 5: printq.queue.v1.Trace
+	(*Plan)(nil),           // 6: printq.queue.v1.Plan
+	(*Warn)(nil),           // 7: printq.queue.v1.Warn
+	(*Printed)(nil),        // 8: printq.queue.v1.Printed
+	(*Done)(nil),           // 9: printq.queue.v1.Done
+	(*Intent)(nil),         // 10: printq.queue.v1.Intent
+	(*Remote)(nil),         // 11: printq.queue.v1.Remote
+	(*Doubtful)(nil),       // 12: printq.queue.v1.Doubtful
+	(*Yield)(nil),          // 13: printq.queue.v1.Yield
+	(*Closed)(nil),         // 14: printq.queue.v1.Closed
+	(*Report)(nil),         // 15: printq.queue.v1.Report
+	(*Expire)(nil),         // 16: printq.queue.v1.Expire
+	(*Checkpoint)(nil),     // 17: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),   // 18: printq.queue.v1.RaiseVersion
+	(*PromoteMembers)(nil), // 19: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),  // 20: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),       // 21: printq.queue.v1.UseSpare
+	(*Warning)(nil),        // 22: printq.queue.v1.Warning
 }
 var file_decisions_proto_depIdxs = []int32{
 	2,  // 0: printq.queue.v1.Claim.stale:type_name -> printq.queue.v1.StaleClaim
@@ -1761,22 +1877,23 @@ var file_decisions_proto_depIdxs = []int32{
 	0,  // 3: printq.queue.v1.Resume.token:type_name -> printq.queue.v1.Token
 	3,  // 4: printq.queue.v1.Resume.mark:type_name -> printq.queue.v1.Mark
 	0,  // 5: printq.queue.v1.Resume.before:type_name -> printq.queue.v1.Token
-	0,  // 6: printq.queue.v1.Plan.token:type_name -> printq.queue.v1.Token
-	0,  // 7: printq.queue.v1.Warn.token:type_name -> printq.queue.v1.Token
-	21, // 8: printq.queue.v1.Warn.warnings:type_name -> printq.queue.v1.Warning
-	0,  // 9: printq.queue.v1.Printed.token:type_name -> printq.queue.v1.Token
-	0,  // 10: printq.queue.v1.Done.token:type_name -> printq.queue.v1.Token
-	0,  // 11: printq.queue.v1.Intent.token:type_name -> printq.queue.v1.Token
-	0,  // 12: printq.queue.v1.Remote.token:type_name -> printq.queue.v1.Token
-	0,  // 13: printq.queue.v1.Doubtful.token:type_name -> printq.queue.v1.Token
-	0,  // 14: printq.queue.v1.Yield.token:type_name -> printq.queue.v1.Token
-	0,  // 15: printq.queue.v1.Closed.token:type_name -> printq.queue.v1.Token
-	0,  // 16: printq.queue.v1.Report.token:type_name -> printq.queue.v1.Token
-	17, // [17:17] is the sub-list for method output_type
-	17, // [17:17] is the sub-list for method input_type
-	17, // [17:17] is the sub-list for extension type_name
-	17, // [17:17] is the sub-list for extension extendee
-	0,  // [0:17] is the sub-list for field type_name
+	5,  // 6: printq.queue.v1.Resume.traces:type_name -> printq.queue.v1.Trace
+	0,  // 7: printq.queue.v1.Plan.token:type_name -> printq.queue.v1.Token
+	0,  // 8: printq.queue.v1.Warn.token:type_name -> printq.queue.v1.Token
+	22, // 9: printq.queue.v1.Warn.warnings:type_name -> printq.queue.v1.Warning
+	0,  // 10: printq.queue.v1.Printed.token:type_name -> printq.queue.v1.Token
+	0,  // 11: printq.queue.v1.Done.token:type_name -> printq.queue.v1.Token
+	0,  // 12: printq.queue.v1.Intent.token:type_name -> printq.queue.v1.Token
+	0,  // 13: printq.queue.v1.Remote.token:type_name -> printq.queue.v1.Token
+	0,  // 14: printq.queue.v1.Doubtful.token:type_name -> printq.queue.v1.Token
+	0,  // 15: printq.queue.v1.Yield.token:type_name -> printq.queue.v1.Token
+	0,  // 16: printq.queue.v1.Closed.token:type_name -> printq.queue.v1.Token
+	0,  // 17: printq.queue.v1.Report.token:type_name -> printq.queue.v1.Token
+	18, // [18:18] is the sub-list for method output_type
+	18, // [18:18] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_decisions_proto_init() }
@@ -1791,7 +1908,7 @@ func file_decisions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_decisions_proto_rawDesc), len(file_decisions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   21,
+			NumMessages:   22,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

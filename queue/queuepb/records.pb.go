@@ -476,7 +476,9 @@ type Job struct {
 	Warnings []*Warning `protobuf:"bytes,52,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// The copies, options and warnings of a created job before its first document changed them. Further documents start
 	// from these.
-	Asked         *CreateJob `protobuf:"bytes,53,opt,name=asked,proto3" json:"asked,omitempty"`
+	Asked *CreateJob `protobuf:"bytes,53,opt,name=asked,proto3" json:"asked,omitempty"`
+	// Set while the job is held with the reason restored.
+	Restored      *RestoredJob `protobuf:"bytes,54,opt,name=restored,proto3" json:"restored,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -882,6 +884,101 @@ func (x *Job) GetAsked() *CreateJob {
 	return nil
 }
 
+func (x *Job) GetRestored() *RestoredJob {
+	if x != nil {
+		return x.Restored
+	}
+	return nil
+}
+
+// RestoredJob is what is known about a job that had not ended in the data that the cluster was restored from (rule R13).
+type RestoredJob struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The job was held in that data, too.
+	WasHeld bool `protobuf:"varint,1,opt,name=was_held,json=wasHeld,proto3" json:"was_held,omitempty"`
+	// The devices of its printer that have not yet said what they know.
+	Unanswered []uint64 `protobuf:"varint,2,rep,packed,name=unanswered,proto3" json:"unanswered,omitempty"`
+	// A queue.Finding: the most that any device has shown. Then that device, and the last unit that it has.
+	Finding       uint32 `protobuf:"varint,3,opt,name=finding,proto3" json:"finding,omitempty"`
+	Device        string `protobuf:"bytes,4,opt,name=device,proto3" json:"device,omitempty"`
+	Copy          uint32 `protobuf:"varint,5,opt,name=copy,proto3" json:"copy,omitempty"`
+	Page          uint32 `protobuf:"varint,6,opt,name=page,proto3" json:"page,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RestoredJob) Reset() {
+	*x = RestoredJob{}
+	mi := &file_records_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RestoredJob) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RestoredJob) ProtoMessage() {}
+
+func (x *RestoredJob) ProtoReflect() protoreflect.Message {
+	mi := &file_records_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RestoredJob.ProtoReflect.Descriptor instead.
+func (*RestoredJob) Descriptor() ([]byte, []int) {
+	return file_records_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *RestoredJob) GetWasHeld() bool {
+	if x != nil {
+		return x.WasHeld
+	}
+	return false
+}
+
+func (x *RestoredJob) GetUnanswered() []uint64 {
+	if x != nil {
+		return x.Unanswered
+	}
+	return nil
+}
+
+func (x *RestoredJob) GetFinding() uint32 {
+	if x != nil {
+		return x.Finding
+	}
+	return 0
+}
+
+func (x *RestoredJob) GetDevice() string {
+	if x != nil {
+		return x.Device
+	}
+	return ""
+}
+
+func (x *RestoredJob) GetCopy() uint32 {
+	if x != nil {
+		return x.Copy
+	}
+	return 0
+}
+
+func (x *RestoredJob) GetPage() uint32 {
+	if x != nil {
+		return x.Page
+	}
+	return 0
+}
+
 type Printer struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Name     string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -904,14 +1001,16 @@ type Printer struct {
 	// Settings without in_doubt mean wait. Printers from cluster version 1 keep hold as their default.
 	WaitsByDefault bool `protobuf:"varint,13,opt,name=waits_by_default,json=waitsByDefault,proto3" json:"waits_by_default,omitempty"`
 	// Oldest first.
-	Receipts      []*Receipt `protobuf:"bytes,14,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	Receipts []*Receipt `protobuf:"bytes,14,rep,name=receipts,proto3" json:"receipts,omitempty"`
+	// The cluster was restored, and nobody has adopted the printer since: it begins no job.
+	Restored      bool `protobuf:"varint,15,opt,name=restored,proto3" json:"restored,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Printer) Reset() {
 	*x = Printer{}
-	mi := &file_records_proto_msgTypes[6]
+	mi := &file_records_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -923,7 +1022,7 @@ func (x *Printer) String() string {
 func (*Printer) ProtoMessage() {}
 
 func (x *Printer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[6]
+	mi := &file_records_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -936,7 +1035,7 @@ func (x *Printer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Printer.ProtoReflect.Descriptor instead.
 func (*Printer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{6}
+	return file_records_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Printer) GetName() string {
@@ -1037,6 +1136,13 @@ func (x *Printer) GetReceipts() []*Receipt {
 	return nil
 }
 
+func (x *Printer) GetRestored() bool {
+	if x != nil {
+		return x.Restored
+	}
+	return false
+}
+
 // PrinterDescription has texts for people.
 type PrinterDescription struct {
 	state              protoimpl.MessageState `protogen:"open.v1"`
@@ -1053,7 +1159,7 @@ type PrinterDescription struct {
 
 func (x *PrinterDescription) Reset() {
 	*x = PrinterDescription{}
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1065,7 +1171,7 @@ func (x *PrinterDescription) String() string {
 func (*PrinterDescription) ProtoMessage() {}
 
 func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1078,7 +1184,7 @@ func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterDescription.ProtoReflect.Descriptor instead.
 func (*PrinterDescription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{7}
+	return file_records_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *PrinterDescription) GetInfo() string {
@@ -1141,7 +1247,7 @@ type PrinterTimes struct {
 
 func (x *PrinterTimes) Reset() {
 	*x = PrinterTimes{}
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1153,7 +1259,7 @@ func (x *PrinterTimes) String() string {
 func (*PrinterTimes) ProtoMessage() {}
 
 func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1166,7 +1272,7 @@ func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterTimes.ProtoReflect.Descriptor instead.
 func (*PrinterTimes) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{8}
+	return file_records_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *PrinterTimes) GetState() int64 {
@@ -1199,7 +1305,7 @@ type Unseen struct {
 
 func (x *Unseen) Reset() {
 	*x = Unseen{}
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1211,7 +1317,7 @@ func (x *Unseen) String() string {
 func (*Unseen) ProtoMessage() {}
 
 func (x *Unseen) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1224,7 +1330,7 @@ func (x *Unseen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unseen.ProtoReflect.Descriptor instead.
 func (*Unseen) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{9}
+	return file_records_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Unseen) GetJob() uint64 {
@@ -1279,7 +1385,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1291,7 +1397,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1304,7 +1410,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{10}
+	return file_records_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Subscription) GetId() uint64 {
@@ -1415,7 +1521,7 @@ type AccessToken struct {
 
 func (x *AccessToken) Reset() {
 	*x = AccessToken{}
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1427,7 +1533,7 @@ func (x *AccessToken) String() string {
 func (*AccessToken) ProtoMessage() {}
 
 func (x *AccessToken) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1440,7 +1546,7 @@ func (x *AccessToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccessToken.ProtoReflect.Descriptor instead.
 func (*AccessToken) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{11}
+	return file_records_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *AccessToken) GetId() uint64 {
@@ -1551,14 +1657,16 @@ type Device struct {
 	// The last jobs that may have put out paper here, each once, the latest last.
 	Output []uint64 `protobuf:"varint,39,rep,packed,name=output,proto3" json:"output,omitempty"`
 	// The held job that the device is reserved for; 0: none. Set when the record is read, and not stored.
-	WaitsFor      uint64 `protobuf:"varint,40,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
+	WaitsFor uint64 `protobuf:"varint,40,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
+	// Set from a restore until the device has answered.
+	Recall        *Recall `protobuf:"bytes,41,opt,name=recall,proto3" json:"recall,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1570,7 +1678,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1583,7 +1691,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{12}
+	return file_records_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Device) GetId() uint64 {
@@ -1866,6 +1974,145 @@ func (x *Device) GetWaitsFor() uint64 {
 	return 0
 }
 
+func (x *Device) GetRecall() *Recall {
+	if x != nil {
+		return x.Recall
+	}
+	return nil
+}
+
+// Recall asks a device what it has printed for the cluster that this one was restored from.
+type Recall struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Cluster string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	// The first attempt of which the log may not know everything.
+	Attempt uint64 `protobuf:"varint,2,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	// The newest job that the log knows.
+	Job           uint64 `protobuf:"varint,3,opt,name=job,proto3" json:"job,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Recall) Reset() {
+	*x = Recall{}
+	mi := &file_records_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Recall) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Recall) ProtoMessage() {}
+
+func (x *Recall) ProtoReflect() protoreflect.Message {
+	mi := &file_records_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Recall.ProtoReflect.Descriptor instead.
+func (*Recall) Descriptor() ([]byte, []int) {
+	return file_records_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *Recall) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *Recall) GetAttempt() uint64 {
+	if x != nil {
+		return x.Attempt
+	}
+	return 0
+}
+
+func (x *Recall) GetJob() uint64 {
+	if x != nil {
+		return x.Job
+	}
+	return 0
+}
+
+// Gap is a range of numbers that a restore has skipped: both ends are in use, and nothing between them.
+type Gap struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	LastJob       uint64                 `protobuf:"varint,1,opt,name=last_job,json=lastJob,proto3" json:"last_job,omitempty"`
+	NextJob       uint64                 `protobuf:"varint,2,opt,name=next_job,json=nextJob,proto3" json:"next_job,omitempty"`
+	LastSeq       uint64                 `protobuf:"varint,3,opt,name=last_seq,json=lastSeq,proto3" json:"last_seq,omitempty"`
+	NextSeq       uint64                 `protobuf:"varint,4,opt,name=next_seq,json=nextSeq,proto3" json:"next_seq,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Gap) Reset() {
+	*x = Gap{}
+	mi := &file_records_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Gap) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Gap) ProtoMessage() {}
+
+func (x *Gap) ProtoReflect() protoreflect.Message {
+	mi := &file_records_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Gap.ProtoReflect.Descriptor instead.
+func (*Gap) Descriptor() ([]byte, []int) {
+	return file_records_proto_rawDescGZIP(), []int{15}
+}
+
+func (x *Gap) GetLastJob() uint64 {
+	if x != nil {
+		return x.LastJob
+	}
+	return 0
+}
+
+func (x *Gap) GetNextJob() uint64 {
+	if x != nil {
+		return x.NextJob
+	}
+	return 0
+}
+
+func (x *Gap) GetLastSeq() uint64 {
+	if x != nil {
+		return x.LastSeq
+	}
+	return 0
+}
+
+func (x *Gap) GetNextSeq() uint64 {
+	if x != nil {
+		return x.NextSeq
+	}
+	return 0
+}
+
 // RemovedDevice keeps last_attempt of a device that no printer has any more.
 type RemovedDevice struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1877,7 +2124,7 @@ type RemovedDevice struct {
 
 func (x *RemovedDevice) Reset() {
 	*x = RemovedDevice{}
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1889,7 +2136,7 @@ func (x *RemovedDevice) String() string {
 func (*RemovedDevice) ProtoMessage() {}
 
 func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1902,7 +2149,7 @@ func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedDevice.ProtoReflect.Descriptor instead.
 func (*RemovedDevice) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{13}
+	return file_records_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *RemovedDevice) GetIdentity() string {
@@ -1932,7 +2179,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1944,7 +2191,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1957,7 +2204,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{14}
+	return file_records_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Upload) GetId() []byte {
@@ -2003,7 +2250,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2015,7 +2262,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2028,7 +2275,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{15}
+	return file_records_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Session) GetId() uint64 {
@@ -2088,7 +2335,7 @@ type SessionAnswer struct {
 
 func (x *SessionAnswer) Reset() {
 	*x = SessionAnswer{}
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2100,7 +2347,7 @@ func (x *SessionAnswer) String() string {
 func (*SessionAnswer) ProtoMessage() {}
 
 func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2113,7 +2360,7 @@ func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionAnswer.ProtoReflect.Descriptor instead.
 func (*SessionAnswer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{16}
+	return file_records_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *SessionAnswer) GetSeq() uint64 {
@@ -2170,7 +2417,7 @@ type Key struct {
 
 func (x *Key) Reset() {
 	*x = Key{}
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2182,7 +2429,7 @@ func (x *Key) String() string {
 func (*Key) ProtoMessage() {}
 
 func (x *Key) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2195,7 +2442,7 @@ func (x *Key) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Key.ProtoReflect.Descriptor instead.
 func (*Key) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{17}
+	return file_records_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Key) GetJob() uint64 {
@@ -2247,7 +2494,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2259,7 +2506,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2272,7 +2519,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{18}
+	return file_records_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Member) GetId() uint64 {
@@ -2378,14 +2625,16 @@ type Meta struct {
 	// The hash of the certificate authority; empty: the one that was made when the cluster was formed.
 	Authority []byte `protobuf:"bytes,17,opt,name=authority,proto3" json:"authority,omitempty"`
 	// When the newest stored backup was begun, in Unix nanoseconds; 0: there is none.
-	Backup        int64 `protobuf:"varint,20,opt,name=backup,proto3" json:"backup,omitempty"`
+	Backup int64 `protobuf:"varint,20,opt,name=backup,proto3" json:"backup,omitempty"`
+	// Oldest first.
+	Gaps          []*Gap `protobuf:"bytes,21,rep,name=gaps,proto3" json:"gaps,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2397,7 +2646,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2410,7 +2659,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{19}
+	return file_records_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Meta) GetTerm() uint64 {
@@ -2553,6 +2802,13 @@ func (x *Meta) GetBackup() int64 {
 	return 0
 }
 
+func (x *Meta) GetGaps() []*Gap {
+	if x != nil {
+		return x.Gaps
+	}
+	return nil
+}
+
 var File_records_proto protoreflect.FileDescriptor
 
 const file_records_proto_rawDesc = "" +
@@ -2584,7 +2840,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\x83\f\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\xbd\f\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -2641,7 +2897,17 @@ const file_records_proto_rawDesc = "" +
 	"\aedition\x182 \x01(\rR\aedition\x12\x18\n" +
 	"\aselects\x183 \x01(\bR\aselects\x124\n" +
 	"\bwarnings\x184 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x120\n" +
-	"\x05asked\x185 \x01(\v2\x1a.printq.queue.v1.CreateJobR\x05asked\"\xef\x03\n" +
+	"\x05asked\x185 \x01(\v2\x1a.printq.queue.v1.CreateJobR\x05asked\x128\n" +
+	"\brestored\x186 \x01(\v2\x1c.printq.queue.v1.RestoredJobR\brestored\"\xa2\x01\n" +
+	"\vRestoredJob\x12\x19\n" +
+	"\bwas_held\x18\x01 \x01(\bR\awasHeld\x12\x1e\n" +
+	"\n" +
+	"unanswered\x18\x02 \x03(\x04R\n" +
+	"unanswered\x12\x18\n" +
+	"\afinding\x18\x03 \x01(\rR\afinding\x12\x16\n" +
+	"\x06device\x18\x04 \x01(\tR\x06device\x12\x12\n" +
+	"\x04copy\x18\x05 \x01(\rR\x04copy\x12\x12\n" +
+	"\x04page\x18\x06 \x01(\rR\x04page\"\x8b\x04\n" +
 	"\aPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
 	"\bsettings\x18\x02 \x01(\v2 .printq.queue.v1.PrinterSettingsR\bsettings\x12\x16\n" +
@@ -2657,7 +2923,8 @@ const file_records_proto_rawDesc = "" +
 	"\bhold_new\x18\v \x01(\bR\aholdNew\x12\x1a\n" +
 	"\bnetworks\x18\f \x03(\tR\bnetworks\x12(\n" +
 	"\x10waits_by_default\x18\r \x01(\bR\x0ewaitsByDefault\x124\n" +
-	"\breceipts\x18\x0e \x03(\v2\x18.printq.queue.v1.ReceiptR\breceipts\"\xec\x01\n" +
+	"\breceipts\x18\x0e \x03(\v2\x18.printq.queue.v1.ReceiptR\breceipts\x12\x1a\n" +
+	"\brestored\x18\x0f \x01(\bR\brestored\"\xec\x01\n" +
 	"\x12PrinterDescription\x12\x12\n" +
 	"\x04info\x18\x01 \x01(\tR\x04info\x12\x1a\n" +
 	"\blocation\x18\x02 \x01(\tR\blocation\x12!\n" +
@@ -2696,7 +2963,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\xbe\b\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xef\b\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -2742,7 +3009,17 @@ const file_records_proto_rawDesc = "" +
 	"\x05renew\x18% \x01(\tR\x05renew\x12\x18\n" +
 	"\alearned\x18& \x01(\tR\alearned\x12\x16\n" +
 	"\x06output\x18' \x03(\x04R\x06output\x12\x1b\n" +
-	"\twaits_for\x18( \x01(\x04R\bwaitsFor\"E\n" +
+	"\twaits_for\x18( \x01(\x04R\bwaitsFor\x12/\n" +
+	"\x06recall\x18) \x01(\v2\x17.printq.queue.v1.RecallR\x06recall\"N\n" +
+	"\x06Recall\x12\x18\n" +
+	"\acluster\x18\x01 \x01(\tR\acluster\x12\x18\n" +
+	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x10\n" +
+	"\x03job\x18\x03 \x01(\x04R\x03job\"q\n" +
+	"\x03Gap\x12\x19\n" +
+	"\blast_job\x18\x01 \x01(\x04R\alastJob\x12\x19\n" +
+	"\bnext_job\x18\x02 \x01(\x04R\anextJob\x12\x19\n" +
+	"\blast_seq\x18\x03 \x01(\x04R\alastSeq\x12\x19\n" +
+	"\bnext_seq\x18\x04 \x01(\x04R\anextSeq\"E\n" +
 	"\rRemovedDevice\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\"y\n" +
@@ -2783,7 +3060,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04left\x18\t \x01(\x03R\x04left\x12\x12\n" +
 	"\x04zone\x18\n" +
 	" \x01(\tR\x04zone\x12\x14\n" +
-	"\x05spare\x18\v \x01(\bR\x05spare\"\xbb\x04\n" +
+	"\x05spare\x18\v \x01(\bR\x05spare\"\xe5\x04\n" +
 	"\x04Meta\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04time\x12\x14\n" +
@@ -2808,7 +3085,8 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"spare_used\x18\x13 \x01(\x03R\tspareUsed\x12\x1c\n" +
 	"\tauthority\x18\x11 \x01(\fR\tauthority\x12\x16\n" +
-	"\x06backup\x18\x14 \x01(\x03R\x06backupB\x16Z\x14printq/queue/queuepbb\x06proto3"
+	"\x06backup\x18\x14 \x01(\x03R\x06backup\x12(\n" +
+	"\x04gaps\x18\x15 \x03(\v2\x14.printq.queue.v1.GapR\x04gapsB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
 var (
 	file_records_proto_rawDescOnce sync.Once
@@ -2822,7 +3100,7 @@ func file_records_proto_rawDescGZIP() []byte {
 	return file_records_proto_rawDescData
 }
 
-var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_records_proto_goTypes = []any{
 	(*Extent)(nil),             // 0: printq.queue.v1.Extent
 	(*Position)(nil),           // 1: printq.queue.v1.Position
@@ -2830,49 +3108,55 @@ var file_records_proto_goTypes = []any{
 	(*Receipt)(nil),            // 3: printq.queue.v1.Receipt
 	(*Attempt)(nil),            // 4: printq.queue.v1.Attempt
 	(*Job)(nil),                // 5: printq.queue.v1.Job
-	(*Printer)(nil),            // 6: printq.queue.v1.Printer
-	(*PrinterDescription)(nil), // 7: printq.queue.v1.PrinterDescription
-	(*PrinterTimes)(nil),       // 8: printq.queue.v1.PrinterTimes
-	(*Unseen)(nil),             // 9: printq.queue.v1.Unseen
-	(*Subscription)(nil),       // 10: printq.queue.v1.Subscription
-	(*AccessToken)(nil),        // 11: printq.queue.v1.AccessToken
-	(*Device)(nil),             // 12: printq.queue.v1.Device
-	(*RemovedDevice)(nil),      // 13: printq.queue.v1.RemovedDevice
-	(*Upload)(nil),             // 14: printq.queue.v1.Upload
-	(*Session)(nil),            // 15: printq.queue.v1.Session
-	(*SessionAnswer)(nil),      // 16: printq.queue.v1.SessionAnswer
-	(*Key)(nil),                // 17: printq.queue.v1.Key
-	(*Member)(nil),             // 18: printq.queue.v1.Member
-	(*Meta)(nil),               // 19: printq.queue.v1.Meta
-	(*Token)(nil),              // 20: printq.queue.v1.Token
-	(*Option)(nil),             // 21: printq.queue.v1.Option
-	(*Warning)(nil),            // 22: printq.queue.v1.Warning
-	(*CreateJob)(nil),          // 23: printq.queue.v1.CreateJob
-	(*PrinterSettings)(nil),    // 24: printq.queue.v1.PrinterSettings
+	(*RestoredJob)(nil),        // 6: printq.queue.v1.RestoredJob
+	(*Printer)(nil),            // 7: printq.queue.v1.Printer
+	(*PrinterDescription)(nil), // 8: printq.queue.v1.PrinterDescription
+	(*PrinterTimes)(nil),       // 9: printq.queue.v1.PrinterTimes
+	(*Unseen)(nil),             // 10: printq.queue.v1.Unseen
+	(*Subscription)(nil),       // 11: printq.queue.v1.Subscription
+	(*AccessToken)(nil),        // 12: printq.queue.v1.AccessToken
+	(*Device)(nil),             // 13: printq.queue.v1.Device
+	(*Recall)(nil),             // 14: printq.queue.v1.Recall
+	(*Gap)(nil),                // 15: printq.queue.v1.Gap
+	(*RemovedDevice)(nil),      // 16: printq.queue.v1.RemovedDevice
+	(*Upload)(nil),             // 17: printq.queue.v1.Upload
+	(*Session)(nil),            // 18: printq.queue.v1.Session
+	(*SessionAnswer)(nil),      // 19: printq.queue.v1.SessionAnswer
+	(*Key)(nil),                // 20: printq.queue.v1.Key
+	(*Member)(nil),             // 21: printq.queue.v1.Member
+	(*Meta)(nil),               // 22: printq.queue.v1.Meta
+	(*Token)(nil),              // 23: printq.queue.v1.Token
+	(*Option)(nil),             // 24: printq.queue.v1.Option
+	(*Warning)(nil),            // 25: printq.queue.v1.Warning
+	(*CreateJob)(nil),          // 26: printq.queue.v1.CreateJob
+	(*PrinterSettings)(nil),    // 27: printq.queue.v1.PrinterSettings
 }
 var file_records_proto_depIdxs = []int32{
-	20, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
+	23, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
 	1,  // 1: printq.queue.v1.Job.submitted:type_name -> printq.queue.v1.Position
 	0,  // 2: printq.queue.v1.Job.document:type_name -> printq.queue.v1.Extent
-	21, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
+	24, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
 	4,  // 4: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
 	2,  // 5: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
 	3,  // 6: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
-	22, // 7: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
-	23, // 8: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
-	24, // 9: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
-	7,  // 10: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
-	3,  // 11: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
-	20, // 12: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	20, // 13: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	20, // 14: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	0,  // 15: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	16, // 16: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	17, // [17:17] is the sub-list for method output_type
-	17, // [17:17] is the sub-list for method input_type
-	17, // [17:17] is the sub-list for extension type_name
-	17, // [17:17] is the sub-list for extension extendee
-	0,  // [0:17] is the sub-list for field type_name
+	25, // 7: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
+	26, // 8: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
+	6,  // 9: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
+	27, // 10: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	8,  // 11: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
+	3,  // 12: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
+	23, // 13: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	23, // 14: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	23, // 15: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	14, // 16: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
+	0,  // 17: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	19, // 18: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	15, // 19: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	20, // [20:20] is the sub-list for method output_type
+	20, // [20:20] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }
@@ -2888,7 +3172,7 @@ func file_records_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_records_proto_rawDesc), len(file_records_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   20,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,0 +1,216 @@
+package queue
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"printq/queue/queuepb"
+)
+
+// This file is the first half of rule R13. A restore makes a new cluster of a state that may be old. The old cluster may
+// have printed any job that is unfinished in it, so nothing prints until a person decides.
+
+// Restored is the reason of jobs that are held, and of printers and devices that are stopped, because of a restore.
+const Restored = "restored"
+
+// A Restoration describes the cluster that a restore makes.
+type Restoration struct {
+	Cluster string
+	// The id and the public key of its only member.
+	Member uint64
+	Key    []byte
+	// Authority is the hash of its certificate authority.
+	Authority []byte
+	// FromBackup is false if the state is that of a surviving member.
+	FromBackup bool
+	Now        time.Time
+}
+
+// Restore turns the state into the first state of a new cluster, in the newest cluster version. Like Apply, it moves
+// Index and Term on, and returns the lines that it has written.
+func (s *State) Restore(r Restoration, v View) (Result, error) {
+	lost := s.mayBeLost(r.Now)
+	t := s.transitionTo(Entry{Index: s.index + linesPerJob*lost, Term: s.term + lost}, v)
+	recall := &queuepb.Recall{Cluster: s.cluster, Job: s.LastJob()}
+	t.beginCluster(r, lost)
+	t.raiseTo(Version)
+	t.restoreMembers(r)
+	t.dropRequests()
+	for _, id := range slices.Sorted(maps.Keys(t.devices)) {
+		t.restoreDevice(t.devices[id], recall)
+	}
+	for _, j := range slices.Clone(t.order) {
+		if !j.state().Ended() {
+			t.restoreJob(j)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(t.printers)) {
+		t.printers[name].Restored = true
+		t.touch(t.printers[name])
+		t.reconsider(t.printers[name])
+	}
+	if t.broken != nil {
+		return Result{}, fmt.Errorf("restore: %w", t.broken)
+	}
+	return t.finish(), nil
+}
+
+// A restore skips the numbers that the old cluster may have used: a million jobs, and ten more for each second that the
+// state is old. So a second restore of the same backup also skips the numbers of the first.
+const (
+	minLostJobs       = 1_000_000
+	maxLostJobs       = 20_000_000
+	lostJobsPerSecond = 10
+	linesPerJob       = 100 // and entries
+)
+
+// mayBeLost returns how many jobs the old cluster may have accepted since this state.
+func (s *State) mayBeLost(now time.Time) uint64 {
+	age := max(0, now.UnixNano()-s.time) / int64(time.Second)
+	return min(minLostJobs+lostJobsPerSecond*uint64(age), maxLostJobs)
+}
+
+// beginCluster gives the state its new identity and numbers, and writes the line that joins the two histories.
+func (t *transition) beginCluster(r Restoration, lost uint64) {
+	room := (math.MaxInt32 - min(t.nextJob, math.MaxInt32)) / 2 // IPP's job ids have 31 bits
+	gap := &queuepb.Gap{LastJob: t.LastJob(), NextJob: t.nextJob + min(lost, room), LastSeq: t.seq, NextSeq: t.seq + linesPerJob*lost}
+	t.gaps = append(t.gaps[max(0, len(t.gaps)-MaxGaps+1):], gap)
+	old, asOf := t.cluster, t.time
+	t.cluster, t.term, t.time = r.Cluster, t.entry.Term, max(t.time, r.Now.UnixNano())
+	t.nextJob, t.seq = gap.NextJob, gap.NextSeq-1
+	t.authority, t.access, t.pinned = bytes.Clone(r.Authority), nil, 0
+	if r.FromBackup {
+		t.backup = asOf
+	}
+	t.begin("restored", "", 0)
+	t.num("after", gap.LastSeq)
+	t.str("cluster", t.cluster)
+	t.str("old_cluster", old)
+	t.str("as_of", stamp(asOf))
+	t.num("member", r.Member)
+	t.num("next_job", t.nextJob)
+	t.end()
+}
+
+// restoreMembers leaves one member. The others keep their records as members that have left, so that they are refused
+// for good if they come back.
+func (t *transition) restoreMembers(r Restoration) {
+	self := t.members[r.Member]
+	if self == nil {
+		self = &member{}
+		t.members[r.Member] = self
+	}
+	self.Reset()
+	self.Id, self.Key, t.nextMember = r.Member, bytes.Clone(r.Key), max(t.nextMember, r.Member+1)
+	t.memberChanged(self)
+	for _, m := range t.memberList() {
+		switch {
+		case m == self, m.Left != 0:
+		case Belongs(&m.Member):
+			_ = t.dismiss(&queuepb.DismissMember{Member: m.Id}) // it fails only for a member that does not belong
+		default:
+			t.forgetMember(m)
+		}
+	}
+}
+
+// dropRequests forgets the requests that were under way. Their clients spoke to the old cluster.
+func (t *transition) dropRequests() {
+	for _, id := range slices.Sorted(maps.Keys(t.uploads)) {
+		t.discardUpload([]byte(id))
+	}
+	for _, id := range slices.Sorted(maps.Keys(t.sessions)) {
+		t.dropSession(t.sessions[id])
+	}
+}
+
+// restoreDevice ends the device's claim and attempt, and asks it what it has printed since.
+func (t *transition) restoreDevice(d *device, all *queuepb.Recall) {
+	d.Recall = &queuepb.Recall{Cluster: all.Cluster, Job: all.Job, Attempt: d.LastAttempt + 1}
+	if j := d.job; j != nil {
+		d.Recall.Attempt, j.Start = d.Attempt, j.Printed
+		t.unbind(d, reasonInDoubt)
+	}
+	d.Stopped, d.Adopt, d.Renew, d.Reason, d.Detail, d.ReasonValues = false, false, "", "", "", nil
+	t.revokeClaim(d, Token{})
+}
+
+// restoreJob holds a job that has not ended. A job in doubt stays so, now up to its end.
+func (t *transition) restoreJob(j *job) {
+	restored := &queuepb.RestoredJob{WasHeld: j.state() == Held || j.Stopping == stopHold, Unanswered: slices.Clone(j.printer.Devices)}
+	if before := j.Restored; before != nil { // the devices can no longer be asked about the earlier restore
+		restored.WasHeld, restored.Finding = before.WasHeld, max(before.Finding, uint32(Unknown))
+		restored.Device, restored.Copy, restored.Page = before.Device, before.Copy, before.Page
+	}
+	if len(restored.Unanswered) == 0 {
+		restored.Finding = max(restored.Finding, uint32(Unknown))
+	}
+	stopping, to := j.Stopping, t.printers[j.MoveTo]
+	j.Stopping, j.MoveTo = notStopping, ""
+	switch {
+	case j.incoming():
+		t.to(j, Aborted, reasonOpen)
+	case stopping == stopCancel:
+		t.to(j, Canceled, reasonCanceled)
+	case j.inDoubt():
+		t.recordDoubt(j, 0, "doubt-restored")
+		t.jobChanged(j)
+	case stopping == stopMove && to != nil:
+		restored.Unanswered = append(restored.Unanswered, to.Devices...)
+		t.transfer(j, to, Held, Restored)
+		j.Restored = restored
+	default:
+		t.to(j, Held, Restored)
+		j.Restored = restored
+	}
+	t.begin("job-restored", j.Printer, j.Id)
+	t.str("state", j.state().String())
+	t.str("reason", j.Reason)
+	if j.inDoubt() {
+		t.writeDoubt(j)
+	}
+	t.end()
+}
+
+func (p *printer) restoredSentence() string {
+	return Sentence(Restored, nil) + "; once the old one is off for good, run printq printer adopt " + p.Name
+}
+
+// JobBefore returns the id that was given before id, which is more than 0.
+func (s *State) JobBefore(id uint64) uint64 {
+	id--
+	for _, g := range slices.Backward(s.gaps) {
+		if id > g.LastJob && id < g.NextJob {
+			id = g.LastJob
+		}
+	}
+	return id
+}
+
+// jobAfter returns the id that was or will be given after id.
+func (s *State) jobAfter(id uint64) uint64 {
+	id++
+	for _, g := range s.gaps {
+		if id > g.LastJob && id < g.NextJob {
+			id = g.NextJob
+		}
+	}
+	return id
+}
+
+// SeqOfNewest returns the seq of the oldest of the n newest lines, or 1 if there were not that many. n is more than 0.
+func (s *State) SeqOfNewest(n uint64) uint64 {
+	last := s.seq
+	for _, g := range slices.Backward(s.gaps) {
+		since := last - g.NextSeq + 1
+		if n <= since {
+			break
+		}
+		last, n = g.LastSeq, n-since
+	}
+	return last - min(n, last) + 1
+}
