@@ -16,8 +16,8 @@ import (
 	"printq/node/authority"
 )
 
-// authorityFile holds the cluster's certificate authority with its private key. It is on the members only, and in no
-// log, snapshot or backup. The member that forms the cluster makes it, and the others ask for it.
+// authorityFile holds the cluster's certificate authority with its private key. It is on the members and in
+// encrypted backups, but in no log or snapshot. The member that forms the cluster makes it, and the others ask for it.
 const authorityFile = "authority.pem"
 
 // nextAuthorityFile holds an authority that this member has made to replace the other one, until the log names it.

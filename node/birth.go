@@ -38,6 +38,8 @@ type probe struct {
 	// Set once the member has a manifest. Members that joined later do not have the birth record.
 	Cluster string `json:"cluster,omitempty"`
 	Birth   birth  `json:"birth,omitzero"`
+	// The cluster that the member was restored from.
+	Succeeds string `json:"succeeds,omitempty"`
 
 	// Why the member gave no answer, if an administrator has to mend it.
 	refusal string
@@ -58,7 +60,7 @@ func decodeProbe(b []byte) (*probe, error) {
 
 // probe returns what a member with this manifest answers.
 func (m *manifest) probe() *probe {
-	return &probe{Member: m.Member, Members: m.Birth.Members, Cluster: m.Cluster, Birth: m.Birth}
+	return &probe{Member: m.Member, Members: m.Birth.Members, Cluster: m.Cluster, Birth: m.Birth, Succeeds: m.Succeeds}
 }
 
 // decide returns the manifest that follows from the other members' answers, or what this member waits for.

@@ -96,7 +96,7 @@ func writeFirstState(d *dir, m *manifest, first *consensus.Batch) error {
 	if err := d.sweep(m.Generation); err != nil {
 		return err
 	}
-	if err := errors.Join(os.RemoveAll(d.logs(m.Generation)), os.RemoveAll(d.state(m.Generation))); err != nil {
+	if err := d.remove(m.Generation); err != nil {
 		return err
 	}
 	store, err := openStore(d.state(m.Generation))
@@ -139,7 +139,12 @@ var ErrOtherCluster = errors.New("the data directory belongs to another cluster"
 func (n *Node) checkCluster(ctx context.Context, m *manifest) error {
 	answers := n.probeMembers(ctx, 500*time.Millisecond)
 	for _, id := range slices.Sorted(maps.Keys(answers)) {
-		if theirs := answers[id].Cluster; theirs != "" && theirs != m.Cluster {
+		switch theirs := answers[id].Cluster; {
+		case theirs == "", theirs == m.Cluster, theirs == m.Succeeds:
+		case answers[id].Succeeds == m.Cluster:
+			return errRemoved(fmt.Sprintf("cluster %s was restored as cluster %s, which runs at %s: keep %s if it may have jobs that the new "+
+				"cluster lacks, and join with an empty directory by printq member add", m.Cluster, theirs, n.cfg.Members[id], n.cfg.Dir))
+		default:
 			return fmt.Errorf("%w: %s belongs to cluster %s, member %d at %s to cluster %s: correct --data or --cluster",
 				ErrOtherCluster, n.cfg.Dir, m.Cluster, id, n.cfg.Members[id], theirs)
 		}

@@ -40,6 +40,7 @@ type manifest struct {
 	Member     uint64 `json:"member"`
 	Generation uint64 `json:"generation"`
 	Birth      birth  `json:"birth,omitzero"`
+	Succeeds   string `json:"succeeds,omitempty"` // the cluster that this one was restored from, if this member was
 	HTTP       string `json:"http,omitempty"`
 	Peer       string `json:"peer,omitempty"`
 	Removed    string `json:"removed,omitempty"` // why the others refuse this member for good; empty: they do not
@@ -158,6 +159,11 @@ func (d *dir) sweep(generation uint64) error {
 		}
 	}
 	return nil
+}
+
+// remove deletes the files of one generation, if there are any.
+func (d *dir) remove(generation uint64) error {
+	return errors.Join(os.RemoveAll(d.state(generation)), os.RemoveAll(d.logs(generation)))
 }
 
 func syncDir(path string) error {

@@ -15,6 +15,8 @@ type Identity struct {
 	Member uint64 // 0: the directory is empty
 	// Where the member has listened since it joined a running cluster. Empty: it was there when the cluster was formed.
 	HTTP, Peer string
+	// Restored reports that Restore or Recover has written the directory.
+	Restored bool
 }
 
 // Identify reads whose a data directory is. The directory need not exist. ErrRemoved: its member was removed.
@@ -26,7 +28,7 @@ func Identify(path string) (Identity, error) {
 	if err != nil {
 		return Identity{}, err
 	}
-	return Identity{Member: m.Member, HTTP: m.HTTP, Peer: m.Peer}, m.checkRemoved()
+	return Identity{Member: m.Member, HTTP: m.HTTP, Peer: m.Peer, Restored: m.Succeeds != ""}, m.checkRemoved()
 }
 
 // A Welcome is what a running cluster tells a new member.

@@ -169,5 +169,11 @@ func (s *boltStore) writeTo(w io.Writer) error {
 	})
 }
 
+// size returns how many bytes writeTo writes.
+func (s *boltStore) size() (bytes int64) {
+	_ = s.db.View(func(tx *bbolt.Tx) error { bytes = tx.Size(); return nil })
+	return bytes
+}
+
 // Close closes the store. Reads that are under way fail.
 func (s *boltStore) Close() error { return s.db.Close() }

@@ -40,18 +40,27 @@ func (c *Core) apply(entries []*raftpb.Entry) error {
 	return nil
 }
 
-func (c *Core) applyEntry(e *raftpb.Entry) (queue.Result, error) {
-	entry := queue.Entry{Index: e.GetIndex(), Term: e.GetTerm()}
+// Split returns the queue's part of an entry, and the change of raft's configuration if it holds one.
+func Split(e *raftpb.Entry) (entry queue.Entry, cc *raftpb.ConfChangeV2, err error) {
+	entry = queue.Entry{Index: e.GetIndex(), Term: e.GetTerm()}
 	switch e.GetType() {
 	case raftpb.EntryNormal:
 		entry.Data = e.GetData()
 	case raftpb.EntryConfChangeV2:
-		cc := new(raftpb.ConfChangeV2)
-		if err := proto.Unmarshal(e.GetData(), cc); err != nil {
-			return queue.Result{}, err
-		}
+		cc = new(raftpb.ConfChangeV2)
+		err = proto.Unmarshal(e.GetData(), cc)
+		entry.Data = cc.GetContext()
+	}
+	return entry, cc, err
+}
+
+func (c *Core) applyEntry(e *raftpb.Entry) (queue.Result, error) {
+	entry, cc, err := Split(e)
+	if err != nil {
+		return queue.Result{}, err
+	}
+	if cc != nil {
 		c.conf, c.confAt = c.raft.ApplyConfChange(cc), entry.Index
-		entry.Data = cc.GetContext() // the queue's part of the change
 	}
 	res, err := c.queue.Apply(entry, c.View())
 	if err != nil {

@@ -20,6 +20,7 @@ type ClusterStatus struct {
 	// The version of the rules by which entries are applied, and whether it is held there.
 	Version     uint32
 	VersionHeld bool
+	Backup      time.Time      // when the newest stored backup was begun; zero: there is none
 	Pinned      time.Time      // until when the members keep their roles
 	Members     []MemberStatus // by id
 	// The seq and the chain hash of the last log line.
@@ -53,7 +54,7 @@ func (c *Core) Cluster() ClusterStatus {
 	chain, commit := c.queue.Chain(), c.raft.BasicStatus().GetCommit()
 	s := ClusterStatus{
 		Cluster: c.queue.Cluster(), ID: c.id, Leader: c.leader, Term: c.term, Applied: c.applied.Index, Commit: commit,
-		Version: c.queue.Version(), VersionHeld: c.queue.VersionHeld(), Pinned: c.queue.Pinned(),
+		Version: c.queue.Version(), VersionHeld: c.queue.VersionHeld(), Pinned: c.queue.Pinned(), Backup: c.queue.LastBackup(),
 		Seq: c.queue.Seq(), Chain: hex.EncodeToString(chain[:]), Alarms: c.Alarms(), KeyReach: c.queue.Stats().KeyReach,
 	}
 	for _, m := range c.queue.Members() {
@@ -102,6 +103,9 @@ func (c *Core) lag(id, commit uint64) int64 {
 	}
 	return max(0, int64(c.applied.Index)-int64(p.applied))
 }
+
+// Stored returns the position up to which the store holds the state durably.
+func (c *Core) Stored() Position { return c.batch.durable.Applied }
 
 // Counters count since the member started.
 type Counters struct {

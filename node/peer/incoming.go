@@ -184,7 +184,10 @@ func (t *Transport) examine(conn *secureConn, h hello) (*peer, error) {
 			return p, nil
 		}
 	}
-	if id := t.removed[string(conn.other())]; id != 0 {
+	if id := t.removed[string(conn.other())]; id != 0 && h.cluster != t.cluster {
+		return nil, errRemoved(fmt.Sprintf("cluster %s was recovered as cluster %s without member %d: keep its data directory if it may "+
+			"have jobs that the new cluster lacks, and join with an empty one by printq member add", h.cluster, t.cluster, id))
+	} else if id != 0 {
 		return nil, errRemoved(fmt.Sprintf("member %d was removed from the cluster: to let its machine join again, run `printq member add` "+
 			"on a machine of another member, and start with the line that it prints", id))
 	}

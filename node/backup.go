@@ -1,0 +1,120 @@
+package node
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"go.etcd.io/raft/v3/raftpb"
+
+	"printq/node/consensus"
+	"printq/queue"
+)
+
+// Backup writes a snapshot that has everything which this member had applied before the call. [Restore] reads it.
+func (n *Node) Backup(ctx context.Context, w io.Writer) error {
+	poll := time.NewTicker(n.cfg.Tick)
+	defer poll.Stop()
+	for applied := uint64(0); ; {
+		stored := false
+		err := n.ask(ctx, func(c *consensus.Core) {
+			if applied == 0 {
+				applied = c.Applied().Index
+			}
+			stored = c.Stored().Index >= applied
+		})
+		if err != nil {
+			return err
+		}
+		if stored {
+			return n.serveSnapshot(ctx, w)
+		}
+		<-poll.C
+	}
+}
+
+// BackupBytes returns about how many bytes Backup writes.
+func (n *Node) BackupBytes() int64 {
+	bytes := int64(n.Stats().LogLiveBytes)
+	if store := n.currentStore(); store != nil {
+		bytes += store.size()
+	}
+	return bytes
+}
+
+// Contents describe the state in a backup, or that of a surviving member.
+type Contents struct {
+	Cluster string
+	// Time is that of the last entry. Seq and LastJob are the last log line and the newest job; 0: none.
+	Time         time.Time
+	Seq, LastJob uint64
+	Printers     int
+	// Unfinished counts the jobs that have not ended.
+	Unfinished int
+	// DocumentBytes is the size of all documents, counted once for each job.
+	DocumentBytes int64
+	Tokens        []*queue.AccessToken
+}
+
+func contentsOf(s *queue.State) Contents {
+	jobs := s.Stats()
+	c := Contents{
+		Cluster: s.Cluster(), Time: s.Time(), Seq: s.Seq(), LastJob: s.JobBefore(s.LastJob() + 1), Printers: len(s.Printers()),
+		Unfinished: jobs.Pending + jobs.Held + jobs.Processing + jobs.Stopped, Tokens: s.Access().Tokens(),
+	}
+	for x := range s.Documents() {
+		c.DocumentBytes += int64(x.Length)
+	}
+	return c
+}
+
+// Verify reads what Backup has written as Restore would, and keeps nothing. It needs temporary space for the state, but
+// not for the documents.
+func Verify(backup io.Reader) (Contents, error) {
+	temp, err := os.MkdirTemp("", "printq-verify-")
+	if err != nil {
+		return Contents{}, err
+	}
+	defer os.RemoveAll(temp)
+	s, err := receiveBackup(filepath.Join(temp, "state.db"), backup)
+	if err != nil {
+		return Contents{}, err
+	}
+	return contentsOf(s.state), errors.Join(s.documents(func(*raftpb.Entry) error { return nil }), s.store.Close())
+}
+
+// receiveBackup is receiveSnapshot, and also checks that no document is missing: no other member could supply it.
+func receiveBackup(path string, backup io.Reader) (*snapshot, error) {
+	s, err := receiveSnapshot(path, bufio.NewReaderSize(backup, 256<<10))
+	if err != nil {
+		return nil, err
+	}
+	missing, documents := neededBytes(s.state), s.documents
+	s.documents = func(add func(*raftpb.Entry) error) error {
+		err := documents(func(e *raftpb.Entry) error {
+			if len(e.GetData()) >= missing[e.GetIndex()] {
+				delete(missing, e.GetIndex())
+			}
+			return add(e)
+		})
+		if err == nil && len(missing) > 0 {
+			err = fmt.Errorf("the backup lacks %d parts of documents", len(missing))
+		}
+		return err
+	}
+	return s, nil
+}
+
+// neededBytes returns the entries that hold live documents, and how long each must be.
+func neededBytes(s *queue.State) map[uint64]int {
+	needed := map[uint64]int{}
+	for x := range s.Documents() {
+		needed[x.Index] = max(needed[x.Index], int(x.Offset)+int(x.Length))
+	}
+	return needed
+}
