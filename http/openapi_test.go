@@ -207,7 +207,7 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 	n.Start("p")
 	n.Commit(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: "p"}}})
 	n.End("p", &queuepb.Done{Stopped: true, Unclear: true, Failure: "media-jam"}) // for resolve
-	s := newServer(t, fullNode{n})
+	s := newServer(t, fullNode{n}, withSnapshot("state", nil))
 	body, header := form(t, part{name: "file", file: "1", body: "x"}, part{name: "file", file: "2"})
 	tested := map[string]bool{}
 	for _, row := range []struct{ method, path, target, body, header string }{
@@ -266,6 +266,8 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 		{"GET", "/v1/cluster", "/v1/cluster", "", ""},
 		{"DELETE", "/v1/members/{member}", "/v1/members/2", "", ""},
 		{"POST", "/v1/authority", "/v1/authority", `{"why":"a machine was stolen"}`, ""},
+		{"POST", "/v1/backup", "/v1/backup", "", ""},
+		{"POST", "/v1/backup/saved", "/v1/backup/saved", `{"begun":"2026-01-01T00:00:00Z","sha256":"` + strings.Repeat("ab", 32) + `"}`, ""},
 		{"POST", "/v1/leader/transfer", "/v1/leader/transfer", `{"to":1}`, ""},
 		{"POST", "/v1/leader/pin", "/v1/leader/pin", `{"lasts":"10m"}`, ""},
 		{"POST", "/v1/leader/pin", "/v1/leader/pin", `{"lasts":"0s"}`, ""},
@@ -311,6 +313,7 @@ func TestFieldsAreDocumented(t *testing.T) {
 		"Session": api.Session{}, "Watch": api.Watch{}, "WatchedPrinter": api.WatchedPrinter{}, "WatchedJob": api.WatchedJob{},
 		"WatchedCluster": api.WatchedCluster{}, "WatchedMember": api.WatchedMember{}, "Warning": api.Warning{}, "Preview": api.Preview{},
 		"NewToken": api.NewToken{}, "ChangeRole": api.ChangeRole{}, "AllowNetwork": api.AllowNetwork{},
+		"Backup": api.Backup{}, "BackupSaved": api.BackupSaved{}, "Restored": api.Restored{},
 		"Invite": api.Invite{}, "Invitation": api.Invitation{}, "Join": api.Join{}, "Removal": api.Removal{}, "Welcome": api.Welcome{}, "KnownMember": api.KnownMember{},
 	} {
 		props := resolveRef(doc, object{"$ref": "#/components/schemas/" + name})["properties"].(object)

@@ -75,6 +75,8 @@ type Options struct {
 	Preview func(context.Context, preview.Request) (*preview.Result, error)
 	// TempDir holds documents during their previews. It is made when it is needed. Default: that of the system.
 	TempDir string
+	// Backups supplies what backups hold. Default: there are none.
+	Backups Backups
 	// IPP handles requests of type application/ipp. Default: they are answered with 404.
 	IPP nethttp.Handler
 	// Choices returns what print dialogs offer for a printer, as in [api.Printer]. Default: nothing.

@@ -48,6 +48,9 @@ func jobOf(s *node.JobStatus) api.Job {
 			Copy: d.Copy, From: d.From, To: d.To, Last: cmp.Or(d.Last, j.Units*j.Copies), Why: queue.Sentence(d.Why, d.Values), Code: d.Why, ID: d.Id,
 		}
 	}
+	if r := j.Restored; r != nil {
+		job.Restored = &api.Restored{Finding: queue.FindingOf(r).String(), WasHeld: r.WasHeld}
+	}
 	if len(j.Options) > 0 {
 		job.Options = make(map[string]string, len(j.Options))
 		for _, o := range j.Options {
@@ -174,7 +177,7 @@ func clusterOf(s node.ClusterStatus, version string) api.Cluster {
 	c := api.Cluster{
 		Cluster: s.Cluster, ID: s.ID, Leader: s.Leader, Term: s.Term, Applied: s.Applied, Commit: s.Commit,
 		Version: s.Version, VersionHeld: s.VersionHeld, Software: version, Members: make([]api.Member, len(s.Members)),
-		Tolerates: tolerated(s.Members), Seq: s.Seq, Chain: s.Chain, Alarms: s.Alarms,
+		Tolerates: tolerated(s.Members), Seq: s.Seq, Chain: s.Chain, Alarms: s.Alarms, Backup: s.Backup,
 	}
 	if s.Pinned.After(time.Now()) {
 		c.Pinned = s.Pinned

@@ -71,6 +71,9 @@ func (s *Server) routes() []route {
 		{"DELETE", "/v1/members/{member}", s.removeMember},
 		{"POST", "/v1/authority", s.renewAuthority},
 
+		{"POST", "/v1/backup", s.backup},
+		{"POST", "/v1/backup/saved", s.backupSaved},
+
 		{"GET HEAD", logPath, s.log},
 		{"GET HEAD", watchPath, s.watch},
 		{"GET HEAD", "/v1/cluster", s.cluster},

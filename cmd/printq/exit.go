@@ -67,6 +67,8 @@ func exitCode(err error) int {
 		return exitNoQuorum
 	case errors.As(err, &stranger), errors.Is(err, node.ErrRemoved), errors.Is(err, node.ErrWiped):
 		return exitRefused
+	case errors.Is(err, node.ErrNotEmpty), errors.Is(err, node.ErrOthersRun):
+		return exitRefused
 	case errors.As(err, &problem):
 		return problemCode(problem)
 	}

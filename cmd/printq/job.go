@@ -19,34 +19,17 @@ func (a *app) newJobCmd() *cobra.Command {
 	c.AddCommand(
 		a.newJobShowCmd(), a.newJobEventsCmd(), a.newJobDocumentCmd(), a.newJobPriorityCmd(), a.newJobMoveCmd(), a.newJobReprintCmd(),
 		a.newJobResolveCmd(), a.newJobStepAsideCmd(),
-		a.newJobActionCmd("cancel", "Cancel a job; if it is printing, it stops after the current page"),
-		a.newJobActionCmd("hold", "Hold a job until it is released"),
-		a.newJobActionCmd("release", "Release a held job"),
+		a.newJobCancelCmd(), a.newJobHoldCmd(), a.newJobReleaseCmd(),
 	)
-	return c
-}
-
-// newJobActionCmd makes a command for an action that needs only the job.
-func (a *app) newJobActionCmd(action, short string) *cobra.Command {
-	var cause api.Cause
-	var key string
-	c := &cobra.Command{
-		Use: action + " ID", Short: short, Example: "  printq job " + action + " 17 --why 'wrong paper'", Args: cobra.ExactArgs(1),
-		RunE: a.onJob(func(ctx context.Context, c *client.Client, id uint64) error {
-			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/" + action, Key: key}, cause)
-		}),
-	}
-	keyFlag(c, &key)
-	a.causeFlags(c, &cause)
 	return c
 }
 
 // onJob makes the RunE of a command whose argument is the id of a job.
 func (a *app) onJob(do func(ctx context.Context, c *client.Client, id uint64) error) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, args []string) error {
-		id, err := strconv.ParseUint(args[0], 10, 64)
-		if err != nil || id == 0 {
-			return usage("job id must be a number from 1, got %q: printq jobs lists them", args[0])
+		id, err := parseJobID(args[0])
+		if err != nil {
+			return err
 		}
 		cl, err := a.client()
 		if err != nil {
@@ -54,6 +37,14 @@ func (a *app) onJob(do func(ctx context.Context, c *client.Client, id uint64) er
 		}
 		return do(c.Context(), cl, id)
 	}
+}
+
+func parseJobID(arg string) (uint64, error) {
+	id, err := strconv.ParseUint(arg, 10, 64)
+	if err != nil || id == 0 {
+		return 0, usage("job id must be a number from 1, got %q: printq jobs lists them", arg)
+	}
+	return id, nil
 }
 
 // postJob makes a request that changes or makes a job, and prints the job. A request without a key gets a random one.

@@ -21,7 +21,7 @@ func (a *app) newPrinterCmd() *cobra.Command {
 		a.newPrinterActionCmd("reject", http.MethodPost, "/reject", "Refuse new jobs; those in the queue still print"),
 		a.newPrinterActionCmd("accept", http.MethodPost, "/accept", "Accept new jobs again"),
 		a.newPrinterActionCmd("default", http.MethodPost, "/default", "Make this the printer of clients that name none"),
-		a.newPrinterActionCmd("adopt", http.MethodPost, "/adopt", "Accept a device that was replaced or belonged to another cluster"),
+		a.newPrinterAdoptCmd(),
 		a.newPrinterActionCmd("rm", http.MethodDelete, "", "Remove a printer, and the roles for it alone"),
 	)
 	return c
@@ -31,7 +31,7 @@ func (a *app) newPrinterCmd() *cobra.Command {
 func (a *app) newPrinterActionCmd(name, method, suffix, short string) *cobra.Command {
 	var cause api.Cause
 	var key string
-	keyed := name == "pause" || name == "resume" || name == "adopt"
+	keyed := name == "pause" || name == "resume"
 	c := &cobra.Command{
 		Use: name + " NAME", Short: short, Example: "  printq printer " + name + " office", Args: cobra.ExactArgs(1),
 		RunE: a.onPrinter(func(ctx context.Context, c *client.Client, printer string) error {

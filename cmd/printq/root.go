@@ -38,6 +38,7 @@ Exit codes:
 	addGroup(root, "Printers:", a.newPrintersCmd(), a.newPrinterCmd())
 	addGroup(root, "People and programs:", a.newTokenCmd(), a.newGrantCmd(), a.newLoginCmd(), a.newWhoAmICmd(), a.newCACmd())
 	addGroup(root, "Cluster:", a.newStatusCmd(), a.newMemberCmd(), a.newLogCmd(), a.newLeaderCmd(), a.newBenchCmd())
+	addGroup(root, "Backups:", a.newBackupCmd(), a.newRestoreCmd(), a.newRecoverCmd())
 	addGroup(root, "Servers:", serve, secret, head, demo)
 	root.AddCommand(a.newVersionCmd(), newRendererCmd())
 	checkUsage(root)
@@ -57,7 +58,7 @@ func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 // trimUsage leaves out of usage texts what does not apply: running a command that only has subcommands, and the global
 // flags of commands that talk to no server.
 func trimUsage(root *cobra.Command, local ...*cobra.Command) {
-	text := strings.Replace(root.UsageTemplate(), "{{if .Runnable}}", "{{if not .HasAvailableSubCommands}}", 1)
+	text := strings.Replace(root.UsageTemplate(), "{{if .Runnable}}", "{{if or (not .HasAvailableSubCommands) (ne .Use .Name)}}", 1)
 	root.SetUsageTemplate(text)
 	for _, c := range local {
 		c.SetUsageTemplate(strings.Replace(text, "{{if .HasAvailableInheritedFlags}}", "{{if false}}", 1))

@@ -136,6 +136,7 @@ func clusterFacts(w io.Writer, s *status) {
 	}
 	fact(w, "leader", leader(v))
 	fact(w, "reserve", reserve(v.Tolerates))
+	fact(w, "backup", backupAge(v.Backup, time.Now()))
 	fact(w, "cluster", v.Cluster)
 	if v.VersionHeld {
 		fact(w, "version", clusterVersion(v))

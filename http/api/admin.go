@@ -217,6 +217,8 @@ type Cluster struct {
 	Tolerates int `json:"tolerates"`
 	// Pinned is until when the members keep their roles, if somebody asked for it.
 	Pinned time.Time `json:"pinned,omitzero"`
+	// Backup is when the newest stored backup was begun.
+	Backup time.Time `json:"backup,omitzero"`
 	// Invitations are for members that have not joined yet.
 	Invitations []Invitation `json:"invitations,omitempty"`
 	// Seq and Chain are the seq and the hash of the last log line.

@@ -89,6 +89,8 @@ type Job struct {
 	// says that there are more.
 	Inside     []uint64 `json:"inside,omitempty"`
 	MoreInside bool     `json:"more_inside,omitempty"`
+	// Restored is set while the job is held with the reason restored.
+	Restored *Restored `json:"restored,omitempty"`
 	// Stopping is what happens once the device has stopped printing the job: cancel, hold or move (to the printer
 	// MoveTo).
 	Stopping string `json:"stopping,omitempty"`

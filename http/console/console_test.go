@@ -59,7 +59,8 @@ func TestActions(t *testing.T) {
 		_, posted := methods["post"]
 		_, put := methods["put"]
 		_, deleted := methods["delete"]
-		if !posted && !put && !deleted || path == "/v1/members/join" || strings.HasSuffix(path, ":batch") { // for members and programs
+		if !posted && !put && !deleted || path == "/v1/members/join" || strings.HasSuffix(path, ":batch") ||
+			strings.HasPrefix(path, "/v1/backup") { // for members and programs
 			continue
 		}
 		word := last.FindStringSubmatch(path)[1]

@@ -4,7 +4,7 @@ import { attempt, chosen, confirmed, say } from "./dialog.js";
 import { html } from "./html.js";
 import { may, owns, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { byName, jobName, printerName, range, restart, total, unitOf } from "./words.js";
+import { byName, findingOf, jobName, printerName, range, restart, total, unitOf } from "./words.js";
 
 const ended = (job) => ["completed", "canceled", "aborted"].includes(job.state);
 export const begun = (job) => job.state === "processing" || job.state === "stopped";
@@ -34,7 +34,13 @@ export async function hold(job) {
   await attempt("held", () => act(job, "hold"), { text: `${jobName(job)} is held.`, back: ["Release it", () => release(job)] });
 }
 
-export const release = (job) => attempt("released", () => act(job, "release"), { text: `${jobName(job)} prints when it is its turn.` });
+export async function release(job) {
+  const finding = job.restored?.finding ?? "not-printed", out = finding === "printed";
+  if (finding !== "not-printed" && !out && !await confirmed({
+    title: `${jobName(job)} may print twice`, text: findingOf(job)[1], yes: "Print it", no: "Keep it held",
+  })) return;
+  await attempt("released", () => act(job, "release"), { text: out ? `${jobName(job)} was printed before.` : `${jobName(job)} prints when it is its turn.` });
+}
 
 /** Frees the printer that a partly printed job keeps. */
 export const stepAside = (job) => attempt("changed", () => act(job, "step-aside", { doubt: job.reason === "in-doubt" ? job.in_doubt.id : undefined }), {
@@ -98,6 +104,7 @@ export const resume = (p) => attempt("changed", () => change(p, "resume"), { tex
 
 /** What an administrator has to know before a printer goes on that is not the one that the servers remember; undefined: it is. */
 export const strangeness = (p) => ({
+  restored: "The servers were set up again from a copy. Make sure that the old ones are off for good. Its held jobs stay held.",
   "identity-changed": "Another printer is at its place. If that is right, its jobs go on there.",
   "history-lost": "It has printed pages that the servers no longer know of. Compare its jobs with the paper first, and cancel those that are there: they would print again.",
 })[p.reason];

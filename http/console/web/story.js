@@ -1,6 +1,6 @@
 // Turns the log's lines about a job into what happened, for people.
 
-import { failureOf, personOf, range, restart, total, unitName, upper } from "./words.js";
+import { failureOf, findingOf, personOf, range, restart, total, unitName, upper } from "./words.js";
 
 const people = {
   hold: (who) => [`${who} held it`], release: (who) => [`${who} released it`], cancel: (who) => [`${who} canceled it`],
@@ -28,7 +28,7 @@ export function storyOf(job, lines) {
   };
   for (const line of lines) {
     if (["submit", "create", "reprint", "part"].includes(line.type)) add(line, [`${personOf(line)} sent it`]);
-    else if (line.type === "printed" || line.type === "done") printed(line);
+    else if (["printed", "done", "recall"].includes(line.type)) printed(line);
     else if (line.type === "start") {
       leader = line.term;
       if (line.from < out) { // it prints again, after a hold or a move
@@ -45,6 +45,9 @@ export function storyOf(job, lines) {
       const doubt = out + 1, there = line.printed >= doubt;
       out = line.printed;
       add(line, [`${personOf(line)} looked at the paper:`, `${unitName(job, doubt)} was ${there ? "there" : "not there"}`], { is: "person", pages: there ? [doubt, out] : undefined });
+    } else if (line.type === "job-restored") {
+      close();
+      add(line, ["The servers were set up again from a copy"], { is: "server" });
     } else if (people[line.type]) {
       close();
       add(line, people[line.type](personOf(line), line), { is: "person" });
@@ -68,6 +71,7 @@ function* finish(job, events, began, out, all) {
   else if (job.state === "stopped" && job.stopping) yield { key: "now", is: "now", what: "It waits until the printer says what came out", note: job.stopping === "move" && "If the printer is broken, press Move again.", pages: [from, all] };
   else if (job.state === "processing" || job.state === "stopped") yield { key: "now", time: began?.line.time, is: "now", what: from > 1 ? `${upper(unitName(job, from))} was sent, and the rest follows` : "It is printing", pages: [from, all] };
   else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: failureOf(job), note: `Release tries it again, from ${restart(job)}.`, pages: [out + 1, all] };
+  else if (job.restored) yield { key: "now", is: "now", what: "It is held.", more: findingOf(job)[1], pages: out < all ? [out + 1, all] : undefined };
   else if (job.waits_for) yield { key: "now", is: "ahead", what: `It waits for job ${job.waits_for}.`, more: "That job is partly printed, and needs a person.", pages: [out + 1, all] };
   else yield { key: "now", is: "ahead", what: job.state === "held" ? "It is held" : "It waits for its turn", pages: [out + 1, all] };
 }

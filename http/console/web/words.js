@@ -84,6 +84,7 @@ export function accident(job) {
     "stopped-unclear": `The job was stopped while ${page} was printing.`,
     "moved-by-force": `The job was moved away while ${page} was printing.`,
     "cut-off": `The printer was cut off while ${page} was printing.`,
+    "doubt-restored": `The servers were set up again from a copy, in which ${page} was in doubt. More may have printed since.`,
     "page-torn": `The connection broke while ${page} was printing.`,
   }[job.in_doubt.code] ?? `The printer cannot say whether ${page} came out.`;
 }
@@ -116,6 +117,7 @@ const troubles = [
   ["timed-out", away], ["connecting-to-device", away], ["shutdown", away],
   ["reserved-for-job", (p) => [`Waits for job ${p.waits_for}`, "That job is partly printed. Finish it, cancel it, or let the others go first."]],
   ["history-lost", () => ["Needs whoever looks after the printers", "It has printed pages that the servers no longer know of."]],
+  ["restored", () => ["Needs whoever looks after the printers", "The servers were set up again from a copy. Its jobs wait."]],
   ["identity-changed", () => ["Needs whoever looks after the printers", "Another printer is at its place."]],
 ];
 
@@ -156,8 +158,18 @@ export function stateOf(job, printer) {
   }
   if (job.reason === "in-doubt") return ["doubt", "In doubt", job.in_doubt ? unitName(job, doubtOf(job).from) : ""];
   if (job.failure) return ["stopped", "Held", "could not be printed"];
+  if (job.restored) return ["held", "Held", findingOf(job)[0]];
   return ["held", "Held", job.duplicate_of ? `same as job ${job.duplicate_of}` : ""];
 }
+
+const mayBeOut = ["may be printed already", "The printer cannot say whether it has printed this job. Look for it before you release it."];
+
+/** What the printer knows about a job that is held after a restore, as [in a list, in full]. */
+export const findingOf = (job) => ({
+  "not-printed": ["not printed yet", `The printer says that ${job.start ? "the rest" : "it"} has not come out. Release prints it from ${restart(job)}.`],
+  "partly-printed": ["partly printed already", `The printer has printed some or all of it. Release prints it from ${restart(job)} again.`],
+  printed: ["printed already", "The printer has printed all of it. Release ends the job, and prints nothing."],
+})[job.restored.finding] ?? mayBeOut;
 
 const slow = (p) => (p?.reason === "drawing-page-report" ? lower(notices["drawing-page"]) : "");
 

@@ -124,6 +124,14 @@ type Request struct {
 	Wait time.Duration
 }
 
+// SetJSON makes v the body of the request.
+func (r *Request) SetJSON(v any) error {
+	body, err := json.Marshal(v)
+	r.Body = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
+	r.Length, r.ContentType = int64(len(body)), "application/json"
+	return err
+}
+
 func (r *Request) repeatable() bool { return r.Repeatable || r.Method == http.MethodGet }
 
 // Do sends a request until a server answers it with a 2xx status. The caller closes the body. The error is an
@@ -164,12 +172,9 @@ func (c *Client) Do(ctx context.Context, r *Request) (*http.Response, error) {
 // Call sends in as JSON and decodes the answer into out. Both may be nil. Its errors are those of Do.
 func (c *Client) Call(ctx context.Context, r *Request, in, out any) error {
 	if in != nil {
-		body, err := json.Marshal(in)
-		if err != nil {
+		if err := r.SetJSON(in); err != nil {
 			return err
 		}
-		r.Body = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
-		r.Length, r.ContentType = int64(len(body)), "application/json"
 	}
 	resp, err := c.Do(ctx, r)
 	if err != nil {

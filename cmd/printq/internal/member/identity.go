@@ -30,7 +30,7 @@ func (c *Config) Recall() error {
 		c.Join = nil
 		c.ID, c.HTTP, c.Peer = cmp.Or(c.ID, known.Member), cmp.Or(c.HTTP, known.HTTP), cmp.Or(c.Peer, known.Peer)
 	}
-	c.Joined = c.Join != nil || known.Peer != ""
+	c.Joined = c.Join != nil || known.Peer != "" || known.Restored
 	host, port := "127.0.0.1", clientPort
 	if c.Join != nil {
 		if host, port, err = home(c.Join.Servers); err != nil {

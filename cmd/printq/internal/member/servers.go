@@ -36,7 +36,7 @@ func (m *Member) newHTTPServer() error {
 	}
 	m.http, err = http.New(http.Options{
 		Node: watchedNode{m.node, m.opener}, Access: m.access, Limiter: m.limiter, IPP: m.ipp, Choices: ipp.Choices,
-		Pictures: m.pictures, Preview: m.preview, TempDir: m.pagesDir(), Member: m.ID, CheckDevice: m.opener.Check,
+		Pictures: m.pictures, Backups: m.node, Preview: m.preview, TempDir: m.pagesDir(), Member: m.ID, CheckDevice: m.opener.Check,
 		MaxDocument: m.MaxDocument, AllowedHosts: m.hostNames(), TLS: &tls.Config{GetCertificate: m.certificate.get},
 		Insecure: m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}}, Version: m.Version, Logger: m.logger,
 	})

@@ -1,0 +1,137 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"math"
+	"net/http"
+	"net/url"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/client"
+	"printq/http/api"
+	"printq/queue"
+)
+
+// A jobAction is a command that needs only jobs, and takes many of them.
+type jobAction struct {
+	name  string
+	cause api.Cause
+	key   string
+	// With restored, the jobs are those of the printer, or of all, that a restore has held and that selects accepts.
+	restored bool
+	printer  string
+	selects  func(*api.Restored) bool
+}
+
+func (a *app) newJobHoldCmd() *cobra.Command {
+	return a.newJobActionCmd(&jobAction{name: "hold"}, "Hold jobs until they are released")
+}
+
+func (a *app) newJobCancelCmd() *cobra.Command {
+	action := &jobAction{name: "cancel", selects: func(*api.Restored) bool { return true }}
+	c := a.newJobActionCmd(action, "Cancel jobs; one that is printing stops after the current page")
+	action.restoredFlags(c, "cancel all jobs that are still held after a restore")
+	return c
+}
+
+func (a *app) newJobReleaseCmd() *cobra.Command {
+	var unconfirmed bool
+	action := &jobAction{name: "release", selects: func(r *api.Restored) bool {
+		switch r.Finding {
+		case queue.Printed.String():
+			return true
+		case queue.NotPrinted.String():
+			return !r.WasHeld
+		case queue.Unknown.String(), queue.Unanswered.String():
+			return unconfirmed && !r.WasHeld
+		}
+		return false
+	}}
+	c := a.newJobActionCmd(action, "Release held jobs")
+	c.Long = `Release held jobs.
+
+After a restore, --restored takes the jobs about which the printers are sure: those that did not print go on, and those that
+did are completed without printing. It leaves those that were held before, and those that are partly printed.`
+	action.restoredFlags(c, "release the jobs that a restore has held, if no page can print twice")
+	c.Flags().BoolVar(&unconfirmed, "unconfirmed", false, "with --restored: also jobs whose printer cannot say; they may print twice")
+	return c
+}
+
+func (x *jobAction) restoredFlags(c *cobra.Command, help string) {
+	c.Flags().BoolVar(&x.restored, "restored", false, help)
+	c.Flags().StringVarP(&x.printer, "printer", "p", "", "with --restored: only jobs of `PRINTER`")
+}
+
+func (a *app) newJobActionCmd(x *jobAction, short string) *cobra.Command {
+	c := &cobra.Command{
+		Use: x.name + " ID...", Short: short, Example: "  printq job " + x.name + " 17 18 --why 'wrong paper'",
+		Args: func(c *cobra.Command, args []string) error {
+			if x.restored {
+				return cobra.NoArgs(c, args)
+			}
+			return cobra.MinimumNArgs(1)(c, args)
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if !x.restored && (x.printer != "" || cmd.Flags().Changed("unconfirmed")) {
+				return usage("--printer and --unconfirmed need --restored")
+			}
+			ids := make([]uint64, len(args))
+			for i, arg := range args {
+				var err error
+				if ids[i], err = parseJobID(arg); err != nil {
+					return err
+				}
+			}
+			return a.withClient(func(ctx context.Context, c *client.Client) error { return a.act(ctx, c, x, ids) })(cmd, nil)
+		},
+	}
+	keyFlag(c, &x.key)
+	a.causeFlags(c, &x.cause)
+	return c
+}
+
+func (a *app) act(ctx context.Context, c *client.Client, x *jobAction, ids []uint64) (err error) {
+	if x.restored {
+		if ids, err = a.restoredJobs(ctx, c, x); err != nil {
+			return err
+		}
+	}
+	key := cmp.Or(x.key, rand.Text()) // each job keeps its own keys
+	jobs, err := forEach(a, ids, func(id uint64) (job api.Job, err error) {
+		r := &client.Request{Method: http.MethodPost, Path: client.JobPath(id) + "/" + x.name, Key: key}
+		err = c.Call(ctx, r, x.cause, &job)
+		return job, err
+	})
+	if len(jobs) == 0 && err != nil {
+		return err
+	}
+	return cmp.Or(printJobs(a, jobs...), err)
+}
+
+// restoredJobs returns the restored jobs that an action selects, oldest first.
+func (a *app) restoredJobs(ctx context.Context, c *client.Client, x *jobAction) (ids []uint64, err error) {
+	q := url.Values{"state": {"held"}}
+	if x.printer != "" {
+		q.Set("printer", x.printer)
+	}
+	held, err := listJobs(ctx, c, q, math.MaxInt)
+	left := 0
+	for _, j := range slices.Backward(held) {
+		switch {
+		case j.Restored == nil:
+		case x.selects(j.Restored):
+			ids = append(ids, j.ID)
+		default:
+			left++
+		}
+	}
+	if left > 0 {
+		fmt.Fprintf(a.stderr, "printq: restored jobs that stay held: %d; printq jobs --state held says why\n", left)
+	}
+	return ids, err
+}

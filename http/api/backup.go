@@ -1,0 +1,37 @@
+package api
+
+import "time"
+
+// The headers of the response to POST /v1/backup.
+const (
+	// HeaderBackupBegun is when the backup was begun, in RFC 3339.
+	HeaderBackupBegun = "Printq-Backup-Begun"
+	// HeaderBackupBytes is an estimate of the backup's size.
+	HeaderBackupBytes = "Printq-Backup-Bytes"
+)
+
+// Backup is the body of POST /v1/backup.
+type Backup struct {
+	// Recipients are the age public keys to encrypt the backup to. Empty: it is not encrypted.
+	Recipients []string `json:"recipients,omitempty"`
+	Cause
+}
+
+// BackupSaved is the body of POST /v1/backup/saved.
+type BackupSaved struct {
+	// Begun is the backup's HeaderBackupBegun.
+	Begun time.Time `json:"begun"`
+	// SHA256 is the hash of the stored file, in hex.
+	SHA256    string `json:"sha256"`
+	Encrypted bool   `json:"encrypted,omitempty"`
+	Cause
+}
+
+// Restored is what is known about a job that had not ended in the data that the cluster was restored from.
+type Restored struct {
+	// Finding is what the devices say about the rest of the job: not-printed, unanswered, unknown, partly-printed or printed.
+	// Releasing a printed job completes it without printing.
+	Finding string `json:"finding"`
+	// WasHeld says that the job was held before the restore, too.
+	WasHeld bool `json:"was_held,omitempty"`
+}

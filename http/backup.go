@@ -1,0 +1,109 @@
+package http
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"io"
+	nethttp "net/http"
+	"strconv"
+	"time"
+
+	"printq/http/api"
+	"printq/internal/backup"
+	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// Backups is the part of a [node.Node] that backups are made of.
+type Backups interface {
+	// Backup writes the state and the live documents.
+	Backup(ctx context.Context, w io.Writer) error
+	// BackupBytes returns about how many bytes that is.
+	BackupBytes() int64
+}
+
+// backup streams a backup. It holds everybody's documents, so the log names who asked for it before the first byte is sent.
+// That entry also makes this member as recent as the leader.
+func (s *Server) backup(w *response, r *nethttp.Request) error {
+	var body api.Backup
+	cause, err := s.readCause(w, r, &body, &body.Cause)
+	if err != nil {
+		return err
+	}
+	recipients, err := backup.Recipients(body.Recipients)
+	switch {
+	case err != nil:
+		return invalid("%v", err)
+	case s.options.Backups == nil:
+		return fmt.Errorf("%w: this server makes no backups", errNoRoute)
+	case !s.backingUp.CompareAndSwap(false, true):
+		return fmt.Errorf("%w: this member is already sending a backup", node.ErrFull)
+	}
+	defer s.backingUp.Store(false)
+	header := backup.Header{Begun: time.Now().UTC(), Software: s.options.Version}
+	if err := s.recordBackup(w, r, &queuepb.RecordBackup{Encrypted: len(recipients) > 0, Cause: cause}); err != nil {
+		return err
+	}
+	if len(recipients) > 0 {
+		if header.Authority, err = s.authorityWithKey(r.Context()); err != nil {
+			return err
+		}
+	}
+	w.Header().Set(api.HeaderBackupBegun, header.Begun.Format(time.RFC3339Nano))
+	w.Header().Set(api.HeaderBackupBytes, strconv.FormatInt(s.options.Backups.BackupBytes(), 10))
+	w.beginStream(r, "application/octet-stream")
+	if err := w.push(nil); err != nil { // copying the state may take longer than a client waits for the header
+		return err
+	}
+	return backup.Write(backupWriter{w}, header, recipients, func(w io.Writer) error { return s.options.Backups.Backup(r.Context(), w) })
+}
+
+// A backupWriter gives the client the whole WriteTimeout for each write, however long the member took to prepare it.
+type backupWriter struct{ w *response }
+
+func (b backupWriter) Write(p []byte) (int, error) {
+	b.w.setWriteDeadline(time.Now())
+	return b.w.Write(p)
+}
+
+func (s *Server) authorityWithKey(ctx context.Context) (string, error) {
+	ctx, cancel := withTimeout(ctx, s.options.ReadTimeout)
+	defer cancel()
+	a, err := s.node.Authority(ctx)
+	if err != nil {
+		return "", err
+	}
+	text, err := a.Encode()
+	return string(text), err
+}
+
+// backupSaved records that a backup is stored. Only its receiver knows that.
+func (s *Server) backupSaved(w *response, r *nethttp.Request) error {
+	var body api.BackupSaved
+	cause, err := s.readCause(w, r, &body, &body.Cause)
+	if err != nil {
+		return err
+	}
+	sum, err := hex.DecodeString(body.SHA256)
+	switch {
+	case err != nil:
+		return invalid("sha256 must be in hex")
+	case body.Begun.Unix() <= 0 || body.Begun.After(time.Now().Add(24*time.Hour)):
+		return invalid("begun must be the %s of a backup", api.HeaderBackupBegun)
+	}
+	if err := s.recordBackup(w, r, &queuepb.RecordBackup{Saved: body.Begun.UnixNano(), Encrypted: body.Encrypted, Sha256: sum, Cause: cause}); err != nil {
+		return err
+	}
+	return w.json(nethttp.StatusOK, s.describeCluster())
+}
+
+func (s *Server) recordBackup(w *response, r *nethttp.Request, m *queuepb.RecordBackup) error {
+	if err := s.checkVersion(r.Context(), queue.BackupVersion); err != nil {
+		return err
+	}
+	answer, err := s.propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_RecordBackup{RecordBackup: m}}, nil)
+	w.at = answer.Position
+	return err
+}
