@@ -9,10 +9,10 @@ import (
 	"strings"
 )
 
-// makeDirs creates the tray's directories if they do not exist, and makes their names durable.
-func (d disk) makeDirs(dir string) error {
+// makeDirs creates directories of the tray if they do not exist, and makes their names durable.
+func (d disk) makeDirs(dir string, subs ...string) error {
 	made := false
-	for _, sub := range []string{pagesDir, partsDir} {
+	for _, sub := range subs {
 		path := filepath.Join(dir, sub)
 		if info, err := os.Lstat(path); err == nil && info.IsDir() {
 			continue

@@ -311,3 +311,26 @@ func (c *cuts) run(p *powerDisk, w *writer, before promise, every ...int) {
 		c.t.Fatal(strings.Join(v, "\n"))
 	}
 }
+
+// Whenever the power fails while an adopted tray prints a job's number again, the pages of both jobs are kept.
+func TestPowerLostAfterAdoption(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	epoch, err := printLost(t, New(dir, Options{}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, random := newPowerDisk(dir), rand.New(rand.NewPCG(1, 2))
+	p.moment = func() {
+		for _, choose := range []func(of int) int{func(int) int { return 0 }, random.IntN, random.IntN} {
+			left := p.off(t, choose)
+			if err := printAdopted(t, newPowerDisk(left).tray(), laterToken, epoch, "txt"); err != nil {
+				t.Fatal(err)
+			}
+			wantAllFiles(t, left, "txt")
+		}
+	}
+	if err := printAdopted(t, p.tray(), newToken, epoch, "txt"); err != nil {
+		t.Fatal(err)
+	}
+}

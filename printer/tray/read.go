@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"printq/printer/device"
@@ -80,7 +81,7 @@ func Read(dir string) (*Ledger, error) {
 	return l, nil
 }
 
-func (l *Ledger) line(s *state, n int, text string, paths map[string]string) {
+func (l *Ledger) line(s *state, n int, text string, paths pageFiles) {
 	if text == "" { // the newline after a fragment
 		return
 	}
@@ -96,24 +97,41 @@ func (l *Ledger) line(s *state, n int, text string, paths map[string]string) {
 		l.Pages = append(l.Pages, Page{
 			Line: n, Epoch: s.fence.Epoch, Token: r.token, Attempt: r.attempt, Job: r.job, Copy: r.copy, Page: r.page,
 			Bytes: r.bytes, SHA256: r.sha256, First: r.first, Last: r.last,
-			Path: paths[fmt.Sprintf("%d-%d-%d", r.job, r.copy, r.page)],
+			Path: paths.of(r),
 		})
 	}
 }
 
-// pagePaths maps JOB-COPY-PAGE to the path of the page's file.
-func pagePaths(dir string) (map[string]string, error) {
-	dir = filepath.Join(dir, pagesDir)
-	entries, err := os.ReadDir(dir)
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, err
-	}
-	paths := make(map[string]string, len(entries))
-	for _, e := range entries {
-		stem, _, _ := strings.Cut(e.Name(), ".")
-		paths[stem] = filepath.Join(dir, e.Name())
+// pageFiles maps the names in pages/ and earlier/, without their extensions, to paths.
+type pageFiles map[string][]string
+
+func pagePaths(dir string) (pageFiles, error) {
+	paths := pageFiles{}
+	for _, sub := range []string{pagesDir, earlierDir} {
+		entries, err := os.ReadDir(filepath.Join(dir, sub))
+		if err != nil && !errors.Is(err, os.ErrNotExist) {
+			return nil, err
+		}
+		for _, e := range entries {
+			stem, _, _ := strings.Cut(e.Name(), ".")
+			paths[stem] = append(paths[stem], filepath.Join(dir, sub, e.Name()))
+		}
 	}
 	return paths, nil
+}
+
+// of returns the path of a page's file, or "". If jobs of the same number have left several, the content decides.
+func (f pageFiles) of(r record) string {
+	paths := slices.Concat(f[r.stem()], f[r.earlierStem()])
+	for i, path := range paths {
+		if i == len(paths)-1 {
+			return path
+		}
+		if sum, err := checksum(path); err == nil && sum == r.sha256 {
+			return path
+		}
+	}
+	return ""
 }
 
 // Verify compares the page's file with the ledger.

@@ -3,6 +3,7 @@ package harness
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,35 +16,38 @@ type token [2]uint64
 
 // ReadLedger reads a tray's ledger as docs/rules.md describes it, independently of the tray's own reader. A page
 // counts if no higher claim stands before it, and if it is the next one of the open attempt, or the first one of a
-// later attempt while none is open.
+// later attempt while none is open. All of this begins anew when the tray is adopted.
 func ReadLedger(dir string) (paper []AttemptSheet, err error) {
 	b, err := os.ReadFile(filepath.Join(dir, "ledger.ndjson"))
 	if err != nil {
 		return nil, err
 	}
-	entries, err := os.ReadDir(filepath.Join(dir, "pages"))
+	files, err := pageFiles(dir)
 	if err != nil {
 		return nil, err
 	}
-	files := map[string]string{}
-	for _, e := range entries {
-		files[strings.TrimSuffix(e.Name(), filepath.Ext(e.Name()))] = e.Name()
-	}
+	var epoch string
 	var high token
 	var at AttemptSheet
 	open := false
 	for text := range bytes.Lines(b) {
 		var l struct {
-			Claim       *token
-			Term, Index uint64
-			Attempt     uint64
-			Job         uint64
-			Copy, Page  int
-			Bytes       int64
-			Last        bool
-			Close       *uint64
+			Epoch, Adopts string
+			SHA256        string
+			Claim         *token
+			Term, Index   uint64
+			Attempt       uint64
+			Job           uint64
+			Copy, Page    int
+			Bytes         int64
+			Last          bool
+			Close         *uint64
 		}
 		if json.Unmarshal(text, &l) != nil { // a torn fragment, or an empty line
+			continue
+		}
+		if l.Epoch != "" && (epoch == "" || l.Adopts == epoch) {
+			epoch, high, at, open = l.Epoch, token{}, AttemptSheet{}, false
 			continue
 		}
 		if l.Claim != nil {
@@ -68,14 +72,37 @@ func ReadLedger(dir string) (paper []AttemptSheet, err error) {
 		default:
 			continue
 		}
-		name := files[fmt.Sprintf("%d-%d-%d", s.Job, s.Copy, s.Page)]
-		if name == "" {
+		stem := fmt.Sprintf("%d-%d-%d", s.Job, s.Copy, s.Page)
+		paths := slices.Concat(files[stem], files[stem+"-"+l.SHA256])
+		if len(paths) > 1 {
+			paths = slices.DeleteFunc(paths, func(path string) bool {
+				sum, _ := InFile(path, l.Bytes).SHA256()
+				return sum != l.SHA256
+			})
+		}
+		if len(paths) == 0 {
 			return nil, fmt.Errorf("%s: page %d-%d-%d has no file", dir, s.Job, s.Copy, s.Page)
 		}
-		s.Data = InFile(filepath.Join(dir, "pages", name), l.Bytes)
+		s.Data = InFile(paths[0], l.Bytes)
 		paper, at, open = append(paper, s), s, !l.Last
 	}
 	return paper, nil
+}
+
+// pageFiles returns the paths of a tray's pages by their names without the extension.
+func pageFiles(dir string) (map[string][]string, error) {
+	files := map[string][]string{}
+	for _, sub := range []string{"pages", "earlier"} {
+		entries, err := os.ReadDir(filepath.Join(dir, sub))
+		if err != nil && (sub == "pages" || !errors.Is(err, os.ErrNotExist)) {
+			return nil, err
+		}
+		for _, e := range entries {
+			stem := strings.TrimSuffix(e.Name(), filepath.Ext(e.Name()))
+			files[stem] = append(files[stem], filepath.Join(dir, sub, e.Name()))
+		}
+	}
+	return files, nil
 }
 
 // AttemptSheets returns the paper of each printer, and checks that both readers agree on it.
