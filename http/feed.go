@@ -2,6 +2,7 @@ package http
 
 import (
 	"context"
+	"sort"
 	"sync"
 	"time"
 
@@ -20,7 +21,7 @@ type feed struct {
 	subscribers int
 	stop        context.CancelFunc
 	done        chan struct{} // closed when run has returned
-	// The most recent lines, without gaps. Tails read the array without holding mu, so it is only appended to.
+	// The most recent lines, none left out. Tails read the array without holding mu, so it is only appended to.
 	recent []queue.Line
 	// Closed and replaced when there are new lines or err is set.
 	changed chan struct{}
@@ -112,7 +113,8 @@ func (f *feed) lines(seq uint64) (lines []queue.Line, more <-chan struct{}, err 
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if n := len(f.recent); n > 0 && f.recent[0].Seq <= seq && seq <= f.recent[n-1].Seq {
-		return f.recent[seq-f.recent[0].Seq : n : n], f.changed, nil
+		i := sort.Search(n, func(i int) bool { return f.recent[i].Seq >= seq })
+		return f.recent[i:n:n], f.changed, nil
 	}
 	return nil, f.changed, f.err
 }

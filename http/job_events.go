@@ -1,14 +1,12 @@
 package http
 
 import (
-	"encoding/json"
 	"fmt"
 	nethttp "net/http"
 	"sort"
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/queue"
 )
 
 // linesAtOnce is how many lines are read from the node at a time.
@@ -43,7 +41,7 @@ func (s *Server) events(w *response, r *nethttp.Request) error {
 			return s.withOldest(err)
 		}
 		for _, line := range lines {
-			if line.Job == job.Id {
+			if line.Job == job.Id && line.Seq < end {
 				fmt.Fprintf(w, "%s\n", line.JSON)
 			}
 		}
@@ -53,7 +51,7 @@ func (s *Server) events(w *response, r *nethttp.Request) error {
 }
 
 // firstLineAt returns the seq of the first kept line whose entry is at index or later. Lines are in the order of their
-// entries.
+// entries. If that line is a restore's, the seq may lie in the gap before it.
 func (s *Server) firstLineAt(index uint64) (uint64, error) {
 	stats := s.node.Stats()
 	oldest := max(stats.OldestLine, 1)
@@ -63,13 +61,7 @@ func (s *Server) firstLineAt(index uint64) (uint64, error) {
 		if err != nil {
 			failed = err
 		}
-		return len(lines) == 0 || indexOf(lines[0]) >= index
+		return len(lines) == 0 || parseLine(lines[0]).Index >= index
 	})
 	return oldest + uint64(n), s.withOldest(failed)
-}
-
-func indexOf(line queue.Line) uint64 {
-	var l api.LogLine
-	_ = json.Unmarshal(line.JSON, &l) // cannot fail: package queue wrote it
-	return l.Index
 }

@@ -15,13 +15,16 @@ const logPath = "/v1/log"
 // log answers with lines of the committed job log. With follow, the response continues with new lines as they are
 // committed.
 func (s *Server) log(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "from", "follow", "printer", "job", "format")
+	q := parseQuery(r, "consistency", "from", "hash", "follow", "printer", "job", "format")
 	q.text("printer") // only checks it: resolvePrinter has found its real name
 	t := &tail{
 		server: s, w: w, follow: q.flag("follow"), sse: q.wantsSSE(r),
 		printer: r.PathValue("printer"), job: q.number("job", 1, maxNumber, 0),
 	}
 	from, given := q.from(r)
+	if hash := q.hash(); r.Header.Get("Last-Event-ID") == "" { // which replaces from, and so its hash
+		t.claimed = hash
+	}
 	if err := s.read(w, r, q); err != nil {
 		return err
 	}
@@ -32,11 +35,8 @@ func (s *Server) log(w *response, r *nethttp.Request) error {
 	} else if from == 0 {
 		t.next = max(stats.OldestLine, 1)
 	}
-	if t.next <= t.last {
-		// Find out whether the line is still kept while the status can be set.
-		if _, err := s.node.Lines(t.next, 1); err != nil {
-			return s.withOldest(err)
-		}
+	if err := t.checkStart(!q.stale()); err != nil {
+		return err
 	}
 	return t.serve(r)
 }

@@ -114,7 +114,7 @@ func TestLogReplay(t *testing.T) {
 		{"?from=beginning", 100, 1500, 1401},
 		{"?from=1000", 1000, 1500, 501},
 		{"?from=1501", 0, 0, 0},
-		{"?from=99999", 0, 0, 0},
+		{"?from=99999&consistency=stale", 0, 0, 0},
 		{"?printer=q", 1201, 1500, 300},
 		{"?job=1&from=1100", 1100, 1200, 101},
 		{"?from=1499&format=sse", 1499, 1500, 2},
@@ -204,11 +204,11 @@ func TestFollowStartsWithTheNextLine(t *testing.T) {
 	})
 }
 
-// A client may come from a member that was ahead of this one. It must not get lines before the one that it asks for.
+// A stale reader may come from a member that was ahead of this one. It must not get lines before the one that it asks for.
 func TestFollowFromALaterLine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newLog(t, 5)
-		lines, disconnect := follow(t.Context(), newServer(t, n), "/v1/log?follow=true&from=8")
+		lines, disconnect := follow(t.Context(), newServer(t, n), "/v1/log?follow=true&from=8&consistency=stale")
 		defer disconnect()
 		for range 4 {
 			synctest.Wait()
@@ -252,7 +252,7 @@ func TestBookmarks(t *testing.T) {
 		for lines.Scan() {
 			last = lines.Text()
 		}
-		if last != `{"bookmark":45}` {
+		if last != fmt.Sprintf(`{"bookmark":45,"hash":%q}`, n.Cluster().Chain) {
 			t.Errorf("at the end: %q", last)
 		}
 	})

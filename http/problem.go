@@ -28,6 +28,7 @@ var (
 	errNotShown   = errors.New("the request was carried out, but its result cannot be shown")
 	errRange      = errors.New("the range starts after the end of the document: see Content-Range")
 	errNoPicture  = errors.New("the page cannot be drawn")
+	errHistory    = errors.New("the log has another history")
 	errClientGone = errors.New("the client closed the connection")
 	errBusy       = fmt.Errorf("%w on this member: retry in a second, or ask another member", node.ErrFull)
 )
@@ -91,6 +92,7 @@ var kinds = []kind{
 	{node.ErrTooLarge, 413, api.ProblemTooLarge, "Too large", none},
 	{node.ErrEmpty, 422, api.ProblemEmpty, "The document is empty", none},
 	{node.ErrTrimmed, 410, api.ProblemTrimmed, "Log lines are no longer kept", ""},
+	{errHistory, 409, api.ProblemOtherHistory, "The log has another history", ""},
 	{node.ErrDamaged, 500, api.ProblemDamaged, "The document is damaged", ""},
 	{failure.NoPage, 404, api.ProblemNoPage, "No such page", none},
 	{failure.Broken, 503, api.ProblemFull, "The renderer failed", none},
@@ -152,6 +154,9 @@ func problemOf(err error, changes bool) api.Problem {
 	}
 	if trimmed, ok := errors.AsType[*trimmedError](err); ok {
 		p.Oldest = trimmed.oldest
+	}
+	if history, ok := errors.AsType[*historyError](err); ok {
+		p.Next = history.next
 	}
 	return p
 }

@@ -54,6 +54,9 @@ func (q *query) fail(err error) {
 
 func (q *query) has(name string) bool { return q.values.Has(name) }
 
+// stale reports whether the client accepts what this member knows without asking the others.
+func (q *query) stale() bool { return q.values.Get("consistency") == "stale" }
+
 func (q *query) text(name string) string {
 	value := q.values.Get(name)
 	q.fail(checkText(name, value))

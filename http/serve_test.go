@@ -67,7 +67,8 @@ func TestServe(t *testing.T) {
 }
 
 func TestShutdownEndsTailsWithABookmark(t *testing.T) {
-	s := newServer(t, newLog(t, 3))
+	n := newLog(t, 3)
+	s := newServer(t, n)
 	addr, stop := listen(t, s)
 	r, err := nethttp.Get("http://" + addr + "/v1/log?follow&from=2")
 	if err != nil {
@@ -83,7 +84,7 @@ func TestShutdownEndsTailsWithABookmark(t *testing.T) {
 	for lines.Scan() {
 		last = lines.Text()
 	}
-	if lines.Err() != nil || last != `{"bookmark":3}` {
+	if lines.Err() != nil || last != `{"bookmark":3,"hash":"`+n.Cluster().Chain+`"}` {
 		t.Errorf("%q, %v", last, lines.Err())
 	}
 	if s.tails.Load() != 0 || s.feed.subscribers != 0 {

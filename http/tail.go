@@ -27,6 +27,10 @@ type tail struct {
 
 	next uint64 // seq of the next line to examine
 	last uint64 // without follow, seq of the last line to send
+	// The hash that the client gave for the line before next, until it is checked.
+	claimed string
+	// The line before next; zero if it was not read.
+	previous queue.Line
 	// When something was last sent.
 	sent time.Time
 }
@@ -91,13 +95,13 @@ func (t *tail) untilBookmark() time.Duration {
 // read returns the lines from next on that exist. If there are none, more is closed once there may be.
 func (t *tail) read() (lines []queue.Line, more <-chan struct{}, err error) {
 	if t.follow {
-		if lines, more, err = t.server.feed.lines(t.next); err != nil || len(lines) > 0 {
-			return lines, more, err
-		}
+		lines, more, err = t.server.feed.lines(t.next)
 	}
-	lines, err = t.server.node.Lines(t.next, linesAtOnce)
-	if err == nil && len(lines) > 0 && lines[0].Seq != t.next {
-		err = fmt.Errorf("the node returned line %d instead of %d", lines[0].Seq, t.next)
+	if err == nil && len(lines) == 0 {
+		lines, err = t.server.node.Lines(t.next, linesAtOnce)
+	}
+	if err == nil && len(lines) > 0 {
+		err = t.checkNext(lines[0])
 	}
 	return lines, more, err
 }
@@ -109,7 +113,7 @@ func (t *tail) sendLines(lines []queue.Line) error {
 		if !t.follow && line.Seq > t.last {
 			break
 		}
-		t.next = line.Seq + 1
+		t.next, t.previous = line.Seq+1, line
 		if t.job != 0 && line.Job != t.job || t.printer != "" && line.Printer != t.printer {
 			continue
 		}
@@ -138,14 +142,16 @@ func (t *tail) bookmark() []byte {
 	if t.sse {
 		return fmt.Appendf(nil, ": bookmark\nid: %d\n\n", t.next-1)
 	}
-	return fmt.Appendf(nil, "{\"bookmark\":%d}\n", t.next-1)
+	return append(encode(api.Bookmark{Bookmark: t.next - 1, Hash: parseLine(t.previous).Hash}), '\n')
 }
 
 // sendReason ends the stream with the reason why it cannot continue. The response itself ends properly, because
 // everything before the reason is valid.
 func (t *tail) sendReason(err error) error {
 	p := problemOf(t.server.withOldest(err), false)
-	p.Detail += fmt.Sprintf(": the next line would have been %d", t.next)
+	if p.Next == 0 {
+		p.Detail += fmt.Sprintf(": the next line would have been %d", t.next)
+	}
 	text, _ := json.Marshal(api.TailEnd{Problem: p}) // cannot fail: strings and numbers
 	if t.sse {
 		return t.send(fmt.Appendf(nil, "event: problem\ndata: %s\n\n", text))

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"encoding/hex"
 	"fmt"
 	"strconv"
 
@@ -14,10 +15,11 @@ import (
 
 // logFlags are the flags of printq log.
 type logFlags struct {
-	from, printer string
-	job           uint64
-	follow        bool
-	verify        bool
+	from, hash string
+	printer    string
+	job        uint64
+	follow     bool
+	verify     bool
 }
 
 func (a *app) newLogCmd() *cobra.Command {
@@ -28,7 +30,10 @@ func (a *app) newLogCmd() *cobra.Command {
 		Long: `Print the committed job log, one JSON object per line, byte for byte as every member has it.
 
 With --verify, recompute the chain of hashes and compare all servers in --server, up to the newest line that any of them
-has. The number of lines and the last hash go to standard error. The first difference ends the command with exit code 1.`,
+has. The number of lines and the last hash go to standard error. The first difference ends the command with exit code 1.
+
+To resume, give the seq of your last line plus 1 in --from, and its hash in --hash. If the cluster was rolled back or restored
+and lacks that line, the command ends with exit code 5 and says where to go on. It checks the same when it reconnects.`,
 		Example: `  printq log --from 1200
   printq log --follow --printer office
   printq log --verify --server a:8631,b:8631,c:8631 > audit.ndjson`,
@@ -37,6 +42,7 @@ has. The number of lines and the last hash go to standard error. The first diffe
 	}
 	p := c.Flags()
 	p.StringVar(&f.from, "from", "", "start at line `SEQ`, or at the beginning (default beginning; with --follow, the end)")
+	p.StringVar(&f.hash, "hash", "", "fail unless the line before --from has this `HASH`")
 	p.BoolVarP(&f.follow, "follow", "f", false, "print new lines as they are committed")
 	p.BoolVar(&f.verify, "verify", false, "check the chain of hashes, and that all servers agree")
 	p.StringVarP(&f.printer, "printer", "p", "", "print only lines about `PRINTER`")
@@ -52,7 +58,7 @@ func (a *app) log(ctx context.Context, f logFlags) error {
 	if err != nil {
 		return err
 	}
-	from, err := f.start(ctx, c)
+	o, err := f.options(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -63,9 +69,9 @@ func (a *app) log(ctx context.Context, f logFlags) error {
 	servers := 1
 	if f.verify && !f.follow {
 		servers = len(c.Servers())
-		chain, err = tail.Compare(ctx, c, from, a.flags.timeout, write)
+		chain, err = tail.Compare(ctx, c, o.From, o.Hash, a.flags.timeout, write)
 	} else {
-		err = tail.Lines(ctx, c, tail.Options{From: from, Follow: f.follow, Printer: f.printer, Job: f.job}, func(l tail.Line) error {
+		err = tail.Lines(ctx, c, o, func(l tail.Line) error {
 			if f.verify {
 				if err := chain.Add(l); err != nil {
 					return err
@@ -104,18 +110,23 @@ func (a *app) reportChain(chain tail.Chain, servers int) {
 	}
 }
 
-// start returns the seq of the first line to print; 0 is the oldest that is kept.
-func (f *logFlags) start(ctx context.Context, c *client.Client) (uint64, error) {
+// options returns which lines to print.
+func (f *logFlags) options(ctx context.Context, c *client.Client) (o tail.Options, err error) {
+	o = tail.Options{Hash: f.hash, Follow: f.follow, Printer: f.printer, Job: f.job}
+	if _, err := hex.DecodeString(f.hash); f.hash != "" && (err != nil || len(f.hash) != len(tail.Start)) {
+		return o, usage("--hash must be the 64 hexadecimal digits of a line's hash, got %q", f.hash)
+	}
 	switch {
-	case f.from == "beginning", f.from == "" && !f.follow:
-		return 0, nil
-	case f.from == "":
+	case f.from != "" && f.from != "beginning":
+		if o.From, err = strconv.ParseUint(f.from, 10, 63); err != nil || o.From == 0 {
+			return o, usage("--from must be a number from 1, or beginning, got %q", f.from)
+		}
+	case f.hash != "":
+		return o, usage("--hash needs --from SEQ: the seq of the line with that hash, plus 1")
+	case f.from == "" && f.follow:
 		v, err := c.Cluster(ctx)
-		return v.Seq + 1, err
+		o.From, o.Hash = v.Seq+1, v.Chain
+		return o, err
 	}
-	seq, err := strconv.ParseUint(f.from, 10, 63)
-	if err != nil || seq == 0 {
-		return 0, usage("--from must be a number from 1, or beginning, got %q", f.from)
-	}
-	return seq, nil
+	return o, nil
 }

@@ -193,13 +193,28 @@ type LogLine struct {
 	Type    string    `json:"type"`
 	Printer string    `json:"printer,omitempty"`
 	Job     uint64    `json:"job,omitempty"`
-	Hash    string    `json:"hash"`
+	// After is, in a line of type LineRestored, the seq of the line before it.
+	After uint64 `json:"after,omitempty"`
+	Hash  string `json:"hash"`
+}
+
+// LineRestored is the type of the line that a restore writes. Only there do seqs have a gap.
+const LineRestored = "restored"
+
+// Follows reports whether the line comes right after the one with the given seq.
+func (l *LogLine) Follows(seq uint64) bool {
+	if l.Type == LineRestored {
+		return l.After == seq && l.Seq > seq
+	}
+	return l.Seq == seq+1
 }
 
 // A Bookmark appears in an NDJSON log stream that has been silent for a while, and at its end. The client has received
 // all lines up to Bookmark that match its filters, and can continue with ?from=Bookmark+1.
 type Bookmark struct {
 	Bookmark uint64 `json:"bookmark"`
+	// Hash is the hash of line Bookmark, for ?hash=. It is empty if the member does not have that line yet.
+	Hash string `json:"hash,omitempty"`
 }
 
 // A TailEnd is the last line of an NDJSON log stream that the server cannot continue.

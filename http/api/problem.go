@@ -19,6 +19,8 @@ type Problem struct {
 	Code string `json:"code,omitempty"`
 	// Oldest is the seq of the oldest log line that is kept, if the request asked for an older one.
 	Oldest uint64 `json:"oldest,omitempty"`
+	// Next is the seq from which a reader of the log can go on, if it has read another history.
+	Next uint64 `json:"next,omitempty"`
 	// Job is the job that the problem is about.
 	Job uint64 `json:"job,omitempty"`
 }
@@ -57,6 +59,7 @@ const (
 	ProblemTimeout      = prefix + "timeout"        // 408: the body stopped arriving
 	ProblemState        = prefix + "state"          // 409: not possible in the state of the job or printer
 	ProblemNotAccepting = prefix + "not-accepting"  // 409: the printer does not accept jobs
+	ProblemOtherHistory = prefix + "other-history"  // 409: the reader has log lines that this log lacks; see Next
 	ProblemTrimmed      = prefix + "trimmed"        // 410: the log lines are no longer kept; see Oldest
 	ProblemDocumentGone = prefix + "document-gone"  // 410: the document is no longer kept
 	ProblemJobGone      = prefix + "job-gone"       // 410: the request was carried out, but its job no longer exists

@@ -166,3 +166,17 @@ func TestNotifications(t *testing.T) {
 		t.Errorf("the events are %q, want none from trimmed lines", got)
 	}
 }
+
+func TestNotificationsAfterRestore(t *testing.T) {
+	n := newNode("office")
+	h := handler(t, n)
+	made, _ := post(t, h, subscriptionRequest(goipp.OpCreatePrinterSubscriptions, "office", nil, goipp.Attributes{keywords("notify-events", "job-created")}), "")
+	wantStatus(t, made, goipp.StatusOk)
+	n.Restore(100_000_000)
+	n.AddJobs("office", "ann", queue.Pending)
+	a := ask(t, h, goipp.OpGetNotifications, "office", integers("notify-subscription-ids", 1), integers("notify-sequence-numbers", 7))
+	wantStatus(t, a, goipp.StatusOk)
+	if len(a.Groups) != 2 || find(a.Groups[1].Attrs, "notify-sequence-number").Values.String() != "100000001" {
+		t.Errorf("the events are %v", a.Groups[1:])
+	}
+}

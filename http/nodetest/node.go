@@ -105,7 +105,7 @@ func (n *Node) commit(cmd *queuepb.Command, payload []byte) (node.Answer, error)
 	if len(payload) > 0 {
 		n.entries[entry.Index] = entry.Data
 	}
-	n.lines = append(n.lines, result.Lines...)
+	n.addLines(result.Lines)
 	n.wake()
 	out := result.Outcomes[0]
 	if out.Err != nil {

@@ -2,9 +2,9 @@ package nodetest
 
 import (
 	"context"
-	"encoding/hex"
 	"fmt"
 	"slices"
+	"sort"
 
 	"printq/node"
 	"printq/queue"
@@ -171,10 +171,8 @@ func (n *Node) Lines(from uint64, limit int) ([]queue.Line, error) {
 		return nil, n.errs["Lines"]
 	case from < n.oldest:
 		return nil, fmt.Errorf("%w: %d", node.ErrTrimmed, from)
-	case from > uint64(len(n.lines)):
-		return nil, nil
 	}
-	lines := n.lines[from-1:]
+	lines := n.lines[sort.Search(len(n.lines), func(i int) bool { return n.lines[i].Seq >= from }):]
 	return slices.Clone(lines[:min(limit, len(lines))]), nil
 }
 
@@ -182,7 +180,8 @@ func (n *Node) Lines(from uint64, limit int) ([]queue.Line, error) {
 func (n *Node) WaitLines(ctx context.Context, seq uint64) error {
 	for {
 		n.mu.Lock()
-		changed, last, err := n.changed, uint64(len(n.lines)), n.errs["WaitLines"]
+		changed, err := n.changed, n.errs["WaitLines"]
+		last, _ := n.lastLine()
 		n.mu.Unlock()
 		if last >= seq || err != nil {
 			return err
@@ -206,10 +205,10 @@ func (n *Node) TrimLines(seq uint64) {
 func (n *Node) Cluster() node.ClusterStatus {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	chain := n.state.Chain()
+	seq, hash := n.lastLine()
 	return node.ClusterStatus{
 		Cluster: n.state.Cluster(), ID: 1, Leader: 1, Term: n.applied.Term, Applied: n.applied.Index, Commit: n.applied.Index,
-		Version: n.state.Version(), Backup: n.state.LastBackup(), Seq: n.state.Seq(), Chain: hex.EncodeToString(chain[:]),
+		Version: n.state.Version(), Backup: n.state.LastBackup(), Seq: seq, Chain: hash,
 		Members: []node.MemberStatus{{ID: 1, HTTP: "127.0.0.1:1", Peer: "127.0.0.1:2", Voter: true, Connected: true}, {ID: 2, Voter: true, Lag: -1}},
 	}
 }
@@ -240,5 +239,6 @@ func (n *Node) Ready() error { return n.failure("Ready") }
 func (n *Node) Stats() node.Stats {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return node.Stats{Lines: uint64(len(n.lines)), OldestLine: n.oldest, Applied: n.applied.Index, Commit: n.applied.Index}
+	last, _ := n.lastLine()
+	return node.Stats{Lines: last, OldestLine: n.oldest, Applied: n.applied.Index, Commit: n.applied.Index}
 }

@@ -83,6 +83,7 @@ function latest(lines, people) {
 async function getLog(path, from) {
   const answer = await ask(`${path}?from=${from ?? Math.max(1, (await get("/v1/cluster")).seq - looked)}`);
   if (answer.status === 410) return getLog(path, (await answer.json()).oldest);
+  if (answer.status === 409 && !from) return getLog(path, (await answer.json()).next); // the cluster was restored
   if (!answer.ok) throw new Problem({ status: answer.status });
   return (await answer.text()).split("\n").filter(Boolean).map((line) => JSON.parse(line));
 }
@@ -110,6 +111,7 @@ function told(line, names) {
     case "member-invited": return `${who} invited server ${line.member}`;
     case "member-removed": return `${who} removed server ${line.member}`;
     case "member-promoted": return `Server ${line.member} takes part`;
+    case "restored": return "The servers were restored to an earlier state";
     case "term": return "Another server leads";
   }
   return null;

@@ -20,14 +20,19 @@ import (
 type LogLine struct {
 	Seq, Index, Term uint64
 	Type             string
-	Job              uint64
+	Job, After       uint64
 	State            string
 	// Set in lines that the tail adds and that are not part of the log.
 	Bookmark *uint64
 	Problem  json.RawMessage
 }
 
-// verify checks that the lines are a whole log: seq has no gaps, index and term never decrease, and the hash chain is
+// follows reports whether the line comes right after the one with the given seq. Only a restore leaves a gap.
+func (l LogLine) follows(seq uint64) bool {
+	return l.Seq == seq+1 || l.Type == "restored" && l.After == seq && l.Seq > seq
+}
+
+// verify checks that the lines are a whole log: none is missing, index and term never decrease, and the hash chain is
 // intact.
 func verify(lines [][]byte) error {
 	hash := strings.Repeat("0", 64)
@@ -37,7 +42,7 @@ func verify(lines [][]byte) error {
 		if err := json.Unmarshal(line, &l); err != nil {
 			return fmt.Errorf("line %d is not JSON: %w", i+1, err)
 		}
-		if l.Seq != last.Seq+1 || l.Index < last.Index || l.Term < last.Term {
+		if !l.follows(last.Seq) || l.Index < last.Index || l.Term < last.Term {
 			return fmt.Errorf("line %d: seq %d, index %d, term %d follow %d, %d, %d", i+1, l.Seq, l.Index, l.Term, last.Seq, last.Index, last.Term)
 		}
 		var err error
@@ -65,7 +70,7 @@ func compareLines(a, b [][]byte) error {
 // ErrEnough is returned by the callbacks of ReadLog to stop it.
 var ErrEnough = errors.New("enough")
 
-// ReadLog calls each for every line from seq on, without gaps, until it returns an error. It reads from whichever
+// ReadLog calls each for every line from seq on, leaving none out, until it returns an error. It reads from whichever
 // member answers.
 func (c *Client) ReadLog(ctx context.Context, seq uint64, each func(LogLine, []byte) error) error {
 	for ctx.Err() == nil {
@@ -107,10 +112,10 @@ func (c *Client) readLogOf(ctx context.Context, addr string, seq *uint64, each f
 		if l.Bookmark != nil || l.Problem != nil {
 			continue
 		}
-		if l.Seq != *seq {
+		if l.Seq != *seq && !l.follows(*seq-1) {
 			return fmt.Errorf("%s sent seq %d where %d comes next", addr, l.Seq, *seq)
 		}
-		*seq++
+		*seq = l.Seq + 1
 		if err := each(l, line); err != nil {
 			return err
 		}

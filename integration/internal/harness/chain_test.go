@@ -24,6 +24,16 @@ func chained(n int, change func(seq int) (newSeq, index, term int)) (lines [][]b
 	return lines
 }
 
+// restored returns a log whose second line has the given fields, and a seq far ahead.
+func restored(fields string) (lines [][]byte) {
+	hash := strings.Repeat("0", 64)
+	for _, text := range []string{`{"seq":1`, `{"seq":100000001,` + fields, `{"seq":100000002`} {
+		hash = fmt.Sprintf("%x", sha256.Sum256([]byte(hash+text+"}")))
+		lines = append(lines, []byte(text+`,"hash":"`+hash+`"}`))
+	}
+	return lines
+}
+
 // TestVerify checks that verify finds every kind of change to a log.
 func TestVerify(t *testing.T) {
 	good := chained(9, nil)
@@ -41,6 +51,9 @@ func TestVerify(t *testing.T) {
 		{"the first is missing", good[1:], false},
 		{"a line comes twice", slices.Insert(slices.Clone(good), 3, good[3]), false},
 		{"seq has a hole, and is hashed", chained(9, func(s int) (int, int, int) { return s + s/5, s, 1 }), false},
+		{"a restore", restored(`"type":"restored","after":1`), true},
+		{"a restore after another line", restored(`"type":"restored","after":2`), false},
+		{"a gap that is no restore", restored(`"type":"job-reordered","after":1`), false},
 		{"term goes back, and is hashed", chained(9, func(s int) (int, int, int) { return s, s, 9 - s }), false},
 		{"index goes back, and is hashed", chained(9, func(s int) (int, int, int) { return s, 9 - s, 1 }), false},
 	} {

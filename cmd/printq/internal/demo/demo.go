@@ -135,7 +135,7 @@ func inspect(ctx context.Context, c *cluster, t *traffic, f failover, out io.Wri
 	if err := drawPDFs(ctx, t.renderer, t.documents, pages); err != nil {
 		return err
 	}
-	chain, err := tail.Compare(ctx, c.client, 0, 5*time.Second, nil)
+	chain, err := tail.Compare(ctx, c.client, 0, "", 5*time.Second, nil)
 	if err != nil {
 		return err
 	}

@@ -17,19 +17,23 @@ var errReached = errors.New("last line reached")
 
 // Compare reads the log of every server, up to the newest line that any of them has now. It calls each, which may be nil,
 // for every line on which all servers agree and whose hash is right, and returns ErrBroken at the first other line. A
-// server that sends nothing for the timeout is an error.
-func Compare(ctx context.Context, c *client.Client, from uint64, timeout time.Duration, each func(Line) error) (Chain, error) {
+// server that sends nothing for the timeout is an error. From and hash are as in Options.
+func Compare(ctx context.Context, c *client.Client, from uint64, hash string, timeout time.Duration, each func(Line) error) (Chain, error) {
 	var chain Chain
 	until, err := newest(ctx, c)
-	if err != nil || until < max(from, 1) {
+	if err != nil {
 		return chain, err
+	}
+	start := Options{From: from, Hash: hash}
+	if until < max(from, 1) { // there is nothing to compare, but the start may be of another history
+		return chain, Lines(ctx, c, start, func(Line) error { return nil })
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	var feeds []*feed
 	for _, server := range c.Servers() {
 		f := &feed{server: server, lines: make(chan Line, 64)}
 		feeds = append(feeds, f)
-		group.Go(func() error { return f.read(ctx, c.Only(server), from, until) })
+		group.Go(func() error { return f.read(ctx, c.Only(server), start, until) })
 	}
 	group.Go(func() error {
 		for chain.Seq < until {
@@ -68,8 +72,9 @@ type feed struct {
 	lines  chan Line
 }
 
-func (f *feed) read(ctx context.Context, c *client.Client, from, until uint64) error {
-	err := Lines(ctx, c, Options{From: from, Follow: true}, func(l Line) error {
+func (f *feed) read(ctx context.Context, c *client.Client, o Options, until uint64) error {
+	o.Follow = true
+	err := Lines(ctx, c, o, func(l Line) error {
 		if l.Seq > until {
 			return errReached
 		}

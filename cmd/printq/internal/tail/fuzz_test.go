@@ -13,8 +13,7 @@ import (
 // verified returns the lines of an answer that a reader accepts as the log.
 func verified(body []byte) (lines []string) {
 	var chain Chain
-	from := uint64(1)
-	_ = read(context.Background(), bytes.NewReader(body), "server", Options{From: 1}, &from, func(l Line) error {
+	_ = read(context.Background(), bytes.NewReader(body), "server", &Options{From: 1}, func(l Line) error {
 		if err := chain.Add(l); err != nil {
 			return err
 		}

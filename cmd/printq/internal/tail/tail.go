@@ -35,15 +35,19 @@ var Start = strings.Repeat("0", 64)
 // Options select lines of the log.
 type Options struct {
 	From    uint64 // the seq of the first line; 0: the oldest that is kept
+	Hash    string // the hash of the line before From, for the server to check; empty: not known
 	Follow  bool   // wait for new lines
 	Printer string // only lines about this printer; empty: all
 	Job     uint64 // only lines about this job; 0: all
 }
 
-func (o Options) query(from uint64) url.Values {
-	q := url.Values{"from": {strconv.FormatUint(from, 10)}}
-	if from == 0 {
+func (o Options) query() url.Values {
+	q := url.Values{"from": {strconv.FormatUint(o.From, 10)}}
+	if o.From == 0 {
 		q.Set("from", "beginning")
+	}
+	if o.Hash != "" {
+		q.Set("hash", o.Hash)
 	}
 	if o.Follow {
 		q.Set("follow", "true")
@@ -67,19 +71,19 @@ type Line struct {
 var errEnd = errors.New("end of the log")
 
 // Lines calls each for every line in order, until each returns an error, no server answers or, unless Follow is set, the
-// log ends. If a connection breaks, Lines goes on where it was, with any server that answers.
+// log ends. If a connection breaks, Lines goes on where it was, with any server that answers. If the log there
+// has another history, the error is an api.ProblemOtherHistory.
 func Lines(ctx context.Context, c *client.Client, o Options, each func(Line) error) error {
-	from := o.From
 	for {
-		before := from
-		err := once(ctx, c, o, &from, each)
+		before := o.From
+		err := once(ctx, c, &o, each)
 		switch {
 		case errors.Is(err, errEnd):
 			return nil
 		case err != nil:
 			return err
 		}
-		if from == before {
+		if o.From == before {
 			select {
 			case <-time.After(retryAfter):
 			case <-ctx.Done():
@@ -90,23 +94,29 @@ func Lines(ctx context.Context, c *client.Client, o Options, each func(Line) err
 }
 
 // once makes one request. It returns nil if the connection broke.
-func once(ctx context.Context, c *client.Client, o Options, from *uint64, each func(Line) error) error {
-	resp, err := c.Do(ctx, &client.Request{Method: http.MethodGet, Path: "/v1/log", Query: o.query(*from)})
+func once(ctx context.Context, c *client.Client, o *Options, each func(Line) error) error {
+	r := &client.Request{Method: http.MethodGet, Path: "/v1/log", Query: o.query()}
+	resp, err := c.Do(ctx, r)
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Type == api.ProblemInvalid && o.Hash != "" {
+		r.Query.Del("hash") // a member of an older release does not know it
+		resp, err = c.Do(ctx, r)
+	}
 	if err != nil {
 		return err
 	}
 	defer resp.Body.Close()
-	return read(ctx, resp.Body, resp.Request.URL.Host, o, from, each)
+	return read(ctx, resp.Body, resp.Request.URL.Host, o, each)
 }
 
-// read reads the lines in the body of an answer, and sets from to the seq that follows them.
-func read(ctx context.Context, body io.Reader, server string, o Options, from *uint64, each func(Line) error) error {
+// read reads the lines in the body of an answer, and moves o.From and o.Hash past them.
+func read(ctx context.Context, body io.Reader, server string, o *Options, each func(Line) error) error {
 	lines := bufio.NewScanner(body)
 	lines.Buffer(make([]byte, 64<<10), maxLine)
 	lines.Split(wholeLines)
 	for lines.Scan() {
 		var head struct {
 			Seq      uint64
+			Hash     string
 			Bookmark *uint64
 			Problem  *api.Problem
 		}
@@ -119,14 +129,16 @@ func read(ctx context.Context, body io.Reader, server string, o Options, from *u
 		case head.Problem != nil:
 			return head.Problem
 		case head.Bookmark != nil:
-			*from = max(*from, *head.Bookmark+1)
+			if next := *head.Bookmark + 1; next > o.From || next == o.From && o.Hash == "" {
+				o.From, o.Hash = next, head.Hash
+			}
 		case head.Seq != 0:
-			*from = head.Seq + 1
+			o.From, o.Hash = head.Seq+1, head.Hash
 			if err := each(Line{head.Seq, lines.Bytes()}); err != nil {
 				return err
 			}
 		case len(bytes.TrimSpace(lines.Bytes())) > 0: // it may be a log line that lost its seq, so it cannot be skipped
-			return fmt.Errorf("%w: after seq %d, %s sent a line without a seq", ErrBroken, *from-1, server)
+			return fmt.Errorf("%w: after seq %d, %s sent a line without a seq", ErrBroken, o.From-1, server)
 		}
 	}
 	if errors.Is(lines.Err(), bufio.ErrTooLong) {
@@ -164,7 +176,7 @@ type Chain struct {
 func (c *Chain) Add(l Line) error {
 	if c.Count == 0 {
 		c.First, c.Hash = l.Seq, Start
-	} else if l.Seq != c.Seq+1 {
+	} else if l.Seq != c.Seq+1 && !follows(l, c.Seq) {
 		return fmt.Errorf("%w: seq %d follows %d", ErrBroken, l.Seq, c.Seq)
 	}
 	var hash string
@@ -179,6 +191,12 @@ func (c *Chain) Add(l Line) error {
 	}
 	c.Count, c.Seq, c.Hash = c.Count+1, l.Seq, hash
 	return nil
+}
+
+// follows reports whether a line comes right after seq, though a restore may have left a gap between them.
+func follows(l Line, seq uint64) bool {
+	var v api.LogLine
+	return json.Unmarshal(l.JSON, &v) == nil && v.Follows(seq)
 }
 
 // ownHash returns the hash that a line claims to have.

@@ -135,7 +135,7 @@ func TestCompare(t *testing.T) {
 				servers = append(servers, &server{lines: lines})
 			}
 			given := uint64(0)
-			chain, err := Compare(t.Context(), connect(t, servers...), c.from, time.Minute, func(Line) error { given++; return nil })
+			chain, err := Compare(t.Context(), connect(t, servers...), c.from, "", time.Minute, func(Line) error { given++; return nil })
 			if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) || given != c.count || chain.Count != c.count {
 				t.Fatalf("%d lines, %d given, %v", chain.Count, given, err)
 			}
@@ -150,7 +150,7 @@ func TestCompare(t *testing.T) {
 func TestCompareServerBehind(t *testing.T) {
 	good := chain(30)
 	c := connect(t, &server{lines: good}, &server{lines: good[:20]})
-	_, err := Compare(t.Context(), c, 0, 100*time.Millisecond, nil)
+	_, err := Compare(t.Context(), c, 0, "", 100*time.Millisecond, nil)
 	if err == nil || !strings.Contains(err.Error(), "has sent no further line") {
 		t.Error(err)
 	}
@@ -187,8 +187,8 @@ func TestLinesRetriesBrokenAnswer(t *testing.T) {
 func TestLineWithoutSeq(t *testing.T) {
 	lines := chain(3)
 	body := strings.Join(lines[:2], "\n") + "\n" + strings.Replace(lines[2], `"seq":3,`, "", 1) + "\n{\"bookmark\":3}\n"
-	from, seen := uint64(1), 0
-	err := read(t.Context(), strings.NewReader(body), "h", Options{}, &from, func(Line) error { seen++; return nil })
+	seen := 0
+	err := read(t.Context(), strings.NewReader(body), "h", &Options{From: 1}, func(Line) error { seen++; return nil })
 	if !errors.Is(err, ErrBroken) || seen != 2 {
 		t.Errorf("%d lines, %v", seen, err)
 	}
