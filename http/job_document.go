@@ -15,6 +15,10 @@ import (
 	"printq/queue"
 )
 
+// leaderlessWait is how long a stale read of a document waits for its audit line on a member that knows no leader. Whoever
+// saves the documents of the last member waits this long for each.
+const leaderlessWait = 500 * time.Millisecond
+
 // document answers with the document of a job, or a range of it. Whoever does not own it has to say why. Anyone may have
 // uploaded it, so the headers keep browsers from treating it as a page of this server.
 func (s *Server) document(w *response, r *nethttp.Request) error {
@@ -24,7 +28,13 @@ func (s *Server) document(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	doc, err := s.openDocument(access.Because(r.Context(), why), job)
+	ctx := access.Because(r.Context(), why)
+	if q.stale() && s.node.Ready() != nil {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, leaderlessWait)
+		defer cancel()
+	}
+	doc, err := s.openDocument(ctx, job)
 	if err != nil {
 		return err
 	}

@@ -44,7 +44,11 @@ func (s *Server) showPreview(w *response, r *nethttp.Request) error {
 	if s.options.Preview == nil {
 		return fmt.Errorf("%w: this member makes no previews", errNoPicture)
 	}
+	stale := r.URL.Query().Get("consistency") == "stale"
 	q, err := takeView(r.URL)
+	if err == nil && stale { // otherwise the member asks the others about a printer that it does not know
+		_, err = s.node.Printer(r.PathValue("printer"))
+	}
 	if err != nil {
 		return err
 	}
@@ -79,7 +83,7 @@ func createTemp(dir string) (*os.File, error) {
 	return os.CreateTemp(dir, "preview-*")
 }
 
-// takeView removes the parameters that choose the picture from a URL, which leaves those of a submit.
+// takeView removes the parameters of a preview from a URL, which leaves those of a submit.
 func takeView(u *url.URL) (preview.Request, error) {
 	values, err := url.ParseQuery(u.RawQuery)
 	if err != nil {
@@ -91,6 +95,8 @@ func takeView(u *url.URL) (preview.Request, error) {
 		return int(q.number(name, 1, most, usual))
 	}
 	view := preview.Request{Sheet: take("sheet", 1<<31-1, 1), Side: take("side", 2, 1), Width: take("width", maxPreviewWidth, preview.DefaultWidth)}
+	q.fail(checkConsistency(values.Get("consistency")))
+	values.Del("consistency")
 	u.RawQuery = values.Encode()
 	return view, q.err
 }

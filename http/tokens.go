@@ -14,7 +14,7 @@ import (
 
 // whoAmI answers with who the server takes the client for.
 func (s *Server) whoAmI(w *response, r *nethttp.Request) error {
-	if q := parseQuery(r); q.err != nil {
+	if q := parseQuery(r, "consistency"); q.err != nil {
 		return q.err
 	}
 	return w.json(nethttp.StatusOK, s.callerFor(r))

@@ -1,6 +1,7 @@
 package http
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,20 +18,23 @@ const maxWait = 5 * time.Minute
 // read makes sure that this member's state is as new as the request, unless the client accepts stale state. Handlers
 // call it before they read from the node.
 func (s *Server) read(w *response, r *nethttp.Request, q *query) error {
-	if q.err != nil {
-		return q.err
-	}
-	switch consistency := q.values.Get("consistency"); consistency {
-	case "", "linearizable":
-		at, err := s.barrier(r.Context())
-		w.at = at
+	if err := cmp.Or(q.err, checkConsistency(q.values.Get("consistency"))); err != nil {
 		return err
-	case "stale":
+	}
+	if q.stale() {
 		w.at = s.node.Applied()
 		return nil
-	default:
-		return invalid("consistency must be linearizable or stale, got %q", consistency)
 	}
+	at, err := s.barrier(r.Context())
+	w.at = at
+	return err
+}
+
+func checkConsistency(value string) error {
+	if value != "" && value != "linearizable" && value != "stale" {
+		return invalid("consistency must be linearizable or stale, got %q", value)
+	}
+	return nil
 }
 
 func (s *Server) barrier(ctx context.Context) (node.Position, error) {

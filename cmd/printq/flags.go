@@ -19,6 +19,7 @@ type globalFlags struct {
 	server  string
 	timeout time.Duration
 	output  string
+	stale   bool // only readingCommands have this flag
 }
 
 func (f *globalFlags) register(root *cobra.Command, getenv func(string) string) {
@@ -53,6 +54,9 @@ func (a *app) client() (*client.Client, error) {
 	c, err := client.New(a.flags.server, a.flags.timeout)
 	if err != nil {
 		return nil, usage("%v", err)
+	}
+	if a.flags.stale {
+		c.AcceptStale()
 	}
 	c.SignIn(login.Sources{Token: a.getenv(login.Env), Secret: secret.Source{Text: a.getenv(secret.Env)}}.Identity(c.Servers()))
 	return c, nil

@@ -14,7 +14,8 @@ func (a *app) newJobDocumentCmd() *cobra.Command {
 	var file, why string
 	c := &cobra.Command{
 		Use: "document ID", Short: "Write a job's document to standard output or a file",
-		Long:    "Write a job's document to standard output or a file. An administrator gets the document of somebody else with a reason.",
+		Long: `Write a job's document to standard output or a file. An administrator gets the document of somebody else with a reason,
+which the job log keeps. Without a quorum the log cannot do that: then use --stale on the machine of a member, as its administrator.`,
 		Example: "  printq job document 17 --to report.pdf", Args: cobra.ExactArgs(1),
 		RunE: a.onJob(func(ctx context.Context, c *client.Client, id uint64) error {
 			path := client.JobPath(id) + "/document"

@@ -53,7 +53,6 @@ func whyAndWarnings(j *api.Job) string {
 func (a *app) newJobsCmd() *cobra.Command {
 	var printer, state, user string
 	var limit int
-	var stale bool
 	c := &cobra.Command{
 		Use: "jobs", Short: "List jobs, newest first",
 		Example: `  printq jobs -p office --state pending,held,processing,stopped
@@ -69,9 +68,6 @@ func (a *app) newJobsCmd() *cobra.Command {
 					q.Set(name, value)
 				}
 			}
-			if stale {
-				q.Set("consistency", "stale")
-			}
 			jobs, err := listJobs(ctx, c, q, limit)
 			if err != nil {
 				return err
@@ -84,7 +80,6 @@ func (a *app) newJobsCmd() *cobra.Command {
 	p.StringVar(&state, "state", "", "list only jobs in one of `STATE,...`: pending, held, processing, stopped, completed, canceled, aborted")
 	p.StringVar(&user, "user", "", "list only jobs of `USER`")
 	p.IntVar(&limit, "limit", 100, "list at most `N` jobs")
-	p.BoolVar(&stale, "stale", false, "show what one server knows, even if the cluster has no quorum")
 	return c
 }
 

@@ -41,6 +41,7 @@ Exit codes:
 	addGroup(root, "Backups:", a.newBackupCmd(), a.newRestoreCmd(), a.newRecoverCmd())
 	addGroup(root, "Servers:", serve, secret, head, demo)
 	root.AddCommand(a.newVersionCmd(), newRendererCmd())
+	a.flags.addStaleFlag(root)
 	checkUsage(root)
 	acceptDays(root)
 	trimUsage(root, serve, secret, head, demo)

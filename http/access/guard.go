@@ -101,12 +101,12 @@ func (x *Guard) recordReader(ctx context.Context, job uint64) error {
 	_, err := x.Propose(limited, &queuepb.Command{Body: &queuepb.Command_ReadDocument{
 		ReadDocument: &queuepb.ReadDocument{Job: job, Cause: &queuepb.Cause{Why: why}},
 	}}, nil)
-	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("%w: the log cannot say who reads the document", node.ErrNoQuorum)
+	if !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, node.ErrNoQuorum) && !errors.Is(err, node.ErrUnknown) {
+		return err
 	}
-	if From(ctx).Name == queue.Administrator && (errors.Is(err, node.ErrNoQuorum) || errors.Is(err, node.ErrUnknown)) {
-		x.gate.logger.Warn("an administrator reads a document while the log cannot say so", "job", job, "why", why)
-		return nil
+	if From(ctx).Name != queue.Administrator {
+		return fmt.Errorf("%w: the log cannot say who reads the document, so only its owner and the administrator on a member's machine get it", node.ErrNoQuorum)
 	}
-	return err
+	x.gate.logger.Warn("an administrator reads a document while the log cannot say so", "job", job, "why", why)
+	return nil
 }

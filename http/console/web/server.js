@@ -29,7 +29,7 @@ export const stranded = signal(false);
 
 /** Like fetch, at the server in use. */
 export function ask(path, options = {}) {
-  if (stranded.value && (options.method ?? "GET") === "GET" && /^\/v1\/(jobs|printers|cluster)/.test(path)) path += `${path.includes("?") ? "&" : "?"}consistency=stale`;
+  if (stranded.value && (options.method ?? "GET") === "GET" && /^\/v1\/(jobs|printers|cluster|log|tokens)/.test(path)) path += `${path.includes("?") ? "&" : "?"}consistency=stale`;
   const headers = new Headers(options.headers);
   if (server.value !== home && pass && !headers.has("Authorization")) headers.set("Authorization", `Bearer ${pass}`);
   return fetch(server.value + path, { ...options, headers });

@@ -79,6 +79,11 @@ func (c *Client) newRequest(ctx context.Context, server string, r *Request, time
 	if err != nil {
 		return nil, &LocalError{err}
 	}
+	if c.stale {
+		q := req.URL.Query()
+		q.Set("consistency", "stale")
+		req.URL.RawQuery = q.Encode()
+	}
 	if r.Body != nil {
 		req.GetBody = func() (io.ReadCloser, error) {
 			body, err := r.Body()

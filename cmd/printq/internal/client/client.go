@@ -38,8 +38,9 @@ type Client struct {
 	http    *http.Client
 	dialer  *net.Dialer
 	current atomic.Uint32
-	// Only the client that New has made may change it.
+	// Only the client that New has made may change these.
 	identity Identity
+	stale    bool
 }
 
 // New returns a client for a comma-separated list of servers, each a HOST, HOST:PORT, URL, or the data directory of a member
@@ -91,17 +92,21 @@ func baseURL(server string) (string, error) {
 	return u.Scheme + "://" + u.Host + strings.TrimSuffix(u.Path, "/"), nil
 }
 
+// AcceptStale makes all requests ask for what one server knows, which needs no quorum. It is for a client that only reads,
+// before its first request.
+func (c *Client) AcceptStale() { c.stale = true }
+
 // Servers returns the base URLs of the servers, in the order given to New.
 func (c *Client) Servers() []string { return c.servers }
 
 // Only returns a client for one of the Servers.
 func (c *Client) Only(server string) *Client {
-	return &Client{servers: []string{server}, timeout: c.timeout, http: c.http, identity: c.identity}
+	return &Client{servers: []string{server}, timeout: c.timeout, http: c.http, identity: c.identity, stale: c.stale}
 }
 
 // Within returns a client that gives up after d, if it would not have done so earlier.
 func (c *Client) Within(d time.Duration) *Client {
-	return &Client{servers: c.servers, timeout: min(c.timeout, d), http: c.http, identity: c.identity}
+	return &Client{servers: c.servers, timeout: min(c.timeout, d), http: c.http, identity: c.identity, stale: c.stale}
 }
 
 // CloseIdle closes connections that no request is using.
