@@ -2,6 +2,7 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -35,6 +36,8 @@ type probe struct {
 	Members map[uint64]string `json:"members"`
 	// The newest cluster version that its program knows. Programs that know only the first do not say.
 	Version uint32 `json:"version,omitempty"`
+	// The log that it has from da0f913, until that is converted.
+	Legacy legacyLog `json:"legacy,omitzero"`
 	// Set once the member has a manifest. Members that joined later do not have the birth record.
 	Cluster string `json:"cluster,omitempty"`
 	Birth   birth  `json:"birth,omitzero"`
@@ -79,6 +82,8 @@ func (p *probe) decide(answers map[uint64]*probe) (m *manifest, waiting string, 
 			silent = append(silent, fmt.Sprintf("member %d (%s: %s)", id, p.Members[id], a.refusal))
 		case a.Member != id:
 			return nil, "", fmt.Errorf("%w: %s is member %d, not %d", ErrMembers, p.Members[id], a.Member, id)
+		case a.Legacy.Cluster != p.Legacy.Cluster:
+			return nil, p.otherOrigin(a), nil
 		case !maps.Equal(a.Members, p.Members):
 			return nil, fmt.Sprintf("member %d was given another --cluster list (%s, not %s): start all members with the same one",
 				id, formatMembers(a.Members), formatMembers(p.Members)), nil
@@ -89,11 +94,19 @@ func (p *probe) decide(answers map[uint64]*probe) (m *manifest, waiting string, 
 	if len(silent) > 0 {
 		return nil, "waiting to hear from " + strings.Join(silent, ", ") + " to form the cluster", nil
 	}
-	if lowest := slices.Min(slices.Collect(maps.Keys(p.Members))); lowest != p.Member {
-		return nil, fmt.Sprintf("waiting for member %d to form the cluster", lowest), nil
+	if founder := p.founder(answers); founder != p.Member {
+		return nil, fmt.Sprintf("waiting for member %d to form the cluster", founder), nil
 	}
-	birth := birth{Members: p.Members, Keys: keys, Version: version}
-	return &manifest{Format: manifestFormat, Cluster: randomHex(8), Member: p.Member, Birth: birth}, "", nil
+	birth := birth{Members: p.Members, Keys: keys, Version: version, Converted: p.Legacy}
+	return &manifest{Format: manifestFormat, Cluster: cmp.Or(p.Legacy.Cluster, randomHex(8)), Member: p.Member, Birth: birth}, "", nil
+}
+
+// founder returns the member that forms the cluster: the one with the newest log of da0f913, and of equals the lowest.
+func (p *probe) founder(answers map[uint64]*probe) uint64 {
+	all := append(slices.Collect(maps.Values(answers)), p)
+	return slices.MinFunc(all, func(a, b *probe) int {
+		return cmp.Or(b.Legacy.compare(a.Legacy), cmp.Compare(a.Member, b.Member))
+	}).Member
 }
 
 // oldest returns the answer of a member that belongs to a cluster, if possible of one that has its birth record.
@@ -108,6 +121,11 @@ func oldest(answers map[uint64]*probe) (found *probe) {
 
 // join accepts another member's birth record if this member is in it.
 func (p *probe) join(other *probe) (*manifest, string, error) {
+	if p.Legacy.Cluster != "" {
+		if err := p.checkConverted(other); err != nil {
+			return nil, "", err
+		}
+	}
 	key, ok := other.Birth.Keys[p.Member]
 	switch {
 	case !ok && other.Birth.Keys != nil:

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"slices"
@@ -16,30 +17,46 @@ import (
 )
 
 // bootstrap forms a cluster with the other members that Options name, or joins the one that they have formed, and
-// writes this member's first state. It tries until it succeeds, must not start, or ctx ends.
+// writes this member's first state. It tries until it succeeds, must not start, or ctx ends. The only manifest that
+// the directory may have is one of da0f913.
 func (n *Node) bootstrap(ctx context.Context, key ed25519.PublicKey) (*manifest, error) {
 	self := &probe{Member: n.cfg.ID, Members: n.cfg.Members, Key: key, Version: queue.Version}
+	if old, err := n.dir.anyManifest(); err == nil {
+		return n.convert(ctx, self, old)
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	m, _, err := n.agree(ctx, self)
+	if err != nil {
+		return nil, err
+	}
+	if err := writeFirstState(n.dir, m, consensus.FirstBatchAt(m.Cluster, m.Birth.founders(), m.Birth.Version)); err != nil {
+		return nil, fmt.Errorf("write first state: %w", err)
+	}
+	return m, nil
+}
+
+// agree probes the other members until this one knows its manifest. It reports whether this member forms the cluster.
+func (n *Node) agree(ctx context.Context, self *probe) (m *manifest, founds bool, err error) {
 	n.setProbe(self)
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		m, waiting, err := self.decide(n.probeMembers(ctx, 2*time.Second))
+		answers := n.probeMembers(ctx, self.Members, 2*time.Second)
+		m, waiting, err := self.decide(answers)
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		if m != nil {
 			if err := n.dir.makeAuthority(m); err != nil {
-				return nil, fmt.Errorf("make the certificate authority: %w", err)
+				return nil, false, fmt.Errorf("make the certificate authority: %w", err)
 			}
-			if err := writeFirstState(n.dir, m, consensus.FirstBatchAt(m.Cluster, m.Birth.founders(), m.Birth.Version)); err != nil {
-				return nil, fmt.Errorf("write first state: %w", err)
-			}
-			return m, nil
+			return m, oldest(answers) == nil, nil
 		}
 		n.setWaiting(waiting)
 		select {
 		case <-ctx.Done():
-			return nil, ctx.Err()
+			return nil, false, ctx.Err()
 		case <-tick.C:
 		}
 	}
@@ -47,16 +64,16 @@ func (n *Node) bootstrap(ctx context.Context, key ed25519.PublicKey) (*manifest,
 
 func randomHex(bytes int) string { return hex.EncodeToString(randomBytes(bytes)) }
 
-// probeMembers asks all other members that --cluster names, and returns the answers that arrive in time.
-func (n *Node) probeMembers(ctx context.Context, timeout time.Duration) map[uint64]*probe {
+// probeMembers asks all other members of a list, and returns the answers that arrive in time.
+func (n *Node) probeMembers(ctx context.Context, members map[uint64]string, timeout time.Duration) map[uint64]*probe {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	type answer struct {
 		id uint64
 		p  *probe
 	}
-	answers := make(chan answer, len(n.cfg.Members))
-	for id, addr := range n.cfg.Members {
+	answers := make(chan answer, len(members))
+	for id, addr := range members {
 		go func() {
 			a := answer{id: id}
 			if id != n.cfg.ID {
@@ -66,7 +83,7 @@ func (n *Node) probeMembers(ctx context.Context, timeout time.Duration) map[uint
 		}()
 	}
 	heard := map[uint64]*probe{}
-	for range n.cfg.Members {
+	for range members {
 		if a := <-answers; a.p != nil {
 			heard[a.id] = a.p
 		}
@@ -96,23 +113,28 @@ func writeFirstState(d *dir, m *manifest, first *consensus.Batch) error {
 	if err := d.sweep(m.Generation); err != nil {
 		return err
 	}
+	if err := writeGeneration(d, m, func(store *boltStore) error { return store.Commit(first) }); err != nil {
+		return err
+	}
+	return d.writeManifest(m)
+}
+
+// writeGeneration makes the files of a manifest's generation anew, lets fill write to them, and syncs the directory.
+func writeGeneration(d *dir, m *manifest, fill func(*boltStore) error) error {
 	if err := d.remove(m.Generation); err != nil {
+		return err
+	}
+	if err := os.Mkdir(d.logs(m.Generation), 0o700); err != nil {
 		return err
 	}
 	store, err := openStore(d.state(m.Generation))
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(store.Commit(first), store.Close()); err != nil {
+	if err := errors.Join(fill(store), store.Close()); err != nil {
 		return err
 	}
-	if err := os.Mkdir(d.logs(m.Generation), 0o700); err != nil {
-		return err
-	}
-	if err := syncDir(d.path); err != nil {
-		return err
-	}
-	return d.writeManifest(m)
+	return syncDir(d.path)
 }
 
 func (n *Node) setProbe(p *probe) {
@@ -137,7 +159,7 @@ var ErrOtherCluster = errors.New("the data directory belongs to another cluster"
 // checkCluster asks the members that --cluster names, once and briefly, which cluster they belong to. Members of
 // another cluster would refuse this one for good, without a word that an administrator could see.
 func (n *Node) checkCluster(ctx context.Context, m *manifest) error {
-	answers := n.probeMembers(ctx, 500*time.Millisecond)
+	answers := n.probeMembers(ctx, n.cfg.Members, 500*time.Millisecond)
 	for _, id := range slices.Sorted(maps.Keys(answers)) {
 		switch theirs := answers[id].Cluster; {
 		case theirs == "", theirs == m.Cluster, theirs == m.Succeeds:

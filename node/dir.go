@@ -58,6 +58,10 @@ type birth struct {
 	Keys    map[uint64][]byte `json:"keys"`    // public keys
 	// The cluster version of the first state: the newest that all founders knew. 0 means the first.
 	Version uint32 `json:"version,omitempty"`
+	// The log of da0f913 that the first state was converted from, if there was one.
+	Converted legacyLog `json:"converted,omitzero"`
+	// What da0f913 had in the place of keys. Its manifests have the same format number, and are recognised by this.
+	Nonces map[uint64]string `json:"nonces,omitempty"`
 }
 
 // founders returns the members that formed the cluster, as its first state lists them.
@@ -94,8 +98,17 @@ func (d *dir) state(generation uint64) string {
 
 func (d *dir) logs(generation uint64) string { return d.file(fmt.Sprintf("log-%d", generation)) }
 
-// manifest reads the manifest. The error is fs.ErrNotExist if there is none.
+// manifest reads the manifest. The error is fs.ErrNotExist if there is none, and errLegacy if it is one of da0f913.
 func (d *dir) manifest() (*manifest, error) {
+	m, err := d.anyManifest()
+	if err == nil && m.Birth.Nonces != nil {
+		return nil, fmt.Errorf("open data directory %s: %w", d.path, errLegacy)
+	}
+	return m, err
+}
+
+// anyManifest is like manifest, but also reads one of da0f913.
+func (d *dir) anyManifest() (*manifest, error) {
 	b, err := os.ReadFile(d.file("MANIFEST"))
 	if err != nil {
 		return nil, err

@@ -21,7 +21,7 @@ type Identity struct {
 
 // Identify reads whose a data directory is. The directory need not exist. ErrRemoved: its member was removed.
 func Identify(path string) (Identity, error) {
-	m, err := (&dir{path: path}).manifest()
+	m, err := (&dir{path: path}).anyManifest()
 	if errors.Is(err, fs.ErrNotExist) {
 		return Identity{}, nil
 	}
