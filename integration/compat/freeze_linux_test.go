@@ -24,8 +24,8 @@ var freeze = flag.String("freeze", "", "let the release with this `name` write t
 
 // TestFreeze writes the data that TestFrozenData opens.
 func TestFreeze(t *testing.T) {
-	if *freeze == "" {
-		t.Skip("runs only with -freeze")
+	if *freeze == "" || *freeze == legacy.name {
+		t.Skip("runs only with -freeze and the name of a release")
 	}
 	i := slices.IndexFunc(releases, func(r release) bool { return r.name == *freeze })
 	if i < 0 {
@@ -54,7 +54,11 @@ func TestFreeze(t *testing.T) {
 	if s.tray("slow") == text("half in the tray") {
 		t.Fatal("the tray finished its job before the member was killed: try again")
 	}
+	r.freeze(t, target)
+}
 
+// freeze writes the record, and packs it with all else in the working directory.
+func (r *record) freeze(t *testing.T, target string) {
 	encoded, err := json.MarshalIndent(r, "", "\t")
 	check(t, err)
 	writeFile(t, recordFile, string(encoded))
@@ -63,13 +67,16 @@ func TestFreeze(t *testing.T) {
 
 // advanceClock makes a release stamp its entries 70 years ahead, so that no job, document or key expires in later tests.
 func advanceClock(t *testing.T, source string) {
-	const now, later = "Wall: t.Round(0)", "Wall: t.Round(0).AddDate(70, 0, 0)"
-	path := filepath.Join(source, "node", "loop.go")
+	patch(t, filepath.Join(source, "node", "loop.go"), "Wall: t.Round(0)", "Wall: t.Round(0).AddDate(70, 0, 0)")
+}
+
+// patch replaces the only occurrence of a text in a file.
+func patch(t *testing.T, path, from, to string) {
 	code := string(readFile(t, path))
-	if strings.Count(code, now) != 1 {
-		t.Fatalf("%s does not read the clock with %q", path, now)
+	if n := strings.Count(code, from); n != 1 {
+		t.Fatalf("%s has %q %d times, want once", path, from, n)
 	}
-	writeFile(t, path, strings.Replace(code, now, later, 1))
+	writeFile(t, path, strings.Replace(code, from, to, 1))
 }
 
 func (s *site) makeRestingJobs(jobs map[string]uint64) {

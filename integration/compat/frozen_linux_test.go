@@ -84,7 +84,7 @@ func (s *site) finishRestingJobs(jobs map[string]uint64) {
 	s.ipp(goipp.OpSendDocument, text("incoming"),
 		goipp.MakeAttribute("job-id", goipp.TagInteger, goipp.Integer(jobs["incoming"])),
 		goipp.MakeAttribute("last-document", goipp.TagBoolean, goipp.Boolean(true)))
-	s.Post(s.ctx, jobPath(jobs["completed"])+"/reprint")
+	s.call(http.MethodPost, jobPath(jobs["completed"])+"/reprint", api.Cause{Why: "a test"}) // jobs of da0f913 have no owner
 	s.await(s.submit("office", "new"), "completed")
 	s.wantPaper(s.tray("office"), "completed", "urgent", "urgent", "pending", "stopping", "held", "incoming", "completed", "new")
 }

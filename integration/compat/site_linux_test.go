@@ -86,7 +86,7 @@ func pages(name string) (pages []string) {
 	}
 	for page := 1; page <= count; page++ {
 		lines := 1
-		if name == "in doubt" && page == 2 || name == "half at the head" && page == 3 {
+		if name == "in doubt" && page == 2 || name == "half at the head" && page == 3 || strings.HasPrefix(name, "large") && page == 2 {
 			lines = 100_000 // more than fits in a pipe, or in one log entry
 		}
 		pages = append(pages, strings.Repeat(fmt.Sprintf("%s, page %d\r\n", name, page), lines)+"\f")
@@ -105,11 +105,21 @@ func text(names ...string) (text string) {
 // submit submits the document with a name, which is also its idempotency key. Options have the form "name=value".
 func (s *site) submit(printer, name string, options ...string) uint64 {
 	s.T.Helper()
+	return s.makeJob(submission(printer, name, options...))
+}
+
+func submission(printer, name string, options ...string) *harness.Request {
 	r := (&harness.Document{Printer: printer, Name: name, Key: strings.ReplaceAll(name, " ", "-"), Copies: 1, Data: harness.InMemory([]byte(text(name)))}).Request()
 	for _, option := range options {
 		key, value, _ := strings.Cut(option, "=")
 		r.Query.Set(key, value)
 	}
+	return r
+}
+
+// makeJob sends a request that is answered with a job, and returns the job's ID.
+func (s *site) makeJob(r *harness.Request) uint64 {
+	s.T.Helper()
 	_, body, err := s.Do(s.ctx, r)
 	check(s.T, err)
 	var job api.Job
@@ -160,8 +170,20 @@ func (s *site) log() (lines []string) {
 // ipp sends a request about a job to the printer "office", and returns the job's ID.
 func (s *site) ipp(op goipp.Op, document string, attributes ...goipp.Attribute) uint64 {
 	s.T.Helper()
+	answer := s.askIPP(goipp.NewRequest(goipp.DefaultVersion, op, 1), document, attributes...)
+	for _, a := range answer.Job {
+		if a.Name == "job-id" {
+			return uint64(a.Values[0].V.(goipp.Integer))
+		}
+	}
+	s.T.Fatalf("%v: %v: %v", op, goipp.Status(answer.Code), answer.Operation)
+	return 0
+}
+
+// askIPP sends a request to the printer "office".
+func (s *site) askIPP(m *goipp.Message, document string, attributes ...goipp.Attribute) (answer goipp.Message) {
+	s.T.Helper()
 	const path = "/ipp/print/office"
-	m := goipp.NewRequest(goipp.DefaultVersion, op, 1)
 	m.Operation = append(goipp.Attributes{
 		goipp.MakeAttribute("attributes-charset", goipp.TagCharset, goipp.String("utf-8")),
 		goipp.MakeAttribute("attributes-natural-language", goipp.TagLanguage, goipp.String("en")),
@@ -173,13 +195,6 @@ func (s *site) ipp(op goipp.Op, document string, attributes ...goipp.Attribute) 
 		Method: http.MethodPost, Path: path, ContentType: goipp.ContentType, Body: harness.InMemory(append(body, document...)),
 	})
 	check(s.T, err)
-	var answer goipp.Message
 	check(s.T, answer.DecodeBytes(body))
-	for _, a := range answer.Job {
-		if a.Name == "job-id" {
-			return uint64(a.Values[0].V.(goipp.Integer))
-		}
-	}
-	s.T.Fatalf("%v: %v: %v", op, goipp.Status(answer.Code), answer.Operation)
-	return 0
+	return answer
 }
