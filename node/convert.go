@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 
 	"printq/node/consensus"
@@ -67,7 +66,7 @@ func (n *Node) convert(ctx context.Context, self *probe, old *manifest) (*manife
 		return store.Commit(consensus.JoiningBatch(m.Cluster, m.Member, m.Birth.founders()))
 	})
 	if err != nil {
-		err = errors.Join(err, os.RemoveAll(n.dir.state(m.Generation)), os.RemoveAll(n.dir.logs(m.Generation)))
+		err = errors.Join(err, n.dir.remove(m.Generation))
 		return nil, n.notConverted(err, self.Members)
 	}
 	return m, n.dir.writeManifest(m)

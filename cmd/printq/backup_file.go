@@ -98,7 +98,10 @@ func (a *app) readBackup(ctx context.Context, file string, keyFiles []string, re
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	return read(r)
+	if err = read(r); r.Err() != nil {
+		return fmt.Errorf("%s: %w", file, r.Err())
+	}
+	return err
 }
 
 // A contextReader ends with its context, so that Ctrl-C ends a long read.

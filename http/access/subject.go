@@ -87,6 +87,8 @@ func subjectOf(cmd *queuepb.Command) subject {
 		return subject{message: b.PinLeader}
 	case *queuepb.Command_HoldVersion:
 		return subject{message: b.HoldVersion}
+	case *queuepb.Command_RecordBackup:
+		return subject{message: b.RecordBackup}
 	}
 	return subject{} // what no client may do
 }

@@ -161,6 +161,14 @@ func (r *Reader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
+// Err returns the error that Read has met, or nil.
+func (r *Reader) Err() error {
+	if r.err == io.EOF {
+		return nil
+	}
+	return r.err
+}
+
 // end returns io.EOF if nothing follows the last frame.
 func (r *Reader) end() error {
 	switch _, err := io.ReadFull(r.r, r.buffer[:1]); err {

@@ -57,8 +57,8 @@ func (c *Core) flush(force bool) {
 	if !b.dirty || b.writing != nil || !force && c.ticks-b.since < c.cfg.BatchTicks && b.lineBytes < maxUnwritten/16 {
 		return
 	}
-	if seq := c.queue.Seq(); seq > c.cfg.MaxLines {
-		b.trimLines = max(b.trimLines, seq-c.cfg.MaxLines+1)
+	if seq := c.queue.SeqOfNewest(c.cfg.MaxLines); seq > 1 {
+		b.trimLines = max(b.trimLines, seq)
 	}
 	b.writing = &Batch{
 		Head:      Head{Applied: c.applied, Conf: c.conf, Base: c.chooseBase()},
