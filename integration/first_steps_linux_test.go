@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,7 +20,7 @@ import (
 func TestFirstSteps(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 60*time.Second)
-	const printer, computer = "10.0.0.9", "10.0.0.100"
+	const printer = "10.0.0.9"
 	members := []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"}
 	w := &walk{ctx: ctx, t: t, hosts: newHosts(t, append(members, printer, computer)...), exports: map[*host]string{}}
 	if _, ok := harness.LookPath("lp"); !ok {
@@ -66,6 +67,39 @@ func TestFirstSteps(t *testing.T) {
 			t.Errorf("%s: %s", command, said)
 		}
 	}
+}
+
+// computer is the address of "your computer" in the docs.
+const computer = "10.0.0.100"
+
+// startByTheBook takes the steps of "Start" that start three members and sign in. It returns the members by address. There
+// are further hosts with the given addresses.
+func startByTheBook(ctx context.Context, t *testing.T, more ...string) (*walk, map[string]*harness.Process) {
+	t.Helper()
+	members := []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"}
+	w := &walk{ctx: ctx, t: t, hosts: newHosts(t, slices.Concat(members, more, []string{computer})...), exports: map[*host]string{}}
+	processes := map[string]*harness.Process{}
+	for _, s := range stepsOf(t, "../docs/operating.md", "## Start\n", 10) {
+		serve := regexp.MustCompile(`--http ([0-9.]+):`).FindStringSubmatch(s.command)
+		switch {
+		case serve != nil:
+			processes[serve[1]] = w.serve(w.byAddr[serve[1]], s.command)
+		case s.on == "your computer" && regexp.MustCompile("^(printq login|export)").MatchString(s.command):
+			w.take(w.byAddr[computer], s.command)
+		case strings.Contains(s.command, "printq secret"):
+			w.take(w.byAddr[s.on], s.command)
+			w.copySecret(members)
+		case strings.Contains(s.command, "token new"):
+			w.take(w.byAddr[s.on], s.command)
+		}
+	}
+	return w, processes
+}
+
+// ask runs a command on the computer, and returns what it prints. It may fail, and leaves no line in the test's log.
+func (w *walk) ask(command string) string {
+	out, _ := w.command(w.ctx, w.byAddr[computer], w.exports[w.byAddr[computer]]+command).Output()
+	return string(out)
 }
 
 // A step is a command that a page tells the reader to run.

@@ -116,7 +116,7 @@ func (a *app) printRestored(dir string, m *node.Restored) error {
 		fact(w, "printers", fmt.Sprintf("%d, all stopped", r.Printers))
 		fact(w, "held jobs", fmt.Sprintf("%d, of them in doubt: %d", r.Held, r.InDoubt))
 		fact(w, "next job", r.NextJob)
-		r.writeLosses(w)
+		r.writeLosses(w, printable(dir))
 		fmt.Fprintf(w, `
 Next:
   1. Make sure that no member of the old cluster runs.
@@ -130,7 +130,7 @@ Next:
 }
 
 // writeLosses says what the data cannot show.
-func (r *restoreReport) writeLosses(w io.Writer) {
+func (r *restoreReport) writeLosses(w io.Writer, dir string) {
 	fmt.Fprintf(w, `
 May be lost, if it came after that time:
   - jobs after job %d, and their idempotency keys: such a job prints again if its sender repeats it
@@ -147,11 +147,11 @@ May be lost, if it came after that time:
 		}
 	}
 	if r.NewAuthority {
-		fmt.Fprint(w, `
+		fmt.Fprintf(w, `
 The cluster has a new certificate authority, so clients that use TLS will refuse it:
-  - make a new token for everybody who uses the command line (printq token new), and have them run printq login
+  - on this machine, make everybody a new token for printq login: printq --server %s token new NAME
   - give programs and browsers the output of printq ca
   - on computers with CUPS, delete the certificates that it has stored for these servers (/etc/cups/ssl, ~/.cups/ssl)
-`)
+`, dir)
 	}
 }

@@ -40,7 +40,7 @@ func ReadLedger(dir string) (paper []AttemptSheet, err error) {
 			Job           uint64
 			Copy, Page    int
 			Bytes         int64
-			Last          bool
+			First, Last   bool
 			Close         *uint64
 		}
 		if json.Unmarshal(text, &l) != nil { // a torn fragment, or an empty line
@@ -66,7 +66,7 @@ func ReadLedger(dir string) (paper []AttemptSheet, err error) {
 				at.Attempt, open = *l.Close, false
 			}
 			continue
-		case s.Attempt > at.Attempt && !open && s.Copy == 1 && s.Page == 1:
+		case s.Attempt > at.Attempt && !open && (l.First || s.Copy == 1 && s.Page == 1):
 		case s.Attempt == at.Attempt && open && s.Copy == at.Copy && s.Page == at.Page+1:
 		case s.Attempt == at.Attempt && open && s.Copy == at.Copy+1 && s.Page == 1:
 		default:
