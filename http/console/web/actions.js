@@ -34,9 +34,11 @@ export async function hold(job) {
   await attempt("held", () => act(job, "hold"), { text: `${jobName(job)} is held.`, back: ["Release it", () => release(job)] });
 }
 
+export const mayPrintTwice = (job) => job.restored && !["not-printed", "printed"].includes(job.restored.finding);
+
 export async function release(job) {
-  const finding = job.restored?.finding ?? "not-printed", out = finding === "printed";
-  if (finding !== "not-printed" && !out && !await confirmed({
+  const out = job.restored?.finding === "printed";
+  if (mayPrintTwice(job) && !await confirmed({
     title: `${jobName(job)} may print twice`, text: findingOf(job)[1], yes: "Print it", no: "Keep it held",
   })) return;
   await attempt("released", () => act(job, "release"), { text: out ? `${jobName(job)} was printed before.` : `${jobName(job)} prints when it is its turn.` });

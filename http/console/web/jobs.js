@@ -1,7 +1,7 @@
 // Jobs: find some, and act on many.
 
 import { useEffect, useRef, useState } from "preact/hooks";
-import { begun, cancel, hold, jobActions, move, obstacle, release } from "./actions.js";
+import { begun, cancel, hold, jobActions, mayPrintTwice, move, obstacle, release } from "./actions.js";
 import { attempt, chosen, confirmed, say } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
@@ -103,7 +103,8 @@ async function actOn(jobs, act) {
   if (!able.length && jobs.length) return say(`${obstacle(jobs[0], verb)}.`);
   if (able.length < 2) return able.length && act(able[0]);
   const again = verb !== "release" && able.some(begun) ? "Those that have begun print from their first page again." : "";
-  const text = verb === "cancel" ? "What is not on paper yet will not print." : again;
+  const twice = verb === "release" && able.some(mayPrintTwice) ? "Some may be printed already, and would come out twice." : "";
+  const text = verb === "cancel" ? "What is not on paper yet will not print." : again || twice;
   let to;
   if (verb === "move") {
     to = await chosen({ title: `Move ${able.length} jobs`, text, yes: "Move them", choices: byName(printers.value.values()).map((p) => [p.name, printerName(p)]) });

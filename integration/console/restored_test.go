@@ -1,0 +1,48 @@
+package console
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+
+	"printq/integration/internal/harness"
+)
+
+// After a restore, whoever releases a job that may be printed already is asked first.
+func TestConsoleAfterRestore(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 90*time.Second)
+	b, h := openBrowser(ctx, t), openHospital(ctx, t)
+	h.add(ctx, "payslips", "Payslips", "Finance", socketOf(t, h.payslips, "?pjl=off"))
+	h.must(ctx, http.MethodPost, "/v1/printers/payslips/pause", nil, nil)
+	id := h.submitAs(ctx, "payslips", "March", "Ana", letter(2))
+	m := h.Leader(ctx)
+	h.Kill(h.Members...)
+	if out := harness.Command(ctx, t, "recover", "--others-are-gone", "--data", m.Dir); out.Code != 0 {
+		t.Fatal(out.Stderr)
+	}
+	h.Members, h.Client = []*harness.Member{m}, m.Client
+	h.Start(m)
+	h.Ready(ctx, m)
+	h.must(ctx, http.MethodPost, "/v1/printers/payslips/resume", nil, nil)
+
+	b.run(chromedp.Navigate("http://" + m.Addr))
+	b.signIn(h.password)
+	b.reads("The servers were set up again from a copy")
+	b.usableAtAnyWidth("restored-board")
+	b.open(fmt.Sprintf("#/jobs/%d", id))
+	b.reads("The printer cannot say whether it has printed this job")
+	b.usableAtAnyWidth("restored-job")
+	b.choose("Release")
+	b.reads("March may print twice")
+	b.choose("Print it")
+	b.reads("prints when it is its turn")
+	b.open("#/printers/payslips")
+	b.choose("Go on with it")
+	b.reads("Make sure that the old ones are off for good")
+	b.choose("Go on with it")
+	harness.Until(ctx, t, "the job is completed", func() bool { return h.job(ctx, id).State == "completed" })
+}
