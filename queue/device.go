@@ -164,6 +164,9 @@ func (t *transition) removeDevice(d *device) {
 		delete(t.identities, d.Identity)
 	}
 	t.keepLastAttempt(d)
+	if d.Recall != nil {
+		t.endRecall(d, false)
+	}
 	d.removed = true
 	d.printer.devices = slices.DeleteFunc(d.printer.devices, isIt)
 	t.deviceChanged(d)

@@ -108,7 +108,7 @@ func (s *State) Drive(id uint64) Drive {
 		Reason: d.Reason, Detail: d.explanation(), Stopped: d.Stopped, Class: d.class(), Others: len(d.printer.devices) > 1,
 	}
 	if r := d.Recall; r != nil {
-		drive.Recall, drive.Adopt = &Recall{Cluster: r.Cluster, Attempt: r.Attempt, Job: r.Job}, false
+		drive.Recall, drive.Adopt = &Recall{Cluster: r.Cluster, Attempt: r.Attempt, Job: r.Job, Epoch: d.Epoch}, false
 	}
 	if j := d.job; j != nil {
 		w := j.work()

@@ -24,7 +24,7 @@ func (s *State) Waits(id uint64) string {
 	case j.state() == Held && j.Reason == reasonHold:
 		return fmt.Sprintf("held by a user: run printq job release %d", id)
 	case j.Restored != nil:
-		return j.restoredSentence()
+		return s.restoredSentence(j)
 	case j.state() == Held:
 		return fmt.Sprintf("held: %s; printq job release %d prints it from %s", Failure(j.Reason, j.ReasonValues...), id, j.restart())
 	case j.device != nil:

@@ -43,9 +43,10 @@ func (s *State) Restore(r Restoration, v View) (Result, error) {
 	for _, id := range slices.Sorted(maps.Keys(t.devices)) {
 		t.restoreDevice(t.devices[id], recall)
 	}
+	trays := t.silentTrays()
 	for _, j := range slices.Clone(t.order) {
 		if !j.state().Ended() {
-			t.restoreJob(j)
+			t.restoreJob(j, trays)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(t.printers)) {
@@ -60,7 +61,7 @@ func (s *State) Restore(r Restoration, v View) (Result, error) {
 }
 
 // A restore skips the numbers that the old cluster may have used: a million jobs, and ten more for each second that the
-// state is old. So a second restore of the same backup also skips the numbers of the first.
+// state is old. So a second restore of the same backup also skips the numbers of the first, until maxLostJobs is reached.
 const (
 	minLostJobs       = 1_000_000
 	maxLostJobs       = 20_000_000
@@ -135,21 +136,13 @@ func (t *transition) restoreDevice(d *device, all *queuepb.Recall) {
 		d.Recall.Attempt, j.Start = d.Attempt, j.Printed
 		t.unbind(d, reasonInDoubt)
 	}
-	d.Stopped, d.Adopt, d.Renew, d.Reason, d.Detail, d.ReasonValues = false, false, "", "", "", nil
+	d.Stopped, d.Adopt, d.Reason, d.Detail, d.ReasonValues = false, false, "", "", nil
 	t.revokeClaim(d, Token{})
 }
 
 // restoreJob holds a job that has not ended. A job in doubt stays so, now up to its end.
-func (t *transition) restoreJob(j *job) {
-	restored := &queuepb.RestoredJob{WasHeld: j.state() == Held || j.Stopping == stopHold, Unanswered: slices.Clone(j.printer.Devices)}
-	if before := j.Restored; before != nil { // the devices can no longer be asked about the earlier restore
-		restored.WasHeld, restored.Finding = before.WasHeld, max(before.Finding, uint32(Unknown))
-		restored.Device, restored.Copy, restored.Page = before.Device, before.Copy, before.Page
-	}
-	if len(restored.Unanswered) == 0 {
-		restored.Finding = max(restored.Finding, uint32(Unknown))
-	}
-	stopping, to := j.Stopping, t.printers[j.MoveTo]
+func (t *transition) restoreJob(j *job, trays []*device) {
+	restored, stopping, to := t.knownOf(j), j.Stopping, t.printers[j.MoveTo]
 	j.Stopping, j.MoveTo = notStopping, ""
 	switch {
 	case j.incoming():
@@ -167,6 +160,9 @@ func (t *transition) restoreJob(j *job) {
 		t.to(j, Held, Restored)
 		j.Restored = restored
 	}
+	if slices.ContainsFunc(trays, func(d *device) bool { return !slices.Contains(restored.Unanswered, d.Id) }) {
+		restored.Unanswered = append(restored.Unanswered, otherTrays)
+	}
 	t.begin("job-restored", j.Printer, j.Id)
 	t.str("state", j.state().String())
 	t.str("reason", j.Reason)
@@ -174,6 +170,24 @@ func (t *transition) restoreJob(j *job) {
 		t.writeDoubt(j)
 	}
 	t.end()
+}
+
+// knownOf returns what the state itself says about the paper of a job.
+func (t *transition) knownOf(j *job) *queuepb.RestoredJob {
+	r := &queuepb.RestoredJob{WasHeld: j.state() == Held || j.Stopping == stopHold, Unanswered: slices.Clone(j.printer.Devices)}
+	switch before := j.Restored; {
+	case before != nil: // the devices can no longer be asked about the earlier restore
+		r.WasHeld, r.Finding = before.WasHeld, max(before.Finding, uint32(Unknown))
+		r.Device, r.Copy, r.Page = before.Device, before.Copy, before.Page
+	case j.Printed > j.Start: // a release would print these units again (R9)
+		r.Finding, r.Copy, r.Page = uint32(PartlyPrinted), (j.Printed-1)/j.Units+1, (j.Printed-1)%j.Units+1
+		if d := t.devices[j.attempt().GetDevice()]; d != nil {
+			r.Device = d.Uri
+		}
+	case len(r.Unanswered) == 0:
+		r.Finding = uint32(Unknown)
+	}
+	return r
 }
 
 func (p *printer) restoredSentence() string {

@@ -1,8 +1,10 @@
 package queue
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"printq/queue/queuepb"
 )
@@ -14,6 +16,8 @@ import (
 type Recall struct {
 	Cluster      string
 	Attempt, Job uint64
+	// Epoch is the one in which the log last saw a fenced device. If it is empty, every epoch of the cluster counts.
+	Epoch string
 }
 
 // A Finding is what the devices know about a restored job. A higher one overrides a lower one. The values are stored.
@@ -23,7 +27,7 @@ type Finding uint32
 const (
 	// NotPrinted means that the devices of the job's printer have printed nothing after the job's recorded progress.
 	NotPrinted Finding = iota
-	// Unanswered means that a device has not answered yet. It is not stored.
+	// Unanswered means that a device of the job's printer, or any tray, has not answered yet. It is not stored.
 	Unanswered
 	// Unknown means that a device cannot tell.
 	Unknown
@@ -46,6 +50,21 @@ func FindingOf(r *queuepb.RestoredJob) Finding {
 	return Finding(r.Finding)
 }
 
+// otherTrays stands in RestoredJob.Unanswered for the trays of all other printers, because the old cluster may have moved
+// the job to one of them. Other devices are not awaited: they cannot say that they have not printed a job.
+const otherTrays = 0
+
+// silentTrays returns the trays that have not answered their Recall.
+func (s *State) silentTrays() (trays []*device) {
+	for _, d := range s.devices {
+		if d.Recall != nil && d.class() == Fenced && strings.HasPrefix(d.address.location, "tray:") {
+			trays = append(trays, d)
+		}
+	}
+	slices.SortFunc(trays, func(a, b *device) int { return cmp.Compare(a.Id, b.Id) })
+	return trays
+}
+
 // recall takes a device's first answer after a restore. The device is then stopped or, if its printer was adopted
 // meanwhile, claimed again to be adopted.
 func (t *transition) recall(d *device, m *queuepb.Resume) {
@@ -53,38 +72,53 @@ func (t *transition) recall(d *device, m *queuepb.Resume) {
 	if len(traces) > MaxTraces {
 		traces, all = traces[:MaxTraces], false
 	}
+	// A device that has printed for a log that is gone (R10) may mean other jobs by the same numbers.
+	renumbered := d.Renew != ""
 	// Only the device that the log knows, with the memory that it had, can vouch for what it has not printed.
-	same := Class(m.Class) == Fenced && d.Known && m.Identity == d.Identity && m.Epoch == d.Epoch && m.Cluster == d.Recall.Cluster
+	same := Class(m.Class) == Fenced && d.Known && m.Identity == d.Identity && m.Epoch == d.Epoch && m.Cluster == d.Recall.Cluster && !renumbered
 	for _, trace := range traces {
+		if renumbered {
+			trace = &queuepb.Trace{Job: trace.Job}
+		}
 		if j := t.jobs[trace.Job]; j != nil && j.Restored != nil {
 			t.takeTrace(d, j, trace, false)
 		}
 	}
-	for _, j := range t.order {
-		i := slices.Index(j.Restored.GetUnanswered(), d.Id)
-		if i < 0 {
-			continue
-		}
-		j.Restored.Unanswered = slices.Delete(j.Restored.Unanswered, i, i+1)
-		if mark := m.Mark; same && !all && mark.GetAttempt() == d.Recall.Attempt && j.attempt().GetNumber() == mark.Attempt {
-			t.takeMark(d, j, mark)
-		}
-		if !same || !all && m.Mark.GetAttempt() > d.LastAttempt {
-			j.find(Unknown, d)
-		}
-		t.jobChanged(j)
+	if same && !all && m.Mark.GetAttempt() == d.Recall.Attempt {
+		t.takeMark(d, m.Mark)
 	}
-	d.Recall = nil
+	t.endRecall(d, same && (all || m.Mark.GetAttempt() <= d.LastAttempt))
 	if d.printer.Restored {
 		t.stopDevice(d, Restored, nil)
 	}
 	t.revokeClaim(d, Token{})
 }
 
-// takeMark takes the mark of a device that is still at the job's last attempt.
-func (t *transition) takeMark(d *device, j *job, mark *queuepb.Mark) {
-	if mark.Copy != 0 || mark.Unclear {
-		t.takeTrace(d, j, &queuepb.Trace{Job: j.Id, Attempt: mark.Attempt, Copy: mark.Copy, Page: mark.Page}, mark.Unclear)
+// endRecall ends the wait for a device that has answered or is removed. Unless it vouches that it has printed nothing
+// else, it may have printed any job of its printer.
+func (t *transition) endRecall(d *device, vouches bool) {
+	d.Recall = nil
+	last := len(t.silentTrays()) == 0
+	answered := func(id uint64) bool { return id == d.Id || id == otherTrays && last }
+	for _, j := range t.order {
+		if !slices.ContainsFunc(j.Restored.GetUnanswered(), answered) {
+			continue
+		}
+		if !vouches && slices.Contains(j.Restored.Unanswered, d.Id) {
+			j.find(Unknown, d)
+		}
+		j.Restored.Unanswered = slices.DeleteFunc(j.Restored.Unanswered, answered)
+		t.jobChanged(j)
+	}
+}
+
+// takeMark takes the mark of a device that is still at the attempt which the restore has ended. Other devices may have
+// had an attempt with the same number.
+func (t *transition) takeMark(d *device, mark *queuepb.Mark) {
+	for _, j := range t.order {
+		if a := j.attempt(); j.Restored != nil && a.GetDevice() == d.Id && a.Number == mark.Attempt && (mark.Copy != 0 || mark.Unclear) {
+			t.takeTrace(d, j, &queuepb.Trace{Job: j.Id, Attempt: mark.Attempt, Copy: mark.Copy, Page: mark.Page}, mark.Unclear)
+		}
 	}
 }
 
@@ -102,7 +136,9 @@ func (t *transition) takeTrace(d *device, j *job, trace *queuepb.Trace, unclear 
 	switch {
 	case !fits && j.find(PartlyPrinted, d):
 		j.Restored.Copy, j.Restored.Page = trace.Copy, trace.Page
-	case fits && units == j.total():
+	case !fits: // two attempts have left paper, so no sheet is the last one
+		j.Restored.Copy, j.Restored.Page = 0, 0
+	case units == j.total():
 		j.find(Printed, d)
 	}
 	t.jobChanged(j)
@@ -123,7 +159,7 @@ func (j *job) find(f Finding, d *device) bool {
 }
 
 // restoredSentence says what is known about a restored job, and what a person can do.
-func (j *job) restoredSentence() string {
+func (s *State) restoredSentence(j *job) string {
 	r, pages, from := j.Restored, "it", ""
 	if j.Start > 0 {
 		pages = fmt.Sprintf("the rest (%d of %d are out)", j.Start, j.total())
@@ -136,11 +172,17 @@ func (j *job) restoredSentence() string {
 	case NotPrinted:
 		return fmt.Sprintf("restored%s: its printer has not printed %s; run %s", from, pages, release)
 	case Unanswered:
+		if r.Unanswered[0] == otherTrays {
+			d := s.silentTrays()[0] // endRecall leaves otherTrays only while there is one
+			return fmt.Sprintf("restored%s: it may have been moved to printer %s; waiting for device %s to say whether it has printed %s",
+				from, d.Printer, d.Uri, pages)
+		}
 		return fmt.Sprintf("restored%s: waiting for its printer to say whether it has printed %s", from, pages)
 	case Unknown:
 		return fmt.Sprintf("restored%s: its printer cannot say whether it has printed %s; look at the paper, then run %s or cancel it", from, pages, release)
 	case PartlyPrinted:
-		return fmt.Sprintf("restored%s: device %s has printed %s; look at the paper, then run printq job resolve %d", from, r.Device, partOf(r), j.Id)
+		return fmt.Sprintf("restored%s: device %s has printed %s; look at the paper, then run printq job resolve %d",
+			from, cmp.Or(r.Device, "(removed)"), partOf(r), j.Id)
 	}
 	return fmt.Sprintf("restored%s: device %s has printed all of it; %s completes it without printing", from, r.Device, release)
 }

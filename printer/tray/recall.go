@@ -2,12 +2,9 @@ package tray
 
 import (
 	"bufio"
-	"cmp"
 	"errors"
 	"io"
-	"maps"
 	"os"
-	"slices"
 
 	"printq/printer/device"
 	"printq/queue"
@@ -21,7 +18,7 @@ func (t *Tray) recall(asked *queue.Recall) (traces []device.Trace, all bool, err
 	}
 	defer f.Close()
 	var s state
-	last, all := map[uint64]device.Trace{}, true
+	recaller := device.NewRecaller(*asked)
 	for lines := bufio.NewReader(f); ; {
 		text, err := lines.ReadBytes('\n')
 		if errors.Is(err, io.EOF) {
@@ -30,14 +27,13 @@ func (t *Tray) recall(asked *queue.Recall) (traces []device.Trace, all bool, err
 			return nil, false, unreachable("read the ledger", err)
 		}
 		r := decode(text[:len(text)-1])
-		verdict, _ := s.apply(r)
-		switch before, known := last[r.job]; {
-		case verdict != device.Prints, s.fence.Cluster != asked.Cluster, r.job > asked.Job, r.attempt < asked.Attempt, before.Whole:
-		case !known && len(last) == queue.MaxTraces:
-			all = false
-		default:
-			last[r.job] = device.Trace{Job: r.job, Attempt: r.attempt, Copy: r.copy, Page: r.page, Whole: r.last}
+		switch verdict, err := s.apply(r); {
+		case r.kind == epoch && err == nil:
+			recaller.Begin(r.epoch, r.cluster)
+		case verdict == device.Prints:
+			recaller.Add(device.Trace{Job: r.job, Attempt: r.attempt, Copy: r.copy, Page: r.page, Whole: r.last})
 		}
 	}
-	return slices.SortedFunc(maps.Values(last), func(a, b device.Trace) int { return cmp.Compare(a.Job, b.Job) }), all, nil
+	traces, all = recaller.Traces()
+	return traces, all, nil
 }
