@@ -11,6 +11,9 @@ import (
 
 // shown returns what a driver sees of its device. A driver with a bug sees what the log does not say yet.
 func (m *model) shown(l *driver, d queue.Drive) queue.Drive {
+	if m.bug == adoptsFirst && d.Recall != nil {
+		d.Adopt = true
+	}
 	if d.Work == nil || !d.Resumed {
 		return d
 	}

@@ -61,6 +61,10 @@ func (m *model) misreadCommand(n *node, c *queuepb.Command) *queuepb.Command {
 	case *queuepb.Command_Resume:
 		live(b.Resume.Device, b.Resume.Token)
 		switch m.bug {
+		case anyEpoch:
+			if d := n.drives[b.Resume.Device-1]; d.Recall != nil {
+				b.Resume.Epoch, b.Resume.Cluster = d.Epoch, d.Recall.Cluster
+			}
 		case alwaysClear:
 			b.Resume.Clear = b.Resume.Before != nil
 		case tornIsWhole:
@@ -86,6 +90,18 @@ func (m *model) recordsWithBug(n *node, c *queuepb.Command) *node {
 		changeJob = func(j *queue.Job) {
 			if queue.JobState(j.State) == queue.Held {
 				j.Reserved = 0
+			}
+		}
+	case m.bug == planTrusted && r != nil && n.drives[r.Device-1].Recall != nil:
+		changeJob = func(j *queue.Job) {
+			if j.Restored != nil {
+				j.Printed = max(j.Printed, 1)
+			}
+		}
+	case m.bug == markOfAny && r != nil && n.drives[r.Device-1].Recall != nil:
+		changeJob = func(j *queue.Job) {
+			if j.Restored != nil && len(j.Attempts) > 0 {
+				j.Attempts[len(j.Attempts)-1].Device = r.Device
 			}
 		}
 	case m.bug == noInside:

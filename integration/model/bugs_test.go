@@ -1,6 +1,7 @@
 package model
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -63,18 +64,32 @@ const (
 	reserveEndsEarly // an answered job waits for its turn
 	noInside         // a job that goes on behind others does not name them
 	noKey            // an action ignores its key (no R12)
+	// Bugs of a restore (R13).
+	notHeld        // unfinished jobs go on
+	notStopped     // printers go on
+	noJump         // job numbers go on
+	adoptsFirst    // a device is adopted before it has answered
+	planTrusted    // a mark counts the log's units, although a plan may be lost
+	anyEpoch       // a device that has lost its memory vouches
+	markOfAny      // a mark is that of every job whose attempt has its number
+	ownDevicesOnly // a job does not wait for the trays of other printers
+	heldUnprinted  // a held job that begins again counts as not printed
+	listsAnyEpoch  // a tray's traces of an earlier epoch count
+	renewForgotten // a tray that has printed for a log that is gone vouches
 )
+
+type plantedBug struct {
+	name  string
+	bug   bug
+	finds []string // one of these must find it
+	bounds
+}
 
 // bugs lists the bugs with the checks that must find them, in about the smallest bounds in which they show.
 //
 // Some are found only by the check that is closest to them: a fence that ignores tokens, a log without R1, a device
 // under two names. Other rules protect the paper from them, at least within these bounds.
-var bugs = []struct {
-	name  string
-	bug   bug
-	finds []string // one of these must find it
-	bounds
-}{
+var bugs = []plantedBug{
 	{"a device without a fence", noFence, []string{"inv 5", "inv 6"}, bounds{terms: 2, jobs: two, paperOnly: true}},
 	{"a fence that ignores the token", noToken, []string{"inv 4"}, bounds{terms: 2, jobs: two}},
 	{"a mark without the attempt", noAttempt, []string{"inv 6", "inv 7"}, bounds{
@@ -177,7 +192,7 @@ func TestBugsAreFound(t *testing.T) {
 	if testing.Short() {
 		t.Skip("searches 200,000 states for each bug")
 	}
-	for _, b := range bugs {
+	for _, b := range slices.Concat(bugs, backupBugs) {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
 			b.states = 200_000

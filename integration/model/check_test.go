@@ -1,11 +1,19 @@
 package model
 
-import "printq/queue"
+import (
+	"slices"
+
+	"printq/queue"
+)
 
 // check checks the invariants of docs/rules.md that can be seen in a single state. The others are checked when
 // something happens.
 func (m *model) check(s *state) string {
 	if s.fault != "" {
+		return s.fault
+	}
+	if s.successor != nil {
+		m.checkSuccessor(s)
 		return s.fault
 	}
 	for _, j := range s.node.jobs {
@@ -142,8 +150,11 @@ func (s *state) times(job uint64, unit int) (n int) {
 	return n
 }
 
-// ended reports whether every job has ended or waits for a person.
+// ended reports whether every job has ended or waits for a person. After a restore the person is part of the search.
 func (s *state) ended() bool {
+	if s.successor != nil {
+		return !slices.ContainsFunc(s.node.jobs, func(j *queue.Job) bool { return !queue.JobState(j.State).Ended() })
+	}
 	for _, j := range s.node.jobs {
 		if st := queue.JobState(j.State); !st.Ended() && st != queue.Held && !s.stopped(j) {
 			return false

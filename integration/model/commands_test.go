@@ -3,6 +3,7 @@ package model
 import (
 	"crypto/sha256"
 	"fmt"
+	"slices"
 
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -24,9 +25,13 @@ func (m *model) setup() (list commands) {
 	device := 0
 	for _, p := range m.printers {
 		s := &queuepb.PrinterSettings{InDoubt: p.inDoubt}
-		for range p.trays {
+		for _, t := range p.trays {
 			device++
-			s.Devices = append(s.Devices, fmt.Sprintf("tray:/%d", device))
+			scheme := "tray"
+			if slices.Contains(m.heads, t) {
+				scheme = "head"
+			}
+			s.Devices = append(s.Devices, fmt.Sprintf("%s:/%d", scheme, device))
 		}
 		list = append(list, &queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: &queuepb.SetPrinter{Name: p.name, Settings: s}}})
 	}

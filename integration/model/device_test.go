@@ -15,6 +15,8 @@ type tray struct {
 	memory
 	served queue.Token // the highest token whose request was accepted
 	paper  []sheet
+	// nil unless the device lists what it has printed, and may be asked for that.
+	ledger []ledgerLine
 }
 
 // A sheet is one unit on paper.
@@ -30,6 +32,8 @@ const first = "e" // the epoch of a device that has not forgotten anything
 
 func (t *tray) name(d *ident, e encoder) {
 	d.text(t.Epoch)
+	d.text(t.Cluster)
+	t.nameLedger(d)
 	for _, k := range []queue.Token{t.High, t.served} {
 		d.num(k.Term)
 		d.index(k.Index)
@@ -63,6 +67,10 @@ func (m *model) do(s *state, op request) printer.Result {
 	case printer.OpenDevice:
 		r.Err = m.open(f, op.Opening)
 		r.State = device.State{Mark: f.Mark, Epoch: f.Epoch, Cluster: f.Cluster, High: f.High, Identity: m.identity(op.device)}
+		r.State.Traces, r.State.AllTraces = m.traces(f, op.Opening.Recall)
+		if f.Cluster != op.Opening.Cluster {
+			return r
+		}
 	case printer.CloseAttempt:
 		r.Err = m.close(f, op.Closing)
 		r.Mark = f.Mark
@@ -94,7 +102,11 @@ func (m *model) open(f *tray, o device.Opening) error {
 		return nil
 	}
 	if f.Adopts(o) {
+		f.Cluster = o.Cluster
 		m.wipe(f)
+	}
+	if f.Cluster != o.Cluster {
+		return nil
 	}
 	return f.Open(o.Token)
 }
@@ -135,6 +147,8 @@ func (m *model) print(s *state, f *tray, op request) error {
 		s.wrong("R9: a page came out of attempt %d, which has ended", u.Attempt)
 	}
 	f.paper = append(slices.Clip(f.paper), sheet{u.Job, u.Attempt, (u.Copy-1)*u.PerCopy + u.Page, false, false, unplanned(op.Work)})
+	f.list(ledgerLine{unit: device.Trace{Job: u.Job, Attempt: u.Attempt, Copy: u.Copy, Page: u.Page, Whole: u.Last}})
+	s.checkAllowed(op)
 	return err
 }
 
@@ -167,6 +181,7 @@ func (m *model) wipe(t *tray) {
 		epoch = t.Epoch
 	}
 	t.Fence, t.served = device.NewFence(epoch, t.Cluster), queue.Token{}
+	t.list(ledgerLine{epoch: t.Epoch, cluster: t.Cluster})
 }
 
 func (s *state) wrong(format string, args ...any) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/printer"
+	"printq/printer/device"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -131,7 +132,8 @@ func (e encoder) value(d *ident, v reflect.Value) {
 		}
 	case reflect.Struct:
 		e.record(d, v)
-	case reflect.Array:
+	case reflect.Array, reflect.Slice:
+		d.num(uint64(v.Len()))
 		for i := range v.Len() {
 			e.value(d, v.Index(i))
 		}
@@ -233,7 +235,7 @@ func command(d *ident, c *queuepb.Command) {
 	}
 }
 
-// resumed adds the answer of a device without a fence, and what is known from the previous claim.
+// resumed adds the answer of a device without a fence, what is known from the previous claim, and the answer to a Recall.
 func resumed(d *ident, r *queuepb.Resume) {
 	d.num(uint64(r.Class))
 	d.flag(r.Counts)
@@ -243,4 +245,9 @@ func resumed(d *ident, r *queuepb.Resume) {
 	d.num(uint64(r.Units))
 	d.num(uint64(r.Sent))
 	d.flag(r.Clear)
+	d.flag(r.AllTraces)
+	d.num(uint64(len(r.Traces)))
+	for _, t := range r.Traces {
+		nameTrace(d, device.Trace{Job: t.Job, Attempt: t.Attempt, Copy: int(t.Copy), Page: int(t.Page), Whole: t.Whole, Sides: int(t.Sides)})
+	}
 }

@@ -45,7 +45,7 @@ func (c said) String() string {
 				token(r.Before), r.Units, r.Sent, r.Clear)
 		}
 		mark := device.Mark{Attempt: k.GetAttempt(), Copy: int(k.GetCopy()), Page: int(k.GetPage()), Closed: k.GetClosed()}
-		return fmt.Sprintf("resume of device %d, %v, %s", r.Device, token(r.Token), markText(mark, r.Epoch))
+		return fmt.Sprintf("resume of device %d, %v, %s, traces %v", r.Device, token(r.Token), markText(mark, r.Epoch), r.Traces)
 	case *queuepb.Command_Printed:
 		r := b.Printed
 		return fmt.Sprintf("device %d attempt %d has printed %d, %v", r.Device, r.Attempt, r.Units, token(r.Token))

@@ -16,7 +16,7 @@ type emit func(label string, fault bool, s *state)
 
 // next makes every possible move.
 func (m *model) next(s *state, emit emit) {
-	if int(s.node.term) < m.terms {
+	if int(s.node.term-s.successor.skippedTerms()) < m.terms {
 		t := *s
 		m.apply(&t, s.node.term+1, nil)
 		m.begin(&t)
@@ -45,6 +45,9 @@ func (m *model) next(s *state, emit emit) {
 		if s.asked&(1<<k) != 0 && c.Key == "" { // a request with a key may be repeated
 			continue
 		}
+		if m.orderly && s.successor != nil {
+			break
+		}
 		t := *s
 		t.asked |= 1 << k
 		if m.commit(&t, c) {
@@ -56,6 +59,8 @@ func (m *model) next(s *state, emit emit) {
 	}
 	m.losesMark(s, emit)
 	m.restores(s, emit)
+	m.makesCluster(s, emit)
+	m.recovers(s, emit)
 	if m.streams {
 		m.deviceMoves(s, emit)
 	}
@@ -95,7 +100,9 @@ func (m *model) losesMark(s *state, emit emit) {
 		done |= 1 << i
 		t := *s
 		t.wipes--
-		m.wipe(m.tray(&t, d+1))
+		f := m.tray(&t, d+1)
+		f.ledger = f.ledger[:0:0]
+		m.wipe(f)
 		emit(m.say("device %d forgets its mark", d+1), true, &t)
 	}
 }
@@ -107,7 +114,11 @@ func (m *model) apply(s *state, term uint64, c *queuepb.Command) bool {
 	if s.node == before {
 		return false
 	}
-	m.entitle(s, before, c)
+	if s.successor != nil {
+		m.decides(s, before, c)
+	} else {
+		m.entitle(s, before, c)
+	}
 	for d, last := range s.node.last {
 		if last.Less(before.last[d]) {
 			s.wrong("inv 4: the device's token %v comes after %v", last, before.last[d])

@@ -41,6 +41,7 @@ func (m *model) serve(s *state, i int, op request) printer.Result {
 			return r
 		}
 		r.State = device.State{Class: f.class, Window: m.window, Identity: m.identity(op.device), Mark: device.Mark{Closed: true}}
+		r.State.Traces = f.listedJobs(op.Opening.Recall)
 		if f.class == queue.Counted {
 			r.State.Counts, r.State.Counter = true, f.counter
 		}
@@ -94,6 +95,10 @@ func (m *model) prints(s *state, r request, unit int, torn bool) {
 	f.paper = append(slices.Clip(f.paper), sheet{w.Job, w.Attempt, unit, torn, false, unplanned(w)})
 	if f.class == queue.Counted {
 		f.counter++
+	}
+	if s.successor != nil {
+		s.checkAllowed(r)
+		return
 	}
 	e := s.entitlements[w.Job-1]
 	if f.class != queue.WholeJob && e.announcedOf(w.Attempt) < unit {

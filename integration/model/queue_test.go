@@ -1,6 +1,7 @@
 package model
 
 import (
+	"encoding/binary"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,12 +18,16 @@ import (
 type node struct {
 	records     map[string][]byte // by bucket, "/" and key
 	index, term uint64
+	printers    []*queue.Printer
+	devices     []*queue.Device
 	drives      []queue.Drive // by device
 	jobs        []*queue.Job  // job n is at n-1
 	last        []queue.Token // by device, the highest token so far
 	flights     []flight      // by device
 	ident       ident
 	after       map[string]*node
+	// The first nodes of the clusters that were made of this one, by the number of the restore.
+	restorations map[int]restoration
 }
 
 // A flight is a device's counter when units were last announced, and how many were out then.
@@ -68,7 +73,7 @@ func (l *library) apply(n *node, term uint64, c *queuepb.Command) *node {
 	if c != nil {
 		data = queue.Pack(clock, []queue.Packed{{Head: queue.Encode(l.misreadCommand(n, c)), Payload: make([]byte, c.Payload)}})
 	}
-	key := string(rune(term)) + string(data)
+	key := string(binary.AppendUvarint(nil, term)) + string(data)
 	if next, ok := n.after[key]; ok {
 		return next
 	}
@@ -92,17 +97,7 @@ func (l *library) apply(n *node, term uint64, c *queuepb.Command) *node {
 
 func (l *library) node(before *node, s *queue.State, c *queuepb.Command) *node {
 	n := &node{records: maps.Clone(before.records), index: s.Index(), term: s.Term(), after: map[string]*node{}}
-	for _, c := range s.Drain() {
-		key := string(c.Bucket) + "/" + string(c.Key)
-		if c.Bucket == queue.Times {
-			continue // only for display
-		}
-		if c.Value == nil {
-			delete(n.records, key)
-		} else {
-			n.records[key] = c.Value
-		}
-	}
+	n.write(s.Drain())
 	if l.breakRule(before, n, c) {
 		var err error
 		s, err = queue.Load(n.each)
@@ -115,6 +110,20 @@ func (l *library) node(before *node, s *queue.State, c *queuepb.Command) *node {
 	}
 	l.nodes[n.ident.exact()] = n
 	return n
+}
+
+func (n *node) write(changes []queue.Change) {
+	for _, c := range changes {
+		key := string(c.Bucket) + "/" + string(c.Key)
+		if c.Bucket == queue.Times {
+			continue // only for display
+		}
+		if c.Value == nil {
+			delete(n.records, key)
+		} else {
+			n.records[key] = c.Value
+		}
+	}
 }
 
 // read decodes the records, and computes the node's ident.
@@ -150,12 +159,15 @@ func yielded(a *queuepb.Attempt) bool { return a.Outcome == "yielded" }
 func (n *node) printer(value []byte) {
 	r := &queue.Printer{}
 	must(proto.Unmarshal(value, r))
+	n.printers = append(n.printers, r)
 	n.ident.flag(r.Paused)
+	n.ident.flag(r.Restored)
 }
 
 func (n *node) device(value []byte, group func(device int) uint64) {
 	r := &queue.Device{}
 	must(proto.Unmarshal(value, r))
+	n.devices = append(n.devices, r)
 	n.last = append(n.last, queue.Token{Term: r.Last.GetTerm(), Index: r.Last.GetIndex()})
 	n.flights = append(n.flights, flight{r.Counter, r.Base})
 	d := &n.ident
@@ -172,6 +184,9 @@ func (n *node) device(value []byte, group func(device int) uint64) {
 	d.text(r.Epoch)
 	d.text(r.Renew)
 	d.flag(r.Reason == "history-lost")
+	d.text(r.Recall.GetCluster())
+	d.index(r.Recall.GetAttempt())
+	d.num(r.Recall.GetJob())
 	d.index(r.LastAttempt)
 	d.index(r.Closing)
 	d.index(r.Attempt)
@@ -209,6 +224,9 @@ func nameJob(d *ident, j *queue.Job, group func(device int) uint64, streams bool
 	d.num(j.Device)
 	d.num(j.Reserved)
 	d.text(fmt.Sprint(j.Inside))
+	if r := j.Restored; r != nil { // the reason says so
+		d.text(fmt.Sprint(r.Unanswered, r.Finding))
+	}
 	d.num(uint64(len(j.Receipts)))
 	d.num(uint64(len(j.Attempts)))
 	for _, a := range j.Attempts {

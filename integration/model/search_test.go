@@ -22,6 +22,17 @@ type bounds struct {
 	foreignPages, becomeBlind, aborts int
 	// The number of times that all disks are put back to a copy.
 	restored int
+	// The number of times that a new cluster is made of a backup (R13).
+	newClusters int
+	// Fenced trays that keep only their mark, and no list of what they have printed.
+	heads []int
+	// After a restore, a person may release a job before the devices have answered.
+	impatient bool
+	// Fewer orders of events around a restore: the search begins when all devices have answered, facts happen before the
+	// restore, and a person adopts a printer only for a job that waits.
+	orderly bool
+	// Also check jobs that were moved to a device which cannot list them.
+	anyMove bool
 	// A device serves one connection at a time.
 	exclusive bool
 	// Pages of two attempts must not mix, even if exclusive is not set.
@@ -43,7 +54,7 @@ type bounds struct {
 }
 
 func (b *bounds) faults() remainingFaults {
-	return remainingFaults{b.duplicated, b.lost, b.reclaims, b.wipes, b.damaged, b.foreignPages, b.becomeBlind, b.aborts, b.restored}
+	return remainingFaults{b.duplicated, b.lost, b.reclaims, b.wipes, b.damaged, b.foreignPages, b.becomeBlind, b.aborts, b.restored, b.newClusters}
 }
 
 type model struct {

@@ -13,6 +13,7 @@ import (
 // A remote is one job in the list of a whole-job device.
 type remote struct {
 	job, attempt uint64
+	cluster      string
 	state        remoteState
 	out, total   int
 	unknown      bool // nobody knows how many units came out
@@ -41,7 +42,7 @@ func (m *model) create(s *state, f *tray, op request) string {
 		found = -1
 	}
 	if found < 0 || m.bug == oneStep {
-		f.remotes = append(slices.Clip(f.remotes), remote{job: w.Job, attempt: w.Attempt, out: w.Start, total: w.Units * w.Copies, work: op})
+		f.remotes = append(slices.Clip(f.remotes), remote{job: w.Job, attempt: w.Attempt, cluster: s.node.drives[0].Cluster, out: w.Start, total: w.Units * w.Copies, work: op})
 		found = len(f.remotes) - 1
 	}
 	if m.bug == oneStep {

@@ -25,6 +25,8 @@ type state struct {
 	entitlements []*entitled // by job
 	late         []request   // requests for whose answer nobody waits
 	backup       *node       // the copy of all disks that may be put back
+	saved        *state      // the backup that a new cluster may be made of
+	successor    *successor  // nil in the first cluster
 	// How often each fault may still happen.
 	remainingFaults
 
@@ -33,10 +35,12 @@ type state struct {
 }
 
 // remainingFaults is how often each fault may still happen: see bounds.
-type remainingFaults struct{ duplicated, lost, reclaims, wipes, damaged, foreignPages, becomeBlind, aborts, restored int }
+type remainingFaults struct {
+	duplicated, lost, reclaims, wipes, damaged, foreignPages, becomeBlind, aborts, restored, newClusters int
+}
 
 func (l remainingFaults) list() []int {
-	return []int{l.duplicated, l.lost, l.reclaims, l.wipes, l.damaged, l.foreignPages, l.becomeBlind, l.aborts, l.restored}
+	return []int{l.duplicated, l.lost, l.reclaims, l.wipes, l.damaged, l.foreignPages, l.becomeBlind, l.aborts, l.restored, l.newClusters}
 }
 
 func (l remainingFaults) sum() (n int) {
@@ -228,6 +232,7 @@ func (m *model) hash(s *state) uint64 {
 		d.num(uint64(n))
 	}
 	d.num(uint64(s.asked))
+	s.nameRestore(d)
 	if m.restored == 0 {
 		return maphash.Bytes(m.seed, d.canonical())
 	}
@@ -243,7 +248,11 @@ func (m *model) hash(s *state) uint64 {
 func (m *model) initial() *state {
 	s := &state{remainingFaults: m.faults(), torn: make([]uint64, len(m.trays))}
 	for i := range slices.Max(m.trays) + 1 {
-		s.trays = append(s.trays, &tray{Fence: device.NewFence(first, "c"), memory: memory{class: m.classes[i], counter: firstCounter}})
+		t := &tray{Fence: device.NewFence(first, "c"), memory: memory{class: m.classes[i], counter: firstCounter}}
+		if m.newClusters > 0 && m.lists(i) {
+			t.ledger = []ledgerLine{{epoch: t.Epoch, cluster: t.Cluster}}
+		}
+		s.trays = append(s.trays, t)
 	}
 	s.node = &node{records: map[string][]byte{}, after: map[string]*node{}}
 	for _, c := range slices.Concat(commands{nil}, m.setup(), m.jobs) {
@@ -252,6 +261,9 @@ func (m *model) initial() *state {
 		m.entitle(s, before, c)
 	}
 	m.begin(s)
+	if m.orderly {
+		return m.resumeAll(s)
+	}
 	return s
 }
 
