@@ -28,6 +28,10 @@ type committedLog struct {
 	members      memberHistory
 	raised       uint64   // the last entry that was applied in a version without rule R11
 	pastCommits  []uint64 // the last index of each of the last three seconds
+
+	// In a cluster that was made of a backup: by how much indexes and seqs are higher, and the records of that time.
+	skippedEntries, skippedLines uint64
+	view                         queue.View
 }
 
 type entry struct {
@@ -52,7 +56,7 @@ func (h *committedLog) init(w *World) {
 	h.initMembers()
 }
 
-func (h *committedLog) last() uint64 { return uint64(len(h.entries)) + 1 }
+func (h *committedLog) last() uint64 { return h.skippedEntries + uint64(len(h.entries)) + 1 }
 
 // checkLeader checks that a term has only one leader.
 func (h *committedLog) checkLeader(m *member, term uint64) {
@@ -81,7 +85,7 @@ func (h *committedLog) observe(m *member, commit uint64) {
 }
 
 func (h *committedLog) observeEntry(m *member, e *raftpb.Entry) {
-	at := int(e.GetIndex()) - 2
+	at := int(e.GetIndex()-h.skippedEntries) - 2
 	mine := entry{e.GetTerm(), e.GetType(), e.GetData()}
 	switch {
 	case at < len(h.entries):
@@ -132,7 +136,7 @@ func (h *committedLog) apply(e entry) {
 		h.raised = q.Index
 	}
 	before := h.state.Term()
-	r, err := h.state.Apply(q, nil)
+	r, err := h.state.Apply(q, h.view)
 	if err != nil {
 		h.w.violated(1, "entry %d cannot be applied: %v", q.Index, err)
 	}
@@ -146,6 +150,7 @@ func (h *committedLog) apply(e entry) {
 	}
 	old := h.drives
 	h.drives = h.state.Drives()
+	h.w.successor.observe(r)
 	h.checkTags(q, r)
 	h.checkTokens(old)
 	h.checkProgress(r)
@@ -165,7 +170,7 @@ func (h *committedLog) checkPublished(m *member, lines []queue.Line) {
 			h.w.violated(1, "member %d publishes line %d after %d", m.id, l.Seq, m.publishedSeq)
 		}
 		m.publishedSeq = l.Seq
-		if int(l.Seq) > len(h.lines) || !bytes.Equal(h.lines[l.Seq-1].JSON, l.JSON) {
+		if n := l.Seq - h.skippedLines; int(n) > len(h.lines) || !bytes.Equal(h.lines[n-1].JSON, l.JSON) {
 			h.w.violated(1, "line %d of member %d differs from the other members': %s", l.Seq, m.id, l.JSON)
 		}
 	}

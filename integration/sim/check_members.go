@@ -171,10 +171,8 @@ func (w *World) watchLearners() {
 }
 
 func (m *member) holdsIndex(i uint64) bool {
-	if i < 2 {
-		return true
-	}
-	return m.holds(&raftpb.Entry{Index: &i, Term: &m.w.committed.entries[i-2].term})
+	h := &m.w.committed
+	return i < h.skippedEntries+2 || m.holds(&raftpb.Entry{Index: &i, Term: &h.entries[i-h.skippedEntries-2].term})
 }
 
 // canLose reports whether the cluster can do without a member for good.

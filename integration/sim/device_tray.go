@@ -28,6 +28,7 @@ type tray struct {
 	plain         *plainPrinter // nil if it has a fence
 	head          *head         // nil if it prints a unit and updates its mark in one durable step
 	midUnitFault  midUnitFault  // strikes in its next unit
+	ledger        []ledgerLine
 	hung          bool
 	waiting       []func()
 	down          bool
@@ -163,6 +164,7 @@ func (t *tray) execute(r request) printer.Result {
 		result.State = device.State{
 			Mark: f.Mark, Epoch: w.mutant.epoch(f.Epoch), Cluster: f.Cluster, High: f.High, Identity: t.identity,
 		}
+		result.State.Traces, result.State.AllTraces = t.recall(r.op.Opening)
 	case printer.CloseAttempt:
 		result.Err = w.mutant.close(f, r.op.Closing)
 		result.Mark = f.Mark
@@ -183,6 +185,7 @@ func (t *tray) print(r request) error {
 		return nil
 	}
 	t.lastJob = u.Job
+	t.list(u)
 	t.w.paper.checkPage(t, u, r.body)
 	return nil
 }
@@ -208,7 +211,7 @@ func fenceClose(f *device.Fence, c device.Closing) error {
 func (t *tray) forget() {
 	t.timesForgotten++
 	t.highestToken, t.firstSheet, t.printedBefore = queue.Token{}, len(t.w.paper.sheets), nil
-	t.fence = device.NewFence(fmt.Sprintf("e%d.%d", t.number, t.timesForgotten), clusterID)
+	t.fence = device.NewFence(fmt.Sprintf("e%d.%d", t.number, t.timesForgotten), t.w.committed.state.Cluster())
 	t.w.counts.add("device forgot its mark")
 	t.w.trace.logf(t.w.now, "device %d forgets its mark", t.number)
 }

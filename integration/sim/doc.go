@@ -14,6 +14,7 @@
 //	client_               people and programs that print, and an administrator, who also adds and replaces members
 //	fault_                what breaks: disks, clocks, links, devices, processes
 //	check_                the invariants; check_histories tests that answers to clients are linearizable
+//	backup                runs in which a new cluster is made of a backup (rule R13)
 //	coverage              counts what occurred; a long range of seeds must meet every fault and race
 //	mutant                planted bugs, which show that the checks find something
 //

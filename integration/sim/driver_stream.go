@@ -22,7 +22,7 @@ func (s *simDriver) beginPlain(h *deviceHandler, x *execution, p *plainPrinter, 
 	switch op := x.op; op.Kind {
 	case printer.OpenDevice, printer.ReadyDevice:
 		if p.class == queue.WholeJob {
-			s.roundTrip(h, x, p, func() { s.w.committed.checkToken(p.tray, r) }, func() { s.finish(h, x, printer.Result{ID: op.ID, State: p.state()}) })
+			s.roundTrip(h, x, p, func() { s.w.committed.checkToken(p.tray, r) }, func() { s.finish(h, x, printer.Result{ID: op.ID, State: p.stateFor(op.Opening)}) })
 			return
 		}
 		s.dial(h, x, p, r)

@@ -28,6 +28,7 @@ func (t *tray) inject(s Step) bool {
 			return t.plain.forget(s)
 		}
 		t.forget()
+		t.ledger = nil
 		switch s.B % 5 {
 		case 0:
 			t.fence.Cluster = "another"

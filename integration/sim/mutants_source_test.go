@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -281,7 +282,7 @@ func TestMutantsInSource(t *testing.T) {
 		}
 	}
 	t.Run("none", func(t *testing.T) { child(t, "none", "-test.run=^TestSeeds$", "-seeds=1:20") })
-	for _, b := range sourceBugs {
+	for _, b := range slices.Concat(sourceBugs, backupBugs) {
 		t.Run(b.name, func(t *testing.T) {
 			if missing[b.name] {
 				t.Fatalf("this is no longer in the source exactly once, so choose another place for the bug: %s", b.old)
@@ -293,6 +294,7 @@ func TestMutantsInSource(t *testing.T) {
 
 // TestActiveBug runs in the program that plant builds.
 func TestActiveBug(t *testing.T) {
+	searchBackupBug(t)
 	for _, b := range sourceBugs {
 		if b.name == *active {
 			search(t, b.name, func(seed uint64) *Violation {
@@ -320,7 +322,7 @@ func plant(t *testing.T) (program string, missing map[string]bool) {
 	dir := t.TempDir()
 	sources, changed := productionSources(t), map[string]string{}
 	missing = map[string]bool{}
-	for _, b := range sourceBugs {
+	for _, b := range slices.Concat(sourceBugs, backupBugs) {
 		var file string
 		n := 0
 		for name, text := range sources {

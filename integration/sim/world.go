@@ -36,6 +36,7 @@ type World struct {
 	forgeries        []forgery
 	lastMarks        map[uint64]*queuepb.Mark // what the mutant resume-with-an-old-mark remembers, by device
 	backup           *backup                  // of all disks; nil: none
+	successor        *successor               // nil unless the cluster was made of a backup
 	unattended       bool                     // there is no administrator
 	coreSeed         uint64                   // seeds the cores; each start of a member gets its own
 }
