@@ -181,8 +181,11 @@ func (s *State) restoredSentence(j *job) string {
 	case Unknown:
 		return fmt.Sprintf("restored%s: its printer cannot say whether it has printed %s; look at the paper, then run %s or cancel it", from, pages, release)
 	case PartlyPrinted:
-		return fmt.Sprintf("restored%s: device %s has printed %s; look at the paper, then run printq job resolve %d",
-			from, cmp.Or(r.Device, "(removed)"), partOf(r), j.Id)
+		remedy := fmt.Sprintf("run printq job resolve %d", j.Id)
+		if !j.Planned && j.Units == 1 && j.Pages != 1 { // an answer would count copies, and be taken for sheets
+			remedy = fmt.Sprintf("cancel it, or print it again with %s", release)
+		}
+		return fmt.Sprintf("restored%s: device %s has printed %s; look at the paper, then %s", from, cmp.Or(r.Device, "(removed)"), partOf(r), remedy)
 	}
 	return fmt.Sprintf("restored%s: device %s has printed all of it; %s completes it without printing", from, r.Device, release)
 }

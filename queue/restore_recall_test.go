@@ -3,6 +3,7 @@ package queue
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"printq/queue/queuepb"
@@ -274,5 +275,16 @@ func TestRestoredSentences(t *testing.T) {
 	says(6, "restored: its printer cannot say whether it has printed it; look at the paper, then run printq job release 6 or cancel it")
 	if d := w.Device(1); !d.Stopped || d.Reason != Restored || w.Printer("p").Reason != Restored || FailureOf(w.job(1)) != "" {
 		t.Errorf("device %v, failure %q", d, FailureOf(w.job(1)))
+	}
+}
+
+// A document that has lost its plan is one unit, so an answer in sheets would complete it.
+func TestSentenceWithoutThePlan(t *testing.T) {
+	w := trays(t)
+	w.submit("p", 1, 1)
+	w.restore("c2")
+	w.recalls(1, listing(&queuepb.Trace{Job: 1, Attempt: 20, Copy: 1, Page: 1}))
+	if got := w.Waits(1); !strings.HasSuffix(got, "then cancel it, or print it again with printq job release 1") {
+		t.Error(got)
 	}
 }

@@ -1,8 +1,11 @@
 package backup
 
 import (
+	"bytes"
 	"fmt"
+	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -85,5 +88,26 @@ func TestRecover(t *testing.T) {
 	c.Audit(ctx)
 	if left, _ := filepath.Glob(filepath.Join(survivor.Dir, "log-*")); len(left) != 1 {
 		t.Errorf("the old generation is still there: %q", left)
+	}
+}
+
+// A damaged document costs the last survivor only that job.
+func TestRecoverWithDamage(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, time.Minute)
+	damaged := harness.Label("office", 1, 100)
+	c := waitingJobs(ctx, t, damaged, harness.Label("office", 2, 100))
+	file, dir := backUp(ctx, c), filepath.Join(t.TempDir(), "data")
+	c.Kill(c.Members...)
+	run(ctx, t, "restore", file, "--data", dir)
+	carries, _ := filepath.Glob(filepath.Join(dir, "log-*", "*.carry"))
+	content := load(t, carries[0])
+	content[bytes.LastIndex(content, []byte(damaged.Key))] ^= 1
+	if err := os.WriteFile(carries[0], content, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	report := run(ctx, t, "recover", "--others-are-gone", "--data", dir)
+	if !strings.Contains(report, fmt.Sprintf("have them sent again: %d\n", damaged.Job)) || !strings.Contains(report, "held jobs   2") {
+		t.Errorf("the report is:\n%s", report)
 	}
 }

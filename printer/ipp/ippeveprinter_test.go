@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -141,6 +142,13 @@ func TestIPPEvePrinter(t *testing.T) {
 	}
 	if o := followed(t, p, remoteJob(j, "77")); o.End != device.Gone {
 		t.Errorf("unknown job: %+v", o)
+	}
+	// So does a cluster that was restored from before the job.
+	for cluster, want := range map[string][]device.Trace{j.Cluster: {{Job: j.ID, Attempt: j.Attempt, Sides: 3}}, "other": nil} {
+		s, err := p.Open(t.Context(), device.Opening{Cluster: "new", Recall: &queue.Recall{Cluster: cluster, Job: j.ID}})
+		if err != nil || s.AllTraces || !slices.Equal(s.Traces, want) {
+			t.Errorf("the traces of cluster %s: %+v, all %v: %v", cluster, s.Traces, s.AllTraces, err)
+		}
 	}
 }
 

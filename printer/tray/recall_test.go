@@ -26,7 +26,7 @@ func TestRecall(t *testing.T) {
 	before := read(t, dir)
 	for cluster, want := range map[string][]device.Trace{
 		"c":     {{Job: 2, Attempt: 20, Copy: 1, Page: 2, Whole: true}, {Job: 3, Attempt: 40, Copy: 1, Page: 2}},
-		"other": nil,
+		"other": {{Job: 2, Attempt: 20}, {Job: 3, Attempt: 40}},
 	} {
 		s, err := tray.Open(t.Context(), device.Opening{Token: token(9, 9), Cluster: "new", Recall: &queue.Recall{Cluster: cluster, Attempt: 11, Job: 5}})
 		if err != nil || !s.AllTraces || !slices.Equal(s.Traces, want) {
