@@ -29,6 +29,7 @@ func live(t *testing.T, seed uint64, powerOff, steps int) int {
 		}
 	}()
 	w.disk.PowerOffAt(powerOff)
+	w.crashDue = powerOff > 0
 	w.survive(w.open())
 	for range steps {
 		w.survive(w.step())

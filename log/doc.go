@@ -4,11 +4,11 @@
 //
 // # Who may call
 //
-// One goroutine, the node's loop, calls the methods that write: Save, Sync, Mark,
+// One goroutine, the node's loop, calls the methods that write: Save, Sync, Mark, Seal,
 // SetBase and Close. It also calls raft's: InitialState, Entries, Term, FirstIndex and
-// LastIndex. ReadEntry, ReadAt, Retain, Release and Stats may be called
-// from any goroutine at any time. One background goroutine may call Reclaim beside
-// all of them; it copies and deletes without holding up Save.
+// LastIndex. The methods that read, retain and release, and Stats, may be called
+// from any goroutine at any time. One background goroutine may call Reclaim and Erase beside
+// all of them; they copy and delete without holding up Save.
 //
 // # What a caller can rely on
 //
@@ -31,20 +31,27 @@
 //
 // These are separate. SetBase moves the first index, which is all that raft may ask
 // for, and touches no file. Retain keeps one entry readable for as long as it is
-// needed, also below the first index. Reclaim frees what is neither.
+// needed, also below the first index. RetainPart does so for some of its bytes. Reclaim frees what is neither.
 //
 // The base is durable in the caller's store, not here. Its duties:
 //
 //  1. Make a base durable before SetBase. The base given to Open is never lower than
 //     one that SetBase was given before; Reclaim may have deleted what lay below.
-//  2. After Open, Retain everything that is still needed before the first Reclaim.
+//  2. After Open, Retain everything that is still needed before the first Reclaim or Erase.
 //  3. Retain an entry before SetBase passes it. Release it only when the durable state
-//     no longer needs it.
+//     no longer needs it. Below the base, retain only bytes that are retained already.
 //  4. Retain committed entries only. An entry that raft may still overwrite is
 //     forgotten with its references when it is.
 //  5. Install a snapshot into an empty directory: open it with the snapshot's base, and
 //     add the entries that are still needed with NewCarry. SetBase refuses a base that
 //     is not in the log.
+//
+// # Erasing
+//
+// Reclaim works only where it frees much space, so released bytes may stay for ever. To be rid of them, call Seal, move
+// the base to what was the last index then, call Erase, and call Seal again before the next Reclaim. After that, no
+// file holds data that was saved before the first Seal, unless it was retained when Erase began, or is the head of such
+// an entry. What the file system and the disk keep of deleted and overwritten files is beyond the log's reach.
 //
 // # What is assumed of the disk
 //
@@ -88,6 +95,10 @@
 // removes the .tmp. Rename it to .carry and sync the directory → both hold the same
 // records, the newer is read, and Reclaim finds the older without a use. Remove the old
 // segment, or rename it to .free → if that is forgotten, the same again.
+//
+// Erasing in place, in a sealed file below the base: put the records that are partly retained into a carry, as above →
+// the newer is read. Write zeros over what is not retained, and sync → some sectors have them, and the first Erase after
+// Open writes the rest. Nothing reads those bytes, and neither the retained records nor the index change.
 //
 // A recycled file: rename it to .free, later to its new name, and sync the directory
 // before a byte of it is overwritten. So no name ever shows bytes of a later use, and

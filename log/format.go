@@ -36,6 +36,9 @@ import (
 // first is the index that was to come next when the segment began. Entries from there on that
 // older segments hold had been overwritten by then.
 //
+// A sealed file is read by its index only. Erase may have put zeros in the place of batch headers and of records that
+// are no longer needed.
+//
 // A seal is a batch of one record of kind recordTable. See table.go for its data.
 const (
 	formatVersion = 1

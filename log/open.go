@@ -20,6 +20,7 @@ func Open(fs FS, base Base, opts Options) (*Log, error) {
 	if err := o.open(); err != nil {
 		return nil, errors.Join(fmt.Errorf("open log: %w", err), l.closeFiles())
 	}
+	l.forgetOverwritten()
 	return l, nil
 }
 
@@ -173,7 +174,6 @@ func (o *opener) inspect(s *segment, last bool) error {
 // lowest ever written to it, since writing an entry overwrites all from its index on.
 func (o *opener) overwrite(s *segment) {
 	if !s.table.empty() {
-		s.top = s.table.last()
 		o.startAt(s, s.table.first())
 	}
 }

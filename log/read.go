@@ -53,6 +53,11 @@ func (l *Log) holder(index uint64) (place, *segment, bool) {
 
 // readable is holder for what callers may read: above the base, or retained.
 func (l *Log) readable(index uint64) (place, *segment, error) {
+	return l.readablePart(index, 0, 0)
+}
+
+// readablePart is readable for the bytes of an entry from offset from to offset to, if there are any.
+func (l *Log) readablePart(index uint64, from, to int64) (place, *segment, error) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	if errors.Is(l.failed, ErrClosed) {
@@ -60,7 +65,8 @@ func (l *Log) readable(index uint64) (place, *segment, error) {
 	}
 	at, s, ok := l.holder(index)
 	if ok && index <= l.base.Index {
-		_, ok = s.refs[index]
+		r, retained := s.refs[index]
+		ok = retained && (from == to || r.covers(from, to))
 	}
 	if !ok {
 		return place{}, nil, fmt.Errorf("entry %d: %w", index, ErrNotFound)
@@ -69,14 +75,15 @@ func (l *Log) readable(index uint64) (place, *segment, error) {
 }
 
 // ReadEntry returns an entry above the base, or one that is retained. Its CRC has been checked; a
-// *DamageError says where it failed.
+// *DamageError says where it failed. If only parts of it are retained, the rest may be erased.
 func (l *Log) ReadEntry(index uint64) (*raftpb.Entry, error) {
 	r := reader{log: l}
 	return r.next(index)
 }
 
 // ReadAt reads from an entry's Data as io.ReaderAt does: from memory, if it is one of the newest. From the disk it
-// reads only the bytes asked for, so it cannot check their CRC: for that, read the whole entry.
+// reads only the bytes asked for, so it cannot check their CRC: for that, read the whole entry. Below the base,
+// they must lie within what one call of Retain or RetainPart keeps, else ErrNotFound.
 func (l *Log) ReadAt(index uint64, p []byte, off int64) (int, error) {
 	if off < 0 {
 		return 0, fmt.Errorf("entry %d: offset %d is negative", index, off)
@@ -85,15 +92,22 @@ func (l *Log) ReadAt(index uint64, p []byte, off int64) (int, error) {
 		return readData(e, p, off)
 	}
 	for {
-		at, s, err := l.readable(index)
+		at, s, err := l.readablePart(index, off, off+int64(len(p)))
 		if err != nil {
 			return 0, err
 		}
 		n, err := s.readData(at, p, off)
-		if !errors.Is(err, errGone) {
+		if !errors.Is(err, errGone) && l.stillIn(s, index, off, off+int64(len(p))) {
 			return n, err
 		}
 	}
+}
+
+// stillIn reports whether bytes that were just read from a file are still to be read there. If they were moved or
+// released meanwhile, Erase may have overwritten them before the read.
+func (l *Log) stillIn(s *segment, index uint64, from, to int64) bool {
+	_, now, _ := l.readablePart(index, from, to)
+	return now == s
 }
 
 func readData(e *raftpb.Entry, p []byte, off int64) (int, error) {
@@ -168,7 +182,7 @@ func (r *reader) next(index uint64) (*raftpb.Entry, error) {
 			return nil, err
 		}
 		e, err := r.read(s, at)
-		if !errors.Is(err, errGone) {
+		if err == nil || !errors.Is(err, errGone) && r.log.stillIn(s, index, 0, 0) {
 			return e, err
 		}
 	}

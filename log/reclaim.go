@@ -26,12 +26,17 @@ func (l *Log) Reclaim(ctx context.Context) (freed int64, more bool, err error) {
 	if len(sources) == 0 {
 		return 0, false, nil
 	}
-	carry, err := l.carryOver(ctx, sources)
-	if err != nil {
-		return 0, false, fmt.Errorf("reclaim %s: %w", sources[0].name, err)
+	if freed, _, err = l.compact(ctx, sources); err != nil {
+		return freed, false, fmt.Errorf("reclaim %s: %w", sources[0].name, err)
 	}
-	if !l.replace(sources, carry) {
-		return 0, true, nil // a reference was added meanwhile: begin again
+	return freed, len(l.plan()) > 0, nil
+}
+
+// compact replaces files by one carry. It reports whether they have left the log, which they may have in spite of an error.
+func (l *Log) compact(ctx context.Context, sources []*segment) (freed int64, replaced bool, err error) {
+	carry, err := l.carryOver(ctx, l.keptOf(sources))
+	if err != nil || !l.replace(sources, carry) {
+		return 0, false, err
 	}
 	if carry != nil {
 		freed -= carry.size
@@ -40,10 +45,10 @@ func (l *Log) Reclaim(ctx context.Context) (freed int64, more bool, err error) {
 		n, err := l.retire(s)
 		freed += n
 		if err != nil {
-			return freed, false, fmt.Errorf("reclaim %s: %w", s.name, err)
+			return freed, true, err
 		}
 	}
-	return freed, len(l.plan()) > 0, nil
+	return freed, true, nil
 }
 
 // plan chooses what to replace next: one file, and the carries that go along.
@@ -53,12 +58,12 @@ func (l *Log) plan() []*segment {
 	for _, s := range l.segments[:len(l.segments)-1] {
 		// What overwrote entries of this segment may not be synced yet, so they count, too.
 		if s.top <= l.base.Index && s.sparse() {
-			return l.withCarries(s)
+			return l.withCarries(s, l.opts.SegmentBytes)
 		}
 	}
 	for _, s := range l.carries {
 		if s.sparse() {
-			return l.withCarries(s)
+			return l.withCarries(s, l.opts.SegmentBytes)
 		}
 	}
 	return nil
@@ -68,10 +73,10 @@ func (s *segment) sparse() bool {
 	return !s.damaged && (s.live == 0 || 2*s.live < s.area())
 }
 
-// withCarries adds carries that are at most twice what has come together so far. So each record is
+// withCarries adds carries that are at most twice what has come together so far, up to limit bytes. So each record is
 // copied a number of times that grows with the logarithm of what is retained, and so does the
-// number of carries.
-func (l *Log) withCarries(s *segment) []*segment {
+// number of carries. The caller holds mu.
+func (l *Log) withCarries(s *segment, limit int64) []*segment {
 	sources, live := []*segment{s}, s.live
 	if live == 0 {
 		return sources
@@ -81,7 +86,7 @@ func (l *Log) withCarries(s *segment) []*segment {
 		return cmp.Or(cmp.Compare(a.live, b.live), cmp.Compare(a.generation, b.generation))
 	})
 	for _, c := range others {
-		if c != s && !c.damaged && c.live <= 2*live && live+c.live <= l.opts.SegmentBytes {
+		if c != s && !c.damaged && c.live <= 2*live && live+c.live <= limit {
 			sources = append(sources, c)
 			live += c.live
 		}
@@ -89,9 +94,8 @@ func (l *Log) withCarries(s *segment) []*segment {
 	return sources
 }
 
-// carryOver copies what is retained of the sources, or returns nil if nothing is.
-func (l *Log) carryOver(ctx context.Context, sources []*segment) (*segment, error) {
-	kept := l.keptOf(sources)
+// carryOver copies records to a new carry, or returns nil if there are none.
+func (l *Log) carryOver(ctx context.Context, kept []kept) (*segment, error) {
 	if len(kept) == 0 {
 		return nil, nil
 	}
@@ -110,8 +114,10 @@ func (l *Log) carryOver(ctx context.Context, sources []*segment) (*segment, erro
 
 // kept is a retained record and the file that it lies in.
 type kept struct {
-	seg *segment
-	at  place
+	seg   *segment
+	at    place
+	whole bool
+	parts []Part // that are retained, unless the whole is
 }
 
 func (l *Log) keptOf(sources []*segment) []kept {
@@ -119,9 +125,9 @@ func (l *Log) keptOf(sources []*segment) []kept {
 	defer l.mu.RUnlock()
 	var all []kept
 	for _, s := range sources {
-		for i := range s.refs {
+		for i, r := range s.refs {
 			if at, ok := s.lookup(i); ok {
-				all = append(all, kept{s, at})
+				all = append(all, kept{s, at, r.whole > 0, slices.Clone(r.parts)})
 			}
 		}
 	}
@@ -144,6 +150,9 @@ func (l *Log) copyKept(ctx context.Context, w *CarryWriter, all []kept) error {
 		}
 		if err != nil {
 			return err
+		}
+		if !k.whole {
+			e = only(e, k.parts)
 		}
 		if err := w.Add(e); err != nil {
 			return err

@@ -15,24 +15,18 @@ type segment struct {
 	// Guarded by Log.mu.
 	start   uint64 // the segment holds the log from here to the next segment's start; not for carries
 	table   table
-	top     uint64 // highest index that the file holds, overwritten or not
+	top     uint64 // highest index that the file holds, or held until a write that may not be synced
 	refs    map[uint64]reference
 	live    int64 // bytes of the records that refs names
 	end     int64 // where the records end and the next batch, or the seal, begins
 	size    int64 // of the file
-	damaged bool  // Reclaim found it so and leaves it alone
+	damaged bool  // Reclaim found it so and does not copy it
+	erased  bool  // nothing in it was released since Erase last looked
 
 	// gate is held for reading while the file is read, and for writing when it is closed.
 	gate sync.RWMutex
 	file File
 	gone bool
-}
-
-// reference counts what is still needed of one entry.
-type reference struct {
-	count  int
-	bytes  int64 // as the callers of Retain gave it
-	extent int64 // of the record
 }
 
 // errGone: the file was retired between the time it was found and the time it was read. The

@@ -37,12 +37,15 @@ type world struct {
 	commit   uint64  // entries up to here are never overwritten
 	base     log.Base
 	retained map[uint64]int
+	parts    map[uint64][]log.Part // of entries that are not in retained
+	written  []*raftpb.Entry       // all that were ever given to Save
+	crashDue bool                  // a loss of power is planned, which another one would call off
 }
 
 func newWorld(t testing.TB, seed uint64) *world {
 	w := &world{
 		t: t, rand: rand.New(rand.NewPCG(seed, 1)), disk: logtest.New(),
-		states: []state{{}}, retained: map[uint64]int{},
+		states: []state{{}}, retained: map[uint64]int{}, parts: map[uint64][]log.Part{},
 	}
 	w.opts = log.Options{SegmentBytes: 256 << w.rand.IntN(4), CacheBytes: int64(w.rand.IntN(4)) * 300, WriteAheadBytes: 1600}
 	return w
@@ -72,11 +75,11 @@ func (w *world) step() error {
 	return err
 }
 
-// errReclaim marks the errors of Reclaim, the only call that may fail for want of file descriptors.
+// errReclaim marks the errors of Reclaim, Erase and Seal, the only calls that may fail for want of file descriptors.
 var errReclaim = errors.New("reclaim")
 
 func (w *world) do() error {
-	switch n := w.rand.IntN(20); {
+	switch n := w.rand.IntN(25); {
 	case n < 9:
 		return w.save(w.rand.IntN(4) > 0)
 	case n < 11:
@@ -94,6 +97,11 @@ func (w *world) do() error {
 			err = fmt.Errorf("%w: %w", errReclaim, err)
 		}
 		return err
+	case n < 22:
+		w.retainOrReleasePart()
+		return nil
+	case n < 24:
+		return w.erase()
 	default:
 		w.disk.FreeOpens()
 		return w.restart()
@@ -111,6 +119,7 @@ func (w *world) save(durable bool) error {
 		added = append(added, w.entry(next+i, uint64(len(w.states))))
 	}
 	w.states = append(w.states, state{slices.Concat(w.now().entries[:next-1], added), uint64(len(w.states))})
+	w.written = append(w.written, added...)
 	if err := w.log.Save(w.hardState(), added); err != nil {
 		return err
 	}
@@ -164,6 +173,7 @@ func (w *world) retainOrRelease() {
 	}
 	i := 1 + w.rand.Uint64N(w.commit)
 	switch {
+	case len(w.parts[i]) > 0:
 	case w.retained[i] > 0 && w.rand.IntN(3) > 0:
 		w.log.Release(i, 10)
 		if w.retained[i]--; w.retained[i] == 0 {
@@ -206,6 +216,11 @@ func (w *world) open() error {
 	for i, n := range w.retained {
 		for range n {
 			l.Retain(i, 10)
+		}
+	}
+	for i, parts := range w.parts {
+		for _, p := range parts {
+			l.RetainPart(i, p)
 		}
 	}
 	var why []error
@@ -258,11 +273,17 @@ func (w *world) retainedIndexes() []uint64 {
 	for i := range w.retained {
 		all = append(all, i)
 	}
+	for i := range w.parts {
+		all = append(all, i)
+	}
 	slices.Sort(all)
 	return all
 }
 
 func (w *world) checkEntry(want *raftpb.Entry) error {
+	if parts := w.parts[want.GetIndex()]; parts != nil {
+		return w.checkParts(want, parts)
+	}
 	got, err := w.log.ReadEntry(want.GetIndex())
 	if err != nil {
 		return err
