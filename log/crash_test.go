@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"printq/log"
 	"printq/log/logtest"
 )
 
@@ -56,5 +57,17 @@ func (w *world) survive(err error) {
 func TestLongLife(t *testing.T) {
 	for seed := range uint64(4) {
 		live(t, 1000+seed, 100, 800)
+	}
+}
+
+// A roll that failed for want of file descriptors and one that lost power each leave an empty segment.
+func TestSeveralSegmentsWereNotBegun(t *testing.T) {
+	d := logtest.New()
+	fill(t, open(t, d, log.Base{}, log.Options{}), 1, 3)
+	d.Kill()
+	d.SetFile("0000000000000002.seg", nil)
+	d.SetFile("0000000000000003.seg", nil)
+	if last, _ := open(t, d, log.Base{}, log.Options{}).LastIndex(); last != 3 {
+		t.Errorf("last index %d, want 3", last)
 	}
 }

@@ -114,7 +114,8 @@ func (o *opener) keepFree(name string, size int64) {
 }
 
 // passUnbegun leaves out the last segment if it was made but not begun. The one before it then counts as the last: it may
-// not be sealed yet, and if it looks so, that may never have reached the disk.
+// not be sealed yet, and if it looks so, that may never have reached the disk. There can be several: the
+// removal of one that could not be begun for want of file descriptors is not synced.
 func (o *opener) passUnbegun() error {
 	n := len(o.segments)
 	if n < 2 {
@@ -129,7 +130,10 @@ func (o *opener) passUnbegun() error {
 	}
 	o.segments = o.segments[:n-1]
 	o.remove = append(o.remove, s.name)
-	return s.close()
+	if err := s.close(); err != nil {
+		return err
+	}
+	return o.passUnbegun()
 }
 
 // inspect reads a segment's index, or all of it if it is the last one and not sealed, and
