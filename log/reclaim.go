@@ -152,7 +152,7 @@ func (l *Log) copyKept(ctx context.Context, w *CarryWriter, all []kept) error {
 			return err
 		}
 		if !k.whole {
-			e = only(e, k.parts)
+			e = OnlyParts(e, k.parts)
 		}
 		if err := w.Add(e); err != nil {
 			return err

@@ -100,11 +100,11 @@ func (l *Log) ReadParts(index uint64, parts []Part) (*raftpb.Entry, error) {
 			return nil, fmt.Errorf("bytes %d to %d of entry %d: %w", p.Offset, p.end(), index, ErrNotFound)
 		}
 	}
-	return only(e, parts), nil
+	return OnlyParts(e, parts), nil
 }
 
-// only returns a copy of an entry that holds nothing but the parts, each in its place.
-func only(e *raftpb.Entry, parts []Part) *raftpb.Entry {
+// OnlyParts returns a copy of an entry that holds nothing but the parts, each in its place.
+func OnlyParts(e *raftpb.Entry, parts []Part) *raftpb.Entry {
 	var size int64
 	for _, p := range parts {
 		size = max(size, p.end())

@@ -33,9 +33,18 @@ func (n *Node) writeBatches(ctx context.Context) {
 	}
 }
 
-// reclaimLog frees the log's space as documents and entries are released.
+// reclaimLog frees the log's space as documents and entries are released, and erases what is left of them.
 func (n *Node) reclaimLog(ctx context.Context) {
-	every(ctx, 2*time.Second, func() { n.reclaim(ctx) })
+	interval, last := n.cfg.EraseWithin/rounds, n.dir.lastRound()
+	tidy := func() {
+		if last.due(interval) {
+			last = n.erase(ctx, last)
+		}
+		n.reclaim(ctx)
+	}
+	<-n.started
+	tidy()
+	every(ctx, min(2*time.Second, interval/4), tidy)
 }
 
 func (n *Node) reclaim(ctx context.Context) {

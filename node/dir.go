@@ -16,6 +16,7 @@ import (
 //
 //	LOCK           held while a process uses it
 //	MANIFEST       whose it is, and which generation of state and log counts; replaced by one rename
+//	ERASED         when deleted documents were last erased, and where the log ended then
 //	member.key     this member's private key, by which the others know it
 //	authority.pem  the cluster's certificate authority, for clients
 //	state-G.db     the queue's state and the head, of generation G

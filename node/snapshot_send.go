@@ -1,11 +1,13 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 
@@ -23,14 +25,15 @@ import (
 //
 //	nodepb.SnapshotHeader
 //	the bytes of state.db
-//	a raftpb.Entry for each entry that holds a live document, by index
+//	a raftpb.Entry for each entry that holds a live document, by index, with zeros in the place of everything else
 //
 // Each message has its length before it. The transport protects the stream against damage and marks its end.
 
 // serveSnapshot streams a copy of the store and the entries of its live documents. Both are pinned meanwhile. The store
-// is copied first, so that no transaction stays open for as long as the receiver takes.
+// is copied first, so that no transaction stays open for as long as the receiver takes. A pin does not outlast
+// Options.EraseWithin: the stream fails if it comes to a document that was erased.
 func (n *Node) serveSnapshot(ctx context.Context, w io.Writer) error {
-	if err := n.ask(ctx, (*consensus.Core).Pin); err != nil {
+	if err := n.ask(context.WithoutCancel(ctx), (*consensus.Core).Pin); err != nil { // or the pin could come without its Unpin
 		return err
 	}
 	defer n.post(func(c *consensus.Core) error { c.Unpin(); return nil })
@@ -73,12 +76,11 @@ func (n *Node) sendSnapshot(ctx context.Context, w io.Writer, file *os.File, hea
 	if err != nil {
 		return err
 	}
-	var indexes []uint64
+	parts := map[uint64][]log.Part{}
 	for e := range state.Documents() {
-		indexes = append(indexes, e.Index)
+		parts[e.Index] = append(parts[e.Index], log.Part{Offset: e.Offset, Length: e.Length})
 	}
-	slices.Sort(indexes)
-	indexes = slices.Compact(indexes)
+	indexes := slices.Sorted(maps.Keys(parts))
 	chain := state.Chain()
 	if _, err := protodelim.MarshalTo(w, &nodepb.SnapshotHeader{
 		Index: head.Applied.Index, Term: head.Applied.Term, StateBytes: info.Size(), Entries: uint64(len(indexes)),
@@ -94,7 +96,7 @@ func (n *Node) sendSnapshot(ctx context.Context, w io.Writer, file *os.File, hea
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		e, err := n.soundEntry(ctx, lg, index)
+		e, err := n.soundEntry(ctx, lg, index, parts[index])
 		if err != nil {
 			return fmt.Errorf("entry %d, which holds a live document: %w", index, err)
 		}
@@ -105,11 +107,14 @@ func (n *Node) sendSnapshot(ctx context.Context, w io.Writer, file *os.File, hea
 	return nil
 }
 
-// soundEntry reads an entry that holds a live document. If this member's copy is damaged, it comes from another member.
-func (n *Node) soundEntry(ctx context.Context, lg *log.Log, index uint64) (*raftpb.Entry, error) {
-	e, damaged := lg.ReadEntry(index)
+// soundEntry reads the live documents of an entry. If this member's copy is damaged, they come from another member.
+func (n *Node) soundEntry(ctx context.Context, lg *log.Log, index uint64, parts []log.Part) (*raftpb.Entry, error) {
+	e, damaged := lg.ReadParts(index, parts)
 	if damaged == nil {
 		return e, nil
+	}
+	if errors.Is(damaged, log.ErrNotFound) {
+		return nil, fmt.Errorf("%w: a copy that takes longer than a third of --erase-within may lose documents that expire meanwhile", damaged)
 	}
 	n.logger.Error("an entry on this member's disk is damaged; fetching it from another member", "entry", index, "error", damaged)
 	others, err := n.others()
@@ -117,15 +122,24 @@ func (n *Node) soundEntry(ctx context.Context, lg *log.Log, index uint64) (*raft
 		return nil, err
 	}
 	for _, id := range others {
-		if e, err := n.fetchEntry(ctx, id, index); err == nil {
-			return e, nil
+		if e, err := n.fetchEntry(ctx, id, index, parts); err == nil {
+			return log.OnlyParts(e, parts), nil
 		}
 	}
 	return nil, damaged
 }
 
-func (n *Node) fetchEntry(ctx context.Context, from, index uint64) (*raftpb.Entry, error) {
-	r, err := n.transport.Stream(ctx, from, binary.AppendUvarint([]byte{streamEntry}, index))
+// fetchEntry asks another member for parts of an entry. The request is the index, then offset and length of each part, as
+// varints. A member that has erased one of them refuses. An older program reads only the index, and sends the whole entry.
+func (n *Node) fetchEntry(ctx context.Context, from, index uint64, parts []log.Part) (*raftpb.Entry, error) {
+	header, named := binary.AppendUvarint([]byte{streamEntry}, index), map[log.Part]bool{}
+	for _, p := range parts {
+		if !named[p] { // any number of reprints may share a part
+			named[p] = true
+			header = binary.AppendUvarint(binary.AppendUvarint(header, uint64(p.Offset)), uint64(p.Length))
+		}
+	}
+	r, err := n.transport.Stream(ctx, from, header)
 	if err != nil {
 		return nil, err
 	}
@@ -140,8 +154,7 @@ func (n *Node) fetchEntry(ctx context.Context, from, index uint64) (*raftpb.Entr
 
 // serveEntry sends another member an entry that it asks for.
 func (n *Node) serveEntry(header []byte, w io.Writer) error {
-	index, _ := binary.Uvarint(header)
-	e, err := n.currentLog().ReadEntry(index)
+	e, err := n.requestedEntry(bytes.NewReader(header))
 	if err != nil {
 		return err
 	}
@@ -151,4 +164,21 @@ func (n *Node) serveEntry(header []byte, w io.Writer) error {
 	}
 	_, err = w.Write(b)
 	return err
+}
+
+func (n *Node) requestedEntry(request *bytes.Reader) (*raftpb.Entry, error) {
+	index, _ := binary.ReadUvarint(request)
+	if request.Len() == 0 { // an older program names no parts
+		return n.currentLog().ReadEntry(index)
+	}
+	var parts []log.Part
+	for request.Len() > 0 {
+		offset, errOffset := binary.ReadUvarint(request)
+		length, errLength := binary.ReadUvarint(request)
+		if err := errors.Join(errOffset, errLength); err != nil {
+			return nil, fmt.Errorf("read the request for entry %d: %w", index, err)
+		}
+		parts = append(parts, log.Part{Offset: uint32(offset), Length: uint32(length)})
+	}
+	return n.currentLog().ReadParts(index, parts)
 }

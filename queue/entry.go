@@ -90,6 +90,18 @@ func Pack(unixNano int64, cmds []Packed) []byte {
 	return data
 }
 
+// PayloadOffset returns where the payloads begin in an entry, given at least its first 11 bytes; 0 if they are no entry's.
+func PayloadOffset(prefix []byte) int {
+	if len(prefix) == 0 || prefix[0] != format {
+		return 0
+	}
+	size, n := protowire.ConsumeVarint(prefix[1:])
+	if n < 0 || size > math.MaxInt32/2 {
+		return 0
+	}
+	return 1 + n + int(size)
+}
+
 // Unpack reverses Pack. It returns the commands and the offset at which their payloads begin. The data may be anything.
 func Unpack(data []byte) (batch *queuepb.Batch, payloadOffset int, err error) {
 	if len(data) == 0 || data[0] != format {

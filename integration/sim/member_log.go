@@ -68,10 +68,10 @@ func (l *memberLog) SetBase(b log.Base) error {
 	return l.Log.SetBase(b)
 }
 
-// Retain implements consensus.Log.
-func (l *memberLog) Retain(index uint64, bytes int64) {
+// RetainPart is what the core calls in the place of Retain.
+func (l *memberLog) RetainPart(index uint64, p log.Part) {
 	if !l.m.w.mutant.NoRetain {
-		l.Log.Retain(index, bytes)
+		l.Log.RetainPart(index, p)
 	}
 }
 

@@ -131,6 +131,7 @@ func (m *member) start() {
 	m.w.network.memberStarted(m)
 	m.tick()
 	m.reclaim()
+	m.erase(0)
 	if m.w.mutant.ReplayDrives {
 		m.replayDrives()
 	}
@@ -194,5 +195,20 @@ func (m *member) reclaim() {
 			}
 		}
 		m.reclaim()
+	})
+}
+
+// erase does a round of node's erasing, but does not wait for the base. last is where the log ended in the round before.
+func (m *member) erase(last uint64) {
+	m.inLoop(m.w.between(3*time.Second, 8*time.Second), func() error {
+		m.core.Compact(last)
+		m.diskStep = "tidying the log"
+		err := m.log.Erase(background, queue.PayloadOffset)
+		if _, damaged := errors.AsType[*log.DamageError](err); err != nil && (!damaged || !m.corrupted) {
+			return err
+		}
+		last, _ = m.log.LastIndex()
+		m.erase(last)
+		return m.log.Seal()
 	})
 }

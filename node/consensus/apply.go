@@ -72,7 +72,7 @@ func (c *Core) applyEntry(e *raftpb.Entry) (queue.Result, error) {
 		c.proposals.applied(len(e.GetData()))
 	}
 	for _, x := range res.Retain {
-		c.log.Retain(x.Index, int64(x.Length))
+		c.retain(x)
 	}
 	if len(res.Lines) > 0 {
 		c.shell.Publish(res.Lines)

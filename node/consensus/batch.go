@@ -25,7 +25,9 @@ type batcher struct {
 
 	// Documents that durable batches released stay in the log while a snapshot is being streamed.
 	pins     int
-	released []queue.Extent
+	released []released
+	// Neither pins nor slow members keep the entries up to this index; see Compact.
+	floor uint64
 
 	entries   entrySizes
 	trimLines uint64
@@ -39,10 +41,15 @@ func newBatcher(h Head) batcher {
 	return batcher{durable: h, entries: entrySizes{first: h.Base.Index + 1}}
 }
 
-func (b *batcher) add(res queue.Result, size int, tick uint64) {
+// touch notes that there is something to write.
+func (b *batcher) touch(tick uint64) {
 	if !b.dirty {
 		b.dirty, b.since = true, tick
 	}
+}
+
+func (b *batcher) add(res queue.Result, size int, tick uint64) {
+	b.touch(tick)
 	b.lines = append(b.lines, res.Lines...)
 	for _, l := range res.Lines {
 		b.lineBytes += len(l.JSON)
@@ -88,7 +95,9 @@ func (c *Core) Written() error {
 	if err := c.log.SetBase(w.Base); err != nil {
 		return fmt.Errorf("move the log's base to %d: %w", w.Base.Index, err)
 	}
-	c.batch.released = append(c.batch.released, w.release...)
+	if len(w.release) > 0 {
+		c.batch.released = append(c.batch.released, released{w.Applied.Index, w.release})
+	}
 	c.releaseDocuments()
 	if c.snapshots.staged != nil {
 		return c.Fetched(c.snapshots.staged)
@@ -96,33 +105,13 @@ func (c *Core) Written() error {
 	return nil
 }
 
-// Pin keeps the log's base and every document in place while a snapshot is being streamed. Unpin ends it.
-func (c *Core) Pin() { c.batch.pins++ }
-
-// Unpin ends one Pin.
-func (c *Core) Unpin() {
-	c.batch.pins--
-	c.releaseDocuments()
-}
-
-func (c *Core) releaseDocuments() {
-	if c.batch.pins > 0 {
-		return
-	}
-	for _, x := range c.batch.released {
-		c.log.Release(x.Index, int64(x.Length))
-	}
-	c.batch.released = nil
-}
-
 // chooseBase keeps the newest entries for slow members, within the limits of Config. A member that needs older ones
 // gets a snapshot. The base never passes what the next batch makes durable.
 func (c *Core) chooseBase() log.Base {
-	old := c.batch.durable.Base
-	if c.batch.pins > 0 {
-		return old
+	old, index := c.batch.durable.Base, c.batch.floor
+	if c.batch.pins == 0 {
+		index = max(index, c.batch.entries.trim(c.applied.Index, c.cfg.RetainEntries, c.cfg.RetainBytes))
 	}
-	index := c.batch.entries.trim(c.applied.Index, c.cfg.RetainEntries, c.cfg.RetainBytes)
 	if index <= old.Index {
 		return old
 	}

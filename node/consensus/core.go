@@ -165,7 +165,7 @@ func (c *Core) load() error {
 	c.queue, c.applied, c.conf, c.confAt = state, head.Applied, head.Conf, head.Applied.Index
 	c.batch = newBatcher(head)
 	for e := range state.Documents() {
-		c.log.Retain(e.Index, int64(e.Length))
+		c.retain(e)
 	}
 	c.shell.Loaded(state.Seq())
 	c.publishAccess()

@@ -1,6 +1,6 @@
 // Package picture keeps pictures of pages on a member's disk, so that each one is drawn once.
 //
-// A picture shows what a document says. So pictures are in a folder that only the member can read, and are deleted [MaxAge] after
+// A picture shows what a document says. So pictures are in a folder that only the member can read, and are deleted within [MaxAge] after
 // somebody has last looked at them. The package does not check who may see a page: its callers do.
 package picture
 
@@ -26,7 +26,7 @@ import (
 	"printq/printer/render"
 )
 
-// MaxAge is how long a picture is kept after somebody has looked at it.
+// MaxAge is how long a picture is kept at most after somebody has looked at it.
 const MaxAge = time.Hour
 
 // An Album makes pictures and keeps them. Its methods may be called from any goroutine.
@@ -37,14 +37,15 @@ type Album struct {
 	logger   *slog.Logger
 	drawing  chan struct{} // has an element while a picture is drawn
 
-	mu   sync.Mutex // guards size
-	size int64      // of all pictures that were kept since the last look at the folder, and before
+	mu     sync.Mutex // guards the fields below
+	size   int64      // of all pictures that were kept since the last look at the folder, and before
+	within time.Duration
 }
 
 // New returns an album that keeps pictures of at most max bytes in the folder dir, which is made when it is needed. It draws
 // one at a time: the renderer also draws the pages that printers wait for.
 func New(r *render.Renderer, dir string, max int64, logger *slog.Logger) *Album {
-	return &Album{renderer: r, dir: dir, max: max, logger: logger, drawing: make(chan struct{}, 1)}
+	return &Album{renderer: r, dir: dir, max: max, logger: logger, drawing: make(chan struct{}, 1), within: MaxAge}
 }
 
 // Page returns a page as a PNG of the given width, or smaller if it would be higher than four times its width. layout is how the
@@ -111,8 +112,14 @@ func (a *Album) keep(name string, picture []byte) error {
 }
 
 // Run deletes old pictures until ctx ends.
-func (a *Album) Run(ctx context.Context) {
-	tick := time.NewTicker(MaxAge / 6)
+func (a *Album) Run(ctx context.Context) { a.RunWithin(ctx, MaxAge) }
+
+// RunWithin is Run with another time than [MaxAge], which must be positive. A picture is kept for two thirds of it at least.
+func (a *Album) RunWithin(ctx context.Context, within time.Duration) {
+	a.mu.Lock()
+	a.within = within
+	a.mu.Unlock()
+	tick := time.NewTicker(within / 6)
 	defer tick.Stop()
 	for {
 		a.mu.Lock()
@@ -144,7 +151,7 @@ func (a *Album) tidy() error {
 	slices.SortFunc(pictures, func(x, y fs.FileInfo) int { return y.ModTime().Compare(x.ModTime()) })
 	a.size = 0
 	for _, p := range pictures {
-		if a.size+p.Size() > a.max*3/4 || time.Since(p.ModTime()) > MaxAge {
+		if a.size+p.Size() > a.max*3/4 || time.Since(p.ModTime()).Abs() > a.within/3*2 {
 			err = errors.Join(err, os.Remove(filepath.Join(a.dir, p.Name())))
 		} else {
 			a.size += p.Size()

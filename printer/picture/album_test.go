@@ -155,7 +155,7 @@ func TestAge(t *testing.T) {
 		if _, err := os.Stat(file); err != nil {
 			t.Error(err)
 		}
-		time.Sleep(picture.MaxAge)
+		time.Sleep(picture.MaxAge / 2)
 		synctest.Wait()
 		if _, err := os.Stat(file); err == nil {
 			t.Error("it is still there")

@@ -59,6 +59,8 @@ type Config struct {
 	MaxDocument int64
 	// RetainEntries is how many log entries are kept for members that are behind. 0: 10,000.
 	RetainEntries uint64
+	// EraseWithin is the time within which a document leaves all files once it is no longer kept. 0: 1 hour.
+	EraseWithin time.Duration
 	// LowDisk is the free disk space, in bytes, below which new documents are refused. 0: 1 GiB.
 	LowDisk uint64
 	// RequestTimeout is how long a request waits to be committed. 0: 30 s.
@@ -96,6 +98,8 @@ func (c *Config) Check() error {
 			"or that printq member replace N prints if this member has lost its disk; to form a new cluster, give --id and --cluster", c.Dir)
 	case c.HTTP == "" || c.Peer == "":
 		return errors.New("--http and --peer must not be empty")
+	case c.EraseWithin != 0 && c.EraseWithin < time.Second:
+		return fmt.Errorf("--erase-within must be at least 1s, got %v", c.EraseWithin)
 	case c.Pprof != "" && !http.IsLoopback(c.Pprof):
 		return fmt.Errorf("--pprof %s can be reached from other hosts: use a loopback address such as 127.0.0.1:6060", c.Pprof)
 	}

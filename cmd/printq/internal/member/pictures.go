@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"path/filepath"
 	"time"
@@ -37,5 +38,5 @@ func (m *Member) drawPictures(ctx context.Context) {
 		}
 	})
 	defer prepare.Stop()
-	m.pictures.Run(ctx)
+	m.pictures.RunWithin(ctx, min(cmp.Or(m.EraseWithin, picture.MaxAge), picture.MaxAge))
 }

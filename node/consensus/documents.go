@@ -1,0 +1,71 @@
+package consensus
+
+import (
+	"printq/log"
+	"printq/queue"
+)
+
+// A partLog is a Log that can keep a part of an entry and erase the rest, as package log does. Any other keeps whole entries.
+type partLog interface {
+	RetainPart(index uint64, p log.Part)
+	ReleasePart(index uint64, p log.Part)
+}
+
+var _ partLog = (*log.Log)(nil)
+
+func (c *Core) retain(x queue.Extent) {
+	if l, ok := c.log.(partLog); ok {
+		l.RetainPart(x.Index, log.Part{Offset: x.Offset, Length: x.Length})
+	} else {
+		c.log.Retain(x.Index, int64(x.Length))
+	}
+}
+
+func (c *Core) release(x queue.Extent) {
+	if l, ok := c.log.(partLog); ok {
+		l.ReleasePart(x.Index, log.Part{Offset: x.Offset, Length: x.Length})
+	} else {
+		c.log.Release(x.Index, int64(x.Length))
+	}
+}
+
+// released are the documents that a durable batch let go of, and how far the batch went.
+type released struct {
+	applied   uint64
+	documents []queue.Extent
+}
+
+// Pin keeps the log's base and every document in place while a snapshot is being streamed. Unpin ends it, and Compact
+// overrules it.
+func (c *Core) Pin() { c.batch.pins++ }
+
+// Unpin ends one Pin.
+func (c *Core) Unpin() {
+	c.batch.pins--
+	c.releaseDocuments()
+}
+
+func (c *Core) releaseDocuments() {
+	b := &c.batch
+	for len(b.released) > 0 && (b.pins == 0 || b.released[0].applied <= b.floor) {
+		for _, x := range b.released[0].documents {
+			c.release(x)
+		}
+		b.released[0], b.released = released{}, b.released[1:]
+	}
+}
+
+// Compact gives up the applied entries up to an index, and the documents that were let go of by then, even if a slow member
+// or a snapshot still needs them. That takes a batch: call it again until it reports that the log's base is there.
+func (c *Core) Compact(index uint64) (done bool) {
+	b := &c.batch
+	b.floor = max(b.floor, min(index, c.applied.Index))
+	c.releaseDocuments()
+	if b.durable.Base.Index >= b.floor {
+		return true
+	}
+	if b.writing == nil || b.writing.Base.Index < b.floor {
+		b.touch(c.ticks)
+	}
+	return false
+}
