@@ -95,7 +95,7 @@ func (t *transition) yield(m *queuepb.Yield) error {
 	t.num("device", d.Id)
 	t.num("attempt", number)
 	t.str("reason", m.Reason)
-	t.str("detail", m.Detail)
+	t.naming("detail", m.Detail)
 	t.end()
 	return nil
 }

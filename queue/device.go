@@ -203,7 +203,7 @@ func (t *transition) report(m *queuepb.Report) error {
 	t.updateJobState(d)
 	t.beginDeviceLine("report", d)
 	t.str("reason", d.Reason)
-	t.str("detail", d.Detail)
+	t.naming("detail", d.Detail)
 	t.end()
 	return nil
 }

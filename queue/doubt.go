@@ -109,7 +109,9 @@ func (t *transition) writeDoubt(j *job) {
 	}
 	t.opt("id", d.Id)
 	t.str("why", d.Why)
-	t.strs("values", d.Values)
+	if d.Why != "reported" || !t.log.hideNames { // see naming
+		t.strs("values", d.Values)
+	}
 	t.scratch = append(t.scratch, '}')
 }
 

@@ -129,5 +129,6 @@ func (s *State) meta() []byte {
 		NextJob: s.nextJob, NextDevice: s.nextDevice, NextSubscription: s.nextSubscription, NextAccessToken: s.nextAccessToken,
 		NextMember: s.nextMember, Pinned: s.pinned, SpareUsed: s.spareUsed, DroppedAttempt: s.droppedAttempt,
 		Backup: s.backup, Gaps: s.gaps,
+		LogKeep: s.log.keep, LogLines: s.log.lines, LogHidesNames: s.log.hideNames,
 	})
 }

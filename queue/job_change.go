@@ -29,7 +29,7 @@ func (t *transition) setJob(m *queuepb.SetJob) error {
 	t.begin("job-set", j.Printer, j.Id)
 	t.str("state", j.state().String())
 	if name != j.Name {
-		t.str("name", j.Name)
+		t.naming("name", j.Name)
 	}
 	if copies != j.Copies {
 		t.num("copies", uint64(j.Copies))

@@ -48,7 +48,7 @@ func (t *transition) awaitDocument(j *job) {
 	t.begin("create", j.Printer, j.Id)
 	t.str("state", j.state().String())
 	t.str("reason", j.Reason)
-	t.str("name", j.Name)
+	t.naming("name", j.Name)
 	t.num("copies", uint64(j.Copies))
 	t.num("priority", uint64(j.Priority))
 	if j.Hold {
@@ -57,7 +57,7 @@ func (t *transition) awaitDocument(j *job) {
 	t.opt("ttl_ns", uint64(j.Ttl))
 	t.str("page_ranges", j.PageRanges)
 	t.options("options", j.Options)
-	t.str("key", j.Key)
+	t.naming("key", j.Key)
 	t.str("for", j.User)
 	t.end()
 }

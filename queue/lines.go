@@ -81,6 +81,8 @@ import (
 //	restored         after cluster old_cluster as_of member next_job: seq has jumped from after, the line before (R13)
 //	job-restored     state reason [doubt]: what became of a job that had not ended
 //	recall           device finding printed: a device has printed some or all of a restored job
+//	log-set          keep_ns lines job_names: all the [LogSettings]. While job_names is false, no line has a job's name or
+//	                 key, a device's detail, or the values of a doubt whose why is reported
 //	checkpoint       digest
 //	version          version: the cluster version was raised
 //	version-held     it is not raised from now on

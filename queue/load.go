@@ -100,6 +100,7 @@ func (l *loader) meta(_, value []byte) error {
 	l.cluster, l.version, l.versionHeld, l.index, l.term, l.time = m.Cluster, m.Version, m.VersionHeld, m.Index, m.Term, m.Time
 	l.authority, l.backup, l.gaps = m.Authority, m.Backup, m.Gaps
 	l.pinned, l.spareUsed = m.Pinned, m.SpareUsed
+	l.log = logSettings{m.LogKeep, m.LogLines, m.LogHidesNames}
 	l.nextSubscription, l.droppedAttempt = max(m.NextSubscription, 1), m.DroppedAttempt
 	l.nextAccessToken, l.nextMember = max(m.NextAccessToken, 1), max(m.NextMember, 1)
 	l.nextJob, l.nextDevice, l.seq, l.void, l.digest, l.written = m.NextJob, m.NextDevice, m.Seq, m.Void, m.Digest, m.Index

@@ -38,6 +38,8 @@ var sentences = map[string]sentence{
 	"printer-name":        {ErrInvalid, "printer name %q must be 1 to %s of A-Z a-z 0-9 . _ - and not begin with . or -"},
 	"in-doubt-policy":     {ErrInvalid, "in_doubt must be hold, reprint, skip or, from cluster version 2 on, wait, got %q"},
 	"durability":          {ErrInvalid, "durability must be majority, zones or all, got %q"},
+	"log-keep":            {ErrInvalid, "keep must be 1h to 3660d, got %s"},
+	"log-lines":           {ErrInvalid, "lines must be %s to %s, got %s"},
 	"pin-too-long":        {ErrInvalid, "leadership can be pinned for %s at most"},
 	"pool-policy":         {ErrInvalid, "pool must be balanced, ordered or standby, got %q"},
 	"device-uri":          {ErrInvalid, "device %q must be written as scheme:address"},

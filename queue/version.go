@@ -30,7 +30,7 @@ const (
 	// TicketVersion added edition 1 of the rules for documents, warnings on jobs and default options of printers. By
 	// default, it also keeps an ended job at least as long as its document.
 	TicketVersion = 3
-	// BackupVersion added records of backups, and the states of jobs and devices after a restore (R13).
+	// BackupVersion added records of backups, [LogSettings], and the states of jobs and devices after a restore (R13).
 	BackupVersion = 4
 )
 
@@ -47,6 +47,7 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.PrinterSettings.defaults": TicketVersion,
 	"printq.queue.v1.Command.warn":             TicketVersion,
 
+	"printq.queue.v1.Command.set_log":       BackupVersion,
 	"printq.queue.v1.Command.record_backup": BackupVersion,
 	"printq.queue.v1.Resume.traces":         BackupVersion,
 	"printq.queue.v1.Resume.all_traces":     BackupVersion,

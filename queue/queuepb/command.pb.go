@@ -150,6 +150,7 @@ type Command struct {
 	//	*Command_RenewAuthority
 	//	*Command_StepAside
 	//	*Command_RecordBackup
+	//	*Command_SetLog
 	//	*Command_Claim
 	//	*Command_Resume
 	//	*Command_Printed
@@ -640,6 +641,15 @@ func (x *Command) GetRecordBackup() *RecordBackup {
 	return nil
 }
 
+func (x *Command) GetSetLog() *SetLog {
+	if x != nil {
+		if x, ok := x.Body.(*Command_SetLog); ok {
+			return x.SetLog
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetClaim() *Claim {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Claim); ok {
@@ -967,6 +977,10 @@ type Command_RecordBackup struct {
 	RecordBackup *RecordBackup `protobuf:"bytes,77,opt,name=record_backup,json=recordBackup,proto3,oneof"`
 }
 
+type Command_SetLog struct {
+	SetLog *SetLog `protobuf:"bytes,78,opt,name=set_log,json=setLog,proto3,oneof"`
+}
+
 type Command_Claim struct {
 	// Decisions.
 	Claim *Claim `protobuf:"bytes,48,opt,name=claim,proto3,oneof"`
@@ -1120,6 +1134,8 @@ func (*Command_StepAside) isCommand_Body() {}
 
 func (*Command_RecordBackup) isCommand_Body() {}
 
+func (*Command_SetLog) isCommand_Body() {}
+
 func (*Command_Claim) isCommand_Body() {}
 
 func (*Command_Resume) isCommand_Body() {}
@@ -1160,10 +1176,10 @@ var File_command_proto protoreflect.FileDescriptor
 
 const file_command_proto_rawDesc = "" +
 	"\n" +
-	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fdecisions.proto\x1a\vfacts.proto\"Q\n" +
+	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xe2\x1c\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x96\x1d\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1223,7 +1239,8 @@ const file_command_proto_rawDesc = "" +
 	"\x0frenew_authority\x18G \x01(\v2\x1f.printq.queue.v1.RenewAuthorityH\x00R\x0erenewAuthority\x12;\n" +
 	"\n" +
 	"step_aside\x18K \x01(\v2\x1a.printq.queue.v1.StepAsideH\x00R\tstepAside\x12D\n" +
-	"\rrecord_backup\x18M \x01(\v2\x1d.printq.queue.v1.RecordBackupH\x00R\frecordBackup\x12.\n" +
+	"\rrecord_backup\x18M \x01(\v2\x1d.printq.queue.v1.RecordBackupH\x00R\frecordBackup\x122\n" +
+	"\aset_log\x18N \x01(\v2\x17.printq.queue.v1.SetLogH\x00R\x06setLog\x12.\n" +
 	"\x05claim\x180 \x01(\v2\x16.printq.queue.v1.ClaimH\x00R\x05claim\x121\n" +
 	"\x06resume\x181 \x01(\v2\x17.printq.queue.v1.ResumeH\x00R\x06resume\x124\n" +
 	"\aprinted\x182 \x01(\v2\x18.printq.queue.v1.PrintedH\x00R\aprinted\x12+\n" +
@@ -1302,24 +1319,25 @@ var file_command_proto_goTypes = []any{
 	(*RenewAuthority)(nil),  // 39: printq.queue.v1.RenewAuthority
 	(*StepAside)(nil),       // 40: printq.queue.v1.StepAside
 	(*RecordBackup)(nil),    // 41: printq.queue.v1.RecordBackup
-	(*Claim)(nil),           // 42: printq.queue.v1.Claim
-	(*Resume)(nil),          // 43: printq.queue.v1.Resume
-	(*Printed)(nil),         // 44: printq.queue.v1.Printed
-	(*Done)(nil),            // 45: printq.queue.v1.Done
-	(*Closed)(nil),          // 46: printq.queue.v1.Closed
-	(*Report)(nil),          // 47: printq.queue.v1.Report
-	(*Expire)(nil),          // 48: printq.queue.v1.Expire
-	(*Checkpoint)(nil),      // 49: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),    // 50: printq.queue.v1.RaiseVersion
-	(*Intent)(nil),          // 51: printq.queue.v1.Intent
-	(*Remote)(nil),          // 52: printq.queue.v1.Remote
-	(*Doubtful)(nil),        // 53: printq.queue.v1.Doubtful
-	(*Yield)(nil),           // 54: printq.queue.v1.Yield
-	(*PromoteMembers)(nil),  // 55: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),   // 56: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),        // 57: printq.queue.v1.UseSpare
-	(*Plan)(nil),            // 58: printq.queue.v1.Plan
-	(*Warn)(nil),            // 59: printq.queue.v1.Warn
+	(*SetLog)(nil),          // 42: printq.queue.v1.SetLog
+	(*Claim)(nil),           // 43: printq.queue.v1.Claim
+	(*Resume)(nil),          // 44: printq.queue.v1.Resume
+	(*Printed)(nil),         // 45: printq.queue.v1.Printed
+	(*Done)(nil),            // 46: printq.queue.v1.Done
+	(*Closed)(nil),          // 47: printq.queue.v1.Closed
+	(*Report)(nil),          // 48: printq.queue.v1.Report
+	(*Expire)(nil),          // 49: printq.queue.v1.Expire
+	(*Checkpoint)(nil),      // 50: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),    // 51: printq.queue.v1.RaiseVersion
+	(*Intent)(nil),          // 52: printq.queue.v1.Intent
+	(*Remote)(nil),          // 53: printq.queue.v1.Remote
+	(*Doubtful)(nil),        // 54: printq.queue.v1.Doubtful
+	(*Yield)(nil),           // 55: printq.queue.v1.Yield
+	(*PromoteMembers)(nil),  // 56: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),   // 57: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),        // 58: printq.queue.v1.UseSpare
+	(*Plan)(nil),            // 59: printq.queue.v1.Plan
+	(*Warn)(nil),            // 60: printq.queue.v1.Warn
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1363,29 +1381,30 @@ var file_command_proto_depIdxs = []int32{
 	39, // 38: printq.queue.v1.Command.renew_authority:type_name -> printq.queue.v1.RenewAuthority
 	40, // 39: printq.queue.v1.Command.step_aside:type_name -> printq.queue.v1.StepAside
 	41, // 40: printq.queue.v1.Command.record_backup:type_name -> printq.queue.v1.RecordBackup
-	42, // 41: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
-	43, // 42: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
-	44, // 43: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
-	45, // 44: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
-	46, // 45: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
-	47, // 46: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
-	48, // 47: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
-	49, // 48: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
-	50, // 49: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
-	51, // 50: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
-	52, // 51: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
-	53, // 52: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
-	54, // 53: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
-	55, // 54: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
-	56, // 55: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
-	57, // 56: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
-	58, // 57: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
-	59, // 58: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
-	59, // [59:59] is the sub-list for method output_type
-	59, // [59:59] is the sub-list for method input_type
-	59, // [59:59] is the sub-list for extension type_name
-	59, // [59:59] is the sub-list for extension extendee
-	0,  // [0:59] is the sub-list for field type_name
+	42, // 41: printq.queue.v1.Command.set_log:type_name -> printq.queue.v1.SetLog
+	43, // 42: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
+	44, // 43: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
+	45, // 44: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
+	46, // 45: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
+	47, // 46: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
+	48, // 47: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
+	49, // 48: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
+	50, // 49: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
+	51, // 50: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
+	52, // 51: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
+	53, // 52: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
+	54, // 53: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
+	55, // 54: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
+	56, // 55: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
+	57, // 56: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
+	58, // 57: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
+	59, // 58: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
+	60, // 59: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
+	60, // [60:60] is the sub-list for method output_type
+	60, // [60:60] is the sub-list for method input_type
+	60, // [60:60] is the sub-list for extension type_name
+	60, // [60:60] is the sub-list for extension extendee
+	0,  // [0:60] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1395,6 +1414,7 @@ func file_command_proto_init() {
 	}
 	file_decisions_proto_init()
 	file_facts_proto_init()
+	file_log_proto_init()
 	file_command_proto_msgTypes[1].OneofWrappers = []any{
 		(*Command_Submit)(nil),
 		(*Command_Chunk)(nil),
@@ -1436,6 +1456,7 @@ func file_command_proto_init() {
 		(*Command_RenewAuthority)(nil),
 		(*Command_StepAside)(nil),
 		(*Command_RecordBackup)(nil),
+		(*Command_SetLog)(nil),
 		(*Command_Claim)(nil),
 		(*Command_Resume)(nil),
 		(*Command_Printed)(nil),

@@ -2627,7 +2627,11 @@ type Meta struct {
 	// When the newest stored backup was begun, in Unix nanoseconds; 0: there is none.
 	Backup int64 `protobuf:"varint,20,opt,name=backup,proto3" json:"backup,omitempty"`
 	// Oldest first.
-	Gaps          []*Gap `protobuf:"bytes,21,rep,name=gaps,proto3" json:"gaps,omitempty"`
+	Gaps []*Gap `protobuf:"bytes,21,rep,name=gaps,proto3" json:"gaps,omitempty"`
+	// For how many nanoseconds lines are kept, and how many; 0: the default.
+	LogKeep       int64  `protobuf:"varint,24,opt,name=log_keep,json=logKeep,proto3" json:"log_keep,omitempty"`
+	LogLines      uint64 `protobuf:"varint,25,opt,name=log_lines,json=logLines,proto3" json:"log_lines,omitempty"`
+	LogHidesNames bool   `protobuf:"varint,26,opt,name=log_hides_names,json=logHidesNames,proto3" json:"log_hides_names,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2807,6 +2811,27 @@ func (x *Meta) GetGaps() []*Gap {
 		return x.Gaps
 	}
 	return nil
+}
+
+func (x *Meta) GetLogKeep() int64 {
+	if x != nil {
+		return x.LogKeep
+	}
+	return 0
+}
+
+func (x *Meta) GetLogLines() uint64 {
+	if x != nil {
+		return x.LogLines
+	}
+	return 0
+}
+
+func (x *Meta) GetLogHidesNames() bool {
+	if x != nil {
+		return x.LogHidesNames
+	}
+	return false
 }
 
 var File_records_proto protoreflect.FileDescriptor
@@ -3060,7 +3085,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04left\x18\t \x01(\x03R\x04left\x12\x12\n" +
 	"\x04zone\x18\n" +
 	" \x01(\tR\x04zone\x12\x14\n" +
-	"\x05spare\x18\v \x01(\bR\x05spare\"\xe5\x04\n" +
+	"\x05spare\x18\v \x01(\bR\x05spare\"\xc5\x05\n" +
 	"\x04Meta\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04time\x12\x14\n" +
@@ -3086,7 +3111,10 @@ const file_records_proto_rawDesc = "" +
 	"spare_used\x18\x13 \x01(\x03R\tspareUsed\x12\x1c\n" +
 	"\tauthority\x18\x11 \x01(\fR\tauthority\x12\x16\n" +
 	"\x06backup\x18\x14 \x01(\x03R\x06backup\x12(\n" +
-	"\x04gaps\x18\x15 \x03(\v2\x14.printq.queue.v1.GapR\x04gapsB\x16Z\x14printq/queue/queuepbb\x06proto3"
+	"\x04gaps\x18\x15 \x03(\v2\x14.printq.queue.v1.GapR\x04gaps\x12\x19\n" +
+	"\blog_keep\x18\x18 \x01(\x03R\alogKeep\x12\x1b\n" +
+	"\tlog_lines\x18\x19 \x01(\x04R\blogLines\x12&\n" +
+	"\x0flog_hides_names\x18\x1a \x01(\bR\rlogHidesNamesB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
 var (
 	file_records_proto_rawDescOnce sync.Once

@@ -1,0 +1,73 @@
+package queue
+
+import (
+	"cmp"
+	"time"
+
+	"printq/queue/queuepb"
+)
+
+// Defaults and limits of [LogSettings]. Notifications and the console need the newest lines.
+const (
+	DefaultLogKeep  = 30 * 24 * time.Hour
+	MinLogKeep      = time.Hour
+	MaxLogKeep      = 10 * 366 * 24 * time.Hour
+	DefaultLogLines = 1_000_000
+	MinLogLines     = 10_000
+	MaxLogLines     = 1_000_000_000
+)
+
+// LogSettings say how long the members keep lines, and what the lines say.
+type LogSettings struct {
+	// A line is deleted when it is older than Keep, or not among the newest Lines.
+	Keep  time.Duration
+	Lines uint64
+	// JobNames is false if new lines leave out the names of jobs, and the texts that may repeat them.
+	JobNames bool
+}
+
+// logSettings are the settings as the meta record has them: zeros stand for the defaults.
+type logSettings struct {
+	keep      int64
+	lines     uint64
+	hideNames bool
+}
+
+// LogSettings returns the settings of the job log.
+func (s *State) LogSettings() LogSettings {
+	return LogSettings{
+		Keep: cmp.Or(time.Duration(s.log.keep), DefaultLogKeep), Lines: cmp.Or(s.log.lines, DefaultLogLines), JobNames: !s.log.hideNames,
+	}
+}
+
+// setLog changes all the settings that a command names, or none.
+func (t *transition) setLog(m *queuepb.SetLog) error {
+	switch keep := time.Duration(m.Keep); {
+	case keep != 0 && (keep < MinLogKeep || keep > MaxLogKeep):
+		return refuse("log-keep", keep)
+	case m.Lines != 0 && (m.Lines < MinLogLines || m.Lines > MaxLogLines):
+		return refuse("log-lines", MinLogLines, MaxLogLines, m.Lines)
+	}
+	before := t.LogSettings()
+	t.log.keep, t.log.lines = cmp.Or(m.Keep, t.log.keep), cmp.Or(m.Lines, t.log.lines)
+	if m.JobNames != nil {
+		t.log.hideNames = !*m.JobNames
+	}
+	if now := t.LogSettings(); now != before {
+		t.begin("log-set", "", 0)
+		t.num("keep_ns", uint64(now.Keep))
+		t.num("lines", now.Lines)
+		t.flag("job_names", now.JobNames)
+		t.cause(m.Cause)
+		t.end()
+	}
+	return nil
+}
+
+// naming is str for a job's name, and for a text that may repeat it: an idempotency key, which clients often make of a
+// file's name, and the words of a device, which is told the name.
+func (t *transition) naming(field, text string) {
+	if !t.log.hideNames {
+		t.str(field, text)
+	}
+}
