@@ -8,6 +8,7 @@ import (
 
 	"printq/log"
 	"printq/node/consensus"
+	"printq/queue"
 )
 
 // The goroutines beside the loop. They do what may take long and tell the loop when it is done.
@@ -93,19 +94,34 @@ func (n *Node) watchDisk(ctx context.Context) {
 	every(ctx, time.Second, look)
 }
 
-// maxLineAge is how long log lines are kept. Their number is bounded by the core.
-const maxLineAge = 30 * 24 * time.Hour
-
-// trimLines deletes old log lines.
+// trimLines deletes the log lines that are no longer kept. Each batch does so by their number, but a quiet cluster writes none.
 func (n *Node) trimLines(ctx context.Context) {
-	every(ctx, time.Hour, func() {
-		seq, err := n.tail.firstSince(time.Now().Add(-maxLineAge))
-		if err != nil {
-			n.logger.Warn("cannot delete old log lines", "error", err)
+	every(ctx, 10*time.Second, func() {
+		var seq uint64
+		var before time.Time
+		if n.ask(ctx, func(c *consensus.Core) { seq, before = c.LineLimits() }) != nil {
 			return
 		}
-		n.post(func(c *consensus.Core) error { c.TrimLines(seq); return nil })
+		store := n.currentStore()
+		n.tail.forget(store.oldestLine())
+		young, err := n.tail.firstSince(before)
+		if err != nil && !errors.Is(err, ErrTrimmed) { // a batch has deleted lines during the search
+			n.logger.Warn("cannot delete old log lines", "error", err)
+		}
+		if seq = max(seq, young); store.canTrim(seq) {
+			n.post(func(c *consensus.Core) error { c.TrimLines(seq); return nil })
+		}
 	})
+}
+
+// forget drops from memory the lines below seq, which the store no longer has.
+func (t *tail) forget(seq uint64) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for len(t.lines) > 0 && t.lines[0].Seq < seq {
+		t.bytes -= len(t.lines[0].JSON)
+		t.lines[0], t.lines = queue.Line{}, t.lines[1:]
+	}
 }
 
 // every calls do at an interval until ctx ends.

@@ -18,14 +18,19 @@ import (
 // groups would cost more when few lines arrive at a time.
 const groupBytes = 8 << 10
 
-// putLines adds lines, and deletes the groups whose lines all have a seq below trim.
+// trimGroups is how many more groups a batch may delete than it adds. A lower limit on lines can leave millions to delete,
+// and the next batch waits for this one.
+const trimGroups = 4096
+
+// putLines adds lines, and deletes groups whose lines all have a seq below trim.
 func putLines(tx *bbolt.Tx, lines []queue.Line, trim uint64) error {
 	b, err := tx.CreateBucketIfNotExists([]byte(queue.Lines))
 	if err != nil {
 		return err
 	}
 	b.FillPercent = 0.95
-	for len(lines) > 0 {
+	most := trimGroups
+	for ; len(lines) > 0; most++ {
 		n := groupLength(lines)
 		record, err := encodeLines(lines[:n])
 		if err != nil {
@@ -36,17 +41,35 @@ func putLines(tx *bbolt.Tx, lines []queue.Line, trim uint64) error {
 		}
 		lines = lines[n:]
 	}
-	c := b.Cursor()
-	for {
-		oldest, _ := c.First()
-		next, _ := c.Next()
-		if oldest == nil || next == nil || lineSeq(next) > trim {
-			return nil
-		}
-		if err := b.Delete(oldest); err != nil {
+	for _, seq := range groupsBelow(b, trim, most) {
+		if err := b.Delete(lineKey(seq)); err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+// groupsBelow returns the oldest groups whose lines all have a seq below trim. The newest group is never among them.
+func groupsBelow(b *bbolt.Bucket, trim uint64, most int) (seqs []uint64) {
+	c := b.Cursor()
+	for group, _ := c.First(); group != nil && len(seqs) < most; {
+		next, _ := c.Next()
+		if next == nil || lineSeq(next) > trim {
+			break
+		}
+		seqs, group = append(seqs, lineSeq(group)), next
+	}
+	return seqs
+}
+
+// canTrim reports whether a batch would delete any line below trim.
+func (s *boltStore) canTrim(trim uint64) (can bool) {
+	_ = s.db.View(func(tx *bbolt.Tx) error {
+		b := tx.Bucket([]byte(queue.Lines))
+		can = b != nil && len(groupsBelow(b, trim, 1)) > 0
+		return nil
+	})
+	return can
 }
 
 // groupLength returns how many of the lines make the next group, at least one.

@@ -64,23 +64,17 @@ func (c *Core) flush(force bool) {
 	if !b.dirty || b.writing != nil || !force && c.ticks-b.since < c.cfg.BatchTicks && b.lineBytes < maxUnwritten/16 {
 		return
 	}
-	if seq := c.queue.SeqOfNewest(c.cfg.MaxLines); seq > 1 {
-		b.trimLines = max(b.trimLines, seq)
-	}
 	b.writing = &Batch{
 		Head:      Head{Applied: c.applied, Conf: c.conf, Base: c.chooseBase()},
 		Changes:   c.queue.Drain(),
 		Lines:     b.lines,
-		TrimLines: b.trimLines,
+		TrimLines: max(b.trimLines, c.oldestByNumber()),
 		release:   b.release,
 	}
-	b.dirty, b.lines, b.lineBytes, b.release = false, nil, 0, nil
+	b.dirty, b.lines, b.lineBytes, b.release, b.trimLines = false, nil, 0, nil, 0
 	c.counts.Batches++
 	c.shell.Write(b.writing)
 }
-
-// TrimLines deletes the lines below seq with the next batch.
-func (c *Core) TrimLines(seq uint64) { c.batch.trimLines = max(c.batch.trimLines, seq) }
 
 // Overfull reports whether so much waits for the store that the loop must wait for it.
 func (c *Core) Overfull() bool { return c.batch.writing != nil && c.batch.lineBytes > maxUnwritten }

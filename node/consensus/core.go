@@ -33,7 +33,7 @@ type Config struct {
 	// Entries, and bytes of entries, kept for slow members; 10,000 and 256 MiB.
 	RetainEntries uint64
 	RetainBytes   uint64
-	// Log lines kept; 1,000,000.
+	// Log lines kept; as many as the cluster's settings say.
 	MaxLines uint64
 	// Entries between checkpoints; 10,000.
 	CheckpointEvery uint64
@@ -49,7 +49,6 @@ func (c Config) withDefaults() Config {
 	setDefault(&c.MaxPending, 16<<10)
 	setDefault(&c.RetainEntries, 10_000)
 	setDefault(&c.RetainBytes, 256<<20)
-	setDefault(&c.MaxLines, 1_000_000)
 	setDefault(&c.CheckpointEvery, 10_000)
 	setDefault(&c.BatchTicks, 10)
 	if c.Logger == nil {

@@ -26,6 +26,7 @@ type ClusterStatus struct {
 	// The seq and the chain hash of the last log line.
 	Seq   uint64
 	Chain string
+	Log   queue.LogSettings
 	// What is wrong with this member, one sentence each.
 	Alarms []string
 	// How far back the idempotency keys of finished jobs reach; 0: as far as they should.
@@ -56,6 +57,7 @@ func (c *Core) Cluster() ClusterStatus {
 		Cluster: c.queue.Cluster(), ID: c.id, Leader: c.leader, Term: c.term, Applied: c.applied.Index, Commit: commit,
 		Version: c.queue.Version(), VersionHeld: c.queue.VersionHeld(), Pinned: c.queue.Pinned(), Backup: c.queue.LastBackup(),
 		Seq: c.queue.Seq(), Chain: hex.EncodeToString(chain[:]), Alarms: c.Alarms(), KeyReach: c.queue.Stats().KeyReach,
+		Log: c.queue.LogSettings(),
 	}
 	for _, m := range c.queue.Members() {
 		if id := m.GetId(); queue.Belongs(m) {

@@ -1,0 +1,27 @@
+package consensus
+
+import (
+	"cmp"
+	"time"
+)
+
+// LineLimits returns which log lines are no longer kept: those below a seq, and those before a time. The time is zero while
+// this member cannot trust its clock, or may not know the newest settings: no deleted line comes back.
+func (c *Core) LineLimits() (seq uint64, before time.Time) {
+	current := c.lead.active || c.leader != 0 && c.leader != c.id && c.hears(c.leader) && c.applied.Index >= c.peer(c.leader).applied
+	if current && !c.clockSkewed() {
+		before = time.Unix(0, c.timestamp()).Add(-c.queue.LogSettings().Keep)
+	}
+	return c.oldestByNumber(), before
+}
+
+// oldestByNumber returns the seq of the oldest line that the limit on their number keeps.
+func (c *Core) oldestByNumber() uint64 {
+	return c.queue.SeqOfNewest(cmp.Or(c.cfg.MaxLines, c.queue.LogSettings().Lines))
+}
+
+// TrimLines deletes the lines below seq with the next batch, or as many of them as the store deletes at a time.
+func (c *Core) TrimLines(seq uint64) {
+	c.batch.trimLines = max(c.batch.trimLines, seq)
+	c.batch.touch(c.ticks)
+}
