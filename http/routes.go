@@ -75,6 +75,7 @@ func (s *Server) routes() []route {
 		{"POST", "/v1/backup/saved", s.backupSaved},
 
 		{"GET HEAD", logPath, s.log},
+		{"POST", "/v1/log/settings", s.setLog},
 		{"GET HEAD", watchPath, s.watch},
 		{"GET HEAD", "/v1/cluster", s.cluster},
 		{"POST", "/v1/leader/transfer", s.transfer},

@@ -47,6 +47,7 @@ and lacks that line, the command ends with exit code 5 and says where to go on. 
 	p.BoolVar(&f.verify, "verify", false, "check the chain of hashes, and that all servers agree")
 	p.StringVarP(&f.printer, "printer", "p", "", "print only lines about `PRINTER`")
 	p.Uint64Var(&f.job, "job", 0, "print only lines about job `ID`")
+	c.AddCommand(a.newLogSettingsCmd())
 	return c
 }
 

@@ -83,6 +83,8 @@ func subjectOf(cmd *queuepb.Command) subject {
 		return subject{message: b.RemoveMember}
 	case *queuepb.Command_RenewAuthority:
 		return subject{message: b.RenewAuthority}
+	case *queuepb.Command_SetLog:
+		return subject{message: b.SetLog}
 	case *queuepb.Command_PinLeader:
 		return subject{message: b.PinLeader}
 	case *queuepb.Command_HoldVersion:

@@ -224,6 +224,8 @@ type Cluster struct {
 	// Seq and Chain are the seq and the hash of the last log line.
 	Seq   uint64 `json:"seq"`
 	Chain string `json:"chain"`
+	// Log holds the settings of the job log.
+	Log LogSettings `json:"log,omitzero"`
 	// Alarms are the problems of the answering member.
 	Alarms []string `json:"alarms,omitempty"`
 	// KeyReach is how long idempotency keys of ended jobs are kept, if that is less than it should be.

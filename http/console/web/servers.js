@@ -112,6 +112,7 @@ function told(line, names) {
     case "member-removed": return `${who} removed server ${line.member}`;
     case "member-promoted": return `Server ${line.member} takes part`;
     case "restored": return "The servers were restored to an earlier state";
+    case "log-set": return `${who} changed what the log keeps${why}`;
     case "term": return "Another server leads";
   }
   return null;

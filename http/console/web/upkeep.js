@@ -6,10 +6,10 @@ import { html } from "./html.js";
 import { get, onLoopback, post, remove } from "./server.js";
 import { Row } from "./settings.js";
 import { home } from "./watch.js";
-import { clock, printerName } from "./words.js";
+import { clock, number, plural, printerName } from "./words.js";
 
 export function Upkeep({ members, more }) {
-  const { invitations = [], pinned, version_held: held } = more;
+  const { invitations = [], pinned, version_held: held, log } = more;
   const choices = [["", "Choose one"], ...members.map((m) => [m.id, `Server ${m.id}${m.connected ? "" : ", does not answer"}`])];
   return html`<section class="section">
     <div class="bar"><h2>Upkeep</h2><span class="note">Every change is written down with your name</span></div>
@@ -22,6 +22,8 @@ export function Upkeep({ members, more }) {
       <${Row} title="Who leads" value=${pinned ? `Does not change until ${clock(pinned)}` : "The servers decide"} note="If the one that leads stops, another one always takes over." change=${() => pin(pinned)}/>
       <${Row} title="After an update" value=${held ? "New features wait" : "New features start when all servers have the new program"}
         note=${held ? "So the old program can come back." : "Then the old program cannot come back."} verb=${held ? "Let them start" : "Let them wait"} change=${() => holdVersion(!held)}/>
+      ${log && html`<${Row} title="The log" value=${`Kept for ${daysOrHours(log.keep)}, at most ${number(log.lines)} lines`}
+        note=${log.job_names ? "It has the names of jobs." : "It leaves out the names of jobs."} change=${() => setLog(log)}/>`}
       <${Row} title="A machine was stolen" value="The thief could pretend to be a server" note="Remove that server first." verb="Change the certificates" change=${renewAuthority}/>
     </ul></section>`;
 }
@@ -69,6 +71,27 @@ async function pin(pinned) {
 const holdVersion = (held) => attempt("changed", () => post(`/v1/version/${held ? "hold" : "release"}`), {
   text: held ? "New features wait." : "New features start when all servers have the new program.", back: held && ["Undo", () => holdVersion(false)],
 });
+
+/** Takes a duration as the servers write it: "720h0m0s". */
+function daysOrHours(keep) {
+  const hours = parseInt(keep, 10), [n, unit] = hours % 24 ? [hours, "hour"] : [hours / 24, "day"];
+  return `${number(n)} ${plural(n, unit)}`;
+}
+
+function setLog({ keep, lines, job_names: names }) {
+  const days = String(Math.ceil(parseInt(keep, 10) / 24));
+  return confirmed({
+    title: "The log", text: "A line is deleted when it is too old, or there are too many. It cannot be brought back.",
+    fields: html`<label class="field"><span>Days</span><input name="days" type="number" min="1" max="3660" defaultValue=${days} required/></label>
+      <label class="field"><span>Lines</span><input name="lines" type="number" min="10000" max="1000000000" defaultValue=${lines} required/><small>A million take up to 700 MB on each server.</small></label>
+      <label class="field"><span>Names of jobs</span><select name="names"><option value="yes" selected=${names}>Write them down</option><option value="no" selected=${!names}>Leave them out</option></select><small>Earlier lines stay as they are.</small></label>`,
+    yes: "Change it", done: "changed", after: "The log is changed.",
+    work: (form) => post("/v1/log/settings", {
+      keep: form.get("days") === days ? undefined : `${Number(form.get("days"))}d`, // the field rounds hours up
+      lines: Number(form.get("lines")), job_names: form.get("names") === "yes",
+    }),
+  });
+}
 
 const renewAuthority = () => confirmed({
   title: "Change the certificates?", text: "Everybody, you too, then needs a new password. Computers and browsers that were told to trust the old certificates have to be told again.",
