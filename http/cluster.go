@@ -54,7 +54,7 @@ func tolerated(members []node.MemberStatus) int {
 	for _, m := range members {
 		if m.Voter {
 			voters++
-			if m.Connected {
+			if m.Connected && !m.Apart {
 				up++
 			}
 		}

@@ -18,6 +18,7 @@ import (
 //	MANIFEST       whose it is, and which generation of state and log counts; replaced by one rename
 //	ERASED         when deleted documents were last erased, and where the log ended then
 //	member.key     this member's private key, by which the others know it
+//	PROMISES       what the other members have shown to be on their disks
 //	authority.pem  the cluster's certificate authority, for clients
 //	state-G.db     the queue's state and the head, of generation G
 //	log-G/         the log of generation G
@@ -45,9 +46,15 @@ type manifest struct {
 	HTTP       string `json:"http,omitempty"`
 	Peer       string `json:"peer,omitempty"`
 	Removed    string `json:"removed,omitempty"` // why the others refuse this member for good; empty: they do not
+	// Why this member is refused as rolled back, or is quarantined (R14); empty: it is not.
+	RolledBack string `json:"rolled_back,omitempty"`
+	Quarantine string `json:"quarantine,omitempty"`
 }
 
 func (m *manifest) checkRemoved() error {
+	if m.RolledBack != "" {
+		return errRolledBack(m.RolledBack)
+	}
 	if m.Removed == "" {
 		return nil
 	}

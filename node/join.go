@@ -20,6 +20,7 @@ type Identity struct {
 }
 
 // Identify reads whose a data directory is. The directory need not exist. ErrRemoved: its member was removed.
+// ErrRolledBack: it was refused for that.
 func Identify(path string) (Identity, error) {
 	m, err := (&dir{path: path}).anyManifest()
 	if errors.Is(err, fs.ErrNotExist) {

@@ -2,9 +2,9 @@ package node
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"runtime"
+	"sync"
 	"time"
 
 	"printq/node/consensus"
@@ -15,27 +15,39 @@ func (n *Node) run(ctx context.Context, c *consensus.Core) error {
 	background, stop := context.WithCancel(context.Background())
 	defer stop()
 	n.background = background
+	serving, quarantine := context.WithCancel(background) // for what deletes data
+	defer quarantine()
+	if c.Quarantine() == "" {
+		n.work.Go(func() { n.reclaimLog(serving) })
+		n.work.Go(func() { n.trimLines(serving) })
+	}
+	cluster := n.manifest.Cluster
+	c.Remember(n.dir.promises(cluster))
+	n.work.Go(func() { n.keepPromises(background, cluster) })
 	n.work.Go(func() { n.writeBatches(background) })
-	n.work.Go(func() { n.reclaimLog(background) })
 	n.work.Go(func() { n.watchDisk(background) })
-	n.work.Go(func() { n.trimLines(background) })
 	n.work.Go(func() { n.keepAuthority(background) })
 	close(n.started)
 	n.setWaiting("")
 
-	err := n.loop(ctx, c)
+	err := n.loop(ctx, c, sync.OnceValue(func() error {
+		quarantine()
+		n.logger.Error(c.Quarantine())
+		return n.recordQuarantine(c.Quarantine())
+	}))
 
 	n.leading.Store(0)
 	n.inbox.close()
 	c.Close()
 	stop()
 	n.work.Wait()
+	n.writePromises(encodePromises(cluster, c.Promises()))
 	return err
 }
 
 // loop is the one goroutine that calls the core. After each event it lets the core do what there is to do, and takes
-// new events between two steps.
-func (n *Node) loop(ctx context.Context, c *consensus.Core) error {
+// new events between two steps. It calls quarantined after each step of a core that is.
+func (n *Node) loop(ctx context.Context, c *consensus.Core, quarantined func() error) error {
 	tick := time.NewTicker(n.cfg.Tick)
 	defer tick.Stop()
 	stopping := ctx.Done()
@@ -58,6 +70,9 @@ func (n *Node) loop(ctx context.Context, c *consensus.Core) error {
 			}
 		}
 		more, err := c.Step(n.now())
+		if err == nil && c.Quarantine() != "" {
+			err = quarantined()
+		}
 		if err != nil {
 			return err
 		}
@@ -85,8 +100,6 @@ func (n *Node) handleEvents(c *consensus.Core) error {
 	}
 	return nil
 }
-
-func isFatal(err error) bool { return errors.Is(err, consensus.ErrDiverged) }
 
 // now reads both clocks. The wall clock is stripped of its monotonic reading, which would hide that somebody has set
 // it.

@@ -104,11 +104,13 @@ func (n *Node) Receive(from uint64, kind byte, body []byte) {
 	}
 	n.inbox.put(len(body), func(c *consensus.Core) error {
 		err := c.Receive(n.now(), from, m)
-		if err != nil && !isFatal(err) {
-			n.logger.Warn("dropped a message", "from", from, "error", err)
-			err = nil
+		if errors.Is(err, ErrRolledBack) {
+			return n.recordRollback(err)
 		}
-		return err
+		if err != nil {
+			n.logger.Warn("dropped a message", "from", from, "error", err)
+		}
+		return nil
 	})
 }
 
@@ -120,6 +122,10 @@ func (n *Node) Connected(id uint64) {
 // Disconnected tells that they no longer do. reset is true if the connection ended without a goodbye.
 func (n *Node) Disconnected(id uint64, reset bool) {
 	n.post(func(c *consensus.Core) error { c.Disconnected(id, reset); return nil })
+	select {
+	case n.memberGone <- struct{}{}:
+	default:
+	}
 }
 
 // ErrRemoved: this member was removed from the cluster. Its data directory cannot be used any more.
@@ -132,9 +138,12 @@ func (e errRemoved) Error() string { return string(e) }
 func (e errRemoved) Unwrap() error { return ErrRemoved }
 
 // Removed ends this member, because another one says that it was removed from the cluster. The data directory remembers
-// it, so that later starts end at once and disturb nobody.
+// it, so that later starts end at once and disturb nobody. A quarantined member goes on: its jobs may not be saved yet.
 func (n *Node) Removed(why string) {
-	n.post(func(*consensus.Core) error {
+	n.post(func(c *consensus.Core) error {
+		if c.Quarantine() != "" {
+			return nil
+		}
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		n.manifest.Removed = why
@@ -158,6 +167,8 @@ func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Wr
 		return fmt.Errorf("member %d is starting", n.cfg.ID)
 	}
 	switch {
+	case n.quarantined() != nil: // its entries are not the others'
+		return fmt.Errorf("member %d is quarantined", n.cfg.ID)
 	case len(header) > 0 && header[0] == streamDocument:
 		return n.serveDocument(header[1:], w)
 	case len(header) > 0 && header[0] == streamEntry:

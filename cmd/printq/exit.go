@@ -65,7 +65,7 @@ func exitCode(err error) int {
 		return exitUnknown
 	case errors.Is(err, client.ErrNoServer):
 		return exitNoQuorum
-	case errors.As(err, &stranger), errors.Is(err, node.ErrRemoved), errors.Is(err, node.ErrWiped):
+	case errors.As(err, &stranger), errors.Is(err, node.ErrRemoved), errors.Is(err, node.ErrWiped), errors.Is(err, node.ErrRolledBack):
 		return exitRefused
 	case errors.Is(err, node.ErrNotEmpty), errors.Is(err, node.ErrOthersRun):
 		return exitRefused

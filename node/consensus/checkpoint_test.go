@@ -22,20 +22,15 @@ func TestCheckpointsAgreeAndBite(t *testing.T) {
 	if len(odd.checkpoints) == 0 || len(w.members[1].core.checkpoints) == 0 {
 		t.Fatal("no checkpoints")
 	}
-	if text := odd.alarms.diverged; text != "" {
+	if text := odd.Alarms(); len(text) > 0 {
 		t.Fatalf("members that agree raise an alarm: %s", text)
 	}
 	odd.checkpoints[len(odd.checkpoints)-1].digest++
 	for _, id := range []uint64{1, 3} {
 		w.members[id].core.sendStatus()
 	}
-	var err error
-	for _, p := range w.packets {
-		if p.to == 2 && err == nil {
-			err = w.members[2].receive(p)
-		}
-	}
-	if !errors.Is(err, ErrDiverged) {
+	w.work()
+	if err := w.members[2].propose(setPrinter("q", "tray:/b"), nil).err; !errors.Is(err, ErrDiverged) {
 		t.Errorf("a member alone against a majority goes on: %v", err)
 	}
 }

@@ -42,7 +42,7 @@ func (c *Core) missing(w *copies) (ids []uint64) {
 		zones[m.GetId()] = m.GetZone()
 	}
 	for _, id := range c.conf.GetVoters() {
-		if id == c.id || c.peer(id).applied >= w.index {
+		if id == c.id || c.peer(id).applied >= w.index && !c.apart(id) {
 			covered[zones[id]] = true
 		} else {
 			ids = append(ids, id)
@@ -58,7 +58,7 @@ func (c *Core) missing(w *copies) (ids []uint64) {
 func (c *Core) countCopies() {
 	c.copies = slices.DeleteFunc(c.copies, func(w *copies) bool {
 		missing := c.missing(w)
-		if slices.ContainsFunc(missing, func(id uint64) bool { return c.peer(id).connected }) {
+		if slices.ContainsFunc(missing, func(id uint64) bool { return c.reaches(id) }) {
 			return false
 		}
 		w.done(missing)
@@ -68,6 +68,10 @@ func (c *Core) countCopies() {
 
 // askedStatus sends this member's status to another one as soon as an entry is applied.
 func (c *Core) askedStatus(from uint64, m *nodepb.AskStatus) {
+	if m.GetApplied() == 0 { // not behind an earlier question, whose entry may depend on this answer
+		c.sendStatusTo(from)
+		return
+	}
 	c.asked[from] = max(c.asked[from], m.GetApplied())
 	c.answerAsked()
 }
@@ -76,7 +80,7 @@ func (c *Core) answerAsked() {
 	for _, id := range slices.Sorted(maps.Keys(c.asked)) {
 		if c.asked[id] <= c.applied.Index {
 			delete(c.asked, id)
-			c.sendStatusTo(id, c.status())
+			c.sendStatusTo(id)
 		}
 	}
 }

@@ -42,6 +42,8 @@ type Config struct {
 	Logger     *slog.Logger
 	// Seed makes the member's session number. Two cores must not share a seed.
 	Seed uint64
+	// Quarantine is what Core.Quarantine returned in an earlier run.
+	Quarantine string
 }
 
 func (c Config) withDefaults() Config {
@@ -114,6 +116,13 @@ type Core struct {
 	// The newest checkpoints of this member, to be compared with those of the others.
 	checkpoints []checkpoint
 	counts      Counters
+
+	// For R14: what raft knew to be committed at the start, the newest promise of each member, and whether this member
+	// still takes part.
+	replayTo   uint64
+	promises   map[uint64]promise
+	quarantine string // why it does not; empty: it does
+	rolledBack bool
 }
 
 // A vote is the part of raft's hard state that must be durable before anything rests on it.
@@ -127,7 +136,7 @@ func New(cfg Config, log Log, store Store, shell Shell, driver Driver) (*Core, e
 		id: cfg.ID, session: rand.New(rand.NewPCG(cfg.Seed, cfg.ID)).Uint64() | 1, cfg: cfg, logger: cfg.Logger,
 		shell: shell, driver: driver, log: log, store: store, requests: newRequests(), reads: newReads(),
 		watchers: map[uint64][]*JobWatch{}, asked: map[uint64]uint64{}, peers: map[uint64]*peer{},
-		snapshots: snapshots{sent: map[uint64]uint64{}},
+		snapshots: snapshots{sent: map[uint64]uint64{}}, promises: map[uint64]promise{}, quarantine: cfg.Quarantine,
 	}
 	if err := c.load(); err != nil {
 		return nil, err
@@ -148,6 +157,7 @@ func New(cfg Config, log Log, store Store, shell Shell, driver Driver) (*Core, e
 	}
 	st := c.raft.BasicStatus()
 	c.term, c.saved = st.GetTerm(), vote{st.GetTerm(), st.GetVote()}
+	c.replayTo = st.GetCommit()
 	return c, nil
 }
 
@@ -184,6 +194,12 @@ func (c *Core) Tick(now Instant) error {
 	c.noteClock(now)
 	c.now = now
 	c.ticks++
+	if c.quarantine != "" {
+		if c.ticks%statusTicks == 0 {
+			c.sendStatus()
+		}
+		return nil
+	}
 	c.sendPostponed()
 	c.raft.Tick()
 	c.tickFailover()
@@ -221,6 +237,8 @@ func (c *Core) Step(now Instant) (more bool, err error) {
 			return false, err
 		}
 	}
-	c.flush(false)
+	if c.quarantine == "" { // a batch would trim lines and release documents
+		c.flush(false)
+	}
 	return more, nil
 }

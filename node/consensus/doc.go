@@ -7,7 +7,8 @@
 //  1. tells it what happens: Tick at a steady pace, Receive for each frame from another member, Connected and Disconnected,
 //     Propose and Barrier for clients, Decide for the driver of the printers;
 //  2. calls Step afterwards, until it reports that nothing is left to do;
-//  3. ends the member when a method returns an error.
+//  3. ends the member when a method returns an error;
+//  4. keeps what [Core.Quarantine] and [Core.Promises] return for the next run, and starts none after ErrRolledBack.
 //
 // In return:
 //

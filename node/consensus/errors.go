@@ -20,8 +20,10 @@ var (
 	ErrFormat = errors.New("document format is not supported by the printer")
 	// ErrStopping: this member is shutting down.
 	ErrStopping = errors.New("member is stopping")
-	// ErrDiverged ends a member whose state differs from the majority's.
+	// ErrDiverged: this member is quarantined. It comes together with ErrNoQuorum.
 	ErrDiverged = errors.New("this member's state differs from the majority's")
+	// ErrRolledBack ends a member whose disk lacks what it has promised to the others.
+	ErrRolledBack = errors.New("this member's disk was rolled back")
 
 	errFrame = errors.New("malformed frame")
 )

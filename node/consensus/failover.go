@@ -26,6 +26,7 @@ type failover struct {
 // Connected tells that a member's messages reach this one.
 func (c *Core) Connected(id uint64) {
 	c.peer(id).connected = true
+	c.ask(id)
 	if f := &c.failover; id == f.suspect && c.ticks <= f.suspectedAt+failoverTicks { // too soon for a restarted process
 		f.suspect = 0
 		f.ignoreFor = max(distrustTicks, min(2*f.ignoreFor, 32*distrustTicks))

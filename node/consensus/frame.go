@@ -70,10 +70,20 @@ func Decode(kind byte, body []byte) (proto.Message, error) {
 	return m, nil
 }
 
-// Receive takes a message from another member. An error other than ErrDiverged is about the message alone.
+// Receive takes a message from another member. An error other than ErrRolledBack is about the message alone.
 func (c *Core) Receive(now Instant, from uint64, m proto.Message) error {
 	c.now = now
 	c.peer(from).activeAt = c.ticks
+	switch m := m.(type) {
+	case *nodepb.Status:
+		return c.noteStatus(from, m)
+	case *nodepb.AskStatus:
+		c.askedStatus(from, m)
+		return nil
+	}
+	if c.apart(from) {
+		return nil
+	}
 	switch m := m.(type) {
 	case *raftpb.Message:
 		return c.stepRaft(from, m)
@@ -81,16 +91,12 @@ func (c *Core) Receive(now Instant, from uint64, m proto.Message) error {
 		c.takeForwarded(from, m)
 	case *nodepb.Refused:
 		c.refused(m)
-	case *nodepb.Status:
-		return c.noteStatus(from, m)
 	case *nodepb.Transfer:
 		if c.leader == c.id {
 			c.shell.HandOver(m.GetTo())
 		}
 	case *nodepb.SnapshotResult:
 		c.snapshotEnded(from, m.GetInstalled())
-	case *nodepb.AskStatus:
-		c.askedStatus(from, m)
 	}
 	return nil
 }

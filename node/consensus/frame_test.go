@@ -13,6 +13,9 @@ import (
 func FuzzReceive(f *testing.F) {
 	for _, frame := range []Frame{
 		{Kind: frameStatus, Message: &nodepb.Status{Applied: 3, Version: 1, Checkpoint: &nodepb.Checkpoint{Index: 3, Chain: make([]byte, 32), Digest: 7}}},
+		{Kind: frameStatus, Message: &nodepb.Status{Applied: 2, History: &nodepb.History{
+			Session: 1, Seq: 1, Chain: make([]byte, 32), Question: 1, Leader: 1, Term: 2, Promises: []*nodepb.Promise{{Member: 1, Term: 2, Index: 3}},
+		}}},
 		{Kind: frameRefused, Urgent: true, Message: &nodepb.Refused{Seq: 1, Reason: nodepb.Refused_BUSY}},
 		{Kind: frameTransfer, Urgent: true, Message: &nodepb.Transfer{To: 3}},
 		{Kind: frameSnapshotResult, Urgent: true, Message: &nodepb.SnapshotResult{Installed: true}},
@@ -31,7 +34,7 @@ func FuzzReceive(f *testing.F) {
 		if follower {
 			m, from = w.follower(), m.id
 		}
-		if err := m.receive(packet{from: from, kind: kind, body: body}); err != nil && !errors.Is(err, errFrame) && !errors.Is(err, ErrDiverged) {
+		if err := m.receive(packet{from: from, kind: kind, body: body}); err != nil && !errors.Is(err, errFrame) && !errors.Is(err, ErrRolledBack) {
 			t.Fatal(err)
 		}
 		w.run(5)

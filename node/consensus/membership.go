@@ -34,11 +34,13 @@ const keepUpTicks = 10 * statusTicks
 
 // changeMembers takes the next step, if this member leads.
 func (c *Core) changeMembers() {
+	if c.lead.active {
+		c.watchLearners() // also during a transfer, which may fail
+	}
 	if !c.decides() {
 		return
 	}
 	c.alarms.members = ""
-	c.watchLearners()
 	if len(c.conf.GetVotersOutgoing()) > 0 {
 		if c.IsVoter(c.id) {
 			c.changeConf(&raftpb.ConfChangeV2{}) // leave the joint configuration
@@ -82,7 +84,7 @@ func (c *Core) caughtUp(id uint64) bool {
 // hears reports whether a member is up. It answers a leader's heartbeats, and so is never silent for long.
 func (c *Core) hears(id uint64) bool {
 	p := c.peer(id)
-	return id == c.id || p.connected && p.activeAt > 0 && c.ticks-p.activeAt <= electionTicks
+	return id == c.id || c.reaches(id) && p.activeAt > 0 && c.ticks-p.activeAt <= electionTicks
 }
 
 // changeLearner takes a step that concerns a member without a vote, if there is one to take.
@@ -204,6 +206,7 @@ func (c *Core) confIsStored() bool {
 	stored := 0
 	for _, id := range c.conf.GetVoters() {
 		switch p := c.peer(id); {
+		case c.apart(id):
 		case p.stored >= c.confAt || id == c.id && c.batch.durable.Applied.Index >= c.confAt:
 			stored++
 		case p.connected || id == c.id:

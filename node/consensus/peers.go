@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -21,6 +20,7 @@ type peer struct {
 	version     uint32 // the newest cluster version that its program knows
 	checkpoint  checkpoint
 	clockOffset time.Duration // its clock minus this member's, when the status arrived
+	comparison
 }
 
 // A checkpoint is what members compare. The zero checkpoint is none.
@@ -36,14 +36,13 @@ type alarms struct {
 	overfull bool
 	clock    bool
 	members  string
-	diverged string
 	damaged  string
 }
 
 func (c *Core) peer(id uint64) *peer {
 	p := c.peers[id]
 	if p == nil {
-		p = new(peer)
+		p = &peer{comparison: comparison{question: c.session}}
 		c.peers[id] = p
 	}
 	return p
@@ -56,14 +55,19 @@ func (c *Core) Others() []uint64 {
 
 // sendStatus tells all other members how far this one is.
 func (c *Core) sendStatus() {
-	s := c.status()
 	for _, id := range c.Others() {
-		c.sendStatusTo(id, s)
+		c.sendStatusTo(id)
 	}
 }
 
-func (c *Core) sendStatusTo(id uint64, s *nodepb.Status) {
-	c.shell.Send(id, Frame{Kind: frameStatus, Urgent: true, Message: c.introduceMembers(id, s)})
+func (c *Core) sendStatusTo(id uint64) {
+	if c.replaying() {
+		return
+	}
+	s := c.status()
+	s.History = c.historyFor(id)
+	c.introduceMembers(id, s)
+	c.shell.Send(id, Frame{Kind: frameStatus, Urgent: true, Message: s})
 }
 
 func (c *Core) status() *nodepb.Status {
@@ -76,14 +80,27 @@ func (c *Core) status() *nodepb.Status {
 }
 
 func (c *Core) noteStatus(from uint64, s *nodepb.Status) error {
+	if c.replaying() {
+		return nil
+	}
 	p := c.peer(from)
 	p.heardAt, p.applied, p.stored, p.version = c.ticks, s.GetApplied(), s.GetStored(), s.GetVersion()
 	p.clockOffset = time.Unix(0, s.GetTime()).Sub(c.now.Wall)
 	p.checkpoint = checkpoint{index: s.GetCheckpoint().GetIndex(), digest: s.GetCheckpoint().GetDigest()}
 	copy(p.checkpoint.chain[:], s.GetCheckpoint().GetChain())
-	c.learnMembers(s)
+	c.compare(from, s)
 	c.countCopies()
-	return c.compareCheckpoints()
+	c.heedMajority()
+	if c.apart(from) {
+		return nil
+	}
+	c.learnMembers(s)
+	if p.answered && s.GetHistory().GetAnswers() == p.question {
+		if err := c.checkPromises(from, s.GetHistory().GetPromises()); err != nil {
+			return err
+		}
+	}
+	return c.passHeld(from)
 }
 
 // knownMembers says by whose records this member recognises the others: its own, or newer ones that another member has
@@ -103,11 +120,10 @@ func (c *Core) publishMembers() {
 }
 
 // introduceMembers adds the members to a status frame if its receiver may not know all of them.
-func (c *Core) introduceMembers(to uint64, s *nodepb.Status) *nodepb.Status {
-	if c.peer(to).applied >= c.known.changedAt {
-		return s
+func (c *Core) introduceMembers(to uint64, s *nodepb.Status) {
+	if c.peer(to).applied >= c.known.changedAt || c.apart(to) {
+		return
 	}
-	s = proto.CloneOf(s)
 	for _, m := range c.queue.Members() {
 		b, err := proto.Marshal(m)
 		if err != nil {
@@ -115,7 +131,6 @@ func (c *Core) introduceMembers(to uint64, s *nodepb.Status) *nodepb.Status {
 		}
 		s.Members = append(s.Members, b)
 	}
-	return s
 }
 
 func (c *Core) learnMembers(s *nodepb.Status) {
@@ -145,27 +160,9 @@ func (c *Core) keepCheckpoint(p queue.Checkpoint) {
 	c.sendStatus()
 }
 
-// compareCheckpoints compares this member's checkpoints with the others'. A member that a majority of the voters
-// disagrees with stops. As long as there is no such majority, the difference is an alarm.
-func (c *Core) compareCheckpoints() error {
-	against := map[checkpoint]int{}
-	c.alarms.diverged = ""
-	for _, id := range c.Others() {
-		theirs := c.peer(id).checkpoint
-		i := slices.IndexFunc(c.checkpoints, func(own checkpoint) bool { return own.index == theirs.index })
-		if i < 0 || c.checkpoints[i] == theirs {
-			continue
-		}
-		c.alarms.diverged = fmt.Sprintf("member %d and this one differ at entry %d: run printq log --verify on each", id, theirs.index)
-		if c.IsVoter(id) {
-			against[theirs]++
-		}
-		if against[theirs] > len(c.conf.GetVoters())/2 {
-			return fmt.Errorf("%w at entry %d: its disk or memory is at fault; keep its data directory for inspection "+
-				"and replace the member", ErrDiverged, theirs.index)
-		}
-	}
-	return nil
+// contradicts reports whether another member's checkpoint differs from this member's at the same entry.
+func (c *Core) contradicts(theirs checkpoint) bool {
+	return slices.ContainsFunc(c.checkpoints, func(own checkpoint) bool { return own.index == theirs.index && own != theirs })
 }
 
 // SetLowDisk tells whether the disk is nearly full.
@@ -185,6 +182,7 @@ func (c *Core) SetDamaged(what string) { c.alarms.damaged = what }
 // Alarms returns this member's troubles, one sentence each.
 func (c *Core) Alarms() (texts []string) {
 	a := c.alarms
+	texts = c.historyAlarms()
 	if a.lowDisk {
 		texts = append(texts, "disk space is low: this member refuses new documents until some is freed")
 	}
@@ -194,7 +192,7 @@ func (c *Core) Alarms() (texts []string) {
 	if a.clock {
 		texts = append(texts, "this leader's clock is more than 10 s off the other members': nothing expires until the clock is set")
 	}
-	for _, text := range []string{a.members, a.diverged, a.damaged} {
+	for _, text := range []string{a.members, a.damaged} {
 		if text != "" {
 			texts = append(texts, text)
 		}

@@ -46,6 +46,10 @@ const readTicks = 10
 // Barrier calls done once this member has applied everything that is committed now. The function that it returns gives
 // up waiting.
 func (c *Core) Barrier(done func(Position, error)) (cancel func()) {
+	if c.quarantine != "" {
+		done(Position{}, errQuarantined())
+		return func() {}
+	}
 	b := &barrier{done: done}
 	c.reads.waiting = append(c.reads.waiting, b)
 	return func() {
@@ -112,13 +116,13 @@ func (r *reads) askAgain(which func(*readIndex) bool) {
 }
 
 // close answers all barriers with an error.
-func (r *reads) close() {
+func (r *reads) close(err error) {
 	r.askAgain(func(*readIndex) bool { return true })
 	for _, x := range r.confirmed {
 		r.waiting = append(r.waiting, x.barriers...)
 	}
 	for _, b := range r.waiting {
-		b.answer(Position{}, fmt.Errorf("%w: ask another member", ErrStopping))
+		b.answer(Position{}, err)
 	}
 	r.waiting, r.confirmed = nil, nil
 }

@@ -51,8 +51,8 @@ func (c *Core) splitMessages(rd raft.Ready) (before, after []*raftpb.Message) {
 	return before, after
 }
 
-// save makes durable what raft wants to rely on. A hard state in which only the commit index moved is not written: a
-// restarted member learns it from the others.
+// save makes durable what raft wants to rely on. A hard state in which only the commit index moved is written without a
+// sync. Raft does not need it, but R14 does: a restarted member defends only what it knows to be committed.
 func (c *Core) save(rd raft.Ready) error {
 	switch {
 	case !raft.IsEmptySnap(rd.Snapshot):
@@ -66,6 +66,10 @@ func (c *Core) save(rd raft.Ready) error {
 		if err := c.log.Sync(); err != nil {
 			return fmt.Errorf("write to the log: %w", err)
 		}
+	case rd.HardState != nil:
+		if err := c.log.Save(rd.HardState, nil); err != nil {
+			return fmt.Errorf("write to the log: %w", err)
+		}
 	}
 	if hs := rd.HardState; hs != nil {
 		c.saved = vote{hs.GetTerm(), hs.GetVote()}
@@ -74,7 +78,7 @@ func (c *Core) save(rd raft.Ready) error {
 }
 
 func (c *Core) send(messages []*raftpb.Message) {
-	if len(messages) == 0 {
+	if len(messages) == 0 || c.quarantine != "" {
 		return
 	}
 	for _, m := range messages {
@@ -122,6 +126,13 @@ func (c *Core) stepRaft(from uint64, m *raftpb.Message) error {
 	if m.GetFrom() != from && !forwarded || m.GetTo() != c.id || raft.IsLocalMsg(m.GetType()) {
 		return fmt.Errorf("%w: %v from %d to %d", errFrame, m.GetType(), m.GetFrom(), m.GetTo())
 	}
+	c.notePromiseIn(from, m)
+	if c.hold(from, m) {
+		return nil
+	}
+	if err := c.checkHeartbeat(m); err != nil {
+		return err
+	}
 	switch {
 	case m.GetType() == raftpb.MsgSnap:
 		c.snapshotAnnounced(m)
@@ -144,6 +155,9 @@ func (c *Core) stepRaft(from uint64, m *raftpb.Message) error {
 func (c *Core) noteLeader() {
 	st := c.raft.BasicStatus()
 	leader, term := st.Lead, st.GetTerm()
+	if c.quarantine != "" {
+		leader = raft.None
+	}
 	if leader == c.leader && term == c.term {
 		return
 	}

@@ -96,6 +96,8 @@ func (c *Core) admit(cmd *queuepb.Command, payload []byte) error {
 	switch {
 	case q.stopping:
 		return fmt.Errorf("%w: ask another member", ErrStopping)
+	case c.quarantine != "":
+		return errQuarantined()
 	case len(payload) > queue.MaxInline:
 		return fmt.Errorf("%w: %d bytes in one command, the limit is %d", ErrTooLarge, len(payload), queue.MaxInline)
 	case len(q.pending) >= c.cfg.MaxPending || q.bytes+proto.Size(cmd)+len(payload) > c.cfg.MaxPendingBytes:
@@ -230,8 +232,8 @@ func (c *Core) Quiesce() { c.requests.stopping = true }
 // store. It is not enough to look at what is applied now, since the other members go on.
 func (c *Core) Settled() bool {
 	q := &c.requests
-	if len(q.pending) > 0 {
-		return false
+	if len(q.pending) > 0 || c.quarantine != "" {
+		return len(q.pending) == 0
 	}
 	if q.lastAnswer == 0 {
 		q.lastAnswer = c.applied.Index
@@ -241,11 +243,14 @@ func (c *Core) Settled() bool {
 }
 
 // Close ends leadership and answers everything that still waits.
-func (c *Core) Close() {
+func (c *Core) Close() { c.abandon(fmt.Errorf("%w: ask another member", ErrStopping)) }
+
+// abandon is Close with the error for those who wait to read.
+func (c *Core) abandon(err error) {
 	c.endLeadership()
 	for _, seq := range slices.Sorted(maps.Keys(c.requests.pending)) {
 		c.Cancel(c.requests.pending[seq])
 	}
-	c.reads.close()
+	c.reads.close(err)
 	c.wakeAll()
 }

@@ -29,9 +29,12 @@ type snapshots struct {
 const snapshotTicks = 12_000
 
 // snapshotAnnounced begins to fetch a snapshot. While one is being fetched, the announcement of another leader is
-// answered as failed, so that it announces one again later.
+// answered as failed, so that it announces one again later. So is that of a leader that has not compared histories yet.
 func (c *Core) snapshotAnnounced(m *raftpb.Message) {
 	switch {
+	case c.snapshots.fetching == nil && !c.mayReplace(m.GetFrom()):
+		c.ask(m.GetFrom())
+		c.reportSnapshot(m.GetFrom(), false)
 	case c.snapshots.fetching == nil:
 		c.snapshots.fetching = m
 		c.shell.Fetch(m)
@@ -54,6 +57,11 @@ func (c *Core) Fetched(meta *raftpb.SnapshotMetadata) error {
 	c.snapshots.fetching, c.snapshots.staged = nil, nil
 	if err := c.processAll(); err != nil {
 		return err
+	}
+	if !c.mayReplace(m.GetFrom()) { // a fetch can take minutes
+		c.shell.Staged()
+		c.reportSnapshot(m.GetFrom(), false)
+		return nil
 	}
 	m.Snapshot = &raftpb.Snapshot{Metadata: meta}
 	if err := c.raft.Step(m); err != nil {

@@ -40,6 +40,8 @@ type MemberStatus struct {
 	Zone       string // see Config
 	Voter      bool
 	Connected  bool
+	// It and this member do not work together, although they may be connected: see rule R14.
+	Apart bool
 	// It has been asked to leave, and still belongs to the cluster.
 	Leaving bool
 	// It votes only in the place of a silent one.
@@ -64,7 +66,7 @@ func (c *Core) Cluster() ClusterStatus {
 			s.Members = append(s.Members, MemberStatus{
 				ID: id, HTTP: m.GetHttp(), Peer: m.GetPeer(), Zone: m.GetZone(), Voter: c.votesThroughout(id),
 				Connected: id == c.id || c.responds(id), Leaving: m.GetLeaving(), Spare: m.GetSpare(), Replaces: m.GetReplaces(),
-				Lag: c.lag(id, commit),
+				Apart: c.apart(id), Lag: c.lag(id, commit),
 			})
 		}
 	}
@@ -94,7 +96,7 @@ func (c *Core) lag(id, commit uint64) int64 {
 	switch {
 	case id == c.id:
 		return int64(commit - c.applied.Index)
-	case !c.responds(id):
+	case !c.responds(id) || c.apart(id):
 		return -1
 	case id == c.leader:
 		return 0

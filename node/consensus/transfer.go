@@ -50,7 +50,7 @@ func (c *Core) Successor() uint64 { return c.successor(c.conf.GetVoters()) }
 func (c *Core) successor(among []uint64) (best uint64) {
 	var match uint64
 	for id, p := range c.raft.Status().Progress {
-		if id != c.id && slices.Contains(among, id) && c.peer(id).connected && (best == 0 || p.Match > match || p.Match == match && id < best) {
+		if id != c.id && slices.Contains(among, id) && c.reaches(id) && (best == 0 || p.Match > match || p.Match == match && id < best) {
 			best, match = id, p.Match
 		}
 	}

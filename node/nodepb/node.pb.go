@@ -73,6 +73,55 @@ func (Refused_Reason) EnumDescriptor() ([]byte, []int) {
 	return file_node_proto_rawDescGZIP(), []int{2, 0}
 }
 
+type History_Standing int32
+
+const (
+	History_SERVING     History_Standing = 0
+	History_QUARANTINED History_Standing = 1 // it differs from the majority
+	History_ROLLED_BACK History_Standing = 2 // it ends, because its disk has lost a promise
+)
+
+// Enum value maps for History_Standing.
+var (
+	History_Standing_name = map[int32]string{
+		0: "SERVING",
+		1: "QUARANTINED",
+		2: "ROLLED_BACK",
+	}
+	History_Standing_value = map[string]int32{
+		"SERVING":     0,
+		"QUARANTINED": 1,
+		"ROLLED_BACK": 2,
+	}
+)
+
+func (x History_Standing) Enum() *History_Standing {
+	p := new(History_Standing)
+	*p = x
+	return p
+}
+
+func (x History_Standing) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (History_Standing) Descriptor() protoreflect.EnumDescriptor {
+	return file_node_proto_enumTypes[1].Descriptor()
+}
+
+func (History_Standing) Type() protoreflect.EnumType {
+	return &file_node_proto_enumTypes[1]
+}
+
+func (x History_Standing) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use History_Standing.Descriptor instead.
+func (History_Standing) EnumDescriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{4, 0}
+}
+
 // Forward carries requests of a member's clients to the leader.
 type Forward struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -245,7 +294,9 @@ type Status struct {
 	// The index up to which its state.db goes.
 	Stored uint64 `protobuf:"varint,5,opt,name=stored,proto3" json:"stored,omitempty"`
 	// All members, as records of the queue, for a receiver that may not know them yet.
-	Members       [][]byte `protobuf:"bytes,6,rep,name=members,proto3" json:"members,omitempty"`
+	Members [][]byte `protobuf:"bytes,6,rep,name=members,proto3" json:"members,omitempty"`
+	// Missing if the sender's program is too old to compare histories.
+	History       *History `protobuf:"bytes,7,opt,name=history,proto3" json:"history,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -322,6 +373,268 @@ func (x *Status) GetMembers() [][]byte {
 	return nil
 }
 
+func (x *Status) GetHistory() *History {
+	if x != nil {
+		return x.History
+	}
+	return nil
+}
+
+// History lets two members find out whether they have applied the same entries (R14). The one that has applied more
+// compares.
+type History struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A random number that tells this run of the sender from others.
+	Session uint64 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
+	// The seq and the hash of the last log line as of Status.applied.
+	Seq   uint64 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"`
+	Chain []byte `protobuf:"bytes,3,opt,name=chain,proto3" json:"chain,omitempty"`
+	// The sender's present question to the receiver, and the receiver's question that it has seen last.
+	Question uint64 `protobuf:"fixed64,4,opt,name=question,proto3" json:"question,omitempty"`
+	Answers  uint64 `protobuf:"fixed64,5,opt,name=answers,proto3" json:"answers,omitempty"`
+	// The sender has compared what the receiver had applied up to this index, and knows of a difference.
+	Compared uint64 `protobuf:"varint,6,opt,name=compared,proto3" json:"compared,omitempty"`
+	Differs  bool   `protobuf:"varint,7,opt,name=differs,proto3" json:"differs,omitempty"`
+	// Whom the sender follows, and in which term; 0: nobody.
+	Leader   uint64           `protobuf:"varint,8,opt,name=leader,proto3" json:"leader,omitempty"`
+	Term     uint64           `protobuf:"varint,9,opt,name=term,proto3" json:"term,omitempty"`
+	Standing History_Standing `protobuf:"varint,10,opt,name=standing,proto3,enum=printq.node.v1.History_Standing" json:"standing,omitempty"`
+	// The newest promise that the sender knows of each member, itself included.
+	Promises      []*Promise `protobuf:"bytes,11,rep,name=promises,proto3" json:"promises,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *History) Reset() {
+	*x = History{}
+	mi := &file_node_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *History) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*History) ProtoMessage() {}
+
+func (x *History) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use History.ProtoReflect.Descriptor instead.
+func (*History) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *History) GetSession() uint64 {
+	if x != nil {
+		return x.Session
+	}
+	return 0
+}
+
+func (x *History) GetSeq() uint64 {
+	if x != nil {
+		return x.Seq
+	}
+	return 0
+}
+
+func (x *History) GetChain() []byte {
+	if x != nil {
+		return x.Chain
+	}
+	return nil
+}
+
+func (x *History) GetQuestion() uint64 {
+	if x != nil {
+		return x.Question
+	}
+	return 0
+}
+
+func (x *History) GetAnswers() uint64 {
+	if x != nil {
+		return x.Answers
+	}
+	return 0
+}
+
+func (x *History) GetCompared() uint64 {
+	if x != nil {
+		return x.Compared
+	}
+	return 0
+}
+
+func (x *History) GetDiffers() bool {
+	if x != nil {
+		return x.Differs
+	}
+	return false
+}
+
+func (x *History) GetLeader() uint64 {
+	if x != nil {
+		return x.Leader
+	}
+	return 0
+}
+
+func (x *History) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *History) GetStanding() History_Standing {
+	if x != nil {
+		return x.Standing
+	}
+	return History_SERVING
+}
+
+func (x *History) GetPromises() []*Promise {
+	if x != nil {
+		return x.Promises
+	}
+	return nil
+}
+
+// Promise is what a member has shown to be on its disk: it has reached the term and, as long as it stays in that term,
+// keeps the vote and its log up to the index. A vote or an index of 0 is not known.
+type Promise struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Member        uint64                 `protobuf:"varint,1,opt,name=member,proto3" json:"member,omitempty"`
+	Term          uint64                 `protobuf:"varint,2,opt,name=term,proto3" json:"term,omitempty"`
+	Vote          uint64                 `protobuf:"varint,3,opt,name=vote,proto3" json:"vote,omitempty"`
+	Index         uint64                 `protobuf:"varint,4,opt,name=index,proto3" json:"index,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Promise) Reset() {
+	*x = Promise{}
+	mi := &file_node_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Promise) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Promise) ProtoMessage() {}
+
+func (x *Promise) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Promise.ProtoReflect.Descriptor instead.
+func (*Promise) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Promise) GetMember() uint64 {
+	if x != nil {
+		return x.Member
+	}
+	return 0
+}
+
+func (x *Promise) GetTerm() uint64 {
+	if x != nil {
+		return x.Term
+	}
+	return 0
+}
+
+func (x *Promise) GetVote() uint64 {
+	if x != nil {
+		return x.Vote
+	}
+	return 0
+}
+
+func (x *Promise) GetIndex() uint64 {
+	if x != nil {
+		return x.Index
+	}
+	return 0
+}
+
+// Promises are what a member keeps in its file PROMISES.
+type Promises struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Cluster       string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Promises      []*Promise             `protobuf:"bytes,2,rep,name=promises,proto3" json:"promises,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Promises) Reset() {
+	*x = Promises{}
+	mi := &file_node_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Promises) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Promises) ProtoMessage() {}
+
+func (x *Promises) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Promises.ProtoReflect.Descriptor instead.
+func (*Promises) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Promises) GetCluster() string {
+	if x != nil {
+		return x.Cluster
+	}
+	return ""
+}
+
+func (x *Promises) GetPromises() []*Promise {
+	if x != nil {
+		return x.Promises
+	}
+	return nil
+}
+
 // Checkpoint is compared between members: equal index, equal chain and digest.
 type Checkpoint struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -334,7 +647,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_node_proto_msgTypes[4]
+	mi := &file_node_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -346,7 +659,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[4]
+	mi := &file_node_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -359,7 +672,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{4}
+	return file_node_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Checkpoint) GetIndex() uint64 {
@@ -393,7 +706,7 @@ type AskStatus struct {
 
 func (x *AskStatus) Reset() {
 	*x = AskStatus{}
-	mi := &file_node_proto_msgTypes[5]
+	mi := &file_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -405,7 +718,7 @@ func (x *AskStatus) String() string {
 func (*AskStatus) ProtoMessage() {}
 
 func (x *AskStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[5]
+	mi := &file_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -418,7 +731,7 @@ func (x *AskStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskStatus.ProtoReflect.Descriptor instead.
 func (*AskStatus) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{5}
+	return file_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *AskStatus) GetApplied() uint64 {
@@ -438,7 +751,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_node_proto_msgTypes[6]
+	mi := &file_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -450,7 +763,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[6]
+	mi := &file_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -463,7 +776,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{6}
+	return file_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Transfer) GetTo() uint64 {
@@ -483,7 +796,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_node_proto_msgTypes[7]
+	mi := &file_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -495,7 +808,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[7]
+	mi := &file_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -508,7 +821,7 @@ func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotResult.ProtoReflect.Descriptor instead.
 func (*SnapshotResult) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{7}
+	return file_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *SnapshotResult) GetInstalled() bool {
@@ -533,7 +846,7 @@ type SnapshotHeader struct {
 
 func (x *SnapshotHeader) Reset() {
 	*x = SnapshotHeader{}
-	mi := &file_node_proto_msgTypes[8]
+	mi := &file_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -545,7 +858,7 @@ func (x *SnapshotHeader) String() string {
 func (*SnapshotHeader) ProtoMessage() {}
 
 func (x *SnapshotHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[8]
+	mi := &file_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -558,7 +871,7 @@ func (x *SnapshotHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotHeader.ProtoReflect.Descriptor instead.
 func (*SnapshotHeader) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{8}
+	return file_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SnapshotHeader) GetIndex() uint64 {
@@ -613,7 +926,7 @@ type DocumentRequest struct {
 
 func (x *DocumentRequest) Reset() {
 	*x = DocumentRequest{}
-	mi := &file_node_proto_msgTypes[9]
+	mi := &file_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -625,7 +938,7 @@ func (x *DocumentRequest) String() string {
 func (*DocumentRequest) ProtoMessage() {}
 
 func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[9]
+	mi := &file_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -638,7 +951,7 @@ func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentRequest.ProtoReflect.Descriptor instead.
 func (*DocumentRequest) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{9}
+	return file_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *DocumentRequest) GetExtents() []*Extent {
@@ -660,7 +973,7 @@ type Extent struct {
 
 func (x *Extent) Reset() {
 	*x = Extent{}
-	mi := &file_node_proto_msgTypes[10]
+	mi := &file_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -672,7 +985,7 @@ func (x *Extent) String() string {
 func (*Extent) ProtoMessage() {}
 
 func (x *Extent) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[10]
+	mi := &file_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -685,7 +998,7 @@ func (x *Extent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Extent.ProtoReflect.Descriptor instead.
 func (*Extent) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{10}
+	return file_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Extent) GetIndex() uint64 {
@@ -719,7 +1032,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_node_proto_msgTypes[11]
+	mi := &file_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -731,7 +1044,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[11]
+	mi := &file_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -744,7 +1057,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{11}
+	return file_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Lines) GetLines() []*Line {
@@ -768,7 +1081,7 @@ type Line struct {
 
 func (x *Line) Reset() {
 	*x = Line{}
-	mi := &file_node_proto_msgTypes[12]
+	mi := &file_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -780,7 +1093,7 @@ func (x *Line) String() string {
 func (*Line) ProtoMessage() {}
 
 func (x *Line) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[12]
+	mi := &file_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -793,7 +1106,7 @@ func (x *Line) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Line.ProtoReflect.Descriptor instead.
 func (*Line) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{12}
+	return file_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Line) GetSeq() uint64 {
@@ -842,7 +1155,7 @@ const file_node_proto_rawDesc = "" +
 	"\x06Reason\x12\v\n" +
 	"\aUNKNOWN\x10\x00\x12\b\n" +
 	"\x04BUSY\x10\x01\x12\r\n" +
-	"\tDISK_FULL\x10\x02\"\xbe\x01\n" +
+	"\tDISK_FULL\x10\x02\"\xf1\x01\n" +
 	"\x06Status\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04time\x12\x18\n" +
@@ -851,7 +1164,33 @@ const file_node_proto_rawDesc = "" +
 	"checkpoint\x18\x04 \x01(\v2\x1a.printq.node.v1.CheckpointR\n" +
 	"checkpoint\x12\x16\n" +
 	"\x06stored\x18\x05 \x01(\x04R\x06stored\x12\x18\n" +
-	"\amembers\x18\x06 \x03(\fR\amembers\"P\n" +
+	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
+	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\"\x91\x03\n" +
+	"\aHistory\x12\x18\n" +
+	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
+	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
+	"\x05chain\x18\x03 \x01(\fR\x05chain\x12\x1a\n" +
+	"\bquestion\x18\x04 \x01(\x06R\bquestion\x12\x18\n" +
+	"\aanswers\x18\x05 \x01(\x06R\aanswers\x12\x1a\n" +
+	"\bcompared\x18\x06 \x01(\x04R\bcompared\x12\x18\n" +
+	"\adiffers\x18\a \x01(\bR\adiffers\x12\x16\n" +
+	"\x06leader\x18\b \x01(\x04R\x06leader\x12\x12\n" +
+	"\x04term\x18\t \x01(\x04R\x04term\x12<\n" +
+	"\bstanding\x18\n" +
+	" \x01(\x0e2 .printq.node.v1.History.StandingR\bstanding\x123\n" +
+	"\bpromises\x18\v \x03(\v2\x17.printq.node.v1.PromiseR\bpromises\"9\n" +
+	"\bStanding\x12\v\n" +
+	"\aSERVING\x10\x00\x12\x0f\n" +
+	"\vQUARANTINED\x10\x01\x12\x0f\n" +
+	"\vROLLED_BACK\x10\x02\"_\n" +
+	"\aPromise\x12\x16\n" +
+	"\x06member\x18\x01 \x01(\x04R\x06member\x12\x12\n" +
+	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x12\n" +
+	"\x04vote\x18\x03 \x01(\x04R\x04vote\x12\x14\n" +
+	"\x05index\x18\x04 \x01(\x04R\x05index\"Y\n" +
+	"\bPromises\x12\x18\n" +
+	"\acluster\x18\x01 \x01(\tR\acluster\x123\n" +
+	"\bpromises\x18\x02 \x03(\v2\x17.printq.node.v1.PromiseR\bpromises\"P\n" +
 	"\n" +
 	"Checkpoint\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x14\n" +
@@ -897,35 +1236,43 @@ func file_node_proto_rawDescGZIP() []byte {
 	return file_node_proto_rawDescData
 }
 
-var file_node_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_node_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_node_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
 var file_node_proto_goTypes = []any{
 	(Refused_Reason)(0),     // 0: printq.node.v1.Refused.Reason
-	(*Forward)(nil),         // 1: printq.node.v1.Forward
-	(*Request)(nil),         // 2: printq.node.v1.Request
-	(*Refused)(nil),         // 3: printq.node.v1.Refused
-	(*Status)(nil),          // 4: printq.node.v1.Status
-	(*Checkpoint)(nil),      // 5: printq.node.v1.Checkpoint
-	(*AskStatus)(nil),       // 6: printq.node.v1.AskStatus
-	(*Transfer)(nil),        // 7: printq.node.v1.Transfer
-	(*SnapshotResult)(nil),  // 8: printq.node.v1.SnapshotResult
-	(*SnapshotHeader)(nil),  // 9: printq.node.v1.SnapshotHeader
-	(*DocumentRequest)(nil), // 10: printq.node.v1.DocumentRequest
-	(*Extent)(nil),          // 11: printq.node.v1.Extent
-	(*Lines)(nil),           // 12: printq.node.v1.Lines
-	(*Line)(nil),            // 13: printq.node.v1.Line
+	(History_Standing)(0),   // 1: printq.node.v1.History.Standing
+	(*Forward)(nil),         // 2: printq.node.v1.Forward
+	(*Request)(nil),         // 3: printq.node.v1.Request
+	(*Refused)(nil),         // 4: printq.node.v1.Refused
+	(*Status)(nil),          // 5: printq.node.v1.Status
+	(*History)(nil),         // 6: printq.node.v1.History
+	(*Promise)(nil),         // 7: printq.node.v1.Promise
+	(*Promises)(nil),        // 8: printq.node.v1.Promises
+	(*Checkpoint)(nil),      // 9: printq.node.v1.Checkpoint
+	(*AskStatus)(nil),       // 10: printq.node.v1.AskStatus
+	(*Transfer)(nil),        // 11: printq.node.v1.Transfer
+	(*SnapshotResult)(nil),  // 12: printq.node.v1.SnapshotResult
+	(*SnapshotHeader)(nil),  // 13: printq.node.v1.SnapshotHeader
+	(*DocumentRequest)(nil), // 14: printq.node.v1.DocumentRequest
+	(*Extent)(nil),          // 15: printq.node.v1.Extent
+	(*Lines)(nil),           // 16: printq.node.v1.Lines
+	(*Line)(nil),            // 17: printq.node.v1.Line
 }
 var file_node_proto_depIdxs = []int32{
-	2,  // 0: printq.node.v1.Forward.requests:type_name -> printq.node.v1.Request
+	3,  // 0: printq.node.v1.Forward.requests:type_name -> printq.node.v1.Request
 	0,  // 1: printq.node.v1.Refused.reason:type_name -> printq.node.v1.Refused.Reason
-	5,  // 2: printq.node.v1.Status.checkpoint:type_name -> printq.node.v1.Checkpoint
-	11, // 3: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
-	13, // 4: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
-	5,  // [5:5] is the sub-list for method output_type
-	5,  // [5:5] is the sub-list for method input_type
-	5,  // [5:5] is the sub-list for extension type_name
-	5,  // [5:5] is the sub-list for extension extendee
-	0,  // [0:5] is the sub-list for field type_name
+	9,  // 2: printq.node.v1.Status.checkpoint:type_name -> printq.node.v1.Checkpoint
+	6,  // 3: printq.node.v1.Status.history:type_name -> printq.node.v1.History
+	1,  // 4: printq.node.v1.History.standing:type_name -> printq.node.v1.History.Standing
+	7,  // 5: printq.node.v1.History.promises:type_name -> printq.node.v1.Promise
+	7,  // 6: printq.node.v1.Promises.promises:type_name -> printq.node.v1.Promise
+	15, // 7: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
+	17, // 8: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
+	9,  // [9:9] is the sub-list for method output_type
+	9,  // [9:9] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_node_proto_init() }
@@ -938,8 +1285,8 @@ func file_node_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_node_proto_rawDesc), len(file_node_proto_rawDesc)),
-			NumEnums:      1,
-			NumMessages:   13,
+			NumEnums:      2,
+			NumMessages:   16,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,0 +1,95 @@
+package consensus
+
+import (
+	"fmt"
+
+	"printq/node/nodepb"
+)
+
+// A member that differs from a majority of the voters is quarantined (R14). It may hold the only copy of accepted jobs,
+// so it keeps running and keeps everything that it has. It answers stale reads and sends its status. Raft gets no more
+// ticks or messages, and the store no more batches.
+
+// Quarantine returns why this member is quarantined, or "". A shell that sees it for the first time syncs the log,
+// stops reclaiming it, and keeps the text for Config.Quarantine.
+func (c *Core) Quarantine() string { return c.quarantine }
+
+func errQuarantined() error {
+	return fmt.Errorf("%w: %w, so it is quarantined; nothing was stored: ask another member, or read with consistency=stale", ErrNoQuorum, ErrDiverged)
+}
+
+func (c *Core) standing() nodepb.History_Standing {
+	switch {
+	case c.rolledBack:
+		return nodepb.History_ROLLED_BACK
+	case c.quarantine != "":
+		return nodepb.History_QUARANTINED
+	}
+	return nodepb.History_SERVING
+}
+
+// apart reports whether this member and another one must not work together.
+func (c *Core) apart(id uint64) bool {
+	p := c.peer(id)
+	return id != c.id && (c.quarantine != "" || p.differsAt != 0 || p.theirs.GetStanding() != nodepb.History_SERVING)
+}
+
+// reaches reports whether another member is connected and works together with this one.
+func (c *Core) reaches(id uint64) bool { return c.peer(id).connected && !c.apart(id) }
+
+// A side is what members have in common that agree with each other: a leader, or a checkpoint.
+type side struct {
+	leader, term uint64
+	checkpoint   checkpoint
+}
+
+// difference returns an entry at or before which another member differs from this one, or 0, and that member's side. The
+// zero side is not known.
+func (c *Core) difference(id uint64) (at uint64, s side) {
+	switch p := c.peer(id); {
+	case c.contradicts(p.checkpoint):
+		return p.checkpoint.index, side{checkpoint: p.checkpoint}
+	case p.theirs.GetLeader() == 0:
+		return p.differsAt, side{}
+	default:
+		return p.differsAt, side{leader: p.theirs.GetLeader(), term: p.theirs.GetTerm()}
+	}
+}
+
+// heedMajority quarantines this member if a majority of the voters is on one side and differs from it.
+func (c *Core) heedMajority() {
+	against := map[side]int{}
+	for _, id := range c.conf.GetVoters() {
+		at, s := c.difference(id)
+		if at == 0 || s == (side{}) || c.quarantine != "" {
+			continue
+		}
+		if against[s]++; against[s] > len(c.conf.GetVoters())/2 {
+			c.quarantine = fmt.Sprintf("this member is quarantined: it differs from the majority at entry %d or before, because a member's disk "+
+				"was rolled back, or this one's disk or memory is faulty. It may hold the only copy of accepted jobs: list them here with "+
+				"`printq jobs --stale` and save their documents, then run `printq member replace %d` at another member", at, c.id)
+			c.noteLeader()
+			c.abandon(errQuarantined())
+		}
+	}
+}
+
+// historyAlarms says what keeps members apart.
+func (c *Core) historyAlarms() (texts []string) {
+	if c.quarantine != "" {
+		return []string{c.quarantine}
+	}
+	for _, id := range c.Others() {
+		switch at, _ := c.difference(id); {
+		case c.peer(id).theirs.GetStanding() == nodepb.History_ROLLED_BACK:
+			texts = append(texts, fmt.Sprintf("member %d was refused because its disk was rolled back: printq member replace %[1]d", id))
+		case c.peer(id).theirs.GetStanding() == nodepb.History_QUARANTINED:
+			texts = append(texts, fmt.Sprintf("member %d is quarantined because it differs from the majority, and may hold the only copy of "+
+				"accepted jobs: save them first (printq jobs --stale, at that member), then: printq member replace %[1]d", id))
+		case at != 0:
+			texts = append(texts, fmt.Sprintf("member %d and this one differ at entry %d or before, and each may hold the only copy of "+
+				"accepted jobs: keep both data directories, and start all members so that a majority decides", id, at))
+		}
+	}
+	return texts
+}
