@@ -28,6 +28,10 @@ func (m *member) expectClockAlarm(term, birth uint64, looks int) {
 
 // checkExpiries checks that a leader whose clock is far off proposes no expiry.
 func (m *member) checkExpiries(entries []*raftpb.Entry) {
+	if m.decidedEarlier && len(entries) > 0 {
+		m.decidedEarlier = false
+		return
+	}
 	if m.clockOffset.Abs() <= clockFar || !m.w.medianHolds || m.leadingTerm == 0 {
 		return
 	}

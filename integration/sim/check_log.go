@@ -71,6 +71,9 @@ func (h *committedLog) checkLeader(m *member, term uint64) {
 
 // observe compares what a member now considers committed with what is known (invariant 1), and applies what is new.
 func (h *committedLog) observe(m *member, commit uint64) {
+	if h.w.rolledBack() {
+		return
+	}
 	first, _ := m.log.FirstIndex()
 	entries, err := m.log.Entries(max(m.applied+1, first), commit+1, 1<<40)
 	if err != nil {

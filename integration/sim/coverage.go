@@ -113,7 +113,9 @@ func Required() []string {
 		all = append(all, "client: "+k.String())
 	}
 	for k := SetPrinter + 1; k < lastKind; k++ {
-		all = append(all, "fault: "+k.String())
+		if k != RollBack && k != Fork { // see TestRollbacks
+			all = append(all, "fault: "+k.String())
+		}
 	}
 	for m := Head; m < deviceKinds; m++ {
 		for x := faultKill; x < midUnitFaults; x++ {

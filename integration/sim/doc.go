@@ -23,6 +23,7 @@
 //	go test ./integration/sim                                          the corpus, seeds and mutants, about a minute
 //	go test ./integration/sim -run Seeds -seeds 100000:20000 -timeout 0 -v
 //	go test ./integration/sim -run Seeds -seeds 42:1 -transcript FILE  one seed, and everything that happened
+//	go test ./integration/sim -run Rollbacks -rollbacks 2000 -v        seeds in which one member's disk is rolled back
 //	go test ./integration/sim -run Mutants -update                     after production code has changed: find new seeds for the mutants
 //
 // A seed that fails is replayed and made smaller at once, and the test prints the command that replays what is left.

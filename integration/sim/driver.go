@@ -57,7 +57,9 @@ func (s *simDriver) post(do func()) {
 func (s *simDriver) Lead(ctx context.Context, term uint64, drives []queue.Drive) {
 	s.w.trace.mix(11, s.m.id, term)
 	s.w.trace.logf(s.w.now, "m%d leads in term %d", s.m.id, term)
-	s.post(func() { s.lead(ctx, term, drives) })
+	if !s.w.rolledBack() {
+		s.post(func() { s.lead(ctx, term, drives) })
+	}
 }
 
 func (s *simDriver) lead(ctx context.Context, term uint64, drives []queue.Drive) {
@@ -75,7 +77,9 @@ func (s *simDriver) lead(ctx context.Context, term uint64, drives []queue.Drive)
 
 // Changed implements consensus.Driver.
 func (s *simDriver) Changed(drives []queue.Drive) {
-	s.post(func() { s.changed(drives) })
+	if !s.w.rolledBack() {
+		s.post(func() { s.changed(drives) })
+	}
 }
 
 func (s *simDriver) changed(drives []queue.Drive) {

@@ -16,6 +16,8 @@ const (
 func (m *member) jumpClock(by, lasts time.Duration, back bool) {
 	w := m.w
 	m.clockOffset += by
+	m.decidedEarlier = m.leadingTerm != 0
+	w.medianHolds = w.medianHolds && m.ticked // before its first tick it cannot know that its clock jumped
 	w.updateClocks()
 	if m.leadingTerm != 0 && m.clockOffset.Abs() > clockFar && w.medianHolds {
 		m.expectClockAlarm(m.leadingTerm, m.incarnation, 12)

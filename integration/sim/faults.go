@@ -4,6 +4,9 @@ import "time"
 
 // execute executes one step of the plan.
 func (w *World) execute(s Step) {
+	if w.suspends(s.Kind) {
+		return
+	}
 	w.trace.mix(13, uint64(s.Kind), uint64(s.At))
 	w.trace.logf(w.now, "STEP %v %d %d %d for %v", s.Kind, s.A, s.B, s.C, s.For)
 	if s.Kind < firstFault || s.Kind > lastFault && s.Kind <= SetPrinter {
@@ -51,6 +54,10 @@ func (w *World) inject(s Step, m *member) bool {
 		return true
 	case RestoreDisks:
 		return w.backUp()
+	case RollBack:
+		return w.injectRollback(s, m)
+	case Fork:
+		return w.injectFork(s, m)
 	case StaleDecision:
 		return w.injectStaleDecision(s.B)
 	case AddMember, ReplaceMember, RemoveMember:

@@ -19,6 +19,8 @@ type member struct {
 	store       *memoryStore
 	birthRecord []byte // its answer to probes; nil before bootstrap
 	key         string // by which the others know it
+	records     records
+	linesKept   int // that its next process must have
 
 	// The running process.
 	up          bool
@@ -29,11 +31,15 @@ type member struct {
 	calls       map[uint64]*call
 	// The term in which this member leads, as its loop last reported it; 0 if it does not lead.
 	leadingTerm  uint64
-	leadingSince time.Duration   // when leadingTerm began
-	lockRenewed  time.Duration   // for Mutant.Lock
-	ledTerms     map[uint64]bool // the terms in which this process led
-	publishedSeq uint64          // the last line that it published
+	leadingSince time.Duration                 // when leadingTerm began
+	lockRenewed  time.Duration                 // for Mutant.Lock
+	ledTerms     map[uint64]bool               // the terms in which this process led
+	publishedSeq uint64                        // the last line that it published
+	history      []queue.Line                  // all that it has loaded and published
+	witnessed    map[uint64]consensus.Position // the most that each member has acknowledged to it
+	following    following
 	applied      uint64
+	ticked       bool
 	writing      bool   // a batch is being written to the store
 	diskStep     string // the last disk operation, for the counts
 	// A snapshot that has been fetched and not installed yet.
@@ -48,6 +54,7 @@ type member struct {
 	stalledUntil   time.Duration // no sync returns before then
 	clockOffset    time.Duration // its clock minus the true time
 	clockBack      time.Duration // when its clock was last set right
+	decidedEarlier bool          // its next entries may hold what waited for a commit or a transfer when its clock jumped
 	slowScheduling bool          // its driver's goroutines are scheduled late
 	diskFault      string        // the disk fault that may end the process; empty if there is none
 	corrupted      bool          // a bit on its disk was flipped
@@ -130,8 +137,12 @@ func (m *member) iterate(do func() error) {
 			return err
 		}
 		for {
-			if more, err := m.core.Step(m.instant()); err != nil || !more {
+			more, err := m.core.Step(m.instant())
+			if err != nil {
 				return err
+			}
+			if !more {
+				return m.keepQuarantine()
 			}
 		}
 	})
@@ -161,7 +172,7 @@ func (m *member) guard(do func() error) (err error) {
 			panic(x)
 		}
 		if !m.corrupted {
-			m.w.violated(0, "member %d panics: %v\n%s", m.id, x, debug.Stack())
+			m.w.crashed("member %d panics: %v\n%s", m.id, x, debug.Stack())
 		}
 		err = fmt.Errorf("panic: %v", x)
 	}()

@@ -13,7 +13,7 @@ import (
 type memberLog struct {
 	*log.Log
 	m *member
-	// unsynced: something was saved and not synced.
+	// unsynced: entries, a term or a vote were saved and not synced.
 	unsynced bool
 }
 
@@ -32,7 +32,9 @@ func (l *memberLog) Save(hs *raftpb.HardState, entries []*raftpb.Entry) error {
 	if len(entries) == 0 {
 		m.diskStep = "saving a hard state alone"
 	}
-	l.unsynced = true
+	if was, _, _ := l.InitialState(); len(entries) > 0 || hs.GetTerm() != was.GetTerm() || hs.GetVote() != was.GetVote() {
+		l.unsynced = true
+	}
 	return l.Log.Save(hs, entries)
 }
 

@@ -14,8 +14,12 @@ import (
 
 // exit ends the process because of an error that production returned.
 func (m *member) exit(err error) {
+	if errors.Is(err, consensus.ErrRolledBack) {
+		m.refused(err)
+		return
+	}
 	if m.diskFault == "" && !m.corrupted {
-		m.w.violated(0, "member %d ends: %v", m.id, err)
+		m.w.crashed("member %d ends: %v", m.id, err)
 	}
 	m.w.counts.add("member ends: " + m.diskFault)
 	m.w.trace.logf(m.w.now, "m%d ends: %v", m.id, err)
@@ -49,6 +53,13 @@ func (m *member) stop(power bool) {
 	m.core, m.stagedStore, m.stagedDisk, m.deferred, m.paused, m.busyUntil = nil, nil, nil, nil, false, 0
 	m.calls = nil // the clients' timeouts answer them
 	m.store.unwritten = nil
+	switch {
+	case m.records.quarantine != "":
+	case power || m.diskFault != "":
+		m.linesKept = 0
+	default:
+		m.linesKept = len(m.history)
+	}
 	if power {
 		m.losePower()
 	} else {
@@ -61,6 +72,9 @@ func (m *member) stop(power bool) {
 
 // losePower makes the disk lose some or all of what was not synced.
 func (m *member) losePower() {
+	if m.w.oneIn(2) {
+		m.records.promises, m.records.witnessed = nil, nil
+	}
 	before := m.disk.Files()
 	m.disk.Crash(m.w.random)
 	after := m.disk.Files()
@@ -119,6 +133,7 @@ func (m *member) start() {
 	err = m.guard(func() (err error) {
 		m.core, err = consensus.New(consensus.Config{
 			ID: m.id, Seed: m.w.coreSeed, RetainEntries: retainEntries, CheckpointEvery: 100, BatchTicks: 4,
+			Quarantine: m.w.mutant.quarantine(m),
 		}, m.log, m.store, m, m.driver)
 		return err
 	})
@@ -129,6 +144,9 @@ func (m *member) start() {
 	m.w.trace.mix(2, m.id, uint64(m.w.now), m.applied)
 	m.w.trace.logf(m.w.now, "m%d is up, applied %d", m.id, m.applied)
 	m.w.network.memberStarted(m)
+	m.following, m.ticked = following{}, false
+	m.recallPromises()
+	m.keepPromises()
 	m.tick()
 	m.reclaim()
 	m.erase(0)
@@ -136,6 +154,7 @@ func (m *member) start() {
 		m.replayDrives()
 	}
 	m.iterate(func() error { return nil })
+	m.checkRestart()
 }
 
 func (m *member) openFailed(err error) {
@@ -154,7 +173,7 @@ func (m *member) openFailed(err error) {
 		}
 		m.startAfter(m.w.between(200*time.Millisecond, 2*time.Second))
 	default:
-		m.w.violated(0, "member %d cannot open its log: %v", m.id, err)
+		m.w.crashed("member %d cannot open its log: %v", m.id, err)
 	}
 }
 
@@ -172,6 +191,7 @@ func (m *member) replayDrives() {
 func (m *member) tick() {
 	m.inLoop(tick, func() error {
 		m.tick()
+		m.ticked = true
 		if m.leadingTerm != 0 {
 			m.lockRenewed = m.w.now
 		}
@@ -182,7 +202,7 @@ func (m *member) tick() {
 // reclaim does what node's goroutine does that frees space in the log.
 func (m *member) reclaim() {
 	m.after(m.w.between(500*time.Millisecond, 2*time.Second), func() {
-		for more := true; more && m.up; {
+		for more := true; more && m.up && m.records.quarantine == ""; {
 			var err error
 			m.diskStep = "tidying the log"
 			_, more, err = m.log.Reclaim(background)
@@ -201,6 +221,9 @@ func (m *member) reclaim() {
 // erase does a round of node's erasing, but does not wait for the base. last is where the log ended in the round before.
 func (m *member) erase(last uint64) {
 	m.inLoop(m.w.between(3*time.Second, 8*time.Second), func() error {
+		if m.records.quarantine != "" {
+			return nil
+		}
 		m.core.Compact(last)
 		m.diskStep = "tidying the log"
 		err := m.log.Erase(background, queue.PayloadOffset)

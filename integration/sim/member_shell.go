@@ -4,6 +4,8 @@ import (
 	"context"
 	"time"
 
+	"go.etcd.io/raft/v3/raftpb"
+
 	"printq/node/consensus"
 	"printq/queue"
 )
@@ -15,7 +17,10 @@ var _ consensus.Shell = (*member)(nil)
 // Send implements consensus.Shell. Frames that follow a write leave when the write has ended.
 func (m *member) Send(to uint64, f consensus.Frame) bool {
 	m.w.committed.checkSent(m, f)
-	return m.w.network.send(m, m.w.members[to-1], f.Kind, encode(f), m.writeTime)
+	if message, ok := f.Message.(*raftpb.Message); ok {
+		m.checkTakesPart(m.w.members[to-1], message)
+	}
+	return m.w.network.send(m, m.w.members[to-1], f.Kind, encode(m.w.asOld(m.id, to, f)), m.writeTime)
 }
 
 // Write implements consensus.Shell. Production writes state.db in a goroutine beside the loop.
@@ -37,6 +42,9 @@ func (m *member) Write(b *consensus.Batch) {
 // Leader implements consensus.Shell.
 func (m *member) Leader(lead, term uint64) {
 	m.leadingTerm = 0
+	if f := m.following; lead != 0 && (lead != f.leader || term != f.term) {
+		m.following = following{lead, term, m.applied, m.history}
+	}
 	if lead == m.id {
 		m.leadingTerm, m.leadingSince = term, m.w.now
 		m.ledTerms[term] = true
@@ -47,11 +55,15 @@ func (m *member) Leader(lead, term uint64) {
 }
 
 // Loaded implements consensus.Shell.
-func (m *member) Loaded(seq uint64) { m.publishedSeq = seq }
+func (m *member) Loaded(seq uint64) {
+	m.publishedSeq = seq
+	m.loadHistory()
+}
 
 // Publish implements consensus.Shell.
 func (m *member) Publish(lines []queue.Line) {
 	m.noteApplied()
+	m.history = append(m.history, lines...)
 	m.w.committed.checkPublished(m, lines)
 }
 

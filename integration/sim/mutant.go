@@ -45,6 +45,9 @@ type Mutant struct {
 	LeaseReads   bool // a member that believes it leads answers reads by itself
 	StaleReads   bool // every member answers reads by itself
 
+	ForgetsPromises   bool // a restarted member does not know what the others have promised
+	ForgetsQuarantine bool // a restarted member is no longer quarantined
+
 	NoKey         bool // a retry has a new key
 	UnknownAsNone bool // "outcome unknown" is reported as "nothing was stored"
 	AnswerEarly   bool // a request is acknowledged when it is proposed
@@ -128,6 +131,14 @@ func (m *Mutant) decide(s *simDriver, c *queuepb.Command) []*queuepb.Command {
 func (m *Mutant) read(x *member) (at uint64, ok bool) {
 	_, leads := x.core.Leads()
 	return x.applied, m.StaleReads || m.LeaseReads && leads
+}
+
+// quarantine returns what a member's next process is told of its quarantine.
+func (m *Mutant) quarantine(x *member) string {
+	if m.ForgetsQuarantine {
+		return ""
+	}
+	return x.records.quarantine
 }
 
 // clientError returns the error that the client sees.

@@ -26,6 +26,8 @@ type sourceBug struct {
 	// active.
 	old, new string
 	focus    []Kind
+	// text is part of the violation's message.
+	text string
 	// historiesOnly disables all checks but that of client histories.
 	historiesOnly bool
 	// decide is the driver's part in the bug, if it has one.
@@ -229,6 +231,75 @@ var sourceBugs = []sourceBug{
 		new:   `		if c.IsVoter(c.id) || PLANTED {`,
 		focus: []Kind{ReplaceMember, ReplaceMember, Kill, Isolate},
 	},
+	{
+		name:  "promises-not-checked",
+		old:   `x.GetMember() == c.id && !c.keeps(p)`,
+		new:   `x.GetMember() == c.id && !c.keeps(p) && !PLANTED`,
+		focus: []Kind{RollBack, Kill},
+		text:  "had acknowledged",
+	},
+	{
+		name:  "heartbeat-not-checked",
+		old:   `m.GetCommit() > c.lastEntry().Index {`,
+		new:   `m.GetCommit() > c.lastEntry().Index && !PLANTED {`,
+		focus: []Kind{RollBack},
+		text:  "tocommit",
+	},
+	{
+		name:  "pre-vote-taken-for-a-promise",
+		old:   `case kind == raftpb.MsgVoteResp:`,
+		new:   `case kind == raftpb.MsgVoteResp || kind == raftpb.MsgPreVoteResp && PLANTED:`,
+		focus: []Kind{Isolate, Kill},
+		text:  "was not rolled back",
+	},
+	{
+		name: "promise-of-entries-that-a-leader-has-not-saved",
+		old:  `p.index = m.GetCommit()`,
+		new: `p.index = m.GetCommit()
+		if PLANTED {
+			p.index = m.GetIndex() + uint64(len(m.GetEntries()))
+		}`,
+		focus: []Kind{PowerAt, PowerAt},
+		text:  "was not rolled back",
+	},
+	{
+		name: "hashes-not-compared",
+		old:  `seq, chain := h.GetSeq(), c.queue.Chain()`,
+		new: `seq, chain := h.GetSeq(), c.queue.Chain()
+	if PLANTED {
+		return false
+	}`,
+		focus: []Kind{Fork},
+		text:  "a snapshot of another history",
+	},
+	{
+		name:  "new-leader-not-questioned",
+		old:   `m.GetTerm() > p.led && !p.old {`,
+		new:   `m.GetTerm() > p.led && !p.old && !PLANTED {`,
+		focus: []Kind{Fork},
+		text:  "another history",
+	},
+	{
+		name:  "append-below-the-commit-index-answered",
+		old:   `&& p.confirmed < p.committed:`,
+		new:   `&& p.confirmed < p.committed && !PLANTED:`,
+		focus: []Kind{Fork, Power, Stall},
+		text:  "another history",
+	},
+	{
+		name:  "majority-not-heeded",
+		old:   `against[s] > len(c.conf.GetVoters())/2 {`,
+		new:   `against[s] > len(c.conf.GetVoters())/2 && !PLANTED {`,
+		focus: []Kind{Fork},
+		text:  "is not quarantined",
+	},
+	{
+		name:  "commit-index-not-recorded",
+		old:   `case rd.HardState != nil:`,
+		new:   `case rd.HardState != nil && !PLANTED:`,
+		focus: []Kind{Kill},
+		text:  "after a restart",
+	},
 }
 
 // givesBack yields an attempt as soon as a window of it has been announced.
@@ -298,7 +369,11 @@ func TestActiveBug(t *testing.T) {
 	for _, b := range sourceBugs {
 		if b.name == *active {
 			search(t, b.name, func(seed uint64) *Violation {
-				return run(t, PlanOf(seed, b.focus...), Mutant{HistoriesOnly: b.historiesOnly, Decide: b.decide}).Violation
+				v := run(t, PlanOf(seed, b.focus...), Mutant{HistoriesOnly: b.historiesOnly, Decide: b.decide}).Violation
+				if v == nil || !strings.Contains(v.Text, b.text) {
+					return nil
+				}
+				return v
 			})
 		}
 	}

@@ -55,6 +55,8 @@ var mutants = []plantedBug{
 	{name: "wiped-disk-comes-back-and-votes", mutant: Mutant{WipedReturns: true}, focus: []Kind{Wipe, Isolate}},
 	{name: "lease-reads", mutant: Mutant{LeaseReads: true}, focus: []Kind{Pause, Read, Read, Read, Isolate}},
 	{name: "retry-without-key", mutant: Mutant{NoKey: true}, focus: []Kind{Kill, LoseFrames}},
+	{name: "promises-forgotten-at-a-restart", mutant: Mutant{ForgetsPromises: true}, focus: []Kind{RollBack}, invariant: rollbackInvariant, text: "had acknowledged"},
+	{name: "quarantine-forgotten-at-a-restart", mutant: Mutant{ForgetsQuarantine: true}, focus: []Kind{Fork, Kill}, invariant: rollbackInvariant, text: "is quarantined"},
 
 	// These show only in client histories: a write that was reported as "nothing stored", a read older than it claims,
 	// a request that was carried out twice.

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"slices"
 	"time"
 
@@ -106,8 +107,13 @@ func (m *member) receive(from *member, kind byte, body []byte) error {
 	if err == nil {
 		err = m.core.Receive(m.instant(), from.id, decoded)
 	}
-	switch {
+	switch message, isRaft := decoded.(*raftpb.Message); {
+	case err == nil && isRaft:
+		m.witness(from, message)
 	case err == nil:
+		m.checkNoFalseAlarm()
+	case errors.Is(err, consensus.ErrRolledBack):
+		return err
 	case kind == frameRaft && decodeRaft(body).GetType() == raftpb.MsgReadIndex: // forwarded twice: raft refuses it, and the client asks again
 		m.w.counts.add("read index forwarded twice")
 	default:

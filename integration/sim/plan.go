@@ -22,8 +22,10 @@ type Plan struct {
 	InDoubt string
 	// Version is the cluster version at the start; 0 means the first, which the leader soon raises.
 	Version uint32 `json:",omitempty"`
-	Length  time.Duration
-	Steps   []Step
+	// Old is a member that does not compare histories, like the programs before rule R14; 0: none.
+	Old    uint64 `json:",omitempty"`
+	Length time.Duration
+	Steps  []Step
 	// Dropped holds the indices of steps that are left out.
 	Dropped map[int]bool
 	// Transcript asks for the text of the run.
@@ -95,6 +97,8 @@ const (
 	AddMember
 	ReplaceMember
 	RemoveMember
+	RollBack // one member's disk is copied, and put back a little later
+	Fork     // the same, while two majorities in turn accept jobs
 	lastKind
 )
 
@@ -107,7 +111,7 @@ var kindNames = [...]string{
 	"device forgets its mark", "slow goroutines", "all members restart at once", "stale decision", "low disk",
 	"leadership moves away and back", "", "set printer", "connection to a printer cut in a unit", "no paper", "printer in use",
 	"fault in the middle of a unit", "storm of connection resets", "all disks put back", "member added", "member replaced",
-	"member removed",
+	"member removed", "one disk rolled back", "forked history",
 }
 
 func (k Kind) String() string { return kindNames[k] }
@@ -170,6 +174,9 @@ func PlanOf(seed uint64, focus ...Kind) Plan {
 	}
 	if r := rand.New(rand.NewPCG(seed, 0xbac)); r.IntN(6) == 0 {
 		p.Steps = append(p.Steps, Step{At: 5*time.Second + time.Duration(r.Int64N(int64(p.Length-10*time.Second))), Kind: RestoreDisks})
+	}
+	if r := rand.New(rand.NewPCG(seed, 0x01d)); r.IntN(6) == 0 {
+		p.Old = 1 + r.Uint64N(3)
 	}
 	slices.SortStableFunc(p.Steps, func(a, b Step) int { return int(a.At - b.At) })
 	return p

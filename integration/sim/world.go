@@ -37,6 +37,7 @@ type World struct {
 	lastMarks        map[uint64]*queuepb.Mark // what the mutant resume-with-an-old-mark remembers, by device
 	backup           *backup                  // of all disks; nil: none
 	successor        *successor               // nil unless the cluster was made of a backup
+	rollback         *rollback                // of one disk; nil: none
 	unattended       bool                     // there is no administrator
 	coreSeed         uint64                   // seeds the cores; each start of a member gets its own
 }
@@ -104,11 +105,17 @@ func (v *Violation) Error() string {
 	return fmt.Sprintf("invariant %d, at %v: %s", v.Invariant, v.At, v.Text)
 }
 
-// violated ends the run with a Violation.
+// violated ends the run with a Violation. After a rollback of one disk, only the invariant about that counts.
 func (w *World) violated(invariant int, format string, args ...any) {
-	if !w.mutant.HistoriesOnly {
+	if !w.mutant.HistoriesOnly && (!w.rolledBack() || invariant == rollbackInvariant) {
 		panic(&Violation{invariant, fmt.Sprintf(format, args...), w.now})
 	}
+}
+
+// crashed ends the run because a member panics or ends without a reason.
+func (w *World) crashed(format string, args ...any) {
+	w.violated(0, format, args...)
+	w.violated(rollbackInvariant, format, args...)
 }
 
 // violatedHistory ends the run because the answers that clients got contradict each other.
@@ -184,6 +191,10 @@ func (w *World) run() {
 	w.after(time.Second, w.watchExpiry)
 	w.after(time.Second, w.watchLearners)
 	w.runUntil(w.plan.Length)
+	if w.rollback != nil {
+		w.finishRollback()
+		return
+	}
 	w.heal()
 	w.drain()
 	w.finalReads()
