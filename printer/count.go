@@ -18,6 +18,17 @@ type inspection struct {
 	drawing *device.Drawing // also for a text that turns out to need rendering
 	formats []string
 	spools  bool
+	patient bool // if the renderer fails, the inspection is tried again
+}
+
+// patientTries is how often an inspection is tried, in about six seconds, before it does without the renderer. A device that
+// reads a document itself must not wait forever for one.
+const patientTries = 6
+
+// refuses reports whether an error of the renderer is its last word about a document.
+func (i *inspection) refuses(err error) bool {
+	code, ok := errors.AsType[failure.Code](err)
+	return ok && (code != failure.Broken || !i.patient)
 }
 
 // inspect reads a document before it prints. It returns how many pages it has, or 0 if it is to stay as it is, and warnings
@@ -61,8 +72,7 @@ func (r *documentReader) countPages(ctx context.Context, op *Operation) (int, er
 		return 0, nil
 	}
 	pages, err := r.drawn.Pages(ctx)
-	var refused failure.Code
-	if readsItself && (errors.As(err, &refused) && (!isText || op.Work.Edition == 0) || err == nil && !isText && op.Work.Pages != 0 && pages != op.Work.Pages) {
+	if readsItself && (op.inspection.refuses(err) && (!isText || op.Work.Edition == 0) || err == nil && !isText && op.Work.Pages != 0 && pages != op.Work.Pages) {
 		return 0, nil // the device may read it differently
 	}
 	return pages, err

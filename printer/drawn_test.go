@@ -274,14 +274,7 @@ func TestDrawingInterrupted(t *testing.T) {
 		t.Skip("it needs a shell, and ten seconds")
 	}
 	works, dir := filepath.Join(t.TempDir(), "works"), filepath.Join(t.TempDir(), "pages")
-	command := []string{"/bin/sh", "-c", `[ -e "$0" ] && exec "$@"`, works}
-	children, err := render.New(render.Options{
-		Command: append(command, rendertest.Command(t)...), IdleTimeout: time.Nanosecond, Logger: slog.New(slog.DiscardHandler),
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(children.Close)
+	children := shellRenderer(t, `[ -e "$0" ] && exec "$@"`, works)
 	change := func(err error) {
 		if err != nil {
 			t.Error(err)
@@ -313,4 +306,44 @@ func TestDrawingInterrupted(t *testing.T) {
 	change(os.Remove(dir))
 	l.awaitUnits(1, 10)
 	expect(t, d.String(), "1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9 | 10 |")
+}
+
+// shellRenderer starts its children with a script, whose $0 is a file and whose other arguments are the child's command.
+func shellRenderer(t *testing.T, script, file string) *render.Renderer {
+	r, err := render.New(render.Options{
+		Command:     append([]string{"/bin/sh", "-c", script, file}, rendertest.Command(t)...),
+		IdleTimeout: time.Nanosecond, Logger: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(r.Close)
+	return r
+}
+
+// A renderer that was killed has not refused the document. But one that never works does not stop a printer that reads PDF.
+func TestCountingInterrupted(t *testing.T) {
+	t.Parallel()
+	if runtime.GOOS == "windows" || testing.Short() {
+		t.Skip("it needs a shell, and ten seconds")
+	}
+	for _, c := range []struct {
+		name, script, paper string
+		units               int
+	}{
+		{"four times", `echo >>"$0"; [ $(wc -l <"$0") -gt 4 ] && exec "$@"`, "1 | 2 |", 2},
+		{"always", "exit 1", "1 2 |", 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			s := blind()
+			s.Formats = []string{document.PDF}
+			d := &plainDevice{state: s, drawnPaper: drawnPaper{t: t, renderer: rendertest.New(t, render.Options{})}}
+			l := print(t, d, Options{Renderer: shellRenderer(t, c.script, filepath.Join(t.TempDir(), "starts")), Dir: t.TempDir()})
+			l.submitPDF(rendertest.Coded(1, 2), 1)
+			await(t, func() string { return strings.Fields(l.job(1))[0] }, "completed")
+			expect(t, d.String(), c.paper)
+			expect(t, l.job(1), fmt.Sprint("completed job-completed-successfully ", c.units))
+		})
+	}
 }

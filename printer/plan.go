@@ -38,7 +38,8 @@ func (p *planner) planned(w *queue.Work) bool {
 
 func (c *Core) countOperation(w *queue.Work, drawAll bool) *Operation {
 	d := profile.Device(c.drive.URI, c.session.state)
-	return &Operation{Kind: CountPages, Work: w, DrawAll: drawAll, inspection: &inspection{c.drawingFor(w), d.Reads, d.Spools}}
+	i := &inspection{drawing: c.drawingFor(w), formats: d.Reads, spools: d.Spools, patient: c.retry.count < patientTries}
+	return &Operation{Kind: CountPages, Work: w, DrawAll: drawAll, inspection: i}
 }
 
 // inspects reports whether a document is checked before it prints, even if its pages need not be counted.

@@ -2,14 +2,12 @@ package printer
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
 	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/printer/render"
-	"printq/printer/render/failure"
 )
 
 // inspectedSheets is how many sheets at the beginning of a job are checked for warnings. The first one waits for that.
@@ -29,7 +27,7 @@ func (r *documentReader) layoutWarnings(ctx context.Context, op *Operation) ([]t
 		}
 	}
 	misfits, err := r.drawn.Misfits(ctx, s)
-	if errors.As(err, new(failure.Code)) { // the pages before a bad one still print
+	if op.inspection.refuses(err) { // the pages before a bad one still print
 		return nil, nil
 	}
 	var warnings []ticket.Warning
