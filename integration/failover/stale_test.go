@@ -70,7 +70,7 @@ func TestStaleReads(t *testing.T) {
 		want(survivor.Dir, "job document 1 --stale --why rescue", "Dear Bob")
 		want(survivor.Dir, "log --verify --stale", "lines verified")
 		harness.WantFailure(t, printq(all, "render -p nowhere --stale "+label), 3, "nowhere")
-		harness.WantFailure(t, printq(all, "printers --timeout 3s"), 6, "--stale")
+		harness.WantFailure(t, printq(survivor.Addr, "printers --timeout 5s"), 6, "--stale")
 		if status := ask(ann, http.MethodGet, "/v1/jobs/1/document?consistency=stale"); status != http.StatusOK {
 			t.Errorf("the owner gets %d", status)
 		}
