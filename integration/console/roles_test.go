@@ -60,6 +60,9 @@ func TestConsoleRoles(t *testing.T) {
 		} {
 			b.open(page[0])
 			b.sees("main " + page[1])
+			if role == "admin" && page[0] == "#/servers" {
+				b.reads("Upkeep") // it needs one more request
+			}
 			if names := b.offered("main"); names != "" {
 				fmt.Fprintf(&got, "\n  %s: %s", page[0], names)
 			}
