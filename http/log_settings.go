@@ -36,7 +36,7 @@ func (s *Server) setLog(w *response, r *nethttp.Request) error {
 	return w.json(nethttp.StatusOK, s.describeCluster())
 }
 
-// logSettingsOf returns the zero value for a member that has not read its state yet.
+// logSettingsOf converts the settings for the API. They are empty until the member has read its state.
 func logSettingsOf(s queue.LogSettings) api.LogSettings {
 	if s.Keep == 0 {
 		return api.LogSettings{}

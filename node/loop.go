@@ -46,7 +46,7 @@ func (n *Node) run(ctx context.Context, c *consensus.Core) error {
 }
 
 // loop is the one goroutine that calls the core. After each event it lets the core do what there is to do, and takes
-// new events between two steps. It calls quarantined after each step of a core that is.
+// new events between two steps. Once the core is quarantined, it calls quarantined after each step.
 func (n *Node) loop(ctx context.Context, c *consensus.Core, quarantined func() error) error {
 	tick := time.NewTicker(n.cfg.Tick)
 	defer tick.Stop()

@@ -21,7 +21,7 @@ var ErrNotEmpty = errors.New("the data directory is not empty")
 
 // Restored reports what Restore or Recover has made.
 type Restored struct {
-	// Old is the state that the new cluster was made of.
+	// Old is the state that the new cluster was made from.
 	Old Contents
 	// The new cluster, its only member, and the id of its next job.
 	Cluster         string

@@ -14,7 +14,7 @@ import (
 // This file is the first half of rule R13. A restore makes a new cluster of a state that may be old. The old cluster may
 // have printed any job that is unfinished in it, so nothing prints until a person decides.
 
-// Restored is the reason of jobs that are held, and of printers and devices that are stopped, because of a restore.
+// Restored is the reason that a restore gives to the jobs it holds, and to the printers and devices it stops.
 const Restored = "restored"
 
 // A Restoration describes the cluster that a restore makes.
@@ -25,7 +25,7 @@ type Restoration struct {
 	Key    []byte
 	// Authority is the hash of its certificate authority.
 	Authority []byte
-	// FromBackup is false if the state is that of a surviving member.
+	// FromBackup reports that the state comes from a backup, not from a surviving member.
 	FromBackup bool
 	Now        time.Time
 }

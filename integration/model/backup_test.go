@@ -126,7 +126,7 @@ func (m *model) breakRestore(n *node) {
 	n.sum()
 }
 
-// recovers makes the moves of a person after a restore, who adopts and resumes printers, and lets held jobs go on.
+// recovers emits what a person may do after a restore: adopt and resume printers, and let held jobs go on.
 func (m *model) recovers(s *state, emit emit) {
 	if s.successor == nil {
 		return

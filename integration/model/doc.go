@@ -4,7 +4,7 @@
 // It is a breadth-first search. A move is anything that may happen next: a proposal commits, perhaps in a later term;
 // a request reaches a device, late, twice or not at all; its answer is lost; a new leader is elected while the old one
 // goes on; a client cancels, holds, releases, moves, reprints or resolves a job; a device forgets its mark; a document
-// cannot be read; a new cluster is made of a backup.
+// cannot be read; a backup is restored as a new cluster.
 //
 // The code that makes the decisions is production code: queue.State, printer.Core and device.Fence. The package adds
 // the network between them, the paper, devices without a fence, and a number of bugs that the search must find.

@@ -143,7 +143,7 @@ func TestIPPEvePrinter(t *testing.T) {
 	if o := followed(t, p, remoteJob(j, "77")); o.End != device.Gone {
 		t.Errorf("unknown job: %+v", o)
 	}
-	// So does a cluster that was restored from before the job.
+	// After a restore, the printer lists the job for the cluster that sent it, and for no other.
 	for cluster, want := range map[string][]device.Trace{j.Cluster: {{Job: j.ID, Attempt: j.Attempt, Sides: 3}}, "other": nil} {
 		s, err := p.Open(t.Context(), device.Opening{Cluster: "new", Recall: &queue.Recall{Cluster: cluster, Job: j.ID}})
 		if err != nil || s.AllTraces || !slices.Equal(s.Traces, want) {

@@ -116,7 +116,7 @@ type Report struct {
 	Reworded uint64
 	// UnknownRequests counts idempotency keys whose request is no longer on record. A repeat is refused with the job's id.
 	UnknownRequests int
-	// Damaged counts entries with documents that could not be read, and were left out. With several members that is an error.
+	// Damaged counts the unreadable entries that a lone member has left out. With several members, Convert fails instead.
 	Damaged int
 }
 

@@ -86,7 +86,7 @@ func (w *writer) load() (*queue.State, error) {
 	return queue.Load(w.to.Store.Each)
 }
 
-// recordSum returns what a record adds to the digest, in da0f913 as in cluster version 1.
+// recordSum returns what a record adds to the digest. The formula is the same in da0f913 and in cluster version 1.
 func recordSum(bucket queue.Bucket, key, value []byte) uint64 {
 	if bucket == queue.Times {
 		return 0

@@ -13,7 +13,7 @@ const (
 	maxEnlarged = 32
 )
 
-// Enlarged returns the areas of the enlarged images on a page of that size.
+// Enlarged returns where images are scaled up when the page is drawn at the given size.
 func (d *Document) Enlarged(size image.Point) (areas []image.Rectangle) {
 	toDots := d.toDots(size).then(matrix{1, 0, 0, -1, 0, float64(size.Y)})
 	d.walk(imageObject, func(o object) {
