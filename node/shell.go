@@ -167,6 +167,8 @@ func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Wr
 		return fmt.Errorf("member %d is starting", n.cfg.ID)
 	}
 	switch {
+	case len(header) > 0 && header[0] == streamAuthority: // a quarantined member may have the only copy
+		return n.serveAuthority(w)
 	case n.quarantined() != nil: // its entries are not the others'
 		return fmt.Errorf("member %d is quarantined", n.cfg.ID)
 	case len(header) > 0 && header[0] == streamDocument:
@@ -175,8 +177,6 @@ func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Wr
 		return n.serveEntry(header[1:], w)
 	case len(header) > 0 && header[0] == streamSnapshot:
 		return n.serveSnapshot(ctx, w)
-	case len(header) > 0 && header[0] == streamAuthority:
-		return n.serveAuthority(w)
 	}
 	return fmt.Errorf("member %d does not know the stream %q", n.cfg.ID, header)
 }

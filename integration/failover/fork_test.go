@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -31,6 +33,11 @@ func fork(ctx context.Context, t *testing.T) (c *harness.Cluster, lost, kept *ha
 	}
 	c.Kill(one, two)
 	swapDisk(t, two, old)
+	for _, m := range []*harness.Member{two, three} { // so early, they may not have it yet: then only member 1 does
+		if err := os.RemoveAll(filepath.Join(m.Dir, "authority.pem")); err != nil {
+			t.Fatal(err)
+		}
+	}
 	c.Start(two, three)
 	c.MustSubmit(ctx, c.ClientOf(two, three), kept)
 	if lost.Job != kept.Job {
