@@ -151,6 +151,10 @@ func TestEvePrints(t *testing.T) {
 			names, _ := filepath.Glob(filepath.Join(kept, "*"+ext))
 			return len(names) == 1
 		})
+		harness.Until(ctx, t, "the log says so, or the job would be in doubt", func() bool {
+			_, events, err := c.Do(ctx, &harness.Request{Method: http.MethodGet, Path: fmt.Sprintf("/v1/jobs/%d/events", d.Job)})
+			return err == nil && bytes.Contains(events, []byte(`"sent":`))
+		})
 		leader := c.Leader(ctx)
 		c.Kill(leader)
 		if j, err := c.WaitJob(ctx, d.Job, func(j *api.Job) bool { return api.Ended(j.State) || j.State == "held" }); err != nil || j.State != "completed" {
