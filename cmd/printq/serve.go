@@ -69,6 +69,7 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p.StringVar(&f.Zone, "zone", "", "this member may fail together with others in `PLACE`, such as a building; see printq printer set --durability")
 	p.BoolVar(&f.Insecure, "insecure", false, "for trials: let anybody do anything, also without encryption")
 	p.StringSliceVar(&f.Hosts, "host", nil, "let clients call this server `NAME`, beside its addresses; NAME:PORT if web pages come through a proxy there; repeatable")
+	p.StringSliceVar(&f.Proxies, "proxy", nil, "accept the PROXY protocol from load balancers in `NET`, such as 10.0.0.5 or 10.0.0.0/29; repeatable")
 
 	p.StringVar(&f.IPP, "ipp", "", "listen on `ADDR` as on --http, for clients that insist on the standard port 631")
 	p.StringVar(&f.IPPS, "ipps", "", "listen on `ADDR` as on --http, for clients that expect a separate port for TLS")

@@ -50,6 +50,8 @@ type Config struct {
 	CertFile, KeyFile string
 	// Hosts are names by which clients may address this member, beside its addresses. See http.Options.AllowedHosts.
 	Hosts []string
+	// Proxies are the addresses or networks of load balancers that name their clients by the PROXY protocol. Empty: none.
+	Proxies []string
 	// Advertise announces the printers on the local network while this member leads.
 	Advertise bool
 	// FetchFrom are the URIs below which IPP clients may name documents for this member to fetch.
