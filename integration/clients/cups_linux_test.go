@@ -67,7 +67,7 @@ func (c *scheduler) configure() {
 		"cups-files.conf": fmt.Sprintf("ServerBin %s\nDataDir /usr/share/cups\nServerRoot %[2]s\nDocumentRoot %[2]s\nStateDir %[2]s/state\nCacheDir %[2]s/cache\n"+
 			"RequestRoot %[2]s/spool\nTempDir %[2]s/tmp\nAccessLog %[2]s/access_log\nErrorLog %[2]s/error_log\nPageLog %[2]s/page_log\n"+
 			"User nobody\nGroup nogroup\nSystemGroup nogroup\n", harness.CUPSBinaries, c.dir),
-		// CUPS retries after a broken connection, as docs/clients.md recommends.
+		// CUPS retries after a broken connection, as docs/printing/clients.md recommends.
 		"cupsd.conf": "Listen " + c.addr + "\nBrowsing Off\nWebInterface No\nDefaultAuthType None\nMaxJobs 0\nErrorPolicy retry-current-job\nJobRetryInterval 1\nLogLevel info\n" +
 			"<Location />\nOrder allow,deny\nAllow all\n</Location>\n<Policy default>\nJobPrivateAccess all\nJobPrivateValues none\n" +
 			"SubscriptionPrivateAccess all\nSubscriptionPrivateValues none\n<Limit All>\nOrder deny,allow\n</Limit>\n</Policy>\n",

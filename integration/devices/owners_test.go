@@ -29,7 +29,7 @@ func behindPrintServer() emulator.Options {
 	return o
 }
 
-// owners are people with a printer. They look for its name in docs/devices.md, and write what stands there.
+// owners are people with a printer. They look for its name in docs/printing/devices.md, and write what stands there.
 var owners = map[string]emulator.Options{
 	"ZD420": emulator.ZebraZD420, "LaserJet 4": behindPrintServer(), "HL-L5100DN": emulator.BrotherHLL5100DN, "TM-T20": emulator.EpsonTMT20,
 }
@@ -60,7 +60,7 @@ func (w *owner) printq(args ...string) harness.Outcome {
 	return harness.Command(w.ctx, w.t, append(args, "--server", w.cluster.Members[0].Addr)...)
 }
 
-// mustSet makes or changes the printer. The device is as in docs/devices.md, with HOST instead of an address. If the leader changes in
+// mustSet makes or changes the printer. The device is as in docs/printing/devices.md, with HOST instead of an address. If the leader changes in
 // the middle of a page, as on a slow machine, the page is printed again.
 func (w *owner) mustSet(device string) {
 	w.t.Helper()
@@ -104,7 +104,7 @@ func (w *owner) picture(before int) (picture *image.Gray) {
 func TestOwners(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, time.Minute)
-	page, err := os.ReadFile("../../docs/devices.md")
+	page, err := os.ReadFile("../../docs/printing/devices.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +114,7 @@ func TestOwners(t *testing.T) {
 			w := newOwner(ctx, t, c, strings.ReplaceAll(model, " ", "-"), o)
 			row := regexp.MustCompile(`(?m)^\|.*` + model + `.*\| .(socket:[^` + "`" + `]+)`).FindSubmatch(page)
 			if row == nil {
-				t.Fatal("docs/devices.md does not say what to write")
+				t.Fatal("docs/printing/devices.md does not say what to write")
 			}
 			w.mustSet(string(row[1]))
 			if code, whole := rendertest.ReadCode(w.print("report.pdf", rendertest.Coded(0x1234))); code != 0x1234 || !whole {

@@ -130,7 +130,7 @@ func (p *plainPrinter) resume() {
 }
 
 // losePower discards the buffer and all connections. The page being printed either comes out whole or not at all;
-// devices.md describes real printers.
+// docs/printing/devices.md describes real printers.
 func (p *plainPrinter) losePower() {
 	for _, i := range p.buffer {
 		p.w.paper.unitLost(p, i)

@@ -179,7 +179,7 @@ func TestAssign(t *testing.T) {
 var rewrite = flag.Bool("rewrite", false, "rewrite the table in the manual")
 
 func TestManual(t *testing.T) {
-	const file, header = "../../docs/options.md", "| option | meaning | values | default | other names |\n|---|---|---|---|---|\n"
+	const file, header = "../../docs/reference/options.md", "| option | meaning | values | default | other names |\n|---|---|---|---|---|\n"
 	var rows []string
 	for _, o := range Table {
 		others := slices.Compact(slices.Concat(o.Aliases, o.Flags()))
