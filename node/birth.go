@@ -161,6 +161,9 @@ func checkMembers(id uint64, members map[uint64]string) error {
 	return nil
 }
 
+// CheckMembers returns the error that Run would return for these Options.ID and Options.Members and an empty directory.
+func CheckMembers(id uint64, members map[uint64]string) error { return checkMembers(id, members) }
+
 // formatMembers writes a list of members as --cluster has it.
 func formatMembers(members map[uint64]string) string {
 	var items []string

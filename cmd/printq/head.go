@@ -14,7 +14,9 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
+	"printq/cmd/printq/internal/member"
 	"printq/internal/typed"
 	"printq/printer"
 	"printq/printer/device"
@@ -24,9 +26,10 @@ import (
 // headFlags are the flags of printq head.
 type headFlags struct {
 	listen, device, data, secretFile string
+	log                              loggingFlags
 }
 
-func newHeadCmd() *cobra.Command {
+func (a *app) newHeadCmd() *cobra.Command {
 	f := new(headFlags)
 	c := &cobra.Command{
 		Use:   "head --device URI --data DIR [--listen ADDR]",
@@ -35,34 +38,76 @@ func newHeadCmd() *cobra.Command {
 so that no page is lost or doubled when a server dies. Nothing else may print on the printer.
 
 At its first start the head makes a key, and a secret in DIR/secret. Every server needs the line "head://HOST SECRET" in its file
-of printq serve --device-secrets.`,
+of printq serve --device-secrets.` + settingsHelp,
 		Example: `  printq head --listen :8634 --device file:/dev/usb/lp0 --data /var/lib/printq-head
   printq printer set receipts --device head://till-3:8634`,
 		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error { return f.run(c.Context(), c.ErrOrStderr()) },
+		RunE: func(c *cobra.Command, _ []string) error {
+			file, err := a.namedConfig(c)
+			if err == nil {
+				err = configure(c.LocalFlags(), a.getenv, file)
+			}
+			if err == nil {
+				err = f.run(c.Context(), c.ErrOrStderr())
+			}
+			return f.log.report(c.ErrOrStderr(), err)
+		},
 	}
-	p := c.Flags()
+	f.register(c.Flags())
+	return c
+}
+
+func (f *headFlags) register(p *pflag.FlagSet) {
+	addConfigFlag(p)
 	p.StringVar(&f.listen, "listen", "127.0.0.1:8634", "listen on `ADDR` for the servers")
 	p.StringVar(&f.device, "device", "", "print on the device at `URI`: file:/dev/usb/lp0 or socket://HOST")
 	p.StringVar(&f.data, "data", "", "keep what was printed in `DIR`, which is created if it does not exist; do not delete it")
 	p.StringVar(&f.secretFile, "secret-file", "", "read the secret from `FILE` (default DIR/secret, created if it does not exist)")
-	return c
+	f.log.register(p)
 }
 
-func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
+// check checks the flags and returns the printer, which is not connected yet.
+func (f *headFlags) check() (device.Stream, error) {
 	switch {
 	case f.device == "":
-		return usage("--device is missing: name the printer, such as --device file:/dev/usb/lp0")
+		return nil, usage("--device is missing: name the printer, such as --device file:/dev/usb/lp0")
 	case f.data == "":
-		return usage("--data is missing: name the directory where the head keeps its data")
+		return nil, usage("--data is missing: name the directory where the head keeps its data")
+	}
+	if err := member.CheckAddress("--listen", f.listen); err != nil {
+		return nil, usage("%v", err)
 	}
 	opened, err := printer.Open(f.device)
 	if err != nil {
-		return usage("--device: %v", err)
+		return nil, usage("--device: %v", err)
 	}
 	stream, ok := opened.(device.Stream)
 	if !ok {
-		return usage("--device %s needs no head: use printq printer set NAME --device %s", f.device, f.device)
+		return nil, usage("--device %s needs no head: use printq printer set NAME --device %s", f.device, f.device)
+	}
+	return stream, nil
+}
+
+// dryRun makes the checks of a start that open no port and write nothing.
+func (f *headFlags) dryRun() error {
+	_, err := f.check()
+	if err == nil {
+		_, err = f.log.logger(io.Discard)
+	}
+	if err == nil && f.secretFile != "" {
+		_, err = f.secret("")
+	}
+	return err
+}
+
+func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
+	stream, err := f.check()
+	if err != nil {
+		return err
+	}
+	logger, err := f.log.logger(stderr)
+	if err != nil {
+		return err
 	}
 	certificate, identity, err := head.LoadKey(f.data)
 	if err != nil {
@@ -76,7 +121,6 @@ func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	logger := slog.New(slog.NewTextHandler(stderr, nil))
 	err = f.serve(ctx, server, certificate, logger, identity)
 	return errors.Join(err, server.Close())
 }
@@ -87,6 +131,7 @@ func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certif
 		return fmt.Errorf("listen on %s: %w: choose another address with --listen", f.listen, err)
 	}
 	h := &http.Server{Handler: server, TLSConfig: head.TLSConfig(c), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10}
+	h.ErrorLog = slog.NewLogLogger(logger.Handler(), slog.LevelInfo)
 	logger.Info("print head", "version", version, "listen", l.Addr(), "device", f.device, "data", f.data, "identity", identity)
 	done := make(chan error, 1)
 	go func() { done <- h.ServeTLS(l, "", "") }()

@@ -33,18 +33,20 @@ Exit codes:
 	}
 	a.flags.register(root, a.getenv)
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return usage("%v: see %s --help", err, c.CommandPath()) })
-	serve, secret, head, demo, draw := a.newServeCmd(), a.newSecretCmd(), newHeadCmd(), a.newDemoCmd(), a.newRenderCmd()
+	serve, secret, head, demo, draw := a.newServeCmd(), a.newSecretCmd(), a.newHeadCmd(), a.newDemoCmd(), a.newRenderCmd()
 	addGroup(root, "Jobs:", a.newSubmitCmd(), a.newJobsCmd(), a.newJobCmd(), draw)
 	addGroup(root, "Printers:", a.newPrintersCmd(), a.newPrinterCmd())
 	addGroup(root, "People and programs:", a.newTokenCmd(), a.newGrantCmd(), a.newLoginCmd(), a.newWhoAmICmd(), a.newCACmd())
 	addGroup(root, "Cluster:", a.newStatusCmd(), a.newMemberCmd(), a.newLogCmd(), a.newLeaderCmd(), a.newBenchCmd())
 	addGroup(root, "Backups:", a.newBackupCmd(), a.newRestoreCmd(), a.newRecoverCmd())
-	addGroup(root, "Servers:", serve, secret, head, demo)
+	configuration := a.newConfigCmd()
+	addGroup(root, "Servers:", configuration, serve, secret, head, demo)
+	withoutSettings(demo, serve)
 	root.AddCommand(a.newVersionCmd(), newRendererCmd())
 	a.flags.addStaleFlag(root)
 	checkUsage(root)
 	acceptDays(root)
-	trimUsage(root, serve, secret, head, demo)
+	trimUsage(root, configuration, serve, secret, head, demo)
 	return root
 }
 

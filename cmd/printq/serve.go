@@ -14,7 +14,9 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
+	"printq/cmd/printq/internal/config"
 	"printq/cmd/printq/internal/member"
 	"printq/cmd/printq/internal/secret"
 	"printq/http/access"
@@ -25,12 +27,12 @@ import (
 type serveFlags struct {
 	member.Config
 	secret        secret.Source
-	logLevel      string
+	log           loggingFlags
 	exitWithStdin bool
 }
 
 func (a *app) newServeCmd() *cobra.Command {
-	f := &serveFlags{secret: secret.Source{Text: a.getenv(secret.Env)}}
+	f := new(serveFlags)
 	c := &cobra.Command{
 		Use:   "serve --data DIR [--join INVITATION | --id N --cluster 1=ADDR,2=ADDR,3=ADDR]",
 		Short: "Run a member of a cluster",
@@ -42,11 +44,18 @@ different machines also need the same secret: see printq secret --help.
 
 To join a running cluster, start the new member with the line that printq member add prints.
 
-Later starts need neither --join nor --id and --cluster: the data directory says who the member is.`,
+Later starts need neither --join nor --id and --cluster: the data directory says who the member is.` + settingsHelp,
 		Example: `  printq serve --id 1 --data /var/lib/printq --http 127.0.0.1:8631 --peer 127.0.0.1:8632 --cluster 1=127.0.0.1:8632`,
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return f.run(c.Context(), c.InOrStdin(), c.ErrOrStderr())
+			file, err := a.namedConfig(c)
+			if err == nil {
+				err = f.configure(c.LocalFlags(), a.getenv, file)
+			}
+			if err == nil {
+				err = f.run(c.Context(), c.InOrStdin(), c.ErrOrStderr())
+			}
+			return f.log.report(c.ErrOrStderr(), err)
 		},
 	}
 	f.register(c)
@@ -55,6 +64,7 @@ Later starts need neither --join nor --id and --cluster: the data directory says
 
 func (f *serveFlags) register(c *cobra.Command) {
 	p := c.Flags()
+	addConfigFlag(p)
 	p.Uint64Var(&f.ID, "id", 0, "number `N` of this member, from 1; it never changes")
 	p.StringVar(&f.Dir, "data", "", "keep all data in `DIR`, which is created if it does not exist")
 	p.Func("cluster", "members of the new cluster by their --peer addresses, or where those of the old one have moved to: `ID=HOST:PORT,...`", f.setMembers)
@@ -76,8 +86,8 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p.StringVar(&f.CertFile, "tls-cert", "", "certificate for clients, a PEM `FILE` (default one signed by the cluster's authority)")
 	p.StringVar(&f.KeyFile, "tls-key", "", "key of --tls-cert, a PEM `FILE`")
 	p.StringVar(&f.LPD, "lpd", "", "listen on `ADDR` for LPD (standard port: 515)")
-	p.Func("raw", "print raw documents that arrive at this address: `HOST:PORT=PRINTER` (standard port: 9100); repeatable. "+
-		"Add ,end=cut or ,end=label for clients that keep the connection open", f.addRaw)
+	p.Var(config.Repeatable(f.addRaw), "raw", "print raw documents that arrive at this address: `HOST:PORT=PRINTER` (standard port: 9100); repeatable. "+
+		"Add ,end=cut or ,end=label for clients that keep the connection open")
 	p.BoolVar(&f.Advertise, "advertise", false, "announce the printers on the local network (DNS-SD, Bonjour) while this member leads")
 	p.StringArrayVar(&f.FetchFrom, "fetch-from", nil, "let IPP clients print documents from below `URI`, such as http://HOST/FOLDER/; repeatable")
 
@@ -91,7 +101,7 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p.StringArrayVar(&f.DeviceNets, "device-net", nil, "let devices have only addresses in `NET`, such as 10.1.0.0/16 or 127.0.0.1:9100; repeatable (default all but this host)")
 	p.StringVar(&f.DeviceSecrets, "device-secrets", "", "read passwords of devices from `FILE`, with lines such as ipps://USER@HOST PASSWORD")
 
-	p.StringVar(&f.logLevel, "log-level", "info", "log messages from `LEVEL` on: debug, info, warn or error")
+	f.log.register(p)
 	p.StringVar(&f.Pprof, "pprof", "", "serve Go's profiles (/debug/pprof) on loopback address `ADDR`")
 	p.BoolVar(&f.exitWithStdin, "exit-with-stdin", false, "stop when standard input ends")
 	_ = p.MarkHidden("exit-with-stdin")
@@ -139,6 +149,31 @@ func (f *serveFlags) addRaw(text string) error {
 	return nil
 }
 
+// configure sets the flags that the command line leaves out.
+func (f *serveFlags) configure(flags *pflag.FlagSet, getenv func(string) string, file *config.File) error {
+	if err := config.FromEnvironment(flags, getenv); err != nil {
+		return usage("%v", err)
+	}
+	if f.secret.Text = getenv(secret.Env); f.secret.Text != "" {
+		flags.Lookup("secret-file").Changed = true // the environment wins over the file here, too
+	}
+	return asUsage(file.Apply(flags))
+}
+
+// dryRun makes the checks of a start that open no port and write nothing. It reports whether the member has yet to be set up.
+func (f *serveFlags) dryRun() (empty bool, err error) {
+	if empty, err = f.DryRun(); err != nil {
+		return false, usage("%v", err)
+	}
+	if _, err := f.log.logger(io.Discard); err != nil {
+		return false, err
+	}
+	if _, err := f.findSecret(f.secret.Find); !errors.Is(err, secret.ErrNone) {
+		return empty, err
+	}
+	return empty, nil
+}
+
 func (f *serveFlags) run(ctx context.Context, stdin io.Reader, stderr io.Writer) error {
 	if err := f.Recall(); err != nil {
 		return err
@@ -146,19 +181,17 @@ func (f *serveFlags) run(ctx context.Context, stdin io.Reader, stderr io.Writer)
 	if err := f.Check(); err != nil {
 		return usage("%v", err)
 	}
-	var level slog.Level
-	if level.UnmarshalText([]byte(f.logLevel)) != nil {
-		return usage("--log-level must be debug, info, warn or error, got %q", f.logLevel)
+	logger, err := f.log.logger(stderr)
+	if err != nil {
+		return err
 	}
-	var err error
-	if f.Secret, err = f.findSecret(); err != nil {
+	if f.Secret, err = f.findSecret(f.secret.FindOrMake); err != nil {
 		return err
 	}
 	if f.exitWithStdin {
 		ctx = untilEOF(ctx, stdin)
 	}
 	f.Version = version
-	logger := slog.New(slog.NewTextHandler(stderr, &slog.HandlerOptions{Level: level}))
 	warnOfReaders(logger, f.secret.File, f.DeviceSecrets, f.KeyFile)
 	m, err := member.New(ctx, f.Config, logger)
 	if err != nil {
@@ -177,7 +210,7 @@ func warnOfReaders(logger *slog.Logger, paths ...string) {
 }
 
 // findSecret finds the cluster's secret. Members on other machines cannot find one that was made here.
-func (f *serveFlags) findSecret() (string, error) {
+func (f *serveFlags) findSecret(find func() (string, error)) (string, error) {
 	if f.Joined && !f.secret.Given() && !f.PeersOnLoopback() {
 		return secret.New(), nil // the others know it by its key
 	}
@@ -185,7 +218,7 @@ func (f *serveFlags) findSecret() (string, error) {
 		return "", usage("members on other machines need the same secret as this one: make one with `(umask 077; printq secret > FILE)`, " +
 			"copy it to all of them, and name it with --secret-file FILE")
 	}
-	return f.secret.FindOrMake()
+	return find()
 }
 
 // untilEOF returns a context that is canceled when r ends.

@@ -10,6 +10,7 @@ import (
 	"printq/http/access"
 	"printq/http/fetch"
 	"printq/http/raw"
+	"printq/node"
 )
 
 // Config is what a member is told at its start. All addresses are HOST:PORT. Errors call the fields by the flags of
@@ -106,7 +107,7 @@ func (c *Config) Check() error {
 		return fmt.Errorf("--pprof %s can be reached from other hosts: use a loopback address such as 127.0.0.1:6060", c.Pprof)
 	}
 	for _, a := range c.addresses() {
-		if err := a.check(); err != nil {
+		if err := CheckAddress(a.flag, a.addr); err != nil {
 			return err
 		}
 	}
@@ -117,6 +118,24 @@ func (c *Config) Check() error {
 		return err
 	}
 	return c.checkCertificate()
+}
+
+// DryRun is Recall and Check for a member that is not to start. Unlike them it uses no network, and accepts a data directory
+// that nothing says how to fill, which it reports as empty.
+func (c *Config) DryRun() (empty bool, err error) {
+	known, err := c.recall()
+	if err != nil {
+		return false, err
+	}
+	c.listenAt("127.0.0.1", clientPort)
+	fresh := known.Member == 0 && c.Join == nil
+	if empty = fresh && c.ID == 0 && len(c.Members) == 0; empty {
+		c.ID, c.Joined = 1, true
+	}
+	if err := c.Check(); err != nil || empty || !fresh {
+		return empty, err
+	}
+	return false, node.CheckMembers(c.ID, c.Members)
 }
 
 // addresses returns where this member listens and where it says that it does.
@@ -144,12 +163,17 @@ func (c *Config) PeersOnLoopback() bool {
 // An address is the value of a flag; it may be empty.
 type address struct{ flag, addr string }
 
-func (a address) check() error {
-	if a.addr == "" {
+// CheckAddress returns an error unless the value of a flag is empty or HOST:PORT.
+func CheckAddress(flag, addr string) error {
+	if addr == "" {
 		return nil
 	}
-	if _, _, err := net.SplitHostPort(a.addr); err != nil {
-		return fmt.Errorf("%s must be HOST:PORT, such as 127.0.0.1:8631, got %q", a.flag, a.addr)
+	_, port, err := net.SplitHostPort(addr)
+	if err == nil {
+		_, err = net.LookupPort("tcp", port)
+	}
+	if err != nil {
+		return fmt.Errorf("%s must be HOST:PORT, such as 127.0.0.1:8631, got %q", flag, addr)
 	}
 	return nil
 }

@@ -19,27 +19,36 @@ const (
 // Recall fills in what the command line leaves out: who this member is, and where it listens. A member that was started
 // before finds it in its data directory, and no longer needs Join. Recall must be called before Check.
 func (c *Config) Recall() error {
+	_, err := c.recall()
+	host, port := "127.0.0.1", clientPort
+	if err == nil && c.Join != nil {
+		host, port, err = home(c.Join.Servers)
+	}
+	c.listenAt(host, port)
+	return err
+}
+
+// recall fills in what the data directory says.
+func (c *Config) recall() (node.Identity, error) {
 	if c.Dir == "" {
-		return nil // Check says so
+		return node.Identity{}, nil // Check says so
 	}
 	known, err := node.Identify(c.Dir)
 	if err != nil {
-		return err
+		return known, err
 	}
 	if known.Member != 0 {
 		c.Join = nil
 		c.ID, c.HTTP, c.Peer = cmp.Or(c.ID, known.Member), cmp.Or(c.HTTP, known.HTTP), cmp.Or(c.Peer, known.Peer)
 	}
 	c.Joined = c.Join != nil || known.Peer != "" || known.Restored
-	host, port := "127.0.0.1", clientPort
-	if c.Join != nil {
-		if host, port, err = home(c.Join.Servers); err != nil {
-			return err
-		}
-	}
+	return known, nil
+}
+
+// listenAt fills in the addresses that are still empty. The port for members follows that for clients.
+func (c *Config) listenAt(host string, port int) {
 	c.HTTP = cmp.Or(c.HTTP, net.JoinHostPort(host, strconv.Itoa(port)))
 	c.Peer = cmp.Or(c.Peer, net.JoinHostPort(host, strconv.Itoa(port+peerPort-clientPort)))
-	return nil
 }
 
 // home returns the address from which this machine reaches the members of a cluster, which is usually the one at which they

@@ -1,0 +1,110 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"net"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/config"
+	"printq/cmd/printq/internal/secret"
+)
+
+// runWith runs a command line in an environment, and returns all that it prints.
+func runWith(t *testing.T, env map[string]string, line string) (output string, code int) {
+	var out bytes.Buffer
+	a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &out, getenv: func(name string) string { return env[name] }}
+	code = a.run(t.Context(), split(line))
+	return out.String(), code
+}
+
+func writeFile(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestSettingsOfCommands(t *testing.T) {
+	a := &app{getenv: func(string) string { return "" }}
+	for _, c := range []*cobra.Command{a.newServeCmd(), a.newHeadCmd()} {
+		for _, f := range config.Settings(c.Flags()) {
+			if strings.Contains(f.Usage, "repeatable") != (config.TypeOf(f) == config.Array) {
+				t.Errorf("--%s is of type %s, and its help says: %s", f.Name, config.TypeOf(f), f.Usage)
+			}
+			switch name := config.Variable(f); name {
+			case secret.Env, "PRINTQ_SERVER", "PRINTQ_TOKEN", "PRINTQ_PRINTER":
+				t.Errorf("%s has another meaning than --%s", name, f.Name)
+			}
+		}
+	}
+}
+
+func TestEnvironmentOfServe(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "a.toml", "data = 'd'\nid = 1\nsecret-file = 'missing'\n")
+	for _, c := range []struct {
+		env        map[string]string
+		line, want string
+	}{
+		{map[string]string{config.Env: "a.toml"}, "serve", "open missing"},
+		{map[string]string{config.Env: "a.toml"}, "serve --config=", "--data is missing"},
+		{map[string]string{config.Env: "a.toml"}, "config check", "a.toml: "},
+		{map[string]string{"PRINTQ_ERASE_WITHIN": "0.001 seconds"}, "serve --config a.toml", "must be at least 1s, got 1ms"},
+		{map[string]string{secret.Env: "short"}, "serve --config a.toml", "PRINTQ_SECRET: "},
+		{map[string]string{secret.Env: "short"}, "serve --config a.toml --secret-file other", "open other"},
+		{map[string]string{"PRINTQ_DEVICE": "file:/dev/null"}, "head", "--data is missing"},
+	} {
+		if got, code := runWith(t, c.env, c.line); code == 0 || !strings.Contains(got, c.want) {
+			t.Errorf("%v %s: exit %d, %s", c.env, c.line, code, got)
+		}
+	}
+}
+
+// The member may be running, and the user may be another one than the member's.
+func TestCheckChangesNothing(t *testing.T) {
+	dir := t.TempDir()
+	t.Chdir(dir)
+	for _, name := range []string{"HOME", "XDG_CONFIG_HOME", "AppData"} {
+		t.Setenv(name, dir)
+	}
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer taken.Close()
+	writeFile(t, "a.toml", "data = 'd'\nid = 1\ncluster = '1=127.0.0.1:1'\nhttp = '"+taken.Addr().String()+"'")
+	writeFile(t, "b.toml", "data = 'd'\ndevice = 'file:/dev/null'\nlisten = '"+taken.Addr().String()+"'")
+	for _, file := range []string{"a.toml", "b.toml"} {
+		if got, code := runWith(t, nil, "config check "+file); code != 0 {
+			t.Error(got)
+		}
+	}
+	if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
+		t.Errorf("%v, %v", entries, err)
+	}
+}
+
+func TestJSONLog(t *testing.T) {
+	var out bytes.Buffer
+	f := &loggingFlags{level: "info", format: "json"}
+	logger, err := f.logger(&out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	logger.Info("m", "on", &net.TCPAddr{IP: net.IPv6loopback, Port: 1}, "after", time.Second, "error", errors.New("e"), "n", 1)
+	if want := `"msg":"m","on":"[::1]:1","after":"1s","error":"e","n":1}`; !strings.Contains(out.String(), want) {
+		t.Error(&out)
+	}
+	for _, command := range []string{"serve", "head"} {
+		if got, code := runWith(t, nil, command+" --log-format json"); code != exitUsage || !json.Valid([]byte(got)) {
+			t.Errorf("exit %d, %s", code, got)
+		}
+	}
+}

@@ -1,0 +1,212 @@
+package config
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2"
+	"github.com/pelletier/go-toml/v2/unstable"
+	"github.com/spf13/pflag"
+
+	"printq/internal/typed"
+)
+
+// maxBytes bounds the size of a file.
+const maxBytes = 1 << 20
+
+// A File is a TOML file without tables.
+type File struct {
+	Path    string
+	text    []byte // see typed.Text
+	entries []entry
+}
+
+type entry struct {
+	key   string
+	line  int
+	value any
+}
+
+// An Error is a mistake in a file.
+type Error struct {
+	Path string
+	Line int
+	Err  error
+}
+
+func (e *Error) Error() string { return fmt.Sprintf("%s:%d: %v", e.Path, e.Line, e.Err) }
+
+// Read reads a file in any encoding that [typed.Text] knows. A syntax error is an [*Error].
+func Read(path string) (*File, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("read the configuration: %w", err)
+	}
+	defer f.Close()
+	saved, err := io.ReadAll(io.LimitReader(f, maxBytes+1))
+	if err != nil {
+		return nil, fmt.Errorf("read the configuration: %w", err)
+	}
+	if len(saved) > maxBytes {
+		return nil, fmt.Errorf("read the configuration: %s is larger than 1 MiB", path)
+	}
+	return Parse(path, saved)
+}
+
+// Parse is like Read, for a file with the given content.
+func Parse(path string, saved []byte) (*File, error) {
+	f := &File{Path: path, text: typed.Text(saved)}
+	var values map[string]any
+	if err := toml.Unmarshal(f.text, &values); err != nil {
+		return nil, f.syntaxError(err)
+	}
+	var p unstable.Parser // only it knows the lines of keys
+	for p.Reset(f.text); p.NextExpression(); {
+		parts := p.Expression().Key()
+		parts.Next()
+		key, line := string(parts.Node().Data), p.Shape(parts.Node().Raw).Start.Line
+		if p.Expression().Kind != unstable.KeyValue || !parts.IsLast() {
+			return nil, &Error{path, line, fmt.Errorf("%q begins a table, and this file has none: write each setting as KEY = VALUE", key)}
+		}
+		f.entries = append(f.entries, entry{key, line, values[key]})
+	}
+	return f, p.Error()
+}
+
+func (f *File) syntaxError(err error) error {
+	bad, ok := errors.AsType[*toml.DecodeError](err)
+	if !ok {
+		return fmt.Errorf("%s: %w", f.Path, err)
+	}
+	line, _ := bad.Position()
+	text := strings.TrimPrefix(bad.Error(), "toml: ")
+	if lines := bytes.Split(f.text, []byte("\n")); line >= 1 && line <= len(lines) {
+		text += syntaxHint(string(lines[line-1]))
+	}
+	return &Error{f.Path, line, errors.New(text)}
+}
+
+// syntaxHint returns advice for the usual mistakes in a line that is not valid TOML.
+func syntaxHint(line string) string {
+	_, value, assigns := strings.Cut(line, "=")
+	value = strings.TrimSpace(value)
+	switch {
+	case strings.ContainsAny(line, "“”„‘’"):
+		return `: use straight quotes, as in KEY = "VALUE"`
+	case strings.HasPrefix(value, `"`) && strings.Contains(value, `\`):
+		return `: put a value with backslashes in single quotes, as in KEY = 'C:\printq'`
+	case !assigns || !strings.ContainsAny(value, `"'`):
+		return `: a setting is KEY = VALUE, with text in quotes, as in data = "/var/lib/printq"`
+	}
+	return ""
+}
+
+// Value returns the value of a key, or nil.
+func (f *File) Value(key string) any {
+	if i := slices.IndexFunc(f.entries, func(e entry) bool { return e.key == key }); i >= 0 {
+		return f.entries[i].value
+	}
+	return nil
+}
+
+// Apply sets the flags that are not set yet. It checks the name and type of the other keys, too. The error is an [*Error].
+func (f *File) Apply(flags *pflag.FlagSet) error {
+	settings := Settings(flags)
+	for _, e := range f.entries {
+		if err := e.apply(settings); err != nil {
+			return &Error{f.Path, e.line, err}
+		}
+	}
+	return nil
+}
+
+func (e entry) apply(settings []*pflag.Flag) error {
+	i := slices.IndexFunc(settings, func(f *pflag.Flag) bool { return f.Name == e.key })
+	if i < 0 {
+		return fmt.Errorf("unknown key %q: the nearest is %q", e.key, nearest(e.key, settings))
+	}
+	flag := settings[i]
+	values, ok := texts(TypeOf(flag), e.value)
+	if !ok {
+		return fmt.Errorf("%s must be %s, got %s", e.key, wanted[TypeOf(flag)], describe(e.value))
+	}
+	if flag.Changed {
+		return nil
+	}
+	if err := set(flag, values); err != nil {
+		return fmt.Errorf("%s: %w", e.key, err)
+	}
+	return nil
+}
+
+var wanted = map[Type]string{
+	String:   "a string in quotes",
+	Boolean:  "true or false, without quotes",
+	Integer:  "an integer, without quotes",
+	Duration: `a duration in quotes, such as "30s"`,
+	Array:    `an array of strings, such as ["a", "b"]`,
+}
+
+// texts returns a value as the command line would give it, if it has the wanted type. One string does for an array.
+func texts(want Type, value any) (list []string, ok bool) {
+	switch v := value.(type) {
+	case string:
+		return []string{v}, want == String || want == Duration || want == Array
+	case bool:
+		return []string{strconv.FormatBool(v)}, want == Boolean
+	case int64:
+		return []string{strconv.FormatInt(v, 10)}, want == Integer
+	case []any:
+		for _, item := range v {
+			text, ok := item.(string)
+			if !ok {
+				return nil, false
+			}
+			list = append(list, text)
+		}
+		return list, want == Array
+	}
+	return nil, false
+}
+
+func describe(value any) string {
+	switch v := value.(type) {
+	case string:
+		return "a string"
+	case bool:
+		return "a boolean"
+	case int64:
+		return "an integer"
+	case float64:
+		return "a float"
+	case map[string]any:
+		return "a table"
+	case []any:
+		for _, item := range v {
+			if _, ok := item.(string); !ok {
+				return "an array with " + describe(item)
+			}
+		}
+		return "an array"
+	}
+	return "a date or time"
+}
+
+// Extended returns the file's text in UTF-8, followed by a comment and the given keys, which it must not have yet.
+func (f *File) Extended(comment string, values map[string]string) ([]byte, error) {
+	if len(values) == 0 {
+		return f.text, nil
+	}
+	lines, err := toml.Marshal(values)
+	text := slices.Clone(bytes.TrimRight(f.text, "\n"))
+	if len(text) > 0 {
+		text = append(text, "\n\n"...)
+	}
+	return fmt.Appendf(text, "# %s\n%s", comment, lines), err
+}
