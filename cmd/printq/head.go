@@ -11,12 +11,14 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"printq/cmd/printq/internal/member"
+	"printq/cmd/printq/internal/systemd"
 	"printq/internal/typed"
 	"printq/printer"
 	"printq/printer/device"
@@ -135,6 +137,15 @@ func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certif
 	logger.Info("print head", "version", version, "listen", l.Addr(), "device", f.device, "data", f.data, "identity", identity)
 	done := make(chan error, 1)
 	go func() { done <- h.ServeTLS(l, "", "") }()
+	serving, stopping := context.WithCancel(ctx)
+	var notifier sync.WaitGroup
+	defer notifier.Wait()
+	defer stopping()
+	notifier.Go(func() { // a head has no loop to ask, and may rightly wait for its printer
+		systemd.Notify(serving, logger, func(context.Context) (systemd.State, error) {
+			return systemd.State{Status: fmt.Sprintf("listening on %s for %s", l.Addr(), f.device)}, server.Err()
+		})
+	})
 	select {
 	case <-ctx.Done():
 		logger.Info("stopping: the current page has 5 s to finish")

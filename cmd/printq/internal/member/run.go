@@ -3,6 +3,8 @@ package member
 import (
 	"context"
 	"errors"
+
+	"printq/cmd/printq/internal/systemd"
 )
 
 // Run runs the member until ctx ends or a part of it fails. The parts stop in the order in which they need each other:
@@ -23,13 +25,14 @@ func (m *Member) Run(ctx context.Context) error {
 	transport := start(func() error { return ignoreCanceled(m.transport.Run(supportCtx)) })
 	driver := start(func() error { return ignoreCanceled(m.driver.Run(supportCtx)) })
 	pictures := start(func() error { m.drawPictures(supportCtx); return nil })
+	service := start(func() error { systemd.Notify(serverCtx, m.logger, m.serviceState); return nil })
 	servers := start(func() error {
 		defer stopNode()
 		return m.serveClients(serverCtx)
 	})
 	err := m.node.Run(nodeCtx, m.transport, m.driver)
 	stopServers()
-	err = errors.Join(err, <-servers)
+	err = errors.Join(err, <-servers, <-service)
 	stopSupport()
 	err = errors.Join(err, <-memory, <-transport, <-driver, <-pictures)
 	if err == nil {

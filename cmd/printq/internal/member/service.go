@@ -1,0 +1,21 @@
+package member
+
+import (
+	"context"
+	"fmt"
+
+	"printq/cmd/printq/internal/systemd"
+)
+
+// serviceState tells systemd how the member is. One that waits for other members has started: a restart would not help it,
+// and the others may be started only after systemctl start has returned.
+func (m *Member) serviceState(ctx context.Context) (systemd.State, error) {
+	h, err := m.node.Health(ctx)
+	status := fmt.Sprintf("follower, the leader is member %d", h.Leader)
+	if reason := m.node.Ready(); reason != nil {
+		status = reason.Error()
+	} else if h.Leader == m.ID {
+		status = "leader"
+	}
+	return systemd.State{Starting: h.Starting, Status: fmt.Sprintf("member %d: %s", m.ID, status)}, err
+}
