@@ -42,7 +42,7 @@ Exit codes:
 	configuration := a.newConfigCmd()
 	addGroup(root, "Servers:", configuration, serve, secret, head, demo)
 	withoutSettings(demo, serve)
-	root.AddCommand(a.newVersionCmd(), newRendererCmd())
+	root.AddCommand(a.newVersionCmd(), a.newManualCmd(), newRendererCmd())
 	a.flags.addStaleFlag(root)
 	checkUsage(root)
 	acceptDays(root)

@@ -14,15 +14,15 @@ import (
 
 func (a *app) newVersionCmd() *cobra.Command {
 	c := &cobra.Command{
-		Use: "version", Short: "Print the version, or say when the cluster may use a new one",
-		Long: `Print the version of this program.
+		Use: "version", Short: "Print the version, or hold the cluster version during an upgrade",
+		Long: `Print the version of this program, and the commit that it was built from.
 
 The members of a cluster go by the rules of one cluster version. After all of them were upgraded, the leader raises it by
 itself, and the old program cannot be used any more. To try a new program first, hold the cluster version before the
-upgrade, and release it when you are content.`,
+upgrade, and release it when you are satisfied.`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			_, err := fmt.Fprintln(a.stdout, "printq", version)
+			_, err := fmt.Fprintln(a.stdout, "printq", thisBuild())
 			return err
 		},
 	}

@@ -1,0 +1,35 @@
+package main
+
+import (
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/manual"
+)
+
+func (a *app) newManualCmd() *cobra.Command {
+	return &cobra.Command{
+		Use: "manual DIR", Short: "Write the man pages", Hidden: true, Args: cobra.ExactArgs(1),
+		Long: "Write the man pages into DIR. Their date is SOURCE_DATE_EPOCH, or else that of the commit.",
+		RunE: func(_ *cobra.Command, args []string) error {
+			b := thisBuild()
+			if text := a.getenv("SOURCE_DATE_EPOCH"); text != "" {
+				seconds, err := strconv.ParseInt(text, 10, 64)
+				if err != nil {
+					return usage("SOURCE_DATE_EPOCH must be a number of seconds, got %q", text)
+				}
+				b.time = time.Unix(seconds, 0)
+			}
+			return manual.WriteMan(args[0], documentedCommands(), b.version, b.time)
+		},
+	}
+}
+
+// documentedCommands returns the commands with the defaults of an empty environment.
+func documentedCommands() *cobra.Command {
+	root := (&app{getenv: func(string) string { return "" }}).newRootCmd()
+	root.InitDefaultCompletionCmd()
+	return root
+}
