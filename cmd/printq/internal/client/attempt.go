@@ -39,7 +39,7 @@ func (c *Client) send(ctx context.Context, server string, r *Request, limit time
 	resp, err := c.http.Do(req)
 	// Once the answer begins, only ctx limits how long its body may take.
 	if !timer.Stop() && err != nil {
-		err = fmt.Errorf("%s did not answer in time: %w", req.URL.Host, err)
+		err = lateError{req.URL.Host, withoutURL(err)}
 	}
 	if err != nil {
 		cancel()
@@ -56,12 +56,15 @@ func (c *Client) send(ctx context.Context, server string, r *Request, limit time
 // patience is how long each server has to answer at first. Most answer at once or, like a paused process, not at all.
 const patience = 3 * time.Second
 
+// shortestAttempt leaves a server time to answer after the shortest wait that it can be asked for, which is a second.
+const shortestAttempt = 1250 * time.Millisecond
+
 // attemptTimeout is how long a server has to answer. If the request can go to other servers, they get their share, and in
 // the first round every server gets its chance soon.
 func (c *Client) attemptTimeout(r *Request, deadline time.Time, first bool) time.Duration {
-	left := max(time.Until(deadline), time.Second)
+	left := max(time.Until(deadline), shortestAttempt)
 	if len(c.servers) > 1 && r.repeatable() {
-		left = min(left, max(c.timeout/time.Duration(len(c.servers)), time.Second))
+		left = min(left, max(c.timeout/time.Duration(len(c.servers)), shortestAttempt))
 		if first {
 			left = min(left, patience)
 		}

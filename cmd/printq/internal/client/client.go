@@ -1,8 +1,9 @@
 // Package client sends requests to the servers of a cluster. Any of them can answer any request.
 //
 // A request goes to the server that answered last. If that server cannot be reached, answers 503 or does not answer for some
-// seconds, it goes to the next one, until the client's timeout. A request that may have been carried out is repeated only if it is safe to repeat: if
-// it only reads, or has an idempotency key.
+// seconds, it goes to the next one, until the client's timeout. After a 507 it goes on, too, until all servers that can be reached
+// have given one. A request that may have been carried out is repeated only if it is safe to repeat: if it only reads, or has
+// an idempotency key.
 package client
 
 import (
@@ -144,10 +145,10 @@ func (r *Request) repeatable() bool { return r.Repeatable || r.Method == http.Me
 func (c *Client) Do(ctx context.Context, r *Request) (*http.Response, error) {
 	deadline := time.Now().Add(c.timeout)
 	f := failure{least: min(2*time.Second, c.timeout/10)}
-	for round, pause := 0, 50*time.Millisecond; ; round, pause = round+1, min(2*pause, time.Second) {
+	for first, pause := true, 50*time.Millisecond; ; first, pause = false, min(2*pause, time.Second) {
 		for range c.servers {
 			n := c.current.Load()
-			resp, err := c.attempt(ctx, c.servers[int(n)%len(c.servers)], r, c.attemptTimeout(r, deadline, round == 0))
+			resp, err := c.attempt(ctx, c.servers[int(n)%len(c.servers)], r, c.attemptTimeout(r, deadline, first))
 			if err == nil {
 				return resp, nil
 			}
@@ -162,7 +163,7 @@ func (c *Client) Do(ctx context.Context, r *Request) (*http.Response, error) {
 				return nil, f.giveUp(r, nil)
 			}
 		}
-		if f.left(deadline) <= 0 || f.strangers >= len(c.servers) {
+		if f.left(deadline) <= 0 || f.hopeless(len(c.servers)) {
 			return nil, f.giveUp(r, nil)
 		}
 		select {
@@ -170,7 +171,7 @@ func (c *Client) Do(ctx context.Context, r *Request) (*http.Response, error) {
 		case <-ctx.Done():
 			return nil, f.giveUp(r, ctx.Err())
 		}
-		f.after, f.strangers = 0, 0
+		f.round = round{}
 	}
 }
 

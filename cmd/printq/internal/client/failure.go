@@ -29,6 +29,15 @@ type busyError struct {
 
 func (e *busyError) Unwrap() error { return e.Problem }
 
+// A lateError ends an attempt whose time is over. Its cause only says that the request was canceled.
+type lateError struct {
+	host  string
+	cause error
+}
+
+func (e lateError) Error() string { return e.host + " did not answer in time" }
+func (e lateError) Unwrap() error { return e.cause }
+
 const maxProblem = 64 << 10
 
 // readProblem reads the problem in an answer. If there is none, because the answer comes from a proxy or another program,
@@ -52,12 +61,22 @@ type failure struct {
 	last error
 	// unknown: an attempt may have been carried out.
 	unknown bool
-	// strangers is how many servers of this round have not proved who they are.
-	strangers int
-	// after is how long the servers asked to wait.
-	after time.Duration
 	// least is how much time a server needs to answer.
 	least time.Duration
+	round
+}
+
+// A round sums up one attempt at each server.
+type round struct {
+	// How many servers have not proved who they are, could not be reached, and are low on disk space.
+	strangers, unreached, full int
+	// after is how long the servers asked to wait.
+	after time.Duration
+}
+
+// hopeless reports whether another round would end in the same way, until a person does something.
+func (r round) hopeless(servers int) bool {
+	return r.strangers >= servers || r.full > 0 && r.full+r.unreached >= servers
 }
 
 // add records a failed attempt. It returns nil if another attempt may help, or else the final error.
@@ -81,6 +100,7 @@ func (f *failure) add(r *Request, err error) error {
 		f.strangers++
 	}
 	if notSent(err) {
+		f.unreached++
 		return nil
 	}
 	f.unknown = f.unknown || r.Method != http.MethodGet
@@ -107,6 +127,10 @@ func (f *failure) left(deadline time.Time) time.Duration {
 
 // refused is add for an attempt that a server answered with a problem.
 func (f *failure) refused(r *Request, p *api.Problem) error {
+	if p.Status == http.StatusInsufficientStorage && p.Outcome == api.OutcomeNone {
+		f.full++
+		return nil
+	}
 	if p.Status != http.StatusServiceUnavailable && p.Status != http.StatusBadGateway && p.Status != http.StatusGatewayTimeout {
 		return p
 	}
