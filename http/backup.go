@@ -69,9 +69,7 @@ func (b backupWriter) Write(p []byte) (int, error) {
 }
 
 func (s *Server) authorityWithKey(ctx context.Context) (string, error) {
-	ctx, cancel := withTimeout(ctx, s.options.ReadTimeout)
-	defer cancel()
-	a, err := s.node.Authority(ctx)
+	a, err := s.awaitAuthority(ctx)
 	if err != nil {
 		return "", err
 	}

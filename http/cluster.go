@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -45,21 +44,6 @@ func (s *Server) describeCluster() api.Cluster {
 	c := clusterOf(s.node.Cluster(), s.options.Version)
 	c.Invitations = invitationsOf(s.node.Members(), time.Now())
 	return c
-}
-
-// tolerated returns how many more members may fail while the others have a majority. If it is negative, so many have to
-// come back.
-func tolerated(members []node.MemberStatus) int {
-	voters, up := 0, 0
-	for _, m := range members {
-		if m.Voter {
-			voters++
-			if m.Connected && !m.Apart {
-				up++
-			}
-		}
-	}
-	return up - (voters/2 + 1)
 }
 
 // pinLeader keeps the members' roles as they are for some time. A leader that dies is still succeeded.

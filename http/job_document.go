@@ -3,6 +3,7 @@ package http
 import (
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"mime"
@@ -29,7 +30,7 @@ func (s *Server) document(w *response, r *nethttp.Request) error {
 		return err
 	}
 	ctx := access.Because(r.Context(), why)
-	if q.stale() && s.node.Ready() != nil {
+	if err := s.node.Ready(); q.stale() && err != nil && !errors.Is(err, node.ErrDiskFull) && !errors.Is(err, node.ErrOpenFiles) {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, leaderlessWait)
 		defer cancel()

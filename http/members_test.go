@@ -1,6 +1,7 @@
 package http
 
 import (
+	"context"
 	"crypto/ed25519"
 	"encoding/json"
 	"fmt"
@@ -9,14 +10,36 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/node"
+	"printq/node/authority"
 	"printq/queue/queuepb"
 )
+
+// An orphan is a member that waits in vain for the certificate authority.
+type orphan struct{ *nodetest.Node }
+
+func (orphan) Authority(ctx context.Context) (*authority.Authority, error) {
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
+func TestRequestsDoNotWaitForeverForTheAuthority(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := nodetest.New()
+		s := newServer(t, n, func(o *Options) { o.Node = orphan{n} })
+		for path, body := range map[string]string{"/v1/members": "{}", "/v1/tokens": `{"name":"ann"}`} {
+			p := decode[api.Problem](t, ask(s, "POST", path, body), nethttp.StatusServiceUnavailable)
+			if !strings.Contains(p.Detail, "certificate authority") || p.Outcome != api.OutcomeNone {
+				t.Errorf("%s: %+v", path, p)
+			}
+		}
+	})
+}
 
 // decode returns the JSON of an answer that must have the given status.
 func decode[T any](t *testing.T, w *httptest.ResponseRecorder, status int) (v T) {
@@ -108,17 +131,5 @@ func TestJoinAddresses(t *testing.T) {
 	}
 	if got := newServer(t, n).joinAddresses(0); fmt.Sprint(got) != "[print-2:8631 10.0.0.1:8631]" {
 		t.Error(got)
-	}
-}
-
-func TestTolerated(t *testing.T) {
-	for _, c := range []struct{ voters, up, want int }{{1, 1, 0}, {2, 2, 0}, {2, 1, -1}, {3, 3, 1}, {3, 2, 0}, {3, 1, -1}, {4, 4, 1}, {5, 5, 2}, {5, 1, -2}} {
-		members := []node.MemberStatus{{Connected: true}} // a learner
-		for i := range c.voters {
-			members = append(members, node.MemberStatus{Voter: true, Connected: i < c.up})
-		}
-		if got := tolerated(members); got != c.want {
-			t.Errorf("%d of %d are up: %d, want %d", c.up, c.voters, got, c.want)
-		}
 	}
 }

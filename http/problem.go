@@ -85,6 +85,7 @@ var kinds = []kind{
 	{errNotShown, 500, api.ProblemInternal, "Internal error", api.OutcomeDone},
 	{node.ErrUnknown, 503, api.ProblemUnknown, "Outcome unknown", api.OutcomeUnknown},
 	{node.ErrNoQuorum, 503, api.ProblemNoQuorum, "No quorum", none},
+	{errNoAuthority, 503, api.ProblemNoQuorum, "No certificate authority", none},
 	{node.ErrFull, 503, api.ProblemFull, "Too many requests", none},
 	{node.ErrOpenFiles, 503, api.ProblemFull, "Too many open files", none},
 	{node.ErrStopping, 503, api.ProblemStopping, "The member is stopping", none},

@@ -177,7 +177,7 @@ func clusterOf(s node.ClusterStatus, version string) api.Cluster {
 	c := api.Cluster{
 		Cluster: s.Cluster, ID: s.ID, Leader: s.Leader, Term: s.Term, Applied: s.Applied, Commit: s.Commit,
 		Version: s.Version, VersionHeld: s.VersionHeld, Software: version, Members: make([]api.Member, len(s.Members)),
-		Tolerates: tolerated(s.Members), Seq: s.Seq, Chain: s.Chain, Log: logSettingsOf(s.Log), Alarms: s.Alarms, Backup: s.Backup,
+		OthersLeader: s.OthersLeader, Tolerates: s.Tolerates, Seq: s.Seq, Chain: s.Chain, Log: logSettingsOf(s.Log), Alarms: s.Alarms, Backup: s.Backup,
 	}
 	if s.Pinned.After(time.Now()) {
 		c.Pinned = s.Pinned
@@ -188,7 +188,7 @@ func clusterOf(s node.ClusterStatus, version string) api.Cluster {
 	for i, m := range s.Members {
 		c.Members[i] = api.Member{
 			ID: m.ID, HTTP: m.HTTP, Peer: m.Peer, Zone: m.Zone, Voter: m.Voter, Spare: m.Spare, Leaving: m.Leaving, Replaces: m.Replaces,
-			Connected: m.Connected, Lag: m.Lag,
+			Connected: m.Connected, Lag: m.Lag, Running: m.Running, CutOff: m.CutOff, UnreachableFrom: m.UnreachableFrom,
 		}
 	}
 	return c

@@ -3,6 +3,7 @@ package http
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -262,6 +263,22 @@ func TestHealth(t *testing.T) {
 	w := ask(s, "GET", "/readyz", "")
 	if h := decodeAs[api.Health](t, w); w.Code != 503 || len(h.Reasons) != 1 || h.Status != "not ready" {
 		t.Errorf("readyz: %d %+v", w.Code, h)
+	}
+}
+
+// A load balancer must prefer members that accept documents, and must be left with some member if none does.
+func TestReadyWithLowDisk(t *testing.T) {
+	for _, c := range []struct {
+		err    error
+		code   int
+		status string
+	}{{node.ErrDiskFull, 503, "not ready"}, {errors.Join(node.ErrLeaderRefuses, node.ErrDiskFull), 200, "degraded"}} {
+		n := nodetest.New("p")
+		n.Fail("Ready", c.err)
+		w := ask(newServer(t, n), "GET", "/readyz", "")
+		if h := decodeAs[api.Health](t, w); w.Code != c.code || h.Status != c.status || len(h.Reasons) != 1 {
+			t.Errorf("%v: %d %+v", c.err, w.Code, h)
+		}
 	}
 }
 

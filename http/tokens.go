@@ -55,7 +55,7 @@ func (s *Server) addToken(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	authority, err := s.node.Authority(r.Context())
+	authority, err := s.awaitAuthority(r.Context())
 	if err != nil {
 		return err
 	}

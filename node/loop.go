@@ -26,6 +26,7 @@ func (n *Node) run(ctx context.Context, c *consensus.Core) error {
 	n.work.Go(func() { n.keepPromises(background, cluster) })
 	n.work.Go(func() { n.writeBatches(background) })
 	n.work.Go(func() { n.watchDisk(background) })
+	n.work.Go(func() { n.pollSilent(background) })
 	n.work.Go(func() { n.keepAuthority(background) })
 	close(n.started)
 	n.setWaiting("")
@@ -63,6 +64,7 @@ func (n *Node) loop(ctx context.Context, c *consensus.Core, quarantined func() e
 			if err := c.Tick(n.now()); err != nil {
 				return err
 			}
+			n.noteHindrance(c.Hindrance())
 		case <-n.inbox.wake:
 			runtime.Gosched() // goroutines that are ready to run may add events, which then share an entry and its sync
 			if err := n.handleEvents(c); err != nil {

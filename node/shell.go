@@ -156,10 +156,11 @@ const (
 	streamAuthority = 'a'
 	streamDocument  = 'd'
 	streamEntry     = 'e'
+	streamHealth    = 'h'
 	streamSnapshot  = 's'
 )
 
-// ServeStream writes a snapshot, the bytes of a document, or the certificate authority. Only members get here.
+// ServeStream writes a snapshot, the bytes of a document, the certificate authority or this member's health. Only members get here.
 func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Writer) error {
 	select {
 	case <-n.started:
@@ -169,6 +170,8 @@ func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Wr
 	switch {
 	case len(header) > 0 && header[0] == streamAuthority: // a quarantined member may have the only copy
 		return n.serveAuthority(w)
+	case len(header) > 0 && header[0] == streamHealth:
+		return n.serveHealth(w)
 	case n.quarantined() != nil: // its entries are not the others'
 		return fmt.Errorf("member %d is quarantined", n.cfg.ID)
 	case len(header) > 0 && header[0] == streamDocument:

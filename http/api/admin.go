@@ -206,6 +206,8 @@ type Cluster struct {
 	Term    uint64 `json:"term"`
 	Applied uint64 `json:"applied"`
 	Commit  uint64 `json:"commit"`
+	// OthersLeader is the member that leads the others while the answering one is cut off and knows no leader.
+	OthersLeader uint64 `json:"others_leader,omitempty"`
 	// Version is the version of the cluster's rules, and Software that of the answering member's program.
 	Version uint32 `json:"version"`
 	// VersionHeld says that the version is not raised, although the members' programs may know a newer one.
@@ -213,7 +215,7 @@ type Cluster struct {
 	Software    string   `json:"software,omitempty"`
 	Members     []Member `json:"members"`
 	// Tolerates is how many more members may fail before nothing is accepted and nothing prints. If it is negative, so many
-	// have to come back.
+	// have to come back. Members count only as far as they can exchange messages with each other.
 	Tolerates int `json:"tolerates"`
 	// Pinned is until when the members keep their roles, if somebody asked for it.
 	Pinned time.Time `json:"pinned,omitzero"`
@@ -248,13 +250,19 @@ type Member struct {
 	// Replaces is the member whose place this one takes once it has caught up.
 	Replaces  uint64 `json:"replaces,omitempty"`
 	Connected bool   `json:"connected"`
+	// Running says that the member is known to run, even if it is not connected to the answering one.
+	Running bool `json:"running,omitempty"`
+	// UnreachableFrom lists the running members whose messages do not arrive at this one.
+	UnreachableFrom []uint64 `json:"unreachable_from,omitempty"`
+	// CutOff says that the member runs, but cannot exchange messages with the leader.
+	CutOff bool `json:"cut_off,omitempty"`
 	// Lag is the number of log entries that the member is behind the leader, or -1 if that is not known.
 	Lag int64 `json:"lag"`
 }
 
 // Health is the body of /livez and /readyz.
 type Health struct {
-	// Status is "ok" or "not ready".
+	// Status is "ok", "not ready", or "degraded" if no member accepts documents but all else works.
 	Status  string    `json:"status"`
 	Reasons []string  `json:"reasons,omitempty"`
 	Member  uint64    `json:"member"`

@@ -209,7 +209,8 @@ func (n *Node) Cluster() node.ClusterStatus {
 	return node.ClusterStatus{
 		Cluster: n.state.Cluster(), ID: 1, Leader: 1, Term: n.applied.Term, Applied: n.applied.Index, Commit: n.applied.Index,
 		Version: n.state.Version(), Backup: n.state.LastBackup(), Seq: seq, Chain: hash, Log: n.state.LogSettings(),
-		Members: []node.MemberStatus{{ID: 1, HTTP: "127.0.0.1:1", Peer: "127.0.0.1:2", Voter: true, Connected: true}, {ID: 2, Voter: true, Lag: -1}},
+		Members:   []node.MemberStatus{{ID: 1, HTTP: "127.0.0.1:1", Peer: "127.0.0.1:2", Voter: true, Connected: true, Running: true}, {ID: 2, Voter: true, Lag: -1}},
+		Tolerates: -1,
 	}
 }
 

@@ -111,6 +111,7 @@ type Core struct {
 	failover  failover
 	clock     clock
 	peers     map[uint64]*peer
+	greetedAt uint64 // the tick at which a member last connected
 	alarms    alarms
 	snapshots snapshots
 	// The newest checkpoints of this member, to be compared with those of the others.
@@ -208,6 +209,7 @@ func (c *Core) Tick(now Instant) error {
 	c.retryReads()
 	c.reportSnapshots()
 	c.tickTransfer()
+	c.relieve()
 	if c.ticks%statusTicks == 0 {
 		c.sendStatus()
 		c.countCopies()

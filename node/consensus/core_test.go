@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
 
@@ -203,8 +204,9 @@ func TestFullDiskRefusesDocumentsOnly(t *testing.T) {
 			doc := []byte("d")
 			job := w.leader().must(submit("p", "", doc), doc)
 			w.run(5)
+			w.pin(time.Hour)
 			c.set(w.leader().core, true)
-			if len(w.leader().core.Alarms()) != 1 {
+			if len(w.leader().core.Alarms()) != 2 {
 				t.Errorf("alarms: %v", w.leader().core.Alarms())
 			}
 			for m, want := range map[*member]error{w.leader(): c.leader, w.follower(): c.fromLeader} {

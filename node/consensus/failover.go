@@ -25,7 +25,7 @@ type failover struct {
 
 // Connected tells that a member's messages reach this one.
 func (c *Core) Connected(id uint64) {
-	c.peer(id).connected = true
+	c.peer(id).connected, c.greetedAt = true, c.ticks
 	c.ask(id)
 	if f := &c.failover; id == f.suspect && c.ticks <= f.suspectedAt+failoverTicks { // too soon for a restarted process
 		f.suspect = 0
@@ -41,6 +41,7 @@ func (c *Core) Connected(id uint64) {
 // goodbye.
 func (c *Core) Disconnected(id uint64, reset bool) {
 	c.peer(id).connected = false
+	c.NoteHealth(id, nil)
 	c.raft.ReportUnreachable(id)
 	if _, sent := c.snapshots.sent[id]; sent {
 		c.snapshotEnded(id, false)

@@ -45,14 +45,17 @@ func (c *Core) forwardAll(requests []*Request, urgent bool) {
 }
 
 // takeForwarded queues another member's requests, or refuses them. A member that does not lead ignores them: the sender
-// sends them again when it learns who leads.
+// sends them again when it learns who leads. So does a leader that cannot store documents and is about to hand over.
 func (c *Core) takeForwarded(from uint64, m *nodepb.Forward) {
 	if c.leader != c.id {
 		return
 	}
+	leaving := len(c.heirs()) > 0
 	for _, r := range m.GetRequests() {
 		reason := nodepb.Refused_UNKNOWN
 		switch {
+		case leaving && len(r.GetPayload()) > 0:
+			continue
 		case c.proposals.bytes+len(r.GetPayload()) > c.cfg.MaxPendingBytes:
 			reason = nodepb.Refused_BUSY
 		case c.alarms.overfull && len(r.GetPayload()) > 0:

@@ -25,6 +25,8 @@ type leadership struct {
 	// What was committed a second ago, and since which tick each learner has kept up with that.
 	committed uint64
 	keepsUp   map[uint64]uint64
+	// What was committed a second before that. A voter that has it is not behind.
+	committedBefore uint64
 	// Leadership is not offered to another member again before this tick.
 	asideUntil uint64
 }

@@ -72,7 +72,7 @@ func (c *Core) watchLearners() {
 			l.keepsUp[id] = c.ticks
 		}
 	}
-	l.committed = c.raft.BasicStatus().GetCommit()
+	l.committedBefore, l.committed = l.committed, c.raft.BasicStatus().GetCommit()
 }
 
 // caughtUp reports whether a learner is ready to vote.

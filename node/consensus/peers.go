@@ -21,6 +21,7 @@ type peer struct {
 	checkpoint  checkpoint
 	clockOffset time.Duration // its clock minus this member's, when the status arrived
 	comparison
+	report
 }
 
 // A checkpoint is what members compare. The zero checkpoint is none.
@@ -72,6 +73,7 @@ func (c *Core) sendStatusTo(id uint64) {
 
 func (c *Core) status() *nodepb.Status {
 	s := &nodepb.Status{Applied: c.applied.Index, Stored: c.batch.durable.Applied.Index, Time: c.now.Wall.UnixNano(), Version: queue.Version}
+	s.Health = c.Health()
 	if n := len(c.checkpoints); n > 0 {
 		last := c.checkpoints[n-1]
 		s.Checkpoint = &nodepb.Checkpoint{Index: last.index, Chain: last.chain[:], Digest: last.digest}
@@ -88,6 +90,7 @@ func (c *Core) noteStatus(from uint64, s *nodepb.Status) error {
 	p.clockOffset = time.Unix(0, s.GetTime()).Sub(c.now.Wall)
 	p.checkpoint = checkpoint{index: s.GetCheckpoint().GetIndex(), digest: s.GetCheckpoint().GetDigest()}
 	copy(p.checkpoint.chain[:], s.GetCheckpoint().GetChain())
+	c.NoteHealth(from, s.GetHealth())
 	c.compare(from, s)
 	c.countCopies()
 	c.heedMajority()
@@ -188,6 +191,9 @@ func (c *Core) Alarms() (texts []string) {
 	}
 	if a.overfull {
 		texts = append(texts, "too many files are open: this member refuses new documents until fewer are, or its limit is raised (LimitNOFILE, ulimit -n)")
+	}
+	if c.lead.active && c.shortage() != nodepb.Health_NONE && len(c.Others()) > 0 && len(c.heirs()) == 0 {
+		texts = append(texts, c.whyNoHeir())
 	}
 	if a.clock {
 		texts = append(texts, "this leader's clock is more than 10 s off the other members': nothing expires until the clock is set")

@@ -23,6 +23,10 @@ type ClusterStatus struct {
 	Backup      time.Time      // when the newest stored backup was begun; zero: there is none
 	Pinned      time.Time      // until when the members keep their roles
 	Members     []MemberStatus // by id
+	// The member that leads the others while this one knows no leader; 0: none.
+	OthersLeader uint64
+	// How many more voters may fail while the rest can still elect a leader. If it is negative, so many have to come back.
+	Tolerates int
 	// The seq and the chain hash of the last log line.
 	Seq   uint64
 	Chain string
@@ -40,6 +44,12 @@ type MemberStatus struct {
 	Zone       string // see Config
 	Voter      bool
 	Connected  bool
+	// It is known to run: it is connected, answers when it is dialed, or is connected to another member.
+	Running bool
+	// The running members whose messages do not arrive at it.
+	UnreachableFrom []uint64
+	// It runs, but cannot exchange messages with the leader.
+	CutOff bool
 	// It and this member do not work together, although they may be connected: see rule R14.
 	Apart bool
 	// It has been asked to leave, and still belongs to the cluster.
@@ -59,14 +69,14 @@ func (c *Core) Cluster() ClusterStatus {
 		Cluster: c.queue.Cluster(), ID: c.id, Leader: c.leader, Term: c.term, Applied: c.applied.Index, Commit: commit,
 		Version: c.queue.Version(), VersionHeld: c.queue.VersionHeld(), Pinned: c.queue.Pinned(), Backup: c.queue.LastBackup(),
 		Seq: c.queue.Seq(), Chain: hex.EncodeToString(chain[:]), Alarms: c.Alarms(), KeyReach: c.queue.Stats().KeyReach,
-		Log: c.queue.LogSettings(),
+		Log: c.queue.LogSettings(), OthersLeader: c.othersLeader(), Tolerates: c.tolerates(),
 	}
 	for _, m := range c.queue.Members() {
 		if id := m.GetId(); queue.Belongs(m) {
 			s.Members = append(s.Members, MemberStatus{
 				ID: id, HTTP: m.GetHttp(), Peer: m.GetPeer(), Zone: m.GetZone(), Voter: c.votesThroughout(id),
 				Connected: id == c.id || c.responds(id), Leaving: m.GetLeaving(), Spare: m.GetSpare(), Replaces: m.GetReplaces(),
-				Apart: c.apart(id), Lag: c.lag(id, commit),
+				Apart: c.apart(id), Lag: c.lag(id, commit), Running: c.running(id), UnreachableFrom: c.unreachableFrom(id), CutOff: c.cutOff(id),
 			})
 		}
 	}

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"slices"
 
 	"printq/node/nodepb"
@@ -44,10 +45,14 @@ func (c *Core) tickTransfer() {
 }
 
 // Successor returns the connected voter, other than this member, whose log is most complete; 0: there is none, or
-// another member leads.
+// another member leads. Voters that are fit to lead come first.
 func (c *Core) Successor() uint64 { return c.successor(c.conf.GetVoters()) }
 
-func (c *Core) successor(among []uint64) (best uint64) {
+func (c *Core) successor(among []uint64) uint64 {
+	return cmp.Or(c.mostComplete(filter(among, c.fitToLead)), c.mostComplete(among))
+}
+
+func (c *Core) mostComplete(among []uint64) (best uint64) {
 	var match uint64
 	for id, p := range c.raft.Status().Progress {
 		if id != c.id && slices.Contains(among, id) && c.reaches(id) && (best == 0 || p.Match > match || p.Match == match && id < best) {

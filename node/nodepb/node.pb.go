@@ -73,6 +73,56 @@ func (Refused_Reason) EnumDescriptor() ([]byte, []int) {
 	return file_node_proto_rawDescGZIP(), []int{2, 0}
 }
 
+// Why the sender refuses documents.
+type Health_Shortage int32
+
+const (
+	Health_NONE       Health_Shortage = 0
+	Health_DISK       Health_Shortage = 1
+	Health_OPEN_FILES Health_Shortage = 2
+)
+
+// Enum value maps for Health_Shortage.
+var (
+	Health_Shortage_name = map[int32]string{
+		0: "NONE",
+		1: "DISK",
+		2: "OPEN_FILES",
+	}
+	Health_Shortage_value = map[string]int32{
+		"NONE":       0,
+		"DISK":       1,
+		"OPEN_FILES": 2,
+	}
+)
+
+func (x Health_Shortage) Enum() *Health_Shortage {
+	p := new(Health_Shortage)
+	*p = x
+	return p
+}
+
+func (x Health_Shortage) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Health_Shortage) Descriptor() protoreflect.EnumDescriptor {
+	return file_node_proto_enumTypes[1].Descriptor()
+}
+
+func (Health_Shortage) Type() protoreflect.EnumType {
+	return &file_node_proto_enumTypes[1]
+}
+
+func (x Health_Shortage) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Health_Shortage.Descriptor instead.
+func (Health_Shortage) EnumDescriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{4, 0}
+}
+
 type History_Standing int32
 
 const (
@@ -106,11 +156,11 @@ func (x History_Standing) String() string {
 }
 
 func (History_Standing) Descriptor() protoreflect.EnumDescriptor {
-	return file_node_proto_enumTypes[1].Descriptor()
+	return file_node_proto_enumTypes[2].Descriptor()
 }
 
 func (History_Standing) Type() protoreflect.EnumType {
-	return &file_node_proto_enumTypes[1]
+	return &file_node_proto_enumTypes[2]
 }
 
 func (x History_Standing) Number() protoreflect.EnumNumber {
@@ -119,7 +169,7 @@ func (x History_Standing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use History_Standing.Descriptor instead.
 func (History_Standing) EnumDescriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{4, 0}
+	return file_node_proto_rawDescGZIP(), []int{5, 0}
 }
 
 // Forward carries requests of a member's clients to the leader.
@@ -296,7 +346,9 @@ type Status struct {
 	// All members, as records of the queue, for a receiver that may not know them yet.
 	Members [][]byte `protobuf:"bytes,6,rep,name=members,proto3" json:"members,omitempty"`
 	// Missing if the sender's program is too old to compare histories.
-	History       *History `protobuf:"bytes,7,opt,name=history,proto3" json:"history,omitempty"`
+	History *History `protobuf:"bytes,7,opt,name=history,proto3" json:"history,omitempty"`
+	// Missing if the sender's program is too old to tell.
+	Health        *Health `protobuf:"bytes,8,opt,name=health,proto3" json:"health,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -380,6 +432,76 @@ func (x *Status) GetHistory() *History {
 	return nil
 }
 
+func (x *Status) GetHealth() *Health {
+	if x != nil {
+		return x.Health
+	}
+	return nil
+}
+
+// Health is what others need to know about a member to choose a leader, and to say how many members may fail.
+type Health struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The members whose messages arrive at the sender.
+	Receives []uint64 `protobuf:"varint,1,rep,packed,name=receives,proto3" json:"receives,omitempty"`
+	// Whom the sender follows; 0: nobody.
+	Leader        uint64          `protobuf:"varint,2,opt,name=leader,proto3" json:"leader,omitempty"`
+	Shortage      Health_Shortage `protobuf:"varint,3,opt,name=shortage,proto3,enum=printq.node.v1.Health_Shortage" json:"shortage,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Health) Reset() {
+	*x = Health{}
+	mi := &file_node_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Health) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Health) ProtoMessage() {}
+
+func (x *Health) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Health.ProtoReflect.Descriptor instead.
+func (*Health) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Health) GetReceives() []uint64 {
+	if x != nil {
+		return x.Receives
+	}
+	return nil
+}
+
+func (x *Health) GetLeader() uint64 {
+	if x != nil {
+		return x.Leader
+	}
+	return 0
+}
+
+func (x *Health) GetShortage() Health_Shortage {
+	if x != nil {
+		return x.Shortage
+	}
+	return Health_NONE
+}
+
 // History lets two members find out whether they have applied the same entries (R14). The one that has applied more
 // compares.
 type History struct {
@@ -407,7 +529,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_node_proto_msgTypes[4]
+	mi := &file_node_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -419,7 +541,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[4]
+	mi := &file_node_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -432,7 +554,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{4}
+	return file_node_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *History) GetSession() uint64 {
@@ -526,7 +648,7 @@ type Promise struct {
 
 func (x *Promise) Reset() {
 	*x = Promise{}
-	mi := &file_node_proto_msgTypes[5]
+	mi := &file_node_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -538,7 +660,7 @@ func (x *Promise) String() string {
 func (*Promise) ProtoMessage() {}
 
 func (x *Promise) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[5]
+	mi := &file_node_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -551,7 +673,7 @@ func (x *Promise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promise.ProtoReflect.Descriptor instead.
 func (*Promise) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{5}
+	return file_node_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Promise) GetMember() uint64 {
@@ -593,7 +715,7 @@ type Promises struct {
 
 func (x *Promises) Reset() {
 	*x = Promises{}
-	mi := &file_node_proto_msgTypes[6]
+	mi := &file_node_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -605,7 +727,7 @@ func (x *Promises) String() string {
 func (*Promises) ProtoMessage() {}
 
 func (x *Promises) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[6]
+	mi := &file_node_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -618,7 +740,7 @@ func (x *Promises) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promises.ProtoReflect.Descriptor instead.
 func (*Promises) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{6}
+	return file_node_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Promises) GetCluster() string {
@@ -647,7 +769,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_node_proto_msgTypes[7]
+	mi := &file_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -659,7 +781,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[7]
+	mi := &file_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -672,7 +794,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{7}
+	return file_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Checkpoint) GetIndex() uint64 {
@@ -706,7 +828,7 @@ type AskStatus struct {
 
 func (x *AskStatus) Reset() {
 	*x = AskStatus{}
-	mi := &file_node_proto_msgTypes[8]
+	mi := &file_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -718,7 +840,7 @@ func (x *AskStatus) String() string {
 func (*AskStatus) ProtoMessage() {}
 
 func (x *AskStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[8]
+	mi := &file_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -731,7 +853,7 @@ func (x *AskStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskStatus.ProtoReflect.Descriptor instead.
 func (*AskStatus) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{8}
+	return file_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *AskStatus) GetApplied() uint64 {
@@ -751,7 +873,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_node_proto_msgTypes[9]
+	mi := &file_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -763,7 +885,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[9]
+	mi := &file_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -776,7 +898,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{9}
+	return file_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Transfer) GetTo() uint64 {
@@ -796,7 +918,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_node_proto_msgTypes[10]
+	mi := &file_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -808,7 +930,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[10]
+	mi := &file_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -821,7 +943,7 @@ func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotResult.ProtoReflect.Descriptor instead.
 func (*SnapshotResult) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{10}
+	return file_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SnapshotResult) GetInstalled() bool {
@@ -846,7 +968,7 @@ type SnapshotHeader struct {
 
 func (x *SnapshotHeader) Reset() {
 	*x = SnapshotHeader{}
-	mi := &file_node_proto_msgTypes[11]
+	mi := &file_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -858,7 +980,7 @@ func (x *SnapshotHeader) String() string {
 func (*SnapshotHeader) ProtoMessage() {}
 
 func (x *SnapshotHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[11]
+	mi := &file_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -871,7 +993,7 @@ func (x *SnapshotHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotHeader.ProtoReflect.Descriptor instead.
 func (*SnapshotHeader) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{11}
+	return file_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SnapshotHeader) GetIndex() uint64 {
@@ -926,7 +1048,7 @@ type DocumentRequest struct {
 
 func (x *DocumentRequest) Reset() {
 	*x = DocumentRequest{}
-	mi := &file_node_proto_msgTypes[12]
+	mi := &file_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -938,7 +1060,7 @@ func (x *DocumentRequest) String() string {
 func (*DocumentRequest) ProtoMessage() {}
 
 func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[12]
+	mi := &file_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -951,7 +1073,7 @@ func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentRequest.ProtoReflect.Descriptor instead.
 func (*DocumentRequest) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{12}
+	return file_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *DocumentRequest) GetExtents() []*Extent {
@@ -973,7 +1095,7 @@ type Extent struct {
 
 func (x *Extent) Reset() {
 	*x = Extent{}
-	mi := &file_node_proto_msgTypes[13]
+	mi := &file_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -985,7 +1107,7 @@ func (x *Extent) String() string {
 func (*Extent) ProtoMessage() {}
 
 func (x *Extent) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[13]
+	mi := &file_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -998,7 +1120,7 @@ func (x *Extent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Extent.ProtoReflect.Descriptor instead.
 func (*Extent) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{13}
+	return file_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Extent) GetIndex() uint64 {
@@ -1032,7 +1154,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_node_proto_msgTypes[14]
+	mi := &file_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1044,7 +1166,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[14]
+	mi := &file_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1057,7 +1179,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{14}
+	return file_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Lines) GetLines() []*Line {
@@ -1081,7 +1203,7 @@ type Line struct {
 
 func (x *Line) Reset() {
 	*x = Line{}
-	mi := &file_node_proto_msgTypes[15]
+	mi := &file_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1093,7 +1215,7 @@ func (x *Line) String() string {
 func (*Line) ProtoMessage() {}
 
 func (x *Line) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[15]
+	mi := &file_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1106,7 +1228,7 @@ func (x *Line) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Line.ProtoReflect.Descriptor instead.
 func (*Line) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{15}
+	return file_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Line) GetSeq() uint64 {
@@ -1155,7 +1277,7 @@ const file_node_proto_rawDesc = "" +
 	"\x06Reason\x12\v\n" +
 	"\aUNKNOWN\x10\x00\x12\b\n" +
 	"\x04BUSY\x10\x01\x12\r\n" +
-	"\tDISK_FULL\x10\x02\"\xf1\x01\n" +
+	"\tDISK_FULL\x10\x02\"\xa1\x02\n" +
 	"\x06Status\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04time\x12\x18\n" +
@@ -1165,7 +1287,17 @@ const file_node_proto_rawDesc = "" +
 	"checkpoint\x12\x16\n" +
 	"\x06stored\x18\x05 \x01(\x04R\x06stored\x12\x18\n" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
-	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\"\x91\x03\n" +
+	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
+	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\"\xa9\x01\n" +
+	"\x06Health\x12\x1a\n" +
+	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
+	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +
+	"\bshortage\x18\x03 \x01(\x0e2\x1f.printq.node.v1.Health.ShortageR\bshortage\".\n" +
+	"\bShortage\x12\b\n" +
+	"\x04NONE\x10\x00\x12\b\n" +
+	"\x04DISK\x10\x01\x12\x0e\n" +
+	"\n" +
+	"OPEN_FILES\x10\x02\"\x91\x03\n" +
 	"\aHistory\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1236,43 +1368,47 @@ func file_node_proto_rawDescGZIP() []byte {
 	return file_node_proto_rawDescData
 }
 
-var file_node_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_node_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
+var file_node_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
+var file_node_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
 var file_node_proto_goTypes = []any{
 	(Refused_Reason)(0),     // 0: printq.node.v1.Refused.Reason
-	(History_Standing)(0),   // 1: printq.node.v1.History.Standing
-	(*Forward)(nil),         // 2: printq.node.v1.Forward
-	(*Request)(nil),         // 3: printq.node.v1.Request
-	(*Refused)(nil),         // 4: printq.node.v1.Refused
-	(*Status)(nil),          // 5: printq.node.v1.Status
-	(*History)(nil),         // 6: printq.node.v1.History
-	(*Promise)(nil),         // 7: printq.node.v1.Promise
-	(*Promises)(nil),        // 8: printq.node.v1.Promises
-	(*Checkpoint)(nil),      // 9: printq.node.v1.Checkpoint
-	(*AskStatus)(nil),       // 10: printq.node.v1.AskStatus
-	(*Transfer)(nil),        // 11: printq.node.v1.Transfer
-	(*SnapshotResult)(nil),  // 12: printq.node.v1.SnapshotResult
-	(*SnapshotHeader)(nil),  // 13: printq.node.v1.SnapshotHeader
-	(*DocumentRequest)(nil), // 14: printq.node.v1.DocumentRequest
-	(*Extent)(nil),          // 15: printq.node.v1.Extent
-	(*Lines)(nil),           // 16: printq.node.v1.Lines
-	(*Line)(nil),            // 17: printq.node.v1.Line
+	(Health_Shortage)(0),    // 1: printq.node.v1.Health.Shortage
+	(History_Standing)(0),   // 2: printq.node.v1.History.Standing
+	(*Forward)(nil),         // 3: printq.node.v1.Forward
+	(*Request)(nil),         // 4: printq.node.v1.Request
+	(*Refused)(nil),         // 5: printq.node.v1.Refused
+	(*Status)(nil),          // 6: printq.node.v1.Status
+	(*Health)(nil),          // 7: printq.node.v1.Health
+	(*History)(nil),         // 8: printq.node.v1.History
+	(*Promise)(nil),         // 9: printq.node.v1.Promise
+	(*Promises)(nil),        // 10: printq.node.v1.Promises
+	(*Checkpoint)(nil),      // 11: printq.node.v1.Checkpoint
+	(*AskStatus)(nil),       // 12: printq.node.v1.AskStatus
+	(*Transfer)(nil),        // 13: printq.node.v1.Transfer
+	(*SnapshotResult)(nil),  // 14: printq.node.v1.SnapshotResult
+	(*SnapshotHeader)(nil),  // 15: printq.node.v1.SnapshotHeader
+	(*DocumentRequest)(nil), // 16: printq.node.v1.DocumentRequest
+	(*Extent)(nil),          // 17: printq.node.v1.Extent
+	(*Lines)(nil),           // 18: printq.node.v1.Lines
+	(*Line)(nil),            // 19: printq.node.v1.Line
 }
 var file_node_proto_depIdxs = []int32{
-	3,  // 0: printq.node.v1.Forward.requests:type_name -> printq.node.v1.Request
+	4,  // 0: printq.node.v1.Forward.requests:type_name -> printq.node.v1.Request
 	0,  // 1: printq.node.v1.Refused.reason:type_name -> printq.node.v1.Refused.Reason
-	9,  // 2: printq.node.v1.Status.checkpoint:type_name -> printq.node.v1.Checkpoint
-	6,  // 3: printq.node.v1.Status.history:type_name -> printq.node.v1.History
-	1,  // 4: printq.node.v1.History.standing:type_name -> printq.node.v1.History.Standing
-	7,  // 5: printq.node.v1.History.promises:type_name -> printq.node.v1.Promise
-	7,  // 6: printq.node.v1.Promises.promises:type_name -> printq.node.v1.Promise
-	15, // 7: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
-	17, // 8: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
-	9,  // [9:9] is the sub-list for method output_type
-	9,  // [9:9] is the sub-list for method input_type
-	9,  // [9:9] is the sub-list for extension type_name
-	9,  // [9:9] is the sub-list for extension extendee
-	0,  // [0:9] is the sub-list for field type_name
+	11, // 2: printq.node.v1.Status.checkpoint:type_name -> printq.node.v1.Checkpoint
+	8,  // 3: printq.node.v1.Status.history:type_name -> printq.node.v1.History
+	7,  // 4: printq.node.v1.Status.health:type_name -> printq.node.v1.Health
+	1,  // 5: printq.node.v1.Health.shortage:type_name -> printq.node.v1.Health.Shortage
+	2,  // 6: printq.node.v1.History.standing:type_name -> printq.node.v1.History.Standing
+	9,  // 7: printq.node.v1.History.promises:type_name -> printq.node.v1.Promise
+	9,  // 8: printq.node.v1.Promises.promises:type_name -> printq.node.v1.Promise
+	17, // 9: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
+	19, // 10: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
+	11, // [11:11] is the sub-list for method output_type
+	11, // [11:11] is the sub-list for method input_type
+	11, // [11:11] is the sub-list for extension type_name
+	11, // [11:11] is the sub-list for extension extendee
+	0,  // [0:11] is the sub-list for field type_name
 }
 
 func init() { file_node_proto_init() }
@@ -1285,8 +1421,8 @@ func file_node_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_node_proto_rawDesc), len(file_node_proto_rawDesc)),
-			NumEnums:      2,
-			NumMessages:   16,
+			NumEnums:      3,
+			NumMessages:   17,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

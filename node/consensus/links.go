@@ -1,0 +1,153 @@
+package consensus
+
+import (
+	"cmp"
+	"slices"
+
+	"printq/node/nodepb"
+)
+
+// Who can talk to whom. Members send only over connections that they have dialed, so a firewall or a wrong address breaks one
+// direction and leaves the other. Two members are linked if each receives the other's messages, and only then can they
+// commit together. Each status frame says whose messages its sender receives. Safety does not depend on any of this.
+
+// linkTicks is for how long a member may be silent before its messages count as not arriving: three seconds.
+const linkTicks = 3 * statusTicks
+
+// A report is what another member has last said about itself.
+type report struct {
+	health     *nodepb.Health // nil: none, or its program is too old to tell
+	reportedAt uint64         // tick
+	fitAt      uint64         // the tick from which a shortage that it had is forgotten
+}
+
+// Health returns what this member tells others about itself, or nil while it replays its log.
+func (c *Core) Health() *nodepb.Health {
+	if c.replaying() {
+		return nil
+	}
+	return &nodepb.Health{Receives: filter(c.Others(), c.receives), Leader: c.leader, Shortage: c.shortage()}
+}
+
+// Silent returns the members whose messages do not arrive. A shell that can dial them asks for their Health, and passes
+// it to NoteHealth. That is how a member that nobody can dial knows that the others go on.
+func (c *Core) Silent() []uint64 {
+	return filter(c.Others(), func(id uint64) bool { return !c.receives(id) })
+}
+
+// NoteHealth takes what a member says about itself; nil: it does not say.
+func (c *Core) NoteHealth(id uint64, h *nodepb.Health) {
+	p := c.peer(id)
+	p.health, p.reportedAt = h, c.ticks
+	if h.GetShortage() != nodepb.Health_NONE {
+		p.fitAt = c.ticks + recoveryTicks
+	}
+}
+
+// healthOf returns what another member has said about itself lately, or nil.
+func (c *Core) healthOf(id uint64) *nodepb.Health {
+	if p := c.peer(id); c.ticks-p.reportedAt <= linkTicks {
+		return p.health
+	}
+	return nil
+}
+
+// receives reports whether another member's messages arrive here.
+func (c *Core) receives(id uint64) bool {
+	p := c.peer(id)
+	return p.connected && c.ticks-p.activeAt <= linkTicks
+}
+
+// running reports whether a member is known to run. What others say counts only once they, too, would have missed it.
+func (c *Core) running(id uint64) bool {
+	return id == c.id || c.receives(id) || c.healthOf(id) != nil || slices.ContainsFunc(c.Others(), func(other uint64) bool {
+		return slices.Contains(c.healthOf(other).GetReceives(), id) && c.peer(other).reportedAt > c.peer(id).activeAt+silentTicks
+	})
+}
+
+// arrives reports whether one running member's messages arrive at another. Without evidence it assumes so.
+func (c *Core) arrives(from, to uint64) bool {
+	if to == c.id {
+		return c.receives(from)
+	}
+	if h := c.healthOf(to); h != nil {
+		return slices.Contains(h.GetReceives(), from)
+	}
+	theirs := c.peer(to).theirs // an older program only says whom it follows
+	return from != c.leader || !c.receives(to) || theirs == nil || theirs.GetLeader() != 0
+}
+
+// takesPart reports whether a member runs and is not kept apart by rule R14.
+func (c *Core) takesPart(id uint64) bool { return c.running(id) && !c.apart(id) }
+
+func (c *Core) linked(a, b uint64) bool {
+	return c.takesPart(a) && c.takesPart(b) && (a == b || c.arrives(a, b) && c.arrives(b, a))
+}
+
+// spareVotes returns how many more votes than a majority a member could get. It is negative if it could not be elected.
+func (c *Core) spareVotes(id uint64) int {
+	voters := filter(c.conf.GetVoters(), c.votesThroughout)
+	return len(filter(voters, func(voter uint64) bool { return c.linked(id, voter) })) - (len(voters)/2 + 1)
+}
+
+// tolerates returns how many voters may fail, whichever they are. If k+1 voters have k votes to spare, one of them is
+// left after k failures, and can be elected.
+func (c *Core) tolerates() int {
+	var spare []int
+	for _, id := range filter(c.conf.GetVoters(), c.votesThroughout) {
+		spare = append(spare, c.spareVotes(id))
+	}
+	if len(spare) == 0 {
+		return -1
+	}
+	slices.Sort(spare)
+	slices.Reverse(spare)
+	k := min(0, spare[0])
+	for k >= 0 && k+1 < len(spare) && spare[k+1] >= k+1 {
+		k++
+	}
+	return k
+}
+
+// settled reports whether the reports have had time to catch up with the last new connection. Until then, a missing link
+// is no reason for an alarm.
+func (c *Core) settled() bool { return c.ticks-c.greetedAt > linkTicks }
+
+// unreachableFrom returns the running members whose messages do not arrive at a running one.
+func (c *Core) unreachableFrom(id uint64) []uint64 {
+	if !c.settled() || !c.takesPart(id) {
+		return nil
+	}
+	all := append(c.Others(), c.id)
+	slices.Sort(all)
+	return filter(all, func(from uint64) bool { return from != id && c.takesPart(from) && !c.arrives(from, id) })
+}
+
+// othersLeader returns the leader that another member follows while this one has none and is not linked to it, or 0.
+func (c *Core) othersLeader() uint64 {
+	if c.leader != 0 || !c.settled() {
+		return 0
+	}
+	for _, id := range c.Others() {
+		if leader := c.healthOf(id).GetLeader(); leader != 0 && c.takesPart(leader) && !c.linked(c.id, leader) {
+			return leader
+		}
+	}
+	return 0
+}
+
+// cutOff reports whether a member runs, but is not linked to the leader.
+func (c *Core) cutOff(id uint64) bool {
+	leader := cmp.Or(c.leader, c.othersLeader())
+	return c.settled() && leader != 0 && c.takesPart(leader) && c.takesPart(id) && !c.linked(id, leader)
+}
+
+// filter returns the members that meet a condition, in a new slice.
+func filter(members []uint64, keep func(id uint64) bool) (kept []uint64) {
+	for _, id := range members {
+		if keep(id) {
+			kept = append(kept, id)
+		}
+	}
+	return kept
+}

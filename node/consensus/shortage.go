@@ -1,0 +1,103 @@
+package consensus
+
+import (
+	"fmt"
+
+	"printq/node/nodepb"
+	"printq/queue"
+)
+
+// A member that is short of disk space or of open files refuses documents. If it leads, no member can accept any, so it
+// hands leadership to a voter that has no shortage. Nothing moves leadership back: if all are short, it stays where it is.
+
+// recoveryTicks is for how long a member must have had no shortage before it is fit to lead. It keeps leadership from
+// bouncing between disks that hover around the limit.
+const recoveryTicks = 10 * statusTicks
+
+func (c *Core) shortage() nodepb.Health_Shortage {
+	switch {
+	case c.alarms.lowDisk:
+		return nodepb.Health_DISK
+	case c.alarms.overfull:
+		return nodepb.Health_OPEN_FILES
+	}
+	return nodepb.Health_NONE
+}
+
+func (c *Core) shortageOf(id uint64) nodepb.Health_Shortage {
+	if id == c.id {
+		return c.shortage()
+	}
+	return c.healthOf(id).GetShortage()
+}
+
+// relieve hands leadership over if this member has a shortage and there is an heir.
+func (c *Core) relieve() {
+	if !c.decides() || c.ticks < c.lead.asideUntil {
+		return
+	}
+	if heirs := c.heirs(); len(heirs) > 0 {
+		c.logger.Warn("handing leadership over, because this member refuses documents", "reason", shortageError(c.shortage()))
+		c.stepAside(heirs)
+	}
+}
+
+// heirs returns the voters to which this leader would hand over because of its shortage. Members that are to lose their
+// vote are left out, since they would pass leadership on.
+func (c *Core) heirs() (heirs []uint64) {
+	if c.shortage() == nodepb.Health_NONE || !c.lead.active || c.now.Wall.Before(c.queue.Pinned()) {
+		return nil
+	}
+	progress := c.raft.Status().Progress
+	for _, m := range c.queue.Members() {
+		id := m.GetId()
+		keepsVote := c.IsVoter(id) && queue.Stays(m) && !m.GetSpare()
+		if id != c.id && keepsVote && c.fitToLead(id) && progress[id].Match >= c.lead.committedBefore {
+			heirs = append(heirs, id)
+		}
+	}
+	return heirs
+}
+
+// fitToLead reports whether another member could be elected and would accept documents.
+func (c *Core) fitToLead(id uint64) bool {
+	p := c.peer(id)
+	return p.heardAt > 0 && c.ticks >= p.fitAt && c.linked(c.id, id) && c.spareVotes(id) >= 0
+}
+
+func (c *Core) whyNoHeir() string {
+	if c.now.Wall.Before(c.queue.Pinned()) {
+		return "no member accepts documents while this one leads, and leadership is pinned: printq leader unpin"
+	}
+	return "no member accepts documents while this one leads, and no other is fit to take over"
+}
+
+// WouldHandBack reports whether a member has a shortage that the leader does not have, so that it would not lead for long.
+func (c *Core) WouldHandBack(id uint64) bool {
+	return id != 0 && c.leader != 0 && c.shortageOf(id) != nodepb.Health_NONE && c.shortageOf(c.leader) == nodepb.Health_NONE
+}
+
+// Hindrance returns why this member cannot get a document committed, although there is a leader; nil: it can, or there is
+// none. The error is ErrNoQuorum if the member is cut off, and otherwise ErrDiskFull or ErrOpenFiles.
+func (c *Core) Hindrance() error {
+	switch {
+	case c.othersLeader() != 0:
+		return fmt.Errorf("%w: this member is cut off: the others have a leader, whose messages do not arrive here", ErrNoQuorum)
+	case c.leader == 0:
+		return nil
+	case c.leader != c.id && !c.arrives(c.id, c.leader):
+		return fmt.Errorf("%w: this member is cut off: its messages do not arrive at the leader", ErrNoQuorum)
+	case c.shortageOf(c.leader) != nodepb.Health_NONE:
+		return fmt.Errorf("%w: %w on the leader", ErrLeaderRefuses, shortageError(c.shortageOf(c.leader)))
+	case c.shortage() != nodepb.Health_NONE:
+		return fmt.Errorf("%w: this member refuses documents, and others accept them", shortageError(c.shortage()))
+	}
+	return nil
+}
+
+func shortageError(s nodepb.Health_Shortage) error {
+	if s == nodepb.Health_OPEN_FILES {
+		return ErrOpenFiles
+	}
+	return ErrDiskFull
+}
