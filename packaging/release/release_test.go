@@ -1,0 +1,139 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-containerregistry/pkg/v1/tarball"
+	"github.com/google/go-containerregistry/pkg/v1/validate"
+)
+
+var date = time.Date(2026, 3, 4, 5, 6, 7, 0, time.UTC)
+
+// tree makes a folder with these files. Each has its name as its content.
+func tree(t *testing.T, names ...string) string {
+	t.Helper()
+	dir := t.TempDir()
+	for _, name := range names {
+		path := filepath.Join(dir, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(name), 0o644)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func TestVersions(t *testing.T) {
+	previous := "0.0.0~0"
+	for _, c := range []struct{ described, want string }{ // in the order of their history
+		{"", "0.0.0-0.20260304050607.gabcdef1"},
+		{"v1.2.3-0-gabcdef1", "1.2.3"},
+		{"v1.2.3-5-gabcdef1", "1.2.4-0.20260304050607.gabcdef1"},
+		{"v1.2.4-rc.1-0-gabcdef1", "1.2.4-rc.1"},
+		{"v1.2.4-rc.1-2-gabcdef1", "1.2.4-rc.1.0.20260304050607.gabcdef1"},
+		{"v1.2.4-0-gabcdef1", "1.2.4"},
+	} {
+		got := versionOf(c.described, "abcdef1234567", date)
+		if got != c.want || !semanticVersion.MatchString(got) {
+			t.Errorf("%q: got %s, want %s", c.described, got, c.want)
+		}
+		next := strings.Replace(got, "-", "~", 1)
+		if err := exec.Command("dpkg", "--compare-versions", previous, "lt", next).Run(); err != nil && !errors.Is(err, exec.ErrNotFound) {
+			t.Errorf("dpkg does not upgrade from %s to %s: %v", previous, next, err)
+		}
+		previous = next
+	}
+}
+
+func TestModuleLicenses(t *testing.T) {
+	licensesOf := func(files ...string) ([]string, error) {
+		dir := tree(t, append(files, "a/b/b.go", "a/b/fonts/x.ttf")...)
+		p := goPackage{Dir: filepath.Join(dir, "a/b"), EmbedFiles: []string{"fonts/x.ttf"}}
+		if err := json.Unmarshal([]byte(`{"Path": "m", "Version": "v1"}`), &p.Module); err != nil {
+			t.Fatal(err)
+		}
+		p.Module.Dir = dir
+		found, err := moduleLicenses([]goPackage{p})
+		return slices.Sorted(maps.Keys(found)), err
+	}
+	got, err := licensesOf("LICENSE.md", "NOTICE", "license.go", "a/COPYING", "a/b/fonts/LICENSE-X.txt", "unused/LICENSE")
+	if want := []string{"m v1, a/b/fonts: LICENSE-X.txt", "m v1, a: COPYING", "m v1: LICENSE.md", "m v1: NOTICE"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+	if _, err := licensesOf("NOTICE", "license.go", "a/LICENSE"); err == nil || !strings.Contains(err.Error(), "m v1 has no license") {
+		t.Errorf("a module without a license: %v", err)
+	}
+}
+
+func TestOutputReplacesOnlyItsOwnFiles(t *testing.T) {
+	dir := tree(t, "printq_notes")
+	for _, name := range []string{"printq_1.deb", "printq_2.deb"} {
+		o, err := newOutput(dir)
+		if err == nil {
+			err = o.create(name, func(io.Writer) error { return nil })
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if left, _ := filepath.Glob(filepath.Join(dir, "printq_*")); len(left) != 2 || filepath.Base(left[0]) != "printq_2.deb" {
+		t.Errorf("the folder has %q", left)
+	}
+	if _, err := newOutput(tree(t, sumsFile)); err == nil {
+		t.Error("the checksums of something else were accepted")
+	}
+}
+
+// pack writes every kind of file for a program that is only a text, and returns their folder.
+func pack(t *testing.T) string {
+	t.Helper()
+	r := &release{root: "../..", work: t.TempDir(), version: "1.2.3-rc.1", commit: "abcdef1", maintainer: "A <a@example.org>", date: date}
+	r.out = &output{dir: t.TempDir()}
+	files := []file{{"usr/bin/printq", filepath.Join(tree(t, "printq"), "printq"), true}}
+	linux := target{"linux", "arm64"}
+	if err := errors.Join(r.writeArchive(linux, files), r.writeArchive(target{"windows", "amd64"}, files),
+		r.writeImage(linux, files), r.writePackages(linux, files)); err != nil {
+		t.Fatal(err)
+	}
+	return r.out.dir
+}
+
+func TestReproducible(t *testing.T) {
+	sums := func() string {
+		text, err := os.ReadFile(filepath.Join(pack(t), sumsFile))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+	now := sums()
+	var then string
+	synctest.Test(t, func(*testing.T) { then = sums() }) // in the year 2000
+	if now != then || strings.Count(now, "\n") != 5 {
+		t.Errorf("two runs gave\n%s\n%s", now, then)
+	}
+}
+
+// TestImageForDocker reads the image in the format of docker save. The integration tests read it as an OCI layout.
+func TestImageForDocker(t *testing.T) {
+	image, err := tarball.ImageFromPath(filepath.Join(pack(t), "printq_1.2.3-rc.1_linux_arm64.oci.tar"), nil)
+	if err == nil {
+		err = validate.Image(image)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if config, _ := image.ConfigFile(); config.Architecture != "arm64" {
+		t.Errorf("the image is for %q", config.Architecture)
+	}
+}

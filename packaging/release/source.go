@@ -1,0 +1,111 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A target is a system and a processor, in Go's words.
+type target struct{ os, arch string }
+
+func (t target) String() string { return t.os + "/" + t.arch }
+
+// env returns the settings of the go command for a static program that runs on every processor of its kind.
+func (t target) env() []string {
+	return []string{"GOOS=" + t.os, "GOARCH=" + t.arch, "CGO_ENABLED=0", "GOAMD64=v1", "GOARM64=v8.0"}
+}
+
+func parseTargets(list string) (targets []target, err error) {
+	for text := range strings.SplitSeq(list, ",") {
+		var t target
+		t.os, t.arch, _ = strings.Cut(text, "/")
+		if !slices.Contains([]string{"linux", "darwin", "windows"}, t.os) || t.arch != "amd64" && t.arch != "arm64" {
+			return nil, fmt.Errorf("-targets: %q is not linux, darwin or windows, followed by /amd64 or /arm64", text)
+		}
+		if !slices.Contains(targets, t) {
+			targets = append(targets, t)
+		}
+	}
+	return targets, nil
+}
+
+// describe fills in what the clone's commit says about the release.
+func (r *release) describe() (err error) {
+	if r.root, err = r.command(nil, "git", "rev-parse", "--show-toplevel"); err != nil {
+		return fmt.Errorf("a release is built from a git clone: %w", err)
+	}
+	r.root = strings.TrimSpace(r.root)
+	commit, err := r.command(nil, "git", "log", "-1", "--no-show-signature", "--format=%H %ct %an <%ae>")
+	if err != nil {
+		return err
+	}
+	fields := strings.SplitN(strings.TrimSpace(commit), " ", 3)
+	seconds, err := strconv.ParseInt(fields[1], 10, 64)
+	if err != nil {
+		return fmt.Errorf("the time of the commit: %w", err)
+	}
+	r.commit, r.date, r.maintainer = fields[0], time.Unix(seconds, 0).UTC(), cmp.Or(r.maintainer, fields[2])
+	if r.version == "" {
+		described, _ := r.command(nil, "git", "describe", "--tags", "--long", "--match", "v[0-9]*") // fails if there is no tag
+		r.version = versionOf(strings.TrimSpace(described), r.commit, r.date)
+	}
+	if !semanticVersion.MatchString(r.version) {
+		return fmt.Errorf("the version must look like 1.2.3 or 1.2.3-rc.1, got %q: name it with -version", r.version)
+	}
+	return nil
+}
+
+// semanticVersion matches those semantic versions that are also valid in a deb, an rpm and the tag of an image.
+var semanticVersion = regexp.MustCompile(`^(\d+\.\d+)\.(\d+)(-[0-9A-Za-z]+(?:\.[0-9A-Za-z]+)*)?$`)
+
+// versionOf returns the version of a commit from the output of git describe --long. A commit without a tag of its own sorts
+// after the last tag and before the next release, as Go's pseudo-versions do.
+func versionOf(described, commit string, date time.Time) string {
+	snapshot := date.Format("20060102150405") + ".g" + commit[:7]
+	found := regexp.MustCompile(`^v(.+)-(\d+)-g[0-9a-f]+$`).FindStringSubmatch(described)
+	if found == nil {
+		return "0.0.0-0." + snapshot
+	}
+	tag, distance := found[1], found[2]
+	parts := semanticVersion.FindStringSubmatch(tag)
+	switch {
+	case distance == "0" || parts == nil:
+		return tag
+	case parts[3] != "":
+		return tag + ".0." + snapshot
+	}
+	patch, _ := strconv.Atoi(parts[2])
+	return fmt.Sprintf("%s.%d-0.%s", parts[1], patch+1, snapshot)
+}
+
+// compile builds printq for a target.
+func (r *release) compile(t target) (file, error) {
+	program := file{path: "usr/bin/printq", source: filepath.Join(r.work, t.os+"-"+t.arch, "printq"), executable: true}
+	if t.os == "windows" {
+		program.path, program.source = program.path+".exe", program.source+".exe"
+	}
+	_, err := r.command(t.env(), "go", "build", "-trimpath", "-buildvcs=true", "-ldflags=-s -w -X main.version="+r.version,
+		"-o", program.source, "./cmd/printq")
+	return program, err
+}
+
+// command runs a program at the root of the clone, and returns its standard output.
+func (r *release) command(env []string, program string, args ...string) (string, error) {
+	var stderr bytes.Buffer
+	c := exec.Command(program, args...)
+	c.Dir, c.Stderr = r.root, &stderr
+	c.Env = append(c.Environ(), env...)
+	out, err := c.Output()
+	if err != nil {
+		return "", fmt.Errorf("%s %s: %w\n%s", filepath.Base(program), args[0], err, bytes.TrimSpace(stderr.Bytes()))
+	}
+	return string(out), nil
+}
