@@ -16,6 +16,7 @@ import (
 //
 //	LOCK           held while a process uses it
 //	MANIFEST       whose it is, and which generation of state and log counts; replaced by one rename
+//	ADDRESSES      where the member listened last
 //	ERASED         when deleted documents were last erased, and where the log ended then
 //	member.key     this member's private key, by which the others know it
 //	PROMISES       what the other members have shown to be on their disks

@@ -17,6 +17,8 @@ type Identity struct {
 	HTTP, Peer string
 	// Restored reports that Restore or Recover has written the directory.
 	Restored bool
+	// Unconverted reports that da0f913 has written the directory. Its member has no key that the others know.
+	Unconverted bool
 }
 
 // Identify reads whose a data directory is. The directory need not exist. ErrRemoved: its member was removed.
@@ -29,7 +31,7 @@ func Identify(path string) (Identity, error) {
 	if err != nil {
 		return Identity{}, err
 	}
-	return Identity{Member: m.Member, HTTP: m.HTTP, Peer: m.Peer, Restored: m.Succeeds != ""}, m.checkRemoved()
+	return Identity{Member: m.Member, HTTP: m.HTTP, Peer: m.Peer, Restored: m.Succeeds != "", Unconverted: m.Birth.Nonces != nil}, m.checkRemoved()
 }
 
 // A Welcome is what a running cluster tells a new member.

@@ -44,7 +44,8 @@ different machines also need the same secret: see printq secret --help.
 
 To join a running cluster, start the new member with the line that printq member add prints.
 
-Later starts need neither --join nor --id and --cluster: the data directory says who the member is.` + settingsHelp,
+Later starts need neither --join nor --id, --cluster and the secret: the data directory says who the member is. Without
+--http and --peer, the member listens where it did last.` + settingsHelp,
 		Example: `  printq serve --id 1 --data /var/lib/printq --http 127.0.0.1:8631 --peer 127.0.0.1:8632 --cluster 1=127.0.0.1:8632`,
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {

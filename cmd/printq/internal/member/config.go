@@ -26,7 +26,7 @@ type Config struct {
 	Join *access.Invitation
 	// Spare says that a member that joins votes only in the place of a silent one.
 	Spare bool
-	// Joined says that the member needs no secret: it joins or has joined a running cluster, or was restored. Recall sets it.
+	// Joined says that the member needs no secret: it joins a running cluster, or belongs to one that knows its key. Recall sets it.
 	Joined bool
 	// Secret is known to all members of the cluster and to nobody else. It is a word of at least 26 random characters.
 	// Required.

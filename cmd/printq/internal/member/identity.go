@@ -37,12 +37,12 @@ func (c *Config) recall() (node.Identity, error) {
 	if err != nil {
 		return known, err
 	}
-	if known.Member != 0 {
-		c.Join = nil
-		c.ID, c.HTTP, c.Peer = cmp.Or(c.ID, known.Member), cmp.Or(c.HTTP, known.HTTP), cmp.Or(c.Peer, known.Peer)
+	c.Joined = c.Join != nil
+	if known.Member == 0 {
+		return known, nil
 	}
-	c.Joined = c.Join != nil || known.Peer != "" || known.Restored
-	return known, nil
+	c.ID, c.Join, c.Joined = cmp.Or(c.ID, known.Member), nil, !known.Unconverted
+	return known, c.recallAddresses(known)
 }
 
 // listenAt fills in the addresses that are still empty. The port for members follows that for clients.

@@ -26,13 +26,14 @@ func (m *Member) Run(ctx context.Context) error {
 	driver := start(func() error { return ignoreCanceled(m.driver.Run(supportCtx)) })
 	pictures := start(func() error { m.drawPictures(supportCtx); return nil })
 	service := start(func() error { systemd.Notify(serverCtx, m.logger, m.serviceState); return nil })
+	addresses := start(func() error { m.rememberAddresses(serverCtx); return nil })
 	servers := start(func() error {
 		defer stopNode()
 		return m.serveClients(serverCtx)
 	})
 	err := m.node.Run(nodeCtx, m.transport, m.driver)
 	stopServers()
-	err = errors.Join(err, <-servers, <-service)
+	err = errors.Join(err, <-servers, <-service, <-addresses)
 	stopSupport()
 	err = errors.Join(err, <-memory, <-transport, <-driver, <-pictures)
 	if err == nil {
