@@ -30,10 +30,40 @@ func (n *Node) bootstrap(ctx context.Context, key ed25519.PublicKey) (*manifest,
 	if err != nil {
 		return nil, err
 	}
-	if err := writeFirstState(n.dir, m, consensus.FirstBatchAt(m.Cluster, m.Birth.founders(), m.Birth.Version)); err != nil {
-		return nil, fmt.Errorf("write first state: %w", err)
+	return m, writeFounderState(n.dir, m)
+}
+
+// Found writes the first state of a cluster whose only member has this peer address, and returns that member's id. It
+// returns ErrNotEmpty if the directory has a member. After any other error or a crash it can be called again.
+func Found(path, peer string) (id uint64, err error) {
+	d, err := openDir(path)
+	if err != nil {
+		return 0, err
 	}
-	return m, nil
+	defer func() { err = errors.Join(err, d.Close()) }()
+	if _, err := d.anyManifest(); !errors.Is(err, fs.ErrNotExist) {
+		return 0, errors.Join(fmt.Errorf("%w: %s", ErrNotEmpty, path), err)
+	}
+	key, err := d.loadKey(true)
+	if err != nil {
+		return 0, err
+	}
+	self := &probe{Member: 1, Members: map[uint64]string{1: peer}, Key: key.Public().(ed25519.PublicKey), Version: queue.Version}
+	m, _, err := self.decide(nil)
+	if err != nil {
+		return 0, err
+	}
+	if err := d.makeAuthority(m); err != nil {
+		return 0, fmt.Errorf("make the certificate authority: %w", err)
+	}
+	return m.Member, writeFounderState(d, m)
+}
+
+func writeFounderState(d *dir, m *manifest) error {
+	if err := writeFirstState(d, m, consensus.FirstBatchAt(m.Cluster, m.Birth.founders(), m.Birth.Version)); err != nil {
+		return fmt.Errorf("write first state: %w", err)
+	}
+	return nil
 }
 
 // agree probes the other members until this one knows its manifest. It reports whether this member forms the cluster.

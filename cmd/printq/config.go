@@ -13,10 +13,6 @@ import (
 	"printq/cmd/printq/internal/config"
 )
 
-// packagedConfig is the configuration file that the packaged unit names. printq serve reads it only if it is named, so that
-// an installed package does not change what a trial does.
-const packagedConfig = "/etc/printq/printq.toml"
-
 // settingsHelp ends the help of the commands that have --config.
 const settingsHelp = `
 
@@ -47,6 +43,8 @@ func configure(flags *pflag.FlagSet, getenv func(string) string, file *config.Fi
 	}
 	return asUsage(file.Apply(flags))
 }
+
+func noEnvironment(string) string { return "" }
 
 // asUsage gives a mistake in a configuration file the exit code of a mistake in the command line.
 func asUsage(err error) error {
@@ -100,16 +98,16 @@ func (a *app) checkConfig(path string) error {
 	return err
 }
 
-// serveSettings returns what printq serve would take from the environment and a file.
-func (a *app) serveSettings(file *config.File) (*serveFlags, error) {
+// serveSettings returns what printq serve would take from an environment and a file.
+func serveSettings(file *config.File, getenv func(string) string) (*serveFlags, error) {
 	f, c := new(serveFlags), new(cobra.Command)
 	f.register(c)
 	acceptDays(c)
-	return f, f.configure(c.Flags(), a.getenv, file)
+	return f, f.configure(c.Flags(), getenv, file)
 }
 
 func (a *app) checkServeConfig(file *config.File) error {
-	f, err := a.serveSettings(file)
+	f, err := serveSettings(file, a.getenv)
 	if err != nil {
 		return err
 	}

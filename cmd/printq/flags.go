@@ -16,16 +16,18 @@ import (
 
 // globalFlags are the flags of every command that talks to a server.
 type globalFlags struct {
-	server  string
-	timeout time.Duration
-	output  string
-	stale   bool // only readingCommands have this flag
+	server     string
+	serverFlag *pflag.Flag
+	timeout    time.Duration
+	output     string
+	stale      bool // only readingCommands have this flag
 }
 
 func (f *globalFlags) register(root *cobra.Command, getenv func(string) string) {
 	server := cmp.Or(getenv("PRINTQ_SERVER"), "127.0.0.1:"+client.DefaultPort)
 	p := root.PersistentFlags()
 	p.StringVar(&f.server, "server", server, "connect to the first of `HOST:PORT,...` that answers, or to the member of this data directory (environment: PRINTQ_SERVER)")
+	f.serverFlag = p.Lookup("server")
 	p.DurationVar(&f.timeout, "timeout", 30*time.Second, "give up after trying all servers for `TIME`")
 	p.StringVarP(&f.output, "output", "o", "table", "print `FORMAT`: table, json or ndjson")
 }
@@ -51,7 +53,7 @@ func (a *app) client() (*client.Client, error) {
 	if a.flags.timeout <= 0 {
 		return nil, usage("--timeout must be above 0, got %v", a.flags.timeout)
 	}
-	c, err := client.New(a.flags.server, a.flags.timeout)
+	c, err := client.New(a.servers(), a.flags.timeout)
 	if err != nil {
 		return nil, usage("%v", err)
 	}
@@ -60,6 +62,15 @@ func (a *app) client() (*client.Client, error) {
 	}
 	c.SignIn(login.Sources{Token: a.getenv(login.Env), Secret: secret.Source{Text: a.getenv(secret.Env)}}.Identity(c.Servers()))
 	return c, nil
+}
+
+// servers returns the value of --server. Whoever names neither a server nor a credential, and can open the administrator's
+// socket of the packaged member, gets that.
+func (a *app) servers() string {
+	if a.flags.serverFlag.Changed || cmp.Or(a.getenv("PRINTQ_SERVER"), a.getenv(login.Env), a.getenv(secret.Env)) != "" {
+		return a.flags.server
+	}
+	return cmp.Or(a.installed.runningMember(), a.flags.server)
 }
 
 // acceptDays lets the duration flags of c and of all commands below it take days and weeks.

@@ -29,7 +29,7 @@ func (a *app) newManualCmd() *cobra.Command {
 
 // documentedCommands returns the commands with the defaults of an empty environment.
 func documentedCommands() *cobra.Command {
-	root := (&app{getenv: func(string) string { return "" }}).newRootCmd()
+	root := (&app{getenv: noEnvironment}).newRootCmd()
 	root.InitDefaultCompletionCmd()
 	return root
 }

@@ -20,7 +20,7 @@ const afterInvite = `
 
 The line works for an hour, for one member. Add the flags for devices (--device-path and others) that the other members have. If
 others reach the new machine at another address than its own, as with containers, also add --advertise-http and
---advertise-peer.
+--advertise-peer. Where the package is installed, give the same invitation to printq setup --join instead.
 
 On a terminal, the command then shows how far the new member is. You can stop that with Ctrl-C: the rest goes on by itself.`
 
@@ -90,10 +90,16 @@ func (a *app) invite(ctx context.Context, cl *client.Client, body api.Invite, ye
 func (a *app) printJoin(i *api.Invitation) {
 	where, program, dir := "the machine of the new member", "printq", fmt.Sprintf("/var/lib/printq-%d", i.Member)
 	// A cluster on loopback is a trial. Its user may have built the program here, and may not write to /var/lib.
-	if t, err := access.ParseInvitation(i.Token); err == nil && printqhttp.IsLoopback(t.Servers[0]) {
+	t, err := access.ParseInvitation(i.Token)
+	trial := err == nil && printqhttp.IsLoopback(t.Servers[0])
+	if trial {
 		where, program, dir = "this machine, which alone reaches the members", os.Args[0], fmt.Sprintf("printq-%d", i.Member)
 	}
 	a.hint("Run this on %s, within an hour:", where)
 	a.hint("")
 	fmt.Fprintf(a.stdout, "%s serve --join %s --data %s\n", program, i.Token, dir)
+	// Standard output has one line, which scripts run.
+	if !trial && (a.terminal || a.installed.runningMember() != "") {
+		fmt.Fprintf(a.stderr, "\nOr, where the package is installed, this instead:\n\nsudo printq setup --join %s\n", printable(i.Token))
+	}
 }

@@ -39,14 +39,14 @@ Exit codes:
 	addGroup(root, "People and programs:", a.newTokenCmd(), a.newGrantCmd(), a.newLoginCmd(), a.newWhoAmICmd(), a.newCACmd())
 	addGroup(root, "Cluster:", a.newStatusCmd(), a.newMemberCmd(), a.newLogCmd(), a.newLeaderCmd(), a.newBenchCmd())
 	addGroup(root, "Backups:", a.newBackupCmd(), a.newRestoreCmd(), a.newRecoverCmd())
-	configuration := a.newConfigCmd()
-	addGroup(root, "Servers:", configuration, serve, secret, head, demo)
+	setup, configuration := a.newSetupCmd(), a.newConfigCmd()
+	addGroup(root, "Servers:", setup, configuration, serve, secret, head, demo)
 	withoutSettings(demo, serve)
 	root.AddCommand(a.newVersionCmd(), a.newManualCmd(), newRendererCmd())
 	a.flags.addStaleFlag(root)
 	checkUsage(root)
 	acceptDays(root)
-	trimUsage(root, configuration, serve, secret, head, demo)
+	trimUsage(root, setup, configuration, serve, secret, head, demo)
 	return root
 }
 

@@ -1,0 +1,168 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"os"
+	"os/user"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+)
+
+// A testHost is an installed package whose service runs in this process.
+type testHost struct {
+	*installation
+	t        *testing.T
+	http     string
+	noSystem bool  // there is no systemd
+	broken   error // of Start
+	stop     func()
+}
+
+// newTestHost returns a host whose administrator has chosen ports.
+func newTestHost(t *testing.T) *testHost {
+	me, err := user.Current()
+	if err != nil || runtime.GOOS == "windows" {
+		t.Skip("needs a Unix user")
+	}
+	dir, err := os.MkdirTemp("", "pq") // short enough for a socket
+	if err != nil {
+		t.Fatal(err)
+	}
+	h := &testHost{t: t, http: freeAddress(t), stop: func() {}}
+	t.Cleanup(func() { h.stop(); os.RemoveAll(dir) })
+	for _, name := range []string{"HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME"} {
+		t.Setenv(name, dir)
+	}
+	h.installation = &installation{config: filepath.Join(dir, "printq.toml"), data: filepath.Join(dir, "data"), user: me.Username, service: h}
+	writeFile(t, h.config, fmt.Sprintf("# Ours.\r\nhttp = %q\r\npeer = %q\r\nlow-disk = 1 # small", h.http, freeAddress(t)))
+	return h
+}
+
+func freeAddress(t *testing.T) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	return l.Addr().String()
+}
+
+func (h *testHost) Managed() bool                             { return !h.noSystem }
+func (h *testHost) Check(context.Context) error               { return nil }
+func (h *testHost) Journal(context.Context, time.Time) string { return "the cause\n" }
+
+func (h *testHost) Start(context.Context) error {
+	if h.broken == nil {
+		h.serve("--config", h.config)
+	}
+	return h.broken
+}
+
+func (h *testHost) serve(args ...string) {
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan int)
+	a := &app{stdout: io.Discard, stderr: h.t.Output(), getenv: noEnvironment}
+	go func() { ended <- a.run(ctx, append([]string{"serve"}, args...)) }()
+	h.stop = func() {
+		cancel()
+		h.stop = func() {}
+		if code := <-ended; code != 0 {
+			h.t.Errorf("serve: exit %d", code)
+		}
+	}
+}
+
+// expect runs a command line on the host, and checks its exit code and a part of its output.
+func (h *testHost) expect(line string, code int, part string) string {
+	h.t.Helper()
+	var out bytes.Buffer
+	a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &out, getenv: noEnvironment, installed: h.installation}
+	if got := a.run(h.t.Context(), split(line)); got != code || !strings.Contains(out.String(), part) {
+		h.t.Fatalf("%s: exit %d, want %d and %q in:\n%s", line, got, code, part, &out)
+	}
+	return out.String()
+}
+
+func (h *testHost) configText() string {
+	text, err := os.ReadFile(h.config)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestSetup(t *testing.T) {
+	first, second, third := newTestHost(t), newTestHost(t), newTestHost(t)
+	first.expect("setup", 0, "1 of the 3 members")
+	if text := first.configText(); !strings.HasPrefix(text, "# Ours.\n") || !strings.Contains(text, "low-disk = 1 # small\n") || !strings.Contains(text, first.data) {
+		t.Error(text)
+	}
+	first.expect("whoami", 0, "administrator")
+	first.expect("whoami --timeout 1ms --server 127.0.0.1:1", exitNoQuorum, "127.0.0.1:1")
+	first.expect("config check "+first.config, 0, "is valid")
+	first.expect("setup", exitRefused, "member 1 already")
+
+	invitation := regexp.MustCompile(`pqjoin1\w+`).FindString(first.expect("member add", 0, "serve --join"))
+	second.expect("setup --join "+invitation, 0, "This host is member 2")
+	second.expect("member list", 0, first.http)
+	_ = filepath.WalkDir(filepath.Dir(second.config), func(path string, _ fs.DirEntry, _ error) error {
+		if content, _ := os.ReadFile(path); bytes.Contains(content, []byte(invitation)) {
+			t.Errorf("%s has the invitation", path)
+		}
+		return nil
+	})
+
+	before := third.configText()
+	third.expect("setup --join "+invitation, exitRefused, "invitation")
+	if third.configText() != before {
+		t.Errorf("a failed setup has left %s", third.configText())
+	}
+	invitation = regexp.MustCompile(`pqjoin1\w+`).FindString(second.expect("member add", 0, "serve --join"))
+	third.expect("setup --join "+invitation, 0, "printq printer set")
+
+	first.stop()
+	first.serve("--data", first.data)
+	first.expect("whoami --server "+first.http, 0, "from")
+
+	// A member that has lost its disk must not found a second cluster.
+	first.stop()
+	if err := os.RemoveAll(first.data); err != nil {
+		t.Fatal(err)
+	}
+	first.expect("serve --config "+first.config, exitUsage, "member replace")
+}
+
+func TestSetupProblems(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		prepare func(*testHost)
+		line    string
+		code    int
+		want    string
+	}{
+		{"no package", func(h *testHost) { h.user = "no-such-user" }, "setup", exitError, "install the deb or rpm"},
+		{"no systemd", func(h *testHost) { h.noSystem = true }, "setup", 0, "-- printq serve --config"},
+		{"failed start", func(h *testHost) { h.broken = errors.New("failed") }, "setup", exitError, "the cause"},
+		{"empty invitation", func(*testHost) {}, "setup --join=", exitUsage, "pqjoin1"},
+		{"port", func(*testHost) {}, "setup --address 127.0.0.1:8631", exitUsage, "without a port"},
+		{"unknown key", func(h *testHost) { writeFile(h.t, h.config, "zones = 'a'") }, "setup", exitUsage, `"zone"`},
+		{"founder", func(h *testHost) { writeFile(h.t, h.config, "id = 2") }, "setup", exitUsage, "has id, cluster or join"},
+		{"relative", func(h *testHost) { writeFile(h.t, h.config, "data = 'd'") }, "setup", exitUsage, "absolute"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			h := newTestHost(t)
+			c.prepare(h)
+			h.expect(c.line, c.code, c.want)
+		})
+	}
+}
