@@ -1,0 +1,174 @@
+package integration
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/integration/internal/harness"
+	"printq/printer/render/rendertest"
+)
+
+const installPage = "../docs/operating/install.md"
+
+// TestInstall follows the manual from the deb to the first page, on three fresh servers with systemd. The printer takes only
+// raster images, so the member has to render the PDF inside its sandbox.
+func TestInstall(t *testing.T) {
+	t.Parallel()
+	releaseDir(t)
+	ctx := harness.Within(t, 90*time.Second)
+	const printer = "10.0.0.9"
+	addrs := []string{"10.0.0.1", "10.0.0.2", "10.0.0.3"}
+	network := newHosts(t, append(addrs, printer)...)
+	p := emulator.NewIPP(emulator.IPPOptions{PageTime: time.Millisecond, Formats: []string{"image/pwg-raster"}})
+	t.Cleanup(func() { p.Close() })
+	go p.Serve(network.listen(network.byAddr[printer], printer+":631"))
+	var servers []*server
+	for _, addr := range addrs {
+		servers = append(servers, network.boot(ctx, addr, withSystemd))
+	}
+	servers[0].write("/root/report.pdf", string(rendertest.PDF("20 20 60 60 re f")))
+
+	commands, invitation := 0, ""
+	for _, step := range stepsOf(t, installPage, "## From the package to the first page\n", 1) {
+		line := strings.NewReplacer("INVITATION", invitation, "amd64", runtime.GOARCH).Replace(step.command)
+		for _, s := range servers {
+			if step.on != "" && step.on != s.addr {
+				continue
+			}
+			commands += len(regexp.MustCompile(`&&|;|\|`).Split(step.command, -1))
+			if found := regexp.MustCompile(`setup --join (\S+)`).FindStringSubmatch(s.run(line)); strings.Contains(line, "member add") {
+				if found == nil {
+					t.Fatal("member add does not print the command that joins")
+				}
+				invitation = found[1]
+			}
+		}
+	}
+	if commands > 10 {
+		t.Errorf("the first page takes %d commands", commands)
+	}
+	if pages := p.Pages(); len(pages) != 1 || !bytes.Contains(pages[0].Data, []byte("PwgRaster")) {
+		t.Fatalf("%d pages came out, want one raster image", len(pages))
+	}
+	servers[0].run("test -n \"$(ls /var/cache/printq/renderer)\"")
+
+	// The three are one cluster: it prints without its founder.
+	for _, s := range servers {
+		s.until(`test $(printq member list -o json | grep -c '"voter": true') = 3`)
+	}
+	servers[0].run("systemctl stop printq")
+	servers[0].want("systemctl show printq -p Result", "Result=success")
+	servers[2].run("systemctl is-enabled printq; printq submit /usr/share/doc/printq/copyright -p office --wait")
+	if got := len(p.Pages()); got != 2 {
+		t.Errorf("%d pages came out, want 2", got)
+	}
+
+	// systemd does not restart a member that the cluster has removed.
+	servers[0].run("systemctl start printq")
+	servers[1].run("printq member remove 1")
+	servers[0].until("systemctl is-failed printq")
+	servers[0].want("systemctl show printq -p ExecMainStatus", "=4")
+}
+
+// newMember returns a server on which the deb is installed, and a cluster of one member runs.
+func newMember(ctx context.Context, t *testing.T) *server {
+	t.Helper()
+	s := newServer(ctx, t, withSystemd)
+	s.run("dpkg -i " + released(".deb") + "; printq setup")
+	return s
+}
+
+// follow runs the commands in a section of the page.
+func (s *server) follow(title string) {
+	s.t.Helper()
+	for _, step := range stepsOf(s.t, installPage, title, 1) {
+		s.run(step.command)
+	}
+}
+
+// settingsIn returns the first settings of a unit in a section of the page.
+func settingsIn(t *testing.T, title string) string {
+	t.Helper()
+	page, err := os.ReadFile(installPage)
+	found := regexp.MustCompile("(?s)" + title + ".*?```ini\n(.*?)```").FindSubmatch(page)
+	if found == nil {
+		t.Fatalf("%s has no settings under %q: %v", installPage, title, err)
+	}
+	return string(found[1])
+}
+
+func TestBackupService(t *testing.T) {
+	t.Parallel()
+	s := newMember(harness.Within(t, time.Minute), t)
+	s.run("! systemctl start printq-backup")
+	s.want("systemctl --failed", "printq-backup.service")
+	s.until("journalctl | grep -q 'backup.recipients is missing'")
+
+	const title = "## Back up every night\n"
+	s.follow(title)
+	s.want("systemctl list-timers", "printq-backup.timer")
+	s.run("printq backup verify /var/lib/printq-backups/printq-*.backup --identity key.txt")
+	s.run("! printq backup verify /var/lib/printq-backups/printq-*.backup")
+
+	// Another folder already has as many backups as it may keep, one that was interrupted, and a file of somebody else.
+	s.run("install -d -o printq /mnt/backups/printq; cd /mnt/backups/printq; " +
+		"touch notes .printq-20010101T000000Z.backup.1.partial $(seq -f printq-200101%02gT000000Z.backup 30)")
+	s.edit("printq-backup.service", settingsIn(t, title))
+	s.run("mv /etc/printq/backup.recipients .; echo no-key >/etc/printq/backup.recipients; systemctl start printq-backup || touch failed")
+	s.run("test -e failed; test -e /mnt/backups/printq/printq-20010101T000000Z.backup")
+	s.run("mv backup.recipients /etc/printq; systemctl reset-failed; systemctl start printq-backup")
+	left := strings.Fields(s.run("ls -A /mnt/backups/printq"))
+	if len(left) != 31 || left[0] != "notes" || left[1] != "printq-20010102T000000Z.backup" {
+		t.Errorf("want the notes and the newest 30 backups, got %q", left)
+	}
+}
+
+// TestSandbox checks that the services can do what the manual says, and that systemd revives a member.
+func TestSandbox(t *testing.T) {
+	t.Parallel()
+	s := newMember(harness.Within(t, time.Minute), t)
+	// Both printers are /dev/null, with the owners of real ones.
+	s.run("mkdir /dev/usb; mknod -m 660 /dev/usb/lp0 c 1 3; mknod -m 660 /dev/usb/lp1 c 1 3; chgrp lp /dev/usb/lp?; " +
+		"install -d -o printq /srv/trays; echo hello >note.txt")
+	s.follow("## Run a print head\n")
+	s.run(`echo "head://127.0.0.1:8634 $(cat /var/lib/printq-head/secret)" >/etc/printq/device-secrets
+		cat >>/etc/printq/printq.toml <<-END
+		advertise = true
+		lpd = ":515"
+		ipp = ":631"
+		device-net = ["127.0.0.1:8634"]
+		device-secrets = "/etc/printq/device-secrets"
+		device-path = ["/dev/usb/lp1", "/srv/trays"]
+		END
+		printq config check; systemctl restart printq`)
+	s.want("ss -Hltn", ":515 ")
+	s.want("ss -Hltn", ":631 ")
+	const asMember = "nsenter -m -t $(systemctl show printq -P MainPID) "
+	s.run("! " + asMember + "test -e /dev/usb/lp1 && ! " + asMember + "touch /srv/trays/file")
+
+	s.edit("printq.service", settingsIn(t, "## Use a local printer or folder\n"))
+	s.run("systemctl restart printq")
+	for name, device := range map[string]string{"head": "head://127.0.0.1:8634", "usb": "file:/dev/usb/lp1", "tray": "tray:/srv/trays/one"} {
+		s.run("printq printer set " + name + " --device " + device + "; printq submit note.txt --wait -p " + name)
+	}
+	s.run("! journalctl | grep -Ei 'not permitted|permission denied|not supported|read-only'")
+
+	s.edit("printq.service", "[Service]\nWatchdogSec=4s\n")
+	s.edit("printq-head.service", "[Service]\nWatchdogSec=4s\n")
+	s.run("systemctl restart printq printq-head")
+	for _, unit := range []string{"printq", "printq-head"} {
+		show := "$(systemctl show " + unit + " -P "
+		s.until("test " + show + "WatchdogTimestampMonotonic) -gt $((" + show + "ActiveEnterTimestampMonotonic) + 500000))")
+	}
+	s.run("systemctl kill --kill-who=main -s STOP printq printq-head")
+	for _, unit := range []string{"printq", "printq-head"} {
+		s.until("journalctl -u " + unit + " | grep -q 'Watchdog timeout' && test $(systemctl show " + unit + " -P NRestarts) -gt 0 && systemctl is-active " + unit)
+	}
+}
