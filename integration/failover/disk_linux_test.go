@@ -75,7 +75,8 @@ func (d *smallDisk) free() {
 
 // TestDiskFull fills one member's disk under load. While space is low, the member refuses documents but printing goes
 // on, and it recovers by itself. When there is no space at all, the member exits with a message that says why, the
-// others go on, and it can be restarted once there is space. This is tested with a follower and with the leader.
+// others go on, and it can be restarted once there is space. This is tested with a follower and with the leader, which hands
+// over unless leadership is pinned.
 func TestDiskFull(t *testing.T) {
 	harness.NotShort(t, "a disk is filled several times")
 	t.Parallel()
@@ -98,17 +99,22 @@ func TestDiskFull(t *testing.T) {
 	l.Acked(ctx, 30)
 	disk.free()
 	accepts(ctx, c, m)
+	c.Ready(ctx, m)
 
 	pausePrinter(ctx, c, "later", true)
 	submitWaiting(ctx, c, "before the leader's disk is low")
 	c.Transfer(ctx, m)
+	pin(ctx, c, "1h")
 	disk.fill(lowDisk / 2)
 	refuses(ctx, c, m, c.Members[0])
 	waiting := c.Acknowledged()
 	pausePrinter(ctx, c, "later", false)
 	c.Settle(ctx, waiting)
-	disk.free()
+	pin(ctx, c, "0s")
+	c.LeaderAmong(ctx, c.Others(m)...)
 	accepts(ctx, c, c.Members[0])
+	disk.free()
+	c.Ready(ctx, m)
 	l.Acked(ctx, 30)
 
 	for _, leads := range []bool{false, true} {
@@ -131,21 +137,25 @@ func refuses(ctx context.Context, c *harness.Cluster, low, via *harness.Member) 
 		v := low.Status(ctx)
 		return v != nil && strings.Contains(strings.Join(v.Alarms, " "), "disk space is low")
 	})
-	for {
-		d := harness.Label("office", 0, 500)
-		_, b, err := via.Try(ctx, via.Addr, d.Request())
-		var p *api.Problem
-		if errors.As(err, &p) && p.Status == http.StatusInsufficientStorage && p.Type == api.ProblemDiskFull && p.Outcome == api.OutcomeNone {
-			c.T.Logf("member %d: %v", via.ID, p)
-			return
-		}
-		if via == low || c.Leader(ctx) == low || ctx.Err() != nil {
-			c.T.Fatalf("member %d accepted a document, or refused it for another reason: %s %v", via.ID, b, err)
-		}
-		if err := c.Submit(ctx, via.Client, d); err != nil { // leadership had moved by itself, so the document counts
-			c.T.Fatal(err)
-		}
-		c.Transfer(ctx, low)
+	d := harness.Label("office", 0, 500)
+	_, b, err := via.Try(ctx, via.Addr, d.Request())
+	var p *api.Problem
+	if errors.As(err, &p) && p.Status == http.StatusInsufficientStorage && p.Type == api.ProblemDiskFull && p.Outcome == api.OutcomeNone {
+		c.T.Logf("member %d: %v", via.ID, p)
+		return
+	}
+	if via == low || c.Leader(ctx) == low {
+		c.T.Fatalf("member %d accepted a document, or refused it for another reason: %s %v", via.ID, b, err)
+	}
+	if err := c.Submit(ctx, via.Client, d); err != nil { // leadership had moved by itself, so the document counts
+		c.T.Fatal(err)
+	}
+}
+
+func pin(ctx context.Context, c *harness.Cluster, lasts string) {
+	c.T.Helper()
+	if err := c.Call(ctx, http.MethodPost, "/v1/leader/pin", api.Pin{Lasts: lasts}, nil); err != nil {
+		c.T.Fatal(err)
 	}
 }
 
@@ -154,7 +164,7 @@ func accepts(ctx context.Context, c *harness.Cluster, via *harness.Member) {
 	c.T.Helper()
 	began := time.Now()
 	c.MustSubmit(ctx, via.Client, harness.Label("office", 1, 500))
-	c.T.Logf("member %d took documents again %v after there was space", via.ID, harness.Since(began))
+	c.T.Logf("member %d took documents again after %v", via.ID, harness.Since(began))
 }
 
 // fillUp fills the member's disk until the member exits, frees the space and restarts it.

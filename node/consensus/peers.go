@@ -169,14 +169,14 @@ func (c *Core) contradicts(theirs checkpoint) bool {
 }
 
 // SetLowDisk tells whether the disk is nearly full.
-func (c *Core) SetLowDisk(low bool) { c.alarms.lowDisk = low }
+func (c *Core) SetLowDisk(low bool) { c.setShortage(&c.alarms.lowDisk, low) }
 
 // SetOverfull tells whether too many files are open for the log to begin another one.
 func (c *Core) SetOverfull(overfull bool) {
 	if overfull && !c.alarms.overfull {
 		c.logger.Warn("too many files are open for the log to begin another: documents are refused until it can")
 	}
-	c.alarms.overfull = overfull
+	c.setShortage(&c.alarms.overfull, overfull)
 }
 
 // SetDamaged raises an alarm about damage on this member's disk.

@@ -24,6 +24,15 @@ func (c *Core) shortage() nodepb.Health_Shortage {
 	return nodepb.Health_NONE
 }
 
+// setShortage sets an alarm, and tells the others of a change at once. Before the first tick there is no time for a status.
+func (c *Core) setShortage(alarm *bool, on bool) {
+	changed := *alarm != on
+	*alarm = on
+	if changed && c.ticks > 0 {
+		c.sendStatus()
+	}
+}
+
 func (c *Core) shortageOf(id uint64) nodepb.Health_Shortage {
 	if id == c.id {
 		return c.shortage()
