@@ -137,7 +137,7 @@ func shownJob(j *queue.Job) *shown {
 func shownCluster(s node.ClusterStatus) *shown {
 	c := api.WatchedCluster{ID: s.ID, Leader: s.Leader, Members: make([]api.WatchedMember, len(s.Members)), Alarms: s.Alarms}
 	for i, m := range s.Members {
-		c.Members[i] = api.WatchedMember{ID: m.ID, HTTP: m.HTTP, Voter: m.Voter, Connected: m.Connected}
+		c.Members[i] = api.WatchedMember{ID: m.ID, HTTP: m.HTTP, Voter: m.Voter, Connected: (m.Connected || m.Running) && !m.CutOff, CutOff: m.CutOff}
 	}
 	whole := encode(c)
 	c.Alarms = nil

@@ -79,8 +79,11 @@ type WatchedMember struct {
 	ID   uint64 `json:"id"`
 	HTTP string `json:"http"`
 	// Voter says whether it counts for a majority, without which nothing prints.
-	Voter     bool `json:"voter"`
+	Voter bool `json:"voter"`
+	// Connected says that it works together with the others. CutOff says that it runs, but cannot exchange messages with
+	// the leader.
 	Connected bool `json:"connected"`
+	CutOff    bool `json:"cut_off,omitempty"`
 }
 
 // A Session is the answer to a browser that signs in.

@@ -7,7 +7,7 @@ import { html, memo } from "./html.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
 import { administers, mayAnswer, stranded } from "./server.js";
 import { Sheet } from "./sheet.js";
-import { cluster, inDoubt, jobs, printers, titleOf } from "./watch.js";
+import { cluster, inDoubt, isCutOff, jobs, printers, titleOf } from "./watch.js";
 import { accident, byName, compare, count, doubtOf, failureOf, isAway, jobName, notice, number, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
 
 /** So many printers are too many to draw each one. */
@@ -43,6 +43,7 @@ export function Board({ wall = false }) {
 
 /** The headline is the answer. */
 function Call({ all, needed, aborted, printing, answers }) {
+  if (isCutOff()) return html`<section class="call" role="status"><h1>This server is <mark>cut off</mark></h1><p>The others go on printing.</p></section>`;
   if (stranded.value) return html`<section class="call" role="status"><h1><mark>Nothing prints</mark> until another server is back</h1><p>No job is lost.</p></section>`;
   const doubts = inDoubt.value;
   const looks = doubts === 1 ? "One job is in doubt" : `${count(doubts, "job")} are in doubt`;

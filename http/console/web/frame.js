@@ -4,7 +4,7 @@ import { signal } from "@preact/signals";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
 import { administers, may, me, server, servers, signOut } from "./server.js";
-import { cluster, hasMajority, heard, home, inDoubt, live } from "./watch.js";
+import { cluster, hasMajority, heard, home, inDoubt, isCutOff, live } from "./watch.js";
 import { clock } from "./words.js";
 
 const answersAll = () => may("operate") || may("admin");
@@ -54,7 +54,7 @@ export function Strip() {
   const all = known.members, works = (m) => live.value ? m.connected : m.id !== known.id && m.connected;
   const working = all.filter(works).length, majority = hasMajority(all, works);
   const moved = live.value && server.value !== location.origin && !all.find((m) => m.id === home.value)?.connected && all.find((m) => server.value.endsWith(m.http));
-  const lost = !live.value || !majority || !known.leader, more = offers("servers") ? "#/servers" : undefined;
+  const lost = !live.value || !majority || !known.leader || isCutOff(), more = offers("servers") ? "#/servers" : undefined;
   return html`<div class="strip" data-state=${lost ? "lost" : "well"} role="status"><div>
     <ol class="servers" aria-hidden="true">${all.map((m) => html`<li data-is=${!works(m) ? "gone" : m.id === known.leader ? "leads" : undefined}>${m.id}</li>`)}</ol>
     ${health({ known, all, working, majority, more })}
@@ -70,6 +70,7 @@ function health({ known, all, working, majority, more }) {
     const other = all.find((m) => next.endsWith(m.http));
     return html`<span>Server ${known.id} does not answer${other && other.id !== known.id ? `, going on with server ${other.id}` : ". Trying again"}.</span>`;
   }
+  if (isCutOff()) return html`<span>Server ${known.id} is cut off from the others, which go on printing. This page may be out of date.</span>`;
   if (!majority) return html`<span>Only ${working} of ${all.length} servers ${working === 1 ? "works" : "work"}. Nothing prints until another one is back. No job is lost.</span>`;
   if (!known.leader) return html`<span>The servers choose who leads. Printing goes on in a moment.</span>`;
   if (all.length === 1) return html`<a href=${more}>The server works</a>`;
@@ -78,5 +79,5 @@ function health({ known, all, working, majority, more }) {
 
 /** What is wrong with the servers, one sentence each. */
 export function notices(all, known) {
-  return [...all.filter((m) => !m.connected).map((m) => `Server ${m.id} does not answer`), ...(known.alarms ?? [])];
+  return [...all.filter((m) => !m.connected).map((m) => `Server ${m.id} ${m.cut_off ? "is cut off from the others" : "does not answer"}`), ...(known.alarms ?? [])];
 }

@@ -7,7 +7,7 @@ import { notices } from "./frame.js";
 import { html } from "./html.js";
 import { administers, ask, get, may, post, Problem, stranded } from "./server.js";
 import { Upkeep } from "./upkeep.js";
-import { cluster, jobs, titleOf } from "./watch.js";
+import { cluster, isCutOff, jobs, titleOf } from "./watch.js";
 import { clock, count, lower, number, personOf, upper } from "./words.js";
 
 export function Servers() {
@@ -21,7 +21,7 @@ export function Servers() {
   if (!known) return null;
   const all = known.members, working = all.filter((m) => m.connected).length, details = new Map(data?.members.map((m) => [m.id, m])), wrong = notices(all, known);
   return html`<div class="head"><div>
-      <h1>${working === all.length ? (all.length === 1 ? "The server works" : `All ${lower(count(all.length, "server"))} work`) : html`<mark>${count(all.length - working, "server")}</mark> ${all.length - working === 1 ? "does" : "do"} not answer`}</h1>
+      <h1>${working === all.length ? (all.length === 1 ? "The server works" : `All ${lower(count(all.length, "server"))} work`) : html`<mark>${count(all.length - working, "server")}</mark> ${all.length - working === 1 ? "does" : "do"} not ${all.some((m) => m.cut_off) ? "work" : "answer"}`}</h1>
       <p>${reserve(all, data)}</p></div></div>
     <ul class="members">${all.map((m) => html`<${Member} key=${m.id} m=${m} known=${known} more=${details.get(m.id)}/>`)}</ul>
     ${wrong.length > 0 && html`<section class="section" id="notices"><div class="bar"><h2>Needs a person</h2></div>
@@ -32,6 +32,7 @@ export function Servers() {
 
 /** What happens if another server stops. */
 function reserve(all, data) {
+  if (isCutOff()) return "The others go on printing.";
   if (stranded.value) return "Nothing prints until another one is back. No job is lost.";
   if (!data) return "\u00a0";
   if (data.tolerates < 1) return `If ${all.length === 1 ? "it" : "another one"} stops, nothing prints until it is back.`;
@@ -53,6 +54,7 @@ function Member({ m, known, more = {} }) {
 
 function doing(m) {
   if (m.leaving) return "Leaves, keep it on";
+  if (m.cut_off) return "Cut off";
   if (!m.connected) return "Does not answer";
   if (m.leads) return "Leads";
   return m.voter ? "Follows" : m.spare ? "Spare" : "Gets a copy";

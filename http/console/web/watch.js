@@ -26,6 +26,9 @@ export function hasMajority(members, works = (m) => m.connected) {
   return voters.filter(works).length > voters.length / 2;
 }
 
+/** Whether the server in use is cut off from the others, which go on without it. */
+export const isCutOff = () => cluster.value?.members.some((m) => m.id === cluster.value.id && m.cut_off) ?? false;
+
 function apply(message, first) {
   const merge = (map, items, key) => {
     const next = new Map(first ? [] : map);
@@ -45,7 +48,7 @@ function apply(message, first) {
   if (message.in_doubt !== undefined) inDoubt.value = message.in_doubt;
   if (message.cluster) {
     cluster.value = message.cluster;
-    if (stranded.value !== !hasMajority(message.cluster.members)) {
+    if (stranded.value !== (!hasMajority(message.cluster.members) || isCutOff())) {
       stranded.value = !stranded.value;
       changes.value++; // what was asked for before may never be answered
     }
@@ -75,6 +78,9 @@ const streams = 4, pause = 2000;
 const counted = (work) => navigator.locks?.request("stream", { mode: "shared" }, work) ?? work();
 const areMany = async () => (await navigator.locks?.query())?.held.length > streams;
 
+/** The page leaves a server that is cut off, but only once: it may reach no other. */
+let wasCutOff = false;
+
 /** Reads the stream of one server to its end, or returns true if there are too many. */
 async function follow(stop) {
   const dead = new AbortController();
@@ -91,6 +97,10 @@ async function follow(stop) {
       heard.value = new Date();
       if (!message) continue;
       apply(message, first);
+      if (isCutOff() !== wasCutOff) {
+        wasCutOff = !wasCutOff;
+        if (wasCutOff) return;
+      }
       if (first && await areMany()) return true;
       first = false;
     }
