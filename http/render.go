@@ -177,7 +177,8 @@ func clusterOf(s node.ClusterStatus, version string) api.Cluster {
 	c := api.Cluster{
 		Cluster: s.Cluster, ID: s.ID, Leader: s.Leader, Term: s.Term, Applied: s.Applied, Commit: s.Commit,
 		Version: s.Version, VersionHeld: s.VersionHeld, Software: version, Members: make([]api.Member, len(s.Members)),
-		OthersLeader: s.OthersLeader, Tolerates: s.Tolerates, Seq: s.Seq, Chain: s.Chain, Log: logSettingsOf(s.Log), Alarms: s.Alarms, Backup: s.Backup,
+		OthersLeader: s.OthersLeader, Tolerates: s.Tolerates, OldestWaiting: s.OldestWaiting,
+		Seq: s.Seq, Chain: s.Chain, Log: logSettingsOf(s.Log), Alarms: s.Alarms, Backup: s.Backup,
 	}
 	if s.Pinned.After(time.Now()) {
 		c.Pinned = s.Pinned

@@ -25,6 +25,6 @@ func coreStats(c *consensus.Core) Stats {
 		Leading: cluster.Leader == cluster.ID, Term: cluster.Term, Applied: cluster.Applied, Commit: cluster.Commit,
 		Inflight: uint64(requests), InflightBytes: uint64(bytes),
 		Pending: uint64(q.Pending), Held: uint64(q.Held), InDoubt: uint64(q.InDoubt), Processing: uint64(q.Processing),
-		Stopped: uint64(q.Stopped), Finished: uint64(q.Finished), KeyReach: q.KeyReach,
+		Stopped: uint64(q.Stopped), Finished: uint64(q.Finished), KeyReach: q.KeyReach, Printers: c.State().PrinterCounts(),
 	}
 }

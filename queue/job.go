@@ -150,6 +150,7 @@ func (t *transition) to(j *job, state JobState, reason string, values ...string)
 		j.State = uint32(state)
 		p.counts[state]++
 		t.counts[state]++
+		t.waitingBlocks.count(j, +1)
 		j.lineUp()
 		if state.Ended() {
 			t.retire(j)
@@ -188,6 +189,7 @@ func (t *transition) withdraw(j *job) {
 	j.printer.waiting.remove(j)
 	j.printer.counts[j.State]--
 	t.counts[j.State]--
+	t.waitingBlocks.count(j, -1)
 	j.State = 0
 }
 

@@ -165,6 +165,7 @@ func (l *loader) job(key, value []byte) error {
 	l.admit(j)
 	j.printer.counts[j.State]++
 	l.counts[j.State]++
+	l.waitingBlocks.count(j, +1)
 	if j.inDoubt() {
 		l.doubts++
 	}

@@ -221,6 +221,8 @@ type Cluster struct {
 	Pinned time.Time `json:"pinned,omitzero"`
 	// Backup is when the newest stored backup was begun.
 	Backup time.Time `json:"backup,omitzero"`
+	// OldestWaiting is when the oldest pending or stopped job was submitted.
+	OldestWaiting time.Time `json:"oldest_waiting,omitzero"`
 	// Invitations are for members that have not joined yet.
 	Invitations []Invitation `json:"invitations,omitempty"`
 	// Seq and Chain are the seq and the hash of the last log line.

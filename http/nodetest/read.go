@@ -210,7 +210,7 @@ func (n *Node) Cluster() node.ClusterStatus {
 		Cluster: n.state.Cluster(), ID: 1, Leader: 1, Term: n.applied.Term, Applied: n.applied.Index, Commit: n.applied.Index,
 		Version: n.state.Version(), Backup: n.state.LastBackup(), Seq: seq, Chain: hash, Log: n.state.LogSettings(),
 		Members:   []node.MemberStatus{{ID: 1, HTTP: "127.0.0.1:1", Peer: "127.0.0.1:2", Voter: true, Connected: true, Running: true}, {ID: 2, Voter: true, Lag: -1}},
-		Tolerates: -1,
+		Tolerates: -1, OldestWaiting: n.state.OldestWaiting(),
 	}
 }
 
@@ -241,5 +241,5 @@ func (n *Node) Stats() node.Stats {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	last, _ := n.lastLine()
-	return node.Stats{Lines: last, OldestLine: n.oldest, Applied: n.applied.Index, Commit: n.applied.Index}
+	return node.Stats{Lines: last, OldestLine: n.oldest, Applied: n.applied.Index, Commit: n.applied.Index, Printers: n.state.PrinterCounts()}
 }

@@ -27,6 +27,8 @@ type ClusterStatus struct {
 	OthersLeader uint64
 	// How many more voters may fail while the rest can still elect a leader. If it is negative, so many have to come back.
 	Tolerates int
+	// When the oldest pending or stopped job was submitted; zero: there is none.
+	OldestWaiting time.Time
 	// The seq and the chain hash of the last log line.
 	Seq   uint64
 	Chain string
@@ -69,7 +71,7 @@ func (c *Core) Cluster() ClusterStatus {
 		Cluster: c.queue.Cluster(), ID: c.id, Leader: c.leader, Term: c.term, Applied: c.applied.Index, Commit: commit,
 		Version: c.queue.Version(), VersionHeld: c.queue.VersionHeld(), Pinned: c.queue.Pinned(), Backup: c.queue.LastBackup(),
 		Seq: c.queue.Seq(), Chain: hex.EncodeToString(chain[:]), Alarms: c.Alarms(), KeyReach: c.queue.Stats().KeyReach,
-		Log: c.queue.LogSettings(), OthersLeader: c.othersLeader(), Tolerates: c.tolerates(),
+		Log: c.queue.LogSettings(), OthersLeader: c.othersLeader(), Tolerates: c.tolerates(), OldestWaiting: c.queue.OldestWaiting(),
 	}
 	for _, m := range c.queue.Members() {
 		if id := m.GetId(); queue.Belongs(m) {

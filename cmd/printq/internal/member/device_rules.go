@@ -79,7 +79,7 @@ type watchedNode struct {
 // Cluster is node.Node's, with alarms about devices.
 func (n watchedNode) Cluster() node.ClusterStatus {
 	s := n.Node.Cluster()
-	if printers, err := n.Printers(); err == nil {
+	if printers, err := n.PrinterSettings(); err == nil {
 		s.Alarms = append(s.Alarms, deviceAlarms(printers, n.opener.Check)...)
 	}
 	return s

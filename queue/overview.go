@@ -1,0 +1,74 @@
+package queue
+
+import (
+	"math"
+	"slices"
+	"time"
+)
+
+// PrinterCounts are the numbers of printers by state. Each printer is in one of the first four.
+type PrinterCounts struct {
+	Idle, Processing int
+	Paused           int // and it does not need to be adopted
+	Stopped          int // none of its devices can print
+	StoppedWithJobs  int // of Stopped: jobs are pending or have begun
+}
+
+// PrinterCounts looks at each printer and device, but at no job.
+func (s *State) PrinterCounts() (c PrinterCounts) {
+	works := func(d *device) bool { return !d.Stopped && !Blocking(d.reason()) }
+	for _, p := range s.printers {
+		switch {
+		case p.Paused && !p.Restored && !slices.ContainsFunc(p.devices, func(d *device) bool { return d.Stopped }):
+			c.Paused++
+		case p.Paused || p.Restored || p.historyLost() || !slices.ContainsFunc(p.devices, works):
+			c.Stopped++
+			if p.counts[Pending]+p.counts[Stopped] > 0 {
+				c.StoppedWithJobs++
+			}
+		case p.counts[Processing] > 0:
+			c.Processing++
+		default:
+			c.Idle++
+		}
+	}
+	return c
+}
+
+// waitingBlocks counts the waiting jobs in each block of consecutive ids that has any. It finds the oldest among a million in
+// two thousand steps, and costs a submit less than a heap would.
+type waitingBlocks map[uint64]int
+
+const blockIDs = 1024
+
+// waitsForPrinter reports whether a job would print if its printer took it. Held jobs wait for a person instead.
+func (j *job) waitsForPrinter() bool { return j.state() == Pending || j.state() == Stopped }
+
+// count adds 1 for a job that has entered its state, or -1 for one that is about to leave it.
+func (b waitingBlocks) count(j *job, n int) {
+	if !j.waitsForPrinter() {
+		return
+	}
+	if block := j.Id / blockIDs; b[block]+n == 0 {
+		delete(b, block)
+	} else {
+		b[block] += n
+	}
+}
+
+// OldestWaiting returns when the oldest pending or stopped job was submitted; zero if there is none.
+func (s *State) OldestWaiting() time.Time {
+	if len(s.waitingBlocks) == 0 {
+		return time.Time{}
+	}
+	first := uint64(math.MaxUint64)
+	for block := range s.waitingBlocks {
+		first = min(first, block)
+	}
+	for i := range uint64(blockIDs) {
+		if j := s.jobs[first*blockIDs+i]; j != nil && j.waitsForPrinter() {
+			return timeOf(j.Submitted.GetTime())
+		}
+	}
+	return time.Time{}
+}
