@@ -2,9 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io"
 	"net/url"
 	"slices"
 	"sync"
@@ -19,20 +16,34 @@ import (
 // A status is the answer of printq status. Jobs in doubt are in both lists.
 type status struct {
 	Cluster *api.Cluster `json:"cluster"`
-	Waiting []api.Job    `json:"waiting"`
+	Waiting []api.Job    `json:"waiting"` // the newest maxWaiting
 	InDoubt []api.Job    `json:"in_doubt"`
-	Alarms  []string     `json:"alarms"` // of every server in --server
+	Alarms  []string     `json:"alarms"` // of the cluster, and of every server in --server
 	// Stopped printers, except those that are only paused.
 	Stopped []api.Printer `json:"stopped"`
+
+	views    []view
+	printers []api.Printer
 }
 
-func (a *app) newStatusCmd() *cobra.Command {
-	return &cobra.Command{
-		Use: "status", Short: "Show alarms, members, stopped printers, jobs in doubt and waiting jobs",
-		Long: `Show alarms, members, stopped printers, jobs in doubt, and waiting jobs with what they wait for.
+// A view is the cluster as one server sees it, or why that server does not say.
+type view struct {
+	server string
+	*api.Cluster
+	err error
+}
 
-Name all servers in --server or PRINTQ_SERVER, so that one that does not answer is reported. The command works without a
-quorum. LAG is how many log entries a member is behind.`,
+const maxWaiting = 1000
+
+func (a *app) newStatusCmd() *cobra.Command {
+	var all bool
+	cmd := &cobra.Command{
+		Use: "status", Short: "Show alarms, members, stopped printers, jobs in doubt and waiting jobs",
+		Long: `Show alarms, members, stopped printers, jobs in doubt, and waiting jobs with what they wait for. What does not
+fit on a screen is summed up by cause.
+
+Name all servers in --server or PRINTQ_SERVER, so that each one reports its own alarms. The command works without a
+quorum. The reserve is how many more members may fail. LAG is how many log entries a member is behind.`,
 		Example: "  printq status --server a:8631,b:8631,c:8631", Args: cobra.NoArgs,
 		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
 			s, err := readStatus(ctx, c)
@@ -42,118 +53,123 @@ quorum. LAG is how many log entries a member is behind.`,
 			if a.flags.output != "table" {
 				return printOne(a, s, nil)
 			}
-			return a.printStatus(s)
+			return a.printStatus(s, all)
 		}),
 	}
+	cmd.Flags().BoolVar(&all, "all", false, "list every alarm and stopped printer, and up to 1000 waiting jobs")
+	return cmd
 }
 
 // readStatus makes only reads that need no quorum: the status matters most when there is none.
 func readStatus(ctx context.Context, c *client.Client) (*status, error) {
-	const maxWaiting = 1000
-	s := &status{Waiting: []api.Job{}, InDoubt: []api.Job{}, Alarms: []string{}}
-	var err error
-	if s.Cluster, err = c.Cluster(ctx); err != nil {
+	first, err := c.Cluster(ctx)
+	if err != nil {
 		return nil, err
 	}
-	q := url.Values{"state": {"pending,held,stopped"}, "consistency": {"stale"}}
-	if s.Waiting, err = listJobs(ctx, c, q, maxWaiting); err != nil {
+	s := &status{Cluster: first, InDoubt: []api.Job{}, Alarms: []string{}, views: readViews(ctx, c)}
+	source := c
+	for _, v := range s.views {
+		if v.err == nil && v.Cluster.Cluster == first.Cluster && insight(v.Cluster) > insight(s.Cluster) {
+			s.Cluster, source = v.Cluster, c.Only(v.server)
+		}
+	}
+	s.completeMembers()
+	if err := s.readWork(ctx, source); err != nil {
 		return nil, err
 	}
-	for _, j := range s.Waiting {
+	s.Alarms = append(s.Alarms, s.alarms(false)...)
+	return s, nil
+}
+
+func readViews(ctx context.Context, c *client.Client) []view {
+	views := make([]view, len(c.Servers()))
+	var asked sync.WaitGroup
+	for i, server := range c.Servers() {
+		asked.Go(func() {
+			v, err := c.Only(server).Within(3 * time.Second).Cluster(ctx)
+			views[i] = view{server, v, err}
+		})
+	}
+	asked.Wait()
+	return views
+}
+
+// insight ranks views. A member that works with a leader knows most, and a newer program more than an older one.
+func insight(v *api.Cluster) (rank int) {
+	self := memberOf(v, v.ID)
+	if v.Leader != 0 && !self.CutOff {
+		rank += 4
+	}
+	if v.OthersLeader != 0 {
+		rank += 2
+	}
+	if self.Running { // older programs do not say
+		rank++
+	}
+	return rank
+}
+
+// memberOf returns a member, or the zero member if there is none with that id.
+func memberOf(v *api.Cluster, id uint64) api.Member {
+	if i := slices.IndexFunc(v.Members, func(m api.Member) bool { return m.ID == id }); i >= 0 {
+		return v.Members[i]
+	}
+	return api.Member{}
+}
+
+// completeMembers adds what the chosen view cannot know: a member that has answered this command runs, and unless it is
+// starting or works with the leader, it is cut off.
+func (s *status) completeMembers() {
+	v := s.Cluster
+	informed := memberOf(v, v.ID).Running
+	for _, own := range s.views {
+		if own.err != nil || own.ID == v.ID || own.Cluster.Cluster != v.Cluster && own.Cluster.Cluster != "" {
+			continue
+		}
+		i := slices.IndexFunc(v.Members, func(m api.Member) bool { return m.ID == own.ID })
+		if i < 0 || v.Members[i].Running {
+			continue
+		}
+		m := &v.Members[i]
+		starting := own.Cluster.Cluster == "" || own.Applied < own.Commit
+		apart := m.Connected && m.Lag < 0 // quarantined, which has its own alarm
+		m.Running = true
+		m.CutOff = v.Leader != 0 && m.ID != v.Leader && !starting && !apart && (own.Leader == 0 || !m.Connected)
+		if m.CutOff && !informed && m.Connected && m.Voter && v.Tolerates > 0 { // an older program has counted it
+			v.Tolerates--
+		}
+	}
+}
+
+// readWork reads the printers and the waiting jobs.
+func (s *status) readWork(ctx context.Context, c *client.Client) (err error) {
+	if s.Waiting, err = listJobs(ctx, c, url.Values{"state": {"pending,held,stopped"}, "consistency": {"stale"}}, maxWaiting); err != nil {
+		return err
+	}
+	var printers api.Printers
+	if err := c.Get(ctx, "/v1/printers", url.Values{"consistency": {"stale"}}, &printers); err != nil {
+		return err
+	}
+	s.printers = printers.Printers
+	s.Stopped = slices.DeleteFunc(slices.Clone(s.printers), func(p api.Printer) bool { return !isStopped(&p) })
+	candidates := s.Waiting
+	if len(s.Waiting) == maxWaiting && slices.ContainsFunc(s.printers, func(p api.Printer) bool { return p.Held > 0 }) {
+		// A job in doubt may be older than all of those.
+		if candidates, err = listJobs(ctx, c, url.Values{"state": {"held"}, "consistency": {"stale"}}, 10*maxWaiting); err != nil {
+			return err
+		}
+	}
+	for _, j := range candidates {
 		if j.InDoubt != nil {
 			s.InDoubt = append(s.InDoubt, j)
 		}
 	}
-	var printers api.Printers
-	if err := c.Get(ctx, "/v1/printers", url.Values{"consistency": {"stale"}}, &printers); err != nil {
-		return nil, err
-	}
-	s.Stopped = slices.DeleteFunc(printers.Printers, func(p api.Printer) bool {
-		return p.State != "stopped" || p.Paused && !slices.ContainsFunc(p.Status, func(d api.Device) bool { return d.Stopped })
-	})
-	found := make([][]string, len(c.Servers()))
-	var asked sync.WaitGroup
-	for i, server := range c.Servers() {
-		asked.Go(func() { found[i] = alarms(ctx, c.Only(server).Within(3*time.Second), server, s.Cluster) })
-	}
-	asked.Wait()
-	s.Alarms = append(s.Alarms, slices.Concat(found...)...)
-	return s, nil
+	return nil
 }
 
-// alarms returns what is wrong with a server. The cluster is as another one sees it.
-func alarms(ctx context.Context, c *client.Client, server string, cluster *api.Cluster) (list []string) {
-	v, err := c.Cluster(ctx)
-	if errors.Is(err, client.ErrNoServer) && len(cluster.Members) > 0 &&
-		!slices.ContainsFunc(cluster.Members, func(m api.Member) bool { return !m.Connected && m.ID != cluster.ID }) {
-		return []string{server + " does not answer, though all members are up: if it was replaced or removed, take it out of --server or PRINTQ_SERVER"}
-	}
-	if err != nil {
-		return []string{fmt.Sprintf("%s: %s", server, client.OneLine(err))}
-	}
-	for _, text := range v.Alarms {
-		list = append(list, fmt.Sprintf("member %d: %s", v.ID, text))
-	}
-	return list
-}
-
-// printStatus prints first what needs attention.
-func (a *app) printStatus(s *status) error {
-	err := printOne(a, s.Cluster, func(w io.Writer) { clusterFacts(w, s) })
-	if len(s.Stopped) > 0 {
-		fmt.Fprintln(a.stdout, "\nStopped printers:")
-		for _, p := range s.Stopped {
-			fmt.Fprintf(a.stdout, "%s: %s\n", p.Name, printable(printerWhy(&p)))
-		}
-	}
-	if len(s.InDoubt) > 0 {
-		fmt.Fprintln(a.stdout, "\nJobs in doubt:")
-		for _, j := range s.InDoubt {
-			fmt.Fprintf(a.stdout, "job %d on %s: %s\n", j.ID, j.Printer, printable(doubt(&j)))
-		}
-	}
-	if len(s.Waiting) > 0 {
-		fmt.Fprintln(a.stdout, "\nWaiting jobs:")
-		err = errors.Join(err, printJobs(a, s.Waiting...))
-	}
-	fmt.Fprintln(a.stdout, "\nMembers:")
-	return errors.Join(err, a.printMembers(s.Cluster))
-}
-
-func clusterFacts(w io.Writer, s *status) {
-	v, all := s.Cluster, s.Alarms
-	for _, m := range v.Members {
-		if !m.Connected && m.ID != v.ID && !m.Leaving && !slices.ContainsFunc(v.Members, func(o api.Member) bool { return o.Replaces == m.ID }) {
-			all = append(all, fmt.Sprintf("member %d is not connected to member %d: start it; or if its machine or disk is lost, "+
-				"replace it: printq member replace %[1]d", m.ID, v.ID))
-		}
-	}
-	for _, text := range all {
-		fact(w, "ALARM", text)
-	}
-	if len(all) == 0 {
-		fact(w, "alarms", "none")
-	}
-	fact(w, "leader", leader(v))
-	fact(w, "reserve", reserve(v.Tolerates))
-	fact(w, "backup", backupAge(v.Backup, time.Now()))
-	fact(w, "cluster", v.Cluster)
-	if v.VersionHeld {
-		fact(w, "version", clusterVersion(v))
-	}
-	fact(w, "log", fmt.Sprintf("line %d, hash %s", v.Seq, orDash(v.Chain)))
-	fact(w, "applied", fmt.Sprintf("%d of %d entries, term %d", v.Applied, v.Commit, v.Term))
-}
-
-// reserve says how many more members may fail.
-func reserve(tolerates int) string {
-	switch {
-	case tolerates < 0:
-		return fmt.Sprintf("too few members are up: nothing prints before %d more", -tolerates)
-	case tolerates == 0:
-		return "none: if another member fails, nothing prints"
-	}
-	return fmt.Sprintf("%d more may fail, and printing goes on", tolerates)
+// isStopped reports whether a printer has stopped, and is not only paused.
+func isStopped(p *api.Printer) bool {
+	return p.State == "stopped" && (!p.Paused || slices.ContainsFunc(p.Status, func(d api.Device) bool { return d.Stopped }))
 }
 
 // memberColumns are the columns of the members, as the member that answered sees them.
@@ -175,8 +191,13 @@ func memberColumns(v *api.Cluster) []column[api.Member] {
 			return role + replacing(m.Replaces)
 		}},
 		{"CONNECTED", func(m *api.Member) any {
-			if m.Connected || m.ID == v.ID {
+			switch {
+			case m.CutOff:
+				return "cut off"
+			case m.Connected || m.ID == v.ID:
 				return "yes"
+			case m.Running:
+				return "no (runs)"
 			}
 			return "no"
 		}},

@@ -1,0 +1,72 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"printq/http/api"
+)
+
+// A hospital with 200 printers off and 10,000 jobs waiting, and other trouble besides.
+func TestStatusFitsOnAScreen(t *testing.T) {
+	f := newFakeServer("a")
+	defer f.http.Close()
+	answer := func(route string, v any) {
+		body, _ := json.Marshal(v)
+		f.answer("GET "+route, fakeAnswer{200, "", string(body)})
+	}
+	cluster := api.Cluster{ID: 1, Leader: 1, Tolerates: 1}
+	for id := range uint64(3) {
+		cluster.Members = append(cluster.Members, api.Member{ID: id + 1, Voter: true, Connected: true, Running: true})
+	}
+	answer("/v1/cluster", cluster)
+	printers := []api.Printer{{Name: "lab", State: "stopped", Reason: "media-jam", Held: 1}, {Name: "shop", State: "stopped", Paused: true, Pending: 2}}
+	for i := range 200 {
+		printers = append(printers, api.Printer{
+			Name: fmt.Sprint("ward-", i), State: "stopped", Reason: "connecting-to-device", Pending: 50,
+			Status: []api.Device{{Detail: fmt.Sprint("device cannot be reached: socket://ward-", i)}},
+		})
+	}
+	answer("/v1/printers", api.Printers{Printers: printers})
+	status := func(args ...string) string {
+		f.forget("GET /v1/jobs")
+		answer("/v1/jobs", api.Jobs{Jobs: make([]api.Job, maxWaiting), Cursor: "more"})
+		answer("/v1/jobs", api.Jobs{Jobs: []api.Job{{ID: 7, Printer: "lab", State: "held", InDoubt: &api.Doubt{}}}}) // older than those
+		var out bytes.Buffer
+		a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &out, getenv: func(string) string { return "" }}
+		if code := a.run(t.Context(), append([]string{"status", "--server", f.http.Listener.Addr().String()}, args...)); code != 0 {
+			t.Fatalf("exit %d: %s", code, &out)
+		}
+		return out.String()
+	}
+
+	screen := status()
+	t.Log("\n" + screen)
+	if n := rows(screen); n > screenRows {
+		t.Errorf("%d rows", n)
+	}
+	for _, want := range []string{
+		"ALARM    200 printers stopped with 10000 jobs waiting", "ALARM    1 job in doubt", "job 7 on lab", "lab: media-jam",
+		"ward-0, ward-1, ward-2 and 197 more: device cannot be reached\n", "10000 on stopped printers", "2 on paused printers: shop",
+	} {
+		if !strings.Contains(screen, want) {
+			t.Errorf("the status lacks %q", want)
+		}
+	}
+	if all := status("--all"); strings.Count(all, "device cannot be reached") != 200 || rows(all) < maxWaiting {
+		t.Errorf("--all prints %d rows", rows(all))
+	}
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal([]byte(status("-o", "json")), &fields); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]int{"waiting": maxWaiting, "in_doubt": 1, "alarms": 2, "stopped": 201} {
+		var list []json.RawMessage
+		if err := json.Unmarshal(fields[name], &list); err != nil || len(list) != want {
+			t.Errorf("%s has %d entries, want %d: %v", name, len(list), want, err)
+		}
+	}
+}
