@@ -57,7 +57,9 @@ func TestInstall(t *testing.T) {
 	if pages := p.Pages(); len(pages) != 1 || !bytes.Contains(pages[0].Data, []byte("PwgRaster")) {
 		t.Fatalf("%d pages came out, want one raster image", len(pages))
 	}
-	servers[0].run("test -n \"$(ls /var/cache/printq/renderer)\"")
+	// If the sandbox forbade machine code, the renderer would fall back to a much slower interpreter, and cache nothing.
+	servers[0].run("find /var/cache/printq -type f -size +1M | grep renderer")
+	servers[0].want("grep Seccomp: /proc/$(systemctl show printq -P MainPID)/status", "2") // the kernel applies the filters
 
 	// The three are one cluster: it prints without its founder.
 	for _, s := range servers {
