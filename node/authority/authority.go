@@ -35,7 +35,8 @@ func New(cluster string) (*Authority, error) {
 		return nil, err
 	}
 	template := &x509.Certificate{
-		SerialNumber: serial(), Subject: pkix.Name{CommonName: "printq cluster " + cluster},
+		SerialNumber: serial(),
+		Subject:      pkix.Name{CommonName: "printq cluster " + cluster, SerialNumber: time.Now().UTC().Format(madeLayout)},
 		// Fixed dates, because the clock of the member that makes it may be wrong.
 		NotBefore: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), NotAfter: time.Date(2100, 1, 1, 0, 0, 0, 0, time.UTC),
 		KeyUsage: x509.KeyUsageCertSign, BasicConstraintsValid: true, IsCA: true, MaxPathLenZero: true,
@@ -100,9 +101,13 @@ func (a *Authority) Sign(now time.Time, names ...string) (*tls.Certificate, erro
 	if err != nil {
 		return nil, err
 	}
+	return a.sign(key, serial(), now.Add(-time.Hour), now.Add(Lifetime), names)
+}
+
+// sign makes the certificate for a server's key.
+func (a *Authority) sign(key *ecdsa.PrivateKey, number *big.Int, from, until time.Time, names []string) (*tls.Certificate, error) {
 	template := &x509.Certificate{
-		SerialNumber: serial(), Subject: pkix.Name{CommonName: "printq"},
-		NotBefore: now.Add(-time.Hour), NotAfter: now.Add(Lifetime),
+		SerialNumber: number, Subject: pkix.Name{CommonName: "printq"}, NotBefore: from, NotAfter: until,
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}, BasicConstraintsValid: true,
 	}
 	for _, name := range names {
@@ -112,7 +117,7 @@ func (a *Authority) Sign(now time.Time, names ...string) (*tls.Certificate, erro
 			template.DNSNames = append(template.DNSNames, name)
 		}
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, a.certificate, &key.PublicKey, a.key)
+	der, err := x509.CreateCertificate(rand.Reader, template, a.certificate, &key.PublicKey, deterministic{a.key})
 	if err != nil {
 		return nil, fmt.Errorf("sign certificate for %q: %w", names, err)
 	}
@@ -123,6 +128,10 @@ func (a *Authority) Sign(now time.Time, names ...string) (*tls.Certificate, erro
 func serial() *big.Int {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // never fails
-	b[0] = b[0]&0x7f | 1   // positive, and of full length
+	return serialOf(b)
+}
+
+func serialOf(b [16]byte) *big.Int {
+	b[0] = b[0]&0x7f | 1 // positive, and of full length
 	return new(big.Int).SetBytes(b[:])
 }
