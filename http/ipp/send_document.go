@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"io"
 
 	"github.com/OpenPrinting/goipp"
@@ -57,7 +58,12 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 	}
 	m := decided.Attach(j.Job)
 	m.UnseenFor, m.Last, m.Number = int64(max(h.options.DuplicateWindow, 0)), bool(last), q.documentNumber(j.Id)
-	if err := h.attach(ctx, m, doc.Inline); err != nil {
+	err = h.attach(ctx, m, doc.Inline)
+	if errors.Is(err, node.ErrUnknown) {
+		// After an internal error CUPS stops its queue. After this one it asks for the job, and repeats it if the document is missing.
+		return nil, fail(goipp.StatusErrorTemporary, "the document was not committed in time, but may still be: send it again for job %d", j.Id)
+	}
+	if err != nil {
 		return nil, err
 	}
 	if last {

@@ -49,10 +49,13 @@ func TestCreateJobThenSendDocument(t *testing.T) {
 	wantStatus(t, send(t, h, goipp.OpSendDocument, "office", "pages", integers("job-id", 5), last), goipp.StatusErrorNotPossible)
 }
 
-// A Create-Job is safe to repeat if its outcome is unknown, and a Print-Job is not.
+// Create-Job and Send-Document are safe to repeat if their outcome is unknown, and Print-Job is not.
 func TestUnknownOutcome(t *testing.T) {
 	n := newNode("office")
+	wantStatus(t, ask(t, handler(t, n), goipp.OpCreateJob, "office"), goipp.StatusOk)
 	n.Fail("Propose", node.ErrUnknown)
+	last := goipp.MakeAttr("last-document", goipp.TagBoolean, goipp.Boolean(true))
+	wantStatus(t, send(t, handler(t, n), goipp.OpSendDocument, "office", "x", integers("job-id", 1), last), goipp.StatusErrorTemporary)
 	wantStatus(t, ask(t, handler(t, n), goipp.OpCreateJob, "office"), goipp.StatusErrorTemporary)
 	wantStatus(t, send(t, handler(t, n), goipp.OpPrintJob, "office", "x"), goipp.StatusErrorInternal)
 }

@@ -27,7 +27,8 @@ func New(o Options) (*Server, error) {
 	return &Server{options: o}, nil
 }
 
-// Serve takes jobs on l until ctx ends, and closes l. Jobs in progress then have Options.DrainTimeout to finish.
+// Serve takes jobs on l until ctx ends, and closes l. Jobs in progress then have Options.DrainTimeout to finish. If the
+// caller closes l, they are refused at once, so that their clients try another member, and Serve returns net.ErrClosed.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	o := &s.options
 	return tcpserver.Serve(ctx, l, tcpserver.Options{

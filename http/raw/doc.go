@@ -15,6 +15,7 @@
 //     not say how long a document is.
 //  4. A connection that sends nothing, or only asks questions, makes no job. So software may probe the port.
 //  5. A connection that begins as an HTTP request or a TLS handshake makes no job. Otherwise any web page could print.
+//     Neither does one that begins with a PROXY protocol header.
 //  6. A job also ends before the connection does in two cases: at each cut or label if [Options.End] says so, and where a
 //     status question follows a cut or a label. It is committed before the next answer, and a later reset does not undo it.
 //

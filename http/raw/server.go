@@ -15,22 +15,26 @@ import (
 )
 
 // A Server takes the jobs of one printer.
-type Server struct{ options Options }
+type Server struct {
+	options  Options
+	refusals refusals
+}
 
 // New returns a server that is not serving yet.
 func New(o Options) (*Server, error) {
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	return &Server{o}, nil
+	return &Server{options: o}, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Idle connections are then reset. Jobs in progress have
-// Options.DrainTimeout to finish.
+// Options.DrainTimeout to finish. If the caller closes l, idle connections are reset, jobs in progress go on, and Serve
+// returns net.ErrClosed.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	o := &s.options
 	return tcpserver.Serve(ctx, l, tcpserver.Options{
-		Name: "raw", Limiter: o.Limiter, Idle: o.IdleTimeout, Drain: o.DrainTimeout, Logger: o.Logger,
+		Name: "raw", Limiter: o.Limiter, Idle: o.IdleTimeout, Drain: o.DrainTimeout, Persist: true, Logger: o.Logger,
 	}, s.serve)
 }
 
@@ -68,14 +72,16 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
 		return ignoreEOF(err)
 	}
 	if denied != nil {
-		return denied
+		return s.refusals.add(c, denied)
 	}
 	n.idle(false)
-	if err := checkForeign(n.r); err != nil {
+	if err := checkForeign(n.r); errors.Is(err, errProxy) {
+		return s.refusals.add(c, err)
+	} else if err != nil {
 		return err
 	}
 	if err := tcpserver.CheckPrinter(ctx, o.Node, printer, o.CommitTimeout); err != nil {
-		return err
+		return s.refusals.add(c, err)
 	}
 	n.known = n.status()
 	for {
@@ -84,7 +90,7 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
 			return ignoreEOF(err)
 		}
 		if err := s.submit(ctx, tcpserver.Job{Printer: printer, Name: cmp.Or(name, "raw from "+c.Host()), User: c.Host()}, body); err != nil {
-			return err
+			return s.refusals.add(c, err)
 		}
 	}
 }

@@ -99,7 +99,7 @@ func (c *Conn) stop() {
 // resetOnClose sets whether closing the connection resets it, which also covers the system closing it for a killed
 // process (SO_LINGER 0). An orderly end would tell the client that its job is committed.
 func (c *Conn) resetOnClose(yes bool) {
-	if tcp, ok := c.Conn.(*net.TCPConn); ok {
+	if tcp, ok := c.Conn.(interface{ SetLinger(seconds int) error }); ok {
 		seconds := -1
 		if yes {
 			seconds = 0

@@ -12,7 +12,7 @@ import (
 	"printq/http/admission"
 )
 
-// Options of [Serve]. All fields are required.
+// Options of [Serve]. All fields but Persist are required.
 type Options struct {
 	// Name of the protocol, for errors and logs.
 	Name string
@@ -21,12 +21,18 @@ type Options struct {
 	// Idle is how long a read or write may make no progress.
 	Idle time.Duration
 	// Drain is how long busy connections may go on after Serve's context has ended. Then they are reset.
-	Drain  time.Duration
-	Logger *slog.Logger
+	Drain time.Duration
+	// Persist keeps trying to commit the jobs under way after the caller has closed the listener. It is for protocols that
+	// cannot tell a client to send a job again.
+	Persist bool
+	Logger  *slog.Logger
 }
 
 // Serve calls handle for each connection until ctx ends, and closes l. The context of handle lives up to Options.Drain
 // longer than ctx. A connection that handle does not close with Conn.End is reset.
+//
+// The caller may close l to send clients to another member. Idle connections then end, and so does the context of handle
+// unless Options.Persist is set. Serve returns net.ErrClosed.
 func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.Context, *Conn)) error {
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
@@ -36,7 +42,10 @@ func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.C
 	if stop() {
 		l.Close() // accept failed by itself
 	}
-	s.drain(cancel)
+	if err != nil && !o.Persist {
+		cancel()
+	}
+	s.drain(ctx, cancel)
 	return err
 }
 
@@ -97,15 +106,25 @@ func (s *server) start(work context.Context, c *Conn) {
 	})
 }
 
-// drain waits until all connections have ended. After Options.Drain it resets the remaining ones.
-func (s *server) drain(cancel context.CancelFunc) {
+// drain waits until all connections have ended. It resets those that remain Options.Drain after ctx has ended.
+func (s *server) drain(ctx context.Context, cancel context.CancelFunc) {
 	s.each((*Conn).stop)
+	ended := make(chan struct{})
+	go func() {
+		s.open.Wait()
+		close(ended)
+	}()
+	select {
+	case <-ended:
+		return
+	case <-ctx.Done():
+	}
 	timer := time.AfterFunc(s.options.Drain, func() {
 		cancel()
 		s.each((*Conn).Reset)
 	})
 	defer timer.Stop()
-	s.open.Wait()
+	<-ended
 }
 
 func (s *server) each(do func(*Conn)) {

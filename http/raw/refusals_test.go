@@ -1,0 +1,84 @@
+package raw_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/http/nodetest"
+	"printq/http/raw"
+	"printq/http/tcpserver/tcpservertest"
+	"printq/node"
+	"printq/queue/queuepb"
+)
+
+func newServer(t *testing.T, n *tcpservertest.Node, printer string) *raw.Server {
+	t.Helper()
+	s, err := raw.New(raw.Options{Node: n, Access: nodetest.Open(n), Printer: printer, DrainTimeout: time.Nanosecond, Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestRefusalsAreCounted(t *testing.T) {
+	for _, c := range []struct {
+		name, printer, sent string
+		err                 error
+		cause               string // empty: nothing was refused
+	}{
+		{name: "a job", printer: "labels", sent: "^XA^XZ"},
+		{name: "a probe", printer: "lables"},
+		{name: "a question", printer: "labels", sent: "~HS", err: node.ErrNoQuorum},
+		{name: "a browser", printer: "labels", sent: "GET / HTTP/1.1\r\n\r\n"},
+		{name: "no quorum", printer: "labels", sent: "^XA^XZ", err: node.ErrNoQuorum, cause: "no quorum"},
+		{name: "no printer", printer: "lables", sent: "^XA^XZ", cause: "lables"},
+		{name: "PROXY version 1", printer: "labels", sent: "PROXY TCP4 10.0.0.7 10.0.0.5 40000 9100\r\n^XA^XZ", cause: "--proxy"},
+		{name: "PROXY version 2", printer: "labels", sent: "\r\n\r\n\x00\r\nQUIT\n\x20\x00\x00\x00^XA^XZ", cause: "--proxy"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			n := tcpservertest.New("labels")
+			n.Fail("Propose", c.err)
+			s := newServer(t, n, c.printer)
+			addr, _ := tcpservertest.Serve(t, s.Serve)
+			_, _ = print(t, addr, []byte(c.sent))
+			switch r := s.Refusals(); {
+			case c.cause == "" && r.Count != 0:
+				t.Errorf("counted %+v", r)
+			case c.cause != "" && (r.Count != 1 || r.Host != "127.0.0.1" || !strings.Contains(r.Cause.Error(), c.cause) || n.Count() != 0):
+				t.Errorf("%+v and %d jobs, want one refusal with %q", r, n.Count(), c.cause)
+			}
+		})
+	}
+}
+
+// When the port closes, an idle client is sent away. A job that has arrived is still committed, since its client will not repeat it.
+func TestClosedPortKeepsJobs(t *testing.T) {
+	n := tcpservertest.New("labels")
+	proposed, commit := make(chan bool), make(chan bool)
+	n.OnPropose = func(ctx context.Context, _ *queuepb.Command, do func() (node.Answer, error)) (node.Answer, error) {
+		proposed <- true
+		if <-commit; ctx.Err() != nil {
+			return node.Answer{}, ctx.Err()
+		}
+		return do()
+	}
+	l, wait := tcpservertest.ServeListener(t, newServer(t, n, "labels").Serve)
+	idle, busy := dial(t, l.Addr().String()), dial(t, l.Addr().String())
+	io.WriteString(busy, "x")
+	busy.CloseWrite()
+	<-proposed
+	l.Close()
+	if _, err := idle.Read(make([]byte, 1)); !isReset(err) {
+		t.Errorf("the idle client: %v", err)
+	}
+	close(commit)
+	if _, err := busy.Read(make([]byte, 1)); !errors.Is(err, io.EOF) || n.Count() != 1 {
+		t.Errorf("the busy client: %v, %d jobs", err, n.Count())
+	}
+	wait()
+}
