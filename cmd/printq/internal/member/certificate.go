@@ -29,7 +29,7 @@ func (m *Member) newCertificate() (err error) {
 		m.certificate, err = openKeyPair(m.CertFile, m.KeyFile, m.logger)
 		return err
 	}
-	m.certificate = &signedCertificate{authority: m.node.Authority, names: m.clientNames, logger: m.logger}
+	m.certificate = &signedCertificate{authority: m.node.Authority, names: m.clientNames, shared: m.sharedNames(), logger: m.logger}
 	return nil
 }
 
@@ -47,22 +47,38 @@ func (c *Config) checkCertificate() error {
 	return nil
 }
 
-// A signedCertificate comes from the cluster's authority. It is only in memory: after a restart there is a new one.
+// A signedCertificate comes from the cluster's authority. The member's own is only in memory: after a restart there is a
+// new one. For a name that members may share, all of them show the same one.
 type signedCertificate struct {
 	authority func(context.Context) (*authority.Authority, error)
 	names     func() []string // by which clients reach this member
+	shared    []string        // those that other members may have, too; see sharedNames
 	logger    *slog.Logger
 	current   atomic.Pointer[tls.Certificate]
+	byName    atomic.Pointer[map[string]*tls.Certificate] // for each shared name
 	// The names in current, and the hash of the authority; only watch uses them.
 	signedFor []string
 	signedBy  [sha256.Size]byte
 }
 
-func (c *signedCertificate) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+func (c *signedCertificate) get(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+	if byName := c.byName.Load(); byName != nil {
+		if shared := (*byName)[calledName(hello)]; shared != nil {
+			return shared, nil
+		}
+	}
 	if current := c.current.Load(); current != nil {
 		return current, nil
 	}
 	return nil, errors.New("this member has no certificate yet, because the cluster has not formed")
+}
+
+// calledName returns the name by which a client calls this member. Most clients do not send an address as a name (RFC 6066 §3).
+func calledName(hello *tls.ClientHelloInfo) string {
+	if hello.ServerName != "" {
+		return canonicalName(hello.ServerName)
+	}
+	return canonicalName(hello.Conn.LocalAddr().String())
 }
 
 // certificateInterval is how often a member checks whether its names, its addresses and the authority are still the same.
@@ -74,13 +90,25 @@ func (c *signedCertificate) watch(ctx context.Context) {
 		if err != nil {
 			return // the member is stopping
 		}
-		if err := c.renew(a, time.Now()); err != nil {
+		if err := errors.Join(c.renewShared(a, time.Now()), c.renew(a, time.Now())); err != nil {
 			c.logger.Warn("cannot renew the certificate for clients", "error", err)
 		}
 	})
 }
 
-// renew replaces the certificate if it is time to. A month before the end is early enough for somebody to notice that it
+// renewShared gets the certificates that the shared names have now.
+func (c *signedCertificate) renewShared(a *authority.Authority, now time.Time) (err error) {
+	byName := map[string]*tls.Certificate{}
+	for _, name := range c.shared {
+		if byName[name], err = a.Shared(now, name); err != nil {
+			return err
+		}
+	}
+	c.byName.Store(&byName)
+	return nil
+}
+
+// renew replaces the member's own certificate if it is time to. A month before the end is early enough for somebody to notice that it
 // does not work.
 func (c *signedCertificate) renew(a *authority.Authority, now time.Time) error {
 	names := c.names()

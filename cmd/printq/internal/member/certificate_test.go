@@ -50,7 +50,7 @@ func connect(c *signedCertificate, roots *x509.CertPool, name string) (client, s
 func TestCertificateRenewsItself(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, rename, _, roots := newSigned(t, "one")
-		if _, err := c.get(nil); err == nil {
+		if _, err := c.get(&tls.ClientHelloInfo{ServerName: "one"}); err == nil {
 			t.Error("there is a certificate before the authority has signed one")
 		}
 		ctx, cancel := context.WithCancel(t.Context())

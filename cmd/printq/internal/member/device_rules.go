@@ -56,7 +56,7 @@ func (m *Member) newOpener() error {
 	if err != nil {
 		return err
 	}
-	o.Ports, o.Members = m.ports.numbers(), m.memberAddresses
+	o.Ports, o.Members = m.ports.numbers, m.memberAddresses
 	policy, err := reach.New(o)
 	m.opener = printer.Opener{Member: m.ID, Policy: policy}
 	return err

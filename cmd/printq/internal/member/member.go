@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net/netip"
 
 	"printq/http"
 	"printq/http/access"
@@ -47,6 +48,9 @@ type Member struct {
 	lpd  *lpd.Server   // nil without Config.LPD
 	raw  []*raw.Server // one for each of Config.Raw
 
+	failover *failoverPorts // all ports for clients but that of Config.HTTP
+	proxies  []netip.Prefix // Config.Proxies
+
 	advertiser *dnssd.Advertiser // nil without Config.Advertise
 }
 
@@ -64,6 +68,7 @@ func New(ctx context.Context, c Config, logger *slog.Logger) (*Member, error) {
 		m.newGate,
 		m.newHTTPServer,
 		m.newLegacyServers,
+		m.newFailoverPorts,
 		m.newAdvertiser,
 	} {
 		if err := step(); err != nil {

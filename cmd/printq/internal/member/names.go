@@ -5,6 +5,9 @@ import (
 	"net/netip"
 	"os"
 	"slices"
+	"strings"
+
+	"printq/http"
 )
 
 // hostNames returns the names by which clients may address this member, beside the addresses that it listens on.
@@ -30,9 +33,9 @@ func (m *Member) hostNames() []string {
 // clientNames returns all names and addresses by which clients reach this member, sorted. They may change while it runs.
 func (m *Member) clientNames() []string {
 	names := append(m.hostNames(), "localhost", "127.0.0.1", "::1")
-	for _, l := range []net.Listener{m.ports.http, m.ports.ipp, m.ports.ipps} {
-		if l != nil {
-			names = append(names, reachedAt(l.Addr().(*net.TCPAddr).AddrPort().Addr())...)
+	for _, addr := range []net.Addr{m.ports.http.Addr(), m.ports.ipp, m.ports.ipps} {
+		if addr != nil {
+			names = append(names, reachedAt(addr.(*net.TCPAddr).AddrPort().Addr())...)
 		}
 	}
 	for i, name := range names { // --host accepts a port
@@ -46,6 +49,29 @@ func (m *Member) clientNames() []string {
 	})
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+// sharedNames returns the names and addresses of --host, at which clients may reach any member. It leaves out this member's
+// own address: clients may reach that under another one, through NAT, and do not say so.
+func (m *Member) sharedNames() (names []string) {
+	own := []string{canonicalName(m.HTTP), canonicalName(m.AdvertiseHTTP)}
+	for _, host := range m.Hosts {
+		if name := canonicalName(host); name != "" && isHostName(name) && !slices.Contains(own, name) && !http.IsLoopback(name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// canonicalName returns a host name or an address without its port, in the one spelling that all members agree on.
+func canonicalName(name string) string {
+	if host, _, err := net.SplitHostPort(name); err == nil {
+		name = host
+	}
+	if ip, err := netip.ParseAddr(strings.Trim(name, "[]")); err == nil {
+		return ip.Unmap().WithZone("").String()
+	}
+	return strings.ToLower(strings.TrimSuffix(name, "."))
 }
 
 // reachedAt returns the addresses at which clients reach a listener. An unspecified address stands for all of the host.

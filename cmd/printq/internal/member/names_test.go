@@ -54,3 +54,10 @@ type fakeListener struct {
 }
 
 func (l fakeListener) Addr() net.Addr { return l.addr }
+
+func TestSharedNames(t *testing.T) {
+	m := &Member{Config: Config{HTTP: "10.0.0.1:8631", Hosts: []string{"Print.Example.", "b.example:443", "10.0.0.10", "[FD00::A]:631", "10.0.0.1", "localhost", "*"}}}
+	if got, want := m.sharedNames(), []string{"print.example", "b.example", "10.0.0.10", "fd00::a"}; !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}

@@ -5,34 +5,46 @@ import (
 	"fmt"
 	"io/fs"
 	"net"
-	"slices"
 )
 
-// ports are a member's listeners. One that was not asked for is nil.
+// ports are a member's listeners, and the addresses of its failover ports. One that was not asked for is nil.
 type ports struct {
-	http, peer, ipp, ipps, lpd, pprof net.Listener
-	raw                               []net.Listener // one for each of Config.Raw
+	http, peer, pprof net.Listener
+	ipp, ipps, lpd    net.Addr
+	raw               []net.Addr // one for each of Config.Raw
+
+	numbers []uint16 // of all of them
 }
 
-// listen opens all ports, or returns the first error.
+// listen opens all ports, or returns the first error. It closes the failover ports again, until the member can commit.
 func (m *Member) listen() (err error) {
+	p := &m.ports
 	open := func(flag, addr string) (l net.Listener) {
 		if addr == "" || err != nil {
 			return nil
 		}
 		if l, err = net.Listen("tcp", addr); err != nil {
 			err = portError(flag, addr, err)
+			return nil
 		}
+		p.numbers = append(p.numbers, tcpPort(l))
 		return l
 	}
-	m.ports = ports{
-		http: open("--http", m.HTTP), peer: open("--peer", m.Peer), ipp: open("--ipp", m.IPP), ipps: open("--ipps", m.IPPS),
-		lpd: open("--lpd", m.LPD), pprof: open("--pprof", m.Pprof),
+	var tried []net.Listener // open together, so that two of them cannot have the same address
+	try := func(flag, addr string) net.Addr {
+		l := open(flag, addr)
+		if l == nil {
+			return nil
+		}
+		tried = append(tried, l)
+		return l.Addr()
 	}
+	p.http, p.peer, p.pprof = open("--http", m.HTTP), open("--peer", m.Peer), open("--pprof", m.Pprof)
+	p.ipp, p.ipps, p.lpd = try("--ipp", m.IPP), try("--ipps", m.IPPS), try("--lpd", m.LPD)
 	for _, r := range m.Raw {
-		m.ports.raw = append(m.ports.raw, open("--raw", r.Addr))
+		p.raw = append(p.raw, try("--raw", r.Addr))
 	}
-	return err
+	return errors.Join(err, closeAll(tried...))
 }
 
 func portError(flag, addr string, err error) error {
@@ -43,25 +55,15 @@ func portError(flag, addr string, err error) error {
 	return fmt.Errorf("%s %s: %w: is another printq running there? Stop it, or choose another port with %s", flag, addr, err, flag)
 }
 
-// all returns the listeners that are open.
-func (p *ports) all() []net.Listener {
-	all := append([]net.Listener{p.http, p.peer, p.ipp, p.ipps, p.lpd, p.pprof}, p.raw...)
-	return slices.DeleteFunc(all, func(l net.Listener) bool { return l == nil })
-}
+func (p *ports) close() error { return closeAll(p.http, p.peer, p.pprof) }
 
-func (p *ports) close() (err error) {
-	for _, l := range p.all() {
-		err = errors.Join(err, l.Close())
+func closeAll(listeners ...net.Listener) (err error) {
+	for _, l := range listeners {
+		if l != nil {
+			err = errors.Join(err, l.Close())
+		}
 	}
 	return err
-}
-
-// numbers returns the numbers of all ports.
-func (p *ports) numbers() (numbers []uint16) {
-	for _, l := range p.all() {
-		numbers = append(numbers, tcpPort(l))
-	}
-	return numbers
 }
 
 // tcpPort returns the number of a listener's port.

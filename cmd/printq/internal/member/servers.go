@@ -1,20 +1,25 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"net"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 
+	"printq/cmd/printq/internal/proxy"
 	"printq/http"
 	"printq/http/access"
 	"printq/http/fetch"
 	"printq/http/ipp"
 	"printq/http/lpd"
 	"printq/http/raw"
+	"printq/node"
 )
 
 func (m *Member) newGate() (err error) {
@@ -35,12 +40,29 @@ func (m *Member) newHTTPServer() error {
 		return err
 	}
 	m.http, err = http.New(http.Options{
-		Node: watchedNode{m.node, m.opener}, Access: m.access, Limiter: m.limiter, IPP: m.ipp, Choices: ipp.Choices,
+		Node: servedNode{watchedNode{m.node, m.opener}, m}, Access: m.access, Limiter: m.limiter, IPP: m.ipp, Choices: ipp.Choices,
 		Pictures: m.pictures, Backups: m.node, Preview: m.preview, TempDir: m.pagesDir(), Member: m.ID, CheckDevice: m.opener.Check,
 		MaxDocument: m.MaxDocument, AllowedHosts: m.hostNames(), TLS: &tls.Config{GetCertificate: m.certificate.get},
-		Insecure: m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}}, Version: m.Version, Logger: m.logger,
+		Insecure: m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, rawMetrics{m.rawRefusals}},
+		Version: m.Version, Logger: m.logger,
 	})
 	return err
+}
+
+// A servedNode adds what the member knows about its ports.
+type servedNode struct {
+	watchedNode
+	member *Member
+}
+
+// Ready is node.Node's, but waits for the failover ports.
+func (n servedNode) Ready() error { return cmp.Or(n.watchedNode.Ready(), n.member.failover.ready()) }
+
+// Cluster is node.Node's, with alarms about refused raw jobs.
+func (n servedNode) Cluster() node.ClusterStatus {
+	s := n.watchedNode.Cluster()
+	s.Alarms = append(s.Alarms, rawAlarms(n.member.rawRefusals(), time.Now())...)
+	return s
 }
 
 // newLegacyServers makes the servers of the protocols that older software speaks.
@@ -66,6 +88,33 @@ func (m *Member) newLegacyServers() (err error) {
 	return nil
 }
 
+// newFailoverPorts gives the ports of print protocols their servers.
+func (m *Member) newFailoverPorts() (err error) {
+	if m.proxies, err = proxy.Parse(m.Proxies); err != nil {
+		return fmt.Errorf("--proxy: %w", err)
+	}
+	m.failover = &failoverPorts{probe: m.probe, logger: m.logger}
+	add := func(addr net.Addr, protocol string, serve func(context.Context, net.Listener) error) {
+		if addr == nil {
+			return
+		}
+		m.failover.add(&failoverPort{protocol: protocol, serve: serve, listen: func() (net.Listener, error) {
+			l, err := net.Listen("tcp", addr.String())
+			if err != nil {
+				return nil, err
+			}
+			return proxy.Listen(l, m.proxies, m.logger), nil
+		}})
+	}
+	add(m.ports.ipp, "ipp", m.http.Serve)
+	add(m.ports.ipps, "ipps", m.http.Serve)
+	add(m.ports.lpd, "lpd", m.lpd.Serve)
+	for i, addr := range m.ports.raw {
+		add(addr, "raw documents for "+m.Raw[i].Printer, m.raw[i].Serve)
+	}
+	return nil
+}
+
 // serveClients serves every port until ctx ends or one of the servers fails.
 func (m *Member) serveClients(ctx context.Context) error {
 	// The IPP handler records which answers clients have seen, until the last client is served.
@@ -80,14 +129,9 @@ func (m *Member) serveClients(ctx context.Context) error {
 			group.Go(func() error { return server(ctx, l) })
 		}
 	}
-	serve(m.ports.http, "http", m.http.Serve)
-	serve(m.ports.ipp, "ipp", m.http.Serve)
-	serve(m.ports.ipps, "ipps", m.http.Serve)
-	serve(m.ports.lpd, "lpd", m.lpd.Serve)
-	for i, l := range m.ports.raw {
-		serve(l, "raw documents for "+m.Raw[i].Printer, m.raw[i].Serve)
-	}
+	serve(proxy.Listen(m.ports.http, m.proxies, m.logger), "http", m.http.Serve)
 	serve(m.ports.pprof, "pprof", servePprof)
+	group.Go(func() error { return m.failover.run(ctx) })
 	group.Go(func() error { m.certificate.watch(ctx); return nil })
 	group.Go(func() error { return m.serveAdministrator(ctx) })
 	group.Go(func() error { m.advertise(ctx); return nil })

@@ -1,0 +1,133 @@
+package member
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"printq/node"
+)
+
+const (
+	// probeTimeout is how long a member may be unable to commit before it closes its failover ports. An election takes up to
+	// two seconds and should close none. Raw jobs that arrive within this time after a network failure can be lost.
+	probeTimeout = 3 * time.Second
+	// probeInterval is the pause between two probes.
+	probeInterval = 200 * time.Millisecond
+)
+
+// probe returns why this member cannot commit a job now, or nil. Knowing a leader is not enough: the path to it may work in one
+// direction only.
+func (m *Member) probe(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	if _, err := m.node.Barrier(ctx); err != nil && ctx.Err() != nil {
+		return fmt.Errorf("%w: no majority of the members has answered for %v", node.ErrNoQuorum, probeTimeout)
+	} else if err != nil {
+		return err
+	}
+	if err := m.node.Ready(); errors.Is(err, node.ErrDiskFull) {
+		return err
+	}
+	return nil
+}
+
+// failoverPorts listen only while the member can commit jobs. Print clients try another address when a connection is refused,
+// but stay with a server that answers; and raw clients take an accepted connection for a printed job.
+type failoverPorts struct {
+	ports  []*failoverPort
+	probe  func(context.Context) error
+	logger *slog.Logger
+
+	mu     sync.Mutex
+	closed error // why a port is closed; nil: all are open. Guarded by mu.
+}
+
+type failoverPort struct {
+	protocol string
+	listen   func() (net.Listener, error)
+	// serve returns net.ErrClosed when the listener was closed.
+	serve    func(context.Context, net.Listener) error
+	listener net.Listener // nil while the port is closed
+	blocked  bool         // the last attempt to open it failed
+}
+
+func (f *failoverPorts) add(p *failoverPort) {
+	f.ports = append(f.ports, p)
+	f.closed = errors.New("this member is starting")
+}
+
+// ready returns nil while all ports are open.
+func (f *failoverPorts) ready() error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.closed != nil {
+		return fmt.Errorf("the ports for IPP, LPD and raw TCP are closed: %w", f.closed)
+	}
+	return nil
+}
+
+// run opens and closes the ports until ctx ends or a server fails. It returns when all their connections have ended.
+func (f *failoverPorts) run(ctx context.Context) error {
+	if len(f.ports) == 0 {
+		return nil
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	every(ctx, probeInterval, func() {
+		cause := f.probe(ctx)
+		switch {
+		case ctx.Err() != nil:
+			return // the servers shut down gracefully
+		case cause != nil:
+			defer f.close(cause) // once ready says so
+		default:
+			cause = f.open(ctx, group)
+		}
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.closed = cause
+	})
+	return group.Wait()
+}
+
+// open opens the ports that are closed, and serves them in group.
+func (f *failoverPorts) open(ctx context.Context, group *errgroup.Group) (failed error) {
+	for _, p := range f.ports {
+		if p.listener != nil {
+			continue
+		}
+		l, err := p.listen()
+		if err != nil && !p.blocked {
+			f.logger.Error("cannot listen; trying again", "for", p.protocol, "error", err)
+		}
+		if p.blocked = err != nil; p.blocked {
+			failed = err
+			continue
+		}
+		p.listener = l
+		f.logger.Info("listening", "for", p.protocol, "on", l.Addr())
+		group.Go(func() error {
+			if err := p.serve(ctx, l); !errors.Is(err, net.ErrClosed) {
+				return err
+			}
+			return nil
+		})
+	}
+	return failed
+}
+
+func (f *failoverPorts) close(cause error) {
+	for _, p := range f.ports {
+		if p.listener != nil {
+			f.logger.Warn("not listening until this member can commit jobs again", "for", p.protocol, "on", p.listener.Addr(), "error", cause)
+			_ = p.listener.Close()
+			p.listener = nil
+		}
+	}
+}

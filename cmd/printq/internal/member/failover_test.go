@@ -1,0 +1,99 @@
+package member
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"net"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"printq/http/raw"
+	"printq/node"
+)
+
+type closingListener struct {
+	fakeListener
+	closed chan struct{}
+}
+
+func (l closingListener) Close() error { close(l.closed); return nil }
+
+func TestFailoverPorts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var cutOff, taken atomic.Bool
+		var open atomic.Int32
+		f := &failoverPorts{logger: slog.New(slog.DiscardHandler), probe: func(context.Context) error {
+			if cutOff.Load() {
+				return node.ErrNoQuorum
+			}
+			return nil
+		}}
+		for _, protocol := range []string{"lpd", "ipp"} {
+			f.add(&failoverPort{
+				protocol: protocol,
+				listen: func() (net.Listener, error) {
+					if protocol == "lpd" && taken.Load() {
+						return nil, errors.New("address already in use")
+					}
+					return closingListener{closed: make(chan struct{})}, nil
+				},
+				serve: func(ctx context.Context, l net.Listener) error {
+					open.Add(1)
+					defer open.Add(-1)
+					select {
+					case <-l.(closingListener).closed:
+						return net.ErrClosed
+					case <-ctx.Done():
+						return nil
+					}
+				},
+			})
+		}
+		if f.ready() == nil {
+			t.Error("ready before any port is open")
+		}
+		cutOff.Store(true)
+		ctx, cancel := context.WithCancel(t.Context())
+		ended := start(func() error { return f.run(ctx) })
+		for i, step := range []struct {
+			cutOff, taken bool
+			open          int32
+			why           string
+		}{
+			{true, false, 0, "no quorum"},
+			{false, false, 2, ""},
+			{true, false, 0, "no quorum"},
+			{false, true, 1, "in use"},
+			{false, false, 2, ""},
+		} {
+			cutOff.Store(step.cutOff)
+			taken.Store(step.taken)
+			time.Sleep(probeInterval)
+			synctest.Wait()
+			if err := f.ready(); open.Load() != step.open || (err == nil) != (step.why == "") || err != nil && !strings.Contains(err.Error(), step.why) {
+				t.Errorf("step %d: %d ports are open, and ready says %v", i, open.Load(), err)
+			}
+		}
+		cancel()
+		if err := <-ended; err != nil || open.Load() != 0 {
+			t.Errorf("at the end: %v, %d ports are open", err, open.Load())
+		}
+	})
+}
+
+func TestRawAlarms(t *testing.T) {
+	now := time.Date(2030, 1, 1, 3, 0, 0, 0, time.UTC)
+	got := rawAlarms(map[string]raw.Refusals{
+		"labels": {Count: 3, Time: now.Add(-time.Minute), Host: "10.1.0.7", Cause: node.ErrNoQuorum},
+		"old":    {Count: 1, Time: now.Add(-2 * time.Hour), Host: "10.1.0.7", Cause: node.ErrNoQuorum},
+		"well":   {},
+	}, now)
+	want := "a raw job from 10.1.0.7 for labels was refused at 02:59:00 UTC (3 since the start), and its sender may not know: no quorum"
+	if len(got) != 1 || got[0] != want {
+		t.Errorf("%q", got)
+	}
+}
