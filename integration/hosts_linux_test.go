@@ -100,19 +100,24 @@ func (n *hosts) run(h *host, line string) error {
 // listen opens a port of a host for the test itself.
 func (n *hosts) listen(h *host, addr string) (l net.Listener) {
 	n.t.Helper()
+	if err := h.do(func() (err error) { l, err = net.Listen("tcp", addr); return err }); err != nil {
+		n.t.Fatal(err)
+	}
+	return l
+}
+
+// do calls f in a thread on the host's network. The sockets and processes that f makes stay there.
+func (h *host) do(f func() error) error {
 	done := make(chan error)
 	go func() {
 		runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
 		err := enterNetwork(h.pid)
 		if err == nil {
-			l, err = net.Listen("tcp", addr)
+			err = f()
 		}
 		done <- err
 	}()
-	if err := <-done; err != nil {
-		n.t.Fatal(err)
-	}
-	return l
+	return <-done
 }
 
 // enterNetwork moves this thread to the network of a process.
