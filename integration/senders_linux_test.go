@@ -84,7 +84,7 @@ func (s *rack) sendRaw(ctx context.Context, running *sync.WaitGroup, text string
 	_, err := io.WriteString(c, text+"\n")
 	_ = c.(*net.TCPConn).CloseWrite()
 	running.Go(func() {
-		defer context.AfterFunc(ctx, func() { c.Close() })()
+		defer context.AfterFunc(ctx, func() { _ = c.SetDeadline(time.Now().Add(5 * time.Second)) })()
 		_, _ = io.Copy(io.Discard, c)
 		c.Close()
 	})
@@ -179,6 +179,8 @@ func (c *clients) judge() {
 			case !a.ok:
 				failed++
 			case times == 0 && kind == "lp" && c.cameEmpty(a.text):
+				f := c.faultOf(a)
+				c.t.Logf("%s lost its document; it ended %v after a member was %s", a.text, a.end.Sub(c.faults[f].began), c.faults[f].kind)
 				lost++
 			case times == 0 && kind != rawKind:
 				c.t.Errorf("%s did not print, and its client reported success", a.text)
@@ -196,27 +198,31 @@ func (c *clients) judge() {
 // cameEmpty reports whether the queue shows a job without its document. lp reports success if the connection breaks while it waits
 // for the answer to Send-Document (cupsGetResponse in CUPS 2.4), which no server can prevent.
 func (c *clients) cameEmpty(name string) bool {
-	var list struct{ Jobs []api.Job }
+	var list []api.Job
 	said, err := c.command(c.ctx, c.member(0), "printq --server /var/lib/printq jobs --state held,aborted -o json").Output()
 	if err = cmp.Or(err, json.Unmarshal(said, &list)); err != nil {
 		c.t.Fatalf("%s: %v", said, err)
 	}
-	return slices.ContainsFunc(list.Jobs, func(j api.Job) bool { return j.Name == name && j.Bytes == 0 })
+	return slices.ContainsFunc(list, func(j api.Job) bool { return j.Name == name && j.Bytes == 0 })
 }
 
-// rawWindows reports for how long after each fault raw jobs were accepted and lost. None may be lost at other times.
+// faultOf returns the index of the fault that a job was lost to. The job may have been on its way when the fault came.
+func (c *clients) faultOf(a attempt) int {
+	i := slices.IndexFunc(c.faults, func(f fault) bool { return a.began.Before(f.end) })
+	if i < 0 {
+		c.t.Fatalf("%s was lost after the last fault", a.text)
+	}
+	return i
+}
+
+// rawWindows reports for how long after each fault raw jobs were accepted and lost.
 func (c *clients) rawWindows(printed map[string]int) {
 	windows := make([]time.Duration, len(c.faults))
 	for _, a := range c.jobs[rawKind] {
 		if !a.ok || printed[a.text] > 0 {
 			continue
 		}
-		// A job that was on its way when the fault came belongs to it, too.
-		i := slices.IndexFunc(c.faults, func(f fault) bool { return a.began.Before(f.end) })
-		if i < 0 {
-			c.t.Errorf("%s was lost after the last fault", a.text)
-			continue
-		}
+		i := c.faultOf(a)
 		windows[i] = max(windows[i], a.began.Sub(c.faults[i].began))
 	}
 	for i, f := range c.faults {

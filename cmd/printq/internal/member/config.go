@@ -6,6 +6,7 @@ import (
 	"net"
 	"time"
 
+	"printq/cmd/printq/internal/proxy"
 	"printq/http"
 	"printq/http/access"
 	"printq/http/fetch"
@@ -113,6 +114,9 @@ func (c *Config) Check() error {
 	}
 	if _, err := fetch.New(c.FetchFrom...); err != nil {
 		return fmt.Errorf("--fetch-from: %w", err)
+	}
+	if _, err := proxy.Parse(c.Proxies); err != nil {
+		return fmt.Errorf("--proxy: %w", err)
 	}
 	if _, err := c.deviceRules(); err != nil {
 		return err

@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,7 +33,7 @@ func (m *Member) probe(ctx context.Context) error {
 	} else if err != nil {
 		return err
 	}
-	if err := m.node.Ready(); errors.Is(err, node.ErrDiskFull) {
+	if err := m.node.Ready(); errors.Is(err, node.ErrDiskFull) || errors.Is(err, node.ErrOpenFiles) {
 		return err
 	}
 	return nil
@@ -51,7 +52,9 @@ type failoverPorts struct {
 
 type failoverPort struct {
 	protocol string
-	listen   func() (net.Listener, error)
+	// mute says that the protocol cannot tell a client of a refusal. Other ports stay open if no member would do better.
+	mute   bool
+	listen func() (net.Listener, error)
 	// serve returns net.ErrClosed when the listener was closed.
 	serve    func(context.Context, net.Listener) error
 	listener net.Listener // nil while the port is closed
@@ -81,53 +84,52 @@ func (f *failoverPorts) run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	every(ctx, probeInterval, func() {
 		cause := f.probe(ctx)
-		switch {
-		case ctx.Err() != nil:
+		if ctx.Err() != nil {
 			return // the servers shut down gracefully
-		case cause != nil:
-			defer f.close(cause) // once ready says so
-		default:
-			cause = f.open(ctx, group)
+		}
+		var closed error
+		for _, p := range f.ports {
+			if cause == nil || errors.Is(cause, node.ErrLeaderRefuses) && !p.mute {
+				closed = cmp.Or(closed, f.open(ctx, group, p))
+			} else {
+				closed = cause
+				f.close(p, cause)
+			}
 		}
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		f.closed = cause
+		f.closed = closed
 	})
 	return group.Wait()
 }
 
-// open opens the ports that are closed, and serves them in group.
-func (f *failoverPorts) open(ctx context.Context, group *errgroup.Group) (failed error) {
-	for _, p := range f.ports {
-		if p.listener != nil {
-			continue
-		}
-		l, err := p.listen()
-		if err != nil && !p.blocked {
-			f.logger.Error("cannot listen; trying again", "for", p.protocol, "error", err)
-		}
-		if p.blocked = err != nil; p.blocked {
-			failed = err
-			continue
-		}
-		p.listener = l
-		f.logger.Info("listening", "for", p.protocol, "on", l.Addr())
-		group.Go(func() error {
-			if err := p.serve(ctx, l); !errors.Is(err, net.ErrClosed) {
-				return err
-			}
-			return nil
-		})
+// open opens a port if it is closed, and serves it in group.
+func (f *failoverPorts) open(ctx context.Context, group *errgroup.Group, p *failoverPort) error {
+	if p.listener != nil {
+		return nil
 	}
-	return failed
+	l, err := p.listen()
+	if err != nil && !p.blocked {
+		f.logger.Error("cannot listen; trying again", "for", p.protocol, "error", err)
+	}
+	if p.blocked = err != nil; p.blocked {
+		return err
+	}
+	p.listener = l
+	f.logger.Info("listening", "for", p.protocol, "on", l.Addr())
+	group.Go(func() error {
+		if err := p.serve(ctx, l); !errors.Is(err, net.ErrClosed) {
+			return err
+		}
+		return nil
+	})
+	return nil
 }
 
-func (f *failoverPorts) close(cause error) {
-	for _, p := range f.ports {
-		if p.listener != nil {
-			f.logger.Warn("not listening until this member can commit jobs again", "for", p.protocol, "on", p.listener.Addr(), "error", cause)
-			_ = p.listener.Close()
-			p.listener = nil
-		}
+func (f *failoverPorts) close(p *failoverPort, cause error) {
+	if p.listener != nil {
+		f.logger.Warn("not listening until this member can commit jobs again", "for", p.protocol, "on", p.listener.Addr(), "error", cause)
+		_ = p.listener.Close()
+		p.listener = nil
 	}
 }

@@ -24,19 +24,15 @@ func (l closingListener) Close() error { close(l.closed); return nil }
 
 func TestFailoverPorts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var cutOff, taken atomic.Bool
+		var taken atomic.Bool
+		var cause atomic.Pointer[error]
 		var open atomic.Int32
-		f := &failoverPorts{logger: slog.New(slog.DiscardHandler), probe: func(context.Context) error {
-			if cutOff.Load() {
-				return node.ErrNoQuorum
-			}
-			return nil
-		}}
-		for _, protocol := range []string{"lpd", "ipp"} {
+		f := &failoverPorts{logger: slog.New(slog.DiscardHandler), probe: func(context.Context) error { return *cause.Load() }}
+		for _, protocol := range []string{"raw", "ipp"} {
 			f.add(&failoverPort{
-				protocol: protocol,
+				protocol: protocol, mute: protocol == "raw",
 				listen: func() (net.Listener, error) {
-					if protocol == "lpd" && taken.Load() {
+					if protocol == "raw" && taken.Load() {
 						return nil, errors.New("address already in use")
 					}
 					return closingListener{closed: make(chan struct{})}, nil
@@ -56,21 +52,24 @@ func TestFailoverPorts(t *testing.T) {
 		if f.ready() == nil {
 			t.Error("ready before any port is open")
 		}
-		cutOff.Store(true)
+		cause.Store(&node.ErrNoQuorum)
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := start(func() error { return f.run(ctx) })
 		for i, step := range []struct {
-			cutOff, taken bool
-			open          int32
-			why           string
+			cause error
+			taken bool
+			open  int32
+			why   string
 		}{
-			{true, false, 0, "no quorum"},
-			{false, false, 2, ""},
-			{true, false, 0, "no quorum"},
-			{false, true, 1, "in use"},
-			{false, false, 2, ""},
+			{node.ErrNoQuorum, false, 0, "no quorum"},
+			{nil, false, 2, ""},
+			{node.ErrNoQuorum, false, 0, "no quorum"},
+			{node.ErrLeaderRefuses, false, 1, "no member accepts"},
+			{node.ErrDiskFull, false, 0, "disk"},
+			{nil, true, 1, "in use"},
+			{nil, false, 2, ""},
 		} {
-			cutOff.Store(step.cutOff)
+			cause.Store(&step.cause)
 			taken.Store(step.taken)
 			time.Sleep(probeInterval)
 			synctest.Wait()

@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"net"
 	"time"
 
@@ -91,14 +90,14 @@ func (m *Member) newLegacyServers() (err error) {
 // newFailoverPorts gives the ports of print protocols their servers.
 func (m *Member) newFailoverPorts() (err error) {
 	if m.proxies, err = proxy.Parse(m.Proxies); err != nil {
-		return fmt.Errorf("--proxy: %w", err)
+		return err
 	}
 	m.failover = &failoverPorts{probe: m.probe, logger: m.logger}
-	add := func(addr net.Addr, protocol string, serve func(context.Context, net.Listener) error) {
+	add := func(addr net.Addr, protocol string, mute bool, serve func(context.Context, net.Listener) error) {
 		if addr == nil {
 			return
 		}
-		m.failover.add(&failoverPort{protocol: protocol, serve: serve, listen: func() (net.Listener, error) {
+		m.failover.add(&failoverPort{protocol: protocol, mute: mute, serve: serve, listen: func() (net.Listener, error) {
 			l, err := net.Listen("tcp", addr.String())
 			if err != nil {
 				return nil, err
@@ -106,11 +105,11 @@ func (m *Member) newFailoverPorts() (err error) {
 			return proxy.Listen(l, m.proxies, m.logger), nil
 		}})
 	}
-	add(m.ports.ipp, "ipp", m.http.Serve)
-	add(m.ports.ipps, "ipps", m.http.Serve)
-	add(m.ports.lpd, "lpd", m.lpd.Serve)
+	add(m.ports.ipp, "ipp", false, m.http.Serve)
+	add(m.ports.ipps, "ipps", false, m.http.Serve)
+	add(m.ports.lpd, "lpd", false, m.lpd.Serve)
 	for i, addr := range m.ports.raw {
-		add(addr, "raw documents for "+m.Raw[i].Printer, m.raw[i].Serve)
+		add(addr, "raw documents for "+m.Raw[i].Printer, true, m.raw[i].Serve)
 	}
 	return nil
 }
