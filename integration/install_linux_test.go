@@ -130,6 +130,12 @@ func TestBackupService(t *testing.T) {
 	if len(left) != 31 || left[0] != "notes" || left[1] != "printq-20010102T000000Z.backup" {
 		t.Errorf("want the notes and the newest 30 backups, got %q", left)
 	}
+
+	// The service runs what was restored.
+	s.run(`systemctl stop printq; rm -r /var/lib/printq /etc/printq/printq.toml; dpkg -i printq_*_` + runtime.GOARCH + `.deb
+		cp /var/lib/printq-backups/*.backup /tmp/printq.backup; cp key.txt /tmp; cd /tmp; chown printq printq.backup key.txt
+		setpriv --reuid printq --regid printq --clear-groups printq restore printq.backup --identity key.txt --data /var/lib/printq
+		printq setup; printq printers`)
 }
 
 // TestSandbox checks that the services can do what the manual says, and that systemd revives a member.
