@@ -1,0 +1,67 @@
+package integration
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/integration/internal/harness"
+)
+
+// TestFirstToken runs the commands of the operating pages on the reader's computer, with the token that "Start" creates. The
+// runbooks for a lost member, a backup and a recovery have tests of their own, which use the same token.
+func TestFirstToken(t *testing.T) {
+	t.Parallel()
+	const printer = "10.0.0.9"
+	w, members := startByTheBook(harness.Within(t, 2*time.Minute), t, printer)
+	p := emulator.NewIPP(emulator.IPPOptions{PageTime: time.Millisecond})
+	t.Cleanup(func() { p.Close() })
+	go p.Serve(w.listen(w.byAddr[printer], printer+":631"))
+	at := w.byAddr[computer]
+	w.take(at, `printq printer set office --device ipp://10.0.0.9/ipp/print
+		printq printer set labels --device ipp://10.0.0.9/ipp/print/labels
+		echo label > label.pdf
+		for i in $(seq 17); do printq submit label.pdf -p office --hold >/dev/null; done
+		printq ca > printq.pem
+		curl --silent --fail --cacert printq.pem --oauth2-bearer TOKEN --output metrics https://10.0.0.1:8631/metrics`)
+
+	// The examples get the test's printer as their device, and must not run forever.
+	device := regexp.MustCompile(`--device \w+://(\S+)`)
+	values := strings.NewReplacer(" --follow", "", "HASH", strings.Repeat("0", 64))
+	// The last command of members.md invalidates all tokens.
+	for _, page := range []string{"access", "certificates", "printers", "in-doubt", "troubleshooting", "audit-log", "upgrade", "monitoring", "members"} {
+		for _, command := range clientCommands(t, "../docs/operating/"+page+".md") {
+			command = values.Replace(device.ReplaceAllString(command, "--device ipp://10.0.0.9/ipp/print/$1"))
+			if strings.HasSuffix(command, "--stolen") {
+				members["10.0.0.2"].Kill()
+			}
+			out, err := w.command(w.ctx, at, w.exports[at]+"exec "+command).CombinedOutput()
+			// Exit codes 3 and 5 come after the check of rights: the example's member does not exist, or its job is not in doubt.
+			if exit, ok := errors.AsType[*exec.ExitError](err); err != nil && (!ok || exit.ExitCode() != 3 && exit.ExitCode() != 5) {
+				t.Errorf("%s.md: %s: %v\n%s", page, command, err, out)
+			} else {
+				t.Logf("%s\n%.200s", command, out)
+			}
+		}
+	}
+}
+
+// clientCommands returns the printq commands in the code blocks of a page, except for printq serve.
+func clientCommands(t *testing.T, page string) (commands []string) {
+	t.Helper()
+	text, err := os.ReadFile(page)
+	for _, m := range regexp.MustCompile(`(?m)^ {4,}(printq (\w+).*)`).FindAllStringSubmatch(string(text), -1) {
+		if m[2] != "serve" {
+			commands = append(commands, m[1])
+		}
+	}
+	if len(commands) == 0 {
+		t.Fatalf("%s has no commands: %v", page, err)
+	}
+	return commands
+}
