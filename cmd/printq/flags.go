@@ -53,14 +53,15 @@ func (a *app) client() (*client.Client, error) {
 	if a.flags.timeout <= 0 {
 		return nil, usage("--timeout must be above 0, got %v", a.flags.timeout)
 	}
-	c, err := client.New(a.servers(), a.flags.timeout)
+	sources := login.Sources{Token: a.getenv(login.Env), Secret: secret.Source{Text: a.getenv(secret.Env)}}
+	c, err := client.New(sources.Encrypt(a.servers()), a.flags.timeout)
 	if err != nil {
 		return nil, usage("%v", err)
 	}
 	if a.flags.stale {
 		c.AcceptStale()
 	}
-	c.SignIn(login.Sources{Token: a.getenv(login.Env), Secret: secret.Source{Text: a.getenv(secret.Env)}}.Identity(c.Servers()))
+	c.SignIn(sources.Identity(c.Servers()))
 	return c, nil
 }
 

@@ -7,14 +7,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
 	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/login"
+	printqhttp "printq/http"
 	"printq/http/access"
 	"printq/http/api"
 	"printq/internal/typed"
@@ -22,13 +25,15 @@ import (
 
 func (a *app) newLoginCmd() *cobra.Command {
 	return &cobra.Command{
-		Use: "login SERVER", Short: "Keep an access token for a server",
-		Long: `Keep an access token for a server, from standard input. From then on, commands show it to this server and the other
-members of its cluster. By the token they also recognise the right servers. It is in your configuration folder, where only you
-can read it.
+		Use: "login SERVER", Short: "Sign in to a cluster with an access token",
+		Long: `Sign in with an access token from standard input. From then on, commands send it to this server and the other members of
+its cluster, which you name with --server or PRINTQ_SERVER. It is stored in your configuration folder, where only you can read it.
+
+A member gets the token only if it has a certificate from the cluster's authority, or one that your system trusts for the
+address that printq member list showed when you signed in.
 
 On a member's own machine this is not needed: whoever can read the cluster's secret administers it. So does whoever can open
-the data directory: printq --server DIR.`,
+the data directory: sudo printq with the package, and printq --server DIR without.`,
 		Example: `  printq login print-1
   printq login 10.0.0.1:8631 < token`,
 		Args: cobra.ExactArgs(1),
@@ -71,11 +76,30 @@ func (a *app) login(ctx context.Context, c *client.Client, server, token string)
 	if err != nil {
 		return err
 	}
-	if err := login.Keep(server, token); err != nil {
+	if err := login.Keep(server, token, memberURLs(ctx, c)...); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(a.stdout, "you are %s at %s\n", who.Name, server)
 	return err
+}
+
+// memberURLs returns where the members on other machines say that they are. Those with certificates from the cluster's
+// authority are recognized without this list, so it is left empty if the token may not read it.
+func memberURLs(ctx context.Context, c *client.Client) (urls []string) {
+	v, err := c.Within(5 * time.Second).Cluster(ctx)
+	if err != nil {
+		return nil
+	}
+	for _, m := range v.Members {
+		host, port, err := net.SplitHostPort(m.HTTP)
+		if host == "" || net.ParseIP(host).IsUnspecified() {
+			host, _, _ = net.SplitHostPort(m.Peer)
+		}
+		if addr := net.JoinHostPort(host, port); err == nil && !printqhttp.IsLoopback(addr) {
+			urls = append(urls, "https://"+addr)
+		}
+	}
+	return urls
 }
 
 // readToken reads a line from standard input. A terminal does not show it.

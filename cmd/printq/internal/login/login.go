@@ -3,14 +3,13 @@
 // It takes the first of these that exists:
 //
 //  1. the variable PRINTQ_TOKEN;
-//  2. the token that printq login has kept for the server;
+//  2. the token that printq login has kept for the server, or for another member of its cluster;
 //  3. for a server on this machine, the administrator's token, if this user can read the cluster's secret.
 //
 // A token leaves this machine only encrypted.
 package login
 
 import (
-	"crypto/sha256"
 	"crypto/x509"
 	"encoding/json"
 	"errors"
@@ -19,6 +18,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 
 	"printq/cmd/printq/internal/client"
@@ -41,40 +41,32 @@ type Sources struct {
 // like its absence: the server will say what is missing.
 func (s Sources) Identity(servers []string) *Identity {
 	i := &Identity{token: typed.Word([]byte(s.Token)), named: s.Token != "", secret: s.Secret}
-	if i.token == "" {
-		kept, _ := read()
-		i.token, i.named = choose(kept, servers)
+	if i.named {
+		return i
+	}
+	kept, _ := read()
+	for _, server := range servers {
+		if kept[server] != "" {
+			i.token, i.named = kept[server], true
+			return i
+		}
+	}
+	// The user may mean other members of a cluster for which there is a token.
+	i.candidates, i.local = clusterTokens(kept), s.localTokens(kept)
+	if len(i.candidates) == 1 {
+		i.token = i.candidates[0]
 	}
 	return i
 }
 
-// choose returns the token that was kept for one of the servers. If none was, the user may mean other members of the cluster
-// of which there is a token. That is not clear if there are several.
-func choose(kept map[string]string, servers []string) (token string, named bool) {
-	for _, server := range servers {
-		if kept[server] != "" {
-			return kept[server], true
-		}
-	}
-	clusters := map[[32]byte]string{}
-	for _, token := range kept {
-		if hash, ok := access.AuthorityIn(token); ok {
-			clusters[hash] = token
-		}
-	}
-	if len(clusters) != 1 {
-		return "", false
-	}
-	for _, token = range clusters {
-	}
-	return token, false
-}
-
 // An Identity is a client.Identity.
 type Identity struct {
-	token  string // empty: none
-	named  bool   // the user has given the token for these servers
-	secret secret.Source
+	token string // empty: none, or one of the candidates
+	named bool   // the user has given the token for these servers
+	// candidates are the kept tokens, one for each cluster; local are those that count on this machine.
+	candidates, local []string
+	recognized        atomic.Pointer[string] // the candidate whose authority a server has shown; empty: none may be
+	secret            secret.Source
 	// administrator is the token for servers on this machine; nil: the secret was not found yet.
 	administrator atomic.Pointer[string]
 }
@@ -100,31 +92,53 @@ func (i *Identity) Token(server string) (token string, sure bool) {
 	switch {
 	case !here && !isEncrypted(server):
 		return "", false
-	case i.token != "" && (i.named || !here):
+	case i.named:
 		return i.token, true
-	case here:
+	case !isEncrypted(server):
 		return i.administratorToken(), false
 	}
-	return "", false
+	if i.token == "" && i.recognized.Load() == nil {
+		if token := recognize(server, i.candidates); token != "" {
+			i.recognized.CompareAndSwap(nil, &token)
+		}
+	}
+	token = i.current()
+	if here && !slices.ContainsFunc(i.local, func(t string) bool { return sameCluster(t, token) }) {
+		return i.administratorToken(), false
+	}
+	return token, token != ""
+}
+
+// current returns the token for the servers' cluster, or "". Once it has returned one, that does not change.
+func (i *Identity) current() string {
+	if token := i.recognized.Load(); token != nil {
+		return *token
+	}
+	return i.token
 }
 
 // Check implements client.Identity. A server has to show the certificate authority that the token names. If the
-// administrator has given it another certificate, it has to be one that the system trusts, and the user must have named the
-// server.
+// administrator has given it another certificate, it has to be one that the system trusts, and the user or, at printq login,
+// the cluster must have named the server.
 func (i *Identity) Check(host string, chain []*x509.Certificate) error {
-	hash, ok := access.AuthorityIn(i.token)
-	for _, c := range chain {
-		if ok && sha256.Sum256(c.Raw) == hash {
-			roots := x509.NewCertPool()
-			roots.AddCert(c)
-			return client.Verify(host, chain, roots)
-		}
+	token := i.current()
+	if roots := authorityOf(token, chain); roots != nil {
+		return client.Verify(host, chain, roots)
 	}
-	if i.token != "" && !i.named {
-		return errors.New("its certificate comes from another authority than that of your access token")
+	if token != "" && !i.named {
+		return errOtherAuthority
 	}
-	return client.Verify(host, chain, nil)
+	if err := client.Verify(host, chain, nil); err != nil || token != "" {
+		return err
+	}
+	// This connection has shown no cluster's authority, and may be used again: no token may be recognized from now on.
+	if !i.recognized.CompareAndSwap(nil, new(string)) && i.current() != "" {
+		return errOtherAuthority
+	}
+	return nil
 }
+
+var errOtherAuthority = errors.New("its certificate comes from another authority than that of your access token")
 
 // CheckServer returns an error if no token may be sent to a server.
 func CheckServer(server string) error {
@@ -144,11 +158,22 @@ func isEncrypted(server string) bool {
 	return err == nil && u.Scheme == "https"
 }
 
-// Keep stores the token for a server in this user's configuration folder. Only the user can read the file.
-func Keep(server, token string) error {
+// Keep stores the token for a server in this user's configuration folder. Only the user can read the file. The token
+// replaces earlier ones for its cluster, and also counts for the given members, unless another cluster has their addresses.
+func Keep(server, token string, members ...string) error {
 	kept, err := read()
 	if err != nil {
 		return err
+	}
+	for other, old := range kept {
+		if sameCluster(old, token) {
+			kept[other] = token
+		}
+	}
+	for _, member := range members {
+		if member != server && (kept[member] == "" || kept[member] == kept[server]) {
+			kept[member] = token
+		}
 	}
 	kept[server] = token
 	raw, err := json.MarshalIndent(kept, "", "  ")

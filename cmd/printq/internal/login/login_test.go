@@ -71,7 +71,7 @@ func TestTokens(t *testing.T) {
 	keep(t, access.NewToken().WithAuthority([32]byte{2}), "https://other:8631")
 	check(
 		row{"kept, as for another cluster", here, "https://far:8643", one, true},
-		row{"a member of either cluster", here, "https://far-2:8643", "", false},
+		row{"a member of either cluster that does not answer", here, "https://127.0.0.1:1", administrator, false},
 	)
 }
 
