@@ -42,7 +42,8 @@ over to another member, and exits.
 Start each member of a new cluster with the same --cluster list, in any order: they wait for each other. Members on
 different machines also need the same secret: see printq secret --help.
 
-To join a running cluster, start the new member with the line that printq member add prints.
+To join a running cluster, start the new member with the line that printq member add prints. Where the package is installed,
+use printq setup instead.
 
 Later starts need neither --join nor --id, --cluster and the secret: the data directory says who the member is. Without
 --http and --peer, the member listens where it did last.` + settingsHelp,
@@ -73,8 +74,8 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p.Func("join", "join a running cluster by the `INVITATION` that printq member add prints", f.setJoin)
 	p.StringVar(&f.secret.File, "secret-file", "", "read the cluster's secret, the same for all members, from `FILE` (environment: PRINTQ_SECRET); see printq secret")
 
-	p.StringVar(&f.HTTP, "http", "", "listen on `ADDR` for clients (HTTP and IPP); those on other hosts have to use TLS (default 127.0.0.1:8631; with --join, port 8631 of the address from which this machine reaches the cluster)")
-	p.StringVar(&f.Peer, "peer", "", "listen on `ADDR` for the other members (default port 8632 there)")
+	p.StringVar(&f.HTTP, "http", "", "listen on `ADDR` for clients (HTTP and IPP); those on other hosts have to use TLS (default the last one, at first 127.0.0.1:8631; with --join, port 8631 of the address from which this machine reaches the cluster)")
+	p.StringVar(&f.Peer, "peer", "", "listen on `ADDR` for the other members (default the last one, at first port 8632 of the default address for clients)")
 	p.StringVar(&f.AdvertiseHTTP, "advertise-http", "", "tell clients to connect to `ADDR` instead of --http")
 	p.StringVar(&f.AdvertisePeer, "advertise-peer", "", "tell the other members to connect to `ADDR` instead of --peer")
 	p.StringVar(&f.Zone, "zone", "", "this member may fail together with others in `PLACE`, such as a building; see printq printer set --durability")

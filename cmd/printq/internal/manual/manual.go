@@ -36,6 +36,7 @@ func synopsis(c *cobra.Command) string {
 
 // An option is a flag as the help shows it.
 type option struct {
+	name  string
 	form  string // such as "-o, --output FORMAT"
 	value string // such as "FORMAT"; empty: the flag takes none
 	usage string // with the default
@@ -52,7 +53,7 @@ func options(c *cobra.Command) (list []option) {
 }
 
 func optionOf(f *pflag.Flag) option {
-	o := option{form: "--" + f.Name}
+	o := option{name: f.Name, form: "--" + f.Name}
 	o.value, o.usage = pflag.UnquoteUsage(f)
 	if f.Shorthand != "" {
 		o.form = "-" + f.Shorthand + ", " + o.form
