@@ -156,8 +156,7 @@ func TestSandbox(t *testing.T) {
 		device-path = ["/dev/usb/lp1", "/srv/trays"]
 		END
 		printq config check; systemctl restart printq`)
-	s.want("ss -Hltn", ":515 ")
-	s.want("ss -Hltn", ":631 ")
+	s.until("ss -Hltn | grep -q ':515 ' && ss -Hltn | grep -q ':631 '") // they open once the member can commit
 	const asMember = "nsenter -m -t $(systemctl show printq -P MainPID) "
 	s.run("! " + asMember + "test -e /dev/usb/lp1 && ! " + asMember + "touch /srv/trays/file")
 
