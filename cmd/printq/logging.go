@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -25,7 +26,7 @@ func (f *loggingFlags) logger(w io.Writer) (*slog.Logger, error) {
 	if level.UnmarshalText([]byte(f.level)) != nil {
 		return nil, usage("--log-level must be debug, info, warn or error, got %q", f.level)
 	}
-	switch f.format {
+	switch strings.ToLower(f.format) {
 	case "text":
 		return slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: level})), nil
 	case "json":
@@ -36,7 +37,7 @@ func (f *loggingFlags) logger(w io.Writer) (*slog.Logger, error) {
 
 // report logs the error that ends a server if the format is JSON, so that every line is JSON.
 func (f *loggingFlags) report(w io.Writer, err error) error {
-	if err == nil || f.format != "json" {
+	if err == nil || !strings.EqualFold(f.format, "json") {
 		return err
 	}
 	slog.New(slog.NewJSONHandler(w, nil)).Error("exiting", "error", client.OneLine(err))

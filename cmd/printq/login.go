@@ -30,7 +30,8 @@ func (a *app) newLoginCmd() *cobra.Command {
 its cluster, which you name with --server or PRINTQ_SERVER. It is stored in your configuration folder, where only you can read it.
 
 A member gets the token only if it has a certificate from the cluster's authority, or one that your system trusts for the
-address that printq member list showed when you signed in.
+address that printq member list showed when you signed in. If your roles do not allow that list and the members have their own
+certificates, name all of them: printq login print-1,print-2,print-3.
 
 On a member's own machine this is not needed: whoever can read the cluster's secret administers it. So does whoever can open
 the data directory: sudo printq with the package, and printq --server DIR without.`,

@@ -77,6 +77,7 @@ func TestFile(t *testing.T) {
 func TestSyntaxHints(t *testing.T) {
 	for line, want := range map[string]string{
 		"data = /var/lib/printq": "with text in quotes",
+		"data\u00a0= 'd'":        "no-break",
 		"data: 'd'":              "KEY = VALUE",
 		"data = “d”":             "straight quotes",
 		`data = "C:\printq"`:     "single quotes",

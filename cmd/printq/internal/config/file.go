@@ -97,6 +97,8 @@ func syntaxHint(line string) string {
 	_, value, assigns := strings.Cut(line, "=")
 	value = strings.TrimSpace(value)
 	switch {
+	case strings.ContainsAny(line, "\u00a0\u202f\u3000"):
+		return ": replace the no-break or wide space in this line by a plain one"
 	case strings.ContainsAny(line, "“”„‘’"):
 		return `: use straight quotes, as in KEY = "VALUE"`
 	case strings.HasPrefix(value, `"`) && strings.Contains(value, `\`):
