@@ -99,7 +99,8 @@ func (c *Config) Check() error {
 		return errors.New("--join gives this member its id, and needs no list of members: leave out --id and --cluster")
 	case c.ID == 0 && c.Join == nil:
 		return fmt.Errorf("the data directory %s is empty: start with the line that printq member add prints on a machine of the cluster, "+
-			"or that printq member replace N prints if this member has lost its disk; to form a new cluster, give --id and --cluster", c.Dir)
+			"or that printq member replace N prints if this member has lost its disk; to form a new cluster, give --id and --cluster, "+
+			"or with the package run printq setup", c.Dir)
 	case c.HTTP == "" || c.Peer == "":
 		return errors.New("--http and --peer must not be empty")
 	case c.EraseWithin != 0 && c.EraseWithin < time.Second:
