@@ -2,6 +2,7 @@ package queue
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
@@ -28,6 +29,8 @@ type Restoration struct {
 	// FromBackup reports that the state comes from a backup, not from a surviving member.
 	FromBackup bool
 	Now        time.Time
+
+	version uint32 // lets a test fix the lines of an older cluster version; 0: the newest
 }
 
 // Restore turns the state into the first state of a new cluster, in the newest cluster version. Like Apply, it moves
@@ -37,7 +40,7 @@ func (s *State) Restore(r Restoration, v View) (Result, error) {
 	t := s.transitionTo(Entry{Index: s.index + linesPerJob*lost, Term: s.term + lost}, v)
 	recall := &queuepb.Recall{Cluster: s.cluster, Job: s.LastJob()}
 	t.beginCluster(r, lost)
-	t.raiseTo(Version)
+	t.raiseTo(cmp.Or(r.version, Version))
 	t.restoreMembers(r)
 	t.dropRequests()
 	for _, id := range slices.Sorted(maps.Keys(t.devices)) {

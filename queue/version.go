@@ -22,7 +22,7 @@ import (
 // until it is.
 const (
 	// Version is the newest cluster version that this program can apply.
-	Version      = 4
+	Version      = 5
 	firstVersion = 1
 	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12). Its recovery
 	// also doubts a counter that is short, a page that was counted after a second claim, and an open mark of a whole document.
@@ -32,6 +32,9 @@ const (
 	TicketVersion = 3
 	// BackupVersion added records of backups, [LogSettings], and the states of jobs and devices after a restore (R13).
 	BackupVersion = 4
+	// FleetVersion added targets of notifications, what idle devices report, conditional changes of printers, redirection, and
+	// idempotency keys for each owner.
+	FleetVersion = 5
 )
 
 // since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of

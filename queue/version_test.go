@@ -44,7 +44,7 @@ func TestSchema(t *testing.T) {
 		}
 		text, err := os.ReadFile(name)
 		must(t, err)
-		want := strings.Split(strings.TrimSpace(string(text)), "\n")
+		want := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' })
 		for _, line := range slices.Concat(got, want) {
 			if !slices.Contains(want, line) {
 				t.Errorf("version %d does not have %s: give it a new version in since or keywords", version, line)
