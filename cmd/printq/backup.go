@@ -15,8 +15,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 	"printq/internal/backup"
 	"printq/internal/typed"
 )

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"net/http"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 	"printq/node"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/login"
 	"printq/cmd/printq/internal/secret"
+	"printq/http/client"
 	"printq/internal/typed"
 )
 

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/config"
 	"printq/cmd/printq/internal/systemd"
+	"printq/http/client"
 )
 
 // packagedConfig is the configuration file that the packaged unit names. printq serve reads it only if it is named, so that

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/client"
+	"printq/http/client"
 )
 
 func (a *app) newJobEventsCmd() *cobra.Command {

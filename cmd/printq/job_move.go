@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 func (a *app) newJobMoveCmd() *cobra.Command {

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // jobColumns are the columns of printq jobs, and of every other table of jobs.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/tail"
+	"printq/http/client"
 )
 
 // logFlags are the flags of printq log.

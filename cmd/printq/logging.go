@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"printq/cmd/printq/internal/client"
+	"printq/http/client"
 )
 
 // loggingFlags say how a server writes its messages.

@@ -15,11 +15,11 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/login"
 	printqhttp "printq/http"
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/client"
 	"printq/internal/typed"
 )
 

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // forEach makes one request for each item, in order, and returns the answers. An item that the server refuses is reported,

@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // moveDevices asks who shall drive the devices that only the member from drives (?member=N), and changes their printers. An

@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/client"
 	printqhttp "printq/http"
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // afterInvite ends the help of the commands that make an invitation.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // watchReplacement goes on to watch the member that takes the place of another one.

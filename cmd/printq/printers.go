@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // printerColumns are the columns of printq printers, and of every other table of printers.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 	"printq/internal/preview"
 )
 

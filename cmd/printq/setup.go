@@ -15,11 +15,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/account"
-	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/config"
 	"printq/cmd/printq/internal/member"
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/client"
 	"printq/node"
 )
 

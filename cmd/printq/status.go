@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // A status is the answer of printq status. Jobs in doubt are in both lists.

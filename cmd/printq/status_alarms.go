@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // alarms returns what needs a person, the gravest first. With merge, an alarm of several members is listed once.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 	"printq/internal/typed"
 )
 

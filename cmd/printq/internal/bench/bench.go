@@ -20,8 +20,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // Options say what to measure: every size with every number of clients.

@@ -16,10 +16,10 @@ import (
 	"strings"
 	"time"
 
-	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/login"
 	"printq/cmd/printq/internal/secret"
 	"printq/http/access"
+	"printq/http/client"
 )
 
 // A cluster is three members, each a process of its own.

@@ -15,10 +15,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/renderer"
 	"printq/cmd/printq/internal/tail"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // ErrViolation means that printq lost, doubled, mixed or altered a page.

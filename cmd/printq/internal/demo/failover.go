@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 // A failover is a leader that was killed while a page of a job printed, and the one that took over.

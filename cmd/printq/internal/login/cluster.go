@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/access"
+	"printq/http/client"
 )
 
 // clusterTokens returns one of the kept tokens for each certificate authority.

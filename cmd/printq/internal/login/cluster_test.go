@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/secret"
 	"printq/http/access"
+	"printq/http/client"
 	"printq/node/authority"
 )
 

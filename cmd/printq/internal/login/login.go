@@ -21,10 +21,10 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/secret"
 	"printq/http"
 	"printq/http/access"
+	"printq/http/client"
 	"printq/internal/typed"
 )
 

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"printq/cmd/printq/internal/client"
 	"printq/cmd/printq/internal/login"
 	"printq/http/api"
+	"printq/http/client"
 	"printq/node"
 	"printq/queue"
 )

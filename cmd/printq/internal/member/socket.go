@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 
-	"printq/cmd/printq/internal/client"
+	"printq/http/client"
 )
 
 // serveAdministrator serves HTTP on a socket in the data directory until ctx ends. Only the user who runs the member can

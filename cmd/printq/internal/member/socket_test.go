@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"testing"
 
-	"printq/cmd/printq/internal/client"
+	"printq/http/client"
 )
 
 func TestListenPrivately(t *testing.T) {

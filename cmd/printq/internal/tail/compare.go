@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"printq/cmd/printq/internal/client"
+	"printq/http/client"
 )
 
 // errReached stops a reader at the last line that is to be compared.

@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 )
 
 func TestChainAcrossGap(t *testing.T) {

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"time"
 
-	"printq/cmd/printq/internal/client"
 	"printq/http/api"
+	"printq/http/client"
 	"printq/queue"
 )
 

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/cmd/printq/internal/client"
+	"printq/http/client"
 )
 
 // chain returns n lines as a member writes them.
