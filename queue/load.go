@@ -38,6 +38,7 @@ func Load(each func(bucket Bucket, fn func(key, value []byte) error) error) (*St
 		{RemovedDevices, l.removedDevice},
 		{Subscriptions, l.subscription},
 		{AccessTokens, l.accessToken},
+		{Targets, l.target},
 	}
 	for _, step := range steps {
 		l.bucket = step.bucket

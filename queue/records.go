@@ -47,6 +47,7 @@ const (
 	// Subscription id → queuepb.Subscription.
 	Subscriptions Bucket = "subscriptions"
 	AccessTokens  Bucket = "access-tokens" // token id → queuepb.AccessToken
+	Targets       Bucket = "targets"       // name → queuepb.Target
 	Meta          Bucket = "meta"          // "meta" → queuepb.Meta
 	Lines         Bucket = "lines"         // seq → line; written by the caller from Result.Lines
 )
@@ -54,7 +55,7 @@ const (
 // Buckets lists all buckets.
 var Buckets = []Bucket{
 	Live, Finished, Keys, Printers, Devices, Uploads, Sessions, Members, Times, Unseen, RemovedDevices, Subscriptions, AccessTokens,
-	Meta, Lines,
+	Targets, Meta, Lines,
 }
 
 // A Change is a record to write or, if Value is nil, to delete.

@@ -54,6 +54,10 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.record_backup": BackupVersion,
 	"printq.queue.v1.Resume.traces":         BackupVersion,
 	"printq.queue.v1.Resume.all_traces":     BackupVersion,
+
+	"printq.queue.v1.Command.add_target":    FleetVersion,
+	"printq.queue.v1.Command.remove_target": FleetVersion,
+	"printq.queue.v1.Command.notified":      FleetVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

@@ -91,6 +91,10 @@ func subjectOf(cmd *queuepb.Command) subject {
 		return subject{message: b.HoldVersion}
 	case *queuepb.Command_RecordBackup:
 		return subject{message: b.RecordBackup}
+	case *queuepb.Command_AddTarget:
+		return subject{message: b.AddTarget}
+	case *queuepb.Command_RemoveTarget:
+		return subject{message: b.RemoveTarget}
 	}
 	return subject{} // what no client may do
 }

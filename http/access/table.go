@@ -145,7 +145,7 @@ var table = []struct {
 			(*queuepb.DescribePrinter)(nil), (*queuepb.AllowNetwork)(nil),
 			(*queuepb.AddToken)(nil), (*queuepb.RevokeToken)(nil), (*queuepb.ChangeRole)(nil), (*queuepb.SetLog)(nil),
 			(*queuepb.InviteMember)(nil), (*queuepb.RemoveMember)(nil), (*queuepb.HoldVersion)(nil), (*queuepb.PinLeader)(nil), (*queuepb.RenewAuthority)(nil),
-			(*queuepb.RecordBackup)(nil),
+			(*queuepb.RecordBackup)(nil), (*queuepb.AddTarget)(nil), (*queuepb.RemoveTarget)(nil),
 		},
 	},
 	{
@@ -158,7 +158,7 @@ var table = []struct {
 			(*queuepb.Chunk)(nil), (*queuepb.SetMember)(nil), (*queuepb.Claim)(nil), (*queuepb.Resume)(nil), (*queuepb.Printed)(nil),
 			(*queuepb.Done)(nil), (*queuepb.Closed)(nil), (*queuepb.Report)(nil), (*queuepb.Expire)(nil), (*queuepb.Checkpoint)(nil),
 			(*queuepb.RaiseVersion)(nil), (*queuepb.Intent)(nil), (*queuepb.Remote)(nil), (*queuepb.Doubtful)(nil), (*queuepb.Yield)(nil), (*queuepb.UseSpare)(nil), (*queuepb.Plan)(nil),
-			(*queuepb.PromoteMembers)(nil), (*queuepb.DismissMember)(nil), (*queuepb.Warn)(nil),
+			(*queuepb.PromoteMembers)(nil), (*queuepb.DismissMember)(nil), (*queuepb.Warn)(nil), (*queuepb.Notified)(nil),
 		},
 	},
 }

@@ -151,6 +151,8 @@ type Command struct {
 	//	*Command_StepAside
 	//	*Command_RecordBackup
 	//	*Command_SetLog
+	//	*Command_AddTarget
+	//	*Command_RemoveTarget
 	//	*Command_Claim
 	//	*Command_Resume
 	//	*Command_Printed
@@ -169,6 +171,7 @@ type Command struct {
 	//	*Command_UseSpare
 	//	*Command_Plan
 	//	*Command_Warn
+	//	*Command_Notified
 	Body          isCommand_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -650,6 +653,24 @@ func (x *Command) GetSetLog() *SetLog {
 	return nil
 }
 
+func (x *Command) GetAddTarget() *AddTarget {
+	if x != nil {
+		if x, ok := x.Body.(*Command_AddTarget); ok {
+			return x.AddTarget
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetRemoveTarget() *RemoveTarget {
+	if x != nil {
+		if x, ok := x.Body.(*Command_RemoveTarget); ok {
+			return x.RemoveTarget
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetClaim() *Claim {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Claim); ok {
@@ -807,6 +828,15 @@ func (x *Command) GetWarn() *Warn {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Warn); ok {
 			return x.Warn
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetNotified() *Notified {
+	if x != nil {
+		if x, ok := x.Body.(*Command_Notified); ok {
+			return x.Notified
 		}
 	}
 	return nil
@@ -981,6 +1011,14 @@ type Command_SetLog struct {
 	SetLog *SetLog `protobuf:"bytes,78,opt,name=set_log,json=setLog,proto3,oneof"`
 }
 
+type Command_AddTarget struct {
+	AddTarget *AddTarget `protobuf:"bytes,80,opt,name=add_target,json=addTarget,proto3,oneof"`
+}
+
+type Command_RemoveTarget struct {
+	RemoveTarget *RemoveTarget `protobuf:"bytes,81,opt,name=remove_target,json=removeTarget,proto3,oneof"`
+}
+
 type Command_Claim struct {
 	// Decisions.
 	Claim *Claim `protobuf:"bytes,48,opt,name=claim,proto3,oneof"`
@@ -1052,6 +1090,10 @@ type Command_Plan struct {
 
 type Command_Warn struct {
 	Warn *Warn `protobuf:"bytes,76,opt,name=warn,proto3,oneof"`
+}
+
+type Command_Notified struct {
+	Notified *Notified `protobuf:"bytes,82,opt,name=notified,proto3,oneof"`
 }
 
 func (*Command_Submit) isCommand_Body() {}
@@ -1136,6 +1178,10 @@ func (*Command_RecordBackup) isCommand_Body() {}
 
 func (*Command_SetLog) isCommand_Body() {}
 
+func (*Command_AddTarget) isCommand_Body() {}
+
+func (*Command_RemoveTarget) isCommand_Body() {}
+
 func (*Command_Claim) isCommand_Body() {}
 
 func (*Command_Resume) isCommand_Body() {}
@@ -1172,14 +1218,16 @@ func (*Command_Plan) isCommand_Body() {}
 
 func (*Command_Warn) isCommand_Body() {}
 
+func (*Command_Notified) isCommand_Body() {}
+
 var File_command_proto protoreflect.FileDescriptor
 
 const file_command_proto_rawDesc = "" +
 	"\n" +
-	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\"Q\n" +
+	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\ftarget.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x96\x1d\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xd2\x1e\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1240,7 +1288,10 @@ const file_command_proto_rawDesc = "" +
 	"\n" +
 	"step_aside\x18K \x01(\v2\x1a.printq.queue.v1.StepAsideH\x00R\tstepAside\x12D\n" +
 	"\rrecord_backup\x18M \x01(\v2\x1d.printq.queue.v1.RecordBackupH\x00R\frecordBackup\x122\n" +
-	"\aset_log\x18N \x01(\v2\x17.printq.queue.v1.SetLogH\x00R\x06setLog\x12.\n" +
+	"\aset_log\x18N \x01(\v2\x17.printq.queue.v1.SetLogH\x00R\x06setLog\x12;\n" +
+	"\n" +
+	"add_target\x18P \x01(\v2\x1a.printq.queue.v1.AddTargetH\x00R\taddTarget\x12D\n" +
+	"\rremove_target\x18Q \x01(\v2\x1d.printq.queue.v1.RemoveTargetH\x00R\fremoveTarget\x12.\n" +
 	"\x05claim\x180 \x01(\v2\x16.printq.queue.v1.ClaimH\x00R\x05claim\x121\n" +
 	"\x06resume\x181 \x01(\v2\x17.printq.queue.v1.ResumeH\x00R\x06resume\x124\n" +
 	"\aprinted\x182 \x01(\v2\x18.printq.queue.v1.PrintedH\x00R\aprinted\x12+\n" +
@@ -1260,7 +1311,8 @@ const file_command_proto_rawDesc = "" +
 	"\x0edismiss_member\x18A \x01(\v2\x1e.printq.queue.v1.DismissMemberH\x00R\rdismissMember\x128\n" +
 	"\tuse_spare\x18I \x01(\v2\x19.printq.queue.v1.UseSpareH\x00R\buseSpare\x12+\n" +
 	"\x04plan\x18J \x01(\v2\x15.printq.queue.v1.PlanH\x00R\x04plan\x12+\n" +
-	"\x04warn\x18L \x01(\v2\x15.printq.queue.v1.WarnH\x00R\x04warnB\x06\n" +
+	"\x04warn\x18L \x01(\v2\x15.printq.queue.v1.WarnH\x00R\x04warn\x127\n" +
+	"\bnotified\x18R \x01(\v2\x19.printq.queue.v1.NotifiedH\x00R\bnotifiedB\x06\n" +
 	"\x04bodyB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
 var (
@@ -1320,24 +1372,27 @@ var file_command_proto_goTypes = []any{
 	(*StepAside)(nil),       // 40: printq.queue.v1.StepAside
 	(*RecordBackup)(nil),    // 41: printq.queue.v1.RecordBackup
 	(*SetLog)(nil),          // 42: printq.queue.v1.SetLog
-	(*Claim)(nil),           // 43: printq.queue.v1.Claim
-	(*Resume)(nil),          // 44: printq.queue.v1.Resume
-	(*Printed)(nil),         // 45: printq.queue.v1.Printed
-	(*Done)(nil),            // 46: printq.queue.v1.Done
-	(*Closed)(nil),          // 47: printq.queue.v1.Closed
-	(*Report)(nil),          // 48: printq.queue.v1.Report
-	(*Expire)(nil),          // 49: printq.queue.v1.Expire
-	(*Checkpoint)(nil),      // 50: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),    // 51: printq.queue.v1.RaiseVersion
-	(*Intent)(nil),          // 52: printq.queue.v1.Intent
-	(*Remote)(nil),          // 53: printq.queue.v1.Remote
-	(*Doubtful)(nil),        // 54: printq.queue.v1.Doubtful
-	(*Yield)(nil),           // 55: printq.queue.v1.Yield
-	(*PromoteMembers)(nil),  // 56: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),   // 57: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),        // 58: printq.queue.v1.UseSpare
-	(*Plan)(nil),            // 59: printq.queue.v1.Plan
-	(*Warn)(nil),            // 60: printq.queue.v1.Warn
+	(*AddTarget)(nil),       // 43: printq.queue.v1.AddTarget
+	(*RemoveTarget)(nil),    // 44: printq.queue.v1.RemoveTarget
+	(*Claim)(nil),           // 45: printq.queue.v1.Claim
+	(*Resume)(nil),          // 46: printq.queue.v1.Resume
+	(*Printed)(nil),         // 47: printq.queue.v1.Printed
+	(*Done)(nil),            // 48: printq.queue.v1.Done
+	(*Closed)(nil),          // 49: printq.queue.v1.Closed
+	(*Report)(nil),          // 50: printq.queue.v1.Report
+	(*Expire)(nil),          // 51: printq.queue.v1.Expire
+	(*Checkpoint)(nil),      // 52: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),    // 53: printq.queue.v1.RaiseVersion
+	(*Intent)(nil),          // 54: printq.queue.v1.Intent
+	(*Remote)(nil),          // 55: printq.queue.v1.Remote
+	(*Doubtful)(nil),        // 56: printq.queue.v1.Doubtful
+	(*Yield)(nil),           // 57: printq.queue.v1.Yield
+	(*PromoteMembers)(nil),  // 58: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),   // 59: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),        // 60: printq.queue.v1.UseSpare
+	(*Plan)(nil),            // 61: printq.queue.v1.Plan
+	(*Warn)(nil),            // 62: printq.queue.v1.Warn
+	(*Notified)(nil),        // 63: printq.queue.v1.Notified
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1382,29 +1437,32 @@ var file_command_proto_depIdxs = []int32{
 	40, // 39: printq.queue.v1.Command.step_aside:type_name -> printq.queue.v1.StepAside
 	41, // 40: printq.queue.v1.Command.record_backup:type_name -> printq.queue.v1.RecordBackup
 	42, // 41: printq.queue.v1.Command.set_log:type_name -> printq.queue.v1.SetLog
-	43, // 42: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
-	44, // 43: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
-	45, // 44: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
-	46, // 45: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
-	47, // 46: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
-	48, // 47: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
-	49, // 48: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
-	50, // 49: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
-	51, // 50: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
-	52, // 51: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
-	53, // 52: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
-	54, // 53: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
-	55, // 54: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
-	56, // 55: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
-	57, // 56: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
-	58, // 57: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
-	59, // 58: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
-	60, // 59: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
-	60, // [60:60] is the sub-list for method output_type
-	60, // [60:60] is the sub-list for method input_type
-	60, // [60:60] is the sub-list for extension type_name
-	60, // [60:60] is the sub-list for extension extendee
-	0,  // [0:60] is the sub-list for field type_name
+	43, // 42: printq.queue.v1.Command.add_target:type_name -> printq.queue.v1.AddTarget
+	44, // 43: printq.queue.v1.Command.remove_target:type_name -> printq.queue.v1.RemoveTarget
+	45, // 44: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
+	46, // 45: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
+	47, // 46: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
+	48, // 47: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
+	49, // 48: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
+	50, // 49: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
+	51, // 50: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
+	52, // 51: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
+	53, // 52: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
+	54, // 53: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
+	55, // 54: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
+	56, // 55: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
+	57, // 56: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
+	58, // 57: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
+	59, // 58: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
+	60, // 59: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
+	61, // 60: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
+	62, // 61: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
+	63, // 62: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
+	63, // [63:63] is the sub-list for method output_type
+	63, // [63:63] is the sub-list for method input_type
+	63, // [63:63] is the sub-list for extension type_name
+	63, // [63:63] is the sub-list for extension extendee
+	0,  // [0:63] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1415,6 +1473,7 @@ func file_command_proto_init() {
 	file_decisions_proto_init()
 	file_facts_proto_init()
 	file_log_proto_init()
+	file_target_proto_init()
 	file_command_proto_msgTypes[1].OneofWrappers = []any{
 		(*Command_Submit)(nil),
 		(*Command_Chunk)(nil),
@@ -1457,6 +1516,8 @@ func file_command_proto_init() {
 		(*Command_StepAside)(nil),
 		(*Command_RecordBackup)(nil),
 		(*Command_SetLog)(nil),
+		(*Command_AddTarget)(nil),
+		(*Command_RemoveTarget)(nil),
 		(*Command_Claim)(nil),
 		(*Command_Resume)(nil),
 		(*Command_Printed)(nil),
@@ -1475,6 +1536,7 @@ func file_command_proto_init() {
 		(*Command_UseSpare)(nil),
 		(*Command_Plan)(nil),
 		(*Command_Warn)(nil),
+		(*Command_Notified)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

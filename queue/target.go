@@ -1,0 +1,130 @@
+package queue
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"google.golang.org/protobuf/proto"
+
+	"printq/queue/queuepb"
+)
+
+// A Target is a webhook or a list of mail recipients, with what it has been told.
+type Target = queuepb.Target
+
+// Limits of targets.
+const (
+	MaxTargets = 32
+	// MaxTargetPrinters is the number of names and prefixes in a target's list of printers.
+	MaxTargetPrinters = 256
+	// MaxTargetBytes is the size of a target's encoded settings.
+	MaxTargetBytes = 64 << 10
+	// MaxTold is the number of open problems that a target remembers.
+	MaxTold = 20_000
+)
+
+// ErrNoTarget is the kind of [Refusal] for a target that does not exist.
+var ErrNoTarget = errors.New("no such notification target")
+
+type target struct {
+	record
+	Target
+	shared *Target // a copy for Targets; nil after a change
+}
+
+func (x *target) bucket() Bucket { return Targets }
+
+func (x *target) key() []byte { return []byte(x.Settings.GetName()) }
+
+// addTarget adds a target, which is told of what happens from now on. Its URL and its secret stay out of the line.
+func (t *transition) addTarget(m *queuepb.AddTarget) error {
+	s := m.GetSettings()
+	if err := t.checkTarget(s); err != nil {
+		return err
+	}
+	x := &target{Target: Target{Id: t.seq, Settings: proto.CloneOf(s), By: t.origin.By, Made: t.time, Cursor: t.seq}}
+	t.targets[s.Name] = x
+	t.touch(x)
+	return nil
+}
+
+// checkTarget does not parse addresses: members that were built with different libraries could disagree about them.
+func (t *transition) checkTarget(s *queuepb.TargetSettings) error {
+	switch {
+	case !isTokenName(s.GetName()):
+		return refuse("target-name", s.GetName(), MaxTokenName)
+	case len(s.Printers) > MaxTargetPrinters || proto.Size(s) > MaxTargetBytes:
+		return refuse("target-too-large", MaxTargetPrinters, MaxTargetBytes)
+	case t.targets[s.Name] != nil:
+		return refuse("target-exists", s.Name)
+	case len(t.targets) >= MaxTargets:
+		return refuse("too-many-targets", len(t.targets))
+	}
+	for _, name := range s.Printers {
+		if !strings.HasSuffix(name, "*") && t.printers[name] == nil {
+			return refuse("no-printer", name)
+		}
+	}
+	return nil
+}
+
+func (t *transition) removeTarget(m *queuepb.RemoveTarget) error {
+	x := t.targets[m.Name]
+	if x == nil {
+		return refuse("no-target", m.Name)
+	}
+	delete(t.targets, m.Name)
+	t.erase(x)
+	return nil
+}
+
+// notified records the leader's progress. It writes no line, since every line moves the cursors again. For the same
+// reason it is not void if the target has been removed meanwhile.
+func (t *transition) notified(m *queuepb.Notified) error {
+	x := t.targets[m.Name]
+	if x == nil || x.Id != m.Id {
+		return nil
+	}
+	x.Cursor = max(x.Cursor, min(m.Cursor, t.seq))
+	x.FailingSince, x.Failure = m.FailingSince, m.Failure
+	if len(m.Began)+len(m.Ended) > 0 {
+		ended := sortedSet(m.Ended)
+		told := slices.DeleteFunc(sortedSet(append(x.Told, m.Began...)), func(key string) bool {
+			_, found := slices.BinarySearch(ended, key)
+			return found
+		})
+		x.Told = told[:min(len(told), MaxTold)]
+	}
+	x.shared = nil
+	t.touch(x)
+	return nil
+}
+
+func (l *loader) target(key, value []byte) error {
+	x := &target{}
+	l.targets[string(key)] = x
+	return l.read(x, key, value)
+}
+
+// Targets returns all targets by name. The records are shared, and must not be changed.
+func (s *State) Targets() []*Target {
+	list := make([]*Target, 0, len(s.targets))
+	for _, name := range slices.Sorted(maps.Keys(s.targets)) {
+		x := s.targets[name]
+		if x.shared == nil {
+			x.shared = proto.CloneOf(&x.Target)
+		}
+		list = append(list, x.shared)
+	}
+	return list
+}
+
+// Covers reports whether a target is told about a printer.
+func Covers(s *queuepb.TargetSettings, printer string) bool {
+	return len(s.Printers) == 0 || slices.ContainsFunc(s.Printers, func(name string) bool {
+		prefix, many := strings.CutSuffix(name, "*")
+		return name == printer || many && strings.HasPrefix(printer, prefix)
+	})
+}
