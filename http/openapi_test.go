@@ -308,7 +308,7 @@ func TestFieldsAreDocumented(t *testing.T) {
 	for name, v := range map[string]any{
 		"Job": api.Job{}, "Submitted": api.Submitted{}, "Doubt": api.Doubt{}, "Attempt": api.Attempt{}, "Jobs": api.Jobs{},
 		"BatchItem": api.BatchItem{}, "LogLine": api.LogLine{}, "Printer": api.Printer{}, "Device": api.Device{}, "Cluster": api.Cluster{},
-		"Member": api.Member{}, "Problem": api.Problem{}, "Health": api.Health{}, "Cause": api.Cause{}, "Move": api.Move{},
+		"Member": api.Member{}, "Link": api.Link{}, "Problem": api.Problem{}, "Health": api.Health{}, "Cause": api.Cause{}, "Move": api.Move{},
 		"Reprint": api.Reprint{}, "Resolve": api.Resolve{}, "StepAside": api.StepAside{}, "LabelFields": api.LabelFields{}, "Settings": api.PrinterSettings{}, "Transfer": api.Transfer{},
 		"Description": api.Description{}, "Caller": api.Caller{}, "AccessToken": api.AccessToken{}, "AccessTokens": api.AccessTokens{},
 		"Session": api.Session{}, "Watch": api.Watch{}, "WatchedPrinter": api.WatchedPrinter{}, "WatchedJob": api.WatchedJob{},

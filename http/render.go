@@ -186,10 +186,13 @@ func clusterOf(s node.ClusterStatus, version string) api.Cluster {
 	if s.KeyReach > 0 {
 		c.KeyReach = s.KeyReach.String()
 	}
+	for _, l := range s.BrokenLinks {
+		c.BrokenLinks = append(c.BrokenLinks, api.Link(l))
+	}
 	for i, m := range s.Members {
 		c.Members[i] = api.Member{
 			ID: m.ID, HTTP: m.HTTP, Peer: m.Peer, Zone: m.Zone, Voter: m.Voter, Spare: m.Spare, Leaving: m.Leaving, Replaces: m.Replaces,
-			Connected: m.Connected, Lag: m.Lag, Running: m.Running, CutOff: m.CutOff, UnreachableFrom: m.UnreachableFrom,
+			Connected: m.Connected, Lag: m.Lag, Running: m.Running, CutOff: m.CutOff,
 		}
 	}
 	return c

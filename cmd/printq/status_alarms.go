@@ -42,13 +42,15 @@ func (s *status) memberAlarms() (list []string) {
 // linkAlarms names the members that run but do not reach each other.
 func linkAlarms(v *api.Cluster) (list []string) {
 	for _, m := range v.Members {
-		var unreached []uint64 // by m
-		for _, o := range v.Members {
-			if slices.Contains(o.UnreachableFrom, m.ID) {
-				unreached = append(unreached, o.ID)
+		var from, unreached []uint64 // who does not reach m, and whom m does not reach
+		for _, l := range v.BrokenLinks {
+			if l.To == m.ID && (m.CutOff || !memberOf(v, l.From).CutOff) {
+				from = append(from, l.From)
+			}
+			if l.From == m.ID {
+				unreached = append(unreached, l.To)
 			}
 		}
-		from := slices.DeleteFunc(slices.Clone(m.UnreachableFrom), func(id uint64) bool { return !m.CutOff && memberOf(v, id).CutOff })
 		inbound := fmt.Sprintf("%s cannot reach it at %s: check its --peer and the firewall", membersNamed(from), m.Peer)
 		switch {
 		case m.CutOff && len(from) > 0:

@@ -217,6 +217,8 @@ type Cluster struct {
 	// Tolerates is how many more members may fail before nothing is accepted and nothing prints. If it is negative, so many
 	// have to come back. Members count only as far as they can exchange messages with each other.
 	Tolerates int `json:"tolerates"`
+	// BrokenLinks are the directions in which messages between running members do not arrive.
+	BrokenLinks []Link `json:"broken_links,omitempty"`
 	// Pinned is until when the members keep their roles, if somebody asked for it.
 	Pinned time.Time `json:"pinned,omitzero"`
 	// Backup is when the newest stored backup was begun.
@@ -254,12 +256,16 @@ type Member struct {
 	Connected bool   `json:"connected"`
 	// Running says that the member is known to run, even if it is not connected to the answering one.
 	Running bool `json:"running,omitempty"`
-	// UnreachableFrom lists the running members whose messages do not arrive at this one.
-	UnreachableFrom []uint64 `json:"unreachable_from,omitempty"`
 	// CutOff says that the member runs, but cannot exchange messages with the leader.
 	CutOff bool `json:"cut_off,omitempty"`
 	// Lag is the number of log entries that the member is behind the leader, or -1 if that is not known.
 	Lag int64 `json:"lag"`
+}
+
+// A Link is the way of one member's messages to another.
+type Link struct {
+	From uint64 `json:"from"`
+	To   uint64 `json:"to"`
 }
 
 // Health is the body of /livez and /readyz.

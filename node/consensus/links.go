@@ -113,14 +113,24 @@ func (c *Core) tolerates() int {
 // is no reason for an alarm.
 func (c *Core) settled() bool { return c.ticks-c.greetedAt > linkTicks }
 
-// unreachableFrom returns the running members whose messages do not arrive at a running one.
-func (c *Core) unreachableFrom(id uint64) []uint64 {
-	if !c.settled() || !c.takesPart(id) {
+// A Link is the way of one member's messages to another.
+type Link struct{ From, To uint64 }
+
+// brokenLinks returns the links between running members by which nothing arrives, in order.
+func (c *Core) brokenLinks() (broken []Link) {
+	if !c.settled() {
 		return nil
 	}
-	all := append(c.Others(), c.id)
-	slices.Sort(all)
-	return filter(all, func(from uint64) bool { return from != id && c.takesPart(from) && !c.arrives(from, id) })
+	members := filter(append(c.Others(), c.id), c.takesPart)
+	slices.Sort(members)
+	for _, from := range members {
+		for _, to := range members {
+			if from != to && !c.arrives(from, to) {
+				broken = append(broken, Link{from, to})
+			}
+		}
+	}
+	return broken
 }
 
 // othersLeader returns the leader that another member follows while this one has none and is not linked to it, or 0.

@@ -83,8 +83,8 @@ func TestFollowersWithoutALinkAreNoReserve(t *testing.T) {
 	w.runPolling(8)
 	for _, m := range w.members {
 		s := m.core.Cluster()
-		if got := s.Members[b.id-1]; s.Tolerates != 0 || got.CutOff || !slices.Equal(got.UnreachableFrom, []uint64{a.id}) {
-			t.Errorf("member %d: reserve %d, %+v", m.id, s.Tolerates, got)
+		if s.Tolerates != 0 || s.Members[b.id-1].CutOff || !slices.Equal(s.BrokenLinks, []Link{{a.id, b.id}}) {
+			t.Errorf("member %d says: %+v", m.id, s)
 		}
 	}
 	leader.kill(rand.New(rand.NewPCG(1, 1)))

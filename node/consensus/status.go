@@ -27,6 +27,8 @@ type ClusterStatus struct {
 	OthersLeader uint64
 	// How many more voters may fail while the rest can still elect a leader. If it is negative, so many have to come back.
 	Tolerates int
+	// The directions in which messages between running members do not arrive.
+	BrokenLinks []Link
 	// When the oldest pending or stopped job was submitted; zero: there is none.
 	OldestWaiting time.Time
 	// The seq and the chain hash of the last log line.
@@ -48,8 +50,6 @@ type MemberStatus struct {
 	Connected  bool
 	// It is known to run: it is connected, answers when it is dialed, or is connected to another member.
 	Running bool
-	// The running members whose messages do not arrive at it.
-	UnreachableFrom []uint64
 	// It runs, but cannot exchange messages with the leader.
 	CutOff bool
 	// It and this member do not work together, although they may be connected: see rule R14.
@@ -71,14 +71,15 @@ func (c *Core) Cluster() ClusterStatus {
 		Cluster: c.queue.Cluster(), ID: c.id, Leader: c.leader, Term: c.term, Applied: c.applied.Index, Commit: commit,
 		Version: c.queue.Version(), VersionHeld: c.queue.VersionHeld(), Pinned: c.queue.Pinned(), Backup: c.queue.LastBackup(),
 		Seq: c.queue.Seq(), Chain: hex.EncodeToString(chain[:]), Alarms: c.Alarms(), KeyReach: c.queue.Stats().KeyReach,
-		Log: c.queue.LogSettings(), OthersLeader: c.othersLeader(), Tolerates: c.tolerates(), OldestWaiting: c.queue.OldestWaiting(),
+		Log: c.queue.LogSettings(), OthersLeader: c.othersLeader(), Tolerates: c.tolerates(), BrokenLinks: c.brokenLinks(),
+		OldestWaiting: c.queue.OldestWaiting(),
 	}
 	for _, m := range c.queue.Members() {
 		if id := m.GetId(); queue.Belongs(m) {
 			s.Members = append(s.Members, MemberStatus{
 				ID: id, HTTP: m.GetHttp(), Peer: m.GetPeer(), Zone: m.GetZone(), Voter: c.votesThroughout(id),
 				Connected: id == c.id || c.responds(id), Leaving: m.GetLeaving(), Spare: m.GetSpare(), Replaces: m.GetReplaces(),
-				Apart: c.apart(id), Lag: c.lag(id, commit), Running: c.running(id), UnreachableFrom: c.unreachableFrom(id), CutOff: c.cutOff(id),
+				Apart: c.apart(id), Lag: c.lag(id, commit), Running: c.running(id), CutOff: c.cutOff(id),
 			})
 		}
 	}
