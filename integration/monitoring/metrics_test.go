@@ -114,7 +114,7 @@ Each member serves these at ` + "`GET /metrics`" + `, in the text format of Prom
 
 Counters start at 0 with the process, except ` + "`printq_void_total`" + `. Figures about jobs and printers are those of the
 whole cluster, as far as the member knows: take them from the leader, and do not add them up. Only a member that has led has the
-` + "`printq_device_*`" + ` counters. A counter with labels appears with its first event. The usual ` + "`go_*` and `process_*`" + ` metrics
+` + "`printq_device_*`" + ` counters. Other counters with labels may be missing until their first event. The usual ` + "`go_*` and `process_*`" + ` metrics
 are there, too.
 
 | metric | type | labels | meaning |

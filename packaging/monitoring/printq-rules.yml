@@ -84,6 +84,13 @@ groups:
           summary: "Jobs in doubt: {{ $value }}"
           description: Somebody has to look at the paper, and answer in the console or with printq job resolve.
 
+      - alert: PrintqRawJobsRefused
+        expr: sum by (job, printer) (increase(printq_raw_refused_total[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Raw TCP jobs for {{ $labels.printer }} were refused
+          description: Their senders may have reported success. printq status names the last sender and the cause.
+
   - name: printq-member
     rules:
       - alert: PrintqMemberDown

@@ -174,3 +174,16 @@ tests:
         eval_time: 50h
         exp_samples:
           - {labels: '{alertname="PrintqBackupOverdue"}', value: 1}
+
+  - name: a raw job is refused
+    interval: 1m
+    input_series:
+      - {series: 'printq_raw_refused_total{job="printq", instance="a", printer="labels"}', values: 0x10 1x80}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="PrintqRawJobsRefused"}', value: 1}
+      - expr: *firing
+        eval_time: 80m
+        exp_samples: []
