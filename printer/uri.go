@@ -10,6 +10,7 @@ import (
 	"printq/printer/device"
 	"printq/printer/head"
 	"printq/printer/ipp"
+	"printq/printer/lpd"
 	"printq/printer/reach"
 	"printq/printer/stream"
 	"printq/printer/tray"
@@ -44,6 +45,9 @@ var schemes = []scheme{
 	{"file", "file:/dev/usb/lp0", func(a string, o url.Values, p *reach.Policy) (device.Device, error) { return stream.File(a, o, p) }},
 	{"ipp", "ipp://HOST/ipp/print", openIPP("ipp")},
 	{"ipps", "ipps://HOST/ipp/print", openIPP("ipps")},
+	{"http", "http://HOST:631/ipp/print", openIPP("http")},
+	{"https", "https://HOST/ipp/print", openIPP("https")},
+	{"lpd", "lpd://HOST/QUEUE", func(a string, o url.Values, p *reach.Policy) (device.Device, error) { return lpd.Parse(a, o, p) }},
 	{"head", "head://HOST:8634", func(a string, o url.Values, p *reach.Policy) (device.Device, error) { return head.Parse(a, o, p) }},
 }
 
@@ -63,6 +67,8 @@ func openIPP(scheme string) func(string, url.Values, *reach.Policy) (device.Devi
 //	socket://HOST[:9100]  a raw TCP printer, with or without PJL (package stream)
 //	file:PATH             a character device, a FIFO or a plain file (package stream)
 //	ipp://HOST/PATH       an IPP printer, or ipps: with TLS (package ipp)
+//	http://HOST/PATH      the same on port 80, or https: on port 443
+//	lpd://HOST/QUEUE      a queue of an LPD server (package lpd)
 //	head://HOST[:8634]    a print head (package head)
 //
 // With ?member=N, the device is driven only while member N leads, because no other member reaches it.

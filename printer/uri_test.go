@@ -8,19 +8,23 @@ import (
 
 func TestURIs(t *testing.T) {
 	for uri, member := range map[string]uint64{
-		"tray:/var/tray":                                     0,
-		"TRAY:///var/tray/":                                  0,
-		"tray:/a%20b?member=2":                               2,
-		"tray:/a?delay=300ms&member=1":                       1,
-		"socket://printer":                                   0,
-		"socket://printer.example:9101/?member=3":            3,
-		"Socket://[fe80::1]:9100?pjl=off&window=64":          0,
-		"socket://10.0.0.1?pjl=on&unit=job&start=on":         0,
-		"socket://10.0.0.1?timeout=1s&probe=500ms&lines=raw": 0,
-		"socket://10.0.0.1?status=zpl&window=4&pjl=off":      0,
-		"file:/dev/usb/lp0?status=zpl":                       0,
-		"file:/dev/usb/lp0?member=2":                         2,
-		"file:///tmp/out?pjl=oneway":                         0,
+		"tray:/var/tray":                                      0,
+		"TRAY:///var/tray/":                                   0,
+		"tray:/a%20b?member=2":                                2,
+		"tray:/a?delay=300ms&member=1":                        1,
+		"socket://printer":                                    0,
+		"socket://printer.example:9101/?member=3":             3,
+		"Socket://[fe80::1]:9100?pjl=off&window=64":           0,
+		"socket://10.0.0.1?pjl=on&unit=job&start=on":          0,
+		"socket://10.0.0.1?timeout=1s&probe=500ms&lines=raw":  0,
+		"socket://10.0.0.1?status=zpl&window=4&pjl=off":       0,
+		"http://printer/ipp?member=2":                         2,
+		"HTTPS://printer":                                     0,
+		"lpd://printer/lp":                                    0,
+		"lpd://[::1]:1515/raw?speaks=pcl&pjl=oneway&member=3": 3,
+		"file:/dev/usb/lp0?status=zpl":                        0,
+		"file:/dev/usb/lp0?member=2":                          2,
+		"file:///tmp/out?pjl=oneway":                          0,
 	} {
 		d, err := Open(uri)
 		if err != nil || d == nil || commonOptions(uri).member != member {
@@ -29,7 +33,7 @@ func TestURIs(t *testing.T) {
 	}
 	for uri, hint := range map[string]string{
 		"":                             "schemes",
-		"lpd://x":                      "tray:/DIR",
+		"smb://x":                      "tray:/DIR",
 		"ftp://x":                      "socket://HOST:9100",
 		"/var/tray":                    "file:/dev/usb/lp0",
 		"tray:":                        "absolute",
@@ -58,6 +62,12 @@ func TestURIs(t *testing.T) {
 		"socket://p?probe=1ns":         "100ms",
 		"socket://p?colour=red":        "unknown option",
 		"socket://p?member=x":          "member",
+		"lpd://p":                      "no queue",
+		"lpd://u@p/q":                  "lpd://HOST/QUEUE",
+		"lpd://p:0/q":                  "port",
+		"lpd://p/a%0Ab":                "control characters",
+		"lpd://p/q?pjl=on":             "off or oneway",
+		"lpd://p/q?status=zpl":         "unknown option",
 		"file:lp0":                     "absolute",
 		"file:/dev/lp0?unit=book":      "job, page",
 

@@ -86,19 +86,29 @@ func (t *transition) freeDevices(printer string, devices []string) (map[address]
 		if err != nil {
 			return nil, err
 		}
+		version := t.rulesFor(printer, at)
 		for _, before := range devices[:i] {
-			if other, _ := addressOf(before); at.overlaps(other) {
+			if other, _ := addressOf(before); at.overlaps(other, max(version, t.rulesFor(printer, other))) {
 				return nil, refuse("same-device", before, uri)
 			}
 		}
-		for _, d := range t.locations[at.location] {
-			if d.printer.Name != printer && at.overlaps(d.address) {
+		for _, d := range t.locations[at.endpoint] {
+			if d.printer.Name != printer && at.overlaps(d.address, version) {
 				return nil, refuse("device-taken", uri, d.printer.Name)
 			}
 		}
 		uris[at] = uri
 	}
 	return uris, nil
+}
+
+// rulesFor returns the cluster version by which a device of a printer is compared with others. A device that the printer
+// has already stays allowed, even if an older version has let another printer have it under another spelling.
+func (t *transition) rulesFor(printer string, at address) uint32 {
+	if p := t.printers[printer]; p != nil && slices.ContainsFunc(p.devices, func(d *device) bool { return d.address == at }) {
+		return firstVersion
+	}
+	return t.version
 }
 
 // checkRemoval checks that no device that is missing in uris has a job.
@@ -148,16 +158,16 @@ func (t *transition) setDevices(p *printer, uris map[address]string) {
 
 func (s *State) addDevice(d *device) {
 	s.devices[d.Id] = d
-	s.locations[d.address.location] = append(s.locations[d.address.location], d)
+	s.locations[d.address.endpoint] = append(s.locations[d.address.endpoint], d)
 	d.printer.devices = append(d.printer.devices, d)
 }
 
 func (t *transition) removeDevice(d *device) {
 	isIt := func(x *device) bool { return x == d }
-	if left := slices.DeleteFunc(t.locations[d.address.location], isIt); len(left) > 0 {
-		t.locations[d.address.location] = left
+	if left := slices.DeleteFunc(t.locations[d.address.endpoint], isIt); len(left) > 0 {
+		t.locations[d.address.endpoint] = left
 	} else {
-		delete(t.locations, d.address.location)
+		delete(t.locations, d.address.endpoint)
 	}
 	delete(t.devices, d.Id)
 	if t.identities[d.Identity] == d {

@@ -1,8 +1,10 @@
 package queue
 
 import (
+	"cmp"
 	"net/url"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -13,11 +15,58 @@ type address struct {
 	// member is the only member that reaches the device, because it is a file or a port of that member's host; empty:
 	// all do.
 	member string
+	// endpoint is the location without what only says how to get there: the user, a default port, and which of the schemes
+	// of IPP is used.
+	endpoint string
 }
 
 // overlaps reports whether a and b may be the same device: a location that all members reach is also that of each one.
-func (a address) overlaps(b address) bool {
-	return a.location == b.location && (a.member == b.member || a.member == "" || b.member == "")
+// Endpoints count from FleetVersion on.
+func (a address) overlaps(b address, version uint32) bool {
+	same := a.location == b.location || version >= FleetVersion && a.endpoint == b.endpoint
+	return same && (a.member == b.member || a.member == "" || b.member == "")
+}
+
+// DeviceEndpoint returns a text that is equal for all spellings of a device's URI, and the only member that reaches the
+// device, or "" if all do.
+func DeviceEndpoint(uri string) (endpoint, member string, err error) {
+	at, err := addressOf(uri)
+	return at.endpoint, at.member, err
+}
+
+// protocols holds what each scheme of a network device speaks, and its default port.
+var protocols = map[string]struct{ name, port string }{
+	"ipp": {"ipp", "631"}, "ipps": {"ipp", "631"}, "http": {"ipp", "80"}, "https": {"ipp", "443"},
+	"lpd": {"lpd", "515"}, "socket": {"socket", "9100"}, "head": {"head", "8634"},
+}
+
+// endpointOf returns the endpoint of a location.
+func endpointOf(location string) string {
+	scheme, rest, _ := strings.Cut(location, "://")
+	protocol, known := protocols[scheme]
+	if !known {
+		return location
+	}
+	host, resource, _ := strings.Cut(rest, "/")
+	host, port := host[strings.LastIndexByte(host, '@')+1:], ""
+	if i := strings.LastIndexByte(host, ':'); i > strings.LastIndexByte(host, ']') {
+		host, port = host[:i], strings.TrimLeft(host[i+1:], "0")
+	}
+	return protocol.name + "://" + strings.TrimSuffix(host, ".") + ":" + cmp.Or(port, protocol.port) + "/" + resource
+}
+
+// devicesVersion returns the cluster version from which all members can drive the devices; 0: any. Apply takes every
+// scheme and option, so requests are checked before they are proposed.
+func devicesVersion(uris []string) uint32 {
+	for _, uri := range uris {
+		scheme, rest, _ := strings.Cut(uri, ":")
+		_, query, _ := strings.Cut(rest, "?")
+		options, _ := url.ParseQuery(query) // a malformed query is refused where devices are opened
+		if slices.Contains([]string{"http", "https", "lpd"}, strings.ToLower(scheme)) || options.Has("poll") || options.Has("snmp") {
+			return FleetVersion
+		}
+	}
+	return 0
 }
 
 // addressOf parses a device's URI. Of its query only member=N counts; which schemes exist is not checked here.
@@ -45,7 +94,8 @@ func addressOf(uri string) (address, error) {
 		host = "//" + host
 		rest = "/" + rest
 	}
-	return address{strings.ToLower(scheme) + ":" + host + path.Clean(rest), memberOf(query)}, nil
+	location := strings.ToLower(scheme) + ":" + host + path.Clean(rest)
+	return address{location, memberOf(query), endpointOf(location)}, nil
 }
 
 // memberOf returns the last member=N of a query, as the devices read it, without leading zeros.

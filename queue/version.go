@@ -97,8 +97,11 @@ func clearNewer(m protoreflect.Message, version uint32) {
 
 // VersionOf returns the cluster version that the fields of a command need; 0 if every version knows them.
 func VersionOf(c *queuepb.Command) (version uint32) {
-	eachField(c.ProtoReflect(), func(_ protoreflect.Message, f protoreflect.FieldDescriptor) {
+	eachField(c.ProtoReflect(), func(m protoreflect.Message, f protoreflect.FieldDescriptor) {
 		version = max(version, since[f.FullName()])
+		if s, ok := m.Interface().(*queuepb.PrinterSettings); ok && f.Name() == "devices" {
+			version = max(version, devicesVersion(s.Devices))
+		}
 	})
 	return version
 }

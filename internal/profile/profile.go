@@ -12,6 +12,7 @@ import (
 	"printq/printer/document"
 	"printq/printer/head"
 	"printq/printer/ipp"
+	"printq/printer/lpd"
 	"printq/printer/reach"
 	"printq/printer/stream"
 	"printq/queue"
@@ -22,8 +23,13 @@ import (
 func State(d *queue.Device) device.State {
 	scheme, rest := split(d.Uri)
 	switch scheme {
-	case "ipp", "ipps":
+	case "ipp", "ipps", "http", "https":
 		return ipp.Describe(d.Capabilities)
+	case "lpd":
+		address, options := parts(rest)
+		if q, err := lpd.Parse(address, options, reach.Unlimited()); err == nil {
+			return q.Describe()
+		}
 	case "head":
 		return head.Describe(d.Learned)
 	case "socket":
@@ -39,14 +45,21 @@ func split(uri string) (scheme, rest string) {
 	return strings.ToLower(scheme), rest
 }
 
-func streamState(d *queue.Device, uri string, parse func(string, url.Values, *reach.Policy) (*stream.Device, error)) device.State {
+// parts returns the address of a URI without its scheme, and the options that are not the driver's.
+func parts(uri string) (address string, options url.Values) {
 	address, query, _ := strings.Cut(uri, "?")
-	options, _ := url.ParseQuery(query) // it was checked when the printer was set
+	options, _ = url.ParseQuery(query) // it was checked when the printer was set
 	for name, values := range options {
 		options.Set(name, values[len(values)-1])
 	}
-	options.Del("member") // these two are the driver's
-	options.Del("render")
+	for _, name := range []string{"member", "render", "poll", "snmp"} {
+		options.Del(name)
+	}
+	return address, options
+}
+
+func streamState(d *queue.Device, uri string, parse func(string, url.Values, *reach.Policy) (*stream.Device, error)) device.State {
+	address, options := parts(uri)
 	s, err := parse(address, options, reach.Unlimited())
 	if err != nil {
 		return device.State{}
@@ -57,7 +70,7 @@ func streamState(d *queue.Device, uri string, parse func(string, url.Values, *re
 // Device returns a device's capabilities for ticket.Assign.
 func Device(uri string, s device.State) ticket.Device {
 	scheme, _ := split(uri)
-	d := ticket.Device{Renders: s.Drawing.Format != "", Spools: scheme == "ipp" || scheme == "ipps", Stores: scheme == "tray"}
+	d := ticket.Device{Renders: s.Drawing.Format != "", Spools: slices.Contains([]string{"ipp", "ipps", "http", "https"}, scheme), Stores: scheme == "tray"}
 	for _, format := range s.Formats {
 		d.Reads = append(d.Reads, document.Canonical(format))
 	}

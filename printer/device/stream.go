@@ -2,6 +2,7 @@ package device
 
 import (
 	"context"
+	"time"
 
 	"printq/queue"
 )
@@ -48,6 +49,31 @@ type Window struct {
 	// Stop is closed when no further unit is wanted. The device finishes the current unit. If that is a whole
 	// document, it may cut it off and set Sent.Unclear.
 	Stop <-chan struct{}
+	// Dir is a folder for temporary files. It may not exist yet. Empty means the system's.
+	Dir string
+}
+
+// UntilStopped returns a context that also ends when stop has been closed for the time grace, and a function that
+// releases it.
+func UntilStopped(ctx context.Context, stop <-chan struct{}, grace time.Duration) (context.Context, func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer cancel()
+		select {
+		case <-stop:
+		case <-ctx.Done():
+		}
+		select {
+		case <-time.After(grace):
+		case <-ctx.Done():
+		}
+	}()
+	return ctx, func() {
+		cancel()
+		<-done
+	}
 }
 
 // Last reports whether the attempt ends with this window.

@@ -52,7 +52,7 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 		job.Units, job.Copies, job.Start = w.To-w.From, 1, 0
 	}
 	_, units := remaining(job)
-	sending, cancel := withStop(ctx, w.Stop)
+	sending, cancel := device.UntilStopped(ctx, w.Stop, 0)
 	defer cancel()
 	operation := goipp.Attributes{requestingUser(), name("job-name", job.Title()), boolean("ipp-attribute-fidelity", false)}
 	_, err = c.do(sending, request{
@@ -71,24 +71,6 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 		return sent, nil
 	}
 	return sent, err
-}
-
-// withStop returns a context that is also canceled when stop is closed, and a function that releases it.
-func withStop(ctx context.Context, stop <-chan struct{}) (context.Context, func()) {
-	ctx, cancel := context.WithCancel(ctx)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		select {
-		case <-stop:
-			cancel()
-		case <-ctx.Done():
-		}
-	}()
-	return ctx, func() {
-		cancel()
-		<-done
-	}
 }
 
 // joinUnits returns that many units of a window as one document. The first has been read already.

@@ -9,11 +9,15 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+
+	"printq/printer/reach"
 )
 
 // An Address is a parsed device URI.
 type Address struct {
-	TLS  bool
+	TLS bool
+	// HTTP says that the URI has the scheme http or https. The printer is named so in requests, too, as CUPS does.
+	HTTP bool
 	Host string // with the port
 	Path string // with the leading slash, still escaped
 	// User and Password are for HTTP Basic authentication. Empty: none. The password is not part of the URI.
@@ -31,6 +35,7 @@ type Address struct {
 //
 //	ipp://[USER@]HOST[:631]/PATH    without encryption
 //	ipps://…                        TLS from the first byte
+//	http://…, https://…             the same, but the default ports are 80 and 443
 //
 // The options are class=blind, and with ipps also pin=SHA256 and ca=FILE.
 func Parse(uri string) (Address, error) {
@@ -39,10 +44,10 @@ func Parse(uri string) (Address, error) {
 		return Address{}, errors.New("not a valid URI: write ipp://HOST/ipp/print")
 	}
 	scheme := strings.ToLower(u.Scheme)
-	a := Address{TLS: scheme == "ipps", Path: u.EscapedPath(), User: u.User.Username()}
+	a := Address{TLS: strings.HasSuffix(scheme, "s"), HTTP: strings.HasPrefix(scheme, "http"), Path: u.EscapedPath(), User: u.User.Username()}
 	switch {
-	case scheme != "ipp" && scheme != "ipps":
-		return a, errors.New("the scheme must be ipp or ipps")
+	case scheme != a.scheme():
+		return a, errors.New("the scheme must be ipp, ipps, http or https")
 	case u.Hostname() == "":
 		return a, errors.New("no host: write ipp://HOST/ipp/print")
 	case u.Fragment != "":
@@ -50,7 +55,7 @@ func Parse(uri string) (Address, error) {
 	case len(uri) > 1023:
 		return a, errors.New("longer than 1023 bytes")
 	}
-	port := cmp.Or(u.Port(), "631")
+	port := cmp.Or(u.Port(), reach.DefaultPort(scheme))
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
 		return a, fmt.Errorf("port must be 1 to 65535, got %s", port)
 	}
@@ -91,16 +96,20 @@ func (a *Address) option(name, value string) (err error) {
 }
 
 func (a *Address) scheme() string {
-	if a.TLS {
-		return "ipps"
+	scheme := "ipp"
+	if a.HTTP {
+		scheme = "http"
 	}
-	return "ipp"
+	if a.TLS {
+		scheme += "s"
+	}
+	return scheme
 }
 
 // printerURI returns the value of the printer-uri attribute. Printers compare it with their own URI, which leaves out
 // the default port.
 func (a *Address) printerURI() string {
-	return a.scheme() + "://" + strings.TrimSuffix(a.Host, ":631") + a.Path
+	return a.scheme() + "://" + strings.TrimSuffix(a.Host, ":"+reach.DefaultPort(a.scheme())) + a.Path
 }
 
 // url returns the HTTP URL that requests are sent to.

@@ -11,7 +11,10 @@ import (
 )
 
 // ports are the default ports of the devices that have passwords.
-var ports = map[string]string{"ipp": "631", "ipps": "631", "head": "8634"}
+var ports = map[string]string{"ipp": "631", "ipps": "631", "http": "80", "https": "443", "head": "8634"}
+
+// DefaultPort returns the port of a device that can have a password and whose URI names no port, or "".
+func DefaultPort(scheme string) string { return ports[scheme] }
 
 // ReadSecrets reads a file with one device and its password on each line, such as
 //

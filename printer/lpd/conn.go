@@ -1,0 +1,163 @@
+package lpd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"time"
+
+	"printq/printer/device"
+)
+
+const (
+	answerTimeout = 20 * time.Second // for each acknowledgement before the data
+	stallTime     = 10 * time.Second // after which a server that takes no data is reported
+	closeTimeout  = time.Second      // for the server to close its side
+)
+
+var errRefused = errors.New("the server refuses it")
+
+// A conn is a connection on which the server has agreed to receive a job. It is reset when its context ends.
+type conn struct {
+	net.Conn
+	queue   *Queue
+	release func() bool // from the context
+}
+
+// begin connects and sends the command "receive a printer job" (RFC 1179 §5.2). Its error is device.ErrUnreachable.
+func (q *Queue) begin(ctx context.Context) (*conn, error) {
+	socket, err := q.dial(ctx, "tcp", q.host)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %v: %w", device.ErrUnreachable, q, err)
+	}
+	c := &conn{Conn: socket, queue: q}
+	c.release = context.AfterFunc(ctx, c.reset)
+	if err = c.ask([]byte("\x02" + q.name + "\n")); err == nil {
+		return c, nil
+	}
+	c.abort()
+	if errors.Is(err, errRefused) {
+		return nil, &device.Trouble{Reason: "other", Detail: fmt.Sprintf(
+			"%v refuses jobs: check that the queue has this name, is enabled, and allows this host and its unprivileged ports", q)}
+	}
+	return nil, fmt.Errorf("%w: %v: begin a job: %w", device.ErrUnreachable, q, err)
+}
+
+// submit sends the control file and the data file of a job, whose names end with suffix.
+func (c *conn) submit(suffix string, w device.Window, data *dataFile) error {
+	control := controlFile(w.Job, "df"+suffix)
+	for _, message := range [][]byte{
+		fmt.Appendf(nil, "\x02%d cf%s\n", len(control), suffix),
+		append(control, 0),
+		fmt.Appendf(nil, "\x03%d df%s\n", data.size, suffix),
+	} {
+		if err := c.ask(message); err != nil {
+			return fmt.Errorf("%w: %v: announce the job: %w", device.ErrUnreachable, c.queue, err)
+		}
+	}
+	p := &patient{Conn: c.Conn, waits: w.Waits}
+	defer p.report(false)
+	_, err := io.Copy(p, data.reader())
+	if err == nil {
+		err = exchange(p, []byte{0})
+	}
+	if err != nil {
+		return fmt.Errorf("%w: %v: send the job: %w", device.ErrUnclear, c.queue, err)
+	}
+	return nil
+}
+
+func (c *conn) ask(message []byte) error {
+	if err := c.SetDeadline(time.Now().Add(answerTimeout)); err != nil {
+		return err
+	}
+	return exchange(c, message)
+}
+
+// exchange sends a message and reads its acknowledgement.
+func exchange(server io.ReadWriter, message []byte) error {
+	if _, err := server.Write(message); err != nil {
+		return err
+	}
+	var answer [1]byte
+	switch _, err := io.ReadFull(server, answer[:]); {
+	case errors.Is(err, io.EOF):
+		return errors.New("the server closed the connection")
+	case err != nil:
+		return err
+	case answer[0] != 0:
+		return errRefused
+	}
+	return nil
+}
+
+// finish ends the connection in order. Some servers begin to print only then, and others take no next connection before.
+func (c *conn) finish() {
+	c.release()
+	if half, ok := c.Conn.(interface{ CloseWrite() error }); ok && half.CloseWrite() == nil {
+		_ = c.SetDeadline(time.Now().Add(closeTimeout))
+		_, _ = io.Copy(io.Discard, c.Conn) // what the server has acknowledged stands
+	}
+	_ = c.Close()
+}
+
+func (c *conn) abort() {
+	c.release()
+	c.reset()
+}
+
+// reset drops what the server has not received yet.
+func (c *conn) reset() {
+	if tcp, ok := c.Conn.(*net.TCPConn); ok {
+		_ = tcp.SetLinger(0) // the connection is closed in any case
+	}
+	_ = c.Close()
+}
+
+// A patient is a connection that waits however long the server takes, and reports that it does. A printer without paper
+// stops reading.
+type patient struct {
+	net.Conn
+	waits   func(reason, detail string) // nil: nobody is told
+	stalled bool
+}
+
+func (p *patient) Read(b []byte) (int, error) { return p.await(p.Conn.Read, b) }
+
+func (p *patient) Write(b []byte) (written int, err error) {
+	for n := 0; written < len(b) && err == nil; written += n {
+		n, err = p.await(p.Conn.Write, b[written:])
+	}
+	return written, err
+}
+
+// await calls transfer until it has moved a byte or failed.
+func (p *patient) await(transfer func([]byte) (int, error), b []byte) (int, error) {
+	for {
+		if err := p.SetDeadline(time.Now().Add(stallTime)); err != nil {
+			return 0, err
+		}
+		n, err := transfer(b)
+		if !errors.Is(err, os.ErrDeadlineExceeded) {
+			p.report(false)
+			return n, err
+		}
+		if p.report(n == 0); n > 0 {
+			return n, nil
+		}
+	}
+}
+
+func (p *patient) report(stalled bool) {
+	switch {
+	case p.waits == nil || stalled == p.stalled:
+	case stalled:
+		p.waits("timed-out", "the printer does not take the rest of the job: check that it has paper and is on line")
+	default:
+		p.waits("", "")
+	}
+	p.stalled = stalled
+}

@@ -1,0 +1,160 @@
+package lpd
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/url"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/reach"
+)
+
+// A server takes jobs over pipes. It acknowledges five steps: the queue, and the announcement and content of each file.
+type server struct {
+	// At step failAt it refuses, closes the connection or waits for a minute, as how says.
+	failAt int
+	how    string
+	got    []string // lines and files
+}
+
+func (s *server) serve(conn net.Conn) {
+	defer conn.Close()
+	r, size := bufio.NewReader(conn), 0
+	for step := 1; ; step++ {
+		message, err := "", error(nil)
+		if step == 3 || step == 5 {
+			file := make([]byte, size+1)
+			_, err = io.ReadFull(r, file)
+			message = string(file)
+		} else if message, err = r.ReadString('\n'); err == nil {
+			fmt.Sscan(message[1:], &size)
+		}
+		if err != nil {
+			return
+		}
+		s.got = append(s.got, message)
+		switch {
+		case step != s.failAt:
+		case s.how == "waits":
+			time.Sleep(time.Minute)
+		case s.how == "refuses":
+			conn.Write([]byte{1})
+			return
+		default:
+			return
+		}
+		conn.Write([]byte{0})
+	}
+}
+
+func (s *server) queue(t *testing.T, query string) *Queue {
+	options, _ := url.ParseQuery(query)
+	q, err := Parse("//printer.invalid/raw", options, reach.Unlimited())
+	if err != nil {
+		t.Fatal(err)
+	}
+	q.dial = func(context.Context, string, string) (net.Conn, error) {
+		here, there := net.Pipe()
+		go s.serve(there)
+		return here, nil
+	}
+	return q
+}
+
+// text returns the window of a text with these pages.
+func text(pages ...string) device.Window {
+	job := device.Job{Cluster: "c", ID: 7, Attempt: 41, Format: "text/plain", Units: len(pages), Pages: len(pages), Copies: 1}
+	return device.Window{Job: job, To: len(pages), Next: func(context.Context) (device.Piece, error) {
+		page := pages[0]
+		if pages = pages[1:]; page == "" {
+			return device.Piece{}, io.ErrUnexpectedEOF
+		}
+		return device.Piece{Size: int64(len(page)), Body: strings.NewReader(page)}, nil
+	}}
+}
+
+func TestAttemptIsOneJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, w := new(server), text("one\f", "two\f")
+		w.Job.User, w.Job.Name = "-a b;$(x)", "-Müller\nU/etc/passwd\x00"
+		if sent, err := s.queue(t, "").Send(t.Context(), w); err != nil || sent.Out != 2 {
+			t.Errorf("sent %+v, %v", sent, err)
+		}
+		control := "Hprintq\nPa_b___x_\nJMüller U/etc/passwd\nldfA042printq\nUdfA042printq\nNMüller U/etc/passwd\n"
+		want := []string{"\x02raw\n", fmt.Sprintf("\x02%d cfA042printq\n", len(control)), control + "\x00", "\x038 dfA042printq\n", "one\ftwo\f\x00"}
+		if !slices.Equal(s.got, want) {
+			t.Errorf("the server got\n%q, want\n%q", s.got, want)
+		}
+	})
+}
+
+func TestLargeJobWithPJL(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		page := strings.Repeat("x", maxInMemory) + "\f"
+		s, w := new(server), text("small\f", page, "last\f")
+		w.Dir = t.TempDir() + "/new"
+		if _, err := s.queue(t, "pjl=oneway").Send(t.Context(), w); err != nil {
+			t.Fatal(err)
+		}
+		if data := s.got[4]; !strings.Contains(data, "small\f"+page+"last\f") || !strings.Contains(data, "@PJL EOJ") {
+			t.Errorf("the data has %d bytes: %.200q", len(data), data)
+		}
+		if left, err := os.ReadDir(w.Dir); err != nil || len(left) > 0 {
+			t.Errorf("left %v, %v", left, err)
+		}
+	})
+}
+
+// Only a job of which the server has no data may be sent again.
+func TestFailures(t *testing.T) {
+	for _, how := range []string{"refuses", "closes"} {
+		for step := 1; step <= 5; step++ {
+			synctest.Test(t, func(t *testing.T) {
+				sent, err := (&server{failAt: step, how: how}).queue(t, "").Send(t.Context(), text("one\f"))
+				unclear := step == 5
+				if sent.Out != 0 || errors.Is(err, device.ErrUnclear) != unclear || errors.Is(err, device.ErrUnreachable) == unclear {
+					t.Errorf("the server %s at step %d: %+v, %v", how, step, sent, err)
+				}
+			})
+		}
+	}
+}
+
+func TestUnreadablePageSendsNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := new(server)
+		sent, err := s.queue(t, "").Send(t.Context(), text("one\f", ""))
+		if sent != (device.Sent{}) || err != io.ErrUnexpectedEOF || s.got != nil {
+			t.Errorf("%+v, %v, and the server got %q", sent, err, s.got)
+		}
+	})
+}
+
+func TestSlowServer(t *testing.T) {
+	for _, stopped := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			var reasons []string
+			stop, w := make(chan struct{}), text("one\f")
+			w.Stop, w.Waits = stop, func(reason, _ string) {
+				if reasons = append(reasons, reason); stopped && reason != "" {
+					close(stop)
+				}
+			}
+			sent, err := (&server{failAt: 5, how: "waits"}).queue(t, "").Send(t.Context(), w)
+			if err != nil || sent.Unclear != stopped || (sent.Out == 0) != stopped || !slices.Equal(reasons, []string{"timed-out", ""}) {
+				t.Errorf("stopped %v: %+v, %v, after %q", stopped, sent, err, reasons)
+			}
+			time.Sleep(time.Minute) // for the server to end
+		})
+	}
+}
