@@ -10,8 +10,8 @@ import (
 	"printq/internal/typed"
 )
 
-// ports are the default ports of the devices that have passwords.
-var ports = map[string]string{"ipp": "631", "ipps": "631", "http": "80", "https": "443", "head": "8634"}
+// ports are the default ports of the devices and mail servers that have passwords.
+var ports = map[string]string{"smtp": "25", "smtps": "465", "ipp": "631", "ipps": "631", "http": "80", "https": "443", "head": "8634"}
 
 // DefaultPort returns the port of a device that can have a password and whose URI names no port, or "".
 func DefaultPort(scheme string) string { return ports[scheme] }

@@ -1,0 +1,66 @@
+package notify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"printq/node"
+	"printq/queue"
+)
+
+// readLines is how many lines a worker reads at a time.
+const readLines = 256
+
+// postEvents follows the job log from the cursor. It posts an event only when the one before was accepted.
+func (w *worker) postEvents(ctx context.Context) {
+	hook := w.newWebhook(w.target.Settings)
+	defer hook.close()
+	for w.Node.WaitLines(ctx, w.cursor+1) == nil {
+		steps, err := w.nextSteps()
+		if err != nil && !w.retry(ctx, func() error { steps, err = w.nextSteps(); return err }) {
+			return
+		}
+		for _, s := range steps {
+			if s.event != nil && !w.retry(ctx, func() error { return hook.post(ctx, s.event) }) {
+				return
+			}
+			w.mu.Lock()
+			w.cursor = s.seq
+			w.mu.Unlock()
+		}
+	}
+}
+
+// A step moves the cursor to seq, once its event is delivered, if it has one.
+type step struct {
+	seq   uint64
+	event *event
+}
+
+func (w *worker) nextSteps() (steps []step, err error) {
+	lines, err := w.Node.Lines(w.cursor+1, readLines)
+	if errors.Is(err, node.ErrTrimmed) {
+		if lines, err = w.Node.Lines(w.Node.OldestLine(), readLines); err == nil && len(lines) > 0 {
+			steps, err = w.lose(lines[0])
+		}
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the log: %w", err)
+	}
+	for _, l := range lines {
+		e, err := eventOf(l, w.target.Settings)
+		if err != nil {
+			return nil, err
+		}
+		steps = append(steps, step{l.Seq, e})
+	}
+	return steps, nil
+}
+
+// lose returns the step over the lines that were deleted.
+func (w *worker) lose(oldest queue.Line) ([]step, error) {
+	w.Logger.Warn("log lines were deleted before a webhook had their events", "target", w.target.Settings.Name, "after", w.cursor, "before", oldest.Seq)
+	e, err := lostEvent(w.cursor, oldest)
+	return []step{{oldest.Seq - 1, e}}, err
+}

@@ -1,0 +1,92 @@
+package notify
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A letter is a mail in plain text.
+type letter struct{ subject, body string }
+
+// maxListed is how many problems of one kind a letter describes, and how many it names as over.
+const maxListed = 20
+
+// A wording has the words for a kind of problem: for a number of them, and for one that is over.
+type wording struct {
+	kind       string
+	one, many  string
+	over, page string
+}
+
+// wordings are in the order of urgency.
+var wordings = []wording{
+	{kindDoubt, "1 job in doubt", "%d jobs in doubt", "the doubt about job %s is settled", "doubt"},
+	{kindMember, "1 member lost", "%d members lost", "member %s is back, or was removed", "servers"},
+	{kindPrinter, "1 printer stopped", "%d printers stopped", "printer %s is no longer stopped", ""},
+	{kindBackup, "no recent backup", "", "there is a recent backup again%s", "servers"},
+}
+
+func (w wording) among(keys []string) []string {
+	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return kindOf(key) != w.kind })
+}
+
+func (w wording) count(n int) string {
+	if n == 1 {
+		return w.one
+	}
+	return fmt.Sprintf(w.many, n)
+}
+
+// writeLetter returns the mail about the problems that began and ended.
+func writeLetter(problems map[string]problem, began, ended []string, target, link string) *letter {
+	var body strings.Builder
+	var counts, over []string
+	for _, w := range wordings {
+		keys := w.among(began)
+		if len(keys) > 0 {
+			counts = append(counts, w.count(len(keys)))
+		}
+		for _, key := range keys[:min(len(keys), maxListed)] {
+			p := problems[key]
+			fmt.Fprintf(&body, "%s.\n  %s.\n  What to do: %s\n  %s%s\n\n", capital(p.title), p.details, p.remedy, link, p.page)
+		}
+		if len(keys) > maxListed {
+			fmt.Fprintf(&body, "And %d more, %s in all: %s%s\n\n", len(keys)-maxListed, w.count(len(keys)), link, w.page)
+		}
+	}
+	for _, w := range wordings {
+		keys := w.among(ended)
+		for _, key := range keys[:min(len(keys), maxListed)] {
+			over = append(over, fmt.Sprintf(w.over, strings.Split(key+"/", "/")[1]))
+		}
+	}
+	if len(ended) > 0 {
+		fmt.Fprintf(&body, "Resolved:\n  %s\n", strings.Join(over, "\n  "))
+		if len(ended) > len(over) {
+			fmt.Fprintf(&body, "  and %d more\n", len(ended)-len(over))
+		}
+		fmt.Fprintf(&body, "  %s\n\n", link)
+		counts = append(counts, fmt.Sprintf("%d resolved", len(ended)))
+	}
+	subject := strings.Join(counts, ", ")
+	switch {
+	case len(began) == 1 && len(ended) == 0:
+		subject = problems[began[0]].title
+	case len(began) == 0 && len(ended) == 1:
+		subject = "resolved: " + over[0]
+	case len(began) == 0:
+		subject = fmt.Sprintf("%d problems resolved", len(ended))
+	}
+	return &letter{"printq: " + subject, body.String() + signature(target)}
+}
+
+func testLetter(target, link string) *letter {
+	return &letter{"printq: test", "This is a test. Nothing needs to be done.\n  " + link + "\n\n" + signature(target)}
+}
+
+func signature(target string) string {
+	return "-- \nSent by printq to its notification target " + target + ".\n"
+}
+
+func capital(text string) string { return strings.ToUpper(text[:1]) + text[1:] }

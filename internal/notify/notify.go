@@ -1,0 +1,122 @@
+// Package notify tells programs and people what happens in a cluster: by signed webhooks when a job ends or needs a
+// person, and by mail when a problem begins and when it is over.
+//
+// The targets are records of the replicated state. Only the leader sends, with one worker for each target, so a dead
+// receiver delays nothing but itself. Once a second the leader records what has changed in each worker's progress, and the
+// next leader continues from there. What was sent in the last second before a failover may therefore be sent again.
+//
+// Connections go through a [reach.Policy], like those to devices. A target's URL and secret appear in no error or message.
+package notify
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"time"
+
+	"printq/node"
+	"printq/printer/reach"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// A Node is the member that a Notifier works for. [node.Node] describes the methods.
+type Node interface {
+	Targets() (targets []*queue.Target, term uint64, err error)
+	Leads(term uint64) bool
+	Decide(term uint64, cmd *queuepb.Command) bool
+
+	Lines(seq uint64, limit int) ([]queue.Line, error)
+	WaitLines(ctx context.Context, seq uint64) error
+	OldestLine() uint64
+
+	Troubles() ([]queue.StoppedPrinter, []queue.DoubtfulJob, error)
+	Cluster() node.ClusterStatus
+}
+
+// A Notifier sends the notifications of one member. All fields are required.
+type Notifier struct {
+	Node   Node
+	Policy *reach.Policy
+	// Link is the URL of this member, for mail that names no other.
+	Link   string
+	Logger *slog.Logger
+}
+
+// tick is how often the Notifier looks for new targets and records progress.
+const tick = time.Second
+
+// Run sends notifications whenever this member leads, until ctx ends.
+func (n *Notifier) Run(ctx context.Context) {
+	var running sync.WaitGroup
+	defer running.Wait()
+	workers := map[workerID]*worker{}
+	for sleep(ctx, tick) {
+		targets, term, _ := n.Node.Targets() // a member that cannot answer does not lead
+		if term == 0 {
+			targets = nil
+		}
+		current := make(map[workerID]*worker, len(targets))
+		for _, t := range targets {
+			id := workerID{t.Id, term}
+			w := workers[id]
+			if w == nil {
+				w = n.start(ctx, t, term, &running)
+			}
+			current[id] = w
+			if m := w.unrecorded(t); m != nil { // a lost decision is made again at the next tick
+				n.Node.Decide(term, &queuepb.Command{Body: &queuepb.Command_Notified{Notified: m}})
+			}
+		}
+		for id, w := range workers {
+			if current[id] == nil {
+				w.stop()
+			}
+		}
+		workers = current
+	}
+}
+
+type workerID struct{ target, term uint64 }
+
+func (n *Notifier) start(ctx context.Context, t *queue.Target, term uint64, running *sync.WaitGroup) *worker {
+	ctx, stop := context.WithCancel(ctx)
+	w := &worker{
+		Notifier: n, target: t, term: term, stop: stop,
+		cursor: t.Cursor, told: t.Told, failingSince: t.FailingSince, failure: t.Failure,
+	}
+	running.Go(func() {
+		if t.Settings.Mail != nil {
+			w.mailProblems(ctx)
+		} else {
+			w.postEvents(ctx)
+		}
+	})
+	return w
+}
+
+// Targets returns the targets by name, as of what this member has applied. They are not to be changed.
+func (n *Notifier) Targets() ([]*queue.Target, error) {
+	targets, _, err := n.Node.Targets()
+	return targets, err
+}
+
+// Test sends one test message from this member, whether it leads or not. It does not change the target's progress.
+func (n *Notifier) Test(ctx context.Context, s *queuepb.TargetSettings) error {
+	if s.Mail != nil {
+		return n.sendMail(ctx, s, testLetter(s.Name, n.link(s)))
+	}
+	hook := n.newWebhook(s)
+	defer hook.close()
+	return hook.post(ctx, testEvent(time.Now()))
+}
+
+// sleep reports false if ctx ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}

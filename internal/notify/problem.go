@@ -1,0 +1,141 @@
+package notify
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// The kinds of problems. A problem's key is its kind, a slash, and what it is about. Keys are stored in the targets.
+const (
+	kindDoubt   = "doubt"   // doubt/JOB/ID
+	kindMember  = "member"  // member/ID
+	kindPrinter = "printer" // printer/NAME
+	kindBackup  = "backup"  // backup/
+)
+
+func kindOf(key string) string {
+	kind, _, _ := strings.Cut(key, "/")
+	return kind
+}
+
+// backupAge is the age from which the newest backup is a problem. The packaged timer makes one each night.
+const backupAge = 48 * time.Hour
+
+// A problem is something that needs a person.
+type problem struct {
+	// title contains no words of a user or a device, so that it can be a subject.
+	title, details, remedy string
+	// page is the console's page for it.
+	page string
+}
+
+// mailProblems looks at the cluster from time to time, and mails what the ledger says is due.
+func (w *worker) mailProblems(ctx context.Context) {
+	delay := time.Duration(w.target.Settings.Mail.Delay)
+	l := newLedger(delay, w.told)
+	for w.retry(ctx, func() error { return w.mailDue(ctx, l) }) && sleep(ctx, min(max(delay/6, tick), 10*tick)) {
+	}
+}
+
+func (w *worker) mailDue(ctx context.Context, l *ledger) error {
+	printers, jobs, err := w.Node.Troubles()
+	if err != nil {
+		return err
+	}
+	s, now := w.target.Settings, time.Now()
+	problems := workProblems(s, printers, jobs)
+	if len(s.Printers) == 0 {
+		addClusterProblems(problems, w.Node.Cluster(), time.Unix(0, w.target.Made), now)
+	}
+	began, ended := l.due(problems, now)
+	if len(began)+len(ended) == 0 {
+		if w.failingSince != 0 { // no mail is due that could end the alarm
+			return w.sendMail(ctx, s, nil)
+		}
+		return nil
+	}
+	if err := w.sendMail(ctx, s, writeLetter(problems, began, ended, s.Name, w.link(s))); err != nil {
+		return err
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.told = l.sent(began, ended, now)
+	return nil
+}
+
+// link returns the URL of the console, to which a page is appended.
+func (n *Notifier) link(s *queuepb.TargetSettings) string {
+	return cmp.Or(s.Mail.Link, n.Link) + "/console/#/"
+}
+
+// workProblems returns the problems of the printers that a target covers, by key.
+func workProblems(s *queuepb.TargetSettings, printers []queue.StoppedPrinter, jobs []queue.DoubtfulJob) map[string]problem {
+	problems := map[string]problem{}
+	for _, p := range printers {
+		if !queue.Covers(s, p.Name) {
+			continue
+		}
+		details := "Reason: " + plain(p.Reason, 100)
+		if s.Mail.JobNames && p.Detail != "" {
+			details += fmt.Sprintf(" (%q)", plain(p.Detail, 200))
+		}
+		if p.Location != "" {
+			details += fmt.Sprintf(". Location: %q", plain(p.Location, 100))
+		}
+		problems[kindPrinter+"/"+p.Name] = problem{
+			title: "printer " + p.Name + " is stopped", details: fmt.Sprintf("%s. Jobs waiting: %d", details, p.Waiting),
+			remedy: cmp.Or(plain(p.Remedy, 400), "check its paper, supplies, power and network; its jobs print when it is ready"),
+			page:   "printers/" + url.PathEscape(p.Name),
+		}
+	}
+	for _, j := range jobs {
+		if !queue.Covers(s, j.Printer) {
+			continue
+		}
+		details := "Nobody knows whether this came out: " + j.Pages
+		if s.Mail.JobNames && j.Name != "" {
+			details += fmt.Sprintf(". Job name: %q", plain(j.Name, 200))
+		}
+		problems[fmt.Sprintf("%s/%d/%d", kindDoubt, j.Job, j.Doubt)] = problem{
+			title: fmt.Sprintf("job %d at printer %s is in doubt", j.Job, j.Printer), details: details, remedy: j.Remedy, page: fmt.Sprint("jobs/", j.Job),
+		}
+	}
+	return problems
+}
+
+// addClusterProblems adds lost members and an old backup. A cluster without any backup has backupAge from the time at
+// which the target was added.
+func addClusterProblems(problems map[string]problem, c node.ClusterStatus, added, now time.Time) {
+	for _, m := range c.Members {
+		if m.ID == c.ID || m.Connected && !m.CutOff || m.Leaving {
+			continue
+		}
+		p := problem{
+			title:   fmt.Sprintf("member %d is lost", m.ID),
+			details: fmt.Sprintf("The leader has no contact with it at %s. Further failures that the cluster survives: %d", plain(m.Peer, 100), c.Tolerates),
+			remedy:  fmt.Sprintf("start it; or if its machine or disk is lost, run printq member replace %d", m.ID), page: "servers",
+		}
+		if m.Running {
+			p.remedy = "it runs, so check the network and the firewall; printq status says more"
+		}
+		problems[fmt.Sprintf("%s/%d", kindMember, m.ID)] = p
+	}
+	if now.Sub(cmp.Or(c.Backup, added)) > backupAge {
+		details := "There is none"
+		if !c.Backup.IsZero() {
+			details = "The newest is from " + c.Backup.UTC().Format("2006-01-02 15:04 UTC")
+		}
+		problems[kindBackup+"/"] = problem{
+			title: "there is no backup from the last two days", details: details, page: "servers",
+			remedy: "run printq backup, and look at the journal of printq-backup.service",
+		}
+	}
+}

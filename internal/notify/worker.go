@@ -1,0 +1,112 @@
+package notify
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// A worker serves one target during one term.
+type worker struct {
+	*Notifier
+	target *queue.Target // as it was when the worker started
+	term   uint64
+	stop   context.CancelFunc
+
+	mu           sync.Mutex // guards the progress below, which the worker writes and Run records; see queue.Target
+	cursor       uint64
+	told         []string // replaced, never changed
+	failingSince int64
+	failure      string
+}
+
+// The pause after a failure doubles from minPause to maxPause.
+const (
+	minPause = 100 * time.Millisecond
+	maxPause = time.Minute
+)
+
+// retry calls attempt until it succeeds. It reports false if the worker has to end first.
+func (w *worker) retry(ctx context.Context, attempt func() error) bool {
+	for pause := minPause; w.Node.Leads(w.term); pause = min(2*pause, maxPause) {
+		err := attempt()
+		if err != nil && ctx.Err() != nil {
+			return false
+		}
+		w.note(err)
+		if err == nil {
+			return true
+		}
+		if !sleep(ctx, pause) {
+			return false
+		}
+	}
+	return false
+}
+
+// note keeps the outcome of a delivery, and logs it if it differs from the previous one.
+func (w *worker) note(err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	name := w.target.Settings.Name
+	switch {
+	case err == nil && w.failingSince != 0:
+		w.failingSince, w.failure = 0, ""
+		w.Logger.Info("notifications are delivered again", "target", name)
+	case err != nil && err.Error() != w.failure:
+		w.failingSince, w.failure = cmp.Or(w.failingSince, time.Now().UnixNano()), err.Error()
+		w.Logger.Warn("a notification was not delivered, and will be retried", "target", name, "error", err)
+	}
+}
+
+// maxKeys is how many keys one decision adds, and how many it removes. The rest follows with the next.
+const maxKeys = 1000
+
+// unrecorded returns the decision that brings the record up to date with the worker; nil if it is.
+func (w *worker) unrecorded(t *queue.Target) *queuepb.Notified {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.cursor <= t.Cursor && slices.Equal(w.told, t.Told) && w.failingSince == t.FailingSince && w.failure == t.Failure {
+		return nil
+	}
+	return &queuepb.Notified{
+		Name: t.Settings.Name, Id: t.Id, Cursor: w.cursor, FailingSince: w.failingSince, Failure: w.failure,
+		Began: missing(w.told, t.Told), Ended: missing(t.Told, w.told),
+	}
+}
+
+// missing returns up to maxKeys of the keys that a sorted list lacks.
+func missing(keys, sorted []string) (list []string) {
+	for _, key := range keys {
+		if _, found := slices.BinarySearch(sorted, key); !found && len(list) < maxKeys {
+			list = append(list, key)
+		}
+	}
+	return list
+}
+
+// alarmAfter is how long all deliveries to a target must fail before that is an alarm.
+const alarmAfter = 30 * time.Second
+
+// Failing reports whether a target's deliveries have failed for so long that a person must look.
+func Failing(t *queue.Target, now time.Time) bool {
+	return t.FailingSince != 0 && now.Sub(time.Unix(0, t.FailingSince)) >= alarmAfter
+}
+
+// Alarms returns a sentence for each failing target. They come from the replicated state, so every member has them.
+func (n *Notifier) Alarms() (alarms []string) {
+	targets, _ := n.Targets() // a member that cannot answer has an alarm for that
+	for _, t := range targets {
+		if Failing(t, time.Now()) {
+			alarms = append(alarms, fmt.Sprintf("notifications do not reach %[1]s since %[2]s: %[3]s: repair the receiver, or run printq notify rm %[1]s",
+				t.Settings.Name, time.Unix(0, t.FailingSince).UTC().Format(time.RFC3339), t.Failure))
+		}
+	}
+	return alarms
+}
