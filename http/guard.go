@@ -9,6 +9,8 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+
+	"printq/internal/connect"
 )
 
 // A guard rejects requests that a browser sends on behalf of another site's page. The Host header exposes a page whose
@@ -96,21 +98,8 @@ func onSocket(r *nethttp.Request) bool {
 	return socket
 }
 
-// hostOf returns the host from host, host:port, [v6] or [v6]:port.
-func hostOf(addr string) string {
-	if host, _, err := net.SplitHostPort(addr); err == nil {
-		return host
-	}
-	return strings.TrimSuffix(strings.TrimPrefix(addr, "["), "]")
-}
+func hostOf(addr string) string { return connect.HostOf(addr) }
 
 // IsLoopback reports whether a listener on addr (host:port) can only be reached from this host. It returns false for an
 // empty host and for all names but localhost.
-func IsLoopback(addr string) bool {
-	host := hostOf(addr)
-	if strings.EqualFold(host, "localhost") {
-		return true
-	}
-	ip, err := netip.ParseAddr(host)
-	return err == nil && ip.Unmap().IsLoopback()
-}
+func IsLoopback(addr string) bool { return connect.IsLoopback(addr) }

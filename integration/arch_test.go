@@ -35,6 +35,7 @@ var walls = []wall{
 	},
 	{of: "printq/printer/render/encode", never: []string{"printq", "net"}, allowed: []string{"printq/printer/render/encode", "printq/printer/render/raster", "printq/printer/document", "printq/internal/pjlline"}},
 	{of: "printq/node/peer", never: []string{"printq/node", "printq/queue"}, allowed: []string{"printq/node/peer", "printq/node/consensus", "printq/node/nodepb", "printq/queue"}},
+	{of: "printq/http/client", never: []string{"printq"}, allowed: []string{"printq/http/api", "printq/internal/connect"}},
 	{of: "printq", never: []string{"printq/integration", "github.com/anishathalye/porcupine"}, free: []string{"printq/integration"}},
 }
 

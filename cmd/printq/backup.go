@@ -101,7 +101,7 @@ func (a *app) backUp(ctx context.Context, c *client.Client, file string, request
 	}
 	record := api.BackupSaved{Begun: saved.Begun, SHA256: saved.SHA256, Encrypted: saved.Encrypted, Cause: request.Cause}
 	if err := c.Call(ctx, &client.Request{Method: http.MethodPost, Path: "/v1/backup/saved", Repeatable: true}, record, nil); err != nil {
-		fmt.Fprintln(a.stderr, "printq: the backup is complete, but printq status will not show it: "+printable(client.OneLine(err)))
+		fmt.Fprintln(a.stderr, "printq: the backup is complete, but printq status will not show it: "+printable(oneLine(err)))
 	}
 	return printOne(&report, saved, func(w io.Writer) {
 		fact(w, "saved", fmt.Sprintf("%s, %d bytes", saved.File, saved.Bytes))

@@ -7,6 +7,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/connect"
 	"printq/node"
 )
 
@@ -51,7 +52,7 @@ func isSilent(err error) bool {
 func exitCode(err error) int {
 	var wrong *usageError
 	var problem *api.Problem
-	var stranger *client.StrangerError
+	var stranger *connect.StrangerError
 	switch {
 	case err == nil:
 		return exitOK

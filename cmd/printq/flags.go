@@ -11,6 +11,7 @@ import (
 	"printq/cmd/printq/internal/login"
 	"printq/cmd/printq/internal/secret"
 	"printq/http/client"
+	"printq/internal/connect"
 	"printq/internal/typed"
 )
 
@@ -24,7 +25,7 @@ type globalFlags struct {
 }
 
 func (f *globalFlags) register(root *cobra.Command, getenv func(string) string) {
-	server := cmp.Or(getenv("PRINTQ_SERVER"), "127.0.0.1:"+client.DefaultPort)
+	server := cmp.Or(getenv("PRINTQ_SERVER"), "127.0.0.1:"+connect.DefaultPort)
 	p := root.PersistentFlags()
 	p.StringVar(&f.server, "server", server, "connect to the first of `HOST:PORT,...` that answers, or to the member of this data directory (environment: PRINTQ_SERVER)")
 	f.serverFlag = p.Lookup("server")
@@ -54,14 +55,10 @@ func (a *app) client() (*client.Client, error) {
 		return nil, usage("--timeout must be above 0, got %v", a.flags.timeout)
 	}
 	sources := login.Sources{Token: a.getenv(login.Env), Secret: secret.Source{Text: a.getenv(secret.Env)}}
-	c, err := client.New(sources.Encrypt(a.servers()), a.flags.timeout)
+	c, err := client.New(sources.Encrypt(a.servers()), a.flags.timeout, connect.As(sources.Identity), connect.Stale(a.flags.stale))
 	if err != nil {
 		return nil, usage("%v", err)
 	}
-	if a.flags.stale {
-		c.AcceptStale()
-	}
-	c.SignIn(sources.Identity(c.Servers()))
 	return c, nil
 }
 

@@ -9,7 +9,7 @@ import (
 
 	"printq/cmd/printq/internal/config"
 	"printq/cmd/printq/internal/systemd"
-	"printq/http/client"
+	"printq/internal/connect"
 )
 
 // packagedConfig is the configuration file that the packaged unit names. printq serve reads it only if it is named, so that
@@ -46,7 +46,7 @@ func (i *installation) runningMember() string {
 		dir, _ = file.Value("data").(string)
 	}
 	dir = cmp.Or(dir, i.data)
-	c, err := net.DialTimeout("unix", filepath.Join(dir, client.Socket), time.Second)
+	c, err := net.DialTimeout("unix", filepath.Join(dir, connect.Socket), time.Second)
 	if err != nil {
 		return ""
 	}

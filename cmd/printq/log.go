@@ -65,14 +65,14 @@ func (a *app) log(ctx context.Context, f logFlags) error {
 	}
 	out := bufio.NewWriter(a.jsonOut())
 	defer out.Flush()
-	write := func(l tail.Line) error { return f.write(out, l) }
+	write := func(l client.Line) error { return f.write(out, l) }
 	var chain tail.Chain
 	servers := 1
 	if f.verify && !f.follow {
 		servers = len(c.Servers())
 		chain, err = tail.Compare(ctx, c, o.From, o.Hash, a.flags.timeout, write)
 	} else {
-		err = tail.Lines(ctx, c, o, func(l tail.Line) error {
+		err = c.Tail(ctx, o, func(l client.Line) error {
 			if f.verify {
 				if err := chain.Add(l); err != nil {
 					return err
@@ -91,7 +91,7 @@ func (a *app) log(ctx context.Context, f logFlags) error {
 }
 
 // write writes a line, and at once if the log is followed.
-func (f *logFlags) write(out *bufio.Writer, l tail.Line) error {
+func (f *logFlags) write(out *bufio.Writer, l client.Line) error {
 	out.Write(l.JSON)
 	err := out.WriteByte('\n')
 	if f.follow && err == nil {
@@ -112,8 +112,8 @@ func (a *app) reportChain(chain tail.Chain, servers int) {
 }
 
 // options returns which lines to print.
-func (f *logFlags) options(ctx context.Context, c *client.Client) (o tail.Options, err error) {
-	o = tail.Options{Hash: f.hash, Follow: f.follow, Printer: f.printer, Job: f.job}
+func (f *logFlags) options(ctx context.Context, c *client.Client) (o client.TailOptions, err error) {
+	o = client.TailOptions{Hash: f.hash, Follow: f.follow, Printer: f.printer, Job: f.job}
 	if _, err := hex.DecodeString(f.hash); f.hash != "" && (err != nil || len(f.hash) != len(tail.Start)) {
 		return o, usage("--hash must be the 64 hexadecimal digits of a line's hash, got %q", f.hash)
 	}

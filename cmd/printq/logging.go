@@ -8,8 +8,6 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
-
-	"printq/http/client"
 )
 
 // loggingFlags say how a server writes its messages.
@@ -40,7 +38,7 @@ func (f *loggingFlags) report(w io.Writer, err error) error {
 	if err == nil || !strings.EqualFold(f.format, "json") {
 		return err
 	}
-	slog.New(slog.NewJSONHandler(w, nil)).Error("exiting", "error", client.OneLine(err))
+	slog.New(slog.NewJSONHandler(w, nil)).Error("exiting", "error", oneLine(err))
 	return &silentError{err}
 }
 

@@ -20,6 +20,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/connect"
 	"printq/internal/typed"
 )
 
@@ -55,7 +56,9 @@ the data directory: sudo printq with the package, and printq --server DIR withou
 			if _, err := access.ParseToken(text); err != nil {
 				return usage("%v", err)
 			}
-			cl.SignIn(login.Sources{Token: text}.Identity(cl.Servers()))
+			if cl, err = client.New(args[0], a.flags.timeout, connect.As(login.Sources{Token: text}.Identity)); err != nil {
+				return err
+			}
 			for _, server := range cl.Servers() {
 				if err := a.login(c.Context(), cl.Only(server), server, text); err != nil {
 					return err
@@ -70,7 +73,7 @@ the data directory: sudo printq with the package, and printq --server DIR withou
 func (a *app) login(ctx context.Context, c *client.Client, server, token string) error {
 	who := new(api.Caller)
 	err := c.Get(ctx, "/v1/whoami", nil, who)
-	if stranger, ok := errors.AsType[*client.StrangerError](err); ok {
+	if stranger, ok := errors.AsType[*connect.StrangerError](err); ok {
 		return fmt.Errorf("%s was not sent the token: it belongs to another cluster, or its administrator has given it a certificate "+
 			"that this computer does not trust (%w)", stranger.Server, stranger.Err)
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"printq/http/api"
-	"printq/http/client"
 )
 
 // forEach makes one request for each item, in order, and returns the answers. An item that the server refuses is reported,
@@ -25,7 +24,7 @@ func forEach[Item, Answer any](a *app, items []Item, do func(Item) (Answer, erro
 			return answers, fmt.Errorf("stopped at %v, with %d more to do: %w", item, len(items)-i-1, err)
 		default:
 			bar.clear()
-			fmt.Fprintln(a.stderr, "printq: "+printable(client.OneLine(err)))
+			fmt.Fprintln(a.stderr, "printq: "+printable(oneLine(err)))
 			failed = &silentError{err}
 		}
 		bar.set(int64(i+1), "")

@@ -92,7 +92,7 @@ func (s *status) serverAlarms() (list []string) {
 		case errors.Is(v.err, client.ErrNoServer) && allUp:
 			list = append(list, v.server+" does not answer, though all members are up: if it was replaced or removed, take it out of --server or PRINTQ_SERVER")
 		case v.err != nil:
-			list = append(list, fmt.Sprintf("%s: %s", v.server, client.OneLine(v.err)))
+			list = append(list, fmt.Sprintf("%s: %s", v.server, oneLine(v.err)))
 		}
 	}
 	return list

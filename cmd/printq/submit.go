@@ -1,16 +1,11 @@
 package main
 
 import (
-	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
-	"net/url"
 	"path/filepath"
-	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -93,29 +88,21 @@ func (f *submitFlags) check(files []string) (err error) {
 	return err
 }
 
-func (f *submitFlags) query(file string) url.Values {
-	q := url.Values{}
-	set := func(name, value string, given bool) {
-		if given {
-			q.Set(name, value)
-		}
+// ticket returns what the flags ask for a file. A default is left out, so that the printer's own applies.
+func (f *submitFlags) ticket(file string) client.Ticket {
+	t := client.Ticket{
+		Key: f.key, Name: f.name, User: f.user, Format: f.format, Hold: f.hold, TTL: f.ttl, Durability: f.durability, Options: f.options,
 	}
-	name := f.name
-	if name == "" && file != "-" {
-		name = filepath.Base(file)
+	if t.Name == "" && file != "-" {
+		t.Name = filepath.Base(file)
 	}
-	set("name", name, name != "")
-	set("user", f.user, f.user != "")
-	set("format", f.format, f.format != "")
-	set("copies", strconv.Itoa(f.copies), f.copies != 1)
-	set("priority", strconv.Itoa(f.priority), f.priority != 50)
-	set("hold", "true", f.hold)
-	set("ttl", f.ttl.String(), f.ttl > 0)
-	set("durability", f.durability, f.durability != "")
-	for name, value := range f.options {
-		set(name, value, true)
+	if f.copies != 1 {
+		t.Copies = f.copies
 	}
-	return q
+	if f.priority != 50 {
+		t.Priority = f.priority
+	}
+	return t
 }
 
 // submit sends the files one by one. It prints the jobs that were accepted, even if others fail.
@@ -155,7 +142,7 @@ func (a *app) reportAll(failed []error) error {
 		return errors.Join(failed...)
 	}
 	for _, err := range failed {
-		fmt.Fprintln(a.stderr, "printq: "+printable(client.OneLine(err)))
+		fmt.Fprintln(a.stderr, "printq: "+printable(oneLine(err)))
 	}
 	return &silentError{failed[0]}
 }
@@ -167,13 +154,7 @@ func (a *app) submitFile(ctx context.Context, c *client.Client, f submitFlags, f
 	}
 	defer doc.close()
 	bar := a.newBar("sending "+filepath.Base(file), doc.size)
-	r := &client.Request{
-		Method: http.MethodPost, Path: client.PrinterPath(f.printer) + "/jobs", Query: f.query(file), Key: cmp.Or(f.key, rand.Text()), Repeatable: true,
-		Length: doc.size, Body: func() (io.ReadCloser, error) { return bar.reader(doc.open()), nil },
-		ContentType: "application/octet-stream",
-	}
-	job := new(api.Job)
-	err = c.Call(ctx, r, nil, job)
+	job, err := c.Submit(ctx, f.printer, io.NewSectionReader(shownDocument{doc.file, bar}, 0, doc.size), f.ticket(file))
 	bar.done()
 	if err != nil {
 		return nil, err

@@ -59,3 +59,15 @@ func (d *document) close() {
 		os.Remove(d.file.Name())
 	}
 }
+
+// A shownDocument shows in a bar up to where it was read.
+type shownDocument struct {
+	file *os.File
+	bar  *bar
+}
+
+func (d shownDocument) ReadAt(p []byte, offset int64) (int, error) {
+	n, err := d.file.ReadAt(p, offset)
+	d.bar.set(offset+int64(n), "")
+	return n, err
+}

@@ -47,7 +47,7 @@ func (a *app) await(ctx context.Context, c *client.Client, job *api.Job, wait ti
 	limited, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	known := job.Warnings
-	job, err := c.WaitJob(limited, job, func(j *api.Job) {
+	job, err := c.Follow(limited, job, func(j *api.Job) {
 		if !slices.Equal(j.Warnings, known) {
 			bar.clear()
 			a.warn(fmt.Sprint("job ", j.ID), j.Warnings, known...)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"strings"
 
+	"printq/internal/connect"
 	"printq/internal/typed"
 )
 
@@ -53,12 +54,7 @@ func ParseToken(text string) (t Token, err error) {
 
 // AuthorityIn returns the hash of the certificate authority in a token's text. Without one, ok is false.
 func AuthorityIn(text string) (hash [32]byte, ok bool) {
-	parts := strings.Split(strings.ToLower(typed.Word([]byte(text))), "_")
-	raw, err := encoding.DecodeString(parts[len(parts)-1])
-	if len(parts) != 3 || err != nil || len(raw) != len(hash) {
-		return hash, false
-	}
-	return [32]byte(raw), true
+	return connect.AuthorityIn(typed.Word([]byte(text)))
 }
 
 // String returns the token's text, without a CA.

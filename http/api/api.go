@@ -5,11 +5,7 @@
 // Fields are never removed.
 package api
 
-import (
-	"time"
-
-	"printq/internal/ticket"
-)
+import "time"
 
 // HTTP headers. Every response has the first three.
 const (
@@ -167,7 +163,14 @@ type Attempt struct {
 
 // JobOptions are the names of the options that a submit can set. Most are IPP job template attributes (RFC 8011 §5.2,
 // PWG 5100.2, PWG 5100.13). An option that is not carried out is refused, or named in the job's Warnings.
-var JobOptions = ticket.Names()
+//
+// The list repeats the table of options, so that clients need none of the server's packages. A test compares them.
+var JobOptions = []string{
+	"carriage-control", "charset", "columns", "cpi", "crop", "finishings", "job-sheets", "lpi", "media", "media-source",
+	"media-type", "number-up", "orientation-requested", "output-bin", "page-ranges", "position", "print-color-mode",
+	"print-content-optimize", "print-darkness", "print-quality", "print-rendering-intent", "print-scaling", "print-speed",
+	"printer-resolution", "raw", "sides",
+}
 
 // Jobs is one page of a list of jobs, newest first.
 type Jobs struct {

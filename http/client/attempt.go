@@ -11,13 +11,24 @@ import (
 	"printq/http/api"
 )
 
+// A caller is what a server knows the client by.
+type caller struct {
+	token  string
+	sure   bool // the token is for this cluster
+	socket bool // the administrator's socket needs no token
+}
+
+func (c *Client) callerAt(server string) caller {
+	token, sure := c.settings.Identity.Token(server)
+	return caller{token, sure, c.settings.IsSocket(server)}
+}
+
 // attempt sends the request to one server, which has to answer within limit. It is told so: if it cannot reach the others,
 // it says why before the time is over.
-func (c *Client) attempt(ctx context.Context, server string, r *Request, limit time.Duration) (*http.Response, error) {
-	token, sure := c.identity.Token(server)
-	resp, err := c.send(ctx, server, r, limit, token)
+func (c *Client) attempt(ctx context.Context, server string, r *Request, limit time.Duration, who caller) (*http.Response, error) {
+	resp, err := c.send(ctx, server, r, limit, who.token)
 	var p *api.Problem
-	if token != "" && !sure && errors.As(err, &p) && p.Type == api.ProblemSignIn {
+	if who.token != "" && !who.sure && errors.As(err, &p) && p.Type == api.ProblemSignIn {
 		return c.send(ctx, server, r, limit, "") // the token is for another cluster, and this one may not need any
 	}
 	return resp, err
@@ -50,7 +61,7 @@ func (c *Client) send(ctx context.Context, server string, r *Request, limit time
 		return resp, nil
 	}
 	defer resp.Body.Close()
-	return nil, readProblem(resp)
+	return nil, c.readProblem(resp)
 }
 
 // patience is how long each server has to answer at first. Most answer at once or, like a paused process, not at all.
@@ -80,9 +91,9 @@ func (c *Client) newRequest(ctx context.Context, server string, r *Request, time
 	}
 	req, err := http.NewRequestWithContext(ctx, r.Method, target, nil)
 	if err != nil {
-		return nil, &LocalError{err}
+		return nil, &localError{err}
 	}
-	if c.stale {
+	if c.settings.Stale {
 		q := req.URL.Query()
 		q.Set("consistency", "stale")
 		req.URL.RawQuery = q.Encode()
@@ -91,7 +102,7 @@ func (c *Client) newRequest(ctx context.Context, server string, r *Request, time
 		req.GetBody = func() (io.ReadCloser, error) {
 			body, err := r.Body()
 			if err != nil {
-				return nil, &LocalError{err}
+				return nil, &localError{err}
 			}
 			return &uploadBody{body, timer, time.Now(), c.timeout + r.Wait, limit}, nil
 		}
@@ -130,7 +141,7 @@ func (b *uploadBody) Read(p []byte) (int, error) {
 		b.timer.Reset(wait)
 	}
 	if err != nil && err != io.EOF {
-		err = &LocalError{err}
+		err = &localError{err}
 	}
 	return n, err
 }
@@ -142,6 +153,17 @@ type cancelBody struct {
 }
 
 func (b *cancelBody) Close() error {
-	defer b.cancel()
+	b.cancel() // first, to end a Read that blocks; a body that was read to its end has freed its connection
 	return b.ReadCloser.Close()
+}
+
+// A watched body is closed if a Read gets nothing for a time: a server that hangs does not close its connections.
+type watched struct {
+	body    io.ReadCloser
+	silence time.Duration
+}
+
+func (w watched) Read(p []byte) (int, error) {
+	defer time.AfterFunc(w.silence, func() { w.body.Close() }).Stop()
+	return w.body.Read(p)
 }

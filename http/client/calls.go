@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"time"
 
 	"printq/http/api"
 )
@@ -26,34 +25,3 @@ func JobPath(id uint64) string { return "/v1/jobs/" + strconv.FormatUint(id, 10)
 
 // PrinterPath returns the path of a printer.
 func PrinterPath(name string) string { return "/v1/printers/" + url.PathEscape(name) }
-
-// pollWait is how long a server may delay its answer to a poll. pollPause is the time between polls that it answers at once.
-const (
-	pollWait  = 20 * time.Second
-	pollPause = 50 * time.Millisecond
-)
-
-// WaitJob polls a job until it ends, and calls changed, which may be nil, after each change. It returns the job as last
-// seen, even with an error.
-func (c *Client) WaitJob(ctx context.Context, job *api.Job, changed func(*api.Job)) (*api.Job, error) {
-	for !api.Ended(job.State) {
-		next := new(api.Job)
-		query := url.Values{"index": {strconv.FormatUint(job.Changed, 10)}, "wait": {pollWait.String()}}
-		err := c.Call(ctx, &Request{Method: http.MethodGet, Path: JobPath(job.ID), Query: query, Wait: pollWait}, nil, next)
-		if err != nil {
-			return job, err
-		}
-		if next.Changed == job.Changed { // a server that is stopping answers at once
-			select {
-			case <-time.After(pollPause):
-			case <-ctx.Done():
-				return next, ctx.Err()
-			}
-		}
-		job = next
-		if changed != nil {
-			changed(job)
-		}
-	}
-	return job, nil
-}

@@ -1,119 +1,82 @@
-// Package client sends requests to the servers of a cluster. Any of them can answer any request.
-//
-// A request goes to the server that answered last. If that server cannot be reached, answers 503 or does not answer for some
-// seconds, it goes to the next one, until the client's timeout. After a 507 it goes on, too, until all servers that can be reached
-// have given one. A request that may have been carried out is repeated only if it is safe to repeat: if it only reads, or has
-// an idempotency key.
 package client
 
 import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
-	"strings"
+	"slices"
 	"sync/atomic"
 	"time"
 
-	printqhttp "printq/http"
+	"printq/internal/connect"
 )
 
-// ErrUnknown means that a request may or may not have been carried out. Repeat it with the same key.
-var ErrUnknown = errors.New("outcome unknown")
-
-// ErrNoServer means that no server could be reached, so nothing was done.
-var ErrNoServer = errors.New("no server answers")
-
-// DefaultPort is the port of a server that is given without one.
-const DefaultPort = "8631"
-
-// A Client is safe for concurrent use.
+// A Client talks to the members of one cluster. It is safe for concurrent use.
 type Client struct {
-	servers []string // base URLs
-	timeout time.Duration
-	http    *http.Client
-	dialer  *net.Dialer
-	current atomic.Uint32
-	// Only the client that New has made may change these.
-	identity Identity
-	stale    bool
+	servers  []string // base URLs
+	timeout  time.Duration
+	http     *http.Client
+	current  atomic.Uint32
+	settings *connect.Settings
 }
+
+// An Option configures a client in [New].
+type Option func(*connect.Settings)
+
+// WithToken sends an access token with every request. A token from "printq token new" also names the cluster's certificate
+// authority, so that the client can verify the servers without [WithCA]. An empty token is not sent.
+func WithToken(token string) Option { return func(s *connect.Settings) { s.Token = token } }
+
+// WithCA makes the client trust only the certificate authorities in pem, such as the output of "printq ca". By default it
+// trusts the one that its token names, and those of the system.
+func WithCA(pem []byte) Option { return func(s *connect.Settings) { s.CA = append([]byte{}, pem...) } }
 
 // New returns a client for a comma-separated list of servers, each a HOST, HOST:PORT, URL, or the data directory of a member
-// on this machine. Without a scheme, servers on this machine are asked over http and others over https. Requests are tried
-// for at most timeout.
-func New(servers string, timeout time.Duration) (*Client, error) {
-	c := &Client{timeout: timeout, dialer: &net.Dialer{Timeout: 2 * time.Second}, identity: nobody{}}
-	sockets := sockets{}
-	for _, s := range strings.Split(servers, ",") {
-		if s = strings.TrimSpace(s); s == "" {
-			continue
-		}
-		if isPath(s) {
-			c.servers = append(c.servers, sockets.add(s))
-			continue
-		}
-		base, err := baseURL(s)
-		if err != nil {
-			return nil, err
-		}
-		c.servers = append(c.servers, base)
+// on this machine. Without a scheme, servers on this machine are asked over http and others over https. The default port is
+// 8631. Each request is retried for at most timeout; 30 seconds outlast any failover. New does not connect.
+func New(servers string, timeout time.Duration, options ...Option) (*Client, error) {
+	if timeout <= 0 {
+		return nil, fmt.Errorf("the timeout must be above 0, got %v", timeout)
 	}
-	if len(c.servers) == 0 {
-		return nil, errors.New("no server given: use --server HOST:PORT or set PRINTQ_SERVER")
+	s, err := connect.Parse(servers)
+	if err != nil {
+		return nil, err
 	}
-	c.http = &http.Client{
-		Transport: &http.Transport{DialContext: sockets.dial(c.dialer), DialTLSContext: c.dialTLS, MaxIdleConnsPerHost: 1024, WriteBufferSize: 64 << 10, DisableCompression: true},
+	for _, set := range options {
+		set(s)
+	}
+	transport, err := s.Transport()
+	if err != nil {
+		return nil, err
+	}
+	return &Client{servers: s.Servers, timeout: timeout, settings: s, http: &http.Client{
+		Transport: transport,
 		// A redirect comes from a proxy or a server that is not printq. Following it could repeat the request.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-	}
-	return c, nil
+	}}, nil
 }
-
-func baseURL(server string) (string, error) {
-	if !strings.Contains(server, "://") {
-		scheme := "https://"
-		if host, _, _ := strings.Cut(server, "/"); printqhttp.IsLoopback(host) {
-			scheme = "http://"
-		}
-		server = scheme + server
-	}
-	u, err := url.Parse(server)
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return "", fmt.Errorf("server must be HOST:PORT or a URL, got %q", server)
-	}
-	if u.Port() == "" {
-		u.Host = net.JoinHostPort(u.Hostname(), DefaultPort)
-	}
-	return u.Scheme + "://" + u.Host + strings.TrimSuffix(u.Path, "/"), nil
-}
-
-// AcceptStale makes all requests ask for what one server knows, which needs no quorum. It is for a client that only reads,
-// before its first request.
-func (c *Client) AcceptStale() { c.stale = true }
 
 // Servers returns the base URLs of the servers, in the order given to New.
-func (c *Client) Servers() []string { return c.servers }
+func (c *Client) Servers() []string { return slices.Clone(c.servers) }
 
 // Only returns a client for one of the Servers.
 func (c *Client) Only(server string) *Client {
-	return &Client{servers: []string{server}, timeout: c.timeout, http: c.http, identity: c.identity, stale: c.stale}
+	return &Client{servers: []string{server}, timeout: c.timeout, http: c.http, settings: c.settings}
 }
 
 // Within returns a client that gives up after d, if it would not have done so earlier.
 func (c *Client) Within(d time.Duration) *Client {
-	return &Client{servers: c.servers, timeout: min(c.timeout, d), http: c.http, identity: c.identity, stale: c.stale}
+	return &Client{servers: c.servers, timeout: min(c.timeout, d), http: c.http, settings: c.settings}
 }
 
 // CloseIdle closes connections that no request is using.
 func (c *Client) CloseIdle() { c.http.CloseIdleConnections() }
 
-// A Request can be sent several times.
+// A Request is a call of the HTTP API, for the routes that have no method here. It can be sent several times.
 type Request struct {
 	Method, Path string // Path is escaped.
 	Query        url.Values
@@ -140,15 +103,28 @@ func (r *Request) SetJSON(v any) error {
 
 func (r *Request) repeatable() bool { return r.Repeatable || r.Method == http.MethodGet }
 
-// Do sends a request until a server answers it with a 2xx status. The caller closes the body. The error is an
-// *api.Problem if a server refused the request, or else ErrUnknown, ErrNoServer or the error of ctx.
+// Do sends a request until a server answers it with a 2xx status. The caller closes the body.
 func (c *Client) Do(ctx context.Context, r *Request) (*http.Response, error) {
+	return c.retry(ctx, r, func(*http.Response) error { return nil })
+}
+
+// retry is Do. An attempt also fails if receive, which gets its response, returns an error.
+func (c *Client) retry(ctx context.Context, r *Request, receive func(*http.Response) error) (*http.Response, error) {
 	deadline := time.Now().Add(c.timeout)
-	f := failure{least: min(2*time.Second, c.timeout/10)}
+	f := failure{least: min(2*time.Second, c.timeout/10), commandLine: c.settings.CommandLine}
 	for first, pause := true, 50*time.Millisecond; ; first, pause = false, min(2*pause, time.Second) {
 		for range c.servers {
 			n := c.current.Load()
-			resp, err := c.attempt(ctx, c.servers[int(n)%len(c.servers)], r, c.attemptTimeout(r, deadline, first))
+			server := c.servers[int(n)%len(c.servers)]
+			who := c.callerAt(server)
+			if !f.mayRepeatAs(r, who) {
+				c.current.CompareAndSwap(n, n+1)
+				continue
+			}
+			resp, err := c.attempt(ctx, server, r, c.attemptTimeout(r, deadline, first), who)
+			if err == nil {
+				err = receive(resp)
+			}
 			if err == nil {
 				return resp, nil
 			}
@@ -175,23 +151,25 @@ func (c *Client) Do(ctx context.Context, r *Request) (*http.Response, error) {
 	}
 }
 
-// Call sends in as JSON and decodes the answer into out. Both may be nil. Its errors are those of Do.
+// Call sends in as JSON and decodes the answer into out. Both may be nil.
 func (c *Client) Call(ctx context.Context, r *Request, in, out any) error {
 	if in != nil {
 		if err := r.SetJSON(in); err != nil {
 			return err
 		}
 	}
-	resp, err := c.Do(ctx, r)
-	if err != nil {
+	var body []byte
+	resp, err := c.retry(ctx, r, func(resp *http.Response) (err error) {
+		defer resp.Body.Close()
+		if body, err = io.ReadAll(watched{resp.Body, c.timeout}); out == nil {
+			return nil // the status has said all
+		}
+		return err
+	})
+	if err != nil || out == nil {
 		return err
 	}
-	defer resp.Body.Close()
-	defer io.Copy(io.Discard, resp.Body) // so that the connection can be reused
-	if out == nil {
-		return nil
-	}
-	if err := json.NewDecoder(resp.Body).Decode(out); err != nil {
+	if err := json.Unmarshal(body, out); err != nil {
 		return fmt.Errorf("read answer of %s: %w", resp.Request.URL.Host, err)
 	}
 	return nil

@@ -9,25 +9,17 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
 	"time"
 
 	"printq/http/api"
+	"printq/internal/connect"
 )
 
-// A LocalError is a failure to make the request, such as a body that cannot be read. Another server would not help.
-type LocalError struct{ Err error }
+// A localError is a failure to make the request, such as a body that cannot be read. Another server would not help.
+type localError struct{ Err error }
 
-func (e *LocalError) Error() string { return e.Err.Error() }
-func (e *LocalError) Unwrap() error { return e.Err }
-
-// A busyError is a problem with its Retry-After.
-type busyError struct {
-	*api.Problem
-	after time.Duration
-}
-
-func (e *busyError) Unwrap() error { return e.Problem }
+func (e *localError) Error() string { return e.Err.Error() }
+func (e *localError) Unwrap() error { return e.Err }
 
 // A lateError ends an attempt whose time is over. Its cause only says that the request was canceled.
 type lateError struct {
@@ -42,18 +34,21 @@ const maxProblem = 64 << 10
 
 // readProblem reads the problem in an answer. If there is none, because the answer comes from a proxy or another program,
 // it makes one up.
-func readProblem(resp *http.Response) error {
+func (c *Client) readProblem(resp *http.Response) error {
 	p := &api.Problem{}
 	body, _ := io.ReadAll(io.LimitReader(resp.Body, maxProblem))
 	if json.Unmarshal(body, p) != nil || p.Title == "" {
-		p = &api.Problem{Title: resp.Status, Detail: fmt.Sprintf("%s was not answered by printq: check --server", resp.Request.URL.Redacted())}
+		p = &api.Problem{Title: resp.Status, Detail: resp.Request.URL.Redacted() + " was not answered by printq"}
+		if c.settings.CommandLine {
+			p.Detail += ": check --server"
+		}
 		if resp.StatusCode >= 500 {
 			p.Outcome = api.OutcomeUnknown
 		}
 	}
 	p.Status = resp.StatusCode
 	seconds, _ := strconv.Atoi(resp.Header.Get("Retry-After"))
-	return &busyError{p, time.Duration(max(0, min(seconds, 60))) * time.Second}
+	return &refusal{p, time.Duration(max(0, min(seconds, 60))) * time.Second}
 }
 
 // A failure sums up the failed attempts of a request.
@@ -61,6 +56,9 @@ type failure struct {
 	last error
 	// unknown: an attempt may have been carried out.
 	unknown bool
+	// caller made the attempt that may have been carried out or, before that, the latest one.
+	caller      caller
+	commandLine bool
 	// least is how much time a server needs to answer.
 	least time.Duration
 	round
@@ -79,22 +77,32 @@ func (r round) hopeless(servers int) bool {
 	return r.strangers >= servers || r.full > 0 && r.full+r.unreached >= servers
 }
 
+// mayRepeatAs reports whether the next attempt may be made as who. A key counts for one user, so a request that may have been
+// carried out is not repeated at a server that knows the client as somebody else.
+func (f *failure) mayRepeatAs(r *Request, who caller) bool {
+	if !f.unknown {
+		f.caller = who
+	}
+	return r.Key == "" || who.socket == f.caller.socket && who.token == f.caller.token
+}
+
 // add records a failed attempt. It returns nil if another attempt may help, or else the final error.
 func (f *failure) add(r *Request, err error) error {
 	if answers(err) || !answers(f.last) { // what one server has said tells more than that another one is silent
 		f.last = err
 	}
-	var local *LocalError
+	var local *localError
 	if errors.As(err, &local) {
+		if f.unknown {
+			return f.giveUp(r, local)
+		}
 		return local
 	}
-	var busy *busyError
-	if errors.As(err, &busy) {
-		f.last = busy.Problem
-		f.after = max(f.after, busy.after)
-		return f.refused(r, busy.Problem)
+	if p, ok := errors.AsType[*refusal](err); ok {
+		f.after = max(f.after, p.after)
+		return f.refused(r, p)
 	}
-	var stranger *StrangerError
+	var stranger *connect.StrangerError
 	if errors.As(err, &stranger) {
 		f.last = stranger
 		f.strangers++
@@ -126,10 +134,13 @@ func (f *failure) left(deadline time.Time) time.Duration {
 }
 
 // refused is add for an attempt that a server answered with a problem.
-func (f *failure) refused(r *Request, p *api.Problem) error {
+func (f *failure) refused(r *Request, p *refusal) error {
 	if p.Status == http.StatusInsufficientStorage && p.Outcome == api.OutcomeNone {
 		f.full++
 		return nil
+	}
+	if f.unknown && (errors.Is(p, ErrDenied) || p.Status == http.StatusRequestTimeout) {
+		return f.giveUp(r, nil) // the key was not looked up, so this says nothing about the earlier attempt
 	}
 	if p.Status != http.StatusServiceUnavailable && p.Status != http.StatusBadGateway && p.Status != http.StatusGatewayTimeout {
 		return p
@@ -160,19 +171,23 @@ func (f *failure) giveUp(r *Request, err error) error {
 	} else if err = f.last; err == nil {
 		err = errors.New("timeout before the first attempt")
 	}
-	var p *api.Problem
-	var stranger *StrangerError
-	switch {
-	case f.unknown && r.Key != "" && r.Repeatable:
-		return fmt.Errorf("%w: the request may have been carried out: repeat it with --key %s, which prints only once (%w)", ErrUnknown, r.Key, withoutURL(err))
-	case f.unknown:
-		return fmt.Errorf("%w: the request may have been carried out: check before you repeat it (%w)", ErrUnknown, withoutURL(err))
-	case errors.As(err, &p):
+	if f.unknown {
+		e := &UnknownError{Err: withoutURL(err), commandLine: f.commandLine}
+		if r.Repeatable {
+			e.Key = r.Key
+		}
+		return e
+	}
+	if p, ok := errors.AsType[*refusal](err); ok {
 		return p
-	case errors.As(err, &stranger):
+	}
+	if stranger, ok := errors.AsType[*connect.StrangerError](err); ok {
 		return stranger
 	}
-	return fmt.Errorf("%w: check that printq serve is running, and --server or PRINTQ_SERVER (%w)", ErrNoServer, withoutURL(err))
+	if f.commandLine {
+		return fmt.Errorf("%w: check that printq serve is running, and --server or PRINTQ_SERVER (%w)", ErrNoServer, withoutURL(err))
+	}
+	return fmt.Errorf("%w: %w", ErrNoServer, withoutURL(err))
 }
 
 // withoutURL removes the method and URL that net/http puts in front of its errors.
@@ -182,15 +197,4 @@ func withoutURL(err error) error {
 		return u.Err
 	}
 	return err
-}
-
-// OneLine returns the text of an error on a single line.
-func OneLine(err error) string {
-	var lines []string
-	for _, l := range strings.Split(err.Error(), "\n") {
-		if l = strings.TrimSpace(l); l != "" {
-			lines = append(lines, l)
-		}
-	}
-	return strings.Join(lines, "; ")
 }

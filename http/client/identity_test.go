@@ -7,10 +7,12 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"printq/internal/connect"
 )
 
 type guess struct {
-	nobody
+	connect.Identity
 	sure bool
 }
 
@@ -28,11 +30,10 @@ func TestGuessedToken(t *testing.T) {
 	}))
 	defer server.Close()
 	for _, sure := range []bool{false, true} {
-		c, err := New(server.URL, 5*time.Second)
+		c, err := New(server.URL, 5*time.Second, connect.As(func([]string) guess { return guess{sure: sure} }))
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.SignIn(guess{sure: sure})
 		if err := c.Get(t.Context(), "/", nil, nil); (err != nil) != sure {
 			t.Errorf("sure %v: %v", sure, err)
 		}
@@ -52,7 +53,7 @@ func TestStranger(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = c.Call(t.Context(), &Request{Method: http.MethodPost, Path: "/"}, nil, nil)
-	if found, ok := errors.AsType[*StrangerError](err); !ok || asked != 0 || !strings.Contains(found.Error(), "printq login 127.0.0.1:") {
+	if found, ok := errors.AsType[*connect.StrangerError](err); !ok || asked != 0 || !strings.Contains(found.Error(), "check the access token or the CA") || !errors.Is(err, ErrUntrusted) {
 		t.Errorf("%v, %d requests", err, asked)
 	}
 	if c, err = New(stranger.URL+","+friend.URL, time.Hour); err != nil {
@@ -60,27 +61,5 @@ func TestStranger(t *testing.T) {
 	}
 	if err = c.Call(t.Context(), &Request{Method: http.MethodPost, Path: "/"}, nil, nil); err != nil || asked != 1 {
 		t.Errorf("%v, %d requests", err, asked)
-	}
-}
-
-func TestBaseURL(t *testing.T) {
-	for server, want := range map[string]string{
-		"127.0.0.1": "http://127.0.0.1:8631", "localhost:1": "http://localhost:1", "[::1]:1": "http://[::1]:1",
-		"print-1": "https://print-1:8631", "10.0.0.1:1": "https://10.0.0.1:1", "http://10.0.0.1": "http://10.0.0.1:8631",
-		"https://127.0.0.1:1/": "https://127.0.0.1:1",
-	} {
-		if got, err := baseURL(server); got != want {
-			t.Errorf("%s: %s, %v, want %s", server, got, err, want)
-		}
-	}
-}
-
-func TestDataDirectoryAsServer(t *testing.T) {
-	for server, want := range map[string]bool{
-		"/var/lib/printq": true, "data/1": true, "./1": true, "print-1": false, "10.0.0.1:8631": false, "https://print-1/": false,
-	} {
-		if isPath(server) != want {
-			t.Errorf("%s: %v", server, !want)
-		}
 	}
 }

@@ -16,7 +16,6 @@ import (
 	"strings"
 	"time"
 
-	"printq/cmd/printq/internal/login"
 	"printq/cmd/printq/internal/secret"
 	"printq/http/access"
 	"printq/http/client"
@@ -63,21 +62,19 @@ func newCluster(exe, dir string) (*cluster, error) {
 		return nil, err
 	}
 	c.administrator = access.AdministratorToken(text)
-	administrator := login.Sources{Token: c.administrator.String()}.Identity(nil)
+	administrator := client.WithToken(c.administrator.String())
 	var all []string
 	for i := range size {
 		m := &member{id: i + 1, http: addrs[2*i], peer: addrs[2*i+1], logFile: filepath.Join(dir, fmt.Sprintf("%d.log", i+1))}
-		if m.client, err = client.New(m.http, 2*time.Second); err != nil {
+		if m.client, err = client.New(m.http, 2*time.Second, administrator); err != nil {
 			return nil, err
 		}
-		m.client.SignIn(administrator)
 		c.members = append(c.members, m)
 		all = append(all, m.http)
 	}
-	if c.client, err = client.New(strings.Join(all, ","), 15*time.Second); err != nil {
+	if c.client, err = client.New(strings.Join(all, ","), 15*time.Second, administrator); err != nil {
 		return nil, err
 	}
-	c.client.SignIn(administrator)
 	go c.startProcesses()
 	return c, nil
 }

@@ -117,7 +117,7 @@ func (s *show) killWhilePrinting(ctx context.Context, job *api.Job) error {
 
 // checkPaper waits until the job has ended, and says what is on the paper.
 func (s *show) checkPaper(ctx context.Context, job *api.Job, d *Document) error {
-	job, err := s.client.WaitJob(ctx, job, nil)
+	job, err := s.client.Follow(ctx, job, nil)
 	if err != nil {
 		return err
 	}

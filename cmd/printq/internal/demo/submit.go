@@ -137,7 +137,7 @@ func (t *traffic) waitForJobs(ctx context.Context) (failed []string, err error) 
 		if err := t.client.Get(ctx, client.JobPath(d.Job), nil, job); err != nil {
 			return failed, fmt.Errorf("read job %d: %w", d.Job, err)
 		}
-		if job, err = t.client.WaitJob(ctx, job, nil); err != nil {
+		if job, err = t.client.Follow(ctx, job, nil); err != nil {
 			return failed, fmt.Errorf("job %d is still %s, %d of %d printed (%s %s): %w",
 				job.ID, job.State, job.Printed, job.Units*job.Copies, job.Reason, job.Waits, err)
 		}

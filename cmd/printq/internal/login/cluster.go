@@ -1,7 +1,6 @@
 package login
 
 import (
-	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
 	"maps"
@@ -13,6 +12,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/client"
+	"printq/internal/connect"
 )
 
 // clusterTokens returns one of the kept tokens for each certificate authority.
@@ -34,13 +34,8 @@ func sameCluster(a, b string) bool {
 
 // authorityOf returns the certificate authority that a token names, if the chain has it, or else nil.
 func authorityOf(token string, chain []*x509.Certificate) *x509.CertPool {
-	hash, ok := access.AuthorityIn(token)
-	for _, c := range chain {
-		if ok && sha256.Sum256(c.Raw) == hash {
-			roots := x509.NewCertPool()
-			roots.AddCert(c)
-			return roots
-		}
+	if hash, ok := access.AuthorityIn(token); ok {
+		return connect.AuthorityOf(hash, chain)
 	}
 	return nil
 }
@@ -59,7 +54,7 @@ func recognize(server string, tokens []string) string {
 	defer c.Close()
 	chain := c.ConnectionState().PeerCertificates
 	for _, token := range tokens {
-		if roots := authorityOf(token, chain); roots != nil && client.Verify(u.Hostname(), chain, roots) == nil {
+		if roots := authorityOf(token, chain); roots != nil && connect.Verify(u.Hostname(), chain, roots) == nil {
 			return token
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"printq/cmd/printq/internal/secret"
 	"printq/http/access"
 	"printq/http/client"
+	"printq/internal/connect"
 	"printq/node/authority"
 )
 
@@ -37,12 +38,11 @@ func newCluster(t *testing.T) (token, member string) {
 
 // sent returns the token that a server gets, or "" if it answers no request.
 func sent(t *testing.T, s Sources, server string) (token string) {
-	c, err := client.New(s.Encrypt(server), time.Minute)
+	c, err := client.New(s.Encrypt(server), time.Minute, connect.As(s.Identity))
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.CloseIdle()
-	c.SignIn(s.Identity(c.Servers()))
 	_ = c.Get(t.Context(), "/", nil, &token)
 	return token
 }

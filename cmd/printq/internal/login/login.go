@@ -24,7 +24,7 @@ import (
 	"printq/cmd/printq/internal/secret"
 	"printq/http"
 	"printq/http/access"
-	"printq/http/client"
+	"printq/internal/connect"
 	"printq/internal/typed"
 )
 
@@ -59,7 +59,7 @@ func (s Sources) Identity(servers []string) *Identity {
 	return i
 }
 
-// An Identity is a client.Identity.
+// An Identity is a connect.Identity.
 type Identity struct {
 	token string // empty: none, or one of the candidates
 	named bool   // the user has given the token for these servers
@@ -86,7 +86,7 @@ func (i *Identity) administratorToken() string {
 	return token
 }
 
-// Token implements client.Identity.
+// Token implements connect.Identity.
 func (i *Identity) Token(server string) (token string, sure bool) {
 	here := onThisHost(server)
 	switch {
@@ -117,18 +117,18 @@ func (i *Identity) current() string {
 	return i.token
 }
 
-// Check implements client.Identity. A server has to show the certificate authority that the token names. If the
+// Check implements connect.Identity. A server has to show the certificate authority that the token names. If the
 // administrator has given it another certificate, it has to be one that the system trusts, and the user or, at printq login,
 // the cluster must have named the server.
 func (i *Identity) Check(host string, chain []*x509.Certificate) error {
 	token := i.current()
 	if roots := authorityOf(token, chain); roots != nil {
-		return client.Verify(host, chain, roots)
+		return connect.Verify(host, chain, roots)
 	}
 	if token != "" && !i.named {
 		return errOtherAuthority
 	}
-	if err := client.Verify(host, chain, nil); err != nil || token != "" {
+	if err := connect.Verify(host, chain, nil); err != nil || token != "" {
 		return err
 	}
 	// This connection has shown no cluster's authority, and may be used again: no token may be recognized from now on.

@@ -32,8 +32,8 @@ func newSigned(t *testing.T, names ...string) (c *signedCertificate, rename func
 	}, rename, a, roots
 }
 
-// connect returns a connection of a client that checks the server's certificate, and the server's side of it.
-func connect(c *signedCertificate, roots *x509.CertPool, name string) (client, server *tls.Conn, err error) {
+// handshake returns a connection of a client that checks the server's certificate, and the server's side of it.
+func handshake(c *signedCertificate, roots *x509.CertPool, name string) (client, server *tls.Conn, err error) {
 	near, far := net.Pipe()
 	client, server = tls.Client(near, &tls.Config{RootCAs: roots, ServerName: name}), tls.Server(far, &tls.Config{GetCertificate: c.get})
 	done := make(chan error, 1)
@@ -57,13 +57,13 @@ func TestCertificateRenewsItself(t *testing.T) {
 		ended := make(chan struct{})
 		go func() { defer close(ended); c.watch(ctx) }()
 		synctest.Wait()
-		first, firstServer, err := connect(c, roots, "one")
+		first, firstServer, err := handshake(c, roots, "one")
 		if err != nil {
 			t.Fatal(err)
 		}
 		seen := map[*tls.Certificate]bool{}
 		for day := range 200 {
-			client, server, err := connect(c, roots, "one")
+			client, server, err := handshake(c, roots, "one")
 			if err != nil {
 				t.Fatalf("day %d: %v", day, err)
 			}
@@ -87,7 +87,7 @@ func TestCertificateRenewsItself(t *testing.T) {
 		rename("one", "two")
 		time.Sleep(certificateInterval)
 		synctest.Wait()
-		if _, _, err := connect(c, roots, "two"); err != nil {
+		if _, _, err := handshake(c, roots, "two"); err != nil {
 			t.Errorf("a new name: %v", err)
 		}
 		cancel()

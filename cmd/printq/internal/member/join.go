@@ -12,6 +12,7 @@ import (
 	"printq/cmd/printq/internal/login"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/connect"
 	"printq/node"
 	"printq/queue"
 )
@@ -25,11 +26,12 @@ func (m *Member) join(ctx context.Context) error {
 		return nil
 	}
 	i := m.Join
-	c, err := client.New("https://"+strings.Join(i.Servers, ",https://"), joinTimeout)
+	sources := login.Sources{Token: i.Secret.WithAuthority(i.Authority)}
+	identify := func(servers []string) newcomer { return newcomer{sources.Identity(servers)} }
+	c, err := client.New("https://"+strings.Join(i.Servers, ",https://"), joinTimeout, connect.As(identify))
 	if err != nil {
 		return err
 	}
-	c.SignIn(newcomer{login.Sources{Token: i.Secret.WithAuthority(i.Authority)}.Identity(c.Servers())})
 	defer c.CloseIdle()
 	m.logger.Info("joining the cluster", "at", i.Servers)
 	m.ID, err = node.Join(m.Dir, m.ports.http.Addr().String(), m.ports.peer.Addr().String(), func(key ed25519.PublicKey) (*node.Welcome, error) {
@@ -39,7 +41,7 @@ func (m *Member) join(ctx context.Context) error {
 		err := c.Call(ctx, r, api.Join{Secret: i.Secret.String(), Key: key, HTTP: httpAddr, Peer: peerAddr, Spare: m.Spare}, &w)
 		return welcomeOf(&w), err
 	})
-	if stranger, ok := errors.AsType[*client.StrangerError](err); ok {
+	if stranger, ok := errors.AsType[*connect.StrangerError](err); ok {
 		return fmt.Errorf("join the cluster: %s does not belong to the cluster that made the invitation: %w", stranger.Server, stranger.Err)
 	}
 	if errors.Is(err, client.ErrNoServer) {
@@ -63,5 +65,5 @@ func welcomeOf(w *api.Welcome) *node.Welcome {
 // A newcomer recognises the servers by the invitation, and has no access token.
 type newcomer struct{ *login.Identity }
 
-// Token implements client.Identity.
+// Token implements connect.Identity.
 func (newcomer) Token(string) (token string, sure bool) { return "", true }

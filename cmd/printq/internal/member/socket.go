@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 
-	"printq/http/client"
+	"printq/internal/connect"
 )
 
 // serveAdministrator serves HTTP on a socket in the data directory until ctx ends. Only the user who runs the member can
@@ -28,7 +28,7 @@ func (m *Member) serveAdministrator(ctx context.Context) error {
 		m.logger.Warn("cannot make the administrator's socket: printq --server DIR will not work for this data directory", "error", err)
 		return nil
 	}
-	defer os.Remove(filepath.Join(m.Dir, client.Socket))
+	defer os.Remove(filepath.Join(m.Dir, connect.Socket))
 	return m.http.Serve(ctx, l)
 }
 
@@ -52,7 +52,7 @@ func listenPrivately(dir string) (l net.Listener, err error) {
 		return nil, err
 	}
 	l.(*net.UnixListener).SetUnlinkOnClose(false)
-	if err := errors.Join(os.Chmod(path, 0o600), os.Rename(path, filepath.Join(dir, client.Socket))); err != nil {
+	if err := errors.Join(os.Chmod(path, 0o600), os.Rename(path, filepath.Join(dir, connect.Socket))); err != nil {
 		return nil, errors.Join(err, l.Close(), os.Remove(path))
 	}
 	return l, nil

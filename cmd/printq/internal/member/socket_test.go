@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"testing"
 
-	"printq/http/client"
+	"printq/internal/connect"
 )
 
 func TestListenPrivately(t *testing.T) {
@@ -19,7 +19,7 @@ func TestListenPrivately(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer os.RemoveAll(dir)
-	path := filepath.Join(dir, client.Socket)
+	path := filepath.Join(dir, connect.Socket)
 	for range 2 { // the second takes the place of one that was left behind
 		l, err := listenPrivately(dir)
 		if err != nil {

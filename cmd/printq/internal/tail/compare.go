@@ -16,22 +16,22 @@ import (
 var errReached = errors.New("last line reached")
 
 // Compare reads the log of every server, up to the newest line that any of them has now. It calls each, which may be nil,
-// for every line on which all servers agree and whose hash is right, and returns ErrBroken at the first other line. A
-// server that sends nothing for the timeout is an error. From and hash are as in Options.
-func Compare(ctx context.Context, c *client.Client, from uint64, hash string, timeout time.Duration, each func(Line) error) (Chain, error) {
+// for every line on which all servers agree and whose hash is right, and returns client.ErrBrokenLog at the first other line. A
+// server that sends nothing for the timeout is an error. From and hash are as in client.TailOptions.
+func Compare(ctx context.Context, c *client.Client, from uint64, hash string, timeout time.Duration, each func(client.Line) error) (Chain, error) {
 	var chain Chain
 	until, err := newest(ctx, c)
 	if err != nil {
 		return chain, err
 	}
-	start := Options{From: from, Hash: hash}
+	start := client.TailOptions{From: from, Hash: hash}
 	if until < max(from, 1) { // there is nothing to compare, but the start may be of another history
-		return chain, Lines(ctx, c, start, func(Line) error { return nil })
+		return chain, c.Tail(ctx, start, func(client.Line) error { return nil })
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	var feeds []*feed
 	for _, server := range c.Servers() {
-		f := &feed{server: server, lines: make(chan Line, 64)}
+		f := &feed{server: server, lines: make(chan client.Line, 64)}
 		feeds = append(feeds, f)
 		group.Go(func() error { return f.read(ctx, c.Only(server), start, until) })
 	}
@@ -69,17 +69,18 @@ func newest(ctx context.Context, c *client.Client) (seq uint64, err error) {
 // A feed is the log as one server sends it.
 type feed struct {
 	server string
-	lines  chan Line
+	lines  chan client.Line
 }
 
-func (f *feed) read(ctx context.Context, c *client.Client, o Options, until uint64) error {
+func (f *feed) read(ctx context.Context, c *client.Client, o client.TailOptions, until uint64) error {
 	o.Follow = true
-	err := Lines(ctx, c, o, func(l Line) error {
+	err := c.Tail(ctx, o, func(l client.Line) error {
 		if l.Seq > until {
 			return errReached
 		}
+		l.JSON = bytes.Clone(l.JSON)
 		select {
-		case f.lines <- Line{l.Seq, bytes.Clone(l.JSON)}:
+		case f.lines <- l:
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -95,12 +96,12 @@ func (f *feed) read(ctx context.Context, c *client.Client, o Options, until uint
 }
 
 // nextAgreed returns the next line of every feed, if it is the same.
-func nextAgreed(ctx context.Context, feeds []*feed, timeout time.Duration) (Line, error) {
-	var first Line
+func nextAgreed(ctx context.Context, feeds []*feed, timeout time.Duration) (client.Line, error) {
+	var first client.Line
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	for i, f := range feeds {
-		var l Line
+		var l client.Line
 		select {
 		case l = <-f.lines:
 		case <-timer.C:
@@ -111,7 +112,7 @@ func nextAgreed(ctx context.Context, feeds []*feed, timeout time.Duration) (Line
 		if i == 0 {
 			first = l
 		} else if !bytes.Equal(l.JSON, first.JSON) {
-			return first, fmt.Errorf("%w: %s and %s differ:\n%s\n%s", ErrBroken, feeds[0].server, f.server, first.JSON, l.JSON)
+			return first, fmt.Errorf("%w: %s and %s differ:\n%s\n%s", client.ErrBrokenLog, feeds[0].server, f.server, first.JSON, l.JSON)
 		}
 	}
 	return first, nil

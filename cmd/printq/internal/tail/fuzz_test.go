@@ -1,19 +1,37 @@
 package tail
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"printq/http/client"
 )
+
+// replay reads the log from a server that answers with body once.
+func replay(body []byte, each func(client.Line) error) error {
+	bodies := make(chan []byte, 1)
+	bodies <- body
+	close(bodies)
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Write(<-bodies) }))
+	defer s.Close()
+	c, err := client.New(s.URL, time.Minute)
+	if err != nil {
+		return err
+	}
+	return c.Tail(context.Background(), client.TailOptions{From: 1}, each)
+}
 
 // verified returns the lines of an answer that a reader accepts as the log.
 func verified(body []byte) (lines []string) {
 	var chain Chain
-	_ = read(context.Background(), bytes.NewReader(body), "server", &Options{From: 1}, func(l Line) error {
+	_ = replay(body, func(l client.Line) error {
 		if err := chain.Add(l); err != nil {
 			return err
 		}

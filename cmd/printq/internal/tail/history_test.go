@@ -70,7 +70,7 @@ func TestFollowerResumesWithHash(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []uint64
-	err = Lines(t.Context(), c, Options{From: 2, Hash: "a", Follow: true}, func(l Line) error { got = append(got, l.Seq); return nil })
+	err = c.Tail(t.Context(), client.TailOptions{From: 2, Hash: "a", Follow: true}, func(l client.Line) error { got = append(got, l.Seq); return nil })
 	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Type != api.ProblemOtherHistory || !slices.Equal(got, []uint64{2}) {
 		t.Errorf("lines %v, %v", got, err)
 	}

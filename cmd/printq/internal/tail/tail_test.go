@@ -83,7 +83,7 @@ func TestLinesResumeAfterBrokenConnection(t *testing.T) {
 	s := &server{lines: chain(20), breakAfter: 6}
 	var got []string
 	var verified Chain
-	err := Lines(t.Context(), connect(t, s), Options{}, func(l Line) error {
+	err := connect(t, s).Tail(t.Context(), client.TailOptions{}, func(l client.Line) error {
 		got = append(got, string(l.JSON))
 		return verified.Add(l)
 	})
@@ -98,7 +98,7 @@ func TestLinesResumeAfterBrokenConnection(t *testing.T) {
 func TestFollowEndsWithContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	n := 0
-	err := Lines(ctx, connect(t, &server{lines: chain(3)}), Options{Follow: true}, func(Line) error {
+	err := connect(t, &server{lines: chain(3)}).Tail(ctx, client.TailOptions{Follow: true}, func(client.Line) error {
 		if n++; n == 3 {
 			cancel()
 		}
@@ -135,7 +135,7 @@ func TestCompare(t *testing.T) {
 				servers = append(servers, &server{lines: lines})
 			}
 			given := uint64(0)
-			chain, err := Compare(t.Context(), connect(t, servers...), c.from, "", time.Minute, func(Line) error { given++; return nil })
+			chain, err := Compare(t.Context(), connect(t, servers...), c.from, "", time.Minute, func(client.Line) error { given++; return nil })
 			if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) || given != c.count || chain.Count != c.count {
 				t.Fatalf("%d lines, %d given, %v", chain.Count, given, err)
 			}
@@ -178,7 +178,7 @@ func TestLinesRetriesBrokenAnswer(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	last := uint64(0)
-	if err := Lines(ctx, c, Options{From: 1}, func(l Line) error { last = l.Seq; return nil }); err != nil || last != 2 {
+	if err := c.Tail(ctx, client.TailOptions{From: 1}, func(l client.Line) error { last = l.Seq; return nil }); err != nil || last != 2 {
 		t.Errorf("the last line is %d, %v", last, err)
 	}
 }
@@ -188,8 +188,8 @@ func TestLineWithoutSeq(t *testing.T) {
 	lines := chain(3)
 	body := strings.Join(lines[:2], "\n") + "\n" + strings.Replace(lines[2], `"seq":3,`, "", 1) + "\n{\"bookmark\":3}\n"
 	seen := 0
-	err := read(t.Context(), strings.NewReader(body), "h", &Options{From: 1}, func(Line) error { seen++; return nil })
-	if !errors.Is(err, ErrBroken) || seen != 2 {
+	err := replay([]byte(body), func(client.Line) error { seen++; return nil })
+	if !errors.Is(err, client.ErrBrokenLog) || seen != 2 {
 		t.Errorf("%d lines, %v", seen, err)
 	}
 }

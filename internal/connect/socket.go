@@ -1,4 +1,4 @@
-package client
+package connect
 
 import (
 	"context"
@@ -45,4 +45,9 @@ func (s sockets) dial(d *net.Dialer) func(ctx context.Context, network, addr str
 		}
 		return d.DialContext(ctx, network, addr)
 	}
+}
+
+// IsSocket reports whether a base URL stands for the administrator's socket of a member.
+func (s *Settings) IsSocket(server string) bool {
+	return s.sockets[strings.TrimPrefix(server, "http://")] != ""
 }

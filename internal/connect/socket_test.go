@@ -1,11 +1,10 @@
 //go:build unix
 
-package client
+package connect
 
 import (
 	"os"
 	"testing"
-	"time"
 )
 
 func TestAddressOrDirectory(t *testing.T) {
@@ -19,11 +18,11 @@ func TestAddressOrDirectory(t *testing.T) {
 		"localhost/": "http://localhost:8631", "print.example/": "https://print.example:8631", "proxy:443/printq/": "https://proxy:443/printq",
 		"data/": directory, "./data": directory, "../data/": directory, "/var/lib/a:1/": directory, "member.1/": directory,
 	} {
-		c, err := New(server, time.Second)
+		c, err := Parse(server)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := c.Servers()[0]; got != want {
+		if got := c.Servers[0]; got != want {
 			t.Errorf("%s is %s, want %s", server, got, want)
 		}
 	}

@@ -1,0 +1,14 @@
+package api
+
+import (
+	"slices"
+	"testing"
+
+	"printq/internal/ticket"
+)
+
+func TestJobOptionsFollowTheTable(t *testing.T) {
+	if want := ticket.Names(); !slices.Equal(JobOptions, want) {
+		t.Errorf("JobOptions must be %#v", want)
+	}
+}
