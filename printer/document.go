@@ -71,7 +71,7 @@ func (r *documentReader) open(ctx context.Context, d *Driver, op *Operation) err
 	if d.options.Renderer != nil && draws(w.Format) {
 		r.renderer = d.options.Renderer
 		r.drawn = r.renderer.Document(document, document.Size())
-		r.drawn.Paper = paper
+		r.drawn.Paper, r.drawn.Label = paper, op.forLabels()
 		if w.Edition > 0 {
 			r.drawn.Format = w.Format
 		}

@@ -118,3 +118,12 @@ func (d *drawer) close() {
 	}
 	d.running.Wait()
 }
+
+// forLabels reports whether the operation's pages would be drawn for a label or receipt printer.
+func (op *Operation) forLabels() bool {
+	drawing := op.Drawing
+	if drawing == nil && op.inspection != nil {
+		drawing = op.inspection.drawing
+	}
+	return drawing != nil && drawing.Roll()
+}

@@ -170,7 +170,7 @@ func (r *documentReader) unplanned(w *queue.Work, unit int) (*render.Document, e
 		return nil, err
 	}
 	drawn := r.renderer.Document(spanReader{units.span, r.document}, units.span.Size())
-	drawn.Paper, drawn.Format = r.drawn.Paper, document.Canonical(w.Format)
+	drawn.Paper, drawn.Format, drawn.Label = r.drawn.Paper, document.Canonical(w.Format), r.drawn.Label
 	return drawn, nil
 }
 

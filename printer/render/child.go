@@ -8,6 +8,7 @@ import (
 	"io"
 	"os/exec"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"printq/printer/render/failure"
@@ -21,9 +22,11 @@ type child struct {
 	compiled bool // it compiled PDFium when it started
 	said     message
 	end      sync.Once
+	killed   atomic.Bool
 	document *Document   // the one that it has open
 	pages    int         // that it has drawn
-	rest     *time.Timer // while it has no work
+	firstUse time.Time   // zero: it has seen no document
+	rest     *time.Timer // while it has no work; nil for the spare
 }
 
 // startTimeout is how long a child may take to start. Usually this is less than a second, but the first one compiles.
@@ -57,9 +60,19 @@ func start(life context.Context, command []string) (*child, error) {
 	return c, nil
 }
 
+// count notes that the child has worked on a document.
+func (c *child) count() {
+	if c.pages++; c.unused() {
+		c.firstUse = time.Now()
+	}
+}
+
+func (c *child) unused() bool { return c.firstUse.IsZero() }
+
 // kill ends the process, which may have ended before, and waits for that.
 func (c *child) kill() {
 	c.end.Do(func() {
+		c.killed.Store(true)
 		_ = c.command.Process.Kill()
 		_ = c.command.Wait()
 	})
@@ -107,9 +120,16 @@ type output struct {
 	io.Writer
 	written, limit int64
 	err            error // of the Writer
+	// begin is called before the first byte is written, and may refuse that. It may be nil.
+	begin func() error
 }
 
 func (o *output) Write(p []byte) (n int, err error) {
+	if o.begin != nil && o.written == 0 {
+		if o.err = o.begin(); o.err != nil {
+			return 0, o.err
+		}
+	}
 	n, o.err = o.Writer.Write(p)
 	o.written += int64(n)
 	return n, o.err

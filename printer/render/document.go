@@ -7,6 +7,7 @@ import (
 	"image"
 	"io"
 	"math"
+	"sync/atomic"
 
 	"printq/printer/render/failure"
 	"printq/printer/render/text"
@@ -22,6 +23,11 @@ type Document struct {
 	Paper text.Paper
 	// Format is the media type. If it is empty, it is detected. It must be set before the first call.
 	Format string
+	// Label says that the pages are for a label or receipt printer, at which somebody usually waits. They do not queue behind other
+	// documents, unless they turn out to be slow themselves. It must be set before the first call.
+	Label bool
+
+	slow atomic.Bool // it has been evicted from the slot for labels
 }
 
 // Document returns a document of size bytes, which is read while its methods run. It needs no Close.

@@ -13,19 +13,42 @@ import (
 
 // Processes returns the children that have no work.
 func (r *Renderer) Processes() (list []*os.Process) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, c := range r.idle {
+	r.pool.mu.Lock()
+	defer r.pool.mu.Unlock()
+	for _, c := range r.pool.idle {
 		list = append(list, c.command.Process)
 	}
 	return list
 }
 
+// Idle returns how many of the children that have no work have seen a document, and the IDs of the others.
+func (r *Renderer) Idle() (used int, unused []int) {
+	r.pool.mu.Lock()
+	defer r.pool.mu.Unlock()
+	for _, c := range r.pool.idle {
+		if c.unused() {
+			unused = append(unused, c.command.Process.Pid)
+		} else {
+			used++
+		}
+	}
+	return used, unused
+}
+
+// Age makes the children that have no work as old as they may get.
+func (r *Renderer) Age() {
+	r.pool.mu.Lock()
+	defer r.pool.mu.Unlock()
+	for _, c := range r.pool.idle {
+		c.firstUse = c.firstUse.Add(-maxAge)
+	}
+}
+
 // Worked returns how long the children that have no work have worked before.
 func (r *Renderer) Worked() (total time.Duration) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, c := range r.idle {
+	r.pool.mu.Lock()
+	defer r.pool.mu.Unlock()
+	for _, c := range r.pool.idle {
 		total += c.worked()
 	}
 	return total

@@ -8,7 +8,6 @@ import (
 	"io"
 	"log/slog"
 	"slices"
-	"sync"
 	"time"
 
 	"printq/printer/render/failure"
@@ -18,12 +17,16 @@ import (
 type Options struct {
 	// Command is a program that calls [Serve], with its arguments. Required.
 	Command []string
-	// Children is how many pages are drawn at the same time. More have to wait. Default: 2.
+	// Children is how many pages are drawn at the same time. More have to wait, but one further child is reserved for labels
+	// ([Document.Label]). Default: 2.
 	Children int
+	// Spare keeps a child ready that has seen no document, from the first page or [Renderer.Prepare] on. It saves the next page the
+	// time that a child takes to start.
+	Spare bool
 	// PageTimeout is how long a page may take to draw, or a hundred pages to extract. On Linux this is processor time, so a busy
 	// machine makes no page too slow. Default: 30 s.
 	PageTimeout time.Duration
-	// IdleTimeout is how long a child without work is kept. Default: 1 min.
+	// IdleTimeout is how long a child without work is kept, unless it is the spare. Default: 1 min.
 	IdleTimeout time.Duration
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
@@ -32,15 +35,10 @@ type Options struct {
 // A Renderer draws pages in child processes, which it starts when they are needed. Its methods may be called from any
 // goroutine.
 type Renderer struct {
-	options Options
-	life    context.Context // of all children
-	end     context.CancelFunc
-
-	places   chan struct{} // one for each child that may run
-	starting sync.Mutex    // held while a child starts: the first one compiles PDFium for the others
-
-	mu   sync.Mutex // guards idle
-	idle []*child
+	options  Options
+	slots    *slots
+	pool     *pool
+	previews bool // nothing waits to be printed
 }
 
 // New returns a renderer without children.
@@ -52,45 +50,36 @@ func New(o Options) (*Renderer, error) {
 	o.PageTimeout = cmp.Or(o.PageTimeout, 30*time.Second)
 	o.IdleTimeout = cmp.Or(o.IdleTimeout, time.Minute)
 	o.Logger = cmp.Or(o.Logger, slog.Default())
-	r := &Renderer{options: o, places: make(chan struct{}, o.Children)}
-	r.life, r.end = context.WithCancel(context.Background())
-	return r, nil
+	return &Renderer{options: o, slots: newSlots(o.Children), pool: newPool(o)}, nil
+}
+
+// ForPreviews returns a renderer for pages that are only looked at. It shares the children of r, but uses no more than half of them, and
+// never the one for labels. Closing either closes both.
+func (r *Renderer) ForPreviews() *Renderer {
+	previews := *r
+	previews.previews = true
+	return &previews
 }
 
 // Close ends all children, also those that are drawing, and returns when they have ended. It may be called again.
-func (r *Renderer) Close() {
-	r.end()
-	for range cap(r.places) {
-		r.places <- struct{}{}
-	}
-	r.killIdle()
-	for range cap(r.places) {
-		<-r.places
-	}
-}
+func (r *Renderer) Close() { r.pool.close() }
 
 // Prepare compiles PDFium if that has not been done yet, which takes some seconds. Without it, the first page does.
-func (r *Renderer) Prepare(ctx context.Context) error {
-	c, err := r.take(ctx, nil)
-	if err == nil {
-		r.put(c)
-	}
-	return err
-}
-
-// maxPages is how many pages a child draws before it is replaced, because PDFium leaks some memory.
-const maxPages = 200
+func (r *Renderer) Prepare(ctx context.Context) error { return r.pool.prepare(ctx) }
 
 // ask has a child answer a request about a document, and writes the result to w. If the child dies before it has sent any of
 // the result, another one gets the request: the system may have killed an idle child because memory was short. If a child has
 // crashed, the page needs more memory than a child may have. To try it forever would stop the printer.
 func (r *Renderer) ask(ctx context.Context, d *Document, q request, w io.Writer) (answer, error) {
 	out := &output{Writer: w, limit: 2*d.size + maxMemory}
-	a, err := r.askOne(ctx, d, q, out)
+	a, err := r.askOne(ctx, d, q, out, false)
+	if errors.Is(err, errEvicted) {
+		d.slow.Store(true)
+		a, err = r.askOne(ctx, d, q, out, false)
+	}
 	if (errors.Is(err, failure.Broken) || errors.Is(err, failure.TooLarge)) && out.written == 0 {
 		// A child keeps the memory that earlier documents took, so only a new one can tell that a page is too large.
-		r.killIdle()
-		a, err = r.askOne(ctx, d, q, out)
+		a, err = r.askOne(ctx, d, q, out, true)
 	}
 	if errors.Is(err, errCrashed) {
 		err = failure.TooLarge
@@ -101,23 +90,33 @@ func (r *Renderer) ask(ctx context.Context, d *Document, q request, w io.Writer)
 // errCrashed means that a child has exited as Go programs do after a panic, or when they run out of memory.
 var errCrashed = fmt.Errorf("%w: it crashed", failure.Broken)
 
-func (r *Renderer) askOne(ctx context.Context, d *Document, q request, w *output) (answer, error) {
-	c, err := r.take(ctx, d)
+// askOne waits for a slot and a child, which has seen no document if unused is set, and has it answer.
+func (r *Renderer) askOne(ctx context.Context, d *Document, q request, w *output, unused bool) (answer, error) {
+	slot, err := r.slots.take(ctx, r.previews, d.Label && !d.slow.Load() && !unused)
 	if err != nil {
 		return answer{}, err
 	}
+	defer slot.leave()
+	c, err := r.pool.take(ctx, d, unused)
+	if err != nil {
+		return answer{}, err
+	}
+	defer r.pool.put(c)
+	if slot.reserved {
+		var done func()
+		ctx, done = evictIfSlow(ctx, c, w)
+		defer done()
+	}
 	a, err := c.askWithin(ctx, r.options.PageTimeout*time.Duration(1+len(q.Extract)/100), d, q, w)
-	if c.pages++; c.pages == maxPages || !harmless(err) {
+	if c.count(); !harmless(err) {
 		c.kill()
-		if errors.Is(err, failure.Broken) && r.life.Err() == nil {
+		if errors.Is(err, failure.Broken) && r.pool.life.Err() == nil {
 			r.options.Logger.Warn("a renderer ended while it drew a page", "state", c.command.ProcessState, "said", c.said.String())
 			if c.command.ProcessState.ExitCode() == 2 {
 				err = errCrashed
 			}
 		}
-		c = nil
 	}
-	r.put(c)
 	return a, err
 }
 
@@ -125,71 +124,4 @@ func (r *Renderer) askOne(ctx context.Context, d *Document, q request, w *output
 func harmless(err error) bool {
 	code, _ := errors.AsType[failure.Code](err)
 	return err == nil || slices.Contains([]failure.Code{failure.NoPage, failure.Unknown, failure.Locked, failure.Form}, code)
-}
-
-// take returns a child for the caller alone, preferably one that has the document open.
-func (r *Renderer) take(ctx context.Context, d *Document) (*child, error) {
-	select {
-	case r.places <- struct{}{}:
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
-	if c := r.takeIdle(d); c != nil {
-		return c, nil
-	}
-	r.starting.Lock()
-	defer r.starting.Unlock()
-	c, err := start(r.life, r.options.Command) // even if the caller has given up: the next one profits from what is compiled
-	if err == nil && c.compiled {              // the heap that this took counts for its memory limit
-		c.kill()
-		c, err = start(r.life, r.options.Command)
-	}
-	if err != nil {
-		<-r.places
-		if r.life.Err() == nil {
-			r.options.Logger.Warn("cannot start a renderer", "error", err)
-		}
-		return nil, failure.Broken
-	}
-	return c, nil
-}
-
-func (r *Renderer) takeIdle(d *Document) *child {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if len(r.idle) == 0 {
-		return nil
-	}
-	i := max(0, slices.IndexFunc(r.idle, func(c *child) bool { return c.document == d }))
-	c := r.idle[i]
-	r.idle = slices.Delete(r.idle, i, i+1)
-	c.rest.Stop()
-	return c
-}
-
-func (r *Renderer) killIdle() {
-	for c := r.takeIdle(nil); c != nil; c = r.takeIdle(nil) {
-		c.kill()
-	}
-}
-
-// put gives back the place of a child and, unless it has been killed (nil), the child.
-func (r *Renderer) put(c *child) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if c != nil {
-		r.idle = append(r.idle, c)
-		c.rest = time.AfterFunc(r.options.IdleTimeout, func() { r.dismiss(c) })
-	}
-	<-r.places
-}
-
-// dismiss ends a child unless somebody has taken it.
-func (r *Renderer) dismiss(c *child) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if i := slices.Index(r.idle, c); i >= 0 {
-		r.idle = slices.Delete(r.idle, i, i+1)
-		c.kill()
-	}
 }

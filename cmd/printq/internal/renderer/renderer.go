@@ -14,11 +14,22 @@ const Command = "renderer"
 
 // New returns a renderer whose children keep their compiled PDFium in the folder cache.
 func New(cache string, logger *slog.Logger) (*render.Renderer, error) {
+	return newRenderer(cache, render.Options{Logger: logger})
+}
+
+// ForMember is New for a process that runs for long on so many cores. The renderer keeps a spare child, and has as many children as the
+// cores and the memory allow.
+func ForMember(cache string, cores int, logger *slog.Logger) (*render.Renderer, error) {
+	return newRenderer(cache, render.Options{Children: children(cores, memory(os.DirFS("/"))), Spare: true, Logger: logger})
+}
+
+func newRenderer(cache string, o render.Options) (*render.Renderer, error) {
 	exe, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
-	return render.New(render.Options{Command: []string{exe, Command, cache}, Logger: logger})
+	o.Command = []string{exe, Command, cache}
+	return render.New(o)
 }
 
 // Cache returns a folder for the compiled PDFium: that of the user, so that all programs on a host compile it once, or else
