@@ -187,7 +187,7 @@ func (f *failure) giveUp(r *Request, err error) error {
 	if f.commandLine {
 		return fmt.Errorf("%w: check that printq serve is running, and --server or PRINTQ_SERVER (%w)", ErrNoServer, withoutURL(err))
 	}
-	return fmt.Errorf("%w: %w", ErrNoServer, withoutURL(err))
+	return fmt.Errorf("%w (%w)", ErrNoServer, withoutURL(err))
 }
 
 // withoutURL removes the method and URL that net/http puts in front of its errors.
