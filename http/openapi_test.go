@@ -207,7 +207,7 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 	n.Start("p")
 	n.Commit(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: "p"}}})
 	n.End("p", &queuepb.Done{Stopped: true, Unclear: true, Failure: "media-jam"}) // for resolve
-	s := newServer(t, fullNode{n}, withSnapshot("state", nil))
+	s := newServer(t, fullNode{n}, withSnapshot("state", nil), withNotifier)
 	body, header := form(t, part{name: "file", file: "1", body: "x"}, part{name: "file", file: "2"})
 	tested := map[string]bool{}
 	for _, row := range []struct{ method, path, target, body, header string }{
@@ -258,6 +258,11 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 		{"GET", "/v1/tokens", "/v1/tokens", "", ""},
 		{"POST", "/v1/tokens/{token}/roles", "/v1/tokens/1/roles", `{"role":"operate:p"}`, ""},
 		{"DELETE", "/v1/tokens/{token}", "/v1/tokens/1", "", ""},
+		{"POST", "/v1/targets", "/v1/targets", `{"name":"hook","url":"https://hook.invalid/","printers":["p"]}`, ""},
+		{"POST", "/v1/targets", "/v1/targets", `{"name":"desk","url":"smtp://mail.invalid","from":"a@b","to":["c@d"],"delay":"1m","job_names":true}`, ""},
+		{"GET", "/v1/targets", "/v1/targets", "", ""},
+		{"POST", "/v1/targets/{target}/test", "/v1/targets/hook/test", "", ""},
+		{"DELETE", "/v1/targets/{target}", "/v1/targets/hook", "", ""},
 		{"POST", "/v1/printers/{printer}/test", "/v1/printers/r/test", "", ""},
 		{"DELETE", "/v1/printers/{printer}", "/v1/printers/q", "", ""},
 		{"GET", "/v1/log", "/v1/log?from=2&job=2&printer=p", "", "Accept: text/event-stream"},
@@ -311,6 +316,7 @@ func TestFieldsAreDocumented(t *testing.T) {
 		"Member": api.Member{}, "Link": api.Link{}, "Problem": api.Problem{}, "Health": api.Health{}, "Cause": api.Cause{}, "Move": api.Move{},
 		"Reprint": api.Reprint{}, "Resolve": api.Resolve{}, "StepAside": api.StepAside{}, "LabelFields": api.LabelFields{}, "Settings": api.PrinterSettings{}, "Transfer": api.Transfer{},
 		"Description": api.Description{}, "Caller": api.Caller{}, "AccessToken": api.AccessToken{}, "AccessTokens": api.AccessTokens{},
+		"Target": api.Target{}, "Targets": api.Targets{}, "NewTarget": api.NewTarget{}, "TargetTest": api.TargetTest{},
 		"Session": api.Session{}, "Watch": api.Watch{}, "WatchedPrinter": api.WatchedPrinter{}, "WatchedJob": api.WatchedJob{},
 		"WatchedCluster": api.WatchedCluster{}, "WatchedMember": api.WatchedMember{}, "Warning": api.Warning{}, "Preview": api.Preview{},
 		"NewToken": api.NewToken{}, "ChangeRole": api.ChangeRole{}, "AllowNetwork": api.AllowNetwork{},

@@ -77,6 +77,8 @@ type Options struct {
 	TempDir string
 	// Backups supplies what backups hold. Default: there are none.
 	Backups Backups
+	// Notifier checks and tests the targets of notifications. Default: there are none.
+	Notifier Notifier
 	// IPP handles requests of type application/ipp. Default: they are answered with 404.
 	IPP nethttp.Handler
 	// Choices returns what print dialogs offer for a printer, as in [api.Printer]. Default: nothing.

@@ -114,6 +114,7 @@ var kinds = []kind{
 	{access.ErrDenied, 403, api.ProblemDenied, "Not allowed", none},
 	{queue.ErrNoToken, 404, api.ProblemNoToken, "No such access token", none},
 	{queue.ErrNoMember, 404, api.ProblemNoMember, "No such member", none},
+	{queue.ErrNoTarget, 404, api.ProblemNoTarget, "No such notification target", none},
 	{queue.ErrInvitation, 403, api.ProblemInvitation, "The invitation does not count", none},
 	{errNoRoute, 404, api.ProblemNoRoute, "No such path", none},
 	{errMethod, 405, api.ProblemMethod, "Method not allowed", none},

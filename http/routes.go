@@ -66,6 +66,11 @@ func (s *Server) routes() []route {
 		{"DELETE", "/v1/tokens/{token}", s.revokeToken},
 		{"POST", "/v1/tokens/{token}/roles", s.changeRole},
 
+		{"GET HEAD", "/v1/targets", s.notifying(s.targets)},
+		{"POST", "/v1/targets", s.notifying(s.addTarget)},
+		{"DELETE", "/v1/targets/{target}", s.notifying(s.removeTarget)},
+		{"POST", "/v1/targets/{target}/test", s.notifying(s.testTarget)},
+
 		{"POST", "/v1/members", s.inviteMember},
 		{"POST", "/v1/members/join", s.joinMember},
 		{"DELETE", "/v1/members/{member}", s.removeMember},

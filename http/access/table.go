@@ -135,6 +135,7 @@ var table = []struct {
 			"PUT /v1/printers/{printer}", "DELETE /v1/printers/{printer}", "POST /v1/printers/{printer}/adopt",
 			"POST /v1/printers/{printer}/default", "POST /v1/printers/{printer}/describe", "POST /v1/printers/{printer}/networks",
 			"GET /v1/tokens", "POST /v1/tokens", "DELETE /v1/tokens/{token}", "POST /v1/tokens/{token}/roles",
+			"GET /v1/targets", "POST /v1/targets", "DELETE /v1/targets/{target}", "POST /v1/targets/{target}/test",
 			"POST /v1/members", "DELETE /v1/members/{member}", "POST /v1/authority", "POST /v1/backup", "POST /v1/backup/saved",
 			"POST /v1/leader/transfer", "POST /v1/leader/pin", "POST /v1/version/hold", "POST /v1/version/release",
 			"POST /v1/log/settings",

@@ -17,6 +17,7 @@ import (
 	"printq/http/ipp"
 	"printq/http/lpd"
 	"printq/http/raw"
+	"printq/internal/notify"
 	"printq/node"
 	"printq/node/peer"
 	"printq/printer"
@@ -34,6 +35,8 @@ type Member struct {
 	transport *peer.Transport // carries the node's messages to the other members
 	opener    printer.Opener  // opens devices, as far as the flags allow
 	driver    *printer.Driver // drives the printers while this member leads
+
+	notifier *notify.Notifier // sends webhooks and mail while this member leads
 
 	renderer *render.Renderer // draws pages in child processes
 	pictures *picture.Album   // keeps what it has drawn for clients
@@ -64,6 +67,7 @@ func New(ctx context.Context, c Config, logger *slog.Logger) (*Member, error) {
 		m.newOpener,
 		m.newPictures,
 		m.newDriver,
+		m.newNotifier,
 		m.newCertificate,
 		m.newGate,
 		m.newHTTPServer,

@@ -27,6 +27,7 @@ func (m *Member) Run(ctx context.Context) error {
 	pictures := start(func() error { m.drawPictures(supportCtx); return nil })
 	service := start(func() error { systemd.Notify(serverCtx, m.logger, m.serviceState); return nil })
 	addresses := start(func() error { m.rememberAddresses(serverCtx); return nil })
+	notifier := start(func() error { m.notifier.Run(nodeCtx); return nil })
 	servers := start(func() error {
 		defer stopNode()
 		return m.serveClients(serverCtx)
@@ -35,7 +36,7 @@ func (m *Member) Run(ctx context.Context) error {
 	stopServers()
 	err = errors.Join(err, <-servers, <-service, <-addresses)
 	stopSupport()
-	err = errors.Join(err, <-memory, <-transport, <-driver, <-pictures)
+	err = errors.Join(err, <-memory, <-transport, <-driver, <-pictures, <-notifier)
 	if err == nil {
 		m.logger.Info("stopped")
 	}

@@ -42,8 +42,8 @@ func (m *Member) newHTTPServer() error {
 		Node: servedNode{watchedNode{m.node, m.opener}, m}, Access: m.access, Limiter: m.limiter, IPP: m.ipp, Choices: ipp.Choices,
 		Pictures: m.pictures, Backups: m.node, Preview: m.preview, TempDir: m.pagesDir(), Member: m.ID, CheckDevice: m.opener.Check,
 		MaxDocument: m.MaxDocument, AllowedHosts: m.hostNames(), TLS: &tls.Config{GetCertificate: m.certificate.get},
-		Insecure: m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, rawMetrics{m.rawRefusals}},
-		Version: m.Version, Logger: m.logger,
+		Insecure: m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}},
+		Notifier: m.notifier, Version: m.Version, Logger: m.logger,
 	})
 	return err
 }
@@ -57,10 +57,11 @@ type servedNode struct {
 // Ready is node.Node's, but waits for the failover ports.
 func (n servedNode) Ready() error { return cmp.Or(n.watchedNode.Ready(), n.member.failover.ready()) }
 
-// Cluster is node.Node's, with alarms about refused raw jobs.
+// Cluster is node.Node's, with alarms about refused raw jobs and failing notifications.
 func (n servedNode) Cluster() node.ClusterStatus {
 	s := n.watchedNode.Cluster()
 	s.Alarms = append(s.Alarms, rawAlarms(n.member.rawRefusals(), time.Now())...)
+	s.Alarms = append(s.Alarms, n.member.notifier.Alarms()...)
 	return s
 }
 

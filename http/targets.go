@@ -1,0 +1,172 @@
+package http
+
+import (
+	"context"
+	"fmt"
+	nethttp "net/http"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"printq/http/api"
+	"printq/internal/notify"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// A Notifier knows the targets of notifications. [notify.Notifier] describes the methods.
+type Notifier interface {
+	Targets() ([]*queue.Target, error)
+	Prepare(s *queuepb.TargetSettings) error
+	Test(ctx context.Context, s *queuepb.TargetSettings) error
+}
+
+// notifying lets h answer if the server has a Notifier.
+func (s *Server) notifying(h handler) handler {
+	if s.options.Notifier == nil {
+		return func(*response, *nethttp.Request) error {
+			return fmt.Errorf("%w: this server sends no notifications", errNoRoute)
+		}
+	}
+	return h
+}
+
+func (s *Server) targets(w *response, r *nethttp.Request) error {
+	if err := s.read(w, r, parseQuery(r, "consistency")); err != nil {
+		return err
+	}
+	targets, err := s.options.Notifier.Targets()
+	if err != nil {
+		return err
+	}
+	list := api.Targets{Targets: []api.Target{}}
+	for _, t := range targets {
+		list.Targets = append(list.Targets, targetOf(t))
+	}
+	return w.json(nethttp.StatusOK, list)
+}
+
+// targetOf leaves out the URL and the secret.
+func targetOf(t *queue.Target) api.Target {
+	s := t.Settings
+	shown := api.Target{
+		Name: s.Name, Kind: "webhook", Address: s.Address, Printers: append([]string{}, s.Printers...), By: t.By, Made: timeOf(t.Made),
+		Cursor: t.Cursor, Open: len(t.Told), Failure: t.Failure,
+	}
+	if t.FailingSince != 0 {
+		shown.FailingSince = timeOf(t.FailingSince)
+	}
+	if m := s.Mail; m != nil {
+		shown.Kind, shown.Cursor = "mail", 0
+		shown.Mail = api.Mail{From: m.From, To: m.To, Delay: time.Duration(m.Delay).String(), JobNames: m.JobNames, Link: m.Link}
+	}
+	return shown
+}
+
+// addTarget adds a target. A webhook's secret is only in this answer.
+func (s *Server) addTarget(w *response, r *nethttp.Request) error {
+	var body api.NewTarget
+	cause, err := s.readCause(w, r, &body, &body.Cause)
+	if err != nil {
+		return err
+	}
+	settings, err := s.targetSettings(&body)
+	if err != nil {
+		return err
+	}
+	answer, err := s.proposeAction(w, r, &queuepb.Command{Body: &queuepb.Command_AddTarget{AddTarget: &queuepb.AddTarget{Settings: settings, Cause: cause}}})
+	if err != nil {
+		return err
+	}
+	w.at = answer.Position
+	added, err := s.targetNamed(body.Name)
+	if err != nil {
+		return fmt.Errorf("%w: %v", errNotShown, err)
+	}
+	shown := targetOf(added)
+	if settings.Mail == nil {
+		shown.Secret = notify.SecretText(settings.Secret)
+	}
+	return w.json(nethttp.StatusCreated, shown)
+}
+
+func (s *Server) targetSettings(body *api.NewTarget) (*queuepb.TargetSettings, error) {
+	if err := checkText("name", body.Name); err != nil {
+		return nil, err
+	}
+	settings := &queuepb.TargetSettings{Name: body.Name, Url: body.URL}
+	for _, name := range body.Printers {
+		if err := checkText("printers", name); err != nil {
+			return nil, err
+		}
+		if strings.Contains(strings.TrimSuffix(name, "*"), "*") {
+			return nil, invalid("printers may have * only at the end, as in ward3-*, got %q", name)
+		}
+		settings.Printers = append(settings.Printers, s.printerNamed(name))
+	}
+	mail := &queuepb.MailSettings{From: body.From, To: body.To, JobNames: body.JobNames, Link: body.Link}
+	if body.Delay != "" {
+		delay, err := parseDuration("delay", body.Delay, notify.MaxDelay)
+		if err != nil {
+			return nil, err
+		}
+		mail.Delay = int64(delay)
+	}
+	if proto.Size(mail) > 0 {
+		settings.Mail = mail
+	}
+	if err := s.options.Notifier.Prepare(settings); err != nil {
+		return nil, invalid("%v", err)
+	}
+	return settings, nil
+}
+
+func (s *Server) targetNamed(name string) (*queue.Target, error) {
+	targets, err := s.options.Notifier.Targets()
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range targets {
+		if t.Settings.Name == name {
+			return t, nil
+		}
+	}
+	return nil, &queue.Refusal{Code: "no-target", Values: []string{name}}
+}
+
+func (s *Server) removeTarget(w *response, r *nethttp.Request) error {
+	var body api.Cause
+	cause, err := s.readCause(w, r, &body, &body)
+	if err != nil {
+		return err
+	}
+	m := &queuepb.RemoveTarget{Name: r.PathValue("target"), Cause: cause}
+	if err := checkText("the target's name", m.Name); err != nil {
+		return err
+	}
+	answer, err := s.proposeAction(w, r, &queuepb.Command{Body: &queuepb.Command_RemoveTarget{RemoveTarget: m}})
+	if err != nil {
+		return err
+	}
+	w.at = answer.Position
+	w.WriteHeader(nethttp.StatusNoContent)
+	return nil
+}
+
+// testTarget sends a test message from this member. A receiver's failure is the result of the test, not an error of the
+// request, which clients would repeat at the next member.
+func (s *Server) testTarget(w *response, r *nethttp.Request) error {
+	if err := s.read(w, r, parseQuery(r)); err != nil {
+		return err
+	}
+	t, err := s.targetNamed(r.PathValue("target"))
+	if err != nil {
+		return err
+	}
+	result := api.TargetTest{Member: s.options.Member, Delivered: true}
+	if err := s.options.Notifier.Test(r.Context(), t.Settings); err != nil {
+		result.Delivered, result.Failure = false, err.Error()
+	}
+	return w.json(nethttp.StatusOK, result)
+}
