@@ -135,7 +135,7 @@ func (t *transition) setDevices(p *printer, uris map[address]string) {
 		case !stays:
 			t.removeDevice(d)
 		case uri != d.Uri:
-			d.Uri, d.Learned = uri, ""
+			d.Uri, d.Learned, d.Condition = uri, "", nil
 			t.deviceChanged(d)
 		}
 		delete(uris, d.address)
@@ -218,14 +218,20 @@ func (t *transition) report(m *queuepb.Report) error {
 	return nil
 }
 
-// Device returns a device; nil if it does not exist.
+// Device returns a device; nil if it does not exist. Its Reason may be one that polling has found.
 func (s *State) Device(id uint64) *Device {
 	d := s.devices[id]
 	if d == nil {
 		return nil
 	}
 	m := proto.Clone(d).(*Device)
-	m.Reason, m.Detail = d.reason(), d.explanation()
+	m.Reason, m.Detail = d.shownReason(), d.explanation()
+	if reason := d.polledReason(); reason != "" {
+		m.Detail = ""
+		if reason == d.Condition.Reasons[0] {
+			m.Detail = d.Condition.Detail
+		}
+	}
 	if d.printer.Restored { // also before the device has answered
 		m.Stopped, m.Detail = true, d.printer.restoredSentence()
 	}

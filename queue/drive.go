@@ -41,6 +41,8 @@ type Drive struct {
 	Class Class
 	// Others reports that the printer has further devices, which could take a job that this one cannot begin.
 	Others bool
+	// Condition is what polling has found; nil: nothing.
+	Condition *Condition
 	// Work is the job that the device is bound to; nil: none.
 	Work *Work
 }
@@ -107,6 +109,7 @@ func (s *State) Drive(id uint64) Drive {
 		Identity: d.Identity, Epoch: d.Epoch, Adopt: d.Adopt, Renew: d.Renew, Learned: d.Learned, Closing: d.Closing,
 		Reason: d.Reason, Detail: d.explanation(), Stopped: d.Stopped, Class: d.class(), Others: len(d.printer.devices) > 1,
 	}
+	drive.Condition = d.Condition
 	if r := d.Recall; r != nil {
 		drive.Recall, drive.Adopt = &Recall{Cluster: r.Cluster, Attempt: r.Attempt, Job: r.Job, Epoch: d.Epoch}, false
 	}

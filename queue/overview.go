@@ -16,7 +16,7 @@ type PrinterCounts struct {
 
 // PrinterCounts looks at each printer and device, but at no job.
 func (s *State) PrinterCounts() (c PrinterCounts) {
-	works := func(d *device) bool { return !d.Stopped && !Blocking(d.reason()) }
+	works := func(d *device) bool { return !d.Stopped && !Blocking(d.shownReason()) }
 	for _, p := range s.printers {
 		switch {
 		case p.Paused && !p.Restored && !slices.ContainsFunc(p.devices, func(d *device) bool { return d.Stopped }):

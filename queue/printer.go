@@ -285,7 +285,7 @@ func (s *State) Printer(name string) *Printer {
 	}
 	for _, d := range p.devices {
 		if m.Reason == "" {
-			m.Reason = d.reason()
+			m.Reason = d.shownReason()
 		}
 	}
 	return m

@@ -28,7 +28,7 @@ type printerState struct {
 func (p *printer) state() printerState {
 	s := printerState{paused: p.Paused, busy: p.counts[Processing]+p.counts[Stopped] > 0, devices: len(p.devices)}
 	for _, d := range p.devices {
-		if reason := d.reason(); reason != "" {
+		if reason := d.shownReason(); reason != "" {
 			s.reasons += reason + "\n"
 		}
 	}

@@ -55,6 +55,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Resume.traces":         BackupVersion,
 	"printq.queue.v1.Resume.all_traces":     BackupVersion,
 
+	"printq.queue.v1.Command.observe": FleetVersion,
+
 	"printq.queue.v1.Command.add_target":    FleetVersion,
 	"printq.queue.v1.Command.remove_target": FleetVersion,
 	"printq.queue.v1.Command.notified":      FleetVersion,

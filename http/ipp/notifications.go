@@ -135,6 +135,7 @@ var eventsByType = map[string][]string{
 	"job-reordered": {"printer-queue-order-changed"},
 
 	"claim":           {"printer-state-changed"},
+	"condition":       {"printer-state-changed"},
 	"report":          {"printer-state-changed"},
 	"stopped":         {"printer-stopped", "printer-state-changed"},
 	"printer-paused":  {"printer-stopped", "printer-state-changed"},

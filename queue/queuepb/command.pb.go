@@ -15,11 +15,12 @@
 package queuepb
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -171,6 +172,7 @@ type Command struct {
 	//	*Command_UseSpare
 	//	*Command_Plan
 	//	*Command_Warn
+	//	*Command_Observe
 	//	*Command_Notified
 	Body          isCommand_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
@@ -833,6 +835,15 @@ func (x *Command) GetWarn() *Warn {
 	return nil
 }
 
+func (x *Command) GetObserve() *Observe {
+	if x != nil {
+		if x, ok := x.Body.(*Command_Observe); ok {
+			return x.Observe
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetNotified() *Notified {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Notified); ok {
@@ -1092,6 +1103,10 @@ type Command_Warn struct {
 	Warn *Warn `protobuf:"bytes,76,opt,name=warn,proto3,oneof"`
 }
 
+type Command_Observe struct {
+	Observe *Observe `protobuf:"bytes,85,opt,name=observe,proto3,oneof"`
+}
+
 type Command_Notified struct {
 	Notified *Notified `protobuf:"bytes,82,opt,name=notified,proto3,oneof"`
 }
@@ -1218,16 +1233,18 @@ func (*Command_Plan) isCommand_Body() {}
 
 func (*Command_Warn) isCommand_Body() {}
 
+func (*Command_Observe) isCommand_Body() {}
+
 func (*Command_Notified) isCommand_Body() {}
 
 var File_command_proto protoreflect.FileDescriptor
 
 const file_command_proto_rawDesc = "" +
 	"\n" +
-	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\ftarget.proto\"Q\n" +
+	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\ftarget.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xd2\x1e\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x88\x1f\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1311,7 +1328,8 @@ const file_command_proto_rawDesc = "" +
 	"\x0edismiss_member\x18A \x01(\v2\x1e.printq.queue.v1.DismissMemberH\x00R\rdismissMember\x128\n" +
 	"\tuse_spare\x18I \x01(\v2\x19.printq.queue.v1.UseSpareH\x00R\buseSpare\x12+\n" +
 	"\x04plan\x18J \x01(\v2\x15.printq.queue.v1.PlanH\x00R\x04plan\x12+\n" +
-	"\x04warn\x18L \x01(\v2\x15.printq.queue.v1.WarnH\x00R\x04warn\x127\n" +
+	"\x04warn\x18L \x01(\v2\x15.printq.queue.v1.WarnH\x00R\x04warn\x124\n" +
+	"\aobserve\x18U \x01(\v2\x18.printq.queue.v1.ObserveH\x00R\aobserve\x127\n" +
 	"\bnotified\x18R \x01(\v2\x19.printq.queue.v1.NotifiedH\x00R\bnotifiedB\x06\n" +
 	"\x04bodyB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
@@ -1327,73 +1345,77 @@ func file_command_proto_rawDescGZIP() []byte {
 	return file_command_proto_rawDescData
 }
 
-var file_command_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
-var file_command_proto_goTypes = []any{
-	(*Batch)(nil),           // 0: printq.queue.v1.Batch
-	(*Command)(nil),         // 1: printq.queue.v1.Command
-	(*Submit)(nil),          // 2: printq.queue.v1.Submit
-	(*Chunk)(nil),           // 3: printq.queue.v1.Chunk
-	(*Cancel)(nil),          // 4: printq.queue.v1.Cancel
-	(*Hold)(nil),            // 5: printq.queue.v1.Hold
-	(*Release)(nil),         // 6: printq.queue.v1.Release
-	(*Move)(nil),            // 7: printq.queue.v1.Move
-	(*Reprint)(nil),         // 8: printq.queue.v1.Reprint
-	(*Resolve)(nil),         // 9: printq.queue.v1.Resolve
-	(*SetPrinter)(nil),      // 10: printq.queue.v1.SetPrinter
-	(*RemovePrinter)(nil),   // 11: printq.queue.v1.RemovePrinter
-	(*PausePrinter)(nil),    // 12: printq.queue.v1.PausePrinter
-	(*ResumePrinter)(nil),   // 13: printq.queue.v1.ResumePrinter
-	(*AdoptPrinter)(nil),    // 14: printq.queue.v1.AdoptPrinter
-	(*SetMember)(nil),       // 15: printq.queue.v1.SetMember
-	(*CreateJob)(nil),       // 16: printq.queue.v1.CreateJob
-	(*AttachDocument)(nil),  // 17: printq.queue.v1.AttachDocument
-	(*CloseJob)(nil),        // 18: printq.queue.v1.CloseJob
-	(*SetJob)(nil),          // 19: printq.queue.v1.SetJob
-	(*SetAccepting)(nil),    // 20: printq.queue.v1.SetAccepting
-	(*SetDefault)(nil),      // 21: printq.queue.v1.SetDefault
-	(*DescribePrinter)(nil), // 22: printq.queue.v1.DescribePrinter
-	(*Seen)(nil),            // 23: printq.queue.v1.Seen
-	(*Subscribe)(nil),       // 24: printq.queue.v1.Subscribe
-	(*Renew)(nil),           // 25: printq.queue.v1.Renew
-	(*Unsubscribe)(nil),     // 26: printq.queue.v1.Unsubscribe
-	(*HoldNew)(nil),         // 27: printq.queue.v1.HoldNew
-	(*Reorder)(nil),         // 28: printq.queue.v1.Reorder
-	(*AddToken)(nil),        // 29: printq.queue.v1.AddToken
-	(*RevokeToken)(nil),     // 30: printq.queue.v1.RevokeToken
-	(*ChangeRole)(nil),      // 31: printq.queue.v1.ChangeRole
-	(*AllowNetwork)(nil),    // 32: printq.queue.v1.AllowNetwork
-	(*ReadDocument)(nil),    // 33: printq.queue.v1.ReadDocument
-	(*InviteMember)(nil),    // 34: printq.queue.v1.InviteMember
-	(*JoinMember)(nil),      // 35: printq.queue.v1.JoinMember
-	(*RemoveMember)(nil),    // 36: printq.queue.v1.RemoveMember
-	(*HoldVersion)(nil),     // 37: printq.queue.v1.HoldVersion
-	(*PinLeader)(nil),       // 38: printq.queue.v1.PinLeader
-	(*RenewAuthority)(nil),  // 39: printq.queue.v1.RenewAuthority
-	(*StepAside)(nil),       // 40: printq.queue.v1.StepAside
-	(*RecordBackup)(nil),    // 41: printq.queue.v1.RecordBackup
-	(*SetLog)(nil),          // 42: printq.queue.v1.SetLog
-	(*AddTarget)(nil),       // 43: printq.queue.v1.AddTarget
-	(*RemoveTarget)(nil),    // 44: printq.queue.v1.RemoveTarget
-	(*Claim)(nil),           // 45: printq.queue.v1.Claim
-	(*Resume)(nil),          // 46: printq.queue.v1.Resume
-	(*Printed)(nil),         // 47: printq.queue.v1.Printed
-	(*Done)(nil),            // 48: printq.queue.v1.Done
-	(*Closed)(nil),          // 49: printq.queue.v1.Closed
-	(*Report)(nil),          // 50: printq.queue.v1.Report
-	(*Expire)(nil),          // 51: printq.queue.v1.Expire
-	(*Checkpoint)(nil),      // 52: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),    // 53: printq.queue.v1.RaiseVersion
-	(*Intent)(nil),          // 54: printq.queue.v1.Intent
-	(*Remote)(nil),          // 55: printq.queue.v1.Remote
-	(*Doubtful)(nil),        // 56: printq.queue.v1.Doubtful
-	(*Yield)(nil),           // 57: printq.queue.v1.Yield
-	(*PromoteMembers)(nil),  // 58: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),   // 59: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),        // 60: printq.queue.v1.UseSpare
-	(*Plan)(nil),            // 61: printq.queue.v1.Plan
-	(*Warn)(nil),            // 62: printq.queue.v1.Warn
-	(*Notified)(nil),        // 63: printq.queue.v1.Notified
-}
+var (
+	file_command_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+	file_command_proto_goTypes  = []any{
+		(*Batch)(nil),           // 0: printq.queue.v1.Batch
+		(*Command)(nil),         // 1: printq.queue.v1.Command
+		(*Submit)(nil),          // 2: printq.queue.v1.Submit
+		(*Chunk)(nil),           // 3: printq.queue.v1.Chunk
+		(*Cancel)(nil),          // 4: printq.queue.v1.Cancel
+		(*Hold)(nil),            // 5: printq.queue.v1.Hold
+		(*Release)(nil),         // 6: printq.queue.v1.Release
+		(*Move)(nil),            // 7: printq.queue.v1.Move
+		(*Reprint)(nil),         // 8: printq.queue.v1.Reprint
+		(*Resolve)(nil),         // 9: printq.queue.v1.Resolve
+		(*SetPrinter)(nil),      // 10: printq.queue.v1.SetPrinter
+		(*RemovePrinter)(nil),   // 11: printq.queue.v1.RemovePrinter
+		(*PausePrinter)(nil),    // 12: printq.queue.v1.PausePrinter
+		(*ResumePrinter)(nil),   // 13: printq.queue.v1.ResumePrinter
+		(*AdoptPrinter)(nil),    // 14: printq.queue.v1.AdoptPrinter
+		(*SetMember)(nil),       // 15: printq.queue.v1.SetMember
+		(*CreateJob)(nil),       // 16: printq.queue.v1.CreateJob
+		(*AttachDocument)(nil),  // 17: printq.queue.v1.AttachDocument
+		(*CloseJob)(nil),        // 18: printq.queue.v1.CloseJob
+		(*SetJob)(nil),          // 19: printq.queue.v1.SetJob
+		(*SetAccepting)(nil),    // 20: printq.queue.v1.SetAccepting
+		(*SetDefault)(nil),      // 21: printq.queue.v1.SetDefault
+		(*DescribePrinter)(nil), // 22: printq.queue.v1.DescribePrinter
+		(*Seen)(nil),            // 23: printq.queue.v1.Seen
+		(*Subscribe)(nil),       // 24: printq.queue.v1.Subscribe
+		(*Renew)(nil),           // 25: printq.queue.v1.Renew
+		(*Unsubscribe)(nil),     // 26: printq.queue.v1.Unsubscribe
+		(*HoldNew)(nil),         // 27: printq.queue.v1.HoldNew
+		(*Reorder)(nil),         // 28: printq.queue.v1.Reorder
+		(*AddToken)(nil),        // 29: printq.queue.v1.AddToken
+		(*RevokeToken)(nil),     // 30: printq.queue.v1.RevokeToken
+		(*ChangeRole)(nil),      // 31: printq.queue.v1.ChangeRole
+		(*AllowNetwork)(nil),    // 32: printq.queue.v1.AllowNetwork
+		(*ReadDocument)(nil),    // 33: printq.queue.v1.ReadDocument
+		(*InviteMember)(nil),    // 34: printq.queue.v1.InviteMember
+		(*JoinMember)(nil),      // 35: printq.queue.v1.JoinMember
+		(*RemoveMember)(nil),    // 36: printq.queue.v1.RemoveMember
+		(*HoldVersion)(nil),     // 37: printq.queue.v1.HoldVersion
+		(*PinLeader)(nil),       // 38: printq.queue.v1.PinLeader
+		(*RenewAuthority)(nil),  // 39: printq.queue.v1.RenewAuthority
+		(*StepAside)(nil),       // 40: printq.queue.v1.StepAside
+		(*RecordBackup)(nil),    // 41: printq.queue.v1.RecordBackup
+		(*SetLog)(nil),          // 42: printq.queue.v1.SetLog
+		(*AddTarget)(nil),       // 43: printq.queue.v1.AddTarget
+		(*RemoveTarget)(nil),    // 44: printq.queue.v1.RemoveTarget
+		(*Claim)(nil),           // 45: printq.queue.v1.Claim
+		(*Resume)(nil),          // 46: printq.queue.v1.Resume
+		(*Printed)(nil),         // 47: printq.queue.v1.Printed
+		(*Done)(nil),            // 48: printq.queue.v1.Done
+		(*Closed)(nil),          // 49: printq.queue.v1.Closed
+		(*Report)(nil),          // 50: printq.queue.v1.Report
+		(*Expire)(nil),          // 51: printq.queue.v1.Expire
+		(*Checkpoint)(nil),      // 52: printq.queue.v1.Checkpoint
+		(*RaiseVersion)(nil),    // 53: printq.queue.v1.RaiseVersion
+		(*Intent)(nil),          // 54: printq.queue.v1.Intent
+		(*Remote)(nil),          // 55: printq.queue.v1.Remote
+		(*Doubtful)(nil),        // 56: printq.queue.v1.Doubtful
+		(*Yield)(nil),           // 57: printq.queue.v1.Yield
+		(*PromoteMembers)(nil),  // 58: printq.queue.v1.PromoteMembers
+		(*DismissMember)(nil),   // 59: printq.queue.v1.DismissMember
+		(*UseSpare)(nil),        // 60: printq.queue.v1.UseSpare
+		(*Plan)(nil),            // 61: printq.queue.v1.Plan
+		(*Warn)(nil),            // 62: printq.queue.v1.Warn
+		(*Observe)(nil),         // 63: printq.queue.v1.Observe
+		(*Notified)(nil),        // 64: printq.queue.v1.Notified
+	}
+)
+
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
 	2,  // 1: printq.queue.v1.Command.submit:type_name -> printq.queue.v1.Submit
@@ -1457,12 +1479,13 @@ var file_command_proto_depIdxs = []int32{
 	60, // 59: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
 	61, // 60: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
 	62, // 61: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
-	63, // 62: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
-	63, // [63:63] is the sub-list for method output_type
-	63, // [63:63] is the sub-list for method input_type
-	63, // [63:63] is the sub-list for extension type_name
-	63, // [63:63] is the sub-list for extension extendee
-	0,  // [0:63] is the sub-list for field type_name
+	63, // 62: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
+	64, // 63: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
+	64, // [64:64] is the sub-list for method output_type
+	64, // [64:64] is the sub-list for method input_type
+	64, // [64:64] is the sub-list for extension type_name
+	64, // [64:64] is the sub-list for extension extendee
+	0,  // [0:64] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1470,6 +1493,7 @@ func file_command_proto_init() {
 	if File_command_proto != nil {
 		return
 	}
+	file_condition_proto_init()
 	file_decisions_proto_init()
 	file_facts_proto_init()
 	file_log_proto_init()
@@ -1536,6 +1560,7 @@ func file_command_proto_init() {
 		(*Command_UseSpare)(nil),
 		(*Command_Plan)(nil),
 		(*Command_Warn)(nil),
+		(*Command_Observe)(nil),
 		(*Command_Notified)(nil),
 	}
 	type x struct{}

@@ -9,11 +9,12 @@
 package queuepb
 
 import (
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
+
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -1659,7 +1660,9 @@ type Device struct {
 	// The held job that the device is reserved for; 0: none. Set when the record is read, and not stored.
 	WaitsFor uint64 `protobuf:"varint,40,opt,name=waits_for,json=waitsFor,proto3" json:"waits_for,omitempty"`
 	// Set from a restore until the device has answered.
-	Recall        *Recall `protobuf:"bytes,41,opt,name=recall,proto3" json:"recall,omitempty"`
+	Recall *Recall `protobuf:"bytes,41,opt,name=recall,proto3" json:"recall,omitempty"`
+	// What polling has found, until the URI changes.
+	Condition     *Condition `protobuf:"bytes,45,opt,name=condition,proto3" json:"condition,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1977,6 +1980,13 @@ func (x *Device) GetWaitsFor() uint64 {
 func (x *Device) GetRecall() *Recall {
 	if x != nil {
 		return x.Recall
+	}
+	return nil
+}
+
+func (x *Device) GetCondition() *Condition {
+	if x != nil {
+		return x.Condition
 	}
 	return nil
 }
@@ -2838,7 +2848,7 @@ var File_records_proto protoreflect.FileDescriptor
 
 const file_records_proto_rawDesc = "" +
 	"\n" +
-	"\rrecords.proto\x12\x0fprintq.queue.v1\x1a\x0fdecisions.proto\x1a\vfacts.proto\"N\n" +
+	"\rrecords.proto\x12\x0fprintq.queue.v1\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\"N\n" +
 	"\x06Extent\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\rR\x06offset\x12\x16\n" +
@@ -2988,7 +2998,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\xef\b\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xa9\t\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -3035,7 +3045,8 @@ const file_records_proto_rawDesc = "" +
 	"\alearned\x18& \x01(\tR\alearned\x12\x16\n" +
 	"\x06output\x18' \x03(\x04R\x06output\x12\x1b\n" +
 	"\twaits_for\x18( \x01(\x04R\bwaitsFor\x12/\n" +
-	"\x06recall\x18) \x01(\v2\x17.printq.queue.v1.RecallR\x06recall\"N\n" +
+	"\x06recall\x18) \x01(\v2\x17.printq.queue.v1.RecallR\x06recall\x128\n" +
+	"\tcondition\x18- \x01(\v2\x1a.printq.queue.v1.ConditionR\tcondition\"N\n" +
 	"\x06Recall\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x10\n" +
@@ -3128,37 +3139,41 @@ func file_records_proto_rawDescGZIP() []byte {
 	return file_records_proto_rawDescData
 }
 
-var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
-var file_records_proto_goTypes = []any{
-	(*Extent)(nil),             // 0: printq.queue.v1.Extent
-	(*Position)(nil),           // 1: printq.queue.v1.Position
-	(*Doubt)(nil),              // 2: printq.queue.v1.Doubt
-	(*Receipt)(nil),            // 3: printq.queue.v1.Receipt
-	(*Attempt)(nil),            // 4: printq.queue.v1.Attempt
-	(*Job)(nil),                // 5: printq.queue.v1.Job
-	(*RestoredJob)(nil),        // 6: printq.queue.v1.RestoredJob
-	(*Printer)(nil),            // 7: printq.queue.v1.Printer
-	(*PrinterDescription)(nil), // 8: printq.queue.v1.PrinterDescription
-	(*PrinterTimes)(nil),       // 9: printq.queue.v1.PrinterTimes
-	(*Unseen)(nil),             // 10: printq.queue.v1.Unseen
-	(*Subscription)(nil),       // 11: printq.queue.v1.Subscription
-	(*AccessToken)(nil),        // 12: printq.queue.v1.AccessToken
-	(*Device)(nil),             // 13: printq.queue.v1.Device
-	(*Recall)(nil),             // 14: printq.queue.v1.Recall
-	(*Gap)(nil),                // 15: printq.queue.v1.Gap
-	(*RemovedDevice)(nil),      // 16: printq.queue.v1.RemovedDevice
-	(*Upload)(nil),             // 17: printq.queue.v1.Upload
-	(*Session)(nil),            // 18: printq.queue.v1.Session
-	(*SessionAnswer)(nil),      // 19: printq.queue.v1.SessionAnswer
-	(*Key)(nil),                // 20: printq.queue.v1.Key
-	(*Member)(nil),             // 21: printq.queue.v1.Member
-	(*Meta)(nil),               // 22: printq.queue.v1.Meta
-	(*Token)(nil),              // 23: printq.queue.v1.Token
-	(*Option)(nil),             // 24: printq.queue.v1.Option
-	(*Warning)(nil),            // 25: printq.queue.v1.Warning
-	(*CreateJob)(nil),          // 26: printq.queue.v1.CreateJob
-	(*PrinterSettings)(nil),    // 27: printq.queue.v1.PrinterSettings
-}
+var (
+	file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+	file_records_proto_goTypes  = []any{
+		(*Extent)(nil),             // 0: printq.queue.v1.Extent
+		(*Position)(nil),           // 1: printq.queue.v1.Position
+		(*Doubt)(nil),              // 2: printq.queue.v1.Doubt
+		(*Receipt)(nil),            // 3: printq.queue.v1.Receipt
+		(*Attempt)(nil),            // 4: printq.queue.v1.Attempt
+		(*Job)(nil),                // 5: printq.queue.v1.Job
+		(*RestoredJob)(nil),        // 6: printq.queue.v1.RestoredJob
+		(*Printer)(nil),            // 7: printq.queue.v1.Printer
+		(*PrinterDescription)(nil), // 8: printq.queue.v1.PrinterDescription
+		(*PrinterTimes)(nil),       // 9: printq.queue.v1.PrinterTimes
+		(*Unseen)(nil),             // 10: printq.queue.v1.Unseen
+		(*Subscription)(nil),       // 11: printq.queue.v1.Subscription
+		(*AccessToken)(nil),        // 12: printq.queue.v1.AccessToken
+		(*Device)(nil),             // 13: printq.queue.v1.Device
+		(*Recall)(nil),             // 14: printq.queue.v1.Recall
+		(*Gap)(nil),                // 15: printq.queue.v1.Gap
+		(*RemovedDevice)(nil),      // 16: printq.queue.v1.RemovedDevice
+		(*Upload)(nil),             // 17: printq.queue.v1.Upload
+		(*Session)(nil),            // 18: printq.queue.v1.Session
+		(*SessionAnswer)(nil),      // 19: printq.queue.v1.SessionAnswer
+		(*Key)(nil),                // 20: printq.queue.v1.Key
+		(*Member)(nil),             // 21: printq.queue.v1.Member
+		(*Meta)(nil),               // 22: printq.queue.v1.Meta
+		(*Token)(nil),              // 23: printq.queue.v1.Token
+		(*Option)(nil),             // 24: printq.queue.v1.Option
+		(*Warning)(nil),            // 25: printq.queue.v1.Warning
+		(*CreateJob)(nil),          // 26: printq.queue.v1.CreateJob
+		(*PrinterSettings)(nil),    // 27: printq.queue.v1.PrinterSettings
+		(*Condition)(nil),          // 28: printq.queue.v1.Condition
+	}
+)
+
 var file_records_proto_depIdxs = []int32{
 	23, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
 	1,  // 1: printq.queue.v1.Job.submitted:type_name -> printq.queue.v1.Position
@@ -3177,14 +3192,15 @@ var file_records_proto_depIdxs = []int32{
 	23, // 14: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
 	23, // 15: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
 	14, // 16: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
-	0,  // 17: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	19, // 18: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	15, // 19: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	20, // [20:20] is the sub-list for method output_type
-	20, // [20:20] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	28, // 17: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
+	0,  // 18: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	19, // 19: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	15, // 20: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	21, // [21:21] is the sub-list for method output_type
+	21, // [21:21] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }
@@ -3192,6 +3208,7 @@ func file_records_proto_init() {
 	if File_records_proto != nil {
 		return
 	}
+	file_condition_proto_init()
 	file_decisions_proto_init()
 	file_facts_proto_init()
 	type x struct{}

@@ -1,0 +1,107 @@
+package queue
+
+import (
+	"maps"
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"printq/queue/queuepb"
+)
+
+// A Condition is what polling has found at an idle device. The state shares its conditions and never changes one, and
+// neither may a caller.
+type Condition = queuepb.Condition
+
+// A Supply is part of a Condition.
+type Supply = queuepb.Supply
+
+// Limits of a Condition.
+const (
+	MaxReasons       = 8
+	MaxSupplies      = 16
+	MaxConditionText = 255 // bytes of each text
+)
+
+// Offline is the reason of a device that does not answer.
+const Offline = "connecting-to-device"
+
+// LowSupply is the level, in percent, up to which a supply is low.
+const LowSupply = 10
+
+// Blocked reports whether a condition, which may be nil, says that the device would not print.
+func Blocked(c *Condition) bool { return slices.ContainsFunc(c.GetReasons(), Blocking) }
+
+// observe records the condition of a device. Only a change of its reasons is worth a line.
+func (t *transition) observe(m *queuepb.Observe) error {
+	d := t.devices[m.Device]
+	switch {
+	case d == nil:
+		return refuse("no-device", m.Device)
+	case !withinLimits(m.Condition):
+		return refuse("report-too-long")
+	}
+	old, next := d.Condition, proto.CloneOf(m.Condition)
+	changed := !slices.Equal(old.GetReasons(), next.GetReasons())
+	if next != nil {
+		if next.Since = old.GetSince(); changed || old == nil {
+			next.Since = t.time
+		}
+	}
+	d.Condition = next
+	t.deviceChanged(d)
+	if changed {
+		t.begin("condition", d.printer.Name, 0)
+		t.num("device", d.Id)
+		t.strs("reasons", next.GetReasons())
+		t.end()
+	}
+	return nil
+}
+
+func withinLimits(c *Condition) bool {
+	texts := append([]string{c.GetSource(), c.GetDetail()}, c.GetReasons()...)
+	for _, s := range c.GetSupplies() {
+		texts = append(texts, s.Name, s.Type, s.Color)
+	}
+	return len(c.GetReasons()) <= MaxReasons && len(c.GetSupplies()) <= MaxSupplies &&
+		!slices.ContainsFunc(texts, func(s string) bool { return len(s) > MaxConditionText })
+}
+
+// polledReason returns the reason that polling has found, unless the driver knows better: it has a graver one, or is
+// printing.
+func (d *device) polledReason() string {
+	own := d.reason()
+	for _, reason := range d.Condition.GetReasons() {
+		if Blocking(reason) && !Blocking(own) && d.job == nil || !Blocking(reason) && own == "" {
+			return reason
+		}
+	}
+	return ""
+}
+
+// shownReason returns the reason that people see. Rules use reason instead: a job goes to a device whatever the last
+// poll has found, since that may be minutes old.
+func (d *device) shownReason() string {
+	if reason := d.polledReason(); reason != "" {
+		return reason
+	}
+	return d.reason()
+}
+
+// A DeviceCondition is the Condition of one device; nil if it has not been polled.
+type DeviceCondition struct {
+	Printer string
+	Device  uint64
+	*Condition
+}
+
+// Conditions returns those of all devices, by id.
+func (s *State) Conditions() []DeviceCondition {
+	list := make([]DeviceCondition, 0, len(s.devices))
+	for _, id := range slices.Sorted(maps.Keys(s.devices)) {
+		d := s.devices[id]
+		list = append(list, DeviceCondition{d.printer.Name, id, d.Condition})
+	}
+	return list
+}
