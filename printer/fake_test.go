@@ -50,7 +50,7 @@ func (l *fakeLog) commit(data []byte) {
 	}
 	l.records.drain(l.state)
 	var drives []queue.Drive
-	for _, id := range r.Devices {
+	for _, id := range append(r.Devices, r.Wanted...) {
 		drives = append(drives, l.state.Drive(id))
 	}
 	if l.leads && len(drives) > 0 {

@@ -14,6 +14,7 @@ type loop struct {
 	*Driver
 	workers map[uint64]*worker // by device
 	running sync.WaitGroup     // operations
+	claims  claimQueue
 
 	leadership int             // counts calls of lead
 	ctx        context.Context // ends with the leadership
@@ -110,6 +111,10 @@ func (l *loop) worker(id uint64) *worker {
 
 // step asks the core of a device what to do next, and does it.
 func (l *loop) step(w *worker) {
+	if l.claims.holds(w) {
+		l.releaseIdle(w)
+		return
+	}
 	todo := w.core.Step(time.Now())
 	for _, command := range todo.Decisions {
 		l.log.Decide(w.core.term, command)

@@ -43,6 +43,8 @@ type Drive struct {
 	Others bool
 	// Condition is what polling has found; nil: nothing.
 	Condition *Condition
+	// Wanted reports that the device is not claimed, and that a job waits for it.
+	Wanted bool
 	// Work is the job that the device is bound to; nil: none.
 	Work *Work
 }
@@ -110,6 +112,7 @@ func (s *State) Drive(id uint64) Drive {
 		Reason: d.Reason, Detail: d.explanation(), Stopped: d.Stopped, Class: d.class(), Others: len(d.printer.devices) > 1,
 	}
 	drive.Condition = d.Condition
+	drive.Wanted = d.wanted()
 	if r := d.Recall; r != nil {
 		drive.Recall, drive.Adopt = &Recall{Cluster: r.Cluster, Attempt: r.Attempt, Job: r.Job, Epoch: d.Epoch}, false
 	}

@@ -22,7 +22,7 @@ func (c *Core) apply(entries []*raftpb.Entry) error {
 		if err != nil {
 			return fmt.Errorf("apply entry %d: %w", e.GetIndex(), err)
 		}
-		for _, id := range res.Devices {
+		for _, id := range slices.Concat(res.Devices, res.Wanted) {
 			devices[id] = true
 		}
 		if c.leader == c.id && e.GetTerm() == c.term && !c.lead.active {
