@@ -12,6 +12,7 @@ require (
 	github.com/coreos/go-systemd/v22 v22.7.0
 	github.com/go-text/typesetting v0.3.5
 	github.com/gorilla/mux v1.8.1
+	github.com/gosnmp/gosnmp v1.47.0
 	github.com/klauspost/compress v1.20.1
 	github.com/klippa-app/go-pdfium v1.21.5
 	github.com/libp2p/zeroconf/v2 v2.2.0

@@ -13,7 +13,8 @@ import (
 type loop struct {
 	*Driver
 	workers map[uint64]*worker // by device
-	running sync.WaitGroup     // operations
+	running sync.WaitGroup     // operations and polls
+	polls   int                // under way
 	claims  claimQueue
 
 	leadership int             // counts calls of lead
@@ -31,10 +32,15 @@ func (l *loop) lead(ctx context.Context, term uint64, drives []queue.Drive) {
 	l.ctx, l.cancel = context.WithCancel(ctx)
 	l.term, l.drain = term, false
 	context.AfterFunc(l.ctx, func() { l.post(func(l *loop) { l.revoke(leadership) }) })
+	if ctx := l.ctx; l.options.Poll > 0 {
+		l.running.Go(func() { l.tickPolls(ctx) })
+	}
 	configured := map[uint64]bool{}
 	for _, drive := range drives {
 		configured[drive.Device] = true
-		l.worker(drive.Device).core.Lead(term, drive)
+		w := l.worker(drive.Device)
+		w.core.Lead(term, drive)
+		w.polling.due = time.Time{} // or all that have become due would be polled at once
 	}
 	for id, w := range l.workers {
 		if !configured[id] {
@@ -126,6 +132,7 @@ func (l *loop) step(w *worker) {
 	if op := w.core.op; op != nil && op.ID == todo.Stop {
 		close(op.stop) // Step asks for it once
 	}
+	l.updatePolling(w)
 	l.releaseIdle(w)
 }
 
@@ -152,7 +159,9 @@ func (l *loop) start(w *worker, op *Operation) {
 			l.step(w)
 		})
 	}
+	awaitPoll := w.poll.interrupt()
 	l.running.Go(func() {
+		awaitPoll()
 		r := w.run(ctx, l.Driver, uri, op)
 		l.post(func(l *loop) { l.ended(w, op, r) })
 	})
@@ -160,6 +169,7 @@ func (l *loop) start(w *worker, op *Operation) {
 
 func (l *loop) ended(w *worker, op *Operation, r Result) {
 	w.core.Result(time.Now(), r)
+	l.disprove(w, op, r)
 	l.setStats(w.core)
 	if op.Term == l.term {
 		l.warn(w, r.Err)

@@ -13,7 +13,7 @@ import (
 
 // The reasons that a Core reports: printer-state-reasons keywords (RFC 8011 §5.4.12), and waiting-for-member.
 const (
-	reasonConnecting = "connecting-to-device"
+	reasonConnecting = queue.Offline
 	reasonFull       = "spool-area-full"
 	reasonTimedOut   = "timed-out"
 	reasonOther      = "other"

@@ -23,6 +23,7 @@ var ErrURI = errors.New("bad device URI")
 type common struct {
 	member      uint64 // the only one that may drive the device; 0: all
 	renderFirst bool   // all pages of a document are drawn before the first one is printed
+	noPoll      bool   // the device is not polled
 }
 
 // An Opener opens devices by their URIs.
@@ -73,6 +74,7 @@ func openIPP(scheme string) func(string, url.Values, *reach.Policy) (device.Devi
 //
 // With ?member=N, the device is driven only while member N leads, because no other member reaches it.
 // With ?render=first, a document prints only if all of its pages can be drawn.
+// With ?poll=off, the device is not asked for its state while it is idle.
 //
 // Open does not connect to the device. Its error is ErrURI, or reach.ErrForbidden if this member's flags do not allow the
 // device.
@@ -184,6 +186,13 @@ func takeCommon(options url.Values) (o common, err error) {
 		}
 		o.renderFirst = true
 	}
+	if options.Has("poll") {
+		if value := options.Get("poll"); value != "off" {
+			return o, fmt.Errorf("poll must be off, got %q: the interval is set with printq serve --poll", value)
+		}
+		o.noPoll = true
+	}
+	options.Del("poll")
 	options.Del("member")
 	options.Del("render")
 	return o, nil

@@ -20,6 +20,8 @@ func TestURIs(t *testing.T) {
 		"socket://10.0.0.1?status=zpl&window=4&pjl=off":       0,
 		"http://printer/ipp?member=2":                         2,
 		"HTTPS://printer":                                     0,
+		"socket://printer?poll=off&snmp=false":                0,
+		"lpd://printer/lp?snmp=1161":                          0,
 		"lpd://printer/lp":                                    0,
 		"lpd://[::1]:1515/raw?speaks=pcl&pjl=oneway&member=3": 3,
 		"file:/dev/usb/lp0?status=zpl":                        0,
@@ -68,6 +70,9 @@ func TestURIs(t *testing.T) {
 		"lpd://p/a%0Ab":                "control characters",
 		"lpd://p/q?pjl=on":             "off or oneway",
 		"lpd://p/q?status=zpl":         "unknown option",
+		"lpd://p/q?snmp=secret":        "--device-secrets",
+		"socket://p?snmp=0":            "a port",
+		"socket://p?poll=5m":           "--poll",
 		"file:lp0":                     "absolute",
 		"file:/dev/lp0?unit=book":      "job, page",
 

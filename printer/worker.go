@@ -18,6 +18,8 @@ type worker struct {
 	timer     *time.Timer
 	scheduled int    // counts timers, to recognise one that was stopped too late
 	warned    string // the last error, empty after a success
+	polling   polling
+	poll      *poll // under way; nil: none
 
 	device   device.Device // nil: none yet
 	uri      string        // of device
@@ -159,6 +161,7 @@ func (w *worker) close() {
 	if w.timer != nil {
 		w.timer.Stop()
 	}
+	w.poll.interrupt()
 	w.document.close()
 	w.disconnect()
 	w.device = nil

@@ -90,7 +90,7 @@ func (a *Address) option(name, value string) (err error) {
 			return fmt.Errorf("class must be blind or left out, got %s", value)
 		}
 	default:
-		return fmt.Errorf("unknown option %q: the options of an IPP printer are member, pin, ca and class", name)
+		return fmt.Errorf("unknown option %q: the options of an IPP printer are member, poll, pin, ca and class", name)
 	}
 	return nil
 }

@@ -2,7 +2,7 @@
 //
 //	lpd://HOST[:515]/QUEUE
 //
-// The options speaks, dpi, color, media, lines, timeout and pjl (off or oneway) are those of package stream, which also
+// The options speaks, dpi, color, media, lines, timeout, snmp and pjl (off or oneway) are those of package stream, which also
 // makes the bytes of a job.
 //
 // An LPD queue is a blind device: the protocol does not say what became of a job, and its list of jobs is free text. An
@@ -16,6 +16,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/url"
 	"strconv"
@@ -23,6 +24,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/internal/snmp"
 	"printq/printer/reach"
 	"printq/printer/stream"
 	"printq/queue"
@@ -35,6 +37,7 @@ const stopGrace = 3 * time.Second
 type Queue struct {
 	host, name string // the host with its port
 	dial       func(ctx context.Context, network, address string) (net.Conn, error)
+	agent      *snmp.Agent    // nil: none
 	composer   *stream.Device // writes into data
 	data       *dataFile      // of the current call
 	number     uint64         // of the last LPD job; 0: none yet
@@ -58,6 +61,10 @@ func Parse(address string, options url.Values, policy *reach.Policy) (*Queue, er
 		return nil, errors.New("no queue: write lpd://HOST/QUEUE (the printer's manual names it, often lp or raw)")
 	case len(q.name) > 255 || strings.ContainsFunc(q.name, func(r rune) bool { return r <= ' ' || r == 0x7f }):
 		return nil, errors.New("the name of a queue has at most 255 bytes, without spaces and control characters")
+	}
+	options = maps.Clone(options)
+	if q.agent, err = snmp.Take(u.Hostname(), options, policy); err != nil {
+		return nil, err
 	}
 	o, err := stream.ParseOneWay(options)
 	if err != nil {
@@ -97,6 +104,18 @@ func (q *Queue) check(ctx context.Context) error {
 		c.finish()
 	}
 	return err
+}
+
+// Poll implements device.Poller. Without SNMP it learns only whether the server accepts a connection.
+func (q *Queue) Poll(ctx context.Context) (*queue.Condition, error) {
+	return q.agent.Poll(ctx, func(ctx context.Context) (*queue.Condition, error) {
+		conn, err := q.dial(ctx, "tcp", q.host)
+		if err != nil {
+			return nil, err
+		}
+		device.Visit(ctx, conn.(*net.TCPConn), nil)
+		return &queue.Condition{Source: device.ByConnect}, nil
+	})
 }
 
 // Ready implements device.Stream.

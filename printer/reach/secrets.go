@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -11,7 +12,7 @@ import (
 )
 
 // ports are the default ports of the devices and mail servers that have passwords.
-var ports = map[string]string{"smtp": "25", "smtps": "465", "ipp": "631", "ipps": "631", "http": "80", "https": "443", "head": "8634"}
+var ports = map[string]string{"smtp": "25", "smtps": "465", "ipp": "631", "ipps": "631", "http": "80", "https": "443", "head": "8634", "snmp": "161"}
 
 // DefaultPort returns the port of a device that can have a password and whose URI names no port, or "".
 func DefaultPort(scheme string) string { return ports[scheme] }
@@ -20,6 +21,8 @@ func DefaultPort(scheme string) string { return ports[scheme] }
 //
 //	head://till-3        K3YB…
 //	ipps://print@10.0.0.5  a password with spaces
+//	snmp://10.0.0.7      the community of this host
+//	snmp://*             that of all others
 //
 // Empty lines and those that begin with # are skipped. The result has the passwords by SCHEME://[USER@]HOST:PORT. Errors
 // contain no password.
@@ -40,7 +43,7 @@ func ReadSecrets(path string) (map[string]string, error) {
 		}
 		key, err := parseKey(device)
 		if err != nil || password == "" {
-			return nil, fmt.Errorf("--device-secrets: line %d of %s must be a device and its password, such as head://HOST PASSWORD or ipps://USER@HOST PASSWORD",
+			return nil, fmt.Errorf("--device-secrets: line %d of %s must be a device and its password, such as head://HOST PASSWORD or ipps://USER@HOST PASSWORD, or snmp://HOST COMMUNITY",
 				i+1, path)
 		}
 		secrets[key] = password
@@ -55,7 +58,7 @@ func parseKey(device string) (string, error) {
 	}
 	port := ports[u.Scheme]
 	_, password := u.User.Password()
-	if port == "" || u.Hostname() == "" || password || u.Path != "" || u.RawQuery != "" || (u.Scheme == "head") != (u.User == nil) {
+	if port == "" || u.Hostname() == "" || password || u.Path != "" || u.RawQuery != "" || (u.Scheme == "head" || u.Scheme == "snmp") != (u.User == nil) {
 		return "", errors.New("no device with a password")
 	}
 	if u.Port() != "" {
@@ -82,4 +85,9 @@ func (p *Policy) Secret(scheme, user, address string) (string, error) {
 		return "", fmt.Errorf("%w: its password is missing: add the line %q to the file of printq serve --device-secrets", ErrForbidden, k+" PASSWORD")
 	}
 	return s, nil
+}
+
+// Community returns the SNMP community of the agent at an address HOST:PORT.
+func (p *Policy) Community(address string) string {
+	return cmp.Or(p.o.Secrets[key("snmp", "", address)], p.o.Secrets[key("snmp", "", "*:161")], "public")
 }

@@ -11,6 +11,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/internal/setting"
+	"printq/printer/internal/snmp"
 	"printq/printer/pjl"
 	"printq/queue"
 )
@@ -61,6 +62,9 @@ type Device struct {
 	dial Dial
 	o    Options
 	conn *connection // made by Ready, used by Send; nil: none
+
+	socket bool        // dial returns a *net.TCPConn
+	agent  *snmp.Agent // of a socket's host; nil: none
 
 	lingering chan struct{} // has an element for each connection that is closing in the background
 	draining  atomic.Bool   // one of them is to a port, which two connections cannot share

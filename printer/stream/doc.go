@@ -25,6 +25,7 @@
 //	probe=3s    to answer ECHO
 //	lines=raw   send text unchanged; by default PCL is told that a line feed alone ends a line
 //	status=zpl  ask a label printer for its state with ~HS, before and after each label. Implies pjl=off
+//	snmp=PORT   where a socket's host is asked by SNMP when it is polled, or off; default 161
 //	baud=N      speed of a serial port, 1200 to 230400; by default it is not changed
 //	flow=F      flow control of a serial port: none, xonxoff or rtscts; by default it is not changed
 //

@@ -16,6 +16,7 @@ import (
 
 	"printq/internal/ticket"
 	"printq/internal/typed"
+	"printq/printer/internal/snmp"
 	"printq/printer/reach"
 )
 
@@ -35,6 +36,11 @@ func Socket(address string, options url.Values, policy *reach.Policy) (*Device, 
 	if n, err := strconv.Atoi(port); err != nil || n < 1 || n > 65535 {
 		return nil, fmt.Errorf("port must be 1 to 65535, got %s", port)
 	}
+	options = maps.Clone(options)
+	agent, err := snmp.Take(host, options, policy)
+	if err != nil {
+		return nil, err
+	}
 	o, err := parseOptions(options, Auto)
 	if err != nil {
 		return nil, err
@@ -50,7 +56,9 @@ func Socket(address string, options url.Values, policy *reach.Policy) (*Device, 
 		}
 		return conn.(*net.TCPConn), nil
 	}
-	return New("socket://"+hostPort, dial, o), nil
+	d := New("socket://"+hostPort, dial, o)
+	d.socket, d.agent = true, agent
+	return d, nil
 }
 
 // File returns the device of the URI "file:" + address + "?" + options. Its errors say what to write instead.
@@ -88,7 +96,7 @@ func parseOptions(options url.Values, pjl Mode) (o Options, err error) {
 	for _, name := range slices.Sorted(maps.Keys(options)) {
 		value := options.Get(name)
 		if err := o.set(name, value); errors.Is(err, errOption) {
-			return o, fmt.Errorf("%w %q: %s", err, name, "the options are pjl, speaks, dpi, color, media, status, unit, window, start, lines, timeout, probe and member; for a serial port also baud and flow")
+			return o, fmt.Errorf("%w %q: %s", err, name, "the options are pjl, speaks, dpi, color, media, status, unit, window, start, lines, timeout, probe, poll and member; for a socket also snmp; for a serial port also baud and flow")
 		} else if err != nil {
 			return o, fmt.Errorf("%s=%s: %w", name, value, err)
 		}

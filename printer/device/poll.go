@@ -1,0 +1,36 @@
+package device
+
+import (
+	"context"
+
+	"printq/queue"
+)
+
+// A Poller is a device that can be asked how it is while it has no job.
+type Poller interface {
+	// Poll returns the device's condition. It prints nothing and changes nothing that the other methods use. When its
+	// context ends, it closes its connection and returns within [PollGrace]. Only Release may be called meanwhile.
+	//
+	// ErrUsed means that the device cannot be asked now, and errors.ErrUnsupported that it never can. Any other error means
+	// that it does not answer.
+	Poll(context.Context) (*queue.Condition, error)
+}
+
+// The values of queue.Condition.Source.
+const (
+	ByIPP     = "ipp"
+	ByZPL     = "zpl"
+	BySNMP    = "snmp"
+	ByConnect = "connect" // it accepts connections; nothing else is known
+)
+
+// UnknownLevel is the level of a supply that the device does not measure.
+const UnknownLevel = -1
+
+// Percent returns the level of a supply in percent. It is 0 only if nothing is left.
+func Percent(level, capacity int64) int32 {
+	if level < 0 || capacity <= 0 {
+		return UnknownLevel
+	}
+	return int32((min(level, capacity)*100 + capacity - 1) / capacity)
+}

@@ -1,0 +1,143 @@
+// Package snmp asks network printers for their state and supplies: the Host Resources MIB (RFC 2790) and the Printer MIB
+// (RFC 3805), by SNMPv1, which every printer with SNMP knows. It only reads.
+package snmp
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"net/url"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/gosnmp/gosnmp"
+
+	"printq/printer/reach"
+	"printq/queue"
+)
+
+const (
+	defaultPort = 161
+	timeout     = time.Second // of a request, which is sent twice
+	// An agent that has been silent this often in a row, while its printer was on, is asked only in every retryEvery-th poll.
+	maxMisses, retryEvery = 3, 10
+)
+
+// An Agent is the SNMP agent of a printer. It takes one call at a time. A nil Agent is never asked.
+type Agent struct {
+	host   string
+	port   uint16
+	policy *reach.Policy
+	misses int // polls in a row in which only the printer answered
+}
+
+// Take removes the option snmp from a device's options, and returns the agent at the device's host, or nil.
+func Take(host string, options url.Values, policy *reach.Policy) (*Agent, error) {
+	value, given := strings.ToLower(options.Get("snmp")), options.Has("snmp")
+	options.Del("snmp")
+	port, err := strconv.ParseUint(value, 10, 16)
+	switch {
+	case value == "off", value == "false", !given && isLoopback(host): // there it would be the agent of this host
+		return nil, nil
+	case !given, value == "on", value == "true":
+		port = defaultPort
+	case err != nil || port == 0:
+		return nil, errors.New("snmp must be on, off or a port; a community belongs in the file of printq serve --device-secrets")
+	}
+	return &Agent{host: host, port: uint16(port), policy: policy}, nil
+}
+
+func isLoopback(host string) bool {
+	ip, err := netip.ParseAddr(host)
+	return err == nil && ip.IsLoopback() || strings.EqualFold(strings.TrimSuffix(host, "."), "localhost")
+}
+
+// Poll returns what the agent says. If it says nothing, the result is that of otherwise: many printers have SNMP switched
+// off, or another community.
+func (a *Agent) Poll(ctx context.Context, otherwise func(context.Context) (*queue.Condition, error)) (*queue.Condition, error) {
+	if a == nil {
+		return otherwise(ctx)
+	}
+	if a.misses < maxMisses || a.misses%retryEvery == 0 {
+		if c, err := a.ask(ctx); err == nil {
+			a.misses = 0
+			return c, nil
+		}
+	}
+	c, err := otherwise(ctx)
+	if err == nil {
+		a.misses++
+	}
+	return c, err
+}
+
+func (a *Agent) ask(ctx context.Context) (*queue.Condition, error) {
+	check := a.policy.Dialer(0).ControlContext
+	client := &gosnmp.GoSNMP{
+		Target: a.host, Port: a.port, Version: gosnmp.Version1, Context: ctx, Timeout: timeout, Retries: 1,
+		Community: a.policy.Community(net.JoinHostPort(a.host, strconv.Itoa(int(a.port)))),
+		Control:   func(network, address string, c syscall.RawConn) error { return check(ctx, network, address, c) },
+	}
+	if err := client.Connect(); err != nil {
+		return nil, err
+	}
+	conn := client.Conn
+	defer func() { _ = conn.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	return read(client)
+}
+
+// A row has the values of some columns of a table, and the index that they share.
+type row struct {
+	index  string
+	values []any // nil for a column that the row lacks
+}
+
+// walk returns up to limit rows below a prefix of their index. The first column says which rows there are. Each row takes
+// one request.
+func walk(c *gosnmp.GoSNMP, columns []string, prefix string, limit int) (rows []row, err error) {
+	for index := prefix; len(rows) < limit; {
+		oids := make([]string, len(columns))
+		for i, column := range columns {
+			oids[i] = column + index
+		}
+		answer, err := c.GetNext(oids)
+		switch {
+		case err != nil:
+			return nil, err
+		case answer.Error == gosnmp.NoSuchName: // nothing follows in the whole MIB
+			return rows, nil
+		case answer.Error != gosnmp.NoError || len(answer.Variables) != len(columns):
+			return nil, fmt.Errorf("the agent answers %v with %d values", answer.Error, len(answer.Variables))
+		}
+		next, found := strings.CutPrefix(answer.Variables[0].Name, columns[0])
+		if !found || !strings.HasPrefix(next, prefix+".") || next == index {
+			break
+		}
+		r := row{index: next, values: make([]any, len(columns))}
+		for i, v := range answer.Variables {
+			if v.Name == columns[i]+next {
+				r.values[i] = v.Value
+			}
+		}
+		rows, index = append(rows, r), next
+	}
+	return rows, nil
+}
+
+// number returns an integer column, or missing.
+func (r row) number(column int, missing int64) int64 {
+	if n, ok := r.values[column].(int); ok {
+		return int64(n)
+	}
+	return missing
+}
+
+func (r row) octets(column int) []byte {
+	b, _ := r.values[column].([]byte)
+	return b
+}

@@ -1,0 +1,104 @@
+package printer
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"printq/printer/device"
+	"printq/queue"
+)
+
+const (
+	// levelStep is by how many percent a supply must differ from the log to be recorded again.
+	levelStep = 5
+	// A device may record newsBurst changes in a row, and then one in every newsEvery polling intervals.
+	newsBurst, newsEvery = 6, 10
+)
+
+// A newsFilter decides which results of polls are worth an entry in the log. It compares them with the log itself, so a
+// new leader records nothing that is there already.
+type newsFilter struct {
+	suspected *queue.Condition // the last result, if it differed from the log and must be seen again
+	paidUntil time.Time        // each recorded change moves it on by newsEvery intervals
+}
+
+// isNews reports whether to record what a poll has found.
+func (f *newsFilter) isNews(now time.Time, interval time.Duration, logged, found *queue.Condition) bool {
+	confirmed := f.suspected != nil && sameState(f.suspected, found)
+	f.suspected = nil
+	same := logged != nil && sameState(logged, found)
+	cost := newsEvery * interval
+	switch {
+	case same && slices.EqualFunc(logged.Supplies, found.Supplies, sameSupply):
+		return false
+	case f.paidUntil.Sub(now) > (newsBurst-1)*cost: // it flaps
+		return false
+	case !same && !confirmed && isWorse(logged, found): // a packet may be lost, or a cover open for a moment
+		f.suspected = found
+		return false
+	}
+	if f.paidUntil.Before(now) {
+		f.paidUntil = now
+	}
+	f.paidUntil = f.paidUntil.Add(cost)
+	return true
+}
+
+func sameState(a, b *queue.Condition) bool {
+	return a.Source == b.Source && slices.Equal(a.Reasons, b.Reasons)
+}
+
+func sameSupply(a, b *queue.Supply) bool {
+	mark := func(level int32) [3]bool { return [...]bool{level < 0, level == 0, level <= queue.LowSupply} }
+	near := max(a.Level-b.Level, b.Level-a.Level) < levelStep
+	// Only a falling level is news when it crosses a mark: it may waver around it.
+	return a.Name == b.Name && near && (mark(a.Level) == mark(b.Level) || a.Level >= 0 && a.Level < b.Level)
+}
+
+// isWorse reports whether a poll has found a new reason, or has learned less than before.
+func isWorse(logged, found *queue.Condition) bool {
+	isNew := func(reason string) bool { return !slices.Contains(logged.GetReasons(), reason) }
+	return slices.ContainsFunc(found.Reasons, isNew) || logged != nil && logged.Source != found.Source && found.Source == device.ByConnect
+}
+
+// offline returns the condition of a device that does not answer. Its supplies are those that it had.
+func offline(logged *queue.Condition, err error) *queue.Condition {
+	return &queue.Condition{
+		Source: cmp.Or(logged.GetSource(), device.ByConnect), Supplies: logged.GetSupplies(),
+		Reasons: []string{queue.Offline}, Detail: plain(err.Error()),
+	}
+}
+
+// tidy makes a device's answer fit for the log and for people, with the reasons that stop the device first.
+func tidy(c *queue.Condition) *queue.Condition {
+	out := &queue.Condition{Source: c.Source, Detail: plain(c.Detail)}
+	for _, blocking := range []bool{true, false} {
+		for _, reason := range c.Reasons {
+			if queue.Blocking(reason) == blocking && reason == plain(reason) && !slices.Contains(out.Reasons, reason) && len(out.Reasons) < queue.MaxReasons {
+				out.Reasons = append(out.Reasons, reason)
+			}
+		}
+	}
+	if out.Detail == "" && len(out.Reasons) > 0 {
+		out.Detail = plain("the printer reports " + strings.TrimSuffix(out.Reasons[0], "-warning"))
+	}
+	for _, s := range c.Supplies[:min(len(c.Supplies), queue.MaxSupplies)] {
+		kind := plain(s.Type)
+		out.Supplies = append(out.Supplies, &queue.Supply{Name: cmp.Or(plain(s.Name), kind, "supply"), Type: kind, Color: plain(s.Color), Level: s.Level})
+	}
+	return out
+}
+
+// plain returns a device's text as one short line of UTF-8.
+func plain(s string) string {
+	s = strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return ' '
+		}
+		return r
+	}, s)
+	return strings.TrimSpace(strings.ToValidUTF8(s[:min(len(s), queue.MaxConditionText)], ""))
+}

@@ -1,0 +1,85 @@
+package stream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/zpl"
+	"printq/queue"
+)
+
+var _ device.Poller = (*Device)(nil)
+
+// Poll implements device.Poller for sockets. A printer whose URI says that it speaks ZPL is asked with ~HS. Any other gets no
+// byte, because it might print it: its SNMP agent is asked, or else whether it accepts a connection.
+func (d *Device) Poll(ctx context.Context) (*queue.Condition, error) {
+	switch {
+	case !d.socket:
+		return nil, errors.ErrUnsupported
+	case d.asksZPL():
+		return d.visit(ctx)
+	}
+	return d.agent.Poll(ctx, d.visit)
+}
+
+func (d *Device) asksZPL() bool {
+	return d.o.HostStatus || len(d.o.Speaks) == 1 && d.o.Speaks[0] == "zpl"
+}
+
+func (d *Device) visit(ctx context.Context) (*queue.Condition, error) {
+	if len(d.lingering) > 0 { // the printer may still be reading a job
+		return nil, device.ErrUsed
+	}
+	limited, cancel := context.WithTimeout(ctx, d.o.Connect)
+	defer cancel()
+	conn, err := d.dial(limited)
+	if isReset(err) {
+		return nil, d.closesAtOnce(err)
+	} else if err != nil {
+		return nil, err
+	}
+	c, tcp := &queue.Condition{Source: device.ByConnect}, conn.(*net.TCPConn)
+	device.Visit(ctx, tcp, func() {
+		if d.asksZPL() {
+			err = d.askHostStatus(tcp, c)
+		}
+	})
+	return c, err
+}
+
+// askHostStatus adds to c what a label printer answers.
+func (d *Device) askHostStatus(conn net.Conn, c *queue.Condition) error {
+	answers := zpl.NewReader(conn)
+	ask := func(question string, limit time.Duration) (zpl.Status, error) {
+		_ = conn.SetDeadline(time.Now().Add(limit)) // if it is closed, the write fails
+		if _, err := io.WriteString(conn, question); err != nil {
+			return zpl.Status{}, err
+		}
+		return answers.Next()
+	}
+	status, err := ask(zpl.HostStatus, d.o.Probe)
+	if isTimeout(err) {
+		status, err = ask(zpl.ErrorStatus, min(d.o.Probe, errorsInterval))
+	}
+	status.Waiting = false // a label that waits to be taken is normal
+	switch {
+	case status.Stopped():
+		c.Source, c.Reasons, c.Detail = device.ByZPL, []string{status.Reason()}, fmt.Sprintf("the printer reports: %v", status)
+	case err == nil:
+		c.Source = device.ByZPL
+	case !d.o.HostStatus: // not every printer that reads ZPL answers
+	case isTimeout(err):
+		c.Source, c.Reasons, c.Detail = device.ByZPL, []string{timedOut}, "the printer does not answer ~HS: "+silenceCauses
+	default:
+		return d.closesAtOnce(readable(err))
+	}
+	return nil
+}
+
+func isTimeout(err error) bool { return errors.Is(err, os.ErrDeadlineExceeded) }
