@@ -238,6 +238,9 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 		{"GET", "/v1/printers", "/v1/printers", "", ""},
 		{"GET", "/v1/printers/{printer}", "/v1/printers/p", "", ""},
 		{"PUT", "/v1/printers/{printer}", "/v1/printers/q", `{"device":"tray:/q"}`, ""},
+		{"PATCH", "/v1/printers/{printer}", "/v1/printers/q", `{"ttl":"1h"}`, ""},
+		{"PATCH", "/v1/printers/{printer}", "/v1/printers/q", `{"ttl":"2h"}`, `If-Match: "old"`},
+		{"POST", "/v1/printers:check", "/v1/printers:check", `{"changes":[{"name":"q"},{"name":"none"}]}`, ""},
 		{"POST", "/v1/printers/{printer}/pause", "/v1/printers/q/pause", "", ""},
 		{"POST", "/v1/printers/{printer}/resume", "/v1/printers/q/resume", "", ""},
 		{"POST", "/v1/printers/{printer}/adopt", "/v1/printers/q/adopt", "", ""},
@@ -320,6 +323,7 @@ func TestFieldsAreDocumented(t *testing.T) {
 		"Session": api.Session{}, "Watch": api.Watch{}, "WatchedPrinter": api.WatchedPrinter{}, "WatchedJob": api.WatchedJob{},
 		"WatchedCluster": api.WatchedCluster{}, "WatchedMember": api.WatchedMember{}, "Warning": api.Warning{}, "Preview": api.Preview{},
 		"NewToken": api.NewToken{}, "ChangeRole": api.ChangeRole{}, "AllowNetwork": api.AllowNetwork{},
+		"PrinterChange": api.PrinterChange{}, "PrinterCheck": api.PrinterCheck{},
 		"Backup": api.Backup{}, "BackupSaved": api.BackupSaved{}, "Restored": api.Restored{},
 		"Invite": api.Invite{}, "Invitation": api.Invitation{}, "Join": api.Join{}, "Removal": api.Removal{}, "Welcome": api.Welcome{}, "KnownMember": api.KnownMember{},
 	} {

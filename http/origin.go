@@ -23,13 +23,13 @@ func (s *Server) admitPage(w nethttp.ResponseWriter, r *nethttp.Request) (answer
 	}
 	h := w.Header()
 	h.Set("Access-Control-Allow-Origin", origin)
-	h.Set("Access-Control-Expose-Headers", strings.Join([]string{api.HeaderIndex, api.HeaderTerm, api.HeaderMember, api.HeaderRepeated}, ", "))
+	h.Set("Access-Control-Expose-Headers", strings.Join([]string{"ETag", api.HeaderIndex, api.HeaderTerm, api.HeaderMember, api.HeaderRepeated}, ", "))
 	h.Add("Vary", "Origin")
 	if r.Method != nethttp.MethodOptions || r.Header.Get("Access-Control-Request-Method") == "" {
 		return false
 	}
-	h.Set("Access-Control-Allow-Methods", "GET, POST, PUT, DELETE")
-	h.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, "+api.HeaderKey)
+	h.Set("Access-Control-Allow-Methods", "GET, POST, PUT, PATCH, DELETE")
+	h.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, If-Match, If-None-Match, "+api.HeaderKey)
 	h.Set("Access-Control-Max-Age", "600")
 	w.WriteHeader(nethttp.StatusNoContent)
 	return true

@@ -17,10 +17,11 @@ func (s *Server) printerNamed(name string) string {
 }
 
 // resolvePrinter puts the printer's real name into a request, once, so that the check of rights and the handler see the same.
-// Replacing or removing a printer takes its exact name.
+// Creating, replacing or removing a printer takes its exact name.
 func (s *Server) resolvePrinter(path string, r *nethttp.Request) {
 	switch name := r.PathValue("printer"); {
 	case path == printerPath && (r.Method == nethttp.MethodPut || r.Method == nethttp.MethodDelete):
+	case r.Method == nethttp.MethodPatch && r.Header.Get("If-None-Match") != "":
 	case name != "":
 		r.SetPathValue("printer", s.printerNamed(name))
 	case path == logPath: // it shows only the lines of this printer

@@ -14,8 +14,8 @@ import (
 	"printq/queue/queuepb"
 )
 
-// settingsOf checks a printer's settings.
-func (s *Server) settingsOf(v *api.PrinterSettings) (settings *queuepb.PrinterSettings, err error) {
+// settingsOf checks a printer's settings. The devices that it has already are not checked again.
+func (s *Server) settingsOf(v *api.PrinterSettings, has ...string) (settings *queuepb.PrinterSettings, err error) {
 	settings = &queuepb.PrinterSettings{Devices: v.Devices, InDoubt: v.InDoubt, Pool: v.Pool}
 	if v.Device != "" {
 		if len(v.Devices) > 0 {
@@ -27,7 +27,7 @@ func (s *Server) settingsOf(v *api.PrinterSettings) (settings *queuepb.PrinterSe
 		return nil, invalid(`a printer needs a device: {"device":"tray:DIR"}`)
 	}
 	for _, uri := range settings.Devices {
-		if err := s.checkDevice(uri); err != nil {
+		if err := s.checkDevice(uri); err != nil && !slices.Contains(has, uri) {
 			return nil, err
 		}
 	}

@@ -1,6 +1,7 @@
 package http
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	nethttp "net/http"
@@ -43,6 +44,8 @@ func (s *Server) showPrinter(w *response, r *nethttp.Request, warnings ...api.Wa
 	if s.options.Choices != nil {
 		shown.Choices = s.options.Choices(p)
 	}
+	w.Header().Set("ETag", shown.ETag)
+	w.Header().Set("Cache-Control", "no-store") // the state changes while the ETag stays
 	return w.json(nethttp.StatusOK, shown)
 }
 
@@ -85,9 +88,10 @@ func (s *Server) setPrinter(w *response, r *nethttp.Request) error {
 	var body api.PrinterSettings
 	err := s.proposeForPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
 		settings, err := s.settingsOf(&body)
+		condition, badCondition := conditionOf(r)
 		return &queuepb.Command{Body: &queuepb.Command_SetPrinter{
-			SetPrinter: &queuepb.SetPrinter{Name: name, Settings: settings, Cause: c},
-		}}, err
+			SetPrinter: &queuepb.SetPrinter{Name: name, Settings: settings, Cause: c, Condition: condition},
+		}}, cmp.Or(err, badCondition)
 	})
 	if err != nil {
 		return err
@@ -98,9 +102,10 @@ func (s *Server) setPrinter(w *response, r *nethttp.Request) error {
 func (s *Server) removePrinter(w *response, r *nethttp.Request) error {
 	var body api.Cause
 	err := s.proposeForPrinter(w, r, &body, &body, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
+		condition, err := conditionOf(r)
 		return &queuepb.Command{Body: &queuepb.Command_RemovePrinter{
-			RemovePrinter: &queuepb.RemovePrinter{Name: name, Cause: c},
-		}}, nil
+			RemovePrinter: &queuepb.RemovePrinter{Name: name, Cause: c, Condition: condition},
+		}}, err
 	})
 	if err == nil {
 		w.WriteHeader(nethttp.StatusNoContent)
@@ -125,19 +130,22 @@ const maxDescription = 127
 func (s *Server) describePrinter(w *response, r *nethttp.Request) error {
 	var body api.Description
 	return s.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
-		for field, text := range map[string]*string{"info": body.Info, "location": body.Location} {
-			if text == nil {
-				continue
-			}
-			if err := checkText(field, *text); err != nil {
-				return nil, err
-			}
-			if len(*text) > maxDescription {
-				return nil, invalid("%s may have at most %d bytes, got %d", field, maxDescription, len(*text))
-			}
-		}
 		return &queuepb.Command{Body: &queuepb.Command_DescribePrinter{
 			DescribePrinter: &queuepb.DescribePrinter{Printer: name, Info: body.Info, Location: body.Location, Cause: c},
-		}}, nil
+		}}, checkDescription(body.Info, body.Location)
 	})
+}
+
+// checkDescription checks those of a printer's texts that are not nil.
+func checkDescription(info, location *string) error {
+	check := func(field string, text *string) error {
+		switch {
+		case text == nil:
+			return nil
+		case len(*text) > maxDescription:
+			return invalid("%s may have at most %d bytes, got %d", field, maxDescription, len(*text))
+		}
+		return checkText(field, *text)
+	}
+	return cmp.Or(check("info", info), check("location", location))
 }

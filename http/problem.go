@@ -101,6 +101,7 @@ var kinds = []kind{
 	{queue.ErrNoJob, 404, api.ProblemNoJob, "No such job", none},
 	{queue.ErrNoPrinter, 404, api.ProblemNoPrinter, "No such printer", none},
 	{queue.ErrState, 409, api.ProblemState, "Not possible in this state", none},
+	{queue.ErrCondition, 412, api.ProblemPrecondition, "Precondition failed", none},
 	{queue.ErrVoid, 409, api.ProblemState, "Not possible in this state", none},
 	{queue.ErrKeyReused, 422, api.ProblemKeyReused, "The key was used for another request", none},
 	{queue.ErrNoUpload, 503, api.ProblemNoUpload, "The upload expired", none},

@@ -106,7 +106,7 @@ func printerOf(s *node.PrinterStatus) api.Printer {
 		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: stateOf(s), Reason: s.Reason,
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped,
 		Status: make([]api.Device, len(s.Devices)), Created: s.Created, Changed: s.Changed,
-		Networks: s.Networks,
+		Networks: s.Networks, ETag: etagOf(s.Printer),
 	}
 	if len(p.Devices) > 0 {
 		p.Device = p.Devices[0]

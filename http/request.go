@@ -27,12 +27,17 @@ func (s *Server) readJSON(w *response, r *nethttp.Request, v any) error {
 
 // readBody is readJSON for requests that have parameters, too.
 func (s *Server) readBody(w *response, r *nethttp.Request, v any) error {
-	body, err := io.ReadAll(io.LimitReader(s.openBody(w, r), maxJSON+1))
+	return s.readBodyOf(maxJSON, w, r, v)
+}
+
+// readBodyOf is readBody for a body of at most limit bytes.
+func (s *Server) readBodyOf(limit int, w *response, r *nethttp.Request, v any) error {
+	body, err := io.ReadAll(io.LimitReader(s.openBody(w, r), int64(limit)+1))
 	switch {
 	case err != nil:
 		return unread(err)
-	case len(body) > maxJSON:
-		return invalid("the body may have at most %d bytes", maxJSON)
+	case len(body) > limit:
+		return invalid("the body may have at most %d bytes", limit)
 	}
 	if body = typed.Text(body); len(body) == 0 {
 		return nil

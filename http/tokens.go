@@ -144,12 +144,17 @@ func (s *Server) proposeForToken(w *response, r *nethttp.Request, body any, caus
 func (s *Server) allowNetwork(w *response, r *nethttp.Request) error {
 	var body api.AllowNetwork
 	return s.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
-		network := body.Network
-		if addr, err := netip.ParseAddr(network); err == nil {
-			network = netip.PrefixFrom(addr.Unmap().WithZone(""), addr.Unmap().BitLen()).String()
-		}
+		network := prefixOf(body.Network)
 		return &queuepb.Command{Body: &queuepb.Command_AllowNetwork{
 			AllowNetwork: &queuepb.AllowNetwork{Printer: name, Network: network, End: body.End, Cause: c},
 		}}, checkText("network", network)
 	})
+}
+
+// prefixOf returns a network as it is written, or the network that has only the given address.
+func prefixOf(network string) string {
+	if addr, err := netip.ParseAddr(network); err == nil {
+		return netip.PrefixFrom(addr.Unmap().WithZone(""), addr.Unmap().BitLen()).String()
+	}
+	return network
 }

@@ -131,11 +131,11 @@ func (t *transition) allowNetwork(m *queuepb.AllowNetwork) error {
 	if p == nil {
 		return refuse("no-printer", m.Printer)
 	}
-	prefix, err := netip.ParsePrefix(m.Network)
-	if err != nil || prefix != prefix.Masked() || prefix.Addr().Is4In6() {
-		return refuse("network", m.Network)
+	networks, err := networksOf([]string{m.Network})
+	if err != nil {
+		return err
 	}
-	text := prefix.String()
+	text := networks[0]
 	has := slices.Contains(p.Networks, text)
 	switch {
 	case m.End && !has:

@@ -18,6 +18,8 @@ var (
 	ErrInvitation = errors.New("the invitation does not count")
 	// ErrState: the current state of the job or printer does not allow the request.
 	ErrState = errors.New("the state forbids it")
+	// ErrCondition: the printer is not as the request expects it.
+	ErrCondition = errors.New("the condition does not hold")
 	// ErrInvalid: the request is malformed.
 	ErrInvalid = errors.New("invalid command")
 	// ErrKeyReused: the idempotency key was used for a different request.

@@ -18,6 +18,11 @@ var sentences = map[string]sentence{
 	"member-removed":     {ErrInvitation, "member %s was removed from the cluster: make another invitation with printq member add, and begin with an empty data directory"},
 	"member-key-known":   {ErrInvitation, "this data directory belongs to member %s: start it without an invitation, or begin with an empty one"},
 
+	// The printer does not meet the request's condition.
+	"printer-changed": {ErrCondition, "printer %s was changed since you read it: look at its settings, and try again"},
+	"printer-exists":  {ErrCondition, "printer %s exists already"},
+	"printer-missing": {ErrCondition, "printer %s does not exist"},
+
 	// The request itself is wrong.
 	"too-long":            {ErrInvalid, "%s must be at most %s bytes, got %s"},
 	"too-many":            {ErrInvalid, "%s must be at most %s, got %s"},

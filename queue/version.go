@@ -55,6 +55,12 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Resume.traces":         BackupVersion,
 	"printq.queue.v1.Resume.all_traces":     BackupVersion,
 
+	"printq.queue.v1.SetPrinter.condition":    FleetVersion,
+	"printq.queue.v1.SetPrinter.info":         FleetVersion,
+	"printq.queue.v1.SetPrinter.location":     FleetVersion,
+	"printq.queue.v1.SetPrinter.networks":     FleetVersion,
+	"printq.queue.v1.RemovePrinter.condition": FleetVersion,
+
 	"printq.queue.v1.Command.observe": FleetVersion,
 
 	"printq.queue.v1.Command.add_target":    FleetVersion,

@@ -90,7 +90,7 @@ func problemCode(p *api.Problem) int {
 		return exitUnknown
 	case p.Status == http.StatusNotFound:
 		return exitNotFound
-	case p.Status == http.StatusConflict:
+	case p.Status == http.StatusConflict, p.Status == http.StatusPreconditionFailed:
 		return exitConflict
 	case p.Status == http.StatusServiceUnavailable:
 		return exitNoQuorum

@@ -127,12 +127,12 @@ var table = []struct {
 	},
 	{
 		right:  Watch,
-		routes: []string{"GET /v1/cluster"},
+		routes: []string{"GET /v1/cluster", "POST /v1/printers:check"},
 	},
 	{
 		right: Admin,
 		routes: []string{
-			"PUT /v1/printers/{printer}", "DELETE /v1/printers/{printer}", "POST /v1/printers/{printer}/adopt",
+			"PUT /v1/printers/{printer}", "PATCH /v1/printers/{printer}", "DELETE /v1/printers/{printer}", "POST /v1/printers/{printer}/adopt",
 			"POST /v1/printers/{printer}/default", "POST /v1/printers/{printer}/describe", "POST /v1/printers/{printer}/networks",
 			"GET /v1/tokens", "POST /v1/tokens", "DELETE /v1/tokens/{token}", "POST /v1/tokens/{token}/roles",
 			"GET /v1/targets", "POST /v1/targets", "DELETE /v1/targets/{target}", "POST /v1/targets/{target}/test",

@@ -41,6 +41,8 @@ type Printer struct {
 	Networks []string `json:"networks,omitempty"`
 	// Status describes the devices in the order of Devices, followed by those that are being removed.
 	Status []Device `json:"status"`
+	// ETag is the value for If-Match, with its quotes. It depends only on the settings, Info, Location and Networks.
+	ETag string `json:"etag"`
 	// Created and Changed are the indexes of the log entries that created the printer and last changed its settings.
 	Created uint64 `json:"created"`
 	Changed uint64 `json:"changed"`

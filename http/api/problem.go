@@ -63,6 +63,7 @@ const (
 	ProblemTrimmed      = prefix + "trimmed"        // 410: the log lines are no longer kept; see Oldest
 	ProblemDocumentGone = prefix + "document-gone"  // 410: the document is no longer kept
 	ProblemJobGone      = prefix + "job-gone"       // 410: the request was carried out, but its job no longer exists
+	ProblemPrecondition = prefix + "precondition"   // 412: If-Match or If-None-Match does not hold
 	ProblemTooLarge     = prefix + "too-large"      // 413
 	ProblemMediaType    = prefix + "media-type"     // 415
 	ProblemRange        = prefix + "range"          // 416

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"time"
 
@@ -111,6 +112,7 @@ func (c *Client) newRequest(ctx context.Context, server string, r *Request, time
 		}
 		req.ContentLength = r.Length
 	}
+	maps.Copy(req.Header, r.Header)
 	if r.ContentType != "" {
 		req.Header.Set("Content-Type", r.ContentType)
 	}

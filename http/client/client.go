@@ -82,6 +82,8 @@ type Request struct {
 	Query        url.Values
 	// Key is the idempotency key. Empty: none.
 	Key string
+	// Header has further header fields, such as If-Match.
+	Header http.Header
 	// Body opens the body from its start. It is called for every attempt. Nil: no body.
 	Body func() (io.ReadCloser, error)
 	// Length is the length of the body in bytes, or -1 if it is not known.

@@ -15,12 +15,11 @@
 package queuepb
 
 import (
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
-
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -1345,77 +1344,74 @@ func file_command_proto_rawDescGZIP() []byte {
 	return file_command_proto_rawDescData
 }
 
-var (
-	file_command_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
-	file_command_proto_goTypes  = []any{
-		(*Batch)(nil),           // 0: printq.queue.v1.Batch
-		(*Command)(nil),         // 1: printq.queue.v1.Command
-		(*Submit)(nil),          // 2: printq.queue.v1.Submit
-		(*Chunk)(nil),           // 3: printq.queue.v1.Chunk
-		(*Cancel)(nil),          // 4: printq.queue.v1.Cancel
-		(*Hold)(nil),            // 5: printq.queue.v1.Hold
-		(*Release)(nil),         // 6: printq.queue.v1.Release
-		(*Move)(nil),            // 7: printq.queue.v1.Move
-		(*Reprint)(nil),         // 8: printq.queue.v1.Reprint
-		(*Resolve)(nil),         // 9: printq.queue.v1.Resolve
-		(*SetPrinter)(nil),      // 10: printq.queue.v1.SetPrinter
-		(*RemovePrinter)(nil),   // 11: printq.queue.v1.RemovePrinter
-		(*PausePrinter)(nil),    // 12: printq.queue.v1.PausePrinter
-		(*ResumePrinter)(nil),   // 13: printq.queue.v1.ResumePrinter
-		(*AdoptPrinter)(nil),    // 14: printq.queue.v1.AdoptPrinter
-		(*SetMember)(nil),       // 15: printq.queue.v1.SetMember
-		(*CreateJob)(nil),       // 16: printq.queue.v1.CreateJob
-		(*AttachDocument)(nil),  // 17: printq.queue.v1.AttachDocument
-		(*CloseJob)(nil),        // 18: printq.queue.v1.CloseJob
-		(*SetJob)(nil),          // 19: printq.queue.v1.SetJob
-		(*SetAccepting)(nil),    // 20: printq.queue.v1.SetAccepting
-		(*SetDefault)(nil),      // 21: printq.queue.v1.SetDefault
-		(*DescribePrinter)(nil), // 22: printq.queue.v1.DescribePrinter
-		(*Seen)(nil),            // 23: printq.queue.v1.Seen
-		(*Subscribe)(nil),       // 24: printq.queue.v1.Subscribe
-		(*Renew)(nil),           // 25: printq.queue.v1.Renew
-		(*Unsubscribe)(nil),     // 26: printq.queue.v1.Unsubscribe
-		(*HoldNew)(nil),         // 27: printq.queue.v1.HoldNew
-		(*Reorder)(nil),         // 28: printq.queue.v1.Reorder
-		(*AddToken)(nil),        // 29: printq.queue.v1.AddToken
-		(*RevokeToken)(nil),     // 30: printq.queue.v1.RevokeToken
-		(*ChangeRole)(nil),      // 31: printq.queue.v1.ChangeRole
-		(*AllowNetwork)(nil),    // 32: printq.queue.v1.AllowNetwork
-		(*ReadDocument)(nil),    // 33: printq.queue.v1.ReadDocument
-		(*InviteMember)(nil),    // 34: printq.queue.v1.InviteMember
-		(*JoinMember)(nil),      // 35: printq.queue.v1.JoinMember
-		(*RemoveMember)(nil),    // 36: printq.queue.v1.RemoveMember
-		(*HoldVersion)(nil),     // 37: printq.queue.v1.HoldVersion
-		(*PinLeader)(nil),       // 38: printq.queue.v1.PinLeader
-		(*RenewAuthority)(nil),  // 39: printq.queue.v1.RenewAuthority
-		(*StepAside)(nil),       // 40: printq.queue.v1.StepAside
-		(*RecordBackup)(nil),    // 41: printq.queue.v1.RecordBackup
-		(*SetLog)(nil),          // 42: printq.queue.v1.SetLog
-		(*AddTarget)(nil),       // 43: printq.queue.v1.AddTarget
-		(*RemoveTarget)(nil),    // 44: printq.queue.v1.RemoveTarget
-		(*Claim)(nil),           // 45: printq.queue.v1.Claim
-		(*Resume)(nil),          // 46: printq.queue.v1.Resume
-		(*Printed)(nil),         // 47: printq.queue.v1.Printed
-		(*Done)(nil),            // 48: printq.queue.v1.Done
-		(*Closed)(nil),          // 49: printq.queue.v1.Closed
-		(*Report)(nil),          // 50: printq.queue.v1.Report
-		(*Expire)(nil),          // 51: printq.queue.v1.Expire
-		(*Checkpoint)(nil),      // 52: printq.queue.v1.Checkpoint
-		(*RaiseVersion)(nil),    // 53: printq.queue.v1.RaiseVersion
-		(*Intent)(nil),          // 54: printq.queue.v1.Intent
-		(*Remote)(nil),          // 55: printq.queue.v1.Remote
-		(*Doubtful)(nil),        // 56: printq.queue.v1.Doubtful
-		(*Yield)(nil),           // 57: printq.queue.v1.Yield
-		(*PromoteMembers)(nil),  // 58: printq.queue.v1.PromoteMembers
-		(*DismissMember)(nil),   // 59: printq.queue.v1.DismissMember
-		(*UseSpare)(nil),        // 60: printq.queue.v1.UseSpare
-		(*Plan)(nil),            // 61: printq.queue.v1.Plan
-		(*Warn)(nil),            // 62: printq.queue.v1.Warn
-		(*Observe)(nil),         // 63: printq.queue.v1.Observe
-		(*Notified)(nil),        // 64: printq.queue.v1.Notified
-	}
-)
-
+var file_command_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_command_proto_goTypes = []any{
+	(*Batch)(nil),           // 0: printq.queue.v1.Batch
+	(*Command)(nil),         // 1: printq.queue.v1.Command
+	(*Submit)(nil),          // 2: printq.queue.v1.Submit
+	(*Chunk)(nil),           // 3: printq.queue.v1.Chunk
+	(*Cancel)(nil),          // 4: printq.queue.v1.Cancel
+	(*Hold)(nil),            // 5: printq.queue.v1.Hold
+	(*Release)(nil),         // 6: printq.queue.v1.Release
+	(*Move)(nil),            // 7: printq.queue.v1.Move
+	(*Reprint)(nil),         // 8: printq.queue.v1.Reprint
+	(*Resolve)(nil),         // 9: printq.queue.v1.Resolve
+	(*SetPrinter)(nil),      // 10: printq.queue.v1.SetPrinter
+	(*RemovePrinter)(nil),   // 11: printq.queue.v1.RemovePrinter
+	(*PausePrinter)(nil),    // 12: printq.queue.v1.PausePrinter
+	(*ResumePrinter)(nil),   // 13: printq.queue.v1.ResumePrinter
+	(*AdoptPrinter)(nil),    // 14: printq.queue.v1.AdoptPrinter
+	(*SetMember)(nil),       // 15: printq.queue.v1.SetMember
+	(*CreateJob)(nil),       // 16: printq.queue.v1.CreateJob
+	(*AttachDocument)(nil),  // 17: printq.queue.v1.AttachDocument
+	(*CloseJob)(nil),        // 18: printq.queue.v1.CloseJob
+	(*SetJob)(nil),          // 19: printq.queue.v1.SetJob
+	(*SetAccepting)(nil),    // 20: printq.queue.v1.SetAccepting
+	(*SetDefault)(nil),      // 21: printq.queue.v1.SetDefault
+	(*DescribePrinter)(nil), // 22: printq.queue.v1.DescribePrinter
+	(*Seen)(nil),            // 23: printq.queue.v1.Seen
+	(*Subscribe)(nil),       // 24: printq.queue.v1.Subscribe
+	(*Renew)(nil),           // 25: printq.queue.v1.Renew
+	(*Unsubscribe)(nil),     // 26: printq.queue.v1.Unsubscribe
+	(*HoldNew)(nil),         // 27: printq.queue.v1.HoldNew
+	(*Reorder)(nil),         // 28: printq.queue.v1.Reorder
+	(*AddToken)(nil),        // 29: printq.queue.v1.AddToken
+	(*RevokeToken)(nil),     // 30: printq.queue.v1.RevokeToken
+	(*ChangeRole)(nil),      // 31: printq.queue.v1.ChangeRole
+	(*AllowNetwork)(nil),    // 32: printq.queue.v1.AllowNetwork
+	(*ReadDocument)(nil),    // 33: printq.queue.v1.ReadDocument
+	(*InviteMember)(nil),    // 34: printq.queue.v1.InviteMember
+	(*JoinMember)(nil),      // 35: printq.queue.v1.JoinMember
+	(*RemoveMember)(nil),    // 36: printq.queue.v1.RemoveMember
+	(*HoldVersion)(nil),     // 37: printq.queue.v1.HoldVersion
+	(*PinLeader)(nil),       // 38: printq.queue.v1.PinLeader
+	(*RenewAuthority)(nil),  // 39: printq.queue.v1.RenewAuthority
+	(*StepAside)(nil),       // 40: printq.queue.v1.StepAside
+	(*RecordBackup)(nil),    // 41: printq.queue.v1.RecordBackup
+	(*SetLog)(nil),          // 42: printq.queue.v1.SetLog
+	(*AddTarget)(nil),       // 43: printq.queue.v1.AddTarget
+	(*RemoveTarget)(nil),    // 44: printq.queue.v1.RemoveTarget
+	(*Claim)(nil),           // 45: printq.queue.v1.Claim
+	(*Resume)(nil),          // 46: printq.queue.v1.Resume
+	(*Printed)(nil),         // 47: printq.queue.v1.Printed
+	(*Done)(nil),            // 48: printq.queue.v1.Done
+	(*Closed)(nil),          // 49: printq.queue.v1.Closed
+	(*Report)(nil),          // 50: printq.queue.v1.Report
+	(*Expire)(nil),          // 51: printq.queue.v1.Expire
+	(*Checkpoint)(nil),      // 52: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),    // 53: printq.queue.v1.RaiseVersion
+	(*Intent)(nil),          // 54: printq.queue.v1.Intent
+	(*Remote)(nil),          // 55: printq.queue.v1.Remote
+	(*Doubtful)(nil),        // 56: printq.queue.v1.Doubtful
+	(*Yield)(nil),           // 57: printq.queue.v1.Yield
+	(*PromoteMembers)(nil),  // 58: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),   // 59: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),        // 60: printq.queue.v1.UseSpare
+	(*Plan)(nil),            // 61: printq.queue.v1.Plan
+	(*Warn)(nil),            // 62: printq.queue.v1.Warn
+	(*Observe)(nil),         // 63: printq.queue.v1.Observe
+	(*Notified)(nil),        // 64: printq.queue.v1.Notified
+}
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
 	2,  // 1: printq.queue.v1.Command.submit:type_name -> printq.queue.v1.Submit

@@ -9,12 +9,11 @@
 package queuepb
 
 import (
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
-
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -262,15 +261,12 @@ func file_condition_proto_rawDescGZIP() []byte {
 	return file_condition_proto_rawDescData
 }
 
-var (
-	file_condition_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
-	file_condition_proto_goTypes  = []any{
-		(*Condition)(nil), // 0: printq.queue.v1.Condition
-		(*Supply)(nil),    // 1: printq.queue.v1.Supply
-		(*Observe)(nil),   // 2: printq.queue.v1.Observe
-	}
-)
-
+var file_condition_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_condition_proto_goTypes = []any{
+	(*Condition)(nil), // 0: printq.queue.v1.Condition
+	(*Supply)(nil),    // 1: printq.queue.v1.Supply
+	(*Observe)(nil),   // 2: printq.queue.v1.Observe
+}
 var file_condition_proto_depIdxs = []int32{
 	1, // 0: printq.queue.v1.Condition.supplies:type_name -> printq.queue.v1.Supply
 	0, // 1: printq.queue.v1.Observe.condition:type_name -> printq.queue.v1.Condition

@@ -2443,10 +2443,15 @@ func (x *StepAside) GetDoubt() uint64 {
 }
 
 type SetPrinter struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	Settings      *PrinterSettings       `protobuf:"bytes,2,opt,name=settings,proto3" json:"settings,omitempty"`
-	Cause         *Cause                 `protobuf:"bytes,3,opt,name=cause,proto3" json:"cause,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Name      string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Settings  *PrinterSettings       `protobuf:"bytes,2,opt,name=settings,proto3" json:"settings,omitempty"`
+	Cause     *Cause                 `protobuf:"bytes,3,opt,name=cause,proto3" json:"cause,omitempty"`
+	Condition *Precondition          `protobuf:"bytes,4,opt,name=condition,proto3" json:"condition,omitempty"`
+	// These change together with the settings. Absent: unchanged.
+	Info          *string   `protobuf:"bytes,5,opt,name=info,proto3,oneof" json:"info,omitempty"`
+	Location      *string   `protobuf:"bytes,6,opt,name=location,proto3,oneof" json:"location,omitempty"`
+	Networks      *Networks `protobuf:"bytes,7,opt,name=networks,proto3" json:"networks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2502,6 +2507,141 @@ func (x *SetPrinter) GetCause() *Cause {
 	return nil
 }
 
+func (x *SetPrinter) GetCondition() *Precondition {
+	if x != nil {
+		return x.Condition
+	}
+	return nil
+}
+
+func (x *SetPrinter) GetInfo() string {
+	if x != nil && x.Info != nil {
+		return *x.Info
+	}
+	return ""
+}
+
+func (x *SetPrinter) GetLocation() string {
+	if x != nil && x.Location != nil {
+		return *x.Location
+	}
+	return ""
+}
+
+func (x *SetPrinter) GetNetworks() *Networks {
+	if x != nil {
+		return x.Networks
+	}
+	return nil
+}
+
+// A Precondition must hold for a printer, or the command that changes it is refused.
+type Precondition struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The printer has one of these tags (queue.TagOf). Empty: any.
+	Tags          []string `protobuf:"bytes,1,rep,name=tags,proto3" json:"tags,omitempty"`
+	Exists        bool     `protobuf:"varint,2,opt,name=exists,proto3" json:"exists,omitempty"`
+	Absent        bool     `protobuf:"varint,3,opt,name=absent,proto3" json:"absent,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Precondition) Reset() {
+	*x = Precondition{}
+	mi := &file_facts_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Precondition) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Precondition) ProtoMessage() {}
+
+func (x *Precondition) ProtoReflect() protoreflect.Message {
+	mi := &file_facts_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Precondition.ProtoReflect.Descriptor instead.
+func (*Precondition) Descriptor() ([]byte, []int) {
+	return file_facts_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *Precondition) GetTags() []string {
+	if x != nil {
+		return x.Tags
+	}
+	return nil
+}
+
+func (x *Precondition) GetExists() bool {
+	if x != nil {
+		return x.Exists
+	}
+	return false
+}
+
+func (x *Precondition) GetAbsent() bool {
+	if x != nil {
+		return x.Absent
+	}
+	return false
+}
+
+// Networks are all those whose clients may print at a printer without saying who they are.
+type Networks struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Prefixes      []string               `protobuf:"bytes,1,rep,name=prefixes,proto3" json:"prefixes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Networks) Reset() {
+	*x = Networks{}
+	mi := &file_facts_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Networks) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Networks) ProtoMessage() {}
+
+func (x *Networks) ProtoReflect() protoreflect.Message {
+	mi := &file_facts_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Networks.ProtoReflect.Descriptor instead.
+func (*Networks) Descriptor() ([]byte, []int) {
+	return file_facts_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *Networks) GetPrefixes() []string {
+	if x != nil {
+		return x.Prefixes
+	}
+	return nil
+}
+
 type PrinterSettings struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Devices []string               `protobuf:"bytes,1,rep,name=devices,proto3" json:"devices,omitempty"`
@@ -2528,7 +2668,7 @@ type PrinterSettings struct {
 
 func (x *PrinterSettings) Reset() {
 	*x = PrinterSettings{}
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2540,7 +2680,7 @@ func (x *PrinterSettings) String() string {
 func (*PrinterSettings) ProtoMessage() {}
 
 func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2553,7 +2693,7 @@ func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterSettings.ProtoReflect.Descriptor instead.
 func (*PrinterSettings) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{33}
+	return file_facts_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *PrinterSettings) GetDevices() []string {
@@ -2623,13 +2763,14 @@ type RemovePrinter struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	Cause         *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	Condition     *Precondition          `protobuf:"bytes,3,opt,name=condition,proto3" json:"condition,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RemovePrinter) Reset() {
 	*x = RemovePrinter{}
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2641,7 +2782,7 @@ func (x *RemovePrinter) String() string {
 func (*RemovePrinter) ProtoMessage() {}
 
 func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2654,7 +2795,7 @@ func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovePrinter.ProtoReflect.Descriptor instead.
 func (*RemovePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{34}
+	return file_facts_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *RemovePrinter) GetName() string {
@@ -2671,6 +2812,13 @@ func (x *RemovePrinter) GetCause() *Cause {
 	return nil
 }
 
+func (x *RemovePrinter) GetCondition() *Precondition {
+	if x != nil {
+		return x.Condition
+	}
+	return nil
+}
+
 type PausePrinter struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
@@ -2681,7 +2829,7 @@ type PausePrinter struct {
 
 func (x *PausePrinter) Reset() {
 	*x = PausePrinter{}
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2693,7 +2841,7 @@ func (x *PausePrinter) String() string {
 func (*PausePrinter) ProtoMessage() {}
 
 func (x *PausePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2706,7 +2854,7 @@ func (x *PausePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PausePrinter.ProtoReflect.Descriptor instead.
 func (*PausePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{35}
+	return file_facts_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *PausePrinter) GetName() string {
@@ -2733,7 +2881,7 @@ type ResumePrinter struct {
 
 func (x *ResumePrinter) Reset() {
 	*x = ResumePrinter{}
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2745,7 +2893,7 @@ func (x *ResumePrinter) String() string {
 func (*ResumePrinter) ProtoMessage() {}
 
 func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2758,7 +2906,7 @@ func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumePrinter.ProtoReflect.Descriptor instead.
 func (*ResumePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{36}
+	return file_facts_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ResumePrinter) GetName() string {
@@ -2786,7 +2934,7 @@ type AdoptPrinter struct {
 
 func (x *AdoptPrinter) Reset() {
 	*x = AdoptPrinter{}
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2798,7 +2946,7 @@ func (x *AdoptPrinter) String() string {
 func (*AdoptPrinter) ProtoMessage() {}
 
 func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2811,7 +2959,7 @@ func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptPrinter.ProtoReflect.Descriptor instead.
 func (*AdoptPrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{37}
+	return file_facts_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *AdoptPrinter) GetName() string {
@@ -2841,7 +2989,7 @@ type SetMember struct {
 
 func (x *SetMember) Reset() {
 	*x = SetMember{}
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2853,7 +3001,7 @@ func (x *SetMember) String() string {
 func (*SetMember) ProtoMessage() {}
 
 func (x *SetMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2866,7 +3014,7 @@ func (x *SetMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMember.ProtoReflect.Descriptor instead.
 func (*SetMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{38}
+	return file_facts_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *SetMember) GetId() uint64 {
@@ -2913,7 +3061,7 @@ type InviteMember struct {
 
 func (x *InviteMember) Reset() {
 	*x = InviteMember{}
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2925,7 +3073,7 @@ func (x *InviteMember) String() string {
 func (*InviteMember) ProtoMessage() {}
 
 func (x *InviteMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2938,7 +3086,7 @@ func (x *InviteMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteMember.ProtoReflect.Descriptor instead.
 func (*InviteMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{39}
+	return file_facts_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *InviteMember) GetSha256() []byte {
@@ -2986,7 +3134,7 @@ type JoinMember struct {
 
 func (x *JoinMember) Reset() {
 	*x = JoinMember{}
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2998,7 +3146,7 @@ func (x *JoinMember) String() string {
 func (*JoinMember) ProtoMessage() {}
 
 func (x *JoinMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3011,7 +3159,7 @@ func (x *JoinMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinMember.ProtoReflect.Descriptor instead.
 func (*JoinMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{40}
+	return file_facts_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *JoinMember) GetSha256() []byte {
@@ -3061,7 +3209,7 @@ type RemoveMember struct {
 
 func (x *RemoveMember) Reset() {
 	*x = RemoveMember{}
-	mi := &file_facts_proto_msgTypes[41]
+	mi := &file_facts_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3073,7 +3221,7 @@ func (x *RemoveMember) String() string {
 func (*RemoveMember) ProtoMessage() {}
 
 func (x *RemoveMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[41]
+	mi := &file_facts_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3086,7 +3234,7 @@ func (x *RemoveMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMember.ProtoReflect.Descriptor instead.
 func (*RemoveMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{41}
+	return file_facts_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *RemoveMember) GetMember() uint64 {
@@ -3115,7 +3263,7 @@ type RenewAuthority struct {
 
 func (x *RenewAuthority) Reset() {
 	*x = RenewAuthority{}
-	mi := &file_facts_proto_msgTypes[42]
+	mi := &file_facts_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3127,7 +3275,7 @@ func (x *RenewAuthority) String() string {
 func (*RenewAuthority) ProtoMessage() {}
 
 func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[42]
+	mi := &file_facts_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3140,7 +3288,7 @@ func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewAuthority.ProtoReflect.Descriptor instead.
 func (*RenewAuthority) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{42}
+	return file_facts_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *RenewAuthority) GetSha256() []byte {
@@ -3168,7 +3316,7 @@ type PinLeader struct {
 
 func (x *PinLeader) Reset() {
 	*x = PinLeader{}
-	mi := &file_facts_proto_msgTypes[43]
+	mi := &file_facts_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3180,7 +3328,7 @@ func (x *PinLeader) String() string {
 func (*PinLeader) ProtoMessage() {}
 
 func (x *PinLeader) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[43]
+	mi := &file_facts_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3193,7 +3341,7 @@ func (x *PinLeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinLeader.ProtoReflect.Descriptor instead.
 func (*PinLeader) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{43}
+	return file_facts_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *PinLeader) GetUntil() int64 {
@@ -3221,7 +3369,7 @@ type HoldVersion struct {
 
 func (x *HoldVersion) Reset() {
 	*x = HoldVersion{}
-	mi := &file_facts_proto_msgTypes[44]
+	mi := &file_facts_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3233,7 +3381,7 @@ func (x *HoldVersion) String() string {
 func (*HoldVersion) ProtoMessage() {}
 
 func (x *HoldVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[44]
+	mi := &file_facts_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3246,7 +3394,7 @@ func (x *HoldVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldVersion.ProtoReflect.Descriptor instead.
 func (*HoldVersion) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{44}
+	return file_facts_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *HoldVersion) GetHold() bool {
@@ -3465,12 +3613,24 @@ const file_facts_proto_rawDesc = "" +
 	"\tStepAside\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
-	"\x05doubt\x18\x03 \x01(\x04R\x05doubt\"\x8c\x01\n" +
+	"\x05doubt\x18\x03 \x01(\x04R\x05doubt\"\xd0\x02\n" +
 	"\n" +
 	"SetPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
 	"\bsettings\x18\x02 \x01(\v2 .printq.queue.v1.PrinterSettingsR\bsettings\x12,\n" +
-	"\x05cause\x18\x03 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\xa4\x02\n" +
+	"\x05cause\x18\x03 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12;\n" +
+	"\tcondition\x18\x04 \x01(\v2\x1d.printq.queue.v1.PreconditionR\tcondition\x12\x17\n" +
+	"\x04info\x18\x05 \x01(\tH\x00R\x04info\x88\x01\x01\x12\x1f\n" +
+	"\blocation\x18\x06 \x01(\tH\x01R\blocation\x88\x01\x01\x125\n" +
+	"\bnetworks\x18\a \x01(\v2\x19.printq.queue.v1.NetworksR\bnetworksB\a\n" +
+	"\x05_infoB\v\n" +
+	"\t_location\"R\n" +
+	"\fPrecondition\x12\x12\n" +
+	"\x04tags\x18\x01 \x03(\tR\x04tags\x12\x16\n" +
+	"\x06exists\x18\x02 \x01(\bR\x06exists\x12\x16\n" +
+	"\x06absent\x18\x03 \x01(\bR\x06absent\"&\n" +
+	"\bNetworks\x12\x1a\n" +
+	"\bprefixes\x18\x01 \x03(\tR\bprefixes\"\xa4\x02\n" +
 	"\x0fPrinterSettings\x12\x18\n" +
 	"\adevices\x18\x01 \x03(\tR\adevices\x12\x19\n" +
 	"\bin_doubt\x18\x02 \x01(\tR\ainDoubt\x12\x10\n" +
@@ -3482,10 +3642,11 @@ const file_facts_proto_rawDesc = "" +
 	"\n" +
 	"durability\x18\b \x01(\tR\n" +
 	"durability\x123\n" +
-	"\bdefaults\x18\t \x03(\v2\x17.printq.queue.v1.OptionR\bdefaults\"Q\n" +
+	"\bdefaults\x18\t \x03(\v2\x17.printq.queue.v1.OptionR\bdefaults\"\x8e\x01\n" +
 	"\rRemovePrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12,\n" +
-	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"P\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12;\n" +
+	"\tcondition\x18\x03 \x01(\v2\x1d.printq.queue.v1.PreconditionR\tcondition\"P\n" +
 	"\fPausePrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"Q\n" +
@@ -3537,7 +3698,7 @@ func file_facts_proto_rawDescGZIP() []byte {
 	return file_facts_proto_rawDescData
 }
 
-var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
+var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 47)
 var file_facts_proto_goTypes = []any{
 	(*Cause)(nil),           // 0: printq.queue.v1.Cause
 	(*Submit)(nil),          // 1: printq.queue.v1.Submit
@@ -3572,18 +3733,20 @@ var file_facts_proto_goTypes = []any{
 	(*Resolve)(nil),         // 30: printq.queue.v1.Resolve
 	(*StepAside)(nil),       // 31: printq.queue.v1.StepAside
 	(*SetPrinter)(nil),      // 32: printq.queue.v1.SetPrinter
-	(*PrinterSettings)(nil), // 33: printq.queue.v1.PrinterSettings
-	(*RemovePrinter)(nil),   // 34: printq.queue.v1.RemovePrinter
-	(*PausePrinter)(nil),    // 35: printq.queue.v1.PausePrinter
-	(*ResumePrinter)(nil),   // 36: printq.queue.v1.ResumePrinter
-	(*AdoptPrinter)(nil),    // 37: printq.queue.v1.AdoptPrinter
-	(*SetMember)(nil),       // 38: printq.queue.v1.SetMember
-	(*InviteMember)(nil),    // 39: printq.queue.v1.InviteMember
-	(*JoinMember)(nil),      // 40: printq.queue.v1.JoinMember
-	(*RemoveMember)(nil),    // 41: printq.queue.v1.RemoveMember
-	(*RenewAuthority)(nil),  // 42: printq.queue.v1.RenewAuthority
-	(*PinLeader)(nil),       // 43: printq.queue.v1.PinLeader
-	(*HoldVersion)(nil),     // 44: printq.queue.v1.HoldVersion
+	(*Precondition)(nil),    // 33: printq.queue.v1.Precondition
+	(*Networks)(nil),        // 34: printq.queue.v1.Networks
+	(*PrinterSettings)(nil), // 35: printq.queue.v1.PrinterSettings
+	(*RemovePrinter)(nil),   // 36: printq.queue.v1.RemovePrinter
+	(*PausePrinter)(nil),    // 37: printq.queue.v1.PausePrinter
+	(*ResumePrinter)(nil),   // 38: printq.queue.v1.ResumePrinter
+	(*AdoptPrinter)(nil),    // 39: printq.queue.v1.AdoptPrinter
+	(*SetMember)(nil),       // 40: printq.queue.v1.SetMember
+	(*InviteMember)(nil),    // 41: printq.queue.v1.InviteMember
+	(*JoinMember)(nil),      // 42: printq.queue.v1.JoinMember
+	(*RemoveMember)(nil),    // 43: printq.queue.v1.RemoveMember
+	(*RenewAuthority)(nil),  // 44: printq.queue.v1.RenewAuthority
+	(*PinLeader)(nil),       // 45: printq.queue.v1.PinLeader
+	(*HoldVersion)(nil),     // 46: printq.queue.v1.HoldVersion
 }
 var file_facts_proto_depIdxs = []int32{
 	4,  // 0: printq.queue.v1.Submit.options:type_name -> printq.queue.v1.Option
@@ -3615,24 +3778,27 @@ var file_facts_proto_depIdxs = []int32{
 	0,  // 26: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
 	0,  // 27: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
 	0,  // 28: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
-	33, // 29: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
+	35, // 29: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
 	0,  // 30: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
-	4,  // 31: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
-	4,  // 32: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
-	0,  // 33: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 34: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 35: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 36: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 37: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 38: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 39: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
-	0,  // 40: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
-	0,  // 41: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
-	42, // [42:42] is the sub-list for method output_type
-	42, // [42:42] is the sub-list for method input_type
-	42, // [42:42] is the sub-list for extension type_name
-	42, // [42:42] is the sub-list for extension extendee
-	0,  // [0:42] is the sub-list for field type_name
+	33, // 31: printq.queue.v1.SetPrinter.condition:type_name -> printq.queue.v1.Precondition
+	34, // 32: printq.queue.v1.SetPrinter.networks:type_name -> printq.queue.v1.Networks
+	4,  // 33: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
+	4,  // 34: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
+	0,  // 35: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
+	33, // 36: printq.queue.v1.RemovePrinter.condition:type_name -> printq.queue.v1.Precondition
+	0,  // 37: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 38: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 39: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 40: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 41: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 42: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
+	0,  // 43: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
+	0,  // 44: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
+	45, // [45:45] is the sub-list for method output_type
+	45, // [45:45] is the sub-list for method input_type
+	45, // [45:45] is the sub-list for extension type_name
+	45, // [45:45] is the sub-list for extension extendee
+	0,  // [0:45] is the sub-list for field type_name
 }
 
 func init() { file_facts_proto_init() }
@@ -3647,13 +3813,14 @@ func file_facts_proto_init() {
 		(*Resolve_ReprintFrom)(nil),
 		(*Resolve_Done)(nil),
 	}
+	file_facts_proto_msgTypes[32].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_facts_proto_rawDesc), len(file_facts_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   45,
+			NumMessages:   47,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -9,12 +9,11 @@
 package queuepb
 
 import (
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
-
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -3139,41 +3138,38 @@ func file_records_proto_rawDescGZIP() []byte {
 	return file_records_proto_rawDescData
 }
 
-var (
-	file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
-	file_records_proto_goTypes  = []any{
-		(*Extent)(nil),             // 0: printq.queue.v1.Extent
-		(*Position)(nil),           // 1: printq.queue.v1.Position
-		(*Doubt)(nil),              // 2: printq.queue.v1.Doubt
-		(*Receipt)(nil),            // 3: printq.queue.v1.Receipt
-		(*Attempt)(nil),            // 4: printq.queue.v1.Attempt
-		(*Job)(nil),                // 5: printq.queue.v1.Job
-		(*RestoredJob)(nil),        // 6: printq.queue.v1.RestoredJob
-		(*Printer)(nil),            // 7: printq.queue.v1.Printer
-		(*PrinterDescription)(nil), // 8: printq.queue.v1.PrinterDescription
-		(*PrinterTimes)(nil),       // 9: printq.queue.v1.PrinterTimes
-		(*Unseen)(nil),             // 10: printq.queue.v1.Unseen
-		(*Subscription)(nil),       // 11: printq.queue.v1.Subscription
-		(*AccessToken)(nil),        // 12: printq.queue.v1.AccessToken
-		(*Device)(nil),             // 13: printq.queue.v1.Device
-		(*Recall)(nil),             // 14: printq.queue.v1.Recall
-		(*Gap)(nil),                // 15: printq.queue.v1.Gap
-		(*RemovedDevice)(nil),      // 16: printq.queue.v1.RemovedDevice
-		(*Upload)(nil),             // 17: printq.queue.v1.Upload
-		(*Session)(nil),            // 18: printq.queue.v1.Session
-		(*SessionAnswer)(nil),      // 19: printq.queue.v1.SessionAnswer
-		(*Key)(nil),                // 20: printq.queue.v1.Key
-		(*Member)(nil),             // 21: printq.queue.v1.Member
-		(*Meta)(nil),               // 22: printq.queue.v1.Meta
-		(*Token)(nil),              // 23: printq.queue.v1.Token
-		(*Option)(nil),             // 24: printq.queue.v1.Option
-		(*Warning)(nil),            // 25: printq.queue.v1.Warning
-		(*CreateJob)(nil),          // 26: printq.queue.v1.CreateJob
-		(*PrinterSettings)(nil),    // 27: printq.queue.v1.PrinterSettings
-		(*Condition)(nil),          // 28: printq.queue.v1.Condition
-	}
-)
-
+var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_records_proto_goTypes = []any{
+	(*Extent)(nil),             // 0: printq.queue.v1.Extent
+	(*Position)(nil),           // 1: printq.queue.v1.Position
+	(*Doubt)(nil),              // 2: printq.queue.v1.Doubt
+	(*Receipt)(nil),            // 3: printq.queue.v1.Receipt
+	(*Attempt)(nil),            // 4: printq.queue.v1.Attempt
+	(*Job)(nil),                // 5: printq.queue.v1.Job
+	(*RestoredJob)(nil),        // 6: printq.queue.v1.RestoredJob
+	(*Printer)(nil),            // 7: printq.queue.v1.Printer
+	(*PrinterDescription)(nil), // 8: printq.queue.v1.PrinterDescription
+	(*PrinterTimes)(nil),       // 9: printq.queue.v1.PrinterTimes
+	(*Unseen)(nil),             // 10: printq.queue.v1.Unseen
+	(*Subscription)(nil),       // 11: printq.queue.v1.Subscription
+	(*AccessToken)(nil),        // 12: printq.queue.v1.AccessToken
+	(*Device)(nil),             // 13: printq.queue.v1.Device
+	(*Recall)(nil),             // 14: printq.queue.v1.Recall
+	(*Gap)(nil),                // 15: printq.queue.v1.Gap
+	(*RemovedDevice)(nil),      // 16: printq.queue.v1.RemovedDevice
+	(*Upload)(nil),             // 17: printq.queue.v1.Upload
+	(*Session)(nil),            // 18: printq.queue.v1.Session
+	(*SessionAnswer)(nil),      // 19: printq.queue.v1.SessionAnswer
+	(*Key)(nil),                // 20: printq.queue.v1.Key
+	(*Member)(nil),             // 21: printq.queue.v1.Member
+	(*Meta)(nil),               // 22: printq.queue.v1.Meta
+	(*Token)(nil),              // 23: printq.queue.v1.Token
+	(*Option)(nil),             // 24: printq.queue.v1.Option
+	(*Warning)(nil),            // 25: printq.queue.v1.Warning
+	(*CreateJob)(nil),          // 26: printq.queue.v1.CreateJob
+	(*PrinterSettings)(nil),    // 27: printq.queue.v1.PrinterSettings
+	(*Condition)(nil),          // 28: printq.queue.v1.Condition
+}
 var file_records_proto_depIdxs = []int32{
 	23, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
 	1,  // 1: printq.queue.v1.Job.submitted:type_name -> printq.queue.v1.Position

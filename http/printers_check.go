@@ -1,0 +1,153 @@
+package http
+
+import (
+	"context"
+	nethttp "net/http"
+	"slices"
+
+	"printq/http/access"
+	"printq/http/api"
+	"printq/http/command"
+	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+const (
+	maxChanges     = 50_000   // in one check
+	maxChangesJSON = 32 << 20 // bytes of them
+	// maxPasses is how often a check tries a change that another one may have made possible.
+	maxPasses = 16
+)
+
+// printerActions are the actions that an [api.PrinterChange] may name.
+var printerActions = map[string]func(string, *queuepb.Cause) *queuepb.Command{
+	"pause": command.Pause, "resume": command.Resume, "accept": command.Accept, "reject": command.Reject, "default": command.SetDefault,
+}
+
+// A change is an [api.PrinterChange] as it is checked.
+type change struct {
+	api.PrinterChange
+	Patch patch `json:"patch"`
+
+	commands []*queuepb.Command // those that have not been rehearsed yet
+	refused  error
+	step     int
+}
+
+// checkPrinters answers what changes to many printers would do together. It proposes nothing, and contacts no device.
+func (s *Server) checkPrinters(w *response, r *nethttp.Request) error {
+	var body struct {
+		Changes []change `json:"changes"`
+	}
+	if err := s.read(w, r, parseQuery(r)); err != nil {
+		return err
+	}
+	if err := s.readBodyOf(maxChangesJSON, w, r, &body); err != nil {
+		return err
+	}
+	if len(body.Changes) > maxChanges {
+		return invalid("at most %d changes can be checked at once, got %d", maxChanges, len(body.Changes))
+	}
+	if err := s.checkVersion(r.Context(), queue.FleetVersion); err != nil {
+		return err
+	}
+	rehearsal, err := s.newRehearsal()
+	if err != nil {
+		return err
+	}
+	for i := range body.Changes {
+		c := &body.Changes[i]
+		old, _ := rehearsal.Printer(c.Name)
+		c.commands, c.refused = s.commandsOf(r.Context(), c, old)
+	}
+	rehearse(rehearsal, body.Changes)
+	checks := make([]api.PrinterCheck, len(body.Changes))
+	for i, c := range body.Changes {
+		if c.refused != nil {
+			checks[i].Problem = new(problemOf(c.refused, true))
+		} else if p, settings := rehearsal.Printer(c.Name); p != nil {
+			checks[i].Printer = new(printerOf(&node.PrinterStatus{Printer: p, Settings: settings}))
+			checks[i].Printer.Warnings = settingWarnings(&settings)
+		}
+		checks[i].Step = c.step
+	}
+	return w.json(nethttp.StatusOK, api.PrinterChecks{Checks: checks})
+}
+
+func (s *Server) newRehearsal() (*queue.Rehearsal, error) {
+	printers, err := s.node.Printers()
+	rehearsal := queue.NewRehearsal(s.node.Cluster().Version)
+	for _, p := range printers {
+		rehearsal.Add(p.Printer, p.Devices, queue.Counts{Pending: p.Pending, Held: p.Held, Processing: p.Processing, Stopped: p.Stopped})
+	}
+	return rehearsal, err
+}
+
+// commandsOf returns the commands that make a change, if the caller may propose them.
+func (s *Server) commandsOf(ctx context.Context, c *change, old *queue.Printer) ([]*queuepb.Command, error) {
+	if err := checkText("the printer's name", c.Name); err != nil {
+		return nil, err
+	}
+	// First, because the check of a device tells what this member may reach.
+	if err := s.options.Access.Enter(access.From(ctx), access.Admin, c.Name); err != nil {
+		return nil, err
+	}
+	if c.Remove {
+		return []*queuepb.Command{{Body: &queuepb.Command_RemovePrinter{RemovePrinter: &queuepb.RemovePrinter{Name: c.Name}}}}, nil
+	}
+	set, err := s.patchCommand(c.Name, old, c.Patch)
+	if err != nil {
+		return nil, err
+	}
+	commands := []*queuepb.Command{set}
+	for _, name := range c.Actions {
+		if printerActions[name] == nil || len(commands) > len(printerActions) {
+			return nil, invalid("actions must be some of pause, resume, accept, reject and default, got %.64q", name)
+		}
+		commands = append(commands, printerActions[name](c.Name, nil))
+	}
+	for _, cmd := range commands {
+		if err := s.options.Access.Allow(ctx, cmd); err != nil {
+			return nil, err
+		}
+	}
+	return commands, nil
+}
+
+// rehearse carries out changes in an order in which they succeed. Those that are refused are tried again after the others,
+// backwards, so that a chain of devices that are handed on takes two passes in either direction.
+func rehearse(rehearsal *queue.Rehearsal, changes []change) {
+	var open []*change
+	for i := range changes {
+		if changes[i].refused == nil {
+			open = append(open, &changes[i])
+		}
+	}
+	steps := 0
+	for range maxPasses {
+		var refused []*change
+		for _, c := range open {
+			if c.refused = c.try(rehearsal); c.refused != nil {
+				refused = append(refused, c)
+			} else {
+				steps++
+				c.step = steps
+			}
+		}
+		if len(refused) == len(open) {
+			return
+		}
+		open = refused
+		slices.Reverse(open)
+	}
+}
+
+func (c *change) try(rehearsal *queue.Rehearsal) error {
+	for ; len(c.commands) > 0; c.commands = c.commands[1:] {
+		if err := rehearsal.Try(c.commands[0]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
