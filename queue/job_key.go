@@ -39,25 +39,66 @@ func (j *job) fingerprint() []byte {
 	return sum[:]
 }
 
+// From FleetVersion on, each user has keys of its own, and all clients without a name count as one user. Before, all shared
+// them. A shared key stays in use until it expires, so that a retry prints once even if the version is raised in between.
+
+// ownedKey returns the name under which a user's key is kept. No shared key has that name: they cannot contain a zero byte.
+func ownedKey(owner, key string) string { return owner + "\x00" + key }
+
+// keyName returns the name under which the job's key is kept.
+func (j *job) keyName() string {
+	if j.KeyOwner == nil {
+		return j.Key
+	}
+	return ownedKey(*j.KeyOwner, j.Key)
+}
+
 // madeBefore returns the job that an earlier request made under the key of j; 0: there was none.
 func (t *transition) madeBefore(j *job) (id uint64, err error) {
 	if j.Key == "" {
 		return 0, nil
 	}
 	j.Fingerprint = j.fingerprint()
-	id, print := t.jobOfKey(j.Key)
+	if t.version >= FleetVersion {
+		j.KeyOwner = new(t.origin.By) // a reprint's owner may be somebody else
+	}
+	id, print := t.jobOfKey(j.keyName())
+	if id == 0 && j.KeyOwner != nil {
+		if id, print = t.jobOfKey(j.Key); id != 0 && t.madeByOther(id, *j.KeyOwner) {
+			return 0, nil
+		}
+	}
 	if id != 0 && !bytes.Equal(print, j.Fingerprint) {
 		return id, refuse("key-reused", j.Key, id)
 	}
 	return id, nil
 }
 
-// jobOfKey returns the job that a key was used for.
-func (t *transition) jobOfKey(key string) (id uint64, fingerprint []byte) {
-	if j := t.liveKeys[key]; j != nil {
+// madeByOther reports whether it is certain that another user made a job. The owner of a reprint may not have made it.
+func (t *transition) madeByOther(id uint64, user string) bool {
+	j := t.find(id)
+	return j != nil && j.Of == 0 && j.Owner != user
+}
+
+// JobOfKey returns the id of the job that a user has made under an idempotency key; 0: none. The key may outlive its job.
+func (s *State) JobOfKey(user, key string, v View) (uint64, error) {
+	t := &transition{State: s, view: v}
+	id, _ := t.jobOfKey(ownedKey(user, key))
+	if id == 0 {
+		id, _ = t.jobOfKey(key)
+		if j := t.find(id); j != nil && j.Owner != user {
+			id = 0
+		}
+	}
+	return id, t.broken
+}
+
+// jobOfKey returns the job of the key that is kept under a name.
+func (t *transition) jobOfKey(name string) (id uint64, fingerprint []byte) {
+	if j := t.liveKeys[name]; j != nil {
 		return j.Id, j.Fingerprint
 	}
-	if k := t.usedKey(key); k != nil {
+	if k := t.usedKey(name); k != nil {
 		return k.Job, k.Fingerprint
 	}
 	return 0, nil
@@ -88,7 +129,7 @@ func (t *transition) endKey(j *job) {
 	if j.Key == "" {
 		return
 	}
-	k := &usedKey{name: j.Key, Key: queuepb.Key{Job: j.Id, Fingerprint: j.Fingerprint, Ended: j.Ended}}
+	k := &usedKey{name: j.keyName(), Key: queuepb.Key{Job: j.Id, Fingerprint: j.Fingerprint, Ended: j.Ended}}
 	delete(t.liveKeys, k.name)
 	t.usedKeys[k.name] = k
 	t.keyEnds.push(keyEnd{k.name, k.Job, k.Ended})

@@ -92,7 +92,7 @@ func (c *Caller) Sees(j *queue.Job) bool {
 // Hide removes from a copy of a job what the caller may not know.
 func (c *Caller) Hide(j *queue.Job) {
 	if !c.Sees(j) {
-		j.Name, j.User, j.Owner, j.Sha256, j.Key = "", "", "", nil, ""
+		j.Name, j.User, j.Owner, j.Sha256, j.Key, j.KeyOwner = "", "", "", nil, "", nil
 	}
 }
 

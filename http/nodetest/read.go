@@ -65,13 +65,14 @@ func (n *Node) Jobs(f node.JobFilter) (found []*node.JobStatus, err error) {
 	if f.Before != 0 {
 		id = min(id, f.Before-1)
 	}
+	keyed, _ := n.state.JobOfKey(f.KeyOwner, f.Key, noRecords{})
 	for ; id > 0 && len(found) < f.Limit; id-- {
 		job, err := n.job(id)
 		if err != nil {
 			return nil, err
 		}
 		if (f.Printer == "" || f.Printer == job.Printer) && (f.User == "" || f.User == job.User || f.User == job.Owner) &&
-			(f.Visible == nil || f.Visible(job.Job)) &&
+			(f.Key == "" || id == keyed) && (f.Visible == nil || f.Visible(job.Job)) &&
 			(len(f.States) == 0 || slices.Contains(f.States, queue.JobState(job.State))) {
 			found = append(found, job)
 		}

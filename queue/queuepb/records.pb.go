@@ -478,7 +478,9 @@ type Job struct {
 	// from these.
 	Asked *CreateJob `protobuf:"bytes,53,opt,name=asked,proto3" json:"asked,omitempty"`
 	// Set while the job is held with the reason restored.
-	Restored      *RestoredJob `protobuf:"bytes,54,opt,name=restored,proto3" json:"restored,omitempty"`
+	Restored *RestoredJob `protobuf:"bytes,54,opt,name=restored,proto3" json:"restored,omitempty"`
+	// The user among whose keys the key counts; empty: clients without a name. Unset before cluster version 5, when all shared them.
+	KeyOwner      *string `protobuf:"bytes,55,opt,name=key_owner,json=keyOwner,proto3,oneof" json:"key_owner,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -889,6 +891,13 @@ func (x *Job) GetRestored() *RestoredJob {
 		return x.Restored
 	}
 	return nil
+}
+
+func (x *Job) GetKeyOwner() string {
+	if x != nil && x.KeyOwner != nil {
+		return *x.KeyOwner
+	}
+	return ""
 }
 
 // RestoredJob is what is known about a job that had not ended in the data that the cluster was restored from (rule R13).
@@ -2874,7 +2883,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\xbd\f\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\xed\f\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -2932,7 +2941,10 @@ const file_records_proto_rawDesc = "" +
 	"\aselects\x183 \x01(\bR\aselects\x124\n" +
 	"\bwarnings\x184 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x120\n" +
 	"\x05asked\x185 \x01(\v2\x1a.printq.queue.v1.CreateJobR\x05asked\x128\n" +
-	"\brestored\x186 \x01(\v2\x1c.printq.queue.v1.RestoredJobR\brestored\"\xa2\x01\n" +
+	"\brestored\x186 \x01(\v2\x1c.printq.queue.v1.RestoredJobR\brestored\x12 \n" +
+	"\tkey_owner\x187 \x01(\tH\x00R\bkeyOwner\x88\x01\x01B\f\n" +
+	"\n" +
+	"_key_owner\"\xa2\x01\n" +
 	"\vRestoredJob\x12\x19\n" +
 	"\bwas_held\x18\x01 \x01(\bR\awasHeld\x12\x1e\n" +
 	"\n" +
@@ -3207,6 +3219,7 @@ func file_records_proto_init() {
 	file_condition_proto_init()
 	file_decisions_proto_init()
 	file_facts_proto_init()
+	file_records_proto_msgTypes[5].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
