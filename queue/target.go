@@ -44,6 +44,13 @@ func (t *transition) addTarget(m *queuepb.AddTarget) error {
 	if err := t.checkTarget(s); err != nil {
 		return err
 	}
+	t.begin("target-added", "", 0)
+	t.str("name", s.Name)
+	t.str("address", s.Address)
+	t.strs("printers", s.Printers)
+	t.strs("recipients", s.Mail.GetTo())
+	t.cause(m.Cause)
+	t.end()
 	x := &target{Target: Target{Id: t.seq, Settings: proto.CloneOf(s), By: t.origin.By, Made: t.time, Cursor: t.seq}}
 	t.targets[s.Name] = x
 	t.touch(x)
@@ -77,6 +84,10 @@ func (t *transition) removeTarget(m *queuepb.RemoveTarget) error {
 	}
 	delete(t.targets, m.Name)
 	t.erase(x)
+	t.begin("target-removed", "", 0)
+	t.str("name", m.Name)
+	t.cause(m.Cause)
+	t.end()
 	return nil
 }
 

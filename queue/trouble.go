@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// A StoppedPrinter is a printer that cannot print, although nobody has paused it.
+// A StoppedPrinter is a printer that cannot print, although nobody has paused it. A job or a poll may have found that out.
 type StoppedPrinter struct {
 	Name, Location string
 	// Reason is the keyword of its first device. Detail is that device's own message, which may repeat a job's name.
@@ -19,7 +19,7 @@ type StoppedPrinter struct {
 
 // StoppedPrinters returns the stopped printers by name. A printer that only waits for a job in doubt is not among them.
 func (s *State) StoppedPrinters() (list []StoppedPrinter) {
-	works := func(d *device) bool { return !d.Stopped && !Blocking(d.Reason) }
+	works := func(d *device) bool { return !d.Stopped && (!Blocking(d.shownReason()) || d.shownReason() == Reserved) }
 	for _, p := range s.printers {
 		x := StoppedPrinter{Name: p.Name, Location: p.GetDescription().GetLocation(), Waiting: p.counts[Pending] + p.counts[Stopped]}
 		adopt := slices.IndexFunc(p.devices, func(d *device) bool { return d.Stopped })
@@ -33,7 +33,10 @@ func (s *State) StoppedPrinters() (list []StoppedPrinter) {
 		case p.Paused:
 			continue
 		default:
-			x.Reason, x.Detail = p.devices[0].Reason, p.devices[0].Detail
+			d := p.devices[0]
+			if x.Reason = d.shownReason(); x.Reason == d.Reason {
+				x.Detail = d.Detail
+			}
 		}
 		list = append(list, x)
 	}

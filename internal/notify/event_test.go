@@ -1,0 +1,92 @@
+package notify
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+func lineOf(t *testing.T, text string) queue.Line {
+	t.Helper()
+	var l line
+	if err := json.Unmarshal([]byte(text), &l); err != nil {
+		t.Fatal(err)
+	}
+	return queue.Line{Seq: l.Seq, Job: l.Job, Printer: l.Printer, JSON: []byte(text)}
+}
+
+func TestEventTypes(t *testing.T) {
+	const doubt = `"doubt":{"copy":1,"from":2,"to":2,"id":4,"why":"reported","values":["Okafor.pdf"]}`
+	for fields, want := range map[string]string{
+		`"type":"done","outcome":"completed","state":"completed"`:         "job.completed",
+		`"type":"resolve","state":"completed"`:                            "job.completed",
+		`"type":"cancel","state":"canceled"`:                              "job.canceled",
+		`"type":"expire","state":"aborted","reason":"job-ttl-expired"`:    "job.aborted",
+		`"type":"close","state":"aborted","reason":"no-document"`:         "job.aborted",
+		`"type":"done","outcome":"document-format-error","state":"held"`:  "job.failed",
+		`"type":"resume","outcome":"attempt-closed","state":"held",` + doubt: "job.failed",
+		`"type":"done","outcome":"in-doubt","state":"held",` + doubt:      "job.in_doubt",
+		`"type":"resume","outcome":"in-doubt","state":"held",` + doubt:    "job.in_doubt",
+		`"type":"doubt","state":"held",` + doubt:                          "job.in_doubt",
+		`"type":"job-restored","state":"held",` + doubt:                   "job.in_doubt",
+		`"type":"done","outcome":"in-doubt","state":"processing",` + doubt: "",
+		`"type":"resume","outcome":"stopped","state":"held",` + doubt:     "",
+		`"type":"done","outcome":"held","state":"held"`:                   "",
+		`"type":"cancel","state":"processing","stopping":"cancel"`:        "",
+		`"type":"close","state":"completed"`:                              "",
+		`"type":"step-aside","state":"held"`:                              "",
+		`"type":"submit","state":"held","name":",\"state\":\"completed"`:  "",
+	} {
+		l := lineOf(t, `{"seq":7,"printer":"ward3-a","job":1,`+fields+`,"hash":"0123456789abcdef0123"}`)
+		e, err := eventOf(l, &queuepb.TargetSettings{Printers: []string{"labels", "ward3-*"}})
+		body, _ := json.Marshal(e)
+		if err != nil || (e == nil) != (want == "") || e != nil && (e.Type != want || e.id != "evt_7_0123456789abcdef") || strings.Contains(string(body), "Okafor") {
+			t.Errorf("%s: got %s, %v; want %q", fields, body, err, want)
+		}
+		if e, _ := eventOf(l, &queuepb.TargetSettings{Printers: []string{"ward3", "ward4-*"}}); e != nil {
+			t.Errorf("%s: sent to the target of other printers", fields)
+		}
+	}
+}
+
+// TestEventsOfRealLines reads what package queue has written: each job that ends has exactly one such event, and each
+// restore has one.
+func TestEventsOfRealLines(t *testing.T) {
+	files, _ := filepath.Glob("../../queue/testdata/golden-*.ndjson")
+	seen := map[string]bool{}
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ends := map[uint64]int{}
+		for raw := range strings.Lines(string(text)) {
+			l := lineOf(t, raw)
+			e, err := eventOf(l, &queuepb.TargetSettings{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if parsed, _ := parse(l); parsed.State == "completed" || parsed.State == "canceled" || parsed.State == "aborted" {
+				if e != nil {
+					ends[l.Job]++
+				}
+				if ends[l.Job] != 1 {
+					t.Errorf("%s: job %d has ended %d times by line %d", file, l.Job, ends[l.Job], l.Seq)
+				}
+			}
+			if e != nil {
+				seen[e.Type] = true
+			}
+		}
+	}
+	for _, kind := range []string{"job.completed", "job.canceled", "job.aborted", "job.in_doubt", "cluster.restored"} {
+		if !seen[kind] {
+			t.Errorf("no event %s", kind)
+		}
+	}
+}
