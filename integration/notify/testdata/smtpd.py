@@ -1,0 +1,46 @@
+"""Runs aiosmtpd, and appends each mail to a file as a line of JSON.
+
+usage: smtpd.py FILE PORT plain|starttls|smtps [PEM]
+
+With TLS it requires the user ann with the password hidden-word. Without, it accepts any password, and records that it got one.
+"""
+
+import email
+import email.policy
+import json
+import ssl
+import sys
+import threading
+
+from aiosmtpd.controller import Controller
+from aiosmtpd.smtp import AuthResult
+
+path, port, mode = sys.argv[1:4]
+
+
+def record(**fields):
+    with open(path, "a") as f:
+        f.write(json.dumps(fields) + "\n")
+
+
+class Handler:
+    async def handle_DATA(self, server, session, envelope):
+        m = email.message_from_bytes(envelope.content, policy=email.policy.default)
+        record(subject=m["subject"], body=m.get_content(), to=envelope.rcpt_tos)
+        return "250 OK"
+
+
+def authenticate(server, session, envelope, mechanism, given):
+    if mode == "plain":
+        record(subject="a password was sent without TLS")
+    return AuthResult(success=(given.login, given.password) == (b"ann", b"hidden-word"), handled=False)
+
+
+options = {"auth_require_tls": mode == "starttls", "auth_required": mode != "plain"}
+if mode != "plain":
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(sys.argv[4])
+    options["tls_context" if mode == "starttls" else "ssl_context"] = context
+Controller(Handler(), hostname="127.0.0.1", port=int(port), server_hostname="test", authenticator=authenticate, ready_timeout=60, **options).start()
+open(path, "a").close()
+threading.Event().wait()
