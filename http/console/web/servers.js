@@ -6,6 +6,7 @@ import { useFetched } from "./fetched.js";
 import { notices } from "./frame.js";
 import { html } from "./html.js";
 import { administers, ask, get, may, post, Problem, stranded } from "./server.js";
+import { Targets } from "./targets.js";
 import { Upkeep } from "./upkeep.js";
 import { cluster, isCutOff, jobs, titleOf } from "./watch.js";
 import { clock, count, lower, number, personOf, upper } from "./words.js";
@@ -26,6 +27,7 @@ export function Servers() {
     <ul class="members">${all.map((m) => html`<${Member} key=${m.id} m=${m} known=${known} more=${details.get(m.id)}/>`)}</ul>
     ${wrong.length > 0 && html`<section class="section" id="notices"><div class="bar"><h2>Needs a person</h2></div>
       <ul class="rows loose">${wrong.map((text) => html`<li key=${text}><b><mark>${upper(text)}</mark></b><span>${/does not answer$/.test(text) ? "Is it switched on? Is the cable in? It catches up by itself when it is back." : "Tell whoever looks after the servers."}</span></li>`)}</ul></section>`}
+    ${administers() && html`<${Targets}/>`}
     ${administers() && data && html`<${Upkeep} members=${all} more=${data}/>`}
     ${may("audit") && html`<${Log}/>`}`;
 }
