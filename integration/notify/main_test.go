@@ -15,7 +15,7 @@ func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }
 // printq runs a command as the administrator on a member's host.
 func printq(ctx context.Context, t *testing.T, m *harness.Member, args ...string) harness.Outcome {
 	t.Helper()
-	return harness.Command(ctx, t, append(args, "--data", m.Dir)...)
+	return harness.Command(ctx, t, append(args, "--server", m.Dir)...)
 }
 
 func mustPrintq(ctx context.Context, t *testing.T, m *harness.Member, args ...string) string {
