@@ -2,6 +2,7 @@
 
 import { addPrinter } from "./devices.js";
 import { useDoubts, useFailed, useMishaps } from "./fetched.js";
+import { FindPrinter, found, More } from "./find-printer.js";
 import { FirstRun } from "./first-run.js";
 import { html, memo } from "./html.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
@@ -12,23 +13,31 @@ import { accident, byName, compare, count, doubtOf, failureOf, isAway, jobName, 
 
 /** So many printers are too many to draw each one. */
 const many = 30;
+/** So many printers a list shows in a line each. */
+const mostLines = 200;
 
 export function Board({ wall = false }) {
   const { doubts } = useDoubts(), failedAt = Map.groupBy(useFailed(), (job) => job.printer), mishaps = useMishaps();
   if (!cluster.value) return null; // the stream has not begun
-  const all = byName(printers.value.values());
+  const all = [...printers.value.values()];
   if (!all.length) return html`<${FirstRun}/>`;
   const doubtAt = new Map(doubts?.toReversed().sort((a, b) => Boolean(a.reserved) - Boolean(b.reserved)).map((job) => [job.printer, job]));
   const stopped = (p) => (p.state === "stopped" && !p.paused) || p.waits_for;
-  const needed = all.filter((p) => doubtAt.has(p.name) || stopped(p) || failedAt.has(p.name));
-  const printing = all.filter((p) => !needed.includes(p) && p.processing > 0);
-  const ready = all.filter((p) => !needed.includes(p) && !printing.includes(p));
+  const kindOf = (p) => (doubtAt.has(p.name) || stopped(p) || failedAt.has(p.name) ? "needed" : p.processing > 0 ? "printing" : "ready");
+  const finds = !wall && all.length >= many, shown = byName(finds ? found(all) : all);
+  const whole = Object.groupBy(all, kindOf), { needed = [], printing = [], ready = [] } = Object.groupBy(shown, kindOf);
+  const urgency = (p) => (doubtAt.has(p.name) ? 2 : p.pending + p.stopped + p.processing > 0 || failedAt.has(p.name) ? 1 : 0);
+  const bays = needed.length < many ? needed : needed.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, 6);
+  const inBay = new Set(bays);
   return html`
-    <${Call} all=${all} needed=${needed.length} aborted=${mishaps.filter((job) => job.state === "aborted").length} printing=${printing.length} answers=${!wall && doubts?.some(mayAnswer)}/>
-    ${needed.length > 0 && html`<ul class="bays wide">${needed.map((p) => doubtAt.has(p.name)
+    <${Call} all=${all} needed=${whole.needed?.length ?? 0} aborted=${mishaps.filter((job) => job.state === "aborted").length} printing=${whole.printing?.length ?? 0} answers=${!wall && doubts?.some(mayAnswer)}/>
+    ${finds && html`<${FindPrinter} matches=${shown.length}/>`}
+    ${needed.length > 0 && html`<ul class="bays wide">${bays.map((p) => doubtAt.has(p.name)
       ? html`<${DoubtBay} key=${p.name} p=${p} job=${doubtAt.get(p.name)}/>`
       : stopped(p) ? html`<${StoppedBay} key=${p.name} p=${p}/>`
       : html`<${FailedBay} key=${p.name} p=${p} failed=${failedAt.get(p.name)} wall=${wall}/>`)}</ul>`}
+    ${needed.length > bays.length && html`<section class="section"><div class="bar"><h2>These need a person, too</h2></div>
+      <${Lines} printers=${needed.filter((p) => !inBay.has(p))} most=${2 * many} note=${(p) => (doubtAt.has(p.name) ? "A job is in doubt" : stopped(p) ? trouble(p)[0] : "A job is held")}/></section>`}
     ${mishaps.length > 0 && html`<section class="section"><div class="bar"><h2>Check these jobs</h2></div>
       <ul class="rows">${mishaps.map((job) => html`<${Mishap} key=${job.id} job=${job}/>`)}</ul></section>`}
     ${printing.length > 0 && html`<section class="section"><div class="bar"><h2>Printing now</h2></div>
@@ -103,14 +112,15 @@ const PrintingBay = memo(({ p, job }) => {
 });
 
 /** Printers in a line each, if they are many by their places. */
-function Lines({ printers: list }) {
-  const lines = (those) => html`<ul class="ready">${those.map((p) => html`<${Line} key=${p.name} p=${p} job=${jobAt(p)}/>`)}</ul>`;
-  if (list.length < many) return lines(list);
+function Lines({ printers: list, most = mostLines, note }) {
+  if (list.length > most) return html`<${Lines} printers=${list.slice(0, most)} most=${most} note=${note}/><${More} left=${list.length - most}/>`;
+  const lines = (those) => html`<ul class="ready">${those.map((p) => html`<${Line} key=${p.name} p=${p} job=${jobAt(p)} says=${note?.(p)}/>`)}</ul>`;
+  if (list.length < many || !list.some((p) => p.location)) return lines(list);
   const places = Map.groupBy(list, (p) => p.location ?? "");
   return [...places].sort(([a], [b]) => !a - !b || compare(a, b)).map(([place, there]) => html`<h3 class="place">${place || "Elsewhere"}</h3>${lines(there)}`);
 }
 
-const Line = memo(({ p, job }) => {
-  const note = job ? `${number(Math.min(job.printed + 1, total(job)))} of ${number(total(job))}` : notice(p);
+const Line = memo(({ p, job, says }) => {
+  const note = says ? says : job ? `${number(Math.min(job.printed + 1, total(job)))} of ${number(total(job))}` : notice(p);
   return html`<li><a href=${`#/printers/${p.name}`}>${printerName(p)}</a>${note && html`<span class="note">${note}</span>`}</li>`;
 });
