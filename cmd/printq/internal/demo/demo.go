@@ -24,8 +24,8 @@ import (
 // ErrViolation means that printq lost, doubled, mixed or altered a page.
 var ErrViolation = errors.New("printq broke its promise")
 
-// timeLimit is how long a demo may take, without Options.Serve.
-const timeLimit = time.Minute
+// timeLimit is how long a demo may take, without Options.Serve. The first one on a slow machine has to compile the renderer.
+const timeLimit = 5 * time.Minute
 
 // Options of a demo.
 type Options struct {
