@@ -105,7 +105,7 @@ func (b *board) take(last *view) (*view, error) {
 func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 	p := api.WatchedPrinter{
 		Name: s.Name, Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: stateOf(s), Paused: s.Paused,
-		Accepting: !s.Rejecting, Default: s.Default, Since: s.StateChanged.UTC(),
+		Route: routeOf(s), Accepting: !s.Rejecting, Default: s.Default, Since: s.StateChanged.UTC(),
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped,
 	}
 	for _, d := range s.Devices {
@@ -114,7 +114,7 @@ func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 		}
 		p.Recovering = p.Recovering || d.Recovering
 		p.WaitsFor = cmp.Or(p.WaitsFor, d.WaitsFor)
-		if d.Job != 0 {
+		if d.Job != 0 && (s.Route.At == "" || s.Processing+s.Stopped > 0) {
 			p.Jobs = append(p.Jobs, d.Job)
 		}
 	}

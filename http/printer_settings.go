@@ -16,14 +16,17 @@ import (
 
 // settingsOf checks a printer's settings. The devices that it has already are not checked again.
 func (s *Server) settingsOf(v *api.PrinterSettings, has ...string) (settings *queuepb.PrinterSettings, err error) {
-	settings = &queuepb.PrinterSettings{Devices: v.Devices, InDoubt: v.InDoubt, Pool: v.Pool}
+	settings = &queuepb.PrinterSettings{Devices: v.Devices, InDoubt: v.InDoubt, Pool: v.Pool, AliasOf: s.printerNamed(v.AliasOf)}
 	if v.Device != "" {
 		if len(v.Devices) > 0 {
 			return nil, invalid(`use either "device" or, for a pool, "devices"`)
 		}
 		settings.Devices = []string{v.Device}
 	}
-	if len(settings.Devices) == 0 {
+	if err := checkText("alias_of", v.AliasOf); err != nil {
+		return nil, err
+	}
+	if len(settings.Devices) == 0 && v.AliasOf == "" {
 		return nil, invalid(`a printer needs a device: {"device":"tray:DIR"}`)
 	}
 	for _, uri := range settings.Devices {

@@ -41,6 +41,7 @@ func (s *Server) showPrinter(w *response, r *nethttp.Request, warnings ...api.Wa
 	}
 	shown := printerOf(p)
 	shown.Warnings = append(warnings, settingWarnings(&p.Settings)...)
+	shown.Warnings = append(shown.Warnings, redirectWarnings(p)...)
 	if s.options.Choices != nil {
 		shown.Choices = s.options.Choices(p)
 	}

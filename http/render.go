@@ -32,7 +32,7 @@ func jobOf(s *node.JobStatus) api.Job {
 		},
 		Attempts: make([]api.Attempt, len(j.Attempts)),
 		PerSheet: perSheet(j), Stopping: stoppingOf(j.Stopping), MoveTo: j.MoveTo, DocumentGone: j.DocumentGone, Changed: j.Changed,
-		Start: j.Start, Reserved: j.Reserved, WaitsFor: j.WaitsFor, Inside: j.Inside, MoreInside: j.MoreInside,
+		Start: j.Start, Reserved: j.Reserved, WaitsFor: j.WaitsFor, Inside: j.Inside, MoreInside: j.MoreInside, PrintsAt: j.PrintsAt,
 	}
 	if j.Ttl > 0 {
 		job.TTL = time.Duration(j.Ttl).String()
@@ -105,13 +105,13 @@ func printerOf(s *node.PrinterStatus) api.Printer {
 		Offers:     s.Settings.Offers, Defaults: s.Settings.Defaults, Paused: s.Paused, Accepting: !s.Rejecting, Default: s.Default,
 		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: stateOf(s), Reason: s.Reason,
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped,
-		Status: make([]api.Device, len(s.Devices)), Created: s.Created, Changed: s.Changed,
-		Networks: s.Networks, ETag: etagOf(s.Printer),
+		Status: make([]api.Device, len(s.OwnDevices())), Created: s.Created, Changed: s.Changed,
+		Networks: s.Networks, Route: routeOf(s), ETag: etagOf(s.Printer),
 	}
 	if len(p.Devices) > 0 {
 		p.Device = p.Devices[0]
 	}
-	for i, d := range s.Devices {
+	for i, d := range s.OwnDevices() {
 		p.Status[i] = deviceOf(d)
 	}
 	// Keep the order of the settings, which matters in a pool. Devices that are being removed come last.
@@ -137,9 +137,9 @@ func stateOf(s *node.PrinterStatus) string {
 		}
 	}
 	switch {
-	case s.Paused, working == 0:
+	case s.PausedBy() != "", working == 0:
 		return "stopped"
-	case s.Processing > 0:
+	case s.Busy():
 		return "processing"
 	}
 	return "idle"

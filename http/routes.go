@@ -52,6 +52,7 @@ func (s *Server) routes() []route {
 		{"POST", "/v1/printers:check", s.checkPrinters},
 		{"POST", "/v1/printers/{printer}/pause", s.printerAction(command.Pause)},
 		{"POST", "/v1/printers/{printer}/resume", s.printerAction(command.Resume)},
+		{"POST", "/v1/printers/{printer}/redirect", s.redirect},
 		{"POST", "/v1/printers/{printer}/adopt", s.printerAction(command.Adopt)},
 		{"POST", "/v1/printers/{printer}/accept", s.printerAction(command.Accept)},
 		{"POST", "/v1/printers/{printer}/reject", s.printerAction(command.Reject)},

@@ -24,6 +24,7 @@ type Access struct {
 	tokens    []*AccessToken // by id
 	byHash    map[[32]byte]*AccessToken
 	networks  map[string][]netip.Prefix // by printer; each printer is in it
+	aliases   map[string][]string       // by printer
 }
 
 // Access returns who may do what after the last applied entry.
@@ -40,7 +41,11 @@ func (s *State) Access() *Access {
 		a.byHash[[32]byte(x.Sha256)] = x.shared
 	}
 	slices.SortFunc(a.tokens, func(x, y *AccessToken) int { return cmp.Compare(x.Id, y.Id) })
+	a.aliases = map[string][]string{}
 	for name, p := range s.printers {
+		if len(p.aliases) > 0 {
+			a.aliases[name] = namesOf(p.aliases)
+		}
 		a.networks[name] = nil
 		for _, text := range p.Networks {
 			a.networks[name] = append(a.networks[name], netip.MustParsePrefix(text))

@@ -41,6 +41,8 @@ func actionOf(c *queuepb.Command) action {
 		return action{kind: "pause", printer: b.PausePrinter.Name}
 	case *queuepb.Command_ResumePrinter:
 		return action{kind: "resume", printer: b.ResumePrinter.Name}
+	case *queuepb.Command_RedirectPrinter:
+		return action{kind: "redirect", printer: b.RedirectPrinter.Name, arguments: []any{b.RedirectPrinter.To}}
 	case *queuepb.Command_AdoptPrinter:
 		return action{kind: "adopt", printer: b.AdoptPrinter.Name}
 	}

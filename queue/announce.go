@@ -28,7 +28,7 @@ func (t *transition) intent(m *queuepb.Intent) error {
 	d.Intended, d.Announced = units, d.Token
 	d.Counts, d.Counter, d.Base, d.BasePages = m.Counts, m.Counter, m.Base, m.Pages
 	t.deviceChanged(d)
-	t.beginDeviceLine("intent", d)
+	t.beginAttemptLine("intent", d)
 	t.num("attempt", d.Attempt)
 	t.num("units", uint64(d.Intended))
 	if d.Counts {
@@ -61,7 +61,7 @@ func (t *transition) remote(m *queuepb.Remote) error {
 	d.Remote, d.job.attempt().Remote = m.Id, m.Id
 	t.deviceChanged(d)
 	t.jobChanged(d.job)
-	t.beginDeviceLine("remote", d)
+	t.beginAttemptLine("remote", d)
 	t.num("attempt", d.Attempt)
 	t.str("id", m.Id)
 	t.end()
@@ -91,7 +91,7 @@ func (t *transition) yield(m *queuepb.Yield) error {
 	t.unbind(d, "yielded")
 	d.Token, d.Resumed, d.OutOfOrder, d.Reason, d.Detail = nil, false, true, m.Reason, m.Detail
 	t.to(j, Pending, "")
-	t.begin("yield", d.printer.Name, j.Id)
+	t.begin("yield", j.Printer, j.Id)
 	t.num("device", d.Id)
 	t.num("attempt", number)
 	t.str("reason", m.Reason)

@@ -26,7 +26,7 @@ func (t *transition) defaultPolicy(p *printer) string {
 func (t *transition) inDoubt(d *device, last uint32, why string, values ...any) {
 	j := d.job
 	t.recordDoubt(j, last, why, values...)
-	policy := d.printer.Settings.GetInDoubt()
+	policy := j.printer.Settings.GetInDoubt()
 	switch {
 	case j.Stopping == stopCancel || j.Stopping == stopMove:
 		t.unbind(d, reasonInDoubt)
@@ -128,9 +128,9 @@ func (t *transition) doubtful(m *queuepb.Doubtful) error {
 	}
 	j := d.job
 	j.Printed = max(j.Printed, m.Units)
-	a := j.attempt().Number
+	a, printer := j.attempt().Number, j.Printer // before a move
 	t.inDoubt(d, 0, "reported", m.Why)
-	t.begin("doubt", d.printer.Name, j.Id)
+	t.begin("doubt", printer, j.Id)
 	t.num("device", d.Id)
 	t.num("attempt", a)
 	t.num("printed", uint64(j.Printed))

@@ -39,7 +39,8 @@ type Drive struct {
 	Removed bool
 	// Class is known once the device has answered.
 	Class Class
-	// Others reports that the printer has further devices, which could take a job that this one cannot begin.
+	// Others reports that the printer has further devices, or that the job is routed to another printer by now. These could
+	// take a job that this one cannot begin.
 	Others bool
 	// Condition is what polling has found; nil: nothing.
 	Condition *Condition
@@ -121,7 +122,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.Attempt, w.Stopping, w.Start = d.Attempt, j.Stopping != notStopping, int(j.attempt().From)
 		w.Intended, w.Sent, w.PagesOut, w.Remote = int(d.Intended), int(d.Sent), int(d.Pages), d.Remote
 		w.CanPlan = j.canPlan(d)
-		drive.Others = drive.Others && d.reserved == nil
+		drive.Others = (drive.Others || j.printer.host() != d.printer) && d.reserved == nil
 		drive.Work = w
 	}
 	return drive

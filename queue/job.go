@@ -208,7 +208,7 @@ func (t *transition) retire(j *job) {
 func (t *transition) transfer(j *job, to *printer, state JobState, reason string) {
 	t.withdraw(j)
 	t.unreserve(j)
-	j.Printer, j.printer = to.Name, to
+	j.Printer, j.printer, j.PrintsAt = to.Name, to, ""
 	t.to(j, state, reason)
 }
 

@@ -1,6 +1,9 @@
 package queue
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // manyBefore is how many jobs ahead Waits counts at most. Every answer to a submit counts them, so the limit is low.
 const manyBefore = 100
@@ -30,6 +33,9 @@ func (s *State) Waits(id uint64) string {
 	case j.device != nil:
 		return j.device.waits()
 	}
+	if host := j.printer.host(); host != j.printer.home() && j.Reserved == 0 {
+		return strings.TrimSuffix("redirected to "+host.Name+": "+s.waitsInQueue(j), ": ")
+	}
 	return s.waitsInQueue(j)
 }
 
@@ -50,14 +56,16 @@ func (j *job) restart() string {
 }
 
 func (s *State) waitsInQueue(j *job) string {
-	p := j.printer
+	p, paused := j.printer.host(), j.printer.pausedBy()
+	stopped := j.printer.onRoute(func(x *printer) bool { return x.Restored || x != p && x.historyLost() })
 	switch {
 	case len(p.devices) == 0:
 		return fmt.Sprintf("printer %s has no device", p.Name)
-	case p.Restored:
-		return fmt.Sprintf("printer %s is stopped: %s", p.Name, p.restoredSentence())
-	case p.Paused:
-		return fmt.Sprintf("printer %s is paused: run printq printer resume %s", p.Name, p.Name)
+	case stopped != nil:
+		_, why := stopped.whyAdopt()
+		return fmt.Sprintf("printer %s is stopped: %s", stopped.Name, why)
+	case paused != nil:
+		return fmt.Sprintf("printer %s is paused: run printq printer resume %[1]s", paused.Name)
 	case j.Reserved != 0:
 		d := s.devices[j.Reserved]
 		return fmt.Sprintf("waiting for device %s, which has its first pages%s; printq job step-aside %d lets it go on at any device", d.Uri, d.reported(), j.Id)
@@ -65,7 +73,9 @@ func (s *State) waitsInQueue(j *job) string {
 		return j.waitsFor().blocks()
 	}
 	before := -1 // the walk may visit j itself
-	p.waiting.walk(manyBefore+1, func(x *job) bool { return !p.waiting.before(j, x) }, func(*job) { before++ })
+	p.eachQueue(func(h *jobHeap) {
+		h.walk(manyBefore-before, func(x *job) bool { return !h.before(j, x) }, func(*job) { before++ })
+	})
 	switch {
 	case before >= manyBefore:
 		return fmt.Sprintf("waiting for at least %d jobs ahead of it", manyBefore)

@@ -47,7 +47,7 @@ func (t *transition) warn(m *queuepb.Warn) error {
 	j.Warnings = m.Warnings
 	t.deviceChanged(d)
 	t.jobChanged(j)
-	t.beginDeviceLine("warn", d)
+	t.beginAttemptLine("warn", d)
 	t.num("attempt", d.Attempt)
 	t.writeWarnings(j)
 	t.end()

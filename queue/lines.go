@@ -36,8 +36,9 @@ import (
 //	move             to state [stopping force doubt]
 //	resolve          state printed [doubt_id]
 //	step-aside       device state: other jobs may use the device that was reserved for the job (R11)
-//	printer-set      devices (id and uri each) [in_doubt pool ttl_ns keep_ns retention_ns offers defaults]
+//	printer-set      devices (id and uri each) [alias_of in_doubt pool ttl_ns keep_ns retention_ns offers defaults]
 //	printer-removed printer-paused printer-resumed printer-adopted
+//	printer-redirected    [to]: the printer whose devices print its jobs; without it, the redirect has ended
 //	printer-accepting printer-rejecting default-set
 //	new-jobs-held new-jobs-released   [jobs]: the released jobs
 //	printer-described     [info location geo_location organization organizational_unit media message]: what changed
@@ -61,7 +62,8 @@ import (
 //	resume           device token identity epoch [attempt outcome printed state doubt closing class counter]
 //	                 outcome: begin, continue, completed, stopped, in-doubt, attempt-closed
 //	stopped          device token reason [values]: the device must be adopted before it prints
-//	start            device token attempt from (units before the first) [inside]: a device gets a job (R4)
+//	start            device token attempt from (units before the first) [inside at]: a device gets a job (R4)
+//	                 at: the printer that the device belongs to, if it is not the job's
 //	                 inside: the jobs that the device has printed since the pages that this attempt continues
 //	plan             device attempt pages units [layout]: each sheet of the document is a unit now
 //	warn             device attempt [warnings]: all that the job has now

@@ -161,7 +161,7 @@ func (l *loader) job(key, value []byte) error {
 		if d == nil || d.reserved != nil {
 			return fmt.Errorf("%w: device %d cannot be reserved for job %d", errRecords, j.Reserved, j.Id)
 		}
-		d.reserved = j
+		d.keepFor(j)
 	}
 	l.admit(j)
 	j.printer.counts[j.State]++
@@ -294,6 +294,9 @@ func (l *loader) finish() (*State, error) {
 	slices.SortFunc(l.unseen, func(a, b *unseen) int { return cmp.Or(cmp.Compare(a.Index, b.Index), cmp.Compare(a.Job, b.Job)) })
 	for _, u := range l.unseen {
 		l.State.unseen.add(u)
+	}
+	if err := l.linkAll(); err != nil {
+		return nil, err
 	}
 	for _, p := range l.printers {
 		p.times.last = p.state()

@@ -10,23 +10,29 @@ import (
 type PrinterCounts struct {
 	Idle, Processing int
 	Paused           int // and it does not need to be adopted
-	Stopped          int // none of its devices can print
+	Stopped          int // none of the devices that serve it can print
 	StoppedWithJobs  int // of Stopped: jobs are pending or have begun
+	Redirected       int // of all
 }
 
 // PrinterCounts looks at each printer and device, but at no job.
 func (s *State) PrinterCounts() (c PrinterCounts) {
 	works := func(d *device) bool { return !d.Stopped && !Blocking(d.shownReason()) }
+	prints := func(d *device) bool { return d.job != nil && d.job.state() == Processing }
 	for _, p := range s.printers {
+		if p.target != nil {
+			c.Redirected++
+		}
+		devices, paused, toAdopt := p.host().devices, p.pausedBy() != nil, p.onRoute((*printer).needsAdoption) != nil
 		switch {
-		case p.Paused && !p.Restored && !slices.ContainsFunc(p.devices, func(d *device) bool { return d.Stopped }):
+		case paused && !toAdopt && !slices.ContainsFunc(devices, func(d *device) bool { return d.Stopped }):
 			c.Paused++
-		case p.Paused || p.Restored || p.historyLost() || !slices.ContainsFunc(p.devices, works):
+		case paused || toAdopt || !slices.ContainsFunc(devices, works):
 			c.Stopped++
 			if p.counts[Pending]+p.counts[Stopped] > 0 {
 				c.StoppedWithJobs++
 			}
-		case p.counts[Processing] > 0:
+		case p.counts[Processing] > 0 || p.onward() == nil && slices.ContainsFunc(devices, prints):
 			c.Processing++
 		default:
 			c.Idle++

@@ -32,7 +32,7 @@ func (t *transition) plan(m *queuepb.Plan) error {
 	}
 	t.deviceChanged(d)
 	t.jobChanged(j)
-	t.beginDeviceLine("plan", d)
+	t.beginAttemptLine("plan", d)
 	t.num("attempt", d.Attempt)
 	t.num("pages", uint64(j.Pages))
 	t.num("units", uint64(j.Units))

@@ -16,11 +16,13 @@ import (
 type printer struct {
 	record
 	Printer
-	devices    []*device // by id
-	times      *times
-	waiting    jobHeap
-	counts     [Completed + 1]int // of live jobs, by state
-	considered bool               // in transition.consider
+	links
+	devices      []*device // by id
+	reservations []*device // that are reserved for its jobs, whichever printer they belong to
+	times        *times
+	waiting      jobHeap
+	counts       [Completed + 1]int // of live jobs, by state
+	considered   bool               // in transition.consider
 }
 
 func (p *printer) bucket() Bucket { return Printers }
@@ -56,6 +58,9 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 	if p != nil && proto.Equal(p.Settings, settings) {
 		return nil
 	}
+	if err := t.checkAlias(m.Name, settings); err != nil {
+		return err
+	}
 	uris, err := t.freeDevices(m.Name, settings.Devices)
 	if err != nil {
 		return err
@@ -76,6 +81,7 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 		t.unreserveAll(p)
 	}
 	t.writePrinterSet(p, m.Cause)
+	t.reroute(p)
 	return nil
 }
 
@@ -84,7 +90,7 @@ func (t *transition) settingsOf(m *queuepb.SetPrinter) (*queuepb.PrinterSettings
 	in := m.Settings
 	s := &queuepb.PrinterSettings{
 		Devices: in.GetDevices(), InDoubt: in.GetInDoubt(), Ttl: in.GetTtl(), Keep: in.GetKeep(), Retention: in.GetRetention(),
-		Pool: in.GetPool(), Offers: in.GetOffers(), Durability: in.GetDurability(), Defaults: in.GetDefaults(),
+		Pool: in.GetPool(), Offers: in.GetOffers(), Durability: in.GetDurability(), Defaults: in.GetDefaults(), AliasOf: in.GetAliasOf(),
 	}
 	if err := cmp.Or(checkOptions(s.Offers), checkOptions(s.Defaults)); err != nil {
 		return nil, err
@@ -144,6 +150,7 @@ func (t *transition) writePrinterSet(p *printer, c *queuepb.Cause) {
 		b = append(appendString(b, d.Uri), '}')
 	}
 	t.scratch = append(b, ']')
+	t.str("alias_of", p.Settings.AliasOf)
 	t.str("in_doubt", p.Settings.InDoubt)
 	if p.Settings.Pool != poolBalanced {
 		t.str("pool", p.Settings.Pool)
@@ -166,6 +173,10 @@ func (t *transition) removePrinter(m *queuepb.RemovePrinter) error {
 	if n := p.live(); n > 0 {
 		return refuse("printer-busy", p.Name, n)
 	}
+	if err := cmp.Or(p.checkUnshared(), p.checkRemoval(nil)); err != nil {
+		return err
+	}
+	p.unlink()
 	for _, d := range slices.Clone(p.devices) {
 		t.removeDevice(d)
 	}
@@ -245,6 +256,8 @@ type Settings struct {
 	Offers map[string]string
 	// Defaults are options for jobs that do not set them.
 	Defaults map[string]string
+	// AliasOf is the printer whose devices this one shares; empty: none.
+	AliasOf string
 }
 
 // SettingsOf returns the settings p with defaults filled in.
@@ -262,6 +275,7 @@ func SettingsOf(p *queuepb.PrinterSettings) Settings {
 		Keep:      time.Duration(orDefault(p.GetKeep(), DefaultKeep)),
 		Retention: time.Duration(orDefault(p.GetRetention(), DefaultRetain)),
 		Offers:    byName(p.GetOffers()), Defaults: byName(p.GetDefaults()), Durability: Durability(p.GetDurability()),
+		AliasOf: p.GetAliasOf(),
 	}
 }
 
@@ -280,14 +294,7 @@ func (s *State) Printer(name string) *Printer {
 		return nil
 	}
 	m := proto.Clone(p).(*Printer)
-	if p.Paused {
-		m.Reason = "paused"
-	}
-	for _, d := range p.devices {
-		if m.Reason == "" {
-			m.Reason = d.shownReason()
-		}
-	}
+	m.Reason = p.reason()
 	return m
 }
 
@@ -304,9 +311,10 @@ func (s *State) Printers() []*Printer {
 // those that they take. Unknown printers and devices that have not answered yet are given the benefit of the doubt.
 func (s *State) Takes(name, format string) (formats []string, ok bool) {
 	p := s.printers[name]
-	if p == nil || format == "" || len(p.devices) == 0 {
+	if p == nil || format == "" || len(p.host().devices) == 0 {
 		return nil, true
 	}
+	p = p.host()
 	for _, d := range p.devices {
 		if len(d.Formats) == 0 || slices.Contains(d.Formats, format) {
 			return nil, true

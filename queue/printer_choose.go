@@ -7,25 +7,34 @@ import (
 	"printq/queue/queuepb"
 )
 
-// reconsider makes choose look at a printer: it may have a job for an idle device now.
+// reconsider makes choose look at a printer, and at the others whose devices may print its jobs: there may be a job for an
+// idle device now.
 func (t *transition) reconsider(p *printer) {
+	t.lookAt(p)
+	t.lookAt(p.host())
+	for _, d := range p.reservations {
+		t.lookAt(d.printer)
+	}
+}
+
+func (t *transition) lookAt(p *printer) {
 	if !p.considered {
 		p.considered = true
 		t.consider = append(t.consider, p)
 	}
 }
 
-// choose gives each idle device the next job of its printer (R4). It runs after every entry, and looks only at printers
-// that the entry touched.
+// choose gives each idle device the next job that is routed to its printer (R4). It runs after every entry, and looks only
+// at printers that the entry touched.
 func (t *transition) choose() {
 	var idle []*device
 	for _, p := range t.consider {
 		p.considered = false
-		if p.counts[Pending] == 0 || p.Restored || p.historyLost() {
+		if p.halted() {
 			continue
 		}
 		for _, d := range p.devices {
-			if d.idle() {
+			if d.idle() && d.next() != nil {
 				idle = append(idle, d)
 			}
 		}
@@ -36,11 +45,12 @@ func (t *transition) choose() {
 			j.Printed = j.Start
 			inside := j.noteInside(d)
 			t.bind(d, j)
-			t.beginDeviceLine("start", d)
+			t.beginAttemptLine("start", d)
 			t.token(d.token())
 			t.num("attempt", d.Attempt)
 			t.num("from", uint64(j.Start))
 			t.ids("inside", inside)
+			t.str("at", j.PrintsAt)
 			t.end()
 		}
 	}
@@ -49,9 +59,9 @@ func (t *transition) choose() {
 // next returns the job that an idle device begins; nil: none.
 func (d *device) next() *job {
 	switch {
-	case d.reserved == nil && d.needed():
-		return d.printer.waiting.first()
-	case d.reserved != nil && d.reserved.state() == Pending:
+	case d.reserved == nil && d.printer.onward() == nil && d.needed():
+		return d.printer.firstWaiting()
+	case d.reserved != nil && d.reserved.state() == Pending && !d.reserved.printer.halted():
 		return d.reserved
 	}
 	return nil
@@ -72,7 +82,7 @@ func (t *transition) bind(d *device, j *job) {
 	} else {
 		d.resetFlight(j.Printed)
 	}
-	j.device, j.Device = d, d.Id
+	j.device, j.Device, j.PrintsAt = d, d.Id, j.elsewhere(d.printer)
 	if len(j.Attempts) >= MaxAttempts {
 		j.Attempts = slices.Delete(j.Attempts, 0, 1)
 	}
@@ -95,8 +105,16 @@ func (t *transition) unbind(d *device, outcome string) {
 	d.job, d.Job, d.Attempt, d.Recovering = nil, 0, 0, false
 	d.resetFlight(0)
 	t.reconsider(d.printer)
+	t.lookAt(j.printer) // its state has changed, too
 	t.deviceChanged(d)
 	t.jobChanged(j)
+}
+
+// beginAttemptLine begins a line about the job that a device is bound to. Like all lines of a job, it names the job's printer,
+// which need not be the device's.
+func (t *transition) beginAttemptLine(kind string, d *device) {
+	t.begin(kind, d.job.Printer, d.job.Id)
+	t.num("device", d.Id)
 }
 
 // updateJobState derives the state of a bound job from its device.

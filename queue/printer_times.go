@@ -26,8 +26,9 @@ type printerState struct {
 }
 
 func (p *printer) state() printerState {
-	s := printerState{paused: p.Paused, busy: p.counts[Processing]+p.counts[Stopped] > 0, devices: len(p.devices)}
-	for _, d := range p.devices {
+	devices := p.host().devices
+	s := printerState{paused: p.pausedBy() != nil, busy: p.counts[Processing]+p.counts[Stopped] > 0, devices: len(devices)}
+	for _, d := range devices {
 		if reason := d.shownReason(); reason != "" {
 			s.reasons += reason + "\n"
 		}
@@ -60,6 +61,9 @@ func (t *transition) recordStateTime(p *printer) {
 	if s := p.state(); s != p.times.last && t.printers[p.Name] == p {
 		p.times.last, p.times.State = s, t.time
 		t.touch(p.times)
+	}
+	for x := range p.feeders() {
+		t.recordStateTime(x)
 	}
 }
 

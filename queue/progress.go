@@ -40,7 +40,7 @@ func (t *transition) printed(m *queuepb.Printed) error {
 	d.Sent = sent
 	t.deviceChanged(d)
 	t.jobChanged(j)
-	t.beginDeviceLine("printed", d)
+	t.beginAttemptLine("printed", d)
 	t.num("attempt", d.Attempt)
 	t.num("printed", uint64(j.Printed))
 	t.opt("sent", uint64(m.Sent))
@@ -68,7 +68,7 @@ func (t *transition) done(m *queuepb.Done) error {
 	if err != nil {
 		return err
 	}
-	j, attempt := d.job, d.Attempt
+	j, attempt, printer := d.job, d.Attempt, d.job.Printer // before a move
 	if err := d.checkUnits(m.Units, 0); err != nil {
 		return err
 	}
@@ -103,18 +103,18 @@ func (t *transition) done(m *queuepb.Done) error {
 		t.unbind(d, m.Failure)
 		t.to(j, Held, m.Failure, m.FailureValues...)
 	}
-	t.writeDone(d, j, attempt)
+	t.writeDone(d, j, attempt, printer)
 	return nil
 }
 
-func (t *transition) writeDone(d *device, j *job, attempt uint64) {
+func (t *transition) writeDone(d *device, j *job, attempt uint64, printer string) {
 	a := j.attempt()
 	for _, x := range j.Attempts { // the in_doubt setting may have begun another attempt
 		if x.Number == attempt {
 			a = x
 		}
 	}
-	t.begin("done", d.printer.Name, j.Id)
+	t.begin("done", printer, j.Id)
 	t.num("device", d.Id)
 	t.num("attempt", a.Number)
 	t.num("printed", uint64(a.Printed))

@@ -10,7 +10,10 @@ import (
 // not continued, has to be closed before anything else is printed.
 func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, before Class) {
 	j, mark := d.job, m.Mark
-	outcome := ""
+	outcome, printer := "", d.printer.Name
+	if j != nil {
+		printer = j.Printer // before a move
+	}
 	switch {
 	case j == nil:
 	case before != d.class() && (before == Fenced || d.class() == Fenced):
@@ -24,7 +27,7 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 	if a := mark.GetAttempt(); a != 0 && !mark.GetClosed() && !(d.job != nil && a == d.Attempt) {
 		d.Closing = a
 	}
-	t.writeResume(d, j, m, outcome)
+	t.writeResume(d, j, m, outcome, printer)
 }
 
 // recoverFenced goes on with the job of a fenced device: after the mark if it is of this attempt, or from the beginning
@@ -83,12 +86,12 @@ func (j *job) unit(m *queuepb.Mark) (units uint32, ok bool) {
 	return uint32(n), ok
 }
 
-func (t *transition) writeResume(d *device, j *job, m *queuepb.Resume, outcome string) {
+func (t *transition) writeResume(d *device, j *job, m *queuepb.Resume, outcome, printer string) {
 	job := uint64(0)
 	if j != nil {
 		job = j.Id
 	}
-	t.begin("resume", d.printer.Name, job)
+	t.begin("resume", printer, job)
 	t.num("device", d.Id)
 	t.token(d.token())
 	t.str("identity", m.Identity)

@@ -2,22 +2,29 @@ package queue
 
 import (
 	"fmt"
+	"slices"
 
 	"printq/queue/queuepb"
 )
 
 // This file is rule R11. On a printer with in_doubt=wait, a job that is interrupted with some of its pages out keeps its
 // device. The device prints no other job, and the job goes on at no other device, until the job ends or a person gives the
-// device up: by StepAside, by holding or moving the job, or by changing the setting.
+// device up: by StepAside, by holding or moving the job, or by changing the setting. The setting of the job's printer counts,
+// whichever printer the device belongs to.
 
 // Reserved is the reason that a device shows while it is reserved for a job that needs a person. It is not stored.
 const Reserved = "reserved-for-job"
 
 // reserve keeps the device for a job whose attempt there has just left paper.
 func (d *device) reserve(j *job) {
-	if d.printer.Settings.GetInDoubt() == policyWait && j.Printed < j.total() && j.severalSheets() {
-		d.reserved, j.Reserved = j, d.Id
+	if j.printer.Settings.GetInDoubt() == policyWait && j.Printed < j.total() && j.severalSheets() && d.reserved != j {
+		d.keepFor(j)
 	}
+}
+
+func (d *device) keepFor(j *job) {
+	d.reserved, j.Reserved = j, d.Id
+	j.printer.reservations = append(j.printer.reservations, d)
 }
 
 // severalSheets reports whether the job is known to take more than one sheet or label.
@@ -30,17 +37,17 @@ func (t *transition) unreserve(j *job) {
 	}
 	d := t.devices[j.Reserved]
 	d.reserved, j.Reserved = nil, 0
+	j.printer.reservations = slices.DeleteFunc(j.printer.reservations, func(x *device) bool { return x == d })
 	j.lineUp()
+	t.reconsider(j.printer)
 	t.reconsider(d.printer)
 	t.deviceChanged(d)
 	t.jobChanged(j)
 }
 
 func (t *transition) unreserveAll(p *printer) {
-	for _, d := range p.devices {
-		if d.reserved != nil {
-			t.unreserve(d.reserved)
-		}
+	for len(p.reservations) > 0 {
+		t.unreserve(p.reservations[0].reserved)
 	}
 }
 
@@ -84,7 +91,7 @@ func (j *job) waitsFor() (held *job) {
 	if j.state() != Pending || j.Reserved != 0 {
 		return nil
 	}
-	for _, d := range j.printer.devices {
+	for _, d := range j.printer.host().devices {
 		if d.canPrint() {
 			return nil
 		}

@@ -156,7 +156,7 @@ func (t *transition) restoreJob(j *job, trays []*device) {
 		t.recordDoubt(j, 0, "doubt-restored")
 		t.jobChanged(j)
 	case stopping == stopMove && to != nil:
-		restored.Unanswered = append(restored.Unanswered, to.Devices...)
+		restored.Unanswered = append(restored.Unanswered, to.host().Devices...)
 		t.transfer(j, to, Held, Restored)
 		j.Restored = restored
 	default:
@@ -177,7 +177,7 @@ func (t *transition) restoreJob(j *job, trays []*device) {
 
 // knownOf returns what the state itself says about the paper of a job.
 func (t *transition) knownOf(j *job) *queuepb.RestoredJob {
-	r := &queuepb.RestoredJob{WasHeld: j.state() == Held || j.Stopping == stopHold, Unanswered: slices.Clone(j.printer.Devices)}
+	r := &queuepb.RestoredJob{WasHeld: j.state() == Held || j.Stopping == stopHold, Unanswered: t.possibleDevices(j)}
 	switch before := j.Restored; {
 	case before != nil: // the devices can no longer be asked about the earlier restore
 		r.WasHeld, r.Finding = before.WasHeld, max(before.Finding, uint32(Unknown))

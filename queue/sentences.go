@@ -93,6 +93,16 @@ var sentences = map[string]sentence{
 	"printer-busy":        {ErrState, "printer %s has jobs that have not ended (%s): move or cancel them first"},
 	"job-subscription":    {ErrState, "subscription %s lasts as long as job %s: it cannot be renewed"},
 
+	"alias-with-devices":    {ErrInvalid, "an alias prints on the devices of another printer: give either devices or alias_of"},
+	"route-to-itself":       {ErrInvalid, "printer %s cannot pass its jobs to itself: name another printer"},
+	"route-to-alias":        {ErrState, "printer %s is an alias of %s: name %[2]s instead"},
+	"target-redirected":     {ErrState, "printer %s is itself redirected to %s: name a printer that works"},
+	"target-is-base":        {ErrState, "printer %s is an alias of %s, and prints there without a redirect"},
+	"printer-has-alias":     {ErrState, "printer %s has the alias %s: remove that first, or give it another device"},
+	"printer-is-target":     {ErrState, "printer %s prints the jobs of %s: first redirect %[2]s to another printer, or back"},
+	"redirect-history-lost": {ErrState, "printer %s may have printed the waiting jobs for a log that is gone: compare them with its paper, then run printq printer adopt %[1]s"},
+	"too-many-sharing":      {ErrLimit, "%[2]s printers share the devices of %[1]s in this way, and may be no more"},
+
 	"spare-replaces":  {ErrState, "the invitation is to replace member %s, which a spare cannot: leave out --spare, or invite it with printq member add"},
 	"leader-pinned":   {ErrState, "leadership is pinned until %s: printq leader unpin ends that"},
 	"last-member":     {ErrState, "member %s is the last one: add another first"},

@@ -55,6 +55,9 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Resume.traces":         BackupVersion,
 	"printq.queue.v1.Resume.all_traces":     BackupVersion,
 
+	"printq.queue.v1.PrinterSettings.alias_of": FleetVersion,
+	"printq.queue.v1.Command.redirect_printer": FleetVersion,
+
 	"printq.queue.v1.SetPrinter.condition":    FleetVersion,
 	"printq.queue.v1.SetPrinter.info":         FleetVersion,
 	"printq.queue.v1.SetPrinter.location":     FleetVersion,

@@ -21,7 +21,7 @@ func (a *app) newPrinterCmd() *cobra.Command {
 		a.newPrinterActionCmd("reject", http.MethodPost, "/reject", "Refuse new jobs; those in the queue still print"),
 		a.newPrinterActionCmd("accept", http.MethodPost, "/accept", "Accept new jobs again"),
 		a.newPrinterActionCmd("default", http.MethodPost, "/default", "Make this the printer of clients that name none"),
-		a.newPrinterAdoptCmd(),
+		a.newPrinterRedirectCmd(), a.newPrinterAdoptCmd(),
 		a.newPrinterActionCmd("rm", http.MethodDelete, "", "Remove a printer, and the roles for it alone"),
 	)
 	return c

@@ -26,6 +26,7 @@ file:/dev/usb/lp0 and head://HOST:8634 (see printq head).`,
 		Example: `  printq printer set office --device ipp://10.0.0.9/ipp/print
   printq printer set labels --device socket://10.0.0.7 --device socket://10.0.0.8 --in-doubt reprint
   printq printer set floor2 --device socket://10.0.0.9 --offer sides=one-sided,two-sided-long-edge
+  printq printer set letterhead --alias-of office --default media-source=tray-2
   printq printer set accounts --device socket://10.0.0.6 --default media=Letter --default charset=cp850 --keep 7d`,
 		Args: cobra.ExactArgs(1),
 		RunE: a.onPrinter(func(ctx context.Context, c *client.Client, name string) (err error) {
@@ -35,7 +36,7 @@ file:/dev/usb/lp0 and head://HOST:8634 (see printq head).`,
 			if body.Defaults, err = parseOptions(defaults); err != nil {
 				return err
 			}
-			if len(body.Devices) == 0 {
+			if len(body.Devices) == 0 && body.AliasOf == "" {
 				return usage("--device is missing: say where the printer is, such as --device socket://10.0.0.7")
 			}
 			r := &client.Request{Method: http.MethodPut, Path: client.PrinterPath(name), Repeatable: true}
@@ -44,6 +45,7 @@ file:/dev/usb/lp0 and head://HOST:8634 (see printq head).`,
 	}
 	p := c.Flags()
 	p.StringArrayVar(&body.Devices, "device", nil, "print on the device at `URI`; repeat it for a pool of devices")
+	p.StringVar(&body.AliasOf, "alias-of", "", "instead of --device: share the devices of `PRINTER`, with other defaults and rights")
 	p.StringVar(&body.Pool, "pool", "", "choose among several devices by `RULE`: balanced, ordered or standby (default balanced)")
 	p.StringVar(&body.InDoubt, "in-doubt", "", "what to do if nobody knows whether a page came out: `ACTION` is wait, hold, reprint or skip (default wait for a new printer)")
 	p.StringVar(&body.TTL, "ttl", "", "abort jobs that have not started after `TIME`, such as 2h (default never)")

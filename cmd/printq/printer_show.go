@@ -30,6 +30,7 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	fact(w, "printer", p.Name)
 	fact(w, "state", p.State)
 	fact(w, "why", printerWhy(p))
+	routeFacts(w, p)
 	if !p.Accepting {
 		fact(w, "new jobs", "refused: printq printer accept "+p.Name)
 	}

@@ -20,6 +20,9 @@ var printerColumns = []column[api.Printer]{
 	{"PROCESSING", func(p *api.Printer) any { return p.Processing }},
 	{"STOPPED", func(p *api.Printer) any { return p.Stopped }},
 	{"DEVICE", func(p *api.Printer) any {
+		if p.PrintsAt != "" {
+			return routeInWords(&p.Route)
+		}
 		if n := len(p.Devices); n > 1 {
 			return fmt.Sprintf("%s and %d more", p.Device, n-1)
 		}
@@ -32,6 +35,10 @@ var printerColumns = []column[api.Printer]{
 func printerWhy(p *api.Printer) string {
 	toAdopt := slices.IndexFunc(p.Status, func(d api.Device) bool { return d.Stopped })
 	switch {
+	case p.PausedBy != "":
+		return p.PausedBy + " is paused: printq printer resume " + p.PausedBy
+	case p.PrintsAt != "" && !p.Paused: // its own devices do not matter
+		return p.Reason
 	case p.State == "stopped" && toAdopt >= 0:
 		return p.Status[toAdopt].Detail
 	case p.Paused:

@@ -115,7 +115,7 @@ func (g *Gate) allowSubject(ctx context.Context, c *Caller, right Right, o subje
 	case c.all && (right != Read || g.insecure):
 		return nil
 	case o.job == 0:
-		return g.Enter(c, right, o.printer)
+		return cmp.Or(g.Enter(c, right, o.printer), g.enterRoute(c, right, o))
 	}
 	if err := g.Enter(c, right, ""); err != nil { // before it learns whether there is such a job
 		return err

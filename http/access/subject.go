@@ -9,6 +9,8 @@ type subject struct {
 	printer string // the printer, or where the job goes; empty: none, or the job's own
 	prints  bool   // it makes a new job of the job's document
 	why     string
+	// The other printer of a change of route.
+	aliasOf, redirectTo string
 }
 
 func subjectOf(cmd *queuepb.Command) subject {
@@ -42,7 +44,9 @@ func subjectOf(cmd *queuepb.Command) subject {
 	case *queuepb.Command_ReadDocument:
 		return subject{message: b.ReadDocument, job: b.ReadDocument.Job, why: b.ReadDocument.Cause.GetWhy()}
 	case *queuepb.Command_SetPrinter:
-		return subject{message: b.SetPrinter, printer: b.SetPrinter.Name}
+		return subject{message: b.SetPrinter, printer: b.SetPrinter.Name, aliasOf: b.SetPrinter.Settings.GetAliasOf()}
+	case *queuepb.Command_RedirectPrinter:
+		return subject{message: b.RedirectPrinter, printer: b.RedirectPrinter.Name, redirectTo: b.RedirectPrinter.To}
 	case *queuepb.Command_RemovePrinter:
 		return subject{message: b.RemovePrinter, printer: b.RemovePrinter.Name}
 	case *queuepb.Command_PausePrinter:

@@ -111,7 +111,7 @@ var table = []struct {
 		right: Operate,
 		routes: []string{
 			"POST /v1/jobs/{id}/move",
-			"POST /v1/printers/{printer}/pause", "POST /v1/printers/{printer}/resume",
+			"POST /v1/printers/{printer}/pause", "POST /v1/printers/{printer}/resume", "POST /v1/printers/{printer}/redirect",
 			"POST /v1/printers/{printer}/accept", "POST /v1/printers/{printer}/reject",
 		},
 		operations: []goipp.Op{
@@ -122,7 +122,7 @@ var table = []struct {
 		},
 		commands: []any{
 			(*queuepb.Move)(nil), (*queuepb.Reorder)(nil), (*queuepb.PausePrinter)(nil), (*queuepb.ResumePrinter)(nil),
-			(*queuepb.SetAccepting)(nil), (*queuepb.HoldNew)(nil),
+			(*queuepb.SetAccepting)(nil), (*queuepb.HoldNew)(nil), (*queuepb.RedirectPrinter)(nil),
 		},
 	},
 	{

@@ -8,6 +8,7 @@ type Printer struct {
 	// Device is the first of Devices.
 	Device  string   `json:"device"`
 	Devices []string `json:"devices"`
+	Route
 	// InDoubt, Pool, TTL, Keep, Retention, Durability, Offers and Defaults are as in PrinterSettings. A TTL of "0s" means none.
 	InDoubt    string            `json:"in_doubt"`
 	Pool       string            `json:"pool"`
@@ -96,9 +97,12 @@ type Printers struct {
 
 // PrinterSettings is the body of PUT /v1/printers/{printer}. Missing fields take their defaults.
 type PrinterSettings struct {
-	// Either Device or, for a pool, Devices is required.
+	// One of Device, Devices (for a pool) and AliasOf is required.
 	Device  string   `json:"device,omitempty"`
 	Devices []string `json:"devices,omitempty"`
+	// AliasOf makes the printer a further name for the devices of another one, with its own defaults, rights and other
+	// settings. It needs cluster version 5.
+	AliasOf string `json:"alias_of,omitempty"`
 	// InDoubt is what happens to units that may or may not have been printed: ask a person while other jobs wait (wait)
 	// or go on (hold), reprint them or skip them. A new printer's default is wait; one that has hold or wait keeps it.
 	InDoubt string `json:"in_doubt,omitempty"`

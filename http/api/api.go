@@ -31,6 +31,8 @@ const (
 type Job struct {
 	ID      uint64 `json:"id"`
 	Printer string `json:"printer"`
+	// PrintsAt is the printer at whose device the job comes out, or came out, if Printer is an alias or redirected.
+	PrintsAt string `json:"prints_at,omitempty"`
 	// State is pending, held, processing, stopped, completed, canceled or aborted.
 	State string `json:"state"`
 	// Reason is a keyword such as in-doubt that says why the job is held, stopped or aborted. It may be empty.

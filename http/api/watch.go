@@ -26,6 +26,7 @@ type WatchedPrinter struct {
 	Paused    bool   `json:"paused,omitempty"`
 	Accepting bool   `json:"accepting"`
 	Default   bool   `json:"default,omitempty"`
+	Route
 	// Reason and Detail are those of the first device that reports something.
 	Reason string `json:"reason,omitempty"`
 	Detail string `json:"detail,omitempty"`

@@ -70,16 +70,16 @@ var reportedMedia = []string{
 func capabilitiesOf(p *node.PrinterStatus) *capabilities {
 	c := &capabilities{
 		template: slices.Clone(jobTemplateAttributes), formats: defaultFormats, sizes: defaultSizes, reported: map[string]goipp.Attribute{},
-		margin: margin, printer: intake.For(p), offers: p.Settings.Offers,
+		margin: margin, printer: intake.For(p), offers: p.Offers(),
 	}
-	notTray := func(uri string) bool { return !strings.HasPrefix(uri, "tray:") }
+	notTray := func(d *queue.Device) bool { return !strings.HasPrefix(d.Uri, "tray:") }
 	if report := commonReport(p.Devices); report != nil {
 		c.setReported(report)
-	} else if len(p.Settings.Devices) > 0 && !slices.ContainsFunc(p.Settings.Devices, notTray) {
+	} else if len(p.Devices) > 0 && !slices.ContainsFunc(p.Devices, notTray) {
 		c.setOffers(trayOffers)
 	}
 	c.setRendered()
-	c.setOffers(p.Settings.Offers)
+	c.setOffers(c.offers)
 	c.setDefaults()
 	return c
 }

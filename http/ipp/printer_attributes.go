@@ -112,6 +112,8 @@ func (h *Handler) printerIdentity(b base, p *node.PrinterStatus, c *capabilities
 	attrs = append(attrs, printerURIs(b, p.Name)...)
 	if len(p.Settings.Devices) > 0 {
 		attrs = append(attrs, uris("device-uri", deviceURI(p.Settings.Devices[0]))) // for "lpstat -v"
+	} else if len(p.Devices) > 0 { // of an alias
+		attrs = append(attrs, uris("device-uri", deviceURI(p.Devices[0].Uri)))
 	}
 	return attrs
 }

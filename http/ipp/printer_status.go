@@ -53,28 +53,32 @@ func printerState(p *node.PrinterStatus) (state int, reasons []string, message s
 	if p.Processing+p.Stopped > 0 && slices.ContainsFunc(reasons, isEmpty) && !slices.Contains(reasons, "media-needed") {
 		reasons = append(reasons, "media-needed") // by the job that waits
 	}
+	paused := p.PausedBy() != ""
 	switch {
-	case p.Paused && p.Processing > 0:
+	case paused && p.Processing > 0:
 		state, reasons = printerProcessing, append(reasons, "moving-to-paused")
-	case p.Paused:
+	case paused:
 		state, reasons = printerStopped, append(reasons, "paused")
 	case len(p.Devices) == 0 && !p.HoldNew:
 		return printerStopped, []string{"other-error"}, "the printer has no device: printq printer set"
 	case blocked == len(p.Devices):
 		state = printerStopped
-	case p.Processing > 0:
+	case p.Busy():
 		state = printerProcessing
 	default:
 		state = printerIdle
 	}
-	if p.HoldNew && !p.Paused {
+	if p.HoldNew && !paused {
 		reasons = append(reasons, "hold-new-jobs")
 	}
-	if reasons == nil {
-		return state, []string{"none"}, ""
+	if paused && message == "" {
+		message = "paused: printq printer resume " + p.PausedBy()
 	}
-	if p.Paused && message == "" {
-		message = "paused: printq printer resume " + p.Name
+	if p.Route.Redirected {
+		message = strings.TrimSuffix("redirected to "+p.Route.At+": "+message, ": ")
+	}
+	if reasons == nil {
+		reasons = []string{"none"}
 	}
 	return state, reasons, message
 }

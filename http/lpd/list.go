@@ -55,7 +55,7 @@ func (n *session) state(ctx context.Context, c command) error {
 // condition describes the state of the printer.
 func condition(p *node.PrinterStatus) string {
 	switch {
-	case p.Paused:
+	case p.PausedBy() != "":
 		return "paused: new jobs will wait"
 	case len(p.Devices) == 0:
 		return "without a device: new jobs will wait"

@@ -112,9 +112,7 @@ func (n *Node) Printer(name string) (*node.PrinterStatus, error) {
 		Pending: counts.Pending, Held: counts.Held, Processing: counts.Processing, Stopped: counts.Stopped,
 	}
 	status.StateChanged, status.ConfigChanged = n.state.PrinterTimes(name)
-	for _, id := range p.Devices {
-		status.Devices = append(status.Devices, n.state.Device(id))
-	}
+	status.Devices, status.Route = n.state.Serving(name), n.state.Route(name)
 	return status, nil
 }
 

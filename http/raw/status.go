@@ -22,7 +22,7 @@ type status struct {
 
 // statusOf returns the status of a printer, which has stopped only if all its devices have.
 func statusOf(p *node.PrinterStatus) status {
-	s := status{stopped: p.Paused, waiting: p.Pending + p.Processing + p.Stopped}
+	s := status{stopped: p.PausedBy() != "", waiting: p.Pending + p.Processing + p.Stopped}
 	var reasons []string
 	for _, d := range p.Devices {
 		s.formats = append(s.formats, d.Formats...)

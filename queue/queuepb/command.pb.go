@@ -153,6 +153,7 @@ type Command struct {
 	//	*Command_SetLog
 	//	*Command_AddTarget
 	//	*Command_RemoveTarget
+	//	*Command_RedirectPrinter
 	//	*Command_Claim
 	//	*Command_Resume
 	//	*Command_Printed
@@ -672,6 +673,15 @@ func (x *Command) GetRemoveTarget() *RemoveTarget {
 	return nil
 }
 
+func (x *Command) GetRedirectPrinter() *RedirectPrinter {
+	if x != nil {
+		if x, ok := x.Body.(*Command_RedirectPrinter); ok {
+			return x.RedirectPrinter
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetClaim() *Claim {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Claim); ok {
@@ -1029,6 +1039,10 @@ type Command_RemoveTarget struct {
 	RemoveTarget *RemoveTarget `protobuf:"bytes,81,opt,name=remove_target,json=removeTarget,proto3,oneof"`
 }
 
+type Command_RedirectPrinter struct {
+	RedirectPrinter *RedirectPrinter `protobuf:"bytes,90,opt,name=redirect_printer,json=redirectPrinter,proto3,oneof"`
+}
+
 type Command_Claim struct {
 	// Decisions.
 	Claim *Claim `protobuf:"bytes,48,opt,name=claim,proto3,oneof"`
@@ -1196,6 +1210,8 @@ func (*Command_AddTarget) isCommand_Body() {}
 
 func (*Command_RemoveTarget) isCommand_Body() {}
 
+func (*Command_RedirectPrinter) isCommand_Body() {}
+
 func (*Command_Claim) isCommand_Body() {}
 
 func (*Command_Resume) isCommand_Body() {}
@@ -1240,10 +1256,10 @@ var File_command_proto protoreflect.FileDescriptor
 
 const file_command_proto_rawDesc = "" +
 	"\n" +
-	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\ftarget.proto\"Q\n" +
+	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\x0eredirect.proto\x1a\ftarget.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x88\x1f\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xd7\x1f\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1307,7 +1323,8 @@ const file_command_proto_rawDesc = "" +
 	"\aset_log\x18N \x01(\v2\x17.printq.queue.v1.SetLogH\x00R\x06setLog\x12;\n" +
 	"\n" +
 	"add_target\x18P \x01(\v2\x1a.printq.queue.v1.AddTargetH\x00R\taddTarget\x12D\n" +
-	"\rremove_target\x18Q \x01(\v2\x1d.printq.queue.v1.RemoveTargetH\x00R\fremoveTarget\x12.\n" +
+	"\rremove_target\x18Q \x01(\v2\x1d.printq.queue.v1.RemoveTargetH\x00R\fremoveTarget\x12M\n" +
+	"\x10redirect_printer\x18Z \x01(\v2 .printq.queue.v1.RedirectPrinterH\x00R\x0fredirectPrinter\x12.\n" +
 	"\x05claim\x180 \x01(\v2\x16.printq.queue.v1.ClaimH\x00R\x05claim\x121\n" +
 	"\x06resume\x181 \x01(\v2\x17.printq.queue.v1.ResumeH\x00R\x06resume\x124\n" +
 	"\aprinted\x182 \x01(\v2\x18.printq.queue.v1.PrintedH\x00R\aprinted\x12+\n" +
@@ -1391,26 +1408,27 @@ var file_command_proto_goTypes = []any{
 	(*SetLog)(nil),          // 42: printq.queue.v1.SetLog
 	(*AddTarget)(nil),       // 43: printq.queue.v1.AddTarget
 	(*RemoveTarget)(nil),    // 44: printq.queue.v1.RemoveTarget
-	(*Claim)(nil),           // 45: printq.queue.v1.Claim
-	(*Resume)(nil),          // 46: printq.queue.v1.Resume
-	(*Printed)(nil),         // 47: printq.queue.v1.Printed
-	(*Done)(nil),            // 48: printq.queue.v1.Done
-	(*Closed)(nil),          // 49: printq.queue.v1.Closed
-	(*Report)(nil),          // 50: printq.queue.v1.Report
-	(*Expire)(nil),          // 51: printq.queue.v1.Expire
-	(*Checkpoint)(nil),      // 52: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),    // 53: printq.queue.v1.RaiseVersion
-	(*Intent)(nil),          // 54: printq.queue.v1.Intent
-	(*Remote)(nil),          // 55: printq.queue.v1.Remote
-	(*Doubtful)(nil),        // 56: printq.queue.v1.Doubtful
-	(*Yield)(nil),           // 57: printq.queue.v1.Yield
-	(*PromoteMembers)(nil),  // 58: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),   // 59: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),        // 60: printq.queue.v1.UseSpare
-	(*Plan)(nil),            // 61: printq.queue.v1.Plan
-	(*Warn)(nil),            // 62: printq.queue.v1.Warn
-	(*Observe)(nil),         // 63: printq.queue.v1.Observe
-	(*Notified)(nil),        // 64: printq.queue.v1.Notified
+	(*RedirectPrinter)(nil), // 45: printq.queue.v1.RedirectPrinter
+	(*Claim)(nil),           // 46: printq.queue.v1.Claim
+	(*Resume)(nil),          // 47: printq.queue.v1.Resume
+	(*Printed)(nil),         // 48: printq.queue.v1.Printed
+	(*Done)(nil),            // 49: printq.queue.v1.Done
+	(*Closed)(nil),          // 50: printq.queue.v1.Closed
+	(*Report)(nil),          // 51: printq.queue.v1.Report
+	(*Expire)(nil),          // 52: printq.queue.v1.Expire
+	(*Checkpoint)(nil),      // 53: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),    // 54: printq.queue.v1.RaiseVersion
+	(*Intent)(nil),          // 55: printq.queue.v1.Intent
+	(*Remote)(nil),          // 56: printq.queue.v1.Remote
+	(*Doubtful)(nil),        // 57: printq.queue.v1.Doubtful
+	(*Yield)(nil),           // 58: printq.queue.v1.Yield
+	(*PromoteMembers)(nil),  // 59: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),   // 60: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),        // 61: printq.queue.v1.UseSpare
+	(*Plan)(nil),            // 62: printq.queue.v1.Plan
+	(*Warn)(nil),            // 63: printq.queue.v1.Warn
+	(*Observe)(nil),         // 64: printq.queue.v1.Observe
+	(*Notified)(nil),        // 65: printq.queue.v1.Notified
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1457,31 +1475,32 @@ var file_command_proto_depIdxs = []int32{
 	42, // 41: printq.queue.v1.Command.set_log:type_name -> printq.queue.v1.SetLog
 	43, // 42: printq.queue.v1.Command.add_target:type_name -> printq.queue.v1.AddTarget
 	44, // 43: printq.queue.v1.Command.remove_target:type_name -> printq.queue.v1.RemoveTarget
-	45, // 44: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
-	46, // 45: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
-	47, // 46: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
-	48, // 47: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
-	49, // 48: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
-	50, // 49: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
-	51, // 50: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
-	52, // 51: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
-	53, // 52: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
-	54, // 53: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
-	55, // 54: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
-	56, // 55: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
-	57, // 56: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
-	58, // 57: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
-	59, // 58: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
-	60, // 59: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
-	61, // 60: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
-	62, // 61: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
-	63, // 62: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
-	64, // 63: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
-	64, // [64:64] is the sub-list for method output_type
-	64, // [64:64] is the sub-list for method input_type
-	64, // [64:64] is the sub-list for extension type_name
-	64, // [64:64] is the sub-list for extension extendee
-	0,  // [0:64] is the sub-list for field type_name
+	45, // 44: printq.queue.v1.Command.redirect_printer:type_name -> printq.queue.v1.RedirectPrinter
+	46, // 45: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
+	47, // 46: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
+	48, // 47: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
+	49, // 48: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
+	50, // 49: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
+	51, // 50: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
+	52, // 51: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
+	53, // 52: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
+	54, // 53: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
+	55, // 54: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
+	56, // 55: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
+	57, // 56: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
+	58, // 57: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
+	59, // 58: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
+	60, // 59: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
+	61, // 60: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
+	62, // 61: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
+	63, // 62: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
+	64, // 63: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
+	65, // 64: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
+	65, // [65:65] is the sub-list for method output_type
+	65, // [65:65] is the sub-list for method input_type
+	65, // [65:65] is the sub-list for extension type_name
+	65, // [65:65] is the sub-list for extension extendee
+	0,  // [0:65] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1493,6 +1512,7 @@ func file_command_proto_init() {
 	file_decisions_proto_init()
 	file_facts_proto_init()
 	file_log_proto_init()
+	file_redirect_proto_init()
 	file_target_proto_init()
 	file_command_proto_msgTypes[1].OneofWrappers = []any{
 		(*Command_Submit)(nil),
@@ -1538,6 +1558,7 @@ func file_command_proto_init() {
 		(*Command_SetLog)(nil),
 		(*Command_AddTarget)(nil),
 		(*Command_RemoveTarget)(nil),
+		(*Command_RedirectPrinter)(nil),
 		(*Command_Claim)(nil),
 		(*Command_Resume)(nil),
 		(*Command_Printed)(nil),

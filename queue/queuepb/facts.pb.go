@@ -2661,7 +2661,9 @@ type PrinterSettings struct {
 	// Which members must have a job before its client is answered: a majority (empty), one in each zone (zones) or all.
 	Durability string `protobuf:"bytes,8,opt,name=durability,proto3" json:"durability,omitempty"`
 	// Options for jobs that do not set them, sorted by name.
-	Defaults      []*Option `protobuf:"bytes,9,rep,name=defaults,proto3" json:"defaults,omitempty"`
+	Defaults []*Option `protobuf:"bytes,9,rep,name=defaults,proto3" json:"defaults,omitempty"`
+	// The printer whose devices print the jobs of this one, which then has none.
+	AliasOf       string `protobuf:"bytes,10,opt,name=alias_of,json=aliasOf,proto3" json:"alias_of,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2757,6 +2759,13 @@ func (x *PrinterSettings) GetDefaults() []*Option {
 		return x.Defaults
 	}
 	return nil
+}
+
+func (x *PrinterSettings) GetAliasOf() string {
+	if x != nil {
+		return x.AliasOf
+	}
+	return ""
 }
 
 type RemovePrinter struct {
@@ -3630,7 +3639,7 @@ const file_facts_proto_rawDesc = "" +
 	"\x06exists\x18\x02 \x01(\bR\x06exists\x12\x16\n" +
 	"\x06absent\x18\x03 \x01(\bR\x06absent\"&\n" +
 	"\bNetworks\x12\x1a\n" +
-	"\bprefixes\x18\x01 \x03(\tR\bprefixes\"\xa4\x02\n" +
+	"\bprefixes\x18\x01 \x03(\tR\bprefixes\"\xbf\x02\n" +
 	"\x0fPrinterSettings\x12\x18\n" +
 	"\adevices\x18\x01 \x03(\tR\adevices\x12\x19\n" +
 	"\bin_doubt\x18\x02 \x01(\tR\ainDoubt\x12\x10\n" +
@@ -3642,7 +3651,9 @@ const file_facts_proto_rawDesc = "" +
 	"\n" +
 	"durability\x18\b \x01(\tR\n" +
 	"durability\x123\n" +
-	"\bdefaults\x18\t \x03(\v2\x17.printq.queue.v1.OptionR\bdefaults\"\x8e\x01\n" +
+	"\bdefaults\x18\t \x03(\v2\x17.printq.queue.v1.OptionR\bdefaults\x12\x19\n" +
+	"\balias_of\x18\n" +
+	" \x01(\tR\aaliasOf\"\x8e\x01\n" +
 	"\rRemovePrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12;\n" +

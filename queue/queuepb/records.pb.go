@@ -479,6 +479,9 @@ type Job struct {
 	Asked *CreateJob `protobuf:"bytes,53,opt,name=asked,proto3" json:"asked,omitempty"`
 	// Set while the job is held with the reason restored.
 	Restored *RestoredJob `protobuf:"bytes,54,opt,name=restored,proto3" json:"restored,omitempty"`
+	// The printer that owns the device of the latest attempt, if it is not the job's own. When the record of a waiting job is
+	// read, it is the one where the job will come out.
+	PrintsAt string `protobuf:"bytes,60,opt,name=prints_at,json=printsAt,proto3" json:"prints_at,omitempty"`
 	// The user among whose keys the key counts; empty: clients without a name. Unset before cluster version 5, when all shared them.
 	KeyOwner      *string `protobuf:"bytes,55,opt,name=key_owner,json=keyOwner,proto3,oneof" json:"key_owner,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -893,6 +896,13 @@ func (x *Job) GetRestored() *RestoredJob {
 	return nil
 }
 
+func (x *Job) GetPrintsAt() string {
+	if x != nil {
+		return x.PrintsAt
+	}
+	return ""
+}
+
 func (x *Job) GetKeyOwner() string {
 	if x != nil && x.KeyOwner != nil {
 		return *x.KeyOwner
@@ -1012,7 +1022,9 @@ type Printer struct {
 	// Oldest first.
 	Receipts []*Receipt `protobuf:"bytes,14,rep,name=receipts,proto3" json:"receipts,omitempty"`
 	// The cluster was restored, and nobody has adopted the printer since: it begins no job.
-	Restored      bool `protobuf:"varint,15,opt,name=restored,proto3" json:"restored,omitempty"`
+	Restored bool `protobuf:"varint,15,opt,name=restored,proto3" json:"restored,omitempty"`
+	// The printer whose devices print the jobs of this one for the time being.
+	RedirectTo    string `protobuf:"bytes,20,opt,name=redirect_to,json=redirectTo,proto3" json:"redirect_to,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1150,6 +1162,13 @@ func (x *Printer) GetRestored() bool {
 		return x.Restored
 	}
 	return false
+}
+
+func (x *Printer) GetRedirectTo() string {
+	if x != nil {
+		return x.RedirectTo
+	}
+	return ""
 }
 
 // PrinterDescription has texts for people.
@@ -2883,7 +2902,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\xed\f\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\x8a\r\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -2941,7 +2960,8 @@ const file_records_proto_rawDesc = "" +
 	"\aselects\x183 \x01(\bR\aselects\x124\n" +
 	"\bwarnings\x184 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x120\n" +
 	"\x05asked\x185 \x01(\v2\x1a.printq.queue.v1.CreateJobR\x05asked\x128\n" +
-	"\brestored\x186 \x01(\v2\x1c.printq.queue.v1.RestoredJobR\brestored\x12 \n" +
+	"\brestored\x186 \x01(\v2\x1c.printq.queue.v1.RestoredJobR\brestored\x12\x1b\n" +
+	"\tprints_at\x18< \x01(\tR\bprintsAt\x12 \n" +
 	"\tkey_owner\x187 \x01(\tH\x00R\bkeyOwner\x88\x01\x01B\f\n" +
 	"\n" +
 	"_key_owner\"\xa2\x01\n" +
@@ -2953,7 +2973,7 @@ const file_records_proto_rawDesc = "" +
 	"\afinding\x18\x03 \x01(\rR\afinding\x12\x16\n" +
 	"\x06device\x18\x04 \x01(\tR\x06device\x12\x12\n" +
 	"\x04copy\x18\x05 \x01(\rR\x04copy\x12\x12\n" +
-	"\x04page\x18\x06 \x01(\rR\x04page\"\x8b\x04\n" +
+	"\x04page\x18\x06 \x01(\rR\x04page\"\xac\x04\n" +
 	"\aPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
 	"\bsettings\x18\x02 \x01(\v2 .printq.queue.v1.PrinterSettingsR\bsettings\x12\x16\n" +
@@ -2970,7 +2990,9 @@ const file_records_proto_rawDesc = "" +
 	"\bnetworks\x18\f \x03(\tR\bnetworks\x12(\n" +
 	"\x10waits_by_default\x18\r \x01(\bR\x0ewaitsByDefault\x124\n" +
 	"\breceipts\x18\x0e \x03(\v2\x18.printq.queue.v1.ReceiptR\breceipts\x12\x1a\n" +
-	"\brestored\x18\x0f \x01(\bR\brestored\"\xec\x01\n" +
+	"\brestored\x18\x0f \x01(\bR\brestored\x12\x1f\n" +
+	"\vredirect_to\x18\x14 \x01(\tR\n" +
+	"redirectTo\"\xec\x01\n" +
 	"\x12PrinterDescription\x12\x12\n" +
 	"\x04info\x18\x01 \x01(\tR\x04info\x12\x1a\n" +
 	"\blocation\x18\x02 \x01(\tR\blocation\x12!\n" +

@@ -38,7 +38,7 @@ type Device struct {
 
 // For returns the Printer with that status.
 func For(status *node.PrinterStatus) *Printer {
-	p := &Printer{Name: status.GetName(), Edition: status.Edition, Defaults: ticket.Options{}, offers: status.Settings.Offers}
+	p := &Printer{Name: status.GetName(), Edition: status.Edition, Defaults: ticket.Options{}, offers: status.Offers()}
 	if media := status.GetDescription().GetMedia(); media != "" { // set over IPP
 		p.Defaults[ticket.Media] = media
 	}

@@ -1,0 +1,29 @@
+package api
+
+// A Redirect is the body of POST /v1/printers/{printer}/redirect.
+type Redirect struct {
+	// To is the printer whose devices print the waiting and future jobs from now on.
+	To string `json:"to,omitempty"`
+	// Back ends the redirect. It is given instead of To.
+	Back bool `json:"back,omitempty"`
+	// Force redirects although printq does not know which language the other printer speaks.
+	Force bool `json:"force,omitempty"`
+	Cause
+}
+
+// A Route says where the jobs of a printer come out.
+type Route struct {
+	// AliasOf is as in PrinterSettings.
+	AliasOf string `json:"alias_of,omitempty"`
+	// RedirectTo is the printer that an operator has redirected this one to.
+	RedirectTo string `json:"redirect_to,omitempty"`
+	// PrintsAt is the printer whose devices print the jobs, and PrintsAtLocation is where it stands. Both are empty if the
+	// printer's own devices do. For an alias of a redirected printer, PrintsAt is neither AliasOf nor RedirectTo.
+	PrintsAt         string `json:"prints_at,omitempty"`
+	PrintsAtLocation string `json:"prints_at_location,omitempty"`
+	// PausedBy is another printer whose pause keeps the jobs from beginning.
+	PausedBy string `json:"paused_by,omitempty"`
+	// Aliases and RedirectedFrom are the printers that name this one in AliasOf and in RedirectTo.
+	Aliases        []string `json:"aliases,omitempty"`
+	RedirectedFrom []string `json:"redirected_from,omitempty"`
+}

@@ -1,0 +1,87 @@
+package http
+
+import (
+	"context"
+	"fmt"
+	nethttp "net/http"
+	"slices"
+	"strings"
+
+	"printq/http/access"
+	"printq/http/api"
+	"printq/http/internal/intake"
+	"printq/node"
+	"printq/queue/queuepb"
+)
+
+// redirect lets the devices of another printer print a printer's jobs, or ends that.
+func (s *Server) redirect(w *response, r *nethttp.Request) error {
+	var body api.Redirect
+	return s.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
+		if body.Back == (body.To != "") {
+			return nil, invalid(`say either where the jobs go, {"to":"NAME"}, or that they come back, {"back":true}`)
+		}
+		if err := checkText("to", body.To); err != nil {
+			return nil, err
+		}
+		m := &queuepb.RedirectPrinter{Name: name, To: s.printerNamed(body.To), Cause: c}
+		cmd := &queuepb.Command{Body: &queuepb.Command_RedirectPrinter{RedirectPrinter: m}}
+		if body.Back || body.Force || !access.From(r.Context()).MayOperate(m.To) { // that refusal comes first
+			return cmd, nil
+		}
+		return cmd, s.checkLanguage(r.Context(), m)
+	})
+}
+
+// checkLanguage refuses a redirect to a printer that is sent whatever arrives: it would print a label's code as text. Other
+// printers hold the jobs that they cannot read.
+func (s *Server) checkLanguage(ctx context.Context, m *queuepb.RedirectPrinter) error {
+	if _, err := s.barrier(ctx); err != nil {
+		return err
+	}
+	to, err := s.node.Printer(m.To)
+	if err != nil {
+		return err
+	}
+	if m.To == m.Name || to.Route.At != "" || slices.Contains(to.Route.RedirectedFrom, m.Name) || !intake.For(to).TakesAnything() {
+		return nil // the queue has the last word
+	}
+	return invalid("printq does not know which language printer %s speaks, so jobs for %s could come out as garbage: "+
+		"add speaks= to its device, or force the redirect (--force) if both are of the same kind", m.To, m.Name)
+}
+
+func routeOf(s *node.PrinterStatus) api.Route {
+	r := api.Route{
+		AliasOf: s.Settings.AliasOf, RedirectTo: s.RedirectTo, PrintsAt: s.Route.At, PrintsAtLocation: s.Route.Location,
+		Aliases: s.Route.Aliases, RedirectedFrom: s.Route.RedirectedFrom,
+	}
+	if !s.Paused {
+		r.PausedBy = s.PausedBy()
+	}
+	return r
+}
+
+// redirectWarnings names the jobs of a redirected printer that do not come out at the other one.
+func redirectWarnings(p *node.PrinterStatus) (warnings []api.Warning) {
+	if !p.Route.Redirected {
+		return nil
+	}
+	warn := func(code, format string, args ...any) {
+		warnings = append(warnings, api.Warning{Code: code, Message: fmt.Sprintf(format, args...)})
+	}
+	for _, id := range p.Route.Staying {
+		warn("job-stays", "job %d stays at its device, where some of it may have come out: if it cannot end there, look at the paper, "+
+			"and printq job show %[1]d says how it can go on", id)
+	}
+	if p.Held > 0 {
+		warn("jobs-held", "held jobs (%d) stay held: printq jobs --printer %s says why", p.Held, p.Name)
+	}
+	if by := p.PausedBy(); by != "" {
+		warn("redirect-paused", "no job begins while %s is paused: run printq printer resume %[1]s", by)
+	}
+	own := intake.For(&node.PrinterStatus{Devices: p.Route.Bypassed})
+	if lost := own.FormatsBeyond(intake.For(p)); len(lost) > 0 {
+		warn("formats-differ", "%s does not take %s: such jobs are held if they wait, and refused if they are new", p.Route.At, strings.Join(lost, ", "))
+	}
+	return warnings
+}

@@ -1,0 +1,40 @@
+package node
+
+import (
+	"printq/queue"
+)
+
+// OwnDevices returns the devices in the printer's settings, whether they print its jobs or not. An alias has none.
+func (s *PrinterStatus) OwnDevices() []*queue.Device {
+	if s.Route.At != "" {
+		return s.Route.Bypassed
+	}
+	return s.Devices
+}
+
+// Offers returns what the administrator says that the printer's Devices can do.
+func (s *PrinterStatus) Offers() map[string]string {
+	if s.Route.At != "" {
+		return s.Route.Offers
+	}
+	return s.Settings.Offers
+}
+
+// PausedBy returns the name of the paused printer that keeps this one's jobs from beginning; empty if there is none.
+func (s *PrinterStatus) PausedBy() string {
+	if s.GetPaused() {
+		return s.GetName()
+	}
+	return s.Route.PausedBy
+}
+
+// Busy reports whether a job of the printer is printing, or one of its own devices prints a job of another.
+func (s *PrinterStatus) Busy() bool {
+	busy := s.Processing > 0
+	if s.Route.At == "" && len(s.Route.Aliases)+len(s.Route.RedirectedFrom) > 0 {
+		for _, d := range s.Devices {
+			busy = busy || d.Job != 0 && !d.Recovering && !queue.Blocking(d.Reason)
+		}
+	}
+	return busy
+}

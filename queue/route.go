@@ -1,0 +1,257 @@
+package queue
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+)
+
+// This file says which devices print the jobs of a printer. A job always belongs to the printer that it was sent to. Its
+// route leads from there to its host, the printer whose devices print it. A route has at most two steps: from an alias to
+// its base, and from a redirected printer to its target. route_change.go keeps it that way.
+
+// links are a printer's ends of routes. They follow from the records.
+type links struct {
+	base, target *printer // as alias_of and redirect_to name them; nil: none
+	// The printers that have this one as their base and as their target, by name.
+	aliases, redirected []*printer
+}
+
+// onward returns the next printer on the route; nil if p is its end.
+func (p *printer) onward() *printer { return cmp.Or(p.target, p.base) }
+
+// host returns the printer whose devices print the jobs of p.
+func (p *printer) host() *printer {
+	for p.onward() != nil {
+		p = p.onward()
+	}
+	return p
+}
+
+// home returns the printer whose devices print the jobs of p while nothing is redirected.
+func (p *printer) home() *printer { return cmp.Or(p.base, p) }
+
+// onRoute returns the first printer on the route, from p itself to its host, that satisfies is; nil if none does.
+func (p *printer) onRoute(is func(*printer) bool) *printer {
+	for p != nil && !is(p) {
+		p = p.onward()
+	}
+	return p
+}
+
+// feeders yields the printers whose routes lead directly to p.
+func (p *printer) feeders() iter.Seq[*printer] {
+	return func(yield func(*printer) bool) {
+		for _, x := range p.aliases {
+			if x.target == nil && !yield(x) {
+				return
+			}
+		}
+		for _, x := range p.redirected {
+			if !yield(x) {
+				return
+			}
+		}
+	}
+}
+
+// halted reports whether the printer lets no job begin: neither its own, nor those that are routed through it or to it.
+func (p *printer) halted() bool { return p.Paused || p.needsAdoption() }
+
+func (p *printer) needsAdoption() bool { return p.Restored || p.historyLost() }
+
+// eachQueue visits the waiting jobs of p and of every printer whose route leads to it, apart from those that are halted.
+func (p *printer) eachQueue(visit func(*jobHeap)) {
+	if p.halted() {
+		return
+	}
+	visit(&p.waiting)
+	for x := range p.feeders() {
+		x.eachQueue(visit)
+	}
+}
+
+// firstWaiting returns the job that the devices of a host begin next; nil: none.
+func (p *printer) firstWaiting() (first *job) {
+	p.eachQueue(func(h *jobHeap) {
+		if j := h.first(); j != nil && (first == nil || h.before(j, first)) {
+			first = j
+		}
+	})
+	return first
+}
+
+// link makes the links of p agree with its record.
+func (s *State) link(p *printer) {
+	p.unlink()
+	if p.base = s.printers[p.Settings.GetAliasOf()]; p.base != nil {
+		p.base.aliases = insertByName(p.base.aliases, p)
+	}
+	if p.target = s.printers[p.RedirectTo]; p.target != nil {
+		p.target.redirected = insertByName(p.target.redirected, p)
+	}
+}
+
+func (p *printer) unlink() {
+	isIt := func(x *printer) bool { return x == p }
+	if p.base != nil {
+		p.base.aliases = slices.DeleteFunc(p.base.aliases, isIt)
+	}
+	if p.target != nil {
+		p.target.redirected = slices.DeleteFunc(p.target.redirected, isIt)
+	}
+	p.base, p.target = nil, nil
+}
+
+func insertByName(list []*printer, p *printer) []*printer {
+	i, _ := slices.BinarySearchFunc(list, p.Name, func(x *printer, name string) int { return cmp.Compare(x.Name, name) })
+	return slices.Insert(list, i, p)
+}
+
+// linkAll links the printers that were loaded.
+func (l *loader) linkAll() error {
+	for _, p := range l.printers {
+		l.link(p)
+	}
+	for _, p := range l.printers {
+		if p.Settings.AliasOf != "" && (p.base == nil || p.base.base != nil) || p.RedirectTo != "" && (p.target == nil || p.target.onward() != nil) {
+			return fmt.Errorf("%w: printer %q is an alias of %q and redirected to %q", errRecords, p.Name, p.Settings.AliasOf, p.RedirectTo)
+		}
+	}
+	return nil
+}
+
+// A Route says where the jobs of a printer come out, and who else prints there.
+type Route struct {
+	// At is the printer whose devices print the jobs, and Location is where it stands. Both are empty if the printer's own
+	// devices do.
+	At, Location string
+	// Redirected reports that the printer, or the one that it is an alias of, is redirected.
+	Redirected bool
+	// PausedBy is the first paused printer on the way, which may be the printer itself.
+	PausedBy string
+	// Offers are those of the printer At. An alias that is not redirected may override them.
+	Offers map[string]string
+	// Bypassed are the devices of a redirected printer.
+	Bypassed []*Device
+	// Staying are the jobs that a redirect leaves at their devices, because some of their pages may have come out there.
+	Staying []uint64
+	// Aliases and RedirectedFrom are the printers that name this one.
+	Aliases, RedirectedFrom []string
+}
+
+// Route returns the route of a printer; zero if it does not exist.
+func (s *State) Route(name string) (r Route) {
+	p := s.printers[name]
+	if p == nil {
+		return r
+	}
+	r.Aliases, r.RedirectedFrom = namesOf(p.aliases), namesOf(p.redirected)
+	if x := p.pausedBy(); x != nil {
+		r.PausedBy = x.Name
+	}
+	host := p.host()
+	if host == p {
+		return r
+	}
+	r.At, r.Location, r.Redirected = host.Name, host.Description.GetLocation(), host != p.home()
+	r.Offers = map[string]string{}
+	maps.Copy(r.Offers, byName(host.Settings.Offers))
+	if !r.Redirected {
+		maps.Copy(r.Offers, byName(p.Settings.Offers))
+		return r
+	}
+	for _, d := range p.devices {
+		r.Bypassed = append(r.Bypassed, s.Device(d.Id))
+	}
+	for _, d := range p.home().devices {
+		if j := cmp.Or(d.job, d.reserved); j != nil && (j.printer == p || d.printer == p) {
+			r.Staying = append(r.Staying, j.Id)
+		}
+	}
+	return r
+}
+
+func (p *printer) pausedBy() *printer { return p.onRoute(func(x *printer) bool { return x.Paused }) }
+
+func namesOf(printers []*printer) (names []string) {
+	for _, p := range printers {
+		names = append(names, p.Name)
+	}
+	return names
+}
+
+// Serving returns the devices that print the jobs of a printer, by id. They are shown as stopped while a printer on the way
+// to them has to be adopted.
+func (s *State) Serving(name string) (devices []*Device) {
+	p := s.printers[name]
+	if p == nil {
+		return nil
+	}
+	host, stopped := p.host(), p.onRoute((*printer).needsAdoption)
+	for _, d := range host.devices {
+		m := s.Device(d.Id)
+		if stopped != nil && stopped != host {
+			m.Stopped = true
+			m.Reason, m.Detail = stopped.whyAdopt()
+		}
+		devices = append(devices, m)
+	}
+	return devices
+}
+
+// whyAdopt returns the reason for which a printer needs adoption, and what to do.
+func (p *printer) whyAdopt() (reason, sentence string) {
+	for _, d := range p.devices {
+		if d.Stopped && d.Reason == HistoryLost {
+			return HistoryLost, d.explanation()
+		}
+	}
+	return Restored, p.restoredSentence()
+}
+
+// reason returns why the printer does not print, or else a notice: "paused", or the reason of the first device that has one.
+func (p *printer) reason() (reason string) {
+	if p.pausedBy() != nil {
+		return "paused"
+	}
+	host := p.host()
+	if x := p.onRoute((*printer).needsAdoption); x != nil && x != host {
+		reason, _ = x.whyAdopt()
+	}
+	for _, d := range host.devices {
+		reason = cmp.Or(reason, d.shownReason())
+	}
+	return reason
+}
+
+// elsewhere returns the name of x, or nothing if that is the job's own printer.
+func (j *job) elsewhere(x *printer) string {
+	if x == j.printer {
+		return ""
+	}
+	return x.Name
+}
+
+// printsAt returns the printer at whose device a live job comes out, if it is not the job's own. For a job that is held after
+// an attempt, that is where its paper lies.
+func (s *State) printsAt(j *job) string {
+	switch {
+	case j.device != nil, j.Reserved != 0, j.state() == Held && len(j.Attempts) > 0 && leftPaper(j.attempt()):
+		return j.PrintsAt
+	}
+	return j.elsewhere(j.printer.host())
+}
+
+// possibleDevices returns the devices that may have printed a job since the state was copied, as far as the copy tells. It
+// is called during a restore, after the attempts have ended.
+func (t *transition) possibleDevices(j *job) []uint64 {
+	ids := slices.Concat(j.printer.home().Devices, j.printer.host().Devices)
+	if d := t.devices[j.attempt().GetDevice()]; d != nil && (d.Id == j.Reserved || d.Recall.Attempt == j.attempt().Number) {
+		ids = append(ids, d.Id)
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}

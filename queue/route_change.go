@@ -1,0 +1,140 @@
+package queue
+
+import (
+	"slices"
+
+	"printq/queue/queuepb"
+)
+
+// This file changes routes, and keeps them short: a base is no alias, and a target is neither an alias nor redirected. So
+// there are no cycles, and nobody can pass on the jobs that somebody else has redirected to their printer.
+
+// MaxSharing is how many aliases a printer may have, and how many printers may be redirected to it. Its devices look at the
+// queue of each before they begin a job.
+const MaxSharing = 100
+
+// checkAlias checks that the printer with that name may have the settings' alias_of.
+func (t *transition) checkAlias(name string, s *queuepb.PrinterSettings) error {
+	p, base := t.printers[name], t.printers[s.AliasOf]
+	switch {
+	case s.AliasOf == "":
+		return nil
+	case len(s.Devices) > 0:
+		return refuse("alias-with-devices")
+	case s.AliasOf == name:
+		return refuse("route-to-itself", name)
+	case base == nil:
+		return refuse("no-printer", s.AliasOf)
+	case base.base != nil:
+		return refuse("route-to-alias", base.Name, base.base.Name)
+	case len(base.aliases) >= MaxSharing && !slices.Contains(base.aliases, p):
+		return refuse("too-many-sharing", base.Name, MaxSharing)
+	case p == nil:
+		return nil
+	}
+	return p.checkUnshared()
+}
+
+// checkUnshared checks that no other printer names p.
+func (p *printer) checkUnshared() error {
+	switch {
+	case len(p.aliases) > 0:
+		return refuse("printer-has-alias", p.Name, p.aliases[0].Name)
+	case len(p.redirected) > 0:
+		return refuse("printer-is-target", p.Name, p.redirected[0].Name)
+	}
+	return nil
+}
+
+// redirect begins, changes or ends the redirect of a printer. It touches no waiting job.
+func (t *transition) redirect(m *queuepb.RedirectPrinter) error {
+	p := t.printers[m.Name]
+	switch {
+	case p == nil:
+		return refuse("no-printer", m.Name)
+	case p.RedirectTo == m.To:
+		return nil
+	}
+	if err := t.checkRedirect(p, m.To); err != nil {
+		return err
+	}
+	p.RedirectTo = m.To
+	t.outdateCaches()
+	t.configChanged(p)
+	t.begin("printer-redirected", p.Name, 0)
+	t.str("to", m.To)
+	t.cause(m.Cause)
+	t.end()
+	t.reroute(p)
+	return nil
+}
+
+func (t *transition) checkRedirect(p *printer, to string) error {
+	if x := p.onRoute((*printer).historyLost); x != nil { // the waiting jobs may be on its paper (R10)
+		return refuse("redirect-history-lost", x.Name)
+	}
+	switch target := t.printers[to]; {
+	case to == "":
+		return nil
+	case target == nil:
+		return refuse("no-printer", to)
+	case target == p:
+		return refuse("route-to-itself", p.Name)
+	case target.base != nil:
+		return refuse("route-to-alias", target.Name, target.base.Name)
+	case target.target != nil:
+		return refuse("target-redirected", target.Name, target.target.Name)
+	case target == p.base:
+		return refuse("target-is-base", p.Name, target.Name)
+	case len(p.redirected) > 0:
+		return refuse("printer-is-target", p.Name, p.redirected[0].Name)
+	case len(target.redirected) >= MaxSharing:
+		return refuse("too-many-sharing", target.Name, MaxSharing)
+	}
+	return nil
+}
+
+// reroute follows a change of alias_of or redirect_to. The devices of the former host give back the jobs that no longer belong
+// there, if they cannot have printed anything of them.
+func (t *transition) reroute(p *printer) {
+	former, base := p.host(), p.base
+	t.link(p)
+	if p.base != base {
+		t.access = nil
+	}
+	t.reconsider(p)
+	t.reconsider(former)
+	for _, d := range former.devices {
+		j := d.job
+		if j == nil || j.printer.host() == former {
+			continue
+		}
+		t.deviceChanged(d) // Drive.Others
+		if j.Reserved == 0 && j.Stopping == notStopping && d.sentNothing() {
+			t.giveBack(d)
+		}
+	}
+}
+
+// sentNothing reports whether the log proves that nothing of the current attempt has reached the device. It never does for a
+// fenced device, which is sent units without an announcement.
+func (d *device) sentNothing() bool {
+	from := d.job.attempt().From
+	return d.job.Printed == from && (d.class().announced() && d.Intended <= from || d.class() == WholeJob && d.Remote == "")
+}
+
+// giveBack ends an attempt that has sent nothing. An announcement that is still on its way is then void (R5).
+func (t *transition) giveBack(d *device) {
+	j, a := d.job, d.job.attempt()
+	j.Start, j.PrintsAt = a.From, "" // the in_doubt setting may have begun the attempt later in the job
+	t.unbind(d, "yielded")
+	t.to(j, Pending, "")
+	t.begin("yield", j.Printer, j.Id)
+	t.num("device", d.Id)
+	t.num("attempt", a.Number)
+	t.str("reason", "redirected")
+	t.end()
+}
+
+// Aliases returns the names of a printer's aliases. The result is only to be read.
+func (a *Access) Aliases(printer string) []string { return a.aliases[printer] }
