@@ -102,6 +102,9 @@ func (t *transition) reroute(p *printer) {
 	if p.base != base {
 		t.access = nil
 	}
+	if p.host() == former {
+		return
+	}
 	t.reconsider(p)
 	t.reconsider(former)
 	for _, d := range former.devices {
