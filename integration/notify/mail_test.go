@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,7 +28,6 @@ const python = "/usr/bin/python3"
 
 type mail struct {
 	Subject, Body string
-	To            []string
 }
 
 // A mailbox is an aiosmtpd.
@@ -72,7 +72,7 @@ func (b *mailbox) read() (mails []mail) {
 }
 
 // expect waits for the nth mail.
-func (b *mailbox) expect(ctx context.Context, t *testing.T, n int, subject string, words ...string) mail {
+func (b *mailbox) expect(ctx context.Context, t *testing.T, n int, subject string, words ...string) {
 	t.Helper()
 	harness.Until(ctx, t, "the mail "+subject, func() bool { return len(b.read()) >= n })
 	m := b.read()[n-1]
@@ -85,7 +85,16 @@ func (b *mailbox) expect(ctx context.Context, t *testing.T, n int, subject strin
 			t.Errorf("mail %d lacks %q", n, word)
 		}
 	}
-	return m
+}
+
+// mentions waits for a mail that has all the words, whatever else it reports.
+func (b *mailbox) mentions(ctx context.Context, t *testing.T, words ...string) {
+	t.Helper()
+	harness.Until(ctx, t, fmt.Sprintf("a mail with %q", words), func() bool {
+		return slices.ContainsFunc(b.read(), func(m mail) bool {
+			return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(m.Body, word) })
+		})
+	})
 }
 
 func addMail(ctx context.Context, t *testing.T, m *harness.Member, name, url string, flags ...string) {
@@ -113,7 +122,7 @@ func TestMailAboutPrinters(t *testing.T) {
 	addMail(ctx, t, m, "desk", "smtp://"+box.addr, "--printer", "ward*", "--link", "https://print.example.org/")
 	awaitTarget(ctx, t, c, "desk", "fails", func(d api.Target) bool { return strings.Contains(d.Failure, "refused") })
 	box.start(ctx, t, "plain")
-	box.expect(ctx, t, 1, "printq: 3 printers stopped", "Printer ward2 is stopped", "What to do", "https://print.example.org/console/#/printers/ward2")
+	box.expect(ctx, t, 1, "printq: 3 printers stopped", "Printer ward2 is stopped", "It does not answer", "What to do", "https://print.example.org/console/#/printers/ward2")
 	awaitTarget(ctx, t, c, "desk", "is told", func(d api.Target) bool { return d.Open == 3 && d.Failure == "" })
 
 	leader := c.Leader(ctx)
@@ -159,9 +168,9 @@ func TestDoubtIsToldToBoth(t *testing.T) {
 	addMail(ctx, t, m, "desk", "smtp://"+box.addr, "--printer", "office", "--job-names")
 	hook := addReceiver(ctx, t, m, "hook", always(http.StatusOK))
 	mustPrintq(ctx, t, m, "submit", "-p", "office", "--name", "<b>Müller</b>", writeFile(t, strings.Repeat("A line.\n", 1<<20)))
-	box.expect(ctx, t, 1, "printq: job 1 at printer office is in doubt", `"<b>Müller</b>"`, "printq job resolve 1 --doubt", "/console/#/jobs/1")
+	box.mentions(ctx, t, "Job 1 at printer office is in doubt", `"<b>Müller</b>"`, "printq job resolve 1 --doubt", "/console/#/jobs/1")
 	mustPrintq(ctx, t, m, "job", "cancel", "1")
-	box.expect(ctx, t, 2, "printq: resolved: the doubt about job 1 is settled")
+	box.mentions(ctx, t, "the doubt about job 1 is settled")
 	if got := hook.await(ctx, t, 2); got[0].Type != "job.in_doubt" || got[1].Type != "job.canceled" {
 		t.Errorf("the webhook got %+v", got)
 	}

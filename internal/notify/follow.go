@@ -4,13 +4,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"printq/node"
 	"printq/queue"
 )
 
-// readLines is how many lines a worker reads at a time.
-const readLines = 256
+const (
+	// readLines is how many lines a worker reads at a time.
+	readLines = 256
+	// rest is how long a worker that has caught up lets lines gather, so that a busy log does not wake it for each entry.
+	rest = 20 * time.Millisecond
+)
 
 // postEvents follows the job log from the cursor. It posts an event only when the one before was accepted.
 func (w *worker) postEvents(ctx context.Context) {
@@ -28,6 +33,9 @@ func (w *worker) postEvents(ctx context.Context) {
 			w.mu.Lock()
 			w.cursor = s.seq
 			w.mu.Unlock()
+		}
+		if len(steps) < readLines && !sleep(ctx, rest) {
+			return
 		}
 	}
 }

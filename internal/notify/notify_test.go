@@ -171,8 +171,8 @@ func TestWebhookResponses(t *testing.T) {
 				w.WriteHeader(http.StatusUnauthorized)
 			}
 		}), "//", "//ann:hidden@", 1): "",
-		serve(func(w http.ResponseWriter, r *http.Request) { http.Error(w, r.URL.Path, 500) }):   "500 Internal Server Error",
-		serve(func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, elsewhere, 307) }): "redirects are not followed",
+		serve(func(w http.ResponseWriter, r *http.Request) { http.Error(w, r.URL.Path, 500) }):                          "500 Internal Server Error",
+		serve(func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, elsewhere, 307) }):                     "redirects are not followed",
 		serve(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("X", strings.Repeat("x", 2*maxResponse)) }): "protocol",
 		echo(t): "protocol",
 		strings.Replace(serve(accept), "http", "https", 1): "protocol",
@@ -213,6 +213,7 @@ func TestPrepare(t *testing.T) {
 		{"smtp://ann@mail.invalid:587", good(), "smtp://mail.invalid:587"},
 		{"hook.invalid/hidden", nil, "such as https://HOST/PATH"},
 		{"https://hook.invalid/%hidden", nil, "such as https://HOST/PATH"},
+		{"https://%ff.invalid/", nil, "such as https://HOST/PATH"},
 		{"https://hook.invalid:99999/hidden", nil, "port must be"},
 		{"http://127.0.0.1/hidden", nil, "--device-net"},
 		{"https://hook.invalid", good(), "a webhook has no sender"},

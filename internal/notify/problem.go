@@ -76,6 +76,21 @@ func (n *Notifier) link(s *queuepb.TargetSettings) string {
 	return cmp.Or(s.Mail.Link, n.Link) + "/console/#/"
 }
 
+// reasons has words for the usual keywords of stopped devices (RFC 8011 section 5.4.12).
+var reasons = map[string]string{
+	"connecting-to-device": "It does not answer", "timed-out": "It does not answer", "shutdown": "It is switched off",
+	"media-empty": "It is out of paper", "media-needed": "It needs paper", "media-jam": "Paper is stuck",
+	"cover-open": "A cover is open", "door-open": "A door is open", "output-area-full": "Its output tray is full",
+	"toner-empty": "It is out of toner", "marker-supply-empty": "It is out of ink, toner or ribbon",
+}
+
+func reasonInWords(keyword string) string {
+	if words, known := reasons[strings.TrimSuffix(keyword, "-error")]; known {
+		return words
+	}
+	return "Reason: " + plain(keyword, 100)
+}
+
 // workProblems returns the problems of the printers that a target covers, by key.
 func workProblems(s *queuepb.TargetSettings, printers []queue.StoppedPrinter, jobs []queue.DoubtfulJob) map[string]problem {
 	problems := map[string]problem{}
@@ -83,7 +98,7 @@ func workProblems(s *queuepb.TargetSettings, printers []queue.StoppedPrinter, jo
 		if !queue.Covers(s, p.Name) {
 			continue
 		}
-		details := "Reason: " + plain(p.Reason, 100)
+		details := reasonInWords(p.Reason)
 		if s.Mail.JobNames && p.Detail != "" {
 			details += fmt.Sprintf(" (%q)", plain(p.Detail, 200))
 		}

@@ -60,7 +60,7 @@ func parseURL(text string) (u *url.URL, address string, err error) {
 		return nil, "", fmt.Errorf("the URL may have at most %d bytes, got %d", maxURL, len(text))
 	}
 	u, err = url.Parse(text)
-	if err != nil || ports[u.Scheme] == "" || u.Hostname() == "" || strings.Contains(text, " ") {
+	if err != nil || ports[u.Scheme] == "" || u.Hostname() == "" || strings.Contains(text, " ") || plain(u.Host, 300) != u.Host {
 		return nil, "", errors.New("the URL must be that of a webhook, such as https://HOST/PATH, or of a mail server, such as smtp://HOST")
 	}
 	port := cmp.Or(u.Port(), ports[u.Scheme])

@@ -26,7 +26,7 @@ def record(**fields):
 class Handler:
     async def handle_DATA(self, server, session, envelope):
         m = email.message_from_bytes(envelope.content, policy=email.policy.default)
-        record(subject=m["subject"], body=m.get_content(), to=envelope.rcpt_tos)
+        record(subject=m["subject"], body=m.get_content())
         return "250 OK"
 
 
