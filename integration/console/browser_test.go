@@ -71,7 +71,7 @@ func (b *browser) reported(e log.EventEntryAdded) string {
 	switch {
 	case e.Entry.Level != log.EntryLevelError:
 		return ""
-	case strings.Contains(e.Entry.URL, "/pages/"), strings.Contains(e.Entry.URL, "/preview?"), strings.Contains(e.Entry.Text, "status of 400"), strings.HasSuffix(e.Entry.URL, "/readyz"), strings.Contains(e.Entry.Text, "net::ERR_"):
+	case strings.Contains(e.Entry.URL, "/pages/"), strings.Contains(e.Entry.URL, "/preview?"), strings.Contains(e.Entry.Text, "status of 400"), strings.Contains(e.Entry.Text, "status of 412"), strings.HasSuffix(e.Entry.URL, "/readyz"), strings.Contains(e.Entry.Text, "net::ERR_"):
 		b.t.Log("expected:", text) // shown if the test fails
 		return ""
 	}

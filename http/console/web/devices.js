@@ -52,12 +52,6 @@ function Devices({ uris }) {
     <button class="word" type="button" onClick=${() => setRows([...rows, { key: rows.at(-1).key + 1 }])}>Add another one, to share the jobs</button>`;
 }
 
-/** Changes a part of a printer's settings. The servers replace all of them, so the others are sent as they are. */
-export function saveSettings(settings, part) {
-  const { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults } = { ...settings, ...part };
-  return put(`/v1/printers/${encodeURIComponent(settings.name)}`, { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults });
-}
-
 /** Changes the devices of a printer. save gets their URIs. */
 export const changeDevices = (name, uris, save) => confirmed({
   title: `What ${name} prints on`, fields: html`<${Devices} uris=${uris}/>`, yes: "Change it", done: "changed",

@@ -1,8 +1,9 @@
 // Asks which language a printer speaks, if it does not tell.
 
-import { placeOf, saveSettings } from "./devices.js";
+import { placeOf } from "./devices.js";
 import { attempt, confirmed } from "./dialog.js";
 import { html } from "./html.js";
+import { saveSettings } from "./save.js";
 import { get, may, owns, post } from "./server.js";
 import { titleOf } from "./watch.js";
 

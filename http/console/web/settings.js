@@ -2,10 +2,11 @@
 
 import { makeDefault, setAccepting } from "./actions.js";
 import { changeDefaults, defaultsOf } from "./defaults.js";
-import { changeDevices, placeOf, saveSettings } from "./devices.js";
+import { changeDevices, placeOf } from "./devices.js";
 import { attempt, chosen, confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { askLanguage, withoutLanguage } from "./language.js";
+import { saveSettings } from "./save.js";
 import { call, may, post } from "./server.js";
 import { lower, paperName, printerName, upper } from "./words.js";
 
@@ -34,8 +35,8 @@ export function Settings({ p, settings }) {
   })}/>`;
   const describe = () => confirmed({
     title: "What people call it", yes: "Change it", done: "changed", after: "Its name and place are changed.",
-    work: (form) => post(`${path}/describe`, Object.fromEntries(form)),
-    fields: html`<label class="field"><span>Name</span><input name="info" value=${p.info}/></label><label class="field"><span>Place</span><input name="location" value=${p.location}/></label>`,
+    work: (form) => saveSettings(settings, Object.fromEntries(form), () => post(`${path}/describe`, Object.fromEntries(form))),
+    fields: html`<label class="field"><span>Name</span><input name="info" defaultValue=${settings.info}/></label><label class="field"><span>Place</span><input name="location" defaultValue=${settings.location}/></label>`,
   });
   return html`<section class="section">
     <div class="bar"><h2>Settings</h2><span class="note">Every change is written down with your name</span></div>
@@ -54,7 +55,7 @@ export function Settings({ p, settings }) {
       <${Row} title="People can choose" value=${choicesOf(settings.choices)} change=${admin && (() => changeOffers(settings.offers, (offers) => save({ offers })))}/>
       ${settings.devices.length > 1 && pick("pool", "The next job goes", pools)}
       ${pick("durability", "A job is taken", safeties)}
-      <${Row} title="Prints without a password" value=${["Who sits at a server", ...settings.networks ?? []].join(", ")} note="For devices and programs that cannot say who they are." change=${admin && (() => changeNetworks(settings.networks ?? [], path))}/>
+      <${Row} title="Prints without a password" value=${["Who sits at a server", ...settings.networks ?? []].join(", ")} note="For devices and programs that cannot say who they are." change=${admin && (() => changeNetworks(settings, path))}/>
     </ul>
     ${admin && html`<p class="asked"><button class="word" type="button" onClick=${() => removePrinter(p, path)}>Remove this printer</button></p>`}</section>`;
 }
@@ -83,13 +84,15 @@ function changeOffers({ sides, media, ...others } = {}, save) {
 }
 
 /** Changes which networks print without a password. */
-const changeNetworks = (old, path) => confirmed({
+const changeNetworks = (settings, path, old = settings.networks ?? []) => confirmed({
   title: "Who prints without a password", yes: "Change it", done: "changed", after: "The addresses are changed.",
   fields: html`<label class="field"><span>Addresses or networks</span><input name="networks" defaultValue=${old.join(", ")} spellcheck="false" placeholder="10.1.0.0/16, 10.2.0.7"/></label>`,
-  work: async (form) => {
+  work: (form) => {
     const wanted = form.get("networks").split(/[\s,;]+/).filter(Boolean);
-    for (const network of wanted.filter((n) => !old.includes(n))) await post(`${path}/networks`, { network });
-    for (const network of old.filter((n) => !wanted.includes(n))) await post(`${path}/networks`, { network, end: true });
+    return saveSettings(settings, { networks: wanted }, async () => {
+      for (const network of wanted.filter((n) => !old.includes(n))) await post(`${path}/networks`, { network });
+      for (const network of old.filter((n) => !wanted.includes(n))) await post(`${path}/networks`, { network, end: true });
+    });
   },
 });
 

@@ -1,0 +1,51 @@
+// Saves the settings of a printer without overwriting what somebody else has changed.
+
+import { call, changes, Problem, put } from "./server.js";
+
+/** @typedef {Record<string, any>} Settings */
+
+/** @param {Settings} settings */
+const pathOf = (settings) => `/v1/printers/${encodeURIComponent(settings.name)}`;
+
+/**
+ * Returns the merge patch for a part of the settings. A part has all of the offers or defaults, so the others are removed.
+ * @param {Settings} settings
+ * @param {Settings} part
+ */
+function patchOf(settings, part) {
+  const patch = { ...part };
+  for (const field of ["offers", "defaults"].filter((name) => part[name])) {
+    patch[field] = Object.fromEntries(Object.keys({ ...settings[field], ...part[field] }).map((name) => [name, part[field][name] ?? null]));
+  }
+  return patch;
+}
+
+/**
+ * Replaces all settings. A cluster that is being upgraded from a version before 5 takes no patch.
+ * @param {Settings} settings
+ */
+function replace(settings) {
+  const { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults } = settings;
+  return put(pathOf(settings), { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults });
+}
+
+/**
+ * Changes a part of a printer's settings, unless they have changed since they were read.
+ * @param {Settings} settings
+ * @param {Settings} part
+ * @param {() => Promise<unknown>} [older] does it in a cluster that takes no patch
+ */
+export async function saveSettings(settings, part, older = () => replace({ ...settings, ...part })) {
+  if (!settings.etag) return older();
+  try {
+    const headers = { "If-Match": settings.etag, "Content-Type": "application/merge-patch+json" };
+    return await call("PATCH", pathOf(settings), /** @type {any} */ ({ body: JSON.stringify(patchOf(settings, part)), headers }));
+  } catch (caught) {
+    const { status, code } = /** @type {Settings} */ (caught);
+    if (status === 405 || (status === 409 && !code)) return await older();
+    if (status !== 412) throw caught;
+    throw new Problem({ status, outcome: "none", detail: "Somebody else has just changed this printer. Look at its settings as they are now, and try again." });
+  } finally {
+    changes.value++;
+  }
+}
