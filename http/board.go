@@ -105,7 +105,7 @@ func (b *board) take(last *view) (*view, error) {
 func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 	p := api.WatchedPrinter{
 		Name: s.Name, Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: stateOf(s), Paused: s.Paused,
-		Route: routeOf(s), Accepting: !s.Rejecting, Default: s.Default, Since: s.StateChanged.UTC(),
+		Route: routeOf(s), Accepting: !s.Rejecting, Default: s.Default, Since: s.StateChanged.UTC(), Checked: checked(s.Devices),
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped,
 	}
 	for _, d := range s.Devices {

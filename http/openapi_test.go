@@ -320,6 +320,7 @@ func TestFieldsAreDocumented(t *testing.T) {
 		"Reprint": api.Reprint{}, "Resolve": api.Resolve{}, "StepAside": api.StepAside{}, "LabelFields": api.LabelFields{}, "Settings": api.PrinterSettings{}, "Transfer": api.Transfer{},
 		"Description": api.Description{}, "Caller": api.Caller{}, "AccessToken": api.AccessToken{}, "AccessTokens": api.AccessTokens{},
 		"Target": api.Target{}, "Targets": api.Targets{}, "NewTarget": api.NewTarget{}, "TargetTest": api.TargetTest{},
+		"Condition": api.Condition{}, "Supply": api.Supply{},
 		"Session": api.Session{}, "Watch": api.Watch{}, "WatchedPrinter": api.WatchedPrinter{}, "WatchedJob": api.WatchedJob{},
 		"WatchedCluster": api.WatchedCluster{}, "WatchedMember": api.WatchedMember{}, "Warning": api.Warning{}, "Preview": api.Preview{},
 		"NewToken": api.NewToken{}, "ChangeRole": api.ChangeRole{}, "AllowNetwork": api.AllowNetwork{},

@@ -151,6 +151,7 @@ func deviceOf(d *queue.Device) api.Device {
 		Job: d.Job, Attempt: d.Attempt, Printed: d.Progress, Recovering: d.Recovering,
 		Reason: d.Reason, Detail: d.Detail, Stopped: d.Stopped, About: d.About, Formats: d.Formats, Remote: d.Remote, WaitsFor: d.WaitsFor,
 	}
+	device.Condition = deviceConditionOf(d.Condition)
 	if d.Known {
 		class := queue.Class(d.Class)
 		device.Class, device.Promise = class.String(), promises[class]

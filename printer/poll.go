@@ -97,6 +97,8 @@ func (l *loop) startPoll(w *worker, p device.Poller) {
 			l.polls--
 			if ctx.Err() == nil {
 				l.polled(w, found, err)
+			} else { // it must not get in the way of each job of a series
+				w.polling.due = time.Now().Add(l.options.Poll / confirmShare)
 			}
 			cancel()
 		})

@@ -80,6 +80,7 @@ func deviceFacts(w io.Writer, d *api.Device) {
 	if d.Job != 0 {
 		fact(w, "job", fmt.Sprintf("%d, %d printed", d.Job, d.Printed))
 	}
+	conditionFacts(w, d.Condition)
 	fact(w, "about", d.About)
 	fact(w, "class", d.Class)
 	fact(w, "promise", d.Promise)

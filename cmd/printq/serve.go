@@ -101,7 +101,8 @@ func (f *serveFlags) register(c *cobra.Command) {
 
 	p.StringArrayVar(&f.DevicePaths, "device-path", nil, "let devices use files at and below `PATH`; repeatable (default only trays, where a member on loopback was started)")
 	p.StringArrayVar(&f.DeviceNets, "device-net", nil, "let devices have only addresses in `NET`, such as 10.1.0.0/16 or 127.0.0.1:9100; repeatable (default all but this host)")
-	p.StringVar(&f.DeviceSecrets, "device-secrets", "", "read passwords of devices from `FILE`, with lines such as ipps://USER@HOST PASSWORD")
+	p.StringVar(&f.DeviceSecrets, "device-secrets", "", "read passwords of devices from `FILE`, with lines such as ipps://USER@HOST PASSWORD or snmp://HOST COMMUNITY")
+	p.DurationVar(&f.Poll, "poll", 2*time.Minute, "ask each idle printer for its state and supplies every `TIME` while this member leads; 0: never")
 
 	f.log.register(p)
 	p.StringVar(&f.Pprof, "pprof", "", "serve Go's profiles (/debug/pprof) on loopback address `ADDR`")

@@ -88,6 +88,8 @@ type Device struct {
 	Stopped bool `json:"stopped,omitempty"`
 	// WaitsFor is the held job that the device is reserved for.
 	WaitsFor uint64 `json:"waits_for,omitempty"`
+	// Condition is what polling has found. It is nil if the device has not been polled.
+	Condition *Condition `json:"condition,omitempty"`
 }
 
 // Printers lists all printers by name.

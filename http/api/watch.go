@@ -30,6 +30,9 @@ type WatchedPrinter struct {
 	// Reason and Detail are those of the first device that reports something.
 	Reason string `json:"reason,omitempty"`
 	Detail string `json:"detail,omitempty"`
+	// Checked is what is known of its working devices while they are idle: "state", only that they accept a "connection",
+	// or nothing.
+	Checked string `json:"checked,omitempty"`
 	// Since is when the state last changed.
 	Since time.Time `json:"since,omitzero"`
 	// Recovering says that after a change of the leader, a device has not yet reported what came out.

@@ -78,7 +78,7 @@ func (h *Handler) printerAttributes(b base, p *node.PrinterStatus) []attributeGr
 	template := c.templateGroup()
 	description := slices.Concat(
 		printerStatus(p), h.printerIdentity(b, p, c), c.replaceReported(h.printerCapabilities(c)), subscriptionCapabilities(),
-		printerAlerts(p), c.replaceReported(c.rasterCapabilities()),
+		printerAlerts(p), printerSupplies(p.Devices), c.replaceReported(c.rasterCapabilities()),
 		[]goipp.Attribute{ // for the class drivers of Windows and Mopria
 			names("printer-firmware-name", "printq"), texts("printer-firmware-patches", ""),
 			texts("printer-firmware-string-version", h.options.Version), octetStrings("printer-firmware-version", truncate(h.options.Version, 64)),
@@ -174,8 +174,5 @@ func (h *Handler) printerCapabilities(c *capabilities) []goipp.Attribute {
 		boolean("color-supported", c.color()),
 		// The speed is not known, and the standard has no value for that.
 		integers("pages-per-minute", 1), integers("pages-per-minute-color", 1),
-		// Level -2 means unknown (prtMarkerSuppliesLevel, RFC 3805).
-		octetStrings("printer-supply", "index=1;class=supplyThatIsConsumed;type=other;unit=percent;maxcapacity=100;level=-2;colorantname=unknown;"),
-		texts("printer-supply-description", "Not known"),
 	}
 }

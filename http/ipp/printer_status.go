@@ -98,6 +98,11 @@ func deviceReasons(devices []*queue.Device) (reasons []string, detail string, bl
 		}
 		detail = cmp.Or(d.Detail, detail)
 	}
+	for _, warning := range polledWarnings(devices) {
+		if !slices.Contains(reasons, warning) {
+			reasons = append(reasons, warning)
+		}
+	}
 	return reasons, detail, blocked
 }
 

@@ -123,7 +123,7 @@ func TestConsoleLanguage(t *testing.T) {
 	b.pick("Language", "PostScript")
 	b.choose("Save it")
 	harness.Until(ctx, t, "the job is printed", func() bool { return h.job(ctx, id).State == "completed" })
-	b.reads("All 3 printers are fine")
+	b.reads("No printer reports a problem")
 	p := new(api.Printer)
 	h.must(ctx, http.MethodGet, "/v1/printers/laser", nil, p)
 	if want := map[string]string{"media": "na_letter_8.5x11in", "orientation-requested": "4", "cpi": "12"}; !maps.Equal(p.Defaults, want) || p.Keep != "168h0m0s" {

@@ -125,7 +125,7 @@ func TestConsoleHalfLoaded(t *testing.T) {
 		_, err := cdp.Call(ctx, t, network.SetBlockedURLs, network.SetBlockedURLsParams{URLPatterns: []*network.BlockPattern{lost}})
 		return err
 	}), chromedp.Reload())
-	b.reads("printers are fine")
+	b.reads("No printer reports a problem")
 	b.open("#/print")
 	b.reads("This page did not load")
 	h.Kill(h.Members[0])

@@ -8,6 +8,7 @@ import { html, memo } from "./html.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
 import { administers, mayAnswer, stranded } from "./server.js";
 import { Sheet } from "./sheet.js";
+import { idleWord } from "./supplies.js";
 import { cluster, inDoubt, isCutOff, jobs, printers, titleOf } from "./watch.js";
 import { accident, byName, compare, count, doubtOf, failureOf, isAway, jobName, notice, number, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
 
@@ -44,11 +45,13 @@ export function Board({ wall = false }) {
       ${printing.length < many
         ? html`<ul class="bays">${printing.map((p) => html`<${PrintingBay} key=${p.name} p=${p} job=${jobAt(p)}/>`)}</ul>`
         : html`<${Lines} printers=${printing}/>`}</section>`}
-    ${ready.length > 0 && html`<section class="section">
-      <div class="bar"><h2>Ready</h2><span class="note">${number(ready.length)} ${plural(ready.length, "printer")}${ready.some((p) => p.pending) ? "" : ", nothing to do"}</span></div>
-      <${Lines} printers=${ready}/></section>`}
+    ${["Ready", "Switched on", "Not checked"].map((title) => html`<${Idle} key=${title} title=${title} printers=${ready.filter((p) => idleWord(p) === title)}/>`)}
     ${administers() && !wall && html`<p class="section"><button class="btn" type="button" onClick=${addPrinter}>Add a printer</button></p>`}`;
 }
+
+const Idle = ({ title, printers: list }) => list.length > 0 && html`<section class="section">
+  <div class="bar"><h2>${title}</h2><span class="note">${number(list.length)} ${plural(list.length, "printer")}${list.some((p) => p.pending) ? "" : ", nothing to do"}</span></div>
+  <${Lines} printers=${list}/></section>`;
 
 /** The headline is the answer. */
 function Call({ all, needed, aborted, printing, answers }) {
@@ -60,6 +63,7 @@ function Call({ all, needed, aborted, printing, answers }) {
     <h1>${needed
       ? html`<mark>${count(needed, "printer")}</mark> ${needed === 1 ? "needs" : "need"} a person`
       : aborted ? html`<mark>${count(aborted, "job")}</mark> ${aborted === 1 ? "has" : "have"} failed`
+      : all.some((p) => p.checked !== "state") ? "No printer reports a problem"
       : all.length === 1 ? "The printer is fine" : `All ${number(all.length)} printers are fine`}</h1>
     <p>${doubts
       ? `${looks}: only someone who looks at the paper can say what came out.`

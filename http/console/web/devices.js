@@ -14,6 +14,7 @@ const kinds = [
   ["Label printer that knows EPL", "socket://", "?speaks=epl"],
   ["Label printer that knows TSPL", "socket://", "?speaks=tspl"],
   ["Receipt printer (ESC/POS)", "socket://", "?speaks=escpos"],
+  ["Print server (LPD), queue lp", "lpd://", "/lp"],
   ["Print head beside the printer", "head://", ""],
   ["Something else, by its URI", "", ""],
 ];

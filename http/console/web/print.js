@@ -7,6 +7,7 @@ import { html } from "./html.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
 import { Caption, Paper, usePreview } from "./preview.js";
 import { call, may, newKey } from "./server.js";
+import { idleWord } from "./supplies.js";
 import { Remedies } from "./warnings.js";
 import { printers } from "./watch.js";
 import { byName, failure, failureOf, isAway, notice, paperName, printerName, trouble } from "./words.js";
@@ -80,7 +81,7 @@ export function Print() {
 
 function readiness(p) {
   const stopped = p.paused ? "Paused" : p.state === "stopped" && (isAway(p) ? "It does not answer" : trouble(p)[0]);
-  const state = stopped && p.accepting ? `${stopped}. Your job will wait` : notice({ ...p, paused: false }) || (p.processing ? "Printing" : "Ready");
+  const state = stopped && p.accepting ? `${stopped}. Your job will wait` : notice({ ...p, paused: false }) || (p.processing ? "Printing" : idleWord(p));
   return [state, p.location].filter(Boolean).join(". ") + ".";
 }
 

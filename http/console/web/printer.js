@@ -8,6 +8,7 @@ import { linkOf, Progress, State } from "./jobs.js";
 import { may } from "./server.js";
 import { Settings } from "./settings.js";
 import { Sheet } from "./sheet.js";
+import { idleWord, Levels } from "./supplies.js";
 import { jobs, printers } from "./watch.js";
 import { count, isAway, jobName, lower, notice, number, printerName, total, trouble, unitName, upper } from "./words.js";
 
@@ -36,7 +37,7 @@ function summary(p, queue) {
   const waits = doubts ? `${lower(count(doubts, "job"))} ${doubts === 1 ? "is" : "are"} in doubt`
     : failed ? `${lower(count(failed, "job"))} could not be printed`
     : waiting ? `${lower(count(waiting, "job"))} ${waiting === 1 ? "waits" : "wait"}` : "nothing waits";
-  const state = p.paused ? "Paused" : p.state === "stopped" ? trouble(p)[0] : p.processing ? "Printing" : "Ready";
+  const state = p.paused ? "Paused" : p.state === "stopped" ? trouble(p)[0] : p.processing ? "Printing" : idleWord(p);
   return `${state}, and ${waits}`;
 }
 
@@ -65,11 +66,11 @@ const promises = {
 
 function Side({ p, settings }) {
   const supplies = settings.status.map((d) => notice({ ...p, paused: false, accepting: true, reason: d.reason })).filter(Boolean);
-  const state = (d) => (d.reason && !/-(warning|report)$/.test(d.reason) ? lower(trouble({ ...p, ...d })[0]) : d.job ? "printing" : "ready");
-  const now = isAway(p) ? "Not known" : p.state === "stopped" && !p.paused && p.reason !== "reserved-for-job" ? trouble(p)[0] : supplies[0] ?? "Nothing is missing";
+  const state = (d) => (d.reason && !/-(warning|report)$/.test(d.reason) ? lower(trouble({ ...p, ...d })[0]) : d.job ? "printing" : d.condition?.source === "connect" ? "switched on" : d.condition || d.uri.startsWith("tray:") ? "ready" : "not checked");
+  const now = isAway(p) ? "Not known" : p.state === "stopped" && !p.paused && p.reason !== "reserved-for-job" ? trouble(p)[0] : supplies[0] ?? (p.checked === "state" ? "Nothing is missing" : "Not known");
   return html`<aside class="side">
     <h2>Supplies</h2>
-    <dl class="facts"><div><dt>Now</dt><dd>${now}</dd></div></dl>
+    <dl class="facts"><div><dt>Now</dt><dd>${now}</dd></div><${Levels} devices=${settings.status}/></dl>
     <h2>${settings.status.length === 1 ? "Device" : "Devices"}</h2>
     <ul class="devices">${settings.status.map((d) => html`<li key=${d.id}><b>${modelOf(d) || placeOf(d.uri)}</b>, ${state(d)}
       <span class="note">${modelOf(d) && `${placeOf(d.uri)}. `}${promises[d.class] ?? "Has not answered yet."}</span></li>`)}</ul>

@@ -110,6 +110,9 @@ func (c *Cluster) ServeArgs(m *Member) []string {
 	if m.Invitation != "" {
 		who = []string{"--join", m.Invitation}
 	}
+	if m.Program == "" { // older programs do not poll
+		who = append(who, "--poll", "0") // a poll would use up the faults that a test has prepared for a job
+	}
 	return slices.Concat([]string{"serve"}, who, []string{
 		"--data", m.Dir, "--http", m.Addr, "--peer", m.Peer, "--advertise-peer", m.reached(),
 		"--exit-with-stdin", "--device-path", c.Dir, "--device-net", "127.0.0.0/8", "--device-net", "::1",

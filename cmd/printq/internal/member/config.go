@@ -78,6 +78,8 @@ type Config struct {
 	DeviceNets []string
 	// DeviceSecrets is a file with the passwords of devices. Empty: none.
 	DeviceSecrets string
+	// Poll is how often each idle device is asked for its state and supplies. 0: never.
+	Poll time.Duration
 
 	// Version is what this program calls itself.
 	Version string
@@ -105,6 +107,8 @@ func (c *Config) Check() error {
 		return errors.New("--http and --peer must not be empty")
 	case c.EraseWithin != 0 && c.EraseWithin < time.Second:
 		return fmt.Errorf("--erase-within must be at least 1s, got %v", c.EraseWithin)
+	case c.Poll != 0 && c.Poll < time.Second:
+		return fmt.Errorf("--poll must be 0 or at least 1s, got %v", c.Poll)
 	case c.Pprof != "" && !http.IsLoopback(c.Pprof):
 		return fmt.Errorf("--pprof %s can be reached from other hosts: use a loopback address such as 127.0.0.1:6060", c.Pprof)
 	}

@@ -44,6 +44,7 @@ func (m *Member) newDriver() error {
 	}
 	m.driver = printer.New(driverLog{m.node}, printer.Options{
 		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Logger: m.logger,
+		Poll: m.Poll, Version: func() uint32 { return m.node.Cluster().Version },
 	})
 	return nil
 }
