@@ -17,7 +17,7 @@ import (
 const (
 	maxBatch      = 1000 // documents, each of at most queue.MaxInline bytes
 	maxBatchBytes = 16 << 20
-	// maxArriving is how many bytes of all batches together a member keeps while it waits for the rest of them.
+	// maxArriving is how many bytes of all batches and submits in JSON together a member keeps while it waits for the rest of them.
 	maxArriving = 8 * maxBatchBytes
 )
 
@@ -37,7 +37,7 @@ func (s *Server) submitBatch(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	if t.wait > 0 {
+	if t.wait.longest > 0 || t.wait.until != nil {
 		return invalid("a batch does not support wait: poll its jobs instead")
 	}
 	if err := s.findPrinter(r.Context(), t); err != nil {

@@ -23,6 +23,8 @@ type guard struct {
 	places map[string]bool
 	// The ports that this server listens on, as text.
 	ports sync.Map
+	// The origins of applications, whose pages may use the server with an access token.
+	applications map[string]bool
 	// isMember reports whether an origin is another member, whose pages go on here when it has died.
 	isMember func(origin string) bool
 }
@@ -55,13 +57,16 @@ func (g *guard) check(r *nethttp.Request) error {
 		return fmt.Errorf("%w: %q is not a name of this server: use its address, or start it with --host NAME", errForeign, r.Host)
 	}
 	for _, origin := range r.Header["Origin"] {
-		if !g.allows(origin, r.Host) && !g.isMember(origin) {
+		if !g.applications[origin] && !g.isOwn(origin, r.Host) {
 			return fmt.Errorf("%w: pages from %q may not use this server: open the page under the server's own address, "+
-				"or start the server with --host NAME:PORT", errForeign, origin)
+				"or start the server with --host NAME:PORT for a proxy, or --allow-origin URL for an application", errForeign, origin)
 		}
 	}
 	return nil
 }
+
+// isOwn reports whether pages from origin are the cluster's own.
+func (g *guard) isOwn(origin, host string) bool { return g.allows(origin, host) || g.isMember(origin) }
 
 // allows reports whether pages from origin may use the server that they address as host. The page must come from the
 // same host and port, because another port belongs to another program; or from an allowed name, and there from one of

@@ -85,7 +85,7 @@ func (s *Server) reprint(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	return s.submitted(w, r, answer, 0)
+	return s.submitted(w, r, answer, jobWait{})
 }
 
 func (s *Server) resolve(w *response, r *nethttp.Request) error {

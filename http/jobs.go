@@ -1,7 +1,10 @@
 package http
 
 import (
+	"cmp"
 	"encoding/base64"
+	"errors"
+	"fmt"
 	nethttp "net/http"
 	"slices"
 	"strconv"
@@ -20,10 +23,15 @@ const (
 
 // jobs lists jobs, newest first, one page at a time.
 func (s *Server) jobs(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "find", "limit", "cursor")
+	q := parseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "find", "key", "limit", "cursor")
 	filter := node.JobFilter{
 		Printer: s.printerNamed(q.text("printer")), User: q.text("user"), States: q.states("state"), Before: q.cursor("cursor"),
-		Limit: int(q.number("limit", 1, maxList, defaultList)),
+		Key: q.text("key"), KeyOwner: access.From(r.Context()).Name,
+	}
+	limit := int(q.number("limit", 1, maxList, defaultList))
+	filter.Limit = limit + 1 // the last one tells whether there is another page
+	if q.has("key") && filter.Key == "" {
+		q.fail(invalid("key is empty: give the Idempotency-Key of the submit"))
 	}
 	caller, reason, find := access.From(r.Context()), q.text("reason"), strings.ToLower(q.text("find"))
 	failed := q.flag("failed")
@@ -36,15 +44,17 @@ func (s *Server) jobs(w *response, r *nethttp.Request) error {
 		return err
 	}
 	jobs, err := s.node.Jobs(filter)
-	if err != nil {
+	if filter.Key != "" && errors.Is(err, queue.ErrNoJob) {
+		return fmt.Errorf("%w, but the job with the key %q has ended and is no longer kept: do not submit it again", errJobGone, filter.Key)
+	} else if err != nil {
 		return err
 	}
-	list := api.Jobs{Jobs: make([]api.Job, len(jobs))}
-	for i, job := range jobs {
-		list.Jobs[i] = visible(r, job)
+	list := api.Jobs{Jobs: make([]api.Job, min(len(jobs), limit))}
+	for i := range list.Jobs {
+		list.Jobs[i] = visible(r, jobs[i])
 	}
-	if len(jobs) == filter.Limit {
-		list.Cursor = cursorOf(jobs[len(jobs)-1].Id)
+	if len(jobs) > limit {
+		list.Cursor = cursorOf(jobs[limit-1].Id)
 	}
 	return w.json(nethttp.StatusOK, list)
 }
@@ -54,24 +64,41 @@ func names(j *queue.Job, text string) bool {
 	return slices.ContainsFunc([]string{j.Name, j.User, j.Owner}, func(s string) bool { return strings.Contains(strings.ToLower(s), text) })
 }
 
-// job answers with a job. With wait, it is a long poll for the next change after index, or after the request.
+// job answers with a job. With wait, it is a long poll for the next change after index, or after the request. With until, it
+// waits for a state instead, which the job may already have.
 func (s *Server) job(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "index", "wait")
-	index, wait := q.number("index", 0, maxNumber, 0), q.duration("wait", maxWait)
+	q := parseQuery(r, "consistency", "index", "wait", "until")
+	index, wait := q.number("index", 0, maxNumber, 0), q.jobWait()
 	job, err := s.findJob(w, r, q)
 	if err != nil {
 		return err
 	}
-	if wait > 0 {
-		if !q.has("index") {
-			index = w.at.Index
-		}
-		id := job.Id
-		if job, err = s.waitJob(w, r, id, index, false, wait); err != nil {
-			return &jobError{id, err}
-		}
+	if !q.has("index") {
+		index = w.at.Index
+	}
+	id := job.Id
+	if wait.until != nil {
+		job, err = s.waitUntil(w, r, job, wait)
+	} else if wait.longest > 0 {
+		job, err = s.waitJob(w, r, id, index, wait)
+	}
+	if err != nil {
+		return &jobError{id, err}
 	}
 	return w.json(nethttp.StatusOK, visible(r, job))
+}
+
+func (q *query) jobWait() (wait jobWait) {
+	wait.longest = q.duration("wait", maxWait)
+	if q.has("until") {
+		until, err := parseUntil(q.values.Get("until"))
+		wait.until = until
+		q.fail(cmp.Or(err, wait.check()))
+		if q.has("index") {
+			q.fail(invalid("until waits for a state, and index for a change: give only one of them"))
+		}
+	}
+	return wait
 }
 
 // findJob returns the job that the path names.

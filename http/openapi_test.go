@@ -120,7 +120,7 @@ func TestRoutesAreDocumented(t *testing.T) {
 	s := newServer(t, nodetest.New())
 	for _, r := range s.routes() {
 		for _, method := range strings.Fields(r.methods) {
-			if method != "HEAD" {
+			if method != "HEAD" && r.path != "/console/" { // a page, and linters reject its trailing slash
 				routed[method+" "+r.path] = true
 			}
 		}
@@ -255,7 +255,7 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 		{"GET", "/v1/watch", "/v1/watch", "", ""},
 		{"GET", "/", "/", "", ""},
 		{"GET", "/", "/", "", "Accept: text/html"},
-		{"GET", "/console/", "/console/", "", ""},
+		{"POST", "/v1/printers/{printer}/jobs:json", "/v1/printers/p/jobs:json", `{"text":"x"}`, ""},
 		{"GET", "/console/{file}", "/console/style.css", "", ""},
 		{"POST", "/v1/tokens", "/v1/tokens", `{"name":"eve","roles":["submit"],"expires":"2222-02-02T02:02:02Z"}`, ""},
 		{"GET", "/v1/tokens", "/v1/tokens", "", ""},
@@ -314,7 +314,7 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 func TestFieldsAreDocumented(t *testing.T) {
 	doc := openapiDocument(t)
 	for name, v := range map[string]any{
-		"Job": api.Job{}, "Submitted": api.Submitted{}, "Doubt": api.Doubt{}, "Attempt": api.Attempt{}, "Jobs": api.Jobs{},
+		"Submission": api.Submission{}, "Job": api.Job{}, "Submitted": api.Submitted{}, "Doubt": api.Doubt{}, "Attempt": api.Attempt{}, "Jobs": api.Jobs{},
 		"BatchItem": api.BatchItem{}, "LogLine": api.LogLine{}, "Printer": api.Printer{}, "Device": api.Device{}, "Cluster": api.Cluster{},
 		"Member": api.Member{}, "Link": api.Link{}, "Problem": api.Problem{}, "Health": api.Health{}, "Cause": api.Cause{}, "Move": api.Move{},
 		"Reprint": api.Reprint{}, "Resolve": api.Resolve{}, "StepAside": api.StepAside{}, "LabelFields": api.LabelFields{}, "Settings": api.PrinterSettings{}, "Transfer": api.Transfer{},

@@ -64,6 +64,9 @@ type Options struct {
 	// rebinding. Web pages that come from one of these names may use the server, too, if they come from one of its ports,
 	// or from PORT if the name is given as NAME:PORT.
 	AllowedHosts []string
+	// AllowedOrigins are the origins of web applications, such as https://ward.example. Their pages may use the server, but only
+	// with a bearer token.
+	AllowedOrigins []string
 	// TLS is what clients get that use TLS. All others must then be on this host. Default: TLS is not served.
 	TLS *tls.Config
 	// Insecure allows clients on other hosts to do without TLS.

@@ -1,11 +1,13 @@
 package http
 
 import (
+	"fmt"
 	nethttp "net/http"
 	"net/url"
 	"slices"
 	"strings"
 
+	"printq/http/access"
 	"printq/http/api"
 	"printq/queue"
 )
@@ -15,7 +17,7 @@ import (
 // do not travel: the page shows a pass.
 
 // admitPage allows the page that sent a request to read the response; the guard has accepted its origin. If the request is a
-// preflight, which only asks for this permission, admitPage answers it and returns true.
+// preflight, which only asks for this permission, or lacks a token that it needs, admitPage answers it and returns true.
 func (s *Server) admitPage(w nethttp.ResponseWriter, r *nethttp.Request) (answered bool) {
 	origin := r.Header.Get("Origin")
 	if origin == "" {
@@ -23,16 +25,42 @@ func (s *Server) admitPage(w nethttp.ResponseWriter, r *nethttp.Request) (answer
 	}
 	h := w.Header()
 	h.Set("Access-Control-Allow-Origin", origin)
-	h.Set("Access-Control-Expose-Headers", strings.Join([]string{"ETag", api.HeaderIndex, api.HeaderTerm, api.HeaderMember, api.HeaderRepeated}, ", "))
+	h.Set("Access-Control-Expose-Headers", strings.Join([]string{"ETag", api.HeaderIndex, api.HeaderTerm, api.HeaderMember, api.HeaderRepeated, "Location", "Retry-After", "ETag"}, ", "))
 	h.Add("Vary", "Origin")
 	if r.Method != nethttp.MethodOptions || r.Header.Get("Access-Control-Request-Method") == "" {
-		return false
+		return s.guard.applications[origin] && !s.guard.isOwn(origin, r.Host) && s.refuseWithoutToken(w, r)
 	}
 	h.Set("Access-Control-Allow-Methods", "GET, POST, PUT, PATCH, DELETE")
-	h.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, If-Match, If-None-Match, "+api.HeaderKey)
+	h.Set("Access-Control-Allow-Headers", "Authorization, Content-Type, Prefer, Last-Event-ID, If-Match, If-None-Match, "+api.HeaderKey)
 	h.Set("Access-Control-Max-Age", "600")
 	w.WriteHeader(nethttp.StatusNoContent)
 	return true
+}
+
+// refuseWithoutToken answers an application's request that has no bearer token, and returns true. Otherwise the page could act
+// with the console's cookie, or with the rights of the browser's address.
+func (s *Server) refuseWithoutToken(w nethttp.ResponseWriter, r *nethttp.Request) (answered bool) {
+	if scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") && token != "" {
+		return false
+	}
+	s.wrap(noRoute, nil, func(*response, *nethttp.Request) error {
+		return fmt.Errorf("%w: pages from %s must send the header Authorization: Bearer TOKEN", access.ErrSignIn, r.Header.Get("Origin"))
+	}).ServeHTTP(w, r)
+	return true
+}
+
+// parseOrigins returns the origins as browsers send them: in lower case, and without a default port.
+func parseOrigins(list []string) (map[string]bool, error) {
+	origins := make(map[string]bool)
+	for _, text := range list {
+		origin := strings.ToLower(strings.TrimSuffix(text, "/"))
+		u, err := url.Parse(origin)
+		if err != nil || defaultPorts[u.Scheme] == "" || u.Hostname() == "" || origin != u.Scheme+"://"+u.Host || strings.Contains(origin, "*") {
+			return nil, fmt.Errorf("an allowed origin is https://HOST or https://HOST:PORT, or the same with http, without a path or wildcard, got %q", text)
+		}
+		origins[strings.TrimSuffix(origin, ":"+defaultPorts[u.Scheme])] = true
+	}
+	return origins, nil
 }
 
 // isMember reports whether an origin is the address of a member of this cluster.

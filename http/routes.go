@@ -26,6 +26,7 @@ type route struct {
 func (s *Server) routes() []route {
 	return []route{
 		{"POST PUT", "/v1/printers/{printer}/jobs", s.submit},
+		{"POST", "/v1/printers/{printer}/jobs:json", s.submitJSON},
 		{"POST", "/v1/printers/{printer}/jobs:batch", s.submitBatch},
 		{"POST", "/v1/printers/{printer}/preview", s.preview},
 

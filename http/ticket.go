@@ -19,7 +19,7 @@ import (
 )
 
 // submitParameters are the parameters of a submit, given in the query or as fields of a form.
-var submitParameters = append([]string{"name", "user", "copies", "priority", "hold", "ttl", "wait", "format", "durability"}, api.JobOptions...)
+var submitParameters = append([]string{"name", "user", "copies", "priority", "hold", "ttl", "wait", "until", "format", "durability"}, api.JobOptions...)
 
 // A submission holds what a submit says about its document.
 type submission struct {
@@ -33,8 +33,7 @@ type submission struct {
 	to *intake.Printer
 	// store takes the document instead of the log, unless it is nil.
 	store func(io.Reader) (*node.Document, error)
-	// How long the response may wait for the job to end.
-	wait time.Duration
+	wait  jobWait
 }
 
 func newSubmission(r *nethttp.Request) (*submission, error) {
@@ -101,15 +100,28 @@ func (t *submission) set(name, value string) (err error) {
 	case "durability":
 		t.durability, err = durabilityOf(value)
 	case "wait":
-		t.wait, err = parseDuration(name, value, maxWait)
+		t.wait.longest, err = parseDuration(name, value, maxWait)
+	case "until":
+		t.wait.until, err = parseUntil(value)
 	default:
-		if err = t.Set(name, value); errors.Is(err, ticket.ErrUnknown) {
-			err = unknownParameter(name, submitParameters)
-		} else if err != nil {
-			err = invalid("%v", err)
+		// Generated clients write an object in the style deepObject of OpenAPI.
+		if option, ok := strings.CutPrefix(name, "options["); ok && strings.HasSuffix(option, "]") {
+			return t.setOption(strings.TrimSuffix(option, "]"), value, api.JobOptions)
 		}
+		err = t.setOption(name, value, submitParameters)
 	}
 	return err
+}
+
+// setOption sets a job option. If there is none of that name, the error lists the known names.
+func (t *submission) setOption(name, value string, known []string) error {
+	err := t.Set(name, value)
+	if errors.Is(err, ticket.ErrUnknown) {
+		return unknownParameter(name, known)
+	} else if err != nil {
+		return invalid("%v", err)
+	}
+	return nil
 }
 
 // declare takes the document's media type from a header, unless a parameter has named it.

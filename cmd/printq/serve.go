@@ -81,6 +81,7 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p.StringVar(&f.Zone, "zone", "", "this member may fail together with others in `PLACE`, such as a building; see printq printer set --durability")
 	p.BoolVar(&f.Insecure, "insecure", false, "for trials: let anybody do anything, also without encryption")
 	p.StringSliceVar(&f.Hosts, "host", nil, "let clients call this server `NAME`, beside its addresses; NAME:PORT if web pages come through a proxy there; repeatable")
+	p.StringSliceVar(&f.Origins, "allow-origin", nil, "let web pages from `URL`, such as https://ward.example, call the API with an access token; repeatable")
 	p.StringSliceVar(&f.Proxies, "proxy", nil, "accept the PROXY protocol from load balancers in `NET`, such as 10.0.0.5 or 10.0.0.0/29; repeatable")
 
 	p.StringVar(&f.IPP, "ipp", "", "listen on `ADDR` as on --http, for clients that insist on the standard port 631")

@@ -74,7 +74,7 @@ var table = []struct {
 		right: Print,
 		routes: []string{
 			"POST /v1/printers/{printer}/jobs", "PUT /v1/printers/{printer}/jobs", "POST /v1/printers/{printer}/jobs:batch",
-			"POST /v1/printers/{printer}/test", "POST /v1/printers/{printer}/preview",
+			"POST /v1/printers/{printer}/jobs:json", "POST /v1/printers/{printer}/test", "POST /v1/printers/{printer}/preview",
 		},
 		operations: []goipp.Op{goipp.OpPrintJob, goipp.OpPrintURI, goipp.OpValidateJob, goipp.OpCreateJob, goipp.OpIdentifyPrinter},
 		commands:   []any{(*queuepb.Submit)(nil), (*queuepb.CreateJob)(nil)},

@@ -52,6 +52,8 @@ type Config struct {
 	CertFile, KeyFile string
 	// Hosts are names by which clients may address this member, beside its addresses. See http.Options.AllowedHosts.
 	Hosts []string
+	// Origins are web applications whose pages may call this member. See http.Options.AllowedOrigins.
+	Origins []string
 	// Proxies are the addresses or networks of load balancers that name their clients by the PROXY protocol. Empty: none.
 	Proxies []string
 	// Advertise announces the printers on the local network while this member leads.

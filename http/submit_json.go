@@ -1,0 +1,139 @@
+package http
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	nethttp "net/http"
+	"slices"
+	"strconv"
+
+	"printq/http/api"
+	"printq/http/internal/intake"
+	"printq/node"
+)
+
+const (
+	// maxJSONSubmit is the size of the largest body of a submit in JSON. It has room for a document of 16 MiB in base64.
+	maxJSONSubmit = 22 << 20
+	// jsonCopies is how many times its size a body takes in memory while it is decoded.
+	jsonCopies = 3
+)
+
+// submitJSON is submit for a document and its parameters in one JSON object.
+func (s *Server) submitJSON(w *response, r *nethttp.Request) error {
+	t, err := newSubmission(r)
+	if err != nil {
+		return err
+	}
+	if err := s.findPrinter(r.Context(), t); err != nil {
+		return err
+	}
+	doc, err := s.receiveJSON(w, r, t)
+	if err != nil {
+		return err
+	}
+	return s.submitDocument(w, r, t, doc)
+}
+
+// receiveJSON holds the body in memory, because the fields that say how to read the document may come after it.
+func (s *Server) receiveJSON(w *response, r *nethttp.Request, t *submission) (*intake.Document, error) {
+	body := &heldBody{Reader: s.openBody(w, r), server: s}
+	defer body.release()
+	var v api.Submission
+	if err := body.decode(&v); err != nil {
+		return nil, err
+	}
+	if (len(v.Content) == 0) == (v.Text == "") {
+		return nil, invalid(`the body needs the document in one of two ways: {"content":"BASE64"} or {"text":"TEXT"}`)
+	}
+	if err := t.setAll(&v); err != nil {
+		return nil, err
+	}
+	if v.Text != "" {
+		v.Content = []byte(v.Text)
+	}
+	return s.receive(r.Context(), bytes.NewReader(v.Content), int64(len(v.Content)), t)
+}
+
+// setAll sets the parameters that a body has. They replace those of the query.
+func (t *submission) setAll(v *api.Submission) error {
+	number := func(n *int) string {
+		if n == nil {
+			return ""
+		}
+		return strconv.Itoa(*n)
+	}
+	t.hold = t.hold || v.Hold
+	for _, field := range [][2]string{
+		{"name", v.Name},
+		{"user", v.User},
+		{"format", v.Format},
+		{"copies", number(v.Copies)},
+		{"priority", number(v.Priority)},
+		{"ttl", v.TTL},
+		{"durability", v.Durability},
+	} {
+		if field[1] == "" {
+			continue
+		}
+		if err := t.set(field[0], field[1]); err != nil {
+			return err
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(v.Options)) {
+		if err := t.setOption(name, v.Options[name], api.JobOptions); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// A heldBody is a JSON body that counts against maxArriving from its first byte until it is released.
+type heldBody struct {
+	io.Reader
+	server *Server
+	size   int64
+	err    error // why it could not be read
+}
+
+func (b *heldBody) Read(p []byte) (int, error) {
+	n, err := b.Reader.Read(p)
+	b.size += int64(n)
+	switch arriving := b.server.arriving.Add(jsonCopies * int64(n)); {
+	case b.size > maxJSONSubmit:
+		b.err = fmt.Errorf("%w for JSON: the body may have %d bytes: send a larger document as it is", node.ErrTooLarge, maxJSONSubmit)
+	case arriving > maxArriving:
+		b.err = errBusy
+	case err != nil && err != io.EOF:
+		b.err = unread(err)
+	}
+	if b.err != nil {
+		return 0, b.err
+	}
+	return n, err
+}
+
+func (b *heldBody) release() { b.server.arriving.Add(-jsonCopies * b.size) }
+
+// decode reads the whole body into v.
+func (b *heldBody) decode(v any) error {
+	d := json.NewDecoder(b)
+	d.DisallowUnknownFields()
+	err := d.Decode(v)
+	if err == nil {
+		if _, end := d.Token(); end != io.EOF {
+			err = errors.New("there is more after its end")
+		}
+	}
+	if b.err != nil {
+		return b.err
+	}
+	if err != nil {
+		return invalid("the body is not the JSON that this request needs: %v: see /openapi.json", err)
+	}
+	return nil
+}

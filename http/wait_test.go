@@ -1,0 +1,61 @@
+package http
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"printq/http/api"
+	"printq/http/nodetest"
+	"printq/queue/queuepb"
+)
+
+func TestWaitUntil(t *testing.T) {
+	const get, post = "/v1/jobs/1?wait=1m", "/v1/printers/p/jobs?wait=1m"
+	doubt, done := &queuepb.Done{Stopped: true, Unclear: true, Failure: "media-jam"}, &queuepb.Done{Units: 1}
+	for _, c := range []struct {
+		method, target string
+		end            *queuepb.Done
+		state          string
+		first, again   time.Duration
+	}{
+		{"GET", get + "&until=settled", doubt, "held", 2 * time.Second, 0},
+		{"GET", get + "&until=settled", done, "completed", 2 * time.Second, 0},
+		{"GET", get + "&until=ended", done, "completed", 2 * time.Second, 0},
+		{"GET", get + "&until=ended", doubt, "held", time.Minute, time.Minute},
+		{"POST", post + "&until=settled", doubt, "held", 2 * time.Second, 0},
+		{"POST", post, doubt, "held", time.Minute, time.Minute},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			n := nodetest.New("p")
+			s := newServer(t, n)
+			ask(s, "POST", "/v1/printers/p/jobs", "x", "Idempotency-Key: k")
+			time.AfterFunc(time.Second, func() { n.Start("p") })
+			time.AfterFunc(2*time.Second, func() {
+				n.End("p", &queuepb.Done{Units: c.end.Units, Stopped: c.end.Stopped, Unclear: c.end.Unclear, Failure: c.end.Failure})
+			})
+			for _, want := range []time.Duration{c.first, c.again} {
+				start := time.Now()
+				job := decodeAs[api.Job](t, ask(s, c.method, c.target, "x", "Idempotency-Key: k"))
+				if took := time.Since(start); job.State != c.state || took != want {
+					t.Errorf("%s: %s after %v, want %s after %v", c.target, job.State, took, c.state, want)
+				}
+			}
+		})
+	}
+}
+
+func TestUntilIsChecked(t *testing.T) {
+	n := nodetest.New("p")
+	s := newServer(t, n)
+	for _, query := range []string{"until=settled", "until=done&wait=1s", "until=ended&wait=1s&index=1"} {
+		for target, method := range map[string]string{"/v1/jobs/1?": "GET", "/v1/printers/p/jobs?": "POST", "/v1/printers/p/jobs:batch?": "POST"} {
+			if w := ask(s, method, target+query, "x"); w.Code != 400 {
+				t.Errorf("%s%s: %d", target, query, w.Code)
+			}
+		}
+	}
+	if _, err := n.Job(1); err == nil {
+		t.Error("a refused submit has made a job")
+	}
+}
