@@ -59,7 +59,8 @@ const Field = ({ label, name, hint, example, optional }) => html`<label class="f
 
 const Name = () => html`<${Field} label="Name" name="name" hint="Without spaces. The log names it."/>`;
 
-const Printers = () => html`<${Field} label="Printers" name="printers" optional hint="Names with commas between them, or a start such as ward3-*. Empty: all."/>`;
+const Printers = () =>
+  html`<${Field} label="Printers" name="printers" optional hint="Names with commas between them, or a start such as ward3-*. Empty: all."/>`;
 
 /** @type {(form: FormData, name: string) => string} */
 const textOf = (form, name) => String(form.get(name)).trim();
