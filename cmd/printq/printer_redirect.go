@@ -72,3 +72,13 @@ func routeFacts(w io.Writer, p *api.Printer) {
 	fact(w, "aliases", strings.Join(p.Aliases, ", "))
 	fact(w, "stands in for", strings.Join(p.RedirectedFrom, ", "))
 }
+
+// redirectLines returns a line of printq status for each redirected printer.
+func redirectLines(printers []api.Printer) (lines []string) {
+	for _, p := range printers {
+		if p.RedirectTo != "" {
+			lines = append(lines, p.Name+": to "+p.RedirectTo+", until printq printer redirect "+p.Name+" --back")
+		}
+	}
+	return lines
+}
