@@ -99,7 +99,7 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 		if d.idle() && d.next() != nil {
 			r.Fatalf("device %d is idle while job %d waits", d.Id, d.next().Id)
 		}
-		if j := d.reserved; j != nil && (j.Reserved != d.Id || j.printer != d.printer || j.state().Ended() || d.job != nil && d.job != j) {
+		if j := d.reserved; j != nil && (j.Reserved != d.Id || !slices.Contains(j.printer.reservations, d) || j.state().Ended() || d.job != nil && d.job != j) {
 			r.Fatalf("device %d has job %d, and is reserved for %v", d.Id, d.Job, j)
 		}
 		if d.job != nil && d.job.device != d {

@@ -172,7 +172,7 @@ func (s *state) stopped(j *queue.Job) bool {
 		}
 	}
 	for _, d := range s.node.drives {
-		if d.Printer == j.Printer && !d.Stopped && !s.waitsForPerson(d.Device) {
+		if d.Printer == s.node.host(j.Printer) && !d.Stopped && !s.waitsForPerson(d.Device) {
 			return false
 		}
 	}

@@ -16,6 +16,7 @@ type commands = []*queuepb.Command
 type layout struct {
 	name    string
 	trays   []int
+	aliasOf string
 	inDoubt string
 	class   queue.Class
 }
@@ -24,7 +25,7 @@ type layout struct {
 func (m *model) setup() (list commands) {
 	device := 0
 	for _, p := range m.printers {
-		s := &queuepb.PrinterSettings{InDoubt: p.inDoubt}
+		s := &queuepb.PrinterSettings{InDoubt: p.inDoubt, AliasOf: p.aliasOf}
 		for _, t := range p.trays {
 			device++
 			scheme := "tray"

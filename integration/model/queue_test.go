@@ -162,6 +162,7 @@ func (n *node) printer(value []byte) {
 	n.printers = append(n.printers, r)
 	n.ident.flag(r.Paused)
 	n.ident.flag(r.Restored)
+	n.ident.text(r.RedirectTo)
 }
 
 func (n *node) device(value []byte, group func(device int) uint64) {
