@@ -36,6 +36,8 @@ func statusMetrics() (list []nodeMetric) {
 		})
 	gauge("printers_stopped_with_jobs", "Stopped printers that have pending or stopped jobs.",
 		func(r *reading) float64 { return float64(r.Printers.StoppedWithJobs) })
+	gauge("printers_redirected", "Printers that an operator has redirected to another.",
+		func(r *reading) float64 { return float64(r.Printers.Redirected) })
 
 	for state, count := range map[string]func(*reading) int{
 		"idle":       func(r *reading) int { return r.Printers.Idle },

@@ -32,6 +32,7 @@ func (a *app) newJobShowCmd() *cobra.Command {
 func jobFacts(w io.Writer, j *api.Job) {
 	fact(w, "job", j.ID)
 	fact(w, "printer", j.Printer)
+	fact(w, "comes out at", j.PrintsAt)
 	fact(w, "state", j.State)
 	fact(w, "why", why(j))
 	for _, warning := range j.Warnings {

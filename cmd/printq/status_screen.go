@@ -60,6 +60,7 @@ func (s *status) render(limit int) string {
 	} else {
 		section("Stopped printers (printq printers lists them)", atMost(stoppedByCause(s.Stopped), limit+1, "other causes"))
 	}
+	section("Redirected printers", atMost(redirectLines(s.printers), limit, "more: printq printers"))
 	section("Jobs in doubt", atMost(eachLine(s.InDoubt, doubtLine), limit, "more: printq jobs --state held"))
 	if len(s.Waiting) > max(limit, namesShown) {
 		section("Waiting jobs (printq jobs --state pending,held,stopped lists them)", s.waitingByCause())
@@ -126,7 +127,7 @@ func (s *status) reserve() string {
 
 func stoppedLine(p *api.Printer) string { return p.Name + ": " + printerWhy(p) }
 
-func doubtLine(j *api.Job) string { return fmt.Sprintf("job %d on %s: %s", j.ID, j.Printer, doubt(j)) }
+func doubtLine(j *api.Job) string { return fmt.Sprintf("job %d on %s: %s", j.ID, cmp.Or(j.PrintsAt, j.Printer), doubt(j)) }
 
 func eachLine[T any](list []T, line func(*T) string) (lines []string) {
 	for i := range list {

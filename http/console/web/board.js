@@ -6,6 +6,7 @@ import { FindPrinter, found, More } from "./find-printer.js";
 import { FirstRun } from "./first-run.js";
 import { html, memo } from "./html.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
+import { isRedirected, Redirected } from "./redirect.js";
 import { administers, mayAnswer, stranded } from "./server.js";
 import { Sheet } from "./sheet.js";
 import { idleWord } from "./supplies.js";
@@ -23,22 +24,24 @@ export function Board({ wall = false }) {
   const all = [...printers.value.values()];
   if (!all.length) return html`<${FirstRun}/>`;
   const doubtAt = new Map(doubts?.toReversed().sort((a, b) => Boolean(a.reserved) - Boolean(b.reserved)).map((job) => [job.printer, job]));
-  const stopped = (p) => (p.state === "stopped" && !p.paused) || p.waits_for;
-  const kindOf = (p) => (doubtAt.has(p.name) || stopped(p) || failedAt.has(p.name) ? "needed" : p.processing > 0 ? "printing" : "ready");
+  const stopped = (p) => (p.state === "stopped" && !p.paused && !p.paused_by) || p.waits_for;
+  const kindOf = (p) => (doubtAt.has(p.name) || stopped(p) || failedAt.has(p.name) ? "needed"
+    : isRedirected(p) ? "redirected" : p.processing > 0 || p.state === "processing" ? "printing" : "ready");
   const finds = !wall && all.length >= many, shown = byName(finds ? found(all) : all);
   const whole = Object.groupBy(all, kindOf), { needed = [], printing = [], ready = [] } = Object.groupBy(shown, kindOf);
   const urgency = (p) => (doubtAt.has(p.name) ? 2 : p.pending + p.stopped + p.processing > 0 || failedAt.has(p.name) ? 1 : 0);
   const bays = needed.length < many ? needed : needed.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, 6);
   const inBay = new Set(bays);
   return html`
-    <${Call} all=${all} needed=${whole.needed?.length ?? 0} aborted=${mishaps.filter((job) => job.state === "aborted").length} printing=${whole.printing?.length ?? 0} answers=${!wall && doubts?.some(mayAnswer)}/>
+    <${Call} all=${all} needed=${whole.needed?.length ?? 0} redirected=${whole.redirected?.length ?? 0} aborted=${mishaps.filter((job) => job.state === "aborted").length} printing=${whole.printing?.length ?? 0} answers=${!wall && doubts?.some(mayAnswer)}/>
     ${finds && html`<${FindPrinter} matches=${shown.length}/>`}
     ${needed.length > 0 && html`<ul class="bays wide">${bays.map((p) => doubtAt.has(p.name)
-      ? html`<${DoubtBay} key=${p.name} p=${p} job=${doubtAt.get(p.name)}/>`
+      ? html`<${DoubtBay} key=${p.name} p=${printers.value.get(doubtAt.get(p.name).prints_at) ?? p} job=${doubtAt.get(p.name)}/>`
       : stopped(p) ? html`<${StoppedBay} key=${p.name} p=${p}/>`
       : html`<${FailedBay} key=${p.name} p=${p} failed=${failedAt.get(p.name)} wall=${wall}/>`)}</ul>`}
     ${needed.length > bays.length && html`<section class="section"><div class="bar"><h2>These need a person, too</h2></div>
       <${Lines} printers=${needed.filter((p) => !inBay.has(p))} most=${2 * many} note=${(p) => (doubtAt.has(p.name) ? "A job is in doubt" : stopped(p) ? trouble(p)[0] : "A job is held")}/></section>`}
+    <${Redirected} printers=${shown.filter(isRedirected)} most=${mostLines}/>
     ${mishaps.length > 0 && html`<section class="section"><div class="bar"><h2>Check these jobs</h2></div>
       <ul class="rows">${mishaps.map((job) => html`<${Mishap} key=${job.id} job=${job}/>`)}</ul></section>`}
     ${printing.length > 0 && html`<section class="section"><div class="bar"><h2>Printing now</h2></div>
@@ -54,7 +57,7 @@ const Idle = ({ title, printers: list }) => list.length > 0 && html`<section cla
   <${Lines} printers=${list}/></section>`;
 
 /** The headline is the answer. */
-function Call({ all, needed, aborted, printing, answers }) {
+function Call({ all, needed, redirected, aborted, printing, answers }) {
   if (isCutOff()) return html`<section class="call" role="status"><h1>This server is <mark>cut off</mark></h1><p>The others go on printing.</p></section>`;
   if (stranded.value) return html`<section class="call" role="status"><h1><mark>Nothing prints</mark> until another server is back</h1><p>No job is lost.</p></section>`;
   const doubts = inDoubt.value;
@@ -64,6 +67,7 @@ function Call({ all, needed, aborted, printing, answers }) {
       ? html`<mark>${count(needed, "printer")}</mark> ${needed === 1 ? "needs" : "need"} a person`
       : aborted ? html`<mark>${count(aborted, "job")}</mark> ${aborted === 1 ? "has" : "have"} failed`
       : all.some((p) => p.checked !== "state") ? "No printer reports a problem"
+      : redirected ? `${count(redirected, "printer")} ${redirected === 1 ? "is" : "are"} redirected`
       : all.length === 1 ? "The printer is fine" : `All ${number(all.length)} printers are fine`}</h1>
     <p>${doubts
       ? `${looks}: only someone who looks at the paper can say what came out.`

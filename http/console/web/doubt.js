@@ -36,7 +36,7 @@ export function Doubt({ id }) {
   return html`<${Ask} key=${keyOf(job)} job=${job} answered=${answered}/>
     ${others.length > 0 && html`<section class="section">
       <div class="bar"><h2>${others.length === 1 ? "Then this one" : "Then these"}</h2></div>
-      <ul class="rows">${others.map((j) => html`<li key=${j.id}><b>${titleOf(j.printer)}</b>
+      <ul class="rows">${others.map((j) => html`<li key=${j.id}><b>${titleOf(j.prints_at ?? j.printer)}</b>
         <span>${question(j)}<span class="note">${accident(j)} ${jobName(j)}.</span></span>
         <a class="btn" href=${`#/doubt/${j.id}`}>Look at this one first</a></li>`)}</ul></section>`}`;
 }
@@ -45,7 +45,7 @@ function Ask({ job, answered }) {
   const { from, to } = doubtOf(job), all = total(job), several = from < to;
   const [row, setRow] = useState(several); // all sheets in a row, to press the last one that is there
   const [last, setLast] = useState(null); // the one that was pressed: so many are there
-  const p = printers.value.get(job.printer), where = [printerName(p) || job.printer, p?.location].filter(Boolean).join(", ");
+  const p = printers.value.get(job.prints_at ?? job.printer), where = [printerName(p) || job.printer, p?.location].filter(Boolean).join(", ");
   const send = async (body) => {
     const next = body.done ? all + 1 : body.reprint_from ?? body.printed + 1;
     const text = next <= all ? `${range(job, next, all, [" prints now", " print now"])}.` : `${jobName(job)} has ended.`;

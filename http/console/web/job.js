@@ -9,17 +9,17 @@ import { ask, may, mayAnswer, owns, Problem } from "./server.js";
 import { Sheet, sheetLabel } from "./sheet.js";
 import { storyOf } from "./story.js";
 import { Warnings } from "./warnings.js";
-import { printers } from "./watch.js";
-import { clock, doubtOf, jobName, number, paperName, printerName, question, stateOf, total, unitName, unitOf, upper } from "./words.js";
+import { printers, titleOf } from "./watch.js";
+import { clock, doubtOf, jobName, number, paperName, question, stateOf, total, unitName, unitOf, upper } from "./words.js";
 
 export function Job({ id }) {
   const { data: job, problem } = useFetched(`/v1/jobs/${id}`);
   const own = job && (may("operate", job.printer) || owns(job));
   const { data: lines } = useFetched(own ? `/v1/jobs/${id}/events` : null, getLines);
   if (!job) return problem?.status === 404 && html`<div class="head"><div><h1>There is no job ${id}</h1><p>It may have ended long ago. <a href="#/jobs">All jobs</a></p></div></div>`;
-  const p = printers.value.get(job.printer), actions = jobActions.filter(([, verb]) => own && (verb !== "move" || may("operate", job.printer)));
+  const at = job.prints_at ?? job.printer, p = printers.value.get(job.printer), actions = jobActions.filter(([, verb]) => own && (verb !== "move" || may("operate", job.printer)));
   return html`<div class="head">
-      <div><h1>${jobName(job)}</h1><p>${summary(job, p)} <a href=${`#/printers/${job.printer}`}>${printerName(p) || job.printer}</a></p></div>
+      <div><h1>${jobName(job)}</h1><p>${summary(job, p)} <a href=${`#/printers/${at}`}>${titleOf(at)}</a>${job.prints_at && `. It was sent to ${titleOf(job.printer)}.`}</p></div>
       <div class="btns">${actions.map(([title, verb, act]) => {
         const why = obstacle(job, verb);
         return html`<button class="btn" type="button" aria-disabled=${why ? "true" : undefined} title=${why || undefined} onClick=${() => why || act(job)}>${title}</button>`;

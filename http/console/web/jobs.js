@@ -94,7 +94,7 @@ export function Progress({ job }) {
 const Line = ({ job, selected, cursor, toggle }) => html`<tr id=${`job-${job.id}`} aria-selected=${selected ? "true" : undefined} data-cursor=${cursor ? "" : undefined}>
   <td class="pick"><input type="checkbox" aria-label=${`Select job ${job.id}`} checked=${selected} onChange=${toggle}/></td>
   <td class="no note">${job.id}</td><td class="what"><a href=${linkOf(job)}>${jobName(job)}</a></td><td class="who">${job.user}</td>
-  <td class="st"><${State} job=${job}/></td><td class="pr">${titleOf(job.printer)}</td>
+  <td class="st"><${State} job=${job}/></td><td class="pr">${titleOf(job.prints_at ?? job.printer)}</td>
   <td class="num pg"><${Progress} job=${job}/></td><td class="num tm">${clock(job.submitted.time)}</td></tr>`;
 
 /** Acts on one job as its page does, and on several at once after one question. */

@@ -6,6 +6,7 @@ import { keep, kept } from "./frame.js";
 import { html } from "./html.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
 import { Caption, Paper, usePreview } from "./preview.js";
+import { comesOut, isRedirected } from "./redirect.js";
 import { call, may, newKey } from "./server.js";
 import { idleWord } from "./supplies.js";
 import { Remedies } from "./warnings.js";
@@ -80,9 +81,9 @@ export function Print() {
 }
 
 function readiness(p) {
-  const stopped = p.paused ? "Paused" : p.state === "stopped" && (isAway(p) ? "It does not answer" : trouble(p)[0]);
+  const stopped = p.paused || p.paused_by ? "Paused" : p.state === "stopped" && (isAway(p) ? "It does not answer" : trouble(p)[0]);
   const state = stopped && p.accepting ? `${stopped}. Your job will wait` : notice({ ...p, paused: false }) || (p.processing ? "Printing" : idleWord(p));
-  return [state, p.location].filter(Boolean).join(". ") + ".";
+  return [state, isRedirected(p) ? comesOut(p) : p.location].filter(Boolean).join(". ") + ".";
 }
 
 /** What the printer lets people choose. What it does not offer is not asked, and its default options come first. */

@@ -5,6 +5,7 @@ import { modelOf, placeOf } from "./devices.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { linkOf, Progress, State } from "./jobs.js";
+import { isRedirected, RedirectButton, RouteNotice } from "./redirect.js";
 import { may } from "./server.js";
 import { Settings } from "./settings.js";
 import { Sheet } from "./sheet.js";
@@ -23,12 +24,14 @@ export function Printer({ id }) {
       <div><h1>${printerName(p)}</h1><p>${[p.location, summary(p, data?.jobs ?? [])].filter(Boolean).join(". ")}.</p></div>
       <div class="btns">${may("submit", name) && html`<button class="btn" type="button" onClick=${() => testPage(p)}>Print a test page</button>`}
         ${strangeness(p) && may("admin", name) && html`<button class="btn" type="button" onClick=${() => adopt(p)}>Go on with it</button>`}
-        ${operates && html`<button class="btn" type="button" onClick=${() => (p.paused ? resume(p) : pause(p))}>${p.paused ? "Let it print" : "Pause"}</button>`}</div>
+        ${operates && html`<button class="btn" type="button" onClick=${() => (p.paused ? resume(p) : pause(p))}>${p.paused ? "Let it print" : "Pause"}</button>`}
+        <${RedirectButton} p=${p}/></div>
     </div>
+    <${RouteNotice} p=${p} warnings=${settings?.warnings}/>
     <div class="with-side"><div>
       <section aria-label="Queue"><${Now} p=${p}/>${data && html`<${Queue} jobs=${data.jobs}/>`}</section>
       ${settings && (operates || may("admin", name)) && html`<${Settings} p=${p} settings=${settings}/>`}
-    </div>${settings && html`<${Side} p=${p} settings=${settings}/>`}</div>`;
+    </div>${settings?.status.length > 0 && html`<${Side} p=${p} settings=${settings}/>`}</div>`;
 }
 
 function summary(p, queue) {
@@ -37,7 +40,8 @@ function summary(p, queue) {
   const waits = doubts ? `${lower(count(doubts, "job"))} ${doubts === 1 ? "is" : "are"} in doubt`
     : failed ? `${lower(count(failed, "job"))} could not be printed`
     : waiting ? `${lower(count(waiting, "job"))} ${waiting === 1 ? "waits" : "wait"}` : "nothing waits";
-  const state = p.paused ? "Paused" : p.state === "stopped" ? trouble(p)[0] : p.processing ? "Printing" : idleWord(p);
+  const state = p.paused || p.paused_by ? "Paused" : isRedirected(p) && p.state !== "stopped" ? "Redirected"
+    : p.state === "stopped" ? trouble(p)[0] : p.state === "processing" ? "Printing" : idleWord(p);
   return `${state}, and ${waits}`;
 }
 

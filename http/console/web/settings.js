@@ -49,7 +49,7 @@ export function Settings({ p, settings }) {
       ${pick("retention", "Jobs are listed", retentions)}
       <li><b>Used when none is named</b><span>${p.default ? "Yes" : "No"}</span><${Switch} label="Used when none is named" on=${Boolean(p.default)} change=${admin && !p.default && (() => makeDefault(p))}/></li>
       <${Row} title="Name and place" value=${[printerName(p), p.location].filter(Boolean).join(", ")} change=${admin && describe}/>
-      <${Row} title="Prints on" value=${settings.devices.map(placeOf).join(", ")} change=${admin && (() => changeDevices(printerName(p), settings.devices, (devices) => save({ devices })))}/>
+      ${!settings.alias_of && html`<${Row} title="Prints on" value=${settings.devices.map(placeOf).join(", ")} change=${admin && (() => changeDevices(printerName(p), settings.devices, (devices) => save({ devices })))}/>`}
       ${withoutLanguage(settings).length > 0 && html`<${Row} title="Language" value="Not known" note="It cannot print PDFs and pictures until somebody says." change=${admin && (() => askLanguage(p.name))}/>`}
       <${Row} title="Default options" value=${defaultsOf(settings.defaults)} change=${admin && (() => changeDefaults(settings.defaults ?? {}, (defaults) => save({ defaults })))}/>
       <${Row} title="People can choose" value=${choicesOf(settings.choices)} change=${admin && (() => changeOffers(settings.offers, (offers) => save({ offers })))}/>

@@ -141,7 +141,7 @@ const notices = {
 
 /** What a printer that works has to say; "": nothing. */
 export function notice(p) {
-  if (p.paused) return "Paused";
+  if (p.paused || p.paused_by) return "Paused";
   if (!p.accepting) return "Takes no new jobs";
   return notices[p.reason?.replace(/-(warning|report)$/, "")] ?? "";
 }
@@ -175,7 +175,7 @@ const slow = (p) => (p?.reason === "drawing-page-report" ? lower(notices["drawin
 
 function waitsFor(p) {
   if (!p) return "";
-  if (p.paused) return "printer is paused";
+  if (p.paused || p.paused_by) return "printer is paused";
   if (p.state === "stopped") return isAway(p) ? "printer does not answer" : lower(trouble(p)[0]);
   return p.processing ? "for the jobs before it" : "";
 }
