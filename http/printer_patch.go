@@ -108,7 +108,7 @@ func storedSettings(p *queuepb.PrinterSettings) api.PrinterSettings {
 	}
 	s := queue.SettingsOf(p)
 	return api.PrinterSettings{
-		Devices: s.Devices, InDoubt: s.InDoubt, Pool: s.Pool, Durability: p.Durability, Offers: s.Offers, Defaults: s.Defaults,
+		Devices: s.Devices, AliasOf: p.AliasOf, InDoubt: s.InDoubt, Pool: s.Pool, Durability: p.Durability, Offers: s.Offers, Defaults: s.Defaults,
 		TTL: time.Duration(p.Ttl).String(), Keep: time.Duration(p.Keep).String(), Retention: time.Duration(p.Retention).String(),
 	}
 }

@@ -77,11 +77,12 @@ func (s *Server) checkPrinters(w *response, r *nethttp.Request) error {
 
 func (s *Server) newRehearsal() (*queue.Rehearsal, error) {
 	printers, err := s.node.Printers()
-	rehearsal := queue.NewRehearsal(s.node.Cluster().Version)
-	for _, p := range printers {
-		rehearsal.Add(p.Printer, p.Devices, queue.Counts{Pending: p.Pending, Held: p.Held, Processing: p.Processing, Stopped: p.Stopped})
+	originals := make([]queue.Original, len(printers))
+	for i, p := range printers {
+		jobs := queue.Counts{Pending: p.Pending, Held: p.Held, Processing: p.Processing, Stopped: p.Stopped}
+		originals[i] = queue.Original{Printer: p.Printer, Devices: p.OwnDevices(), Jobs: jobs}
 	}
-	return rehearsal, err
+	return queue.NewRehearsal(s.node.Cluster().Version, originals), err
 }
 
 // commandsOf returns the commands that make a change, if the caller may propose them.

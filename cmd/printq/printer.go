@@ -15,7 +15,7 @@ import (
 func (a *app) newPrinterCmd() *cobra.Command {
 	c := &cobra.Command{Use: "printer", Short: "Show or change a printer"}
 	c.AddCommand(
-		a.newPrinterShowCmd(), a.newPrinterSetCmd(), a.newPrinterDescribeCmd(), a.newPrinterTestCmd(), a.newPrinterAllowCmd(),
+		a.newPrinterShowCmd(), a.newPrinterSetCmd(), a.newPrinterEditCmd(), a.newPrinterDescribeCmd(), a.newPrinterTestCmd(), a.newPrinterAllowCmd(),
 		a.newPrinterActionCmd("pause", http.MethodPost, "/pause", "Start no more jobs; the current one is finished"),
 		a.newPrinterActionCmd("resume", http.MethodPost, "/resume", "Print again after a pause"),
 		a.newPrinterActionCmd("reject", http.MethodPost, "/reject", "Refuse new jobs; those in the queue still print"),
@@ -83,7 +83,7 @@ func (a *app) changePrinter(ctx context.Context, c *client.Client, r *client.Req
 	if err := c.Call(ctx, r, body, &p); err != nil {
 		return err
 	}
-	if r.Method == http.MethodPut {
+	if r.Method == http.MethodPut || r.Method == http.MethodPatch {
 		a.warn("printer "+p.Name, p.Warnings)
 	}
 	return printPrinters(a, p)

@@ -57,8 +57,8 @@ func printPrinters(a *app, printers ...api.Printer) error {
 }
 
 func (a *app) newPrintersCmd() *cobra.Command {
-	return &cobra.Command{
-		Use: "printers", Short: "List printers", Example: "  printq printers -o json", Args: cobra.NoArgs,
+	c := &cobra.Command{
+		Use: "printers [flags]", Short: "List printers, or export and apply their settings", Example: "  printq printers -o json", Args: cobra.NoArgs,
 		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
 			var list api.Printers
 			if err := c.Get(ctx, "/v1/printers", nil, &list); err != nil {
@@ -67,4 +67,6 @@ func (a *app) newPrintersCmd() *cobra.Command {
 			return printPrinters(a, list.Printers...)
 		}),
 	}
+	c.AddCommand(a.newPrintersExportCmd(), a.newPrintersApplyCmd())
+	return c
 }

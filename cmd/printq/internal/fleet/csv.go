@@ -1,0 +1,133 @@
+package fleet
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+)
+
+// maxTitle is how many lines may come before the header.
+const maxTitle = 100
+
+// A sheet reads the records of a CSV file.
+type sheet struct {
+	lines []string
+	next  int // index of the first line that has not been read
+	comma rune
+}
+
+// read returns the next record, and the number of its first line.
+func (s *sheet) read() (cells []string, line int, err error) {
+	line = s.next + 1
+	text := s.lines[s.next]
+	s.next++
+	cells, err = s.parse(text, false)
+	// A quoted cell may go on in the following lines.
+	for end := s.next; errors.Is(err, csv.ErrQuote) && end < min(len(s.lines), line+maxCellLines); end++ {
+		text += "\n" + s.lines[end]
+		if cells, err = s.parse(text, false); err == nil {
+			s.next = end + 1
+		}
+	}
+	if errors.Is(err, csv.ErrBareQuote) && !strings.Contains(text, "\n") { // such as 4" labels, typed by hand
+		cells, err = s.parse(text, true)
+	}
+	return cells, line, err
+}
+
+// maxCellLines is how many lines a record may have.
+const maxCellLines = 100
+
+func (s *sheet) parse(text string, lazy bool) ([]string, error) {
+	r := csv.NewReader(strings.NewReader(text))
+	r.Comma, r.LazyQuotes, r.TrimLeadingSpace = s.comma, lazy, s.comma != '\t'
+	cells, err := r.Read()
+	if err == io.EOF {
+		return nil, nil
+	}
+	return cells, err
+}
+
+// findHeader reads up to the first line that names the printer and a setting, and chooses the separator by it. So it also
+// skips titles and Excel's sep= line.
+func (s *sheet) findHeader() (header []string) {
+	commas := ",;\t|"
+	for ; s.next < min(len(s.lines), maxTitle) && header == nil; s.next++ {
+		line, most := s.lines[s.next], 1
+		if declared, ok := strings.CutPrefix(strings.Trim(line, `"`), "sep="); ok && len(declared) == 1 {
+			commas = declared + commas
+		}
+		for _, comma := range commas {
+			cells, _ := (&sheet{comma: comma}).parse(line, true)
+			columns := slices.DeleteFunc(columnsOf(cells), func(c string) bool { return c == "" })
+			if len(columns) > most && slices.Contains(columns, nameColumn) {
+				header, s.comma, most = cells, comma, len(columns)
+			}
+		}
+	}
+	return header
+}
+
+func columnsOf(header []string) (columns []string) {
+	for _, h := range header {
+		columns = append(columns, columnOf(h))
+	}
+	return columns
+}
+
+func (l *List) readCSV(file, text string) error {
+	s := &sheet{lines: strings.Split(text, "\n")}
+	header := s.findHeader()
+	if header == nil {
+		return fmt.Errorf("%s has no header line: want the column name and at least one more, such as name,device", file)
+	}
+	columns := columnsOf(header)
+	for i, c := range columns {
+		at := Place{File: file, Line: s.next}
+		if first := slices.Index(columns, c); c != "" && first < i {
+			return fmt.Errorf("%s: the columns %q and %q both mean %s: rename or remove one", at.Where(), header[first], header[i], c)
+		}
+		if c == "" && headerKey(header[i]) != "" {
+			l.warn(at, "the column %.64q is ignored: see printq printers apply --help", header[i])
+		}
+	}
+	for s.next < len(s.lines) {
+		if strings.HasPrefix(s.lines[s.next], "#") && columns[0] == nameColumn { // no name begins like this
+			s.next++
+			continue
+		}
+		cells, line, err := s.read()
+		row := &Row{Place: Place{File: file, Line: line}, Cells: map[string]string{}}
+		switch {
+		case err != nil:
+			l.refuse(row, `a quoted cell does not end properly: write a " inside it as ""`)
+		case isBlank(cells), slices.Equal(cells, header):
+		default:
+			l.addCells(row, columns, cells)
+		}
+	}
+	return nil
+}
+
+// addCells adds a row. Cells that are missing at its end count as columns that the file lacks.
+func (l *List) addCells(row *Row, columns, cells []string) {
+	l.Rows = append(l.Rows, row)
+	for i, cell := range cells[:min(len(cells), len(columns))] {
+		if columns[i] == nameColumn {
+			row.Name = unguard(cell)
+		} else if columns[i] != "" {
+			row.Cells[columns[i]] = unguard(cell)
+		}
+	}
+	switch {
+	case len(cells) > len(columns) && !isBlank(cells[len(columns):]):
+		l.refuse(row, "the row has %d cells, and the header %d: put a cell that contains the separator in quotes", len(cells), len(columns))
+	case row.Name == "":
+		l.refuse(row, "the name is missing")
+	}
+}
+
+func isBlank(cells []string) bool { return strings.TrimSpace(strings.Join(cells, "")) == "" }

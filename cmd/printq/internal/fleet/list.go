@@ -1,0 +1,118 @@
+package fleet
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
+
+	"printq/internal/typed"
+)
+
+// maxFile is the size of the largest file, in bytes. CUPS takes about 1 KiB for each queue.
+const maxFile = 64 << 20
+
+// A Place is a line of a file, with the printer that it is about. Each part may be missing.
+type Place struct {
+	File string `json:"file,omitempty"`
+	Line int    `json:"line,omitempty"`
+	Name string `json:"name,omitempty"`
+}
+
+// Where returns the place as compilers write it.
+func (p Place) Where() string {
+	text := p.File
+	if p.Line > 0 {
+		text += fmt.Sprintf(":%d", p.Line)
+	}
+	if text != "" && p.Name != "" {
+		text += ": "
+	}
+	return text + fmt.Sprintf("%.127s", p.Name)
+}
+
+// A Remark is a problem or a warning.
+type Remark struct {
+	Place
+	Text string `json:"text"`
+}
+
+// A Row is a printer as a file describes it.
+type Row struct {
+	Place
+	// Cells has the text of each column that the file has, by Column.Name.
+	Cells map[string]string
+
+	members []string // of a CUPS class
+	isClass bool
+	refused bool
+}
+
+// A List is the printers of one or more files.
+type List struct {
+	Rows []*Row
+	// Problems say why rows cannot be taken, and Warnings what is taken differently or left out.
+	Problems, Warnings []Remark
+}
+
+func (l *List) refuse(r *Row, format string, args ...any) {
+	r.refused = true
+	l.Problems = append(l.Problems, Remark{r.Place, fmt.Sprintf(format, args...)})
+}
+
+func (l *List) warn(at Place, format string, args ...any) {
+	l.Warnings = append(l.Warnings, Remark{at, fmt.Sprintf(format, args...)})
+}
+
+// taken returns the rows that have no problem so far.
+func (l *List) taken() []*Row {
+	return slices.DeleteFunc(slices.Clone(l.Rows), func(r *Row) bool { return r.refused })
+}
+
+var cupsFile = regexp.MustCompile(`(?im)\A# (Printer|Class) configuration file|^\s*<(Default)?(Printer|Class)\s`)
+
+// Read adds the rows of a file, whose format is recognized by its content. An error means that none of it can be used. The
+// PPD files of CUPS queues are looked for in the folder ppd beside it.
+func (l *List) Read(file string, r io.Reader) error {
+	saved, err := io.ReadAll(io.LimitReader(r, maxFile+1))
+	switch {
+	case err != nil:
+		return err
+	case len(saved) > maxFile:
+		return fmt.Errorf("%s has more than %d MiB", file, maxFile>>20)
+	case bytes.HasPrefix(saved, []byte("PK\x03\x04")), bytes.HasPrefix(saved, []byte("\xd0\xcf\x11\xe0")):
+		return fmt.Errorf("%s is a workbook or an archive: save the sheet as CSV", file)
+	}
+	text := l.decode(file, saved)
+	if cupsFile.MatchString(text) {
+		l.readCUPS(file, text)
+		return nil
+	}
+	return l.readCSV(file, text)
+}
+
+// decode returns a file in UTF-8. Lines that are in no Unicode encoding are read as Excel writes them in Western countries.
+func (l *List) decode(file string, saved []byte) string {
+	var text []byte
+	number, warned := 0, false
+	for line := range bytes.Lines(typed.Text(saved)) {
+		if number++; !utf8.Valid(line) {
+			line, _ = charmap.Windows1252.NewDecoder().Bytes(line) // cannot fail: it replaces what is undefined
+			if !warned {
+				l.warn(Place{File: file, Line: number}, "this is not UTF-8, and was read as Windows-1252: if letters look wrong, save the file as UTF-8")
+			}
+			warned = true
+		}
+		text = append(text, line...)
+	}
+	return string(bytes.TrimRight(text, "\x1a")) // the end-of-file mark of DOS
+}
+
+func sortRemarks(remarks []Remark) {
+	slices.SortStableFunc(remarks, func(a, b Remark) int { return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line) })
+}

@@ -1,0 +1,83 @@
+package fleet
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"printq/http/api"
+	"printq/queue"
+)
+
+// endpoint is equal for all spellings of a device.
+func endpoint(uri string) string {
+	at, member, err := queue.DeviceEndpoint(uri)
+	if err != nil {
+		return uri // the server says what is wrong with it
+	}
+	return at + " " + member
+}
+
+// A claim is a row with the devices that it names.
+type claim struct {
+	*Row
+	uris []string
+}
+
+// shareDevices makes aliases of rows whose devices another row has, since a device belongs to one printer.
+func (l *List) shareDevices(current map[string]*api.Printer) {
+	var claims []*claim
+	for _, r := range l.taken() {
+		if uris := splitDevices(r.Cells[deviceColumn]); len(uris) > 0 && r.Cells[aliasColumn] == "" {
+			claims = append(claims, &claim{r, uris})
+		}
+	}
+	// A pool comes before its parts. Among equals, a printer keeps the devices that it has, and one that is paused would
+	// stop its aliases.
+	rank := func(c *claim) int {
+		if p := current[c.Name]; p != nil && len(p.Devices) > 0 && endpoint(p.Devices[0]) == endpoint(c.uris[0]) {
+			return 0
+		} else if !isYes(c.Cells["paused"]) {
+			return 1
+		}
+		return 2
+	}
+	slices.SortStableFunc(claims, func(a, b *claim) int { return cmp.Or(len(b.uris)-len(a.uris), rank(a)-rank(b)) })
+	owners := map[string]*claim{}
+	for _, c := range claims {
+		if i := slices.IndexFunc(c.uris, func(uri string) bool { return owners[endpoint(uri)] != nil }); i >= 0 {
+			l.share(c, owners[endpoint(c.uris[i])])
+			continue
+		}
+		for _, uri := range c.uris {
+			owners[endpoint(uri)] = c
+		}
+	}
+}
+
+// share makes c an alias of the owner of one of its devices, or refuses it.
+func (l *List) share(c, owner *claim) {
+	uris := slices.Clone(owner.uris)
+	for _, uri := range c.uris {
+		i := slices.IndexFunc(uris, func(other string) bool { return endpoint(other) == endpoint(uri) })
+		if i < 0 || len(c.uris) < len(uris) && !owner.isClass {
+			l.refuse(c.Row, "it shares only some devices with %s (line %d), and a device belongs to one printer", owner.Name, owner.Line)
+			return
+		}
+		_, options, _ := strings.Cut(uri, "?")
+		switch _, theirs, _ := strings.Cut(uris[i], "?"); {
+		case theirs == "" && options != "":
+			uris[i] = uri
+		case options != "" && options != theirs:
+			l.refuse(c.Row, "%s (line %d) has the same device with other options: make the URIs equal", owner.Name, owner.Line)
+			return
+		}
+	}
+	if len(c.uris) < len(uris) {
+		l.warn(c.Place, "it becomes an alias of the pool %s, so its jobs may come out of any device of that class: to prevent that, leave the class out", owner.Name)
+	} else {
+		l.warn(c.Place, "it has the same device as another row, and becomes an alias of that printer")
+	}
+	owner.uris, owner.Cells[deviceColumn] = uris, strings.Join(uris, " ")
+	c.Cells[deviceColumn], c.Cells[aliasColumn] = "", owner.Name
+}

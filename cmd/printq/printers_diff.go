@@ -1,0 +1,98 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"printq/cmd/printq/internal/fleet"
+)
+
+// A shownPlan is what printq printers apply prints as JSON.
+type shownPlan struct {
+	Changes   []shownStep    `json:"changes"`
+	Unchanged int            `json:"unchanged"`
+	Problems  []fleet.Remark `json:"problems,omitempty"`
+	Warnings  []fleet.Remark `json:"warnings,omitempty"`
+}
+
+type shownStep struct {
+	fleet.Place
+	Action string             `json:"action"`
+	Diff   []fleet.Difference `json:"diff,omitempty"`
+}
+
+func actionOf(s *fleet.Step) string {
+	switch {
+	case s.Old == nil:
+		return "create"
+	case s.New == nil:
+		return "remove"
+	}
+	return "change"
+}
+
+// showPlan prints the differences if they are wanted, and then what people must not miss: warnings and problems.
+func (a *app) showPlan(list *fleet.List, plan *fleet.Plan, differences bool) error {
+	shown := shownPlan{Changes: []shownStep{}, Unchanged: plan.Unchanged, Problems: list.Problems, Warnings: list.Warnings}
+	for _, s := range plan.Steps {
+		if differences {
+			shown.Changes = append(shown.Changes, shownStep{s.Place, actionOf(s), s.Diff()})
+		}
+	}
+	slices.SortFunc(shown.Changes, func(a, b shownStep) int { return strings.Compare(a.Name, b.Name) })
+	err := printOne(a, shown, func(w io.Writer) {
+		for _, s := range shown.Changes {
+			writeStep(w, s)
+		}
+	})
+	a.showWarnings(list.Warnings)
+	for _, p := range list.Problems {
+		fmt.Fprintln(a.stderr, printable(fmt.Sprintf("printq: %s: %s", p.Where(), p.Text)))
+	}
+	return err
+}
+
+func writeStep(w io.Writer, s shownStep) {
+	fmt.Fprintln(w, map[string]string{"create": "+", "change": "~", "remove": "-"}[s.Action], printable(s.Name))
+	for _, d := range s.Diff {
+		text := fmt.Sprintf("%s -> %s", orDash(d.Old), orDash(d.New))
+		if s.Action == "create" {
+			text = d.New
+		}
+		fmt.Fprintf(w, "    %s: %s\n", d.Column, printable(text))
+	}
+}
+
+// showWarnings prints each text once: a thousand queues may have the same driver.
+func (a *app) showWarnings(warnings []fleet.Remark) {
+	places := map[string][]fleet.Place{}
+	for _, w := range warnings {
+		places[w.Text] = append(places[w.Text], w.Place)
+	}
+	for _, w := range warnings {
+		all := slices.Compact(places[w.Text])
+		if delete(places, w.Text); len(all) == 0 {
+			continue
+		}
+		where := w.Where()
+		if len(all) > 1 {
+			where += fmt.Sprintf(" and %d more", len(all)-1)
+		}
+		fmt.Fprintln(a.stderr, printable("printq: warning: "+where+": "+w.Text))
+	}
+}
+
+// summarize prints the last line. Its format takes the numbers of printers to create, to change and to remove.
+func (a *app) summarize(format string, list *fleet.List, plan *fleet.Plan) {
+	n := map[string]int{}
+	for _, s := range plan.Steps {
+		n[actionOf(s)]++
+	}
+	text := fmt.Sprintf(format+", %d unchanged", n["create"], n["change"], n["remove"], plan.Unchanged)
+	if len(list.Problems) > 0 {
+		text += fmt.Sprintf(", %d skipped", len(list.Problems))
+	}
+	fmt.Fprintln(a.stderr, text+".")
+}
