@@ -6,6 +6,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -63,6 +64,7 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	}
 	fact(w, "retention", p.Retention)
 	fact(w, "durability", p.Durability)
+	fact(w, "etag", strings.Trim(p.ETag, `"`))
 	for _, warning := range p.Warnings {
 		fact(w, "warning", warning.Message)
 	}

@@ -82,6 +82,8 @@ func (a *app) applyPrinters(ctx context.Context, files []string, f applyFlags) e
 		return err
 	}
 	switch {
+	case refused && f.prune:
+		return usage("%s cannot be made, so nothing was changed", counted(len(list.Problems), "change"))
 	case refused:
 		return usage("%s cannot be taken, so nothing was changed: correct the file, or use --skip-invalid", counted(len(list.Problems), "row"))
 	case f.dryRun:

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -57,7 +58,7 @@ func (a *app) showPlan(list *fleet.List, plan *fleet.Plan, differences bool) err
 func writeStep(w io.Writer, s shownStep) {
 	fmt.Fprintln(w, map[string]string{"create": "+", "change": "~", "remove": "-"}[s.Action], printable(s.Name))
 	for _, d := range s.Diff {
-		text := fmt.Sprintf("%s -> %s", orDash(d.Old), orDash(d.New))
+		text := cmp.Or(d.Old, "(not set)") + " -> " + cmp.Or(d.New, "(not set)")
 		if s.Action == "create" {
 			text = d.New
 		}

@@ -95,6 +95,14 @@ func (r *Row) change(old *api.Printer) (api.PrinterChange, error) {
 	return change, nil
 }
 
+// matches reports whether each cell is what an export of the printer would have.
+func (r *Row) matches(p *api.Printer) bool {
+	return !slices.ContainsFunc(Columns, func(c Column) bool {
+		text, given := r.Cells[c.Name]
+		return given && text != c.Cell(p)
+	})
+}
+
 // newPrinter returns a printer with nothing set.
 func newPrinter() *api.Printer {
 	return &api.Printer{Accepting: true, InDoubt: "wait", Pool: "balanced", Durability: "majority"}
@@ -102,10 +110,7 @@ func newPrinter() *api.Printer {
 
 // apply adds a cell to a change. A cell has all options of its column, so the others are removed.
 func (c *Column) apply(change *api.PrinterChange, text string, old *api.Printer) error {
-	switch {
-	case text == c.Cell(old):
-		return nil
-	case c.Kind == State:
+	if c.Kind == State {
 		return c.act(change, text, old)
 	}
 	if err := c.Put(change.Patch, text); err != nil {

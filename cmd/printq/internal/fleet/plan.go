@@ -111,7 +111,7 @@ func (l *List) steps(current map[string]*api.Printer, plan *Plan) (steps []*Step
 			l.refuse(r, "%v", err)
 		case old == nil && r.Cells[deviceColumn]+r.Cells[aliasColumn] == "":
 			l.refuse(r, "there is no such printer yet, so it needs a device or alias_of")
-		case old != nil && len(change.Patch)+len(change.Actions) == 0:
+		case old != nil && r.matches(old):
 			plan.Unchanged++
 		default:
 			steps = append(steps, &Step{Place: r.Place, Change: change, Old: old})
