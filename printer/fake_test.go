@@ -245,6 +245,11 @@ func (f *fakeDevice) Release() error { return nil }
 
 // drive runs test with a driver, printers and a fake device for each of them, in a synctest bubble.
 func drive(t *testing.T, printers int, test func(*fakeLog, []*fakeDevice)) {
+	driveWith(t, printers, func(*fakeLog, *Options) {}, test)
+}
+
+// driveWith is drive with options that adjust has changed.
+func driveWith(t *testing.T, printers int, adjust func(*fakeLog, *Options), test func(*fakeLog, []*fakeDevice)) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newFakeLog(t)
 		devices := make([]*fakeDevice, printers)
@@ -253,6 +258,7 @@ func drive(t *testing.T, printers int, test func(*fakeLog, []*fakeDevice)) {
 			_, err := fmt.Sscanf(uri, "tray:/%d", &n)
 			return devices[n], err
 		}})
+		adjust(l, &l.driver.options)
 		for i := range devices {
 			devices[i] = &fakeDevice{fence: device.NewFence(fmt.Sprint("e", i), "c")}
 			l.printer(fmt.Sprint("p", i), fmt.Sprintf("tray:/%d", i))

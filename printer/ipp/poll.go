@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/OpenPrinting/goipp"
 
@@ -53,7 +54,7 @@ func suppliesOf(g group) (supplies []*queue.Supply) {
 	for i, name := range g.texts("marker-names") {
 		s := &queue.Supply{Name: name, Level: device.UnknownLevel}
 		if i < len(types) {
-			s.Type = types[i]
+			s.Type = hyphenated(types[i])
 		}
 		if i < len(colors) && strings.HasPrefix(colors[i], "#") {
 			s.Color = colors[i]
@@ -66,4 +67,17 @@ func suppliesOf(g group) (supplies []*queue.Supply) {
 		supplies = append(supplies, s)
 	}
 	return supplies
+}
+
+// hyphenated returns a type as a keyword. Older printers write it as the Printer MIB does: inkCartridge.
+func hyphenated(name string) string {
+	var keyword []rune
+	previous := ' '
+	for _, r := range name {
+		if unicode.IsUpper(r) && unicode.IsLower(previous) {
+			keyword = append(keyword, '-')
+		}
+		keyword, previous = append(keyword, unicode.ToLower(r)), r
+	}
+	return string(keyword)
 }

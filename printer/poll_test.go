@@ -1,0 +1,241 @@
+package printer
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"printq/printer/device"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+const pollEvery = time.Minute
+
+// A panel is what all fake devices answer to polls.
+type panel struct {
+	mu          sync.Mutex // guards what follows
+	level       int32
+	reason      string // queue.Offline: no answer
+	slow        bool   // a poll takes 5 s
+	begun       []time.Time
+	open, most  int // polls under way
+	interrupted int
+}
+
+func (p *panel) with(f func()) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	f()
+}
+
+func (p *panel) set(level int32, reason string) { p.with(func() { p.level, p.reason = level, reason }) }
+
+type polledDevice struct {
+	*fakeDevice
+	*panel
+	t *testing.T
+}
+
+func (d polledDevice) Poll(ctx context.Context) (c *queue.Condition, err error) {
+	var takes time.Duration
+	d.with(func() {
+		d.begun, d.open = append(d.begun, time.Now()), d.open+1
+		d.most = max(d.most, d.open)
+		c = &queue.Condition{Source: device.ByIPP, Reasons: strings.Fields(d.reason), Supplies: []*queue.Supply{{Name: "Black\n", Level: d.level}}}
+		if d.reason == queue.Offline {
+			err = device.ErrUnreachable
+		}
+		if d.slow {
+			takes = 5 * time.Second
+		}
+	})
+	defer d.with(func() { d.open-- })
+	select {
+	case <-time.After(takes):
+		return c, err
+	case <-ctx.Done():
+		time.Sleep(time.Millisecond) // to close the connection
+		d.with(func() { d.interrupted++ })
+		return nil, ctx.Err()
+	}
+}
+
+func (d polledDevice) Print(ctx context.Context, u device.Unit) error {
+	d.with(func() {
+		if d.open > 0 {
+			d.t.Error("a page came while a poll had the connection")
+		}
+	})
+	return d.fakeDevice.Print(ctx, u)
+}
+
+// watch drives devices that are polled, in a cluster of the given version.
+func watch(t *testing.T, printers int, version uint32, test func(*fakeLog, *panel)) {
+	p := &panel{level: 80}
+	driveWith(t, printers, func(l *fakeLog, o *Options) {
+		open := o.Open
+		o.Poll, o.Version = pollEvery, func() uint32 { return version }
+		o.Open = func(uri string) (device.Device, error) {
+			d, err := open(uri)
+			return polledDevice{d.(*fakeDevice), p, l.t}, err
+		}
+	}, func(l *fakeLog, _ []*fakeDevice) {
+		l.Decide(1, &queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: version}}})
+		test(l, p)
+	})
+}
+
+// after lets time pass, and returns how many conditions were proposed so far and what people see of device 1.
+func (l *fakeLog) after(d time.Duration) (proposed int, seen string) {
+	time.Sleep(d)
+	synctest.Wait()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, c := range l.decided {
+		if c.GetObserve() != nil {
+			proposed++
+		}
+	}
+	shown := l.state.Device(1)
+	for _, s := range shown.Condition.GetSupplies() {
+		seen += fmt.Sprint(s.Name, " ", s.Level, " ")
+	}
+	return proposed, strings.TrimSpace(seen + shown.Reason)
+}
+
+func (l *fakeLog) expectAfter(d time.Duration, proposed int, seen string) {
+	l.t.Helper()
+	if n, got := l.after(d); n != proposed || got != seen {
+		l.t.Errorf("%d conditions were proposed, and people see %q: want %d and %q", n, got, proposed, seen)
+	}
+}
+
+func TestOnlyNewsIsRecorded(t *testing.T) {
+	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+		l.expectAfter(time.Second, 1, "Black 80")
+		p.set(76, "")
+		l.expectAfter(time.Hour, 1, "Black 80")
+		l.lead()
+		l.expectAfter(time.Hour, 1, "Black 80")
+		for i, step := range []struct {
+			level        int32
+			reason, seen string
+		}{
+			{12, "", "Black 12"},
+			{10, "", "Black 10"},
+			{10, "toner-low-warning media-jam", "Black 10 media-jam"},
+			{99, queue.Offline, "Black 10 connecting-to-device"},
+			{99, "", "Black 99"},
+		} {
+			p.set(step.level, step.reason)
+			l.expectAfter(2*pollEvery, 2+i, step.seen)
+		}
+	})
+}
+
+func TestFlappingIsDamped(t *testing.T) {
+	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+		l.after(time.Second)
+		for range 1000 { // too short to be seen twice
+			p.set(80, queue.Offline)
+			l.after(pollEvery/confirmShare - time.Second)
+			p.set(80, "")
+			l.after(pollEvery / 2)
+		}
+		l.expectAfter(0, 1, "Black 80")
+		for range 50 {
+			p.set(80, queue.Offline)
+			l.after(2 * pollEvery)
+			p.set(80, "")
+			l.after(2 * pollEvery)
+		}
+		if n, seen := l.after((newsEvery + 2) * pollEvery); n < newsBurst || n > 2+newsBurst+200/newsEvery+1 || seen != "Black 80" {
+			t.Errorf("100 changes made %d entries, and people see %q", n, seen)
+		}
+	})
+}
+
+func TestJobInterruptsPoll(t *testing.T) {
+	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+		p.with(func() { p.slow = true })
+		l.after(time.Second)
+		l.submit("p0", "a\f")
+		l.expectAfter(100*time.Millisecond, 0, "")
+		expect(t, l.job(1), "completed job-completed-successfully 2")
+		if p.interrupted != 1 {
+			t.Errorf("%d polls were interrupted", p.interrupted)
+		}
+	})
+}
+
+func TestJobDisprovesOffline(t *testing.T) {
+	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+		p.set(80, queue.Offline)
+		l.expectAfter(pollEvery/2, 1, queue.Offline)
+		p.with(func() { p.slow = true })
+		l.submit("p0", "a\f")
+		if _, seen := l.after(100 * time.Millisecond); seen != "" {
+			t.Errorf("after a job, people see %q", seen)
+		}
+	})
+}
+
+func TestPollsAreSpreadAndBounded(t *testing.T) {
+	const printers = 300
+	watch(t, printers, queue.FleetVersion, func(l *fakeLog, p *panel) {
+		p.with(func() { p.slow = true })
+		l.expectAfter(pollEvery, printers, "Black 80")
+		p.with(func() { p.begun = nil })
+		l.lead()
+		l.expectAfter(3*pollEvery, printers, "Black 80")
+		p.with(func() {
+			if p.most != maxPolls || len(p.begun) < 2*printers || len(p.begun) > 4*printers {
+				t.Errorf("%d polls, and up to %d at once", len(p.begun), p.most)
+			}
+			for i := printers / 4; i < len(p.begun); i++ {
+				if span := p.begun[i].Sub(p.begun[i-printers/4]); span < 3*time.Second {
+					t.Fatalf("a quarter of the devices was polled within %v", span)
+				}
+			}
+		})
+	})
+}
+
+func TestNoPolls(t *testing.T) {
+	none := func(l *fakeLog, p *panel) {
+		t.Helper()
+		l.after(time.Millisecond)
+		p.with(func() { p.begun = nil })
+		if l.after(time.Hour); len(p.begun) > 0 {
+			t.Errorf("%d polls", len(p.begun))
+		}
+	}
+	watch(t, 1, queue.BackupVersion, none)
+	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+		l.after(time.Second)
+		l.lose()
+		none(l, p)
+	})
+	watch(t, 1, queue.FleetVersion, func(l *fakeLog, p *panel) {
+		l.after(time.Second)
+		l.printer("p0", "tray:/0?poll=off")
+		l.lead()
+		none(l, p)
+		l.expectAfter(0, 1, "")
+	})
+}
+
+func TestLeaderThatDoesNotPollWithdrawsConditions(t *testing.T) {
+	drive(t, 1, func(l *fakeLog, _ []*fakeDevice) {
+		l.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.FleetVersion}}})
+		l.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_Observe{Observe: &queuepb.Observe{
+			Device: 1, Condition: &queue.Condition{Reasons: []string{queue.Offline}},
+		}}})
+		l.expectAfter(time.Second, 1, "")
+	})
+}
