@@ -74,10 +74,11 @@ func (t *transition) madeBefore(j *job) (id uint64, err error) {
 	return id, nil
 }
 
-// madeByOther reports whether it is certain that another user made a job. The owner of a reprint may not have made it.
+// madeByOther reports whether it is certain that another user made a job. The owner of a reprint may not have made it, and
+// the first release recorded no owners.
 func (t *transition) madeByOther(id uint64, user string) bool {
 	j := t.find(id)
-	return j != nil && j.Of == 0 && j.Owner != user
+	return j != nil && j.Of == 0 && j.Owner != "" && j.Owner != user
 }
 
 // JobOfKey returns the id of the job that a user has made under an idempotency key; 0: none. The key may outlive its job.

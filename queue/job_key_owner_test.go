@@ -31,7 +31,7 @@ func (w *world) wantKey(user string, job uint64) {
 
 // The first user's key is from before the version was raised, and the others' are from after.
 func TestKeysOfOwners(t *testing.T) {
-	for _, users := range [][]string{{"ann", "bob", ""}, {"", "ann", "bob"}} {
+	for _, users := range [][]string{{"ann", "bob", ""}, {"bob", "", "ann"}} {
 		w := setUp(t, nil)
 		w.raise(BackupVersion)
 		w.submitAs(users[0], users[0])
@@ -118,4 +118,15 @@ func TestGoldenV5Keys(t *testing.T) {
 	w.done(1, 1, false, "")
 	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Checkpoint{Checkpoint: &queuepb.Checkpoint{}}}))
 	golden(t, w, "testdata/golden-v5-keys.ndjson", []string{"submit", "checkpoint"})
+}
+
+// Jobs of the first release have no owner, though their senders have tokens by now.
+func TestSharedKeyWithoutOwner(t *testing.T) {
+	w := setUp(t, nil)
+	id := w.submitAs("", "").Job
+	w.raise(FleetVersion)
+	if o := w.submitAs("ann", ""); !errors.Is(o.Err, ErrKeyReused) {
+		t.Errorf("a retry with a token: %+v", o)
+	}
+	w.wantKey("", id)
 }

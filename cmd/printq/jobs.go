@@ -72,7 +72,10 @@ func (a *app) newJobsCmd() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return printJobs(a, jobs...)
+			if err = printJobs(a, jobs...); err == nil && q.Has("cursor") {
+				fmt.Fprintf(a.stderr, "printq: there are more jobs than these %d: raise --limit to list them\n", len(jobs))
+			}
+			return err
 		}),
 	}
 	p := c.Flags()
@@ -83,7 +86,7 @@ func (a *app) newJobsCmd() *cobra.Command {
 	return c
 }
 
-// listJobs reads up to limit jobs, page by page.
+// listJobs reads up to limit jobs, page by page. It leaves a cursor in q if there are more.
 func listJobs(ctx context.Context, c *client.Client, q url.Values, limit int) ([]api.Job, error) {
 	const pageSize = 1000
 	var jobs []api.Job
@@ -95,6 +98,7 @@ func listJobs(ctx context.Context, c *client.Client, q url.Values, limit int) ([
 		}
 		jobs = append(jobs, list.Jobs...)
 		if list.Cursor == "" {
+			q.Del("cursor")
 			break
 		}
 		q.Set("cursor", list.Cursor)

@@ -67,6 +67,9 @@ func (s *status) render(limit int) string {
 	} else if len(s.Waiting) > 0 {
 		fmt.Fprintln(&b, "\nWaiting jobs:")
 		_ = printJobs(a, s.Waiting...)
+		if len(s.Waiting) == maxWaiting {
+			fmt.Fprintf(&b, "These are the newest %d: printq jobs --state pending,held,stopped --limit N lists more.\n", maxWaiting)
+		}
 	}
 	fmt.Fprintln(&b, "\nMembers:")
 	_ = a.printMembers(s.Cluster)

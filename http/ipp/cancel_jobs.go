@@ -110,14 +110,47 @@ func (h *Handler) checkCancelable(ctx context.Context, f *jobFilter) error {
 
 // changeJobs commits a command about every job that the filter finds.
 func (h *Handler) changeJobs(ctx context.Context, q *request, f *jobFilter, command jobCommand) (*response, error) {
-	jobs, err := h.findJobs(ctx, f)
+	if f.ids != nil {
+		jobs, err := h.findJobs(ctx, f)
+		if err == nil {
+			_, err = h.proposeForJobs(ctx, q, idsOf(jobs), command)
+		}
+		return successful(nil), err
+	}
+	if err := h.barrier(ctx); err != nil {
+		return nil, err
+	}
+	all, err := h.allJobs(f.JobFilter)
 	if err != nil {
 		return nil, err
 	}
+	for jobs := range slices.Chunk(all, maxJobs) {
+		if _, err := h.proposeForJobs(ctx, q, idsOf(jobs), command); err != nil {
+			return nil, err
+		}
+	}
+	return successful(nil), nil
+}
+
+// allJobs reads all jobs of a filter, a page at a time, and returns them in the order in which they print. They have only the
+// fields that decide it.
+func (h *Handler) allJobs(f node.JobFilter) (all []*node.JobStatus, err error) {
+	for ; ; f.Before = all[len(all)-1].Id {
+		page, err := h.node.Jobs(f)
+		for _, j := range page {
+			all = append(all, &node.JobStatus{Job: &queue.Job{Id: j.Id, State: j.State, Priority: j.Priority}})
+		}
+		if err != nil || len(page) < f.Limit {
+			slices.SortFunc(all, compareJobs)
+			return all, err
+		}
+	}
+}
+
+func idsOf(jobs []*node.JobStatus) []uint64 {
 	ids := make([]uint64, len(jobs))
 	for i, j := range jobs {
 		ids[i] = j.Id
 	}
-	_, err = h.proposeForJobs(ctx, q, ids, command)
-	return successful(nil), err
+	return ids
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/OpenPrinting/goipp"
@@ -12,8 +13,8 @@ import (
 	"printq/queue"
 )
 
-// maxJobs is the most objects in one response, which is built in memory, and the most jobs that one Cancel-Jobs cancels. If
-// there are more jobs, these are the ones that are printing and the newest of the others.
+// maxJobs is the most jobs or events in one response, which is built in memory. If there are more jobs, these are the ones that
+// are printing and the newest of the others, and the response says so.
 const maxJobs = 2000
 
 // whichJobs holds the job states for each value of which-jobs. No job here is ever a proof print or saved.
@@ -61,6 +62,10 @@ func (h *Handler) getJobs(ctx context.Context, q *request, t target) (*response,
 		return nil, err
 	}
 	a := successful(nil)
+	if f.cut {
+		a.operation.Add(integers("limit", maxJobs))
+		a.message = fmt.Sprintf("only the newest %d jobs were considered: printq jobs lists all", maxJobs)
+	}
 	for _, j := range jobs {
 		a.groups.Add(h.jobGroup(q, r, j))
 	}
@@ -85,6 +90,7 @@ type jobFilter struct {
 	node.JobFilter
 	ids   []uint64 // nil: any; otherwise the states and the user do not count
 	first uint64   // the lowest id
+	cut   bool     // findJobs has left out older jobs
 }
 
 // jobFilter reads the operation attributes of Get-Jobs.
@@ -113,7 +119,7 @@ func (q *request) jobFilter(t target) (*jobFilter, error) {
 	if err := cmp.Or(errMine, err, errIDs, errFirst, errLimit); err != nil {
 		return nil, err
 	}
-	f.ids, f.first, f.Limit = ids, uint64(max(first, 0)), limit
+	f.ids, f.first, f.Limit = ids, uint64(max(first, 0)), min(limit, maxJobs)
 	if f.ids != nil && (given || find(q.operation, "my-jobs") != nil) {
 		return nil, fail(goipp.StatusErrorConflicting, "job-ids cannot be combined with which-jobs or my-jobs")
 	}
@@ -144,9 +150,11 @@ func (h *Handler) findJobs(ctx context.Context, f *jobFilter) ([]*node.JobStatus
 		return nil, nil
 	}
 	filter := f.JobFilter
-	filter.Limit = maxJobs
+	filter.Limit = maxJobs + 1
 	jobs, err := h.node.Jobs(filter)
-	if err == nil && len(jobs) == maxJobs && slices.Contains(f.States, queue.Processing) {
+	f.cut = len(jobs) > maxJobs && jobs[maxJobs].Id >= f.first
+	jobs = jobs[:min(len(jobs), maxJobs)]
+	if f.cut && slices.Contains(f.States, queue.Processing) {
 		// These are the newest jobs, and those that are printing may be older.
 		var printing []*node.JobStatus
 		filter.States, filter.Before = []queue.JobState{queue.Processing, queue.Stopped}, jobs[len(jobs)-1].Id

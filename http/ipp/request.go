@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/binary"
 	"io"
+	"math"
 	"strings"
 	"sync"
 
@@ -146,16 +147,16 @@ func (q *request) cause() (*queuepb.Cause, error) {
 	return &queuepb.Cause{For: user, Why: why}, err
 }
 
-// limit returns how many objects the response may have.
+// limit returns how many objects the client wants at most.
 func (q *request) limit() (int, error) {
 	n, given, err := valueOf[goipp.Integer](q.operation, "limit", goipp.TagInteger)
 	switch {
 	case err != nil:
 		return 0, err
 	case !given:
-		return maxJobs, nil
+		return math.MaxInt32, nil
 	case n < 1:
 		return 0, badRequest("limit must be at least 1, got %d", n)
 	}
-	return min(int(n), maxJobs), nil
+	return int(n), nil
 }

@@ -17,14 +17,14 @@ import (
 	"printq/queue/queuepb"
 )
 
-// maxListed is the maximum number of jobs that one command lists or removes.
+// maxListed is the maximum number of jobs that one command lists or removes. If there are more, its answer says so.
 const maxListed = 500
 
 var live = []queue.JobState{queue.Pending, queue.Held, queue.Processing, queue.Stopped}
 
 // state lists the printer's unfinished jobs in the format of BSD's lpq.
 func (n *session) state(ctx context.Context, c command) error {
-	jobs, err := n.jobs(ctx)
+	jobs, more, err := n.jobs(ctx, c.list)
 	if err != nil {
 		return err
 	}
@@ -47,6 +47,9 @@ func (n *session) state(ctx context.Context, c command) error {
 		for _, j := range jobs {
 			fmt.Fprintf(&b, "%-6s %-10.10s %-7d %-37.37s %d bytes\n", j.rank, clean(j.User), j.Id, clean(j.Name), j.Bytes)
 		}
+	}
+	if more {
+		fmt.Fprintf(&b, "more than %d jobs: older ones are left out, and ranks count only the newest; printq jobs lists all\n", maxListed)
 	}
 	_, err = io.WriteString(n.Conn, b.String())
 	return err
@@ -94,16 +97,16 @@ func (j ranked) long(b *strings.Builder) {
 }
 
 // jobs returns the unfinished jobs: first those that are printing, then the waiting ones in the order in which they
-// will print.
-func (n *session) jobs(ctx context.Context) ([]ranked, error) {
+// will print. If more is set, older waiting jobs are left out, unless the list names them.
+func (n *session) jobs(ctx context.Context, list []string) (_ []ranked, more bool, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, n.options.CommitTimeout)
 	defer cancel()
 	if _, err := n.options.Node.Barrier(ctx); err != nil {
-		return nil, refuse("%w: try again, or ask another member", err)
+		return nil, false, refuse("%w: try again, or ask another member", err)
 	}
-	found, err := n.options.Node.Jobs(node.JobFilter{Printer: n.printer, States: live, Limit: maxListed})
+	found, more, err := n.findJobs(access.From(ctx), list)
 	if err != nil {
-		return nil, refuse("%w", err)
+		return nil, false, refuse("%w", err)
 	}
 	for _, j := range found {
 		access.From(ctx).Hide(j.Job)
@@ -123,7 +126,22 @@ func (n *session) jobs(ctx context.Context) ([]ranked, error) {
 			jobs[i] = ranked{j, "held"}
 		}
 	}
-	return jobs, nil
+	return jobs, more, nil
+}
+
+// findJobs returns the newest unfinished jobs and, if there are more, as many of the older ones that print or that the list names.
+func (n *session) findJobs(caller *access.Caller, list []string) (found []*node.JobStatus, more bool, err error) {
+	f := node.JobFilter{Printer: n.printer, States: live, Limit: maxListed + 1}
+	if found, err = n.options.Node.Jobs(f); len(found) <= maxListed {
+		return found, false, err
+	}
+	f.Before, f.Limit = found[maxListed-1].Id, maxListed
+	f.Visible = func(j *queue.Job) bool {
+		s := &node.JobStatus{Job: j}
+		return group(s) == 0 || slices.Contains(list, strconv.FormatUint(j.Id, 10)) || caller.Sees(j) && named(list, s)
+	}
+	older, err := n.options.Node.Jobs(f)
+	return append(found[:maxListed], older...), true, err
 }
 
 // group orders jobs: printing, waiting, held.
@@ -165,7 +183,7 @@ func (n *session) owns(j *node.JobStatus, agent string) bool {
 
 // remove cancels the listed jobs, or the active one if there is no list, if they are the user's own.
 func (n *session) remove(ctx context.Context, c command) error {
-	jobs, err := n.jobs(ctx)
+	jobs, more, err := n.jobs(ctx, c.list)
 	if err != nil {
 		return err
 	}
@@ -183,7 +201,10 @@ func (n *session) remove(ctx context.Context, c command) error {
 			return err
 		}
 	}
-	return nil
+	if more && len(c.list) > 0 {
+		_, err = fmt.Fprintf(n.Conn, "more than %d jobs: older ones may be left\n", maxListed)
+	}
+	return err
 }
 
 func (n *session) cancel(ctx context.Context, id uint64, agent string) error {

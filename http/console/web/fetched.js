@@ -41,16 +41,27 @@ export function useFetched(path, load = get, pause = 1000) {
   return { ...(path && state), reload: () => setAgain((n) => n + 1) };
 }
 
+/** Reads all pages of a list of jobs. */
+export async function getAllJobs(path) {
+  const jobs = [];
+  for (let page = ""; ;) {
+    const list = await get(`${path}&limit=1000${page}`);
+    jobs.push(...list.jobs);
+    if (!list.cursor) return { jobs };
+    page = `&cursor=${list.cursor}`;
+  }
+}
+
 /** The jobs in doubt, oldest first. */
 export function useDoubts() {
-  const { data, ...rest } = useFetched(inDoubt.value ? "/v1/jobs?state=held&reason=in-doubt&limit=100" : null);
+  const { data, ...rest } = useFetched(inDoubt.value ? "/v1/jobs?state=held&reason=in-doubt" : null, getAllJobs);
   return { doubts: inDoubt.value ? data?.jobs.toReversed() : [], ...rest };
 }
 
 /** The jobs that are held because they could not be printed, newest first. */
 export function useFailed() {
   const held = (p) => p?.held > 0;
-  const { data } = useFetched([...printers.value.values()].some(held) ? "/v1/jobs?state=held&failed=true&limit=100" : null, get, 3000);
+  const { data } = useFetched([...printers.value.values()].some(held) ? "/v1/jobs?state=held&failed=true" : null, getAllJobs, 3000);
   return data?.jobs.filter((job) => held(printers.value.get(job.printer))) ?? [];
 }
 

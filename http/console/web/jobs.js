@@ -15,7 +15,7 @@ const states = { All: "", Waiting: "pending", Printing: "processing,stopped", He
 
 export function Jobs({ query }) {
   const [filter, setFilter] = useState({ find: "", state: "All", printer: "", user: "" });
-  const change = (part) => setFilter({ ...filter, ...part });
+  const change = (part) => setFilter({ ...filter, cursor: "", ...part });
   const wanted = new URLSearchParams(Object.entries({ ...filter, find: filter.find.trim(), state: states[filter.state], limit: "100" }).filter(([, value]) => value));
   const { data, problem } = useFetched(`/v1/jobs?${wanted}`);
   const field = useRef(), answered = Boolean(data || problem);
@@ -32,7 +32,10 @@ export function Jobs({ query }) {
       ${me.value.name && html`<select aria-label="Person" onChange=${(event) => change({ user: event.target.value })}><option value="">Everybody</option><option value=${me.value.name}>Me</option></select>`}
     </form>
     ${problem && html`<div class="problem"><p><mark>The list is old.</mark> The servers do not answer. It comes back by itself.</p></div>`}
-    ${data && (data.jobs.length ? html`<${List} jobs=${data.jobs}/>` : html`<${Empty} filter=${filter} all=${() => setFilter({ find: "", state: "All", printer: "", user: "" })}/>`)}`;
+    ${data && (data.jobs.length ? html`<${List} jobs=${data.jobs}/>` : html`<${Empty} filter=${filter} all=${() => setFilter({ find: "", state: "All", printer: "", user: "" })}/>`)}
+    ${(data?.cursor || filter.cursor) && html`<div class="btns">
+      ${filter.cursor && html`<button class="btn" type="button" onClick=${() => change({})}>Newest jobs</button>`}
+      ${data?.cursor && html`<button class="btn" type="button" onClick=${() => { change({ cursor: data.cursor }); scrollTo(0, 0); }}>Older jobs</button>`}</div>`}`;
 }
 
 function Empty({ filter, all }) {

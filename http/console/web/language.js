@@ -2,6 +2,7 @@
 
 import { placeOf } from "./devices.js";
 import { attempt, confirmed } from "./dialog.js";
+import { getAllJobs } from "./fetched.js";
 import { html } from "./html.js";
 import { saveSettings } from "./save.js";
 import { get, may, owns, post } from "./server.js";
@@ -36,7 +37,7 @@ export const withoutLanguage = (printer) =>
  */
 async function heldAt(name) {
   /** @type {{jobs: {id: number, printed: number}[]}} */
-  const { jobs } = await get(`/v1/jobs?printer=${encodeURIComponent(name)}&state=held&reason=${unknownLanguage}&limit=1000`);
+  const { jobs } = await getAllJobs(`/v1/jobs?printer=${encodeURIComponent(name)}&state=held&reason=${unknownLanguage}`);
   return jobs.filter((job) => may("operate", name) || (owns(job) && may("submit"))).reverse();
 }
 

@@ -29,7 +29,8 @@ export function Printer({ id }) {
     </div>
     <${RouteNotice} p=${p} warnings=${settings?.warnings}/>
     <div class="with-side"><div>
-      <section aria-label="Queue"><${Now} p=${p}/>${data && html`<${Queue} jobs=${data.jobs}/>`}</section>
+      <section aria-label="Queue"><${Now} p=${p}/>${data && html`<${Queue} jobs=${data.jobs}/>`}
+        ${data?.cursor && html`<p class="note">These are the newest ${data.jobs.length}. Older ones print first: see <a href="#/jobs">Jobs</a>.</p>`}</section>
       ${settings && (operates || may("admin", name)) && html`<${Settings} p=${p} settings=${settings}/>`}
     </div>${settings?.status.length > 0 && html`<${Side} p=${p} settings=${settings}/>`}</div>`;
 }
