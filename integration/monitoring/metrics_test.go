@@ -52,6 +52,10 @@ func startBusyCluster(ctx context.Context, t *testing.T) (c *harness.Cluster, le
 	leader = c.Leader(ctx)
 	c.MustSubmit(ctx, leader.Client, harness.Label("office", 0, 100))
 	c.Settle(ctx, c.Acknowledged())
+	target := map[string]string{"name": "hook", "url": "http://" + harness.FreeAddrs(t, 1)[0]}
+	if err := leader.Call(ctx, http.MethodPost, "/v1/targets", target, nil); err != nil {
+		t.Fatal(err)
+	}
 
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+leader.Addr+"/v1/cluster", nil)
 	if err != nil {
