@@ -118,7 +118,7 @@ func TestTroubles(t *testing.T) {
 		t.Helper()
 		got := ""
 		for _, p := range w.StoppedPrinters() {
-			got += fmt.Sprintln(p.Name, p.Reason, p.Waiting)
+			got += fmt.Sprintln(p.Serves, p.Reason, p.Waiting)
 		}
 		for _, j := range w.DoubtfulJobs() {
 			got += fmt.Sprintln(j.Job, j.Pages)
@@ -134,7 +134,11 @@ func TestTroubles(t *testing.T) {
 	report("toner-low-warning")
 	check("with a warning", "")
 	report("media-empty")
-	check("without paper", "p media-empty 1")
+	check("without paper", "[p] media-empty 1")
+	w.must(setPrinter("alias", &queuepb.PrinterSettings{AliasOf: "p"}))
+	waiting := w.submit("alias", 1, 1)
+	check("with an alias", "[p alias] media-empty 2")
+	w.must(cancelJob(waiting))
 	w.must(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: "p"}}})
 	check("paused", "")
 	w.must(&queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: &queuepb.ResumePrinter{Name: "p"}}})
@@ -144,5 +148,5 @@ func TestTroubles(t *testing.T) {
 	w.must(cancelJob(id))
 	check("canceled", "")
 	w.restore("c2")
-	check("restored", "p restored 0")
+	check("restored", "[alias] restored 0\n[p alias] restored 0")
 }

@@ -13,7 +13,9 @@ type StoppedPrinter struct {
 	Reason, Detail string
 	// Remedy is set if the printer must be adopted. It says why, and how.
 	Remedy string
-	// Waiting is the number of its pending and stopped jobs.
+	// Serves has its name, and those of the aliases and redirected printers whose jobs it prints.
+	Serves []string
+	// Waiting is the number of their pending and stopped jobs.
 	Waiting int
 }
 
@@ -21,7 +23,7 @@ type StoppedPrinter struct {
 func (s *State) StoppedPrinters() (list []StoppedPrinter) {
 	works := func(d *device) bool { return !d.Stopped && (!Blocking(d.shownReason()) || d.shownReason() == Reserved) }
 	for _, p := range s.printers {
-		x := StoppedPrinter{Name: p.Name, Location: p.GetDescription().GetLocation(), Waiting: p.counts[Pending] + p.counts[Stopped]}
+		x := StoppedPrinter{Name: p.Name, Location: p.GetDescription().GetLocation()}
 		adopt := slices.IndexFunc(p.devices, func(d *device) bool { return d.Stopped })
 		switch {
 		case p.Restored:
@@ -38,10 +40,18 @@ func (s *State) StoppedPrinters() (list []StoppedPrinter) {
 				x.Detail = d.Detail
 			}
 		}
+		x.serve(p)
 		list = append(list, x)
 	}
 	slices.SortFunc(list, func(a, b StoppedPrinter) int { return cmp.Compare(a.Name, b.Name) })
 	return list
+}
+
+func (x *StoppedPrinter) serve(p *printer) {
+	x.Serves, x.Waiting = append(x.Serves, p.Name), x.Waiting+p.counts[Pending]+p.counts[Stopped]
+	for feeder := range p.feeders() {
+		x.serve(feeder)
+	}
 }
 
 // A DoubtfulJob is a job that is held until somebody says what came out.

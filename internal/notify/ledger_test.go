@@ -84,7 +84,7 @@ func TestLetterIsBounded(t *testing.T) {
 	var printers []queue.StoppedPrinter
 	var ended []string
 	for i := range 6000 {
-		printers = append(printers, queue.StoppedPrinter{Name: fmt.Sprint("p", i), Reason: "timed-out", Location: strings.Repeat("x", 1000)})
+		printers = append(printers, queue.StoppedPrinter{Name: fmt.Sprint("p", i), Serves: []string{"p"}, Reason: "timed-out", Location: strings.Repeat("x", 1000)})
 		ended = append(ended, fmt.Sprintf("doubt/%d/1", i))
 	}
 	l := letterOf(workProblems(&queuepb.TargetSettings{Mail: &queuepb.MailSettings{}}, printers, nil), ended...)
@@ -95,7 +95,7 @@ func TestLetterIsBounded(t *testing.T) {
 
 func TestJobNames(t *testing.T) {
 	const name = "Okafor\r\nBcc: eve@example.org\u202e<b>"
-	printers := []queue.StoppedPrinter{{Name: "a", Reason: "media-empty", Detail: "load A4 for " + name}}
+	printers := []queue.StoppedPrinter{{Name: "base", Serves: []string{"base", "a"}, Reason: "media-empty", Detail: "load A4 for " + name}}
 	jobs := []queue.DoubtfulJob{{Job: 1, Printer: "b", Name: name}, {Job: 2, Printer: "other", Name: name}}
 	for names, want := range map[bool]int{false: 0, true: 2} {
 		s := &queuepb.TargetSettings{Printers: []string{"a", "b"}, Mail: &queuepb.MailSettings{JobNames: names}}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -95,7 +96,7 @@ func reasonInWords(keyword string) string {
 func workProblems(s *queuepb.TargetSettings, printers []queue.StoppedPrinter, jobs []queue.DoubtfulJob) map[string]problem {
 	problems := map[string]problem{}
 	for _, p := range printers {
-		if !queue.Covers(s, p.Name) {
+		if !slices.ContainsFunc(p.Serves, func(name string) bool { return queue.Covers(s, name) }) {
 			continue
 		}
 		details := reasonInWords(p.Reason)
