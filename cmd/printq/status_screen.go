@@ -114,6 +114,8 @@ func (s *status) reserve() string {
 		}
 	}
 	switch {
+	case len(v.Members) == 0:
+		return "not known: this member has not started yet"
 	case v.Tolerates < 0 && len(unheard) > voters/2 && len(s.views) < voters:
 		return "not known: nothing prints, unless the others work together; ask them: printq status --server " + strings.Join(unheard, ",")
 	case v.Tolerates < 0:
