@@ -18,6 +18,7 @@ type release struct{ name, commit string }
 
 var releases = []release{
 	{"07a762b", "07a762bba9555a09861728c1a846687469bd13c1"},
+	{"2b25512", "2b25512ea240fffd17be4ead69fa71053aee97d4"},
 }
 
 // root is the folder of the current source.
@@ -40,7 +41,9 @@ func TestReleases(t *testing.T) {
 			t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
 			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old) })
 			t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
-			t.Run("numbering", func(t *testing.T) { testNumbering(t, old) })
+			if r == releases[0] { // later ones count pages as today
+				t.Run("numbering", func(t *testing.T) { testNumbering(t, old) })
+			}
 		})
 	}
 }
