@@ -22,7 +22,7 @@ With --in-doubt wait or hold, a person is asked about a page in doubt. With wait
 two jobs mix; with hold they go on. A printer that has one of the two keeps it when the flag is left out.
 
 Devices: tray:/DIR (a directory that stands for a printer), socket://HOST:9100, ipp://HOST/ipp/print, ipps://HOST/ipp/print,
-file:/dev/usb/lp0 and head://HOST:8634 (see printq head).`,
+http://HOST:631/ipp/print, lpd://HOST/QUEUE, file:/dev/usb/lp0 and head://HOST:8634 (see printq head).`,
 		Example: `  printq printer set office --device ipp://10.0.0.9/ipp/print
   printq printer set labels --device socket://10.0.0.7 --device socket://10.0.0.8 --in-doubt reprint
   printq printer set floor2 --device socket://10.0.0.9 --offer sides=one-sided,two-sided-long-edge

@@ -44,7 +44,7 @@ func writeFile(t *testing.T, path, text string) {
 func startBusyCluster(ctx context.Context, t *testing.T) (c *harness.Cluster, leader *harness.Member) {
 	c = harness.NewCluster(t)
 	for i, addr := range harness.FreeAddrs(t, len(c.Members)) {
-		c.Members[i].Args = []string{"--raw", addr + "=office"}
+		c.Members[i].Args = []string{"--raw", addr + "=office", "--poll", "1s"}
 	}
 	c.Start(c.Members...)
 	c.Ready(ctx, c.Members...)
@@ -142,6 +142,7 @@ func TestMetrics(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 30*time.Second)
 	_, leader := startBusyCluster(ctx, t)
+	addNeedyPrinter(ctx, t, leader)
 	families := scrape(ctx, t, leader)
 
 	if page := referenceOf(families); *rewrite {
