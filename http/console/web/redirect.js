@@ -55,8 +55,8 @@ async function redirect(p) {
     title: `Where do the jobs of ${printerName(p)} come out?`,
     text: "All that wait and all new ones, until you end it. A job that has begun stays here.",
     yes: "Redirect them",
-    choices: others.map((x) => [x.name, label(x)]),
-    value: others.find((x) => x.state !== "stopped" && x.location === p.location)?.name,
+    choices: [["", "Choose a printer"], ...others.map((x) => [x.name, label(x)])],
+    value: "",
   });
   if (to) await attempt("redirected", () => redirectTo(p, to));
 }
