@@ -81,7 +81,7 @@ func redirectWarnings(p *node.PrinterStatus) (warnings []api.Warning) {
 	}
 	own := intake.For(&node.PrinterStatus{Devices: p.Route.Bypassed})
 	if lost := own.FormatsBeyond(intake.For(p)); len(lost) > 0 {
-		warn("formats-differ", "%s does not take %s: such jobs are held if they wait, and refused if they are new", p.Route.At, strings.Join(lost, ", "))
+		warn("formats-differ", "%s does not take %s: such jobs are held or refused", p.Route.At, strings.Join(lost, ", "))
 	}
 	return warnings
 }

@@ -15,6 +15,7 @@ import (
 // does so before it prints anything, and the log then makes each sheet a unit. If the device's URI asks for it, the driver also
 // draws all pages first.
 func (p *planner) planned(w *queue.Work) bool {
+	p.refuseForeign(w)
 	counted, mayCount, drawAll := p.session.counted, p.mayCount(w), p.options.renderFirst && p.drawing(w) != nil
 	switch {
 	case p.stops(w):

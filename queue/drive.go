@@ -75,6 +75,8 @@ type Work struct {
 	Edition  uint32
 	Selects  bool
 	Warnings []Warning
+	// Foreign reports that the job is redirected, and that this device is not known to read all that its usual ones do.
+	Foreign bool
 	// Stopping asks the driver to close the attempt at the device and to propose Done with stopped set (R9).
 	Stopping bool
 
@@ -121,7 +123,7 @@ func (s *State) Drive(id uint64) Drive {
 		w := j.work()
 		w.Attempt, w.Stopping, w.Start = d.Attempt, j.Stopping != notStopping, int(j.attempt().From)
 		w.Intended, w.Sent, w.PagesOut, w.Remote = int(d.Intended), int(d.Sent), int(d.Pages), d.Remote
-		w.CanPlan = j.canPlan(d)
+		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (drive.Others || j.printer.host() != d.printer) && d.reserved == nil
 		drive.Work = w
 	}

@@ -227,6 +227,15 @@ func (p *printer) reason() (reason string) {
 	return reason
 }
 
+// foreignTo reports whether the job was redirected to a device that may be of another kind than its own. A device that names no
+// formats takes them all.
+func (j *job) foreignTo(d *device) bool {
+	home := j.printer.home()
+	unread := func(format string) bool { return !slices.Contains(d.Formats, format) }
+	alike := func(x *device) bool { return len(x.Formats) > 0 && !slices.ContainsFunc(x.Formats, unread) }
+	return home != d.printer && len(d.Formats) > 0 && !slices.ContainsFunc(home.devices, alike)
+}
+
 // elsewhere returns the name of x, or nothing if that is the job's own printer.
 func (j *job) elsewhere(x *printer) string {
 	if x == j.printer {

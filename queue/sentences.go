@@ -98,7 +98,7 @@ var sentences = map[string]sentence{
 	"route-to-alias":        {ErrState, "printer %s is an alias of %s: name %[2]s instead"},
 	"target-redirected":     {ErrState, "printer %s is itself redirected to %s: name a printer that works"},
 	"target-is-base":        {ErrState, "printer %s is an alias of %s, and prints there without a redirect"},
-	"printer-has-alias":     {ErrState, "printer %s has the alias %s: remove that first, or give it another device"},
+	"printer-has-alias":     {ErrState, "printer %s has the alias %s: remove or change the alias first"},
 	"printer-is-target":     {ErrState, "printer %s prints the jobs of %s: first redirect %[2]s to another printer, or back"},
 	"redirect-history-lost": {ErrState, "printer %s may have printed the waiting jobs for a log that is gone: compare them with its paper, then run printq printer adopt %[1]s"},
 	"too-many-sharing":      {ErrLimit, "%[2]s printers share the devices of %[1]s in this way, and may be no more"},

@@ -18,6 +18,7 @@ func TestConsoleRedirect(t *testing.T) {
 	h.add(ctx, "office", "Office", "Ward 4", socketOf(t, office, "?speaks=pcl&pjl=off"))
 	labels.PowerOff()
 	label := h.submitAs(ctx, "labels", "Wristband", "Ana", []byte("^XA^FDx^FS^XZ"))
+	unknown := h.submitAs(ctx, "labels", "Old label", "Ana", []byte("\x02L\r\x01D11\r\x00E\r"))
 	note := h.submitAs(ctx, "labels", "Note", "Ana", letter(1))
 
 	b.reads("Does not answer")
@@ -32,8 +33,10 @@ func TestConsoleRedirect(t *testing.T) {
 	if job, err := h.WaitJob(ctx, note, harness.Ended); err != nil || job.State != "completed" || job.PrintsAt != "office" {
 		t.Fatalf("the note: %+v, %v", job, err)
 	}
-	if job := h.job(ctx, label); job.Reason != "document-format-error" || job.Printed != 0 {
-		t.Errorf("the label, which the office printer cannot read: %+v", job)
+	for _, id := range []uint64{label, unknown} {
+		if job := h.job(ctx, id); job.Reason != "document-format-error" || job.Printed != 0 {
+			t.Errorf("a label, which the office printer cannot read: %+v", job)
+		}
 	}
 	b.choose("Printers")
 	b.reads("Comes out at Office, Ward 4")

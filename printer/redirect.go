@@ -1,0 +1,22 @@
+package printer
+
+import (
+	"slices"
+
+	"printq/internal/ticket"
+	"printq/printer/document"
+	"printq/queue"
+)
+
+// refuseForeign fails a job that would be sent unchecked, if it was redirected from another kind of printer. Its sender has
+// vouched for the bytes only at that one.
+func (p *planner) refuseForeign(w *queue.Work) {
+	if !w.Foreign || p.stops(w) {
+		return
+	}
+	format, raw := document.Canonical(w.Format), ticket.Options(w.Options).Asks(ticket.Raw)
+	reads := slices.ContainsFunc(p.session.state.Formats, func(f string) bool { return document.Canonical(f) == format })
+	if format == document.OctetStream || raw && (format == document.Text || !reads) {
+		p.session.failed = failedAttempt{attempt: w.Attempt, reason: failureFormat}
+	}
+}
