@@ -6,6 +6,8 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/klippa-app/go-pdfium"
 
@@ -65,6 +67,25 @@ func (e *engine) open(s *source, declared string, paper text.Paper) (err error) 
 		e.pages = opened
 	}
 	return err
+}
+
+// sample is a PDF with a letter in a font that it does not embed. PDFium finds its objects without a table.
+const sample = `%PDF-1.7
+1 0 obj << /Type /Catalog /Pages 2 0 R >> endobj
+2 0 obj << /Type /Pages /Count 1 /Kids [3 0 R] >> endobj
+3 0 obj << /Type /Page /Parent 2 0 R /MediaBox [0 0 9 9] /Contents 4 0 R /Resources << /Font << /F 5 0 R >> >> >> endobj
+4 0 obj << /Length 20 >> stream
+BT /F 9 Tf (A) Tj ET
+endstream endobj
+5 0 obj << /Type /Font /Subtype /Type1 /BaseFont /Helvetica >> endobj
+trailer << /Root 1 0 R >>`
+
+// warmUp makes PDFium list the fonts, which would double the time of the first label. After an error the first document does so.
+func (e *engine) warmUp() {
+	if d, err := openPDF(e.pdfium, strings.NewReader(sample)); err == nil {
+		_, _ = d.findMissing(time.Second)
+		d.close()
+	}
 }
 
 // pdfObjects matches the header of a PDF and its first object, which a text that only mentions %PDF lacks.

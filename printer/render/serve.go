@@ -8,6 +8,7 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"runtime/metrics"
 
 	"printq/printer/render/failure"
 )
@@ -35,6 +36,7 @@ func serve(p pipe, cache string) error {
 	if err != nil {
 		return err
 	}
+	e.warmUp()
 	// PDFium cannot be interrupted, and all goroutines would wait for it as soon as the garbage collector starts. So it
 	// runs only between requests.
 	debug.FreeOSMemory()
@@ -45,6 +47,7 @@ func serve(p pipe, cache string) error {
 	if err := p.send(answer{Compiled: cached(cache) != before}); err != nil {
 		return err
 	}
+	collected := allocated()
 	for {
 		q, err := p.receiveRequest()
 		if err != nil {
@@ -53,8 +56,22 @@ func serve(p pipe, cache string) error {
 		if err := e.serve(p, q); err != nil {
 			return err
 		}
-		runtime.GC()
+		if now := allocated(); now-collected > maxGarbage {
+			runtime.GC()
+			collected = now
+		}
 	}
+}
+
+// maxGarbage is how many bytes are allocated before the garbage is collected. A collection takes 3 ms, and a label takes four requests: one
+// after each would double its time.
+const maxGarbage = 8 << 20
+
+// allocated returns how many bytes have been allocated on the heap so far.
+func allocated() uint64 {
+	sample := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64()
 }
 
 // cached returns the number of compiled programs in a cache.
