@@ -5,6 +5,7 @@
 //	go run ./integration/bench -peers build            measure etcd and JetStream as well
 //	go run ./integration/bench -against /tmp/printq    measure another printq as well
 //	go run ./integration/bench -rows '1KiB-*,kill' -runs 5
+//	go run ./integration/bench -labels                 measure label printing beside CUPS instead
 //
 // Each run starts three new members of one system on loopback, with their data in a temporary folder, and a load
 // generator as a process of its own. All of them share the machine. The speed of most machines drifts, so the systems
@@ -13,6 +14,9 @@
 // etcd and JetStream are built from their sources, in the versions of peers/go.mod. That needs Go's module proxy and
 // some minutes the first time. They run with their defaults, with two exceptions: etcd may store more than 2 GiB, and
 // JetStream syncs each document before it acknowledges it, as printq and etcd do.
+//
+// With -labels, lp prints on emulated label printers through three members and through a private cupsd with its Zebra driver, by
+// turns. That needs CUPS and its filters, and takes about five minutes.
 //
 // The table is written to standard output in Markdown, and progress to standard error.
 package main
@@ -45,6 +49,7 @@ type options struct {
 	printq, against  string
 	peers, tokenless bool
 	tls, durable     bool
+	labels           bool
 	dir, logs        string
 }
 
@@ -66,6 +71,9 @@ func run(ctx context.Context, args []string, in io.Reader, out, progress io.Writ
 	if err != nil {
 		return err
 	}
+	if o.labels {
+		return compareLabels(ctx, o, out, progress)
+	}
 	chosen, err := choose(rows(), o.rows)
 	if err != nil {
 		return err
@@ -84,6 +92,7 @@ func parse(args []string, progress io.Writer) (o options, list bool, err error) 
 	f.SetOutput(progress)
 	names := f.String("rows", "*", "rows to measure, separated by commas; * matches any characters")
 	f.BoolVar(&list, "list", false, "list the rows and exit")
+	f.BoolVar(&o.labels, "labels", false, "measure the time from lp to a label printer, beside CUPS; its rows are zpl, pdf, batch and quiet")
 	f.IntVar(&o.runs, "runs", 3, "runs of each row and system")
 	f.IntVar(&o.trials, "trials", 20, "runs of printq for each row about failover")
 	f.DurationVar(&o.warmup, "warmup", time.Second, "load before each measurement")
