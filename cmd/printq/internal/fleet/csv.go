@@ -107,10 +107,15 @@ func (l *List) readCSV(file, text string) error {
 		case isBlank(cells), slices.Equal(cells, header):
 		default:
 			l.addCells(row, columns, cells)
+			if s.next > line { // a quote that is closed by chance would hide rows
+				l.warn(row.Place, "a quoted cell has several lines, which are read as one")
+			}
 		}
 	}
 	return nil
 }
+
+var oneLine = strings.NewReplacer("\n", " ", "\t", " ")
 
 // addCells adds a row. Cells that are missing at its end count as columns that the file lacks.
 func (l *List) addCells(row *Row, columns, cells []string) {
@@ -119,7 +124,7 @@ func (l *List) addCells(row *Row, columns, cells []string) {
 		if columns[i] == nameColumn {
 			row.Name = unguard(cell)
 		} else if columns[i] != "" {
-			row.Cells[columns[i]] = unguard(cell)
+			row.Cells[columns[i]] = unguard(oneLine.Replace(cell))
 		}
 	}
 	switch {

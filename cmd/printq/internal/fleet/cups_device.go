@@ -24,8 +24,8 @@ const (
 	discovered = "it has no fixed address: look it up with ippfind, and use ipp://HOST/ipp/print"
 )
 
-// networkURI matches the scheme, user information, address and options of a URI. A password may contain anything.
-var networkURI = regexp.MustCompile(`(?i)^(socket|lpd|ipps?|https?)://(?:([^/]*|[^/:\[]*:\d*[^/\d].*)@)?([^?]+)\??(.*)$`)
+// networkURI matches the scheme, user information, host, path and query of a URI. A password may contain anything.
+var networkURI = regexp.MustCompile(`(?i)^(socket|lpd|ipps?|https?)://(?:([^/]*|[^/:\[]*:\d*[^/\d].*)@)?([^/?]+)([^?]*)\??(.*)$`)
 
 var hasPort = regexp.MustCompile(`:\d+$`)
 
@@ -38,42 +38,60 @@ func (l *List) deviceOf(q *cupsQueue) (string, error) {
 	if m == nil {
 		return "", backendError(q.uri)
 	}
-	scheme, address := strings.ToLower(m[1]), strings.ReplaceAll(m[3], "@", "%40")
-	host, _, _ := strings.Cut(address, "/")
+	scheme, userinfo, host, path := strings.ToLower(m[1]), m[2], m[3], strings.ReplaceAll(m[4], "@", "%40")
 	if strings.Contains(host, "._tcp") { // the name of a DNS-SD service
 		return "", errors.New(discovered)
 	}
-	isStream := scheme == "socket" || scheme == "lpd"
-	if user, _, hasPassword := strings.Cut(m[2], ":"); !isStream && user != "" {
-		if address = user + "@" + address; hasPassword {
-			l.warn(q.Place, "the password in its URI is not imported: put it into the file of printq serve --device-secrets")
-		}
+	encrypted, noSNMP := l.backendOptions(q, m[5])
+	switch scheme {
+	case "socket":
+		return "socket://" + host + l.streamOptions(q, noSNMP), nil
+	case "lpd":
+		return "lpd://" + host + path + l.streamOptions(q, noSNMP), nil
 	}
-	for option := range strings.FieldsFuncSeq(strings.ToLower(m[4]), func(r rune) bool { return r == '&' || r == '+' }) {
-		switch name, _, _ := strings.Cut(option, "="); {
+	if encrypted && scheme == "http" && !hasPort.MatchString(host) {
+		host += ":80"
+	}
+	if encrypted {
+		scheme = strings.TrimSuffix(scheme, "s") + "s"
+	}
+	user, _, hasPassword := strings.Cut(userinfo, ":")
+	if hasPassword {
+		l.warn(q.Place, "the password in its URI is not imported: put it into the file of printq serve --device-secrets")
+	}
+	if user != "" {
+		host = user + "@" + host
+	}
+	return scheme + "://" + host + path, nil
+}
+
+// backendOptions reads the query of a URI, whose options CUPS separates by & or +.
+func (l *List) backendOptions(q *cupsQueue, query string) (encrypted, noSNMP bool) {
+	for option := range strings.FieldsFuncSeq(strings.ToLower(query), func(r rune) bool { return r == '&' || r == '+' }) {
+		switch name, value, _ := strings.Cut(option, "="); {
 		case option == "encryption=always", option == "encryption=required":
-			if scheme == "http" && !hasPort.MatchString(host) {
-				address = host + ":80" + address[len(host):]
-			}
-			if scheme == "ipp" || scheme == "http" {
-				scheme += "s"
-			}
+			encrypted = true
+		case name == "snmp":
+			noSNMP = value != "" && !isYes(value)
 		default:
 			l.warn(q.Place, "the option %.32q in its URI is left out", name)
 		}
 	}
-	if scheme == "socket" {
-		address = host
-	}
-	uri := scheme + "://" + address
-	switch language := driverLanguage.FindStringSubmatch(q.model); {
-	case !isStream || q.model == "":
-	case language != nil:
-		uri += "?speaks=" + strings.ToLower(language[1])
-	default:
+	return encrypted, noSNMP
+}
+
+// streamOptions returns the query for a device that does not list its languages.
+func (l *List) streamOptions(q *cupsQueue, noSNMP bool) string {
+	var options []string
+	if language := driverLanguage.FindStringSubmatch(q.model); language != nil {
+		options = append(options, "speaks="+strings.ToLower(language[1]))
+	} else if q.model != "" {
 		l.warn(q.Place, "the driver %.80q is not imported: if printq cannot ask the printer for its language, add ?speaks= to the device", q.model)
 	}
-	return uri, nil
+	if noSNMP {
+		options = append(options, "snmp=off")
+	}
+	return strings.TrimSuffix("?"+strings.Join(options, "&"), "?")
 }
 
 func backendError(uri string) error {

@@ -31,6 +31,7 @@ func TestSpreadsheets(t *testing.T) {
 		"sep line":         "sep=:\nname:device:location\na:\"tray:/a\":Küche, 2; €\n",
 		"titles":           "Our \"printers,,\nname, as of today\n,,\n" + plain + ",,\n\n# the end\nname,device,location\n",
 		"spellings":        "Location ,Notes, Printer Name,DEVICE-URI,\n\"Küche, 2; €\",\"two\n\nlines\", a ,tray:/a\u00a0,\n",
+		"a line break":     "name,device,location\na,tray:/a,\"Küche,\n2;\t€\"",
 		"a bare quote":     "name|size|device|location\na|4\" labels|tray:/a|Küche, 2; €",
 	} {
 		l := read(t, text)
@@ -96,7 +97,7 @@ func FuzzRead(f *testing.F) {
 
 func TestCUPSDevices(t *testing.T) {
 	for uri, want := range map[string]string{
-		"socket://h:9100/?waiteof=false+snmp=false": "socket://h:9100",
+		"socket://h:9100/?waiteof=false+snmp=false": "socket://h:9100?snmp=off",
 		"lpd://root@h/q?reserve=none":               "lpd://h/q",
 		"ipp://ann:s3cret@h/ipp/print?version=1.1":  "ipp://ann@h/ipp/print",
 		"ipp://ann:s3/cr?et@@h/ipp/print":           "ipp://ann@h/ipp/print",
@@ -115,5 +116,13 @@ func TestCUPSDevices(t *testing.T) {
 		if len(l.Problems) == 0 && got != want || len(l.Problems) > 0 && !strings.Contains(l.Problems[0].Text, want) || strings.Contains(said, "s3") {
 			t.Errorf("%s: %q, %s", uri, got, said)
 		}
+	}
+}
+
+func TestSharedDeviceGetsAllOptions(t *testing.T) {
+	l := read(t, "name,device\na,socket://h?snmp=off\nb,socket://H:9100?speaks=zpl&snmp=off\nc,socket://h?speaks=epl\nd,socket://h?member=2")
+	l.shareDevices(nil)
+	if l.Rows[0].Cells[deviceColumn] != "socket://h?snmp=off&speaks=zpl" || l.Rows[1].Cells[aliasColumn] != "a" || len(l.Problems) != 1 || l.Problems[0].Name != "c" {
+		t.Errorf("%v, %v, problems %v", l.Rows[0], l.Rows[1], l.Problems)
 	}
 }

@@ -64,11 +64,8 @@ func (l *List) share(c, owner *claim) {
 			l.refuse(c.Row, "it shares only some devices with %s (line %d), and a device belongs to one printer", owner.Name, owner.Line)
 			return
 		}
-		_, options, _ := strings.Cut(uri, "?")
-		switch _, theirs, _ := strings.Cut(uris[i], "?"); {
-		case theirs == "" && options != "":
-			uris[i] = uri
-		case options != "" && options != theirs:
+		var agree bool
+		if uris[i], agree = withOptions(uris[i], uri); !agree {
 			l.refuse(c.Row, "%s (line %d) has the same device with other options: make the URIs equal", owner.Name, owner.Line)
 			return
 		}
@@ -80,4 +77,22 @@ func (l *List) share(c, owner *claim) {
 	}
 	owner.uris, owner.Cells[deviceColumn] = uris, strings.Join(uris, " ")
 	c.Cells[deviceColumn], c.Cells[aliasColumn] = "", owner.Name
+}
+
+// withOptions adds to a URI the options that only another one has. It reports false if they give one different values.
+func withOptions(uri, other string) (string, bool) {
+	address, query, _ := strings.Cut(uri, "?")
+	_, more, _ := strings.Cut(other, "?")
+	for option := range strings.SplitSeq(more, "&") {
+		name, _, _ := strings.Cut(option, "=")
+		switch has := "&" + query + "&"; {
+		case option == "", strings.Contains(has, "&"+option+"&"):
+		case strings.Contains(has, "&"+name+"="):
+			return uri, false
+		default:
+			query = strings.TrimPrefix(query+"&"+option, "&")
+			uri = address + "?" + query
+		}
+	}
+	return uri, true
 }
