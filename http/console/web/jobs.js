@@ -56,8 +56,9 @@ function List({ jobs }) {
   const [drawn, setDrawn] = useState(screenful);
   useEffect(() => setDrawn(Infinity), []);
   const byId = new Map(jobs.map((job) => [job.id, job]));
-  const shown = still ? still.map((id) => byId.get(id)).filter(Boolean) : jobs;
-  const fresh = still ? jobs.filter((job) => !still.includes(job.id)).length : 0;
+  const kept = still?.map((id) => byId.get(id)).filter(Boolean);
+  const shown = kept?.length ? kept : jobs; // on another page of the list, no row is left to keep still
+  const fresh = jobs.length - shown.length;
   const chosen = shown.filter((job) => selected.has(job.id));
   const toggle = (id) => { const next = new Set(selected); if (!next.delete(id)) next.add(id); setSelected(next); };
   const step = (by) => {
