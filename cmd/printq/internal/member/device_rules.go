@@ -74,14 +74,13 @@ func (m *Member) memberAddresses() (addrs []string) {
 type watchedNode struct {
 	*node.Node
 	opener printer.Opener
+	alarms *deviceAlarmCache
 }
 
 // Cluster is node.Node's, with alarms about devices.
 func (n watchedNode) Cluster() node.ClusterStatus {
 	s := n.Node.Cluster()
-	if printers, err := n.PrinterSettings(); err == nil {
-		s.Alarms = append(s.Alarms, deviceAlarms(printers, n.opener.Check)...)
-	}
+	s.Alarms = append(s.Alarms, n.alarms.get(n.PrinterSettings, n.opener.Check)...)
 	return s
 }
 
