@@ -1,0 +1,174 @@
+//go:build unix
+
+package programs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"printq/http/api"
+	"printq/integration/emulator"
+	"printq/integration/internal/harness"
+)
+
+const labels = "^XA^FD1^FS^XZ^XA^FD2^FS^XZ^XA^FD3^FS^XZ^XA^FD4^FS^XZ"
+
+// A shop runs the examples of one language, as a user and with a printer of its own.
+type shop struct {
+	t                    *testing.T
+	language, dir, built string
+	env                  []string
+	zebra                *emulator.JetDirect
+	receiver             string
+	print, tail, webhook *example
+}
+
+// An example is a running program.
+type example struct {
+	stdin io.Writer
+	out   string // the file of its standard output
+	err   string
+}
+
+func (s *shop) start(ctx context.Context, name string) *example {
+	t := s.t
+	args := []string{s.built, name}
+	if s.language != "go" {
+		runner := map[string][2]string{"sh": {"sh", ".sh"}, "python": {"python3", ".py"}, "js": {"node", ".mjs"}}[s.language]
+		args = []string{runner[0], write(t, s.dir, name+runner[1], harness.GuideCode(t, s.language, examples[name]...))}
+	}
+	e := &example{out: filepath.Join(s.dir, name+".out"), err: filepath.Join(s.dir, name+".err")}
+	cmd := command(context.WithoutCancel(ctx), s.dir, s.env, args...)
+	stdout, err := os.Create(e.out)
+	must(t, err)
+	defer stdout.Close()
+	stderr, err := os.Create(e.err)
+	must(t, err)
+	defer stderr.Close()
+	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = stdout, stderr, &syscall.SysProcAttr{Setpgid: true}
+	e.stdin, err = cmd.StdinPipe()
+	must(t, err)
+	must(t, cmd.Start())
+	t.Cleanup(func() {
+		syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
+		cmd.Wait()
+		if t.Failed() {
+			t.Logf("%s %s:\n%s\n%s", s.language, name, harness.TailOf(e.out, 5), harness.TailOf(e.err, 15))
+		}
+	})
+	return e
+}
+
+func (s *shop) reads(ctx context.Context, e *example, text string) {
+	harness.Until(ctx, s.t, fmt.Sprintf("%s prints %q", s.language, text), func() bool { return strings.Contains(read(s.t, e.out), text) })
+}
+
+// openShop sets up a paused printer that will fail in the second label, and starts the examples.
+func openShop(ctx context.Context, c *harness.Cluster, language string, env []string) *shop {
+	t := c.T
+	s := &shop{t: t, language: language, dir: t.TempDir(), receiver: harness.FreeAddrs(t, 1)[0]}
+	s.zebra = emulator.NewJetDirect(emulator.Options{HostStatus: true, PageTime: time.Millisecond})
+	s.zebra.DuringPage(2, s.zebra.Reset)
+	addr, err := s.zebra.Start()
+	must(t, err)
+	t.Cleanup(func() { s.zebra.Close() })
+	must(t, c.Call(ctx, http.MethodPut, "/v1/printers/"+language, api.PrinterSettings{Device: "socket://" + addr + "?status=zpl"}, nil))
+	c.Post(ctx, "/v1/printers/"+language+"/pause")
+	write(t, s.dir, "label.zpl", labels)
+	_, port, _ := net.SplitHostPort(s.receiver)
+	s.env = append(slices.Clone(env), "PRINTQ_TOKEN="+newToken(ctx, c, language, "submit:"+language, "audit"), "PRINTQ_PRINTER="+language,
+		"PORT="+port, "NAME="+language, "RECEIVER_URL=http://"+s.receiver)
+	if language == "go" {
+		s.built, s.env = buildGo(ctx, t), append(s.env, "SSL_CERT_FILE=") // the token names the authority
+	}
+	if language != "sh" {
+		s.env = append(s.env, "WEBHOOK_SECRET="+strings.TrimSpace(run(ctx, t, s.dir, s.env, "sh", "-c", harness.GuideCode(t, "sh", "target"))))
+		s.webhook = s.start(ctx, "webhook")
+	}
+	s.tail = s.start(ctx, "tail")
+	return s
+}
+
+// All languages submit under the same key. The member that they talk to dies before it answers, and then each printer fails.
+func TestGuide(t *testing.T) {
+	t.Parallel()
+	need(t, "curl", "jq", "python3", "node")
+	ctx := harness.Within(t, 90*time.Second)
+	c := harness.StartCluster(ctx, t)
+	leader := c.Leader(ctx)
+	servers := "https://" + leader.Addr
+	for _, m := range c.Others(leader) {
+		servers += ",https://" + m.Addr
+	}
+	ca := write(t, t.TempDir(), "printq.pem", harness.Command(ctx, t, "ca", "--server", leader.Addr).Stdout)
+	env := []string{
+		"PRINTQ_SERVER=" + servers, "CURL_CA_BUNDLE=" + ca, "SSL_CERT_FILE=" + ca, "NODE_EXTRA_CA_CERTS=" + ca, "no_proxy=*", "PYTHONUNBUFFERED=1",
+		"ADMIN_TOKEN=" + newToken(ctx, c, "admin", "admin"),
+	}
+	var shops []*shop
+	for _, language := range []string{"go", "sh", "python", "js"} {
+		shops = append(shops, openShop(ctx, c, language, env))
+	}
+	var list api.Jobs
+	for i, s := range shops {
+		s.print = s.start(ctx, "print")
+		harness.Until(ctx, t, s.language+" has submitted", func() bool { return c.Call(ctx, "GET", "/v1/jobs", nil, &list) == nil && len(list.Jobs) > i })
+		s.reads(ctx, s.tail, " submit\n")
+	}
+	c.Kill(leader)
+	for _, s := range shops {
+		c.Post(ctx, "/v1/printers/"+s.language+"/resume")
+	}
+	for i, s := range shops {
+		s.reads(ctx, s.print, fmt.Sprintf("job %d is held\nHow many", i+1))
+		fmt.Fprintln(s.print.stdin, len(s.zebra.Pages()))
+		s.reads(ctx, s.print, fmt.Sprintf("job %d is completed\n", i+1))
+		if n := len(s.zebra.Pages()); n != 4 {
+			t.Errorf("%s: %d labels came out, want 4", s.language, n)
+		}
+	}
+	if must(t, c.Call(ctx, "GET", "/v1/jobs", nil, &list)); len(list.Jobs) != len(shops) {
+		t.Errorf("%d jobs, want %d", len(list.Jobs), len(shops))
+	}
+	var want string
+	last := c.Leader(ctx).Status(ctx).Seq
+	err := c.ReadLog(ctx, 1, func(l harness.LogLine, _ []byte) error {
+		if want += fmt.Sprintln(l.Seq, l.Type); l.Seq == last {
+			return harness.ErrEnough
+		}
+		return nil
+	})
+	if !errors.Is(err, harness.ErrEnough) {
+		t.Fatal(err)
+	}
+	for _, s := range shops {
+		s.reads(ctx, s.tail, want)
+		if s.webhook != nil {
+			s.checkWebhook(ctx)
+		}
+	}
+}
+
+func (s *shop) checkWebhook(ctx context.Context) {
+	s.reads(ctx, s.webhook, `"type":"job.in_doubt"`)
+	s.reads(ctx, s.webhook, `"job":4,"printer":"js","state":"completed"`)
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+s.receiver, strings.NewReader("{}"))
+	must(s.t, err)
+	r.Header = http.Header{"Webhook-Id": {"a"}, "Webhook-Timestamp": {fmt.Sprint(time.Now().Unix())}, "Webhook-Signature": {"v1," + strings.Repeat("A", 43) + "="}}
+	resp, err := http.DefaultClient.Do(r)
+	must(s.t, err)
+	if resp.Body.Close(); resp.StatusCode != http.StatusUnauthorized {
+		s.t.Errorf("%s answers a wrong signature with %s", s.language, resp.Status)
+	}
+}

@@ -1,0 +1,10 @@
+package programs
+
+import (
+	"os"
+	"testing"
+
+	"printq/integration/internal/harness"
+)
+
+func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }
