@@ -75,10 +75,10 @@ func TestIdlePrintersAreWatched(t *testing.T) {
 	ctx := harness.Within(t, 2*time.Minute)
 	c := harness.StartCluster(ctx, t, "--poll", "1s")
 	office := emulator.NewIPP(emulator.IPPOptions{Describe: withToner})
-	labels := emulator.NewJetDirect(emulator.Options{HostStatus: true, RefusesSecond: true})
+	labels := emulator.NewJetDirect(emulator.Options{HostStatus: true, RefusesSecond: true, SilentWhenStopped: true})
 	plain := emulator.NewJetDirect(emulator.Options{PJL: emulator.PJLPrinted}) // prints every byte that it gets
 	setDevice(ctx, c, "office", strings.Replace(start(t, office), "ipp:", "http:", 1))
-	setDevice(ctx, c, "labels", "socket://"+start(t, labels)+"?status=zpl")
+	setDevice(ctx, c, "labels", "socket://"+start(t, labels)+"?status=zpl&probe=1s")
 	setDevice(ctx, c, "plain", "socket://"+start(t, plain)+"?pjl=off")
 	awaitPolled(ctx, c, "office", "idle ipp Black 8 Waste")
 	awaitPolled(ctx, c, "labels", "idle zpl")
@@ -92,6 +92,18 @@ func TestIdlePrintersAreWatched(t *testing.T) {
 	awaitPolled(ctx, c, "plain", "stopped connect connecting-to-device")
 	checkShown(ctx, c)
 
+	// A job that gave up leaves its reason behind, until a poll finds the printer back.
+	d := harness.TextOf("plain", "unwanted", 1, 1)
+	if _, err := d.Send(ctx, c.Client); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := c.WaitJob(ctx, d.Job, func(j *api.Job) bool { return j.State == "stopped" }); err != nil {
+		t.Fatal(err)
+	}
+	c.Post(ctx, fmt.Sprintf("/v1/jobs/%d/cancel", d.Job))
+	if _, err := c.WaitJob(ctx, d.Job, harness.Ended); err != nil {
+		t.Fatal(err)
+	}
 	labels.CloseCover()
 	if err := plain.PowerOn(); err != nil {
 		t.Fatal(err)
