@@ -18,7 +18,12 @@ func TestConsoleRedirect(t *testing.T) {
 	h.add(ctx, "office", "Office", "Ward 4", socketOf(t, office, "?speaks=pcl&pjl=off"))
 	labels.PowerOff()
 	label := h.submitAs(ctx, "labels", "Wristband", "Ana", []byte("^XA^FDx^FS^XZ"))
-	unknown := h.submitAs(ctx, "labels", "Old label", "Ana", []byte("\x02L\r\x01D11\r\x00E\r"))
+	raw := harness.Label("labels", 1, 100)
+	request := raw.Request()
+	request.Query.Set("raw", "true")
+	if _, err := raw.SendAs(ctx, h.Client, request); err != nil {
+		t.Fatal(err)
+	}
 	note := h.submitAs(ctx, "labels", "Note", "Ana", letter(1))
 
 	b.reads("Does not answer")
@@ -33,7 +38,7 @@ func TestConsoleRedirect(t *testing.T) {
 	if job, err := h.WaitJob(ctx, note, harness.Ended); err != nil || job.State != "completed" || job.PrintsAt != "office" {
 		t.Fatalf("the note: %+v, %v", job, err)
 	}
-	for _, id := range []uint64{label, unknown} {
+	for _, id := range []uint64{label, raw.Job} {
 		if job := h.job(ctx, id); job.Reason != "document-format-error" || job.Printed != 0 {
 			t.Errorf("a label, which the office printer cannot read: %+v", job)
 		}
