@@ -132,7 +132,9 @@ func (s *status) reserve() string {
 
 func stoppedLine(p *api.Printer) string { return p.Name + ": " + printerWhy(p) }
 
-func doubtLine(j *api.Job) string { return fmt.Sprintf("job %d on %s: %s", j.ID, cmp.Or(j.PrintsAt, j.Printer), doubt(j)) }
+func doubtLine(j *api.Job) string {
+	return fmt.Sprintf("job %d on %s: %s", j.ID, cmp.Or(j.PrintsAt, j.Printer), doubt(j))
+}
 
 func eachLine[T any](list []T, line func(*T) string) (lines []string) {
 	for i := range list {
