@@ -13,8 +13,10 @@ export const idleWord = (p) => (p.checked === "state" ? "Ready" : p.checked === 
  * @param {{devices: {condition?: {supplies?: {name: string, level?: number}[]}}[]}} props
  */
 export function Levels({ devices }) {
-  return devices.flatMap((d, i) => (d.condition?.supplies ?? []).map(({ name, level }) => {
-    const text = level === undefined ? "Not known" : `${level}\u00a0%`;
-    return html`<div><dt>${name}${devices.length > 1 && `, device ${i + 1}`}</dt><dd>${level !== undefined && level <= 10 ? html`<mark>${text}</mark>` : text}</dd></div>`;
-  }));
+  return devices.flatMap((d, i) =>
+    (d.condition?.supplies ?? []).map(({ name, level }) => {
+      const text = level === undefined ? "Not known" : `${level}\u00a0%`;
+      return html`<div><dt>${name}${devices.length > 1 && `, device ${i + 1}`}</dt><dd>${level !== undefined && level <= 10 ? html`<mark>${text}</mark>` : text}</dd></div>`;
+    }),
+  );
 }
