@@ -29,15 +29,19 @@ func TestClaimsInTurn(t *testing.T) {
 		if first := claims(); len(first) != maxClaims || first[0] != n {
 			t.Fatalf("the first claims are %v, want %d, beginning with device %d", first, maxClaims, n)
 		}
-		l.submit(fmt.Sprint("p", n-2), "b\f")
+		late := uint64(n - 1) // a device that still waits: the order of the idle ones is random
+		for first := claims(); slices.Contains(first, late); {
+			late--
+		}
+		l.submit(fmt.Sprint("p", late-1), "b\f")
 		settle()
 		all := claims()
-		if at := slices.Index(all, n-1); at != maxClaims {
+		if at := slices.Index(all, late); at != maxClaims {
 			t.Errorf("a device with a new job got claim %d, want %d", at+1, maxClaims+1)
 		}
 		if len(all) != n || len(slices.Compact(slices.Sorted(slices.Values(all)))) != n {
 			t.Errorf("%d claims for %d devices, want one for each", len(all), n)
 		}
-		expect(t, d[n-1].paper.String()+d[n-2].paper.String(), "a\fa\fb\fb\f")
+		expect(t, d[n-1].paper.String()+d[late-1].paper.String(), "a\fa\fb\fb\f")
 	})
 }
