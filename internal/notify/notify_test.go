@@ -171,8 +171,10 @@ func TestWebhookResponses(t *testing.T) {
 				w.WriteHeader(http.StatusUnauthorized)
 			}
 		}), "//", "//ann:hidden@", 1): "",
-		serve(func(w http.ResponseWriter, r *http.Request) { http.Error(w, r.URL.Path, 500) }):                          "500 Internal Server Error",
-		serve(func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, elsewhere, 307) }):                     "redirects are not followed",
+		serve(func(w http.ResponseWriter, r *http.Request) { http.Error(w, r.URL.Path, 500) }): "500 Internal Server Error",
+		serve(func(w http.ResponseWriter, r *http.Request) {
+			http.Redirect(w, r, elsewhere, http.StatusTemporaryRedirect)
+		}): "redirects are not followed",
 		serve(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("X", strings.Repeat("x", 2*maxResponse)) }): "protocol",
 		echo(t): "protocol",
 		strings.Replace(serve(accept), "http", "https", 1): "protocol",
