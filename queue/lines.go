@@ -14,82 +14,9 @@ import (
 	"printq/queue/queuepb"
 )
 
-// The lines of the committed job log. Every line begins with seq, index, term, time and type, then
-// printer and job if it is about one, and ends with hash. Fields in brackets are left out if they are empty. A doubt
-// has copy, from, to and, unless everything after them is in doubt, last, which counts over all copies; then [id], why and
-// its values. [Sentence] puts every why and its values into words. Cluster version 2 added step-aside, inside, and ids of doubts.
-//
-// A line that a client's request has written ends, before the hash, with who made it: [for why by] via [from]. Only by
-// is verified: it names an access token's user, or Administrator. For whom and why are the client's own words. via is a
-// Via, and from the client's address.
-//
-//	submit           state [reason name] format bytes sha256 pages units copies priority [ttl_ns key options warnings]
-//	reprint          as submit, then of, from_page
-//	create           state reason [name] copies priority [hold ttl_ns page_ranges options key]
-//	attach           state [reason] format bytes sha256 pages units [duplicate_of options copies warnings]: a created job gets its document
-//	part             as submit, then part_of: a job for a further document of a created job
-//	close            state reason: a created job gets no further document
-//	seen             jobs: their clients have received the answer to attach
-//	cancel hold release   state [stopping]
-//	job-reordered    priority [after]
-//	job-set          state [name copies priority options hold]: what changed
-//	move             to state [stopping force doubt]
-//	resolve          state printed [doubt_id]
-//	step-aside       device state: other jobs may use the device that was reserved for the job (R11)
-//	printer-set      devices (id and uri each) [alias_of in_doubt pool ttl_ns keep_ns retention_ns offers defaults]
-//	printer-removed printer-paused printer-resumed printer-adopted
-//	printer-redirected    [to]: the printer whose devices print its jobs; without it, the redirect has ended
-//	printer-accepting printer-rejecting default-set
-//	new-jobs-held new-jobs-released   [jobs]: the released jobs
-//	printer-described     [info location geo_location organization organizational_unit media message]: what changed
-//	subscribed subscription-renewed unsubscribed   subscription [lease_ns]
-//	token-added      id name roles [expires]: an access token
-//	token-revoked    id name
-//	role-given role-taken   id name roles: of an access token
-//	network-allowed network-ended   network: its clients may print at the printer, or no longer
-//	document-read    somebody other than its owner was given the job's document
-//	member-set       member http peer [zone]
-//	member-invited   member [replaces] expires
-//	member-joined    member [replaces] http peer [spare]
-//	member-promoted  member [replaces]: it has caught up and takes its place
-//	member-removed   member: it is asked to leave, or its invitation is withdrawn
-//	member-left      member
-//	spare-used       member replaces: the two have changed roles
-//	leader-pinned    until
-//	leader-unpinned
-//	term             revoked (claims), recovering (jobs)
-//	claim            device token
-//	resume           device token identity epoch [attempt outcome printed state doubt closing class counter]
-//	                 outcome: begin, continue, completed, stopped, in-doubt, attempt-closed
-//	stopped          device token reason [values]: the device must be adopted before it prints
-//	start            device token attempt from (units before the first) [inside at]: a device gets a job (R4)
-//	                 at: the printer that the device belongs to, if it is not the job's
-//	                 inside: the jobs that the device has printed since the pages that this attempt continues
-//	plan             device attempt pages units [layout]: each sheet of the document is a unit now
-//	warn             device attempt [warnings]: all that the job has now
-//	intent           device attempt units [counter base pages]: units that may be out from now on
-//	remote           device attempt id: the device's own id of the job
-//	yield            device attempt [reason detail]: the device could not begin the job
-//	printed          device attempt printed (units out, over all copies)
-//	done             device attempt printed outcome state
-//	doubt            device attempt printed state doubt: the device has lost the job
-//	closed           device attempt
-//	report           device [reason detail]
-//	expire           state reason: a job was aborted
-//	expire           [uploads documents finished keys sessions subscriptions tokens]: what was deleted. Documents and
-//	                 finished list jobs, subscriptions and tokens list themselves, the others are numbers
-//	backup-begun     encrypted: somebody is given a copy of all jobs and documents
-//	backup-saved     encrypted begun sha256: the copy is stored
-//	restored         after cluster old_cluster as_of member next_job: seq has jumped from after, the line before (R13)
-//	job-restored     state reason [doubt]: what became of a job that had not ended
-//	recall           device finding printed: a device has printed some or all of a restored job
-//	log-set          keep_ns lines job_names: all the [LogSettings]. While job_names is false, no line has a job's name or
-//	                 key, a device's detail, or the values of a doubt whose why is reported
-//	checkpoint       digest
-//	version          version: the cluster version was raised
-//	version-held     it is not raised from now on
-//	version-released
-//	void             what why [values device]: a command without effect
+// docs/reference/log-lines.md lists the types of lines and their fields. A test derives both from this package.
+
+// timeFormat is that of all times in lines.
 const timeFormat = "2006-01-02T15:04:05.000000Z"
 
 // A Via is the protocol by which a client's request came.
