@@ -159,7 +159,7 @@ var table = []struct {
 			(*queuepb.Chunk)(nil), (*queuepb.SetMember)(nil), (*queuepb.Claim)(nil), (*queuepb.Resume)(nil), (*queuepb.Printed)(nil),
 			(*queuepb.Done)(nil), (*queuepb.Closed)(nil), (*queuepb.Report)(nil), (*queuepb.Expire)(nil), (*queuepb.Checkpoint)(nil),
 			(*queuepb.RaiseVersion)(nil), (*queuepb.Intent)(nil), (*queuepb.Remote)(nil), (*queuepb.Doubtful)(nil), (*queuepb.Yield)(nil), (*queuepb.UseSpare)(nil), (*queuepb.Plan)(nil),
-			(*queuepb.PromoteMembers)(nil), (*queuepb.DismissMember)(nil), (*queuepb.Warn)(nil), (*queuepb.Notified)(nil),
+			(*queuepb.PromoteMembers)(nil), (*queuepb.DismissMember)(nil), (*queuepb.Warn)(nil), (*queuepb.Notified)(nil), (*queuepb.Observe)(nil),
 		},
 	},
 }

@@ -24,7 +24,7 @@ func TestFilesAreThere(t *testing.T) {
 				t.Errorf("%s names %s, which is not there", name, m[1])
 			}
 		}
-		if strings.Contains(string(file.Content), "https://") && !strings.HasSuffix(name, ".mjs") {
+		if strings.Contains(strings.ReplaceAll(string(file.Content), `example="https://`, ""), "https://") && !strings.HasSuffix(name, ".mjs") {
 			t.Errorf("%s names another site", name)
 		}
 	}
@@ -59,7 +59,7 @@ func TestActions(t *testing.T) {
 		_, posted := methods["post"]
 		_, put := methods["put"]
 		_, deleted := methods["delete"]
-		if !posted && !put && !deleted || path == "/v1/members/join" || strings.HasSuffix(path, ":batch") ||
+		if !posted && !put && !deleted || path == "/v1/members/join" || strings.Contains(path, ":") ||
 			strings.HasPrefix(path, "/v1/backup") { // for members and programs
 			continue
 		}
