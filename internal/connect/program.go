@@ -1,6 +1,7 @@
 package connect
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/base32"
@@ -10,6 +11,9 @@ import (
 	"unicode"
 )
 
+// byteOrderMark begins the files that some editors save.
+const byteOrderMark = "\ufeff"
+
 // A program is the Identity of a client that was given a token, a CA, both or neither.
 type program struct {
 	token string
@@ -17,7 +21,7 @@ type program struct {
 }
 
 func newProgram(s *Settings) (Identity, error) {
-	p := program{token: strings.TrimSpace(strings.TrimPrefix(s.Token, "\ufeff"))}
+	p := program{token: strings.TrimSpace(strings.TrimPrefix(s.Token, byteOrderMark))}
 	if strings.ContainsFunc(p.token, func(r rune) bool { return r <= ' ' || r >= unicode.MaxASCII }) {
 		return nil, errors.New("an access token is one word of ASCII letters, digits and underscores")
 	}
@@ -28,7 +32,7 @@ func newProgram(s *Settings) (Identity, error) {
 		}
 	}
 	if s.CA != nil {
-		if p.roots = x509.NewCertPool(); !p.roots.AppendCertsFromPEM(s.CA) {
+		if p.roots = x509.NewCertPool(); !p.roots.AppendCertsFromPEM(bytes.TrimPrefix(s.CA, []byte(byteOrderMark))) {
 			return nil, errors.New("the CA has no certificate in PEM format: printq ca prints one")
 		}
 	}
