@@ -68,8 +68,12 @@ func commands(t *testing.T, b build, path ...string) []string {
 func operations(t *testing.T, b build) []string {
 	var d openAPI
 	check(t, json.Unmarshal(readFile(t, b.source, "http", "openapi.json"), &d))
-	return d.facts("paths", d["paths"], nil)
+	return slices.DeleteFunc(d.facts("paths", d["paths"], nil), redescribed.MatchString)
 }
+
+// redescribed matches what openapi.json no longer says, although the server still accepts it: the console's path, whose
+// trailing slash linters reject, and options as parameters of their own beside options[NAME].
+var redescribed = regexp.MustCompile(`^paths /console/( |$)| parameters style form \(options\)$`)
 
 type openAPI map[string]any
 
