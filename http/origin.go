@@ -25,7 +25,7 @@ func (s *Server) admitPage(w nethttp.ResponseWriter, r *nethttp.Request) (answer
 	}
 	h := w.Header()
 	h.Set("Access-Control-Allow-Origin", origin)
-	h.Set("Access-Control-Expose-Headers", strings.Join([]string{"ETag", api.HeaderIndex, api.HeaderTerm, api.HeaderMember, api.HeaderRepeated, "Location", "Retry-After", "ETag"}, ", "))
+	h.Set("Access-Control-Expose-Headers", strings.Join([]string{api.HeaderIndex, api.HeaderTerm, api.HeaderMember, api.HeaderRepeated, "Location", "Retry-After", "ETag"}, ", "))
 	h.Add("Vary", "Origin")
 	if r.Method != nethttp.MethodOptions || r.Header.Get("Access-Control-Request-Method") == "" {
 		return s.guard.applications[origin] && !s.guard.isOwn(origin, r.Host) && s.refuseWithoutToken(w, r)
