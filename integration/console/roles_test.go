@@ -23,18 +23,18 @@ operate: Printers, Jobs, In doubt, Servers, Find a job
   #/: Answer
   #/jobs/1: Cancel, Let the others go first, Answer
   #/doubt: Yes, it is complete, No, missing or half printed, An earlier page is missing, too, Do not print the rest, Let the others go first
-  #/printers/kitchen: Let it print, Takes new jobs
+  #/printers/kitchen: Let it print, Redirect, Takes new jobs
 admin: Printers, Jobs, In doubt, Servers, People, Find a job
   #/: Answer, Add a printer
   #/jobs/1: Let the others go first, Answer
   #/doubt: Yes, it is complete, No, missing or half printed, An earlier page is missing, too, Do not print the rest, Let the others go first
   #/printers/kitchen: Change: When a page is in doubt, Change: A job may wait, Change: Files are kept, Change: Jobs are listed, Used when none is named, Change: Name and place, Change: Prints on, Change: Default options, Change: People can choose, Change: A job is taken, Change: Prints without a password, Remove this printer
-  #/servers: Let server N lead, Let server N lead, Add one: Another server, Replace it: A server is lost, Remove it: A server is not needed, Change: Who leads, Let them wait: After an update, Change: The log, Change the certificates: A machine was stolen
+  #/servers: Let server N lead, Let server N lead, Send mail to people, Add a webhook, Add one: Another server, Replace it: A server is lost, Remove it: A server is not needed, Change: Who leads, Let them wait: After an update, Change: The log, Change the certificates: A machine was stolen
   #/people: Give somebody a password, Change: Ana, Take back: Ana, Change: Ben, Take back: Ben, Change: Ben, Take back: Ben, Change: Ben, Take back: Ben
 audit: Printers, Jobs, Servers, Find a job
   #/servers: Only what people did
 operate:kitchen: Printers, Jobs, In doubt, Servers, Find a job
-  #/printers/kitchen: Let it print, Takes new jobs
+  #/printers/kitchen: Let it print, Redirect, Takes new jobs
 admin:kitchen: Printers, Jobs, In doubt, Servers, Find a job
   #/printers/kitchen: Change: When a page is in doubt, Change: A job may wait, Change: Files are kept, Change: Jobs are listed, Used when none is named, Change: Name and place, Change: Prints on, Change: Default options, Change: People can choose, Change: A job is taken, Change: Prints without a password, Remove this printer
 `
@@ -61,7 +61,8 @@ func TestConsoleRoles(t *testing.T) {
 			b.open(page[0])
 			b.sees("main " + page[1])
 			if role == "admin" && page[0] == "#/servers" {
-				b.reads("Upkeep") // it needs one more request
+				b.reads("Upkeep") // these need requests of their own
+				b.reads("Add a webhook")
 			}
 			if names := b.offered("main"); names != "" {
 				fmt.Fprintf(&got, "\n  %s: %s", page[0], names)
