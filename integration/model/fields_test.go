@@ -22,19 +22,19 @@ var fields = []struct {
 		&queue.Device{},
 		"id token last resumed known recovering stopped adopt epoch closing attempt job class intended sent counts counter base base_pages " +
 			"pages remote used out_of_order announced reason last_attempt renew output recall",
-		"uri printer identity progress detail skips about formats capabilities reason_values learned waits_for",
+		"uri printer identity progress detail skips about formats capabilities reason_values learned waits_for condition",
 	},
 	{
 		&queue.Job{},
 		"id printer move_to state reason units copies printed start stopping in_doubt device attempts planned reserved inside receipts restored",
 		"name user format bytes sha256 pages priority of submitted document key ttl ended document_gone changed fingerprint " +
 			"options created open hold duplicate_of began place page_ranges part_of parts more owner layout reason_values more_inside waits_for " +
-			"edition selects warnings asked",
+			"edition selects warnings asked prints_at key_owner",
 	},
 	{&queuepb.Attempt{}, "number device from outcome remote printed", "token"},
 	{&queuepb.RestoredJob{}, "unanswered finding", "was_held device copy page"},
 	{&queuepb.Recall{}, "cluster attempt job", ""},
-	{&queue.Printer{}, "paused restored", "name settings reason devices created changed rejecting default description hold_new networks waits_by_default receipts"},
+	{&queue.Printer{}, "paused restored redirect_to", "name settings reason devices created changed rejecting default description hold_new networks waits_by_default receipts"},
 }
 
 func TestEveryFieldIsNamed(t *testing.T) {
