@@ -68,8 +68,8 @@ var sourceBugs = []sourceBug{
 	},
 	{
 		name:  "device-not-reserved",
-		old:   `&& j.Printed < j.total() && j.severalSheets() {`,
-		new:   `&& j.Printed < j.total() && j.severalSheets() && !PLANTED {`,
+		old:   `&& j.Printed < j.total() && j.severalSheets() && d.reserved != j {`,
+		new:   `&& j.Printed < j.total() && j.severalSheets() && d.reserved != j && !PLANTED {`,
 		focus: []Kind{CutMidUnit, Submit, Submit},
 	},
 	{

@@ -188,6 +188,7 @@ func TestUnknownKeys(t *testing.T) {
 	pair(t, nil, func(t *testing.T, n *network, a, b *host) {
 		n.kill("host2")
 		b.stop()
+		synctest.Wait() // until member 1 has noticed
 		a.take()
 		b2 := n.start(t, 2)
 		defer b2.stop()
