@@ -101,7 +101,7 @@ func (s *Server) patchCommand(name string, old *queue.Printer, body patch) (*que
 	return &queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: m}}, cmp.Or(badSettings, badCause, checkDescription(v.Info, v.Location))
 }
 
-// storedSettings is the inverse of settingsOf. Times that are left to their defaults stay so.
+// storedSettings is the inverse of settingsOf. It does not fill in default times.
 func storedSettings(p *queuepb.PrinterSettings) api.PrinterSettings {
 	if p == nil {
 		return api.PrinterSettings{}

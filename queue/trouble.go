@@ -13,7 +13,7 @@ type StoppedPrinter struct {
 	Reason, Detail string
 	// Remedy is set if the printer must be adopted. It says why, and how.
 	Remedy string
-	// Serves has its name, and those of the aliases and redirected printers whose jobs it prints.
+	// Serves names the printers whose jobs it prints: itself, its aliases, and those that are redirected to it.
 	Serves []string
 	// Waiting is the number of their pending and stopped jobs.
 	Waiting int

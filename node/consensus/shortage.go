@@ -10,7 +10,7 @@ import (
 // A member that is short of disk space or of open files refuses documents. If it leads, no member can accept any, so it
 // hands leadership to a voter that has no shortage. Nothing moves leadership back: if all are short, it stays where it is.
 
-// recoveryTicks is for how long a member must have had no shortage before it is fit to lead. It keeps leadership from
+// recoveryTicks is how long a member must be free of shortages before it is fit to lead. It keeps leadership from
 // bouncing between disks that hover around the limit.
 const recoveryTicks = 10 * statusTicks
 

@@ -120,7 +120,7 @@ type output struct {
 	io.Writer
 	written, limit int64
 	err            error // of the Writer
-	// begin is called before the first byte is written, and may refuse that. It may be nil.
+	// begin is called before the first byte is written. Its error stops the write. It may be nil.
 	begin func() error
 }
 
