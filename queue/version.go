@@ -22,7 +22,7 @@ import (
 // until it is.
 const (
 	// Version is the newest cluster version that this program can apply.
-	Version      = 6
+	Version      = 7
 	firstVersion = 1
 	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12). Its recovery
 	// also doubts a counter that is short, a page that was counted after a second claim, and an open mark of a whole document.
@@ -37,6 +37,8 @@ const (
 	FleetVersion = 5
 	// PeopleVersion added people from a directory, roles for groups and for patterns of printers, and release at the printer.
 	PeopleVersion = 6
+	// OutageVersion added the rules for printers that are off, empty or gone (R15 to R20).
+	OutageVersion = 7
 )
 
 // since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of
