@@ -81,21 +81,13 @@ func (t *transition) yield(m *queuepb.Yield) error {
 		return refuse("no-yield-in-class", d.class())
 	case j.Stopping != notStopping:
 		return refuse("attempt-stopping", m.Attempt)
-	case j.Printed != a.From || d.Intended > a.From:
+	case j.Printed != a.From || d.Intended > a.From || d.Pages > 0 && t.version >= OutageVersion:
 		return refuse("attempt-begun", m.Attempt)
 	case len(m.Reason) > MaxText || len(m.Detail) > MaxText:
 		return refuse("report-too-long")
 	}
-	number := a.Number
-	j.Start = a.From // the in_doubt setting may have begun the attempt later in the job
-	t.unbind(d, "yielded")
-	d.Token, d.Resumed, d.OutOfOrder, d.Reason, d.Detail = nil, false, true, m.Reason, m.Detail
-	t.to(j, Pending, "")
-	t.begin("yield", j.Printer, j.Id)
-	t.num("device", d.Id)
-	t.num("attempt", number)
-	t.str("reason", m.Reason)
-	t.naming("detail", m.Detail)
-	t.end()
+	t.setAside(d)
+	d.Reason, d.Detail = m.Reason, m.Detail
+	t.yieldAttempt(d, m.Reason, m.Detail)
 	return nil
 }

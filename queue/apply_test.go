@@ -82,7 +82,11 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 		if bound := j.device != nil; bound != (j.state() == Processing || j.state() == Stopped) || bound && j.device.job != j {
 			r.Fatalf("job %d is %s, bound to %+v", j.Id, j.state(), j.device)
 		}
-		if (j.waitingSlot != 0) != (j.state() == Pending && j.Reserved == 0) || (j.deadlineSlot != 0) != (j.Ttl > 0 && len(j.Attempts) == 0 || j.ReleaseBy != 0 || j.incoming()) {
+		ttl := j.Ttl > 0 && len(j.Attempts) == 0 || j.TtlRuns && (j.device == nil || !j.device.Overdue)
+		if j.TtlRuns && slices.ContainsFunc(j.Attempts, leftPaper) {
+			r.Fatalf("job %d has left paper, and may still expire", j.Id)
+		}
+		if (j.waitingSlot != 0) != (j.state() == Pending && j.Reserved == 0) || (j.deadlineSlot != 0) != (ttl || j.ReleaseBy != 0 || j.incoming()) {
 			r.Fatalf("job %d is %s in slots %d, %d", j.Id, j.state(), j.waitingSlot, j.deadlineSlot)
 		}
 		if j.Printed > j.total() || j.Start > j.total() {
@@ -101,6 +105,9 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 		}
 		if j := d.reserved; j != nil && (j.Reserved != d.Id || !slices.Contains(j.printer.reservations, d) || j.state().Ended() || d.job != nil && d.job != j) {
 			r.Fatalf("device %d has job %d, and is reserved for %v", d.Id, d.Job, j)
+		}
+		if d.job == nil && (d.Overdue || d.Withdrawn) {
+			r.Fatalf("device %d has no job, and is overdue or withdrawn", d.Id)
 		}
 		if d.job != nil && d.job.device != d {
 			r.Fatalf("device %d has job %d, which is not bound to it", d.Id, d.job.Id)

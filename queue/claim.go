@@ -157,6 +157,9 @@ func (t *transition) checkIdentity(d *device, m *queuepb.Resume) (reason string,
 func (t *transition) stopDevice(d *device, reason string, values []string) {
 	d.Stopped, d.Adopt, d.Reason, d.Detail, d.ReasonValues = true, false, reason, "", values
 	t.deviceChanged(d)
+	if t.version >= OutageVersion {
+		t.reconsider(d.printer) // another device may be needed now
+	}
 	t.beginDeviceLine("stopped", d)
 	t.token(d.token())
 	t.str("reason", reason)

@@ -111,15 +111,15 @@ func (t *transition) rulesFor(printer string, at address) uint32 {
 	return t.version
 }
 
-// checkRemoval checks that no device that is missing in uris has a job.
-func (p *printer) checkRemoval(uris map[address]string) error {
+// checkRemoval checks that no device that is missing in uris has a job that may be partly printed.
+func (s *State) checkRemoval(p *printer, uris map[address]string) error {
 	if p == nil {
 		return nil
 	}
 	for _, d := range p.devices {
 		switch _, stays := uris[d.address]; {
 		case stays:
-		case d.job != nil:
+		case d.job != nil && !s.unsent(d):
 			return refuse("device-busy", d.Uri, d.job.Id)
 		case d.reserved != nil:
 			return refuse("device-reserved", d.Uri, d.reserved.Id)
@@ -163,6 +163,9 @@ func (s *State) addDevice(d *device) {
 }
 
 func (t *transition) removeDevice(d *device) {
+	if d.job != nil {
+		t.giveBack(d, causeRemoved)
+	}
 	isIt := func(x *device) bool { return x == d }
 	if left := slices.DeleteFunc(t.locations[d.address.endpoint], isIt); len(left) > 0 {
 		t.locations[d.address.endpoint] = left

@@ -32,6 +32,9 @@ func (t *transition) inDoubt(d *device, last uint32, why string, values ...any) 
 		t.unbind(d, reasonInDoubt)
 		t.finishStopping(j)
 	case j.Stopping == stopHold:
+		if t.version >= OutageVersion {
+			t.awaitRelease(j) // once the doubt is answered
+		}
 		t.holdInDoubt(d)
 	case policy == "reprint":
 		t.continueAfter(d, j.Printed)

@@ -35,6 +35,8 @@ type Drive struct {
 	// Stopped reports that the device answered with an unexpected identity or cluster, or has printed for a log that is
 	// gone: it prints nothing until it is adopted.
 	Stopped bool
+	// OutOfOrder reports that the device has given a job back, and has not answered since.
+	OutOfOrder bool
 	// Removed reports that the device is no longer configured and must not be used.
 	Removed bool
 	// Class is known once the device has answered.
@@ -114,14 +116,14 @@ func (s *State) Drive(id uint64) Drive {
 		Identity: d.Identity, Epoch: d.Epoch, Adopt: d.Adopt, Renew: d.Renew, Learned: d.Learned, Closing: d.Closing,
 		Reason: d.Reason, Detail: d.explanation(), Stopped: d.Stopped, Class: d.class(), Others: len(d.printer.devices) > 1,
 	}
-	drive.Condition = d.Condition
+	drive.Condition, drive.OutOfOrder = d.Condition, d.OutOfOrder && d.Recall == nil && !d.Adopt
 	drive.Wanted = d.wanted()
 	if r := d.Recall; r != nil {
 		drive.Recall, drive.Adopt = &Recall{Cluster: r.Cluster, Attempt: r.Attempt, Job: r.Job, Epoch: d.Epoch}, false
 	}
 	if j := d.job; j != nil {
 		w := j.work()
-		w.Attempt, w.Stopping, w.Start = d.Attempt, j.Stopping != notStopping, int(j.attempt().From)
+		w.Attempt, w.Stopping, w.Start = d.Attempt, j.Stopping != notStopping || d.Withdrawn, int(j.attempt().From)
 		w.Intended, w.Sent, w.PagesOut, w.Remote = int(d.Intended), int(d.Sent), int(d.Pages), d.Remote
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (drive.Others || j.printer.host() != d.printer) && d.reserved == nil

@@ -79,7 +79,11 @@ func (t *transition) expire(m *queuepb.Expire) error {
 		if j == nil || j.deadlineSlot == 0 || j.incoming() {
 			continue
 		}
-		if left, state, reason := lifetime(&j.Job); t.elapsed(j.Submitted.Time, left) {
+		switch left, state, reason := lifetime(&j.Job); {
+		case !t.elapsed(j.Submitted.Time, left):
+		case j.device != nil:
+			t.markOverdue(j.device)
+		default:
 			t.giveUp(j, state, reason)
 		}
 	}

@@ -66,11 +66,16 @@ func (t *transition) setReleaseBy(j *job, at int64) {
 }
 
 // expires reports whether a live job with a document has a deadline.
-func (j *job) expires() bool { return j.ReleaseBy != 0 || j.Ttl > 0 && len(j.Attempts) == 0 }
+func (j *job) expires() bool {
+	return j.ReleaseBy != 0 || hasTTL(&j.Job) && (j.device == nil || !j.device.Overdue)
+}
+
+// hasTTL reports whether a job has a time to live that still holds.
+func hasTTL(j *Job) bool { return j.Ttl > 0 && (len(j.Attempts) == 0 || j.TtlRuns) }
 
 // lifetime returns the time from a job's submission to its deadline, and the state and reason that it then gets.
 func lifetime(j *Job) (nanos int64, state JobState, reason string) {
-	if wait := j.ReleaseBy - j.Submitted.GetTime(); j.ReleaseBy != 0 && (j.Ttl == 0 || len(j.Attempts) > 0 || wait <= j.Ttl) {
+	if wait := j.ReleaseBy - j.Submitted.GetTime(); j.ReleaseBy != 0 && (!hasTTL(j) || wait <= j.Ttl) {
 		return wait, Canceled, ReleaseExpired // not aborted: nothing has failed, and nobody is to be alerted
 	}
 	return j.Ttl, Aborted, reasonTTL
@@ -115,6 +120,8 @@ func (t *transition) releaseAt(j *job, m *queuepb.Release) error {
 		return refuse("no-printer", m.At)
 	case j.incoming():
 		return refuse("job-incoming", j.Id)
+	case j.inDoubt() && j.ReleaseBy != 0 && t.version >= OutageVersion:
+		return unresolved(j)
 	case j.Released != 0 && j.state() != Held && j.Stopping == notStopping && p == from:
 		return nil // a repeat
 	case j.ReleaseBy == 0 || j.Reason == Restored:

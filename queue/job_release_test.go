@@ -23,8 +23,10 @@ func releaseAt(who string, id uint64, printer string) *queuepb.Command {
 }
 
 // releasing returns a world with the trays p, which holds jobs for an hour, and q, and the queue all, which only holds them.
-func releasing(t *testing.T) *world {
-	w := trays(t)
+func releasing(t *testing.T) *world { return releasingAt(t, Version) }
+
+func releasingAt(t *testing.T, version uint32) *world {
+	w := traysAt(t, version)
 	w.must(holding("p", time.Hour, "tray:/p"))
 	w.must(holding("all", time.Hour))
 	return w
@@ -268,8 +270,33 @@ func TestReleaseNeedsItsVersion(t *testing.T) {
 	}
 }
 
+// A released job that is held waits for its owner again, also if the hold meets a doubt.
+func TestHoldInDoubtWaitsForOwner(t *testing.T) {
+	lose := func(w *world) { w.takeOver(1, &queuepb.Mark{Closed: true}, "e2") }
+	for name, interrupt := range map[string]func(*world){
+		"hold, then doubt": func(w *world) { w.must(holdJob(1)); lose(w) },
+		"doubt, then hold": func(w *world) { lose(w); w.must(holdJob(1)) },
+		"by force":         func(w *world) { w.must(forced(holdJob(1))); lose(w) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := releasing(t)
+			id := w.annSends("p")
+			w.must(releaseAt("ann", id, "p"))
+			w.printed(1, 2)
+			interrupt(w)
+			w.refusesWith("job-in-doubt", releaseAt("ann", id, "p"))
+			w.must(resolveJob(id, 2, 0))
+			w.waitsForOwner(id)
+			w.must(releaseAt("ann", id, "p"))
+			if k := w.Drive(1).Work; k == nil || k.Start != 2 {
+				t.Errorf("the device prints %+v, want the third page", k)
+			}
+		})
+	}
+}
+
 func TestGoldenV6Release(t *testing.T) {
-	w := releasing(t)
+	w := releasingAt(t, PeopleVersion)
 	id := w.annSends("all")
 	w.annSends("p")
 	w.must(releaseAt("ann", id, "q"))

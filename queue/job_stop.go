@@ -10,6 +10,9 @@ const (
 	stopMove
 )
 
+// stoppedAs is the outcome of an attempt that was stopped.
+var stoppedAs = [...]string{stopCancel: "canceled", stopHold: "held", stopMove: "moved"}
+
 // stopping returns the name of what was asked of a stopping job; empty if nothing was.
 func (j *job) stopping() string { return [...]string{"", "cancel", "hold", "move"}[j.Stopping] }
 
@@ -20,12 +23,15 @@ func (t *transition) cancel(m *queuepb.Cancel) error {
 		return err
 	case j.device == nil:
 		t.to(j, Canceled, reasonCanceled)
+	case m.Force:
+		t.cutOff(j, stopCancel)
+		t.to(j, Canceled, reasonCanceled)
 	case j.Stopping == stopCancel:
 		return nil
 	default:
-		err = t.stop(j, stopCancel)
+		err = t.stop(j, stopCancel, "")
 	}
-	t.writeAction("cancel", j, m.Cause)
+	t.writeStop("cancel", j, m.Force, m.Cause)
 	return err
 }
 
@@ -37,16 +43,24 @@ func (t *transition) hold(m *queuepb.Hold) error {
 	case j.incoming():
 		t.setHoldLater("hold", j, true, m.Cause)
 		return nil
+	case j.device != nil && m.Force:
+		if err := t.checkNotCanceled(j); err != nil {
+			return err
+		}
+		t.forceHold(j)
+	case j.inDoubt() && j.HoldForRelease != 0 && j.ReleaseBy == 0 && t.version >= OutageVersion:
+		t.awaitRelease(j) // once the doubt is answered
+		t.jobChanged(j)
 	case j.state() == Held || j.Stopping == stopHold:
 		return nil
 	case j.device == nil:
 		t.to(j, Held, reasonHold)
 	default:
-		if err := t.stop(j, stopHold); err != nil {
+		if err := t.stop(j, stopHold, ""); err != nil {
 			return err
 		}
 	}
-	t.writeAction("hold", j, m.Cause)
+	t.writeStop("hold", j, m.Force, m.Cause)
 	return nil
 }
 
@@ -104,15 +118,16 @@ func (t *transition) move(m *queuepb.Move) error {
 	case j.inDoubt():
 		return unresolved(j)
 	case j.device != nil && m.Force:
-		if j.Stopping == stopCancel {
-			return refuse("job-stopping", j.Id, j.stopping())
-		}
-		t.forceMove(j, p)
-	case j.device != nil:
-		if err := t.stop(j, stopMove); err != nil {
+		if err := t.checkNotCanceled(j); err != nil {
 			return err
 		}
-		j.MoveTo = p.Name
+		t.cutOff(j, stopMove)
+		j.Printed = j.Start
+		t.transfer(j, p, Pending, "")
+	case j.device != nil:
+		if err := t.stop(j, stopMove, p.Name); err != nil {
+			return err
+		}
 	case j.state() == Held && (j.Reason == reasonHold || j.Reason == reasonDuplicate || j.Reason == Restored):
 		t.transfer(j, p, Held, j.Reason)
 	default:
@@ -127,51 +142,35 @@ func (t *transition) writeMove(m *queuepb.Move, j *job, from string) {
 	t.str("to", m.Printer)
 	t.str("state", j.state().String())
 	t.str("stopping", j.stopping())
-	if m.Force {
-		t.flag("force", true)
-		t.writeDoubt(j)
-	}
+	t.writeForce(j, m.Force)
 	t.cause(m.Cause)
 	t.end()
 }
 
-// forceMove moves a job away from a device that may be dead, without asking it: what it printed is in doubt. The device
-// has to close the attempt before it prints anything else.
-func (t *transition) forceMove(j *job, p *printer) {
-	d := j.device
-	if d.class() == Fenced && d.Resumed && d.Closing == 0 {
-		d.Closing = d.Attempt
-	}
-	outcome := "moved"
-	switch {
-	case d.class().announced() && d.Intended <= j.Printed, d.class() == WholeJob && d.Remote == "": // nothing was sent
-	case d.class().announced():
-		t.recordDoubt(j, d.Intended, "moved-by-force")
-		outcome = reasonInDoubt
-	default:
-		t.recordDoubt(j, 0, "moved-by-force")
-		outcome = reasonInDoubt
-	}
-	j.Stopping, j.MoveTo = notStopping, ""
-	t.unbind(d, outcome)
-	j.Printed = j.Start
-	t.transfer(j, p, Pending, "")
-}
-
-// stop asks a job that is bound to a device to stop. Only a cancel overrides an earlier request (R9).
-func (t *transition) stop(j *job, what uint32) error {
+// stop asks a job that is bound to a device to stop. Only a cancel overrides an earlier request (R9). If nothing was sent,
+// the device need not be asked (R17).
+func (t *transition) stop(j *job, what uint32, moveTo string) error {
 	if j.Stopping != notStopping && what != stopCancel {
 		return refuse("job-stopping", j.Id, j.stopping())
 	}
-	j.Stopping, j.MoveTo = what, ""
-	t.updateJobState(j.device)
+	j.Stopping, j.MoveTo = what, moveTo
+	if d := j.device; t.unsent(d) {
+		t.endStopped(d)
+	} else {
+		t.updateJobState(d)
+	}
 	return nil
 }
 
 func (t *transition) writeAction(kind string, j *job, c *queuepb.Cause) {
+	t.writeStop(kind, j, false, c)
+}
+
+func (t *transition) writeStop(kind string, j *job, force bool, c *queuepb.Cause) {
 	t.begin(kind, j.printer.Name, j.Id)
 	t.str("state", j.state().String())
 	t.str("stopping", j.stopping())
+	t.writeForce(j, force)
 	t.cause(c)
 	t.end()
 }
@@ -179,7 +178,7 @@ func (t *transition) writeAction(kind string, j *job, c *queuepb.Cause) {
 // endStopped ends the attempt of a stopping job when it is known what came out (R9).
 func (t *transition) endStopped(d *device) {
 	j := d.job
-	t.unbind(d, [...]string{stopCancel: "canceled", stopHold: "held", stopMove: "moved"}[j.Stopping])
+	t.unbind(d, stoppedAs[j.Stopping])
 	t.finishStopping(j)
 }
 

@@ -65,7 +65,7 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 	if err != nil {
 		return err
 	}
-	if err := p.checkRemoval(uris); err != nil {
+	if err := t.checkRemoval(p, uris); err != nil {
 		return err
 	}
 	if p == nil {
@@ -177,7 +177,7 @@ func (t *transition) removePrinter(m *queuepb.RemovePrinter) error {
 	if n := p.live(); n > 0 {
 		return refuse("printer-busy", p.Name, n)
 	}
-	if err := cmp.Or(p.checkUnshared(), p.checkRemoval(nil)); err != nil {
+	if err := cmp.Or(p.checkUnshared(), t.checkRemoval(p, nil)); err != nil {
 		return err
 	}
 	p.unlink()

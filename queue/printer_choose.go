@@ -69,7 +69,12 @@ func (d *device) next() *job {
 
 // bind begins an attempt. Its number is the index of the current entry.
 func (t *transition) bind(d *device, j *job) {
-	t.deadlines.remove(j)
+	if t.version >= OutageVersion && j.Ttl > 0 && len(j.Attempts) == 0 {
+		j.TtlRuns = true
+	}
+	if !j.TtlRuns {
+		t.deadlines.remove(j)
+	}
 	if j.Began == 0 {
 		j.Began = t.time
 	}
@@ -103,7 +108,9 @@ func (t *transition) unbind(d *device, outcome string) {
 	}
 	j.device, j.Device = nil, 0
 	d.job, d.Job, d.Attempt, d.Recovering = nil, 0, 0, false
+	d.Overdue, d.Withdrawn = false, false
 	d.resetFlight(0)
+	t.updateDeadline(j)
 	t.reconsider(d.printer)
 	t.lookAt(j.printer) // its state has changed, too
 	t.deviceChanged(d)

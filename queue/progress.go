@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"strings"
 
 	"printq/queue/queuepb"
@@ -75,7 +76,7 @@ func (t *transition) done(m *queuepb.Done) error {
 	switch {
 	case m.Units < j.total() && m.Failure == "" && !m.Stopped:
 		return refuse("units-missing", m.Units, j.total())
-	case m.Units < j.total() && m.Failure == "" && j.Stopping == notStopping:
+	case m.Units < j.total() && m.Failure == "" && j.Stopping == notStopping && !d.Withdrawn:
 		return refuse("stop-not-asked", m.Attempt)
 	case len(m.Failure)+len(strings.Join(m.FailureValues, "")) > MaxText:
 		return refuse("report-too-long")
@@ -99,6 +100,12 @@ func (t *transition) done(m *queuepb.Done) error {
 		}
 	case j.Stopping != notStopping:
 		t.endStopped(d)
+	case m.Failure == "" && j.begunAtDevice(): // it was withdrawn too late
+		t.unbind(d, outcomeContinued)
+		t.bind(d, j)
+	case m.Failure == "":
+		t.giveBack(d, cmp.Or(d.causeToLeave(), causeWithdrawn))
+		return nil
 	default:
 		t.unbind(d, m.Failure)
 		t.to(j, Held, m.Failure, m.FailureValues...)

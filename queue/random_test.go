@@ -58,6 +58,14 @@ func (g *gibberish) entry() {
 	g.last = w.packed(payload, cmds...)
 }
 
+// mayForce draws no number in older versions, whose golden files follow from the seed.
+func (g *gibberish) mayForce(c *queuepb.Command) *queuepb.Command {
+	if g.w.version >= OutageVersion && g.n(2) == 0 {
+		return forced(c)
+	}
+	return c
+}
+
 func (g *gibberish) command() *queuepb.Command {
 	w, job := g.w, max(1, g.w.nextJob-min(g.w.nextJob, uint64(1+g.n(6))))
 	printer := fmt.Sprintf("p%d", g.n(1))
@@ -85,9 +93,9 @@ func (g *gibberish) command() *queuepb.Command {
 		c.GetSubmit().Priority = uint32(g.n(2) * 40)
 		return c
 	case 3:
-		return cancelJob(job)
+		return g.mayForce(cancelJob(job))
 	case 4:
-		return holdJob(job)
+		return g.mayForce(holdJob(job))
 	case 5, 6:
 		return releaseJob(job)
 	case 7:

@@ -67,6 +67,9 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, amnesia bool) 
 	case j.Stopping != notStopping:
 		t.endStopped(d)
 		return "stopped"
+	case d.Withdrawn: // the driver reports the closed attempt
+		t.updateJobState(d)
+		return "continue"
 	default: // a failure ended the attempt, and its Done was lost; what came out is known
 		t.unbind(d, reasonClosed)
 		t.to(j, Held, reasonClosed)

@@ -87,11 +87,40 @@ func (t *transition) recall(d *device, m *queuepb.Resume) {
 	if same && !all && m.Mark.GetAttempt() == d.Recall.Attempt {
 		t.takeMark(d, m.Mark)
 	}
+	if t.version >= OutageVersion && !renumbered {
+		t.reserveForTraces(d, traces)
+	}
 	t.endRecall(d, same && (all || m.Mark.GetAttempt() <= d.LastAttempt))
 	if d.printer.Restored {
 		t.stopDevice(d, Restored, nil)
 	}
 	t.revokeClaim(d, Token{})
+}
+
+// reserveForTraces treats the jobs that the device has begun since the copy like one that was printing in it (R11). The last of
+// them gets the device, unless that is reserved for another job that is still unfinished.
+func (t *transition) reserveForTraces(d *device, traces []*queuepb.Trace) {
+	var last *job
+	for _, trace := range traces {
+		j := t.jobs[trace.Job]
+		if j == nil || j.Restored == nil || Finding(j.Restored.Finding) != PartlyPrinted {
+			continue
+		}
+		if !slices.Contains(d.Output, j.Id) {
+			d.noteOutput(j)
+		}
+		if j.Reserved == 0 && j.printer.Settings.GetInDoubt() == policyWait {
+			last = j
+		}
+	}
+	if last == nil || d.reserved != nil && Finding(d.reserved.Restored.GetFinding()) != Printed {
+		return
+	}
+	if d.reserved != nil {
+		t.unreserve(d.reserved)
+	}
+	d.keepFor(last)
+	last.PrintsAt = last.elsewhere(d.printer)
 }
 
 // endRecall ends the wait for a device that has answered or is removed. Unless it vouches that it has printed nothing
@@ -179,6 +208,9 @@ func (s *State) restoredSentence(j *job) string {
 		}
 		return fmt.Sprintf("restored%s: waiting for its printer to say whether it has printed %s", from, pages)
 	case Unknown:
+		if j.ReleaseBy != 0 {
+			return fmt.Sprintf("restored%s: it may have been released and printed since; %s returns it to its owner", from, release)
+		}
 		return fmt.Sprintf("restored%s: its printer cannot say whether it has printed %s; look at the paper, then run %s or cancel it", from, pages, release)
 	case PartlyPrinted:
 		remedy := fmt.Sprintf("run printq job resolve %d", j.Id)

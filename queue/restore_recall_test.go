@@ -106,6 +106,39 @@ func TestRecall(t *testing.T) {
 	}
 }
 
+// A job that was only waiting in the copy, and that a device has begun since, is not printed inside another.
+func TestTraceReserves(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		aside  bool
+		first  uint64
+		inside []uint64
+	}{{"it keeps the device", false, 0, nil}, {"it names who got inside", true, 2, []uint64{2}}} {
+		t.Run(c.name, func(t *testing.T) {
+			w := trays(t)
+			w.must(pausing("p", true))
+			long, short := w.submit("p", 15, 1), w.submit("p", 2, 1)
+			w.restore("c2")
+			w.recalls(2, listing())
+			w.recalls(1, listing(&queuepb.Trace{Job: long, Attempt: 20, Copy: 1, Page: 2}))
+			w.must(pausing("p", false))
+			w.must(releaseJob(short))
+			w.must(&queuepb.Command{Body: &queuepb.Command_AdoptPrinter{AdoptPrinter: &queuepb.AdoptPrinter{Name: "p"}}})
+			w.recalls(1, adopted)
+			if c.aside {
+				w.must(stepAside(long, 0))
+			}
+			if w.prints(c.first); c.aside {
+				w.done(1, 2, false, "")
+			}
+			w.must(resolveJob(long, 2, 0))
+			if w.prints(long); !slices.Equal(w.job(long).Inside, c.inside) {
+				t.Errorf("inside it are %v, want %v", w.job(long).Inside, c.inside)
+			}
+		})
+	}
+}
+
 // Two devices of a pool begin their jobs in one entry, so both marks have the same attempt.
 func TestMarkIsOfItsOwnJob(t *testing.T) {
 	w := setUp(t, &queuepb.PrinterSettings{Devices: []string{"head://a", "head://b"}})

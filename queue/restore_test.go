@@ -35,9 +35,11 @@ func (w *world) restoreAs(r Restoration) Result {
 }
 
 // trays returns a world with the printers p and q. Each has a tray that is ready: devices 1 and 2.
-func trays(t *testing.T) *world {
+func trays(t *testing.T) *world { return traysAt(t, Version) }
+
+func traysAt(t *testing.T, version uint32) *world {
 	w := newWorld(t)
-	w.raise(Version)
+	w.raise(version)
 	for i, name := range []string{"p", "q"} {
 		w.must(setPrinter(name, &queuepb.PrinterSettings{Devices: []string{"tray:/" + name}}))
 		w.takeOver(uint64(i+1), &queuepb.Mark{Closed: true}, "e1")

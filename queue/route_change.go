@@ -113,32 +113,12 @@ func (t *transition) reroute(p *printer) {
 		if j == nil || j.printer.host() == former {
 			continue
 		}
-		t.deviceChanged(d) // Drive.Others
-		if j.Reserved == 0 && j.Stopping == notStopping && d.sentNothing() {
-			t.giveBack(d)
+		t.deviceChanged(d)                                                                                // Drive.Others
+		if t.version < OutageVersion && j.Reserved == 0 && j.Stopping == notStopping && d.sentNothing() { // later: takeBackUnsent
+			t.giveBack(d, causeRedirected)
 		}
 	}
 	t.takeBackRerouted(p)
-}
-
-// sentNothing reports whether the log proves that nothing of the current attempt has reached the device. It never does for a
-// fenced device, which is sent units without an announcement.
-func (d *device) sentNothing() bool {
-	from := d.job.attempt().From
-	return d.job.Printed == from && (d.class().announced() && d.Intended <= from || d.class() == WholeJob && d.Remote == "")
-}
-
-// giveBack ends an attempt that has sent nothing. An announcement that is still on its way is then void (R5).
-func (t *transition) giveBack(d *device) {
-	j, a := d.job, d.job.attempt()
-	j.Start, j.PrintsAt = a.From, "" // the in_doubt setting may have begun the attempt later in the job
-	t.unbind(d, "yielded")
-	t.to(j, Pending, "")
-	t.begin("yield", j.Printer, j.Id)
-	t.num("device", d.Id)
-	t.num("attempt", a.Number)
-	t.str("reason", "redirected")
-	t.end()
 }
 
 // Aliases returns the names of a printer's aliases. The result is only to be read.

@@ -71,7 +71,8 @@ var sentences = map[string]sentence{
 
 	// The state of the job or printer forbids it.
 	"job-ended":           {ErrState, "job %s is %s since %s"},
-	"job-stopping":        {ErrState, "job %s is already stopping (%s): try again once it has stopped"},
+	"job-stopping":        {ErrState, "job %[1]s is already stopping (%[2]s): try again once it has stopped, or with --force if its printer is gone"},
+	"job-canceling":       {ErrState, "job %[1]s is being canceled: if its printer is gone, run printq job cancel %[1]s --force; printq job reprint prints it again"},
 	"job-in-doubt":        {ErrState, "job %[1]s is in doubt from page %[2]s of copy %[3]s on: look at the paper, then run printq job resolve %[1]s"},
 	"job-incoming":        {ErrState, "job %s waits for its document"},
 	"job-at-printer":      {ErrState, "job %s is at %s already"},
@@ -92,7 +93,7 @@ var sentences = map[string]sentence{
 	"document-number":     {ErrState, "job %s has %s documents: number %s is not the next"},
 	"too-many-uploads":    {ErrState, "%s uploads are open: try again later"},
 	"device-taken":        {ErrState, "%s is a device of printer %s"},
-	"device-busy":         {ErrState, "device %s prints job %s: wait, or move or cancel the job first"},
+	"device-busy":         {ErrState, "device %[1]s prints job %[2]s: wait, or if the device is gone, first run printq job hold %[2]s --force"},
 	"device-reserved":     {ErrState, "device %s has the first pages of job %s: resolve or cancel that job first, or run printq job step-aside %[2]s"},
 	"printer-busy":        {ErrState, "printer %s has jobs that have not ended (%s): move or cancel them first"},
 	"job-subscription":    {ErrState, "subscription %s lasts as long as job %s: it cannot be renewed"},
@@ -180,6 +181,8 @@ var sentences = map[string]sentence{
 	// Why it is not known what came out (Doubt).
 	"reported":           {nil, "%s"}, // by the device, in its own words
 	"moved-by-force":     {nil, "the job was moved away from the device by force"},
+	"canceled-by-force":  {nil, "the job was canceled without waiting for the device"},
+	"held-by-force":      {nil, "the job was held without waiting for the device"},
 	"stopped-unclear":    {nil, "printing was stopped, and the device cannot say how far it came"},
 	"cut-off":            {nil, "the device was cut off while it printed"},
 	"mark-new":           {nil, "the device has a new mark: what it printed before is forgotten"},

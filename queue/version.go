@@ -82,6 +82,9 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.sign_out_person":   PeopleVersion,
 	"printq.queue.v1.Command.change_group_role": PeopleVersion,
 	"printq.queue.v1.Expire.people":             PeopleVersion,
+
+	"printq.queue.v1.Cancel.force": OutageVersion,
+	"printq.queue.v1.Hold.force":   OutageVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

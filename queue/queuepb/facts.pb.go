@@ -1950,9 +1950,11 @@ func (x *RecordBackup) GetCause() *Cause {
 }
 
 type Cancel struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Job           uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
-	Cause         *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Job   uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
+	Cause *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	// End the attempt without asking the device, as in Move.
+	Force         bool `protobuf:"varint,3,opt,name=force,proto3" json:"force,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2001,10 +2003,19 @@ func (x *Cancel) GetCause() *Cause {
 	return nil
 }
 
+func (x *Cancel) GetForce() bool {
+	if x != nil {
+		return x.Force
+	}
+	return false
+}
+
 type Hold struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Job           uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
-	Cause         *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Job   uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
+	Cause *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	// End the attempt without asking the device, as in Move.
+	Force         bool `protobuf:"varint,3,opt,name=force,proto3" json:"force,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2051,6 +2062,13 @@ func (x *Hold) GetCause() *Cause {
 		return x.Cause
 	}
 	return nil
+}
+
+func (x *Hold) GetForce() bool {
+	if x != nil {
+		return x.Force
+	}
+	return false
 }
 
 type Release struct {
@@ -3608,13 +3626,15 @@ const file_facts_proto_rawDesc = "" +
 	"\x05saved\x18\x01 \x01(\x03R\x05saved\x12\x1c\n" +
 	"\tencrypted\x18\x02 \x01(\bR\tencrypted\x12\x16\n" +
 	"\x06sha256\x18\x03 \x01(\fR\x06sha256\x12,\n" +
-	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"H\n" +
+	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"^\n" +
 	"\x06Cancel\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
-	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"F\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
+	"\x05force\x18\x03 \x01(\bR\x05force\"\\\n" +
 	"\x04Hold\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
-	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"Y\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
+	"\x05force\x18\x03 \x01(\bR\x05force\"Y\n" +
 	"\aRelease\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x0e\n" +

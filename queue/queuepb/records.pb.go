@@ -419,6 +419,8 @@ type Job struct {
 	Options []*Option `protobuf:"bytes,18,rep,name=options,proto3" json:"options,omitempty"`
 	// Nanoseconds within which the job must start; 0: none.
 	Ttl int64 `protobuf:"varint,19,opt,name=ttl,proto3" json:"ttl,omitempty"`
+	// The ttl holds although the job has attempts, because none of them has left paper.
+	TtlRuns bool `protobuf:"varint,90,opt,name=ttl_runs,json=ttlRuns,proto3" json:"ttl_runs,omitempty"`
 	// Orders the jobs of one priority; 0: by id.
 	Place uint64 `protobuf:"varint,20,opt,name=place,proto3" json:"place,omitempty"`
 	// The idempotency key, and a hash of the request that used it.
@@ -657,6 +659,13 @@ func (x *Job) GetTtl() int64 {
 		return x.Ttl
 	}
 	return 0
+}
+
+func (x *Job) GetTtlRuns() bool {
+	if x != nil {
+		return x.TtlRuns
+	}
+	return false
 }
 
 func (x *Job) GetPlace() uint64 {
@@ -1725,7 +1734,11 @@ type Device struct {
 	// Set from a restore until the device has answered.
 	Recall *Recall `protobuf:"bytes,41,opt,name=recall,proto3" json:"recall,omitempty"`
 	// What polling has found, until the URI changes.
-	Condition     *Condition `protobuf:"bytes,45,opt,name=condition,proto3" json:"condition,omitempty"`
+	Condition *Condition `protobuf:"bytes,45,opt,name=condition,proto3" json:"condition,omitempty"`
+	// The time to live of its job has ended during the current attempt.
+	Overdue bool `protobuf:"varint,90,opt,name=overdue,proto3" json:"overdue,omitempty"`
+	// The current attempt is to be closed, to learn whether its job can go elsewhere (rule R17).
+	Withdrawn     bool `protobuf:"varint,91,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2052,6 +2065,20 @@ func (x *Device) GetCondition() *Condition {
 		return x.Condition
 	}
 	return nil
+}
+
+func (x *Device) GetOverdue() bool {
+	if x != nil {
+		return x.Overdue
+	}
+	return false
+}
+
+func (x *Device) GetWithdrawn() bool {
+	if x != nil {
+		return x.Withdrawn
+	}
+	return false
 }
 
 // Recall asks a device what it has printed for the cluster that this one was restored from.
@@ -2938,7 +2965,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\x8e\x0e\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\xa9\x0e\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -2959,7 +2986,8 @@ const file_records_proto_rawDesc = "" +
 	"\bdocument\x18\x10 \x03(\v2\x17.printq.queue.v1.ExtentR\bdocument\x12#\n" +
 	"\rdocument_gone\x18\x11 \x01(\bR\fdocumentGone\x121\n" +
 	"\aoptions\x18\x12 \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x12\x10\n" +
-	"\x03ttl\x18\x13 \x01(\x03R\x03ttl\x12\x14\n" +
+	"\x03ttl\x18\x13 \x01(\x03R\x03ttl\x12\x19\n" +
+	"\bttl_runs\x18Z \x01(\bR\attlRuns\x12\x14\n" +
 	"\x05place\x18\x14 \x01(\x04R\x05place\x12\x10\n" +
 	"\x03key\x18\x15 \x01(\tR\x03key\x12 \n" +
 	"\vfingerprint\x18\x16 \x01(\fR\vfingerprint\x12\x0e\n" +
@@ -3073,7 +3101,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\xa9\t\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xe1\t\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -3121,7 +3149,9 @@ const file_records_proto_rawDesc = "" +
 	"\x06output\x18' \x03(\x04R\x06output\x12\x1b\n" +
 	"\twaits_for\x18( \x01(\x04R\bwaitsFor\x12/\n" +
 	"\x06recall\x18) \x01(\v2\x17.printq.queue.v1.RecallR\x06recall\x128\n" +
-	"\tcondition\x18- \x01(\v2\x1a.printq.queue.v1.ConditionR\tcondition\"N\n" +
+	"\tcondition\x18- \x01(\v2\x1a.printq.queue.v1.ConditionR\tcondition\x12\x18\n" +
+	"\aoverdue\x18Z \x01(\bR\aoverdue\x12\x1c\n" +
+	"\twithdrawn\x18[ \x01(\bR\twithdrawn\"N\n" +
 	"\x06Recall\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x10\n" +

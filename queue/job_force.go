@@ -1,0 +1,61 @@
+package queue
+
+// This file is rule R16. A cancel, hold or move with force ends an attempt without the device, which may be gone for good.
+
+// cutOff ends the attempt of a bound job without asking its device, and drops an earlier request to stop. If anything may be on
+// paper beyond the recorded progress, it records a doubt and returns true. A fenced device has to close the attempt before it
+// prints anything else.
+func (t *transition) cutOff(j *job, what uint32) (doubt bool) {
+	d, outcome := j.device, stoppedAs[what]
+	why := [...]string{stopCancel: "canceled-by-force", stopHold: "held-by-force", stopMove: "moved-by-force"}[what]
+	if d.class() == Fenced && d.Resumed && d.Closing == 0 {
+		d.Closing = d.Attempt
+	}
+	switch announced := d.class().announced(); {
+	case announced && d.Intended > j.Printed:
+		t.recordDoubt(j, d.Intended, why)
+		doubt = true
+	case announced && d.Pages > 0 && t.version >= OutageVersion: // the next unit is partly out
+		t.recordDoubt(j, j.Printed+1, why)
+		doubt = true
+	case !announced && (d.class() == Fenced || d.Remote != ""):
+		t.recordDoubt(j, 0, why)
+		doubt = true
+	}
+	if doubt {
+		outcome = reasonInDoubt
+	}
+	j.Stopping, j.MoveTo = notStopping, ""
+	t.unbind(d, outcome)
+	return doubt
+}
+
+// checkNotCanceled refuses to force anything but a cancel on a job that somebody has called off.
+func (t *transition) checkNotCanceled(j *job) error {
+	switch {
+	case j.Stopping != stopCancel:
+		return nil
+	case t.version < OutageVersion:
+		return refuse("job-stopping", j.Id, j.stopping())
+	}
+	return refuse("job-canceling", j.Id)
+}
+
+// forceHold holds a bound job at once. It reserves no device, so that the rest can print at another.
+func (t *transition) forceHold(j *job) {
+	if t.cutOff(j, stopHold) {
+		t.awaitRelease(j)
+		t.to(j, Held, reasonInDoubt)
+		t.unreserve(j)
+	} else {
+		t.to(j, Held, reasonHold)
+	}
+}
+
+// writeForce adds to the line of an action that it was forced, and the job's doubt.
+func (t *transition) writeForce(j *job, force bool) {
+	if force {
+		t.flag("force", true)
+		t.writeDoubt(j)
+	}
+}

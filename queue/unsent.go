@@ -1,0 +1,153 @@
+package queue
+
+import "slices"
+
+// This file is rule R17. A job of which nothing was sent belongs to no device. It stays bound only while there is nothing
+// better to do with it, so that it prints as soon as the device works again.
+
+// Why a device loses a job that it has not begun. With causePool, the line has the device's own reason.
+const (
+	causeExpired    = "expired"
+	causeRedirected = "redirected"
+	causePaused     = "paused"
+	causeRemoved    = "device-removed"
+	causePool       = "pool"
+	causeWithdrawn  = "withdrawn" // for a cause that has passed since
+)
+
+// outcomeContinued is the outcome of a withdrawn attempt that had begun after all. The next one goes on at the same device.
+const outcomeContinued = "continued"
+
+// sentNothing reports whether the log proves that nothing of the current attempt has reached the device. It never does for a
+// fenced device, which is sent units without an announcement.
+func (d *device) sentNothing() bool {
+	from := d.job.attempt().GetFrom()
+	return d.job.Printed == from && (d.class().announced() && d.Intended <= from || d.class() == WholeJob && d.Remote == "")
+}
+
+// unsent reports whether the device has a job that can leave it at once, without a doubt.
+func (s *State) unsent(d *device) bool {
+	return s.version >= OutageVersion && d.job != nil && d.sentNothing() && d.Pages == 0
+}
+
+// causeToLeave returns why the device should not begin its job; empty if it should.
+func (d *device) causeToLeave() string {
+	switch j := d.job; {
+	case j.Stopping != notStopping, j.Reserved != 0:
+		return ""
+	case d.Overdue:
+		return causeExpired
+	case j.printer.host() != d.printer:
+		return causeRedirected
+	case d.canPrint():
+		return ""
+	case j.printer.pausedBy() != nil:
+		return causePaused
+	case slices.ContainsFunc(d.printer.devices, (*device).canPrint):
+		return causePool
+	}
+	return ""
+}
+
+// takeBackUnsent gives back the unsent jobs that have a cause to leave. It runs after every entry, before choose.
+func (t *transition) takeBackUnsent() {
+	for i := 0; i < len(t.consider); i++ { // the list grows
+		for _, d := range t.consider[i].devices {
+			if !t.unsent(d) {
+				continue
+			}
+			if cause := d.causeToLeave(); cause != "" {
+				t.giveBack(d, cause)
+			}
+		}
+	}
+}
+
+// withdrawStuck does the same for fenced devices that cannot print. Only they know whether anything came out, so the driver is
+// asked to close the attempt, and done takes the answer. It runs after choose.
+func (t *transition) withdrawStuck() {
+	if t.version < OutageVersion {
+		return
+	}
+	for _, p := range t.consider {
+		for _, d := range p.devices {
+			if d.job == nil || d.class() != Fenced || d.Withdrawn || d.canPrint() || d.job.begunAtDevice() {
+				continue
+			}
+			if cause := d.causeToLeave(); cause != "" {
+				d.Withdrawn = true
+				t.deviceChanged(d)
+				t.beginAttemptLine("withdraw", d)
+				t.num("attempt", d.Attempt)
+				t.str("reason", d.lineReason(cause))
+				t.end()
+			}
+		}
+	}
+}
+
+// begunAtDevice reports whether a bound job is known to have paper at its device, in one piece with what follows.
+func (j *job) begunAtDevice() bool {
+	n := len(j.Attempts)
+	return j.Printed > j.attempt().From || n > 1 && j.Attempts[n-2].Outcome == outcomeContinued
+}
+
+// giveBack ends an attempt that has sent nothing. An announcement that is still on its way is then void (R5).
+func (t *transition) giveBack(d *device, cause string) {
+	if cause == causePool {
+		t.setAside(d)
+	}
+	j := t.yieldAttempt(d, d.lineReason(cause), "")
+	j.PrintsAt = ""
+	switch {
+	case cause == causeExpired:
+		t.giveUp(j, Aborted, reasonTTL)
+	case cause == causeRedirected && j.Released != 0 && t.version >= OutageVersion: // it would come out away from its owner
+		t.to(j, Held, reasonHold)
+		t.writeAction("hold", j, nil)
+	}
+}
+
+// setAside ends the claim of a device that cannot print, so that it gets no job until it has answered again.
+func (t *transition) setAside(d *device) {
+	d.Token, d.Resumed, d.Closing, d.OutOfOrder = nil, false, 0, true
+}
+
+// yieldAttempt makes the device's job pending again, and returns it.
+func (t *transition) yieldAttempt(d *device, reason, detail string) *job {
+	j, a := d.job, d.job.attempt()
+	j.Start = a.From // the in_doubt setting may have begun the attempt later in the job
+	t.unbind(d, "yielded")
+	t.to(j, Pending, "")
+	t.begin("yield", j.Printer, j.Id)
+	t.num("device", d.Id)
+	t.num("attempt", a.Number)
+	t.str("reason", reason)
+	t.naming("detail", detail)
+	t.end()
+	return j
+}
+
+func (d *device) lineReason(cause string) string {
+	if cause == causePool {
+		return d.Reason
+	}
+	return cause
+}
+
+// markOverdue notes that the time to live of the device's job is over. Whether that ends the job depends on what was sent.
+func (t *transition) markOverdue(d *device) {
+	t.deadlines.remove(d.job)
+	d.Overdue = true
+	t.deviceChanged(d)
+	t.reconsider(d.printer)
+}
+
+// updateDeadline follows the end of an attempt. A time to live holds until an attempt has left paper.
+func (t *transition) updateDeadline(j *job) {
+	if !j.TtlRuns {
+		return
+	}
+	j.TtlRuns = !leftPaper(j.attempt())
+	t.setReleaseBy(j, j.ReleaseBy)
+}
