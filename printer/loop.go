@@ -132,15 +132,19 @@ func (l *loop) step(w *worker) {
 	if op := w.core.op; op != nil && op.ID == todo.Stop {
 		close(op.stop) // Step asks for it once
 	}
+	if op := w.core.op; op != nil && op.ID == todo.Abort {
+		op.abort(device.ErrCalledOff)
+	}
 	l.updatePolling(w)
 	l.releaseIdle(w)
 }
 
 // start runs an operation in its own goroutine. Until it ends, that goroutine owns the worker's device and document.
 func (l *loop) start(w *worker, op *Operation) {
-	ctx, uri := l.ctx, w.core.drive.URI
+	ctx, abort := context.WithCancelCause(l.ctx)
+	uri := w.core.drive.URI
 	w.used = true
-	op.stop = make(chan struct{})
+	op.stop, op.abort = make(chan struct{}), abort
 	op.progress = func(s device.Sent) {
 		l.post(func(l *loop) {
 			w.core.Progress(op.ID, s)
@@ -163,15 +167,20 @@ func (l *loop) start(w *worker, op *Operation) {
 	l.running.Go(func() {
 		awaitPoll()
 		r := w.run(ctx, l.Driver, uri, op)
+		abort(nil)
 		l.post(func(l *loop) { l.ended(w, op, r) })
 	})
 }
 
 func (l *loop) ended(w *worker, op *Operation, r Result) {
+	aborted := w.core.op.aborted
+	if aborted {
+		w.document.close() // it may have been cut off in the middle of a page
+	}
 	w.core.Result(time.Now(), r)
 	l.disprove(w, op, r)
 	l.setStats(w.core)
-	if op.Term == l.term {
+	if op.Term == l.term && !aborted {
 		l.warn(w, r.Err)
 	}
 	l.step(w)

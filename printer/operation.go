@@ -1,6 +1,7 @@
 package printer
 
 import (
+	"context"
 	"errors"
 	"maps"
 	"time"
@@ -73,8 +74,10 @@ type Operation struct {
 	waits    func(reason, detail string)
 	draws    func(slowly bool) // the driver, not the device
 	stop     chan struct{}
+	abort    context.CancelCauseFunc
 
 	stopped    bool // Todo.Stop was returned
+	aborted    bool // Todo.Abort was returned
 	started    time.Time
 	leadership uint64 // the Core's when the operation started
 }

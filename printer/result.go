@@ -41,6 +41,13 @@ func (c *Core) Result(now time.Time, r Result) {
 	if !c.current(op) {
 		return
 	}
+	if op.aborted {
+		c.afterAbort(now, op)
+		return
+	}
+	if op.Kind == CancelJob && c.abandoned != nil && c.abandoned.Attempt == op.Work.Attempt && !errors.Is(r.Err, device.ErrUnreachable) {
+		c.abandoned = nil // also if the device refuses: that must not keep it from other jobs
+	}
 	if op.Kind == SendWindow {
 		c.advance(op, r.Sent) // even if the window failed: the units before are out
 	}
@@ -76,8 +83,17 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 	default:
 		c.session.ready = readiness{}
 		c.delay(&c.retry, now)
+		if soon := now.Add(attendedRetry); needsAttention(r.Err) && soon.Before(c.retry.until) {
+			c.retry.until = soon
+		}
 		c.setTrouble(reasonOf(r.Err), r.Err.Error())
 	}
+}
+
+// needsAttention reports whether the device itself says what it lacks, such as paper.
+func needsAttention(err error) bool {
+	t, is := errors.AsType[*device.Trouble](err)
+	return is && t.Reason != reasonConnecting && t.Reason != reasonFull
 }
 
 // documentFault returns the failure if the document is to blame for the error.
@@ -139,7 +155,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 	switch {
 	case r.Outcome.End == device.Untouched: // the job will begin again, and may end like this again
 		c.delay(&c.reclaim, now)
-	case op.Kind != OpenDevice && op.Kind != ReadyDevice && op.Kind != CreateJob:
+	case op.Kind != OpenDevice && op.Kind != ReadyDevice && op.Kind != CreateJob && op.Kind != CloseAttempt:
 		c.reclaim = backoff{}
 	}
 	switch op.Kind {

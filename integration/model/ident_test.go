@@ -78,7 +78,7 @@ func (d *ident) exact() string {
 var unnamed = []string{
 	"random", "retry", "reclaim", "trouble", "stats", "sequence", "leadership", "started", "ID", "tries", "again",
 	"URI", "Printer", "Cluster", "Identity", "Reason", "values", "Detail", "Name", "User", "Format", "Bytes",
-	"SHA256", "Document", "Ext", "Size", "Body", "About", "Formats", "Capabilities", "Options", "progress", "waits", "draws", "stop",
+	"SHA256", "Document", "Ext", "Size", "Body", "About", "Formats", "Capabilities", "Options", "progress", "waits", "draws", "stop", "abort",
 	"Drawing", "Layout", "layout", "ranges", "Warnings", "content", "inspection",
 }
 

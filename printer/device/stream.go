@@ -11,8 +11,8 @@ import (
 type Stream interface {
 	Device
 	// Ready connects for a job and makes sure that the device would accept it now. It sends nothing of the job. The
-	// driver calls it before the first Intent of an attempt under a claim. Errors are ErrUnreachable, ErrUsed and
-	// ErrFormat.
+	// driver calls it before the first Intent of an attempt under a claim. Errors are ErrUnreachable (a Trouble if
+	// the printer says that it has stopped), ErrUsed and ErrFormat.
 	Ready(context.Context, Job) (Readiness, error)
 	// Send prints units in order over the connection that Ready made. It never makes another one: whoever opens the
 	// device later waits until this connection is over and then relies on the log. If Send returns nil, all units

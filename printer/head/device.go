@@ -102,7 +102,7 @@ const identityPrefix = "head:"
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
 	d.expect(strings.TrimPrefix(o.Identity, identityPrefix))
 	var s State
-	err := d.call(ctx, "/v1/open", Open{tokenOf(o.Token), o.Cluster, o.Adopt, o.Renew}, &s)
+	err := d.call(ctx, "/v1/open", Open{tokenOf(o.Token), o.Cluster, o.Adopt, o.Renew, o.Printable}, &s)
 	switch identity := d.reached(); {
 	case errors.Is(err, errOther):
 		return device.State{Class: queue.Fenced, Mark: device.Mark{Closed: true}, Identity: identityPrefix + identity}, nil

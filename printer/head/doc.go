@@ -17,7 +17,8 @@
 // Each request has the head's secret in the header Authorization: Bearer. The answer to a failed request is a
 // [Problem]. The head receives a unit completely before it sends the first byte to the printer, so a broken
 // connection tears no page. If a unit takes longer than [Patience], the request fails and the unit goes on; the
-// same request waits for it again.
+// same request waits for it again. But a unit of which the printer has no byte yet is dropped if the printer has stopped,
+// the request is given up, or the head is opened or closed: it must not print after its job was called off.
 //
 // The head's certificate is self-signed. Its identity is the SHA-256 of its public key. The log records it when the
 // head is opened first; if it changes, the printer stops until the head is adopted.
@@ -53,6 +54,8 @@ type Open struct {
 	Cluster string `json:"cluster"`
 	Adopt   bool   `json:"adopt,omitempty"`
 	Renew   string `json:"renew,omitempty"`
+	// Printable is device.Opening.Printable.
+	Printable bool `json:"printable,omitempty"`
 }
 
 // Close is the request body of /v1/close.

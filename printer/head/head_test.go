@@ -1,6 +1,7 @@
 package head
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -192,6 +193,51 @@ func TestSlowPrinter(t *testing.T) {
 	}
 	if got := p.out(); len(got) != 1 {
 		t.Errorf("paper: %v", got)
+	}
+}
+
+// A unit that waits for the printer must not print after its request has ended, or its attempt was closed.
+func TestWaitingUnitIsDropped(t *testing.T) {
+	for _, how := range []string{"closed", "opened", "given up"} {
+		t.Run(how, func(t *testing.T) {
+			waits := make(chan *task)
+			p := &fakePrinter{}
+			s, d := start(t, t.TempDir(), p)
+			p.at = func(step string) error {
+				if step == "before" { // the printer is refilled just after the unit was dropped
+					s.mu.Lock()
+					task := s.task
+					s.mu.Unlock()
+					waits <- task
+					select {
+					case <-task.stop:
+					case <-time.After(time.Minute):
+					}
+				}
+				return nil
+			}
+			state, err := d.Open(t.Context(), opening(5))
+			if err != nil {
+				t.Fatal(err)
+			}
+			ctx, giveUp := context.WithCancel(t.Context())
+			defer giveUp()
+			printed := make(chan error)
+			go func() { printed <- d.Print(ctx, page(state, 5, 7, 1, "one")) }()
+			task := <-waits
+			switch how {
+			case "closed":
+				state.Mark, err = d.Close(t.Context(), device.Closing{Token: opening(5).Token, Epoch: state.Epoch, Attempt: 7})
+			case "opened":
+				state, err = d.Open(t.Context(), opening(6))
+			default:
+				giveUp()
+			}
+			<-task.done
+			if result := <-printed; err != nil || result == nil || state.Mark.Unclear || len(p.out()) > 0 {
+				t.Errorf("error %v, result of the unit %v, mark %+v, paper %v", err, result, state.Mark, p.out())
+			}
+		})
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -209,10 +210,10 @@ func (s *Server) decided(u Unit) (done bool, err error) {
 
 // open opens a token when no unit of an older token prints any more.
 func (s *Server) open(ctx context.Context, o Open) (*State, error) {
-	if err := s.idle(ctx); err != nil {
+	if err := s.idle(ctx, o.Token, math.MaxUint64); err != nil {
 		return nil, err
 	}
-	if err := s.settle(ctx); err != nil {
+	if err := s.settle(ctx, o.Printable); err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
@@ -242,10 +243,14 @@ func (s *Server) open(ctx context.Context, o Open) (*State, error) {
 	return s.state(), nil
 }
 
-// idle waits for the task under way, for at most Patience.
-func (s *Server) idle(ctx context.Context) error {
+// idle waits for the task under way, for at most Patience. It drops a unit that has not begun, unless that is of a later token
+// or attempt.
+func (s *Server) idle(ctx context.Context, token Token, attempt uint64) error {
 	s.mu.Lock()
 	t := s.task
+	if t != nil && !token.queue().Less(t.unit.Token.queue()) && attempt >= t.unit.Attempt {
+		t.drop()
+	}
 	s.mu.Unlock()
 	if t == nil {
 		return nil
@@ -265,7 +270,7 @@ func (s *Server) idle(ctx context.Context) error {
 
 // settle opens the printer. If a unit was begun and did not end, but the printer's page counter has not moved, the
 // unit did not come out.
-func (s *Server) settle(ctx context.Context) error {
+func (s *Server) settle(ctx context.Context, printable bool) error {
 	if !s.printing.TryLock() {
 		return &device.Trouble{Reason: "connecting-to-device", Detail: "the printer is busy with another request"}
 	}
@@ -273,7 +278,7 @@ func (s *Server) settle(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	s.ready = readiness{}
-	about, err := s.printer.Open(ctx, device.Opening{Token: queue.Token{Term: 1, Index: 1}})
+	about, err := s.printer.Open(ctx, device.Opening{Token: queue.Token{Term: 1, Index: 1}, Printable: printable})
 	if err != nil {
 		return asTrouble(err)
 	}
@@ -290,7 +295,7 @@ func (s *Server) settle(ctx context.Context) error {
 
 // close closes an attempt after its unit under way has ended.
 func (s *Server) close(ctx context.Context, c Close) (*State, error) {
-	if err := s.idle(ctx); err != nil {
+	if err := s.idle(ctx, c.Token, c.Attempt); err != nil {
 		return nil, err
 	}
 	s.mu.Lock()

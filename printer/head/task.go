@@ -12,11 +12,25 @@ import (
 	"printq/queue"
 )
 
-// A task prints one unit. It belongs to the server: it goes on if the request that brought the unit ends.
+// A task prints one unit. It belongs to the server: once the printer gets the unit, it goes on if the request ends.
 type task struct {
 	unit Unit
 	done chan struct{}
 	err  error // valid when done is closed
+
+	// Server.mu guards these. A task is never both begun and dropped.
+	begun, dropped bool
+	stop           chan struct{} // closed when it is dropped
+}
+
+var errDropped = &device.Trouble{Reason: "connecting-to-device", Detail: "the printer was not ready for the page"}
+
+// drop keeps the unit from printing, unless it has begun. The caller holds Server.mu.
+func (t *task) drop() {
+	if !t.begun && !t.dropped {
+		t.dropped = true
+		close(t.stop)
+	}
 }
 
 // print prints the unit whose bytes are in spooled, and removes that file when it is no longer needed. It returns
@@ -53,7 +67,7 @@ func (s *Server) begin(u Unit, spooled *os.File) (*task, error) {
 	if err != nil || verdict != device.Prints {
 		return nil, err
 	}
-	t := &task{unit: u, done: make(chan struct{})}
+	t := &task{unit: u, done: make(chan struct{}), stop: make(chan struct{})}
 	s.task = t
 	s.running.Go(func() { s.run(t, f.Mark, spooled) })
 	return t, nil
@@ -71,17 +85,23 @@ func (s *Server) await(ctx context.Context, t *task) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if ctx.Err() != nil || s.reason != "" {
+		t.drop()
+	}
 	return s.waitsFor("the printer has not finished the page yet")
 }
 
 // run prints the task's unit. The argument after is the mark when the unit is out.
 func (s *Server) run(t *task, after device.Mark, spooled *os.File) {
 	defer discard(spooled)
-	err := s.send(t.unit, spooled)
+	err := s.send(t, spooled)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reason, s.detail = "", ""
 	r := s.store.record
+	if t.dropped {
+		err = errDropped
+	}
 	switch {
 	case err == nil:
 		r.Mark, r.Begun = markOf(after), nil
@@ -99,9 +119,10 @@ func (s *Server) run(t *task, after device.Mark, spooled *os.File) {
 }
 
 // send saves that the unit is begun, and sends it to the printer.
-func (s *Server) send(u Unit, spooled *os.File) error {
+func (s *Server) send(t *task, spooled *os.File) error {
 	s.printing.Lock()
 	defer s.printing.Unlock()
+	u := t.unit
 	job, to := u.job(), (u.Copy-1)*u.PerCopy+u.Page
 	begun, err := s.prepare(u, job, to)
 	if err != nil {
@@ -118,10 +139,13 @@ func (s *Server) send(u Unit, spooled *os.File) error {
 	sent, err := s.printer.Send(s.ctx, device.Window{
 		Token: u.Token.queue(), Job: job, From: to - 1, To: to,
 		Next: func(context.Context) (device.Piece, error) {
+			if !s.startSending(t) {
+				return device.Piece{}, errDropped
+			}
 			_, err := spooled.Seek(0, io.SeekStart)
 			return device.Piece{Size: u.Size, Body: io.LimitReader(spooled, u.Size)}, err
 		},
-		Progress: func(device.Sent) {}, Waits: s.waits, Stop: make(chan struct{}),
+		Progress: func(device.Sent) {}, Waits: s.waits, Stop: t.stop,
 	})
 	if err == nil && sent.Out < to {
 		err = fmt.Errorf("%w: the printer stopped", device.ErrUnclear)
@@ -130,6 +154,14 @@ func (s *Server) send(u Unit, spooled *os.File) error {
 		s.ready = readiness{}
 	}
 	return err
+}
+
+// startSending reports whether the task may send its first byte. From then on it cannot be dropped.
+func (s *Server) startSending(t *task) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	t.begun = !t.dropped
+	return t.begun
 }
 
 // A readiness is what the printer answered before the first unit on its current connection.

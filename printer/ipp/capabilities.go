@@ -43,6 +43,8 @@ func (p *Printer) Open(ctx context.Context, o device.Opening) (device.State, err
 	s.About, s.Capabilities = clip(p.describe(c), 1023), c.encoded
 	if o.Recall != nil && s.Class == queue.WholeJob {
 		s.Traces, err = p.recall(ctx, o.Recall)
+	} else if o.Printable {
+		err = p.checkReady(ctx)
 	}
 	return s, err
 }

@@ -106,6 +106,9 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		return device.State{}, err
 	}
 	state, err := d.identify(ctx, c)
+	if err == nil && o.Printable {
+		err = d.checkPrintable(ctx, c)
+	}
 	if err != nil {
 		c.abort()
 		return device.State{}, err
@@ -132,7 +135,7 @@ func (d *Device) identify(ctx context.Context, c *connection) (device.State, err
 		state.Learned = silent
 	}
 	if d.o.HostStatus {
-		if err := d.probeLabelPrinter(ctx, c); err != nil {
+		if _, err := d.probeLabelPrinter(ctx, c); err != nil {
 			return state, err
 		}
 		state.About = "a label printer that answers ~HS: a label is out when the printer has nothing left to print"
@@ -221,18 +224,21 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 	}
 	c.job = pjlJob{attempt: j.Attempt, framed: d.printer().PJL}
 	d.conn, d.counting.withheld = c, false
-	if !d.counts {
-		return device.Readiness{Single: c.job.single(j)}, nil
+	ready := device.Readiness{Counts: d.counts, Single: !d.counts && c.job.single(j)}
+	if d.counts {
+		ready.Counter, err = d.readCounter(ctx, c)
+		if err == nil && d.status.Busy() {
+			ready.Counter, err = d.awaitIdle(ctx, c)
+		}
 	}
-	counter, err := d.readCounter(ctx, c)
-	if err == nil && d.status.Busy() {
-		counter, err = d.awaitIdle(ctx, c)
+	if err == nil {
+		err = d.checkPrintable(ctx, c)
 	}
 	if err != nil {
 		d.abort()
 		return device.Readiness{}, err
 	}
-	return device.Readiness{Counts: true, Counter: counter}, nil
+	return ready, nil
 }
 
 // Release implements device.Device.

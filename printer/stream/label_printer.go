@@ -112,10 +112,10 @@ func (l *labelPrinter) waitingFor() (reason, detail string) {
 	return "", ""
 }
 
-// probeLabelPrinter makes sure that the printer answers ~HS.
-func (d *Device) probeLabelPrinter(ctx context.Context, c *connection) error {
+// probeLabelPrinter makes sure that the printer answers ~HS, and returns its answer.
+func (d *Device) probeLabelPrinter(ctx context.Context, c *connection) (zpl.Status, error) {
 	if c.writeOnly {
-		return d.unreachable(errors.New("it cannot be read from: remove status=zpl"))
+		return zpl.Status{}, d.unreachable(errors.New("it cannot be read from: remove status=zpl"))
 	}
 	status, err := c.queryLabelPrinter(ctx, zpl.HostStatus, d.o.Probe)
 	if errors.Is(err, errNoAnswer) {
@@ -123,16 +123,16 @@ func (d *Device) probeLabelPrinter(ctx context.Context, c *connection) error {
 	}
 	switch {
 	case status.ErrorsOnly && status.Stopped():
-		return &device.Trouble{Reason: status.Reason(), Detail: fmt.Sprintf("%s reports: %v", d.name, status)}
+		return status, &device.Trouble{Reason: status.Reason(), Detail: fmt.Sprintf("%s reports: %v", d.name, status)}
 	case status.ErrorsOnly, errors.Is(err, errNoAnswer):
-		return fmt.Errorf("%s does not answer ~HS within %v: %s; otherwise %w by another host, or does not know ~HS (then remove status=zpl)",
+		return status, fmt.Errorf("%s does not answer ~HS within %v: %s; otherwise %w by another host, or does not know ~HS (then remove status=zpl)",
 			d.name, d.o.Probe, silenceCauses, device.ErrUsed)
 	case errors.Is(err, io.EOF), isReset(err):
-		return d.closesAtOnce(readable(err))
+		return status, d.closesAtOnce(readable(err))
 	case err != nil:
-		return d.unreachable(err)
+		return status, d.unreachable(err)
 	}
-	return nil
+	return status, nil
 }
 
 // queryLabelPrinter sends a question and returns the next answer.

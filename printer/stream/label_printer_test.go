@@ -122,7 +122,7 @@ func TestLabels(t *testing.T) {
 	withLabelPrinter(t, p, 2, func(t *testing.T, d *Device, job device.Job) {
 		var events []string
 		p.set(func() {
-			p.status = zpl.Status{NoLabels: true, Paused: true}
+			p.status, p.asked = zpl.Status{NoLabels: true, Paused: true}, 1
 			p.onAsk = func(p *fakeLabelPrinter) {
 				switch {
 				case p.labels == 0 && p.asked == 3: // labels are put in
@@ -162,6 +162,24 @@ func TestLabels(t *testing.T) {
 		}
 		if sent, err := d.Send(t.Context(), window(job, 1, 2, label)); err != nil || sent.Out != 2 {
 			t.Fatalf("%+v, %v", sent, err)
+		}
+	})
+}
+
+// A printer without labels is not ready, so that nothing is announced to it. It can be opened, unless it has to be printable.
+func TestEmptyLabelPrinterIsNotReady(t *testing.T) {
+	p := new(fakeLabelPrinter)
+	withLabelPrinter(t, p, 1, func(t *testing.T, d *Device, job device.Job) {
+		p.set(func() { p.status = zpl.Status{NoLabels: true} })
+		_, ready := d.Ready(t.Context(), job)
+		_, printable := d.Open(t.Context(), device.Opening{Printable: true})
+		for _, err := range []error{ready, printable} {
+			if trouble, is := errors.AsType[*device.Trouble](err); !is || trouble.Reason != "media-empty" {
+				t.Errorf("got %v, want media-empty", err)
+			}
+		}
+		if _, err := d.Open(t.Context(), device.Opening{}); err != nil {
+			t.Error(err)
 		}
 	})
 }

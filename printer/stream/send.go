@@ -246,6 +246,8 @@ func (s *sending) finish(err error) (device.Sent, error) {
 		s.unconfirmed = !settled || !s.d.counts && !s.d.o.HostStatus
 	}
 	switch {
+	case errors.Is(context.Cause(s.ctx), device.ErrCalledOff):
+		s.d.abort() // or the system would deliver what it still has, whenever the printer takes it
 	case err == nil && s.begun < s.w.Job.Total() && !s.stopping() && !s.job.single(s.w.Job): // the next window uses the connection
 	case err == nil, settled && (unread || stopped), lost && !s.partial, errors.Is(err, device.ErrFormat):
 		s.d.finishJob(s.ctx)

@@ -1,0 +1,64 @@
+package printer
+
+import (
+	"time"
+
+	"printq/queue"
+)
+
+// This file is rule R15. The log can end an attempt without the driver: by force, or because nothing of it was announced. From
+// then on no byte of it may be sent.
+
+// checkEnded aborts an operation that could send more of an attempt that has ended, and any operation of a removed device.
+func (p *planner) checkEnded() {
+	if p.op == nil || p.op.aborted || !p.leads {
+		return
+	}
+	if p.drive.Removed || p.op.Kind.readsDocument() && p.calledOff(p.op.Work, p.drive) {
+		op := *p.op // the goroutine that runs the operation reads the old one
+		op.aborted = true
+		p.op, p.todo.Abort = &op, op.ID
+	}
+}
+
+func (k Kind) readsDocument() bool { return k == PrintUnit || k.long() }
+
+// calledOff reports whether the attempt w has ended in d with units left. One that is all out may still be closing its
+// connection, and must do so gently.
+func (c *Core) calledOff(w *queue.Work, d queue.Drive) bool {
+	out := c.session.printed
+	return (d.Work == nil || d.Work.Attempt != w.Attempt) && (out.attempt != w.Attempt || out.units < w.Units*w.Copies)
+}
+
+// afterAbort takes the end of an aborted operation. Its result says nothing about the device.
+func (c *Core) afterAbort(now time.Time, op *Operation) {
+	if op.Kind == SendWindow { // the printer may have pages left, and only a new claim waits until its counter is final
+		c.breakSession(now, op)
+	}
+}
+
+// noteEnded looks at a change of the device's state for an attempt that has to be ended at the device, too. That must not wait
+// for the backoff of the operations that failed before.
+func (c *Core) noteEnded(next queue.Drive) {
+	w := c.drive.Work
+	switch {
+	case w == nil:
+		return
+	case w.Remote != "" && c.session.ended.attempt != w.Attempt && c.calledOff(w, next):
+		c.abandoned = w
+	case next.Closing != w.Attempt && (w.Stopping || next.Work == nil || !next.Work.Stopping):
+		return
+	}
+	c.retry.until = time.Time{}
+}
+
+// cleared reports whether a spooler has no job that the log has ended, and cancels it if there is one. The log does not know
+// of this: if the leader changes first, the job stays at the device, as its doubt allows.
+func (p *planner) cleared() bool {
+	if p.abandoned == nil || p.drive.Class != queue.WholeJob {
+		p.abandoned = nil
+		return true
+	}
+	p.begin(p.remoteOperation(CancelJob, p.abandoned))
+	return false
+}
