@@ -46,12 +46,18 @@ func (s *Server) proposeForJob(w *response, r *nethttp.Request, body any, cause 
 	return answer, nil
 }
 
-// jobAction returns the handler of an action that needs only the job.
-func (s *Server) jobAction(command func(id uint64, cause *queuepb.Cause) *queuepb.Command) handler {
-	return func(w *response, r *nethttp.Request) error {
-		var body api.Cause
-		return s.act(w, r, &body, &body, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) { return command(id, c), nil })
-	}
+func (s *Server) cancel(w *response, r *nethttp.Request) error {
+	var body api.Stop
+	return s.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		return &queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: id, Force: body.Force, Cause: c}}}, nil
+	})
+}
+
+func (s *Server) hold(w *response, r *nethttp.Request) error {
+	var body api.Stop
+	return s.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		return &queuepb.Command{Body: &queuepb.Command_Hold{Hold: &queuepb.Hold{Job: id, Force: body.Force, Cause: c}}}, nil
+	})
 }
 
 func (s *Server) setPriority(w *response, r *nethttp.Request) error {

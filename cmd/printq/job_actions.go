@@ -23,32 +23,47 @@ type jobAction struct {
 	cause api.Cause
 	key   string
 	at    string // only of a release
+	force bool   // only of a cancel or hold
 	// With restored, the jobs are those of the printer, or of all, that a restore has held and that selects accepts.
 	restored bool
 	printer  string
-	selects  func(*api.Restored) bool
+	selects  func(*api.Job) bool
 }
 
 func (a *app) newJobHoldCmd() *cobra.Command {
-	return a.newJobActionCmd(&jobAction{name: "hold"}, "Hold jobs until they are released")
+	action := &jobAction{name: "hold"}
+	c := a.newJobActionCmd(action, "Hold jobs until they are released")
+	c.Long = `Hold jobs until they are released. A job that is printing stops after the current page.
+
+Use --force if its printer does not answer. Pages that the printer may have printed are then in doubt. After printq job resolve,
+the rest prints at any device that works.`
+	action.forceFlag(c)
+	return c
 }
 
 func (a *app) newJobCancelCmd() *cobra.Command {
-	action := &jobAction{name: "cancel", selects: func(*api.Restored) bool { return true }}
+	action := &jobAction{name: "cancel", selects: func(*api.Job) bool { return true }}
 	c := a.newJobActionCmd(action, "Cancel jobs; one that is printing stops after the current page")
+	c.Long = `Cancel jobs. A job that is printing stops after the current page.
+
+Use --force if its printer does not answer. The job ends at once, and pages that the printer may have printed are recorded as in doubt.`
+	action.forceFlag(c)
 	action.restoredFlags(c, "cancel all jobs that are still held after a restore")
 	return c
 }
 
 func (a *app) newJobReleaseCmd() *cobra.Command {
 	var unconfirmed bool
-	action := &jobAction{name: "release", selects: func(r *api.Restored) bool {
+	action := &jobAction{name: "release", selects: func(j *api.Job) bool {
+		r := j.Restored
 		switch r.Finding {
 		case queue.Printed.String():
 			return true
 		case queue.NotPrinted.String():
 			return !r.WasHeld
-		case queue.Unknown.String(), queue.Unanswered.String():
+		case queue.Unknown.String():
+			return (unconfirmed || !j.ReleaseBy.IsZero()) && !r.WasHeld // one that returns to its owner does not print
+		case queue.Unanswered.String():
 			return unconfirmed && !r.WasHeld
 		}
 		return false
@@ -60,13 +75,26 @@ A job that waits for its owner at a printer needs --at, which says where it is t
 at which they may print. An operator names the job's own printer, and moves it first if necessary.
 
 After a restore, --restored takes the jobs about which the printers are sure: those that did not print go on, and those that
-did are completed without printing. It leaves those that were held before, and those that are partly printed.`
+did are completed without printing. Jobs that are released at the printer return to their owners. It leaves those that were
+held before, and those that are partly printed.`
 	action.restoredFlags(c, "release the jobs that a restore has held, if no page can print twice")
 	c.Example += "\n  printq job release 17 --at ward4"
 	c.Flags().StringVar(&action.at, "at", "", "print jobs that wait for their owner at `PRINTER`, now")
 	c.MarkFlagsMutuallyExclusive("at", "restored")
 	c.Flags().BoolVar(&unconfirmed, "unconfirmed", false, "with --restored: also jobs whose printer cannot say; they may print twice")
 	return c
+}
+
+func (x *jobAction) forceFlag(c *cobra.Command) {
+	c.Flags().BoolVar(&x.force, "force", false, "do not wait for the printer")
+}
+
+// body returns the body of the request.
+func (x *jobAction) body() any {
+	if x.force {
+		return api.Stop{Force: true, Cause: x.cause}
+	}
+	return api.Release{At: x.at, Cause: x.cause}
 }
 
 func (x *jobAction) restoredFlags(c *cobra.Command, help string) {
@@ -111,7 +139,7 @@ func (a *app) act(ctx context.Context, c *client.Client, x *jobAction, ids []uin
 	key := cmp.Or(x.key, rand.Text()) // each job keeps its own keys
 	jobs, err := forEach(a, ids, func(id uint64) (job api.Job, err error) {
 		r := &client.Request{Method: http.MethodPost, Path: client.JobPath(id) + "/" + x.name, Key: key}
-		err = c.Call(ctx, r, api.Release{At: x.at, Cause: x.cause}, &job)
+		err = c.Call(ctx, r, x.body(), &job)
 		return job, err
 	})
 	if len(jobs) == 0 && err != nil {
@@ -132,7 +160,7 @@ func (a *app) restoredJobs(ctx context.Context, c *client.Client, x *jobAction) 
 	for _, j := range slices.Backward(held) {
 		switch {
 		case j.Restored == nil:
-		case x.selects(j.Restored):
+		case x.selects(&j):
 			ids = append(ids, j.ID)
 		default:
 			left++

@@ -13,7 +13,7 @@ var stoppedAs = map[string]string{"cancel": "canceled", "hold": "held", "move": 
 func (a *app) warnStopping(jobs ...api.Job) {
 	for _, j := range jobs {
 		if done := stoppedAs[j.Stopping]; done != "" {
-			fmt.Fprintf(a.stderr, "printq: job %d is not %s yet: it waits until its printer has said what came out\n", j.ID, done)
+			fmt.Fprintf(a.stderr, "printq: job %d is not %s yet: it waits until its printer has said what came out; if the printer is gone, add --force\n", j.ID, done)
 		}
 	}
 }

@@ -151,6 +151,13 @@ type Cause struct {
 	By  string `json:"by,omitempty"` // an alias of For
 }
 
+// Stop is the body of POST /v1/jobs/{id}/cancel and /hold.
+type Stop struct {
+	// Force stops the job without waiting for its device, as in [Move]. It needs cluster version 7.
+	Force bool `json:"force,omitempty"`
+	Cause
+}
+
 // Move is the body of POST /v1/jobs/{id}/move.
 type Move struct {
 	Printer string `json:"printer"`
