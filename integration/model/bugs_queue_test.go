@@ -51,6 +51,9 @@ func (m *model) misreadCommand(n *node, c *queuepb.Command) *queuepb.Command {
 		live(b.Closed.Device, b.Closed.Token)
 	case *queuepb.Command_Done:
 		live(b.Done.Device, b.Done.Token)
+		if m.bug == withdrawsBlindly && b.Done.Stopped {
+			b.Done.Units = 0
+		}
 		if w := n.drives[b.Done.Device-1].Work; m.bug == noDoneAttempt && w != nil {
 			b.Done.Attempt, b.Done.Units = w.Attempt, uint32(w.Units*w.Copies)
 		}
@@ -149,7 +152,7 @@ func (m *model) breakRule(before, after *node, c *queuepb.Command) (changed bool
 			})
 		}
 	case noForcedClose:
-		if c.GetMove().GetForce() {
+		if isForced(c) {
 			edit(after, queue.Devices, func(d *queue.Device) { d.Closing = 0 })
 		}
 	case resolveCloses:

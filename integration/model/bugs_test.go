@@ -34,6 +34,7 @@ const (
 	intentHasty   // does not wait until its Intent is committed
 	documentEarly // does not wait until its Remote is committed
 	planHasty     // does not wait until its Plan is committed
+	noAbort       // goes on with an attempt that the log has ended (no R15)
 	resubmits     // sends a job again that the device has forgotten
 	// A bug of the log.
 	noTag // an old leader's decision commits with the tag of the new term (no R1)
@@ -63,6 +64,7 @@ const (
 	noReserve        // an interrupted job gives its device up (no R11)
 	reserveEndsEarly // an answered job waits for its turn
 	noInside         // a job that goes on behind others does not name them
+	withdrawsBlindly // takes a job from a fenced device, whatever that has printed
 	noKey            // an action ignores its key (no R12)
 	// Bugs of a restore (R13).
 	notHeld        // unfinished jobs go on
@@ -192,7 +194,7 @@ func TestBugsAreFound(t *testing.T) {
 	if testing.Short() {
 		t.Skip("searches 200,000 states for each bug")
 	}
-	for _, b := range slices.Concat(bugs, backupBugs) {
+	for _, b := range slices.Concat(bugs, outageBugs, backupBugs) {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
 			b.states = 200_000

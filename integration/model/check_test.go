@@ -36,6 +36,7 @@ func (m *model) check(s *state) string {
 	}
 	for _, j := range s.node.jobs {
 		s.checkTimes(j)
+		s.checkExpired(j)
 		s.checkCompletedAttempt(j, m.foreignPages > 0)
 	}
 	return s.fault

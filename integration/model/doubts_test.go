@@ -22,9 +22,9 @@ func (m *model) doubtedWindow(s *state, before *node, was, j *queue.Job, c *queu
 		s.wrong("inv 8: job %d is in doubt from unit %d, %d were recorded", j.Id, from, was.Printed)
 	case class == queue.WholeJob && w.Remote == "":
 		s.wrong("inv 8: job %d is in doubt, and was never given to the device", j.Id)
-	case class == queue.WholeJob && s.remainingFaults == m.faults() && c.GetMove() == nil && was.Stopping == 0:
+	case class == queue.WholeJob && s.remainingFaults == m.faults() && !isForced(c) && was.Stopping == 0:
 		s.wrong("inv 8: job %d is in doubt, and the device keeps its list", j.Id)
-	case class == queue.Counted && m.exact() && c.GetMove() == nil && last > from:
+	case class == queue.Counted && m.exact() && !isForced(c) && last > from:
 		s.wrong("inv 8: units %d to %d of job %d are in doubt, and the device counts", from, last, j.Id)
 	case class != queue.WholeJob && m.window > 0 && int(last-from) >= m.window:
 		s.wrong("inv 8: units %d to %d of job %d are in doubt, and the window is %d", from, last, j.Id, m.window)

@@ -45,7 +45,7 @@ func (m *model) entitle(s *state, before *node, c *queuepb.Command) {
 			m.doubted(s, before, was, j, c)
 			policy = (c.GetResume() != nil || c.GetDone() != nil || c.GetDoubtful() != nil) && was.Stopping == 0 && queue.JobState(j.State) != queue.Held
 		}
-		if len(j.Attempts) > len(was.GetAttempts()) && !policy {
+		if len(j.Attempts) > len(was.GetAttempts()) && !policy && !continued(j) {
 			s.inTurn(j)
 		}
 		m.asks(s, was, j, c, policy)
@@ -86,7 +86,7 @@ func (s *state) inTurn(j *queue.Job) {
 	}
 }
 
-// doubted checks that everything that was not recorded is in doubt, and that a device had forgotten its mark or a move
+// doubted checks that everything that was not recorded is in doubt, and that a device had forgotten its mark or a stop
 // was forced (invariants 8 and 15).
 func (m *model) doubted(s *state, before *node, was, j *queue.Job, c *queuepb.Command) {
 	if m.classOf(was) != queue.Fenced {
@@ -96,7 +96,7 @@ func (m *model) doubted(s *state, before *node, was, j *queue.Job, c *queuepb.Co
 	if unit := doubtful(j); unit != min(was.Printed+1, j.Units*j.Copies) {
 		s.wrong("inv 8: job %d is in doubt from unit %d, %d were recorded", j.Id, unit, was.Printed)
 	}
-	if c.GetMove() == nil && s.trays[m.trays[was.Device-1]].Epoch == first {
+	if !isForced(c) && s.trays[m.trays[was.Device-1]].Epoch == first {
 		s.wrong("inv 15: job %d is in doubt, and the device forgot nothing", j.Id)
 	}
 }
@@ -176,12 +176,12 @@ func (m *model) skips(printer string) bool {
 	return slices.ContainsFunc(m.printers, func(p layout) bool { return p.name == printer && p.inDoubt == "skip" })
 }
 
-// tear notes an attempt that was moved by force. It may still come out at the old device until that one is closed or
+// tear notes an attempt that was ended by force. It may still come out at the old device until that one is closed or
 // has answered a new claim.
 func (s *state) tear(d int, was, now queue.Drive, c *queuepb.Command) {
 	attempt := s.torn[d]
 	switch {
-	case c.GetMove().GetForce() && was.Work != nil && now.Work == nil:
+	case isForced(c) && was.Work != nil && now.Work == nil:
 		attempt = was.Work.Attempt
 	case now.Work != nil, now.Resumed && !was.Resumed, c.GetClosed().GetDevice() == now.Device:
 		attempt = 0

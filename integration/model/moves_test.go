@@ -50,7 +50,7 @@ func (m *model) next(s *state, emit emit) {
 		}
 		t := *s
 		t.asked |= 1 << k
-		if m.commit(&t, c) {
+		if m.commit(&t, s.asDecision(c)) {
 			if t.asked == s.asked {
 				t.wrong("inv 17: %s has an effect again", said{c})
 			}
@@ -179,6 +179,10 @@ func (m *model) commits(s *state, i, k int, emit emit) {
 // leader gives up and it arrives later.
 func (m *model) delivers(s *state, i int, emit emit) {
 	l := s.drivers[i]
+	if l.aborted {
+		m.abortsOperation(s, i, emit)
+		return
+	}
 	if l.op.Kind == printer.CountPages {
 		m.counts(s, i, emit)
 		return
@@ -246,7 +250,7 @@ func (s *state) send(r request) { s.late = append(slices.Clip(s.late), r) }
 func (m *model) answered(s *state, i int, r printer.Result) {
 	l := s.driver(i)
 	op := l.op
-	l.op, l.void = nil, false
+	l.op, l.void, l.aborted = nil, false, false
 	if m.bug == oldMark && op.Kind == printer.OpenDevice {
 		r.State.Mark = l.oldMark
 	}

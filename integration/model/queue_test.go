@@ -42,7 +42,7 @@ type library struct {
 	nodes map[string]*node
 }
 
-const clock = 1e9 // the time of all entries
+const clock = 1e9 // the time of all entries before an expiry
 
 func (n *node) Get(b queue.Bucket, key []byte) ([]byte, error) {
 	return n.records[string(b)+"/"+string(key)], nil
@@ -71,7 +71,7 @@ func (n *node) job(id uint64) *queue.Job {
 func (l *library) apply(n *node, term uint64, c *queuepb.Command) *node {
 	var data []byte
 	if c != nil {
-		data = queue.Pack(clock, []queue.Packed{{Head: queue.Encode(l.misreadCommand(n, c)), Payload: make([]byte, c.Payload)}})
+		data = queue.Pack(timeOf(c), []queue.Packed{{Head: queue.Encode(l.misreadCommand(n, c)), Payload: make([]byte, c.Payload)}})
 	}
 	key := string(binary.AppendUvarint(nil, term)) + string(data)
 	if next, ok := n.after[key]; ok {
@@ -194,6 +194,9 @@ func (n *node) device(value []byte, group func(device int) uint64) {
 	d.num(r.Job)
 	d.num(uint64(r.Class))
 	d.flag(r.OutOfOrder)
+	d.flag(r.Reason == empty)
+	d.flag(r.Overdue)
+	d.flag(r.Withdrawn)
 	n.flight(r)
 	d.text(fmt.Sprint(r.Output))
 	d.group = 0 // it is compared with those of the printer's other devices
@@ -222,6 +225,7 @@ func nameJob(d *ident, j *queue.Job, group func(device int) uint64, streams bool
 		d.num(uint64(u))
 	}
 	d.flag(j.Planned)
+	d.flag(j.TtlRuns)
 	d.num(j.Device)
 	d.num(j.Reserved)
 	d.text(fmt.Sprint(j.Inside))

@@ -66,6 +66,8 @@ type driver struct {
 	op      *printer.Operation
 	// op began before the leader started again, so its result is ignored.
 	void bool
+	// op has to end without another byte.
+	aborted bool
 	// Committed entries that it has not seen yet, if lag is set.
 	unseen []queue.Drive
 	// The mark that a driver with the bug oldMark resumes with.
@@ -112,6 +114,9 @@ func (m *model) once(l *driver) {
 	}
 	if l.op != nil && todo.Stop == l.op.ID {
 		l.stopping = true
+	}
+	if l.op != nil && todo.Abort == l.op.ID && m.bug != noAbort {
+		l.aborted = true
 	}
 	l.ident = nil
 }

@@ -55,6 +55,9 @@ func (m *model) suffers(s *state, i int, f unitEvent) {
 	l := s.drivers[i]
 	op, unit := l.op, l.op.From+l.sent+1
 	r := request{device: l.device, Operation: op, unit: unit}
+	if w := l.shown.Work; (f.whole || f.torn || f.late) && !l.void && (w == nil || w.Attempt != op.Work.Attempt) {
+		s.wrong("R15: unit %d of attempt %d is sent, and the leader knows that it has ended", unit, op.Work.Attempt)
+	}
 	switch {
 	case f.late:
 		s.send(r)
