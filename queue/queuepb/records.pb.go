@@ -461,6 +461,8 @@ type Job struct {
 	Planned bool `protobuf:"varint,42,opt,name=planned,proto3" json:"planned,omitempty"`
 	// From the Plan.
 	Layout string `protobuf:"bytes,43,opt,name=layout,proto3" json:"layout,omitempty"`
+	// What the Plan has replaced, if it holds only for the device that made it. Unset before cluster version 7.
+	Unplanned *Count `protobuf:"bytes,93,opt,name=unplanned,proto3" json:"unplanned,omitempty"`
 	// The values of the reason's sentence, if it is a failure (Done).
 	ReasonValues []string `protobuf:"bytes,44,rep,name=reason_values,json=reasonValues,proto3" json:"reason_values,omitempty"`
 	// The device that prints no other job before this one has ended (rule R11); 0: none.
@@ -836,6 +838,13 @@ func (x *Job) GetLayout() string {
 	return ""
 }
 
+func (x *Job) GetUnplanned() *Count {
+	if x != nil {
+		return x.Unplanned
+	}
+	return nil
+}
+
 func (x *Job) GetReasonValues() []string {
 	if x != nil {
 		return x.ReasonValues
@@ -955,6 +964,67 @@ func (x *Job) GetOwnerName() string {
 	return ""
 }
 
+// Count is how a job's document was counted when it arrived. The fields are those of Job.
+type Count struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Pages         uint32                 `protobuf:"varint,1,opt,name=pages,proto3" json:"pages,omitempty"`
+	Units         uint32                 `protobuf:"varint,2,opt,name=units,proto3" json:"units,omitempty"`
+	Selects       bool                   `protobuf:"varint,3,opt,name=selects,proto3" json:"selects,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Count) Reset() {
+	*x = Count{}
+	mi := &file_records_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Count) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Count) ProtoMessage() {}
+
+func (x *Count) ProtoReflect() protoreflect.Message {
+	mi := &file_records_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Count.ProtoReflect.Descriptor instead.
+func (*Count) Descriptor() ([]byte, []int) {
+	return file_records_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Count) GetPages() uint32 {
+	if x != nil {
+		return x.Pages
+	}
+	return 0
+}
+
+func (x *Count) GetUnits() uint32 {
+	if x != nil {
+		return x.Units
+	}
+	return 0
+}
+
+func (x *Count) GetSelects() bool {
+	if x != nil {
+		return x.Selects
+	}
+	return false
+}
+
 // RestoredJob is what is known about a job that had not ended in the data that the cluster was restored from (rule R13).
 type RestoredJob struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -973,7 +1043,7 @@ type RestoredJob struct {
 
 func (x *RestoredJob) Reset() {
 	*x = RestoredJob{}
-	mi := &file_records_proto_msgTypes[6]
+	mi := &file_records_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -985,7 +1055,7 @@ func (x *RestoredJob) String() string {
 func (*RestoredJob) ProtoMessage() {}
 
 func (x *RestoredJob) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[6]
+	mi := &file_records_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -998,7 +1068,7 @@ func (x *RestoredJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoredJob.ProtoReflect.Descriptor instead.
 func (*RestoredJob) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{6}
+	return file_records_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RestoredJob) GetWasHeld() bool {
@@ -1076,7 +1146,7 @@ type Printer struct {
 
 func (x *Printer) Reset() {
 	*x = Printer{}
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1088,7 +1158,7 @@ func (x *Printer) String() string {
 func (*Printer) ProtoMessage() {}
 
 func (x *Printer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1101,7 +1171,7 @@ func (x *Printer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Printer.ProtoReflect.Descriptor instead.
 func (*Printer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{7}
+	return file_records_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Printer) GetName() string {
@@ -1232,7 +1302,7 @@ type PrinterDescription struct {
 
 func (x *PrinterDescription) Reset() {
 	*x = PrinterDescription{}
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1244,7 +1314,7 @@ func (x *PrinterDescription) String() string {
 func (*PrinterDescription) ProtoMessage() {}
 
 func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1257,7 +1327,7 @@ func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterDescription.ProtoReflect.Descriptor instead.
 func (*PrinterDescription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{8}
+	return file_records_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *PrinterDescription) GetInfo() string {
@@ -1320,7 +1390,7 @@ type PrinterTimes struct {
 
 func (x *PrinterTimes) Reset() {
 	*x = PrinterTimes{}
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1332,7 +1402,7 @@ func (x *PrinterTimes) String() string {
 func (*PrinterTimes) ProtoMessage() {}
 
 func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1345,7 +1415,7 @@ func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterTimes.ProtoReflect.Descriptor instead.
 func (*PrinterTimes) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{9}
+	return file_records_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *PrinterTimes) GetState() int64 {
@@ -1378,7 +1448,7 @@ type Unseen struct {
 
 func (x *Unseen) Reset() {
 	*x = Unseen{}
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1390,7 +1460,7 @@ func (x *Unseen) String() string {
 func (*Unseen) ProtoMessage() {}
 
 func (x *Unseen) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1403,7 +1473,7 @@ func (x *Unseen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unseen.ProtoReflect.Descriptor instead.
 func (*Unseen) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{10}
+	return file_records_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Unseen) GetJob() uint64 {
@@ -1458,7 +1528,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1470,7 +1540,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1483,7 +1553,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{11}
+	return file_records_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Subscription) GetId() uint64 {
@@ -1594,7 +1664,7 @@ type AccessToken struct {
 
 func (x *AccessToken) Reset() {
 	*x = AccessToken{}
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1606,7 +1676,7 @@ func (x *AccessToken) String() string {
 func (*AccessToken) ProtoMessage() {}
 
 func (x *AccessToken) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1619,7 +1689,7 @@ func (x *AccessToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccessToken.ProtoReflect.Descriptor instead.
 func (*AccessToken) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{12}
+	return file_records_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *AccessToken) GetId() uint64 {
@@ -1745,7 +1815,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1757,7 +1827,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1770,7 +1840,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{13}
+	return file_records_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Device) GetId() uint64 {
@@ -2095,7 +2165,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2107,7 +2177,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2120,7 +2190,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{14}
+	return file_records_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Recall) GetCluster() string {
@@ -2157,7 +2227,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2169,7 +2239,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2182,7 +2252,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{15}
+	return file_records_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Gap) GetLastJob() uint64 {
@@ -2224,7 +2294,7 @@ type RemovedDevice struct {
 
 func (x *RemovedDevice) Reset() {
 	*x = RemovedDevice{}
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2236,7 +2306,7 @@ func (x *RemovedDevice) String() string {
 func (*RemovedDevice) ProtoMessage() {}
 
 func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2249,7 +2319,7 @@ func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedDevice.ProtoReflect.Descriptor instead.
 func (*RemovedDevice) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{16}
+	return file_records_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *RemovedDevice) GetIdentity() string {
@@ -2279,7 +2349,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2291,7 +2361,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2304,7 +2374,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{17}
+	return file_records_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Upload) GetId() []byte {
@@ -2350,7 +2420,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2362,7 +2432,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2375,7 +2445,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{18}
+	return file_records_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Session) GetId() uint64 {
@@ -2435,7 +2505,7 @@ type SessionAnswer struct {
 
 func (x *SessionAnswer) Reset() {
 	*x = SessionAnswer{}
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2447,7 +2517,7 @@ func (x *SessionAnswer) String() string {
 func (*SessionAnswer) ProtoMessage() {}
 
 func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2460,7 +2530,7 @@ func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionAnswer.ProtoReflect.Descriptor instead.
 func (*SessionAnswer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{19}
+	return file_records_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *SessionAnswer) GetSeq() uint64 {
@@ -2517,7 +2587,7 @@ type Key struct {
 
 func (x *Key) Reset() {
 	*x = Key{}
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2529,7 +2599,7 @@ func (x *Key) String() string {
 func (*Key) ProtoMessage() {}
 
 func (x *Key) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2542,7 +2612,7 @@ func (x *Key) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Key.ProtoReflect.Descriptor instead.
 func (*Key) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{20}
+	return file_records_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Key) GetJob() uint64 {
@@ -2594,7 +2664,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2606,7 +2676,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2619,7 +2689,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{21}
+	return file_records_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Member) GetId() uint64 {
@@ -2738,7 +2808,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2750,7 +2820,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2763,7 +2833,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{22}
+	return file_records_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Meta) GetTerm() uint64 {
@@ -2965,7 +3035,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\xa9\x0e\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\xdf\x0e\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3012,7 +3082,8 @@ const file_records_proto_rawDesc = "" +
 	"\x05ended\x18( \x01(\x03R\x05ended\x12\x14\n" +
 	"\x05owner\x18) \x01(\tR\x05owner\x12\x18\n" +
 	"\aplanned\x18* \x01(\bR\aplanned\x12\x16\n" +
-	"\x06layout\x18+ \x01(\tR\x06layout\x12#\n" +
+	"\x06layout\x18+ \x01(\tR\x06layout\x124\n" +
+	"\tunplanned\x18] \x01(\v2\x16.printq.queue.v1.CountR\tunplanned\x12#\n" +
 	"\rreason_values\x18, \x03(\tR\freasonValues\x12\x1a\n" +
 	"\breserved\x18- \x01(\x04R\breserved\x12\x16\n" +
 	"\x06inside\x18. \x03(\x04R\x06inside\x12\x1f\n" +
@@ -3034,7 +3105,11 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"owner_name\x18F \x01(\tR\townerNameB\f\n" +
 	"\n" +
-	"_key_owner\"\xa2\x01\n" +
+	"_key_owner\"M\n" +
+	"\x05Count\x12\x14\n" +
+	"\x05pages\x18\x01 \x01(\rR\x05pages\x12\x14\n" +
+	"\x05units\x18\x02 \x01(\rR\x05units\x12\x18\n" +
+	"\aselects\x18\x03 \x01(\bR\aselects\"\xa2\x01\n" +
 	"\vRestoredJob\x12\x19\n" +
 	"\bwas_held\x18\x01 \x01(\bR\awasHeld\x12\x1e\n" +
 	"\n" +
@@ -3244,7 +3319,7 @@ func file_records_proto_rawDescGZIP() []byte {
 	return file_records_proto_rawDescData
 }
 
-var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_records_proto_goTypes = []any{
 	(*Extent)(nil),             // 0: printq.queue.v1.Extent
 	(*Position)(nil),           // 1: printq.queue.v1.Position
@@ -3252,57 +3327,59 @@ var file_records_proto_goTypes = []any{
 	(*Receipt)(nil),            // 3: printq.queue.v1.Receipt
 	(*Attempt)(nil),            // 4: printq.queue.v1.Attempt
 	(*Job)(nil),                // 5: printq.queue.v1.Job
-	(*RestoredJob)(nil),        // 6: printq.queue.v1.RestoredJob
-	(*Printer)(nil),            // 7: printq.queue.v1.Printer
-	(*PrinterDescription)(nil), // 8: printq.queue.v1.PrinterDescription
-	(*PrinterTimes)(nil),       // 9: printq.queue.v1.PrinterTimes
-	(*Unseen)(nil),             // 10: printq.queue.v1.Unseen
-	(*Subscription)(nil),       // 11: printq.queue.v1.Subscription
-	(*AccessToken)(nil),        // 12: printq.queue.v1.AccessToken
-	(*Device)(nil),             // 13: printq.queue.v1.Device
-	(*Recall)(nil),             // 14: printq.queue.v1.Recall
-	(*Gap)(nil),                // 15: printq.queue.v1.Gap
-	(*RemovedDevice)(nil),      // 16: printq.queue.v1.RemovedDevice
-	(*Upload)(nil),             // 17: printq.queue.v1.Upload
-	(*Session)(nil),            // 18: printq.queue.v1.Session
-	(*SessionAnswer)(nil),      // 19: printq.queue.v1.SessionAnswer
-	(*Key)(nil),                // 20: printq.queue.v1.Key
-	(*Member)(nil),             // 21: printq.queue.v1.Member
-	(*Meta)(nil),               // 22: printq.queue.v1.Meta
-	(*Token)(nil),              // 23: printq.queue.v1.Token
-	(*Option)(nil),             // 24: printq.queue.v1.Option
-	(*Warning)(nil),            // 25: printq.queue.v1.Warning
-	(*CreateJob)(nil),          // 26: printq.queue.v1.CreateJob
-	(*PrinterSettings)(nil),    // 27: printq.queue.v1.PrinterSettings
-	(*Condition)(nil),          // 28: printq.queue.v1.Condition
+	(*Count)(nil),              // 6: printq.queue.v1.Count
+	(*RestoredJob)(nil),        // 7: printq.queue.v1.RestoredJob
+	(*Printer)(nil),            // 8: printq.queue.v1.Printer
+	(*PrinterDescription)(nil), // 9: printq.queue.v1.PrinterDescription
+	(*PrinterTimes)(nil),       // 10: printq.queue.v1.PrinterTimes
+	(*Unseen)(nil),             // 11: printq.queue.v1.Unseen
+	(*Subscription)(nil),       // 12: printq.queue.v1.Subscription
+	(*AccessToken)(nil),        // 13: printq.queue.v1.AccessToken
+	(*Device)(nil),             // 14: printq.queue.v1.Device
+	(*Recall)(nil),             // 15: printq.queue.v1.Recall
+	(*Gap)(nil),                // 16: printq.queue.v1.Gap
+	(*RemovedDevice)(nil),      // 17: printq.queue.v1.RemovedDevice
+	(*Upload)(nil),             // 18: printq.queue.v1.Upload
+	(*Session)(nil),            // 19: printq.queue.v1.Session
+	(*SessionAnswer)(nil),      // 20: printq.queue.v1.SessionAnswer
+	(*Key)(nil),                // 21: printq.queue.v1.Key
+	(*Member)(nil),             // 22: printq.queue.v1.Member
+	(*Meta)(nil),               // 23: printq.queue.v1.Meta
+	(*Token)(nil),              // 24: printq.queue.v1.Token
+	(*Option)(nil),             // 25: printq.queue.v1.Option
+	(*Warning)(nil),            // 26: printq.queue.v1.Warning
+	(*CreateJob)(nil),          // 27: printq.queue.v1.CreateJob
+	(*PrinterSettings)(nil),    // 28: printq.queue.v1.PrinterSettings
+	(*Condition)(nil),          // 29: printq.queue.v1.Condition
 }
 var file_records_proto_depIdxs = []int32{
-	23, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
+	24, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
 	1,  // 1: printq.queue.v1.Job.submitted:type_name -> printq.queue.v1.Position
 	0,  // 2: printq.queue.v1.Job.document:type_name -> printq.queue.v1.Extent
-	24, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
+	25, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
 	4,  // 4: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
 	2,  // 5: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
-	3,  // 6: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
-	25, // 7: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
-	26, // 8: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
-	6,  // 9: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
-	27, // 10: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
-	8,  // 11: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
-	3,  // 12: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
-	23, // 13: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	23, // 14: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	23, // 15: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	14, // 16: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
-	28, // 17: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
-	0,  // 18: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	19, // 19: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	15, // 20: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	21, // [21:21] is the sub-list for method output_type
-	21, // [21:21] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	6,  // 6: printq.queue.v1.Job.unplanned:type_name -> printq.queue.v1.Count
+	3,  // 7: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
+	26, // 8: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
+	27, // 9: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
+	7,  // 10: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
+	28, // 11: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	9,  // 12: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
+	3,  // 13: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
+	24, // 14: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	24, // 15: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	24, // 16: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	15, // 17: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
+	29, // 18: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
+	0,  // 19: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	20, // 20: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	16, // 21: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	22, // [22:22] is the sub-list for method output_type
+	22, // [22:22] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }
@@ -3320,7 +3397,7 @@ func file_records_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_records_proto_rawDesc), len(file_records_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   23,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
