@@ -43,6 +43,7 @@ func (t *transition) choose() {
 	for _, d := range idle {
 		if j := d.next(); j != nil {
 			j.Printed = j.Start
+			t.dropPlan(j)
 			inside := j.noteInside(d)
 			t.bind(d, j)
 			t.beginAttemptLine("start", d)
