@@ -38,6 +38,7 @@ type documentReader struct {
 	layout   string           // of drawn
 	drawer   *drawer          // of units; nil: none were made
 	drawing  device.Drawing   // of drawer
+	attempt  uint64           // of drawer
 	extract  *drawer          // of one unit, a document of all pages that are left; nil: none was made
 }
 

@@ -49,6 +49,8 @@ func (c *Core) document(w *queue.Work) ticket.Document {
 		doc.Separable = true
 	case w.Sheets != nil: // only from a PDF can sheets be extracted
 		doc.Route = ticket.Render
+	case !w.CanPlan && doc.Format == document.Text && c.session.counted.attempt == w.Attempt && c.session.counted.units > 0:
+		doc.Route = ticket.Render // its pages are only counted if it does not print as it is
 	case !w.CanPlan:
 		doc.Route = ticket.PassThrough
 	}

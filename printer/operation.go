@@ -128,6 +128,9 @@ func (op *Operation) job() (device.Job, error) {
 	if s := w.Sheets; s != nil {
 		j.Sides, j.Pages = s.Sides, w.Units*s.Sides
 	}
+	if overflows(w, op.Drawing) {
+		j.Pages = 0
+	}
 	if op.ExpandCopies { // one copy of a longer document
 		j.Units, j.Pages, j.Copies, j.Expanded = w.Units*w.Copies, j.Pages*w.Copies, 1, true
 	}

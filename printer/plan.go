@@ -16,25 +16,52 @@ import (
 // draws all pages first.
 func (p *planner) planned(w *queue.Work) bool {
 	p.refuseForeign(w)
+	p.refuseSheets(w)
 	counted, mayCount, drawAll := p.session.counted, p.mayCount(w), p.options.renderFirst && p.drawing(w) != nil
 	switch {
 	case p.stops(w):
 		p.stopOperation()
 		return true
-	case !w.CanPlan || !mayCount && !drawAll && !p.inspects(w):
+	case !p.continuesText(w) && (!w.CanPlan || !mayCount && !drawAll && !p.inspects(w)):
 		return p.warned(w)
 	case counted.attempt != w.Attempt:
 		p.begin(p.countOperation(w, drawAll))
 		return false
 	case !p.warned(w): // before the plan, after which the next leader may not read the document again
 		return false
-	case !mayCount || counted.units == 0:
+	case !w.CanPlan || !mayCount || counted.units == 0:
 		return true
 	}
 	p.propose(plan, &queuepb.Command{Body: &queuepb.Command_Plan{Plan: &queuepb.Plan{
 		Device: p.drive.Device, Token: p.token(), Attempt: w.Attempt, Pages: uint32(counted.units), Layout: p.session.layout,
 	}}})
 	return false
+}
+
+// failureSheets is the reason of a job whose sheets exist only when rendered, on a device that is not rendered for.
+const failureSheets = "sheets-need-rendering"
+
+// refuseSheets fails a job whose sheets cannot be made for this device. Only from a PDF can they be extracted.
+func (p *planner) refuseSheets(w *queue.Work) {
+	if w.Sheets != nil && document.Canonical(w.Format) != document.PDF && p.drawing(w) == nil && !p.stops(w) && !p.allOut() {
+		p.session.failed = failedAttempt{attempt: w.Attempt, reason: failureSheets}
+	}
+}
+
+// continuesText reports whether a text has begun without a plan, and can be rendered for this device. Its units stay as they
+// are, but it is still read: the device on which it began may have taken characters that this one would garble.
+func (p *planner) continuesText(w *queue.Work) bool {
+	return !w.CanPlan && isUnplannedText(w) && p.mayCount(w) && !p.allOut()
+}
+
+func isUnplannedText(w *queue.Work) bool {
+	return w.Sheets == nil && document.Canonical(w.Format) == document.Text
+}
+
+// overflows reports whether a unit may take more pages than the log has counted, so that a page counter does not show which
+// units are out. drawing is nil unless the job is rendered.
+func overflows(w *queue.Work, drawing *device.Drawing) bool {
+	return drawing != nil && isUnplannedText(w)
 }
 
 func (c *Core) countOperation(w *queue.Work, drawAll bool) *Operation {

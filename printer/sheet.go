@@ -106,9 +106,9 @@ func encoder(d *device.Drawing, w *queue.Work, units int) (*encode.Encoder, erro
 // makeUnit returns a unit that is drawn or extracted for the device, numbered from 1 over all copies.
 func (r *documentReader) makeUnit(ctx context.Context, d *Driver, op *Operation, number int) (device.Piece, error) {
 	w := op.Work
-	if drawing := valueOf(op.Drawing); r.drawer == nil || r.drawing != drawing { // the device's URI may have changed
-		r.drawer.close()
-		r.drawing = drawing
+	if drawing := valueOf(op.Drawing); r.drawer == nil || r.drawing != drawing || r.attempt != w.Attempt {
+		r.drawer.close() // the device's URI or the job's plan may have changed
+		r.drawing, r.attempt = drawing, w.Attempt
 		r.drawer = newDrawer(d.options.Dir, w.Units*w.Copies, func(ctx context.Context, n int, to io.Writer) error {
 			return r.writeUnit(ctx, op, (n-1)%w.Units+1, to)
 		})

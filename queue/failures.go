@@ -20,6 +20,7 @@ var failures = map[string]string{
 	"renderer-broken":       "the program that draws pages has failed: try again",
 	"language-unknown":      "nobody has said which language the printer speaks: add speaks=pcl to its device, or pclxl, ps, pdf, zpl, epl, tspl, escpos",
 	"layout-changed":        "its first pages were printed by another version of printq, which would break the others elsewhere",
+	"sheets-need-rendering": "it continues in the middle of pages that were rendered for another printer, and printq cannot render for this one: move it to a printer with a known language, or print it from the first page",
 	"canceled-at-device":    "somebody canceled it at the printer",
 	"aborted-by-device":     "the printer gave it up",
 }
