@@ -38,7 +38,8 @@ func (r *documentReader) inspect(ctx context.Context, d *Driver, op *Operation) 
 		return 0, nil, err
 	}
 	if op.Work.Format == document.OctetStream {
-		return 0, nil, r.checkReadable(op)
+		warnings, err := r.checkReadable(op)
+		return 0, warnings, err
 	}
 	pages, err := r.countPages(ctx, op)
 	if err != nil || pages == 0 {
@@ -55,14 +56,18 @@ func (r *documentReader) inspect(ctx context.Context, d *Driver, op *Operation) 
 	return pages, warnings, err
 }
 
-// checkReadable refuses bytes that the device surely cannot read. Its language may not have been known when they arrived.
-func (r *documentReader) checkReadable(op *Operation) error {
+// checkReadable refuses bytes that the device surely cannot read, and warns if it may not. Its language may not have been
+// known when they arrived.
+func (r *documentReader) checkReadable(op *Operation) ([]ticket.Warning, error) {
 	hints := document.Hints{Edition: op.Work.Edition, Speaks: op.inspection.formats}
-	_, _, err := document.Read(io.NewSectionReader(r.document, 0, r.document.Size()), hints, func(io.Reader) (any, error) { return nil, nil })
+	_, found, err := document.Read(io.NewSectionReader(r.document, 0, r.document.Size()), hints, func(io.Reader) (any, error) { return nil, nil })
 	if errors.Is(err, document.ErrUnreadable) {
-		return fmt.Errorf("%w: %w", device.ErrFormat, err)
+		return nil, fmt.Errorf("%w: %w", device.ErrFormat, err)
 	}
-	return err
+	if found.Format == document.Text { // only the type that its sender declared has shown its language
+		return withCode(op.Work, ticket.Content), err
+	}
+	return ticket.Unconfirmed(found), err
 }
 
 // countPages returns how many pages the document has, or 0 if it is to stay as it is.

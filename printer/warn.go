@@ -28,9 +28,6 @@ func (p *planner) warned(w *queue.Work) bool {
 
 // warnings returns those from the job's submission, then those about its options on this device, then those about its content.
 func (c *Core) warnings(w *queue.Work) []ticket.Warning {
-	withCode := func(prefix string) []ticket.Warning {
-		return slices.DeleteFunc(slices.Clone(w.Warnings), func(x ticket.Warning) bool { return !strings.HasPrefix(x.Code, prefix) })
-	}
 	doc := c.document(w)
 	doc.Route = c.assign(w, doc).Route
 	var content []ticket.Warning
@@ -38,10 +35,15 @@ func (c *Core) warnings(w *queue.Work) []ticket.Warning {
 	if c.session.counted.attempt == w.Attempt {
 		content, counted = c.session.content, c.session.counted.units > 0
 	} else if doc.Route == ticket.Render || !w.CanPlan {
-		content = withCode(ticket.Content)
+		content = withCode(w, ticket.Content)
 	}
 	if doc.Format == document.PDF && w.Sheets == nil && !counted { // printq cannot read it
 		doc.Separable = false
 	}
-	return slices.Concat(withCode(ticket.Flaw), withCode(ticket.Ignored), withCode(ticket.Overridden), c.assign(w, doc).Warnings, content)
+	return slices.Concat(withCode(w, ticket.Flaw), withCode(w, ticket.Ignored), withCode(w, ticket.Overridden), c.assign(w, doc).Warnings, content)
+}
+
+// withCode returns the warnings of a job whose codes begin with prefix.
+func withCode(w *queue.Work, prefix string) []ticket.Warning {
+	return slices.DeleteFunc(slices.Clone(w.Warnings), func(x ticket.Warning) bool { return !strings.HasPrefix(x.Code, prefix) })
 }

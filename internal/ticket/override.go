@@ -79,3 +79,13 @@ func Flaws(found document.Found) []Warning {
 	}
 	return nil
 }
+
+// Unconfirmed warns of a document that is sent to a device which is not known to read it.
+func Unconfirmed(found document.Found) []Warning {
+	if found.Unconfirmed == "" {
+		return nil
+	}
+	return []Warning{{Option: Raw, Code: Content + "language-unconfirmed", Message: fmt.Sprintf(
+		"the document is %s, and is sent unchanged although the printer may not read it: if it prints, set %s=true to drop this warning",
+		found.Unconfirmed, Raw)}}
+}

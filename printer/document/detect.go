@@ -33,6 +33,7 @@ func nameOf(format string) string {
 type detector struct {
 	declared string   // Text for all kinds of plain text; "": none
 	formats  []string // that the device reads; nil: not known
+	anyBytes bool     // the device can also be sent what is in none of these formats
 	raw      bool
 	wide     bool // text has several bytes for each character, so any byte may occur in it
 }
@@ -50,6 +51,8 @@ func newDetector(h Hints) detector {
 	for _, format := range h.Speaks {
 		if format = Canonical(format); format != OctetStream {
 			d.formats = append(d.formats, format)
+		} else {
+			d.anyBytes = true
 		}
 	}
 	return d
@@ -63,8 +66,9 @@ func (d detector) senses() bool {
 	return slices.ContainsFunc(d.formats, func(f string) bool { return languages[f] == "" && f != PDF && f != Text })
 }
 
-// format returns the format of the job whose document begins with head.
-func (d detector) format(head []byte, pjl header) (string, error) {
+// format returns the format of the job whose document begins with head. If nobody knows whether the device reads it, that is
+// OctetStream, and unconfirmed names what it looks like.
+func (d detector) format(head []byte, pjl header) (format, unconfirmed string, err error) {
 	wrapped := pjl.language != "" || pjl.exits
 	content := d.sniff(head[pjl.size:])
 	if wrapped {
@@ -72,26 +76,46 @@ func (d detector) format(head []byte, pjl header) (string, error) {
 	} else if pjl.size > 0 && pjl.size == len(head) {
 		content = Text
 	}
-	format := d.weigh(content)
+	format = d.weigh(content)
 	switch {
 	case d.raw && languages[format] != "" && d.maySpeak(format):
-		return format, nil
+		return format, "", nil
 	case d.raw:
-		return OctetStream, nil
+		return OctetStream, "", nil
 	case pjl.size > maxHeader, len(pjl.settings) > maxSettings && unwraps(format):
-		return "", unreadable("its PJL header has more than %d bytes or %d settings; %s", maxHeader, maxSettings, rawRemedy)
+		return "", "", unreadable("its PJL header has more than %d bytes or %d settings; %s", maxHeader, maxSettings, rawRemedy)
 	case wrapped && format == OctetStream && (d.speaks(PCL) || d.speaks(PostScript)): // it may be the maker's own language
-		return format, nil
+		return format, "", nil
 	case format == ESCPOS && !d.speaks(format) && d.senses(): // it has no media type that the device could list
-		return OctetStream, nil
+		return OctetStream, "", nil
 	case len(head) == 0:
-		return format, nil
+		return format, "", nil
 	case content == Text:
 		if err := checkEncoding(head); err != nil {
-			return "", err
+			return "", "", err
 		}
 	}
-	return format, d.check(format)
+	if d.mayRead(format, head) {
+		return OctetStream, nameOf(format), nil
+	}
+	return format, "", d.check(format)
+}
+
+// labelLanguages are those of which many label printers read several: Zebra's also take EPL or CPCL, and other makers emulate ZPL.
+var labelLanguages = []string{ZPL, EPL, TSPL, cpcl}
+
+// archives are how compressed files begin: gzip, xz, Zstandard, 7z and RAR.
+var archives = []string{"\x1f\x8b\x08", "\xfd7zXZ\x00", "\x28\xb5\x2f\xfd", "7z\xbc\xaf\x27\x1c", "Rar!\x1a\x07"}
+
+// mayRead reports whether a device whose languages are known may read a document that is in none of them.
+func (d detector) mayRead(format string, head []byte) bool {
+	switch {
+	case !d.anyBytes || d.maySpeak(format) || d.senses():
+		return false
+	case format == OctetStream:
+		return !slices.ContainsFunc(archives, func(magic string) bool { return hasPrefix(head, magic) })
+	}
+	return slices.Contains(labelLanguages, format) && slices.ContainsFunc(labelLanguages, d.speaks)
 }
 
 // entered returns the format of what follows a PJL header, which enters the given language, or none.

@@ -4,13 +4,14 @@ import (
 	"bytes"
 	"cmp"
 	"regexp"
+	"strings"
 )
 
 // The languages of label and receipt printers have no signature, so they are recognized by their grammar. Less evidence is
 // needed for a language that the device speaks.
 
 const (
-	dle, esc, fs, gs = 0x10, 0x1b, 0x1c, 0x1d
+	dle, esc, fs, gs, rs = 0x10, 0x1b, 0x1c, 0x1d, 0x1e
 
 	pclReset = "\x1bE"
 )
@@ -19,7 +20,7 @@ var (
 	// zplLead is what programs put before ZPL: control characters, tags, comments, a quote, or the mark for passing through a driver.
 	zplLead = regexp.MustCompile(`^(?:[\x00-\x20"']|\$\{|<[^<>^]*>|(?:[#;]|//|/\*|--)[^\n^]*\n)*`)
 	// zplCommands is a beginning that a sentence about a command does not have.
-	zplCommands = regexp.MustCompile(`^(?:CT~~C|! U1? +(?:[sg]etvar|do) +"|\{\}\{"|~C[CDT][[:punct:]]|(?i:~D[BEGSTUY][\w:. -]+,)|` +
+	zplCommands = regexp.MustCompile(`^(?:CT~~C|! U1? +(?:[sg]etvar|do) +"|\{\}\{"|~C[CDT][[:punct:]\x10\x1e\x1f]|(?i:~D[BEGSTUY][\w:. -]+,)|` +
 		`(?:(?i:\^FX)[^^]*|[~^][A-Za-z]{2}[^\s^~]*\s*)*(?:(?i:\^XA)(?:[^\s^~]*\s*|\s*[\n;/][^^]*)[~^][A-Za-z]|\^XA\s*$)|` +
 		`(?:~(?:[HJPRW][A-Z]|SD|TA|EG|KB)[A-Z\d,.-]{0,4}\s*)+$)`)
 	zplLabelLine = regexp.MustCompile(`\n\^XA\s*[~^][A-Z]`)
@@ -61,8 +62,11 @@ func (d detector) labelLanguage(head []byte) string {
 	}
 	// Every submit comes here, and regular expressions are slow: the cheap tests keep most texts from them.
 	mayBeZPL := indexAny(head, "^~!{") >= 0
-	if mayBeZPL && zplCommands.Match(head[len(zplLead.Find(head)):]) {
+	if mayBeZPL && beginsAsZPL(head) {
 		return ZPL
+	}
+	if d.hasOtherPrefixes(head) { // it stays one unit: where its labels end depends on the settings of the printer
+		return OctetStream
 	}
 	if hasPrefix(head, "!") && cpclBeginning.Match(head) {
 		return cpcl
@@ -84,6 +88,29 @@ func (d detector) labelLanguage(head []byte) string {
 		return ZPL
 	}
 	return ""
+}
+
+func beginsAsZPL(head []byte) bool { return zplCommands.Match(head[len(zplLead.Find(head)):]) }
+
+// hasOtherPrefixes reports whether head is ZPL for a printer that is set to other command prefixes. Hosts whose character set
+// lacks ^ and ~ mostly use RS and DLE. A visible prefix counts only if the device speaks ZPL.
+func (d detector) hasOtherPrefixes(head []byte) bool {
+	start := head[:min(len(head), 4<<10)]
+	at := bytes.Index(start, []byte("XA"))
+	if at < 1 {
+		return false
+	}
+	prefix := start[at-1]
+	if prefix != rs && (prefix != '^' || start[0] != dle) && (!d.speaks(ZPL) || !otherPrefix(prefix)) ||
+		len(head) < window && !bytes.Contains(head, []byte{prefix, 'X', 'Z'}) {
+		return false
+	}
+	usual := bytes.ReplaceAll(start, []byte{prefix}, []byte("^"))
+	return beginsAsZPL(bytes.ReplaceAll(usual, []byte{dle}, []byte("~")))
+}
+
+func otherPrefix(b byte) bool {
+	return strings.IndexByte("!#$%&*+-/:;<=>?@[\\]_`{|}", b) >= 0
 }
 
 // indexAny is bytes.IndexAny for a few bytes, for which it is ten times as fast.

@@ -42,6 +42,9 @@ type Found struct {
 	Portfolio bool
 	// Unfinished is set if the last label, or an EPS figure, lacks the end that makes the printer print it.
 	Unfinished bool
+	// Unconfirmed is set if the document is in none of the device's known languages, but may print all the same. It completes
+	// the sentence "it is …". The format is then OctetStream, so the device gets the bytes unchanged.
+	Unconfirmed string
 }
 
 // Read is like [Receive], but also uses what the sender declared and what the device speaks. store gets the bytes of body
@@ -60,11 +63,11 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 		return none, Found{}, &ReadError{err}
 	}
 	d := newDetector(h)
-	format, err := d.format(head, pjl)
+	format, unconfirmed, err := d.format(head, pjl)
 	if err != nil {
 		return none, Found{}, err
 	}
-	found := Found{Original: declared}
+	found := Found{Original: declared, Unconfirmed: unconfirmed}
 	if declared == "" {
 		found.Original = Sniff(head)
 	}

@@ -166,6 +166,50 @@ func TestReadRefuses(t *testing.T) {
 	}
 }
 
+// What a printer may read is sent unchanged. Only what it surely cannot read is refused.
+func TestReadUnconfirmed(t *testing.T) {
+	in := inputs(t)
+	prefixed := strings.NewReplacer("^", "\x1e", "~", "\x10").Replace
+	const unknown, refused = "in no format that printq knows", "refused"
+	zebra, laser := on(ZPL, OctetStream), on(PCL, Text, OctetStream)
+	for _, c := range []struct {
+		doc   string
+		hints Hints
+		want  string
+	}{
+		{prefixed(in("labels/designer.zpl")), zebra, unknown},
+		{prefixed(in("labels/template.zpl")), zebra.as(Text), unknown},
+		{prefixed("^XA^FD" + strings.Repeat("mostly text ", 50) + "^FS^XZ"), zebra, unknown},
+		{prefixed("^XA^GFB,3,3,1,\x1dV\x00^XZ"), zebra, unknown},
+		{"\x10SD15" + aLabel, zebra, unknown},
+		{"+XA+FO9,9+FDa+FS+XZ", zebra, unknown},
+		{"\x02\x1bA\x1bH0100\x1bZ\x03", zebra, unknown},
+		{"\x01\x02\x03\x04\x05", laser, unknown},
+		{in("labels/bin.epl"), zebra, "EPL"},
+		{"! 0 200 200 210 1\r\nPRINT\r\n", zebra, "CPCL"},
+		{aLabel, on(TSPL, OctetStream), "ZPL"},
+		{aLabel, zebra, ""},
+		{"~CC\x1e\x1eXA\x1eFDa\x1eXZ", zebra, ""},
+		{"-XA- is a size, and so is -XZ-", zebra, ""},
+		{in("labels/bin.epl"), zebra.raw(), ""},
+		{prefixed(aLabel), on(), ""},
+		{aLabel, laser, refused},
+		{aLabel, on(ESCPOS, OctetStream), refused},
+		{in("office/three.ps"), zebra, refused},
+		{"\x1f\x8b\x08\x00\x01\x02\x03\x04", zebra, refused},
+		{in("labels/bin.epl"), on(ZPL, PWG, OctetStream), refused}, // an IPP printer lists all that it reads
+	} {
+		_, found, err := Read(strings.NewReader(c.doc), c.hints, io.ReadAll)
+		got := found.Unconfirmed
+		if errors.Is(err, ErrUnreadable) {
+			got = refused
+		}
+		if got != c.want || found.Unconfirmed != "" && found.Info != (Info{OctetStream, 0, 1}) {
+			t.Errorf("%.40q with %v: got %q as %v, want %q", c.doc, c.hints, got, found.Info, c.want)
+		}
+	}
+}
+
 func TestPayload(t *testing.T) {
 	for name, settings := range map[string][]Setting{
 		"junk-compressed.pdf": nil, "pjl-long-pdf.prn": nil, "pjl-pdf-settings.prn": {{"QTY", "2"}, {"DUPLEX", "ON"}, {"MEDIASOURCE", "TRAY2"}},
