@@ -2,6 +2,7 @@ package queue
 
 import (
 	"cmp"
+	"net/netip"
 	"net/url"
 	"path"
 	"slices"
@@ -15,15 +16,17 @@ type address struct {
 	// member is the only member that reaches the device, because it is a file or a port of that member's host; empty:
 	// all do.
 	member string
-	// endpoint is the location without what only says how to get there: the user, a default port, and which of the schemes
+	// service is the location without what only says how to get there: the user, a default port, and which of the schemes
 	// of IPP is used.
+	service string
+	// endpoint is the service with its path decoded, and its IP address in one spelling.
 	endpoint string
 }
 
 // overlaps reports whether a and b may be the same device: a location that all members reach is also that of each one.
-// Endpoints count from FleetVersion on.
+// Services count from FleetVersion on, and endpoints from OutageVersion on.
 func (a address) overlaps(b address, version uint32) bool {
-	same := a.location == b.location || version >= FleetVersion && a.endpoint == b.endpoint
+	same := a.location == b.location || version >= FleetVersion && a.service == b.service || version >= OutageVersion && a.endpoint == b.endpoint
 	return same && (a.member == b.member || a.member == "" || b.member == "")
 }
 
@@ -40,19 +43,44 @@ var protocols = map[string]struct{ name, port string }{
 	"lpd": {"lpd", "515"}, "socket": {"socket", "9100"}, "head": {"head", "8634"},
 }
 
-// endpointOf returns the endpoint of a location.
-func endpointOf(location string) string {
+// serviceOf returns the service and the endpoint of a location. Equal services have equal endpoints.
+func serviceOf(location string) (service, endpoint string) {
 	scheme, rest, _ := strings.Cut(location, "://")
 	protocol, known := protocols[scheme]
 	if !known {
-		return location
+		scheme, name, _ := strings.Cut(location, ":")
+		return location, scheme + ":" + decodePath(name)
 	}
 	host, resource, _ := strings.Cut(rest, "/")
 	host, port := host[strings.LastIndexByte(host, '@')+1:], ""
 	if i := strings.LastIndexByte(host, ':'); i > strings.LastIndexByte(host, ']') {
 		host, port = host[:i], strings.TrimLeft(host[i+1:], "0")
 	}
-	return protocol.name + "://" + strings.TrimSuffix(host, ".") + ":" + cmp.Or(port, protocol.port) + "/" + resource
+	host, port = strings.TrimSuffix(host, "."), ":"+cmp.Or(port, protocol.port)
+	return protocol.name + "://" + host + port + "/" + resource, protocol.name + "://" + canonicalHost(host) + port + decodePath("/"+resource)
+}
+
+// decodePath returns a path without percent-encoding, cleaned.
+func decodePath(name string) string {
+	if decoded, err := url.PathUnescape(name); err == nil { // a malformed path is refused where devices are opened
+		name = decoded
+	}
+	return path.Clean(name)
+}
+
+// canonicalHost returns one spelling for each IP address. All that localhost may stand for count as one, and so do the
+// unspecified addresses, which lead there when they are dialed.
+func canonicalHost(host string) string {
+	ip, err := netip.ParseAddr(strings.Trim(host, "[]"))
+	switch ip = ip.Unmap(); {
+	case err != nil:
+		return host
+	case ip.IsUnspecified(), ip == netip.IPv6Loopback(), ip == netip.AddrFrom4([4]byte{127, 0, 0, 1}):
+		return "localhost"
+	case ip.Is6():
+		return "[" + ip.String() + "]"
+	}
+	return ip.String()
 }
 
 // devicesVersion returns the cluster version from which all members can drive the devices; 0: any. Apply takes every
@@ -95,7 +123,8 @@ func addressOf(uri string) (address, error) {
 		rest = "/" + rest
 	}
 	location := strings.ToLower(scheme) + ":" + host + path.Clean(rest)
-	return address{location, memberOf(query), endpointOf(location)}, nil
+	service, endpoint := serviceOf(location)
+	return address{location, memberOf(query), service, endpoint}, nil
 }
 
 // memberOf returns the last member=N of a query, as the devices read it, without leading zeros.
