@@ -163,10 +163,13 @@ func (l *loop) start(w *worker, op *Operation) {
 			l.step(w)
 		})
 	}
-	awaitPoll := w.poll.interrupt()
+	awaitPoll, older := w.poll.interrupt(), l.olderFiles(w, op)
 	l.running.Go(func() {
 		awaitPoll()
-		r := w.run(ctx, l.Driver, uri, op)
+		r := Result{ID: op.ID, Err: checkOwnFile(uri, older)}
+		if r.Err == nil {
+			r = w.run(ctx, l.Driver, uri, op)
+		}
 		abort(nil)
 		l.post(func(l *loop) { l.ended(w, op, r) })
 	})
