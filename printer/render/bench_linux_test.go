@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -92,6 +93,48 @@ func BenchmarkExtract(b *testing.B) {
 		}
 		page++
 	}
+}
+
+// BenchmarkExtractLong extracts each page of PDFs with a flat page tree, as for a tray. It compares the CPU time of the children
+// for a page of 10,000 with that for a page of 1,000.
+func BenchmarkExtractLong(b *testing.B) {
+	extractAll(b, 1) // PDFium may have to be compiled
+	var short, long float64
+	for b.Loop() {
+		short, long = extractAll(b, 1000), extractAll(b, 10_000)
+	}
+	b.ReportMetric(short, "cpu-ms/page-of-1000")
+	b.ReportMetric(long, "cpu-ms/page-of-10000")
+	b.ReportMetric(long/short, "ratio")
+}
+
+// extractAll returns the CPU time for a page in milliseconds, with the starts of the children that take over from each other.
+func extractAll(b *testing.B, pages int) float64 {
+	before, r := timeOfEndedChildren(b), rendertest.New(b, render.Options{Children: 1})
+	d := open(r, oneLinePages(pages))
+	for page := range pages {
+		if err := d.Extract(b.Context(), []int{page + 1}, io.Discard); err != nil {
+			b.Fatal(err)
+		}
+	}
+	r.Close()
+	return (timeOfEndedChildren(b) - before).Seconds() * 1000 / float64(pages)
+}
+
+func timeOfEndedChildren(b *testing.B) time.Duration {
+	var used syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_CHILDREN, &used); err != nil {
+		b.Fatal(err)
+	}
+	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
+}
+
+func oneLinePages(pages int) []byte {
+	contents := make([]string, pages)
+	for i := range contents {
+		contents[i] = fmt.Sprintf("BT /F 10 Tf 50 790 Td (page %d) Tj ET", i+1)
+	}
+	return a4Pages("", contents)
 }
 
 func a4(dpi, page int) render.Sheet {

@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"github.com/klippa-app/go-pdfium"
-	"github.com/klippa-app/go-pdfium/requests"
 )
 
 // A page may measure in another unit than the point: its UserUnit (ISO 32000-1 §8.3.2.3). PDFium neither applies nor reports
@@ -39,7 +38,8 @@ func (d *pdf) inPoints(page int, s Size) Size {
 	}
 	unit, known := u.bySize[s]
 	if !known && len(u.bySize) < maxUnitSizes {
-		u.last = userUnit(d.copyOf(page))
+		saved, _ := d.saveCopies([]int{page - 1}) // the page's dictionary comes first
+		u.last = userUnit(saved)
 		u.bySize[s] = u.last
 	}
 	if !known {
@@ -48,26 +48,9 @@ func (d *pdf) inPoints(page int, s Size) Size {
 	return Size{s.Width * unit, s.Height * unit}
 }
 
-// copyOf returns as much as can be had of a PDF with only that page. Its dictionaries are neither compressed nor encrypted.
-func (d *pdf) copyOf(page int) []byte {
-	created, err := d.pdfium.FPDF_CreateNewDocument(&requests.FPDF_CreateNewDocument{})
-	if err != nil {
-		return nil
-	}
-	defer closePDF(d.pdfium, created.Document)
-	var b limitedBuffer
-	_, err = d.pdfium.FPDF_ImportPagesByIndex(&requests.FPDF_ImportPagesByIndex{
-		Source: d.document, Destination: created.Document, PageIndices: []int{page - 1},
-	})
-	if err == nil {
-		_ = d.save(created.Document, &b) // the page's dictionary comes first
-	}
-	return b.Bytes()
-}
-
 var unitEntry = regexp.MustCompile(`/UserUnit ([\d.]+)( 0 R)?`)
 
-// userUnit returns the unit in the result of copyOf, or 1.
+// userUnit returns the unit in the result of saveCopies, or 1.
 func userUnit(saved []byte) float64 {
 	m := unitEntry.FindSubmatch(saved)
 	if m != nil && m[2] != nil {

@@ -220,26 +220,49 @@ func TestLongExtract(t *testing.T) {
 // what was filled into a form.
 func TestExtractFromLong(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
-	d := open(rendertest.New(t, render.Options{Children: 1}), layered(150)) // its child keeps the document open
-	for _, pages := range [][]int{{20}, {21}, {118, 119}, {119, 120}, {150}, {3, 140}, {1}} {
-		var b bytes.Buffer
-		if err := d.Extract(t.Context(), pages, &b); err != nil {
-			t.Fatalf("%v: %v", pages, err)
-		}
-		extract := open(r, b.Bytes())
-		if n, err := extract.Pages(t.Context()); n != len(pages) || err != nil {
-			t.Errorf("%v: %d pages, %v", pages, n, err)
-		}
-		for i, page := range pages {
-			picture, err := extract.Draw(t.Context(), i+1, render.Look{DPI: 72})
-			if err != nil {
-				t.Fatalf("%v: %v", pages, err)
+	r, keeper := rendertest.New(t, render.Options{}), rendertest.New(t, render.Options{Children: 1}) // its child keeps the document open
+	without := func(data []byte, entry string) []byte {                                              // the offsets stay right
+		return bytes.ReplaceAll(data, []byte(entry), bytes.Repeat([]byte(" "), len(entry)))
+	}
+	const fields, layer = "/Annots [4 0 R]", "/Layer 3 0 R"
+	field := image.Rect(180, 0, 200, 20)
+	near := [][]int{{20}, {21}, {118, 119}, {119, 120}, {150}, {3, 140}, {1}}
+	far := [][]int{{901}, {1000, 1001}, {1049, 1050}}
+	for name, c := range map[string]struct {
+		data     []byte
+		extracts [][]int
+		others   []image.Rectangle
+	}{
+		"both":               {layered(150), near, []image.Rectangle{field}},
+		"very long, a layer": {without(layered(1050), fields), far, nil},
+		"very long, a field": {without(without(layered(1050), layer), "0 50 200 50 re f"), far, []image.Rectangle{field}},
+		"very long, neither": {without(without(without(layered(1050), fields), layer), "0 50 200 50 re f"), far, nil},
+	} {
+		d := open(keeper, c.data)
+		for _, pages := range c.extracts {
+			var b bytes.Buffer
+			if err := d.Extract(t.Context(), pages, &b); err != nil {
+				t.Fatalf("%s, %v: %v", name, pages, err)
 			}
-			checkInk(t, fmt.Sprint(pages, ": page ", page), picture, []image.Rectangle{image.Rect(0, 50, page, 100), image.Rect(180, 0, 200, 20)})
+			extract := open(r, b.Bytes())
+			if n, err := extract.Pages(t.Context()); n != len(pages) || err != nil {
+				t.Errorf("%s, %v: %d pages, %v", name, pages, n, err)
+			}
+			if hasForm := bytes.Contains(b.Bytes(), []byte("/AcroForm")); hasForm == (name == "very long, neither") {
+				t.Errorf("%s, %v: cut and not copied: %t", name, pages, hasForm)
+			}
+			for i, page := range pages {
+				picture, err := extract.Draw(t.Context(), i+1, render.Look{DPI: 72})
+				if err != nil {
+					t.Fatalf("%s, %v: %v", name, pages, err)
+				}
+				checkInk(t, fmt.Sprint(name, pages, ": page ", page), picture, append(c.others, image.Rect(0, 50, barOf(page), 100)))
+			}
 		}
 	}
 }
+
+func barOf(page int) int { return (page-1)%170 + 1 }
 
 // Pages in another order are copies. They keep their size and what was filled into a form.
 func TestExtractCopiesForm(t *testing.T) {
@@ -258,7 +281,7 @@ func TestExtractCopiesForm(t *testing.T) {
 	}
 }
 
-// layered returns a PDF of 200 by 100 points. Page n has a bar of n points at the bottom, a hidden layer over the upper half, and
+// layered returns a PDF of 200 by 100 points. Page n has a bar of barOf(n) points at the bottom, a hidden layer over the upper half, and
 // a form's field in the upper right corner.
 func layered(pages int) []byte {
 	objects := []string{
@@ -269,7 +292,7 @@ func layered(pages int) []byte {
 	}
 	var kids strings.Builder
 	for n := range pages {
-		content := fmt.Sprintf("0 0 %d 50 re f /OC /Layer BDC 0 50 200 50 re f EMC", n+1)
+		content := fmt.Sprintf("0 0 %d 50 re f /OC /Layer BDC 0 50 200 50 re f EMC", barOf(n+1))
 		fmt.Fprintf(&kids, "%d 0 R ", len(objects)+1)
 		objects = append(objects, fmt.Sprintf("<< /Type /Page /Parent 2 0 R /Annots [4 0 R] /Contents %d 0 R >>", len(objects)+2),
 			fmt.Sprintf("<< /Length %d >>\nstream\n%s\nendstream", len(content), content))
