@@ -133,3 +133,19 @@ func TestTextPrintsAsIs(t *testing.T) {
 		}
 	}
 }
+
+// A page of a text that continues without a plan may be rendered as several, which a page counter would take for further units.
+func TestRenderedTextWithoutPlanIsNotCounted(t *testing.T) {
+	for pages, rendered := range []bool{false, true} {
+		w := textJob("")
+		w.Job, w.Attempt, w.CanPlan, w.Pages, w.Units, w.Copies, w.Printed = 1, 7, false, 3, 3, 1, 1
+		p := planner{Core: NewCore(1, 1)}
+		p.session.state = device.State{Drawing: laser, Formats: []string{document.PCL, document.Text}}
+		p.session.counted, p.session.ready.Counts = progress{w.Attempt, pages}, true
+		p.announce(w, 3)
+		job, err := (&Operation{Work: w, Drawing: p.drawing(w)}).job()
+		if counts := p.todo.Decisions[0].GetIntent().Counts; err != nil || counts == rendered || (job.PagesPerUnit() == 0) != rendered {
+			t.Errorf("rendered %t: the counter is trusted: %t, with %d pages a unit: %v", rendered, counts, job.PagesPerUnit(), err)
+		}
+	}
+}
