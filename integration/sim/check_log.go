@@ -102,6 +102,7 @@ func (h *committedLog) observeEntry(m *member, e *raftpb.Entry) {
 	}
 	h.entries = append(h.entries, mine)
 	h.checkMajority(m, e)
+	h.w.paper.entryCommitted(h.last(), mine)
 	h.apply(mine)
 }
 

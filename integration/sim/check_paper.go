@@ -17,6 +17,8 @@ type paper struct {
 	fenced  map[roundKey]map[int]bool // what fenced devices printed of the same jobs
 	taken   map[attemptKey]int        // the last unit that it acknowledged
 	started map[attemptKey]bool
+	// After all disks were put back.
+	lost lostLog
 }
 
 // An attemptKey names one attempt. An attempt's number is the index of an entry, which can begin one on each device.

@@ -82,6 +82,7 @@ func (w *World) replay(before *World) {
 		}
 	}
 	w.paper.open = maps.Clone(before.paper.open)
+	w.paper.noteLost(before)
 	for key, units := range before.paper.out {
 		if key.attempt <= last {
 			w.paper.out[key] = units
