@@ -80,6 +80,7 @@ func (t *transition) claim(m *queuepb.Claim) error {
 		// says whether it has, but this leader may die before that.
 		d.Sent = d.job.Printed
 	}
+	t.noteInterruption(d)
 	d.Last = token.message()
 	t.revokeClaim(d, token)
 	t.beginDeviceLine("claim", d)
@@ -203,7 +204,7 @@ func (t *transition) recordAnswer(d *device, m *queuepb.Resume) {
 	d.Class, d.Skips, d.About, d.Formats, d.Capabilities = m.Class, m.Skips, m.About, m.Formats, m.Capabilities
 	d.Learned = m.Learned
 	d.Reason, d.Detail, d.ReasonValues = "", "", nil
-	d.Recovering, d.Renew = false, ""
+	d.Recovering, d.Interrupted, d.Renew = false, false, ""
 	if d.class() == Fenced {
 		d.LastAttempt = last
 	}

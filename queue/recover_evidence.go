@@ -29,6 +29,7 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		// count sheets.
 		e = evidence{out: e.out, doubt: d.Intended, why: "counter-short"}
 	}
+	e = t.doubtRestart(d, m, e)
 	j.Printed, d.Pages = max(j.Printed, e.out), e.pages
 	switch {
 	case e.doubt != 0:

@@ -199,6 +199,7 @@ var sentences = map[string]sentence{
 	"counter-back":       {nil, "the device's page counter went back"},
 	"counter-behind":     {nil, "the device's page counter shows less than was recorded"},
 	"counter-short":      {nil, "the device has counted fewer pages than it received"},
+	"counter-restarted":  {nil, "the device may have restarted, and its page counter may have lost pages that came out"},
 	"doubt-restored":     {nil, "it was in doubt before the cluster was restored, and may have gone on since"},
 	"counter-beyond":     {nil, "the device printed more than it was given: others print there, too"},
 

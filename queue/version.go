@@ -83,8 +83,10 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.change_group_role": PeopleVersion,
 	"printq.queue.v1.Expire.people":             PeopleVersion,
 
-	"printq.queue.v1.Cancel.force": OutageVersion,
-	"printq.queue.v1.Hold.force":   OutageVersion,
+	"printq.queue.v1.Cancel.force":              OutageVersion,
+	"printq.queue.v1.Hold.force":                OutageVersion,
+	"printq.queue.v1.Resume.may_have_restarted": OutageVersion,
+	"printq.queue.v1.Resume.uptime_seconds":     OutageVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

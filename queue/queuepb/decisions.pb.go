@@ -301,10 +301,14 @@ type Resume struct {
 	// What the next leader should know before it asks the device, in the device's own words.
 	Learned string `protobuf:"bytes,18,opt,name=learned,proto3" json:"learned,omitempty"`
 	// The answer to a Recall: the jobs that the device has printed, and whether it has certainly printed no others.
-	Traces        []*Trace `protobuf:"bytes,19,rep,name=traces,proto3" json:"traces,omitempty"`
-	AllTraces     bool     `protobuf:"varint,20,opt,name=all_traces,json=allTraces,proto3" json:"all_traces,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Traces    []*Trace `protobuf:"bytes,19,rep,name=traces,proto3" json:"traces,omitempty"`
+	AllTraces bool     `protobuf:"varint,20,opt,name=all_traces,json=allTraces,proto3" json:"all_traces,omitempty"`
+	// The driver cannot rule out that the device has restarted with units in flight (rule R20), and for how long the device says that
+	// it has been on; 0: not known.
+	MayHaveRestarted bool   `protobuf:"varint,25,opt,name=may_have_restarted,json=mayHaveRestarted,proto3" json:"may_have_restarted,omitempty"`
+	UptimeSeconds    uint32 `protobuf:"varint,26,opt,name=uptime_seconds,json=uptimeSeconds,proto3" json:"uptime_seconds,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Resume) Reset() {
@@ -475,6 +479,20 @@ func (x *Resume) GetAllTraces() bool {
 		return x.AllTraces
 	}
 	return false
+}
+
+func (x *Resume) GetMayHaveRestarted() bool {
+	if x != nil {
+		return x.MayHaveRestarted
+	}
+	return false
+}
+
+func (x *Resume) GetUptimeSeconds() uint32 {
+	if x != nil {
+		return x.UptimeSeconds
+	}
+	return 0
 }
 
 // Trace is what a device has of a job that it printed for a log that is gone.
@@ -1727,7 +1745,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x04copy\x18\x02 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\rR\x04page\x12\x16\n" +
 	"\x06closed\x18\x04 \x01(\bR\x06closed\x12\x18\n" +
-	"\aunclear\x18\x05 \x01(\bR\aunclear\"\xd0\x04\n" +
+	"\aunclear\x18\x05 \x01(\bR\aunclear\"\xa5\x05\n" +
 	"\x06Resume\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12)\n" +
@@ -1750,7 +1768,9 @@ const file_decisions_proto_rawDesc = "" +
 	"\alearned\x18\x12 \x01(\tR\alearned\x12.\n" +
 	"\x06traces\x18\x13 \x03(\v2\x16.printq.queue.v1.TraceR\x06traces\x12\x1d\n" +
 	"\n" +
-	"all_traces\x18\x14 \x01(\bR\tallTraces\"\x87\x01\n" +
+	"all_traces\x18\x14 \x01(\bR\tallTraces\x12,\n" +
+	"\x12may_have_restarted\x18\x19 \x01(\bR\x10mayHaveRestarted\x12%\n" +
+	"\x0euptime_seconds\x18\x1a \x01(\rR\ruptimeSeconds\"\x87\x01\n" +
 	"\x05Trace\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x12\n" +

@@ -1808,7 +1808,9 @@ type Device struct {
 	// The time to live of its job has ended during the current attempt.
 	Overdue bool `protobuf:"varint,90,opt,name=overdue,proto3" json:"overdue,omitempty"`
 	// The current attempt is to be closed, to learn whether its job can go elsewhere (rule R17).
-	Withdrawn     bool `protobuf:"varint,91,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
+	Withdrawn bool `protobuf:"varint,91,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
+	// The device was claimed twice in one term with units in flight, and has not answered since (rule R20).
+	Interrupted   bool `protobuf:"varint,50,opt,name=interrupted,proto3" json:"interrupted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2147,6 +2149,13 @@ func (x *Device) GetOverdue() bool {
 func (x *Device) GetWithdrawn() bool {
 	if x != nil {
 		return x.Withdrawn
+	}
+	return false
+}
+
+func (x *Device) GetInterrupted() bool {
+	if x != nil {
+		return x.Interrupted
 	}
 	return false
 }
@@ -3176,7 +3185,8 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\xe1\t\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\x83\n" +
+	"\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -3226,7 +3236,8 @@ const file_records_proto_rawDesc = "" +
 	"\x06recall\x18) \x01(\v2\x17.printq.queue.v1.RecallR\x06recall\x128\n" +
 	"\tcondition\x18- \x01(\v2\x1a.printq.queue.v1.ConditionR\tcondition\x12\x18\n" +
 	"\aoverdue\x18Z \x01(\bR\aoverdue\x12\x1c\n" +
-	"\twithdrawn\x18[ \x01(\bR\twithdrawn\"N\n" +
+	"\twithdrawn\x18[ \x01(\bR\twithdrawn\x12 \n" +
+	"\vinterrupted\x182 \x01(\bR\vinterrupted\"N\n" +
 	"\x06Recall\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x10\n" +

@@ -1,0 +1,50 @@
+package queue
+
+import (
+	"time"
+
+	"printq/queue/queuepb"
+)
+
+// Some printers save their page counter only every few pages, and lose the rest with their power. So after a restart a
+// counter shows what came out at least, not what came out (rule R20).
+
+// clockSlack is by how much the clocks that measure an age may be wrong.
+const clockSlack = 10 * time.Minute
+
+// OnSince reports whether a printer with this uptime was on already at a moment that wall clocks put age ago.
+func OnSince(uptime, age time.Duration) bool { return age >= 0 && uptime-clockSlack > age }
+
+// doubtRestart extends the doubt to all announced units that the counter does not show, if the device may have restarted.
+func (t *transition) doubtRestart(d *device, m *queuepb.Resume, e evidence) evidence {
+	uptime := time.Duration(m.UptimeSeconds) * time.Second
+	switch {
+	case !m.MayHaveRestarted, max(e.out, e.doubt) >= d.Intended:
+	case OnSince(uptime, time.Duration(t.time-d.job.Began)):
+	case !d.counterMayMislead() && m.Counter > d.Counter: // with start=on, the owner vouches for a counter that has moved
+	default:
+		return evidence{out: e.out, doubt: d.Intended, why: "counter-restarted"}
+	}
+	return e
+}
+
+// inFlight reports whether only the device's page counter can tell what became of announced units.
+func (d *device) inFlight() bool {
+	return d.class() == Counted && d.job != nil && d.Intended > d.job.Printed
+}
+
+// noteInterruption is called before a claim. A second one in a term follows a broken connection, which is what a
+// restart looks like.
+func (t *transition) noteInterruption(d *device) {
+	if t.version >= OutageVersion && d.Token != nil && d.inFlight() {
+		d.Interrupted = true
+	}
+}
+
+// watcher returns the term whose leader has kept its connection for the units in flight, or 0.
+func (d *device) watcher() uint64 {
+	if !d.inFlight() || d.Interrupted {
+		return 0
+	}
+	return d.Announced.GetTerm()
+}

@@ -1,0 +1,101 @@
+package queue
+
+import (
+	"testing"
+
+	"printq/queue/queuepb"
+)
+
+// Four of five units were announced at a counter of 100. What does the counter prove if the printer may have restarted?
+func TestCounterAfterRestart(t *testing.T) {
+	const day = 24 * 60 * 60
+	for _, c := range []struct {
+		name                  string
+		version               uint32
+		sent, counted, uptime uint32
+		out, last             uint32 // last: in doubt; 0: none
+		why                   string
+	}{
+		{"unmoved", Version, 0, 0, 0, 0, 4, "counter-restarted"},
+		{"moved, and perhaps short", Version, 2, 2, 0, 2, 4, "counter-restarted"},
+		{"moved to a page that may be torn", Version, 1, 2, 0, 1, 4, "counter-restarted"},
+		{"all that was announced is counted", Version, 4, 4, 0, 4, 0, ""},
+		{"on for a day", Version, 2, 2, day, 2, 0, ""},
+		{"on for a day, and a page may be torn", Version, 1, 2, day, 1, 2, "page-torn"},
+		{"on for less than clocks may be wrong", Version, 0, 0, 300, 0, 4, "counter-restarted"},
+		{"older members apply the old rule", OutageVersion - 1, 0, 0, 0, 0, 0, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := newWorld(t)
+			w.raise(c.version)
+			id := w.announceCounted(5, false)
+			must(t, w.sent(1, 0, c.sent))
+			w.epoch++
+			w.answers(1, &queuepb.Resume{
+				Class: uint32(Counted), Counts: true, Counter: 100 + uint64(c.counted), MayHaveRestarted: true, UptimeSeconds: c.uptime,
+			})
+			if j := w.job(id); j.Printed != c.out || j.InDoubt.GetLast() != c.last || j.InDoubt.GetWhy() != c.why {
+				t.Errorf("%d units are out and %v in doubt, want %d and up to %d for %q", j.Printed, j.InDoubt, c.out, c.last, c.why)
+			}
+		})
+	}
+}
+
+// announceCounted submits five pages in this many units to a counted device, and announces up to four units.
+func (w *world) announceCounted(units uint32, skips bool) (job uint64) {
+	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}}))
+	w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100, Skips: skips})
+	job = w.send(submitPages("p", units, 1, 5))
+	if err := w.intends(1, &queuepb.Intent{Units: min(units, 4), Counts: true, Counter: 100}); err != nil {
+		w.Fatal(err)
+	}
+	return job
+}
+
+func TestRestartWithNothingInFlight(t *testing.T) {
+	w := newWorld(t)
+	w.raise(Version)
+	id := w.announceCounted(5, false)
+	must(t, w.sent(1, 4, 4))
+	w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100, MayHaveRestarted: true})
+	w.is(id, Processing, reasonPrinting)
+}
+
+// With start=on a document goes on after the pages that were counted, but an unmoved counter still proves nothing.
+func TestRestartInADocument(t *testing.T) {
+	for counted, want := range map[uint64]JobState{0: Held, 2: Processing} {
+		w := newWorld(t)
+		w.raise(Version)
+		id := w.announceCounted(1, true)
+		must(t, w.sent(1, 0, 1))
+		w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100 + counted, Skips: true, MayHaveRestarted: true})
+		if j := w.job(id); JobState(j.State) != want {
+			t.Errorf("%d pages were counted, and the job is %s, want %s", counted, JobState(j.State), want)
+		}
+	}
+}
+
+// The next leader must not take a quick answer for proof if the connection had broken before its predecessor died.
+func TestWatcher(t *testing.T) {
+	w := newWorld(t)
+	w.raise(Version)
+	w.announceCounted(5, false)
+	term := w.Drive(1).Token.Term
+	want := func(watcher uint64, when string) {
+		t.Helper()
+		if got := w.Drive(1).Work.Watcher; got != watcher {
+			t.Errorf("%s the watcher is term %d, want %d", when, got, watcher)
+		}
+	}
+	w.epoch++
+	w.entry(w.tag(claim(1)))
+	want(term, "after a takeover")
+	w.entry(w.tag(claim(1)))
+	w.epoch++
+	w.entry(w.tag(claim(1)))
+	want(0, "after two claims in one term")
+	w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100})
+	want(0, "with nothing in flight")
+	must(t, w.intends(1, &queuepb.Intent{Units: 4, Counts: true, Counter: 100}))
+	want(w.Drive(1).Token.Term, "after the next intent")
+}
