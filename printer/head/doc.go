@@ -5,7 +5,7 @@
 // killed, it knows one of three things about a unit: the unit was not begun, it is out, or it was begun and nobody
 // can say whether it came out. In the last case the mark says so (Mark.Unclear), the head refuses the rest of the
 // attempt, and the log has the unit in doubt. If the printer counts its pages and the counter has not moved, the
-// unit did not come out.
+// unit did not come out, unless the printer may have restarted and lost the count (rule R20).
 //
 // The protocol is JSON over HTTPS, one request at a time:
 //

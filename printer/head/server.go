@@ -45,6 +45,7 @@ type Server struct {
 	options  Options
 	printer  device.Stream
 	identity string
+	boot     string // hostBoot
 	after    func(time.Duration) (<-chan time.Time, func())
 	ctx      context.Context // of the tasks; ends when the server is closed or cannot go on
 	stop     context.CancelCauseFunc
@@ -78,7 +79,7 @@ func NewServer(identity string, o Options) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{options: o, printer: o.Printer, identity: identity, store: st, after: o.After}
+	s := &Server{options: o, printer: o.Printer, identity: identity, boot: hostBoot(), store: st, after: o.After}
 	if s.after == nil {
 		s.after = func(d time.Duration) (<-chan time.Time, func()) {
 			t := time.NewTimer(d)
@@ -268,8 +269,8 @@ func (s *Server) idle(ctx context.Context, token Token, attempt uint64) error {
 	return s.waitsFor("a unit is printing")
 }
 
-// settle opens the printer. If a unit was begun and did not end, but the printer's page counter has not moved, the
-// unit did not come out.
+// settle opens the printer. If a unit was begun and did not end, the printer's page counter may show that it did
+// not come out.
 func (s *Server) settle(ctx context.Context, printable bool) error {
 	if !s.printing.TryLock() {
 		return &device.Trouble{Reason: "connecting-to-device", Detail: "the printer is busy with another request"}
@@ -278,7 +279,14 @@ func (s *Server) settle(ctx context.Context, printable bool) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	s.ready = readiness{}
-	about, err := s.printer.Open(ctx, device.Opening{Token: queue.Token{Term: 1, Index: 1}, Printable: printable})
+	opening := device.Opening{Token: queue.Token{Term: 1, Index: 1}, Printable: printable}
+	s.mu.Lock()
+	b := s.store.record.Begun
+	s.mu.Unlock()
+	if b != nil && b.Counts {
+		opening.InFlight, opening.Since = true, b.since(s.boot)
+	}
+	about, err := s.printer.Open(ctx, opening)
 	if err != nil {
 		return asTrouble(err)
 	}
@@ -286,7 +294,7 @@ func (s *Server) settle(ctx context.Context, printable bool) error {
 	defer s.mu.Unlock()
 	s.about = about
 	r := s.store.record
-	if s.task != nil || r.Begun == nil || !r.Begun.Counts || !about.Counts || about.Counter != r.Begun.Counter {
+	if s.task != nil || b == nil || r.Begun != b || !b.disproved(about, time.Now()) {
 		return nil
 	}
 	r.Begun = nil

@@ -37,6 +37,11 @@ type begun struct {
 	// Counter is the printer's page counter before the unit. It is valid if Counts is set.
 	Counts  bool   `json:"counts,omitempty"`
 	Counter uint64 `json:"counter,omitempty"`
+	// At is when the unit was begun, and Boot is hostBoot then. Older heads saved neither.
+	At   time.Time `json:"at,omitzero"`
+	Boot string    `json:"boot,omitempty"`
+	// Broken means that the connection to the printer broke during the unit.
+	Broken bool `json:"broken,omitempty"`
 }
 
 var (

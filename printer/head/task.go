@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"time"
 
 	"printq/printer/device"
 	"printq/printer/internal/setting"
@@ -111,6 +112,11 @@ func (s *Server) run(t *task, after device.Mark, spooled *os.File) {
 		r.Begun = nil
 		err = errors.Join(err, s.save(r))
 	default:
+		if s.ctx.Err() == nil { // else the head itself has ended the connection
+			b := *r.Begun
+			b.Broken, r.Begun = true, &b
+			err = errors.Join(err, s.save(r))
+		}
 		err = fmt.Errorf("%w: %w", device.ErrRefused, err) // the driver must open the head again to learn the mark
 	}
 	t.err = err
@@ -183,7 +189,9 @@ func (s *Server) prepare(u Unit, job device.Job, to int) (*begun, error) {
 	}
 	since := to - 1 - s.ready.base
 	pages := since * max(u.Sides, 1)
-	return &begun{Unit: u, Counts: s.ready.Counts && (since == 0 || u.PerCopy > 1), Counter: s.ready.Counter + uint64(pages)}, nil
+	return &begun{
+		Unit: u, Counts: s.ready.Counts && (since == 0 || u.PerCopy > 1), Counter: s.ready.Counter + uint64(pages), At: time.Now(), Boot: s.boot,
+	}, nil
 }
 
 // page returns the part of the unit that the fence looks at.

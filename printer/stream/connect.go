@@ -21,6 +21,9 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 	limited, cancel := context.WithTimeout(ctx, d.o.Connect)
 	conn, err := d.dial(limited)
 	cancel()
+	if d.socket && (err == nil || isReset(err)) { // a port opens whether or not its printer is on
+		d.watch.Seen(time.Now())
+	}
 	if isReset(err) { // the printer accepted the connection, and reset it before dial returned
 		return nil, d.closesAtOnce(err)
 	} else if err != nil {
@@ -34,7 +37,10 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 		c.abort()
 		return nil, err
 	}
-	d.answers = d.answers || c.answers
+	if c.answers {
+		d.answers = true
+		d.watch.Seen(time.Now())
+	}
 	return c, nil
 }
 
@@ -96,6 +102,7 @@ func (d *Device) readCounter(ctx context.Context, c *connection) (counter uint64
 	case !found:
 		return 0, fmt.Errorf("%w: %s no longer reports its page count", device.ErrUnreachable, d.name)
 	}
+	d.watch.Seen(time.Now())
 	return counter, nil
 }
 

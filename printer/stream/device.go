@@ -74,6 +74,7 @@ type Device struct {
 	counts  bool     // and INFO PAGECOUNT
 
 	counting counting
+	watch    device.Watch
 
 	status       pjl.Status // reported last
 	warning      pjl.Status // the last warning, until the printer reports that all is well
@@ -121,6 +122,10 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		return device.State{}, d.unreachable(err)
 	}
 	d.close(c)
+	if o.InFlight && state.Counts && !d.watch.OnSince(o.Since) {
+		// After the counter, so that the uptime covers the time until it was read.
+		state.MayHaveRestarted, state.Uptime = true, d.agent.Uptime(ctx)
+	}
 	return state, nil
 }
 

@@ -25,7 +25,7 @@
 //	probe=3s    to answer ECHO
 //	lines=raw   send text unchanged; by default PCL is told that a line feed alone ends a line
 //	status=zpl  ask a label printer for its state with ~HS, before and after each label. Implies pjl=off
-//	snmp=PORT   where a socket's host is asked by SNMP when it is polled, or off; default 161
+//	snmp=PORT   where a socket's host is asked by SNMP for its state and uptime, or off; default 161
 //	baud=N      speed of a serial port, 1200 to 230400; by default it is not changed
 //	flow=F      flow control of a serial port: none, xonxoff or rtscts; by default it is not changed
 //
@@ -36,7 +36,9 @@
 // connection is over. A page is out when the printer says so: by a page status, at the end of the job or by its counter.
 // A document with an unknown number of pages is out when at least one is, and the printer reports the end of its job or
 // is idle again. If the job is canceled at the printer, or its pages do not add up, Send returns device.ErrUnclear and
-// Open reports no counter until the next Ready, so the rest of the window is in doubt.
+// Open reports no counter until the next Ready, so the rest of the window is in doubt. A counter may lose
+// pages when its printer restarts. So Open says whether the printer was ever silent for long enough, and then asks its SNMP
+// agent for the uptime.
 //
 // Any other printer is blind. A unit is out when the printer's network stack has acknowledged its last byte; with
 // status=zpl, when the printer has said twice that it has nothing left to print.

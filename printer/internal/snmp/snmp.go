@@ -76,6 +76,16 @@ func (a *Agent) Poll(ctx context.Context, otherwise func(context.Context) (*queu
 }
 
 func (a *Agent) ask(ctx context.Context) (*queue.Condition, error) {
+	client, done, err := a.connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	return read(client)
+}
+
+// connect returns a client, and the function that closes it.
+func (a *Agent) connect(ctx context.Context) (*gosnmp.GoSNMP, func(), error) {
 	check := a.policy.Dialer(0).ControlContext
 	client := &gosnmp.GoSNMP{
 		Target: a.host, Port: a.port, Version: gosnmp.Version1, Context: ctx, Timeout: timeout, Retries: 1,
@@ -83,12 +93,11 @@ func (a *Agent) ask(ctx context.Context) (*queue.Condition, error) {
 		Control:   func(network, address string, c syscall.RawConn) error { return check(ctx, network, address, c) },
 	}
 	if err := client.Connect(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	conn := client.Conn
-	defer func() { _ = conn.Close() }()
-	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
-	return read(client)
+	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
+	return client, func() { stop(); _ = conn.Close() }, nil
 }
 
 // A row has the values of some columns of a table, and the index that they share.
