@@ -82,6 +82,7 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		}
 	default:
 		c.session.ready = readiness{}
+		c.keepWatching(op, r.Err)
 		c.delay(&c.retry, now)
 		if soon := now.Add(attendedRetry); needsAttention(r.Err) && soon.Before(c.retry.until) {
 			c.retry.until = soon
@@ -166,7 +167,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 	case CloseAttempt:
 		c.attemptClosed(op, r.Mark)
 	case ReadyDevice:
-		c.session.ready = readiness{op.Work.Attempt, op.From, op.Pages, r.Ready}
+		c.session.ready, c.takeover = readiness{op.Work.Attempt, op.From, op.Pages, r.Ready}, takeover{}
 	case SendWindow:
 		if r.Sent.Unclear {
 			c.session.unclear = op.Work.Attempt

@@ -79,7 +79,7 @@ var unnamed = []string{
 	"random", "retry", "reclaim", "trouble", "stats", "sequence", "leadership", "started", "ID", "tries", "again",
 	"URI", "Printer", "Cluster", "Identity", "Reason", "values", "Detail", "Name", "User", "Format", "Bytes",
 	"SHA256", "Document", "Ext", "Size", "Body", "About", "Formats", "Capabilities", "Options", "progress", "waits", "draws", "stop", "abort",
-	"Drawing", "Layout", "layout", "ranges", "Warnings", "content", "inspection",
+	"Drawing", "Layout", "layout", "ranges", "Warnings", "content", "inspection", "takeover", "Watcher", "Unwatched", "Uptime",
 }
 
 // The core uses only the constant fields of an operation's Work.
@@ -245,6 +245,7 @@ func resumed(d *ident, r *queuepb.Resume) {
 	d.num(uint64(r.Units))
 	d.num(uint64(r.Sent))
 	d.flag(r.Clear)
+	d.flag(r.MayHaveRestarted)
 	d.flag(r.AllTraces)
 	d.num(uint64(len(r.Traces)))
 	for _, t := range r.Traces {

@@ -109,6 +109,7 @@ type Core struct {
 	batch     batcher
 	lead      leadership
 	failover  failover
+	ledUntil  map[uint64]Instant // by term, when its leader was last heard
 	clock     clock
 	peers     map[uint64]*peer
 	greetedAt uint64 // the tick at which a member last connected
@@ -205,6 +206,9 @@ func (c *Core) Tick(now Instant) error {
 	c.raft.Tick()
 	c.tickFailover()
 	c.noteLeader()
+	if c.leader == c.id {
+		c.noteLeading()
+	}
 	c.resend()
 	c.retryReads()
 	c.reportSnapshots()

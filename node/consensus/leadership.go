@@ -37,7 +37,7 @@ func (c *Core) beginLeadership() {
 		active: true, since: c.ticks, cancel: cancel, checkpoint: c.applied.Index, committed: c.applied.Index,
 		keepsUp: map[uint64]uint64{},
 	}
-	c.driver.Lead(ctx, c.term, c.queue.Drives())
+	c.driver.Lead(ctx, c.term, c.drivesToLead())
 }
 
 func (c *Core) endLeadership() {

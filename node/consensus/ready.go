@@ -144,6 +144,9 @@ func (c *Core) stepRaft(from uint64, m *raftpb.Message) error {
 	}
 	err := c.raft.Step(m)
 	c.noteLeader()
+	if from == c.leader && m.GetTerm() == c.term {
+		c.noteLeading()
+	}
 	if errors.Is(err, raft.ErrStepPeerNotFound) || errors.Is(err, raft.ErrProposalDropped) {
 		return nil
 	}

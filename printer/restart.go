@@ -1,0 +1,51 @@
+package printer
+
+import (
+	"errors"
+	"math"
+	"time"
+
+	"printq/printer/device"
+	"printq/queue"
+)
+
+// watchRetries limits the backoff while a printer's signs of life count. The longest pause, 3.2 s, leaves room for a probe
+// within device.BootTime.
+const watchRetries = 5
+
+// A takeover is what a new leader knows about the units that it found in flight (rule R20). It ends when this leader
+// connects for a job: if that connection breaks, the printer may have restarted, however soon it is back.
+type takeover struct {
+	unwatched time.Duration // queue.Work.Unwatched, until the first Step
+	since     time.Time     // from then on nobody has recorded what the printer took; zero: unknown
+}
+
+func takeoverOf(d queue.Drive) takeover {
+	if d.Work == nil {
+		return takeover{}
+	}
+	return takeover{unwatched: d.Work.Unwatched}
+}
+
+// date gives the takeover its time.
+func (t *takeover) date(now time.Time) {
+	if t.unwatched > 0 {
+		*t = takeover{since: now.Add(-t.unwatched)}
+	}
+}
+
+// askRestart lets an Opening ask whether the printer has restarted, if its counter is going to decide about units.
+func (c *Core) askRestart(o *device.Opening) {
+	if w := c.drive.Work; w != nil && c.drive.Class == queue.Counted && w.Intended > w.Printed {
+		o.InFlight, o.Since = true, c.takeover.since
+	}
+}
+
+// keepWatching shortens the next pause if the printer is on, and only not ready to tell its counter.
+func (c *Core) keepWatching(op *Operation, err error) {
+	if !op.Opening.Since.IsZero() && (errors.Is(err, device.ErrUsed) || errors.As(err, new(*device.Trouble))) {
+		c.retry.count = min(c.retry.count, watchRetries)
+	}
+}
+
+func seconds(d time.Duration) uint32 { return uint32(min(d/time.Second, math.MaxUint32)) }
