@@ -16,7 +16,7 @@ type JetDirect struct {
 	// Engine.mu guards the fields below.
 	gate    *gate
 	session *session // nil: no connection is served
-	count   int      // the page counter, which survives a power failure
+	count   int      // the page counter, which survives a power failure unless SavesEvery is set
 	cancel  bool     // CancelJob was called, and no job has noticed yet
 	// countedAt has the time from which the counter shows a page, for those that it does not show yet.
 	countedAt []time.Time

@@ -13,11 +13,19 @@ func (p *JetDirect) PowerOff() {
 	if !p.powerOff() {
 		return
 	}
+	p.loseCounts()
 	if p.gate != nil {
 		p.gate.close()
 	}
 	if p.session != nil {
 		reset(p.session.conn)
+	}
+}
+
+// loseCounts puts the page counter back to its saved value. mu must be held.
+func (p *JetDirect) loseCounts() {
+	if n := p.options.SavesEvery; n > 0 {
+		p.count, p.countedAt = p.count-p.count%n, nil
 	}
 }
 

@@ -175,5 +175,8 @@ func (s *session) countPages(pages int) bool {
 	if lag := s.p.options.CounterLag; lag > 0 {
 		s.p.countedAt = append(s.p.countedAt, slices.Repeat([]time.Time{time.Now().Add(lag)}, pages)...)
 	}
+	if s.boot != s.p.boot { // the power failed right after the page
+		s.p.loseCounts()
+	}
 	return s.alive()
 }

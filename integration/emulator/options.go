@@ -54,6 +54,8 @@ type Options struct {
 	NoResult, NoCanceled bool
 	// CounterLag is the time until the page counter shows a page that has come out.
 	CounterLag time.Duration
+	// SavesEvery saves the page counter only at multiples of this, as older LaserJets do at 10. The rest is lost with the power.
+	SavesEvery int
 	// CountsSheets adds one to the page counter for a duplex sheet.
 	CountsSheets bool
 	// SkipsBlank neither prints nor counts pages that have only white space.

@@ -52,7 +52,12 @@ func newJet(t *testing.T, o emulator.Options, options string) *jet {
 
 func (j *jet) open() {
 	j.t.Helper()
-	state, err := j.device.Open(j.t.Context(), device.Opening{})
+	j.openWith(device.Opening{})
+}
+
+func (j *jet) openWith(o device.Opening) {
+	j.t.Helper()
+	state, err := j.device.Open(j.t.Context(), o)
 	if err != nil {
 		j.t.Fatal(err)
 	}
