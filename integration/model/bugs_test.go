@@ -35,6 +35,7 @@ const (
 	documentEarly // does not wait until its Remote is committed
 	planHasty     // does not wait until its Plan is committed
 	noAbort       // goes on with an attempt that the log has ended (no R15)
+	neverRestarts // trusts the counter of a device that has restarted (no R20)
 	resubmits     // sends a job again that the device has forgotten
 	// A bug of the log.
 	noTag // an old leader's decision commits with the tag of the new term (no R1)
@@ -179,6 +180,7 @@ var bugs = []plantedBug{
 	{"counted: a torn page is whole", tornIsWhole, []string{"inv 7", "inv 8"}, bounds{terms: 1, printers: counted, jobs: one, exclusive: true, lost: 1}},
 	{"counted: what was taken is kept", keepsTaken, []string{"inv 7", "inv 8"}, bounds{terms: 1, printers: counted, jobs: one, exclusive: true, lost: 1}},
 	{"counted: a counter never goes back", countsBack, []string{"inv"}, bounds{terms: 1, printers: counted, jobs: two, exclusive: true, lost: 1, wipes: 1}},
+	{"counted: a restart loses no counts", neverRestarts, []string{"inv 6", "inv 8"}, bounds{terms: 1, printers: counted, jobs: one, exclusive: true, lost: 1, restarts: 1}},
 	{"counted: what another class had on its way", classForgets, []string{"inv 6", "inv 8"}, bounds{
 		terms: 2, printers: counted, jobs: one, exclusive: true, lost: 1, becomeBlind: 1,
 	}},

@@ -13,6 +13,9 @@ import (
 type memory struct {
 	class   queue.Class
 	counter uint64   // counted: the number of pages ever printed
+	// counted: it has restarted since the live claim last connected for a job. The model has no time, so the driver simply
+	// learns this. The simulation checks how it finds out.
+	restarted bool
 	remotes []remote // whole-job: its jobs, by id
 }
 
@@ -22,6 +25,7 @@ const firstCounter = 5
 func (y *memory) name(d *ident) {
 	d.num(uint64(y.class))
 	d.num(y.counter)
+	d.flag(y.restarted)
 	d.num(uint64(len(y.remotes)))
 	for _, r := range y.remotes {
 		d.index(r.attempt)
@@ -44,6 +48,7 @@ func (m *model) serve(s *state, i int, op request) printer.Result {
 		r.State.Traces = f.listedJobs(op.Opening.Recall)
 		if f.class == queue.Counted {
 			r.State.Counts, r.State.Counter = true, f.counter
+			r.State.MayHaveRestarted = op.Opening.InFlight && f.restarted && m.bug != neverRestarts
 		}
 	case m.cannotBegin(op.device):
 		r.Err = fmt.Errorf("%w: it is out of order", device.ErrUnreachable)
@@ -54,6 +59,7 @@ func (m *model) serve(s *state, i int, op request) printer.Result {
 		s.driver(i).connection = op.Token
 		if f.class == queue.Counted {
 			r.Ready = device.Readiness{Counts: true, Counter: f.counter}
+			f.restarted = f.restarted && op.Token != s.node.drives[op.device-1].Token
 		}
 	case op.Kind == printer.CreateJob && f.class == queue.WholeJob:
 		r.Remote = m.create(s, f, op)
@@ -84,6 +90,23 @@ func (m *model) connect(s *state, i int) error {
 		}
 	}
 	return nil
+}
+
+// restartsDevice lets a counted device restart. Its connections end, and its counter comes back at any value that it has had.
+func (m *model) restartsDevice(s *state, device int, emit emit) {
+	for saved := uint64(firstCounter); saved <= s.trays[m.trays[device-1]].counter; saved++ {
+		t := *s
+		t.restarts--
+		f := m.tray(&t, device)
+		f.counter, f.restarted = saved, true
+		for i, l := range s.drivers {
+			if m.trays[l.device-1] == m.trays[device-1] {
+				n := t.driver(i)
+				n.connection, n.ident = queue.Token{}, nil
+			}
+		}
+		emit(m.say("device %d restarts with its counter at %d", device, saved), true, &t)
+	}
 }
 
 // cannotBegin reports whether the device cannot begin jobs.

@@ -20,6 +20,8 @@ type bounds struct {
 	// For devices without a fence, the numbers of pages that others print, of devices that become blind, and of jobs
 	// that end without a request.
 	foreignPages, becomeBlind, aborts int
+	// The number of times that a counted device restarts, and may lose counts.
+	restarts int
 	// The number of times that all disks are put back to a copy.
 	restored int
 	// The number of times that a new cluster is made of a backup (R13).
@@ -54,7 +56,7 @@ type bounds struct {
 }
 
 func (b *bounds) faults() remainingFaults {
-	return remainingFaults{b.duplicated, b.lost, b.reclaims, b.wipes, b.damaged, b.foreignPages, b.becomeBlind, b.aborts, b.restored, b.newClusters}
+	return remainingFaults{b.duplicated, b.lost, b.reclaims, b.wipes, b.damaged, b.foreignPages, b.becomeBlind, b.aborts, b.restored, b.newClusters, b.restarts}
 }
 
 type model struct {

@@ -36,11 +36,11 @@ type state struct {
 
 // remainingFaults is how often each fault may still happen: see bounds.
 type remainingFaults struct {
-	duplicated, lost, reclaims, wipes, damaged, foreignPages, becomeBlind, aborts, restored, newClusters int
+	duplicated, lost, reclaims, wipes, damaged, foreignPages, becomeBlind, aborts, restored, newClusters, restarts int
 }
 
 func (l remainingFaults) list() []int {
-	return []int{l.duplicated, l.lost, l.reclaims, l.wipes, l.damaged, l.foreignPages, l.becomeBlind, l.aborts, l.restored, l.newClusters}
+	return []int{l.duplicated, l.lost, l.reclaims, l.wipes, l.damaged, l.foreignPages, l.becomeBlind, l.aborts, l.restored, l.newClusters, l.restarts}
 }
 
 func (l remainingFaults) sum() (n int) {

@@ -213,6 +213,9 @@ func (m *model) deviceMoves(s *state, emit emit) {
 			m.tray(&t, d).counter++
 			emit(m.say("device %d prints a page for somebody else", d), true, &t)
 		}
+		if s.restarts > 0 && s.trays[i].class == queue.Counted {
+			m.restartsDevice(s, d, emit)
+		}
 		if s.becomeBlind > 0 && s.trays[i].class != queue.Blind {
 			t := *s
 			t.becomeBlind--
