@@ -25,6 +25,7 @@ type plainPrinter struct {
 	inUse          bool       // another host is being served
 	nextDeliveries []delivery // what happens to the next units
 	jobs           jobList
+	restarts       restarts
 }
 
 // A printedUnit is one unit on paper, or in a printer's buffer.
@@ -56,6 +57,7 @@ func newPlainPrinter(t *tray, m DeviceKind) *plainPrinter {
 	switch number := int(t.w.plan.Seed) + t.number; m {
 	case Counted:
 		p.window, p.counter = []int{3, 0, 1, 2}[number%4], initialCounter
+		p.restarts = newRestarts(number)
 	case Blind:
 		p.window = []int{1, 1, 2}[number%3]
 	case Spooler:
@@ -132,6 +134,7 @@ func (p *plainPrinter) resume() {
 // losePower discards the buffer and all connections. The page being printed either comes out whole or not at all;
 // docs/printing/devices.md describes real printers.
 func (p *plainPrinter) losePower() {
+	p.restart()
 	for _, i := range p.buffer {
 		p.w.paper.unitLost(p, i)
 	}

@@ -52,15 +52,22 @@ func (s *simDriver) beginPlain(h *deviceHandler, x *execution, p *plainPrinter, 
 func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r request) {
 	op, w := x.op, s.w
 	h.link.close()
+	if p.booting() {
+		h.link = nil
+		s.m.after(w.between(time.Millisecond, 20*time.Millisecond), func() { s.finish(h, x, printer.Result{ID: op.ID, Err: errRefused}) })
+		return
+	}
+	p.dialed(h, s.m)
 	h.link = s.connect(h, p, func(l *link) {
 		answer := func() {
-			if l.closedByPrinter {
+			if l.closedByPrinter || p.booting() {
 				return
 			}
 			w.committed.checkToken(p.tray, r)
 			result := printer.Result{ID: op.ID}
 			if op.Kind == printer.OpenDevice {
 				result.State = p.state()
+				p.tellRestart(h, op.Opening, &result.State)
 			} else {
 				result.Ready = device.Readiness{Counts: p.class == queue.Counted, Counter: p.counter}
 			}
@@ -74,7 +81,11 @@ func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r requ
 	}, func(err error) {
 		s.m.run(r.incarnation, func() { s.finish(h, x, printer.Result{ID: op.ID, Err: err}) })
 	})
-	s.m.after(w.between(2*time.Second, 8*time.Second), func() { s.finish(h, x, printer.Result{ID: op.ID, Err: errSilent}) })
+	timeout := errSilent
+	if !p.tray.down && !h.link.isCut() {
+		timeout = errUsed // it has accepted the connection
+	}
+	s.m.after(w.between(2*time.Second, 8*time.Second), func() { s.finish(h, x, printer.Result{ID: op.ID, Err: timeout}) })
 }
 
 // sendUnit sends the next unit of a window.
@@ -177,7 +188,9 @@ func (s *simDriver) unitReported(l *link, i printedUnit) {
 // connectionLost handles that the member has noticed a broken connection.
 func (s *simDriver) connectionLost(l *link) {
 	if x := l.handler.current; x != nil && l.handler.link == l && x.op.Kind == printer.SendWindow {
-		s.finish(l.handler, x, printer.Result{ID: x.op.ID, Sent: x.progress(), Err: errBroken})
+		sent := x.progress()
+		sent.Broken = l.p.class == queue.Counted
+		s.finish(l.handler, x, printer.Result{ID: x.op.ID, Sent: sent, Err: errBroken})
 	}
 }
 
