@@ -31,6 +31,9 @@ const (
 	hostStatusTimeout = 30 * time.Second
 	// errorsInterval is how long the printer may be silent before it is asked with ~HQES.
 	errorsInterval = time.Second
+	// partialTime is how long an unfinished format may stay in the printer before it is discarded. Until then another host
+	// may still be sending it.
+	partialTime = 3 * time.Second
 )
 
 // silenceCauses are the usual reasons why a label printer ignores ~HS.
@@ -154,6 +157,7 @@ func (c *connection) queryLabelPrinter(ctx context.Context, question string, lim
 
 // awaitLabelPrinter waits until the printer would print the next label at once. Nothing of the label is sent meanwhile.
 func (s *sending) awaitLabelPrinter() error {
+	var partial partialFormat
 	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
 		ask := s.askLabelPrinter
 		if s.labels.unanswered() {
@@ -168,8 +172,15 @@ func (s *sending) awaitLabelPrinter() error {
 		if err := s.check(); err != nil {
 			return err
 		}
+		status := s.labels.status
+		running := !s.labels.unanswered() && !status.ErrorsOnly && !status.Stopped()
+		if running {
+			if err := partial.clear(s); err != nil {
+				return err
+			}
+		}
 		switch {
-		case !s.labels.unanswered() && !s.labels.status.ErrorsOnly && !s.labels.status.Stopped() && s.labels.status.Formats == 0:
+		case running && status.Formats == 0 && !status.Partial:
 			s.labels.idleAnswers, s.labels.interval = 0, 0 // ask again right after the label
 			s.progress.start()
 			return nil
@@ -179,6 +190,30 @@ func (s *sending) awaitLabelPrinter() error {
 			return fmt.Errorf("%w to ~HS within %v: %s", errNoAnswer, hostStatusTimeout, silenceCauses)
 		}
 	}
+}
+
+// A partialFormat is the beginning of a label whose connection broke. The next label would merge with it.
+type partialFormat struct {
+	since     time.Time // when it was first reported, or discarded; zero: there is none
+	discarded bool
+}
+
+// clear takes the printer's latest answer, and discards an unfinished format that has stayed for partialTime. It returns an
+// error if that does not help.
+func (p *partialFormat) clear(s *sending) error {
+	switch {
+	case !s.labels.status.Partial:
+		*p = partialFormat{}
+	case p.since.IsZero():
+		p.since = time.Now()
+	case time.Since(p.since) < partialTime:
+	case !p.discarded:
+		*p = partialFormat{since: time.Now(), discarded: true}
+		return s.writeCommands([]byte(zpl.CancelPartial))
+	default:
+		return &device.Trouble{Reason: "other", Detail: s.d.name + " has an unfinished label that ~JX does not discard: turn the printer off and on"}
+	}
+	return nil
 }
 
 func (s *sending) askLabelPrinter() error {

@@ -25,6 +25,7 @@ type fakeLabelPrinter struct {
 	status  zpl.Status
 	labels  int // received
 	asked   int // times since the last label
+	cancels int // ~JX received
 	onAsk   func(p *fakeLabelPrinter)
 	running sync.WaitGroup
 	conns   []net.Conn
@@ -51,6 +52,9 @@ func (p *fakeLabelPrinter) dial(context.Context) (Conn, error) {
 func (p *fakeLabelPrinter) answer(line string) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	if line == zpl.CancelPartial {
+		p.cancels++
+	}
 	if line != zpl.HostStatus {
 		p.labels += strings.Count(line, "^XZ")
 		p.asked = 0
@@ -216,4 +220,35 @@ func TestLabelIsInDoubt(t *testing.T) {
 			t.Errorf("%+v, %v, %d labels, asked %d times", sent, err, n, asked)
 		}
 	})
+}
+
+// A label would merge with the beginning of another one, so it is not sent while the printer has an unfinished format.
+func TestPartialFormat(t *testing.T) {
+	for name, c := range map[string]struct {
+		partial         func(*fakeLabelPrinter) bool
+		labels, cancels int
+	}{
+		"torn":                     {func(p *fakeLabelPrinter) bool { return p.cancels == 0 }, 1, 1},
+		"another host finishes it": {func(p *fakeLabelPrinter) bool { return p.labels == 0 && p.asked < 6 }, 1, 0},
+		"it cannot be discarded":   {func(*fakeLabelPrinter) bool { return true }, 0, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			merged := false
+			p := &fakeLabelPrinter{onAsk: func(p *fakeLabelPrinter) {
+				merged = merged || p.labels > 0 && p.status.Partial
+				p.status.Partial = p.labels == 0 && c.partial(p)
+			}}
+			withLabelPrinter(t, p, 1, func(t *testing.T, d *Device, job device.Job) {
+				sent, err := d.Send(t.Context(), window(job, 0, 1, func(int) (device.Piece, error) { return piece("^XA^FDa^XZ\n"), nil }))
+				if sent.Out != c.labels || errors.Is(err, device.ErrUnreachable) != (c.labels == 0) {
+					t.Errorf("%+v, %v", sent, err)
+				}
+				p.set(func() {
+					if merged || p.labels != c.labels || p.cancels != c.cancels {
+						t.Errorf("%d labels and %d ~JX were sent, want %d and %d; merged: %v", p.labels, p.cancels, c.labels, c.cancels, merged)
+					}
+				})
+			})
+		})
+	}
 }

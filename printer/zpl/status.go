@@ -20,6 +20,9 @@ const HostStatus = "~HS\r\n"
 // ErrorStatus is the command that asks for a Status with ErrorsOnly. Older printers ignore it.
 const ErrorStatus = "~HQES\r\n"
 
+// CancelPartial is the command that discards a format which has begun and is not complete. Complete ones still print.
+const CancelPartial = "~JX\r\n"
+
 // MaxLine is the most bytes between STX and ETX, with repeated spaces counted once. Answers have up to about 90.
 const MaxLine = 128
 
