@@ -38,7 +38,9 @@ func (m *model) doubtedWindow(s *state, before *node, was, j *queue.Job, c *queu
 }
 
 // exact reports whether a page counter must leave at most one page in doubt, the one that may be torn.
-func (m *model) exact() bool { return m.exclusive && m.wipes+m.becomeBlind+m.foreignPages+m.restarts == 0 }
+func (m *model) exact() bool {
+	return m.exclusive && m.wipes+m.becomeBlind+m.foreignPages+m.restarts == 0
+}
 
 // bound checks that the first id which the device gave an attempt stays, and that none is accepted once the job is
 // stopping.

@@ -12,11 +12,11 @@ import (
 // A memory is what a device without a fence remembers, depending on its class. A blind one remembers nothing.
 type memory struct {
 	class   queue.Class
-	counter uint64   // counted: the number of pages ever printed
+	counter uint64 // counted: the number of pages ever printed
 	// counted: it has restarted since the live claim last connected for a job. The model has no time, so the driver simply
 	// learns this. The simulation checks how it finds out.
 	restarted bool
-	remotes []remote // whole-job: its jobs, by id
+	remotes   []remote // whole-job: its jobs, by id
 }
 
 // firstCounter is the page counter's first value.

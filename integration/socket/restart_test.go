@@ -83,8 +83,8 @@ func TestUptime(t *testing.T) {
 		want  time.Duration
 	}{
 		"the printer restarted behind its network card": {map[string]uint32{network: 8_640_000, host: 4200}, 42 * time.Second},
-		"only one is known": {map[string]uint32{network: 8_640_000}, 24 * time.Hour},
-		"neither":           {nil, 0},
+		"only one is known":                             {map[string]uint32{network: 8_640_000}, 24 * time.Hour},
+		"neither":                                       {nil, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"printq/printer/device"
 	"printq/printer/reach"
@@ -23,6 +24,7 @@ type fakePrinter struct {
 	at     func(step string) error
 
 	drawing device.Drawing
+	uptime  time.Duration
 }
 
 func (p *fakePrinter) step(name string) error {
@@ -38,12 +40,15 @@ func (p *fakePrinter) out() []string {
 	return append([]string(nil), p.paper...)
 }
 
-func (p *fakePrinter) Open(context.Context, device.Opening) (device.State, error) {
+func (p *fakePrinter) Open(_ context.Context, o device.Opening) (device.State, error) {
 	class := queue.Blind
 	if p.counts {
 		class = queue.Counted
 	}
-	return device.State{Class: class, Counts: p.counts, Counter: p.counter(), About: "a fake printer", Drawing: p.drawing}, nil
+	return device.State{
+		Class: class, Counts: p.counts, Counter: p.counter(), About: "a fake printer", Drawing: p.drawing,
+		MayHaveRestarted: o.InFlight && o.Since.IsZero(), Uptime: p.uptime,
+	}, nil
 }
 
 func (p *fakePrinter) counter() uint64 { return uint64(len(p.out()) * max(1, p.sides)) }
