@@ -18,11 +18,13 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/api"
+	"printq/internal/directory/ldap/ldaptest"
 )
 
 var freeze = flag.String("freeze", "", "let the release with this `name` write testdata/NAME.zip")
 
-// TestFreeze writes the data that TestFrozenData opens.
+// TestFreeze writes the data that TestFrozenData opens, with the backup that TestFrozenBackups restores. It needs slapd, and a
+// release with cluster version 6 or later.
 func TestFreeze(t *testing.T) {
 	if *freeze == "" || *freeze == legacy.name {
 		t.Skip("runs only with -freeze and the name of a release")
@@ -37,16 +39,23 @@ func TestFreeze(t *testing.T) {
 	advanceClock(t, source)
 	writeFile(t, filepath.Join(dir, "head-secret"), "secret-of-the-head\n")
 	writeFile(t, filepath.Join(dir, "device-secrets"), "head://"+headAddr+" secret-of-the-head\n")
-	s := startSite(t, compile(t, source).program, dir)
+	directory := ldaptest.Start(t)
+	s := startSite(t, compile(t, source).program, dir, directory.Flags()...)
 
 	r := &record{Jobs: map[string]uint64{}}
 	s.makeRestingJobs(r.Jobs)
 	r.Token = s.call(http.MethodPost, "/v1/tokens", api.NewToken{Name: "ward", Roles: []string{"submit:office"}})["token"].(string)
 	s.makeDoubt(r.Jobs)
+	s.makeRoutedJobs(r.Jobs)
+	s.makeJobOfPerson(r.Jobs, directory)
 	stop(s.ctx, s.Cluster, s.member) // so that these jobs are in the state file, and the next ones in the write-ahead log
 	s.Start(s.member)
 	s.Ready(s.ctx, s.member)
 	r.Answers = s.answers(r.Jobs)
+	for _, path := range []string{"/v1/people", "/v1/groups"} {
+		r.Answers[path] = s.call(http.MethodGet, path, nil)
+	}
+	mustRun(t, "", s.member.Program, "backup", backupFile, "--server", s.member.Addr)
 	s.makeJobAtHead(r.Jobs)
 	s.makeJobsAtTrays(r.Jobs)
 	r.Log = s.log()
@@ -89,7 +98,40 @@ func (s *site) makeRestingJobs(jobs map[string]uint64) {
 	jobs["held"] = s.await(s.submit("office", "held", "hold=true"), "held").ID
 	jobs["pending"] = s.await(s.submit("office", "pending"), "pending").ID
 	jobs["urgent"] = s.submit("office", "urgent", "priority=90", "copies=2")
-	jobs["incoming"] = s.ipp(goipp.OpCreateJob, "")
+	jobs["incoming"] = s.ipp("office", goipp.OpCreateJob, "")
+}
+
+// makeRoutedJobs leaves jobs that wait for one paused tray: by an alias, by a redirect, and one of two documents.
+func (s *site) makeRoutedJobs(jobs map[string]uint64) {
+	s.setDevice("shared", "tray:"+here+"shared")
+	s.setDevice("broken", "tray:"+here+"broken")
+	s.call(http.MethodPut, "/v1/printers/letterhead", api.PrinterSettings{AliasOf: "shared"})
+	s.call(http.MethodPost, "/v1/printers/broken/redirect", api.Redirect{To: "shared", Force: true})
+	s.Post(s.ctx, "/v1/printers/shared/pause")
+	jobs["by alias"], jobs["redirected"] = s.submit("letterhead", "by alias"), s.submit("broken", "redirected")
+	id := s.ipp("shared", goipp.OpCreateJob, "")
+	s.sendDocument("shared", id, "first of two", false)
+	s.sendDocument("shared", id, "second of two", true)
+	jobs["first of two"], jobs["second of two"] = id, id+1
+}
+
+// makeJobOfPerson leaves a job that waits for its owner, whose role comes from a group. Another person is blocked.
+func (s *site) makeJobOfPerson(jobs map[string]uint64, directory *ldaptest.Server) {
+	const password = "a-password-for-this-test"
+	directory.AddPerson("zoe", "Zoë Martin", password, "Nurses")
+	directory.AddPerson("mary", "Mary O'Brien", password, "Nurses")
+	s.call(http.MethodPost, "/v1/groups/roles", api.ChangeGroupRole{Group: "nurses", Role: "submit:priv*"})
+	s.Post(s.ctx, "/v1/people/mary/block")
+	s.call(http.MethodPut, "/v1/printers/private", api.PrinterSettings{AliasOf: "shared", HoldForRelease: "8h"})
+	url := "http://zoe:" + password + "@" + s.member.Addr + "/v1/printers/private/jobs"
+	resp, err := s.HTTP.Post(url, "text/plain", strings.NewReader(text("for release")))
+	check(s.T, err)
+	defer resp.Body.Close()
+	var job api.Job
+	if err := json.NewDecoder(resp.Body).Decode(&job); err != nil || job.Reason != "job-held-for-release" || job.OwnerName != "Zoë Martin" {
+		s.T.Fatalf("the job does not wait for its owner: %s, %+v, %v", resp.Status, job, err)
+	}
+	jobs["for release"] = job.ID
 }
 
 // answers returns the jobs and their printers' settings, without sentences for people.

@@ -3,12 +3,13 @@ package compat
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/OpenPrinting/goipp"
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
@@ -30,9 +31,40 @@ func TestFrozenData(t *testing.T) {
 			s.checkRemembered(r)
 			s.finishInterruptedJobs(r.Jobs)
 			s.finishRestingJobs(r.Jobs)
+			if release.version >= queue.PeopleVersion {
+				s.finishRoutedJobs(r.Jobs)
+			}
 			if log := s.log(); len(log) < len(r.Log) || !slices.Equal(log[:len(r.Log)], r.Log) {
 				t.Errorf("the log does not begin with the lines in %s:\n%s", recordFile, strings.Join(log, "\n"))
 			}
+		})
+	}
+}
+
+// TestFrozenBackups restores the backup that each release made, beside its trays, and follows docs/operating/after-restore.md.
+func TestFrozenBackups(t *testing.T) {
+	for _, release := range releases {
+		if release.version < queue.PeopleVersion { // its archive has no backup
+			continue
+		}
+		t.Run(release.name, func(t *testing.T) {
+			dir := unzip(t, readFile(t, "testdata", release.name+".zip"))
+			check(t, os.RemoveAll(filepath.Join(dir, "data")))
+			mustRun(t, dir, harness.Program(), "restore", backupFile, "--data", "data")
+			s := startSite(t, harness.Program(), dir)
+			var r record
+			check(t, json.Unmarshal(readFile(t, recordFile), &r))
+			maps.DeleteFunc(r.Answers, func(_ string, answer any) bool { // a restore holds these jobs
+				state, isJob := answer.(map[string]any)["state"].(string)
+				return isJob && !api.Ended(state)
+			})
+			s.checkRemembered(r)
+			mustRun(t, "", harness.Program(), "job", "release", "--restored", "--unconfirmed", "--server", s.member.Addr)
+			mustRun(t, "", harness.Program(), "printer", "adopt", "--all", "--server", s.member.Addr)
+			s.finishRoutedJobs(r.Jobs)
+			s.Post(s.ctx, "/v1/printers/office/resume")
+			s.await(r.Jobs["pending"], "completed")
+			s.wantPaper(s.tray("office"), "completed", "urgent", "urgent", "pending")
 		})
 	}
 }
@@ -81,12 +113,21 @@ func (s *site) finishRestingJobs(jobs map[string]uint64) {
 	s.Post(s.ctx, "/v1/printers/office/resume")
 	s.await(jobs["stopping"], "completed")
 	s.Post(s.ctx, jobPath(jobs["held"])+"/release")
-	s.ipp(goipp.OpSendDocument, text("incoming"),
-		goipp.MakeAttribute("job-id", goipp.TagInteger, goipp.Integer(jobs["incoming"])),
-		goipp.MakeAttribute("last-document", goipp.TagBoolean, goipp.Boolean(true)))
+	s.sendDocument("office", jobs["incoming"], "incoming", true)
 	s.call(http.MethodPost, jobPath(jobs["completed"])+"/reprint", api.Cause{Why: "a test"}) // jobs of da0f913 have no owner
 	s.await(s.submit("office", "new"), "completed")
 	s.wantPaper(s.tray("office"), "completed", "urgent", "urgent", "pending", "stopping", "held", "incoming", "completed", "new")
+}
+
+func (s *site) finishRoutedJobs(jobs map[string]uint64) {
+	s.Post(s.ctx, "/v1/printers/shared/resume")
+	s.await(jobs["second of two"], "completed")
+	if job := s.await(jobs["for release"], "held"); job.Reason != queue.HeldForRelease {
+		s.T.Errorf("job %d is held as %s, want it to wait for its owner", job.ID, job.Reason)
+	}
+	s.call(http.MethodPost, jobPath(jobs["for release"])+"/release", api.Release{At: "private"})
+	s.await(jobs["for release"], "completed")
+	s.wantPaper(s.tray("shared"), "by alias", "redirected", "first of two", "second of two", "for release")
 }
 
 // wantPaper checks that paper is exactly the documents with these names.

@@ -15,7 +15,7 @@ import (
 )
 
 // legacy is the commit whose data is converted. Nothing but its data is promised to keep working, so it is not in releases.
-var legacy = release{"da0f913", "da0f9134977d5a56e0794cc967111f99e9963fc7"}
+var legacy = release{"da0f913", "da0f9134977d5a56e0794cc967111f99e9963fc7", 0}
 
 // The printers of makeHistory. What happens at the first is in the state file, and at the second only in the write-ahead log.
 var histories = []string{"stored", "logged"}
@@ -137,8 +137,8 @@ func (s *site) makeHistory(printer string, jobs map[string]uint64) {
 	s.call(http.MethodPost, jobPath(jobs[printer+" large"])+"/hold", cause)
 
 	user := goipp.MakeAttribute("requesting-user-name", goipp.TagName, goipp.String("ada"))
-	id := s.ipp(goipp.OpCreateJob, "", user)
-	s.ipp(goipp.OpSendDocument, text("large by IPP"), user,
+	id := s.ipp("office", goipp.OpCreateJob, "", user)
+	s.ipp("office", goipp.OpSendDocument, text("large by IPP"), user,
 		goipp.MakeAttribute("job-id", goipp.TagInteger, goipp.Integer(id)),
 		goipp.MakeAttribute("last-document", goipp.TagBoolean, goipp.Boolean(true)))
 	s.call(http.MethodPost, jobPath(id)+"/move", api.Move{Printer: printer})
@@ -178,7 +178,7 @@ func (s *site) subscribe(seconds int, attributes ...goipp.Attribute) int {
 		goipp.MakeAttribute("notify-pull-method", goipp.TagKeyword, goipp.String("ippget")),
 		goipp.MakeAttribute("notify-lease-duration", goipp.TagInteger, goipp.Integer(seconds)),
 	}
-	ids := subscriptionsIn(s.askIPP(m, "", attributes...))
+	ids := subscriptionsIn(s.askIPP("office", m, "", attributes...))
 	if len(ids) != 1 {
 		s.T.Fatalf("made the subscriptions %v, want one", ids)
 	}
@@ -187,7 +187,7 @@ func (s *site) subscribe(seconds int, attributes ...goipp.Attribute) int {
 
 // subscriptions returns the IDs of all subscriptions.
 func (s *site) subscriptions() []int {
-	return subscriptionsIn(s.askIPP(goipp.NewRequest(goipp.DefaultVersion, goipp.OpGetSubscriptions, 1), ""))
+	return subscriptionsIn(s.askIPP("office", goipp.NewRequest(goipp.DefaultVersion, goipp.OpGetSubscriptions, 1), ""))
 }
 
 func subscriptionsIn(answer goipp.Message) (ids []int) {

@@ -14,12 +14,16 @@ import (
 )
 
 // A release is a commit that users run.
-type release struct{ name, commit string }
+type release struct {
+	name, commit string
+	version      uint32 // of its cluster
+}
 
 var releases = []release{
-	{"07a762b", "07a762bba9555a09861728c1a846687469bd13c1"},
-	{"2b25512", "2b25512ea240fffd17be4ead69fa71053aee97d4"},
-	{"767cf8f", "767cf8ffdf93b31c46b548d2bbb661632862359d"},
+	{"07a762b", "07a762bba9555a09861728c1a846687469bd13c1", 1},
+	{"2b25512", "2b25512ea240fffd17be4ead69fa71053aee97d4", 4},
+	{"767cf8f", "767cf8ffdf93b31c46b548d2bbb661632862359d", 5},
+	{"9d5cd9d", "9d5cd9dc92169994355cfdfe758c2355c4e63bf7", 6},
 }
 
 // root is the folder of the current source.
@@ -41,7 +45,12 @@ func TestReleases(t *testing.T) {
 			t.Run("openapi", func(t *testing.T) { wantKept(t, operations(t, old), operations(t, current)) })
 			t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
 			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old) })
-			t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
+			t.Run("upgrade", func(t *testing.T) {
+				if r != releases[0] && r != releases[len(releases)-1] {
+					harness.OnlyLong(t, "the oldest and the newest release are upgraded")
+				}
+				testUpgrade(t, old)
+			})
 			if r == releases[0] { // later ones count pages as today
 				t.Run("numbering", func(t *testing.T) { testNumbering(t, old) })
 			}

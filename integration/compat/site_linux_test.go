@@ -39,15 +39,18 @@ type record struct {
 	Token   string
 }
 
-const recordFile = "record.json"
+const (
+	recordFile = "record.json"
+	backupFile = "printq.backup" // made when the Answers were
+)
 
-// startSite runs a binary on the files in dir.
-func startSite(t *testing.T, program, dir string) *site {
+// startSite runs a binary on the files in dir, with further flags for the member.
+func startSite(t *testing.T, program, dir string, flags ...string) *site {
 	t.Setenv("PRINTQ_SECRET", "the-secret-of-the-frozen-test-cluster")
 	s := &site{ctx: harness.Within(t, 20*time.Second)}
 	s.Cluster = harness.NewCluster(t, "--device-path", here, "--device-secrets", "device-secrets")
 	s.member, s.Members, s.Client = s.Members[0], s.Members[:1], s.Members[0].Client
-	s.member.Program, s.member.Dir = program, "data"
+	s.member.Program, s.member.Dir, s.member.Args = program, "data", flags
 	t.Chdir(dir)
 	s.startHead(program)
 	s.Start(s.member)
@@ -167,10 +170,10 @@ func (s *site) log() (lines []string) {
 	return lines
 }
 
-// ipp sends a request about a job to the printer "office", and returns the job's ID.
-func (s *site) ipp(op goipp.Op, document string, attributes ...goipp.Attribute) uint64 {
+// ipp sends a request about a job to a printer, and returns the job's ID.
+func (s *site) ipp(printer string, op goipp.Op, document string, attributes ...goipp.Attribute) uint64 {
 	s.T.Helper()
-	answer := s.askIPP(goipp.NewRequest(goipp.DefaultVersion, op, 1), document, attributes...)
+	answer := s.askIPP(printer, goipp.NewRequest(goipp.DefaultVersion, op, 1), document, attributes...)
 	for _, a := range answer.Job {
 		if a.Name == "job-id" {
 			return uint64(a.Values[0].V.(goipp.Integer))
@@ -180,10 +183,10 @@ func (s *site) ipp(op goipp.Op, document string, attributes ...goipp.Attribute) 
 	return 0
 }
 
-// askIPP sends a request to the printer "office".
-func (s *site) askIPP(m *goipp.Message, document string, attributes ...goipp.Attribute) (answer goipp.Message) {
+// askIPP sends a request to a printer.
+func (s *site) askIPP(printer string, m *goipp.Message, document string, attributes ...goipp.Attribute) (answer goipp.Message) {
 	s.T.Helper()
-	const path = "/ipp/print/office"
+	path := "/ipp/print/" + printer
 	m.Operation = append(goipp.Attributes{
 		goipp.MakeAttribute("attributes-charset", goipp.TagCharset, goipp.String("utf-8")),
 		goipp.MakeAttribute("attributes-natural-language", goipp.TagLanguage, goipp.String("en")),
@@ -197,4 +200,12 @@ func (s *site) askIPP(m *goipp.Message, document string, attributes ...goipp.Att
 	check(s.T, err)
 	check(s.T, answer.DecodeBytes(body))
 	return answer
+}
+
+// sendDocument adds the document with a name to a created job.
+func (s *site) sendDocument(printer string, id uint64, name string, last bool) {
+	s.T.Helper()
+	s.ipp(printer, goipp.OpSendDocument, text(name),
+		goipp.MakeAttribute("job-id", goipp.TagInteger, goipp.Integer(id)),
+		goipp.MakeAttribute("last-document", goipp.TagBoolean, goipp.Boolean(last)))
 }
