@@ -53,7 +53,7 @@ func (s *Server) checkLanguage(ctx context.Context, m *queuepb.RedirectPrinter) 
 func routeOf(s *node.PrinterStatus) api.Route {
 	r := api.Route{
 		AliasOf: s.Settings.AliasOf, RedirectTo: s.RedirectTo, PrintsAt: s.Route.At, PrintsAtLocation: s.Route.Location,
-		Aliases: s.Route.Aliases, RedirectedFrom: s.Route.RedirectedFrom, OnlyHolds: s.Route.OnlyHolds,
+		Aliases: s.Route.Aliases, RedirectedFrom: s.Route.RedirectedFrom, OnlyHolds: s.Route.OnlyHolds, ToAdopt: s.Route.ToAdopt,
 	}
 	if !s.Paused {
 		r.PausedBy = s.PausedBy()

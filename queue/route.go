@@ -132,6 +132,10 @@ type Route struct {
 	Redirected bool
 	// PausedBy is the first paused printer on the way, which may be the printer itself.
 	PausedBy string
+	// ToAdopt is the first printer on the way that waits to be adopted, which may be the printer itself.
+	ToAdopt string
+	// Reserving are the jobs for which the printer's own devices are reserved.
+	Reserving []uint64
 	// Offers are those of the printer At. An alias that is not redirected may override them.
 	Offers map[string]string
 	// Bypassed are the devices of a redirected printer.
@@ -160,6 +164,17 @@ func (s *State) Route(name string) (r Route) {
 		r.HeldBy, r.OnlyHolds = x.Name, p.onlyHolds()
 	}
 	host := p.host()
+	stopped := func(d *device) bool { return d.Stopped }
+	if x := p.onRoute(func(x *printer) bool {
+		return x.needsAdoption() || x == host && slices.ContainsFunc(x.devices, stopped)
+	}); x != nil {
+		r.ToAdopt = x.Name
+	}
+	for _, d := range p.devices {
+		if d.reserved != nil {
+			r.Reserving = append(r.Reserving, d.reserved.Id)
+		}
+	}
 	if host == p {
 		return r
 	}

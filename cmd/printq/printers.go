@@ -40,6 +40,8 @@ func printerWhy(p *api.Printer) string {
 	switch {
 	case p.PausedBy != "":
 		return p.PausedBy + " is paused: printq printer resume " + p.PausedBy
+	case p.ToAdopt != "" && (p.PrintsAt != "" || p.OnlyHolds):
+		return p.ToAdopt + " waits to be adopted: printq printer adopt " + p.ToAdopt
 	case p.PrintsAt != "" && !p.Paused: // its own devices do not matter
 		return p.Reason
 	case p.State == "stopped" && toAdopt >= 0:

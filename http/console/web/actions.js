@@ -137,11 +137,15 @@ export const strangeness = (p) => ({
   restored: "The servers were set up again from a copy. Make sure that the old ones are off for good. Its held jobs stay held.",
   "identity-changed": "Another printer is at its place. If that is right, its jobs go on there.",
   "history-lost": "It has printed pages that the servers no longer know of. Compare its jobs with the paper first, and cancel those that are there: they would print again.",
-})[p.reason];
+})[p.only_holds && p.to_adopt ? "restored" : p.reason];
 
+/** Adopts the printer that p waits for: itself, or one on the way to its devices. */
 export async function adopt(p) {
-  if (!await confirmed({ title: `Go on with ${printerName(p)}?`, text: strangeness(p), yes: "Go on with it" })) return;
-  await attempt("changed", () => change(p, "adopt"), { text: `${printerName(p)} prints again.` });
+  const waiting = printers.value.get(p.to_adopt) ?? p;
+  if (!await confirmed({ title: `Go on with ${printerName(waiting)}?`, text: strangeness(p), yes: "Go on with it" })) return;
+  let next;
+  if (!await attempt("changed", async () => { next = (await change(waiting, "adopt")).to_adopt; })) return;
+  say(next ? `${printerName(waiting)} still waits for ${printerName(printers.value.get(next) ?? { name: next })}.` : `${printerName(waiting)} prints again.`);
 }
 
 export const setAccepting = (p, on) => attempt("changed", () => change(p, on ? "accept" : "reject"), { text: `${printerName(p)} takes ${on ? "new jobs again" : "no new jobs"}.` });

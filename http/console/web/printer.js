@@ -26,7 +26,7 @@ export function Printer({ id }) {
   return html`<div class="head">
       <div><h1>${printerName(p)}</h1><p>${[p.location, summary(p, data?.jobs ?? [])].filter(Boolean).join(". ")}.</p></div>
       <div class="btns">${may("submit", name) && html`<button class="btn" type="button" onClick=${() => testPage(p)}>Print a test page</button>`}
-        ${strangeness(p) && may("admin", name) && html`<button class="btn" type="button" onClick=${() => adopt(p)}>Go on with it</button>`}
+        ${strangeness(p) && may("admin", p.to_adopt ?? name) && html`<button class="btn" type="button" onClick=${() => adopt(p)}>Go on with it</button>`}
         ${operates && html`<button class="btn" type="button" onClick=${() => (p.paused ? resume(p) : pause(p))}>${p.paused ? "Let it print" : "Pause"}</button>`}
         <${RedirectButton} p=${p}/></div>
     </div>
