@@ -52,12 +52,12 @@ func (a *app) newPrinterAdoptCmd() *cobra.Command {
 	return c
 }
 
-// toAdopt returns the printers with a device that is stopped until it is adopted.
+// toAdopt returns the printers that wait to be adopted. They need not have a device, nor print on those that they have.
 func toAdopt(ctx context.Context, c *client.Client) (names []string, err error) {
 	var list api.Printers
 	err = c.Get(ctx, "/v1/printers", nil, &list)
 	for _, p := range list.Printers {
-		if slices.ContainsFunc(p.Status, func(d api.Device) bool { return d.Stopped }) {
+		if p.ToAdopt == p.Name || slices.ContainsFunc(p.Status, func(d api.Device) bool { return d.Stopped }) {
 			names = append(names, p.Name)
 		}
 	}

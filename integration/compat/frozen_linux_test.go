@@ -59,6 +59,7 @@ func TestFrozenBackups(t *testing.T) {
 				return isJob && !api.Ended(state)
 			})
 			s.checkRemembered(r)
+			t.Setenv("PRINTQ_TOKEN", "")
 			mustRun(t, "", harness.Program(), "job", "release", "--restored", "--unconfirmed", "--server", s.member.Addr)
 			mustRun(t, "", harness.Program(), "printer", "adopt", "--all", "--server", s.member.Addr)
 			s.finishRoutedJobs(r.Jobs)
