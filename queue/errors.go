@@ -1,6 +1,9 @@
 package queue
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+)
 
 // The kinds of [Refusal].
 var (
@@ -32,6 +35,8 @@ var (
 	ErrNotAccepting = errors.New("the printer does not accept jobs")
 	// ErrLimit: a limit of the state machine is reached.
 	ErrLimit = errors.New("the limit is reached")
+	// ErrBusy is an ErrLimit that passes by itself, so the request is worth repeating.
+	ErrBusy = fmt.Errorf("%w for now", ErrLimit)
 	// ErrVoid: the term, token or attempt of a decision is no longer the live one (R1, R5).
 	ErrVoid = errors.New("void")
 )
