@@ -60,6 +60,7 @@ const (
 	ProblemTimeout      = prefix + "timeout"        // 408: the body stopped arriving
 	ProblemState        = prefix + "state"          // 409: not possible in the state of the job or printer
 	ProblemNotAccepting = prefix + "not-accepting"  // 409: the printer does not accept jobs
+	ProblemLimit        = prefix + "limit"          // 409: a fixed limit is reached, such as that of aliases; Code says which
 	ProblemOtherHistory = prefix + "other-history"  // 409: the reader has log lines that this log lacks; see Next
 	ProblemTrimmed      = prefix + "trimmed"        // 410: the log lines are no longer kept; see Oldest
 	ProblemDocumentGone = prefix + "document-gone"  // 410: the document is no longer kept
@@ -78,7 +79,7 @@ const (
 	ProblemDirectory    = prefix + "directory"      // 503: the directory cannot check a password; Code says why
 	ProblemNoQuorum     = prefix + "no-quorum"      // 503: outcome none
 	ProblemUnknown      = prefix + "unknown"        // 503: outcome unknown
-	ProblemFull         = prefix + "full"           // 503: a limit is reached; outcome none
+	ProblemFull         = prefix + "full"           // 503: a limit is reached for now; outcome none
 	ProblemStopping     = prefix + "stopping"       // 503: the member is shutting down; outcome none
 	ProblemNoUpload     = prefix + "upload-expired" // 503: the upload expired before it was complete; outcome none
 	ProblemDiskFull     = prefix + "disk-full"      // 507: outcome none
