@@ -43,16 +43,30 @@ func (s *Server) submitBatch(w *response, r *nethttp.Request) error {
 	if err := s.findPrinter(r.Context(), t); err != nil {
 		return err
 	}
-	if err := t.to.Check(&t.Request); err != nil {
-		return err
-	}
+	t.Refused = t.to.Check(&t.Request) // only the parts show whether it is a retry
 	items, err := s.readBatch(s.openBody(w, r), r.Header.Get("Content-Type"), t)
+	if err == nil && t.Refused != nil {
+		err = refusalOf(items, t.Refused)
+	}
 	if err != nil {
 		return err
 	}
 	results, at := s.proposeBatch(r.Context(), items)
 	w.at = at
 	return w.json(nethttp.StatusOK, results)
+}
+
+// refusalOf returns the error for a batch with options that its printer refuses; nil if some of it is a retry.
+func refusalOf(items []batchItem, refusal error) error {
+	for _, item := range items {
+		if item.err == nil {
+			return nil
+		}
+		if problemOf(item.err, true).Status == nethttp.StatusServiceUnavailable { // its key could not be looked up
+			refusal = item.err
+		}
+	}
+	return refusal
 }
 
 func (s *Server) readBatch(body io.Reader, contentType string, t *submission) ([]batchItem, error) {
@@ -113,9 +127,9 @@ func (s *Server) readDocument(p *multipart.Part, n int, total *int) ([]byte, err
 func newBatchItem(t submission, p *multipart.Part, document []byte, n int) batchItem {
 	t.setFromHeader(p)
 	if key := p.Header.Get(api.HeaderKey); key != "" {
-		t.key = key
+		t.useKey(key)
 	} else if t.key != "" {
-		t.key = fmt.Sprintf("%s/%d", t.key, n)
+		t.useKey(fmt.Sprintf("%s/%d", t.key, n))
 	}
 	if err := checkKey(t.key); err != nil {
 		return batchItem{err: err}

@@ -41,6 +41,10 @@ func (c *printerCache) get(n Node, name string) (*intake.Printer, error) {
 // findPrinter sets the printer of a submission. One that does not exist is no error here: a repeated request still gets its
 // job, and the queue refuses any other.
 func (s *Server) findPrinter(ctx context.Context, t *submission) (err error) {
+	if t.store == nil {
+		t.ifUsed = s.keyLookup(ctx)
+		t.useKey(t.key)
+	}
 	if t.to, err = s.intake.get(s.node, t.printer); errors.Is(err, queue.ErrNoPrinter) {
 		if _, err = s.barrier(ctx); err == nil { // this member may be behind
 			t.to, err = s.intake.get(s.node, t.printer)

@@ -31,6 +31,8 @@ type submission struct {
 	durability queue.Durability
 	// to is the printer, once it has been looked up.
 	to *intake.Printer
+	// ifUsed excuses the refusal of a request whose key has made a job. It is set together with to, except for a preview.
+	ifUsed func(key string, refusal error) error
 	// store takes the document instead of the log, unless it is nil.
 	store func(io.Reader) (*node.Document, error)
 	wait  jobWait
@@ -63,6 +65,14 @@ func newSubmission(r *nethttp.Request) (*submission, error) {
 		}
 	}
 	return t, nil
+}
+
+// useKey sets the idempotency key. Under a key, a request that the printer refuses may still be a retry.
+func (t *submission) useKey(key string) {
+	t.key, t.Excuse = key, nil
+	if key != "" && t.ifUsed != nil {
+		t.Excuse = func(refusal error) error { return t.ifUsed(key, refusal) }
+	}
 }
 
 func checkKey(key string) error {
@@ -148,11 +158,10 @@ func formatOf(mediaType string) string {
 
 // command returns the command that submits doc.
 func (t *submission) command(doc *intake.Document) (*queuepb.Command, error) {
-	job, err := t.to.Decide(&t.Request, doc)
+	m, err := t.to.Submit(&t.Request, doc)
 	if err != nil {
 		return nil, err
 	}
-	m := job.Submit()
 	m.Key, m.Name, m.User, m.Priority, m.Hold, m.Ttl, m.Durability = t.key, t.name, t.user, t.priority, t.hold, int64(t.ttl), string(t.durability)
 	return &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, nil
 }

@@ -18,6 +18,8 @@ import (
 type Document struct {
 	*node.Document
 	document.Info
+	// Refused is why the printer cannot read a document of [ReceiveKeyed]. It was not stored, and cannot make a job.
+	Refused error
 
 	// Both are nil if the caller has made the Document.
 	printer  *intake.Printer
@@ -27,25 +29,40 @@ type Document struct {
 // Receive is [ReceiveFor] for a printer that is not known yet. The document's job gets no default options, and its format
 // is detected from its first bytes alone.
 func Receive(ctx context.Context, n Node, body io.Reader, limit int64) (*Document, error) {
-	return receive(ctx, n, &intake.Printer{}, body, limit)
+	return receive(ctx, n, &intake.Printer{}, &intake.Request{}, body, limit)
 }
 
 // ReceiveFor stores a document of at most limit bytes that ends with body. Its errors are a [document.ReadError],
 // node.ErrFormat, and those of Node.Printer and Node.Upload.
 func ReceiveFor(ctx context.Context, n Node, printer string, body io.Reader, limit int64) (*Document, error) {
+	return receiveFor(ctx, n, printer, &intake.Request{}, body, limit)
+}
+
+// ReceiveKeyed is [ReceiveFor] for a job whose idempotency key is known only afterwards. Instead of returning
+// node.ErrFormat it sets Refused, because the job may be a retry.
+func ReceiveKeyed(ctx context.Context, n Node, printer string, body io.Reader, limit int64) (*Document, error) {
+	return receiveFor(ctx, n, printer, &intake.Request{Excuse: func(error) error { return nil }}, body, limit)
+}
+
+func receiveFor(ctx context.Context, n Node, printer string, r *intake.Request, body io.Reader, limit int64) (*Document, error) {
 	status, err := n.Printer(printer)
 	if err != nil {
 		return nil, err
 	}
-	return receive(ctx, n, intake.For(status), body, limit)
+	return receive(ctx, n, intake.For(status), r, body, limit)
 }
 
-func receive(ctx context.Context, n Node, p *intake.Printer, body io.Reader, limit int64) (*Document, error) {
-	d, err := p.Receive(&intake.Request{}, body, func(r io.Reader) (*node.Document, error) { return n.Upload(ctx, r, limit) })
+func receive(ctx context.Context, n Node, p *intake.Printer, r *intake.Request, body io.Reader, limit int64) (*Document, error) {
+	d, err := p.Receive(r, body, func(body io.Reader) (*node.Document, error) {
+		if r.Refused != nil {
+			return intake.Digest(body, limit)
+		}
+		return n.Upload(ctx, body, limit)
+	})
 	if err != nil {
 		return nil, err
 	}
-	return &Document{d.Document, d.Info, p, d}, nil
+	return &Document{Document: d.Document, Info: d.Info, Refused: r.Refused, printer: p, received: d}, nil
 }
 
 // A Job describes how a document is printed. Copies 0 means 1.
@@ -62,13 +79,12 @@ type Job struct {
 // still be.
 func Submit(ctx context.Context, n Node, j Job, d *Document, timeout time.Duration) (node.Answer, error) {
 	request := *cmp.Or(j.Request, &intake.Request{})
-	request.Copies = j.Copies
+	request.Copies, request.Refused = j.Copies, cmp.Or(d.Refused, request.Refused)
 	received := cmp.Or(d.received, &intake.Document{Document: d.Document, Found: document.Found{Info: d.Info, Original: d.Format}})
-	job, err := cmp.Or(d.printer, &intake.Printer{}).Decide(&request, received)
+	m, err := cmp.Or(d.printer, &intake.Printer{}).Submit(&request, received)
 	if err != nil {
 		return node.Answer{}, err
 	}
-	m := job.Submit()
 	m.Printer, m.Key, m.Name, m.User = j.Printer, j.Key, j.Name, j.User
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"printq/node/nodepb"
+	"printq/queue/queuepb"
 )
 
 // FuzzReceive: any frame from another member is accepted or refused, and the member goes on. Raft's messages are left
@@ -65,6 +66,16 @@ func TestFormatsAreRefused(t *testing.T) {
 	text := leader.propose(submit("p", "", []byte("x")), []byte("x"))
 	if !text.ended || !errors.Is(text.err, ErrFormat) {
 		t.Errorf("text for a printer that accepts only PDF: %v", text.err)
+	}
+	leader.driver.formats = nil
+	leader.must(setPrinter("new", "tray:/b"), nil)
+	first := leader.must(submit("new", "key", []byte("x")), []byte("x"))
+	leader.must(&queuepb.Command{Body: &queuepb.Command_RedirectPrinter{RedirectPrinter: &queuepb.RedirectPrinter{Name: "new", To: "p"}}}, nil)
+	if again := leader.must(submit("new", "key", []byte("x")), []byte("x")); again.Job != first.Job {
+		t.Errorf("a retry after a redirect got job %d, want %d", again.Job, first.Job)
+	}
+	if other := leader.propose(submit("new", "another key", []byte("x")), []byte("x")); !errors.Is(other.err, ErrFormat) {
+		t.Errorf("text under a new key: %v", other.err)
 	}
 	for _, format := range []string{"application/pdf", ""} {
 		cmd := submit("p", "", []byte("x"))

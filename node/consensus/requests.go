@@ -111,9 +111,20 @@ func (c *Core) admit(cmd *queuepb.Command, payload []byte) error {
 		return fmt.Errorf("%w on member %d: retry in a second, or ask another member", ErrOpenFiles, c.id)
 	}
 	if s := cmd.GetSubmit(); s != nil {
-		return c.Accepts(s.GetPrinter(), cmp.Or(s.GetIntake().GetFormat(), s.GetFormat()))
+		if err := c.Accepts(s.GetPrinter(), cmp.Or(s.GetIntake().GetFormat(), s.GetFormat())); err != nil && !c.usedKey(cmd.GetBy(), s.GetKey()) {
+			return err
+		}
 	}
 	return nil
+}
+
+// usedKey reports whether a user has made a job under a key. A retry gets that job, whatever the printer takes by now.
+func (c *Core) usedKey(user, key string) bool {
+	if key == "" {
+		return false
+	}
+	id, _ := c.queue.JobOfKey(user, key, c.View())
+	return id != 0
 }
 
 func bringsDocument(cmd *queuepb.Command) bool {

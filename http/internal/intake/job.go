@@ -28,8 +28,11 @@ type Job struct {
 }
 
 // Decide merges the options of the request, of the document's PJL header and of the printer, in this order of rank, and
-// settles what nobody would carry out. Its errors are queue.ErrInvalid and queue.ErrState.
+// settles what nobody would carry out. Its errors are queue.ErrInvalid and queue.ErrState, and r.Refused.
 func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
+	if r.Refused != nil {
+		return nil, r.Refused
+	}
 	j := &Job{Info: d.Info, Copies: max(r.Copies, 1), printer: p, request: r, document: d}
 	j.Warnings = slices.Concat(ticket.Flaws(d.Found), r.Warnings, ticket.Unconfirmed(d.Found))
 	if !r.Resubmitted || len(d.Settings) == 0 { // otherwise its copies are those of the PJL header

@@ -28,6 +28,11 @@ type Request struct {
 	Resubmitted bool
 	// Strict says that the sender sees a refusal. Otherwise the job prints without the option, and has a warning.
 	Strict bool
+	// Excuse is asked about a refusal. It returns nil if the request may be a retry, and otherwise the error to answer with.
+	// Nil: no refusal is excused.
+	Excuse func(refusal error) error
+	// Refused is an excused refusal. The request can no longer make a job, so its document needs no more than a [Digest].
+	Refused error
 }
 
 // Set sets an option from any of its spellings.
@@ -87,11 +92,18 @@ func (p *Printer) Receive(r *Request, body io.Reader, store func(io.Reader) (*no
 	if len(r.Options) > 0 || r.Copies > 1 {
 		body = io.TeeReader(body, &beginning)
 	}
+	var again *replay
+	if r.Excuse != nil {
+		again = &replay{body: body, store: store}
+		body, store = again, again.keep
+	}
 	stored, found, err := document.Read(body, document.Hints{
 		Edition: p.Edition, Declared: r.Declared, Charset: option(ticket.Charset), Raw: option(ticket.Raw) == "true", Speaks: p.speaks,
 	}, store)
 	if errors.Is(err, document.ErrUnreadable) {
-		return nil, refusal{node.ErrFormat, err.Error()}
+		if err = r.Refuse(refusal{node.ErrFormat, err.Error()}); err == nil {
+			stored, found, err = again.identify(r.Declared)
+		}
 	}
 	if err != nil {
 		return nil, err
