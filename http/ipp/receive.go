@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"io"
 
 	"github.com/OpenPrinting/goipp"
@@ -35,21 +34,13 @@ func (h *Handler) uploadFor(job uint64) store {
 
 // compare is a store that only computes the size and checksum, for a document that may be there already.
 func compare(_ context.Context, r io.Reader, max int64) (*node.Document, error) {
-	sum := sha256.New()
-	n, err := io.Copy(sum, io.LimitReader(r, max+1))
-	switch {
-	case err != nil:
-		return nil, err
-	case n > max:
-		return nil, fmt.Errorf("%w: the limit is %d bytes", node.ErrTooLarge, max)
-	}
-	return &node.Document{Bytes: n, SHA256: [32]byte(sum.Sum(nil))}, nil
+	return intake.Digest(r, max)
 }
 
 // receive takes the document that follows a request, and adds what the request says about it to r. The size limit applies to
 // the decompressed document, which is never held in memory as a whole.
 func (h *Handler) receive(ctx context.Context, q *request, c *capabilities, store store, r *intake.Request) (d *intake.Document, err error) {
-	if r.Declared, err = q.format(c); err != nil {
+	if r.Declared, err = q.format(c); err != nil && r.Refuse(err) != nil {
 		return nil, err
 	}
 	if a := find(q.operation, "document-charset"); a != nil {

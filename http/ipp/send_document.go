@@ -96,7 +96,9 @@ func canTakeDocument(j *node.JobStatus) error {
 
 // resendDocument answers a Send-Document for a closed job: it succeeds if the job has that document already.
 func (h *Handler) resendDocument(ctx context.Context, q *request, j *node.JobStatus, c *capabilities) (*response, error) {
-	doc, err := h.receive(ctx, q, c, compare, c.requestOf(j.Job))
+	asked := c.requestOf(j.Job)
+	asked.Excuse = func(error) error { return nil } // whatever the printer reads by now
+	doc, err := h.receive(ctx, q, c, compare, asked)
 	if err != nil {
 		return nil, err
 	}

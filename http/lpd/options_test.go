@@ -48,7 +48,8 @@ func TestRefusalReachesClient(t *testing.T) {
 	addr, _ := serve(t, tcpservertest.New("labels"), nil)
 	c := dial(t, addr)
 	c.begin("labels")
-	octet := c.file(3, "dfA", "JVBERi0xLjQK"+strings.Repeat("A", 1<<20))
+	c.wantFile(3, "dfA", "JVBERi0xLjQK"+strings.Repeat("A", 1<<20)) // only the control file shows that it is no retry
+	octet := c.file(2, "cfA", "Hhost\nPada\nldfA\n")
 	if reason, err := io.ReadAll(c); octet != 1 || err != nil || !strings.Contains(string(reason), "base64") {
 		t.Errorf("got %d, %q, %v", octet, reason, err)
 	}

@@ -6,7 +6,6 @@ import (
 	"io"
 
 	"printq/http/tcpserver"
-	"printq/node"
 	"printq/printer/document"
 )
 
@@ -111,14 +110,9 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 	if f.size == 0 {
 		body = n.r
 	}
-	doc, err := tcpserver.ReceiveFor(ctx, n.options.Node, n.printer, body, n.options.MaxDocument)
+	doc, err := tcpserver.ReceiveKeyed(ctx, n.options.Node, n.printer, body, n.options.MaxDocument)
 	if _, broken := errors.AsType[*document.ReadError](err); broken {
 		return err
-	}
-	if errors.Is(err, node.ErrFormat) { // a client reads the reason only after it has sent the file
-		if _, unread := io.CopyN(io.Discard, body, n.options.MaxDocument); unread == io.EOF {
-			_ = n.endFile(f)
-		}
 	}
 	if err != nil {
 		return refuse("%w", err)

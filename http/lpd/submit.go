@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"time"
 
+	"printq/http/access"
+	"printq/http/internal/intake"
 	"printq/http/tcpserver"
 	"printq/node"
 )
@@ -20,9 +22,14 @@ const maxRounds = 1000
 func (n *session) submit(ctx context.Context, j *job) (*identity, error) {
 	id := identify(n.Host(), n.printer, j)
 	r := n.sent.next(id, n.options.RepeatWindow)
+	var refused error // one unreadable file keeps all from printing
+	for _, p := range j.control.prints {
+		refused = cmp.Or(refused, j.files[p.file].Refused)
+	}
 	for i, p := range j.control.prints {
 		of := tcpserver.Job{Printer: n.printer, Name: j.control.title(p, n.Host()), User: cmp.Or(j.control.user, n.Host()), Copies: p.copies}
 		of.Request = j.control.requestFor(p)
+		of.Request.Refused = refused
 		a, err := n.submitFile(ctx, of, j.files[p.file], &r, func(round int) string { return id.key(n.Host(), i, round) })
 		if err != nil {
 			return nil, refuse("%w", err)
@@ -46,6 +53,7 @@ func (n *session) submitFile(ctx context.Context, of tcpserver.Job, doc *tcpserv
 		if of.Key = key(r.number); r.number >= maxRounds {
 			of.Key = ""
 		}
+		of.Request.Excuse = func(refusal error) error { return n.ifUsed(ctx, of.Key, refusal) }
 		a, err := tcpserver.Submit(ctx, n.options.Node, of, doc, n.options.CommitTimeout)
 		if err == nil && a.Repeated && !r.fixed && !n.recent(a.Job) {
 			continue
@@ -53,6 +61,16 @@ func (n *session) submitFile(ctx context.Context, of tcpserver.Job, doc *tcpserv
 		r.fixed = r.fixed || err == nil
 		return a, err
 	}
+}
+
+// ifUsed excuses the refusal of a file whose key has made a job.
+func (n *session) ifUsed(ctx context.Context, key string, refusal error) error {
+	ctx, cancel := context.WithTimeout(ctx, n.options.CommitTimeout)
+	defer cancel()
+	if _, err := n.options.Node.Barrier(ctx); err != nil {
+		return err
+	}
+	return intake.IfUsed(n.options.Node, access.From(ctx).Name, key, refusal)
 }
 
 // recent reports whether the job was submitted within the repeat window.
