@@ -97,6 +97,7 @@ func TestMalformedMessages(t *testing.T) {
 		{"operation group twice", get().target().tag(goipp.TagOperationGroup).end(), goipp.StatusErrorBadRequest},
 		{"groups out of order", get().target().tag(goipp.TagPrinterGroup).tag(goipp.TagJobGroup).end(), goipp.StatusErrorBadRequest},
 		{"unknown group last", get().target().tag(0x0f).end(), goipp.StatusOk},
+		{"too many groups", get().target().times(1024, func(w *wire) { w.tag(goipp.TagSubscriptionGroup) }).end(), goipp.StatusErrorRequestEntity},
 		{"group tag 0", get().target().tag(0).end(), goipp.StatusErrorBadRequest},
 		{"attribute twice", get().target().target().end(), goipp.StatusErrorBadRequest},
 		{"target in the wrong group", get().tag(goipp.TagJobGroup).target().end(), goipp.StatusErrorBadRequest},

@@ -44,6 +44,7 @@ func maxValue(syntax goipp.Tag) int {
 type scanner struct {
 	r          *bufio.Reader
 	raw        []byte
+	groups     int
 	attributes int
 	depth      int
 }
@@ -65,7 +66,10 @@ func scan(r *bufio.Reader) ([]byte, error) {
 			return s.raw, badRequest("the request is malformed: a group ends inside a collection")
 		case t == goipp.TagEnd:
 			return s.raw, nil
-		case t.IsDelimiter():
+		case t.IsDelimiter(): // one byte, but a whole group once it is decoded
+			if s.groups++; s.groups > maxAttributes {
+				return s.raw, fail(goipp.StatusErrorRequestEntity, "the request has more than %d groups", maxAttributes)
+			}
 		default:
 			if err := s.attribute(t); err != nil {
 				return s.raw, err
