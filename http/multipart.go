@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"mime"
 	"mime/multipart"
 	"path"
@@ -15,14 +16,53 @@ import (
 	"printq/queue"
 )
 
+// maxPartHeader is the size of the largest header of a part, in bytes. Package multipart allows 10 MiB, and a batch keeps
+// pieces of each header.
+const maxPartHeader = 16 << 10
+
+var errLongHeader = invalid("a part has a header of more than %d bytes, or its boundary is missing", maxPartHeader)
+
+// A multipartReader limits the number of parts, and what is read in search of the next one.
+type multipartReader struct {
+	parts *multipart.Reader
+	body  io.Reader
+	count int
+	left  int64 // bytes that may be read
+}
+
+func (m *multipartReader) Read(p []byte) (int, error) {
+	if m.left <= 0 {
+		return 0, errLongHeader
+	}
+	n, err := m.body.Read(p)
+	m.left -= int64(n)
+	return n, err
+}
+
+// NextPart returns the next part, or io.EOF. The part before it must have been read.
+func (m *multipartReader) NextPart() (*multipart.Part, error) {
+	m.left = maxPartHeader
+	p, err := m.parts.NextPart()
+	switch m.count++; {
+	case err != nil && m.left <= 0:
+		return nil, errLongHeader
+	case err == nil && m.count > maxElements:
+		return nil, invalid("the body may have at most %d parts", maxElements)
+	}
+	m.left = math.MaxInt64
+	return p, err
+}
+
 // newMultipartReader returns a reader for the parts of a multipart body.
-func newMultipartReader(body io.Reader, contentType string) (*multipart.Reader, error) {
+func newMultipartReader(body io.Reader, contentType string) (*multipartReader, error) {
 	mediaType, params, err := mime.ParseMediaType(contentType)
 	if err != nil || !strings.HasPrefix(mediaType, "multipart/") || params["boundary"] == "" {
 		return nil, fmt.Errorf("%w: %q: send multipart/form-data or multipart/mixed with a boundary (curl -F file=@FILE)",
 			errMediaType, contentType)
 	}
-	return multipart.NewReader(body, params["boundary"]), nil
+	m := &multipartReader{body: body}
+	m.parts = multipart.NewReader(m, params["boundary"])
+	return m, nil
 }
 
 // skipRest reads what follows the last part, so that the body reaches its end.

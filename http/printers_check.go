@@ -2,6 +2,7 @@ package http
 
 import (
 	"context"
+	"errors"
 	nethttp "net/http"
 	"slices"
 
@@ -14,8 +15,13 @@ import (
 )
 
 const (
-	maxChanges     = 50_000   // in one check
-	maxChangesJSON = 32 << 20 // bytes of them
+	// One check has up to maxElements changes, with this many bytes and values.
+	maxChangesJSON   = 32 << 20
+	maxChangesValues = 32 * maxElements
+	// maxChangesOfOne is how often a check may name one printer. Each change gets a copy of all its settings.
+	maxChangesOfOne = 4
+	// maxChecks is how many checks a member holds in memory at a time.
+	maxChecks = 2
 	// maxPasses is how often a check tries a change that another one may have made possible.
 	maxPasses = 16
 )
@@ -43,11 +49,13 @@ func (s *Server) checkPrinters(w *response, r *nethttp.Request) error {
 	if err := s.read(w, r, parseQuery(r)); err != nil {
 		return err
 	}
-	if err := s.readBodyOf(maxChangesJSON, w, r, &body); err != nil {
+	slot := place{limit: &s.checks, caller: callerOf(r)} // kept while the body arrives
+	if err := slot.admit(); err != nil {
 		return err
 	}
-	if len(body.Changes) > maxChanges {
-		return invalid("at most %d changes can be checked at once, got %d", maxChanges, len(body.Changes))
+	defer slot.leave()
+	if err := s.readBodyOf(maxChangesJSON, maxChangesValues, w, r, &body); err != nil {
+		return err
 	}
 	if err := s.checkVersion(r.Context(), queue.FleetVersion); err != nil {
 		return err
@@ -56,8 +64,13 @@ func (s *Server) checkPrinters(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
+	named := map[string]int{}
 	for i := range body.Changes {
 		c := &body.Changes[i]
+		if named[c.Name]++; named[c.Name] > maxChangesOfOne {
+			c.refused = invalid("printer %.64q is named more than %d times: put all that is to be done to it into one change", c.Name, maxChangesOfOne)
+			continue
+		}
 		old, _ := rehearsal.Printer(c.Name)
 		c.commands, c.refused = s.commandsOf(r.Context(), c, old)
 	}
@@ -77,12 +90,36 @@ func (s *Server) checkPrinters(w *response, r *nethttp.Request) error {
 
 func (s *Server) newRehearsal() (*queue.Rehearsal, error) {
 	printers, err := s.node.Printers()
+	if err != nil {
+		return nil, err
+	}
 	originals := make([]queue.Original, len(printers))
 	for i, p := range printers {
 		jobs := queue.Counts{Pending: p.Pending, Held: p.Held, Processing: p.Processing, Stopped: p.Stopped}
 		originals[i] = queue.Original{Printer: p.Printer, Devices: p.OwnDevices(), Jobs: jobs}
+		if originals[i].Occupants, err = s.occupants(&p); err != nil {
+			return nil, err
+		}
 	}
-	return queue.NewRehearsal(s.node.Cluster().Version, originals), err
+	return queue.NewRehearsal(s.node.Cluster().Version, originals), nil
+}
+
+// occupants returns the jobs that a printer's own devices print or are reserved for.
+func (s *Server) occupants(p *node.PrinterStatus) (jobs []*queue.Job, err error) {
+	ids := slices.Clone(p.Route.Reserving)
+	for _, d := range p.OwnDevices() {
+		if d.Job != 0 {
+			ids = append(ids, d.Job)
+		}
+	}
+	for _, id := range ids {
+		if j, err := s.node.Job(id); err == nil {
+			jobs = append(jobs, j.Job)
+		} else if !errors.Is(err, queue.ErrNoJob) {
+			return nil, err
+		}
+	}
+	return jobs, nil
 }
 
 // commandsOf returns the commands that make a change, if the caller may propose them.

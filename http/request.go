@@ -3,7 +3,6 @@ package http
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"io"
 	nethttp "net/http"
@@ -27,11 +26,11 @@ func (s *Server) readJSON(w *response, r *nethttp.Request, v any) error {
 
 // readBody is readJSON for requests that have parameters, too.
 func (s *Server) readBody(w *response, r *nethttp.Request, v any) error {
-	return s.readBodyOf(maxJSON, w, r, v)
+	return s.readBodyOf(maxJSON, maxValues, w, r, v)
 }
 
-// readBodyOf is readBody for a body of at most limit bytes.
-func (s *Server) readBodyOf(limit int, w *response, r *nethttp.Request, v any) error {
+// readBodyOf is readBody for a body of at most limit bytes, and that many values.
+func (s *Server) readBodyOf(limit, values int, w *response, r *nethttp.Request, v any) error {
 	body, err := io.ReadAll(io.LimitReader(s.openBody(w, r), int64(limit)+1))
 	switch {
 	case err != nil:
@@ -42,17 +41,7 @@ func (s *Server) readBodyOf(limit int, w *response, r *nethttp.Request, v any) e
 	if body = typed.Text(body); len(body) == 0 {
 		return nil
 	}
-	// A misspelled field must be an error, not an action other than the intended one.
-	d := json.NewDecoder(bytes.NewReader(body))
-	d.DisallowUnknownFields()
-	err = d.Decode(v)
-	if err == nil && d.More() {
-		err = errors.New("there is more after the object")
-	}
-	if err != nil {
-		return invalid("the body is not the JSON that this request needs: %v: see /openapi.json", err)
-	}
-	return nil
+	return decodeJSON(bytes.NewReader(body), values, v)
 }
 
 // readCause is readJSON for a struct that contains cause, which it checks and returns.

@@ -2,8 +2,6 @@ package http
 
 import (
 	"bytes"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -44,7 +42,7 @@ func (s *Server) receiveJSON(w *response, r *nethttp.Request, t *submission) (*i
 	body := &heldBody{Reader: s.openBody(w, r), server: s}
 	defer body.release()
 	var v api.Submission
-	if err := body.decode(&v); err != nil {
+	if err := decodeJSON(body, maxValues, &v); err != nil {
 		return nil, err
 	}
 	if (len(v.Content) == 0) == (v.Text == "") {
@@ -118,22 +116,3 @@ func (b *heldBody) Read(p []byte) (int, error) {
 }
 
 func (b *heldBody) release() { b.server.arriving.Add(-jsonCopies * b.size) }
-
-// decode reads the whole body into v.
-func (b *heldBody) decode(v any) error {
-	d := json.NewDecoder(b)
-	d.DisallowUnknownFields()
-	err := d.Decode(v)
-	if err == nil {
-		if _, end := d.Token(); end != io.EOF {
-			err = errors.New("there is more after its end")
-		}
-	}
-	if b.err != nil {
-		return b.err
-	}
-	if err != nil {
-		return invalid("the body is not the JSON that this request needs: %v: see /openapi.json", err)
-	}
-	return nil
-}

@@ -1,6 +1,8 @@
 package queue
 
 import (
+	"math"
+
 	"google.golang.org/protobuf/proto"
 
 	"printq/queue/queuepb"
@@ -10,42 +12,59 @@ import (
 // changes would do before the first one is proposed.
 type Rehearsal struct{ t *transition }
 
-// An Original is a printer that a Rehearsal copies, with its own devices. Of its jobs, only what keeps a printer or a device
-// from being removed is known.
+// An Original is a printer that a Rehearsal copies, with its own devices.
 type Original struct {
 	Printer *Printer
 	Devices []*Device
 	Jobs    Counts
+	// Occupants are the jobs that the devices print or are reserved for. They decide whether a device can be removed.
+	Occupants []*Job
 }
 
 // NewRehearsal returns a Rehearsal for all printers of a cluster with the given version.
 func NewRehearsal(version uint32, printers []Original) *Rehearsal {
 	r := &Rehearsal{NewAt("", version).transitionTo(Entry{Index: 1}, nil)}
+	r.t.nextJob = math.MaxUint64
 	for _, p := range printers {
-		r.add(p.Printer, p.Devices, p.Jobs)
+		r.add(p.Printer, p.Devices)
 	}
 	for _, p := range printers {
 		r.t.link(r.t.printers[p.Printer.Name])
 	}
+	for _, p := range printers {
+		for _, j := range p.Occupants {
+			r.addJob(j)
+		}
+	}
+	for _, p := range printers {
+		counts := &r.t.printers[p.Printer.Name].counts
+		counts[Pending], counts[Held], counts[Processing], counts[Stopped] = p.Jobs.Pending, p.Jobs.Held, p.Jobs.Processing, p.Jobs.Stopped
+	}
 	return r
 }
 
-func (r *Rehearsal) add(record *Printer, devices []*Device, jobs Counts) {
+func (r *Rehearsal) add(record *Printer, devices []*Device) {
 	p := r.t.newPrinter(record.Name)
 	proto.Merge(&p.Printer, record)
-	p.counts[Pending], p.counts[Held], p.counts[Processing], p.counts[Stopped] = jobs.Pending, jobs.Held, jobs.Processing, jobs.Stopped
 	if p.Default {
 		r.t.defaultPrinter = p
 	}
 	for _, of := range devices {
-		d := &device{Device: Device{Id: of.Id, Uri: of.Uri, Printer: p.Name}, printer: p}
+		d := &device{printer: p}
+		proto.Merge(&d.Device, of)
+		d.Recall = nil                  // it is about jobs that are not copied
 		d.address, _ = addressOf(d.Uri) // it was checked when it was set
-		if of.Job != 0 {
-			d.job = &job{Job: Job{Id: of.Job}, printer: p, device: d}
-			d.job.Stopping = stopCancel // so that no change of a route gives it back
-		}
 		r.t.addDevice(d)
 		r.t.nextDevice = max(r.t.nextDevice, d.Id+1)
+	}
+}
+
+// addJob loads a job as a starting member does. The job may have been read after its device. If it has moved on in between,
+// it is left out.
+func (r *Rehearsal) addJob(j *Job) {
+	d := r.t.devices[j.Device]
+	if r.t.jobs[j.Id] == nil && (d == nil || d.Job == j.Id) {
+		_ = (&loader{State: r.t.State, bucket: Live}).job(number(j.Id), marshal(j))
 	}
 }
 
