@@ -20,8 +20,8 @@ const (
 	maxChangesValues = 32 * maxElements
 	// maxChangesOfOne is how often a check may name one printer. Each change gets a copy of all its settings.
 	maxChangesOfOne = 4
-	// maxChecks is how many checks a member holds in memory at a time.
-	maxChecks = 2
+	// maxChecks is how many checks a member holds in memory at a time. The largest take over 500 MB.
+	maxChecks = 1
 	// maxPasses is how often a check tries a change that another one may have made possible.
 	maxPasses = 16
 )

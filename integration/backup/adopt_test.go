@@ -21,9 +21,9 @@ func TestAdoptAll(t *testing.T) {
 	restore(ctx, c, backUp(ctx, c))
 
 	administer(ctx, c, "printer", "adopt", "office")
-	for _, want := range [][2]string{{"status", "letterhead"}, {"printers", "letterhead"}, {"printers", "follow-me"}} {
-		if out := administer(ctx, c, want[0]); !strings.Contains(out, "printq printer adopt "+want[1]) {
-			t.Errorf("printq %s does not say to adopt %s:\n%s", want[0], want[1], out)
+	for _, command := range []string{"status", "printers"} {
+		if out := administer(ctx, c, command); !strings.Contains(out, "printq printer adopt letterhead") || !strings.Contains(out, "printq printer adopt follow-me") {
+			t.Errorf("printq %s does not say what to adopt:\n%s", command, out)
 		}
 	}
 	administer(ctx, c, "printer", "adopt", "--all")

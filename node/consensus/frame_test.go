@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"printq/node/nodepb"
-	"printq/queue/queuepb"
+	"printq/queue"
 )
 
 // FuzzReceive: any frame from another member is accepted or refused, and the member goes on. Raft's messages are left
@@ -70,9 +70,12 @@ func TestFormatsAreRefused(t *testing.T) {
 	leader.driver.formats = nil
 	leader.must(setPrinter("new", "tray:/b"), nil)
 	first := leader.must(submit("new", "key", []byte("x")), []byte("x"))
-	leader.must(&queuepb.Command{Body: &queuepb.Command_RedirectPrinter{RedirectPrinter: &queuepb.RedirectPrinter{Name: "new", To: "p"}}}, nil)
+	w.until("the job has ended", func() bool { return leader.core.queue.Counts("new") == queue.Counts{} })
+	leader.driver.formats = []string{"application/pdf"}
+	leader.must(setPrinter("new", "tray:/c"), nil)
+	w.until("the new device has answered", func() bool { return leader.core.Accepts("new", "text/plain") != nil })
 	if again := leader.must(submit("new", "key", []byte("x")), []byte("x")); again.Job != first.Job {
-		t.Errorf("a retry after a redirect got job %d, want %d", again.Job, first.Job)
+		t.Errorf("a retry at another device got job %d, want %d", again.Job, first.Job)
 	}
 	if other := leader.propose(submit("new", "another key", []byte("x")), []byte("x")); !errors.Is(other.err, ErrFormat) {
 		t.Errorf("text under a new key: %v", other.err)
