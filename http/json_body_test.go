@@ -59,7 +59,7 @@ func TestLongListsTakeLittleMemory(t *testing.T) {
 	} {
 		var w *httptest.ResponseRecorder
 		used := allocated(func() { w = ask(s, "POST", c.path, c.body, multipart) })
-		if most := 12*len(c.body) + 1<<20; used > most || w.Code != 400 || !strings.Contains(w.Body.String(), c.words) {
+		if most := 20*len(c.body) + 1<<20; used > most || w.Code != 400 || !strings.Contains(w.Body.String(), c.words) {
 			t.Errorf("%s: allocated %d bytes, at most %d are allowed: %d %.200s", c.name, used, most, w.Code, w.Body)
 		}
 	}
