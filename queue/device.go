@@ -18,6 +18,7 @@ type device struct {
 	printer  *printer
 	job      *job
 	reserved *job   // the only job that it may print; nil: any
+	nextPart *job   // as NextPart names it; it may be nil once that has ended
 	changed  uint64 // index of the last entry that may have changed its Drive
 	removed  bool
 }
@@ -173,6 +174,7 @@ func (t *transition) removeDevice(d *device) {
 		delete(t.locations, d.address.endpoint)
 	}
 	delete(t.devices, d.Id)
+	delete(t.awaiting, d.Id)
 	if t.identities[d.Identity] == d {
 		delete(t.identities, d.Identity)
 	}

@@ -87,6 +87,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Hold.force":                OutageVersion,
 	"printq.queue.v1.Resume.may_have_restarted": OutageVersion,
 	"printq.queue.v1.Resume.uptime_seconds":     OutageVersion,
+	"printq.queue.v1.Cancel.only":               OutageVersion,
+	"printq.queue.v1.Expire.devices":            OutageVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

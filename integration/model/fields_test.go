@@ -22,13 +22,13 @@ var fields = []struct {
 		&queue.Device{},
 		"id token last resumed known recovering stopped adopt epoch closing attempt job class intended sent counts counter base base_pages " +
 			"pages remote used out_of_order announced reason last_attempt renew output recall overdue withdrawn",
-		"uri printer identity progress detail skips about formats capabilities reason_values learned waits_for condition interrupted",
+		"uri printer identity progress detail skips about formats capabilities reason_values learned waits_for condition interrupted next_part awaits_part awaits_since",
 	},
 	{
 		&queue.Job{},
 		"id printer move_to state reason units copies printed start stopping in_doubt device attempts planned reserved inside receipts restored ttl_runs",
 		"name user format bytes sha256 pages priority of submitted document key ttl ended document_gone changed fingerprint " +
-			"options created open hold duplicate_of began place page_ranges part_of parts more owner layout reason_values more_inside waits_for " +
+			"options created open hold duplicate_of began place page_ranges part_of parts more joined owner layout reason_values more_inside waits_for " +
 			"edition selects warnings asked prints_at key_owner owner_name hold_for_release release_by released",
 	},
 	{&queuepb.Attempt{}, "number device from outcome remote printed", "token"},

@@ -1394,7 +1394,9 @@ type Expire struct {
 	// Access tokens.
 	Tokens []uint64 `protobuf:"varint,9,rep,packed,name=tokens,proto3" json:"tokens,omitempty"`
 	// People who have not signed in for a long time.
-	People        []string `protobuf:"bytes,10,rep,name=people,proto3" json:"people,omitempty"`
+	People []string `protobuf:"bytes,10,rep,name=people,proto3" json:"people,omitempty"`
+	// Devices that were kept free for a document that did not come.
+	Devices       []uint64 `protobuf:"varint,20,rep,packed,name=devices,proto3" json:"devices,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1495,6 +1497,13 @@ func (x *Expire) GetTokens() []uint64 {
 func (x *Expire) GetPeople() []string {
 	if x != nil {
 		return x.People
+	}
+	return nil
+}
+
+func (x *Expire) GetDevices() []uint64 {
+	if x != nil {
+		return x.Devices
 	}
 	return nil
 }
@@ -1838,7 +1847,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x16\n" +
-	"\x06detail\x18\x04 \x01(\tR\x06detail\"\x88\x02\n" +
+	"\x06detail\x18\x04 \x01(\tR\x06detail\"\xa2\x02\n" +
 	"\x06Expire\x12\x10\n" +
 	"\x03ttl\x18\x01 \x03(\x04R\x03ttl\x12\x18\n" +
 	"\auploads\x18\x02 \x03(\fR\auploads\x12\x1c\n" +
@@ -1850,7 +1859,8 @@ const file_decisions_proto_rawDesc = "" +
 	"\rsubscriptions\x18\b \x03(\x04R\rsubscriptions\x12\x16\n" +
 	"\x06tokens\x18\t \x03(\x04R\x06tokens\x12\x16\n" +
 	"\x06people\x18\n" +
-	" \x03(\tR\x06people\"\f\n" +
+	" \x03(\tR\x06people\x12\x18\n" +
+	"\adevices\x18\x14 \x03(\x04R\adevices\"\f\n" +
 	"\n" +
 	"Checkpoint\"(\n" +
 	"\fRaiseVersion\x12\x18\n" +

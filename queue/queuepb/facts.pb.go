@@ -1954,7 +1954,9 @@ type Cancel struct {
 	Job   uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
 	Cause *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
 	// End the attempt without asking the device, as in Move.
-	Force         bool `protobuf:"varint,3,opt,name=force,proto3" json:"force,omitempty"`
+	Force bool `protobuf:"varint,3,opt,name=force,proto3" json:"force,omitempty"`
+	// Cancel this document, and not the others of its job.
+	Only          bool `protobuf:"varint,10,opt,name=only,proto3" json:"only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2006,6 +2008,13 @@ func (x *Cancel) GetCause() *Cause {
 func (x *Cancel) GetForce() bool {
 	if x != nil {
 		return x.Force
+	}
+	return false
+}
+
+func (x *Cancel) GetOnly() bool {
+	if x != nil {
+		return x.Only
 	}
 	return false
 }
@@ -3626,11 +3635,13 @@ const file_facts_proto_rawDesc = "" +
 	"\x05saved\x18\x01 \x01(\x03R\x05saved\x12\x1c\n" +
 	"\tencrypted\x18\x02 \x01(\bR\tencrypted\x12\x16\n" +
 	"\x06sha256\x18\x03 \x01(\fR\x06sha256\x12,\n" +
-	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"^\n" +
+	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"r\n" +
 	"\x06Cancel\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
-	"\x05force\x18\x03 \x01(\bR\x05force\"\\\n" +
+	"\x05force\x18\x03 \x01(\bR\x05force\x12\x12\n" +
+	"\x04only\x18\n" +
+	" \x01(\bR\x04only\"\\\n" +
 	"\x04Hold\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +

@@ -441,6 +441,8 @@ type Job struct {
 	More   bool     `protobuf:"varint,29,opt,name=more,proto3" json:"more,omitempty"`
 	Parts  []uint64 `protobuf:"varint,30,rep,packed,name=parts,proto3" json:"parts,omitempty"`
 	PartOf uint64   `protobuf:"varint,31,opt,name=part_of,json=partOf,proto3" json:"part_of,omitempty"`
+	// Set on each document of a job that acts as one (rule R19). Jobs from before cluster version 7 do not.
+	Joined *Joined `protobuf:"bytes,110,opt,name=joined,proto3" json:"joined,omitempty"`
 	// Printing. Units count over all copies.
 	Printed uint32 `protobuf:"varint,32,opt,name=printed,proto3" json:"printed,omitempty"`
 	// The next attempt begins after this unit.
@@ -754,6 +756,13 @@ func (x *Job) GetPartOf() uint64 {
 	return 0
 }
 
+func (x *Job) GetJoined() *Joined {
+	if x != nil {
+		return x.Joined
+	}
+	return nil
+}
+
 func (x *Job) GetPrinted() uint32 {
 	if x != nil {
 		return x.Printed
@@ -1025,6 +1034,165 @@ func (x *Count) GetSelects() bool {
 	return false
 }
 
+// Joined is the place of a document among the others of its job.
+type Joined struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Its neighbors among the documents that have not ended; 0: none.
+	Earlier uint64 `protobuf:"varint,1,opt,name=earlier,proto3" json:"earlier,omitempty"`
+	Later   uint64 `protobuf:"varint,2,opt,name=later,proto3" json:"later,omitempty"`
+	// The device that has the latest paper of the documents before it; 0: none.
+	Device uint64 `protobuf:"varint,3,opt,name=device,proto3" json:"device,omitempty"`
+	// Set on the first document while Job.more is.
+	Coming        *Coming `protobuf:"bytes,4,opt,name=coming,proto3" json:"coming,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Joined) Reset() {
+	*x = Joined{}
+	mi := &file_records_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Joined) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Joined) ProtoMessage() {}
+
+func (x *Joined) ProtoReflect() protoreflect.Message {
+	mi := &file_records_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Joined.ProtoReflect.Descriptor instead.
+func (*Joined) Descriptor() ([]byte, []int) {
+	return file_records_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Joined) GetEarlier() uint64 {
+	if x != nil {
+		return x.Earlier
+	}
+	return 0
+}
+
+func (x *Joined) GetLater() uint64 {
+	if x != nil {
+		return x.Later
+	}
+	return 0
+}
+
+func (x *Joined) GetDevice() uint64 {
+	if x != nil {
+		return x.Device
+	}
+	return 0
+}
+
+func (x *Joined) GetComing() *Coming {
+	if x != nil {
+		return x.Coming
+	}
+	return nil
+}
+
+// Coming is what the documents of a job get that have yet to arrive.
+type Coming struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Printer  string                 `protobuf:"bytes,1,opt,name=printer,proto3" json:"printer,omitempty"`
+	Hold     bool                   `protobuf:"varint,2,opt,name=hold,proto3" json:"hold,omitempty"`
+	Priority uint32                 `protobuf:"varint,3,opt,name=priority,proto3" json:"priority,omitempty"`
+	Place    uint64                 `protobuf:"varint,4,opt,name=place,proto3" json:"place,omitempty"`
+	// As Joined.device.
+	Device uint64 `protobuf:"varint,5,opt,name=device,proto3" json:"device,omitempty"`
+	// When the latest document arrived, Unix nanoseconds.
+	Since         int64 `protobuf:"varint,6,opt,name=since,proto3" json:"since,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Coming) Reset() {
+	*x = Coming{}
+	mi := &file_records_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Coming) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Coming) ProtoMessage() {}
+
+func (x *Coming) ProtoReflect() protoreflect.Message {
+	mi := &file_records_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Coming.ProtoReflect.Descriptor instead.
+func (*Coming) Descriptor() ([]byte, []int) {
+	return file_records_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Coming) GetPrinter() string {
+	if x != nil {
+		return x.Printer
+	}
+	return ""
+}
+
+func (x *Coming) GetHold() bool {
+	if x != nil {
+		return x.Hold
+	}
+	return false
+}
+
+func (x *Coming) GetPriority() uint32 {
+	if x != nil {
+		return x.Priority
+	}
+	return 0
+}
+
+func (x *Coming) GetPlace() uint64 {
+	if x != nil {
+		return x.Place
+	}
+	return 0
+}
+
+func (x *Coming) GetDevice() uint64 {
+	if x != nil {
+		return x.Device
+	}
+	return 0
+}
+
+func (x *Coming) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
 // RestoredJob is what is known about a job that had not ended in the data that the cluster was restored from (rule R13).
 type RestoredJob struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1043,7 +1211,7 @@ type RestoredJob struct {
 
 func (x *RestoredJob) Reset() {
 	*x = RestoredJob{}
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1055,7 +1223,7 @@ func (x *RestoredJob) String() string {
 func (*RestoredJob) ProtoMessage() {}
 
 func (x *RestoredJob) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1068,7 +1236,7 @@ func (x *RestoredJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoredJob.ProtoReflect.Descriptor instead.
 func (*RestoredJob) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{7}
+	return file_records_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *RestoredJob) GetWasHeld() bool {
@@ -1146,7 +1314,7 @@ type Printer struct {
 
 func (x *Printer) Reset() {
 	*x = Printer{}
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1158,7 +1326,7 @@ func (x *Printer) String() string {
 func (*Printer) ProtoMessage() {}
 
 func (x *Printer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1171,7 +1339,7 @@ func (x *Printer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Printer.ProtoReflect.Descriptor instead.
 func (*Printer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{8}
+	return file_records_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Printer) GetName() string {
@@ -1302,7 +1470,7 @@ type PrinterDescription struct {
 
 func (x *PrinterDescription) Reset() {
 	*x = PrinterDescription{}
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1314,7 +1482,7 @@ func (x *PrinterDescription) String() string {
 func (*PrinterDescription) ProtoMessage() {}
 
 func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1327,7 +1495,7 @@ func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterDescription.ProtoReflect.Descriptor instead.
 func (*PrinterDescription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{9}
+	return file_records_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *PrinterDescription) GetInfo() string {
@@ -1390,7 +1558,7 @@ type PrinterTimes struct {
 
 func (x *PrinterTimes) Reset() {
 	*x = PrinterTimes{}
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1402,7 +1570,7 @@ func (x *PrinterTimes) String() string {
 func (*PrinterTimes) ProtoMessage() {}
 
 func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1415,7 +1583,7 @@ func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterTimes.ProtoReflect.Descriptor instead.
 func (*PrinterTimes) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{10}
+	return file_records_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *PrinterTimes) GetState() int64 {
@@ -1448,7 +1616,7 @@ type Unseen struct {
 
 func (x *Unseen) Reset() {
 	*x = Unseen{}
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1460,7 +1628,7 @@ func (x *Unseen) String() string {
 func (*Unseen) ProtoMessage() {}
 
 func (x *Unseen) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1473,7 +1641,7 @@ func (x *Unseen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unseen.ProtoReflect.Descriptor instead.
 func (*Unseen) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{11}
+	return file_records_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Unseen) GetJob() uint64 {
@@ -1528,7 +1696,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1540,7 +1708,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1553,7 +1721,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{12}
+	return file_records_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Subscription) GetId() uint64 {
@@ -1664,7 +1832,7 @@ type AccessToken struct {
 
 func (x *AccessToken) Reset() {
 	*x = AccessToken{}
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1676,7 +1844,7 @@ func (x *AccessToken) String() string {
 func (*AccessToken) ProtoMessage() {}
 
 func (x *AccessToken) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1689,7 +1857,7 @@ func (x *AccessToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccessToken.ProtoReflect.Descriptor instead.
 func (*AccessToken) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{13}
+	return file_records_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *AccessToken) GetId() uint64 {
@@ -1810,14 +1978,19 @@ type Device struct {
 	// The current attempt is to be closed, to learn whether its job can go elsewhere (rule R17).
 	Withdrawn bool `protobuf:"varint,91,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
 	// The device was claimed twice in one term with units in flight, and has not answered since (rule R20).
-	Interrupted   bool `protobuf:"varint,50,opt,name=interrupted,proto3" json:"interrupted,omitempty"`
+	Interrupted bool `protobuf:"varint,50,opt,name=interrupted,proto3" json:"interrupted,omitempty"`
+	// The document that follows the device's latest paper, and goes before other jobs (rule R19); 0: none.
+	NextPart uint64 `protobuf:"varint,110,opt,name=next_part,json=nextPart,proto3" json:"next_part,omitempty"`
+	// The job whose next document the device is kept free for, and when the one before arrived; 0: none.
+	AwaitsPart    uint64 `protobuf:"varint,111,opt,name=awaits_part,json=awaitsPart,proto3" json:"awaits_part,omitempty"`
+	AwaitsSince   int64  `protobuf:"varint,112,opt,name=awaits_since,json=awaitsSince,proto3" json:"awaits_since,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1829,7 +2002,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1842,7 +2015,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{14}
+	return file_records_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Device) GetId() uint64 {
@@ -2160,6 +2333,27 @@ func (x *Device) GetInterrupted() bool {
 	return false
 }
 
+func (x *Device) GetNextPart() uint64 {
+	if x != nil {
+		return x.NextPart
+	}
+	return 0
+}
+
+func (x *Device) GetAwaitsPart() uint64 {
+	if x != nil {
+		return x.AwaitsPart
+	}
+	return 0
+}
+
+func (x *Device) GetAwaitsSince() int64 {
+	if x != nil {
+		return x.AwaitsSince
+	}
+	return 0
+}
+
 // Recall asks a device what it has printed for the cluster that this one was restored from.
 type Recall struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -2174,7 +2368,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2186,7 +2380,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2199,7 +2393,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{15}
+	return file_records_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Recall) GetCluster() string {
@@ -2236,7 +2430,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2248,7 +2442,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2261,7 +2455,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{16}
+	return file_records_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Gap) GetLastJob() uint64 {
@@ -2303,7 +2497,7 @@ type RemovedDevice struct {
 
 func (x *RemovedDevice) Reset() {
 	*x = RemovedDevice{}
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2315,7 +2509,7 @@ func (x *RemovedDevice) String() string {
 func (*RemovedDevice) ProtoMessage() {}
 
 func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2328,7 +2522,7 @@ func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedDevice.ProtoReflect.Descriptor instead.
 func (*RemovedDevice) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{17}
+	return file_records_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *RemovedDevice) GetIdentity() string {
@@ -2358,7 +2552,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2370,7 +2564,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2383,7 +2577,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{18}
+	return file_records_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Upload) GetId() []byte {
@@ -2429,7 +2623,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2441,7 +2635,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2454,7 +2648,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{19}
+	return file_records_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Session) GetId() uint64 {
@@ -2514,7 +2708,7 @@ type SessionAnswer struct {
 
 func (x *SessionAnswer) Reset() {
 	*x = SessionAnswer{}
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2526,7 +2720,7 @@ func (x *SessionAnswer) String() string {
 func (*SessionAnswer) ProtoMessage() {}
 
 func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2539,7 +2733,7 @@ func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionAnswer.ProtoReflect.Descriptor instead.
 func (*SessionAnswer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{20}
+	return file_records_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SessionAnswer) GetSeq() uint64 {
@@ -2596,7 +2790,7 @@ type Key struct {
 
 func (x *Key) Reset() {
 	*x = Key{}
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2608,7 +2802,7 @@ func (x *Key) String() string {
 func (*Key) ProtoMessage() {}
 
 func (x *Key) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2621,7 +2815,7 @@ func (x *Key) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Key.ProtoReflect.Descriptor instead.
 func (*Key) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{21}
+	return file_records_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Key) GetJob() uint64 {
@@ -2673,7 +2867,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2685,7 +2879,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2698,7 +2892,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{22}
+	return file_records_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Member) GetId() uint64 {
@@ -2817,7 +3011,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_records_proto_msgTypes[23]
+	mi := &file_records_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2829,7 +3023,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[23]
+	mi := &file_records_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2842,7 +3036,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{23}
+	return file_records_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Meta) GetTerm() uint64 {
@@ -3044,7 +3238,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\xdf\x0e\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\x90\x0f\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3079,7 +3273,8 @@ const file_records_proto_rawDesc = "" +
 	"pageRanges\x12\x12\n" +
 	"\x04more\x18\x1d \x01(\bR\x04more\x12\x14\n" +
 	"\x05parts\x18\x1e \x03(\x04R\x05parts\x12\x17\n" +
-	"\apart_of\x18\x1f \x01(\x04R\x06partOf\x12\x18\n" +
+	"\apart_of\x18\x1f \x01(\x04R\x06partOf\x12/\n" +
+	"\x06joined\x18n \x01(\v2\x17.printq.queue.v1.JoinedR\x06joined\x12\x18\n" +
 	"\aprinted\x18  \x01(\rR\aprinted\x12\x14\n" +
 	"\x05start\x18! \x01(\rR\x05start\x12\x16\n" +
 	"\x06device\x18\" \x01(\x04R\x06device\x124\n" +
@@ -3118,7 +3313,19 @@ const file_records_proto_rawDesc = "" +
 	"\x05Count\x12\x14\n" +
 	"\x05pages\x18\x01 \x01(\rR\x05pages\x12\x14\n" +
 	"\x05units\x18\x02 \x01(\rR\x05units\x12\x18\n" +
-	"\aselects\x18\x03 \x01(\bR\aselects\"\xa2\x01\n" +
+	"\aselects\x18\x03 \x01(\bR\aselects\"\x81\x01\n" +
+	"\x06Joined\x12\x18\n" +
+	"\aearlier\x18\x01 \x01(\x04R\aearlier\x12\x14\n" +
+	"\x05later\x18\x02 \x01(\x04R\x05later\x12\x16\n" +
+	"\x06device\x18\x03 \x01(\x04R\x06device\x12/\n" +
+	"\x06coming\x18\x04 \x01(\v2\x17.printq.queue.v1.ComingR\x06coming\"\x96\x01\n" +
+	"\x06Coming\x12\x18\n" +
+	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x12\n" +
+	"\x04hold\x18\x02 \x01(\bR\x04hold\x12\x1a\n" +
+	"\bpriority\x18\x03 \x01(\rR\bpriority\x12\x14\n" +
+	"\x05place\x18\x04 \x01(\x04R\x05place\x12\x16\n" +
+	"\x06device\x18\x05 \x01(\x04R\x06device\x12\x14\n" +
+	"\x05since\x18\x06 \x01(\x03R\x05since\"\xa2\x01\n" +
 	"\vRestoredJob\x12\x19\n" +
 	"\bwas_held\x18\x01 \x01(\bR\awasHeld\x12\x1e\n" +
 	"\n" +
@@ -3185,7 +3392,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\x83\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xe4\n" +
 	"\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
@@ -3237,7 +3444,11 @@ const file_records_proto_rawDesc = "" +
 	"\tcondition\x18- \x01(\v2\x1a.printq.queue.v1.ConditionR\tcondition\x12\x18\n" +
 	"\aoverdue\x18Z \x01(\bR\aoverdue\x12\x1c\n" +
 	"\twithdrawn\x18[ \x01(\bR\twithdrawn\x12 \n" +
-	"\vinterrupted\x182 \x01(\bR\vinterrupted\"N\n" +
+	"\vinterrupted\x182 \x01(\bR\vinterrupted\x12\x1b\n" +
+	"\tnext_part\x18n \x01(\x04R\bnextPart\x12\x1f\n" +
+	"\vawaits_part\x18o \x01(\x04R\n" +
+	"awaitsPart\x12!\n" +
+	"\fawaits_since\x18p \x01(\x03R\vawaitsSince\"N\n" +
 	"\x06Recall\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x10\n" +
@@ -3330,7 +3541,7 @@ func file_records_proto_rawDescGZIP() []byte {
 	return file_records_proto_rawDescData
 }
 
-var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_records_proto_goTypes = []any{
 	(*Extent)(nil),             // 0: printq.queue.v1.Extent
 	(*Position)(nil),           // 1: printq.queue.v1.Position
@@ -3339,58 +3550,62 @@ var file_records_proto_goTypes = []any{
 	(*Attempt)(nil),            // 4: printq.queue.v1.Attempt
 	(*Job)(nil),                // 5: printq.queue.v1.Job
 	(*Count)(nil),              // 6: printq.queue.v1.Count
-	(*RestoredJob)(nil),        // 7: printq.queue.v1.RestoredJob
-	(*Printer)(nil),            // 8: printq.queue.v1.Printer
-	(*PrinterDescription)(nil), // 9: printq.queue.v1.PrinterDescription
-	(*PrinterTimes)(nil),       // 10: printq.queue.v1.PrinterTimes
-	(*Unseen)(nil),             // 11: printq.queue.v1.Unseen
-	(*Subscription)(nil),       // 12: printq.queue.v1.Subscription
-	(*AccessToken)(nil),        // 13: printq.queue.v1.AccessToken
-	(*Device)(nil),             // 14: printq.queue.v1.Device
-	(*Recall)(nil),             // 15: printq.queue.v1.Recall
-	(*Gap)(nil),                // 16: printq.queue.v1.Gap
-	(*RemovedDevice)(nil),      // 17: printq.queue.v1.RemovedDevice
-	(*Upload)(nil),             // 18: printq.queue.v1.Upload
-	(*Session)(nil),            // 19: printq.queue.v1.Session
-	(*SessionAnswer)(nil),      // 20: printq.queue.v1.SessionAnswer
-	(*Key)(nil),                // 21: printq.queue.v1.Key
-	(*Member)(nil),             // 22: printq.queue.v1.Member
-	(*Meta)(nil),               // 23: printq.queue.v1.Meta
-	(*Token)(nil),              // 24: printq.queue.v1.Token
-	(*Option)(nil),             // 25: printq.queue.v1.Option
-	(*Warning)(nil),            // 26: printq.queue.v1.Warning
-	(*CreateJob)(nil),          // 27: printq.queue.v1.CreateJob
-	(*PrinterSettings)(nil),    // 28: printq.queue.v1.PrinterSettings
-	(*Condition)(nil),          // 29: printq.queue.v1.Condition
+	(*Joined)(nil),             // 7: printq.queue.v1.Joined
+	(*Coming)(nil),             // 8: printq.queue.v1.Coming
+	(*RestoredJob)(nil),        // 9: printq.queue.v1.RestoredJob
+	(*Printer)(nil),            // 10: printq.queue.v1.Printer
+	(*PrinterDescription)(nil), // 11: printq.queue.v1.PrinterDescription
+	(*PrinterTimes)(nil),       // 12: printq.queue.v1.PrinterTimes
+	(*Unseen)(nil),             // 13: printq.queue.v1.Unseen
+	(*Subscription)(nil),       // 14: printq.queue.v1.Subscription
+	(*AccessToken)(nil),        // 15: printq.queue.v1.AccessToken
+	(*Device)(nil),             // 16: printq.queue.v1.Device
+	(*Recall)(nil),             // 17: printq.queue.v1.Recall
+	(*Gap)(nil),                // 18: printq.queue.v1.Gap
+	(*RemovedDevice)(nil),      // 19: printq.queue.v1.RemovedDevice
+	(*Upload)(nil),             // 20: printq.queue.v1.Upload
+	(*Session)(nil),            // 21: printq.queue.v1.Session
+	(*SessionAnswer)(nil),      // 22: printq.queue.v1.SessionAnswer
+	(*Key)(nil),                // 23: printq.queue.v1.Key
+	(*Member)(nil),             // 24: printq.queue.v1.Member
+	(*Meta)(nil),               // 25: printq.queue.v1.Meta
+	(*Token)(nil),              // 26: printq.queue.v1.Token
+	(*Option)(nil),             // 27: printq.queue.v1.Option
+	(*Warning)(nil),            // 28: printq.queue.v1.Warning
+	(*CreateJob)(nil),          // 29: printq.queue.v1.CreateJob
+	(*PrinterSettings)(nil),    // 30: printq.queue.v1.PrinterSettings
+	(*Condition)(nil),          // 31: printq.queue.v1.Condition
 }
 var file_records_proto_depIdxs = []int32{
-	24, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
+	26, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
 	1,  // 1: printq.queue.v1.Job.submitted:type_name -> printq.queue.v1.Position
 	0,  // 2: printq.queue.v1.Job.document:type_name -> printq.queue.v1.Extent
-	25, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
-	4,  // 4: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
-	2,  // 5: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
-	6,  // 6: printq.queue.v1.Job.unplanned:type_name -> printq.queue.v1.Count
-	3,  // 7: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
-	26, // 8: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
-	27, // 9: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
-	7,  // 10: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
-	28, // 11: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
-	9,  // 12: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
-	3,  // 13: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
-	24, // 14: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	24, // 15: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	24, // 16: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	15, // 17: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
-	29, // 18: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
-	0,  // 19: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	20, // 20: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	16, // 21: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	22, // [22:22] is the sub-list for method output_type
-	22, // [22:22] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	27, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
+	7,  // 4: printq.queue.v1.Job.joined:type_name -> printq.queue.v1.Joined
+	4,  // 5: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
+	2,  // 6: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
+	6,  // 7: printq.queue.v1.Job.unplanned:type_name -> printq.queue.v1.Count
+	3,  // 8: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
+	28, // 9: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
+	29, // 10: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
+	9,  // 11: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
+	8,  // 12: printq.queue.v1.Joined.coming:type_name -> printq.queue.v1.Coming
+	30, // 13: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	11, // 14: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
+	3,  // 15: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
+	26, // 16: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	26, // 17: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	26, // 18: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	17, // 19: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
+	31, // 20: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
+	0,  // 21: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	22, // 22: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	18, // 23: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	24, // [24:24] is the sub-list for method output_type
+	24, // [24:24] is the sub-list for method input_type
+	24, // [24:24] is the sub-list for extension type_name
+	24, // [24:24] is the sub-list for extension extendee
+	0,  // [0:24] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }
@@ -3408,7 +3623,7 @@ func file_records_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_records_proto_rawDesc), len(file_records_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   24,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
