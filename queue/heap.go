@@ -113,6 +113,23 @@ func (h *jobHeap) first() *job {
 	return h.list[0].job
 }
 
+// firstWhere returns the first job at or below the index i that satisfies ok; nil if none does. It does not look below
+// a job that does.
+func (h *jobHeap) firstWhere(i int, ok func(*job) bool) (first *job) {
+	if i >= len(h.list) {
+		return nil
+	}
+	if j := h.list[i].job; ok(j) {
+		return j
+	}
+	for c := 1; c <= heapChildren; c++ {
+		if j := h.firstWhere(heapChildren*i+c, ok); j != nil && (first == nil || h.before(j, first)) {
+			first = j
+		}
+	}
+	return first
+}
+
 // walk visits at most limit jobs that satisfy in, in no particular order. If in holds for a job, it must hold for every
 // job before it. Only visited jobs and their children are looked at.
 func (h *jobHeap) walk(limit int, in func(*job) bool, visit func(*job)) {

@@ -94,6 +94,7 @@ func (t *transition) attach(m *queuepb.AttachDocument) (repeated bool, err error
 	if j.More && m.Intake != nil {
 		j.Asked = &queuepb.CreateJob{Copies: j.Copies, Options: j.Options, Warnings: j.Warnings}
 	}
+	t.openJoined(j)
 	t.setDocument(j, doc, m.UnseenFor)
 	return false, nil
 }

@@ -34,13 +34,17 @@ func (t *transition) reorder(m *queuepb.Reorder) error {
 	if err != nil {
 		return err
 	}
+	t.writeReordered(j, m)
+	return nil
+}
+
+func (t *transition) writeReordered(j *job, m *queuepb.Reorder) {
 	t.jobChanged(j)
 	t.begin("job-reordered", j.printer.Name, j.Id)
 	t.num("priority", uint64(j.Priority))
 	t.opt("after", m.After)
 	t.cause(m.Cause)
 	t.end()
-	return nil
 }
 
 // placeAfter returns a place behind the job after. It is the first place if after is 0 or prints already.

@@ -50,20 +50,25 @@ func (t *transition) attachPart(j *job, m *queuepb.AttachDocument) (repeated boo
 		return true, nil
 	case !j.More:
 		return false, refuse("no-further-document", j.Id)
-	case j.state() == Canceled || j.state() == Aborted:
+	case j.Joined == nil && (j.state() == Canceled || j.state() == Aborted):
 		return false, refuse("job-ended", j.Id, j.state(), stamp(j.Ended))
 	case len(j.Parts) >= MaxParts:
 		return false, refuse("too-many-documents", j.Id, 1+len(j.Parts))
-	case t.printers[j.printer.Name] == nil:
-		return false, refuse("no-printer", j.printer.Name)
+	case t.printers[NextPrinter(&j.Job)] == nil:
+		return false, refuse("no-printer", NextPrinter(&j.Job))
 	}
 	return false, t.addPart(j, m)
+}
+
+// NextPrinter returns the printer that the next document of a created job goes to.
+func NextPrinter(record *Job) string {
+	return cmp.Or(record.Joined.GetComing().GetPrinter(), record.Printer)
 }
 
 // addPart makes a job of a further document.
 func (t *transition) addPart(j *job, m *queuepb.AttachDocument) error {
 	part := &job{Job: Job{
-		Name: j.Name, User: j.User, Owner: j.Owner, Copies: j.Copies, Priority: j.Priority, Ttl: j.Ttl, Hold: j.state() == Held && j.Reason != reasonHeldNew,
+		Name: j.Name, User: j.User, Owner: j.Owner, Copies: j.Copies,
 		Sha256: m.Sha256, Bytes: m.Bytes, Format: m.Format, Pages: m.Pages, Units: max(m.Units, 1), PartOf: j.Id,
 		HoldForRelease: j.HoldForRelease,
 		// Whether its pages could be cut is said of each document.
@@ -76,17 +81,28 @@ func (t *transition) addPart(j *job, m *queuepb.AttachDocument) error {
 	if part.Document, err = t.document(m.Upload, m.Chunks, m.Bytes); err != nil {
 		return err
 	}
-	t.add(part, t.printers[j.Printer])
-	t.enqueue(part)
+	if j.Joined != nil {
+		t.joinPart(part, j)
+	} else { // the job is from before OutageVersion
+		part.Priority, part.Ttl, part.Hold = j.Priority, j.Ttl, j.state() == Held && j.Reason != reasonHeldNew
+		t.add(part, t.printers[j.Printer])
+		t.enqueue(part)
+	}
 	t.writeSubmit("part", part, part.User, "")
 	j.Parts = append(j.Parts, part.Id)
-	j.More = !m.Last
+	if m.Last {
+		t.closeParts(j)
+	}
 	t.rewriteEnded(j)
 	return nil
 }
 
 // closeParts records that no further document follows.
 func (t *transition) closeParts(j *job) {
+	if j.Joined != nil {
+		t.stopAwaiting(j)
+		j.Joined.Coming = nil
+	}
 	j.More = false
 	t.rewriteEnded(j)
 }

@@ -1,0 +1,281 @@
+package queue
+
+import (
+	"slices"
+
+	"google.golang.org/protobuf/proto"
+
+	"printq/queue/queuepb"
+)
+
+// This file is the second half of rule R19: an action on one document of a job reaches all that have not ended, and those
+// that are still to come. It either changes all of them or is refused.
+
+// A whole is what is left of a job with several documents.
+type whole struct {
+	named *job   // by the action; it may have ended
+	live  []*job // in order
+}
+
+// wholeOf returns the job that a document belongs to. It is nil if the id names a job like any other, or if nothing is left.
+func (t *transition) wholeOf(id uint64) *whole {
+	j := t.find(id)
+	if j == nil || j.Joined == nil {
+		return nil
+	}
+	w := &whole{named: j, live: t.liveDocuments(j, t.firstOf(j))}
+	if len(w.live) == 0 && t.stillOpen(j) == nil {
+		return nil
+	}
+	return w
+}
+
+// eachDocument carries out an action on documents, up to the first refusal. Those whose state may refuse it go first.
+func eachDocument(list []*job, act func(id uint64) error) error {
+	var particular, plain []*job
+	for _, j := range list {
+		if j.device != nil || j.inDoubt() || j.Reason == HeldForRelease {
+			particular = append(particular, j)
+		} else {
+			plain = append(plain, j)
+		}
+	}
+	for _, j := range append(particular, plain...) {
+		if err := act(j.Id); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// changeComing changes how further documents will be added, if any may come. The change gets a line if no document has one.
+func (t *transition) changeComing(w *whole, cause *queuepb.Cause, change func(*queuepb.Coming)) {
+	first := t.stillOpen(w.named)
+	if first == nil {
+		return
+	}
+	c := first.Joined.Coming
+	before := proto.CloneOf(c)
+	if change(c); proto.Equal(c, before) {
+		return
+	}
+	if c.Hold || c.Printer != before.Printer {
+		t.stopAwaiting(first)
+	}
+	t.rewriteEnded(first)
+	if len(w.live) == 0 {
+		t.begin("parts-set", first.Printer, first.Id)
+		t.str("to", c.Printer)
+		t.num("priority", uint64(c.Priority))
+		t.flag("hold", c.Hold)
+		t.cause(cause)
+		t.end()
+	}
+}
+
+func (t *transition) cancelAll(m *queuepb.Cancel) error {
+	w := t.wholeOf(m.Job)
+	switch {
+	case m.Only:
+		return t.cancel(m)
+	case w == nil && t.canceledWithOthers(m.Job):
+		return nil
+	case w == nil:
+		return t.cancel(m)
+	}
+	one := proto.CloneOf(m)
+	err := eachDocument(w.live, func(id uint64) error { one.Job = id; return t.cancel(one) })
+	if first := t.stillOpen(w.named); err == nil && first != nil {
+		return t.closeJob(&queuepb.CloseJob{Job: first.Id, Cause: m.Cause})
+	}
+	return err
+}
+
+// canceledWithOthers reports whether a job is one of several documents, and canceled. Whoever cancels a list of jobs names
+// each of them, and all but the first would be refused.
+func (t *transition) canceledWithOthers(id uint64) bool {
+	j := t.find(id)
+	return j != nil && j.Joined != nil && j.state() == Canceled && (j.PartOf != 0 || len(j.Parts) > 0)
+}
+
+func (t *transition) holdAll(m *queuepb.Hold) error {
+	w := t.wholeOf(m.Job)
+	if w == nil {
+		return t.hold(m)
+	}
+	one := proto.CloneOf(m)
+	err := eachDocument(w.live, func(id uint64) error { one.Job = id; return t.hold(one) })
+	if err == nil {
+		t.changeComing(w, m.Cause, func(c *queuepb.Coming) { c.Hold = true })
+	}
+	return err
+}
+
+// releases reports whether a release reaches a document. One that is held because of its paper may print twice, so it has to
+// be meant. After a restore each document has its own finding, and only its own id will do.
+func (w *whole) releases(j *job) bool {
+	switch {
+	case j == w.named:
+		return true
+	case j.Reason == Restored || w.named.Reason == Restored:
+		return false
+	case j.state() != Held || j.inDoubt() || j.Reason == reasonHold || j.Reason == reasonHeldNew || j.Reason == HeldForRelease:
+		return true
+	}
+	return w.named.state().Ended()
+}
+
+func (t *transition) releaseAll(m *queuepb.Release) error {
+	w := t.wholeOf(m.Job)
+	switch {
+	case w == nil:
+		return t.release(m)
+	case m.At != "":
+		return t.releaseAllAt(w, m)
+	}
+	reached := slices.DeleteFunc(slices.Clone(w.live), func(j *job) bool { return !w.releases(j) })
+	if len(reached) == 0 && len(w.live) > 0 {
+		return t.release(m)
+	}
+	one := proto.CloneOf(m)
+	err := eachDocument(reached, func(id uint64) error { one.Job = id; return t.release(one) })
+	if err == nil {
+		t.changeComing(w, m.Cause, func(c *queuepb.Coming) { c.Hold = false })
+	}
+	return err
+}
+
+// resolveAll answers for one document. That ends a user's hold on a job, so the documents after it go on, too.
+func (t *transition) resolveAll(m *queuepb.Resolve) error {
+	w := t.wholeOf(m.Job)
+	if err := t.resolve(m); err != nil || w == nil || w.live[0] != w.named {
+		return err
+	}
+	for _, j := range w.live[1:] {
+		if j.Reason == reasonHold {
+			t.endHold(j)
+			t.writeAction("release", j, m.Cause)
+		}
+	}
+	t.changeComing(w, m.Cause, func(c *queuepb.Coming) { c.Hold = false })
+	return nil
+}
+
+// releaseAllAt releases the documents that wait for their owner. Others may be at a printer already.
+func (t *transition) releaseAllAt(w *whole, m *queuepb.Release) error {
+	p, one := t.printers[m.At], proto.CloneOf(m)
+	waiting := slices.DeleteFunc(slices.Clone(w.live), func(j *job) bool { return j.ReleaseBy == 0 || j.Reason == Restored })
+	if len(w.live) > 0 {
+		one.Job = w.live[0].Id
+	}
+	if p == nil || len(waiting) == 0 || w.live[0].Stopping != notStopping {
+		return t.release(one) // a repeat, or refused
+	}
+	for _, j := range waiting {
+		if j.printer != p && len(p.host().devices) > 0 {
+			if err := t.checkReleaseElsewhere(j, p); err != nil {
+				return err
+			}
+		}
+	}
+	return eachDocument(waiting, func(id uint64) error { one.Job = id; return t.release(one) })
+}
+
+func (t *transition) moveAll(m *queuepb.Move) error {
+	w, p := t.wholeOf(m.Job), t.printers[m.Printer]
+	switch {
+	case w == nil:
+		return t.move(m)
+	case p == nil:
+		return refuse("no-printer", m.Printer)
+	case p.checkOwner(w.named.Owner) != nil:
+		return p.checkOwner(w.named.Owner)
+	}
+	// The others are ahead of a document that is still stopping for an earlier move.
+	away := slices.DeleteFunc(slices.Clone(w.live), func(j *job) bool { return j.printer == p && j.Stopping != stopMove })
+	if first := t.stillOpen(w.named); len(away) == 0 && (first == nil || first.Joined.Coming.Printer == p.Name) {
+		return refuse("job-at-printer", m.Job, p.Name)
+	}
+	one := proto.CloneOf(m)
+	err := eachDocument(away, func(id uint64) error { one.Job = id; return t.move(one) })
+	if err == nil {
+		t.changeComing(w, m.Cause, func(c *queuepb.Coming) { c.Printer = p.Name })
+	}
+	return err
+}
+
+// setAll changes all documents, apart from the name, which each has for itself.
+func (t *transition) setAll(m *queuepb.SetJob) error {
+	w := t.wholeOf(m.Job)
+	if w == nil || m.Priority == nil && m.Hold == nil && m.Copies == nil && len(m.Options) == 0 {
+		return t.setJob(m)
+	}
+	changes := make([]*queuepb.SetJob, len(w.live))
+	for i, j := range w.live {
+		one := proto.CloneOf(m)
+		if one.Job = j.Id; j != w.named {
+			one.Name = nil
+		}
+		if !one.GetHold() && !w.releases(j) {
+			one.Hold = nil
+		}
+		if j.device != nil {
+			return refuse("job-printing", j.Id, j.state())
+		}
+		if err := j.checkChange(one); err != nil {
+			return err
+		}
+		changes[i] = one
+	}
+	if first := t.stillOpen(w.named); first != nil { // a document that has no state yet
+		if err := (&job{Job: Job{Options: first.Asked.GetOptions()}}).checkChange(m); err != nil {
+			return err
+		}
+	}
+	for _, one := range changes {
+		if err := t.setJob(one); err != nil {
+			return err
+		}
+	}
+	t.setComing(w, m)
+	return nil
+}
+
+func (t *transition) setComing(w *whole, m *queuepb.SetJob) {
+	t.changeComing(w, m.Cause, func(c *queuepb.Coming) {
+		if m.Priority != nil {
+			c.Priority = *m.Priority
+		}
+		if m.Hold != nil {
+			c.Hold = *m.Hold
+		}
+	})
+	first := t.stillOpen(w.named)
+	if first == nil || first.Asked == nil {
+		return
+	}
+	if m.Copies != nil {
+		first.Asked.Copies = *m.Copies
+	}
+	first.Asked.Options = mergeOptions(first.Asked.Options, m.Options)
+	t.rewriteEnded(first)
+}
+
+// reorderAll gives the next document another place, and the others the same one.
+func (t *transition) reorderAll(m *queuepb.Reorder) error {
+	w := t.wholeOf(m.Job)
+	if w == nil || len(w.live) == 0 {
+		return t.reorder(m)
+	}
+	next, one := w.live[0], proto.CloneOf(m)
+	one.Job = next.Id
+	if err := t.reorder(one); err != nil {
+		return err
+	}
+	for _, j := range w.live[1:] {
+		j.Priority, j.Place = next.Priority, next.Place
+		t.writeReordered(j, m)
+	}
+	t.changeComing(w, m.Cause, func(c *queuepb.Coming) { c.Priority, c.Place = next.Priority, next.Place })
+	return nil
+}
