@@ -68,6 +68,8 @@ func (s *State) waitsInQueue(j *job) string {
 		return fmt.Sprintf("printer %s is stopped: %s", stopped.Name, why)
 	case paused != nil:
 		return fmt.Sprintf("printer %s is paused: run printq printer resume %[1]s", paused.Name)
+	case s.waitsInJob(j) != "":
+		return s.waitsInJob(j)
 	case j.Reserved != 0:
 		d := s.devices[j.Reserved]
 		return fmt.Sprintf("waiting for device %s, which has its first pages%s; printq job step-aside %d lets it go on at any device", d.Uri, d.reported(), j.Id)
@@ -104,6 +106,8 @@ func (p *printer) waits() string {
 			sentence = "waiting for the device to answer" + d.reported()
 		case d.job != nil:
 			sentence = "waiting for the current job: " + d.job.device.waits()
+		case d.AwaitsPart != 0:
+			sentence = d.awaitsSentence()
 		case d.Closing != 0:
 			sentence = "waiting for an earlier attempt to be closed at the device" + d.reported()
 		}
