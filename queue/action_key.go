@@ -28,6 +28,9 @@ func actionOf(c *queuepb.Command) action {
 	case *queuepb.Command_StepAside:
 		return action{kind: "step-aside", job: b.StepAside.Job}
 	case *queuepb.Command_Cancel:
+		if b.Cancel.Only {
+			return action{kind: "cancel-only", job: b.Cancel.Job}
+		}
 		return action{kind: "cancel", job: b.Cancel.Job}
 	case *queuepb.Command_Hold:
 		return action{kind: "hold", job: b.Hold.Job}
@@ -71,6 +74,10 @@ func (t *transition) executeOnce(c *queuepb.Command) (job uint64, repeated bool,
 		return a.job, true, nil
 	}
 	if job, repeated, err = t.execute(c); err == nil {
+		if a.job != 0 { // an ended document of a job that goes on may have been read again, and changed (R19)
+			j := t.find(a.job)
+			t.jobs[j.Id], subject, receipts = j, j, &j.Receipts
+		}
 		*receipts = append((*receipts)[max(0, len(*receipts)+1-MaxReceipts):], receipt)
 		t.touch(subject)
 	}

@@ -86,7 +86,7 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 		if j.TtlRuns && slices.ContainsFunc(j.Attempts, leftPaper) {
 			r.Fatalf("job %d has left paper, and may still expire", j.Id)
 		}
-		if (j.waitingSlot != 0) != (j.state() == Pending && j.Reserved == 0) || (j.deadlineSlot != 0) != (ttl || j.ReleaseBy != 0 || j.incoming()) {
+		if (j.waitingSlot != 0) != (j.state() == Pending && j.Reserved == 0 && j.Joined.GetEarlier() == 0) || (j.deadlineSlot != 0) != (ttl || j.ReleaseBy != 0 || j.incoming()) {
 			r.Fatalf("job %d is %s in slots %d, %d", j.Id, j.state(), j.waitingSlot, j.deadlineSlot)
 		}
 		if j.Printed > j.total() || j.Start > j.total() {
@@ -97,6 +97,7 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 		r.Fatalf("counts %v, want %v", s.counts, counts)
 	}
 	checkOpen(r, s)
+	checkJoined(r, s)
 	checkFirst(r, s)
 	checkOldestWaiting(r, s)
 	for _, d := range s.devices {

@@ -176,11 +176,14 @@ func (t *transition) to(j *job, state JobState, reason string, values ...string)
 		t.reconsider(p)
 	}
 	t.jobChanged(j)
+	if state.Ended() && j.Joined != nil {
+		t.leaveJoined(j)
+	}
 }
 
-// lineUp puts a pending job into its printer's queue, unless it has a device reserved.
+// lineUp puts a pending job into its printer's queue, unless it has a device reserved or follows another document.
 func (j *job) lineUp() {
-	if j.state() == Pending && j.Reserved == 0 {
+	if j.state() == Pending && j.Reserved == 0 && j.Joined.GetEarlier() == 0 {
 		j.printer.waiting.push(j)
 	}
 }

@@ -140,6 +140,9 @@ func (l *loader) device(key, value []byte) error {
 		return fmt.Errorf("%w: device %d belongs to printer %q, which does not exist", errRecords, d.Id, d.Printer)
 	}
 	l.addDevice(d)
+	if d.AwaitsPart != 0 {
+		l.awaiting[d.Id] = d
+	}
 	if d.Identity != "" {
 		l.identities[d.Identity] = d
 	}
@@ -311,7 +314,7 @@ func (l *loader) finish() (*State, error) {
 	for _, u := range l.unseen {
 		l.State.unseen.add(u)
 	}
-	if err := l.linkAll(); err != nil {
+	if err := cmp.Or(l.linkAll(), l.linkParts()); err != nil {
 		return nil, err
 	}
 	for _, p := range l.printers {

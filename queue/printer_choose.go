@@ -60,8 +60,8 @@ func (t *transition) choose() {
 // next returns the job that an idle device begins; nil: none.
 func (d *device) next() *job {
 	switch {
-	case d.reserved == nil && d.printer.onward() == nil && d.needed():
-		return d.printer.firstWaiting()
+	case d.reserved == nil && d.printer.onward() == nil:
+		return d.nextWaiting()
 	case d.reserved != nil && d.reserved.state() == Pending && !d.reserved.printer.halted():
 		return d.reserved
 	}
@@ -80,6 +80,7 @@ func (t *transition) bind(d *device, j *job) {
 		j.Began = t.time
 	}
 	d.job, d.Job, d.Attempt, d.Recovering = j, j.Id, t.entry.Index, false
+	d.goOnWith(nil)
 	if len(d.printer.devices) > 1 {
 		d.Used = t.entry.Index
 	}

@@ -221,6 +221,11 @@ func (g *gibberish) clerk(job uint64, printer string) *queuepb.Command {
 		}
 		return c
 	case 3, 4, 5:
+		for _, j := range g.w.order {
+			if j.incoming() && g.n(1) == 0 {
+				job = j.Id
+			}
+		}
 		c := attachTo(job, []string{"x", "y"}[g.n(1)])
 		m := c.GetAttachDocument()
 		m.UnseenFor = int64(g.n(1)) * int64(30*time.Minute)

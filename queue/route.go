@@ -73,16 +73,6 @@ func (p *printer) eachQueue(visit func(*jobHeap)) {
 	}
 }
 
-// firstWaiting returns the job that the devices of a host begin next; nil: none.
-func (p *printer) firstWaiting() (first *job) {
-	p.eachQueue(func(h *jobHeap) {
-		if j := h.first(); j != nil && (first == nil || h.before(j, first)) {
-			first = j
-		}
-	})
-	return first
-}
-
 // link makes the links of p agree with its record.
 func (s *State) link(p *printer) {
 	p.unlink()

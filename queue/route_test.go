@@ -238,11 +238,11 @@ func checkRoutes(r *rapid.T, s *State) {
 	for _, d := range s.devices {
 		var want *job
 		for _, j := range s.order {
-			if j.state() == Pending && j.Reserved == 0 && end(j) == d.printer && (want == nil || d.printer.waiting.before(j, want)) {
+			if j.state() == Pending && j.Reserved == 0 && j.Joined.GetEarlier() == 0 && end(j) == d.printer && (want == nil || d.printer.waiting.before(j, want)) {
 				want = j
 			}
 		}
-		if d.reserved == nil && d.next() != want {
+		if d.reserved == nil && d.next() != want && d.AwaitsPart == 0 && !goesOn(want) && !goesOn(d.next()) {
 			r.Fatalf("device %d would begin %v, want %v", d.Id, d.next(), want)
 		}
 	}
