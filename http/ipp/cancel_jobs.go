@@ -12,7 +12,8 @@ import (
 	"printq/queue"
 )
 
-// cancelJob cancels a job, and the jobs that print its further documents. It is successful if one of them could be canceled.
+// cancelJob cancels a job with all its documents. The queue sees to that, unless the job is from before cluster version 7: then
+// each document is canceled here, and it is enough that one of them could be.
 func (h *Handler) cancelJob(ctx context.Context, q *request, t target) (*response, error) {
 	_, errJob := h.proposeForJob(ctx, q, t, command.Cancel)
 	if errJob != nil && !errors.Is(errJob, queue.ErrState) {
@@ -22,7 +23,7 @@ func (h *Handler) cancelJob(ctx context.Context, q *request, t target) (*respons
 	if err != nil {
 		return nil, err
 	}
-	if len(j.Parts) > 0 {
+	if len(j.Parts) > 0 && j.Joined == nil {
 		canceled, err := h.proposeForJobs(ctx, q, j.Parts, command.Cancel)
 		if err != nil || canceled > 0 {
 			return successful(nil), err

@@ -103,10 +103,13 @@ func (h *Handler) resumeJob(ctx context.Context, q *request, t target) (*respons
 	if err != nil {
 		return nil, err
 	}
+	if j, err = h.currentDocument(j); err != nil {
+		return nil, err
+	}
 	if queue.JobState(j.State) != queue.Held || len(j.Attempts) == 0 || j.InDoubt != nil {
 		return nil, fail(goipp.StatusErrorNotPossible, "job %d is %s and was not suspended", j.Id, queue.JobState(j.State))
 	}
-	return h.changeJob(ctx, q, t, func(id uint64, c *queuepb.Cause) *queuepb.Command {
+	return h.changeJob(ctx, q, target{job: j.Id}, func(id uint64, c *queuepb.Cause) *queuepb.Command {
 		return &queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{
 			Job: id, Answer: &queuepb.Resolve_Printed{Printed: j.Printed}, Cause: c,
 		}}}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/command"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -31,6 +30,20 @@ func (h *Handler) documents(j *node.JobStatus) ([]*node.JobStatus, error) {
 		all = append(all, part)
 	}
 	return all, nil
+}
+
+// currentDocument returns the document that says how far a job has come: the first that has not ended, or else the last.
+func (h *Handler) currentDocument(j *node.JobStatus) (*node.JobStatus, error) {
+	if len(j.Parts) == 0 || !queue.JobState(j.State).Ended() {
+		return j, nil
+	}
+	all, err := h.documents(j)
+	for _, d := range all {
+		if d != nil && queue.JobState(j.State).Ended() {
+			j = d
+		}
+	}
+	return j, err
 }
 
 // A jobDocument is one document of a job.
@@ -123,13 +136,15 @@ func documentGroup(q *request, r requested, d *jobDocument) goipp.Group {
 	return goipp.Group{Tag: goipp.TagDocumentGroup, Attrs: attrs}
 }
 
-// cancelDocument cancels the job that prints the document.
+// cancelDocument cancels the job that prints the document, and lets the others go on.
 func (h *Handler) cancelDocument(ctx context.Context, q *request, t target) (*response, error) {
 	d, err := h.targetDocument(ctx, q, t, 0)
 	if err != nil {
 		return nil, err
 	}
-	return h.changeJob(ctx, q, target{job: d.prints.Id}, command.Cancel)
+	return h.changeJob(ctx, q, target{job: d.prints.Id}, func(id uint64, c *queuepb.Cause) *queuepb.Command {
+		return &queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: id, Only: d.prints.Joined != nil, Cause: c}}}
+	})
 }
 
 // setDocumentAttributes sets document-name, which is the name of the job that prints the document.

@@ -41,6 +41,11 @@ func (h *Handler) getJobAttributes(ctx context.Context, q *request, t target) (*
 	if err != nil {
 		return nil, err
 	}
+	now, err := h.currentDocument(j)
+	if err != nil {
+		return nil, err
+	}
+	j.State, j.Reason, j.Stopping, j.Ended, j.Waits, j.Printer = now.State, now.Reason, now.Stopping, now.Ended, now.Waits, now.Printer
 	a := successful(nil, h.jobGroup(q, r, j))
 	if backendMustResend(q, j) {
 		a.status, a.message = goipp.StatusErrorBusy, "the document did not arrive: send the job again"

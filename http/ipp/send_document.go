@@ -40,7 +40,7 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 	if err := canTakeDocument(j); err != nil {
 		return nil, err
 	}
-	c, err := h.capabilitiesAt(j.Printer)
+	c, err := h.capabilitiesAt(queue.NextPrinter(j.Job))
 	if err != nil {
 		return nil, err
 	}
