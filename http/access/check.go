@@ -158,6 +158,11 @@ func (g *Gate) allowSubject(ctx context.Context, c *Caller, right Right, o subje
 	if err := g.allowJob(ctx, c, right, j, o.why); err != nil {
 		return err
 	}
+	if j.Joined != nil && o.reachesParts() {
+		if err := g.allowParts(ctx, c, right, j); err != nil {
+			return err
+		}
+	}
 	to := cmp.Or(o.printer, j.Printer)
 	switch {
 	case o.prints:
