@@ -33,6 +33,7 @@ func jobOf(s *node.JobStatus) api.Job {
 		Attempts: make([]api.Attempt, len(j.Attempts)),
 		PerSheet: perSheet(j), Stopping: stoppingOf(j.Stopping), MoveTo: j.MoveTo, DocumentGone: j.DocumentGone, Changed: j.Changed,
 		Start: j.Start, Reserved: j.Reserved, WaitsFor: j.WaitsFor, Inside: j.Inside, MoreInside: j.MoreInside, PrintsAt: j.PrintsAt,
+		Parts: j.Parts, PartOf: j.PartOf,
 	}
 	if j.Ttl > 0 {
 		job.TTL = time.Duration(j.Ttl).String()

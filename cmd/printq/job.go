@@ -55,6 +55,7 @@ func (a *app) postJob(ctx context.Context, c *client.Client, r client.Request, b
 	if err := c.Call(ctx, &r, body, &job); err != nil {
 		return err
 	}
+	defer a.reportParts(ctx, c, job)
 	defer a.warnStopping(job)
 	return printJobs(a, job)
 }

@@ -145,6 +145,7 @@ func (a *app) act(ctx context.Context, c *client.Client, x *jobAction, ids []uin
 	if len(jobs) == 0 && err != nil {
 		return err
 	}
+	defer a.reportParts(ctx, c, jobs...)
 	defer a.warnStopping(jobs...)
 	return cmp.Or(printJobs(a, jobs...), err)
 }

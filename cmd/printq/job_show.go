@@ -7,7 +7,6 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -61,6 +60,10 @@ func jobFacts(w io.Writer, j *api.Job) {
 		fact(w, "option", name+"="+j.Options[name])
 	}
 	fact(w, "priority", j.Priority)
+	fact(w, "parts", jobNames(j.Parts))
+	if j.PartOf != 0 {
+		fact(w, "part of", fmt.Sprintf("job %d", j.PartOf))
+	}
 	if j.Of != 0 {
 		fact(w, "reprint of", fmt.Sprintf("job %d", j.Of))
 	}
@@ -76,14 +79,10 @@ func jobFacts(w io.Writer, j *api.Job) {
 
 // inside names the jobs that have printed in the middle of a job.
 func inside(j *api.Job) string {
-	var names []string
-	for _, id := range j.Inside {
-		names = append(names, fmt.Sprint("job ", id))
-	}
 	if j.MoreInside {
-		names = append(names, "and more")
+		return "pages of " + jobNames(j.Inside) + ", and more"
 	}
-	return "pages of " + strings.Join(names, ", ")
+	return "pages of " + jobNames(j.Inside)
 }
 
 // printed says how much of a job is out, over all copies.

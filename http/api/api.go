@@ -67,6 +67,10 @@ type Job struct {
 	Start uint32 `json:"start,omitempty"`
 	// Of is the job that this one reprints.
 	Of uint64 `json:"of,omitempty"`
+	// Parts are the jobs that print the further documents of this one, in order, and PartOf is the first job of each of them.
+	// An action on one of them reaches all.
+	Parts  []uint64 `json:"parts,omitempty"`
+	PartOf uint64   `json:"part_of,omitempty"`
 	// DuplicateOf is an equal job whose client may not have received the answer, and so may have submitted this one as
 	// a repetition. This job is held until a person decides.
 	DuplicateOf uint64    `json:"duplicate_of,omitempty"`
