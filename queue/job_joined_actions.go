@@ -103,12 +103,15 @@ func (t *transition) holdAll(m *queuepb.Hold) error {
 	if w == nil {
 		return t.hold(m)
 	}
-	one := proto.CloneOf(m)
-	err := eachDocument(w.live, func(id uint64) error { one.Job = id; return t.hold(one) })
-	if err == nil {
-		t.changeComing(w, m.Cause, func(c *queuepb.Coming) { c.Hold = true })
+	one, moving := proto.CloneOf(m), len(w.live) > 0 && w.live[0].Stopping == stopMove
+	if err := eachDocument(w.live, func(id uint64) error { one.Job = id; return t.hold(one) }); err != nil {
+		return err
 	}
-	return err
+	t.changeComing(w, m.Cause, func(c *queuepb.Coming) { c.Hold = true })
+	if moving { // a forced hold has called the move off, and the others have gone ahead; if there are none, this is refused
+		_ = t.moveAll(&queuepb.Move{Job: m.Job, Printer: w.live[0].Printer, Cause: m.Cause})
+	}
+	return nil
 }
 
 // releases reports whether a release reaches a document. One that is held because of its paper may print twice, so it has to

@@ -238,6 +238,36 @@ func TestRefusedActionChangesNoDocument(t *testing.T) {
 	w.output(1, a, b, c)
 }
 
+func TestForceReachesEveryDocument(t *testing.T) {
+	for name, force := range map[string]func(w *world, a, b, c uint64){
+		"cancel": func(w *world, a, b, c uint64) {
+			w.must(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: c, Force: true}}})
+			w.allAre(Canceled, reasonCanceled, a, b, c)
+		},
+		"move": func(w *world, a, b, c uint64) {
+			w.must(moveJob(c, "q", true))
+			w.output(2, a, b, c)
+		},
+		"hold": func(w *world, a, b, c uint64) {
+			w.must(&queuepb.Command{Body: &queuepb.Command_Hold{Hold: &queuepb.Hold{Job: c, Force: true}}})
+			w.is(a, Held, reasonInDoubt)
+			w.allAre(Held, reasonHold, b, c)
+			if at := w.job(c).Printer; at != "p" {
+				w.Errorf("the first document stays at p, and the last is at %s", at)
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := trays(t)
+			a, b, c := w.lp(createJob("p"))
+			w.printed(1, 1)
+			w.must(moveJob(a, "q", false)) // the device never answers
+			w.prints(a, 0)
+			force(w, a, b, c)
+		})
+	}
+}
+
 func TestDocumentsWaitBehindADoubt(t *testing.T) {
 	w := twoTrays(t, "")
 	a := w.begun("p")
@@ -326,6 +356,10 @@ func TestLateDocumentFollowsActions(t *testing.T) {
 			if j := w.job(w.addDocument(a, true)); j.Printer != "q" || j.Priority != 90 {
 				w.Errorf("it is at %s with priority %d", j.Printer, j.Priority)
 			}
+		},
+		"a change that no document could take": func(w *world, a uint64) {
+			w.refusesWith("priority", withPriority(a, 101))
+			w.refusesWith("no-printer", moveJob(a, "r", false))
 		},
 		"new jobs are held": func(w *world, a uint64) {
 			w.must(holdNew("p", true))
