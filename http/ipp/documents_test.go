@@ -5,8 +5,64 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/http/nodetest"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
+
+// twoDocuments sends job 1 with two documents. It returns functions that send an operation on it, and check the documents' states.
+func twoDocuments(t *testing.T, n *nodetest.Node) (func(goipp.Op, ...goipp.Attribute) *goipp.Message, func(...queue.JobState)) {
+	h, id := handler(t, n), integers("job-id", 1)
+	ask(t, h, goipp.OpCreateJob, "office")
+	send(t, h, goipp.OpSendDocument, "office", "one\ftwo", id, boolean("last-document", false))
+	send(t, h, goipp.OpSendDocument, "office", "three\ffour", id, boolean("last-document", true))
+	do := func(op goipp.Op, attrs ...goipp.Attribute) *goipp.Message {
+		t.Helper()
+		a := ask(t, h, op, "office", append(attrs, id)...)
+		wantStatus(t, a, goipp.StatusOk)
+		return a
+	}
+	are := func(want ...queue.JobState) {
+		t.Helper()
+		for i, j := range jobs(n) {
+			if queue.JobState(j.State) != want[i] {
+				t.Errorf("document %d is %v, want %v", i+1, queue.JobState(j.State), want[i])
+			}
+		}
+	}
+	return do, are
+}
+
+func TestCancelDocumentLeavesTheOthers(t *testing.T) {
+	do, are := twoDocuments(t, newNode("office"))
+	do(goipp.OpCancelDocument, integers("document-number", 1))
+	are(queue.Canceled, queue.Pending)
+	do(goipp.OpHoldJob)
+	are(queue.Canceled, queue.Held)
+}
+
+func TestJobEndsWithItsLastDocument(t *testing.T) {
+	n := newNode("office")
+	do, _ := twoDocuments(t, n)
+	n.Start("office")
+	for _, want := range []queue.JobState{queue.Processing, queue.Completed} {
+		n.End("office", &queuepb.Done{Units: 2})
+		if got := find(do(goipp.OpGetJobAttributes).Job, "job-state").Values[0].V; got != goipp.Integer(want) {
+			t.Errorf("job-state is %v, want %d", got, want)
+		}
+	}
+}
+
+func TestResumeJobResumesEveryDocument(t *testing.T) {
+	n := newNode("office")
+	do, are := twoDocuments(t, n)
+	n.Start("office")
+	do(goipp.OpSuspendCurrentJob)
+	n.End("office", &queuepb.Done{Units: 1, Stopped: true})
+	are(queue.Held, queue.Held)
+	do(goipp.OpResumeJob)
+	are(queue.Processing, queue.Pending)
+}
 
 func TestDocuments(t *testing.T) {
 	n := newNode("office")
