@@ -47,9 +47,9 @@ func (s *Server) proposeForJob(w *response, r *nethttp.Request, body any, cause 
 }
 
 func (s *Server) cancel(w *response, r *nethttp.Request) error {
-	var body api.Stop
+	var body api.Cancel
 	return s.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
-		return &queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: id, Force: body.Force, Cause: c}}}, nil
+		return &queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: id, Force: body.Force, Only: body.Only, Cause: c}}}, nil
 	})
 }
 

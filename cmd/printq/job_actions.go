@@ -24,6 +24,7 @@ type jobAction struct {
 	key   string
 	at    string // only of a release
 	force bool   // only of a cancel or hold
+	only  bool   // only of a cancel
 	// With restored, the jobs are those of the printer, or of all, that a restore has held and that selects accepts.
 	restored bool
 	printer  string
@@ -48,6 +49,7 @@ func (a *app) newJobCancelCmd() *cobra.Command {
 
 Use --force if its printer does not answer. The job ends at once, and pages that the printer may have printed are recorded as in doubt.`
 	action.forceFlag(c)
+	c.Flags().BoolVar(&action.only, "only", false, "leave the other documents that were sent in the same job")
 	action.restoredFlags(c, "cancel all jobs that are still held after a restore")
 	return c
 }
@@ -91,8 +93,8 @@ func (x *jobAction) forceFlag(c *cobra.Command) {
 
 // body returns the body of the request.
 func (x *jobAction) body() any {
-	if x.force {
-		return api.Stop{Force: true, Cause: x.cause}
+	if x.force || x.only {
+		return api.Cancel{Only: x.only, Stop: api.Stop{Force: x.force, Cause: x.cause}}
 	}
 	return api.Release{At: x.at, Cause: x.cause}
 }

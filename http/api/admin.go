@@ -151,7 +151,14 @@ type Cause struct {
 	By  string `json:"by,omitempty"` // an alias of For
 }
 
-// Stop is the body of POST /v1/jobs/{id}/cancel and /hold.
+// Cancel is the body of POST /v1/jobs/{id}/cancel.
+type Cancel struct {
+	// Only cancels this document, and not the others that were sent with it ([Job.Parts]). It needs cluster version 7.
+	Only bool `json:"only,omitempty"`
+	Stop
+}
+
+// Stop is the body of POST /v1/jobs/{id}/hold.
 type Stop struct {
 	// Force stops the job without waiting for its device, as in [Move]. It needs cluster version 7.
 	Force bool `json:"force,omitempty"`
