@@ -1,7 +1,6 @@
 package queue
 
 import (
-	"fmt"
 	"slices"
 
 	"printq/queue/queuepb"
@@ -84,32 +83,4 @@ func (d *device) reason() string {
 		return Reserved
 	}
 	return d.Reason
-}
-
-// waitsFor returns the held job that keeps a pending one from printing; nil if there is none, or another device works.
-func (j *job) waitsFor() (held *job) {
-	if j.state() != Pending || j.Reserved != 0 {
-		return nil
-	}
-	for _, d := range j.printer.host().devices {
-		if d.canPrint() {
-			return nil
-		}
-		if held == nil {
-			held = d.waitsFor()
-		}
-	}
-	return held
-}
-
-// blocks tells those who wait for a held job why they do, and what ends it.
-func (j *job) blocks() string {
-	state, remedy := "is partly printed and has failed", "release or cancel it"
-	switch {
-	case j.Restored != nil:
-		state = "may have been partly printed before the cluster was restored"
-	case j.inDoubt():
-		state, remedy = "may be partly printed", "look at the paper and run "+j.resolveCommand()
-	}
-	return fmt.Sprintf("waiting for job %d, which %s: %s, or let the others go first with printq job step-aside %[1]d", j.Id, state, remedy)
 }
