@@ -240,7 +240,7 @@ func (s *State) Device(id uint64) *Device {
 	if d.printer.Restored { // also before the device has answered
 		m.Stopped, m.Detail = true, d.printer.restoredSentence()
 	}
-	if j := d.waitsFor(); j != nil {
+	if j := d.blocker(); j != nil {
 		m.WaitsFor = j.Id
 		if m.Reason == Reserved {
 			m.Detail = j.blocks()

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -83,10 +84,11 @@ func (d *device) polledReason() string {
 // shownReason returns the reason that people see. Rules use reason instead: a job goes to a device whatever the last
 // poll has found, since that may be minutes old.
 func (d *device) shownReason() string {
-	if reason := d.polledReason(); reason != "" {
-		return reason
+	reason := cmp.Or(d.polledReason(), d.reason())
+	if !Blocking(reason) && d.blocker() != nil {
+		return Reserved
 	}
-	return d.reason()
+	return reason
 }
 
 // A DeviceCondition is the Condition of one device; nil if it has not been polled.

@@ -1,7 +1,5 @@
 package queue
 
-import "slices"
-
 // failures words why an attempt could not go on (Done.failure). The codes are those of the driver, the devices and the
 // renderer. They are also the reasons of the jobs that are held for them.
 var failures = map[string]string{
@@ -23,6 +21,8 @@ var failures = map[string]string{
 	"sheets-need-rendering": "it continues in the middle of pages that were rendered for another printer, and printq cannot render for this one: move it to a printer with a known language, or print it from the first page",
 	"canceled-at-device":    "somebody canceled it at the printer",
 	"aborted-by-device":     "the printer gave it up",
+	reasonClosed:            "the device ended the attempt, and the cause was not recorded",
+	reasonNoPrinter:         "the printer that it was being moved to has been removed",
 }
 
 // Failure returns what the failure of an attempt means, in words. Some say on which page it was, and more.
@@ -35,8 +35,7 @@ func Failure(code string, values ...string) string {
 
 // FailureOf returns in words why a held job could not be printed. It is empty for all other jobs.
 func FailureOf(j *Job) string {
-	others := []string{reasonIncoming, reasonHold, reasonHeldNew, reasonDuplicate, reasonInDoubt, Restored, HeldForRelease}
-	if JobState(j.State) != Held || slices.Contains(others, j.Reason) {
+	if shelfOf(j) != shelfFailed {
 		return ""
 	}
 	return Failure(j.Reason, j.ReasonValues...)

@@ -78,6 +78,8 @@ type job struct {
 	// The job's slots in the heaps that hold it; 0: none.
 	waitingSlot  int32 // in printer.waiting
 	deadlineSlot int32 // in State.deadlines, or in State.incoming
+	shelfSlot    int32 // in printer.shelved[shelf]
+	shelf        shelf
 }
 
 func (j *job) bucket() Bucket {
@@ -161,6 +163,7 @@ func (t *transition) to(j *job, state JobState, reason string, values ...string)
 		}
 	}
 	j.Reason, j.ReasonValues = reason, values
+	j.shelve()
 	if reason != Restored {
 		j.Restored = nil
 	}
@@ -198,6 +201,7 @@ func (t *transition) withdraw(j *job) {
 	t.counts[j.State]--
 	t.countWaiting(j, -1)
 	j.State = 0
+	j.shelve()
 }
 
 // retire turns a live job into an ended one.

@@ -1,9 +1,6 @@
 package queue
 
-import (
-	"fmt"
-	"strings"
-)
+import "fmt"
 
 // manyBefore is how many jobs ahead Waits counts at most. Every answer to a submit counts them, so the limit is low.
 const manyBefore = 100
@@ -33,12 +30,28 @@ func (s *State) Waits(id uint64) string {
 	case j.state() == Held:
 		return fmt.Sprintf("held: %s; printq job release %d prints it from %s", Failure(j.Reason, j.ReasonValues...), id, j.restart())
 	case j.device != nil:
-		return j.device.waits()
+		return j.device.waits() + j.withoutDevice()
 	}
 	if host := j.printer.host(); host != j.printer.home() && j.Reserved == 0 {
-		return strings.TrimSuffix("redirected to "+host.Name+": "+s.waitsInQueue(j), ": ")
+		return "redirected to " + host.Name + ": " + s.waitsInQueue(j)
 	}
 	return s.waitsInQueue(j)
+}
+
+// withoutDevice says how a cancel, hold or move can end that waits for a device which is down. It is empty for any other job.
+func (j *job) withoutDevice() string {
+	if j.Stopping == notStopping || !j.device.down() {
+		return ""
+	}
+	return "; if it will not come back, run " + j.forceCommand()
+}
+
+// forceCommand returns the command that does what was asked of a stopping job without its device.
+func (j *job) forceCommand() string {
+	if j.Stopping == stopMove {
+		return fmt.Sprintf("printq job move %d --to %s --force", j.Id, j.MoveTo)
+	}
+	return fmt.Sprintf("printq job %s %d --force", j.stopping(), j.Id)
 }
 
 // resolveCommand returns the command that answers the job's present doubt, and no later one.
@@ -58,16 +71,17 @@ func (j *job) restart() string {
 }
 
 func (s *State) waitsInQueue(j *job) string {
-	p, paused := j.printer.host(), j.printer.pausedBy()
-	stopped := j.printer.onRoute(func(x *printer) bool { return x.Restored || x != p && x.historyLost() })
+	p, o := j.printer.host(), s.obstacle(j)
 	switch {
-	case len(p.devices) == 0:
-		return fmt.Sprintf("printer %s has no device", p.Name)
-	case stopped != nil:
-		_, why := stopped.whyAdopt()
-		return fmt.Sprintf("printer %s is stopped: %s", stopped.Name, why)
-	case paused != nil:
-		return fmt.Sprintf("printer %s is paused: run printq printer resume %[1]s", paused.Name)
+	case o.vacant != nil && o.vacant.onlyHolds():
+		return fmt.Sprintf("printer %s has no device, and only holds jobs: run printq job move %d --to PRINTER", p.Name, j.Id)
+	case o.vacant != nil:
+		return fmt.Sprintf("printer %s has no device: run printq printer set %[1]s --device URI, or printq job move %d --to PRINTER", p.Name, j.Id)
+	case o.toAdopt != nil:
+		_, why := o.toAdopt.whyAdopt()
+		return fmt.Sprintf("printer %s is stopped: %s", o.toAdopt.Name, why)
+	case o.paused != nil:
+		return fmt.Sprintf("printer %s is paused: run printq printer resume %[1]s", o.paused.Name)
 	case s.waitsInJob(j) != "":
 		return s.waitsInJob(j)
 	case j.Reserved != 0:
@@ -75,6 +89,10 @@ func (s *State) waitsInQueue(j *job) string {
 		return fmt.Sprintf("waiting for device %s, which has its first pages%s; printq job step-aside %d lets it go on at any device", d.Uri, d.reported(), j.Id)
 	case j.waitsFor() != nil:
 		return j.waitsFor().blocks()
+	case o.down != nil && o.down.Stopped:
+		return o.down.stopSentence()
+	case o.down != nil:
+		return fmt.Sprintf("printer %s cannot print%s", p.Name, o.down.reported())
 	}
 	before := -1 // the walk may visit j itself
 	p.eachQueue(func(h *jobHeap) {
@@ -93,7 +111,7 @@ func (s *State) waitsInQueue(j *job) string {
 
 // waits says what keeps a printer from its next job.
 func (p *printer) waits() string {
-	sentence := ""
+	sentence := "waiting for a device"
 	for _, d := range p.devices {
 		switch {
 		case d.job != nil && d.job.state() == Processing:
@@ -121,7 +139,7 @@ func (d *device) waits() string {
 	case d.Stopped:
 		return d.stopSentence()
 	case d.Recovering && d.Token == nil:
-		return "recovering: waiting for the leader to claim the device"
+		return "recovering: waiting for the leader to claim the device" + d.reported()
 	case d.Recovering:
 		return "recovering: waiting for the device to say what came out" + d.reported()
 	case d.Closing != 0:
@@ -141,14 +159,17 @@ func (d *device) stopSentence() string {
 }
 
 func (d *device) reported() string {
-	switch why := d.explanation(); {
-	case d.Reason == "":
+	reason, why := d.Reason, d.explanation()
+	if polled := d.polledReason(); Blocking(polled) {
+		reason, why = polled, ""
+	}
+	switch {
+	case reason == "":
 		return ""
 	case why == "":
-		return ": " + d.Reason
-	default:
-		return ": " + why + " (" + d.Reason + ")"
+		return ": " + reason
 	}
+	return ": " + why + " (" + reason + ")"
 }
 
 // explanation returns the reason of the device in words, and for a stopped device what to do. It is empty if the device
@@ -171,26 +192,30 @@ func bracketed(why string) string {
 	return " (" + why + ")"
 }
 
-// waitsFor returns the held job that keeps a pending one from printing; nil if there is none, or another device works.
-func (j *job) waitsFor() (held *job) {
+// waitsFor returns the job that keeps a pending one from printing; nil if there is none, or another device works.
+func (j *job) waitsFor() (blocker *job) {
 	if j.state() != Pending || j.Reserved != 0 {
 		return nil
 	}
 	for _, d := range j.printer.host().devices {
-		if d.canPrint() {
+		if blocker == nil {
+			blocker = d.blocker()
+		}
+		if d.blocker() == nil && d.canPrint() && d.needed() {
 			return nil
 		}
-		if held == nil {
-			held = d.waitsFor()
-		}
 	}
-	return held
+	return blocker
 }
 
-// blocks tells those who wait for a held job why they do, and what ends it.
+// blocks tells those who wait for a job why they do, and what ends it.
 func (j *job) blocks() string {
 	state, remedy := "is partly printed and has failed", "release or cancel it"
 	switch {
+	case j.state() == Pending && j.printer.Paused:
+		state, remedy = "is partly printed, and whose printer "+j.Printer+" is paused", "run printq printer resume "+j.Printer
+	case j.state() == Pending:
+		state, remedy = "is partly printed, and whose printer "+j.Printer+" is stopped", "run printq printer adopt "+j.Printer
 	case j.Restored != nil:
 		state = "may have been partly printed before the cluster was restored"
 	case j.inDoubt():

@@ -179,6 +179,7 @@ func (l *loader) job(key, value []byte) error {
 		l.doubts++
 	}
 	j.lineUp()
+	j.shelve()
 	switch {
 	case j.incoming():
 		l.incoming.push(j)

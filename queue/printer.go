@@ -21,6 +21,7 @@ type printer struct {
 	reservations []*device // that are reserved for its jobs, whichever printer they belong to
 	times        *times
 	waiting      jobHeap
+	shelved      [shelves]jobHeap
 	counts       [Completed + 1]int // of live jobs, by state
 	considered   bool               // in transition.consider
 }
