@@ -127,7 +127,7 @@ func (t *transition) writeDone(d *device, j *job, attempt uint64, printer string
 	t.num("printed", uint64(a.Printed))
 	t.str("outcome", a.Outcome)
 	t.str("state", j.state().String())
-	if a.Outcome == reasonInDoubt {
+	if a.Outcome == reasonInDoubt || t.version >= OutageVersion && j.state().Ended() {
 		t.writeDoubt(j)
 	}
 	t.end()

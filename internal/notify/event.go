@@ -80,6 +80,8 @@ func eventOf(raw queue.Line, s *queuepb.TargetSettings) (*event, error) {
 		e.Type = "cluster.restored"
 	case l.Type == "close" && l.Reason != "no-document": // the job may have ended before
 		return nil, nil
+	case l.State == "completed" && l.Doubt != nil:
+		e.Type, e.Data.Reason = "job.completed", "job-completed-with-warnings"
 	case l.State == "completed", l.State == "canceled", l.State == "aborted":
 		e.Type = "job." + l.State
 	case l.State == "held" && l.Doubt != nil && (l.Outcome == "in-doubt" || l.Type == "doubt" || l.Type == "job-restored"):

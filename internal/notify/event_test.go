@@ -54,6 +54,14 @@ func TestEventTypes(t *testing.T) {
 	}
 }
 
+func TestCompletedWithAPageInDoubt(t *testing.T) {
+	l := lineOf(t, `{"seq":7,"type":"done","printer":"p","job":1,"outcome":"completed","state":"completed","doubt":{"copy":1,"from":2,"to":2,"id":4},"hash":"aa"}`)
+	e, err := eventOf(l, &queuepb.TargetSettings{})
+	if err != nil || e.Type != "job.completed" || e.Data.Reason != "job-completed-with-warnings" || e.Data.Doubt.From != 2 {
+		t.Errorf("%+v, %v", e, err)
+	}
+}
+
 // TestEventsOfRealLines reads what package queue has written: each job that ends has exactly one such event, and each
 // restore has one.
 func TestEventsOfRealLines(t *testing.T) {
