@@ -33,6 +33,11 @@ func (n *Node) Troubles() ([]queue.StoppedPrinter, []queue.DoubtfulJob, error) {
 	return printers, jobs, nil
 }
 
+// StuckJobs returns the jobs that wait for a person and that Troubles does not cover, as of what is applied here.
+func (n *Node) StuckJobs() ([]queue.StuckJob, error) {
+	return readMuch(n, func(c *consensus.Core) ([]queue.StuckJob, error) { return c.State().StuckJobs(), nil })
+}
+
 // OldestLine returns the seq of the oldest line of the job log that this member keeps; 0: there is none.
 func (n *Node) OldestLine() uint64 {
 	oldest, _ := n.tail.bounds()

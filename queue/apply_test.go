@@ -100,6 +100,7 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 	checkJoined(r, s)
 	checkFirst(r, s)
 	checkOldestWaiting(r, s)
+	checkAlarms(r, s)
 	for _, d := range s.devices {
 		if d.idle() && d.next() != nil {
 			r.Fatalf("device %d is idle while job %d waits", d.Id, d.next().Id)

@@ -67,9 +67,9 @@ func (s *State) need(j *job) Need {
 
 // An obstacle keeps a pending job from beginning until a person acts. At most one of its pointers is set.
 type obstacle struct {
-	need                    Need
-	toAdopt, paused, vacant *printer // vacant: it has no device
-	down                    *device
+	need            Need
+	toAdopt, paused *printer
+	down            *device
 }
 
 // obstacle returns what keeps a pending job from beginning. It is the same for all jobs in a printer's queue.
@@ -99,7 +99,7 @@ func (s *State) obstacle(j *job) obstacle {
 	case paused != nil:
 		return obstacle{need: NeedBlocked, paused: paused}
 	case len(devices) == 0:
-		return obstacle{need: NeedDevice, vacant: host}
+		return obstacle{need: NeedDevice}
 	}
 	return obstacleAt(devices, kept != nil)
 }

@@ -73,10 +73,8 @@ func (j *job) restart() string {
 func (s *State) waitsInQueue(j *job) string {
 	p, o := j.printer.host(), s.obstacle(j)
 	switch {
-	case o.vacant != nil && o.vacant.onlyHolds():
-		return fmt.Sprintf("printer %s has no device, and only holds jobs: run printq job move %d --to PRINTER", p.Name, j.Id)
-	case o.vacant != nil:
-		return fmt.Sprintf("printer %s has no device: run printq printer set %[1]s --device URI, or printq job move %d --to PRINTER", p.Name, j.Id)
+	case o.need == NeedDevice:
+		return withRemedy(p.vacancy(j))
 	case o.toAdopt != nil:
 		_, why := o.toAdopt.whyAdopt()
 		return fmt.Sprintf("printer %s is stopped: %s", o.toAdopt.Name, why)
@@ -108,6 +106,17 @@ func (s *State) waitsInQueue(j *job) string {
 	}
 	return p.waits()
 }
+
+// vacancy tells a job that its host has no device, and what helps.
+func (p *printer) vacancy(j *job) (cause, remedy string) {
+	move := fmt.Sprintf("printq job move %d --to PRINTER", j.Id)
+	if p.onlyHolds() {
+		return fmt.Sprintf("printer %s has no device, and holds only new jobs for their owners", p.Name), "run " + move
+	}
+	return fmt.Sprintf("printer %s has no device", p.Name), fmt.Sprintf("run printq printer set %s --device URI, or %s", p.Name, move)
+}
+
+func withRemedy(cause, remedy string) string { return cause + ": " + remedy }
 
 // waits says what keeps a printer from its next job.
 func (p *printer) waits() string {
@@ -208,8 +217,10 @@ func (j *job) waitsFor() (blocker *job) {
 	return blocker
 }
 
-// blocks tells those who wait for a job why they do, and what ends it.
-func (j *job) blocks() string {
+func (j *job) blocks() string { return withRemedy(j.blocking()) }
+
+// blocking tells those who wait for a job why they do, and what ends it.
+func (j *job) blocking() (cause, remedy string) {
 	state, remedy := "is partly printed and has failed", "release or cancel it"
 	switch {
 	case j.state() == Pending && j.printer.Paused:
@@ -221,5 +232,5 @@ func (j *job) blocks() string {
 	case j.inDoubt():
 		state, remedy = "may be partly printed", "look at the paper and run "+j.resolveCommand()
 	}
-	return fmt.Sprintf("waiting for job %d, which %s: %s, or let the others go first with printq job step-aside %[1]d", j.Id, state, remedy)
+	return fmt.Sprintf("waiting for job %d, which %s", j.Id, state), fmt.Sprintf("%s, or let the others go first with printq job step-aside %d", remedy, j.Id)
 }

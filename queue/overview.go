@@ -11,11 +11,13 @@ type PrinterCounts struct {
 	Idle, Processing int
 	Paused           int // and it does not need to be adopted
 	Stopped          int // none of the devices that serve it can print
-	StoppedWithJobs  int // of Stopped: jobs are pending or have begun
+	StoppedWithJobs  int // of Stopped: jobs are pending or have begun; and any other printer with a job that has NeedStopped
 	Redirected       int // of all
+	// Needs counts their jobs that need a person.
+	Needs NeedCounts
 }
 
-// PrinterCounts looks at each printer and device, but at no job.
+// PrinterCounts looks at each printer and device, but at no job that waits behind another.
 func (s *State) PrinterCounts() (c PrinterCounts) {
 	works := func(d *device) bool { return !d.Stopped && !Blocking(d.shownReason()) }
 	prints := func(d *device) bool { return d.job != nil && d.job.state() == Processing }
@@ -23,19 +25,23 @@ func (s *State) PrinterCounts() (c PrinterCounts) {
 		if p.target != nil {
 			c.Redirected++
 		}
+		tally := s.tally(p)
+		c.Needs.add(tally.counts())
+		withJobs := tally.counts().Of(NeedStopped) > 0
 		devices, paused, toAdopt := p.host().devices, p.pausedBy() != nil, p.onRoute((*printer).needsAdoption) != nil
 		switch {
 		case paused && !toAdopt && !slices.ContainsFunc(devices, func(d *device) bool { return d.Stopped }):
 			c.Paused++
 		case paused || toAdopt || !slices.ContainsFunc(devices, works) && !p.onlyHolds():
 			c.Stopped++
-			if p.counts[Pending]+p.counts[Stopped] > 0 {
-				c.StoppedWithJobs++
-			}
+			withJobs = withJobs || p.counts[Pending]+p.counts[Stopped] > 0
 		case p.counts[Processing] > 0 || p.onward() == nil && slices.ContainsFunc(devices, prints):
 			c.Processing++
 		default:
 			c.Idle++
+		}
+		if withJobs {
+			c.StoppedWithJobs++
 		}
 	}
 	return c

@@ -68,6 +68,20 @@ func BenchmarkOverview(b *testing.B) {
 			w.PrinterCounts()
 		}
 	})
+	b.Run("alarms", func(b *testing.B) {
+		for b.Loop() {
+			for name := range w.printers {
+				w.Alarms(name)
+			}
+		}
+	})
+	b.Run("mail", func(b *testing.B) {
+		for b.Loop() {
+			w.StoppedPrinters()
+			w.DoubtfulJobs()
+			w.StuckJobs()
+		}
+	})
 	b.Run("oldest", func(b *testing.B) {
 		for b.Loop() {
 			w.OldestWaiting()

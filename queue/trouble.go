@@ -17,34 +17,76 @@ type StoppedPrinter struct {
 	Serves []string
 	// Waiting is the number of their pending and stopped jobs.
 	Waiting int
+	// Stuck is set if the printer is paused or has a device that works, but this job is at one that does not. Reason and Detail are
+	// then those of that device.
+	Stuck uint64
 }
 
-// StoppedPrinters returns the stopped printers by name. A printer that only waits for a job in doubt is not among them.
+// StoppedPrinters returns the stopped printers by name. Together they serve every job with NeedStopped. A printer that only waits for a
+// job in doubt is not among them.
 func (s *State) StoppedPrinters() (list []StoppedPrinter) {
-	works := func(d *device) bool { return !d.Stopped && (!Blocking(d.shownReason()) || d.shownReason() == Reserved) }
 	for _, p := range s.printers {
 		x := StoppedPrinter{Name: p.Name, Location: p.GetDescription().GetLocation()}
-		adopt := slices.IndexFunc(p.devices, func(d *device) bool { return d.Stopped })
+		stuck := s.stuckAt(p)
 		switch {
-		case p.Restored:
-			x.Reason, x.Remedy = Restored, p.restoredSentence()
-		case len(p.devices) == 0, slices.ContainsFunc(p.devices, works) && !p.historyLost():
-			continue
-		case adopt >= 0:
-			x.Reason, x.Remedy = p.devices[adopt].Reason, p.devices[adopt].explanation()
-		case p.Paused:
-			continue
+		case x.stop(p):
+			x.serve(p)
+		case len(stuck) > 0:
+			x.Stuck = stuck[0].keeps().Id
+			x.blame(stuck[0])
+			x.Serves, x.Waiting = []string{p.Name}, len(stuck)
 		default:
-			d := p.devices[0]
-			if x.Reason = d.shownReason(); x.Reason == d.Reason {
-				x.Detail = d.Detail
+			continue
+		}
+		for _, d := range stuck { // their printers may have been redirected elsewhere since
+			if name := d.keeps().Printer; !slices.Contains(x.Serves, name) {
+				x.Serves = append(x.Serves, name)
 			}
 		}
-		x.serve(p)
 		list = append(list, x)
 	}
 	slices.SortFunc(list, func(a, b StoppedPrinter) int { return cmp.Compare(a.Name, b.Name) })
 	return list
+}
+
+// stop reports whether the whole printer is stopped, and notes why.
+func (x *StoppedPrinter) stop(p *printer) bool {
+	adopt := slices.IndexFunc(p.devices, func(d *device) bool { return d.Stopped })
+	switch {
+	case p.Restored:
+		x.Reason, x.Remedy = Restored, p.restoredSentence()
+	case len(p.devices) == 0, slices.ContainsFunc(p.devices, func(d *device) bool { return !d.down() }) && !p.historyLost():
+		return false
+	case adopt >= 0:
+		x.blame(p.devices[adopt])
+	case p.Paused:
+		return false
+	default:
+		x.blame(p.devices[0])
+	}
+	return true
+}
+
+func (x *StoppedPrinter) blame(d *device) {
+	switch x.Reason = d.shownReason(); {
+	case d.Stopped:
+		x.Remedy = d.explanation()
+	case x.Reason == d.Reason:
+		x.Detail = d.Detail
+	}
+}
+
+// keeps returns the job that can go on at no other device; nil: none.
+func (d *device) keeps() *job { return cmp.Or(d.job, d.reserved) }
+
+// stuckAt returns the devices of a printer that are down, and keep a job that waits for just that.
+func (s *State) stuckAt(p *printer) (devices []*device) {
+	for _, d := range p.devices {
+		if j := d.keeps(); j != nil && d.down() && s.need(j) == NeedStopped {
+			devices = append(devices, d)
+		}
+	}
+	return devices
 }
 
 func (x *StoppedPrinter) serve(p *printer) {
@@ -62,18 +104,19 @@ type DoubtfulJob struct {
 	Pages, Remedy string
 }
 
-// DoubtfulJobs returns the jobs that are held in doubt, by id.
+// DoubtfulJobs returns the jobs that are held in doubt, by id: at most MaxTold.
 func (s *State) DoubtfulJobs() (list []DoubtfulJob) {
-	for _, j := range s.order {
-		if len(list) == s.doubts {
-			break
+	var jobs []*job
+	for _, p := range s.printers {
+		for _, j := range p.shelved[shelfInDoubt].list {
+			jobs = append(jobs, j.job)
 		}
-		if j.inDoubt() {
-			list = append(list, DoubtfulJob{
-				Job: j.Id, Doubt: j.InDoubt.Id, Printer: j.Printer, Name: j.Name,
-				Pages: j.pagesInDoubt(), Remedy: fmt.Sprintf("look at the paper, then answer in the console or run %s", j.resolveCommand()),
-			})
-		}
+	}
+	for _, j := range oldest(jobs, MaxTold) {
+		list = append(list, DoubtfulJob{
+			Job: j.Id, Doubt: j.InDoubt.Id, Printer: j.Printer, Name: j.Name,
+			Pages: j.pagesInDoubt(), Remedy: fmt.Sprintf("look at the paper, then answer in the console or run %s", j.resolveCommand()),
+		})
 	}
 	return list
 }

@@ -11,6 +11,13 @@ import (
 type JobStatus struct {
 	*queue.Job
 	Waits string
+	// Need is set if only a person can make the job move.
+	Need queue.Need
+}
+
+// StatusOf returns the status of a job whose record is the caller's own copy.
+func StatusOf(state *queue.State, j *queue.Job) *JobStatus {
+	return &JobStatus{Job: j, Waits: state.Waits(j.Id), Need: state.Need(j.Id)}
 }
 
 // State returns the queue's state, to be read until the next call of a method of the core.
@@ -28,7 +35,7 @@ func (c *Core) Job(id uint64) (*JobStatus, error) {
 	if j == nil {
 		return nil, fmt.Errorf("%w: %d", queue.ErrNoJob, id)
 	}
-	return &JobStatus{Job: j, Waits: c.queue.Waits(id)}, nil
+	return StatusOf(c.queue, j), nil
 }
 
 // A JobWatch waits for a job to change. Its channel is closed when an entry has changed the job.

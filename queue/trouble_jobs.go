@@ -1,0 +1,88 @@
+package queue
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// A StuckJob needs a person for a cause that neither StoppedPrinters nor DoubtfulJobs reports.
+type StuckJob struct {
+	Need              Need
+	Job               uint64
+	Name              string
+	Printer, Location string
+	// StandsFor is set if the job is the first of so many of its printer, and one remedy helps all of them.
+	StandsFor int
+	// Cause says what is wrong, and Remedy what to do. Neither contains words of a user or a device.
+	Cause, Remedy string
+}
+
+// StuckJobs names this many failed jobs, and as many possible duplicates: of one printer, and of all. They are the oldest.
+const (
+	maxStuckAtPrinter = 20
+	maxStuck          = 2000
+)
+
+// StuckJobs returns them by id.
+func (s *State) StuckJobs() (list []StuckJob) {
+	var failed, duplicates, others []*job
+	for _, p := range s.printers {
+		failed = append(failed, p.shelved[shelfFailed].firstFew(maxStuckAtPrinter)...)
+		duplicates = append(duplicates, p.shelved[shelfDuplicate].firstFew(maxStuckAtPrinter)...)
+		for _, j := range p.shelved[shelfBound].list {
+			if s.need(j.job) == NeedStopping {
+				others = append(others, j.job)
+			}
+		}
+		for i, x := range s.tally(p) {
+			if need := needs[i]; x.jobs > 0 && (need == NeedRestored || need == NeedDevice || need == NeedBlocked && !s.behindOwnHeld(x.first)) {
+				list = append(list, s.stuck(x.first, x.jobs))
+			}
+		}
+	}
+	for _, j := range slices.Concat(oldest(failed, maxStuck), oldest(duplicates, maxStuck), others) {
+		list = append(list, s.stuck(j, 0))
+	}
+	slices.SortFunc(list, func(a, b StuckJob) int { return cmp.Compare(a.Job, b.Job) })
+	return list
+}
+
+// behindOwnHeld reports whether a job waits for a held job of its own printer. That one is reported, and to the same people.
+func (s *State) behindOwnHeld(j *job) bool {
+	blocker := j.waitsFor()
+	return s.obstacle(j).paused == nil && blocker.printer == j.printer && blocker.state() == Held
+}
+
+// oldest sorts jobs by id, and returns the first n.
+func oldest(jobs []*job, n int) []*job {
+	slices.SortFunc(jobs, func(a, b *job) int { return cmp.Compare(a.Id, b.Id) })
+	return jobs[:min(len(jobs), n)]
+}
+
+func (s *State) stuck(j *job, standsFor int) StuckJob {
+	x := StuckJob{Need: s.need(j), Job: j.Id, Name: j.Name, Printer: j.Printer, Location: j.printer.Description.GetLocation(), StandsFor: standsFor}
+	switch x.Need {
+	case NeedFailed:
+		x.Cause = Failure(j.Reason, j.ReasonValues...)
+		x.Remedy = fmt.Sprintf("remove the cause and run printq job release %d, or move the job to another printer, or cancel it", j.Id)
+	case NeedDuplicate:
+		x.Cause = fmt.Sprintf("it is the same as job %d, whose sender may not have received the answer", j.DuplicateOf)
+		x.Remedy = fmt.Sprintf("cancel it, or if both are wanted, run printq job release %d", j.Id)
+	case NeedStopping:
+		x.Cause = fmt.Sprintf("the %s waits until printer %s says what came out", j.stopping(), j.device.printer.Name)
+		x.Remedy = "repair the printer; or if it will not come back, run " + j.forceCommand()
+	case NeedRestored:
+		x.Cause, x.Remedy = "the cluster was restored, and the old one may have printed them", j.printer.restoredRemedy()
+	case NeedDevice:
+		x.Cause, x.Remedy = j.printer.host().vacancy(j)
+	case NeedBlocked:
+		if paused := s.obstacle(j).paused; paused != nil {
+			x.Cause = fmt.Sprintf("they print at printer %s, which is paused", paused.Name)
+			x.Remedy = fmt.Sprintf("run printq printer resume %s, or redirect %s elsewhere", paused.Name, j.Printer)
+		} else {
+			x.Cause, x.Remedy = j.waitsFor().blocking()
+		}
+	}
+	return x
+}
