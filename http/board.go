@@ -106,7 +106,7 @@ func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 	p := api.WatchedPrinter{
 		Name: s.Name, Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: stateOf(s), Paused: s.Paused,
 		Route: routeOf(s), Accepting: !s.Rejecting, Default: s.Default, Since: s.StateChanged.UTC(), Checked: checked(s.Devices),
-		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped,
+		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: needsOf(s),
 	}
 	for _, d := range s.Devices {
 		if p.Reason == "" || d.Reason == queue.Reserved && !queue.Blocking(p.Reason) {

@@ -79,6 +79,14 @@ func redirectWarnings(p *node.PrinterStatus) (warnings []api.Warning) {
 	if by := p.PausedBy(); by != "" {
 		warn("redirect-paused", "no job begins while %s is paused: run printq printer resume %[1]s", by)
 	}
+	switch {
+	case len(p.Devices) > 0:
+	case !p.Route.OnlyHolds:
+		warn("redirect-no-device", "%s has no device, so no job prints: give it one, or redirect to another printer", p.Route.At)
+	case p.Pending > 0:
+		warn("redirect-no-device", "%s has no device, and holds only new jobs for their owners: those that wait already (%d) do not print "+
+			"until you move them, or end the redirect", p.Route.At, p.Pending)
+	}
 	own := intake.For(&node.PrinterStatus{Devices: p.Route.Bypassed})
 	if lost := own.FormatsBeyond(intake.For(p)); len(lost) > 0 {
 		warn("formats-differ", "%s does not take %s: such jobs are held or refused", p.Route.At, strings.Join(lost, ", "))

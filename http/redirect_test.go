@@ -64,3 +64,23 @@ func TestRedirectToAnotherKind(t *testing.T) {
 		t.Errorf("while the target is paused: %+v", p)
 	}
 }
+
+func TestRedirectToAQueueWithoutDevices(t *testing.T) {
+	s := newServer(t, nodetest.New("p"))
+	ask(s, "PUT", "/v1/printers/follow-me", `{"hold_for_release":"1h"}`)
+	ask(s, "POST", "/v1/printers/p/jobs", "hello")
+	if w := ask(s, "POST", "/v1/printers/p/redirect", `{"to":"follow-me","force":true}`); !strings.Contains(w.Body.String(), "those that wait already (1) do not print") {
+		t.Errorf("no warning: %d %s", w.Code, w.Body)
+	}
+	job := decodeAs[api.Job](t, ask(s, "GET", "/v1/jobs/1", ""))
+	if job.NeedsPerson != "no-device" || !strings.Contains(job.Waits, "printq job move 1 --to") {
+		t.Errorf("the job needs %q, and says %q", job.NeedsPerson, job.Waits)
+	}
+	p := decodeAs[api.Printer](t, ask(s, "GET", "/v1/printers/p", ""))
+	if want := (api.Need{Cause: "no-device", Jobs: 1, Job: 1, Why: job.Waits}); len(p.NeedsPerson) != 1 || p.NeedsPerson[0] != want {
+		t.Errorf("the printer has the alarms %+v", p.NeedsPerson)
+	}
+	if w := ask(s, "GET", "/metrics", ""); !strings.Contains(w.Body.String(), `printq_jobs_needing_person{cause="no-device"} 1`) {
+		t.Errorf("the metrics do not count the job: %d", w.Code)
+	}
+}

@@ -34,6 +34,7 @@ func jobOf(s *node.JobStatus) api.Job {
 		PerSheet: perSheet(j), Stopping: stoppingOf(j.Stopping), MoveTo: j.MoveTo, DocumentGone: j.DocumentGone, Changed: j.Changed,
 		Start: j.Start, Reserved: j.Reserved, WaitsFor: j.WaitsFor, Inside: j.Inside, MoreInside: j.MoreInside, PrintsAt: j.PrintsAt,
 		Parts: j.Parts, PartOf: j.PartOf,
+		NeedsPerson: string(s.Need),
 	}
 	if j.Ttl > 0 {
 		job.TTL = time.Duration(j.Ttl).String()
@@ -108,7 +109,7 @@ func printerOf(s *node.PrinterStatus) api.Printer {
 		Durability: cmp.Or(string(s.Settings.Durability), "majority"),
 		Offers:     s.Settings.Offers, Defaults: s.Settings.Defaults, Paused: s.Paused, Accepting: !s.Rejecting, Default: s.Default,
 		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: stateOf(s), Reason: s.Reason,
-		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped,
+		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: needsOf(s),
 		Status: make([]api.Device, len(s.OwnDevices())), Created: s.Created, Changed: s.Changed,
 		Networks: s.Networks, Route: routeOf(s), ETag: etagOf(s.Printer), HoldForRelease: optionalDuration(s.Settings.HoldForRelease),
 	}
@@ -127,6 +128,13 @@ func printerOf(s *node.PrinterStatus) api.Printer {
 	}
 	slices.SortStableFunc(p.Status, func(a, b api.Device) int { return position(a) - position(b) })
 	return p
+}
+
+func needsOf(s *node.PrinterStatus) (needs []api.Need) {
+	for _, a := range s.Alarms {
+		needs = append(needs, api.Need{Cause: string(a.Need), Jobs: a.Jobs, Job: a.Job, Why: a.Why})
+	}
+	return needs
 }
 
 // stateOf returns the printer-state of IPP (RFC 8011 §5.4.11). A printer is stopped if it would not print a new job.

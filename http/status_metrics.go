@@ -6,6 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"printq/node"
+	"printq/queue"
 )
 
 // statusMetrics are the gauges that say what printq status says, for alerts.
@@ -34,7 +35,7 @@ func statusMetrics() (list []nodeMetric) {
 			}
 			return max(0, r.at.Sub(r.cluster.OldestWaiting).Seconds())
 		})
-	gauge("printers_stopped_with_jobs", "Stopped printers that have pending or stopped jobs.",
+	gauge("printers_stopped_with_jobs", "Stopped printers that have pending or stopped jobs, and other printers with a job at a device that cannot print.",
 		func(r *reading) float64 { return float64(r.Printers.StoppedWithJobs) })
 	gauge("printers_redirected", "Printers that an operator has redirected to another.",
 		func(r *reading) float64 { return float64(r.Printers.Redirected) })
@@ -47,6 +48,11 @@ func statusMetrics() (list []nodeMetric) {
 	} {
 		labeled("printers", "Printers by state: idle, processing, paused (by a person) or stopped (no device can print).",
 			prometheus.Labels{"state": state}, func(r *reading) float64 { return float64(count(r)) })
+	}
+	for _, need := range queue.Needs() {
+		labeled("jobs_needing_person", "Jobs that only a person can make move, by cause: in-doubt, failed, restored, possible-duplicate, cannot-stop, "+
+			"printer-stopped, no-device or blocked. Deliberate holds and pauses do not count.",
+			prometheus.Labels{"cause": string(need)}, func(r *reading) float64 { return float64(r.Printers.Needs.Of(need)) })
 	}
 	for _, state := range []string{"up", "cut_off", "down"} {
 		labeled("members", "Members by state, as far as this one knows: up, cut_off (runs, but cannot exchange messages with the leader) or down.",

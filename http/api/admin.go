@@ -38,6 +38,8 @@ type Printer struct {
 	Held       int `json:"held"`
 	Processing int `json:"processing"`
 	Stopped    int `json:"stopped"`
+	// NeedsPerson are the alarms about those of the jobs that only a person can make move.
+	NeedsPerson []Need `json:"needs_person,omitempty"`
 	// Warnings name settings that may not do what was meant. Lists of printers leave them out.
 	Warnings []Warning `json:"warnings,omitempty"`
 	// Networks are those whose clients may print without an access token, such as 10.1.0.0/16.
@@ -49,6 +51,17 @@ type Printer struct {
 	// Created and Changed are the indexes of the log entries that created the printer and last changed its settings.
 	Created uint64 `json:"created"`
 	Changed uint64 `json:"changed"`
+}
+
+// A Need is an alarm about the jobs of one printer that need a person for the same cause.
+type Need struct {
+	// Cause is in-doubt, failed, restored, possible-duplicate, cannot-stop, printer-stopped, no-device or blocked. More may be added.
+	Cause string `json:"cause"`
+	// Jobs is the number of the jobs, and Job is the first of them.
+	Jobs int    `json:"jobs"`
+	Job  uint64 `json:"job"`
+	// Why says what that job waits for, and what to do.
+	Why string `json:"why"`
 }
 
 // A Device is one device of a printer.

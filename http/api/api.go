@@ -39,6 +39,9 @@ type Job struct {
 	Reason string `json:"reason,omitempty"`
 	// Waits says in a sentence what the job is waiting for. It is empty after the job's end, and while pages come out.
 	Waits string `json:"waits,omitempty"`
+	// NeedsPerson is set if only a person can make the job move, to the Cause of one of its printer's alarms (see [Need]). It is empty
+	// for a job that somebody has held, or whose printer somebody has paused.
+	NeedsPerson string `json:"needs_person,omitempty"`
 	// Failure says in a sentence why a held job could not be printed. It is empty if the job is held for another reason.
 	Failure string `json:"failure,omitempty"`
 	Name    string `json:"name"`
@@ -90,7 +93,7 @@ type Job struct {
 	InDoubt  *Doubt    `json:"in_doubt,omitempty"`
 	Attempts []Attempt `json:"attempts"`
 	// Reserved is the id of the device that has the job's first pages, and prints no other job until this one has ended or
-	// steps aside. WaitsFor is the held job that keeps this one from printing in that way.
+	// steps aside. WaitsFor is the job that keeps this one from printing in that way.
 	Reserved uint64 `json:"reserved,omitempty"`
 	WaitsFor uint64 `json:"waits_for,omitempty"`
 	// Inside lists up to 32 jobs whose pages lie between this job's or, while it is in doubt, on top of them. MoreInside

@@ -43,8 +43,10 @@ type WatchedPrinter struct {
 	Stopped    int  `json:"stopped"`
 	// Jobs are the ids of the jobs at its devices.
 	Jobs []uint64 `json:"jobs,omitempty"`
-	// WaitsFor is a held job that one of its devices is reserved for.
+	// WaitsFor is a job that does not move, and that one of its devices is reserved for.
 	WaitsFor uint64 `json:"waits_for,omitempty"`
+	// NeedsPerson is as in Printer.
+	NeedsPerson []Need `json:"needs_person,omitempty"`
 }
 
 // A WatchedJob is what a board of printers shows of a Job. Callers who may not know whose it is get it without name, user

@@ -44,7 +44,7 @@ func (n *Node) job(id uint64) (*node.JobStatus, error) {
 	if err != nil || job == nil {
 		return nil, fmt.Errorf("%w: %d", queue.ErrNoJob, id)
 	}
-	return &node.JobStatus{Job: job, Waits: n.state.Waits(id)}, nil
+	return &node.JobStatus{Job: job, Waits: n.state.Waits(id), Need: n.state.Need(id)}, nil
 }
 
 // ChangedJobs returns those of the jobs that an entry after index has changed.
@@ -112,7 +112,7 @@ func (n *Node) Printer(name string) (*node.PrinterStatus, error) {
 		Pending: counts.Pending, Held: counts.Held, Processing: counts.Processing, Stopped: counts.Stopped,
 	}
 	status.StateChanged, status.ConfigChanged = n.state.PrinterTimes(name)
-	status.Devices, status.Route = n.state.Serving(name), n.state.Route(name)
+	status.Devices, status.Route, status.Alarms = n.state.Serving(name), n.state.Route(name), n.state.Alarms(name)
 	return status, nil
 }
 

@@ -84,6 +84,16 @@ groups:
           summary: "Jobs in doubt: {{ $value }}"
           description: Somebody has to look at the paper, and answer in the console or with printq job resolve.
 
+      - alert: PrintqJobsNeedPerson
+        # PrintqJobsInDoubt and PrintqPrintersStopped cover the other two causes.
+        expr: |
+          max by (job, cause) (printq_jobs_needing_person{cause!~"in-doubt|printer-stopped"} and ignoring (cause) printq_leading == 1) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Jobs that need a person ({{ $labels.cause }}): {{ $value }}"
+          description: They do not move by themselves. printq status names their printers, and printq printers says what to do.
+
       - alert: PrintqRawJobsRefused
         expr: sum by (job, printer) (increase(printq_raw_refused_total[1h])) > 0
         labels: {severity: warning}

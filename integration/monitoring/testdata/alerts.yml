@@ -146,6 +146,23 @@ tests:
           - {labels: '{alertname="PrintqJobWaitsLong"}', value: 1}
           - {labels: '{alertname="PrintqJobsInDoubt"}', value: 1}
 
+  - name: jobs need a person
+    interval: 1m
+    input_series:
+      - {series: 'printq_leading{job="printq", instance="a"}', values: 1x20}
+      - {series: 'printq_leading{job="printq", instance="b"}', values: 0x20}
+      - {series: 'printq_jobs_needing_person{job="printq", instance="a", cause="failed"}', values: 0x9 1x10}
+      - {series: 'printq_jobs_needing_person{job="printq", instance="a", cause="printer-stopped"}', values: 5x20}
+      - {series: 'printq_jobs_needing_person{job="printq", instance="b", cause="blocked"}', values: 1x20}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 13m
+        exp_samples:
+          - {labels: '{alertname="PrintqJobsNeedPerson"}', value: 1}
+
   - name: a disk is failing
     interval: 1m
     input_series:
