@@ -48,6 +48,8 @@ type failoverPorts struct {
 
 	mu     sync.Mutex
 	closed error // why a port is closed; nil: all are open. Guarded by mu.
+	// blocked has an alarm for each port that should be open, and cannot be opened. Guarded by mu.
+	blocked []string
 }
 
 type failoverPort struct {
@@ -76,6 +78,13 @@ func (f *failoverPorts) ready() error {
 	return nil
 }
 
+// alarms names the ports that cannot be opened, although this member could serve them.
+func (f *failoverPorts) alarms() []string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.blocked
+}
+
 // run opens and closes the ports until ctx ends or a server fails. It returns when all their connections have ended.
 func (f *failoverPorts) run(ctx context.Context) error {
 	if len(f.ports) == 0 {
@@ -88,17 +97,19 @@ func (f *failoverPorts) run(ctx context.Context) error {
 			return // the servers shut down gracefully
 		}
 		var closed error
+		var blocked []string
 		for _, p := range f.ports {
-			if cause == nil || errors.Is(cause, node.ErrLeaderRefuses) && !p.mute {
-				closed = cmp.Or(closed, f.open(ctx, group, p))
-			} else {
+			if cause != nil && (p.mute || !errors.Is(cause, node.ErrLeaderRefuses)) {
 				closed = cause
 				f.close(p, cause)
+			} else if err := f.open(ctx, group, p); err != nil {
+				closed = cmp.Or(closed, err)
+				blocked = append(blocked, fmt.Sprintf("cannot listen for %s (%v): if another program has the port, senders reach that one: stop it", p.protocol, err))
 			}
 		}
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		f.closed = closed
+		f.closed, f.blocked = closed, blocked
 	})
 	return group.Wait()
 }

@@ -76,6 +76,9 @@ func TestFailoverPorts(t *testing.T) {
 			if err := f.ready(); open.Load() != step.open || (err == nil) != (step.why == "") || err != nil && !strings.Contains(err.Error(), step.why) {
 				t.Errorf("step %d: %d ports are open, and ready says %v", i, open.Load(), err)
 			}
+			if alarms := f.alarms(); (len(alarms) > 0) != step.taken || step.taken && !strings.Contains(alarms[0], "cannot listen for raw (address already in use)") {
+				t.Errorf("step %d: alarms %q", i, alarms)
+			}
 		}
 		cancel()
 		if err := <-ended; err != nil || open.Load() != 0 {

@@ -64,9 +64,10 @@ type servedNode struct {
 // Ready is node.Node's, but waits for the failover ports.
 func (n servedNode) Ready() error { return cmp.Or(n.watchedNode.Ready(), n.member.failover.ready()) }
 
-// Cluster is node.Node's, with alarms about refused raw jobs and failing notifications.
+// Cluster is node.Node's, with alarms about ports that cannot be opened, refused raw jobs and failing notifications.
 func (n servedNode) Cluster() node.ClusterStatus {
 	s := n.watchedNode.Cluster()
+	s.Alarms = append(s.Alarms, n.member.failover.alarms()...)
 	s.Alarms = append(s.Alarms, rawAlarms(n.member.rawRefusals(), time.Now())...)
 	s.Alarms = append(s.Alarms, n.member.notifier.Alarms()...)
 	return s
