@@ -34,6 +34,7 @@ func jobFacts(w io.Writer, j *api.Job) {
 	fact(w, "comes out at", j.PrintsAt)
 	fact(w, "state", j.State)
 	fact(w, "why", why(j))
+	fact(w, "needs a person", j.NeedsPerson)
 	for _, warning := range j.Warnings {
 		fact(w, "warning", warning.Message)
 	}

@@ -29,8 +29,11 @@ func (a *app) newPrinterShowCmd() *cobra.Command {
 
 func printerFacts(w io.Writer, p *api.Printer) {
 	fact(w, "printer", p.Name)
-	fact(w, "state", p.State)
-	fact(w, "why", printerWhy(p))
+	fact(w, "state", printerState(p))
+	fact(w, "why", stoppedWhy(p))
+	for _, n := range p.NeedsPerson {
+		fact(w, "needs a person", needLine(n))
+	}
 	routeFacts(w, p)
 	if !p.Accepting {
 		fact(w, "new jobs", "refused: printq printer accept "+p.Name)

@@ -9,12 +9,13 @@ import (
 
 	"printq/http/api"
 	"printq/http/client"
+	"printq/queue"
 )
 
 // printerColumns are the columns of printq printers, and of every other table of printers.
 var printerColumns = []column[api.Printer]{
 	{"NAME", func(p *api.Printer) any { return p.Name }},
-	{"STATE", func(p *api.Printer) any { return p.State }},
+	{"STATE", func(p *api.Printer) any { return printerState(p) }},
 	{"PENDING", func(p *api.Printer) any { return p.Pending }},
 	{"HELD", func(p *api.Printer) any { return p.Held }},
 	{"PROCESSING", func(p *api.Printer) any { return p.Processing }},
@@ -34,8 +35,30 @@ var printerColumns = []column[api.Printer]{
 	{"WHY", func(p *api.Printer) any { return printerWhy(p) }},
 }
 
-// printerWhy says why a printer does not print, and what to do about it.
+// printerState is the printer's state, but never idle while one of its jobs needs a person.
+func printerState(p *api.Printer) string {
+	if p.State == "idle" && len(p.NeedsPerson) > 0 {
+		return "attention"
+	}
+	return p.State
+}
+
+// printerWhy says why a printer or some of its jobs do not print, and what to do about it.
 func printerWhy(p *api.Printer) string {
+	why := stoppedWhy(p)
+	for _, n := range p.NeedsPerson {
+		if p.State != "stopped" || why == "" {
+			return needLine(n)
+		}
+		if !ofQueue(n) && p.Reason != queue.Reserved { // which names the job already
+			return why + "; " + needLine(n)
+		}
+	}
+	return why
+}
+
+// stoppedWhy says why a printer begins no job, or else gives its notice.
+func stoppedWhy(p *api.Printer) string {
 	toAdopt := slices.IndexFunc(p.Status, func(d api.Device) bool { return d.Stopped })
 	switch {
 	case p.PausedBy != "":

@@ -66,23 +66,6 @@ func linkAlarms(v *api.Cluster) (list []string) {
 	return list
 }
 
-// workAlarms says whether jobs wait for a person.
-func (s *status) workAlarms() (list []string) {
-	printers, jobs := 0, 0
-	for _, p := range s.Stopped {
-		if n := p.Pending + p.Stopped; n > 0 {
-			printers, jobs = printers+1, jobs+n
-		}
-	}
-	if printers > 0 {
-		list = append(list, fmt.Sprintf("%s stopped with %s waiting", counted(printers, "printer"), counted(jobs, "job")))
-	}
-	if n := len(s.InDoubt); n > 0 {
-		list = append(list, counted(n, "job")+" in doubt: somebody has to look at the paper")
-	}
-	return list
-}
-
 // serverAlarms names the servers of --server that do not answer.
 func (s *status) serverAlarms() (list []string) {
 	members := s.Cluster.Members

@@ -190,7 +190,7 @@ func stoppedByCause(printers []api.Printer) []string {
 // cause returns the words with which the explanations of all printers begin, or else the keyword of their reason.
 func (g *group) cause() string {
 	gist := func(p *api.Printer) string {
-		why := printerWhy(p)
+		why := stoppedWhy(p)
 		return why[:strings.IndexAny(why+":", ":;")]
 	}
 	first := g.printers[0]

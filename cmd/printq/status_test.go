@@ -34,7 +34,7 @@ func TestStatusFitsOnAScreen(t *testing.T) {
 	status := func(args ...string) string {
 		f.forget("GET /v1/jobs")
 		answer("/v1/jobs", api.Jobs{Jobs: make([]api.Job, maxWaiting), Cursor: "more"})
-		answer("/v1/jobs", api.Jobs{Jobs: []api.Job{{ID: 7, Printer: "lab", State: "held", InDoubt: &api.Doubt{}}}}) // older than those
+		answer("/v1/jobs", api.Jobs{Jobs: []api.Job{{ID: 7, Printer: "lab", State: "held", Reason: "in-doubt", InDoubt: &api.Doubt{}}}}) // older than those
 		var out bytes.Buffer
 		a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &out, getenv: func(string) string { return "" }}
 		if code := a.run(t.Context(), append([]string{"status", "--server", f.http.Listener.Addr().String()}, args...)); code != 0 {

@@ -53,7 +53,7 @@ Options, as in -O media=Letter -O landscape:
 	p.StringArrayVarP(&f.typed, "option", "O", nil, "set a print option: `NAME=VALUE`; repeatable")
 	p.BoolVar(&f.hold, "hold", false, "do not print until printq job release")
 	p.DurationVar(&f.ttl, "ttl", 0, "abort the job if it has not started after `TIME`, such as 2h (default the printer's setting)")
-	p.Var(&f.wait, "wait", "wait until the job has ended, for at most `TIME`, such as 5m")
+	p.Var(&f.wait, "wait", "wait until the job has ended, for at most `TIME`, such as 5m, and say when it needs a person")
 	p.Lookup("wait").NoOptDefVal = forever
 	p.StringVar(&f.durability, "durability", "", "succeed when `MEMBERS` have the job: majority, zones or all (default the printer's setting)")
 	p.StringVar(&f.name, "name", "", "name the job `NAME` (default the name of the file)")

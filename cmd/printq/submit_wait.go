@@ -40,19 +40,28 @@ func (w *waitTime) String() string {
 	return time.Duration(*w).String()
 }
 
-// await follows a job to its end. It returns the job as last seen, even with an error.
+// await follows a job to its end, and says at once when it needs a person. It returns the job as last seen, even with an error.
 func (a *app) await(ctx context.Context, c *client.Client, job *api.Job, wait time.Duration) (*api.Job, error) {
 	bar := a.newBar(fmt.Sprintf("job %d", job.ID), int64(units(job)))
 	defer bar.done()
 	limited, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	known := job.Warnings
+	known, need := job.Warnings, ""
+	tell := func(j *api.Job) {
+		if j.NeedsPerson != need && j.NeedsPerson != "" {
+			bar.clear()
+			fmt.Fprintln(a.stderr, printable(fmt.Sprintf("printq: job %d needs a person, and --wait goes on waiting: %s", j.ID, why(j))))
+		}
+		need = j.NeedsPerson
+	}
+	tell(job)
 	job, err := c.Follow(limited, job, func(j *api.Job) {
 		if !slices.Equal(j.Warnings, known) {
 			bar.clear()
 			a.warn(fmt.Sprint("job ", j.ID), j.Warnings, known...)
 			known = j.Warnings
 		}
+		tell(j)
 		bar.set(int64(j.Printed), why(j))
 	})
 	state := job.State

@@ -1,0 +1,74 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+
+	"printq/http/api"
+	"printq/queue"
+)
+
+// needWords follow a number of jobs.
+var needWords = map[queue.Need]string{
+	queue.NeedFailed: "could not be printed", queue.NeedRestored: "held after a restore", queue.NeedDuplicate: "held as a possible duplicate",
+	queue.NeedStopping: "cannot be stopped", queue.NeedDevice: "without a device", queue.NeedBlocked: "blocked",
+}
+
+// workAlarms sums up the printers' alarms about jobs that need a person: one line for each cause.
+func (s *status) workAlarms() (list []string) {
+	var causes []queue.Need
+	groups, first := map[queue.Need]*group{queue.NeedStopped: {}, queue.NeedInDoubt: {}}, map[queue.Need]uint64{}
+	for i := range s.printers {
+		p := &s.printers[i]
+		for _, n := range needsOf(p) {
+			cause := queue.Need(n.Cause)
+			if groups[cause] == nil {
+				causes, groups[cause], first[cause] = append(causes, cause), new(group), n.Job
+			}
+			groups[cause].add(p, n.Jobs)
+		}
+	}
+	if g := groups[queue.NeedStopped]; g.jobs > 0 {
+		list = append(list, fmt.Sprintf("%s stopped with %s waiting", counted(len(g.printers), "printer"), counted(g.jobs, "job")))
+	}
+	if n := max(groups[queue.NeedInDoubt].jobs, s.heldInDoubt()); n > 0 {
+		list = append(list, counted(n, "job")+" in doubt: somebody has to look at the paper")
+	}
+	for _, cause := range causes {
+		g := groups[cause]
+		list = append(list, fmt.Sprintf("%s %s, at %s: printq job show %d says what to do",
+			counted(g.jobs, "job"), cmp.Or(needWords[cause], string(cause)), g.names(), first[cause]))
+	}
+	return list
+}
+
+// needsOf returns the alarms of a printer. An older server has none, but says that a printer is stopped.
+func needsOf(p *api.Printer) []api.Need {
+	if waiting := p.Pending + p.Stopped; len(p.NeedsPerson) == 0 && isStopped(p) && waiting > 0 {
+		return []api.Need{{Cause: string(queue.NeedStopped), Jobs: waiting}}
+	}
+	return p.NeedsPerson
+}
+
+// heldInDoubt counts the listed jobs that wait for an answer, for an older server.
+func (s *status) heldInDoubt() (n int) {
+	for _, j := range s.InDoubt {
+		if j.Reason == string(queue.NeedInDoubt) {
+			n++
+		}
+	}
+	return n
+}
+
+// ofQueue reports whether an alarm only repeats that its printer is stopped.
+func ofQueue(n api.Need) bool {
+	cause := queue.Need(n.Cause)
+	return cause == queue.NeedStopped || cause == queue.NeedDevice || cause == queue.NeedBlocked
+}
+
+func needLine(n api.Need) string {
+	if n.Jobs > 1 {
+		return fmt.Sprintf("job %d and %d more: %s", n.Job, n.Jobs-1, n.Why)
+	}
+	return fmt.Sprintf("job %d: %s", n.Job, n.Why)
+}
