@@ -132,6 +132,33 @@ func TestMailAboutPrinters(t *testing.T) {
 	box.expect(ctx, t, 2, "printq: resolved: printer ward1 is no longer stopped")
 }
 
+// A job that printq cannot print is told everywhere, although its printer works.
+func TestFailedJobIsTold(t *testing.T) {
+	t.Parallel()
+	needAiosmtpd(t)
+	ctx := harness.Within(t, time.Minute)
+	c := harness.StartCluster(ctx, t)
+	m, box := c.Leader(ctx), newMailbox(t).start(ctx, t, "plain")
+	addMail(ctx, t, m, "desk", "smtp://"+box.addr)
+	band := httptest.NewServer(http.NotFoundHandler()) // it accepts connections, and says nothing about its language
+	defer band.Close()
+	mustPrintq(ctx, t, m, "printer", "set", "band", "--device", "socket://"+band.Listener.Addr().String()+"?pjl=off")
+	file := filepath.Join(t.TempDir(), "Okafor.txt")
+	if err := os.WriteFile(file, []byte("5 µg daily\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	mustPrintq(ctx, t, m, "submit", file, "-p", "band")
+	box.expect(ctx, t, 1, "printq: job 1 at printer band could not be printed", "Nobody has said which language", "printq job release 1", "/console/#/jobs/1")
+	for command, want := range map[string]string{"status": "ALARM    1 job could not be printed, at band", "printers": "attention", "jobs": "speaks=pcl"} {
+		said := harness.Command(ctx, t, command, "--server", m.Addr).Stdout
+		if t.Log("\n" + said); !strings.Contains(said, want) {
+			t.Errorf("printq %s lacks %q", command, want)
+		}
+	}
+	mustPrintq(ctx, t, m, "job", "cancel", "1")
+	box.expect(ctx, t, 2, "printq: resolved: job 1 was dealt with")
+}
+
 func TestMailAboutMembers(t *testing.T) {
 	t.Parallel()
 	needAiosmtpd(t)

@@ -106,6 +106,29 @@ func TestJobNames(t *testing.T) {
 	}
 }
 
+func TestStuckJobsAreMailed(t *testing.T) {
+	jobs := []queue.StuckJob{
+		{Need: queue.NeedFailed, Job: 3, Name: "Okafor", Printer: "band", Location: "Ward 3", Cause: "the document is damaged", Remedy: "cancel it"},
+		{Need: queue.NeedDevice, Job: 4, Name: "Okafor", Printer: "desk", StandsFor: 7, Cause: "printer desk has no device", Remedy: "give it one"},
+	}
+	for printer, want := range map[string]letter{
+		"band": {"printq: job 3 at printer band could not be printed", "  The document is damaged. Location: \"Ward 3\".\n  What to do: cancel it\n  https://q/console/#/jobs/3\n"},
+		"desk": {"printq: the jobs of printer desk have no device", "  Printer desk has no device. Jobs waiting: 7.\n  What to do: give it one\n"},
+		"*":    {"printq: 1 job needs a person, jobs stuck at 1 printer", "printers/desk"},
+	} {
+		problems := map[string]problem{}
+		addStuckJobs(problems, &queuepb.TargetSettings{Printers: []string{printer}, Mail: &queuepb.MailSettings{}}, jobs)
+		if l := letterOf(problems); l.subject != want.subject || !strings.Contains(l.body, want.body) || strings.Contains(l.body, "Okafor") {
+			t.Errorf("%s: %s\n%s", printer, l.subject, l.body)
+		}
+	}
+	for key, want := range map[string]string{"job/3/failed": "resolved: job 3 was dealt with", "future/3": "1 resolved"} {
+		if l := letterOf(nil, key); l.subject != "printq: "+want {
+			t.Errorf("the end of %s: %s", key, l.subject)
+		}
+	}
+}
+
 func TestClusterProblems(t *testing.T) {
 	members := func(m node.MemberStatus) []node.MemberStatus { return []node.MemberStatus{{ID: 1, Connected: true}, m} }
 	const day = 24 * time.Hour

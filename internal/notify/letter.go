@@ -22,8 +22,10 @@ type wording struct {
 // wordings are in the order of urgency.
 var wordings = []wording{
 	{kindDoubt, "1 job in doubt", "%d jobs in doubt", "the doubt about job %s is settled", "doubt"},
+	{kindJob, "1 job needs a person", "%d jobs need a person", "job %s was dealt with", "jobs"},
 	{kindMember, "1 member lost", "%d members lost", "member %s is back, or was removed", "servers"},
 	{kindPrinter, "1 printer stopped", "%d printers stopped", "printer %s is no longer stopped", ""},
+	{kindQueue, "jobs stuck at 1 printer", "jobs stuck at %d printers", "what held up the jobs of printer %s is over", ""},
 	{kindBackup, "no recent backup", "", "there is a recent backup again%s", "servers"},
 }
 
@@ -73,9 +75,9 @@ func writeLetter(problems map[string]problem, began, ended []string, target, lin
 	switch {
 	case len(began) == 1 && len(ended) == 0:
 		subject = problems[began[0]].title
-	case len(began) == 0 && len(ended) == 1:
+	case len(began) == 0 && len(ended) == 1 && len(over) == 1: // a newer program may have told of another kind
 		subject = "resolved: " + over[0]
-	case len(began) == 0:
+	case len(began) == 0 && len(ended) > 1:
 		subject = fmt.Sprintf("%d problems resolved", len(ended))
 	}
 	return &letter{"printq: " + subject, body.String() + signature(target)}

@@ -31,6 +31,7 @@ type Node interface {
 	OldestLine() uint64
 
 	Troubles() ([]queue.StoppedPrinter, []queue.DoubtfulJob, error)
+	StuckJobs() ([]queue.StuckJob, error)
 	Cluster() node.ClusterStatus
 }
 

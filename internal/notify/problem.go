@@ -20,6 +20,9 @@ const (
 	kindMember  = "member"  // member/ID
 	kindPrinter = "printer" // printer/NAME
 	kindBackup  = "backup"  // backup/
+	// From cluster version 7 on. Older programs cannot word the end of such a problem.
+	kindJob   = "job"   // job/JOB/NEED
+	kindQueue = "queue" // queue/PRINTER/NEED
 )
 
 func kindOf(key string) string {
@@ -53,8 +56,16 @@ func (w *worker) mailDue(ctx context.Context, l *ledger) error {
 	}
 	s, now := w.target.Settings, time.Now()
 	problems := workProblems(s, printers, jobs)
+	cluster := w.Node.Cluster()
+	if cluster.Version >= queue.OutageVersion {
+		stuck, err := w.Node.StuckJobs()
+		if err != nil {
+			return err
+		}
+		addStuckJobs(problems, s, stuck)
+	}
 	if len(s.Printers) == 0 {
-		addClusterProblems(problems, w.Node.Cluster(), time.Unix(0, w.target.Made), now)
+		addClusterProblems(problems, cluster, time.Unix(0, w.target.Made), now)
 	}
 	began, ended := l.due(problems, now)
 	if len(began)+len(ended) == 0 {
@@ -103,28 +114,66 @@ func workProblems(s *queuepb.TargetSettings, printers []queue.StoppedPrinter, jo
 		if s.Mail.JobNames && p.Detail != "" {
 			details += fmt.Sprintf(" (%q)", plain(p.Detail, 200))
 		}
-		if p.Location != "" {
-			details += fmt.Sprintf(". Location: %q", plain(p.Location, 100))
+		title, remedy := "printer "+p.Name+" is stopped", "check its paper, supplies, power and network; its jobs print when it is ready"
+		if p.Stuck != 0 {
+			title = fmt.Sprintf("a device of printer %s is stopped with job %d", p.Name, p.Stuck)
 		}
 		problems[kindPrinter+"/"+p.Name] = problem{
-			title: "printer " + p.Name + " is stopped", details: fmt.Sprintf("%s. Jobs waiting: %d", details, p.Waiting),
-			remedy: cmp.Or(plain(p.Remedy, 400), "check its paper, supplies, power and network; its jobs print when it is ready"),
-			page:   "printers/" + url.PathEscape(p.Name),
+			title: title, details: fmt.Sprintf("%s%s. Jobs waiting: %d", details, located(p.Location), p.Waiting),
+			remedy: cmp.Or(plain(p.Remedy, 400), remedy), page: "printers/" + url.PathEscape(p.Name),
 		}
 	}
 	for _, j := range jobs {
 		if !queue.Covers(s, j.Printer) {
 			continue
 		}
-		details := "Nobody knows whether this came out: " + j.Pages
-		if s.Mail.JobNames && j.Name != "" {
-			details += fmt.Sprintf(". Job name: %q", plain(j.Name, 200))
-		}
+		details := "Nobody knows whether this came out: " + j.Pages + named(s, j.Name)
 		problems[fmt.Sprintf("%s/%d/%d", kindDoubt, j.Job, j.Doubt)] = problem{
 			title: fmt.Sprintf("job %d at printer %s is in doubt", j.Job, j.Printer), details: details, remedy: j.Remedy, page: fmt.Sprint("jobs/", j.Job),
 		}
 	}
 	return problems
+}
+
+func located(location string) string {
+	if location == "" {
+		return ""
+	}
+	return fmt.Sprintf(". Location: %q", plain(location, 100))
+}
+
+func named(s *queuepb.TargetSettings, job string) string {
+	if !s.Mail.JobNames || job == "" {
+		return ""
+	}
+	return fmt.Sprintf(". Job name: %q", plain(job, 200))
+}
+
+// stuckTitles say what is the matter with one job, or with the jobs of a printer.
+var stuckTitles = map[queue.Need]string{
+	queue.NeedFailed: "could not be printed", queue.NeedDuplicate: "may have been sent twice", queue.NeedStopping: "cannot be stopped",
+	queue.NeedRestored: "are held after a restore", queue.NeedDevice: "have no device", queue.NeedBlocked: "are blocked",
+}
+
+// addStuckJobs adds the jobs that need a person, although they are not in doubt and their printer may work.
+func addStuckJobs(problems map[string]problem, s *queuepb.TargetSettings, jobs []queue.StuckJob) {
+	for _, j := range jobs {
+		if !queue.Covers(s, j.Printer) {
+			continue
+		}
+		details := capital(plain(j.Cause, 400)) + located(j.Location)
+		if j.StandsFor == 0 {
+			problems[fmt.Sprintf("%s/%d/%s", kindJob, j.Job, j.Need)] = problem{
+				title:   fmt.Sprintf("job %d at printer %s %s", j.Job, j.Printer, stuckTitles[j.Need]),
+				details: details + named(s, j.Name), remedy: j.Remedy, page: fmt.Sprint("jobs/", j.Job),
+			}
+			continue
+		}
+		problems[fmt.Sprintf("%s/%s/%s", kindQueue, j.Printer, j.Need)] = problem{
+			title:   fmt.Sprintf("the jobs of printer %s %s", j.Printer, stuckTitles[j.Need]),
+			details: fmt.Sprintf("%s. Jobs waiting: %d", details, j.StandsFor), remedy: j.Remedy, page: "printers/" + url.PathEscape(j.Printer),
+		}
+	}
 }
 
 // addClusterProblems adds lost members and an old backup. A cluster without any backup has backupAge from the time at
