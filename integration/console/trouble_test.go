@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -128,4 +129,45 @@ func TestConsoleHalfLoaded(t *testing.T) {
 	b.reads("This page goes on with server")
 	b.press("Load it again")
 	b.reads("Drop a file here")
+}
+
+// The board leads to a job whose cancel waits for a dead printer, and its page ends the job without that printer.
+func TestConsoleCancelWithoutPrinter(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	id := h.strandCheques(ctx)
+	harness.Until(ctx, t, "the printer does not answer", func() bool { return h.job(ctx, id).Reason == "recovering" })
+	h.must(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/cancel", id), nil, nil)
+	b.open("#/")
+	b.reads(fmt.Sprintf("Job %d cannot be stopped", id))
+	b.usable("a cancel that waits, on the board")
+	b.choose("Laser")
+	b.reads("It is not canceled yet.")
+	b.choose("Cancel without the printer")
+	b.sees("dialog[open]")
+	b.reads("what it already has may still come out")
+	b.usable("the warning before a cancel by force")
+	b.choose("Cancel it now")
+	b.reads("Cheques is canceled. Some of it may be on paper.")
+	b.reads("Ana canceled it without the printer")
+	if j := h.job(ctx, id); j.State != "canceled" {
+		t.Errorf("the job is %s", j.State)
+	}
+}
+
+// Jobs that are redirected to a paused printer need a person. Those of the paused printer itself do not.
+func TestConsoleBlockedJobs(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	for _, name := range []string{"Laser", "Spare"} {
+		h.add(ctx, strings.ToLower(name), name, "Finance", socketOf(t, emulator.NewJetDirect(emulator.Options{}), "?speaks=pcl"))
+	}
+	h.must(ctx, http.MethodPost, "/v1/printers/spare/pause", nil, nil)
+	h.must(ctx, http.MethodPost, "/v1/printers/laser/redirect", api.Redirect{To: "spare"}, nil)
+	h.submitAs(ctx, "spare", "Menu", "Ana", letter(1))
+	h.submitAs(ctx, "laser", "Letter", "Ana", letter(1))
+	b.open("#/")
+	b.reads("One printer needs a person")
+	b.reads("Waits for Spare")
+	b.usable("jobs at a paused target")
 }

@@ -91,6 +91,14 @@ export async function cancel(job) {
   await stop(job, "cancel");
 }
 
+/** Ends a job whose cancel waits for a printer that may never answer. */
+export async function cancelNow(job) {
+  if (await confirmed({
+    title: `Cancel ${jobName(job)} without the printer?`, yes: "Cancel it now", no: "Wait",
+    text: `${titleOf(job.prints_at ?? job.printer)} has not said what came out. Nothing more is sent to it, but what it already has may still come out when it works again. Look at its paper then.`,
+  })) await attempt("canceled", () => act(job, "cancel", { force: true }), { text: `${jobName(job)} is canceled. Some of it may be on paper.` });
+}
+
 export async function move(job) {
   if (job.stopping === "move") return moveNow(job);
   const others = byName(printers.value.values()).filter((p) => p.name !== job.printer && p.accepting);

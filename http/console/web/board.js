@@ -6,6 +6,7 @@ import { FindPrinter, found, More } from "./find-printer.js";
 import { FirstRun } from "./first-run.js";
 import { html, memo } from "./html.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
+import { needInWords, needOf } from "./needs.js";
 import { tallyOf } from "./progress.js";
 import { isRedirected, Redirected } from "./redirect.js";
 import { administers, mayAnswer, stranded } from "./server.js";
@@ -25,12 +26,12 @@ export function Board({ wall = false }) {
   const all = [...printers.value.values()];
   if (!all.length) return html`<${FirstRun}/>`;
   const doubtAt = new Map(doubts?.toReversed().sort((a, b) => Boolean(a.reserved) - Boolean(b.reserved)).map((job) => [job.printer, job]));
-  const stopped = (p) => (p.state === "stopped" && !p.paused && !p.paused_by) || p.waits_for;
-  const kindOf = (p) => (doubtAt.has(p.name) || stopped(p) || failedAt.has(p.name) ? "needed"
+  const stopped = (p) => ((p.state === "stopped" && !p.paused && !p.paused_by) || p.waits_for) && !needOf(p, "cannot-stop");
+  const kindOf = (p) => (doubtAt.has(p.name) || stopped(p) || p.needs_person ? "needed"
     : isRedirected(p) ? "redirected" : p.processing > 0 || p.state === "processing" ? "printing" : "ready");
   const finds = !wall && all.length >= many, shown = byName(finds ? found(all) : all);
   const whole = Object.groupBy(all, kindOf), { needed = [], printing = [], ready = [] } = Object.groupBy(shown, kindOf);
-  const urgency = (p) => (doubtAt.has(p.name) ? 2 : p.pending + p.stopped + p.processing > 0 || failedAt.has(p.name) ? 1 : 0);
+  const urgency = (p) => (doubtAt.has(p.name) ? 2 : p.pending + p.stopped + p.processing > 0 || p.needs_person ? 1 : 0);
   const bays = needed.length < many ? needed : needed.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, 6);
   const inBay = new Set(bays);
   return html`
@@ -39,9 +40,10 @@ export function Board({ wall = false }) {
     ${needed.length > 0 && html`<ul class="bays wide">${bays.map((p) => doubtAt.has(p.name)
       ? html`<${DoubtBay} key=${p.name} p=${printers.value.get(doubtAt.get(p.name).prints_at) ?? p} job=${doubtAt.get(p.name)}/>`
       : stopped(p) ? html`<${StoppedBay} key=${p.name} p=${p}/>`
-      : html`<${FailedBay} key=${p.name} p=${p} failed=${failedAt.get(p.name)} wall=${wall}/>`)}</ul>`}
+      : failedAt.has(p.name) ? html`<${FailedBay} key=${p.name} p=${p} failed=${failedAt.get(p.name)} wall=${wall}/>`
+      : html`<${NeedBay} key=${p.name} p=${p}/>`)}</ul>`}
     ${needed.length > bays.length && html`<section class="section"><div class="bar"><h2>These need a person, too</h2></div>
-      <${Lines} printers=${needed.filter((p) => !inBay.has(p))} most=${2 * many} note=${(p) => (doubtAt.has(p.name) ? "A job is in doubt" : stopped(p) ? trouble(p)[0] : "A job is held")}/></section>`}
+      <${Lines} printers=${needed.filter((p) => !inBay.has(p))} most=${2 * many} note=${(p) => (doubtAt.has(p.name) ? "A job is in doubt" : stopped(p) ? trouble(p)[0] : needInWords(p, p.needs_person[0])[0])}/></section>`}
     <${Redirected} printers=${shown.filter(isRedirected)} most=${mostLines}/>
     ${mishaps.length > 0 && html`<section class="section"><div class="bar"><h2>Check these jobs</h2></div>
       <ul class="rows">${mishaps.map((job) => html`<${Mishap} key=${job.id} job=${job}/>`)}</ul></section>`}
@@ -100,10 +102,16 @@ function StoppedBay({ p }) {
 
 function FailedBay({ p, failed, wall }) {
   const asks = failed.find((job) => job.reason === unknownLanguage), job = asks ?? failed[0];
-  return html`<${Bay} state="stopped" p=${p} to=${`#/jobs/${job.id}`} tally=${[failed.length, "held"]}
+  return html`<${Bay} state="stopped" p=${p} to=${`#/jobs/${job.id}`} tally=${[needOf(p, "failed").jobs, "held"]}
     sheet=${html`<${Sheet} job=${job} unit=${1} state="none" style="--w:84px;--out:58px"/>`}>
     <p class="says"><mark>${jobName(job)} could not be printed</mark></p><p>${failureOf(job)}</p>
     ${asks && !wall && html`<p class="asked"><${AskLanguage} printer=${p.name}/></p>`}<//>`;
+}
+
+function NeedBay({ p }) {
+  const [need] = p.needs_person, [what, remedy] = needInWords(p, need);
+  return html`<${Bay} state=${isAway(p) ? "away" : "stopped"} p=${p} to=${`#/jobs/${need.job}`} tally=${[p.pending + p.stopped + p.held, "waiting"]}>
+    <p class="says"><mark>${what}</mark></p><p>${remedy}</p><//>`;
 }
 
 const Mishap = ({ job }) => html`<li><b><a href=${`#/jobs/${job.id}`}>${jobName(job)}</a></b>

@@ -2,6 +2,7 @@
 
 import { effect } from "@preact/signals";
 import { useLayoutEffect, useState } from "preact/hooks";
+import { needOf } from "./needs.js";
 import { changes, get, me } from "./server.js";
 import { inDoubt, jobs, printers } from "./watch.js";
 
@@ -58,10 +59,10 @@ export function useDoubts() {
   return { doubts: inDoubt.value ? data?.jobs.toReversed() : [], ...rest };
 }
 
-/** The jobs that are held because they could not be printed, newest first. */
+/** The jobs that are held because they could not be printed: the newest thousand. */
 export function useFailed() {
-  const held = (p) => p?.held > 0;
-  const { data } = useFetched([...printers.value.values()].some(held) ? "/v1/jobs?state=held&failed=true" : null, getAllJobs, 3000);
+  const held = (p) => needOf(p, "failed");
+  const { data } = useFetched([...printers.value.values()].some(held) ? "/v1/jobs?state=held&failed=true&limit=1000" : null, get, 3000);
   return data?.jobs.filter((job) => held(printers.value.get(job.printer))) ?? [];
 }
 

@@ -1,6 +1,6 @@
 // A job: where are my pages, and who did what?
 
-import { begun, jobActions, obstacle, stepAside } from "./actions.js";
+import { begun, cancelNow, jobActions, obstacle, stepAside } from "./actions.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
@@ -78,6 +78,8 @@ const Event = ({ job, event }) => html`<li data-is=${event.is}>
     ${event.note && html`<p class="note">${event.note}</p>`}
     ${event.doubt && mayAnswer(job) && html`<p class="after"><a class="btn ink" href=${`#/doubt/${job.id}`}>Answer</a></p>`}
     ${event.is === "now" && job.reason === unknownLanguage && html`<p class="after"><${AskLanguage} printer=${job.printer}/></p>`}
+    ${event.is === "now" && job.stopping === "cancel" && job.state === "stopped" && (may("operate", job.printer) || owns(job)) && html`<p class="after">
+      <button class="btn ink" type="button" onClick=${() => cancelNow(job)}>Cancel without the printer</button></p>`}
     ${event.pages && html`<${Pages} job=${job} from=${event.pages[0]} to=${event.pages[1]} fixed=${event.state}/>`}
   </div></li>`;
 

@@ -8,7 +8,7 @@ import { failureOf, findingOf, holdUp, lower, range, restart, stopOf, stoppedAs,
 export const did = (line) => (line.stopping ? `asked to ${line.type}` : stoppedAs[line.type]);
 
 const people = {
-  hold: (who, line) => [`${who} ${did(line)} it`], release: (who) => [`${who} released it`], cancel: (who, line) => [`${who} ${did(line)} it`],
+  hold: (who, line) => [`${who} ${did(line)} it`], release: (who) => [`${who} released it`], cancel: (who, line) => [`${who} ${did(line)} it${line.force ? " without the printer" : ""}`],
   "step-aside": (who) => [`${who} let the others go first`],
   move: (who, line) => [`${who} ${did(line)} it`, `to ${titleOf(line.to)}${line.force ? ", without waiting" : ""}`],
   "job-set": (who, line) => [`${who} ${line.priority ? "changed its turn" : "changed it"}`], "job-reordered": (who) => [`${who} changed its turn`],
@@ -79,6 +79,7 @@ function* finish(job, events, began, out, all) {
   else if (job.state === "processing") yield { key: "now", time: began?.line.time, is: "now", what: from > 1 ? `${upper(unitName(job, from))} was sent, and the rest follows` : "It is printing", pages: [from, all] };
   else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: failureOf(job), note: `Release tries it again, from ${restart(job)}.`, pages: [out + 1, all] };
   else if (job.restored) yield { key: "now", is: "now", what: "It is held.", more: findingOf(job)[1], pages: out < all ? [out + 1, all] : undefined };
+  else if (job.needs_person === "possible-duplicate") yield { key: "now", is: "now", what: "It is held.", more: `It is the same as job ${job.duplicate_of}.`, note: "Cancel it, or release it if both are wanted.", pages: [out + 1, all] };
   else if (job.waits_for) yield { key: "now", is: "ahead", what: `It waits for job ${job.waits_for}.`, more: "That job is partly printed, and needs a person.", pages: [out + 1, all] };
   else if (job.reason === "job-incoming") yield { key: "now", is: "ahead", what: "It waits for its file" };
   else if (job.state === "pending" && holdUp(printer)) yield { key: "now", is: "now", what: "It waits for the printer.", ...because(job, holdUp(printer)), pages: [out + 1, all] };
@@ -91,7 +92,7 @@ const because = (job, trouble) => trouble && { more: `${titleOf(job.prints_at ??
 /** What to do about a job that has to stop, while its printer cannot say how far it has come. */
 function stuck(job) {
   const p = printers.value.get(job.printer), remedy = p ? `${stopOf(p).join(". ")} ` : "";
-  return remedy + { move: "If the printer is broken, press Move again.", hold: "If the printer is broken, move the job.", cancel: "Pages that it already has may still come out." }[job.stopping];
+  return remedy + { move: "If the printer is broken, press Move again.", hold: "If the printer is broken, move the job.", cancel: "If the printer is broken, cancel without it." }[job.stopping];
 }
 
 function tookOver(job, line, out) {

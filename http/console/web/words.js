@@ -83,6 +83,8 @@ export function accident(job) {
     "device-cannot-tell": `The connection was lost while ${page} was printing.`,
     "stopped-unclear": `The job was stopped while ${page} was printing.`,
     "moved-by-force": `The job was moved away while ${page} was printing.`,
+    "canceled-by-force": `The job was canceled without the printer while ${page} was printing.`,
+    "held-by-force": `The job was held without the printer while ${page} was printing.`,
     "cut-off": `The printer was cut off while ${page} was printing.`,
     "doubt-restored": `The servers were set up again from a copy, in which ${page} was in doubt. More may have printed since.`,
     "page-torn": `The connection broke while ${page} was printing.`,
@@ -128,6 +130,7 @@ function away(p) {
 /** Why a printer does not print, as [what is wrong, what to do]. */
 export function trouble(p) {
   const known = troubles.find(([reason]) => p.reason?.startsWith(reason));
+  if (p.needs_person?.some((need) => need.cause === "no-device")) return ["Has nothing to print on", "Move its jobs to another printer, or tell whoever looks after the printers."];
   return known ? known[1](p) : ["Cannot print", p.detail ? upper(p.detail) : "Look at its display."];
 }
 

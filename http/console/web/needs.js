@@ -1,0 +1,40 @@
+// A printer's alarms about jobs that need a person, in the words of the board.
+
+import { titleOf } from "./watch.js";
+import { count } from "./words.js";
+
+/** @typedef {{cause: string, jobs: number, job: number}} Need */
+/** @typedef {{needs_person?: Need[], paused_by?: string}} Printer */
+
+/**
+ * @param {Printer | undefined} p
+ * @param {string} cause
+ */
+export const needOf = (p, cause) => p?.needs_person?.find((need) => need.cause === cause);
+
+/**
+ * What is wrong, and what to do. The page of the first job says more.
+ * @param {Printer} p
+ * @param {Need} need
+ * @returns {[string, string]}
+ */
+export function needInWords(p, { cause, jobs, job }) {
+  const those = jobs === 1 ? `Job ${job}` : count(jobs, "job");
+  const are = `${those} ${jobs === 1 ? "is" : "are"}`;
+  switch (cause) {
+    case "in-doubt":
+      return [`${are} in doubt`, "Look at the paper."];
+    case "failed":
+      return [`${those} could not be printed`, "Open it to see why."];
+    case "restored":
+      return [`${are} held`, "The servers were set up again from a copy. Release what has not come out, and cancel the rest."];
+    case "possible-duplicate":
+      return [`${those} may have been sent twice`, "Cancel it, or release it if both are wanted."];
+    case "cannot-stop":
+      return [`${those} cannot be stopped`, "The printer has not said what came out. If it is broken, open the job and go on without it."];
+    case "printer-stopped":
+      return [`${those} cannot go on`, "Its printer has stopped. Look at its paper, its display and its cable."];
+  }
+  if (p.paused_by) return [`Waits for ${titleOf(p.paused_by)}`, "Its jobs come out there, and that printer is paused. Let it print, or move the jobs."];
+  return [`${those} cannot go on`, "Open it to see why."];
+}
