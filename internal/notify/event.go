@@ -84,7 +84,8 @@ func eventOf(raw queue.Line, s *queuepb.TargetSettings) (*event, error) {
 		e.Type, e.Data.Reason = "job.completed", "job-completed-with-warnings"
 	case l.State == "completed", l.State == "canceled", l.State == "aborted":
 		e.Type = "job." + l.State
-	case l.State == "held" && l.Doubt != nil && (l.Outcome == "in-doubt" || l.Type == "doubt" || l.Type == "job-restored"):
+	case l.State == "held" && l.Doubt != nil && (l.Outcome == "in-doubt" || l.Type == "doubt" || l.Type == "job-restored"),
+		l.Type == "hold" && l.Doubt != nil && l.Doubt.Why == "held-by-force":
 		e.Type, e.Data.Reason = "job.in_doubt", "in-doubt"
 	case stopped && l.Outcome != "held" && l.Outcome != "stopped" && l.Outcome != "moved": // nobody has asked for it
 		e.Type, e.Data.Reason, e.Data.Doubt = "job.failed", l.Outcome, nil

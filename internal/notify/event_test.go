@@ -38,6 +38,8 @@ func TestEventTypes(t *testing.T) {
 		`"type":"resume","outcome":"stopped","state":"held",` + doubt:        "",
 		`"type":"done","outcome":"held","state":"held"`:                      "",
 		`"type":"cancel","state":"processing","stopping":"cancel"`:           "",
+		`"type":"hold","state":"held","force":true,` + doubt:                 "",
+		`"type":"hold","state":"held","doubt":{"why":"held-by-force"}`:       "job.in_doubt",
 		`"type":"close","state":"completed"`:                                 "",
 		`"type":"step-aside","state":"held"`:                                 "",
 		`"type":"submit","state":"held","name":",\"state\":\"completed"`:     "",
