@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -47,10 +48,13 @@ func printerState(p *api.Printer) string {
 func printerWhy(p *api.Printer) string {
 	why := stoppedWhy(p)
 	for _, n := range p.NeedsPerson {
-		if p.State != "stopped" || why == "" {
+		switch {
+		case p.State != "stopped", why == "":
 			return needLine(n)
-		}
-		if !ofQueue(n) && p.Reason != queue.Reserved { // which names the job already
+		case ofQueue(n), p.Reason == queue.Reserved: // why says that already
+		case strings.Contains(n.Why, why):
+			return needLine(n)
+		default:
 			return why + "; " + needLine(n)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 // needWords follow a number of jobs.
 var needWords = map[queue.Need]string{
 	queue.NeedFailed: "could not be printed", queue.NeedRestored: "held after a restore", queue.NeedDuplicate: "held as a possible duplicate",
-	queue.NeedStopping: "cannot be stopped", queue.NeedDevice: "without a device", queue.NeedBlocked: "blocked",
+	queue.NeedStopping: "stuck in a cancel, hold or move", queue.NeedDevice: "without a device", queue.NeedBlocked: "blocked",
 }
 
 // workAlarms sums up the printers' alarms about jobs that need a person: one line for each cause.

@@ -212,9 +212,9 @@ func (s *status) waitingByCause() (lines []string) {
 		p := &s.printers[i]
 		add(&held, p, p.Held)
 		switch {
-		case isStopped(p):
+		case isStopped(p), p.OnlyHolds:
 			add(&stopped, p, p.Pending+p.Stopped)
-		case p.Paused:
+		case p.Paused, p.PausedBy != "":
 			add(&paused, p, p.Pending+p.Stopped)
 		default:
 			add(&stopped, p, p.Stopped) // at one device of a pool

@@ -139,7 +139,7 @@ func TestConsoleCancelWithoutPrinter(t *testing.T) {
 	harness.Until(ctx, t, "the printer does not answer", func() bool { return h.job(ctx, id).Reason == "recovering" })
 	h.must(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/cancel", id), nil, nil)
 	b.open("#/")
-	b.reads(fmt.Sprintf("Job %d cannot be stopped", id))
+	b.reads(fmt.Sprintf("Job %d is stuck", id))
 	b.usable("a cancel that waits, on the board")
 	b.choose("Laser")
 	b.reads("It is not canceled yet.")
@@ -170,4 +170,10 @@ func TestConsoleBlockedJobs(t *testing.T) {
 	b.reads("One printer needs a person")
 	b.reads("Waits for Spare")
 	b.usable("jobs at a paused target")
+
+	h.must(ctx, http.MethodPut, "/v1/printers/follow-me", map[string]string{"hold_for_release": "1h"}, nil)
+	h.must(ctx, http.MethodPost, "/v1/printers/laser/redirect", api.Redirect{To: "follow-me", Force: true}, nil)
+	b.reads("Has nothing to print on")
+	b.choose("Laser")
+	b.reads("It waits for the printer.")
 }

@@ -151,7 +151,7 @@ func named(s *queuepb.TargetSettings, job string) string {
 
 // stuckTitles say what is the matter with one job, or with the jobs of a printer.
 var stuckTitles = map[queue.Need]string{
-	queue.NeedFailed: "could not be printed", queue.NeedDuplicate: "may have been sent twice", queue.NeedStopping: "cannot be stopped",
+	queue.NeedFailed: "could not be printed", queue.NeedDuplicate: "may have been sent twice", queue.NeedStopping: "is stuck in a cancel, hold or move",
 	queue.NeedRestored: "are held after a restore", queue.NeedDevice: "have no device", queue.NeedBlocked: "are blocked",
 }
 

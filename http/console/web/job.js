@@ -111,7 +111,7 @@ function Pages({ job, from, to, fixed }) {
 
 function Side({ job }) {
   const all = total(job), count = { printed: job.printed, printing: job.state === "processing" && job.printed < all ? 1 : 0, doubt: 0 };
-  if (job.in_doubt && job.state === "held") count.doubt = doubtOf(job).to - doubtOf(job).from + 1;
+  if (job.in_doubt && (job.state === "held" || job.state === "canceled" && doubtOf(job).from > job.printed)) count.doubt = doubtOf(job).to - doubtOf(job).from + 1;
   count.waiting = all - count.printed - count.printing - count.doubt;
   const ended = job.state === "canceled" || job.state === "aborted";
   const row = (name, word) => html`<div><dt><span class="state" data-state=${name}><${Icon} name=${name} class=""/>${name === "doubt" && count.doubt ? html`<mark>${word}</mark>` : word}</span></dt><dd class="num">${number(count[name])}</dd></div>`;

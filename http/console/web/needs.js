@@ -1,10 +1,10 @@
 // A printer's alarms about jobs that need a person, in the words of the board.
 
 import { titleOf } from "./watch.js";
-import { count } from "./words.js";
+import { count, trouble } from "./words.js";
 
 /** @typedef {{cause: string, jobs: number, job: number}} Need */
-/** @typedef {{needs_person?: Need[], paused_by?: string}} Printer */
+/** @typedef {{needs_person?: Need[], paused_by?: string, state: string}} Printer */
 
 /**
  * @param {Printer | undefined} p
@@ -31,9 +31,14 @@ export function needInWords(p, { cause, jobs, job }) {
     case "possible-duplicate":
       return [`${those} may have been sent twice`, "Cancel it, or release it if both are wanted."];
     case "cannot-stop":
-      return [`${those} cannot be stopped`, "The printer has not said what came out. If it is broken, open the job and go on without it."];
+      return [
+        `${are} stuck`,
+        `${p.state === "stopped" ? `${trouble(p).join(". ")} ` : ""}If the printer is broken, open the job and end it without the printer.`,
+      ];
     case "printer-stopped":
       return [`${those} cannot go on`, "Its printer has stopped. Look at its paper, its display and its cable."];
+    case "no-device":
+      return trouble(p);
   }
   if (p.paused_by) return [`Waits for ${titleOf(p.paused_by)}`, "Its jobs come out there, and that printer is paused. Let it print, or move the jobs."];
   return [`${those} cannot go on`, "Open it to see why."];

@@ -127,10 +127,12 @@ function away(p) {
   return [p.since ? `Does not answer since ${clock(p.since)}` : "Does not answer", "Is it switched on? Is the cable in?"];
 }
 
+const lacksDevice = (p) => p?.needs_person?.some((need) => need.cause === "no-device");
+
 /** Why a printer does not print, as [what is wrong, what to do]. */
 export function trouble(p) {
   const known = troubles.find(([reason]) => p.reason?.startsWith(reason));
-  if (p.needs_person?.some((need) => need.cause === "no-device")) return ["Has nothing to print on", "Move its jobs to another printer, or tell whoever looks after the printers."];
+  if (lacksDevice(p)) return ["Has nothing to print on", "Move its jobs to another printer, or tell whoever looks after the printers."];
   return known ? known[1](p) : ["Cannot print", p.detail ? upper(p.detail) : "Look at its display."];
 }
 
@@ -178,7 +180,7 @@ export const stopOf = (p) => (p.reason || !p.recovering ? trouble(p) : ["Asks th
 /** Why a printer begins no job, as [what is wrong, what to do]; undefined: nothing is wrong. */
 export function holdUp(p) {
   if (p?.paused || p?.paused_by) return ["Paused", "It goes on when somebody lets it print."];
-  return p?.state === "stopped" ? trouble(p) : undefined;
+  return p?.state === "stopped" || lacksDevice(p) ? trouble(p) : undefined;
 }
 
 const mayBeOut = ["may be printed already", "The printer cannot say whether it has printed this job. Look for it before you release it."];
@@ -195,7 +197,7 @@ const slow = (p) => (p?.reason === "drawing-page-report" ? lower(notices["drawin
 function waitsFor(p) {
   if (!p) return "";
   if (p.paused || p.paused_by) return "printer is paused";
-  if (p.state === "stopped") return isAway(p) ? "printer does not answer" : lower(trouble(p)[0]);
+  if (p.state === "stopped" || lacksDevice(p)) return isAway(p) ? "printer does not answer" : lower(trouble(p)[0]);
   return p.processing ? "for the jobs before it" : "";
 }
 
