@@ -60,7 +60,7 @@ func (s *State) tally(p *printer) (t tally) {
 		count(j.job, 1)
 	}
 	for _, d := range p.reservations {
-		if d.reserved.state() == Pending {
+		if d.reserved.state() == Pending && !d.reserved.follows() {
 			count(d.reserved, 1)
 		}
 	}

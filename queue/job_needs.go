@@ -53,6 +53,8 @@ func (s *State) NeedsPerson(job uint64) bool { return s.Need(job) != "" }
 
 func (s *State) need(j *job) Need {
 	switch {
+	case j.follows():
+		return s.need(s.liveDocuments(j, nil)[0])
 	case j.state() == Pending:
 		return s.obstacle(j).need
 	case j.device == nil:
@@ -64,6 +66,10 @@ func (s *State) need(j *job) Need {
 	}
 	return NeedStopped
 }
+
+// follows reports whether the job only waits for an earlier document of its job (R19). It shares that one's need and alarm, and is
+// not counted again.
+func (j *job) follows() bool { return j.state() == Pending && j.Joined.GetEarlier() != 0 }
 
 // An obstacle keeps a pending job from beginning until a person acts. At most one of its pointers is set.
 type obstacle struct {

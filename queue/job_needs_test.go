@@ -35,7 +35,7 @@ func checkAlarms(r interface{ Fatalf(string, ...any) }, s *State) {
 		if !j.state().Ended() && (j.state() != Processing || need != "") && s.Waits(j.Id) == "" {
 			r.Fatalf("job %d is %s, and does not say why", j.Id, j.state())
 		}
-		if need == "" {
+		if need == "" || j.follows() {
 			continue
 		}
 		jobs[group{j.Printer, need}]++
@@ -56,10 +56,6 @@ func checkAlarms(r interface{ Fatalf(string, ...any) }, s *State) {
 	if len(jobs) > 0 || slices.ContainsFunc(Needs(), func(need Need) bool { return counts.Of(need) != all[need] }) {
 		r.Fatalf("jobs without an alarm: %v; counted %v of %v", jobs, counts, all)
 	}
-}
-
-func (w *world) deviceSays(device uint64, reason string) {
-	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Report{Report: &queuepb.Report{Device: device, Token: w.Drive(device).Token.message(), Reason: reason}}}))
 }
 
 // strand submits a job whose device 1 dies while the second page is sent.
@@ -113,6 +109,11 @@ func TestNeeds(t *testing.T) {
 			w.done(1, 2, true, "")
 			return 1
 		}, NeedFailed, "has been removed"},
+		{"behind a document that failed", func(w *world) uint64 {
+			_, _, last := w.lp(createJob("p"))
+			w.done(1, 0, true, "document-damaged")
+			return last
+		}, NeedFailed, "an earlier document"},
 		{"in doubt", func(w *world) uint64 { w.submit("p", 3, 1); w.breakAt(1, 2); return 1 }, NeedInDoubt, "printq job resolve 1"},
 		{"restored", func(w *world) uint64 { w.submit("p", 3, 1); w.restore("c2"); return 1 }, NeedRestored, "restored"},
 		{"at a restored printer", func(w *world) uint64 { w.restore("c2"); return w.submit("p", 1, 1) }, NeedStopped, "printq printer adopt p"},
