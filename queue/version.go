@@ -37,7 +37,8 @@ const (
 	FleetVersion = 5
 	// PeopleVersion added people from a directory, roles for groups and for patterns of printers, and release at the printer.
 	PeopleVersion = 6
-	// OutageVersion added the rules for printers that are off, empty or gone (R15 to R20).
+	// OutageVersion added the rules for printers that are off, empty or gone (R15 to R20), plans that depend on the device, and
+	// more spellings of a device. The line that ends an attempt or a job has its progress and its doubt in all cases.
 	OutageVersion = 7
 )
 
