@@ -248,7 +248,7 @@ func (j *job) staysAt() *device {
 	}
 	id := j.paperAt()
 	for _, d := range j.printer.host().devices {
-		if d.Id == id && d.canPrint() && (d.needed() || d.goesOnWith(j)) {
+		if d.Id == id && d.canPrint() && d.blocker() == nil && (d.needed() || d.goesOnWith(j)) {
 			return d
 		}
 	}

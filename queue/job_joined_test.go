@@ -382,6 +382,20 @@ func TestLateDocumentFollowsActions(t *testing.T) {
 	}
 }
 
+func TestDocumentLeavesABlockedDevice(t *testing.T) {
+	w := twoTrays(t, "ordered")
+	w.must(aliasOf("x", "p"))
+	a, b, _ := w.lp(createJob("p"))
+	w.must(holdJob(a))
+	w.done(1, w.job(a).Units*w.job(a).Copies, true, "")
+	other := w.submit("x", 3, 1)
+	w.done(1, 1, true, "document-damaged")
+	w.must(pausing("x", true))
+	w.must(resolveJob(other, 1, 0))
+	w.must(releaseJob(b))
+	w.prints(0, b)
+}
+
 func TestDocumentsComeOutOfOneDevice(t *testing.T) {
 	for _, pool := range []string{"balanced", "ordered", "standby"} {
 		t.Run(pool, func(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 )
 
 // This file is rule R18: it says of any live job whether only a person can make it move. Alarms, mail and metrics follow from
-// it, and job_waits.go puts it into words. It changes nothing, and Apply does not use it.
+// it, and job_waits.go puts it into words. It changes nothing. Apply uses only blocker.
 //
 // It has no clock. A device that does not answer needs a person from the moment that its driver reports it; those who
 // wake a person wait for some minutes first.
