@@ -87,8 +87,16 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		if soon := now.Add(attendedRetry); needsAttention(r.Err) && soon.Before(c.retry.until) {
 			c.retry.until = soon
 		}
-		c.setTrouble(reasonOf(r.Err), r.Err.Error())
+		c.setTrouble(reasonOf(r.Err), c.blame(r.Err)+r.Err.Error())
 	}
+}
+
+// blame returns the words before an error whose cause may not be the device. A leader that hangs keeps its connection.
+func (c *Core) blame(err error) string {
+	if errors.Is(err, device.ErrUsed) && c.drive.Work != nil && c.session.token == (queue.Token{}) {
+		return "the previous leader may still be connected to it: if printq status names a member that hangs, restart that. Otherwise: "
+	}
+	return ""
 }
 
 // needsAttention reports whether the device itself says what it lacks, such as paper.
