@@ -5,7 +5,7 @@ package queue
 var failures = map[string]string{
 	"character-unknown":     "page %s has a character for which there is no font, %s: open the document in a program that shows it, save it as a PDF with embedded fonts, and use that",
 	"document-damaged":      "the document is damaged: open it in another program, save it as a new PDF, and use that",
-	"document-format-error": "the printer does not take the document's format, or finds the document broken: save it as a PDF, and use that",
+	"document-format-error": "the printer does not take the document's format, or finds the document broken: move the job to a printer that reads it, or save it as a PDF, and use that",
 	"document-form":         "the PDF is a form that only Adobe Reader can show: open it there, print it to a new PDF, and use that",
 	"document-locked":       "the PDF is locked with a password: save a copy without the password, and use that",
 	"document-unknown":      "only PDF, JPEG, PNG, GIF, text and most TIFF documents can be drawn: save it as a PDF, and use that",

@@ -78,6 +78,27 @@ func TestForceAtFencedDevice(t *testing.T) {
 	}
 }
 
+func TestDeadDeviceNamesTheWayOut(t *testing.T) {
+	w := diesInThirdLabel(t)
+	w.says(1, "printq job hold 1 --force")
+	w.must(cancelJob(1))
+	w.says(1, "printq job cancel 1 --force")
+}
+
+func TestCancelAroundARestoreKeepsTheDoubt(t *testing.T) {
+	for _, before := range []bool{true, false} {
+		w := diesInThirdLabel(t)
+		if before {
+			w.must(cancelJob(1))
+		}
+		if w.restore("c2"); !before {
+			w.must(cancelJob(1))
+		}
+		w.is(1, Canceled, reasonCanceled)
+		w.doubts(1, 3, 0, "canceled-restored")
+	}
+}
+
 func TestForceNeedsItsVersion(t *testing.T) {
 	w := traysAt(t, PeopleVersion)
 	id := w.submit("p", 3, 1)

@@ -268,6 +268,13 @@ func TestForceReachesEveryDocument(t *testing.T) {
 	}
 }
 
+func TestHeldDocumentNamesTheDoubtAhead(t *testing.T) {
+	w := trays(t)
+	a, b, _ := w.lp(createJob("p"))
+	w.must(forced(holdJob(a)))
+	w.says(b, fmt.Sprintf("waiting for job %d, an earlier document", a))
+}
+
 func TestDocumentsWaitBehindADoubt(t *testing.T) {
 	w := twoTrays(t, "")
 	a := w.begun("p")

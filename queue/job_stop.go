@@ -22,6 +22,9 @@ func (t *transition) cancel(m *queuepb.Cancel) error {
 	case err != nil:
 		return err
 	case j.device == nil:
+		if j.Restored != nil && FindingOf(j.Restored) != NotPrinted {
+			t.doubtRestored(j)
+		}
 		t.to(j, Canceled, reasonCanceled)
 	case m.Force:
 		t.cutOff(j, stopCancel)

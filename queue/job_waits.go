@@ -21,6 +21,8 @@ func (s *State) Waits(id uint64) string {
 		return fmt.Sprintf("possible duplicate of job %d, whose client may not have received the answer: run printq job release %d, or cancel it", j.DuplicateOf, id)
 	case j.state() == Held && j.Reason == reasonHeldNew:
 		return fmt.Sprintf("new jobs of the printer are held: run printq job release %d", id)
+	case j.state() == Held && j.Reason == reasonHold && j.Joined != nil && s.liveDocuments(j, nil)[0].inDoubt(): // a release is refused
+		return s.waitsInJob(j)
 	case j.state() == Held && j.Reason == reasonHold:
 		return fmt.Sprintf("held by a user: run printq job release %d", id)
 	case j.Reason == HeldForRelease:
@@ -30,7 +32,7 @@ func (s *State) Waits(id uint64) string {
 	case j.state() == Held:
 		return fmt.Sprintf("held: %s; printq job release %d prints it from %s", Failure(j.Reason, j.ReasonValues...), id, j.restart())
 	case j.device != nil:
-		return j.device.waits() + j.withoutDevice()
+		return j.device.waits() + s.withoutDevice(j)
 	}
 	if host := j.printer.host(); host != j.printer.home() && j.Reserved == 0 {
 		return "redirected to " + host.Name + ": " + s.waitsInQueue(j)
@@ -38,12 +40,18 @@ func (s *State) Waits(id uint64) string {
 	return s.waitsInQueue(j)
 }
 
-// withoutDevice says how a cancel, hold or move can end that waits for a device which is down. It is empty for any other job.
-func (j *job) withoutDevice() string {
-	if j.Stopping == notStopping || !j.device.down() {
+// withoutDevice says how a bound job can leave a device that is down. It is empty if nobody seems to want that: the device only
+// lacks something, such as paper.
+func (s *State) withoutDevice(j *job) string {
+	switch d := j.device; {
+	case !d.down():
+		return ""
+	case j.Stopping != notStopping:
+		return "; if it will not come back, run " + j.forceCommand()
+	case s.version < OutageVersion, s.unsent(d), d.Reason != Offline && j.printer.host() == d.printer:
 		return ""
 	}
-	return "; if it will not come back, run " + j.forceCommand()
+	return fmt.Sprintf("; if it will not come back, run printq job hold %d --force, and then say what came out", j.Id)
 }
 
 // forceCommand returns the command that does what was asked of a stopping job without its device.
@@ -57,9 +65,9 @@ func (j *job) forceCommand() string {
 // resolveCommand returns the command that answers the job's present doubt, and no later one.
 func (j *job) resolveCommand() string {
 	if j.InDoubt.Id == 0 {
-		return fmt.Sprintf("printq job resolve %d", j.Id)
+		return fmt.Sprintf("printq job resolve %d --printed N", j.Id)
 	}
-	return fmt.Sprintf("printq job resolve %d --doubt %d", j.Id, j.InDoubt.Id)
+	return fmt.Sprintf("printq job resolve %d --doubt %d --printed N", j.Id, j.InDoubt.Id)
 }
 
 // restart says where the job's next attempt begins.

@@ -151,6 +151,7 @@ func (t *transition) restoreJob(j *job, trays []*device) {
 	case j.incoming():
 		t.to(j, Aborted, reasonOpen)
 	case stopping == stopCancel:
+		t.doubtRestored(j)
 		t.to(j, Canceled, reasonCanceled)
 	case j.inDoubt():
 		t.recordDoubt(j, 0, "doubt-restored")
@@ -169,10 +170,17 @@ func (t *transition) restoreJob(j *job, trays []*device) {
 	t.begin("job-restored", j.Printer, j.Id)
 	t.str("state", j.state().String())
 	t.str("reason", j.Reason)
-	if j.inDoubt() {
+	if j.inDoubt() || stopping == stopCancel && t.version >= OutageVersion {
 		t.writeDoubt(j)
 	}
 	t.end()
+}
+
+// doubtRestored is for a job that is canceled although it was printing in the copy. The rest of it may be on paper (R16).
+func (t *transition) doubtRestored(j *job) {
+	if t.version >= OutageVersion && j.attempt().GetOutcome() == reasonInDoubt && j.Printed < j.total() {
+		t.recordDoubt(j, 0, "canceled-restored")
+	}
 }
 
 // knownOf returns what the state itself says about the paper of a job.

@@ -191,7 +191,7 @@ func (j *job) find(f Finding, d *device) bool {
 func (s *State) restoredSentence(j *job) string {
 	r, pages, from := j.Restored, "it", ""
 	if j.Start > 0 {
-		pages = fmt.Sprintf("the rest (%d of %d are out)", j.Start, j.total())
+		pages = fmt.Sprintf("the rest (at least %d of %d are out)", j.Start, j.total())
 	}
 	if r.WasHeld {
 		from = ", and was held before"
@@ -211,9 +211,12 @@ func (s *State) restoredSentence(j *job) string {
 		if j.ReleaseBy != 0 {
 			return fmt.Sprintf("restored%s: it may have been released and printed since; %s returns it to its owner", from, release)
 		}
+		if len(j.Attempts) > 0 && j.total() > 1 {
+			release = fmt.Sprintf("printq job resolve %d --printed N,", j.Id)
+		}
 		return fmt.Sprintf("restored%s: its printer cannot say whether it has printed %s; look at the paper, then run %s or cancel it", from, pages, release)
 	case PartlyPrinted:
-		remedy := fmt.Sprintf("run printq job resolve %d", j.Id)
+		remedy := fmt.Sprintf("run printq job resolve %d --printed N", j.Id)
 		if !j.Planned && j.Units == 1 && j.Pages != 1 { // an answer would count copies, and be taken for sheets
 			remedy = fmt.Sprintf("cancel it, or print it again with %s", release)
 		}

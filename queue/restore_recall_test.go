@@ -271,7 +271,7 @@ func TestSentenceOfAJobThatHadFailed(t *testing.T) {
 	w.done(1, 4, true, "document-damaged")
 	w.restore("c2")
 	for _, part := range []string{"it up to sheet 1 of copy 2", "some or all of it"} {
-		want := "restored, and was held before: device tray:/p has printed " + part + "; look at the paper, then run printq job resolve 1"
+		want := "restored, and was held before: device tray:/p has printed " + part + "; look at the paper, then run printq job resolve 1 --printed N"
 		if got := w.Waits(1); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
@@ -295,16 +295,16 @@ func TestRestoredSentences(t *testing.T) {
 			t.Errorf("job %d:\ngot  %s\nwant %s", job, got, want)
 		}
 	}
-	says(1, "restored: waiting for its printer to say whether it has printed the rest (1 of 3 are out)")
+	says(1, "restored: waiting for its printer to say whether it has printed the rest (at least 1 of 3 are out)")
 	says(added, "printer q is stopped: the cluster was restored; once the old one is off for good, run printq printer adopt q")
 	w.recalls(1, listing(&queuepb.Trace{Job: 3, Whole: true}, &queuepb.Trace{Job: 4, Copy: 1, Page: 2}, &queuepb.Trace{Job: 5}))
 	says(2, "restored, and was held before: it may have been moved to printer q; waiting for device tray:/q to say whether it has printed it")
 	w.recalls(2, adopted)
-	says(1, "restored: its printer has not printed the rest (1 of 3 are out); run printq job release 1")
+	says(1, "restored: its printer has not printed the rest (at least 1 of 3 are out); run printq job release 1")
 	says(2, "restored, and was held before: its printer has not printed it; run printq job release 2")
 	says(3, "restored: device tray:/p has printed all of it; printq job release 3 completes it without printing")
-	says(4, "restored: device tray:/p has printed it up to sheet 2 of copy 1; look at the paper, then run printq job resolve 4")
-	says(5, "restored: device tray:/p has printed some or all of it; look at the paper, then run printq job resolve 5")
+	says(4, "restored: device tray:/p has printed it up to sheet 2 of copy 1; look at the paper, then run printq job resolve 4 --printed N")
+	says(5, "restored: device tray:/p has printed some or all of it; look at the paper, then run printq job resolve 5 --printed N")
 	says(6, "restored: its printer cannot say whether it has printed it; look at the paper, then run printq job release 6 or cancel it")
 	if d := w.Device(1); !d.Stopped || d.Reason != Restored || w.Printer("p").Reason != Restored || FailureOf(w.job(1)) != "" {
 		t.Errorf("device %v, failure %q", d, FailureOf(w.job(1)))

@@ -75,7 +75,7 @@ func TestRestoreJobs(t *testing.T) {
 		{"held", waiting(holdJob(1)), `held "restored" at p from 0, unanswered [1 0], was held`},
 		{"canceled", waiting(cancelJob(1)), `canceled "job-canceled-by-user" at p from 0`},
 		{"printing", printing(), `held "restored" at p from 1, unanswered [1 0], reserves 1`},
-		{"being canceled", printing(cancelJob(1)), `canceled "job-canceled-by-user" at p from 1`},
+		{"being canceled", printing(cancelJob(1)), `canceled "job-canceled-by-user" at p from 1, canceled-restored 2 to 3, last 0`},
 		{"being held", printing(holdJob(1)), `held "restored" at p from 1, unanswered [1 0], was held, reserves 1`},
 		{"being moved", printing(moveJob(1, "q", false)), `held "restored" at q from 1, unanswered [1 2]`},
 		{"recovering", func(w *world) {

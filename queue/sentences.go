@@ -73,7 +73,7 @@ var sentences = map[string]sentence{
 	"job-ended":           {ErrState, "job %s is %s since %s"},
 	"job-stopping":        {ErrState, "job %[1]s is already stopping (%[2]s): try again once it has stopped, or with --force if its printer is gone"},
 	"job-canceling":       {ErrState, "job %[1]s is being canceled: if its printer is gone, run printq job cancel %[1]s --force; printq job reprint prints it again"},
-	"job-in-doubt":        {ErrState, "job %[1]s is in doubt from page %[2]s of copy %[3]s on: look at the paper, then run printq job resolve %[1]s"},
+	"job-in-doubt":        {ErrState, "job %[1]s is in doubt from page %[2]s of copy %[3]s on: look at the paper, then run printq job resolve %[1]s --printed N"},
 	"job-incoming":        {ErrState, "job %s waits for its document"},
 	"job-at-printer":      {ErrState, "job %s is at %s already"},
 	"job-printing":        {ErrState, "job %s is %s: it can only be changed before it prints"},
@@ -93,7 +93,7 @@ var sentences = map[string]sentence{
 	"document-number":     {ErrState, "job %s has %s documents: number %s is not the next"},
 	"too-many-uploads":    {ErrBusy, "%s uploads are open: try again later"},
 	"device-taken":        {ErrState, "%s is a device of printer %s"},
-	"device-busy":         {ErrState, "device %[1]s prints job %[2]s: wait, or if the device is gone, first run printq job hold %[2]s --force"},
+	"device-busy":         {ErrState, "device %[1]s prints job %[2]s: wait, or if the device is gone, first run printq job hold %[2]s --force, or printq job cancel %[2]s --force"},
 	"device-reserved":     {ErrState, "device %s has the first pages of job %s: resolve or cancel that job first, or run printq job step-aside %[2]s"},
 	"printer-busy":        {ErrState, "printer %s has jobs that have not ended (%s): move or cancel them first"},
 	"job-subscription":    {ErrState, "subscription %s lasts as long as job %s: it cannot be renewed"},
@@ -201,6 +201,7 @@ var sentences = map[string]sentence{
 	"counter-short":      {nil, "the device has counted fewer pages than it received"},
 	"counter-restarted":  {nil, "the device may have restarted, and its page counter may have lost pages that came out"},
 	"doubt-restored":     {nil, "it was in doubt before the cluster was restored, and may have gone on since"},
+	"canceled-restored":  {nil, "it was printing before the cluster was restored, and may have gone on since"},
 	"counter-beyond":     {nil, "the device printed more than it was given: others print there, too"},
 
 	// Why a device is stopped until it is adopted.

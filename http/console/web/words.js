@@ -86,6 +86,7 @@ export function accident(job) {
     "canceled-by-force": `The job was canceled without the printer while ${page} was printing.`,
     "held-by-force": `The job was held without the printer while ${page} was printing.`,
     "cut-off": `The printer was cut off while ${page} was printing.`,
+    "canceled-restored": `The servers were set up again from a copy, in which ${page} was next. More may have printed since.`,
     "doubt-restored": `The servers were set up again from a copy, in which ${page} was in doubt. More may have printed since.`,
     "page-torn": `The connection broke while ${page} was printing.`,
   }[job.in_doubt.code] ?? `The printer cannot say whether ${page} came out.`;
