@@ -48,7 +48,7 @@ func parseJobID(arg string) (uint64, error) {
 }
 
 // postJob makes a request that changes or makes a job, and prints the job. A request without a key gets a random one.
-// That alone does not make an action repeatable: cluster version 1 ignores its key.
+// That alone does not make an answer to a doubt repeatable: cluster version 1 ignores its key.
 func (a *app) postJob(ctx context.Context, c *client.Client, r client.Request, body any) error {
 	r.Method, r.Key = http.MethodPost, cmp.Or(r.Key, rand.Text())
 	var job api.Job
@@ -57,6 +57,9 @@ func (a *app) postJob(ctx context.Context, c *client.Client, r client.Request, b
 	}
 	defer a.reportParts(ctx, c, job)
 	defer a.warnStopping(job)
+	if m, is := body.(api.Move); is && m.Force {
+		defer a.warnForced(job)
+	}
 	return printJobs(a, job)
 }
 

@@ -140,7 +140,7 @@ func (a *app) act(ctx context.Context, c *client.Client, x *jobAction, ids []uin
 	}
 	key := cmp.Or(x.key, rand.Text()) // each job keeps its own keys
 	jobs, err := forEach(a, ids, func(id uint64) (job api.Job, err error) {
-		r := &client.Request{Method: http.MethodPost, Path: client.JobPath(id) + "/" + x.name, Key: key}
+		r := &client.Request{Method: http.MethodPost, Path: client.JobPath(id) + "/" + x.name, Key: key, Repeatable: true}
 		err = c.Call(ctx, r, x.body(), &job)
 		return job, err
 	})
@@ -149,6 +149,9 @@ func (a *app) act(ctx context.Context, c *client.Client, x *jobAction, ids []uin
 	}
 	defer a.reportParts(ctx, c, jobs...)
 	defer a.warnStopping(jobs...)
+	if x.force {
+		defer a.warnForced(jobs...)
+	}
 	return cmp.Or(printJobs(a, jobs...), err)
 }
 

@@ -22,7 +22,7 @@ Use --force if the old printer does not answer. Pages that it may have printed a
 			if body.Printer == "" {
 				return usage("--to is missing: name the printer to move the job to; printq printers lists them")
 			}
-			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/move", Key: key}, body)
+			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/move", Key: key, Repeatable: true}, body)
 		}),
 	}
 	c.Flags().StringVar(&body.Printer, "to", "", "move the job to `PRINTER`")

@@ -19,7 +19,7 @@ func (a *app) newJobPriorityCmd() *cobra.Command {
 			if body.Priority < 1 || body.Priority > 100 {
 				return usage("--to must be 1 to 100, got %d; higher prints first, and most jobs have 50", body.Priority)
 			}
-			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/priority", Key: key}, body)
+			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/priority", Key: key, Repeatable: true}, body)
 		}),
 	}
 	c.Flags().Uint32Var(&body.Priority, "to", 0, "priority `N`, from 1 to 100; higher prints first")

@@ -115,5 +115,8 @@ func doubt(j *api.Job) string {
 		}
 		return text + " --help"
 	}
+	if j.State == "canceled" {
+		return text + " may or may not have come out"
+	}
 	return text + " may be missing or printed twice"
 }

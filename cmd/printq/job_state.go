@@ -18,6 +18,15 @@ func (a *app) warnStopping(jobs ...api.Job) {
 	}
 }
 
+// warnForced names the jobs of which a forced stop may have left pages in the printer.
+func (a *app) warnForced(jobs ...api.Job) {
+	for _, j := range jobs {
+		if j.InDoubt != nil {
+			fmt.Fprintf(a.stderr, "printq: the printer may still have pages of job %d in its memory: switch it off and on before you refill it\n", j.ID)
+		}
+	}
+}
+
 // progress returns how much of a job is printed and how much there is, over all copies, and what they count. A PDF is
 // one unit until its printer answers, or for good, so its pages are given if they are known.
 func progress(j *api.Job) (printed, all uint64, what string) {

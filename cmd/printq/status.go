@@ -151,7 +151,7 @@ func (s *status) readWork(ctx context.Context, c *client.Client) (err error) {
 		return err
 	}
 	s.printers = printers.Printers
-	s.Stopped = slices.DeleteFunc(slices.Clone(s.printers), func(p api.Printer) bool { return !isStopped(&p) })
+	s.Stopped = slices.DeleteFunc(slices.Clone(s.printers), func(p api.Printer) bool { return !isStopped(&p) && !hasStoppedDevice(&p) })
 	candidates := s.Waiting
 	if len(s.Waiting) == maxWaiting && slices.ContainsFunc(s.printers, func(p api.Printer) bool { return p.Held > 0 }) {
 		// A job in doubt may be older than all of those.

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"printq/http/api"
 	"printq/queue"
@@ -48,6 +49,11 @@ func needsOf(p *api.Printer) []api.Need {
 		return []api.Need{{Cause: string(queue.NeedStopped), Jobs: waiting}}
 	}
 	return p.NeedsPerson
+}
+
+// hasStoppedDevice reports whether jobs of a printer wait for a device that cannot print. Other devices of its pool may work.
+func hasStoppedDevice(p *api.Printer) bool {
+	return slices.ContainsFunc(p.NeedsPerson, func(n api.Need) bool { return queue.Need(n.Cause) == queue.NeedStopped })
 }
 
 // heldInDoubt counts the listed jobs that wait for an answer, for an older server.
