@@ -1,6 +1,9 @@
 package emulator
 
-import "time"
+import (
+	"io"
+	"time"
+)
 
 // A PJL says how well a model knows PJL.
 type PJL int
@@ -34,6 +37,8 @@ type Options struct {
 	Sums bool
 	// Duplex prints two pages on each sheet. Both are counted, even if the second one is blank.
 	Duplex bool
+	// Received gets a copy of all data that enters the input buffer. The printer waits for it.
+	Received io.Writer
 	// RefusesSecond resets a second connection. Otherwise it waits until the pages of the first one have come out.
 	RefusesSecond bool
 

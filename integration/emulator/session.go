@@ -138,6 +138,9 @@ func (s *session) received(data []byte, err error) {
 	s.p.mu.Lock()
 	defer s.p.mu.Unlock()
 	s.buffer = append(s.buffer, data...)
+	if w := s.p.options.Received; w != nil {
+		w.Write(data)
+	}
 	switch {
 	case err == nil || s.end != open:
 	case err == io.EOF:
