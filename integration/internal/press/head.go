@@ -17,7 +17,7 @@ type Head struct {
 	addr, File string // where it listens; the members' secrets
 }
 
-// NewHead makes what members must know of a head before they start.
+// NewHead makes what members must know of a head before they start. The head keeps its data in dir.
 func NewHead(t *testing.T, dir string) *Head {
 	h := &Head{addr: harness.FreeAddrs(t, 1)[0], File: filepath.Join(dir, "secrets")}
 	if err := os.WriteFile(h.File, []byte("head://"+h.addr+" secret-of-the-head\n"), 0o600); err != nil {
@@ -40,7 +40,7 @@ func (h *Head) Press(c *harness.Cluster, behind *Press) *Press {
 		c.T.Fatal(err)
 	}
 	h.c, h.output = c, filepath.Join(c.T.ArtifactDir(), "head.log")
-	h.args = []string{"head", "--listen", h.addr, "--device", behind.URI, "--data", filepath.Join(c.Dir, "head"), "--secret-file", secret}
+	h.args = []string{"head", "--listen", h.addr, "--device", behind.URI, "--data", filepath.Join(filepath.Dir(h.File), "head"), "--secret-file", secret}
 	h.start()
 	c.T.Cleanup(func() {
 		h.Process.Kill()

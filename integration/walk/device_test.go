@@ -1,0 +1,215 @@
+package walk
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/integration/internal/harness"
+	"printq/integration/internal/press"
+)
+
+const pageTime = 25 * time.Millisecond
+
+// The states of a device that does not work.
+const (
+	off   = "off"
+	empty = "empty"
+	dead  = "dead" // off for good
+)
+
+// A device is an emulated printer, which may be behind a print head.
+type device struct {
+	kind, uri string
+	emulated
+	jet      *emulator.JetDirect // nil: it is an IPP printer
+	received tap
+	head     *press.Press // nil: it has none
+
+	state   string // empty: it works
+	since   uint64 // the seq of a line from before it broke
+	repairs []repair
+}
+
+type emulated interface {
+	press.Emulated
+	Reset()
+	Close() error
+}
+
+// A tap keeps what a printer has received. mu guards data.
+type tap struct {
+	mu   sync.Mutex
+	data []byte
+}
+
+func (t *tap) Write(b []byte) (int, error) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.data = append(t.data, b...)
+	return len(b), nil
+}
+
+func (t *tap) String() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return string(t.data)
+}
+
+// newDevice starts a printer of a kind: label, pjl, ipp or head. Once all heads are used up, it has none.
+func (w *walk) newDevice(kind string) *device {
+	if kind == "head" && len(w.heads) == 0 {
+		kind = "pjl"
+	}
+	d, addr := &device{kind: kind}, harness.FreeAddrs(w.T, 1)[0]
+	var err error
+	if kind == "ipp" {
+		// A printer that reuses its job ids after a restart could take a deposed leader's document for another job.
+		p := emulator.NewIPP(emulator.IPPOptions{PageTime: pageTime, IDsGoOn: true})
+		err = p.StartAt(addr)
+		d.emulated, d.uri = p, p.URI()
+	} else {
+		label := kind == "label"
+		d.jet = emulator.NewJetDirect(emulator.Options{PageTime: pageTime, HostStatus: label, Received: &d.received})
+		err = d.jet.StartAt(addr)
+		d.emulated, d.uri = d.jet, "socket://"+addr+"?pjl=on" // with auto, a slow first answer makes it blind
+		if label {
+			d.uri = fmt.Sprintf("socket://%s?status=zpl&window=%d", addr, one(w, 1, 1, 4))
+		}
+	}
+	w.T.Cleanup(func() { d.Close() })
+	w.must(err)
+	if kind == "head" {
+		d.head = w.heads[0].Press(w.Cluster, &press.Press{URI: d.uri})
+		d.uri, w.heads = d.head.URI, w.heads[1:]
+	}
+	w.devices = append(w.devices, d)
+	return d
+}
+
+func (d *device) String() string { return d.kind + " " + d.uri }
+
+// pageMark is how a page of package paper begins.
+var pageMark = regexp.MustCompile(`=== (doc\d+), page (\d+) ===`)
+
+// output reads the paper. A sheet that a power failure has torn is left out.
+func (w *walk) output(d *device) output {
+	o := output{uri: d.uri, repairs: d.repairs, spools: d.jet == nil}
+	for _, p := range d.Pages() {
+		if p.Torn {
+			continue
+		}
+		var s sheet
+		p.Data = bytes.TrimSuffix(p.Data, []byte("^XZ"))
+		if m := pageMark.FindSubmatch(p.Data); m != nil {
+			doc := w.documents[string(m[1])]
+			if s.page, _ = strconv.Atoi(string(m[2])); len(doc.Out([]emulator.Page{p})[s.page-1]) > 0 {
+				s.document = doc
+			}
+		}
+		if o.spools { // printq/CLUSTER/JOB/ATTEMPT
+			s.attempt, _ = strconv.ParseUint(strings.TrimSuffix(p.Name[strings.LastIndex(p.Name, "/")+1:], "+"), 10, 64)
+		}
+		o.sheets = append(o.sheets, s)
+	}
+	return o
+}
+
+// spoil puts a working device into a state.
+func (w *walk) spoil(d *device, state string) {
+	w.note("%v is %s", d, state)
+	d.state, d.since = state, w.history.seq
+	if state == empty {
+		d.PaperOut()
+	} else {
+		d.PowerOff()
+	}
+}
+
+// mend refills a device or switches it on. If an attempt there has ended in doubt meanwhile, it first notes what the printer
+// has buffered, for the rule that nothing else of that attempt comes out. An IPP printer takes documents while it is empty, so
+// there the doubt is the only limit.
+func (w *walk) mend(d *device) {
+	w.readLog()
+	if (d.jet != nil || d.state == off) && w.calledOff(d) != 0 {
+		d.repairs = append(d.repairs, w.inspect(d))
+	}
+	w.note("%v is no longer %s", d, d.state)
+	d.state = ""
+	d.PaperIn()
+	w.must(d.PowerOn())
+}
+
+// calledOff returns the number of the last attempt that has ended in doubt at a device since it broke, or 0.
+func (w *walk) calledOff(d *device) (number uint64) {
+	for _, j := range w.history.jobs {
+		for _, a := range w.history.at(j, d.uri) {
+			if a.ended > d.since && a.doubt != 0 {
+				number = max(number, a.number)
+			}
+		}
+	}
+	return number
+}
+
+// inspect waits until no member may send anything of an ended attempt, and returns what a broken device has then.
+func (w *walk) inspect(d *device) repair {
+	w.wake()
+	r := repair{seq: w.history.seq, buffered: map[*document]int{}}
+	for _, m := range w.running() {
+		harness.Until(w.ctx, w.T, fmt.Sprintf("member %d knows line %d", m.ID, r.seq), func() bool {
+			v := m.Status(w.ctx)
+			return v != nil && v.Seq >= r.seq
+		})
+	}
+	if d.head != nil {
+		r.spare = 1 // a head stores one unit
+	} else if d.state == empty {
+		w.awaitHangUp(d, w.calledOff(d))
+	}
+	sheets := w.output(d).sheets
+	r.sheets = len(sheets)
+	if d.state == empty {
+		for _, m := range pageMark.FindAllStringSubmatch(d.received.String(), -1) {
+			r.buffered[w.documents[m[1]]]++
+		}
+		for _, s := range sheets {
+			r.buffered[s.document]--
+		}
+	}
+	return r
+}
+
+// awaitHangUp gives the driver time to act on what its member knows: until it has closed the connection, or announced a later
+// attempt. It may also keep the connection without sending, to see whether buffered pages come out, so the wait has a limit.
+func (w *walk) awaitHangUp(d *device, attempt uint64) {
+	ctx, cancel := context.WithTimeout(w.ctx, 5*time.Second)
+	defer cancel()
+	for ctx.Err() == nil && d.jet.Receiving() && !w.announcedAfter(d, attempt) {
+		harness.Sleep(ctx, 20*time.Millisecond)
+		w.readLog()
+	}
+}
+
+func (w *walk) announcedAfter(d *device, number uint64) bool {
+	for _, j := range w.history.jobs {
+		if a := j.live(); a != nil && a.announced && a.number > number && w.history.devices[a.device] == d.uri {
+			return true
+		}
+	}
+	return false
+}
+
+// rests reports whether nothing more comes out of a printer that is on.
+func (d *device) rests() bool {
+	if p, ok := d.emulated.(*emulator.IPP); ok {
+		return p.Status().Display == "00 READY" // a job whose document never came keeps it from being idle
+	}
+	return !d.jet.Connected()
+}

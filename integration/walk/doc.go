@@ -1,0 +1,11 @@
+// Package walk takes a seeded random walk of requests, printer faults and leader failures against real processes, and
+// checks the paper.
+//
+// The check reads the emulated printers' output, and the audit log for what printq and people have declared. It shares
+// no code with the state machine.
+//
+//	go test ./integration/walk -run TestWalk -v -seed 7 -for 5m
+//	PRINTQ_LONG=1 go test ./integration/walk -v -timeout 1h
+//
+// A seed fixes the random choices, but not the timing of the processes, so a failure may need several runs to come back.
+package walk

@@ -1,0 +1,10 @@
+package walk
+
+import (
+	"os"
+	"testing"
+
+	"printq/integration/internal/harness"
+)
+
+func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }

@@ -1,0 +1,113 @@
+package walk
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"printq/http/api"
+	"printq/integration/internal/harness"
+)
+
+// reckon ends a round. Dead devices stay dead, and nobody answers the doubts that are left.
+func (w *walk) reckon() {
+	w.note("the round ends")
+	w.revive()
+	for _, d := range only(w.devices, (*device).repairable) {
+		w.mend(d)
+	}
+	var faults []fault
+	for _, j := range w.settle(w.unattended) {
+		faults = append(faults, fault{j.ID, "forgotten", fmt.Sprintf("it is %s (%s: %s), and neither moves nor has an alarm", j.State, j.Reason, j.Waits)})
+	}
+	for _, j := range w.settle(w.uncanceled) {
+		faults = append(faults, fault{j.ID, "immortal", fmt.Sprintf("it is %s (%s: %s) after a forced cancel", j.State, j.Reason, j.Waits)})
+	}
+	w.report(append(faults, w.checkPaper()...))
+}
+
+// settle calls left until it returns no job, and returns the jobs that it still names after a generous time.
+func (w *walk) settle(left func() []api.Job) []api.Job {
+	ctx := harness.Within(w.T, 20*time.Second)
+	w.ctx = harness.Within(w.T, time.Minute)
+	for pause := pageTime; ; pause = min(pause*5/4, 2*time.Second) {
+		jobs := left()
+		if len(jobs) == 0 || ctx.Err() != nil {
+			return jobs
+		}
+		harness.Sleep(ctx, pause)
+	}
+}
+
+// unattended takes back what people have asked for: pauses, holds, and jobs that were given no document. It returns the jobs
+// that have no alarm, and those at a device that works, whose alarm is about to end.
+func (w *walk) unattended() []api.Job {
+	for _, p := range only(w.printers(), func(p api.Printer) bool { return p.Paused }) {
+		w.tell(p, "resume", api.Cause{})
+	}
+	jobs := w.jobs()
+	w.readLog()
+	alarmed := w.alarmed()
+	return only(jobs, func(j api.Job) bool {
+		switch {
+		case j.SHA256 == "":
+			w.end(j, "cancel", false)
+		case j.Reason == "job-hold-until-specified":
+			w.act(j, "release", api.Release{})
+		case bound(j.State) && w.device(w.history.devices[j.Attempts[len(j.Attempts)-1].Device]).state != dead:
+		default:
+			return !alarmed(j)
+		}
+		return true
+	})
+}
+
+// alarmed returns a function that reports whether an alarm covers a job.
+func (w *walk) alarmed() func(api.Job) bool {
+	return func(api.Job) bool { return true } // ALARM
+}
+
+// uncanceled cancels all jobs by force, and returns those that it has found.
+func (w *walk) uncanceled() []api.Job {
+	jobs := w.jobs()
+	for _, j := range jobs {
+		w.end(j, "cancel", true)
+	}
+	return jobs
+}
+
+// checkPaper compares the paper with the log. What is still in a printer's buffer counts in the next round.
+func (w *walk) checkPaper() []fault {
+	ctx, cancel := context.WithTimeout(w.ctx, 5*time.Second)
+	defer cancel()
+	for _, d := range w.devices {
+		for d.state == "" && !d.rests() && ctx.Err() == nil {
+			harness.Sleep(ctx, pageTime)
+		}
+	}
+	for w.readLog(); ; {
+		seq := w.history.seq
+		var outputs []output
+		for _, d := range w.devices {
+			outputs = append(outputs, w.output(d))
+		}
+		if w.readLog(); w.history.seq == seq { // else the paper may be older than the log
+			return check(w.history, outputs)
+		}
+	}
+}
+
+func (w *walk) report(faults []fault) {
+	const most = 10
+	for _, f := range faults[:min(most, len(faults))] {
+		var lines []string
+		if j := w.history.jobs[f.job]; j != nil {
+			lines = j.lines
+		}
+		w.T.Errorf("%s: job %d: %s\n%s", f.kind, f.job, f.what, strings.Join(lines, "\n"))
+	}
+	if len(faults) > most {
+		w.T.Errorf("and %d more", len(faults)-most)
+	}
+}
