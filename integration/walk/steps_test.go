@@ -41,7 +41,7 @@ var steps = []struct {
 	{"empty", 4, func(w *walk) { w.breakOne(empty) }},
 	{"dead", 2, func(w *walk) { w.breakOne(dead) }},
 	{"cut", 8, (*walk).cut},
-	{"call-off", 4, (*walk).callOff},
+	{"call-off", 10, (*walk).callOff},
 	{"repair", 18, func(w *walk) {
 		if d := one(w, only(w.devices, (*device).repairable)...); d != nil {
 			w.mend(d)
@@ -118,15 +118,23 @@ func (w *walk) cut() {
 	}
 }
 
-// callOff is a sequence that single steps would seldom make: a printer breaks, gets a job, and somebody takes that away.
+// callOff is a sequence that single steps would seldom make: a printer breaks before or during a job, and somebody takes
+// the job away.
 func (w *walk) callOff() {
 	d, printer := w.working()
 	if d == nil {
 		return
 	}
-	w.spoil(d, one(w, off, empty, empty))
+	state, early := one(w, off, empty, empty), one(w, false, true)
+	if early {
+		w.spoil(d, state)
+	}
 	w.submit(printer)
-	harness.Sleep(w.ctx, 4*pageTime)
+	harness.Sleep(w.ctx, 3*pageTime)
+	if !early {
+		w.spoil(d, state)
+		harness.Sleep(w.ctx, 3*pageTime)
+	}
 	w.end(w.jobAt(d), one(w, "cancel", "hold", "move"), one(w, false, true, true))
 }
 
