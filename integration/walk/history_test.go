@@ -115,7 +115,7 @@ func (h *history) follow(j *job, l *line) {
 		j.answer, j.accounted, j.decided = l.Printed, l.Printed, true
 	case l.Type == "release", l.Type == "move":
 		j.decided = true
-	case l.Type == "intent" && a != nil:
+	case (l.Type == "intent" || l.Type == "remote") && a != nil:
 		a.announced = true
 	}
 	switch {
@@ -123,7 +123,9 @@ func (h *history) follow(j *job, l *line) {
 	case l.Doubt != nil && l.Doubt.ID == a.number: // later lines repeat a job's last doubt
 		h.doubt(j, a, l)
 	case l.Attempt == a.number:
-		j.progress(a, l.Printed)
+		if j.progress(a, l.Printed); l.Type == "done" && bound(l.State) { // it was withdrawn too late
+			h.goOn(j, a, a.printed, l)
+		}
 	}
 	if a := j.live(); a != nil && (l.Type == "yield" || l.State != "" && !bound(l.State)) {
 		a.ended = l.Seq
@@ -154,21 +156,25 @@ func (h *history) begin(j *job, a *attempt, l *line) {
 	j.attempts = append(j.attempts, a)
 }
 
-// doubt ends an attempt in doubt. With in_doubt=reprint or skip the next one begins at once, and has no line of its own.
+// doubt ends an attempt in doubt. With in_doubt=reprint or skip the job goes on.
 func (h *history) doubt(j *job, a *attempt, l *line) {
 	j.progress(a, int(l.Doubt.Copy-1)*j.Pages+int(l.Doubt.From-1))
 	a.doubt, a.ended = cmp.Or(int(l.Doubt.Last), j.units()), l.Seq
 	j.accounted = max(j.accounted, a.doubt)
-	if !bound(l.State) {
-		return
+	switch {
+	case !bound(l.State):
+	case h.policies[l.Printer] == "skip":
+		h.goOn(j, a, max(int(l.Doubt.Last), a.printed+1), l)
+	default:
+		h.goOn(j, a, a.printed, l)
 	}
-	next := &attempt{number: l.Index, device: a.device, from: a.printed}
-	if h.policies[l.Printer] == "skip" {
-		next.from = max(int(l.Doubt.Last), a.printed+1)
-	}
+}
+
+// goOn ends an attempt, and begins one after the unit from that has no line of its own. No decision covers that one.
+func (h *history) goOn(j *job, a *attempt, from int, l *line) {
 	decided := j.decided
-	j.decided = false
-	h.begin(j, next, l)
+	a.ended, j.decided = l.Seq, false
+	h.begin(j, &attempt{number: l.Index, device: a.device, from: from}, l)
 	j.decided = decided
 }
 

@@ -3,6 +3,7 @@ package walk
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -41,7 +42,7 @@ func (w *walk) settle(left func() []api.Job) []api.Job {
 }
 
 // unattended takes back what people have asked for: pauses, holds, and jobs that were given no document. It returns the jobs
-// that have no alarm, and those at a device that works, whose alarm is about to end.
+// that have no alarm, and those for which one is not enough: they must expire, or are at a device that works.
 func (w *walk) unattended() []api.Job {
 	for _, p := range only(w.printers(), func(p api.Printer) bool { return p.Paused }) {
 		w.tell(p, "resume", api.Cause{})
@@ -55,11 +56,19 @@ func (w *walk) unattended() []api.Job {
 			w.end(j, "cancel", false)
 		case j.Reason == "job-hold-until-specified":
 			w.act(j, "release", api.Release{})
+		case j.TTL != "" && w.unsent(j):
 		case bound(j.State) && w.device(w.history.devices[j.Attempts[len(j.Attempts)-1].Device]).state != dead:
 		default:
 			return !alarmed(j)
 		}
 		return true
+	})
+}
+
+// unsent reports whether the log proves that nothing of a job was ever sent. A print head gets units without an announcement.
+func (w *walk) unsent(j api.Job) bool {
+	return !slices.ContainsFunc(w.history.jobs[j.ID].attempts, func(a *attempt) bool {
+		return a.announced || w.device(w.history.devices[a.device]).head != nil
 	})
 }
 

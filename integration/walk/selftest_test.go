@@ -56,6 +56,7 @@ func TestCheck(t *testing.T) {
 		{"in_doubt=reprint skips", goesOn, "A1 A4", 0, "undeclared"},
 		{"in_doubt=skip", skips + goesOn, "A1 A4", 0, ""},
 		{"in_doubt=skip doubles", skips + goesOn, "A1 A2 A2 A3 A4", 0, "undeclared"},
+		{"withdrawn too late", start + `"job":1,"index":20,"type":"done","attempt":10,"printed":1,"state":"processing"` + end, "A1 A2 A3 A4", 0, ""},
 		{"inside an attempt", start + all + other, "A1 A2 B1 B1 A3 A4", 0, "mixed"},
 		{"inside, not named", held + other + resolve + again + "2" + end, "A1 A2 B1 B1 A3 A4", 0, "mixed"},
 		{"inside, named", held + other + resolve + again + `2,"inside":[2]` + end, "A1 A2 B1 B1 A3 A4", 0, ""},
