@@ -68,17 +68,22 @@ func (s *site) goOn() {
 	}
 }
 
-// TestRestoreRunbook makes a backup, loses all members, and restores it. The computer's sign-in has to survive that.
-func TestRestoreRunbook(t *testing.T) {
-	t.Parallel()
+// restore makes a backup, loses all members, and restores it.
+func (s *site) restore() {
 	if _, ok := harness.LookPath("age-keygen"); !ok {
-		harness.Missing(t, "PRINTQ_AGE", "age is not installed")
+		harness.Missing(s.t, "PRINTQ_AGE", "age is not installed")
 	}
-	s := newSite(harness.Within(t, time.Minute), t)
 	s.follow("backup.md", "## Back up\n", 4)
 	s.lose("10.0.0.1", "10.0.0.2", "10.0.0.3")
 	s.take(s.byAddr[computer], fmt.Sprintf("cp printq.backup key.txt %s", s.byAddr["10.0.0.1"].home))
 	s.follow("backup.md", "## Restore\n", 2)
+}
+
+// TestRestoreRunbook restores a backup. The computer's sign-in has to survive that.
+func TestRestoreRunbook(t *testing.T) {
+	t.Parallel()
+	s := newSite(harness.Within(t, time.Minute), t)
+	s.restore()
 	s.goOn()
 }
 
