@@ -20,7 +20,9 @@ func (w *walk) reckon() {
 	}
 	var faults []fault
 	for _, j := range w.settle(w.unattended) {
-		faults = append(faults, fault{j.ID, "forgotten", fmt.Sprintf("it is %s (%s: %s), and neither moves nor has an alarm", j.State, j.Reason, j.Waits)})
+		alarms := w.somePrinter(func(p api.Printer) bool { return p.Name == j.Printer }).NeedsPerson
+		faults = append(faults, fault{j.ID, "forgotten", fmt.Sprintf("it stays %s (%s: %s); it needs %q, and its printer has the alarms %v",
+			j.State, j.Reason, j.Waits, j.NeedsPerson, alarms)})
 	}
 	for _, j := range w.settle(w.uncanceled) {
 		faults = append(faults, fault{j.ID, "immortal", fmt.Sprintf("it is %s (%s: %s) after a forced cancel", j.State, j.Reason, j.Waits)})
@@ -47,9 +49,8 @@ func (w *walk) unattended() []api.Job {
 	for _, p := range only(w.printers(), func(p api.Printer) bool { return p.Paused }) {
 		w.tell(p, "resume", api.Cause{})
 	}
-	jobs := w.jobs()
+	jobs, printers := w.jobs(), w.printers()
 	w.readLog()
-	alarmed := w.alarmed()
 	return only(jobs, func(j api.Job) bool {
 		switch {
 		case j.SHA256 == "":
@@ -59,7 +60,7 @@ func (w *walk) unattended() []api.Job {
 		case j.TTL != "" && w.unsent(j):
 		case bound(j.State) && w.device(w.history.devices[j.Attempts[len(j.Attempts)-1].Device]).state != dead:
 		default:
-			return !alarmed(j)
+			return !alarmed(j, printers)
 		}
 		return true
 	})
@@ -72,9 +73,11 @@ func (w *walk) unsent(j api.Job) bool {
 	})
 }
 
-// alarmed returns a function that reports whether an alarm covers a job.
-func (w *walk) alarmed() func(api.Job) bool {
-	return func(api.Job) bool { return true } // ALARM
+// alarmed reports whether a job needs a person, and its printer has the alarm for that.
+func alarmed(j api.Job, printers []api.Printer) bool {
+	return j.Waits != "" && slices.ContainsFunc(printers, func(p api.Printer) bool {
+		return p.Name == j.Printer && slices.ContainsFunc(p.NeedsPerson, func(n api.Need) bool { return n.Cause == j.NeedsPerson })
+	})
 }
 
 // uncanceled cancels all jobs by force, and returns those that it has found.
