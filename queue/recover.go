@@ -102,7 +102,11 @@ func (t *transition) writeResume(d *device, j *job, m *queuepb.Resume, outcome, 
 	if j != nil {
 		t.num("attempt", j.attempt().Number)
 		t.str("outcome", outcome)
-		t.num("printed", uint64(j.Printed))
+		printed := j.Printed
+		if outcome == "stopped" && t.version >= OutageVersion { // a move has started the job over
+			printed = j.attempt().Printed
+		}
+		t.num("printed", uint64(printed))
 		t.str("state", j.state().String())
 		t.writeDoubt(j)
 	}
