@@ -78,10 +78,12 @@ func (w *walk) newDevice(kind string) *device {
 		label := kind == "label"
 		d.jet = emulator.NewJetDirect(emulator.Options{PageTime: pageTime, HostStatus: label, Received: &d.received})
 		err = d.jet.StartAt(addr)
-		d.emulated, d.uri = d.jet, "socket://"+addr+"?pjl=on" // with auto, a slow first answer makes it blind
+		protocol := "pjl=on" // with auto, a slow first answer makes it blind
 		if label {
-			d.uri = fmt.Sprintf("socket://%s?status=zpl&window=%d", addr, one(w, 1, 1, 4))
+			protocol = "status=zpl"
 		}
+		// With a window of 1, a printer often runs empty between two windows, when the next is announced but not sent.
+		d.emulated, d.uri = d.jet, fmt.Sprintf("socket://%s?%s&window=%d", addr, protocol, one(w, 1, 1, 8))
 	}
 	w.T.Cleanup(func() { d.Close() })
 	w.must(err)
