@@ -39,6 +39,7 @@ type device struct {
 
 type emulated interface {
 	press.Emulated
+	Wait(context.Context, func([]emulator.Page) bool) ([]emulator.Page, error)
 	Reset()
 	Close() error
 }

@@ -1,11 +1,13 @@
 package walk
 
 import (
+	"context"
 	"net/http"
 	"slices"
 	"time"
 
 	"printq/http/api"
+	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 )
 
@@ -125,16 +127,20 @@ func (w *walk) callOff() {
 	if d == nil {
 		return
 	}
-	state, early := one(w, off, empty, empty), one(w, false, true)
+	state, early := one(w, off, empty, empty, empty), one(w, false, false, true)
 	if early {
 		w.spoil(d, state)
 	}
 	w.submit(printer)
-	harness.Sleep(w.ctx, 3*pageTime)
 	if !early {
+		ctx, cancel := context.WithTimeout(w.ctx, 10*pageTime) // the job may go elsewhere, or wait
+		defer cancel()
+		before := len(d.Pages())
+		_, _ = d.Wait(ctx, func(paper []emulator.Page) bool { return len(paper) > before })
+		harness.Sleep(w.ctx, pageTime/2) // until the next page is on its way
 		w.spoil(d, state)
-		harness.Sleep(w.ctx, 3*pageTime)
 	}
+	harness.Sleep(w.ctx, 3*pageTime)
 	w.end(w.jobAt(d), one(w, "cancel", "hold", "move"), one(w, false, true, true))
 }
 
