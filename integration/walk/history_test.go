@@ -41,7 +41,8 @@ type fault struct {
 }
 
 type job struct {
-	id uint64
+	id    uint64
+	first uint64 // of the documents that were sent as one job
 	*document
 	attempts []*attempt
 	lines    []string
@@ -68,6 +69,7 @@ type line struct {
 	Printed                          int
 	From                             any // in a client's request, its address
 	Inside                           []uint64
+	PartOf                           uint64 `json:"part_of"`
 	InDoubt                          string `json:"in_doubt"`
 	Doubt                            *api.Doubt
 	Devices                          []api.Device
@@ -94,7 +96,7 @@ func (h *history) read(text string) error {
 	}
 	j := h.jobs[l.Job]
 	if j == nil {
-		j = &job{id: l.Job}
+		j = &job{id: l.Job, first: cmp.Or(l.PartOf, l.Job)}
 		h.jobs[l.Job] = j
 	}
 	j.lines = append(j.lines, text)

@@ -56,7 +56,10 @@ func (w *walk) unattended() []api.Job {
 		case j.SHA256 == "":
 			w.end(j, "cancel", false)
 		case j.Reason == "job-hold-until-specified":
-			w.act(j, "release", api.Release{})
+			// A release reaches all documents of a job, so it is refused while one of them needs a person.
+			return w.act(j, "release", api.Release{}) || !slices.ContainsFunc(jobs, func(other api.Job) bool {
+				return w.history.jobs[other.ID].first == w.history.jobs[j.ID].first && alarmed(other, printers)
+			})
 		case j.TTL != "" && w.unsent(j):
 		case bound(j.State) && w.device(w.history.devices[j.Attempts[len(j.Attempts)-1].Device]).state != dead:
 		default:
