@@ -51,7 +51,8 @@ type Server struct {
 	stop     context.CancelCauseFunc
 	running  sync.WaitGroup
 
-	printing sync.Mutex // guards the printer and ready; locked before mu
+	printing sync.Mutex // guards the printer, opened and ready; locked before mu
+	opened   bool       // the printer has answered Open since the head started, and the last time
 	ready    readiness
 
 	mu             sync.Mutex // guards what follows
@@ -287,7 +288,7 @@ func (s *Server) settle(ctx context.Context, printable bool) error {
 		opening.InFlight, opening.Since = true, b.since(s.boot)
 	}
 	about, err := s.printer.Open(ctx, opening)
-	if err != nil {
+	if s.opened = err == nil; err != nil {
 		return asTrouble(err)
 	}
 	s.mu.Lock()

@@ -180,6 +180,12 @@ type readiness struct {
 // prepare makes the printer ready, once per attempt as long as nothing fails. It returns the unit with the
 // printer's page counter before it. The counter is known if each unit is a page, or for the first unit.
 func (s *Server) prepare(u Unit, job device.Job, to int) (*begun, error) {
+	if !s.opened { // a claim outlasts a restart of the head; what the head knew of its printer does not
+		if _, err := s.printer.Open(s.ctx, device.Opening{Token: queue.Token{Term: 1, Index: 1}}); err != nil {
+			return nil, asTrouble(err)
+		}
+		s.opened = true
+	}
 	if s.ready.attempt != u.Attempt || s.ready.Single {
 		ready, err := s.printer.Ready(s.ctx, job)
 		if err != nil {
