@@ -41,7 +41,7 @@ func (t *transition) choose() {
 	}
 	slices.SortFunc(idle, byPool)
 	for _, d := range idle {
-		if j := d.next(); j != nil {
+		if j := d.next(); j != nil && !t.passOver(d) {
 			j.Printed = j.Start
 			t.dropPlan(j)
 			inside := j.noteInside(d)

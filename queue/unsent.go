@@ -108,6 +108,16 @@ func (t *transition) giveBack(d *device, cause string) {
 	}
 }
 
+// passOver sets an idle device aside, and reports so, if it would have to give its next job back to the pool at once.
+func (t *transition) passOver(d *device) bool {
+	if t.version < OutageVersion || d.reserved != nil || d.canPrint() || !slices.ContainsFunc(d.printer.devices, (*device).canPrint) {
+		return false
+	}
+	t.setAside(d)
+	t.deviceChanged(d)
+	return true
+}
+
 // setAside ends the claim of a device that cannot print, so that it gets no job until it has answered again.
 func (t *transition) setAside(d *device) {
 	d.Token, d.Resumed, d.Closing, d.OutOfOrder = nil, false, 0, true

@@ -108,6 +108,22 @@ func TestPoolTakesUnsentJobAfterFailover(t *testing.T) {
 	w.prints(0, id)
 }
 
+func TestPoolPassesOverIdleDeviceThatIsDown(t *testing.T) {
+	for _, pool := range []string{poolBalanced, poolOrdered, poolStandby} {
+		w := blindWorld(t, &queuepb.PrinterSettings{Pool: pool}, 2)
+		w.reports(1, Offline)
+		first := w.submit("p", 3, 1)
+		w.prints(0, first)
+
+		// It gets jobs again once it has answered a new claim.
+		if d := w.Drive(1); d.Token != (Token{}) {
+			t.Errorf("pool %q: nothing makes the driver try the device again: %+v", pool, d)
+		}
+		w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
+		w.prints(w.submit("p", 3, 1), first)
+	}
+}
+
 func TestAddedDeviceTakesUnsentJob(t *testing.T) {
 	w := blindWorld(t, &queuepb.PrinterSettings{}, 1)
 	id := w.submit("p", 3, 1)
