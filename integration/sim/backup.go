@@ -51,8 +51,10 @@ func RunBackup(p Plan, m Mutant) (r Result) {
 	w.play(w.plan.Steps, w.plan.Length)
 	w.runUntil(w.now + w.plan.Length)
 	w.heal()
+	w.outlast()
 	w.drain()
 	w.successor.checkEnd()
+	w.checkRecorded()
 	return r
 }
 
@@ -69,6 +71,7 @@ func (w *World) play(steps []Step, end time.Duration) {
 	}
 	w.after(100*time.Millisecond, w.clients.configure)
 	w.after(time.Second, w.clients.attend)
+	w.after(time.Second, w.watchWaits)
 	w.after(time.Second, w.watchLearners)
 }
 
@@ -80,23 +83,40 @@ func (w *World) runUntilLost(r *rand.Rand, older *savedState) *savedState {
 	backup := busy + upTo(2*time.Second)
 	end := backup + upTo([]time.Duration{200 * time.Millisecond, 2 * time.Second, 10 * time.Second}[r.IntN(3)])
 	began := w.now
-	w.play(slices.Concat(w.plan.Steps, busySteps(r, w.plan.Printers, busy, backup)), end)
+	w.play(slices.Concat(w.plan.Steps, busySteps(r, len(w.plan.printerNames()), busy, backup)), end)
 	w.runUntil(began + backup)
 	saved := older
 	if older == nil || r.IntN(2) == 0 {
 		saved = w.save()
 	}
-	w.runUntil(began + end)
+	if w.plan.Outages && r.IntN(2) == 0 {
+		w.runUntilMidJob(began + end)
+	} else {
+		w.runUntil(began + end)
+	}
 	w.trace.logf(w.now, "THE CLUSTER IS LOST")
 	for _, m := range w.members {
 		m.gone = true
 		m.stop(true)
 	}
 	w.runUntil(w.now + 20*time.Second) // longer than any request is under way
-	for slices.ContainsFunc(w.trays, func(t *tray) bool { return t.down || t.hung || t.plain != nil && len(t.plain.buffer) > 0 }) {
+	for slices.ContainsFunc(w.trays, func(t *tray) bool {
+		return t.down && !t.dead || t.empty || t.hung || t.plain != nil && len(t.plain.buffer) > 0
+	}) {
 		w.runUntil(w.now + time.Second)
 	}
 	return saved
+}
+
+// runUntilMidJob runs until a job that has yet to begin is partly out, at most until the end.
+func (w *World) runUntilMidJob(end time.Duration) {
+	last := w.committed.last()
+	begun := func(d queue.Drive) bool {
+		return d.Work != nil && d.Work.Attempt > last && d.Work.Printed > 0 && d.Work.Printed+2 < d.Work.Units*d.Work.Copies
+	}
+	for w.now < end && !slices.ContainsFunc(w.committed.drives, begun) {
+		w.runUntil(w.now + 10*time.Millisecond)
+	}
 }
 
 // busySteps returns steps that leave many jobs unfinished in a backup, and that change their fate after it.
@@ -130,7 +150,7 @@ func (w *World) save() *savedState {
 	if err != nil {
 		w.violated(1, "what member %d stores does not load: %v", m.id, err)
 	}
-	if state.Index() < 2 { // it has only just joined
+	if state.Index() < 2 || state.Seq() == 0 { // it has only just joined, or the state has no time yet
 		return nil
 	}
 	for _, i := range indexes(slices.Collect(state.Documents())) {
@@ -162,7 +182,7 @@ func (w *World) nextWorld(nth int) *World {
 	}
 	// The clients go on counting, so that keys, documents and invitations are new. They wait for no old answer.
 	c := &next.clients
-	c.pages, c.invitations = w.clients.pages, w.clients.invitations
+	c.pages, c.invitations, c.pools = w.clients.pages, w.clients.invitations, w.clients.pools
 	c.submissions = slices.Repeat([]*submission{{job: 1}}, len(w.clients.submissions))
 	return next
 }

@@ -24,6 +24,8 @@ type successor struct {
 	// missing, because they were in doubt or a blind printer has lost them.
 	held, decided, incomplete map[uint64]bool
 	findings                  map[uint64]queue.Finding // after the last entry
+	silent                    map[int]bool             // devices that have not answered their recall, after the last entry
+	gaveUp                    map[uint64]bool          // jobs whose device a person has given up in an earlier cluster
 	stopped                   map[string]bool          // printers that nobody has adopted
 }
 
@@ -31,7 +33,7 @@ type successor struct {
 func newSuccessor(w, old *World, backup *queue.State, decided map[uint64]bool) *successor {
 	c := &successor{
 		w: w, jobs: slices.Collect(backup.LiveJobs(0)), sheets: old.paper.sheets, lastJob: old.committed.state.LastJob(), out: map[pageKey]bool{},
-		held: map[uint64]bool{}, decided: maps.Clone(decided), incomplete: map[uint64]bool{}, stopped: map[string]bool{},
+		held: map[uint64]bool{}, decided: maps.Clone(decided), incomplete: map[uint64]bool{}, stopped: map[string]bool{}, gaveUp: map[uint64]bool{},
 	}
 	if before := old.successor; before != nil {
 		c.sheets, c.lastJob, c.incomplete = slices.Concat(before.sheets, c.sheets), max(before.lastJob, c.lastJob), before.incomplete
@@ -43,9 +45,10 @@ func newSuccessor(w, old *World, backup *queue.State, decided map[uint64]bool) *
 	}
 	for _, j := range c.jobs {
 		c.held[j.Id] = true
+		c.gaveUp[j.Id] = old.successor != nil || old.committed.jobs[j.Id].gaveUp != 0
 		for _, s := range c.sheets {
 			if s.job == j.Id && !superseded(j, s) {
-				c.noteSheet(backup.Drives(), j, s)
+				c.noteSheet(backup, j, s)
 			}
 		}
 	}
@@ -60,10 +63,12 @@ func superseded(j *queue.Job, s sheet) bool {
 }
 
 // noteSheet notes a sheet of a restored job, if it came out of a device that the backup knows.
-func (c *successor) noteSheet(drives []queue.Drive, j *queue.Job, s sheet) {
+func (c *successor) noteSheet(backup *queue.State, j *queue.Job, s sheet) {
+	drives, r := backup.Drives(), routesOf(backup)
+	own := []string{cmp.Or(r[j.Printer].Settings.AliasOf, j.Printer), r.host(j.Printer), r.host(cmp.Or(j.MoveTo, j.Printer))}
 	switch i := slices.IndexFunc(drives, func(d queue.Drive) bool { return d.URI == c.w.trays[s.tray].uri() }); {
 	case i < 0:
-	case drives[i].Printer == j.Printer, drives[i].Printer == j.MoveTo:
+	case slices.Contains(own, drives[i].Printer):
 		c.out[pageKey{s.job, s.unit}] = true
 	case c.listed(s):
 		c.w.counts.add("restored job had been moved to a tray")
@@ -75,6 +80,12 @@ func (c *successor) noteSheet(drives []queue.Drive, j *queue.Job, s sheet) {
 func (c *successor) listed(s sheet) bool {
 	t := c.w.trays[s.tray]
 	return t.lists() && slices.ContainsFunc(t.ledger, func(l ledgerLine) bool { return l.unit.Job == s.job && l.unit.Attempt == s.attempt })
+}
+
+// noteRemoved forgets the sheets of other printers' trays that were removed before they had answered. Like those of a tray
+// that has lost its ledger, they are beyond rule R13.
+func (c *successor) noteRemoved() {
+	c.moved = slices.DeleteFunc(c.moved, func(s sheet) bool { return c.silent[s.tray] && c.w.trays[s.tray].deviceID() == 0 })
 }
 
 func (c *successor) noteIncomplete(w *World) {
@@ -94,8 +105,16 @@ func (h *committedLog) beginAt(store *memoryStore) {
 	}
 	h.view = store.clone()
 	h.skippedEntries, h.skippedLines, h.drives = h.state.Index()-1, h.state.Seq(), h.state.Drives()
-	for j := range h.state.LiveJobs(0) {
-		h.jobs[j.Id] = &jobHistory{attempts: map[uint64]bool{}, latest: j.InDoubt.GetId()}
+	h.routes = routesOf(h.state)
+	for _, j := range slices.Backward(slices.Collect(h.state.LiveJobs(0))) { // the oldest first
+		h.jobs[j.Id] = &jobHistory{
+			attempts: map[uint64]bool{}, latest: j.InDoubt.GetId(), lastDoubt: doubtRange{ID: j.InDoubt.GetId()},
+			restored: len(j.Attempts) > 0, unreleased: j.Restored != nil && j.Reserved == 0,
+		}
+		if j.Created || j.PartOf != 0 {
+			h.observePart(j.Id, cmp.Or(j.PartOf, j.Id))
+			h.jobs[j.Id].whole.split = j.HoldForRelease != 0 // for all that is known
+		}
 	}
 	for _, r := range h.state.Members()[1:] {
 		for uint64(len(h.w.members)) < r.Id {
@@ -112,6 +131,7 @@ func (c *successor) begin() {
 		c.w.violated(18, "the next job is number %d, and %d was given", next, c.lastJob)
 	}
 	c.observe(queue.Result{})
+	c.takeOverPaper()
 	for _, t := range c.w.trays {
 		if c.w.oneIn(4) {
 			t.inject(Step{Kind: Hang, For: c.w.between(time.Second, 6*time.Second)})
@@ -120,8 +140,20 @@ func (c *successor) begin() {
 	c.w.after(c.w.between(0, time.Second), c.attend)
 }
 
-// attend is a person who adopts printers in any order, and releases the jobs that are safe. Now and then the person
-// releases another one.
+// takeOverPaper puts the last sheet of each tray on the new cluster's paper, if the tray will report it: invariant 16 holds
+// for a restored job that goes on there.
+func (c *successor) takeOverPaper() {
+	h, seen := &c.w.committed, map[int]bool{}
+	for _, s := range slices.Backward(c.sheets) {
+		if j := h.job(s.job); !seen[s.tray] && j.GetRestored() != nil && !c.gaveUp[s.job] && c.out[pageKey{s.job, s.unit}] && c.listed(s) {
+			c.w.paper.sheets = append(c.w.paper.sheets, s)
+		}
+		seen[s.tray] = true
+	}
+}
+
+// attend is a person who adopts printers in any order, releases the jobs that are safe, and says where those go on that
+// are partly printed. Now and then the person releases another one.
 func (c *successor) attend() {
 	w := c.w
 	if w.healed {
@@ -129,15 +161,28 @@ func (c *successor) attend() {
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.stopped)) {
 		if w.oneIn(3) {
-			w.clients.command(&queuepb.Command{Body: &queuepb.Command_AdoptPrinter{AdoptPrinter: &queuepb.AdoptPrinter{Name: name}}})
+			w.clients.command(adopt(name))
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(c.findings)) {
 		if c.safe(id) && w.oneIn(2) || w.oneIn(40) {
-			w.clients.command(&queuepb.Command{Body: &queuepb.Command_Release{Release: &queuepb.Release{Job: id}}})
+			w.clients.command(action(Release, id, ""))
+		} else if c.findings[id] == queue.PartlyPrinted && w.oneIn(8) {
+			c.resolve(id)
 		}
 	}
 	w.after(w.between(20*time.Millisecond, time.Second), c.attend)
+}
+
+// resolve counts the sheets of a job that have come out.
+func (c *successor) resolve(id uint64) {
+	out := uint32(0)
+	for c.out[pageKey{id, int(out) + 1}] {
+		out++
+	}
+	if j := c.w.committed.job(id); j.Units == j.Pages { // otherwise its plan is lost
+		c.w.clients.command(resolved(id, out))
+	}
 }
 
 // safe reports whether the rule promises that a release of the job prints exactly what is missing.
@@ -157,7 +202,10 @@ func (c *successor) observe(r queue.Result) {
 			c.observeLine(l)
 		}
 	}
-	c.findings = map[uint64]queue.Finding{}
+	c.findings, c.silent = map[uint64]queue.Finding{}, map[int]bool{}
+	for _, d := range c.w.committed.drives {
+		c.silent[c.w.trayAt(d.URI).number] = d.Recall != nil
+	}
 	for j := range c.w.committed.state.LiveJobs(0) {
 		if j.Restored != nil {
 			c.findings[j.Id] = queue.FindingOf(j.Restored)
@@ -168,6 +216,8 @@ func (c *successor) observe(r queue.Result) {
 func (c *successor) observeLine(l line) {
 	f, restored := c.findings[l.Job]
 	switch l.Type {
+	case "printer-set":
+		c.noteRemoved()
 	case "printer-adopted":
 		delete(c.stopped, l.Printer)
 	case "release", "resolve":

@@ -62,7 +62,7 @@ func (p *plainPrinter) stateFor(o device.Opening) device.State {
 // handOver moves a device at rest into the world of the next cluster.
 func (t *tray) handOver(next *World) {
 	old := &t.w.committed
-	t.w = next
+	t.w, t.inUnit = next, nil
 	p := t.plain
 	if p == nil {
 		return

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"testing/cryptotest"
 )
@@ -61,7 +62,7 @@ func TestBackups(t *testing.T) {
 	}
 }
 
-// backupBugs are bugs of rule R13. Invariant 18 must find them.
+// backupBugs are bugs of rule R13. Invariant 18 must find them, or a violation with their text.
 var backupBugs = []sourceBug{
 	{
 		name: "restore-holds-no-job",
@@ -81,6 +82,7 @@ var backupBugs = []sourceBug{
 		new:  `(m.Epoch == d.Epoch && m.Cluster == d.Recall.Cluster || PLANTED)`,
 	},
 	{name: "other-trays-not-awaited", old: `last := len(t.silentTrays()) == 0`, new: `last := len(t.silentTrays()) == 0 || PLANTED`},
+	{name: "recalled-job-reserves-nothing", old: "		t.reserveForTraces(d, traces)\n", new: "		if !PLANTED {\n			t.reserveForTraces(d, traces)\n		}\n", text: "inside"},
 	{name: "held-job-counts-as-not-printed", old: `case j.Printed > j.Start: //`, new: `case j.Printed > j.Start && !PLANTED: //`},
 }
 
@@ -89,7 +91,7 @@ func searchBackupBug(t *testing.T) {
 	for _, b := range backupBugs {
 		if b.name == *active {
 			search(t, b.name, func(seed uint64) *Violation {
-				if v := runBackup(t, seed).Violation; v != nil && v.Invariant == 18 {
+				if v := runBackup(t, seed).Violation; v != nil && (b.text == "" && v.Invariant == 18 || b.text != "" && strings.Contains(v.Text, b.text)) {
 					return v
 				}
 				return nil

@@ -9,10 +9,16 @@ import (
 
 // attemptFacts is what the log says of one attempt.
 type attemptFacts struct {
+	device    uint64 // a tray that is removed and added again gets a new number
 	tray      *tray
 	round     int // how often the job had been started from its first unit
 	announced int
 	remote    string
+	modern    bool // it began in a cluster version with the rules R15 to R19
+	// The entry that ended it, and the units that were then recorded as out.
+	ended        uint64
+	recorded     int
+	forcedCancel bool
 }
 
 // A roundOutput is what came out of a job since it was last started from its first unit, as far as printers without a
@@ -42,7 +48,7 @@ func (h *committedLog) observeAttempts(r queue.Result) {
 		if d == nil || d.Work == nil || h.attempts[attemptKey{d.Work.Job, d.Work.Attempt}] != nil {
 			continue
 		}
-		j, a := h.jobs[d.Work.Job], &attemptFacts{tray: h.w.trayAt(d.URI)}
+		j, a := h.jobs[d.Work.Job], &attemptFacts{tray: h.w.trayAt(d.URI), device: id, modern: h.modern()}
 		if j.fromStart {
 			j.round++
 		}
@@ -50,7 +56,7 @@ func (h *committedLog) observeAttempts(r queue.Result) {
 			j.roundStart = d.Work.Start
 		}
 		j.fromStart, j.begun, j.latest = false, true, d.Work.Attempt
-		a.round = j.round
+		a.round, j.facts = j.round, append(j.facts, a)
 		h.attempts[attemptKey{d.Work.Job, d.Work.Attempt}] = a
 	}
 }

@@ -1,8 +1,10 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"printq/queue"
@@ -23,9 +25,9 @@ func (w *World) heal() {
 	}
 	n.loss, n.duplicate, n.delayed = -1<<20, -1<<20, -1<<20
 	for _, t := range w.trays {
-		t.crashAfterPrint, t.crashBeforePrint = false, false
+		t.crashAfterPrint, t.crashBeforePrint, t.inUnit = false, false, nil
 		if t.plain != nil {
-			t.plain.outOfPaper, t.plain.inUse, t.plain.nextDeliveries = false, false, nil
+			t.plain.outOfPaper, t.plain.inUse, t.plain.nextDeliveries = t.empty, false, nil
 		}
 		t.resume()
 	}
@@ -50,6 +52,44 @@ func (w *World) heal() {
 	w.after(0, w.clients.operate)
 }
 
+// outlast lets the outages of devices go on in a healed cluster, while nobody helps. All jobs that can go on must do so, and
+// the others must say why they do not. Then the devices are repaired, apart from the dead ones.
+func (w *World) outlast() {
+	if !w.plan.Outages {
+		return
+	}
+	w.neglected = true
+	for end := w.now + drainTime; ; {
+		w.runUntil(w.now + time.Second)
+		invariant, text := w.restless()
+		if text == "" {
+			break
+		}
+		if w.now >= end {
+			w.violated(invariant, "%s", text)
+			break
+		}
+	}
+	w.neglected = false
+	w.trace.logf(w.now, "REPAIR")
+	for _, t := range w.trays {
+		t.endOutage()
+	}
+}
+
+// restless describes something that has yet to happen without a person, and returns the invariant that demands it.
+func (w *World) restless() (invariant int, text string) {
+	h := &w.committed
+	if text := cmp.Or(w.clients.unanswered(), h.moving()); text != "" || !h.modern() {
+		return 14, "the healed cluster does not come to rest: " + cmp.Or(text, "its version is not raised")
+	}
+	jobs := slices.Collect(h.state.LiveJobs(0))
+	if text := h.stranded(jobs); text != "" {
+		return unsentInvariant, text
+	}
+	return waitsInvariant, h.unnoticed(jobs)
+}
+
 // drain lets time pass until everything has finished (invariant 14).
 func (w *World) drain() {
 	end := w.now + drainTime
@@ -65,10 +105,8 @@ func (w *World) drain() {
 
 // unfinished describes something that has not finished, or returns "".
 func (w *World) unfinished() string {
-	for _, sub := range w.clients.submissions {
-		if sub.job == 0 {
-			return fmt.Sprintf("%s has no answer", sub.key)
-		}
+	if text := w.clients.unanswered(); text != "" {
+		return text
 	}
 	for _, t := range w.trays {
 		if t.plain != nil && len(t.plain.buffer) > 0 {
@@ -81,6 +119,11 @@ func (w *World) unfinished() string {
 			state += "; " + describe(d)
 		}
 		return state
+	}
+	for _, d := range w.committed.drives {
+		if w.trayAt(d.URI).dead {
+			return "a dead device is still there: " + describe(d)
+		}
 	}
 	if text := w.unsettled(); text != "" {
 		return text
@@ -113,6 +156,7 @@ func (w *World) checkEnd() {
 		w.checkSubmission(sub)
 	}
 	w.paper.checkEnd()
+	w.checkRecorded()
 	var first *member
 	for _, m := range w.members {
 		if m.gone {
@@ -141,6 +185,8 @@ func (w *World) checkSubmission(sub *submission) {
 	case state == queue.Canceled && h != nil && h.canceled:
 	case state == queue.Aborted && sub.ttl > 0 && h != nil && (!w.medianHolds || h.abortedAt-sub.submittedAt >= sub.ttl-w.expiryTolerance()):
 		w.counts.add("job expired")
+	case state == queue.Canceled && j.Reason == queue.ReleaseExpired && sub.owner != "":
+		w.counts.add("job not collected")
 	default:
 		w.violated(2, "%s, job %d, has ended as %v, %s", sub.key, sub.job, state, j.Reason)
 	}

@@ -53,13 +53,20 @@ func (m *member) checkExpiries(entries []*raftpb.Entry) {
 }
 
 // checkExpiry checks an expiry against the true time: a wrong clock must not abort a job early.
-func (h *committedLog) checkExpiry(j *jobHistory, id uint64) {
-	w, sub := h.w, h.w.clients.submissionOfJob(id)
+func (h *committedLog) checkExpiry(j *jobHistory, l line) {
+	w, id, sub := h.w, l.Job, h.w.clients.submissionOfJob(l.Job)
+	if len(j.facts) > 0 {
+		w.counts.add("job expired after it was given to a device")
+	}
 	if sub == nil || !w.medianHolds {
 		return
 	}
-	if lived := w.now - sub.submittedAt; lived < sub.ttl-w.expiryTolerance() {
-		w.violated(0, "job %d expired after %v, but its time to live is %v", id, lived, sub.ttl)
+	ttl := sub.ttl
+	if l.Reason == queue.ReleaseExpired {
+		ttl = holdForRelease
+	}
+	if lived := w.now - sub.submittedAt; lived < ttl-w.expiryTolerance() {
+		w.violated(0, "job %d expired after %v, but its time to live is %v", id, lived, ttl)
 	}
 	if w.clockWasOff(j.submittedAt) {
 		w.counts.add("race: job expired in time under a clock that jumped")
@@ -90,7 +97,7 @@ func (w *World) overdue() *queue.Job {
 	}
 	for j := range w.committed.state.LiveJobs(0) {
 		h := w.committed.jobs[j.Id]
-		if j.Ttl > 0 && len(j.Attempts) == 0 && h != nil && w.now-h.submittedAt > time.Duration(j.Ttl)+2*clockNear+3*time.Second { // stamped by a clock that is ahead, compared with one that is behind
+		if j.Ttl > 0 && j.Bytes > 0 && h != nil && (h.unsent() || w.committed.unasked(j)) && w.now-h.submittedAt > time.Duration(j.Ttl)+2*clockNear+3*time.Second { // stamped by a clock that is ahead, compared with one that is behind
 			return j
 		}
 	}
@@ -100,7 +107,7 @@ func (w *World) overdue() *queue.Job {
 // watchExpiry looks for overdue jobs every second.
 func (w *World) watchExpiry() {
 	if j := w.overdue(); j != nil {
-		w.violated(0, "job %d was submitted %v ago, its time to live is %v, but it has not expired", j.Id, w.now-w.committed.jobs[j.Id].submittedAt, time.Duration(j.Ttl))
+		w.violated(unsentInvariant, "job %d was submitted %v ago, its time to live is %v, but it has not expired", j.Id, w.now-w.committed.jobs[j.Id].submittedAt, time.Duration(j.Ttl))
 	}
 	w.after(time.Second, w.watchExpiry)
 }

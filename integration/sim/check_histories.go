@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -58,10 +59,19 @@ func (l *clientHistories) beginCommand(cmd *queuepb.Command) *operation {
 	}
 	switch b := cmd.GetBody().(type) {
 	case *queuepb.Command_Cancel:
+		if b.Cancel.Force {
+			return job(doForceCancel, b.Cancel.Job)
+		}
 		return job(doCancel, b.Cancel.Job)
 	case *queuepb.Command_Hold:
+		if b.Hold.Force {
+			return job(doForceHold, b.Hold.Job)
+		}
 		return job(doHold, b.Hold.Job)
 	case *queuepb.Command_Release:
+		if b.Release.At != "" {
+			return job(doReleaseAt, b.Release.Job)
+		}
 		return job(doRelease, b.Release.Job)
 	case *queuepb.Command_Move:
 		if b.Move.Force {
@@ -93,7 +103,7 @@ func (l *clientHistories) end(o *operation, job uint64, err error) {
 		o.pending, o.out = false, opOutput{status: done, job: job}
 	case errors.Is(err, node.ErrNoQuorum), errors.Is(err, node.ErrFull), errors.Is(err, node.ErrDiskFull), errors.Is(err, node.ErrStopping):
 		o.dropped = true // these errors say that nothing was proposed
-	case errors.Is(err, queue.ErrNoPrinter) && (o.in.verb == doMove || o.in.verb == doForceMove):
+	case errors.Is(err, queue.ErrNoPrinter) && (o.in.verb == doMove || o.in.verb == doForceMove || o.in.verb == doReleaseAt):
 		o.pending, o.out = false, opOutput{status: refused} // it is the other printer that does not exist
 	case errors.Is(err, queue.ErrNoJob), errors.Is(err, queue.ErrNoPrinter):
 		o.pending, o.out = false, opOutput{status: absent}
@@ -129,16 +139,39 @@ func (l *clientHistories) observe(m *member, began time.Duration) {
 		}
 	}
 	for i := range l.w.plan.Printers {
-		name := fmt.Sprint("p", i)
+		name := printerName(i)
 		l.addRead("printer "+name, began, outputOfPrinter(m.core.State().Printer(name)))
 	}
+}
+
+// onOtherDocuments returns the actions on the other documents of a job, which count for this one too (rule R19).
+func (l *clientHistories) onOtherDocuments(object string) (ops []*operation) {
+	id, isJob := jobID(object)
+	j := l.w.committed.jobs[id]
+	if !isJob || j == nil || j.whole == nil {
+		return nil
+	}
+	for _, other := range j.whole.documents {
+		for _, o := range l.objects[jobName(other)] {
+			if other != id && o.in.verb.reachesAll() && o.out.status != absent {
+				ops = append(ops, o)
+			}
+		}
+	}
+	return ops
+}
+
+func jobID(object string) (id uint64, ok bool) {
+	number, ok := strings.CutPrefix(object, "job ")
+	id, _ = strconv.ParseUint(number, 10, 64)
+	return id, ok
 }
 
 // operations returns the first operations on an object, in the order of their calls, and whether some were left out.
 // An operation that had not ended when the first of those was called may have taken effect among them, so its outcome
 // counts as unknown, and a read like that is left out.
 func (l *clientHistories) operations(object string) (ops []porcupine.Operation, cut bool) {
-	all := slices.DeleteFunc(slices.Clone(l.objects[object]), func(o *operation) bool { return o.dropped })
+	all := slices.DeleteFunc(slices.Concat(l.objects[object], l.onOtherDocuments(object)), func(o *operation) bool { return o.dropped })
 	slices.SortStableFunc(all, func(a, b *operation) int { return cmp.Compare(a.call, b.call) })
 	end := time.Duration(math.MaxInt64)
 	if len(all) > maxOperations {
@@ -178,15 +211,16 @@ func (l *clientHistories) check() {
 
 // model returns the model of an object.
 func (l *clientHistories) model(object string) porcupine.Model {
-	kind, name, _ := strings.Cut(object, " ")
-	switch {
-	case kind == "printer":
+	switch id, isJob := jobID(object); {
+	case strings.HasPrefix(object, "printer "):
 		return printerModel()
-	case kind == "job":
-		var id uint64
-		_, _ = fmt.Sscan(name, &id)
-		sub := l.w.clients.jobs[id]
-		return jobModel(sub == nil, sub != nil && sub.ttl > 0)
+	case isJob:
+		j := l.w.committed.job(id)
+		first := cmp.Or(l.w.committed.job(j.GetPartOf()), j)
+		return jobModel(traits{
+			unannounced: l.w.clients.jobs[id] == nil, ttl: first.GetTtl() > 0, forRelease: j.GetHoldForRelease() != 0,
+			created: j.GetCreated() || j.GetPartOf() != 0,
+		})
 	}
 	return keyModel()
 }

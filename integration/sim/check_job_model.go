@@ -70,6 +70,42 @@ func outputOfJob(j *queue.Job) opOutput {
 	return t
 }
 
+// The traits of a job say what happens to it besides the requests in its history.
+type traits struct {
+	unannounced bool // it is made at a moment that the history does not show, as a reprint is
+	ttl         bool
+	forRelease  bool // it is held for release: it may have to wait for its owner again, and ends if she does not come
+	created     bool // it is one of several documents, and is held until it has arrived
+}
+
+// spontaneous returns the phases that a job with these traits can reach from p without a client's request.
+func (t traits) spontaneous(p phase) phase {
+	to := spontaneous(p, t.ttl)
+	if t.unannounced && p == missing {
+		to |= pending
+	}
+	if t.forRelease {
+		to |= map[phase]phase{pending: held, held: canceled}[p]
+	}
+	if t.created {
+		to |= map[phase]phase{missing: held, held: pending}[p]
+	}
+	return to
+}
+
+// requested is like the function of that name, for a job with these traits. One of several documents may be left as it is
+// by a request that changes the others, and any of them may refuse it.
+func (t traits) requested(v verb, p phase) (to phase, refusable bool) {
+	to, refusable = requested(v, p)
+	switch {
+	case !t.created || !v.reachesAll():
+		return to, refusable || t.forRelease && v == doRelease && p == held
+	case to == 0, v == doRelease, v == doReleaseAt:
+		return to | p, true
+	}
+	return to, true
+}
+
 // spontaneous returns the phases that a job can reach from p without a client's request.
 func spontaneous(p phase, ttl bool) phase {
 	switch p {
@@ -99,6 +135,17 @@ func requested(v verb, p phase) (to phase, refusable bool) {
 	switch v {
 	case doCancel:
 		return canceledFrom(p)
+	case doForceCancel:
+		if p&(ended|missing) == 0 {
+			return canceled, false
+		}
+	case doForceHold:
+		if p&(printing|holding|moving) != 0 {
+			return held | inDoubt, false
+		}
+		return requested(doHold, p)
+	case doReleaseAt:
+		return map[phase]phase{held: pending, pending: pending, printing: printing}[p], true
 	case doHold:
 		switch p {
 		case pending, held:
@@ -170,15 +217,12 @@ func (p phase) each(fn func(phase)) {
 }
 
 // jobModel is the porcupine model of a job: clients submit it, act on it and read it, while printers change its state
-// by themselves. A reprint creates its job at a moment that the history does not show.
-func jobModel(reprint, ttl bool) porcupine.Model {
+// by themselves.
+func jobModel(t traits) porcupine.Model {
 	later := func(may phase) phase {
 		for before := phase(0); before != may; {
 			before = may
-			before.each(func(p phase) { may |= spontaneous(p, ttl) })
-			if reprint && may&missing != 0 {
-				may |= pending
-			}
+			before.each(func(p phase) { may |= t.spontaneous(p) })
 		}
 		return may
 	}
@@ -187,14 +231,14 @@ func jobModel(reprint, ttl bool) porcupine.Model {
 		Step: func(state, input, output any) (bool, any) {
 			v, in, out := state.(jobView), input.(opInput), output.(opOutput)
 			v.may = later(v.may)
-			v.step(in, out)
+			v.step(t, in, out)
 			return v.may != 0, v
 		},
 	}
 }
 
 // step applies one operation. It leaves no phase in which the operation would have been impossible.
-func (v *jobView) step(in opInput, out opOutput) {
+func (v *jobView) step(t traits, in opInput, out opOutput) {
 	switch {
 	case in.verb == doRead:
 		v.read(out)
@@ -205,7 +249,7 @@ func (v *jobView) step(in opInput, out opOutput) {
 	default:
 		var to, stays phase
 		v.may.each(func(p phase) {
-			next, refusable := requested(in.verb, p)
+			next, refusable := t.requested(in.verb, p)
 			to |= next
 			if refusable {
 				stays |= p
@@ -216,7 +260,9 @@ func (v *jobView) step(in opInput, out opOutput) {
 		}
 		switch out.status {
 		case refused:
-			v.may = stays &^ missing
+			if v.may = stays; !t.created {
+				v.may &^= missing
+			}
 		case unknown:
 			v.may |= to
 		default:

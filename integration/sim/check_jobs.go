@@ -19,7 +19,7 @@ type jobHistory struct {
 	mayStart   bool
 	doubtCount int
 	lastDoubt  doubtRange
-	forceMoved bool
+	forceMoved bool // or canceled or held by force
 	// fromStart: the next attempt starts at the first unit. round counts how often that happened, roundStart is where
 	// the last such attempt started.
 	fromStart, begun  bool
@@ -31,6 +31,14 @@ type jobHistory struct {
 	latest uint64 // attempt
 	// When the submission was committed.
 	submittedAt time.Duration
+	facts       []*attemptFacts
+	restored    bool // it is from a backup, so its attempts are not among the facts
+	unreleased  bool // no release has followed its submission, or the last hold or move
+	// For a document of a job that was created without one: that job, whether a person has held it, and when the client first
+	// sent the document.
+	whole  *wholeJob
+	held   bool
+	sentAt time.Duration
 }
 
 // A line is a line of the log, as far as the checks need it.
@@ -42,7 +50,9 @@ type line struct {
 	Attempt  uint64      `json:"attempt"`
 	Outcome  string      `json:"outcome"`
 	State    string      `json:"state"`
+	Reason   string      `json:"reason"`
 	Stopping string      `json:"stopping"`
+	Hold     bool        `json:"hold"`
 	Force    bool        `json:"force"`
 	What     string      `json:"what"`
 	Why      string      `json:"why"`
@@ -50,21 +60,34 @@ type line struct {
 	Doubt    *doubtRange `json:"doubt"`
 	Units    int         `json:"units"`
 	ID       string      `json:"id"`
+	PartOf   uint64      `json:"part_of"`
 }
 
-type doubtRange struct{ Copy, From, To, Last uint32 }
+type doubtRange struct {
+	Copy, From, To, Last uint32
+	ID                   uint64 // 0 in the first cluster version
+}
 
-// checkTags checks that a decision takes effect only in the term of its tag (invariant 3).
-func (h *committedLog) checkTags(e queue.Entry, r queue.Result) {
+// repeats reports whether d is the same doubt as the earlier one. A plan may have changed its units since.
+func (d doubtRange) repeats(earlier doubtRange) bool {
+	return d == earlier || d.ID != 0 && d.ID == earlier.ID
+}
+
+func (h *committedLog) commands(e queue.Entry) []*queuepb.Command {
 	if len(e.Data) == 0 {
-		return
+		return nil
 	}
 	batch, _, err := queue.Unpack(e.Data)
 	if err != nil {
 		h.w.violated(1, "entry %d: %v", e.Index, err)
 	}
+	return batch.GetCommands()
+}
+
+// checkTags checks that a decision takes effect only in the term of its tag (invariant 3).
+func (h *committedLog) checkTags(e queue.Entry, commands []*queuepb.Command, r queue.Result) {
 	void := 0
-	for _, c := range batch.Commands {
+	for _, c := range commands {
 		if isDecision(c) && h.w.decisionTerm(c) != e.Term {
 			void++
 			h.w.counts.add("race: decision committed in a later term")
@@ -73,7 +96,7 @@ func (h *committedLog) checkTags(e queue.Entry, r queue.Result) {
 			h.claims[queue.Token{Term: e.Term, Index: e.Index}] = true
 		}
 	}
-	if void == len(batch.Commands) && len(r.Devices)+len(r.Jobs) > 0 {
+	if void > 0 && void == len(commands) && len(r.Devices)+len(r.Jobs) > 0 {
 		h.w.violated(3, "entry %d of term %d has only decisions of other terms, but changed the state", e.Index, e.Term)
 	}
 }
@@ -154,15 +177,25 @@ func (h *committedLog) observeLine(l line) {
 		h.jobs[l.Job] = j
 	}
 	h.observePerson(l, j)
+	j.observeOwner(l)
 	switch l.Type {
 	case "start":
 		h.checkStart(l, j)
 	case "submit":
 		j.submittedAt = h.w.now
 		h.w.clients.logged(l.Job, l.SHA256)
+	case "create":
+		h.observePart(l.Job, l.Job)
+		j.whole.held, j.whole.holdAsked, j.held = l.Hold, l.Hold, l.Hold
+	case "attach", "part":
+		j.submittedAt = h.w.now
+		j.sentAt = h.w.clients.loggedPart(l.Job, l.SHA256)
+		if l.PartOf != 0 {
+			h.observePart(l.Job, l.PartOf)
+		}
 	case "expire":
 		j.abortedAt = h.w.now
-		h.checkExpiry(j, l.Job)
+		h.checkExpiry(j, l)
 	case "reprint": // a reprint has no key: only the member's session shows that it was sent again
 		if h.reprints[l.Why] {
 			h.w.violated(2, "%s was carried out twice", l.Why)
@@ -170,6 +203,9 @@ func (h *committedLog) observeLine(l line) {
 		h.reprints[l.Why] = true
 	case "cancel":
 		j.canceled = true
+		if a := h.attempts[attemptKey{l.Job, j.latest}]; a != nil && a.ended == 0 {
+			a.forcedCancel = l.Force
+		}
 	case "release", "move":
 		j.mayStart, j.fromStart = true, true
 	case "resolve", "yield":
@@ -183,14 +219,15 @@ func (h *committedLog) observeLine(l line) {
 	case "void":
 		h.w.counts.add("void: " + l.What)
 	}
+	h.observeWhole(l, j)
 	if l.Doubt != nil && (l.Outcome == "in-doubt" || l.Type == "doubt" || l.Force) { // otherwise the line repeats an earlier doubt
 		h.noteDoubt(l)
 	}
 	if l.Force {
 		j.forceMoved = true
-		h.w.counts.add("forced move")
+		h.w.counts.add("forced " + l.Type)
 	}
-	if l.Doubt != nil && (*l.Doubt != j.lastDoubt || l.Outcome == "in-doubt") { // otherwise the line repeats the doubt of a job that goes on
+	if l.Doubt != nil && (!l.Doubt.repeats(j.lastDoubt) || l.Outcome == "in-doubt") { // otherwise the line repeats the doubt of a job that goes on
 		j.doubtCount, j.lastDoubt = j.doubtCount+1, *l.Doubt
 		h.checkDoubt(l, j)
 	}
@@ -208,11 +245,16 @@ func (h *committedLog) checkStart(l line, j *jobHistory) {
 	if err != nil || began == nil {
 		h.w.violated(9, "job %d begins, but does not exist: %v", l.Job, err)
 	}
+	h.checkRoute(l, j, began)
+	h.checkPartStart(l, j, began)
 	for other := range h.state.LiveJobs(0) {
-		if began.Reserved != 0 && other.Printer == l.Printer && queue.JobState(other.State) == queue.Pending {
+		if queue.JobState(other.State) != queue.Pending || h.routes.host(other.Printer) != h.routes.host(l.Printer) || h.halted(other.Printer) {
+			continue
+		}
+		if began.Reserved != 0 {
 			h.w.counts.add("job goes on before a waiting one")
 		}
-		if other.Printer != l.Printer || queue.JobState(other.State) != queue.Pending || began.Reserved != 0 || other.Reserved != 0 {
+		if began.Reserved != 0 || other.Reserved != 0 || began.PartOf != 0 || tied(other) { // see checkPartStart
 			continue
 		}
 		if other.Priority > began.Priority || other.Priority == began.Priority && other.Id < began.Id {

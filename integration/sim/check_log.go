@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"slices"
 
 	"go.etcd.io/raft/v3/raftpb"
 
@@ -25,6 +26,8 @@ type committedLog struct {
 	reprints     map[string]bool
 	attempts     map[attemptKey]*attemptFacts
 	doubts       map[uint64]map[int]bool // units that were ever in doubt, by job
+	routes       routes
+	lastBegun    map[uint64]*jobHistory // by device
 	members      memberHistory
 	raised       uint64   // the last entry that was applied in a version without rule R11
 	pastCommits  []uint64 // the last index of each of the last three seconds
@@ -51,7 +54,7 @@ func (h *committedLog) init(w *World) {
 	h.state = queue.NewAt(clusterID, w.plan.Version)
 	h.state.Found(founders(w.plan.Members))
 	h.leaders, h.jobs, h.claims = map[uint64]leader{}, map[uint64]*jobHistory{}, map[queue.Token]bool{}
-	h.reprints = map[string]bool{}
+	h.reprints, h.lastBegun = map[string]bool{}, map[uint64]*jobHistory{}
 	h.attempts, h.doubts = map[attemptKey]*attemptFacts{}, map[uint64]map[int]bool{}
 	h.initMembers()
 }
@@ -154,11 +157,20 @@ func (h *committedLog) apply(e entry) {
 	}
 	old := h.drives
 	h.drives = h.state.Drives()
+	if slices.ContainsFunc(r.Lines, func(l queue.Line) bool { return bytes.Contains(l.JSON, []byte(`"type":"printer-`)) }) {
+		h.routes = routesOf(h.state)
+	}
 	h.w.successor.observe(r)
-	h.checkTags(q, r)
+	commands := h.commands(q)
+	h.checkTags(q, commands, r)
 	h.checkTokens(old)
 	h.checkProgress(r)
 	h.checkLines(r)
+	h.observeEnds(old)
+	h.observeHolds(commands)
+	for _, id := range r.Jobs {
+		h.checkWhole(id)
+	}
 	if r.Members {
 		h.checkMembers()
 	}

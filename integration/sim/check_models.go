@@ -23,11 +23,20 @@ const (
 	doSet
 	doPause
 	doResume
+	doForceCancel
+	doForceHold
+	doReleaseAt
 )
 
 func (v verb) String() string {
-	return [...]string{"read", "submit", "cancel", "hold", "release", "move", "forced move", "resolve", "set", "pause", "resume"}[v]
+	return [...]string{
+		"read", "submit", "cancel", "hold", "release", "move", "forced move", "resolve", "set", "pause", "resume", "forced cancel", "forced hold",
+		"release at a printer",
+	}[v]
 }
+
+// reachesAll reports whether a request about one document of a job counts for all of them.
+func (v verb) reachesAll() bool { return v != doRead && v != doSubmit && v != doResolve }
 
 // opInput is the input of an operation.
 type opInput struct {

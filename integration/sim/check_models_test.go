@@ -21,7 +21,7 @@ func TestModels(t *testing.T) {
 	}
 	submit := op(1, 2, do(doSubmit), ok)
 	type history []porcupine.Operation
-	job, ttl, reprint := jobModel(false, false), jobModel(false, true), jobModel(true, false)
+	job, ttl, reprint := jobModel(traits{}), jobModel(traits{ttl: true}), jobModel(traits{unannounced: true})
 	for _, c := range []struct {
 		name  string
 		model porcupine.Model
@@ -41,6 +41,11 @@ func TestModels(t *testing.T) {
 		{"held, and not released", job, history{submit, op(3, 4, do(doHold), ok), op(5, 6, do(doRead), is(held)), op(7, 8, do(doRead), is(pending))}, false},
 		{"held and released", job, history{submit, op(3, 4, do(doHold), ok), op(5, never, do(doRelease), lost), op(7, 8, do(doRead), is(pending))}, true},
 		{"refused where it cannot be", job, history{submit, op(3, 4, do(doHold), ok), op(5, 6, do(doRead), is(held)), op(7, 8, do(doCancel), no)}, false},
+		{"completed after a forced cancel", job, history{submit, op(3, 4, do(doForceCancel), ok), op(5, 6, do(doRead), is(completed))}, false},
+		{"in doubt after a forced hold", job, history{submit, op(3, 4, do(doForceHold), ok), op(5, 6, do(doRead), is(inDoubt))}, true},
+		{"stopping after a forced hold", job, history{submit, op(3, 4, do(doForceHold), ok), op(5, 6, do(doRead), is(holding))}, false},
+		{"not collected", jobModel(traits{forRelease: true}), history{submit, op(3, 4, do(doRead), is(canceled))}, true},
+		{"a document left out of a cancel", jobModel(traits{created: true}), history{op(1, 2, do(doRead), is(pending)), op(3, 4, do(doCancel), ok), op(5, 6, do(doRead), is(pending))}, false},
 		{"aborted", job, history{submit, op(3, 4, do(doRead), is(aborted))}, false},
 		{"aborted in time", ttl, history{submit, op(3, 4, do(doRead), is(aborted))}, true},
 		{"progress", job, history{submit, op(3, 4, do(doRead), at(printing, 7, 2)), op(5, 6, do(doRead), at(printing, 9, 1))}, true},

@@ -39,8 +39,9 @@ func (p *paper) checkUnmixed(before, s sheet, others []uint64) {
 		return
 	}
 	p.w.counts.add("job goes on behind another")
+	readded := h.attempts[attemptKey{s.job, before.attempt}].device != h.attempts[attemptKey{s.job, s.attempt}].device
 	for _, other := range others {
-		if !slices.Contains(j.Inside, other) && !j.MoreInside && before.attempt > h.raised {
+		if !slices.Contains(j.Inside, other) && !j.MoreInside && before.attempt > h.raised && !readded {
 			p.w.violated(16, "device %d: job %d lies inside job %d, which does not name it", s.tray, other, s.job)
 		}
 	}
@@ -52,6 +53,9 @@ func (p *paper) checkUnmixed(before, s sheet, others []uint64) {
 // observePerson notes that a person gave up a job's device, and checks that an answer counts only for the attempt whose
 // paper the person has seen (invariant 17).
 func (h *committedLog) observePerson(l line, j *jobHistory) {
+	if l.State == "held" && (l.Type == "resolve" || l.Type == "release") { // it goes back to its owner, and blocks no device meanwhile
+		j.gaveUp = h.last()
+	}
 	switch l.Type {
 	case "step-aside", "hold", "move":
 		j.gaveUp = h.last()

@@ -27,23 +27,33 @@ func (w *World) clientStep(s Step) {
 	case SetPrinter:
 		c.changeSettings(s.A % c.w.plan.Printers)
 		return
+	case ReplaceDevice, RemoveDevice, Redirect, ReleaseAt, SubmitParts:
+		if w.committed.modern() {
+			w.counts.add("client: " + s.Kind.String())
+			c.outageStep(s)
+		}
+		return
 	case PausePrinter:
-		name := fmt.Sprint("p", s.A%w.plan.Printers)
+		name := w.plan.printer(s.A)
 		c.command(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: name}}})
 		w.after(s.For, func() { c.resumePrinter(name) })
 		return
 	}
-	if cmd := c.jobCommand(s); cmd != nil {
+	if job := c.pickJob(s); job != 0 {
 		w.counts.add("client: " + s.Kind.String())
-		c.command(cmd)
+		if s.Kind == Reprint {
+			c.reprint(job, uint32(s.B%3))
+		} else {
+			c.act(s.Kind, job, w.plan.printer(s.B))
+		}
 	}
 }
 
-// jobCommand returns a command about an existing job, or nil if there is none.
-func (c *clients) jobCommand(s Step) *queuepb.Command {
+// pickJob returns an existing job, or 0 if there is none.
+func (c *clients) pickJob(s Step) uint64 {
 	job := c.w.committed.state.LastJob()
 	if job == 0 {
-		return nil
+		return 0
 	}
 	job -= uint64(s.A) % min(job, 6) // one of the newest, which are still active
 	for _, d := range c.w.committed.drives {
@@ -51,43 +61,33 @@ func (c *clients) jobCommand(s Step) *queuepb.Command {
 			job = d.Work.Job
 		}
 	}
-	printer := fmt.Sprint("p", s.B%c.w.plan.Printers)
-	switch s.Kind {
-	case Cancel:
-		return &queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: job}}}
-	case Hold:
-		return &queuepb.Command{Body: &queuepb.Command_Hold{Hold: &queuepb.Hold{Job: job}}}
-	case Release:
-		return &queuepb.Command{Body: &queuepb.Command_Release{Release: &queuepb.Release{Job: job}}}
-	case Move:
-		return &queuepb.Command{Body: &queuepb.Command_Move{Move: &queuepb.Move{Job: job, Printer: printer}}}
-	case ForceMove:
-		return &queuepb.Command{Body: &queuepb.Command_Move{Move: &queuepb.Move{Job: job, Printer: printer, Force: true}}}
-	case Reprint:
-		return &queuepb.Command{Body: &queuepb.Command_Reprint{Reprint: &queuepb.Reprint{
-			Job: job, From: uint32(s.B % 3), Cause: &queuepb.Cause{For: "client", Why: fmt.Sprint("request ", c.nextCall)},
-		}}}
-	}
-	return nil
+	return job
 }
 
-// command sends a command once, to any member. It may fail, but only with an error that the API documents.
+func (c *clients) reprint(job uint64, from uint32) {
+	c.command(&queuepb.Command{Body: &queuepb.Command_Reprint{Reprint: &queuepb.Reprint{
+		Job: job, From: from, Cause: &queuepb.Cause{For: "client", Why: fmt.Sprint("request ", c.nextCall)},
+	}}})
+}
+
+// command sends a command once, to any member.
 func (c *clients) command(cmd *queuepb.Command) {
-	m := c.w.anyMember()
-	if m == nil {
-		return
+	if m := c.w.anyMember(); m != nil {
+		m.propose(cmd, nil, func(_ node.Answer, err error) { c.checkError(cmd, err) })
 	}
-	m.propose(cmd, nil, func(_ node.Answer, err error) {
-		for _, known := range []error{
-			nil, errDied, node.ErrNoQuorum, node.ErrUnknown, node.ErrFull, queue.ErrState, queue.ErrNoJob, queue.ErrNoPrinter, queue.ErrInvalid,
-			queue.ErrVoid, queue.ErrDocumentGone,
-		} {
-			if errors.Is(err, known) {
-				return
-			}
+}
+
+// checkError checks that a command fails only with an error that the API documents.
+func (c *clients) checkError(cmd *queuepb.Command, err error) {
+	for _, known := range []error{
+		nil, errDied, node.ErrNoQuorum, node.ErrUnknown, node.ErrFull, queue.ErrState, queue.ErrNoJob, queue.ErrNoPrinter, queue.ErrInvalid,
+		queue.ErrVoid, queue.ErrDocumentGone,
+	} {
+		if errors.Is(err, known) {
+			return
 		}
-		c.w.violated(0, "%v is answered with %v", cmd, err)
-	})
+	}
+	c.w.violated(0, "%v is answered with %v", cmd, err)
 }
 
 func (c *clients) resumePrinter(name string) {

@@ -11,33 +11,53 @@ import (
 	"printq/queue/queuepb"
 )
 
-// operate is an administrator who regularly resumes what is paused, adopts devices, releases held jobs, resolves
-// jobs in doubt by looking at the paper, and replaces members that are lost.
+// operate is an administrator who regularly replaces members that are lost, and looks after printers and jobs.
 func (c *clients) operate() {
 	w := c.w
 	if m := w.anyMember(); m != nil && !w.unattended {
 		c.replaceLost()
-		for _, p := range w.committed.state.Printers() {
-			if p.Paused {
-				c.command(&queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: &queuepb.ResumePrinter{Name: p.Name}}})
-			}
-		}
-		for _, d := range w.committed.drives {
-			if d.Stopped && !d.Adopt {
-				w.counts.add("device adopted")
-				c.command(&queuepb.Command{Body: &queuepb.Command_AdoptPrinter{AdoptPrinter: &queuepb.AdoptPrinter{Name: d.Printer}}})
-			}
-		}
-		for j := range w.committed.state.LiveJobs(0) {
-			if queue.JobState(j.State) != queue.Held {
-				continue
-			}
-			if cmd := c.resolve(j); cmd != nil {
-				c.command(cmd)
-			}
+		if !w.neglected {
+			c.operatePrinters()
 		}
 	}
 	w.after(2*time.Second, c.operate)
+}
+
+// operatePrinters resumes what is paused, adopts devices and retires dead ones, releases held jobs, and resolves jobs in doubt by
+// looking at the paper.
+func (c *clients) operatePrinters() {
+	w := c.w
+	for _, p := range w.committed.state.Printers() {
+		if p.Paused {
+			c.command(&queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: &queuepb.ResumePrinter{Name: p.Name}}})
+		}
+		if p.Restored {
+			c.command(adopt(p.Name))
+		}
+	}
+	for _, d := range w.committed.drives {
+		if d.Stopped && !d.Adopt {
+			w.counts.add("device adopted")
+			c.command(adopt(d.Printer))
+		}
+	}
+	if w.plan.Outages {
+		c.retireDevices()
+	}
+	for j := range w.committed.state.LiveJobs(0) {
+		if queue.JobState(j.State) != queue.Held {
+			continue
+		}
+		if j.Open != 0 && c.unanswered() == "" { // its sender is gone
+			c.act(Cancel, j.Id, "")
+		} else if cmd := c.resolve(j); cmd != nil {
+			c.command(cmd)
+		}
+	}
+}
+
+func adopt(printer string) *queuepb.Command {
+	return &queuepb.Command{Body: &queuepb.Command_AdoptPrinter{AdoptPrinter: &queuepb.AdoptPrinter{Name: printer}}}
 }
 
 // attend is a person at the printers while the faults last, who answers doubts or lets other jobs go first.
@@ -48,9 +68,11 @@ func (c *clients) attend() {
 	}
 	for j := range w.committed.state.LiveJobs(0) {
 		switch doubt := j.InDoubt.GetId(); {
+		case j.Reserved != 0 && w.trayOfDevice(j.Reserved).broken() && w.oneIn(3):
+			c.command(stepAside(j.Id))
 		case queue.JobState(j.State) != queue.Held:
 		case j.Reserved != 0 && (j.Reason != "in-doubt" || doubt%3 == 0):
-			c.command(&queuepb.Command{Body: &queuepb.Command_StepAside{StepAside: &queuepb.StepAside{Job: j.Id}}})
+			c.command(stepAside(j.Id))
 		case j.Reason == "in-doubt" && doubt != 0:
 			c.answer(j)
 		}
@@ -84,8 +106,11 @@ func (c *clients) answer(j *queue.Job) {
 }
 
 func (c *clients) resolve(j *queue.Job) *queuepb.Command {
+	if j.Reason == queue.HeldForRelease {
+		return releaseAt(j, printerName(c.w.random.IntN(c.w.plan.Printers)))
+	}
 	if j.Reason != "in-doubt" {
-		return &queuepb.Command{Body: &queuepb.Command_Release{Release: &queuepb.Release{Job: j.Id}}}
+		return action(Release, j.Id, "")
 	}
 	if a := c.w.committed.attempts[attemptKey{j.Id, j.Attempts[len(j.Attempts)-1].Number}]; a != nil && a.tray != nil && a.tray.plain != nil {
 		out, atRest := c.inspectPaper(j)
@@ -93,15 +118,17 @@ func (c *clients) resolve(j *queue.Job) *queuepb.Command {
 			return nil
 		}
 		c.w.counts.add("job in doubt resolved by looking at the paper")
-		return &queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{Job: j.Id, Answer: &queuepb.Resolve_Printed{Printed: out}}}}
+		return resolved(j.Id, out)
 	}
 	out := uint32(c.w.paper.lastUnit(j.Id, j.Attempts[len(j.Attempts)-1].Number))
 	if j.Format == document.PDF && !j.Planned {
 		out /= j.Pages // the log that had counted the pages is gone: only whole copies count
 	}
-	return &queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{
-		Job: j.Id, Answer: &queuepb.Resolve_Printed{Printed: max(out, j.Attempts[len(j.Attempts)-1].From)},
-	}}}
+	return resolved(j.Id, max(out, j.Attempts[len(j.Attempts)-1].From))
+}
+
+func resolved(job uint64, out uint32) *queuepb.Command {
+	return &queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{Job: job, Answer: &queuepb.Resolve_Printed{Printed: out}}}}
 }
 
 // inspectPaper looks at the paper of a job in doubt, once its printers are at rest, and returns how many units are

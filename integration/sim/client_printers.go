@@ -2,7 +2,6 @@ package sim
 
 import (
 	"errors"
-	"fmt"
 	"time"
 
 	"printq/node"
@@ -10,19 +9,39 @@ import (
 	"printq/queue/queuepb"
 )
 
-// configure creates the printers, and then tries to configure a second one for a device that is taken.
+// configure creates the printers. Where devices stay with their printers, it then tries to configure a second one for a
+// device that is taken.
 func (c *clients) configure() {
-	for i := range c.w.plan.Printers {
-		devices := c.devices(i)
+	for i, name := range c.w.plan.printerNames() {
 		c.w.retryUntil(func(m *member, done func(bool)) {
-			m.propose(setPrinter(fmt.Sprint("p", i), c.w.plan.InDoubt, devices...), nil, func(_ node.Answer, err error) {
+			m.propose(c.settings(i, name), nil, func(_ node.Answer, err error) {
 				done(err == nil)
-				if i == 0 && err == nil {
+				if i == 0 && err == nil && !c.w.plan.Outages {
 					c.w.after(time.Second, c.configureDuplicate)
 				}
 			})
 		})
 	}
+}
+
+// holdForRelease is short, so that some jobs are not collected in time.
+const holdForRelease = 30 * time.Second
+
+// settings returns the command that sets the printer with that position and name.
+func (c *clients) settings(i int, name string) *queuepb.Command {
+	p := &c.w.plan
+	cmd := setPrinter(name, p.InDoubt)
+	s := cmd.GetSetPrinter().Settings
+	switch {
+	case i < p.Printers:
+		s.Devices, s.Pool = c.devices(i), p.Pooling
+	case name == aliasName:
+		s.AliasOf = printerName(0)
+	}
+	if name == followMe || name == p.Secure {
+		s.HoldForRelease = int64(holdForRelease)
+	}
+	return cmd
 }
 
 // configureDuplicate tries to create a printer for a device that already has one.
@@ -43,22 +62,20 @@ func (c *clients) configureDuplicate() {
 // keepDocuments is short, so that documents are deleted and their segments reclaimed within a run.
 const keepDocuments = 6 * time.Second
 
-// changeSettings changes a setting that affects nothing but reads of it.
+// changeSettings gives a printer the devices that it is meant to have, and changes a setting that affects nothing but reads of it.
 func (c *clients) changeSettings(i int) {
-	devices := c.devices(i)
-	cmd := setPrinter(fmt.Sprint("p", i), c.w.plan.InDoubt, devices...)
+	cmd := c.settings(i, printerName(i))
 	c.settingsVersion++
 	cmd.GetSetPrinter().Settings.Retention = int64(24*time.Hour) + c.settingsVersion
 	c.w.counts.add("client: " + SetPrinter.String())
 	c.command(cmd)
 }
 
-func (c *clients) devices(i int) []string {
-	devices := []string{c.w.trays[i].uri()}
-	if i == 0 && c.w.plan.Pool {
-		devices = append(devices, c.w.trays[c.w.plan.Printers].uri())
+func (c *clients) devices(i int) (uris []string) {
+	for _, t := range c.pools[i] {
+		uris = append(uris, c.w.trays[t].uri())
 	}
-	return devices
+	return uris
 }
 
 func setPrinter(name, inDoubt string, devices ...string) *queuepb.Command {

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,12 +27,15 @@ type clients struct {
 	settingsVersion int64
 	tailedSeq       uint64 // the last line that a tail has read
 	invitations     int
+	bundles         []*bundle
+	pools           [][]int // the devices that each of p0, p1 and p2 is meant to have
 }
 
 // A submission is one document that a client submits, and retries until the answer is certain.
 type submission struct {
 	key           string
 	printer       string
+	owner         string
 	doc           []byte
 	pages         [][]byte
 	counted       bool // a PDF: its pages are found when it is printed
@@ -54,17 +58,30 @@ type submission struct {
 
 func (c *clients) init(w *World) {
 	c.w, c.jobs, c.byDocument, c.pages = w, map[uint64]*submission{}, map[[32]byte]*submission{}, map[uint64][][]byte{}
+	for i := range w.plan.Printers {
+		c.pools = append(c.pools, []int{i})
+	}
+	if w.plan.Pool {
+		c.pools[0] = append(c.pools[0], w.plan.Printers)
+	}
 }
 
 // submit starts a submission, as a step of the plan describes it.
 func (c *clients) submit(s Step) {
-	n := len(c.submissions)
+	sub := c.newSubmission(fmt.Sprint(len(c.submissions)), s)
+	c.submissions = append(c.submissions, sub)
+	c.byDocument[sha256.Sum256(sub.doc)] = sub
+	c.send(sub)
+}
+
+// newSubmission makes a document. n is part of its key and its text, and must be new.
+func (c *clients) newSubmission(n string, s Step) *submission {
 	sub := &submission{
-		key: fmt.Sprint("key-", n), printer: fmt.Sprint("p", s.A%c.w.plan.Printers), copies: uint32(1 + s.B/4%2),
+		key: fmt.Sprint("key-", n), printer: c.w.plan.printer(s.A), copies: uint32(1 + s.B/4%2),
 		noKey: c.w.mutant.NoKey, priority: []uint32{50, 50, 50, 80, 20}[s.C%5], hold: s.C%17 == 3, term: c.w.committed.state.Term(),
 	}
 	for page := range 1 + s.B%4 {
-		sub.pages = append(sub.pages, []byte(fmt.Sprintf("job %d page %d %s\n", n, page+1, strings.Repeat("x", s.C%300))))
+		sub.pages = append(sub.pages, []byte(fmt.Sprintf("job %s page %d %s\n", n, page+1, strings.Repeat("x", s.C%300))))
 	}
 	sub.doc = bytes.Join(sub.pages, []byte("\f"))
 	for i := range sub.pages[:len(sub.pages)-1] {
@@ -79,9 +96,25 @@ func (c *clients) submit(s Step) {
 	}
 	sub.counted = s.B%3 == 0
 	sub.submittedAt = c.w.now
-	c.submissions = append(c.submissions, sub)
-	c.byDocument[sha256.Sum256(sub.doc)] = sub
-	c.send(sub)
+	if p := &c.w.plan; p.FollowMe || p.Secure != "" { // a queue without devices takes no anonymous job
+		sub.owner = "alice"
+	}
+	return sub
+}
+
+// unanswered describes a submission that has no certain answer yet, or returns "".
+func (c *clients) unanswered() string {
+	for _, sub := range c.submissions {
+		if sub.job == 0 {
+			return fmt.Sprintf("%s has no answer", sub.key)
+		}
+	}
+	for _, b := range c.bundles {
+		if !b.over {
+			return fmt.Sprintf("%s has no answer", b.documents[b.attached].key)
+		}
+	}
+	return ""
 }
 
 // send submits the document, or submits it again.
@@ -147,7 +180,7 @@ func (sub *submission) command() *queuepb.Command {
 	if sub.counted {
 		format, units = document.PDF, 1
 	}
-	return &queuepb.Command{Body: &queuepb.Command_Submit{Submit: &queuepb.Submit{
+	return &queuepb.Command{By: sub.owner, Body: &queuepb.Command_Submit{Submit: &queuepb.Submit{
 		Printer: sub.printer, Key: key, Bytes: uint64(len(sub.doc)), Sha256: sum[:], Format: format,
 		Pages: uint32(len(sub.pages)), Units: units, Copies: sub.copies, Priority: sub.priority, Hold: sub.hold, Ttl: int64(sub.ttl),
 		Chunks: uint32(sub.chunks), Upload: sub.upload,
@@ -163,8 +196,7 @@ func (c *clients) answered(sub *submission, a node.Answer, err error) {
 	switch {
 	case err == nil:
 		c.acknowledged(sub, a)
-	case errors.Is(err, queue.ErrNoPrinter), errors.Is(err, node.ErrNoQuorum), errors.Is(err, node.ErrFull), errors.Is(err, node.ErrDiskFull),
-		errors.Is(err, node.ErrUnknown), errors.Is(err, errDied), errors.Is(err, node.ErrStopping), errors.Is(err, queue.ErrVoid):
+	case retryable(err):
 		if errors.Is(err, node.ErrUnknown) || errors.Is(err, errDied) {
 			sub.uncertain = true
 		}
@@ -172,6 +204,13 @@ func (c *clients) answered(sub *submission, a node.Answer, err error) {
 	default:
 		w.violated(2, "submit of %s is refused: %v", sub.key, err)
 	}
+}
+
+// retryable reports whether a client that submits a document tries again after the error.
+func retryable(err error) bool {
+	return slices.ContainsFunc([]error{
+		queue.ErrNoPrinter, node.ErrNoQuorum, node.ErrFull, node.ErrDiskFull, node.ErrUnknown, errDied, node.ErrStopping, queue.ErrVoid,
+	}, func(known error) bool { return errors.Is(err, known) })
 }
 
 // acknowledged checks that a document stays the same job, however often it is acknowledged (invariant 2).
@@ -204,20 +243,23 @@ func (c *clients) acknowledged(sub *submission, a node.Answer) {
 // logged checks that each document becomes only one job in the log (invariant 2).
 func (c *clients) logged(job uint64, sum string) {
 	for _, sub := range c.submissions {
-		if sub.sha256 != sum {
-			continue
+		if sub.sha256 == sum {
+			c.became(sub, job)
 		}
-		if sub.loggedJob != 0 {
-			c.w.violated(2, "%s has become job %d and job %d", sub.key, sub.loggedJob, job)
-		}
-		sub.loggedJob = job
-		c.pages[job] = sub.pages
 	}
+}
+
+func (c *clients) became(sub *submission, job uint64) {
+	if sub.loggedJob != 0 {
+		c.w.violated(2, "%s has become job %d and job %d", sub.key, sub.loggedJob, job)
+	}
+	sub.loggedJob = job
+	c.pages[job] = sub.pages
 }
 
 // submissionOf returns the submission that created the job, or nil for a reprint.
 func (c *clients) submissionOf(j *queue.Job) *submission {
-	if j == nil || j.Of != 0 {
+	if j == nil || j.Of != 0 || j.Bytes == 0 {
 		return nil
 	}
 	return c.byDocument[[32]byte(j.Sha256)]

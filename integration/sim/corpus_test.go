@@ -40,9 +40,13 @@ func TestDeterministic(t *testing.T) {
 
 // TestShrink checks that a plan that was made smaller still fails, and has at most half of the steps.
 func TestShrink(t *testing.T) {
-	p := PlanOf(2, DelayFrames, DuplicateFrames)
+	var p Plan
+	var v *Violation
 	m := Mutant{}.with(unfenced)
-	v := run(t, p, m).Violation
+	for seed := uint64(1); v == nil && seed <= 20; seed++ {
+		p = PlanOf(seed, DelayFrames, DuplicateFrames)
+		v = run(t, p, m).Violation
+	}
 	if v == nil {
 		t.Fatal("a device without a fence does not fail")
 	}

@@ -113,7 +113,9 @@ func Required() []string {
 		all = append(all, "client: "+k.String())
 	}
 	for k := SetPrinter + 1; k < lastKind; k++ {
-		if k != RollBack && k != Fork { // see TestRollbacks
+		if k.byClient() {
+			all = append(all, "client: "+k.String())
+		} else if k != RollBack && k != Fork { // see TestRollbacks
 			all = append(all, "fault: "+k.String())
 		}
 	}
@@ -149,6 +151,10 @@ func Required() []string {
 		"member ends: power", "member ends: sync", "member ends: full",
 		"device of another cluster", "device of another identity", "device adopted",
 		"wiped member refused",
+		"operation aborted", "forced cancel", "forced hold", "job at a dead device: forced cancel", "job at a dead device: forced hold",
+		"attempt ended at a broken device: yielded", "attempt ended at a broken device: in-doubt", "job expired after it was given to a device",
+		"job begins at another printer's device", "job begins after its release at a printer", "job not collected", "further document begins",
+		"job needs a person: in-doubt", "job needs a person: cannot-stop", "job needs a person: printer-stopped", "job needs a person: no-device",
 		"snapshot begun", "snapshot installed", "snapshot aborted", "document taken from another member",
 	)
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"io"
+	"strconv"
 	"time"
 
 	"printq/printer"
@@ -14,8 +15,10 @@ import (
 // is a plainPrinter without one. Requests arrive in whatever order the network delivers them, even from members that
 // have long been dead.
 type tray struct {
-	w              *World
-	number         int
+	w      *World
+	number int
+	kind   DeviceKind
+	outage
 	identity       string
 	fence          device.Fence
 	highestToken   queue.Token // the highest one under which it accepted a request
@@ -36,19 +39,22 @@ type tray struct {
 	crashAfterPrint, crashBeforePrint bool
 }
 
-func newTray(w *World, number int) *tray {
-	t := &tray{w: w, number: number, identity: fmt.Sprint("tray-", number), fence: device.NewFence(fmt.Sprint("e", number), clusterID)}
-	switch m := w.plan.deviceKind(number); m {
+// addTray makes a device, and returns its number.
+func (w *World) addTray(kind DeviceKind) int {
+	number := len(w.trays)
+	t := &tray{w: w, number: number, kind: kind, identity: fmt.Sprint("tray-", number), fence: device.NewFence(fmt.Sprint("e", number), w.committed.state.Cluster())}
+	switch kind {
 	case Tray:
 	case Head:
 		t.head = &head{}
 	default:
-		t.plain = newPlainPrinter(t, m)
+		t.plain = newPlainPrinter(t, kind)
 	}
-	return t
+	w.trays = append(w.trays, t)
+	return number
 }
 
-func (t *tray) uri() string { return fmt.Sprintf("tray:/t%d", t.number) }
+func (t *tray) uri() string { return "tray:/t" + strconv.Itoa(t.number) }
 
 // deviceID is this device's number in the log, or 0 before it is configured.
 func (t *tray) deviceID() uint64 {
@@ -142,7 +148,7 @@ func (t *tray) crash() {
 		t.head.crashed(t)
 	}
 	t.w.after(t.w.between(50*time.Millisecond, 2*time.Second), func() {
-		t.down = false
+		t.down = t.off
 		if t.plain != nil {
 			t.plain.resume()
 		}
@@ -186,6 +192,7 @@ func (t *tray) print(r request) error {
 	}
 	t.lastJob = u.Job
 	t.list(u)
+	t.triggerOutage()
 	t.w.paper.checkPage(t, u, r.body)
 	return nil
 }

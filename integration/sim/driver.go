@@ -18,6 +18,7 @@ type simDriver struct {
 	m        *member
 	ctx      context.Context // ends with the leadership; nil if there is none
 	term     uint64
+	told     uint64 // the last entry whose effect has reached the loop
 	draining bool
 	handlers map[uint64]*deviceHandler
 	revoking bool          // the end of ctx is on its way to the driver's loop
@@ -27,6 +28,7 @@ type simDriver struct {
 type deviceHandler struct {
 	core     *printer.Core
 	drive    queue.Drive
+	tray     *tray // nil if the device was removed before the driver heard of it
 	wakeup   int
 	current  *execution
 	previous *execution // from an earlier term
@@ -57,14 +59,17 @@ func (s *simDriver) post(do func()) {
 func (s *simDriver) Lead(ctx context.Context, term uint64, drives []queue.Drive) {
 	s.w.trace.mix(11, s.m.id, term)
 	s.w.trace.logf(s.w.now, "m%d leads in term %d", s.m.id, term)
-	if !s.w.rolledBack() {
-		s.post(func() { s.lead(ctx, term, drives) })
+	if index := s.m.core.State().Index(); !s.w.rolledBack() {
+		s.post(func() { s.told = index; s.lead(ctx, term, drives) })
 	}
 }
 
 func (s *simDriver) lead(ctx context.Context, term uint64, drives []queue.Drive) {
 	s.revoke()
 	s.ctx, s.term, s.draining, s.revoking = ctx, term, false, false
+	for _, h := range s.handlers {
+		h.drive.Removed = true // unless it is among the drives
+	}
 	for _, d := range sortDrives(drives) {
 		s.w.countStaleClaims(s.m, d)
 		s.handler(d).core.Lead(term, d)
@@ -77,8 +82,8 @@ func (s *simDriver) lead(ctx context.Context, term uint64, drives []queue.Drive)
 
 // Changed implements consensus.Driver.
 func (s *simDriver) Changed(drives []queue.Drive) {
-	if !s.w.rolledBack() {
-		s.post(func() { s.changed(drives) })
+	if index := s.m.core.State().Index(); !s.w.rolledBack() {
+		s.post(func() { s.told = index; s.changed(drives) })
 	}
 }
 
@@ -124,7 +129,9 @@ func (s *simDriver) handler(d queue.Drive) *deviceHandler {
 		h = &deviceHandler{core: printer.NewCore(s.m.id, d.Device)}
 		s.handlers[d.Device] = h
 	}
-	h.drive = d
+	if h.drive = d; !d.Removed {
+		h.tray = s.w.trayAt(d.URI)
+	}
 	return h
 }
 
@@ -179,6 +186,11 @@ func (s *simDriver) step(h *deviceHandler) {
 	if h.current != nil && h.current.op.ID == todo.Stop {
 		s.stopOperation(h)
 	}
+	if h.current != nil && h.current.op.ID == todo.Abort {
+		s.w.counts.add("operation aborted")
+		h.current.aborted = true
+		s.cancelOperation(h)
+	}
 	s.closeIdle(h)
 }
 
@@ -214,7 +226,7 @@ func (s *simDriver) transfer(to uint64) {
 	for _, id := range s.deviceIDs() {
 		h := s.handlers[id]
 		h.core.Drain()
-		if s.w.trayAt(h.drive.URI).plain != nil {
+		if h.tray != nil && h.tray.plain != nil {
 			s.step(h)
 		}
 	}

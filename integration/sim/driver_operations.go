@@ -12,9 +12,10 @@ import (
 
 // An execution is an operation on a device that has no result yet.
 type execution struct {
-	op   *printer.Operation
-	ctx  context.Context
-	done bool
+	op      *printer.Operation
+	ctx     context.Context
+	done    bool
+	aborted bool // the core wants no further byte sent
 	// Requests that have not arrived at the device.
 	inFlight int
 	// For a printer without a fence: units sent, acknowledged and printed. stopping: no more units are wanted.
@@ -35,7 +36,9 @@ func (s *simDriver) beginOperation(h *deviceHandler, op *printer.Operation) {
 		s.w.violated(0, "member %d begins a second operation on device %d", s.m.id, h.drive.Device)
 	}
 	h.current = x
-	uri := h.drive.URI
+	if s.w.plan.Outages && (op.Kind == printer.SendWindow || op.Kind == printer.FollowJob) {
+		s.reportEmpty(h, x)
+	}
 	s.m.after(s.schedulingDelay(), func() {
 		if op.Kind == printer.CountPages {
 			s.countPages(h, x)
@@ -51,21 +54,33 @@ func (s *simDriver) beginOperation(h *deviceHandler, op *printer.Operation) {
 			r.body = body
 		}
 		r.reply = func(result printer.Result) { s.receiveReply(h, x, result) }
-		if err := s.w.mutant.mayPrint(s, x); err != nil {
+		if err := s.maySend(x, op.Kind == printer.PrintUnit); err != nil {
 			s.finish(h, x, printer.Result{ID: op.ID, Err: err})
 			return
 		}
 		// A process may be stopped between the check and the request.
 		s.m.after(s.schedulingDelay(), func() {
-			if p := s.w.trayAt(uri).plain; p != nil {
+			if p := h.tray.plain; p != nil {
 				if x.ctx.Err() == nil || s.w.mutant.ignoresRevocation() {
 					s.beginPlain(h, x, p, r)
 				}
 				return
 			}
-			s.sendToTray(h, x, uri, r)
+			s.sendToTray(h, x, r)
 		})
 	})
+}
+
+// maySend is the driver's last check before a request leaves, which may carry a part of the document.
+func (s *simDriver) maySend(x *execution, document bool) error {
+	if x.aborted {
+		return device.ErrCalledOff
+	}
+	err := s.w.mutant.mayPrint(s, x)
+	if err == nil && document {
+		s.checkSends(x.op.Work)
+	}
+	return err
 }
 
 // countPages lets the renderer count the pages of a document. Sometimes it dies first.
@@ -79,8 +94,8 @@ func (s *simDriver) countPages(h *deviceHandler, x *execution) {
 }
 
 // sendToTray sends a request to a fenced device.
-func (s *simDriver) sendToTray(h *deviceHandler, x *execution, uri string, r request) {
-	w, t := s.w, s.w.trayAt(uri)
+func (s *simDriver) sendToTray(h *deviceHandler, x *execution, r request) {
+	w, t := s.w, h.tray
 	w.trace.logf(w.now, "m%d asks device %d to %s", s.m.id, t.number, describeOperation(x.op))
 	timeout := w.between(time.Second, 6*time.Second)
 	s.m.after(timeout, func() {
@@ -113,7 +128,7 @@ func (s *simDriver) receiveReply(h *deviceHandler, x *execution, r printer.Resul
 		w.counts.add("device's reply lost")
 		return
 	}
-	if t := w.trayAt(h.drive.URI); w.network.deviceCut[s.m.id][t.number] > 0 {
+	if w.network.deviceCut[s.m.id][h.tray.number] > 0 {
 		w.counts.add("device's reply lost in a partition")
 		return
 	}

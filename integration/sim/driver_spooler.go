@@ -121,7 +121,7 @@ func (s *simDriver) sendDocument(h *deviceHandler, x *execution, p *plainPrinter
 	op := x.op
 	_, err := s.m.readDocument(op.Work)
 	if err == nil {
-		err = s.w.mutant.mayPrint(s, x)
+		err = s.maySend(x, true)
 	}
 	if err != nil {
 		s.finish(h, x, printer.Result{ID: op.ID, Err: err})

@@ -73,7 +73,9 @@ func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r requ
 			}
 			l.sendBack(func() { s.finish(h, x, result) })
 		}
-		if p.class == queue.Counted {
+		if p.outOfPaper && (op.Kind == printer.ReadyDevice || op.Opening.Printable) {
+			l.sendBack(func() { s.finish(h, x, printer.Result{ID: op.ID, Err: errEmpty}) })
+		} else if p.class == queue.Counted {
 			p.whenIdle(answer)
 		} else {
 			answer()
@@ -90,7 +92,7 @@ func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r requ
 
 // sendUnit sends the next unit of a window.
 func (s *simDriver) sendUnit(h *deviceHandler, x *execution, r request) {
-	op, w, l := x.op, s.w, h.link
+	op, l := x.op, h.link
 	switch {
 	case x.done || h.current != x:
 		return
@@ -110,7 +112,7 @@ func (s *simDriver) sendUnit(h *deviceHandler, x *execution, r request) {
 	}
 	body, err := s.m.readUnit(op.Work, x.acknowledged%op.Work.Units+1)
 	if err == nil {
-		err = w.mutant.mayPrint(s, x)
+		err = s.maySend(x, true)
 	}
 	if err != nil {
 		x.err, x.stopping = err, true

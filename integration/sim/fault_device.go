@@ -13,6 +13,8 @@ func (t *tray) inject(s Step) bool {
 		t.midUnitFault = midUnitFault(1 + s.B%int(midUnitFaults-1))
 	case CutMidUnit, OutOfPaper, PrinterInUse:
 		return t.plain != nil && t.plain.inject(s)
+	case Die, SwitchOff, RunEmpty:
+		return t.injectOutage(s)
 	case Hang:
 		if t.hung {
 			return false
@@ -59,7 +61,7 @@ func (p *plainPrinter) inject(s Step) bool {
 		p.nextDeliveries = append(p.nextDeliveries, delivery(1+s.B%3))
 	case OutOfPaper:
 		p.outOfPaper = true
-		p.w.after(s.For, func() { p.outOfPaper = false; p.resume() })
+		p.w.after(s.For, func() { p.outOfPaper = p.tray.empty; p.resume() })
 	case PrinterInUse:
 		p.inUse = true
 		p.w.after(s.For, func() { p.inUse = false; p.resume() })

@@ -22,6 +22,7 @@ func (s midUnitFault) String() string {
 
 // triggerFault lets the waiting fault strike while m sends a unit.
 func (t *tray) triggerFault(m *member) {
+	t.triggerOutage()
 	what := t.midUnitFault
 	if what == noFault || t.w.healed {
 		return
@@ -34,7 +35,7 @@ func (w *World) injectMidUnit(what midUnitFault, t *tray, m *member) {
 	if !m.up || m.paused || w.healed {
 		return
 	}
-	w.counts.add("fault: " + what.String() + ", " + w.plan.deviceKind(t.number).String() + " at work")
+	w.counts.add("fault: " + what.String() + ", " + t.kind.String() + " at work")
 	lasts := w.between(500*time.Millisecond, 6*time.Second)
 	switch what {
 	case faultKill, faultPower:

@@ -72,8 +72,13 @@ func (w *World) restore() {
 // replay takes over from another run what was committed when its disks were copied, and the devices with their paper.
 func (w *World) replay(before *World) {
 	last := uint64(before.backup.entries) + 1
+	w.clients.pools = before.clients.pools
 	for i, old := range before.trays {
+		if i == len(w.trays) {
+			w.addTray(old.kind)
+		}
 		t := w.trays[i]
+		t.carryOver(old)
 		t.fence, t.timesForgotten, t.lastJob, t.printedBefore = old.fence, old.timesForgotten, old.lastJob, map[pageKey]bool{}
 		for _, s := range before.paper.sheets[old.firstSheet:] {
 			if s.tray == i && s.attempt > last {

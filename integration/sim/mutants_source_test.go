@@ -34,7 +34,9 @@ type sourceBug struct {
 	decide func(*simDriver, *queuepb.Command) []*queuepb.Command
 }
 
-var sourceBugs = []sourceBug{
+var sourceBugs = slices.Concat(clusterBugs, outageBugs)
+
+var clusterBugs = []sourceBug{
 	{
 		name:  "no-tag-in-the-queue",
 		old:   `if c.Term != t.entry.Term {`,
@@ -190,8 +192,8 @@ var sourceBugs = []sourceBug{
 	},
 	{
 		name:   "given-back-after-an-intent",
-		old:    `|| d.Intended > a.From:`,
-		new:    `|| d.Intended > a.From && !PLANTED:`,
+		old:    `|| d.Intended > a.From ||`,
+		new:    `|| d.Intended > a.From && !PLANTED ||`,
 		decide: givesBack,
 	},
 	{

@@ -18,6 +18,14 @@ type Plan struct {
 	Pool bool
 	// Devices says what kind each device is. Without it all are trays.
 	Devices []DeviceKind `json:",omitempty"`
+	// Outages allows the steps from Die on. Devices that are broken at the end stay so for a while after all else is healed.
+	Outages bool `json:",omitempty"`
+	// Pooling is the printers' pool setting; empty means the default.
+	Pooling string `json:",omitempty"`
+	// Alias and FollowMe add these printers. Secure is a further printer that holds jobs for release.
+	Alias    bool   `json:",omitempty"`
+	FollowMe bool   `json:",omitempty"`
+	Secure   string `json:",omitempty"`
 	// InDoubt is the printers' in-doubt policy; empty means the default.
 	InDoubt string
 	// Version is the cluster version at the start; 0 means the first, which the leader soon raises.
@@ -97,8 +105,19 @@ const (
 	AddMember
 	ReplaceMember
 	RemoveMember
-	RollBack // one member's disk is copied, and put back a little later
-	Fork     // the same, while two majorities in turn accept jobs
+	RollBack      // one member's disk is copied, and put back a little later
+	Fork          // the same, while two majorities in turn accept jobs
+	Die           // a device fails for good
+	SwitchOff     // a device is off for a long time
+	RunEmpty      // a printer without a fence has no paper for a long time
+	ReplaceDevice // this and the rest are actions of clients
+	RemoveDevice  // for a while
+	Redirect
+	ForceCancel
+	ForceHold
+	StepAside
+	ReleaseAt   // owners release their jobs at a printer
+	SubmitParts // a job of several documents
 	lastKind
 )
 
@@ -111,10 +130,15 @@ var kindNames = [...]string{
 	"device forgets its mark", "slow goroutines", "all members restart at once", "stale decision", "low disk",
 	"leadership moves away and back", "", "set printer", "connection to a printer cut in a unit", "no paper", "printer in use",
 	"fault in the middle of a unit", "storm of connection resets", "all disks put back", "member added", "member replaced",
-	"member removed", "one disk rolled back", "forked history",
+	"member removed", "one disk rolled back", "forked history", "device dies", "device switched off", "printer runs empty",
+	"replace device", "remove device", "redirect", "forced cancel", "forced hold", "step aside", "release at a printer",
+	"submit several documents",
 }
 
 func (k Kind) String() string { return kindNames[k] }
+
+// byClient reports whether the step is an action of a client.
+func (k Kind) byClient() bool { return k < firstFault || k == SetPrinter || k >= ReplaceDevice }
 
 // PlanOf returns the plan of a seed. Each seed has only a few kinds of faults, so that some runs go deep and some are
 // mild. The kinds in focus are added to what the seed draws.
@@ -178,6 +202,7 @@ func PlanOf(seed uint64, focus ...Kind) Plan {
 	if r := rand.New(rand.NewPCG(seed, 0x01d)); r.IntN(6) == 0 {
 		p.Old = 1 + r.Uint64N(3)
 	}
+	p.addOutages(focus)
 	slices.SortStableFunc(p.Steps, func(a, b Step) int { return int(a.At - b.At) })
 	return p
 }
@@ -256,6 +281,10 @@ func (k Kind) maxDuration() time.Duration {
 		return 10 * time.Second
 	case CutDevice, Hang, Clock:
 		return 15 * time.Second
+	case SwitchOff, RunEmpty, Redirect:
+		return 40 * time.Second
+	case RemoveDevice:
+		return 20 * time.Second
 	}
 	return 4 * time.Second
 }

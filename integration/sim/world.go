@@ -39,6 +39,7 @@ type World struct {
 	successor        *successor               // nil unless the cluster was made of a backup
 	rollback         *rollback                // of one disk; nil: none
 	unattended       bool                     // there is no administrator
+	neglected        bool                     // the administrator looks only after the members
 	coreSeed         uint64                   // seeds the cores; each start of a member gets its own
 }
 
@@ -168,7 +169,7 @@ func newWorld(p Plan, m Mutant) *World {
 		trays++
 	}
 	for i := range trays {
-		w.trays = append(w.trays, newTray(w, i))
+		w.addTray(p.deviceKind(i))
 	}
 	for i := range p.Members {
 		w.members = append(w.members, newMember(w, uint64(i+1)))
@@ -189,6 +190,7 @@ func (w *World) run() {
 	w.after(100*time.Millisecond, w.clients.configure)
 	w.after(time.Second, w.clients.attend)
 	w.after(time.Second, w.watchExpiry)
+	w.after(time.Second, w.watchWaits)
 	w.after(time.Second, w.watchLearners)
 	w.runUntil(w.plan.Length)
 	if w.rollback != nil {
@@ -196,6 +198,7 @@ func (w *World) run() {
 		return
 	}
 	w.heal()
+	w.outlast()
 	w.drain()
 	w.finalReads()
 	if !w.mutant.HistoriesOnly {

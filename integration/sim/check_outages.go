@@ -1,0 +1,76 @@
+package sim
+
+import (
+	"slices"
+
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// The invariants about printers that are off, empty or gone. They hold from queue.OutageVersion on.
+const (
+	endedInvariant   = 20 // R15
+	forceInvariant   = 21 // R16
+	unsentInvariant  = 22 // R17
+	waitsInvariant   = 23 // R18
+	partsInvariant   = 24 // R19
+	releaseInvariant = 25
+)
+
+func (h *committedLog) modern() bool { return h.state.Version() >= queue.OutageVersion }
+
+// observeEnds notes the attempts that the last entry has ended, and what it has recorded of them.
+func (h *committedLog) observeEnds(before []queue.Drive) {
+	for _, old := range before {
+		if old.Work == nil {
+			continue
+		}
+		if d := h.drive(old.Device); d != nil && d.Work != nil && d.Work.Attempt == old.Work.Attempt {
+			continue
+		}
+		a := h.attempts[attemptKey{old.Work.Job, old.Work.Attempt}]
+		j := h.job(old.Work.Job)
+		i := slices.IndexFunc(j.GetAttempts(), func(x *queuepb.Attempt) bool { return x.Number == old.Work.Attempt })
+		if a == nil || i < 0 {
+			continue
+		}
+		a.ended, a.recorded = h.last(), int(j.Attempts[i].Printed)
+		if a.tray.broken() {
+			h.w.counts.add("attempt ended at a broken device: " + j.Attempts[i].Outcome)
+		}
+	}
+}
+
+// checkSends checks, at the last moment at which the driver can hold a unit back, that it has not been told of the
+// attempt's end (rule R15).
+func (s *simDriver) checkSends(w *queue.Work) {
+	if a := s.w.committed.attempts[attemptKey{w.Job, w.Attempt}]; a != nil && a.modern && a.ended != 0 && a.ended <= s.told {
+		s.w.violated(endedInvariant, "member %d sends job %d attempt %d to device %d, although it knows that entry %d has ended it",
+			s.m.id, w.Job, w.Attempt, a.tray.number, a.ended)
+	}
+}
+
+// checkForcedCancel checks that a job has ended when a forced cancel is answered (rule R16).
+func (h *committedLog) checkForcedCancel(job uint64) {
+	if j := h.job(job); j != nil && !queue.JobState(j.State).Ended() {
+		h.w.violated(forceInvariant, "job %d is %v, %s, after a forced cancel", job, queue.JobState(j.State), j.Reason)
+	}
+}
+
+// checkRecorded checks that every unit which came out is on record, as printed or as a doubt, however its attempt has
+// ended (rule R16). A canceled job still shows its doubt.
+func (w *World) checkRecorded() {
+	h := &w.committed
+	for _, s := range w.paper.sheets {
+		a := h.attempts[attemptKey{s.job, s.attempt}]
+		if a == nil || !a.modern || a.ended <= h.skippedEntries || s.unit <= a.recorded {
+			continue
+		}
+		if !h.doubts[s.job][s.unit] {
+			w.violated(forceInvariant, "job %d attempt %d ended after unit %d, and unit %d came out, but was never in doubt", s.job, s.attempt, a.recorded, s.unit)
+		}
+		if j := h.job(s.job); j != nil && a.forcedCancel && j.InDoubt == nil {
+			w.violated(forceInvariant, "job %d was canceled by force with unit %d on paper, and shows no doubt", s.job, s.unit)
+		}
+	}
+}

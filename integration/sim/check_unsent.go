@@ -1,0 +1,105 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+
+	"printq/queue"
+)
+
+// This file checks rule R17; check_expiry.go does so for the time to live.
+
+// unsent reports whether the log's lines prove that nothing of the attempt was sent.
+func (a *attemptFacts) unsent() bool {
+	return a.modern && a.tray.plain != nil && a.announced == 0 && a.remote == ""
+}
+
+// unsent reports whether that is so for all attempts of a job.
+func (j *jobHistory) unsent() bool {
+	return !j.restored && !slices.ContainsFunc(j.facts, func(a *attemptFacts) bool { return !a.unsent() })
+}
+
+// unsentAt reports whether a device has an attempt of which nothing was sent.
+func (h *committedLog) unsentAt(d *queue.Drive) bool {
+	return d.Work.PagesOut == 0 && h.attempts[attemptKey{d.Work.Job, d.Work.Attempt}].unsent()
+}
+
+// unasked reports whether a job's first attempt has recorded nothing at a fenced device that cannot print, and the device is not
+// asked to give it back.
+func (h *committedLog) unasked(j *queue.Job) bool {
+	d := h.drive(j.Device)
+	return d != nil && d.Class == queue.Fenced && down(d) && !d.Work.Stopping && d.Work.Printed == d.Work.Start &&
+		len(j.Attempts) == 1 && j.Reserved == 0 && h.attempts[attemptKey{j.Id, d.Work.Attempt}].modern
+}
+
+// down reports whether the log knows that a device cannot print.
+func down(d *queue.Drive) bool { return d.Stopped || queue.Blocking(d.Reason) }
+
+// checkUnsent checks that a job does not stay where it is, if the log knows of something better.
+func (h *committedLog) checkUnsent(j *queue.Job, jobs []*queue.Job) {
+	d, host := h.drive(j.Device), h.routes.host(j.Printer)
+	switch {
+	case d == nil && queue.JobState(j.State) != queue.Pending, d != nil && !h.unsentAt(d) && !h.unasked(j):
+	case j.Stopping != 0:
+		h.w.violated(unsentInvariant, "job %d does not stop, although nothing of it was sent to %s", j.Id, d.URI)
+	case j.Reserved != 0:
+	case d != nil && d.Printer != host:
+		h.w.violated(unsentInvariant, "job %d does not follow its route to %s, although nothing of it is out at %s", j.Id, host, d.URI)
+	case d != nil && !down(d), d == nil && tied(j), h.halted(j.Printer):
+	default:
+		if ready := h.readyDevice(host, jobs); ready != nil {
+			h.w.violated(unsentInvariant, "job %d is %v, and waits beside %s", j.Id, queue.JobState(j.State), describe(*ready))
+		}
+	}
+}
+
+// readyDevice returns a device of the printer that has answered and is idle, or nil. In a standby pool, all devices before it
+// must be down. One that may be waiting for a further document does not count.
+func (h *committedLog) readyDevice(printer string, jobs []*queue.Job) *queue.Drive {
+	for _, uri := range h.routes[printer].Settings.Devices {
+		d := h.drive(h.w.trayAt(uri).deviceID())
+		last := h.lastBegun[d.Device]
+		switch {
+		case down(d):
+		case d.Resumed && d.Work == nil && d.Closing == 0 && !reserved(d, jobs) && (last == nil || last.whole == nil):
+			return d
+		case h.w.plan.Pooling == "standby":
+			return nil
+		}
+	}
+	return nil
+}
+
+func reserved(d *queue.Drive, jobs []*queue.Job) bool {
+	return slices.ContainsFunc(jobs, func(j *queue.Job) bool { return j.Reserved == d.Device })
+}
+
+// stranded describes a job that could go on although no device is repaired and nobody helps, or returns "". Unlike checkUnsent,
+// it goes by the devices themselves, so the drivers have to find out which of them work.
+func (h *committedLog) stranded(jobs []*queue.Job) string {
+	for _, j := range jobs {
+		d := h.drive(j.Device)
+		free := queue.JobState(j.State) == queue.Pending || d != nil && h.unsentAt(d)
+		if !free || j.Reserved != 0 || h.followsPart(j) || h.halted(j.Printer) {
+			continue
+		}
+		for _, x := range h.drives {
+			if x.Printer == h.routes.host(j.Printer) && x.Work == nil && h.works(x) && !reserved(&x, jobs) {
+				return fmt.Sprintf("job %d does not go to %s, which works and is idle: %s", j.Id, x.URI, h.state.Waits(j.Id))
+			}
+		}
+	}
+	return ""
+}
+
+func (h *committedLog) works(d queue.Drive) bool { return !d.Stopped && !h.w.trayAt(d.URI).broken() }
+
+// moving describes a job that a working device still has to finish, or returns "".
+func (h *committedLog) moving() string {
+	for _, d := range h.drives {
+		if d.Work != nil && h.works(d) {
+			return describe(d)
+		}
+	}
+	return ""
+}
