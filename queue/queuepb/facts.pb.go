@@ -1956,7 +1956,7 @@ type Cancel struct {
 	// End the attempt without asking the device, as in Move.
 	Force bool `protobuf:"varint,3,opt,name=force,proto3" json:"force,omitempty"`
 	// Cancel this document, and not the others of its job.
-	Only          bool `protobuf:"varint,10,opt,name=only,proto3" json:"only,omitempty"`
+	Only          bool `protobuf:"varint,4,opt,name=only,proto3" json:"only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3640,8 +3640,7 @@ const file_facts_proto_rawDesc = "" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
 	"\x05force\x18\x03 \x01(\bR\x05force\x12\x12\n" +
-	"\x04only\x18\n" +
-	" \x01(\bR\x04only\"\\\n" +
+	"\x04only\x18\x04 \x01(\bR\x04only\"\\\n" +
 	"\x04Hold\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
