@@ -57,12 +57,16 @@ const otherTrays = 0
 // silentTrays returns the trays that have not answered their Recall.
 func (s *State) silentTrays() (trays []*device) {
 	for _, d := range s.devices {
-		if d.Recall != nil && d.class() == Fenced && strings.HasPrefix(d.address.location, "tray:") {
+		if d.Recall != nil && d.isTray() {
 			trays = append(trays, d)
 		}
 	}
 	slices.SortFunc(trays, func(a, b *device) int { return cmp.Compare(a.Id, b.Id) })
 	return trays
+}
+
+func (d *device) isTray() bool {
+	return d.class() == Fenced && strings.HasPrefix(d.address.location, "tray:")
 }
 
 // recall takes a device's first answer after a restore. The device is then stopped or, if its printer was adopted
@@ -109,7 +113,7 @@ func (t *transition) reserveForTraces(d *device, traces []*queuepb.Trace) {
 		if !slices.Contains(d.Output, j.Id) {
 			d.noteOutput(j)
 		}
-		if j.Reserved == 0 && j.printer.Settings.GetInDoubt() == policyWait {
+		if j.Reserved == 0 && j.printer.host() == d.printer && j.printer.Settings.GetInDoubt() == policyWait {
 			last = j
 		}
 	}
@@ -124,12 +128,16 @@ func (t *transition) reserveForTraces(d *device, traces []*queuepb.Trace) {
 }
 
 // endRecall ends the wait for a device that has answered or is removed. Unless it vouches that it has printed nothing
-// else, it may have printed any job of its printer.
+// else, it may have printed any job of its printer. A tray that is removed unheard may have printed any job at all.
 func (t *transition) endRecall(d *device, vouches bool) {
 	d.Recall = nil
 	last := len(t.silentTrays()) == 0
 	answered := func(id uint64) bool { return id == d.Id || id == otherTrays && last }
+	unheard := t.devices[d.Id] == nil && d.isTray() && t.version >= OutageVersion
 	for _, j := range t.order {
+		if unheard && j.Restored != nil && j.find(Unknown, d) {
+			t.jobChanged(j)
+		}
 		if !slices.ContainsFunc(j.Restored.GetUnanswered(), answered) {
 			continue
 		}

@@ -182,7 +182,7 @@ func TestRecallAwaitsTrays(t *testing.T) {
 		{"only the other answers", func(w *world) { w.recalls(2, listing()) }, "unanswered 0"},
 		{"both answer", func(w *world) { w.recalls(1, listing()); w.recalls(2, listing()) }, "not-printed 0"},
 		{"it was moved", func(w *world) { w.recalls(2, listing(&queuepb.Trace{Job: 1, Whole: true})) }, "printed 1"},
-		{"the other is removed", func(w *world) { w.recalls(1, listing()); remove("q")(w) }, "not-printed 0"},
+		{"the other is removed", func(w *world) { w.recalls(1, listing()); remove("q")(w) }, "unknown 0"},
 		{"its own is removed", remove("p"), "unknown 0"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -24,7 +24,6 @@ type successor struct {
 	// missing, because they were in doubt or a blind printer has lost them.
 	held, decided, incomplete map[uint64]bool
 	findings                  map[uint64]queue.Finding // after the last entry
-	silent                    map[int]bool             // devices that have not answered their recall, after the last entry
 	gaveUp                    map[uint64]bool          // jobs whose device a person has given up in an earlier cluster
 	stopped                   map[string]bool          // printers that nobody has adopted
 }
@@ -80,12 +79,6 @@ func (c *successor) noteSheet(backup *queue.State, j *queue.Job, s sheet) {
 func (c *successor) listed(s sheet) bool {
 	t := c.w.trays[s.tray]
 	return t.lists() && slices.ContainsFunc(t.ledger, func(l ledgerLine) bool { return l.unit.Job == s.job && l.unit.Attempt == s.attempt })
-}
-
-// noteRemoved forgets the sheets of other printers' trays that were removed before they had answered. Like those of a tray
-// that has lost its ledger, they are beyond rule R13.
-func (c *successor) noteRemoved() {
-	c.moved = slices.DeleteFunc(c.moved, func(s sheet) bool { return c.silent[s.tray] && c.w.trays[s.tray].deviceID() == 0 })
 }
 
 func (c *successor) noteIncomplete(w *World) {
@@ -202,10 +195,7 @@ func (c *successor) observe(r queue.Result) {
 			c.observeLine(l)
 		}
 	}
-	c.findings, c.silent = map[uint64]queue.Finding{}, map[int]bool{}
-	for _, d := range c.w.committed.drives {
-		c.silent[c.w.trayAt(d.URI).number] = d.Recall != nil
-	}
+	c.findings = map[uint64]queue.Finding{}
 	for j := range c.w.committed.state.LiveJobs(0) {
 		if j.Restored != nil {
 			c.findings[j.Id] = queue.FindingOf(j.Restored)
@@ -216,8 +206,6 @@ func (c *successor) observe(r queue.Result) {
 func (c *successor) observeLine(l line) {
 	f, restored := c.findings[l.Job]
 	switch l.Type {
-	case "printer-set":
-		c.noteRemoved()
 	case "printer-adopted":
 		delete(c.stopped, l.Printer)
 	case "release", "resolve":
