@@ -36,7 +36,7 @@ func (c *Core) Result(now time.Time, r Result) {
 		return
 	}
 	op := c.op
-	c.op = nil
+	c.op, c.lastResult = nil, now
 	c.stats.count(op, r.Err)
 	if !c.current(op) {
 		return

@@ -171,7 +171,7 @@ var bugs = []plantedBug{
 	{"blind: decisions of an old leader", noTag, []string{"inv 3"}, bounds{terms: 2, printers: blind, jobs: one, exclusive: true}},
 	{"blind: claims that outlive their term", noRevoke, []string{"inv 4"}, bounds{terms: 2, printers: blind, jobs: one, exclusive: true}},
 	{"blind: a done without its attempt", noDoneAttempt, []string{"inv"}, bounds{terms: 1, printers: blind, jobs: two, exclusive: true, duplicated: 1}},
-	{"blind: a decision with any token", anyToken, []string{"inv"}, bounds{terms: 1, printers: blind, jobs: two, exclusive: true, duplicated: 1, reclaims: 1}},
+	{"blind: a decision with any token", anyToken, []string{"inv"}, bounds{terms: 1, printers: blind, jobs: one, exclusive: true, duplicated: 1, reclaims: 1, lag: true}},
 	{"blind: what was announced is given back", yieldsAnnounced, []string{"inv 8"}, bounds{terms: 1, printers: blind, jobs: one, exclusive: true}},
 	{"blind, several at once, and pages not to be mixed", none, []string{"inv 5", "inv 6"}, bounds{
 		terms: 2, printers: of(queue.Blind, "reprint"), jobs: one, lost: 1, unmixed: true,
