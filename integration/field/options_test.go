@@ -185,9 +185,11 @@ func TestMovedJob(t *testing.T) {
 		}
 		return s.settled(t, job.ID)
 	}
-	if job := move(unknown, strings.Repeat("\x01\x02\x90\x03", 99), ""); job.Reason != "document-format-error" || len(laser.output(t)) > 0 {
-		t.Errorf("noise for a PostScript printer is %s: %s", job.State, job.Reason)
+	noise := strings.Repeat("\x01\x02\x90\x03", 99)
+	if job := move(unknown, "\x1f\x8b\x08"+noise, ""); job.Reason != "document-format-error" || len(laser.output(t)) > 0 {
+		t.Errorf("an archive for a PostScript printer is %s: %s", job.State, job.Reason)
 	}
+	wantWarningsOn(t, move(unknown, noise, ""), ticket.Raw)
 	wantWarningsOn(t, move(labels, "x", "darkness=20"), ticket.Darkness)
 	wantWarningsOn(t, move(unknown, "x", "cpi=12", ticket.CPI))
 }

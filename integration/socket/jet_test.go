@@ -28,6 +28,8 @@ type jet struct {
 	mu   sync.Mutex
 	told []device.Sent
 	wait chan string
+	// afterReady is called once, between Ready and the first window.
+	afterReady func()
 }
 
 func newJet(t *testing.T, o emulator.Options, options string) *jet {
@@ -75,6 +77,10 @@ func (j *jet) print(ctx context.Context, job device.Job) (device.Sent, error) {
 	ready, err := j.device.Ready(ctx, job)
 	if err != nil {
 		return device.Sent{}, err
+	}
+	if j.afterReady != nil {
+		j.afterReady()
+		j.afterReady = nil
 	}
 	for sent := (device.Sent{Whole: job.Start, Out: job.Start}); ; {
 		to := min(sent.Out+j.state.Window, job.Total())

@@ -26,7 +26,7 @@ func TestLabelPrinterIgnoresHostStatus(t *testing.T) {
 	inVirtualTime(t, "before and after a label", model, o, func(t *testing.T, j *jet) {
 		job := textJob(1, 3)
 		job.Format, j.text = formats.ZPL, func(int) string { return "^XA^FDx^FS^XZ" }
-		j.PaperOut()
+		j.afterReady = j.PaperOut
 		time.AfterFunc(time.Minute, j.PaperIn)
 		j.AfterPages(2, j.OpenCover)
 		time.AfterFunc(2*time.Minute, j.CloseCover)

@@ -157,6 +157,12 @@ func TestSocketPaperOut(t *testing.T) {
 	}
 	// Before a job: nothing is sent to a printer that would not print it.
 	j.OpenCover()
+	_, err := j.device.Ready(t.Context(), textJob(2, 1))
+	if trouble, is := errors.AsType[*device.Trouble](err); !is || trouble.Reason != "cover-open" {
+		t.Errorf("Ready returns %v", err)
+	}
+	j.CloseCover()
+	j.afterReady = j.OpenCover
 	go func() {
 		if reason := <-j.wait; reason != "cover-open" {
 			t.Errorf("it waits for %q", reason)
@@ -209,7 +215,7 @@ func TestSocketLabels(t *testing.T) {
 	if j.state.Class != queue.Blind || j.state.Window != 1 {
 		t.Fatalf("%+v", j.state)
 	}
-	j.PaperOut()
+	j.afterReady = j.PaperOut
 	j.AfterPages(2, j.OpenCover)
 	go func() {
 		for _, step := range []struct {
