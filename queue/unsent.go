@@ -53,7 +53,7 @@ func (d *device) causeToLeave() string {
 func (t *transition) takeBackUnsent() {
 	for i := 0; i < len(t.consider); i++ { // the list grows
 		for _, d := range t.consider[i].devices {
-			if !t.unsent(d) {
+			if !t.unsent(d) || d.Attempt == t.entry.Index { // the job's next attempt would get the same number
 				continue
 			}
 			if cause := d.causeToLeave(); cause != "" {

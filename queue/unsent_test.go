@@ -163,6 +163,23 @@ func TestResolvedJobStepsAsideToTarget(t *testing.T) {
 	}
 }
 
+// An attempt that the in_doubt setting has just begun is not given back in the same entry.
+func TestAttemptsOfAJobHaveDifferentNumbers(t *testing.T) {
+	w := blindWorld(t, &queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
+	w.must(replacing("q", "socket://q"))
+	w.answers(2, &queuepb.Resume{Class: uint32(Blind)})
+	id := w.submit("p", 4, 1)
+	w.sends(1, 3)
+	w.must(redirectTo("p", "q"))
+	w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
+	w.prints(id, 0)
+	w.reports(1, Offline)
+	w.prints(0, id)
+	if a := w.job(id).Attempts; len(a) != 3 || a[1].Number == a[2].Number {
+		t.Errorf("attempts %v", a)
+	}
+}
+
 // Pages of a document may be out although no unit is.
 func TestPartOfUnitCountsAsSent(t *testing.T) {
 	w := newWorld(t)
