@@ -274,7 +274,9 @@ func (h *committedLog) checkDoubt(l line, j *jobHistory) {
 	job, _ := h.state.Job(l.Job, nil)
 	for _, t := range h.w.trays {
 		planLost := t.printedBefore != nil && job.GetFormat() == document.PDF && !job.GetPlanned() // with the disks
-		if t.deviceID() == l.Device && (planLost || t.timesForgotten > 0 || t.plain != nil || t.head != nil && t.head.crashedMidUnit > 0) {
+		a := h.attempts[attemptKey{l.Job, l.Attempt}]
+		removed := t.deviceID() == 0 && a != nil && a.tray == t // later in the same entry
+		if (t.deviceID() == l.Device || removed) && (planLost || t.timesForgotten > 0 || t.plain != nil || t.head != nil && t.head.crashedMidUnit > 0) {
 			return
 		}
 	}
