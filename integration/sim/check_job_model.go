@@ -85,7 +85,7 @@ func (t traits) spontaneous(p phase) phase {
 		to |= pending
 	}
 	if t.forRelease {
-		to |= map[phase]phase{pending: held, held: canceled}[p]
+		to |= map[phase]phase{pending: held, held: canceled, inDoubt: canceled}[p]
 	}
 	if t.created {
 		to |= map[phase]phase{missing: held, held: pending}[p]

@@ -32,6 +32,17 @@ func (h *committedLog) unasked(j *queue.Job) bool {
 		len(j.Attempts) == 1 && j.Reserved == 0 && h.attempts[attemptKey{j.Id, d.Work.Attempt}].modern
 }
 
+// begunByPolicy reports whether the job's attempt began in the entry in which the one before it ended in doubt. It may go on at its
+// device; stranded checks that it does not stay at a broken one.
+func (h *committedLog) begunByPolicy(j *queue.Job) bool {
+	n := len(j.Attempts)
+	if n < 2 || j.Attempts[n-2].Outcome != "in-doubt" {
+		return false
+	}
+	before := h.attempts[attemptKey{j.Id, j.Attempts[n-2].Number}]
+	return before != nil && before.ended == j.Attempts[n-1].Number
+}
+
 // down reports whether the log knows that a device cannot print.
 func down(d *queue.Drive) bool { return d.Stopped || queue.Blocking(d.Reason) }
 
@@ -42,7 +53,7 @@ func (h *committedLog) checkUnsent(j *queue.Job, jobs []*queue.Job) {
 	case d == nil && queue.JobState(j.State) != queue.Pending, d != nil && !h.unsentAt(d) && !h.unasked(j):
 	case j.Stopping != 0:
 		h.w.violated(unsentInvariant, "job %d does not stop, although nothing of it was sent to %s", j.Id, d.URI)
-	case j.Reserved != 0:
+	case j.Reserved != 0, d != nil && h.begunByPolicy(j):
 	case d != nil && d.Printer != host:
 		h.w.violated(unsentInvariant, "job %d does not follow its route to %s, although nothing of it is out at %s", j.Id, host, d.URI)
 	case d != nil && !down(d), d == nil && tied(j), h.halted(j.Printer):
