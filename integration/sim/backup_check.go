@@ -167,10 +167,21 @@ func (c *successor) attend() {
 	w.after(w.between(20*time.Millisecond, time.Second), c.attend)
 }
 
-// resolve counts the sheets of a job that have come out.
+// wholeUnits returns the units that have come out, and are not torn.
+func (p *paper) wholeUnits() map[pageKey]bool {
+	whole := map[pageKey]bool{}
+	for key, units := range p.out {
+		for _, u := range units {
+			whole[pageKey{key.job, u}] = true
+		}
+	}
+	return whole
+}
+
+// resolve counts the sheets of a job that have come out whole.
 func (c *successor) resolve(id uint64) {
-	out := uint32(0)
-	for c.out[pageKey{id, int(out) + 1}] {
+	out, whole := uint32(0), c.w.paper.wholeUnits()
+	for next := (pageKey{id, 1}); c.out[next] && whole[next]; next.unit++ {
 		out++
 	}
 	if j := c.w.committed.job(id); j.Units == j.Pages { // otherwise its plan is lost
@@ -240,12 +251,7 @@ func (c *successor) checkSheet(s sheet) {
 func (c *successor) checkEnd() {
 	w := c.w
 	c.noteIncomplete(w)
-	out := map[pageKey]bool{}
-	for key, units := range w.paper.out {
-		for _, u := range units {
-			out[pageKey{key.job, u}] = true
-		}
-	}
+	out := w.paper.wholeUnits()
 	for _, old := range c.jobs {
 		j, err := w.committed.state.Job(old.Id, w.committed.view)
 		if err != nil || j == nil {
