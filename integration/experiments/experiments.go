@@ -4,10 +4,12 @@ package main
 
 import (
 	"context"
+	"net/http"
 	"os"
 	"syscall"
 	"time"
 
+	"printq/http/api"
 	"printq/integration/cups"
 )
 
@@ -127,6 +129,13 @@ func restartAll(ctx context.Context, c *cluster) error {
 			return err
 		}
 		if err := c.restart(ctx, i); err != nil {
+			return err
+		}
+		// As the manual says. Members that have all restarted cannot rule out that the printer has, too.
+		if err := c.wait(ctx, "no job is recovering", func() bool {
+			var stopped api.Jobs
+			return c.call(ctx, http.MethodGet, "/v1/jobs?state=stopped", nil, &stopped) == nil && len(stopped.Jobs) == 0
+		}); err != nil {
 			return err
 		}
 	}
