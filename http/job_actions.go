@@ -4,6 +4,7 @@ import (
 	nethttp "net/http"
 
 	"printq/http/api"
+	"printq/http/command"
 	"printq/node"
 	"printq/queue/queuepb"
 )
@@ -49,14 +50,18 @@ func (s *Server) proposeForJob(w *response, r *nethttp.Request, body any, cause 
 func (s *Server) cancel(w *response, r *nethttp.Request) error {
 	var body api.Cancel
 	return s.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
-		return &queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: id, Force: body.Force, Only: body.Only, Cause: c}}}, nil
+		cmd := command.Cancel(id, c)
+		cmd.GetCancel().Force, cmd.GetCancel().Only = body.Force, body.Only
+		return cmd, nil
 	})
 }
 
 func (s *Server) hold(w *response, r *nethttp.Request) error {
 	var body api.Stop
 	return s.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
-		return &queuepb.Command{Body: &queuepb.Command_Hold{Hold: &queuepb.Hold{Job: id, Force: body.Force, Cause: c}}}, nil
+		cmd := command.Hold(id, c)
+		cmd.GetHold().Force = body.Force
+		return cmd, nil
 	})
 }
 

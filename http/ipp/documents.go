@@ -7,6 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/http/command"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -143,7 +144,9 @@ func (h *Handler) cancelDocument(ctx context.Context, q *request, t target) (*re
 		return nil, err
 	}
 	return h.changeJob(ctx, q, target{job: d.prints.Id}, func(id uint64, c *queuepb.Cause) *queuepb.Command {
-		return &queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: id, Only: d.prints.Joined != nil, Cause: c}}}
+		cmd := command.Cancel(id, c)
+		cmd.GetCancel().Only = d.prints.Joined != nil
+		return cmd
 	})
 }
 
