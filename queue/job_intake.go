@@ -9,7 +9,10 @@ import (
 // Edition returns the edition of the rules by which a cluster of that version detects, counts and paginates new documents.
 // A job keeps its edition, so all members find the same pages in it, before and after an upgrade.
 func Edition(version uint32) uint32 {
-	if version >= TicketVersion {
+	switch {
+	case version >= ClientVersion:
+		return 2
+	case version >= TicketVersion:
 		return 1
 	}
 	return 0

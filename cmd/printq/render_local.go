@@ -52,7 +52,7 @@ func (a *app) previewHere(ctx context.Context, doc *document, f *renderFlags) (*
 	if !f.onSheet() {
 		d := r.Document(doc.file, doc.size)
 		d.Format, d.Paper = found.Format, text.A4
-		d.Paper.Edition = int(edition)
+		d.Paper.Edition = 1
 		return drawPage(ctx, d, f)
 	}
 	q := preview.Request{
