@@ -42,6 +42,9 @@ func jobOf(s *node.JobStatus) api.Job {
 	if job.ReleaseBy = queue.Expires(j); j.Released > 0 && j.ReleaseBy == 0 {
 		job.Released = timeOf(j.Released)
 	}
+	if j.HoldUntil != 0 {
+		job.HoldUntil = timeOf(j.HoldUntil)
+	}
 	if j.Began > 0 {
 		job.Began = timeOf(j.Began)
 	}

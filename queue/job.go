@@ -78,6 +78,7 @@ type job struct {
 	// The job's slots in the heaps that hold it; 0: none.
 	waitingSlot  int32 // in printer.waiting
 	deadlineSlot int32 // in State.deadlines, or in State.incoming
+	timerSlot    int32 // in State.timers
 	shelfSlot    int32 // in printer.shelved[shelf]
 	shelf        shelf
 }
@@ -164,6 +165,7 @@ func (t *transition) to(j *job, state JobState, reason string, values ...string)
 	}
 	j.Reason, j.ReasonValues = reason, values
 	j.shelve()
+	t.followHold(j)
 	if reason != Restored {
 		j.Restored = nil
 	}

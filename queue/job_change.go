@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"math"
 
 	"printq/queue/queuepb"
@@ -42,6 +43,7 @@ func (t *transition) setJob(m *queuepb.SetJob) error {
 	}
 	if held {
 		t.flag("hold", *m.Hold)
+		t.writeHoldUntil(j.HoldUntil)
 	}
 	t.cause(m.Cause)
 	t.end()
@@ -64,7 +66,7 @@ func (j *job) checkChange(m *queuepb.SetJob) error {
 	case m.Hold != nil && !*m.Hold && j.Reason == HeldForRelease:
 		return refuse("held-for-release", j.Id)
 	}
-	if err := checkOptions(m.Options); err != nil || len(m.Options) == 0 {
+	if err := cmp.Or(j.checkTimed(holdUntil(m.GetHold(), m.HoldUntil)), checkOptions(m.Options)); err != nil || len(m.Options) == 0 {
 		return err
 	}
 	merged := mergeOptions(j.Options, m.Options)
@@ -90,15 +92,19 @@ func (t *transition) applyChange(j *job, m *queuepb.SetJob) {
 
 // setHold holds or releases a job, and reports whether that changed anything.
 func (t *transition) setHold(j *job, m *queuepb.SetJob) bool {
-	switch {
-	case m.Hold == nil:
+	if m.Hold == nil {
 		return false
+	}
+	until := holdUntil(*m.Hold, m.HoldUntil)
+	retimed := until != j.HoldUntil
+	t.setHoldUntil(j, until)
+	switch {
 	case j.incoming():
 		was := j.Hold
 		j.Hold = *m.Hold
-		return was != *m.Hold
+		return was != *m.Hold || retimed
 	case *m.Hold == (j.state() == Held):
-		return false
+		return retimed
 	case *m.Hold:
 		t.to(j, Held, reasonHold)
 	default:

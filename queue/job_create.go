@@ -18,6 +18,7 @@ func (t *transition) create(m *queuepb.CreateJob) (id uint64, repeated bool, err
 	j := &job{Job: Job{
 		Printer: m.Printer, Key: m.Key, Name: m.Name, User: m.User, Copies: max(m.Copies, 1), Priority: cmp.Or(m.Priority, DefaultPriority),
 		Hold: m.Hold, Ttl: m.Ttl, PageRanges: m.PageRanges, Options: m.Options, Warnings: m.Warnings, Created: true, Owner: t.origin.By,
+		HoldUntil: holdUntil(m.Hold, m.HoldUntil),
 	}}
 	if len(m.PageRanges) > MaxRanges {
 		return 0, false, refuse("too-long", "page_ranges", MaxRanges, len(m.PageRanges))
@@ -36,6 +37,9 @@ func (t *transition) create(m *queuepb.CreateJob) (id uint64, repeated bool, err
 		return 0, false, refuse("too-many-open", len(t.incoming.list))
 	}
 	j.Ttl = cmp.Or(j.Ttl, p.Settings.GetTtl())
+	if err := checkHoldUntil(j.HoldUntil, t.time, j.Ttl); err != nil {
+		return 0, false, err
+	}
 	t.add(j, p)
 	t.awaitDocument(j)
 	return j.Id, false, nil
@@ -54,6 +58,7 @@ func (t *transition) awaitDocument(j *job) {
 	if j.Hold {
 		t.flag("hold", true)
 	}
+	t.writeHoldUntil(j.HoldUntil)
 	t.opt("ttl_ns", uint64(j.Ttl))
 	t.str("page_ranges", j.PageRanges)
 	t.options("options", j.Options)
@@ -157,8 +162,8 @@ func (t *transition) closeJob(m *queuepb.CloseJob) error {
 
 // setHoldLater sets whether a job will be held once its document is there.
 func (t *transition) setHoldLater(kind string, j *job, hold bool, c *queuepb.Cause) {
-	if j.Hold != hold {
-		j.Hold = hold
+	if j.Hold != hold || j.HoldUntil != 0 {
+		j.Hold, j.HoldUntil = hold, 0
 		t.jobChanged(j)
 		t.writeAction(kind, j, c)
 	}

@@ -61,7 +61,7 @@ func (s *State) someLiveDocument(first *job) *job {
 func (t *transition) openJoined(j *job) {
 	if j.More && t.version >= OutageVersion {
 		j.Joined = &queuepb.Joined{Coming: &queuepb.Coming{
-			Printer: j.Printer, Hold: j.Hold, Priority: j.Priority, Place: j.place(), Since: t.time,
+			Printer: j.Printer, Hold: j.Hold, HoldUntil: j.HoldUntil, Priority: j.Priority, Place: j.place(), Since: t.time,
 		}}
 	}
 }
@@ -82,7 +82,8 @@ func (t *transition) joinPart(part, first *job) {
 	t.awaitRelease(part) // also if the others were released: their owner may have left
 	c.Since = t.time
 	switch {
-	case c.Hold:
+	case t.holds(c.Hold, c.HoldUntil):
+		part.HoldUntil = c.HoldUntil
 		t.to(part, Held, reasonHold)
 	case heldNew:
 		t.to(part, Held, reasonHeldNew)
@@ -175,7 +176,7 @@ func (t *transition) awaitPart(j *job) {
 	c.Device = j.paperAt()
 	t.rewriteEnded(first)
 	d, p := t.stillAt(j), t.printers[c.Printer]
-	if d != nil && p != nil && p.host() == d.printer && !c.Hold && j.HoldForRelease == 0 && !t.elapsed(c.Since, int64(PartWait)) {
+	if d != nil && p != nil && p.host() == d.printer && !t.holds(c.Hold, c.HoldUntil) && j.HoldForRelease == 0 && !t.elapsed(c.Since, int64(PartWait)) {
 		d.AwaitsPart, d.AwaitsSince = first.Id, c.Since
 		t.awaiting[d.Id] = d
 		t.touch(d)

@@ -59,7 +59,7 @@ func (t *transition) changeComing(w *whole, cause *queuepb.Cause, change func(*q
 	if change(c); proto.Equal(c, before) {
 		return
 	}
-	if c.Hold || c.Printer != before.Printer {
+	if t.holds(c.Hold, c.HoldUntil) || c.Printer != before.Printer {
 		t.stopAwaiting(first)
 	}
 	t.rewriteEnded(first)
@@ -68,6 +68,7 @@ func (t *transition) changeComing(w *whole, cause *queuepb.Cause, change func(*q
 		t.str("to", c.Printer)
 		t.num("priority", uint64(c.Priority))
 		t.flag("hold", c.Hold)
+		t.writeHoldUntil(holdUntil(c.Hold, c.HoldUntil))
 		t.cause(cause)
 		t.end()
 	}
@@ -107,7 +108,7 @@ func (t *transition) holdAll(m *queuepb.Hold) error {
 	if err := eachDocument(w.live, func(id uint64) error { one.Job = id; return t.hold(one) }); err != nil {
 		return err
 	}
-	t.changeComing(w, m.Cause, func(c *queuepb.Coming) { c.Hold = true })
+	t.changeComing(w, m.Cause, func(c *queuepb.Coming) { c.Hold, c.HoldUntil = true, 0 })
 	if moving { // a forced hold has called the move off, and the others have gone ahead; if there are none, this is refused
 		_ = t.moveAll(&queuepb.Move{Job: m.Job, Printer: w.live[0].Printer, Cause: m.Cause})
 	}
@@ -250,7 +251,7 @@ func (t *transition) setComing(w *whole, m *queuepb.SetJob) {
 			c.Priority = *m.Priority
 		}
 		if m.Hold != nil {
-			c.Hold = *m.Hold
+			c.Hold, c.HoldUntil = *m.Hold, holdUntil(*m.Hold, m.HoldUntil)
 		}
 	})
 	first := t.stillOpen(w.named)

@@ -547,7 +547,7 @@ func TestDocumentsFromAnOlderVersionStayApart(t *testing.T) {
 }
 
 func TestGoldenV7Parts(t *testing.T) {
-	w := trays(t)
+	w := traysAt(t, OutageVersion)
 	a := w.begun("p")
 	w.output(1, a)
 	w.must(holdJob(a))

@@ -54,6 +54,9 @@ func (t *transition) hold(m *queuepb.Hold) error {
 	case j.inDoubt() && j.HoldForRelease != 0 && j.ReleaseBy == 0 && t.version >= OutageVersion:
 		t.awaitRelease(j) // once the doubt is answered
 		t.jobChanged(j)
+	case j.HoldUntil != 0: // now only a person releases it
+		t.setHoldUntil(j, 0)
+		t.jobChanged(j)
 	case j.state() == Held || j.Stopping == stopHold:
 		return nil
 	case j.device == nil:

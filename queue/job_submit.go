@@ -13,7 +13,7 @@ func (t *transition) submit(m *queuepb.Submit) (id uint64, repeated bool, err er
 	j := &job{Job: Job{
 		Printer: m.Printer, Key: m.Key, Name: m.Name, User: m.User, Format: m.Format, Sha256: m.Sha256, Bytes: m.Bytes, Pages: m.Pages,
 		Units: max(m.Units, 1), Copies: max(m.Copies, 1), Priority: cmp.Or(m.Priority, DefaultPriority), Hold: m.Hold, Ttl: m.Ttl, Options: m.Options,
-		Owner: t.origin.By,
+		Owner: t.origin.By, HoldUntil: holdUntil(m.Hold, m.HoldUntil),
 	}}
 	if err := cmp.Or(j.checkDocument(), j.checkTicket()); err != nil {
 		return 0, false, err
@@ -28,10 +28,13 @@ func (t *transition) submit(m *queuepb.Submit) (id uint64, repeated bool, err er
 	if err != nil {
 		return 0, false, err
 	}
+	j.Ttl = cmp.Or(j.Ttl, p.Settings.GetTtl())
+	if err := checkHoldUntil(j.HoldUntil, t.time, j.Ttl); err != nil {
+		return 0, false, err
+	}
 	if j.Document, err = t.document(m.Upload, m.Chunks, m.Bytes); err != nil {
 		return 0, false, err
 	}
-	j.Ttl = cmp.Or(j.Ttl, p.Settings.GetTtl())
 	t.add(j, p)
 	t.enqueue(j)
 	t.writeSubmit("submit", j, j.User, "")
@@ -100,7 +103,7 @@ func (t *transition) enqueue(j *job) {
 		t.deadlines.push(j)
 	}
 	t.awaitRelease(j)
-	hold := j.Hold
+	hold := t.holds(j.Hold, j.HoldUntil)
 	j.Hold = false
 	switch {
 	case j.DuplicateOf != 0:
@@ -126,6 +129,7 @@ func (t *transition) writeSubmit(kind string, j *job, claimed, why string) {
 	t.num("units", uint64(j.Units))
 	t.num("copies", uint64(j.Copies))
 	t.num("priority", uint64(j.Priority))
+	t.writeHoldUntil(j.HoldUntil)
 	t.opt("ttl_ns", uint64(j.Ttl))
 	t.naming("key", j.Key)
 	t.options("options", j.Options)

@@ -21,6 +21,8 @@ func (s *State) Waits(id uint64) string {
 		return fmt.Sprintf("possible duplicate of job %d, whose client may not have received the answer: run printq job release %d, or cancel it", j.DuplicateOf, id)
 	case j.state() == Held && j.Reason == reasonHeldNew:
 		return fmt.Sprintf("new jobs of the printer are held: run printq job release %d", id)
+	case j.HoldUntil != 0:
+		return j.timedSentence()
 	case j.state() == Held && j.Reason == reasonHold && j.Joined != nil && s.liveDocuments(j, nil)[0].inDoubt(): // a release is refused
 		return s.waitsInJob(j)
 	case j.state() == Held && j.Reason == reasonHold:

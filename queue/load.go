@@ -180,6 +180,7 @@ func (l *loader) job(key, value []byte) error {
 	}
 	j.lineUp()
 	j.shelve()
+	l.followHold(j)
 	switch {
 	case j.incoming():
 		l.incoming.push(j)

@@ -90,7 +90,7 @@ func (g *gibberish) command() *queuepb.Command {
 			c.GetSubmit().Key = fmt.Sprintf("k%d", g.n(3))
 		}
 		c.GetSubmit().Ttl, c.GetSubmit().Hold = int64(g.n(1))*int64(time.Hour), g.n(4) == 0
-		c.GetSubmit().Priority = uint32(g.n(2) * 40)
+		c.GetSubmit().Priority, c.GetSubmit().HoldUntil = uint32(g.n(2)*40), g.later()
 		return c
 	case 3:
 		return g.mayForce(cancelJob(job))
@@ -215,7 +215,7 @@ func (g *gibberish) clerk(job uint64, printer string) *queuepb.Command {
 	case 0, 1, 2:
 		c := createJob(printer)
 		m := c.GetCreateJob()
-		m.Ttl, m.Hold = int64(g.n(1))*int64(time.Hour), g.n(4) == 0
+		m.Ttl, m.Hold, m.HoldUntil = int64(g.n(1))*int64(time.Hour), g.n(4) == 0, g.later()
 		if g.n(4) == 0 {
 			m.Key = fmt.Sprintf("k%d", g.n(3))
 		}
@@ -240,7 +240,7 @@ func (g *gibberish) clerk(job uint64, printer string) *queuepb.Command {
 		return setJob(job, func(m *queuepb.SetJob) {
 			m.Priority, m.Copies = new(uint32(1+g.n(3)*30)), new(uint32(1+g.n(1)))
 			if g.n(1) == 0 {
-				m.Hold = new(g.n(1) == 0)
+				m.Hold, m.HoldUntil = new(g.n(1) == 0), g.later()
 			}
 		})
 	case 8:

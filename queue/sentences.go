@@ -77,6 +77,8 @@ var sentences = map[string]sentence{
 	"job-incoming":        {ErrState, "job %s waits for its document"},
 	"job-at-printer":      {ErrState, "job %s is at %s already"},
 	"job-printing":        {ErrState, "job %s is %s: it can only be changed before it prints"},
+	"hold-beyond-ttl":     {ErrState, "the job cannot wait until %s: it is aborted if it has not started within %s; choose an earlier time"},
+	"hold-needs-person":   {ErrState, "job %[1]s cannot be held until a time, because a person has to release it: see printq job show %[1]s"},
 	"copies-fixed":        {ErrState, "job %s has been at a device: the number of copies can no longer change"},
 	"options-fixed":       {ErrState, "job %s has been at a device: its options can no longer change"},
 	"not-resolvable":      {ErrState, "job %s is %s: only a job that is held after printing began can be resolved"},

@@ -93,6 +93,11 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Resume.uptime_seconds":     OutageVersion,
 	"printq.queue.v1.Cancel.only":               OutageVersion,
 	"printq.queue.v1.Expire.devices":            OutageVersion,
+
+	"printq.queue.v1.Submit.hold_until":    ClientVersion,
+	"printq.queue.v1.CreateJob.hold_until": ClientVersion,
+	"printq.queue.v1.SetJob.hold_until":    ClientVersion,
+	"printq.queue.v1.Expire.holds":         ClientVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

@@ -80,6 +80,8 @@ type Job struct {
 	Submitted   Submitted `json:"submitted"`
 	// TTL is how long the job may wait to be started. If it is empty, the printer's setting applies.
 	TTL string `json:"ttl,omitempty"`
+	// HoldUntil is set while the job is held until that time. Then it prints by itself.
+	HoldUntil time.Time `json:"hold_until,omitzero"`
 	// ReleaseBy is set while the job waits for its owner to release it at a printer. It ends unprinted at that time. Released is
 	// set instead once it was released there.
 	ReleaseBy time.Time `json:"release_by,omitzero"`

@@ -78,6 +78,7 @@ func capabilitiesOf(p *node.PrinterStatus) *capabilities {
 	} else if len(p.Devices) > 0 && !slices.ContainsFunc(p.Devices, notTray) {
 		c.setOffers(trayOffers)
 	}
+	c.setHolds()
 	c.setRendered()
 	c.setOffers(c.offers)
 	c.setDefaults()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/OpenPrinting/goipp"
 
@@ -73,19 +74,28 @@ func (h *Handler) jobOperation(command jobCommand) operation {
 	}
 }
 
-// holdJob holds a job until it is released. Times of day are not supported.
+// holdJob holds a job until the given time, or until it is released.
 func (h *Handler) holdJob(ctx context.Context, q *request, t target) (*response, error) {
-	until, err := textOf(q.operation, "job-hold-until")
+	if !slices.ContainsFunc(q.operation, isHold) {
+		return h.changeJob(ctx, q, t, command.Hold)
+	}
+	asked, err := readHold(q.operation, time.Now())
 	if err != nil {
 		return nil, err
 	}
-	switch until {
-	case "", "indefinite":
-		return h.changeJob(ctx, q, t, command.Hold)
-	case "no-hold":
-		return h.changeJob(ctx, q, t, command.Release)
+	return h.changeJob(ctx, q, t, asked.command)
+}
+
+// command returns the command that changes only a job's hold. Hold and Release also work for a job that is printing, and
+// SetJob does not.
+func (h hold) command(id uint64, c *queuepb.Cause) *queuepb.Command {
+	switch {
+	case !h.held:
+		return command.Release(id, c)
+	case h.until == 0:
+		return command.Hold(id, c)
 	}
-	return nil, unsupported(*find(q.operation, "job-hold-until"))
+	return &queuepb.Command{Body: &queuepb.Command_SetJob{SetJob: &queuepb.SetJob{Job: id, Hold: &h.held, HoldUntil: h.until, Cause: c}}}
 }
 
 // suspendCurrentJob stops the printing job at the end of its page, so that others can print.

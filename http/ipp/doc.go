@@ -34,6 +34,7 @@
 //	receive.go decompress.go    storing a document
 //
 //	jobs.go job_attributes.go   Get-Jobs and Get-Job-Attributes
+//	hold_until.go               job-hold-until: periods and times
 //	set_job_attributes.go       Set-Job-Attributes
 //	control_jobs.go             holding, suspending and reordering jobs
 //	cancel_jobs.go              canceling jobs

@@ -38,13 +38,8 @@ func (q *request) withoutSecrets(j *node.JobStatus, attrs []goipp.Attribute) []g
 
 // jobTemplate returns what was asked for when the job was made.
 func jobTemplate(j *node.JobStatus) []goipp.Attribute {
-	hold := "no-hold"
-	if queue.JobState(j.State) == queue.Held {
-		hold = "indefinite"
-	}
-	attrs := []goipp.Attribute{
-		integers("copies", int(max(j.Copies, 1))), integers("job-priority", int(j.Priority)), keywords("job-hold-until", hold),
-	}
+	attrs := []goipp.Attribute{integers("copies", int(max(j.Copies, 1))), integers("job-priority", int(j.Priority))}
+	attrs = append(attrs, holdAttributes(j.Job)...)
 	attrs = append(attrs, optionAttributes(j.Options)...)
 	if ranges := ticket.Attribute(ticket.PageRanges, j.PageRanges); len(ranges.Values) > 0 && find(attrs, ranges.Name) == nil {
 		attrs = append(attrs, ranges)

@@ -26,7 +26,6 @@ var overrideScopes = []string{"pages", "document-copies", "document-number", "do
 var jobTemplateAttributes = withOptions([]templateAttribute{
 	{"copies", integers("copies-default", 1), rangeOfInteger("copies-supported", 1, queue.MaxCopies)},
 	{"job-priority", integers("job-priority-default", queue.DefaultPriority), integers("job-priority-supported", 100)},
-	{"job-hold-until", keywords("job-hold-until-default", "no-hold"), keywords("job-hold-until-supported", "no-hold", "indefinite")},
 	// Each document of a job is printed with all its copies. For a job of one document both values mean the same.
 	{
 		"multiple-document-handling", keywords("multiple-document-handling-default", "separate-documents-uncollated-copies"),

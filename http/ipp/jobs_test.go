@@ -186,7 +186,7 @@ func TestJobOperations(t *testing.T) {
 		{"cancel an ended job", goipp.OpCancelJob, queue.Completed, attrs{id}, nil, goipp.StatusErrorNotPossible, queue.Completed},
 		{"cancel without a job", goipp.OpCancelJob, queue.Pending, nil, nil, goipp.StatusErrorBadRequest, queue.Pending},
 		{"hold", goipp.OpHoldJob, queue.Pending, attrs{id}, nil, goipp.StatusOk, queue.Held},
-		{"hold until the night", goipp.OpHoldJob, queue.Pending, attrs{id, until("night")}, nil, goipp.StatusErrorAttributesOrValues, queue.Pending},
+		{"hold until an unknown time", goipp.OpHoldJob, queue.Pending, attrs{id, until("noon")}, nil, goipp.StatusErrorAttributesOrValues, queue.Pending},
 		{"release", goipp.OpReleaseJob, queue.Held, attrs{id}, nil, goipp.StatusOk, queue.Pending},
 		{"set job-hold-until", goipp.OpSetJobAttributes, queue.Pending, attrs{id}, attrs{until("indefinite")}, goipp.StatusOk, queue.Held},
 		{"set no-hold", goipp.OpSetJobAttributes, queue.Held, attrs{id}, attrs{until("no-hold")}, goipp.StatusOk, queue.Pending},

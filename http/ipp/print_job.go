@@ -30,7 +30,7 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 		return nil, unsupported(unmet...)
 	}
 	m := decided.Submit()
-	m.Name, m.User, m.Priority, m.Hold = job.name, job.user, job.priority, job.hold
+	m.Name, m.User, m.Priority, m.Hold, m.HoldUntil = job.name, job.user, job.priority, job.hold.held, job.hold.until
 	a, err := h.propose(ctx, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, doc.Inline)
 	if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func (h *Handler) createJob(ctx context.Context, q *request, t target) (*respons
 		return nil, unsupported(ticket.Attribute(ticket.PageRanges, ranges))
 	}
 	m := &queuepb.CreateJob{
-		Printer: job.printer, Name: job.name, User: job.user, Copies: job.Copies, Priority: job.priority, Hold: job.hold,
+		Printer: job.printer, Name: job.name, User: job.user, Copies: job.Copies, Priority: job.priority, Hold: job.hold.held, HoldUntil: job.hold.until,
 		PageRanges: ranges, Options: job.Options.List(), Warnings: ticket.Record(job.Warnings),
 	}
 	if c.printer.Edition == 0 { // an older member may get the document, and needs 5-5 for 5

@@ -5,10 +5,10 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/http/command"
 	"printq/http/internal/intake"
 	"printq/internal/ticket"
 	"printq/queue"
@@ -17,7 +17,7 @@ import (
 
 // settableJobAttributes is job-settable-attributes-supported.
 var settableJobAttributes = func() []string {
-	names := []string{"copies", "job-hold-until", "job-name", "job-priority", "media-col"}
+	names := []string{"copies", holdUntil, holdUntilTime, "job-name", "job-priority", "media-col"}
 	for _, o := range ticket.Table {
 		if o.Stage > ticket.Selecting { // the others have decided what the job's units are
 			names = append(names, o.Name)
@@ -44,11 +44,8 @@ func (h *Handler) setJobAttributes(ctx context.Context, q *request, t target) (*
 	switch {
 	case err != nil:
 		return nil, err
-	// Hold and Release also work for a job that is printing, and SetJob does not.
-	case len(q.job) == 1 && m.Hold != nil && *m.Hold:
-		return h.changeJob(ctx, q, t, command.Hold)
 	case len(q.job) == 1 && m.Hold != nil:
-		return h.changeJob(ctx, q, t, command.Release)
+		return h.changeJob(ctx, q, t, hold{*m.Hold, m.HoldUntil}.command)
 	}
 	return h.changeJob(ctx, q, t, func(id uint64, c *queuepb.Cause) *queuepb.Command {
 		m.Job, m.Cause = id, c
@@ -74,7 +71,13 @@ func (c *capabilities) parseSetJob(j *queue.Job, job goipp.Attributes) (*queuepb
 				bad.Add(a)
 			}
 			m.Name = &name
-		case a.Name == "copies" || a.Name == "job-priority" || a.Name == "job-hold-until":
+		case isHold(a):
+			asked, err := readHold(job, time.Now())
+			if err != nil {
+				return nil, err
+			}
+			m.Hold, m.HoldUntil = &asked.held, asked.until
+		case a.Name == "copies" || a.Name == "job-priority":
 			if len(a.Values) != 1 || wrong != nil {
 				bad.Add(a)
 			} else {
@@ -100,17 +103,13 @@ func (c *capabilities) parseSetJob(j *queue.Job, job goipp.Attributes) (*queuepb
 	return m, nil
 }
 
-// setJobField sets copies, job-priority or job-hold-until to a supported value.
+// setJobField sets copies or job-priority to a supported value.
 func setJobField(m *queuepb.SetJob, a goipp.Attribute) {
 	n, _ := a.Values[0].V.(goipp.Integer)
-	value, hold := uint32(n), a.Values[0].V.String() == "indefinite"
-	switch a.Name {
-	case "copies":
-		m.Copies = &value
-	case "job-priority":
-		m.Priority = &value
-	default:
-		m.Hold = &hold
+	if a.Name == "copies" {
+		m.Copies = new(uint32(n))
+	} else {
+		m.Priority = new(uint32(n))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/OpenPrinting/goipp"
 
@@ -20,7 +21,8 @@ type submission struct {
 	intake.Request
 	printer, name, user string
 	priority            uint32
-	hold, fidelity      bool
+	hold                hold
+	fidelity            bool
 	// Job attributes and values that the printer does not support.
 	unsupported goipp.Attributes
 }
@@ -46,7 +48,7 @@ func (q *request) submission(printer string, c *capabilities) (*submission, erro
 func (c *capabilities) readTemplate(job goipp.Attributes) (*submission, error) {
 	t := &submission{Request: intake.Request{Options: ticket.Options{}, Usual: c.usual()}}
 	var queueing goipp.Attributes
-	for _, a := range job {
+	for _, a := range slices.DeleteFunc(slices.Clone(job), isHold) {
 		if a.Name == "media-col" || ticket.Find(a.Name) != nil {
 			if err := t.readOption(a, c); err != nil {
 				return nil, err
@@ -59,8 +61,8 @@ func (c *capabilities) readTemplate(job goipp.Attributes) (*submission, error) {
 	}
 	copies, _, errCopies := valueOf[goipp.Integer](queueing, "copies", goipp.TagInteger)
 	priority, _, errPriority := valueOf[goipp.Integer](queueing, "job-priority", goipp.TagInteger)
-	hold, errHold := textOf(queueing, "job-hold-until")
-	t.Copies, t.priority, t.hold = max(uint32(copies), 1), cmp.Or(uint32(priority), queue.DefaultPriority), hold == "indefinite"
+	hold, errHold := readHold(job, time.Now())
+	t.Copies, t.priority, t.hold = max(uint32(copies), 1), cmp.Or(uint32(priority), queue.DefaultPriority), hold
 	return t, cmp.Or(errCopies, errPriority, errHold)
 }
 

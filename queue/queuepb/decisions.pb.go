@@ -1396,7 +1396,9 @@ type Expire struct {
 	// People who have not signed in for a long time.
 	People []string `protobuf:"bytes,10,rep,name=people,proto3" json:"people,omitempty"`
 	// Devices that were kept free for a document that did not come.
-	Devices       []uint64 `protobuf:"varint,11,rep,packed,name=devices,proto3" json:"devices,omitempty"`
+	Devices []uint64 `protobuf:"varint,11,rep,packed,name=devices,proto3" json:"devices,omitempty"`
+	// Jobs that were held until a time that has come.
+	Holds         []uint64 `protobuf:"varint,12,rep,packed,name=holds,proto3" json:"holds,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1504,6 +1506,13 @@ func (x *Expire) GetPeople() []string {
 func (x *Expire) GetDevices() []uint64 {
 	if x != nil {
 		return x.Devices
+	}
+	return nil
+}
+
+func (x *Expire) GetHolds() []uint64 {
+	if x != nil {
+		return x.Holds
 	}
 	return nil
 }
@@ -1847,7 +1856,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x16\n" +
-	"\x06detail\x18\x04 \x01(\tR\x06detail\"\xae\x02\n" +
+	"\x06detail\x18\x04 \x01(\tR\x06detail\"\xc4\x02\n" +
 	"\x06Expire\x12\x10\n" +
 	"\x03ttl\x18\x01 \x03(\x04R\x03ttl\x12\x18\n" +
 	"\auploads\x18\x02 \x03(\fR\auploads\x12\x1c\n" +
@@ -1860,7 +1869,8 @@ const file_decisions_proto_rawDesc = "" +
 	"\x06tokens\x18\t \x03(\x04R\x06tokens\x12\x16\n" +
 	"\x06people\x18\n" +
 	" \x03(\tR\x06people\x12\x18\n" +
-	"\adevices\x18\v \x03(\x04R\adevicesJ\x04\b\x14\x10\x15J\x04\b\x15\x10\x16\"\f\n" +
+	"\adevices\x18\v \x03(\x04R\adevices\x12\x14\n" +
+	"\x05holds\x18\f \x03(\x04R\x05holdsJ\x04\b\x14\x10\x15J\x04\b\x15\x10\x16\"\f\n" +
 	"\n" +
 	"Checkpoint\"(\n" +
 	"\fRaiseVersion\x12\x18\n" +

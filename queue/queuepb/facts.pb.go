@@ -103,8 +103,10 @@ type Submit struct {
 	// How to print it: IPP job template attributes (RFC 8011 section 5.2), sorted by name.
 	Options []*Option `protobuf:"bytes,16,rep,name=options,proto3" json:"options,omitempty"`
 	// As in PrinterSettings. The stronger of the two counts.
-	Durability    string  `protobuf:"bytes,17,opt,name=durability,proto3" json:"durability,omitempty"`
-	Intake        *Intake `protobuf:"bytes,18,opt,name=intake,proto3" json:"intake,omitempty"`
+	Durability string  `protobuf:"bytes,17,opt,name=durability,proto3" json:"durability,omitempty"`
+	Intake     *Intake `protobuf:"bytes,18,opt,name=intake,proto3" json:"intake,omitempty"`
+	// With hold: when the hold ends by itself, Unix nanoseconds; 0: never.
+	HoldUntil     int64 `protobuf:"varint,100,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -263,6 +265,13 @@ func (x *Submit) GetIntake() *Intake {
 		return x.Intake
 	}
 	return nil
+}
+
+func (x *Submit) GetHoldUntil() int64 {
+	if x != nil {
+		return x.HoldUntil
+	}
+	return 0
 }
 
 // Intake is what the receiving member made of a request, given the printer as it was then. It may differ when the request
@@ -550,8 +559,10 @@ type CreateJob struct {
 	// The wanted pages, such as "1-3,7", for the member that receives the document and cuts it. Empty: all.
 	PageRanges string `protobuf:"bytes,9,opt,name=page_ranges,json=pageRanges,proto3" json:"page_ranges,omitempty"`
 	// As in Submit.
-	Options       []*Option  `protobuf:"bytes,10,rep,name=options,proto3" json:"options,omitempty"`
-	Warnings      []*Warning `protobuf:"bytes,11,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	Options  []*Option  `protobuf:"bytes,10,rep,name=options,proto3" json:"options,omitempty"`
+	Warnings []*Warning `protobuf:"bytes,11,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// As in Submit.
+	HoldUntil     int64 `protobuf:"varint,100,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -661,6 +672,13 @@ func (x *CreateJob) GetWarnings() []*Warning {
 		return x.Warnings
 	}
 	return nil
+}
+
+func (x *CreateJob) GetHoldUntil() int64 {
+	if x != nil {
+		return x.HoldUntil
+	}
+	return 0
 }
 
 // AttachDocument gives a created job its document, as in Submit. The same document again changes nothing. A further
@@ -876,7 +894,9 @@ type SetJob struct {
 	Hold  *bool  `protobuf:"varint,5,opt,name=hold,proto3,oneof" json:"hold,omitempty"`
 	Cause *Cause `protobuf:"bytes,6,opt,name=cause,proto3" json:"cause,omitempty"`
 	// Only before the first attempt. An empty value removes an option.
-	Options       []*Option `protobuf:"bytes,7,rep,name=options,proto3" json:"options,omitempty"`
+	Options []*Option `protobuf:"bytes,7,rep,name=options,proto3" json:"options,omitempty"`
+	// As in Submit.
+	HoldUntil     int64 `protobuf:"varint,100,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -958,6 +978,13 @@ func (x *SetJob) GetOptions() []*Option {
 		return x.Options
 	}
 	return nil
+}
+
+func (x *SetJob) GetHoldUntil() int64 {
+	if x != nil {
+		return x.HoldUntil
+	}
+	return 0
 }
 
 // SetAccepting sets whether a printer accepts new jobs. Its present jobs print in any case.
@@ -3472,7 +3499,7 @@ const file_facts_proto_rawDesc = "" +
 	"\vfacts.proto\x12\x0fprintq.queue.v1\"+\n" +
 	"\x05Cause\x12\x10\n" +
 	"\x03for\x18\x01 \x01(\tR\x03for\x12\x10\n" +
-	"\x03why\x18\x02 \x01(\tR\x03why\"\xdc\x03\n" +
+	"\x03why\x18\x02 \x01(\tR\x03why\"\xfb\x03\n" +
 	"\x06Submit\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x16\n" +
@@ -3494,7 +3521,9 @@ const file_facts_proto_rawDesc = "" +
 	"\n" +
 	"durability\x18\x11 \x01(\tR\n" +
 	"durability\x12/\n" +
-	"\x06intake\x18\x12 \x01(\v2\x17.printq.queue.v1.IntakeR\x06intake\"\xd5\x01\n" +
+	"\x06intake\x18\x12 \x01(\v2\x17.printq.queue.v1.IntakeR\x06intake\x12\x1d\n" +
+	"\n" +
+	"hold_until\x18d \x01(\x03R\tholdUntil\"\xd5\x01\n" +
 	"\x06Intake\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
 	"\x06format\x18\x02 \x01(\tR\x06format\x12\x16\n" +
@@ -3512,7 +3541,7 @@ const file_facts_proto_rawDesc = "" +
 	"\x05Chunk\x12\x16\n" +
 	"\x06upload\x18\x01 \x01(\fR\x06upload\x12\f\n" +
 	"\x01n\x18\x02 \x01(\rR\x01n\x12\x10\n" +
-	"\x03job\x18\x03 \x01(\x04R\x03job\"\xc3\x02\n" +
+	"\x03job\x18\x03 \x01(\x04R\x03job\"\xe2\x02\n" +
 	"\tCreateJob\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x16\n" +
@@ -3526,7 +3555,9 @@ const file_facts_proto_rawDesc = "" +
 	"pageRanges\x121\n" +
 	"\aoptions\x18\n" +
 	" \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x124\n" +
-	"\bwarnings\x18\v \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\"\xf3\x02\n" +
+	"\bwarnings\x18\v \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x12\x1d\n" +
+	"\n" +
+	"hold_until\x18d \x01(\x03R\tholdUntil\"\xf3\x02\n" +
 	"\x0eAttachDocument\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x16\n" +
 	"\x06upload\x18\x02 \x01(\fR\x06upload\x12\x16\n" +
@@ -3545,7 +3576,7 @@ const file_facts_proto_rawDesc = "" +
 	"\x06intake\x18\r \x01(\v2\x17.printq.queue.v1.IntakeR\x06intake\"J\n" +
 	"\bCloseJob\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
-	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\x95\x02\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\xb4\x02\n" +
 	"\x06SetJob\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x1f\n" +
 	"\bpriority\x18\x02 \x01(\rH\x00R\bpriority\x88\x01\x01\x12\x17\n" +
@@ -3553,7 +3584,9 @@ const file_facts_proto_rawDesc = "" +
 	"\x06copies\x18\x04 \x01(\rH\x02R\x06copies\x88\x01\x01\x12\x17\n" +
 	"\x04hold\x18\x05 \x01(\bH\x03R\x04hold\x88\x01\x01\x12,\n" +
 	"\x05cause\x18\x06 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x121\n" +
-	"\aoptions\x18\a \x03(\v2\x17.printq.queue.v1.OptionR\aoptionsB\v\n" +
+	"\aoptions\x18\a \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x12\x1d\n" +
+	"\n" +
+	"hold_until\x18d \x01(\x03R\tholdUntilB\v\n" +
 	"\t_priorityB\a\n" +
 	"\x05_nameB\t\n" +
 	"\a_copiesB\a\n" +

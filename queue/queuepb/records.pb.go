@@ -435,7 +435,9 @@ type Job struct {
 	// Since when it waits for its document, Unix nanoseconds; 0: it does not.
 	Open int64 `protobuf:"varint,26,opt,name=open,proto3" json:"open,omitempty"`
 	// It is to be held once its document is there.
-	Hold       bool   `protobuf:"varint,27,opt,name=hold,proto3" json:"hold,omitempty"`
+	Hold bool `protobuf:"varint,27,opt,name=hold,proto3" json:"hold,omitempty"`
+	// When its hold ends by itself, Unix nanoseconds; 0: it does not.
+	HoldUntil  int64  `protobuf:"varint,100,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
 	PageRanges string `protobuf:"bytes,28,opt,name=page_ranges,json=pageRanges,proto3" json:"page_ranges,omitempty"`
 	// A further document may come. Each is a job of its own.
 	More   bool     `protobuf:"varint,29,opt,name=more,proto3" json:"more,omitempty"`
@@ -726,6 +728,13 @@ func (x *Job) GetHold() bool {
 		return x.Hold
 	}
 	return false
+}
+
+func (x *Job) GetHoldUntil() int64 {
+	if x != nil {
+		return x.HoldUntil
+	}
+	return 0
 }
 
 func (x *Job) GetPageRanges() string {
@@ -1116,7 +1125,9 @@ type Coming struct {
 	// As Joined.device.
 	Device uint64 `protobuf:"varint,5,opt,name=device,proto3" json:"device,omitempty"`
 	// When the latest document arrived, Unix nanoseconds.
-	Since         int64 `protobuf:"varint,6,opt,name=since,proto3" json:"since,omitempty"`
+	Since int64 `protobuf:"varint,6,opt,name=since,proto3" json:"since,omitempty"`
+	// As in Job.
+	HoldUntil     int64 `protobuf:"varint,7,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1189,6 +1200,13 @@ func (x *Coming) GetDevice() uint64 {
 func (x *Coming) GetSince() int64 {
 	if x != nil {
 		return x.Since
+	}
+	return 0
+}
+
+func (x *Coming) GetHoldUntil() int64 {
+	if x != nil {
+		return x.HoldUntil
 	}
 	return 0
 }
@@ -3238,7 +3256,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\x90\x0f\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\xaf\x0f\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3268,7 +3286,9 @@ const file_records_proto_rawDesc = "" +
 	"\fduplicate_of\x18\x18 \x01(\x04R\vduplicateOf\x12\x18\n" +
 	"\acreated\x18\x19 \x01(\bR\acreated\x12\x12\n" +
 	"\x04open\x18\x1a \x01(\x03R\x04open\x12\x12\n" +
-	"\x04hold\x18\x1b \x01(\bR\x04hold\x12\x1f\n" +
+	"\x04hold\x18\x1b \x01(\bR\x04hold\x12\x1d\n" +
+	"\n" +
+	"hold_until\x18d \x01(\x03R\tholdUntil\x12\x1f\n" +
 	"\vpage_ranges\x18\x1c \x01(\tR\n" +
 	"pageRanges\x12\x12\n" +
 	"\x04more\x18\x1d \x01(\bR\x04more\x12\x14\n" +
@@ -3318,14 +3338,16 @@ const file_records_proto_rawDesc = "" +
 	"\aearlier\x18\x01 \x01(\x04R\aearlier\x12\x14\n" +
 	"\x05later\x18\x02 \x01(\x04R\x05later\x12\x16\n" +
 	"\x06device\x18\x03 \x01(\x04R\x06device\x12/\n" +
-	"\x06coming\x18\x04 \x01(\v2\x17.printq.queue.v1.ComingR\x06coming\"\x96\x01\n" +
+	"\x06coming\x18\x04 \x01(\v2\x17.printq.queue.v1.ComingR\x06coming\"\xb5\x01\n" +
 	"\x06Coming\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x12\n" +
 	"\x04hold\x18\x02 \x01(\bR\x04hold\x12\x1a\n" +
 	"\bpriority\x18\x03 \x01(\rR\bpriority\x12\x14\n" +
 	"\x05place\x18\x04 \x01(\x04R\x05place\x12\x16\n" +
 	"\x06device\x18\x05 \x01(\x04R\x06device\x12\x14\n" +
-	"\x05since\x18\x06 \x01(\x03R\x05since\"\xa2\x01\n" +
+	"\x05since\x18\x06 \x01(\x03R\x05since\x12\x1d\n" +
+	"\n" +
+	"hold_until\x18\a \x01(\x03R\tholdUntil\"\xa2\x01\n" +
 	"\vRestoredJob\x12\x19\n" +
 	"\bwas_held\x18\x01 \x01(\bR\awasHeld\x12\x1e\n" +
 	"\n" +

@@ -23,7 +23,7 @@ export function obstacle(job, verb) {
   if (job.stopping === "cancel" || job.stopping && verb === "hold") return `It waits to be ${stoppedAs[job.stopping]}`;
   if (verb === "release" && waitsForOwner(job)) return "Its owner releases it at the printer";
   if (verb === "release") return doubt ? "Look at the paper first" : job.state === "held" ? "" : "It is not held";
-  if (verb === "hold") return job.state === "held" ? "It is held" : "";
+  if (verb === "hold") return job.state === "held" && !job.hold_until ? "It is held" : "";
   if (verb === "priority") return begun(job) || doubt ? "It has begun" : job.priority === urgent ? "It is urgent already" : "";
   if (verb === "move") return doubt ? "Look at the paper first" : printers.value.size < 2 ? "There is no other printer" : "";
   return "";

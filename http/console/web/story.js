@@ -2,7 +2,7 @@
 
 import { claimOf, personOf } from "./sender.js";
 import { printers, titleOf } from "./watch.js";
-import { failureOf, findingOf, holdUp, lower, range, restart, stopOf, stoppedAs, total, unitName, upper } from "./words.js";
+import { clock, failureOf, findingOf, holdUp, lower, range, restart, stopOf, stoppedAs, total, unitName, upper } from "./words.js";
 
 /** "canceled", or "asked to cancel" if the job had to stop first. The same for hold and move. */
 export const did = (line) => (line.stopping ? `asked to ${line.type}` : stoppedAs[line.type]);
@@ -82,6 +82,7 @@ function* finish(job, events, began, out, all) {
   else if (job.needs_person === "possible-duplicate") yield { key: "now", is: "now", what: "It is held.", more: `It is the same as job ${job.duplicate_of}.`, note: "Cancel it, or release it if both are wanted.", pages: [out + 1, all] };
   else if (job.waits_for) yield { key: "now", is: "ahead", what: `It waits for job ${job.waits_for}.`, more: "That job is partly printed, and needs a person.", pages: [out + 1, all] };
   else if (job.reason === "job-incoming") yield { key: "now", is: "ahead", what: "It waits for its file" };
+  else if (job.hold_until) yield { key: "now", is: "ahead", what: `It is held until ${clock(job.hold_until)}.`, note: "Then it prints by itself. Release prints it now.", pages: [out + 1, all] };
   else if (job.state === "pending" && holdUp(printer)) yield { key: "now", is: "now", what: "It waits for the printer.", ...because(job, holdUp(printer)), pages: [out + 1, all] };
   else yield { key: "now", is: "ahead", what: job.state === "held" ? "It is held" : "It waits for its turn", pages: [out + 1, all] };
 }

@@ -172,6 +172,7 @@ export function stateOf(job, printer) {
   if (job.failure) return ["stopped", "Held", "could not be printed"];
   if (job.restored) return ["held", "Held", findingOf(job)[0]];
   if (waitsForOwner(job)) return ["held", "Held", "until its owner collects it"];
+  if (job.hold_until) return ["held", "Held", `until ${clock(job.hold_until)}`];
   return ["held", "Held", job.duplicate_of ? `same as job ${job.duplicate_of}` : ""];
 }
 
