@@ -97,6 +97,9 @@ func (w *World) overdue() *queue.Job {
 	}
 	for j := range w.committed.state.LiveJobs(0) {
 		h := w.committed.jobs[j.Id]
+		if w.forgotten(j) {
+			w.violated(waitsInvariant, "job %d is still held, long after its time", j.Id)
+		}
 		if j.Ttl > 0 && j.Bytes > 0 && h != nil && (h.unsent() || w.committed.unasked(j)) && w.now-h.submittedAt > time.Duration(j.Ttl)+2*clockNear+3*time.Second { // stamped by a clock that is ahead, compared with one that is behind
 			return j
 		}

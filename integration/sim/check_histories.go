@@ -216,10 +216,10 @@ func (l *clientHistories) model(object string) porcupine.Model {
 		return printerModel()
 	case isJob:
 		j := l.w.committed.job(id)
-		first := cmp.Or(l.w.committed.job(j.GetPartOf()), j)
+		first, sub := cmp.Or(l.w.committed.job(j.GetPartOf()), j), l.w.clients.submissionOfJob(id)
 		return jobModel(traits{
 			unannounced: l.w.clients.jobs[id] == nil, ttl: first.GetTtl() > 0, forRelease: j.GetHoldForRelease() != 0,
-			created: j.GetCreated() || j.GetPartOf() != 0,
+			created: j.GetCreated() || j.GetPartOf() != 0, timed: sub != nil && sub.holdUntil() != 0,
 		})
 	}
 	return keyModel()

@@ -74,6 +74,7 @@ func outputOfJob(j *queue.Job) opOutput {
 type traits struct {
 	unannounced bool // it is made at a moment that the history does not show, as a reprint is
 	ttl         bool
+	timed       bool // it is held until a time
 	forRelease  bool // it is held for release: it may have to wait for its owner again, and ends if she does not come
 	created     bool // it is one of several documents, and is held until it has arrived
 }
@@ -86,6 +87,9 @@ func (t traits) spontaneous(p phase) phase {
 	}
 	if t.forRelease {
 		to |= map[phase]phase{pending: held, held: canceled, inDoubt: canceled}[p]
+	}
+	if t.timed && p == held {
+		to |= pending
 	}
 	if t.created {
 		to |= map[phase]phase{missing: held, held: pending}[p]

@@ -39,6 +39,8 @@ type jobHistory struct {
 	whole  *wholeJob
 	held   bool
 	sentAt time.Duration
+	// The time that the job was submitted for, unless a person has held or released it since.
+	heldUntil time.Time
 }
 
 // A line is a line of the log, as far as the checks need it.
@@ -61,6 +63,8 @@ type line struct {
 	Units    int         `json:"units"`
 	ID       string      `json:"id"`
 	PartOf   uint64      `json:"part_of"`
+
+	HoldUntil time.Time `json:"hold_until"`
 }
 
 type doubtRange struct {
@@ -178,6 +182,7 @@ func (h *committedLog) observeLine(l line) {
 	}
 	h.observePerson(l, j)
 	j.observeOwner(l)
+	h.observeTimer(l, j)
 	switch l.Type {
 	case "start":
 		h.checkStart(l, j)
@@ -186,7 +191,8 @@ func (h *committedLog) observeLine(l line) {
 		h.w.clients.logged(l.Job, l.SHA256)
 	case "create":
 		h.observePart(l.Job, l.Job)
-		j.whole.held, j.whole.holdAsked, j.held = l.Hold, l.Hold, l.Hold
+		held := l.Hold && l.HoldUntil.IsZero()
+		j.whole.held, j.whole.holdAsked, j.held = held, l.Hold, held
 	case "attach", "part":
 		j.submittedAt = h.w.now
 		j.sentAt = h.w.clients.loggedPart(l.Job, l.SHA256)

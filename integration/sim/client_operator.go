@@ -45,6 +45,9 @@ func (c *clients) operatePrinters() {
 		c.retireDevices()
 	}
 	for j := range w.committed.state.LiveJobs(0) {
+		if j.Printer == followMe && w.committed.state.Need(j.Id) == queue.NeedDevice { // it began there during a redirect
+			c.act(Move, j.Id, printerName(0))
+		}
 		if queue.JobState(j.State) != queue.Held {
 			continue
 		}

@@ -73,7 +73,7 @@ func (b *bundle) next() (cmd *queuepb.Command, payload []byte) {
 	s := cmd.GetSubmit()
 	if b.job == 0 {
 		cmd.Body = &queuepb.Command_CreateJob{CreateJob: &queuepb.CreateJob{
-			Printer: s.Printer, Key: s.Key, Copies: s.Copies, Priority: s.Priority, Hold: s.Hold, Ttl: s.Ttl,
+			Printer: s.Printer, Key: s.Key, Copies: s.Copies, Priority: s.Priority, Hold: s.Hold, HoldUntil: s.HoldUntil, Ttl: s.Ttl,
 		}}
 		return cmd, nil
 	}

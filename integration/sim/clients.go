@@ -44,7 +44,8 @@ type submission struct {
 	submittedAt   time.Duration // when it was first submitted
 	priority      uint32
 	hold          bool
-	chunks        int // 0: the document is sent inline
+	heldFor       time.Duration // with hold; 0: until it is released
+	chunks        int           // 0: the document is sent inline
 	upload        []byte
 	missingChunks []uint32 // not acknowledged yet
 	tries         int
@@ -93,6 +94,9 @@ func (c *clients) newSubmission(n string, s Step) *submission {
 	sub.sha256 = fmt.Sprintf("%x", sha256.Sum256(sub.doc))
 	if s.C%11 == 5 {
 		sub.ttl = 3*time.Second + time.Duration(s.B%10_000)*time.Millisecond
+	}
+	if s.B/8%2 == 0 && c.w.committed.state.Version() >= queue.ClientVersion {
+		sub.hold, sub.heldFor = sub.hold || s.C%7 == 1, time.Duration(1+s.B%2500)*time.Millisecond // within any time to live
 	}
 	sub.counted = s.B%3 == 0
 	sub.submittedAt = c.w.now
@@ -183,7 +187,7 @@ func (sub *submission) command() *queuepb.Command {
 	return &queuepb.Command{By: sub.owner, Body: &queuepb.Command_Submit{Submit: &queuepb.Submit{
 		Printer: sub.printer, Key: key, Bytes: uint64(len(sub.doc)), Sha256: sum[:], Format: format,
 		Pages: uint32(len(sub.pages)), Units: units, Copies: sub.copies, Priority: sub.priority, Hold: sub.hold, Ttl: int64(sub.ttl),
-		Chunks: uint32(sub.chunks), Upload: sub.upload,
+		Chunks: uint32(sub.chunks), Upload: sub.upload, HoldUntil: sub.holdUntil(),
 	}}}
 }
 
