@@ -24,6 +24,7 @@ var releases = []release{
 	{"2b25512", "2b25512ea240fffd17be4ead69fa71053aee97d4", 4},
 	{"767cf8f", "767cf8ffdf93b31c46b548d2bbb661632862359d", 5},
 	{"9d5cd9d", "9d5cd9dc92169994355cfdfe758c2355c4e63bf7", 6},
+	{"5a17fd7", "5a17fd734db2a20e89910885af876641a1a3491e", 7},
 }
 
 // root is the folder of the current source.
