@@ -90,4 +90,22 @@ var outageBugs = []sourceBug{
 		focus: []Kind{Die, ForceHold, ReleaseAt},
 		text:  "has not released it",
 	},
+	{
+		name: "clock-overrides-a-hold",
+		old: `case j.HoldUntil != 0: // now only a person releases it
+		t.setHoldUntil(j, 0)`,
+		new: `case j.HoldUntil != 0:
+		if !PLANTED {
+			t.setHoldUntil(j, 0)
+		}`,
+		focus: []Kind{SubmitParts, Hold},
+		text:  "but a person has held it",
+	},
+	{
+		name:  "clock-releases-nothing",
+		old:   `t.expireHolds(m.Holds)`,
+		new:   "if !PLANTED {\n		t.expireHolds(m.Holds)\n	}",
+		focus: []Kind{SubmitParts},
+		text:  "long after its time",
+	},
 }
