@@ -32,6 +32,7 @@ var samples = map[string]string{
 	ticket.CarriageControl: "asa", ticket.Darkness: "40", ticket.Speed: "3ips", ticket.ColorMode: "color", ticket.Quality: "high",
 	ticket.Resolution: "1200dpi", ticket.Finishings: "staple", ticket.OutputBin: "rear", ticket.JobSheets: "standard",
 	ticket.ContentOptimize: "photo", ticket.RenderingIntent: "saturation", ticket.Raw: "true",
+	ticket.PageSet: "odd", ticket.PageDelivery: "reverse", ticket.Collate: "uncollated", ticket.NumberUpLayout: "tblr", ticket.Booklet: "on",
 }
 
 // alreadySo matches the cells, as device/format/option, that ask for what comes out anyway.

@@ -126,6 +126,8 @@ func (j job) actor(o *Option, r Route) Actor {
 	switch {
 	case o.Stage == Receiving:
 		return Printq
+	case o.Edition == 2:
+		return Nobody
 	case o.Name == Charset && j.Format != document.Text:
 		return Moot
 	case o.Stage == Typesetting && j.Format != document.Text:

@@ -17,6 +17,7 @@ type Stage uint8
 const (
 	Receiving   Stage = iota // when the format is detected
 	Selecting                // when pages are picked from the document
+	Ordering                 // when sheets and their copies are put in order
 	Typesetting              // when a text is broken into lines and pages
 	Arranging                // when pages are placed on a sheet
 	Printing                 // in the printer

@@ -9,8 +9,10 @@ import (
 // The names of the options. Most are IPP Job Template attributes (RFC 8011 §5.2, PWG 5100.2, 5100.7 and 5100.13, and the
 // IPP Label Printing Extensions).
 const (
+	Booklet         = "imposition-template"
 	CarriageControl = "carriage-control"
 	Charset         = "charset"
+	Collate         = "multiple-document-handling"
 	ColorMode       = "print-color-mode"
 	Columns         = "columns"
 	ContentOptimize = "print-content-optimize"
@@ -24,9 +26,12 @@ const (
 	MediaSource     = "media-source"
 	MediaType       = "media-type"
 	NumberUp        = "number-up"
+	NumberUpLayout  = "presentation-direction-number-up"
 	Orientation     = "orientation-requested"
 	OutputBin       = "output-bin"
+	PageDelivery    = "page-delivery"
 	PageRanges      = "page-ranges"
+	PageSet         = "page-set"
 	Position        = "position"
 	Quality         = "print-quality"
 	Raw             = "raw"
@@ -37,11 +42,36 @@ const (
 	Speed           = "print-speed"
 )
 
+// The values of Collate, with the meaning that CUPS gives them. To RFC 8011, they differ only for jobs of several documents.
+const (
+	Collated   = "separate-documents-collated-copies"
+	Uncollated = "separate-documents-uncollated-copies"
+)
+
 // Table has all options, in the order of the manual.
 var Table = []Option{
 	{
 		Name: PageRanges, Syntax: goipp.TagRange, Several: true, Stage: Selecting, Essential: true, Aliases: words("pages page-range"),
 		Help: "the pages to print, in the document's order", Takes: "pages such as 1-3,7 or 5-", parse: pageRanges,
+	},
+	{
+		Name: PageSet, Syntax: goipp.TagKeyword, Stage: Selecting, Edition: 2, Neutral: words("all"),
+		Help: "only every other side, as for manual duplex", Takes: "all, odd or even", Values: words("all odd even"),
+	},
+	{
+		Name: PageDelivery, Syntax: goipp.TagKeyword, Stage: Ordering, Edition: 2, Neutral: words("same-order"), Aliases: words("outputorder"),
+		Help: "whether the last page prints first", Takes: "same-order (normal) or reverse-order (reverse)", Values: words("same-order reverse-order"),
+		spellings: spellings{
+			"same-order":    "normal same-order-face-down same-order-face-up system-specified",
+			"reverse-order": "reverse reverse-order-face-down reverse-order-face-up",
+		},
+		flags: spellings{"reverse-order": "reverse"},
+	},
+	{
+		Name: Collate, Syntax: goipp.TagKeyword, Stage: Ordering, Edition: 2, Neutral: words(Collated), Aliases: words("sheet-collate"),
+		Help: "uncollated prints all copies of a sheet before the next", Takes: "collated or uncollated", Values: []string{Collated, Uncollated},
+		spellings: spellings{Collated: "collated on yes true 1", Uncollated: "uncollated off no false 0"},
+		flags:     spellings{Collated: "collate"},
 	},
 	{
 		Name: Sides, Syntax: goipp.TagKeyword, Stage: Printing, Neutral: words("one-sided"), Aliases: words("duplex"),
@@ -83,6 +113,21 @@ var Table = []Option{
 	{
 		Name: NumberUp, Syntax: goipp.TagInteger, Stage: Arranging, Neutral: words("1"), Aliases: words("n-up pages-per-sheet"),
 		Help: "pages on each side", Takes: "1 to 16", Values: words("1 2 4 6 9 16"), parse: integer(1, queue.MaxNumberUp),
+	},
+	{
+		Name: NumberUpLayout, Syntax: goipp.TagKeyword, Stage: Arranging, Edition: 2, Neutral: words("toright-tobottom"), Aliases: words("number-up-layout"),
+		Help:   "the order of the pages on a side; tblr fills columns",
+		Takes:  "lrtb, lrbt, rltb, rlbt, tblr, tbrl, btlr, btrl or IPP's keywords",
+		Values: words("toright-tobottom toright-totop toleft-tobottom toleft-totop tobottom-toright tobottom-toleft totop-toright totop-toleft"),
+		spellings: spellings{
+			"toright-tobottom": "lrtb", "toright-totop": "lrbt", "toleft-tobottom": "rltb", "toleft-totop": "rlbt",
+			"tobottom-toright": "tblr", "tobottom-toleft": "tbrl", "totop-toright": "btlr", "totop-toleft": "btrl",
+		},
+	},
+	{
+		Name: Booklet, Syntax: goipp.TagKeyword, Stage: Arranging, Edition: 2, Neutral: words("none"),
+		Help: "booklet arranges the pages for folding", Takes: "none or booklet", Values: words("none booklet"),
+		spellings: spellings{"none": "off no false", "booklet": "signature on yes true"}, flags: spellings{"booklet": "booklet"},
 	},
 	{
 		Name: Scaling, Syntax: goipp.TagKeyword, Stage: Arranging, Neutral: words("auto"), Aliases: words("scaling scale"),

@@ -31,7 +31,7 @@ func (o Options) Set(name, typed string) error {
 		switch on := Find(Raw).listed(typed); {
 		case typed == "" || on == "true":
 			typed = value
-		case on == "false":
+		case on == "false" && value != option.Neutral[0]: // collate=false is a value of its own
 			if typed = option.Neutral[0]; o[option.Name] != "" && o[option.Name] != value {
 				return nil // landscape=false does not undo portrait
 			}
@@ -103,6 +103,8 @@ func ParseDefaults(typed map[string]string) (Options, error) {
 	switch {
 	case o.Asks(PageRanges):
 		return nil, fmt.Errorf("%s cannot be a default: every job would lose pages", PageRanges)
+	case o.Asks(PageSet):
+		return nil, fmt.Errorf("%s cannot be a default: every job would lose pages", PageSet)
 	case o.Asks(Media) && knownMedia(o[Media]) == "":
 		return nil, fmt.Errorf("%s must be %s, got %q", Media, Find(Media).Takes, o[Media])
 	}
