@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/OpenPrinting/goipp"
 )
@@ -91,16 +92,17 @@ func find(attrs goipp.Attributes, name string) *goipp.Attribute {
 	return nil
 }
 
-// valueOf returns the value of an attribute that must have exactly one. given is false if the attribute is absent.
+// valueOf returns the first value of an attribute that should have one. given is false if it is absent, or has no value.
 func valueOf[T goipp.Value](attrs goipp.Attributes, name string, syntax goipp.Tag) (value T, given bool, err error) {
-	values, err := valuesOf[T](attrs, name, syntax)
-	switch {
-	case err != nil || len(values) > 1:
-		return value, true, badRequest("%s must have one value, of syntax %s", name, syntax)
-	case values == nil:
+	a := find(attrs, name)
+	if a == nil || a.Values[0].T == goipp.TagNoValue || a.Values[0].T == goipp.TagUnknown {
 		return value, false, nil
 	}
-	return values[0], true, nil
+	value, ok := convert[T](a.Values[0].V)
+	if !ok {
+		return value, true, badRequest("%s must have one value, of syntax %s", name, syntax)
+	}
+	return value, true, nil
 }
 
 // valuesOf returns the values of an attribute, or nil if it is absent.
@@ -110,8 +112,8 @@ func valuesOf[T goipp.Value](attrs goipp.Attributes, name string, syntax goipp.T
 		return nil, nil
 	}
 	for _, v := range a.Values {
-		value, ok := v.V.(T)
-		if !ok || v.T != syntax {
+		value, ok := convert[T](v.V)
+		if !ok {
 			return nil, badRequest("the values of %s must be of syntax %s", name, syntax)
 		}
 		values = append(values, value)
@@ -119,28 +121,20 @@ func valuesOf[T goipp.Value](attrs goipp.Attributes, name string, syntax goipp.T
 	return values, nil
 }
 
-// textOf returns the value of a name or text attribute, with or without a language, in printable form. It is empty if the
+// textOf returns the value of a name or text attribute, printable and no longer than its syntax allows. It is empty if the
 // attribute is absent.
 func textOf(attrs goipp.Attributes, name string) (string, error) {
-	a := find(attrs, name)
-	if a == nil {
-		return "", nil
+	text, given, err := valueOf[goipp.String](attrs, name, goipp.TagText)
+	if !given || err != nil {
+		return "", err
 	}
-	if len(a.Values) == 1 {
-		switch v := a.Values[0].V.(type) {
-		case goipp.TextWithLang:
-			return printable(v.Text), nil
-		case goipp.String:
-			return printable(string(v)), nil
-		}
-	}
-	return "", badRequest("%s must have one value, a name or text", name)
+	return truncate(printable(string(text)), min(maxValue(find(attrs, name).Values[0].T), maxValue(goipp.TagText))), nil
 }
 
 // printable replaces control characters by spaces and invalid UTF-8 by U+FFFD.
 func printable(s string) string {
 	return strings.Map(func(r rune) rune {
-		if r < ' ' || r == 0x7f {
+		if unicode.IsControl(r) {
 			return ' '
 		}
 		return r
@@ -174,31 +168,48 @@ type attributeGroup struct {
 // requested holds the names of attributes and groups that a client asks for.
 type requested map[string]bool
 
+// allButCollections stands for "all" in a request of IPP/1.x. Collections came later, and some of its clients cannot parse
+// them, so they get collections only by asking for more than "all", as from cupsd.
+const allButCollections = "all but collections"
+
 // requestedAttributes reads requested-attributes. Names that do not exist are ignored, as RFC 8011 demands.
 func (q *request) requestedAttributes(defaults ...string) (requested, error) {
-	names, err := valuesOf[goipp.String](q.operation, "requested-attributes", goipp.TagKeyword)
+	if _, given, err := valueOf[goipp.String](q.operation, "requested-attributes", goipp.TagKeyword); !given && err == nil {
+		return q.requestedOf(defaults), nil
+	}
+	values, err := valuesOf[goipp.String](q.operation, "requested-attributes", goipp.TagKeyword)
+	names := make([]string, len(values))
+	for i, v := range values {
+		names[i] = string(v)
+	}
+	return q.requestedOf(names), err
+}
+
+func (q *request) requestedOf(names []string) requested {
+	if q.version.Major() == 1 && slices.Equal(names, []string{"all"}) {
+		return requested{allButCollections: true}
+	}
 	r := requested{}
 	for _, name := range names {
-		r[string(name)] = true
+		r[name] = true
 	}
-	if names == nil {
-		for _, name := range defaults {
-			r[name] = true
-		}
-	}
-	return r, err
+	return r
 }
 
 // of returns those attributes of an object that were requested.
 func (r requested) of(groups ...attributeGroup) goipp.Attributes {
 	attrs := goipp.Attributes{}
 	for _, g := range groups {
-		whole := g.name != "" && (r["all"] || r[g.name])
+		whole, simple := g.name != "" && (r["all"] || r[g.name]), g.name != "" && r[allButCollections]
 		for _, a := range g.attrs {
-			if whole || r[a.Name] {
+			if whole || r[a.Name] || simple && !isCollection(a) {
 				attrs.Add(a)
 			}
 		}
 	}
 	return attrs
+}
+
+func isCollection(a goipp.Attribute) bool {
+	return len(a.Values) > 0 && a.Values[0].T == goipp.TagBeginCollection
 }

@@ -96,6 +96,17 @@ func (h *Handler) cupsGetDocument(ctx context.Context, q *request, t target) (*r
 	return a, nil
 }
 
+// forLibcups gives libcups the printer's own URI as device-uri when it looks up a destination, which it alone does by asking
+// for printer-defaults too. On any connection but the one to its default server, it sends the destination's jobs with that
+// as printer-uri (cupsCopyDestInfo in cups/dest-options.c). "lpstat -v" asks separately, and is told the device.
+func (q *request) forLibcups(r requested, printer string, attrs []goipp.Attribute) []goipp.Attribute {
+	if !r["device-uri"] || !r["printer-defaults"] {
+		return attrs
+	}
+	attrs = slices.DeleteFunc(attrs, func(a goipp.Attribute) bool { return a.Name == "device-uri" })
+	return append(attrs, uris("device-uri", q.base.printer(printer)))
+}
+
 // backendAttributes is what CUPS's ipp backend requests when it asks for the state of its job (jattrs in backend/ipp.c). As
 // far as is known, no other client asks for exactly these.
 var backendAttributes = []string{

@@ -10,6 +10,7 @@ import (
 	"maps"
 	nethttp "net/http"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -136,6 +137,7 @@ type unguarded struct{ Node }
 func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 	q, err := readRequest(r.Body)
 	q.base = baseOf(r)
+	q.forwardedHost, _, _ = strings.Cut(r.Header.Get("X-Forwarded-Host"), ",")
 	if w, ok := w.(interface{ WhenSeen(func()) }); ok {
 		q.whenSeen = w.WhenSeen
 	}

@@ -197,7 +197,7 @@ func TestTargets(t *testing.T) {
 		{two, "ipp://a:1/printers/office", goipp.StatusOk},
 		{two, "http://a:8631/ipp/print/office", goipp.StatusOk}, // Windows
 		{two, "ipps://a/printers/%6fffice", goipp.StatusOk},
-		{one, "ipp://a/ipp/print", goipp.StatusOk},
+		{one, "ipp://print.example/ipp/print", goipp.StatusOk},
 		{one, "ipp://localhost/", goipp.StatusOk},
 		{two, "ipp://localhost/", goipp.StatusErrorNotFound},
 		{two, "ipp://a/ipp/print/nowhere", goipp.StatusErrorNotFound},

@@ -122,7 +122,7 @@ func TestGetJobs(t *testing.T) {
 	if find(a.Unsupported, "which-jobs") == nil {
 		t.Error("which-jobs is not among the unsupported attributes")
 	}
-	wantStatus(t, ask(t, h, goipp.OpGetJobs, "office", integers("limit", 0)), goipp.StatusErrorBadRequest)
+	wantStatus(t, ask(t, h, goipp.OpGetJobs, "office", keywords("limit", "few")), goipp.StatusErrorBadRequest)
 	wantStatus(t, ask(t, h, goipp.OpGetJobs, "office", integers("job-ids", 1), which("all")), goipp.StatusErrorConflicting)
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"os"
-	"unicode/utf8"
 
 	"github.com/OpenPrinting/goipp"
 )
@@ -21,22 +20,20 @@ const (
 // headerLen is the length of a message's version, operation and request-id.
 const headerLen = 8
 
-// maxValue returns the largest length of a value in bytes (RFC 8011 §5.1, RFC 8010 §3.9). Where the standards set no limit,
-// it is the largest length that goipp can encode, because unsupported values are sent back.
+// maxField is the largest length of a value that goipp can encode. No longer one is read, because unsupported values are sent back.
+const maxField = 1<<15 - 1
+
+// maxValue returns how many bytes the standard allows in a value, apart from its language (RFC 8011 §5.1, RFC 8010 §3.9).
 func maxValue(syntax goipp.Tag) int {
 	switch syntax {
-	case goipp.TagText, goipp.TagURI, goipp.TagString:
+	case goipp.TagText, goipp.TagTextLang, goipp.TagURI, goipp.TagString:
 		return 1023
-	case goipp.TagName, goipp.TagKeyword, goipp.TagMimeType, goipp.TagMemberName:
+	case goipp.TagName, goipp.TagNameLang, goipp.TagKeyword, goipp.TagMimeType, goipp.TagMemberName:
 		return 255
 	case goipp.TagURIScheme, goipp.TagCharset, goipp.TagLanguage:
 		return 63
-	case goipp.TagTextLang:
-		return 2 + 63 + 2 + 1023
-	case goipp.TagNameLang:
-		return 2 + 63 + 2 + 255
 	}
-	return 1<<15 - 1
+	return maxField
 }
 
 // A scanner reads a message up to the end of its attributes, and no byte of the document that follows. It checks the limits
@@ -106,12 +103,8 @@ func (s *scanner) attribute(tag goipp.Tag) error {
 		return badRequest("the request is malformed: a collection ends that did not begin")
 	case tag.Type() == goipp.TypeInvalid:
 		return badRequest("attribute %.64q has the unknown value tag %#02x", name, int(tag))
-	case len(name) > 255:
-		return badRequest("an attribute name must be at most 255 bytes, got %d", len(name))
-	case len(value) > maxValue(tag):
-		return fail(goipp.StatusErrorRequestValue, "a value of %.64q must be at most %d bytes, got %d", name, maxValue(tag), len(value))
-	case !utf8.Valid(name) || tag.Type() == goipp.TypeString && !utf8.Valid(value):
-		return badRequest("attribute %.64q is not valid UTF-8", name)
+	case len(value) > maxField:
+		return fail(goipp.StatusErrorRequestValue, "a value of %.64q must be at most %d bytes, got %d", name, maxField, len(value))
 	}
 	return nil
 }

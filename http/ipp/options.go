@@ -43,9 +43,6 @@ func CheckOffer(name, values string) error {
 
 // readOption reads an attribute that is a job option, in any of its spellings: lp passes on what people type.
 func (t *submission) readOption(a goipp.Attribute, c *capabilities) error {
-	if o := ticket.Find(a.Name); o != nil && len(a.Values) > 1 && !o.Several && o.Name != ticket.Media {
-		return badRequest("%s must have one value", a.Name)
-	}
 	options, err := c.optionsIn(a)
 	if err != nil && a.Name == ticket.PageRanges && len(a.Values) > 1 { // too many, and all pages would be far more
 		return fail(goipp.StatusErrorAttributesOrValues, "%v", err)

@@ -35,7 +35,7 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 	if err != nil {
 		return nil, err
 	}
-	return h.newJobResponse(ctx, q, a.Job, append(job.unsupported, unmet...)), nil
+	return h.newJobResponse(ctx, q, t, a.Job, append(job.unsupported, unmet...)), nil
 }
 
 func (h *Handler) validateJob(ctx context.Context, q *request, t target) (*response, error) {
@@ -79,7 +79,7 @@ func (h *Handler) createJob(ctx context.Context, q *request, t target) (*respons
 	if err != nil {
 		return nil, err
 	}
-	return h.newJobResponse(ctx, q, a.Job, job.unsupported), nil
+	return h.newJobResponse(ctx, q, t, a.Job, job.unsupported), nil
 }
 
 // newSubmission finds the printer and reads the job's attributes, before the document is read: a client that misspells a printer
@@ -97,9 +97,14 @@ func (h *Handler) newSubmission(ctx context.Context, q *request, t target) (*sub
 	return job, c, err
 }
 
-// newJobResponse answers with a job that was just made, and makes the subscriptions that came with it.
-func (h *Handler) newJobResponse(ctx context.Context, q *request, id uint64, unsupported goipp.Attributes) *response {
+// newJobResponse answers with a job that was just made, and makes the subscriptions that came with it. The status tells of
+// unsupported attributes as RFC 8011 demands, except at the URIs of CUPS: cupsd always answers successful-ok, and libraries
+// that were written for it, such as go-ipp, report anything else as an error.
+func (h *Handler) newJobResponse(ctx context.Context, q *request, t target, id uint64, unsupported goipp.Attributes) *response {
 	a := h.jobResponse(q, id, unsupported)
+	if t.asCUPS {
+		a.status = goipp.StatusOk
+	}
 	h.subscribeToNewJob(ctx, q, a, id)
 	return a
 }

@@ -19,7 +19,7 @@ type request struct {
 	version goipp.Version
 	op      goipp.Op
 	id      uint32
-	// The attribute groups. Of a group that occurs twice, this is the first.
+	// The attribute groups. Groups of the same kind count as one.
 	operation, job, printer, document goipp.Attributes
 	// One group for each subscription that is asked for.
 	subscriptions []goipp.Attributes
@@ -31,6 +31,8 @@ type request struct {
 	connection *sync.Map
 	// How the client reached this server.
 	base base
+	// The host that the client asked a proxy for; empty: none is known.
+	forwardedHost string
 	// Who the client is.
 	caller *access.Caller
 	// The response asks the client to identify itself.
@@ -65,37 +67,37 @@ func readRequest(body io.Reader) (*request, error) {
 	if err := q.setGroups(m.Groups); err != nil {
 		return q, err
 	}
+	q.regroup()
 	return q, q.checkCharset()
 }
 
-// setGroups checks that the operation group comes first and only once, and the others in the order of their tags (RFC 8011 §4.1.3).
+// setGroups checks that the groups with attributes come in the order of their tags (RFC 8011 §4.1.3), and repairs them.
 func (q *request) setGroups(groups goipp.Groups) error {
-	if len(groups) == 0 || groups[0].Tag != goipp.TagOperationGroup {
+	previous := goipp.TagOperationGroup
+	for _, g := range groups {
+		if len(g.Attrs) > 0 {
+			if g.Tag < previous {
+				return badRequest("group %s must not follow group %s", g.Tag, previous)
+			}
+			previous = g.Tag
+		}
+		switch g.Tag {
+		case goipp.TagOperationGroup:
+			q.operation = append(q.operation, g.Attrs...)
+		case goipp.TagJobGroup:
+			q.job = append(q.job, g.Attrs...)
+		case goipp.TagPrinterGroup:
+			q.printer = append(q.printer, g.Attrs...)
+		case goipp.TagDocumentGroup:
+			q.document = append(q.document, g.Attrs...)
+		case goipp.TagSubscriptionGroup:
+			q.subscriptions = append(q.subscriptions, repaired(g.Attrs))
+		}
+	}
+	if q.operation == nil {
 		return badRequest("the first attribute group must be the operation attributes")
 	}
-	for i, g := range groups {
-		switch {
-		case i > 0 && (g.Tag < groups[i-1].Tag || g.Tag == goipp.TagOperationGroup):
-			return badRequest("group %s must not follow group %s", g.Tag, groups[i-1].Tag)
-		case g.Tag == goipp.TagOperationGroup:
-			q.operation = g.Attrs
-		case g.Tag == goipp.TagJobGroup && q.job == nil:
-			q.job = g.Attrs
-		case g.Tag == goipp.TagPrinterGroup && q.printer == nil:
-			q.printer = g.Attrs
-		case g.Tag == goipp.TagDocumentGroup && q.document == nil:
-			q.document = g.Attrs
-		case g.Tag == goipp.TagSubscriptionGroup:
-			q.subscriptions = append(q.subscriptions, g.Attrs)
-		}
-		names := make(map[string]bool, len(g.Attrs))
-		for _, a := range g.Attrs {
-			if names[a.Name] {
-				return badRequest("attribute %.64q occurs twice in one group", a.Name)
-			}
-			names[a.Name] = true
-		}
-	}
+	q.operation, q.job, q.printer, q.document = repaired(q.operation), repaired(q.job), repaired(q.printer), repaired(q.document)
 	return nil
 }
 
@@ -147,16 +149,11 @@ func (q *request) cause() (*queuepb.Cause, error) {
 	return &queuepb.Cause{For: user, Why: why}, err
 }
 
-// limit returns how many objects the client wants at most.
+// limit returns how many objects the client wants at most. As in CUPS, 0 is no limit.
 func (q *request) limit() (int, error) {
-	n, given, err := valueOf[goipp.Integer](q.operation, "limit", goipp.TagInteger)
-	switch {
-	case err != nil:
-		return 0, err
-	case !given:
-		return math.MaxInt32, nil
-	case n < 1:
-		return 0, badRequest("limit must be at least 1, got %d", n)
+	n, _, err := valueOf[goipp.Integer](q.operation, "limit", goipp.TagInteger)
+	if n < 1 {
+		return math.MaxInt32, err
 	}
 	return int(n), nil
 }

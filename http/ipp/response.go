@@ -40,7 +40,7 @@ func (a *response) encode(q *request) ([]byte, error) {
 	operation.Attrs = append(operation.Attrs, a.operation...)
 	groups := goipp.Groups{operation}
 	if len(a.unsupported) > 0 {
-		groups.Add(goipp.Group{Tag: goipp.TagUnsupportedGroup, Attrs: a.unsupported})
+		groups.Add(goipp.Group{Tag: goipp.TagUnsupportedGroup, Attrs: rewrite(a.unsupported, truncate)})
 	}
 	groups = append(groups, a.groups...)
 	return goipp.NewMessageWithGroups(responseVersion(q.version), goipp.Code(a.status), q.id, groups).EncodeBytes()

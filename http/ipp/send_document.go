@@ -70,7 +70,9 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 		h.reportWhenSeen(q, j.Id)
 	}
 	h.countDocuments(q, j.Id, bool(last))
-	return h.jobResponse(q, j.Id, c.unmet(decided)), nil
+	a := h.jobResponse(q, j.Id, c.unmet(decided))
+	a.status = goipp.StatusOk // libcups reports any other status of a Send-Document as a failure, but the document prints
+	return a, nil
 }
 
 // requestOf returns what a created job asks for each of its documents.

@@ -36,8 +36,16 @@ func subscriptionCapabilities() []goipp.Attribute {
 	}
 }
 
+// createPrinterSubscriptions subscribes to the events of a printer. As in CUPS, the URI of the server stands for all printers,
+// and notify-job-id narrows it to a job.
 func (h *Handler) createPrinterSubscriptions(ctx context.Context, q *request, t target) (*response, error) {
-	p, err := h.targetPrinter(ctx, target{printer: t.printer})
+	if find(q.operation, "notify-job-id") != nil {
+		return h.createJobSubscriptions(ctx, q, t)
+	}
+	if t.server {
+		return h.createSubscriptions(ctx, q, "", 0)
+	}
+	p, err := h.targetPrinter(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -76,19 +84,17 @@ func (h *Handler) createSubscriptions(ctx context.Context, q *request, printer s
 	return a, nil
 }
 
-// subscribeToNewJob makes the subscriptions that came with a job. The job exists, whatever comes of them.
+// subscribeToNewJob makes the subscriptions that came with a job. The job exists, whatever comes of them, so only their
+// groups tell of a failure: CUPS and Samba take successful-ok-ignored-subscriptions for an error.
 func (h *Handler) subscribeToNewJob(ctx context.Context, q *request, a *response, job uint64) {
 	if len(q.subscriptions) == 0 {
 		return
 	}
-	groups, created, err := h.subscribe(ctx, q, "", job)
+	groups, _, err := h.subscribe(ctx, q, "", job)
 	if err != nil {
 		h.options.Logger.Warn("cannot make the subscriptions that came with a job", "job", job, "error", err)
 	}
 	a.groups = append(a.groups, groups...)
-	if created < len(q.subscriptions) && a.status == goipp.StatusOk {
-		a.status = goipp.StatusOkIgnoredSubscriptions
-	}
 }
 
 // subscribe makes subscriptions to the events of a printer or of a job. It returns a group for each that was asked for, and
@@ -154,6 +160,9 @@ func parseSubscription(attrs goipp.Attributes) *subscription {
 	for _, name := range names {
 		if slices.Contains(events, string(name)) {
 			s.command.Events = append(s.command.Events, string(name))
+		} else if name == "all" { // of CUPS
+			s.command.Events, unknown.Values = events, nil
+			break
 		} else if name != "none" {
 			unknown.Values.Add(goipp.TagKeyword, name)
 		}

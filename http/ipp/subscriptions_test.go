@@ -152,7 +152,7 @@ func TestNotifications(t *testing.T) {
 	}
 	for name, attrs := range map[string]goipp.Attributes{
 		"no ids":                nil,
-		"wrong syntax":          {keywords("notify-subscription-ids", "1")},
+		"wrong syntax":          {keywords("notify-subscription-ids", "one")},
 		"too many":              {integers("notify-subscription-ids", make([]int, maxSubscriptions+1)...)},
 		"more numbers than ids": {integers("notify-subscription-ids", 1), integers("notify-sequence-numbers", 1, 1)},
 	} {

@@ -6,6 +6,8 @@ import (
 	"net"
 	nethttp "net/http"
 	"net/url"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -52,10 +54,16 @@ func (b base) job(id uint64) string { return b.uri("ipp", "jobs", strconv.Format
 type target struct {
 	printer string // empty: none was named
 	job     uint64 // 0: none was named
+	// asCUPS says that the URI has the form of a CUPS server's, so the client may know no other server.
+	asCUPS bool
+	// server says that the URI is that of the whole server. If an operation needs a printer, it is the default one.
+	server bool
+	// foreign is the URI if it names no printer, and another host than the one that the client connected to.
+	foreign string
 }
 
-// target reads job-uri, or printer-uri with job-id. Only the path of a URI counts, because every member answers for all
-// printers. CUPS's own operations may leave out the target.
+// target reads job-uri, or printer-uri with job-id. The host in a URI does not matter if its path names a printer or a
+// job, because every member answers for all of them. CUPS's own operations may leave out the target.
 func (q *request) target() (t target, err error) {
 	uri, given, err := valueOf[goipp.String](q.operation, "job-uri", goipp.TagURI)
 	if err != nil {
@@ -76,6 +84,9 @@ func (q *request) target() (t target, err error) {
 	if t, err = parsePrinterURI(string(uri)); err != nil {
 		return t, err
 	}
+	if t.printer == "" && !q.isOwn(string(uri)) {
+		t.foreign = string(uri)
+	}
 	id, _, err := valueOf[goipp.Integer](q.operation, "job-id", goipp.TagInteger)
 	if id < 0 {
 		err = badRequest("job-id must be at least 1, got %d", id)
@@ -89,7 +100,7 @@ func parseJobURI(uri string) (target, error) {
 	if err != nil {
 		return target{}, err
 	}
-	id, ok := strings.CutPrefix(path, "/jobs/")
+	id, ok := strings.CutPrefix(strings.TrimSuffix(path, "/"), "/jobs/")
 	n, err := strconv.ParseUint(id, 10, 31)
 	if !ok || err != nil || n == 0 {
 		return target{}, fail(goipp.StatusErrorNotFound, "there is no job at %.256q: use ipp://HOST/jobs/ID", uri)
@@ -105,26 +116,71 @@ func parsePrinterURI(uri string) (target, error) {
 	for _, prefix := range []string{"/ipp/print", "/printers", "/classes"} {
 		name, ok := strings.CutPrefix(path, prefix)
 		if ok && (name == "" || name[0] == '/') {
-			return target{printer: strings.Trim(name, "/")}, nil
+			name, asCUPS := strings.Trim(name, "/"), prefix != "/ipp/print"
+			return target{printer: name, asCUPS: asCUPS, server: asCUPS && name == ""}, nil
 		}
 	}
 	switch strings.Trim(path, "/") {
-	case "", "jobs", "admin", "ipp":
+	case "", "jobs", "admin":
+		return target{server: true}, nil
+	case "ipp":
 		return target{}, nil
 	}
 	return target{}, fail(goipp.StatusErrorNotFound, "there is no printer at %.256q: use ipp://HOST/ipp/print/NAME", uri)
 }
 
+// uriParts finds the scheme, the host with its port, and the path of a URI (RFC 3986, appendix B). Package url refuses hosts
+// that clients send, such as libcups's [v1.fe80::1+eth0].
+var uriParts = regexp.MustCompile(`^(?:([^:/?#]+):)?(?://(?:[^/?#]*@)?([^/?#]*))?([^?#]*)`)
+
+// parsePath returns the path of a URI, which may consist of nothing else.
 func parsePath(uri string) (string, error) {
-	u, err := url.Parse(uri)
-	if err != nil {
+	parts := uriParts.FindStringSubmatch(uri)
+	path, err := url.PathUnescape(parts[3])
+	switch scheme := strings.ToLower(parts[1]); {
+	case err != nil || uri == "":
 		return "", badRequest("the URI %.256q is malformed: use ipp://HOST/ipp/print/NAME", uri)
-	}
-	switch strings.ToLower(u.Scheme) {
-	case "ipp", "ipps", "http", "https":
-		return u.Path, nil
+	case scheme == "ipp", scheme == "ipps", scheme == "http", scheme == "https", strings.HasPrefix(uri, "/"):
+		return path, nil
 	}
 	return "", fail(goipp.StatusErrorURIScheme, "the URI %.256q has an unsupported scheme: use ipp, ipps, http or https", uri)
+}
+
+// isOwn reports whether a URI names the server that the client connected to. A member does not know all its names, but the
+// client says in the Host header which one it used, and a proxy that replaces that says it in X-Forwarded-Host. libcups calls
+// any server localhost, with the default port or none.
+func (q *request) isOwn(uri string) bool {
+	host, port := splitHost(uriParts.FindStringSubmatch(uri)[2])
+	if host == "" || host == "localhost" && (port == "" || port == "631") {
+		return true
+	}
+	return slices.ContainsFunc([]string{q.base.host, q.forwardedHost}, func(own string) bool {
+		ownHost, ownPort := splitHost(own)
+		return host == ownHost && (port == ownPort || port == "" || ownPort == "")
+	})
+}
+
+// splitHost returns a host in a form that can be compared, and its port if it has one.
+func splitHost(s string) (host, port string) {
+	host, port, err := net.SplitHostPort(s)
+	if err != nil {
+		host = strings.Trim(s, "[]")
+	}
+	if zone := strings.IndexAny(host, "%+"); zone >= 0 {
+		host = strings.TrimPrefix(host[:zone], "v1.")
+	}
+	if ip := net.ParseIP(host); ip.IsLoopback() {
+		host = "localhost"
+	}
+	return strings.ToLower(strings.TrimSuffix(host, ".")), port
+}
+
+// checkOwn refuses a target that may be a device or another server: it must not stand for the default printer here.
+func (t target) checkOwn() error {
+	if t.foreign == "" {
+		return nil
+	}
+	return fail(goipp.StatusErrorNotFound, "%.128q is not this server, and names none of its printers: use ipp://HOST/ipp/print/NAME", t.foreign)
 }
 
 // uuid returns a name-based UUID (RFC 9562 §5.5), which is the same on every member and after every restart.
