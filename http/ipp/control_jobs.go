@@ -140,7 +140,7 @@ func (h *Handler) scheduleJobAfter(ctx context.Context, q *request, t target) (*
 
 // currentJob returns the job that is printing at the target printer. If several are, the target must name one.
 func (h *Handler) currentJob(ctx context.Context, t target) (*node.JobStatus, error) {
-	p, err := h.targetPrinter(ctx, target{printer: t.printer})
+	p, err := h.targetPrinter(ctx, t)
 	if err != nil {
 		return nil, err
 	}

@@ -33,7 +33,7 @@ func (h *Handler) getPrinterAttributes(ctx context.Context, q *request, t target
 // targetPrinter returns the printer that the target names. If it names none, that is the default printer, or the only one. It
 // never picks one of several, because people must know where their paper comes out.
 func (h *Handler) targetPrinter(ctx context.Context, t target) (*node.PrinterStatus, error) {
-	if err := h.barrier(ctx); err != nil {
+	if err := cmp.Or(t.checkOwn(), h.barrier(ctx)); err != nil {
 		return nil, err
 	}
 	name := t.printer
@@ -56,7 +56,7 @@ func (h *Handler) printerGroup(q *request, r requested, p *node.PrinterStatus) g
 			d.Detail = "" // it may say where the device is
 		}
 	}
-	return goipp.Group{Tag: goipp.TagPrinterGroup, Attrs: q.forClient(p.Name, r.of(h.printerAttributes(q.base, p)...))}
+	return goipp.Group{Tag: goipp.TagPrinterGroup, Attrs: q.forLibcups(r, p.Name, q.forClient(p.Name, r.of(h.printerAttributes(q.base, p)...)))}
 }
 
 // forClient says in a printer's attributes whether this client has to sign in, and hides the device from clients that may
