@@ -55,7 +55,7 @@ func (c *capabilities) carries(format, name, value string) bool {
 	case ticket.Media:
 		return value == "auto" || !reported || c.mediaName(value) != "" || c.takesCustom(value)
 	case ticket.MediaSource, ticket.MediaType:
-		return c.has("media-col-supported", name) && (listed || !reported)
+		return c.has("media-col-supported", name) && (!reported || c.memberName(name, value) != "")
 	case ticket.Darkness: // print-darkness-supported is the number of levels
 		return reported
 	case ticket.ColorMode:

@@ -18,7 +18,7 @@ func (c *capabilities) media(options map[string]string) goipp.Attributes {
 	var col goipp.Collection
 	for _, name := range mediaMembers {
 		if options[name] != "" && c.has("media-col-supported", name) {
-			col.Add(keywords(name, options[name]))
+			col.Add(keywords(name, cmp.Or(c.memberName(name, options[name]), options[name])))
 		}
 	}
 	name := c.mediaName(options[ticket.Media])
@@ -41,6 +41,19 @@ func (c *capabilities) media(options map[string]string) goipp.Attributes {
 		return goipp.Attributes{keywords(ticket.Media, clip(size, 255))}
 	}
 	return nil
+}
+
+// memberName returns the printer's own word for a tray or a type, such as recycled for stationery-recycled, or "".
+func (c *capabilities) memberName(name, value string) string {
+	if c.has(name+"-supported", value) {
+		return value
+	}
+	for _, own := range c.texts(name + "-supported") {
+		if stored, _ := ticket.Find(name).Normalize(own); stored == value {
+			return own
+		}
+	}
+	return ""
 }
 
 // mediaName returns the printer's own name for some media, or "" if it lists none of that size.

@@ -57,3 +57,12 @@ func format(attrs goipp.Attributes) (all string) {
 	}
 	return all
 }
+
+// Some printers have their own word for a type that printq stores under its standard name.
+func TestOwnMediaType(t *testing.T) {
+	c := &capabilities{group: group{keywords("media-col-supported", "media-type"), keywords("media-type-supported", "stationery", "recycled")}}
+	got := format(c.jobTemplate(device.Job{Options: map[string]string{"media-type": "stationery-recycled"}}))
+	if got != "media-col={media-type=recycled}" || !c.carries("", "media-type", "stationery-recycled") || c.carries("", "media-type", "labels") {
+		t.Errorf("the printer gets %s, or the wrong types count as carried out", got)
+	}
+}
