@@ -3,7 +3,6 @@ package ipp
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/OpenPrinting/goipp"
 
@@ -14,74 +13,28 @@ import (
 	"printq/queue"
 )
 
-// capabilities are what jobs may ask of a printer. printq itself makes copies, orders and holds jobs, and selects pages. Most
-// other things are up to the device. So the values that a job may choose from come, for each attribute, from the first of these
-// that names any:
-//
-//  1. the administrator, with "printq printer set --offer" (queue.Settings.Offers);
-//  2. the printer's ipp:// devices, as far as they all report the same;
-//  3. trayOffers, if all devices are trays, or what takes effect where printq renders the pages;
-//  4. jobTemplateAttributes and other defaults, which describe what happens anyway.
+// capabilities are the one description of a printer, from which its IPP attributes, its DNS-SD record and its PPD are made.
+// Each default in it is among the supported values. See docs/decisions/023-offers.md.
 type capabilities struct {
+	// template has the Job Template attributes, and the members of media-col for which somebody has named values.
 	template []templateAttribute
-	formats  []string
-	sizes    []mediaSize
-	// Printer attributes that replace those that this package would make. One without values is left out.
-	reported map[string]goipp.Attribute
-	// margin is what the device leaves blank at each edge, in hundredths of a millimetre.
-	margin int
-	// dpi is the device's only resolution; 0: not known.
-	dpi int
+	media
+	// formats are canonical, and begin with document.OctetStream.
+	formats []string
+	// color is true if nothing is known.
+	color bool
 
+	devices devices
 	printer *intake.Printer
 	offers  map[string]string
 }
 
-// trayOffers is what print dialogs expect of an office printer. A tray records the options of a job without applying them: see
-// docs/decisions/023-offers.md.
-var trayOffers = map[string]string{
-	ticket.Sides: "one-sided,two-sided-long-edge,two-sided-short-edge", ticket.NumberUp: "1,2,4", ticket.JobSheets: "none,standard",
-	ticket.ColorMode: "auto,color,monochrome",
-}
-
-// defaultFormats are accepted if the devices do not report their formats. Only the administrator knows which of them the device
-// understands.
-var defaultFormats = []string{
-	document.OctetStream, document.PDF, document.PWG, document.URF, document.JPEG, document.PNG, document.PostScript, document.PCL, document.PCLXL, document.ZPL,
-	document.Text,
-	"application/vnd.cups-raw",
-}
-
-// reportedAttributes are the Printer attributes that are passed on as the devices report them, apart from media and the Job
-// Template. They say what the device can do, and never who or where it is, what it counted or how it is doing.
-var reportedAttributes = []string{
-	"color-supported", "document-format-preferred", "jpeg-features-supported", "jpeg-x-dimension-supported", "jpeg-y-dimension-supported",
-	"media-bottom-margin-supported", "media-left-margin-supported", "media-right-margin-supported", "media-size-supported",
-	"media-source-supported", "media-top-margin-supported", "media-type-supported", "pages-per-minute", "pages-per-minute-color",
-	"pdf-versions-supported", "printer-kind", "pwg-raster-document-resolution-supported", "pwg-raster-document-sheet-back",
-	"pwg-raster-document-type-supported", "urf-supported",
-}
-
-// reportedMedia are passed on together or not at all, because they all depend on the supported sizes.
-var reportedMedia = []string{
-	"media-col-default", "media-col-ready", "media-col-supported", "media-default", "media-ready", "media-supported",
-}
-
 func capabilitiesOf(p *node.PrinterStatus) *capabilities {
-	c := &capabilities{
-		template: slices.Clone(jobTemplateAttributes), formats: defaultFormats, sizes: defaultSizes, reported: map[string]goipp.Attribute{},
-		margin: margin, printer: intake.For(p), offers: p.Offers(),
-	}
-	notTray := func(d *queue.Device) bool { return !strings.HasPrefix(d.Uri, "tray:") }
-	if report := commonReport(p.Devices); report != nil {
-		c.setReported(report)
-	} else if len(p.Devices) > 0 && !slices.ContainsFunc(p.Devices, notTray) {
-		c.setOffers(trayOffers)
-	}
-	c.setHolds()
-	c.setRendered()
-	c.setOffers(c.offers)
-	c.setDefaults()
+	c := &capabilities{printer: intake.For(p), offers: p.Offers()}
+	c.devices = devicesOf(p.Devices, c.printer)
+	c.formats = c.devices.formats()
+	c.describeOptions()
+	c.describeMedia()
 	return c
 }
 
@@ -97,68 +50,78 @@ func (h *Handler) capabilitiesAt(printer string) (*capabilities, error) {
 	return capabilitiesOf(p), nil
 }
 
-// setOffers sets attributes to comma-separated values, of which the first is the default.
-func (c *capabilities) setOffers(offers map[string]string) {
-	for name, values := range offers {
-		c.offer(name, ticket.Offered(name, values)...)
-	}
+// devices are what is known of a printer's devices.
+type devices struct {
+	all []intake.Device
+	// reports are the attributes of each one; nil if it is no IPP printer, or has not been asked yet.
+	reports []goipp.Attributes
+	// common are the attributes that all report, with their common values. It is nil if one has answered without any.
+	common  goipp.Attributes
+	edition uint32
 }
 
-// offer sets an option's values, of which the first is the default.
-func (c *capabilities) offer(name string, values ...string) {
-	if a := ticket.Attribute(name, strings.Join(values, ",")); len(a.Values) > 0 {
-		c.set(name, a.Values[:1], a.Values)
-	}
-}
-
-// set replaces the values that jobs may choose from.
-func (c *capabilities) set(name string, defaults, supported goipp.Values) {
-	switch name {
-	case ticket.Media:
-		if sizes := parseSizes(supported); sizes != nil {
-			c.sizes = sizes
-			for _, name := range append(reportedMedia, "media-size-supported") {
-				delete(c.reported, name)
-			}
-		}
-	case ticket.MediaSource, ticket.MediaType: // members of media-col
-		c.reported[name+"-supported"] = goipp.Attribute{Name: name + "-supported", Values: supported}
-	default:
-		if c.find(name) == nil {
-			c.template = append(c.template, templateAttribute{name: name})
-		}
-		a := c.find(name)
-		a.defaults, a.supported = goipp.Attribute{Name: name + "-default", Values: defaults}, goipp.Attribute{Name: name + "-supported", Values: supported}
-	}
-}
-
-// find returns the Job Template attribute of that name, or nil if it is not supported.
-func (c *capabilities) find(name string) *templateAttribute {
-	if i := slices.IndexFunc(c.template, func(a templateAttribute) bool { return a.name == name }); i >= 0 {
-		return &c.template[i]
-	}
-	return nil
-}
-
-// commonReport returns the attributes that all devices report, with their common values. It is nil if a device reports none, or
-// if no device has been asked yet.
-func commonReport(devices []*queue.Device) (common goipp.Attributes) {
-	first := true
-	for _, d := range devices {
-		if !d.Known {
-			continue
-		}
+func devicesOf(records []*queue.Device, p *intake.Printer) devices {
+	ds := devices{all: p.Devices, reports: make([]goipp.Attributes, len(records)), edition: p.Edition}
+	var heard []goipp.Attributes
+	for i, d := range records {
 		var m goipp.Message
-		if len(d.Capabilities) == 0 || m.DecodeBytes(d.Capabilities) != nil {
-			return nil
+		if len(d.Capabilities) > 0 && m.DecodeBytes(d.Capabilities) == nil {
+			ds.reports[i] = m.Printer
 		}
-		if first {
-			common, first = m.Printer, false
-		} else {
-			common = intersect(common, m.Printer)
+		if d.Known || len(p.Devices[i].Reads) > 0 {
+			heard = append(heard, ds.reports[i])
 		}
 	}
-	return common
+	if len(heard) > 0 {
+		ds.common = heard[0]
+		for _, report := range heard[1:] {
+			ds.common = intersect(ds.common, report)
+		}
+	}
+	return ds
+}
+
+// every reports whether there are devices, and f is true of each.
+func (ds devices) every(f func(intake.Device) bool) bool {
+	return len(ds.all) > 0 && !slices.ContainsFunc(ds.all, func(d intake.Device) bool { return !f(d) })
+}
+
+// carry reports whether no device is known to leave out an option of a PDF, which is what dialogs send.
+func (ds devices) carry(name, value string) bool {
+	pdf := ticket.Document{Format: document.PDF, Edition: ds.edition, Separable: true}
+	return !slices.ContainsFunc(ds.all, func(d intake.Device) bool {
+		return len(d.Reads) > 0 && ticket.Assign(ticket.Options{name: value}, pdf, d.Device).Warnings != nil
+	})
+}
+
+// color reports whether no device is known to print only black.
+func (ds devices) color() bool {
+	for i, d := range ds.all {
+		color, reported, err := valueOf[goipp.Boolean](ds.reports[i], "color-supported", goipp.TagBoolean)
+		if reported && err == nil && !bool(color) || !reported && d.Renders && !d.Drawing.Color {
+			return false
+		}
+	}
+	return true
+}
+
+// resolutions returns those at which printq renders pages for the devices, in dpi and in ascending order.
+func (ds devices) resolutions() (all []int) {
+	for _, d := range ds.all {
+		if d.Renders {
+			all = append(all, d.Drawing.DPI)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// reported returns the attribute as all devices report it, and otherwise as it is given.
+func (ds devices) reported(otherwise goipp.Attribute) goipp.Attribute {
+	if a := find(ds.common, otherwise.Name); a != nil {
+		return *a
+	}
+	return otherwise
 }
 
 // intersect returns the attributes of a that have common values in b, with these values.
@@ -195,71 +158,17 @@ func contains(values goipp.Values, v goipp.Value) bool {
 	return false
 }
 
-// setReported sets what the devices report.
-func (c *capabilities) setReported(report goipp.Attributes) {
-	c.setReportedFormats(report)
-	c.keepReported(report, reportedAttributes)
-	for _, name := range offerable() {
-		supported := find(report, name+"-supported")
-		if supported == nil || name == ticket.Media || ticket.Find(name).Edition > 0 {
-			continue
-		}
-		defaults := supported.Values[:1]
-		if a := find(report, name+"-default"); a != nil && contains(supported.Values, a.Values[0].V) {
-			defaults = a.Values
-		}
-		c.set(name, defaults, supported.Values)
-	}
-	if a := find(report, "media-supported"); a != nil {
-		if sizes := parseSizes(a.Values); sizes != nil {
-			c.sizes = sizes
-			c.keepReported(report, reportedMedia)
+// textsIn returns the values of an attribute as text; none if it is absent.
+func textsIn(attrs goipp.Attributes, name string) (values []string) {
+	if a := find(attrs, name); a != nil {
+		for i := range a.Values {
+			values = append(values, ticket.Typed(a.Values[i:i+1]))
 		}
 	}
+	return values
 }
 
-// keepReported passes on the named attributes as the devices report them, and leaves out those that they do not report.
-func (c *capabilities) keepReported(report goipp.Attributes, names []string) {
-	for _, name := range names {
-		c.reported[name] = goipp.Attribute{Name: name}
-		if a := find(report, name); a != nil {
-			c.reported[name] = *a
-		}
-	}
-}
-
-// setReportedFormats sets the formats that the devices report. Documents of unknown format are accepted too, and detected.
-func (c *capabilities) setReportedFormats(report goipp.Attributes) {
-	a := find(report, "document-format-supported")
-	if a == nil {
-		return
-	}
-	c.formats = []string{document.OctetStream}
-	for _, v := range a.Values {
-		if f := document.Canonical(v.V.String()); !slices.Contains(c.formats, f) && strings.Contains(f, "/") {
-			c.formats = append(c.formats, f)
-		}
-	}
-}
-
-// templateGroup returns the Printer attributes that describe the Job Template.
-func (c *capabilities) templateGroup() []goipp.Attribute {
-	var attrs []goipp.Attribute
-	for _, a := range c.template {
-		attrs = append(attrs, a.defaults, a.supported)
-	}
-	return c.replaceReported(append(attrs, c.mediaTemplate()...))
-}
-
-// replaceReported replaces attributes by those that the devices report, and leaves out those without values.
-func (c *capabilities) replaceReported(attrs []goipp.Attribute) (replaced []goipp.Attribute) {
-	for _, a := range attrs {
-		if r, ok := c.reported[a.Name]; ok {
-			a = r
-		}
-		if len(a.Values) > 0 {
-			replaced = append(replaced, a)
-		}
-	}
-	return replaced
+// withValues leaves out the attributes that have no values.
+func withValues(attrs []goipp.Attribute) []goipp.Attribute {
+	return slices.DeleteFunc(attrs, func(a goipp.Attribute) bool { return len(a.Values) == 0 })
 }

@@ -1,23 +1,93 @@
 package ipp
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
 	"printq/internal/ticket"
-	"printq/printer/document"
 )
+
+// trayOffers is what print dialogs expect of an office printer. A tray records the options of a job without applying them.
+var trayOffers = map[string]string{
+	ticket.Sides: "one-sided,two-sided-long-edge,two-sided-short-edge", ticket.NumberUp: "1,2,4", ticket.JobSheets: "none,standard",
+	ticket.ColorMode: "auto,color,monochrome", ticket.Resolution: "300dpi,150dpi,180dpi,360dpi,600dpi,720dpi",
+}
+
+// describeOptions sets the values that jobs may choose from, apart from sizes. For each attribute, the last source that names
+// any is the one that counts.
+func (c *capabilities) describeOptions() {
+	c.template = slices.Clone(jobTemplateAttributes)
+	c.setHolds()
+	if c.devices.every(func(d intake.Device) bool { return d.Stores }) {
+		c.setOffers(trayOffers)
+	}
+	c.setResolution()
+	c.setReported()
+	if c.devices.every(func(d intake.Device) bool { return d.Renders }) {
+		c.setRendered()
+	}
+	c.setOffers(c.offers)
+	c.setDefaults()
+	c.setColor()
+}
+
+// setResolution offers the resolution at which printq renders pages, or none if the devices of a pool need different ones.
+func (c *capabilities) setResolution() {
+	all := c.devices.resolutions()
+	for _, dpi := range all {
+		if value := fmt.Sprint(dpi, "dpi"); len(c.devices.all) == 1 || c.devices.carry(ticket.Resolution, value) {
+			c.offer(ticket.Resolution, value)
+			return
+		}
+	}
+	if all != nil {
+		c.template = slices.DeleteFunc(c.template, func(a templateAttribute) bool { return a.name == ticket.Resolution })
+	}
+}
+
+// setReported offers what all devices report.
+func (c *capabilities) setReported() {
+	report := c.devices.common
+	if report == nil {
+		return
+	}
+	for _, name := range offerable() {
+		supported, defaults := find(report, name+"-supported"), find(report, name+"-default")
+		if isMediaMember(name) {
+			if defaults = find(collectionIn(report, "media-col-default"), name); !slices.Contains(textsIn(report, "media-col-supported"), name) {
+				continue // the device cannot be told
+			}
+		}
+		switch {
+		case supported == nil, name == ticket.Media, ticket.Find(name).Edition > 0:
+		case defaults != nil && contains(supported.Values, defaults.Values[0].V):
+			c.set(name, defaults.Values, supported.Values)
+		default:
+			c.set(name, plainest(name, supported.Values), supported.Values)
+		}
+	}
+}
+
+// plainest returns the value that asks for nothing special, or else the first one.
+func plainest(name string, supported goipp.Values) goipp.Values {
+	for _, neutral := range ticket.Find(name).Neutral {
+		if a := ticket.Attribute(name, neutral); contains(supported, a.Values[0].V) {
+			return a.Values
+		}
+	}
+	if r, ok := supported[0].V.(goipp.Range); ok {
+		return integers("", r.Lower).Values
+	}
+	return supported[:1]
+}
 
 // setRendered offers what takes effect because printq can render the pages for all devices.
 func (c *capabilities) setRendered() {
-	devices := c.printer.Devices
-	if len(devices) == 0 || slices.ContainsFunc(devices, func(d intake.Device) bool { return !d.Renders }) {
-		return
-	}
 	for _, o := range ticket.Table {
 		if o.Stage == ticket.Arranging && o.Edition <= c.printer.Edition {
 			c.offer(o.Name, o.Values...)
@@ -33,44 +103,87 @@ func (c *capabilities) setRendered() {
 	if c.printer.MayCarry(ticket.Speed, "5080") {
 		c.set(ticket.Speed, zero, rangeOfInteger("", 0, 12*2540).Values)
 	}
-	if !devices[0].Spools {
-		c.setStream(devices[0])
+	if find(c.devices.common, ticket.ColorMode+"-supported") == nil {
+		c.offer(ticket.ColorMode, slices.DeleteFunc([]string{"auto", "color", "monochrome"}, func(mode string) bool {
+			return mode == "color" && !c.devices.color() || !c.devices.carry(ticket.ColorMode, mode)
+		})...)
 	}
 }
 
-// setStream describes a device that cannot describe itself, by its URI.
-func (c *capabilities) setStream(d intake.Device) {
-	c.offer(ticket.ColorMode, "auto", "monochrome")
-	c.dpi, c.margin = d.Drawing.DPI, d.Drawing.Margin
-	c.offer(ticket.Resolution, fmt.Sprint(c.dpi, "dpi"))
-	loaded := ticket.MediaName(d.Drawing.Width, cmp.Or(d.Drawing.Height, receiptLength))
-	if d.Drawing.Roll() {
-		kind := "labels"
-		if d.Drawing.Format == document.ESCPOS {
-			kind = "receipt"
-		} else if d.Drawing.Media == "" {
-			loaded = "4x6in"
+// setOffers sets attributes to comma-separated values, of which the first is the default.
+func (c *capabilities) setOffers(offers map[string]string) {
+	for _, name := range slices.Sorted(maps.Keys(offers)) {
+		if name != ticket.Media {
+			c.offer(name, ticket.Offered(name, offers[name])...)
 		}
-		c.sizes, c.reported["printer-kind"] = nil, keywords("printer-kind", kind)
 	}
-	c.setDefaultMedia(loaded)
 }
 
-// receiptLength stands for any length of a roll, because dialogs need one. Its blank end is not printed.
-const receiptLength = 29700
-
-// setDefaults shows the printer's default options. Dialogs send back the defaults that they are told.
+// setDefaults shows the printer's default options, because dialogs send back the defaults that they are told. It leaves out
+// one that is neither offered nor carried out.
 func (c *capabilities) setDefaults() {
-	for name, value := range c.printer.Defaults {
-		t, a := c.find(name), ticket.Attribute(name, value)
-		switch {
-		case name == ticket.Media:
-			c.setDefaultMedia(value)
-		case t != nil && len(a.Values) > 0:
-			t.defaults.Values = a.Values
-			if !contains(t.supported.Values, a.Values[0].V) && name != ticket.Darkness {
-				t.supported.Values = slices.Concat(t.supported.Values, a.Values)
+	for _, o := range c.printer.Defaults.List() {
+		a, t := ticket.Attribute(o.Name, o.Value), c.find(o.Name)
+		if isMediaMember(o.Name) {
+			t = c.member(o.Name)
+		}
+		if t == nil || o.Name == ticket.Media || len(a.Values) == 0 || !c.lists(o.Name, o.Value) && !c.devices.carry(o.Name, o.Value) {
+			continue
+		}
+		supported := slices.Clip(t.supported.Values)
+		for _, v := range a.Values {
+			if !contains(supported, v.V) && o.Name != ticket.Darkness {
+				supported = append(supported, v)
 			}
 		}
+		c.set(o.Name, a.Values, supported)
 	}
+}
+
+// setColor decides whether the printer prints in color. If not, its default is monochrome, because CUPS takes auto for color.
+func (c *capabilities) setColor() {
+	c.color = c.lists(ticket.ColorMode, "color") || c.lists(ticket.ColorMode, "auto") && c.devices.color()
+	t, black := c.find(ticket.ColorMode), keywords("", "monochrome").Values
+	switch {
+	case c.color || !contains(t.defaults.Values, goipp.String("auto")):
+	case contains(t.supported.Values, black[0].V):
+		c.set(t.name, black, t.supported.Values)
+	case c.offers[t.name] == "":
+		c.set(t.name, black, slices.Concat(t.supported.Values, black))
+	}
+}
+
+// offer sets an option's values, of which the first is the default.
+func (c *capabilities) offer(name string, values ...string) {
+	if a := ticket.Attribute(name, strings.Join(values, ",")); len(a.Values) > 0 {
+		c.set(name, a.Values[:1], a.Values)
+	}
+}
+
+// set replaces the values that jobs may choose from.
+func (c *capabilities) set(name string, defaults, supported goipp.Values) {
+	if c.find(name) == nil {
+		c.template = append(c.template, templateAttribute{name: name})
+	}
+	a := c.find(name)
+	a.defaults, a.supported = goipp.Attribute{Name: name + "-default", Values: defaults}, goipp.Attribute{Name: name + "-supported", Values: supported}
+}
+
+// find returns the Job Template attribute of that name, or nil if it is not supported.
+func (c *capabilities) find(name string) *templateAttribute {
+	if i := slices.IndexFunc(c.template, func(a templateAttribute) bool { return a.name == name }); i >= 0 {
+		return &c.template[i]
+	}
+	return nil
+}
+
+// templateGroup returns the Printer attributes that describe the Job Template.
+func (c *capabilities) templateGroup() []goipp.Attribute {
+	var attrs []goipp.Attribute
+	for _, a := range c.template {
+		if !isMediaMember(a.name) {
+			attrs = append(attrs, a.defaults, a.supported)
+		}
+	}
+	return withValues(append(attrs, c.mediaTemplate()...))
 }

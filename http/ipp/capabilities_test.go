@@ -69,7 +69,7 @@ func TestCapabilities(t *testing.T) {
 	duplex := []goipp.Attribute{
 		keywords("sides-supported", "one-sided", "two-sided-long-edge", "two-sided-short-edge"), keywords("sides-default", "two-sided-long-edge"),
 		keywords("media-supported", "iso_a4_210x297mm", "jis_b5_182x257mm", "custom_min_10x10mm"), keywords("media-default", "jis_b5_182x257mm"),
-		keywords("media-source-supported", "tray-1", "tray-2"),
+		keywords("media-source-supported", "tray-1", "tray-2"), keywords("media-col-supported", "media-source"),
 		mimeTypes("document-format-supported", "application/pdf", "image/tiff"), boolean("color-supported", false),
 		keywords("printer-state-reasons-supported", "x"), uris("printer-uri-supported", "ipp://device/"), uris("printer-uuid", "urn:uuid:1"),
 		integers("printer-impressions-completed", 7), texts("printer-info", "theirs"),
@@ -97,7 +97,7 @@ func TestCapabilities(t *testing.T) {
 		"derived from reported formats": {
 			devices: [][]byte{report(t, mimeTypes("document-format-supported", "image/pwg-raster", "image/jpeg"), boolean("color-supported", false))},
 			want: map[string]string{
-				"printer-device-id": "MFG:printq;MDL:printq;CMD:PWGRaster,JPEG;CLS:PRINTER;", "document-format-preferred": "", "printer-type": "196",
+				"printer-device-id": "MFG:printq;MDL:printq;CMD:PWGRaster,JPEG;CLS:PRINTER;", "document-format-preferred": "image/pwg-raster", "printer-type": "196",
 			},
 		},
 		"defaults": {want: map[string]string{"sides-supported": "one-sided", "number-up-supported": "1", "color-supported": "true"}},
@@ -257,15 +257,15 @@ func TestCertifiedAttributes(t *testing.T) {
 func TestDrawnOffers(t *testing.T) {
 	drawn := &queuepb.Resume{Formats: []string{document.PCL, document.PDF, document.PWG}}
 	readsPDF := &queuepb.Resume{Formats: []string{document.PDF}}
-	for want, devices := range map[string][]*queuepb.Resume{"auto monochrome": {drawn, drawn}, "auto": {drawn, readsPDF}} {
+	for want, devices := range map[string][]*queuepb.Resume{"1 2 4 6 9 16": {drawn, drawn}, "1": {drawn, readsPDF}} {
 		n := newNode("office")
 		n.SetPrinter("office", &queuepb.PrinterSettings{Devices: []string{"socket://a", "socket://b"}})
 		p, _ := n.Printer("office")
 		for i, answer := range devices {
 			n.Answer(p.Devices[i].Id, answer)
 		}
-		if got := printerAttribute(t, n, "print-color-mode-supported"); got != want {
-			t.Errorf("print-color-mode-supported is %q, want %q", got, want)
+		if got := printerAttribute(t, n, "number-up-supported"); got != want {
+			t.Errorf("number-up-supported is %q, want %q", got, want)
 		}
 	}
 }

@@ -3,6 +3,8 @@ package ipp
 import (
 	"slices"
 
+	"github.com/OpenPrinting/goipp"
+
 	"printq/internal/ticket"
 	"printq/node"
 )
@@ -11,19 +13,13 @@ import (
 // unless the devices or the administrator have named them: the default sizes would be wrong for labels.
 func Choices(p *node.PrinterStatus) map[string][]string {
 	c := capabilitiesOf(p)
-	template := c.templateGroup()
-	choices := map[string][]string{}
-	for _, v := range c.find(ticket.Sides).supported.Values {
-		choices[ticket.Sides] = append(choices[ticket.Sides], v.V.String())
-	}
-	if !slices.Equal(c.sizes, defaultSizes) {
+	sides := c.find(ticket.Sides)
+	values := textsIn(goipp.Attributes{sides.supported}, sides.supported.Name)
+	i := max(0, slices.Index(values, ticket.Typed(sides.defaults.Values)))
+	values[0], values[i] = values[i], values[0]
+	choices := map[string][]string{ticket.Sides: values}
+	if !c.guessed || c.sizes[0] != defaultSizes[0] {
 		choices[ticket.Media] = c.mediaNames()
-	}
-	for name, values := range choices {
-		if usual := find(template, name+"-default"); usual != nil {
-			i := max(0, slices.Index(values, usual.Values[0].V.String()))
-			values[0], values[i] = values[i], values[0]
-		}
 	}
 	return choices
 }

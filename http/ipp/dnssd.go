@@ -23,14 +23,7 @@ func (h *Handler) TXT(p *node.PrinterStatus, host string, secure, signIn bool) [
 	for _, g := range h.printerAttributes(base{host: host, secure: secure}, p) {
 		attrs = append(attrs, g.attrs...)
 	}
-	values := func(name string) (values []string) {
-		if a := find(attrs, name); a != nil {
-			for _, v := range a.Values {
-				values = append(values, v.V.String())
-			}
-		}
-		return values
-	}
+	values := func(name string) []string { return textsIn(attrs, name) }
 	text := func(name string) string { return strings.Join(values(name), ",") }
 	air := "none" // AirPrint's word for how clients sign in
 	if signIn {
@@ -44,10 +37,16 @@ func (h *Handler) TXT(p *node.PrinterStatus, host string, secure, signIn bool) [
 		"txtvers=1", "qtotal=1",
 		"rp=" + path, "ty=" + text("printer-make-and-model"), "product=(" + text("printer-make-and-model") + ")",
 		"note=" + text("printer-location"), "pdl=" + text("document-format-supported"), "adminurl=" + text("printer-more-info"),
-		"priority=50", "UUID=" + strings.TrimPrefix(text("printer-uuid"), "urn:uuid:"), "URF=" + text("urf-supported"),
+		"priority=50", "UUID=" + strings.TrimPrefix(text("printer-uuid"), "urn:uuid:"),
 		"Color=" + flag(text("color-supported") == "true"), "Duplex=" + flag(slices.Contains(values("sides-supported"), "two-sided-long-edge")),
 		"Copies=" + flag(find(attrs, "copies-supported") != nil), "air=" + air,
 		"kind=" + text("printer-kind"), "TLS=1.2",
+	}
+	if urf := text(urfSupported); urf != "" {
+		record = append(record, "URF="+urf)
+	}
+	if h.options.ClaimMopria {
+		record = append(record, "mopria-certified="+mopriaVersion)
 	}
 	for i, s := range record {
 		record[i] = truncateList(s)

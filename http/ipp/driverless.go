@@ -1,12 +1,11 @@
 package ipp
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/http/internal/intake"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
@@ -18,7 +17,7 @@ import (
 // printerType returns CUPS's printer-type (cups_ptype_t).
 func printerType(p *node.PrinterStatus, c *capabilities) int {
 	t := 0x0004 | 0x0040 | 0x0080 // prints black, copies, collates
-	for bit, set := range map[int]bool{0x0008: c.color(), 0x0010: c.duplex(), 0x20000: p.Default, 0x80000: p.Rejecting} {
+	for bit, set := range map[int]bool{0x0008: c.color, 0x0010: c.duplex(), 0x20000: p.Default, 0x80000: p.Rejecting} {
 		if set {
 			t |= bit
 		}
@@ -28,15 +27,6 @@ func printerType(p *node.PrinterStatus, c *capabilities) int {
 
 func (c *capabilities) duplex() bool {
 	return contains(c.find(ticket.Sides).supported.Values, goipp.String("two-sided-long-edge"))
-}
-
-// color reports whether the printer prints in color. It is true if nothing is known.
-func (c *capabilities) color() bool {
-	if a := c.reported["color-supported"]; len(a.Values) > 0 {
-		return a.Values[0].V == goipp.Boolean(true)
-	}
-	modes := c.find("print-color-mode").supported.Values
-	return contains(modes, goipp.String("auto")) || contains(modes, goipp.String("color"))
 }
 
 // commandSets are the names of formats in IEEE 1284 device ids, by which clients look for a driver.
@@ -55,33 +45,37 @@ func (c *capabilities) deviceID() string {
 	return "MFG:printq;MDL:printq;CMD:" + strings.Join(names, ",") + ";CLS:PRINTER;"
 }
 
-// preferredFormat returns the format that AirPrint clients send if they have a choice. It has no values if PDF is not supported.
-func (c *capabilities) preferredFormat() goipp.Attribute {
-	if !slices.Contains(c.formats, document.PDF) {
-		return goipp.Attribute{Name: "document-format-preferred"}
+// kind returns printer-kind, by which phones choose their dialog.
+func (c *capabilities) kind() goipp.Attribute {
+	kind := "document"
+	if c.devices.every(func(d intake.Device) bool { return d.Drawing.Format == document.ESCPOS }) {
+		kind = "receipt"
+	} else if c.devices.every(func(d intake.Device) bool { return d.Drawing.Roll() }) {
+		kind = "labels"
 	}
-	return mimeTypes("document-format-preferred", document.PDF)
+	return c.devices.reported(keywords("printer-kind", kind))
 }
 
-// rasterCapabilities returns what clients need to know to render pages themselves, as PWG raster (IPP Everywhere) or URF (AirPrint).
-func (c *capabilities) rasterCapabilities() []goipp.Attribute {
-	urf := []string{"V1.4", "CP255", "W8"}
-	if c.color() {
-		urf = append(urf, "SRGB24")
+// speeds returns the pages per minute. The standard has no value for a speed that is not known.
+func (c *capabilities) speeds() []goipp.Attribute {
+	attrs := []goipp.Attribute{c.devices.reported(integers("pages-per-minute", 1))}
+	if c.color {
+		attrs = append(attrs, c.devices.reported(integers("pages-per-minute-color", 1)))
 	}
-	supported, apple := resolutions, "RS300-600"
-	if c.dpi != 0 { // any other would be resampled, which blurs barcodes
-		supported, apple = []int{c.dpi}, fmt.Sprint("RS", c.dpi)
+	return attrs
+}
+
+// mopriaVersion is what CUPS gives as mopria-certified.
+const mopriaVersion = "1.3"
+
+// classDriverAttributes returns what the class drivers of Windows and Mopria ask for.
+func (h *Handler) classDriverAttributes() []goipp.Attribute {
+	attrs := []goipp.Attribute{
+		names("printer-firmware-name", "printq"), texts("printer-firmware-patches", ""),
+		texts("printer-firmware-string-version", h.options.Version), octetStrings("printer-firmware-version", truncate(h.options.Version, 64)),
 	}
-	urf = append(urf, apple, "IS1", "MT1", "OB10", "PQ4")
-	if c.duplex() {
-		urf = append(urf, "DM1") // two-sided, with the back side not rotated
+	if h.options.ClaimMopria {
+		attrs = append(attrs, texts("mopria-certified", mopriaVersion))
 	}
-	return []goipp.Attribute{
-		dpi("pwg-raster-document-resolution-supported", supported...),
-		keywords("pwg-raster-document-type-supported", "black_1", "sgray_8", "srgb_8", "srgb_16", "cmyk_8"),
-		keywords("pwg-raster-document-sheet-back", "normal"),
-		keywords("urf-supported", urf...),
-		keywords("printer-kind", "document"),
-	}
+	return attrs
 }

@@ -70,6 +70,8 @@ type Options struct {
 	ReadTimeout time.Duration
 	// The version of this program, for printer-firmware-string-version. Empty: "unknown".
 	Version string
+	// Announces mopria-certified, which Windows asks for, although printq is not certified.
+	ClaimMopria bool
 	// nil: slog.Default().
 	Logger *slog.Logger
 }

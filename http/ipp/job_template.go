@@ -34,7 +34,7 @@ var jobTemplateAttributes = withOptions([]templateAttribute{
 	{name: ticket.Media}, // described by mediaTemplate
 	{name: "media-col"},
 	{ticket.Orientation, enums(ticket.Orientation+"-default", 3), enums(ticket.Orientation+"-supported", 3)},
-	{ticket.Resolution, dpi(ticket.Resolution+"-default", 300), dpi(ticket.Resolution+"-supported", resolutions...)},
+	{ticket.Resolution, dpi(ticket.Resolution+"-default", 300), dpi(ticket.Resolution+"-supported", 300)},
 	{name: ticket.PageRanges, supported: boolean(ticket.PageRanges+"-supported", true)},
 	{name: "overrides", supported: keywords("overrides-supported", overrideScopes...)},
 })
@@ -43,7 +43,7 @@ var jobTemplateAttributes = withOptions([]templateAttribute{
 func withOptions(template []templateAttribute) []templateAttribute {
 	c := capabilities{template: template}
 	for _, o := range ticket.Table {
-		if c.find(o.Name) == nil && o.Edition == 0 && o.Name != ticket.MediaSource && o.Name != ticket.MediaType {
+		if c.find(o.Name) == nil && o.Edition == 0 && !isMediaMember(o.Name) {
 			c.offer(o.Name, o.Neutral[0])
 		}
 	}

@@ -265,7 +265,7 @@ func FuzzServe(f *testing.F) {
 		m := message(op, "office", integers("job-id", 1), boolean("last-document", true), keywords("requested-attributes", "all"))
 		m.Operation = append(m.Operation, integers("document-number", 1), integers("notify-subscription-ids", 1), integers("notify-subscription-id", 1))
 		m.Job = goipp.Attributes{
-			integers("copies", 2), keywords("sides", "one-sided"), collections("media-col", defaultSizes[0].collection(margin)),
+			integers("copies", 2), keywords("sides", "one-sided"), collections("media-col", defaultSizes[0].collection(laserMargins)),
 			rangeOfInteger("page-ranges", 1, 2),
 		}
 		m.Printer = goipp.Attributes{texts("printer-info", "x"), keywords("media-default", "iso_a4_210x297mm")}

@@ -3,6 +3,7 @@ package ipp
 import (
 	"cmp"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -32,9 +33,6 @@ var defaultSizes = []mediaSize{
 	{"iso_dl_110x220mm", 11000, 22000},
 }
 
-// margin is what laser printers leave blank at each edge, in hundredths of a millimetre.
-const margin = 423
-
 // parseSize parses a self-describing name such as iso_a4_210x297mm (PWG 5101.1 §5.1), or a size alone. Names for the limits
 // of custom sizes are not sizes.
 func parseSize(name string) (s mediaSize, ok bool) {
@@ -45,14 +43,34 @@ func parseSize(name string) (s mediaSize, ok bool) {
 	return mediaSize{name, x, y}, ok && strings.Count(name, "_") == 2 && !strings.HasPrefix(name, "custom_m") && len(name) <= 255
 }
 
-// parseSizes returns those of the names that are sizes.
-func parseSizes(names goipp.Values) (sizes []mediaSize) {
-	for _, v := range names {
-		if s, ok := parseSize(v.V.String()); ok {
+// limitPattern matches the names for the limits of custom sizes (PWG 5101.1 §5.2).
+var limitPattern = regexp.MustCompile(`^(?:custom|roll)_(min|max)[_.]`)
+
+// parseSizes returns those of the names that are sizes, and the others.
+func parseSizes(names []string) (sizes []mediaSize, others []string) {
+	for _, name := range names {
+		if s, ok := parseSize(name); !ok || strings.HasPrefix(name, "roll_") && limitPattern.MatchString(name) {
+			others = append(others, name)
+		} else if !slices.Contains(sizes, s) {
 			sizes = append(sizes, s)
 		}
 	}
-	return sizes
+	return sizes, others
+}
+
+// customLimits returns the smallest and the largest custom size, if the devices take any.
+func (m media) customLimits() (least, most mediaSize, ok bool) {
+	for _, name := range m.others {
+		x, y, isSize := ticket.MediaSize(name)
+		switch limit := limitPattern.FindStringSubmatch(name); {
+		case limit == nil || !isSize:
+		case limit[1] == "min":
+			least = mediaSize{name, x, y}
+		default:
+			most = mediaSize{name, x, y}
+		}
+	}
+	return least, most, least.x > 0 && least.x <= most.x && least.y <= most.y
 }
 
 // dimensions returns the size as a media-size collection.
@@ -60,64 +78,134 @@ func (s mediaSize) dimensions() goipp.Collection {
 	return goipp.Collection{integers("x-dimension", s.x), integers("y-dimension", s.y)}
 }
 
-// collection returns the size as a media-col collection.
-func (s mediaSize) collection(margin int) goipp.Collection {
-	return goipp.Collection{
-		keywords("media-size-name", s.name), collections("media-size", s.dimensions()),
-		integers("media-bottom-margin", margin), integers("media-left-margin", margin),
-		integers("media-right-margin", margin), integers("media-top-margin", margin),
-		keywords("media-source", "auto"), keywords("media-type", "stationery"),
+// collection returns the size as a media-col collection, with further members.
+func (s mediaSize) collection(m margins, members ...goipp.Attribute) goipp.Collection {
+	col := goipp.Collection{keywords("media-size-name", s.name), collections("media-size", s.dimensions())}
+	for edge, name := range marginNames {
+		col.Add(integers(name, m[edge]))
 	}
+	return append(col, members...)
 }
 
-func (c *capabilities) mediaNames() (names []string) {
-	for _, s := range c.sizes {
+// mediaMembers are the options that IPP has only as members of media-col, each with its value for a printer that names none.
+var mediaMembers = []templateAttribute{
+	{ticket.MediaSource, keywords("", "auto"), keywords("media-source-supported", "auto")},
+	{ticket.MediaType, keywords("", "stationery"), keywords("media-type-supported", "stationery")},
+}
+
+func isMediaMember(name string) bool { return name == ticket.MediaSource || name == ticket.MediaType }
+
+// member returns the values of one of the mediaMembers.
+func (c *capabilities) member(name string) *templateAttribute {
+	return cmp.Or(c.find(name), (&capabilities{template: mediaMembers}).find(name))
+}
+
+// loaded returns a size with a tray and a type: those in a device's media-col if they are supported, otherwise the defaults.
+func (c *capabilities) loaded(s mediaSize, reported goipp.Attributes) goipp.Collection {
+	var members []goipp.Attribute
+	for _, m := range mediaMembers {
+		t := c.member(m.name)
+		values := t.defaults.Values
+		if a := find(reported, m.name); a != nil && contains(t.supported.Values, a.Values[0].V) {
+			values = a.Values
+		}
+		members = append(members, goipp.Attribute{Name: m.name, Values: values[:1]})
+	}
+	return s.collection(c.margins, members...)
+}
+
+func (m media) mediaNames() (names []string) {
+	for _, s := range m.sizes {
 		names = append(names, s.name)
 	}
 	return names
 }
 
-func (c *capabilities) mediaCollections() (cols []goipp.Collection) {
-	for _, s := range c.sizes {
-		cols = append(cols, s.collection(c.margin))
+// mediaDatabase returns media-col-database. Its entries name no tray or type, because a size may be in any.
+func (m media) mediaDatabase() goipp.Attribute {
+	var cols []goipp.Collection
+	for _, s := range m.sizes {
+		cols = append(cols, s.collection(m.margins))
 	}
-	return cols
+	return collections("media-col-database", cols...)
+}
+
+// mediaReady returns media-ready and media-col-ready: what the devices say is loaded or, if they name no paper at all, any size.
+func (c *capabilities) mediaReady() (names, cols goipp.Attribute) {
+	names.Name, cols.Name = "media-ready", "media-col-ready"
+	add := func(name string, reported goipp.Attributes) {
+		s, ok := parseSize(c.listedName(name))
+		if !ok || !slices.Contains(c.sizes, s) {
+			return
+		}
+		if col := c.loaded(s, reported); !contains(cols.Values, col) {
+			cols.Values.Add(goipp.TagBeginCollection, col)
+		}
+		if !contains(names.Values, goipp.String(s.name)) {
+			names.Values.Add(goipp.TagKeyword, goipp.String(s.name))
+		}
+	}
+	report := c.devices.common
+	ready := textsIn(report, names.Name)
+	if c.offers[ticket.Media] != "" || find(report, "media-supported") == nil {
+		report, ready = nil, c.mediaNames()
+	}
+	reported, _ := valuesOf[goipp.Collection](report, cols.Name, goipp.TagBeginCollection)
+	for _, col := range reported {
+		add(sizeIn(goipp.Attributes(col)), goipp.Attributes(col))
+	}
+	for _, name := range ready {
+		if !contains(names.Values, goipp.String(name)) {
+			add(name, nil)
+		}
+	}
+	return names, cols
 }
 
 // mediaTemplate returns the Printer attributes that describe media and media-col.
 func (c *capabilities) mediaTemplate() []goipp.Attribute {
-	names := c.mediaNames()
 	var sizes []goipp.Collection
 	for _, s := range c.sizes {
 		sizes = append(sizes, s.dimensions())
 	}
-	return []goipp.Attribute{
-		keywords("media-default", names[0]),
-		keywords("media-ready", names...),
-		keywords("media-supported", names...),
-		collections("media-col-default", c.sizes[0].collection(c.margin)),
-		collections("media-col-ready", c.mediaCollections()...),
+	if least, most, ok := c.customLimits(); ok {
+		sizes = append(sizes, goipp.Collection{rangeOfInteger("x-dimension", least.x, most.x), rangeOfInteger("y-dimension", least.y, most.y)})
+	}
+	ready, readyCols := c.mediaReady()
+	attrs := []goipp.Attribute{
+		keywords("media-default", c.sizes[0].name), ready, keywords("media-supported", append(c.mediaNames(), c.others...)...),
+		collections("media-col-default", c.loaded(c.sizes[0], nil)), readyCols,
 		keywords("media-col-supported", "media-bottom-margin", "media-left-margin", "media-right-margin", "media-size",
 			"media-size-name", "media-source", "media-top-margin", "media-type"),
-		integers("media-bottom-margin-supported", c.margin), integers("media-left-margin-supported", c.margin),
-		integers("media-right-margin-supported", c.margin), integers("media-top-margin-supported", c.margin),
-		collections("media-size-supported", sizes...),
-		keywords("media-source-supported", "auto"), keywords("media-type-supported", "stationery"),
+		collections("media-size-supported", sizes...), c.member(ticket.MediaSource).supported, c.member(ticket.MediaType).supported,
 	}
+	for edge, name := range marginNames {
+		attrs = append(attrs, integers(name+"-supported", c.margins[edge]))
+	}
+	return attrs
+}
+
+// sizeIn returns a name for the media-size of a media-col, or "" if it has none.
+func sizeIn(col goipp.Attributes) string {
+	dimensions := collectionIn(col, "media-size")
+	x, _, _ := valueOf[goipp.Integer](dimensions, "x-dimension", goipp.TagInteger)
+	y, _, _ := valueOf[goipp.Integer](dimensions, "y-dimension", goipp.TagInteger)
+	if x < 1 || y < 1 {
+		return ""
+	}
+	return ticket.MediaName(int(x), int(y))
 }
 
 // addMediaOptions adds the size, source and type that the members of a media-col ask for.
 func (c *capabilities) addMediaOptions(options ticket.Options, col goipp.Attributes) (err error) {
 	if a := find(col, "media-size-name"); a != nil {
 		err = options.Set(ticket.Media, ticket.Typed(a.Values))
-	} else if a := find(col, "media-size"); a != nil {
-		dimensions, _ := a.Values[0].V.(goipp.Collection)
-		x, _, _ := valueOf[goipp.Integer](goipp.Attributes(dimensions), "x-dimension", goipp.TagInteger)
-		y, _, _ := valueOf[goipp.Integer](goipp.Attributes(dimensions), "y-dimension", goipp.TagInteger)
-		if x < 1 || y < 1 {
+	} else if find(col, "media-size") != nil {
+		size := sizeIn(col)
+		if size == "" {
 			return errors.New("media-size needs an x-dimension and a y-dimension")
 		}
-		options[ticket.Media] = c.listedName(ticket.MediaName(int(x), int(y)))
+		options[ticket.Media] = c.listedName(size)
 	}
 	for _, name := range []string{ticket.MediaSource, ticket.MediaType} {
 		a := find(col, name)
@@ -125,7 +213,7 @@ func (c *capabilities) addMediaOptions(options ticket.Options, col goipp.Attribu
 			continue
 		}
 		err = cmp.Or(err, options.Set(name, ticket.Typed(a.Values)))
-		if !options.Asks(name) && !contains(c.reported[name+"-supported"].Values, a.Values[0].V) {
+		if !options.Asks(name) && !c.lists(name, options[name]) {
 			delete(options, name) // it is from this package's own collections
 		}
 	}
@@ -135,19 +223,11 @@ func (c *capabilities) addMediaOptions(options ticket.Options, col goipp.Attribu
 // listedName returns the name under which the printer lists a size, or else the given one.
 func (c *capabilities) listedName(size string) string {
 	names := c.mediaNames()
-	if i := slices.IndexFunc(names, func(name string) bool { return ticket.SameSize(name, size) }); i >= 0 && !slices.Contains(names, size) {
+	if slices.Contains(names, size) {
+		return size
+	}
+	if i := slices.IndexFunc(names, func(name string) bool { return ticket.SameSize(name, size) }); i >= 0 {
 		return names[i]
 	}
 	return size
-}
-
-// setDefaultMedia makes a size the first one, and the default.
-func (c *capabilities) setDefaultMedia(name string) {
-	s, ok := parseSize(c.listedName(name))
-	if !ok {
-		return
-	}
-	c.sizes = append([]mediaSize{s}, slices.DeleteFunc(slices.Clone(c.sizes), func(other mediaSize) bool { return other.name == s.name })...)
-	delete(c.reported, "media-default")
-	delete(c.reported, "media-col-default")
 }

@@ -92,7 +92,7 @@ func (c *capabilities) lists(name, value string) bool {
 	if name == ticket.Media {
 		return slices.ContainsFunc(c.sizes, func(s mediaSize) bool { return ticket.SameSize(s.name, value) })
 	}
-	listed := c.reported[name+"-supported"].Values
+	var listed goipp.Values
 	if t := c.find(name); t != nil {
 		listed = t.supported.Values
 	}

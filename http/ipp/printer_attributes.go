@@ -11,7 +11,6 @@ import (
 
 	"printq/http/fetch"
 	"printq/node"
-	"printq/printer/document"
 	"printq/queue"
 )
 
@@ -77,16 +76,12 @@ func (h *Handler) printerAttributes(b base, p *node.PrinterStatus) []attributeGr
 	c := capabilitiesOf(p)
 	template := c.templateGroup()
 	description := slices.Concat(
-		printerStatus(p), h.printerIdentity(b, p, c), c.replaceReported(h.printerCapabilities(c)), subscriptionCapabilities(),
-		printerAlerts(p), printerSupplies(p.Devices), c.replaceReported(c.rasterCapabilities()),
-		[]goipp.Attribute{ // for the class drivers of Windows and Mopria
-			names("printer-firmware-name", "printq"), texts("printer-firmware-patches", ""),
-			texts("printer-firmware-string-version", h.options.Version), octetStrings("printer-firmware-version", truncate(h.options.Version, 64)),
-		})
+		printerStatus(p), h.printerIdentity(b, p, c), h.printerCapabilities(c), c.formatAttributes(), c.speeds(), subscriptionCapabilities(),
+		printerAlerts(p), printerSupplies(p.Devices), h.classDriverAttributes())
 	return []attributeGroup{
 		{"printer-description", description},
 		{"job-template", template},
-		{"", []goipp.Attribute{collections("media-col-database", c.mediaCollections()...)}}, // not part of "all" (PWG 5100.7)
+		{"", []goipp.Attribute{c.mediaDatabase()}}, // not part of "all" (PWG 5100.7)
 	}
 }
 
@@ -146,13 +141,14 @@ func (h *Handler) printerCapabilities(c *capabilities) []goipp.Attribute {
 	maxKOctets := int(min(h.options.MaxDocument/1024, 1<<31-1))
 	creation := []string{"job-name", "document-name", "ipp-attribute-fidelity"}
 	for _, a := range c.template {
-		creation = append(creation, a.name)
+		if !isMediaMember(a.name) {
+			creation = append(creation, a.name)
+		}
 	}
 	return []goipp.Attribute{
 		enums("operations-supported", h.supported...),
 		charsets("charset-configured", "utf-8"), charsets("charset-supported", "utf-8", "us-ascii"),
 		languages("natural-language-configured", "en"), languages("generated-natural-language-supported", "en"),
-		mimeTypes("document-format-default", document.OctetStream), mimeTypes("document-format-supported", c.formats...), c.preferredFormat(),
 		integers("document-password-supported", 0), // a PDF with a password is refused
 		uriSchemes("reference-uri-schemes-supported", fetch.Schemes...),
 		keywords("compression-supported", compressions...), keywords("pdl-override-supported", "not-attempted"),
@@ -170,9 +166,6 @@ func (h *Handler) printerCapabilities(c *capabilities) []goipp.Attribute {
 		keywords("printer-get-attributes-supported", "document-format"),
 		rangeOfInteger("job-k-octets-supported", 0, maxKOctets), rangeOfInteger("pdf-k-octets-supported", 0, maxKOctets),
 		rangeOfInteger("jpeg-k-octets-supported", 0, maxKOctets),
-		keywords("pdf-versions-supported", "iso-32000-1_2008", "adobe-1.7", "adobe-1.6", "adobe-1.5", "adobe-1.4", "adobe-1.3"),
-		boolean("color-supported", c.color()),
-		// The speed is not known, and the standard has no value for that.
-		integers("pages-per-minute", 1), integers("pages-per-minute-color", 1),
+		boolean("color-supported", c.color), c.kind(),
 	}
 }

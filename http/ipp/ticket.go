@@ -97,7 +97,7 @@ func (q *request) format(c *capabilities) (string, error) {
 		return "", err
 	}
 	format := document.Canonical(string(given))
-	if format == "" || slices.Contains(c.formats, format) || c.printer.MayPrint(format) {
+	if format == "" || c.takes(format) {
 		return string(given), nil
 	}
 	return "", &failure{

@@ -46,6 +46,7 @@ func encodePublic(printer goipp.Attributes) []byte {
 var descriptions = []string{
 	"printer-make-and-model", "printer-info", "printer-location", "printer-uuid", "printer-device-id", "color-supported",
 	"pages-per-minute", "pages-per-minute-color", "printer-kind", "printer-impressions-completed", "printer-pages-completed",
+	"pclm-compression-method-preferred", "pclm-raster-back-side", "pclm-source-resolution", "pclm-strip-height-preferred",
 }
 
 func isPublic(name string) bool {
