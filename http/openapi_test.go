@@ -208,7 +208,7 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 	n.Commit(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: "p"}}})
 	n.End("p", &queuepb.Done{Stopped: true, Unclear: true, Failure: "media-jam"}) // for resolve
 	n.Commit(&queuepb.Command{Body: &queuepb.Command_SetPerson{SetPerson: &queuepb.SetPerson{Account: &queuepb.Account{Source: "ldap", Subject: "1", Login: "zoe"}}}})
-	s := newServer(t, fullNode{n}, withSnapshot("state", nil), withNotifier)
+	s := newServer(t, fullNode{n}, withSnapshot("state", nil), withNotifier, withPPD)
 	body, header := form(t, part{name: "file", file: "1", body: "x"}, part{name: "file", file: "2"})
 	tested := map[string]bool{}
 	for _, row := range []struct{ method, path, target, body, header string }{
@@ -301,6 +301,8 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 		{"GET", "/metrics", "/metrics", "", ""},
 		{"GET", "/openapi.json", "/openapi.json", "", ""},
 		{"GET", "/icons/{icon}", "/icons/printer-48.png", "", ""},
+		{"GET", "/printers/{printer}.ppd", "/printers/p.ppd", "", ""},
+		{"GET", "/ipp/print/{printer}.ppd", "/ipp/print/p.ppd", "", ""},
 		{"GET", "/ca.pem", "/ca.pem", "", ""},
 		{"GET", "/icons/{icon}", "/icons/printer-4096.png", "", ""},
 	} {

@@ -88,6 +88,8 @@ type Options struct {
 	IPP nethttp.Handler
 	// Choices returns what print dialogs offer for a printer, as in [api.Printer]. Default: nothing.
 	Choices func(*node.PrinterStatus) map[string][]string
+	// PPD returns a printer's PPD file. Default: requests for one are answered with 404.
+	PPD func(*node.PrinterStatus) []byte
 	// Registry is where the metrics are registered and gathered. Default: a new one.
 	Registry *prometheus.Registry
 	// Collectors are additional metrics, such as those of the log, the transport and the driver.

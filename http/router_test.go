@@ -19,6 +19,9 @@ import (
 func echoRouters(t *testing.T) (*router, *nethttp.ServeMux) {
 	ours, standard := &router{routes: mux.NewRouter()}, nethttp.NewServeMux()
 	for _, route := range newServer(t, nodetest.New()).routes() {
+		if strings.Contains(route.path, "}.") { // ServeMux has no variables for part of a segment
+			continue
+		}
 		echo := func(w nethttp.ResponseWriter, r *nethttp.Request) {
 			for segment := range strings.SplitSeq(route.path, "/") {
 				fmt.Fprintf(w, "%s=%q ", segment, r.PathValue(strings.Trim(segment, "{}")))

@@ -114,6 +114,8 @@ func (s *Server) routes() []route {
 		{"GET HEAD", "/metrics", s.scrape},
 		{"GET HEAD", "/openapi.json", s.openapi},
 		{"GET HEAD", "/icons/{icon}", s.icon},
+		{"GET HEAD", "/printers/{printer}.ppd", s.ppd},
+		{"GET HEAD", "/ipp/print/{printer}.ppd", s.ppd},
 		{"GET HEAD", "/ca.pem", s.authority},
 	}
 }

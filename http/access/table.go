@@ -55,6 +55,7 @@ var table = []struct {
 			"GET /", "GET /console/", "GET /console/{file}", "POST /v1/session", "DELETE /v1/session",
 			"GET /v1/sign-in", "POST /v1/sign-in", "GET /v1/sign-in/provider", "GET /v1/sign-in/callback",
 			"POST /v1/members/join", // by the secret of an invitation
+			"GET /printers/{printer}.ppd", "GET /ipp/print/{printer}.ppd",
 		},
 		// Print dialogs do not work without it.
 		operations: []goipp.Op{goipp.OpGetPrinterAttributes},

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// papers are the names of PWG 5101.1 with what people, PPD files and PJL call them.
+// papers are the names of PWG 5101.1 with what people, PPD files and PJL call them. The name in PPD files comes first.
 var papers = spellings{
 	"iso_a0_841x1189mm":        "A0",
 	"iso_a1_594x841mm":         "A1",
@@ -19,10 +19,10 @@ var papers = spellings{
 	"iso_a6_105x148mm":         "A6 iso-a6 DIN-A6",
 	"iso_a7_74x105mm":          "A7",
 	"iso_b5_176x250mm":         "ISOB5 EnvB5 EnvISOB5",
-	"iso_c4_229x324mm":         "C4 EnvC4",
-	"iso_c5_162x229mm":         "C5 EnvC5",
-	"iso_c6_114x162mm":         "C6 EnvC6",
-	"iso_dl_110x220mm":         "DL EnvDL",
+	"iso_c4_229x324mm":         "EnvC4 C4",
+	"iso_c5_162x229mm":         "EnvC5 C5",
+	"iso_c6_114x162mm":         "EnvC6 C6",
+	"iso_dl_110x220mm":         "EnvDL DL",
 	"jis_b4_257x364mm":         "B4 JISB4",
 	"jis_b5_182x257mm":         "B5 JISB5",
 	"jpn_hagaki_100x148mm":     "Postcard Hagaki JPOST",
@@ -31,9 +31,9 @@ var papers = spellings{
 	"na_executive_7.25x10.5in": "Executive",
 	"na_ledger_11x17in":        "Tabloid Ledger 11x17",
 	"na_invoice_5.5x8.5in":     "Statement HalfLetter",
-	"na_foolscap_8.5x13in":     "Foolscap FanFoldGermanLegal",
+	"na_foolscap_8.5x13in":     "FanFoldGermanLegal Foolscap",
 	"na_number-10_4.125x9.5in": "Env10 Com10",
-	"na_monarch_3.875x7.5in":   "Monarch EnvMonarch",
+	"na_monarch_3.875x7.5in":   "EnvMonarch Monarch",
 	"na_index-3x5_3x5in":       "3x5",
 	"na_index-4x6_4x6in":       "4x6",
 	"na_5x7_5x7in":             "5x7",
@@ -127,4 +127,17 @@ func MediaName(width, height int) string {
 		}
 	}
 	return "custom_" + size + "_" + size
+}
+
+// PageSize returns what a PPD file calls a stored size: A4, or 100x50mm. It is a spelling of the same size.
+func PageSize(name string) string {
+	if names := words(papers[name]); len(names) > 0 {
+		return names[0]
+	}
+	width, height, _ := MediaSize(name)
+	unit, hundredths := "mm", 100.0
+	if strings.HasSuffix(name, "in") {
+		unit, hundredths = "in", 2540
+	}
+	return formatNumber(float64(width)/hundredths) + "x" + formatNumber(float64(height)/hundredths) + unit
 }
