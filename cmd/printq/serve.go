@@ -92,6 +92,7 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p.Var(config.Repeatable(f.addRaw), "raw", "print raw documents that arrive at this address: `HOST:PORT=PRINTER` (standard port: 9100); repeatable. "+
 		"Add ,end=cut or ,end=label for clients that keep the connection open")
 	p.BoolVar(&f.Advertise, "advertise", false, "announce the printers on the local network (DNS-SD, Bonjour) while this member leads")
+	p.BoolVar(&f.ClaimMopria, "claim-mopria", false, "tell clients that the printers are Mopria certified, which Windows asks for; printq is not certified")
 	p.StringArrayVar(&f.FetchFrom, "fetch-from", nil, "let IPP clients print documents from below `URI`, such as http://HOST/FOLDER/; repeatable")
 
 	p.Int64Var(&f.MaxDocument, "max-document", 0, "refuse documents larger than `BYTES` (default 4 GiB - 1)")

@@ -59,6 +59,8 @@ type Config struct {
 	Proxies []string
 	// Advertise announces the printers on the local network while this member leads.
 	Advertise bool
+	// ClaimMopria announces mopria-certified to IPP clients, although printq is not certified.
+	ClaimMopria bool
 	// FetchFrom are the URIs below which IPP clients may name documents for this member to fetch.
 	FetchFrom []string
 

@@ -36,7 +36,7 @@ func (m *Member) newHTTPServer() error {
 		return err
 	}
 	m.ipp, err = ipp.New(ipp.Options{
-		Node: m.node, Access: m.access, MaxDocument: m.MaxDocument, Fetch: fetcher, Version: m.Version, Logger: m.logger,
+		Node: m.node, Access: m.access, MaxDocument: m.MaxDocument, Fetch: fetcher, ClaimMopria: m.ClaimMopria, Version: m.Version, Logger: m.logger,
 	})
 	if err != nil {
 		return err
@@ -46,7 +46,7 @@ func (m *Member) newHTTPServer() error {
 		return err
 	}
 	m.http, err = http.New(http.Options{
-		Node: servedNode{watchedNode{m.node, m.opener, new(deviceAlarmCache)}, m}, Access: m.access, Limiter: m.limiter, IPP: m.ipp, Choices: ipp.Choices,
+		Node: servedNode{watchedNode{m.node, m.opener, new(deviceAlarmCache)}, m}, Access: m.access, Limiter: m.limiter, IPP: m.ipp, Choices: ipp.Choices, PPD: ipp.PPD,
 		Pictures: m.pictures, Backups: m.node, Preview: m.preview, TempDir: m.pagesDir(), Member: m.ID, CheckDevice: m.opener.Check,
 		MaxDocument: m.MaxDocument, AllowedHosts: m.hostNames(), AllowedOrigins: m.Origins, TLS: m.clientTLS(),
 		Insecure: m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, conditionMetrics{m.node.Conditions}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}},
