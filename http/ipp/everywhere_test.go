@@ -1,0 +1,72 @@
+//go:build unix
+
+package ipp
+
+import (
+	"context"
+	"fmt"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/integration/cups"
+)
+
+// CUPS makes the PPD of a driverless queue from the printer's attributes. A default that is no choice there is replaced by
+// Letter, or by the first tray.
+func TestDriverlessQueueHasTheDefaults(t *testing.T) {
+	program, err := cups.Find()
+	if err != nil {
+		notInstalled(t, err.Error())
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	defer cancel()
+	scheduler, err := cups.New(ctx, program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer scheduler.End()
+	queues := 0
+	for name, defaults := range map[string]string{
+		"zpl": "PageSize=100x50mm ColorModel=Gray", "escpos": "PageSize=72x297mm", "ipp label": "ColorModel=Gray", "ps in color": "PageSize=A4 ColorModel=RGB",
+		"offers": "PageSize=Letter InputSlot=Tray2 MediaType=StationeryLetterhead", "alias": "PageSize=Letter InputSlot=ByPassTray ColorModel=Gray",
+		"ipp inkjet": "PageSize=A4 InputSlot=Main", "pool of ipp printers": "PageSize=A4",
+	} {
+		server := httptest.NewServer(handler(t, setups[name].node(t)))
+		defer server.Close()
+		queues++
+		queue := fmt.Sprint("q", queues)
+		if _, err := scheduler.Tool(ctx, "lpadmin", "-p", queue, "-v", strings.Replace(server.URL, "http", "ipp", 1)+"/ipp/print/office", "-m", "everywhere"); err != nil {
+			t.Fatal(err)
+		}
+		ppd := awaitPPD(ctx, t, filepath.Join(scheduler.Dir, "root", "ppd", queue+".ppd"))
+		for _, m := range openUI.FindAllStringSubmatch(ppd, -1) {
+			if choices, usual := ppdChoices(ppd, m[1]); !slices.Contains(choices, usual) {
+				t.Errorf("%s: the default %s is %q, which is not among %q", name, m[1], usual, choices)
+			}
+		}
+		for _, want := range pairs(defaults) {
+			if _, usual := ppdChoices(ppd, want.Name); usual != want.Value {
+				t.Errorf("%s: the default %s is %q, want %q", name, want.Name, usual, want.Value)
+			}
+		}
+	}
+}
+
+// awaitPPD returns a file that cupsd writes after lpadmin has returned, under another name until it is complete.
+func awaitPPD(ctx context.Context, t *testing.T, file string) string {
+	for {
+		if ppd, err := os.ReadFile(file); err == nil && len(ppd) > 0 {
+			return string(ppd)
+		}
+		select {
+		case <-ctx.Done():
+			t.Fatalf("cupsd has not written %s", file)
+		case <-time.After(10 * time.Millisecond):
+		}
+	}
+}
