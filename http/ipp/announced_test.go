@@ -212,6 +212,8 @@ func TestAnnouncedValues(t *testing.T) {
 			"media-ready": "om_small-photo_100x150mm", "media-col-ready/media-source": "photo",
 		}},
 		{"ipp label", map[string]string{"media-default": "oe_address_1.25x3.5in", "media-col-default/media-top-margin": "1"}},
+		{"pool of lasers", map[string]string{urfSupported: "W8,RS600,DM1", "color-supported": "false"}},
+		{"pool of socket and ipp", map[string]string{urfSupported: "W8,RS600,DM1"}},
 		{"pool of ipp printers", map[string]string{"media-bottom-margin-supported": "500", "media-top-margin-supported": "400", urfSupported: ""}},
 	} {
 		t.Run(c.setup, func(t *testing.T) {

@@ -32,8 +32,8 @@ type capabilities struct {
 func capabilitiesOf(p *node.PrinterStatus) *capabilities {
 	c := &capabilities{printer: intake.For(p), offers: p.Offers()}
 	c.devices = devicesOf(p.Devices, c.printer)
-	c.formats = c.devices.formats()
 	c.describeOptions()
+	c.describeFormats()
 	c.describeMedia()
 	return c
 }

@@ -87,6 +87,10 @@ var madeUp = map[string]goipp.Attributes{
 		integers("media-left-margin-supported", 0, 300), integers("media-right-margin-supported", 0, 300),
 		keywords("media-ready", "om_small-photo_100x150mm"), collections("media-col-ready", paper(10000, 15000, 0, "photo")),
 	},
+	"laser2": {
+		mimeTypes("document-format-supported", "application/pdf", "image/urf"), keywords(urfSupported, "W8-16", "SRGB24", "RS300-600", "DM1"),
+		keywords("sides-supported", "one-sided", "two-sided-long-edge"), keywords("media-supported", "iso_a4_210x297mm"),
+	},
 	"label": {
 		mimeTypes("document-format-supported", "image/pwg-raster"), dpi(pwgResolutions, 203), keywords(pwgTypes, "black_1", "sgray_8"),
 		boolean("color-supported", false), mediaColSupported, keywords("media-source-supported", "main-roll"),
@@ -118,6 +122,7 @@ var setups = map[string]setup{
 	"ipp inkjet in black":     {devices: "ipp://inkjet", offers: "print-color-mode=monochrome media=A4"},
 	"alias":                   {devices: "ipp://laser", alias: true, defaults: "media-source=by-pass-tray media=na_letter_8.5x11in"},
 	"pool of ipp printers":    {devices: "ipp://laser ipp://inkjet"},
+	"pool of lasers":          {devices: "ipp://laser2 ipp://laser"},
 	"pool of two languages":   {devices: "socket://a?speaks=pcl socket://b?speaks=ps&color=on"},
 	"pool of labels":          {devices: "socket://a?speaks=zpl&media=4x6in socket://b?speaks=epl&media=100x50mm"},
 	"pool of socket and ipp":  {devices: "socket://a?speaks=pclxl ipp://laser"},
