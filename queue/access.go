@@ -26,6 +26,7 @@ type Access struct {
 	people    map[string]*Person        // by id
 	groups    map[string]*Group         // by name
 	networks  map[string][]netip.Prefix // by printer; each printer is in it
+	plain     map[string][]netip.Prefix // by printer: those of its networks that need no TLS
 	aliases   map[string][]string       // by printer
 }
 
@@ -44,7 +45,7 @@ func (s *State) Access() *Access {
 	}
 	slices.SortFunc(a.tokens, func(x, y *AccessToken) int { return cmp.Compare(x.Id, y.Id) })
 	a.people, a.groups = s.people.share(), s.shareGroups()
-	a.aliases = map[string][]string{}
+	a.aliases, a.plain = map[string][]string{}, map[string][]netip.Prefix{}
 	for name, p := range s.printers {
 		if len(p.aliases) > 0 {
 			a.aliases[name] = namesOf(p.aliases)
@@ -52,6 +53,9 @@ func (s *State) Access() *Access {
 		a.networks[name] = nil
 		for _, text := range p.Networks {
 			a.networks[name] = append(a.networks[name], netip.MustParsePrefix(text))
+		}
+		for _, text := range p.PlainNetworks {
+			a.plain[name] = append(a.plain[name], netip.MustParsePrefix(text))
 		}
 	}
 	s.access = a
@@ -102,8 +106,25 @@ func (a *Access) PrinterNamed(name string) string {
 
 // Allows reports whether clients at an address may print at a printer without saying who they are.
 func (a *Access) Allows(addr netip.Addr, printer string) bool {
+	return isIn(addr, a.networks[printer])
+}
+
+// AllowsPlain reports whether they may also do so by IPP without TLS. An empty name stands for any printer.
+func (a *Access) AllowsPlain(addr netip.Addr, printer string) bool {
+	if printer != "" {
+		return isIn(addr, a.plain[printer])
+	}
+	for _, networks := range a.plain {
+		if isIn(addr, networks) {
+			return true
+		}
+	}
+	return false
+}
+
+func isIn(addr netip.Addr, networks []netip.Prefix) bool {
 	addr = addr.Unmap().WithZone("")
-	return slices.ContainsFunc(a.networks[printer], func(p netip.Prefix) bool { return p.Contains(addr) })
+	return slices.ContainsFunc(networks, func(p netip.Prefix) bool { return p.Contains(addr) })
 }
 
 // Printers returns the names of the printers for which Allows reports true.
@@ -144,27 +165,36 @@ func (t *transition) allowNetwork(m *queuepb.AllowNetwork) error {
 		return err
 	}
 	text := networks[0]
-	has := slices.Contains(p.Networks, text)
+	has, plain := slices.Contains(p.Networks, text), m.Plain && !m.End
 	switch {
 	case m.End && !has:
 		return refuse("network-not-allowed", text, p.Name)
-	case !m.End && has:
+	case !m.End && has && plain == slices.Contains(p.PlainNetworks, text):
 		return nil
-	case !m.End && len(p.Networks) >= MaxNetworks:
+	case !has && len(p.Networks) >= MaxNetworks:
 		return refuse("too-many", "networks", MaxNetworks, len(p.Networks)+1)
 	}
 	kind := "network-allowed"
 	if m.End {
 		kind = "network-ended"
-		p.Networks = slices.DeleteFunc(p.Networks, func(n string) bool { return n == text })
-	} else {
-		p.Networks = sortedSet(append(p.Networks, text))
 	}
+	p.Networks, p.PlainNetworks = including(p.Networks, text, !m.End), including(p.PlainNetworks, text, plain)
 	t.access = nil
 	t.configChanged(p)
 	t.begin(kind, p.Name, 0)
 	t.str("network", text)
+	if plain {
+		t.flag("plain", true)
+	}
 	t.cause(m.Cause)
 	t.end()
 	return nil
+}
+
+// including returns a sorted set with or without a value.
+func including(set []string, value string, with bool) []string {
+	if with {
+		return sortedSet(append(set, value))
+	}
+	return slices.DeleteFunc(set, func(v string) bool { return v == value })
 }

@@ -41,6 +41,7 @@ func (t *transition) create(m *queuepb.CreateJob) (id uint64, repeated bool, err
 		return 0, false, err
 	}
 	t.add(j, p)
+	j.Sender = t.sender()
 	t.awaitDocument(j)
 	return j.Id, false, nil
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"cmp"
 
+	"google.golang.org/protobuf/proto"
+
 	"printq/queue/queuepb"
 )
 
@@ -70,7 +72,7 @@ func (t *transition) addPart(j *job, m *queuepb.AttachDocument) error {
 	part := &job{Job: Job{
 		Name: j.Name, User: j.User, Owner: j.Owner, Copies: j.Copies,
 		Sha256: m.Sha256, Bytes: m.Bytes, Format: m.Format, Pages: m.Pages, Units: max(m.Units, 1), PartOf: j.Id,
-		HoldForRelease: j.HoldForRelease,
+		HoldForRelease: j.HoldForRelease, Sender: proto.CloneOf(j.Sender),
 		// Whether its pages could be cut is said of each document.
 		Options: mergeOptions(j.Options, append([]*queuepb.Option{{Name: optionPageRanges}}, m.Options...)),
 	}}

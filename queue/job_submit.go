@@ -36,6 +36,7 @@ func (t *transition) submit(m *queuepb.Submit) (id uint64, repeated bool, err er
 		return 0, false, err
 	}
 	t.add(j, p)
+	j.Sender = t.sender()
 	t.enqueue(j)
 	t.writeSubmit("submit", j, j.User, "")
 	return j.Id, false, nil

@@ -14,7 +14,7 @@ import (
 // states do not change it. Conditions name it, so it is part of the cluster version.
 func TagOf(p *Printer) string {
 	sum := sha256.Sum256(marshal(&Printer{
-		Settings: p.Settings, Networks: p.Networks,
+		Settings: p.Settings, Networks: p.Networks, PlainNetworks: p.PlainNetworks,
 		Description: &queuepb.PrinterDescription{Info: p.Description.GetInfo(), Location: p.Description.GetLocation()},
 	}))
 	return hex.EncodeToString(sum[:12])
@@ -47,7 +47,7 @@ func (t *transition) configure(m *queuepb.SetPrinter) error {
 	); err != nil {
 		return err
 	}
-	networks, err := networksOf(m.Networks.GetPrefixes())
+	networks, plain, err := t.networksAfter(m)
 	if err != nil {
 		return err
 	}
@@ -58,10 +58,30 @@ func (t *transition) configure(m *queuepb.SetPrinter) error {
 	if m.Info != nil || m.Location != nil {
 		_ = t.describe(&queuepb.DescribePrinter{Printer: m.Name, Info: m.Info, Location: m.Location, Cause: m.Cause})
 	}
-	if m.Networks != nil {
-		t.replaceNetworks(t.printers[m.Name], networks, m.Cause)
-	}
+	t.replaceNetworks(t.printers[m.Name], networks, plain, m.Cause)
 	return nil
+}
+
+// networksAfter returns the networks that a command leaves a printer with, and which of them need no TLS.
+func (t *transition) networksAfter(m *queuepb.SetPrinter) (networks, plain []string, err error) {
+	if p := t.printers[m.Name]; p != nil {
+		networks, plain = slices.Clone(p.Networks), slices.Clone(p.PlainNetworks)
+	}
+	if m.Networks != nil {
+		if networks, err = networksOf(m.Networks.Prefixes); err != nil {
+			return nil, nil, err
+		}
+	}
+	if m.PlainNetworks == nil {
+		return networks, plain, nil
+	}
+	plain, err = networksOf(m.PlainNetworks.Prefixes)
+	for _, network := range plain {
+		if !slices.Contains(networks, network) {
+			return nil, nil, refuse("plain-not-allowed", network)
+		}
+	}
+	return networks, plain, err
 }
 
 func checkLength(name, text string) error {
@@ -87,14 +107,14 @@ func networksOf(prefixes []string) (networks []string, err error) {
 }
 
 // replaceNetworks ends networks before it allows others, to stay within MaxNetworks.
-func (t *transition) replaceNetworks(p *printer, networks []string, c *queuepb.Cause) {
+func (t *transition) replaceNetworks(p *printer, networks, plain []string, c *queuepb.Cause) {
 	for _, old := range slices.Clone(p.Networks) {
 		if !slices.Contains(networks, old) {
 			_ = t.allowNetwork(&queuepb.AllowNetwork{Printer: p.Name, Network: old, End: true, Cause: c})
 		}
 	}
 	for _, network := range networks {
-		_ = t.allowNetwork(&queuepb.AllowNetwork{Printer: p.Name, Network: network, Cause: c})
+		_ = t.allowNetwork(&queuepb.AllowNetwork{Printer: p.Name, Network: network, Plain: slices.Contains(plain, network), Cause: c})
 	}
 }
 

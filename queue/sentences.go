@@ -66,6 +66,7 @@ var sentences = map[string]sentence{
 	"group-name":          {ErrInvalid, "the name of a group must have 1 to %s bytes, got %s"},
 	"account-without-id":  {ErrInvalid, "the directory has no stable id for the account"},
 	"role":                {ErrInvalid, "role %q must be submit, operate, admin or audit, and for one printer ROLE:PRINTER"},
+	"plain-not-allowed":   {ErrInvalid, "network %s is in plain_networks but not in networks: name it in both, or in neither"},
 	"network":             {ErrInvalid, "network %q must be written as 10.1.0.0/16 or 2001:db8::/32, with zeros after the prefix"},
 	"subscriber-too-long": {ErrInvalid, "user must be at most %s bytes, user data and language at most %s"},
 
@@ -128,6 +129,7 @@ var sentences = map[string]sentence{
 	"person-id-taken":      {ErrState, "another account has the id %s"},
 	"group-role-not-given": {ErrState, "the group %q does not have the role %s: see printq group list"},
 	"role-not-given":       {ErrState, "access token %s of %s does not have the role %s: see printq token list"},
+	"not-for-sender":       {ErrState, "job %s is or was held by an operator or by the printer: its sender can only cancel it, so ask an operator"},
 	"network-not-allowed":  {ErrState, "network %s is not among those that may use printer %s"},
 
 	"key-reused":             {ErrKeyReused, "key %q was used for job %s, which is another request"},

@@ -98,6 +98,10 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.CreateJob.hold_until": ClientVersion,
 	"printq.queue.v1.SetJob.hold_until":    ClientVersion,
 	"printq.queue.v1.Expire.holds":         ClientVersion,
+
+	"printq.queue.v1.Command.as_sender":         ClientVersion,
+	"printq.queue.v1.AllowNetwork.plain":        ClientVersion,
+	"printq.queue.v1.SetPrinter.plain_networks": ClientVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

@@ -108,6 +108,8 @@ type Command struct {
 	From []byte `protobuf:"bytes,9,opt,name=from,proto3" json:"from,omitempty"`
 	// The client's Idempotency-Key for an action on a job or a printer; empty: none. Commands that make a job have their own.
 	Key string `protobuf:"bytes,10,opt,name=key,proto3" json:"key,omitempty"`
+	// The client has no other right to the job than that it has sent it (Job.sender).
+	AsSender bool `protobuf:"varint,11,opt,name=as_sender,json=asSender,proto3" json:"as_sender,omitempty"`
 	// Types that are valid to be assigned to Body:
 	//
 	//	*Command_Submit
@@ -281,6 +283,13 @@ func (x *Command) GetKey() string {
 		return x.Key
 	}
 	return ""
+}
+
+func (x *Command) GetAsSender() bool {
+	if x != nil {
+		return x.AsSender
+	}
+	return false
 }
 
 func (x *Command) GetBody() isCommand_Body {
@@ -1323,7 +1332,7 @@ const file_command_proto_rawDesc = "" +
 	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\fpeople.proto\x1a\x0eredirect.proto\x1a\ftarget.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xf1!\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x8e\"\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1335,7 +1344,8 @@ const file_command_proto_rawDesc = "" +
 	"\x03via\x18\b \x01(\rR\x03via\x12\x12\n" +
 	"\x04from\x18\t \x01(\fR\x04from\x12\x10\n" +
 	"\x03key\x18\n" +
-	" \x01(\tR\x03key\x121\n" +
+	" \x01(\tR\x03key\x12\x1b\n" +
+	"\tas_sender\x18\v \x01(\bR\basSender\x121\n" +
 	"\x06submit\x18\x10 \x01(\v2\x17.printq.queue.v1.SubmitH\x00R\x06submit\x12.\n" +
 	"\x05chunk\x18\x11 \x01(\v2\x16.printq.queue.v1.ChunkH\x00R\x05chunk\x121\n" +
 	"\x06cancel\x18\x12 \x01(\v2\x17.printq.queue.v1.CancelH\x00R\x06cancel\x12+\n" +

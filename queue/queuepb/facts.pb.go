@@ -1787,9 +1787,11 @@ type AllowNetwork struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Printer string                 `protobuf:"bytes,1,opt,name=printer,proto3" json:"printer,omitempty"`
 	// A prefix such as 10.1.0.0/16.
-	Network       string `protobuf:"bytes,2,opt,name=network,proto3" json:"network,omitempty"`
-	End           bool   `protobuf:"varint,3,opt,name=end,proto3" json:"end,omitempty"`
-	Cause         *Cause `protobuf:"bytes,4,opt,name=cause,proto3" json:"cause,omitempty"`
+	Network string `protobuf:"bytes,2,opt,name=network,proto3" json:"network,omitempty"`
+	End     bool   `protobuf:"varint,3,opt,name=end,proto3" json:"end,omitempty"`
+	Cause   *Cause `protobuf:"bytes,4,opt,name=cause,proto3" json:"cause,omitempty"`
+	// They may also use IPP without TLS. Without it, a network that could no longer can.
+	Plain         bool `protobuf:"varint,5,opt,name=plain,proto3" json:"plain,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1850,6 +1852,13 @@ func (x *AllowNetwork) GetCause() *Cause {
 		return x.Cause
 	}
 	return nil
+}
+
+func (x *AllowNetwork) GetPlain() bool {
+	if x != nil {
+		return x.Plain
+	}
+	return false
 }
 
 // ReadDocument records that somebody other than its owner is about to read a job's document.
@@ -2512,9 +2521,11 @@ type SetPrinter struct {
 	Cause     *Cause                 `protobuf:"bytes,3,opt,name=cause,proto3" json:"cause,omitempty"`
 	Condition *Precondition          `protobuf:"bytes,4,opt,name=condition,proto3" json:"condition,omitempty"`
 	// These change together with the settings. Absent: unchanged.
-	Info          *string   `protobuf:"bytes,5,opt,name=info,proto3,oneof" json:"info,omitempty"`
-	Location      *string   `protobuf:"bytes,6,opt,name=location,proto3,oneof" json:"location,omitempty"`
-	Networks      *Networks `protobuf:"bytes,7,opt,name=networks,proto3" json:"networks,omitempty"`
+	Info     *string   `protobuf:"bytes,5,opt,name=info,proto3,oneof" json:"info,omitempty"`
+	Location *string   `protobuf:"bytes,6,opt,name=location,proto3,oneof" json:"location,omitempty"`
+	Networks *Networks `protobuf:"bytes,7,opt,name=networks,proto3" json:"networks,omitempty"`
+	// Those of the networks that may use IPP without TLS.
+	PlainNetworks *Networks `protobuf:"bytes,110,opt,name=plain_networks,json=plainNetworks,proto3" json:"plain_networks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2594,6 +2605,13 @@ func (x *SetPrinter) GetLocation() string {
 func (x *SetPrinter) GetNetworks() *Networks {
 	if x != nil {
 		return x.Networks
+	}
+	return nil
+}
+
+func (x *SetPrinter) GetPlainNetworks() *Networks {
+	if x != nil {
+		return x.PlainNetworks
 	}
 	return nil
 }
@@ -3655,12 +3673,13 @@ const file_facts_proto_rawDesc = "" +
 	"\x05token\x18\x01 \x01(\x04R\x05token\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x12\n" +
 	"\x04take\x18\x03 \x01(\bR\x04take\x12,\n" +
-	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\x82\x01\n" +
+	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\x98\x01\n" +
 	"\fAllowNetwork\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x18\n" +
 	"\anetwork\x18\x02 \x01(\tR\anetwork\x12\x10\n" +
 	"\x03end\x18\x03 \x01(\bR\x03end\x12,\n" +
-	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"N\n" +
+	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
+	"\x05plain\x18\x05 \x01(\bR\x05plain\"N\n" +
 	"\fReadDocument\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\x88\x01\n" +
@@ -3704,7 +3723,7 @@ const file_facts_proto_rawDesc = "" +
 	"\tStepAside\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
-	"\x05doubt\x18\x03 \x01(\x04R\x05doubt\"\xd0\x02\n" +
+	"\x05doubt\x18\x03 \x01(\x04R\x05doubt\"\x92\x03\n" +
 	"\n" +
 	"SetPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
@@ -3713,7 +3732,8 @@ const file_facts_proto_rawDesc = "" +
 	"\tcondition\x18\x04 \x01(\v2\x1d.printq.queue.v1.PreconditionR\tcondition\x12\x17\n" +
 	"\x04info\x18\x05 \x01(\tH\x00R\x04info\x88\x01\x01\x12\x1f\n" +
 	"\blocation\x18\x06 \x01(\tH\x01R\blocation\x88\x01\x01\x125\n" +
-	"\bnetworks\x18\a \x01(\v2\x19.printq.queue.v1.NetworksR\bnetworksB\a\n" +
+	"\bnetworks\x18\a \x01(\v2\x19.printq.queue.v1.NetworksR\bnetworks\x12@\n" +
+	"\x0eplain_networks\x18n \x01(\v2\x19.printq.queue.v1.NetworksR\rplainNetworksB\a\n" +
 	"\x05_infoB\v\n" +
 	"\t_location\"R\n" +
 	"\fPrecondition\x12\x12\n" +
@@ -3876,23 +3896,24 @@ var file_facts_proto_depIdxs = []int32{
 	0,  // 30: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
 	33, // 31: printq.queue.v1.SetPrinter.condition:type_name -> printq.queue.v1.Precondition
 	34, // 32: printq.queue.v1.SetPrinter.networks:type_name -> printq.queue.v1.Networks
-	4,  // 33: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
-	4,  // 34: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
-	0,  // 35: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
-	33, // 36: printq.queue.v1.RemovePrinter.condition:type_name -> printq.queue.v1.Precondition
-	0,  // 37: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 38: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 39: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 40: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 41: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 42: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
-	0,  // 43: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
-	0,  // 44: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
-	45, // [45:45] is the sub-list for method output_type
-	45, // [45:45] is the sub-list for method input_type
-	45, // [45:45] is the sub-list for extension type_name
-	45, // [45:45] is the sub-list for extension extendee
-	0,  // [0:45] is the sub-list for field type_name
+	34, // 33: printq.queue.v1.SetPrinter.plain_networks:type_name -> printq.queue.v1.Networks
+	4,  // 34: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
+	4,  // 35: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
+	0,  // 36: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
+	33, // 37: printq.queue.v1.RemovePrinter.condition:type_name -> printq.queue.v1.Precondition
+	0,  // 38: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 39: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 40: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 41: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 42: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 43: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
+	0,  // 44: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
+	0,  // 45: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
+	46, // [46:46] is the sub-list for method output_type
+	46, // [46:46] is the sub-list for method input_type
+	46, // [46:46] is the sub-list for extension type_name
+	46, // [46:46] is the sub-list for extension extendee
+	0,  // [0:46] is the sub-list for field type_name
 }
 
 func init() { file_facts_proto_init() }

@@ -499,7 +499,9 @@ type Job struct {
 	// When it was last released at a printer.
 	Released int64 `protobuf:"varint,82,opt,name=released,proto3" json:"released,omitempty"`
 	// What the owner was called when the job was made, if it is a person from a directory.
-	OwnerName     string `protobuf:"bytes,70,opt,name=owner_name,json=ownerName,proto3" json:"owner_name,omitempty"`
+	OwnerName string `protobuf:"bytes,70,opt,name=owner_name,json=ownerName,proto3" json:"owner_name,omitempty"`
+	// Set on a job without an owner that a client sent in cluster version 8 or later.
+	Sender        *Sender `protobuf:"bytes,111,opt,name=sender,proto3" json:"sender,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -982,6 +984,68 @@ func (x *Job) GetOwnerName() string {
 	return ""
 }
 
+func (x *Job) GetSender() *Sender {
+	if x != nil {
+		return x.Sender
+	}
+	return nil
+}
+
+// Sender is what is known about a client that sent a job without saying who it is. The name that it claimed is Job.user.
+type Sender struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// As Command.from.
+	Address []byte `protobuf:"bytes,1,opt,name=address,proto3" json:"address,omitempty"`
+	// Somebody else has held the job. From then on the sender can only cancel it.
+	Overruled     bool `protobuf:"varint,2,opt,name=overruled,proto3" json:"overruled,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Sender) Reset() {
+	*x = Sender{}
+	mi := &file_records_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Sender) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Sender) ProtoMessage() {}
+
+func (x *Sender) ProtoReflect() protoreflect.Message {
+	mi := &file_records_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Sender.ProtoReflect.Descriptor instead.
+func (*Sender) Descriptor() ([]byte, []int) {
+	return file_records_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Sender) GetAddress() []byte {
+	if x != nil {
+		return x.Address
+	}
+	return nil
+}
+
+func (x *Sender) GetOverruled() bool {
+	if x != nil {
+		return x.Overruled
+	}
+	return false
+}
+
 // Count is how a job's document was counted when it arrived. The fields are those of Job.
 type Count struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -994,7 +1058,7 @@ type Count struct {
 
 func (x *Count) Reset() {
 	*x = Count{}
-	mi := &file_records_proto_msgTypes[6]
+	mi := &file_records_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1006,7 +1070,7 @@ func (x *Count) String() string {
 func (*Count) ProtoMessage() {}
 
 func (x *Count) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[6]
+	mi := &file_records_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1019,7 +1083,7 @@ func (x *Count) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Count.ProtoReflect.Descriptor instead.
 func (*Count) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{6}
+	return file_records_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Count) GetPages() uint32 {
@@ -1059,7 +1123,7 @@ type Joined struct {
 
 func (x *Joined) Reset() {
 	*x = Joined{}
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1071,7 +1135,7 @@ func (x *Joined) String() string {
 func (*Joined) ProtoMessage() {}
 
 func (x *Joined) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[7]
+	mi := &file_records_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1084,7 +1148,7 @@ func (x *Joined) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joined.ProtoReflect.Descriptor instead.
 func (*Joined) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{7}
+	return file_records_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Joined) GetEarlier() uint64 {
@@ -1134,7 +1198,7 @@ type Coming struct {
 
 func (x *Coming) Reset() {
 	*x = Coming{}
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1146,7 +1210,7 @@ func (x *Coming) String() string {
 func (*Coming) ProtoMessage() {}
 
 func (x *Coming) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[8]
+	mi := &file_records_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1159,7 +1223,7 @@ func (x *Coming) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Coming.ProtoReflect.Descriptor instead.
 func (*Coming) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{8}
+	return file_records_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Coming) GetPrinter() string {
@@ -1229,7 +1293,7 @@ type RestoredJob struct {
 
 func (x *RestoredJob) Reset() {
 	*x = RestoredJob{}
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1241,7 +1305,7 @@ func (x *RestoredJob) String() string {
 func (*RestoredJob) ProtoMessage() {}
 
 func (x *RestoredJob) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[9]
+	mi := &file_records_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1254,7 +1318,7 @@ func (x *RestoredJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoredJob.ProtoReflect.Descriptor instead.
 func (*RestoredJob) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{9}
+	return file_records_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RestoredJob) GetWasHeld() bool {
@@ -1318,6 +1382,8 @@ type Printer struct {
 	HoldNew bool `protobuf:"varint,11,opt,name=hold_new,json=holdNew,proto3" json:"hold_new,omitempty"`
 	// Clients in these networks may print without saying who they are. Sorted.
 	Networks []string `protobuf:"bytes,12,rep,name=networks,proto3" json:"networks,omitempty"`
+	// Those of them that may use IPP without TLS. Sorted.
+	PlainNetworks []string `protobuf:"bytes,110,rep,name=plain_networks,json=plainNetworks,proto3" json:"plain_networks,omitempty"`
 	// Settings without in_doubt mean wait. Printers from cluster version 1 keep hold as their default.
 	WaitsByDefault bool `protobuf:"varint,13,opt,name=waits_by_default,json=waitsByDefault,proto3" json:"waits_by_default,omitempty"`
 	// Oldest first.
@@ -1332,7 +1398,7 @@ type Printer struct {
 
 func (x *Printer) Reset() {
 	*x = Printer{}
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1344,7 +1410,7 @@ func (x *Printer) String() string {
 func (*Printer) ProtoMessage() {}
 
 func (x *Printer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[10]
+	mi := &file_records_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1357,7 +1423,7 @@ func (x *Printer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Printer.ProtoReflect.Descriptor instead.
 func (*Printer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{10}
+	return file_records_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Printer) GetName() string {
@@ -1444,6 +1510,13 @@ func (x *Printer) GetNetworks() []string {
 	return nil
 }
 
+func (x *Printer) GetPlainNetworks() []string {
+	if x != nil {
+		return x.PlainNetworks
+	}
+	return nil
+}
+
 func (x *Printer) GetWaitsByDefault() bool {
 	if x != nil {
 		return x.WaitsByDefault
@@ -1488,7 +1561,7 @@ type PrinterDescription struct {
 
 func (x *PrinterDescription) Reset() {
 	*x = PrinterDescription{}
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1500,7 +1573,7 @@ func (x *PrinterDescription) String() string {
 func (*PrinterDescription) ProtoMessage() {}
 
 func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[11]
+	mi := &file_records_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1513,7 +1586,7 @@ func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterDescription.ProtoReflect.Descriptor instead.
 func (*PrinterDescription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{11}
+	return file_records_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *PrinterDescription) GetInfo() string {
@@ -1576,7 +1649,7 @@ type PrinterTimes struct {
 
 func (x *PrinterTimes) Reset() {
 	*x = PrinterTimes{}
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1588,7 +1661,7 @@ func (x *PrinterTimes) String() string {
 func (*PrinterTimes) ProtoMessage() {}
 
 func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1601,7 +1674,7 @@ func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterTimes.ProtoReflect.Descriptor instead.
 func (*PrinterTimes) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{12}
+	return file_records_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *PrinterTimes) GetState() int64 {
@@ -1634,7 +1707,7 @@ type Unseen struct {
 
 func (x *Unseen) Reset() {
 	*x = Unseen{}
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1646,7 +1719,7 @@ func (x *Unseen) String() string {
 func (*Unseen) ProtoMessage() {}
 
 func (x *Unseen) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1659,7 +1732,7 @@ func (x *Unseen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unseen.ProtoReflect.Descriptor instead.
 func (*Unseen) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{13}
+	return file_records_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Unseen) GetJob() uint64 {
@@ -1714,7 +1787,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1726,7 +1799,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1739,7 +1812,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{14}
+	return file_records_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Subscription) GetId() uint64 {
@@ -1850,7 +1923,7 @@ type AccessToken struct {
 
 func (x *AccessToken) Reset() {
 	*x = AccessToken{}
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1862,7 +1935,7 @@ func (x *AccessToken) String() string {
 func (*AccessToken) ProtoMessage() {}
 
 func (x *AccessToken) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1875,7 +1948,7 @@ func (x *AccessToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccessToken.ProtoReflect.Descriptor instead.
 func (*AccessToken) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{15}
+	return file_records_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *AccessToken) GetId() uint64 {
@@ -2008,7 +2081,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2020,7 +2093,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2033,7 +2106,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{16}
+	return file_records_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Device) GetId() uint64 {
@@ -2386,7 +2459,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2398,7 +2471,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2411,7 +2484,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{17}
+	return file_records_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Recall) GetCluster() string {
@@ -2448,7 +2521,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2460,7 +2533,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2473,7 +2546,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{18}
+	return file_records_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Gap) GetLastJob() uint64 {
@@ -2515,7 +2588,7 @@ type RemovedDevice struct {
 
 func (x *RemovedDevice) Reset() {
 	*x = RemovedDevice{}
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2527,7 +2600,7 @@ func (x *RemovedDevice) String() string {
 func (*RemovedDevice) ProtoMessage() {}
 
 func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2540,7 +2613,7 @@ func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedDevice.ProtoReflect.Descriptor instead.
 func (*RemovedDevice) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{19}
+	return file_records_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *RemovedDevice) GetIdentity() string {
@@ -2570,7 +2643,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2582,7 +2655,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2595,7 +2668,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{20}
+	return file_records_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Upload) GetId() []byte {
@@ -2641,7 +2714,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2653,7 +2726,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2666,7 +2739,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{21}
+	return file_records_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Session) GetId() uint64 {
@@ -2726,7 +2799,7 @@ type SessionAnswer struct {
 
 func (x *SessionAnswer) Reset() {
 	*x = SessionAnswer{}
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2738,7 +2811,7 @@ func (x *SessionAnswer) String() string {
 func (*SessionAnswer) ProtoMessage() {}
 
 func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2751,7 +2824,7 @@ func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionAnswer.ProtoReflect.Descriptor instead.
 func (*SessionAnswer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{22}
+	return file_records_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *SessionAnswer) GetSeq() uint64 {
@@ -2808,7 +2881,7 @@ type Key struct {
 
 func (x *Key) Reset() {
 	*x = Key{}
-	mi := &file_records_proto_msgTypes[23]
+	mi := &file_records_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2820,7 +2893,7 @@ func (x *Key) String() string {
 func (*Key) ProtoMessage() {}
 
 func (x *Key) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[23]
+	mi := &file_records_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2833,7 +2906,7 @@ func (x *Key) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Key.ProtoReflect.Descriptor instead.
 func (*Key) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{23}
+	return file_records_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Key) GetJob() uint64 {
@@ -2885,7 +2958,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_records_proto_msgTypes[24]
+	mi := &file_records_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2897,7 +2970,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[24]
+	mi := &file_records_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2910,7 +2983,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{24}
+	return file_records_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Member) GetId() uint64 {
@@ -3029,7 +3102,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_records_proto_msgTypes[25]
+	mi := &file_records_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3041,7 +3114,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[25]
+	mi := &file_records_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3054,7 +3127,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{25}
+	return file_records_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Meta) GetTerm() uint64 {
@@ -3256,7 +3329,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\xaf\x0f\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\xe0\x0f\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3327,9 +3400,13 @@ const file_records_proto_rawDesc = "" +
 	"release_by\x18Q \x01(\x03R\treleaseBy\x12\x1a\n" +
 	"\breleased\x18R \x01(\x03R\breleased\x12\x1d\n" +
 	"\n" +
-	"owner_name\x18F \x01(\tR\townerNameB\f\n" +
+	"owner_name\x18F \x01(\tR\townerName\x12/\n" +
+	"\x06sender\x18o \x01(\v2\x17.printq.queue.v1.SenderR\x06senderB\f\n" +
 	"\n" +
-	"_key_owner\"M\n" +
+	"_key_owner\"@\n" +
+	"\x06Sender\x12\x18\n" +
+	"\aaddress\x18\x01 \x01(\fR\aaddress\x12\x1c\n" +
+	"\toverruled\x18\x02 \x01(\bR\toverruled\"M\n" +
 	"\x05Count\x12\x14\n" +
 	"\x05pages\x18\x01 \x01(\rR\x05pages\x12\x14\n" +
 	"\x05units\x18\x02 \x01(\rR\x05units\x12\x18\n" +
@@ -3356,7 +3433,7 @@ const file_records_proto_rawDesc = "" +
 	"\afinding\x18\x03 \x01(\rR\afinding\x12\x16\n" +
 	"\x06device\x18\x04 \x01(\tR\x06device\x12\x12\n" +
 	"\x04copy\x18\x05 \x01(\rR\x04copy\x12\x12\n" +
-	"\x04page\x18\x06 \x01(\rR\x04page\"\xac\x04\n" +
+	"\x04page\x18\x06 \x01(\rR\x04page\"\xd3\x04\n" +
 	"\aPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
 	"\bsettings\x18\x02 \x01(\v2 .printq.queue.v1.PrinterSettingsR\bsettings\x12\x16\n" +
@@ -3370,7 +3447,8 @@ const file_records_proto_rawDesc = "" +
 	"\vdescription\x18\n" +
 	" \x01(\v2#.printq.queue.v1.PrinterDescriptionR\vdescription\x12\x19\n" +
 	"\bhold_new\x18\v \x01(\bR\aholdNew\x12\x1a\n" +
-	"\bnetworks\x18\f \x03(\tR\bnetworks\x12(\n" +
+	"\bnetworks\x18\f \x03(\tR\bnetworks\x12%\n" +
+	"\x0eplain_networks\x18n \x03(\tR\rplainNetworks\x12(\n" +
 	"\x10waits_by_default\x18\r \x01(\bR\x0ewaitsByDefault\x124\n" +
 	"\breceipts\x18\x0e \x03(\v2\x18.printq.queue.v1.ReceiptR\breceipts\x12\x1a\n" +
 	"\brestored\x18\x0f \x01(\bR\brestored\x12\x1f\n" +
@@ -3563,7 +3641,7 @@ func file_records_proto_rawDescGZIP() []byte {
 	return file_records_proto_rawDescData
 }
 
-var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_records_proto_goTypes = []any{
 	(*Extent)(nil),             // 0: printq.queue.v1.Extent
 	(*Position)(nil),           // 1: printq.queue.v1.Position
@@ -3571,63 +3649,65 @@ var file_records_proto_goTypes = []any{
 	(*Receipt)(nil),            // 3: printq.queue.v1.Receipt
 	(*Attempt)(nil),            // 4: printq.queue.v1.Attempt
 	(*Job)(nil),                // 5: printq.queue.v1.Job
-	(*Count)(nil),              // 6: printq.queue.v1.Count
-	(*Joined)(nil),             // 7: printq.queue.v1.Joined
-	(*Coming)(nil),             // 8: printq.queue.v1.Coming
-	(*RestoredJob)(nil),        // 9: printq.queue.v1.RestoredJob
-	(*Printer)(nil),            // 10: printq.queue.v1.Printer
-	(*PrinterDescription)(nil), // 11: printq.queue.v1.PrinterDescription
-	(*PrinterTimes)(nil),       // 12: printq.queue.v1.PrinterTimes
-	(*Unseen)(nil),             // 13: printq.queue.v1.Unseen
-	(*Subscription)(nil),       // 14: printq.queue.v1.Subscription
-	(*AccessToken)(nil),        // 15: printq.queue.v1.AccessToken
-	(*Device)(nil),             // 16: printq.queue.v1.Device
-	(*Recall)(nil),             // 17: printq.queue.v1.Recall
-	(*Gap)(nil),                // 18: printq.queue.v1.Gap
-	(*RemovedDevice)(nil),      // 19: printq.queue.v1.RemovedDevice
-	(*Upload)(nil),             // 20: printq.queue.v1.Upload
-	(*Session)(nil),            // 21: printq.queue.v1.Session
-	(*SessionAnswer)(nil),      // 22: printq.queue.v1.SessionAnswer
-	(*Key)(nil),                // 23: printq.queue.v1.Key
-	(*Member)(nil),             // 24: printq.queue.v1.Member
-	(*Meta)(nil),               // 25: printq.queue.v1.Meta
-	(*Token)(nil),              // 26: printq.queue.v1.Token
-	(*Option)(nil),             // 27: printq.queue.v1.Option
-	(*Warning)(nil),            // 28: printq.queue.v1.Warning
-	(*CreateJob)(nil),          // 29: printq.queue.v1.CreateJob
-	(*PrinterSettings)(nil),    // 30: printq.queue.v1.PrinterSettings
-	(*Condition)(nil),          // 31: printq.queue.v1.Condition
+	(*Sender)(nil),             // 6: printq.queue.v1.Sender
+	(*Count)(nil),              // 7: printq.queue.v1.Count
+	(*Joined)(nil),             // 8: printq.queue.v1.Joined
+	(*Coming)(nil),             // 9: printq.queue.v1.Coming
+	(*RestoredJob)(nil),        // 10: printq.queue.v1.RestoredJob
+	(*Printer)(nil),            // 11: printq.queue.v1.Printer
+	(*PrinterDescription)(nil), // 12: printq.queue.v1.PrinterDescription
+	(*PrinterTimes)(nil),       // 13: printq.queue.v1.PrinterTimes
+	(*Unseen)(nil),             // 14: printq.queue.v1.Unseen
+	(*Subscription)(nil),       // 15: printq.queue.v1.Subscription
+	(*AccessToken)(nil),        // 16: printq.queue.v1.AccessToken
+	(*Device)(nil),             // 17: printq.queue.v1.Device
+	(*Recall)(nil),             // 18: printq.queue.v1.Recall
+	(*Gap)(nil),                // 19: printq.queue.v1.Gap
+	(*RemovedDevice)(nil),      // 20: printq.queue.v1.RemovedDevice
+	(*Upload)(nil),             // 21: printq.queue.v1.Upload
+	(*Session)(nil),            // 22: printq.queue.v1.Session
+	(*SessionAnswer)(nil),      // 23: printq.queue.v1.SessionAnswer
+	(*Key)(nil),                // 24: printq.queue.v1.Key
+	(*Member)(nil),             // 25: printq.queue.v1.Member
+	(*Meta)(nil),               // 26: printq.queue.v1.Meta
+	(*Token)(nil),              // 27: printq.queue.v1.Token
+	(*Option)(nil),             // 28: printq.queue.v1.Option
+	(*Warning)(nil),            // 29: printq.queue.v1.Warning
+	(*CreateJob)(nil),          // 30: printq.queue.v1.CreateJob
+	(*PrinterSettings)(nil),    // 31: printq.queue.v1.PrinterSettings
+	(*Condition)(nil),          // 32: printq.queue.v1.Condition
 }
 var file_records_proto_depIdxs = []int32{
-	26, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
+	27, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
 	1,  // 1: printq.queue.v1.Job.submitted:type_name -> printq.queue.v1.Position
 	0,  // 2: printq.queue.v1.Job.document:type_name -> printq.queue.v1.Extent
-	27, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
-	7,  // 4: printq.queue.v1.Job.joined:type_name -> printq.queue.v1.Joined
+	28, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
+	8,  // 4: printq.queue.v1.Job.joined:type_name -> printq.queue.v1.Joined
 	4,  // 5: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
 	2,  // 6: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
-	6,  // 7: printq.queue.v1.Job.unplanned:type_name -> printq.queue.v1.Count
+	7,  // 7: printq.queue.v1.Job.unplanned:type_name -> printq.queue.v1.Count
 	3,  // 8: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
-	28, // 9: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
-	29, // 10: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
-	9,  // 11: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
-	8,  // 12: printq.queue.v1.Joined.coming:type_name -> printq.queue.v1.Coming
-	30, // 13: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
-	11, // 14: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
-	3,  // 15: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
-	26, // 16: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	26, // 17: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	26, // 18: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	17, // 19: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
-	31, // 20: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
-	0,  // 21: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	22, // 22: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	18, // 23: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	24, // [24:24] is the sub-list for method output_type
-	24, // [24:24] is the sub-list for method input_type
-	24, // [24:24] is the sub-list for extension type_name
-	24, // [24:24] is the sub-list for extension extendee
-	0,  // [0:24] is the sub-list for field type_name
+	29, // 9: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
+	30, // 10: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
+	10, // 11: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
+	6,  // 12: printq.queue.v1.Job.sender:type_name -> printq.queue.v1.Sender
+	9,  // 13: printq.queue.v1.Joined.coming:type_name -> printq.queue.v1.Coming
+	31, // 14: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	12, // 15: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
+	3,  // 16: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
+	27, // 17: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	27, // 18: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	27, // 19: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	18, // 20: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
+	32, // 21: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
+	0,  // 22: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	23, // 23: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	19, // 24: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	25, // [25:25] is the sub-list for method output_type
+	25, // [25:25] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }
@@ -3645,7 +3725,7 @@ func file_records_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_records_proto_rawDesc), len(file_records_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   26,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
