@@ -26,6 +26,7 @@ type patched struct {
 	Info     *string   `json:"info"`
 	Location *string   `json:"location"`
 	Networks *[]string `json:"networks"`
+	Plain    *[]string `json:"plain_networks"`
 }
 
 // maxMerges is how often a patch is merged anew because somebody else has changed the printer in between.
@@ -89,16 +90,22 @@ func (s *Server) patchCommand(name string, old *queue.Printer, body patch) (*que
 	if old != nil {
 		m.Condition = &queuepb.Precondition{Tags: []string{queue.TagOf(old)}}
 	}
-	if v.Networks != nil {
-		m.Networks = &queuepb.Networks{}
-		for _, network := range *v.Networks {
-			m.Networks.Prefixes = append(m.Networks.Prefixes, prefixOf(network))
-		}
-	}
+	m.Networks, m.PlainNetworks = networksOf(v.Networks), networksOf(v.Plain)
 	var badSettings, badCause error
 	m.Settings, badSettings = s.settingsOf(&v.PrinterSettings, old.GetSettings().GetDevices()...)
 	m.Cause, badCause = causeOf(v.Cause)
 	return &queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: m}}, cmp.Or(badSettings, badCause, checkDescription(v.Info, v.Location))
+}
+
+func networksOf(list *[]string) *queuepb.Networks {
+	if list == nil {
+		return nil
+	}
+	m := &queuepb.Networks{}
+	for _, network := range *list {
+		m.Prefixes = append(m.Prefixes, prefixOf(network))
+	}
+	return m
 }
 
 // storedSettings is the inverse of settingsOf. It does not fill in default times.

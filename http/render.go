@@ -114,7 +114,8 @@ func printerOf(s *node.PrinterStatus) api.Printer {
 		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: stateOf(s), Reason: s.Reason,
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: needsOf(s),
 		Status: make([]api.Device, len(s.OwnDevices())), Created: s.Created, Changed: s.Changed,
-		Networks: s.Networks, Route: routeOf(s), ETag: etagOf(s.Printer), HoldForRelease: optionalDuration(s.Settings.HoldForRelease),
+		Networks: s.Networks, PlainNetworks: s.PlainNetworks,
+		Route: routeOf(s), ETag: etagOf(s.Printer), HoldForRelease: optionalDuration(s.Settings.HoldForRelease),
 	}
 	if len(p.Devices) > 0 {
 		p.Device = p.Devices[0]

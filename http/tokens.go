@@ -158,7 +158,7 @@ func (s *Server) allowNetwork(w *response, r *nethttp.Request) error {
 	return s.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
 		network := prefixOf(body.Network)
 		return &queuepb.Command{Body: &queuepb.Command_AllowNetwork{
-			AllowNetwork: &queuepb.AllowNetwork{Printer: name, Network: network, End: body.End, Cause: c},
+			AllowNetwork: &queuepb.AllowNetwork{Printer: name, Network: network, End: body.End, Plain: body.Plain, Cause: c},
 		}}, checkText("network", network)
 	})
 }

@@ -51,6 +51,9 @@ func printerFacts(w io.Writer, p *api.Printer) {
 		fact(w, "default option", name+"="+p.Defaults[name])
 	}
 	for _, network := range p.Networks {
+		if slices.Contains(p.PlainNetworks, network) {
+			network += ", also by IPP without TLS"
+		}
 		fact(w, "open to", network)
 	}
 	fact(w, "in doubt", p.InDoubt)

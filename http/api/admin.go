@@ -44,9 +44,11 @@ type Printer struct {
 	Warnings []Warning `json:"warnings,omitempty"`
 	// Networks are those whose clients may print without an access token, such as 10.1.0.0/16.
 	Networks []string `json:"networks,omitempty"`
+	// PlainNetworks are those of Networks whose clients may use IPP without TLS.
+	PlainNetworks []string `json:"plain_networks,omitempty"`
 	// Status describes the devices in the order of Devices, followed by those that are being removed.
 	Status []Device `json:"status"`
-	// ETag is the value for If-Match, with its quotes. It depends only on the settings, Info, Location and Networks.
+	// ETag is the value for If-Match, with its quotes. It depends only on the settings, Info, Location and the networks.
 	ETag string `json:"etag"`
 	// Created and Changed are the indexes of the log entries that created the printer and last changed its settings.
 	Created uint64 `json:"created"`

@@ -112,7 +112,7 @@ func (a *Advertiser) update() {
 func (a *Advertiser) services(printers []node.PrinterStatus) (services []*service) {
 	for i := range printers {
 		services = append(services, a.service("_ipps._tcp", &printers[i], true))
-		if a.options.Plain {
+		if a.options.Plain || len(printers[i].PlainNetworks) > 0 {
 			services = append(services, a.service("_ipp._tcp", &printers[i], false))
 		}
 	}

@@ -180,6 +180,23 @@ func TestServices(t *testing.T) {
 	}
 }
 
+func TestServicesOfPlainNetworks(t *testing.T) {
+	a := &Advertiser{
+		options:   Options{Describe: describe, Addr: netip.MustParseAddrPort("10.0.0.1:8631"), Host: "a"},
+		responder: newResponder("a.local.", nil, slog.New(slog.DiscardHandler)),
+	}
+	networks := []string{"10.0.0.0/8"}
+	var got []string
+	for _, s := range a.services([]node.PrinterStatus{
+		{Printer: &queue.Printer{Name: "p", Networks: networks}}, {Printer: &queue.Printer{Name: "q", Networks: networks, PlainNetworks: networks}},
+	}) {
+		got = append(got, s.instance)
+	}
+	if strings.Join(got, " ") != "p._ipps._tcp.local. q._ipps._tcp.local. q._ipp._tcp.local." {
+		t.Error(got)
+	}
+}
+
 func TestHostLabel(t *testing.T) {
 	if l := HostLabel(8631); !strings.HasSuffix(l, "-printq-8631") || len(l) > maxLabel || strings.Contains(l, ".") {
 		t.Error(l)

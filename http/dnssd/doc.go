@@ -1,7 +1,7 @@
 // Package dnssd advertises the printers on the local network with DNS-SD (RFC 6763) over multicast DNS (RFC 6762), so
 // that they appear in print dialogs (Bonjour, AirPrint, IPP Everywhere, Mopria).
 //
-// Each printer is an instance of _ipps._tcp with the subtypes _print and _universal, and of _ipp._tcp if clients may do
+// Each printer is an instance of _ipps._tcp with the subtypes _print and _universal, and of _ipp._tcp if any clients may do
 // without TLS. Its name, UUID and TXT record are the same on every member.
 //
 // # Only the leader advertises
@@ -62,7 +62,7 @@ type Options struct {
 	Describe func(p *node.PrinterStatus, host string, secure bool) Printer
 	// Addr is the address of the HTTP server. An unspecified IP address stands for all interfaces except loopback.
 	Addr netip.AddrPort
-	// Plain says that clients may reach the server without TLS, too.
+	// Plain says that clients may reach the server without TLS, too. Otherwise that counts only for printers with plain networks.
 	Plain bool
 	// Host is the host name without .local. See [HostLabel].
 	Host string

@@ -60,7 +60,7 @@ export function Settings({ p, settings }) {
       <${Row} title="People can choose" value=${choicesOf(settings.choices)} change=${admin && (() => changeOffers(settings.offers, (offers) => save({ offers })))}/>
       ${settings.devices.length > 1 && pick("pool", "The next job goes", pools)}
       ${pick("durability", "A job is taken", safeties)}
-      <${Row} title="Prints without a password" value=${["Who sits at a server", ...settings.networks ?? []].join(", ")} note="For devices and programs that cannot say who they are." change=${admin && (() => changeNetworks(settings, path))}/>
+      <${Row} title="Prints without a password" value=${["Who sits at a server", ...settings.networks ?? []].join(", ")} note=${networksNote(settings)} change=${admin && (() => changeNetworks(settings, path))}/>
     </ul>
     ${admin && html`<p class="asked"><button class="word" type="button" onClick=${() => removePrinter(p, settings)}>Remove this printer</button></p>`}</section>`;
 }
@@ -87,6 +87,8 @@ function changeOffers({ sides, media, ...others } = {}, save) {
     work: (form) => save({ ...others, sides: form.get("sides") ?? (duplex ? undefined : sides), media: form.getAll("media").join(",") || undefined }),
   });
 }
+
+const networksNote = ({ plain_networks: plain }) => `For devices and programs that cannot say who they are.${plain ? ` Also without encryption: ${plain.join(", ")}.` : ""}`;
 
 /** Changes which networks print without a password. */
 const changeNetworks = (settings, path, old = settings.networks ?? []) => confirmed({

@@ -52,6 +52,7 @@ const (
 	deviceColumn   = "device"
 	aliasColumn    = "alias_of"
 	holdColumn     = "hold_for_release"
+	plainColumn    = "plain_networks"
 	defaultsColumn = "defaults"
 	defaultColumn  = "default"
 )
@@ -125,6 +126,10 @@ var Columns = []Column{
 	{
 		Name: holdColumn, Flag: "hold-for-release", Help: "the `TIME` for which jobs wait to be released at a printer (default: they print at once)",
 		Cell: func(p *api.Printer) string { return timeCell(p.HoldForRelease, 0) },
+	},
+	{
+		Name: plainColumn, Flag: "plain-network", Kind: Words, Help: "each `NETWORK`, of those that are allowed, whose clients may use IPP without TLS",
+		Cell: func(p *api.Printer) string { return strings.Join(p.PlainNetworks, " ") },
 	},
 	{
 		Name: "paused", Kind: State, On: "pause", Off: "resume", Transient: true,

@@ -113,6 +113,9 @@ func (c *Column) apply(change *api.PrinterChange, text string, old *api.Printer)
 	if c.Kind == State {
 		return c.act(change, text, old)
 	}
+	if c.Name == plainColumn && text+c.Cell(old) == "" { // every export has the column, and older clusters refuse the setting
+		return nil
+	}
 	if err := c.Put(change.Patch, text); err != nil {
 		return err
 	}
