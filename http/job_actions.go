@@ -3,6 +3,7 @@ package http
 import (
 	nethttp "net/http"
 
+	"printq/http/access"
 	"printq/http/api"
 	"printq/http/command"
 	"printq/node"
@@ -36,6 +37,7 @@ func (s *Server) proposeForJob(w *response, r *nethttp.Request, body any, cause 
 	if err != nil {
 		return node.Answer{}, err
 	}
+	access.From(r.Context()).For = c.For
 	cmd, err := command(id, c)
 	if err != nil {
 		return node.Answer{}, err

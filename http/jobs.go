@@ -34,6 +34,7 @@ func (s *Server) jobs(w *response, r *nethttp.Request) error {
 		q.fail(invalid("key is empty: give the Idempotency-Key of the submit"))
 	}
 	caller, reason, find := access.From(r.Context()), q.text("reason"), strings.ToLower(q.text("find"))
+	caller.For = filter.User
 	failed, owner := q.flag("failed"), q.text("owner")
 	filter.Visible = func(j *queue.Job) bool {
 		// Callers who may not see the name and the owner of a job cannot search by them either.

@@ -179,6 +179,9 @@ func (w *response) fail(r *nethttp.Request, err error) {
 		}
 		panic(nethttp.ErrAbortHandler)
 	}
+	if access.IsPlain(r) && errors.Is(err, access.ErrSignIn) { // so that the body agrees with the status from plainWriter
+		err = fmt.Errorf("%w: %v", errPlain, err)
+	}
 	p := problemOf(err, r.Method != nethttp.MethodGet && r.Method != nethttp.MethodHead)
 	if p.Status == nethttp.StatusInternalServerError {
 		log.Error("request failed")
@@ -193,8 +196,7 @@ func (w *response) fail(r *nethttp.Request, err error) {
 		w.Header().Set("Retry-After", fmt.Sprint(int(wait.Seconds())))
 	}
 	if p.Status == nethttp.StatusUpgradeRequired {
-		w.Header().Set("Upgrade", "TLS/1.2, HTTP/1.1")
-		w.Header().Set("Connection", "Upgrade, close")
+		askForTLS(w.Header())
 	}
 	if method, ok := errors.AsType[*methodError](err); ok {
 		w.Header()["Allow"] = method.allow

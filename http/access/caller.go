@@ -19,12 +19,17 @@ type Caller struct {
 	Via      queue.Via
 	// Addr is zero on the administrator's socket.
 	Addr netip.Addr
+	// For is the user whom the client claims to act for. The front door sets it before it asks about a job. See [Caller.Sent].
+	For string
 
 	roles  []string // of its access token or its groups
 	people bool     // it could sign in with a directory's password
 	all    bool     // it has every role
 	local  bool     // it is on the member's own host
 	rules  *queue.Access
+
+	forwarded bool // Addr is that of a proxy
+	plain     bool // it is on another host, and does not use TLS
 
 	session session // what it has signed in with; zero: nothing
 }
@@ -96,17 +101,22 @@ func (c *Caller) owns(owner string) bool { return c.Name != "" && c.Name == owne
 
 // Sees reports whether the caller may know what a job is called and whose it is. Others know that it exists, its state
 // and its pages.
-func (c *Caller) Sees(j *queue.Job) bool {
+func (c *Caller) Sees(j *queue.Job) bool { return c.seesAll(j) || c.Sent(j) }
+
+func (c *Caller) seesAll(j *queue.Job) bool {
 	return c.owns(j.GetOwner()) || c.has(queue.RoleOperate, j.GetPrinter()) || c.has(queue.RoleAdmin, j.GetPrinter()) ||
 		c.has(queue.RoleAudit, j.GetPrinter())
 }
 
 // Hide removes from a copy of a job what the caller may not know.
 func (c *Caller) Hide(j *queue.Job) {
-	if !c.Sees(j) {
-		j.Name, j.User, j.Owner, j.Sha256, j.Key, j.KeyOwner = "", "", "", nil, "", nil
-		j.OwnerName = ""
+	if c.seesAll(j) {
+		return
 	}
+	if !c.Sent(j) {
+		j.Name, j.User, j.Owner, j.OwnerName, j.Sender = "", "", "", "", nil
+	}
+	j.Sha256, j.Key, j.KeyOwner = nil, "", nil // with the hash, a neighbor at the sender's address could guess a short document
 }
 
 // MayLook reports whether the caller may see printers and jobs, and not only what printers offer.

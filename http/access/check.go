@@ -63,13 +63,14 @@ func RetryAfter(err error) time.Duration {
 var roleOf = map[Right]string{
 	Look: queue.RoleSubmit, Print: queue.RoleSubmit, Continue: queue.RoleSubmit, Own: queue.RoleOperate, Read: queue.RoleAdmin,
 	Operate: queue.RoleOperate, Watch: queue.RoleOperate, Admin: queue.RoleAdmin, Audit: queue.RoleAudit, Answer: queue.RoleOperate,
+	Sent: queue.RoleOperate,
 }
 
 // Enter checks a request as soon as it arrives, by what its address says. An empty printer means that it is about none,
 // or that only a job is named, whose printer is not known yet; then a right that depends on the job is checked later.
 func (g *Gate) Enter(c *Caller, right Right, printer string) error {
-	if c.mayHave(right, printer) {
-		return nil
+	if err := c.checkPlain(printer); err != nil || c.mayHave(right, printer) {
+		return err
 	}
 	return c.denied(roleOf[right], printer)
 }
@@ -85,6 +86,8 @@ func (c *Caller) mayHave(right Right, printer string) bool {
 		return c.has(queue.RoleSubmit, at)
 	case Own:
 		return c.Name != "" && c.has(queue.RoleSubmit, somewhere) || c.has(queue.RoleOperate, at)
+	case Sent:
+		return c.mayHave(Own, printer) || c.has(queue.RoleSubmit, somewhere)
 	case Answer:
 		return c.mayHave(Own, printer) || c.has(queue.RoleAdmin, at)
 	case Read:
@@ -106,6 +109,8 @@ func (c *Caller) denied(role, printer string) error {
 		return refuse(ErrForbidden, "nobody can prove over %s who they are: use the command printq instead", c.Via)
 	case c.Name == "" && (c.Via == queue.ViaLPD || c.Via == queue.ViaRaw):
 		return refuse(ErrForbidden, "clients at %s may not print there: an administrator allows it with printq printer allow %s %[1]s", c.Addr, printer)
+	case c.plain:
+		return refuse(ErrSignIn, "this needs the role %s, and nobody can sign in without TLS: use ipps://", role)
 	case c.Name == "" && c.people:
 		return refuse(ErrSignIn, "this needs the role %s: sign in (printq login) with your user name and password, or with an access token", role)
 	case c.Name == "":
@@ -132,7 +137,13 @@ func (g *Gate) Allow(ctx context.Context, cmd *queuepb.Command) error {
 		return nil
 	}
 	c := From(ctx)
-	if err := g.allowSubject(ctx, c, right, o); err != nil {
+	var err error
+	if right == Sent {
+		cmd.AsSender, err = g.allowSent(ctx, c, o)
+	} else {
+		err = g.allowSubject(ctx, c, right, o)
+	}
+	if err != nil {
 		return err
 	}
 	cmd.By, cmd.Via, cmd.From = c.Name, uint32(c.Via), c.Addr.AsSlice()
@@ -184,9 +195,14 @@ func (g *Gate) CheckJob(ctx context.Context, right Right, j *queue.Job) error {
 
 // allowJob checks a right that depends on the job.
 func (g *Gate) allowJob(ctx context.Context, c *Caller, right Right, j *queue.Job, why string) error {
+	if err := c.checkPlain(j.Printer); err != nil {
+		return err
+	}
 	switch right {
 	case Look:
 		return nil
+	case Sent:
+		return g.allowSender(ctx, c, j)
 	case Continue:
 		if c.owns(j.Owner) || j.Owner == "" && c.has(queue.RoleSubmit, j.Printer) {
 			return nil

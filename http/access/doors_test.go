@@ -72,7 +72,8 @@ func TestStrangersAttributes(t *testing.T) {
 	}
 }
 
-// Over LPD and raw TCP nobody can say who they are. They print, and see neither names nor users, and remove nothing.
+// Over LPD and raw TCP nobody can say who they are. They print, and see and remove only what came from their address for
+// the user whom they name.
 func TestNamelessProtocols(t *testing.T) {
 	n := tcpservertest.New("p")
 	gate, err := access.New(access.Options{Node: n, Logger: slog.New(slog.DiscardHandler)})
@@ -101,12 +102,16 @@ func TestNamelessProtocols(t *testing.T) {
 	if answer := talk(t, "127.0.0.1", lpdAddr, "\x04p\n"); !strings.Contains(answer, "[job 1]") || strings.Contains(answer, secretName) {
 		t.Errorf("lpq: %q", answer)
 	}
-	for _, agent := range []string{"root", j.User} {
-		if answer := talk(t, "127.0.0.1", lpdAddr, "\x05p "+agent+" 1\n"); !strings.Contains(answer, "prove") {
-			t.Errorf("lprm as %s: %q", agent, answer)
+	n.Commit(&queuepb.Command{From: []byte{10, 1, 2, 3}, Body: &queuepb.Command_CreateJob{CreateJob: &queuepb.CreateJob{Printer: "p", User: j.User}}})
+	for _, c := range []struct{ command, want, not string }{
+		{"\x04p root 1", "[job 1]", secretName},
+		{"\x04p " + j.User, secretName, "[job 2]"},
+		{"\x05p root 1", "job 1 not removed", secretName},
+		{"\x05p " + j.User + " 2", "job 2 not removed", secretName},
+		{"\x05p " + j.User + " " + j.User, "job 1 removed", "job 2"},
+	} {
+		if answer := talk(t, "127.0.0.1", lpdAddr, c.command+"\n"); !strings.Contains(answer, c.want) || strings.Contains(answer, c.not) {
+			t.Errorf("%q: %q", c.command, answer)
 		}
-	}
-	if j, _ := n.Job(1); j.Ended != 0 {
-		t.Error("lprm has removed the job")
 	}
 }

@@ -111,8 +111,12 @@ func (g *Gate) Caller(r *nethttp.Request, via queue.Via) (*Caller, error) {
 		return &Caller{Name: queue.Administrator, Via: queue.ViaSocket, all: true, rules: g.node.Access()}, nil
 	}
 	c := g.At(remote(r.RemoteAddr), via)
-	// A proxy on this host passes on what others ask.
-	c.local = c.local && r.Header.Get("Forwarded") == "" && r.Header.Get("X-Forwarded-For") == ""
+	// A proxy passes on what others ask.
+	c.forwarded = r.Header.Get("Forwarded") != "" || r.Header.Get("X-Forwarded-For") != ""
+	c.local = c.local && !c.forwarded
+	if c.plain = IsPlain(r); c.plain { // not even a cookie counts
+		return c, nil
+	}
 	if text := credentials(r); text != "" {
 		if err := g.signInWith(r, c, text); err != nil && !g.insecure {
 			return nil, err

@@ -31,7 +31,7 @@ func (g *Gate) allowParts(ctx context.Context, c *Caller, right Right, named *qu
 		return err
 	}
 	if first.More {
-		coming := &queue.Job{Id: first.Id, Owner: first.Owner, Printer: queue.NextPrinter(first)}
+		coming := &queue.Job{Id: first.Id, Owner: first.Owner, User: first.User, Sender: first.Sender, Printer: queue.NextPrinter(first)}
 		if err := g.allowJob(ctx, c, right, coming, ""); err != nil {
 			return err
 		}

@@ -8,6 +8,7 @@ type subject struct {
 	job     uint64 // 0: none
 	printer string // the printer, or where the job goes; empty: none, or the job's own
 	prints  bool   // it prints the job's document there, so the caller must be allowed to print there
+	forced  bool   // it ends an attempt without asking the device
 	why     string
 	// The other printer of a change of route.
 	aliasOf, redirectTo string
@@ -26,9 +27,9 @@ func subjectOf(cmd *queuepb.Command) subject {
 	case *queuepb.Command_SetJob:
 		return subject{message: b.SetJob, job: b.SetJob.Job}
 	case *queuepb.Command_Cancel:
-		return subject{message: b.Cancel, job: b.Cancel.Job}
+		return subject{message: b.Cancel, job: b.Cancel.Job, forced: b.Cancel.Force}
 	case *queuepb.Command_Hold:
-		return subject{message: b.Hold, job: b.Hold.Job}
+		return subject{message: b.Hold, job: b.Hold.Job, forced: b.Hold.Force}
 	case *queuepb.Command_Release:
 		return subject{message: b.Release, job: b.Release.Job, printer: b.Release.At, prints: b.Release.At != ""}
 	case *queuepb.Command_Reorder:

@@ -38,6 +38,8 @@ const (
 	Audit
 	// Answer: as Own, or admin at the job's printer.
 	Answer
+	// Sent: as Own, or the sender of a job without an owner. The sender cannot force anything, or name a printer.
+	Sent
 )
 
 // table is the one place that says which right something needs. Routes are a method and a path; HEAD is like GET.
@@ -87,11 +89,12 @@ var table = []struct {
 		commands:   []any{(*queuepb.AttachDocument)(nil), (*queuepb.CloseJob)(nil)},
 	},
 	{
-		right: Own,
-		routes: []string{
-			"GET /v1/jobs/{id}/events", "POST /v1/jobs/{id}/cancel", "POST /v1/jobs/{id}/hold", "POST /v1/jobs/{id}/release",
-			"POST /v1/jobs/{id}/priority",
-		},
+		right:  Own,
+		routes: []string{"GET /v1/jobs/{id}/events"},
+	},
+	{
+		right:  Sent,
+		routes: []string{"POST /v1/jobs/{id}/cancel", "POST /v1/jobs/{id}/hold", "POST /v1/jobs/{id}/release", "POST /v1/jobs/{id}/priority"},
 		operations: []goipp.Op{
 			goipp.OpHoldJob, goipp.OpReleaseJob, goipp.OpSetJobAttributes, goipp.OpSetDocumentAttributes,
 			goipp.OpCancelJob, goipp.OpCancelCurrentJob, goipp.OpCancelJobs, goipp.OpCancelMyJobs, goipp.OpPurgeJobs, goipp.OpCancelDocument,

@@ -49,6 +49,8 @@ func (w *world) callerFor(t *testing.T, column string) caller {
 //	n  it may, and sees the name or user of ann's job
 //	D  it may, and gets ann's document
 //	*  ann's waiting job has changed
+//
+// What an anonymous client may do with a job that it has sent itself is in TestWhatSendersMay.
 func TestRights(t *testing.T) {
 	datadriven.RunTest(t, "testdata/rights.txt", func(t *testing.T, d *datadriven.TestData) string {
 		var b strings.Builder

@@ -102,6 +102,9 @@ type caller struct {
 	addr, token     string
 	session         string
 	login, password string
+	cookie          string
+	// It does not use TLS; a proxy passes its request on.
+	plain, forwarded bool
 }
 
 var callers = map[string]caller{
@@ -117,13 +120,22 @@ var callers = map[string]caller{
 	"administrator": {addr: "127.0.0.1:7", token: "administrator"},
 }
 
-// ask sends a request to the member's HTTP port, over TLS.
+// ask sends a request to the member's HTTP port, over TLS unless the caller is plain.
 func (w *world) ask(c caller, method, target, body, contentType string) *httptest.ResponseRecorder {
 	r := httptest.NewRequest(method, target, strings.NewReader(body))
 	if target == "/v1/watch" { // it would not end
 		r = r.WithContext(ended())
 	}
 	r.Host, r.RemoteAddr, r.TLS = "localhost:8631", c.addr, &tls.ConnectionState{}
+	if c.plain {
+		r.TLS = nil
+	}
+	if c.forwarded {
+		r.Header.Set("X-Forwarded-For", "192.0.2.1")
+	}
+	if c.cookie != "" {
+		r.AddCookie(&nethttp.Cookie{Name: access.SessionCookie, Value: c.cookie})
+	}
 	if c.token != "" {
 		r.Header.Set("Authorization", "Bearer "+w.tokens[c.token].String())
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/http/access"
 	"printq/http/command"
 	"printq/node"
 	"printq/queue"
@@ -15,6 +16,9 @@ import (
 // cancelJob cancels a job with all its documents. The queue sees to that, unless the job is from before cluster version 7: then
 // each document is canceled here, and it is enough that one of them could be.
 func (h *Handler) cancelJob(ctx context.Context, q *request, t target) (*response, error) {
+	if t.job == 0 && t.printer != "" && find(q.operation, "job-id") != nil {
+		return h.cancelFirstJob(ctx, q, t)
+	}
 	_, errJob := h.proposeForJob(ctx, q, t, command.Cancel)
 	if errJob != nil && !errors.Is(errJob, queue.ErrState) {
 		return nil, errJob
@@ -30,6 +34,21 @@ func (h *Handler) cancelJob(ctx context.Context, q *request, t target) (*respons
 		}
 	}
 	return successful(nil), errJob
+}
+
+// cancelFirstJob cancels the job that is printing, or else the next one. CUPS's "lprm" and "cancel PRINTER" ask for it with job-id 0.
+func (h *Handler) cancelFirstJob(ctx context.Context, q *request, t target) (*response, error) {
+	if _, err := h.targetPrinter(ctx, t); err != nil {
+		return nil, err
+	}
+	jobs, err := h.allJobs(node.JobFilter{Printer: t.printer, States: []queue.JobState{queue.Pending, queue.Processing, queue.Stopped}, Limit: maxJobs})
+	if err != nil {
+		return nil, err
+	}
+	if len(jobs) == 0 {
+		return nil, fail(goipp.StatusErrorNotPossible, "no job is printing or waiting for its turn: name one by its number")
+	}
+	return h.cancelJob(ctx, q, target{job: jobs[0].Id})
 }
 
 // cancelCurrentJob cancels the job that is printing.
@@ -50,6 +69,10 @@ func (h *Handler) cancelJobs(ctx context.Context, q *request, t target) (*respon
 	}
 	if mine {
 		return h.cancelMyJobs(ctx, q, t)
+	}
+	// An operator's client sends the password only when it is asked.
+	if err := h.options.Access.Enter(q.caller, access.Own, t.printer); err != nil {
+		return nil, err
 	}
 	return h.cancelJobsOf(ctx, q, t, "")
 }
@@ -77,12 +100,31 @@ func (h *Handler) cancelJobsOf(ctx context.Context, q *request, t target, user s
 		}
 	}
 	f := &jobFilter{ids: ids, JobFilter: node.JobFilter{Printer: t.printer, User: user, Visible: q.caller.Sees, States: whichJobs["not-completed"], Limit: maxJobs}}
+	if err := h.checkMeansSent(ctx, q, *f); err != nil {
+		return nil, err
+	}
 	if ids != nil {
 		if err := h.checkCancelable(ctx, f); err != nil {
 			return nil, err
 		}
 	}
 	return h.changeJobs(ctx, q, f, command.Cancel)
+}
+
+// checkMeansSent asks an anonymous client to sign in if there are jobs, and it has sent none of them. It may mean those that it
+// printed with a password, and success would tell it that they are canceled.
+func (h *Handler) checkMeansSent(ctx context.Context, q *request, f jobFilter) error {
+	signIn := h.options.Access.Enter(q.caller, access.Own, f.Printer)
+	if signIn == nil {
+		return nil
+	}
+	if sent, err := h.findJobs(ctx, &f); err != nil || slices.ContainsFunc(sent, func(j *node.JobStatus) bool { return q.caller.Sent(j.Job) }) {
+		return err
+	}
+	if others, err := h.node.Jobs(node.JobFilter{Printer: f.Printer, States: f.States, Limit: 1}); err != nil || len(others) == 0 {
+		return err
+	}
+	return signIn
 }
 
 // checkCancelable fails if one of job-ids cannot be canceled, because then none may be (PWG 5100.11 §4.1.2).

@@ -9,6 +9,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/http/access"
 	"printq/node"
 	"printq/queue"
 )
@@ -72,6 +73,10 @@ func (h *Handler) getJobs(ctx context.Context, q *request, t target) (*response,
 		a.message = fmt.Sprintf("only the newest %d jobs were considered: printq jobs lists all", maxJobs)
 	}
 	for _, j := range jobs {
+		// A job that is only shown with TLS is not left out: CUPS repeats the request with TLS, and gets the whole list.
+		if err := h.options.Access.CheckJob(ctx, access.Look, j.Job); err != nil {
+			return nil, err
+		}
 		a.groups.Add(h.jobGroup(q, r, j))
 	}
 	return a, nil
@@ -85,7 +90,11 @@ func (h *Handler) targetJob(ctx context.Context, t target) (*node.JobStatus, err
 	if err := h.barrier(ctx); err != nil {
 		return nil, err
 	}
-	return h.node.Job(t.job)
+	j, err := h.node.Job(t.job)
+	if err != nil {
+		return nil, err
+	}
+	return j, h.options.Access.CheckJob(ctx, access.Look, j.Job)
 }
 
 var errNoJobNamed = badRequest("the request names no job: job-id or job-uri is missing")

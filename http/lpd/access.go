@@ -21,5 +21,5 @@ func (n guardedNode) Propose(ctx context.Context, cmd *queuepb.Command, payload 
 
 // rights are what the commands need.
 var rights = map[byte]access.Right{
-	printWaiting: access.Look, receiveJob: access.Print, shortState: access.Look, longState: access.Look, removeJobs: access.Own,
+	printWaiting: access.Look, receiveJob: access.Print, shortState: access.Look, longState: access.Look, removeJobs: access.Print,
 }

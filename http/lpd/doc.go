@@ -10,9 +10,9 @@
 //  4. A connection that breaks or stalls before the end of a job makes no job. A file ends with the octet 0 after it. A
 //     client that does not wait for acknowledgements may instead send all the bytes that it announced and end the
 //     connection in good order.
-//  5. lpq and lprm work, with printq's job numbers. But nobody can prove over this protocol who they are, so lpq shows
-//     neither names nor users, and lprm removes nothing, unless the member lets anybody do anything (--insecure). Then it
-//     removes jobs that came over LPD from the same address and for the same user. The name root gives no rights.
+//  5. lpq and lprm work, with printq's job numbers. Nobody can prove over this protocol who they are, so lprm removes
+//     only jobs without an owner that came from the same address and for the same user. lpq shows the names of these if it
+//     is asked for that user, and no others. The name root gives no rights.
 //
 // # Repeated jobs
 //

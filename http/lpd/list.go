@@ -24,7 +24,7 @@ var live = []queue.JobState{queue.Pending, queue.Held, queue.Processing, queue.S
 
 // state lists the printer's unfinished jobs in the format of BSD's lpq.
 func (n *session) state(ctx context.Context, c command) error {
-	jobs, more, err := n.jobs(ctx, c.list)
+	jobs, more, err := n.jobs(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -100,18 +100,18 @@ func (j ranked) long(b *strings.Builder) {
 
 // jobs returns the unfinished jobs: first those that are printing, then the waiting ones in the order in which they
 // will print. If more is set, older waiting jobs are left out, unless the list names them.
-func (n *session) jobs(ctx context.Context, list []string) (_ []ranked, more bool, _ error) {
+func (n *session) jobs(ctx context.Context, c command) (_ []ranked, more bool, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, n.options.CommitTimeout)
 	defer cancel()
 	if _, err := n.options.Node.Barrier(ctx); err != nil {
 		return nil, false, refuse("%w: try again, or ask another member", err)
 	}
-	found, more, err := n.findJobs(access.From(ctx), list)
+	found, more, err := n.findJobs(access.From(ctx), c)
 	if err != nil {
 		return nil, false, refuse("%w", err)
 	}
 	for _, j := range found {
-		access.From(ctx).Hide(j.Job)
+		c.claiming(access.From(ctx), j.Job).Hide(j.Job)
 	}
 	slices.SortFunc(found, func(a, b *node.JobStatus) int {
 		return cmp.Or(cmp.Compare(group(a), group(b)), cmp.Compare(b.Priority, a.Priority), cmp.Compare(a.Id, b.Id))
@@ -132,7 +132,7 @@ func (n *session) jobs(ctx context.Context, list []string) (_ []ranked, more boo
 }
 
 // findJobs returns the newest unfinished jobs and, if there are more, as many of the older ones that print or that the list names.
-func (n *session) findJobs(caller *access.Caller, list []string) (found []*node.JobStatus, more bool, err error) {
+func (n *session) findJobs(caller *access.Caller, c command) (found []*node.JobStatus, more bool, err error) {
 	f := node.JobFilter{Printer: n.printer, States: live, Limit: maxListed + 1}
 	if found, err = n.options.Node.Jobs(f); len(found) <= maxListed {
 		return found, false, err
@@ -140,10 +140,20 @@ func (n *session) findJobs(caller *access.Caller, list []string) (found []*node.
 	f.Before, f.Limit = found[maxListed-1].Id, maxListed
 	f.Visible = func(j *queue.Job) bool {
 		s := &node.JobStatus{Job: j}
-		return group(s) == 0 || slices.Contains(list, strconv.FormatUint(j.Id, 10)) || caller.Sees(j) && named(list, s)
+		return group(s) == 0 || slices.Contains(c.list, strconv.FormatUint(j.Id, 10)) || c.claiming(caller, j).Sees(j) && named(c.list, s)
 	}
 	older, err := n.options.Node.Jobs(f)
 	return append(found[:maxListed], older...), true, err
+}
+
+// claiming returns the caller as it asks about a job. lpq does not say who runs it, so it claims to be each user that it lists.
+func (c command) claiming(caller *access.Caller, j *queue.Job) *access.Caller {
+	if c.code == removeJobs || !slices.Contains(c.list, j.User) {
+		return caller
+	}
+	user := *caller
+	user.For = j.User
+	return &user
 }
 
 // group orders jobs: printing, waiting, held.
@@ -177,15 +187,17 @@ func named(list []string, j *node.JobStatus) bool {
 	return slices.Contains(list, strconv.FormatUint(j.Id, 10)) || j.User != "" && slices.Contains(list, j.User)
 }
 
-// owns reports whether the user of this client sent the job, as far as can be known: it came over LPD from the same
-// address and for the same name. Nobody has verified the name, so no name has more rights than others, not even root.
-func (n *session) owns(j *node.JobStatus, agent string) bool {
-	return agent == j.User && strings.HasPrefix(j.Key, keysOf(n.Host()))
+// owns reports whether the user of this client sent the job, as far as can be known: it came from the same address and for
+// the same name. Nobody has verified the name, so no name has more rights than others, not even root. With --insecure the
+// job's key is not hidden, and tells this also before cluster version 8.
+func (n *session) owns(caller *access.Caller, j *node.JobStatus) bool {
+	return caller.Sent(j.Job) || caller.For == j.User && strings.HasPrefix(j.Key, keysOf(n.Host()))
 }
 
 // remove cancels the listed jobs, or the active one if there is no list, if they are the user's own.
 func (n *session) remove(ctx context.Context, c command) error {
-	jobs, more, err := n.jobs(ctx, c.list)
+	access.From(ctx).For = tcpserver.Text([]byte(c.agent))
+	jobs, more, err := n.jobs(ctx, c)
 	if err != nil {
 		return err
 	}
@@ -194,7 +206,7 @@ func (n *session) remove(ctx context.Context, c command) error {
 			continue
 		}
 		result := "removed"
-		if !n.owns(j.JobStatus, c.agent) {
+		if !n.owns(access.From(ctx), j.JobStatus) {
 			result = "not removed: it is not a job of " + c.agent + " from " + n.Host()
 		} else if err := n.cancel(ctx, j.Id, c.agent); err != nil {
 			result = "not removed: " + err.Error()
