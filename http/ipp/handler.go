@@ -175,6 +175,7 @@ func (h *Handler) serve(r *nethttp.Request, q *request) (*response, error) {
 	if q.caller, err = h.options.Access.Caller(r, queue.ViaIPP); err != nil {
 		return nil, err
 	}
+	q.caller.For, _ = q.user() // operations that need it check it themselves
 	t.printer = h.options.Access.PrinterNamed(t.printer)
 	right, _ := access.Operation(q.op)
 	if err := h.options.Access.Enter(q.caller, right, t.printer); err != nil {
