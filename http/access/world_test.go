@@ -67,7 +67,7 @@ func newWorld(t testing.TB) *world {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := http.New(http.Options{Node: n, Member: 1, Access: w.gate, IPP: printing, Pictures: copies{}, Logger: logger})
+	s, err := http.New(http.Options{Node: n, Member: 1, Access: w.gate, IPP: printing, PPD: ipp.PPD, Pictures: copies{}, Logger: logger})
 	if err != nil {
 		t.Fatal(err)
 	}
