@@ -33,7 +33,9 @@ var laserMargins = margins{423, 423, 423, 423}
 // describeMedia takes the sizes from the first source that names any: the administrator, the devices' reports, their URIs.
 func (c *capabilities) describeMedia() {
 	c.margins = c.devices.margins()
-	c.sizes, _ = parseSizes(ticket.Offered(ticket.Media, c.offers[ticket.Media]))
+	if offered := c.offers[ticket.Media]; offered != "" {
+		c.sizes, _ = parseSizes(ticket.Offered(ticket.Media, offered))
+	}
 	if c.sizes == nil {
 		if c.sizes, c.others = parseSizes(textsIn(c.devices.common, "media-supported")); c.sizes == nil {
 			c.sizes, c.guessed = c.devices.likelySizes()

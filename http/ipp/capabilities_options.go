@@ -12,20 +12,25 @@ import (
 	"printq/internal/ticket"
 )
 
-// trayOffers is what print dialogs expect of an office printer. A tray records the options of a job without applying them.
-var trayOffers = map[string]string{
-	ticket.Sides: "one-sided,two-sided-long-edge,two-sided-short-edge", ticket.NumberUp: "1,2,4", ticket.JobSheets: "none,standard",
-	ticket.ColorMode: "auto,color,monochrome", ticket.Resolution: "300dpi,150dpi,180dpi,360dpi,600dpi,720dpi",
-}
+// trayTemplate has what print dialogs expect of an office printer. A tray records the options of a job without applying them.
+var trayTemplate = func() []templateAttribute {
+	c := capabilities{template: slices.Clone(jobTemplateAttributes)}
+	c.setOffers(map[string]string{
+		ticket.Sides: "one-sided,two-sided-long-edge,two-sided-short-edge", ticket.NumberUp: "1,2,4", ticket.JobSheets: "none,standard",
+		ticket.ColorMode: "auto,color,monochrome", ticket.Resolution: "300dpi,150dpi,180dpi,360dpi,600dpi,720dpi",
+	})
+	return c.template
+}()
 
 // describeOptions sets the values that jobs may choose from, apart from sizes. For each attribute, the last source that names
 // any is the one that counts.
 func (c *capabilities) describeOptions() {
-	c.template = slices.Clone(jobTemplateAttributes)
-	c.setHolds()
+	usual := jobTemplateAttributes
 	if c.devices.every(func(d intake.Device) bool { return d.Stores }) {
-		c.setOffers(trayOffers)
+		usual = trayTemplate
 	}
+	c.template = slices.Clone(usual)
+	c.setHolds()
 	c.setResolution()
 	c.setReported()
 	if c.devices.every(func(d intake.Device) bool { return d.Renders }) {
