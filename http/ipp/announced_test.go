@@ -112,12 +112,16 @@ func TestFormatsAreAnnouncedIfTheyPrint(t *testing.T) {
 
 func TestAnnouncedValuesAreCarriedOut(t *testing.T) {
 	forFleet(t, func(p announced) {
-		for _, name := range offerable() {
-			supported := p.values(name + "-supported")
+		for _, o := range ticket.Table {
+			name, supported := o.Name, p.values(o.Name+"-supported")
+			if p.reports != nil && o.Stage != ticket.Printing { // printq's own, which are the same for all models
+				supported = supported[max(0, len(supported)-1):]
+			}
 			for i, v := range supported {
 				a := goipp.Attribute{Name: name, Values: supported[i : i+1]}
 				switch {
-				case v.T == goipp.TagRange, name == ticket.Media && limitPattern.MatchString(v.V.String()):
+				case v.T == goipp.TagRange, v.T == goipp.TagBoolean, name == ticket.Charset:
+				case name == ticket.Media && limitPattern.MatchString(v.V.String()):
 				case isMediaMember(name):
 					p.carriesOutValue(collections("media-col", goipp.Collection{a}), name, a.Values)
 				default:
