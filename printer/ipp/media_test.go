@@ -66,3 +66,10 @@ func TestOwnMediaType(t *testing.T) {
 		t.Errorf("the printer gets %s, or the wrong types count as carried out", got)
 	}
 }
+
+func TestOwnSpellingOfFormat(t *testing.T) {
+	c := &capabilities{group: group{keywords("document-format-supported", "image/urf", "application/PCLm")}}
+	if got := format(c.documentAttributes(device.Job{Format: "application/pclm"})); got != "document-format=application/PCLm" {
+		t.Errorf("the printer gets %s", got)
+	}
+}

@@ -57,7 +57,7 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 	operation := goipp.Attributes{requestingUser(), name("job-name", job.Title()), boolean("ipp-attribute-fidelity", false)}
 	_, err = c.do(sending, request{
 		op: goipp.OpPrintJob, once: true,
-		operation: append(operation, documentAttributes(job)...), job: capabilities.jobTemplate(job),
+		operation: append(operation, capabilities.documentAttributes(job)...), job: capabilities.jobTemplate(job),
 	}, joinUnits(ctx, w, units, first))
 	switch {
 	case err == nil:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/OpenPrinting/goipp"
@@ -32,7 +33,7 @@ func (m *monitor) sendDocument(ctx context.Context) error {
 		m.document = &documentBody{Reader: piece.Body, size: piece.Size}
 	}
 	operation := goipp.Attributes{integer("job-id", m.id), requestingUser()}
-	operation = append(operation, documentAttributes(m.remote.Job)...)
+	operation = append(operation, m.capabilities.documentAttributes(m.remote.Job)...)
 	operation.Add(boolean("last-document", true))
 	sending, cancel := context.WithCancel(ctx)
 	t := &transfer{cancel: cancel, done: make(chan struct{}), created: m.delivery.created}
@@ -44,7 +45,13 @@ func (m *monitor) sendDocument(ctx context.Context) error {
 	return nil
 }
 
-func documentAttributes(j device.Job) (attributes goipp.Attributes) {
+// documentAttributes names the format as the printer spells it, such as application/PCLm.
+func (c *capabilities) documentAttributes(j device.Job) (attributes goipp.Attributes) {
+	for _, own := range c.formats() {
+		if strings.EqualFold(own, j.Format) {
+			j.Format = own
+		}
+	}
 	if j.Name != "" {
 		attributes.Add(name("document-name", j.Name))
 	}
