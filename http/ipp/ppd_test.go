@@ -119,4 +119,3 @@ func TestPPDPassesCUPSTestPPD(t *testing.T) {
 		t.Errorf("%v: %s", err, regexp.MustCompile(`(?m)^.*(: PASS|WARN).*\n`).ReplaceAll(out, nil))
 	}
 }
-
