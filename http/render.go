@@ -59,9 +59,9 @@ func jobOf(s *node.JobStatus) api.Job {
 	if r := j.Restored; r != nil {
 		job.Restored = &api.Restored{Finding: queue.FindingOf(r).String(), WasHeld: r.WasHeld}
 	}
-	if len(j.Options) > 0 {
-		job.Options = make(map[string]string, len(j.Options))
-		for _, o := range j.Options {
+	if options := queue.ReportedOptions(j); len(options) > 0 {
+		job.Options = make(map[string]string, len(options))
+		for _, o := range options {
 			job.Options[o.Name] = o.Value
 		}
 	}

@@ -22,7 +22,7 @@ func (t *transition) setJob(m *queuepb.SetJob) error {
 	name, copies, priority, options := j.Name, j.Copies, j.Priority, j.Options
 	t.applyChange(j, m)
 	j.Options = mergeOptions(options, m.Options)
-	asked, held := !equalOptions(options, j.Options), t.setHold(j, m)
+	asked, held := j.dropMoot(m.Options) || !equalOptions(options, j.Options), t.setHold(j, m)
 	if !held && !asked && priority == j.Priority && name == j.Name && copies == j.Copies {
 		return nil
 	}

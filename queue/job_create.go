@@ -110,6 +110,7 @@ func (t *transition) setDocument(j, doc *job, unseenFor int64) {
 	changed := !equalOptions(j.Options, doc.Options)
 	copies := j.Copies
 	j.Options, j.Copies, j.Edition, j.Selects, j.Warnings = doc.Options, doc.Copies, doc.Edition, doc.Selects, doc.Warnings
+	j.Moot = doc.Moot
 	j.DuplicateOf = t.awaitSeen(j, unseenFor)
 	t.stopWaiting(j)
 	t.enqueue(j)

@@ -38,6 +38,23 @@ func mergeOptions(list, with []*queuepb.Option) []*queuepb.Option {
 	return merged
 }
 
+// ReportedOptions returns the options to show of a job: those that it prints with, and those of its sender that had nothing to do.
+func ReportedOptions(j *Job) []*queuepb.Option {
+	if len(j.Moot) == 0 {
+		return j.Options
+	}
+	return mergeOptions(j.Moot, j.Options)
+}
+
+// dropMoot forgets the moot options that a change replaces or removes, and reports whether there were any.
+func (j *job) dropMoot(changes []*queuepb.Option) bool {
+	had := len(j.Moot)
+	j.Moot = slices.DeleteFunc(slices.Clone(j.Moot), func(o *queuepb.Option) bool {
+		return slices.ContainsFunc(changes, func(c *queuepb.Option) bool { return c.Name == o.Name })
+	})
+	return len(j.Moot) < had
+}
+
 func equalOptions(a, b []*queuepb.Option) bool {
 	return slices.EqualFunc(a, b, func(x, y *queuepb.Option) bool { return x.GetName() == y.GetName() && x.GetValue() == y.GetValue() })
 }

@@ -86,7 +86,7 @@ type Job struct {
 	// set instead once it was released there.
 	ReleaseBy time.Time `json:"release_by,omitzero"`
 	Released  time.Time `json:"released,omitzero"`
-	// Options are the job's options, by the names in JobOptions.
+	// Options are the job's options, by the names in JobOptions. They include those of the sender that had nothing to do.
 	Options map[string]string `json:"options,omitempty"`
 	// Warnings say how the job may differ from what its sender expects. More may be added before its first page prints.
 	Warnings []Warning `json:"warnings,omitempty"`

@@ -288,7 +288,9 @@ type Intake struct {
 	Options  []*Option  `protobuf:"bytes,4,rep,name=options,proto3" json:"options,omitempty"`
 	Warnings []*Warning `protobuf:"bytes,5,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// The request's pages and units count only those that the option page-ranges selects.
-	Selects       bool `protobuf:"varint,6,opt,name=selects,proto3" json:"selects,omitempty"`
+	Selects bool `protobuf:"varint,6,opt,name=selects,proto3" json:"selects,omitempty"`
+	// The sender's options that the job does not get, because they ask nothing of this document on this printer. Sorted by name.
+	Moot          []*Option `protobuf:"bytes,110,rep,name=moot,proto3" json:"moot,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -363,6 +365,13 @@ func (x *Intake) GetSelects() bool {
 		return x.Selects
 	}
 	return false
+}
+
+func (x *Intake) GetMoot() []*Option {
+	if x != nil {
+		return x.Moot
+	}
+	return nil
 }
 
 // Warning says that a job may not come out as its sender expects.
@@ -3541,14 +3550,15 @@ const file_facts_proto_rawDesc = "" +
 	"durability\x12/\n" +
 	"\x06intake\x18\x12 \x01(\v2\x17.printq.queue.v1.IntakeR\x06intake\x12\x1d\n" +
 	"\n" +
-	"hold_until\x18d \x01(\x03R\tholdUntil\"\xd5\x01\n" +
+	"hold_until\x18d \x01(\x03R\tholdUntil\"\x82\x02\n" +
 	"\x06Intake\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
 	"\x06format\x18\x02 \x01(\tR\x06format\x12\x16\n" +
 	"\x06copies\x18\x03 \x01(\rR\x06copies\x121\n" +
 	"\aoptions\x18\x04 \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x124\n" +
 	"\bwarnings\x18\x05 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x12\x18\n" +
-	"\aselects\x18\x06 \x01(\bR\aselects\"O\n" +
+	"\aselects\x18\x06 \x01(\bR\aselects\x12+\n" +
+	"\x04moot\x18n \x03(\v2\x17.printq.queue.v1.OptionR\x04moot\"O\n" +
 	"\aWarning\x12\x16\n" +
 	"\x06option\x18\x01 \x01(\tR\x06option\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
@@ -3867,53 +3877,54 @@ var file_facts_proto_depIdxs = []int32{
 	2,  // 1: printq.queue.v1.Submit.intake:type_name -> printq.queue.v1.Intake
 	4,  // 2: printq.queue.v1.Intake.options:type_name -> printq.queue.v1.Option
 	3,  // 3: printq.queue.v1.Intake.warnings:type_name -> printq.queue.v1.Warning
-	4,  // 4: printq.queue.v1.CreateJob.options:type_name -> printq.queue.v1.Option
-	3,  // 5: printq.queue.v1.CreateJob.warnings:type_name -> printq.queue.v1.Warning
-	4,  // 6: printq.queue.v1.AttachDocument.options:type_name -> printq.queue.v1.Option
-	2,  // 7: printq.queue.v1.AttachDocument.intake:type_name -> printq.queue.v1.Intake
-	0,  // 8: printq.queue.v1.CloseJob.cause:type_name -> printq.queue.v1.Cause
-	0,  // 9: printq.queue.v1.SetJob.cause:type_name -> printq.queue.v1.Cause
-	4,  // 10: printq.queue.v1.SetJob.options:type_name -> printq.queue.v1.Option
-	0,  // 11: printq.queue.v1.SetAccepting.cause:type_name -> printq.queue.v1.Cause
-	0,  // 12: printq.queue.v1.SetDefault.cause:type_name -> printq.queue.v1.Cause
-	0,  // 13: printq.queue.v1.DescribePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 14: printq.queue.v1.HoldNew.cause:type_name -> printq.queue.v1.Cause
-	0,  // 15: printq.queue.v1.Reorder.cause:type_name -> printq.queue.v1.Cause
-	0,  // 16: printq.queue.v1.AddToken.cause:type_name -> printq.queue.v1.Cause
-	0,  // 17: printq.queue.v1.RevokeToken.cause:type_name -> printq.queue.v1.Cause
-	0,  // 18: printq.queue.v1.ChangeRole.cause:type_name -> printq.queue.v1.Cause
-	0,  // 19: printq.queue.v1.AllowNetwork.cause:type_name -> printq.queue.v1.Cause
-	0,  // 20: printq.queue.v1.ReadDocument.cause:type_name -> printq.queue.v1.Cause
-	0,  // 21: printq.queue.v1.RecordBackup.cause:type_name -> printq.queue.v1.Cause
-	0,  // 22: printq.queue.v1.Cancel.cause:type_name -> printq.queue.v1.Cause
-	0,  // 23: printq.queue.v1.Hold.cause:type_name -> printq.queue.v1.Cause
-	0,  // 24: printq.queue.v1.Release.cause:type_name -> printq.queue.v1.Cause
-	0,  // 25: printq.queue.v1.Move.cause:type_name -> printq.queue.v1.Cause
-	0,  // 26: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
-	0,  // 27: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
-	0,  // 28: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
-	35, // 29: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
-	0,  // 30: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
-	33, // 31: printq.queue.v1.SetPrinter.condition:type_name -> printq.queue.v1.Precondition
-	34, // 32: printq.queue.v1.SetPrinter.networks:type_name -> printq.queue.v1.Networks
-	34, // 33: printq.queue.v1.SetPrinter.plain_networks:type_name -> printq.queue.v1.Networks
-	4,  // 34: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
-	4,  // 35: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
-	0,  // 36: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
-	33, // 37: printq.queue.v1.RemovePrinter.condition:type_name -> printq.queue.v1.Precondition
-	0,  // 38: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 39: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 40: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 41: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 42: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 43: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
-	0,  // 44: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
-	0,  // 45: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
-	46, // [46:46] is the sub-list for method output_type
-	46, // [46:46] is the sub-list for method input_type
-	46, // [46:46] is the sub-list for extension type_name
-	46, // [46:46] is the sub-list for extension extendee
-	0,  // [0:46] is the sub-list for field type_name
+	4,  // 4: printq.queue.v1.Intake.moot:type_name -> printq.queue.v1.Option
+	4,  // 5: printq.queue.v1.CreateJob.options:type_name -> printq.queue.v1.Option
+	3,  // 6: printq.queue.v1.CreateJob.warnings:type_name -> printq.queue.v1.Warning
+	4,  // 7: printq.queue.v1.AttachDocument.options:type_name -> printq.queue.v1.Option
+	2,  // 8: printq.queue.v1.AttachDocument.intake:type_name -> printq.queue.v1.Intake
+	0,  // 9: printq.queue.v1.CloseJob.cause:type_name -> printq.queue.v1.Cause
+	0,  // 10: printq.queue.v1.SetJob.cause:type_name -> printq.queue.v1.Cause
+	4,  // 11: printq.queue.v1.SetJob.options:type_name -> printq.queue.v1.Option
+	0,  // 12: printq.queue.v1.SetAccepting.cause:type_name -> printq.queue.v1.Cause
+	0,  // 13: printq.queue.v1.SetDefault.cause:type_name -> printq.queue.v1.Cause
+	0,  // 14: printq.queue.v1.DescribePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 15: printq.queue.v1.HoldNew.cause:type_name -> printq.queue.v1.Cause
+	0,  // 16: printq.queue.v1.Reorder.cause:type_name -> printq.queue.v1.Cause
+	0,  // 17: printq.queue.v1.AddToken.cause:type_name -> printq.queue.v1.Cause
+	0,  // 18: printq.queue.v1.RevokeToken.cause:type_name -> printq.queue.v1.Cause
+	0,  // 19: printq.queue.v1.ChangeRole.cause:type_name -> printq.queue.v1.Cause
+	0,  // 20: printq.queue.v1.AllowNetwork.cause:type_name -> printq.queue.v1.Cause
+	0,  // 21: printq.queue.v1.ReadDocument.cause:type_name -> printq.queue.v1.Cause
+	0,  // 22: printq.queue.v1.RecordBackup.cause:type_name -> printq.queue.v1.Cause
+	0,  // 23: printq.queue.v1.Cancel.cause:type_name -> printq.queue.v1.Cause
+	0,  // 24: printq.queue.v1.Hold.cause:type_name -> printq.queue.v1.Cause
+	0,  // 25: printq.queue.v1.Release.cause:type_name -> printq.queue.v1.Cause
+	0,  // 26: printq.queue.v1.Move.cause:type_name -> printq.queue.v1.Cause
+	0,  // 27: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
+	0,  // 28: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
+	0,  // 29: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
+	35, // 30: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
+	0,  // 31: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
+	33, // 32: printq.queue.v1.SetPrinter.condition:type_name -> printq.queue.v1.Precondition
+	34, // 33: printq.queue.v1.SetPrinter.networks:type_name -> printq.queue.v1.Networks
+	34, // 34: printq.queue.v1.SetPrinter.plain_networks:type_name -> printq.queue.v1.Networks
+	4,  // 35: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
+	4,  // 36: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
+	0,  // 37: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
+	33, // 38: printq.queue.v1.RemovePrinter.condition:type_name -> printq.queue.v1.Precondition
+	0,  // 39: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 40: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 41: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 42: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 43: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 44: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
+	0,  // 45: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
+	0,  // 46: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
+	47, // [47:47] is the sub-list for method output_type
+	47, // [47:47] is the sub-list for method input_type
+	47, // [47:47] is the sub-list for extension type_name
+	47, // [47:47] is the sub-list for extension extendee
+	0,  // [0:47] is the sub-list for field type_name
 }
 
 func init() { file_facts_proto_init() }

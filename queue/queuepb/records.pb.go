@@ -482,6 +482,8 @@ type Job struct {
 	Edition  uint32     `protobuf:"varint,50,opt,name=edition,proto3" json:"edition,omitempty"`
 	Selects  bool       `protobuf:"varint,51,opt,name=selects,proto3" json:"selects,omitempty"`
 	Warnings []*Warning `protobuf:"bytes,52,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// From the Intake. They are reported with the options, and no driver gets them.
+	Moot []*Option `protobuf:"bytes,115,rep,name=moot,proto3" json:"moot,omitempty"`
 	// The copies, options and warnings of a created job before its first document changed them. Further documents start
 	// from these.
 	Asked *CreateJob `protobuf:"bytes,53,opt,name=asked,proto3" json:"asked,omitempty"`
@@ -924,6 +926,13 @@ func (x *Job) GetSelects() bool {
 func (x *Job) GetWarnings() []*Warning {
 	if x != nil {
 		return x.Warnings
+	}
+	return nil
+}
+
+func (x *Job) GetMoot() []*Option {
+	if x != nil {
+		return x.Moot
 	}
 	return nil
 }
@@ -3329,7 +3338,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\xe0\x0f\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\"\x8d\x10\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3390,7 +3399,8 @@ const file_records_proto_rawDesc = "" +
 	"\twaits_for\x181 \x01(\x04R\bwaitsFor\x12\x18\n" +
 	"\aedition\x182 \x01(\rR\aedition\x12\x18\n" +
 	"\aselects\x183 \x01(\bR\aselects\x124\n" +
-	"\bwarnings\x184 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x120\n" +
+	"\bwarnings\x184 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x12+\n" +
+	"\x04moot\x18s \x03(\v2\x17.printq.queue.v1.OptionR\x04moot\x120\n" +
 	"\x05asked\x185 \x01(\v2\x1a.printq.queue.v1.CreateJobR\x05asked\x128\n" +
 	"\brestored\x186 \x01(\v2\x1c.printq.queue.v1.RestoredJobR\brestored\x12\x1b\n" +
 	"\tprints_at\x18< \x01(\tR\bprintsAt\x12 \n" +
@@ -3688,26 +3698,27 @@ var file_records_proto_depIdxs = []int32{
 	7,  // 7: printq.queue.v1.Job.unplanned:type_name -> printq.queue.v1.Count
 	3,  // 8: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
 	29, // 9: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
-	30, // 10: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
-	10, // 11: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
-	6,  // 12: printq.queue.v1.Job.sender:type_name -> printq.queue.v1.Sender
-	9,  // 13: printq.queue.v1.Joined.coming:type_name -> printq.queue.v1.Coming
-	31, // 14: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
-	12, // 15: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
-	3,  // 16: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
-	27, // 17: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	27, // 18: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	27, // 19: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	18, // 20: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
-	32, // 21: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
-	0,  // 22: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	23, // 23: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	19, // 24: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	25, // [25:25] is the sub-list for method output_type
-	25, // [25:25] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	28, // 10: printq.queue.v1.Job.moot:type_name -> printq.queue.v1.Option
+	30, // 11: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
+	10, // 12: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
+	6,  // 13: printq.queue.v1.Job.sender:type_name -> printq.queue.v1.Sender
+	9,  // 14: printq.queue.v1.Joined.coming:type_name -> printq.queue.v1.Coming
+	31, // 15: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	12, // 16: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
+	3,  // 17: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
+	27, // 18: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	27, // 19: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	27, // 20: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	18, // 21: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
+	32, // 22: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
+	0,  // 23: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	23, // 24: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	19, // 25: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	26, // [26:26] is the sub-list for method output_type
+	26, // [26:26] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }

@@ -1,0 +1,18 @@
+package http
+
+import (
+	"maps"
+	"testing"
+
+	"printq/internal/ticket"
+	"printq/node"
+	"printq/queue"
+)
+
+func TestJobReportsMootOptions(t *testing.T) {
+	j := &queue.Job{Options: ticket.Options{ticket.NumberUp: "2"}.List(), Moot: ticket.Options{ticket.Resolution: "300dpi"}.List()}
+	want := map[string]string{ticket.NumberUp: "2", ticket.Resolution: "300dpi"}
+	if got := jobOf(&node.JobStatus{Job: j}).Options; !maps.Equal(got, want) {
+		t.Errorf("the options are %v, want %v", got, want)
+	}
+}
