@@ -40,7 +40,7 @@ func (q *request) withoutSecrets(j *node.JobStatus, attrs []goipp.Attribute) []g
 func jobTemplate(j *node.JobStatus) []goipp.Attribute {
 	attrs := []goipp.Attribute{integers("copies", int(max(j.Copies, 1))), integers("job-priority", int(j.Priority))}
 	attrs = append(attrs, holdAttributes(j.Job)...)
-	attrs = append(attrs, optionAttributes(j.Options)...)
+	attrs = append(attrs, optionAttributes(queue.ReportedOptions(j.Job))...)
 	if ranges := ticket.Attribute(ticket.PageRanges, j.PageRanges); len(ranges.Values) > 0 && find(attrs, ranges.Name) == nil {
 		attrs = append(attrs, ranges)
 	}

@@ -2,6 +2,7 @@ package intake
 
 import (
 	"bytes"
+	"slices"
 
 	"printq/internal/ticket"
 	"printq/queue"
@@ -46,6 +47,9 @@ func (j *Job) intake(options ticket.Options, copies uint32) *queuepb.Intake {
 		return nil
 	}
 	m := &queuepb.Intake{Edition: j.printer.Edition, Options: j.changes(options), Warnings: ticket.Record(j.Warnings), Selects: j.Selects}
+	if j.printer.Edition >= queue.Edition(queue.ClientVersion) {
+		m.Moot = j.moot()
+	}
 	if j.Format != j.document.Original {
 		m.Format = j.Format
 	}
@@ -53,6 +57,16 @@ func (j *Job) intake(options ticket.Options, copies uint32) *queuepb.Intake {
 		m.Copies = j.Copies
 	}
 	return m
+}
+
+// moot returns the sender's options that the job has lost without a warning, such as a default that a dialog has sent back.
+func (j *Job) moot() []*queuepb.Option {
+	if len(j.request.Options) == 0 { // most jobs
+		return nil
+	}
+	return slices.DeleteFunc(j.request.Options.List(), func(o *queuepb.Option) bool {
+		return j.Options[o.Name] != "" || slices.ContainsFunc(j.Warnings, func(w ticket.Warning) bool { return w.Option == o.Name })
+	})
 }
 
 func (j *Job) changes(from ticket.Options) []*queuepb.Option {

@@ -78,7 +78,9 @@ func (j *Job) merge() error {
 		case !p.knows(name, value) && r.Strict:
 			return refusal{queue.ErrState, fmt.Sprintf("%s=%s needs cluster version %d: upgrade all members, and run printq version release if the version is held",
 				name, value, queue.TicketVersion)}
-		case !p.knows(name, value), p.Edition == 0 && name == ticket.Orientation && !r.Options.Asks(name): // older drivers take none for portrait
+		case !p.knows(name, value):
+			j.Warnings = append(j.Warnings, ticket.Warning{Option: name, Code: ticket.Ignored, Message: name + " is ignored: it needs a newer cluster version"})
+		case p.Edition == 0 && name == ticket.Orientation && !r.Options.Asks(name): // older drivers take none for portrait
 		case value == r.Usual[name]:
 			j.Options[name] = value
 			delete(j.wanted, name)
