@@ -1,8 +1,6 @@
 package http
 
 import (
-	"bytes"
-	"fmt"
 	nethttp "net/http"
 
 	"printq/http/api"
@@ -28,24 +26,9 @@ func (s *Server) testPrinter(w *response, r *nethttp.Request) error {
 	if err := s.findPrinter(r.Context(), t); err != nil {
 		return err
 	}
-	doc, err := receiveInline(testPage(t.printer), t)
+	doc, err := receiveInline(intake.TestPage(t.printer), t)
 	if err != nil {
 		return err
 	}
 	return s.submitDocument(w, r, t, doc)
-}
-
-// testPage returns the same text on every member, because a request that is repeated
-// with its key must have the same document.
-func testPage(printer string) []byte {
-	var page bytes.Buffer
-	fmt.Fprintf(&page, "printq test page\r\n\r\nprinter  %s\r\n\r\n", printer)
-	for c := byte('!'); c <= '~'; c++ {
-		page.WriteByte(c)
-		if (c-'!')%47 == 46 {
-			page.WriteString("\r\n")
-		}
-	}
-	page.WriteString("\r\nIf every line above is complete, this printer works.\r\n\f")
-	return page.Bytes()
 }
