@@ -1,8 +1,11 @@
 package ipp
 
 import (
+	"bufio"
 	"cmp"
 	"context"
+	"io"
+	"regexp"
 	"slices"
 
 	"github.com/OpenPrinting/goipp"
@@ -105,6 +108,28 @@ func (q *request) forLibcups(r requested, printer string, attrs []goipp.Attribut
 	}
 	attrs = slices.DeleteFunc(attrs, func(a goipp.Attribute) bool { return a.Name == "device-uri" })
 	return append(attrs, uris("device-uri", q.base.printer(printer)))
+}
+
+// bannerFile matches what CUPS's tools send as a test page: a few lines that tell a filter of cupsd what to draw.
+var bannerFile = regexp.MustCompile(`^#(PDF|CUPS)-BANNER\r?\n`)
+
+// takeCUPSTestPage reports whether the document is such a file, and reads it if so.
+func takeCUPSTestPage(body *bufio.Reader, compression string) (bool, error) {
+	if compression != "none" {
+		return false, nil
+	}
+	head, err := body.Peek(1)
+	if string(head) == "#" {
+		head, err = body.Peek(body.Size())
+	}
+	if err != io.EOF {
+		return false, err
+	}
+	if !bannerFile.Match(head) {
+		return false, nil
+	}
+	_, err = body.Discard(len(head))
+	return true, err
 }
 
 // backendAttributes is what CUPS's ipp backend requests when it asks for the state of its job (jattrs in backend/ipp.c). As

@@ -181,6 +181,9 @@ func (h *Handler) serve(r *nethttp.Request, q *request) (*response, error) {
 	if err := h.options.Access.Enter(q.caller, right, t.printer); err != nil {
 		return nil, err
 	}
+	if err := q.checkPIN(); err != nil {
+		return nil, err
+	}
 	why, _ := textOf(q.operation, "message") // operations that need it check it themselves
 	return op(access.Because(access.With(r.Context(), q.caller), why), q, t)
 }

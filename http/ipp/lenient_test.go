@@ -232,3 +232,37 @@ func TestStatusOfACommittedJob(t *testing.T) {
 		}
 	}
 }
+
+// What dialogs add by themselves causes no warning, so that a warning means something.
+func TestUnaskedAttributesCauseNoWarning(t *testing.T) {
+	for client, options := range map[string]string{
+		"GTK": "Collate=True Duplex=None number-up=1 number-up-layout=lrtb job-sheets=none,none job-priority=50 job-billing= finishings=3 " +
+			"print-quality=4 output-bin=face-down OutputOrder=Normal job-hold-until=no-hold",
+		"Qt":           "Collate=True sides=one-sided outputorder=normal page-set=all number-up=1 number-up-layout=lrtb job-sheets=none,none job-billing=",
+		"LibreOffice":  "collate=true job-sheets=none Duplex=None",
+		"Chromium":     "multiple-document-handling=separate-documents-collated-copies sides=one-sided job-password-encryption=none job-password=",
+		"a PPD":        "StapleLocation=None Booklet=Off HPPinPrnt=False nomirror",
+		"cups-browsed": "cups-browsed=true cups-browsed-dest-printer=a auth-info-required=none job-k-limit=0",
+	} {
+		n := newNode()
+		n.SetPrinter("office", &queuepb.PrinterSettings{Devices: []string{"socket://127.0.0.1:9?speaks=pdf"}})
+		out, err := clientOf(t, handler(t, n))("lp", "-d", "office", "-o", options, file(t, documents["document-a4.pdf"]))
+		if err != nil || len(jobs(n)[0].Warnings) > 0 {
+			t.Errorf("%s: lp says %q (%v), and makes %v", client, out, err, jobs(n))
+		}
+	}
+}
+
+func TestTestPageOfCUPS(t *testing.T) {
+	n := newNode("office")
+	h := handler(t, n)
+	pycups(t, h, fmt.Sprintf(`c.printTestPage("office", file=%q)`, file(t, "#PDF-BANNER\nTemplate default-testpage.pdf\nShow printer-name\n")))
+	if got := string(n.Document(1)); !strings.HasPrefix(got, "printq test page") {
+		t.Errorf("the test page is %q", got)
+	}
+	for i, text := range []string{"#PDF-BANNER is a format\n", "#PDF-BANNER\n" + strings.Repeat("and a long text\n", 1000)} {
+		if send(t, h, goipp.OpPrintJob, "office", text); string(n.Document(uint64(i+2))) != text {
+			t.Errorf("%.40q was replaced", text)
+		}
+	}
+}

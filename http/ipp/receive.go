@@ -54,6 +54,11 @@ func (h *Handler) receive(ctx context.Context, q *request, c *capabilities, stor
 	if err != nil {
 		return nil, err
 	}
+	if wanted, err := takeCUPSTestPage(q.body, compression); err != nil {
+		return nil, unreadDocument(err)
+	} else if wanted {
+		body, r.Declared = bytes.NewReader(intake.TestPage(c.printer.Name)), document.Text
+	}
 	if c.printer.Edition == 0 {
 		body = cutPages(body, r)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/access"
+	"printq/http/internal/intake"
 	"printq/node"
 	"printq/queue"
 )
@@ -72,6 +73,7 @@ var statuses = []struct {
 	{queue.ErrVoid, goipp.StatusErrorNotPossible},
 	{queue.ErrDocumentGone, goipp.StatusErrorNotPossible},
 	{queue.ErrNoUpload, goipp.StatusErrorTemporary},
+	{intake.ErrPIN, goipp.StatusErrorAttributesOrValues}, // after a bad request, a CUPS queue would send the job for ever
 	{queue.ErrInvalid, goipp.StatusErrorBadRequest},
 }
 

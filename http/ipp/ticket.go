@@ -44,6 +44,19 @@ func (q *request) submission(printer string, c *capabilities) (*submission, erro
 	return t, cmp.Or(errUser, errName)
 }
 
+// checkPIN refuses a request that would print if it asks for a PIN, in whatever group. The response does not repeat the PIN.
+func (q *request) checkPIN() error {
+	switch q.op {
+	case goipp.OpPrintJob, goipp.OpPrintURI, goipp.OpValidateJob, goipp.OpCreateJob, goipp.OpSendDocument, goipp.OpSendURI, goipp.OpResubmitJob:
+		for _, a := range slices.Concat(q.operation, q.job, q.document) {
+			if intake.AsksForPIN(a.Name, ticket.Typed(a.Values)) {
+				return &failure{goipp.StatusErrorAttributesOrValues, intake.ErrPIN.Error(), goipp.Attributes{outOfBand(a.Name, goipp.TagUnsupportedValue)}}
+			}
+		}
+	}
+	return nil
+}
+
 // readTemplate reads the Job Template attributes.
 func (c *capabilities) readTemplate(job goipp.Attributes) (*submission, error) {
 	t := &submission{Request: intake.Request{Options: ticket.Options{}, Usual: c.usual()}}
@@ -67,13 +80,14 @@ func (c *capabilities) readTemplate(job goipp.Attributes) (*submission, error) {
 }
 
 // remarks are attributes that clients add by themselves, and that ask for nothing on paper.
-var remarks = regexp.MustCompile(`^(job-(name|uuid|originating-|cancel-after|account|billing|retain)|(date-)?time-at-|document-|notify-|printer-|marker-|device-uri|com\.apple\.|AP_)`)
+var remarks = regexp.MustCompile(`^(job-(name|uuid|originating-|cancel-after|account|billing|retain|password-encryption|k-limit|page-limit|quota-period)|auth-info|cups-browsed|(date-)?time-at-|document-|notify-|printer-|marker-|device-uri|com\.apple\.|AP_)`)
 
 // ignore reports an attribute that is no option as unsupported.
 func (t *submission) ignore(a, reported goipp.Attribute) {
 	t.unsupported.Add(reported)
 	switch typed := ticket.Typed(a.Values); {
 	case remarks.MatchString(a.Name), strings.EqualFold(a.Name+"="+typed, "collate=true"): // copies always are
+	case reported.Values[0].T == goipp.TagUnsupportedValue && intake.IsOff(typed): // dialogs send all their switches
 	case reported.Values[0].T == goipp.TagUnsupportedValue:
 		t.Ignore(truncate(a.Name, 64), ticket.ErrUnknown)
 	default:

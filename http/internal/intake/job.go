@@ -33,6 +33,9 @@ func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
 	if r.Refused != nil {
 		return nil, r.Refused
 	}
+	if r.PIN || pjlAsksForPIN(d.Settings) {
+		return nil, ErrPIN
+	}
 	j := &Job{Info: d.Info, Copies: max(r.Copies, 1), printer: p, request: r, document: d}
 	j.Warnings = slices.Concat(ticket.Flaws(d.Found), r.Warnings, ticket.Unconfirmed(d.Found))
 	if !r.Resubmitted || len(d.Settings) == 0 { // otherwise its copies are those of the PJL header

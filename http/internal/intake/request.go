@@ -26,6 +26,8 @@ type Request struct {
 	Warnings []ticket.Warning
 	// Resubmitted says that the copies and options are those of an earlier job, and include what its PJL header asked for.
 	Resubmitted bool
+	// PIN says that an option has asked for one, which refuses the job with [ErrPIN].
+	PIN bool
 	// Strict says that the sender sees a refusal. Otherwise the job prints without the option, and has a warning.
 	Strict bool
 	// Excuse is asked about a refusal. It returns nil if the request may be a retry, and otherwise the error to answer with.
@@ -45,7 +47,9 @@ func (r *Request) Set(name, typed string) error {
 
 // Try sets an option, or adds a warning that says why it cannot.
 func (r *Request) Try(name, typed string) {
-	if err := r.Set(name, typed); err != nil {
+	if AsksForPIN(name, typed) {
+		r.PIN = true
+	} else if err := r.Set(name, typed); err != nil {
 		r.Ignore(name, err)
 	}
 }
