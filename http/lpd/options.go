@@ -49,7 +49,7 @@ func splitOptions(list string) (options []string) {
 
 // requestFor returns how a file is to be printed.
 func (c *control) requestFor(p printed) *intake.Request {
-	r := &intake.Request{Options: maps.Clone(c.request.Options), Warnings: slices.Clone(c.request.Warnings)}
+	r := &intake.Request{Options: maps.Clone(c.request.Options), Warnings: slices.Clone(c.request.Warnings), PIN: c.request.PIN}
 	switch p.filter {
 	case 'f', 'l', 'o': // l should mean raw, but CUPS and Windows send it for every file
 	case 'r':
