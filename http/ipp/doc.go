@@ -12,11 +12,12 @@
 //  3. Reads are linearizable, on every member.
 //  4. operations-supported lists exactly the operations that work. An attribute or value that neither the queue nor the device
 //     can carry out is returned as unsupported, and with ipp-attribute-fidelity refuses the job.
-//  5. A request uses a bounded amount of memory, whatever it contains. A malformed one gets the status that RFC 8011 demands.
+//  5. A request uses a bounded amount of memory, whatever it contains. It is repaired where cupsd would take it and its
+//     meaning is clear. Any other malformed one gets the status that RFC 8011 demands.
 //
-// Time limits for reading requests are up to the HTTP server. Every member answers for all printers: hosts in the URIs of a
-// request are ignored, and the URIs in a response name the host that the client connected to. requesting-user-name is recorded
-// for the audit trail. It is not verified and protects nothing.
+// Time limits for reading requests are up to the HTTP server. Every member answers for all printers: the host in a URI that names
+// a printer or a job is ignored, and the URIs in a response name the host that the client connected to. requesting-user-name is
+// recorded for the audit trail. It is not verified and protects nothing.
 //
 // # Files
 //
@@ -24,6 +25,7 @@
 //
 //	handler.go                  Handler, its options, and how a request is handled
 //	message.go request.go       reading a request, and the checks common to all operations
+//	repair.go                   what cupsd takes although it is not correct: encodings, syntaxes, groups
 //	response.go status.go       writing a response, and the status code for each error
 //	attributes.go               attributes by syntax; requested-attributes
 //	uri.go                      the target of a request; URIs and UUIDs in a response

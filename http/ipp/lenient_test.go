@@ -161,6 +161,12 @@ func TestForeignURIs(t *testing.T) {
 	}
 }
 
+// A job-uri beside the printer-uri does not send a new job to the default printer.
+func TestJobURIOfANewJob(t *testing.T) {
+	a := send(t, handler(t, newNode("office")), goipp.OpPrintJob, "store", "a page", uris("job-uri", "ipp://print.example:8631/jobs/1"))
+	wantStatus(t, a, goipp.StatusErrorNotFound)
+}
+
 // pycups runs Python statements in which c is a connection that is not the one to libcups's default server.
 func pycups(t *testing.T, h *Handler, statements string) string {
 	t.Helper()

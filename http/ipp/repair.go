@@ -106,12 +106,12 @@ func convert[T goipp.Value](v goipp.Value) (value T, ok bool) {
 
 // regroup moves attributes to the group where they belong. cupsd looks for them in any group.
 func (q *request) regroup() {
-	switch q.op {
-	case goipp.OpSetJobAttributes: // its job group is what is to be set
+	switch {
+	case q.op == goipp.OpSetJobAttributes: // its job group is what is to be set
 		return
-	case goipp.OpPrintJob, goipp.OpPrintURI, goipp.OpValidateJob, goipp.OpCreateJob:
+	case q.describesNewJob():
 		move(&q.operation, &q.job, isTemplateAttribute)
-	case goipp.OpCreatePrinterSubscriptions, goipp.OpCreateJobSubscriptions:
+	case q.op == goipp.OpCreatePrinterSubscriptions, q.op == goipp.OpCreateJobSubscriptions:
 		if len(q.subscriptions) == 1 {
 			move(&q.subscriptions[0], &q.operation, func(name string) bool { return name == "notify-job-id" })
 		}

@@ -118,6 +118,11 @@ func (q *request) checkCharset() error {
 	return err
 }
 
+// describesNewJob reports whether the request has the attributes of a job that does not exist yet.
+func (q *request) describesNewJob() bool {
+	return q.op == goipp.OpPrintJob || q.op == goipp.OpPrintURI || q.op == goipp.OpValidateJob || q.op == goipp.OpCreateJob
+}
+
 // user returns requesting-user-name, which nothing verifies, or "anonymous".
 func (q *request) user() (string, error) {
 	user, err := textOf(q.operation, "requesting-user-name")

@@ -38,20 +38,19 @@ func (q *request) submission(printer string, c *capabilities) (*submission, erro
 		return nil, unsupported(t.unsupported...)
 	}
 	t.Resubmitted = q.resubmits
-	var errUser, errName error
-	t.user, errUser = q.user()
-	t.name, errName = q.jobName()
-	return t, cmp.Or(errUser, errName)
+	t.name = q.jobName()
+	t.user, err = q.user()
+	return t, err
 }
 
 // checkPIN refuses a request that would print if it asks for a PIN, in whatever group. The response does not repeat the PIN.
 func (q *request) checkPIN() error {
-	switch q.op {
-	case goipp.OpPrintJob, goipp.OpPrintURI, goipp.OpValidateJob, goipp.OpCreateJob, goipp.OpSendDocument, goipp.OpSendURI, goipp.OpResubmitJob:
-		for _, a := range slices.Concat(q.operation, q.job, q.document) {
-			if intake.AsksForPIN(a.Name, ticket.Typed(a.Values)) {
-				return &failure{goipp.StatusErrorAttributesOrValues, intake.ErrPIN.Error(), goipp.Attributes{outOfBand(a.Name, goipp.TagUnsupportedValue)}}
-			}
+	if !q.describesNewJob() && q.op != goipp.OpSendDocument && q.op != goipp.OpSendURI && q.op != goipp.OpResubmitJob {
+		return nil
+	}
+	for _, a := range slices.Concat(q.operation, q.job, q.document) {
+		if intake.AsksForPIN(a.Name, ticket.Typed(a.Values)) {
+			return &failure{goipp.StatusErrorAttributesOrValues, intake.ErrPIN.Error(), goipp.Attributes{outOfBand(a.Name, goipp.TagUnsupportedValue)}}
 		}
 	}
 	return nil
@@ -95,13 +94,18 @@ func (t *submission) ignore(a, reported goipp.Attribute) {
 	}
 }
 
-func (q *request) jobName() (string, error) {
+// jobName returns the job's title. One that is no text, such as an order's number, is written out.
+func (q *request) jobName() string {
 	for _, attr := range []string{"job-name", "document-name"} {
-		if name, err := textOf(q.operation, attr); name != "" || err != nil {
-			return name, err
+		name, err := textOf(q.operation, attr)
+		if err != nil {
+			name = truncate(printable(ticket.Typed(find(q.operation, attr).Values)), maxValue(goipp.TagName))
+		}
+		if name != "" {
+			return name
 		}
 	}
-	return "Untitled", nil
+	return "Untitled"
 }
 
 // format returns document-format as it was sent.
@@ -109,6 +113,9 @@ func (q *request) format(c *capabilities) (string, error) {
 	given, _, err := valueOf[goipp.String](q.operation, "document-format", goipp.TagMimeType)
 	if err != nil {
 		return "", err
+	}
+	if given == "application/vnd.cups-postscript" { // PostScript that a filter of CUPS has seen
+		given = document.PostScript
 	}
 	format := document.Canonical(string(given))
 	if format == "" || c.takes(format) {

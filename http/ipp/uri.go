@@ -69,7 +69,7 @@ func (q *request) target() (t target, err error) {
 	if err != nil {
 		return t, err
 	}
-	if given {
+	if given && !q.describesNewJob() {
 		return parseJobURI(string(uri))
 	}
 	uri, given, err = valueOf[goipp.String](q.operation, "printer-uri", goipp.TagURI)
@@ -81,7 +81,10 @@ func (q *request) target() (t target, err error) {
 	case !given:
 		return t, badRequest("the request names no printer: printer-uri is missing")
 	}
-	if t, err = parsePrinterURI(string(uri)); err != nil {
+	switch t, err = parsePrinterURI(string(uri)); {
+	case err != nil && (q.op == goipp.OpCupsGetDefault || q.op == goipp.OpCupsGetPrinters || q.op == goipp.OpCupsGetClasses):
+		return target{}, nil // they need none
+	case err != nil:
 		return t, err
 	}
 	if t.printer == "" && !q.isOwn(string(uri)) {
@@ -180,7 +183,7 @@ func (t target) checkOwn() error {
 	if t.foreign == "" {
 		return nil
 	}
-	return fail(goipp.StatusErrorNotFound, "%.128q is not this server, and names none of its printers: use ipp://HOST/ipp/print/NAME", t.foreign)
+	return fail(goipp.StatusErrorNotFound, "%.128q is no printer of this server: use ipp://HOST/ipp/print/NAME", t.foreign)
 }
 
 // uuid returns a name-based UUID (RFC 9562 §5.5), which is the same on every member and after every restart.
