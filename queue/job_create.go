@@ -80,7 +80,8 @@ func (t *transition) attach(m *queuepb.AttachDocument) (repeated bool, err error
 	case m.UnseenFor < 0 || m.UnseenFor > int64(MaxUnseenFor):
 		return false, refuse("unseen-for", MaxUnseenFor)
 	case j.Bytes != 0:
-		return t.attachPart(j, m)
+		t.closing(j, func() { repeated, err = t.attachPart(j, m) })
+		return repeated, err
 	case m.Number > 1:
 		return false, refuse("document-number", j.Id, 0, m.Number)
 	case !j.incoming():
@@ -101,6 +102,9 @@ func (t *transition) attach(m *queuepb.AttachDocument) (repeated bool, err error
 		j.Asked = &queuepb.CreateJob{Copies: j.Copies, Options: j.Options, Warnings: j.Warnings}
 	}
 	t.openJoined(j)
+	if m.Gather {
+		t.gather(j)
+	}
 	t.setDocument(j, doc, m.UnseenFor)
 	return false, nil
 }
@@ -150,7 +154,7 @@ func (t *transition) closeJob(m *queuepb.CloseJob) error {
 	case j.incoming():
 		t.to(j, Aborted, reasonNoDocument)
 	case j.More:
-		t.closeParts(j)
+		t.closing(j, func() { t.closeParts(j) })
 	default:
 		return nil
 	}

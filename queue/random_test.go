@@ -230,6 +230,7 @@ func (g *gibberish) clerk(job uint64, printer string) *queuepb.Command {
 		m := c.GetAttachDocument()
 		m.UnseenFor = int64(g.n(1)) * int64(30*time.Minute)
 		m.Last, m.Number = g.n(1) == 0, uint32(g.n(6)/4*g.n(3))
+		m.Gather = m.Job%2 == 0
 		if g.n(3) == 0 {
 			c.Payload, m.Upload, m.Chunks, m.Bytes = 0, []byte{byte(g.n(1))}, 2, 6
 		}

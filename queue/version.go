@@ -103,6 +103,7 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.AllowNetwork.plain":        ClientVersion,
 	"printq.queue.v1.SetPrinter.plain_networks": ClientVersion,
 	"printq.queue.v1.Intake.moot":               ClientVersion,
+	"printq.queue.v1.AttachDocument.gather":     ClientVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

@@ -201,7 +201,7 @@ func TestSenderOfCreatedJob(t *testing.T) {
 		w.askIPP(t, c, goipp.OpCreateJob)
 		for i := range documents {
 			m := operationRequest(goipp.OpSendDocument)
-			m.Operation[3].Values[0].V, m.Operation[len(m.Operation)-1].Values[0].V = goipp.Integer(sent), goipp.Boolean(false)
+			m.Operation[3].Values[0].V, m.Operation[len(m.Operation)-1].Values[0].V = goipp.Integer(sent), goipp.Boolean(documents == 1)
 			body, _ := m.EncodeBytes()
 			w.ask(c, "POST", "/", fmt.Sprint(string(body), "document ", i), goipp.ContentType)
 		}

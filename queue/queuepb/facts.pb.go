@@ -711,8 +711,10 @@ type AttachDocument struct {
 	// repeat.
 	Number uint32 `protobuf:"varint,11,opt,name=number,proto3" json:"number,omitempty"`
 	// Options that depend on the document, in addition to those of the CreateJob.
-	Options       []*Option `protobuf:"bytes,12,rep,name=options,proto3" json:"options,omitempty"`
-	Intake        *Intake   `protobuf:"bytes,13,opt,name=intake,proto3" json:"intake,omitempty"`
+	Options []*Option `protobuf:"bytes,12,rep,name=options,proto3" json:"options,omitempty"`
+	Intake  *Intake   `protobuf:"bytes,13,opt,name=intake,proto3" json:"intake,omitempty"`
+	// If this is the first of several documents: hold the job until it is closed, for a short time at most.
+	Gather        bool `protobuf:"varint,110,opt,name=gather,proto3" json:"gather,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -836,6 +838,13 @@ func (x *AttachDocument) GetIntake() *Intake {
 		return x.Intake
 	}
 	return nil
+}
+
+func (x *AttachDocument) GetGather() bool {
+	if x != nil {
+		return x.Gather
+	}
+	return false
 }
 
 // CloseJob says that no further document follows. A created job without any document is aborted.
@@ -3585,7 +3594,7 @@ const file_facts_proto_rawDesc = "" +
 	" \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x124\n" +
 	"\bwarnings\x18\v \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x12\x1d\n" +
 	"\n" +
-	"hold_until\x18d \x01(\x03R\tholdUntil\"\xf3\x02\n" +
+	"hold_until\x18d \x01(\x03R\tholdUntil\"\x8b\x03\n" +
 	"\x0eAttachDocument\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x16\n" +
 	"\x06upload\x18\x02 \x01(\fR\x06upload\x12\x16\n" +
@@ -3601,7 +3610,8 @@ const file_facts_proto_rawDesc = "" +
 	" \x01(\bR\x04last\x12\x16\n" +
 	"\x06number\x18\v \x01(\rR\x06number\x121\n" +
 	"\aoptions\x18\f \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x12/\n" +
-	"\x06intake\x18\r \x01(\v2\x17.printq.queue.v1.IntakeR\x06intake\"J\n" +
+	"\x06intake\x18\r \x01(\v2\x17.printq.queue.v1.IntakeR\x06intake\x12\x16\n" +
+	"\x06gather\x18n \x01(\bR\x06gather\"J\n" +
 	"\bCloseJob\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\xb4\x02\n" +

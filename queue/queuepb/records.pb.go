@@ -1200,7 +1200,9 @@ type Coming struct {
 	// When the latest document arrived, Unix nanoseconds.
 	Since int64 `protobuf:"varint,6,opt,name=since,proto3" json:"since,omitempty"`
 	// As in Job.
-	HoldUntil     int64 `protobuf:"varint,7,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
+	HoldUntil int64 `protobuf:"varint,7,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
+	// The end of the hold that waits for the job to be closed (AttachDocument.gather); 0: there was none.
+	GathersUntil  int64 `protobuf:"varint,110,opt,name=gathers_until,json=gathersUntil,proto3" json:"gathers_until,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1280,6 +1282,13 @@ func (x *Coming) GetSince() int64 {
 func (x *Coming) GetHoldUntil() int64 {
 	if x != nil {
 		return x.HoldUntil
+	}
+	return 0
+}
+
+func (x *Coming) GetGathersUntil() int64 {
+	if x != nil {
+		return x.GathersUntil
 	}
 	return 0
 }
@@ -3425,7 +3434,7 @@ const file_records_proto_rawDesc = "" +
 	"\aearlier\x18\x01 \x01(\x04R\aearlier\x12\x14\n" +
 	"\x05later\x18\x02 \x01(\x04R\x05later\x12\x16\n" +
 	"\x06device\x18\x03 \x01(\x04R\x06device\x12/\n" +
-	"\x06coming\x18\x04 \x01(\v2\x17.printq.queue.v1.ComingR\x06coming\"\xb5\x01\n" +
+	"\x06coming\x18\x04 \x01(\v2\x17.printq.queue.v1.ComingR\x06coming\"\xda\x01\n" +
 	"\x06Coming\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x12\n" +
 	"\x04hold\x18\x02 \x01(\bR\x04hold\x12\x1a\n" +
@@ -3434,7 +3443,8 @@ const file_records_proto_rawDesc = "" +
 	"\x06device\x18\x05 \x01(\x04R\x06device\x12\x14\n" +
 	"\x05since\x18\x06 \x01(\x03R\x05since\x12\x1d\n" +
 	"\n" +
-	"hold_until\x18\a \x01(\x03R\tholdUntil\"\xa2\x01\n" +
+	"hold_until\x18\a \x01(\x03R\tholdUntil\x12#\n" +
+	"\rgathers_until\x18n \x01(\x03R\fgathersUntil\"\xa2\x01\n" +
 	"\vRestoredJob\x12\x19\n" +
 	"\bwas_held\x18\x01 \x01(\bR\awasHeld\x12\x1e\n" +
 	"\n" +
