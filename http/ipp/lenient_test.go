@@ -272,3 +272,18 @@ func TestTestPageOfCUPS(t *testing.T) {
 		}
 	}
 }
+
+// If lp fails for one of its files, none has begun to print.
+func TestLpWithSeveralFiles(t *testing.T) {
+	n := newNode("office")
+	n.Start("office")
+	run, page := clientOf(t, handler(t, n)), file(t, "a page")
+	out, err := run("lp", "-d", "office", page, file(t, ""), page)
+	if j := jobs(n)[0]; err == nil || queue.JobState(j.State) != queue.Canceled || len(j.Attempts) > 0 {
+		t.Fatalf("lp says %q (%v), and the job is %v: want it canceled before it began", out, err, j)
+	}
+	out, err = run("lp", "-d", "office", page, file(t, "another"))
+	if all := jobs(n); err != nil || len(all) != 3 || len(all[1].Attempts) == 0 || queue.JobState(all[2].State) != queue.Pending {
+		t.Errorf("lp says %q (%v), and the jobs are %v: want both documents on their way", out, err, all)
+	}
+}

@@ -58,6 +58,7 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 	}
 	m := decided.Attach(j.Job)
 	m.UnseenFor, m.Last, m.Number = int64(max(h.options.DuplicateWindow, 0)), bool(last), q.documentNumber(j.Id)
+	m.Gather = !m.Last && c.printer.Edition >= queue.Edition(queue.ClientVersion)
 	err = h.attach(ctx, m, doc.Inline)
 	if errors.Is(err, node.ErrUnknown) {
 		// After an internal error CUPS stops its queue. After this one it asks for the job, and repeats it if the document is missing.
