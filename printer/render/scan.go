@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"image"
+	"image/jpeg"
 	"io"
 
 	"golang.org/x/image/tiff"
@@ -24,7 +25,6 @@ type scanned struct {
 	dpi       [2]float64
 	held      position
 	fax       bool // it is compressed as in a fax
-	tiled     bool
 	blackZero bool // 0 is black, 1 is white
 }
 
@@ -90,8 +90,6 @@ func (d *scan) describe(at uint32) (next uint32, err error) {
 			if dpi := d.fraction(d.order.Uint32(fields[8:])); dpi >= 1 {
 				page.dpi[tag-282] = dpi
 			}
-		case tag == 322:
-			page.tiled = true
 		case tag == 296 && short == 3:
 			unit = 2.54 // dots in a centimeter
 		}
@@ -120,7 +118,11 @@ func (d *scan) size(page int) (Size, error) {
 	if page < 1 || page > len(d.pages) {
 		return Size{}, failure.NoPage
 	}
-	config, err := tiff.DecodeConfig(d.file(page))
+	dir, err := d.directory(page)
+	if err != nil {
+		return Size{}, failure.Damaged
+	}
+	config, err := dir.config()
 	if err != nil {
 		return Size{}, scanFailure(err)
 	}
@@ -140,49 +142,33 @@ func (d *scan) draw(page int, l Look, put sink) error {
 	if err != nil {
 		return err
 	}
-	picture, err := d.decode(page)
+	dir, err := d.directory(page)
+	if err != nil {
+		return failure.Damaged
+	}
+	picture, err := dir.decode()
 	if err != nil {
 		return scanFailure(err)
 	}
 	p := d.pages[page-1]
 	if gray, is := picture.(*image.Gray); is && p.fax && p.blackZero { // both decoders take 0 for white
-		for i := range gray.Pix {
-			gray.Pix[i] ^= 0xff
-		}
+		invert(gray)
 	}
 	return scale(picture, p.held, size, l, put)
 }
 
-func (d *scan) decode(page int) (image.Image, error) {
-	if p := d.pages[page-1]; !p.fax || p.tiled {
-		return tiff.Decode(d.file(page))
+func invert(gray *image.Gray) {
+	for i := range gray.Pix {
+		gray.Pix[i] ^= 0xff
 	}
-	return d.decodeFax(page)
 }
 
 func scanFailure(err error) error {
-	if errors.As(err, new(tiff.UnsupportedError)) {
+	if code, is := errors.AsType[failure.Code](err); is {
+		return code
+	}
+	if errors.As(err, new(tiff.UnsupportedError)) || errors.As(err, new(jpeg.UnsupportedError)) {
 		return failure.Unknown
 	}
 	return failure.Damaged
-}
-
-// file returns the TIFF as if a page were its first one. Package tiff decodes no other.
-func (d *scan) file(page int) io.Reader {
-	f := scanFile{source: d.source}
-	d.order.PutUint32(f.first[:], d.pages[page-1].directory)
-	return f
-}
-
-type scanFile struct {
-	*source
-	first [4]byte
-}
-
-func (f scanFile) ReadAt(p []byte, offset int64) (int, error) {
-	n, err := f.source.ReadAt(p, offset)
-	if offset == 0 && n >= 8 {
-		copy(p[4:8], f.first[:])
-	}
-	return n, err
 }

@@ -27,22 +27,17 @@ const (
 )
 
 // decodeFax decodes a page of fax-compressed strips, whose size has been checked.
-func (d *scan) decodeFax(page int) (image.Image, error) {
-	config, err := tiff.DecodeConfig(d.file(page))
+func (d directory) decodeFax() (image.Image, error) {
+	config, err := tiff.DecodeConfig(d.file())
 	if err != nil || max(config.Width, config.Height) > maxFaxSide {
 		return nil, failure.Damaged
 	}
-	fields, _, err := readDirectory(d.source, d.order, d.pages[page-1].directory)
-	if err != nil {
-		return nil, err
-	}
-	first := func(tag uint16) int64 { return append(d.numbers(fields, tag), 0)[0] }
-	format := fax.Format{Coding: faxCoding(first(compressionTag), first(t4OptionsTag)), LowBitFirst: first(fillOrderTag) == 2}
+	format := fax.Format{Coding: faxCoding(d.first(compressionTag), d.first(t4OptionsTag)), LowBitFirst: d.first(fillOrderTag) == 2}
 	rows := config.Height
-	if n := first(rowsPerStripTag); n > 0 && n < int64(rows) {
-		rows = int(n)
+	if n := d.first(rowsPerStripTag); n > 0 && n < rows {
+		rows = n
 	}
-	offsets, lengths := d.numbers(fields, stripOffsetsTag), d.numbers(fields, stripBytesTag)
+	offsets, lengths := d.numbers(stripOffsetsTag), d.numbers(stripBytesTag)
 	picture := image.NewGray(image.Rect(0, 0, config.Width, config.Height))
 	for i, bad, read := 0, 0, int64(0); i*rows < config.Height; i++ {
 		if i >= min(len(offsets), len(lengths)) {
@@ -64,7 +59,7 @@ func (d *scan) decodeFax(page int) (image.Image, error) {
 	return picture, nil
 }
 
-func faxCoding(compression, t4Options int64) fax.Coding {
+func faxCoding(compression, t4Options int) fax.Coding {
 	switch {
 	case compression == 2:
 		return fax.Huffman
@@ -77,11 +72,9 @@ func faxCoding(compression, t4Options int64) fax.Coding {
 }
 
 // numbers returns the values of a field of type SHORT or LONG, or none if they cannot be read.
-func (d *scan) numbers(fields []byte, tag uint16) (values []int64) {
-	for len(fields) > 0 && d.order.Uint16(fields) != tag {
-		fields = fields[fieldSize:]
-	}
-	if len(fields) == 0 {
+func (d directory) numbers(tag uint16) (values []int64) {
+	fields := d.field(tag)
+	if fields == nil {
 		return nil
 	}
 	const short = 3
