@@ -37,7 +37,11 @@ func newScanner(edition uint32, format string) scanner {
 	case URF:
 		return newRasterScanner(urfFormat())
 	case PostScript:
-		return new(dscScanner)
+		return &dscScanner{readsCode: edition >= 2}
+	case PCLXL:
+		if edition >= 2 {
+			return &whole{count: new(xlCounter)}
+		}
 	case PCL:
 		return &whole{count: new(pclCounter)}
 	case JPEG, PNG:

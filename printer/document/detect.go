@@ -29,12 +29,14 @@ func nameOf(format string) string {
 	return cmp.Or(languages[format], format)
 }
 
-// A detector finds the format of a document of edition 1. The zero value goes by the bytes alone.
+// A detector finds the format of a document of edition 1 or later. The zero value goes by the bytes alone.
 type detector struct {
+	edition  uint32
 	declared string   // Text for all kinds of plain text; "": none
 	formats  []string // that the device reads; nil: not known
 	anyBytes bool     // the device can also be sent what is in none of these formats
 	raw      bool
+	framed   bool
 	wide     bool // text has several bytes for each character, so any byte may occur in it
 }
 
@@ -42,6 +44,7 @@ var wideCharset = regexp.MustCompile(`(?i)^(?:utf|ucs)[-_]?(?:16|32|2|4)`)
 
 func newDetector(h Hints) detector {
 	d := detector{
+		edition: h.Edition, framed: h.Framed,
 		declared: declaredFormat(h.Declared), wide: h.Charset != "" && wideCharset.MatchString(h.Charset),
 		raw: h.Raw || strings.HasPrefix(strings.ToLower(h.Declared), "application/vnd.cups-raw"),
 	}
@@ -78,12 +81,14 @@ func (d detector) format(head []byte, pjl header) (format, unconfirmed string, e
 	}
 	format = d.weigh(content)
 	switch {
-	case d.raw && languages[format] != "" && d.maySpeak(format):
+	case d.raw && languages[format] != "" && d.maySpeak(format) && pjl.preamble == nil: // no language must be entered before one
 		return format, "", nil
 	case d.raw:
 		return OctetStream, "", nil
 	case pjl.size > maxHeader, len(pjl.settings) > maxSettings && unwraps(format):
 		return "", "", unreadable("its PJL header has more than %d bytes or %d settings; %s", maxHeader, maxSettings, rawRemedy)
+	case d.skipsPreamble(format, pjl) && ticketPIN.Match(pjl.preamble):
+		return "", "", unreadable("its job ticket asks for a PIN, which the printer would not get; %s, for a device with pjl=off", rawRemedy)
 	case wrapped && format == OctetStream && (d.speaks(PCL) || d.speaks(PostScript)): // it may be the maker's own language
 		return format, "", nil
 	case format == ESCPOS && !d.speaks(format) && d.senses(): // it has no media type that the device could list
@@ -99,6 +104,10 @@ func (d detector) format(head []byte, pjl header) (format, unconfirmed string, e
 		return OctetStream, nameOf(format), nil
 	}
 	return format, "", d.check(format)
+}
+
+func (d detector) skipsPreamble(format string, pjl header) bool {
+	return pjl.preamble != nil && !d.raw && dropsPreamble(format, d.framed)
 }
 
 // labelLanguages are those of which many label printers read several: Zebra's also take EPL or CPCL, and other makers emulate ZPL.
@@ -175,6 +184,9 @@ var (
 func (d detector) sniff(head []byte) string {
 	start := head[:min(len(head), SniffLen)]
 	signed := cmp.Or(sniffMagic(start), sniffForeign(start))
+	if d.edition >= 2 && isXL(start) {
+		return PCLXL
+	}
 	if signed == PCLXL || signed == "application/rtf" || signed != "" && signed != "text/html" && !isText(start) {
 		return signed
 	}
@@ -186,10 +198,10 @@ func (d detector) sniff(head []byte) string {
 		return PDF
 	case pdfStart(head) >= 0 && (len(head) >= window || bytes.Contains(head, []byte("%%EOF")) || !isText(head)):
 		return PDF
-	case signed == "text/html":
+	case signed == "text/html" && (d.edition < 2 || markupOf(head) == webPage):
 		return signed
 	case isUTF16(start):
-		return Text
+		return d.text(head)
 	}
 	if format := d.labelLanguage(rest); format != "" {
 		return format
@@ -201,9 +213,17 @@ func (d detector) sniff(head []byte) string {
 		return format
 	}
 	if isLinePrinterText(head) {
-		return Text
+		return d.text(head)
 	}
 	return OctetStream
+}
+
+// text returns the format of a document that consists of characters.
+func (d detector) text(head []byte) string {
+	if d.edition >= 2 && markupOf(head) == webPage {
+		return "text/html"
+	}
+	return Text
 }
 
 const utf8Mark = "\xef\xbb\xbf"

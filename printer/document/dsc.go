@@ -53,6 +53,13 @@ type dscScanner struct {
 	tail       int64 // offset of the trailer
 	declared   value // %%Pages
 	order      value // %%PageOrder
+
+	// Without readsCode, any mention of the joinWords before the first page keeps the document whole.
+	readsCode      bool
+	code           psCode
+	front          []byte // the lines before the first page
+	mentions       bool   // one of them has one of the joinWords
+	mentionsCopies bool
 }
 
 // A value belongs to a comment that may be deferred to the trailer.
@@ -110,7 +117,11 @@ func (s *dscScanner) endLine(unit func(Span)) {
 		s.doubt = string(bytes.TrimRight(s.line, " \t")) != "%!PS-Adobe-3.0" // also doubts EPSF, queries and exit server jobs
 		return
 	}
-	s.copies = s.copies || asksForCopies(s.line)
+	if s.readsCode && s.part <= dscProlog && !s.doubt {
+		s.mentionsCopies = s.mentionsCopies || asksForCopies(s.line)
+	} else {
+		s.copies = s.copies || asksForCopies(s.line)
+	}
 	s.checkPlace()
 	if !s.inside && bytes.HasPrefix(s.line, []byte("%%")) {
 		name, words, _ := bytes.Cut(s.line[2:], []byte(":"))
@@ -125,12 +136,37 @@ func (s *dscScanner) checkPlace() {
 		if len(s.line) < 2 || s.line[0] != '%' || s.line[1] <= ' ' || s.line[1] > '~' {
 			s.part = dscProlog
 		}
-		s.doubt = s.doubt || s.long || joinsPages(s.line)
+		s.checkFront()
 	case dscProlog:
-		s.doubt = s.doubt || s.long || joinsPages(s.line)
+		s.checkFront()
+	case dscPage:
+		if s.readsCode && !s.doubt {
+			s.code.readPageLine(s.line)
+			s.doubt = s.code.joins
+		}
 	case dscEnd:
 		s.doubt = s.doubt || len(bytes.Trim(s.line, " \t\x04\x00")) > 0
 	}
+}
+
+// checkFront takes a line before the first page.
+func (s *dscScanner) checkFront() {
+	if s.doubt = s.doubt || s.long; s.doubt {
+		return
+	}
+	s.mentions = s.mentions || joinsPages(s.line)
+	if s.doubt = s.mentions && !s.readsCode || s.readsCode && s.begun > dscHead; s.readsCode {
+		s.front = append(append(s.front, s.line...), '\n')
+	}
+}
+
+// endFront is called when the first page begins.
+func (s *dscScanner) endFront() {
+	if s.mentions && !s.doubt {
+		s.code.readProlog(s.front)
+		s.doubt = s.code.joins
+	}
+	s.head, s.front = s.begun, nil
 }
 
 func (s *dscScanner) comment(name string, words []byte, unit func(Span)) {
@@ -207,7 +243,7 @@ func (s *dscScanner) page(words []byte, unit func(Span)) {
 	s.endPage(unit)
 	s.count++
 	if s.count == 1 {
-		s.head = s.begun
+		s.endFront()
 	}
 	place := bytes.Fields(words)
 	s.doubt = s.doubt || s.part >= dscTrailer || len(place) < 2 || string(place[len(place)-1]) != strconv.Itoa(s.count)
@@ -226,7 +262,8 @@ func (s *dscScanner) rest() (Span, bool) { return Span{}, false }
 // pages are not known if the document contradicts itself.
 func (s *dscScanner) pages() int {
 	declared, err := strconv.Atoi(s.declared.text)
-	if !s.conforming || s.copies || s.depth > 0 || s.skipBytes > 0 || s.skipLines > 0 || err == nil && declared != s.count {
+	copies := s.copies || s.mentionsCopies && s.doubt
+	if !s.conforming || copies || s.depth > 0 || s.skipBytes > 0 || s.skipLines > 0 || err == nil && declared != s.count {
 		return 0
 	}
 	return s.count

@@ -27,6 +27,8 @@ type Hints struct {
 	Raw bool
 	// Speaks are the formats that the device reads natively; nil: not known.
 	Speaks []string
+	// Framed says that the device may get PJL before the document.
+	Framed bool
 }
 
 // Found is what [Read] finds out about a document.
@@ -45,6 +47,15 @@ type Found struct {
 	// Unconfirmed is set if the document is in none of the device's known languages, but may print all the same. It completes
 	// the sentence "it is …". The format is then OctetStream, so the device gets the bytes unchanged.
 	Unconfirmed string
+
+	// The rest is found from edition 2 on.
+
+	// Markup is set for HTML or XML that prints as text, although it was not declared to be text.
+	Markup bool
+	// PreambleSkipped is set if the device does not get what a driver has put before the document's PJL, such as a job ticket.
+	PreambleSkipped bool
+	// Label is the size that the first label in ZPL or EPL sets.
+	Label Dots
 }
 
 // Read is like [Receive], but also uses what the sender declared and what the device speaks. store gets the bytes of body
@@ -58,7 +69,7 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 	var none S
 	source := &stickyReader{r: body}
 	space := headSpaces.Get().(*[headSpace]byte)
-	head, pjl, err := readHead(source, space[:])
+	head, pjl, err := readHead(h.Edition, source, space[:])
 	if err != nil {
 		return none, Found{}, &ReadError{err}
 	}
@@ -67,14 +78,18 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 	if err != nil {
 		return none, Found{}, err
 	}
-	found := Found{Original: declared, Unconfirmed: unconfirmed}
+	found := Found{Original: declared, Unconfirmed: unconfirmed, PreambleSkipped: d.skipsPreamble(format, pjl)}
 	if declared == "" {
 		found.Original = Sniff(head)
 	}
-	payload := &trimmer{to: &Counter{scan: newScanner(h.Edition, format)}}
-	if unwraps(format) {
-		found.Settings, payload.skip = pjl.settings, payloadStart(format, head, pjl)
+	counted, skip := format, len(pjl.preamble)
+	switch {
+	case unwraps(format):
+		found.Settings, skip = pjl.settings, payloadStart(format, head, pjl)
+	case h.Edition >= 2 && (format == PCL || format == PCLXL) && isXL(head[pjl.size:]): // some clients declare both as PCL
+		counted, skip = PCLXL, pjl.size
 	}
+	payload := &trimmer{to: &Counter{scan: newScanner(h.Edition, counted)}, skip: skip}
 	if unwraps(format) && pjl.size > 0 || format == Text && len(head) >= window || format == EPL || format == TSPL || isFigure(head) {
 		payload.hold = maxTrailer
 	}
@@ -82,6 +97,10 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 	if err = cmp.Or(source.failure(), err); err == nil {
 		found.Info, found.Separable, err = d.finish(format, pjl, payload.to, payload.tail)
 		found.noteFlaws(payload.to.scan, head, payload.tail)
+		if h.Edition >= 2 {
+			found.Label = labelSize(found.Format, payload.to.scan, head)
+			found.Markup = found.Format == Text && d.declared != Text && markupOf(head) != noMarkup
+		}
 	}
 	if err != nil {
 		return none, Found{}, err
@@ -103,7 +122,7 @@ func (d detector) finish(format string, pjl header, count *Counter, tail []byte)
 	_, _ = count.Write(tail)
 	info = infoOf(format, count)
 	switch {
-	case format == Text && (d.wide || count.scan.broken()), languages[format] != "" && (pjl.asksForCopies() || pjl.size > 0 && !pjl.exits):
+	case format == Text && (d.wide || count.scan.broken()), languages[format] != "" && (pjl.asksForCopies() || pjl.size > len(pjl.preamble) && !pjl.exits):
 		info.Pages, info.Units = 0, 1
 	case format == Text && d.escapeLanguage(tail) == ESCPOS: // the only command of a long receipt may be the cut
 		info, err = Info{Format: ESCPOS, Units: 1}, d.check(ESCPOS)
@@ -111,7 +130,7 @@ func (d detector) finish(format string, pjl header, count *Counter, tail []byte)
 		separable = count.units < MaxUnits
 	case format == PDF && pjl.size > 0 && count.scan.(*whole).count.(*pdfCounter).headers > 1: // only one of them would print
 		err = unreadable("its PJL contains several PDFs; send each as a job of its own; %s", rawRemedy)
-	case format == PostScript && d.raw: // each page would get a copy of the prolog
+	case format == PostScript && d.raw, pjl.preamble != nil && !unwraps(format): // each page would get a copy of what precedes the first
 		info.Units = 1
 	default:
 		separable = info.Pages == info.Units && slices.Contains([]string{ZPL, PostScript, PWG, URF}, format)

@@ -3,6 +3,7 @@ package document
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -23,6 +24,7 @@ func on(formats ...string) Hints { return Hints{Edition: 1, Speaks: formats} }
 
 func (h Hints) as(declared string) Hints { h.Declared = declared; return h }
 func (h Hints) raw() Hints               { h.Raw = true; return h }
+func (h Hints) latest() Hints            { h.Edition = 2; return h }
 
 // mustRead checks that the document is stored unchanged.
 func mustRead(t testing.TB, doc string, h Hints) Found {
@@ -64,7 +66,7 @@ func TestReadLanguages(t *testing.T) {
 	} {
 		for _, doc := range c.docs {
 			own := on(c.want.Format, OctetStream)
-			for _, h := range []Hints{on(), own, own.as("text/plain;charset=UTF-8"), own.as(OctetStream)} {
+			for _, h := range []Hints{on(), own, own.latest(), own.as("text/plain;charset=UTF-8"), own.as(OctetStream)} {
 				if got := mustRead(t, doc, h).Info; got != c.want {
 					t.Errorf("%.60q with %v: got %v, want %v", doc, h, got, c.want)
 				}
@@ -86,7 +88,7 @@ func TestReadText(t *testing.T) {
 		"%PDF-1.4 is not supported", "GIF89a is old", "@PJL is a prefix\n", "SIZE 10\nPRINT 2 copies\n", "A12\nB7\nP1\n", "N\n",
 		"0109501101530003\x1d21ABC", "JSE1234567890ABCDEFGH", "G0U1234567890ABCDEFGH", "SGVsbG8sIHRoaXMgaXMgdGV4dA==",
 	} {
-		for _, h := range []Hints{on(), on(ZPL), on(EPL), on(TSPL), on(ESCPOS), on(PostScript), on(PCL).as("text/csv")} {
+		for _, h := range []Hints{on(), on(ZPL), on(ZPL).latest(), on(EPL), on(TSPL), on(ESCPOS), on(PostScript), on(PCL).as("text/csv")} {
 			if strings.Contains(doc, "\x1b") && (h.Speaks == nil || h.Speaks[0] == ESCPOS) {
 				continue // the printer may know the command
 			}
@@ -256,36 +258,44 @@ func FuzzRead(f *testing.F) {
 		f.Add(inputs(f)(name))
 	}
 	f.Add("~CC++XA+LH1+FDa+ISA+TOA,B+XZ~JA~DYA,B,G,1,1,x+XA+ID*+FDb+XZ")
+	f.Add(xl(binary.BigEndian, 1, 1) + pjlline.UEL)
+	f.Add(aTicket + enterPostScript + ps())
+	f.Add(ps("%%EndProlog", "/both { <</Duplex true>> setpagedevice } def (a\\)) false both\n%%EndProlog"))
 	f.Fuzz(func(t *testing.T, doc string) {
-		_, found, err := Read(strings.NewReader(doc), on(), io.ReadAll)
-		_, slowly, _ := Read(strings.NewReader(doc), on(), func(r io.Reader) ([]byte, error) { return io.ReadAll(iotest.OneByteReader(r)) })
-		if found.Info != slowly.Info {
-			t.Fatalf("got %v, and byte by byte %v", found, slowly)
-		}
-		if err != nil {
-			return
-		}
-		s, err := Payload(found.Format, strings.NewReader(doc), int64(len(doc)))
-		if n := len(splitAll(t, doc[s.Off:][:s.Len], found.Info)); err != nil || n != int(found.Units) {
-			t.Fatalf("counted %v, split into %d: %v", found, n, err)
-		}
-		if found.Format != ZPL {
-			return
-		}
-		all := make([]int, found.Units)
-		for i := range all {
-			all[i] = i + 1
-		}
-		if got := sendLabels(t, doc, all...); got != doc {
-			t.Errorf("the printer gets %q", got)
-		}
-		sendLabels(t, doc, len(all), 1)
+		checkRead(t, 1, doc)
+		checkRead(t, 2, doc)
 	})
+}
+
+func checkRead(t *testing.T, edition uint32, doc string) {
+	_, found, err := Read(strings.NewReader(doc), Hints{Edition: edition}, io.ReadAll)
+	_, slowly, _ := Read(strings.NewReader(doc), Hints{Edition: edition}, func(r io.Reader) ([]byte, error) { return io.ReadAll(iotest.OneByteReader(r)) })
+	if found.Info != slowly.Info {
+		t.Fatalf("got %v, and byte by byte %v", found, slowly)
+	}
+	if err != nil {
+		return
+	}
+	s, err := PayloadEdition(edition, found.Format, true, strings.NewReader(doc), int64(len(doc)))
+	if n := len(splitEdition(t, edition, doc[s.Off:][:s.Len], found.Info)); err != nil || n != int(found.Units) {
+		t.Fatalf("counted %v, split into %d: %v", found, n, err)
+	}
+	if found.Format != ZPL {
+		return
+	}
+	all := make([]int, found.Units)
+	for i := range all {
+		all[i] = i + 1
+	}
+	if got := sendLabels(t, doc, all...); got != doc {
+		t.Errorf("the printer gets %q", got)
+	}
+	sendLabels(t, doc, len(all), 1)
 }
 
 func BenchmarkRead(b *testing.B) {
 	doc := strings.Repeat("Item 12, one of many      2.50\n", 33)
-	for edition := range uint32(2) {
+	for edition := range uint32(3) {
 		b.Run(fmt.Sprint("edition ", edition), func(b *testing.B) {
 			for b.Loop() {
 				_, _, _ = Read(strings.NewReader(doc), Hints{Edition: edition}, func(r io.Reader) (int64, error) { return io.Copy(io.Discard, r) })

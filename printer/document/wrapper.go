@@ -32,14 +32,15 @@ type header struct {
 	language string // that it enters, in upper case
 	exits    bool   // it has an exit sequence, which a text about PJL does not
 	settings []Setting
+	preamble []byte // with which the document begins; it is part of size
 }
 
 // readHead reads the PJL header of a document and the window after it.
-func readHead(r io.Reader, space []byte) (head []byte, h header, err error) {
+func readHead(edition uint32, r io.Reader, space []byte) (head []byte, h header, err error) {
 	buffer := bytes.NewBuffer(space[:0])
 	for err == nil && buffer.Len() < h.size+window && h.size <= maxHeader {
 		_, err = io.CopyN(buffer, r, window)
-		h = parseHeader(buffer.Bytes())
+		h = parseHeaderEdition(edition, buffer.Bytes())
 	}
 	if err == io.EOF {
 		err = nil
@@ -77,7 +78,7 @@ func parseHeader(head []byte) (h header) {
 }
 
 func (h header) asksForCopies() bool {
-	return slices.ContainsFunc(h.settings, func(s Setting) bool {
+	return h.preamble != nil && ticketCopies.Match(h.preamble) || slices.ContainsFunc(h.settings, func(s Setting) bool {
 		return (s.Name == "COPIES" || s.Name == "QTY") && strings.TrimLeft(s.Value, "0") != "1"
 	})
 }
@@ -125,14 +126,23 @@ func trailerLen(tail []byte) int {
 }
 
 // Payload returns the part of a PDF, an image or a raster that is the document proper: without the PJL around it, and without
-// junk before a PDF. For other formats it returns all of doc. It does not apply to jobs of edition 0.
+// junk before a PDF. For other formats it returns all of doc. It follows edition 1, and does not apply to jobs of edition 0.
 func Payload(format string, doc io.ReaderAt, size int64) (Section, error) {
-	if format = Canonical(format); !unwraps(format) {
+	return PayloadEdition(1, format, false, doc, size)
+}
+
+// PayloadEdition is like [Payload] for a job of the given edition. With framed, the device gets PJL before the document. From
+// edition 2 on, one in a printer's language then loses its driver's preamble.
+func PayloadEdition(edition uint32, format string, framed bool, doc io.ReaderAt, size int64) (Section, error) {
+	if format = Canonical(format); !unwraps(format) && (edition < 2 || !dropsPreamble(format, framed)) {
 		return Section{Len: size}, nil
 	}
-	head, h, err := readHead(io.NewSectionReader(doc, 0, size), nil)
+	head, h, err := readHead(edition, io.NewSectionReader(doc, 0, size), nil)
 	if err != nil {
 		return Section{}, fmt.Errorf("read the document's header: %w", err)
+	}
+	if n := int64(len(h.preamble)); !unwraps(format) {
+		return Section{n, size - n}, nil
 	}
 	start := int64(payloadStart(format, head, h))
 	if h.size == 0 {

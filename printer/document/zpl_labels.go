@@ -14,6 +14,7 @@ type labelScanner struct {
 	last   Span // the latest label, which is not reported until another follows
 	count  int
 	unsure bool // a stored format has a quantity of its own
+	size   zplSize
 }
 
 func newLabelScanner() *labelScanner {
@@ -22,7 +23,7 @@ func newLabelScanner() *labelScanner {
 	return l
 }
 
-func (l *labelScanner) note(name string, _ []byte) {
+func (l *labelScanner) note(name string, parameters []byte) {
 	if !l.inFormat || l.command[0] != l.caret {
 		return
 	}
@@ -34,6 +35,8 @@ func (l *labelScanner) note(name string, _ []byte) {
 	case "IS": // ^ISname,print
 		p := l.parameters()
 		l.stores = l.stores || len(p) > 1 && strings.EqualFold(p[1], "N")
+	case "PW", "LL", "MU", "JM":
+		l.size.note(name, parameters)
 	}
 }
 
@@ -50,6 +53,7 @@ func (l *labelScanner) write(p []byte, unit func(Span)) {
 		if !l.endFormat() {
 			return
 		}
+		l.size.print()
 		if l.last.Len > 0 {
 			unit(l.last)
 		}

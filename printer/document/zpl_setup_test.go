@@ -7,9 +7,14 @@ import (
 	"testing"
 )
 
-func splitAll(t *testing.T, doc string, info Info) (spans []Span) {
+func splitAll(t *testing.T, doc string, info Info) []Span {
 	t.Helper()
-	for s := SplitEdition(1, info.Format, int(info.Units), strings.NewReader(doc), int64(len(doc))); ; {
+	return splitEdition(t, 1, doc, info)
+}
+
+func splitEdition(t *testing.T, edition uint32, doc string, info Info) (spans []Span) {
+	t.Helper()
+	for s := SplitEdition(edition, info.Format, int(info.Units), strings.NewReader(doc), int64(len(doc))); ; {
 		span, err := s.Next()
 		if err == io.EOF {
 			return spans
