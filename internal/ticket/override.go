@@ -41,8 +41,12 @@ func Overrides(options Options, format string, head []byte) (warnings []Warning)
 	return warnings
 }
 
-// several is a number above 1.
-const several = `0*(?:[2-9]|[1-9]\d)`
+const (
+	// several is a number above 1.
+	several = `0*(?:[2-9]|[1-9]\d)`
+	// severalLabels is the rest of a print command in EPL or TSPL: the number of labels, and that of the copies of each.
+	severalLabels = `(?:` + several + `\d*(?: *, *\d+)?|\d+ *, *` + several + `\d*) *(?:[\r\n]|$)`
+)
 
 var (
 	pjlCopies = regexp.MustCompile(`@PJL +SET +(?:COPIES|QTY) *= *` + several)
@@ -51,6 +55,9 @@ var (
 		document.PostScript: regexp.MustCompile(`(?:NumCopies|#copies)\s+` + several),
 		document.PCL:        regexp.MustCompile(`\x1b&l(?:\d*[a-z])*` + several + `\d*[xX]`),
 		document.PCLXL:      regexp.MustCompile(`\x{fffd}[\x02-\x7f]\x00\x{fffd}\x31`),
+		document.ZPL:        regexp.MustCompile(`\^[Pp][Qq] *` + several),
+		document.EPL:        regexp.MustCompile(`[\r\n] *PA? *` + severalLabels),
+		document.TSPL:       regexp.MustCompile(`[\r\n] *(?i:PRINT) +` + severalLabels),
 	}
 )
 
@@ -65,9 +72,21 @@ func MultipliedCopies(copies uint32, format string, head []byte) []Warning {
 	return []Warning{{Option: "copies", Code: Overridden, Message: message}}
 }
 
-// Flaws warns of what will not come out of a document on any device.
+// Flaws warns of what was found wrong with a document when it was received.
 func Flaws(found document.Found) []Warning {
+	warnings := flaws(found)
+	if found.PreambleSkipped {
+		warnings = append(warnings, Warning{Code: Flaw + "preamble", Message: "the job ticket or commands that a driver has put before the " +
+			"document are left out, since they would print as text: set job options instead, or send it with raw=true to a device with pjl=off"})
+	}
+	return warnings
+}
+
+func flaws(found document.Found) []Warning {
 	switch {
+	case found.Markup:
+		return []Warning{{Code: Flaw + "markup", Message: "the document is HTML or XML, and its tags print as text: " +
+			"save it as a PDF, or declare it as text/plain to drop this warning"}}
 	case found.Portfolio:
 		return []Warning{{Code: Flaw + "portfolio", Message: "only the cover of this PDF portfolio prints: send each of its files as a job"}}
 	case found.Unfinished && found.Format == document.ZPL:
