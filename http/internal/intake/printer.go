@@ -34,6 +34,7 @@ type Device struct {
 	Drawing device.Drawing
 	// unheard says that it has yet to tell what it can do.
 	unheard bool
+	pjl     bool
 }
 
 // For returns the Printer with that status.
@@ -45,7 +46,7 @@ func For(status *node.PrinterStatus) *Printer {
 	maps.Copy(p.Defaults, status.Settings.Defaults)
 	for _, record := range status.Devices {
 		state := profile.State(record)
-		d := Device{Device: profile.Device(record.Uri, state), Drawing: state.Drawing}
+		d := Device{Device: profile.Device(record.Uri, state), Drawing: state.Drawing, pjl: state.Options.PJL}
 		d.unheard = !d.Stores && len(d.Reads) == 0 && (state.Options.Carries == nil || state.Options.PJL && !record.Known)
 		p.Devices, p.speaks = append(p.Devices, d), append(p.speaks, d.Reads...)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"mime"
+	"slices"
 	"strings"
 
 	"printq/internal/ticket"
@@ -103,6 +104,7 @@ func (p *Printer) Receive(r *Request, body io.Reader, store func(io.Reader) (*no
 	}
 	stored, found, err := document.Read(body, document.Hints{
 		Edition: p.Edition, Declared: r.Declared, Charset: option(ticket.Charset), Raw: option(ticket.Raw) == "true", Speaks: p.speaks,
+		Framed: slices.ContainsFunc(p.Devices, Device.frames),
 	}, store)
 	if errors.Is(err, document.ErrUnreadable) {
 		if err = r.Refuse(refusal{node.ErrFormat, err.Error()}); err == nil {

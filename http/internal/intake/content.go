@@ -1,0 +1,26 @@
+package intake
+
+import (
+	"cmp"
+	"slices"
+
+	"printq/internal/ticket"
+	"printq/printer/document"
+)
+
+// labelWarnings compares a label in a printer's language with the media of each device that may print it.
+func (p *Printer) labelWarnings(r *Request, found document.Found) (warnings []ticket.Warning) {
+	if found.Label == (document.Dots{}) {
+		return nil
+	}
+	for _, d := range p.Devices {
+		if d.Drawing.Roll() && slices.Contains(d.Reads, found.Format) {
+			on, _ := d.Drawing.On(cmp.Or(r.Options[ticket.Media], p.Defaults[ticket.Media]))
+			warnings = append(warnings, ticket.LabelSize(found.Label, ticket.Stock{Media: on.Media, Width: on.Width, Length: on.Height, DPI: on.DPI})...)
+		}
+	}
+	return warnings
+}
+
+// frames reports whether the device gets PJL before each document.
+func (d Device) frames() bool { return d.pjl }
