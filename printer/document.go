@@ -10,6 +10,7 @@ import (
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/collate"
+	"printq/printer/internal/setting"
 	"printq/printer/render"
 	"printq/queue"
 )
@@ -63,7 +64,7 @@ func (r *documentReader) open(ctx context.Context, d *Driver, op *Operation) err
 	}
 	document, err := d.log.Document(ctx, w)
 	if err == nil && w.Edition > 0 {
-		document, err = payloadOf(w.Format, document)
+		document, err = payloadOf(op, document)
 	}
 	if err != nil {
 		return fmt.Errorf("document of job %d: %w", w.Job, err)
@@ -81,8 +82,9 @@ func (r *documentReader) open(ctx context.Context, d *Driver, op *Operation) err
 }
 
 // payloadOf returns a document without the PJL or junk around it. After an error, stored is closed.
-func payloadOf(format string, stored Document) (Document, error) {
-	part, err := document.Payload(format, stored, stored.Size())
+func payloadOf(op *Operation, stored Document) (Document, error) {
+	w := op.Work
+	part, err := document.PayloadEdition(w.Edition, w.Format, op.framed && !setting.Raw(w.Options), stored, stored.Size())
 	if err != nil {
 		return nil, errors.Join(err, stored.Close())
 	}
@@ -99,7 +101,7 @@ func (r *documentReader) part(op *Operation, number int, ended bool) (piece devi
 		if r.units, err = newUnitReader(r.document, op.Work); err != nil {
 			return piece, err
 		}
-		r.token = op.Token
+		r.token, r.units.rawText = op.Token, op.rawText
 	}
 	return r.units.unit(number, ended)
 }

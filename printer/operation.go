@@ -48,6 +48,8 @@ type Operation struct {
 	Drawing *device.Drawing
 	// Layout says how a text is divided into pages, if that may be needed.
 	Layout string
+	// framed says that the device gets PJL before the document, and rawText that it gets text unchanged.
+	framed, rawText bool
 	// inspection is set for CountPages.
 	inspection *inspection
 
@@ -112,7 +114,7 @@ func (op *Operation) job() (device.Job, error) {
 	w := op.Work
 	j := device.Job{
 		Cluster: op.Cluster, ID: w.Job, Attempt: w.Attempt, Name: w.Name, User: w.User, Format: op.format(), Options: w.Options,
-		Units: w.Units, Copies: w.Copies, Pages: w.Pages, Start: w.Start, Bytes: w.Bytes,
+		Units: w.Units, Copies: w.Copies, Pages: w.Pages, Start: w.Start, Bytes: w.Bytes, Edition: w.Edition,
 	}
 	var err error
 	if op.Drawing != nil {

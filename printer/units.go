@@ -23,6 +23,8 @@ type unitReader struct {
 	span     document.Span
 
 	labels *document.LabelSetup // nil: the units are not labels
+
+	rawText bool // see device.Choices
 }
 
 // newUnitReader returns a unitReader for a device that has received nothing of the job.
@@ -68,6 +70,9 @@ func (r *unitReader) unit(number int, ended bool) (piece device.Piece, err error
 		if errors.Is(err, document.ErrUnreadable) {
 			err = fmt.Errorf("%w: %w", device.ErrFormat, err)
 		}
+	case r.rawText && w.Edition >= 2 && r.number == r.total && document.Canonical(w.Format) == document.Text:
+		piece.Size = r.document.Size() - r.span.Off
+		piece.Body = io.NewSectionReader(r.document, r.span.Off, piece.Size)
 	case ended:
 		piece.Size, piece.Body, err = document.Ended(w.Format, r.span, r.document)
 	default:

@@ -33,6 +33,8 @@ type Choices struct {
 	Carries func(format, name, value string) bool
 	// PJL says that the device understands PJL.
 	PJL bool
+	// RawText says that the device wants text that is passed through without a byte added or left out.
+	RawText bool
 }
 
 // Rendered stands for rendered pages in calls of Choices.Carries.

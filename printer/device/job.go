@@ -24,6 +24,8 @@ type Job struct {
 	// Start is the number of units before the attempt's first one, over all copies.
 	Start int
 	Bytes int64
+	// Edition is the job's queue.Edition. A print head does not know it.
+	Edition uint32
 }
 
 // Total returns the number of units over all copies.

@@ -23,7 +23,8 @@
 //	            ignores it without an answer, and prints the pages again
 //	timeout=5s  to connect
 //	probe=3s    to answer ECHO
-//	lines=raw   send text unchanged; by default PCL is told that a line feed alone ends a line
+//	lines=raw   send text unchanged; by default PCL is told that a line feed alone ends a line, and the last
+//	            page gets a form feed. With PJL it still does
 //	status=zpl  ask a label printer for its state with ~HS, before and after each label. Implies pjl=off
 //	snmp=PORT   where a socket's host is asked by SNMP for its state and uptime, or off; default 161
 //	baud=N      speed of a serial port, 1200 to 230400; by default it is not changed

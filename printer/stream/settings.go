@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"printq/printer/device"
 	"printq/printer/document"
 )
 
@@ -30,9 +31,9 @@ func (s *sending) settings(number int) (before, after []byte) {
 }
 
 // settingsAt returns where the settings go in a unit that begins with head. PJL or a control-D in front of PostScript would
-// undo them.
-func settingsAt(format string, head []byte) int {
-	if document.Canonical(format) == document.PostScript && len(head) > 0 && head[0] <= ' ' {
+// undo them, and a driver's preamble must come first.
+func settingsAt(j device.Job, head []byte) int {
+	if document.Canonical(j.Format) == document.PostScript && len(head) > 0 && (head[0] <= ' ' || document.HasPreamble(j.Edition, head)) {
 		return max(0, bytes.Index(head, []byte("%!")))
 	}
 	return 0

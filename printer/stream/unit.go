@@ -107,7 +107,7 @@ func wrongSize(number int, got, want int64) error {
 func (s *sending) header(number int, head []byte) (header []byte, used int) {
 	before, _ := s.settings(number)
 	if len(before) > 0 {
-		used, s.job.settingsSent = settingsAt(s.w.Job.Format, head), true
+		used, s.job.settingsSent = settingsAt(s.w.Job, head), true
 	}
 	rawLines := s.d.o.RawLines || setting.Raw(s.w.Job.Options)
 	return slices.Concat(s.job.begin(s.w, number, head, rawLines, s.answers), head[:used], before), used
