@@ -41,6 +41,11 @@ func TestWarningsAboutDocuments(t *testing.T) {
 		{"pclxl", ") HP-PCL XL;2;0\n\xc1\x02\x00\xf8\x31\x44", "copies=2", multiplied},
 		{"pclxl", ") HP-PCL XL;2;0\n\xc1\x01\x00\xf8\x31\x44", "copies=2", ""},
 		{"pdf&pjl=oneway", string(Input(t, "office/pjl-pdf-settings.prn")), "copies=2", multiplied},
+		{"zpl", label + "^PQ3^XZ", "copies=3", multiplied},
+		{"epl", epl + ",3\n", "copies=3", multiplied},
+		{"tspl", tspl + "2\r\n", "copies=3", multiplied},
+
+		{"escpos", "<div><h1>Receipt</h1></div>", "", "document-markup"},
 
 		{"ps", figure, "", unfinished},
 		{"ps", figure + "showpage\n", "", ""},
