@@ -2,6 +2,7 @@ package document
 
 import (
 	"bytes"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -58,7 +59,7 @@ type dscScanner struct {
 	readsCode      bool
 	code           psCode
 	front          []byte // the lines before the first page
-	mentions       bool   // one of them has one of the joinWords
+	mayAsk         bool   // one of them needs the others to be understood
 	mentionsCopies bool
 }
 
@@ -85,10 +86,12 @@ func (s *dscScanner) write(p []byte, unit func(Span)) {
 			s.inside, p = true, p[n:]
 			continue
 		}
-		i := bytes.IndexAny(p, "\r\n")
+		near := p[:min(len(p), dscLine)] // so that a line end that the document does not use is not searched for again and again
+		i := indexAny(near, "\n\r")
 		if i < 0 {
-			s.add(p)
-			return
+			s.add(near)
+			p = p[len(near):]
+			continue
 		}
 		s.add(p[:i])
 		s.at++
@@ -151,18 +154,22 @@ func (s *dscScanner) checkPlace() {
 
 // checkFront takes a line before the first page.
 func (s *dscScanner) checkFront() {
-	if s.doubt = s.doubt || s.long; s.doubt {
-		return
-	}
-	s.mentions = s.mentions || joinsPages(s.line)
-	if s.doubt = s.mentions && !s.readsCode || s.readsCode && s.begun > dscHead; s.readsCode {
+	switch {
+	case s.doubt:
+	case !s.readsCode:
+		s.doubt = s.long || joinsPages(s.line)
+	default:
+		s.doubt, s.mayAsk = s.long || s.begun > dscHead, s.mayAsk || mayAsk(s.line)
+		if cap(s.front)-len(s.front) <= len(s.line) {
+			s.front = slices.Grow(s.front, max(len(s.front), 2*dscLine)) // append would copy it more often
+		}
 		s.front = append(append(s.front, s.line...), '\n')
 	}
 }
 
 // endFront is called when the first page begins.
 func (s *dscScanner) endFront() {
-	if s.mentions && !s.doubt {
+	if s.mayAsk && !s.doubt {
 		s.code.readProlog(s.front)
 		s.doubt = s.code.joins
 	}

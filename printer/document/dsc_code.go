@@ -28,14 +28,30 @@ const (
 	maxPasses = 4
 )
 
+// mayAsk reports whether a line before the first page asks for it, unless it is in a procedure that is never called.
+func mayAsk(line []byte) bool {
+	if !joinsPages(line) {
+		return false
+	}
+	var c psCode
+	c.readLine(line, true)
+	c.end()
+	return c.joins || len(c.procedures) > 0
+}
+
 // readProlog reads everything before the first page.
 func (c *psCode) readProlog(prolog []byte) {
 	for range maxPasses {
-		known := len(c.procedures)
+		read, again := 0, false
 		for line := range bytes.Lines(prolog) {
+			known := len(c.procedures)
 			c.readLine(line, true)
+			read += len(line)
+			for _, name := range c.procedures[known:] { // an earlier procedure may call it
+				again = again || bytes.Count(prolog[:read], name) > 1
+			}
 		}
-		if c.end(); c.joins || len(c.procedures) == known {
+		if c.end(); c.joins || !again {
 			return
 		}
 	}
@@ -130,6 +146,7 @@ func (c *psCode) token(token []byte, joining bool) {
 	if c.key != nil && !asksNothing(c.key, token) {
 		c.ask()
 	}
+	named := c.key != nil // a procedure that has such a name is taken at its word
 	c.key = nil
 	if c.depth == 0 && c.asks {
 		c.afterProcedure(token)
@@ -137,7 +154,7 @@ func (c *psCode) token(token []byte, joining bool) {
 	switch {
 	case token[0] == '{':
 		if c.depth++; c.depth == 1 {
-			c.defines = c.previous
+			c.defines, c.asks = c.previous, named
 		}
 	case token[0] == '}':
 		c.depth = max(c.depth-1, 0)

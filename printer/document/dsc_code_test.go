@@ -41,6 +41,8 @@ func TestPostScriptThatMentionsDuplex(t *testing.T) {
 		{"/a { b } def /b { both } def\n" + both + "a", "", false},
 		{setup + "true setup", "", false},
 		{setup + "9j(q/a{o\ntrue setup", "", false}, // after data that looks like code
+		{"/a { b } def\n/b\n{ <</Duplex true>> setpagedevice }\ndef\na", "", false},
+		{"/Staple { <</Finish 3>> setpagedevice } def", "Staple", false},
 		{both, "both", false},
 		{"", "<</Duplex true>> setpagedevice", false},
 	} {
