@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"image"
 	"image/color"
+	"runtime"
 	"slices"
 
 	"golang.org/x/image/tiff"
@@ -151,6 +152,7 @@ func (d directory) decodePlanes() (image.Image, error) {
 	}
 	picture := image.NewRGBA(image.Rect(0, 0, d.first(widthTag), d.first(lengthTag)))
 	for n := range planes {
+		runtime.GC() // or what was left by the planes of a large page would add up to more than a renderer may have
 		plane, err := d.plane(n)
 		if err != nil {
 			return nil, err
