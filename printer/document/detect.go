@@ -87,8 +87,8 @@ func (d detector) format(head []byte, pjl header) (format, unconfirmed string, e
 		return OctetStream, "", nil
 	case pjl.size > maxHeader, len(pjl.settings) > maxSettings && unwraps(format):
 		return "", "", unreadable("its PJL header has more than %d bytes or %d settings; %s", maxHeader, maxSettings, rawRemedy)
-	case d.skipsPreamble(format, pjl) && ticketPIN.Match(pjl.preamble):
-		return "", "", unreadable("its job ticket asks for a PIN, which the printer would not get; %s, for a device with pjl=off", rawRemedy)
+	case d.skipsPreamble(format, pjl) && ticketWaits.Match(pjl.preamble):
+		return "", "", unreadable("its job ticket asks for a PIN or a later time, which the printer would not get; %s, for a device with pjl=off", rawRemedy)
 	case wrapped && format == OctetStream && (d.speaks(PCL) || d.speaks(PostScript)): // it may be the maker's own language
 		return format, "", nil
 	case format == ESCPOS && !d.speaks(format) && d.senses(): // it has no media type that the device could list

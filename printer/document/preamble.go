@@ -77,5 +77,6 @@ func HasPreamble(edition uint32, head []byte) bool { return edition >= 2 && prea
 
 var (
 	ticketCopies = regexp.MustCompile(`(?:<copies\b[^>]*>|%XRXcopyCount:)\s*0*(?:[2-9]|[1-9]\d)`)
-	ticketPIN    = regexp.MustCompile(`<job-password[\s>]`)
+	// ticketWaits matches a PIN, or a time other than no-hold.
+	ticketWaits = regexp.MustCompile(`<job-password[\s>]|<job-hold-until[^>]*>\s*(?:night|[^n\s<])`)
 )

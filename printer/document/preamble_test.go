@@ -66,9 +66,13 @@ func TestPreambles(t *testing.T) {
 			t.Errorf("%.140q: got %+v, want %v", c.doc, got, c.want)
 		}
 	}
-	secret := strings.Replace(aTicket, "</xpif>", "<job-password>1234</job-password></xpif>", 1) + job
-	if _, _, err := Read(strings.NewReader(secret), framed, io.ReadAll); !errors.Is(err, ErrUnreadable) || !strings.Contains(err.Error(), "PIN") {
-		t.Errorf("a ticket with a PIN: %v", err)
+	for element, refused := range map[string]bool{
+		"<job-password>1234</job-password>": true, "<job-hold-until>night</job-hold-until>": true, "<job-hold-until>no-hold</job-hold-until>": false,
+	} {
+		doc := strings.Replace(aTicket, "</xpif>", element+"</xpif>", 1) + job
+		if _, _, err := Read(strings.NewReader(doc), framed, io.ReadAll); errors.Is(err, ErrUnreadable) != refused {
+			t.Errorf("a ticket with %s: %v", element, err)
+		}
+		mustRead(t, doc, on(PostScript).latest())
 	}
-	mustRead(t, secret, on(PostScript).latest())
 }
