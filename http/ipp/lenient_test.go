@@ -116,8 +116,12 @@ func TestCollectionsForIPP1(t *testing.T) {
 		requested []string
 		want      bool
 	}{
-		{1, nil, false}, {1, []string{"all"}, false},
-		{1, []string{"media-col-default"}, true}, {1, []string{"all", "media-col-database"}, true}, {2, nil, true}, {2, []string{"all"}, true},
+		{1, nil, false},
+		{1, []string{"all"}, false},
+		{1, []string{"media-col-default"}, true},
+		{1, []string{"all", "media-col-database"}, true},
+		{2, nil, true},
+		{2, []string{"all"}, true},
 	} {
 		m := message(goipp.OpGetPrinterAttributes, "office")
 		if m.Version = goipp.MakeVersion(c.major, 0); c.requested != nil {

@@ -204,7 +204,8 @@ var probes = map[string]probe{
 func (p probe) send(t *testing.T, addr string) (status goipp.Status, message string, job int32) {
 	t.Helper()
 	fields := slices.Concat([]field{
-		{tag: goipp.TagOperationGroup}, cmp.Or(p.charset, field{goipp.TagCharset, "attributes-charset", "utf-8"}),
+		{tag: goipp.TagOperationGroup},
+		cmp.Or(p.charset, field{goipp.TagCharset, "attributes-charset", "utf-8"}),
 		cmp.Or(p.lang, field{goipp.TagLanguage, "attributes-natural-language", "en"}),
 		cmp.Or(p.target, uri("printer-uri", "ipp://HOST/printers/office")), cmp.Or(p.user, nameOf("requesting-user-name", "ann")),
 	}, p.then, []field{{tag: goipp.TagEnd}})
