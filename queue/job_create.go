@@ -127,6 +127,7 @@ func (t *transition) setDocument(j, doc *job, unseenFor int64) {
 	t.num("pages", uint64(j.Pages))
 	t.num("units", uint64(j.Units))
 	t.opt("duplicate_of", j.DuplicateOf)
+	t.writeHoldUntil(j.HoldUntil)
 	if changed {
 		t.options("options", j.Options)
 	}
