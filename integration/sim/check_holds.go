@@ -24,7 +24,13 @@ func (h *committedLog) observeTimer(l line, j *jobHistory) {
 		if j.heldUntil.IsZero() && w.successor == nil {
 			w.violated(waitsInvariant, "job %d is released by the clock, but a person has held it", l.Job)
 		}
+		if j.whole != nil && !j.whole.timed { // it was only gathered, and may have been closed
+			j.heldUntil = time.Time{}
+		}
 	case !l.HoldUntil.IsZero():
+		if l.Type == "attach" && !l.HoldUntil.Equal(j.heldUntil) { // its time has passed
+			j.whole.timed = false
+		}
 		j.heldUntil = l.HoldUntil
 	case l.Type == "hold", l.Type == "release":
 		j.heldUntil = time.Time{}

@@ -193,6 +193,7 @@ func (h *committedLog) observeLine(l line) {
 		h.observePart(l.Job, l.Job)
 		held := l.Hold && l.HoldUntil.IsZero()
 		j.whole.held, j.whole.holdAsked, j.held = held, l.Hold, held
+		j.whole.timed = !l.HoldUntil.IsZero()
 	case "attach", "part":
 		j.submittedAt = h.w.now
 		j.sentAt = h.w.clients.loggedPart(l.Job, l.SHA256)

@@ -14,6 +14,7 @@ type wholeJob struct {
 	documents []uint64 // in their order
 	canceled  bool
 	held      bool // by a person, since the last release
+	timed     bool // it was created for a later time
 	holdAsked bool // the same, but the hold may have been refused, or have changed no document
 	// The device that has finished the latest document, while nothing lets another job go before the next one; 0: none.
 	device uint64
@@ -117,7 +118,7 @@ func (h *committedLog) checkWhole(id uint64) {
 		case j.whole.canceled && phaseOf(d) != canceling:
 			h.w.violated(partsInvariant, "job %d was canceled, and its document %d is %v", first, d.Id, phaseOf(d))
 		case j.whole.split, j.whole.canceled:
-		case d.Reason == heldByUser && !j.whole.holdAsked && h.w.successor == nil:
+		case d.Reason == heldByUser && d.HoldUntil == 0 && !j.whole.holdAsked && h.w.successor == nil:
 			h.w.violated(partsInvariant, "document %d of job %d is held by a user, but the job is not", d.Id, first)
 		case cmp.Or(d.MoveTo, d.Printer) != cmp.Or(live[0].MoveTo, live[0].Printer):
 			h.w.violated(partsInvariant, "job %d is at %s, and its document %d at %s", live[0].Id, live[0].Printer, d.Id, d.Printer)

@@ -16,12 +16,13 @@ type bundle struct {
 	documents []*submission // the first one also describes the job
 	job       uint64
 	attached  int
+	gather    bool // it is held until it is closed
 	over      bool // all documents are attached, or the job takes no more
 }
 
 // submitParts starts a bundle. People often act on it soon, and another job comes between its documents.
 func (c *clients) submitParts(s Step) {
-	w, b := c.w, &bundle{}
+	w, b := c.w, &bundle{gather: s.B/64%2 == 0 && c.w.committed.state.Version() >= queue.ClientVersion}
 	for i := range 2 + s.B%2 {
 		sub := c.newSubmission(fmt.Sprintf("%v.%d", w.now, i+1), Step{A: s.A, B: s.B >> (2 * i), C: s.C})
 		sub.chunks, sub.upload, sub.hold = 0, nil, s.C%3 == 0
@@ -79,7 +80,7 @@ func (b *bundle) next() (cmd *queuepb.Command, payload []byte) {
 	}
 	cmd.Body = &queuepb.Command_AttachDocument{AttachDocument: &queuepb.AttachDocument{
 		Job: b.job, Bytes: s.Bytes, Sha256: s.Sha256, Format: s.Format, Pages: s.Pages, Units: s.Units,
-		Number: uint32(b.attached + 1), Last: b.attached+1 == len(b.documents),
+		Number: uint32(b.attached + 1), Last: b.attached+1 == len(b.documents), Gather: b.gather,
 	}}
 	return cmd, sub.doc
 }

@@ -95,8 +95,8 @@ func (c *clients) newSubmission(n string, s Step) *submission {
 	if s.C%11 == 5 {
 		sub.ttl = 3*time.Second + time.Duration(s.B%10_000)*time.Millisecond
 	}
-	if s.B/8%2 == 0 && c.w.committed.state.Version() >= queue.ClientVersion {
-		sub.hold, sub.heldFor = sub.hold || s.C%7 == 1, time.Duration(1+s.B%2500)*time.Millisecond // within any time to live
+	if s.B/8%2 == 0 && sub.ttl == 0 && c.w.committed.state.Version() >= queue.ClientVersion {
+		sub.hold, sub.heldFor = sub.hold || s.C%7 == 1, time.Duration(1+s.B%2500)*time.Millisecond
 	}
 	sub.counted = s.B%3 == 0
 	sub.submittedAt = c.w.now
