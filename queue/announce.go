@@ -57,15 +57,26 @@ func (t *transition) remote(m *queuepb.Remote) error {
 		return nil
 	case d.Remote != "":
 		return refuse("remote-known", d.Attempt, d.Remote)
+	case m.Last != 0 && (m.Last <= d.job.Printed || m.Last > d.job.total()):
+		return refuse("announces-nothing", m.Last, d.job.Printed, d.job.total())
 	}
-	d.Remote, d.job.attempt().Remote = m.Id, m.Id
+	d.Remote, d.RemoteLast, d.job.attempt().Remote = m.Id, m.Last, m.Id
 	t.deviceChanged(d)
 	t.jobChanged(d.job)
 	t.beginAttemptLine("remote", d)
 	t.num("attempt", d.Attempt)
 	t.str("id", m.Id)
+	t.opt("units", uint64(m.Last))
 	t.end()
 	return nil
+}
+
+// lastAtDevice returns the last unit that is in doubt if nobody knows what became of the device's own job; 0: all to the end.
+func (d *device) lastAtDevice() uint32 {
+	if d.RemoteLast == 0 {
+		return 0
+	}
+	return max(d.RemoteLast, d.job.Printed+1)
 }
 
 // yield gives back a job that the device could not begin. It also ends the claim, so that proposals still on their way

@@ -192,3 +192,40 @@ func TestYieldInTheMiddle(t *testing.T) {
 		}
 	}
 }
+
+// The printer's job holds the first of three copies of two pages.
+func TestRemoteJobOfOneCopy(t *testing.T) {
+	begin := func(policy string) (*world, uint64) {
+		w := newWorld(t)
+		w.raise(ClientVersion)
+		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"ipp://a"}, InDoubt: policy}))
+		w.answers(1, &queuepb.Resume{Class: uint32(WholeJob)})
+		id := w.send(submitPages("p", 2, 3, 2))
+		d := w.Drive(1)
+		m := &queuepb.Remote{Device: 1, Token: d.Token.message(), Attempt: d.Work.Attempt, Id: "17", Last: 7}
+		if err := w.ruling(&queuepb.Command{Body: &queuepb.Command_Remote{Remote: m}}); !errors.Is(err, ErrVoid) {
+			t.Errorf("a job that ends after the last copy: %v", err)
+		}
+		m.Last = 2
+		must(t, w.ruling(&queuepb.Command{Body: &queuepb.Command_Remote{Remote: m}}))
+		return w, id
+	}
+	goesOn := func(w *world, after string) {
+		if work := w.Drive(1).Work; work == nil || work.Start != 2 || work.Remote != "" || work.RemoteLast != 0 {
+			t.Errorf("after %s, the device is at %+v", after, work)
+		}
+	}
+	w, _ := begin("")
+	w.done(1, 1, false, "") // void: a page is missing
+	w.done(1, 2, false, "")
+	goesOn(w, "the first copy")
+
+	w, id := begin("")
+	w.must(cancelJob(id))
+	w.done(1, 2, false, "")
+	w.is(id, Canceled, reasonCanceled)
+
+	w, _ = begin("skip")
+	w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
+	goesOn(w, "a doubt")
+}

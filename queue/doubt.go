@@ -132,7 +132,7 @@ func (t *transition) doubtful(m *queuepb.Doubtful) error {
 	j := d.job
 	j.Printed = max(j.Printed, m.Units)
 	a, printer := j.attempt().Number, j.Printer // before a move
-	t.inDoubt(d, 0, "reported", m.Why)
+	t.inDoubt(d, d.lastAtDevice(), "reported", m.Why)
 	t.begin("doubt", printer, j.Id)
 	t.num("device", d.Id)
 	t.num("attempt", a)

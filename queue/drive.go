@@ -87,6 +87,8 @@ type Work struct {
 	// pages of the unit after Printed that are out, and the device's own id of the job.
 	Intended, Sent, PagesOut int
 	Remote                   string
+	// RemoteLast is the last unit of that job, if it holds only one of several copies; 0: it holds all that is left.
+	RemoteLast int
 	// Watcher is the term whose leader has kept its connection to a counted device with units in flight; 0: none. When a member
 	// begins to lead, it sets Unwatched to the time since it last heard that leader; 0: unknown (rule R20).
 	Watcher   uint64
@@ -130,7 +132,7 @@ func (s *State) Drive(id uint64) Drive {
 		w := j.work()
 		w.Attempt, w.Stopping, w.Start = d.Attempt, j.Stopping != notStopping || d.Withdrawn, int(j.attempt().From)
 		w.Intended, w.Sent, w.PagesOut, w.Remote = int(d.Intended), int(d.Sent), int(d.Pages), d.Remote
-		w.Watcher = d.watcher()
+		w.Watcher, w.RemoteLast = d.watcher(), int(d.RemoteLast)
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (drive.Others || j.printer.host() != d.printer) && d.reserved == nil
 		drive.Work = w

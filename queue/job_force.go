@@ -19,7 +19,7 @@ func (t *transition) cutOff(j *job, what uint32) (doubt bool) {
 		t.recordDoubt(j, j.Printed+1, why)
 		doubt = true
 	case !announced && (d.class() == Fenced || d.Remote != ""):
-		t.recordDoubt(j, 0, why)
+		t.recordDoubt(j, d.lastAtDevice(), why)
 		doubt = true
 	}
 	if doubt {

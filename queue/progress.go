@@ -63,7 +63,7 @@ func (d *device) checkUnits(units, sent uint32) error {
 	return nil
 }
 
-// done ends the current attempt: complete, stopped as requested, or because of a failure.
+// done ends the current attempt: complete, at the end of the device's own job, stopped as requested, or because of a failure.
 func (t *transition) done(m *queuepb.Done) error {
 	d, err := t.deviceAtAttempt(m.Device, m.Token, m.Attempt)
 	if err != nil {
@@ -73,10 +73,10 @@ func (t *transition) done(m *queuepb.Done) error {
 	if err := d.checkUnits(m.Units, 0); err != nil {
 		return err
 	}
-	switch {
-	case m.Units < j.total() && m.Failure == "" && !m.Stopped:
-		return refuse("units-missing", m.Units, j.total())
-	case m.Units < j.total() && m.Failure == "" && j.Stopping == notStopping && !d.Withdrawn:
+	switch due := cmp.Or(d.RemoteLast, j.total()); {
+	case m.Units < due && m.Failure == "" && !m.Stopped:
+		return refuse("units-missing", m.Units, due)
+	case m.Units < due && m.Failure == "" && j.Stopping == notStopping && !d.Withdrawn:
 		return refuse("stop-not-asked", m.Attempt)
 	case len(m.Failure)+len(strings.Join(m.FailureValues, "")) > MaxText:
 		return refuse("report-too-long")
@@ -86,7 +86,7 @@ func (t *transition) done(m *queuepb.Done) error {
 	case j.Printed == j.total():
 		t.complete(d)
 	case m.Unclear:
-		last := uint32(0) // all units after the recorded ones
+		last := d.lastAtDevice()
 		switch {
 		case d.class().announced():
 			last = max(d.Intended, j.Printed+1)
@@ -100,7 +100,7 @@ func (t *transition) done(m *queuepb.Done) error {
 		}
 	case j.Stopping != notStopping:
 		t.endStopped(d)
-	case m.Failure == "" && j.begunAtDevice(): // it was withdrawn too late
+	case m.Failure == "" && j.begunAtDevice(): // it was withdrawn too late, or the next copy gets a job of its own at the device
 		t.unbind(d, outcomeContinued)
 		t.bind(d, j)
 	case m.Failure == "":

@@ -11,7 +11,7 @@ import (
 func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool, before Class) (outcome string) {
 	j := d.job
 	if before != d.class() && d.Remote != "" {
-		t.inDoubt(d, 0, "device-lost-jobs")
+		t.inDoubt(d, d.lastAtDevice(), "device-lost-jobs")
 		return reasonInDoubt
 	}
 	if before := tokenOf(m.Before); before != (Token{}) && before == tokenOf(d.Announced) && max(m.Units, m.Sent) <= d.Intended {

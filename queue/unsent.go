@@ -15,7 +15,8 @@ const (
 	causeWithdrawn  = "withdrawn" // for a cause that has passed since
 )
 
-// outcomeContinued is the outcome of a withdrawn attempt that had begun after all. The next one goes on at the same device.
+// outcomeContinued is the outcome of a withdrawn attempt that had begun after all, or of one that has printed its one copy. The
+// next one goes on at the same device.
 const outcomeContinued = "continued"
 
 // sentNothing reports whether the log proves that nothing of the current attempt has reached the device. It never does for a

@@ -104,6 +104,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.SetPrinter.plain_networks": ClientVersion,
 	"printq.queue.v1.Intake.moot":               ClientVersion,
 	"printq.queue.v1.AttachDocument.gather":     ClientVersion,
+
+	"printq.queue.v1.Remote.last": ClientVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

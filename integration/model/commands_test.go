@@ -55,6 +55,13 @@ func pdf(pages, copies uint32) *queuepb.Command {
 	return c
 }
 
+// stapled submits a job of an edition that knows sets. Whole-job devices staple by default, so each copy is a job there.
+func stapled(units, copies uint32) *queuepb.Command {
+	c := submit(units, copies)
+	c.GetSubmit().Intake = &queuepb.Intake{Edition: 2}
+	return c
+}
+
 func cancel(job uint64) *queuepb.Command {
 	return &queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: job}}}
 }

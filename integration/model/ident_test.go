@@ -218,6 +218,7 @@ func command(d *ident, c *queuepb.Command) {
 	case *queuepb.Command_Remote:
 		token(8, b.Remote.Token, b.Remote.Attempt)
 		d.text(b.Remote.Id)
+		d.num(uint64(b.Remote.Last))
 	case *queuepb.Command_Doubtful:
 		token(9, b.Doubtful.Token, b.Doubtful.Attempt)
 		d.num(uint64(b.Doubtful.Units))

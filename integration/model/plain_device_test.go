@@ -45,6 +45,9 @@ func (m *model) serve(s *state, i int, op request) printer.Result {
 			return r
 		}
 		r.State = device.State{Class: f.class, Window: m.window, Identity: m.identity(op.device), Mark: device.Mark{Closed: true}}
+		if f.class == queue.WholeJob {
+			r.State.Options.Finishes = func(string) bool { return true }
+		}
 		r.State.Traces = f.listedJobs(op.Opening.Recall)
 		if f.class == queue.Counted {
 			r.State.Counts, r.State.Counter = true, f.counter

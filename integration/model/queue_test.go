@@ -206,7 +206,7 @@ func (n *node) device(value []byte, group func(device int) uint64) {
 // flight adds what the log knows of an attempt on a device without a fence.
 func (n *node) flight(r *queue.Device) {
 	d := &n.ident
-	for _, u := range []uint32{r.Intended, r.Sent, r.Base, r.BasePages, r.Pages} {
+	for _, u := range []uint32{r.Intended, r.Sent, r.Base, r.BasePages, r.Pages, r.RemoteLast} {
 		d.num(uint64(u))
 	}
 	d.flag(r.Counts)

@@ -1021,11 +1021,13 @@ func (x *Intent) GetPages() uint32 {
 
 // Remote is the device's own id for the job of this attempt. The first one wins.
 type Remote struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Device        uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
-	Token         *Token                 `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
-	Attempt       uint64                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`
-	Id            string                 `protobuf:"bytes,4,opt,name=id,proto3" json:"id,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Device  uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
+	Token   *Token                 `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
+	Attempt uint64                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	Id      string                 `protobuf:"bytes,4,opt,name=id,proto3" json:"id,omitempty"`
+	// The last unit of the device's job, over all copies, if that job holds only one of several copies; 0: it holds all that is left.
+	Last          uint32 `protobuf:"varint,5,opt,name=last,proto3" json:"last,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1086,6 +1088,13 @@ func (x *Remote) GetId() string {
 		return x.Id
 	}
 	return ""
+}
+
+func (x *Remote) GetLast() uint32 {
+	if x != nil {
+		return x.Last
+	}
+	return 0
 }
 
 // Doubtful ends an attempt because the device no longer knows what came out after the given units.
@@ -1830,12 +1839,13 @@ const file_decisions_proto_rawDesc = "" +
 	"\x06counts\x18\x05 \x01(\bR\x06counts\x12\x18\n" +
 	"\acounter\x18\x06 \x01(\x04R\acounter\x12\x12\n" +
 	"\x04base\x18\a \x01(\rR\x04base\x12\x14\n" +
-	"\x05pages\x18\b \x01(\rR\x05pages\"x\n" +
+	"\x05pages\x18\b \x01(\rR\x05pages\"\x8c\x01\n" +
 	"\x06Remote\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
 	"\aattempt\x18\x03 \x01(\x04R\aattempt\x12\x0e\n" +
-	"\x02id\x18\x04 \x01(\tR\x02id\"\x92\x01\n" +
+	"\x02id\x18\x04 \x01(\tR\x02id\x12\x12\n" +
+	"\x04last\x18\x05 \x01(\rR\x04last\"\x92\x01\n" +
 	"\bDoubtful\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +

@@ -2060,6 +2060,8 @@ type Device struct {
 	// Pages of the next unit that are out.
 	Pages  uint32 `protobuf:"varint,30,opt,name=pages,proto3" json:"pages,omitempty"`
 	Remote string `protobuf:"bytes,31,opt,name=remote,proto3" json:"remote,omitempty"`
+	// As Remote.last.
+	RemoteLast uint32 `protobuf:"varint,120,opt,name=remote_last,json=remoteLast,proto3" json:"remote_last,omitempty"`
 	// The entry that last gave the device a job.
 	Used uint64 `protobuf:"varint,32,opt,name=used,proto3" json:"used,omitempty"`
 	// The device gave a job back, and has not answered a claim since.
@@ -2342,6 +2344,13 @@ func (x *Device) GetRemote() string {
 		return x.Remote
 	}
 	return ""
+}
+
+func (x *Device) GetRemoteLast() uint32 {
+	if x != nil {
+		return x.RemoteLast
+	}
+	return 0
 }
 
 func (x *Device) GetUsed() uint64 {
@@ -3512,8 +3521,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\xe4\n" +
-	"\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\x85\v\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -3549,7 +3557,9 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"base_pages\x18\x1d \x01(\rR\tbasePages\x12\x14\n" +
 	"\x05pages\x18\x1e \x01(\rR\x05pages\x12\x16\n" +
-	"\x06remote\x18\x1f \x01(\tR\x06remote\x12\x12\n" +
+	"\x06remote\x18\x1f \x01(\tR\x06remote\x12\x1f\n" +
+	"\vremote_last\x18x \x01(\rR\n" +
+	"remoteLast\x12\x12\n" +
 	"\x04used\x18  \x01(\x04R\x04used\x12 \n" +
 	"\fout_of_order\x18! \x01(\bR\n" +
 	"outOfOrder\x124\n" +
