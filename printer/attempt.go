@@ -38,13 +38,13 @@ func (p *planner) stops(w *queue.Work) bool {
 
 // complete proposes to end an attempt of which everything is out.
 func (p *planner) complete(w *queue.Work) {
-	p.end(w, &queuepb.Done{Units: uint32(w.Units * w.Copies)})
+	p.end(w, &queuepb.Done{Units: uint32(lastUnit(w))})
 }
 
 // endEarly proposes to end an attempt of which only that many units are known to be out.
 func (p *planner) endEarly(w *queue.Work, units int) {
 	end := &queuepb.Done{
-		Units: uint32(units), Stopped: true, Unclear: p.session.unclear == w.Attempt && units < w.Units*w.Copies,
+		Units: uint32(units), Stopped: true, Unclear: p.session.unclear == w.Attempt && units < lastUnit(w),
 	}
 	if p.session.failed.attempt == w.Attempt {
 		end.Failure, end.FailureValues = p.session.failed.reason, p.session.failed.values

@@ -143,6 +143,22 @@ func (r *documentReader) piece(ctx context.Context, d *Driver, op *Operation, nu
 	return piece, cmp.Or(err, d.checkLeads(ctx, op))
 }
 
+// joined returns the device.Window.Document of an operation.
+func (r *documentReader) joined(d *Driver, op *Operation) func(context.Context) (device.Piece, error) {
+	if !op.OneCopy || op.Drawing != nil { // rendered units follow each other anyway
+		return nil
+	}
+	window := *op
+	window.Work = oneCopy(op.Work, op.From)
+	return func(ctx context.Context) (device.Piece, error) {
+		piece, _, err := r.rest(ctx, d, &window)
+		if err != nil {
+			err = unitError{err}
+		}
+		return piece, err
+	}
+}
+
 // rest returns what follows the first Start units of a job as one document, and how many copies of it to print. If
 // the job goes on in the middle of a copy, or the device cannot make the copies, the document holds every copy's
 // units.

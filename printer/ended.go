@@ -27,7 +27,7 @@ func (k Kind) readsDocument() bool { return k == PrintUnit || k.long() }
 // connection, and must do so gently.
 func (c *Core) calledOff(w *queue.Work, d queue.Drive) bool {
 	out := c.session.printed
-	return (d.Work == nil || d.Work.Attempt != w.Attempt) && (out.attempt != w.Attempt || out.units < w.Units*w.Copies)
+	return (d.Work == nil || d.Work.Attempt != w.Attempt) && (out.attempt != w.Attempt || out.units < lastUnit(w))
 }
 
 // afterAbort takes the end of an aborted operation. Its result says nothing about the device.

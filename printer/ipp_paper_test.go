@@ -36,7 +36,9 @@ type ippRig struct {
 func newIPPRig(t *testing.T, r *render.Renderer, o emulator.IPPOptions) *ippRig {
 	t.Helper()
 	x := &ippRig{renderer: r}
-	o.Pages = x.split
+	if o.Pages == nil {
+		o.Pages = x.split
+	}
 	x.emulated = emulator.NewIPP(o)
 	t.Cleanup(func() { _ = x.emulated.Close() })
 	uri, err := x.emulated.Start()
@@ -142,6 +144,8 @@ func (x *ippRig) split(data []byte) (pages [][]byte) {
 		if counted := countPages(document.URF, data); counted != n {
 			x.t.Errorf("an Apple raster announces %d pages and has %d", n, counted)
 		}
+	case document.JPEG:
+		return [][]byte{data}
 	case document.PDF:
 		d := x.renderer.Document(bytes.NewReader(data), int64(len(data)))
 		n, err := d.Pages(context.Background())

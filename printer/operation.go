@@ -70,6 +70,10 @@ type Operation struct {
 	Delivered bool
 	// ExpandCopies means that a spooler gets the units of every copy, because it cannot make the copies itself.
 	ExpandCopies bool
+	// PagesPerSet, with ExpandCopies, is the length of a copy if the device is to be told; else 0.
+	PagesPerSet int
+	// OneCopy means that the device gets the rest of one copy as a job of its own. For a spooler, Work ends with that copy.
+	OneCopy bool
 
 	// Set by the driver: what the device calls while the operation runs, and the channel that stops it.
 	progress func(device.Sent)
@@ -115,6 +119,7 @@ func (op *Operation) job() (device.Job, error) {
 	j := device.Job{
 		Cluster: op.Cluster, ID: w.Job, Attempt: w.Attempt, Name: w.Name, User: w.User, Format: op.format(), Options: w.Options,
 		Units: w.Units, Copies: w.Copies, Pages: w.Pages, Start: w.Start, Bytes: w.Bytes, Edition: w.Edition,
+		Expanded: op.OneCopy, PagesPerSet: op.PagesPerSet, Continues: op.From > w.Start || w.Start > 0 && w.Start%w.Units == 0,
 	}
 	var err error
 	if op.Drawing != nil {

@@ -180,13 +180,16 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 		if r.Sent.Unclear {
 			c.session.unclear = op.Work.Attempt
 		}
-		if c.session.ready.Single {
+		if c.session.ready.Single || op.OneCopy {
 			c.session.ready = readiness{}
 		}
 	case CountPages:
 		c.session.counted, c.session.layout, c.session.content = progress{op.Work.Attempt, r.Pages}, op.Layout, r.Warnings
 	case CreateJob:
-		c.session.created = created{op.Work.Attempt, r.Remote}
+		c.session.created = created{attempt: op.Work.Attempt, id: r.Remote}
+		if op.OneCopy {
+			c.session.created.last = lastUnit(op.Work)
+		}
 	case FollowJob, CancelJob:
 		c.advance(op, device.Sent{Out: min(r.Outcome.Out, op.Work.Units*op.Work.Copies)})
 		if r.Outcome.End != device.Open {

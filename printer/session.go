@@ -52,6 +52,7 @@ type readiness struct {
 type created struct {
 	attempt uint64
 	id      string
+	last    int // as in queuepb.Remote
 }
 
 type ended struct {

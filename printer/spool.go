@@ -31,7 +31,7 @@ func (p *planner) spool(w *queue.Work) {
 	case p.drain: // without an ID in the log, the next leader knows that no document was sent
 	case p.session.created.attempt == w.Attempt:
 		p.propose(remote, &queuepb.Command{Body: &queuepb.Command_Remote{Remote: &queuepb.Remote{
-			Device: p.drive.Device, Token: p.token(), Attempt: w.Attempt, Id: p.session.created.id,
+			Device: p.drive.Device, Token: p.token(), Attempt: w.Attempt, Id: p.session.created.id, Last: uint32(p.session.created.last),
 		}}})
 	case !p.yieldStuck(w):
 		p.begin(p.remoteOperation(CreateJob, w))
@@ -39,17 +39,20 @@ func (p *planner) spool(w *queue.Work) {
 }
 
 func (p *planner) remoteOperation(kind Kind, w *queue.Work) *Operation {
-	return &Operation{
-		Kind: kind, Work: w, Cluster: p.drive.Cluster, Remote: w.Remote,
-		Delivered: w.Sent >= w.Units*w.Copies, ExpandCopies: p.mustExpandCopies(w),
+	op := &Operation{Kind: kind, Work: w, Cluster: p.drive.Cluster, Remote: w.Remote, Delivered: w.Sent >= lastUnit(w)}
+	if p.remoteLast(w) != 0 {
+		op.Work, op.OneCopy = oneCopy(w, w.Start), true
+	} else if p.mustExpandCopies(w) {
+		op.ExpandCopies, op.PagesPerSet = true, p.pagesPerSet(w)
 	}
+	return op
 }
 
 // mustExpandCopies reports whether the device makes fewer copies than are left.
-func (p *planner) mustExpandCopies(w *queue.Work) bool {
+func (c *Core) mustExpandCopies(w *queue.Work) bool {
 	left := w.Copies - w.Start/w.Units
-	streamed := p.drawing(w) != nil || collate.Needed(w.Format)
-	return w.Start%w.Units == 0 && left > 1 && (streamed || left > p.session.state.Copies)
+	streamed := c.drawing(w) != nil || collate.Needed(w.Format)
+	return w.Start%w.Units == 0 && left > 1 && (streamed || left > c.session.state.Copies)
 }
 
 func (p *planner) cancel(w *queue.Work) {

@@ -24,7 +24,7 @@ func (p *planner) stream(w *queue.Work) {
 	case p.session.ready.attempt == w.Attempt:
 		p.window(w)
 	case !p.yieldStuck(w):
-		p.begin(&Operation{Kind: ReadyDevice, Work: w, Cluster: p.drive.Cluster, From: p.unitsOut(), Pages: w.PagesOut})
+		p.begin(&Operation{Kind: ReadyDevice, Work: w, Cluster: p.drive.Cluster, From: p.unitsOut(), Pages: w.PagesOut, OneCopy: p.copyByCopy(w)})
 	}
 }
 
@@ -48,7 +48,9 @@ func (p *planner) window(w *queue.Work) {
 	if n := p.session.state.Window; n > 0 {
 		to = min(to, from+n)
 	}
-	if p.session.ready.Single {
+	if p.copyByCopy(w) {
+		to = endOfCopy(w, from)
+	} else if p.session.ready.Single {
 		to = from + 1
 	}
 	if w.Printed < from { // an Intent may commit where a Printed gets lost
@@ -62,7 +64,7 @@ func (p *planner) window(w *queue.Work) {
 }
 
 func (p *planner) send(w *queue.Work, from int) {
-	op := &Operation{Kind: SendWindow, Work: w, Cluster: p.drive.Cluster, From: from, To: w.Intended, Pages: w.PagesOut}
+	op := &Operation{Kind: SendWindow, Work: w, Cluster: p.drive.Cluster, From: from, To: w.Intended, Pages: w.PagesOut, OneCopy: p.copyByCopy(w)}
 	if p.owesUnit() {
 		p.start(op)
 	} else {
@@ -78,10 +80,10 @@ func (p *planner) announce(w *queue.Work, to int) {
 	}}})
 }
 
-// sendsOneUnit reports whether a window of one unit is under way. Stopping it would only hold back a unit that the
+// sendsOneUnit reports whether a window of one unit, or one copy, is under way. Stopping it would only hold back what the
 // log has announced.
 func (p *planner) sendsOneUnit() bool {
-	return p.op != nil && p.op.Kind == SendWindow && p.op.To-p.op.From == 1
+	return p.op != nil && p.op.Kind == SendWindow && (p.op.To-p.op.From == 1 || p.op.OneCopy)
 }
 
 // owesUnit reports whether, while draining, one unit still has to be sent: it is announced, or about to be, and the
@@ -98,7 +100,7 @@ func (c *Core) owesUnit() bool {
 	if proposed.GetAttempt() == w.Attempt && tokenOf(proposed) == c.drive.Token {
 		announced = max(announced, int(proposed.GetUnits()))
 	}
-	return announced == c.unitsOut()+1
+	return announced == c.unitsOut()+1 || announced > c.unitsOut() && c.copyByCopy(w)
 }
 
 func tokenOf(m *queuepb.Intent) queue.Token {

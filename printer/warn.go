@@ -40,7 +40,8 @@ func (c *Core) warnings(w *queue.Work) []ticket.Warning {
 	if doc.Format == document.PDF && w.Sheets == nil && !counted { // printq cannot read it
 		doc.Separable = false
 	}
-	return slices.Concat(withCode(w, ticket.Flaw), withCode(w, ticket.Ignored), withCode(w, ticket.Overridden), c.assign(w, doc).Warnings, content)
+	return slices.Concat(withCode(w, ticket.Flaw), withCode(w, ticket.Ignored), withCode(w, ticket.Overridden), c.assign(w, doc).Warnings,
+		c.setWarnings(w), content)
 }
 
 // withCode returns the warnings of a job whose codes begin with prefix.

@@ -101,7 +101,8 @@ func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job de
 	case op.Kind == SendWindow:
 		next := op.From
 		r.Sent, r.Err = stream.Send(ctx, device.Window{
-			Token: op.Token, Job: job, From: op.From, To: op.To, Pages: op.Pages, Dir: d.options.Dir,
+			Document: w.document.joined(d, op),
+			Token:    op.Token, Job: job, From: op.From, To: op.To, Pages: op.Pages, Dir: d.options.Dir,
 			Progress: op.progress, Waits: op.waits, Stop: op.stop,
 			Next: func(ctx context.Context) (device.Piece, error) {
 				next++

@@ -33,6 +33,8 @@ type clients struct {
 
 // A submission is one document that a client submits, and retries until the answer is certain.
 type submission struct {
+	intake *queuepb.Intake
+
 	key           string
 	printer       string
 	owner         string
@@ -99,6 +101,9 @@ func (c *clients) newSubmission(n string, s Step) *submission {
 		sub.hold, sub.heldFor = sub.hold || s.C%7 == 1, time.Duration(1+s.B%2500)*time.Millisecond
 	}
 	sub.counted = s.B%3 == 0
+	if c.w.plan.Staplers && s.C%7 != 0 {
+		sub.intake = stapled(s)
+	}
 	sub.submittedAt = c.w.now
 	if p := &c.w.plan; p.FollowMe || p.Secure != "" { // a queue without devices takes no anonymous job
 		sub.owner = "alice"
@@ -187,7 +192,7 @@ func (sub *submission) command() *queuepb.Command {
 	return &queuepb.Command{By: sub.owner, Body: &queuepb.Command_Submit{Submit: &queuepb.Submit{
 		Printer: sub.printer, Key: key, Bytes: uint64(len(sub.doc)), Sha256: sum[:], Format: format,
 		Pages: uint32(len(sub.pages)), Units: units, Copies: sub.copies, Priority: sub.priority, Hold: sub.hold, Ttl: int64(sub.ttl),
-		Chunks: uint32(sub.chunks), Upload: sub.upload, HoldUntil: sub.holdUntil(),
+		Chunks: uint32(sub.chunks), Upload: sub.upload, HoldUntil: sub.holdUntil(), Intake: sub.intake,
 	}}}
 }
 

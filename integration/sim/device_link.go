@@ -219,6 +219,9 @@ func (l *link) reportUnit(i printedUnit) {
 // state is the printer's answer to an Open.
 func (p *plainPrinter) state() device.State {
 	s := device.State{Class: p.class, Window: p.window, Identity: p.tray.identity, Copies: p.jobs.copies}
+	if p.staples() {
+		s.Options.Finishes = func(finishings string) bool { return finishings == staple }
+	}
 	if p.class == queue.Counted {
 		s.Counts, s.Counter = true, p.counter
 	}

@@ -63,6 +63,9 @@ func newPlainPrinter(t *tray, m DeviceKind) *plainPrinter {
 	case Spooler:
 		p.jobs = jobList{impressions: number%2 == 0, copies: number % 3}
 	}
+	if p.staples() && m == Blind { // an IPP printer without Create-Job
+		p.window, p.jobs.copies = 0, 1
+	}
 	return p
 }
 

@@ -82,6 +82,7 @@ func (p *plainPrinter) receiveDocument(r request, j *spoolerJob) bool {
 		return false
 	}
 	w.committed.checkRemote(r.op)
+	p.checkSet(r.op, j.start, j.total)
 	j.hasDocument = true
 	last := j.total
 	f := p.nextDelivery(nil)

@@ -27,6 +27,7 @@ func (s *simDriver) beginPlain(h *deviceHandler, x *execution, p *plainPrinter, 
 		}
 		s.dial(h, x, p, r)
 	case printer.SendWindow:
+		p.checkSet(op, op.From, op.To)
 		x.sent, x.acknowledged, x.out = op.From, op.From, op.From
 		s.sendUnit(h, x, r)
 	case printer.CreateJob:

@@ -18,6 +18,8 @@ type Plan struct {
 	Pool bool
 	// Devices says what kind each device is. Without it all are trays.
 	Devices []DeviceKind `json:",omitempty"`
+	// Staplers makes spoolers and blind devices staple, and most jobs ask for it. It needs the newest Version.
+	Staplers bool `json:",omitempty"`
 	// Outages allows the steps from Die on. Devices that are broken at the end stay so for a while after all else is healed.
 	Outages bool `json:",omitempty"`
 	// Pooling is the printers' pool setting; empty means the default.

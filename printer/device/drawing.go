@@ -31,6 +31,11 @@ type Choices struct {
 	// Carries reports whether the device carries out a job option, such as sides or media, for a document that it gets
 	// unchanged in the given format, or for rendered pages if the format is Rendered. It is nil if that is not known.
 	Carries func(format, name, value string) bool
+	// Finishes reports whether the device staples, punches or folds a job with that value of finishings, which may be empty. It
+	// is nil if the device cannot be asked to.
+	Finishes func(finishings string) bool
+	// PagesPerSet says that the device follows Job.PagesPerSet.
+	PagesPerSet bool
 	// PJL says that the device understands PJL.
 	PJL bool
 	// RawText says that the device wants text that is passed through without a byte added or left out.

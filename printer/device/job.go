@@ -15,8 +15,12 @@ type Job struct {
 	Options    map[string]string // IPP job template attributes by name (RFC 8011 §5.2)
 	// Units and Pages are per copy. Pages is 0 if not known.
 	Units, Copies, Pages int
-	// Expanded means that the driver makes the copies: the job is one copy of a document that holds them all.
+	// Expanded means that the driver makes the copies: the device gets one document that holds them all, or a job for each.
 	Expanded bool
+	// PagesPerSet is the number of pages in each copy of such a document, if the device has to finish them one by one; else 0.
+	PagesPerSet int
+	// Continues means that an earlier job at the device has printed the job's beginning, and its banner.
+	Continues bool
 	// Sides is how many printed sides each unit has, if it is a sheet, else 0.
 	Sides int
 	// Frame is set if units that follow each other are parts of one document.

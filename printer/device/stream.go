@@ -41,6 +41,9 @@ type Window struct {
 	// Next returns the next unit. Its body must be read to the end before the next call. An error ends the window;
 	// if it is the first call's, the device is untouched.
 	Next func(context.Context) (Piece, error)
+	// Document returns all units of the window as one document, and is then called instead of Next. It is nil unless the window
+	// is one copy for a device that has State.Copies.
+	Document func(context.Context) (Piece, error)
 	// Progress is called while the device accepts and prints units. The numbers never fall.
 	Progress func(Sent)
 	// Waits is called when the device has to wait, with a printer-state-reasons keyword (RFC 8011 §5.4.12) and a

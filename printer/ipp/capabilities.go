@@ -60,9 +60,10 @@ func Describe(encoded []byte) device.State {
 }
 
 func (c *capabilities) state() device.State {
+	perSet, _ := c.boolean(pagesPerSet + "-supported")
 	return device.State{
 		Formats: c.formats(), Drawing: c.drawing(),
-		Options: device.Choices{Resolutions: c.resolutions(), Carries: c.carries},
+		Options: device.Choices{Resolutions: c.resolutions(), Carries: c.carries, Finishes: c.finishes, PagesPerSet: perSet},
 	}
 }
 

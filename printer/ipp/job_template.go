@@ -10,6 +10,9 @@ import (
 	"printq/printer/device"
 )
 
+// pagesPerSet tells a printer where to finish the copies in one document (PWG 5100.1).
+const pagesPerSet = "job-pages-per-set"
+
 // jobTemplate returns the Job Template attributes for a job. Options that the printer does not know are left out.
 func (c *capabilities) jobTemplate(j device.Job) goipp.Attributes {
 	var t goipp.Attributes
@@ -19,9 +22,16 @@ func (c *capabilities) jobTemplate(j device.Job) goipp.Attributes {
 			t.Add(keywords("multiple-document-handling", collated))
 		}
 	}
+	if j.PagesPerSet > 0 {
+		t.Add(integer(pagesPerSet, j.PagesPerSet))
+	}
 	for _, o := range ticket.Table {
 		a := ticket.Attribute(o.Name, j.Options[o.Name])
 		switch {
+		case o.Name == ticket.JobSheets && j.Continues:
+			if c.has(o.Name+"-supported", "none") {
+				t.Add(keywords(o.Name, "none"))
+			}
 		case len(a.Values) == 0, len(c.values(o.Name+"-supported")) == 0, o.Stage == ticket.Typesetting:
 		case o.Name == ticket.Media, slices.Contains(mediaMembers, o.Name):
 		case o.Name == ticket.Resolution && !c.lists(a): // that of a raster need not be one of the print engine
@@ -42,6 +52,21 @@ func (c *capabilities) lists(a goipp.Attribute) bool {
 		}
 	}
 	return len(a.Values) > 0
+}
+
+// finishes implements device.Choices.Finishes.
+func (c *capabilities) finishes(finishings string) bool {
+	const none, trimAfterPages, trimAfterJob = 3, 60, 63 // these do nothing at the end of a copy
+	values := ticket.Attribute(ticket.Finishings, finishings).Values
+	if len(values) == 0 {
+		values = c.values(ticket.Finishings + "-default")
+	}
+	for _, v := range values {
+		if n, ok := v.V.(goipp.Integer); ok && n != none && n != trimAfterPages && n != trimAfterJob && c.allows(ticket.Finishings+"-supported", int(n)) {
+			return true
+		}
+	}
+	return false
 }
 
 // carries implements device.Choices.Carries.

@@ -18,15 +18,20 @@ func (p *Printer) Ready(ctx context.Context, j device.Job) (device.Readiness, er
 	if err != nil {
 		return device.Readiness{}, err
 	}
-	// Each sheet of a PDF is a document. So is each copy that the printer cannot make.
-	single := document.Canonical(j.Format) == document.PDF && (j.Units > 1 || j.Copies > capabilities.maxCopies())
-	if single || collate.Needed(j.Format) {
+	// Each sheet of a PDF is a document, unless the driver joins those of a copy. So is each copy that the printer cannot make.
+	single := !j.Expanded && document.Canonical(j.Format) == document.PDF && (j.Units > 1 || j.Copies > capabilities.maxCopies())
+	if single || getsEveryCopy(j) {
 		j.Copies, j.Start = 1, 0
 	}
 	if err := capabilities.check(j); err != nil {
 		return device.Readiness{}, err
 	}
 	return device.Readiness{Single: single}, p.checkReady(ctx)
+}
+
+// getsEveryCopy reports whether the printer is not asked to make the copies of a job.
+func getsEveryCopy(j device.Job) bool {
+	return j.Expanded || j.Frame != nil || collate.Needed(j.Format)
 }
 
 // Send implements device.Stream: it prints the window with one Print-Job request. The units count as out when the
@@ -42,23 +47,23 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 	if err != nil {
 		return sent, err
 	}
-	first, err := w.Next(ctx)
-	if err != nil {
-		return sent, fmt.Errorf("document of job %d: %w", w.Job.ID, err)
-	}
 	job := w.Job
 	job.Start = w.From
-	if !w.Last() || collate.Needed(job.Format) {
+	if !w.Last() || getsEveryCopy(job) {
 		job.Units, job.Copies, job.Start = w.To-w.From, 1, 0
 	}
 	_, units := remaining(job)
+	body, err := joinUnits(ctx, w, units)
+	if err != nil {
+		return sent, fmt.Errorf("document of job %d: %w", w.Job.ID, err)
+	}
 	sending, cancel := device.UntilStopped(ctx, w.Stop, 0)
 	defer cancel()
 	operation := goipp.Attributes{requestingUser(), name("job-name", job.Title()), boolean("ipp-attribute-fidelity", false)}
 	_, err = c.do(sending, request{
 		op: goipp.OpPrintJob, once: true,
 		operation: append(operation, capabilities.documentAttributes(job)...), job: capabilities.jobTemplate(job),
-	}, joinUnits(ctx, w, units, first))
+	}, body)
 	switch {
 	case err == nil:
 		sent.Whole, sent.Out = w.To, w.To
@@ -73,8 +78,16 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 	return sent, err
 }
 
-// joinUnits returns that many units of a window as one document. The first has been read already.
-func joinUnits(ctx context.Context, w device.Window, units int, first device.Piece) *documentBody {
+// joinUnits returns that many units of a window as one document. It reads the first at once, while the printer is untouched.
+func joinUnits(ctx context.Context, w device.Window, units int) (*documentBody, error) {
+	if w.Document != nil {
+		all, err := w.Document(ctx)
+		return &documentBody{size: all.Size, Reader: all.Body}, err
+	}
+	first, err := w.Next(ctx)
+	if err != nil {
+		return nil, err
+	}
 	j, number := w.Job, 0
 	next := func(ctx context.Context) (device.Piece, error) {
 		if number++; number == 1 {
@@ -91,5 +104,5 @@ func joinUnits(ctx context.Context, w device.Window, units int, first device.Pie
 	case collate.IsRaster(j.Format):
 		all.Body = collate.Raster(ctx, j, w.From, w.To, next)
 	}
-	return &documentBody{size: all.Size, Reader: all.Body}
+	return &documentBody{size: all.Size, Reader: all.Body}, nil
 }

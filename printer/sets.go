@@ -1,0 +1,96 @@
+package printer
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"printq/internal/ticket"
+	"printq/printer/document"
+	"printq/printer/internal/collate"
+	"printq/queue"
+)
+
+// A set is one copy of a document: what a printer staples, and begins on a new sheet. An IPP printer knows the end of a set only
+// if it makes the copies, or is told their length, or gets a job for each. This file decides which.
+
+// setsEdition is the first edition whose copies may be separate jobs at a printer. Members that know only earlier ones would take
+// the end of such a job for that of all copies.
+const setsEdition = 2
+
+// warningSplit is the code of the warning about a copy that is not finished in one piece.
+const warningSplit = "option-interrupted"
+
+// finishes reports whether the device staples, punches or folds the copies of a job.
+func (c *Core) finishes(w *queue.Work) bool {
+	finishes, o := c.session.state.Options.Finishes, ticket.Options(w.Options)
+	if o[ticket.Collate] == ticket.Uncollated && !o.Asks(ticket.Finishings) { // there are no sets, whatever the printer's default
+		return false
+	}
+	return w.Edition >= setsEdition && finishes != nil && finishes(w.Options[ticket.Finishings])
+}
+
+// copyByCopy reports whether the device's next job must end with the current copy.
+func (c *Core) copyByCopy(w *queue.Work) bool {
+	spools, most := c.drive.Class == queue.WholeJob, c.session.state.Copies
+	switch {
+	case w.Edition < setsEdition, !spools && most == 0:
+		return false
+	case c.finishes(w):
+		return !spools || w.Start%w.Units != 0 || c.mustExpandCopies(w) && c.pagesPerSet(w) == 0
+	case w.Sheets != nil, c.drawing(w) != nil, collate.Needed(w.Format): // joined copies of these begin on a new sheet
+		return false
+	case !spools:
+		return w.Copies > most || w.Start%w.Units != 0
+	}
+	joined := c.mustExpandCopies(w) || w.Start%w.Units != 0
+	return joined && (strings.HasPrefix(w.Options[ticket.Sides], "two-sided") || !document.Joins(w.Format, w.Units))
+}
+
+// pagesPerSet returns the number of pages in each of the copies that a spooler gets as one document, or 0 if it is not to be told.
+// Like CUPS, printq tells it only about a raster, and counts the blank back of the last sheet.
+func (c *Core) pagesPerSet(w *queue.Work) int {
+	d := c.drawing(w)
+	if !c.session.state.Options.PagesPerSet || d == nil || !collate.IsRaster(d.Format) || w.Sheets == nil || !c.finishes(w) {
+		return 0
+	}
+	return w.Units * w.Sheets.Sides
+}
+
+// endOfCopy returns the last unit of the copy that goes on after that many units. Both count over all copies.
+func endOfCopy(w *queue.Work, units int) int { return (units/w.Units + 1) * w.Units }
+
+// remoteLast returns the Remote.last of a spooler's job: what the log has, or what it is to get. Once the job exists, no leader
+// decides again, because it may know the printer differently.
+func (c *Core) remoteLast(w *queue.Work) int {
+	if w.Remote != "" {
+		return w.RemoteLast
+	}
+	if last := endOfCopy(w, w.Start); last < w.Units*w.Copies && c.copyByCopy(w) {
+		return last
+	}
+	return 0
+}
+
+// lastUnit returns the unit with which an attempt ends, over all copies.
+func lastUnit(w *queue.Work) int { return cmp.Or(w.RemoteLast, w.Units*w.Copies) }
+
+// oneCopy returns a job of which only the rest of one copy is left, after that many units.
+func oneCopy(w *queue.Work, units int) *queue.Work {
+	rest := *w
+	rest.Start, rest.Copies = units, units/w.Units+1
+	return &rest
+}
+
+// setWarnings returns a warning for each copy that was continued in its middle, since the job last began at its first page.
+func (c *Core) setWarnings(w *queue.Work) []ticket.Warning {
+	if w.Start == 0 {
+		return nil
+	}
+	warnings := withCode(w, warningSplit)
+	if w.Start%w.Units != 0 && c.finishes(w) {
+		warnings = append(warnings, ticket.Warning{Option: ticket.Finishings, Code: warningSplit, Message: fmt.Sprintf(
+			"copy %d was interrupted, so the printer staples or folds only the rest of it: finish that copy by hand", w.Start/w.Units+1)})
+	}
+	return warnings
+}
