@@ -42,6 +42,10 @@ func (r *documentReader) inspect(ctx context.Context, d *Driver, op *Operation) 
 		return 0, warnings, err
 	}
 	pages, err := r.countPages(ctx, op)
+	if unread, is := errors.AsType[unreadPDF](err); is {
+		warnings, err := r.judge(unread.Code)
+		return 0, warnings, err
+	}
 	if err != nil || pages == 0 {
 		return 0, nil, err
 	}
@@ -49,6 +53,9 @@ func (r *documentReader) inspect(ctx context.Context, d *Driver, op *Operation) 
 	switch {
 	case planned.Work.Units == 0:
 		return 0, nil, failure.NoPage
+	case planned.Drawing == nil && checksPDF(op):
+		warnings, err := r.checkEnd()
+		return pages, warnings, err
 	case planned.Drawing == nil:
 		return pages, nil, nil
 	}
@@ -77,6 +84,9 @@ func (r *documentReader) countPages(ctx context.Context, op *Operation) (int, er
 		return 0, nil
 	}
 	pages, err := r.drawn.Pages(ctx)
+	if code, _ := errors.AsType[failure.Code](err); readsItself && op.inspection.refuses(err) && checksPDF(op) {
+		return 0, unreadPDF{code}
+	}
 	if readsItself && (op.inspection.refuses(err) && (!isText || op.Work.Edition == 0) || err == nil && !isText && op.Work.Pages != 0 && pages != op.Work.Pages) {
 		return 0, nil // the device may read it differently
 	}

@@ -4,10 +4,10 @@ package queue
 // renderer. They are also the reasons of the jobs that are held for them.
 var failures = map[string]string{
 	"character-unknown":     "page %s has a character for which there is no font, %s: open the document in a program that shows it, save it as a PDF with embedded fonts, and use that",
-	"document-damaged":      "the document is damaged: open it in another program, save it as a new PDF, and use that",
-	"document-format-error": "the printer does not take the document's format, or finds the document broken: move the job to a printer that reads it, or save it as a PDF, and use that",
+	"document-damaged":      "the document is damaged: open it in another program, save it as a new PDF, and use that; with the option raw, a printer that reads PDF gets it unchecked",
+	"document-format-error": "the printer does not take the document's format, or finds the document broken: move the job to a printer that reads it, or send it in a format that this one reads",
 	"document-form":         "the PDF is a form that only Adobe Reader can show: open it there, print it to a new PDF, and use that",
-	"document-locked":       "the PDF is locked with a password: save a copy without the password, and use that",
+	"document-locked":       "the PDF is locked with a password: save a copy without the password, and use that; with the option raw, a printer that reads PDF gets it unchecked",
 	"document-unknown":      "only PDF, JPEG, PNG, GIF, text and most TIFF documents can be drawn: save it as a PDF, and use that",
 	"no-such-page":          "the document has no such page",
 	"options-unsupported":   "the printer does not know the paper source or another option of the job: submit the document again without it",

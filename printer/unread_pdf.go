@@ -1,0 +1,76 @@
+package printer
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"slices"
+
+	"printq/internal/ticket"
+	"printq/printer/document"
+	"printq/printer/render/failure"
+)
+
+const warningUnreadable = ticket.Content + "unreadable"
+
+// An unreadPDF says why the renderer cannot open a PDF that the device would read itself.
+type unreadPDF struct{ failure.Code }
+
+// checksPDF reports whether the renderer's verdict counts for a document that is sent unchanged. A folder stores anything.
+func checksPDF(op *Operation) bool {
+	return op.Work.Edition >= 2 && document.Canonical(op.Work.Format) == document.PDF &&
+		(op.inspection.spools || slices.Contains(op.inspection.formats, document.PDF))
+}
+
+// judge returns an error if no printer can read a PDF on which the renderer has failed, and a warning if one might.
+func (r *documentReader) judge(code failure.Code) ([]ticket.Warning, error) {
+	head, tail, err := r.edges()
+	var message string
+	switch {
+	case err != nil:
+		return nil, err
+	case code == failure.Locked && (document.EmptyOwnerPassword(head) || document.EmptyOwnerPassword(tail)):
+		message = "the PDF has a password that only some printers do without: if it does not print, save a copy without the password"
+	case code == failure.Locked, code == failure.Damaged && cutOff(tail):
+		return nil, code
+	case code == failure.Damaged:
+		message = "the PDF is damaged, and may not print: if it does not, open it in another program and save it as a new PDF"
+	case code == failure.Form:
+		message = "the PDF is a form that only Adobe Reader can show, and may print as a notice: open it there, and print it to a new PDF"
+	default: // a limit of the renderer says nothing about the printer
+		return nil, nil
+	}
+	return []ticket.Warning{{Code: warningUnreadable, Message: message}}, nil
+}
+
+// checkEnd warns of a PDF that is cut off, although the renderer has made sense of the rest.
+func (r *documentReader) checkEnd() ([]ticket.Warning, error) {
+	if _, tail, err := r.edges(); err != nil || !cutOff(tail) {
+		return nil, err
+	}
+	return []ticket.Warning{{Code: warningUnreadable, Message: "the end of the PDF is missing, so it may not print whole: get the file again"}}, nil
+}
+
+// pdfEdge is how much of a PDF's beginning and end is searched for what is usually there.
+const pdfEdge = 64 << 10
+
+// edges returns the beginning and the end of the document.
+func (r *documentReader) edges() (head, tail []byte, err error) {
+	size := r.document.Size()
+	n := min(size, pdfEdge)
+	both, err := io.ReadAll(io.MultiReader(io.NewSectionReader(r.document, 0, n), io.NewSectionReader(r.document, size-n, n)))
+	if err != nil {
+		return nil, nil, fmt.Errorf("read the PDF: %w", err)
+	}
+	return both[:len(both)/2], both[len(both)/2:], nil
+}
+
+// cutOff reports whether the end of a PDF has nothing of a trailer (ISO 32000-1 §7.5.5). One that objects follow does not count:
+// linearized and updated files have several.
+func cutOff(tail []byte) bool {
+	at := -1
+	for _, word := range []string{"trailer", "startxref", "%%EOF"} {
+		at = max(at, bytes.LastIndex(tail, []byte(word)))
+	}
+	return at < 0 || bytes.Contains(tail[at:], []byte(" obj"))
+}
