@@ -13,10 +13,18 @@ import (
 
 // drawing returns how pages of a job are drawn for the device, or nil if the device reads the document itself.
 func (c *Core) drawing(w *queue.Work) *device.Drawing {
-	if c.session.state.Drawing.Format == "" || c.assign(w, c.document(w)).Route != ticket.Render {
+	if !c.renders(w) || c.assign(w, c.document(w)).Route != ticket.Render {
 		return nil
 	}
 	return c.drawingFor(w)
+}
+
+// renders reports whether pages of a job can be drawn for the device. Members that know only earlier editions write no page
+// description language for an IPP printer, and could not go on with a job that it would have read itself.
+func (c *Core) renders(w *queue.Work) bool {
+	s := c.session.state
+	reads := func(format string) bool { return document.Canonical(format) == document.Canonical(w.Format) }
+	return s.Drawing.Format != "" && (!s.Drawing.Ticket || w.Edition >= 2 || !slices.ContainsFunc(s.Formats, reads))
 }
 
 // drawingFor returns how pages of a job would be drawn for the device.
@@ -36,7 +44,9 @@ func (c *Core) drawingFor(w *queue.Work) *device.Drawing {
 }
 
 func (c *Core) assign(w *queue.Work, doc ticket.Document) ticket.Assignment {
-	return ticket.Assign(w.Options, doc, profile.Device(c.drive.URI, c.session.state))
+	d := profile.Device(c.drive.URI, c.session.state)
+	d.Renders = c.renders(w)
+	return ticket.Assign(w.Options, doc, d)
 }
 
 // document describes a job's document, with the route that its units tie it to.
@@ -66,7 +76,7 @@ func isPhoto(format string) bool {
 func (c *Core) fallBack(op *Operation) bool {
 	format := document.Canonical(op.Work.Format)
 	sameUnits := op.Work.Sheets != nil || isPhoto(format)
-	if op.Drawing != nil || c.session.state.Drawing.Format == "" || !sameUnits {
+	if op.Drawing != nil || !c.renders(op.Work) || !sameUnits {
 		return false
 	}
 	copy(c.rejected[1:], c.rejected[:])

@@ -90,7 +90,7 @@ func TestCUPSPrints(t *testing.T) {
 }
 
 // eveningPrinter is ippeveprinter, CUPS's sample of a printer, and the folder where it keeps what it got. It needs so long for each job.
-func eveningPrinter(ctx context.Context, t *testing.T, takes time.Duration) (uri, kept string) {
+func eveningPrinter(ctx context.Context, t *testing.T, takes time.Duration, formats string, impressions int) (uri, kept string) {
 	t.Helper()
 	program, err := exec.LookPath("ippeveprinter")
 	if err != nil {
@@ -101,14 +101,14 @@ func eveningPrinter(ctx context.Context, t *testing.T, takes time.Duration) (uri
 	}
 	kept = t.TempDir()
 	command := filepath.Join(t.TempDir(), "print")
-	script := fmt.Sprintf("#!/bin/sh\nsleep %.1f\necho 'ATTR: job-impressions-completed=1' >&2\n", takes.Seconds())
+	script := fmt.Sprintf("#!/bin/sh\nsleep %.1f\necho 'ATTR: job-impressions-completed=%d' >&2\n", takes.Seconds(), impressions)
 	if err := os.WriteFile(command, []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	addr := harness.FreeAddrs(t, 1)[0]
 	_, port, _ := net.SplitHostPort(addr)
 	eve := exec.Command(program, "-c", command, "-k", "-r", "off", "-n", "localhost", "-d", kept,
-		"-f", "application/pdf,image/pwg-raster", "-p", port, "printq "+port)
+		"-f", formats, "-p", port, "printq "+port)
 	var said bytes.Buffer
 	eve.Stdout, eve.Stderr = &said, &said
 	if err := eve.Start(); err != nil {
@@ -136,7 +136,7 @@ func eveningPrinter(ctx context.Context, t *testing.T, takes time.Duration) (uri
 func TestEvePrints(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 60*time.Second)
-	uri, kept := eveningPrinter(ctx, t, 2*time.Second)
+	uri, kept := eveningPrinter(ctx, t, 2*time.Second, "application/pdf,image/pwg-raster", 1)
 	c := harness.StartCluster(ctx, t)
 	if err := c.Call(ctx, http.MethodPut, "/v1/printers/eve", api.PrinterSettings{Device: uri}, nil); err != nil {
 		t.Fatal(err)

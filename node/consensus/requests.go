@@ -137,10 +137,15 @@ func bringsDocument(cmd *queuepb.Command) bool {
 
 // Accepts returns ErrFormat if all devices of a printer have said that they do not accept the format.
 func (c *Core) Accepts(printer, format string) error {
-	if formats, ok := c.queue.Takes(printer, format); !ok {
-		return fmt.Errorf("%w: save the document as a PDF (%s accepts %s, not %s)", ErrFormat, printer, strings.Join(formats, ", "), format)
+	formats, ok := c.queue.Takes(printer, format)
+	if ok {
+		return nil
 	}
-	return nil
+	remedy := "save the document as a PDF"
+	if !slices.Contains(formats, "application/pdf") {
+		remedy = "print it with the printer's own driver, or ask for the printer to be set up as socket://HOST?speaks=LANGUAGE"
+	}
+	return fmt.Errorf("%w: %s (%s accepts %s, not %s)", ErrFormat, remedy, printer, strings.Join(formats, ", "), format)
 }
 
 // Cancel answers a request whose client no longer waits, with what is known of it.

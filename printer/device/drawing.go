@@ -19,6 +19,9 @@ type Drawing struct {
 	Margin int
 	// Arranges says that the device follows number-up, print-scaling and the like in documents that it reads itself.
 	Arranges bool
+	// Ticket says that the pages are in a page description language, and that the device gets the job's options beside them. A
+	// tray or a paper type for which the language has no command is left to those.
+	Ticket bool
 }
 
 // Choices are the values of job options that decide whether and how pages are rendered for a device.
@@ -56,6 +59,9 @@ func (d Drawing) For(options map[string]string) Drawing {
 	}
 	d.Source = cmp.Or(options[ticket.MediaSource], d.Source)
 	d.Type = cmp.Or(options[ticket.MediaType], d.Type)
+	if d.Ticket {
+		d.Setup = d.WithKnownPaper()
+	}
 	if quality, err := strconv.Atoi(options[ticket.Quality]); err == nil {
 		d.Quality = quality
 	}

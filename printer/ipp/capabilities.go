@@ -177,7 +177,8 @@ func (c *capabilities) check(j device.Job) error {
 		return fmt.Errorf("%w in %d copies: the printer makes at most %d", device.ErrFormat, copies, c.maxCopies())
 	}
 	sides := j.Options[ticket.Sides]
-	if j.Sides == 2 && sides != "" && !c.has("sides-supported", sides) {
+	byCommand, _ := c.commandCarries(ticket.Sides, sides)
+	if j.Sides == 2 && sides != "" && !c.has("sides-supported", sides) && (j.Frame == nil || !byCommand) {
 		return device.Unsupported(ticket.Sides)
 	}
 	if n, _ := strconv.Atoi(j.Options[ticket.NumberUp]); j.Sides > 0 && n > 1 && !c.allows(ticket.NumberUp+"-supported", n) {

@@ -10,20 +10,22 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/internal/collate"
 	"printq/printer/render/encode"
 )
 
-// A language is a raster format with what the printer supports in it.
+// A language is a format of rendered pages, with what the printer supports in it.
 type language struct {
 	format, back string
 	gray, color  bool // of 8 bits
 	resolutions  []int
+	margin       int // the least, in hundredths of a millimeter
 }
 
-// language returns the first raster format that printq can write for the printer: PWG raster (PWG 5102.4), or Apple raster.
-// Some printers list a format without the attributes that describe it. The result is empty if none is usable.
+// language returns the first format that printq can write for the printer: PWG raster (PWG 5102.4), Apple raster, or else a page
+// description language. Some printers list a raster without the attributes that describe it. The result is empty if none is usable.
 func (c *capabilities) language() language {
-	for _, l := range []language{c.pwg(), c.apple()} {
+	for _, l := range append([]language{c.pwg(), c.apple()}, c.pageLanguages()...) {
 		l.resolutions = slices.DeleteFunc(l.resolutions, func(dpi int) bool { return dpi < 1 })
 		if c.has("document-format-supported", l.format) && (l.gray || l.color) && len(l.resolutions) > 0 {
 			return l
@@ -46,6 +48,12 @@ func (c *capabilities) drawing() device.Drawing {
 		d.DPI = better(d.DPI, dpi)
 	}
 	d.Media, d.Width, d.Height, d.Margin = c.defaultMedia()
+	if !collate.IsRaster(l.format) {
+		d.Margin, d.Ticket = max(d.Margin, l.margin), true
+		if _, err := encode.New(d.Setup); err != nil { // PCL 5 knows few sizes
+			d, _ = d.Loaded(a4)
+		}
+	}
 	return d
 }
 
@@ -110,6 +118,8 @@ func better(a, b int) int {
 	return a
 }
 
+const a4 = "iso_a4_210x297mm"
+
 // defaultMedia returns the paper that the printer uses for a job that names none, and its margin.
 func (c *capabilities) defaultMedia() (name string, width, height, margin int) {
 	name = c.text("media-default")
@@ -127,5 +137,5 @@ func (c *capabilities) defaultMedia() (name string, width, height, margin int) {
 	if width, height, ok := device.MediaSize(name); ok {
 		return name, width, height, margin
 	}
-	return "iso_a4_210x297mm", 21000, 29700, margin
+	return a4, 21000, 29700, margin
 }

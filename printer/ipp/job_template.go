@@ -71,6 +71,11 @@ func (c *capabilities) finishes(finishings string) bool {
 
 // carries implements device.Choices.Carries.
 func (c *capabilities) carries(format, name, value string) bool {
+	if format == ticket.Rendered {
+		if carries, known := c.commandCarries(name, value); known {
+			return carries
+		}
+	}
 	listed, reported := c.lists(ticket.Attribute(name, value)), len(c.values(name+"-supported")) > 0
 	switch name {
 	case ticket.Charset: // charset-supported is about attributes

@@ -95,6 +95,17 @@ var paperTypes = map[string]string{
 	"envelope": "Envelope",
 }
 
+// WithKnownPaper returns the Setup without a source or a type for which page description languages have no command.
+func (s Setup) WithKnownPaper() Setup {
+	if _, err := s.tray(); err != nil {
+		s.Source = ""
+	}
+	if _, err := s.paperType(); err != nil {
+		s.Type = ""
+	}
+	return s
+}
+
 // tray returns the sheet's source. It is zero if the sheet has none.
 func (s Setup) tray() (tray, error) {
 	t, ok := trays[s.Source]
