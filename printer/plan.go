@@ -85,7 +85,7 @@ func (p *planner) mayCount(w *queue.Work) bool {
 	case document.PDF:
 		return w.Sheets == nil
 	case document.Text:
-		return p.session.state.Drawing.Format != "" && (w.Sheets == nil || !readable(w.Layout))
+		return p.renders(w) && (w.Sheets == nil || !readable(w.Layout))
 	case document.PWG, document.URF, document.TIFF:
 		return w.Sheets == nil && p.drawing(w) != nil
 	}
