@@ -18,6 +18,14 @@ func Edition(version uint32) uint32 {
 	return 0
 }
 
+// FirstWith returns the first cluster version whose new jobs have an edition, or a later one.
+func FirstWith(edition uint32) (version uint32) {
+	for version = firstVersion; version < Version && Edition(version) < edition; {
+		version++
+	}
+	return version
+}
+
 // takeIn changes a new job as the receiving member has decided. The job's fingerprint must be taken before.
 func (t *transition) takeIn(j *job, m *queuepb.Intake) error {
 	if m == nil {

@@ -26,11 +26,8 @@ var overrideScopes = []string{"pages", "document-copies", "document-number", "do
 var jobTemplateAttributes = withOptions([]templateAttribute{
 	{"copies", integers("copies-default", 1), rangeOfInteger("copies-supported", 1, queue.MaxCopies)},
 	{"job-priority", integers("job-priority-default", queue.DefaultPriority), integers("job-priority-supported", 100)},
-	// Each document of a job is printed with all its copies. For a job of one document both values mean the same.
-	{
-		"multiple-document-handling", keywords("multiple-document-handling-default", "separate-documents-uncollated-copies"),
-		keywords("multiple-document-handling-supported", "separate-documents-uncollated-copies", "separate-documents-collated-copies"),
-	},
+	// Dialogs send the default back, so it must be the collated one.
+	{ticket.Collate, keywords(ticket.Collate+"-default", ticket.Collated), keywords(ticket.Collate+"-supported", ticket.Collated, ticket.Uncollated)},
 	{name: ticket.Media}, // described by mediaTemplate
 	{name: "media-col"},
 	{ticket.Orientation, enums(ticket.Orientation+"-default", 3), enums(ticket.Orientation+"-supported", 3)},

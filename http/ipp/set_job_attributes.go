@@ -19,7 +19,7 @@ import (
 var settableJobAttributes = func() []string {
 	names := []string{"copies", holdUntil, holdUntilTime, "job-name", "job-priority", "media-col"}
 	for _, o := range ticket.Table {
-		if o.Stage > ticket.Selecting { // the others have decided what the job's units are
+		if o.Stage > ticket.Selecting && o.Name != ticket.Booklet { // the others have decided what the job's units are
 			names = append(names, o.Name)
 		}
 	}

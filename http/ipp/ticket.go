@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/OpenPrinting/goipp"
@@ -85,7 +84,7 @@ var remarks = regexp.MustCompile(`^(job-(name|uuid|originating-|cancel-after|acc
 func (t *submission) ignore(a, reported goipp.Attribute) {
 	t.unsupported.Add(reported)
 	switch typed := ticket.Typed(a.Values); {
-	case remarks.MatchString(a.Name), strings.EqualFold(a.Name+"="+typed, "collate=true"): // copies always are
+	case remarks.MatchString(a.Name):
 	case reported.Values[0].T == goipp.TagUnsupportedValue && intake.IsOff(typed): // dialogs send all their switches
 	case reported.Values[0].T == goipp.TagUnsupportedValue:
 		t.Ignore(truncate(a.Name, 64), ticket.ErrUnknown)

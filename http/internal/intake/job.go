@@ -80,7 +80,8 @@ func (j *Job) merge() error {
 		switch {
 		case !p.knows(name, value) && r.Strict:
 			return refusal{queue.ErrState, fmt.Sprintf("%s=%s needs cluster version %d: upgrade all members, and run printq version release if the version is held",
-				name, value, queue.TicketVersion)}
+				name, value, queue.FirstWith(max(1, ticket.Find(name).Edition)))}
+		case !p.knows(name, value) && !r.Options.Asks(name): // such as the default that lp sends back
 		case !p.knows(name, value):
 			j.Warnings = append(j.Warnings, ticket.Warning{Option: name, Code: ticket.Ignored, Message: name + " is ignored: it needs a newer cluster version"})
 		case p.Edition == 0 && name == ticket.Orientation && !r.Options.Asks(name): // older drivers take none for portrait
