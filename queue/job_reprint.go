@@ -18,6 +18,9 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 		Document: old.Document, Of: old.Id, Start: max(m.From, 1) - 1, Owner: old.Owner,
 		Unplanned: old.Unplanned, Edition: old.Edition, Selects: old.Selects, Warnings: old.Warnings, HoldForRelease: old.HoldForRelease, Moot: old.Moot,
 	}}
+	if SheetsOf(&j.Job).Uncollated() { // all copies of the sheets before are left out
+		j.Start = min(j.Start, j.Units) * j.Copies
+	}
 	if len(j.Key) > MaxKey {
 		return 0, false, refuse("too-long", "key", MaxKey, len(j.Key))
 	}
@@ -34,7 +37,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 		return 0, false, refuse("document-gone", old.Id, stamp(old.Ended))
 	case old.Bytes == 0:
 		return 0, false, refuse("never-had-document", old.Id)
-	case j.Start >= old.Units:
+	case m.From > old.Units:
 		return 0, false, refuse("reprint-from", old.Id, old.Units, m.From)
 	}
 	t.result.Retain = append(t.result.Retain, extentsOf(j.Document)...)

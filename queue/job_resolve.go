@@ -1,13 +1,29 @@
 package queue
 
 import (
+	"cmp"
 	"fmt"
 
 	"printq/queue/queuepb"
 )
 
 func unresolved(j *job) error {
+	if SheetsOf(&j.Job).Reordered() {
+		return refuse("sheets-in-doubt", j.Id, j.firstInDoubt())
+	}
 	return refuse("job-in-doubt", j.Id, j.InDoubt.From, j.InDoubt.Copy)
+}
+
+// firstInDoubt returns the first unit in doubt, counted over all copies.
+func (j *job) firstInDoubt() uint32 { return (j.InDoubt.Copy-1)*j.Units + j.InDoubt.From }
+
+// sheetsInDoubt is pagesInDoubt for a job whose sheets are not in the order of its pages and copies.
+func (j *job) sheetsInDoubt() string {
+	first, last := j.firstInDoubt(), cmp.Or(j.InDoubt.Last, j.total())
+	if first >= last {
+		return fmt.Sprintf("sheet %d of %d", first, j.total())
+	}
+	return fmt.Sprintf("sheets %d to %d of %d", first, last, j.total())
 }
 
 // pagesInDoubt says which pages are in doubt.
@@ -15,6 +31,9 @@ func (j *job) pagesInDoubt() string {
 	d := j.InDoubt
 	from, to := int(d.From), int(d.To)
 	sheets := SheetsOf(&j.Job)
+	if sheets.Reordered() {
+		return j.sheetsInDoubt()
+	}
 	if first, last := sheets.On(from), sheets.On(to); len(first) > 0 && len(last) > 0 {
 		from, to = first[0], last[len(last)-1]
 	}

@@ -15,7 +15,7 @@ func (t *transition) plan(m *queuepb.Plan) error {
 		return err
 	}
 	j := d.job
-	sheets := newSheets(m.Pages, j.Options)
+	sheets := recipeOf(&j.Job).planned(int(m.Pages))
 	units := sheets.Count()
 	switch {
 	case !j.canPlan(d) || j.Planned && m.Layout == j.Layout:

@@ -1,10 +1,10 @@
 package queue
 
 import (
+	"cmp"
+	"slices"
 	"strconv"
 	"strings"
-
-	"printq/queue/queuepb"
 )
 
 // The options that say which pages of a document are printed, and how many come on a sheet (RFC 8011 section 5.2).
@@ -14,34 +14,76 @@ const (
 	optionSides      = "sides"
 )
 
-// Sheets says which pages of a document come on which sheet of paper, in one copy of a planned job.
+// The options that say in which order pages are printed. They count from orderEdition on.
+const (
+	optionBooklet  = "imposition-template"
+	optionPageSet  = "page-set"
+	optionDelivery = "page-delivery"
+	optionCollate  = "multiple-document-handling"
+
+	orderEdition = 2
+)
+
+// Sheets says which pages of a document come on which sheet of paper. It takes the steps of CUPS's filters in their order,
+// except that page-ranges comes first:
+//
+//  1. page-ranges selects pages.
+//  2. A booklet pads them to a multiple of four, and shuffles them.
+//  3. They are divided into sides.
+//  4. page-set selects sides.
+//  5. The sides are divided into sheets. Reverse order begins with the back of the last one, even if it is blank.
+//  6. Copies repeat all sheets, or each sheet if they are uncollated.
+//
+// Sheets are numbered in the order in which they print.
 type Sheets struct {
 	// Pages of the document.
 	Pages int
 	// PerSide is how many pages are on one side of a sheet, and Sides how many sides are printed.
 	PerSide, Sides int
+	// Booklet says that the sheets are to be folded, one inside the other.
+	Booklet bool
 
-	ranges []pageRange // that are printed
+	ranges    []pageRange // that are printed
+	odd, even bool        // only those sides are printed
+	pads      bool        // even sides end with a blank one if the last odd side has no back
+	reversed  bool
+	repeats   int // how often a sheet prints in a row; 0: copies are collated
 }
 
 // A pageRange is the pages from first to last.
 type pageRange struct{ first, last int }
 
-// NewSheets returns the sheets of a document with that many pages. They follow from the job's options alone, which are
-// fixed once it has begun: every leader and every device has the same sheets.
+// NewSheets returns the sheets of one copy of a document with that many pages. They follow from the job's options alone, which
+// are fixed once it has begun: every leader and every device has the same sheets.
 func NewSheets(pages int, option func(name string) string) Sheets {
-	s := Sheets{Pages: pages, PerSide: 1, Sides: 1, ranges: pageRanges(pages, option(optionPageRanges))}
-	if n, err := strconv.Atoi(option(optionNumberUp)); err == nil && n >= 1 && n <= MaxNumberUp {
-		s.PerSide = n
+	s, twoSided := Selection(pages, option), isTwoSided(option)
+	s.PerSide, s.pads, s.reversed = numberUp(option), !twoSided, isReversed(option)
+	if s.Booklet = option(optionBooklet) == "booklet"; s.Booklet {
+		s.PerSide = 2
 	}
-	if strings.HasPrefix(option(optionSides), "two-sided") && s.selected() > s.PerSide {
+	if twoSided && s.printedSides() > 1 {
 		s.Sides = 2
 	}
 	return s
 }
 
-func newSheets(pages uint32, options []*queuepb.Option) Sheets {
-	return NewSheets(int(pages), func(name string) string { return OptionValue(options, name) })
+// Selection returns the pages that a job selects from a document whose units are its pages, each as a sheet and in the
+// document's order.
+func Selection(pages int, option func(name string) string) Sheets {
+	set := option(optionPageSet)
+	return Sheets{Pages: pages, PerSide: 1, Sides: 1, ranges: pageRanges(pages, option(optionPageRanges)), odd: set == "odd", even: set == "even"}
+}
+
+func isTwoSided(option func(string) string) bool {
+	return strings.HasPrefix(option(optionSides), "two-sided")
+}
+func isReversed(option func(string) string) bool { return option(optionDelivery) == "reverse-order" }
+
+func numberUp(option func(string) string) int {
+	if n, err := strconv.Atoi(option(optionNumberUp)); err == nil && n >= 1 && n <= MaxNumberUp {
+		return n
+	}
+	return 1
 }
 
 // pageRanges returns the pages of a document that an option such as "1-3,7" selects. Without one it is all of them.
@@ -74,30 +116,115 @@ func (s Sheets) selected() (n int) {
 	return n
 }
 
-// All reports whether all pages of the document are printed.
-func (s Sheets) All() bool { return s.selected() == s.Pages }
-
-// Count returns the number of sheets. It is 0 if the document has none of the pages that were asked for.
-func (s Sheets) Count() int {
-	perSheet := s.PerSide * s.Sides
-	return (s.selected() + perSheet - 1) / perSheet
+// places returns how many pages are divided into sides, with the blank ones of a booklet.
+func (s Sheets) places() int {
+	if s.Booklet {
+		return (s.selected() + 3) / 4 * 4
+	}
+	return s.selected()
 }
 
-// On returns the pages on a sheet, both numbered from 1.
-func (s Sheets) On(sheet int) []int {
-	perSheet := s.PerSide * s.Sides
-	skip, pages := (sheet-1)*perSheet, make([]int, 0, perSheet)
-	for _, r := range s.ranges {
-		for page := r.first + skip; page <= r.last && len(pages) < perSheet; page++ {
-			pages = append(pages, page)
+// printedSides returns how many sides page-set leaves.
+func (s Sheets) printedSides() int {
+	switch all := (s.places() + s.PerSide - 1) / s.PerSide; {
+	case s.odd, s.even && s.pads && all > 1:
+		return (all + 1) / 2
+	case s.even:
+		return all / 2
+	default:
+		return all
+	}
+}
+
+// Count returns the number of sheets of one copy. It is 0 if the document has none of the pages that were asked for.
+func (s Sheets) Count() int { return (s.printedSides() + s.Sides - 1) / s.Sides }
+
+// Reordered reports whether more than page-ranges decides which pages print when.
+func (s Sheets) Reordered() bool { return s.Booklet || s.odd || s.even || s.reversed || s.Uncollated() }
+
+// Uncollated reports whether all copies of a sheet print before the next sheet.
+func (s Sheets) Uncollated() bool { return s.repeats > 1 && s.Count() > 1 }
+
+// All reports whether a copy is the whole document, in its own order.
+func (s Sheets) All() bool { return s.selected() == s.Pages && !s.Reordered() }
+
+// At returns the sheet that a unit is. Both are numbered from 1, the unit over all copies.
+func (s Sheets) At(unit int) int {
+	if s.repeats > 0 {
+		return (unit-1)/s.repeats + 1
+	}
+	return (unit-1)%max(1, s.Count()) + 1
+}
+
+// On returns the pages on a sheet, both numbered from 1: first those on the front. 0 stands for a blank place. Blank places at
+// the end are left out, but a blank sheet has one. A sheet that does not exist has none.
+func (s Sheets) On(sheet int) (pages []int) {
+	if sheet < 1 || sheet > s.Count() {
+		return nil
+	}
+	for side := (sheet - 1) * s.Sides; side < sheet*s.Sides; side++ {
+		first := s.source(side) * s.PerSide
+		for place := range s.PerSide {
+			pages = append(pages, s.page(first+place))
 		}
-		skip = max(0, skip-(r.last-r.first+1))
+	}
+	for len(pages) > 1 && pages[len(pages)-1] == 0 {
+		pages = pages[:len(pages)-1]
 	}
 	return pages
 }
 
-// With returns the sheet with a page, or the first one after it. It may be one too much.
+// Page returns the first page on a sheet, or 0 if it has none.
+func (s Sheets) Page(sheet int) int { return cmp.Or(s.On(sheet)...) }
+
+// source returns the number that a printed side had before sides were selected and reversed. Both count from 0.
+func (s Sheets) source(side int) int {
+	if s.reversed {
+		side = s.Count()*s.Sides - 1 - side
+	}
+	switch {
+	case s.odd:
+		return 2 * side
+	case s.even:
+		return 2*side + 1
+	}
+	return side
+}
+
+// page returns the page at a place, which counts from 0 over all sides, or 0.
+func (s Sheets) page(place int) int {
+	if places := s.places(); place >= places {
+		return 0
+	} else if outside := place / 4 * 2; s.Booklet { // the sheets around this one have that many pages at each end
+		place = [...]int{places - 1 - outside, outside, outside + 1, places - 2 - outside}[place%4]
+	}
+	for _, r := range s.ranges {
+		if place <= r.last-r.first {
+			return r.first + place
+		}
+		place -= r.last - r.first + 1
+	}
+	return 0
+}
+
+// First returns the first page that page-ranges selects, or 0.
+func (s Sheets) First() int {
+	if len(s.ranges) == 0 {
+		return 0
+	}
+	return s.ranges[0].first
+}
+
+// With returns the sheet with a page. For a page that does not print, it is the first sheet after it, which may be one too
+// much. If the sheets are reordered, it always is.
 func (s Sheets) With(page int) int {
+	if s.Reordered() {
+		sheet := 1
+		for sheet <= s.Count() && !slices.Contains(s.On(sheet), page) {
+			sheet++
+		}
+		return sheet
+	}
 	before := 0
 	for _, r := range s.ranges {
 		before += max(0, min(page-1, r.last)-r.first+1)
@@ -105,14 +232,17 @@ func (s Sheets) With(page int) int {
 	return before/(s.PerSide*s.Sides) + 1
 }
 
-// SheetsOf returns the sheets of a job. A job that is not planned has its units as sheets: a page each, or all pages.
-func SheetsOf(j *Job) Sheets {
-	if j.GetPlanned() {
-		return newSheets(j.Pages, j.Options)
+// Impressions returns how many sides the first units of a job print on. The blank side that completes a two-sided copy is not
+// among them.
+func (s Sheets) Impressions(units int) int {
+	count, copies := s.Count(), max(1, s.repeats)
+	if s.printedSides() == count*s.Sides {
+		return units * s.Sides
 	}
-	pages, perSide := int(j.Units), 1
-	if j.Units == 1 {
-		pages, perSide = int(j.Pages), max(1, int(j.Pages))
+	before := (count - 1) * copies // the units before the sheet with that side
+	if s.reversed {
+		before = 0
 	}
-	return Sheets{Pages: pages, PerSide: perSide, Sides: 1, ranges: pageRanges(pages, "")}
+	rounds, rest := units/(count*copies), units%(count*copies)
+	return units*s.Sides - rounds*copies - min(max(0, rest-before), copies)
 }

@@ -1,0 +1,79 @@
+package queue
+
+// A recipe is what the sheets of a job depend on, apart from its document.
+type recipe struct {
+	edition uint32
+	copies  int
+	value   func(option string) string
+}
+
+func recipeOf(j *Job) recipe {
+	return recipe{j.Edition, int(j.Copies), func(name string) string { return OptionValue(j.Options, name) }}
+}
+
+func (w *Work) recipe() recipe {
+	return recipe{w.Edition, w.Copies, func(name string) string { return w.Options[name] }}
+}
+
+// option returns the value of an option as the drivers of the job's edition see it.
+func (r recipe) option(name string) string {
+	if r.edition < orderEdition && name != optionPageRanges && name != optionNumberUp && name != optionSides {
+		return ""
+	}
+	return r.value(name)
+}
+
+func (r recipe) withCopies(s Sheets) Sheets {
+	if r.option(optionCollate) == "separate-documents-uncollated-copies" {
+		s.repeats = r.copies
+	}
+	return s
+}
+
+// planned returns the sheets that a plan makes of that many pages.
+func (r recipe) planned(pages int) Sheets { return r.withCopies(NewSheets(pages, r.option)) }
+
+// unplanned returns the units of a job without a plan as sheets: a page each, or all pages. If the job selects its units, they
+// are numbered as those of its [Selection].
+func (r recipe) unplanned(format string, pages, units int, selects bool) Sheets {
+	if units == 1 {
+		return Sheets{Pages: pages, PerSide: max(1, pages), Sides: 1, ranges: pageRanges(pages, "")}
+	}
+	s := Sheets{Pages: units, PerSide: 1, Sides: 1, ranges: pageRanges(units, "")}
+	if !selects || !PagesAreSheets(format, r.option) {
+		return s
+	}
+	s.reversed = isReversed(r.option)
+	return r.withCopies(s)
+}
+
+// PagesAreSheets reports whether a printer that reads a format itself gives each page a sheet of its own. Only then can the
+// sheets be reordered without a plan.
+func PagesAreSheets(format string, option func(name string) string) bool {
+	return format == "application/vnd.zebra-zpl" || !isTwoSided(option) && numberUp(option) == 1
+}
+
+// SheetsOf returns the sheets of a job. A job that is not planned has its units as sheets: a page each, or all pages.
+func SheetsOf(j *Job) Sheets {
+	if j.Planned {
+		return recipeOf(j).planned(int(j.Pages))
+	}
+	return recipeOf(j).unplanned(j.Format, int(j.Pages), int(j.Units), j.Selects)
+}
+
+// SelectionOf returns the [Selection] of a job from a document with that many pages.
+func SelectionOf(j *Job, pages int) Sheets { return Selection(pages, recipeOf(j).option) }
+
+// Order is [SheetsOf] for a driver.
+func (w *Work) Order() Sheets {
+	if w.Sheets != nil {
+		return *w.Sheets
+	}
+	return w.recipe().unplanned(w.Format, w.Pages, w.Units, w.Selects)
+}
+
+// Plan returns the sheets that the job would have with a plan for that many pages.
+func (w *Work) Plan(pages int) Sheets { return w.recipe().planned(pages) }
+
+// Selection returns the job's [Selection] from a document with that many pages.
+func (w *Work) Selection(pages int) Sheets { return Selection(pages, w.recipe().option) }
