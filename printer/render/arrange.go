@@ -3,6 +3,7 @@ package render
 import (
 	"image"
 	"math"
+	"strings"
 )
 
 // An arrangement says where pages go on one side of a sheet, in dots. The side is drawn upright, as people read it, and then
@@ -35,13 +36,17 @@ func (s Sheet) arrange(pages []content) arrangement {
 		return arrangement{size: sheet}
 	}
 	columns, rows, across := s.grid(sheet, pages[0])
+	if s.Cover != 0 {
+		columns, rows, across = s.fold()
+	}
 	a := arrangement{size: sheet, turns: s.turns(across)}
 	if across {
 		a.size = image.Pt(sheet.Y, sheet.X)
 	}
 	paper := image.Rectangle{Max: a.size}
 	for i, c := range pages {
-		cell := cellOf(paper.Inset(s.dots(s.Margin)), i%columns, i/columns, columns, rows)
+		column, row := s.position(i, columns, rows)
+		cell := cellOf(paper.Inset(s.dots(s.Margin)), column, row, columns, rows)
 		a.places = append(a.places, s.place(c, cell, paper, across))
 	}
 	return a
@@ -94,6 +99,31 @@ func (s Sheet) grid(sheet image.Point, page content) (columns, rows int, across 
 		}
 	}
 	return columns, rows, across
+}
+
+// fold is grid for a booklet. The fold halves the long edges of the sheet. It is at the left of portrait pages, and at the top
+// of landscape pages.
+func (s Sheet) fold() (columns, rows int, across bool) {
+	if s.cover.Width > s.cover.Height {
+		return 1, 2, s.Width > s.Height
+	}
+	return 2, 1, s.Width <= s.Height
+}
+
+// position returns the cell of a side's page, all counted from 0. A direction names first the way in which pages follow each
+// other, and then that of their lines (PWG 5100.3).
+func (s Sheet) position(page, columns, rows int) (column, row int) {
+	column, row = page%columns, page/columns
+	if strings.HasPrefix(s.Direction, "tobottom") || strings.HasPrefix(s.Direction, "totop") {
+		column, row = page/rows, page%rows
+	}
+	if strings.Contains(s.Direction, "toleft") {
+		column = columns - 1 - column
+	}
+	if strings.Contains(s.Direction, "totop") {
+		row = rows - 1 - row
+	}
+	return column, row
 }
 
 func cellOf(area image.Rectangle, column, row, columns, rows int) image.Rectangle {

@@ -15,6 +15,10 @@ import (
 // extract writes a PDF with only some pages of the document. Page 0 is blank.
 func (d *pdf) extract(pages []int, w io.Writer) error {
 	order := slices.DeleteFunc(slices.Clone(pages), func(page int) bool { return page == 0 })
+	onlyBlanks := len(order) == 0
+	if onlyBlanks { // the last page lends its size
+		order = []int{d.pages}
+	}
 	distinct := slices.Compact(slices.Sorted(slices.Values(order)))
 	kept, err := d.keepOnly(d.partWith(distinct[0], distinct[len(distinct)-1]), distinct)
 	if err != nil {
@@ -45,6 +49,11 @@ func (d *pdf) extract(pages []int, w io.Writer) error {
 	}
 	for i, page := range pages {
 		if page == 0 && d.insertBlank(result, i) != nil {
+			return failure.Damaged
+		}
+	}
+	if onlyBlanks {
+		if _, err := d.pdfium.FPDFPage_Delete(&requests.FPDFPage_Delete{Document: result, PageIndex: len(pages)}); err != nil {
 			return failure.Damaged
 		}
 	}
@@ -102,9 +111,9 @@ func (d *pdf) copyTo(to references.FPDF_DOCUMENT, indexes []int) error {
 	return err
 }
 
-// insertBlank inserts a page at an index above 0. It is as large as the one before.
+// insertBlank inserts a page at an index. It is as large as the one before, or else as the one after.
 func (d *pdf) insertBlank(to references.FPDF_DOCUMENT, at int) error {
-	size, err := d.pdfium.GetPageSize(&requests.GetPageSize{Page: requests.Page{ByIndex: &requests.PageByIndex{Document: to, Index: at - 1}}})
+	size, err := d.pdfium.GetPageSize(&requests.GetPageSize{Page: requests.Page{ByIndex: &requests.PageByIndex{Document: to, Index: max(0, at-1)}}})
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,9 @@
 package render
 
 import (
+	"cmp"
 	"math"
+	"slices"
 
 	"printq/printer/document"
 )
@@ -47,17 +49,24 @@ func (e *engine) settle(s Sheet) (Sheet, []content, error) {
 	if s.receipt() { // its line has whole bytes: 72 mm are 576 dots at 203 dpi, and 512 at 180
 		s.Width = hundredths(float64(max(8, (s.dots(s.Width)+4)&^7)) / s.actual())
 	}
-	contents := make([]content, len(s.Pages))
+	if len(s.Pages) == 0 {
+		return s, nil, nil
+	}
+	model := cmp.Or(s.Cover, cmp.Or(s.Pages...), e.pages.count()) // a blank sheet is the back of the last page
+	first, err := e.measure(s, model)
+	if err != nil {
+		return s, nil, err
+	}
+	s.cover = first
+	contents := slices.Repeat([]content{first}, len(s.Pages))
 	for i, page := range s.Pages {
-		var err error
+		if page == 0 || page == model {
+			continue
+		}
 		if contents[i], err = e.measure(s, page); err != nil {
 			return s, nil, err
 		}
 	}
-	if len(contents) == 0 {
-		return s, nil, nil
-	}
-	first := contents[0]
 	reoriented := s.landscape() && first.Width < first.Height || s.portrait() && first.Width > first.Height
 	if s.automatic() && !reoriented && s.PerSide == 1 && e.forbidsScaling() {
 		s.Scaling = "none"

@@ -45,7 +45,7 @@ type request struct {
 func (q request) pages() []int {
 	switch {
 	case q.Sheet != nil:
-		return q.Sheet.Pages
+		return append([]int{q.Sheet.Cover}, q.Sheet.Pages...)
 	case q.Page != 0:
 		return []int{q.Page}
 	}

@@ -91,9 +91,8 @@ func (e *engine) serve(p pipe, q request) error {
 	if t, is := e.pages.(textDocument); is {
 		a.Missing.Letter, a.Missing.Page = t.Missing()
 	}
-	for i, page := range q.pages() {
-		blank := page == 0 && i > 0 && q.Extract != nil
-		if !blank && (page < 1 || page > a.Pages) {
+	for _, page := range q.pages() {
+		if page < 0 || page > a.Pages { // 0 is a blank one
 			return p.refuse(failure.NoPage)
 		}
 	}

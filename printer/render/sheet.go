@@ -13,10 +13,15 @@ import (
 type Sheet struct {
 	encode.Setup
 	// Pages of the document, numbered from 1: first those on the front. PerSide of them are on each side, and Backs says
-	// that there is a back, even if it is blank.
+	// that there is a back, even if it is blank. Page 0 leaves its place blank.
 	Pages   []int
 	PerSide int
 	Backs   bool
+	// Direction is the value of IPP's presentation-direction-number-up, which may be empty.
+	Direction string
+	// Cover is the first page of the booklet that the sheet belongs to, or 0. It decides on the paper and on the fold, which
+	// must be the same for all sheets.
+	Cover int
 	// Margin is how much the printer leaves blank at each edge, in hundredths of a millimeter.
 	Margin int
 	// Scaling and Orientation are the values of IPP's print-scaling and orientation-requested, which may be empty.
@@ -28,7 +33,8 @@ type Sheet struct {
 	// Mode is set by the methods of Document.
 	Mode mode
 
-	ways []bool // the result of allowedWays, once a roll has been cut for a page
+	cover content // the page Cover, once the sheet is settled
+	ways  []bool  // the result of allowedWays, once a roll has been cut for a page
 }
 
 // A mode asks the child for something else than the printer's language.
@@ -45,7 +51,7 @@ func (d *Document) Print(ctx context.Context, s Sheet, w io.Writer) error {
 }
 
 // Extract writes a PDF with the given pages of this document, which must be a PDF, in that order. Page 0 stands for a blank
-// page; it cannot be the first.
+// page.
 func (d *Document) Extract(ctx context.Context, pages []int, w io.Writer) error {
 	_, err := d.renderer.ask(ctx, d, request{Extract: pages}, w)
 	return err
@@ -95,6 +101,9 @@ func (e *engine) side(s Sheet, pages []int, a arrangement, write func(image.Imag
 	}
 	defer c.free()
 	for i, page := range pages {
+		if page == 0 {
+			continue
+		}
 		p := a.places[i]
 		err := e.pages.draw(page, Look{Fit: longSide(p.page.Size()), Gray: !s.Color}, func(band image.Image, top int, size image.Point) error {
 			at := p.page.Min
