@@ -10,7 +10,6 @@ import (
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/render/failure"
-	"printq/queue"
 )
 
 // An inspection is what CountPages needs to know of the device.
@@ -96,7 +95,7 @@ func (r *documentReader) countPages(ctx context.Context, op *Operation) (int, er
 // withPlan returns the operation as it would be once the log has a plan for that many pages.
 func (op *Operation) withPlan(pages int) *Operation {
 	planned, w := *op, *op.Work
-	sheets := queue.NewSheets(pages, func(name string) string { return w.Options[name] })
+	sheets := w.Plan(pages)
 	w.Sheets, w.Pages, w.Units, w.Layout, w.Selects = &sheets, pages, sheets.Count(), op.Layout, false
 	planned.Work = &w
 	if document.Canonical(w.Format) == document.Text {

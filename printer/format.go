@@ -52,6 +52,7 @@ func (c *Core) assign(w *queue.Work, doc ticket.Document) ticket.Assignment {
 // document describes a job's document, with the route that its units tie it to.
 func (c *Core) document(w *queue.Work) ticket.Document {
 	doc := ticket.Document{Format: document.Canonical(w.Format), Edition: w.Edition, Separable: w.Selects, Split: w.Units > 1}
+	doc.OnePage, doc.OneCopy = w.Pages == 1, w.Copies == 1
 	switch {
 	case w.Layout != "", slices.Contains(c.rejected[:], w.Job):
 		doc.Route = ticket.Render

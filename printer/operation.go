@@ -3,7 +3,6 @@ package printer
 import (
 	"context"
 	"errors"
-	"maps"
 	"time"
 
 	"printq/internal/ticket"
@@ -117,7 +116,7 @@ func (op *Operation) format() string {
 func (op *Operation) job() (device.Job, error) {
 	w := op.Work
 	j := device.Job{
-		Cluster: op.Cluster, ID: w.Job, Attempt: w.Attempt, Name: w.Name, User: w.User, Format: op.format(), Options: w.Options,
+		Cluster: op.Cluster, ID: w.Job, Attempt: w.Attempt, Name: w.Name, User: w.User, Format: op.format(), Options: withoutOrder(w.Options),
 		Units: w.Units, Copies: w.Copies, Pages: w.Pages, Start: w.Start, Bytes: w.Bytes, Edition: w.Edition,
 		Expanded: op.OneCopy, PagesPerSet: op.PagesPerSet, Continues: op.From > w.Start || w.Start > 0 && w.Start%w.Units == 0,
 	}
@@ -129,17 +128,20 @@ func (op *Operation) job() (device.Job, error) {
 		j.Options, j.Bytes = deviceOptions(op), 0 // their size is not known
 	}
 	if w.Selects {
-		j.Options, j.Bytes = maps.Clone(j.Options), 0
+		j.Bytes = 0
 		delete(j.Options, ticket.PageRanges)
 	}
 	if s := w.Sheets; s != nil {
 		j.Sides, j.Pages = s.Sides, w.Units*s.Sides
+		if s.Reordered() {
+			j.Blanks = func(unit int) (all, trailing int) { return blankSides(*s, unit) }
+		}
 	}
 	if overflows(w, op.Drawing) {
 		j.Pages = 0
 	}
-	if op.ExpandCopies { // one copy of a longer document
-		j.Units, j.Pages, j.Copies, j.Expanded = w.Units*w.Copies, j.Pages*w.Copies, 1, true
+	if op.ExpandCopies || w.Order().Uncollated() { // one copy of a longer document
+		j.Units, j.Pages, j.Copies, j.Expanded = w.Units*w.Copies, j.Pages*w.Copies, 1, op.ExpandCopies
 	}
 	return j, err
 }

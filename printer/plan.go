@@ -41,10 +41,18 @@ func (p *planner) planned(w *queue.Work) bool {
 // failureSheets is the reason of a job whose sheets exist only when rendered, on a device that is not rendered for.
 const failureSheets = "sheets-need-rendering"
 
-// refuseSheets fails a job whose sheets cannot be made for this device. Only from a PDF can they be extracted.
+// failureBooklet is the reason of a booklet on a device that is not rendered for.
+const failureBooklet = "booklet-unsupported"
+
+// refuseSheets fails a job whose sheets cannot be made for this device. Only from a PDF can they be extracted, and those of a
+// booklet only for a folder: a printer would give each page a side.
 func (p *planner) refuseSheets(w *queue.Work) {
-	if w.Sheets != nil && document.Canonical(w.Format) != document.PDF && p.drawing(w) == nil && !p.stops(w) && !p.allOut() {
+	switch {
+	case w.Sheets == nil, p.stops(w), p.allOut():
+	case document.Canonical(w.Format) != document.PDF && p.drawing(w) == nil:
 		p.session.failed = failedAttempt{attempt: w.Attempt, reason: failureSheets}
+	case w.Sheets.Booklet && p.drawing(w) == nil && !profile.Device(p.drive.URI, p.session.state).Stores:
+		p.session.failed = failedAttempt{attempt: w.Attempt, reason: failureBooklet}
 	}
 }
 
@@ -88,6 +96,8 @@ func (p *planner) mayCount(w *queue.Work) bool {
 		return p.renders(w) && (w.Sheets == nil || !readable(w.Layout))
 	case document.PWG, document.URF, document.TIFF:
 		return w.Sheets == nil && p.drawing(w) != nil
+	case document.JPEG, document.PNG, document.GIF:
+		return w.Sheets == nil && w.Plan(1).Booklet && p.drawing(w) != nil
 	}
 	return false
 }

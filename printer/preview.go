@@ -185,7 +185,7 @@ func (r *dryRun) readLabel(w *queue.Work) (err error) {
 		return errNoSheet
 	}
 	if w.Selects {
-		label = ticket.ParseRanges(w.Options[ticket.PageRanges]).Nth(label)
+		label = w.Selection(math.MaxInt32).Page(w.Order().Page(label))
 	}
 	r.result.Fields, err = document.LabelFieldsEdition(w.Edition, io.NewSectionReader(q.Document, 0, q.Document.Size()), label)
 	return err

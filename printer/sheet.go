@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 
 	"printq/internal/ticket"
@@ -40,21 +39,37 @@ func sheet(d *device.Drawing, w *queue.Work, pages []int) render.Sheet {
 		Scaling: w.Options[ticket.Scaling], Orientation: w.Options[ticket.Orientation],
 		Crop: w.Options[ticket.Crop] == "ink", TopLeft: w.Options[ticket.Position] == "top-left", BiLevel: w.Options[ticket.ColorMode] == "bi-level",
 	}
+	if w.Edition >= ticket.Find(ticket.NumberUpLayout).Edition {
+		s.Direction = w.Options[ticket.NumberUpLayout]
+	}
 	sheets := w.Sheets
 	if sheets == nil { // an image
-		sheets = new(queue.NewSheets(1, func(name string) string { return w.Options[name] }))
+		sheets = new(queue.NewSheets(1, ticket.Options{ticket.NumberUp: w.Options[ticket.NumberUp]}.Value))
 	}
 	s.PerSide, s.Backs = sheets.PerSide, sheets.Sides == 2
+	if sheets.Booklet {
+		s.Cover = sheets.First()
+	}
 	if s.Roll() && len(pages) <= s.PerSide { // a blank back would be a blank label
 		s.Backs = false
 	}
 	return s
 }
 
+// withoutOrder returns a job's options without those that select and order its units. No device may apply them again.
+func withoutOrder(options map[string]string) map[string]string {
+	rest := map[string]string{}
+	for name, value := range options {
+		if o := ticket.Find(name); o == nil || o.Stage != ticket.Ordering && name != ticket.PageSet && name != ticket.Booklet {
+			rest[name] = value
+		}
+	}
+	return rest
+}
+
 // deviceOptions returns the options that a device still has to carry out if it gets units that were made for it.
 func deviceOptions(op *Operation) map[string]string {
-	options := map[string]string{}
-	maps.Copy(options, op.Work.Options)
+	options := withoutOrder(op.Work.Options)
 	delete(options, ticket.PageRanges)
 	if options[ticket.Media] == "auto" { // each sheet names its own
 		delete(options, ticket.Media)
@@ -69,7 +84,7 @@ func deviceOptions(op *Operation) map[string]string {
 			options[ticket.Resolution] = fmt.Sprint(op.Drawing.DPI, "dpi")
 		}
 	}
-	if s := op.Work.Sheets; (op.Drawing != nil || op.ExpandCopies) && (s == nil || s.Sides == 1) {
+	if s := op.Work.Sheets; (op.Drawing != nil || op.ExpandCopies || op.Work.Order().Reordered()) && (s == nil || s.Sides == 1) {
 		options[ticket.Sides] = "one-sided"
 	}
 	return options
@@ -110,7 +125,7 @@ func (r *documentReader) makeUnit(ctx context.Context, d *Driver, op *Operation,
 		r.drawer.close() // the device's URI or the job's plan may have changed
 		r.drawing, r.attempt = drawing, w.Attempt
 		r.drawer = newDrawer(d.options.Dir, w.Units*w.Copies, func(ctx context.Context, n int, to io.Writer) error {
-			return r.writeUnit(ctx, op, (n-1)%w.Units+1, to)
+			return r.writeUnit(ctx, op, w.Order().At(n), to)
 		})
 	}
 	defer op.tellIfSlow()()
@@ -130,7 +145,7 @@ func (r *documentReader) writeUnit(ctx context.Context, op *Operation, unit int,
 	if op.Drawing == nil {
 		return r.drawn.Extract(ctx, w.Sheets.On(unit), to)
 	}
-	if err := r.drawUnit(ctx, op, unit, to); err != nil || !op.Drawing.Cut || unit < w.Units {
+	if err := r.drawUnit(ctx, op, unit, to); err != nil || !op.Drawing.Cut || unit < w.Units && !w.Order().Uncollated() {
 		return err
 	}
 	e, err := encoder(op.Drawing, w, 1)
@@ -178,9 +193,9 @@ func (r *documentReader) unplanned(w *queue.Work, unit int) (*render.Document, e
 func (r *documentReader) extractRest(ctx context.Context, d *Driver, op *Operation, last int) (device.Piece, error) {
 	var pages []int
 	for n := op.Work.Start; n < last; n++ {
-		sheet := op.Work.Sheets.On(n%op.Work.Units + 1)
+		sheet := op.Work.Sheets.On(op.Work.Sheets.At(n + 1))
 		pages = append(pages, sheet...)
-		if n+1 < last { // the next copy begins on a new sheet
+		if n+1 < last { // the next unit begins on a new sheet
 			pages = append(pages, make([]int, op.Work.Sheets.PerSide*op.Work.Sheets.Sides-len(sheet))...)
 		}
 	}
@@ -204,4 +219,18 @@ func (r *documentReader) drawRest(ctx context.Context, d *Driver, op *Operation,
 		return r.makeUnit(ctx, d, op, number)
 	})
 	return device.Piece{Size: -1, Body: units}.Within(f, true, true), nil
+}
+
+// blankSides implements device.Job.Blanks.
+func blankSides(s queue.Sheets, unit int) (all, trailing int) {
+	pages := s.On(s.At(unit))
+	for side := range s.Sides {
+		on := pages[min(side*s.PerSide, len(pages)):min((side+1)*s.PerSide, len(pages))]
+		if slices.ContainsFunc(on, func(page int) bool { return page != 0 }) {
+			trailing = 0
+		} else {
+			all, trailing = all+1, trailing+1
+		}
+	}
+	return all, trailing
 }

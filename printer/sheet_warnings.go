@@ -25,6 +25,7 @@ func (r *documentReader) layoutWarnings(ctx context.Context, op *Operation) ([]t
 		for n := range min(w.Sheets.Count(), inspectedSheets) {
 			s.Pages = append(s.Pages, w.Sheets.On(n+1)...)
 		}
+		s.Pages = slices.DeleteFunc(s.Pages, func(page int) bool { return page == 0 })
 	}
 	misfits, err := r.drawn.Misfits(ctx, s)
 	if op.inspection.refuses(err) { // the pages before a bad one still print
@@ -51,6 +52,10 @@ func misfitWarning(s render.Sheet, m render.Misfit) ticket.Warning {
 		use(ticket.Scaling, "fit", "prints all of it")
 	case m.Turned && s.TopLeft:
 		use(ticket.Position, "center", "rotates it and prints it at full size")
+	case m.Turned && s.Orientation == "6": // none would not turn it over
+		use(ticket.Orientation, "reverse-landscape", "prints it upside down at full size")
+	case m.Turned && s.Orientation == "5":
+		use(ticket.Orientation, "reverse-portrait", "prints it upside down at full size")
 	case m.Turned:
 		use(ticket.Orientation, "none", "prints it at full size")
 	case m.InkFits && (s.Roll() || m.Percent < 60): // between office papers, cropping would only move the content

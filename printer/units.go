@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 
-	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/queue"
@@ -15,12 +14,14 @@ import (
 type unitReader struct {
 	document Document
 	work     *queue.Work
-	total    int           // units of the document
-	ranges   ticket.Ranges // those that the job prints; nil: all
+	total    int          // units of the document
+	selected queue.Sheets // those that the job prints, if it selects any
+	order    queue.Sheets // in which it prints them
 
 	splitter *document.Splitter
-	number   int // of span within the document, from 1; 0: none was read
+	number   int // of the last unit that it has found, from 1; 0: none
 	span     document.Span
+	passed   []document.Span // all that were read, if they are reordered: going back must not cost another reading
 
 	labels *document.LabelSetup // nil: the units are not labels
 
@@ -29,18 +30,18 @@ type unitReader struct {
 
 // newUnitReader returns a unitReader for a device that has received nothing of the job.
 func newUnitReader(doc Document, w *queue.Work) (r *unitReader, err error) {
-	r = &unitReader{document: doc, work: w, total: w.Units}
+	r = &unitReader{document: doc, work: w, total: w.Units, order: w.Order()}
 	if w.Edition > 0 && document.Canonical(w.Format) == document.ZPL {
 		r.labels = document.NewLabelSetup(doc)
 	}
 	if !w.Selects {
 		return r, nil
 	}
-	r.ranges = ticket.ParseRanges(w.Options[ticket.PageRanges])
 	if r.total, err = document.CountUnits(w.Edition, w.Format, io.NewSectionReader(doc, 0, doc.Size())); err != nil {
 		return nil, fmt.Errorf("document of job %d: %w", w.Job, err)
 	}
-	if n := r.ranges.Count(r.total); n != w.Units && (n == 0 || !r.joined()) {
+	r.selected = w.Selection(r.total)
+	if n := r.selected.Count(); n != w.Units && (n == 0 || !r.joined()) {
 		return nil, fmt.Errorf("document of job %d: %w: %d are selected", w.Job, errUnits, n)
 	}
 	return r, nil
@@ -57,16 +58,16 @@ func (r *unitReader) unit(number int, ended bool) (piece device.Piece, err error
 	if r.joined() {
 		return r.join(number-1, number)
 	}
-	if err := r.seek((number-1)%w.Units + 1); err != nil {
+	if err := r.seek(r.order.At(number)); err != nil {
 		return piece, err
 	}
 	switch {
 	case r.labels != nil:
 		var end int64
-		if number%w.Units == 0 {
+		if number == w.Units*w.Copies || number%w.Units == 0 && !r.order.Uncollated() {
 			end = r.document.Size()
 		}
-		piece.Size, piece.Body, err = r.labels.Label(r.span, number > w.Units, end)
+		piece.Size, piece.Body, err = r.labels.Label(r.span, number > w.Units || number > 1 && r.order.Reordered(), end)
 		if errors.Is(err, document.ErrUnreadable) {
 			err = fmt.Errorf("%w: %w", device.ErrFormat, err)
 		}
@@ -95,18 +96,21 @@ func (r *unitReader) all() (device.Piece, error) {
 
 // join returns the units after from, up to to, as one document. Both count over all copies.
 func (r *unitReader) join(from, to int) (device.Piece, error) {
-	format, perCopy := r.work.Format, r.work.Units
+	format := r.work.Format
 	if to-from > 1 && (r.joined() || !document.Joins(format, r.total)) {
 		return device.Piece{}, fmt.Errorf("%w: it makes no copies, and %s cannot be joined: submit the document once for each copy",
 			device.ErrFormat, format)
 	}
 	if r.joined() {
-		perCopy = r.ranges.Count(r.total)
-		from, to = 0, perCopy
+		from, to = 0, r.selected.Count()
 	}
 	var spans []document.Span
 	for n := from; n < to; n++ {
-		if err := r.seek(n%perCopy + 1); err != nil {
+		page := n + 1
+		if !r.joined() {
+			page = r.page(r.order.At(n + 1))
+		}
+		if err := r.seekPage(page); err != nil {
 			return device.Piece{}, err
 		}
 		spans = append(spans, r.span)
@@ -115,15 +119,30 @@ func (r *unitReader) join(from, to int) (device.Piece, error) {
 	return device.Piece{Size: size, Body: body}, err
 }
 
-// seek reads up to the unit with that number within a copy. The document must have exactly the units that the log
-// counted, so that none is left out or invented.
-func (r *unitReader) seek(number int) error {
+// page returns the number of a unit of one copy among the selected ones, in the document's order.
+func (r *unitReader) page(unit int) int {
+	if r.order.Reordered() {
+		return r.order.Page(unit)
+	}
+	return unit
+}
+
+// seek reads up to the unit with that number within a copy.
+func (r *unitReader) seek(unit int) error { return r.seekPage(r.page(unit)) }
+
+// seekPage reads up to a selected page. The document must have exactly the units that the log counted, so that none is left
+// out or invented.
+func (r *unitReader) seekPage(number int) error {
 	w := r.work
 	if w.Selects {
-		number = r.ranges.Nth(number)
+		number = r.selected.Page(number)
+	}
+	if r.splitter != nil && number <= len(r.passed) {
+		r.span = r.passed[number-1]
+		return nil
 	}
 	if r.splitter == nil || number < r.number {
-		r.splitter, r.number = document.SplitEdition(w.Edition, w.Format, r.total, r.document, r.document.Size()), 0
+		r.splitter, r.number, r.passed = document.SplitEdition(w.Edition, w.Format, r.total, r.document, r.document.Size()), 0, nil
 	}
 	for r.number < number {
 		if err := r.next(); err != nil {
@@ -147,6 +166,9 @@ func (r *unitReader) next() error {
 	}
 	r.span = span
 	r.number++
+	if r.order.Reordered() {
+		r.passed = append(r.passed, span)
+	}
 	return nil
 }
 

@@ -55,6 +55,7 @@ func (a *app) previewHere(ctx context.Context, doc *document, f *renderFlags) (*
 		d.Paper.Edition = 1
 		return drawPage(ctx, d, f)
 	}
+	f.options.BindBooklet()
 	q := preview.Request{
 		Device: office, Document: io.NewSectionReader(doc.file, 0, doc.size),
 		Work:  queue.Work{Edition: edition, Format: found.Format, Options: f.options, Pages: int(found.Pages), Units: 1, Copies: 1},

@@ -1,9 +1,11 @@
 package ticket
 
 import (
+	"fmt"
 	"slices"
 
 	"printq/printer/document"
+	"printq/queue"
 )
 
 // Renderable are the formats whose pages printq can render.
@@ -32,6 +34,8 @@ type Document struct {
 	Separable bool
 	// Split says that its pages are sent one by one.
 	Split bool
+	// OnePage and OneCopy say that there is nothing to put in order.
+	OnePage, OneCopy bool
 	// Route is set once the job has begun on one.
 	Route Route
 }
@@ -126,7 +130,11 @@ func (j job) actor(o *Option, r Route) Actor {
 	switch {
 	case o.Stage == Receiving:
 		return Printq
-	case o.Edition == 2:
+	case j.tooOld(o):
+		return Nobody
+	case j.changesNothing(o):
+		return Moot
+	case o.Name == NumberUp && j.options.Asks(Booklet) && r == Render && j.options[NumberUp] != "2":
 		return Nobody
 	case o.Name == Charset && j.Format != document.Text:
 		return Moot
@@ -142,6 +150,28 @@ func (j job) actor(o *Option, r Route) Actor {
 	return Nobody
 }
 
+// tooOld reports whether the job is from a cluster whose drivers may not know an option. It can still have it as a default.
+func (j job) tooOld(o *Option) bool { return o.Edition > max(1, j.Edition) }
+
+// changesNothing reports whether the same paper comes out with and without an option for the order of pages.
+func (j job) changesNothing(o *Option) bool {
+	onePage := j.OnePage && j.Format != document.Text // a text may get more when it is rendered
+	switch o.Name {
+	case Collate:
+		return onePage || j.OneCopy
+	case PageDelivery:
+		return onePage
+	case NumberUpLayout:
+		return !j.options.Asks(NumberUp) && !j.options.Asks(Booklet)
+	}
+	return false
+}
+
+// pagesAreSheets reports whether printq knows which pages of a document that is passed through share a sheet.
+func (j job) pagesAreSheets() bool {
+	return j.Format == document.PDF || queue.PagesAreSheets(j.Format, j.options.Value)
+}
+
 // passingActor returns who carries out an option if the document is passed through.
 func (j job) passingActor(o *Option) Actor {
 	value, format := j.options[o.Name], j.Format
@@ -154,8 +184,12 @@ func (j job) passingActor(o *Option) Actor {
 		return Moot // a text that is not ASCII is rendered, or held
 	case isText && j.canRender() && j.Route == Undecided && (o.Stage != Printing || o.Name == Sides):
 		return Nobody // only rendering shows where its pages end
-	case o.Stage == Selecting && j.Separable:
+	case o.Name == PageSet && j.options.Asks(NumberUp) && !j.pagesAreSheets() && j.canRender() && j.Route == Undecided:
+		return Nobody // it would count pages instead of sides
+	case o.Stage == Selecting && j.Separable, o.Stage == Ordering && j.Separable && j.pagesAreSheets():
 		return Printq
+	case o.Stage == Ordering, o.Name == PageSet, o.Name == Booklet: // a printer that did these could not continue at any sheet
+		return Nobody
 	case o.Name == Sides && j.sheetPerPage():
 		return Nobody
 	case j.Carries(format, o.Name, value):
@@ -178,7 +212,13 @@ func (j job) obstacle(o *Option) string {
 	switch {
 	case o.Stage == Typesetting && j.Format != document.Text:
 		return "it applies only to plain text"
-	case o.Stage == Selecting:
+	case j.tooOld(o):
+		return fmt.Sprint("it needs cluster version ", queue.FirstWith(o.Edition))
+	case o.Name == NumberUp && j.options.Asks(Booklet) && j.canRender():
+		return "a booklet has two pages on each side"
+	case o.Stage == Ordering && j.Separable:
+		return "the printer decides which pages of this document share a sheet"
+	case o.Stage == Selecting, o.Stage == Ordering:
 		return "the pages of this document cannot be separated"
 	case j.Stores:
 		return "this printer is a folder, which stores pages as they are"

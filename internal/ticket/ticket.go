@@ -72,6 +72,20 @@ func (o Options) Asks(name string) bool {
 	return o[name] != "" && (option == nil || !slices.Contains(option.Neutral, o[name]))
 }
 
+// Value returns the value of an option, or "".
+func (o Options) Value(name string) string { return o[name] }
+
+// BindBooklet sets the sides that a booklet needs. With page-set, its sheets are turned by hand.
+func (o Options) BindBooklet() {
+	switch {
+	case !o.Asks(Booklet):
+	case o.Asks(PageSet):
+		o[Sides] = "one-sided"
+	default:
+		o[Sides] = "two-sided-short-edge"
+	}
+}
+
 // Of returns the options of a record or a command.
 func Of(list []*queuepb.Option) Options {
 	o := Options{}

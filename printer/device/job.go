@@ -23,6 +23,9 @@ type Job struct {
 	Continues bool
 	// Sides is how many printed sides each unit has, if it is a sheet, else 0.
 	Sides int
+	// Blanks returns how many sides of a unit are blank, and how many of them are at its end. The unit counts from 1 over all
+	// copies. If Blanks is nil, only the last side of a copy may be.
+	Blanks func(unit int) (all, trailing int)
 	// Frame is set if units that follow each other are parts of one document.
 	Frame *Frame
 	// Start is the number of units before the attempt's first one, over all copies.

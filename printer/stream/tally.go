@@ -78,6 +78,14 @@ func (b *blanks) add(j device.Job, number int, body []byte) {
 		b.units[number] = true
 		b.all += max(j.PagesPerUnit(), 1)
 		b.trailing += max(j.PagesPerUnit(), 1)
+	case j.Blanks != nil:
+		all, trailing := j.Blanks(number)
+		if all < j.Sides {
+			b.trailing = 0
+		} else {
+			b.units[number] = true
+		}
+		b.all, b.trailing = b.all+all, b.trailing+trailing
 	case j.Sides == 2 && number%j.Units == 0: // the last sheet of a copy may have no back
 		b.all, b.trailing = b.all+1, 1
 	default:

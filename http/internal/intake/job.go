@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"printq/internal/ticket"
 	"printq/printer/document"
@@ -47,6 +48,7 @@ func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
 	if err := j.merge(); err != nil || len(j.Options) == 0 {
 		return j, err
 	}
+	j.bindBooklet()
 	if err := j.selectPages(); err != nil {
 		return nil, err
 	}
@@ -104,27 +106,56 @@ func isPlain(text []byte) bool {
 	return len(text) > 0 && !slices.ContainsFunc(text, func(b byte) bool { return b > '~' || b == 0 || b == 0x1b })
 }
 
-// selectPages counts the selected pages of a document whose units are pages.
+// selectPages counts the selected pages of a document whose units are pages. A job that reorders them selects them, too.
 func (j *Job) selectPages() error {
-	ranges := ticket.ParseRanges(j.Options[ticket.PageRanges])
-	if ranges == nil || j.printer.Edition == 0 || j.Format == document.PDF {
+	selecting := slices.DeleteFunc([]string{ticket.PageRanges, ticket.PageSet}, func(name string) bool { return !j.asks(name) })
+	reorders := j.document.Separable && (j.asks(ticket.PageDelivery) || j.asks(ticket.Collate) && j.Copies > 1)
+	if len(selecting) == 0 && !reorders || j.printer.Edition == 0 || j.Format == document.PDF {
 		return nil
 	}
 	pages := int(j.Pages)
 	if j.document.Separable {
 		pages = int(j.Units)
 	}
-	// A text may get more pages when it is rendered.
-	certain := pages > 0 && (j.Format != document.Text || !slices.ContainsFunc(j.printer.Devices, Device.mayRender))
-	switch n := ranges.Count(pages); {
+	// A text may get more pages when it is rendered, and a booklet gets blank ones.
+	certain := pages > 0 && (j.Format != document.Text && !j.asks(ticket.Booklet) || !slices.ContainsFunc(j.printer.Devices, Device.mayRender))
+	switch n := queue.Selection(pages, j.Options.Value).Count(); {
 	case n == 0 && certain:
-		return invalid("%s selects no page: the document has %d", ticket.PageRanges, pages)
+		return invalid("%s selects no page: the document has %d", strings.Join(selecting, " with "), pages)
 	case n > 0 && j.document.Separable:
 		j.Selects, j.Units, j.Pages = true, uint32(n), min(j.Pages, uint32(n))
-	case n == pages && certain:
-		delete(j.Options, ticket.PageRanges)
+		j.warnOfMissingBack(pages)
+	case n == pages && certain && !j.asks(ticket.Booklet):
+		for _, name := range selecting {
+			delete(j.Options, name)
+		}
 	}
 	return nil
+}
+
+// asks reports whether the job has an option that asks for something, and that its drivers know.
+func (j *Job) asks(name string) bool {
+	return j.Options.Asks(name) && j.printer.knows(name, j.Options[name])
+}
+
+// warnOfMissingBack warns if the even pages of PostScript are one fewer than the odd ones. printq cannot add a blank page to it.
+func (j *Job) warnOfMissingBack(pages int) {
+	all := queue.Selection(pages, ticket.Options{ticket.PageRanges: j.Options[ticket.PageRanges]}.Value).Count()
+	if j.Format == document.PostScript && j.Options[ticket.PageSet] == "even" && all%2 == 1 {
+		j.Warnings = append(j.Warnings, ticket.Warning{
+			Option: ticket.PageSet, Code: ticket.Flaw + "no-last-back",
+			Message: "no blank page is added for the back of the last odd page: for manual duplex, leave that sheet out",
+		})
+	}
+}
+
+// bindBooklet sets the sides of a booklet, unless there will be none.
+func (j *Job) bindBooklet() {
+	folds := func(d Device) bool { return d.mayRender() || d.Stores && j.Format == document.PDF }
+	if j.asks(ticket.Booklet) && !j.asks(ticket.Raw) && slices.Contains(ticket.Renderable, j.Format) && slices.ContainsFunc(j.printer.Devices, folds) {
+		j.Options.BindBooklet()
+		j.wanted[ticket.Sides] = j.Options[ticket.Sides]
+	}
 }
 
 func (d Device) mayRender() bool { return d.Renders || d.unheard }

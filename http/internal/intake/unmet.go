@@ -14,6 +14,7 @@ import (
 func (j *Job) settle() error {
 	p := j.printer
 	doc := ticket.Document{Format: j.Format, Edition: p.Edition, Separable: j.Selects || j.Format == document.PDF, Split: j.Units > 1}
+	doc.OnePage, doc.OneCopy = j.Pages == 1, j.Copies == 1
 	j.Unmet = ticket.Options{}
 	var open []ticket.Warning
 	for _, u := range p.unmet(j.Options, doc) {

@@ -1,0 +1,170 @@
+package printer
+
+import (
+	"bytes"
+	"fmt"
+	"image"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"printq/internal/ticket"
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/printer/render"
+	"printq/printer/render/rendertest"
+	"printq/queue"
+)
+
+// reordered returns a job of two copies. Options are written as in "page-set=odd reverse".
+func reordered(t *testing.T, format, options string) *queue.Work {
+	w := &queue.Work{Job: 1, Edition: 2, Format: format, Copies: 2, Options: map[string]string{}}
+	for o := range strings.FieldsSeq(options) {
+		name, value, _ := strings.Cut(o, "=")
+		if err := ticket.Options(w.Options).Set(name, value); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return w
+}
+
+// A documentLog has one document, and leads.
+type documentLog struct{ previewLog }
+
+func (documentLog) Leads(uint64) bool { return true }
+
+// continued returns what a new leader sends of a job after w.Start units: one by one to a stream, and as a whole to a spooler.
+func continued(t *testing.T, w queue.Work, drawing *device.Drawing, r *render.Renderer, doc []byte) (units, copies [][]byte) {
+	t.Helper()
+	log := documentLog{previewLog{document: io.NewSectionReader(bytes.NewReader(doc), 0, int64(len(doc)))}}
+	d, op, reader := New(log, Options{Renderer: r, Dir: t.TempDir()}), &Operation{Work: &w, Drawing: drawing}, &documentReader{}
+	defer reader.close()
+	read := func(piece device.Piece, err error) (data []byte) {
+		if err == nil {
+			data, err = io.ReadAll(piece.Body)
+		}
+		if err != nil {
+			t.Fatalf("%v after %d units: %v", w.Options, w.Start, err)
+		}
+		return data
+	}
+	for n := w.Start; n < w.Units*w.Copies; n++ {
+		units = append(units, read(reader.piece(t.Context(), d, op, n+1)))
+	}
+	piece, times, err := reader.rest(t.Context(), d, op)
+	job, _ := op.job()
+	if w.Start%job.Units == 0 && times != job.Copies-w.Start/job.Units {
+		t.Errorf("%v after %d units: the document is for %d copies, and the job is %+v", w.Options, w.Start, times, job)
+	}
+	for _, name := range []string{ticket.PageSet, ticket.PageDelivery, ticket.Collate, ticket.Booklet} {
+		if job.Options[name] != "" {
+			t.Errorf("the device is asked for %s as well", name)
+		}
+	}
+	return units, slices.Repeat([][]byte{read(piece, err)}, times)
+}
+
+func TestPagesContinueInTheirOrder(t *testing.T) {
+	each := func(page string) (all string) {
+		for n := 1; n <= 5; n++ {
+			all += strings.ReplaceAll(page, "#", fmt.Sprint(n))
+		}
+		return all
+	}
+	marks := func(parts [][]byte) string {
+		return strings.ReplaceAll(strings.Join(regexp.MustCompile(`=\d`).FindAllString(string(slices.Concat(parts...)), -1), ""), "=", "")
+	}
+	for format, doc := range map[string]string{
+		document.ZPL:        storedFormat + each("^XA^FD=#^XZ"),
+		document.Text:       each("=#\f"),
+		document.PostScript: "%!PS-Adobe-3.0\n%%Pages: 5\n%%EndComments\n%%EndProlog\n" + each("%%Page: # #\n(=#) show showpage\n") + "%%Trailer\n%%EOF\n",
+	} {
+		for options, want := range map[string]string{
+			"reverse":                            "5432154321",
+			"collate=false":                      "1122334455",
+			"page-set=even reverse":              "4242",
+			"page-set=odd pages=2-5":             "2424",
+			"page-set=odd reverse collate=false": "553311",
+		} {
+			w := reordered(t, format, options)
+			w.Selects, w.Units, w.Pages = true, len(want)/2, len(want)/2
+			for w.Start = range len(want) {
+				units, whole := continued(t, *w, nil, nil, []byte(doc))
+				if marks(units) != want[w.Start:] || marks(whole) != want[w.Start:] {
+					t.Errorf("%s, %s, after %d: %s one by one and %s as a whole, want %s", format, options, w.Start, marks(units), marks(whole), want[w.Start:])
+				}
+				if format == document.ZPL && !bytes.HasPrefix(units[0], []byte(storedFormat)) {
+					t.Errorf("%s, after %d: the stored format is missing from %q", options, w.Start, units[0])
+				}
+			}
+		}
+	}
+}
+
+// sidesOf returns the codes on the pages of documents, with - for a blank page. Each document begins a sheet with that many sides.
+func sidesOf(t *testing.T, r *render.Renderer, documents [][]byte, perSheet int) (sides string) {
+	t.Helper()
+	for _, data := range documents {
+		d := r.Document(bytes.NewReader(data), int64(len(data)))
+		pages, err := d.Pages(t.Context())
+		for page := 1; page <= pages && err == nil; page++ {
+			var picture image.Image
+			if picture, err = d.Draw(t.Context(), page, render.Look{DPI: 30, Gray: true}); err == nil {
+				code, _ := rendertest.ReadCode(picture.(*image.Gray))
+				sides += fmt.Sprint(code)[:1]
+			}
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		sides += strings.Repeat("-", pages%perSheet)
+	}
+	return sides
+}
+
+func TestSheetsContinueInTheirOrder(t *testing.T) {
+	t.Parallel()
+	r, pdf := rendertest.New(t, render.Options{}), rendertest.Coded(1, 2, 3)
+	for options, want := range map[string]string{
+		"reverse page-set=even":        "-2-2",
+		"reverse duplex":               "-321-321",
+		"collate=false duplex":         "12123-3-",
+		"collate=false duplex reverse": "-3-32121",
+	} {
+		w := reordered(t, document.PDF, options)
+		w.Sheets = new(w.Plan(3))
+		w.Pages, w.Units = 3, w.Sheets.Count()
+		for w.Start = range w.Units * w.Copies {
+			sides := w.Sheets.Sides
+			units, whole := continued(t, *w, nil, r, pdf)
+			_, drawn := continued(t, *w, &coarse, r, pdf)
+			for way, documents := range map[string][][]byte{"one by one": units, "as a whole": whole, "rendered": drawn} {
+				if got := sidesOf(t, r, documents, sides); got != want[w.Start*sides:] {
+					t.Errorf("%s, %s after %d: %s, want %s", options, way, w.Start, got, want[w.Start*sides:])
+				}
+			}
+		}
+	}
+}
+
+// A printer may not count blank sides, wherever they are.
+func TestBlankSides(t *testing.T) {
+	for options, want := range map[string]string{
+		"reverse duplex":       "10 00 10 00 ",
+		"collate=false duplex": "00 00 11 11 ",
+		"page-set=even":        "00 11 00 11 ",
+	} {
+		w, got := reordered(t, document.PDF, options), ""
+		w.Sheets, w.Units = new(w.Plan(3)), 2
+		job, _ := (&Operation{Work: w}).job()
+		for unit := range job.Total() {
+			all, trailing := job.Blanks(unit + 1)
+			got += fmt.Sprintf("%d%d ", all, trailing)
+		}
+		if got != want {
+			t.Errorf("%s: %s, want %s", options, got, want)
+		}
+	}
+}
