@@ -71,8 +71,12 @@ func (h *Handler) jobDescription(b base, j *node.JobStatus) []goipp.Attribute {
 			outOfBand("job-media-sheets", goipp.TagNoValue), outOfBand("job-media-sheets-completed", goipp.TagNoValue))
 	}
 	sheets := sheetsOf(j.Job, each)
+	sheetsOut := completed/each*sheets + sheetsOf(j.Job, completed%each)
+	if j.Planned {
+		sheets, sheetsOut = int(j.Units), int(j.Printed)
+	}
 	return append(attrs, integers("job-impressions", each), integers("job-impressions-completed", completed),
-		integers("job-media-sheets", sheets), integers("job-media-sheets-completed", completed/each*sheets+sheetsOf(j.Job, completed%each)))
+		integers("job-media-sheets", sheets), integers("job-media-sheets-completed", sheetsOut))
 }
 
 // stateMessage returns what a job waits for, and its warnings.
@@ -110,11 +114,14 @@ func documentFormat(j *node.JobStatus) goipp.Attribute {
 
 func kOctets(j *node.JobStatus) int { return int((j.Bytes + 1023) / 1024) }
 
-// impressions returns the pages of one copy, and the pages printed so far of all copies. Both are 0 if the pages of the
+// impressions returns the printed sides of one copy, and those printed so far of all copies. Both are 0 if the pages of the
 // document could not be counted.
 func impressions(j *queue.Job) (each, completed int) {
 	if j.Pages == 0 {
 		return 0, 0
+	}
+	if s, copies := queue.SheetsOf(j), int(max(j.Copies, 1)); j.Planned {
+		return s.Impressions(int(j.Units)*copies) / copies, s.Impressions(int(j.Printed))
 	}
 	// A unit is a page, or the whole document.
 	return int(j.Pages), int(uint64(j.Printed) * uint64(j.Pages) / uint64(max(j.Units, 1)))
