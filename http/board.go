@@ -124,7 +124,7 @@ func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 func shownJob(j *queue.Job) *shown {
 	job := api.WatchedJob{
 		ID: j.Id, Printer: j.Printer, State: queue.JobState(j.State).String(), Name: j.Name, User: userOf(j), Owner: j.Owner, OwnerName: j.OwnerName,
-		Format: j.Format, Pages: j.Pages, Units: j.Units, Copies: j.Copies, Printed: j.Printed,
+		Format: j.Format, Pages: j.Pages, Units: j.Units, Copies: j.Copies, Printed: j.Printed, Reordered: queue.SheetsOf(j).Reordered(),
 	}
 	if job.PerSheet = perSheet(j); job.PerSheet != 0 {
 		job.PageRanges = queue.OptionValue(j.Options, ticket.PageRanges)

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	nethttp "net/http"
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
 	"printq/printer/render/failure"
@@ -24,7 +24,7 @@ type Pictures interface {
 // picture answers with a picture of a page. Callers who may read the document may see it. If the page is in doubt, so may those
 // who have to say whether it came out.
 func (s *Server) picture(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "why", "width")
+	q := parseQuery(r, "consistency", "why", "width", "unit")
 	width := q.number("width", 1, 2000, 800)
 	return s.showPage(w, r, q, func(job *node.JobStatus, doc io.ReadSeeker, page int) error {
 		png, err := s.draw(r.Context(), job, doc, page, int(width))
@@ -37,7 +37,7 @@ func (s *Server) picture(w *response, r *nethttp.Request) error {
 
 // labelFields answers with the texts of a ZPL label, which printq cannot draw, to those who may see its picture.
 func (s *Server) labelFields(w *response, r *nethttp.Request) error {
-	return s.showPage(w, r, parseQuery(r, "consistency", "why"), func(job *node.JobStatus, doc io.ReadSeeker, page int) error {
+	return s.showPage(w, r, parseQuery(r, "consistency", "why", "unit"), func(job *node.JobStatus, doc io.ReadSeeker, page int) error {
 		switch {
 		case job.Format != document.ZPL:
 			return invalid("only ZPL labels have fields, and this document is %s", job.Format)
@@ -54,7 +54,7 @@ func (s *Server) labelFields(w *response, r *nethttp.Request) error {
 
 // showPage opens the document for the page that the path names, if the caller may see that page, and lets show answer.
 func (s *Server) showPage(w *response, r *nethttp.Request, q *query, show func(*node.JobStatus, io.ReadSeeker, int) error) error {
-	why := q.text("why")
+	why, isUnit := q.text("why"), q.flag("unit")
 	page, err := parseNumber("the page", r.PathValue("page"), 1, 1<<31-1)
 	if err != nil {
 		return err
@@ -62,6 +62,11 @@ func (s *Server) showPage(w *response, r *nethttp.Request, q *query, show func(*
 	job, err := s.findJob(w, r, q)
 	if err != nil {
 		return err
+	}
+	if isUnit {
+		if page = uint64(firstPageOf(job, page)); page == 0 {
+			return &jobError{job.Id, failure.NoPage}
+		}
 	}
 	doc, err := s.openDocument(access.OfPage(access.Because(r.Context(), why), int(page)), job)
 	if err != nil {
@@ -98,7 +103,16 @@ func documentPage(job *node.JobStatus, page int) int {
 	if !job.Selects {
 		return page
 	}
-	return ticket.ParseRanges(queue.OptionValue(job.Options, ticket.PageRanges)).Nth(page)
+	return queue.SelectionOf(job.Job, math.MaxInt32).Page(page)
+}
+
+// firstPageOf returns the first page on a unit, which counts over all copies, or 0.
+func firstPageOf(job *node.JobStatus, unit uint64) int {
+	if unit > uint64(job.Units)*uint64(job.Copies) {
+		return 0
+	}
+	sheets := queue.SheetsOf(job.Job)
+	return sheets.Page(sheets.At(int(unit)))
 }
 
 // A readerAt reads a document for one goroutine.

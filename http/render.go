@@ -31,7 +31,7 @@ func jobOf(s *node.JobStatus) api.Job {
 			Index: j.Submitted.GetIndex(), Term: j.Submitted.GetTerm(), Time: timeOf(j.Submitted.GetTime()),
 		},
 		Attempts: make([]api.Attempt, len(j.Attempts)),
-		PerSheet: perSheet(j), Stopping: stoppingOf(j.Stopping), MoveTo: j.MoveTo, DocumentGone: j.DocumentGone, Changed: j.Changed,
+		PerSheet: perSheet(j), Reordered: queue.SheetsOf(j).Reordered(), Stopping: stoppingOf(j.Stopping), MoveTo: j.MoveTo, DocumentGone: j.DocumentGone, Changed: j.Changed,
 		Start: j.Start, Reserved: j.Reserved, WaitsFor: j.WaitsFor, Inside: j.Inside, MoreInside: j.MoreInside, PrintsAt: j.PrintsAt,
 		Parts: j.Parts, PartOf: j.PartOf,
 		NeedsPerson: string(s.Need),

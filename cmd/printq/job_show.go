@@ -105,6 +105,11 @@ func doubt(j *api.Job) string {
 	if d.Last > (d.Copy-1)*j.Units+d.To {
 		text += " and everything after it"
 	}
+	if first := (d.Copy-1)*j.Units + d.From; j.Reordered {
+		if text = fmt.Sprintf("sheet %d", first); d.Last > first {
+			text = fmt.Sprintf("sheets %d to %d", first, d.Last)
+		}
+	}
 	if d.Why != "" {
 		text += " (" + d.Why + ")"
 	}

@@ -37,9 +37,13 @@ func nearDoubt(j *queue.Job, page int) bool {
 	if units <= 1 { // the whole document is in doubt at once
 		return true
 	}
-	unit := queue.SheetsOf(j).With(page)
+	sheets := queue.SheetsOf(j)
+	unit := sheets.With(page)
 	first := int(d.Copy-1)*units + int(d.From)
 	last := cmp.Or(int(d.Last), units*int(j.Copies))
+	if sheets.Uncollated() {
+		return sheets.At(max(1, first-1)) <= unit && unit <= min(units, sheets.At(last+1))
+	}
 	after := (unit - (first - 1) + units*int(j.Copies)) % units // distance from the unit before the first in doubt, in any copy
 	return unit <= units && after <= last+1-(first-1)
 }

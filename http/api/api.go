@@ -62,6 +62,9 @@ type Job struct {
 	// sheet of paper with PerSheet pages, else the whole document.
 	Units    uint32 `json:"units"`
 	PerSheet uint32 `json:"per_sheet,omitempty"`
+	// Reordered says that the units are not in the order of pages and copies, as in a booklet or in uncollated copies. Where a
+	// unit is named by its copy and page, as in a Doubt, it is number (copy-1)*Units+page in the order of printing.
+	Reordered bool `json:"reordered,omitempty"`
 	// Printed counts the units that are printed, over all copies.
 	Printed  uint32 `json:"printed"`
 	Copies   uint32 `json:"copies"`

@@ -66,6 +66,7 @@ type WatchedJob struct {
 	// PerSheet and PageRanges (the option page-ranges) tell which pages a unit has.
 	PerSheet   uint32 `json:"per_sheet,omitempty"`
 	PageRanges string `json:"page_ranges,omitempty"`
+	Reordered  bool   `json:"reordered,omitempty"` // as in Job
 	Copies     uint32 `json:"copies"`
 	// Printed counts the units that are printed, over all copies. The next one is printing.
 	Printed uint32 `json:"printed"`

@@ -2,7 +2,7 @@
 
 import { number, plural, total, unitName, unitOf, upper } from "./words.js";
 
-/** @typedef {{state: string, units: number, copies: number, printed: number, pages?: number, per_sheet?: number, options?: Record<string, string>}} Job */
+/** @typedef {{state: string, units: number, copies: number, printed: number, pages?: number, per_sheet?: number, reordered?: boolean, options?: Record<string, string>}} Job */
 
 /**
  * Whether each copy goes to the printer in one piece, which may have any number of pages.
@@ -16,7 +16,7 @@ const isWhole = (job) => !job.per_sheet && job.units === 1 && job.pages !== 1;
  */
 export function pagesOf(job) {
   if (job.per_sheet === 1) return job.units;
-  const selected = job.options?.["page-ranges"] && (job.per_sheet || isWhole(job)); // then pages counts the others, too
+  const selected = (job.options?.["page-ranges"] || job.reordered) && (job.per_sheet || isWhole(job)); // then pages counts the others, too
   return selected ? 0 : job.pages || (isWhole(job) || job.per_sheet ? 0 : job.units);
 }
 
@@ -59,5 +59,6 @@ export function tallyOf(job) {
 export function placeIn(job, n) {
   const name = upper(unitName(job, n));
   if (unitOf(job) === "document") return job.copies > 1 ? `${name} of ${number(job.copies)}` : name;
+  if (job.reordered) return `${name} of ${number(total(job))}`;
   return job.copies > 1 ? name : `${name} of ${number(job.units)}`;
 }

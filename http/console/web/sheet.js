@@ -55,8 +55,8 @@ function maySee(job, unit) {
  * hear of it.
  */
 export function Sheet({ job, unit, state, width = 160, style, label }) {
-  const page = pageOf(job, unit), see = maySee(job, unit) && state !== "none";
-  const path = `/v1/jobs/${job.id}/pages/${page}${isZPL(job) ? "/fields" : `?width=${width}`}`, [image, setImage] = useState(kept.get(path));
+  const page = job.reordered ? unit : pageOf(job, unit), see = maySee(job, unit) && state !== "none";
+  const path = `/v1/jobs/${job.id}/pages/${page}${isZPL(job) ? "/fields" : `?width=${width}`}${job.reordered ? `${isZPL(job) ? "?" : "&"}unit=true` : ""}`, [image, setImage] = useState(kept.get(path));
   useEffect(() => {
     let ended = false;
     setImage(kept.get(path));

@@ -35,6 +35,7 @@ export const paperName = (media) => upper(media.replace(/^[a-z]+_(.+)_([\d.]+)x(
 export function unitOf(job) {
   if (job.per_sheet > 1) return "sheet";
   if (/zpl|epl|escpos|label/i.test(job.format ?? "")) return "label";
+  if (job.reordered) return "sheet";
   return job.units === 1 && job.pages !== 1 && job.pages !== undefined ? "document" : "page";
 }
 
@@ -55,6 +56,7 @@ export function pageOf(job, n) {
 /** "page 7", "sheet 4", or "page 7 of copy 2". n counts over all copies. */
 export function unitName(job, n) {
   const unit = unitOf(job), copy = Math.ceil(n / job.units);
+  if (job.reordered) return `${unit} ${n}`;
   if (unit === "document") return job.copies > 1 ? `copy ${n}` : "the document";
   return `${unit} ${unit === "page" ? pageOf(job, n) : n - (copy - 1) * job.units}${job.copies > 1 ? ` of copy ${copy}` : ""}`;
 }
