@@ -16,6 +16,12 @@ import (
 
 // A label printer loses its power, and with it the stored format, during the third label. A person counts two labels.
 func TestLabelsAfterPowerLoss(t *testing.T) {
+	for options, labels := range map[string][]int{"": {1, 2, 3}, "copies=3&collate=false&reverse": {3, 3, 3, 2, 2, 2, 1, 1, 1}} {
+		t.Run(options, func(t *testing.T) { labelsAfterPowerLoss(t, options, labels) })
+	}
+}
+
+func labelsAfterPowerLoss(t *testing.T, options string, labels []int) {
 	s, jet, template := newSite(t), emulator.NewJetDirect(emulator.Options{HostStatus: true}), Input(t, "labels/template.zpl")
 	addr, err := jet.Start()
 	if err != nil {
@@ -27,7 +33,7 @@ func TestLabelsAfterPowerLoss(t *testing.T) {
 	q.print(t, []byte("^XA^MD9^XZ"), "") // it completes, although no label comes out
 	off := make(chan struct{})
 	jet.DuringPage(3, func() { jet.PowerOff(); close(off) })
-	job, err := q.submit(template, "", "")
+	job, err := q.submit(template, "", options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +52,7 @@ func TestLabelsAfterPowerLoss(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.settled(t, job.ID)
-	wantSamePages(t, zebra(t, q.output(t), 400, 200), zebra(t, template, 400, 200), 3)
+	wantSamePages(t, zebra(t, q.output(t), 400, 200), zebra(t, template, 400, 200), labels[2:]...)
 }
 
 // tap returns an address that leads to a printer, one connection at a time, and writes what the printer is sent to a file.

@@ -40,7 +40,9 @@ var alreadySo = regexp.MustCompile(`^(` + strings.Join([]string{
 	`\w+/(pdf|png|zpl|ps|ascii)/charset`, `tray/text/charset`,
 	`\w+/png/(page-ranges|sides)`,               // it has one page
 	`\w+/(ascii|text)/(position|print-scaling)`, // it is typeset for the paper
-	`escpos/png/(position|print-scaling)`,       // the receipt is cut to its size
+	`\w+/png/page-(set|delivery)`,
+	`\w+/\w+/(multiple-document-handling|presentation-direction-number-up)`, // with one copy, and one page on a side
+	`escpos/png/(position|print-scaling)`,                                   // the receipt is cut to its size
 }, "|") + `)$`)
 
 // TestTable prints each format with each option on each kind of device. The option must change what the device gets, or be
