@@ -29,7 +29,7 @@ type submission struct {
 // submission reads the job attributes. With ipp-attribute-fidelity, an unsupported one refuses the job.
 func (q *request) submission(printer string, c *capabilities) (*submission, error) {
 	fidelity, _, errFidelity := valueOf[goipp.Boolean](q.operation, "ipp-attribute-fidelity", goipp.TagBoolean)
-	t, err := c.readTemplate(q.job)
+	t, err := c.readTemplate(preferCollate(q.job))
 	if err = cmp.Or(errFidelity, err); err != nil {
 		return nil, err
 	}

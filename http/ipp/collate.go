@@ -1,0 +1,19 @@
+package ipp
+
+import (
+	"slices"
+
+	"github.com/OpenPrinting/goipp"
+
+	"printq/internal/ticket"
+)
+
+// preferCollate leaves out multiple-document-handling if a job also has collate or sheet-collate. Then it is about the order of
+// documents, as in RFC 8011, and says nothing about sheets.
+func preferCollate(job goipp.Attributes) goipp.Attributes {
+	isAlias := func(a goipp.Attribute) bool { return a.Name != ticket.Collate && ticket.Find(a.Name) == ticket.Find(ticket.Collate) }
+	if !slices.ContainsFunc(job, isAlias) {
+		return job
+	}
+	return slices.DeleteFunc(slices.Clone(job), func(a goipp.Attribute) bool { return a.Name == ticket.Collate })
+}
