@@ -36,6 +36,7 @@ func (c *capabilities) describeOptions() {
 	if c.devices.every(func(d intake.Device) bool { return d.Renders }) {
 		c.setRendered()
 	}
+	c.offerOrder()
 	c.setOffers(c.offers)
 	c.setDefaults()
 	c.setColor()

@@ -8,6 +8,15 @@ import (
 	"printq/internal/ticket"
 )
 
+// offerOrder offers the options that select and order sheets. printq carries them out without rendering.
+func (c *capabilities) offerOrder() {
+	for _, name := range []string{ticket.PageSet, ticket.PageDelivery} {
+		if values := ticket.Find(name).Values; c.printer.MayCarry(name, values[1]) {
+			c.offer(name, values...)
+		}
+	}
+}
+
 // preferCollate leaves out multiple-document-handling if a job also has collate or sheet-collate. Then it is about the order of
 // documents, as in RFC 8011, and says nothing about sheets.
 func preferCollate(job goipp.Attributes) goipp.Attributes {
