@@ -271,7 +271,13 @@ func TestUncollatedOverIPP(t *testing.T) {
 	keyword := func(name, value string) goipp.Attribute {
 		return goipp.MakeAttr(name, goipp.TagKeyword, goipp.String(value))
 	}
-	usual := valuesIn(b.ipp(t, goipp.OpGetPrinterAttributes, nil, nil).Printer, ticket.Collate+"-default")
+	announced := b.ipp(t, goipp.OpGetPrinterAttributes, nil, nil).Printer
+	for _, name := range []string{ticket.PageSet, ticket.PageDelivery, ticket.Collate, ticket.NumberUpLayout, ticket.Booklet} {
+		if got := valuesIn(announced, name+"-supported"); len(got) != len(ticket.Find(name).Values) {
+			t.Errorf("%s-supported is %v", name, got)
+		}
+	}
+	usual := valuesIn(announced, ticket.Collate+"-default")
 	for want, requests := range map[string][]goipp.Attributes{
 		"1 1 2 2": {
 			{keyword(ticket.Collate, ticket.Uncollated)},

@@ -74,7 +74,7 @@ func TestTable(t *testing.T) {
 						continue
 					}
 					others := []string{"Print-Job", "Send-Document", "lpd", "raw"}
-					if name == ticket.PageRanges { // it cannot be a default
+					if name == ticket.PageRanges || name == ticket.PageSet { // it cannot be a default
 						others = others[:2]
 					}
 					if turn++; !harness.Long() {
