@@ -19,6 +19,7 @@ const (
 	optionBooklet  = "imposition-template"
 	optionPageSet  = "page-set"
 	optionDelivery = "page-delivery"
+	optionFinish   = "finishings"
 	optionCollate  = "multiple-document-handling"
 
 	orderEdition = 2

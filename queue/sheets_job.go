@@ -1,5 +1,7 @@
 package queue
 
+import "cmp"
+
 // A recipe is what the sheets of a job depend on, apart from its document.
 type recipe struct {
 	edition uint32
@@ -23,8 +25,10 @@ func (r recipe) option(name string) string {
 	return r.value(name)
 }
 
+// withCopies repeats each sheet if the job asks for that. Copies that are stapled or folded stay whole.
 func (r recipe) withCopies(s Sheets) Sheets {
-	if r.option(optionCollate) == "separate-documents-uncollated-copies" {
+	const noFinishing = "3"
+	if r.option(optionCollate) == "separate-documents-uncollated-copies" && cmp.Or(r.option(optionFinish), noFinishing) == noFinishing {
 		s.repeats = r.copies
 	}
 	return s

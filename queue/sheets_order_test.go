@@ -46,6 +46,7 @@ func TestOrderOfSheets(t *testing.T) {
 		{3, 1, reverse + "number-up=2", "[[3] [1 2]]"},
 		{3, 1, reverse + duplex, "[[0 3] [2 1]]"},
 		{3, 2, duplex + optionCollate + "=" + uncollated, "[[1 2] [1 2] [3] [3]]"},
+		{2, 2, "finishings=4 " + optionCollate + "=" + uncollated, "[[1] [2] [1] [2]]"},
 		{5, 1, booklet + duplex, "[[0 1 2] [0 3 4 5]]"},
 		{8, 1, booklet + "page-set=odd", "[[8 1] [6 3]]"},
 	} {

@@ -134,6 +134,8 @@ func (j job) actor(o *Option, r Route) Actor {
 		return Nobody
 	case j.changesNothing(o):
 		return Moot
+	case o.Name == Collate && j.options.Asks(Finishings):
+		return Nobody
 	case o.Name == NumberUp && j.options.Asks(Booklet) && r == Render && j.options[NumberUp] != "2":
 		return Nobody
 	case o.Name == Charset && j.Format != document.Text:
@@ -216,6 +218,8 @@ func (j job) obstacle(o *Option) string {
 		return fmt.Sprint("it needs cluster version ", queue.FirstWith(o.Edition))
 	case o.Name == NumberUp && j.options.Asks(Booklet) && j.canRender():
 		return "a booklet has two pages on each side"
+	case o.Name == Collate && j.options.Asks(Finishings):
+		return "copies with finishings stay collated"
 	case o.Stage == Ordering && j.Separable:
 		return "the printer decides which pages of this document share a sheet"
 	case o.Stage == Selecting, o.Stage == Ordering:
