@@ -48,7 +48,7 @@ Options, as in -O media=Letter -O landscape:
 	}
 	p := c.Flags()
 	p.StringVarP(&f.printer, "printer", "p", a.getenv("PRINTQ_PRINTER"), "print on `PRINTER` (environment: PRINTQ_PRINTER)")
-	p.IntVarP(&f.copies, "copies", "n", 1, "print `N` copies, collated")
+	p.IntVarP(&f.copies, "copies", "n", 1, "print `N` copies, collated unless -O collate=false")
 	p.IntVar(&f.priority, "priority", 50, "priority `N`, from 1 to 100; higher prints first")
 	p.StringArrayVarP(&f.typed, "option", "O", nil, "set a print option: `NAME=VALUE`; repeatable")
 	p.BoolVar(&f.hold, "hold", false, "do not print until printq job release")

@@ -30,7 +30,7 @@ type Ticket struct {
 	Name, User string
 	// Format is the document's media type. Empty: it is detected.
 	Format string
-	// Copies are collated. Priority is 1 to 100, and higher prints first.
+	// Copies are collated, unless an option says otherwise. Priority is 1 to 100, and higher prints first.
 	Copies, Priority int
 	// Hold keeps the job from printing until it is released.
 	Hold bool
