@@ -20,7 +20,9 @@ func (c *capabilities) offerOrder() {
 // preferCollate leaves out multiple-document-handling if a job also has collate or sheet-collate. Then it is about the order of
 // documents, as in RFC 8011, and says nothing about sheets.
 func preferCollate(job goipp.Attributes) goipp.Attributes {
-	isAlias := func(a goipp.Attribute) bool { return a.Name != ticket.Collate && ticket.Find(a.Name) == ticket.Find(ticket.Collate) }
+	isAlias := func(a goipp.Attribute) bool {
+		return a.Name != ticket.Collate && ticket.Find(a.Name) == ticket.Find(ticket.Collate)
+	}
 	if !slices.ContainsFunc(job, isAlias) {
 		return job
 	}

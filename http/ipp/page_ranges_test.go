@@ -10,6 +10,7 @@ import (
 	"printq/http/nodetest"
 	"printq/internal/ticket"
 	"printq/printer/document"
+	"printq/queue"
 )
 
 func TestPageRanges(t *testing.T) {
@@ -73,7 +74,7 @@ func selected(n *nodetest.Node) (text string) {
 	}
 	j, pages := jobs(n)[0], strings.SplitAfter(string(n.Document(1)), "\f")
 	for unit := range int(j.Units) {
-		text += pages[ticket.ParseRanges(ticket.Of(j.Options)[ticket.PageRanges]).Nth(unit+1)-1]
+		text += pages[queue.Selection(len(pages), ticket.Of(j.Options).Value).Page(unit+1)-1]
 	}
 	return text
 }

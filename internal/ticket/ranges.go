@@ -79,22 +79,3 @@ func (r Ranges) String() string {
 func (r Ranges) Has(page int) bool {
 	return slices.ContainsFunc(r, func(x Range) bool { return x.First <= page && page <= x.Last })
 }
-
-// Count returns how many pages are selected from a document with that many.
-func (r Ranges) Count(pages int) (n int) {
-	for _, x := range r {
-		n += max(0, min(x.Last, pages)-x.First+1)
-	}
-	return n
-}
-
-// Nth returns the document's number of the n-th selected page, counted from 1, or 0 if fewer are selected.
-func (r Ranges) Nth(n int) int {
-	for _, x := range r {
-		if n <= x.Last-x.First+1 {
-			return x.First + n - 1
-		}
-		n -= x.Last - x.First + 1
-	}
-	return 0
-}

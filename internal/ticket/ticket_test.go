@@ -124,8 +124,10 @@ func FuzzSet(f *testing.F) {
 		}
 		if r := ParseRanges(o[PageRanges]); r != nil {
 			sheets := queue.NewSheets(20, func(name string) string { return Options{PageRanges: o[PageRanges]}[name] })
-			if n := r.Count(20); n != sheets.Count() || n > 0 && r.Nth(n) != sheets.On(n)[0] {
-				t.Errorf("%v selects %d pages, and %d in the queue", r, n, sheets.Count())
+			for page := 1; page <= 20; page++ {
+				if r.Has(page) != (sheets.Page(sheets.With(page)) == page) {
+					t.Errorf("%v and the queue differ about page %d", r, page)
+				}
 			}
 		}
 	})
