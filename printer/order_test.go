@@ -127,6 +127,7 @@ func sidesOf(t *testing.T, r *render.Renderer, documents [][]byte, perSheet int)
 func TestSheetsContinueInTheirOrder(t *testing.T) {
 	t.Parallel()
 	r, pdf := rendertest.New(t, render.Options{}), rendertest.Coded(1, 2, 3)
+	_, raster := continued(t, queue.Work{Format: document.PDF, Units: 3, Copies: 1, Sheets: new(queue.NewSheets(3, ticket.Options{}.Value))}, &coarse, r, pdf)
 	for options, want := range map[string]string{
 		"reverse page-set=even":        "-2-2",
 		"reverse duplex":               "-321-321",
@@ -140,7 +141,10 @@ func TestSheetsContinueInTheirOrder(t *testing.T) {
 			sides := w.Sheets.Sides
 			units, whole := continued(t, *w, nil, r, pdf)
 			_, drawn := continued(t, *w, &coarse, r, pdf)
-			for way, documents := range map[string][][]byte{"one by one": units, "as a whole": whole, "rendered": drawn} {
+			fromRaster := *w
+			fromRaster.Format = document.PWG
+			_, redrawn := continued(t, fromRaster, &coarse, r, raster[0])
+			for way, documents := range map[string][][]byte{"one by one": units, "as a whole": whole, "rendered": drawn, "from a raster": redrawn} {
 				if got := sidesOf(t, r, documents, sides); got != want[w.Start*sides:] {
 					t.Errorf("%s, %s after %d: %s, want %s", options, way, w.Start, got, want[w.Start*sides:])
 				}

@@ -78,6 +78,7 @@ func Selection(pages int, option func(name string) string) Sheets {
 func isTwoSided(option func(string) string) bool {
 	return strings.HasPrefix(option(optionSides), "two-sided")
 }
+
 func isReversed(option func(string) string) bool { return option(optionDelivery) == "reverse-order" }
 
 func numberUp(option func(string) string) int {

@@ -7,13 +7,12 @@ import (
 	"testing"
 
 	"printq/http/access"
+	"printq/internal/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
-// Whoever has to say what came out sees the pages in doubt and the ones next to them, and no others.
-func TestPagesInDoubt(t *testing.T) {
-	w := newWorld(t)
+func operatorOf(t *testing.T, w *world) *access.Caller {
 	r := httptest.NewRequest("GET", "/", nil)
 	r.TLS = &tls.ConnectionState{}
 	r.Header.Set("Authorization", "Bearer "+w.tokens["operator"].String())
@@ -21,6 +20,13 @@ func TestPagesInDoubt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return operator
+}
+
+// Whoever has to say what came out sees the pages in doubt and the ones next to them, and no others.
+func TestPagesInDoubt(t *testing.T) {
+	w := newWorld(t)
+	operator := operatorOf(t, w)
 	for _, c := range []struct {
 		about         string
 		units, copies uint32
@@ -52,6 +58,26 @@ func TestPagesInDoubt(t *testing.T) {
 		}
 		if w.gate.MayRead(access.With(t.Context(), operator), j) == nil {
 			t.Errorf("%s: an operator gets the document", c.about)
+		}
+	}
+}
+
+// In a reordered job, they are the pages on the sheets that print just before and after.
+func TestReorderedPagesInDoubt(t *testing.T) {
+	w := newWorld(t)
+	operator := operatorOf(t, w)
+	for option, want := range map[[2]string]string{
+		{ticket.PageDelivery, "reverse-order"}: "-yyy---",
+		{ticket.Collate, ticket.Uncollated}:    "yy-----",
+	} {
+		j := &queue.Job{
+			Id: 1, Owner: "ann", Printer: "p", Edition: 2, Planned: true, Pages: 6, Units: 6, Copies: 3, State: uint32(queue.Held),
+			Options: ticket.Options{option[0]: option[1]}.List(), InDoubt: &queuepb.Doubt{Copy: 1, From: 4, To: 4, Last: 4},
+		}
+		for i, seen := range want {
+			if err := w.gate.MayRead(access.OfPage(access.With(t.Context(), operator), i+1), j); (err == nil) != (seen == 'y') {
+				t.Errorf("%v, page %d: %v", option, i+1, err)
+			}
 		}
 	}
 }

@@ -166,9 +166,6 @@ func TestOrderAsInCUPS(t *testing.T) {
 		if tumbles := bytes.Contains(out, []byte("/Tumble true")); tumbles != (c.options == "booklet") {
 			t.Errorf("%s: bound at the short edge: %v", c.options, tumbles)
 		}
-		if c.cups == "" {
-			c.cups = c.want
-		}
 		if got := readSides(pdftopdf(t, dotted(c.pages), c.options), c.perSide); got != c.cups && got != c.want {
 			t.Errorf("%d pages, %s: CUPS prints %s, want %s", c.pages, c.options, got, c.cups)
 		}
@@ -229,6 +226,21 @@ func TestOrderOnEachDevice(t *testing.T) {
 		if p := readPNG(t, bytes.NewReader(png)); countSquares(p, p.Rect) != page {
 			t.Errorf("the picture of unit %d shows page %d, want %d", unit+1, countSquares(p, p.Rect), page)
 		}
+	}
+}
+
+func TestOrderOfReceipts(t *testing.T) {
+	q := newSite(t).addFile(t, "receipts", "speaks=escpos", nil)
+	_, one := q.print(t, []byte("one"), "")
+	_, two := q.print(t, []byte("two"), "")
+	const cut = "\x1dV"
+	for options, want := range map[string]int{"copies=2": 2, "copies=2&collate=false": 4, "booklet": 1} {
+		if _, out := q.print(t, []byte("one\ftwo"), options); bytes.Count(out, []byte(cut)) != want {
+			t.Errorf("%s: %d cuts, want %d", options, bytes.Count(out, []byte(cut)), want)
+		}
+	}
+	if job, out := q.print(t, []byte("one\ftwo\fone"), "page-set=even"); job.Units != 2 || !bytes.Contains(out, two[:bytes.Index(two, []byte(cut))]) || len(out) >= len(one)+len(two) {
+		t.Errorf("the even pages are %d units in %d bytes", job.Units, len(out))
 	}
 }
 
