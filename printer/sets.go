@@ -34,7 +34,7 @@ func (c *Core) finishes(w *queue.Work) bool {
 func (c *Core) copyByCopy(w *queue.Work) bool {
 	spools, most := c.drive.Class == queue.WholeJob, c.session.state.Copies
 	switch {
-	case w.Edition < setsEdition, !spools && most == 0:
+	case w.Edition < setsEdition, !spools && most == 0, w.Order().Uncollated():
 		return false
 	case c.finishes(w):
 		return !spools || w.Start%w.Units != 0 || c.mustExpandCopies(w) && c.pagesPerSet(w) == 0

@@ -52,7 +52,7 @@ func (p *planner) remoteOperation(kind Kind, w *queue.Work) *Operation {
 func (c *Core) mustExpandCopies(w *queue.Work) bool {
 	left := w.Copies - w.Start/w.Units
 	streamed := c.drawing(w) != nil || collate.Needed(w.Format)
-	return w.Start%w.Units == 0 && left > 1 && (streamed || left > c.session.state.Copies)
+	return w.Start%w.Units == 0 && left > 1 && (streamed || w.Order().Uncollated() || left > c.session.state.Copies)
 }
 
 func (p *planner) cancel(w *queue.Work) {
