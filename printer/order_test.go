@@ -10,12 +10,14 @@ import (
 	"strings"
 	"testing"
 
+	"printq/integration/emulator"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // reordered returns a job of two copies. Options are written as in "page-set=odd reverse".
@@ -170,5 +172,35 @@ func TestBlankSides(t *testing.T) {
 		if got != want {
 			t.Errorf("%s: %s, want %s", options, got, want)
 		}
+	}
+}
+
+// Uncollated sheets are not divided into a job for each copy, whatever the printer can do.
+func TestUncollatedAtIPPPrinters(t *testing.T) {
+	t.Parallel()
+	r := rendertest.New(t, render.Options{})
+	for _, blind := range []bool{false, true} {
+		for _, takes := range []string{document.PDF, document.PWG} {
+			says := stapler("finishings-default=4 job-pages-per-set-supported=true")
+			x := newIPPRig(t, r, emulator.IPPOptions{Formats: []string{takes}, Describe: says, NoCreateJob: blind})
+			x.submitNew(setsEdition, document.PDF, threePages(), 1, 2, ticket.Collate+"="+ticket.Uncollated+" sides=two-sided-long-edge")
+			expect(t, x.result(1), "1/2 1/2 3 3")
+			if jobs := x.jobs("copies", "job-pages-per-set"); strings.Contains(jobs, "=") || !blind && strings.Contains(jobs, ",") {
+				t.Errorf("%s: the printer has the jobs %s", takes, jobs)
+			}
+		}
+		x := newIPPRig(t, nil, emulator.IPPOptions{Formats: []string{document.Text}, Describe: saying("copies-supported=1"), NoCreateJob: blind})
+		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
+		x.submitDocument(&queuepb.Submit{
+			Printer: "p", Format: document.Text, Units: 3, Pages: 3, Copies: 2, Options: ticket.Options{ticket.Collate: ticket.Uncollated}.List(),
+			Intake: &queuepb.Intake{Edition: setsEdition, Selects: true},
+		}, "a\fb\fc\f")
+		x.awaitUnits(1, 6)
+		await(t, func() string { return fmt.Sprint(len(x.emulated.Pages())) }, "6")
+		var text []byte
+		for _, page := range x.emulated.Pages() {
+			text = append(text, page.Data...)
+		}
+		expect(t, string(text), "aabbcc")
 	}
 }
