@@ -29,7 +29,7 @@ func (r *documentReader) judge(code failure.Code) ([]ticket.Warning, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case code == failure.Locked && (document.EmptyOwnerPassword(head) || document.EmptyOwnerPassword(tail)):
+	case code == failure.Locked && (hasEmptyOwnerPassword(head) || hasEmptyOwnerPassword(tail)):
 		message = "the PDF has a password that only some printers do without: if it does not print, save a copy without the password"
 	case code == failure.Locked, code == failure.Damaged && cutOff(tail):
 		return nil, code

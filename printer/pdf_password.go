@@ -1,4 +1,4 @@
-package document
+package printer
 
 import (
 	"bytes"
@@ -15,9 +15,9 @@ import (
 // passwordEntry matches the entries O and U of an encryption dictionary, up to the end of their string.
 var passwordEntry = regexp.MustCompile(`(?s)/([OU])\s*(?:<([0-9A-Fa-f\s]{96,400})>|\(((?:\\.|[^\\]){1,256}))`)
 
-// EmptyOwnerPassword reports whether a part of a PDF has an encryption dictionary for AES-256 whose owner password is empty
+// hasEmptyOwnerPassword reports whether a part of a PDF has an encryption dictionary for AES-256 whose owner password is empty
 // (ISO 32000-2 §7.6.4.4). Many readers open such a document without asking for its user password. PDFium does not.
-func EmptyOwnerPassword(part []byte) bool {
+func hasEmptyOwnerPassword(part []byte) bool {
 	const size = 48 // a hash, a salt to validate it, and another for the key
 	entries := map[byte][]byte{}
 	for {
