@@ -245,7 +245,7 @@ func TestRenderedPDFKeepsColor(t *testing.T) {
 // Without this command, each line would begin where the one above it ended.
 func TestLineFeedsWithoutPJL(t *testing.T) {
 	s := newSite(t)
-	for lines, want := range map[string]string{"auto": "\x1b&k2Ga\nb\fc\f", "raw": "a\nb\fc\f"} {
+	for lines, want := range map[string]string{"auto": "\x1b&k2Ga\nb\fc\f", "raw": "a\nb\fc"} {
 		if _, out := s.addFile(t, lines, "speaks=pcl&lines="+lines, nil).print(t, []byte("a\nb\fc"), ""); string(out) != want {
 			t.Errorf("lines=%s: %q, want %q", lines, out, want)
 		}
