@@ -8,10 +8,33 @@ import (
 )
 
 func unresolved(j *job) error {
-	if SheetsOf(&j.Job).Reordered() {
+	if j.inSheets() {
 		return refuse("sheets-in-doubt", j.Id, j.firstInDoubt())
 	}
 	return refuse("job-in-doubt", j.Id, j.InDoubt.From, j.InDoubt.Copy)
+}
+
+// inSheets reports whether a job's units are sheets that cannot be told by a page number.
+func (j *job) inSheets() bool {
+	s := SheetsOf(&j.Job)
+	return s.Reordered() || j.Planned && s.PerSide*s.Sides > 1
+}
+
+// counting says what an answer to a doubt counts, unless that is the pages of the only copy.
+func (j *job) counting() string {
+	what := "pages"
+	switch {
+	case j.inSheets():
+		what = "sheets"
+	case j.Units == 1 && j.Pages != 1 && !j.Planned:
+		return fmt.Sprintf(" (N counts whole copies, 0 to %d)", j.Copies)
+	case j.Copies == 1:
+		return ""
+	}
+	if j.Copies > 1 {
+		what += " over all copies"
+	}
+	return fmt.Sprintf(" (N counts %s, 0 to %d)", what, j.total())
 }
 
 // firstInDoubt returns the first unit in doubt, counted over all copies.

@@ -67,9 +67,9 @@ func (j *job) forceCommand() string {
 // resolveCommand returns the command that answers the job's present doubt, and no later one.
 func (j *job) resolveCommand() string {
 	if j.InDoubt.Id == 0 {
-		return fmt.Sprintf("printq job resolve %d --printed N", j.Id)
+		return fmt.Sprintf("printq job resolve %d --printed N%s", j.Id, j.counting())
 	}
-	return fmt.Sprintf("printq job resolve %d --doubt %d --printed N", j.Id, j.InDoubt.Id)
+	return fmt.Sprintf("printq job resolve %d --doubt %d --printed N%s", j.Id, j.InDoubt.Id, j.counting())
 }
 
 // restart says where the job's next attempt begins.

@@ -50,3 +50,20 @@ func TestWaitsWithValues(t *testing.T) {
 		t.Errorf("released, it still has %q", v)
 	}
 }
+
+// Whoever counts pages where sheets are meant loses the difference.
+func TestDoubtSaysWhatToCount(t *testing.T) {
+	twoSided := []*queuepb.Option{{Name: optionSides, Value: "two-sided-long-edge"}}
+	for want, j := range map[string]*job{
+		"":                                            {Job: Job{Pages: 5, Units: 5, Copies: 1}},
+		" (N counts pages over all copies, 0 to 10)":  {Job: Job{Pages: 5, Units: 5, Copies: 2}},
+		" (N counts sheets, 0 to 6)":                  {Job: Job{Pages: 12, Units: 6, Copies: 1, Planned: true, Options: twoSided}},
+		" (N counts sheets over all copies, 0 to 12)": {Job: Job{Pages: 12, Units: 6, Copies: 2, Planned: true, Options: twoSided}},
+		" (N counts whole copies, 0 to 1)":            {Job: Job{Pages: 6, Units: 1, Copies: 1}},
+	} {
+		j.Id, j.InDoubt = 7, &queuepb.Doubt{Id: 3}
+		if got := j.resolveCommand(); got != "printq job resolve 7 --doubt 3 --printed N"+want {
+			t.Errorf("%v: got %q, want it to end with %q", &j.Job, got, want)
+		}
+	}
+}

@@ -220,11 +220,11 @@ func (s *State) restoredSentence(j *job) string {
 			return fmt.Sprintf("restored%s: it may have been released and printed since; %s returns it to its owner", from, release)
 		}
 		if len(j.Attempts) > 0 && j.total() > 1 {
-			release = fmt.Sprintf("printq job resolve %d --printed N,", j.Id)
+			release = fmt.Sprintf("printq job resolve %d --printed N%s,", j.Id, j.counting())
 		}
 		return fmt.Sprintf("restored%s: its printer cannot say whether it has printed %s; look at the paper, then run %s or cancel it", from, pages, release)
 	case PartlyPrinted:
-		remedy := fmt.Sprintf("run printq job resolve %d --printed N", j.Id)
+		remedy := fmt.Sprintf("run printq job resolve %d --printed N%s", j.Id, j.counting())
 		if !j.Planned && j.Units == 1 && j.Pages != 1 { // an answer would count copies, and be taken for sheets
 			remedy = fmt.Sprintf("cancel it, or print it again with %s", release)
 		}

@@ -74,7 +74,7 @@ var sentences = map[string]sentence{
 	"job-ended":           {ErrState, "job %s is %s since %s"},
 	"job-stopping":        {ErrState, "job %[1]s is already stopping (%[2]s): try again once it has stopped, or with --force if its printer is gone"},
 	"job-canceling":       {ErrState, "job %[1]s is being canceled: if its printer is gone, run printq job cancel %[1]s --force; printq job reprint prints it again"},
-	"sheets-in-doubt":     {ErrState, "job %[1]s is in doubt from sheet %[2]s on: look at the paper, then run printq job resolve %[1]s --printed N"},
+	"sheets-in-doubt":     {ErrState, "job %[1]s is in doubt from sheet %[2]s on: count its sheets, then run printq job resolve %[1]s --printed N"},
 	"job-in-doubt":        {ErrState, "job %[1]s is in doubt from page %[2]s of copy %[3]s on: look at the paper, then run printq job resolve %[1]s --printed N"},
 	"job-incoming":        {ErrState, "job %s waits for its document"},
 	"job-at-printer":      {ErrState, "job %s is at %s already"},

@@ -18,7 +18,8 @@ func (a *app) newJobResolveCmd() *cobra.Command {
 		Long: `Say which pages of a job in doubt came out, so that it can go on.
 
 A job is in doubt when the printer cannot say whether a page was printed. Look at the paper in its tray and count the
-pages of this job, over all copies.
+pages of this job, over all copies. Count sheets if they have several pages, as when both sides are printed, and whole copies
+if the printer got the document in one piece: printq job show says which.
 
 The answer is for the doubt that --doubt names (printq job show has its id), or else for the one that the job has now.
 If the job has another doubt by the time the answer arrives, nothing is changed.`,
@@ -27,8 +28,8 @@ If the job has another doubt by the time the answer arrives, nothing is changed.
   printq job resolve 17 --done               # everything came out, or nobody needs the rest`,
 		Args: cobra.ExactArgs(1),
 	}
-	c.Flags().Uint32Var(&printed, "printed", 0, "`N` pages came out; print the rest")
-	c.Flags().Uint32Var(&from, "reprint-from", 0, "print page `N` and all that follow")
+	c.Flags().Uint32Var(&printed, "printed", 0, "`N` pages or sheets came out, over all copies; print the rest")
+	c.Flags().Uint32Var(&from, "reprint-from", 0, "print page or sheet `N`, counted over all copies, and all that follow")
 	c.Flags().BoolVar(&body.Done, "done", false, "print nothing more; the job is completed")
 	c.Flags().Uint64Var(&body.Doubt, "doubt", 0, "answer only the doubt with this `ID` (default the present one)")
 	keyFlag(c, &key)

@@ -92,6 +92,21 @@ func printed(j *api.Job) string {
 	return fmt.Sprintf("%d of %d %s", printed, all, what)
 }
 
+// answerUnit says what the answer to a doubt counts.
+func answerUnit(j *api.Job) string {
+	what := "pages"
+	switch {
+	case j.Reordered || j.PerSheet > 1:
+		what = "sheets"
+	case j.PerSheet == 0 && j.Units == 1 && j.Pages != 1:
+		return "whole copies"
+	}
+	if j.Copies > 1 {
+		what += " over all copies"
+	}
+	return what
+}
+
 // doubt names the pages of which nobody knows whether they came out, and what to do about them.
 func doubt(j *api.Job) string {
 	d := j.InDoubt
@@ -105,7 +120,7 @@ func doubt(j *api.Job) string {
 	if d.Last > (d.Copy-1)*j.Units+d.To {
 		text += " and everything after it"
 	}
-	if first := (d.Copy-1)*j.Units + d.From; j.Reordered {
+	if first := (d.Copy-1)*j.Units + d.From; j.Reordered || j.PerSheet > 1 {
 		if text = fmt.Sprintf("sheet %d", first); d.Last > first {
 			text = fmt.Sprintf("sheets %d to %d", first, d.Last)
 		}
@@ -118,7 +133,7 @@ func doubt(j *api.Job) string {
 		if id := openDoubt(j); id != 0 {
 			text += fmt.Sprintf(" --doubt %d", id)
 		}
-		return text + " --help"
+		return fmt.Sprintf("%s --printed N, where N counts %s", text, answerUnit(j))
 	}
 	if j.State == "canceled" {
 		return text + " may or may not have come out"
