@@ -14,10 +14,10 @@ func unresolved(j *job) error {
 	return refuse("job-in-doubt", j.Id, j.InDoubt.From, j.InDoubt.Copy)
 }
 
-// inSheets reports whether a job's units are sheets that cannot be told by a page number.
+// inSheets reports whether a job's units are sheets whose numbers are not those of its pages.
 func (j *job) inSheets() bool {
 	s := SheetsOf(&j.Job)
-	return s.Reordered() || j.Planned && s.PerSide*s.Sides > 1
+	return s.Reordered() || j.Planned && (s.PerSide*s.Sides > 1 || !s.All())
 }
 
 // counting says what an answer to a doubt counts, unless that is the pages of the only copy.
@@ -26,21 +26,24 @@ func (j *job) counting() string {
 	switch {
 	case j.inSheets():
 		what = "sheets"
-	case j.Units == 1 && j.Pages != 1 && !j.Planned:
-		return fmt.Sprintf(" (N counts whole copies, 0 to %d)", j.Copies)
+	case j.inCopies():
+		what = "whole copies"
 	case j.Copies == 1:
 		return ""
 	}
-	if j.Copies > 1 {
+	if j.Copies > 1 && !j.inCopies() {
 		what += " over all copies"
 	}
-	return fmt.Sprintf(" (N counts %s, 0 to %d)", what, j.total())
+	return fmt.Sprintf(" (N counts %s: at least %d of %d are out)", what, j.Printed, j.total())
 }
+
+// inCopies reports whether a job's units are whole documents.
+func (j *job) inCopies() bool { return !j.Planned && j.Units == 1 && j.Pages != 1 }
 
 // firstInDoubt returns the first unit in doubt, counted over all copies.
 func (j *job) firstInDoubt() uint32 { return (j.InDoubt.Copy-1)*j.Units + j.InDoubt.From }
 
-// sheetsInDoubt is pagesInDoubt for a job whose sheets are not in the order of its pages and copies.
+// sheetsInDoubt is pagesInDoubt for a job that counts in sheets.
 func (j *job) sheetsInDoubt() string {
 	first, last := j.firstInDoubt(), cmp.Or(j.InDoubt.Last, j.total())
 	if first >= last {
@@ -49,18 +52,17 @@ func (j *job) sheetsInDoubt() string {
 	return fmt.Sprintf("sheets %d to %d of %d", first, last, j.total())
 }
 
-// pagesInDoubt says which pages are in doubt.
+// pagesInDoubt says which pages are in doubt, by the numbers that an answer uses.
 func (j *job) pagesInDoubt() string {
 	d := j.InDoubt
 	from, to := int(d.From), int(d.To)
-	sheets := SheetsOf(&j.Job)
-	if sheets.Reordered() {
-		return j.sheetsInDoubt()
-	}
-	if first, last := sheets.On(from), sheets.On(to); len(first) > 0 && len(last) > 0 {
-		from, to = first[0], last[len(last)-1]
-	}
 	switch {
+	case j.inSheets():
+		return j.sheetsInDoubt()
+	case j.inCopies() && cmp.Or(d.Last, j.Copies) > d.Copy:
+		return fmt.Sprintf("from copy %d on", d.Copy)
+	case j.inCopies():
+		return fmt.Sprintf("copy %d", d.Copy)
 	case d.Last == 0 || d.Last > (d.Copy-1)*j.Units+d.To:
 		return fmt.Sprintf("from page %d of copy %d on", from, d.Copy)
 	case from == to:

@@ -55,11 +55,11 @@ func TestWaitsWithValues(t *testing.T) {
 func TestDoubtSaysWhatToCount(t *testing.T) {
 	twoSided := []*queuepb.Option{{Name: optionSides, Value: "two-sided-long-edge"}}
 	for want, j := range map[string]*job{
-		"":                                            {Job: Job{Pages: 5, Units: 5, Copies: 1}},
-		" (N counts pages over all copies, 0 to 10)":  {Job: Job{Pages: 5, Units: 5, Copies: 2}},
-		" (N counts sheets, 0 to 6)":                  {Job: Job{Pages: 12, Units: 6, Copies: 1, Planned: true, Options: twoSided}},
-		" (N counts sheets over all copies, 0 to 12)": {Job: Job{Pages: 12, Units: 6, Copies: 2, Planned: true, Options: twoSided}},
-		" (N counts whole copies, 0 to 1)":            {Job: Job{Pages: 6, Units: 1, Copies: 1}},
+		"": {Job: Job{Pages: 5, Units: 5, Copies: 1}},
+		" (N counts pages over all copies: at least 0 of 10 are out)":  {Job: Job{Pages: 5, Units: 5, Copies: 2}},
+		" (N counts sheets: at least 0 of 6 are out)":                  {Job: Job{Pages: 12, Units: 6, Copies: 1, Planned: true, Options: twoSided}},
+		" (N counts sheets over all copies: at least 0 of 12 are out)": {Job: Job{Pages: 12, Units: 6, Copies: 2, Planned: true, Options: twoSided}},
+		" (N counts whole copies: at least 0 of 1 are out)":            {Job: Job{Pages: 6, Units: 1, Copies: 1}},
 	} {
 		j.Id, j.InDoubt = 7, &queuepb.Doubt{Id: 3}
 		if got := j.resolveCommand(); got != "printq job resolve 7 --doubt 3 --printed N"+want {

@@ -225,7 +225,7 @@ func (s *State) restoredSentence(j *job) string {
 		return fmt.Sprintf("restored%s: its printer cannot say whether it has printed %s; look at the paper, then run %s or cancel it", from, pages, release)
 	case PartlyPrinted:
 		remedy := fmt.Sprintf("run printq job resolve %d --printed N%s", j.Id, j.counting())
-		if !j.Planned && j.Units == 1 && j.Pages != 1 { // an answer would count copies, and be taken for sheets
+		if j.inCopies() { // an answer would count copies, and be taken for sheets
 			remedy = fmt.Sprintf("cancel it, or print it again with %s", release)
 		}
 		return fmt.Sprintf("restored%s: device %s has printed %s; look at the paper, then %s", from, cmp.Or(r.Device, "(removed)"), partOf(r), remedy)

@@ -271,7 +271,7 @@ func TestSentenceOfAJobThatHadFailed(t *testing.T) {
 	w.done(1, 4, true, "document-damaged")
 	w.restore("c2")
 	for _, part := range []string{"it up to sheet 1 of copy 2", "some or all of it"} {
-		want := "restored, and was held before: device tray:/p has printed " + part + "; look at the paper, then run printq job resolve 1 --printed N (N counts pages over all copies, 0 to 6)"
+		want := "restored, and was held before: device tray:/p has printed " + part + "; look at the paper, then run printq job resolve 1 --printed N (N counts pages over all copies: at least 4 of 6 are out)"
 		if got := w.Waits(1); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}

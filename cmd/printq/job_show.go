@@ -92,11 +92,16 @@ func printed(j *api.Job) string {
 	return fmt.Sprintf("%d of %d %s", printed, all, what)
 }
 
+// inSheets reports whether a job's units are sheets whose numbers are not those of its pages.
+func inSheets(j *api.Job) bool {
+	return j.Reordered || j.PerSheet > 1 || j.PerSheet == 1 && j.Units != j.Pages
+}
+
 // answerUnit says what the answer to a doubt counts.
 func answerUnit(j *api.Job) string {
 	what := "pages"
 	switch {
-	case j.Reordered || j.PerSheet > 1:
+	case inSheets(j):
 		what = "sheets"
 	case j.PerSheet == 0 && j.Units == 1 && j.Pages != 1:
 		return "whole copies"
@@ -120,7 +125,7 @@ func doubt(j *api.Job) string {
 	if d.Last > (d.Copy-1)*j.Units+d.To {
 		text += " and everything after it"
 	}
-	if first := (d.Copy-1)*j.Units + d.From; j.Reordered || j.PerSheet > 1 {
+	if first := (d.Copy-1)*j.Units + d.From; inSheets(j) {
 		if text = fmt.Sprintf("sheet %d", first); d.Last > first {
 			text = fmt.Sprintf("sheets %d to %d", first, d.Last)
 		}
@@ -133,7 +138,7 @@ func doubt(j *api.Job) string {
 		if id := openDoubt(j); id != 0 {
 			text += fmt.Sprintf(" --doubt %d", id)
 		}
-		return fmt.Sprintf("%s --printed N, where N counts %s", text, answerUnit(j))
+		return fmt.Sprintf("%s --printed N, where N counts %s (at least %d are out)", text, answerUnit(j), j.Printed)
 	}
 	if j.State == "canceled" {
 		return text + " may or may not have come out"
