@@ -57,6 +57,9 @@ func responseVersion(v goipp.Version) goipp.Version {
 	return min(v, goipp.MakeVersion(2, 2))
 }
 
+// smallResponse is a size that fits into the buffer of net/http, 4 KiB, together with the header.
+const smallResponse = 3 << 10
+
 // write sends the response. The HTTP status is 200 whatever the IPP status is (RFC 8010 §3.4.3), unless the client has to
 // identify itself. With 401, clients ask for a password and repeat the request.
 func (h *Handler) write(w nethttp.ResponseWriter, q *request, a *response) {
@@ -76,9 +79,15 @@ func (h *Handler) write(w nethttp.ResponseWriter, q *request, a *response) {
 	if a.document == nil { // some small clients do not understand chunked encoding
 		w.Header().Set("Content-Length", strconv.Itoa(len(body)))
 	}
+	status := nethttp.StatusOK
 	if q.signIn {
 		w.Header().Set("WWW-Authenticate", `Basic realm="printq", charset="UTF-8"`)
-		w.WriteHeader(nethttp.StatusUnauthorized)
+		status = nethttp.StatusUnauthorized
+	}
+	w.WriteHeader(status)
+	if len(body) > smallResponse {
+		// Java cuts off a value whose end has not arrived yet. After a flush, net/http sends the body in one piece.
+		_ = nethttp.NewResponseController(w).Flush()
 	}
 	if _, err := w.Write(body); err != nil || a.document == nil {
 		return // after an error the client is gone
