@@ -2,10 +2,14 @@ package interop
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -18,6 +22,7 @@ type host struct {
 	t        *testing.T
 	launcher harness.Launcher
 	dir      string
+	env      []string // further variables for its programs
 }
 
 // newHost returns a host, and the context for everything that its test waits for.
@@ -28,11 +33,42 @@ func newHost(t *testing.T) (context.Context, *host) {
 		harness.Missing(t, "PRINTQ_NETWORK", errNotIsolated.Error())
 	}
 	t.Parallel()
+	return harness.Within(t, time.Minute), addHost(t)
+}
+
+// addHost returns a further host on the same network.
+func addHost(t *testing.T) *host {
+	t.Helper()
 	h := &host{t: t, dir: t.TempDir(), launcher: harness.NewLauncher(t)}
 	if err := h.launcher.Mount("tmpfs", "/run", "tmpfs", 0, ""); err != nil {
 		harness.Missing(t, "PRINTQ_NETWORK", "mount a private /run: "+err.Error())
 	}
-	return harness.Within(t, time.Minute), h
+	return h
+}
+
+// The addresses of the link that remoteHost makes.
+const (
+	serverIP = "10.0.0.1"
+	remoteIP = "10.0.0.2"
+)
+
+// remoteHost returns a host with a network of its own, from which the others are at serverIP. Only one test can have it at a time.
+func (h *host) remoteHost(ctx context.Context) *host {
+	h.t.Helper()
+	remote := addHost(h.t)
+	var thread int
+	err := remote.launcher.Do(func() error {
+		thread = syscall.Gettid()
+		return syscall.Unshare(syscall.CLONE_NEWNET)
+	})
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	const up = "ip addr add %s/24 dev eth0 && ip link set eth0 up && ip link set lo up"
+	h.run(ctx, "sh", "-c", fmt.Sprintf("ip link add eth0 type veth peer name eth0 netns %d && "+up, thread, serverIP))
+	h.t.Cleanup(func() { _ = exec.Command("ip", "link", "delete", "eth0").Run() })
+	remote.run(ctx, "sh", "-c", fmt.Sprintf(up, remoteIP))
+	return remote
 }
 
 // find returns the path of a program that the test needs.
@@ -45,18 +81,37 @@ func (h *host) find(name string) string {
 	return path
 }
 
+// need skips the test unless a command succeeds.
+func (h *host) need(what, name string, args ...string) {
+	h.t.Helper()
+	if err := h.launcher.Do(h.command(name, args...).Run); err != nil {
+		harness.Missing(h.t, "PRINTQ_CUPS", what+" is not installed (see docs/testing.md)")
+	}
+}
+
+// in returns the same host for a subtest.
+func (h *host) in(t *testing.T) *host { return &host{t, h.launcher, h.dir, slices.Clone(h.env)} }
+
+// command returns a command for the host's launcher.
+func (h *host) command(name string, args ...string) *exec.Cmd {
+	h.t.Helper()
+	cmd := exec.Command(h.find(name), args...)
+	cmd.Dir = h.dir
+	cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + h.dir, "TMPDIR=" + h.dir}, h.env...)
+	harness.KillWithParent(cmd)
+	return cmd
+}
+
 // start starts a program, which ends with the test at the latest.
 func (h *host) start(name string, args ...string) *harness.Process {
 	h.t.Helper()
-	cmd := exec.Command(h.find(name), args...)
+	cmd := h.command(name, args...)
 	output, err := os.CreateTemp(h.t.ArtifactDir(), name+"-*.log")
 	if err != nil {
 		h.t.Fatal(err)
 	}
 	defer output.Close()
 	cmd.Stdout, cmd.Stderr = output, output
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + h.dir, "TMPDIR=" + h.dir}
-	harness.KillWithParent(cmd)
 	p, err := h.launcher.Begin(cmd)
 	if err != nil {
 		h.t.Fatal(err)
@@ -70,14 +125,23 @@ func (h *host) start(name string, args ...string) *harness.Process {
 	return p
 }
 
-// run runs a program, which must succeed.
-func (h *host) run(ctx context.Context, name string, args ...string) {
+// run runs a program, which must succeed, and returns its output.
+func (h *host) run(ctx context.Context, name string, args ...string) string {
 	h.t.Helper()
-	p := h.start(name, args...)
+	var output strings.Builder
+	cmd := h.command(name, args...)
+	cmd.Stdout, cmd.Stderr = &output, &output
+	cmd.WaitDelay = time.Minute // a child of a killed program may keep the output open
+	p, err := h.launcher.Begin(cmd)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	defer p.Kill()
 	harness.Until(ctx, h.t, name+" exits", func() bool { return !p.Running() })
 	if p.Err != nil {
-		h.t.Fatalf("%s %q: %v", name, args, p.Err)
+		h.t.Fatalf("%s %q: %v\n%s", name, args, p.Err, &output)
 	}
+	return output.String()
 }
 
 // serve starts a server, and waits until it listens at an address.
