@@ -23,15 +23,20 @@ func (c *Core) drawing(w *queue.Work) *device.Drawing {
 // description language for an IPP printer, and could not go on with a job that it would have read itself.
 func (c *Core) renders(w *queue.Work) bool {
 	s := c.session.state
-	reads := func(format string) bool { return document.Canonical(format) == document.Canonical(w.Format) }
-	return s.Drawing.Format != "" && (!s.Drawing.Ticket || w.Edition >= 2 || !slices.ContainsFunc(s.Formats, reads))
+	return s.Drawing.Format != "" && (!s.Drawing.Ticket || w.Edition >= 2 || !c.reads(w.Format))
+}
+
+// reads reports whether the device lists a format, in any spelling.
+func (c *Core) reads(format string) bool {
+	format = document.Canonical(format)
+	return slices.ContainsFunc(c.session.state.Formats, func(f string) bool { return document.Canonical(f) == format })
 }
 
 // drawingFor returns how pages of a job would be drawn for the device.
 func (c *Core) drawingFor(w *queue.Work) *device.Drawing {
 	s := c.session.state
 	// A PDF that the device could print in color must not lose it because an option needs rendering.
-	if w.Format == document.PDF && s.Drawing.Format == document.PostScript && slices.Contains(s.Formats, document.PDF) {
+	if w.Format == document.PDF && s.Drawing.Format == document.PostScript && c.reads(document.PDF) {
 		s.Drawing.Color = true
 	}
 	d := s.Drawing.For(w.Options)

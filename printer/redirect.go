@@ -1,8 +1,6 @@
 package printer
 
 import (
-	"slices"
-
 	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/queue"
@@ -15,8 +13,7 @@ func (p *planner) refuseForeign(w *queue.Work) {
 		return
 	}
 	format, raw := document.Canonical(w.Format), ticket.Options(w.Options).Asks(ticket.Raw)
-	reads := slices.ContainsFunc(p.session.state.Formats, func(f string) bool { return document.Canonical(f) == format })
-	if format == document.OctetStream || raw && (format == document.Text || !reads) {
+	if format == document.OctetStream || raw && (format == document.Text || !p.reads(format)) {
 		p.session.failed = failedAttempt{attempt: w.Attempt, reason: failureFormat}
 	}
 }

@@ -146,7 +146,7 @@ func (t *transition) releaseAt(j *job, m *queuepb.Release) error {
 // checkReleaseElsewhere checks that the owner asks, and that the printer would take the job if she sent it there. Others need
 // the right to move a job, which a Release does not show.
 func (t *transition) checkReleaseElsewhere(j *job, p *printer) error {
-	formats, takes := t.Takes(p.Name, j.Format)
+	formats, takes := t.takes(p.Name, j.Format, t.version >= ClientVersion)
 	switch {
 	case t.origin.By != j.Owner:
 		return refuse("release-not-owner", j.Id, p.Name)

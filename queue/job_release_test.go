@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -346,4 +347,21 @@ func TestRandomRelease(t *testing.T) {
 			r.Fatalf("lines differ")
 		}
 	})
+}
+
+// IANA spells PCL as application/vnd.hp-PCL, and so do printers. Members of earlier versions refuse such a release.
+func TestFormatsInCapitals(t *testing.T) {
+	for version, want := range map[uint32]bool{ClientVersion - 1: false, ClientVersion: true} {
+		w := releasingAt(t, version)
+		id := w.annSends("all")
+		format := w.job(id).Format
+		w.must(setPrinter("laser", &queuepb.PrinterSettings{Devices: []string{"ipp://laser"}}))
+		w.answers(3, &queuepb.Resume{Class: uint32(WholeJob), Formats: []string{strings.ToUpper(format)}})
+		if formats, takes := w.Takes("laser", format); !takes {
+			t.Errorf("version %d: a printer that lists %v does not take %s", version, formats, format)
+		}
+		if _, err := w.ask(releaseAt("ann", id, "laser")); (err == nil) != want {
+			t.Errorf("version %d: the release gives %v", version, err)
+		}
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -317,13 +318,17 @@ func (s *State) Printers() []*Printer {
 // Takes reports whether a printer may take a format. It does not if every one of its devices has said so; formats lists
 // those that they take. Unknown printers and devices that have not answered yet are given the benefit of the doubt.
 func (s *State) Takes(name, format string) (formats []string, ok bool) {
+	return s.takes(name, format, true)
+}
+
+func (s *State) takes(name, format string, anyCase bool) (formats []string, ok bool) {
 	p := s.printers[name]
 	if p == nil || format == "" || len(p.host().devices) == 0 {
 		return nil, true
 	}
 	p = p.host()
 	for _, d := range p.devices {
-		if len(d.Formats) == 0 || slices.Contains(d.Formats, format) {
+		if len(d.Formats) == 0 || slices.Contains(d.Formats, format) || anyCase && d.lists(format) {
 			return nil, true
 		}
 	}
@@ -332,6 +337,11 @@ func (s *State) Takes(name, format string) (formats []string, ok bool) {
 	}
 	slices.Sort(formats)
 	return slices.Compact(formats), false
+}
+
+// lists reports whether the device has named a format. Media types have no case, and printers write application/vnd.hp-PCL.
+func (d *device) lists(format string) bool {
+	return slices.ContainsFunc(d.Formats, func(f string) bool { return strings.EqualFold(f, format) })
 }
 
 // Counts are the numbers of a printer's jobs that have not ended, by state.

@@ -243,7 +243,7 @@ func (p *printer) reason() (reason string) {
 // formats takes them all.
 func (j *job) foreignTo(d *device) bool {
 	home := j.printer.home()
-	unread := func(format string) bool { return !slices.Contains(d.Formats, format) }
+	unread := func(format string) bool { return !d.lists(format) }
 	alike := func(x *device) bool { return len(x.Formats) > 0 && !slices.ContainsFunc(x.Formats, unread) }
 	return home != d.printer && len(d.Formats) > 0 && !slices.ContainsFunc(home.devices, alike)
 }

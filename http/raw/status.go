@@ -38,7 +38,9 @@ func statusOf(p *node.PrinterStatus) status {
 	return s
 }
 
-func (s status) speaks(format string) bool { return slices.Contains(s.formats, format) }
+func (s status) speaks(format string) bool {
+	return slices.ContainsFunc(s.formats, func(f string) bool { return strings.EqualFold(f, format) })
+}
 
 // A question is a command of a label or receipt printer to which the client expects an answer.
 type question struct {
