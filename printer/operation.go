@@ -49,6 +49,8 @@ type Operation struct {
 	Layout string
 	// framed says that the device gets PJL before the document, and rawText that it gets text unchanged.
 	framed, rawText bool
+	// unfinished says that the device is to leave out its default finishings.
+	unfinished bool
 	// inspection is set for CountPages.
 	inspection *inspection
 
@@ -126,6 +128,9 @@ func (op *Operation) job() (device.Job, error) {
 	}
 	if op.makesUnits() {
 		j.Options, j.Bytes = deviceOptions(op), 0 // their size is not known
+	}
+	if op.unfinished {
+		j.Options[ticket.Finishings] = "3" // none
 	}
 	if w.Selects {
 		j.Bytes = 0

@@ -188,6 +188,9 @@ func TestUncollatedAtIPPPrinters(t *testing.T) {
 			if jobs := x.jobs("copies", "job-pages-per-set"); strings.Contains(jobs, "=") || !blind && strings.Contains(jobs, ",") {
 				t.Errorf("%s: the printer has the jobs %s", takes, jobs)
 			}
+			if jobs := x.jobs("finishings"); strings.Count(jobs, "finishings=3") != 1+strings.Count(jobs, ",") {
+				t.Errorf("%s: the printer staples one of the jobs %s", takes, jobs)
+			}
 		}
 		x := newIPPRig(t, nil, emulator.IPPOptions{Formats: []string{document.Text}, Describe: saying("copies-supported=1"), NoCreateJob: blind})
 		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})

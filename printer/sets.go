@@ -21,6 +21,13 @@ const setsEdition = 2
 // warningSplit is the code of the warning about a copy that is not finished in one piece.
 const warningSplit = "option-interrupted"
 
+// wouldBundle reports whether the device's default would staple all uncollated copies of a job together.
+func (c *Core) wouldBundle(w *queue.Work) bool {
+	finishes, o := c.session.state.Options.Finishes, ticket.Options(w.Options)
+	return w.Edition >= setsEdition && w.Copies > 1 && o[ticket.Collate] == ticket.Uncollated && o[ticket.Finishings] == "" &&
+		finishes != nil && finishes("")
+}
+
 // finishes reports whether the device staples, punches or folds the copies of a job.
 func (c *Core) finishes(w *queue.Work) bool {
 	finishes, o := c.session.state.Options.Finishes, ticket.Options(w.Options)
