@@ -61,6 +61,8 @@ func (c *Core) document(w *queue.Work) ticket.Document {
 	switch {
 	case w.Layout != "", slices.Contains(c.rejected[:], w.Job):
 		doc.Route = ticket.Render
+	case isPhoto(doc.Format) && onlyBack(w): // a blank page has to be rendered
+		doc.Route = ticket.Render
 	case doc.Format == document.PDF, isPhoto(doc.Format): // they have the same units on both routes
 		doc.Separable = true
 	case w.Sheets != nil: // only from a PDF can sheets be extracted

@@ -207,3 +207,15 @@ func TestUncollatedAtIPPPrinters(t *testing.T) {
 		expect(t, string(text), "aabbcc")
 	}
 }
+
+// A printer that reads the document itself gets a blank page for its back, too.
+func TestBackOfOnePage(t *testing.T) {
+	t.Parallel()
+	r := rendertest.New(t, render.Options{})
+	for format, doc := range map[string][]byte{document.PDF: rendertest.Coded(1), document.JPEG: threePagesAs(t, r, document.JPEG)} {
+		x := newIPPRig(t, r, emulator.IPPOptions{Formats: []string{format, document.PWG}, Describe: saying("")})
+		x.submitNew(setsEdition, format, doc, 1, 1, "page-set=even")
+		expect(t, x.result(1), "-")
+		expect(t, x.warningCodes(), "")
+	}
+}

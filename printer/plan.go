@@ -97,9 +97,14 @@ func (p *planner) mayCount(w *queue.Work) bool {
 	case document.PWG, document.URF, document.TIFF:
 		return w.Sheets == nil && p.drawing(w) != nil
 	case document.JPEG, document.PNG, document.GIF:
-		return w.Sheets == nil && w.Plan(1).Booklet && p.drawing(w) != nil
+		return w.Sheets == nil && (w.Plan(1).Booklet || onlyBack(w)) && p.drawing(w) != nil
 	}
 	return false
+}
+
+// onlyBack reports whether a job leaves out the front of a document with one page.
+func onlyBack(w *queue.Work) bool {
+	return w.Edition >= ticket.Find(ticket.PageSet).Edition && w.Options[ticket.PageSet] == "even"
 }
 
 // accepted returns the formats that a device can print, as they are or drawn. None means that they are not known.

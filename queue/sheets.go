@@ -129,7 +129,7 @@ func (s Sheets) places() int {
 // printedSides returns how many sides page-set leaves.
 func (s Sheets) printedSides() int {
 	switch all := (s.places() + s.PerSide - 1) / s.PerSide; {
-	case s.odd, s.even && s.pads && all > 1:
+	case s.odd, s.even && s.pads:
 		return (all + 1) / 2
 	case s.even:
 		return all / 2

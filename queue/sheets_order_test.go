@@ -40,7 +40,9 @@ func TestOrderOfSheets(t *testing.T) {
 		{5, 1, "page-set=odd", "[[1] [3] [5]]"},
 		{4, 1, reverse + "page-set=even", "[[4] [2]]"},
 		{5, 1, reverse + "page-set=even", "[[0] [4] [2]]"},
-		{1, 1, "page-set=even", "[]"},
+		{1, 1, "page-set=even", "[[0]]"},
+		{1, 1, "page-set=even page-ranges=2", "[]"},
+		{1, 1, "page-set=even sides=two-sided-long-edge", "[]"},
 		{9, 1, "page-set=odd page-ranges=2-5", "[[2] [4]]"},
 		{7, 1, "page-set=even number-up=2", "[[3 4] [7]]"},
 		{3, 1, reverse + "number-up=2", "[[3] [1 2]]"},
@@ -77,7 +79,7 @@ func naiveUnits(pages []int, copies int, o map[string]string) (units [][][]int) 
 	}
 	var sides [][]int
 	all := slices.Collect(slices.Chunk(pages, perSide))
-	if o[optionPageSet] == "even" && o[optionSides] == "" && len(all) > 1 && len(all)%2 == 1 {
+	if o[optionPageSet] == "even" && o[optionSides] == "" && len(all)%2 == 1 {
 		all = append(all, []int{0})
 	}
 	for i, side := range all {

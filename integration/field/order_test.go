@@ -318,3 +318,17 @@ func TestUncollatedOverIPP(t *testing.T) {
 		t.Errorf("impressions, completed ones and sheets of a booklet: %s", got)
 	}
 }
+
+// Manual duplex of several files needs a back for each that has one page.
+func TestBackOfOnePage(t *testing.T) {
+	q := newSite(t).addFile(t, "ps", "speaks=ps&pjl=off&dpi=72", nil)
+	for name, document := range map[string][]byte{"PDF": dotted(1), "image": cornerPNG(t), "text": []byte("one\n")} {
+		job, out := q.print(t, document, "page-set=even")
+		if pages := ghostscript(t, out, 18); len(pages) != 1 || !rendertest.Ink(pages[0]).Empty() || len(job.Warnings) > 0 {
+			t.Errorf("%s: %d pages, want a blank one; warnings %v", name, len(pages), job.Warnings)
+		}
+	}
+	if _, err := q.submit(dottedPostScript(1), "", "page-set=even"); err == nil || !strings.Contains(err.Error(), "page-set selects no page") {
+		t.Errorf("PostScript: %v", err)
+	}
+}

@@ -120,6 +120,7 @@ func (j *Job) selectPages() error {
 	// A text may get more pages when it is rendered, and a booklet gets blank ones.
 	certain := pages > 0 && (j.Format != document.Text && !j.asks(ticket.Booklet) || !slices.ContainsFunc(j.printer.Devices, Device.mayRender))
 	switch n := queue.Selection(pages, j.Options.Value).Count(); {
+	case n == 0 && j.getsBlankBack(pages):
 	case n == 0 && certain:
 		return invalid("%s selects no page: the document has %d", strings.Join(selecting, " with "), pages)
 	case n > 0 && j.document.Separable:
@@ -131,6 +132,12 @@ func (j *Job) selectPages() error {
 		}
 	}
 	return nil
+}
+
+// getsBlankBack reports whether every device can be sent a rendered blank page, for a document that has no even one.
+func (j *Job) getsBlankBack(pages int) bool {
+	return j.asks(ticket.PageSet) && !j.asks(ticket.Raw) && slices.Contains(ticket.Renderable, j.Format) &&
+		queue.NewSheets(pages, j.Options.Value).Count() > 0 && !slices.ContainsFunc(j.printer.Devices, func(d Device) bool { return !d.mayRender() })
 }
 
 // asks reports whether the job has an option that asks for something, and that its drivers know.
