@@ -84,7 +84,7 @@ func isPhoto(format string) bool {
 func (c *Core) fallBack(op *Operation) bool {
 	format := document.Canonical(op.Work.Format)
 	sameUnits := op.Work.Sheets != nil || isPhoto(format)
-	if op.Drawing != nil || !c.renders(op.Work) || !sameUnits {
+	if op.Drawing != nil || !c.renders(op.Work) || !sameUnits || ticket.Options(op.Work.Options).Asks(ticket.Raw) {
 		return false
 	}
 	copy(c.rejected[1:], c.rejected[:])

@@ -197,3 +197,14 @@ func TestIPPCopiesInPrinterLanguage(t *testing.T) {
 		}
 	}
 }
+
+// A raw photo is never rendered, so sending it again would not end.
+func TestRawPhotoRejected(t *testing.T) {
+	t.Parallel()
+	r, photo := rendertest.New(t, render.Options{}), []string{document.JPEG}
+	x := newIPPRig(t, r, emulator.IPPOptions{
+		Formats: append(photo, document.PWG), Unreadable: photo, Describe: saying(""), EmptyState: 5, EmptyReason: "none",
+	})
+	x.submitNew(2, document.JPEG, threePagesAs(t, r, document.JPEG), 1, 1, "raw=true")
+	x.awaitJob(1, "held document-format-error 0")
+}

@@ -83,6 +83,8 @@ func (d detector) format(head []byte, pjl header) (format, unconfirmed string, e
 	switch {
 	case d.raw && languages[format] != "" && d.maySpeak(format) && pjl.preamble == nil: // no language must be entered before one
 		return format, "", nil
+	case d.raw && d.edition >= 2 && !d.anyBytes && unwraps(format) && d.speaks(format) && pjl.size == 0: // it would refuse OctetStream
+		return format, "", nil
 	case d.raw:
 		return OctetStream, "", nil
 	case pjl.size > maxHeader, len(pjl.settings) > maxSettings && unwraps(format):

@@ -303,3 +303,23 @@ func BenchmarkRead(b *testing.B) {
 		})
 	}
 }
+
+// An IPP printer that does not take any bytes has to be told the format of a raw document.
+func TestRawKeepsListedFormat(t *testing.T) {
+	const pdf = "%PDF-1.7\n1 0 obj\n"
+	for _, c := range []struct {
+		doc, want string
+		hints     Hints
+	}{
+		{pdf, PDF, on(PDF, PWG).latest()},
+		{"\xff\xd8\xff\xe0\x00", JPEG, on(PDF, JPEG).latest()},
+		{pdf, OctetStream, on(PDF, PWG)},
+		{pdf, OctetStream, on(PWG).latest()},
+		{pdf, OctetStream, on(PDF, OctetStream).latest()},
+		{"\x1b%-12345X@PJL ENTER LANGUAGE=PDF\n" + pdf, OctetStream, on(PDF, PWG).latest()},
+	} {
+		if got := mustRead(t, c.doc, c.hints.raw()).Format; got != c.want {
+			t.Errorf("%q with %v: %s, want %s", c.doc, c.hints, got, c.want)
+		}
+	}
+}

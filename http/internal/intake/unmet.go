@@ -13,7 +13,7 @@ import (
 // settle refuses, leaves out or warns of the options that are not carried out.
 func (j *Job) settle() error {
 	p := j.printer
-	doc := ticket.Document{Format: j.Format, Edition: p.Edition, Separable: j.Selects || j.Format == document.PDF, Split: j.Units > 1}
+	doc := ticket.Document{Format: j.Format, Edition: p.Edition, Separable: j.Selects || j.Format == document.PDF && !j.asks(ticket.Raw), Split: j.Units > 1}
 	doc.OnePage, doc.OneCopy = j.Pages == 1, j.Copies == 1
 	j.Unmet = ticket.Options{}
 	var open []ticket.Warning
