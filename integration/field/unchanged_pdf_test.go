@@ -39,3 +39,14 @@ func TestStaplesInPJLHeader(t *testing.T) {
 		t.Errorf("a PDF loses its header, with the warnings %v", j.Warnings)
 	}
 }
+
+func TestBigTIFFIsHeld(t *testing.T) {
+	q := newSite(t).addFile(t, "laser", "speaks=ps&pjl=off", nil)
+	j, err := q.submit(append([]byte("II+\x00\x08\x00\x00\x00\x10"), bytes.Repeat([]byte{0, 1, 2}, 99)...), "", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if j, out := q.settled(t, j.ID), q.output(t); j.Reason != "document-unknown" || len(out) > 0 {
+		t.Errorf("the job is %s (%s), and the printer got %d bytes", j.State, j.Reason, len(out))
+	}
+}

@@ -189,6 +189,9 @@ func (d detector) sniff(head []byte) string {
 	if d.edition >= 2 && isXL(start) {
 		return PCLXL
 	}
+	if d.edition >= 2 && (hasPrefix(start, "II+\x00\x08\x00") || hasPrefix(start, "MM\x00+\x00\x08")) { // BigTIFF
+		return TIFF
+	}
 	if signed == PCLXL || signed == "application/rtf" || signed != "" && signed != "text/html" && !isText(start) {
 		return signed
 	}

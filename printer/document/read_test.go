@@ -323,3 +323,12 @@ func TestRawKeepsListedFormat(t *testing.T) {
 		}
 	}
 }
+
+func TestBigTIFF(t *testing.T) {
+	for _, doc := range []string{"II+\x00\x08\x00\x00\x00\x10\x00\x01\x02", "MM\x00+\x00\x08\x00\x00\x00\x00\x01\x02"} {
+		printer := on(PostScript, OctetStream)
+		if old, got := mustRead(t, doc, printer), mustRead(t, doc, printer.latest()); got.Format != TIFF || old.Format == TIFF {
+			t.Errorf("%q is %s, and %s in edition 1", doc, got.Format, old.Format)
+		}
+	}
+}
