@@ -2,6 +2,7 @@ package printer
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
@@ -201,4 +202,28 @@ func TestSetsAcrossLeaders(t *testing.T) {
 	x.emulated.PaperIn()
 	expect(t, x.result(1), "1 2 3 1 2 3 1 2 3")
 	expect(t, x.jobs("copies"), "3, 6 copies=2")
+}
+
+func TestOneBannerForSeveralDocuments(t *testing.T) {
+	t.Parallel()
+	x := newIPPRig(t, nil, emulator.IPPOptions{Formats: []string{document.Text}, Describe: saying("job-sheets-supported=none,standard")})
+	x.fact(&queuepb.Command{Body: &queuepb.Command_CreateJob{CreateJob: &queuepb.CreateJob{
+		Printer: "p", Options: []*queuepb.Option{{Name: "job-sheets", Value: "standard"}},
+	}}})
+	x.attach("a\f", false)
+	x.attach("b\f", true)
+	x.awaitUnits(2, 1)
+	expect(t, x.jobs("job-sheets"), "1 job-sheets=standard, 1 job-sheets=none")
+}
+
+// attach gives job 1 a text of one page.
+func (l *fakeLog) attach(text string, last bool) {
+	sum := sha256.Sum256([]byte{0})
+	l.mu.Lock()
+	id := uint64(len(l.documents) + 1)
+	l.documents[id] = text
+	l.mu.Unlock()
+	l.fact(&queuepb.Command{Payload: 1, Body: &queuepb.Command_AttachDocument{AttachDocument: &queuepb.AttachDocument{
+		Job: 1, Number: uint32(id), Bytes: 1, Sha256: sum[:], Format: document.Text, Pages: 1, Units: 1, Last: last,
+	}}})
 }

@@ -80,6 +80,8 @@ type Work struct {
 	Warnings []Warning
 	// Foreign reports that the job is redirected, and that this device is not known to read all that its usual ones do.
 	Foreign bool
+	// Further reports that this is a further document of a job, not its first.
+	Further bool
 	// Stopping asks the driver to close the attempt at the device and to propose Done with stopped set (R9).
 	Stopping bool
 
@@ -144,7 +146,7 @@ func (j *job) work() *Work {
 	w := &Work{
 		Job: j.Id, Units: int(j.Units), Copies: int(j.Copies), Printed: int(j.Printed), Start: int(j.Start), Pages: int(j.Pages),
 		Name: j.Name, User: j.User, Format: j.Format, Options: byName(j.Options), Bytes: int64(j.Bytes), Document: extentsOf(j.Document),
-		Edition: j.Edition, Selects: j.Selects, Warnings: WarningsOf(j.Warnings),
+		Edition: j.Edition, Selects: j.Selects, Warnings: WarningsOf(j.Warnings), Further: j.PartOf != 0,
 	}
 	copy(w.SHA256[:], j.Sha256)
 	if j.Planned {
