@@ -1,5 +1,7 @@
 package queue
 
+import "strings"
+
 // failures words why an attempt could not go on (Done.failure). The codes are those of the driver, the devices and the
 // renderer. They are also the reasons of the jobs that are held for them.
 var failures = map[string]string{
@@ -26,6 +28,12 @@ var failures = map[string]string{
 	reasonNoPrinter:         "the printer that it was being moved to has been removed",
 }
 
+// lasting are the failures that lie in the document or its options. A release would only hold the job again.
+var lasting = []string{
+	"character-unknown", "document-damaged", "document-form", "document-locked", "document-unknown", "no-such-page", "page-too-large",
+	"options-unsupported", "sides-unsupported", "number-up-unsupported", "booklet-unsupported", "sheets-need-rendering",
+}
+
 // Failure returns what the failure of an attempt means, in words. Some say on which page it was, and more.
 func Failure(code string, values ...string) string {
 	if text, known := failures[code]; known {
@@ -39,5 +47,20 @@ func FailureOf(j *Job) string {
 	if shelfOf(j) != shelfFailed {
 		return ""
 	}
-	return Failure(j.Reason, j.ReasonValues...)
+	return explainFailure(j)
+}
+
+// explainFailure is [Failure] for a held job. If it has no page to print, the options that select pages are named.
+func explainFailure(j *Job) string {
+	text := Failure(j.Reason, j.ReasonValues...)
+	var selecting []string
+	for _, name := range []string{optionPageRanges, optionPageSet} {
+		if value := OptionValue(j.Options, name); value != "" && j.Reason == "no-such-page" {
+			selecting = append(selecting, name+"="+value)
+		}
+	}
+	if selecting == nil {
+		return text
+	}
+	return text + " (" + strings.Join(selecting, " with ") + " selects none): submit it again with other pages"
 }

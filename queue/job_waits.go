@@ -1,6 +1,9 @@
 package queue
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // manyBefore is how many jobs ahead Waits counts at most. Every answer to a submit counts them, so the limit is low.
 const manyBefore = 100
@@ -31,8 +34,10 @@ func (s *State) Waits(id uint64) string {
 		return j.releaseSentence()
 	case j.Restored != nil:
 		return s.restoredSentence(j)
+	case j.state() == Held && slices.Contains(lasting, j.Reason):
+		return fmt.Sprintf("held: %s; printq job cancel %d discards this job", explainFailure(&j.Job), id)
 	case j.state() == Held:
-		return fmt.Sprintf("held: %s; printq job release %d prints it from %s", Failure(j.Reason, j.ReasonValues...), id, j.restart())
+		return fmt.Sprintf("held: %s; printq job release %d prints it from %s", explainFailure(&j.Job), id, j.restart())
 	case j.device != nil:
 		return j.device.waits() + s.withoutDevice(j)
 	}

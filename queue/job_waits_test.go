@@ -67,3 +67,29 @@ func TestDoubtSaysWhatToCount(t *testing.T) {
 		}
 	}
 }
+
+func TestHoldAdvisesWhatWorks(t *testing.T) {
+	for failure, want := range map[string]string{
+		"document-locked": "printq job cancel 1", "document-damaged": "printq job cancel 1", "booklet-unsupported": "printq job cancel 1",
+		"sides-unsupported": "printq job cancel 1", "number-up-unsupported": "printq job cancel 1", "no-such-page": "printq job cancel 1",
+		"language-unknown": "printq job release 1", "aborted-by-device": "printq job release 1", "the tray is gone": "printq job release 1",
+	} {
+		w := setUp(t, nil)
+		id := w.submit("p", 1, 1)
+		w.done(1, 0, true, failure)
+		if s := w.Waits(id); !strings.Contains(s, want) || strings.Count(s, "printq job") != 1 {
+			t.Errorf("%q, want only %s", s, want)
+		}
+	}
+}
+
+func TestNoPageNamesOptions(t *testing.T) {
+	w, c := setUp(t, nil), submit("p", 1, 1)
+	c.GetSubmit().Options = []*queuepb.Option{{Name: optionPageRanges, Value: "3"}, {Name: optionPageSet, Value: "even"}}
+	id := w.send(c)
+	w.done(1, 0, true, "no-such-page")
+	const want = "page-ranges=3 with page-set=even selects none"
+	if w.waitsSays(id, want); !strings.Contains(FailureOf(w.job(id)), want) {
+		t.Error(FailureOf(w.job(id)))
+	}
+}

@@ -77,7 +77,7 @@ function* finish(job, events, began, out, all) {
   else if (job.state === "stopped" && job.stopping) yield { key: "now", is: "now", what: `It is not ${stoppedAs[job.stopping]} yet.`, more: "It waits until the printer says what came out.", note: stuck(job), pages: [from, all] };
   else if (job.state === "stopped") yield { key: "now", is: "now", what: "It cannot go on.", ...because(job, printer && stopOf(printer)), pages: [from, all] };
   else if (job.state === "processing") yield { key: "now", time: began?.line.time, is: "now", what: from > 1 ? `${upper(unitName(job, from))} was sent, and the rest follows` : "It is printing", pages: [from, all] };
-  else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: failureOf(job), note: `Release tries it again, from ${restart(job)}.`, pages: [out + 1, all] };
+  else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: failureOf(job), note: job.waits?.includes("printq job cancel") ? "Releasing it would only hold it again." : `Release tries it again, from ${restart(job)}.`, pages: [out + 1, all] };
   else if (job.restored) yield { key: "now", is: "now", what: "It is held.", more: findingOf(job)[1], pages: out < all ? [out + 1, all] : undefined };
   else if (job.needs_person === "possible-duplicate") yield { key: "now", is: "now", what: "It is held.", more: `It is the same as job ${job.duplicate_of}.`, note: "Cancel it, or release it if both are wanted.", pages: [out + 1, all] };
   else if (job.waits_for) yield { key: "now", is: "ahead", what: `It waits for job ${job.waits_for}.`, more: "That job is partly printed, and needs a person.", pages: [out + 1, all] };
