@@ -41,6 +41,12 @@ func blind() device.State {
 // print returns a log whose only printer p is the device, and that drives it until the test ends.
 func print(t *testing.T, d device.Device, o Options) *fakeLog {
 	t.Helper()
+	return printAs(t, "tray:/p", d, o)
+}
+
+// printAs is print for a device that the log knows by that URI.
+func printAs(t *testing.T, uri string, d device.Device, o Options) *fakeLog {
+	t.Helper()
 	l := newFakeLog(t)
 	o.Member, o.Open = 1, func(string) (device.Device, error) { return d, nil }
 	l.driver = New(l, o)
@@ -54,7 +60,7 @@ func print(t *testing.T, d device.Device, o Options) *fakeLog {
 			t.Errorf("%d documents were not closed", l.opened)
 		}
 	})
-	l.printer("p", "tray:/p")
+	l.printer("p", uri)
 	l.lead()
 	return l
 }

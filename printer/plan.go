@@ -21,7 +21,7 @@ func (p *planner) planned(w *queue.Work) bool {
 	switch {
 	case p.stops(w):
 		p.stopOperation()
-		return true
+		return p.unwarned(w)
 	case !p.continuesText(w) && (!w.CanPlan || !mayCount && !drawAll && !p.inspects(w)):
 		return p.warned(w)
 	case counted.attempt != w.Attempt:

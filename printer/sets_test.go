@@ -12,6 +12,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/integration/emulator"
+	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
@@ -226,4 +227,20 @@ func (l *fakeLog) attach(text string, last bool) {
 	l.fact(&queuepb.Command{Payload: 1, Body: &queuepb.Command_AttachDocument{AttachDocument: &queuepb.AttachDocument{
 		Job: 1, Number: uint32(id), Bytes: 1, Sha256: sum[:], Format: document.Text, Pages: 1, Units: 1, Last: last,
 	}}})
+}
+
+func TestHeldOptionIsNotCalledIgnored(t *testing.T) {
+	t.Parallel()
+	r := rendertest.New(t, render.Options{})
+	for option, reason := range map[string]string{"sides=two-sided-long-edge": "sides", "number-up=2": "number-up"} {
+		x := newIPPRig(t, r, emulator.IPPOptions{Formats: []string{document.PDF}, Describe: saying("sides-supported=one-sided")})
+		x.submitNew(setsEdition, document.PDF, threePages(), 1, 1, option+" print-darkness=30")
+		x.awaitJob(1, "held "+reason+"-unsupported 0")
+		expect(t, x.warningCodes(), "option-unsupported") // the darkness
+	}
+	d := &plainDevice{state: device.State{Class: queue.Blind, Formats: []string{document.PDF}}}
+	l := printAs(t, "file:/p", d, Options{Renderer: r, Dir: t.TempDir()})
+	l.submitNew(setsEdition, document.PDF, threePages(), 1, 1, "imposition-template=booklet")
+	l.awaitJob(1, "held booklet-unsupported 0")
+	expect(t, l.warningCodes(), "")
 }

@@ -16,7 +16,25 @@ func (p *planner) warned(w *queue.Work) bool {
 	if w.Edition == 0 { // the cluster may not know warnings
 		return true
 	}
-	warnings := ticket.Record(p.warnings(w))
+	return p.recorded(w, p.warnings(w))
+}
+
+// heldFor has the option for each failure that one causes.
+var heldFor = map[string]string{failureBooklet: ticket.Booklet, "sides-unsupported": ticket.Sides, "number-up-unsupported": ticket.NumberUp}
+
+// unwarned is warned for a job that stops. If it is to be held for an option, it loses the warning that the option is ignored.
+func (p *planner) unwarned(w *queue.Work) bool {
+	option := heldFor[p.session.failed.reason]
+	if option == "" || p.session.failed.attempt != w.Attempt {
+		return true
+	}
+	ignored := func(x ticket.Warning) bool { return x.Option == option && x.Code == ticket.Unsupported }
+	return p.recorded(w, slices.DeleteFunc(slices.Clone(w.Warnings), ignored))
+}
+
+// recorded reports whether these are the job's warnings in the log, and proposes them if not.
+func (p *planner) recorded(w *queue.Work, all []ticket.Warning) bool {
+	warnings := ticket.Record(all)
 	if slices.Equal(queue.WarningsOf(warnings), w.Warnings) {
 		return true
 	}
