@@ -57,3 +57,13 @@ func TestWhoOrders(t *testing.T) {
 		}
 	}
 }
+
+// The prolog of pdftops can always turn on duplex. Its setup says whether it does.
+func TestDuplexOfPdftops(t *testing.T) {
+	const prolog = "%!PS-Adobe-3.0\n/pdfSetup {\n  { /Duplex true def } if\n} def\n"
+	for setup, want := range map[string]int{"false pdfSetup": 0, "true pdfSetup": 1, "false pdfSetup <</Duplex false>> setpagedevice": 1} {
+		if got := Overrides(Options{Sides: "one-sided"}, document.PostScript, []byte(prolog+setup)); len(got) != want {
+			t.Errorf("%s: %v", setup, got)
+		}
+	}
+}

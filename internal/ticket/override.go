@@ -1,6 +1,7 @@
 package ticket
 
 import (
+	"bytes"
 	"fmt"
 	"regexp"
 
@@ -21,7 +22,7 @@ var ownCommands = []struct {
 	{document.PCL, Sides, regexp.MustCompile(`\x1b&l(\d*[a-z])*\d+[sS]|SET DUPLEX`)},
 	{document.PCL, Media, regexp.MustCompile(`\x1b&l(\d*[a-z])*\d+[aA]|SET PAPER`)},
 	{document.PCL, MediaSource, regexp.MustCompile(`\x1b&l(\d*[a-z])*[1-9]\d*[hH]|SET MEDIASOURCE`)},
-	{document.PostScript, Sides, regexp.MustCompile(`/Duplex\s+(true|false)|SET DUPLEX`)},
+	{document.PostScript, Sides, regexp.MustCompile(`/Duplex\s+(true|false)|true pdfSetup\b|SET DUPLEX`)},
 	{document.PostScript, Media, regexp.MustCompile(`/PageSize\s*\[|SET PAPER`)},
 	{document.PostScript, MediaSource, regexp.MustCompile(`/MediaPosition\s+\d|SET MEDIASOURCE`)},
 	// An attribute's number follows the byte F8, which is not UTF-8: SimplexPageMode, DuplexPageMode, MediaSize, MediaSource.
@@ -32,6 +33,9 @@ var ownCommands = []struct {
 
 // Overrides warns of the options that a document which begins with head sets itself. Its commands come after printq's.
 func Overrides(options Options, format string, head []byte) (warnings []Warning) {
+	if format == document.PostScript && options[Sides] != "" { // pdftops always writes this, and runs it with true pdfSetup
+		head = bytes.Replace(head, []byte("{ /Duplex true def } if"), nil, 1)
+	}
 	for _, own := range ownCommands {
 		if own.format == format && options[own.option] != "" && own.command.Match(head) {
 			message := Find(own.option).Say(options[own.option]) + " may have no effect: the document has its own command for that"
