@@ -353,3 +353,29 @@ func TestCountingInterrupted(t *testing.T) {
 		})
 	}
 }
+
+// A blind printer that resets the connection between two units may have dropped the one that it had acknowledged.
+func TestLostConnectionWarns(t *testing.T) {
+	t.Parallel()
+	r := rendertest.New(t, render.Options{})
+	for _, c := range []struct {
+		class  queue.Class
+		before int
+		want   string
+	}{{queue.Blind, 2, "connection-lost"}, {queue.Blind, 1, ""}, {queue.Counted, 2, ""}} {
+		d := &plainDevice{state: counted(), drawnPaper: drawnPaper{t: t, renderer: r}}
+		d.state.Class, d.state.Counts, d.state.Window = c.class, c.class == queue.Counted, 1
+		var once sync.Once
+		d.before = func(unit int) (err error) {
+			if unit == c.before {
+				once.Do(func() { err = device.ErrUnreachable })
+			}
+			return err
+		}
+		l := print(t, d, Options{Renderer: r, Dir: t.TempDir()})
+		l.submitNew(2, document.PDF, rendertest.Coded(1, 2, 3), 1, 1, "print-scaling=fit")
+		l.awaitUnits(1, 3)
+		expect(t, d.String(), "1 | 2 | 3 |")
+		expect(t, l.warningCodes(), c.want)
+	}
+}

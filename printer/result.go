@@ -145,6 +145,7 @@ func (c *Core) interrupt(now time.Time, op *Operation, r Result) {
 		if r.Sent.Broken {
 			i.sent = i.units
 		}
+		i.lost = c.drive.Class == queue.Blind && op.From > c.session.ready.base && errors.Is(r.Err, device.ErrUnreachable) && !needsAttention(r.Err)
 	}
 	c.interruption = i
 	c.breakSession(now, op)

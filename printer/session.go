@@ -68,6 +68,7 @@ type interruption struct {
 	units   int  // known to be out
 	sent    int  // accepted completely by the device, and not lost since
 	clear   bool // no unit after units was begun
+	lost    bool // a blind device has ended a connection over which it had taken units
 }
 
 // trouble is what the device waits for: a printer-state-reasons keyword (RFC 8011 §5.4.12) and a sentence.

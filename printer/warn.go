@@ -59,7 +59,21 @@ func (c *Core) warnings(w *queue.Work) []ticket.Warning {
 		doc.Separable = false
 	}
 	return slices.Concat(withCode(w, ticket.Flaw), withCode(w, ticket.Ignored), withCode(w, ticket.Overridden), c.assign(w, doc).Warnings,
-		c.setWarnings(w), content)
+		c.setWarnings(w), c.lossWarnings(w), content)
+}
+
+const warningLost = "connection-lost"
+
+// lossWarnings warns if a blind device may have dropped units that count as out, since the job last began at its first page.
+func (c *Core) lossWarnings(w *queue.Work) []ticket.Warning {
+	if w.Printed == 0 {
+		return nil
+	}
+	if i := c.interruption; i == nil || !i.lost || i.attempt != w.Attempt {
+		return withCode(w, warningLost)
+	}
+	return []ticket.Warning{{Code: warningLost, Message: "the connection broke in the middle of the job, and the printer may have dropped " +
+		"what it had received: check that no page is missing"}}
 }
 
 // withCode returns the warnings of a job whose codes begin with prefix.
