@@ -199,14 +199,14 @@ func TestAnnouncedValues(t *testing.T) {
 		{"ipp laser", black},
 		{"ps in color", map[string]string{"color-supported": "true", "print-color-mode-supported": "auto,color,monochrome"}},
 		{"zpl", map[string]string{
-			"media-supported": "custom_100x50mm_100x50mm", "media-col-default/media-top-margin": "1", "printer-kind": "labels",
+			"media-supported": "custom_100x50mm_100x50mm,custom_min_6x6mm,custom_max_104x990mm", "media-col-default/media-top-margin": "1", "printer-kind": "labels",
 			urfSupported: "V1.4,CP255,W8,RS203,IS1,MT1,OB10,PQ4", "document-format-preferred": "application/pdf",
 		}},
 		{"narrow roll", map[string]string{"media-default": "custom_48x297mm_48x297mm", "printer-kind": "receipt"}},
 		{"offers", map[string]string{"media-col-default/media-source": "tray-2", "media-col-default/media-type": "stationery-letterhead"}},
 		{"alias", map[string]string{"media-col-default/media-source": "by-pass-tray", "media-col-default/media-size-name": "na_letter_8.5x11in"}},
 		{"defaults beyond offers", map[string]string{"media-source-supported": "auto,tray-3", "media-col-default/media-type": "labels"}},
-		{"defaults that are wrong", map[string]string{"sides-supported": "one-sided", "media-supported": "na_index-4x6_4x6in"}},
+		{"defaults that are wrong", map[string]string{"sides-supported": "one-sided", "media-supported": "na_index-4x6_4x6in,custom_min_6x6mm,custom_max_104x990mm"}},
 		{"ipp laser", map[string]string{"media-col-default/media-source": "tray-1", "media-col-database/media-left-margin": "400"}},
 		{"ipp inkjet", map[string]string{
 			"document-format-supported": "application/octet-stream,application/pdf,image/pwg-raster,image/urf,image/jpeg,image/png,text/plain," +

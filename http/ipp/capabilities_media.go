@@ -2,6 +2,7 @@ package ipp
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/OpenPrinting/goipp"
@@ -39,6 +40,7 @@ func (c *capabilities) describeMedia() {
 	if c.sizes == nil {
 		if c.sizes, c.others = parseSizes(textsIn(c.devices.common, "media-supported")); c.sizes == nil {
 			c.sizes, c.guessed = c.devices.likelySizes()
+			c.others = append(c.others, c.devices.labelLimits()...)
 		}
 		for i, d := range slices.Backward(c.devices.all) {
 			if own := textsIn(c.devices.reports[i], "media-default"); own != nil {
@@ -89,6 +91,19 @@ func (ds devices) likelySizes() (sizes []mediaSize, guessed bool) {
 		return sizes[:1], guessed
 	}
 	return carried, guessed
+}
+
+// labelLimits returns the limits of custom sizes if all devices print labels, whose size printq sends with each. Without them, CUPS
+// shrinks a page of a size that is not listed.
+func (ds devices) labelLimits() []string {
+	if !ds.every(func(d intake.Device) bool { return d.Renders && !d.Spools && d.Drawing.Roll() && !d.Drawing.Cut }) {
+		return nil
+	}
+	width := ds.all[0].Drawing.HeadWidth()
+	for _, d := range ds.all {
+		width = min(width, d.Drawing.HeadWidth())
+	}
+	return []string{"custom_min_6x6mm", fmt.Sprintf("custom_max_%gx990mm", float64(width)/100)}
 }
 
 // receiptLength stands for any length of a roll, because dialogs need one. Its blank end is not printed.

@@ -284,3 +284,26 @@ func TestCheckOffer(t *testing.T) {
 		}
 	}
 }
+
+func TestLabelPrintersTakeCustomSizes(t *testing.T) {
+	for want, s := range map[string]setup{
+		"custom_min_6x6mm,custom_max_104x990mm": {devices: "socket://a?speaks=zpl&media=6x4in socket://b?speaks=epl"},
+		"custom_min_6x6mm,custom_max_160x990mm": {devices: "socket://a?speaks=tspl&media=160x100mm"},
+	} {
+		p := announce(t, s)
+		if got := p.text("media-supported"); !strings.HasSuffix(got, ","+want) {
+			t.Errorf("%s has the media %s, want %s", s.devices, got, want)
+		}
+		for limit := range strings.SplitSeq(want, ",") {
+			size := limit[len("custom_min_"):]
+			p.carriesOut(keywords("media", size), "media", func(value string) bool { return strings.HasSuffix(value, size) })
+		}
+	}
+	for _, s := range []setup{
+		setups["escpos"], setups["ps"], {devices: "socket://a?speaks=zpl", offers: "media=4x6in"}, {devices: "socket://a?speaks=zpl socket://b?speaks=ps"},
+	} {
+		if got := announce(t, s).text("media-supported"); strings.Contains(got, "custom_max") {
+			t.Errorf("%v has the media %s", s, got)
+		}
+	}
+}

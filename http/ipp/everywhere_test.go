@@ -49,6 +49,9 @@ func TestDriverlessQueueHasTheDefaults(t *testing.T) {
 				t.Errorf("%s: the default %s is %q, which is not among %q", name, m[1], usual, choices)
 			}
 		}
+		if want := name == "zpl" || name == "ipp label" || name == "ipp inkjet"; strings.Contains(ppd, "*CustomPageSize True") != want {
+			t.Errorf("%s: has custom sizes: %t, want %t", name, !want, want)
+		}
 		for _, want := range pairs(defaults) {
 			if _, usual := ppdChoices(ppd, want.Name); usual != want.Value {
 				t.Errorf("%s: the default %s is %q, want %q", name, want.Name, usual, want.Value)
