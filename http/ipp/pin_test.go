@@ -30,7 +30,9 @@ func wantNoPrint(t *testing.T, a *goipp.Message, all []*queue.Job) {
 func TestJobWithPINIsRefused(t *testing.T) {
 	for _, attr := range []goipp.Attribute{
 		octetStrings("job-password", pin), names("job-password", pin), keywords("job-release-action", "button-press"),
-		boolean("HPPinPrnt", true), names("LockedPrintPassword", "Custom."+pin),
+		boolean("HPPinPrnt", true), names("LockedPrintPassword", "Custom."+pin), names("CNSecuredPrint", pin), names("CNJobExecMode", "secured"),
+		names("UseSecure", "On"), names("KMSecPass", "Custom."+pin), names("KMOutputMethod", "Secure"), names("OutputMethod", "Secure"),
+		names("BRJobHold", "Private"), names("JobType", "LockedPrint"), names("XRJobType", "Secure"),
 	} {
 		for _, op := range []goipp.Op{goipp.OpPrintJob, goipp.OpValidateJob, goipp.OpCreateJob, goipp.OpSendDocument} {
 			n := newNode("office")
@@ -43,6 +45,29 @@ func TestJobWithPINIsRefused(t *testing.T) {
 				wantNoPrint(t, a, jobs(n))
 				m.Operation, m.Job = append(m.Operation, attr), nil
 			}
+		}
+	}
+}
+
+func TestVendorsUsualJobPrints(t *testing.T) {
+	m := message(goipp.OpPrintJob, "office")
+	m.Job = goipp.Attributes{
+		names("CNJobExecMode", "print"), names("UseSecure", "Off"), names("KMSecPass", "None"), names("OutputMethod", "Print"), names("JobType", "Normal"),
+	}
+	a, _ := post(t, handler(t, newNode("office")), m, "a page")
+	wantStatus(t, a, goipp.StatusOkIgnoredOrSubstituted)
+}
+
+// Otherwise "lp -i 1 -o job-password=1234 -H resume" would print the job.
+func TestChangeWithPINIsRefused(t *testing.T) {
+	for _, op := range []goipp.Op{goipp.OpSetJobAttributes, goipp.OpHoldJob, goipp.OpReleaseJob, goipp.OpRestartJob} {
+		n := newNode("office")
+		n.AddJobs("office", "ann", queue.Held)
+		m := message(op, "office", integers("job-id", 1), octetStrings("job-password", pin))
+		m.Job = goipp.Attributes{keywords(holdUntil, "no-hold")}
+		a, _ := post(t, handler(t, n), m, "")
+		if wantNoPrint(t, a, nil); queue.JobState(jobs(n)[0].State) != queue.Held {
+			t.Errorf("after %s the job is %v, want it held", op, jobs(n)[0])
 		}
 	}
 }

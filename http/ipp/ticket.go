@@ -42,9 +42,16 @@ func (q *request) submission(printer string, c *capabilities) (*submission, erro
 	return t, err
 }
 
-// checkPIN refuses a request that would print if it asks for a PIN, in whatever group. The response does not repeat the PIN.
+// leadToPrinting are the operations on an existing job after which it may print.
+var leadToPrinting = []goipp.Op{
+	goipp.OpSendDocument, goipp.OpSendURI, goipp.OpCloseJob, goipp.OpSetJobAttributes, goipp.OpHoldJob, goipp.OpReleaseJob, goipp.OpResumeJob,
+	goipp.OpRestartJob, goipp.OpReprocessJob, goipp.OpResubmitJob,
+}
+
+// checkPIN refuses a request that makes or changes a job if it asks for a PIN, in whatever group. The response does not repeat
+// the PIN.
 func (q *request) checkPIN() error {
-	if !q.describesNewJob() && q.op != goipp.OpSendDocument && q.op != goipp.OpSendURI && q.op != goipp.OpResubmitJob {
+	if !q.describesNewJob() && !slices.Contains(leadToPrinting, q.op) {
 		return nil
 	}
 	for _, a := range slices.Concat(q.operation, q.job, q.document) {

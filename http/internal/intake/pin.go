@@ -14,12 +14,16 @@ import (
 var ErrPIN error = refusal{queue.ErrInvalid, "printq cannot keep a job for a PIN, so it is not printed: send it without one, " +
 	"to a printer that has release at the printer (printq printer edit NAME --hold-for-release 8h)"}
 
-// pinOptions are IPP's attributes for a PIN (PWG 5100.11), and the options in the PPD files of HP, Lexmark, Ricoh and Sharp.
-var pinOptions = regexp.MustCompile(`^(?i:job-release-action|HPPinPrnt|PnH|JobPassword|LockedPrintPassword|JCLRetentionPassword)$`)
+// pinOptions are IPP's attributes for a PIN (PWG 5100.11), and the options of Canon, HP, Konica Minolta, Lexmark, Ricoh and Sharp.
+var pinOptions = regexp.MustCompile(`^(?i:job-release-action|HPPinPrnt|PnH|JobPassword|LockedPrintPassword|JCLRetentionPassword|CNSecuredPrint|UseSecure|KMSecPass)$`)
+
+// pinChoices match NAME=VALUE of the options that choose a kind of job, such as Brother's BRJobHold=Private, with any vendor's prefix.
+var pinChoices = regexp.MustCompile(`^(?i:\w*(JobType|JobHold|JobExecMode|OutputMethod)=(Secure|Private|Locked))`)
 
 // AsksForPIN reports whether an option that is not printq's asks for a PIN, or for another release at the device.
 func AsksForPIN(name, typed string) bool {
-	return strings.EqualFold(name, "job-password") && typed != "" || pinOptions.MatchString(name) && !IsOff(typed)
+	return strings.EqualFold(name, "job-password") && typed != "" || pinOptions.MatchString(name) && !IsOff(typed) ||
+		pinChoices.MatchString(name+"="+typed)
 }
 
 // IsOff reports whether a value says that an option is not wanted.
