@@ -75,7 +75,7 @@ func TestChangeWithPINIsRefused(t *testing.T) {
 func TestLpWithPINFails(t *testing.T) {
 	n := newNode("office")
 	out, err := clientOf(t, handler(t, n))("lp", "-d", "office", "-o", "job-password="+pin, file(t, "a page"))
-	if err == nil || !strings.Contains(out, "release at the printer") || len(jobs(n)) > 0 {
+	if err == nil || !strings.Contains(out, "sign in") || len(jobs(n)) > 0 {
 		t.Errorf("lp says %q (%v), and makes %v", out, err, jobs(n))
 	}
 }
