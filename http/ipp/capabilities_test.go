@@ -11,6 +11,7 @@ import (
 
 	"printq/http/nodetest"
 	"printq/printer/document"
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -304,6 +305,26 @@ func TestLabelPrintersTakeCustomSizes(t *testing.T) {
 	} {
 		if got := announce(t, s).text("media-supported"); strings.Contains(got, "custom_max") {
 			t.Errorf("%v has the media %s", s, got)
+		}
+	}
+}
+
+// Whichever device of a pool prints a job, it uses the paper that was announced.
+func TestPoolHasOneDefaultPaper(t *testing.T) {
+	const letter, a4 = "na_letter_8.5x11in", "iso_a4_210x297mm"
+	for _, c := range []struct {
+		setup
+		want string
+	}{
+		{setup{devices: "socket://a?speaks=ps&media=Letter socket://b?speaks=pclxl"}, letter},
+		{setup{devices: "ipp://laser socket://b?speaks=pclxl&media=Letter"}, a4},
+		{setup{devices: "socket://a?speaks=ps&media=Letter socket://b?speaks=pclxl", defaults: "media=" + a4}, a4},
+		{setups["pool of two languages"], ""}, // they agree
+		{setups["pool of labels"], ""},        // neither can change its roll
+	} {
+		p := announce(t, c.setup)
+		if got := queue.OptionValue(p.print(document.PDF).Options, "media"); got != c.want || got != "" && got != p.text("media-default") {
+			t.Errorf("%v announces %s, and a job has the media %q, want %q", c.setup, p.text("media-default"), got, c.want)
 		}
 	}
 }

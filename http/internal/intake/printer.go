@@ -53,7 +53,36 @@ func For(status *node.PrinterStatus) *Printer {
 	if slices.ContainsFunc(p.Devices, func(d Device) bool { return len(d.Reads) == 0 }) {
 		p.speaks = nil
 	}
+	if paper := p.poolPaper(); paper != "" && p.Defaults[ticket.Media] == "" {
+		p.Defaults[ticket.Media] = paper
+	}
 	return p
+}
+
+// poolPaper returns the default paper of a pool whose devices have different ones: the first that all of them can be asked for.
+// It is empty if they agree, and for rolls, which a printer cannot change.
+func (p *Printer) poolPaper() string {
+	var own []string
+	for _, d := range p.Devices {
+		if d.Drawing.Roll() {
+			return ""
+		}
+		if d.Drawing.Media != "" {
+			own = append(own, d.Drawing.Media)
+		}
+	}
+	if own = slices.CompactFunc(own, ticket.SameSize); len(own) < 2 || p.Edition == 0 {
+		return ""
+	}
+	if offered := p.offers[ticket.Media]; offered != "" { // the first is announced as the default
+		own = ticket.Offered(ticket.Media, offered)
+	}
+	for _, paper := range own {
+		if p.unmet(ticket.Options{ticket.Media: paper}, ticket.Document{Format: document.PDF, Edition: p.Edition}) == nil {
+			return paper
+		}
+	}
+	return ""
 }
 
 // MayPrint reports whether a document that is declared to have a format may print, as it is or rendered.
