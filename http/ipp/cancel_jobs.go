@@ -67,7 +67,7 @@ func (h *Handler) cancelJobs(ctx context.Context, q *request, t target) (*respon
 	if err != nil {
 		return nil, err
 	}
-	if mine {
+	if bool(mine) || t.own {
 		return h.cancelMyJobs(ctx, q, t)
 	}
 	// An operator's client sends the password only when it is asked.

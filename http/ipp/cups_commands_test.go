@@ -83,3 +83,18 @@ func notInstalled(t *testing.T, what string) {
 	}
 	t.Skip(what)
 }
+
+func TestLprmCancelsOwnJobs(t *testing.T) {
+	n := newNode("office", "store")
+	n.AddJobs("office", "ann", queue.Pending, queue.Held)
+	n.AddJobs("office", "bob", queue.Pending)
+	n.AddJobs("store", "ann", queue.Pending)
+	if out, err := clientOf(t, handler(t, n))("lprm", "-U", "ann", "-P", "office", "-"); err != nil {
+		t.Fatalf("lprm says %q (%v)", out, err)
+	}
+	for _, j := range jobs(n) {
+		if want := j.Id <= 2; (queue.JobState(j.State) == queue.Canceled) != want {
+			t.Errorf("job %v: want it canceled: %t", j, want)
+		}
+	}
+}

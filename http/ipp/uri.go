@@ -54,6 +54,8 @@ func (b base) job(id uint64) string { return b.uri("ipp", "jobs", strconv.Format
 type target struct {
 	printer string // empty: none was named
 	job     uint64 // 0: none was named
+	// own says that all jobs of the client's user are meant, as by CUPS's "lprm -".
+	own bool
 	// asCUPS says that the URI has the form of a CUPS server's, so the client may know no other server.
 	asCUPS bool
 	// server says that the URI is that of the whole server. If an operation needs a printer, it is the default one.
@@ -91,7 +93,7 @@ func (q *request) target() (t target, err error) {
 		t.foreign = string(uri)
 	}
 	id, _, err := valueOf[goipp.Integer](q.operation, "job-id", goipp.TagInteger)
-	if id < 0 {
+	if t.own = id == -1 && q.op == goipp.OpPurgeJobs; id < 0 && !t.own {
 		err = badRequest("job-id must be at least 1, got %d", id)
 	}
 	t.job = uint64(max(id, 0)) // CUPS's "cancel -a" sends job-id 0 for no job
