@@ -3,6 +3,7 @@ package queue
 import (
 	"cmp"
 	"math"
+	"slices"
 
 	"printq/queue/queuepb"
 )
@@ -13,11 +14,14 @@ func (t *transition) setJob(m *queuepb.SetJob) error {
 	switch {
 	case err != nil:
 		return err
-	case j.state() != Pending && j.state() != Held:
+	case j.state() != Pending && j.state() != Held && !t.leavesForChange(j):
 		return refuse("job-printing", j.Id, j.state())
 	}
-	if err := j.checkChange(m); err != nil {
+	if err := t.checkChange(j, m); err != nil {
 		return err
+	}
+	if j.device != nil {
+		t.giveBack(j.device, causeChanged)
 	}
 	name, copies, priority, options := j.Name, j.Copies, j.Priority, j.Options
 	t.applyChange(j, m)
@@ -50,7 +54,15 @@ func (t *transition) setJob(m *queuepb.SetJob) error {
 	return nil
 }
 
-func (j *job) checkChange(m *queuepb.SetJob) error {
+// copiesFixed reports whether it is too late to change the number of copies.
+func (t *transition) copiesFixed(j *job) bool {
+	if t.version < ClientVersion {
+		return len(j.Attempts) > 0 || j.Start > 0
+	}
+	return j.Start > 0 || len(j.Attempts) > 0 && (j.Printed > 0 || j.InDoubt != nil || j.Restored != nil || slices.ContainsFunc(j.Attempts, leftPaper))
+}
+
+func (t *transition) checkChange(j *job, m *queuepb.SetJob) error {
 	mostCopies := min(MaxCopies, math.MaxInt32/max(j.Units, 1))
 	switch {
 	case m.Priority != nil && (*m.Priority < 1 || *m.Priority > 100):
@@ -59,7 +71,7 @@ func (j *job) checkChange(m *queuepb.SetJob) error {
 		return refuse("name", MaxText, len(*m.Name))
 	case m.Copies != nil && (*m.Copies < 1 || *m.Copies > mostCopies):
 		return refuse("copies", mostCopies, *m.Copies)
-	case m.Copies != nil && *m.Copies != j.Copies && (len(j.Attempts) > 0 || j.Start > 0):
+	case m.Copies != nil && *m.Copies != j.Copies && t.copiesFixed(j):
 		return refuse("copies-fixed", j.Id)
 	case m.Hold != nil && !*m.Hold && j.inDoubt():
 		return unresolved(j)

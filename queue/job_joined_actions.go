@@ -223,16 +223,16 @@ func (t *transition) setAll(m *queuepb.SetJob) error {
 		if !one.GetHold() && !w.releases(j) {
 			one.Hold = nil
 		}
-		if j.device != nil {
+		if j.device != nil && !t.leavesForChange(j) {
 			return refuse("job-printing", j.Id, j.state())
 		}
-		if err := j.checkChange(one); err != nil {
+		if err := t.checkChange(j, one); err != nil {
 			return err
 		}
 		changes[i] = one
 	}
 	if first := t.stillOpen(w.named); first != nil { // a document that has no state yet
-		if err := (&job{Job: Job{Options: first.Asked.GetOptions()}}).checkChange(m); err != nil {
+		if err := t.checkChange(&job{Job: Job{Options: first.Asked.GetOptions()}}, m); err != nil {
 			return err
 		}
 	}

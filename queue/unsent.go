@@ -11,6 +11,7 @@ const (
 	causeRedirected = "redirected"
 	causePaused     = "paused"
 	causeRemoved    = "device-removed"
+	causeChanged    = "changed"
 	causePool       = "pool"
 	causeWithdrawn  = "withdrawn" // for a cause that has passed since
 )
@@ -29,6 +30,13 @@ func (d *device) sentNothing() bool {
 // unsent reports whether the device has a job that can leave it at once, without a doubt.
 func (s *State) unsent(d *device) bool {
 	return s.version >= OutageVersion && d.job != nil && d.sentNothing() && d.Pages == 0
+}
+
+// leavesForChange reports whether a job is stopped at a device that gives it back so that it can be changed.
+func (t *transition) leavesForChange(j *job) bool {
+	d := j.device
+	return t.version >= ClientVersion && j.state() == Stopped && d != nil && t.unsent(d) && j.Stopping == notStopping && j.Reserved == 0 &&
+		d.Attempt != t.entry.Index
 }
 
 // causeToLeave returns why the device should not begin its job; empty if it should.

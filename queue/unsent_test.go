@@ -269,3 +269,35 @@ func TestGoldenV7Outage(t *testing.T) {
 	w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Checkpoint{Checkpoint: &queuepb.Checkpoint{}}}))
 	golden(t, w, "testdata/golden-v7-outage.ndjson", []string{"withdraw", "yield", "expire", "cancel", "hold", "checkpoint"})
 }
+
+func TestUnsentJobCanBeChanged(t *testing.T) {
+	twice := func(m *queuepb.SetJob) { m.Copies, m.Priority = new(uint32(2)), new(uint32(90)) }
+	w := blindWorld(t, &queuepb.PrinterSettings{}, 1)
+	id := w.submit("p", 3, 1)
+	w.reports(1, Offline)
+	w.must(setJob(id, twice))
+	if w.is(id, Stopped, reasonStopped); w.job(id).Copies != 2 || w.job(id).Priority != 90 || len(w.job(id).Attempts) != 2 {
+		t.Errorf("the job is %v, want 2 copies and priority 90 in a new attempt", w.job(id))
+	}
+	w.refusesWith("priority", setJob(id, func(m *queuepb.SetJob) { m.Priority = new(uint32(0)) }))
+	w.is(id, Stopped, reasonStopped)
+	w.must(retime(id, w.now.Add(time.Hour)))
+	w.is(id, Held, reasonHold)
+	w.must(setJob(id, func(m *queuepb.SetJob) { m.Copies = new(uint32(3)) }))
+	check(t, w.State)
+
+	w = blindWorld(t, &queuepb.PrinterSettings{}, 1)
+	id = w.submit("p", 3, 1)
+	w.sends(1, 1)
+	w.reports(1, "media-empty")
+	w.refusesWith("job-printing", setJob(id, twice))
+
+	w = newWorld(t)
+	w.raise(ClientVersion - 1)
+	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
+	id = w.submit("p", 3, 1)
+	w.reports(1, Offline)
+	w.refusesWith("job-printing", setJob(id, twice))
+	w.must(holdJob(id))
+	w.refusesWith("copies-fixed", setJob(id, twice))
+}
