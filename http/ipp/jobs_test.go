@@ -35,8 +35,6 @@ func TestUnsupportedJobAttributes(t *testing.T) {
 		ok   bool
 	}{
 		{"copies", integers("copies", 9999), true},
-		{"no copies", integers("copies", 0), false},
-		{"too many copies", integers("copies", 10000), false},
 		{"copies of the wrong syntax", keywords("copies", "two"), false},
 		{"one-sided", keywords("sides", "one-sided"), true},
 		{"two-sided", keywords("sides", "two-sided-long-edge"), false},

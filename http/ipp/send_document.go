@@ -35,7 +35,11 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 		return nil, err
 	}
 	if _, err := q.body.Peek(1); err == io.EOF && bool(last) {
-		return h.closeJob(ctx, q, target{job: j.Id})
+		a, err := h.closeJob(ctx, q, target{job: j.Id})
+		if err == nil && j.Bytes == 0 && t.asCUPS { // IPP allows a job without documents, but cupsd does not, and lp relies on that
+			return nil, node.ErrEmpty
+		}
+		return a, err
 	}
 	if err := canTakeDocument(j); err != nil {
 		return nil, err

@@ -106,3 +106,19 @@ func TestEqualDocumentsOnOneConnection(t *testing.T) {
 		t.Errorf("seen jobs are %v, want [1]", jobs)
 	}
 }
+
+// lp shows no unsupported attributes, so it must fail if it does not get what it was asked for.
+func TestLpFailsAsWithCupsd(t *testing.T) {
+	n := newNode("office")
+	run := clientOf(t, handler(t, n))
+	for _, c := range []struct{ copies, document, want string }{
+		{"10000", "a page", "copies must be 1 to 9999"}, {"0", "a page", "copies must be 1 to 9999"}, {"1", "", "empty"},
+	} {
+		if out, err := run("lp", "-d", "office", "-o", "copies="+c.copies, file(t, c.document)); err == nil || !strings.Contains(out, c.want) {
+			t.Errorf("%v: lp says %q (%v)", c, out, err)
+		}
+	}
+	if all := jobs(n); len(all) != 1 || !queue.JobState(all[0].State).Ended() {
+		t.Errorf("the jobs are %v, want only the empty one, ended", all)
+	}
+}
