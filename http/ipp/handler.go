@@ -159,6 +159,7 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 		if a.status == goipp.StatusErrorInternal {
 			h.options.Logger.Error("IPP request failed", "operation", q.op, "error", err)
 		}
+		q.skipDocument()
 	}
 	h.write(w, q, a)
 }

@@ -186,3 +186,15 @@ func (q *request) documentNumber(job uint64) uint32 {
 	}
 	return 0
 }
+
+// maxSkipped is how much of a refused document is read.
+const maxSkipped = 256 << 20
+
+// skipDocument reads the rest of a refused Send-Document. If a response arrives while lp is still sending, libcups reads only its
+// HTTP status, and lp reports the last IPP status that it has seen: successful-ok. It does understand an early demand to sign in.
+// A request that was refused before its caller was known, as by a busy server, is not worth the work.
+func (q *request) skipDocument() {
+	if q.op == goipp.OpSendDocument && q.caller != nil && !q.signIn {
+		_, _ = q.body.Discard(maxSkipped) // the refusal is the answer, however the body ends
+	}
+}

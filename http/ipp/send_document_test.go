@@ -122,3 +122,12 @@ func TestLpFailsAsWithCupsd(t *testing.T) {
 		t.Errorf("the jobs are %v, want only the empty one, ended", all)
 	}
 }
+
+// The document is larger than the buffers of a connection, so lp is still sending when it is refused.
+func TestLpShowsWhyADocumentIsRefused(t *testing.T) {
+	run := clientOf(t, handler(t, setups["zpl"].node(t)))
+	out, err := run("lp", "-d", "office", "-o", "document-format=application/vnd.hp-pcl", file(t, strings.Repeat("a line\n", 3<<20)))
+	if err == nil || !strings.Contains(out, "convert the document") {
+		t.Errorf("lp says %q (%v), want the reason", out, err)
+	}
+}
