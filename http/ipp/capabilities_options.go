@@ -13,11 +13,12 @@ import (
 )
 
 // trayTemplate has what print dialogs expect of an office printer. A tray records the options of a job without applying them.
+// Its default is color, which CUPS would make of auto: a default that is sent back causes no warning.
 var trayTemplate = func() []templateAttribute {
 	c := capabilities{template: slices.Clone(jobTemplateAttributes)}
 	c.setOffers(map[string]string{
 		ticket.Sides: "one-sided,two-sided-long-edge,two-sided-short-edge", ticket.NumberUp: "1,2,4", ticket.JobSheets: "none,standard",
-		ticket.ColorMode: "auto,color,monochrome", ticket.Resolution: "300dpi,150dpi,180dpi,360dpi,600dpi,720dpi",
+		ticket.ColorMode: "color,auto,monochrome", ticket.Resolution: "300dpi,150dpi,180dpi,360dpi,600dpi,720dpi",
 	})
 	return c.template
 }()

@@ -328,3 +328,11 @@ func TestPoolHasOneDefaultPaper(t *testing.T) {
 		}
 	}
 }
+
+// A driverless queue names a color mode in every job, and takes auto for color.
+func TestTrayDoesNotWarnOfItsOwnColor(t *testing.T) {
+	p := announce(t, setup{devices: "tray:/t"})
+	if j := p.print(document.PDF, keywords("print-color-mode", "color")); j == nil || len(j.Warnings) > 0 {
+		t.Errorf("the job is %v, want it without warnings", j)
+	}
+}
