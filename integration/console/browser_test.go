@@ -6,6 +6,7 @@ import (
 	"iter"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -73,6 +74,9 @@ func (b *browser) reported(e log.EventEntryAdded) string {
 		return ""
 	case strings.Contains(e.Entry.URL, "/pages/"), strings.Contains(e.Entry.URL, "/preview?"), strings.Contains(e.Entry.Text, "status of 400"), strings.Contains(e.Entry.Text, "status of 412"), strings.HasSuffix(e.Entry.URL, "/readyz"), strings.Contains(e.Entry.Text, "net::ERR_"):
 		b.t.Log("expected:", text) // shown if the test fails
+		return ""
+	case strings.Contains(e.Entry.Text, "status of 404") && strings.HasSuffix(path.Dir(e.Entry.URL), "/v1/printers"):
+		b.t.Log("expected:", text) // a printer's page may read it again before the news of its removal has arrived
 		return ""
 	}
 	return text
