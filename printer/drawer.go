@@ -10,14 +10,22 @@ import (
 	"printq/printer/device"
 )
 
-// ahead is how many units are made while the device prints the one before them.
-const ahead = 2
+const (
+	// ahead is how many units are made while the device prints the one before them.
+	ahead = 2
+	// Renderers that have nothing else to do make further units: up to farAhead, and as many as fit into aheadBytes if all are as large
+	// as the largest so far.
+	farAhead, aheadBytes = 32, 64 << 20
+)
 
 // A drawer writes the units of a document to files, each shortly before the device needs it. It takes one call at a time.
 type drawer struct {
 	dir   string
 	write func(ctx context.Context, unit int, w io.Writer) error
 	last  int // unit
+	// idle is [render.Renderer.Available]. If it is nil, no further units are made.
+	idle    func(grow bool) int
+	largest int64 // size of a unit so far
 
 	ctx     context.Context // of the goroutines that make units
 	cancel  context.CancelFunc
@@ -42,11 +50,12 @@ func newDrawer(dir string, last int, write func(context.Context, int, io.Writer)
 // unit returns a unit, deletes those before it, and begins to make the next ones.
 func (d *drawer) unit(ctx context.Context, number int) (device.Piece, error) {
 	for n, u := range d.units {
-		if n < number || n > number+ahead {
+		if n < number || n > number+farAhead {
 			d.drop(n, u)
 		}
 	}
 	u := d.begin(number)
+	late := !u.made()
 	select {
 	case <-u.done:
 	case <-ctx.Done():
@@ -56,10 +65,36 @@ func (d *drawer) unit(ctx context.Context, number int) (device.Piece, error) {
 		d.drop(number, u) // the next attempt makes it again
 		return device.Piece{}, u.err
 	}
-	for n := number + 1; n <= min(number+ahead, d.last); n++ {
-		d.begin(n)
-	}
+	d.beginAfter(number, late && number > 1)
 	return device.Piece{Size: u.size, Body: io.NewSectionReader(u.file, 0, u.size)}, nil
+}
+
+// beginAfter begins the units that follow one. late says that the device had to wait for it, so that more renderers would help.
+func (d *drawer) beginAfter(number int, late bool) {
+	for _, u := range d.units {
+		if u.made() {
+			d.largest = max(d.largest, u.size)
+		}
+	}
+	far, idle := int(min(farAhead, aheadBytes/max(1, d.largest))), 0
+	if d.idle != nil && far > ahead && number+ahead < d.last {
+		idle = d.idle(late)
+	}
+	for n := number + 1; n <= min(number+max(ahead, far), d.last); n++ {
+		if d.units[n] == nil && (n <= number+ahead || idle > 0) {
+			d.begin(n)
+			idle--
+		}
+	}
+}
+
+func (u *drawnUnit) made() bool {
+	select {
+	case <-u.done:
+		return true
+	default:
+		return false
+	}
 }
 
 // begin begins to make a unit, unless it is being made already.

@@ -74,3 +74,74 @@ func TestDrawerFails(t *testing.T) {
 		}
 	})
 }
+
+// A large unit ends the making of further ones as soon as it is made, not only when the device gets to it.
+func TestDrawerSeesLargeUnit(t *testing.T) {
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		d := newDrawer(dir, 100, func(_ context.Context, unit int, w io.Writer) (err error) {
+			if unit == 4 {
+				_, err = w.Write(make([]byte, aheadBytes/8))
+			}
+			return err
+		})
+		defer d.close()
+		d.idle = func(bool) int { return 6 }
+		for unit := 1; unit <= 2; unit++ {
+			if _, err := d.unit(t.Context(), unit); err != nil {
+				t.Fatal(err)
+			}
+			synctest.Wait()
+		}
+		if files, _ := os.ReadDir(dir); len(files) != 1+8 {
+			t.Errorf("%d files", len(files))
+		}
+	})
+}
+
+// Idle renderers make further units, but not without limit. More of them are asked for only if the device has to wait.
+func TestDrawerUsesIdleRenderers(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		idle          int
+		size          int64
+		first, second int // files after that unit
+	}{
+		{"none is idle", 0, 0, 1 + ahead, 1 + ahead},
+		{"five are idle", 5, 0, 1 + 5, 5 + 5},
+		{"many are idle", 100, 0, 1 + farAhead, 1 + farAhead},
+		{"large units", 100, aheadBytes / 4, 1 + 4, 1 + 4},
+		{"huge units", 100, 2 * aheadBytes, 1 + ahead, 1 + ahead},
+	} {
+		dir := t.TempDir()
+		synctest.Test(t, func(t *testing.T) {
+			slow := make(chan struct{})
+			d := newDrawer(dir, 100, func(_ context.Context, unit int, _ io.Writer) error {
+				if unit == 3 {
+					<-slow
+				}
+				return nil
+			})
+			defer d.close()
+			grown := false
+			d.largest, d.idle = c.size, func(grow bool) int {
+				grown = grown || grow
+				return c.idle
+			}
+			for i, want := range []int{c.first, c.second} {
+				_, err := d.unit(t.Context(), i+1)
+				synctest.Wait()
+				if files, _ := os.ReadDir(dir); len(files) != want || err != nil || grown {
+					t.Errorf("%s: %d files at unit %d, want %d; grown: %t, %v", c.name, len(files), i+1, want, grown, err)
+				}
+			}
+			go func() {
+				synctest.Wait()
+				close(slow)
+			}()
+			if _, err := d.unit(t.Context(), 3); err != nil || grown != (c.size < aheadBytes) {
+				t.Errorf("%s: after a wait, grown: %t, %v", c.name, grown, err)
+			}
+		})
+	}
+}

@@ -57,6 +57,21 @@ func (p *pool) prepare(ctx context.Context) error {
 	return err
 }
 
+// available returns how many of n children are idle, without the spare. If those are too few and grow is set, it starts one.
+func (p *pool) available(n int, grow bool) int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	idle := len(p.idle)
+	if p.options.Spare {
+		idle = max(0, idle-1)
+	}
+	if grow && idle < n && !p.starting && p.life.Err() == nil {
+		p.starting = true
+		p.active.Go(p.add)
+	}
+	return min(n, idle)
+}
+
 // take returns a child for the caller alone, who has to put it back. If unused is set, the child has seen no document.
 func (p *pool) take(ctx context.Context, d *Document, unused bool) (*child, error) {
 	for {

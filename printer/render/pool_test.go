@@ -125,3 +125,25 @@ func TestOldChildEnds(t *testing.T) {
 		t.Error("the child is kept")
 	}
 }
+
+// Work that can wait gets neither the spare, nor a child that has yet to start, nor the one for labels.
+func TestAvailable(t *testing.T) {
+	t.Parallel()
+	r := rendertest.New(t, render.Options{Children: 2, Spare: true, PageTimeout: time.Hour, IdleTimeout: time.Hour})
+	if err := r.Prepare(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if n := r.Available(false); n != 0 {
+		t.Errorf("%d are available beside the spare", n)
+	}
+	until(func() bool { return r.Available(true) == 2 })
+	occupy(t, r, false, 2, 2)
+	if _, unused := r.Idle(); len(unused) == 0 {
+		t.Error("the spare is gone")
+	}
+	drawHalf(t, r, true)
+	until(func() bool { return len(r.Processes()) >= 2 })
+	if n := r.Available(true); n != 0 {
+		t.Errorf("%d are available while all slots are taken", n)
+	}
+}

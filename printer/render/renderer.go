@@ -67,6 +67,10 @@ func (r *Renderer) Close() { r.pool.close() }
 // Prepare compiles PDFium if that has not been done yet, which takes some seconds. Without it, the first page does.
 func (r *Renderer) Prepare(ctx context.Context) error { return r.pool.prepare(ctx) }
 
+// Available returns how many more pages could be drawn now without delaying another one: each has a running child, and the spare and the
+// child for labels stay free. If grow is set and only children are lacking, one more is started for later.
+func (r *Renderer) Available(grow bool) int { return r.pool.available(r.slots.free(), grow) }
+
 // ask has a child answer a request about a document, and writes the result to w. If the child dies before it has sent any of
 // the result, another one gets the request: the system may have killed an idle child because memory was short. If a child has
 // crashed, the page needs more memory than a child may have. To try it forever would stop the printer.

@@ -24,6 +24,9 @@ type slot struct {
 	leave    func()
 }
 
+// free returns the number of common slots that are not taken.
+func (s *slots) free() int { return cap(s.common) - len(s.common) }
+
 // take waits for a slot.
 func (s *slots) take(ctx context.Context, preview, label bool) (slot, error) {
 	if preview {
