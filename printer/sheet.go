@@ -127,6 +127,9 @@ func (r *documentReader) makeUnit(ctx context.Context, d *Driver, op *Operation,
 		r.drawer = newDrawer(d.options.Dir, w.Units*w.Copies, func(ctx context.Context, n int, to io.Writer) error {
 			return r.writeUnit(ctx, op, w.Order().At(n), to)
 		})
+		if r.renderer != nil {
+			r.drawer.idle = r.renderer.Available
+		}
 	}
 	defer op.tellIfSlow()()
 	return r.drawer.unit(ctx, number)
