@@ -43,7 +43,13 @@ func (m memory) Free() { _ = syscall.Munmap(m) }
 // allocatePixels returns memory outside Go's heap. The heap keeps its address space, so a freed canvas would still count for
 // the limit.
 func allocatePixels(size int) ([]byte, error) {
-	return syscall.Mmap(-1, 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_PRIVATE|syscall.MAP_ANON|syscall.MAP_POPULATE)
+	const populateWrite = 23 // MADV_POPULATE_WRITE, since Linux 5.14
+	pixels, err := syscall.Mmap(-1, 0, size, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_PRIVATE|syscall.MAP_ANON)
+	if err == nil { // both only save page faults
+		_ = syscall.Madvise(pixels, syscall.MADV_HUGEPAGE)
+		_ = syscall.Madvise(pixels, populateWrite)
+	}
+	return pixels, err
 }
 
 func freePixels(pixels []byte) { _ = syscall.Munmap(pixels) }
