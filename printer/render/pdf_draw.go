@@ -15,6 +15,8 @@ import (
 const (
 	// maxBand is how much of a picture PDFium holds at a time, in bytes. Each band interprets the page again.
 	maxBand = 48 << 20
+	// lightBand is the size of a band if that costs next to nothing. It stays in the processor's cache.
+	lightBand = 512 << 10
 	// maxCoarse is the highest resolution at which edges and barcodes are aligned to the dots.
 	maxCoarse = 406
 )
@@ -80,13 +82,26 @@ func (d *pdf) draw(page int, l Look, put sink) error {
 			return d.drawAligned(size, undo, put)
 		}
 	}
-	lines := max(1, maxBand/l.depth()/size.X)
+	bandSize := maxBand
+	if d.sheet != nil && d.sheet.DPI > maxCoarse && !d.sheet.Roll() && l.scale(paper)*72 > maxCoarse {
+		if _, light := d.content.StampText(size); light {
+			bandSize = lightBand
+		}
+	}
+	return d.drawBands(size, l.Gray, max(1, bandSize/l.depth()/size.X), put)
+}
+
+// drawBands draws the loaded page, so many lines at a time.
+func (d *pdf) drawBands(size image.Point, gray bool, lines int, put sink) error {
+	page := image.Rectangle{Max: size}
 	for top := 0; top < size.Y; top += lines {
-		band, err := d.content.Render(size, image.Rect(0, top, size.X, min(top+lines, size.Y)), l.Gray)
+		part := image.Rect(0, top, size.X, top+lines).Intersect(page)
+		wider := part.Inset(-1).Intersect(page) // PDFium skips what is outside, but a hairline is wider than its bounds
+		band, err := d.content.Render(size, wider, gray)
 		if err != nil {
 			return failure.TooLarge
 		}
-		err = put(band.Image(), top, size)
+		err = put(band.Lines(top-wider.Min.Y, part.Dy()), top, size)
 		if band.Free(); err != nil {
 			return err
 		}

@@ -43,7 +43,7 @@ const (
 )
 
 // revision counts the changes to how this package draws, and to its substitute fonts.
-const revision = "2"
+const revision = "3"
 
 // Version names the PDFium and the fonts that draw. Others may draw the same page differently.
 func Version() string { return pdfiumVersion() + "-" + revision + "-" + text.Version() }

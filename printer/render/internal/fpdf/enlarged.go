@@ -15,7 +15,7 @@ const (
 
 // Enlarged returns where images are scaled up when the page is drawn at the given size.
 func (d *Document) Enlarged(size image.Point) (areas []image.Rectangle) {
-	toDots := d.toDots(size).then(matrix{1, 0, 0, -1, 0, float64(size.Y)})
+	toDots := d.toDots(size).then(upsideDown(size.Y))
 	d.walk(imageObject, func(o object) {
 		if len(areas) == maxEnlarged || !d.into(2, "FPDFImageObj_GetImagePixelSize", o.handle) {
 			return
@@ -25,11 +25,7 @@ func (d *Document) Enlarged(size image.Point) (areas []image.Rectangle) {
 		if math.Hypot(m[0], m[1]) < minEnlarged*width || math.Hypot(m[2], m[3]) < minEnlarged*height {
 			return
 		}
-		b := nothing
-		for _, corner := range unitSquare {
-			b = b.with(m.apply(corner))
-		}
-		area := image.Rect(int(b.left), int(b.bottom), int(math.Ceil(b.right)), int(math.Ceil(b.top))).Intersect(image.Rectangle{Max: size})
+		area := box{0, 0, 1, 1}.transform(m).dots().Intersect(image.Rectangle{Max: size})
 		if !area.Empty() {
 			areas = append(areas, area)
 		}

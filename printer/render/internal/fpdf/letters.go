@@ -11,7 +11,7 @@ import (
 )
 
 // Text rendering modes (ISO 32000-1 §9.3.6).
-const strokeText, invisibleText, clipText = 1, 3, 7
+const fillText, strokeText, invisibleText, clipText = 0, 1, 3, 7
 
 // spaceGlyph is the number of the space in nearly all TrueType fonts. Those before it are blank, too.
 const spaceGlyph = 3

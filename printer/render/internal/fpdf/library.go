@@ -66,11 +66,16 @@ func (l *library) function(name string) function {
 }
 
 func (l *library) call(name string, args ...handle) handle {
-	if l.err != nil {
-		return 0
-	}
 	for i, a := range args {
 		l.stack[i] = uint64(a)
+	}
+	return l.run(name)
+}
+
+// run calls a function whose arguments are on the stack.
+func (l *library) run(name string) handle {
+	if l.err != nil {
+		return 0
 	}
 	if err := l.function(name).CallWithStack(context.Background(), l.stack[:]); err != nil {
 		l.err = fmt.Errorf("%s: %w", name, err)

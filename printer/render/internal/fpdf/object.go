@@ -1,6 +1,9 @@
 package fpdf
 
-import "math"
+import (
+	"image"
+	"math"
+)
 
 // Kinds of page objects, from fpdf_edit.h.
 const textObject, pathObject, imageObject, formObject = 1, 2, 3, 5
@@ -88,6 +91,32 @@ func (b box) intersect(c box) box {
 	return box{max(b.left, c.left), max(b.bottom, c.bottom), min(b.right, c.right), min(b.top, c.top)}
 }
 
+// transform returns the box around the transformed corners.
+func (b box) transform(m matrix) box {
+	return nothing.with(m.apply(point{b.left, b.bottom})).with(m.apply(point{b.right, b.bottom})).
+		with(m.apply(point{b.left, b.top})).with(m.apply(point{b.right, b.top}))
+}
+
+// near reports whether two boxes in dots are the same but for rounding errors.
+func (b box) near(c box) bool {
+	return max(math.Abs(b.left-c.left), math.Abs(b.bottom-c.bottom), math.Abs(b.right-c.right), math.Abs(b.top-c.top)) < 0.1
+}
+
+// dots returns the dots that a box touches.
+func (b box) dots() image.Rectangle {
+	return image.Rect(toDot(math.Floor(b.left)), toDot(math.Floor(b.bottom)), toDot(math.Ceil(b.right)), toDot(math.Ceil(b.top)))
+}
+
+// maxDot is far outside any page, and far from an overflow.
+const maxDot = 1 << 29
+
+func toDot(v float64) int {
+	if v < maxDot {
+		return int(max(v, -maxDot))
+	}
+	return maxDot // also for NaN
+}
+
 // upright returns the size of a box as it is seen after that many quarter turns clockwise, and the matrix from that view, whose
 // origin is its lower left corner, to the space of the box.
 func (b box) upright(turns handle) (width, height float64, m matrix) {
@@ -109,6 +138,9 @@ var identity = scale(1, 1)
 
 func scale(x, y float64) matrix { return matrix{x, 0, 0, y, 0, 0} }
 func shift(x, y float64) matrix { return matrix{1, 0, 0, 1, x, y} }
+
+// upsideDown converts between y upwards and y downwards in a picture of that height.
+func upsideDown(height int) matrix { return matrix{1, 0, 0, -1, 0, float64(height)} }
 
 func (m matrix) apply(p point) point {
 	return point{p.x*m[0] + p.y*m[2] + m[4], p.x*m[1] + p.y*m[3] + m[5]}

@@ -21,6 +21,8 @@ type Document struct {
 	gapless        map[int]bool // by page: it need not be searched again
 	annotated      map[int]bool // by page: changes to annotations last, unlike those to its content
 	fonts          map[handle]*font
+	glyphs         *glyphCache  // nil until text is stamped
+	stamps         []glyphStamp // of the page, from the bottom to the top
 
 	// Unscannable names a barcode or MICR font that had to be replaced, on one of the pages so far.
 	Unscannable string
@@ -32,7 +34,7 @@ type Document struct {
 func (d *Document) Load(number int) error {
 	page := d.call("FPDF_LoadPage", d.document, handle(number-1))
 	d.call("FPDF_ClosePage", d.page) // only now, so that the fonts of both are not parsed again
-	d.page, d.number, d.fonts = page, number, map[handle]*font{}
+	d.page, d.number, d.fonts, d.stamps = page, number, map[handle]*font{}, d.stamps[:0]
 	if page == 0 {
 		return cmp.Or(d.err, ErrPage)
 	}
@@ -41,6 +43,7 @@ func (d *Document) Load(number int) error {
 
 // Close releases the page and the form.
 func (d *Document) Close() {
+	d.glyphs.close()
 	d.call("FPDF_ClosePage", d.page)
 	d.call("FPDFDOC_ExitFormFillEnvironment", d.form)
 	d.call("free", d.formInfo)
@@ -103,18 +106,30 @@ func (d *Document) Render(size image.Point, part image.Rectangle, gray bool) (Bi
 	}
 	d.call("FPDFBitmap_FillRect", bitmap, 0, 0, width, height, paper)
 	d.call("FPDF_RenderPageBitmap", bitmap, d.page, handle(-part.Min.X), handle(-part.Min.Y), handle(size.X), handle(size.Y), 0, flags)
-	return Bitmap{d.library, bitmap, part.Size(), gray}, d.err
+	b := Bitmap{d.library, bitmap, part.Size(), gray}
+	if len(d.stamps) > 0 && d.err == nil {
+		picture := b.Image()
+		for i := range d.stamps {
+			if s := &d.stamps[i]; s.at.Overlaps(part) {
+				s.paint(picture, part)
+			}
+		}
+	}
+	return b, d.err
 }
 
 // Image returns an image.Gray or an image.RGBA, which is valid until PDFium is called again.
-func (b Bitmap) Image() image.Image {
-	l := b.library
+func (b Bitmap) Image() image.Image { return b.Lines(0, b.size.Y) }
+
+// Lines is like Image for n lines from top on.
+func (b Bitmap) Lines(top, n int) image.Image {
+	l, bounds := b.library, image.Rect(0, 0, b.size.X, n)
 	stride := l.call("FPDFBitmap_GetStride", b.bitmap)
-	pixels := l.bytes(l.call("FPDFBitmap_GetBuffer", b.bitmap), stride*handle(b.size.Y))
+	pixels := l.bytes(l.call("FPDFBitmap_GetBuffer", b.bitmap)+stride*handle(top), stride*handle(n))
 	if b.gray {
-		return &image.Gray{Pix: pixels, Stride: int(stride), Rect: image.Rectangle{Max: b.size}}
+		return &image.Gray{Pix: pixels, Stride: int(stride), Rect: bounds}
 	}
-	return &image.RGBA{Pix: pixels, Stride: int(stride), Rect: image.Rectangle{Max: b.size}}
+	return &image.RGBA{Pix: pixels, Stride: int(stride), Rect: bounds}
 }
 
 // Free releases the pixels.

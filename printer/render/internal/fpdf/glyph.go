@@ -1,0 +1,169 @@
+package fpdf
+
+import (
+	"encoding/binary"
+	"image"
+	"math"
+	"slices"
+)
+
+const (
+	// maxGlyph is the width and height of the scratch page on which glyphs are rendered, in dots.
+	maxGlyph = 512
+	// maxGlyphBytes limits the memory for the glyphs of a page. Each counts at least glyphBytes.
+	maxGlyphBytes, glyphBytes = 8 << 20, 512
+	// phases is how many places within a dot a glyph can have along its baseline.
+	phases = 4
+)
+
+// A shape is all that decides on the dots of a glyph.
+type shape struct {
+	font   handle
+	code   uint32
+	toDots [4]float32 // from ems, with y downwards
+	phase  [2]uint8   // where its origin is within a dot
+}
+
+// A glyph is a rendered shape.
+type glyph struct {
+	bounds box             // in ems, as PDFium reports them
+	ink    image.Rectangle // in dots from the origin
+	cover  []byte          // of each dot of ink, from 0 to 255
+}
+
+// A glyphCache renders each glyph once. It keeps the glyphs of the current page and of the one before.
+type glyphCache struct {
+	*library
+	document      handle
+	scratch       Document
+	now, previous generation
+}
+
+type generation struct {
+	glyphs map[shape]*glyph // nil: it cannot be stamped
+	// texts has a text object for each font, or 0. It keeps the font loaded, so that no other one gets its address.
+	texts map[handle]handle
+	bytes int
+}
+
+func newGlyphCache(l *library, document handle) *glyphCache {
+	scratch := l.call("FPDF_CreateNewDocument")
+	side := math.Float64bits(maxGlyph)
+	copy(l.stack[:], []uint64{uint64(scratch), 0, side, side})
+	return &glyphCache{library: l, document: document, scratch: Document{library: l, document: scratch, page: l.run("FPDFPage_New")}}
+}
+
+// turn begins a page.
+func (c *glyphCache) turn() {
+	for _, text := range c.previous.texts {
+		c.call("FPDFPageObj_Destroy", text)
+	}
+	c.previous, c.now = c.now, generation{glyphs: map[shape]*glyph{}, texts: map[handle]handle{}}
+}
+
+func (c *glyphCache) close() {
+	if c == nil {
+		return
+	}
+	c.turn()
+	c.turn()
+	c.call("FPDF_ClosePage", c.scratch.page)
+	c.call("FPDF_CloseDocument", c.scratch.document)
+}
+
+// glyph returns nil for a shape that cannot be stamped. The result does not depend on earlier pages.
+func (c *glyphCache) glyph(s shape) *glyph {
+	g, known := c.now.glyphs[s]
+	if known || c.now.bytes > maxGlyphBytes {
+		return g
+	}
+	text := c.text(s.font)
+	if text == 0 {
+		return nil
+	}
+	if g, known = c.previous.glyphs[s]; !known {
+		g = c.render(text, s)
+	}
+	c.now.glyphs[s] = g
+	if c.now.bytes += glyphBytes; g != nil {
+		c.now.bytes += len(g.cover)
+	}
+	return g
+}
+
+// text returns a text object of size 1 in a font. It returns 0 for a Type 3 font, whose glyphs may paint anything.
+func (c *glyphCache) text(font handle) handle {
+	text, known := c.now.texts[font]
+	if known {
+		return text
+	}
+	if c.scratch.page != 0 && c.into(1, "FPDFFont_GetFontData", font, 0, 0) && c.word(0) != 0 {
+		text = c.call("FPDFPageObj_CreateTextObj", c.document, font, math.Float32bits(1))
+	}
+	if text != 0 && c.call("FPDFTextObj_GetFont", text) != font {
+		c.call("FPDFPageObj_Destroy", text)
+		text = 0
+	}
+	c.now.texts[font] = text
+	return text
+}
+
+// render has PDFium render a shape as it would on the page.
+func (c *glyphCache) render(text handle, s shape) *glyph {
+	c.call("FPDFPageObj_SetMatrix", text, c.floats(identity[:]...))
+	binary.LittleEndian.PutUint32(c.bytes(c.out, 4), s.code)
+	if c.call("FPDFText_SetCharcodes", text, c.out, 1) == 0 || !slices.Equal(c.codes(text), []uint32{s.code}) {
+		return nil
+	}
+	g := &glyph{bounds: c.scratch.bounds(text)}
+	m := matrix{float64(s.toDots[0]), float64(s.toDots[1]), float64(s.toDots[2]), float64(s.toDots[3])}
+	m[4], m[5] = float64(s.phase[0])/phases, float64(s.phase[1])/phases
+	// A substitute for a font or a glyph can exceed the bounds.
+	window := g.bounds.with(point{-0.2, -0.3}).with(point{1.1, 1}).transform(m).dots().Inset(-4)
+	if window.Dx() > maxGlyph || window.Dy() > maxGlyph {
+		return nil
+	}
+	m = m.then(shift(-float64(window.Min.X), -float64(window.Min.Y))).then(upsideDown(maxGlyph))
+	c.call("FPDFPageObj_SetMatrix", text, c.floats(m[:]...))
+	c.call("FPDFPage_InsertObject", c.scratch.page, text)
+	defer c.call("FPDFPage_RemoveObject", c.scratch.page, text)
+	bitmap, err := c.scratch.Render(image.Pt(maxGlyph, maxGlyph), image.Rectangle{Max: window.Size()}, true)
+	if err != nil {
+		return nil
+	}
+	defer bitmap.Free()
+	picture := bitmap.Image().(*image.Gray)
+	ink := inkOf(picture)
+	if !ink.In(picture.Rect.Inset(1)) {
+		return nil
+	}
+	width := (ink.Dx() + 7) &^ 7 // for paintGray
+	g.cover = make([]byte, width*ink.Dy())
+	for y := range ink.Dy() {
+		for x, shade := range picture.Pix[picture.PixOffset(ink.Min.X, ink.Min.Y+y):][:ink.Dx()] {
+			g.cover[y*width+x] = ^shade
+		}
+	}
+	g.ink = image.Rect(0, 0, width, ink.Dy()).Add(ink.Min).Add(window.Min)
+	return g
+}
+
+// inkOf returns the part of a picture that is not white.
+func inkOf(p *image.Gray) (ink image.Rectangle) {
+	for y := range p.Rect.Dy() {
+		row, left := p.Pix[y*p.Stride:][:p.Rect.Dx()], 0
+		for left+8 <= len(row) && binary.LittleEndian.Uint64(row[left:]) == math.MaxUint64 {
+			left += 8
+		}
+		for left < len(row) && row[left] == 0xff {
+			left++
+		}
+		if left < len(row) {
+			for row[len(row)-1] == 0xff {
+				row = row[:len(row)-1]
+			}
+			ink = ink.Union(image.Rect(left, y, len(row), y+1))
+		}
+	}
+	return ink
+}

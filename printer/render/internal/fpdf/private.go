@@ -1,0 +1,61 @@
+package fpdf
+
+import (
+	"encoding/binary"
+	"math"
+)
+
+// PDFium's API does not tell which glyphs a text has, nor whether a color is really what gets painted. This file reads both from
+// its objects. The offsets are those of the build that go-pdfium embeds: TestStamps in package render fails if one has moved.
+const (
+	colorsAt, stateAt    = 12, 20   // in CPDF_PageObject: pointers to its colors and its general state
+	codesAt, positionsAt = 104, 128 // in CPDF_TextObject: vectors with an element for each character
+	fillAt, strokeAt     = 28, 48   // in the colors: a byte that says what kind of color it is
+	transferAt           = 52       // in the general state: a pointer to the transfer function
+
+	patternColor = 2
+)
+
+// peek returns the word at an address, or all ones if there is none.
+func (l *library) peek(at handle) handle {
+	if b := l.bytes(at, 4); b != nil {
+		return binary.LittleEndian.Uint32(b)
+	}
+	return math.MaxUint32
+}
+
+// vector returns the words of a std::vector, or nil if it has more than maxStamps.
+func (l *library) vector(at handle) []uint32 {
+	begin := l.peek(at)
+	n := (l.peek(at+4) - begin) / 4
+	if n > maxStamps {
+		return nil
+	}
+	words := make([]uint32, n)
+	for i := range n {
+		words[i] = l.peek(begin + 4*i)
+	}
+	return words
+}
+
+// codes returns the character codes of a text.
+func (l *library) codes(text handle) []uint32 { return l.vector(text + codesAt) }
+
+// positions returns how far each character of a text is from its origin, as the bits of a float32.
+func (l *library) positions(text handle) []uint32 { return l.vector(text + positionsAt) }
+
+// solid returns the color with which an object is filled (fillAt) or stroked (strokeAt), and whether it paints just that: without
+// transparency, a pattern or a transfer function.
+func (l *library) solid(object, paint handle) (rgb [3]byte, ok bool) {
+	name := "FPDFPageObj_GetFillColor"
+	if paint == strokeAt {
+		name = "FPDFPageObj_GetStrokeColor"
+	}
+	if l.call("FPDFPageObj_HasTransparency", object) != 0 || !l.into(4, name, object) {
+		return rgb, false
+	}
+	rgb = [3]byte{byte(l.word(0)), byte(l.word(1)), byte(l.word(2))}
+	state := l.peek(object + stateAt)
+	return rgb, byte(l.peek(l.peek(object+colorsAt)+paint)) < patternColor && (state == 0 || l.peek(state+transferAt) == 0) &&
+		rgb != [3]byte{0xff, 0xff, 0xff} // an invalid color is reported as white, and paints nothing
+}
