@@ -161,7 +161,7 @@ func TestHairlinesBetweenBands(t *testing.T) {
 	}
 }
 
-// TestStampsInCorpus compares the first two pages of a few PDFs with and without stamps. With PRINTQ_LONG=1, it takes all PDFs.
+// TestStampsInCorpus compares the first pages of a few PDFs with and without stamps. With PRINTQ_LONG=1, it takes all PDFs.
 func TestStampsInCorpus(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob(filepath.Join(outside.Path(t, "pdfs"), "*.pdf"))
@@ -178,7 +178,7 @@ func TestStampsInCorpus(t *testing.T) {
 			t.Fatal(err)
 		}
 		pages, _ := s.Open(data) // TestCorpus judges what is refused
-		for page := 1; page <= min(pages, 2); page++ {
+		for page := 1; page <= min(pages, 10); page++ {
 			if stamps, _ := s.Stamps(page); stamps == 0 {
 				continue
 			}

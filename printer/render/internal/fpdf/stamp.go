@@ -53,14 +53,16 @@ func paintGray(row, cover []byte, shade byte) {
 // paintColor puts transparent dots on white paper before it paints them.
 func paintColor(row, cover []byte, color [3]byte) {
 	for i, c := range cover {
-		if c == 0 {
-			continue
+		switch dot := (*[4]byte)(row[4*i:]); c {
+		case 0:
+		case 0xff:
+			*dot = [4]byte{color[0], color[1], color[2], 0xff}
+		default:
+			for j, shade := range color {
+				dot[j] = mix(mix(0xff, dot[j], dot[3]), shade, c)
+			}
+			dot[3] = 0xff
 		}
-		dot := row[4*i:][:4]
-		for j, shade := range color {
-			dot[j] = mix(mix(0xff, dot[j], dot[3]), shade, c)
-		}
-		dot[3] = 0xff
 	}
 }
 
