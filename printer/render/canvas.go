@@ -2,6 +2,7 @@ package render
 
 import (
 	"bytes"
+	"encoding/binary"
 	"image"
 
 	"printq/printer/render/failure"
@@ -56,7 +57,7 @@ func (c *canvas) image() image.Image {
 	return &image.RGBA{Pix: c.pix, Stride: 4 * size.X, Rect: bounds}
 }
 
-// put copies a picture to a point, and cuts it off at the edges of the area. It may change the picture.
+// put copies a picture to a point where the canvas is still white, and cuts it off at the edges of the area. It may change the picture.
 func (c *canvas) put(picture image.Image, at image.Point, area image.Rectangle) {
 	pixels, stride := pixelsOf(picture)
 	size := picture.Bounds().Size()
@@ -85,9 +86,18 @@ func (c *canvas) putRow(row []byte, x, y int) {
 	case 3:
 		at, next = (right-x)*c.size.Y+y, -c.size.Y
 	}
-	for at *= c.depth; len(row) > 0; row = row[c.depth:] {
-		copy(c.pix[at:at+c.depth], row)
-		at += next * c.depth
+	at, next = at*c.depth, next*c.depth
+	for blank := 8 / c.depth; len(row) > 0; {
+		switch {
+		case len(row) >= 8 && ^binary.LittleEndian.Uint64(row) == 0: // each pixel that is written misses the cache
+			row, at = row[8:], at+blank*next
+		case c.depth == 1:
+			c.pix[at] = row[0]
+			row, at = row[1:], at+next
+		default:
+			*(*[4]byte)(c.pix[at:]) = [4]byte(row)
+			row, at = row[4:], at+next
+		}
 	}
 }
 

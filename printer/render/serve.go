@@ -1,6 +1,7 @@
 package render
 
 import (
+	"encoding/binary"
 	"fmt"
 	"image"
 	"io"
@@ -152,6 +153,10 @@ func (e *engine) show(page int, l Look, w result) (paper Size, size image.Point,
 
 // onWhite puts transparent pixels, four bytes each, on white paper.
 func onWhite(row []byte) {
+	const opaque = 0xff000000_ff000000
+	for le := binary.LittleEndian; len(row) >= 32 && le.Uint64(row)&le.Uint64(row[8:])&le.Uint64(row[16:])&le.Uint64(row[24:])&opaque == opaque; {
+		row = row[32:]
+	}
 	for i := 0; i < len(row); i += 4 {
 		if a := uint32(row[i+3]); a != 0xff {
 			for j := i; j < i+3; j++ {
