@@ -5,7 +5,8 @@
 //	go run ./integration/bench -peers build            measure etcd and JetStream as well
 //	go run ./integration/bench -against /tmp/printq    measure another printq as well
 //	go run ./integration/bench -rows '1KiB-*,kill' -runs 5
-//	go run ./integration/bench -labels                 measure label printing beside CUPS instead
+//	go run ./integration/bench -cups                   measure printing beside CUPS instead
+//	go run ./integration/bench -labels                 the same for single labels, also after a quiet minute
 //
 // Each run starts three new members of one system on loopback, with their data in a temporary folder, and a load
 // generator as a process of its own. All of them share the machine. The speed of most machines drifts, so the systems
@@ -15,8 +16,8 @@
 // some minutes the first time. They run with their defaults, with two exceptions: etcd may store more than 2 GiB, and
 // JetStream syncs each document before it acknowledges it, as printq and etcd do.
 //
-// With -labels, lp prints on emulated label printers through three members and through a private cupsd with its Zebra driver, by
-// turns. That needs CUPS and its filters, and takes about five minutes.
+// With -cups or -labels, lp prints on emulated printers through three members and through a private cupsd, by turns. That needs
+// CUPS, its filters and Ghostscript, and takes three to five minutes. A run fails if a page is missing.
 //
 // The table is written to standard output in Markdown, and progress to standard error.
 package main
@@ -49,7 +50,7 @@ type options struct {
 	printq, against  string
 	peers, tokenless bool
 	tls, durable     bool
-	labels           bool
+	cups, labels     bool
 	dir, logs        string
 }
 
@@ -71,10 +72,10 @@ func run(ctx context.Context, args []string, in io.Reader, out, progress io.Writ
 	if err != nil {
 		return err
 	}
-	if o.labels {
-		return compareLabels(ctx, o, out, progress)
+	if o.cups || o.labels {
+		return compareWithCUPS(ctx, o, list, out, progress)
 	}
-	chosen, err := choose(rows(), o.rows)
+	chosen, err := choose(rows(), o.rows, row.id)
 	if err != nil {
 		return err
 	}
@@ -92,7 +93,8 @@ func parse(args []string, progress io.Writer) (o options, list bool, err error) 
 	f.SetOutput(progress)
 	names := f.String("rows", "*", "rows to measure, separated by commas; * matches any characters")
 	f.BoolVar(&list, "list", false, "list the rows and exit")
-	f.BoolVar(&o.labels, "labels", false, "measure the time from lp to a label printer, beside CUPS; its rows are zpl, pdf, batch and quiet")
+	f.BoolVar(&o.cups, "cups", false, "measure the time from lp to the printer, beside CUPS; the row quiet is measured only if -rows names it")
+	f.BoolVar(&o.labels, "labels", false, "like -cups, with the rows zpl, pdf, batch and quiet")
 	f.IntVar(&o.runs, "runs", 3, "runs of each row and system")
 	f.IntVar(&o.trials, "trials", 20, "runs of printq for each row about failover")
 	f.DurationVar(&o.warmup, "warmup", time.Second, "load before each measurement")
@@ -121,11 +123,11 @@ func parse(args []string, progress io.Writer) (o options, list bool, err error) 
 }
 
 // choose returns the rows whose names match one of the patterns.
-func choose(all []row, patterns []string) (chosen []row, err error) {
+func choose[R any](all []R, patterns []string, name func(R) string) (chosen []R, err error) {
 	for _, pattern := range patterns {
 		found := false
 		for _, r := range all {
-			if match, err := path.Match(pattern, r.name); err != nil {
+			if match, err := path.Match(pattern, name(r)); err != nil {
 				return nil, fmt.Errorf("-rows: %q: %w", pattern, err)
 			} else if match {
 				chosen, found = append(chosen, r), true

@@ -23,6 +23,8 @@ type row struct {
 	measure func(ctx context.Context, c *cluster, o options) (sample, error)
 }
 
+func (r row) id() string { return r.name }
+
 // A goal is what the median of printq has to reach.
 type goal struct {
 	peer  string  // the system to compare with; empty: limit is in the row's unit
@@ -34,6 +36,8 @@ type sample struct {
 	value    float64 // in the row's unit
 	p50, p99 float64 // latency in ms
 	cpu      float64 // CPU time of all members for each document, in microseconds
+	first    float64 // ms until the first page was at the printer
+	bytes    float64 // that the printers received
 	memory   float64 // of the largest member, in MB
 	cores    float64 // that the load generator used
 	errors   int     // documents that could not be stored

@@ -104,11 +104,11 @@ func TestChoose(t *testing.T) {
 		patterns []string
 		want     int
 	}{{[]string{"*"}, 3}, {[]string{"kill"}, 1}, {[]string{"1KiB-*"}, 2}, {[]string{"1KiB-1", "kill"}, 2}} {
-		if got, err := choose(all, c.patterns); err != nil || len(got) != c.want {
+		if got, err := choose(all, c.patterns, row.id); err != nil || len(got) != c.want {
 			t.Errorf("%v chooses %d rows, %v, want %d", c.patterns, len(got), err, c.want)
 		}
 	}
-	if _, err := choose(all, []string{"1KiB"}); err == nil {
+	if _, err := choose(all, []string{"1KiB"}, row.id); err == nil {
 		t.Error("a name that no row has was accepted")
 	}
 }

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -15,26 +14,34 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"printq/http/api"
+	"printq/integration/bench/load"
 	"printq/integration/cups"
-	"printq/integration/emulator"
-	"printq/printer/render/rendertest"
 )
 
 const (
-	cupsName     = "CUPS"
-	wardPrinters = 10
+	cupsName   = "CUPS"
+	settleTime = 200 * time.Millisecond // for a system to finish a job whose last byte has arrived
 )
 
-// A ward is a print server with emulated label printers of 4 by 6 inches at 203 dpi, which print at once.
+// A ward is a print server with emulated printers.
 type ward struct {
-	name     string
-	addr     string // for lp
-	printers []*emulator.JetDirect
-	printed  []int // labels, by printer
-	stop     func() error
+	name   string
+	addr   string // for lp
+	home   string // for lp, so that it ignores the user's settings
+	pids   []int
+	queues map[*model][]printQueue
+	added  int // printers so far
+	add    func(name, uri string, m *model) error
+	stop   func() error
+}
+
+type printQueue struct {
+	name string
+	printer
 }
 
 // openWards starts each build of printq, and then CUPS. The caller closes the wards, also after an error.
@@ -48,120 +55,125 @@ func openWards(ctx context.Context, o options, dir string, progress io.Writer) (
 		return nil, err
 	}
 	for i, s := range systems {
-		name, args := fmt.Sprint("labels-", i+1), s.args
+		name, args := fmt.Sprint("ward-", i+1), s.args
 		s.args = func(c *cluster, i int) []string { return append(args(c, i), "--device-net", "127.0.0.1") }
 		c, err := s.start(ctx, filepath.Join(dir, name), filepath.Join(cmp.Or(o.logs, dir), name))
 		if err != nil {
 			return wards, err
 		}
-		wards = append(wards, &ward{name: s.name, addr: c.addrs[0][0], stop: c.kill})
-		err = wards[i].addPrinters(func(name, addr string) error {
-			_, err := c.call(ctx, http.MethodPut, "/v1/printers/"+name, api.PrinterSettings{Device: "socket://" + addr + "?status=zpl&media=4x6in&dpi=203"})
-			return err
-		})
-		if err != nil {
-			return wards, err
+		w := &ward{name: s.name, addr: c.addrs[0][0], home: dir, queues: map[*model][]printQueue{}, stop: c.kill}
+		for _, m := range c.members {
+			w.pids = append(w.pids, m.pid())
 		}
+		w.add = func(name, uri string, m *model) error {
+			_, err := c.call(ctx, http.MethodPut, "/v1/printers/"+name, api.PrinterSettings{Device: strings.TrimSuffix(uri+"?"+m.options, "?")})
+			return err
+		}
+		wards = append(wards, w)
 	}
 	scheduler, err := cups.New(ctx, cupsd)
 	if err != nil {
 		return wards, err
 	}
-	w := &ward{name: cupsName, addr: scheduler.Addr, stop: scheduler.End}
-	return append(wards, w), w.addPrinters(func(name, addr string) error {
+	w := &ward{name: cupsName, addr: scheduler.Addr, home: dir, pids: []int{scheduler.PID()}, queues: map[*model][]printQueue{}, stop: scheduler.End}
+	w.add = func(name, uri string, m *model) error {
 		// The emulator has no SNMP, for which CUPS would wait.
-		_, err := scheduler.Tool(ctx, "lpadmin", "-p", name, "-E", "-v", "socket://"+addr+"/?snmp=false", "-m", "drv:///sample.drv/zebra.ppd",
-			"-o", "PageSize=w288h432", "-o", "Resolution=203dpi")
+		_, err := scheduler.Tool(ctx, "lpadmin", append([]string{"-p", name, "-E", "-v", uri + "?snmp=false"}, m.driver...)...)
 		return err
-	})
+	}
+	return append(wards, w), nil
 }
 
-func (w *ward) addPrinters(add func(name, addr string) error) error {
-	for i := range wardPrinters {
-		p := emulator.NewJetDirect(emulator.ZebraZD420)
-		w.printers, w.printed = append(w.printers, p), append(w.printed, 0)
-		addr, err := p.Start()
+// printers returns n printers of a model. It adds those that are missing.
+func (w *ward) printers(m *model, n int) ([]printQueue, error) {
+	for len(w.queues[m]) < n {
+		p, uri, err := m.start()
 		if err != nil {
-			return err
+			return nil, err
 		}
-		if err := add(printerName(i), addr); err != nil {
-			return err
+		w.added++
+		q := printQueue{fmt.Sprint("printer-", w.added), p}
+		w.queues[m] = append(w.queues[m], q)
+		if err := w.add(q.name, uri, m); err != nil {
+			return nil, err
 		}
 	}
-	return nil
+	return w.queues[m][:n], nil
 }
-
-func printerName(i int) string { return fmt.Sprint("label-", i+1) }
 
 func (w *ward) close() error {
 	err := w.stop()
-	for _, p := range w.printers {
-		err = errors.Join(err, p.Close())
+	for _, queues := range w.queues {
+		for _, q := range queues {
+			err = errors.Join(err, q.Close())
+		}
 	}
 	return err
 }
 
-// print runs lp n times, one after the other, and returns the time until the last label has arrived.
-func (w *ward) print(ctx context.Context, file string, n int) (time.Duration, error) {
+// A batch is jobs of one file. The printers get them in turn, and all get the same number.
+type batch struct {
+	model          *model
+	jobs, printers int
+	pages          int      // of each job
+	args           []string // of lp; the last one is the file
+}
+
+// print runs lp for one job after the other, and waits for their pages. The value of the sample is the time to the last one in ms.
+func (w *ward) print(ctx context.Context, b batch) (s sample, err error) {
+	queues, err := w.printers(b.model, b.printers)
+	if err != nil {
+		return s, err
+	}
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute) // the first PDF compiles the renderer
+	var waiting sync.WaitGroup
+	defer waiting.Wait()
 	defer cancel()
-	began := time.Now()
-	for i := range n {
-		args := []string{"-h", w.addr, "-d", printerName(i % wardPrinters), file}
-		if filepath.Base(file) == zplFile {
-			args = slices.Insert(args, 4, "-o", "raw")
-		}
-		lp := exec.CommandContext(ctx, "lp", args...)
-		lp.Env = append(os.Environ(), "CUPS_SERVER="+w.addr, "HOME="+filepath.Dir(file))
-		if out, err := lp.CombinedOutput(); err != nil {
-			return 0, fmt.Errorf("lp to %s: %w: %s", w.name, err, out)
-		}
-		w.printed[i%wardPrinters]++
+	pages, arrivals, failures := b.pages*b.jobs/b.printers, make([]arrival, len(queues)), make([]error, len(queues))
+	for i, q := range queues {
+		waiting.Go(func() { arrivals[i], failures[i] = q.await(ctx, pages) })
 	}
-	var took time.Duration
-	for i, p := range w.printers[:min(n, wardPrinters)] {
-		paper, err := p.Wait(ctx, func(paper []emulator.Page) bool { return len(labelsOf(paper)) >= w.printed[i] })
-		labels := labelsOf(paper)
-		if err != nil || len(labels) != w.printed[i] {
-			return 0, errors.Join(fmt.Errorf("%s has printed %d of %d labels on %s", w.name, len(labels), w.printed[i], printerName(i)), err)
+	cpu, began := load.TreeCPU(w.pids), time.Now()
+	for i := range b.jobs {
+		if _, err := w.tool(ctx, "lp", append([]string{"-d", queues[i%len(queues)].name}, b.args...)...); err != nil {
+			return s, err
 		}
-		took = max(took, labels[len(labels)-1].Time.Sub(began))
 	}
-	return took, nil
+	waiting.Wait()
+	var firsts []float64
+	for i, a := range arrivals {
+		if failures[i] != nil || a.pages != pages {
+			return s, errors.Join(fmt.Errorf("%s has printed %d of %d pages on %s", w.name, a.pages, pages, queues[i].name), failures[i])
+		}
+		firsts = append(firsts, a.first.Sub(began).Seconds()*1000)
+		s.value, s.bytes = max(s.value, a.last.Sub(began).Seconds()*1000), s.bytes+float64(a.bytes)
+	}
+	if err := sleep(ctx, settleTime); err != nil {
+		return s, err
+	}
+	s.first, s.cpu = slices.Min(firsts), (load.TreeCPU(w.pids)-cpu)*1e6/float64(b.jobs)
+	return s, w.awaitIdle(ctx)
 }
 
-// labelsOf leaves out the formats that print nothing, such as the one by which CUPS deletes its graphic.
-func labelsOf(paper []emulator.Page) (labels []emulator.Page) {
-	for _, p := range paper {
-		if bytes.Contains(p.Data, []byte("^FO")) {
-			labels = append(labels, p)
+// awaitIdle waits until all jobs have ended, so that the next one does not wait behind them.
+func (w *ward) awaitIdle(ctx context.Context) error {
+	for {
+		if jobs, err := w.tool(ctx, "lpstat", "-o"); err != nil || jobs == "" {
+			return err
+		}
+		if err := sleep(ctx, settleTime); err != nil {
+			return fmt.Errorf("wait for %s to end its jobs: %w", w.name, err)
 		}
 	}
-	return labels
 }
 
-const (
-	zplFile = "label.zpl"
-	pdfFile = "label.pdf"
-)
-
-// writeLabelFiles writes the same specimen label in both formats: six lines of text and a barcode.
-func writeLabelFiles(dir string) error {
-	var zpl, page strings.Builder
-	for i, line := range []string{"DOE, JANE", "Born 1970-01-01", "MRN 0012345678", "Ward 7, bed 12", "Serum, 5 ml", "Collected 03:10"} {
-		fmt.Fprintf(&zpl, "^FO50,%d^A0N,50,50^FD%s^FS", 60+80*i, line)
-		fmt.Fprintf(&page, "BT /F 18 Tf 18 %d Td (%s) Tj ET\n", 396-28*i, line)
+// tool runs a client of CUPS and returns its output.
+func (w *ward) tool(ctx context.Context, name string, args ...string) (string, error) {
+	cmd := exec.CommandContext(ctx, name, append([]string{"-h", w.addr}, args...)...)
+	cmd.Env = append(os.Environ(), "CUPS_SERVER="+w.addr, "HOME="+w.home)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("%s at %s: %w: %s", name, w.name, err, out)
 	}
-	x := 24
-	for i, width := range "2112322122221122321311233311212411121421121341112331112" { // bars and spaces, as in Code 128
-		if i%2 == 0 {
-			fmt.Fprintf(&page, "%d 60 %d 90 re f\n", x, 2*(width-'0'))
-		}
-		x += 2 * int(width-'0')
-	}
-	pdf := rendertest.Assemble("/Root 1 0 R", "<< /Type /Catalog /Pages 2 0 R >>", "<< /Type /Pages /Count 1 /Kids [3 0 R] >>",
-		"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 288 432] /Contents 4 0 R /Resources << /Font << /F 5 0 R >> >> >>",
-		fmt.Sprintf("<< /Length %d >>\nstream\n%sendstream", page.Len(), &page), "<< /Type /Font /Subtype /Type1 /BaseFont /Helvetica >>")
-	return errors.Join(os.WriteFile(filepath.Join(dir, pdfFile), pdf, 0o600),
-		os.WriteFile(filepath.Join(dir, zplFile), []byte("^XA"+zpl.String()+"^FO60,800^BY5^BCN,250^FD0012345678^FS^XZ\n"), 0o600))
+	return string(out), nil
 }

@@ -174,6 +174,9 @@ func (c *Scheduler) Tool(ctx context.Context, name string, arguments ...string) 
 	return string(out), nil
 }
 
+// PID returns the process id of the scheduler.
+func (c *Scheduler) PID() int { return c.daemon.Process.Pid }
+
 // children returns the processes that the scheduler has started.
 func (c *Scheduler) children() (pids []int) {
 	stats, _ := filepath.Glob("/proc/[0-9]*/stat")

@@ -1,0 +1,13 @@
+//go:build !unix
+
+package main
+
+import (
+	"context"
+	"errors"
+	"io"
+)
+
+func compareWithCUPS(context.Context, options, bool, io.Writer, io.Writer) error {
+	return errors.New("-cups and -labels need CUPS, which does not run on this system")
+}
