@@ -1,5 +1,11 @@
 package encode
 
+import (
+	"encoding/binary"
+	"math"
+	"math/bits"
+)
+
 // cell has the thresholds of a halftone: a pixel that is darker than its threshold is black. In each cell grow two dots, diagonal
 // to each other. At 600 dpi this gives 106 lines of dots per inch, which is usual for laser printers: they do not print single
 // pixels reliably.
@@ -24,26 +30,51 @@ func (p *picture) bits(out []byte, y, left int) []byte {
 	line := p.stored(y)[left:]
 	above, below := p.stored(max(y-1, 0))[left:], p.stored(min(y+1, p.height-1))[left:]
 	out = append(out[:0], make([]byte, (len(line)+7)/8)...)
-	for x, v := range line {
-		if v == 0xff {
-			continue
+	thresholds, anyStroke := &cell[y%8], uint(1)
+	if p.rulesOnly {
+		anyStroke = 0
+	}
+	for i := range out {
+		from, to := 8*i, min(8*i+8, len(line))
+		if to-from == 8 && binary.LittleEndian.Uint64(line[from:]) == math.MaxUint64 {
+			continue // most of a page is white
 		}
-		black := v < cell[y%8][x%8]
-		if black != (v < 0x80) {
-			before, after := line[max(x-1, 0)], line[min(x+1, len(line)-1)]
-			if max(before, after, above[x], below[x], v)-min(before, after, above[x], below[x], v) >= edge {
-				black = !black
+		var black, strokes uint // a bit for each pixel, the first one highest
+		for x := from; x < to; x++ {
+			v := uint(line[x])
+			before, after, up, down := uint(line[max(x-1, 0)]), uint(line[min(x+1, len(line)-1)]), uint(above[x]), uint(below[x])
+			darkest, lightest := min(before, after, up, down, v), max(before, after, up, down, v)
+			threshold := uint(thresholds[x%8])
+			if lightest-darkest >= edge {
+				threshold = 0x80
 			}
+			black = black<<1 | less(v, threshold)
+			// No pixel of a gray stroke has a solid neighbor, and each pixel of a rule has paper beside it.
+			strokes = strokes<<1 | less(v, blank)&less(solid, darkest)&(less(blank-1, lightest)|anyStroke)
 		}
-		// A rule has paper beside each of its pixels. Testing that first keeps photos fast.
-		if solid < v && v < blank && (!p.rulesOnly || max(line[max(x-1, 0)], line[min(x+1, len(line)-1)], above[x], below[x]) >= blank) {
-			if is, covered := p.stroke(left+x, y); is {
-				black = covered
-			}
+		black, strokes = black<<(8-(to-from)), strokes<<(8-(to-from))
+		if strokes != 0 && p.nearPaper(left+from, y) {
+			black = p.withStrokes(black, strokes, left+from, y)
 		}
-		if black {
-			out[x/8] |= 0x80 >> (x % 8)
-		}
+		out[i] = byte(black)
 	}
 	return out
+}
+
+// less returns 1 if one shade is darker than the other, else 0. It has no branch, which a photo would make unpredictable.
+func less(a, b uint) uint { return (a - b) >> (bits.UintSize - 1) }
+
+// withStrokes corrects the bits of the 8 pixels from x on, where they belong to gray strokes. It looks only at the candidates.
+func (p *picture) withStrokes(black, candidates uint, x, y int) uint {
+	for bit := uint(0x80); bit > 0; bit, x = bit>>1, x+1 {
+		if candidates&bit == 0 {
+			continue
+		}
+		if is, covered := p.stroke(x, y); covered {
+			black |= bit
+		} else if is {
+			black &^= bit
+		}
+	}
+	return black
 }

@@ -1,6 +1,9 @@
 package encode
 
-import "image"
+import (
+	"encoding/binary"
+	"image"
+)
 
 // A halftone needs an area. Of a line or a letter that is only a few dots thick, it leaves some specks or nothing. So on labels
 // and receipts such strokes are black if they lie on blank paper. On office paper that would darken fine backgrounds, so
@@ -22,6 +25,26 @@ func (p *picture) shade(x, y int) byte {
 		return 0xff
 	}
 	return p.stored(y)[x]
+}
+
+// nearPaper returns false if the 8 pixels from x on are too far from paper to belong to a stroke, as nearly all of a photo are.
+// It takes a fraction of the time that stroke needs to find that out.
+func (p *picture) nearPaper(x, y int) bool {
+	reach := (p.thickest + 1) / 2 // from any pixel of a stroke to the nearer side
+	from := x - reach
+	to := from + (8+2*reach+7)/8*8
+	if from < 0 || to > p.width || y < reach || y+reach >= p.height {
+		return true
+	}
+	for row := y - reach; row <= y+reach; row++ {
+		for pixels := p.stored(row)[from:to]; len(pixels) >= 8; pixels = pixels[8:] {
+			// A shade is blank if its four high bits are set.
+			if w := binary.LittleEndian.Uint64(pixels); w&(w<<1)&(w<<2)&(w<<3)&0x8080808080808080 != 0 {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // stroke reports whether a pixel belongs to a gray stroke, and if so, whether the stroke covers more than half of it.
