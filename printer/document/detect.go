@@ -237,7 +237,7 @@ const utf8Mark = "\xef\xbb\xbf"
 // Of the bytes of compressed data, one in twenty is another control character.
 func isLinePrinterText(head []byte) bool {
 	var padding, odd, solid int
-	for i := 0; i < len(head); i++ {
+	for i := skipPrintable(head, 0); i < len(head); i = skipPrintable(head, i+1) {
 		switch b := head[i]; {
 		case b == 0xff: // a letter in some code pages, and much of any bitmap
 			solid++

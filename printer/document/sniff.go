@@ -86,8 +86,8 @@ func isZPL(head []byte) bool {
 // isText reports whether head has no control characters except those of a line printer. Bytes beyond ASCII may belong
 // to any 8-bit code page.
 func isText(head []byte) bool {
-	for _, b := range head {
-		if b < ' ' && b != '\t' && b != '\n' && b != '\r' && b != '\f' && b != '\b' && b != 0x1a || b == 0x7f {
+	for i := skipPrintable(head, 0); i < len(head); i = skipPrintable(head, i+1) {
+		if b := head[i]; b < ' ' && b != '\t' && b != '\n' && b != '\r' && b != '\f' && b != '\b' && b != 0x1a || b == 0x7f {
 			return false
 		}
 	}
