@@ -24,7 +24,12 @@ func (m *router) handle(r route, h nethttp.Handler) {
 func (m *router) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 	escaped := r.URL.EscapedPath()
 	clean := cleanPath(escaped)
-	match := m.match(r.Method, clean)
+	var match *mux.RouteMatch
+	if clean == r.URL.Path && !strings.Contains(clean, "%") { // nearly always; it saves a second request
+		match = m.matchRequest(r)
+	} else {
+		match = m.match(r.Method, clean)
+	}
 	switch {
 	case r.RequestURI == "*": // net/http has already answered OPTIONS *
 		if r.ProtoAtLeast(1, 1) {
@@ -50,8 +55,13 @@ func (m *router) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 
 // match returns the route for a method and an escaped path, or nil. Its variables are still escaped.
 func (m *router) match(method, escaped string) *mux.RouteMatch {
+	return m.matchRequest(&nethttp.Request{Method: method, URL: &url.URL{Path: normalizeEscapes(escaped)}})
+}
+
+// matchRequest looks only at the method and at r.URL.Path.
+func (m *router) matchRequest(r *nethttp.Request) *mux.RouteMatch {
 	var match mux.RouteMatch
-	if !m.routes.Match(&nethttp.Request{Method: method, URL: &url.URL{Path: normalizeEscapes(escaped)}}, &match) {
+	if !m.routes.Match(r, &match) {
 		return nil
 	}
 	return &match
