@@ -4,7 +4,10 @@
 // nothing: a barcode is a row of equally long bars that, like their spaces, are one to four modules wide.
 package barcode
 
-import "image"
+import (
+	"bytes"
+	"image"
+)
 
 // Zoom is how many times finer than the dots bars are measured.
 const Zoom = 16
@@ -107,6 +110,9 @@ func alike(a, b byte) bool { return max(a, b)-min(a, b) < 0x30 }
 // extent returns the rows around r that look like it.
 func (v view) extent(r row) image.Rectangle {
 	same := func(y int) bool {
+		if v.dx == 1 && 0 <= y && y < v.height && bytes.Equal(v.pix[y*v.dy:][r.left:r.right], v.pix[r.y*v.dy:][r.left:r.right]) {
+			return true // as in all barcodes that are not scanned
+		}
 		return v.all(image.Rect(r.left, y, r.right, y+1), func(x int, shade byte) bool { return alike(shade, *v.at(x, r.y)) })
 	}
 	e := image.Rect(r.left, r.y, r.right, r.y+1)

@@ -27,14 +27,15 @@ func (v view) redraw(c code, y int) image.Rectangle {
 	area := old.Union(image.Rect(left, old.Min.Y, left+dots*c.modules, old.Max.Y))
 	line := make([]byte, area.Dx())
 	for y := area.Min.Y; y < area.Max.Y; y++ {
-		for i := range line { // stretch the row
-			line[i] = 0xff
-			if x := int(c.left + (float64(area.Min.X+i-left)+0.5)*c.module()/float64(dots)); old.Min.X <= x && x < old.Max.X {
-				line[i] = *v.at(x, y)
-			}
-		}
-		if bars.Min.Y <= y && y < bars.Max.Y {
+		if y == bars.Min.Y { // the other rows of the bars are the same
 			c.paint(line, left-area.Min.X, dots)
+		} else if y < bars.Min.Y || y >= bars.Max.Y {
+			for i := range line { // stretch the row
+				line[i] = 0xff
+				if x := int(c.left + (float64(area.Min.X+i-left)+0.5)*c.module()/float64(dots)); old.Min.X <= x && x < old.Max.X {
+					line[i] = *v.at(x, y)
+				}
+			}
 		}
 		for i, shade := range line {
 			*v.at(area.Min.X+i, y) = shade
