@@ -36,8 +36,14 @@ func (p *picture) bits(out []byte, y, left int) []byte {
 	}
 	for i := range out {
 		from, to := 8*i, min(8*i+8, len(line))
-		if to-from == 8 && binary.LittleEndian.Uint64(line[from:]) == math.MaxUint64 {
-			continue // most of a page is white
+		if to-from == 8 {
+			// Most of a page is white, and pure black and white stay as they are.
+			if w := binary.BigEndian.Uint64(line[from:]); w == math.MaxUint64 {
+				continue
+			} else if low := w & 0x0101010101010101; low*0xff == w {
+				out[i] = ^byte(low * 0x0102040810204080 >> 56) // gathers a bit of each pixel
+				continue
+			}
 		}
 		var black, strokes uint // a bit for each pixel, the first one highest
 		for x := from; x < to; x++ {

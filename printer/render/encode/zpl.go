@@ -26,21 +26,22 @@ func (l zpl) page(w *bufio.Writer, p *picture, _ bool) {
 	_, _ = fmt.Fprintf(w, "^XA^PW%d^LL%d^PON^LH0,0^PMN%s", p.width, p.height, set)
 	row := (p.width + 7) / 8
 	lines := max(zplFieldBytes/row, 1)
+	z := zlib.NewWriter(nil) // one for all bands: it takes most of a megabyte
 	for top := 0; top < p.height; top += lines {
 		bottom := min(top+lines, p.height)
 		_, _ = fmt.Fprintf(w, "^FO0,%d^GFA,%d,%[2]d,%d,", top, row*(bottom-top), row)
-		writeZ64(w, p, top, bottom)
+		writeZ64(w, z, p, top, bottom)
 		_, _ = w.WriteString("^FS")
 	}
 	_, _ = w.WriteString("^XZ\n" + undo)
 }
 
 // writeZ64 writes the lines from top to before bottom as the data of a graphic field.
-func writeZ64(w *bufio.Writer, p *picture, top, bottom int) {
+func writeZ64(w *bufio.Writer, z *zlib.Writer, p *picture, top, bottom int) {
 	_, _ = w.WriteString(":Z64:")
 	var sum crc16
 	text := base64.NewEncoder(base64.StdEncoding, io.MultiWriter(w, &sum))
-	z := zlib.NewWriter(text)
+	z.Reset(text)
 	var bits []byte
 	for y := top; y < bottom; y++ {
 		bits = p.bits(bits, y, 0)
