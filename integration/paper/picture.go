@@ -14,19 +14,19 @@ import (
 )
 
 // Picture returns what a sheet shows that printq has drawn, in PWG raster, PCL XL, PCL 5, ZPL or ESC/POS. It knows just what printq writes.
-// If the sheet is incomplete, so is the picture.
+// If the sheet is incomplete, so is the picture. In PCL 5 and PCL XL it ends with what is painted, not with the paper.
 func Picture(sheet []byte) (*image.Gray, error) {
 	switch {
 	case bytes.HasPrefix(sheet, []byte("PwgRaster")):
 		return pwgPicture(sheet)
+	case bytes.Contains(sheet[:min(len(sheet), 256)], xlOrientation): // before the others: its data may hold any bytes
+		return xlPicture(sheet)
 	case bytes.Contains(sheet, []byte("^GFA")):
 		return zplPicture(sheet)
 	case bytes.Contains(sheet, rollImage):
 		return rollPicture(sheet), nil
 	case bytes.Contains(sheet, []byte("\x1b*r1A")):
 		return pclPicture(sheet)
-	case bytes.Contains(sheet, []byte("\xf8\x67\xb0")):
-		return xlPicture(sheet)
 	}
 	return nil, fmt.Errorf("a sheet begins with %.20q", sheet)
 }
@@ -129,9 +129,12 @@ func rollPicture(sheet []byte) *image.Gray {
 	return pictureOf(lines)
 }
 
-// pclPicture reads the commands ESC *b#Y, which leaves out lines, and ESC *b#W, which is followed by a line.
+// pclPicture reads the commands ESC *b#Y, which leaves out lines, ESC *b#M, which chooses the compression, and ESC *b#W, which is
+// followed by a line.
 func pclPicture(sheet []byte) (*image.Gray, error) {
 	var lines [][]byte
+	var bits []byte
+	mode := 2
 	_, rest, _ := bytes.Cut(sheet, []byte("\x1b*b2M"))
 	for {
 		var n int
@@ -140,33 +143,37 @@ func pclPicture(sheet []byte) (*image.Gray, error) {
 			return pictureOf(lines), nil // the end of the page, or of what has arrived
 		}
 		rest = rest[bytes.IndexByte(rest, command)+1:]
-		if command == 'Y' {
-			lines = append(lines, make([][]byte, n)...)
-			continue
+		switch command {
+		case 'Y':
+			lines, bits = append(lines, make([][]byte, n)...), nil
+		case 'M':
+			mode = n
+		default:
+			n = min(n, len(rest))
+			if mode == 2 {
+				bits = unpack(rest[:n])
+			} else {
+				bits = applyDelta(bits, rest[:n])
+			}
+			lines, rest = append(lines, fromBits(bits)), rest[n:]
 		}
-		n = min(n, len(rest))
-		lines = append(lines, fromBits(unpack(rest[:n])))
-		rest = rest[n:]
 	}
 }
 
-// xlPicture reads the blocks of a gray image. Each has the attributes StartLine, BlockHeight and CompressMode, and the operator
-// ReadImage with its data.
-func xlPicture(sheet []byte) (*image.Gray, error) {
-	const block = 2*5 + 4 + 1 + 5
-	at := bytes.Index(sheet, []byte("\xf8\x6c")) // SourceWidth
-	width := int(binary.LittleEndian.Uint16(sheet[at-2:]))
-	_, rest, _ := bytes.Cut(sheet, []byte("\xf8\x67\xb0")) // DestinationSize, BeginImage
-	var lines [][]byte
-	for len(rest) > block && rest[0] == 0xc1 {
-		size := int(binary.LittleEndian.Uint32(rest[block-4:]))
-		data := unpack(rest[block:min(block+size, len(rest))])
-		for l := range slices.Chunk(data, (width+3)&^3) {
-			lines = append(lines, l[:min(len(l), width)])
+// applyDelta changes a line as PCL's compression mode 3 says.
+func applyDelta(line, delta []byte) []byte {
+	for at := 0; len(delta) > 0; {
+		n, offset := int(delta[0]>>5)+1, int(delta[0]&31)
+		delta = delta[1:]
+		for more := offset == 31; more && len(delta) > 0; delta = delta[1:] {
+			offset, more = offset+int(delta[0]), delta[0] == 255
 		}
-		rest = rest[min(block+size, len(rest)):]
+		at, n = at+offset, min(n, len(delta))
+		line = append(line, make([]byte, max(0, at+n-len(line)))...)
+		at += copy(line[at:], delta[:n])
+		delta = delta[n:]
 	}
-	return pictureOf(lines), nil
+	return line
 }
 
 // unpack reads runs as in TIFF's PackBits.

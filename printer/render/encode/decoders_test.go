@@ -25,27 +25,36 @@ type decoder struct {
 	color  bool
 	dpi    int
 	decode func(t *testing.T, file string) []image.Image
+	plain  bool
 }
 
 // Ghostscript gets the size of the page in pixels, because its own A4 is narrower by half a pixel.
 var decoders = []decoder{
-	{document.PWG, false, 150, rasterToPDF},
-	{document.PWG, true, 150, rasterToPDF},
-	{document.URF, false, 150, rasterToPDF},
-	{document.URF, true, 150, rasterToPDF},
-	{document.PostScript, false, 150, ghostscript("gs", 150, "pnggray", "-g1240x1754", "-dFIXEDMEDIA")},
-	{document.PostScript, true, 150, ghostscript("gs", 150, "png16m", "-g1240x1754", "-dFIXEDMEDIA")},
-	{document.PCLXL, false, 300, ghostscript("gpcl6", 300, "pnggray")},
-	{document.PCLXL, true, 300, ghostscript("gpcl6", 300, "png16m")},
-	{document.PCL, false, 300, ghostscript("gpcl6", 300, "pnggray")},
+	{document.PWG, false, 150, rasterToPDF, false},
+	{document.PWG, true, 150, rasterToPDF, false},
+	{document.URF, false, 150, rasterToPDF, false},
+	{document.URF, true, 150, rasterToPDF, false},
+	{document.PostScript, false, 150, ghostscript("gs", 150, "pnggray", "-g1240x1754", "-dFIXEDMEDIA"), false},
+	{document.PostScript, false, 150, ghostscript("gs", 150, "pnggray", "-g1240x1754", "-dFIXEDMEDIA"), true},
+	{document.PostScript, true, 150, ghostscript("gs", 150, "png16m", "-g1240x1754", "-dFIXEDMEDIA"), false},
+	{document.PostScript, true, 150, ghostscript("gs", 150, "png16m", "-g1240x1754", "-dFIXEDMEDIA"), true},
+	{document.PCLXL, false, 300, ghostscript("gpcl6", 300, "pnggray"), false},
+	{document.PCLXL, false, 300, ghostscript("gpcl6", 300, "pnggray"), true},
+	{document.PCLXL, true, 300, ghostscript("gpcl6", 300, "png16m"), false},
+	{document.PCLXL, true, 300, ghostscript("gpcl6", 300, "png16m"), true},
+	{document.PCL, false, 300, ghostscript("gpcl6", 300, "pnggray"), false},
+	{document.PCL, false, 300, ghostscript("gpcl6", 300, "pnggray"), true},
 }
 
 // seen has the hashes of the documents that GhostPCL has printed right. Debian does not have it: docs/testing.md says how to try
 // it again when a document has changed.
 var seen = map[string]string{
-	"pcl":       "c133ced57892f4f3bd4202bf5dd7ae79b0c9121a8bba97524b24bf9f0d2cbc9e",
-	"pxl":       "6e0db863a925580303403cd02a114461ba4c057f9ca302c4fec9482d2fb8bad9",
-	"pxl/color": "716cad3097c5b47e69a5b92094c56a482955f96e88e7258917676b0a4176de26",
+	"pcl":             "d4340878674e3d07ff992e662892185761599729b172a648dd76ed9319c6633e",
+	"pcl/plain":       "c133ced57892f4f3bd4202bf5dd7ae79b0c9121a8bba97524b24bf9f0d2cbc9e",
+	"pxl":             "8d5f54c1aecce574bc882108e88b5f8413403b3529e6a6db048beaf3e90e5032",
+	"pxl/plain":       "6e0db863a925580303403cd02a114461ba4c057f9ca302c4fec9482d2fb8bad9",
+	"pxl/color":       "304c8aa9a3f0cb65d8b474c1e06570bf4fd7e74098d7e744bd2a8b5d3394fa1a",
+	"pxl/color/plain": "716cad3097c5b47e69a5b92094c56a482955f96e88e7258917676b0a4176de26",
 }
 
 // TestDecoders compares what programs that others wrote make of a document with its pictures.
@@ -55,8 +64,12 @@ func TestDecoders(t *testing.T) {
 	}
 	for _, d := range decoders {
 		name := testName(d.format, d.color)
+		if d.plain {
+			name += "/plain"
+		}
 		t.Run(name, func(t *testing.T) {
 			s := a4(d.format, d.dpi, d.color)
+			s.Plain = d.plain
 			pages := []image.Image{chart(s, 0), chart(s, 1)}
 			data := write(t, s, pages...)
 			if hash := fmt.Sprintf("%x", sha256.Sum256(data)); seen[name] != "" && seen[name] != hash {
@@ -73,6 +86,12 @@ func TestDecoders(t *testing.T) {
 			for i, p := range pages {
 				if d.format == document.PCL {
 					compareDots(t, p.(*image.Gray), got[i])
+				} else if d.format == document.PCLXL && !d.plain {
+					sheet := image.NewRGBA(got[i].Bounds())
+					draw.Draw(sheet, sheet.Rect, got[i], image.Point{}, draw.Src)
+					if err := unlike(p, sheet); err != nil {
+						t.Error(err)
+					}
 				} else {
 					compare(t, p, got[i])
 				}
@@ -166,6 +185,12 @@ func run(t *testing.T, name string, args ...string) []byte {
 // compare checks that two pictures are the same, whatever their type.
 func compare(t *testing.T, want, got image.Image) {
 	t.Helper()
+	compareWithin(t, want, got, 0)
+}
+
+// compareWithin is compare with a tolerance for each value.
+func compareWithin(t *testing.T, want, got image.Image, tolerance byte) {
+	t.Helper()
 	if got.Bounds().Dx() != want.Bounds().Dx() || want.Bounds().Dy()-got.Bounds().Dy() > 1 {
 		t.Fatalf("the size is %v, want %v", got.Bounds(), want.Bounds())
 	}
@@ -174,7 +199,7 @@ func compare(t *testing.T, want, got image.Image) {
 	draw.Draw(b, b.Rect, got, image.Point{}, draw.Src)
 	wrong := 0
 	for i := range a.Pix {
-		if a.Pix[i] != b.Pix[i] {
+		if max(a.Pix[i], b.Pix[i])-min(a.Pix[i], b.Pix[i]) > tolerance {
 			if wrong++; wrong == 1 {
 				t.Errorf("at %d, %d: got %v, want %v", i/4%a.Rect.Dx(), i/4/a.Rect.Dx(), b.Pix[i/4*4:][:4], a.Pix[i/4*4:][:4])
 			}

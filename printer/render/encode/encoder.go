@@ -36,6 +36,9 @@ type Setup struct {
 	// Darkness is IPP's print-darkness, from -100 to 100, and Speed its print-speed, in hundredths of a millimeter per second.
 	// Only label printers have them. 0: as the printer is set.
 	Darkness, Speed int `json:",omitempty"`
+	// Plain sends each page of PostScript or PCL XL as one image with all its shades, and PCL 5 without delta rows. That takes many
+	// more bytes, but asks less of a printer's firmware.
+	Plain bool `json:",omitempty"`
 }
 
 // IPP's values of sides.

@@ -68,11 +68,17 @@ func (l pcl) page(w *bufio.Writer, p *picture, back bool) {
 	}
 	left := l.left()
 	_, _ = w.WriteString("\x1b*p0x0Y\x1b*r1A\x1b*b2M")
-	blank := 0
-	var line, packed []byte
+	blank, mode := 0, pclPackBits
+	paper := bytes.Repeat([]byte{0xff}, p.width)
+	above := make([]byte, (p.width-left+7)/8)
+	var line []byte
+	var packed [pclDeltaRow + 1][]byte // the line in each mode
 	for y := range p.height {
-		line = p.bits(line, y, left)
-		black := bytes.TrimRight(line, "\x00")
+		var black []byte
+		if !bytes.Equal(p.stored(y), paper) {
+			line = p.bits(line, y, left)
+			black = bytes.TrimRight(line, "\x00")
+		}
 		if len(black) == 0 {
 			blank++
 			continue
@@ -80,10 +86,45 @@ func (l pcl) page(w *bufio.Writer, p *picture, back bool) {
 		if blank > 0 {
 			_, _ = fmt.Fprintf(w, "\x1b*b%dY", blank)
 			blank = 0
+			clear(above) // as the printer does
 		}
-		packed = packBits.pack(packed[:0], black, 1)
-		_, _ = fmt.Fprintf(w, "\x1b*b%dW", len(packed))
-		_, _ = w.Write(packed)
+		packed[pclPackBits] = packBits.pack(packed[pclPackBits][:0], black, 1)
+		if !l.Plain {
+			packed[pclDeltaRow] = deltaRow(packed[pclDeltaRow][:0], line, above)
+			if other := pclPackBits + pclDeltaRow - mode; len(packed[other])+len("\x1b*b2M") < len(packed[mode]) {
+				mode = other
+				_, _ = fmt.Fprintf(w, "\x1b*b%dM", mode)
+			}
+			copy(above, line)
+		}
+		_, _ = fmt.Fprintf(w, "\x1b*b%dW", len(packed[mode]))
+		_, _ = w.Write(packed[mode])
 	}
 	_, _ = w.WriteString("\x1b*rC\f")
+}
+
+// Compression modes. Every printer since the LaserJet III has both.
+const pclPackBits, pclDeltaRow = 2, 3
+
+// deltaRow appends the bytes of a line that differ from those above. Up to eight follow a command, which holds their number and how
+// many were passed over.
+func deltaRow(out, line, above []byte) []byte {
+	for at, done := 0, 0; at < len(line); {
+		if line[at] == above[at] {
+			at++
+			continue
+		}
+		n := 1
+		for n < 8 && at+n < len(line) && line[at+n] != above[at+n] {
+			n++
+		}
+		out = append(out, byte((n-1)<<5|min(at-done, 31)))
+		for more := at - done - 31; more >= 0; more -= 255 {
+			out = append(out, byte(min(more, 255)))
+		}
+		out = append(out, line[at:at+n]...)
+		at += n
+		done = at
+	}
+	return out
 }

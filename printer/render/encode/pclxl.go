@@ -38,7 +38,9 @@ const (
 
 // Attributes.
 const (
+	xlPaletteDepth         = 2
 	xlColorSpace           = 3
+	xlPaletteData          = 6
 	xlMediaSize            = 37
 	xlMediaSource          = 38
 	xlMediaType            = 39
@@ -97,16 +99,12 @@ func (l pclXL) header() []byte {
 func (pclXL) footer() []byte { return xlStream(nil).do(xlCloseDataSource).do(xlEndSession) }
 
 func (l pclXL) page(w *bufio.Writer, p *picture, back bool) {
-	x := l.sheet(back).do(xlBeginPage)
-	space := 1 // gray
-	if l.Color {
-		space = 2 // RGB
+	_, _ = w.Write(l.sheet(back).do(xlBeginPage))
+	images := xlImages{w: w, mosaic: newMosaic(p, l.Setup)}
+	for _, a := range images.patches {
+		images.paint(a)
 	}
-	x = x.byte(xlColorSpace, space).do(xlSetColorSpace).point(xlPoint, 0, 0).do(xlSetCursor)
-	x = x.byte(xlColorMapping, 0).byte(xlColorDepth, 2).uint16(xlSourceWidth, p.width).uint16(xlSourceHeight, p.height)
-	_, _ = w.Write(x.point(xlDestinationSize, p.width, p.height).do(xlBeginImage))
-	xlImage(w, p)
-	_, _ = w.Write([]byte{xlEndImage, xlEndPage})
+	_ = w.WriteByte(xlEndPage)
 }
 
 // sheet returns the attributes of BeginPage.
@@ -141,20 +139,50 @@ func (l pclXL) sheet(back bool) xlStream {
 	return x
 }
 
-// xlImage writes the lines of an image in blocks. Their length is known only when they are compressed.
-func xlImage(w *bufio.Writer, p *picture) {
-	line := make([]byte, (p.width*p.depth+3)&^3) // lines are padded to four bytes
-	height := max(1, pageBuffer/len(line))
-	var packed []byte
-	for y := 0; y < p.height; y += height {
-		n := min(height, p.height-y)
-		packed = packed[:0]
+// xlImages writes the patches of a page.
+type xlImages struct {
+	w *bufio.Writer
+	*mosaic
+	padded, packed []byte
+}
+
+// Values of attributes.
+const (
+	xlGray, xlRGB       = 1, 2
+	xlDirect, xlIndexed = 0, 1
+	xl1Bit, xl8Bit      = 0, 2
+)
+
+func (s *xlImages) paint(a patch) {
+	size := a.size()
+	x, mapping, depth, length := xlStream(nil).byte(xlColorSpace, xlGray), xlDirect, xl8Bit, size.X*a.depth()
+	if a.color {
+		x = xlStream(nil).byte(xlColorSpace, xlRGB)
+	} else if a.step == 0 {
+		x = x.byte(xlPaletteDepth, xl8Bit).text(xlPaletteData, "\xff\x00") // white and black
+		mapping, depth, length = xlIndexed, xl1Bit, (size.X+7)/8
+	}
+	x = x.do(xlSetColorSpace).point(xlPoint, a.Min.X, a.Min.Y).do(xlSetCursor)
+	x = x.byte(xlColorMapping, mapping).byte(xlColorDepth, depth).uint16(xlSourceWidth, size.X).uint16(xlSourceHeight, size.Y)
+	dots := size.Mul(max(a.step, 1))
+	_, _ = s.w.Write(x.point(xlDestinationSize, dots.X, dots.Y).do(xlBeginImage))
+	s.writeLines(a, length)
+	_ = s.w.WriteByte(xlEndImage)
+}
+
+// writeLines writes lines of that many bytes in blocks. Their length is known only when they are compressed.
+func (s *xlImages) writeLines(a patch, length int) {
+	s.padded = append(s.padded[:0], make([]byte, (length+3)&^3)...) // to four bytes
+	lines, height := a.size().Y, max(1, pageBuffer/len(s.padded))
+	for y := 0; y < lines; y += height {
+		n := min(height, lines-y)
+		s.packed = s.packed[:0]
 		for i := range n {
-			copy(line, p.line(y+i))
-			packed = packBits.pack(packed, line, 1)
+			copy(s.padded, s.row(a, y+i))
+			s.packed = packBits.pack(s.packed, s.padded, 1)
 		}
 		x := xlStream(nil).uint16(xlStartLine, y).uint16(xlBlockHeight, n).byte(xlCompressMode, 1).do(xlReadImage)
-		_, _ = w.Write(binary.LittleEndian.AppendUint32(append(x, 0xfa), uint32(len(packed))))
-		_, _ = w.Write(packed)
+		_, _ = s.w.Write(binary.LittleEndian.AppendUint32(append(x, 0xfa), uint32(len(s.packed))))
+		_, _ = s.w.Write(s.packed)
 	}
 }

@@ -3,9 +3,11 @@ package encode
 import (
 	"bufio"
 	"cmp"
-	"compress/zlib"
 	"encoding/ascii85"
 	"fmt"
+	"io"
+
+	"github.com/klauspost/compress/zlib"
 )
 
 // postScript writes PostScript. Printers need level 3, which they have had since 1997, because level 2 cannot decompress what
@@ -58,24 +60,77 @@ func (l *postScript) page(w *bufio.Writer, p *picture, back bool) {
 	if l.Mixed && !back { // setpagedevice begins a new sheet
 		_, _ = fmt.Fprintf(w, "%%%%BeginPageSetup\n<<%s >> setpagedevice\n%%%%EndPageSetup\n", l.pageDevice())
 	}
-	space, decode := "Gray", "0 1"
-	if l.Color {
+	_, _ = fmt.Fprintf(w, "gsave 72 %d div dup scale\n", l.DPI) // the unit is a dot
+	images := psImages{w: w, mosaic: newMosaic(p, l.Setup)}
+	for _, a := range images.patches {
+		images.paint(a)
+	}
+	_, _ = w.WriteString("grestore showpage\n")
+}
+
+// psImages writes the patches of a page. It reuses its compressors, because a renderer collects no garbage within a sheet.
+type psImages struct {
+	w *bufio.Writer
+	*mosaic
+	fax         fax
+	flate       *zlib.Writer
+	differences []byte
+}
+
+// paint writes an image. Its data begins after exec, and flushfile reads its end. restore frees the memory of the filters.
+func (s *psImages) paint(a patch) {
+	space, depth, decode, filter, operator := "Gray", 8, "0 1", "/FlateDecode", "image"
+	if a.color {
 		space, decode = "RGB", "0 1 0 1 0 1"
 	}
-	// Each pixel of the picture becomes one of the printer's. The data begins after exec, and flushfile reads its end.
-	_, _ = fmt.Fprintf(w, `gsave 72 %d div dup scale /Device%s setcolorspace
-/data currentfile /ASCII85Decode filter def
-{ << /ImageType 1 /Width %d /Height %d /ImageMatrix [1 0 0 -1 0 %[4]d] /BitsPerComponent 8 /Decode [%s]
-/DataSource data /FlateDecode filter >> image data flushfile } exec
-`, l.DPI, space, p.width, p.height, decode)
-	text := ascii85.NewEncoder(&wrapper{w: w})
-	z, _ := zlib.NewWriterLevel(text, zlib.BestSpeed)
-	for y := range p.height {
-		_, _ = z.Write(p.line(y))
+	size, scale := a.size(), 1/float64(max(a.step, 1))
+	if a.step == 0 {
+		depth, operator = 1, "imagemask" // paints the zeros, as which the filter delivers black
+		filter = fmt.Sprintf("<< /K -1 /Columns %d /Rows %d >> /CCITTFaxDecode", size.X, size.Y)
+	} else if a.step > 1 {
+		filter = fmt.Sprintf("<< /Predictor 11 /Columns %d /Colors %d >> /FlateDecode", size.X, a.depth())
 	}
-	_ = z.Close()
+	_, _ = fmt.Fprintf(s.w, `save /Device%s setcolorspace /data currentfile /ASCII85Decode filter def
+{ << /ImageType 1 /Width %d /Height %d /ImageMatrix [%g 0 0 %g %g %g] /BitsPerComponent %d /Decode [%s]
+/DataSource data %s filter >> %s data flushfile } exec
+`, space, size.X, size.Y, scale, -scale, float64(-a.Min.X)*scale, float64(s.height-a.Min.Y)*scale, depth, decode, filter, operator)
+	text := ascii85.NewEncoder(&wrapper{w: s.w})
+	if a.step == 0 {
+		s.writeBits(text, a)
+	} else {
+		s.writeShades(text, a)
+	}
 	_ = text.Close()
-	_, _ = w.WriteString("~>\ngrestore showpage\n")
+	_, _ = s.w.WriteString("~>\nrestore\n")
+}
+
+func (s *psImages) writeBits(w io.Writer, a patch) {
+	s.fax.begin(a.Dx())
+	for y := range a.Dy() {
+		s.fax.add(s.row(a, y))
+	}
+	_, _ = w.Write(s.fax.end())
+}
+
+func (s *psImages) writeShades(w io.Writer, a patch) {
+	if s.flate == nil {
+		s.flate, _ = zlib.NewWriterLevel(w, zlib.BestSpeed) // the level is valid
+	}
+	s.flate.Reset(w)
+	for y := range a.size().Y {
+		line := s.row(a, y)
+		if a.step > 1 { // smooth shades differ little from their left neighbors
+			const sub = 1 // PNG's name for this predictor
+			s.differences = append(append(s.differences[:0], sub), line...)
+			rest := s.differences[1+a.depth():]
+			for i := range rest {
+				rest[i] -= line[i]
+			}
+			line = s.differences
+		}
+		_, _ = s.flate.Write(line)
+	}
+	_ = s.flate.Close()
 }
 
 // A wrapper breaks text into lines. Each begins with a space, because one that begins with %% would be taken for a comment.

@@ -1,0 +1,90 @@
+package paper
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"image"
+	"slices"
+)
+
+// xlOrientation is the first attribute of a page.
+var xlOrientation = []byte("\xc0\x00\xf8\x28")
+
+// Attributes of PCL XL.
+const (
+	xlColorSpace, xlPaletteData, xlPoint = 3, 6, 76
+	xlColorDepth, xlDestinationSize      = 98, 103
+	xlSourceWidth, xlStartLine           = 108, 109
+)
+
+// An xlPage follows the operators of one page of PCL XL. Of RGB it keeps green.
+type xlPage struct {
+	attributes [256][]byte // the last value of each
+	lines      [][]byte
+}
+
+func xlPicture(sheet []byte) (*image.Gray, error) {
+	var p xlPage
+	var value []byte
+	rest := sheet[bytes.Index(sheet, xlOrientation):]
+	take := func(n int) []byte { // zeros after the end of an incomplete sheet
+		taken := append(slices.Clip(rest[:min(n, len(rest))]), make([]byte, max(0, min(n, 4)-len(rest)))...)
+		rest = rest[min(n, len(rest)):]
+		return taken
+	}
+	for len(rest) > 0 {
+		switch tag := take(1)[0]; tag {
+		case 0xc0, 0xc1, 0xd1, 0xd5:
+			value = take(map[byte]int{0xc0: 1, 0xc1: 2, 0xd1: 4, 0xd5: 8}[tag])
+		case 0xc8:
+			value = take(int(take(2)[1]))
+		case 0xf8:
+			p.attributes[take(1)[0]] = value
+		case 0xfa: // only ReadImage has data
+			p.readImage(unpack(take(int(binary.LittleEndian.Uint32(take(4))))))
+		case 0x43, 0x6a, 0x6b, 0xb0, 0xb1, 0xb2:
+		case 0x44: // EndPage
+			rest = nil
+		default:
+			return nil, fmt.Errorf("PCL XL has the unknown tag %#x", tag)
+		}
+	}
+	return pictureOf(p.lines), nil
+}
+
+// number returns the first or the second number of an attribute.
+func (p *xlPage) number(attribute byte, i int) int {
+	return int(binary.LittleEndian.Uint16(append(slices.Clip(p.attributes[attribute]), 0)[2*i:]))
+}
+
+func (p *xlPage) readImage(data []byte) {
+	width, bits := p.number(xlSourceWidth, 0), 8
+	if p.number(xlColorSpace, 0) == 2 {
+		bits = 24
+	} else if p.number(xlColorDepth, 0) == 0 {
+		bits = 1
+	}
+	step := p.number(xlDestinationSize, 0) / width
+	left, y := p.number(xlPoint, 0), p.number(xlPoint, 1)+step*p.number(xlStartLine, 0)
+	for length := (width*bits + 31) / 32 * 4; len(data) >= length; data = data[length:] {
+		for range step {
+			line := p.line(y, left+width*step)[left:]
+			for x := range width * step {
+				if i := x / step; bits == 1 {
+					line[x] = p.attributes[xlPaletteData][data[i/8]>>(7-i%8)&1]
+				} else {
+					line[x] = data[i*bits/8+bits/24]
+				}
+			}
+			y++
+		}
+	}
+}
+
+// line returns a line of at least that width.
+func (p *xlPage) line(y, width int) []byte {
+	p.lines = append(p.lines, make([][]byte, max(0, y+1-len(p.lines)))...)
+	p.lines[y] = append(p.lines[y], bytes.Repeat([]byte{0xff}, max(0, width-len(p.lines[y])))...)
+	return p.lines[y]
+}

@@ -1,0 +1,221 @@
+package encode
+
+import (
+	"bytes"
+	"encoding/binary"
+	"image"
+	"math/bits"
+)
+
+// tileSize is the width and height of a tile, in dots. A line of its bits is a uint32.
+const tileSize = 32
+
+// A tile is a square of a picture, with what it takes to print it. The zero value is blank paper.
+type tile struct {
+	// step is 0 if the tile has no shades. Otherwise a pixel is sent for each square of step by step dots.
+	step  uint8
+	color bool
+	// black has the dots of a tile without shades, the leftmost in the highest bit. It is nil if there are none.
+	black *[tileSize]uint32
+}
+
+const (
+	// fineDPI is the resolution from which letters look better without their gray edges.
+	fineDPI = 300
+	// reach is how far from an anti-aliased pixel its edge may be.
+	reach = 2
+	// A shade that is within tint of black or white counts as the color of ink or paper, and one within fringe as the outer part
+	// of an edge.
+	tint, fringe = 0x18, 0x40
+	// contrast is the least difference between the two sides of an edge.
+	contrast = 0x60
+	// A tile with more shaded pixels than maxEdges shows a fine texture, whose brightness depends on them.
+	maxEdges = tileSize * tileSize * 3 / 8
+)
+
+// A window holds a tile in gray, with a margin of reach.
+type window [windowSize * windowSize]byte
+
+const windowSize = tileSize + 2*reach
+
+// white is a line of a blank tile, in gray or in color.
+var white = bytes.Repeat([]byte{0xff}, 4*tileSize)
+
+// span returns a part of a line as it is in the image.
+func (p *picture) span(y, left, right int) []byte {
+	size := p.pixelSize()
+	return p.pix[y*p.stride:][left*size : right*size]
+}
+
+// pixelSize returns the bytes of a pixel in the image.
+func (p *picture) pixelSize() int { return p.depth + p.depth/3 }
+
+func (p *picture) bounds() image.Rectangle { return image.Rect(0, 0, p.width, p.height) }
+
+// survey looks at a row of tiles line by line, which is much faster than tile by tile. It sets step to 1 in those that are not blank,
+// and color.
+func (p *picture) survey(tiles []tile, top int) {
+	for y := top; y < min(top+tileSize, p.height); y++ {
+		line, length := p.span(y, 0, p.width), tileSize*p.pixelSize()
+		for i := range tiles {
+			t, part := &tiles[i], line[i*length:min((i+1)*length, len(line))]
+			if t.step == 0 && !isBlank(part) {
+				t.step = 1
+			}
+			if t.step > 0 && p.depth == 3 && !t.color {
+				t.color = hasColor(part)
+			}
+		}
+	}
+}
+
+func isBlank(part []byte) bool {
+	if len(part) == tileSize {
+		word := binary.LittleEndian.Uint64
+		return word(part)&word(part[8:])&word(part[16:])&word(part[24:]) == 1<<64-1
+	}
+	return bytes.Equal(part, white[:len(part)])
+}
+
+func hasColor(part []byte) bool {
+	var differ uint64 // red from green, and green from blue
+	for ; len(part) >= 8; part = part[8:] {
+		two := binary.LittleEndian.Uint64(part)
+		differ |= two ^ two>>8
+	}
+	return differ&0xffff0000ffff != 0 || len(part) > 0 && (part[0] != part[1] || part[1] != part[2])
+}
+
+// classify completes a tile that survey has found not to be blank.
+func (p *picture) classify(t *tile, r image.Rectangle, dpi int) {
+	if !t.color {
+		var w window
+		p.fill(&w, r)
+		if black, ok := w.threshold(r.Size(), dpi >= fineDPI); ok {
+			*t = tile{black: new(black)}
+			return
+		}
+	}
+	t.step = uint8(p.step(r, dpi))
+}
+
+// fill copies an area and its margin to a window. There is paper all around the picture.
+func (p *picture) fill(w *window, r image.Rectangle) {
+	outer := r.Inset(-reach)
+	in := outer.Intersect(p.bounds())
+	if in.Dx() < windowSize || in.Dy() < windowSize {
+		for rest := w[:]; len(rest) > 0; {
+			rest = rest[copy(rest, white):]
+		}
+	}
+	for y := in.Min.Y; y < in.Max.Y; y++ {
+		from, to := p.span(y, in.Min.X, in.Max.X), w[(y-outer.Min.Y)*windowSize+in.Min.X-outer.Min.X:][:in.Dx()]
+		if p.depth == 1 {
+			copy(to, from)
+			continue
+		}
+		for ; len(to) >= 4; from, to = from[16:], to[4:] {
+			from := from[:16]
+			to[0], to[1], to[2], to[3] = from[1], from[5], from[9], from[13]
+		}
+		for x := range to {
+			to[x] = from[4*x+1]
+		}
+	}
+}
+
+// threshold returns the dots that are more than half covered. It fails unless all shades are the anti-aliased edges of black on
+// white, or of white on black. So gray text, gray areas and lines that would vanish keep their shades.
+func (w *window) threshold(size image.Point, dropEdges bool) (black [tileSize]uint32, ok bool) {
+	const ones = 0x0101010101010101
+	shaded := 0
+	for y := range size.Y {
+		for x := 0; x < size.X; x += 8 {
+			at := (y+reach)*windowSize + reach + x
+			eight := binary.LittleEndian.Uint64(w[at:])
+			light := eight >> 7 & ones
+			black[y] |= uint32((light^ones)*0x8040201008040201>>56) << (24 - x) // gathers a bit from each byte
+			for shades := eight ^ light*0xff; shades != 0; {
+				i := bits.TrailingZeros64(shades) / 8
+				if shaded++; !dropEdges || shaded > maxEdges || !w.isEdge(at+i) {
+					return black, false
+				}
+				shades &^= 0xff << (8 * i)
+			}
+		}
+	}
+	return black, shaded == 0 || w.hasInkAndPaper()
+}
+
+// isEdge reports whether a pixel lies between a dot that gets black and one that stays white.
+func (w *window) isEdge(at int) bool {
+	v := int(w[at]) // min and max of bytes would compile to branches
+	left, right, above, below := int(w[at-1]), int(w[at+1]), int(w[at-windowSize]), int(w[at+windowSize])
+	if divides(min(v, left, right, above, below), max(v, left, right, above, below)) {
+		return true
+	}
+	distance := 1
+	if v < fringe || v > 0xff-fringe { // the tip of a serif, or of the gap between two strokes
+		distance = reach
+	}
+	darkest, lightest := v, v
+	for y := -distance; y <= distance; y++ {
+		for _, v := range w[at+y*windowSize-distance:][:2*distance+1] {
+			darkest, lightest = min(darkest, int(v)), max(lightest, int(v))
+		}
+	}
+	return divides(darkest, lightest)
+}
+
+func divides(dark, light int) bool { return dark < 0x80 && light >= 0x80 && light-dark >= contrast }
+
+func (w *window) hasInkAndPaper() bool {
+	if bytes.IndexByte(w[:], 0) >= 0 && bytes.IndexByte(w[:], 0xff) >= 0 { // a fast way for most text
+		return true
+	}
+	ink, paper := false, false
+	for _, v := range w {
+		if ink, paper = ink || v <= tint, paper || v >= 0xff-tint; ink && paper {
+			return true
+		}
+	}
+	return false
+}
+
+// coarser lists the resolutions to which shades are reduced, with the difference between dots that is given up for each. A
+// halftone of 106 to 150 lines per inch shows no more than 300 pixels per inch, except at sharp edges.
+var coarser = [...]struct{ ppi, difference int }{{150, 6}, {300, 48}}
+
+// step returns how many dots across can share a pixel: a power of two.
+func (p *picture) step(r image.Rectangle, dpi int) int {
+	for _, c := range coarser {
+		if step := min(1<<bits.Len(uint(dpi/c.ppi))/2, tileSize); step > 1 && p.isEven(r, step, c.difference) {
+			return step
+		}
+	}
+	return 1
+}
+
+// isEven reports whether each dot is near the first one of its square. On white paper faint marks count, too.
+func (p *picture) isEven(r image.Rectangle, step, difference int) bool {
+	size := p.pixelSize()
+	for y := r.Min.Y; y < r.Max.Y; y++ {
+		first, line := p.span(y&^(step-1), r.Min.X, r.Max.X), p.span(y, r.Min.X, r.Max.X)
+		if y%step != 0 && bytes.Equal(first, line) {
+			continue
+		}
+		within := (step - 1) * size // the bits of an index that count pixels in a square
+		for i, v := range line {
+			d := int(v) - int(first[i&^within])
+			if uint(d+coarser[0].difference) <= uint(2*coarser[0].difference) {
+				continue
+			}
+			if at := i &^ (size - 1); max(d, -d) > difference || isWhite(line[at:at+size]) || isWhite(first[at&^within:][:size]) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func isWhite(pixel []byte) bool { return pixel[0]&pixel[len(pixel)/4]&pixel[len(pixel)/2] >= 0xfc }
