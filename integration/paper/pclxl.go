@@ -16,17 +16,21 @@ const (
 	xlColorSpace, xlPaletteData, xlPoint = 3, 6, 76
 	xlColorDepth, xlDestinationSize      = 98, 103
 	xlSourceWidth, xlStartLine           = 108, 109
+	xlCharCode, xlFontName               = 162, 168
+	xlTextData, xlXSpacingData           = 171, 175
 )
 
 // An xlPage follows the operators of one page of PCL XL. Of RGB it keeps green.
 type xlPage struct {
 	attributes [256][]byte // the last value of each
 	lines      [][]byte
+	chars      map[string][]byte // by the name of the font and the code
 }
 
 func xlPicture(sheet []byte) (*image.Gray, error) {
-	var p xlPage
+	p := xlPage{chars: map[string][]byte{}}
 	var value []byte
+	var operator byte
 	rest := sheet[bytes.Index(sheet, xlOrientation):]
 	take := func(n int) []byte { // zeros after the end of an incomplete sheet
 		taken := append(slices.Clip(rest[:min(n, len(rest))]), make([]byte, max(0, min(n, 4)-len(rest)))...)
@@ -37,13 +41,21 @@ func xlPicture(sheet []byte) (*image.Gray, error) {
 		switch tag := take(1)[0]; tag {
 		case 0xc0, 0xc1, 0xd1, 0xd5:
 			value = take(map[byte]int{0xc0: 1, 0xc1: 2, 0xd1: 4, 0xd5: 8}[tag])
-		case 0xc8:
-			value = take(int(take(2)[1]))
+		case 0xc8, 0xc9: // arrays of one and of two bytes
+			value = take(int(take(2)[1]) * int(tag-0xc7))
 		case 0xf8:
 			p.attributes[take(1)[0]] = value
-		case 0xfa: // only ReadImage has data
-			p.readImage(unpack(take(int(binary.LittleEndian.Uint32(take(4))))))
-		case 0x43, 0x6a, 0x6b, 0xb0, 0xb1, 0xb2:
+		case 0xfa:
+			data := take(int(binary.LittleEndian.Uint32(take(4))))
+			if operator == 0xb1 { // ReadImage
+				p.readImage(unpack(data))
+			} else if operator == 0x53 { // ReadChar
+				p.chars[p.char(p.attributes[xlCharCode][0])] = data
+			}
+		case 0xa8:
+			p.text()
+		case 0x43, 0x4f, 0x50, 0x51, 0x52, 0x53, 0x54, 0x63, 0x6a, 0x6b, 0x6f, 0x7c, 0xb0, 0xb1, 0xb2:
+			operator = tag
 		case 0x44: // EndPage
 			rest = nil
 		default:
@@ -53,7 +65,7 @@ func xlPicture(sheet []byte) (*image.Gray, error) {
 	return pictureOf(p.lines), nil
 }
 
-// number returns the first or the second number of an attribute.
+// number returns one of the numbers of an attribute.
 func (p *xlPage) number(attribute byte, i int) int {
 	return int(binary.LittleEndian.Uint16(append(slices.Clip(p.attributes[attribute]), 0)[2*i:]))
 }
@@ -79,6 +91,25 @@ func (p *xlPage) readImage(data []byte) {
 			}
 			y++
 		}
+	}
+}
+
+func (p *xlPage) char(code byte) string { return fmt.Sprint(p.attributes[xlFontName], code) }
+
+// text prints bitmap characters whose origin is their top left corner.
+func (p *xlPage) text() {
+	left, top := p.number(xlPoint, 0), p.number(xlPoint, 1)
+	for i, code := range p.attributes[xlTextData] {
+		char := p.chars[p.char(code)]
+		width, y := int(binary.BigEndian.Uint16(char[6:])), top
+		for bits := range slices.Chunk(char[10:], (width+7)/8) {
+			line := p.line(y, left+width)[left:]
+			for x, v := range fromBits(bits)[:width] {
+				line[x] &= v
+			}
+			y++
+		}
+		left += p.number(xlXSpacingData, i)
 	}
 }
 

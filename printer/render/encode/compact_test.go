@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"fmt"
 	"image"
+	"image/color"
 	"image/draw"
+	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -96,7 +98,8 @@ func setupFor(format string, dpi int, picture image.Image) encode.Setup {
 }
 
 // printed returns what becomes of a picture in a language, and the bytes that it takes. PCL XL is read by GhostPCL if that is there.
-func printed(t *testing.T, s encode.Setup, picture image.Image) (image.Image, int) {
+// Ghostscript and GhostPCL get other pages before it.
+func printed(t *testing.T, s encode.Setup, picture image.Image, before ...image.Image) (image.Image, int) {
 	t.Helper()
 	data, size := write(t, s, picture), picture.Bounds().Size()
 	program, device := "gs", "pgmraw"
@@ -114,14 +117,19 @@ func printed(t *testing.T, s encode.Setup, picture image.Image) (image.Image, in
 		device = "ppmraw"
 	}
 	file := filepath.Join(t.TempDir(), "document")
-	if err := os.WriteFile(file, data, 0o600); err != nil {
+	if err := os.WriteFile(file, write(t, s, append(before, picture)...), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"-q", "-dNOPAUSE", fmt.Sprint("-r", s.DPI), "-sDEVICE=" + device, "-o", "-", file}
+	args := []string{"-q", "-dNOPAUSE", fmt.Sprint("-r", s.DPI), "-sDEVICE=" + device, "-o", file + "%d", file}
 	if program == "gs" {
 		args = append([]string{fmt.Sprintf("-g%dx%d", size.X, size.Y), "-dFIXEDMEDIA"}, args...)
 	}
-	header, dots, _ := bytes.Cut(run(t, program, args...), []byte("\n255\n"))
+	run(t, program, args...)
+	page, err := os.ReadFile(fmt.Sprint(file, 1+len(before)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	header, dots, _ := bytes.Cut(page, []byte("\n255\n"))
 	if _, err := fmt.Sscan(string(header[bytes.LastIndexByte(header, '\n')+1:]), &size.X, &size.Y); err != nil {
 		t.Fatalf("%s wrote %.200q", program, header)
 	}
@@ -280,5 +288,41 @@ func TestCorpusCompact(t *testing.T) {
 	}
 	if t.Log(compared, "pages"); compared == 0 {
 		t.Error("nothing was compared")
+	}
+}
+
+// Marks that recur are sent once, as the glyphs of fonts. Every dot stays where it is, also on the next page, which has other glyphs.
+func TestLetters(t *testing.T) {
+	const shapes = 300 // more than one font holds
+	random := rand.New(rand.NewPCG(1, 2))
+	page := func() *image.Gray {
+		p := image.NewGray(image.Rect(0, 0, 2480, 3508))
+		draw.Draw(p, p.Rect, image.White, image.Point{}, draw.Src)
+		black := func(r image.Rectangle) { draw.Draw(p, r, image.Black, image.Point{}, draw.Src) }
+		var strokes [shapes][3]image.Rectangle // of each shape: they may touch, or lie within each other's bounds
+		for i := range 3 * shapes {
+			at := image.Pt(random.IntN(8), random.IntN(8))
+			strokes[i/3][i%3] = image.Rectangle{at, at.Add(image.Pt(2+random.IntN(12)*(i%2), 2+random.IntN(24)))}
+		}
+		for i := range 80 * 75 {
+			for _, r := range strokes[random.IntN(shapes)] {
+				black(r.Add(image.Pt(i%80*31, i/80*40)))
+			}
+		}
+		black(image.Rect(33, 1000, 2480, 1003)) // too large for a letter, and so are those that it touches
+		black(image.Rect(2470, 3480, 2480, 3500))
+		draw.Draw(p, image.Rect(500, 510, 700, 610), image.NewUniform(color.Gray{0xc0}), image.Point{}, draw.Src)
+		return p
+	}
+	first, second := page(), page()
+	for format, font := range map[string]string{document.PostScript: "definefont", document.PCLXL: "\xf8\xa9\x4f"} {
+		s := a4(format, 300, false)
+		if n := bytes.Count(write(t, s, first), []byte(font)); n < 2 {
+			t.Errorf("%s: the page has %d fonts", format, n)
+		}
+		got, _ := printed(t, s, second, first)
+		if err := unlike(second, got); err != nil {
+			t.Errorf("%s: %v", format, err)
+		}
 	}
 }

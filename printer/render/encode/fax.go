@@ -54,7 +54,7 @@ func (f *fax) begin(width int) {
 
 // add compresses a line. It is padded to four bytes with 0, which is white.
 func (f *fax) add(dots []byte) {
-	f.findChanges(dots)
+	f.line = findChanges(f.line[:0], dots, f.width)
 	// The names are those of T.6: a0 is the position, a1 the next change in this line, and b1 the next such change above.
 	for a0, a, b := -1, 0, 0; a0 < f.width; {
 		for b = max(b-2, 0)&^1 | a&1; f.above[b] <= a0; b += 2 {
@@ -77,20 +77,20 @@ func (f *fax) add(dots []byte) {
 	f.above, f.line = f.line, f.above
 }
 
-// findChanges ends the changes with some at the end of the line, so that there is always a next one of each color.
-func (f *fax) findChanges(dots []byte) {
-	f.line = f.line[:0]
+// findChanges appends where the color of a line changes, first to black. Three more changes are at its end, so that there is always a
+// next one of each color.
+func findChanges(out []int, dots []byte, width int) []int {
 	var before uint32
 	for i := 0; i < len(dots); i += 4 {
 		word := binary.BigEndian.Uint32(dots[i:])
 		for changes := word ^ (word>>1 | before<<31); changes != 0; {
 			x := bits.LeadingZeros32(changes)
-			f.line = append(f.line, 8*i+x)
+			out = append(out, 8*i+x)
 			changes &^= 1 << 31 >> x
 		}
 		before = word
 	}
-	f.line = append(f.line, f.width, f.width, f.width)
+	return append(out, width, width, width)
 }
 
 func (f *fax) run(color, dots int) {

@@ -38,12 +38,14 @@ type mosaic struct {
 	tiles   []tile // row by row
 	// patches are painted in this order. Those with shades may cover white parts of the others.
 	patches []patch
+	fonts   []font // are printed last
 	pixels  []byte // of the last line
 	sums    []uint32
 }
 
 // newMosaic leaves out blank paper, and has shades only where they are needed. With Setup.Plain it has one patch for the whole sheet.
-func newMosaic(p *picture, s Setup) *mosaic {
+// repeats is how often the glyphs of a page must occur on average for fonts to be smaller than an image in the printer's language.
+func newMosaic(p *picture, s Setup, repeats int) *mosaic {
 	m := &mosaic{picture: p, columns: (p.width + tileSize - 1) / tileSize}
 	if s.Plain {
 		m.patches = []patch{{p.bounds(), 1, s.Color}}
@@ -59,10 +61,14 @@ func newMosaic(p *picture, s Setup) *mosaic {
 		}
 	}
 	m.spreadColor()
+	m.joinFlat()
 	shaded := m.shaded()
 	for n := 2; len(shaded) > maxPatches && n < 2*m.columns; n *= 2 {
 		m.group(n)
 		shaded = m.shaded()
+	}
+	if slices.Contains([]int{300, 600, 1200}, s.DPI) { // those of bitmap fonts
+		m.fonts = m.takeLetters(repeats)
 	}
 	m.patches = append(m.black(), shaded...)
 	return m
@@ -109,6 +115,23 @@ func (t tile) isMostlyBlack() bool {
 	return n > tileSize*tileSize/2
 }
 
+// joinFlat gives flat tiles the resolution of those beside them. They compress to fewer bytes than another image would take.
+func (m *mosaic) joinFlat() {
+	join := func(t *tile, beside tile) {
+		if t.flat && beside.step > 0 {
+			t.step = min(t.step, beside.step)
+		}
+	}
+	for row := range slices.Chunk(m.tiles, m.columns) {
+		for i := 1; i < len(row); i++ {
+			join(&row[i], row[i-1])
+		}
+		for i := len(row) - 1; i > 0; i-- {
+			join(&row[i-1], row[i])
+		}
+	}
+}
+
 // group makes every n tiles of a row alike if one of them has shades.
 func (m *mosaic) group(n int) {
 	for row := range slices.Chunk(m.tiles, m.columns) {
@@ -137,7 +160,7 @@ func (m *mosaic) shaded() (patches []patch) {
 			continue
 		}
 		a := patch{m.area(i), int(t.step), t.color}
-		for (i+1)%m.columns != 0 && m.tiles[i+1] == t {
+		for (i+1)%m.columns != 0 && m.tiles[i+1].step == t.step && m.tiles[i+1].color == t.color {
 			i++
 		}
 		a.Max = m.area(i).Max

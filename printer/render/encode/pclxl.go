@@ -87,6 +87,11 @@ func (x xlStream) text(attribute byte, s string) xlStream {
 	return x.set(attribute, append([]byte{0xc8, 0xc0, byte(len(s))}, s...)...)
 }
 
+// data appends the data of the operator before it.
+func (x xlStream) data(b []byte) xlStream {
+	return append(binary.LittleEndian.AppendUint32(append(x, 0xfa), uint32(len(b))), b...)
+}
+
 func (x xlStream) do(operator byte) xlStream { return append(x, operator) }
 
 // header begins a session whose unit is a dot. It asks for no error reports: a printed one would be taken for a page.
@@ -100,11 +105,17 @@ func (pclXL) footer() []byte { return xlStream(nil).do(xlCloseDataSource).do(xlE
 
 func (l pclXL) page(w *bufio.Writer, p *picture, back bool) {
 	_, _ = w.Write(l.sheet(back).do(xlBeginPage))
-	images := xlImages{w: w, mosaic: newMosaic(p, l.Setup)}
+	images := xlImages{w: w, mosaic: newMosaic(p, l.Setup, 2)}
 	for _, a := range images.patches {
 		images.paint(a)
 	}
+	for i, f := range images.fonts {
+		_, _ = w.Write(xlStream(nil).defineFont(i, f.glyphs, l.DPI).print(i, f.words))
+	}
 	_ = w.WriteByte(xlEndPage)
+	for i := range images.fonts { // the next page uses their names again
+		_, _ = w.Write(xlStream(nil).fontName(i).do(xlRemoveFont))
+	}
 }
 
 // sheet returns the attributes of BeginPage.

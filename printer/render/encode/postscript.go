@@ -6,6 +6,7 @@ import (
 	"encoding/ascii85"
 	"fmt"
 	"io"
+	"strconv"
 
 	"github.com/klauspost/compress/zlib"
 )
@@ -61,11 +62,42 @@ func (l *postScript) page(w *bufio.Writer, p *picture, back bool) {
 		_, _ = fmt.Fprintf(w, "%%%%BeginPageSetup\n<<%s >> setpagedevice\n%%%%EndPageSetup\n", l.pageDevice())
 	}
 	_, _ = fmt.Fprintf(w, "gsave 72 %d div dup scale\n", l.DPI) // the unit is a dot
-	images := psImages{w: w, mosaic: newMosaic(p, l.Setup)}
+	images := psImages{w: w, mosaic: newMosaic(p, l.Setup, 8)}
 	for _, a := range images.patches {
 		images.paint(a)
 	}
+	for _, f := range images.fonts {
+		psText(w, f, p.height)
+	}
 	_, _ = w.WriteString("grestore showpage\n")
+}
+
+// psFont begins a Type 3 font whose unit is a dot. Each of its glyphs has a width, a height and bits, and hangs below its origin.
+const psFont = `save 0 setgray /Letters << /FontType 3 /FontMatrix [1 0 0 1 0 0] /FontBBox [0 0 0 0] /Encoding [0 1 255 { 3 string cvs cvn } for]
+/BuildChar { exch /Glyphs get exch %d sub get aload pop 3 1 roll
+0 0 0 3 index neg 5 index 0 setcachedevice true [1 0 0 -1 0 0] 5 -1 roll imagemask } bind
+/Glyphs [
+`
+
+// psText defines a font, prints its words on a page of that height, and forgets it.
+func psText(w *bufio.Writer, f font, height int) {
+	_, _ = fmt.Fprintf(w, psFont, firstCode)
+	var b []byte
+	for _, g := range f.glyphs {
+		b = append(b[:0], make([]byte, ascii85.MaxEncodedLen(len(g.bits)))...)
+		_, _ = fmt.Fprintf(w, "[%d %d <~", g.size.X, g.size.Y)
+		_, _ = (&wrapper{w: w}).Write(b[:ascii85.Encode(b, g.bits)])
+		_, _ = w.WriteString("~>]\n")
+	}
+	_, _ = w.WriteString("] >> definefont setfont\n")
+	for _, t := range f.words {
+		b = fmt.Appendf(b[:0], "%d %d moveto <%x>\n[", t.at.X, height-t.at.Y, t.codes)
+		for _, advance := range t.advances {
+			b = append(strconv.AppendInt(b, int64(advance), 10), ' ')
+		}
+		_, _ = w.Write(append(b[:len(b)-1], "] xshow\n"...))
+	}
+	_, _ = w.WriteString("restore\n")
 }
 
 // psImages writes the patches of a page. It reuses its compressors, because a renderer collects no garbage within a sheet.

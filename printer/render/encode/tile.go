@@ -15,6 +15,7 @@ type tile struct {
 	// step is 0 if the tile has no shades. Otherwise a pixel is sent for each square of step by step dots.
 	step  uint8
 	color bool
+	flat  bool // it has one shade
 	// black has the dots of a tile without shades, the leftmost in the highest bit. It is nil if there are none.
 	black *[tileSize]uint32
 }
@@ -96,7 +97,17 @@ func (p *picture) classify(t *tile, r image.Rectangle, dpi int) {
 			return
 		}
 	}
-	t.step = uint8(p.step(r, dpi))
+	t.step, t.flat = uint8(p.step(r, dpi)), p.isFlat(r)
+}
+
+func (p *picture) isFlat(r image.Rectangle) bool {
+	first, size := p.span(r.Min.Y, r.Min.X, r.Max.X), p.pixelSize()
+	for y := r.Min.Y + 1; y < r.Max.Y; y++ {
+		if !bytes.Equal(first, p.span(y, r.Min.X, r.Max.X)) {
+			return false
+		}
+	}
+	return bytes.Equal(first[size:], first[:len(first)-size])
 }
 
 // fill copies an area and its margin to a window. There is paper all around the picture.
