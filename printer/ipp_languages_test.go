@@ -11,8 +11,10 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/integration/emulator"
+	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/ipp"
+	"printq/printer/reach"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 )
@@ -92,4 +94,24 @@ func TestRecordedPageLanguages(t *testing.T) {
 		languages[cmp.Or(ipp.Describe(encoded).Drawing.Format, "none")]++
 	}
 	expect(t, fmt.Sprint(languages), fmt.Sprint(map[string]int{document.PCLXL: 13, "none": 29}))
+}
+
+func TestIPPPlainImages(t *testing.T) {
+	t.Parallel()
+	emulated := emulator.NewIPP(emulator.IPPOptions{Formats: []string{document.PCLXL}})
+	t.Cleanup(func() { _ = emulated.Close() })
+	uri, err := emulated.Start()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for query, want := range map[string]bool{"": false, "?images=plain": true} {
+		address, err := ipp.Parse(uri + query)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := ipp.New(address, reach.Unlimited(), ipp.Options{}).Open(t.Context(), device.Opening{})
+		if err != nil || s.Drawing.Format != document.PCLXL || s.Drawing.Plain != want {
+			t.Errorf("%q: pages are rendered as %+v: %v", query, s.Drawing, err)
+		}
+	}
 }

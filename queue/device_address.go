@@ -85,16 +85,19 @@ func canonicalHost(host string) string {
 
 // devicesVersion returns the cluster version from which all members can drive the devices; 0: any. Apply takes every
 // scheme and option, so requests are checked before they are proposed.
-func devicesVersion(uris []string) uint32 {
+func devicesVersion(uris []string) (version uint32) {
 	for _, uri := range uris {
 		scheme, rest, _ := strings.Cut(uri, ":")
 		_, query, _ := strings.Cut(rest, "?")
 		options, _ := url.ParseQuery(query) // a malformed query is refused where devices are opened
-		if slices.Contains([]string{"http", "https", "lpd"}, strings.ToLower(scheme)) || options.Has("poll") || options.Has("snmp") {
-			return FleetVersion
+		switch {
+		case options.Has("images"):
+			return ClientVersion
+		case slices.Contains([]string{"http", "https", "lpd"}, strings.ToLower(scheme)) || options.Has("poll") || options.Has("snmp"):
+			version = FleetVersion
 		}
 	}
-	return 0
+	return version
 }
 
 // addressOf parses a device's URI. Of its query only member=N counts; which schemes exist is not checked here.

@@ -42,6 +42,7 @@ func TestNewDevicesNeedTheirVersion(t *testing.T) {
 		"socket://h?status=zpl": 0, "ipp://h/poll": 0,
 		"LPD://h/q": FleetVersion, "http://h/p": FleetVersion, "https://h/p": FleetVersion,
 		"socket://h?poll=off": FleetVersion, "socket://h?snmp=1161": FleetVersion,
+		"socket://h?images=plain": ClientVersion, "lpd://h/q?images=plain": ClientVersion,
 	} {
 		if got := VersionOf(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"tray:/a", uri}})); got != want {
 			t.Errorf("%s needs version %d, want %d", uri, got, want)

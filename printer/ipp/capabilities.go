@@ -39,6 +39,7 @@ func (p *Printer) Open(ctx context.Context, o device.Opening) (device.State, err
 		return device.State{}, err
 	}
 	s := c.state()
+	s.Drawing.Plain = p.address.Plain
 	s.Class, s.Mark, s.Identity, s.Copies = p.class(c), device.Mark{Closed: true}, c.text("printer-uuid"), c.maxCopies()
 	s.About, s.Capabilities = clip(p.describe(c), 1023), c.encoded
 	if o.Recall != nil && s.Class == queue.WholeJob {

@@ -29,6 +29,8 @@ type Address struct {
 	CA string
 	// Blind says that the printer's list of jobs cannot be relied on.
 	Blind bool
+	// Plain asks for plain images in pages that are rendered as PostScript or PCL.
+	Plain bool
 }
 
 // Parse parses a device URI:
@@ -37,7 +39,7 @@ type Address struct {
 //	ipps://…                        TLS from the first byte
 //	http://…, https://…             the same, but the default ports are 80 and 443
 //
-// The options are class=blind, and with ipps also pin=SHA256 and ca=FILE.
+// The options are class=blind and images=plain, and with ipps also pin=SHA256 and ca=FILE.
 func Parse(uri string) (Address, error) {
 	u, err := url.Parse(uri)
 	if err != nil {
@@ -89,8 +91,12 @@ func (a *Address) option(name, value string) (err error) {
 		if a.Blind = value == "blind"; !a.Blind {
 			return fmt.Errorf("class must be blind or left out, got %s", value)
 		}
+	case "images":
+		if a.Plain = value == "plain"; !a.Plain && value != "compact" {
+			return fmt.Errorf("images must be compact or plain, got %s", value)
+		}
 	default:
-		return fmt.Errorf("unknown option %q: the options of an IPP printer are member, poll, pin, ca and class", name)
+		return fmt.Errorf("unknown option %q: the options of an IPP printer are member, poll, images, pin, ca and class", name)
 	}
 	return nil
 }

@@ -25,6 +25,7 @@ func TestParse(t *testing.T) {
 		{uri: "ipps://h/p?ca=", wrong: "name a file"},
 		{uri: "ipp://h/p?member=0", wrong: "member"},
 		{uri: "ipp://h/p?class=fenced", wrong: "blind"},
+		{uri: "ipp://h/p?images=small", wrong: "compact or plain"},
 		{uri: "ipp://h/p?color=1", wrong: "unknown option"},
 		{uri: "ipp://h/p#x", wrong: "fragment"},
 		{uri: "ipp://h/" + strings.Repeat("x", 1023), wrong: "1023"},

@@ -82,3 +82,12 @@ func TestNoSettingsInRawJob(t *testing.T) {
 		t.Errorf("%q and %q are added", before, after)
 	}
 }
+
+func TestPlainImages(t *testing.T) {
+	for query, want := range map[string]bool{"speaks=ps": false, "speaks=ps&images=compact": false, "images=plain": true} {
+		d := withOptions(t, query).Describe([]string{document.PCL}, answersPJL).Drawing.For(map[string]string{"media": "na_letter_8.5x11in"})
+		if d.Format == "" || d.Plain != want {
+			t.Errorf("%s: pages are rendered as %+v", query, d)
+		}
+	}
+}

@@ -93,6 +93,7 @@ func (o *Options) drawing(speaks []string) device.Drawing {
 	}
 	drawing := languages[speaks[0]].drawing
 	drawing.Color, drawing.DPI = o.Color && encode.Color(drawing.Format), cmp.Or(o.DPI, drawing.DPI)
+	drawing.Plain = o.Plain
 	drawing, _ = drawing.Loaded(o.Media)
 	return drawing
 }
