@@ -58,6 +58,9 @@ func (p *picture) bounds() image.Rectangle { return image.Rect(0, 0, p.width, p.
 func (p *picture) survey(tiles []tile, top int) {
 	for y := top; y < min(top+tileSize, p.height); y++ {
 		line, length := p.span(y, 0, p.width), tileSize*p.pixelSize()
+		if line[0] == 0xff && bytes.Equal(line[1:], line[:len(line)-1]) { // all white
+			continue
+		}
 		for i := range tiles {
 			t, part := &tiles[i], line[i*length:min((i+1)*length, len(line))]
 			if t.step == 0 && !isBlank(part) {
@@ -92,7 +95,7 @@ func (p *picture) classify(t *tile, r image.Rectangle, dpi int) {
 	if !t.color {
 		var w window
 		p.fill(&w, r)
-		if black, ok := w.threshold(r.Size(), dpi >= fineDPI); ok {
+		if black, ok := w.threshold(r.Dy(), dpi >= fineDPI); ok {
 			*t = tile{black: new(black)}
 			return
 		}
@@ -137,25 +140,38 @@ func (p *picture) fill(w *window, r image.Rectangle) {
 
 // threshold returns the dots that are more than half covered. It fails unless all shades are the anti-aliased edges of black on
 // white, or of white on black. So gray text, gray areas and lines that would vanish keep their shades.
-func (w *window) threshold(size image.Point, dropEdges bool) (black [tileSize]uint32, ok bool) {
-	const ones = 0x0101010101010101
+func (w *window) threshold(height int, dropEdges bool) (black [tileSize]uint32, ok bool) {
 	shaded := 0
-	for y := range size.Y {
-		for x := 0; x < size.X; x += 8 {
-			at := (y+reach)*windowSize + reach + x
-			eight := binary.LittleEndian.Uint64(w[at:])
-			light := eight >> 7 & ones
-			black[y] |= uint32((light^ones)*0x8040201008040201>>56) << (24 - x) // gathers a bit from each byte
-			for shades := eight ^ light*0xff; shades != 0; {
-				i := bits.TrailingZeros64(shades) / 8
-				if shaded++; !dropEdges || shaded > maxEdges || !w.isEdge(at+i) {
-					return black, false
-				}
-				shades &^= 0xff << (8 * i)
+	for y := range height {
+		at := (y+reach)*windowSize + reach
+		line := (*[tileSize]byte)(w[at:])
+		if isBlank(line[:]) {
+			continue
+		}
+		dark, shades := sortDots(line)
+		black[y], shaded = dark, shaded+bits.OnesCount32(shades)
+		if shaded > maxEdges || shaded > 0 && !dropEdges {
+			return black, false
+		}
+		for ; shades != 0; shades &= shades - 1 {
+			if !w.isEdge(at + tileSize - 1 - bits.TrailingZeros32(shades)) {
+				return black, false
 			}
 		}
 	}
 	return black, shaded == 0 || w.hasInkAndPaper()
+}
+
+// sortDots returns a bit for each pixel that is dark, and for each that is neither black nor white. It takes eight at a time.
+func sortDots(line *[tileSize]byte) (dark, shades uint32) {
+	const ones, low, gather = 0x0101010101010101, 0x7f7f7f7f7f7f7f7f, 0x8040201008040201 // a product has a bit of each byte at its top
+	for x := 0; x < tileSize; x += 8 {
+		eight := binary.LittleEndian.Uint64(line[x:])
+		light := eight >> 7 & ones
+		between := (eight ^ light*0xff + low) >> 7 & ones
+		dark, shades = dark<<8|uint32((light^ones)*gather>>56), shades<<8|uint32(between*gather>>56)
+	}
+	return dark, shades
 }
 
 // isEdge reports whether a pixel lies between a dot that gets black and one that stays white.
