@@ -153,7 +153,7 @@ func lines(size int) string {
 	return fmt.Sprintf("BT /F %d Tf 5 85 Td 13 TL %s ET", size, strings.Repeat("(The quick brown fox jumps over 1,234 dogs.) Tj T* ", 7))
 }
 
-// Pages take fewer bytes than as plain images, and show the same.
+// Pages take fewer bytes than as plain images, and show the same. The preview has the same dots.
 func TestCompact(t *testing.T) {
 	r := rendertest.New(t, render.Options{Children: 1})
 	const ramp = "q 200 0 0 100 0 0 cm BI /W 3 /H 2 /BPC 8 /CS /RGB /I true /F /AHx ID 000000 808080 ff0000 000000 2040f0 ffffff>\nEI Q"
@@ -172,7 +172,8 @@ func TestCompact(t *testing.T) {
 		{name: "shaded box", content: ".9 g 0 45 200 50 re f 0 g " + lines(11), percent: 90},
 		{name: "photo", content: ramp, color: true, percent: 50},
 	} {
-		picture := drawn(t, r, c.content, render.Look{DPI: 600, Gray: !c.color})
+		look := render.Look{DPI: 600, Gray: !c.color}
+		picture := drawn(t, r, c.content, look)
 		for _, format := range []string{document.PostScript, document.PCLXL} {
 			t.Run(c.name+"/"+document.Ext(format), func(t *testing.T) {
 				s := setupFor(format, 600, picture)
@@ -185,6 +186,11 @@ func TestCompact(t *testing.T) {
 					draw.Draw(sheet, sheet.Rect, image.White, image.Point{}, draw.Src)
 					draw.Draw(sheet, sheet.Rect, got, image.Point{}, draw.Src)
 					compareWithin(t, picture, sheet, 12)
+				}
+				if format == document.PostScript {
+					proof := drawn(t, r, c.content, look)
+					prove(t, s, proof)
+					compareWithin(t, proof, got, 1) // Ghostscript rounds some shades down
 				}
 				s.Plain = true
 				if plain := len(write(t, s, picture)); 100*size > c.percent*plain {
@@ -213,15 +219,20 @@ func TestDeltaRows(t *testing.T) {
 	}
 }
 
-func unlikeProof(t *testing.T, s encode.Setup, picture *image.Gray, printed image.Image) error {
+// prove changes a picture into its preview.
+func prove(t *testing.T, s encode.Setup, picture image.Image) {
 	e, err := encode.New(s)
 	if err != nil {
 		t.Fatal(err)
 	}
-	proof := &image.Gray{Pix: bytes.Clone(picture.Pix), Stride: picture.Stride, Rect: picture.Rect}
-	if _, err := e.Proof(proof); err != nil {
+	if _, err := e.Proof(picture); err != nil {
 		t.Fatal(err)
 	}
+}
+
+func unlikeProof(t *testing.T, s encode.Setup, picture *image.Gray, printed image.Image) error {
+	proof := &image.Gray{Pix: bytes.Clone(picture.Pix), Stride: picture.Stride, Rect: picture.Rect}
+	prove(t, s, proof)
 	got, left := pixelsOf(printed), 71*s.DPI/300 // where the logical page of A4 begins
 	for y := range proof.Rect.Dy() {
 		for x, want := range proof.Pix[y*proof.Stride:][left:proof.Rect.Dx()] {
@@ -267,6 +278,7 @@ func TestCorpusCompact(t *testing.T) {
 			}
 			s := a4(document.PostScript, 600>>(i%2), i%4 == 1 || i%8 == 2)
 			sheet := render.Sheet{Setup: s, Pages: []int{1}, PerSide: 1, Margin: 423}
+			sheet.Plain = true // the preview is then the picture as it was rendered
 			picture, _, err := r.Document(bytes.NewReader(data), int64(len(data))).Preview(t.Context(), sheet, 0, 0)
 			if err != nil {
 				t.Skip(err)

@@ -43,6 +43,9 @@ type mosaic struct {
 	sums    []uint32
 }
 
+// noFonts is the value of repeats that keeps all letters in patches.
+const noFonts = 0
+
 // newMosaic leaves out blank paper, and has shades only where they are needed. With Setup.Plain it has one patch for the whole sheet.
 // repeats is how often the glyphs of a page must occur on average for fonts to be smaller than an image in the printer's language.
 func newMosaic(p *picture, s Setup, repeats int) *mosaic {
@@ -67,7 +70,7 @@ func newMosaic(p *picture, s Setup, repeats int) *mosaic {
 		m.group(n)
 		shaded = m.shaded()
 	}
-	if slices.Contains([]int{300, 600, 1200}, s.DPI) { // those of bitmap fonts
+	if repeats != noFonts && slices.Contains([]int{300, 600, 1200}, s.DPI) { // those of bitmap fonts
 		m.fonts = m.takeLetters(repeats)
 	}
 	m.patches = append(m.black(), shaded...)
