@@ -135,7 +135,8 @@ func (w *ward) print(ctx context.Context, b batch) (s sample, err error) {
 	}
 	cpu, began := load.TreeCPU(w.pids), time.Now()
 	for i := range b.jobs {
-		if _, err := w.tool(ctx, "lp", append([]string{"-d", queues[i%len(queues)].name}, b.args...)...); err != nil {
+		title := fmt.Sprint(began.UnixNano(), "-", i) // an equal job could be held as a possible duplicate
+		if _, err := w.tool(ctx, "lp", append([]string{"-d", queues[i%len(queues)].name, "-t", title}, b.args...)...); err != nil {
 			return s, err
 		}
 	}
