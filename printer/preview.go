@@ -41,7 +41,9 @@ func Preview(ctx context.Context, renderer *render.Renderer, q preview.Request) 
 	if missing, ok := errors.AsType[failure.NoFont](err); ok {
 		values = missing.Values()
 	}
-	r.result.Failure = queue.Failure(r.result.Reason, values...)
+	r.result.Failure = queue.FailureOf(&queue.Job{
+		State: uint32(queue.Held), Reason: r.result.Reason, ReasonValues: values, Options: ticket.Options(q.Work.Options).List(),
+	})
 	return &r.result, nil
 }
 
