@@ -88,8 +88,11 @@ func (x xlStream) text(attribute byte, s string) xlStream {
 }
 
 // data appends the data of the operator before it.
-func (x xlStream) data(b []byte) xlStream {
-	return append(binary.LittleEndian.AppendUint32(append(x, 0xfa), uint32(len(b))), b...)
+func (x xlStream) data(b []byte) xlStream { return append(x.dataLength(len(b)), b...) }
+
+// dataLength announces that many bytes of data.
+func (x xlStream) dataLength(n int) xlStream {
+	return binary.LittleEndian.AppendUint32(append(x, 0xfa), uint32(n))
 }
 
 func (x xlStream) do(operator byte) xlStream { return append(x, operator) }
@@ -193,7 +196,7 @@ func (s *xlImages) writeLines(a patch, length int) {
 			s.packed = packBits.pack(s.packed, s.padded, 1)
 		}
 		x := xlStream(nil).uint16(xlStartLine, y).uint16(xlBlockHeight, n).byte(xlCompressMode, 1).do(xlReadImage)
-		_, _ = s.w.Write(binary.LittleEndian.AppendUint32(append(x, 0xfa), uint32(len(s.packed))))
+		_, _ = s.w.Write(x.dataLength(len(s.packed)))
 		_, _ = s.w.Write(s.packed)
 	}
 }

@@ -49,12 +49,17 @@ func (p *picture) stored(y int) []byte {
 	if p.upsideDown {
 		y = p.height - 1 - y
 	}
-	size := p.width
-	if p.depth == 3 {
-		size *= 4
-	}
-	return p.pix[y*p.stride:][:size]
+	return p.span(y, 0, p.width)
 }
+
+// span returns a part of a line of the image. Unlike stored, it ignores upsideDown.
+func (p *picture) span(y, left, right int) []byte {
+	size := p.pixelSize()
+	return p.pix[y*p.stride:][left*size : right*size]
+}
+
+// pixelSize returns the bytes of a pixel in the image: 1 in gray, and 4 in color.
+func (p *picture) pixelSize() int { return p.depth + p.depth/3 }
 
 // repeated returns how many of the lines from y on are the same, at most limit.
 func (p *picture) repeated(y, limit int) int {

@@ -42,15 +42,6 @@ const windowSize = tileSize + 2*reach
 // white is a line of a blank tile, in gray or in color.
 var white = bytes.Repeat([]byte{0xff}, 4*tileSize)
 
-// span returns a part of a line as it is in the image.
-func (p *picture) span(y, left, right int) []byte {
-	size := p.pixelSize()
-	return p.pix[y*p.stride:][left*size : right*size]
-}
-
-// pixelSize returns the bytes of a pixel in the image.
-func (p *picture) pixelSize() int { return p.depth + p.depth/3 }
-
 func (p *picture) bounds() image.Rectangle { return image.Rect(0, 0, p.width, p.height) }
 
 // survey looks at a row of tiles line by line, which is much faster than tile by tile. It sets step to 1 in those that are not blank,
