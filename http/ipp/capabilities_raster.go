@@ -118,7 +118,8 @@ func (c *capabilities) formatDetails(format string) []goipp.Attribute {
 // ownDetails describes a format as printq reads it.
 func (c *capabilities) ownDetails(format string) []goipp.Attribute {
 	// Any other resolution than the device's would be resampled, which blurs barcodes.
-	pwg, apple := c.devices.resolutions(), c.devices.resolutions()
+	pwg := c.devices.resolutions()
+	apple := pwg
 	if pwg == nil {
 		pwg, apple = resolutions, []int{300, 600}
 	}

@@ -120,7 +120,8 @@ func impressions(j *queue.Job) (each, completed int) {
 	if j.Pages == 0 {
 		return 0, 0
 	}
-	if s, copies := queue.SheetsOf(j), int(max(j.Copies, 1)); j.Planned {
+	if j.Planned {
+		s, copies := queue.SheetsOf(j), int(max(j.Copies, 1))
 		return s.Impressions(int(j.Units)*copies) / copies, s.Impressions(int(j.Printed))
 	}
 	// A unit is a page, or the whole document.

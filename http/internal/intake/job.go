@@ -147,8 +147,10 @@ func (j *Job) asks(name string) bool {
 
 // warnOfMissingBack warns if the even pages of PostScript are one fewer than the odd ones. printq cannot add a blank page to it.
 func (j *Job) warnOfMissingBack(pages int) {
-	all := queue.Selection(pages, ticket.Options{ticket.PageRanges: j.Options[ticket.PageRanges]}.Value).Count()
-	if j.Format == document.PostScript && j.Options[ticket.PageSet] == "even" && all%2 == 1 {
+	if j.Format != document.PostScript || j.Options[ticket.PageSet] != "even" {
+		return
+	}
+	if all := queue.Selection(pages, ticket.Options{ticket.PageRanges: j.Options[ticket.PageRanges]}.Value).Count(); all%2 == 1 {
 		j.Warnings = append(j.Warnings, ticket.Warning{
 			Option: ticket.PageSet, Code: ticket.Flaw + "no-last-back",
 			Message: "no blank page is added for the back of the last odd page: for manual duplex, leave that sheet out",

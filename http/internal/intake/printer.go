@@ -53,7 +53,10 @@ func For(status *node.PrinterStatus) *Printer {
 	if slices.ContainsFunc(p.Devices, func(d Device) bool { return len(d.Reads) == 0 }) {
 		p.speaks = nil
 	}
-	if paper := p.poolPaper(); paper != "" && p.Defaults[ticket.Media] == "" {
+	if p.Defaults[ticket.Media] != "" {
+		return p
+	}
+	if paper := p.poolPaper(); paper != "" {
 		p.Defaults[ticket.Media] = paper
 	}
 	return p
