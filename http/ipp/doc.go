@@ -49,10 +49,11 @@
 //	control_printers.go         pausing printers, rejecting and holding their new jobs, Identify-Printer
 //
 //	capabilities.go             what jobs may ask of a printer, from its devices and its settings
-//	capabilities_rendered.go    what rendering and default options add to that
+//	capabilities_*.go           its formats, its rasters, its paper and its other options
 //	job_template.go media.go    the Job Template attributes; media and media-col
-//	options.go                  the attributes that are job options
+//	options.go order.go         the attributes that are job options; those that select and order sheets
 //	driverless.go dnssd.go      capabilities in the terms of AirPrint and others; the TXT record of a printer
+//	ppd.go                      capabilities as a PPD
 //
 //	subscriptions.go            subscriptions to events
 //	notifications.go            Get-Notifications, from the job log

@@ -69,9 +69,9 @@ func (o ppdOption) choice(v goipp.Values) (c ppdChoice, ok bool) {
 	if option.Syntax == goipp.TagEnum {
 		_, typed, _ = strings.Cut(option.Say(value), "=")
 	}
-	_, isNumber := strconv.Atoi(typed)
+	_, numberErr := strconv.Atoi(typed)
 	reserved := strings.EqualFold(strings.Split(typed, ".")[0], "custom") // by CUPS, for values that people type
-	if err != nil || !ppdKeyword.MatchString(typed) || reserved || option.Syntax == goipp.TagEnum && isNumber == nil {
+	if err != nil || !ppdKeyword.MatchString(typed) || reserved || option.Syntax == goipp.TagEnum && numberErr == nil {
 		return c, false
 	}
 	words := strings.FieldsFunc(typed, func(r rune) bool { return r == '-' })

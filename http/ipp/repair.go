@@ -131,7 +131,7 @@ func move(from, to *goipp.Attributes, belongs func(name string) bool) {
 
 func isTemplateAttribute(name string) bool {
 	switch name {
-	case "copies", "job-priority", "job-hold-until", "job-hold-until-time", "media-col", "multiple-document-handling":
+	case "copies", "job-priority", holdUntil, holdUntilTime, "media-col":
 		return true
 	}
 	return name != "document-charset" && ticket.Find(name) != nil
