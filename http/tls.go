@@ -164,8 +164,8 @@ func (s *Server) isForPrinting(r *nethttp.Request) bool {
 	return strings.HasPrefix(route, "/icons/") || strings.HasSuffix(route, ".ppd")
 }
 
-// A plainWriter answers a plain request. It never asks for a password, which the client would send in the clear: it asks for TLS
-// instead. CUPS then repeats the request with TLS, and is asked there.
+// A plainWriter answers a request that came without TLS. It turns a demand for a password, which the client would send in the
+// clear, into a demand for TLS. CUPS then repeats the request over TLS, where it is asked for the password.
 type plainWriter struct{ nethttp.ResponseWriter }
 
 // WriteHeader implements http.ResponseWriter.

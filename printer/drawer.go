@@ -13,8 +13,8 @@ import (
 const (
 	// ahead is how many units are made while the device prints the one before them.
 	ahead = 2
-	// Renderers that have nothing else to do make further units: up to farAhead, and as many as fit into aheadBytes if all are as large
-	// as the largest so far.
+	// Idle renderers work further ahead, by at most farAhead units and about aheadBytes. The bytes are estimated from the largest
+	// unit so far.
 	farAhead, aheadBytes = 32, 64 << 20
 )
 

@@ -22,7 +22,7 @@ func checksPDF(op *Operation) bool {
 		(op.inspection.spools || slices.Contains(op.inspection.formats, document.PDF))
 }
 
-// judge returns an error if no printer can read a PDF on which the renderer has failed, and a warning if one might.
+// judge decides about a PDF that the renderer cannot open: an error if no printer can read it either, a warning if some might.
 func (r *documentReader) judge(code failure.Code) ([]ticket.Warning, error) {
 	head, tail, err := r.edges()
 	var message string

@@ -14,7 +14,7 @@ const (
 	optionSides      = "sides"
 )
 
-// The options that say in which order pages are printed. They count from orderEdition on.
+// The options that say in which order pages are printed. Jobs of editions before orderEdition ignore them.
 const (
 	optionBooklet  = "imposition-template"
 	optionPageSet  = "page-set"
@@ -217,8 +217,8 @@ func (s Sheets) First() int {
 	return s.ranges[0].first
 }
 
-// With returns the sheet with a page. For a page that does not print, it is the first sheet after it, which may be one too
-// much. If the sheets are reordered, it always is.
+// With returns the sheet that has a page. For a page that does not print, it returns the sheet on which printing would go on,
+// which may be Count()+1. If the sheets are reordered, it returns Count()+1 for such a page.
 func (s Sheets) With(page int) int {
 	if s.Reordered() {
 		sheet := 1

@@ -16,8 +16,8 @@ const (
 	causeWithdrawn  = "withdrawn" // for a cause that has passed since
 )
 
-// outcomeContinued is the outcome of a withdrawn attempt that had begun after all, or of one that has printed its one copy. The
-// next one goes on at the same device.
+// outcomeContinued means that the job's next attempt goes on at the same device. Either this attempt was withdrawn too late,
+// or it has printed one copy and the next copy needs a job of its own at the device.
 const outcomeContinued = "continued"
 
 // sentNothing reports whether the log proves that nothing of the current attempt has reached the device. It never does for a

@@ -15,8 +15,8 @@ func (g *Gate) AllowsPlain(r *nethttp.Request) bool {
 	return c.rules.AllowsPlain(c.Addr, everywhere)
 }
 
-// Plain marks a request that another host has sent without TLS. Its caller has no name, whatever it shows. Where it needs TLS,
-// the refusal is an ErrSignIn, which the server must not answer with a challenge.
+// Plain marks a request that another host has sent without TLS. Its caller is anonymous, even if it presents credentials. A
+// printer that requires TLS refuses it with ErrSignIn, and the server must not then ask for a password.
 func Plain(r *nethttp.Request) *nethttp.Request {
 	return r.WithContext(context.WithValue(r.Context(), plainKey{}, true))
 }

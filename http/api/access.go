@@ -62,7 +62,7 @@ type AllowNetwork struct {
 	// Network is a prefix such as 10.1.0.0/16, or an address.
 	Network string `json:"network"`
 	End     bool   `json:"end,omitempty"`
-	// Plain lets them use IPP without TLS. Without it, a network that could no longer can. It needs cluster version 8.
+	// Plain lets the network use IPP without TLS. False withdraws an earlier permission. It needs cluster version 8.
 	Plain bool `json:"plain,omitempty"`
 	Cause
 }

@@ -113,7 +113,7 @@ func (q *request) forLibcups(r requested, printer string, attrs []goipp.Attribut
 // bannerFile matches what CUPS's tools send as a test page: a few lines that tell a filter of cupsd what to draw.
 var bannerFile = regexp.MustCompile(`^#(PDF|CUPS)-BANNER\r?\n`)
 
-// takeCUPSTestPage reports whether the document is such a file, and reads it if so.
+// takeCUPSTestPage reports whether the document is a test page of CUPS, and consumes it if so.
 func takeCUPSTestPage(body *bufio.Reader, compression string) (bool, error) {
 	if compression != "none" {
 		return false, nil

@@ -277,7 +277,7 @@ func TestTestPageOfCUPS(t *testing.T) {
 	}
 }
 
-// If lp fails for one of its files, none has begun to print.
+// If one of the files given to lp is refused, none of them prints.
 func TestLpWithSeveralFiles(t *testing.T) {
 	n := newNode("office")
 	n.Start("office")

@@ -46,7 +46,7 @@ func parseSize(name string) (s mediaSize, ok bool) {
 // limitPattern matches the names for the limits of custom sizes (PWG 5101.1 §5.2).
 var limitPattern = regexp.MustCompile(`^(?:custom|roll)_(min|max)[_.]`)
 
-// parseSizes returns those of the names that are sizes, and the others.
+// parseSizes divides media names into distinct sizes and the names that are not sizes.
 func parseSizes(names []string) (sizes []mediaSize, others []string) {
 	for _, name := range names {
 		if s, ok := parseSize(name); !ok || strings.HasPrefix(name, "roll_") && limitPattern.MatchString(name) {

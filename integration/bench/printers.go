@@ -19,7 +19,7 @@ import (
 	"printq/integration/emulator"
 )
 
-// A model is a kind of printer, and the settings with which the two systems drive it.
+// A model is a kind of printer, and the settings with which printq and CUPS drive it.
 type model struct {
 	start   func() (p printer, uri string, err error)
 	options string   // of printq's device URI

@@ -6,14 +6,14 @@ import (
 	"slices"
 )
 
-// A psCode finds out whether PostScript that mentions one of the joinWords also asks for it. Prologs mention them in comments, and
-// in procedures that most documents never call. Where it cannot tell, the answer is yes.
+// A psCode finds out whether PostScript uses one of the joinWords or only mentions it. Prologs mention them in comments, and in
+// procedures that most documents never call. In case of doubt, the word counts as used.
 //
 // Strings end with their line, and procedures at a structuring comment. So the data of a font or an image, which looks like
 // unbalanced code, does not hide what follows it.
 type psCode struct {
 	joins      bool
-	procedures [][]byte // the names of those that ask for it when they are called
+	procedures [][]byte // the names of those that use such a word
 
 	previous []byte // token
 	key      []byte // the previous token, if it is a name whose value decides

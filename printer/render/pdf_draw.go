@@ -15,7 +15,7 @@ import (
 const (
 	// maxBand is how much of a picture PDFium holds at a time, in bytes. Each band interprets the page again.
 	maxBand = 48 << 20
-	// lightBand is the size of a band if that costs next to nothing. It stays in the processor's cache.
+	// lightBand is the size of a band on a page that is cheap to render in many parts. It fits in the processor's cache.
 	lightBand = 512 << 10
 	// maxCoarse is the highest resolution at which edges and barcodes are aligned to the dots.
 	maxCoarse = 406

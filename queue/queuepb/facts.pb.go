@@ -1808,7 +1808,7 @@ type AllowNetwork struct {
 	Network string `protobuf:"bytes,2,opt,name=network,proto3" json:"network,omitempty"`
 	End     bool   `protobuf:"varint,3,opt,name=end,proto3" json:"end,omitempty"`
 	Cause   *Cause `protobuf:"bytes,4,opt,name=cause,proto3" json:"cause,omitempty"`
-	// They may also use IPP without TLS. Without it, a network that could no longer can.
+	// The network may also use IPP without TLS. False withdraws an earlier permission.
 	Plain         bool `protobuf:"varint,5,opt,name=plain,proto3" json:"plain,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -10,7 +10,7 @@ import (
 )
 
 // ErrPIN refuses a job that is to wait at the printer until its sender enters a PIN. printq cannot ask a device for that, and
-// without it the pages would lie in the open. It is a queue.ErrInvalid.
+// would otherwise print the pages where anyone can take them. It is a queue.ErrInvalid.
 var ErrPIN error = refusal{queue.ErrInvalid, "printq cannot keep a job for a PIN, so it is not printed: sign in, and send it without one " +
 	"to a printer that has release at the printer (--hold-for-release 8h). A job that is sent without a password prints at once, even there"}
 

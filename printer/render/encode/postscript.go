@@ -109,7 +109,8 @@ type psImages struct {
 	differences []byte
 }
 
-// paint writes an image. Its data begins after exec, and flushfile reads its end. restore frees the memory of the filters.
+// paint writes a patch as an image. In the PostScript, the data follows exec, flushfile skips what the image leaves unread, and
+// restore frees the memory of the filters.
 func (s *psImages) paint(a patch) {
 	space, depth, decode, filter, operator := "Gray", 8, "0 1", "/FlateDecode", "image"
 	if a.color {
