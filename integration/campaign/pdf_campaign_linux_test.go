@@ -59,8 +59,7 @@ func pdfPresses(c *harness.Cluster, head *press.Head) []*press.Press {
 		press.Tray(c, 500*time.Millisecond),
 		head.Press(c, press.Socket(t, "", "?speaks=pcl&dpi=75", press.Small(emulator.Options{}, page), true)),
 		press.Socket(t, "pdf", "?speaks=pdf", press.Small(emulator.Options{Pages: reader.Pages}, page), true),
-		// A compact page that is cut off can show another whole code, so the paper would not tell which page it was.
-		press.Socket(t, "pcl-xl", "?dpi=150&images=plain", press.Small(emulator.Options{Languages: []string{"PCL", "PCLXL"}}, page), true),
+		press.Socket(t, "pcl-xl", "?dpi=150", press.Small(emulator.Options{Languages: []string{"PCL", "PCLXL"}}, page), true),
 		press.Socket(t, "pcl-blind", "?pjl=off&speaks=pcl&dpi=75", press.Small(emulator.Options{PJL: emulator.PJLSkipped}, page), false),
 		press.Socket(t, "zpl", "?status=zpl", press.Small(emulator.Options{HostStatus: true}, page), true),
 		press.Socket(t, "pdf-blind", "?pjl=off&speaks=pdf", press.Small(emulator.Options{PJL: emulator.PJLSkipped, Pages: reader.Pages}, page), false),

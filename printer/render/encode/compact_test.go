@@ -338,3 +338,38 @@ func TestLetters(t *testing.T) {
 		}
 	}
 }
+
+// A printer ejects what it has got of a page of PCL XL. That must be the top of the page, as with any other image: a person who finds
+// a form with all its boxes would not see that some letters are missing.
+func TestPageThatIsCutOff(t *testing.T) {
+	const dpi, uncertain = 300, 300 * 3 / 4 // dots above the lowest mark
+	random := rand.New(rand.NewPCG(3, 4))
+	picture := image.NewGray(image.Rect(0, 0, 800, 1600))
+	fill := func(r image.Rectangle, shade uint8) {
+		draw.Draw(picture, r, image.NewUniform(color.Gray{shade}), image.Point{}, draw.Src)
+	}
+	fill(picture.Rect, 0xff)
+	fill(image.Rect(20, 20, 780, 1580), 0) // a frame
+	fill(image.Rect(24, 24, 776, 1576), 0xff)
+	fill(image.Rect(650, 70, 730, 1500), 0xc0)
+	for i := range 18 * 37 { // letters for two fonts
+		fill(image.Rect(0, 0, 3+random.IntN(16), 10+random.IntN(16)).Add(image.Pt(40+i%18*30, 50+i/18*40)), 0)
+	}
+	data := write(t, setupFor(document.PCLXL, dpi, picture), picture)
+	if n := bytes.Count(data, []byte("\xf8\xa9\x4f")); n != 2 {
+		t.Fatalf("the page has %d fonts, want 2", n)
+	}
+	for length := 200; length < len(data); length += 211 {
+		got, err := paper.Picture(data[:length])
+		if err != nil {
+			t.Fatal(err)
+		}
+		for y, got := 0, pixelsOf(got); y < got.Dy()-uncertain; y++ {
+			for x := range picture.Rect.Dx() {
+				if got.at(x, y, 0) != int(picture.GrayAt(x, y).Y) {
+					t.Fatalf("%d of %d bytes reach down to line %d, but the dot at %d, %d is missing", length, len(data), got.Dy(), x, y)
+				}
+			}
+		}
+	}
+}

@@ -32,6 +32,7 @@ type glyph struct {
 // A word is a series of letters whose tops are on one line.
 type word struct {
 	at       image.Point // the top left corner of the first one
+	bottom   int         // of the one that reaches furthest down
 	codes    []byte
 	advances []int // in dots, from each letter to the next
 }
@@ -218,6 +219,7 @@ func fontsOf(glyphs []glyph, letters []mark) (fonts []font) {
 		if n := len(w.codes); n > 0 {
 			w.advances[n-1] = k.Min.X - last[i]
 		}
+		w.bottom = max(w.bottom, k.Max.Y)
 		w.codes, w.advances, last[i] = append(w.codes, byte(firstCode+k.glyph%fontGlyphs)), append(w.advances, 0), k.Min.X
 	}
 	return fonts

@@ -38,7 +38,7 @@ type mosaic struct {
 	tiles   []tile // row by row
 	// patches are painted in this order. Those with shades may cover white parts of the others.
 	patches []patch
-	fonts   []font // are printed last
+	fonts   []font // are printed over them
 	pixels  []byte // of the last line
 	sums    []uint32
 }

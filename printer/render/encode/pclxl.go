@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"encoding/binary"
+	"image"
 	"math"
 )
 
@@ -106,14 +107,19 @@ func (l pclXL) header() []byte {
 
 func (pclXL) footer() []byte { return xlStream(nil).do(xlCloseDataSource).do(xlEndSession) }
 
+// page sends a sheet from top to bottom. A printer ejects a page that is cut off, and a person must be able to see that its end is missing.
 func (l pclXL) page(w *bufio.Writer, p *picture, back bool) {
 	_, _ = w.Write(l.sheet(back).do(xlBeginPage))
 	images := xlImages{w: w, mosaic: newMosaic(p, l.Setup, 2)}
-	for _, a := range images.patches {
-		images.paint(a)
-	}
 	for i, f := range images.fonts {
-		_, _ = w.Write(xlStream(nil).defineFont(i, f.glyphs, l.DPI).print(i, f.words))
+		_, _ = w.Write(xlStream(nil).defineFont(i, f.glyphs, l.DPI))
+	}
+	height := max(1, l.DPI/2/tileSize) * tileSize // about half an inch
+	if l.Plain {
+		height = p.height
+	}
+	for top := 0; top < p.height; top += height {
+		images.paintBand(image.Rect(0, top, p.width, top+height))
 	}
 	_ = w.WriteByte(xlEndPage)
 	for i := range images.fonts { // the next page uses their names again
@@ -166,6 +172,26 @@ const (
 	xlDirect, xlIndexed = 0, 1
 	xl1Bit, xl8Bit      = 0, 2
 )
+
+// paintBand paints the parts of patches that are in a band, and then the words that end in it, which no later patch covers.
+func (s *xlImages) paintBand(band image.Rectangle) {
+	for _, a := range s.patches {
+		if a.Rectangle = a.Intersect(band); !a.Empty() {
+			s.paint(a)
+		}
+	}
+	for i, f := range s.fonts {
+		var words []word
+		for _, w := range f.words {
+			if band.Min.Y < w.bottom && w.bottom <= band.Max.Y {
+				words = append(words, w)
+			}
+		}
+		if len(words) > 0 {
+			_, _ = s.w.Write(xlStream(nil).print(i, words))
+		}
+	}
+}
 
 func (s *xlImages) paint(a patch) {
 	size := a.size()

@@ -67,7 +67,7 @@ func (x xlStream) defineFont(number int, glyphs []glyph, dpi int) xlStream {
 
 // print prints words in black. The white of a glyph is transparent, because it may overlap its neighbor.
 func (x xlStream) print(font int, words []word) xlStream {
-	const transparent = 1
+	const opaque, transparent = 0, 1
 	x = x.byte(xlColorSpace, xlGray).do(xlSetColorSpace).byte(xlGrayLevel, 0).do(xlSetBrushSource)
 	x = x.byte(xlTxMode, transparent).do(xlSetSourceTxMode)
 	x = x.fontName(font).byte(xlCharSize, 1).uint16(xlSymbolSet, 0).do(xlSetFont) // a bitmap font ignores the size
@@ -79,5 +79,5 @@ func (x xlStream) print(font int, words []word) xlStream {
 		}
 		x = x.set(xlXSpacingData).do(xlText)
 	}
-	return x
+	return x.byte(xlTxMode, opaque).do(xlSetSourceTxMode)
 }

@@ -40,7 +40,7 @@ func blackCell(n, cell int) bool { return cell == 0 || cell > codeBits || n>>(co
 func ReadCode(picture *image.Gray) (number int, whole bool) {
 	picture = &image.Gray{Pix: picture.Pix, Stride: picture.Stride, Rect: picture.Rect.Sub(picture.Rect.Min)}
 	ink := Ink(picture)
-	if ink.Dx() < codeCells {
+	if ink.Dx() < codeCells || ink.Dy() < ink.Dx()/codeCells { // at most a part of the top bar
 		return -1, false
 	}
 	row := func(percent int) (cells int) {
