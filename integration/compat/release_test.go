@@ -52,6 +52,9 @@ func TestReleases(t *testing.T) {
 				}
 				testUpgrade(t, old)
 			})
+			if r.version == 7 { // the last one that sends each page as one image
+				t.Run("half printed", func(t *testing.T) { testHalfPrinted(t, old) })
+			}
 			if r == releases[0] { // later ones count pages as today
 				t.Run("numbering", func(t *testing.T) { testNumbering(t, old) })
 			}

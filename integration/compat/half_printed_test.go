@@ -1,0 +1,61 @@
+package compat
+
+import (
+	"bytes"
+	"sync"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/integration/internal/harness"
+	"printq/integration/internal/press"
+)
+
+// testHalfPrinted replaces all members while printers are in the middle of rendered jobs. The release has sent the first pages as
+// plain images, and the rest follows in compact form.
+func testHalfPrinted(t *testing.T, old build) {
+	ctx := harness.Within(t, 2*time.Minute)
+	c := harness.NewCluster(t)
+	for _, m := range c.Members {
+		m.Program = old.program
+	}
+	c.Start(c.Members...)
+	c.Ready(ctx, c.Members...)
+
+	small := press.Small(emulator.Options{Languages: []string{"PCL", "PCLXL"}}, 5*time.Millisecond)
+	xl, printer := press.JetDirect(t, "pcl-xl", "?dpi=150", small, true)
+	presses := []*press.Press{xl, press.Socket(t, "pcl", "?speaks=pcl&dpi=75", small, true)}
+	reader, upgraded := press.NewPDFReader(t), make(chan struct{})
+	goOn := sync.OnceFunc(func() { close(upgraded) })
+	defer goOn()
+	for _, p := range presses {
+		reached := make(chan struct{})
+		p.Printer.DuringPage(2, func() {
+			close(reached)
+			<-upgraded
+		})
+		p.WithPDFs(reader).Make(ctx, c)
+		p.Submit(ctx, c, 6)
+		select {
+		case <-reached:
+		case <-ctx.Done():
+			t.Fatalf("%s does not begin page 2", p.Name)
+		}
+	}
+
+	for _, m := range c.Members {
+		c.Kill(m)
+		m.Program = harness.Program()
+	}
+	c.Start(c.Members...)
+	c.Ready(ctx, c.Members...)
+	goOn()
+	press.Reckon(ctx, c, presses)
+
+	const beginImage = "\xf8\x67\xb0"
+	sheets := printer.Pages()
+	first, last := bytes.Count(sheets[0].Data, []byte(beginImage)), bytes.Count(sheets[len(sheets)-1].Data, []byte(beginImage))
+	if first != 1 || last < 2 {
+		t.Errorf("the first sheet has %d images and the last %d, want one and several", first, last)
+	}
+}
