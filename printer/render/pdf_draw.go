@@ -17,6 +17,9 @@ const (
 	maxBand = 48 << 20
 	// lightBand is the size of a band on a page that is cheap to render in many parts. It fits in the processor's cache.
 	lightBand = 512 << 10
+	// A page whose clipping masks would fill it more than maxMasks times is rendered in many bands, each with the masks of its own
+	// objects only.
+	maxMasks = 4
 	// maxCoarse is the highest resolution at which edges and barcodes are aligned to the dots.
 	maxCoarse = 406
 )
@@ -76,16 +79,19 @@ func (d *pdf) draw(page int, l Look, put sink) error {
 	case d.sheet != nil && missing.Page != 0:
 		return missing
 	}
+	bandSize := maxBand
+	if masks := d.content.Masks(); masks > maxMasks {
+		bandSize = min(maxBand, max(lightBand/4, int(float64(size.X*size.Y*l.depth())/masks)))
+	}
 	if d.sheet != nil && d.sheet.DPI <= maxCoarse {
 		undo := d.content.Snap(size)
 		if l.Gray && fits(size, 1, maxBand) {
-			return d.drawAligned(size, undo, put)
+			return d.drawAligned(size, bandSize, undo, put)
 		}
 	}
-	bandSize := maxBand
 	if d.sheet != nil && d.sheet.DPI > maxCoarse && !d.sheet.Roll() && l.scale(paper)*72 > maxCoarse {
 		if _, light := d.content.StampText(size); light {
-			bandSize = lightBand
+			bandSize = min(bandSize, lightBand)
 		}
 	}
 	return d.drawBands(size, l.Gray, max(1, bandSize/l.depth()/size.X), put)
@@ -110,8 +116,12 @@ func (d *pdf) drawBands(size image.Point, gray bool, lines int, put sink) error 
 }
 
 // drawAligned draws the loaded page in gray, with barcodes in whole dots. They are measured as they were before snapping.
-func (d *pdf) drawAligned(size image.Point, unsnap func(), put sink) error {
-	page, err := d.gray(size, image.Rectangle{Max: size})
+func (d *pdf) drawAligned(size image.Point, bandSize int, unsnap func(), put sink) error {
+	page := image.NewGray(image.Rectangle{Max: size})
+	err := d.drawBands(size, true, max(1, bandSize/size.X), func(band image.Image, top int, _ image.Point) error {
+		copyGray(page, image.Pt(0, top), band.(*image.Gray))
+		return nil
+	})
 	if err == nil && d.sheet.Roll() {
 		err = d.sharpen(page)
 	}
@@ -150,11 +160,16 @@ func (d *pdf) sharpen(page *image.Gray) error {
 		if err != nil {
 			return err
 		}
-		for y := range area.Dy() {
-			copy(page.Pix[page.PixOffset(area.Min.X, area.Min.Y+y):], sharp.Pix[y*sharp.Stride:][:area.Dx()])
-		}
+		copyGray(page, area.Min, sharp)
 	}
 	return nil
+}
+
+// copyGray copies a part to its place on a page.
+func copyGray(page *image.Gray, at image.Point, part *image.Gray) {
+	for y := range part.Rect.Dy() {
+		copy(page.Pix[page.PixOffset(at.X, at.Y+y):], part.Pix[y*part.Stride:][:part.Rect.Dx()])
+	}
 }
 
 // gray returns a part of the loaded page, outside PDFium's memory.

@@ -47,13 +47,18 @@ func (d *Document) clip(o *object) box {
 	}
 	visible, clip := d.clip(o.parent), d.call("FPDFPageObj_GetClipPath", o.handle)
 	for path := range d.count("FPDFClipPath_CountPaths", clip) {
-		around := nothing
-		for i := range d.count("FPDFClipPath_CountPathSegments", clip, path) {
-			around = around.with(o.toPage.apply(d.point(d.call("FPDFClipPath_GetPathSegment", clip, path, i))))
-		}
-		visible = visible.intersect(around)
+		visible = visible.intersect(d.around(clip, path, o.toPage))
 	}
 	return visible
+}
+
+// around returns the bounds of one clipping path on the page.
+func (d *Document) around(clip, path handle, toPage matrix) box {
+	b := nothing
+	for i := range d.count("FPDFClipPath_CountPathSegments", clip, path) {
+		b = b.with(toPage.apply(d.point(d.call("FPDFClipPath_GetPathSegment", clip, path, i))))
+	}
+	return b
 }
 
 func (d *Document) point(segment handle) point {
