@@ -14,6 +14,7 @@ var xlOrientation = []byte("\xc0\x00\xf8\x28")
 // Attributes of PCL XL.
 const (
 	xlColorSpace, xlPaletteData, xlPoint = 3, 6, 76
+	xlGrayLevel                          = 9
 	xlColorDepth, xlDestinationSize      = 98, 103
 	xlSourceWidth, xlStartLine           = 108, 109
 	xlCharCode, xlFontName               = 162, 168
@@ -105,7 +106,9 @@ func (p *xlPage) text() {
 		for bits := range slices.Chunk(char[10:], (width+7)/8) {
 			line := p.line(y, left+width)[left:]
 			for x, v := range fromBits(bits)[:width] {
-				line[x] &= v
+				if v == 0 {
+					line[x] = p.attributes[xlGrayLevel][0]
+				}
 			}
 			y++
 		}

@@ -79,7 +79,7 @@ func unlike(picture, printed image.Image) error {
 				switch {
 				case change <= 12:
 				case b == 0xff && a >= 0x80 && got.near(x, y, distance, func(v int) bool { return v < 0x80 }):
-				case b == 0 && a < 0x80 && got.near(x, y, distance, func(v int) bool { return v >= 0x80 }):
+				case b <= min(a, 0x60) && a < (b+0x102)/2 && got.near(x, y, distance, func(v int) bool { return v >= 0x80 }):
 				case 0 < b && b < 0xff && change <= 72:
 				default:
 					return fmt.Errorf("at %d, %d: got %#x, want %#x", x, y, b, a)
@@ -166,7 +166,10 @@ func TestCompact(t *testing.T) {
 		{name: "text", content: lines(11), percent: 40},
 		{name: "text in color", content: lines(11) + " 0 0 1 rg BT /F 9 Tf 170 2 Td (link) Tj ET", color: true, percent: 30},
 		{name: "light gray text", content: ".85 g " + lines(6), exact: true, percent: 130},
-		{name: "dark gray text", content: ".3 g " + lines(6), exact: true, percent: 130},
+		{name: "gray text", content: ".4 g " + lines(6), percent: 130},
+		{name: "nearly black text", content: ".14 g " + lines(11), percent: 40},
+		{name: "the black of CMYK, with a black line", content: "5 1 90 1 re f 0 0 0 1 k " + lines(11), percent: 50},
+		{name: "dark gray text and a link", content: ".2 g " + lines(11) + " 0 0 1 rg BT /F 9 Tf 170 2 Td (link) Tj ET", color: true, percent: 30},
 		{name: "white on black", content: "0 0 200 100 re f 1 g " + lines(4), percent: 130},
 		{name: "hairlines", content: "0 0 200 .03 re 0 20 200 .03 re f .9 G 0 w 5 30 m 190 90 l S .6 G 100 0 m 100 100 l S", percent: 200},
 		{name: "shaded box", content: ".9 g 0 45 200 50 re f 0 g " + lines(11), percent: 90},

@@ -51,9 +51,9 @@ var decoders = []decoder{
 var seen = map[string]string{
 	"pcl":             "d4340878674e3d07ff992e662892185761599729b172a648dd76ed9319c6633e",
 	"pcl/plain":       "c133ced57892f4f3bd4202bf5dd7ae79b0c9121a8bba97524b24bf9f0d2cbc9e",
-	"pxl":             "abe83e8463cd5b5338d227f770aee22c01e4d7c67ac41b5487eedd6522ccaaff",
+	"pxl":             "67bc07714142c8614a83c46221faa299cdee3f45533f2df565f88ee776311c2d",
 	"pxl/plain":       "6e0db863a925580303403cd02a114461ba4c057f9ca302c4fec9482d2fb8bad9",
-	"pxl/color":       "304c8aa9a3f0cb65d8b474c1e06570bf4fd7e74098d7e744bd2a8b5d3394fa1a",
+	"pxl/color":       "cf4ffab94e3761ad3924bec62d30d7a4667b9de0950e9e9aeaa8886bb8ae5676",
 	"pxl/color/plain": "716cad3097c5b47e69a5b92094c56a482955f96e88e7258917676b0a4176de26",
 }
 

@@ -35,6 +35,7 @@ const maxPatches = 2000
 type mosaic struct {
 	*picture
 	columns int
+	ink     byte   // the shade in which black dots are printed
 	tiles   []tile // row by row
 	// patches are painted in this order. Those with shades may cover white parts of the others.
 	patches []patch
@@ -54,13 +55,14 @@ func newMosaic(p *picture, s Setup, repeats int) *mosaic {
 		m.patches = []patch{{p.bounds(), 1, s.Color}}
 		return m
 	}
+	m.ink = p.commonInk()
 	m.tiles = make([]tile, m.columns*((p.height+tileSize-1)/tileSize))
 	for i := range m.tiles {
 		if i%m.columns == 0 {
 			p.survey(m.tiles[i:i+m.columns], i/m.columns*tileSize)
 		}
 		if m.tiles[i].step > 0 {
-			p.classify(&m.tiles[i], m.area(i), s.DPI)
+			p.classify(&m.tiles[i], m.area(i), s.DPI, m.ink)
 		}
 	}
 	m.spreadColor()

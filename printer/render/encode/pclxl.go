@@ -188,7 +188,7 @@ func (s *xlImages) paintBand(band image.Rectangle) {
 			}
 		}
 		if len(words) > 0 {
-			_, _ = s.w.Write(xlStream(nil).print(i, words))
+			_, _ = s.w.Write(xlStream(nil).print(i, words, s.ink))
 		}
 	}
 }
@@ -199,7 +199,7 @@ func (s *xlImages) paint(a patch) {
 	if a.color {
 		x = xlStream(nil).byte(xlColorSpace, xlRGB)
 	} else if a.step == 0 {
-		x = x.byte(xlPaletteDepth, xl8Bit).text(xlPaletteData, "\xff\x00") // white and black
+		x = x.byte(xlPaletteDepth, xl8Bit).text(xlPaletteData, string([]byte{0xff, s.ink}))
 		mapping, depth, length = xlIndexed, xl1Bit, (size.X+7)/8
 	}
 	x = x.do(xlSetColorSpace).point(xlPoint, a.Min.X, a.Min.Y).do(xlSetCursor)

@@ -65,10 +65,10 @@ func (x xlStream) defineFont(number int, glyphs []glyph, dpi int) xlStream {
 	return x.do(xlEndChar)
 }
 
-// print prints words in black. The white of a glyph is transparent, because it may overlap its neighbor.
-func (x xlStream) print(font int, words []word) xlStream {
+// print prints words in a shade of gray. The white of a glyph is transparent, because it may overlap its neighbor.
+func (x xlStream) print(font int, words []word, ink byte) xlStream {
 	const opaque, transparent = 0, 1
-	x = x.byte(xlColorSpace, xlGray).do(xlSetColorSpace).byte(xlGrayLevel, 0).do(xlSetBrushSource)
+	x = x.byte(xlColorSpace, xlGray).do(xlSetColorSpace).byte(xlGrayLevel, int(ink)).do(xlSetBrushSource)
 	x = x.byte(xlTxMode, transparent).do(xlSetSourceTxMode)
 	x = x.fontName(font).byte(xlCharSize, 1).uint16(xlSymbolSet, 0).do(xlSetFont) // a bitmap font ignores the size
 	for _, w := range words {

@@ -67,21 +67,21 @@ func (l *postScript) page(w *bufio.Writer, p *picture, back bool) {
 		images.paint(a)
 	}
 	for _, f := range images.fonts {
-		psText(w, f, p.height)
+		psText(w, f, p.height, images.ink)
 	}
 	_, _ = w.WriteString("grestore showpage\n")
 }
 
 // psFont begins a Type 3 font whose unit is a dot. Each of its glyphs has a width, a height and bits, and hangs below its origin.
-const psFont = `save 0 setgray /Letters << /FontType 3 /FontMatrix [1 0 0 1 0 0] /FontBBox [0 0 0 0] /Encoding [0 1 255 { 3 string cvs cvn } for]
+const psFont = `save %.4g setgray /Letters << /FontType 3 /FontMatrix [1 0 0 1 0 0] /FontBBox [0 0 0 0] /Encoding [0 1 255 { 3 string cvs cvn } for]
 /BuildChar { exch /Glyphs get exch %d sub get aload pop 3 1 roll
 0 0 0 3 index neg 5 index 0 setcachedevice true [1 0 0 -1 0 0] 5 -1 roll imagemask } bind
 /Glyphs [
 `
 
 // psText defines a font, prints its words on a page of that height, and forgets it.
-func psText(w *bufio.Writer, f font, height int) {
-	_, _ = fmt.Fprintf(w, psFont, firstCode)
+func psText(w *bufio.Writer, f font, height int, ink byte) {
+	_, _ = fmt.Fprintf(w, psFont, float64(ink)/0xff, firstCode)
 	var b []byte
 	for _, g := range f.glyphs {
 		b = append(b[:0], make([]byte, ascii85.MaxEncodedLen(len(g.bits)))...)
@@ -118,7 +118,7 @@ func (s *psImages) paint(a patch) {
 	}
 	size, scale := a.size(), 1/float64(max(a.step, 1))
 	if a.step == 0 {
-		depth, operator = 1, "imagemask" // paints the zeros, as which the filter delivers black
+		depth, operator = 1, fmt.Sprintf("%.4g setgray imagemask", float64(s.ink)/0xff) // paints the zeros, as which the filter delivers black
 		filter = fmt.Sprintf("<< /K -1 /Columns %d /Rows %d >> /CCITTFaxDecode", size.X, size.Y)
 	} else if a.step > 1 {
 		filter = fmt.Sprintf("<< /Predictor 11 /Columns %d /Colors %d >> /FlateDecode", size.X, a.depth())

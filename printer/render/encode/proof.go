@@ -48,7 +48,7 @@ func (m *mosaic) proof() {
 			line := m.span(r.Min.Y+y, r.Min.X, r.Max.X)
 			for x := range r.Dx() {
 				for c := range m.depth {
-					line[x*size+c] = byte(t.black[y]>>(tileSize-1-x)&1) - 1
+					line[x*size+c] = (byte(t.black[y]>>(tileSize-1-x)&1) - 1) | m.ink
 				}
 			}
 		}

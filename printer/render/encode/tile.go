@@ -82,13 +82,15 @@ func hasColor(part []byte) bool {
 }
 
 // classify completes a tile that survey has found not to be blank.
-func (p *picture) classify(t *tile, r image.Rectangle, dpi int) {
+func (p *picture) classify(t *tile, r image.Rectangle, dpi int, ink byte) {
 	if !t.color {
 		var w window
 		p.fill(&w, r)
-		if black, ok := w.threshold(r.Dy(), dpi >= fineDPI); ok {
-			*t = tile{black: new(black)}
-			return
+		if w.blacken(ink) {
+			if black, ok := w.threshold(r.Dy(), dpi >= fineDPI); ok {
+				*t = tile{black: new(black)}
+				return
+			}
 		}
 	}
 	t.step, t.flat = uint8(p.step(r, dpi)), p.isFlat(r)
