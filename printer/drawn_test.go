@@ -379,3 +379,18 @@ func TestLostConnectionWarns(t *testing.T) {
 		expect(t, l.warningCodes(), c.want)
 	}
 }
+
+// A sheet in color at 1200 dpi would not fit in a renderer's memory.
+func TestColorHasAtMost600DPI(t *testing.T) {
+	t.Parallel()
+	r := rendertest.New(t, render.Options{})
+	d := &plainDevice{state: counted(), drawnPaper: drawnPaper{t: t, renderer: r}}
+	d.state.Drawing.Setup = encode.Setup{Format: document.PWG, DPI: 1200, Color: true, Width: 2100, Height: 2970}
+	l := print(t, d, Options{Renderer: r, Dir: t.TempDir()})
+	l.submitPDF(rendertest.Coded(1), 1)
+	l.awaitUnits(1, 1)
+	expect(t, fmt.Sprint(d.dpi), "600")
+	l.submitPDF(rendertest.Coded(2), 1, "print-color-mode=monochrome")
+	l.awaitUnits(2, 1)
+	expect(t, fmt.Sprint(d.dpi), "1200")
+}

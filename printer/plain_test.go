@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"image"
+	"image/draw"
 	"io"
 	"strings"
 	"sync"
@@ -67,7 +68,9 @@ func (p *drawnPaper) readRaster(unit []byte) error {
 	for err == nil {
 		var page raster.Page
 		if page, err = r.Next(); err == nil {
-			p.add(page.Picture.(*image.Gray))
+			gray := image.NewGray(page.Picture.Bounds())
+			draw.Draw(gray, gray.Rect, page.Picture, image.Point{}, draw.Src)
+			p.add(gray)
 			p.dpi = page.DPI.X
 		}
 	}

@@ -92,7 +92,7 @@ func (a *Address) option(name, value string) (err error) {
 			return fmt.Errorf("class must be blind or left out, got %s", value)
 		}
 	case "images":
-		if a.Plain = value == "plain"; !a.Plain && value != "compact" {
+		if a.Plain = strings.EqualFold(value, "plain"); !a.Plain && !strings.EqualFold(value, "compact") {
 			return fmt.Errorf("images must be compact or plain, got %s", value)
 		}
 	default:
