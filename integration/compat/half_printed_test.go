@@ -15,12 +15,7 @@ import (
 // plain images, and the rest follows in compact form.
 func testHalfPrinted(t *testing.T, old build) {
 	ctx := harness.Within(t, 2*time.Minute)
-	c := harness.NewCluster(t)
-	for _, m := range c.Members {
-		m.Program = old.program
-	}
-	c.Start(c.Members...)
-	c.Ready(ctx, c.Members...)
+	c := old.startCluster(ctx, t)
 
 	small := press.Small(emulator.Options{Languages: []string{"PCL", "PCLXL"}}, 5*time.Millisecond)
 	xl, printer := press.JetDirect(t, "pcl-xl", "?dpi=150", small, true)

@@ -20,13 +20,8 @@ import (
 // the pages that the release gives, whoever accepts them, begins them and finishes them.
 func testNumbering(t *testing.T, old build) {
 	ctx := harness.Within(t, 2*time.Minute)
-	c := harness.NewCluster(t)
+	c := old.startCluster(ctx, t)
 	released, upgraded := c.Members[0], c.Members[1]
-	for _, m := range c.Members {
-		m.Program = old.program
-	}
-	c.Start(c.Members...)
-	c.Ready(ctx, c.Members...)
 	upgrade := func(m *harness.Member) {
 		c.Kill(m)
 		m.Program = harness.Program()

@@ -3,6 +3,7 @@ package compat
 import (
 	"archive/zip"
 	"bytes"
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -34,6 +35,17 @@ func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }
 
 // A build is a source tree and the binary that was built from it.
 type build struct{ source, program string }
+
+// startCluster returns a ready cluster whose members all run this build.
+func (b build) startCluster(ctx context.Context, t *testing.T) *harness.Cluster {
+	c := harness.NewCluster(t)
+	for _, m := range c.Members {
+		m.Program = b.program
+	}
+	c.Start(c.Members...)
+	c.Ready(ctx, c.Members...)
+	return c
+}
 
 // TestReleases builds each release from the git history, and compares it with the current code.
 func TestReleases(t *testing.T) {

@@ -16,12 +16,7 @@ import (
 // each kind leads, prints and is killed.
 func testUpgrade(t *testing.T, old build) {
 	ctx := harness.Within(t, time.Minute)
-	c := harness.NewCluster(t)
-	for _, m := range c.Members {
-		m.Program = old.program
-	}
-	c.Start(c.Members...)
-	c.Ready(ctx, c.Members...)
+	c := old.startCluster(ctx, t)
 	c.Printer(ctx, "office", "")
 	load := startLoad(ctx, c)
 	load.Acked(ctx, 50)
