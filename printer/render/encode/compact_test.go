@@ -79,7 +79,7 @@ func unlike(picture, printed image.Image) error {
 				switch {
 				case change <= 12:
 				case b == 0xff && a >= 0x80 && got.near(x, y, distance, func(v int) bool { return v < 0x80 }):
-				case b <= min(a, 0x60) && a < (b+0x102)/2 && got.near(x, y, distance, func(v int) bool { return v >= 0x80 }):
+				case b <= min(a, 0x60) && 0xff*(a-b) < 0x80*(0xff-b) && got.near(x, y, distance, func(v int) bool { return v >= 0x80 }):
 				case 0 < b && b < 0xff && change <= 72:
 				default:
 					return fmt.Errorf("at %d, %d: got %#x, want %#x", x, y, b, a)
@@ -342,8 +342,8 @@ func TestLetters(t *testing.T) {
 	}
 }
 
-// A printer ejects what it has got of a page of PCL XL. That must be the top of the page, as with any other image: a person who finds
-// a form with all its boxes would not see that some letters are missing.
+// A printer ejects a page of PCL XL even if it was cut off. Only the bottom of the page may be missing then. A form with all its
+// boxes and only some of its letters would look complete.
 func TestPageThatIsCutOff(t *testing.T) {
 	const dpi, uncertain = 300, 300 * 3 / 4 // dots above the lowest mark
 	random := rand.New(rand.NewPCG(3, 4))
