@@ -59,7 +59,7 @@ func (s *Stamper) Draw(page int, gray, stamped bool) (image.Image, error) {
 	return c.image(), err
 }
 
-// Bands returns in how many parts a page is rendered at 600 dpi.
+// Bands returns the number of bands in which a page is rendered at 600 dpi.
 func (s *Stamper) Bands(page int) (n int, err error) {
 	err = s.pdf.draw(page, Look{DPI: 600, Gray: true}, func(image.Image, int, image.Point) error { n++; return nil })
 	return n, err

@@ -9,8 +9,7 @@ import (
 	"printq/printer/render/rendertest"
 )
 
-// Chromium cuts each gap of an underline with a clipping path around the whole page. PDFium makes a mask of that size for each, unless it
-// renders in bands.
+// Chromium clips each gap in an underline with a page-sized path. Such a page must be rendered in bands, which keeps the masks small.
 func TestManyClippingMasks(t *testing.T) {
 	gap := func(x, y int) string { return fmt.Sprintf("0 0 200 100 re %d %d 4 4 re W* n ", x, y-1) }
 	var underlines, pieces, shared string

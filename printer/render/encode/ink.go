@@ -1,7 +1,7 @@
 package encode
 
-// Much text is not quite black: style sheets like a dark gray, and so is the black of CMYK. The text of a page is sent as one bit for
-// each dot all the same, and painted in its own shade.
+// Text is often dark gray: web pages use it, and CMYK black renders as it. A page's most common text shade is its ink. Text in that
+// shade is sent as one bit for each dot, like black text.
 const (
 	// maxInk is the lightest shade that counts as ink.
 	maxInk = 0x60
@@ -9,7 +9,7 @@ const (
 	inkTolerance = 6
 )
 
-// commonInk returns the gray with which most dark strokes on paper are drawn. It looks at some lines only.
+// commonInk returns the most common shade of dark strokes on white paper. It samples the lines of the picture.
 func (p *picture) commonInk() (ink byte) {
 	const sampled = 31
 	var strokes [maxInk + 1]int
@@ -17,7 +17,7 @@ func (p *picture) commonInk() (ink byte) {
 	for y := 0; y < p.height; y += sampled {
 		line := p.span(y, 0, p.width)
 		for i := 2 * size; i+size < len(line); i += size {
-			// A stroke begins with paper, at most one pixel of its edge, and two of its own shade.
+			// Look for the left edge of a stroke: white, then any pixel, then two pixels of the same dark gray.
 			if v := line[i]; v <= maxInk && line[i-2*size] == 0xff && line[i+size] == v && (size == 1 || !hasColor(line[i:i+size])) {
 				strokes[v]++
 			}
@@ -31,7 +31,7 @@ func (p *picture) commonInk() (ink byte) {
 	return ink
 }
 
-// blacken changes a window as if its ink were black. It fails if a part of it is darker than the ink.
+// blacken stretches the shades of a window so that the ink becomes black. It reports false if a pixel is darker than the ink.
 func (w *window) blacken(ink byte) bool {
 	if ink == 0 {
 		return true

@@ -107,7 +107,7 @@ func (l pclXL) header() []byte {
 
 func (pclXL) footer() []byte { return xlStream(nil).do(xlCloseDataSource).do(xlEndSession) }
 
-// page sends a sheet from top to bottom. A printer ejects a page that is cut off, and a person must be able to see that its end is missing.
+// page sends a sheet from top to bottom, so that a page that is cut off visibly lacks its end.
 func (l pclXL) page(w *bufio.Writer, p *picture, back bool) {
 	_, _ = w.Write(l.sheet(back).do(xlBeginPage))
 	images := xlImages{w: w, mosaic: newMosaic(p, l.Setup, 2)}
@@ -173,7 +173,7 @@ const (
 	xl1Bit, xl8Bit      = 0, 2
 )
 
-// paintBand paints the parts of patches that are in a band, and then the words that end in it, which no later patch covers.
+// paintBand paints a band's share of the patches, and then the words whose bottom is in the band. Later bands cannot cover those words.
 func (s *xlImages) paintBand(band image.Rectangle) {
 	for _, a := range s.patches {
 		if a.Rectangle = a.Intersect(band); !a.Empty() {

@@ -1,11 +1,12 @@
 package fpdf
 
-// maxClipped is how many objects Masks looks at.
+// maxClipped limits the number of paths that Masks examines.
 const maxClipped = 10_000
 
-// Masks estimates how many times the area of the loaded page PDFium fills to clip its paths. It makes a mask for each clipping path that
-// is no rectangle, as large as that path's bounds but no larger than the part that it renders. Browsers cut the gaps of an underline
-// with one path around the whole page for each descender.
+// Masks estimates the total area of the loaded page's clipping masks, as a multiple of the page's area.
+//
+// PDFium fills a mask for each clipping path that is not a rectangle. The mask covers the path's bounds, as far as they are in the
+// band being rendered. Chromium uses a page-sized path for each gap in an underline, so a few links can need hundreds of masks.
 func (d *Document) Masks() (pages float64) {
 	const rectangleSegments = 5
 	page, seen, last := d.clip(nil), 0, handle(0)
@@ -20,13 +21,16 @@ func (d *Document) Masks() (pages float64) {
 		}
 		// Objects that follow each other with the same clip share its paths, and its masks.
 		shared := d.call("FPDFClipPath_GetPathSegment", clip, paths-1, 0)
+		if shared == last {
+			return
+		}
+		last = shared
 		for path := range paths {
-			if shared != last && d.count("FPDFClipPath_CountPathSegments", clip, path) > rectangleSegments {
+			if d.count("FPDFClipPath_CountPathSegments", clip, path) > rectangleSegments {
 				b := d.around(clip, path, o.toPage).intersect(page)
 				pages += max(b.width(), 0) * max(b.height(), 0) / (page.width() * page.height())
 			}
 		}
-		last = shared
 	})
 	return pages
 }

@@ -52,7 +52,7 @@ func (d *Document) clip(o *object) box {
 	return visible
 }
 
-// around returns the bounds of one clipping path on the page.
+// around returns the bounding box of one clipping path, in page coordinates.
 func (d *Document) around(clip, path handle, toPage matrix) box {
 	b := nothing
 	for i := range d.count("FPDFClipPath_CountPathSegments", clip, path) {
