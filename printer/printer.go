@@ -9,7 +9,7 @@
 //   - Package device says what a device has to offer, and [Open] finds the device for a URI. A new kind of device
 //     implements one of that package's interfaces and gets a scheme in uri.go.
 //
-// The driver keeps two of the rules in docs/concepts/rules.md:
+// The driver keeps two of the rules in docs/internals/rules.md:
 //
 //   - R6: it acts only on entries that were applied live while this member leads. The context of each operation
 //     ends with the leadership, and the driver asks [Log.Leads] again before each unit.

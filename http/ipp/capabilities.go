@@ -14,7 +14,7 @@ import (
 )
 
 // capabilities are the one description of a printer, from which its IPP attributes, its DNS-SD record and its PPD are made.
-// Each default in it is among the supported values. See docs/decisions/023-offers.md.
+// Each default in it is among the supported values. See docs/internals/decisions/023-offers.md.
 type capabilities struct {
 	// template has the Job Template attributes, and the members of media-col for which somebody has named values.
 	template []templateAttribute

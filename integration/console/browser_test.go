@@ -155,6 +155,6 @@ func readAxe(t *testing.T) string {
 			return string(script)
 		}
 	}
-	harness.Missing(t, "PRINTQ_BROWSER", "axe-core is not in NODE_PATH (see docs/testing.md)")
+	harness.Missing(t, "PRINTQ_BROWSER", "axe-core is not in NODE_PATH (see docs/internals/testing.md)")
 	return ""
 }

@@ -30,7 +30,7 @@ type provider struct {
 func newProvider(t *testing.T) *provider {
 	t.Helper()
 	if exec.Command("node", "-e", `require.resolve("oidc-provider")`).Run() != nil {
-		harness.Missing(t, "PRINTQ_OIDC_PROVIDER", "node is not installed, or oidc-provider is not in NODE_PATH (see docs/testing.md)")
+		harness.Missing(t, "PRINTQ_OIDC_PROVIDER", "node is not installed, or oidc-provider is not in NODE_PATH (see docs/internals/testing.md)")
 	}
 	p := &provider{t: t, addr: harness.FreeAddrs(t, 1)[0], dir: t.TempDir()}
 	ldaptest.Certificate(t, p.dir, net.IPv4(127, 0, 0, 1))

@@ -26,7 +26,7 @@ type libreOffice struct{}
 
 func newLibreOffice(_ context.Context, d desk) client {
 	if _, ok := harness.LookPath("soffice"); !ok {
-		d.t.Skip("LibreOffice is not installed (see docs/testing.md)")
+		d.t.Skip("LibreOffice is not installed (see docs/internals/testing.md)")
 	}
 	return libreOffice{}
 }
@@ -63,7 +63,7 @@ type gtk struct{ program }
 
 func newGTK(ctx context.Context, d desk) client {
 	if _, ok := harness.LookPath("Xvfb"); !ok {
-		d.t.Skip("Xvfb is not installed (see docs/testing.md)")
+		d.t.Skip("Xvfb is not installed (see docs/internals/testing.md)")
 	}
 	d.serve(ctx, "tcp", "127.0.0.1:6000", "Xvfb", ":0", "-listen", "tcp", "-nolisten", "unix", "-nolisten", "local", "-nolock")
 	d.env = append(d.env, "DISPLAY=127.0.0.1:0", "GTK_PRINT_BACKENDS=cups", "NO_AT_BRIDGE=1")

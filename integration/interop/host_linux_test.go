@@ -76,7 +76,7 @@ func (h *host) find(name string) string {
 	h.t.Helper()
 	path, ok := harness.LookPath(name)
 	if !ok {
-		harness.Missing(h.t, "PRINTQ_CUPS", name+" is not installed (see docs/testing.md)")
+		harness.Missing(h.t, "PRINTQ_CUPS", name+" is not installed (see docs/internals/testing.md)")
 	}
 	return path
 }
@@ -85,7 +85,7 @@ func (h *host) find(name string) string {
 func (h *host) need(what, name string, args ...string) {
 	h.t.Helper()
 	if err := h.launcher.Do(h.command(name, args...).Run); err != nil {
-		harness.Missing(h.t, "PRINTQ_CUPS", what+" is not installed (see docs/testing.md)")
+		harness.Missing(h.t, "PRINTQ_CUPS", what+" is not installed (see docs/internals/testing.md)")
 	}
 }
 

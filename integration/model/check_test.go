@@ -6,7 +6,7 @@ import (
 	"printq/queue"
 )
 
-// check checks the invariants of docs/concepts/rules.md that can be seen in a single state. The others are checked when
+// check checks the invariants of docs/internals/rules.md that can be seen in a single state. The others are checked when
 // something happens.
 func (m *model) check(s *state) string {
 	if s.fault != "" {

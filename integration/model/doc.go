@@ -1,5 +1,5 @@
 // Package model searches everything that can happen to a few jobs on one or two devices, and checks the invariants of
-// docs/concepts/rules.md in every state.
+// docs/internals/rules.md in every state.
 //
 // It is a breadth-first search. A move is anything that may happen next: a proposal commits, perhaps in a later term;
 // a request reaches a device, late, twice or not at all; its answer is lost; a new leader is elected while the old one

@@ -1,5 +1,5 @@
 // Package outside finds test data that other projects published and that is not part of this repository.
-// docs/testing.md lists the data with its sources and licences.
+// docs/internals/testing.md lists the data with its sources and licences.
 package outside
 
 import (
@@ -17,7 +17,7 @@ func Path(t testing.TB, name string) string {
 	t.Helper()
 	root := os.Getenv(Variable)
 	if root == "" {
-		t.Skipf("needs the outside test data %q: set %s (see docs/testing.md)", name, Variable)
+		t.Skipf("needs the outside test data %q: set %s (see docs/internals/testing.md)", name, Variable)
 	}
 	path := filepath.Join(root, filepath.FromSlash(name))
 	if _, err := os.Stat(path); err != nil {

@@ -26,7 +26,7 @@ func nodeProject(t *testing.T, packages ...string) (dir string) {
 			return dir
 		}
 	}
-	harness.Missing(t, required, fmt.Sprint(packages, " are not in NODE_PATH (see docs/testing.md)"))
+	harness.Missing(t, required, fmt.Sprint(packages, " are not in NODE_PATH (see docs/internals/testing.md)"))
 	return ""
 }
 

@@ -1,7 +1,7 @@
 // Package sim runs several members of printq with their clients and their printers in one goroutine, under one queue
 // of events and in virtual time. A seed decides everything that happens. The members are production code: the
 // consensus core, the queue, the driver's core, the device's fence, bootstrap, and the log over a simulated disk. The
-// package breaks what can break, and checks the invariants of docs/concepts/rules.md after every step, or at the end where that
+// package breaks what can break, and checks the invariants of docs/internals/rules.md after every step, or at the end where that
 // is cheaper.
 //
 // The files are grouped by the first part of their name:

@@ -38,7 +38,7 @@ func (m *member) injectDisk(s Step) bool {
 }
 
 // flipBit flips a bit in a file that was synced long ago. It spares the last batch of the log, where damage cannot be
-// told from a torn write: see docs/testing.md.
+// told from a torn write: see docs/internals/testing.md.
 func (m *member) flipBit() bool {
 	if !m.w.canLose(m) {
 		return false

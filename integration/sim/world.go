@@ -94,7 +94,7 @@ func (w *World) between(low, high time.Duration) time.Duration {
 // oneIn is true once in n times.
 func (w *World) oneIn(n int) bool { return w.random.IntN(n) == 0 }
 
-// A Violation says that an invariant does not hold. Invariant is its number in docs/concepts/rules.md; 0 stands for a promise
+// A Violation says that an invariant does not hold. Invariant is its number in docs/internals/rules.md; 0 stands for a promise
 // that a package makes.
 type Violation struct {
 	Invariant int

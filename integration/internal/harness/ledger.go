@@ -14,7 +14,7 @@ import (
 // A token is the term and the index of a claim.
 type token [2]uint64
 
-// ReadLedger reads a tray's ledger as docs/concepts/rules.md describes it, independently of the tray's own reader. A page
+// ReadLedger reads a tray's ledger as docs/internals/rules.md describes it, independently of the tray's own reader. A page
 // counts if no higher claim stands before it, and if it is the next one of the open attempt, or the first one of a
 // later attempt while none is open. All of this begins anew when the tray is adopted.
 func ReadLedger(dir string) (paper []AttemptSheet, err error) {

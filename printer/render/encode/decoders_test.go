@@ -46,7 +46,7 @@ var decoders = []decoder{
 	{document.PCL, false, 300, ghostscript("gpcl6", 300, "pnggray"), true},
 }
 
-// seen has the hashes of the documents that GhostPCL has printed right. Debian does not have it: docs/testing.md says how to try
+// seen has the hashes of the documents that GhostPCL has printed right. Debian does not have it: docs/internals/testing.md says how to try
 // it again when a document has changed.
 var seen = map[string]string{
 	"pcl":             "d4340878674e3d07ff992e662892185761599729b172a648dd76ed9319c6633e",
