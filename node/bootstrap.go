@@ -12,6 +12,7 @@ import (
 	"slices"
 	"time"
 
+	"printq/internal/durable"
 	"printq/node/consensus"
 	"printq/queue"
 )
@@ -164,7 +165,7 @@ func writeGeneration(d *dir, m *manifest, fill func(*boltStore) error) error {
 	if err := errors.Join(fill(store), store.Close()); err != nil {
 		return err
 	}
-	return syncDir(d.path)
+	return durable.SyncDir(d.path)
 }
 
 func (n *Node) setProbe(p *probe) {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"printq/internal/durable"
 	"printq/queue"
 )
 
@@ -157,7 +158,7 @@ func (d *dir) replace(name string, content []byte) error {
 	if err := os.Rename(tmp, d.file(name)); err != nil {
 		return err
 	}
-	return syncDir(d.path)
+	return durable.SyncDir(d.path)
 }
 
 // sweep removes the files of generations that do not count.
@@ -186,12 +187,4 @@ func (d *dir) sweep(generation uint64) error {
 // remove deletes the files of one generation, if there are any.
 func (d *dir) remove(generation uint64) error {
 	return errors.Join(os.RemoveAll(d.state(generation)), os.RemoveAll(d.logs(generation)))
-}
-
-func syncDir(path string) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
 }

@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime"
+
+	"printq/internal/durable"
 )
 
 // A disk makes durable what was written. Tests replace it to cut the power.
@@ -15,19 +16,7 @@ type disk struct {
 	rewrite func(f *os.File, from, to int64) error
 }
 
-var osDisk = disk{(*os.File).Sync, syncDir, rewrite}
-
-// syncDir does nothing on Windows, which has no such call: NTFS journals the names.
-func syncDir(dir string) error {
-	if runtime.GOOS == "windows" {
-		return nil
-	}
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
-}
+var osDisk = disk{(*os.File).Sync, durable.SyncDir, rewrite}
 
 // rewrite writes a part of a file again, in place, and makes it durable. A sync alone is not enough after one that
 // failed: the kernel then takes the data for written.
