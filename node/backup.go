@@ -18,24 +18,17 @@ import (
 
 // Backup writes a snapshot that has everything which this member had applied before the call. [Restore] reads it.
 func (n *Node) Backup(ctx context.Context, w io.Writer) error {
-	poll := time.NewTicker(n.cfg.Tick)
-	defer poll.Stop()
-	for applied := uint64(0); ; {
-		stored := false
-		err := n.ask(ctx, func(c *consensus.Core) {
-			if applied == 0 {
-				applied = c.Applied().Index
-			}
-			stored = c.Stored().Index >= applied
-		})
-		if err != nil {
-			return err
+	var applied uint64
+	err := n.askUntil(ctx, func(c *consensus.Core) bool {
+		if applied == 0 {
+			applied = c.Applied().Index
 		}
-		if stored {
-			return n.serveSnapshot(ctx, w)
-		}
-		<-poll.C
+		return c.Stored().Index >= applied
+	})
+	if err != nil {
+		return err
 	}
+	return n.serveSnapshot(ctx, w)
 }
 
 // BackupBytes returns about how many bytes Backup writes.

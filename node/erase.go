@@ -77,17 +77,5 @@ func (n *Node) erase(ctx context.Context, last lastRound) lastRound {
 
 // compact returns when the log's base has reached an index, or all that is applied.
 func (n *Node) compact(ctx context.Context, index uint64) error {
-	poll := time.NewTicker(n.cfg.Tick)
-	defer poll.Stop()
-	for {
-		done := false
-		if err := n.ask(ctx, func(c *consensus.Core) { done = c.Compact(index) }); err != nil || done {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-poll.C:
-		}
-	}
+	return n.askUntil(ctx, func(c *consensus.Core) bool { return c.Compact(index) })
 }

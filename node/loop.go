@@ -134,3 +134,20 @@ func (n *Node) ask(ctx context.Context, fn func(*consensus.Core)) error {
 		return ErrStopping
 	}
 }
+
+// askUntil asks once a tick, until fn returns true.
+func (n *Node) askUntil(ctx context.Context, fn func(*consensus.Core) bool) error {
+	poll := time.NewTicker(n.cfg.Tick)
+	defer poll.Stop()
+	for {
+		done := false
+		if err := n.ask(ctx, func(c *consensus.Core) { done = fn(c) }); err != nil || done {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-poll.C:
+		}
+	}
+}
