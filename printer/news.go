@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode"
 
+	"printq/internal/clip"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -104,5 +105,5 @@ func plain(s string) string {
 		}
 		return r
 	}, s)
-	return strings.TrimSpace(strings.ToValidUTF8(s[:min(len(s), queue.MaxConditionText)], ""))
+	return strings.TrimSpace(clip.UTF8(s, queue.MaxConditionText))
 }

@@ -1,11 +1,11 @@
 package printer
 
 import (
-	"strings"
 	"time"
 
 	"google.golang.org/protobuf/proto"
 
+	"printq/internal/clip"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -92,4 +92,4 @@ func reportedByCore(reason string) bool {
 }
 
 // truncate shortens a text to what the log accepts, without cutting a character.
-func truncate(s string) string { return strings.ToValidUTF8(s[:min(len(s), queue.MaxText)], "") }
+func truncate(s string) string { return clip.UTF8(s, queue.MaxText) }

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 	"google.golang.org/protobuf/proto"
 
+	"printq/internal/clip"
 	"printq/internal/directory"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -56,7 +57,7 @@ func subjectFor(rules *queue.Access, a directory.Account) string {
 // fitName returns as much of a name as a record holds, on one line.
 func fitName(name string) string {
 	name = norm.NFC.String(strings.Join(strings.Fields(strings.ToValidUTF8(name, "\uFFFD")), " "))
-	return strings.ToValidUTF8(name[:min(len(name), queue.MaxPersonName)], "")
+	return clip.UTF8(name, queue.MaxPersonName)
 }
 
 // Admit makes the caller the person whose account a provider has just verified, and records that person. A

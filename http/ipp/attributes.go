@@ -7,6 +7,8 @@ import (
 	"unicode"
 
 	"github.com/OpenPrinting/goipp"
+
+	"printq/internal/clip"
 )
 
 // These and the functions that follow make attributes, one for each syntax (RFC 8011 §5.1).
@@ -27,7 +29,7 @@ func stringSyntax(tag goipp.Tag) func(name string, values ...string) goipp.Attri
 	return func(name string, values ...string) goipp.Attribute {
 		a := goipp.Attribute{Name: name}
 		for _, v := range values {
-			a.Values.Add(tag, goipp.String(truncate(v, maxValue(tag))))
+			a.Values.Add(tag, goipp.String(clip.UTF8(v, maxValue(tag))))
 		}
 		return a
 	}
@@ -128,7 +130,7 @@ func textOf(attrs goipp.Attributes, name string) (string, error) {
 	if !given || err != nil {
 		return "", err
 	}
-	return truncate(printable(string(text)), min(maxValue(find(attrs, name).Values[0].T), maxValue(goipp.TagText))), nil
+	return clip.UTF8(printable(string(text)), min(maxValue(find(attrs, name).Values[0].T), maxValue(goipp.TagText))), nil
 }
 
 // printable replaces control characters by spaces and invalid UTF-8 by U+FFFD.
@@ -141,9 +143,6 @@ func printable(s string) string {
 	}, strings.ToValidUTF8(s, "\uFFFD"))
 }
 
-// truncate cuts s to at most max bytes, between characters.
-func truncate(s string, max int) string { return strings.ToValidUTF8(s[:min(len(s), max)], "") }
-
 // toKeyword spells s as a keyword (RFC 8011 §5.1.4). It is empty if s has no letter to begin with.
 func toKeyword(s string) string {
 	s = strings.Map(func(r rune) rune {
@@ -154,7 +153,7 @@ func toKeyword(s string) string {
 			return r
 		}
 		return '-'
-	}, truncate(s, 255))
+	}, clip.UTF8(s, 255))
 	return strings.TrimLeft(s, "-_.0123456789")
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
+	"printq/internal/clip"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
@@ -72,7 +73,7 @@ const mopriaVersion = "1.3"
 func (h *Handler) classDriverAttributes() []goipp.Attribute {
 	attrs := []goipp.Attribute{
 		names("printer-firmware-name", "printq"), texts("printer-firmware-patches", ""),
-		texts("printer-firmware-string-version", h.options.Version), octetStrings("printer-firmware-version", truncate(h.options.Version, 64)),
+		texts("printer-firmware-string-version", h.options.Version), octetStrings("printer-firmware-version", clip.UTF8(h.options.Version, 64)),
 	}
 	if h.options.ClaimMopria {
 		attrs = append(attrs, texts("mopria-certified", mopriaVersion))

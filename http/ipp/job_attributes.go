@@ -8,6 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/clip"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
@@ -85,7 +86,7 @@ func stateMessage(j *node.JobStatus) string {
 	for _, w := range j.Warnings {
 		sentences = append(sentences, w.Message)
 	}
-	return truncate(printable(strings.TrimPrefix(strings.Join(sentences, "; "), "; ")), queue.MaxText)
+	return clip.UTF8(printable(strings.TrimPrefix(strings.Join(sentences, "; "), "; ")), queue.MaxText)
 }
 
 // jobStateReasons returns job-state-reasons.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/clip"
 	"printq/queue"
 )
 
@@ -22,7 +23,7 @@ func printerSupplies(devices []*queue.Device) []goipp.Attribute {
 			if len(devices) > 1 {
 				name = fmt.Sprintf("%s (device %d)", name, i+1)
 			}
-			supplies, descriptions = append(supplies, supplyEntry(len(supplies)+1, s)), append(descriptions, truncate(name, 255))
+			supplies, descriptions = append(supplies, supplyEntry(len(supplies)+1, s)), append(descriptions, clip.UTF8(name, 255))
 			types, colors = append(types, cmp.Or(toKeyword(s.Type), "other")), append(colors, cmp.Or(s.Color, "none"))
 			levels = append(levels, int(s.Level))
 		}

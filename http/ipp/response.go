@@ -6,6 +6,8 @@ import (
 	"strconv"
 
 	"github.com/OpenPrinting/goipp"
+
+	"printq/internal/clip"
 )
 
 // A response is the answer to a request.
@@ -35,12 +37,12 @@ func (a *response) encode(q *request) ([]byte, error) {
 		charsets("attributes-charset", "utf-8"), languages("attributes-natural-language", "en"),
 	}}
 	if a.message != "" {
-		operation.Add(texts("status-message", truncate(printable(a.message), 255)))
+		operation.Add(texts("status-message", clip.UTF8(printable(a.message), 255)))
 	}
 	operation.Attrs = append(operation.Attrs, a.operation...)
 	groups := goipp.Groups{operation}
 	if len(a.unsupported) > 0 {
-		groups.Add(goipp.Group{Tag: goipp.TagUnsupportedGroup, Attrs: rewrite(a.unsupported, truncate)})
+		groups.Add(goipp.Group{Tag: goipp.TagUnsupportedGroup, Attrs: rewrite(a.unsupported, clip.UTF8)})
 	}
 	groups = append(groups, a.groups...)
 	return goipp.NewMessageWithGroups(responseVersion(q.version), goipp.Code(a.status), q.id, groups).EncodeBytes()

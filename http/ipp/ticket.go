@@ -10,6 +10,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
+	"printq/internal/clip"
 	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/queue"
@@ -97,7 +98,7 @@ func (t *submission) ignore(a, reported goipp.Attribute) {
 	case remarks.MatchString(a.Name):
 	case reported.Values[0].T == goipp.TagUnsupportedValue && intake.IsOff(typed): // dialogs send all their switches
 	case reported.Values[0].T == goipp.TagUnsupportedValue:
-		t.Ignore(truncate(a.Name, 64), ticket.ErrUnknown)
+		t.Ignore(clip.UTF8(a.Name, 64), ticket.ErrUnknown)
 	default:
 		t.Ignore(a.Name, fmt.Errorf("the printer does not support %.64q", typed))
 	}
@@ -108,7 +109,7 @@ func (q *request) jobName() string {
 	for _, attr := range []string{"job-name", "document-name"} {
 		name, err := textOf(q.operation, attr)
 		if err != nil {
-			name = truncate(printable(ticket.Typed(find(q.operation, attr).Values)), maxValue(goipp.TagName))
+			name = clip.UTF8(printable(ticket.Typed(find(q.operation, attr).Values)), maxValue(goipp.TagName))
 		}
 		if name != "" {
 			return name

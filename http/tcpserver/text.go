@@ -4,6 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"printq/internal/clip"
 	"printq/queue"
 )
 
@@ -24,5 +25,5 @@ func Text(b []byte) string {
 		}
 		return r
 	}, s))
-	return strings.ToValidUTF8(s[:min(len(s), queue.MaxText)], "")
+	return clip.UTF8(s, queue.MaxText)
 }

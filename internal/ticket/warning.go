@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode"
 
+	"printq/internal/clip"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -27,17 +28,17 @@ const (
 
 // Record returns warnings for a command: each once, and within the queue's limits.
 func Record(warnings []Warning) (list []*queuepb.Warning) {
-	clip := func(s string) string {
+	clean := func(s string) string {
 		return strings.Map(func(r rune) rune {
 			if unicode.IsControl(r) { // warnings quote senders, and are shown in terminals
 				return -1
 			}
 			return r
-		}, strings.ToValidUTF8(s[:min(len(s), queue.MaxText)], ""))
+		}, clip.UTF8(s, queue.MaxText))
 	}
 	for i, w := range warnings {
 		if len(list) < queue.MaxWarnings && !slices.Contains(warnings[:i], w) {
-			list = append(list, &queuepb.Warning{Option: clip(w.Option), Code: w.Code, Message: clip(w.Message)})
+			list = append(list, &queuepb.Warning{Option: clean(w.Option), Code: w.Code, Message: clean(w.Message)})
 		}
 	}
 	return list

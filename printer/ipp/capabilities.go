@@ -11,6 +11,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/clip"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/queue"
@@ -41,7 +42,7 @@ func (p *Printer) Open(ctx context.Context, o device.Opening) (device.State, err
 	s := c.state()
 	s.Drawing.Plain = p.address.Plain
 	s.Class, s.Mark, s.Identity, s.Copies = p.class(c), device.Mark{Closed: true}, c.text("printer-uuid"), c.maxCopies()
-	s.About, s.Capabilities = clip(p.describe(c), 1023), c.encoded
+	s.About, s.Capabilities = clip.UTF8(p.describe(c), 1023), c.encoded
 	if o.Recall != nil && s.Class == queue.WholeJob {
 		s.Traces, err = p.recall(ctx, o.Recall)
 	} else if o.Printable {
@@ -155,7 +156,7 @@ func (p *Printer) describe(c *capabilities) string {
 func (c *capabilities) formats() (formats []string) {
 	for _, f := range c.texts("document-format-supported") {
 		if len(formats) < 100 {
-			formats = append(formats, clip(f, 255))
+			formats = append(formats, clip.UTF8(f, 255))
 		}
 	}
 	return formats
@@ -172,7 +173,7 @@ func (c *capabilities) check(j device.Job) error {
 	formats := c.formats()
 	same := func(f string) bool { return strings.EqualFold(f, j.Format) }
 	if j.Format != "" && len(formats) > 0 && !slices.ContainsFunc(formats, same) {
-		return fmt.Errorf("%w: it is %s, the printer supports %s", device.ErrFormat, j.Format, clip(strings.Join(formats, ", "), 700))
+		return fmt.Errorf("%w: it is %s, the printer supports %s", device.ErrFormat, j.Format, clip.UTF8(strings.Join(formats, ", "), 700))
 	}
 	if copies, _ := remaining(j); copies > c.maxCopies() {
 		return fmt.Errorf("%w in %d copies: the printer makes at most %d", device.ErrFormat, copies, c.maxCopies())

@@ -7,6 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/clip"
 	"printq/printer/device"
 )
 
@@ -59,7 +60,7 @@ func checkStatus(op goipp.Op, m *goipp.Message) error {
 	if m.Code < 0x0100 { // successful-*
 		return nil
 	}
-	return &StatusError{op, goipp.Status(m.Code), clip(group(m.Operation).text("status-message"), 255)}
+	return &StatusError{op, goipp.Status(m.Code), clip.UTF8(group(m.Operation).text("status-message"), 255)}
 }
 
 var errBadRequest = errors.New("HTTP 400 Bad Request")

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"printq/internal/clip"
 	"printq/printer/device"
 )
 
@@ -20,7 +21,7 @@ func (m *monitor) reportWaiting(reason, detail string) {
 	}
 	m.waiting = reason
 	if m.remote.Waits != nil {
-		m.remote.Waits(reason, clip(detail, 500))
+		m.remote.Waits(reason, clip.UTF8(detail, 500))
 	}
 }
 
@@ -73,7 +74,7 @@ func (p *Printer) checkReady(ctx context.Context) error {
 // troubleOf returns what keeps a printer from printing. The reason is empty if nothing does.
 func troubleOf(g group) device.Trouble {
 	const reasons = "printer-state-reasons"
-	t := device.Trouble{Reason: stoppingReason(g.reasons(reasons)), Detail: clip(g.text("printer-state-message"), 255)}
+	t := device.Trouble{Reason: stoppingReason(g.reasons(reasons)), Detail: clip.UTF8(g.text("printer-state-message"), 255)}
 	switch state, _ := g.integer("printer-state"); {
 	case t.Reason != "":
 	case state != printerStopped:
@@ -99,7 +100,7 @@ func stoppingReason(reasons []string) string {
 			continue
 		}
 		if r = strings.TrimSuffix(r, "-error"); !slices.Contains(harmless, r) && !strings.HasPrefix(r, "cups-") {
-			return clip(r, 255)
+			return clip.UTF8(r, 255)
 		}
 	}
 	return ""

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/OpenPrinting/goipp"
+
+	"printq/internal/clip"
 )
 
 // Limits of the printer attributes that printq passes on to its own clients, in encoded bytes: all together, and each.
@@ -19,7 +21,7 @@ func encodePublic(printer goipp.Attributes) []byte {
 	m, left := goipp.NewResponse(goipp.DefaultVersion, goipp.StatusOk, 1), maxPublic-64
 	m.Operation = charsetAndLanguage()
 	if back := (&capabilities{group: group(printer)}).pwg().back; back != "" { // under its standard name
-		m.Printer.Add(keywords(sheetBack, clip(back, 32)))
+		m.Printer.Add(keywords(sheetBack, clip.UTF8(back, 32)))
 		left -= 128
 	}
 	for _, a := range printer {

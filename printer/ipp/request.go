@@ -1,9 +1,9 @@
 package ipp
 
 import (
-	"strings"
-
 	"github.com/OpenPrinting/goipp"
+
+	"printq/internal/clip"
 )
 
 // A request is an operation with its attributes, except for those that every request has.
@@ -34,7 +34,7 @@ func charsetAndLanguage() goipp.Attributes {
 func requestingUser() goipp.Attribute { return name("requesting-user-name", "printq") }
 
 func name(attribute, value string) goipp.Attribute {
-	return goipp.MakeAttr(attribute, goipp.TagName, goipp.String(clip(value, 255)))
+	return goipp.MakeAttr(attribute, goipp.TagName, goipp.String(clip.UTF8(value, 255)))
 }
 
 func integer(attribute string, value int) goipp.Attribute {
@@ -52,6 +52,3 @@ func keywords(attribute string, values ...string) goipp.Attribute {
 	}
 	return a
 }
-
-// clip shortens a text to at most n bytes, without cutting a character.
-func clip(s string, n int) string { return strings.ToValidUTF8(s[:min(len(s), n)], "") }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/clip"
 	"printq/printer/device"
 )
 
@@ -56,7 +57,7 @@ func (c *capabilities) documentAttributes(j device.Job) (attributes goipp.Attrib
 		attributes.Add(name("document-name", j.Name))
 	}
 	if j.Format != "" {
-		attributes.Add(goipp.MakeAttr("document-format", goipp.TagMimeType, goipp.String(clip(j.Format, 255))))
+		attributes.Add(goipp.MakeAttr("document-format", goipp.TagMimeType, goipp.String(clip.UTF8(j.Format, 255))))
 	}
 	return attributes
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"printq/internal/clip"
 	"printq/printer/device"
 )
 
@@ -27,7 +28,7 @@ func jobName(name string) string {
 		return r
 	}, name)
 	name = strings.TrimLeft(name, " -") // servers pass it to filters as an argument
-	return strings.TrimSpace(strings.ToValidUTF8(name[:min(len(name), 99)], ""))
+	return strings.TrimSpace(clip.UTF8(name, 99))
 }
 
 // userName returns a user as a login name of at most 31 bytes. Servers use it in file names and command lines.
