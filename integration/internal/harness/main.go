@@ -35,7 +35,8 @@ var readSources = sync.OnceFunc(func() {
 // secretVariable holds the secret of all clusters.
 const secretVariable = "PRINTQ_SECRET"
 
-// Main builds printq, runs the tests of a package, and returns the exit code.
+// Main builds printq, runs the tests of a package, and returns the exit code. With go test -race, printq has the race detector too,
+// and a race in any of its processes fails the package.
 func Main(m *testing.M) int {
 	dir, err := os.MkdirTemp("", "printq-integration-*")
 	if err != nil {
@@ -49,11 +50,16 @@ func Main(m *testing.M) int {
 	if runtime.GOOS == "windows" {
 		exe += ".exe"
 	}
-	if out, err := exec.Command("go", "build", "-o", exe, "printq/cmd/printq").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", fmt.Sprint("-race=", withRace()), "-o", exe, "printq/cmd/printq").CombinedOutput(); err != nil {
 		fmt.Fprintf(os.Stderr, "build printq: %v\n%s", err, out)
 		return 1
 	}
-	return m.Run()
+	collectRaces(dir)
+	code := m.Run()
+	if showRaces(dir) {
+		return 1
+	}
+	return code
 }
 
 // Long reports whether PRINTQ_LONG=1 asks for the full size of tests, however long they take.
