@@ -1,7 +1,6 @@
 package main
 
 import (
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,7 +14,7 @@ import (
 func parseOptions(values []string) (ticket.Options, error) {
 	options := ticket.Options{}
 	for _, list := range values {
-		for _, option := range splitOptions(list) {
+		for _, option := range ticket.FlagList.Split(list) {
 			name, value, _ := strings.Cut(option, "=")
 			switch err := options.Set(name, value); {
 			case errors.Is(err, ticket.ErrUnknown):
@@ -28,21 +27,6 @@ func parseOptions(values []string) (ticket.Options, error) {
 		}
 	}
 	return options, nil
-}
-
-// splitOptions splits a list at the commas that another option follows: pages=1,3,landscape has two options.
-func splitOptions(list string) (options []string) {
-	r := csv.NewReader(strings.NewReader(list))
-	r.LazyQuotes = true
-	parts, _ := r.Read() // with lazy quotes, only an empty list fails
-	for i, part := range parts {
-		if i > 0 && !strings.Contains(part, "=") && ticket.Find(part) == nil {
-			options[len(options)-1] += "," + part
-		} else {
-			options = append(options, part)
-		}
-	}
-	return options
 }
 
 // optionHelp describes all options.

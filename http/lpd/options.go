@@ -24,7 +24,7 @@ func (c *control) option(code byte, value string) {
 	case code == 'M':
 		r.Ignore("mail", errors.New("printq sends no mail"))
 	case code == 'Z', code == 'O': // of LPRng and Solaris
-		for _, option := range splitOptions(value) {
+		for _, option := range ticket.LPDList.Split(value) {
 			name, typed, _ := strings.Cut(option, "=")
 			r.Try(name, typed)
 		}
@@ -33,18 +33,6 @@ func (c *control) option(code byte, value string) {
 			r.Ignore(ticket.Raw, errors.New("over LPD it can only be a default of the printer"))
 		}
 	}
-}
-
-// splitOptions splits a list at spaces and commas. A number after a comma continues a value, as in page-ranges=1,3.
-func splitOptions(list string) (options []string) {
-	for word := range strings.FieldsSeq(strings.ReplaceAll(list, ",", " ")) {
-		if last := len(options) - 1; last >= 0 && strings.Trim(word, "0123456789-") == "" {
-			options[last] += "," + word
-		} else {
-			options = append(options, word)
-		}
-	}
-	return options
 }
 
 // requestFor returns how a file is to be printed.

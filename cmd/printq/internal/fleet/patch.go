@@ -25,7 +25,7 @@ func (c *Column) Put(patch api.PrinterPatch, text string) (err error) {
 	case c.Kind == Words:
 		value = strings.FieldsFunc(text, isSeparator)
 	case c.Kind == Options:
-		value, err = c.splitOptions(text)
+		value, err = c.parseOptions(text)
 	default:
 		value = text
 	}
@@ -52,21 +52,17 @@ func splitDevices(text string) []string {
 	return strings.FieldsFunc(nextDevice.ReplaceAllString(text, "\n$1"), func(r rune) bool { return r == '\n' })
 }
 
-var equals = regexp.MustCompile(`\s+=\s*`)
-
-// splitOptions parses "media=A4,Tray2 landscape". A word without = continues the value before it, unless it is a print option.
-func (c *Column) splitOptions(text string) (map[string]any, error) {
-	options, last := map[string]any{}, ""
-	for _, word := range strings.FieldsFunc(equals.ReplaceAllString(text, "="), isSeparator) {
-		name, value, isPair := strings.Cut(word, "=")
-		isFlag := !isPair && c.Name == defaultsColumn && ticket.Find(word) != nil
-		before, continues := options[last].(string)
+// parseOptions parses "media=A4,Tray2 landscape". An option with an empty value becomes nil.
+func (c *Column) parseOptions(text string) (map[string]any, error) {
+	options, notation := map[string]any{}, ticket.OffersList
+	if c.Name == defaultsColumn {
+		notation = ticket.DefaultsList
+	}
+	for _, option := range notation.Split(text) {
+		name, value, isPair := strings.Cut(option, "=")
 		switch _, twice := options[name]; {
-		case !isPair && !isFlag && continues && before != "":
-			options[last] = before + "," + word
-			continue
-		case !isPair && !isFlag:
-			return nil, fmt.Errorf("want NAME=VALUE, got %.64q", word)
+		case !isPair && (c.Name != defaultsColumn || ticket.Find(name) == nil):
+			return nil, fmt.Errorf("want NAME=VALUE, got %.64q", option)
 		case twice:
 			return nil, fmt.Errorf("%.64s is given twice", name)
 		case isPair && value == "":
@@ -74,7 +70,6 @@ func (c *Column) splitOptions(text string) (map[string]any, error) {
 		default:
 			options[name] = value
 		}
-		last = name
 	}
 	return options, nil
 }
