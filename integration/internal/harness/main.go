@@ -50,7 +50,7 @@ func Main(m *testing.M) int {
 	if runtime.GOOS == "windows" {
 		exe += ".exe"
 	}
-	if out, err := exec.Command("go", "build", fmt.Sprint("-race=", withRace()), "-o", exe, "printq/cmd/printq").CombinedOutput(); err != nil {
+	if out, err := buildCommand().CombinedOutput(); err != nil {
 		fmt.Fprintf(os.Stderr, "build printq: %v\n%s", err, out)
 		return 1
 	}
@@ -60,6 +60,16 @@ func Main(m *testing.M) int {
 		return 1
 	}
 	return code
+}
+
+// buildCommand returns the command that writes printq to exe. Unlike go build, go run keeps the linked program in the build cache,
+// so that it is linked once for all packages.
+func buildCommand() *exec.Cmd {
+	race := fmt.Sprint("-race=", withRace())
+	if runtime.GOOS == "windows" { // it has no cp
+		return exec.Command("go", "build", race, "-o", exe, "printq/cmd/printq")
+	}
+	return exec.Command("go", "run", race, "-exec", "cp", "printq/cmd/printq", exe)
 }
 
 // Long reports whether PRINTQ_LONG=1 asks for the full size of tests, however long they take.
