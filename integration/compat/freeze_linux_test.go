@@ -48,6 +48,7 @@ func TestFreeze(t *testing.T) {
 	s.makeDoubt(r.Jobs)
 	s.makeRoutedJobs(r.Jobs)
 	s.makeJobOfPerson(r.Jobs, directory)
+	s.signOut(r.Token)
 	stop(s.ctx, s.Cluster, s.member) // so that these jobs are in the state file, and the next ones in the write-ahead log
 	s.Start(s.member)
 	s.Ready(s.ctx, s.member)
@@ -132,6 +133,24 @@ func (s *site) makeJobOfPerson(jobs map[string]uint64, directory *ldaptest.Serve
 		s.T.Fatalf("the job does not wait for its owner: %s, %+v, %v", resp.Status, job, err)
 	}
 	jobs["for release"] = job.ID
+}
+
+// signOut starts a session with an access token, and ends it.
+func (s *site) signOut(bearer string) {
+	for _, method := range []string{http.MethodPost, http.MethodDelete} {
+		r, err := http.NewRequestWithContext(s.ctx, method, "http://"+s.member.Addr+"/v1/session", nil)
+		check(s.T, err)
+		r.Header.Set("Authorization", "Bearer "+bearer)
+		resp, err := s.HTTP.Do(r)
+		check(s.T, err)
+		var session api.Session
+		_ = json.NewDecoder(resp.Body).Decode(&session) // a sign-out has no body
+		resp.Body.Close()
+		if resp.StatusCode >= 300 {
+			s.T.Fatalf("%s /v1/session: %s", method, resp.Status)
+		}
+		bearer = session.Pass
+	}
 }
 
 // answers returns the jobs and their printers' settings, without sentences for people.

@@ -27,6 +27,7 @@ var releases = []release{
 	{"9d5cd9d", "9d5cd9dc92169994355cfdfe758c2355c4e63bf7", 6},
 	{"5a17fd7", "5a17fd734db2a20e89910885af876641a1a3491e", 7},
 	{"9c42b31", "9c42b3178a5a7520e7ab450585f0b62f676ee807", 8},
+	{"6d05a54", "6d05a54ffab09d3fd2a399b0b307e3dc03e61a2f", 9},
 }
 
 // root is the folder of the current source.
@@ -48,23 +49,22 @@ func (b build) startCluster(ctx context.Context, t *testing.T, args ...string) *
 	return c
 }
 
-// TestReleases builds each release from the git history, and compares it with the current code.
+// TestReleases builds releases from the git history, and compares them with the current code.
 func TestReleases(t *testing.T) {
 	harness.NotShort(t, "it builds the releases")
 	current := build{root, harness.Program()}
 	for _, r := range releases {
 		t.Run(r.name, func(t *testing.T) {
+			if r != releases[0] && r != releases[len(releases)-1] {
+				harness.OnlyLong(t, "only the oldest and the newest release are built")
+			}
+			t.Parallel()
 			old := compile(t, r.checkout(t))
 			t.Run("commands", func(t *testing.T) { wantKept(t, commands(t, old), commands(t, current)) })
 			t.Run("openapi", func(t *testing.T) { wantKept(t, operations(t, old), operations(t, current)) })
 			t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
-			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old) })
-			t.Run("upgrade", func(t *testing.T) {
-				if r != releases[0] && r != releases[len(releases)-1] {
-					harness.OnlyLong(t, "the oldest and the newest release are upgraded")
-				}
-				testUpgrade(t, old)
-			})
+			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old, r == releases[len(releases)-1]) })
+			t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
 			if r.version == 7 { // the last one that sends each page as one image
 				t.Run("half printed", func(t *testing.T) { testHalfPrinted(t, old) })
 			}

@@ -7,7 +7,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"path/filepath"
 	"reflect"
 	"regexp"
 	"slices"
@@ -137,20 +136,4 @@ func jsonFieldsOf(pkg string, spec *ast.TypeSpec) (facts []string) {
 		}
 	}
 	return facts
-}
-
-// testGoAPI lets apidiff compare all packages that are not internal.
-func testGoAPI(t *testing.T, old build) {
-	apidiff, err := run(t, root, "go", "tool", "-modfile=.ci/tools.mod", "-n", "apidiff")
-	if err != nil {
-		missing(t, "apidiff", err)
-	}
-	apidiff = strings.TrimSpace(apidiff)
-	exported := filepath.Join(t.TempDir(), "api")
-	mustRun(t, old.source, apidiff, "-m", "-w", exported, "printq")
-	for change := range strings.Lines(mustRun(t, root, apidiff, "-m", "-incompatible", exported, "printq")) {
-		if !strings.HasPrefix(change, "- ./queue.Version: value changed") { // with each new cluster version
-			t.Error(strings.TrimSpace(change))
-		}
-	}
 }

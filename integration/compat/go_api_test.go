@@ -1,0 +1,58 @@
+package compat
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// decided lists what was added to the Go API since the newest release, as apidiff names it: "./http/api.Job.Account" or
+// "package printq/printer/epl". Each entry is promised for good, so put it below an internal folder if you can.
+var decided = []string{}
+
+// testGoAPI lets apidiff compare all packages that are not internal. Since the newest release, additions must be decided on, too.
+func testGoAPI(t *testing.T, old build, newest bool) {
+	apidiff, err := run(t, root, "go", "tool", "-modfile=.ci/tools.mod", "-n", "apidiff")
+	if err != nil {
+		missing(t, "apidiff", err)
+	}
+	apidiff = strings.TrimSpace(apidiff)
+	exported := filepath.Join(t.TempDir(), "api")
+	mustRun(t, old.source, apidiff, "-m", "-w", exported, "printq")
+	broken, added := apiChanges(mustRun(t, root, apidiff, "-m", exported, "printq"))
+	for _, change := range broken {
+		t.Error(change)
+	}
+	if !newest {
+		return
+	}
+	for _, name := range added {
+		if !slices.Contains(decided, name) {
+			t.Errorf("%s is new in the Go API: make it internal, or add it to decided", name)
+		}
+	}
+	for _, name := range decided {
+		if !slices.Contains(added, name) {
+			t.Errorf("%s is not new since the newest release: remove it from decided", name)
+		}
+	}
+}
+
+// apiChanges splits a report of apidiff into incompatible changes and the names of additions. Code that is generated from .proto
+// files is decided on there.
+func apiChanges(report string) (broken, added []string) {
+	incompatible, compatible, _ := strings.Cut(report, "Compatible changes:\n")
+	for line := range strings.Lines(strings.TrimPrefix(incompatible, "Incompatible changes:\n")) {
+		if !strings.HasPrefix(line, "- ./queue.Version: value changed") { // with each new cluster version
+			broken = append(broken, strings.TrimSpace(line))
+		}
+	}
+	for line := range strings.Lines(compatible) {
+		name, _, _ := strings.Cut(strings.TrimPrefix(line, "- "), ": ")
+		if !strings.Contains(name, "/queuepb.") && !strings.Contains(name, "/nodepb.") {
+			added = append(added, name)
+		}
+	}
+	return broken, added
+}
