@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -87,8 +89,27 @@ func brokenLinks(tree fs.FS) (broken []string, err error) {
 	return broken, err
 }
 
-func TestLinks(t *testing.T) {
-	broken, err := brokenLinks(os.DirFS(root))
+func TestLinks(t *testing.T) { wantNoBrokenLinks(t, root) }
+
+// TestInstalledLinks checks the manual as the deb installs it, without the sources around it.
+func TestInstalledLinks(t *testing.T) {
+	release := os.Getenv("PRINTQ_RELEASE")
+	if release == "" {
+		t.Skip("no packages to test: run go -C packaging/release run . and set PRINTQ_RELEASE to the absolute path of dist")
+	}
+	debs, _ := filepath.Glob(filepath.Join(release, "printq_*.deb"))
+	if len(debs) == 0 {
+		t.Fatalf("%s has no deb", release)
+	}
+	installed := t.TempDir()
+	if out, err := exec.CommandContext(t.Context(), "dpkg-deb", "-x", debs[0], installed).CombinedOutput(); err != nil {
+		t.Fatalf("dpkg-deb: %v\n%s", err, out)
+	}
+	wantNoBrokenLinks(t, filepath.Join(installed, "usr/share/doc/printq"))
+}
+
+func wantNoBrokenLinks(t *testing.T, dir string) {
+	broken, err := brokenLinks(os.DirFS(dir))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -37,6 +37,7 @@ var copied = []struct{ from, to string }{
 	{"packaging/examples", "usr/share/printq/examples"},
 	{"README.md", docDir + "/README.md"},
 	{"CHANGELOG.md", docDir + "/CHANGELOG.md"},
+	{"CONTRIBUTING.md", docDir + "/CONTRIBUTING.md"},
 	{"docs", docDir + "/docs"},
 }
 
