@@ -44,8 +44,6 @@ func configure(flags *pflag.FlagSet, getenv func(string) string, file *config.Fi
 	return asUsage(file.Apply(flags))
 }
 
-func noEnvironment(string) string { return "" }
-
 // asUsage gives a mistake in a configuration file the exit code of a mistake in the command line.
 func asUsage(err error) error {
 	if _, ok := errors.AsType[*config.Error](err); ok {

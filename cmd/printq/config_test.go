@@ -3,14 +3,10 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"net"
 	"os"
 	"strings"
 	"testing"
-	"time"
-
-	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/config"
 	"printq/cmd/printq/internal/secret"
@@ -28,21 +24,6 @@ func writeFile(t *testing.T, path, text string) {
 	t.Helper()
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
-	}
-}
-
-func TestSettingsOfCommands(t *testing.T) {
-	a := &app{getenv: func(string) string { return "" }}
-	for _, c := range []*cobra.Command{a.newServeCmd(), a.newHeadCmd()} {
-		for _, f := range config.Settings(c.Flags()) {
-			if strings.Contains(f.Usage, "repeatable") != (config.TypeOf(f) == config.Array) {
-				t.Errorf("--%s is of type %s, and its help says: %s", f.Name, config.TypeOf(f), f.Usage)
-			}
-			switch name := config.Variable(f); name {
-			case secret.Env, "PRINTQ_SERVER", "PRINTQ_TOKEN", "PRINTQ_PRINTER":
-				t.Errorf("%s has another meaning than --%s", name, f.Name)
-			}
-		}
 	}
 }
 
@@ -91,17 +72,7 @@ func TestCheckChangesNothing(t *testing.T) {
 	}
 }
 
-func TestJSONLog(t *testing.T) {
-	var out bytes.Buffer
-	f := &loggingFlags{level: "info", format: "json"}
-	logger, err := f.logger(&out)
-	if err != nil {
-		t.Fatal(err)
-	}
-	logger.Info("m", "on", &net.TCPAddr{IP: net.IPv6loopback, Port: 1}, "after", time.Second, "error", errors.New("e"), "n", 1)
-	if want := `"msg":"m","on":"[::1]:1","after":"1s","error":"e","n":1}`; !strings.Contains(out.String(), want) {
-		t.Error(&out)
-	}
+func TestLastErrorIsLoggedAsJSON(t *testing.T) {
 	for _, command := range []string{"serve", "head"} {
 		if got, code := runWith(t, nil, command+" --log-format json"); code != exitUsage || !json.Valid([]byte(got)) {
 			t.Errorf("exit %d, %s", code, got)

@@ -2,15 +2,12 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"printq/cmd/printq/internal/login"
-	"printq/cmd/printq/internal/secret"
-	"printq/http/client"
+	"printq/http/api"
 	"printq/internal/connect"
 	"printq/internal/typed"
 )
@@ -31,47 +28,6 @@ func (f *globalFlags) register(root *cobra.Command, getenv func(string) string) 
 	f.serverFlag = p.Lookup("server")
 	p.DurationVar(&f.timeout, "timeout", 30*time.Second, "give up after trying all servers for `TIME`")
 	p.StringVarP(&f.output, "output", "o", "table", "print `FORMAT`: table, json or ndjson")
-}
-
-// withClient makes the RunE of a command that needs nothing but a client.
-func (a *app) withClient(do func(ctx context.Context, c *client.Client) error) func(*cobra.Command, []string) error {
-	return func(cmd *cobra.Command, _ []string) error {
-		c, err := a.client()
-		if err != nil {
-			return err
-		}
-		return do(cmd.Context(), c)
-	}
-}
-
-// client returns a client for the servers in --server. It checks the global flags.
-func (a *app) client() (*client.Client, error) { return a.clientFor(a.servers()) }
-
-// clientFor is client for other servers.
-func (a *app) clientFor(servers string) (*client.Client, error) {
-	switch a.flags.output {
-	case "table", "json", "ndjson":
-	default:
-		return nil, usage("--output must be table, json or ndjson, got %q", a.flags.output)
-	}
-	if a.flags.timeout <= 0 {
-		return nil, usage("--timeout must be above 0, got %v", a.flags.timeout)
-	}
-	sources := login.Sources{Token: a.getenv(login.Env), Secret: secret.Source{Text: a.getenv(secret.Env)}}
-	c, err := client.New(sources.Encrypt(servers), a.flags.timeout, connect.As(sources.Identity), connect.Stale(a.flags.stale))
-	if err != nil {
-		return nil, usage("%v", err)
-	}
-	return c, nil
-}
-
-// servers returns the value of --server. Whoever names neither a server nor a credential, and can open the administrator's
-// socket of the packaged member, gets that.
-func (a *app) servers() string {
-	if a.flags.serverFlag.Changed || cmp.Or(a.getenv("PRINTQ_SERVER"), a.getenv(login.Env), a.getenv(secret.Env)) != "" {
-		return a.flags.server
-	}
-	return cmp.Or(a.installed.runningMember(), a.flags.server)
 }
 
 // acceptDays lets the duration flags of c and of all commands below it take days and weeks.
@@ -98,4 +54,16 @@ func (v longDuration) Set(text string) error {
 		return err
 	}
 	return v.Value.Set(d.String())
+}
+
+func keyFlag(c *cobra.Command, key *string) {
+	c.Flags().StringVar(key, "key", "", "idempotency `KEY`: repeating the command with the same key does nothing more (default random)")
+}
+
+// causeFlags adds the flags that say for whom an action is, and why. Both are recorded in the job log.
+func (a *app) causeFlags(c *cobra.Command, cause *api.Cause) {
+	c.Flags().StringVar(&cause.For, "for", a.getenv("USER"), "record in the log that this is for `NAME`")
+	c.Flags().StringVar(&cause.For, "by", cause.For, "alias of --for")
+	_ = c.Flags().MarkHidden("by")
+	c.Flags().StringVar(&cause.Why, "why", "", "record `REASON` in the log")
 }

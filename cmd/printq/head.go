@@ -29,10 +29,11 @@ import (
 type headFlags struct {
 	listen, device, data, secretFile string
 	log                              loggingFlags
+	version                          string // of this program; it is not a flag
 }
 
 func (a *app) newHeadCmd() *cobra.Command {
-	f := new(headFlags)
+	f := &headFlags{version: a.version}
 	c := &cobra.Command{
 		Use:   "head --device URI --data DIR [--listen ADDR]",
 		Short: "Run a print head beside a USB, serial or raw TCP printer",
@@ -119,7 +120,7 @@ func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	server, err := head.NewServer(identity, head.Options{Dir: f.data, Printer: stream, URI: f.device, Secret: secret, Version: version})
+	server, err := head.NewServer(identity, head.Options{Dir: f.data, Printer: stream, URI: f.device, Secret: secret, Version: f.version})
 	if err != nil {
 		return err
 	}
@@ -134,7 +135,7 @@ func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certif
 	}
 	h := &http.Server{Handler: server, TLSConfig: head.TLSConfig(c), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10}
 	h.ErrorLog = slog.NewLogLogger(logger.Handler(), slog.LevelInfo)
-	logger.Info("print head", "version", version, "listen", l.Addr(), "device", f.device, "data", f.data, "identity", identity)
+	logger.Info("print head", "version", f.version, "listen", l.Addr(), "device", f.device, "data", f.data, "identity", identity)
 	done := make(chan error, 1)
 	go func() { done <- h.ServeTLS(l, "", "") }()
 	serving, stopping := context.WithCancel(ctx)

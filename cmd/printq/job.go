@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"io"
 	"net/http"
 	"strconv"
 
@@ -61,27 +60,4 @@ func (a *app) postJob(ctx context.Context, c *client.Client, r client.Request, b
 		defer a.warnForced(job)
 	}
 	return printJobs(a, job)
-}
-
-// copyFrom writes the body of an answer to w.
-func copyFrom(ctx context.Context, c *client.Client, path string, w io.Writer) error {
-	resp, err := c.Do(ctx, &client.Request{Method: http.MethodGet, Path: path})
-	if err != nil {
-		return err
-	}
-	defer resp.Body.Close()
-	_, err = io.Copy(w, resp.Body)
-	return err
-}
-
-func keyFlag(c *cobra.Command, key *string) {
-	c.Flags().StringVar(key, "key", "", "idempotency `KEY`: repeating the command with the same key does nothing more (default random)")
-}
-
-// causeFlags adds the flags that say for whom an action is, and why. Both are recorded in the job log.
-func (a *app) causeFlags(c *cobra.Command, cause *api.Cause) {
-	c.Flags().StringVar(&cause.For, "for", a.getenv("USER"), "record in the log that this is for `NAME`")
-	c.Flags().StringVar(&cause.For, "by", cause.For, "alias of --for")
-	_ = c.Flags().MarkHidden("by")
-	c.Flags().StringVar(&cause.Why, "why", "", "record `REASON` in the log")
 }

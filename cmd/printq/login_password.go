@@ -8,10 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/spf13/cobra"
-
 	"printq/cmd/printq/internal/login"
-	"printq/http/api"
 	"printq/internal/connect"
 	"printq/internal/typed"
 )
@@ -94,13 +91,4 @@ func (a *app) readCredentials(ctx context.Context, user string) (_, password str
 		return "", "", usage("the user name and the password must be in UTF-8: check the encoding of your terminal or file")
 	}
 	return user, password, nil
-}
-
-// suggestLogin adds the command that signs in to the error of a session that has ended.
-func (a *app) suggestLogin(c *cobra.Command, err error) error {
-	p, ok := errors.AsType[*api.Problem](err)
-	if !ok || p.Type != api.ProblemSignIn || p.Code != "" || c.Name() == "login" || a.getenv(login.Env) != "" || !login.HasSession(a.flags.server) {
-		return err
-	}
-	return fmt.Errorf("%w: printq login %s --user NAME", err, a.flags.server)
 }

@@ -32,7 +32,7 @@ type serveFlags struct {
 }
 
 func (a *app) newServeCmd() *cobra.Command {
-	f := new(serveFlags)
+	f := &serveFlags{Config: member.Config{Version: a.version}}
 	c := &cobra.Command{
 		Use:   "serve --data DIR [--join INVITATION | --id N --cluster 1=ADDR,2=ADDR,3=ADDR]",
 		Short: "Run a member of a cluster",
@@ -202,7 +202,6 @@ func (f *serveFlags) run(ctx context.Context, stdin io.Reader, stderr io.Writer)
 	if f.exitWithStdin {
 		ctx = untilEOF(ctx, stdin)
 	}
-	f.Version = version
 	warnOfReaders(logger, f.secret.File, f.DeviceSecrets, f.KeyFile, f.LDAP.PasswordFile, f.OIDC.SecretFile)
 	m, err := member.New(ctx, f.Config, logger)
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"printq/http/api"
 	"printq/http/client"
@@ -122,23 +121,4 @@ func membersNamed(ids []uint64) string {
 		return "member " + names[0]
 	}
 	return "members " + firstNames(names, len(names))
-}
-
-// firstNames returns "a, b and c", or with a limit of 1 "a and 2 more".
-func firstNames(names []string, limit int) string {
-	if len(names) > limit+1 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
-	}
-	if last := len(names) - 1; last > 0 {
-		return strings.Join(names[:last], ", ") + " and " + names[last]
-	}
-	return strings.Join(names, "")
-}
-
-// counted returns "1 job" or "2 jobs".
-func counted(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprintf("%d %s", n, noun)
 }

@@ -65,16 +65,3 @@ func (s *status) heldInDoubt() (n int) {
 	}
 	return n
 }
-
-// ofQueue reports whether an alarm only repeats that its printer is stopped.
-func ofQueue(n api.Need) bool {
-	cause := queue.Need(n.Cause)
-	return cause == queue.NeedStopped || cause == queue.NeedDevice || cause == queue.NeedBlocked
-}
-
-func needLine(n api.Need) string {
-	if n.Jobs > 1 {
-		return fmt.Sprintf("job %d and %d more: %s", n.Job, n.Jobs-1, n.Why)
-	}
-	return fmt.Sprintf("job %d: %s", n.Job, n.Why)
-}

@@ -3,10 +3,8 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"strings"
 	"testing"
-	"unicode/utf8"
 
 	"printq/http/api"
 )
@@ -29,7 +27,7 @@ func TestControlCharacters(t *testing.T) {
 		var out bytes.Buffer
 		a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &out, stdoutTerminal: true, getenv: func(string) string { return "" }}
 		a.run(t.Context(), append(strings.Fields(command), "--server", f.http.Listener.Addr().String()))
-		if i := strings.IndexFunc(out.String(), func(r rune) bool { return r != '\n' && isControl(r) }); i >= 0 || out.Len() == 0 {
+		if i := strings.IndexFunc(out.String(), func(r rune) bool { return r != '\n' && printable(string(r)) != string(r) }); i >= 0 || out.Len() == 0 {
 			t.Errorf("%s prints a control character at %d: %q", command, i, out.String())
 		}
 		var back api.Job
@@ -43,34 +41,5 @@ func TestControlCharacters(t *testing.T) {
 	a.run(t.Context(), []string{"job", "events", "7", "--server", f.http.Listener.Addr().String()})
 	if out.String() != string(one)+"\n" {
 		t.Errorf("a file gets %q, want %q", &out, one)
-	}
-}
-
-// TestJSONEscaper: characters may be cut by the writes.
-func TestJSONEscaper(t *testing.T) {
-	const text = "\"grün \u009b \U0001f5a8 \u202e\"\n"
-	for cut := range len(text) {
-		var out bytes.Buffer
-		e := &jsonEscaper{w: &out}
-		_, _ = e.Write([]byte(text[:cut]))
-		_, _ = e.Write([]byte(text[cut:]))
-		if want := "\"grün \\u009b \U0001f5a8 \\u202e\"\n"; out.String() != want || !utf8.Valid(out.Bytes()) {
-			t.Errorf("cut at %d: %q", cut, &out)
-		}
-	}
-}
-
-// Every format of JSON shows a text as people wrote it.
-func TestJSONText(t *testing.T) {
-	for _, format := range []string{"json", "ndjson"} {
-		var out bytes.Buffer
-		a := &app{stdout: &out, flags: globalFlags{output: format}}
-		job := api.Job{Name: "<a & b>"}
-		if err := errors.Join(printOne(a, job, nil), printJobs(a, job)); err != nil {
-			t.Fatal(err)
-		}
-		if n := strings.Count(out.String(), job.Name); n != 2 {
-			t.Errorf("--output %s shows the name %d times, want 2: %s", format, n, &out)
-		}
 	}
 }

@@ -1,15 +1,9 @@
 package main
 
 import (
-	"context"
 	"fmt"
-	"io"
-	"net/http"
 
 	"github.com/spf13/cobra"
-
-	"printq/http/api"
-	"printq/http/client"
 )
 
 func (a *app) newVersionCmd() *cobra.Command {
@@ -31,28 +25,4 @@ upgrade, and release it when you are satisfied.`,
 		a.newVersionActionCmd("release", "Let the cluster version rise with the members' programs"),
 	)
 	return c
-}
-
-func (a *app) newVersionActionCmd(action, short string) *cobra.Command {
-	var cause api.Cause
-	c := &cobra.Command{
-		Use: action, Short: short, Example: "  printq version " + action, Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
-			v := new(api.Cluster)
-			r := &client.Request{Method: http.MethodPost, Path: "/v1/version/" + action, Repeatable: true}
-			if err := c.Call(ctx, r, cause, v); err != nil {
-				return err
-			}
-			return printOne(a, v, func(w io.Writer) { fact(w, "cluster version", clusterVersion(v)) })
-		}),
-	}
-	a.causeFlags(c, &cause)
-	return c
-}
-
-func clusterVersion(v *api.Cluster) string {
-	if v.VersionHeld {
-		return fmt.Sprintf("%d, held: printq version release lets it rise", v.Version)
-	}
-	return fmt.Sprint(v.Version)
 }

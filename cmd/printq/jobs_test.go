@@ -1,0 +1,25 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"strings"
+	"testing"
+
+	"printq/http/api"
+)
+
+// Every format of JSON shows a text as people wrote it.
+func TestJSONText(t *testing.T) {
+	for _, format := range []string{"json", "ndjson"} {
+		var out bytes.Buffer
+		a := &app{stdout: &out, flags: globalFlags{output: format}}
+		job := api.Job{Name: "<a & b>"}
+		if err := errors.Join(printOne(a, job, nil), printJobs(a, job)); err != nil {
+			t.Fatal(err)
+		}
+		if n := strings.Count(out.String(), job.Name); n != 2 {
+			t.Errorf("--output %s shows the name %d times, want 2: %s", format, n, &out)
+		}
+	}
+}
