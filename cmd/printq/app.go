@@ -8,38 +8,38 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// An app is one run of the program.
-type app struct {
-	stdin          io.Reader
-	stdout, stderr io.Writer
-	getenv         func(string) string
-	terminal       bool          // stderr is a terminal, where hints and progress are shown
-	stdoutTerminal bool          // stdout is a terminal, see jsonOut
-	installed      *installation // nil in tests, which must not find the member of their host
-	version        string
-	flags          globalFlags
+// An App is one run of the program.
+type App struct {
+	Stdin          io.Reader
+	Stdout, Stderr io.Writer
+	Getenv         func(string) string
+	Terminal       bool          // stderr is a terminal, where hints and progress are shown
+	StdoutTerminal bool          // stdout is a terminal, see JSONOut
+	Installed      *Installation // nil in tests, which must not find the member of their host
+	Version        string
+	Flags          GlobalFlags
 }
 
-// execute runs a command line with the commands below root, prints its error, and returns the exit code.
-func (a *app) execute(ctx context.Context, root *cobra.Command, args []string) int {
+// Run runs a command line with the commands below root, prints its error, and returns the exit code.
+func (a *App) Run(ctx context.Context, root *cobra.Command, args []string) int {
 	root.SetArgs(args)
-	root.SetIn(a.stdin)
-	root.SetOut(a.stdout)
-	root.SetErr(a.stderr)
+	root.SetIn(a.Stdin)
+	root.SetOut(a.Stdout)
+	root.SetErr(a.Stderr)
 	cmd, err := root.ExecuteContextC(ctx)
-	err = a.suggestLogin(cmd, a.flags.suggestStale(cmd, err))
+	err = a.suggestLogin(cmd, a.Flags.suggestStale(cmd, err))
 	if err != nil && !isSilent(err) {
-		fmt.Fprintln(a.stderr, "printq: "+printable(oneLine(err)))
+		fmt.Fprintln(a.Stderr, "printq: "+Printable(OneLine(err)))
 	}
-	return exitCode(err)
+	return ExitCode(err)
 }
 
-// hint prints a line that only a person at a terminal needs.
-func (a *app) hint(format string, args ...any) {
-	if a.terminal {
-		fmt.Fprintln(a.stderr, printable(fmt.Sprintf(format, args...)))
+// Hint prints a line that only a person at a terminal needs.
+func (a *App) Hint(format string, args ...any) {
+	if a.Terminal {
+		fmt.Fprintln(a.Stderr, Printable(fmt.Sprintf(format, args...)))
 	}
 }
 
-// noEnvironment is the Getenv of an empty environment.
-func noEnvironment(string) string { return "" }
+// NoEnvironment is the Getenv of an empty environment.
+func NoEnvironment(string) string { return "" }

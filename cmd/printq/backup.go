@@ -21,7 +21,7 @@ import (
 	"printq/internal/typed"
 )
 
-func (a *app) newBackupCmd() *cobra.Command {
+func BackupCmd(a *App) *cobra.Command {
 	var request api.Backup
 	var keyFiles []string
 	c := &cobra.Command{
@@ -37,17 +37,17 @@ clients have to sign in anew after a restore.`,
 			if request.Recipients, err = recipientsOf(request.Recipients, keyFiles); err != nil {
 				return err
 			}
-			c, err := a.client()
+			c, err := a.Client()
 			if err != nil {
 				return err
 			}
-			return a.backUp(cmd.Context(), c, args[0], request)
+			return backUp(cmd.Context(), a, c, args[0], request)
 		},
 	}
 	c.Flags().StringArrayVarP(&request.Recipients, "recipient", "r", nil, "encrypt to the age public `KEY`; may be repeated")
 	c.Flags().StringArrayVarP(&keyFiles, "recipients-file", "R", nil, "encrypt to the age public keys in `FILE`, one on each line")
-	a.causeFlags(c, &request.Cause)
-	c.AddCommand(a.newBackupVerifyCmd())
+	a.CauseFlags(c, &request.Cause)
+	c.AddCommand(newBackupVerifyCmd(a))
 	return c
 }
 
@@ -56,7 +56,7 @@ func recipientsOf(keys, files []string) ([]string, error) {
 	for _, file := range files {
 		text, err := typed.ReadFile(file)
 		if err != nil {
-			return nil, usage("--recipients-file: %v", err)
+			return nil, Usage("--recipients-file: %v", err)
 		}
 		before := len(keys)
 		for line := range strings.Lines(string(text)) {
@@ -65,11 +65,11 @@ func recipientsOf(keys, files []string) ([]string, error) {
 			}
 		}
 		if len(keys) == before { // the backup would not be encrypted
-			return nil, usage("--recipients-file: %s has no key", file)
+			return nil, Usage("--recipients-file: %s has no key", file)
 		}
 	}
 	if _, err := backup.Recipients(keys); err != nil {
-		return nil, usage("%v", err)
+		return nil, Usage("%v", err)
 	}
 	return keys, nil
 }
@@ -83,30 +83,30 @@ type savedBackup struct {
 	Encrypted bool      `json:"encrypted"`
 }
 
-func (a *app) backUp(ctx context.Context, c *client.Client, file string, request api.Backup) error {
+func backUp(ctx context.Context, a *App, c *client.Client, file string, request api.Backup) error {
 	saved := savedBackup{File: file, Encrypted: len(request.Recipients) > 0}
-	download := func(w io.Writer) error { return a.download(ctx, c, request, w, &saved) }
+	download := func(w io.Writer) error { return download(ctx, a, c, request, w, &saved) }
 	report := *a
 	var err error
 	switch {
 	case file != "-":
 		err = replaceBackup(file, download)
-	case a.stdoutTerminal:
-		err = usage("a backup is not for a terminal: name a file, or redirect standard output")
+	case a.StdoutTerminal:
+		err = Usage("a backup is not for a terminal: name a file, or redirect standard output")
 	default:
-		report.stdout, err = a.stderr, download(a.stdout)
+		report.Stdout, err = a.Stderr, download(a.Stdout)
 	}
 	if err != nil {
 		return err
 	}
 	record := api.BackupSaved{Begun: saved.Begun, SHA256: saved.SHA256, Encrypted: saved.Encrypted, Cause: request.Cause}
 	if err := c.Call(ctx, &client.Request{Method: http.MethodPost, Path: "/v1/backup/saved", Repeatable: true}, record, nil); err != nil {
-		fmt.Fprintln(a.stderr, "printq: the backup is complete, but printq status will not show it: "+printable(oneLine(err)))
+		fmt.Fprintln(a.Stderr, "printq: the backup is complete, but printq status will not show it: "+Printable(OneLine(err)))
 	}
-	return printOne(&report, saved, func(w io.Writer) {
-		fact(w, "saved", fmt.Sprintf("%s, %d bytes", saved.File, saved.Bytes))
-		fact(w, "sha256", saved.SHA256)
-		fact(w, "encrypted", encryption(saved.Encrypted))
+	return PrintOne(&report, saved, func(w io.Writer) {
+		Fact(w, "saved", fmt.Sprintf("%s, %d bytes", saved.File, saved.Bytes))
+		Fact(w, "sha256", saved.SHA256)
+		Fact(w, "encrypted", encryption(saved.Encrypted))
 	})
 }
 
@@ -121,7 +121,7 @@ func encryption(encrypted bool) string {
 const backupSilence = 10 * time.Minute
 
 // download writes a backup to w, and describes it in saved.
-func (a *app) download(ctx context.Context, c *client.Client, request api.Backup, w io.Writer, saved *savedBackup) error {
+func download(ctx context.Context, a *App, c *client.Client, request api.Backup, w io.Writer, saved *savedBackup) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	r := &client.Request{Method: http.MethodPost, Path: "/v1/backup", Repeatable: true}
@@ -137,11 +137,11 @@ func (a *app) download(ctx context.Context, c *client.Client, request api.Backup
 		return fmt.Errorf("%s did not answer with a backup: is it printq?", resp.Request.URL.Host)
 	}
 	size, _ := strconv.ParseInt(resp.Header.Get(api.HeaderBackupBytes), 10, 64) // without it, there is no bar
-	bar := a.newBar(saved.File, size)
-	defer bar.done()
+	bar := a.NewBar(saved.File, size)
+	defer bar.Done()
 	silent := time.AfterFunc(backupSilence, func() { cancel(fmt.Errorf("nothing came for %v", backupSilence)) })
 	defer silent.Stop()
-	body, sum := &watchedReader{r: bar.reader(resp.Body), alive: func() { silent.Reset(backupSilence) }}, sha256.New()
+	body, sum := &watchedReader{r: bar.Reader(resp.Body), alive: func() { silent.Reset(backupSilence) }}, sha256.New()
 	if saved.Bytes, err = io.Copy(io.MultiWriter(w, sum), body); body.err != nil {
 		return fmt.Errorf("the backup broke off after %d bytes: %w; the log of member %s may say why",
 			saved.Bytes, cmp.Or(context.Cause(ctx), err), resp.Header.Get(api.HeaderMember))

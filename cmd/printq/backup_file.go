@@ -49,7 +49,7 @@ func checkReplaceable(file string) error {
 	case err != nil:
 		return err
 	case !info.Mode().IsRegular():
-		return usage("%s is not a regular file: name one, or - for standard output", file)
+		return Usage("%s is not a regular file: name one, or - for standard output", file)
 	}
 	f, err := os.Open(file)
 	if err != nil {
@@ -57,7 +57,7 @@ func checkReplaceable(file string) error {
 	}
 	defer f.Close()
 	if _, err := backup.Open(f, nil); errors.Is(err, backup.ErrFormat) && info.Size() > 0 {
-		return usage("%s exists, and is not a backup: name another file", file)
+		return Usage("%s exists, and is not a backup: name another file", file)
 	}
 	return nil
 }
@@ -67,20 +67,20 @@ func identityFlag(c *cobra.Command, files *[]string) {
 }
 
 // readBackup opens a backup, which - reads from standard input, and shows progress while read takes it.
-func (a *app) readBackup(ctx context.Context, file string, keyFiles []string, read func(*backup.Reader) error) error {
+func readBackup(ctx context.Context, a *App, file string, keyFiles []string, read func(*backup.Reader) error) error {
 	var identities []age.Identity
 	for _, keyFile := range keyFiles {
 		saved, err := os.ReadFile(keyFile)
 		if err != nil {
-			return usage("--identity: %v", err)
+			return Usage("--identity: %v", err)
 		}
 		found, err := backup.Identities(saved)
 		if err != nil {
-			return usage("--identity %s: %v", keyFile, err)
+			return Usage("--identity %s: %v", keyFile, err)
 		}
 		identities = append(identities, found...)
 	}
-	in, size := a.stdin, int64(0)
+	in, size := a.Stdin, int64(0)
 	if file != "-" {
 		f, err := os.Open(file)
 		if err != nil {
@@ -92,9 +92,9 @@ func (a *app) readBackup(ctx context.Context, file string, keyFiles []string, re
 		}
 		in = f
 	}
-	bar := a.newBar(file, size)
-	defer bar.done()
-	r, err := backup.Open(contextReader{ctx, bar.reader(in)}, identities)
+	bar := a.NewBar(file, size)
+	defer bar.Done()
+	r, err := backup.Open(contextReader{ctx, bar.Reader(in)}, identities)
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}

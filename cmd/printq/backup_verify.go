@@ -24,7 +24,7 @@ type verifiedBackup struct {
 	DocumentBytes int64     `json:"document_bytes"`
 }
 
-func (a *app) newBackupVerifyCmd() *cobra.Command {
+func newBackupVerifyCmd(a *App) *cobra.Command {
 	var keyFiles []string
 	c := &cobra.Command{
 		Use: "verify FILE", Short: "Check that a backup can be restored",
@@ -33,7 +33,7 @@ document is missing. It needs no server, and room for the state in the folder fo
 		Example: "  printq backup verify printq.backup --identity key.txt", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			var v verifiedBackup
-			err := a.readBackup(c.Context(), args[0], keyFiles, func(r *backup.Reader) error {
+			err := readBackup(c.Context(), a, args[0], keyFiles, func(r *backup.Reader) error {
 				in, err := node.Verify(r)
 				v = verifiedBackup{in.Cluster, r.Header.Begun, r.Header.Software, r.Encrypted, in.Seq, in.LastJob, in.Printers, in.Unfinished, in.DocumentBytes}
 				return err
@@ -41,15 +41,15 @@ document is missing. It needs no server, and room for the state in the folder fo
 			if err != nil {
 				return err
 			}
-			return printOne(a, v, func(w io.Writer) {
-				fact(w, "verified", args[0])
-				fact(w, "cluster", v.Cluster)
-				fact(w, "begun", backupAge(v.Begun, time.Now()))
-				fact(w, "log", fmt.Sprintf("up to line %d and job %d", v.Seq, v.LastJob))
-				fact(w, "printers", v.Printers)
-				fact(w, "unfinished jobs", v.Unfinished)
-				fact(w, "documents", fmt.Sprintf("%d bytes", v.DocumentBytes))
-				fact(w, "encrypted", encryption(v.Encrypted))
+			return PrintOne(a, v, func(w io.Writer) {
+				Fact(w, "verified", args[0])
+				Fact(w, "cluster", v.Cluster)
+				Fact(w, "begun", backupAge(v.Begun, time.Now()))
+				Fact(w, "log", fmt.Sprintf("up to line %d and job %d", v.Seq, v.LastJob))
+				Fact(w, "printers", v.Printers)
+				Fact(w, "unfinished jobs", v.Unfinished)
+				Fact(w, "documents", fmt.Sprintf("%d bytes", v.DocumentBytes))
+				Fact(w, "encrypted", encryption(v.Encrypted))
 			})
 		},
 	}

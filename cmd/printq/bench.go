@@ -13,16 +13,16 @@ import (
 	"printq/cmd/printq/internal/bench"
 )
 
-var benchColumns = []column[bench.Result]{
-	{"TARGET", func(r *bench.Result) any { return r.Target }},
-	{"SIZE", func(r *bench.Result) any { return r.Size }},
-	{"CLIENTS", func(r *bench.Result) any { return r.Clients }},
-	{"JOBS/S", func(r *bench.Result) any { return fmt.Sprintf("%.0f", r.JobsPerSecond) }},
-	{"MB/S", func(r *bench.Result) any { return fmt.Sprintf("%.1f", r.MBPerSecond) }},
-	{"P50ms", func(r *bench.Result) any { return fmt.Sprintf("%.2f", r.P50) }},
-	{"P99ms", func(r *bench.Result) any { return fmt.Sprintf("%.2f", r.P99) }},
-	{"ERRORS", func(r *bench.Result) any { return r.Errors }},
-	{"RATIO", func(r *bench.Result) any {
+var benchColumns = []Column[bench.Result]{
+	{Name: "TARGET", Value: func(r *bench.Result) any { return r.Target }},
+	{Name: "SIZE", Value: func(r *bench.Result) any { return r.Size }},
+	{Name: "CLIENTS", Value: func(r *bench.Result) any { return r.Clients }},
+	{Name: "JOBS/S", Value: func(r *bench.Result) any { return fmt.Sprintf("%.0f", r.JobsPerSecond) }},
+	{Name: "MB/S", Value: func(r *bench.Result) any { return fmt.Sprintf("%.1f", r.MBPerSecond) }},
+	{Name: "P50ms", Value: func(r *bench.Result) any { return fmt.Sprintf("%.2f", r.P50) }},
+	{Name: "P99ms", Value: func(r *bench.Result) any { return fmt.Sprintf("%.2f", r.P99) }},
+	{Name: "ERRORS", Value: func(r *bench.Result) any { return r.Errors }},
+	{Name: "RATIO", Value: func(r *bench.Result) any {
 		if r.Ratio == 0 {
 			return ""
 		}
@@ -30,7 +30,7 @@ var benchColumns = []column[bench.Result]{
 	}},
 }
 
-func (a *app) newBenchCmd() *cobra.Command {
+func BenchCmd(a *App) *cobra.Command {
 	var clients, sizes, maxBytes string
 	o := bench.Options{}
 	c := &cobra.Command{
@@ -52,14 +52,14 @@ The jobs are real and stay in the queue: use a cluster and a printer made for th
 			}
 			limit, err := parseSize(maxBytes)
 			if err != nil {
-				return usage("--max-bytes: %v", err)
+				return Usage("--max-bytes: %v", err)
 			}
 			o.MaxBytes = int64(limit)
-			return a.bench(c.Context(), o)
+			return runBench(c.Context(), a, o)
 		},
 	}
 	p := c.Flags()
-	p.StringVarP(&o.Printer, "printer", "p", a.getenv("PRINTQ_PRINTER"), "submit to `PRINTER` (environment: PRINTQ_PRINTER)")
+	p.StringVarP(&o.Printer, "printer", "p", a.Getenv("PRINTQ_PRINTER"), "submit to `PRINTER` (environment: PRINTQ_PRINTER)")
 	p.BoolVar(&o.Hold, "hold", false, "submit held jobs, which are not printed")
 	p.StringVar(&clients, "clients", "1,16,64", "measure with `N,...` concurrent clients in turn")
 	p.StringVar(&sizes, "size", "1KiB,1MiB", "measure with documents of `SIZE,...` in turn")
@@ -70,17 +70,17 @@ The jobs are real and stay in the queue: use a cluster and a printer made for th
 	return c
 }
 
-func (a *app) bench(ctx context.Context, o bench.Options) error {
+func runBench(ctx context.Context, a *App, o bench.Options) error {
 	if o.Printer == "" {
-		return usage("no printer given: use -p PRINTER; printq printer set creates one")
+		return Usage("no printer given: use -p PRINTER; printq printer set creates one")
 	}
 	if o.Runs < 1 || o.Runs > 100 {
-		return usage("--runs must be 1 to 100, got %d", o.Runs)
+		return Usage("--runs must be 1 to 100, got %d", o.Runs)
 	}
 	if o.Duration <= 0 || o.Duration > time.Hour {
-		return usage("--duration must be above 0 and at most 1h, got %v", o.Duration)
+		return Usage("--duration must be above 0 and at most 1h, got %v", o.Duration)
 	}
-	c, err := a.client()
+	c, err := a.Client()
 	if err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (a *app) bench(ctx context.Context, o bench.Options) error {
 	if len(results) == 0 && err != nil {
 		return err
 	}
-	return errors.Join(err, printList(a, results, benchColumns))
+	return errors.Join(err, PrintList(a, results, benchColumns))
 }
 
 // numbers parses the comma-separated numbers of a flag.
@@ -98,7 +98,7 @@ func numbers(flag, list string, parse func(string) (int, error)) ([]int, error) 
 	for _, text := range strings.Split(list, ",") {
 		n, err := parse(strings.TrimSpace(text))
 		if err != nil || n < 1 || n > limit {
-			return nil, usage("%s must be numbers from 1, separated by commas, got %q", flag, text)
+			return nil, Usage("%s must be numbers from 1, separated by commas, got %q", flag, text)
 		}
 		values = append(values, n)
 	}

@@ -8,7 +8,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newCACmd() *cobra.Command {
+func CACmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "ca", Short: "Print the certificate that other software has to trust",
 		Long: `Print the certificate of the cluster's authority, in PEM. Software that trusts it trusts all members, also after they have
@@ -16,6 +16,6 @@ renewed their own certificates. The command printq needs it only for the first s
 		Example: `  printq ca > printq.pem
   curl --cacert printq.pem https://print-1:8631/livez`,
 		Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error { return copyFrom(ctx, c, "/ca.pem", a.stdout) }),
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error { return CopyFrom(ctx, c, "/ca.pem", a.Stdout) }),
 	}
 }

@@ -17,10 +17,10 @@ import (
 	"printq/internal/connect"
 )
 
-// withClient makes the RunE of a command that needs nothing but a client.
-func (a *app) withClient(do func(ctx context.Context, c *client.Client) error) func(*cobra.Command, []string) error {
+// WithClient makes the RunE of a command that needs nothing but a client.
+func (a *App) WithClient(do func(ctx context.Context, c *client.Client) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, _ []string) error {
-		c, err := a.client()
+		c, err := a.Client()
 		if err != nil {
 			return err
 		}
@@ -28,38 +28,38 @@ func (a *app) withClient(do func(ctx context.Context, c *client.Client) error) f
 	}
 }
 
-// client returns a client for the servers in --server. It checks the global flags.
-func (a *app) client() (*client.Client, error) { return a.clientFor(a.servers()) }
+// Client returns a client for the servers in --server. It checks the global flags.
+func (a *App) Client() (*client.Client, error) { return a.ClientFor(a.servers()) }
 
-// clientFor is client for other servers.
-func (a *app) clientFor(servers string) (*client.Client, error) {
-	switch a.flags.output {
+// ClientFor is Client for other servers.
+func (a *App) ClientFor(servers string) (*client.Client, error) {
+	switch a.Flags.Output {
 	case "table", "json", "ndjson":
 	default:
-		return nil, usage("--output must be table, json or ndjson, got %q", a.flags.output)
+		return nil, Usage("--output must be table, json or ndjson, got %q", a.Flags.Output)
 	}
-	if a.flags.timeout <= 0 {
-		return nil, usage("--timeout must be above 0, got %v", a.flags.timeout)
+	if a.Flags.Timeout <= 0 {
+		return nil, Usage("--timeout must be above 0, got %v", a.Flags.Timeout)
 	}
-	sources := login.Sources{Token: a.getenv(login.Env), Secret: secret.Source{Text: a.getenv(secret.Env)}}
-	c, err := client.New(sources.Encrypt(servers), a.flags.timeout, connect.As(sources.Identity), connect.Stale(a.flags.stale))
+	sources := login.Sources{Token: a.Getenv(login.Env), Secret: secret.Source{Text: a.Getenv(secret.Env)}}
+	c, err := client.New(sources.Encrypt(servers), a.Flags.Timeout, connect.As(sources.Identity), connect.Stale(a.Flags.stale))
 	if err != nil {
-		return nil, usage("%v", err)
+		return nil, Usage("%v", err)
 	}
 	return c, nil
 }
 
 // servers returns the value of --server. Whoever names neither a server nor a credential, and can open the administrator's
 // socket of the packaged member, gets that.
-func (a *app) servers() string {
-	if a.flags.serverFlag.Changed || cmp.Or(a.getenv("PRINTQ_SERVER"), a.getenv(login.Env), a.getenv(secret.Env)) != "" {
-		return a.flags.server
+func (a *App) servers() string {
+	if a.Flags.serverFlag.Changed || cmp.Or(a.Getenv("PRINTQ_SERVER"), a.Getenv(login.Env), a.Getenv(secret.Env)) != "" {
+		return a.Flags.server
 	}
-	return cmp.Or(a.installed.runningMember(), a.flags.server)
+	return cmp.Or(a.Installed.RunningMember(), a.Flags.server)
 }
 
-// copyFrom writes the body of an answer to w.
-func copyFrom(ctx context.Context, c *client.Client, path string, w io.Writer) error {
+// CopyFrom writes the body of an answer to w.
+func CopyFrom(ctx context.Context, c *client.Client, path string, w io.Writer) error {
 	resp, err := c.Do(ctx, &client.Request{Method: http.MethodGet, Path: path})
 	if err != nil {
 		return err
@@ -70,10 +70,10 @@ func copyFrom(ctx context.Context, c *client.Client, path string, w io.Writer) e
 }
 
 // suggestLogin adds the command that signs in to the error of a session that has ended.
-func (a *app) suggestLogin(c *cobra.Command, err error) error {
+func (a *App) suggestLogin(c *cobra.Command, err error) error {
 	p, ok := errors.AsType[*api.Problem](err)
-	if !ok || p.Type != api.ProblemSignIn || p.Code != "" || c.Name() == "login" || a.getenv(login.Env) != "" || !login.HasSession(a.flags.server) {
+	if !ok || p.Type != api.ProblemSignIn || p.Code != "" || c.Name() == "login" || a.Getenv(login.Env) != "" || !login.HasSession(a.Flags.server) {
 		return err
 	}
-	return fmt.Errorf("%w: printq login %s --user NAME", err, a.flags.server)
+	return fmt.Errorf("%w: printq login %s --user NAME", err, a.Flags.server)
 }

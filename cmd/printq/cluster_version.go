@@ -12,20 +12,20 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newVersionActionCmd(action, short string) *cobra.Command {
+func VersionActionCmd(a *App, action, short string) *cobra.Command {
 	var cause api.Cause
 	c := &cobra.Command{
 		Use: action, Short: short, Example: "  printq version " + action, Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			v := new(api.Cluster)
 			r := &client.Request{Method: http.MethodPost, Path: "/v1/version/" + action, Repeatable: true}
 			if err := c.Call(ctx, r, cause, v); err != nil {
 				return err
 			}
-			return printOne(a, v, func(w io.Writer) { fact(w, "cluster version", clusterVersion(v)) })
+			return PrintOne(a, v, func(w io.Writer) { Fact(w, "cluster version", clusterVersion(v)) })
 		}),
 	}
-	a.causeFlags(c, &cause)
+	a.CauseFlags(c, &cause)
 	return c
 }
 

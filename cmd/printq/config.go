@@ -24,8 +24,8 @@ func addConfigFlag(p *pflag.FlagSet) {
 }
 
 // namedConfig reads the configuration file that the command line or the environment names. Without one it is empty.
-func (a *app) namedConfig(c *cobra.Command) (*config.File, error) {
-	path := a.getenv(config.Env)
+func namedConfig(a *App, c *cobra.Command) (*config.File, error) {
+	path := a.Getenv(config.Env)
 	if f := c.Flags().Lookup(config.Flag); f.Changed {
 		path = f.Value.String()
 	}
@@ -39,7 +39,7 @@ func (a *app) namedConfig(c *cobra.Command) (*config.File, error) {
 // configure sets the flags that the command line leaves out from the environment and a file.
 func configure(flags *pflag.FlagSet, getenv func(string) string, file *config.File) error {
 	if err := config.FromEnvironment(flags, getenv); err != nil {
-		return usage("%v", err)
+		return Usage("%v", err)
 	}
 	return asUsage(file.Apply(flags))
 }
@@ -47,13 +47,13 @@ func configure(flags *pflag.FlagSet, getenv func(string) string, file *config.Fi
 // asUsage gives a mistake in a configuration file the exit code of a mistake in the command line.
 func asUsage(err error) error {
 	if _, ok := errors.AsType[*config.Error](err); ok {
-		return usage("%v", err)
+		return Usage("%v", err)
 	}
 	return err
 }
 
-// withoutSettings keeps the settings in the environment from the members that a command starts.
-func withoutSettings(c, serve *cobra.Command) {
+// WithoutSettings keeps the settings in the environment from the members that a command starts.
+func WithoutSettings(c, serve *cobra.Command) {
 	c.PreRun = func(*cobra.Command, []string) {
 		_ = os.Unsetenv(config.Env)
 		for _, f := range config.Settings(serve.LocalFlags()) {
@@ -62,37 +62,37 @@ func withoutSettings(c, serve *cobra.Command) {
 	}
 }
 
-func (a *app) newConfigCmd() *cobra.Command {
+func ConfigCmd(a *App) *cobra.Command {
 	c := &cobra.Command{Use: "config", Short: "Check a configuration file"}
 	c.AddCommand(&cobra.Command{
 		Use: "check [FILE]", Short: "Check a configuration file",
 		Long: `Check a configuration file as printq serve does at its start, with the certificate and secrets that it names and the
 settings in the environment. It opens no port and changes nothing, so the member may be running.
 
-FILE defaults to ` + config.Env + `, and then to ` + packagedConfig + `. A file that is named head.toml, or has the key device or
+FILE defaults to ` + config.Env + `, and then to ` + PackagedConfig + `. A file that is named head.toml, or has the key device or
 listen, is checked for printq head.`,
 		Example: "  sudo printq config check && sudo systemctl restart printq\n  printq config check /etc/printq/head.toml",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			return a.checkConfig(cmp.Or(append(args, a.getenv(config.Env), packagedConfig)...))
+			return checkConfig(a, cmp.Or(append(args, a.Getenv(config.Env), PackagedConfig)...))
 		},
 	})
 	return c
 }
 
-func (a *app) checkConfig(path string) error {
+func checkConfig(a *App, path string) error {
 	file, err := config.Read(path)
 	if err != nil {
 		return asUsage(err)
 	}
-	command, check := "serve", a.checkServeConfig
+	command, check := "serve", checkServeConfig
 	if filepath.Base(path) == "head.toml" || file.Value("device") != nil || file.Value("listen") != nil {
-		command, check = "head", a.checkHeadConfig
+		command, check = "head", checkHeadConfig
 	}
-	if err := check(file); err != nil {
+	if err := check(a, file); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(a.stdout, "%s is valid for printq %s\n", printable(path), command)
+	_, err = fmt.Fprintf(a.Stdout, "%s is valid for printq %s\n", Printable(path), command)
 	return err
 }
 
@@ -100,12 +100,12 @@ func (a *app) checkConfig(path string) error {
 func serveSettings(file *config.File, getenv func(string) string) (*serveFlags, error) {
 	f, c := new(serveFlags), new(cobra.Command)
 	f.register(c)
-	acceptDays(c)
+	AcceptDays(c)
 	return f, f.configure(c.Flags(), getenv, file)
 }
 
-func (a *app) checkServeConfig(file *config.File) error {
-	f, err := serveSettings(file, a.getenv)
+func checkServeConfig(a *App, file *config.File) error {
+	f, err := serveSettings(file, a.Getenv)
 	if err != nil {
 		return err
 	}
@@ -114,15 +114,15 @@ func (a *app) checkServeConfig(file *config.File) error {
 		return fmt.Errorf("%s: %w", file.Path, err)
 	}
 	if empty {
-		fmt.Fprintf(a.stderr, "%s holds no member yet: run printq setup\n", printable(f.Dir))
+		fmt.Fprintf(a.Stderr, "%s holds no member yet: run printq setup\n", Printable(f.Dir))
 	}
 	return nil
 }
 
-func (a *app) checkHeadConfig(file *config.File) error {
+func checkHeadConfig(a *App, file *config.File) error {
 	f, flags := new(headFlags), pflag.NewFlagSet("head", pflag.ContinueOnError)
 	f.register(flags)
-	if err := configure(flags, a.getenv, file); err != nil {
+	if err := configure(flags, a.Getenv, file); err != nil {
 		return err
 	}
 	if err := f.dryRun(); err != nil {

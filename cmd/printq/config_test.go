@@ -15,8 +15,8 @@ import (
 // runWith runs a command line in an environment, and returns all that it prints.
 func runWith(t *testing.T, env map[string]string, line string) (output string, code int) {
 	var out bytes.Buffer
-	a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &out, getenv: func(name string) string { return env[name] }}
-	code = a.run(t.Context(), split(line))
+	a := &App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: func(name string) string { return env[name] }}
+	code = run(t.Context(), a, split(line))
 	return out.String(), code
 }
 
@@ -74,7 +74,7 @@ func TestCheckChangesNothing(t *testing.T) {
 
 func TestLastErrorIsLoggedAsJSON(t *testing.T) {
 	for _, command := range []string{"serve", "head"} {
-		if got, code := runWith(t, nil, command+" --log-format json"); code != exitUsage || !json.Valid([]byte(got)) {
+		if got, code := runWith(t, nil, command+" --log-format json"); code != ExitUsage || !json.Valid([]byte(got)) {
 			t.Errorf("exit %d, %s", code, got)
 		}
 	}

@@ -8,8 +8,8 @@ import (
 	"printq/cmd/printq/internal/demo"
 )
 
-func (a *app) newDemoCmd() *cobra.Command {
-	o := demo.Options{Out: a.stdout, Progress: a.hint}
+func DemoCmd(a *App) *cobra.Command {
+	o := demo.Options{Out: a.Stdout, Progress: a.Hint}
 	c := &cobra.Command{
 		Use: "demo [FILE...]", Short: "Run three servers, kill the leader, and check every page",
 		Long: `Run three servers as processes of their own, with a directory that stands for a printer. Submit some forty jobs and every

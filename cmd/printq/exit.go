@@ -13,16 +13,16 @@ import (
 
 // The exit codes. Scripts rely on them; printq --help lists them.
 const (
-	exitOK       = 0
-	exitError    = 1
-	exitUsage    = 2
-	exitNotFound = 3
-	exitRefused  = 4
-	exitConflict = 5
-	exitNoQuorum = 6
-	exitUnknown  = 7
-	exitWait     = 8
-	exitAborted  = 9
+	ExitOK       = 0
+	ExitError    = 1
+	ExitUsage    = 2
+	ExitNotFound = 3
+	ExitRefused  = 4
+	ExitConflict = 5
+	ExitNoQuorum = 6
+	ExitUnknown  = 7
+	ExitWait     = 8
+	ExitAborted  = 9
 )
 
 // A usageError is a mistake in the command line.
@@ -30,72 +30,72 @@ type usageError struct{ text string }
 
 func (e *usageError) Error() string { return e.text }
 
-func usage(format string, args ...any) error { return &usageError{fmt.Sprintf(format, args...)} }
+func Usage(format string, args ...any) error { return &usageError{fmt.Sprintf(format, args...)} }
 
-// errWait and errAborted are the failures of submit --wait.
+// ErrWait and ErrAborted are the failures of submit --wait.
 var (
-	errWait    = errors.New("wait timed out")
-	errAborted = errors.New("job did not complete")
+	ErrWait    = errors.New("wait timed out")
+	ErrAborted = errors.New("job did not complete")
 )
 
-// A silentError has already been printed. It only decides the exit code.
-type silentError struct{ err error }
+// A SilentError has already been printed. It only decides the exit code.
+type SilentError struct{ Err error }
 
-func (e *silentError) Error() string { return e.err.Error() }
-func (e *silentError) Unwrap() error { return e.err }
+func (e *SilentError) Error() string { return e.Err.Error() }
+func (e *SilentError) Unwrap() error { return e.Err }
 
 func isSilent(err error) bool {
-	var s *silentError
+	var s *SilentError
 	return errors.As(err, &s)
 }
 
-func exitCode(err error) int {
+func ExitCode(err error) int {
 	var wrong *usageError
 	var problem *api.Problem
 	var stranger *connect.StrangerError
 	switch {
 	case err == nil:
-		return exitOK
+		return ExitOK
 	case errors.As(err, &wrong):
-		return exitUsage
-	case errors.Is(err, errWait):
-		return exitWait
-	case errors.Is(err, errAborted):
-		return exitAborted
+		return ExitUsage
+	case errors.Is(err, ErrWait):
+		return ExitWait
+	case errors.Is(err, ErrAborted):
+		return ExitAborted
 	case errors.Is(err, client.ErrUnknown):
-		return exitUnknown
+		return ExitUnknown
 	case errors.Is(err, client.ErrNoServer):
-		return exitNoQuorum
+		return ExitNoQuorum
 	case errors.As(err, &stranger), errors.Is(err, node.ErrRemoved), errors.Is(err, node.ErrWiped), errors.Is(err, node.ErrRolledBack):
-		return exitRefused
+		return ExitRefused
 	case errors.Is(err, node.ErrNotEmpty), errors.Is(err, node.ErrOthersRun):
-		return exitRefused
+		return ExitRefused
 	case errors.As(err, &problem):
 		return problemCode(problem)
 	}
-	return exitError
+	return ExitError
 }
 
 func problemCode(p *api.Problem) int {
 	switch p.Type {
 	case api.ProblemInvalid:
-		return exitUsage
+		return ExitUsage
 	case api.ProblemKeyReused:
-		return exitConflict
+		return ExitConflict
 	case api.ProblemJobGone, api.ProblemDocumentGone, api.ProblemTrimmed:
-		return exitNotFound
+		return ExitNotFound
 	}
 	switch {
 	case p.Outcome == api.OutcomeUnknown:
-		return exitUnknown
+		return ExitUnknown
 	case p.Status == http.StatusNotFound:
-		return exitNotFound
+		return ExitNotFound
 	case p.Status == http.StatusConflict, p.Status == http.StatusPreconditionFailed:
-		return exitConflict
+		return ExitConflict
 	case p.Status == http.StatusServiceUnavailable:
-		return exitNoQuorum
+		return ExitNoQuorum
 	case p.Status >= 400 && p.Status < 500, p.Status == http.StatusInsufficientStorage:
-		return exitRefused
+		return ExitRefused
 	}
-	return exitError
+	return ExitError
 }

@@ -12,26 +12,26 @@ import (
 	"printq/internal/typed"
 )
 
-// globalFlags are the flags of every command that talks to a server.
-type globalFlags struct {
+// GlobalFlags are the flags of every command that talks to a server.
+type GlobalFlags struct {
 	server     string
 	serverFlag *pflag.Flag
-	timeout    time.Duration
-	output     string
+	Timeout    time.Duration
+	Output     string
 	stale      bool // only readingCommands have this flag
 }
 
-func (f *globalFlags) register(root *cobra.Command, getenv func(string) string) {
+func (f *GlobalFlags) Register(root *cobra.Command, getenv func(string) string) {
 	server := cmp.Or(getenv("PRINTQ_SERVER"), "127.0.0.1:"+connect.DefaultPort)
 	p := root.PersistentFlags()
 	p.StringVar(&f.server, "server", server, "connect to the first of `HOST:PORT,...` that answers, or to the member of this data directory (environment: PRINTQ_SERVER)")
 	f.serverFlag = p.Lookup("server")
-	p.DurationVar(&f.timeout, "timeout", 30*time.Second, "give up after trying all servers for `TIME`")
-	p.StringVarP(&f.output, "output", "o", "table", "print `FORMAT`: table, json or ndjson")
+	p.DurationVar(&f.Timeout, "timeout", 30*time.Second, "give up after trying all servers for `TIME`")
+	p.StringVarP(&f.Output, "output", "o", "table", "print `FORMAT`: table, json or ndjson")
 }
 
-// acceptDays lets the duration flags of c and of all commands below it take days and weeks.
-func acceptDays(c *cobra.Command) {
+// AcceptDays lets the duration flags of c and of all commands below it take days and weeks.
+func AcceptDays(c *cobra.Command) {
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 		if f.Value.Type() == "duration" {
 			f.Value = longDuration{f.Value}
@@ -41,7 +41,7 @@ func acceptDays(c *cobra.Command) {
 		}
 	})
 	for _, sub := range c.Commands() {
-		acceptDays(sub)
+		AcceptDays(sub)
 	}
 }
 
@@ -56,13 +56,13 @@ func (v longDuration) Set(text string) error {
 	return v.Value.Set(d.String())
 }
 
-func keyFlag(c *cobra.Command, key *string) {
+func KeyFlag(c *cobra.Command, key *string) {
 	c.Flags().StringVar(key, "key", "", "idempotency `KEY`: repeating the command with the same key does nothing more (default random)")
 }
 
-// causeFlags adds the flags that say for whom an action is, and why. Both are recorded in the job log.
-func (a *app) causeFlags(c *cobra.Command, cause *api.Cause) {
-	c.Flags().StringVar(&cause.For, "for", a.getenv("USER"), "record in the log that this is for `NAME`")
+// CauseFlags adds the flags that say for whom an action is, and why. Both are recorded in the job log.
+func (a *App) CauseFlags(c *cobra.Command, cause *api.Cause) {
+	c.Flags().StringVar(&cause.For, "for", a.Getenv("USER"), "record in the log that this is for `NAME`")
 	c.Flags().StringVar(&cause.For, "by", cause.For, "alias of --for")
 	_ = c.Flags().MarkHidden("by")
 	c.Flags().StringVar(&cause.Why, "why", "", "record `REASON` in the log")

@@ -15,7 +15,7 @@ import (
 	"printq/queue"
 )
 
-func (a *app) newGrantCmd() *cobra.Command {
+func GrantCmd(a *App) *cobra.Command {
 	var body api.ChangeRole
 	var group string
 	var changed []api.AccessToken
@@ -39,7 +39,7 @@ later, ROLE:PREFIX*. printq token --help says what each may do.`,
 			return cobra.ExactArgs(2)(c, args)
 		},
 	}
-	give := a.onTokens(func(ctx context.Context, c *client.Client, t *api.AccessToken) error {
+	give := onTokens(a, func(ctx context.Context, c *client.Client, t *api.AccessToken) error {
 		err := c.Call(ctx, &client.Request{Method: http.MethodPost, Path: tokenPath(t) + "/roles", Repeatable: !body.Take}, body, t)
 		changed = append(changed, *t)
 		return err
@@ -47,7 +47,7 @@ later, ROLE:PREFIX*. printq token --help says what each may do.`,
 	c.RunE = func(c *cobra.Command, args []string) error {
 		body.Role = args[len(args)-1]
 		if c.Flags().Changed("group") {
-			return a.changeGroupRole(c.Context(), api.ChangeGroupRole{Group: group, Role: body.Role, Take: body.Take, Cause: body.Cause})
+			return changeGroupRole(c.Context(), a, api.ChangeGroupRole{Group: group, Role: body.Role, Take: body.Take, Cause: body.Cause})
 		}
 		if err := give(c, args); err != nil {
 			if p, ok := errors.AsType[*api.Problem](err); ok && p.Type == api.ProblemNoToken {
@@ -56,18 +56,18 @@ later, ROLE:PREFIX*. printq token --help says what each may do.`,
 			return err
 		}
 		if !body.Take {
-			a.noteEmptyPatterns(c.Context(), body.Role)
+			noteEmptyPatterns(c.Context(), a, body.Role)
 		}
-		return printList(a, changed, tokenColumns)
+		return PrintList(a, changed, tokenColumns)
 	}
 	c.Flags().StringVar(&group, "group", "", "give it to the people in the group `NAME`")
 	c.Flags().BoolVar(&body.Take, "take", false, "take the role away")
-	a.causeFlags(c, &body.Cause)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }
 
 // noteEmptyPatterns says which of the roles are for a pattern that matches no printer. That may be meant, or be a typing error.
-func (a *app) noteEmptyPatterns(ctx context.Context, roles ...string) {
+func noteEmptyPatterns(ctx context.Context, a *App, roles ...string) {
 	var list api.Printers
 	for _, role := range roles {
 		_, pattern, _ := strings.Cut(role, ":")
@@ -75,12 +75,12 @@ func (a *app) noteEmptyPatterns(ctx context.Context, roles ...string) {
 			continue
 		}
 		if list.Printers == nil {
-			if c, err := a.client(); err != nil || c.Get(ctx, "/v1/printers", nil, &list) != nil {
+			if c, err := a.Client(); err != nil || c.Get(ctx, "/v1/printers", nil, &list) != nil {
 				return // the role was given, which matters more
 			}
 		}
 		if !slices.ContainsFunc(list.Printers, func(p api.Printer) bool { return queue.Matches(pattern, p.Name) }) {
-			fmt.Fprintf(a.stderr, "printq: no printer matches %s now: the role counts for those that are added later\n", printable(pattern))
+			fmt.Fprintf(a.Stderr, "printq: no printer matches %s now: the role counts for those that are added later\n", Printable(pattern))
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"printq/queue"
 )
 
-func (a *app) newGroupCmd() *cobra.Command {
+func GroupCmd(a *App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "group", Short: "List the roles of the directory's groups",
 		Long: `People who sign in with the site's directory or OpenID provider have the roles of their groups. printq grant --group gives a
@@ -26,28 +26,28 @@ group a role, and printq sign-in check NAME shows somebody's groups.`,
 	}
 	c.AddCommand(&cobra.Command{
 		Use: "list", Short: "List the groups that have roles", Example: "  printq group list", Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			var list api.Groups
 			if err := c.Get(ctx, "/v1/groups", nil, &list); err != nil {
 				return err
 			}
 			if len(list.Groups) == 0 {
-				defer a.hint("no group has a role: to let all who can sign in print, run printq grant --group everyone submit")
+				defer a.Hint("no group has a role: to let all who can sign in print, run printq grant --group everyone submit")
 			}
-			return printList(a, list.Groups, groupColumns)
+			return PrintList(a, list.Groups, groupColumns)
 		}),
 	})
 	return c
 }
 
-var groupColumns = []column[api.Group]{
-	{"GROUP", func(g *api.Group) any { return g.Name }},
-	{"ROLES", func(g *api.Group) any { return strings.Join(g.Roles, " ") }},
+var groupColumns = []Column[api.Group]{
+	{Name: "GROUP", Value: func(g *api.Group) any { return g.Name }},
+	{Name: "ROLES", Value: func(g *api.Group) any { return strings.Join(g.Roles, " ") }},
 }
 
 // changeGroupRole gives a group a role or takes it away, and prints the group.
-func (a *app) changeGroupRole(ctx context.Context, body api.ChangeGroupRole) error {
-	c, err := a.client()
+func changeGroupRole(ctx context.Context, a *App, body api.ChangeGroupRole) error {
+	c, err := a.Client()
 	if err != nil {
 		return err
 	}
@@ -56,18 +56,18 @@ func (a *app) changeGroupRole(ctx context.Context, body api.ChangeGroupRole) err
 		return err
 	}
 	if !body.Take {
-		a.noteEmptyPatterns(ctx, body.Role)
-		a.noteMissingGroup(ctx, c, body.Group)
+		noteEmptyPatterns(ctx, a, body.Role)
+		noteMissingGroup(ctx, a, c, body.Group)
 	}
 	changed := api.Group{Name: access.GroupName(body.Group), Roles: []string{}} // without roles it is not listed
 	if i := slices.IndexFunc(list.Groups, func(g api.Group) bool { return g.Name == changed.Name }); i >= 0 {
 		changed = list.Groups[i]
 	}
-	return printList(a, []api.Group{changed}, groupColumns)
+	return PrintList(a, []api.Group{changed}, groupColumns)
 }
 
 // noteMissingGroup warns if the directory lacks a group. That may be a typing error, or the group may be created later.
-func (a *app) noteMissingGroup(ctx context.Context, c *client.Client, group string) {
+func noteMissingGroup(ctx context.Context, a *App, c *client.Client, group string) {
 	if access.GroupName(group) == queue.Everyone {
 		return
 	}
@@ -78,8 +78,8 @@ func (a *app) noteMissingGroup(ctx context.Context, c *client.Client, group stri
 	switch p, _ := errors.AsType[*api.Problem](err); {
 	case p != nil && p.Type == api.ProblemNoRoute: // an older server, which cannot check
 	case err != nil:
-		fmt.Fprintln(a.stderr, "printq: the role was given, but the group's name was not checked against the directory: see printq sign-in check")
+		fmt.Fprintln(a.Stderr, "printq: the role was given, but the group's name was not checked against the directory: see printq sign-in check")
 	case found.Warning != "":
-		fmt.Fprintf(a.stderr, "printq: the role reaches nobody now, because %s\n", printable(found.Warning))
+		fmt.Fprintf(a.Stderr, "printq: the role reaches nobody now, because %s\n", Printable(found.Warning))
 	}
 }

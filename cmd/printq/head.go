@@ -32,8 +32,8 @@ type headFlags struct {
 	version                          string // of this program; it is not a flag
 }
 
-func (a *app) newHeadCmd() *cobra.Command {
-	f := &headFlags{version: a.version}
+func HeadCmd(a *App) *cobra.Command {
+	f := &headFlags{version: a.Version}
 	c := &cobra.Command{
 		Use:   "head --device URI --data DIR [--listen ADDR]",
 		Short: "Run a print head beside a USB, serial or raw TCP printer",
@@ -46,9 +46,9 @@ of printq serve --device-secrets.` + settingsHelp,
   printq printer set receipts --device head://till-3:8634`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			file, err := a.namedConfig(c)
+			file, err := namedConfig(a, c)
 			if err == nil {
-				err = configure(c.LocalFlags(), a.getenv, file)
+				err = configure(c.LocalFlags(), a.Getenv, file)
 			}
 			if err == nil {
 				err = f.run(c.Context(), c.ErrOrStderr())
@@ -73,20 +73,20 @@ func (f *headFlags) register(p *pflag.FlagSet) {
 func (f *headFlags) check() (device.Stream, error) {
 	switch {
 	case f.device == "":
-		return nil, usage("--device is missing: name the printer, such as --device file:/dev/usb/lp0")
+		return nil, Usage("--device is missing: name the printer, such as --device file:/dev/usb/lp0")
 	case f.data == "":
-		return nil, usage("--data is missing: name the directory where the head keeps its data")
+		return nil, Usage("--data is missing: name the directory where the head keeps its data")
 	}
 	if err := member.CheckAddress("--listen", f.listen); err != nil {
-		return nil, usage("%v", err)
+		return nil, Usage("%v", err)
 	}
 	opened, err := printer.Open(f.device)
 	if err != nil {
-		return nil, usage("--device: %v", err)
+		return nil, Usage("--device: %v", err)
 	}
 	stream, ok := opened.(device.Stream)
 	if !ok {
-		return nil, usage("--device %s needs no head: use printq printer set NAME --device %s", f.device, f.device)
+		return nil, Usage("--device %s needs no head: use printq printer set NAME --device %s", f.device, f.device)
 	}
 	return stream, nil
 }

@@ -13,24 +13,24 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newJobCmd() *cobra.Command {
+func JobCmd(a *App) *cobra.Command {
 	c := &cobra.Command{Use: "job", Short: "Show or change a job"}
 	c.AddCommand(
-		a.newJobShowCmd(), a.newJobEventsCmd(), a.newJobDocumentCmd(), a.newJobPriorityCmd(), a.newJobMoveCmd(), a.newJobReprintCmd(),
-		a.newJobResolveCmd(), a.newJobStepAsideCmd(),
-		a.newJobCancelCmd(), a.newJobHoldCmd(), a.newJobReleaseCmd(),
+		newJobShowCmd(a), newJobEventsCmd(a), newJobDocumentCmd(a), newJobPriorityCmd(a), newJobMoveCmd(a), newJobReprintCmd(a),
+		newJobResolveCmd(a), newJobStepAsideCmd(a),
+		newJobCancelCmd(a), newJobHoldCmd(a), newJobReleaseCmd(a),
 	)
 	return c
 }
 
 // onJob makes the RunE of a command whose argument is the id of a job.
-func (a *app) onJob(do func(ctx context.Context, c *client.Client, id uint64) error) func(*cobra.Command, []string) error {
+func onJob(a *App, do func(ctx context.Context, c *client.Client, id uint64) error) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, args []string) error {
 		id, err := parseJobID(args[0])
 		if err != nil {
 			return err
 		}
-		cl, err := a.client()
+		cl, err := a.Client()
 		if err != nil {
 			return err
 		}
@@ -41,23 +41,23 @@ func (a *app) onJob(do func(ctx context.Context, c *client.Client, id uint64) er
 func parseJobID(arg string) (uint64, error) {
 	id, err := strconv.ParseUint(arg, 10, 64)
 	if err != nil || id == 0 {
-		return 0, usage("job id must be a number from 1, got %q: printq jobs lists them", arg)
+		return 0, Usage("job id must be a number from 1, got %q: printq jobs lists them", arg)
 	}
 	return id, nil
 }
 
-// postJob makes a request that changes or makes a job, and prints the job. A request without a key gets a random one.
+// PostJob makes a request that changes or makes a job, and prints the job. A request without a key gets a random one.
 // That alone does not make an answer to a doubt repeatable: cluster version 1 ignores its key.
-func (a *app) postJob(ctx context.Context, c *client.Client, r client.Request, body any) error {
+func PostJob(ctx context.Context, a *App, c *client.Client, r client.Request, body any) error {
 	r.Method, r.Key = http.MethodPost, cmp.Or(r.Key, rand.Text())
 	var job api.Job
 	if err := c.Call(ctx, &r, body, &job); err != nil {
 		return err
 	}
-	defer a.reportParts(ctx, c, job)
-	defer a.warnStopping(job)
+	defer reportParts(ctx, a, c, job)
+	defer warnStopping(a, job)
 	if m, is := body.(api.Move); is && m.Force {
-		defer a.warnForced(job)
+		defer warnForced(a, job)
 	}
-	return printJobs(a, job)
+	return PrintJobs(a, job)
 }

@@ -31,9 +31,9 @@ type jobAction struct {
 	selects  func(*api.Job) bool
 }
 
-func (a *app) newJobHoldCmd() *cobra.Command {
+func newJobHoldCmd(a *App) *cobra.Command {
 	action := &jobAction{name: "hold"}
-	c := a.newJobActionCmd(action, "Hold jobs until they are released")
+	c := newJobActionCmd(a, action, "Hold jobs until they are released")
 	c.Long = `Hold jobs until they are released. A job that is printing stops after the current page.
 
 Use --force if its printer does not answer. Pages that the printer may have printed are then in doubt. After printq job resolve,
@@ -42,9 +42,9 @@ the rest prints at any device that works.`
 	return c
 }
 
-func (a *app) newJobCancelCmd() *cobra.Command {
+func newJobCancelCmd(a *App) *cobra.Command {
 	action := &jobAction{name: "cancel", selects: func(*api.Job) bool { return true }}
-	c := a.newJobActionCmd(action, "Cancel jobs; one that is printing stops after the current page")
+	c := newJobActionCmd(a, action, "Cancel jobs; one that is printing stops after the current page")
 	c.Long = `Cancel jobs. A job that is printing stops after the current page.
 
 Use --force if its printer does not answer. The job ends at once, and pages that the printer may have printed are recorded as in doubt.`
@@ -54,7 +54,7 @@ Use --force if its printer does not answer. The job ends at once, and pages that
 	return c
 }
 
-func (a *app) newJobReleaseCmd() *cobra.Command {
+func newJobReleaseCmd(a *App) *cobra.Command {
 	var unconfirmed bool
 	action := &jobAction{name: "release", selects: func(j *api.Job) bool {
 		r := j.Restored
@@ -70,7 +70,7 @@ func (a *app) newJobReleaseCmd() *cobra.Command {
 		}
 		return false
 	}}
-	c := a.newJobActionCmd(action, "Release held jobs")
+	c := newJobActionCmd(a, action, "Release held jobs")
 	c.Long = `Release held jobs.
 
 A job that waits for its owner at a printer needs --at, which says where it is to come out. Its owner may name any printer
@@ -104,7 +104,7 @@ func (x *jobAction) restoredFlags(c *cobra.Command, help string) {
 	c.Flags().StringVarP(&x.printer, "printer", "p", "", "with --restored: only jobs of `PRINTER`")
 }
 
-func (a *app) newJobActionCmd(x *jobAction, short string) *cobra.Command {
+func newJobActionCmd(a *App, x *jobAction, short string) *cobra.Command {
 	c := &cobra.Command{
 		Use: x.name + " ID...", Short: short, Example: "  printq job " + x.name + " 17 18 --why 'wrong paper'",
 		Args: func(c *cobra.Command, args []string) error {
@@ -115,7 +115,7 @@ func (a *app) newJobActionCmd(x *jobAction, short string) *cobra.Command {
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if !x.restored && (x.printer != "" || cmd.Flags().Changed("unconfirmed")) {
-				return usage("--printer and --unconfirmed need --restored")
+				return Usage("--printer and --unconfirmed need --restored")
 			}
 			ids := make([]uint64, len(args))
 			for i, arg := range args {
@@ -124,22 +124,22 @@ func (a *app) newJobActionCmd(x *jobAction, short string) *cobra.Command {
 					return err
 				}
 			}
-			return a.withClient(func(ctx context.Context, c *client.Client) error { return a.act(ctx, c, x, ids) })(cmd, nil)
+			return a.WithClient(func(ctx context.Context, c *client.Client) error { return act(ctx, a, c, x, ids) })(cmd, nil)
 		},
 	}
-	keyFlag(c, &x.key)
-	a.causeFlags(c, &x.cause)
+	KeyFlag(c, &x.key)
+	a.CauseFlags(c, &x.cause)
 	return c
 }
 
-func (a *app) act(ctx context.Context, c *client.Client, x *jobAction, ids []uint64) (err error) {
+func act(ctx context.Context, a *App, c *client.Client, x *jobAction, ids []uint64) (err error) {
 	if x.restored {
-		if ids, err = a.restoredJobs(ctx, c, x); err != nil {
+		if ids, err = restoredJobs(ctx, a, c, x); err != nil {
 			return err
 		}
 	}
 	key := cmp.Or(x.key, rand.Text()) // each job keeps its own keys
-	jobs, err := forEach(a, ids, func(id uint64) (job api.Job, err error) {
+	jobs, err := ForEach(a, ids, func(id uint64) (job api.Job, err error) {
 		r := &client.Request{Method: http.MethodPost, Path: client.JobPath(id) + "/" + x.name, Key: key, Repeatable: true}
 		err = c.Call(ctx, r, x.body(), &job)
 		return job, err
@@ -147,21 +147,21 @@ func (a *app) act(ctx context.Context, c *client.Client, x *jobAction, ids []uin
 	if len(jobs) == 0 && err != nil {
 		return err
 	}
-	defer a.reportParts(ctx, c, jobs...)
-	defer a.warnStopping(jobs...)
+	defer reportParts(ctx, a, c, jobs...)
+	defer warnStopping(a, jobs...)
 	if x.force {
-		defer a.warnForced(jobs...)
+		defer warnForced(a, jobs...)
 	}
-	return cmp.Or(printJobs(a, jobs...), err)
+	return cmp.Or(PrintJobs(a, jobs...), err)
 }
 
 // restoredJobs returns the restored jobs that an action selects, oldest first.
-func (a *app) restoredJobs(ctx context.Context, c *client.Client, x *jobAction) (ids []uint64, err error) {
+func restoredJobs(ctx context.Context, a *App, c *client.Client, x *jobAction) (ids []uint64, err error) {
 	q := url.Values{"state": {"held"}}
 	if x.printer != "" {
 		q.Set("printer", x.printer)
 	}
-	held, err := listJobs(ctx, c, q, math.MaxInt)
+	held, err := ListJobs(ctx, c, q, math.MaxInt)
 	left := 0
 	for _, j := range slices.Backward(held) {
 		switch {
@@ -173,7 +173,7 @@ func (a *app) restoredJobs(ctx context.Context, c *client.Client, x *jobAction) 
 		}
 	}
 	if left > 0 {
-		fmt.Fprintf(a.stderr, "printq: restored jobs that stay held: %d; printq jobs --state held says why\n", left)
+		fmt.Fprintf(a.Stderr, "printq: restored jobs that stay held: %d; printq jobs --state held says why\n", left)
 	}
 	return ids, err
 }

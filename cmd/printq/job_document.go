@@ -10,26 +10,26 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newJobDocumentCmd() *cobra.Command {
+func newJobDocumentCmd(a *App) *cobra.Command {
 	var file, why string
 	c := &cobra.Command{
 		Use: "document ID", Short: "Write a job's document to standard output or a file",
 		Long: `Write a job's document to standard output or a file. An administrator gets the document of somebody else with a reason,
 which the job log keeps. Without a quorum the log cannot do that: then use --stale on the machine of a member, as its administrator.`,
 		Example: "  printq job document 17 --to report.pdf", Args: cobra.ExactArgs(1),
-		RunE: a.onJob(func(ctx context.Context, c *client.Client, id uint64) error {
+		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
 			path := client.JobPath(id) + "/document"
 			if why != "" {
 				path += "?" + url.Values{"why": {why}}.Encode()
 			}
 			if file == "" {
-				return copyFrom(ctx, c, path, a.stdout)
+				return CopyFrom(ctx, c, path, a.Stdout)
 			}
 			f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 			if err != nil {
 				return err
 			}
-			if err := copyFrom(ctx, c, path, f); err != nil {
+			if err := CopyFrom(ctx, c, path, f); err != nil {
 				f.Close()
 				os.Remove(file)
 				return err

@@ -8,11 +8,11 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newJobEventsCmd() *cobra.Command {
+func newJobEventsCmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "events ID", Short: "Print the log lines about a job", Example: "  printq job events 17", Args: cobra.ExactArgs(1),
-		RunE: a.onJob(func(ctx context.Context, c *client.Client, id uint64) error {
-			return copyFrom(ctx, c, client.JobPath(id)+"/events", a.jsonOut())
+		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
+			return CopyFrom(ctx, c, client.JobPath(id)+"/events", a.JSONOut())
 		}),
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newJobMoveCmd() *cobra.Command {
+func newJobMoveCmd(a *App) *cobra.Command {
 	var body api.Move
 	var key string
 	c := &cobra.Command{
@@ -18,16 +18,16 @@ func (a *app) newJobMoveCmd() *cobra.Command {
 
 Use --force if the old printer does not answer. Pages that it may have printed are then recorded as in doubt.`,
 		Example: "  printq job move 17 --to backup --why 'out of toner'", Args: cobra.ExactArgs(1),
-		RunE: a.onJob(func(ctx context.Context, c *client.Client, id uint64) error {
+		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
 			if body.Printer == "" {
-				return usage("--to is missing: name the printer to move the job to; printq printers lists them")
+				return Usage("--to is missing: name the printer to move the job to; printq printers lists them")
 			}
-			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/move", Key: key, Repeatable: true}, body)
+			return PostJob(ctx, a, c, client.Request{Path: client.JobPath(id) + "/move", Key: key, Repeatable: true}, body)
 		}),
 	}
 	c.Flags().StringVar(&body.Printer, "to", "", "move the job to `PRINTER`")
 	c.Flags().BoolVar(&body.Force, "force", false, "do not wait for the old printer")
-	keyFlag(c, &key)
-	a.causeFlags(c, &body.Cause)
+	KeyFlag(c, &key)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // reportParts follows an action on jobs. It says what has become of the other documents that were sent with them.
-func (a *app) reportParts(ctx context.Context, c *client.Client, jobs ...api.Job) {
+func reportParts(ctx context.Context, a *App, c *client.Client, jobs ...api.Job) {
 	shown := map[uint64]bool{}
 	for _, j := range jobs {
 		shown[j.ID] = true
@@ -28,8 +28,8 @@ func (a *app) reportParts(ctx context.Context, c *client.Client, jobs ...api.Job
 			shown[id] = true
 		}
 		if states != nil {
-			fmt.Fprintf(a.stderr, "printq: sent as one with job %d: %s\n", j.ID, strings.Join(states, ", "))
-			a.warnStopping(others...)
+			fmt.Fprintf(a.Stderr, "printq: sent as one with job %d: %s\n", j.ID, strings.Join(states, ", "))
+			warnStopping(a, others...)
 		}
 	}
 }

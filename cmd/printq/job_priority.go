@@ -9,21 +9,21 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newJobPriorityCmd() *cobra.Command {
+func newJobPriorityCmd(a *App) *cobra.Command {
 	var body api.Priority
 	var key string
 	c := &cobra.Command{
 		Use: "priority ID --to N", Short: "Print a waiting job sooner or later than others",
 		Example: "  printq job priority 17 --to 100 --why 'the patient is leaving'", Args: cobra.ExactArgs(1),
-		RunE: a.onJob(func(ctx context.Context, c *client.Client, id uint64) error {
+		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
 			if body.Priority < 1 || body.Priority > 100 {
-				return usage("--to must be 1 to 100, got %d; higher prints first, and most jobs have 50", body.Priority)
+				return Usage("--to must be 1 to 100, got %d; higher prints first, and most jobs have 50", body.Priority)
 			}
-			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/priority", Key: key, Repeatable: true}, body)
+			return PostJob(ctx, a, c, client.Request{Path: client.JobPath(id) + "/priority", Key: key, Repeatable: true}, body)
 		}),
 	}
 	c.Flags().Uint32Var(&body.Priority, "to", 0, "priority `N`, from 1 to 100; higher prints first")
-	keyFlag(c, &key)
-	a.causeFlags(c, &body.Cause)
+	KeyFlag(c, &key)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }

@@ -9,19 +9,19 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newJobReprintCmd() *cobra.Command {
+func newJobReprintCmd(a *App) *cobra.Command {
 	var body api.Reprint
 	var key string
 	c := &cobra.Command{
 		Use: "reprint ID", Short: "Print a job's document again, as a new job",
 		Example: "  printq job reprint 17 --from 5 -p backup", Args: cobra.ExactArgs(1),
-		RunE: a.onJob(func(ctx context.Context, c *client.Client, id uint64) error {
-			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/reprint", Key: key, Repeatable: true}, body)
+		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
+			return PostJob(ctx, a, c, client.Request{Path: client.JobPath(id) + "/reprint", Key: key, Repeatable: true}, body)
 		}),
 	}
 	c.Flags().Uint32Var(&body.From, "from", 1, "start at page `N`")
 	c.Flags().StringVarP(&body.Printer, "printer", "p", "", "print on `PRINTER` instead of the job's own printer")
-	keyFlag(c, &key)
-	a.causeFlags(c, &body.Cause)
+	KeyFlag(c, &key)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }

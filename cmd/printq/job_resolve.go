@@ -9,7 +9,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newJobResolveCmd() *cobra.Command {
+func newJobResolveCmd(a *App) *cobra.Command {
 	var body api.Resolve
 	var printed, from uint32
 	var key string
@@ -32,9 +32,9 @@ If the job has another doubt by the time the answer arrives, nothing is changed.
 	c.Flags().Uint32Var(&from, "reprint-from", 0, "print page or sheet `N`, counted over all copies, and all that follow")
 	c.Flags().BoolVar(&body.Done, "done", false, "print nothing more; the job is completed")
 	c.Flags().Uint64Var(&body.Doubt, "doubt", 0, "answer only the doubt with this `ID` (default the present one)")
-	keyFlag(c, &key)
-	a.causeFlags(c, &body.Cause)
-	c.RunE = a.onJob(func(ctx context.Context, cl *client.Client, id uint64) error {
+	KeyFlag(c, &key)
+	a.CauseFlags(c, &body.Cause)
+	c.RunE = onJob(a, func(ctx context.Context, cl *client.Client, id uint64) error {
 		given := 0
 		for _, name := range []string{"printed", "reprint-from", "done"} {
 			if c.Flags().Changed(name) {
@@ -42,7 +42,7 @@ If the job has another doubt by the time the answer arrives, nothing is changed.
 			}
 		}
 		if given != 1 {
-			return usage("want exactly one of --printed N, --reprint-from N and --done")
+			return Usage("want exactly one of --printed N, --reprint-from N and --done")
 		}
 		if c.Flags().Changed("printed") {
 			body.Printed = &printed
@@ -57,7 +57,7 @@ If the job has another doubt by the time the answer arrives, nothing is changed.
 			}
 			body.Doubt = openDoubt(&job)
 		}
-		return a.postJob(ctx, cl, client.Request{Path: client.JobPath(id) + "/resolve", Key: key, Repeatable: body.Doubt != 0}, body)
+		return PostJob(ctx, a, cl, client.Request{Path: client.JobPath(id) + "/resolve", Key: key, Repeatable: body.Doubt != 0}, body)
 	})
 	return c
 }

@@ -15,66 +15,66 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newJobShowCmd() *cobra.Command {
+func newJobShowCmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "show ID", Short: "Show a job", Example: "  printq job show 17 -o json", Args: cobra.ExactArgs(1),
-		RunE: a.onJob(func(ctx context.Context, c *client.Client, id uint64) error {
+		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
 			job := new(api.Job)
 			if err := c.Get(ctx, client.JobPath(id), nil, job); err != nil {
 				return err
 			}
-			return printOne(a, job, func(w io.Writer) { jobFacts(w, job) })
+			return PrintOne(a, job, func(w io.Writer) { jobFacts(w, job) })
 		}),
 	}
 }
 
 func jobFacts(w io.Writer, j *api.Job) {
-	fact(w, "job", j.ID)
-	fact(w, "printer", j.Printer)
-	fact(w, "comes out at", j.PrintsAt)
-	fact(w, "state", j.State)
-	fact(w, "why", why(j))
-	fact(w, "needs a person", j.NeedsPerson)
+	Fact(w, "job", j.ID)
+	Fact(w, "printer", j.Printer)
+	Fact(w, "comes out at", j.PrintsAt)
+	Fact(w, "state", j.State)
+	Fact(w, "why", why(j))
+	Fact(w, "needs a person", j.NeedsPerson)
 	for _, warning := range j.Warnings {
-		fact(w, "warning", warning.Message)
+		Fact(w, "warning", warning.Message)
 	}
 	if j.InDoubt != nil {
-		fact(w, "in doubt", doubt(j))
+		Fact(w, "in doubt", Doubt(j))
 	}
 	if j.Reserved != 0 && j.State == "held" {
-		fact(w, "reserved", fmt.Sprintf("device %d prints no other job meanwhile: printq job step-aside %d lets them go first", j.Reserved, j.ID))
+		Fact(w, "reserved", fmt.Sprintf("device %d prints no other job meanwhile: printq job step-aside %d lets them go first", j.Reserved, j.ID))
 	}
 	if len(j.Inside) > 0 {
-		fact(w, "inside", inside(j))
+		Fact(w, "inside", inside(j))
 	}
-	fact(w, "name", j.Name)
-	fact(w, "user", userFact(j))
-	fact(w, "owner", j.Owner)
-	fact(w, "owner name", j.OwnerName)
-	fact(w, "document", fmt.Sprintf("%s, %d bytes, sha256 %s", orDash(j.Format), j.Bytes, j.SHA256))
+	Fact(w, "name", j.Name)
+	Fact(w, "user", userFact(j))
+	Fact(w, "owner", j.Owner)
+	Fact(w, "owner name", j.OwnerName)
+	Fact(w, "document", fmt.Sprintf("%s, %d bytes, sha256 %s", OrDash(j.Format), j.Bytes, j.SHA256))
 	if j.Pages > 0 {
-		fact(w, "pages", j.Pages)
+		Fact(w, "pages", j.Pages)
 	}
-	fact(w, "copies", j.Copies)
-	fact(w, "printed", printed(j))
+	Fact(w, "copies", j.Copies)
+	Fact(w, "printed", printed(j))
 	for _, name := range slices.Sorted(maps.Keys(j.Options)) {
-		fact(w, "option", name+"="+j.Options[name])
+		Fact(w, "option", name+"="+j.Options[name])
 	}
-	fact(w, "priority", j.Priority)
-	fact(w, "parts", jobNames(j.Parts))
+	Fact(w, "priority", j.Priority)
+	Fact(w, "parts", jobNames(j.Parts))
 	if j.PartOf != 0 {
-		fact(w, "part of", fmt.Sprintf("job %d", j.PartOf))
+		Fact(w, "part of", fmt.Sprintf("job %d", j.PartOf))
 	}
 	if j.Of != 0 {
-		fact(w, "reprint of", fmt.Sprintf("job %d", j.Of))
+		Fact(w, "reprint of", fmt.Sprintf("job %d", j.Of))
 	}
-	fact(w, "submitted", fmt.Sprintf("%s (log index %d, term %d)", j.Submitted.Time.Format(time.RFC3339), j.Submitted.Index, j.Submitted.Term))
+	Fact(w, "submitted", fmt.Sprintf("%s (log index %d, term %d)", j.Submitted.Time.Format(time.RFC3339), j.Submitted.Index, j.Submitted.Term))
 	for _, at := range j.Attempts {
 		text := fmt.Sprintf("%d on device %d: %d printed", at.Number, at.Device, at.Printed)
 		if at.From > 0 {
 			text += fmt.Sprintf(", the first %d earlier", at.From)
 		}
-		fact(w, "attempt", text+", "+cmp.Or(at.Outcome, "not finished"))
+		Fact(w, "attempt", text+", "+cmp.Or(at.Outcome, "not finished"))
 	}
 }
 
@@ -112,8 +112,8 @@ func answerUnit(j *api.Job) string {
 	return what
 }
 
-// doubt names the pages of which nobody knows whether they came out, and what to do about them.
-func doubt(j *api.Job) string {
+// Doubt names the pages of which nobody knows whether they came out, and what to do about them.
+func Doubt(j *api.Job) string {
 	d := j.InDoubt
 	text := fmt.Sprintf("copy %d, page %d", d.Copy, d.From)
 	if d.To != d.From {

@@ -10,19 +10,19 @@ import (
 var stoppedAs = map[string]string{"cancel": "canceled", "hold": "held", "move": "moved"}
 
 // warnStopping names the jobs whose cancel, hold or move is accepted, but not done yet.
-func (a *app) warnStopping(jobs ...api.Job) {
+func warnStopping(a *App, jobs ...api.Job) {
 	for _, j := range jobs {
 		if done := stoppedAs[j.Stopping]; done != "" {
-			fmt.Fprintf(a.stderr, "printq: job %d is not %s yet: it waits until its printer has said what came out; if the printer is gone, add --force\n", j.ID, done)
+			fmt.Fprintf(a.Stderr, "printq: job %d is not %s yet: it waits until its printer has said what came out; if the printer is gone, add --force\n", j.ID, done)
 		}
 	}
 }
 
 // warnForced names the jobs of which a forced stop may have left pages in the printer.
-func (a *app) warnForced(jobs ...api.Job) {
+func warnForced(a *App, jobs ...api.Job) {
 	for _, j := range jobs {
 		if j.InDoubt != nil {
-			fmt.Fprintf(a.stderr, "printq: the printer may still have pages of job %d in its memory: switch it off and on before you refill it\n", j.ID)
+			fmt.Fprintf(a.Stderr, "printq: the printer may still have pages of job %d in its memory: switch it off and on before you refill it\n", j.ID)
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newJobStepAsideCmd() *cobra.Command {
+func newJobStepAsideCmd(a *App) *cobra.Command {
 	var body api.StepAside
 	var key string
 	c := &cobra.Command{
@@ -19,11 +19,11 @@ func (a *app) newJobStepAsideCmd() *cobra.Command {
 A job that is interrupted keeps its device, so that no other pages get between its own. This command frees the device.
 A held job stays held. If it goes on later, printq job show names the jobs whose pages lie inside it.`,
 		Example: "  printq job step-aside 17 --why 'wristbands are waiting'", Args: cobra.ExactArgs(1),
-		RunE: a.onJob(func(ctx context.Context, c *client.Client, id uint64) error {
-			return a.postJob(ctx, c, client.Request{Path: client.JobPath(id) + "/step-aside", Key: key, Repeatable: true}, body)
+		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
+			return PostJob(ctx, a, c, client.Request{Path: client.JobPath(id) + "/step-aside", Key: key, Repeatable: true}, body)
 		}),
 	}
-	keyFlag(c, &key)
-	a.causeFlags(c, &body.Cause)
+	KeyFlag(c, &key)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }

@@ -15,19 +15,19 @@ import (
 )
 
 // jobColumns are the columns of printq jobs, and of every other table of jobs.
-var jobColumns = []column[api.Job]{
-	{"ID", func(j *api.Job) any { return j.ID }},
-	{"PRINTER", func(j *api.Job) any { return j.Printer }},
-	{"STATE", func(j *api.Job) any { return j.State }},
-	{"PRINTED", func(j *api.Job) any { printed, all, _ := progress(j); return fmt.Sprintf("%d/%d", printed, all) }},
-	{"COPIES", func(j *api.Job) any { return j.Copies }},
-	{"PRIORITY", func(j *api.Job) any { return j.Priority }},
-	{"USER", func(j *api.Job) any { return senderCell(j) }},
-	{"NAME", func(j *api.Job) any { return j.Name }},
-	{"WHY", func(j *api.Job) any { return whyAndWarnings(j) }},
+var jobColumns = []Column[api.Job]{
+	{Name: "ID", Value: func(j *api.Job) any { return j.ID }},
+	{Name: "PRINTER", Value: func(j *api.Job) any { return j.Printer }},
+	{Name: "STATE", Value: func(j *api.Job) any { return j.State }},
+	{Name: "PRINTED", Value: func(j *api.Job) any { printed, all, _ := progress(j); return fmt.Sprintf("%d/%d", printed, all) }},
+	{Name: "COPIES", Value: func(j *api.Job) any { return j.Copies }},
+	{Name: "PRIORITY", Value: func(j *api.Job) any { return j.Priority }},
+	{Name: "USER", Value: func(j *api.Job) any { return senderCell(j) }},
+	{Name: "NAME", Value: func(j *api.Job) any { return j.Name }},
+	{Name: "WHY", Value: func(j *api.Job) any { return whyAndWarnings(j) }},
 }
 
-func printJobs(a *app, jobs ...api.Job) error { return printList(a, jobs, jobColumns) }
+func PrintJobs(a *App, jobs ...api.Job) error { return PrintList(a, jobs, jobColumns) }
 
 // units is what a job prints in all copies: pages, or whole documents if their pages cannot be printed one by one.
 func units(j *api.Job) uint64 { return uint64(j.Units) * uint64(j.Copies) }
@@ -55,7 +55,7 @@ func whyAndWarnings(j *api.Job) string {
 	return strings.TrimPrefix(fmt.Sprintf("%s; has warnings: printq job show %d", why(j), j.ID), "; ")
 }
 
-func (a *app) newJobsCmd() *cobra.Command {
+func JobsCmd(a *App) *cobra.Command {
 	var printer, state, user, owner string
 	var limit int
 	c := &cobra.Command{
@@ -67,9 +67,9 @@ client that has not signed in. PRINTED counts pages, sheets that hold several, o
 		Example: `  printq jobs -p office --state pending,held,processing,stopped
   printq jobs --user ada -o ndjson`,
 		Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			if limit < 1 {
-				return usage("--limit must be at least 1, got %d", limit)
+				return Usage("--limit must be at least 1, got %d", limit)
 			}
 			q := url.Values{}
 			for name, value := range map[string]string{"printer": printer, "state": state, "user": user, "owner": owner} {
@@ -77,12 +77,12 @@ client that has not signed in. PRINTED counts pages, sheets that hold several, o
 					q.Set(name, value)
 				}
 			}
-			jobs, err := listJobs(ctx, c, q, limit)
+			jobs, err := ListJobs(ctx, c, q, limit)
 			if err != nil {
 				return err
 			}
-			if err = printJobs(a, jobs...); err == nil && q.Has("cursor") {
-				fmt.Fprintf(a.stderr, "printq: there are more jobs than these %d: raise --limit to list them\n", len(jobs))
+			if err = PrintJobs(a, jobs...); err == nil && q.Has("cursor") {
+				fmt.Fprintf(a.Stderr, "printq: there are more jobs than these %d: raise --limit to list them\n", len(jobs))
 			}
 			return err
 		}),
@@ -96,8 +96,8 @@ client that has not signed in. PRINTED counts pages, sheets that hold several, o
 	return c
 }
 
-// listJobs reads up to limit jobs, page by page. It leaves a cursor in q if there are more.
-func listJobs(ctx context.Context, c *client.Client, q url.Values, limit int) ([]api.Job, error) {
+// ListJobs reads up to limit jobs, page by page. It leaves a cursor in q if there are more.
+func ListJobs(ctx context.Context, c *client.Client, q url.Values, limit int) ([]api.Job, error) {
 	const pageSize = 1000
 	var jobs []api.Job
 	for len(jobs) < limit {

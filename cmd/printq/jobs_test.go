@@ -13,9 +13,9 @@ import (
 func TestJSONText(t *testing.T) {
 	for _, format := range []string{"json", "ndjson"} {
 		var out bytes.Buffer
-		a := &app{stdout: &out, flags: globalFlags{output: format}}
+		a := &App{Stdout: &out, Flags: GlobalFlags{Output: format}}
 		job := api.Job{Name: "<a & b>"}
-		if err := errors.Join(printOne(a, job, nil), printJobs(a, job)); err != nil {
+		if err := errors.Join(PrintOne(a, job, nil), PrintJobs(a, job)); err != nil {
 			t.Fatal(err)
 		}
 		if n := strings.Count(out.String(), job.Name); n != 2 {

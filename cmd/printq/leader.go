@@ -13,28 +13,28 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newLeaderCmd() *cobra.Command {
+func LeaderCmd(a *App) *cobra.Command {
 	c := &cobra.Command{Use: "leader", Short: "Change which member leads, or keep it"}
-	c.AddCommand(a.newLeaderTransferCmd(), a.newLeaderPinCmd(), a.newLeaderUnpinCmd())
+	c.AddCommand(newLeaderTransferCmd(a), newLeaderPinCmd(a), newLeaderUnpinCmd(a))
 	return c
 }
 
-func (a *app) newLeaderTransferCmd() *cobra.Command {
+func newLeaderTransferCmd(a *App) *cobra.Command {
 	var to uint64
 	c := &cobra.Command{
 		Use: "transfer", Short: "Hand leadership over to another member, once the current page is out",
 		Example: "  printq leader transfer --to 2", Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
-			return a.changeLeader(ctx, c, &client.Request{Method: http.MethodPost, Path: "/v1/leader/transfer", Repeatable: to != 0}, api.Transfer{To: to})
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
+			return changeLeader(ctx, a, c, &client.Request{Method: http.MethodPost, Path: "/v1/leader/transfer", Repeatable: to != 0}, api.Transfer{To: to})
 		}),
 	}
 	c.Flags().Uint64Var(&to, "to", 0, "hand over to member `ID` (default the one that is most up to date)")
 	return c
 }
 
-func (a *app) newLeaderPinCmd() *cobra.Command {
+func newLeaderPinCmd(a *App) *cobra.Command {
 	var lasts time.Duration
-	c := a.newPinCmd("pin", "Keep the members' roles while you work on the cluster", &lasts)
+	c := newPinCmd(a, "pin", "Keep the members' roles while you work on the cluster", &lasts)
 	c.Long = `Keep the members' roles for some time: leadership is not handed over, and nobody begins or ends to vote.
 
 If the leader dies, another member takes over as always.`
@@ -43,30 +43,30 @@ If the leader dies, another member takes over as always.`
 	return c
 }
 
-func (a *app) newLeaderUnpinCmd() *cobra.Command {
-	return a.newPinCmd("unpin", "Let the members change roles again", new(time.Duration))
+func newLeaderUnpinCmd(a *App) *cobra.Command {
+	return newPinCmd(a, "unpin", "Let the members change roles again", new(time.Duration))
 }
 
-func (a *app) newPinCmd(name, short string, lasts *time.Duration) *cobra.Command {
+func newPinCmd(a *App, name, short string, lasts *time.Duration) *cobra.Command {
 	var body api.Pin
 	c := &cobra.Command{
 		Use: name, Short: short, Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			body.Lasts = lasts.String()
-			return a.changeLeader(ctx, c, &client.Request{Method: http.MethodPost, Path: "/v1/leader/pin", Repeatable: true}, body)
+			return changeLeader(ctx, a, c, &client.Request{Method: http.MethodPost, Path: "/v1/leader/pin", Repeatable: true}, body)
 		}),
 	}
-	a.causeFlags(c, &body.Cause)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }
 
 // changeLeader makes a request and prints who leads then.
-func (a *app) changeLeader(ctx context.Context, c *client.Client, r *client.Request, body any) error {
+func changeLeader(ctx context.Context, a *App, c *client.Client, r *client.Request, body any) error {
 	v := new(api.Cluster)
 	if err := c.Call(ctx, r, body, v); err != nil {
 		return err
 	}
-	return printOne(a, v, func(w io.Writer) { fact(w, "leader", leader(v)) })
+	return PrintOne(a, v, func(w io.Writer) { Fact(w, "leader", leader(v)) })
 }
 
 func leader(v *api.Cluster) string {

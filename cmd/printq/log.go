@@ -22,7 +22,7 @@ type logFlags struct {
 	verify     bool
 }
 
-func (a *app) newLogCmd() *cobra.Command {
+func LogCmd(a *App) *cobra.Command {
 	var f logFlags
 	c := &cobra.Command{
 		Use:   "log",
@@ -38,7 +38,7 @@ and lacks that line, the command ends with exit code 5 and says where to go on. 
   printq log --follow --printer office
   printq log --verify --server a:8631,b:8631,c:8631 > audit.ndjson`,
 		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error { return a.log(c.Context(), f) },
+		RunE: func(c *cobra.Command, _ []string) error { return printLog(c.Context(), a, f) },
 	}
 	p := c.Flags()
 	p.StringVar(&f.from, "from", "", "start at line `SEQ`, or at the beginning (default beginning; with --follow, the end)")
@@ -47,15 +47,15 @@ and lacks that line, the command ends with exit code 5 and says where to go on. 
 	p.BoolVar(&f.verify, "verify", false, "check the chain of hashes, and that all servers agree")
 	p.StringVarP(&f.printer, "printer", "p", "", "print only lines about `PRINTER`")
 	p.Uint64Var(&f.job, "job", 0, "print only lines about job `ID`")
-	c.AddCommand(a.newLogSettingsCmd())
+	c.AddCommand(newLogSettingsCmd(a))
 	return c
 }
 
-func (a *app) log(ctx context.Context, f logFlags) error {
+func printLog(ctx context.Context, a *App, f logFlags) error {
 	if f.verify && (f.printer != "" || f.job != 0) {
-		return usage("--verify needs all lines: leave out --printer and --job")
+		return Usage("--verify needs all lines: leave out --printer and --job")
 	}
-	c, err := a.client()
+	c, err := a.Client()
 	if err != nil {
 		return err
 	}
@@ -63,14 +63,14 @@ func (a *app) log(ctx context.Context, f logFlags) error {
 	if err != nil {
 		return err
 	}
-	out := bufio.NewWriter(a.jsonOut())
+	out := bufio.NewWriter(a.JSONOut())
 	defer out.Flush()
 	write := func(l client.Line) error { return f.write(out, l) }
 	var chain tail.Chain
 	servers := 1
 	if f.verify && !f.follow {
 		servers = len(c.Servers())
-		chain, err = tail.Compare(ctx, c, o.From, o.Hash, a.flags.timeout, write)
+		chain, err = tail.Compare(ctx, c, o.From, o.Hash, a.Flags.Timeout, write)
 	} else {
 		err = c.Tail(ctx, o, func(l client.Line) error {
 			if f.verify {
@@ -85,7 +85,7 @@ func (a *app) log(ctx context.Context, f logFlags) error {
 		err = nil // following ends with Ctrl-C
 	}
 	if f.verify && err == nil {
-		a.reportChain(chain, servers)
+		reportChain(a, chain, servers)
 	}
 	return err
 }
@@ -100,14 +100,14 @@ func (f *logFlags) write(out *bufio.Writer, l client.Line) error {
 	return err
 }
 
-func (a *app) reportChain(chain tail.Chain, servers int) {
+func reportChain(a *App, chain tail.Chain, servers int) {
 	if chain.Count == 0 {
-		fmt.Fprintln(a.stderr, "0 lines")
+		fmt.Fprintln(a.Stderr, "0 lines")
 		return
 	}
-	fmt.Fprintf(a.stderr, "%d lines verified on %d servers: seq %d to %d, hash %s\n", chain.Count, servers, chain.First, chain.Seq, chain.Hash)
+	fmt.Fprintf(a.Stderr, "%d lines verified on %d servers: seq %d to %d, hash %s\n", chain.Count, servers, chain.First, chain.Seq, chain.Hash)
 	if chain.First != 1 {
-		fmt.Fprintf(a.stderr, "lines before seq %d were not checked: compare the hash of that line with one that you kept\n", chain.First)
+		fmt.Fprintf(a.Stderr, "lines before seq %d were not checked: compare the hash of that line with one that you kept\n", chain.First)
 	}
 }
 
@@ -115,15 +115,15 @@ func (a *app) reportChain(chain tail.Chain, servers int) {
 func (f *logFlags) options(ctx context.Context, c *client.Client) (o client.TailOptions, err error) {
 	o = client.TailOptions{Hash: f.hash, Follow: f.follow, Printer: f.printer, Job: f.job}
 	if _, err := hex.DecodeString(f.hash); f.hash != "" && (err != nil || len(f.hash) != len(tail.Start)) {
-		return o, usage("--hash must be the 64 hexadecimal digits of a line's hash, got %q", f.hash)
+		return o, Usage("--hash must be the 64 hexadecimal digits of a line's hash, got %q", f.hash)
 	}
 	switch {
 	case f.from != "" && f.from != "beginning":
 		if o.From, err = strconv.ParseUint(f.from, 10, 63); err != nil || o.From == 0 {
-			return o, usage("--from must be a number from 1, or beginning, got %q", f.from)
+			return o, Usage("--from must be a number from 1, or beginning, got %q", f.from)
 		}
 	case f.hash != "":
-		return o, usage("--hash needs --from SEQ: the seq of the line with that hash, plus 1")
+		return o, Usage("--hash needs --from SEQ: the seq of the line with that hash, plus 1")
 	case f.from == "" && f.follow:
 		v, err := c.Cluster(ctx)
 		o.From, o.Hash = v.Seq+1, v.Chain

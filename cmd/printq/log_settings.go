@@ -14,7 +14,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newLogSettingsCmd() *cobra.Command {
+func newLogSettingsCmd(a *App) *cobra.Command {
 	var change api.LogChange
 	c := &cobra.Command{
 		Use: "settings", Short: "Show or change how long log lines are kept, and whether they name jobs",
@@ -34,20 +34,20 @@ printers say in their own words. Lines that were written before stay as they are
 	p.StringVar(&change.Keep, "keep", "", "keep lines for `TIME`, from 1h to 3660d (at first 30d)")
 	lines := p.Uint64("lines", 0, "keep at most `N` lines, from 10000 to 1000000000 (at first 1000000)")
 	names := p.Bool("job-names", false, "write the names of jobs in new lines, or with =false leave them out (at first true)")
-	a.causeFlags(c, &change.Cause)
-	c.RunE = a.withClient(func(ctx context.Context, cl *client.Client) error {
+	a.CauseFlags(c, &change.Cause)
+	c.RunE = a.WithClient(func(ctx context.Context, cl *client.Client) error {
 		if p.Changed("lines") {
 			change.Lines = lines
 		}
 		if p.Changed("job-names") {
 			change.JobNames = names
 		}
-		return a.logSettings(ctx, cl, change)
+		return logSettings(ctx, a, cl, change)
 	})
 	return c
 }
 
-func (a *app) logSettings(ctx context.Context, c *client.Client, change api.LogChange) (err error) {
+func logSettings(ctx context.Context, a *App, c *client.Client, change api.LogChange) (err error) {
 	v := new(api.Cluster)
 	if change == (api.LogChange{Cause: change.Cause}) {
 		v, err = c.Cluster(ctx)
@@ -60,10 +60,10 @@ func (a *app) logSettings(ctx context.Context, c *client.Client, change api.LogC
 	if v.Log == (api.LogSettings{}) {
 		return errors.New("the server does not tell the log's settings: it is starting, or has an older printq")
 	}
-	return printOne(a, &v.Log, func(w io.Writer) {
-		fact(w, "keep", inDays(v.Log.Keep))
-		fact(w, "lines", v.Log.Lines)
-		fact(w, "job names", v.Log.JobNames)
+	return PrintOne(a, &v.Log, func(w io.Writer) {
+		Fact(w, "keep", inDays(v.Log.Keep))
+		Fact(w, "lines", v.Log.Lines)
+		Fact(w, "job names", v.Log.JobNames)
 	})
 }
 

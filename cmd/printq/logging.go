@@ -22,7 +22,7 @@ func (f *loggingFlags) register(p *pflag.FlagSet) {
 func (f *loggingFlags) logger(w io.Writer) (*slog.Logger, error) {
 	var level slog.Level
 	if level.UnmarshalText([]byte(f.level)) != nil {
-		return nil, usage("--log-level must be debug, info, warn or error, got %q", f.level)
+		return nil, Usage("--log-level must be debug, info, warn or error, got %q", f.level)
 	}
 	switch strings.ToLower(f.format) {
 	case "text":
@@ -30,7 +30,7 @@ func (f *loggingFlags) logger(w io.Writer) (*slog.Logger, error) {
 	case "json":
 		return slog.New(slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level, ReplaceAttr: asInText})), nil
 	}
-	return nil, usage("--log-format must be text or json, got %q", f.format)
+	return nil, Usage("--log-format must be text or json, got %q", f.format)
 }
 
 // report logs the error that ends a server if the format is JSON, so that every line is JSON.
@@ -38,8 +38,8 @@ func (f *loggingFlags) report(w io.Writer, err error) error {
 	if err == nil || !strings.EqualFold(f.format, "json") {
 		return err
 	}
-	slog.New(slog.NewJSONHandler(w, nil)).Error("exiting", "error", oneLine(err))
-	return &silentError{err}
+	slog.New(slog.NewJSONHandler(w, nil)).Error("exiting", "error", OneLine(err))
+	return &SilentError{Err: err}
 }
 
 // asInText makes addresses, durations and states the strings that they are in the text format, not objects and numbers.

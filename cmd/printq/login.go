@@ -19,7 +19,7 @@ import (
 	"printq/internal/typed"
 )
 
-func (a *app) newLoginCmd() *cobra.Command {
+func LoginCmd(a *App) *cobra.Command {
 	var user, caFile string
 	c := &cobra.Command{
 		Use: "login SERVER", Short: "Sign in to a cluster with an access token, or with a user name and a password",
@@ -42,12 +42,12 @@ the data directory: sudo printq with the package, and printq --server DIR withou
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if !c.Flags().Changed("user") {
-				return a.loginWithToken(c.Context(), args[0], caFile)
+				return loginWithToken(c.Context(), a, args[0], caFile)
 			}
 			if strings.TrimSpace(user) == "" {
-				return usage("--user must be your user name in the directory")
+				return Usage("--user must be your user name in the directory")
 			}
-			return a.loginWithPassword(c.Context(), args[0], caFile, user)
+			return loginWithPassword(c.Context(), a, args[0], caFile, user)
 		},
 	}
 	c.Flags().StringVarP(&user, "user", "u", "", "sign in as `NAME` with your password in the directory")
@@ -56,44 +56,44 @@ the data directory: sudo printq with the package, and printq --server DIR withou
 }
 
 // loginWithToken reads a token, and keeps it for each server. A person at a terminal may turn to a password instead.
-func (a *app) loginWithToken(ctx context.Context, servers, caFile string) error {
-	cl, err := client.New(servers, a.flags.timeout)
+func loginWithToken(ctx context.Context, a *App, servers, caFile string) error {
+	cl, err := client.New(servers, a.Flags.Timeout)
 	if err != nil {
-		return usage("%v", err)
+		return Usage("%v", err)
 	}
 	for _, server := range cl.Servers() {
 		if err := login.CheckServer(server); err != nil {
 			return err
 		}
 	}
-	prompt, directory := "access token: ", a.keyboard() != nil && login.HasDirectory(ctx, servers)
+	prompt, directory := "access token: ", a.Keyboard() != nil && login.HasDirectory(ctx, servers)
 	if directory {
 		prompt = "access token (or press Enter to use your user name and password): "
 	}
-	line, err := a.readSecret(ctx, prompt)
+	line, err := a.ReadSecret(ctx, prompt)
 	if err != nil {
 		return err
 	}
 	text := typed.Word([]byte(line))
 	if text == "" && directory {
-		return a.loginWithPassword(ctx, servers, caFile, "")
+		return loginWithPassword(ctx, a, servers, caFile, "")
 	}
 	if _, err := access.ParseToken(text); err != nil {
-		return usage("%v; for a password in the site's directory, add --user NAME", err)
+		return Usage("%v; for a password in the site's directory, add --user NAME", err)
 	}
-	if cl, err = client.New(servers, a.flags.timeout, connect.As(login.Sources{Token: text}.Identity)); err != nil {
+	if cl, err = client.New(servers, a.Flags.Timeout, connect.As(login.Sources{Token: text}.Identity)); err != nil {
 		return err
 	}
 	for _, server := range cl.Servers() {
-		if err := a.login(ctx, cl.Only(server), server, text); err != nil {
+		if err := logIn(ctx, a, cl.Only(server), server, text); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// login keeps a token for a server if the server accepts it.
-func (a *app) login(ctx context.Context, c *client.Client, server, token string) error {
+// logIn keeps a token for a server if the server accepts it.
+func logIn(ctx context.Context, a *App, c *client.Client, server, token string) error {
 	who := new(api.Caller)
 	err := c.Get(ctx, "/v1/whoami", nil, who)
 	if stranger, ok := errors.AsType[*connect.StrangerError](err); ok {
@@ -109,7 +109,7 @@ func (a *app) login(ctx context.Context, c *client.Client, server, token string)
 	if err := login.Keep(server, token, memberURLs(who.Members)...); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(a.stdout, "you are %s at %s\n", printable(who.Name), server)
+	_, err = fmt.Fprintf(a.Stdout, "you are %s at %s\n", Printable(who.Name), server)
 	return err
 }
 
@@ -136,23 +136,23 @@ func memberURLs(addrs []string) (urls []string) {
 	return urls
 }
 
-func (a *app) newWhoAmICmd() *cobra.Command {
+func WhoAmICmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "whoami", Short: "Show who the server takes you for, and what you may do", Example: "  printq whoami", Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			who := new(api.Caller)
 			if err := c.Get(ctx, "/v1/whoami", nil, who); err != nil {
 				return err
 			}
-			return printOne(a, who, func(w io.Writer) {
-				fact(w, "name", cmp.Or(who.FullName, who.Name, "nobody: you have not said who you are"))
+			return PrintOne(a, who, func(w io.Writer) {
+				Fact(w, "name", cmp.Or(who.FullName, who.Name, "nobody: you have not said who you are"))
 				if who.FullName != "" {
-					fact(w, "id", who.Name)
+					Fact(w, "id", who.Name)
 				}
-				fact(w, "roles", orDash(strings.Join(who.Roles, " ")))
-				fact(w, "from", who.From)
+				Fact(w, "roles", OrDash(strings.Join(who.Roles, " ")))
+				Fact(w, "from", who.From)
 				if who.Insecure {
-					fact(w, "note", "the server runs with --insecure: anybody may do anything")
+					Fact(w, "note", "the server runs with --insecure: anybody may do anything")
 				}
 			})
 		}),

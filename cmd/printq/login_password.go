@@ -15,12 +15,12 @@ import (
 
 // loginWithPassword exchanges a directory password for a session, and keeps that. It asks for the password, and for the user name
 // if that is empty, only when it has found a member that may get them.
-func (a *app) loginWithPassword(ctx context.Context, servers, caFile, user string) error {
-	members, err := a.findMembers(ctx, servers, caFile)
+func loginWithPassword(ctx context.Context, a *App, servers, caFile, user string) error {
+	members, err := findMembers(ctx, a, servers, caFile)
 	if err != nil {
 		return err
 	}
-	user, password, err := a.readCredentials(ctx, user)
+	user, password, err := readCredentials(ctx, a, user)
 	if err != nil {
 		return err
 	}
@@ -31,15 +31,15 @@ func (a *app) loginWithPassword(ctx context.Context, servers, caFile, user strin
 	if err := login.Keep(server, session.Token, append(memberURLs(session.Who.Members), members.Servers...)...); err != nil {
 		return err
 	}
-	name := printable(cmp.Or(session.Who.FullName, user))
-	_, err = fmt.Fprintf(a.stdout, "you are %s at %s until %s\n", name, server, session.Ends.Local().Format("2006-01-02 15:04 MST"))
-	a.noteTokenInEnvironment()
+	name := Printable(cmp.Or(session.Who.FullName, user))
+	_, err = fmt.Fprintf(a.Stdout, "you are %s at %s until %s\n", name, server, session.Ends.Local().Format("2006-01-02 15:04 MST"))
+	noteTokenInEnvironment(a)
 	return err
 }
 
-func (a *app) findMembers(ctx context.Context, servers, caFile string) (_ *login.Members, err error) {
-	if a.flags.timeout <= 0 {
-		return nil, usage("--timeout must be above 0, got %v", a.flags.timeout)
+func findMembers(ctx context.Context, a *App, servers, caFile string) (_ *login.Members, err error) {
+	if a.Flags.Timeout <= 0 {
+		return nil, Usage("--timeout must be above 0, got %v", a.Flags.Timeout)
 	}
 	var ca []byte
 	if caFile != "" {
@@ -48,7 +48,7 @@ func (a *app) findMembers(ctx context.Context, servers, caFile string) (_ *login
 		}
 		ca = append([]byte{}, ca...) // an empty file must not count as none
 	}
-	members, err := login.Find(ctx, servers, ca, a.flags.timeout)
+	members, err := login.Find(ctx, servers, ca, a.Flags.Timeout)
 	if stranger, ok := errors.AsType[*connect.StrangerError](err); ok {
 		return nil, &unverifiedError{stranger, caFile}
 	}
@@ -72,23 +72,23 @@ func (e *unverifiedError) Error() string {
 func (e *unverifiedError) Unwrap() error { return e.StrangerError }
 
 // readCredentials reads the password, and before it the user name if that is empty.
-func (a *app) readCredentials(ctx context.Context, user string) (_, password string, err error) {
+func readCredentials(ctx context.Context, a *App, user string) (_, password string, err error) {
 	if user == "" {
-		fmt.Fprint(a.stderr, "user name: ")
-		if user, err = await(ctx, a.readLine); err != nil {
+		fmt.Fprint(a.Stderr, "user name: ")
+		if user, err = Await(ctx, a.ReadLine); err != nil {
 			return "", "", err
 		}
 	}
 	if user = strings.TrimSpace(user); user == "" {
-		return "", "", usage("the user name is empty")
+		return "", "", Usage("the user name is empty")
 	}
-	switch password, err = a.readSecret(ctx, "password for "+printable(user)+": "); {
+	switch password, err = a.ReadSecret(ctx, "password for "+Printable(user)+": "); {
 	case err != nil:
 		return "", "", err
 	case password == "":
-		return "", "", usage("the password is empty: type it, or give it as the first line of standard input")
+		return "", "", Usage("the password is empty: type it, or give it as the first line of standard input")
 	case !utf8.ValidString(user) || !utf8.ValidString(password): // JSON would change them, and the attempt count as a failure
-		return "", "", usage("the user name and the password must be in UTF-8: check the encoding of your terminal or file")
+		return "", "", Usage("the user name and the password must be in UTF-8: check the encoding of your terminal or file")
 	}
 	return user, password, nil
 }

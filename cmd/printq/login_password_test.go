@@ -14,11 +14,11 @@ func TestReadCredentials(t *testing.T) {
 		"\xff\xfe\x0a\x01a\x00\r\x00\n\x00": "Ċa", // UTF-16, as PowerShell saves it
 		"\nsecret\n":                        "",
 		"Zo\xeb\n":                          "",
-		strings.Repeat("x", maxLine):        "",
+		strings.Repeat("x", MaxLine):        "",
 	} {
-		a := &app{stdin: strings.NewReader(stdin)}
-		_, got, err := a.readCredentials(t.Context(), "zoë")
-		if got != want || (want == "") != (exitCode(err) == exitUsage) {
+		a := &App{Stdin: strings.NewReader(stdin)}
+		_, got, err := readCredentials(t.Context(), a, "zoë")
+		if got != want || (want == "") != (ExitCode(err) == ExitUsage) {
 			t.Errorf("%.20q: %q, %v; want %q", stdin, got, err, want)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"printq/internal/connect"
 )
 
-func (a *app) newLogoutCmd() *cobra.Command {
+func LogoutCmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "logout [SERVER]", Short: "Remove your sessions and access tokens from this computer",
 		Long: `Remove what printq login has stored: for the cluster of SERVER, or else for all. No server is asked. The clusters'
@@ -23,27 +23,27 @@ A copy that somebody has made remains valid. To end that, too, an administrator 
 			if len(args) > 0 {
 				s, err := connect.Parse(args[0])
 				if err != nil {
-					return usage("%v", err)
+					return Usage("%v", err)
 				}
 				servers = s.Servers
 			}
 			forgotten, err := login.Forget(servers...)
 			switch {
 			case len(forgotten) > 0:
-				fmt.Fprintln(a.stdout, printable("signed out at "+strings.Join(forgotten, ", ")))
+				fmt.Fprintln(a.Stdout, Printable("signed out at "+strings.Join(forgotten, ", ")))
 			case err == nil && len(args) > 0: // under another name, the cluster may still have a session
 				return fmt.Errorf("you have not signed in at %s: without SERVER, printq logout signs you out everywhere", args[0])
 			case err == nil:
-				fmt.Fprintln(a.stdout, "you were not signed in")
+				fmt.Fprintln(a.Stdout, "you were not signed in")
 			}
-			a.noteTokenInEnvironment()
+			noteTokenInEnvironment(a)
 			return err
 		},
 	}
 }
 
-func (a *app) noteTokenInEnvironment() {
-	if a.getenv(login.Env) != "" {
-		fmt.Fprintf(a.stderr, "printq: commands still use the token in %s: unset it\n", login.Env)
+func noteTokenInEnvironment(a *App) {
+	if a.Getenv(login.Env) != "" {
+		fmt.Fprintf(a.Stderr, "printq: commands still use the token in %s: unset it\n", login.Env)
 	}
 }

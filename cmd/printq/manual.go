@@ -9,16 +9,16 @@ import (
 	"printq/cmd/printq/internal/manual"
 )
 
-func (a *app) newManualCmd() *cobra.Command {
+func newManualCmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "manual DIR", Short: "Write the man pages", Hidden: true, Args: cobra.ExactArgs(1),
 		Long: "Write the man pages into DIR. Their date is SOURCE_DATE_EPOCH, or else that of the commit.",
 		RunE: func(_ *cobra.Command, args []string) error {
 			b := thisBuild()
-			if text := a.getenv("SOURCE_DATE_EPOCH"); text != "" {
+			if text := a.Getenv("SOURCE_DATE_EPOCH"); text != "" {
 				seconds, err := strconv.ParseInt(text, 10, 64)
 				if err != nil {
-					return usage("SOURCE_DATE_EPOCH must be a number of seconds, got %q", text)
+					return Usage("SOURCE_DATE_EPOCH must be a number of seconds, got %q", text)
 				}
 				b.time = time.Unix(seconds, 0)
 			}
@@ -29,7 +29,7 @@ func (a *app) newManualCmd() *cobra.Command {
 
 // documentedCommands returns the commands with the defaults of an empty environment.
 func documentedCommands() *cobra.Command {
-	root := (&app{getenv: noEnvironment}).newRootCmd()
+	root := newRootCmd(&App{Getenv: NoEnvironment})
 	root.InitDefaultCompletionCmd()
 	return root
 }

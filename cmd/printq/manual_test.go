@@ -18,7 +18,7 @@ import (
 //	go test ./cmd/printq -run TestReference -rewrite
 func TestReference(t *testing.T) {
 	const marker = "<!-- The rest is generated: go test ./cmd/printq -run TestReference -rewrite -->\n\n"
-	root := (&app{getenv: noEnvironment}).newRootCmd()
+	root := newRootCmd(&App{Getenv: NoEnvironment})
 	find := func(name string) *cobra.Command {
 		c, _, _ := root.Find([]string{name})
 		return c

@@ -7,11 +7,11 @@ import (
 	"printq/http/api"
 )
 
-// forEach makes one request for each item, in order, and returns the answers. An item that the server refuses is reported,
+// ForEach makes one request for each item, in order, and returns the answers. An item that the server refuses is reported,
 // and does not keep the others from being done. Any other failure ends it. The error decides the exit code.
-func forEach[Item, Answer any](a *app, items []Item, do func(Item) (Answer, error)) (answers []Answer, failed error) {
-	bar := a.newBar("", int64(len(items)))
-	defer bar.done()
+func ForEach[Item, Answer any](a *App, items []Item, do func(Item) (Answer, error)) (answers []Answer, failed error) {
+	bar := a.NewBar("", int64(len(items)))
+	defer bar.Done()
 	for i, item := range items {
 		answer, err := do(item)
 		problem, refused := errors.AsType[*api.Problem](err)
@@ -23,11 +23,11 @@ func forEach[Item, Answer any](a *app, items []Item, do func(Item) (Answer, erro
 		case !refused || problem.Status >= 500:
 			return answers, fmt.Errorf("stopped at %v, with %d more to do: %w", item, len(items)-i-1, err)
 		default:
-			bar.clear()
-			fmt.Fprintln(a.stderr, "printq: "+printable(oneLine(err)))
-			failed = &silentError{err}
+			bar.Clear()
+			fmt.Fprintln(a.Stderr, "printq: "+Printable(OneLine(err)))
+			failed = &SilentError{Err: err}
 		}
-		bar.set(int64(i+1), "")
+		bar.Set(int64(i+1), "")
 	}
 	return answers, failed
 }

@@ -12,7 +12,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newMemberCmd() *cobra.Command {
+func MemberCmd(a *App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "member", Short: "Add, replace or remove members of the cluster",
 		Long: `Add, replace or remove members of the cluster. printq status says which member is missing.
@@ -24,29 +24,29 @@ If a member's machine or disk is lost, replace it:
 
 Nothing stops meanwhile. Each command can be repeated at any time.`,
 	}
-	c.AddCommand(a.newMemberAddCmd(), a.newMemberReplaceCmd(), a.newMemberRemoveCmd(), a.newMemberListCmd())
+	c.AddCommand(newMemberAddCmd(a), newMemberReplaceCmd(a), newMemberRemoveCmd(a), newMemberListCmd(a))
 	return c
 }
 
-func (a *app) newMemberListCmd() *cobra.Command {
+func newMemberListCmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "list", Short: "List the members and invitations", Example: "  printq member list", Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			v, err := c.Cluster(ctx)
 			if err != nil {
 				return err
 			}
-			return a.printMembers(v)
+			return printMembers(a, v)
 		}),
 	}
 }
 
 // printMembers prints the members and, in a table, who is invited.
-func (a *app) printMembers(v *api.Cluster) error {
-	err := printList(a, v.Members, memberColumns(v))
-	if a.flags.output == "table" {
+func printMembers(a *App, v *api.Cluster) error {
+	err := PrintList(a, v.Members, memberColumns(v))
+	if a.Flags.Output == "table" {
 		for _, i := range v.Invitations {
-			fmt.Fprintf(a.stdout, "%d   invited until %s%s\n", i.Member, i.Expires.Local().Format(time.TimeOnly), replacing(i.Replaces))
+			fmt.Fprintf(a.Stdout, "%d   invited until %s%s\n", i.Member, i.Expires.Local().Format(time.TimeOnly), replacing(i.Replaces))
 		}
 	}
 	return err
@@ -60,13 +60,13 @@ func replacing(id uint64) string {
 }
 
 // onMember makes the RunE of a command whose argument is the id of a member.
-func (a *app) onMember(do func(ctx context.Context, c *client.Client, id uint64) error) func(*cobra.Command, []string) error {
+func onMember(a *App, do func(ctx context.Context, c *client.Client, id uint64) error) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, args []string) error {
 		id, err := strconv.ParseUint(args[0], 10, 64)
 		if err != nil || id == 0 {
-			return usage("a member is named by its number, got %q: see printq member list", args[0])
+			return Usage("a member is named by its number, got %q: see printq member list", args[0])
 		}
-		cl, err := a.client()
+		cl, err := a.Client()
 		if err != nil {
 			return err
 		}

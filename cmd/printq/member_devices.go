@@ -19,7 +19,7 @@ import (
 
 // moveDevices asks who shall drive the devices that only the member from drives (?member=N), and changes their printers. An
 // empty line, and yes, mean the member to; 0: the devices stay as they are.
-func (a *app) moveDevices(ctx context.Context, cl *client.Client, from, to uint64, yes bool) error {
+func moveDevices(ctx context.Context, a *App, cl *client.Client, from, to uint64, yes bool) error {
 	tied := regexp.MustCompile(fmt.Sprintf(`([?&]member=)0*%d(&|$)`, from))
 	var all api.Printers
 	if err := cl.Get(ctx, "/v1/printers", nil, &all); err != nil {
@@ -32,13 +32,13 @@ func (a *app) moveDevices(ctx context.Context, cl *client.Client, from, to uint6
 	for _, p := range printers {
 		for _, uri := range p.Devices {
 			if tied.MatchString(uri) {
-				fmt.Fprintln(a.stderr, printable(fmt.Sprintf("printer %s: only member %d drives %s", p.Name, from, uri)))
+				fmt.Fprintln(a.Stderr, Printable(fmt.Sprintf("printer %s: only member %d drives %s", p.Name, from, uri)))
 			}
 		}
 	}
 	if !yes {
 		var err error
-		if to, err = a.askMember(to); err != nil {
+		if to, err = askMember(a, to); err != nil {
 			return err
 		}
 	}
@@ -72,17 +72,17 @@ func settingsOf(p api.Printer) (settings api.PrinterSettings, err error) {
 }
 
 // askMember asks for the member that shall drive devices.
-func (a *app) askMember(proposed uint64) (uint64, error) {
-	if !a.terminal {
-		return 0, usage("say who shall drive these devices: change them with printq printer set, or use --yes (see --help)")
+func askMember(a *App, proposed uint64) (uint64, error) {
+	if !a.Terminal {
+		return 0, Usage("say who shall drive these devices: change them with printq printer set, or use --yes (see --help)")
 	}
-	fmt.Fprint(a.stderr, "Which member shall drive them from now on? ")
+	fmt.Fprint(a.Stderr, "Which member shall drive them from now on? ")
 	if proposed == 0 {
-		fmt.Fprint(a.stderr, "[none: they will not print] ")
+		fmt.Fprint(a.Stderr, "[none: they will not print] ")
 	} else {
-		fmt.Fprintf(a.stderr, "[%d, the new one] ", proposed)
+		fmt.Fprintf(a.Stderr, "[%d, the new one] ", proposed)
 	}
-	line, err := bufio.NewReader(a.stdin).ReadString('\n')
+	line, err := bufio.NewReader(a.Stdin).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return 0, err
 	}
@@ -91,7 +91,7 @@ func (a *app) askMember(proposed uint64) (uint64, error) {
 	}
 	id, err := strconv.ParseUint(line, 10, 64)
 	if err != nil {
-		return 0, usage("a member is named by its number, got %q: see printq member list", line)
+		return 0, Usage("a member is named by its number, got %q: see printq member list", line)
 	}
 	return id, nil
 }

@@ -24,7 +24,7 @@ others reach the new machine at another address than its own, as with containers
 
 On a terminal, the command then shows how far the new member is. You can stop that with Ctrl-C: the rest goes on by itself.`
 
-func (a *app) newMemberAddCmd() *cobra.Command {
+func newMemberAddCmd(a *App) *cobra.Command {
 	var body api.Invite
 	c := &cobra.Command{
 		Use: "add", Short: "Print the line that starts a new member",
@@ -33,15 +33,15 @@ func (a *app) newMemberAddCmd() *cobra.Command {
 An even number of members tolerates no more failures than one less. So a fourth member keeps a copy and waits for a fifth, or
 until another one is removed.` + afterInvite,
 		Example: "  printq member add", Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
-			return a.invite(ctx, c, body, true)
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
+			return invite(ctx, a, c, body, true)
 		}),
 	}
-	a.causeFlags(c, &body.Cause)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }
 
-func (a *app) newMemberReplaceCmd() *cobra.Command {
+func newMemberReplaceCmd(a *App) *cobra.Command {
 	var body api.Invite
 	var yes bool
 	c := &cobra.Command{
@@ -49,45 +49,45 @@ func (a *app) newMemberReplaceCmd() *cobra.Command {
 		Long: `Print the line to run on the machine of a new member, which takes the place of member N. Use it if N's machine or disk is
 lost. Member N is removed as soon as the new one has a copy of everything, and not before.` + afterInvite,
 		Example: "  printq member replace 2", Args: cobra.ExactArgs(1),
-		RunE: a.onMember(func(ctx context.Context, cl *client.Client, id uint64) error {
+		RunE: onMember(a, func(ctx context.Context, cl *client.Client, id uint64) error {
 			body.Replaces = id
-			return a.invite(ctx, cl, body, yes)
+			return invite(ctx, a, cl, body, yes)
 		}),
 	}
 	c.Flags().BoolVar(&yes, "yes", false, "do not ask: the new member gets the devices that only N could drive")
-	a.causeFlags(c, &body.Cause)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }
 
 // invite makes an invitation and prints the line that uses it. On a terminal, it then watches the new member.
-func (a *app) invite(ctx context.Context, cl *client.Client, body api.Invite, yes bool) error {
+func invite(ctx context.Context, a *App, cl *client.Client, body api.Invite, yes bool) error {
 	var i api.Invitation
 	// If an answer is lost, another invitation does no harm: nobody uses the first one, and it expires.
 	err := cl.Call(ctx, &client.Request{Method: http.MethodPost, Path: "/v1/members", Repeatable: true}, body, &i)
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "member-replaced" && a.stdoutTerminal {
-		return a.watchReplacement(ctx, cl, body.Replaces)
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "member-replaced" && a.StdoutTerminal {
+		return watchReplacement(ctx, a, cl, body.Replaces)
 	}
 	if err != nil {
 		return err
 	}
 	if body.Replaces != 0 {
-		if err := a.moveDevices(ctx, cl, body.Replaces, i.Member, yes); err != nil {
+		if err := moveDevices(ctx, a, cl, body.Replaces, i.Member, yes); err != nil {
 			return err
 		}
 	}
-	if a.flags.output != "table" {
-		return printOne(a, i, nil)
+	if a.Flags.Output != "table" {
+		return PrintOne(a, i, nil)
 	}
-	a.printJoin(&i)
-	if !a.stdoutTerminal {
+	printJoin(a, &i)
+	if !a.StdoutTerminal {
 		return nil
 	}
-	a.hint("")
-	return a.watchMember(ctx, cl, i.Member, body.Replaces)
+	a.Hint("")
+	return watchMember(ctx, a, cl, i.Member, body.Replaces)
 }
 
 // printJoin prints the line that starts the new member. No earlier member has used its data directory.
-func (a *app) printJoin(i *api.Invitation) {
+func printJoin(a *App, i *api.Invitation) {
 	where, program, dir := "the machine of the new member", "printq", fmt.Sprintf("/var/lib/printq-%d", i.Member)
 	// A cluster on loopback is a trial. Its user may have built the program here, and may not write to /var/lib.
 	t, err := access.ParseInvitation(i.Token)
@@ -95,11 +95,11 @@ func (a *app) printJoin(i *api.Invitation) {
 	if trial {
 		where, program, dir = "this machine, which alone reaches the members", os.Args[0], fmt.Sprintf("printq-%d", i.Member)
 	}
-	a.hint("Run this on %s, within an hour:", where)
-	a.hint("")
-	fmt.Fprintf(a.stdout, "%s serve --join %s --data %s\n", program, i.Token, dir)
+	a.Hint("Run this on %s, within an hour:", where)
+	a.Hint("")
+	fmt.Fprintf(a.Stdout, "%s serve --join %s --data %s\n", program, i.Token, dir)
 	// Standard output has one line, which scripts run.
-	if !trial && (a.terminal || a.installed.runningMember() != "") {
-		fmt.Fprintf(a.stderr, "\nOr, where the package is installed, this instead:\n\nsudo printq setup --join %s\n", printable(i.Token))
+	if !trial && (a.Terminal || a.Installed.RunningMember() != "") {
+		fmt.Fprintf(a.Stderr, "\nOr, where the package is installed, this instead:\n\nsudo printq setup --join %s\n", Printable(i.Token))
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newMemberRemoveCmd() *cobra.Command {
+func newMemberRemoveCmd(a *App) *cobra.Command {
 	var cause api.Cause
 	var yes, stolen bool
 	c := &cobra.Command{
@@ -29,33 +29,33 @@ If the machine or its disk was stolen, use --stolen. The thief has the key of th
 pretend to be a server or one of its users. So the members make a new one, and everybody has to sign in again with a new access
 token. Then add a member: printq member add.`,
 		Example: "  printq member remove 5\n  printq member remove 2 --stolen", Args: cobra.ExactArgs(1),
-		RunE: a.onMember(func(ctx context.Context, cl *client.Client, id uint64) error {
+		RunE: onMember(a, func(ctx context.Context, cl *client.Client, id uint64) error {
 			cl, err := another(ctx, cl, id)
 			if err != nil {
 				return err
 			}
-			if err := a.moveDevices(ctx, cl, id, 0, yes); err != nil {
+			if err := moveDevices(ctx, a, cl, id, 0, yes); err != nil {
 				return err
 			}
-			if err := a.remove(ctx, cl, id, cause); err != nil || !stolen {
+			if err := remove(ctx, a, cl, id, cause); err != nil || !stolen {
 				return err
 			}
-			return a.renewAuthority(ctx, cl, cause)
+			return renewAuthority(ctx, a, cl, cause)
 		}),
 	}
 	c.Flags().BoolVar(&yes, "yes", false, "do not ask: devices that only N can drive stay as they are, and do not print")
 	c.Flags().BoolVar(&stolen, "stolen", false, "make a new certificate authority afterwards: everybody needs a new access token")
-	a.causeFlags(c, &cause)
+	a.CauseFlags(c, &cause)
 	return c
 }
 
 // renewAuthority makes a new certificate authority. The removed member can no longer ask the others for its key.
-func (a *app) renewAuthority(ctx context.Context, cl *client.Client, cause api.Cause) error {
+func renewAuthority(ctx context.Context, a *App, cl *client.Client, cause api.Cause) error {
 	r := &client.Request{Method: http.MethodPost, Path: "/v1/authority", Repeatable: true}
 	if err := cl.Call(ctx, r, cause, nil); err != nil {
 		return fmt.Errorf("make a new certificate authority: %w: repeat the command", err)
 	}
-	_, err := fmt.Fprintln(a.stdout, `the cluster has a new certificate authority. Only those who have a new access token still recognise the servers:
+	_, err := fmt.Fprintln(a.Stdout, `the cluster has a new certificate authority. Only those who have a new access token still recognise the servers:
 make one for yourself and everybody else on a member's machine (printq --server DIR token new NAME), and revoke the old ones`)
 	return err
 }
@@ -74,18 +74,18 @@ func another(ctx context.Context, cl *client.Client, id uint64) (*client.Client,
 	if failed != nil {
 		return nil, failed
 	}
-	return nil, usage("member %d cannot say when it has left: name another member's address with --server", id)
+	return nil, Usage("member %d cannot say when it has left: name another member's address with --server", id)
 }
 
 // leaveWait is how long a server may delay its answer until a member has left.
 const leaveWait = 20 * time.Second
 
-func (a *app) remove(ctx context.Context, cl *client.Client, id uint64, cause api.Cause) error {
+func remove(ctx context.Context, a *App, cl *client.Client, id uint64, cause api.Cause) error {
 	r := &client.Request{
 		Method: http.MethodDelete, Path: "/v1/members/" + strconv.FormatUint(id, 10),
 		Query: url.Values{"wait": {leaveWait.String()}}, Wait: leaveWait, Repeatable: true,
 	}
-	a.hint("member %d hands over what it does: leave it running until it has left", id)
+	a.Hint("member %d hands over what it does: leave it running until it has left", id)
 	for {
 		var answer api.Removal
 		err := cl.Call(ctx, r, cause, &answer)
@@ -96,9 +96,9 @@ func (a *app) remove(ctx context.Context, cl *client.Client, id uint64, cause ap
 			return err
 		}
 		if answer.Left {
-			_, err := fmt.Fprintf(a.stdout, "member %d has left and may be switched off\n", id)
+			_, err := fmt.Fprintf(a.Stdout, "member %d has left and may be switched off\n", id)
 			return err
 		}
-		a.hint("member %d is still needed: printq status says what is missing", id)
+		a.Hint("member %d is still needed: printq status says what is missing", id)
 	}
 }

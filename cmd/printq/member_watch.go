@@ -12,28 +12,28 @@ import (
 )
 
 // watchReplacement goes on to watch the member that takes the place of another one.
-func (a *app) watchReplacement(ctx context.Context, cl *client.Client, old uint64) error {
+func watchReplacement(ctx context.Context, a *App, cl *client.Client, old uint64) error {
 	v, err := cl.Cluster(ctx)
 	if err != nil {
 		return err
 	}
 	for _, m := range v.Members {
 		if m.Replaces == old {
-			return a.watchMember(ctx, cl, m.ID, old)
+			return watchMember(ctx, a, cl, m.ID, old)
 		}
 	}
 	return fmt.Errorf("member %d was replaced just now: see printq member list", old)
 }
 
 // watchMember says how far a new member is, until there is nothing more to wait for.
-func (a *app) watchMember(ctx context.Context, cl *client.Client, id, replaces uint64) error {
+func watchMember(ctx context.Context, a *App, cl *client.Client, id, replaces uint64) error {
 	said := ""
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
 		v, err := cl.Cluster(ctx)
 		if ctx.Err() != nil {
-			a.hint("The rest goes on by itself: see printq member list")
+			a.Hint("The rest goes on by itself: see printq member list")
 			return nil
 		}
 		if err != nil {
@@ -41,7 +41,7 @@ func (a *app) watchMember(ctx context.Context, cl *client.Client, id, replaces u
 		}
 		text, done := progressOf(v, id, replaces)
 		if text != said {
-			a.hint("%s", text)
+			a.Hint("%s", text)
 			said = text
 		}
 		if done {

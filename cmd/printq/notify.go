@@ -16,17 +16,17 @@ import (
 
 const targetsPath = "/v1/targets"
 
-func (a *app) newNotifyCmd() *cobra.Command {
+func NotifyCmd(a *App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "notify", Short: "Set up webhooks and mail",
 		Long: `A webhook tells a program when a job ends, fails or is in doubt. Mail tells people about a job in doubt, a stopped
 printer, a lost member and an old backup: once, and again when it is over.`,
 	}
-	c.AddCommand(a.newNotifyAddCmd(), a.newNotifyListCmd(), a.newNotifyTestCmd(), a.newNotifyRmCmd())
+	c.AddCommand(newNotifyAddCmd(a), newNotifyListCmd(a), newNotifyTestCmd(a), newNotifyRmCmd(a))
 	return c
 }
 
-func (a *app) newNotifyAddCmd() *cobra.Command {
+func newNotifyAddCmd(a *App) *cobra.Command {
 	var body api.NewTarget
 	c := &cobra.Command{
 		Use: "add NAME URL", Short: "Add a webhook or mail recipients",
@@ -46,7 +46,7 @@ of printq serve --device-secrets, on every member.`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			body.Name, body.URL = args[0], args[1]
-			cl, err := a.client()
+			cl, err := a.Client()
 			if err != nil {
 				return err
 			}
@@ -54,11 +54,11 @@ of printq serve --device-secrets, on every member.`,
 			if err := cl.Call(c.Context(), &client.Request{Method: http.MethodPost, Path: targetsPath}, body, &added); err != nil {
 				return err
 			}
-			if a.flags.output != "table" {
-				return printOne(a, added, nil)
+			if a.Flags.Output != "table" {
+				return PrintOne(a, added, nil)
 			}
 			if added.Secret != "" {
-				_, err = fmt.Fprintln(a.stdout, added.Secret)
+				_, err = fmt.Fprintln(a.Stdout, added.Secret)
 			}
 			return err
 		},
@@ -71,22 +71,22 @@ of printq serve --device-secrets, on every member.`,
 	f.StringVar(&body.Delay, "delay", "", "mail a problem when it has lasted for `TIME` (default 30s)")
 	f.BoolVar(&body.JobNames, "job-names", false, "include job names and the messages of devices in mail")
 	f.StringVar(&body.Link, "link", "", "link mail to the console at `URL` (default the leader's)")
-	a.causeFlags(c, &body.Cause)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }
 
-var targetColumns = []column[api.Target]{
-	{"NAME", func(t *api.Target) any { return t.Name }},
-	{"KIND", func(t *api.Target) any { return t.Kind }},
-	{"ADDRESS", func(t *api.Target) any { return t.Address }},
-	{"TO", func(t *api.Target) any { return firstNames(t.To, 2) }},
-	{"PRINTERS", func(t *api.Target) any {
+var targetColumns = []Column[api.Target]{
+	{Name: "NAME", Value: func(t *api.Target) any { return t.Name }},
+	{Name: "KIND", Value: func(t *api.Target) any { return t.Kind }},
+	{Name: "ADDRESS", Value: func(t *api.Target) any { return t.Address }},
+	{Name: "TO", Value: func(t *api.Target) any { return FirstNames(t.To, 2) }},
+	{Name: "PRINTERS", Value: func(t *api.Target) any {
 		if len(t.Printers) == 0 {
 			return "all"
 		}
-		return firstNames(t.Printers, 3)
+		return FirstNames(t.Printers, 3)
 	}},
-	{"STATE", func(t *api.Target) any {
+	{Name: "STATE", Value: func(t *api.Target) any {
 		if t.FailingSince.IsZero() {
 			return "ok"
 		}
@@ -94,23 +94,23 @@ var targetColumns = []column[api.Target]{
 	}},
 }
 
-func (a *app) newNotifyListCmd() *cobra.Command {
+func newNotifyListCmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "list", Short: "List the targets, and their failing deliveries",
 		Long: `List the targets. STATE says whether the leader has a failed delivery to retry. It does not show tests, or whether a
 target was ever sent anything: printq notify test finds out whether one works.`,
 		Example: "  printq notify list", Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			var list api.Targets
 			if err := c.Get(ctx, targetsPath, nil, &list); err != nil {
 				return err
 			}
-			return printList(a, list.Targets, targetColumns)
+			return PrintList(a, list.Targets, targetColumns)
 		}),
 	}
 }
 
-func (a *app) newNotifyTestCmd() *cobra.Command {
+func newNotifyTestCmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "test NAME", Short: "Send a test message to a target",
 		Long: `Send one test message, and say whether the receiver accepted it. The first member that answers sends it. Any member
@@ -119,7 +119,7 @@ may become the leader, so test each one with --server.
 If deliveries to the target are paused after a refusal, a successful test resumes them.`,
 		Example: "  printq notify test helpdesk", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			cl, err := a.client()
+			cl, err := a.Client()
 			if err != nil {
 				return err
 			}
@@ -133,17 +133,17 @@ If deliveries to the target are paused after a refusal, a successful test resume
 			if err := cl.Call(c.Context(), r, nil, &result); err != nil {
 				return err
 			}
-			if a.flags.output != "table" {
-				err = printOne(a, result, nil)
+			if a.Flags.Output != "table" {
+				err = PrintOne(a, result, nil)
 			} else if result.Delivered {
-				_, err = fmt.Fprintf(a.stdout, "%s accepted a test message from member %d\n", args[0], result.Member)
+				_, err = fmt.Fprintf(a.Stdout, "%s accepted a test message from member %d\n", args[0], result.Member)
 			}
 			if !result.Delivered {
 				return fmt.Errorf("the test of %s from member %d failed: %s", args[0], result.Member, result.Failure)
 			}
 			for _, t := range before.Targets {
 				if t.Name == args[0] && t.Failure != "" {
-					fmt.Fprintf(a.stderr, "printq: the leader's last delivery failed (%s): see in printq notify list whether that is over\n", printable(t.Failure))
+					fmt.Fprintf(a.Stderr, "printq: the leader's last delivery failed (%s): see in printq notify list whether that is over\n", Printable(t.Failure))
 				}
 			}
 			return err
@@ -151,20 +151,20 @@ If deliveries to the target are paused after a refusal, a successful test resume
 	}
 }
 
-func (a *app) newNotifyRmCmd() *cobra.Command {
+func newNotifyRmCmd(a *App) *cobra.Command {
 	var cause api.Cause
 	c := &cobra.Command{
 		Use: "rm NAME", Short: "Remove a target", Long: "Remove a target. What it has not received yet is not sent.",
 		Example: "  printq notify rm epic", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			cl, err := a.client()
+			cl, err := a.Client()
 			if err != nil {
 				return err
 			}
 			return cl.Call(c.Context(), &client.Request{Method: http.MethodDelete, Path: targetPath(args[0])}, cause, nil)
 		},
 	}
-	a.causeFlags(c, &cause)
+	a.CauseFlags(c, &cause)
 	return c
 }
 

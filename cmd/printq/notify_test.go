@@ -18,7 +18,7 @@ func TestNotifiesSystemd(t *testing.T) {
 		"head":               "head --data d --listen 127.0.0.1:0 --device file:/dev/null",
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir := filepath.Dir(newTestHost(t).config)
+			dir := filepath.Dir(newTestHost(t).Config)
 			t.Chdir(dir)
 			socket := filepath.Join(dir, "notify")
 			manager, err := net.ListenPacket("unixgram", socket)
@@ -41,7 +41,7 @@ func TestNotifiesSystemd(t *testing.T) {
 			}
 			ctx, stop := context.WithCancel(t.Context())
 			ended := make(chan int)
-			go func() { ended <- (&app{stderr: t.Output(), getenv: noEnvironment}).run(ctx, split(line)) }()
+			go func() { ended <- run(ctx, &App{Stderr: t.Output(), Getenv: NoEnvironment}, split(line)) }()
 			await("READY=1")
 			await("WATCHDOG=1")
 			stop()

@@ -2,8 +2,8 @@ package main
 
 import "strings"
 
-// oneLine returns the text of an error on a single line.
-func oneLine(err error) string {
+// OneLine returns the text of an error on a single line.
+func OneLine(err error) string {
 	var lines []string
 	for _, l := range strings.Split(err.Error(), "\n") {
 		if l = strings.TrimSpace(l); l != "" {

@@ -10,30 +10,30 @@ import (
 	"printq/internal/ticket"
 )
 
-// parseOptions parses the values of --option or --default.
-func parseOptions(values []string) (ticket.Options, error) {
+// ParseOptions parses the values of --option or --default.
+func ParseOptions(values []string) (ticket.Options, error) {
 	options := ticket.Options{}
 	for _, list := range values {
 		for _, option := range ticket.FlagList.Split(list) {
 			name, value, _ := strings.Cut(option, "=")
 			switch err := options.Set(name, value); {
 			case errors.Is(err, ticket.ErrUnknown):
-				return nil, usage("unknown print option %q: see printq submit --help", name)
+				return nil, Usage("unknown print option %q: see printq submit --help", name)
 			case err != nil && value == "":
-				return nil, usage("%s needs a value: %s", name, ticket.Find(name).Takes)
+				return nil, Usage("%s needs a value: %s", name, ticket.Find(name).Takes)
 			case err != nil:
-				return nil, usage("%v", err)
+				return nil, Usage("%v", err)
 			}
 		}
 	}
 	return options, nil
 }
 
-// optionHelp describes all options.
-func optionHelp() string {
+// OptionHelp describes all options.
+func OptionHelp() string {
 	var help strings.Builder
 	var flags []string
-	w := newTabWriter(&help)
+	w := NewTabWriter(&help)
 	for _, o := range ticket.Table {
 		fmt.Fprintf(w, "  %s\t%s: %s\n", o.Name, o.Help, o.Takes)
 		flags = append(flags, o.Flags()...)
@@ -42,11 +42,11 @@ func optionHelp() string {
 	return help.String() + "\nThese need no value: " + strings.Join(flags, ", ") + "."
 }
 
-// warn prints those warnings about a subject that are not known yet.
-func (a *app) warn(subject string, warnings []api.Warning, known ...api.Warning) {
+// Warn prints those warnings about a subject that are not known yet.
+func (a *App) Warn(subject string, warnings []api.Warning, known ...api.Warning) {
 	for _, w := range warnings {
 		if !slices.Contains(known, w) {
-			fmt.Fprintln(a.stderr, printable("printq: warning: "+subject+": "+w.Message))
+			fmt.Fprintln(a.Stderr, Printable("printq: warning: "+subject+": "+w.Message))
 		}
 	}
 }

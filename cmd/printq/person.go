@@ -18,29 +18,29 @@ import (
 	"printq/internal/directory"
 )
 
-func (a *app) newPersonCmd() *cobra.Command {
+func PersonCmd(a *App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "person", Short: "List, block or sign out people from the directory",
 		Long: `printq knows a person from the first sign-in with the site's directory or OpenID provider. PERSON is a user name, or the id that
 printq person list shows. For somebody who has not signed in yet, see printq sign-in check.`,
 	}
-	c.AddCommand(a.newPersonListCmd(), a.newPersonShowCmd(),
-		a.newPersonActionCmd("block", "Shut a person out at once",
+	c.AddCommand(newPersonListCmd(a), newPersonShowCmd(a),
+		newPersonActionCmd(a, "block", "Shut a person out at once",
 			"End a person's sessions, and refuse every sign-in until printq person unblock, whatever the directory says. The jobs stay.\n"+
 				"With LDAP, this also works for somebody who has never signed in."),
-		a.newPersonActionCmd("unblock", "Let a blocked person sign in again", ""),
-		a.newPersonActionCmd("sign-out", "End all sessions of a person",
+		newPersonActionCmd(a, "unblock", "Let a blocked person sign in again", ""),
+		newPersonActionCmd(a, "sign-out", "End all sessions of a person",
 			"End a person's sessions in all browsers and on all computers, as when a phone is lost. The person can sign in again."),
 	)
 	return c
 }
 
-var personColumns = []column[api.Person]{
-	{"ID", func(p *api.Person) any { return p.ID }},
-	{"USER", func(p *api.Person) any { return p.Login }},
-	{"STATE", func(p *api.Person) any { return personState(p) }},
-	{"ROLES", func(p *api.Person) any { return strings.Join(p.Roles, " ") }},
-	{"NAME", func(p *api.Person) any { return p.Name }},
+var personColumns = []Column[api.Person]{
+	{Name: "ID", Value: func(p *api.Person) any { return p.ID }},
+	{Name: "USER", Value: func(p *api.Person) any { return p.Login }},
+	{Name: "STATE", Value: func(p *api.Person) any { return personState(p) }},
+	{Name: "ROLES", Value: func(p *api.Person) any { return strings.Join(p.Roles, " ") }},
+	{Name: "NAME", Value: func(p *api.Person) any { return p.Name }},
 }
 
 func personState(p *api.Person) string {
@@ -55,7 +55,7 @@ func personState(p *api.Person) string {
 	return "active"
 }
 
-func (a *app) newPersonListCmd() *cobra.Command {
+func newPersonListCmd(a *App) *cobra.Command {
 	var limit int
 	c := &cobra.Command{
 		Use: "list [TEXT]", Short: "List the people who have signed in",
@@ -64,24 +64,24 @@ printq, and disabled by the directory.`,
 		Example: "  printq person list\n  printq person list brien", Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if limit < 1 {
-				return usage("--limit must be at least 1, got %d", limit)
+				return Usage("--limit must be at least 1, got %d", limit)
 			}
-			list, err := a.findPeople(c.Context(), strings.Join(args, ""), limit)
+			list, err := findPeople(c.Context(), a, strings.Join(args, ""), limit)
 			if err != nil {
 				return err
 			}
 			if list.More {
-				defer fmt.Fprintln(a.stderr, "printq: there are more people: give a part of a name, or raise --limit")
+				defer fmt.Fprintln(a.Stderr, "printq: there are more people: give a part of a name, or raise --limit")
 			}
-			return printList(a, list.People, personColumns)
+			return PrintList(a, list.People, personColumns)
 		},
 	}
 	c.Flags().IntVar(&limit, "limit", 100, "list at most `N` people")
 	return c
 }
 
-func (a *app) findPeople(ctx context.Context, text string, limit int) (list api.People, err error) {
-	c, err := a.client()
+func findPeople(ctx context.Context, a *App, text string, limit int) (list api.People, err error) {
+	c, err := a.Client()
 	if err != nil {
 		return list, err
 	}
@@ -93,13 +93,13 @@ func (a *app) findPeople(ctx context.Context, text string, limit int) (list api.
 	return list, err
 }
 
-func (a *app) newPersonShowCmd() *cobra.Command {
+func newPersonShowCmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "show PERSON", Short: "Show a person's account, groups and roles",
 		Long:    "Show what printq has recorded of a person. printq sign-in check NAME shows what the directory says now.",
 		Example: "  printq person show mobrien", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			list, err := a.findPeople(c.Context(), args[0], 1000)
+			list, err := findPeople(c.Context(), a, args[0], 1000)
 			if err != nil {
 				return err
 			}
@@ -111,7 +111,7 @@ func (a *app) newPersonShowCmd() *cobra.Command {
 			case 0:
 				return &api.Problem{Status: http.StatusNotFound, Title: "No such person", Detail: args[0] + ": see printq person list"}
 			case 1:
-				return printOne(a, found[0], func(w io.Writer) { writePerson(w, &found[0]) })
+				return PrintOne(a, found[0], func(w io.Writer) { writePerson(w, &found[0]) })
 			}
 			detail := fmt.Sprintf("%d people have the user name %s: give the id from printq person list", len(found), args[0])
 			return &api.Problem{Status: http.StatusConflict, Title: "More than one person", Detail: detail}
@@ -125,37 +125,37 @@ func sameName(a, b string) bool {
 }
 
 func writePerson(w io.Writer, p *api.Person) {
-	fact(w, "id", p.ID)
-	fact(w, "name", p.Name)
-	fact(w, "user", p.Login)
-	fact(w, "state", personState(p))
-	fact(w, "source", p.Source)
-	fact(w, "subject", p.Subject)
+	Fact(w, "id", p.ID)
+	Fact(w, "name", p.Name)
+	Fact(w, "user", p.Login)
+	Fact(w, "state", personState(p))
+	Fact(w, "source", p.Source)
+	Fact(w, "subject", p.Subject)
 	facts(w, "groups", p.Groups)
-	fact(w, "roles", orDash(strings.Join(p.Roles, " ")))
+	Fact(w, "roles", OrDash(strings.Join(p.Roles, " ")))
 	if !p.Updated.IsZero() {
-		fact(w, "updated", p.Updated.Format(time.RFC3339))
+		Fact(w, "updated", p.Updated.Format(time.RFC3339))
 	}
 }
 
 // facts writes a name and its values, each on a line of its own: they may contain spaces and commas.
 func facts(w io.Writer, name string, values []string) {
 	for _, value := range values {
-		fact(w, name, value)
+		Fact(w, name, value)
 		name = ""
 	}
 }
 
 // newPersonActionCmd makes the command that posts to the route with its name.
-func (a *app) newPersonActionCmd(name, short, long string) *cobra.Command {
+func newPersonActionCmd(a *App, name, short, long string) *cobra.Command {
 	var cause api.Cause
 	c := &cobra.Command{
 		Use: name + " PERSON", Short: short, Long: long, Example: "  printq person " + name + " mobrien", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if strings.TrimSpace(args[0]) == "" {
-				return usage("PERSON must be a user name or an id: see printq person list")
+				return Usage("PERSON must be a user name or an id: see printq person list")
 			}
-			cl, err := a.client()
+			cl, err := a.Client()
 			if err != nil {
 				return err
 			}
@@ -164,12 +164,12 @@ func (a *app) newPersonActionCmd(name, short, long string) *cobra.Command {
 			if err := cl.Call(c.Context(), r, cause, &p); err != nil {
 				return err
 			}
-			if a.flags.output != "table" {
-				return printOne(a, p, nil)
+			if a.Flags.Output != "table" {
+				return PrintOne(a, p, nil)
 			}
-			return printList(a, []api.Person{p}, personColumns)
+			return PrintList(a, []api.Person{p}, personColumns)
 		},
 	}
-	a.causeFlags(c, &cause)
+	a.CauseFlags(c, &cause)
 	return c
 }

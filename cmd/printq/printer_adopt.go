@@ -13,7 +13,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newPrinterAdoptCmd() *cobra.Command {
+func newPrinterAdoptCmd(a *App) *cobra.Command {
 	var cause api.Cause
 	var key string
 	var all bool
@@ -27,7 +27,7 @@ func (a *app) newPrinterAdoptCmd() *cobra.Command {
 			return cobra.MinimumNArgs(1)(c, args)
 		},
 		RunE: func(cmd *cobra.Command, names []string) error {
-			c, err := a.client()
+			c, err := a.Client()
 			if err == nil && all {
 				names, err = toAdopt(cmd.Context(), c)
 			}
@@ -35,7 +35,7 @@ func (a *app) newPrinterAdoptCmd() *cobra.Command {
 				return err
 			}
 			key := cmp.Or(key, rand.Text()) // each printer keeps its own keys
-			printers, err := forEach(a, names, func(name string) (p api.Printer, err error) {
+			printers, err := ForEach(a, names, func(name string) (p api.Printer, err error) {
 				r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/adopt", Key: key, Repeatable: true}
 				err = c.Call(cmd.Context(), r, cause, &p)
 				return p, err
@@ -47,8 +47,8 @@ func (a *app) newPrinterAdoptCmd() *cobra.Command {
 		},
 	}
 	c.Flags().BoolVar(&all, "all", false, "adopt every printer that waits for it, such as after a restore")
-	keyFlag(c, &key)
-	a.causeFlags(c, &cause)
+	KeyFlag(c, &key)
+	a.CauseFlags(c, &cause)
 	return c
 }
 

@@ -10,7 +10,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newPrinterAllowCmd() *cobra.Command {
+func newPrinterAllowCmd(a *App) *cobra.Command {
 	var body api.AllowNetwork
 	c := &cobra.Command{
 		Use: "allow NAME NETWORK", Short: "Let clients of a network print without an access token",
@@ -26,13 +26,13 @@ and access tokens are never accepted without TLS. To require TLS again, repeat t
 	}
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		body.Network = args[1]
-		return a.onPrinter(func(ctx context.Context, c *client.Client, name string) error {
+		return onPrinter(a, func(ctx context.Context, c *client.Client, name string) error {
 			r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/networks", Repeatable: !body.End}
-			return a.changePrinter(ctx, c, r, body)
+			return changePrinter(ctx, a, c, r, body)
 		})(cmd, args)
 	}
 	c.Flags().BoolVar(&body.End, "end", false, "end the permission")
 	c.Flags().BoolVar(&body.Plain, "plain", false, "also allow IPP without TLS")
-	a.causeFlags(c, &body.Cause)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }

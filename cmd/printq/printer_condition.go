@@ -19,12 +19,12 @@ func conditionFacts(w io.Writer, c *api.Condition) {
 	if c.Source == "connect" {
 		fine = "switched on"
 	}
-	fact(w, "polled", fmt.Sprintf("%s: %s", cmp.Or(how, c.Source), cmp.Or(strings.Join(c.Reasons, ", "), fine)))
+	Fact(w, "polled", fmt.Sprintf("%s: %s", cmp.Or(how, c.Source), cmp.Or(strings.Join(c.Reasons, ", "), fine)))
 	for _, s := range c.Supplies {
 		level := "level not known"
 		if s.Level != nil {
 			level = fmt.Sprintf("%d %%", *s.Level)
 		}
-		fact(w, "supply", s.Name+": "+level)
+		Fact(w, "supply", s.Name+": "+level)
 	}
 }

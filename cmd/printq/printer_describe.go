@@ -10,7 +10,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newPrinterDescribeCmd() *cobra.Command {
+func newPrinterDescribeCmd(a *App) *cobra.Command {
 	var body api.Description
 	var info, location string
 	c := &cobra.Command{
@@ -19,7 +19,7 @@ func (a *app) newPrinterDescribeCmd() *cobra.Command {
 		Example: `  printq printer describe office --info "Colour, two-sided" --location "2nd floor"`,
 		Args:    cobra.ExactArgs(1),
 	}
-	c.RunE = a.onPrinter(func(ctx context.Context, cl *client.Client, name string) error {
+	c.RunE = onPrinter(a, func(ctx context.Context, cl *client.Client, name string) error {
 		if c.Flags().Changed("info") {
 			body.Info = &info
 		}
@@ -27,13 +27,13 @@ func (a *app) newPrinterDescribeCmd() *cobra.Command {
 			body.Location = &location
 		}
 		if body.Info == nil && body.Location == nil {
-			return usage("want --info or --location")
+			return Usage("want --info or --location")
 		}
 		r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/describe", Repeatable: true}
-		return a.changePrinter(ctx, cl, r, body)
+		return changePrinter(ctx, a, cl, r, body)
 	})
 	c.Flags().StringVar(&info, "info", "", "describe the printer as `TEXT`")
 	c.Flags().StringVar(&location, "location", "", "say that it is at `PLACE`")
-	a.causeFlags(c, &body.Cause)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }

@@ -13,7 +13,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newPrinterEditCmd() *cobra.Command {
+func newPrinterEditCmd(a *App) *cobra.Command {
 	var cause api.Cause
 	var etag string
 	c := &cobra.Command{
@@ -27,7 +27,7 @@ list. All four can be repeated.`,
   printq printer edit office --keep 7d --if-match 5c1e0f7a9b3d2e4f6a8c0b1d`,
 		Args: cobra.ExactArgs(1),
 	}
-	c.RunE = a.onPrinter(func(ctx context.Context, cl *client.Client, name string) error {
+	c.RunE = onPrinter(a, func(ctx context.Context, cl *client.Client, name string) error {
 		patch, err := patchOf(c)
 		if err != nil {
 			return err
@@ -37,7 +37,7 @@ list. All four can be repeated.`,
 			// Not repeatable: if the first request was carried out, a second one would be refused as a conflict.
 			r.Header, r.Repeatable = http.Header{"If-Match": {`"` + strings.Trim(etag, `"`) + `"`}}, false
 		}
-		return a.changePrinter(ctx, cl, r, withCause(patch, cause))
+		return changePrinter(ctx, a, cl, r, withCause(patch, cause))
 	})
 	for _, column := range fleet.Columns {
 		if column.Flag != "" {
@@ -45,7 +45,7 @@ list. All four can be repeated.`,
 		}
 	}
 	c.Flags().StringVar(&etag, "if-match", "", "change nothing unless the printer still has this `ETAG`, which printq printer show displays")
-	a.causeFlags(c, &cause)
+	a.CauseFlags(c, &cause)
 	return c
 }
 
@@ -58,14 +58,14 @@ func patchOf(c *cobra.Command) (api.PrinterPatch, error) {
 		}
 		values := c.Flags().Lookup(column.Flag).Value.(pflag.SliceValue).GetSlice()
 		if len(values) > 1 && (column.Kind == fleet.Text || column.Kind == fleet.Keyword) {
-			return nil, usage("--%s is given %d times: give it once", column.Flag, len(values))
+			return nil, Usage("--%s is given %d times: give it once", column.Flag, len(values))
 		}
 		if err := column.Put(patch, strings.Join(values, "\n")); err != nil {
-			return nil, usage("--%s: %v", column.Flag, err)
+			return nil, Usage("--%s: %v", column.Flag, err)
 		}
 	}
 	if len(patch) == 0 {
-		return nil, usage("nothing to change: see printq printer edit --help")
+		return nil, Usage("nothing to change: see printq printer edit --help")
 	}
 	fleet.Exclude(patch)
 	return patch, nil

@@ -14,7 +14,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newPrinterRedirectCmd() *cobra.Command {
+func newPrinterRedirectCmd(a *App) *cobra.Command {
 	var body api.Redirect
 	var key string
 	c := &cobra.Command{
@@ -26,24 +26,24 @@ command names it. You need the role operate for both printers and for the aliase
 		Example: `  printq printer redirect ward3 --to ward4 --why 'fuser broken'
   printq printer redirect ward3 --back`,
 		Args: cobra.ExactArgs(1),
-		RunE: a.onPrinter(func(ctx context.Context, c *client.Client, name string) error {
+		RunE: onPrinter(a, func(ctx context.Context, c *client.Client, name string) error {
 			if body.Back == (body.To != "") {
-				return usage("use either --to PRINTER, to say where the jobs come out, or --back")
+				return Usage("use either --to PRINTER, to say where the jobs come out, or --back")
 			}
 			r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/redirect", Key: cmp.Or(key, rand.Text()), Repeatable: true}
 			var p api.Printer
 			if err := c.Call(ctx, r, body, &p); err != nil {
 				return err
 			}
-			a.warn("printer "+p.Name, p.Warnings)
+			a.Warn("printer "+p.Name, p.Warnings)
 			return printPrinters(a, p)
 		}),
 	}
 	c.Flags().StringVar(&body.To, "to", "", "print the jobs on the devices of `PRINTER`")
 	c.Flags().BoolVar(&body.Back, "back", false, "end the redirect")
 	c.Flags().BoolVar(&body.Force, "force", false, "redirect although printq does not know which language the other printer speaks")
-	keyFlag(c, &key)
-	a.causeFlags(c, &body.Cause)
+	KeyFlag(c, &key)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }
 
@@ -61,20 +61,20 @@ func routeInWords(r *api.Route) string {
 }
 
 func routeFacts(w io.Writer, p *api.Printer) {
-	fact(w, "alias of", p.AliasOf)
+	Fact(w, "alias of", p.AliasOf)
 	switch {
 	case p.RedirectTo != "":
-		fact(w, "redirected to", p.PrintsAt+", until printq printer redirect "+p.Name+" --back")
+		Fact(w, "redirected to", p.PrintsAt+", until printq printer redirect "+p.Name+" --back")
 	case p.PrintsAt != p.AliasOf:
-		fact(w, "redirected to", p.PrintsAt+", until printq printer redirect "+p.AliasOf+" --back")
+		Fact(w, "redirected to", p.PrintsAt+", until printq printer redirect "+p.AliasOf+" --back")
 	}
-	fact(w, "comes out in", p.PrintsAtLocation)
-	fact(w, "aliases", strings.Join(p.Aliases, ", "))
-	fact(w, "stands in for", strings.Join(p.RedirectedFrom, ", "))
+	Fact(w, "comes out in", p.PrintsAtLocation)
+	Fact(w, "aliases", strings.Join(p.Aliases, ", "))
+	Fact(w, "stands in for", strings.Join(p.RedirectedFrom, ", "))
 }
 
-// redirectLines returns a line of printq status for each redirected printer.
-func redirectLines(printers []api.Printer) (lines []string) {
+// RedirectLines returns a line of printq status for each redirected printer.
+func RedirectLines(printers []api.Printer) (lines []string) {
 	for _, p := range printers {
 		if p.RedirectTo != "" {
 			lines = append(lines, p.Name+": to "+p.RedirectTo+", until printq printer redirect "+p.Name+" --back")

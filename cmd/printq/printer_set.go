@@ -11,7 +11,7 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newPrinterSetCmd() *cobra.Command {
+func newPrinterSetCmd(a *App) *cobra.Command {
 	var body api.PrinterSettings
 	var offers, defaults []string
 	c := &cobra.Command{
@@ -30,18 +30,18 @@ http://HOST:631/ipp/print, lpd://HOST/QUEUE, file:/dev/usb/lp0 and head://HOST:8
   printq printer set follow-me --hold-for-release 8h
   printq printer set accounts --device socket://10.0.0.6 --default media=Letter --default charset=cp850 --keep 7d`,
 		Args: cobra.ExactArgs(1),
-		RunE: a.onPrinter(func(ctx context.Context, c *client.Client, name string) (err error) {
+		RunE: onPrinter(a, func(ctx context.Context, c *client.Client, name string) (err error) {
 			if body.Offers, err = parseOffers(offers); err != nil {
 				return err
 			}
-			if body.Defaults, err = parseOptions(defaults); err != nil {
+			if body.Defaults, err = ParseOptions(defaults); err != nil {
 				return err
 			}
 			if len(body.Devices) == 0 && body.AliasOf == "" && body.HoldForRelease == "" {
-				return usage("--device is missing: say where the printer is, such as --device socket://10.0.0.7")
+				return Usage("--device is missing: say where the printer is, such as --device socket://10.0.0.7")
 			}
 			r := &client.Request{Method: http.MethodPut, Path: client.PrinterPath(name), Repeatable: true}
-			return a.changePrinter(ctx, c, r, body)
+			return changePrinter(ctx, a, c, r, body)
 		}),
 	}
 	p := c.Flags()
@@ -56,7 +56,7 @@ http://HOST:631/ipp/print, lpd://HOST/QUEUE, file:/dev/usb/lp0 and head://HOST:8
 	p.StringVar(&body.Durability, "durability", "", "accept a job when `MEMBERS` have it: majority, zones (also one in each --zone) or all (default majority)")
 	p.StringArrayVar(&offers, "offer", nil, "option that the device has but does not report: `NAME=VALUE,...`, its default first; repeatable")
 	p.StringArrayVar(&defaults, "default", nil, "print option for jobs that do not set it: `NAME=VALUE`, as in printq submit --help; repeatable")
-	a.causeFlags(c, &body.Cause)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }
 
@@ -66,7 +66,7 @@ func parseOffers(list []string) (map[string]string, error) {
 	for _, o := range list {
 		name, values, ok := strings.Cut(o, "=")
 		if _, twice := offers[name]; !ok || twice {
-			return nil, usage("--offer must be NAME=VALUE,..., with each name once, got %q", o)
+			return nil, Usage("--offer must be NAME=VALUE,..., with each name once, got %q", o)
 		}
 		offers[name] = values
 	}

@@ -14,14 +14,14 @@ import (
 )
 
 // printerColumns are the columns of printq printers, and of every other table of printers.
-var printerColumns = []column[api.Printer]{
-	{"NAME", func(p *api.Printer) any { return p.Name }},
-	{"STATE", func(p *api.Printer) any { return printerState(p) }},
-	{"PENDING", func(p *api.Printer) any { return p.Pending }},
-	{"HELD", func(p *api.Printer) any { return p.Held }},
-	{"PROCESSING", func(p *api.Printer) any { return p.Processing }},
-	{"STOPPED", func(p *api.Printer) any { return p.Stopped }},
-	{"DEVICE", func(p *api.Printer) any {
+var printerColumns = []Column[api.Printer]{
+	{Name: "NAME", Value: func(p *api.Printer) any { return p.Name }},
+	{Name: "STATE", Value: func(p *api.Printer) any { return printerState(p) }},
+	{Name: "PENDING", Value: func(p *api.Printer) any { return p.Pending }},
+	{Name: "HELD", Value: func(p *api.Printer) any { return p.Held }},
+	{Name: "PROCESSING", Value: func(p *api.Printer) any { return p.Processing }},
+	{Name: "STOPPED", Value: func(p *api.Printer) any { return p.Stopped }},
+	{Name: "DEVICE", Value: func(p *api.Printer) any {
 		if p.PrintsAt != "" {
 			return routeInWords(&p.Route)
 		}
@@ -33,7 +33,7 @@ var printerColumns = []column[api.Printer]{
 		}
 		return p.Device
 	}},
-	{"WHY", func(p *api.Printer) any { return printerWhy(p) }},
+	{Name: "WHY", Value: func(p *api.Printer) any { return PrinterWhy(p) }},
 }
 
 // printerState is the printer's state, but never idle while one of its jobs needs a person.
@@ -44,9 +44,9 @@ func printerState(p *api.Printer) string {
 	return p.State
 }
 
-// printerWhy says why a printer or some of its jobs do not print, and what to do about it.
-func printerWhy(p *api.Printer) string {
-	why := stoppedWhy(p)
+// PrinterWhy says why a printer or some of its jobs do not print, and what to do about it.
+func PrinterWhy(p *api.Printer) string {
+	why := StoppedWhy(p)
 	for _, n := range p.NeedsPerson {
 		switch {
 		case p.State != "stopped", why == "":
@@ -61,8 +61,8 @@ func printerWhy(p *api.Printer) string {
 	return why
 }
 
-// stoppedWhy says why a printer begins no job, or else gives its notice.
-func stoppedWhy(p *api.Printer) string {
+// StoppedWhy says why a printer begins no job, or else gives its notice.
+func StoppedWhy(p *api.Printer) string {
 	toAdopt := slices.IndexFunc(p.Status, func(d api.Device) bool { return d.Stopped })
 	switch {
 	case p.PausedBy != "":
@@ -84,14 +84,14 @@ func stoppedWhy(p *api.Printer) string {
 	return p.Reason
 }
 
-func printPrinters(a *app, printers ...api.Printer) error {
-	return printList(a, printers, printerColumns)
+func printPrinters(a *App, printers ...api.Printer) error {
+	return PrintList(a, printers, printerColumns)
 }
 
-func (a *app) newPrintersCmd() *cobra.Command {
+func PrintersCmd(a *App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "printers [flags]", Short: "List printers, or export and apply their settings", Example: "  printq printers -o json", Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			var list api.Printers
 			if err := c.Get(ctx, "/v1/printers", nil, &list); err != nil {
 				return err
@@ -99,7 +99,7 @@ func (a *app) newPrintersCmd() *cobra.Command {
 			return printPrinters(a, list.Printers...)
 		}),
 	}
-	c.AddCommand(a.newPrintersExportCmd(), a.newPrintersApplyCmd())
+	c.AddCommand(newPrintersExportCmd(a), newPrintersApplyCmd(a))
 	return c
 }
 

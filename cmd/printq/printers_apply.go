@@ -20,7 +20,7 @@ type applyFlags struct {
 	cause                      api.Cause
 }
 
-func (a *app) newPrintersApplyCmd() *cobra.Command {
+func newPrintersApplyCmd(a *App) *cobra.Command {
 	var f applyFlags
 	c := &cobra.Command{
 		Use: "apply FILE...", Short: "Create and change printers from CSV or from the files of CUPS",
@@ -37,18 +37,18 @@ printer and its aliases.
 		Example: `  printq printers apply printers.csv --dry-run
   printq printers apply /etc/cups/printers.conf /etc/cups/classes.conf --skip-invalid`,
 		Args: cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, files []string) error { return a.applyPrinters(c.Context(), files, f) },
+		RunE: func(c *cobra.Command, files []string) error { return applyPrinters(c.Context(), a, files, f) },
 	}
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "check the files and show the differences, but change nothing and contact no device")
 	c.Flags().BoolVar(&f.prune, "prune", false, "also remove the printers that the files do not name")
 	c.Flags().BoolVar(&f.skipInvalid, "skip-invalid", false, "apply the other rows even if some cannot be taken")
-	a.causeFlags(c, &f.cause)
+	a.CauseFlags(c, &f.cause)
 	return c
 }
 
 func columnHelp() string {
 	var help strings.Builder
-	w := newTabWriter(&help)
+	w := NewTabWriter(&help)
 	for _, c := range fleet.Columns {
 		fmt.Fprintf(w, "  %s\t%s\n", c.Name, strings.ReplaceAll(c.Help, "`", ""))
 	}
@@ -56,49 +56,49 @@ func columnHelp() string {
 	return strings.TrimSuffix(help.String(), "\n")
 }
 
-func (a *app) applyPrinters(ctx context.Context, files []string, f applyFlags) error {
+func applyPrinters(ctx context.Context, a *App, files []string, f applyFlags) error {
 	if f.prune && f.skipInvalid {
-		return usage("--prune and --skip-invalid do not go together: a printer whose row cannot be read would be removed")
+		return Usage("--prune and --skip-invalid do not go together: a printer whose row cannot be read would be removed")
 	}
-	c, err := a.client()
+	c, err := a.Client()
 	if err != nil {
 		return err
 	}
 	list := new(fleet.List)
 	for _, file := range files {
-		if err := a.readPrinters(list, file); err != nil {
+		if err := readPrinters(a, list, file); err != nil {
 			return err
 		}
 	}
 	if f.prune && len(list.Rows) == 0 {
-		return usage("the files name no printer, so --prune would remove all: nothing was changed")
+		return Usage("the files name no printer, so --prune would remove all: nothing was changed")
 	}
 	plan, err := planPrinters(ctx, c, list, f.prune)
 	if err != nil {
 		return err
 	}
 	refused := len(list.Problems) > 0 && !f.skipInvalid
-	if err := a.showPlan(list, plan, !refused || f.dryRun); err != nil {
+	if err := showPlan(a, list, plan, !refused || f.dryRun); err != nil {
 		return err
 	}
 	switch {
 	case refused && f.prune:
-		return usage("%s cannot be made, so nothing was changed", counted(len(list.Problems), "change"))
+		return Usage("%s cannot be made, so nothing was changed", Counted(len(list.Problems), "change"))
 	case refused:
-		return usage("%s cannot be taken, so nothing was changed: correct the file, or use --skip-invalid", counted(len(list.Problems), "row"))
+		return Usage("%s cannot be taken, so nothing was changed: correct the file, or use --skip-invalid", Counted(len(list.Problems), "row"))
 	case f.dryRun:
-		a.summarize("Dry run, nothing was changed: %d to create, %d to change, %d to remove", list, plan)
+		summarize(a, "Dry run, nothing was changed: %d to create, %d to change, %d to remove", list, plan)
 		return nil
 	}
-	if err := a.carryOut(ctx, c, plan.Steps, f.cause); err != nil {
+	if err := carryOut(ctx, a, c, plan.Steps, f.cause); err != nil {
 		return err
 	}
-	a.summarize("%d created, %d changed, %d removed", list, plan)
+	summarize(a, "%d created, %d changed, %d removed", list, plan)
 	return nil
 }
 
-func (a *app) readPrinters(list *fleet.List, file string) error {
-	in := a.stdin
+func readPrinters(a *App, list *fleet.List, file string) error {
+	in := a.Stdin
 	if file != "-" {
 		f, err := os.Open(file)
 		if err != nil {
@@ -106,12 +106,12 @@ func (a *app) readPrinters(list *fleet.List, file string) error {
 		}
 		defer f.Close()
 		if info, err := f.Stat(); err == nil && info.IsDir() {
-			return usage("%s is a directory: name a CSV file, or printers.conf and classes.conf of CUPS. PPD files are read from the folder ppd beside those", file)
+			return Usage("%s is a directory: name a CSV file, or printers.conf and classes.conf of CUPS. PPD files are read from the folder ppd beside those", file)
 		}
 		in = f
 	}
 	if err := list.Read(file, in); err != nil {
-		return usage("%v", err)
+		return Usage("%v", err)
 	}
 	return nil
 }

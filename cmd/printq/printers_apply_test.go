@@ -51,10 +51,10 @@ func newSite(t *testing.T, via func(w http.ResponseWriter, r *http.Request, next
 // printq returns all that a command line prints, and its exit code unless that is 0.
 func (s *site) printq(line, stdin string) string {
 	var out bytes.Buffer
-	a := &app{stdin: strings.NewReader(stdin), stdout: &out, stderr: &out, getenv: func(name string) string {
+	a := &App{Stdin: strings.NewReader(stdin), Stdout: &out, Stderr: &out, Getenv: func(name string) string {
 		return map[string]string{"PRINTQ_SERVER": s.url}[name]
 	}}
-	if code := a.run(s.t.Context(), split(line)); code != 0 {
+	if code := run(s.t.Context(), a, split(line)); code != 0 {
 		fmt.Fprintf(&out, "exit %d\n", code)
 	}
 	return out.String()

@@ -35,7 +35,7 @@ func actionOf(s *fleet.Step) string {
 }
 
 // showPlan prints the differences if they are wanted, and then what people must not miss: warnings and problems.
-func (a *app) showPlan(list *fleet.List, plan *fleet.Plan, differences bool) error {
+func showPlan(a *App, list *fleet.List, plan *fleet.Plan, differences bool) error {
 	shown := shownPlan{Changes: []shownStep{}, Unchanged: plan.Unchanged, Problems: list.Problems, Warnings: list.Warnings}
 	for _, s := range plan.Steps {
 		if differences {
@@ -43,31 +43,31 @@ func (a *app) showPlan(list *fleet.List, plan *fleet.Plan, differences bool) err
 		}
 	}
 	slices.SortFunc(shown.Changes, func(a, b shownStep) int { return strings.Compare(a.Name, b.Name) })
-	err := printOne(a, shown, func(w io.Writer) {
+	err := PrintOne(a, shown, func(w io.Writer) {
 		for _, s := range shown.Changes {
 			writeStep(w, s)
 		}
 	})
-	a.showWarnings(list.Warnings)
+	showWarnings(a, list.Warnings)
 	for _, p := range list.Problems {
-		fmt.Fprintln(a.stderr, printable(fmt.Sprintf("printq: %s: %s", p.Where(), p.Text)))
+		fmt.Fprintln(a.Stderr, Printable(fmt.Sprintf("printq: %s: %s", p.Where(), p.Text)))
 	}
 	return err
 }
 
 func writeStep(w io.Writer, s shownStep) {
-	fmt.Fprintln(w, map[string]string{"create": "+", "change": "~", "remove": "-"}[s.Action], printable(s.Name))
+	fmt.Fprintln(w, map[string]string{"create": "+", "change": "~", "remove": "-"}[s.Action], Printable(s.Name))
 	for _, d := range s.Diff {
 		text := cmp.Or(d.Old, "(not set)") + " -> " + cmp.Or(d.New, "(not set)")
 		if s.Action == "create" {
 			text = d.New
 		}
-		fmt.Fprintf(w, "    %s: %s\n", d.Column, printable(text))
+		fmt.Fprintf(w, "    %s: %s\n", d.Column, Printable(text))
 	}
 }
 
 // showWarnings prints each text once: a thousand queues may have the same driver.
-func (a *app) showWarnings(warnings []fleet.Remark) {
+func showWarnings(a *App, warnings []fleet.Remark) {
 	places := map[string][]fleet.Place{}
 	for _, w := range warnings {
 		places[w.Text] = append(places[w.Text], w.Place)
@@ -77,7 +77,7 @@ func (a *app) showWarnings(warnings []fleet.Remark) {
 		if delete(places, w.Text); len(all) == 0 {
 			continue
 		}
-		fmt.Fprintln(a.stderr, printable("printq: warning: "+namePlaces(all)+": "+w.Text))
+		fmt.Fprintln(a.Stderr, Printable("printq: warning: "+namePlaces(all)+": "+w.Text))
 	}
 }
 
@@ -91,13 +91,13 @@ func namePlaces(places []fleet.Place) string {
 		names = append(names, cmp.Or(fmt.Sprintf("%.127s", p.Name), p.Where()))
 	}
 	if len(names) > maxPlaces+1 {
-		return firstNames(names, maxPlaces) + " (-o json names all)"
+		return FirstNames(names, maxPlaces) + " (-o json names all)"
 	}
-	return firstNames(names, maxPlaces)
+	return FirstNames(names, maxPlaces)
 }
 
 // summarize prints the last line. Its format takes the numbers of printers to create, to change and to remove.
-func (a *app) summarize(format string, list *fleet.List, plan *fleet.Plan) {
+func summarize(a *App, format string, list *fleet.List, plan *fleet.Plan) {
 	n := map[string]int{}
 	for _, s := range plan.Steps {
 		n[actionOf(s)]++
@@ -106,5 +106,5 @@ func (a *app) summarize(format string, list *fleet.List, plan *fleet.Plan) {
 	if len(list.Problems) > 0 {
 		text += fmt.Sprintf(", %d skipped", len(list.Problems))
 	}
-	fmt.Fprintln(a.stderr, text+".")
+	fmt.Fprintln(a.Stderr, text+".")
 }

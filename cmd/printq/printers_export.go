@@ -10,21 +10,21 @@ import (
 	"printq/http/client"
 )
 
-func (a *app) newPrintersExportCmd() *cobra.Command {
+func newPrintersExportCmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "export", Short: "Write the settings of all printers as CSV",
 		Long: `Write the settings of all printers as CSV, which printq printers apply reads. An empty cell means the default.
 A cell that a spreadsheet would take for a formula, a number or a date begins with an apostrophe, which apply removes.`,
 		Example: "  printq printers export > printers.csv", Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
-			if a.flags.output == "json" || a.flags.output == "ndjson" {
-				return usage("an export is CSV: for JSON, use printq printers -o %s", a.flags.output)
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
+			if a.Flags.Output == "json" || a.Flags.Output == "ndjson" {
+				return Usage("an export is CSV: for JSON, use printq printers -o %s", a.Flags.Output)
 			}
 			var list api.Printers
 			if err := c.Get(ctx, "/v1/printers", nil, &list); err != nil {
 				return err
 			}
-			return fleet.Export(a.jsonOut(), list.Printers)
+			return fleet.Export(a.JSONOut(), list.Printers)
 		}),
 	}
 }

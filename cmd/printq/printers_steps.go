@@ -21,9 +21,9 @@ const parallelSteps = 64
 
 // carryOut makes the steps of a plan. Most are independent, and go in parallel, the aliases after the others. Those that are
 // refused may have come too early, so they are made again one by one, in the order that the server has checked.
-func (a *app) carryOut(ctx context.Context, c *client.Client, steps []*fleet.Step, cause api.Cause) error {
-	bar := a.newBar("printers", int64(len(steps)))
-	defer bar.done()
+func carryOut(ctx context.Context, a *App, c *client.Client, steps []*fleet.Step, cause api.Cause) error {
+	bar := a.NewBar("printers", int64(len(steps)))
+	defer bar.Done()
 	var done atomic.Int64
 	refusals := make([]error, len(steps))
 	do := func(ctx context.Context, i int) error {
@@ -34,7 +34,7 @@ func (a *app) carryOut(ctx context.Context, c *client.Client, steps []*fleet.Ste
 		}
 		if refusals[i] = nil; err == nil {
 			n := done.Add(1)
-			bar.set(n, fmt.Sprintf("%d of %d", n, len(steps)))
+			bar.Set(n, fmt.Sprintf("%d of %d", n, len(steps)))
 		}
 		return err
 	}
@@ -58,24 +58,24 @@ func (a *app) carryOut(ctx context.Context, c *client.Client, steps []*fleet.Ste
 			return fmt.Errorf("stopped after %d of %d printers; run the command again to go on: %w", done.Load(), len(steps), err)
 		}
 	}
-	bar.done()
-	return a.showRefusals(steps, refusals)
+	bar.Done()
+	return showRefusals(a, steps, refusals)
 }
 
-func (a *app) showRefusals(steps []*fleet.Step, refusals []error) error {
+func showRefusals(a *App, steps []*fleet.Step, refusals []error) error {
 	var last error
 	n := 0
 	for i, err := range refusals {
 		if err != nil {
 			last, n = err, n+1
-			fmt.Fprintln(a.stderr, printable(fmt.Sprintf("printq: %s: %s", steps[i].Where(), oneLine(err))))
+			fmt.Fprintln(a.Stderr, Printable(fmt.Sprintf("printq: %s: %s", steps[i].Where(), OneLine(err))))
 		}
 	}
 	if last == nil {
 		return nil
 	}
-	fmt.Fprintf(a.stderr, "printq: %d of %d printers were refused, and the others are done: see what is left with --dry-run\n", n, len(steps))
-	return &silentError{last}
+	fmt.Fprintf(a.Stderr, "printq: %d of %d printers were refused, and the others are done: see what is left with --dry-run\n", n, len(steps))
+	return &SilentError{Err: last}
 }
 
 // makeStep changes or removes a printer, provided that it is still as it was read. It can be repeated.

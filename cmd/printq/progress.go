@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// A bar shows progress on a terminal. Elsewhere it does nothing.
-type bar struct {
+// A Bar shows progress on a terminal. Elsewhere it does nothing.
+type Bar struct {
 	w     io.Writer // nil: not a terminal
 	label string
 	total int64
@@ -23,15 +23,15 @@ type bar struct {
 // barAfter is how long something must take before it gets a bar.
 const barAfter = 300 * time.Millisecond
 
-func (a *app) newBar(label string, total int64) *bar {
-	b := &bar{label: label, total: total, shown: time.Now().Add(barAfter)}
-	if a.terminal {
-		b.w = a.stderr
+func (a *App) NewBar(label string, total int64) *Bar {
+	b := &Bar{label: label, total: total, shown: time.Now().Add(barAfter)}
+	if a.Terminal {
+		b.w = a.Stderr
 	}
 	return b
 }
 
-func (b *bar) set(now int64, note string) {
+func (b *Bar) Set(now int64, note string) {
 	const width, every = 30, 100 * time.Millisecond
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -42,11 +42,11 @@ func (b *bar) set(now int64, note string) {
 	b.shown, b.drawn = time.Now().Add(every), true
 	share := min(1, float64(now)/float64(b.total))
 	full := int(share * width)
-	fmt.Fprintf(b.w, "\r\x1b[K%s [%s%s] %3.0f%% %s", printable(b.label), strings.Repeat("=", full), strings.Repeat(" ", width-full), 100*share, printable(note))
+	fmt.Fprintf(b.w, "\r\x1b[K%s [%s%s] %3.0f%% %s", Printable(b.label), strings.Repeat("=", full), strings.Repeat(" ", width-full), 100*share, Printable(note))
 }
 
-// clear makes room for a line of text. The next set draws the bar again.
-func (b *bar) clear() {
+// Clear makes room for a line of text. The next Set draws the bar again.
+func (b *Bar) Clear() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.drawn {
@@ -54,7 +54,7 @@ func (b *bar) clear() {
 	}
 }
 
-func (b *bar) done() {
+func (b *Bar) Done() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.drawn {
@@ -63,11 +63,11 @@ func (b *bar) done() {
 	b.w = nil
 }
 
-// reader returns r, and shows how much of it was read.
-func (b *bar) reader(r io.Reader) io.ReadCloser { return io.NopCloser(&barReader{b, r, 0}) }
+// Reader returns r, and shows how much of it was read.
+func (b *Bar) Reader(r io.Reader) io.ReadCloser { return io.NopCloser(&barReader{b, r, 0}) }
 
 type barReader struct {
-	bar *bar
+	bar *Bar
 	r   io.Reader
 	n   int64
 }
@@ -75,6 +75,6 @@ type barReader struct {
 func (r *barReader) Read(p []byte) (int, error) {
 	n, err := r.r.Read(p)
 	r.n += int64(n)
-	r.bar.set(r.n, "")
+	r.bar.Set(r.n, "")
 	return n, err
 }

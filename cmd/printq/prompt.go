@@ -14,19 +14,19 @@ import (
 	"printq/internal/typed"
 )
 
-// keyboard returns standard input if it is a terminal, or else nil.
-func (a *app) keyboard() *os.File {
-	if f, ok := a.stdin.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
+// Keyboard returns standard input if it is a terminal, or else nil.
+func (a *App) Keyboard() *os.File {
+	if f, ok := a.Stdin.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		return f
 	}
 	return nil
 }
 
-// readSecret reads a line from standard input, without its end. A terminal shows the prompt, but not what is typed.
-func (a *app) readSecret(ctx context.Context, prompt string) (string, error) {
-	f := a.keyboard()
+// ReadSecret reads a line from standard input, without its end. A terminal shows the prompt, but not what is typed.
+func (a *App) ReadSecret(ctx context.Context, prompt string) (string, error) {
+	f := a.Keyboard()
 	if f == nil {
-		return await(ctx, a.readLine)
+		return Await(ctx, a.ReadLine)
 	}
 	fd := int(f.Fd())
 	state, err := term.GetState(fd)
@@ -34,22 +34,22 @@ func (a *app) readSecret(ctx context.Context, prompt string) (string, error) {
 		return "", err
 	}
 	defer term.Restore(fd, state) // an interrupted read leaves the echo off
-	fmt.Fprint(a.stderr, prompt)
-	defer fmt.Fprintln(a.stderr)
-	return await(ctx, func() (string, error) {
+	fmt.Fprint(a.Stderr, prompt)
+	defer fmt.Fprintln(a.Stderr)
+	return Await(ctx, func() (string, error) {
 		line, err := term.ReadPassword(fd)
 		return string(line), err
 	})
 }
 
-// maxLine is the most bytes that readLine takes.
-const maxLine = 4096
+// MaxLine is the most bytes that ReadLine takes.
+const MaxLine = 4096
 
-// readLine reads a line from standard input, in any encoding of typed.Text. It may consume more than that line.
-func (a *app) readLine() (string, error) {
-	in := bufio.NewReader(io.LimitReader(a.stdin, maxLine))
+// ReadLine reads a line from standard input, in any encoding of typed.Text. It may consume more than that line.
+func (a *App) ReadLine() (string, error) {
+	in := bufio.NewReader(io.LimitReader(a.Stdin, MaxLine))
 	var saved []byte
-	for len(saved) < maxLine {
+	for len(saved) < MaxLine {
 		b, err := in.ReadByte()
 		if err != nil && !errors.Is(err, io.EOF) {
 			return "", err
@@ -62,12 +62,12 @@ func (a *app) readLine() (string, error) {
 			return line, nil
 		}
 	}
-	return "", usage("the first line of standard input is longer than %d bytes", maxLine)
+	return "", Usage("the first line of standard input is longer than %d bytes", MaxLine)
 }
 
-// await returns what read does, unless ctx ends first, as with Ctrl-C. Then read goes on until the program exits: a read from
+// Await returns what read does, unless ctx ends first, as with Ctrl-C. Then read goes on until the program exits: a read from
 // standard input cannot be canceled.
-func await(ctx context.Context, read func() (string, error)) (string, error) {
+func Await(ctx context.Context, read func() (string, error)) (string, error) {
 	var line string
 	done := make(chan error, 1)
 	go func() {

@@ -12,7 +12,7 @@ func TestPromptIsInterrupted(t *testing.T) {
 	defer keys.Close()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := (&app{stdin: silent}).readSecret(ctx, ""); !errors.Is(err, context.Canceled) {
+	if _, err := (&App{Stdin: silent}).ReadSecret(ctx, ""); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
 	}
 }

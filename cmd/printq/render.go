@@ -33,7 +33,7 @@ func (f *renderFlags) side() int {
 	return 1
 }
 
-func (a *app) newRenderCmd() *cobra.Command {
+func RenderCmd(a *App) *cobra.Command {
 	f := new(renderFlags)
 	var options []string
 	c := &cobra.Command{
@@ -50,17 +50,17 @@ prepares itself for some seconds, and keeps 25 MB in the user's cache folder.`,
   printq render report.pdf --page 3 --width 400 -o page.png`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) (err error) {
-			switch f.options, err = parseOptions(options); {
+			switch f.options, err = ParseOptions(options); {
 			case err != nil:
 				return err
 			case f.page < 1 || f.dpi < 1 || f.width < 0:
-				return usage("--page, --dpi and --width must be at least 1")
+				return Usage("--page, --dpi and --width must be at least 1")
 			case f.onSheet() && c.Flags().Changed("dpi"):
-				return usage("with -p or -O, the printer decides the resolution: use --width instead of --dpi")
+				return Usage("with -p or -O, the printer decides the resolution: use --width instead of --dpi")
 			case f.back && !f.onSheet():
-				return usage("--back needs a two-sided job: add -O duplex")
+				return Usage("--back needs a two-sided job: add -O duplex")
 			}
-			return a.render(c.Context(), args[0], f)
+			return renderFile(c.Context(), a, args[0], f)
 		},
 	}
 	p := c.Flags()
@@ -75,10 +75,10 @@ prepares itself for some seconds, and keeps 25 MB in the user's cache folder.`,
 	return c
 }
 
-func (a *app) render(ctx context.Context, name string, f *renderFlags) error {
-	p, err := a.preview(ctx, name, f)
+func renderFile(ctx context.Context, a *App, name string, f *renderFlags) error {
+	p, err := previewFile(ctx, a, name, f)
 	if err == nil {
-		err = a.describePreview(name, p, f)
+		err = describePreview(a, name, p, f)
 	}
 	switch {
 	case err != nil:
@@ -88,7 +88,7 @@ func (a *app) render(ctx context.Context, name string, f *renderFlags) error {
 	case p.PNG == nil:
 		return nil
 	case f.file == "-":
-		_, err := a.stdout.Write(p.PNG)
+		_, err := a.Stdout.Write(p.PNG)
 		return err
 	case f.file == "":
 		base, side := filepath.Base(name), ""
@@ -100,24 +100,24 @@ func (a *app) render(ctx context.Context, name string, f *renderFlags) error {
 	if err := os.WriteFile(f.file, p.PNG, 0o666); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(a.stdout, f.file)
+	_, err = fmt.Fprintln(a.Stdout, f.file)
 	return err
 }
 
-func (a *app) preview(ctx context.Context, name string, f *renderFlags) (*api.Preview, error) {
-	doc, err := a.openDocument(name)
+func previewFile(ctx context.Context, a *App, name string, f *renderFlags) (*api.Preview, error) {
+	doc, err := openDocument(a, name)
 	if err != nil {
 		return nil, err
 	}
 	defer doc.close()
 	if f.printer != "" {
-		return a.previewAt(ctx, doc, f)
+		return previewAt(ctx, a, doc, f)
 	}
-	return a.previewHere(ctx, doc, f)
+	return previewHere(ctx, a, doc, f)
 }
 
-// newRendererCmd returns the command that draws pages for another process of this program.
-func newRendererCmd() *cobra.Command {
+// RendererCmd returns the command that draws pages for another process of this program.
+func RendererCmd() *cobra.Command {
 	return &cobra.Command{
 		Use: renderer.Command + " CACHE", Hidden: true, Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {

@@ -32,7 +32,7 @@ import (
 const officePrinter = "socket://office.invalid?speaks=ps&color=on"
 
 // previewHere renders a document without a server.
-func (a *app) previewHere(ctx context.Context, doc *document, f *renderFlags) (*api.Preview, error) {
+func previewHere(ctx context.Context, a *App, doc *document, f *renderFlags) (*api.Preview, error) {
 	edition := queue.Edition(queue.Version)
 	hints := formats.Hints{Edition: edition, Declared: f.format, Charset: f.options[ticket.Charset]}
 	office := &queue.Device{Uri: officePrinter}
@@ -44,7 +44,7 @@ func (a *app) previewHere(ctx context.Context, doc *document, f *renderFlags) (*
 	if err != nil {
 		return nil, err
 	}
-	r, err := a.newRenderer()
+	r, err := newRenderer(a)
 	if err != nil {
 		return nil, err
 	}
@@ -75,16 +75,16 @@ func (a *app) previewHere(ctx context.Context, doc *document, f *renderFlags) (*
 	return p, nil
 }
 
-func (a *app) newRenderer() (*render.Renderer, error) {
+func newRenderer(a *App) (*render.Renderer, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return nil, err
 	}
 	cache = filepath.Join(cache, "printq", "renderer")
 	if _, err := os.Stat(cache); errors.Is(err, fs.ErrNotExist) {
-		a.hint("Preparing to draw pages. This takes some seconds, and only once.")
+		a.Hint("Preparing to draw pages. This takes some seconds, and only once.")
 	}
-	return renderer.New(cache, slog.New(slog.NewTextHandler(a.stderr, nil)))
+	return renderer.New(cache, slog.New(slog.NewTextHandler(a.Stderr, nil)))
 }
 
 // drawPage returns a preview that has nothing but the picture of a page.

@@ -17,8 +17,8 @@ import (
 )
 
 // previewAt asks a server what a printer would make of a document.
-func (a *app) previewAt(ctx context.Context, doc *document, f *renderFlags) (*api.Preview, error) {
-	c, err := a.client()
+func previewAt(ctx context.Context, a *App, doc *document, f *renderFlags) (*api.Preview, error) {
+	c, err := a.Client()
 	if err != nil {
 		return nil, err
 	}
@@ -37,29 +37,29 @@ func (a *app) previewAt(ctx context.Context, doc *document, f *renderFlags) (*ap
 }
 
 // describePreview writes all but the picture to standard error. It fails if the job would be held.
-func (a *app) describePreview(name string, p *api.Preview, f *renderFlags) error {
-	a.warn(name, p.Warnings)
+func describePreview(a *App, name string, p *api.Preview, f *renderFlags) error {
+	a.Warn(name, p.Warnings)
 	if p.Failure != "" {
 		return fmt.Errorf("the job would be held: %s", p.Failure)
 	}
-	w := newTabWriter(a.stderr)
-	fact(w, "format", p.Format)
+	w := NewTabWriter(a.Stderr)
+	Fact(w, "format", p.Format)
 	if p.Pages > 0 {
-		fact(w, "pages", p.Pages)
+		Fact(w, "pages", p.Pages)
 	}
 	if p.Copies > 1 {
-		fact(w, "copies", p.Copies)
+		Fact(w, "copies", p.Copies)
 	}
 	if p.Sheets > 0 {
-		fact(w, "sheet", fmt.Sprintf("%d of %d", f.page, p.Sheets))
+		Fact(w, "sheet", fmt.Sprintf("%d of %d", f.page, p.Sheets))
 	}
 	if p.Sides > 1 {
-		fact(w, "side", fmt.Sprintf("%d of %d", f.side(), p.Sides))
+		Fact(w, "side", fmt.Sprintf("%d of %d", f.side(), p.Sides))
 	}
 	if p.Width > 0 {
-		fact(w, "paper", fmt.Sprintf("%.1f x %.1f mm", float64(p.Width)/100, float64(p.Height)/100))
+		Fact(w, "paper", fmt.Sprintf("%.1f x %.1f mm", float64(p.Width)/100, float64(p.Height)/100))
 	}
-	fact(w, "fields", strings.Join(p.Fields, " | "))
-	fact(w, "note", p.Note)
+	Fact(w, "fields", strings.Join(p.Fields, " | "))
+	Fact(w, "note", p.Note)
 	return w.Flush()
 }

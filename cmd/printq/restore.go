@@ -19,7 +19,7 @@ const afterRestore = `The result is a new cluster with one member. Its unfinishe
 cluster may have printed more than this data shows. The command needs no server, and ends with a report of what may be
 lost and what to do next. Run it as the user that runs the member. After an error or a crash, run it again.`
 
-func (a *app) newRestoreCmd() *cobra.Command {
+func RestoreCmd(a *App) *cobra.Command {
 	var dir string
 	var keyFiles []string
 	c := &cobra.Command{
@@ -28,10 +28,10 @@ func (a *app) newRestoreCmd() *cobra.Command {
 		Example: "  printq restore printq.backup --data /var/lib/printq --identity key.txt", Args: cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			if dir == "" {
-				return usage("--data is missing: name an empty directory for the new member")
+				return Usage("--data is missing: name an empty directory for the new member")
 			}
 			var made *node.Restored
-			err := a.readBackup(c.Context(), args[0], keyFiles, func(r *backup.Reader) (err error) {
+			err := readBackup(c.Context(), a, args[0], keyFiles, func(r *backup.Reader) (err error) {
 				var ca *authority.Authority
 				if r.Header.Authority != "" {
 					if ca, err = authority.Parse([]byte(r.Header.Authority)); err != nil {
@@ -44,7 +44,7 @@ func (a *app) newRestoreCmd() *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("nothing was restored: %w", err)
 			}
-			return a.printRestored(dir, made)
+			return printRestored(a, dir, made)
 		},
 	}
 	c.Flags().StringVar(&dir, "data", "", "write the new member's data to `DIR`")
@@ -52,7 +52,7 @@ func (a *app) newRestoreCmd() *cobra.Command {
 	return c
 }
 
-func (a *app) newRecoverCmd() *cobra.Command {
+func RecoverCmd(a *App) *cobra.Command {
 	var dir string
 	var gone bool
 	c := &cobra.Command{
@@ -65,16 +65,16 @@ back, this member refuses them, and they stop for good. The disk needs room for 
 		RunE: func(c *cobra.Command, _ []string) error {
 			switch {
 			case dir == "":
-				return usage("--data is missing: name the directory of the member that is left")
+				return Usage("--data is missing: name the directory of the member that is left")
 			case !gone:
-				return usage("this gives up the other members, and any jobs that only they have: if one of them can be started again, " +
+				return Usage("this gives up the other members, and any jobs that only they have: if one of them can be started again, " +
 					"do that; if not, add --others-are-gone")
 			}
 			made, err := node.Recover(c.Context(), dir, func(m *queue.Member) bool { return peer.Runs(c.Context(), m, 2*time.Second) })
 			if err != nil {
 				return fmt.Errorf("nothing was changed: %w", err)
 			}
-			return a.printRestored(dir, made)
+			return printRestored(a, dir, made)
 		},
 	}
 	c.Flags().StringVar(&dir, "data", "", "go on from the data in `DIR`")
@@ -99,7 +99,7 @@ type restoreReport struct {
 	Tokens       []string  `json:"tokens"` // that work in the new cluster, as ID NAME ROLES
 }
 
-func (a *app) printRestored(dir string, m *node.Restored) error {
+func printRestored(a *App, dir string, m *node.Restored) error {
 	r := &restoreReport{
 		Cluster: m.Cluster, Member: m.Member, OldCluster: m.Old.Cluster, AsOf: m.Old.Time, LastSeq: m.Old.Seq, LastJob: m.Old.LastJob,
 		NextJob: m.NextJob, Printers: m.Old.Printers, Held: m.Held, InDoubt: m.InDoubt, Damaged: m.Damaged, NewAuthority: m.NewAuthority,
@@ -110,13 +110,13 @@ func (a *app) printRestored(dir string, m *node.Restored) error {
 			r.Tokens = append(r.Tokens, fmt.Sprintf("%d %s %s", t.Id, t.Name, strings.Join(t.Roles, ",")))
 		}
 	}
-	return printOne(a, r, func(w io.Writer) {
-		fact(w, "cluster", fmt.Sprintf("%s with member %d, in place of %s", r.Cluster, r.Member, r.OldCluster))
-		fact(w, "data as of", fmt.Sprintf("%s: job %d, log line %d", backupAge(r.AsOf, time.Now()), r.LastJob, r.LastSeq))
-		fact(w, "printers", fmt.Sprintf("%d, all stopped", r.Printers))
-		fact(w, "held jobs", fmt.Sprintf("%d, of them in doubt: %d", r.Held, r.InDoubt))
-		fact(w, "next job", r.NextJob)
-		r.writeLosses(w, printable(dir))
+	return PrintOne(a, r, func(w io.Writer) {
+		Fact(w, "cluster", fmt.Sprintf("%s with member %d, in place of %s", r.Cluster, r.Member, r.OldCluster))
+		Fact(w, "data as of", fmt.Sprintf("%s: job %d, log line %d", backupAge(r.AsOf, time.Now()), r.LastJob, r.LastSeq))
+		Fact(w, "printers", fmt.Sprintf("%d, all stopped", r.Printers))
+		Fact(w, "held jobs", fmt.Sprintf("%d, of them in doubt: %d", r.Held, r.InDoubt))
+		Fact(w, "next job", r.NextJob)
+		r.writeLosses(w, Printable(dir))
 		fmt.Fprintf(w, `
 Next:
   1. Make sure that no member of the old cluster runs.
@@ -125,7 +125,7 @@ Next:
   4. Let those go on that are safe to print:                       printq job release --restored
   5. Let the printers print:                                       printq printer adopt --all
   6. Add two members:                                              printq member add
-`, printable(dir))
+`, Printable(dir))
 	})
 }
 
@@ -143,7 +143,7 @@ May be lost, if it came after that time:
 	if len(r.Tokens) > 0 {
 		fmt.Fprintln(w, "\nThese access tokens work, even if they were revoked since. Check them, and run printq token revoke:")
 		for _, t := range r.Tokens {
-			fmt.Fprintln(w, "  "+printable(t))
+			fmt.Fprintln(w, "  "+Printable(t))
 		}
 	}
 	if r.NewAuthority {

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) newRootCmd() *cobra.Command {
+func newRootCmd(a *App) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "printq",
 		Short: "A replicated print queue",
@@ -31,22 +31,22 @@ Exit codes:
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	a.flags.register(root, a.getenv)
-	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return usage("%v: see %s --help", err, c.CommandPath()) })
-	serve, secret, head, demo, draw := a.newServeCmd(), a.newSecretCmd(), a.newHeadCmd(), a.newDemoCmd(), a.newRenderCmd()
-	addGroup(root, "Jobs:", a.newSubmitCmd(), a.newJobsCmd(), a.newJobCmd(), draw)
-	addGroup(root, "Printers:", a.newPrintersCmd(), a.newPrinterCmd())
-	addGroup(root, "People and programs:", a.newTokenCmd(), a.newGrantCmd(), a.newGroupCmd(), a.newPersonCmd(), a.newSignInCmd(),
-		a.newLoginCmd(), a.newLogoutCmd(), a.newWhoAmICmd(), a.newCACmd(), a.newNotifyCmd())
-	addGroup(root, "Cluster:", a.newStatusCmd(), a.newMemberCmd(), a.newLogCmd(), a.newLeaderCmd(), a.newBenchCmd())
-	addGroup(root, "Backups:", a.newBackupCmd(), a.newRestoreCmd(), a.newRecoverCmd())
-	setup, configuration := a.newSetupCmd(), a.newConfigCmd()
+	a.Flags.Register(root, a.Getenv)
+	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return Usage("%v: see %s --help", err, c.CommandPath()) })
+	serve, secret, head, demo, draw := ServeCmd(a), SecretCmd(a), HeadCmd(a), DemoCmd(a), RenderCmd(a)
+	addGroup(root, "Jobs:", SubmitCmd(a), JobsCmd(a), JobCmd(a), draw)
+	addGroup(root, "Printers:", PrintersCmd(a), PrinterCmd(a))
+	addGroup(root, "People and programs:", TokenCmd(a), GrantCmd(a), GroupCmd(a), PersonCmd(a), SignInCmd(a),
+		LoginCmd(a), LogoutCmd(a), WhoAmICmd(a), CACmd(a), NotifyCmd(a))
+	addGroup(root, "Cluster:", StatusCmd(a), MemberCmd(a), LogCmd(a), LeaderCmd(a), BenchCmd(a))
+	addGroup(root, "Backups:", BackupCmd(a), RestoreCmd(a), RecoverCmd(a))
+	setup, configuration := SetupCmd(a), ConfigCmd(a)
 	addGroup(root, "Servers:", setup, configuration, serve, secret, head, demo)
-	withoutSettings(demo, serve)
-	root.AddCommand(a.newVersionCmd(), a.newManualCmd(), newRendererCmd())
-	a.flags.addStaleFlag(root)
+	WithoutSettings(demo, serve)
+	root.AddCommand(newVersionCmd(a), newManualCmd(a), RendererCmd())
+	a.Flags.AddStaleFlag(root)
 	checkUsage(root)
-	acceptDays(root)
+	AcceptDays(root)
 	trimUsage(root, setup, configuration, serve, secret, head, demo)
 	return root
 }
@@ -74,7 +74,7 @@ func checkUsage(c *cobra.Command) {
 	if check := c.Args; check != nil {
 		c.Args = func(c *cobra.Command, args []string) error {
 			if check(c, args) != nil {
-				return usage("wrong number of arguments: want %s", strings.TrimSuffix(c.UseLine(), " [flags]"))
+				return Usage("wrong number of arguments: want %s", strings.TrimSuffix(c.UseLine(), " [flags]"))
 			}
 			return nil
 		}
@@ -83,7 +83,7 @@ func checkUsage(c *cobra.Command) {
 		c.Args = cobra.ArbitraryArgs
 		c.RunE = func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return usage("%s has no command %q: see %s --help", c.CommandPath(), args[0], c.CommandPath())
+				return Usage("%s has no command %q: see %s --help", c.CommandPath(), args[0], c.CommandPath())
 			}
 			return c.Help()
 		}

@@ -113,10 +113,10 @@ var keys = regexp.MustCompile(`\b[A-Z2-7]{26}\b`)
 
 func (s *script) printq(line, stdin string, terminal bool) string {
 	var out, errs bytes.Buffer
-	a := &app{stdin: strings.NewReader(stdin), stdout: &out, stderr: &errs, terminal: terminal, getenv: func(name string) string {
+	a := &App{Stdin: strings.NewReader(stdin), Stdout: &out, Stderr: &errs, Terminal: terminal, Getenv: func(name string) string {
 		return map[string]string{"PRINTQ_SERVER": s.addrs, "USER": "ada"}[name]
 	}}
-	code := a.run(context.Background(), split(strings.ReplaceAll(line, "$A", s.servers["a"].http.Listener.Addr().String())))
+	code := run(context.Background(), a, split(strings.ReplaceAll(line, "$A", s.servers["a"].http.Listener.Addr().String())))
 	var text strings.Builder
 	for _, name := range []string{"a", "b"} {
 		for _, r := range s.servers[name].take() {
@@ -236,9 +236,9 @@ func TestSilentServer(t *testing.T) {
 	defer f.http.Close()
 	f.answer("GET /v1/printers", fakeAnswer{200, "", `{"printers":[]}`})
 	var out, errs bytes.Buffer
-	a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &errs, getenv: func(string) string { return "" }}
+	a := &App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Getenv: func(string) string { return "" }}
 	began := time.Now()
-	code := a.run(t.Context(), []string{"printers", "--timeout", "2s", "--server", silent.Addr().String() + "," + f.http.Listener.Addr().String()})
+	code := run(t.Context(), a, []string{"printers", "--timeout", "2s", "--server", silent.Addr().String() + "," + f.http.Listener.Addr().String()})
 	if code != 0 || time.Since(began) > 2*time.Second {
 		t.Errorf("exit %d after %v: %s", code, time.Since(began), &errs)
 	}
@@ -252,9 +252,9 @@ func TestWaitTimeout(t *testing.T) {
 	f.answer("POST /v1/printers/office/jobs", fakeAnswer{201, "", job})
 	f.answer("GET /v1/jobs/7", fakeAnswer{200, "", job})
 	var out, errs bytes.Buffer
-	a := &app{stdin: strings.NewReader("x"), stdout: &out, stderr: &errs, getenv: func(string) string { return "" }}
-	code := a.run(t.Context(), []string{"submit", "-", "-p", "office", "--wait=200ms", "--server", f.http.Listener.Addr().String()})
-	if code != exitWait || !strings.Contains(errs.String(), "out of paper") || !strings.Contains(out.String(), "processing") {
+	a := &App{Stdin: strings.NewReader("x"), Stdout: &out, Stderr: &errs, Getenv: func(string) string { return "" }}
+	code := run(t.Context(), a, []string{"submit", "-", "-p", "office", "--wait=200ms", "--server", f.http.Listener.Addr().String()})
+	if code != ExitWait || !strings.Contains(errs.String(), "out of paper") || !strings.Contains(out.String(), "processing") {
 		t.Errorf("exit %d, %s%s", code, &out, &errs)
 	}
 	if n := len(f.take()); n > 10 {

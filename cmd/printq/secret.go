@@ -8,7 +8,7 @@ import (
 	"printq/cmd/printq/internal/secret"
 )
 
-func (a *app) newSecretCmd() *cobra.Command {
+func SecretCmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "secret",
 		Short: "Print a new secret for a cluster",
@@ -20,7 +20,7 @@ Members that listen on loopback only need none: they make one in your configurat
   printq serve --secret-file printq.secret --id 1 ...`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			_, err := fmt.Fprintln(a.stdout, secret.New())
+			_, err := fmt.Fprintln(a.Stdout, secret.New())
 			return err
 		},
 	}

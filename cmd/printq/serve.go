@@ -31,8 +31,8 @@ type serveFlags struct {
 	exitWithStdin bool
 }
 
-func (a *app) newServeCmd() *cobra.Command {
-	f := &serveFlags{Config: member.Config{Version: a.version}}
+func ServeCmd(a *App) *cobra.Command {
+	f := &serveFlags{Config: member.Config{Version: a.Version}}
 	c := &cobra.Command{
 		Use:   "serve --data DIR [--join INVITATION | --id N --cluster 1=ADDR,2=ADDR,3=ADDR]",
 		Short: "Run a member of a cluster",
@@ -50,9 +50,9 @@ Later starts need neither --join nor --id, --cluster and the secret: the data di
 		Example: `  printq serve --id 1 --data /var/lib/printq --http 127.0.0.1:8631 --peer 127.0.0.1:8632 --cluster 1=127.0.0.1:8632`,
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			file, err := a.namedConfig(c)
+			file, err := namedConfig(a, c)
 			if err == nil {
-				err = f.configure(c.LocalFlags(), a.getenv, file)
+				err = f.configure(c.LocalFlags(), a.Getenv, file)
 			}
 			if err == nil {
 				err = f.run(c.Context(), c.InOrStdin(), c.ErrOrStderr())
@@ -163,7 +163,7 @@ func (f *serveFlags) addRaw(text string) error {
 // configure sets the flags that the command line leaves out.
 func (f *serveFlags) configure(flags *pflag.FlagSet, getenv func(string) string, file *config.File) error {
 	if err := config.FromEnvironment(flags, getenv); err != nil {
-		return usage("%v", err)
+		return Usage("%v", err)
 	}
 	if f.secret.Text = getenv(secret.Env); f.secret.Text != "" {
 		flags.Lookup("secret-file").Changed = true // the environment wins over the file here, too
@@ -174,7 +174,7 @@ func (f *serveFlags) configure(flags *pflag.FlagSet, getenv func(string) string,
 // dryRun makes the checks of a start that open no port and write nothing. It reports whether the member has yet to be set up.
 func (f *serveFlags) dryRun() (empty bool, err error) {
 	if empty, err = f.DryRun(); err != nil {
-		return false, usage("%v", err)
+		return false, Usage("%v", err)
 	}
 	if _, err := f.log.logger(io.Discard); err != nil {
 		return false, err
@@ -190,7 +190,7 @@ func (f *serveFlags) run(ctx context.Context, stdin io.Reader, stderr io.Writer)
 		return err
 	}
 	if err := f.Check(); err != nil {
-		return usage("%v", err)
+		return Usage("%v", err)
 	}
 	logger, err := f.log.logger(stderr)
 	if err != nil {
@@ -225,7 +225,7 @@ func (f *serveFlags) findSecret(find func() (string, error)) (string, error) {
 		return secret.New(), nil // the others know it by its key
 	}
 	if !f.secret.Given() && !f.PeersOnLoopback() {
-		return "", usage("members on other machines need the same secret as this one: make one with `(umask 077; printq secret > FILE)`, " +
+		return "", Usage("members on other machines need the same secret as this one: make one with `(umask 077; printq secret > FILE)`, " +
 			"copy it to all of them, and name it with --secret-file FILE")
 	}
 	return find()

@@ -93,7 +93,7 @@ func providerWith(t *testing.T, settings string, fake *oidctest.Provider) *oidc.
 	if err != nil {
 		t.Fatal(err)
 	}
-	flags, err := serveSettings(file, noEnvironment)
+	flags, err := serveSettings(file, NoEnvironment)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ import (
 // It writes the member's first state itself, and leaves only addresses in the configuration file. So neither an invitation
 // nor a secret is stored, and a member that has lost its disk does not found a second cluster at its next start.
 type setup struct {
-	*app
+	*App
 	invitation, address string
 	spare               bool
 
@@ -37,15 +37,15 @@ type setup struct {
 	member member.Config
 }
 
-func (a *app) newSetupCmd() *cobra.Command {
-	s := &setup{app: a}
+func SetupCmd(a *App) *cobra.Command {
+	s := &setup{App: a}
 	c := &cobra.Command{
 		Use: "setup [--join INVITATION] [--address HOST]", Short: "Make this host a member of a new or running cluster",
 		Long: `Make this host a member, after the package was installed. Without --join it bootstraps a new cluster of one member: do that
 on the first host only. For each further host, printq member add prints the line to run there. High availability takes
 three members.
 
-The command adds the member's addresses to ` + packagedConfig + `, and keeps what is in that file. It then enables and starts
+The command adds the member's addresses to ` + PackagedConfig + `, and keeps what is in that file. It then enables and starts
 printq.service, and waits until the member answers. Clients connect to port 8631 on any address of the host, and the other
 members to port 8632. It never replaces a member that exists.`,
 		Example: "  sudo printq setup\n  sudo printq setup --join pqjoin1... --address 10.0.0.2",
@@ -71,13 +71,13 @@ func (s *setup) checkFlags(joins bool) error {
 	ip, err := netip.ParseAddr(s.address)
 	switch {
 	case s.address != "" && (err != nil && !hostName.MatchString(s.address) || ip.IsUnspecified()):
-		return usage("--address must be a host name or an IP address without a port, got %q", s.address)
+		return Usage("--address must be a host name or an IP address without a port, got %q", s.address)
 	case s.spare && !joins:
-		return usage("--spare needs --join")
+		return Usage("--spare needs --join")
 	case joins: // also with an empty value, which must not found a cluster
 		i, err := access.ParseInvitation(s.invitation)
 		if err != nil {
-			return usage("--join: %v", err)
+			return Usage("--join: %v", err)
 		}
 		s.member.Join = &i
 	}
@@ -93,13 +93,13 @@ func (s *setup) run(ctx context.Context) error {
 		return err
 	}
 	// The file changes only if the member was made, so that a second try may choose other addresses.
-	if err := s.owner.ShareFile(s.installed.config, text, func() error { return s.enroll(ctx) }); err != nil {
+	if err := s.owner.ShareFile(s.Installed.Config, text, func() error { return s.enroll(ctx) }); err != nil {
 		return err
 	}
-	fmt.Fprintf(s.stdout, "This host is member %d. Its configuration is in %s, and its data in %s.\n", s.member.ID, s.installed.config, s.member.Dir)
-	if !s.installed.service.Managed() {
-		_, err := fmt.Fprintf(s.stdout, "It is not running: this host has no systemd. Let your service manager run it, or run:\n\n"+
-			"  runuser -u %s -- printq serve --config %s\n", s.installed.user, s.installed.config)
+	fmt.Fprintf(s.Stdout, "This host is member %d. Its configuration is in %s, and its data in %s.\n", s.member.ID, s.Installed.Config, s.member.Dir)
+	if !s.Installed.Service.Managed() {
+		_, err := fmt.Fprintf(s.Stdout, "It is not running: this host has no systemd. Let your service manager run it, or run:\n\n"+
+			"  runuser -u %s -- printq serve --config %s\n", s.Installed.User, s.Installed.Config)
 		return err
 	}
 	return s.start(ctx)
@@ -108,13 +108,13 @@ func (s *setup) run(ctx context.Context) error {
 // checkHost checks that the package is installed and that this user may set it up.
 func (s *setup) checkHost(ctx context.Context) (err error) {
 	const install = "install the deb or rpm package first; without a package, use printq serve"
-	if s.owner, err = account.Lookup(s.installed.user); err != nil {
+	if s.owner, err = account.Lookup(s.Installed.User); err != nil {
 		return fmt.Errorf("%w: %s", err, install)
 	}
 	if !s.owner.Usable() {
 		return errors.New("printq setup needs root: run it with sudo")
 	}
-	if service := s.installed.service; service.Managed() {
+	if service := s.Installed.Service; service.Managed() {
 		if err := service.Check(ctx); err != nil {
 			return fmt.Errorf("the service is not installed (%w): %s", err, install)
 		}
@@ -132,11 +132,11 @@ func (s *setup) plan() ([]byte, error) {
 		return nil, err
 	}
 	if err := m.Publish(s.address); err != nil {
-		return nil, usage("%v", err)
+		return nil, Usage("%v", err)
 	}
 	trial := *m
 	if _, err := trial.DryRun(); err != nil {
-		return nil, usage("%s: %v", s.file.Path, err)
+		return nil, Usage("%s: %v", s.file.Path, err)
 	}
 	added := map[string]string{}
 	for key, value := range map[string]string{
@@ -147,7 +147,7 @@ func (s *setup) plan() ([]byte, error) {
 		case written == nil:
 			added[key] = value
 		case written == "":
-			return nil, usage("%s: %s is empty: give it a value, or delete the line", s.file.Path, key)
+			return nil, Usage("%s: %s is empty: give it a value, or delete the line", s.file.Path, key)
 		}
 	}
 	return s.file.Extended("Added by printq setup.", added)
@@ -155,24 +155,24 @@ func (s *setup) plan() ([]byte, error) {
 
 // readSettings reads what the administrator has written. The environment does not count: the service has another one.
 func (s *setup) readSettings() (err error) {
-	if s.file, err = config.Read(s.installed.config); errors.Is(err, fs.ErrNotExist) {
-		s.file = &config.File{Path: s.installed.config}
+	if s.file, err = config.Read(s.Installed.Config); errors.Is(err, fs.ErrNotExist) {
+		s.file = &config.File{Path: s.Installed.Config}
 	} else if err != nil {
 		return asUsage(err)
 	}
-	f, err := serveSettings(s.file, noEnvironment)
+	f, err := serveSettings(s.file, NoEnvironment)
 	if err != nil {
 		return err
 	}
 	if f.ID != 0 || len(f.Members) > 0 || f.Join != nil {
-		return usage("%s has id, cluster or join: delete these keys, or start the member that they describe with systemctl enable --now printq", s.file.Path)
+		return Usage("%s has id, cluster or join: delete these keys, or start the member that they describe with systemctl enable --now printq", s.file.Path)
 	}
-	f.Join, f.Spare, f.Dir = s.member.Join, f.Spare || s.spare, cmp.Or(f.Dir, s.installed.data)
+	f.Join, f.Spare, f.Dir = s.member.Join, f.Spare || s.spare, cmp.Or(f.Dir, s.Installed.Data)
 	if !filepath.IsAbs(f.Dir) {
-		return usage("%s: data must be an absolute path, got %q", s.file.Path, f.Dir)
+		return Usage("%s: data must be an absolute path, got %q", s.file.Path, f.Dir)
 	}
 	s.member = f.Config
-	_, err = f.log.logger(s.stderr)
+	_, err = f.log.logger(s.Stderr)
 	return err
 }
 
@@ -208,35 +208,35 @@ func (s *setup) enroll(ctx context.Context) (err error) {
 // start starts the service, and says what to do next.
 func (s *setup) start(ctx context.Context) error {
 	began := time.Now()
-	err := s.installed.service.Start(ctx)
+	err := s.Installed.Service.Start(ctx)
 	var v *api.Cluster
 	if err == nil {
 		v, err = s.await(ctx)
 	}
 	if err != nil {
-		for line := range strings.Lines(s.installed.service.Journal(ctx, began)) {
-			fmt.Fprintln(s.stderr, "  "+printable(strings.TrimSpace(line)))
+		for line := range strings.Lines(s.Installed.Service.Journal(ctx, began)) {
+			fmt.Fprintln(s.Stderr, "  "+Printable(strings.TrimSpace(line)))
 		}
 		return fmt.Errorf("the member is set up, but does not work: %w. See journalctl -u printq, remove the cause, and run systemctl restart printq", err)
 	}
-	_, err = fmt.Fprintf(s.stdout, "It is running, and clients reach it at https://%s/.\n\n%s\n", cmp.Or(s.member.AdvertiseHTTP, s.member.HTTP), nextStep(v))
+	_, err = fmt.Fprintf(s.Stdout, "It is running, and clients reach it at https://%s/.\n\n%s\n", cmp.Or(s.member.AdvertiseHTTP, s.member.HTTP), nextStep(v))
 	return err
 }
 
 // await waits until the member knows a leader.
 func (s *setup) await(ctx context.Context) (*api.Cluster, error) {
-	cl, err := client.New(s.member.Dir, s.flags.timeout)
+	cl, err := client.New(s.member.Dir, s.Flags.Timeout)
 	if err != nil {
 		return nil, err
 	}
 	defer cl.CloseIdle()
-	for deadline := time.Now().Add(s.flags.timeout); ; time.Sleep(100 * time.Millisecond) {
+	for deadline := time.Now().Add(s.Flags.Timeout); ; time.Sleep(100 * time.Millisecond) {
 		v, err := cl.Cluster(ctx)
 		if err != nil || v.Leader != 0 {
 			return v, err
 		}
 		if time.Now().After(deadline) {
-			return nil, fmt.Errorf("it has found no leader within %v: the members must reach each other at their peer ports", s.flags.timeout)
+			return nil, fmt.Errorf("it has found no leader within %v: the members must reach each other at their peer ports", s.Flags.Timeout)
 		}
 	}
 }

@@ -21,7 +21,7 @@ import (
 
 // A testHost is an installed package whose service runs in this process.
 type testHost struct {
-	*installation
+	*Installation
 	t        *testing.T
 	http     string
 	noSystem bool  // there is no systemd
@@ -45,8 +45,8 @@ func newTestHost(t *testing.T) *testHost {
 	for _, name := range []string{"HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME"} {
 		t.Setenv(name, dir)
 	}
-	h.installation = &installation{config: filepath.Join(dir, "printq.toml"), data: filepath.Join(dir, "data"), user: me.Username, service: h}
-	writeFile(t, h.config, fmt.Sprintf("# Ours.\r\nhttp = %q\r\npeer = %q\r\nlow-disk = 1 # small", h.http, addrs[1]))
+	h.Installation = &Installation{Config: filepath.Join(dir, "printq.toml"), Data: filepath.Join(dir, "data"), User: me.Username, Service: h}
+	writeFile(t, h.Config, fmt.Sprintf("# Ours.\r\nhttp = %q\r\npeer = %q\r\nlow-disk = 1 # small", h.http, addrs[1]))
 	return h
 }
 
@@ -56,7 +56,7 @@ func (h *testHost) Journal(context.Context, time.Time) string { return "the caus
 
 func (h *testHost) Start(context.Context) error {
 	if h.broken == nil {
-		h.serve("--config", h.config)
+		h.serve("--config", h.Config)
 	}
 	return h.broken
 }
@@ -64,8 +64,8 @@ func (h *testHost) Start(context.Context) error {
 func (h *testHost) serve(args ...string) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan int)
-	a := &app{stdout: io.Discard, stderr: h.t.Output(), getenv: noEnvironment}
-	go func() { ended <- a.run(ctx, append([]string{"serve"}, args...)) }()
+	a := &App{Stdout: io.Discard, Stderr: h.t.Output(), Getenv: NoEnvironment}
+	go func() { ended <- run(ctx, a, append([]string{"serve"}, args...)) }()
 	h.stop = func() {
 		cancel()
 		h.stop = func() {}
@@ -79,15 +79,15 @@ func (h *testHost) serve(args ...string) {
 func (h *testHost) expect(line string, code int, part string) string {
 	h.t.Helper()
 	var out bytes.Buffer
-	a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &out, getenv: noEnvironment, installed: h.installation}
-	if got := a.run(h.t.Context(), split(line)); got != code || !strings.Contains(out.String(), part) {
+	a := &App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: NoEnvironment, Installed: h.Installation}
+	if got := run(h.t.Context(), a, split(line)); got != code || !strings.Contains(out.String(), part) {
 		h.t.Fatalf("%s: exit %d, want %d and %q in:\n%s", line, got, code, part, &out)
 	}
 	return out.String()
 }
 
 func (h *testHost) configText() string {
-	text, err := os.ReadFile(h.config)
+	text, err := os.ReadFile(h.Config)
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -97,18 +97,18 @@ func (h *testHost) configText() string {
 func TestSetup(t *testing.T) {
 	first, second, third := newTestHost(t), newTestHost(t), newTestHost(t)
 	first.expect("setup", 0, "1 of the 3 members")
-	if text := first.configText(); !strings.HasPrefix(text, "# Ours.\n") || !strings.Contains(text, "low-disk = 1 # small\n") || !strings.Contains(text, first.data) {
+	if text := first.configText(); !strings.HasPrefix(text, "# Ours.\n") || !strings.Contains(text, "low-disk = 1 # small\n") || !strings.Contains(text, first.Data) {
 		t.Error(text)
 	}
 	first.expect("whoami", 0, "administrator")
-	first.expect("whoami --timeout 1ms --server 127.0.0.1:1", exitNoQuorum, "127.0.0.1:1")
-	first.expect("config check "+first.config, 0, "is valid")
-	first.expect("setup", exitRefused, "member 1 already")
+	first.expect("whoami --timeout 1ms --server 127.0.0.1:1", ExitNoQuorum, "127.0.0.1:1")
+	first.expect("config check "+first.Config, 0, "is valid")
+	first.expect("setup", ExitRefused, "member 1 already")
 
 	invitation := regexp.MustCompile(`pqjoin1\w+`).FindString(first.expect("member add", 0, "serve --join"))
 	second.expect("setup --join "+invitation, 0, "This host is member 2")
 	second.expect("member list", 0, first.http)
-	_ = filepath.WalkDir(filepath.Dir(second.config), func(path string, _ fs.DirEntry, _ error) error {
+	_ = filepath.WalkDir(filepath.Dir(second.Config), func(path string, _ fs.DirEntry, _ error) error {
 		if content, _ := os.ReadFile(path); bytes.Contains(content, []byte(invitation)) {
 			t.Errorf("%s has the invitation", path)
 		}
@@ -116,7 +116,7 @@ func TestSetup(t *testing.T) {
 	})
 
 	before := third.configText()
-	third.expect("setup --join "+invitation, exitRefused, "invitation")
+	third.expect("setup --join "+invitation, ExitRefused, "invitation")
 	if third.configText() != before {
 		t.Errorf("a failed setup has left %s", third.configText())
 	}
@@ -124,15 +124,15 @@ func TestSetup(t *testing.T) {
 	third.expect("setup --join "+invitation, 0, "printq printer set")
 
 	first.stop()
-	first.serve("--data", first.data)
+	first.serve("--data", first.Data)
 	first.expect("whoami --server "+first.http, 0, "from")
 
 	// A member that has lost its disk must not found a second cluster.
 	first.stop()
-	if err := os.RemoveAll(first.data); err != nil {
+	if err := os.RemoveAll(first.Data); err != nil {
 		t.Fatal(err)
 	}
-	first.expect("serve --config "+first.config, exitUsage, "member replace")
+	first.expect("serve --config "+first.Config, ExitUsage, "member replace")
 }
 
 func TestSetupProblems(t *testing.T) {
@@ -143,14 +143,14 @@ func TestSetupProblems(t *testing.T) {
 		code    int
 		want    string
 	}{
-		{"no package", func(h *testHost) { h.user = "no-such-user" }, "setup", exitError, "install the deb or rpm"},
+		{"no package", func(h *testHost) { h.User = "no-such-user" }, "setup", ExitError, "install the deb or rpm"},
 		{"no systemd", func(h *testHost) { h.noSystem = true }, "setup", 0, "-- printq serve --config"},
-		{"failed start", func(h *testHost) { h.broken = errors.New("failed") }, "setup", exitError, "the cause"},
-		{"empty invitation", func(*testHost) {}, "setup --join=", exitUsage, "pqjoin1"},
-		{"port", func(*testHost) {}, "setup --address 127.0.0.1:8631", exitUsage, "without a port"},
-		{"unknown key", func(h *testHost) { writeFile(h.t, h.config, "zones = 'a'") }, "setup", exitUsage, `"zone"`},
-		{"founder", func(h *testHost) { writeFile(h.t, h.config, "id = 2") }, "setup", exitUsage, "has id, cluster or join"},
-		{"relative", func(h *testHost) { writeFile(h.t, h.config, "data = 'd'") }, "setup", exitUsage, "absolute"},
+		{"failed start", func(h *testHost) { h.broken = errors.New("failed") }, "setup", ExitError, "the cause"},
+		{"empty invitation", func(*testHost) {}, "setup --join=", ExitUsage, "pqjoin1"},
+		{"port", func(*testHost) {}, "setup --address 127.0.0.1:8631", ExitUsage, "without a port"},
+		{"unknown key", func(h *testHost) { writeFile(h.t, h.Config, "zones = 'a'") }, "setup", ExitUsage, `"zone"`},
+		{"founder", func(h *testHost) { writeFile(h.t, h.Config, "id = 2") }, "setup", ExitUsage, "has id, cluster or join"},
+		{"relative", func(h *testHost) { writeFile(h.t, h.Config, "data = 'd'") }, "setup", ExitUsage, "absolute"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			h := newTestHost(t)

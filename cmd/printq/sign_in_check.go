@@ -21,7 +21,7 @@ import (
 	"printq/internal/connect"
 )
 
-func (a *app) newSignInCmd() *cobra.Command {
+func SignInCmd(a *App) *cobra.Command {
 	var body api.CheckSignIn
 	check := &cobra.Command{
 		Use: "check [NAME]", Short: "Check the set-up, and show the roles that a person would get",
@@ -40,14 +40,14 @@ The exit code is 1 if a step fails, or if members disagree about the person. A w
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			body.Name = strings.Join(args, "")
-			checks, err := a.checkMembers(c.Context(), body)
+			checks, err := checkMembers(c.Context(), a, body)
 			if err != nil {
 				return err
 			}
-			if a.flags.output == "table" {
-				err = a.printChecks(checks)
+			if a.Flags.Output == "table" {
+				err = printChecks(a, checks)
 			} else {
-				err = printList(a, checks, nil)
+				err = PrintList(a, checks, nil)
 			}
 			return cmp.Or(err, verdictOn(checks))
 		},
@@ -72,8 +72,8 @@ type memberCheck struct {
 
 // checkMembers has every member check its set-up. It asks the servers in --server first, which may be reachable where the
 // members' own addresses are not. It fails if no member answers.
-func (a *app) checkMembers(ctx context.Context, body api.CheckSignIn) ([]memberCheck, error) {
-	c, err := a.client()
+func checkMembers(ctx context.Context, a *App, body api.CheckSignIn) ([]memberCheck, error) {
+	c, err := a.Client()
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +89,7 @@ func (a *app) checkMembers(ctx context.Context, body api.CheckSignIn) ([]memberC
 		if i := slices.IndexFunc(named, func(n memberCheck) bool { return n.Member == m.ID }); i >= 0 {
 			return named[i]
 		}
-		check := a.checkAt(ctx, connect.MemberAddr(m.HTTP, m.Peer), body)
+		check := checkAt(ctx, a, connect.MemberAddr(m.HTTP, m.Peer), body)
 		if check.err == nil && check.Member != m.ID {
 			check.err = fmt.Errorf("member %d answers at its address", check.Member)
 		}
@@ -116,11 +116,11 @@ func inParallel[T any](list []T, check func(T) memberCheck) []memberCheck {
 }
 
 // checkAt checks the member that has announced an address.
-func (a *app) checkAt(ctx context.Context, addr string, body api.CheckSignIn) memberCheck {
+func checkAt(ctx context.Context, a *App, addr string, body api.CheckSignIn) memberCheck {
 	if addr == "" {
 		return memberCheck{err: errors.New("it has not announced its address yet")}
 	}
-	c, err := a.clientFor(addr)
+	c, err := a.ClientFor(addr)
 	if err != nil {
 		return memberCheck{err: err}
 	}
@@ -164,5 +164,5 @@ func whyUnchecked(err error) string {
 	case p != nil && p.Type == api.ProblemNoRoute:
 		return "its printq is too old for a directory: upgrade it"
 	}
-	return oneLine(err)
+	return OneLine(err)
 }

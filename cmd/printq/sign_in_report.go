@@ -14,7 +14,7 @@ import (
 )
 
 // printChecks prints what the members have found: once for all that say the same.
-func (a *app) printChecks(checks []memberCheck) error {
+func printChecks(a *App, checks []memberCheck) error {
 	var out strings.Builder
 	for i, alike := range groupChecks(checks, reportOf) {
 		if i > 0 {
@@ -28,14 +28,14 @@ func (a *app) printChecks(checks []memberCheck) error {
 	if kinds := groupChecks(answered(checks), reportOf); len(kinds) > 1 {
 		fmt.Fprintf(&out, "\nthe results differ between %s\n", between(kinds))
 	}
-	_, err := io.WriteString(a.stdout, out.String())
+	_, err := io.WriteString(a.Stdout, out.String())
 	return err
 }
 
 // reportOf returns the lines about one member.
 func reportOf(c memberCheck) string {
 	if c.SignInCheck == nil {
-		return "not checked: " + printable(c.Unchecked) + "\n"
+		return "not checked: " + Printable(c.Unchecked) + "\n"
 	}
 	var text strings.Builder
 	for _, step := range c.Steps {
@@ -49,11 +49,11 @@ func reportOf(c memberCheck) string {
 		if step.Detail != "" {
 			line += ": " + step.Detail
 		}
-		fmt.Fprintf(&text, "%s  %s\n", verdict, printable(line))
+		fmt.Fprintf(&text, "%s  %s\n", verdict, Printable(line))
 	}
 	if c.Person != nil {
 		text.WriteString("\n")
-		w := newTabWriter(&text)
+		w := NewTabWriter(&text)
 		writeProspect(w, *c.Person, c.AllGroups)
 		_ = w.Flush() // cannot fail: memory
 	}
@@ -62,16 +62,16 @@ func reportOf(c memberCheck) string {
 
 // writeProspect writes what a sign-in would make of a person.
 func writeProspect(w io.Writer, p api.Person, all []string) {
-	fact(w, "id", p.ID)
-	fact(w, "name", p.Name)
-	fact(w, "user", p.Login)
+	Fact(w, "id", p.ID)
+	Fact(w, "name", p.Name)
+	Fact(w, "user", p.Login)
 	if p.Blocked || p.Disabled {
-		fact(w, "state", personState(&p))
+		Fact(w, "state", personState(&p))
 	}
 	with, other := splitGroups(p.Groups, all)
 	facts(w, "groups with roles", with)
 	facts(w, "other groups", other)
-	fact(w, "roles", orDash(strings.Join(p.Roles, " ")))
+	Fact(w, "roles", OrDash(strings.Join(p.Roles, " ")))
 }
 
 // splitGroups sorts a person's groups by whether they have a role. all has both the cn and the DN of each, and granted the names to

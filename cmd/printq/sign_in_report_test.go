@@ -17,7 +17,7 @@ func TestMembersDisagreeAboutPerson(t *testing.T) {
 	}
 	checks := []memberCheck{found(1, "person:a"), {Member: 2, Unchecked: "it does not answer"}, found(3, "person:a"), found(4, "person:b")}
 	var out strings.Builder
-	if err := (&app{stdout: &out}).printChecks(checks); err != nil {
+	if err := printChecks(&App{Stdout: &out}, checks); err != nil {
 		t.Fatal(err)
 	}
 	const first = `members 1, 3:
@@ -37,7 +37,7 @@ member 4:
 	if !strings.HasPrefix(out.String(), first) || !strings.HasSuffix(out.String(), "the results differ between members 1, 3 and member 4\n") {
 		t.Errorf("got:\n%s", &out)
 	}
-	if err := verdictOn(checks); exitCode(err) != exitError {
+	if err := verdictOn(checks); ExitCode(err) != ExitError {
 		t.Errorf("with member 4: %v", err)
 	}
 	if err := verdictOn(checks[:3]); err != nil {

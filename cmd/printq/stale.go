@@ -18,18 +18,18 @@ var readingCommands = []string{
 	"token list", "group list", "person list", "person show", "whoami", "ca", "status", "member list", "log",
 }
 
-// addStaleFlag gives --stale to the reading commands among c and those below it.
-func (f *globalFlags) addStaleFlag(c *cobra.Command) {
+// AddStaleFlag gives --stale to the reading commands among c and those below it.
+func (f *GlobalFlags) AddStaleFlag(c *cobra.Command) {
 	if slices.Contains(readingCommands, strings.TrimPrefix(c.CommandPath(), "printq ")) {
 		c.Flags().BoolVar(&f.stale, "stale", false, "show what one server knows, even if the cluster has no quorum")
 	}
 	for _, sub := range c.Commands() {
-		f.addStaleFlag(sub)
+		f.AddStaleFlag(sub)
 	}
 }
 
 // suggestStale adds --stale to the error of a command that it would have helped.
-func (f *globalFlags) suggestStale(c *cobra.Command, err error) error {
+func (f *GlobalFlags) suggestStale(c *cobra.Command, err error) error {
 	p, ok := errors.AsType[*api.Problem](err)
 	if !ok || p.Type != api.ProblemNoQuorum || f.stale || c.Flags().Lookup("stale") == nil {
 		return err

@@ -35,7 +35,7 @@ type view struct {
 
 const maxWaiting = 1000
 
-func (a *app) newStatusCmd() *cobra.Command {
+func StatusCmd(a *App) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
 		Use: "status", Short: "Show alarms, members, stopped printers, jobs in doubt and waiting jobs",
@@ -45,15 +45,15 @@ fit on a screen is summed up by cause.
 Name all servers in --server or PRINTQ_SERVER, so that each one reports its own alarms. The command works without a
 quorum. The reserve is how many more members may fail. LAG is how many log entries a member is behind.`,
 		Example: "  printq status --server a:8631,b:8631,c:8631", Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			s, err := readStatus(ctx, c)
 			if err != nil {
 				return err
 			}
-			if a.flags.output != "table" {
-				return printOne(a, s, nil)
+			if a.Flags.Output != "table" {
+				return PrintOne(a, s, nil)
 			}
-			return a.printStatus(s, all)
+			return printStatus(a, s, all)
 		}),
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "list every alarm and stopped printer, and up to 1000 waiting jobs")
@@ -143,7 +143,7 @@ func (s *status) completeMembers() {
 
 // readWork reads the printers and the waiting jobs.
 func (s *status) readWork(ctx context.Context, c *client.Client) (err error) {
-	if s.Waiting, err = listJobs(ctx, c, url.Values{"state": {"pending,held,stopped"}, "consistency": {"stale"}}, maxWaiting); err != nil {
+	if s.Waiting, err = ListJobs(ctx, c, url.Values{"state": {"pending,held,stopped"}, "consistency": {"stale"}}, maxWaiting); err != nil {
 		return err
 	}
 	var printers api.Printers
@@ -155,7 +155,7 @@ func (s *status) readWork(ctx context.Context, c *client.Client) (err error) {
 	candidates := s.Waiting
 	if len(s.Waiting) == maxWaiting && slices.ContainsFunc(s.printers, func(p api.Printer) bool { return p.Held > 0 }) {
 		// A job in doubt may be older than all of those.
-		if candidates, err = listJobs(ctx, c, url.Values{"state": {"held"}, "consistency": {"stale"}}, 10*maxWaiting); err != nil {
+		if candidates, err = ListJobs(ctx, c, url.Values{"state": {"held"}, "consistency": {"stale"}}, 10*maxWaiting); err != nil {
 			return err
 		}
 	}
@@ -173,10 +173,10 @@ func isStopped(p *api.Printer) bool {
 }
 
 // memberColumns are the columns of the members, as the member that answered sees them.
-func memberColumns(v *api.Cluster) []column[api.Member] {
-	return []column[api.Member]{
-		{"ID", func(m *api.Member) any { return m.ID }},
-		{"ROLE", func(m *api.Member) any {
+func memberColumns(v *api.Cluster) []Column[api.Member] {
+	return []Column[api.Member]{
+		{Name: "ID", Value: func(m *api.Member) any { return m.ID }},
+		{Name: "ROLE", Value: func(m *api.Member) any {
 			role := "learner"
 			switch {
 			case m.Leaving:
@@ -190,7 +190,7 @@ func memberColumns(v *api.Cluster) []column[api.Member] {
 			}
 			return role + replacing(m.Replaces)
 		}},
-		{"CONNECTED", func(m *api.Member) any {
+		{Name: "CONNECTED", Value: func(m *api.Member) any {
 			switch {
 			case m.CutOff:
 				return "cut off"
@@ -201,13 +201,13 @@ func memberColumns(v *api.Cluster) []column[api.Member] {
 			}
 			return "no"
 		}},
-		{"LAG", func(m *api.Member) any {
+		{Name: "LAG", Value: func(m *api.Member) any {
 			if m.Lag < 0 {
 				return "?"
 			}
 			return m.Lag
 		}},
-		{"HTTP", func(m *api.Member) any { return m.HTTP }},
-		{"PEER", func(m *api.Member) any { return m.Peer }},
+		{Name: "HTTP", Value: func(m *api.Member) any { return m.HTTP }},
+		{Name: "PEER", Value: func(m *api.Member) any { return m.Peer }},
 	}
 }

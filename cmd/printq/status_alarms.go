@@ -74,7 +74,7 @@ func (s *status) serverAlarms() (list []string) {
 		case errors.Is(v.err, client.ErrNoServer) && allUp:
 			list = append(list, v.server+" does not answer, though all members are up: if it was replaced or removed, take it out of --server or PRINTQ_SERVER")
 		case v.err != nil:
-			list = append(list, fmt.Sprintf("%s: %s", v.server, oneLine(v.err)))
+			list = append(list, fmt.Sprintf("%s: %s", v.server, OneLine(v.err)))
 		}
 	}
 	return list
@@ -120,5 +120,5 @@ func membersNamed(ids []uint64) string {
 	if len(ids) == 1 {
 		return "member " + names[0]
 	}
-	return "members " + firstNames(names, len(names))
+	return "members " + FirstNames(names, len(names))
 }

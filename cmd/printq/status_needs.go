@@ -30,15 +30,15 @@ func (s *status) workAlarms() (list []string) {
 		}
 	}
 	if g := groups[queue.NeedStopped]; g.jobs > 0 {
-		list = append(list, fmt.Sprintf("%s stopped with %s waiting", counted(len(g.printers), "printer"), counted(g.jobs, "job")))
+		list = append(list, fmt.Sprintf("%s stopped with %s waiting", Counted(len(g.printers), "printer"), Counted(g.jobs, "job")))
 	}
 	if n := max(groups[queue.NeedInDoubt].jobs, s.heldInDoubt()); n > 0 {
-		list = append(list, counted(n, "job")+" in doubt: somebody has to look at the paper")
+		list = append(list, Counted(n, "job")+" in doubt: somebody has to look at the paper")
 	}
 	for _, cause := range causes {
 		g := groups[cause]
 		list = append(list, fmt.Sprintf("%s %s, at %s: printq job show %d says what to do",
-			counted(g.jobs, "job"), cmp.Or(needWords[cause], string(cause)), g.names(), first[cause]))
+			Counted(g.jobs, "job"), cmp.Or(needWords[cause], string(cause)), g.names(), first[cause]))
 	}
 	return list
 }

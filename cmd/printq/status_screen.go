@@ -20,7 +20,7 @@ const screenRows, screenColumns = 24, 100
 const namesShown = 3
 
 // printStatus prints as much detail as fits on the screen, or all of it.
-func (a *app) printStatus(s *status, all bool) error {
+func printStatus(a *App, s *status, all bool) error {
 	limit := screenRows
 	if all {
 		limit = math.MaxInt / 2
@@ -30,7 +30,7 @@ func (a *app) printStatus(s *status, all bool) error {
 		limit--
 		text = s.render(limit)
 	}
-	_, err := io.WriteString(a.stdout, text)
+	_, err := io.WriteString(a.Stdout, text)
 	return err
 }
 
@@ -44,15 +44,15 @@ func rows(text string) (n int) {
 // render returns the status, with what needs attention first. A section with more than limit entries is summed up.
 func (s *status) render(limit int) string {
 	var b strings.Builder // which cannot fail
-	a := &app{stdout: &b}
-	a.flags.output = "table"
-	_ = printOne(a, nil, func(w io.Writer) { s.facts(w, limit) })
+	a := &App{Stdout: &b}
+	a.Flags.Output = "table"
+	_ = PrintOne(a, nil, func(w io.Writer) { s.facts(w, limit) })
 	section := func(title string, lines []string) {
 		if len(lines) > 0 {
 			fmt.Fprintf(&b, "\n%s:\n", title)
 		}
 		for _, line := range lines {
-			fmt.Fprintln(&b, printable(line))
+			fmt.Fprintln(&b, Printable(line))
 		}
 	}
 	if len(s.Stopped) <= max(limit, namesShown) {
@@ -60,47 +60,47 @@ func (s *status) render(limit int) string {
 	} else {
 		section("Stopped printers (printq printers lists them)", atMost(stoppedByCause(s.Stopped), limit+1, "other causes"))
 	}
-	section("Redirected printers", atMost(redirectLines(s.printers), limit, "more: printq printers"))
+	section("Redirected printers", atMost(RedirectLines(s.printers), limit, "more: printq printers"))
 	section("Jobs in doubt", atMost(eachLine(s.InDoubt, doubtLine), limit, "more: printq jobs --state held"))
 	if len(s.Waiting) > max(limit, namesShown) {
 		section("Waiting jobs (printq jobs --state pending,held,stopped lists them)", s.waitingByCause())
 	} else if len(s.Waiting) > 0 {
 		fmt.Fprintln(&b, "\nWaiting jobs:")
-		_ = printJobs(a, s.Waiting...)
+		_ = PrintJobs(a, s.Waiting...)
 		if len(s.Waiting) == maxWaiting {
 			fmt.Fprintf(&b, "These are the newest %d: printq jobs --state pending,held,stopped --limit N lists more.\n", maxWaiting)
 		}
 	}
 	fmt.Fprintln(&b, "\nMembers:")
-	_ = a.printMembers(s.Cluster)
+	_ = printMembers(a, s.Cluster)
 	return b.String()
 }
 
 func (s *status) facts(w io.Writer, limit int) {
 	v := s.Cluster
 	for _, text := range atMost(s.alarms(true), limit+3, "more: printq status --all") {
-		fact(w, "ALARM", text)
+		Fact(w, "ALARM", text)
 	}
 	if len(s.Alarms) == 0 {
-		fact(w, "alarms", "none")
+		Fact(w, "alarms", "none")
 	}
 	if v.OthersLeader != 0 {
-		fact(w, "leader", fmt.Sprintf("member %d, according to member %d, whose printers and jobs may be out of date", v.OthersLeader, v.ID))
+		Fact(w, "leader", fmt.Sprintf("member %d, according to member %d, whose printers and jobs may be out of date", v.OthersLeader, v.ID))
 	} else {
-		fact(w, "leader", leader(v))
+		Fact(w, "leader", leader(v))
 	}
-	fact(w, "reserve", s.reserve())
-	fact(w, "backup", backupAge(v.Backup, time.Now()))
+	Fact(w, "reserve", s.reserve())
+	Fact(w, "backup", backupAge(v.Backup, time.Now()))
 	if !v.OldestWaiting.IsZero() {
-		fact(w, "waiting", "the oldest job came "+ago(time.Since(v.OldestWaiting)))
+		Fact(w, "waiting", "the oldest job came "+ago(time.Since(v.OldestWaiting)))
 	}
 	if v.VersionHeld {
-		fact(w, "version", clusterVersion(v))
+		Fact(w, "version", clusterVersion(v))
 	}
 	if limit > 1 { // the last resort, since nobody needs these to mend anything
-		fact(w, "cluster", v.Cluster)
-		fact(w, "log", fmt.Sprintf("line %d, hash %s", v.Seq, orDash(v.Chain)))
-		fact(w, "applied", fmt.Sprintf("%d of %d entries, term %d", v.Applied, v.Commit, v.Term))
+		Fact(w, "cluster", v.Cluster)
+		Fact(w, "log", fmt.Sprintf("line %d, hash %s", v.Seq, OrDash(v.Chain)))
+		Fact(w, "applied", fmt.Sprintf("%d of %d entries, term %d", v.Applied, v.Commit, v.Term))
 	}
 }
 
@@ -130,10 +130,10 @@ func (s *status) reserve() string {
 	return fmt.Sprintf("%d more may fail, and printing goes on", v.Tolerates)
 }
 
-func stoppedLine(p *api.Printer) string { return p.Name + ": " + printerWhy(p) }
+func stoppedLine(p *api.Printer) string { return p.Name + ": " + PrinterWhy(p) }
 
 func doubtLine(j *api.Job) string {
-	return fmt.Sprintf("job %d on %s: %s", j.ID, cmp.Or(j.PrintsAt, j.Printer), doubt(j))
+	return fmt.Sprintf("job %d on %s: %s", j.ID, cmp.Or(j.PrintsAt, j.Printer), Doubt(j))
 }
 
 func eachLine[T any](list []T, line func(*T) string) (lines []string) {
@@ -164,7 +164,7 @@ func (g *group) add(p *api.Printer, jobs int) {
 // names returns the first names, of the printers at which most jobs wait.
 func (g *group) names() string {
 	slices.SortStableFunc(g.printers, func(a, b *api.Printer) int { return b.Pending + b.Stopped - a.Pending - a.Stopped })
-	return firstNames(eachLine(g.printers, func(p **api.Printer) string { return (*p).Name }), namesShown)
+	return FirstNames(eachLine(g.printers, func(p **api.Printer) string { return (*p).Name }), namesShown)
 }
 
 // stoppedByCause returns a line for each reason of stopped printers, first the one that holds up most jobs.
@@ -190,7 +190,7 @@ func stoppedByCause(printers []api.Printer) []string {
 // cause returns the words with which the explanations of all printers begin, or else the keyword of their reason.
 func (g *group) cause() string {
 	gist := func(p *api.Printer) string {
-		why := stoppedWhy(p)
+		why := StoppedWhy(p)
 		return why[:strings.IndexAny(why+":", ":;")]
 	}
 	first := g.printers[0]

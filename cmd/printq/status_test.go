@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -12,11 +14,11 @@ import (
 
 // A hospital with 200 printers off and 10,000 jobs waiting, and other trouble besides.
 func TestStatusFitsOnAScreen(t *testing.T) {
-	f := newFakeServer("a")
-	defer f.http.Close()
-	answer := func(route string, v any) {
-		body, _ := json.Marshal(v)
-		f.answer("GET "+route, fakeAnswer{200, "", string(body)})
+	mux := http.NewServeMux()
+	server := httptest.NewServer(mux)
+	defer server.Close()
+	answer := func(path string, v any) {
+		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(v) })
 	}
 	cluster := api.Cluster{ID: 1, Leader: 1, Tolerates: 1}
 	for id := range uint64(3) {
@@ -31,13 +33,19 @@ func TestStatusFitsOnAScreen(t *testing.T) {
 		})
 	}
 	answer("/v1/printers", api.Printers{Printers: printers})
+	mux.HandleFunc("GET /v1/jobs", func(w http.ResponseWriter, r *http.Request) {
+		list := api.Jobs{Jobs: make([]api.Job, maxWaiting), Cursor: "more"}
+		if r.FormValue("state") == "held" { // older than those
+			list = api.Jobs{Jobs: []api.Job{{ID: 7, Printer: "lab", State: "held", Reason: "in-doubt", InDoubt: &api.Doubt{}}}}
+		}
+		_ = json.NewEncoder(w).Encode(list)
+	})
 	status := func(args ...string) string {
-		f.forget("GET /v1/jobs")
-		answer("/v1/jobs", api.Jobs{Jobs: make([]api.Job, maxWaiting), Cursor: "more"})
-		answer("/v1/jobs", api.Jobs{Jobs: []api.Job{{ID: 7, Printer: "lab", State: "held", Reason: "in-doubt", InDoubt: &api.Doubt{}}}}) // older than those
 		var out bytes.Buffer
-		a := &app{stdin: strings.NewReader(""), stdout: &out, stderr: &out, getenv: func(string) string { return "" }}
-		if code := a.run(t.Context(), append([]string{"status", "--server", f.http.Listener.Addr().String()}, args...)); code != 0 {
+		a := &App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: NoEnvironment}
+		c := StatusCmd(a)
+		a.Flags.Register(c, a.Getenv)
+		if code := a.Run(t.Context(), c, append([]string{"--server", server.URL}, args...)); code != 0 {
 			t.Fatalf("exit %d: %s", code, &out)
 		}
 		return out.String()

@@ -26,7 +26,7 @@ type submitFlags struct {
 	durability                       string
 }
 
-func (a *app) newSubmitCmd() *cobra.Command {
+func SubmitCmd(a *App) *cobra.Command {
 	var f submitFlags
 	c := &cobra.Command{
 		Use:   "submit FILE... -p PRINTER",
@@ -39,15 +39,15 @@ An option is carried out, refused, or named in a warning on standard error. Some
 --wait shows them, and printq render shows them beforehand.
 
 Options, as in -O media=Letter -O landscape:
-` + optionHelp(),
+` + OptionHelp(),
 		Example: `  printq submit report.pdf -p office
   printq submit label1.zpl label2.zpl -p labels --copies 2 --priority 90
   make-invoice | printq submit - -p office --name invoice-17 --key invoice-17 --wait=5m`,
 		Args: cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, files []string) error { return a.submit(c.Context(), f, files) },
+		RunE: func(c *cobra.Command, files []string) error { return submit(c.Context(), a, f, files) },
 	}
 	p := c.Flags()
-	p.StringVarP(&f.printer, "printer", "p", a.getenv("PRINTQ_PRINTER"), "print on `PRINTER` (environment: PRINTQ_PRINTER)")
+	p.StringVarP(&f.printer, "printer", "p", a.Getenv("PRINTQ_PRINTER"), "print on `PRINTER` (environment: PRINTQ_PRINTER)")
 	p.IntVarP(&f.copies, "copies", "n", 1, "print `N` copies, collated unless -O collate=false")
 	p.IntVar(&f.priority, "priority", 50, "priority `N`, from 1 to 100; higher prints first")
 	p.StringArrayVarP(&f.typed, "option", "O", nil, "set a print option: `NAME=VALUE`; repeatable")
@@ -57,7 +57,7 @@ Options, as in -O media=Letter -O landscape:
 	p.Lookup("wait").NoOptDefVal = forever
 	p.StringVar(&f.durability, "durability", "", "succeed when `MEMBERS` have the job: majority, zones or all (default the printer's setting)")
 	p.StringVar(&f.name, "name", "", "name the job `NAME` (default the name of the file)")
-	p.StringVar(&f.user, "user", a.getenv("USER"), "print for `USER`")
+	p.StringVar(&f.user, "user", a.Getenv("USER"), "print for `USER`")
 	p.StringVar(&f.format, "format", "", "media `TYPE` of the document, such as application/pdf (default detected)")
 	p.StringVar(&f.key, "key", "", "idempotency `KEY`: repeating the command with the same key prints once (default random)")
 	return c
@@ -72,19 +72,19 @@ func (f *submitFlags) check(files []string) (err error) {
 	}
 	switch {
 	case f.printer == "":
-		return usage("no printer given: use -p PRINTER; printq printers lists them")
+		return Usage("no printer given: use -p PRINTER; printq printers lists them")
 	case f.key != "" && len(files) > 1:
-		return usage("--key needs exactly one file: submit the files one by one, or leave --key out")
+		return Usage("--key needs exactly one file: submit the files one by one, or leave --key out")
 	case stdin > 1:
-		return usage("- is given twice, but standard input can be read only once")
+		return Usage("- is given twice, but standard input can be read only once")
 	case f.copies < 1:
-		return usage("--copies must be at least 1, got %d", f.copies)
+		return Usage("--copies must be at least 1, got %d", f.copies)
 	case f.priority < 1 || f.priority > 100:
-		return usage("--priority must be 1 to 100, got %d", f.priority)
+		return Usage("--priority must be 1 to 100, got %d", f.priority)
 	case f.ttl < 0 || f.wait < 0:
-		return usage("--ttl and --wait must not be negative")
+		return Usage("--ttl and --wait must not be negative")
 	}
-	f.options, err = parseOptions(f.typed)
+	f.options, err = ParseOptions(f.typed)
 	return err
 }
 
@@ -106,18 +106,18 @@ func (f *submitFlags) ticket(file string) client.Ticket {
 }
 
 // submit sends the files one by one. It prints the jobs that were accepted, even if others fail.
-func (a *app) submit(ctx context.Context, f submitFlags, files []string) error {
+func submit(ctx context.Context, a *App, f submitFlags, files []string) error {
 	if err := f.check(files); err != nil {
 		return err
 	}
-	c, err := a.client()
+	c, err := a.Client()
 	if err != nil {
 		return err
 	}
 	var jobs []api.Job
 	var failed []error
 	for _, file := range files {
-		job, err := a.submitFile(ctx, c, f, file)
+		job, err := submitFile(ctx, a, c, f, file)
 		if job != nil {
 			jobs = append(jobs, *job)
 		}
@@ -129,43 +129,43 @@ func (a *app) submit(ctx context.Context, f submitFlags, files []string) error {
 		}
 	}
 	if len(jobs) > 0 {
-		if err := printJobs(a, jobs...); err != nil {
+		if err := PrintJobs(a, jobs...); err != nil {
 			return err
 		}
 	}
-	return a.reportAll(failed)
+	return reportAll(a, failed)
 }
 
 // reportAll prints each error on a line of its own. The first one decides the exit code.
-func (a *app) reportAll(failed []error) error {
+func reportAll(a *App, failed []error) error {
 	if len(failed) < 2 {
 		return errors.Join(failed...)
 	}
 	for _, err := range failed {
-		fmt.Fprintln(a.stderr, "printq: "+printable(oneLine(err)))
+		fmt.Fprintln(a.Stderr, "printq: "+Printable(OneLine(err)))
 	}
-	return &silentError{failed[0]}
+	return &SilentError{Err: failed[0]}
 }
 
-func (a *app) submitFile(ctx context.Context, c *client.Client, f submitFlags, file string) (*api.Job, error) {
-	doc, err := a.openDocument(file)
+func submitFile(ctx context.Context, a *App, c *client.Client, f submitFlags, file string) (*api.Job, error) {
+	doc, err := openDocument(a, file)
 	if err != nil {
 		return nil, err
 	}
 	defer doc.close()
-	bar := a.newBar("sending "+filepath.Base(file), doc.size)
+	bar := a.NewBar("sending "+filepath.Base(file), doc.size)
 	job, err := c.Submit(ctx, f.printer, io.NewSectionReader(shownDocument{doc.file, bar}, 0, doc.size), f.ticket(file))
-	bar.done()
+	bar.Done()
 	if err != nil {
 		return nil, err
 	}
-	a.hint("job %d is accepted", job.ID)
-	a.warn(fmt.Sprint("job ", job.ID), job.Warnings)
+	a.Hint("job %d is accepted", job.ID)
+	a.Warn(fmt.Sprint("job ", job.ID), job.Warnings)
 	for _, id := range job.MissingMembers {
-		fmt.Fprintf(a.stderr, "printq: job %d is accepted, but member %d does not have it yet: see printq status\n", job.ID, id)
+		fmt.Fprintf(a.Stderr, "printq: job %d is accepted, but member %d does not have it yet: see printq status\n", job.ID, id)
 	}
 	if f.wait == 0 {
 		return job, nil
 	}
-	return a.await(ctx, c, job, time.Duration(f.wait))
+	return await(ctx, a, c, job, time.Duration(f.wait))
 }

@@ -14,9 +14,9 @@ type document struct {
 	temp bool
 }
 
-func (a *app) openDocument(name string) (*document, error) {
+func openDocument(a *App, name string) (*document, error) {
 	if name == "-" {
-		return spool(a.stdin)
+		return spool(a.Stdin)
 	}
 	f, err := os.Open(name)
 	if err != nil {
@@ -26,7 +26,7 @@ func (a *app) openDocument(name string) (*document, error) {
 	if err == nil && !info.Mode().IsRegular() {
 		defer f.Close()
 		if info.IsDir() {
-			return nil, usage("is a directory: name the files in it")
+			return nil, Usage("is a directory: name the files in it")
 		}
 		return spool(f)
 	}
@@ -63,11 +63,11 @@ func (d *document) close() {
 // A shownDocument shows in a bar up to where it was read.
 type shownDocument struct {
 	file *os.File
-	bar  *bar
+	bar  *Bar
 }
 
 func (d shownDocument) ReadAt(p []byte, offset int64) (int, error) {
 	n, err := d.file.ReadAt(p, offset)
-	d.bar.set(offset+int64(n), "")
+	d.bar.Set(offset+int64(n), "")
 	return n, err
 }

@@ -41,28 +41,28 @@ func (w *waitTime) String() string {
 }
 
 // await follows a job to its end, and says at once when it needs a person. It returns the job as last seen, even with an error.
-func (a *app) await(ctx context.Context, c *client.Client, job *api.Job, wait time.Duration) (*api.Job, error) {
-	bar := a.newBar(fmt.Sprintf("job %d", job.ID), int64(units(job)))
-	defer bar.done()
+func await(ctx context.Context, a *App, c *client.Client, job *api.Job, wait time.Duration) (*api.Job, error) {
+	bar := a.NewBar(fmt.Sprintf("job %d", job.ID), int64(units(job)))
+	defer bar.Done()
 	limited, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	known, need := job.Warnings, ""
 	tell := func(j *api.Job) {
 		if j.NeedsPerson != need && j.NeedsPerson != "" {
-			bar.clear()
-			fmt.Fprintln(a.stderr, printable(fmt.Sprintf("printq: job %d needs a person, and --wait goes on waiting: %s", j.ID, why(j))))
+			bar.Clear()
+			fmt.Fprintln(a.Stderr, Printable(fmt.Sprintf("printq: job %d needs a person, and --wait goes on waiting: %s", j.ID, why(j))))
 		}
 		need = j.NeedsPerson
 	}
 	tell(job)
 	job, err := c.Follow(limited, job, func(j *api.Job) {
 		if !slices.Equal(j.Warnings, known) {
-			bar.clear()
-			a.warn(fmt.Sprint("job ", j.ID), j.Warnings, known...)
+			bar.Clear()
+			a.Warn(fmt.Sprint("job ", j.ID), j.Warnings, known...)
 			known = j.Warnings
 		}
 		tell(j)
-		bar.set(int64(j.Printed), why(j))
+		bar.Set(int64(j.Printed), why(j))
 	})
 	state := job.State
 	if w := why(job); w != "" {
@@ -70,11 +70,11 @@ func (a *app) await(ctx context.Context, c *client.Client, job *api.Job, wait ti
 	}
 	switch {
 	case err != nil && ctx.Err() == nil && limited.Err() != nil:
-		return job, fmt.Errorf("%w: after %v job %d is still %s", errWait, wait, job.ID, state)
+		return job, fmt.Errorf("%w: after %v job %d is still %s", ErrWait, wait, job.ID, state)
 	case err != nil:
 		return job, fmt.Errorf("job %d is accepted, but its state cannot be read: %w", job.ID, err)
 	case job.State != "completed":
-		return job, fmt.Errorf("%w: job %d is %s: see printq job events %d", errAborted, job.ID, state, job.ID)
+		return job, fmt.Errorf("%w: job %d is %s: see printq job events %d", ErrAborted, job.ID, state, job.ID)
 	}
 	return job, nil
 }

@@ -17,8 +17,8 @@ func isControl(r rune) bool {
 	return unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || r == '\u2028' || r == '\u2029'
 }
 
-// printable returns text with a replacement character for each control character, line break and invalid byte.
-func printable(text string) string {
+// Printable returns text with a replacement character for each control character, line break and invalid byte.
+func Printable(text string) string {
 	return strings.Map(func(r rune) rune {
 		if isControl(r) {
 			return utf8.RuneError
@@ -27,12 +27,12 @@ func printable(text string) string {
 	}, text)
 }
 
-// jsonOut returns where JSON is written. Its text stays as it is, byte for byte, except on a terminal.
-func (a *app) jsonOut() io.Writer {
-	if a.stdoutTerminal {
-		return &jsonEscaper{w: a.stdout}
+// JSONOut returns where JSON is written. Its text stays as it is, byte for byte, except on a terminal.
+func (a *App) JSONOut() io.Writer {
+	if a.StdoutTerminal {
+		return &jsonEscaper{w: a.Stdout}
 	}
-	return a.stdout
+	return a.Stdout
 }
 
 // A jsonEscaper escapes the control characters that JSON allows in strings: all but those of ASCII. The values stay the

@@ -16,7 +16,7 @@ import (
 	"printq/internal/typed"
 )
 
-func (a *app) newTokenCmd() *cobra.Command {
+func TokenCmd(a *App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "token", Short: "Make or revoke access tokens",
 		Long: `An access token says to printq who a person or program is. It has roles:
@@ -28,11 +28,11 @@ func (a *app) newTokenCmd() *cobra.Command {
 
 Each is for all printers, for one (submit:labels), or for those whose names begin alike (submit:ward4-*).`,
 	}
-	c.AddCommand(a.newTokenNewCmd(), a.newTokenListCmd(), a.newTokenRevokeCmd())
+	c.AddCommand(newTokenNewCmd(a), newTokenListCmd(a), newTokenRevokeCmd(a))
 	return c
 }
 
-func (a *app) newTokenNewCmd() *cobra.Command {
+func newTokenNewCmd(a *App) *cobra.Command {
 	var body api.NewToken
 	var lasts string
 	c := &cobra.Command{
@@ -49,11 +49,11 @@ command line uses the token; print dialogs take it as the password, with any use
 			if lasts != "" {
 				d, err := typed.Duration(lasts)
 				if err != nil || d <= 0 {
-					return usage("--expires must be a time such as 12h or 365d, got %q", lasts)
+					return Usage("--expires must be a time such as 12h or 365d, got %q", lasts)
 				}
 				body.Expires = time.Now().Add(d).UTC().Round(time.Second)
 			}
-			cl, err := a.client()
+			cl, err := a.Client()
 			if err != nil {
 				return err
 			}
@@ -61,27 +61,27 @@ command line uses the token; print dialogs take it as the password, with any use
 			if err := cl.Call(c.Context(), &client.Request{Method: http.MethodPost, Path: "/v1/tokens"}, body, &made); err != nil {
 				return err
 			}
-			a.noteEmptyPatterns(c.Context(), made.Roles...)
-			if a.flags.output != "table" {
-				return printOne(a, made, nil)
+			noteEmptyPatterns(c.Context(), a, made.Roles...)
+			if a.Flags.Output != "table" {
+				return PrintOne(a, made, nil)
 			}
-			_, err = fmt.Fprintln(a.stdout, made.Token)
+			_, err = fmt.Fprintln(a.Stdout, made.Token)
 			return err
 		},
 	}
 	c.Flags().StringSliceVar(&body.Roles, "role", []string{"submit"}, "give it `ROLE`, ROLE:PRINTER or ROLE:PREFIX*; repeatable")
 	c.Flags().StringVar(&lasts, "expires", "", "end it after `TIME`, such as 12h or 365d (default never)")
-	a.causeFlags(c, &body.Cause)
+	a.CauseFlags(c, &body.Cause)
 	return c
 }
 
-var tokenColumns = []column[api.AccessToken]{
-	{"ID", func(t *api.AccessToken) any { return t.ID }},
-	{"NAME", func(t *api.AccessToken) any { return t.Name }},
-	{"ROLES", func(t *api.AccessToken) any { return strings.Join(t.Roles, " ") }},
-	{"EXPIRES", func(t *api.AccessToken) any { return date(t.Expires) }},
-	{"MADE", func(t *api.AccessToken) any { return date(t.Made) }},
-	{"BY", func(t *api.AccessToken) any { return cmp.Or(t.ByName, t.By) }},
+var tokenColumns = []Column[api.AccessToken]{
+	{Name: "ID", Value: func(t *api.AccessToken) any { return t.ID }},
+	{Name: "NAME", Value: func(t *api.AccessToken) any { return t.Name }},
+	{Name: "ROLES", Value: func(t *api.AccessToken) any { return strings.Join(t.Roles, " ") }},
+	{Name: "EXPIRES", Value: func(t *api.AccessToken) any { return date(t.Expires) }},
+	{Name: "MADE", Value: func(t *api.AccessToken) any { return date(t.Made) }},
+	{Name: "BY", Value: func(t *api.AccessToken) any { return cmp.Or(t.ByName, t.By) }},
 }
 
 func date(t time.Time) string {
@@ -91,15 +91,15 @@ func date(t time.Time) string {
 	return t.Format(time.DateOnly)
 }
 
-func (a *app) newTokenListCmd() *cobra.Command {
+func newTokenListCmd(a *App) *cobra.Command {
 	return &cobra.Command{
 		Use: "list", Short: "List the access tokens", Example: "  printq token list", Args: cobra.NoArgs,
-		RunE: a.withClient(func(ctx context.Context, c *client.Client) error {
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			list, err := listTokens(ctx, c)
 			if err != nil {
 				return err
 			}
-			return printList(a, list, tokenColumns)
+			return PrintList(a, list, tokenColumns)
 		}),
 	}
 }
@@ -110,26 +110,26 @@ func listTokens(ctx context.Context, c *client.Client) ([]api.AccessToken, error
 	return list.Tokens, err
 }
 
-func (a *app) newTokenRevokeCmd() *cobra.Command {
+func newTokenRevokeCmd(a *App) *cobra.Command {
 	var cause api.Cause
 	c := &cobra.Command{
 		Use: "revoke TOKEN", Short: "Revoke an access token, or all of a name",
 		Long:    "Revoke the access token with an id, or all tokens of a name. The jobs of that name stay.",
 		Example: "  printq token revoke ann\n  printq token revoke 3 --why 'the phone is lost'", Args: cobra.ExactArgs(1),
-		RunE: a.onTokens(func(ctx context.Context, c *client.Client, t *api.AccessToken) error {
+		RunE: onTokens(a, func(ctx context.Context, c *client.Client, t *api.AccessToken) error {
 			return c.Call(ctx, &client.Request{Method: http.MethodDelete, Path: tokenPath(t)}, cause, nil)
 		}),
 	}
-	a.causeFlags(c, &cause)
+	a.CauseFlags(c, &cause)
 	return c
 }
 
 func tokenPath(t *api.AccessToken) string { return "/v1/tokens/" + strconv.FormatUint(t.ID, 10) }
 
 // onTokens makes the RunE of a command whose first argument is the id of an access token, or a name.
-func (a *app) onTokens(do func(ctx context.Context, c *client.Client, t *api.AccessToken) error) func(*cobra.Command, []string) error {
+func onTokens(a *App, do func(ctx context.Context, c *client.Client, t *api.AccessToken) error) func(*cobra.Command, []string) error {
 	return func(c *cobra.Command, args []string) error {
-		cl, err := a.client()
+		cl, err := a.Client()
 		if err != nil {
 			return err
 		}

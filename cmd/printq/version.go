@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-func (a *app) newVersionCmd() *cobra.Command {
+func newVersionCmd(a *App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "version", Short: "Print the version, or hold the cluster version during an upgrade",
 		Long: `Print the version of this program, and the commit that it was built from.
@@ -16,13 +16,13 @@ itself, and the old program cannot be used any more. To try a new program first,
 upgrade, and release it when you are satisfied.`,
 		Args: cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			_, err := fmt.Fprintln(a.stdout, "printq", thisBuild())
+			_, err := fmt.Fprintln(a.Stdout, "printq", thisBuild())
 			return err
 		},
 	}
 	c.AddCommand(
-		a.newVersionActionCmd("hold", "Keep the cluster version, so that the old program can be used again"),
-		a.newVersionActionCmd("release", "Let the cluster version rise with the members' programs"),
+		VersionActionCmd(a, "hold", "Keep the cluster version, so that the old program can be used again"),
+		VersionActionCmd(a, "release", "Let the cluster version rise with the members' programs"),
 	)
 	return c
 }

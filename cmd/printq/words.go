@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// firstNames returns "a, b and c", or with a limit of 1 "a and 2 more".
-func firstNames(names []string, limit int) string {
+// FirstNames returns "a, b and c", or with a limit of 1 "a and 2 more".
+func FirstNames(names []string, limit int) string {
 	if len(names) > limit+1 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
 	}
@@ -16,8 +16,8 @@ func firstNames(names []string, limit int) string {
 	return strings.Join(names, "")
 }
 
-// counted returns "1 job" or "2 jobs".
-func counted(n int, noun string) string {
+// Counted returns "1 job" or "2 jobs".
+func Counted(n int, noun string) string {
 	if n != 1 {
 		noun += "s"
 	}
