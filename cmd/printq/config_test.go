@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
 	"printq/cmd/printq/internal/secret"
 )
@@ -15,7 +16,7 @@ import (
 // runWith runs a command line in an environment, and returns all that it prints.
 func runWith(t *testing.T, env map[string]string, line string) (output string, code int) {
 	var out bytes.Buffer
-	a := &App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: func(name string) string { return env[name] }}
+	a := &cli.App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: func(name string) string { return env[name] }}
 	code = run(t.Context(), a, split(line))
 	return out.String(), code
 }
@@ -74,7 +75,7 @@ func TestCheckChangesNothing(t *testing.T) {
 
 func TestLastErrorIsLoggedAsJSON(t *testing.T) {
 	for _, command := range []string{"serve", "head"} {
-		if got, code := runWith(t, nil, command+" --log-format json"); code != ExitUsage || !json.Valid([]byte(got)) {
+		if got, code := runWith(t, nil, command+" --log-format json"); code != cli.ExitUsage || !json.Valid([]byte(got)) {
 			t.Errorf("exit %d, %s", code, got)
 		}
 	}

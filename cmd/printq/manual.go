@@ -6,10 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/manual"
 )
 
-func newManualCmd(a *App) *cobra.Command {
+func newManualCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "manual DIR", Short: "Write the man pages", Hidden: true, Args: cobra.ExactArgs(1),
 		Long: "Write the man pages into DIR. Their date is SOURCE_DATE_EPOCH, or else that of the commit.",
@@ -18,7 +19,7 @@ func newManualCmd(a *App) *cobra.Command {
 			if text := a.Getenv("SOURCE_DATE_EPOCH"); text != "" {
 				seconds, err := strconv.ParseInt(text, 10, 64)
 				if err != nil {
-					return Usage("SOURCE_DATE_EPOCH must be a number of seconds, got %q", text)
+					return cli.Usage("SOURCE_DATE_EPOCH must be a number of seconds, got %q", text)
 				}
 				b.time = time.Unix(seconds, 0)
 			}
@@ -29,7 +30,7 @@ func newManualCmd(a *App) *cobra.Command {
 
 // documentedCommands returns the commands with the defaults of an empty environment.
 func documentedCommands() *cobra.Command {
-	root := newRootCmd(&App{Getenv: NoEnvironment})
+	root := newRootCmd(&cli.App{Getenv: cli.NoEnvironment})
 	root.InitDefaultCompletionCmd()
 	return root
 }

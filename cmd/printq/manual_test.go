@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/manual"
 )
 
@@ -18,7 +19,7 @@ import (
 //	go test ./cmd/printq -run TestReference -rewrite
 func TestReference(t *testing.T) {
 	const marker = "<!-- The rest is generated: go test ./cmd/printq -run TestReference -rewrite -->\n\n"
-	root := newRootCmd(&App{Getenv: NoEnvironment})
+	root := newRootCmd(&cli.App{Getenv: cli.NoEnvironment})
 	find := func(name string) *cobra.Command {
 		c, _, _ := root.Find([]string{name})
 		return c

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/cmd/printq/internal/cli"
 	"printq/internal/freeport"
 )
 
@@ -41,7 +42,7 @@ func TestNotifiesSystemd(t *testing.T) {
 			}
 			ctx, stop := context.WithCancel(t.Context())
 			ended := make(chan int)
-			go func() { ended <- run(ctx, &App{Stderr: t.Output(), Getenv: NoEnvironment}, split(line)) }()
+			go func() { ended <- run(ctx, &cli.App{Stderr: t.Output(), Getenv: cli.NoEnvironment}, split(line)) }()
 			await("READY=1")
 			await("WATCHDOG=1")
 			stop()

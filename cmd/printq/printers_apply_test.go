@@ -15,6 +15,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"printq/cmd/printq/internal/cli"
 	printqhttp "printq/http"
 	"printq/http/nodetest"
 	"printq/printer"
@@ -51,7 +52,7 @@ func newSite(t *testing.T, via func(w http.ResponseWriter, r *http.Request, next
 // printq returns all that a command line prints, and its exit code unless that is 0.
 func (s *site) printq(line, stdin string) string {
 	var out bytes.Buffer
-	a := &App{Stdin: strings.NewReader(stdin), Stdout: &out, Stderr: &out, Getenv: func(name string) string {
+	a := &cli.App{Stdin: strings.NewReader(stdin), Stdout: &out, Stderr: &out, Getenv: func(name string) string {
 		return map[string]string{"PRINTQ_SERVER": s.url}[name]
 	}}
 	if code := run(s.t.Context(), a, split(line)); code != 0 {

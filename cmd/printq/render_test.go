@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/renderer"
 	"printq/printer/render/rendertest"
 )
@@ -38,17 +39,17 @@ func TestRender(t *testing.T) {
 		file  string
 		width int
 	}{
-		{[]string{"two pages.pdf"}, ExitOK, "two pages-1.png\n", "two pages-1.png", 417},
-		{[]string{"two pages.pdf", "--page", "2", "-o", "p.png", "--width", "50"}, ExitOK, "p.png\n", "p.png", 50},
-		{[]string{"two pages.pdf", "--page", "3"}, ExitError, "printq: two pages.pdf: there is no page 3: the last one is 2\n", "", 0},
-		{[]string{"two pages.pdf", "--page", "0"}, ExitUsage, "printq: --page, --dpi and --width must be at least 1\n", "", 0},
-		{[]string{"two pages.pdf", "-O", "media=A5,number-up=2", "--width", "90"}, ExitOK, "format  application/pdf\npages   2\nsheet   1 of 1\npaper   148.0 x 210.0 mm", "two pages-1.png", 90},
-		{[]string{"bold.txt", "--width", "50"}, ExitOK, "bold-1.png\n", "bold-1.png", 50},
-		{[]string{"program.pdf"}, ExitError, "printq: program.pdf: only PDF", "", 0},
-		{[]string{"none.pdf"}, ExitError, "printq: none.pdf: no such file", "", 0},
+		{[]string{"two pages.pdf"}, cli.ExitOK, "two pages-1.png\n", "two pages-1.png", 417},
+		{[]string{"two pages.pdf", "--page", "2", "-o", "p.png", "--width", "50"}, cli.ExitOK, "p.png\n", "p.png", 50},
+		{[]string{"two pages.pdf", "--page", "3"}, cli.ExitError, "printq: two pages.pdf: there is no page 3: the last one is 2\n", "", 0},
+		{[]string{"two pages.pdf", "--page", "0"}, cli.ExitUsage, "printq: --page, --dpi and --width must be at least 1\n", "", 0},
+		{[]string{"two pages.pdf", "-O", "media=A5,number-up=2", "--width", "90"}, cli.ExitOK, "format  application/pdf\npages   2\nsheet   1 of 1\npaper   148.0 x 210.0 mm", "two pages-1.png", 90},
+		{[]string{"bold.txt", "--width", "50"}, cli.ExitOK, "bold-1.png\n", "bold-1.png", 50},
+		{[]string{"program.pdf"}, cli.ExitError, "printq: program.pdf: only PDF", "", 0},
+		{[]string{"none.pdf"}, cli.ExitError, "printq: none.pdf: no such file", "", 0},
 	} {
 		var out bytes.Buffer
-		a := &App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: func(string) string { return "" }}
+		a := &cli.App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: func(string) string { return "" }}
 		if code := run(t.Context(), a, append([]string{"render"}, c.args...)); code != c.code || !strings.HasPrefix(out.String(), c.says) {
 			t.Errorf("%q: code %d, %q", c.args, code, out.String())
 			continue

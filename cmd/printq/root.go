@@ -4,9 +4,16 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/cli/cluster"
+	"printq/cmd/printq/internal/cli/host"
+	"printq/cmd/printq/internal/cli/jobs"
+	"printq/cmd/printq/internal/cli/people"
+	"printq/cmd/printq/internal/cli/printers"
 )
 
-func newRootCmd(a *App) *cobra.Command {
+func newRootCmd(a *cli.App) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "printq",
 		Short: "A replicated print queue",
@@ -32,21 +39,21 @@ Exit codes:
 		SilenceErrors: true,
 	}
 	a.Flags.Register(root, a.Getenv)
-	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return Usage("%v: see %s --help", err, c.CommandPath()) })
-	serve, secret, head, demo, draw := ServeCmd(a), SecretCmd(a), HeadCmd(a), DemoCmd(a), RenderCmd(a)
-	addGroup(root, "Jobs:", SubmitCmd(a), JobsCmd(a), JobCmd(a), draw)
-	addGroup(root, "Printers:", PrintersCmd(a), PrinterCmd(a))
-	addGroup(root, "People and programs:", TokenCmd(a), GrantCmd(a), GroupCmd(a), PersonCmd(a), SignInCmd(a),
-		LoginCmd(a), LogoutCmd(a), WhoAmICmd(a), CACmd(a), NotifyCmd(a))
-	addGroup(root, "Cluster:", StatusCmd(a), MemberCmd(a), LogCmd(a), LeaderCmd(a), BenchCmd(a))
-	addGroup(root, "Backups:", BackupCmd(a), RestoreCmd(a), RecoverCmd(a))
-	setup, configuration := SetupCmd(a), ConfigCmd(a)
+	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return cli.Usage("%v: see %s --help", err, c.CommandPath()) })
+	serve, secret, head, demo, draw := host.ServeCmd(a), host.SecretCmd(a), host.HeadCmd(a), host.DemoCmd(a), jobs.RenderCmd(a)
+	addGroup(root, "Jobs:", jobs.SubmitCmd(a), jobs.JobsCmd(a), jobs.JobCmd(a), draw)
+	addGroup(root, "Printers:", printers.PrintersCmd(a), printers.PrinterCmd(a))
+	addGroup(root, "People and programs:", people.TokenCmd(a), people.GrantCmd(a), people.GroupCmd(a), people.PersonCmd(a), people.SignInCmd(a),
+		people.LoginCmd(a), people.LogoutCmd(a), people.WhoAmICmd(a), people.CACmd(a), cluster.NotifyCmd(a))
+	addGroup(root, "Cluster:", cluster.StatusCmd(a), cluster.MemberCmd(a), cluster.LogCmd(a), cluster.LeaderCmd(a), cluster.BenchCmd(a))
+	addGroup(root, "Backups:", cluster.BackupCmd(a), cluster.RestoreCmd(a), cluster.RecoverCmd(a))
+	setup, configuration := host.SetupCmd(a), host.ConfigCmd(a)
 	addGroup(root, "Servers:", setup, configuration, serve, secret, head, demo)
-	WithoutSettings(demo, serve)
-	root.AddCommand(newVersionCmd(a), newManualCmd(a), RendererCmd())
+	host.WithoutSettings(demo, serve)
+	root.AddCommand(newVersionCmd(a), newManualCmd(a), jobs.RendererCmd())
 	a.Flags.AddStaleFlag(root)
 	checkUsage(root)
-	AcceptDays(root)
+	cli.AcceptDays(root)
 	trimUsage(root, setup, configuration, serve, secret, head, demo)
 	return root
 }
@@ -74,7 +81,7 @@ func checkUsage(c *cobra.Command) {
 	if check := c.Args; check != nil {
 		c.Args = func(c *cobra.Command, args []string) error {
 			if check(c, args) != nil {
-				return Usage("wrong number of arguments: want %s", strings.TrimSuffix(c.UseLine(), " [flags]"))
+				return cli.Usage("wrong number of arguments: want %s", strings.TrimSuffix(c.UseLine(), " [flags]"))
 			}
 			return nil
 		}
@@ -83,7 +90,7 @@ func checkUsage(c *cobra.Command) {
 		c.Args = cobra.ArbitraryArgs
 		c.RunE = func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return Usage("%s has no command %q: see %s --help", c.CommandPath(), args[0], c.CommandPath())
+				return cli.Usage("%s has no command %q: see %s --help", c.CommandPath(), args[0], c.CommandPath())
 			}
 			return c.Help()
 		}

@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"github.com/cockroachdb/datadriven"
+
+	"printq/cmd/printq/internal/cli"
 )
 
 // TestScripts runs the command lines in testdata against two fake servers, a and b. To accept new output, run
@@ -113,7 +115,7 @@ var keys = regexp.MustCompile(`\b[A-Z2-7]{26}\b`)
 
 func (s *script) printq(line, stdin string, terminal bool) string {
 	var out, errs bytes.Buffer
-	a := &App{Stdin: strings.NewReader(stdin), Stdout: &out, Stderr: &errs, Terminal: terminal, Getenv: func(name string) string {
+	a := &cli.App{Stdin: strings.NewReader(stdin), Stdout: &out, Stderr: &errs, Terminal: terminal, Getenv: func(name string) string {
 		return map[string]string{"PRINTQ_SERVER": s.addrs, "USER": "ada"}[name]
 	}}
 	code := run(context.Background(), a, split(strings.ReplaceAll(line, "$A", s.servers["a"].http.Listener.Addr().String())))
@@ -236,7 +238,7 @@ func TestSilentServer(t *testing.T) {
 	defer f.http.Close()
 	f.answer("GET /v1/printers", fakeAnswer{200, "", `{"printers":[]}`})
 	var out, errs bytes.Buffer
-	a := &App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Getenv: func(string) string { return "" }}
+	a := &cli.App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &errs, Getenv: func(string) string { return "" }}
 	began := time.Now()
 	code := run(t.Context(), a, []string{"printers", "--timeout", "2s", "--server", silent.Addr().String() + "," + f.http.Listener.Addr().String()})
 	if code != 0 || time.Since(began) > 2*time.Second {
@@ -252,9 +254,9 @@ func TestWaitTimeout(t *testing.T) {
 	f.answer("POST /v1/printers/office/jobs", fakeAnswer{201, "", job})
 	f.answer("GET /v1/jobs/7", fakeAnswer{200, "", job})
 	var out, errs bytes.Buffer
-	a := &App{Stdin: strings.NewReader("x"), Stdout: &out, Stderr: &errs, Getenv: func(string) string { return "" }}
+	a := &cli.App{Stdin: strings.NewReader("x"), Stdout: &out, Stderr: &errs, Getenv: func(string) string { return "" }}
 	code := run(t.Context(), a, []string{"submit", "-", "-p", "office", "--wait=200ms", "--server", f.http.Listener.Addr().String()})
-	if code != ExitWait || !strings.Contains(errs.String(), "out of paper") || !strings.Contains(out.String(), "processing") {
+	if code != cli.ExitWait || !strings.Contains(errs.String(), "out of paper") || !strings.Contains(out.String(), "processing") {
 		t.Errorf("exit %d, %s%s", code, &out, &errs)
 	}
 	if n := len(f.take()); n > 10 {

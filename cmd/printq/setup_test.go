@@ -16,12 +16,13 @@ import (
 	"testing"
 	"time"
 
+	"printq/cmd/printq/internal/cli"
 	"printq/internal/freeport"
 )
 
 // A testHost is an installed package whose service runs in this process.
 type testHost struct {
-	*Installation
+	*cli.Installation
 	t        *testing.T
 	http     string
 	noSystem bool  // there is no systemd
@@ -45,7 +46,7 @@ func newTestHost(t *testing.T) *testHost {
 	for _, name := range []string{"HOME", "XDG_CONFIG_HOME", "XDG_CACHE_HOME"} {
 		t.Setenv(name, dir)
 	}
-	h.Installation = &Installation{Config: filepath.Join(dir, "printq.toml"), Data: filepath.Join(dir, "data"), User: me.Username, Service: h}
+	h.Installation = &cli.Installation{Config: filepath.Join(dir, "printq.toml"), Data: filepath.Join(dir, "data"), User: me.Username, Service: h}
 	writeFile(t, h.Config, fmt.Sprintf("# Ours.\r\nhttp = %q\r\npeer = %q\r\nlow-disk = 1 # small", h.http, addrs[1]))
 	return h
 }
@@ -64,7 +65,7 @@ func (h *testHost) Start(context.Context) error {
 func (h *testHost) serve(args ...string) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan int)
-	a := &App{Stdout: io.Discard, Stderr: h.t.Output(), Getenv: NoEnvironment}
+	a := &cli.App{Stdout: io.Discard, Stderr: h.t.Output(), Getenv: cli.NoEnvironment}
 	go func() { ended <- run(ctx, a, append([]string{"serve"}, args...)) }()
 	h.stop = func() {
 		cancel()
@@ -79,7 +80,7 @@ func (h *testHost) serve(args ...string) {
 func (h *testHost) expect(line string, code int, part string) string {
 	h.t.Helper()
 	var out bytes.Buffer
-	a := &App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: NoEnvironment, Installed: h.Installation}
+	a := &cli.App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: cli.NoEnvironment, Installed: h.Installation}
 	if got := run(h.t.Context(), a, split(line)); got != code || !strings.Contains(out.String(), part) {
 		h.t.Fatalf("%s: exit %d, want %d and %q in:\n%s", line, got, code, part, &out)
 	}
@@ -101,9 +102,9 @@ func TestSetup(t *testing.T) {
 		t.Error(text)
 	}
 	first.expect("whoami", 0, "administrator")
-	first.expect("whoami --timeout 1ms --server 127.0.0.1:1", ExitNoQuorum, "127.0.0.1:1")
+	first.expect("whoami --timeout 1ms --server 127.0.0.1:1", cli.ExitNoQuorum, "127.0.0.1:1")
 	first.expect("config check "+first.Config, 0, "is valid")
-	first.expect("setup", ExitRefused, "member 1 already")
+	first.expect("setup", cli.ExitRefused, "member 1 already")
 
 	invitation := regexp.MustCompile(`pqjoin1\w+`).FindString(first.expect("member add", 0, "serve --join"))
 	second.expect("setup --join "+invitation, 0, "This host is member 2")
@@ -116,7 +117,7 @@ func TestSetup(t *testing.T) {
 	})
 
 	before := third.configText()
-	third.expect("setup --join "+invitation, ExitRefused, "invitation")
+	third.expect("setup --join "+invitation, cli.ExitRefused, "invitation")
 	if third.configText() != before {
 		t.Errorf("a failed setup has left %s", third.configText())
 	}
@@ -132,7 +133,7 @@ func TestSetup(t *testing.T) {
 	if err := os.RemoveAll(first.Data); err != nil {
 		t.Fatal(err)
 	}
-	first.expect("serve --config "+first.Config, ExitUsage, "member replace")
+	first.expect("serve --config "+first.Config, cli.ExitUsage, "member replace")
 }
 
 func TestSetupProblems(t *testing.T) {
@@ -143,14 +144,14 @@ func TestSetupProblems(t *testing.T) {
 		code    int
 		want    string
 	}{
-		{"no package", func(h *testHost) { h.User = "no-such-user" }, "setup", ExitError, "install the deb or rpm"},
+		{"no package", func(h *testHost) { h.User = "no-such-user" }, "setup", cli.ExitError, "install the deb or rpm"},
 		{"no systemd", func(h *testHost) { h.noSystem = true }, "setup", 0, "-- printq serve --config"},
-		{"failed start", func(h *testHost) { h.broken = errors.New("failed") }, "setup", ExitError, "the cause"},
-		{"empty invitation", func(*testHost) {}, "setup --join=", ExitUsage, "pqjoin1"},
-		{"port", func(*testHost) {}, "setup --address 127.0.0.1:8631", ExitUsage, "without a port"},
-		{"unknown key", func(h *testHost) { writeFile(h.t, h.Config, "zones = 'a'") }, "setup", ExitUsage, `"zone"`},
-		{"founder", func(h *testHost) { writeFile(h.t, h.Config, "id = 2") }, "setup", ExitUsage, "has id, cluster or join"},
-		{"relative", func(h *testHost) { writeFile(h.t, h.Config, "data = 'd'") }, "setup", ExitUsage, "absolute"},
+		{"failed start", func(h *testHost) { h.broken = errors.New("failed") }, "setup", cli.ExitError, "the cause"},
+		{"empty invitation", func(*testHost) {}, "setup --join=", cli.ExitUsage, "pqjoin1"},
+		{"port", func(*testHost) {}, "setup --address 127.0.0.1:8631", cli.ExitUsage, "without a port"},
+		{"unknown key", func(h *testHost) { writeFile(h.t, h.Config, "zones = 'a'") }, "setup", cli.ExitUsage, `"zone"`},
+		{"founder", func(h *testHost) { writeFile(h.t, h.Config, "id = 2") }, "setup", cli.ExitUsage, "has id, cluster or join"},
+		{"relative", func(h *testHost) { writeFile(h.t, h.Config, "data = 'd'") }, "setup", cli.ExitUsage, "absolute"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			h := newTestHost(t)

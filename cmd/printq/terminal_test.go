@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 )
 
@@ -25,9 +26,9 @@ func TestControlCharacters(t *testing.T) {
 
 	for _, command := range []string{"jobs", "job show 7", "status", "job cancel 7", "jobs -o json", "jobs -o ndjson", "job show 7 -o json", "job events 7"} {
 		var out bytes.Buffer
-		a := &App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, StdoutTerminal: true, Getenv: func(string) string { return "" }}
+		a := &cli.App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, StdoutTerminal: true, Getenv: func(string) string { return "" }}
 		run(t.Context(), a, append(strings.Fields(command), "--server", f.http.Listener.Addr().String()))
-		if i := strings.IndexFunc(out.String(), func(r rune) bool { return r != '\n' && Printable(string(r)) != string(r) }); i >= 0 || out.Len() == 0 {
+		if i := strings.IndexFunc(out.String(), func(r rune) bool { return r != '\n' && cli.Printable(string(r)) != string(r) }); i >= 0 || out.Len() == 0 {
 			t.Errorf("%s prints a control character at %d: %q", command, i, out.String())
 		}
 		var back api.Job
@@ -37,7 +38,7 @@ func TestControlCharacters(t *testing.T) {
 	}
 
 	var out bytes.Buffer
-	a := &App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: func(string) string { return "" }}
+	a := &cli.App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: func(string) string { return "" }}
 	run(t.Context(), a, []string{"job", "events", "7", "--server", f.http.Listener.Addr().String()})
 	if out.String() != string(one)+"\n" {
 		t.Errorf("a file gets %q, want %q", &out, one)

@@ -4,9 +4,12 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/cli/cluster"
 )
 
-func newVersionCmd(a *App) *cobra.Command {
+func newVersionCmd(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "version", Short: "Print the version, or hold the cluster version during an upgrade",
 		Long: `Print the version of this program, and the commit that it was built from.
@@ -21,8 +24,8 @@ upgrade, and release it when you are satisfied.`,
 		},
 	}
 	c.AddCommand(
-		VersionActionCmd(a, "hold", "Keep the cluster version, so that the old program can be used again"),
-		VersionActionCmd(a, "release", "Let the cluster version rise with the members' programs"),
+		cluster.VersionActionCmd(a, "hold", "Keep the cluster version, so that the old program can be used again"),
+		cluster.VersionActionCmd(a, "release", "Let the cluster version rise with the members' programs"),
 	)
 	return c
 }

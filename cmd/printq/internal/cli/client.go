@@ -1,0 +1,79 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/login"
+	"printq/cmd/printq/internal/secret"
+	"printq/http/api"
+	"printq/http/client"
+	"printq/internal/connect"
+)
+
+// WithClient makes the RunE of a command that needs nothing but a client.
+func (a *App) WithClient(do func(ctx context.Context, c *client.Client) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, _ []string) error {
+		c, err := a.Client()
+		if err != nil {
+			return err
+		}
+		return do(cmd.Context(), c)
+	}
+}
+
+// Client returns a client for the servers in --server. It checks the global flags.
+func (a *App) Client() (*client.Client, error) { return a.ClientFor(a.servers()) }
+
+// ClientFor is Client for other servers.
+func (a *App) ClientFor(servers string) (*client.Client, error) {
+	switch a.Flags.Output {
+	case "table", "json", "ndjson":
+	default:
+		return nil, Usage("--output must be table, json or ndjson, got %q", a.Flags.Output)
+	}
+	if a.Flags.Timeout <= 0 {
+		return nil, Usage("--timeout must be above 0, got %v", a.Flags.Timeout)
+	}
+	sources := login.Sources{Token: a.Getenv(login.Env), Secret: secret.Source{Text: a.Getenv(secret.Env)}}
+	c, err := client.New(sources.Encrypt(servers), a.Flags.Timeout, connect.As(sources.Identity), connect.Stale(a.Flags.stale))
+	if err != nil {
+		return nil, Usage("%v", err)
+	}
+	return c, nil
+}
+
+// servers returns the value of --server. Whoever names neither a server nor a credential, and can open the administrator's
+// socket of the packaged member, gets that.
+func (a *App) servers() string {
+	if a.Flags.serverFlag.Changed || cmp.Or(a.Getenv("PRINTQ_SERVER"), a.Getenv(login.Env), a.Getenv(secret.Env)) != "" {
+		return a.Flags.server
+	}
+	return cmp.Or(a.Installed.RunningMember(), a.Flags.server)
+}
+
+// CopyFrom writes the body of an answer to w.
+func CopyFrom(ctx context.Context, c *client.Client, path string, w io.Writer) error {
+	resp, err := c.Do(ctx, &client.Request{Method: http.MethodGet, Path: path})
+	if err != nil {
+		return err
+	}
+	defer resp.Body.Close()
+	_, err = io.Copy(w, resp.Body)
+	return err
+}
+
+// suggestLogin adds the command that signs in to the error of a session that has ended.
+func (a *App) suggestLogin(c *cobra.Command, err error) error {
+	p, ok := errors.AsType[*api.Problem](err)
+	if !ok || p.Type != api.ProblemSignIn || p.Code != "" || c.Name() == "login" || a.Getenv(login.Env) != "" || !login.HasSession(a.Flags.server) {
+		return err
+	}
+	return fmt.Errorf("%w: printq login %s --user NAME", err, a.Flags.server)
+}

@@ -1,0 +1,119 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"filippo.io/age"
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/internal/backup"
+)
+
+// replaceBackup puts what write writes in the place of a file, by one rename after a sync.
+func replaceBackup(file string, write func(io.Writer) error) error {
+	if err := checkReplaceable(file); err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".*.partial")
+	if err != nil {
+		return fmt.Errorf("write to the folder of %s: %w", file, errors.Unwrap(err))
+	}
+	defer os.Remove(f.Name())
+	if err = write(f); err == nil {
+		err = f.Sync()
+	}
+	if err := errors.Join(err, f.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename(f.Name(), file); err != nil {
+		return err
+	}
+	if dir, err := os.Open(filepath.Dir(file)); err == nil {
+		_ = errors.Join(dir.Sync(), dir.Close()) // not every system can sync a directory
+	}
+	return nil
+}
+
+// checkReplaceable refuses a file that is neither missing, empty nor a backup, such as the key that was meant for -R.
+func checkReplaceable(file string) error {
+	info, err := os.Stat(file)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
+	case err != nil:
+		return err
+	case !info.Mode().IsRegular():
+		return cli.Usage("%s is not a regular file: name one, or - for standard output", file)
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if _, err := backup.Open(f, nil); errors.Is(err, backup.ErrFormat) && info.Size() > 0 {
+		return cli.Usage("%s exists, and is not a backup: name another file", file)
+	}
+	return nil
+}
+
+func identityFlag(c *cobra.Command, files *[]string) {
+	c.Flags().StringArrayVarP(files, "identity", "i", nil, "decrypt with the age secret key in `FILE`; may be repeated")
+}
+
+// readBackup opens a backup, which - reads from standard input, and shows progress while read takes it.
+func readBackup(ctx context.Context, a *cli.App, file string, keyFiles []string, read func(*backup.Reader) error) error {
+	var identities []age.Identity
+	for _, keyFile := range keyFiles {
+		saved, err := os.ReadFile(keyFile)
+		if err != nil {
+			return cli.Usage("--identity: %v", err)
+		}
+		found, err := backup.Identities(saved)
+		if err != nil {
+			return cli.Usage("--identity %s: %v", keyFile, err)
+		}
+		identities = append(identities, found...)
+	}
+	in, size := a.Stdin, int64(0)
+	if file != "-" {
+		f, err := os.Open(file)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		if info, err := f.Stat(); err == nil {
+			size = info.Size()
+		}
+		in = f
+	}
+	bar := a.NewBar(file, size)
+	defer bar.Done()
+	r, err := backup.Open(contextReader{ctx, bar.Reader(in)}, identities)
+	if err != nil {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	if err = read(r); r.Err() != nil {
+		return fmt.Errorf("%s: %w", file, r.Err())
+	}
+	return err
+}
+
+// A contextReader ends with its context, so that Ctrl-C ends a long read.
+type contextReader struct {
+	ctx context.Context
+	r   io.Reader
+}
+
+func (c contextReader) Read(p []byte) (int, error) {
+	if err := c.ctx.Err(); err != nil {
+		return 0, err
+	}
+	return c.r.Read(p)
+}

@@ -1,0 +1,78 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/http/client"
+)
+
+func newLogSettingsCmd(a *cli.App) *cobra.Command {
+	var change api.LogChange
+	c := &cobra.Command{
+		Use: "settings", Short: "Show or change how long log lines are kept, and whether they name jobs",
+		Long: `Show the settings of the job log, or change those that are given, for the whole cluster.
+
+A line is deleted when it is older than --keep, or not among the newest --lines. Lowering either deletes lines for good.
+A line takes 400 to 700 bytes on every member.
+
+With --job-names=false, new lines leave out the names of jobs and what may repeat them: idempotency keys, and what
+printers say in their own words. Lines that were written before stay as they are.`,
+		Example: `  printq log settings
+  printq log settings --keep 365d --lines 200000000 --why 'for the auditors'
+  printq log settings --job-names=false`,
+		Args: cobra.NoArgs,
+	}
+	p := c.Flags()
+	p.StringVar(&change.Keep, "keep", "", "keep lines for `TIME`, from 1h to 3660d (at first 30d)")
+	lines := p.Uint64("lines", 0, "keep at most `N` lines, from 10000 to 1000000000 (at first 1000000)")
+	names := p.Bool("job-names", false, "write the names of jobs in new lines, or with =false leave them out (at first true)")
+	a.CauseFlags(c, &change.Cause)
+	c.RunE = a.WithClient(func(ctx context.Context, cl *client.Client) error {
+		if p.Changed("lines") {
+			change.Lines = lines
+		}
+		if p.Changed("job-names") {
+			change.JobNames = names
+		}
+		return logSettings(ctx, a, cl, change)
+	})
+	return c
+}
+
+func logSettings(ctx context.Context, a *cli.App, c *client.Client, change api.LogChange) (err error) {
+	v := new(api.Cluster)
+	if change == (api.LogChange{Cause: change.Cause}) {
+		v, err = c.Cluster(ctx)
+	} else {
+		err = c.Call(ctx, &client.Request{Method: http.MethodPost, Path: "/v1/log/settings", Repeatable: true}, change, v)
+	}
+	if err != nil {
+		return err
+	}
+	if v.Log == (api.LogSettings{}) {
+		return errors.New("the server does not tell the log's settings: it is starting, or has an older printq")
+	}
+	return cli.PrintOne(a, &v.Log, func(w io.Writer) {
+		cli.Fact(w, "keep", inDays(v.Log.Keep))
+		cli.Fact(w, "lines", v.Log.Lines)
+		cli.Fact(w, "job names", v.Log.JobNames)
+	})
+}
+
+// inDays writes a duration of whole days as people give it.
+func inDays(duration string) string {
+	const day = 24 * time.Hour
+	if d, err := time.ParseDuration(duration); err == nil && d%day == 0 {
+		return fmt.Sprintf("%dd", d/day)
+	}
+	return duration
+}

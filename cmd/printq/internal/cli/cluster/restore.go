@@ -1,0 +1,158 @@
+package cluster
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/internal/backup"
+	"printq/node"
+	"printq/node/authority"
+	"printq/node/peer"
+	"printq/queue"
+)
+
+const afterRestore = `The result is a new cluster with one member. Its unfinished jobs are held and its printers are stopped, since the old
+cluster may have printed more than this data shows. The command needs no server, and ends with a report of what may be
+lost and what to do next. Run it as the user that runs the member. After an error or a crash, run it again.`
+
+func RestoreCmd(a *cli.App) *cobra.Command {
+	var dir string
+	var keyFiles []string
+	c := &cobra.Command{
+		Use: "restore FILE --data DIR", Short: "Make a new cluster from a backup",
+		Long:    "Write a backup, or with - standard input, into an empty data directory.\n\n" + afterRestore,
+		Example: "  printq restore printq.backup --data /var/lib/printq --identity key.txt", Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			if dir == "" {
+				return cli.Usage("--data is missing: name an empty directory for the new member")
+			}
+			var made *node.Restored
+			err := readBackup(c.Context(), a, args[0], keyFiles, func(r *backup.Reader) (err error) {
+				var ca *authority.Authority
+				if r.Header.Authority != "" {
+					if ca, err = authority.Parse([]byte(r.Header.Authority)); err != nil {
+						return err
+					}
+				}
+				made, err = node.Restore(dir, r, ca)
+				return err
+			})
+			if err != nil {
+				return fmt.Errorf("nothing was restored: %w", err)
+			}
+			return printRestored(a, dir, made)
+		},
+	}
+	c.Flags().StringVar(&dir, "data", "", "write the new member's data to `DIR`")
+	identityFlag(c, &keyFiles)
+	return c
+}
+
+func RecoverCmd(a *cli.App) *cobra.Command {
+	var dir string
+	var gone bool
+	c := &cobra.Command{
+		Use: "recover --data DIR --others-are-gone", Short: "Make a new cluster from the last member that is left",
+		Long: `Go on from the data directory of one stopped member, when a majority of the members is lost for good. If the others come
+back, this member refuses them, and they stop for good. The disk needs room for a second copy of the data.
+
+` + afterRestore,
+		Example: "  printq recover --data /var/lib/printq --others-are-gone", Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			switch {
+			case dir == "":
+				return cli.Usage("--data is missing: name the directory of the member that is left")
+			case !gone:
+				return cli.Usage("this gives up the other members, and any jobs that only they have: if one of them can be started again, " +
+					"do that; if not, add --others-are-gone")
+			}
+			made, err := node.Recover(c.Context(), dir, func(m *queue.Member) bool { return peer.Runs(c.Context(), m, 2*time.Second) })
+			if err != nil {
+				return fmt.Errorf("nothing was changed: %w", err)
+			}
+			return printRestored(a, dir, made)
+		},
+	}
+	c.Flags().StringVar(&dir, "data", "", "go on from the data in `DIR`")
+	c.Flags().BoolVar(&gone, "others-are-gone", false, "confirm that the other members are lost for good")
+	return c
+}
+
+// A restoreReport is the answer of printq restore and printq recover.
+type restoreReport struct {
+	Cluster      string    `json:"cluster"`
+	Member       uint64    `json:"member"`
+	OldCluster   string    `json:"old_cluster"`
+	AsOf         time.Time `json:"as_of"`
+	LastSeq      uint64    `json:"last_seq"`
+	LastJob      uint64    `json:"last_job"`
+	NextJob      uint64    `json:"next_job"`
+	Printers     int       `json:"printers"`
+	Held         int       `json:"held"`
+	InDoubt      int       `json:"in_doubt"`
+	Damaged      []uint64  `json:"damaged,omitempty"`
+	NewAuthority bool      `json:"new_authority"`
+	Tokens       []string  `json:"tokens"` // that work in the new cluster, as ID NAME ROLES
+}
+
+func printRestored(a *cli.App, dir string, m *node.Restored) error {
+	r := &restoreReport{
+		Cluster: m.Cluster, Member: m.Member, OldCluster: m.Old.Cluster, AsOf: m.Old.Time, LastSeq: m.Old.Seq, LastJob: m.Old.LastJob,
+		NextJob: m.NextJob, Printers: m.Old.Printers, Held: m.Held, InDoubt: m.InDoubt, Damaged: m.Damaged, NewAuthority: m.NewAuthority,
+		Tokens: []string{},
+	}
+	for _, t := range m.Old.Tokens {
+		if t.Expires == 0 || t.Expires > time.Now().UnixNano() {
+			r.Tokens = append(r.Tokens, fmt.Sprintf("%d %s %s", t.Id, t.Name, strings.Join(t.Roles, ",")))
+		}
+	}
+	return cli.PrintOne(a, r, func(w io.Writer) {
+		cli.Fact(w, "cluster", fmt.Sprintf("%s with member %d, in place of %s", r.Cluster, r.Member, r.OldCluster))
+		cli.Fact(w, "data as of", fmt.Sprintf("%s: job %d, log line %d", backupAge(r.AsOf, time.Now()), r.LastJob, r.LastSeq))
+		cli.Fact(w, "printers", fmt.Sprintf("%d, all stopped", r.Printers))
+		cli.Fact(w, "held jobs", fmt.Sprintf("%d, of them in doubt: %d", r.Held, r.InDoubt))
+		cli.Fact(w, "next job", r.NextJob)
+		r.writeLosses(w, cli.Printable(dir))
+		fmt.Fprintf(w, `
+Next:
+  1. Make sure that no member of the old cluster runs.
+  2. Start this member, with its --http, --peer and device flags:  printq serve --data %s
+  3. See what the printers know about the held jobs:               printq jobs --state held
+  4. Let those go on that are safe to print:                       printq job release --restored
+  5. Let the printers print:                                       printq printer adopt --all
+  6. Add two members:                                              printq member add
+`, cli.Printable(dir))
+	})
+}
+
+// writeLosses says what the data cannot show.
+func (r *restoreReport) writeLosses(w io.Writer, dir string) {
+	fmt.Fprintf(w, `
+May be lost, if it came after that time:
+  - jobs after job %d, and their idempotency keys: such a job prints again if its sender repeats it
+  - cancellations, holds and moves of the held jobs, and changes to printers and their allowed networks
+  - log lines after line %d
+`, r.LastJob, r.LastSeq)
+	if len(r.Damaged) > 0 {
+		fmt.Fprintf(w, "\nThe documents of these jobs are damaged. Cancel them, and have them sent again: %s\n", strings.Trim(fmt.Sprint(r.Damaged), "[]"))
+	}
+	if len(r.Tokens) > 0 {
+		fmt.Fprintln(w, "\nThese access tokens work, even if they were revoked since. Check them, and run printq token revoke:")
+		for _, t := range r.Tokens {
+			fmt.Fprintln(w, "  "+cli.Printable(t))
+		}
+	}
+	if r.NewAuthority {
+		fmt.Fprintf(w, `
+The cluster has a new certificate authority, so clients that use TLS will refuse it:
+  - on this machine, make everybody a new token for printq login: printq --server %s token new NAME
+  - give programs and browsers the output of printq ca
+  - on computers with CUPS, delete the certificates that it has stored for these servers (/etc/cups/ssl, ~/.cups/ssl)
+`, dir)
+	}
+}

@@ -1,0 +1,68 @@
+package cluster
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/queue"
+)
+
+// needWords follow a number of jobs.
+var needWords = map[queue.Need]string{
+	queue.NeedFailed: "could not be printed", queue.NeedRestored: "held after a restore", queue.NeedDuplicate: "held as a possible duplicate",
+	queue.NeedStopping: "stuck in a cancel, hold or move", queue.NeedDevice: "without a device", queue.NeedBlocked: "blocked",
+}
+
+// workAlarms sums up the printers' alarms about jobs that need a person: one line for each cause.
+func (s *status) workAlarms() (list []string) {
+	var causes []queue.Need
+	groups, first := map[queue.Need]*group{queue.NeedStopped: {}, queue.NeedInDoubt: {}}, map[queue.Need]uint64{}
+	for i := range s.printers {
+		p := &s.printers[i]
+		for _, n := range needsOf(p) {
+			cause := queue.Need(n.Cause)
+			if groups[cause] == nil {
+				causes, groups[cause], first[cause] = append(causes, cause), new(group), n.Job
+			}
+			groups[cause].add(p, n.Jobs)
+		}
+	}
+	if g := groups[queue.NeedStopped]; g.jobs > 0 {
+		list = append(list, fmt.Sprintf("%s stopped with %s waiting", cli.Counted(len(g.printers), "printer"), cli.Counted(g.jobs, "job")))
+	}
+	if n := max(groups[queue.NeedInDoubt].jobs, s.heldInDoubt()); n > 0 {
+		list = append(list, cli.Counted(n, "job")+" in doubt: somebody has to look at the paper")
+	}
+	for _, cause := range causes {
+		g := groups[cause]
+		list = append(list, fmt.Sprintf("%s %s, at %s: printq job show %d says what to do",
+			cli.Counted(g.jobs, "job"), cmp.Or(needWords[cause], string(cause)), g.names(), first[cause]))
+	}
+	return list
+}
+
+// needsOf returns the alarms of a printer. An older server has none, but says that a printer is stopped.
+func needsOf(p *api.Printer) []api.Need {
+	if waiting := p.Pending + p.Stopped; len(p.NeedsPerson) == 0 && isStopped(p) && waiting > 0 {
+		return []api.Need{{Cause: string(queue.NeedStopped), Jobs: waiting}}
+	}
+	return p.NeedsPerson
+}
+
+// hasStoppedDevice reports whether jobs of a printer wait for a device that cannot print. Other devices of its pool may work.
+func hasStoppedDevice(p *api.Printer) bool {
+	return slices.ContainsFunc(p.NeedsPerson, func(n api.Need) bool { return queue.Need(n.Cause) == queue.NeedStopped })
+}
+
+// heldInDoubt counts the listed jobs that wait for an answer, for an older server.
+func (s *status) heldInDoubt() (n int) {
+	for _, j := range s.InDoubt {
+		if j.Reason == string(queue.NeedInDoubt) {
+			n++
+		}
+	}
+	return n
+}

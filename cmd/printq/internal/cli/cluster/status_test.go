@@ -1,0 +1,81 @@
+package cluster
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+)
+
+// A hospital with 200 printers off and 10,000 jobs waiting, and other trouble besides.
+func TestStatusFitsOnAScreen(t *testing.T) {
+	mux := http.NewServeMux()
+	server := httptest.NewServer(mux)
+	defer server.Close()
+	answer := func(path string, v any) {
+		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(v) })
+	}
+	cluster := api.Cluster{ID: 1, Leader: 1, Tolerates: 1}
+	for id := range uint64(3) {
+		cluster.Members = append(cluster.Members, api.Member{ID: id + 1, Voter: true, Connected: true, Running: true})
+	}
+	answer("/v1/cluster", cluster)
+	printers := []api.Printer{{Name: "lab", State: "stopped", Reason: "media-jam", Held: 1}, {Name: "shop", State: "stopped", Paused: true, Pending: 2}}
+	for i := range 200 {
+		printers = append(printers, api.Printer{
+			Name: fmt.Sprint("ward-", i), State: "stopped", Reason: "connecting-to-device", Pending: 50,
+			Status: []api.Device{{Detail: fmt.Sprint("device cannot be reached: socket://ward-", i)}},
+		})
+	}
+	answer("/v1/printers", api.Printers{Printers: printers})
+	mux.HandleFunc("GET /v1/jobs", func(w http.ResponseWriter, r *http.Request) {
+		list := api.Jobs{Jobs: make([]api.Job, maxWaiting), Cursor: "more"}
+		if r.FormValue("state") == "held" { // older than those
+			list = api.Jobs{Jobs: []api.Job{{ID: 7, Printer: "lab", State: "held", Reason: "in-doubt", InDoubt: &api.Doubt{}}}}
+		}
+		_ = json.NewEncoder(w).Encode(list)
+	})
+	status := func(args ...string) string {
+		var out bytes.Buffer
+		a := &cli.App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: cli.NoEnvironment}
+		c := StatusCmd(a)
+		a.Flags.Register(c, a.Getenv)
+		if code := a.Run(t.Context(), c, append([]string{"--server", server.URL}, args...)); code != 0 {
+			t.Fatalf("exit %d: %s", code, &out)
+		}
+		return out.String()
+	}
+
+	screen := status()
+	t.Log("\n" + screen)
+	if n := rows(screen); n > screenRows {
+		t.Errorf("%d rows", n)
+	}
+	for _, want := range []string{
+		"ALARM    200 printers stopped with 10000 jobs waiting", "ALARM    1 job in doubt", "job 7 on lab", "lab: media-jam",
+		"ward-0, ward-1, ward-2 and 197 more: device cannot be reached\n", "10000 on stopped printers", "2 on paused printers: shop",
+	} {
+		if !strings.Contains(screen, want) {
+			t.Errorf("the status lacks %q", want)
+		}
+	}
+	if all := status("--all"); strings.Count(all, "device cannot be reached") != 200 || rows(all) < maxWaiting {
+		t.Errorf("--all prints %d rows", rows(all))
+	}
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal([]byte(status("-o", "json")), &fields); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]int{"waiting": maxWaiting, "in_doubt": 1, "alarms": 2, "stopped": 201} {
+		var list []json.RawMessage
+		if err := json.Unmarshal(fields[name], &list); err != nil || len(list) != want {
+			t.Errorf("%s has %d entries, want %d: %v", name, len(list), want, err)
+		}
+	}
+}

@@ -1,0 +1,133 @@
+package host
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/config"
+)
+
+// settingsHelp ends the help of the commands that have --config.
+const settingsHelp = `
+
+Each flag is also a key of the TOML file that --config names, and an environment variable: --log-level is log-level and
+PRINTQ_LOG_LEVEL. Flags win over the environment, and the environment over the file.`
+
+func addConfigFlag(p *pflag.FlagSet) {
+	p.String(config.Flag, "", "read settings from the TOML `FILE` (environment: "+config.Env+")")
+}
+
+// namedConfig reads the configuration file that the command line or the environment names. Without one it is empty.
+func namedConfig(a *cli.App, c *cobra.Command) (*config.File, error) {
+	path := a.Getenv(config.Env)
+	if f := c.Flags().Lookup(config.Flag); f.Changed {
+		path = f.Value.String()
+	}
+	if path == "" {
+		return new(config.File), nil
+	}
+	file, err := config.Read(path)
+	return file, asUsage(err)
+}
+
+// configure sets the flags that the command line leaves out from the environment and a file.
+func configure(flags *pflag.FlagSet, getenv func(string) string, file *config.File) error {
+	if err := config.FromEnvironment(flags, getenv); err != nil {
+		return cli.Usage("%v", err)
+	}
+	return asUsage(file.Apply(flags))
+}
+
+// asUsage gives a mistake in a configuration file the exit code of a mistake in the command line.
+func asUsage(err error) error {
+	if _, ok := errors.AsType[*config.Error](err); ok {
+		return cli.Usage("%v", err)
+	}
+	return err
+}
+
+// WithoutSettings keeps the settings in the environment from the members that a command starts.
+func WithoutSettings(c, serve *cobra.Command) {
+	c.PreRun = func(*cobra.Command, []string) {
+		_ = os.Unsetenv(config.Env)
+		for _, f := range config.Settings(serve.LocalFlags()) {
+			_ = os.Unsetenv(config.Variable(f))
+		}
+	}
+}
+
+func ConfigCmd(a *cli.App) *cobra.Command {
+	c := &cobra.Command{Use: "config", Short: "Check a configuration file"}
+	c.AddCommand(&cobra.Command{
+		Use: "check [FILE]", Short: "Check a configuration file",
+		Long: `Check a configuration file as printq serve does at its start, with the certificate and secrets that it names and the
+settings in the environment. It opens no port and changes nothing, so the member may be running.
+
+FILE defaults to ` + config.Env + `, and then to ` + cli.PackagedConfig + `. A file that is named head.toml, or has the key device or
+listen, is checked for printq head.`,
+		Example: "  sudo printq config check && sudo systemctl restart printq\n  printq config check /etc/printq/head.toml",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			return checkConfig(a, cmp.Or(append(args, a.Getenv(config.Env), cli.PackagedConfig)...))
+		},
+	})
+	return c
+}
+
+func checkConfig(a *cli.App, path string) error {
+	file, err := config.Read(path)
+	if err != nil {
+		return asUsage(err)
+	}
+	command, check := "serve", checkServeConfig
+	if filepath.Base(path) == "head.toml" || file.Value("device") != nil || file.Value("listen") != nil {
+		command, check = "head", checkHeadConfig
+	}
+	if err := check(a, file); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(a.Stdout, "%s is valid for printq %s\n", cli.Printable(path), command)
+	return err
+}
+
+// serveSettings returns what printq serve would take from an environment and a file.
+func serveSettings(file *config.File, getenv func(string) string) (*serveFlags, error) {
+	f, c := new(serveFlags), new(cobra.Command)
+	f.register(c)
+	cli.AcceptDays(c)
+	return f, f.configure(c.Flags(), getenv, file)
+}
+
+func checkServeConfig(a *cli.App, file *config.File) error {
+	f, err := serveSettings(file, a.Getenv)
+	if err != nil {
+		return err
+	}
+	empty, err := f.dryRun()
+	if err != nil {
+		return fmt.Errorf("%s: %w", file.Path, err)
+	}
+	if empty {
+		fmt.Fprintf(a.Stderr, "%s holds no member yet: run printq setup\n", cli.Printable(f.Dir))
+	}
+	return nil
+}
+
+func checkHeadConfig(a *cli.App, file *config.File) error {
+	f, flags := new(headFlags), pflag.NewFlagSet("head", pflag.ContinueOnError)
+	f.register(flags)
+	if err := configure(flags, a.Getenv, file); err != nil {
+		return err
+	}
+	if err := f.dryRun(); err != nil {
+		return fmt.Errorf("%s: %w", file.Path, err)
+	}
+	return nil
+}

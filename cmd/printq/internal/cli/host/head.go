@@ -1,0 +1,187 @@
+package host
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/member"
+	"printq/cmd/printq/internal/systemd"
+	"printq/internal/typed"
+	"printq/printer"
+	"printq/printer/device"
+	"printq/printer/head"
+)
+
+// headFlags are the flags of printq head.
+type headFlags struct {
+	listen, device, data, secretFile string
+	log                              loggingFlags
+	version                          string // of this program; it is not a flag
+}
+
+func HeadCmd(a *cli.App) *cobra.Command {
+	f := &headFlags{version: a.Version}
+	c := &cobra.Command{
+		Use:   "head --device URI --data DIR [--listen ADDR]",
+		Short: "Run a print head beside a USB, serial or raw TCP printer",
+		Long: `Run a print head: a daemon on the computer next to a printer that cannot remember what it printed. The head remembers it,
+so that no page is lost or doubled when a server dies. Nothing else may print on the printer.
+
+At its first start the head makes a key, and a secret in DIR/secret. Every server needs the line "head://HOST SECRET" in its file
+of printq serve --device-secrets.` + settingsHelp,
+		Example: `  printq head --listen :8634 --device file:/dev/usb/lp0 --data /var/lib/printq-head
+  printq printer set receipts --device head://till-3:8634`,
+		Args: cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			file, err := namedConfig(a, c)
+			if err == nil {
+				err = configure(c.LocalFlags(), a.Getenv, file)
+			}
+			if err == nil {
+				err = f.run(c.Context(), c.ErrOrStderr())
+			}
+			return f.log.report(c.ErrOrStderr(), err)
+		},
+	}
+	f.register(c.Flags())
+	return c
+}
+
+func (f *headFlags) register(p *pflag.FlagSet) {
+	addConfigFlag(p)
+	p.StringVar(&f.listen, "listen", "127.0.0.1:8634", "listen on `ADDR` for the servers")
+	p.StringVar(&f.device, "device", "", "print on the device at `URI`: file:/dev/usb/lp0 or socket://HOST")
+	p.StringVar(&f.data, "data", "", "keep what was printed in `DIR`, which is created if it does not exist; do not delete it")
+	p.StringVar(&f.secretFile, "secret-file", "", "read the secret from `FILE` (default DIR/secret, created if it does not exist)")
+	f.log.register(p)
+}
+
+// check checks the flags and returns the printer, which is not connected yet.
+func (f *headFlags) check() (device.Stream, error) {
+	switch {
+	case f.device == "":
+		return nil, cli.Usage("--device is missing: name the printer, such as --device file:/dev/usb/lp0")
+	case f.data == "":
+		return nil, cli.Usage("--data is missing: name the directory where the head keeps its data")
+	}
+	if err := member.CheckAddress("--listen", f.listen); err != nil {
+		return nil, cli.Usage("%v", err)
+	}
+	opened, err := printer.Open(f.device)
+	if err != nil {
+		return nil, cli.Usage("--device: %v", err)
+	}
+	stream, ok := opened.(device.Stream)
+	if !ok {
+		return nil, cli.Usage("--device %s needs no head: use printq printer set NAME --device %s", f.device, f.device)
+	}
+	return stream, nil
+}
+
+// dryRun makes the checks of a start that open no port and write nothing.
+func (f *headFlags) dryRun() error {
+	_, err := f.check()
+	if err == nil {
+		_, err = f.log.logger(io.Discard)
+	}
+	if err == nil && f.secretFile != "" {
+		_, err = f.secret("")
+	}
+	return err
+}
+
+func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
+	stream, err := f.check()
+	if err != nil {
+		return err
+	}
+	logger, err := f.log.logger(stderr)
+	if err != nil {
+		return err
+	}
+	certificate, identity, err := head.LoadKey(f.data)
+	if err != nil {
+		return err
+	}
+	secret, err := f.secret(identity)
+	if err != nil {
+		return err
+	}
+	server, err := head.NewServer(identity, head.Options{Dir: f.data, Printer: stream, URI: f.device, Secret: secret, Version: f.version})
+	if err != nil {
+		return err
+	}
+	err = f.serve(ctx, server, certificate, logger, identity)
+	return errors.Join(err, server.Close())
+}
+
+func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certificate, logger *slog.Logger, identity string) error {
+	l, err := net.Listen("tcp", f.listen)
+	if err != nil {
+		return fmt.Errorf("listen on %s: %w: choose another address with --listen", f.listen, err)
+	}
+	h := &http.Server{Handler: server, TLSConfig: head.TLSConfig(c), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: 64 << 10}
+	h.ErrorLog = slog.NewLogLogger(logger.Handler(), slog.LevelInfo)
+	logger.Info("print head", "version", f.version, "listen", l.Addr(), "device", f.device, "data", f.data, "identity", identity)
+	done := make(chan error, 1)
+	go func() { done <- h.ServeTLS(l, "", "") }()
+	serving, stopping := context.WithCancel(ctx)
+	var notifier sync.WaitGroup
+	defer notifier.Wait()
+	defer stopping()
+	notifier.Go(func() { // a head has no loop to ask, and may rightly wait for its printer
+		systemd.Notify(serving, logger, func(context.Context) (systemd.State, error) {
+			return systemd.State{Status: fmt.Sprintf("listening on %s for %s", l.Addr(), f.device)}, server.Err()
+		})
+	})
+	select {
+	case <-ctx.Done():
+		logger.Info("stopping: the current page has 5 s to finish")
+	case <-server.Failed():
+		err = server.Err()
+	case err := <-done:
+		return fmt.Errorf("serve: %w", err)
+	}
+	stop, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
+	defer cancel()
+	if h.Shutdown(stop) != nil {
+		_ = h.Close()
+	}
+	<-done
+	return err
+}
+
+// secret reads the secret from its file. Without --secret-file it makes one at the first start.
+func (f *headFlags) secret(identity string) (string, error) {
+	path := f.secretFile
+	if path == "" {
+		path = filepath.Join(f.data, "secret")
+	}
+	raw, err := os.ReadFile(path)
+	if errors.Is(err, os.ErrNotExist) && f.secretFile == "" {
+		raw = []byte(head.NewSecret(identity))
+		err = os.WriteFile(path, raw, 0o600)
+	}
+	secret := typed.Word(raw)
+	switch {
+	case err != nil:
+		return "", fmt.Errorf("the head's secret: %w", err)
+	case secret == "":
+		return "", fmt.Errorf("the head's secret: %s is empty", path)
+	}
+	return secret, nil
+}

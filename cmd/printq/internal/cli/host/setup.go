@@ -1,0 +1,252 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/netip"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/account"
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/config"
+	"printq/cmd/printq/internal/member"
+	"printq/http/access"
+	"printq/http/api"
+	"printq/http/client"
+	"printq/node"
+)
+
+// A setup makes this host a member.
+//
+// It writes the member's first state itself, and leaves only addresses in the configuration file. So neither an invitation
+// nor a secret is stored, and a member that has lost its disk does not found a second cluster at its next start.
+type setup struct {
+	*cli.App
+	invitation, address string
+	spare               bool
+
+	owner  account.Account
+	file   *config.File
+	member member.Config
+}
+
+func SetupCmd(a *cli.App) *cobra.Command {
+	s := &setup{App: a}
+	c := &cobra.Command{
+		Use: "setup [--join INVITATION] [--address HOST]", Short: "Make this host a member of a new or running cluster",
+		Long: `Make this host a member, after the package was installed. Without --join it bootstraps a new cluster of one member: do that
+on the first host only. For each further host, printq member add prints the line to run there. High availability takes
+three members.
+
+The command adds the member's addresses to ` + cli.PackagedConfig + `, and keeps what is in that file. It then enables and starts
+printq.service, and waits until the member answers. Clients connect to port 8631 on any address of the host, and the other
+members to port 8632. It never replaces a member that exists.`,
+		Example: "  sudo printq setup\n  sudo printq setup --join pqjoin1... --address 10.0.0.2",
+		Args:    cobra.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			if err := s.checkFlags(c.Flags().Changed("join")); err != nil {
+				return err
+			}
+			return s.run(c.Context())
+		},
+	}
+	p := c.Flags()
+	p.StringVar(&s.invitation, "join", "", "join a running cluster by the `INVITATION` that printq member add prints")
+	p.StringVar(&s.address, "address", "", "name or IP address at which others reach this `HOST` (default its only address; with --join, the one from which it reaches the cluster)")
+	p.BoolVar(&s.spare, "spare", false, "with --join: vote only in the place of a member that has been silent for ten minutes")
+	return c
+}
+
+var hostName = regexp.MustCompile(`^([\w-]+\.)*[\w-]*[A-Za-z][\w-]*$`)
+
+func (s *setup) checkFlags(joins bool) error {
+	s.address = strings.Trim(s.address, "[] ")
+	ip, err := netip.ParseAddr(s.address)
+	switch {
+	case s.address != "" && (err != nil && !hostName.MatchString(s.address) || ip.IsUnspecified()):
+		return cli.Usage("--address must be a host name or an IP address without a port, got %q", s.address)
+	case s.spare && !joins:
+		return cli.Usage("--spare needs --join")
+	case joins: // also with an empty value, which must not found a cluster
+		i, err := access.ParseInvitation(s.invitation)
+		if err != nil {
+			return cli.Usage("--join: %v", err)
+		}
+		s.member.Join = &i
+	}
+	return nil
+}
+
+func (s *setup) run(ctx context.Context) error {
+	if err := s.checkHost(ctx); err != nil {
+		return err
+	}
+	text, err := s.plan()
+	if err != nil {
+		return err
+	}
+	// The file changes only if the member was made, so that a second try may choose other addresses.
+	if err := s.owner.ShareFile(s.Installed.Config, text, func() error { return s.enroll(ctx) }); err != nil {
+		return err
+	}
+	fmt.Fprintf(s.Stdout, "This host is member %d. Its configuration is in %s, and its data in %s.\n", s.member.ID, s.Installed.Config, s.member.Dir)
+	if !s.Installed.Service.Managed() {
+		_, err := fmt.Fprintf(s.Stdout, "It is not running: this host has no systemd. Let your service manager run it, or run:\n\n"+
+			"  runuser -u %s -- printq serve --config %s\n", s.Installed.User, s.Installed.Config)
+		return err
+	}
+	return s.start(ctx)
+}
+
+// checkHost checks that the package is installed and that this user may set it up.
+func (s *setup) checkHost(ctx context.Context) (err error) {
+	const install = "install the deb or rpm package first; without a package, use printq serve"
+	if s.owner, err = account.Lookup(s.Installed.User); err != nil {
+		return fmt.Errorf("%w: %s", err, install)
+	}
+	if !s.owner.Usable() {
+		return errors.New("printq setup needs root: run it with sudo")
+	}
+	if service := s.Installed.Service; service.Managed() {
+		if err := service.Check(ctx); err != nil {
+			return fmt.Errorf("the service is not installed (%w): %s", err, install)
+		}
+	}
+	return nil
+}
+
+// plan completes the member's settings, and returns the new text of the configuration file.
+func (s *setup) plan() ([]byte, error) {
+	if err := s.readSettings(); err != nil {
+		return nil, err
+	}
+	m := &s.member
+	if err := s.checkVacant(); err != nil {
+		return nil, err
+	}
+	if err := m.Publish(s.address); err != nil {
+		return nil, cli.Usage("%v", err)
+	}
+	trial := *m
+	if _, err := trial.DryRun(); err != nil {
+		return nil, cli.Usage("%s: %v", s.file.Path, err)
+	}
+	added := map[string]string{}
+	for key, value := range map[string]string{
+		"data": m.Dir, "http": m.HTTP, "peer": m.Peer, "advertise-http": m.AdvertiseHTTP, "advertise-peer": m.AdvertisePeer,
+	} {
+		switch written := s.file.Value(key); {
+		case value == "":
+		case written == nil:
+			added[key] = value
+		case written == "":
+			return nil, cli.Usage("%s: %s is empty: give it a value, or delete the line", s.file.Path, key)
+		}
+	}
+	return s.file.Extended("Added by printq setup.", added)
+}
+
+// readSettings reads what the administrator has written. The environment does not count: the service has another one.
+func (s *setup) readSettings() (err error) {
+	if s.file, err = config.Read(s.Installed.Config); errors.Is(err, fs.ErrNotExist) {
+		s.file = &config.File{Path: s.Installed.Config}
+	} else if err != nil {
+		return asUsage(err)
+	}
+	f, err := serveSettings(s.file, cli.NoEnvironment)
+	if err != nil {
+		return err
+	}
+	if f.ID != 0 || len(f.Members) > 0 || f.Join != nil {
+		return cli.Usage("%s has id, cluster or join: delete these keys, or start the member that they describe with systemctl enable --now printq", s.file.Path)
+	}
+	f.Join, f.Spare, f.Dir = s.member.Join, f.Spare || s.spare, cmp.Or(f.Dir, s.Installed.Data)
+	if !filepath.IsAbs(f.Dir) {
+		return cli.Usage("%s: data must be an absolute path, got %q", s.file.Path, f.Dir)
+	}
+	s.member = f.Config
+	_, err = f.log.logger(s.Stderr)
+	return err
+}
+
+// checkVacant refuses a data directory that has a member, unless that was restored and has never been given addresses.
+func (s *setup) checkVacant() error {
+	dir := s.member.Dir
+	known, err := node.Identify(dir)
+	if err != nil || known.Member == 0 {
+		return err
+	}
+	if last, err := node.Remembered(dir); err == nil && last.Peer == "" && known.Restored && s.member.Join == nil {
+		s.member.ID = known.Member
+		return nil
+	}
+	return fmt.Errorf("%w: this host is member %d already, and systemctl enable --now printq starts it. To give up that member and "+
+		"its jobs, run systemctl stop printq, move %s away, and run this command again", node.ErrNotEmpty, known.Member, dir)
+}
+
+func (s *setup) enroll(ctx context.Context) (err error) {
+	if s.member.ID != 0 { // restored
+		return nil
+	}
+	if err := s.owner.MakeDir(s.member.Dir); err != nil {
+		return err
+	}
+	s.member.ID, err = member.Enroll(ctx, s.member, s.owner.Do)
+	if err != nil {
+		return fmt.Errorf("%w (the flags of printq serve are keys in %s)", err, s.file.Path)
+	}
+	return nil
+}
+
+// start starts the service, and says what to do next.
+func (s *setup) start(ctx context.Context) error {
+	began := time.Now()
+	err := s.Installed.Service.Start(ctx)
+	var v *api.Cluster
+	if err == nil {
+		v, err = s.await(ctx)
+	}
+	if err != nil {
+		for line := range strings.Lines(s.Installed.Service.Journal(ctx, began)) {
+			fmt.Fprintln(s.Stderr, "  "+cli.Printable(strings.TrimSpace(line)))
+		}
+		return fmt.Errorf("the member is set up, but does not work: %w. See journalctl -u printq, remove the cause, and run systemctl restart printq", err)
+	}
+	_, err = fmt.Fprintf(s.Stdout, "It is running, and clients reach it at https://%s/.\n\n%s\n", cmp.Or(s.member.AdvertiseHTTP, s.member.HTTP), nextStep(v))
+	return err
+}
+
+// await waits until the member knows a leader.
+func (s *setup) await(ctx context.Context) (*api.Cluster, error) {
+	cl, err := client.New(s.member.Dir, s.Flags.Timeout)
+	if err != nil {
+		return nil, err
+	}
+	defer cl.CloseIdle()
+	for deadline := time.Now().Add(s.Flags.Timeout); ; time.Sleep(100 * time.Millisecond) {
+		v, err := cl.Cluster(ctx)
+		if err != nil || v.Leader != 0 {
+			return v, err
+		}
+		if time.Now().After(deadline) {
+			return nil, fmt.Errorf("it has found no leader within %v: the members must reach each other at their peer ports", s.Flags.Timeout)
+		}
+	}
+}
+
+func nextStep(v *api.Cluster) string {
+	if len(v.Members) < 3 {
+		return fmt.Sprintf("The cluster has %d of the 3 members that it needs to survive a failure. To add a host, run this here:\n\n"+
+			"  sudo printq member add", len(v.Members))
+	}
+	return "It now gets a copy of everything. To see the cluster, and to add a printer:\n\n" +
+		"  sudo printq status\n  sudo printq printer set office --device ipp://PRINTER/ipp/print"
+}

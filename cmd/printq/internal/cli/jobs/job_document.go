@@ -1,0 +1,44 @@
+package jobs
+
+import (
+	"context"
+	"net/url"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/client"
+)
+
+func newJobDocumentCmd(a *cli.App) *cobra.Command {
+	var file, why string
+	c := &cobra.Command{
+		Use: "document ID", Short: "Write a job's document to standard output or a file",
+		Long: `Write a job's document to standard output or a file. An administrator gets the document of somebody else with a reason,
+which the job log keeps. Without a quorum the log cannot do that: then use --stale on the machine of a member, as its administrator.`,
+		Example: "  printq job document 17 --to report.pdf", Args: cobra.ExactArgs(1),
+		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
+			path := client.JobPath(id) + "/document"
+			if why != "" {
+				path += "?" + url.Values{"why": {why}}.Encode()
+			}
+			if file == "" {
+				return cli.CopyFrom(ctx, c, path, a.Stdout)
+			}
+			f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+			if err != nil {
+				return err
+			}
+			if err := cli.CopyFrom(ctx, c, path, f); err != nil {
+				f.Close()
+				os.Remove(file)
+				return err
+			}
+			return f.Close()
+		}),
+	}
+	c.Flags().StringVar(&file, "to", "", "write to `FILE`, which must not exist")
+	c.Flags().StringVar(&why, "why", "", "record `REASON` in the log, for the document of somebody else")
+	return c
+}

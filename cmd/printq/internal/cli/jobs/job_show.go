@@ -1,0 +1,148 @@
+package jobs
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/http/client"
+)
+
+func newJobShowCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "show ID", Short: "Show a job", Example: "  printq job show 17 -o json", Args: cobra.ExactArgs(1),
+		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
+			job := new(api.Job)
+			if err := c.Get(ctx, client.JobPath(id), nil, job); err != nil {
+				return err
+			}
+			return cli.PrintOne(a, job, func(w io.Writer) { jobFacts(w, job) })
+		}),
+	}
+}
+
+func jobFacts(w io.Writer, j *api.Job) {
+	cli.Fact(w, "job", j.ID)
+	cli.Fact(w, "printer", j.Printer)
+	cli.Fact(w, "comes out at", j.PrintsAt)
+	cli.Fact(w, "state", j.State)
+	cli.Fact(w, "why", why(j))
+	cli.Fact(w, "needs a person", j.NeedsPerson)
+	for _, warning := range j.Warnings {
+		cli.Fact(w, "warning", warning.Message)
+	}
+	if j.InDoubt != nil {
+		cli.Fact(w, "in doubt", Doubt(j))
+	}
+	if j.Reserved != 0 && j.State == "held" {
+		cli.Fact(w, "reserved", fmt.Sprintf("device %d prints no other job meanwhile: printq job step-aside %d lets them go first", j.Reserved, j.ID))
+	}
+	if len(j.Inside) > 0 {
+		cli.Fact(w, "inside", inside(j))
+	}
+	cli.Fact(w, "name", j.Name)
+	cli.Fact(w, "user", userFact(j))
+	cli.Fact(w, "owner", j.Owner)
+	cli.Fact(w, "owner name", j.OwnerName)
+	cli.Fact(w, "document", fmt.Sprintf("%s, %d bytes, sha256 %s", cli.OrDash(j.Format), j.Bytes, j.SHA256))
+	if j.Pages > 0 {
+		cli.Fact(w, "pages", j.Pages)
+	}
+	cli.Fact(w, "copies", j.Copies)
+	cli.Fact(w, "printed", printed(j))
+	for _, name := range slices.Sorted(maps.Keys(j.Options)) {
+		cli.Fact(w, "option", name+"="+j.Options[name])
+	}
+	cli.Fact(w, "priority", j.Priority)
+	cli.Fact(w, "parts", jobNames(j.Parts))
+	if j.PartOf != 0 {
+		cli.Fact(w, "part of", fmt.Sprintf("job %d", j.PartOf))
+	}
+	if j.Of != 0 {
+		cli.Fact(w, "reprint of", fmt.Sprintf("job %d", j.Of))
+	}
+	cli.Fact(w, "submitted", fmt.Sprintf("%s (log index %d, term %d)", j.Submitted.Time.Format(time.RFC3339), j.Submitted.Index, j.Submitted.Term))
+	for _, at := range j.Attempts {
+		text := fmt.Sprintf("%d on device %d: %d printed", at.Number, at.Device, at.Printed)
+		if at.From > 0 {
+			text += fmt.Sprintf(", the first %d earlier", at.From)
+		}
+		cli.Fact(w, "attempt", text+", "+cmp.Or(at.Outcome, "not finished"))
+	}
+}
+
+// inside names the jobs that have printed in the middle of a job.
+func inside(j *api.Job) string {
+	if j.MoreInside {
+		return "pages of " + jobNames(j.Inside) + ", and more"
+	}
+	return "pages of " + jobNames(j.Inside)
+}
+
+// printed says how much of a job is out, over all copies.
+func printed(j *api.Job) string {
+	printed, all, what := progress(j)
+	return fmt.Sprintf("%d of %d %s", printed, all, what)
+}
+
+// inSheets reports whether a job's units are sheets whose numbers are not those of its pages.
+func inSheets(j *api.Job) bool {
+	return j.Reordered || j.PerSheet > 1 || j.PerSheet == 1 && j.Units != j.Pages
+}
+
+// answerUnit says what the answer to a doubt counts.
+func answerUnit(j *api.Job) string {
+	what := "pages"
+	switch {
+	case inSheets(j):
+		what = "sheets"
+	case j.PerSheet == 0 && j.Units == 1 && j.Pages != 1:
+		return "whole copies"
+	}
+	if j.Copies > 1 {
+		what += " over all copies"
+	}
+	return what
+}
+
+// Doubt names the pages of which nobody knows whether they came out, and what to do about them.
+func Doubt(j *api.Job) string {
+	d := j.InDoubt
+	text := fmt.Sprintf("copy %d, page %d", d.Copy, d.From)
+	if d.To != d.From {
+		text = fmt.Sprintf("copy %d, pages %d to %d", d.Copy, d.From, d.To)
+	}
+	if j.Units == 1 {
+		text = fmt.Sprintf("copy %d", d.Copy)
+	}
+	if d.Last > (d.Copy-1)*j.Units+d.To {
+		text += " and everything after it"
+	}
+	if first := (d.Copy-1)*j.Units + d.From; inSheets(j) {
+		if text = fmt.Sprintf("sheet %d", first); d.Last > first {
+			text = fmt.Sprintf("sheets %d to %d", first, d.Last)
+		}
+	}
+	if d.Why != "" {
+		text += " (" + d.Why + ")"
+	}
+	if j.State == "held" {
+		text += fmt.Sprintf(" may or may not be printed: check the paper, then run printq job resolve %d", j.ID)
+		if id := openDoubt(j); id != 0 {
+			text += fmt.Sprintf(" --doubt %d", id)
+		}
+		return fmt.Sprintf("%s --printed N, where N counts %s (at least %d are out)", text, answerUnit(j), j.Printed)
+	}
+	if j.State == "canceled" {
+		return text + " may or may not have come out"
+	}
+	return text + " may be missing or printed twice"
+}

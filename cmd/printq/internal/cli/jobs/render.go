@@ -1,0 +1,128 @@
+package jobs
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/renderer"
+	"printq/http/api"
+	"printq/internal/ticket"
+	"printq/printer/render"
+)
+
+// renderFlags are the flags of printq render.
+type renderFlags struct {
+	page, dpi, width      int
+	file, printer, format string
+	back                  bool
+	options               ticket.Options
+}
+
+// onSheet reports whether the picture shows a sheet as it prints, and not a page as the document has it.
+func (f *renderFlags) onSheet() bool { return f.printer != "" || len(f.options) > 0 }
+
+func (f *renderFlags) side() int {
+	if f.back {
+		return 2
+	}
+	return 1
+}
+
+func RenderCmd(a *cli.App) *cobra.Command {
+	f := new(renderFlags)
+	var options []string
+	c := &cobra.Command{
+		Use: "render FILE", Short: "Preview a document without printing it",
+		Long: `Make a picture (PNG) of a PDF, JPEG, PNG, GIF, TIFF or text document.
+
+With -p, it shows a sheet as that printer will get it, and the job's warnings. The command fails if the job would be refused or
+held. There is no picture of a document in the printer's own language; the texts of a ZPL label are listed instead.
+
+Without -p, it needs no server, and shows a page of the document, or with -O a sheet of an office printer with A4. The first run
+prepares itself for some seconds, and keeps 25 MB in the user's cache folder.`,
+		Example: `  printq render label.pdf -p labels -O crop=ink
+  printq render report.txt -O landscape
+  printq render report.pdf --page 3 --width 400 -o page.png`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) (err error) {
+			switch f.options, err = cli.ParseOptions(options); {
+			case err != nil:
+				return err
+			case f.page < 1 || f.dpi < 1 || f.width < 0:
+				return cli.Usage("--page, --dpi and --width must be at least 1")
+			case f.onSheet() && c.Flags().Changed("dpi"):
+				return cli.Usage("with -p or -O, the printer decides the resolution: use --width instead of --dpi")
+			case f.back && !f.onSheet():
+				return cli.Usage("--back needs a two-sided job: add -O duplex")
+			}
+			return renderFile(c.Context(), a, args[0], f)
+		},
+	}
+	p := c.Flags()
+	p.StringVarP(&f.printer, "printer", "p", "", "show what `PRINTER` will get")
+	p.StringArrayVarP(&options, "option", "O", nil, "set a print option: `NAME=VALUE`, as in printq submit --help; repeatable")
+	p.StringVar(&f.format, "format", "", "media `TYPE` of the document, such as application/pdf (default detected)")
+	p.IntVar(&f.page, "page", 1, "draw page `N`, or with -p or -O sheet N")
+	p.BoolVar(&f.back, "back", false, "draw the back of the sheet")
+	p.StringVarP(&f.file, "output", "o", "", "write to `PICTURE`, which is replaced (default FILE-N.png in this folder; - for standard output)")
+	p.IntVar(&f.dpi, "dpi", 150, "draw `N` dots per inch")
+	p.IntVar(&f.width, "width", 0, "make the picture `PIXELS` wide instead; a sheet gets at most the printer's own dots")
+	return c
+}
+
+func renderFile(ctx context.Context, a *cli.App, name string, f *renderFlags) error {
+	p, err := previewFile(ctx, a, name, f)
+	if err == nil {
+		err = describePreview(a, name, p, f)
+	}
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w", name, err)
+	case p.PNG == nil && f.file != "":
+		return fmt.Errorf("%s: there is no picture to write", name)
+	case p.PNG == nil:
+		return nil
+	case f.file == "-":
+		_, err := a.Stdout.Write(p.PNG)
+		return err
+	case f.file == "":
+		base, side := filepath.Base(name), ""
+		if f.back {
+			side = "-back"
+		}
+		f.file = fmt.Sprintf("%s-%d%s.png", strings.TrimSuffix(base, filepath.Ext(base)), f.page, side)
+	}
+	if err := os.WriteFile(f.file, p.PNG, 0o666); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(a.Stdout, f.file)
+	return err
+}
+
+func previewFile(ctx context.Context, a *cli.App, name string, f *renderFlags) (*api.Preview, error) {
+	doc, err := openDocument(a, name)
+	if err != nil {
+		return nil, err
+	}
+	defer doc.close()
+	if f.printer != "" {
+		return previewAt(ctx, a, doc, f)
+	}
+	return previewHere(ctx, a, doc, f)
+}
+
+// RendererCmd returns the command that draws pages for another process of this program.
+func RendererCmd() *cobra.Command {
+	return &cobra.Command{
+		Use: renderer.Command + " CACHE", Hidden: true, Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			return render.Serve(c.InOrStdin(), c.OutOrStdout(), args[0])
+		},
+	}
+}

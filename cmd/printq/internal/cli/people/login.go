@@ -1,0 +1,161 @@
+package people
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/login"
+	"printq/http/access"
+	"printq/http/api"
+	"printq/http/client"
+	"printq/internal/connect"
+	"printq/internal/typed"
+)
+
+func LoginCmd(a *cli.App) *cobra.Command {
+	var user, caFile string
+	c := &cobra.Command{
+		Use: "login SERVER", Short: "Sign in to a cluster with an access token, or with a user name and a password",
+		Long: `Sign in with an access token, or with --user and your password in the site's directory. Either is read from standard input.
+From then on, commands send the token to this server and the other members of its cluster, which you name with --server or
+PRINTQ_SERVER. It is stored in your configuration folder, where only you can read it, until printq logout.
+
+A password is not stored. It is exchanged for a session of 13 hours, which takes the place of the token. It goes only to a server
+whose certificate your system trusts, or comes from the authority in --ca or that of your last sign-in there. Name several
+members, and the first one that works is used.
+
+A member gets the token only if it has a certificate from the cluster's authority, or one that your system trusts for the
+address that it had when you signed in.
+
+On a member's own machine this is not needed: whoever can read the cluster's secret administers it. So does whoever can open
+the data directory: sudo printq with the package, and printq --server DIR without.`,
+		Example: `  printq login print-1
+  printq login 10.0.0.1:8631 < token
+  printq login print-1,print-2,print-3 --user mobrien --ca printq.pem`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			if !c.Flags().Changed("user") {
+				return loginWithToken(c.Context(), a, args[0], caFile)
+			}
+			if strings.TrimSpace(user) == "" {
+				return cli.Usage("--user must be your user name in the directory")
+			}
+			return loginWithPassword(c.Context(), a, args[0], caFile, user)
+		},
+	}
+	c.Flags().StringVarP(&user, "user", "u", "", "sign in as `NAME` with your password in the directory")
+	c.Flags().StringVar(&caFile, "ca", "", "send the password only to members of the cluster whose printq ca is in `FILE`")
+	return c
+}
+
+// loginWithToken reads a token, and keeps it for each server. A person at a terminal may turn to a password instead.
+func loginWithToken(ctx context.Context, a *cli.App, servers, caFile string) error {
+	cl, err := client.New(servers, a.Flags.Timeout)
+	if err != nil {
+		return cli.Usage("%v", err)
+	}
+	for _, server := range cl.Servers() {
+		if err := login.CheckServer(server); err != nil {
+			return err
+		}
+	}
+	prompt, directory := "access token: ", a.Keyboard() != nil && login.HasDirectory(ctx, servers)
+	if directory {
+		prompt = "access token (or press Enter to use your user name and password): "
+	}
+	line, err := a.ReadSecret(ctx, prompt)
+	if err != nil {
+		return err
+	}
+	text := typed.Word([]byte(line))
+	if text == "" && directory {
+		return loginWithPassword(ctx, a, servers, caFile, "")
+	}
+	if _, err := access.ParseToken(text); err != nil {
+		return cli.Usage("%v; for a password in the site's directory, add --user NAME", err)
+	}
+	if cl, err = client.New(servers, a.Flags.Timeout, connect.As(login.Sources{Token: text}.Identity)); err != nil {
+		return err
+	}
+	for _, server := range cl.Servers() {
+		if err := logIn(ctx, a, cl.Only(server), server, text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// logIn keeps a token for a server if the server accepts it.
+func logIn(ctx context.Context, a *cli.App, c *client.Client, server, token string) error {
+	who := new(api.Caller)
+	err := c.Get(ctx, "/v1/whoami", nil, who)
+	if stranger, ok := errors.AsType[*connect.StrangerError](err); ok {
+		return fmt.Errorf("%s was not sent the token: it belongs to another cluster, or its administrator has given it a certificate "+
+			"that this computer does not trust (%w)", stranger.Server, stranger.Err)
+	}
+	if err != nil {
+		return err
+	}
+	if who.Members == nil {
+		who.Members = listMembers(ctx, c)
+	}
+	if err := login.Keep(server, token, memberURLs(who.Members)...); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(a.Stdout, "you are %s at %s\n", cli.Printable(who.Name), server)
+	return err
+}
+
+// listMembers returns the members' addresses from a server that is too old to name them in api.Caller. Members with
+// certificates from the cluster's authority are recognized without this list, so it is left empty if the token may not read it.
+func listMembers(ctx context.Context, c *client.Client) (addrs []string) {
+	v, err := c.Within(5 * time.Second).Cluster(ctx)
+	if err != nil {
+		return nil
+	}
+	for _, m := range v.Members {
+		addrs = append(addrs, connect.MemberAddr(m.HTTP, m.Peer))
+	}
+	return addrs
+}
+
+// memberURLs returns the URLs of the members on other machines.
+func memberURLs(addrs []string) (urls []string) {
+	for _, addr := range addrs {
+		if addr != "" && !connect.IsLoopback(addr) {
+			urls = append(urls, "https://"+addr)
+		}
+	}
+	return urls
+}
+
+func WhoAmICmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "whoami", Short: "Show who the server takes you for, and what you may do", Example: "  printq whoami", Args: cobra.NoArgs,
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
+			who := new(api.Caller)
+			if err := c.Get(ctx, "/v1/whoami", nil, who); err != nil {
+				return err
+			}
+			return cli.PrintOne(a, who, func(w io.Writer) {
+				cli.Fact(w, "name", cmp.Or(who.FullName, who.Name, "nobody: you have not said who you are"))
+				if who.FullName != "" {
+					cli.Fact(w, "id", who.Name)
+				}
+				cli.Fact(w, "roles", cli.OrDash(strings.Join(who.Roles, " ")))
+				cli.Fact(w, "from", who.From)
+				if who.Insecure {
+					cli.Fact(w, "note", "the server runs with --insecure: anybody may do anything")
+				}
+			})
+		}),
+	}
+}

@@ -1,0 +1,155 @@
+package people
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/http/client"
+	"printq/internal/typed"
+)
+
+func TokenCmd(a *cli.App) *cobra.Command {
+	c := &cobra.Command{
+		Use: "token", Short: "Make or revoke access tokens",
+		Long: `An access token says to printq who a person or program is. It has roles:
+
+  submit    print; see, hold, release and cancel one's own jobs
+  operate   pause printers; move, resolve and cancel any job
+  admin     change settings, devices, tokens and roles
+  audit     read the log and the metrics
+
+Each is for all printers, for one (submit:labels), or for those whose names begin alike (submit:ward4-*).`,
+	}
+	c.AddCommand(newTokenNewCmd(a), newTokenListCmd(a), newTokenRevokeCmd(a))
+	return c
+}
+
+func newTokenNewCmd(a *cli.App) *cobra.Command {
+	var body api.NewToken
+	var lasts string
+	c := &cobra.Command{
+		Use: "new NAME", Short: "Make an access token and print it",
+		Long: `Make an access token for a person or program, and print it. This is the only time that it can be seen.
+
+Jobs belong to the name, so that a new token of the same name has access to the old jobs. With printq login, the
+command line uses the token; print dialogs take it as the password, with any user name.`,
+		Example: `  printq token new ann
+  printq token new epic --role submit:labels --role submit:wristbands --expires 365d`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			body.Name = args[0]
+			if lasts != "" {
+				d, err := typed.Duration(lasts)
+				if err != nil || d <= 0 {
+					return cli.Usage("--expires must be a time such as 12h or 365d, got %q", lasts)
+				}
+				body.Expires = time.Now().Add(d).UTC().Round(time.Second)
+			}
+			cl, err := a.Client()
+			if err != nil {
+				return err
+			}
+			var made api.AccessToken
+			if err := cl.Call(c.Context(), &client.Request{Method: http.MethodPost, Path: "/v1/tokens"}, body, &made); err != nil {
+				return err
+			}
+			noteEmptyPatterns(c.Context(), a, made.Roles...)
+			if a.Flags.Output != "table" {
+				return cli.PrintOne(a, made, nil)
+			}
+			_, err = fmt.Fprintln(a.Stdout, made.Token)
+			return err
+		},
+	}
+	c.Flags().StringSliceVar(&body.Roles, "role", []string{"submit"}, "give it `ROLE`, ROLE:PRINTER or ROLE:PREFIX*; repeatable")
+	c.Flags().StringVar(&lasts, "expires", "", "end it after `TIME`, such as 12h or 365d (default never)")
+	a.CauseFlags(c, &body.Cause)
+	return c
+}
+
+var tokenColumns = []cli.Column[api.AccessToken]{
+	{Name: "ID", Value: func(t *api.AccessToken) any { return t.ID }},
+	{Name: "NAME", Value: func(t *api.AccessToken) any { return t.Name }},
+	{Name: "ROLES", Value: func(t *api.AccessToken) any { return strings.Join(t.Roles, " ") }},
+	{Name: "EXPIRES", Value: func(t *api.AccessToken) any { return date(t.Expires) }},
+	{Name: "MADE", Value: func(t *api.AccessToken) any { return date(t.Made) }},
+	{Name: "BY", Value: func(t *api.AccessToken) any { return cmp.Or(t.ByName, t.By) }},
+}
+
+func date(t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	return t.Format(time.DateOnly)
+}
+
+func newTokenListCmd(a *cli.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "list", Short: "List the access tokens", Example: "  printq token list", Args: cobra.NoArgs,
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
+			list, err := listTokens(ctx, c)
+			if err != nil {
+				return err
+			}
+			return cli.PrintList(a, list, tokenColumns)
+		}),
+	}
+}
+
+func listTokens(ctx context.Context, c *client.Client) ([]api.AccessToken, error) {
+	var list api.AccessTokens
+	err := c.Get(ctx, "/v1/tokens", nil, &list)
+	return list.Tokens, err
+}
+
+func newTokenRevokeCmd(a *cli.App) *cobra.Command {
+	var cause api.Cause
+	c := &cobra.Command{
+		Use: "revoke TOKEN", Short: "Revoke an access token, or all of a name",
+		Long:    "Revoke the access token with an id, or all tokens of a name. The jobs of that name stay.",
+		Example: "  printq token revoke ann\n  printq token revoke 3 --why 'the phone is lost'", Args: cobra.ExactArgs(1),
+		RunE: onTokens(a, func(ctx context.Context, c *client.Client, t *api.AccessToken) error {
+			return c.Call(ctx, &client.Request{Method: http.MethodDelete, Path: tokenPath(t)}, cause, nil)
+		}),
+	}
+	a.CauseFlags(c, &cause)
+	return c
+}
+
+func tokenPath(t *api.AccessToken) string { return "/v1/tokens/" + strconv.FormatUint(t.ID, 10) }
+
+// onTokens makes the RunE of a command whose first argument is the id of an access token, or a name.
+func onTokens(a *cli.App, do func(ctx context.Context, c *client.Client, t *api.AccessToken) error) func(*cobra.Command, []string) error {
+	return func(c *cobra.Command, args []string) error {
+		cl, err := a.Client()
+		if err != nil {
+			return err
+		}
+		list, err := listTokens(c.Context(), cl)
+		if err != nil {
+			return err
+		}
+		found := false
+		for i, t := range list {
+			if t.Name == args[0] || strconv.FormatUint(t.ID, 10) == args[0] {
+				found = true
+				if err := do(c.Context(), cl, &list[i]); err != nil {
+					return err
+				}
+			}
+		}
+		if !found {
+			return &api.Problem{Type: api.ProblemNoToken, Status: http.StatusNotFound, Title: "No such access token", Detail: args[0] + ": see printq token list"}
+		}
+		return nil
+	}
+}

@@ -1,0 +1,93 @@
+// Package printers has the commands that list and change printers, one at a time or from files.
+package printers
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/cli/jobs"
+	"printq/http/api"
+	"printq/http/client"
+)
+
+func PrinterCmd(a *cli.App) *cobra.Command {
+	c := &cobra.Command{Use: "printer", Short: "Show or change a printer"}
+	c.AddCommand(
+		newPrinterShowCmd(a), newPrinterSetCmd(a), newPrinterEditCmd(a), newPrinterDescribeCmd(a), newPrinterTestCmd(a), newPrinterAllowCmd(a),
+		newPrinterActionCmd(a, "pause", http.MethodPost, "/pause", "Start no more jobs; the current one is finished"),
+		newPrinterActionCmd(a, "resume", http.MethodPost, "/resume", "Print again after a pause"),
+		newPrinterActionCmd(a, "reject", http.MethodPost, "/reject", "Refuse new jobs; those in the queue still print"),
+		newPrinterActionCmd(a, "accept", http.MethodPost, "/accept", "Accept new jobs again"),
+		newPrinterActionCmd(a, "default", http.MethodPost, "/default", "Make this the printer of clients that name none"),
+		newPrinterRedirectCmd(a), newPrinterAdoptCmd(a),
+		newPrinterActionCmd(a, "rm", http.MethodDelete, "", "Remove a printer, and the roles for it alone"),
+	)
+	return c
+}
+
+// newPrinterActionCmd makes a command for an action that needs only the printer.
+func newPrinterActionCmd(a *cli.App, name, method, suffix, short string) *cobra.Command {
+	var cause api.Cause
+	var key string
+	keyed := name == "pause" || name == "resume"
+	c := &cobra.Command{
+		Use: name + " NAME", Short: short, Example: "  printq printer " + name + " office", Args: cobra.ExactArgs(1),
+		RunE: onPrinter(a, func(ctx context.Context, c *client.Client, printer string) error {
+			r := &client.Request{Method: method, Path: client.PrinterPath(printer) + suffix, Repeatable: method == http.MethodPost}
+			if keyed {
+				r.Key = cmp.Or(key, rand.Text())
+			}
+			return changePrinter(ctx, a, c, r, cause)
+		}),
+	}
+	if keyed {
+		cli.KeyFlag(c, &key)
+	}
+	a.CauseFlags(c, &cause)
+	return c
+}
+
+func newPrinterTestCmd(a *cli.App) *cobra.Command {
+	var key string
+	var cause api.Cause
+	c := &cobra.Command{
+		Use: "test NAME", Short: "Print a test page", Example: "  printq printer test office", Args: cobra.ExactArgs(1),
+		RunE: onPrinter(a, func(ctx context.Context, c *client.Client, name string) error {
+			return jobs.PostJob(ctx, a, c, client.Request{Path: client.PrinterPath(name) + "/test", Key: key, Repeatable: true}, cause)
+		}),
+	}
+	cli.KeyFlag(c, &key)
+	a.CauseFlags(c, &cause)
+	return c
+}
+
+// onPrinter makes the RunE of a command whose argument is the name of a printer.
+func onPrinter(a *cli.App, do func(ctx context.Context, c *client.Client, name string) error) func(*cobra.Command, []string) error {
+	return func(c *cobra.Command, args []string) error {
+		cl, err := a.Client()
+		if err != nil {
+			return err
+		}
+		return do(c.Context(), cl, args[0])
+	}
+}
+
+// changePrinter makes a request and prints the printer that it returns. Removing a printer returns none.
+func changePrinter(ctx context.Context, a *cli.App, c *client.Client, r *client.Request, body any) error {
+	if r.Method == http.MethodDelete {
+		return c.Call(ctx, r, body, nil)
+	}
+	var p api.Printer
+	if err := c.Call(ctx, r, body, &p); err != nil {
+		return err
+	}
+	if r.Method == http.MethodPut || r.Method == http.MethodPatch {
+		a.Warn("printer "+p.Name, p.Warnings)
+	}
+	return printPrinters(a, p)
+}

@@ -1,0 +1,40 @@
+package printers
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/http/client"
+)
+
+func newPrinterDescribeCmd(a *cli.App) *cobra.Command {
+	var body api.Description
+	var info, location string
+	c := &cobra.Command{
+		Use: "describe NAME", Short: "Change what print dialogs say about a printer",
+		Long:    "Change what print dialogs say about a printer. A text that is left out stays; an empty one is removed.",
+		Example: `  printq printer describe office --info "Colour, two-sided" --location "2nd floor"`,
+		Args:    cobra.ExactArgs(1),
+	}
+	c.RunE = onPrinter(a, func(ctx context.Context, cl *client.Client, name string) error {
+		if c.Flags().Changed("info") {
+			body.Info = &info
+		}
+		if c.Flags().Changed("location") {
+			body.Location = &location
+		}
+		if body.Info == nil && body.Location == nil {
+			return cli.Usage("want --info or --location")
+		}
+		r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/describe", Repeatable: true}
+		return changePrinter(ctx, a, cl, r, body)
+	})
+	c.Flags().StringVar(&info, "info", "", "describe the printer as `TEXT`")
+	c.Flags().StringVar(&location, "location", "", "say that it is at `PLACE`")
+	a.CauseFlags(c, &body.Cause)
+	return c
+}

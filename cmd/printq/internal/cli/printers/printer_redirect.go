@@ -1,0 +1,85 @@
+package printers
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/http/client"
+)
+
+func newPrinterRedirectCmd(a *cli.App) *cobra.Command {
+	var body api.Redirect
+	var key string
+	c := &cobra.Command{
+		Use: "redirect NAME (--to PRINTER | --back)", Short: "Print a printer's waiting and future jobs at another one",
+		Long: `Print a printer's waiting and future jobs at another one, until --back ends that. Its aliases follow it.
+
+Jobs keep their numbers, their order and their printer's name. A job that may be partly printed stays at its device, and the
+command names it. You need the role operate for both printers and for the aliases.`,
+		Example: `  printq printer redirect ward3 --to ward4 --why 'fuser broken'
+  printq printer redirect ward3 --back`,
+		Args: cobra.ExactArgs(1),
+		RunE: onPrinter(a, func(ctx context.Context, c *client.Client, name string) error {
+			if body.Back == (body.To != "") {
+				return cli.Usage("use either --to PRINTER, to say where the jobs come out, or --back")
+			}
+			r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/redirect", Key: cmp.Or(key, rand.Text()), Repeatable: true}
+			var p api.Printer
+			if err := c.Call(ctx, r, body, &p); err != nil {
+				return err
+			}
+			a.Warn("printer "+p.Name, p.Warnings)
+			return printPrinters(a, p)
+		}),
+	}
+	c.Flags().StringVar(&body.To, "to", "", "print the jobs on the devices of `PRINTER`")
+	c.Flags().BoolVar(&body.Back, "back", false, "end the redirect")
+	c.Flags().BoolVar(&body.Force, "force", false, "redirect although printq does not know which language the other printer speaks")
+	cli.KeyFlag(c, &key)
+	a.CauseFlags(c, &body.Cause)
+	return c
+}
+
+// routeInWords says whose devices print a printer's jobs; empty if its own do.
+func routeInWords(r *api.Route) string {
+	switch r.PrintsAt {
+	case "":
+		return ""
+	case r.RedirectTo:
+		return "redirected to " + r.PrintsAt
+	case r.AliasOf:
+		return "alias of " + r.PrintsAt
+	}
+	return "alias of " + r.AliasOf + ", redirected to " + r.PrintsAt
+}
+
+func routeFacts(w io.Writer, p *api.Printer) {
+	cli.Fact(w, "alias of", p.AliasOf)
+	switch {
+	case p.RedirectTo != "":
+		cli.Fact(w, "redirected to", p.PrintsAt+", until printq printer redirect "+p.Name+" --back")
+	case p.PrintsAt != p.AliasOf:
+		cli.Fact(w, "redirected to", p.PrintsAt+", until printq printer redirect "+p.AliasOf+" --back")
+	}
+	cli.Fact(w, "comes out in", p.PrintsAtLocation)
+	cli.Fact(w, "aliases", strings.Join(p.Aliases, ", "))
+	cli.Fact(w, "stands in for", strings.Join(p.RedirectedFrom, ", "))
+}
+
+// RedirectLines returns a line of printq status for each redirected printer.
+func RedirectLines(printers []api.Printer) (lines []string) {
+	for _, p := range printers {
+		if p.RedirectTo != "" {
+			lines = append(lines, p.Name+": to "+p.RedirectTo+", until printq printer redirect "+p.Name+" --back")
+		}
+	}
+	return lines
+}

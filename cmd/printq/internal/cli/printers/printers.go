@@ -1,0 +1,118 @@
+package printers
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/http/client"
+	"printq/queue"
+)
+
+// printerColumns are the columns of printq printers, and of every other table of printers.
+var printerColumns = []cli.Column[api.Printer]{
+	{Name: "NAME", Value: func(p *api.Printer) any { return p.Name }},
+	{Name: "STATE", Value: func(p *api.Printer) any { return printerState(p) }},
+	{Name: "PENDING", Value: func(p *api.Printer) any { return p.Pending }},
+	{Name: "HELD", Value: func(p *api.Printer) any { return p.Held }},
+	{Name: "PROCESSING", Value: func(p *api.Printer) any { return p.Processing }},
+	{Name: "STOPPED", Value: func(p *api.Printer) any { return p.Stopped }},
+	{Name: "DEVICE", Value: func(p *api.Printer) any {
+		if p.PrintsAt != "" {
+			return routeInWords(&p.Route)
+		}
+		if p.OnlyHolds {
+			return "none: only holds jobs"
+		}
+		if n := len(p.Devices); n > 1 {
+			return fmt.Sprintf("%s and %d more", p.Device, n-1)
+		}
+		return p.Device
+	}},
+	{Name: "WHY", Value: func(p *api.Printer) any { return PrinterWhy(p) }},
+}
+
+// printerState is the printer's state, but never idle while one of its jobs needs a person.
+func printerState(p *api.Printer) string {
+	if p.State == "idle" && len(p.NeedsPerson) > 0 {
+		return "attention"
+	}
+	return p.State
+}
+
+// PrinterWhy says why a printer or some of its jobs do not print, and what to do about it.
+func PrinterWhy(p *api.Printer) string {
+	why := StoppedWhy(p)
+	for _, n := range p.NeedsPerson {
+		switch {
+		case p.State != "stopped", why == "":
+			return needLine(n)
+		case ofQueue(n), p.Reason == queue.Reserved: // why says that already
+		case strings.Contains(n.Why, why):
+			return needLine(n)
+		default:
+			return why + "; " + needLine(n)
+		}
+	}
+	return why
+}
+
+// StoppedWhy says why a printer begins no job, or else gives its notice.
+func StoppedWhy(p *api.Printer) string {
+	toAdopt := slices.IndexFunc(p.Status, func(d api.Device) bool { return d.Stopped })
+	switch {
+	case p.PausedBy != "":
+		return p.PausedBy + " is paused: printq printer resume " + p.PausedBy
+	case p.ToAdopt != "" && (p.PrintsAt != "" || p.OnlyHolds):
+		return p.ToAdopt + " waits to be adopted: printq printer adopt " + p.ToAdopt
+	case p.PrintsAt != "" && !p.Paused: // its own devices do not matter
+		return p.Reason
+	case p.State == "stopped" && toAdopt >= 0:
+		return p.Status[toAdopt].Detail
+	case p.Paused:
+		return "paused: printq printer resume " + p.Name
+	}
+	for _, d := range p.Status {
+		if p.State == "stopped" && d.Detail != "" {
+			return d.Detail
+		}
+	}
+	return p.Reason
+}
+
+func printPrinters(a *cli.App, printers ...api.Printer) error {
+	return cli.PrintList(a, printers, printerColumns)
+}
+
+func PrintersCmd(a *cli.App) *cobra.Command {
+	c := &cobra.Command{
+		Use: "printers [flags]", Short: "List printers, or export and apply their settings", Example: "  printq printers -o json", Args: cobra.NoArgs,
+		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
+			var list api.Printers
+			if err := c.Get(ctx, "/v1/printers", nil, &list); err != nil {
+				return err
+			}
+			return printPrinters(a, list.Printers...)
+		}),
+	}
+	c.AddCommand(newPrintersExportCmd(a), newPrintersApplyCmd(a))
+	return c
+}
+
+// ofQueue reports whether an alarm only repeats that its printer is stopped.
+func ofQueue(n api.Need) bool {
+	cause := queue.Need(n.Cause)
+	return cause == queue.NeedStopped || cause == queue.NeedDevice || cause == queue.NeedBlocked
+}
+
+func needLine(n api.Need) string {
+	if n.Jobs > 1 {
+		return fmt.Sprintf("job %d and %d more: %s", n.Job, n.Jobs-1, n.Why)
+	}
+	return fmt.Sprintf("job %d: %s", n.Job, n.Why)
+}

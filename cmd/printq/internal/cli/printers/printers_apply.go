@@ -1,0 +1,134 @@
+package printers
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/fleet"
+	"printq/http/api"
+	"printq/http/client"
+)
+
+// applyFlags are those of printq printers apply.
+type applyFlags struct {
+	dryRun, prune, skipInvalid bool
+	cause                      api.Cause
+}
+
+func newPrintersApplyCmd(a *cli.App) *cobra.Command {
+	var f applyFlags
+	c := &cobra.Command{
+		Use: "apply FILE...", Short: "Create and change printers from CSV or from the files of CUPS",
+		Long: `Create and change printers from CSV, or from printers.conf and classes.conf of CUPS. The file - is standard input.
+
+All rows are checked first. If one cannot be taken, each such row is named, and nothing is changed. A printer that somebody else
+changes in the meantime is not overwritten. After an interruption, run the command again.
+
+A CSV file has a header line with the column name and some of the columns below. A column that it lacks leaves that setting
+alone, and an empty cell means the default. Spaces separate several values in a cell. Rows with the same device become one
+printer and its aliases.
+
+` + columnHelp(),
+		Example: `  printq printers apply printers.csv --dry-run
+  printq printers apply /etc/cups/printers.conf /etc/cups/classes.conf --skip-invalid`,
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(c *cobra.Command, files []string) error { return applyPrinters(c.Context(), a, files, f) },
+	}
+	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "check the files and show the differences, but change nothing and contact no device")
+	c.Flags().BoolVar(&f.prune, "prune", false, "also remove the printers that the files do not name")
+	c.Flags().BoolVar(&f.skipInvalid, "skip-invalid", false, "apply the other rows even if some cannot be taken")
+	a.CauseFlags(c, &f.cause)
+	return c
+}
+
+func columnHelp() string {
+	var help strings.Builder
+	w := cli.NewTabWriter(&help)
+	for _, c := range fleet.Columns {
+		fmt.Fprintf(w, "  %s\t%s\n", c.Name, strings.ReplaceAll(c.Help, "`", ""))
+	}
+	_ = w.Flush() // to memory
+	return strings.TrimSuffix(help.String(), "\n")
+}
+
+func applyPrinters(ctx context.Context, a *cli.App, files []string, f applyFlags) error {
+	if f.prune && f.skipInvalid {
+		return cli.Usage("--prune and --skip-invalid do not go together: a printer whose row cannot be read would be removed")
+	}
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	list := new(fleet.List)
+	for _, file := range files {
+		if err := readPrinters(a, list, file); err != nil {
+			return err
+		}
+	}
+	if f.prune && len(list.Rows) == 0 {
+		return cli.Usage("the files name no printer, so --prune would remove all: nothing was changed")
+	}
+	plan, err := planPrinters(ctx, c, list, f.prune)
+	if err != nil {
+		return err
+	}
+	refused := len(list.Problems) > 0 && !f.skipInvalid
+	if err := showPlan(a, list, plan, !refused || f.dryRun); err != nil {
+		return err
+	}
+	switch {
+	case refused && f.prune:
+		return cli.Usage("%s cannot be made, so nothing was changed", cli.Counted(len(list.Problems), "change"))
+	case refused:
+		return cli.Usage("%s cannot be taken, so nothing was changed: correct the file, or use --skip-invalid", cli.Counted(len(list.Problems), "row"))
+	case f.dryRun:
+		summarize(a, "Dry run, nothing was changed: %d to create, %d to change, %d to remove", list, plan)
+		return nil
+	}
+	if err := carryOut(ctx, a, c, plan.Steps, f.cause); err != nil {
+		return err
+	}
+	summarize(a, "%d created, %d changed, %d removed", list, plan)
+	return nil
+}
+
+func readPrinters(a *cli.App, list *fleet.List, file string) error {
+	in := a.Stdin
+	if file != "-" {
+		f, err := os.Open(file)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		if info, err := f.Stat(); err == nil && info.IsDir() {
+			return cli.Usage("%s is a directory: name a CSV file, or printers.conf and classes.conf of CUPS. PPD files are read from the folder ppd beside those", file)
+		}
+		in = f
+	}
+	if err := list.Read(file, in); err != nil {
+		return cli.Usage("%v", err)
+	}
+	return nil
+}
+
+func planPrinters(ctx context.Context, c *client.Client, list *fleet.List, prune bool) (*fleet.Plan, error) {
+	var current api.Printers
+	if err := c.Get(ctx, "/v1/printers", nil, &current); err != nil {
+		return nil, err
+	}
+	return list.Plan(current.Printers, prune, func(changes []api.PrinterChange) ([]api.PrinterCheck, error) {
+		var answer api.PrinterChecks
+		r := &client.Request{Method: http.MethodPost, Path: "/v1/printers:check", Repeatable: true}
+		err := c.Call(ctx, r, api.PrinterChanges{Changes: changes}, &answer)
+		if err == nil && len(answer.Checks) != len(changes) {
+			err = fmt.Errorf("the server has checked %d of %d changes", len(answer.Checks), len(changes))
+		}
+		return answer.Checks, err
+	})
+}

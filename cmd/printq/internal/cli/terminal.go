@@ -1,0 +1,63 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// Names of jobs and other texts come from whoever can print. On a terminal, control characters in them could hide lines,
+// change the window's title or show a text in another order. They are replaced where text is shown, never in the data.
+
+// isControl reports whether a terminal may act on r instead of showing it. This includes the marks that change the
+// direction of text.
+func isControl(r rune) bool {
+	return unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || r == '\u2028' || r == '\u2029'
+}
+
+// Printable returns text with a replacement character for each control character, line break and invalid byte.
+func Printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if isControl(r) {
+			return utf8.RuneError
+		}
+		return r
+	}, text)
+}
+
+// JSONOut returns where JSON is written. Its text stays as it is, byte for byte, except on a terminal.
+func (a *App) JSONOut() io.Writer {
+	if a.StdoutTerminal {
+		return &jsonEscaper{w: a.Stdout}
+	}
+	return a.Stdout
+}
+
+// A jsonEscaper escapes the control characters that JSON allows in strings: all but those of ASCII. The values stay the
+// same.
+type jsonEscaper struct {
+	w    io.Writer
+	rest []byte // the beginning of a character
+}
+
+func (e *jsonEscaper) Write(p []byte) (int, error) {
+	in := append(e.rest, p...)
+	out := make([]byte, 0, len(in))
+	for utf8.FullRune(in) {
+		r, size := utf8.DecodeRune(in)
+		switch {
+		case r == utf8.RuneError && size == 1, r >= 0x7f && isControl(r):
+			out = fmt.Appendf(out, `\u%04x`, r)
+		default:
+			out = append(out, in[:size]...)
+		}
+		in = in[size:]
+	}
+	e.rest = append([]byte(nil), in...)
+	if _, err := e.w.Write(out); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}
