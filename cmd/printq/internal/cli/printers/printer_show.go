@@ -29,54 +29,54 @@ func newPrinterShowCmd(a *cli.App) *cobra.Command {
 }
 
 func printerFacts(w io.Writer, p *api.Printer) {
-	Fact(w, "printer", p.Name)
-	Fact(w, "state", printerState(p))
-	Fact(w, "why", StoppedWhy(p))
+	cli.Fact(w, "printer", p.Name)
+	cli.Fact(w, "state", printerState(p))
+	cli.Fact(w, "why", StoppedWhy(p))
 	for _, n := range p.NeedsPerson {
-		Fact(w, "needs a person", needLine(n))
+		cli.Fact(w, "needs a person", needLine(n))
 	}
 	routeFacts(w, p)
 	if !p.Accepting {
-		Fact(w, "new jobs", "refused: printq printer accept "+p.Name)
+		cli.Fact(w, "new jobs", "refused: printq printer accept "+p.Name)
 	}
-	Fact(w, "jobs", fmt.Sprintf("%d pending, %d held, %d processing, %d stopped", p.Pending, p.Held, p.Processing, p.Stopped))
+	cli.Fact(w, "jobs", fmt.Sprintf("%d pending, %d held, %d processing, %d stopped", p.Pending, p.Held, p.Processing, p.Stopped))
 	if p.Default {
-		Fact(w, "default", "yes")
+		cli.Fact(w, "default", "yes")
 	}
-	Fact(w, "info", p.Info)
-	Fact(w, "location", p.Location)
+	cli.Fact(w, "info", p.Info)
+	cli.Fact(w, "location", p.Location)
 	for _, name := range slices.Sorted(maps.Keys(p.Offers)) {
-		Fact(w, "offer", name+"="+p.Offers[name])
+		cli.Fact(w, "offer", name+"="+p.Offers[name])
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.Defaults)) {
-		Fact(w, "default option", name+"="+p.Defaults[name])
+		cli.Fact(w, "default option", name+"="+p.Defaults[name])
 	}
 	for _, network := range p.Networks {
 		if slices.Contains(p.PlainNetworks, network) {
 			network += ", also by IPP without TLS"
 		}
-		Fact(w, "open to", network)
+		cli.Fact(w, "open to", network)
 	}
-	Fact(w, "in doubt", p.InDoubt)
+	cli.Fact(w, "in doubt", p.InDoubt)
 	if len(p.Devices) > 1 {
-		Fact(w, "pool", p.Pool)
+		cli.Fact(w, "pool", p.Pool)
 	}
 	if p.TTL != "0s" {
-		Fact(w, "ttl", p.TTL)
+		cli.Fact(w, "ttl", p.TTL)
 	}
 	if p.HoldForRelease != "" {
-		Fact(w, "holds jobs", "until their owners release them, for up to "+p.HoldForRelease)
+		cli.Fact(w, "holds jobs", "until their owners release them, for up to "+p.HoldForRelease)
 	}
 	if p.Keep == "1ns" {
-		Fact(w, "keep", "none")
+		cli.Fact(w, "keep", "none")
 	} else {
-		Fact(w, "keep", p.Keep)
+		cli.Fact(w, "keep", p.Keep)
 	}
-	Fact(w, "retention", p.Retention)
-	Fact(w, "durability", p.Durability)
-	Fact(w, "etag", strings.Trim(p.ETag, `"`))
+	cli.Fact(w, "retention", p.Retention)
+	cli.Fact(w, "durability", p.Durability)
+	cli.Fact(w, "etag", strings.Trim(p.ETag, `"`))
 	for _, warning := range p.Warnings {
-		Fact(w, "warning", warning.Message)
+		cli.Fact(w, "warning", warning.Message)
 	}
 	for i := range p.Status {
 		fmt.Fprintln(w)
@@ -85,21 +85,19 @@ func printerFacts(w io.Writer, p *api.Printer) {
 }
 
 func deviceFacts(w io.Writer, d *api.Device) {
-	Fact(w, "device", d.URI)
+	cli.Fact(w, "device", d.URI)
 	if d.Reason != "" {
-		Fact(w, "problem", d.Detail+" ("+d.Reason+")")
+		cli.Fact(w, "problem", d.Detail+" ("+d.Reason+")")
 	}
 	if d.Job != 0 {
-		Fact(w, "job", fmt.Sprintf("%d, %d printed", d.Job, d.Printed))
+		cli.Fact(w, "job", fmt.Sprintf("%d, %d printed", d.Job, d.Printed))
 	}
 	conditionFacts(w, d.Condition)
-	Fact(w, "about", d.About)
-	Fact(w, "class", d.Class)
-	Fact(w, "promise", d.Promise)
-	Fact(w, "identity", d.Identity)
+	cli.Fact(w, "about", d.About)
+	cli.Fact(w, "class", d.Class)
+	cli.Fact(w, "promise", d.Promise)
+	cli.Fact(w, "identity", d.Identity)
 	if d.Token != [2]uint64{} {
-		Fact(w, "token", fmt.Sprintf("term %d, index %d", d.Token[0], d.Token[1]))
+		cli.Fact(w, "token", fmt.Sprintf("term %d, index %d", d.Token[0], d.Token[1]))
 	}
 }
-
-var Fact = cli.Fact
