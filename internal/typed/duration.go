@@ -4,6 +4,7 @@ package typed
 
 import (
 	"errors"
+	"fmt"
 	"math"
 	"regexp"
 	"strings"
@@ -52,4 +53,13 @@ func Duration(text string) (time.Duration, error) {
 			return sum, nil
 		}
 	}
+}
+
+// DurationUpTo parses the value of a field that must be above 0 and at most longest. Its error names the field.
+func DurationUpTo(name, value string, longest time.Duration) (time.Duration, error) {
+	d, err := Duration(value)
+	if err != nil || d <= 0 || d > longest {
+		return 0, fmt.Errorf("%s must be a duration such as 30s, 2h or 7d, at most %v, got %q", name, longest, value)
+	}
+	return d, nil
 }

@@ -2,9 +2,11 @@ package typed
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/unicode"
@@ -76,4 +78,17 @@ func Encodings(secret string) []string {
 		all = append(all, text, little, big, big+"\x00") // trimming a big-endian line end leaves its first byte
 	}
 	return all
+}
+
+// CheckText rejects the value of a field if it is too long, or cannot be stored (invalid UTF-8) or displayed (control characters).
+func CheckText(name, value string, maxBytes int) error {
+	switch control := strings.IndexFunc(value, func(r rune) bool { return r < ' ' || r == 0x7f }); {
+	case len(value) > maxBytes:
+		return fmt.Errorf("%s may have at most %d bytes, got %d", name, maxBytes, len(value))
+	case control >= 0:
+		return fmt.Errorf("%s must not contain control characters, got one at byte %d", name, control)
+	case !utf8.ValidString(value):
+		return fmt.Errorf("%s must be valid UTF-8", name)
+	}
+	return nil
 }

@@ -1,0 +1,106 @@
+package printersetting
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"printq/http/api"
+	"printq/internal/ticket"
+	"printq/internal/typed"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// Stored are the rows that are not Apart: those that PUT replaces.
+var Stored = slices.DeleteFunc(slices.Clone(Table), func(s *Setting) bool { return s.Apart })
+
+// Parse returns the settings of a request as they are stored. It checks each by itself, except for devices and offers.
+func Parse(v *api.PrinterSettings) (*queuepb.PrinterSettings, error) {
+	stored := new(queuepb.PrinterSettings)
+	for _, s := range Stored {
+		value, err := s.parse(v)
+		if err != nil {
+			return nil, err
+		}
+		s.set(stored, value)
+	}
+	return stored, nil
+}
+
+func (s *Setting) parse(v *api.PrinterSettings) (any, error) {
+	switch s.Kind {
+	case Text:
+		return get[string](s, v), typed.CheckText(s.Name, get[string](s, v), queue.MaxText)
+	case Keyword:
+		return s.ParseKeyword(get[string](s, v))
+	case Duration:
+		d, err := s.parseDuration(get[string](s, v))
+		return int64(d), err
+	case Defaults:
+		options, err := ticket.ParseDefaults(get[map[string]string](s, v))
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", s.Name, err)
+		}
+		return options.List(), nil
+	case Offers:
+		return get[ticket.Options](s, v).List(), nil
+	}
+	return get[[]string](s, v), nil
+}
+
+// ParseKeyword returns a value of a Keyword as it is stored.
+func (s *Setting) ParseKeyword(text string) (string, error) {
+	switch {
+	case text == "", text == s.Values[0] && !s.StoreDefault:
+		return "", nil
+	case !slices.Contains(s.Values, text):
+		return "", fmt.Errorf("%s must be %s, got %q", s.Name, s.choices(), text)
+	}
+	return text, nil
+}
+
+func (s *Setting) parseDuration(text string) (time.Duration, error) {
+	if d, err := typed.Duration(text); text == "" || err == nil && d == 0 {
+		return 0, nil
+	}
+	if s.None != 0 && strings.EqualFold(text, "none") {
+		return s.None, nil
+	}
+	return typed.DurationUpTo(s.Name, text, s.Max)
+}
+
+// Format is the inverse of [Parse].
+func Format(stored *queuepb.PrinterSettings) (v api.PrinterSettings) {
+	if stored == nil {
+		return v
+	}
+	settings := queue.SettingsOf(stored)
+	for _, s := range Stored {
+		if s.Kind == Duration { // a default time must stay a default
+			s.set(&settings, get[time.Duration](s, stored))
+		}
+	}
+	Show(&v, &settings)
+	return v
+}
+
+// Show writes the settings that are in effect into the body of a response or a request.
+func Show[T api.Printer | api.PrinterSettings](body *T, settings *queue.Settings) {
+	for _, s := range Stored {
+		switch s.Kind {
+		case Keyword:
+			s.set(body, cmp.Or(get[string](s, settings), s.Values[0]))
+		case Duration:
+			if d := get[time.Duration](s, settings); d != 0 || !s.OmitZero {
+				s.set(body, d.String())
+			}
+		case Devices:
+			s.set(body, append([]string{}, get[[]string](s, settings)...)) // never null
+		default:
+			s.set(body, get[any](s, settings))
+		}
+	}
+}

@@ -1,0 +1,135 @@
+package printersetting
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"printq/http/api"
+	"printq/internal/ticket"
+	"printq/internal/typed"
+)
+
+// Read returns the text of a cell as the value of an [api.PrinterPatch]. Empty text is nil, which resets the setting, and so is
+// an option without a value, as in sides=. The server checks the values.
+func (s *Setting) Read(text string) (any, error) {
+	switch {
+	case text == "":
+		return nil, nil
+	case s.Kind == Keyword:
+		return strings.ToLower(text), nil
+	case s.Kind == Devices:
+		return SplitDevices(text), nil
+	case s.Kind == Networks:
+		return strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == ',' || r == ';' }), nil
+	case s.Kind == Defaults:
+		return s.readOptions(ticket.DefaultsList.Split(text))
+	case s.Kind == Offers:
+		return s.readOptions(ticket.OffersList.Split(text))
+	}
+	return text, nil
+}
+
+// nextDevice matches the gap before a further URI. Spaces and commas also occur inside of URIs.
+var nextDevice = regexp.MustCompile(`[\s,;]+([A-Za-z]+:/)`)
+
+// SplitDevices returns the URIs in a cell.
+func SplitDevices(text string) []string {
+	return strings.FieldsFunc(nextDevice.ReplaceAllString(text, "\n$1"), func(r rune) bool { return r == '\n' })
+}
+
+func (s *Setting) readOptions(list []string) (map[string]any, error) {
+	options := map[string]any{}
+	for _, option := range list {
+		name, value, isPair := strings.Cut(option, "=")
+		switch _, twice := options[name]; {
+		case !isPair && (s.Kind != Defaults || ticket.Find(name) == nil):
+			return nil, fmt.Errorf("want NAME=VALUE, got %.64q", option)
+		case twice:
+			return nil, fmt.Errorf("%.64s is given twice", name)
+		case isPair && value == "":
+			options[name] = nil
+		default:
+			options[name] = value
+		}
+	}
+	return options, nil
+}
+
+// Put writes the value of a patch into the body of a PUT.
+func (s *Setting) Put(v *api.PrinterSettings, value any) {
+	if options, ok := value.(map[string]any); ok {
+		set := map[string]string{}
+		for name, value := range options {
+			if value != nil {
+				set[name] = value.(string)
+			}
+		}
+		s.set(v, set)
+	} else if value != nil {
+		s.set(v, value)
+	}
+}
+
+// Texts returns a printer's setting for people to read: one text, or one for each element of a list.
+func (s *Setting) Texts(p *api.Printer) []string {
+	switch value := get[any](s, p).(type) {
+	case bool:
+		return []string{map[bool]string{true: "yes", false: "no"}[value]}
+	case []string:
+		return value
+	case map[string]string:
+		return Pairs(value)
+	}
+	switch text := get[string](s, p); {
+	case s.Kind == Duration && text == "0s":
+		return nil
+	case s.None != 0 && text == s.None.String():
+		return []string{"none"}
+	default:
+		return []string{text}
+	}
+}
+
+// Pairs returns options as NAME=VALUE, sorted by name.
+func Pairs(options map[string]string) (pairs []string) {
+	for _, name := range slices.Sorted(maps.Keys(options)) {
+		pairs = append(pairs, name+"="+options[name])
+	}
+	return pairs
+}
+
+// password matches one in a URI. Servers refuse such URIs, so this is only a second line of defense.
+var password = regexp.MustCompile(`(//[^/:@\[]*):.*@`)
+
+// Cell returns a printer's setting as [Setting.Read] takes it. It is empty for the default.
+func (s *Setting) Cell(p *api.Printer) string {
+	texts := slices.Clone(s.Texts(p))
+	for i, text := range texts {
+		switch {
+		case s.Kind == Keyword && text == s.Values[0], s.Kind == State && s.Off == "" && text == "no":
+			return ""
+		case s.Kind == Duration:
+			return s.durationCell(text, p)
+		case s.Kind == Devices:
+			texts[i] = password.ReplaceAllString(text, "$1@")
+		}
+	}
+	return strings.Join(texts, " ")
+}
+
+// durationCell writes 2h0m0s as 2h, and the usual time as nothing.
+func (s *Setting) durationCell(text string, p *api.Printer) string {
+	if d, _ := typed.Duration(text); s.usual != nil && d == s.usual(p) {
+		return ""
+	}
+	for _, zero := range []string{"m0s", "h0m"} {
+		if before, ok := strings.CutSuffix(text, zero); ok {
+			text = before + zero[:1]
+		}
+	}
+	return text
+}
