@@ -2,6 +2,7 @@ package http
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	nethttp "net/http"
 
@@ -47,4 +48,27 @@ func requireVersion(have, needed uint32) error {
 			queue.ErrState, needed, have)
 	}
 	return nil
+}
+
+// propose commits a command within CommitTimeout.
+func (s *Server) propose(ctx context.Context, cmd *queuepb.Command, payload []byte) (node.Answer, error) {
+	ctx, cancel := withTimeout(ctx, s.options.CommitTimeout)
+	defer cancel()
+	answer, err := s.node.Propose(ctx, cmd, payload)
+	return answer, withOutcome(err)
+}
+
+// withOutcome marks the error of a command that timed out: nobody knows whether it will take effect.
+func withOutcome(err error) error {
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
+		return fmt.Errorf("%w: repeat the request with the same %s: %w", node.ErrUnknown, api.HeaderKey, err)
+	}
+	return err
+}
+
+func checkKey(key string) error {
+	if len(key) > queue.MaxKey {
+		return invalid("%s may have at most %d bytes, got %d", api.HeaderKey, queue.MaxKey, len(key))
+	}
+	return checkText(api.HeaderKey, key)
 }

@@ -8,15 +8,6 @@ import (
 	"printq/queue"
 )
 
-// A guardedNode is the node that handlers use. Where both have a method, Go selects the guard's, because the node's is embedded
-// one level deeper.
-type guardedNode struct {
-	*access.Guard
-	unguarded
-}
-
-type unguarded struct{ Node }
-
 // admit lets h answer the requests of callers who have the right for the route. h finds the caller in the request's
 // context.
 func (s *Server) admit(path string, h handler) handler {

@@ -16,14 +16,6 @@ import (
 	"printq/queue/queuepb"
 )
 
-// Backups is the part of a [node.Node] that backups are made of.
-type Backups interface {
-	// Backup writes the state and the live documents.
-	Backup(ctx context.Context, w io.Writer) error
-	// BackupBytes returns about how many bytes that is.
-	BackupBytes() int64
-}
-
 // backup streams a backup. It holds everybody's documents, so the log names who asked for it before the first byte is sent.
 // That entry also makes this member as recent as the leader.
 func (s *Server) backup(w *response, r *nethttp.Request) error {

@@ -205,24 +205,3 @@ func (c *conn) Close() error {
 	defer c.guest.Leave()
 	return c.Conn.Close()
 }
-
-// WhenSeen arranges for f to be called once the client is known to have read this response. If that never becomes
-// known, f is not called. f must return quickly.
-func (w *response) WhenSeen(f func()) {
-	if w.conn == nil {
-		return
-	}
-	w.conn.mu.Lock()
-	defer w.conn.mu.Unlock()
-	if !w.conn.broken {
-		w.conn.onRead = append(w.conn.onRead, f)
-	}
-}
-
-// Connection returns the values that the requests of one connection share, or nil if the connection is not known.
-func (w *response) Connection() *sync.Map {
-	if w.conn == nil {
-		return nil
-	}
-	return &w.conn.values
-}

@@ -40,15 +40,3 @@ func (s *Server) consoleFile(w *response, r *nethttp.Request) error {
 	w.write(nethttp.StatusOK, file.Type, file.Content)
 	return nil
 }
-
-// servers returns the members' addresses as origins of pages.
-func (s *Server) servers(r *nethttp.Request) (origins []string) {
-	scheme := "http://"
-	if r.TLS != nil {
-		scheme = "https://"
-	}
-	for _, addr := range s.clientAddresses() {
-		origins = append(origins, scheme+addr)
-	}
-	return origins
-}

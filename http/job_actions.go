@@ -131,3 +131,13 @@ func (s *Server) stepAside(w *response, r *nethttp.Request) error {
 		return &queuepb.Command{Body: &queuepb.Command_StepAside{StepAside: &queuepb.StepAside{Job: id, Doubt: body.Doubt, Cause: c}}}, nil
 	})
 }
+
+// release lets a held job print; with at, at the printer where its owner stands.
+func (s *Server) release(w *response, r *nethttp.Request) error {
+	var body api.Release
+	return s.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		cmd := command.Release(id, c)
+		cmd.GetRelease().At = s.printerNamed(body.At)
+		return cmd, checkText("at", body.At)
+	})
+}

@@ -16,11 +16,6 @@ import (
 	"printq/queue"
 )
 
-// Pictures draws pages of documents, as a picture.Album does.
-type Pictures interface {
-	Page(ctx context.Context, d document.Stored, layout string, page, width int) (png []byte, err error)
-}
-
 // picture answers with a picture of a page. Callers who may read the document may see it. If the page is in doubt, so may those
 // who have to say whether it came out.
 func (s *Server) picture(w *response, r *nethttp.Request) error {

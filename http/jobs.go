@@ -16,11 +16,6 @@ import (
 	"printq/queue"
 )
 
-const (
-	defaultList = 100
-	maxList     = 1000
-)
-
 // jobs lists jobs, newest first, one page at a time.
 func (s *Server) jobs(w *response, r *nethttp.Request) error {
 	q := parseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "owner", "find", "key", "limit", "cursor")

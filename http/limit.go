@@ -22,18 +22,6 @@ func (l *limit) set(max int) {
 	l.max, l.callers = int64(max), admission.NewCallers((max+1)/2)
 }
 
-// limitOf returns the limit that requests for path count against. Health checks have none, so that a busy member
-// still answers them.
-func (s *Server) limitOf(path string) *limit {
-	switch path {
-	case logPath, watchPath:
-		return &s.tails
-	case "/livez", "/readyz", "/metrics":
-		return nil
-	}
-	return &s.requests
-}
-
 // callerOf returns whom a request counts for.
 func callerOf(r *nethttp.Request) string { return admission.AddressOf(r.RemoteAddr) }
 

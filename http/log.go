@@ -10,8 +10,6 @@ import (
 	"printq/node"
 )
 
-const logPath = "/v1/log"
-
 // log answers with lines of the committed job log. With follow, the response continues with new lines as they are
 // committed.
 func (s *Server) log(w *response, r *nethttp.Request) error {

@@ -9,15 +9,6 @@ import (
 	"printq/queue"
 )
 
-// A historyError tells a reader of the log that it has read lines that this log does not have.
-type historyError struct {
-	why  string
-	next uint64 // where the reader can go on without missing a line
-}
-
-func (e *historyError) Error() string { return fmt.Sprintf("%s: go on from seq %d", e.why, e.next) }
-func (e *historyError) Unwrap() error { return errHistory }
-
 // hash returns the hash of the line before from, if the client names it.
 func (q *query) hash() string {
 	if !q.has("hash") {

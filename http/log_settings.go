@@ -35,11 +35,3 @@ func (s *Server) setLog(w *response, r *nethttp.Request) error {
 	w.at = answer.Position
 	return w.json(nethttp.StatusOK, s.describeCluster())
 }
-
-// logSettingsOf converts the settings for the API. They are empty until the member has read its state.
-func logSettingsOf(s queue.LogSettings) api.LogSettings {
-	if s.Keep == 0 {
-		return api.LogSettings{}
-	}
-	return api.LogSettings{Keep: s.Keep.String(), Lines: s.Lines, JobNames: s.JobNames}
-}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"net"
 	nethttp "net/http"
 	"net/netip"
@@ -13,7 +12,6 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/node/authority"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -44,19 +42,6 @@ func (s *Server) inviteMember(w *response, r *nethttp.Request) error {
 	}
 	w.at = answer.Position
 	return w.json(nethttp.StatusCreated, api.Invitation{Member: answer.Member, Replaces: body.Replaces, Expires: expires.UTC(), Token: i.String()})
-}
-
-var errNoAuthority = errors.New("this member does not have the cluster's certificate authority")
-
-// awaitAuthority returns the certificate authority. A member that lacks it waits for another one to pass it on, but not for long.
-func (s *Server) awaitAuthority(ctx context.Context) (*authority.Authority, error) {
-	ctx, cancel := withTimeout(ctx, s.options.ReadTimeout)
-	defer cancel()
-	a, err := s.node.Authority(ctx)
-	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("%w, and no member that it reaches has it: start the other members, the one that founded the cluster first", errNoAuthority)
-	}
-	return a, err
 }
 
 // joinAddresses returns where a new member can ask to be let in: at this member first, since it works.

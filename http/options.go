@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	nethttp "net/http"
 	"time"
@@ -13,8 +14,12 @@ import (
 
 	"printq/http/access"
 	"printq/http/admission"
+	"printq/internal/directory/oidc"
 	"printq/internal/preview"
 	"printq/node"
+	"printq/printer/document"
+	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // Options configure a Server. Zero values select the defaults given with each field.
@@ -141,4 +146,34 @@ func fill[T ~int | ~int64](name string, field *T, value T) error {
 		*field = value
 	}
 	return nil
+}
+
+// OpenID says how browsers sign in with OpenID Connect.
+type OpenID struct {
+	// Provider is required.
+	Provider *oidc.Provider
+	// Name is what people call the provider. It may be empty.
+	Name string
+	// Origin is where the provider sends browsers back to, as [ParseOrigin] returns it. Empty: where each sign-in began.
+	Origin string
+}
+
+// Pictures draws pages of documents, as a picture.Album does.
+type Pictures interface {
+	Page(ctx context.Context, d document.Stored, layout string, page, width int) (png []byte, err error)
+}
+
+// Backups is the part of a [node.Node] that backups are made of.
+type Backups interface {
+	// Backup writes the state and the live documents.
+	Backup(ctx context.Context, w io.Writer) error
+	// BackupBytes returns about how many bytes that is.
+	BackupBytes() int64
+}
+
+// A Notifier knows the targets of notifications. [notify.Notifier] describes the methods.
+type Notifier interface {
+	Targets() ([]*queue.Target, error)
+	Prepare(s *queuepb.TargetSettings) error
+	Test(ctx context.Context, s *queuepb.TargetSettings) error
 }

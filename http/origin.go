@@ -2,6 +2,7 @@ package http
 
 import (
 	"fmt"
+	"maps"
 	nethttp "net/http"
 	"net/url"
 	"slices"
@@ -9,7 +10,6 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/queue"
 )
 
 // A page goes on at another member when its own has died. That is another origin for the browser, which then asks
@@ -74,17 +74,15 @@ func (s *Server) isMember(origin string) bool {
 	})
 }
 
-// clientAddresses returns the members' addresses for clients. Strangers can ask for them as often as they like, so this
-// must cost little, unlike the status of the cluster.
-func (s *Server) clientAddresses() (addrs []string) {
-	for _, m := range s.node.Members() {
-		if queue.Belongs(m) && m.Http != "" {
-			addrs = append(addrs, m.Http)
-		}
-	}
-	return addrs
-}
-
 func samePort(a, b string) bool {
 	return a[strings.LastIndexByte(a, ':')+1:] == b[strings.LastIndexByte(b, ':')+1:]
+}
+
+// ParseOrigin returns the origin of a web page as browsers write it.
+func ParseOrigin(text string) (string, error) {
+	origins, err := parseOrigins([]string{text})
+	if err != nil {
+		return "", err
+	}
+	return slices.Collect(maps.Keys(origins))[0], nil
 }

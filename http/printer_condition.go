@@ -5,12 +5,8 @@ import (
 	"regexp"
 	"strings"
 
-	"printq/queue"
 	"printq/queue/queuepb"
 )
-
-// etagOf returns a printer's entity tag, with its quotes.
-func etagOf(p *queue.Printer) string { return `"` + queue.TagOf(p) + `"` }
 
 // entityTag matches one element of If-Match (RFC 9110 §8.8.3).
 var entityTag = regexp.MustCompile(`^(W/)?"([!#-~]{0,128})"$`)

@@ -8,6 +8,8 @@ import (
 // printerPath is the route of a printer itself.
 const printerPath = "/v1/printers/{printer}"
 
+const logPath = "/v1/log"
+
 // printerNamed returns the real name of a printer whose name was typed in any case.
 func (s *Server) printerNamed(name string) string {
 	if name == "" {

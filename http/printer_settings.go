@@ -94,17 +94,6 @@ func settingWarnings(s *queue.Settings) []api.Warning {
 		"documents are deleted with their jobs after %v: to keep them for %v, make the retention as long", s.Retention, s.Keep)}}
 }
 
-func durabilityOf(value string) (queue.Durability, error) {
-	d := queue.Durability(value)
-	if value == "majority" {
-		d = queue.ByMajority
-	}
-	if !d.Valid() {
-		return d, invalid("durability must be majority, zones or all, got %q", value)
-	}
-	return d, nil
-}
-
 func (s *Server) checkDevice(uri string) error {
 	if err := checkText("device", uri); err != nil {
 		return err

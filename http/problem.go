@@ -211,3 +211,12 @@ func (w *response) fail(r *nethttp.Request, err error) {
 	body, _ := json.Marshal(p) // cannot fail: strings and numbers
 	w.write(p.Status, api.TypeProblem, append(body, '\n'))
 }
+
+// A historyError tells a reader of the log that it has read lines that this log does not have.
+type historyError struct {
+	why  string
+	next uint64 // where the reader can go on without missing a line
+}
+
+func (e *historyError) Error() string { return fmt.Sprintf("%s: go on from seq %d", e.why, e.next) }
+func (e *historyError) Unwrap() error { return errHistory }

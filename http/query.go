@@ -151,3 +151,19 @@ func checkText(name, value string) error {
 	}
 	return nil
 }
+
+const (
+	defaultList = 100
+	maxList     = 1000
+)
+
+func durabilityOf(value string) (queue.Durability, error) {
+	d := queue.Durability(value)
+	if value == "majority" {
+		d = queue.ByMajority
+	}
+	if !d.Valid() {
+		return d, invalid("durability must be majority, zones or all, got %q", value)
+	}
+	return d, nil
+}

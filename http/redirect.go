@@ -50,17 +50,6 @@ func (s *Server) checkLanguage(ctx context.Context, m *queuepb.RedirectPrinter) 
 		"add speaks= to its device, or force the redirect (--force) if both are of the same kind", m.To, m.Name)
 }
 
-func routeOf(s *node.PrinterStatus) api.Route {
-	r := api.Route{
-		AliasOf: s.Settings.AliasOf, RedirectTo: s.RedirectTo, PrintsAt: s.Route.At, PrintsAtLocation: s.Route.Location,
-		Aliases: s.Route.Aliases, RedirectedFrom: s.Route.RedirectedFrom, OnlyHolds: s.Route.OnlyHolds, ToAdopt: s.Route.ToAdopt,
-	}
-	if !s.Paused {
-		r.PausedBy = s.PausedBy()
-	}
-	return r
-}
-
 // redirectWarnings names the jobs of a redirected printer that do not come out at the other one.
 func redirectWarnings(p *node.PrinterStatus) (warnings []api.Warning) {
 	if !p.Route.Redirected {

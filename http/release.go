@@ -5,26 +5,13 @@ import (
 	nethttp "net/http"
 	"net/url"
 	"strings"
-	"time"
 
 	"github.com/makiuchi-d/gozxing/qrcode/decoder"
 	"github.com/makiuchi-d/gozxing/qrcode/encoder"
 
 	"printq/http/api"
-	"printq/http/command"
 	"printq/node"
-	"printq/queue/queuepb"
 )
-
-// release lets a held job print; with at, at the printer where its owner stands.
-func (s *Server) release(w *response, r *nethttp.Request) error {
-	var body api.Release
-	return s.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
-		cmd := command.Release(id, c)
-		cmd.GetRelease().At = s.printerNamed(body.At)
-		return cmd, checkText("at", body.At)
-	})
-}
 
 // sign answers with the QR code that opens a printer's release page at the given server.
 func (s *Server) sign(w *response, r *nethttp.Request) error {
@@ -65,14 +52,6 @@ func signServer(text string) (string, error) {
 		return "", invalid("server must be the address at which phones reach printq, such as https://print.example.org:8631, got %.80q", text)
 	}
 	return u.Scheme + "://" + u.Host, nil
-}
-
-// optionalDuration returns a duration as text, or nothing for 0.
-func optionalDuration(d time.Duration) string {
-	if d == 0 {
-		return ""
-	}
-	return d.String()
 }
 
 // releaseWarnings says where holding jobs for release reaches further, or less far, than the printer's own setting suggests.

@@ -214,3 +214,33 @@ func clusterOf(s node.ClusterStatus, version string) api.Cluster {
 	}
 	return c
 }
+
+func routeOf(s *node.PrinterStatus) api.Route {
+	r := api.Route{
+		AliasOf: s.Settings.AliasOf, RedirectTo: s.RedirectTo, PrintsAt: s.Route.At, PrintsAtLocation: s.Route.Location,
+		Aliases: s.Route.Aliases, RedirectedFrom: s.Route.RedirectedFrom, OnlyHolds: s.Route.OnlyHolds, ToAdopt: s.Route.ToAdopt,
+	}
+	if !s.Paused {
+		r.PausedBy = s.PausedBy()
+	}
+	return r
+}
+
+// optionalDuration returns a duration as text, or nothing for 0.
+func optionalDuration(d time.Duration) string {
+	if d == 0 {
+		return ""
+	}
+	return d.String()
+}
+
+// etagOf returns a printer's entity tag, with its quotes.
+func etagOf(p *queue.Printer) string { return `"` + queue.TagOf(p) + `"` }
+
+// logSettingsOf converts the settings for the API. They are empty until the member has read its state.
+func logSettingsOf(s queue.LogSettings) api.LogSettings {
+	if s.Keep == 0 {
+		return api.LogSettings{}
+	}
+	return api.LogSettings{Keep: s.Keep.String(), Lines: s.Lines, JobNames: s.JobNames}
+}

@@ -4,8 +4,11 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"fmt"
 	"io"
 	nethttp "net/http"
+	"os"
+	"time"
 
 	"printq/http/api"
 	"printq/internal/typed"
@@ -61,4 +64,41 @@ func causeOf(c api.Cause) (*queuepb.Cause, error) {
 		return nil, invalid(`"by" is an alias of "for", but they differ: send only one of them`)
 	}
 	return &queuepb.Cause{For: name, Why: c.Why}, errors.Join(checkText("by", c.By), checkText("for", c.For), checkText("why", c.Why))
+}
+
+// unread returns the error for a body that could not be read. If err is of no known kind, the client is gone or the
+// body does not match its header.
+func unread(err error) error {
+	if errors.Is(err, os.ErrDeadlineExceeded) {
+		return fmt.Errorf("%w: send it again: %w", errStalled, err)
+	}
+	if kindOf(err) != nil {
+		return err
+	}
+	return invalid("the request body is incomplete: %v: send it again", err)
+}
+
+// A bodyReader reads a request's body and extends the read deadline as long as data arrives.
+type bodyReader struct {
+	body     io.Reader
+	w        *response
+	extended time.Time
+	timeout  time.Duration
+}
+
+// openBody returns a reader for the request's body. The first deadline was set when the request arrived. It is removed
+// at the end of the body: otherwise it would cancel the request while it waits for its command to be committed.
+func (s *Server) openBody(w *response, r *nethttp.Request) *bodyReader {
+	return &bodyReader{body: r.Body, w: w, extended: w.started, timeout: s.options.BodyTimeout}
+}
+
+func (b *bodyReader) Read(p []byte) (int, error) {
+	n, err := b.w.place.read(b.body, p)
+	if err == io.EOF {
+		b.w.readUntil(time.Time{})
+	} else if now := time.Now(); err == nil && now.Sub(b.extended) > b.timeout/8 {
+		b.extended = now
+		b.w.readUntil(now.Add(b.timeout))
+	}
+	return n, err
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	nethttp "net/http"
 	"strconv"
+	"sync"
 	"time"
 
 	"printq/http/api"
@@ -139,4 +140,33 @@ func (w *response) write(status int, contentType string, body []byte) {
 	}
 	w.WriteHeader(status)
 	_, _ = w.Write(body) // fails only if the client is gone
+}
+
+// WhenSeen arranges for f to be called once the client is known to have read this response. If that never becomes
+// known, f is not called. f must return quickly.
+func (w *response) WhenSeen(f func()) {
+	if w.conn == nil {
+		return
+	}
+	w.conn.mu.Lock()
+	defer w.conn.mu.Unlock()
+	if !w.conn.broken {
+		w.conn.onRead = append(w.conn.onRead, f)
+	}
+}
+
+// Connection returns the values that the requests of one connection share, or nil if the connection is not known.
+func (w *response) Connection() *sync.Map {
+	if w.conn == nil {
+		return nil
+	}
+	return &w.conn.values
+}
+
+// seeOther redirects a browser.
+func (w *response) seeOther(location string) error {
+	w.Header().Set("Location", location)
+	w.Header().Set("Cache-Control", "no-store")
+	w.WriteHeader(nethttp.StatusSeeOther)
+	return nil
 }

@@ -12,16 +12,6 @@ import (
 	"printq/http/command"
 )
 
-// A handler answers one request. It may return an error instead, as long as it has not written anything.
-type handler func(w *response, r *nethttp.Request) error
-
-// A route is a path of the API with the methods that it supports.
-type route struct {
-	methods string // separated by spaces
-	path    string
-	handle  handler
-}
-
 // routes lists the whole API. IPP requests bypass it; see serveHTTP.
 func (s *Server) routes() []route {
 	return []route{
@@ -168,4 +158,16 @@ func (s *Server) wrap(route string, l *limit, h handler) nethttp.Handler {
 			w.fail(r, err)
 		}
 	})
+}
+
+// limitOf returns the limit that requests for path count against. Health checks have none, so that a busy member
+// still answers them.
+func (s *Server) limitOf(path string) *limit {
+	switch path {
+	case logPath, watchPath:
+		return &s.tails
+	case "/livez", "/readyz", "/metrics":
+		return nil
+	}
+	return &s.requests
 }

@@ -5,10 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	nethttp "net/http"
 	"net/url"
-	"slices"
 	"strings"
 
 	"printq/http/access"
@@ -27,25 +25,6 @@ const (
 	// maxPage is the length of the longest page that a sign-in remembers, in bytes. It travels in a cookie.
 	maxPage = 512
 )
-
-// OpenID says how browsers sign in with OpenID Connect.
-type OpenID struct {
-	// Provider is required.
-	Provider *oidc.Provider
-	// Name is what people call the provider. It may be empty.
-	Name string
-	// Origin is where the provider sends browsers back to, as [ParseOrigin] returns it. Empty: where each sign-in began.
-	Origin string
-}
-
-// ParseOrigin returns the origin of a web page as browsers write it.
-func ParseOrigin(text string) (string, error) {
-	origins, err := parseOrigins([]string{text})
-	if err != nil {
-		return "", err
-	}
-	return slices.Collect(maps.Keys(origins))[0], nil
-}
 
 // An openIDProvider is the provider of Options.OpenID.
 type openIDProvider struct {
@@ -201,12 +180,4 @@ func outageOf(err error) string {
 		return api.SignInMisconfigured
 	}
 	return api.SignInUnreachable
-}
-
-// seeOther redirects a browser.
-func (w *response) seeOther(location string) error {
-	w.Header().Set("Location", location)
-	w.Header().Set("Cache-Control", "no-store")
-	w.WriteHeader(nethttp.StatusSeeOther)
-	return nil
 }

@@ -15,13 +15,6 @@ import (
 	"printq/queue/queuepb"
 )
 
-// A Notifier knows the targets of notifications. [notify.Notifier] describes the methods.
-type Notifier interface {
-	Targets() ([]*queue.Target, error)
-	Prepare(s *queuepb.TargetSettings) error
-	Test(ctx context.Context, s *queuepb.TargetSettings) error
-}
-
 // notifying lets h answer if the server has a Notifier.
 func (s *Server) notifying(h handler) handler {
 	if s.options.Notifier == nil {

@@ -75,13 +75,6 @@ func (t *submission) useKey(key string) {
 	}
 }
 
-func checkKey(key string) error {
-	if len(key) > queue.MaxKey {
-		return invalid("%s may have at most %d bytes, got %d", api.HeaderKey, queue.MaxKey, len(key))
-	}
-	return checkText(api.HeaderKey, key)
-}
-
 // set sets one parameter.
 func (t *submission) set(name, value string) (err error) {
 	var n uint64

@@ -2,17 +2,10 @@ package http
 
 import (
 	"bytes"
-	"context"
 	"crypto/tls"
-	"fmt"
 	"io"
 	"net"
-	nethttp "net/http"
-	"strings"
 	"sync/atomic"
-
-	"printq/http/access"
-	"printq/node"
 )
 
 // A mixedConn is a connection whose client decides whether to use TLS, so that one port serves http, https, ipp and ipps.
@@ -119,70 +112,4 @@ func (c *replayConn) Read(p []byte) (int, error) {
 	n := copy(p, c.first)
 	c.first = c.first[n:]
 	return n, nil
-}
-
-// authority answers with the certificate that clients have to trust.
-func (s *Server) authority(w *response, r *nethttp.Request) error {
-	ctx, cancel := context.WithTimeout(r.Context(), s.options.ReadTimeout)
-	defer cancel()
-	a, err := s.node.Authority(ctx)
-	if err != nil {
-		return fmt.Errorf("%w: %w", node.ErrNoQuorum, err)
-	}
-	w.write(nethttp.StatusOK, "application/x-pem-file", a.Certificate())
-	return nil
-}
-
-// checkEncrypted gives a request its TLS state. It refuses requests that other hosts send without TLS, except those of IPP clients
-// in a network that may do so. These it returns marked as plain.
-func (s *Server) checkEncrypted(r *nethttp.Request) (*nethttp.Request, error) {
-	if c, ok := r.Context().Value(connKey{}).(*conn); ok && c.tls != nil {
-		r.TLS = c.tls
-	}
-	if r.TLS != nil || s.options.Insecure || onSocket(r) || IsLoopback(r.RemoteAddr) {
-		return r, nil
-	}
-	exposed := ""
-	if r.Header.Get("Authorization") != "" {
-		exposed = ". Others may have read the access token in this request: revoke it"
-	} else if s.isForPrinting(r) && s.options.Access.AllowsPlain(r) {
-		return access.Plain(r), nil
-	}
-	return r, fmt.Errorf("%w: use https://%s, or ipps:// to print%s", errPlain, r.Host, exposed)
-}
-
-// isForPrinting reports whether a request is one that IPP clients need: an operation, a printer's icon or its PPD.
-func (s *Server) isForPrinting(r *nethttp.Request) bool {
-	if isIPP(r) {
-		return s.ipp != nil
-	}
-	match := s.router.match(r.Method, cleanPath(r.URL.EscapedPath()))
-	if match == nil {
-		return false
-	}
-	route, _ := match.Route.GetPathTemplate() // every route has one
-	return strings.HasPrefix(route, "/icons/") || strings.HasSuffix(route, ".ppd")
-}
-
-// A plainWriter answers a request that came without TLS. It turns a demand for a password, which the client would send in the
-// clear, into a demand for TLS. CUPS then repeats the request over TLS, where it is asked for the password.
-type plainWriter struct{ nethttp.ResponseWriter }
-
-// WriteHeader implements http.ResponseWriter.
-func (w plainWriter) WriteHeader(status int) {
-	if status == nethttp.StatusUnauthorized {
-		status = nethttp.StatusUpgradeRequired
-		w.Header().Del("WWW-Authenticate")
-		askForTLS(w.Header())
-	}
-	w.ResponseWriter.WriteHeader(status)
-}
-
-// Unwrap lets http.ResponseController find the connection.
-func (w plainWriter) Unwrap() nethttp.ResponseWriter { return w.ResponseWriter }
-
-// askForTLS sets the headers of the status 426 (RFC 2817 §4.2).
-func askForTLS(h nethttp.Header) {
-	h.Set("Upgrade", "TLS/1.2, HTTP/1.1")
-	h.Set("Connection", "Upgrade, close")
 }

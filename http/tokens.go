@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	nethttp "net/http"
-	"net/netip"
 	"time"
 
 	"printq/http/access"
@@ -160,23 +159,4 @@ func (s *Server) proposeForToken(w *response, r *nethttp.Request, body any, caus
 	answer, err := s.propose(r.Context(), command(id, c), nil)
 	w.at = answer.Position
 	return err
-}
-
-// allowNetwork lets clients of a network print at a printer without an access token, or no longer.
-func (s *Server) allowNetwork(w *response, r *nethttp.Request) error {
-	var body api.AllowNetwork
-	return s.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
-		network := prefixOf(body.Network)
-		return &queuepb.Command{Body: &queuepb.Command_AllowNetwork{
-			AllowNetwork: &queuepb.AllowNetwork{Printer: name, Network: network, End: body.End, Plain: body.Plain, Cause: c},
-		}}, checkText("network", network)
-	})
-}
-
-// prefixOf returns a network as it is written, or the network that has only the given address.
-func prefixOf(network string) string {
-	if addr, err := netip.ParseAddr(network); err == nil {
-		return netip.PrefixFrom(addr.Unmap().WithZone(""), addr.Unmap().BitLen()).String()
-	}
-	return network
 }

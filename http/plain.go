@@ -1,0 +1,71 @@
+package http
+
+import (
+	"context"
+	"fmt"
+	nethttp "net/http"
+	"strings"
+
+	"printq/http/access"
+	"printq/node"
+)
+
+// authority answers with the certificate that clients have to trust.
+func (s *Server) authority(w *response, r *nethttp.Request) error {
+	ctx, cancel := context.WithTimeout(r.Context(), s.options.ReadTimeout)
+	defer cancel()
+	a, err := s.node.Authority(ctx)
+	if err != nil {
+		return fmt.Errorf("%w: %w", node.ErrNoQuorum, err)
+	}
+	w.write(nethttp.StatusOK, "application/x-pem-file", a.Certificate())
+	return nil
+}
+
+// checkEncrypted gives a request its TLS state. It refuses requests that other hosts send without TLS, except those of IPP clients
+// in a network that may do so. These it returns marked as plain.
+func (s *Server) checkEncrypted(r *nethttp.Request) (*nethttp.Request, error) {
+	if c, ok := r.Context().Value(connKey{}).(*conn); ok && c.tls != nil {
+		r.TLS = c.tls
+	}
+	if r.TLS != nil || s.options.Insecure || onSocket(r) || IsLoopback(r.RemoteAddr) {
+		return r, nil
+	}
+	exposed := ""
+	if r.Header.Get("Authorization") != "" {
+		exposed = ". Others may have read the access token in this request: revoke it"
+	} else if s.isForPrinting(r) && s.options.Access.AllowsPlain(r) {
+		return access.Plain(r), nil
+	}
+	return r, fmt.Errorf("%w: use https://%s, or ipps:// to print%s", errPlain, r.Host, exposed)
+}
+
+// isForPrinting reports whether a request is one that IPP clients need: an operation, a printer's icon or its PPD.
+func (s *Server) isForPrinting(r *nethttp.Request) bool {
+	if isIPP(r) {
+		return s.ipp != nil
+	}
+	match := s.router.match(r.Method, cleanPath(r.URL.EscapedPath()))
+	if match == nil {
+		return false
+	}
+	route, _ := match.Route.GetPathTemplate() // every route has one
+	return strings.HasPrefix(route, "/icons/") || strings.HasSuffix(route, ".ppd")
+}
+
+// A plainWriter answers a request that came without TLS. It turns a demand for a password, which the client would send in the
+// clear, into a demand for TLS. CUPS then repeats the request over TLS, where it is asked for the password.
+type plainWriter struct{ nethttp.ResponseWriter }
+
+// WriteHeader implements http.ResponseWriter.
+func (w plainWriter) WriteHeader(status int) {
+	if status == nethttp.StatusUnauthorized {
+		status = nethttp.StatusUpgradeRequired
+		w.Header().Del("WWW-Authenticate")
+		askForTLS(w.Header())
+	}
+	w.ResponseWriter.WriteHeader(status)
+}
+
+// Unwrap lets http.ResponseController find the connection.
+func (w plainWriter) Unwrap() nethttp.ResponseWriter { return w.ResponseWriter }

@@ -1,0 +1,28 @@
+package http
+
+import (
+	nethttp "net/http"
+	"net/netip"
+
+	"printq/http/api"
+	"printq/queue/queuepb"
+)
+
+// allowNetwork lets clients of a network print at a printer without an access token, or no longer.
+func (s *Server) allowNetwork(w *response, r *nethttp.Request) error {
+	var body api.AllowNetwork
+	return s.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
+		network := prefixOf(body.Network)
+		return &queuepb.Command{Body: &queuepb.Command_AllowNetwork{
+			AllowNetwork: &queuepb.AllowNetwork{Printer: name, Network: network, End: body.End, Plain: body.Plain, Cause: c},
+		}}, checkText("network", network)
+	})
+}
+
+// prefixOf returns a network as it is written, or the network that has only the given address.
+func prefixOf(network string) string {
+	if addr, err := netip.ParseAddr(network); err == nil {
+		return netip.PrefixFrom(addr.Unmap().WithZone(""), addr.Unmap().BitLen()).String()
+	}
+	return network
+}
