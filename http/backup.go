@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/internal/backup"
 	"printq/node"
 	"printq/queue"
@@ -18,18 +19,18 @@ import (
 
 // backup streams a backup. It holds everybody's documents, so the log names who asked for it before the first byte is sent.
 // That entry also makes this member as recent as the leader.
-func (s *Server) backup(w *response, r *nethttp.Request) error {
+func (s *Server) backup(w *call.Response, r *nethttp.Request) error {
 	var body api.Backup
-	cause, err := s.readCause(w, r, &body, &body.Cause)
+	cause, err := s.member.ReadCause(w, r, &body, &body.Cause)
 	if err != nil {
 		return err
 	}
 	recipients, err := backup.Recipients(body.Recipients)
 	switch {
 	case err != nil:
-		return invalid("%v", err)
+		return call.Invalid("%v", err)
 	case s.options.Backups == nil:
-		return fmt.Errorf("%w: this server makes no backups", errNoRoute)
+		return fmt.Errorf("%w: this server makes no backups", call.ErrNoRoute)
 	case !s.backingUp.CompareAndSwap(false, true):
 		return fmt.Errorf("%w: this member is already sending a backup", node.ErrFull)
 	}
@@ -45,23 +46,23 @@ func (s *Server) backup(w *response, r *nethttp.Request) error {
 	}
 	w.Header().Set(api.HeaderBackupBegun, header.Begun.Format(time.RFC3339Nano))
 	w.Header().Set(api.HeaderBackupBytes, strconv.FormatInt(s.options.Backups.BackupBytes(), 10))
-	w.beginStream(r, "application/octet-stream")
-	if err := w.push(nil); err != nil { // copying the state may take longer than a client waits for the header
+	w.BeginStream(r, "application/octet-stream")
+	if err := w.Push(nil); err != nil { // copying the state may take longer than a client waits for the header
 		return err
 	}
 	return backup.Write(backupWriter{w}, header, recipients, func(w io.Writer) error { return s.options.Backups.Backup(r.Context(), w) })
 }
 
 // A backupWriter gives the client the whole WriteTimeout for each write, however long the member took to prepare it.
-type backupWriter struct{ w *response }
+type backupWriter struct{ w *call.Response }
 
 func (b backupWriter) Write(p []byte) (int, error) {
-	b.w.setWriteDeadline(time.Now())
+	b.w.SetWriteDeadline(time.Now())
 	return b.w.Write(p)
 }
 
 func (s *Server) authorityWithKey(ctx context.Context) (string, error) {
-	a, err := s.awaitAuthority(ctx)
+	a, err := s.member.AwaitAuthority(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -70,30 +71,30 @@ func (s *Server) authorityWithKey(ctx context.Context) (string, error) {
 }
 
 // backupSaved records that a backup is stored. Only its receiver knows that.
-func (s *Server) backupSaved(w *response, r *nethttp.Request) error {
+func (s *Server) backupSaved(w *call.Response, r *nethttp.Request) error {
 	var body api.BackupSaved
-	cause, err := s.readCause(w, r, &body, &body.Cause)
+	cause, err := s.member.ReadCause(w, r, &body, &body.Cause)
 	if err != nil {
 		return err
 	}
 	sum, err := hex.DecodeString(body.SHA256)
 	switch {
 	case err != nil:
-		return invalid("sha256 must be in hex")
+		return call.Invalid("sha256 must be in hex")
 	case body.Begun.Unix() <= 0 || body.Begun.After(time.Now().Add(24*time.Hour)):
-		return invalid("begun must be the %s of a backup", api.HeaderBackupBegun)
+		return call.Invalid("begun must be the %s of a backup", api.HeaderBackupBegun)
 	}
 	if err := s.recordBackup(w, r, &queuepb.RecordBackup{Saved: body.Begun.UnixNano(), Encrypted: body.Encrypted, Sha256: sum, Cause: cause}); err != nil {
 		return err
 	}
-	return w.json(nethttp.StatusOK, s.describeCluster())
+	return w.JSON(nethttp.StatusOK, s.describeCluster())
 }
 
-func (s *Server) recordBackup(w *response, r *nethttp.Request, m *queuepb.RecordBackup) error {
-	if err := s.checkVersion(r.Context(), queue.BackupVersion); err != nil {
+func (s *Server) recordBackup(w *call.Response, r *nethttp.Request, m *queuepb.RecordBackup) error {
+	if err := s.member.CheckVersion(r.Context(), queue.BackupVersion); err != nil {
 		return err
 	}
-	answer, err := s.propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_RecordBackup{RecordBackup: m}}, nil)
-	w.at = answer.Position
+	answer, err := s.member.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_RecordBackup{RecordBackup: m}}, nil)
+	w.At = answer.Position
 	return err
 }

@@ -8,6 +8,8 @@ import (
 	nethttp "net/http"
 
 	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -32,19 +34,19 @@ type batchItem struct {
 // and checked the limits; after that, each document succeeds or fails by itself.
 //
 // With an Idempotency-Key, the n-th document (from 1) has the key KEY/n, unless the header of its part has a key.
-func (s *Server) submitBatch(w *response, r *nethttp.Request) error {
+func (s *Server) submitBatch(w *call.Response, r *nethttp.Request) error {
 	t, err := newSubmission(r)
 	if err != nil {
 		return err
 	}
 	if t.wait.longest > 0 || t.wait.until != nil {
-		return invalid("a batch does not support wait: poll its jobs instead")
+		return call.Invalid("a batch does not support wait: poll its jobs instead")
 	}
 	if err := s.findPrinter(r.Context(), t); err != nil {
 		return err
 	}
 	t.Refused = t.to.Check(&t.Request) // only the parts show whether it is a retry
-	items, err := s.readBatch(s.openBody(w, r), r.Header.Get("Content-Type"), t)
+	items, err := s.readBatch(s.member.OpenBody(w, r), r.Header.Get("Content-Type"), t)
 	if err == nil && t.Refused != nil {
 		err = refusalOf(items, t.Refused)
 	}
@@ -52,8 +54,8 @@ func (s *Server) submitBatch(w *response, r *nethttp.Request) error {
 		return err
 	}
 	results, at := s.proposeBatch(r.Context(), items)
-	w.at = at
-	return w.json(nethttp.StatusOK, results)
+	w.At = at
+	return w.JSON(nethttp.StatusOK, results)
 }
 
 // refusalOf returns the error for a batch with options that its printer refuses; nil if some of it is a retry.
@@ -62,7 +64,7 @@ func refusalOf(items []batchItem, refusal error) error {
 		if item.err == nil {
 			return nil
 		}
-		if problemOf(item.err, true).Status == nethttp.StatusServiceUnavailable { // its key could not be looked up
+		if call.ProblemOf(item.err, true).Status == nethttp.StatusServiceUnavailable { // its key could not be looked up
 			refusal = item.err
 		}
 	}
@@ -84,7 +86,7 @@ func (s *Server) readBatch(body io.Reader, contentType string, t *submission) ([
 			break
 		}
 		if err != nil {
-			return nil, unread(err)
+			return nil, call.Unread(err)
 		}
 		if !isFile(p) {
 			if err := t.setField(p); err != nil {
@@ -102,7 +104,7 @@ func (s *Server) readBatch(body io.Reader, contentType string, t *submission) ([
 		items = append(items, newBatchItem(*t, p, document, len(items)+1))
 	}
 	if len(items) == 0 {
-		return nil, invalid("the batch has no documents: send each as a part of its own")
+		return nil, call.Invalid("the batch has no documents: send each as a part of its own")
 	}
 	return items, nil
 }
@@ -118,7 +120,7 @@ func (s *Server) readDocument(p *multipart.Part, n int, total *int) ([]byte, err
 	case *total > maxBatchBytes:
 		return nil, fmt.Errorf("more than %d bytes: %w: send several batches", maxBatchBytes, node.ErrTooLarge)
 	case arriving > maxArriving:
-		return nil, errBusy
+		return nil, call.ErrBusy
 	}
 	return document, nil
 }
@@ -131,7 +133,7 @@ func newBatchItem(t submission, p *multipart.Part, document []byte, n int) batch
 	} else if t.key != "" {
 		t.useKey(fmt.Sprintf("%s/%d", t.key, n))
 	}
-	if err := checkKey(t.key); err != nil {
+	if err := call.CheckKey(t.key); err != nil {
 		return batchItem{err: err}
 	}
 	doc, err := receiveInline(document, &t)
@@ -144,7 +146,7 @@ func newBatchItem(t submission, p *multipart.Part, document []byte, n int) batch
 
 // proposeBatch submits the documents and returns the result of each, and the position of the last job.
 func (s *Server) proposeBatch(ctx context.Context, items []batchItem) (results []api.BatchItem, last node.Position) {
-	ctx, cancel := withTimeout(ctx, s.options.CommitTimeout)
+	ctx, cancel := call.WithTimeout(ctx, s.options.CommitTimeout)
 	defer cancel()
 	var commands []*queuepb.Command
 	var payloads [][]byte
@@ -170,18 +172,18 @@ func (s *Server) proposeBatch(ctx context.Context, items []batchItem) (results [
 
 func (s *Server) batchResult(answer node.Answer, err error) api.BatchItem {
 	if err != nil {
-		return failedItem(withOutcome(err))
+		return failedItem(call.WithOutcome(err))
 	}
 	status, err := s.jobAfter(answer)
 	if err != nil {
 		return failedItem(notShown(answer.Job, err))
 	}
-	job := jobOf(status)
+	job := view.JobOf(status)
 	job.MissingMembers = answer.Missing
 	return api.BatchItem{Status: nethttp.StatusCreated, Job: &job}
 }
 
 func failedItem(err error) api.BatchItem {
-	p := problemOf(err, true)
+	p := call.ProblemOf(err, true)
 	return api.BatchItem{Status: p.Status, Problem: &p}
 }

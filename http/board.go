@@ -9,6 +9,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/view"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/queue"
@@ -18,12 +19,12 @@ import (
 type board struct {
 	node Node
 
-	mu   sync.Mutex // guards last, and is held while the next view is taken: all streams wait for the same
-	last *view
+	mu   sync.Mutex // guards last, and is held while the next snapshot is taken: all streams wait for the same
+	last *snapshot
 }
 
-// A view is the board at one moment. It never changes. Values that are the same as in the view before are the same pointers.
-type view struct {
+// A snapshot is the board at one moment. It never changes. Values that are the same as in the snapshot before are the same pointers.
+type snapshot struct {
 	taken    time.Time
 	index    uint64
 	printers map[string]*shown
@@ -55,23 +56,23 @@ func (s *shown) or(old *shown) *shown {
 	return s
 }
 
-// look returns a view that is not older than half of watchEvery.
-func (b *board) look() (*view, error) {
+// look returns a snapshot that is not older than half of watchEvery.
+func (b *board) look() (*snapshot, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.last != nil && time.Since(b.last.taken) < watchEvery/2 {
 		return b.last, nil
 	}
-	next, err := b.take(cmp.Or(b.last, new(view)))
+	next, err := b.take(cmp.Or(b.last, new(snapshot)))
 	if err == nil {
 		b.last = next
 	}
 	return next, err
 }
 
-// take returns a view. Of the jobs it reads only those that have changed since the last one.
-func (b *board) take(last *view) (*view, error) {
-	v := &view{taken: time.Now(), index: b.node.Applied().Index, inDoubt: b.node.Stats().InDoubt, cluster: last.cluster, asked: last.asked}
+// take returns a snapshot. Of the jobs it reads only those that have changed since the last one.
+func (b *board) take(last *snapshot) (*snapshot, error) {
+	v := &snapshot{taken: time.Now(), index: b.node.Applied().Index, inDoubt: b.node.Stats().InDoubt, cluster: last.cluster, asked: last.asked}
 	if v.taken.Sub(v.asked) >= clusterEvery {
 		v.cluster, v.asked = shownCluster(b.node.Cluster()).or(last.cluster), v.taken
 	}
@@ -104,9 +105,9 @@ func (b *board) take(last *view) (*view, error) {
 
 func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 	p := api.WatchedPrinter{
-		Name: s.Name, Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: stateOf(s), Paused: s.Paused,
-		Route: routeOf(s), Accepting: !s.Rejecting, Default: s.Default, Since: s.StateChanged.UTC(), Checked: checked(s.Devices),
-		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: needsOf(s),
+		Name: s.Name, Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: view.StateOf(s), Paused: s.Paused,
+		Route: view.RouteOf(s), Accepting: !s.Rejecting, Default: s.Default, Since: s.StateChanged.UTC(), Checked: view.Checked(s.Devices),
+		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: view.NeedsOf(s),
 	}
 	for _, d := range s.Devices {
 		if p.Reason == "" || d.Reason == queue.Reserved && !queue.Blocking(p.Reason) {
@@ -123,10 +124,10 @@ func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 
 func shownJob(j *queue.Job) *shown {
 	job := api.WatchedJob{
-		ID: j.Id, Printer: j.Printer, State: queue.JobState(j.State).String(), Name: j.Name, User: userOf(j), Owner: j.Owner, OwnerName: j.OwnerName,
+		ID: j.Id, Printer: j.Printer, State: queue.JobState(j.State).String(), Name: j.Name, User: view.UserOf(j), Owner: j.Owner, OwnerName: j.OwnerName,
 		Format: j.Format, Pages: j.Pages, Units: j.Units, Copies: j.Copies, Printed: j.Printed, Reordered: queue.SheetsOf(j).Reordered(),
 	}
-	if job.PerSheet = perSheet(j); job.PerSheet != 0 {
+	if job.PerSheet = view.PerSheet(j); job.PerSheet != 0 {
 		job.PageRanges = queue.OptionValue(j.Options, ticket.PageRanges)
 	}
 	whole := encode(job)

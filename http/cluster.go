@@ -7,84 +7,86 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 // cluster answers from this member's own state, because clients need it most when there is no quorum.
-func (s *Server) cluster(w *response, r *nethttp.Request) error {
-	if q := parseQuery(r, "consistency"); q.err != nil {
-		return q.err
+func (s *Server) cluster(w *call.Response, r *nethttp.Request) error {
+	if q := call.ParseQuery(r, "consistency"); q.Err != nil {
+		return q.Err
 	}
 	c := s.describeCluster()
 	if s.options.Access.Insecure() {
 		c.Alarms = append(c.Alarms, fmt.Sprintf("member %d runs with --insecure: whoever reaches it may print, read documents and change everything", s.options.Member))
 	}
-	return w.json(nethttp.StatusOK, c)
+	return w.JSON(nethttp.StatusOK, c)
 }
 
 // transfer hands leadership to another member.
-func (s *Server) transfer(w *response, r *nethttp.Request) error {
+func (s *Server) transfer(w *call.Response, r *nethttp.Request) error {
 	var body api.Transfer
-	if err := s.readJSON(w, r, &body); err != nil {
+	if err := s.member.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
 	if until := s.node.Cluster().Pinned; until.After(time.Now()) {
 		return &queue.Refusal{Code: "leader-pinned", Values: []string{until.Format(time.RFC3339)}}
 	}
-	if err := checkDeadline(r); err != nil {
+	if err := call.CheckDeadline(r); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), s.options.CommitTimeout)
 	defer cancel()
 	if err := s.node.Transfer(ctx, body.To); err != nil {
-		return withOutcome(err)
+		return call.WithOutcome(err)
 	}
-	return w.json(nethttp.StatusOK, s.describeCluster())
+	return w.JSON(nethttp.StatusOK, s.describeCluster())
 }
 
 func (s *Server) describeCluster() api.Cluster {
-	c := clusterOf(s.node.Cluster(), s.options.Version)
+	c := view.ClusterOf(s.node.Cluster(), s.options.Version)
 	c.Invitations = invitationsOf(s.node.Members(), time.Now())
 	return c
 }
 
 // pinLeader keeps the members' roles as they are for some time. A leader that dies is still succeeded.
-func (s *Server) pinLeader(w *response, r *nethttp.Request) error {
+func (s *Server) pinLeader(w *call.Response, r *nethttp.Request) error {
 	var body api.Pin
-	cause, err := s.readCause(w, r, &body, &body.Cause)
+	cause, err := s.member.ReadCause(w, r, &body, &body.Cause)
 	if err != nil {
 		return err
 	}
 	lasts := time.Duration(0)
-	if !isZero(body.Lasts) {
-		if lasts, err = parseDuration("lasts", body.Lasts, queue.MaxPin); err != nil {
+	if !call.IsZero(body.Lasts) {
+		if lasts, err = call.ParseDuration("lasts", body.Lasts, queue.MaxPin); err != nil {
 			return err
 		}
 	}
 	c := &queuepb.Command{Body: &queuepb.Command_PinLeader{PinLeader: &queuepb.PinLeader{Until: time.Now().Add(lasts).UnixNano(), Cause: cause}}}
-	answer, err := s.propose(r.Context(), c, nil)
+	answer, err := s.member.Propose(r.Context(), c, nil)
 	if err != nil {
 		return err
 	}
-	w.at = answer.Position
-	return w.json(nethttp.StatusOK, s.describeCluster())
+	w.At = answer.Position
+	return w.JSON(nethttp.StatusOK, s.describeCluster())
 }
 
 // holdVersion keeps the cluster version where it is, or lets the leader raise it again.
-func (s *Server) holdVersion(hold bool) func(*response, *nethttp.Request) error {
-	return func(w *response, r *nethttp.Request) error {
+func (s *Server) holdVersion(hold bool) func(*call.Response, *nethttp.Request) error {
+	return func(w *call.Response, r *nethttp.Request) error {
 		var body api.Cause
-		cause, err := s.readCause(w, r, &body, &body)
+		cause, err := s.member.ReadCause(w, r, &body, &body)
 		if err != nil {
 			return err
 		}
 		c := &queuepb.Command{Body: &queuepb.Command_HoldVersion{HoldVersion: &queuepb.HoldVersion{Hold: hold, Cause: cause}}}
-		answer, err := s.propose(r.Context(), c, nil)
+		answer, err := s.member.Propose(r.Context(), c, nil)
 		if err != nil {
 			return err
 		}
-		w.at = answer.Position
-		return w.json(nethttp.StatusOK, s.describeCluster())
+		w.At = answer.Position
+		return w.JSON(nethttp.StatusOK, s.describeCluster())
 	}
 }

@@ -6,28 +6,29 @@ import (
 	"strings"
 
 	"printq/http/console"
+	"printq/http/internal/call"
 )
 
 // root sends browsers to the console, and tells other clients where the API is.
-func (s *Server) root(w *response, r *nethttp.Request) error {
+func (s *Server) root(w *call.Response, r *nethttp.Request) error {
 	w.Header().Set("Vary", "Accept")
 	if strings.Contains(r.Header.Get("Accept"), "text/html") {
 		w.Header().Set("Location", "/console/")
 		w.WriteHeader(nethttp.StatusSeeOther)
 		return nil
 	}
-	return w.json(nethttp.StatusOK, map[string]string{"api": "/openapi.json", "console": "/console/"})
+	return w.JSON(nethttp.StatusOK, map[string]string{"api": "/openapi.json", "console": "/console/"})
 }
 
 // consoleFile answers with a file of the console, or with its page if the path names none.
-func (s *Server) consoleFile(w *response, r *nethttp.Request) error {
+func (s *Server) consoleFile(w *call.Response, r *nethttp.Request) error {
 	file := console.Find(r.PathValue("file"))
 	if file == nil {
-		return fmt.Errorf("%w: %s: the console is at /console/", errNoRoute, r.URL.Path)
+		return fmt.Errorf("%w: %s: the console is at /console/", call.ErrNoRoute, r.URL.Path)
 	}
 	h := w.Header()
 	if file.Page { // never from a cache: its policy names the servers
-		h.Set("Content-Security-Policy", console.Policy(s.servers(r)))
+		h.Set("Content-Security-Policy", console.Policy(s.member.Servers(r)))
 		h.Set("Referrer-Policy", "no-referrer")
 	} else {
 		h.Set("Cache-Control", "no-cache") // a browser asks each time whether the program has changed
@@ -37,6 +38,6 @@ func (s *Server) consoleFile(w *response, r *nethttp.Request) error {
 			return nil
 		}
 	}
-	w.write(nethttp.StatusOK, file.Type, file.Content)
+	w.Send(nethttp.StatusOK, file.Type, file.Content)
 	return nil
 }

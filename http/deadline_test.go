@@ -8,13 +8,14 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/http/nodetest"
 	"printq/node"
 	"printq/queue/queuepb"
 )
 
 func deadlineIn(d time.Duration) string {
-	return api.HeaderDeadline + ": " + time.Now().Add(d).Format(timeLayout)
+	return api.HeaderDeadline + ": " + time.Now().Add(d).Format("2006-01-02T15:04:05.000Z07:00")
 }
 
 // A sleeper hangs for a minute between taking a command and proposing it.
@@ -47,7 +48,7 @@ func TestDeadline(t *testing.T) {
 func TestDeadlineOutsideTheLog(t *testing.T) {
 	n := nodetest.New("p")
 	s := newServer(t, n, strict(t, n))
-	for _, target := range []string{sessionPath, "/v1/sign-in"} {
+	for _, target := range []string{call.SessionPath, "/v1/sign-in"} {
 		w := ask(s, "POST", target, "", bearer(ann(n)), deadlineIn(-time.Second))
 		if decodeAs[api.Problem](t, w).Type != api.ProblemLate || len(w.Result().Cookies()) > 0 {
 			t.Errorf("%s: %d %s, with the cookies %v", target, w.Code, w.Body, w.Result().Cookies())
@@ -57,7 +58,7 @@ func TestDeadlineOutsideTheLog(t *testing.T) {
 		t.Errorf("a late transfer: %d %s", w.Code, w.Body)
 	}
 	_, session := signInAs(t, s, ann(n))
-	ask(s, "DELETE", sessionPath, "", bearer(session.Pass), deadlineIn(-time.Second)) // better late than never
+	ask(s, "DELETE", call.SessionPath, "", bearer(session.Pass), deadlineIn(-time.Second)) // better late than never
 	wantUser(t, s, "", bearer(session.Pass))
 }
 
@@ -70,7 +71,7 @@ func TestDeadlineHeaders(t *testing.T) {
 			}
 		}
 		const origin = "Origin: http://127.0.0.1:1"
-		preflight, h := ask(s, "OPTIONS", sessionPath, "", origin, "Access-Control-Request-Method: POST").Header(), ask(s, "GET", "/readyz", "", origin).Header()
+		preflight, h := ask(s, "OPTIONS", call.SessionPath, "", origin, "Access-Control-Request-Method: POST").Header(), ask(s, "GET", "/readyz", "", origin).Header()
 		if h.Get(api.HeaderTime) != "2000-01-01T00:00:00.000Z" || !strings.Contains(h.Get("Access-Control-Expose-Headers"), api.HeaderTime) ||
 			!strings.Contains(preflight.Get("Access-Control-Allow-Headers"), api.HeaderDeadline) {
 			t.Errorf("a preflight has the headers %v, and a response %v", preflight, h)

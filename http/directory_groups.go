@@ -9,22 +9,23 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/internal/directory"
 	"printq/internal/typed"
 	"printq/queue"
 )
 
 // directoryGroups searches the groups of the directory, for an administrator who is about to give one a role.
-func (s *Server) directoryGroups(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "search", "limit")
-	text, limit := strings.TrimSpace(q.text("search")), q.number("limit", 1, 100, 20)
-	if q.err != nil {
-		return q.err
+func (s *Server) directoryGroups(w *call.Response, r *nethttp.Request) error {
+	q := call.ParseQuery(r, "search", "limit")
+	text, limit := strings.TrimSpace(q.Text("search")), q.Number("limit", 1, 100, 20)
+	if q.Err != nil {
+		return q.Err
 	}
 	list := api.DirectoryGroups{Groups: []api.DirectoryGroup{}}
 	d := s.options.Access.Directory()
 	if d == nil {
-		return w.json(nethttp.StatusOK, list)
+		return w.JSON(nethttp.StatusOK, list)
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), lookupTimeout)
 	defer cancel()
@@ -42,7 +43,7 @@ func (s *Server) directoryGroups(w *response, r *nethttp.Request) error {
 	if list.More = more; len(missing) > 0 {
 		list.Warning = warningAbout(missing[0])
 	}
-	return w.json(nethttp.StatusOK, list)
+	return w.JSON(nethttp.StatusOK, list)
 }
 
 // missingGroupSteps returns a warning for each group that has a role or was asked about, and that the directory lacks.

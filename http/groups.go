@@ -9,15 +9,16 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
-func (s *Server) groups(w *response, r *nethttp.Request) error {
-	if err := s.read(w, r, parseQuery(r, "consistency")); err != nil {
+func (s *Server) groups(w *call.Response, r *nethttp.Request) error {
+	if err := s.member.Read(w, r, call.ParseQuery(r, "consistency")); err != nil {
 		return err
 	}
-	return w.json(nethttp.StatusOK, groupsOf(s.node.Access()))
+	return w.JSON(nethttp.StatusOK, groupsOf(s.node.Access()))
 }
 
 func groupsOf(rules *queue.Access) api.Groups {
@@ -29,28 +30,28 @@ func groupsOf(rules *queue.Access) api.Groups {
 }
 
 // changeGroupRole gives a group a role or takes it away, and answers with all groups.
-func (s *Server) changeGroupRole(w *response, r *nethttp.Request) error {
+func (s *Server) changeGroupRole(w *call.Response, r *nethttp.Request) error {
 	var body api.ChangeGroupRole
-	cause, err := s.readCause(w, r, &body, &body.Cause)
+	cause, err := s.member.ReadCause(w, r, &body, &body.Cause)
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(checkText("group", body.Group), checkText("role", body.Role), s.checkVersion(r.Context(), queue.PeopleVersion)); err != nil {
+	if err := cmp.Or(call.CheckText("group", body.Group), call.CheckText("role", body.Role), s.member.CheckVersion(r.Context(), queue.PeopleVersion)); err != nil {
 		return err
 	}
-	m := &queuepb.ChangeGroupRole{Group: access.GroupName(body.Group), Role: s.roleNamed(body.Role), Take: body.Take, Cause: cause}
-	answer, err := s.propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_ChangeGroupRole{ChangeGroupRole: m}}, nil)
+	m := &queuepb.ChangeGroupRole{Group: access.GroupName(body.Group), Role: s.member.RoleNamed(body.Role), Take: body.Take, Cause: cause}
+	answer, err := s.member.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_ChangeGroupRole{ChangeGroupRole: m}}, nil)
 	if err != nil {
 		return err
 	}
-	w.at = answer.Position
-	return w.json(nethttp.StatusOK, groupsOf(s.node.Access()))
+	w.At = answer.Position
+	return w.JSON(nethttp.StatusOK, groupsOf(s.node.Access()))
 }
 
 // checkPatterns refuses roles for a pattern of printers in a cluster that does not know them yet.
 func (s *Server) checkPatterns(ctx context.Context, roles ...string) error {
 	if slices.ContainsFunc(roles, func(role string) bool { return strings.HasSuffix(role, "*") }) {
-		return s.checkVersion(ctx, queue.PeopleVersion)
+		return s.member.CheckVersion(ctx, queue.PeopleVersion)
 	}
 	return nil
 }

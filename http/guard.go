@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"printq/http/internal/call"
 	"printq/internal/connect"
 )
 
@@ -54,12 +55,12 @@ func (g *guard) check(r *nethttp.Request) error {
 	}
 	// Only HTTP/1.0 requests lack a Host, and browsers do not send those.
 	if !g.any && r.Host != "" && !g.isLocal(hostOf(r.Host), r) {
-		return fmt.Errorf("%w: %q is not a name of this server: use its address, or start it with --host NAME", errForeign, r.Host)
+		return fmt.Errorf("%w: %q is not a name of this server: use its address, or start it with --host NAME", call.ErrForeign, r.Host)
 	}
 	for _, origin := range r.Header["Origin"] {
 		if !g.applications[origin] && !g.isOwn(origin, r.Host) {
 			return fmt.Errorf("%w: pages from %q may not use this server: open the page under the server's own address, "+
-				"or start the server with --host NAME:PORT for a proxy, or --allow-origin URL for an application", errForeign, origin)
+				"or start the server with --host NAME:PORT for a proxy, or --allow-origin URL for an application", call.ErrForeign, origin)
 		}
 	}
 	return nil

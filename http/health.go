@@ -7,24 +7,25 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/node"
 )
 
 // livez reports that the process responds. Whether it can serve requests is for readyz to say.
-func (s *Server) livez(w *response, _ *nethttp.Request) error {
-	return w.json(nethttp.StatusOK, s.health("ok"))
+func (s *Server) livez(w *call.Response, _ *nethttp.Request) error {
+	return w.JSON(nethttp.StatusOK, s.health("ok"))
 }
 
 // readyz tells everybody whether the member serves requests, and those who may know what else is wrong.
 //
 // A member that refuses documents is not ready, so that a load balancer prefers the others. If the leader refuses them, all
 // members do. They then answer 200 with the status "degraded": people must still be able to cancel jobs and see the status.
-func (s *Server) readyz(w *response, r *nethttp.Request) error {
+func (s *Server) readyz(w *call.Response, r *nethttp.Request) error {
 	code, status, reasons := s.readiness()
 	if access.From(r.Context()).MayWatch() {
 		reasons = append(reasons, s.node.Cluster().Alarms...)
 	}
-	return w.json(code, s.health(status, reasons...))
+	return w.JSON(code, s.health(status, reasons...))
 }
 
 func (s *Server) readiness() (code int, status string, reasons []string) {
@@ -48,16 +49,16 @@ func isProbe(r *nethttp.Request) bool {
 
 // answerProbe gives a health check that lacks TLS or a known Host its status code, and nothing else.
 func (s *Server) answerProbe(rw nethttp.ResponseWriter, r *nethttp.Request) {
-	s.wrap(r.URL.Path, nil, func(w *response, r *nethttp.Request) error {
-		w.status = nethttp.StatusOK
+	s.member.Wrap(r.URL.Path, nil, func(w *call.Response, r *nethttp.Request) error {
+		status := nethttp.StatusOK
 		if r.URL.Path == "/readyz" {
-			w.status, _, _ = s.readiness()
+			status, _, _ = s.readiness()
 		}
 		w.Header().Set("Cache-Control", "no-store")
 		if s.stopping.Err() != nil {
 			w.Header().Set("Connection", "close")
 		}
-		w.ResponseWriter.WriteHeader(w.status) // w would add the member and its position in the log
+		w.WriteBareHeader(status)
 		return nil
 	}).ServeHTTP(rw, r)
 }

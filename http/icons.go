@@ -9,22 +9,24 @@ import (
 	nethttp "net/http"
 	"strconv"
 	"strings"
+
+	"printq/http/internal/call"
 )
 
 // icon draws a printer of any size up to 512 pixels, as printer-PIXELS.png, for IPP's printer-icons (PWG 5100.13
 // §5.6.28).
-func (s *Server) icon(w *response, r *nethttp.Request) error {
+func (s *Server) icon(w *call.Response, r *nethttp.Request) error {
 	pixels, found := strings.CutSuffix(strings.TrimPrefix(r.PathValue("icon"), "printer-"), ".png")
 	size, err := strconv.Atoi(pixels)
 	if !found || err != nil || size < 1 || size > 512 {
-		return fmt.Errorf("%w: %s: icons are named printer-PIXELS.png, up to 512", errNoRoute, r.URL.Path)
+		return fmt.Errorf("%w: %s: icons are named printer-PIXELS.png, up to 512", call.ErrNoRoute, r.URL.Path)
 	}
 	var b bytes.Buffer
 	if err := png.Encode(&b, drawPrinter(size)); err != nil {
 		return fmt.Errorf("draw an icon: %w", err)
 	}
 	w.Header().Set("Cache-Control", "public, max-age=86400")
-	w.write(nethttp.StatusOK, "image/png", b.Bytes())
+	w.Send(nethttp.StatusOK, "image/png", b.Bytes())
 	return nil
 }
 

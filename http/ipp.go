@@ -4,6 +4,8 @@ import (
 	"io"
 	nethttp "net/http"
 	"strings"
+
+	"printq/http/internal/call"
 )
 
 // isIPP reports whether r is an IPP request, which the content type identifies on any path (RFC 8010 §3.4.1). Below
@@ -13,14 +15,11 @@ func isIPP(r *nethttp.Request) bool {
 		!strings.HasPrefix(r.URL.Path, "/v1/")
 }
 
-// ippRoute is the route label of the metrics for IPP requests.
-const ippRoute = "ipp"
-
-func (s *Server) serveIPP(w *response, r *nethttp.Request) error {
+func (s *Server) serveIPP(w *call.Response, r *nethttp.Request) error {
 	r.Body = struct {
 		io.Reader
 		io.Closer
-	}{s.openBody(w, r), r.Body}
+	}{s.member.OpenBody(w, r), r.Body}
 	s.options.IPP.ServeHTTP(w, r)
 	return nil
 }

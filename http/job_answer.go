@@ -7,13 +7,15 @@ import (
 	"strconv"
 
 	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
 	"printq/node"
 	"printq/queue"
 )
 
 // submitted answers with the job that a command has made.
-func (s *Server) submitted(w *response, r *nethttp.Request, answer node.Answer, wait jobWait) error {
-	w.at = answer.Position
+func (s *Server) submitted(w *call.Response, r *nethttp.Request, answer node.Answer, wait jobWait) error {
+	w.At = answer.Position
 	job, err := s.jobAfter(answer)
 	if err == nil && wait.longest > 0 {
 		job, err = s.waitUntil(w, r, job, wait)
@@ -25,9 +27,9 @@ func (s *Server) submitted(w *response, r *nethttp.Request, answer node.Answer, 
 	if answer.Repeated {
 		w.Header().Set(api.HeaderRepeated, "true")
 	}
-	shown := jobOf(job)
+	shown := view.JobOf(job)
 	shown.MissingMembers = answer.Missing
-	return w.json(nethttp.StatusCreated, shown)
+	return w.JSON(nethttp.StatusCreated, shown)
 }
 
 // jobAfter returns the job that a command has made or changed.
@@ -42,7 +44,7 @@ func (s *Server) jobAfter(answer node.Answer) (*node.JobStatus, error) {
 // kind would tell the client that nothing was done.
 func notShown(id uint64, err error) error {
 	if errors.Is(err, queue.ErrNoJob) {
-		return &jobError{id, fmt.Errorf("%w, but job %d no longer exists: do not repeat the request", errJobGone, id)}
+		return call.AboutJob(id, fmt.Errorf("%w, but job %d no longer exists: do not repeat the request", call.ErrJobGone, id))
 	}
-	return &jobError{id, fmt.Errorf("%w: job %d: %v: do not repeat the request", errNotShown, id, err)}
+	return call.AboutJob(id, fmt.Errorf("%w: job %d: %v: do not repeat the request", call.ErrNotShown, id, err))
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"printq/http/access"
+	"printq/http/internal/call"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
@@ -22,15 +23,15 @@ const leaderlessWait = 500 * time.Millisecond
 
 // document answers with the document of a job, or a range of it. Whoever does not own it has to say why. Anyone may have
 // uploaded it, so the headers keep browsers from treating it as a page of this server.
-func (s *Server) document(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "why")
-	why := q.text("why")
+func (s *Server) document(w *call.Response, r *nethttp.Request) error {
+	q := call.ParseQuery(r, "consistency", "why")
+	why := q.Text("why")
 	job, err := s.findJob(w, r, q)
 	if err != nil {
 		return err
 	}
 	ctx := access.Because(r.Context(), why)
-	if err := s.node.Ready(); q.stale() && err != nil && !errors.Is(err, node.ErrDiskFull) && !errors.Is(err, node.ErrOpenFiles) {
+	if err := s.node.Ready(); q.Stale() && err != nil && !errors.Is(err, node.ErrDiskFull) && !errors.Is(err, node.ErrOpenFiles) {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, leaderlessWait)
 		defer cancel()
@@ -47,35 +48,35 @@ func (s *Server) document(w *response, r *nethttp.Request) error {
 	h.Set("Content-Security-Policy", "sandbox; default-src 'none'")
 	h.Set("ETag", `"`+hex.EncodeToString(job.Sha256)+`"`)
 	h.Set("Cache-Control", "private, no-cache")
-	c := &contentWriter{response: w}
+	c := &contentWriter{Response: w}
 	nethttp.ServeContent(c, r, "", time.Time{}, doc)
 	return c.err
 }
 
 func (s *Server) openDocument(ctx context.Context, job *node.JobStatus) (io.ReadSeekCloser, error) {
 	if job.DocumentGone {
-		return nil, &jobError{job.Id, fmt.Errorf("%w: job %d: submit it again, or let the printer keep documents for longer",
-			queue.ErrDocumentGone, job.Id)}
+		return nil, call.AboutJob(job.Id, fmt.Errorf("%w: job %d: submit it again, or let the printer keep documents for longer",
+			queue.ErrDocumentGone, job.Id))
 	}
 	doc, err := s.node.OpenDocument(ctx, job.Job)
 	if err != nil {
-		return nil, &jobError{job.Id, err}
+		return nil, call.AboutJob(job.Id, err)
 	}
 	return doc, nil
 }
 
 // A contentWriter keeps the errors of http.ServeContent from the client, so that they can be answered as problems.
 type contentWriter struct {
-	*response
+	*call.Response
 	err error
 }
 
 func (c *contentWriter) WriteHeader(status int) {
 	switch {
 	case status < 400:
-		c.response.WriteHeader(status)
+		c.Response.WriteHeader(status)
 	case status == nethttp.StatusRequestedRangeNotSatisfiable:
-		c.err = errRange
+		c.err = call.ErrRange
 	default:
 		c.err = fmt.Errorf("serve the document: status %d", status)
 	}
@@ -85,5 +86,5 @@ func (c *contentWriter) Write(p []byte) (int, error) {
 	if c.err != nil {
 		return len(p), nil
 	}
-	return c.response.Write(p)
+	return c.Response.Write(p)
 }

@@ -7,6 +7,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 )
 
 // linesAtOnce is how many lines are read from the node at a time.
@@ -15,8 +16,8 @@ const linesAtOnce = 512
 // events answers with the log lines about a job as NDJSON, from its submit to its end, or to the newest line if it has
 // not ended. If the first ones are no longer kept, it starts with the oldest that is. Commands that came too late to
 // affect the job are only in /v1/log.
-func (s *Server) events(w *response, r *nethttp.Request) error {
-	job, err := s.findJob(w, r, parseQuery(r, "consistency"))
+func (s *Server) events(w *call.Response, r *nethttp.Request) error {
+	job, err := s.findJob(w, r, call.ParseQuery(r, "consistency"))
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/node"
 	"printq/printer/document"
 	"printq/printer/render/failure"
@@ -18,24 +19,24 @@ import (
 
 // picture answers with a picture of a page. Callers who may read the document may see it. If the page is in doubt, so may those
 // who have to say whether it came out.
-func (s *Server) picture(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "why", "width", "unit")
-	width := q.number("width", 1, 2000, 800)
+func (s *Server) picture(w *call.Response, r *nethttp.Request) error {
+	q := call.ParseQuery(r, "consistency", "why", "width", "unit")
+	width := q.Number("width", 1, 2000, 800)
 	return s.showPage(w, r, q, func(job *node.JobStatus, doc io.ReadSeeker, page int) error {
 		png, err := s.draw(r.Context(), job, doc, page, int(width))
 		if err == nil {
-			w.write(nethttp.StatusOK, "image/png", png)
+			w.Send(nethttp.StatusOK, "image/png", png)
 		}
 		return err
 	})
 }
 
 // labelFields answers with the texts of a ZPL label, which printq cannot draw, to those who may see its picture.
-func (s *Server) labelFields(w *response, r *nethttp.Request) error {
-	return s.showPage(w, r, parseQuery(r, "consistency", "why", "unit"), func(job *node.JobStatus, doc io.ReadSeeker, page int) error {
+func (s *Server) labelFields(w *call.Response, r *nethttp.Request) error {
+	return s.showPage(w, r, call.ParseQuery(r, "consistency", "why", "unit"), func(job *node.JobStatus, doc io.ReadSeeker, page int) error {
 		switch {
 		case job.Format != document.ZPL:
-			return invalid("only ZPL labels have fields, and this document is %s", job.Format)
+			return call.Invalid("only ZPL labels have fields, and this document is %s", job.Format)
 		case page > int(job.Units):
 			return failure.NoPage
 		}
@@ -43,14 +44,14 @@ func (s *Server) labelFields(w *response, r *nethttp.Request) error {
 		if err != nil {
 			return err
 		}
-		return w.json(nethttp.StatusOK, api.LabelFields{Fields: append([]string{}, fields...)})
+		return w.JSON(nethttp.StatusOK, api.LabelFields{Fields: append([]string{}, fields...)})
 	})
 }
 
 // showPage opens the document for the page that the path names, if the caller may see that page, and lets show answer.
-func (s *Server) showPage(w *response, r *nethttp.Request, q *query, show func(*node.JobStatus, io.ReadSeeker, int) error) error {
-	why, isUnit := q.text("why"), q.flag("unit")
-	page, err := parseNumber("the page", r.PathValue("page"), 1, 1<<31-1)
+func (s *Server) showPage(w *call.Response, r *nethttp.Request, q *call.Query, show func(*node.JobStatus, io.ReadSeeker, int) error) error {
+	why, isUnit := q.Text("why"), q.Flag("unit")
+	page, err := call.ParseNumber("the page", r.PathValue("page"), 1, 1<<31-1)
 	if err != nil {
 		return err
 	}
@@ -60,7 +61,7 @@ func (s *Server) showPage(w *response, r *nethttp.Request, q *query, show func(*
 	}
 	if isUnit {
 		if page = uint64(firstPageOf(job, page)); page == 0 {
-			return &jobError{job.Id, failure.NoPage}
+			return call.AboutJob(job.Id, failure.NoPage)
 		}
 	}
 	doc, err := s.openDocument(access.OfPage(access.Because(r.Context(), why), int(page)), job)
@@ -70,14 +71,14 @@ func (s *Server) showPage(w *response, r *nethttp.Request, q *query, show func(*
 	defer doc.Close()
 	w.Header().Set("Cache-Control", "private, no-cache")
 	if err := show(job, doc, int(page)); err != nil {
-		return &jobError{job.Id, err}
+		return call.AboutJob(job.Id, err)
 	}
 	return nil
 }
 
 func (s *Server) draw(ctx context.Context, job *node.JobStatus, doc io.ReadSeeker, page, width int) ([]byte, error) {
 	if s.options.Pictures == nil {
-		return nil, fmt.Errorf("%w: this member draws none", errNoPicture)
+		return nil, fmt.Errorf("%w: this member draws none", call.ErrNoPicture)
 	}
 	stored := document.Stored{SHA256: job.Sha256, Size: int64(job.Bytes), File: readerAt{doc}}
 	if job.Edition > 0 {
@@ -88,7 +89,7 @@ func (s *Server) draw(ctx context.Context, job *node.JobStatus, doc io.ReadSeeke
 	}
 	png, err := s.options.Pictures.Page(ctx, stored, job.Layout, page, width)
 	if code := failure.Code(""); errors.As(err, &code) && code != failure.NoPage && code != failure.Broken {
-		err = fmt.Errorf("%w: %w", errNoPicture, code)
+		err = fmt.Errorf("%w: %w", call.ErrNoPicture, code)
 	}
 	return png, err
 }

@@ -12,48 +12,50 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
 	"printq/node"
 	"printq/queue"
 )
 
 // jobs lists jobs, newest first, one page at a time.
-func (s *Server) jobs(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "owner", "find", "key", "limit", "cursor")
+func (s *Server) jobs(w *call.Response, r *nethttp.Request) error {
+	q := call.ParseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "owner", "find", "key", "limit", "cursor")
 	filter := node.JobFilter{
-		Printer: s.printerNamed(q.text("printer")), User: q.text("user"), States: q.states("state"), Before: q.cursor("cursor"),
-		Key: q.text("key"), KeyOwner: access.From(r.Context()).Name,
+		Printer: s.member.PrinterNamed(q.Text("printer")), User: q.Text("user"), States: parseStates(q, "state"), Before: parseCursor(q, "cursor"),
+		Key: q.Text("key"), KeyOwner: access.From(r.Context()).Name,
 	}
-	limit := int(q.number("limit", 1, maxList, defaultList))
+	limit := int(q.Number("limit", 1, call.MaxList, call.DefaultList))
 	filter.Limit = limit + 1 // the last one tells whether there is another page
-	if q.has("key") && filter.Key == "" {
-		q.fail(invalid("key is empty: give the Idempotency-Key of the submit"))
+	if q.Has("key") && filter.Key == "" {
+		q.Fail(call.Invalid("key is empty: give the Idempotency-Key of the submit"))
 	}
-	caller, reason, find := access.From(r.Context()), q.text("reason"), strings.ToLower(q.text("find"))
+	caller, reason, find := access.From(r.Context()), q.Text("reason"), strings.ToLower(q.Text("find"))
 	caller.For = filter.User
-	failed, owner := q.flag("failed"), q.text("owner")
+	failed, owner := q.Flag("failed"), q.Text("owner")
 	filter.Visible = func(j *queue.Job) bool {
 		// Callers who may not see the name and the owner of a job cannot search by them either.
 		return (filter.User == "" || caller.Sees(j)) && (owner == "" || owner == j.Owner && caller.Sees(j)) &&
 			(reason == "" || reason == j.Reason) && (!failed || queue.FailureOf(j) != "") &&
 			(find == "" || find == strconv.FormatUint(j.Id, 10) || names(j, find) && caller.Sees(j))
 	}
-	if err := s.read(w, r, q); err != nil {
+	if err := s.member.Read(w, r, q); err != nil {
 		return err
 	}
 	jobs, err := s.node.Jobs(filter)
 	if filter.Key != "" && errors.Is(err, queue.ErrNoJob) {
-		return fmt.Errorf("%w, but the job with the key %q has ended and is no longer kept: do not submit it again", errJobGone, filter.Key)
+		return fmt.Errorf("%w, but the job with the key %q has ended and is no longer kept: do not submit it again", call.ErrJobGone, filter.Key)
 	} else if err != nil {
 		return err
 	}
 	list := api.Jobs{Jobs: make([]api.Job, min(len(jobs), limit))}
 	for i := range list.Jobs {
-		list.Jobs[i] = visible(r, jobs[i])
+		list.Jobs[i] = view.Visible(r, jobs[i])
 	}
 	if len(jobs) > limit {
 		list.Cursor = cursorOf(jobs[limit-1].Id)
 	}
-	return w.json(nethttp.StatusOK, list)
+	return w.JSON(nethttp.StatusOK, list)
 }
 
 // names reports whether a text in lower case is a part of a job's name, user or owner.
@@ -63,15 +65,15 @@ func names(j *queue.Job, text string) bool {
 
 // job answers with a job. With wait, it is a long poll for the next change after index, or after the request. With until, it
 // waits for a state instead, which the job may already have.
-func (s *Server) job(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "index", "wait", "until")
-	index, wait := q.number("index", 0, maxNumber, 0), q.jobWait()
+func (s *Server) job(w *call.Response, r *nethttp.Request) error {
+	q := call.ParseQuery(r, "consistency", "index", "wait", "until")
+	index, wait := q.Number("index", 0, call.MaxNumber, 0), parseWait(q)
 	job, err := s.findJob(w, r, q)
 	if err != nil {
 		return err
 	}
-	if !q.has("index") {
-		index = w.at.Index
+	if !q.Has("index") {
+		index = w.At.Index
 	}
 	id := job.Id
 	if wait.until != nil {
@@ -80,56 +82,56 @@ func (s *Server) job(w *response, r *nethttp.Request) error {
 		job, err = s.waitJob(w, r, id, index, wait)
 	}
 	if err != nil {
-		return &jobError{id, err}
+		return call.AboutJob(id, err)
 	}
-	return w.json(nethttp.StatusOK, visible(r, job))
+	return w.JSON(nethttp.StatusOK, view.Visible(r, job))
 }
 
-func (q *query) jobWait() (wait jobWait) {
-	wait.longest = q.duration("wait", maxWait)
-	if q.has("until") {
-		until, err := parseUntil(q.values.Get("until"))
+func parseWait(q *call.Query) (wait jobWait) {
+	wait.longest = q.Duration("wait", call.MaxWait)
+	if q.Has("until") {
+		until, err := parseUntil(q.Values.Get("until"))
 		wait.until = until
-		q.fail(cmp.Or(err, wait.check()))
-		if q.has("index") {
-			q.fail(invalid("until waits for a state, and index for a change: give only one of them"))
+		q.Fail(cmp.Or(err, wait.check()))
+		if q.Has("index") {
+			q.Fail(call.Invalid("until waits for a state, and index for a change: give only one of them"))
 		}
 	}
 	return wait
 }
 
 // findJob returns the job that the path names.
-func (s *Server) findJob(w *response, r *nethttp.Request, q *query) (*node.JobStatus, error) {
+func (s *Server) findJob(w *call.Response, r *nethttp.Request, q *call.Query) (*node.JobStatus, error) {
 	id, err := jobID(r)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.read(w, r, q); err != nil {
+	if err := s.member.Read(w, r, q); err != nil {
 		return nil, err
 	}
 	job, err := s.node.Job(id)
 	if err != nil {
-		return nil, &jobError{id, err}
+		return nil, call.AboutJob(id, err)
 	}
 	return job, nil
 }
 
 func jobID(r *nethttp.Request) (uint64, error) {
-	return parseNumber("the job's id", r.PathValue("id"), 1, maxNumber)
+	return call.ParseNumber("the job's id", r.PathValue("id"), 1, call.MaxNumber)
 }
 
-// states parses a list of job states separated by commas.
-func (q *query) states(name string) (states []queue.JobState) {
-	if !q.has(name) {
+// parseStates parses a list of job states separated by commas.
+func parseStates(q *call.Query, name string) (states []queue.JobState) {
+	if !q.Has(name) {
 		return nil
 	}
-	for _, text := range strings.Split(q.values.Get(name), ",") {
+	for _, text := range strings.Split(q.Values.Get(name), ",") {
 		state := queue.Pending
 		for state <= queue.Completed && state.String() != text {
 			state++
 		}
 		if state > queue.Completed {
-			q.fail(invalid("state must be pending, held, processing, stopped, completed, canceled or aborted, got %q", text))
+			q.Fail(call.Invalid("state must be pending, held, processing, stopped, completed, canceled or aborted, got %q", text))
 		}
 		states = append(states, state)
 	}
@@ -141,15 +143,15 @@ func cursorOf(before uint64) string {
 	return base64.RawURLEncoding.EncodeToString([]byte("b" + strconv.FormatUint(before, 10)))
 }
 
-func (q *query) cursor(name string) uint64 {
-	if !q.has(name) {
+func parseCursor(q *call.Query, name string) uint64 {
+	if !q.Has(name) {
 		return 0
 	}
-	text, err := base64.RawURLEncoding.DecodeString(q.values.Get(name))
+	text, err := base64.RawURLEncoding.DecodeString(q.Values.Get(name))
 	digits, ok := strings.CutPrefix(string(text), "b")
 	before, numberErr := strconv.ParseUint(digits, 10, 64)
 	if err != nil || !ok || numberErr != nil || before == 0 {
-		q.fail(invalid("the cursor is not one that this API returned: start again without it"))
+		q.Fail(call.Invalid("the cursor is not one that this API returned: start again without it"))
 	}
 	return before
 }

@@ -1,8 +1,6 @@
 package http
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http/httptest"
@@ -11,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/iotest"
 
 	"printq/http/api"
 	"printq/http/nodetest"
@@ -76,13 +73,13 @@ func TestEveryBodyIsCounted(t *testing.T) {
 	others = append(others, "/v1/sign-in")               // it counts, but does not repeat the decoder's error, which may quote a password
 	s := newServer(t, nodetest.New("p"), withNotifier)
 	for _, r := range s.routes() {
-		path := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(strings.Replace(r.path, "{printer}", "p", 1), "1")
-		for method := range strings.FieldsSeq(r.methods) {
-			if method == "GET" || method == "HEAD" || slices.Contains(others, r.path) {
+		path := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(strings.Replace(r.Path, "{printer}", "p", 1), "1")
+		for method := range strings.FieldsSeq(r.Methods) {
+			if method == "GET" || method == "HEAD" || slices.Contains(others, r.Path) {
 				continue
 			}
-			if w := ask(s, method, path, strings.Repeat("[", maxNesting+1)); !strings.Contains(w.Body.String(), "16 deep") {
-				t.Errorf("%s %s: %d %.150s", method, r.path, w.Code, w.Body)
+			if w := ask(s, method, path, strings.Repeat("[", 17)); !strings.Contains(w.Body.String(), "16 deep") {
+				t.Errorf("%s %s: %d %.150s", method, r.Path, w.Code, w.Body)
 			}
 		}
 	}
@@ -125,39 +122,4 @@ func TestChecksAtATime(t *testing.T) {
 	if w := ask(s, "POST", "/v1/printers:check", "{}"); w.Code != 200 {
 		t.Errorf("afterwards: %d %s", w.Code, w.Body)
 	}
-}
-
-// FuzzValueCounter compares the count with that of the tokens which package json finds.
-func FuzzValueCounter(f *testing.F) {
-	for _, seed := range []string{`1`, `[]`, `[ ]`, `[[],{},[1]]`, `{"a":[1,2],"b\"[,":"\\","c":{"d":null}}`, `["é,\u005c", true ,-1e3]`, `]],1`} {
-		f.Add(seed)
-	}
-	f.Fuzz(func(t *testing.T, text string) {
-		c := &valueCounter{r: iotest.OneByteReader(strings.NewReader(text)), limit: maxValues}
-		_, err := io.Copy(io.Discard, c)
-		if errors.Is(err, errInvalid) || !json.Valid([]byte(text)) {
-			return
-		}
-		d := json.NewDecoder(strings.NewReader(text))
-		d.UseNumber()
-		if want := valuesIn(d); c.values != want {
-			t.Errorf("counted %d values, want %d", c.values, want)
-		}
-	})
-}
-
-// valuesIn reads one value, and returns how many are inside it.
-func valuesIn(d *json.Decoder) (n int) {
-	token, _ := d.Token()
-	if _, opens := token.(json.Delim); !opens {
-		return 0
-	}
-	for d.More() {
-		if token == json.Delim('{') {
-			d.Token()
-		}
-		n += 1 + valuesIn(d)
-	}
-	d.Token()
-	return n
 }

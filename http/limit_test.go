@@ -48,10 +48,13 @@ func TestSlowBodies(t *testing.T) {
 // TestOneCaller: an address cannot have all requests of a member. Loopback can: proxies are behind it.
 func TestOneCaller(t *testing.T) {
 	s := newServer(t, nodetest.New("p"), func(o *Options) { o.MaxRequests = 4 })
+	var releases []func()
 	for range 2 {
-		if err := s.requests.callers.Enter("192.0.2.1"); err != nil { // the address of httptest's requests
+		release, err := s.requests.Hold(httptest.NewRequest("GET", "/", nil))
+		if err != nil {
 			t.Fatal(err)
 		}
+		releases = append(releases, release)
 	}
 	w := ask(s, "GET", "/v1/jobs", "")
 	if w.Code != 503 || !strings.Contains(w.Body.String(), "192.0.2.1 has 2") || w.Header().Get("Retry-After") == "" {
@@ -63,6 +66,9 @@ func TestOneCaller(t *testing.T) {
 	s.Handler().ServeHTTP(rec, r)
 	if rec.Code != 200 {
 		t.Errorf("loopback: %d %s", rec.Code, rec.Body)
+	}
+	for _, release := range releases {
+		release()
 	}
 	if n := s.requests.Load(); n != 0 {
 		t.Errorf("%d requests are still counted", n)

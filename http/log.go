@@ -7,23 +7,24 @@ import (
 	"strings"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/node"
 )
 
 // log answers with lines of the committed job log. With follow, the response continues with new lines as they are
 // committed.
-func (s *Server) log(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "from", "hash", "follow", "printer", "job", "format")
-	q.text("printer") // only checks it: resolvePrinter has found its real name
+func (s *Server) log(w *call.Response, r *nethttp.Request) error {
+	q := call.ParseQuery(r, "consistency", "from", "hash", "follow", "printer", "job", "format")
+	q.Text("printer") // only checks it: resolvePrinter has found its real name
 	t := &tail{
-		server: s, w: w, follow: q.flag("follow"), sse: q.wantsSSE(r),
-		printer: r.PathValue("printer"), job: q.number("job", 1, maxNumber, 0),
+		server: s, w: w, follow: q.Flag("follow"), sse: wantsSSE(q, r),
+		printer: r.PathValue("printer"), job: q.Number("job", 1, call.MaxNumber, 0),
 	}
-	from, given := q.from(r)
-	if hash := q.hash(); r.Header.Get("Last-Event-ID") == "" { // which replaces from, and so its hash
+	from, given := parseFrom(q, r)
+	if hash := parseHash(q); r.Header.Get("Last-Event-ID") == "" { // which replaces from, and so its hash
 		t.claimed = hash
 	}
-	if err := s.read(w, r, q); err != nil {
+	if err := s.member.Read(w, r, q); err != nil {
 		return err
 	}
 	stats := s.node.Stats()
@@ -33,31 +34,31 @@ func (s *Server) log(w *response, r *nethttp.Request) error {
 	} else if from == 0 {
 		t.next = max(stats.OldestLine, 1)
 	}
-	if err := t.checkStart(!q.stale()); err != nil {
+	if err := t.checkStart(!q.Stale()); err != nil {
 		return err
 	}
 	return t.serve(r)
 }
 
-// from returns the first seq that the client asks for, or 0 for the oldest that is kept. given is false if the client
+// parseFrom returns the first seq that the client asks for, or 0 for the oldest that is kept. given is false if the client
 // does not say. The Last-Event-ID of a browser that reconnects takes precedence over the URL.
-func (q *query) from(r *nethttp.Request) (seq uint64, given bool) {
+func parseFrom(q *call.Query, r *nethttp.Request) (seq uint64, given bool) {
 	if id := r.Header.Get("Last-Event-ID"); id != "" {
 		n, err := strconv.ParseUint(id, 10, 63)
 		if err != nil {
-			q.fail(invalid("Last-Event-ID must be the seq of the last line received, got %q", id))
+			q.Fail(call.Invalid("Last-Event-ID must be the seq of the last line received, got %q", id))
 		}
 		return n + 1, true
 	}
-	if q.values.Get("from") == "beginning" {
+	if q.Values.Get("from") == "beginning" {
 		return 0, true
 	}
-	return q.number("from", 1, maxNumber, 0), q.has("from")
+	return q.Number("from", 1, call.MaxNumber, 0), q.Has("from")
 }
 
 // wantsSSE reports whether the client asks for server-sent events instead of NDJSON.
-func (q *query) wantsSSE(r *nethttp.Request) bool {
-	switch format := q.values.Get("format"); format {
+func wantsSSE(q *call.Query, r *nethttp.Request) bool {
+	switch format := q.Values.Get("format"); format {
 	case "sse":
 		return true
 	case "ndjson":
@@ -65,7 +66,7 @@ func (q *query) wantsSSE(r *nethttp.Request) bool {
 	case "":
 		return strings.Contains(r.Header.Get("Accept"), api.TypeSSE)
 	default:
-		q.fail(invalid("format must be ndjson or sse, got %q", format))
+		q.Fail(call.Invalid("format must be ndjson or sse, got %q", format))
 		return false
 	}
 }
@@ -73,7 +74,7 @@ func (q *query) wantsSSE(r *nethttp.Request) bool {
 // withOldest adds to node.ErrTrimmed where the kept part of the log begins.
 func (s *Server) withOldest(err error) error {
 	if errors.Is(err, node.ErrTrimmed) {
-		return &trimmedError{s.node.Stats().OldestLine}
+		return &call.TrimmedError{Oldest: s.node.Stats().OldestLine}
 	}
 	return err
 }

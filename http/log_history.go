@@ -6,20 +6,21 @@ import (
 	"fmt"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/queue"
 )
 
-// hash returns the hash of the line before from, if the client names it.
-func (q *query) hash() string {
-	if !q.has("hash") {
+// parseHash returns the hash of the line before from, if the client names it.
+func parseHash(q *call.Query) string {
+	if !q.Has("hash") {
 		return ""
 	}
-	sum, err := hex.DecodeString(q.values.Get("hash"))
+	sum, err := hex.DecodeString(q.Values.Get("hash"))
 	if err != nil || len(sum) != 32 {
-		q.fail(invalid("hash must be the 64 hexadecimal digits of the last line received, got %q", q.values.Get("hash")))
+		q.Fail(call.Invalid("hash must be the 64 hexadecimal digits of the last line received, got %q", q.Values.Get("hash")))
 	}
-	if !q.has("from") || q.values.Get("from") == "beginning" {
-		q.fail(invalid("hash needs from=SEQ: the seq of the line with that hash, plus 1"))
+	if !q.Has("from") || q.Values.Get("from") == "beginning" {
+		q.Fail(call.Invalid("hash needs from=SEQ: the seq of the line with that hash, plus 1"))
 	}
 	return hex.EncodeToString(sum)
 }
@@ -59,7 +60,7 @@ func (t *tail) checkNext(line queue.Line) error {
 		if l := parseLine(line); l.Type != api.LineRestored || l.After >= t.next {
 			return fmt.Errorf("the node returned line %d instead of %d", line.Seq, t.next)
 		} else if !l.Follows(t.next - 1) {
-			return &historyError{fmt.Sprintf("the cluster was restored to line %d, and has no lines %d to %d", l.After, l.After+1, t.next-1), line.Seq}
+			return &call.HistoryError{Why: fmt.Sprintf("the cluster was restored to line %d, and has no lines %d to %d", l.After, l.After+1, t.next-1), Next: line.Seq}
 		}
 	}
 	if t.claimed != "" {
@@ -77,9 +78,9 @@ func (t *tail) otherLine() error {
 
 // rolledBack sends the client to the oldest line: only by comparing can it find where the two histories part.
 func (t *tail) rolledBack(sign string) error {
-	return &historyError{
-		sign + ", so its data was rolled back or this is another cluster, and lines that were read before may differ",
-		max(t.server.node.Stats().OldestLine, 1),
+	return &call.HistoryError{
+		Why:  sign + ", so its data was rolled back or this is another cluster, and lines that were read before may differ",
+		Next: max(t.server.node.Stats().OldestLine, 1),
 	}
 }
 

@@ -4,20 +4,21 @@ import (
 	nethttp "net/http"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 // setLog changes how long log lines are kept, and whether they name jobs.
-func (s *Server) setLog(w *response, r *nethttp.Request) error {
+func (s *Server) setLog(w *call.Response, r *nethttp.Request) error {
 	var body api.LogChange
-	cause, err := s.readCause(w, r, &body, &body.Cause)
+	cause, err := s.member.ReadCause(w, r, &body, &body.Cause)
 	if err != nil {
 		return err
 	}
 	m := &queuepb.SetLog{JobNames: body.JobNames, Cause: cause}
 	if body.Keep != "" {
-		keep, err := parseDuration("keep", body.Keep, queue.MaxLogKeep)
+		keep, err := call.ParseDuration("keep", body.Keep, queue.MaxLogKeep)
 		if err != nil {
 			return err
 		}
@@ -25,13 +26,13 @@ func (s *Server) setLog(w *response, r *nethttp.Request) error {
 	}
 	if body.Lines != nil {
 		if m.Lines = *body.Lines; m.Lines == 0 { // the command would take it for no change
-			return invalid("lines must be %d to %d, got 0", queue.MinLogLines, queue.MaxLogLines)
+			return call.Invalid("lines must be %d to %d, got 0", queue.MinLogLines, queue.MaxLogLines)
 		}
 	}
-	answer, err := s.proposeAction(w, r, &queuepb.Command{Body: &queuepb.Command_SetLog{SetLog: m}})
+	answer, err := s.member.ProposeAction(w, r, &queuepb.Command{Body: &queuepb.Command_SetLog{SetLog: m}})
 	if err != nil {
 		return err
 	}
-	w.at = answer.Position
-	return w.json(nethttp.StatusOK, s.describeCluster())
+	w.At = answer.Position
+	return w.JSON(nethttp.StatusOK, s.describeCluster())
 }

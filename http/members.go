@@ -12,6 +12,9 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
+	"printq/internal/connect"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -22,26 +25,26 @@ import (
 const invitationLifetime = time.Hour
 
 // inviteMember makes an invitation. If its answer is lost, the client can ask for another one: what nobody uses expires.
-func (s *Server) inviteMember(w *response, r *nethttp.Request) error {
+func (s *Server) inviteMember(w *call.Response, r *nethttp.Request) error {
 	var body api.Invite
-	cause, err := s.readCause(w, r, &body, &body.Cause)
+	cause, err := s.member.ReadCause(w, r, &body, &body.Cause)
 	if err != nil {
 		return err
 	}
-	authority, err := s.awaitAuthority(r.Context())
+	authority, err := s.member.AwaitAuthority(r.Context())
 	if err != nil {
 		return err
 	}
 	i := access.Invitation{Secret: access.NewToken(), Authority: authority.Hash(), Servers: s.joinAddresses(body.Replaces)}
 	hash, expires := i.Secret.Hash(), time.Now().Add(invitationLifetime).Truncate(time.Second)
-	answer, err := s.propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_InviteMember{
+	answer, err := s.member.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_InviteMember{
 		InviteMember: &queuepb.InviteMember{Sha256: hash[:], Expires: expires.UnixNano(), Replaces: body.Replaces, Cause: cause},
 	}}, nil)
 	if err != nil {
 		return err
 	}
-	w.at = answer.Position
-	return w.json(nethttp.StatusCreated, api.Invitation{Member: answer.Member, Replaces: body.Replaces, Expires: expires.UTC(), Token: i.String()})
+	w.At = answer.Position
+	return w.JSON(nethttp.StatusCreated, api.Invitation{Member: answer.Member, Replaces: body.Replaces, Expires: expires.UTC(), Token: i.String()})
 }
 
 // joinAddresses returns where a new member can ask to be let in: at this member first, since it works.
@@ -55,7 +58,7 @@ func (s *Server) joinAddresses(except uint64) (addrs []string) {
 			continue
 		}
 		if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() {
-			host = hostOf(m.Peer) // the others reach it there
+			host = connect.HostOf(m.Peer) // the others reach it there
 		}
 		if addr := net.JoinHostPort(host, port); m.Id == s.options.Member {
 			addrs = slices.Insert(addrs, 0, addr)
@@ -67,14 +70,14 @@ func (s *Server) joinAddresses(except uint64) (addrs []string) {
 }
 
 // joinMember lets in a new member that knows the secret of an invitation.
-func (s *Server) joinMember(w *response, r *nethttp.Request) error {
+func (s *Server) joinMember(w *call.Response, r *nethttp.Request) error {
 	var body api.Join
-	if err := s.readJSON(w, r, &body); err != nil {
+	if err := s.member.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
 	secret, err := access.ParseToken(body.Secret)
 	if err != nil {
-		return invalid("secret: %v", err)
+		return call.Invalid("secret: %v", err)
 	}
 	hash := secret.Hash()
 	if err := s.checkInvitation(r.Context(), hash); err != nil {
@@ -83,20 +86,20 @@ func (s *Server) joinMember(w *response, r *nethttp.Request) error {
 	if err := s.checkReached(r.Context(), body.Peer); err != nil {
 		return err
 	}
-	answer, err := s.propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_JoinMember{
+	answer, err := s.member.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_JoinMember{
 		JoinMember: &queuepb.JoinMember{Sha256: hash[:], Key: body.Key, Http: body.HTTP, Peer: body.Peer, Spare: body.Spare},
 	}}, nil)
 	if err != nil {
 		return err
 	}
-	w.at = answer.Position
+	w.At = answer.Position
 	welcome := api.Welcome{Member: answer.Member, Cluster: s.node.Cluster().Cluster, Members: []api.KnownMember{}}
 	for _, m := range s.node.Members() {
 		if queue.Belongs(m) {
 			welcome.Members = append(welcome.Members, api.KnownMember{ID: m.Id, HTTP: m.Http, Peer: m.Peer, Key: m.Key})
 		}
 	}
-	return w.json(nethttp.StatusOK, welcome)
+	return w.JSON(nethttp.StatusOK, welcome)
 }
 
 // checkInvitation refuses a secret that this cluster has not given out. Strangers must not be able to fill the log.
@@ -107,7 +110,7 @@ func (s *Server) checkInvitation(ctx context.Context, hash [sha256.Size]byte) er
 	if known() {
 		return nil
 	}
-	if _, err := s.barrier(ctx); err != nil { // it may have been made through another member just now
+	if _, err := s.member.Barrier(ctx); err != nil { // it may have been made through another member just now
 		return err
 	}
 	if !known() {
@@ -122,40 +125,40 @@ const reachTimeout = 3 * time.Second
 // checkReached connects to a new member's address for other members. With a wrong one it would belong to the cluster and
 // never hear from it.
 func (s *Server) checkReached(ctx context.Context, peer string) error {
-	elsewhere := func(m *queue.Member) bool { return queue.Belongs(m) && !IsLoopback(m.Peer) }
-	if IsLoopback(peer) && slices.ContainsFunc(s.node.Members(), elsewhere) {
-		return invalid("other machines cannot reach the new member at %s: start it with --peer HOST:PORT and an address that they can reach", peer)
+	elsewhere := func(m *queue.Member) bool { return queue.Belongs(m) && !connect.IsLoopback(m.Peer) }
+	if connect.IsLoopback(peer) && slices.ContainsFunc(s.node.Members(), elsewhere) {
+		return call.Invalid("other machines cannot reach the new member at %s: start it with --peer HOST:PORT and an address that they can reach", peer)
 	}
 	ctx, cancel := context.WithTimeout(ctx, reachTimeout)
 	defer cancel()
 	c, err := new(net.Dialer).DialContext(ctx, "tcp", peer)
 	if err != nil {
-		return invalid("member %d cannot connect to the new member at %s (%v): open that port in the firewall, "+
+		return call.Invalid("member %d cannot connect to the new member at %s (%v): open that port in the firewall, "+
 			"or start the new member with --advertise-peer HOST:PORT and an address that the others can reach", s.options.Member, peer, err)
 	}
 	return c.Close()
 }
 
 // removeMember asks a member to leave. It answers when the member has left, or after ?wait.
-func (s *Server) removeMember(w *response, r *nethttp.Request) error {
-	id, err := parseNumber("the member's id", r.PathValue("member"), 1, maxNumber)
+func (s *Server) removeMember(w *call.Response, r *nethttp.Request) error {
+	id, err := call.ParseNumber("the member's id", r.PathValue("member"), 1, call.MaxNumber)
 	if err != nil {
 		return err
 	}
-	q := parseQuery(r, "wait")
-	wait := q.duration("wait", maxWait)
-	if q.err != nil {
-		return q.err
+	q := call.ParseQuery(r, "wait")
+	wait := q.Duration("wait", call.MaxWait)
+	if q.Err != nil {
+		return q.Err
 	}
 	var body api.Cause
-	if err := s.readBody(w, r, &body); err != nil {
+	if err := s.member.ReadBody(w, r, &body); err != nil {
 		return err
 	}
-	cause, err := causeOf(body)
+	cause, err := call.CauseOf(body)
 	if err != nil {
 		return err
 	}
-	answer, err := s.propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_RemoveMember{
+	answer, err := s.member.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_RemoveMember{
 		RemoveMember: &queuepb.RemoveMember{Member: id, Cause: cause},
 	}}, nil)
 	if errors.Is(err, queue.ErrNoMember) && s.hasLeft(id) {
@@ -164,17 +167,17 @@ func (s *Server) removeMember(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	w.at = answer.Position
+	w.At = answer.Position
 	ctx, cancel := context.WithTimeout(r.Context(), wait)
 	defer cancel()
 	defer context.AfterFunc(s.stopping, cancel)()
-	return w.json(nethttp.StatusOK, api.Removal{Left: s.node.WaitLeft(ctx, id) == nil})
+	return w.JSON(nethttp.StatusOK, api.Removal{Left: s.node.WaitLeft(ctx, id) == nil})
 }
 
 // renewAuthority replaces the certificate authority, whose key a stolen machine had.
-func (s *Server) renewAuthority(w *response, r *nethttp.Request) error {
+func (s *Server) renewAuthority(w *call.Response, r *nethttp.Request) error {
 	var body api.Cause
-	cause, err := s.readCause(w, r, &body, &body)
+	cause, err := s.member.ReadCause(w, r, &body, &body)
 	if err != nil {
 		return err
 	}
@@ -182,13 +185,13 @@ func (s *Server) renewAuthority(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	answer, err := s.propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_RenewAuthority{
+	answer, err := s.member.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_RenewAuthority{
 		RenewAuthority: &queuepb.RenewAuthority{Sha256: hash[:], Cause: cause},
 	}}, nil)
 	if err != nil {
 		return err
 	}
-	w.at = answer.Position
+	w.At = answer.Position
 	w.WriteHeader(nethttp.StatusNoContent)
 	return nil
 }
@@ -201,7 +204,7 @@ func (s *Server) hasLeft(id uint64) bool {
 func invitationsOf(members []*queue.Member, now time.Time) (list []api.Invitation) {
 	for _, m := range members {
 		if m.Expires > now.UnixNano() {
-			list = append(list, api.Invitation{Member: m.Id, Replaces: m.Replaces, Expires: timeOf(m.Expires)})
+			list = append(list, api.Invitation{Member: m.Id, Replaces: m.Replaces, Expires: view.TimeOf(m.Expires)})
 		}
 	}
 	return list

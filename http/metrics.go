@@ -8,6 +8,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"printq/http/internal/call"
 )
 
 // metrics are those of the server itself. A nodeCollector adds those of the node.
@@ -34,8 +36,8 @@ func newMetrics(s *Server) (*metrics, error) {
 	}
 	for _, c := range append([]prometheus.Collector{
 		m.requests, m.seconds, m.tailsCut,
-		gauge("printq_http_tails", "Open log streams.", &s.tails),
-		gauge("printq_http_requests", "Requests in progress, without log streams.", &s.requests),
+		gauge("printq_http_tails", "Open log streams.", s.tails),
+		gauge("printq_http_requests", "Requests in progress, without log streams.", s.requests),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), newNodeCollector(s.node), s.options.Access.Collector(),
 	}, s.options.Collectors...) {
 		if err := s.options.Registry.Register(c); err != nil {
@@ -45,17 +47,17 @@ func newMetrics(s *Server) (*metrics, error) {
 	return m, nil
 }
 
-func gauge(name, help string, l *limit) prometheus.Collector {
+func gauge(name, help string, l *call.Limit) prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, func() float64 { return float64(l.Load()) })
 }
 
 // observe records a request that has ended. Its status is 0 if it was aborted before the header.
-func (m *metrics) observe(route string, w *response) {
-	m.requests.WithLabelValues(route, strconv.Itoa(w.status)).Inc()
-	m.seconds.WithLabelValues(route).Observe(time.Since(w.started).Seconds())
+func (m *metrics) observe(route string, status int, started time.Time) {
+	m.requests.WithLabelValues(route, strconv.Itoa(status)).Inc()
+	m.seconds.WithLabelValues(route).Observe(time.Since(started).Seconds())
 }
 
-func (s *Server) scrape(w *response, r *nethttp.Request) error {
+func (s *Server) scrape(w *call.Response, r *nethttp.Request) error {
 	s.metrics.handler.ServeHTTP(w, r)
 	return nil
 }

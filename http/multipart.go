@@ -10,6 +10,7 @@ import (
 	"path"
 	"strings"
 
+	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/internal/ticket"
 	"printq/node"
@@ -20,7 +21,7 @@ import (
 // pieces of each header.
 const maxPartHeader = 16 << 10
 
-var errLongHeader = invalid("a part has a header of more than %d bytes, or its boundary is missing", maxPartHeader)
+var errLongHeader = call.Invalid("a part has a header of more than %d bytes, or its boundary is missing", maxPartHeader)
 
 // A multipartReader limits the number of parts, and what is read in search of the next one.
 type multipartReader struct {
@@ -46,8 +47,8 @@ func (m *multipartReader) NextPart() (*multipart.Part, error) {
 	switch m.count++; {
 	case err != nil && m.left <= 0:
 		return nil, errLongHeader
-	case err == nil && m.count > maxElements:
-		return nil, invalid("the body may have at most %d parts", maxElements)
+	case err == nil && m.count > call.MaxElements:
+		return nil, call.Invalid("the body may have at most %d parts", call.MaxElements)
 	}
 	m.left = math.MaxInt64
 	return p, err
@@ -58,7 +59,7 @@ func newMultipartReader(body io.Reader, contentType string) (*multipartReader, e
 	mediaType, params, err := mime.ParseMediaType(contentType)
 	if err != nil || !strings.HasPrefix(mediaType, "multipart/") || params["boundary"] == "" {
 		return nil, fmt.Errorf("%w: %q: send multipart/form-data or multipart/mixed with a boundary (curl -F file=@FILE)",
-			errMediaType, contentType)
+			call.ErrMediaType, contentType)
 	}
 	m := &multipartReader{body: body}
 	m.parts = multipart.NewReader(m, params["boundary"])
@@ -88,16 +89,16 @@ func (s *Server) receiveForm(ctx context.Context, body io.Reader, contentType st
 			break
 		}
 		if err != nil {
-			return nil, unread(err)
+			return nil, call.Unread(err)
 		}
 		switch file := isFile(p); {
 		case file && doc != nil:
-			return nil, invalid("the form has more than one file: submit them to jobs:batch, or one by one")
+			return nil, call.Invalid("the form has more than one file: submit them to jobs:batch, or one by one")
 		case file:
 			t.setFromHeader(p)
 			doc, err = s.receive(ctx, p, -1, t)
 		case doc != nil && (p.FormName() == "format" || ticket.Find(p.FormName()) == ticket.Find(ticket.Raw)):
-			err = invalid("the field %s must come before the file", p.FormName())
+			err = call.Invalid("the field %s must come before the file", p.FormName())
 		default:
 			err = t.setField(p)
 		}
@@ -106,14 +107,14 @@ func (s *Server) receiveForm(ctx context.Context, body io.Reader, contentType st
 		}
 	}
 	if doc == nil {
-		return nil, invalid("the form has no file: add a part named file (curl -F file=@FILE)")
+		return nil, call.Invalid("the form has no file: add a part named file (curl -F file=@FILE)")
 	}
 	return doc, nil
 }
 
 // setFromHeader takes the document's name and format from the header of its part, unless the request has set them.
 func (t *submission) setFromHeader(p *multipart.Part) {
-	if name := path.Base(strings.ReplaceAll(p.FileName(), `\`, "/")); t.name == "" && name != "." && checkText("name", name) == nil {
+	if name := path.Base(strings.ReplaceAll(p.FileName(), `\`, "/")); t.name == "" && name != "." && call.CheckText("name", name) == nil {
 		t.name = name
 	}
 	t.declare(p.Header.Get("Content-Type"))
@@ -132,7 +133,7 @@ func (t *submission) setField(p *multipart.Part) error {
 func readPart(p *multipart.Part, limit int) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(p, int64(limit)+1))
 	if err != nil {
-		return nil, unread(err)
+		return nil, call.Unread(err)
 	}
 	if len(data) > limit {
 		return nil, fmt.Errorf("part %q: %w: at most %d bytes are allowed", p.FormName(), node.ErrTooLarge, limit)

@@ -3,6 +3,8 @@ package http
 import (
 	_ "embed"
 	nethttp "net/http"
+
+	"printq/http/internal/call"
 )
 
 // openapiJSON describes the API as OpenAPI 3.1. Tests compare it with the routes and with real responses.
@@ -10,8 +12,8 @@ import (
 //go:embed openapi.json
 var openapiJSON []byte
 
-func (s *Server) openapi(w *response, _ *nethttp.Request) error {
+func (s *Server) openapi(w *call.Response, _ *nethttp.Request) error {
 	w.Header().Set("Cache-Control", "no-cache")
-	w.write(nethttp.StatusOK, "application/json", openapiJSON)
+	w.Send(nethttp.StatusOK, "application/json", openapiJSON)
 	return nil
 }

@@ -119,9 +119,9 @@ func TestRoutesAreDocumented(t *testing.T) {
 	routed, documented := map[string]bool{}, map[string]bool{}
 	s := newServer(t, nodetest.New())
 	for _, r := range s.routes() {
-		for _, method := range strings.Fields(r.methods) {
-			if method != "HEAD" && r.path != "/console/" { // a page, and linters reject its trailing slash
-				routed[method+" "+r.path] = true
+		for _, method := range strings.Fields(r.Methods) {
+			if method != "HEAD" && r.Path != "/console/" { // a page, and linters reject its trailing slash
+				routed[method+" "+r.Path] = true
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 )
 
 // A page goes on at another member when its own has died. That is another origin for the browser, which then asks
@@ -43,7 +44,7 @@ func (s *Server) refuseWithoutToken(w nethttp.ResponseWriter, r *nethttp.Request
 	if scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") && token != "" {
 		return false
 	}
-	s.wrap(noRoute, nil, func(*response, *nethttp.Request) error {
+	s.member.Wrap(noRoute, nil, func(*call.Response, *nethttp.Request) error {
 		return fmt.Errorf("%w: pages from %s must send the header Authorization: Bearer TOKEN", access.ErrSignIn, r.Header.Get("Origin"))
 	}).ServeHTTP(w, r)
 	return true
@@ -69,7 +70,7 @@ func (s *Server) isMember(origin string) bool {
 	if err != nil || u.Host == "" {
 		return false
 	}
-	return slices.ContainsFunc(s.clientAddresses(), func(addr string) bool {
+	return slices.ContainsFunc(s.member.ClientAddresses(), func(addr string) bool {
 		return strings.EqualFold(u.Host, addr) || IsLoopback(u.Host) && IsLoopback(addr) && samePort(u.Host, addr)
 	})
 }

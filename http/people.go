@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
 	"printq/internal/directory"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -20,10 +22,10 @@ import (
 const lookupTimeout = 20 * time.Second
 
 // people lists those who have signed in, by name.
-func (s *Server) people(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "find", "limit")
-	find, limit := directory.Fold(q.text("find")), int(q.number("limit", 1, maxList, defaultList))
-	if err := s.read(w, r, q); err != nil {
+func (s *Server) people(w *call.Response, r *nethttp.Request) error {
+	q := call.ParseQuery(r, "consistency", "find", "limit")
+	find, limit := directory.Fold(q.Text("find")), int(q.Number("limit", 1, call.MaxList, call.DefaultList))
+	if err := s.member.Read(w, r, q); err != nil {
 		return err
 	}
 	type named struct {
@@ -45,7 +47,7 @@ func (s *Server) people(w *response, r *nethttp.Request) error {
 	for _, p := range found[:min(limit, len(found))] {
 		list.People = append(list.People, personOf(rules, p.Person))
 	}
-	return w.json(nethttp.StatusOK, list)
+	return w.JSON(nethttp.StatusOK, list)
 }
 
 func personOf(rules *queue.Access, p *queue.Person) api.Person {
@@ -56,7 +58,7 @@ func personOf(rules *queue.Access, p *queue.Person) api.Person {
 		Disabled: a.GetDisabled(), Blocked: p.GetBlocked(),
 	}
 	if p.GetUpdated() != 0 {
-		person.Updated = timeOf(p.Updated)
+		person.Updated = view.TimeOf(p.Updated)
 	}
 	return person
 }
@@ -86,7 +88,7 @@ func recordedPerson(rules *queue.Access, name string) (*queue.Person, error) {
 	case 1:
 		return rules.Person(ids[0]), nil
 	}
-	return nil, invalid("%d people have the user name %q: name one by its id, such as %s, which printq person list shows", len(ids), name, ids[0])
+	return nil, call.Invalid("%d people have the user name %q: name one by its id, such as %s, which printq person list shows", len(ids), name, ids[0])
 }
 
 // personToBlock returns the id of whoever has a user name in the directory now, and records them if they have never signed in. A
@@ -108,7 +110,7 @@ func (s *Server) personToBlock(ctx context.Context, name string) (string, error)
 	}
 	p := gate.Describe(account)
 	if other, err := recordedPerson(s.node.Access(), name); err == nil && other.Id != p.Id && other.Account.Source != directory.LDAP {
-		return "", invalid("%q is %s in the directory and %s at the OpenID provider: block each by its id", name, p.Id, other.Id)
+		return "", call.Invalid("%q is %s in the directory and %s at the OpenID provider: block each by its id", name, p.Id, other.Id)
 	}
 	return p.Id, gate.Record(ctx, p.Account)
 }
@@ -118,43 +120,43 @@ func (s *Server) personNamed(_ context.Context, name string) (string, error) {
 	return p.GetId(), err
 }
 
-func (s *Server) blockPerson(w *response, r *nethttp.Request) error {
+func (s *Server) blockPerson(w *call.Response, r *nethttp.Request) error {
 	return s.actPerson(w, r, s.personToBlock, func(id string, c *queuepb.Cause) *queuepb.Command {
 		return &queuepb.Command{Body: &queuepb.Command_BlockPerson{BlockPerson: &queuepb.BlockPerson{Person: id, Cause: c}}}
 	})
 }
 
-func (s *Server) unblockPerson(w *response, r *nethttp.Request) error {
+func (s *Server) unblockPerson(w *call.Response, r *nethttp.Request) error {
 	return s.actPerson(w, r, s.personNamed, func(id string, c *queuepb.Cause) *queuepb.Command {
 		return &queuepb.Command{Body: &queuepb.Command_BlockPerson{BlockPerson: &queuepb.BlockPerson{Person: id, End: true, Cause: c}}}
 	})
 }
 
-func (s *Server) signOutPerson(w *response, r *nethttp.Request) error {
+func (s *Server) signOutPerson(w *call.Response, r *nethttp.Request) error {
 	return s.actPerson(w, r, s.personNamed, func(id string, c *queuepb.Cause) *queuepb.Command {
 		return &queuepb.Command{Body: &queuepb.Command_SignOutPerson{SignOutPerson: &queuepb.SignOutPerson{Person: id, Cause: c}}}
 	})
 }
 
 // actPerson commits a command about the person that the path names, and answers with the person.
-func (s *Server) actPerson(w *response, r *nethttp.Request, find func(context.Context, string) (string, error), command func(string, *queuepb.Cause) *queuepb.Command) error {
+func (s *Server) actPerson(w *call.Response, r *nethttp.Request, find func(context.Context, string) (string, error), command func(string, *queuepb.Cause) *queuepb.Command) error {
 	var body api.Cause
-	cause, err := s.readCause(w, r, &body, &body)
+	cause, err := s.member.ReadCause(w, r, &body, &body)
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(checkText("person", r.PathValue("person")), s.checkVersion(r.Context(), queue.PeopleVersion), s.read(w, r, parseQuery(r))); err != nil {
+	if err := cmp.Or(call.CheckText("person", r.PathValue("person")), s.member.CheckVersion(r.Context(), queue.PeopleVersion), s.member.Read(w, r, call.ParseQuery(r))); err != nil {
 		return err
 	}
 	id, err := find(r.Context(), r.PathValue("person"))
 	if err != nil {
 		return err
 	}
-	answer, err := s.propose(r.Context(), command(id, cause), nil)
+	answer, err := s.member.Propose(r.Context(), command(id, cause), nil)
 	if err != nil {
 		return err
 	}
-	w.at = answer.Position
+	w.At = answer.Position
 	rules := s.node.Access()
-	return w.json(nethttp.StatusOK, personOf(rules, rules.Person(id)))
+	return w.JSON(nethttp.StatusOK, personOf(rules, rules.Person(id)))
 }

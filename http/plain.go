@@ -7,26 +7,28 @@ import (
 	"strings"
 
 	"printq/http/access"
+	"printq/http/internal/call"
+	"printq/http/internal/wire"
 	"printq/node"
 )
 
 // authority answers with the certificate that clients have to trust.
-func (s *Server) authority(w *response, r *nethttp.Request) error {
+func (s *Server) authority(w *call.Response, r *nethttp.Request) error {
 	ctx, cancel := context.WithTimeout(r.Context(), s.options.ReadTimeout)
 	defer cancel()
 	a, err := s.node.Authority(ctx)
 	if err != nil {
 		return fmt.Errorf("%w: %w", node.ErrNoQuorum, err)
 	}
-	w.write(nethttp.StatusOK, "application/x-pem-file", a.Certificate())
+	w.Send(nethttp.StatusOK, "application/x-pem-file", a.Certificate())
 	return nil
 }
 
 // checkEncrypted gives a request its TLS state. It refuses requests that other hosts send without TLS, except those of IPP clients
 // in a network that may do so. These it returns marked as plain.
 func (s *Server) checkEncrypted(r *nethttp.Request) (*nethttp.Request, error) {
-	if c, ok := r.Context().Value(connKey{}).(*conn); ok && c.tls != nil {
-		r.TLS = c.tls
+	if c := wire.From(r.Context()); c != nil && c.TLS() != nil {
+		r.TLS = c.TLS()
 	}
 	if r.TLS != nil || s.options.Insecure || onSocket(r) || IsLoopback(r.RemoteAddr) {
 		return r, nil
@@ -37,7 +39,7 @@ func (s *Server) checkEncrypted(r *nethttp.Request) (*nethttp.Request, error) {
 	} else if s.isForPrinting(r) && s.options.Access.AllowsPlain(r) {
 		return access.Plain(r), nil
 	}
-	return r, fmt.Errorf("%w: use https://%s, or ipps:// to print%s", errPlain, r.Host, exposed)
+	return r, fmt.Errorf("%w: use https://%s, or ipps:// to print%s", call.ErrPlain, r.Host, exposed)
 }
 
 // isForPrinting reports whether a request is one that IPP clients need: an operation, a printer's icon or its PPD.
@@ -62,7 +64,7 @@ func (w plainWriter) WriteHeader(status int) {
 	if status == nethttp.StatusUnauthorized {
 		status = nethttp.StatusUpgradeRequired
 		w.Header().Del("WWW-Authenticate")
-		askForTLS(w.Header())
+		call.AskForTLS(w.Header())
 	}
 	w.ResponseWriter.WriteHeader(status)
 }

@@ -3,15 +3,17 @@ package http
 import (
 	"fmt"
 	nethttp "net/http"
+
+	"printq/http/internal/call"
 )
 
 // ppd answers with a printer's PPD. libcups asks for it at the printer's URI, and GTK below /printers. It depends on what
 // devices report, so it has no time of modification, and If-Modified-Since is ignored.
-func (s *Server) ppd(w *response, r *nethttp.Request) error {
+func (s *Server) ppd(w *call.Response, r *nethttp.Request) error {
 	if s.options.PPD == nil {
-		return fmt.Errorf("%w: %s: this server does not speak IPP", errNoRoute, r.URL.Path)
+		return fmt.Errorf("%w: %s: this server does not speak IPP", call.ErrNoRoute, r.URL.Path)
 	}
-	if err := s.read(w, r, parseQuery(r, "consistency")); err != nil {
+	if err := s.member.Read(w, r, call.ParseQuery(r, "consistency")); err != nil {
 		return err
 	}
 	p, err := s.node.Printer(r.PathValue("printer"))
@@ -19,6 +21,6 @@ func (s *Server) ppd(w *response, r *nethttp.Request) error {
 		return err
 	}
 	w.Header().Set("Cache-Control", "no-cache")
-	w.write(nethttp.StatusOK, "application/vnd.cups-ppd", s.options.PPD(p))
+	w.Send(nethttp.StatusOK, "application/vnd.cups-ppd", s.options.PPD(p))
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/internal/preview"
 	"printq/node"
 	"printq/queue"
@@ -25,24 +26,24 @@ const (
 )
 
 // preview answers with what a submit would print, or with the error that it would get. Nothing enters the log.
-func (s *Server) preview(w *response, r *nethttp.Request) error {
-	slot := place{limit: &s.previews, caller: callerOf(r)} // unlike the request's own place, it is kept while the body arrives
-	if err := slot.admit(); err != nil {
+func (s *Server) preview(w *call.Response, r *nethttp.Request) error {
+	release, err := s.previews.Hold(r)
+	if err != nil {
 		return err
 	}
-	defer slot.leave()
+	defer release()
 	ctx, cancel := context.WithTimeout(r.Context(), previewTimeout)
 	defer cancel()
-	err := s.showPreview(w, r.Clone(ctx))
+	err = s.showPreview(w, r.Clone(ctx))
 	if err != nil && ctx.Err() != nil {
-		return fmt.Errorf("%w: the preview takes longer than %v, but the document may still print", errNoPicture, previewTimeout)
+		return fmt.Errorf("%w: the preview takes longer than %v, but the document may still print", call.ErrNoPicture, previewTimeout)
 	}
 	return err
 }
 
-func (s *Server) showPreview(w *response, r *nethttp.Request) error {
+func (s *Server) showPreview(w *call.Response, r *nethttp.Request) error {
 	if s.options.Preview == nil {
-		return fmt.Errorf("%w: this member makes no previews", errNoPicture)
+		return fmt.Errorf("%w: this member makes no previews", call.ErrNoPicture)
 	}
 	stale := r.URL.Query().Get("consistency") == "stale"
 	q, err := takeView(r.URL)
@@ -73,7 +74,7 @@ func (s *Server) showPreview(w *response, r *nethttp.Request) error {
 	if len(p.Devices) > 1 && result.Exact {
 		result.Exact, result.Note = false, "this is what the printer's first device would get: its others may differ"
 	}
-	return w.json(nethttp.StatusOK, previewOf(p.Name, &q.Work, result))
+	return w.JSON(nethttp.StatusOK, previewOf(p.Name, &q.Work, result))
 }
 
 func createTemp(dir string) (*os.File, error) {
@@ -87,22 +88,22 @@ func createTemp(dir string) (*os.File, error) {
 func takeView(u *url.URL) (preview.Request, error) {
 	values, err := url.ParseQuery(u.RawQuery)
 	if err != nil {
-		return preview.Request{}, invalid("the query is not well formed: %v", err)
+		return preview.Request{}, call.Invalid("the query is not well formed: %v", err)
 	}
-	q := &query{values: values}
+	q := &call.Query{Values: values}
 	take := func(name string, most, usual uint64) int {
 		defer values.Del(name)
-		return int(q.number(name, 1, most, usual))
+		return int(q.Number(name, 1, most, usual))
 	}
 	view := preview.Request{Sheet: take("sheet", 1<<31-1, 1), Side: take("side", 2, 1), Width: take("width", maxPreviewWidth, preview.DefaultWidth)}
-	q.fail(checkConsistency(values.Get("consistency")))
+	q.Fail(call.CheckConsistency(values.Get("consistency")))
 	values.Del("consistency")
 	u.RawQuery = values.Encode()
-	return view, q.err
+	return view, q.Err
 }
 
 // receivePreview takes in a request as submit does, but stores its document in file. It sets the job and the document of q.
-func (s *Server) receivePreview(w *response, r *nethttp.Request, file *os.File, q *preview.Request) error {
+func (s *Server) receivePreview(w *call.Response, r *nethttp.Request, file *os.File, q *preview.Request) error {
 	t, err := newSubmission(r)
 	if err != nil {
 		return err
@@ -153,7 +154,7 @@ func (s *Server) previewPrinter(name, format string) (*node.PrinterStatus, error
 	case p.Rejecting:
 		return nil, &queue.Refusal{Code: "not-accepting", Values: []string{name}}
 	case p.Route.OnlyHolds:
-		return nil, fmt.Errorf("%w: it depends on the printer at which the job is released", errNoPicture)
+		return nil, fmt.Errorf("%w: it depends on the printer at which the job is released", call.ErrNoPicture)
 	case len(p.Devices) == 0:
 		return nil, fmt.Errorf("%w: printer %s has no device", queue.ErrState, name)
 	}

@@ -46,7 +46,7 @@ func (s *Server) findPrinter(ctx context.Context, t *submission) (err error) {
 		t.useKey(t.key)
 	}
 	if t.to, err = s.intake.get(s.node, t.printer); errors.Is(err, queue.ErrNoPrinter) {
-		if _, err = s.barrier(ctx); err == nil { // this member may be behind
+		if _, err = s.member.Barrier(ctx); err == nil { // this member may be behind
 			t.to, err = s.intake.get(s.node, t.printer)
 		}
 	}

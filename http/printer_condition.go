@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 
+	"printq/http/internal/call"
 	"printq/queue/queuepb"
 )
 
@@ -24,16 +25,16 @@ func conditionOf(r *nethttp.Request) (*queuepb.Precondition, error) {
 	c := &queuepb.Precondition{Exists: match != nil, Absent: noneMatch != nil}
 	switch {
 	case c.Absent && strings.Join(noneMatch, ",") != "*":
-		return nil, invalid("If-None-Match must be *, which means that the printer does not exist yet")
+		return nil, call.Invalid("If-None-Match must be *, which means that the printer does not exist yet")
 	case match == nil || list == "*":
 		return c, nil
 	case strings.Count(list, ",") >= maxTags:
-		return nil, invalid("If-Match may list at most %d entity tags", maxTags)
+		return nil, call.Invalid("If-Match may list at most %d entity tags", maxTags)
 	}
 	for element := range strings.SplitSeq(list, ",") {
 		m := entityTag.FindStringSubmatch(strings.TrimSpace(element))
 		if m == nil {
-			return nil, invalid("If-Match must be * or the printer's ETag with its quotes, got %.64q", element)
+			return nil, call.Invalid("If-Match must be * or the printer's ETag with its quotes, got %.64q", element)
 		}
 		c.Tags = append(c.Tags, m[1]+m[2]) // a weak tag keeps its W/, so it matches nothing (§13.1.1)
 	}

@@ -5,17 +5,18 @@ import (
 	"net/netip"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/queue/queuepb"
 )
 
 // allowNetwork lets clients of a network print at a printer without an access token, or no longer.
-func (s *Server) allowNetwork(w *response, r *nethttp.Request) error {
+func (s *Server) allowNetwork(w *call.Response, r *nethttp.Request) error {
 	var body api.AllowNetwork
 	return s.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
 		network := prefixOf(body.Network)
 		return &queuepb.Command{Body: &queuepb.Command_AllowNetwork{
 			AllowNetwork: &queuepb.AllowNetwork{Printer: name, Network: network, End: body.End, Plain: body.Plain, Cause: c},
-		}}, checkText("network", network)
+		}}, call.CheckText("network", network)
 	})
 }
 

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
 	"printq/internal/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -35,11 +37,11 @@ const maxMerges = 100
 // patchPrinter changes some settings of a printer. With If-None-Match: *, it creates the printer.
 //
 // The command holds all settings, and takes effect only if the printer is still the one that the patch was merged into.
-func (s *Server) patchPrinter(w *response, r *nethttp.Request) error {
+func (s *Server) patchPrinter(w *call.Response, r *nethttp.Request) error {
 	name := r.PathValue("printer")
 	var body patch
 	asked, err := conditionOf(r)
-	if err := cmp.Or(err, checkText("the printer's name", name), s.readJSON(w, r, &body)); err != nil {
+	if err := cmp.Or(err, call.CheckText("the printer's name", name), s.member.ReadJSON(w, r, &body)); err != nil {
 		return err
 	}
 	for merges := 1; ; merges++ {
@@ -51,11 +53,11 @@ func (s *Server) patchPrinter(w *response, r *nethttp.Request) error {
 		if err != nil {
 			return err
 		}
-		answer, err := s.proposeAction(w, r, cmd)
+		answer, err := s.member.ProposeAction(w, r, cmd)
 		if errors.Is(err, queue.ErrCondition) && merges < maxMerges {
 			continue // patchTarget sees the change, and whether the client's condition still holds
 		}
-		if w.at = answer.Position; err != nil {
+		if w.At = answer.Position; err != nil {
 			return err
 		}
 		return s.showPrinter(w, r)
@@ -67,7 +69,7 @@ func (s *Server) patchTarget(r *nethttp.Request, name string, asked *queuepb.Pre
 	if asked.GetAbsent() && !s.node.Access().HasPrinter(name) { // Apply decides
 		return nil, queue.Unmet(asked, name, nil)
 	}
-	if _, err := s.barrier(r.Context()); err != nil {
+	if _, err := s.member.Barrier(r.Context()); err != nil {
 		return nil, err
 	}
 	switch p, err := s.node.Printer(name); {
@@ -93,7 +95,7 @@ func (s *Server) patchCommand(name string, old *queue.Printer, body patch) (*que
 	m.Networks, m.PlainNetworks = networksOf(v.Networks), networksOf(v.Plain)
 	var badSettings, badCause error
 	m.Settings, badSettings = s.settingsOf(&v.PrinterSettings, old.GetSettings().GetDevices()...)
-	m.Cause, badCause = causeOf(v.Cause)
+	m.Cause, badCause = call.CauseOf(v.Cause)
 	return &queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: m}}, cmp.Or(badSettings, badCause, checkDescription(v.Info, v.Location))
 }
 
@@ -117,7 +119,7 @@ func storedSettings(p *queuepb.PrinterSettings) api.PrinterSettings {
 	return api.PrinterSettings{
 		Devices: s.Devices, AliasOf: p.AliasOf, InDoubt: s.InDoubt, Pool: s.Pool, Durability: p.Durability, Offers: s.Offers, Defaults: s.Defaults,
 		TTL: time.Duration(p.Ttl).String(), Keep: time.Duration(p.Keep).String(), Retention: time.Duration(p.Retention).String(),
-		HoldForRelease: optionalDuration(s.HoldForRelease),
+		HoldForRelease: view.OptionalDuration(s.HoldForRelease),
 	}
 }
 
@@ -135,10 +137,10 @@ func (v *patched) merge(body patch) error {
 	for _, name := range slices.Sorted(maps.Keys(body)) {
 		field, known := fields[name]
 		if !known {
-			return invalid("a printer has no setting %.64q: use %s", name, strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
+			return call.Invalid("a printer has no setting %.64q: use %s", name, strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
 		}
 		if err := mergeField(name, field, body[name]); err != nil {
-			return invalid("%s: %v", name, err)
+			return call.Invalid("%s: %v", name, err)
 		}
 	}
 	v.InDoubt = cmp.Or(v.InDoubt, "wait") // in a PUT, empty would keep hold

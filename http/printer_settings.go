@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/http/ipp"
 	"printq/internal/ticket"
 	"printq/queue"
@@ -16,25 +17,25 @@ import (
 
 // settingsOf checks a printer's settings. The devices that it has already are not checked again.
 func (s *Server) settingsOf(v *api.PrinterSettings, has ...string) (settings *queuepb.PrinterSettings, err error) {
-	settings = &queuepb.PrinterSettings{Devices: v.Devices, InDoubt: v.InDoubt, Pool: v.Pool, AliasOf: s.printerNamed(v.AliasOf)}
+	settings = &queuepb.PrinterSettings{Devices: v.Devices, InDoubt: v.InDoubt, Pool: v.Pool, AliasOf: s.member.PrinterNamed(v.AliasOf)}
 	if v.Device != "" {
 		if len(v.Devices) > 0 {
-			return nil, invalid(`use either "device" or, for a pool, "devices"`)
+			return nil, call.Invalid(`use either "device" or, for a pool, "devices"`)
 		}
 		settings.Devices = []string{v.Device}
 	}
-	if err := checkText("alias_of", v.AliasOf); err != nil {
+	if err := call.CheckText("alias_of", v.AliasOf); err != nil {
 		return nil, err
 	}
-	if v.HoldForRelease != "" && !isZero(v.HoldForRelease) {
-		hold, err := parseDuration("hold_for_release", v.HoldForRelease, queue.MaxHoldForRelease)
+	if v.HoldForRelease != "" && !call.IsZero(v.HoldForRelease) {
+		hold, err := call.ParseDuration("hold_for_release", v.HoldForRelease, queue.MaxHoldForRelease)
 		if err != nil {
 			return nil, err
 		}
 		settings.HoldForRelease = int64(hold)
 	}
 	if len(settings.Devices) == 0 && v.AliasOf == "" && settings.HoldForRelease == 0 {
-		return nil, invalid(`a printer needs a device: {"device":"tray:DIR"}`)
+		return nil, call.Invalid(`a printer needs a device: {"device":"tray:DIR"}`)
 	}
 	for _, uri := range settings.Devices {
 		if err := s.checkDevice(uri); err != nil && !slices.Contains(has, uri) {
@@ -46,16 +47,16 @@ func (s *Server) settingsOf(v *api.PrinterSettings, has ...string) (settings *qu
 	}
 	defaults, err := ticket.ParseDefaults(v.Defaults)
 	if err != nil {
-		return nil, invalid("defaults: %v", err)
+		return nil, call.Invalid("defaults: %v", err)
 	}
 	settings.Defaults = defaults.List()
 	if !slices.Contains([]string{"", "wait", "hold", "reprint", "skip"}, v.InDoubt) {
-		return nil, invalid("in_doubt must be wait, hold, reprint or skip, got %q", v.InDoubt)
+		return nil, call.Invalid("in_doubt must be wait, hold, reprint or skip, got %q", v.InDoubt)
 	}
 	if !slices.Contains([]string{"", "balanced", "ordered", "standby"}, v.Pool) {
-		return nil, invalid("pool must be balanced, ordered or standby, got %q", v.Pool)
+		return nil, call.Invalid("pool must be balanced, ordered or standby, got %q", v.Pool)
 	}
-	durability, err := durabilityOf(v.Durability)
+	durability, err := call.DurabilityOf(v.Durability)
 	if err != nil {
 		return nil, err
 	}
@@ -69,14 +70,14 @@ func setDurations(settings *queuepb.PrinterSettings, v *api.PrinterSettings) err
 		name, value string
 		field       *int64
 	}{{"ttl", v.TTL, &settings.Ttl}, {"keep", v.Keep, &settings.Keep}, {"retention", v.Retention, &settings.Retention}} {
-		if d.value == "" || isZero(d.value) {
+		if d.value == "" || call.IsZero(d.value) {
 			continue
 		}
 		if d.field == &settings.Keep && strings.EqualFold(d.value, "none") {
 			settings.Keep = int64(time.Nanosecond)
 			continue
 		}
-		value, err := parseDuration(d.name, d.value, 10*365*24*time.Hour)
+		value, err := call.ParseDuration(d.name, d.value, 10*365*24*time.Hour)
 		if err != nil {
 			return err
 		}
@@ -95,12 +96,12 @@ func settingWarnings(s *queue.Settings) []api.Warning {
 }
 
 func (s *Server) checkDevice(uri string) error {
-	if err := checkText("device", uri); err != nil {
+	if err := call.CheckText("device", uri); err != nil {
 		return err
 	}
 	if s.options.CheckDevice != nil {
 		if err := s.options.CheckDevice(uri); err != nil {
-			return invalid("%v", err)
+			return call.Invalid("%v", err)
 		}
 	}
 	return nil
@@ -110,10 +111,10 @@ func (s *Server) checkDevice(uri string) error {
 func offersOf(values map[string]string) (offers []*queuepb.Option, err error) {
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		if err := ipp.CheckOffer(name, values[name]); err != nil {
-			return nil, invalid("offers: %v", err)
+			return nil, call.Invalid("offers: %v", err)
 		}
 		if len(values[name]) > queue.MaxText {
-			return nil, invalid("offers: %s may have at most %d bytes, got %d", name, queue.MaxText, len(values[name]))
+			return nil, call.Invalid("offers: %s may have at most %d bytes, got %d", name, queue.MaxText, len(values[name]))
 		}
 		offers = append(offers, &queuepb.Option{Name: name, Value: values[name]})
 	}

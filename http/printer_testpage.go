@@ -4,15 +4,16 @@ import (
 	nethttp "net/http"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/printer/document"
 	"printq/queue"
 )
 
 // testPrinter submits a test page.
-func (s *Server) testPrinter(w *response, r *nethttp.Request) error {
+func (s *Server) testPrinter(w *call.Response, r *nethttp.Request) error {
 	var body api.Cause
-	cause, err := s.readCause(w, r, &body, &body)
+	cause, err := s.member.ReadCause(w, r, &body, &body)
 	if err != nil {
 		return err
 	}
@@ -20,7 +21,7 @@ func (s *Server) testPrinter(w *response, r *nethttp.Request) error {
 		printer: r.PathValue("printer"), key: r.Header.Get(api.HeaderKey), name: "printq test page", user: cause.For,
 		Request: intake.Request{Declared: document.Text}, priority: queue.DefaultPriority,
 	}
-	if err := checkKey(t.key); err != nil {
+	if err := call.CheckKey(t.key); err != nil {
 		return err
 	}
 	if err := s.findPrinter(r.Context(), t); err != nil {

@@ -7,12 +7,14 @@ import (
 	nethttp "net/http"
 
 	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
-func (s *Server) printers(w *response, r *nethttp.Request) error {
-	if err := s.read(w, r, parseQuery(r, "consistency")); err != nil {
+func (s *Server) printers(w *call.Response, r *nethttp.Request) error {
+	if err := s.member.Read(w, r, call.ParseQuery(r, "consistency")); err != nil {
 		return err
 	}
 	printers, err := s.node.Printers()
@@ -21,25 +23,25 @@ func (s *Server) printers(w *response, r *nethttp.Request) error {
 	}
 	list := api.Printers{Printers: make([]api.Printer, len(printers))}
 	for i := range printers {
-		list.Printers[i] = printerOf(&printers[i])
+		list.Printers[i] = view.PrinterOf(&printers[i])
 	}
-	return w.json(nethttp.StatusOK, list)
+	return w.JSON(nethttp.StatusOK, list)
 }
 
-func (s *Server) printer(w *response, r *nethttp.Request) error {
-	if err := s.read(w, r, parseQuery(r, "consistency")); err != nil {
+func (s *Server) printer(w *call.Response, r *nethttp.Request) error {
+	if err := s.member.Read(w, r, call.ParseQuery(r, "consistency")); err != nil {
 		return err
 	}
 	return s.showPrinter(w, r)
 }
 
 // showPrinter answers with the printer that the path names.
-func (s *Server) showPrinter(w *response, r *nethttp.Request, warnings ...api.Warning) error {
+func (s *Server) showPrinter(w *call.Response, r *nethttp.Request, warnings ...api.Warning) error {
 	p, err := s.node.Printer(r.PathValue("printer"))
 	if err != nil {
 		return err
 	}
-	shown := printerOf(p)
+	shown := view.PrinterOf(p)
 	shown.Warnings = append(warnings, settingWarnings(&p.Settings)...)
 	shown.Warnings = append(shown.Warnings, redirectWarnings(p)...)
 	shown.Warnings = append(shown.Warnings, releaseWarnings(p)...)
@@ -48,7 +50,7 @@ func (s *Server) showPrinter(w *response, r *nethttp.Request, warnings ...api.Wa
 	}
 	w.Header().Set("ETag", shown.ETag)
 	w.Header().Set("Cache-Control", "no-store") // the state changes while the ETag stays
-	return w.json(nethttp.StatusOK, shown)
+	return w.JSON(nethttp.StatusOK, shown)
 }
 
 // A printerCommand returns the command that an action proposes for a printer.
@@ -56,19 +58,19 @@ type printerCommand func(name string, cause *queuepb.Cause) (*queuepb.Command, e
 
 // actPrinter carries out an action and answers with the changed printer. It decodes the request into body, a struct that
 // contains cause.
-func (s *Server) actPrinter(w *response, r *nethttp.Request, body any, cause *api.Cause, command printerCommand) error {
+func (s *Server) actPrinter(w *call.Response, r *nethttp.Request, body any, cause *api.Cause, command printerCommand) error {
 	if err := s.proposeForPrinter(w, r, body, cause, command); err != nil {
 		return err
 	}
 	return s.showPrinter(w, r)
 }
 
-func (s *Server) proposeForPrinter(w *response, r *nethttp.Request, body any, cause *api.Cause, command printerCommand) error {
+func (s *Server) proposeForPrinter(w *call.Response, r *nethttp.Request, body any, cause *api.Cause, command printerCommand) error {
 	name := r.PathValue("printer")
-	if err := checkText("the printer's name", name); err != nil {
+	if err := call.CheckText("the printer's name", name); err != nil {
 		return err
 	}
-	c, err := s.readCause(w, r, body, cause)
+	c, err := s.member.ReadCause(w, r, body, cause)
 	if err != nil {
 		return err
 	}
@@ -76,15 +78,15 @@ func (s *Server) proposeForPrinter(w *response, r *nethttp.Request, body any, ca
 	if err != nil {
 		return err
 	}
-	answer, err := s.proposeAction(w, r, cmd)
-	w.at = answer.Position
+	answer, err := s.member.ProposeAction(w, r, cmd)
+	w.At = answer.Position
 	return err
 }
 
 // setPrinter creates a printer or replaces all of its settings.
-func (s *Server) setPrinter(w *response, r *nethttp.Request) error {
+func (s *Server) setPrinter(w *call.Response, r *nethttp.Request) error {
 	var warnings []api.Warning
-	if other := s.printerNamed(r.PathValue("printer")); other != r.PathValue("printer") {
+	if other := s.member.PrinterNamed(r.PathValue("printer")); other != r.PathValue("printer") {
 		warnings = []api.Warning{{Code: "name-alike", Message: "this is a new printer: " + other + ", whose name differs only in case, is unchanged"}}
 	}
 	var body api.PrinterSettings
@@ -101,7 +103,7 @@ func (s *Server) setPrinter(w *response, r *nethttp.Request) error {
 	return s.showPrinter(w, r, warnings...)
 }
 
-func (s *Server) removePrinter(w *response, r *nethttp.Request) error {
+func (s *Server) removePrinter(w *call.Response, r *nethttp.Request) error {
 	var body api.Cause
 	err := s.proposeForPrinter(w, r, &body, &body, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
 		condition, err := conditionOf(r)
@@ -111,15 +113,15 @@ func (s *Server) removePrinter(w *response, r *nethttp.Request) error {
 	})
 	if err == nil {
 		w.WriteHeader(nethttp.StatusNoContent)
-	} else if name := s.printerNamed(r.PathValue("printer")); errors.Is(err, queue.ErrNoPrinter) && name != r.PathValue("printer") {
+	} else if name := s.member.PrinterNamed(r.PathValue("printer")); errors.Is(err, queue.ErrNoPrinter) && name != r.PathValue("printer") {
 		return fmt.Errorf("%w; to remove %s, spell its name exactly", err, name)
 	}
 	return err
 }
 
 // printerAction returns the handler of an action that needs only the printer.
-func (s *Server) printerAction(command func(name string, cause *queuepb.Cause) *queuepb.Command) handler {
-	return func(w *response, r *nethttp.Request) error {
+func (s *Server) printerAction(command func(name string, cause *queuepb.Cause) *queuepb.Command) call.HandlerFunc {
+	return func(w *call.Response, r *nethttp.Request) error {
 		var body api.Cause
 		return s.actPrinter(w, r, &body, &body, func(name string, c *queuepb.Cause) (*queuepb.Command, error) { return command(name, c), nil })
 	}
@@ -129,7 +131,7 @@ func (s *Server) printerAction(command func(name string, cause *queuepb.Cause) *
 const maxDescription = 127
 
 // describePrinter changes the texts that the request contains, and leaves the others as they are.
-func (s *Server) describePrinter(w *response, r *nethttp.Request) error {
+func (s *Server) describePrinter(w *call.Response, r *nethttp.Request) error {
 	var body api.Description
 	return s.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
 		return &queuepb.Command{Body: &queuepb.Command_DescribePrinter{
@@ -145,9 +147,9 @@ func checkDescription(info, location *string) error {
 		case text == nil:
 			return nil
 		case len(*text) > maxDescription:
-			return invalid("%s may have at most %d bytes, got %d", field, maxDescription, len(*text))
+			return call.Invalid("%s may have at most %d bytes, got %d", field, maxDescription, len(*text))
 		}
-		return checkText(field, *text)
+		return call.CheckText(field, *text)
 	}
 	return cmp.Or(check("info", info), check("location", location))
 }

@@ -10,6 +10,8 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/command"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -18,7 +20,7 @@ import (
 const (
 	// One check has up to maxElements changes, with this many bytes and values.
 	maxChangesJSON   = 32 << 20
-	maxChangesValues = 32 * maxElements
+	maxChangesValues = 32 * call.MaxElements
 	// maxChangesOfOne is how often a check may name one printer. Each change gets a copy of all its settings.
 	maxChangesOfOne = 4
 	// maxChecks is how many checks a member holds in memory at a time. The largest take over 500 MB.
@@ -43,22 +45,22 @@ type change struct {
 }
 
 // checkPrinters answers what changes to many printers would do together. It proposes nothing, and contacts no device.
-func (s *Server) checkPrinters(w *response, r *nethttp.Request) error {
+func (s *Server) checkPrinters(w *call.Response, r *nethttp.Request) error {
 	var body struct {
 		Changes []change `json:"changes"`
 	}
-	if err := s.read(w, r, parseQuery(r)); err != nil {
+	if err := s.member.Read(w, r, call.ParseQuery(r)); err != nil {
 		return err
 	}
-	slot := place{limit: &s.checks, caller: callerOf(r)} // kept while the body arrives
-	if err := slot.admit(); err != nil {
+	release, err := s.checks.Hold(r)
+	if err != nil {
 		return err
 	}
-	defer slot.leave()
-	if err := s.readBodyOf(maxChangesJSON, maxChangesValues, w, r, &body); err != nil {
+	defer release()
+	if err := s.member.ReadBodyOf(maxChangesJSON, maxChangesValues, w, r, &body); err != nil {
 		return err
 	}
-	if err := s.checkVersion(r.Context(), queue.FleetVersion); err != nil {
+	if err := s.member.CheckVersion(r.Context(), queue.FleetVersion); err != nil {
 		return err
 	}
 	rehearsal, err := s.newRehearsal()
@@ -69,27 +71,27 @@ func (s *Server) checkPrinters(w *response, r *nethttp.Request) error {
 	for i := range body.Changes {
 		c := &body.Changes[i]
 		if named[c.Name]++; named[c.Name] > maxChangesOfOne {
-			c.refused = invalid("printer %.64q is named more than %d times: put all that is to be done to it into one change", c.Name, maxChangesOfOne)
+			c.refused = call.Invalid("printer %.64q is named more than %d times: put all that is to be done to it into one change", c.Name, maxChangesOfOne)
 			continue
 		}
 		old, _ := rehearsal.Printer(c.Name)
 		c.commands, c.refused = s.commandsOf(r.Context(), c, old)
 		for _, cmd := range c.commands {
-			c.refused = cmp.Or(c.refused, requireVersion(version, queue.VersionOf(cmd)))
+			c.refused = cmp.Or(c.refused, call.RequireVersion(version, queue.VersionOf(cmd)))
 		}
 	}
 	rehearse(rehearsal, body.Changes)
 	checks := make([]api.PrinterCheck, len(body.Changes))
 	for i, c := range body.Changes {
 		if c.refused != nil {
-			checks[i].Problem = new(problemOf(c.refused, true))
+			checks[i].Problem = new(call.ProblemOf(c.refused, true))
 		} else if p, settings := rehearsal.Printer(c.Name); p != nil {
-			checks[i].Printer = new(printerOf(&node.PrinterStatus{Printer: p, Settings: settings}))
+			checks[i].Printer = new(view.PrinterOf(&node.PrinterStatus{Printer: p, Settings: settings}))
 			checks[i].Printer.Warnings = settingWarnings(&settings)
 		}
 		checks[i].Step = c.step
 	}
-	return w.json(nethttp.StatusOK, api.PrinterChecks{Checks: checks})
+	return w.JSON(nethttp.StatusOK, api.PrinterChecks{Checks: checks})
 }
 
 func (s *Server) newRehearsal() (*queue.Rehearsal, error) {
@@ -128,7 +130,7 @@ func (s *Server) occupants(p *node.PrinterStatus) (jobs []*queue.Job, err error)
 
 // commandsOf returns the commands that make a change, if the caller may propose them.
 func (s *Server) commandsOf(ctx context.Context, c *change, old *queue.Printer) ([]*queuepb.Command, error) {
-	if err := checkText("the printer's name", c.Name); err != nil {
+	if err := call.CheckText("the printer's name", c.Name); err != nil {
 		return nil, err
 	}
 	// First, because the check of a device tells what this member may reach.
@@ -145,7 +147,7 @@ func (s *Server) commandsOf(ctx context.Context, c *change, old *queue.Printer) 
 	commands := []*queuepb.Command{set}
 	for _, name := range c.Actions {
 		if printerActions[name] == nil || len(commands) > len(printerActions) {
-			return nil, invalid("actions must be some of pause, resume, accept, reject and default, got %.64q", name)
+			return nil, call.Invalid("actions must be some of pause, resume, accept, reject and default, got %.64q", name)
 		}
 		commands = append(commands, printerActions[name](c.Name, nil))
 	}

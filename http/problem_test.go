@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/http/nodetest"
 	"printq/queue"
 )
@@ -23,7 +24,7 @@ func TestLimitsAreFinalUnlessTheyPass(t *testing.T) {
 		"too-many-targets": 409, "too-many-tokens": 409, "too-many-members": 409, "no-place-between": 409,
 		"too-many-open": 503, "too-many-uploads": 503,
 	} {
-		if p := problemOf(&queue.Refusal{Code: code}, true); p.Status != status {
+		if p := call.ProblemOf(&queue.Refusal{Code: code}, true); p.Status != status {
 			t.Errorf("%s has the status %d, want %d", code, p.Status, status)
 		}
 	}

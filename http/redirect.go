@@ -9,22 +9,23 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/node"
 	"printq/queue/queuepb"
 )
 
 // redirect lets the devices of another printer print a printer's jobs, or ends that.
-func (s *Server) redirect(w *response, r *nethttp.Request) error {
+func (s *Server) redirect(w *call.Response, r *nethttp.Request) error {
 	var body api.Redirect
 	return s.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
 		if body.Back == (body.To != "") {
-			return nil, invalid(`say either where the jobs go, {"to":"NAME"}, or that they come back, {"back":true}`)
+			return nil, call.Invalid(`say either where the jobs go, {"to":"NAME"}, or that they come back, {"back":true}`)
 		}
-		if err := checkText("to", body.To); err != nil {
+		if err := call.CheckText("to", body.To); err != nil {
 			return nil, err
 		}
-		m := &queuepb.RedirectPrinter{Name: name, To: s.printerNamed(body.To), Cause: c}
+		m := &queuepb.RedirectPrinter{Name: name, To: s.member.PrinterNamed(body.To), Cause: c}
 		cmd := &queuepb.Command{Body: &queuepb.Command_RedirectPrinter{RedirectPrinter: m}}
 		if body.Back || body.Force || !access.From(r.Context()).MayOperate(m.To) { // that refusal comes first
 			return cmd, nil
@@ -36,7 +37,7 @@ func (s *Server) redirect(w *response, r *nethttp.Request) error {
 // checkLanguage refuses a redirect to a printer that is sent whatever arrives: it would print a label's code as text. Other
 // printers hold the jobs that they cannot read.
 func (s *Server) checkLanguage(ctx context.Context, m *queuepb.RedirectPrinter) error {
-	if _, err := s.barrier(ctx); err != nil {
+	if _, err := s.member.Barrier(ctx); err != nil {
 		return err
 	}
 	to, err := s.node.Printer(m.To)
@@ -46,7 +47,7 @@ func (s *Server) checkLanguage(ctx context.Context, m *queuepb.RedirectPrinter) 
 	if m.To == m.Name || to.Route.At != "" || slices.Contains(to.Route.RedirectedFrom, m.Name) || !intake.For(to).TakesAnything() {
 		return nil // the queue has the last word
 	}
-	return invalid("printq does not know which language printer %s speaks, so jobs for %s could come out as garbage: "+
+	return call.Invalid("printq does not know which language printer %s speaks, so jobs for %s could come out as garbage: "+
 		"add speaks= to its device, or force the redirect (--force) if both are of the same kind", m.To, m.Name)
 }
 

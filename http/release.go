@@ -10,15 +10,16 @@ import (
 	"github.com/makiuchi-d/gozxing/qrcode/encoder"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/node"
 )
 
 // sign answers with the QR code that opens a printer's release page at the given server.
-func (s *Server) sign(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency", "server")
-	server, err := signServer(q.text("server"))
-	q.fail(err)
-	if err := s.read(w, r, q); err != nil {
+func (s *Server) sign(w *call.Response, r *nethttp.Request) error {
+	q := call.ParseQuery(r, "consistency", "server")
+	server, err := signServer(q.Text("server"))
+	q.Fail(err)
+	if err := s.member.Read(w, r, q); err != nil {
 		return err
 	}
 	p, err := s.node.Printer(r.PathValue("printer"))
@@ -37,7 +38,7 @@ func (s *Server) sign(w *response, r *nethttp.Request) error {
 		}
 		sign.Modules = append(sign.Modules, text.String())
 	}
-	return w.json(nethttp.StatusOK, sign)
+	return w.JSON(nethttp.StatusOK, sign)
 }
 
 // maxSignServer is the length of https://, the longest host name and a port.
@@ -49,7 +50,7 @@ func signServer(text string) (string, error) {
 	notASCII := func(r rune) bool { return r > '~' } // readers disagree about other bytes
 	if err != nil || len(text) > maxSignServer || strings.ContainsFunc(text, notASCII) || u.Scheme != "https" && u.Scheme != "http" ||
 		u.Hostname() == "" || !strings.EqualFold(strings.TrimSuffix(text, "/"), u.Scheme+"://"+u.Host) {
-		return "", invalid("server must be the address at which phones reach printq, such as https://print.example.org:8631, got %.80q", text)
+		return "", call.Invalid("server must be the address at which phones reach printq, such as https://print.example.org:8631, got %.80q", text)
 	}
 	return u.Scheme + "://" + u.Host, nil
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/gorilla/mux"
+
+	"printq/http/internal/call"
 )
 
 // A router finds the handler of a request with gorilla/mux. Released versions treat escapes, unclean paths and requests
@@ -16,8 +18,8 @@ type router struct {
 	unmatched nethttp.Handler
 }
 
-func (m *router) handle(r route, h nethttp.Handler) {
-	m.routes.Handle(r.path, h).Methods(strings.Fields(r.methods)...)
+func (m *router) handle(r call.Route, h nethttp.Handler) {
+	m.routes.Handle(r.Path, h).Methods(strings.Fields(r.Methods)...)
 }
 
 // ServeHTTP passes r to the handler of its route, which finds the variables of the path in r.PathValue.

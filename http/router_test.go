@@ -19,20 +19,20 @@ import (
 func echoRouters(t *testing.T) (*router, *nethttp.ServeMux) {
 	ours, standard := &router{routes: mux.NewRouter()}, nethttp.NewServeMux()
 	for _, route := range newServer(t, nodetest.New()).routes() {
-		if strings.Contains(route.path, "}.") { // ServeMux has no variables for part of a segment
+		if strings.Contains(route.Path, "}.") { // ServeMux has no variables for part of a segment
 			continue
 		}
 		echo := func(w nethttp.ResponseWriter, r *nethttp.Request) {
-			for segment := range strings.SplitSeq(route.path, "/") {
+			for segment := range strings.SplitSeq(route.Path, "/") {
 				fmt.Fprintf(w, "%s=%q ", segment, r.PathValue(strings.Trim(segment, "{}")))
 			}
 		}
 		ours.handle(route, nethttp.HandlerFunc(echo))
-		pattern := route.path
+		pattern := route.Path
 		if strings.HasSuffix(pattern, "/") {
 			pattern += "{$}"
 		}
-		for method := range strings.FieldsSeq(route.methods) {
+		for method := range strings.FieldsSeq(route.Methods) {
 			standard.HandleFunc(method+" "+pattern, echo)
 		}
 	}
@@ -70,7 +70,7 @@ func TestRouterAnswersAsServeMux(t *testing.T) {
 	ours, standard := echoRouters(t)
 	targets := []string{"*", "localhost:631", "http://localhost", "http://localhost?a", "http://localhost//livez", "/console?"}
 	for _, route := range newServer(t, nodetest.New()).routes() {
-		targets = append(targets, oddTargets(route.path)...)
+		targets = append(targets, oddTargets(route.Path)...)
 	}
 	slices.Sort(targets)
 	for _, target := range slices.Compact(targets) {

@@ -4,110 +4,110 @@ import (
 	"fmt"
 	nethttp "net/http"
 	"strings"
-	"time"
 
 	"github.com/gorilla/mux"
 
 	"printq/http/access"
 	"printq/http/command"
+	"printq/http/internal/call"
 )
 
 // routes lists the whole API. IPP requests bypass it; see serveHTTP.
-func (s *Server) routes() []route {
-	return []route{
-		{"POST PUT", "/v1/printers/{printer}/jobs", s.submit},
-		{"POST", "/v1/printers/{printer}/jobs:json", s.submitJSON},
-		{"POST", "/v1/printers/{printer}/jobs:batch", s.submitBatch},
-		{"POST", "/v1/printers/{printer}/preview", s.preview},
+func (s *Server) routes() []call.Route {
+	return []call.Route{
+		{Methods: "POST PUT", Path: "/v1/printers/{printer}/jobs", Handle: s.submit},
+		{Methods: "POST", Path: "/v1/printers/{printer}/jobs:json", Handle: s.submitJSON},
+		{Methods: "POST", Path: "/v1/printers/{printer}/jobs:batch", Handle: s.submitBatch},
+		{Methods: "POST", Path: "/v1/printers/{printer}/preview", Handle: s.preview},
 
-		{"GET HEAD", "/v1/jobs", s.jobs},
-		{"GET HEAD", "/v1/jobs/{id}", s.job},
-		{"GET HEAD", "/v1/jobs/{id}/document", s.document},
-		{"GET HEAD", "/v1/jobs/{id}/pages/{page}", s.picture},
-		{"GET HEAD", "/v1/jobs/{id}/pages/{page}/fields", s.labelFields},
-		{"GET HEAD", "/v1/jobs/{id}/events", s.events},
-		{"POST", "/v1/jobs/{id}/cancel", s.cancel},
-		{"POST", "/v1/jobs/{id}/hold", s.hold},
-		{"POST", "/v1/jobs/{id}/release", s.release},
-		{"POST", "/v1/jobs/{id}/priority", s.setPriority},
-		{"POST", "/v1/jobs/{id}/move", s.move},
-		{"POST", "/v1/jobs/{id}/reprint", s.reprint},
-		{"POST", "/v1/jobs/{id}/resolve", s.resolve},
-		{"POST", "/v1/jobs/{id}/step-aside", s.stepAside},
+		{Methods: "GET HEAD", Path: "/v1/jobs", Handle: s.jobs},
+		{Methods: "GET HEAD", Path: "/v1/jobs/{id}", Handle: s.job},
+		{Methods: "GET HEAD", Path: "/v1/jobs/{id}/document", Handle: s.document},
+		{Methods: "GET HEAD", Path: "/v1/jobs/{id}/pages/{page}", Handle: s.picture},
+		{Methods: "GET HEAD", Path: "/v1/jobs/{id}/pages/{page}/fields", Handle: s.labelFields},
+		{Methods: "GET HEAD", Path: "/v1/jobs/{id}/events", Handle: s.events},
+		{Methods: "POST", Path: "/v1/jobs/{id}/cancel", Handle: s.cancel},
+		{Methods: "POST", Path: "/v1/jobs/{id}/hold", Handle: s.hold},
+		{Methods: "POST", Path: "/v1/jobs/{id}/release", Handle: s.release},
+		{Methods: "POST", Path: "/v1/jobs/{id}/priority", Handle: s.setPriority},
+		{Methods: "POST", Path: "/v1/jobs/{id}/move", Handle: s.move},
+		{Methods: "POST", Path: "/v1/jobs/{id}/reprint", Handle: s.reprint},
+		{Methods: "POST", Path: "/v1/jobs/{id}/resolve", Handle: s.resolve},
+		{Methods: "POST", Path: "/v1/jobs/{id}/step-aside", Handle: s.stepAside},
 
-		{"GET HEAD", "/v1/printers", s.printers},
-		{"GET HEAD", "/v1/printers/{printer}", s.printer},
-		{"PUT", "/v1/printers/{printer}", s.setPrinter},
-		{"PATCH", "/v1/printers/{printer}", s.patchPrinter},
-		{"DELETE", "/v1/printers/{printer}", s.removePrinter},
-		{"POST", "/v1/printers:check", s.checkPrinters},
-		{"POST", "/v1/printers/{printer}/pause", s.printerAction(command.Pause)},
-		{"POST", "/v1/printers/{printer}/resume", s.printerAction(command.Resume)},
-		{"POST", "/v1/printers/{printer}/redirect", s.redirect},
-		{"POST", "/v1/printers/{printer}/adopt", s.printerAction(command.Adopt)},
-		{"POST", "/v1/printers/{printer}/accept", s.printerAction(command.Accept)},
-		{"POST", "/v1/printers/{printer}/reject", s.printerAction(command.Reject)},
-		{"POST", "/v1/printers/{printer}/default", s.printerAction(command.SetDefault)},
-		{"POST", "/v1/printers/{printer}/describe", s.describePrinter},
-		{"POST", "/v1/printers/{printer}/networks", s.allowNetwork},
-		{"POST", "/v1/printers/{printer}/test", s.testPrinter},
-		{"GET HEAD", "/v1/printers/{printer}/sign", s.sign},
+		{Methods: "GET HEAD", Path: "/v1/printers", Handle: s.printers},
+		{Methods: "GET HEAD", Path: "/v1/printers/{printer}", Handle: s.printer},
+		{Methods: "PUT", Path: "/v1/printers/{printer}", Handle: s.setPrinter},
+		{Methods: "PATCH", Path: "/v1/printers/{printer}", Handle: s.patchPrinter},
+		{Methods: "DELETE", Path: "/v1/printers/{printer}", Handle: s.removePrinter},
+		{Methods: "POST", Path: "/v1/printers:check", Handle: s.checkPrinters},
+		{Methods: "POST", Path: "/v1/printers/{printer}/pause", Handle: s.printerAction(command.Pause)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/resume", Handle: s.printerAction(command.Resume)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/redirect", Handle: s.redirect},
+		{Methods: "POST", Path: "/v1/printers/{printer}/adopt", Handle: s.printerAction(command.Adopt)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/accept", Handle: s.printerAction(command.Accept)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/reject", Handle: s.printerAction(command.Reject)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/default", Handle: s.printerAction(command.SetDefault)},
+		{Methods: "POST", Path: "/v1/printers/{printer}/describe", Handle: s.describePrinter},
+		{Methods: "POST", Path: "/v1/printers/{printer}/networks", Handle: s.allowNetwork},
+		{Methods: "POST", Path: "/v1/printers/{printer}/test", Handle: s.testPrinter},
+		{Methods: "GET HEAD", Path: "/v1/printers/{printer}/sign", Handle: s.sign},
 
-		{"GET HEAD", whoAmIPath, s.whoAmI},
-		{"POST", sessionPath, s.signIn},
-		{"DELETE", sessionPath, s.signOut},
-		{"GET HEAD", "/v1/tokens", s.tokens},
-		{"POST", "/v1/tokens", s.addToken},
-		{"DELETE", "/v1/tokens/{token}", s.revokeToken},
-		{"POST", "/v1/tokens/{token}/roles", s.changeRole},
+		{Methods: "GET HEAD", Path: whoAmIPath, Handle: s.whoAmI},
+		{Methods: "POST", Path: call.SessionPath, Handle: s.signIn},
+		{Methods: "DELETE", Path: call.SessionPath, Handle: s.signOut},
+		{Methods: "GET HEAD", Path: "/v1/tokens", Handle: s.tokens},
+		{Methods: "POST", Path: "/v1/tokens", Handle: s.addToken},
+		{Methods: "DELETE", Path: "/v1/tokens/{token}", Handle: s.revokeToken},
+		{Methods: "POST", Path: "/v1/tokens/{token}/roles", Handle: s.changeRole},
 
-		{"GET HEAD", "/v1/sign-in", s.signInMethods},
-		{"POST", "/v1/sign-in", s.signInWithPassword},
-		{"POST", "/v1/sign-in/check", s.checkSignIn},
-		{"GET HEAD", beginPath, s.beginSignIn},
-		{"GET HEAD", callbackPath, s.finishSignIn},
-		{"GET HEAD", "/v1/people", s.people},
-		{"POST", "/v1/people/{person}/block", s.blockPerson},
-		{"POST", "/v1/people/{person}/unblock", s.unblockPerson},
-		{"POST", "/v1/people/{person}/sign-out", s.signOutPerson},
-		{"GET HEAD", "/v1/groups", s.groups},
-		{"POST", "/v1/groups/roles", s.changeGroupRole},
-		{"GET HEAD", "/v1/directory/groups", s.directoryGroups},
+		{Methods: "GET HEAD", Path: "/v1/sign-in", Handle: s.signInMethods},
+		{Methods: "POST", Path: "/v1/sign-in", Handle: s.signInWithPassword},
+		{Methods: "POST", Path: "/v1/sign-in/check", Handle: s.checkSignIn},
+		{Methods: "GET HEAD", Path: beginPath, Handle: s.beginSignIn},
+		{Methods: "GET HEAD", Path: callbackPath, Handle: s.finishSignIn},
+		{Methods: "GET HEAD", Path: "/v1/people", Handle: s.people},
+		{Methods: "POST", Path: "/v1/people/{person}/block", Handle: s.blockPerson},
+		{Methods: "POST", Path: "/v1/people/{person}/unblock", Handle: s.unblockPerson},
+		{Methods: "POST", Path: "/v1/people/{person}/sign-out", Handle: s.signOutPerson},
+		{Methods: "GET HEAD", Path: "/v1/groups", Handle: s.groups},
+		{Methods: "POST", Path: "/v1/groups/roles", Handle: s.changeGroupRole},
+		{Methods: "GET HEAD", Path: "/v1/directory/groups", Handle: s.directoryGroups},
 
-		{"GET HEAD", "/v1/targets", s.notifying(s.targets)},
-		{"POST", "/v1/targets", s.notifying(s.addTarget)},
-		{"DELETE", "/v1/targets/{target}", s.notifying(s.removeTarget)},
-		{"POST", "/v1/targets/{target}/test", s.notifying(s.testTarget)},
+		{Methods: "GET HEAD", Path: "/v1/targets", Handle: s.notifying(s.targets)},
+		{Methods: "POST", Path: "/v1/targets", Handle: s.notifying(s.addTarget)},
+		{Methods: "DELETE", Path: "/v1/targets/{target}", Handle: s.notifying(s.removeTarget)},
+		{Methods: "POST", Path: "/v1/targets/{target}/test", Handle: s.notifying(s.testTarget)},
 
-		{"POST", "/v1/members", s.inviteMember},
-		{"POST", "/v1/members/join", s.joinMember},
-		{"DELETE", "/v1/members/{member}", s.removeMember},
-		{"POST", "/v1/authority", s.renewAuthority},
+		{Methods: "POST", Path: "/v1/members", Handle: s.inviteMember},
+		{Methods: "POST", Path: "/v1/members/join", Handle: s.joinMember},
+		{Methods: "DELETE", Path: "/v1/members/{member}", Handle: s.removeMember},
+		{Methods: "POST", Path: "/v1/authority", Handle: s.renewAuthority},
 
-		{"POST", "/v1/backup", s.backup},
-		{"POST", "/v1/backup/saved", s.backupSaved},
+		{Methods: "POST", Path: "/v1/backup", Handle: s.backup},
+		{Methods: "POST", Path: "/v1/backup/saved", Handle: s.backupSaved},
 
-		{"GET HEAD", logPath, s.log},
-		{"POST", "/v1/log/settings", s.setLog},
-		{"GET HEAD", watchPath, s.watch},
-		{"GET HEAD", "/v1/cluster", s.cluster},
-		{"POST", "/v1/leader/transfer", s.transfer},
-		{"POST", "/v1/leader/pin", s.pinLeader},
-		{"POST", "/v1/version/hold", s.holdVersion(true)},
-		{"POST", "/v1/version/release", s.holdVersion(false)},
+		{Methods: "GET HEAD", Path: call.LogPath, Handle: s.log},
+		{Methods: "POST", Path: "/v1/log/settings", Handle: s.setLog},
+		{Methods: "GET HEAD", Path: watchPath, Handle: s.watch},
+		{Methods: "GET HEAD", Path: "/v1/cluster", Handle: s.cluster},
+		{Methods: "POST", Path: "/v1/leader/transfer", Handle: s.transfer},
+		{Methods: "POST", Path: "/v1/leader/pin", Handle: s.pinLeader},
+		{Methods: "POST", Path: "/v1/version/hold", Handle: s.holdVersion(true)},
+		{Methods: "POST", Path: "/v1/version/release", Handle: s.holdVersion(false)},
 
-		{"GET HEAD", "/", s.root},
-		{"GET HEAD", "/console/", s.consoleFile},
-		{"GET HEAD", "/console/{file}", s.consoleFile},
+		{Methods: "GET HEAD", Path: "/", Handle: s.root},
+		{Methods: "GET HEAD", Path: "/console/", Handle: s.consoleFile},
+		{Methods: "GET HEAD", Path: "/console/{file}", Handle: s.consoleFile},
 
-		{"GET HEAD", "/livez", s.livez},
-		{"GET HEAD", "/readyz", s.readyz},
-		{"GET HEAD", "/metrics", s.scrape},
-		{"GET HEAD", "/openapi.json", s.openapi},
-		{"GET HEAD", "/icons/{icon}", s.icon},
-		{"GET HEAD", "/printers/{printer}.ppd", s.ppd},
-		{"GET HEAD", "/ipp/print/{printer}.ppd", s.ppd},
-		{"GET HEAD", "/ca.pem", s.authority},
+		{Methods: "GET HEAD", Path: "/livez", Handle: s.livez},
+		{Methods: "GET HEAD", Path: "/readyz", Handle: s.readyz},
+		{Methods: "GET HEAD", Path: "/metrics", Handle: s.scrape},
+		{Methods: "GET HEAD", Path: "/openapi.json", Handle: s.openapi},
+		{Methods: "GET HEAD", Path: "/icons/{icon}", Handle: s.icon},
+		{Methods: "GET HEAD", Path: "/printers/{printer}.ppd", Handle: s.ppd},
+		{Methods: "GET HEAD", Path: "/ipp/print/{printer}.ppd", Handle: s.ppd},
+		{Methods: "GET HEAD", Path: "/ca.pem", Handle: s.authority},
 	}
 }
 
@@ -115,19 +115,19 @@ func (s *Server) routes() []route {
 func (s *Server) newRouter() (*router, error) {
 	m := &router{routes: mux.NewRouter()}
 	for _, route := range s.routes() {
-		h := s.wrap(route.path, s.limitOf(route.path), s.admit(route.path, route.handle))
-		for _, method := range strings.Fields(route.methods) {
-			if _, ok := access.Route(method, route.path); !ok {
-				return nil, fmt.Errorf("http: the table of package access has no right for %s %s", method, route.path)
+		h := s.member.Wrap(route.Path, s.limitOf(route.Path), s.member.Admit(route.Path, route.Handle))
+		for _, method := range strings.Fields(route.Methods) {
+			if _, ok := access.Route(method, route.Path); !ok {
+				return nil, fmt.Errorf("http: the table of package access has no right for %s %s", method, route.Path)
 			}
 		}
 		m.handle(route, h)
 	}
-	m.unmatched = s.wrap(noRoute, nil, func(_ *response, r *nethttp.Request) error {
+	m.unmatched = s.member.Wrap(noRoute, nil, func(_ *call.Response, r *nethttp.Request) error {
 		if methods := m.allowed(r); len(methods) > 0 {
-			return &methodError{methods}
+			return &call.MethodError{Allow: methods}
 		}
-		return fmt.Errorf("%w: %s: see /openapi.json", errNoRoute, r.URL.Path)
+		return fmt.Errorf("%w: %s: see /openapi.json", call.ErrNoRoute, r.URL.Path)
 	})
 	return m, nil
 }
@@ -135,39 +135,14 @@ func (s *Server) newRouter() (*router, error) {
 // noRoute is the route label of the metrics for requests that match no route.
 const noRoute = "none"
 
-// wrap turns h into a net/http handler that enforces the limit, answers errors and records metrics for the route.
-func (s *Server) wrap(route string, l *limit, h handler) nethttp.Handler {
-	return nethttp.HandlerFunc(func(rw nethttp.ResponseWriter, r *nethttp.Request) {
-		w := &response{ResponseWriter: rw, server: s, started: time.Now()}
-		defer s.metrics.observe(route, w)
-		w.conn, _ = r.Context().Value(connKey{}).(*conn)
-		w.conn.nextRequest()
-		if r.ContentLength != 0 {
-			// The deadline is needed even if h ignores the body: net/http then reads it to reuse the connection.
-			w.readUntil(w.started.Add(s.options.BodyTimeout))
-		}
-		w.place = place{limit: l, caller: callerOf(r), guest: w.conn.guestOf()}
-		defer w.place.guest.Waits(true) // net/http may still read the rest of the body
-		if w.refused = w.place.enter(); w.refused == nil {
-			defer w.place.leave()
-		} else if route != ippRoute { // which answers in its own way
-			w.fail(r, w.refused)
-			return
-		}
-		if err := h(w, r); err != nil {
-			w.fail(r, err)
-		}
-	})
-}
-
 // limitOf returns the limit that requests for path count against. Health checks have none, so that a busy member
 // still answers them.
-func (s *Server) limitOf(path string) *limit {
+func (s *Server) limitOf(path string) *call.Limit {
 	switch path {
-	case logPath, watchPath:
-		return &s.tails
+	case call.LogPath, watchPath:
+		return s.tails
 	case "/livez", "/readyz", "/metrics":
 		return nil
 	}
-	return &s.requests
+	return s.requests
 }

@@ -9,11 +9,11 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 )
 
 const (
-	sessionPath = "/v1/session"
-	whoAmIPath  = "/v1/whoami"
+	whoAmIPath = "/v1/whoami"
 
 	// whoAmIWait is how long whoami waits to hear whether a session has ended. Without a majority, it answers from what this
 	// member knows, so that the console can still say what is wrong.
@@ -22,18 +22,18 @@ const (
 
 // signIn gives a browser its session in exchange for an access token. A page that is signed in already gets a new pass
 // for the other servers.
-func (s *Server) signIn(w *response, r *nethttp.Request) error {
-	if q := parseQuery(r); q.err != nil {
-		return q.err
+func (s *Server) signIn(w *call.Response, r *nethttp.Request) error {
+	if q := call.ParseQuery(r); q.Err != nil {
+		return q.Err
 	}
 	var body api.Renewal
-	if err := s.readBody(w, r, &body); err != nil && !errors.Is(err, errInvalid) { // released versions accept any body
+	if err := s.member.ReadBody(w, r, &body); err != nil && !errors.Is(err, call.ErrInvalid) { // released versions accept any body
 		return err
 	}
 	return s.answerSession(w, r, body.Active)
 }
 
-func (s *Server) answerSession(w *response, r *nethttp.Request, active bool) error {
+func (s *Server) answerSession(w *call.Response, r *nethttp.Request, active bool) error {
 	session, err := s.startSession(w, r, active)
 	if err != nil {
 		return err
@@ -41,16 +41,16 @@ func (s *Server) answerSession(w *response, r *nethttp.Request, active bool) err
 	if !isRenewal(r) {
 		endAttempt(w, r)
 	}
-	return w.json(nethttp.StatusOK, session)
+	return w.JSON(nethttp.StatusOK, session)
 }
 
 // isRenewal reports whether a request for a session shows neither an access token nor a password.
 func isRenewal(r *nethttp.Request) bool {
-	return r.URL.Path == sessionPath && (access.HasPass(r) || r.Header.Get("Authorization") == "")
+	return r.URL.Path == call.SessionPath && (access.HasPass(r) || r.Header.Get("Authorization") == "")
 }
 
 // startSession sets the cookie for the caller of a request.
-func (s *Server) startSession(w *response, r *nethttp.Request, active bool) (api.Session, error) {
+func (s *Server) startSession(w *call.Response, r *nethttp.Request, active bool) (api.Session, error) {
 	if err := s.options.Access.Renew(r, active); err != nil {
 		return api.Session{}, err
 	}
@@ -81,18 +81,18 @@ func (s *Server) sessionFor(r *nethttp.Request) (api.Session, string, error) {
 	return api.Session{
 		Who: s.callerFor(r), ID: terms.ID, Pass: pass, PassExpires: expires.UTC(), Ends: terms.Ends.UTC(),
 		IdleEnds: terms.IdleEnds.UTC(), IdleSeconds: int(terms.Idle.Seconds()),
-	}, text, checkDeadline(r)
+	}, text, call.CheckDeadline(r)
 }
 
 // signOut ends a session on all members. The browser loses its cookies even if that fails.
-func (s *Server) signOut(w *response, r *nethttp.Request) error {
+func (s *Server) signOut(w *call.Response, r *nethttp.Request) error {
 	nethttp.SetCookie(w, sessionCookie(r, "", -1))
 	endAttempt(w, r)
 	// Whoever signs out may close the tab at once.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), s.options.CommitTimeout)
 	defer cancel()
 	if err := s.options.Access.SignOut(ctx, r); err != nil {
-		return withOutcome(err)
+		return call.WithOutcome(err)
 	}
 	w.WriteHeader(nethttp.StatusNoContent)
 	return nil

@@ -10,6 +10,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/internal/directory"
 	"printq/queue"
 )
@@ -23,9 +24,9 @@ type provider interface {
 }
 
 // signInMethods tells the sign-in page what to offer, and what is wrong.
-func (s *Server) signInMethods(w *response, r *nethttp.Request) error {
-	if q := parseQuery(r); q.err != nil {
-		return q.err
+func (s *Server) signInMethods(w *call.Response, r *nethttp.Request) error {
+	if q := call.ParseQuery(r); q.Err != nil {
+		return q.Err
 	}
 	var methods api.SignInMethods
 	if gate := s.options.Access; gate.Directory() != nil {
@@ -34,18 +35,18 @@ func (s *Server) signInMethods(w *response, r *nethttp.Request) error {
 	if s.provider != nil {
 		methods.Provider = new(s.provider.method(r.Context()))
 	}
-	return w.json(nethttp.StatusOK, methods)
+	return w.JSON(nethttp.StatusOK, methods)
 }
 
 // signInWithPassword gives a person a session in exchange for a user name and a password.
-func (s *Server) signInWithPassword(w *response, r *nethttp.Request) error {
+func (s *Server) signInWithPassword(w *call.Response, r *nethttp.Request) error {
 	var body api.SignIn
-	if err := s.readJSON(w, r, &body); errors.Is(err, errInvalid) { // the decoder's text may quote the password
-		return invalid(`the body must be {"name": NAME, "password": PASSWORD}, and there must be no query`)
+	if err := s.member.ReadJSON(w, r, &body); errors.Is(err, call.ErrInvalid) { // the decoder's text may quote the password
+		return call.Invalid(`the body must be {"name": NAME, "password": PASSWORD}, and there must be no query`)
 	} else if err != nil {
 		return err
 	}
-	if err := checkDeadline(r); err != nil { // so that the directory does not count a wrong password, either
+	if err := call.CheckDeadline(r); err != nil { // so that the directory does not count a wrong password, either
 		return err
 	}
 	if err := s.options.Access.SignIn(r.Context(), access.From(r.Context()), body.Name, body.Password); err != nil {
@@ -54,7 +55,7 @@ func (s *Server) signInWithPassword(w *response, r *nethttp.Request) error {
 	if !body.Token {
 		return s.answerSession(w, r, true)
 	}
-	authority, err := s.awaitAuthority(r.Context())
+	authority, err := s.member.AwaitAuthority(r.Context())
 	if err != nil {
 		return err
 	}
@@ -63,16 +64,16 @@ func (s *Server) signInWithPassword(w *response, r *nethttp.Request) error {
 		return err
 	}
 	session.Token = access.WithAuthority(text, authority.Hash())
-	return w.json(nethttp.StatusOK, session)
+	return w.JSON(nethttp.StatusOK, session)
 }
 
 // checkSignIn tests this member's set-up, and says which roles somebody would get.
-func (s *Server) checkSignIn(w *response, r *nethttp.Request) error {
+func (s *Server) checkSignIn(w *call.Response, r *nethttp.Request) error {
 	var body api.CheckSignIn
-	if err := s.readJSON(w, r, &body); err != nil {
+	if err := s.member.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
-	if err := s.read(w, r, parseQuery(r)); err != nil {
+	if err := s.member.Read(w, r, call.ParseQuery(r)); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), lookupTimeout)
@@ -89,7 +90,7 @@ func (s *Server) checkSignIn(w *response, r *nethttp.Request) error {
 		}
 		check.Steps = append(check.Steps, shown)
 	}
-	return w.json(nethttp.StatusOK, check)
+	return w.JSON(nethttp.StatusOK, check)
 }
 
 func (s *Server) setUpSteps(r *nethttp.Request, asked []string) (steps []directory.Step) {
@@ -106,7 +107,7 @@ func (s *Server) setUpSteps(r *nethttp.Request, asked []string) (steps []directo
 		steps = []directory.Step{{What: "set-up", Err: errors.New("this member has neither --ldap nor --oidc-issuer, so only access tokens work")}}
 	}
 	n := len(s.node.Access().Groups())
-	groups := directory.Step{What: "groups with roles", Found: fmt.Sprint(n), Err: s.checkVersion(r.Context(), queue.PeopleVersion)}
+	groups := directory.Step{What: "groups with roles", Found: fmt.Sprint(n), Err: s.member.CheckVersion(r.Context(), queue.PeopleVersion)}
 	if groups.Err == nil && n == 0 {
 		groups.Err = errors.New("none, so nobody can sign in: give a group a role with printq grant --group GROUP submit")
 	}

@@ -11,6 +11,7 @@ import (
 	nethttp "net/http"
 	"time"
 
+	"printq/http/internal/call"
 	"printq/internal/directory/oidc"
 )
 
@@ -36,7 +37,7 @@ type pendingSignIn struct {
 }
 
 // keepAttempt gives a browser the cookie for a sign-in, in place of any earlier one.
-func (s *Server) keepAttempt(w *response, r *nethttp.Request, p pendingSignIn) error {
+func (s *Server) keepAttempt(w *call.Response, r *nethttp.Request, p pendingSignIn) error {
 	aead, err := s.attemptCipher(r.Context())
 	if err != nil {
 		return err
@@ -54,7 +55,7 @@ func (s *Server) keepAttempt(w *response, r *nethttp.Request, p pendingSignIn) e
 
 // takeAttempt returns the sign-in whose state is in the query, and removes the cookie. One that has expired or has another
 // state comes with an error.
-func (s *Server) takeAttempt(w *response, r *nethttp.Request) (p pendingSignIn, err error) {
+func (s *Server) takeAttempt(w *call.Response, r *nethttp.Request) (p pendingSignIn, err error) {
 	cookie, err := r.Cookie(attemptCookie)
 	if err != nil {
 		return p, fmt.Errorf("%w: it began in another browser or under another host name, or has ended", errNoAttempt)
@@ -79,7 +80,7 @@ func (s *Server) takeAttempt(w *response, r *nethttp.Request) (p pendingSignIn, 
 }
 
 // endAttempt removes the cookie. The request need not show it, and outside of the cookie's path does not.
-func endAttempt(w *response, r *nethttp.Request) { setAttemptCookie(w, r, "", -1) }
+func endAttempt(w *call.Response, r *nethttp.Request) { setAttemptCookie(w, r, "", -1) }
 
 func (s *Server) attemptCipher(ctx context.Context) (cipher.AEAD, error) {
 	key, err := s.options.Access.Secret(ctx, "printq sign-in attempt 1")
@@ -94,7 +95,7 @@ func (s *Server) attemptCipher(ctx context.Context) (cipher.AEAD, error) {
 }
 
 // setAttemptCookie sets a cookie that, unlike the session's, also arrives with a redirect from the provider's site.
-func setAttemptCookie(w *response, r *nethttp.Request, value string, seconds int) {
+func setAttemptCookie(w *call.Response, r *nethttp.Request, value string, seconds int) {
 	nethttp.SetCookie(w, &nethttp.Cookie{
 		Name: attemptCookie, Value: value, Path: "/v1/sign-in/", MaxAge: seconds,
 		HttpOnly: true, SameSite: nethttp.SameSiteLaxMode, Secure: r.TLS != nil,

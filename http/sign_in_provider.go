@@ -11,6 +11,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/internal/directory"
 	"printq/internal/directory/oidc"
 	"printq/queue"
@@ -59,23 +60,23 @@ func originOf(r *nethttp.Request) string {
 	return "http://" + r.Host
 }
 
-var errNoProvider = fmt.Errorf("%w: this member has no OpenID provider: see --oidc-issuer", errNoRoute)
+var errNoProvider = fmt.Errorf("%w: this member has no OpenID provider: see --oidc-issuer", call.ErrNoRoute)
 
 // beginSignIn sends a browser to the provider.
-func (s *Server) beginSignIn(w *response, r *nethttp.Request) error {
+func (s *Server) beginSignIn(w *call.Response, r *nethttp.Request) error {
 	o := s.options.OpenID
 	if o == nil {
 		return errNoProvider
 	}
-	q := parseQuery(r, "to", "moved")
-	page, err := consolePage(q.values.Get("to"))
-	if err = cmp.Or(q.err, err); err != nil {
+	q := call.ParseQuery(r, "to", "moved")
+	page, err := consolePage(q.Values.Get("to"))
+	if err = cmp.Or(q.Err, err); err != nil {
 		return err
 	}
 	// The cookie must be set for the host to which the browser will come back. A proxy may hide that it is there already.
 	origin := cmp.Or(o.Origin, originOf(r))
-	if origin != originOf(r) && !q.has("moved") {
-		return w.seeOther(origin + beginPath + "?moved&to=" + url.QueryEscape(page))
+	if origin != originOf(r) && !q.Has("moved") {
+		return w.SeeOther(origin + beginPath + "?moved&to=" + url.QueryEscape(page))
 	}
 	login, attempt, err := o.Provider.Begin(r.Context(), origin+callbackPath)
 	if err == nil {
@@ -84,7 +85,7 @@ func (s *Server) beginSignIn(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return s.refuseSignIn(w, r, page, err)
 	}
-	return w.seeOther(login)
+	return w.SeeOther(login)
 }
 
 // consolePage checks where a sign-in shall lead to. That is a fragment, so it cannot name another site.
@@ -93,13 +94,13 @@ func consolePage(text string) (string, error) {
 	case text == "" || len(text) > maxPage:
 		return firstPage, nil
 	case !strings.HasPrefix(text, firstPage) || strings.ContainsFunc(text, func(c rune) bool { return c <= ' ' || c > '~' }):
-		return "", invalid("to must be a page of the console, such as #/jobs, got %q", text)
+		return "", call.Invalid("to must be a page of the console, such as #/jobs, got %q", text)
 	}
 	return text, nil
 }
 
 // finishSignIn gives a session to a browser that has come back from the provider.
-func (s *Server) finishSignIn(w *response, r *nethttp.Request) error {
+func (s *Server) finishSignIn(w *call.Response, r *nethttp.Request) error {
 	o := s.options.OpenID
 	if o == nil {
 		return errNoProvider
@@ -115,12 +116,12 @@ func (s *Server) finishSignIn(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return s.refuseSignIn(w, r, pending.Page, err)
 	}
-	return w.seeOther("/console/" + pending.Page)
+	return w.SeeOther("/console/" + pending.Page)
 }
 
 // admitAccount starts a session for somebody whom the provider has vouched for.
-func (s *Server) admitAccount(w *response, r *nethttp.Request, a directory.Account) error {
-	if err := s.checkVersion(r.Context(), queue.PeopleVersion); err != nil {
+func (s *Server) admitAccount(w *call.Response, r *nethttp.Request, a directory.Account) error {
+	if err := s.member.CheckVersion(r.Context(), queue.PeopleVersion); err != nil {
 		return err
 	}
 	if err := s.options.Access.Admit(r.Context(), access.From(r.Context()), a); err != nil {
@@ -132,10 +133,10 @@ func (s *Server) admitAccount(w *response, r *nethttp.Request, a directory.Accou
 }
 
 // refuseSignIn sends a browser back to the sign-in page, which gets only a code. The cause is for the member's log.
-func (s *Server) refuseSignIn(w *response, r *nethttp.Request, page string, cause error) error {
+func (s *Server) refuseSignIn(w *call.Response, r *nethttp.Request, page string, cause error) error {
 	code := codeOf(cause)
 	s.options.Access.ProviderFailed(access.From(r.Context()), code, "error", cause)
-	return w.seeOther("/console/#/sign-in?" + url.Values{"problem": {code}, "to": {page}}.Encode())
+	return w.SeeOther("/console/#/sign-in?" + url.Values{"problem": {code}, "to": {page}}.Encode())
 }
 
 // codeOf returns why a sign-in at the provider has failed, as the console's sign-in-words.js knows it.

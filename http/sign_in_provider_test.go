@@ -15,6 +15,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/http/nodetest"
 	"printq/internal/directory/oidc"
 	"printq/internal/directory/oidc/oidctest"
@@ -101,13 +102,13 @@ func TestProviderTabs(t *testing.T) {
 
 // Whoever finished an abandoned sign-in would be let in as anybody who has authenticated at the provider since it began.
 func TestProviderAbandoned(t *testing.T) {
-	signOut := func(v *visit) { v.send(v.member(""), "DELETE", sessionPath) }
+	signOut := func(v *visit) { v.send(v.member(""), "DELETE", call.SessionPath) }
 	for name, meanwhile := range map[string]func(v *visit){
 		"sign-out":             signOut,
 		"sign-in and sign-out": func(v *visit) { v.arrives(v.begin("#/"), "/console/#/", "Zoë O'Brien"); signOut(v) },
 		"another tab is back":  func(v *visit) { v.get(v.member(""), callbackPath+"?state=older") },
 		"sign-in with a token": func(v *visit) {
-			v.send(v.member(""), "POST", sessionPath, "Authorization: Bearer "+ann(v.node))
+			v.send(v.member(""), "POST", call.SessionPath, "Authorization: Bearer "+ann(v.node))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -124,7 +125,7 @@ func TestProviderOutlastsRenewal(t *testing.T) {
 	v := newVisit(t)
 	v.arrives(v.begin("#/"), "/console/#/", "Zoë O'Brien")
 	callback := v.begin("#/jobs")
-	if w := v.send(v.member(""), "POST", sessionPath); w.Code != 200 {
+	if w := v.send(v.member(""), "POST", call.SessionPath); w.Code != 200 {
 		t.Fatalf("the renewal ends with %d %s", w.Code, w.Body)
 	}
 	v.arrives(callback, "/console/#/jobs", "Zoë O'Brien")
@@ -154,7 +155,7 @@ func TestProviderTakesTooLong(t *testing.T) {
 	s := v.member("")
 	synctest.Test(t, func(t *testing.T) {
 		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", callbackPath+"?state=s", nil)
-		if err := s.keepAttempt(&response{ResponseWriter: w}, r, pendingSignIn{Attempt: oidc.Attempt{State: "s"}, Page: "#/jobs"}); err != nil {
+		if err := s.keepAttempt(&call.Response{ResponseWriter: w}, r, pendingSignIn{Attempt: oidc.Attempt{State: "s"}, Page: "#/jobs"}); err != nil {
 			t.Fatal(err)
 		}
 		r.AddCookie(w.Result().Cookies()[0])
@@ -163,7 +164,7 @@ func TestProviderTakesTooLong(t *testing.T) {
 			valid bool
 		}{{attemptTime - time.Second, true}, {time.Second, false}} {
 			time.Sleep(step.wait)
-			if p, err := s.takeAttempt(&response{ResponseWriter: w}, r); (err == nil) != step.valid || p.Page != "#/jobs" {
+			if p, err := s.takeAttempt(&call.Response{ResponseWriter: w}, r); (err == nil) != step.valid || p.Page != "#/jobs" {
 				t.Errorf("after %v more: the page is %q, and the error %v", step.wait, p.Page, err)
 			}
 		}

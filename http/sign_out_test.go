@@ -12,6 +12,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/http/nodetest"
 	"printq/node"
 	"printq/queue"
@@ -52,18 +53,18 @@ func TestSignOut(t *testing.T) {
 			} else if with == "expired pass" {
 				time.Sleep(access.PassTime)
 			}
-			secondTab := decodeAs[api.Session](t, ask(s, "POST", sessionPath, "", cookieHeader(cookie)))
+			secondTab := decodeAs[api.Session](t, ask(s, "POST", call.SessionPath, "", cookieHeader(cookie)))
 			for range 2 {
-				if w := ask(other, "DELETE", sessionPath, "", shown); w.Code != 204 || w.Result().Cookies()[0].MaxAge >= 0 {
+				if w := ask(other, "DELETE", call.SessionPath, "", shown); w.Code != 204 || w.Result().Cookies()[0].MaxAge >= 0 {
 					t.Fatalf("with the %s: %d %s", with, w.Code, w.Body)
 				}
 			}
 			wantUser(t, s, "", cookieHeader(cookie), bearer(secondTab.Pass))
 			wantUser(t, s, "ann", cookieHeader(elsewhere), bearer(token))
-			if w := ask(s, "POST", sessionPath, "", bearer(secondTab.Pass)); w.Code != 401 {
+			if w := ask(s, "POST", call.SessionPath, "", bearer(secondTab.Pass)); w.Code != 401 {
 				t.Errorf("the pass renews itself: %d", w.Code)
 			}
-			log := ask(newServer(t, n), "GET", logPath+"?from=beginning", "").Body.String()
+			log := ask(newServer(t, n), "GET", call.LogPath+"?from=beginning", "").Body.String()
 			if line := `"type":"signed-out","session":"` + secondTab.ID + `","by":"ann"`; secondTab.ID != session.ID || strings.Count(log, line) != 1 {
 				t.Errorf("the session is %s, and the log is:\n%s", session.ID, log)
 			}
@@ -77,7 +78,7 @@ func TestSignOutFailsWithoutMajority(t *testing.T) {
 	_, session := signInAs(t, s, ann(n))
 	for _, method := range []string{"Barrier", "Propose"} {
 		n.Fail(method, node.ErrNoQuorum)
-		if w := ask(s, "DELETE", sessionPath, "", bearer(session.Pass)); w.Code != 503 || w.Result().Cookies()[0].MaxAge >= 0 {
+		if w := ask(s, "DELETE", call.SessionPath, "", bearer(session.Pass)); w.Code != 503 || w.Result().Cookies()[0].MaxAge >= 0 {
 			t.Errorf("without %s: %d %s", method, w.Code, w.Body)
 		}
 		n.Fail(method, nil)
@@ -112,12 +113,12 @@ func TestSignOutAtMemberThatLags(t *testing.T) {
 	cookie, session := signInAs(t, s, ann(n))
 	ask(s, "POST", "/v1/printers/p/jobs?hold=true", "x", bearer(session.Pass))
 	old := n.Access()
-	ask(s, "DELETE", sessionPath, "", bearer(session.Pass))
+	ask(s, "DELETE", call.SessionPath, "", bearer(session.Pass))
 	for want, cutOff := range map[int]error{401: nil, 503: node.ErrNoQuorum} {
 		n.Fail("Barrier", cutOff)
 		for _, request := range []string{
 			"GET /v1/jobs", "GET /v1/jobs/1/document", "GET /v1/jobs/1/document?consistency=stale", "GET /v1/jobs/1/pages/1?consistency=stale",
-			"POST /v1/jobs/1/release", "POST " + sessionPath,
+			"POST /v1/jobs/1/release", "POST " + call.SessionPath,
 		} {
 			l.old = old
 			method, target, _ := strings.Cut(request, " ")
@@ -133,7 +134,7 @@ func TestSignOutAtMemberThatLags(t *testing.T) {
 
 // The client may look also as a stranger, but that is not whose stream it is.
 func TestSignOutEndsStreams(t *testing.T) {
-	for _, target := range []string{watchPath, logPath + "?follow"} {
+	for _, target := range []string{watchPath, call.LogPath + "?follow"} {
 		synctest.Test(t, func(t *testing.T) {
 			n := nodetest.New("p")
 			s := newServer(t, n)
@@ -159,7 +160,7 @@ func TestSignOutEndsStreams(t *testing.T) {
 				}
 			}
 			before := lasts()
-			ask(s, "DELETE", sessionPath, "", cookieHeader(cookie))
+			ask(s, "DELETE", call.SessionPath, "", cookieHeader(cookie))
 			if after := lasts(); !before || after {
 				t.Errorf("%s goes on before the sign-out: %v, and after it: %v", target, before, after)
 			}
@@ -179,7 +180,7 @@ func TestSessionLimits(t *testing.T) {
 		}
 		renew := func(body string, idleEnds time.Duration, headers ...string) {
 			t.Helper()
-			w := ask(s, "POST", sessionPath, body, headers...)
+			w := ask(s, "POST", call.SessionPath, body, headers...)
 			if session = decodeAs[api.Session](t, w); session.IdleEnds.Sub(start) != idleEnds || session.PassExpires.After(session.IdleEnds) {
 				t.Fatalf("after %v, want an idle end at %v: %s", time.Since(start), idleEnds, w.Body)
 			}
@@ -194,7 +195,7 @@ func TestSessionLimits(t *testing.T) {
 		renew("", 57*time.Minute, otherTab, cookieHeader(cookie))
 		time.Sleep(3 * time.Minute)
 		wantUser(t, s, "", idleCookie, otherTab)
-		if w := ask(s, "POST", sessionPath, `{"active":true}`, idleCookie); w.Code != 401 {
+		if w := ask(s, "POST", call.SessionPath, `{"active":true}`, idleCookie); w.Code != 401 {
 			t.Errorf("activity after the idle time: %d", w.Code)
 		}
 		time.Sleep(20 * time.Minute)
@@ -226,13 +227,13 @@ func TestSessionAtAnotherMember(t *testing.T) {
 		t.Fatalf("a stranger learns of the servers %q", servers)
 	}
 	own, foreign := "Origin: "+servers[1], "Origin: http://127.0.0.1:2"
-	pass := bearer(decodeAs[api.Session](t, ask(s, "POST", sessionPath, "", bearer(token), own)).Pass)
-	for _, request := range [][2]string{{"POST", "/v1/sign-in"}, {"POST", sessionPath}, {"DELETE", sessionPath}} {
+	pass := bearer(decodeAs[api.Session](t, ask(s, "POST", call.SessionPath, "", bearer(token), own)).Pass)
+	for _, request := range [][2]string{{"POST", "/v1/sign-in"}, {"POST", call.SessionPath}, {"DELETE", call.SessionPath}} {
 		if w := ask(s, request[0], request[1], "", pass, foreign); w.Code != 403 {
 			t.Errorf("%v from another program's page: %d", request, w.Code)
 		}
 	}
 	wantUser(t, s, "ann", pass)
-	ask(s, "DELETE", sessionPath, "", pass, own)
+	ask(s, "DELETE", call.SessionPath, "", pass, own)
 	wantUser(t, s, "", pass)
 }

@@ -8,6 +8,7 @@ import (
 	nethttp "net/http"
 	"regexp"
 
+	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/printer/document"
 )
@@ -41,9 +42,9 @@ func (s *Server) receiveStringified(r *nethttp.Request, body io.Reader, t *submi
 	head, err := buffered.Peek(buffered.Size())
 	switch {
 	case err != nil && err != io.EOF:
-		return nil, unread(err)
+		return nil, call.Unread(err)
 	case lostBytes.Match(head), byFetch(r) && lostForm.Match(head):
-		return nil, invalid("the body is what JSON.stringify leaves of a Blob, a byte array or a form, not a document: send it in base64 to " +
+		return nil, call.Invalid("the body is what JSON.stringify leaves of a Blob, a byte array or a form, not a document: send it in base64 to " +
 			"jobs:json, or unchanged (in openapi-fetch, bodySerializer: (body) => body); to print this JSON, add format=application/json")
 	case !bytes.HasPrefix(head, []byte(`"`)) || !isJSON(r.Header.Get("Content-Type")):
 		return s.receive(r.Context(), buffered, r.ContentLength, t)

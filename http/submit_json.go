@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/node"
 )
@@ -22,7 +23,7 @@ const (
 )
 
 // submitJSON is submit for a document and its parameters in one JSON object.
-func (s *Server) submitJSON(w *response, r *nethttp.Request) error {
+func (s *Server) submitJSON(w *call.Response, r *nethttp.Request) error {
 	t, err := newSubmission(r)
 	if err != nil {
 		return err
@@ -38,15 +39,15 @@ func (s *Server) submitJSON(w *response, r *nethttp.Request) error {
 }
 
 // receiveJSON holds the body in memory, because the fields that say how to read the document may come after it.
-func (s *Server) receiveJSON(w *response, r *nethttp.Request, t *submission) (*intake.Document, error) {
-	body := &heldBody{Reader: s.openBody(w, r), server: s}
+func (s *Server) receiveJSON(w *call.Response, r *nethttp.Request, t *submission) (*intake.Document, error) {
+	body := &heldBody{Reader: s.member.OpenBody(w, r), server: s}
 	defer body.release()
 	var v api.Submission
-	if err := decodeJSON(body, maxValues, &v); err != nil {
+	if err := call.DecodeJSON(body, call.MaxValues, &v); err != nil {
 		return nil, err
 	}
 	if (len(v.Content) == 0) == (v.Text == "") {
-		return nil, invalid(`the body needs the document in one of two ways: {"content":"BASE64"} or {"text":"TEXT"}`)
+		return nil, call.Invalid(`the body needs the document in one of two ways: {"content":"BASE64"} or {"text":"TEXT"}`)
 	}
 	if err := t.setAll(&v); err != nil {
 		return nil, err
@@ -105,9 +106,9 @@ func (b *heldBody) Read(p []byte) (int, error) {
 	case b.size > maxJSONSubmit:
 		b.err = fmt.Errorf("%w for JSON: the body may have %d bytes: send a larger document as it is", node.ErrTooLarge, maxJSONSubmit)
 	case arriving > maxArriving:
-		b.err = errBusy
+		b.err = call.ErrBusy
 	case err != nil && err != io.EOF:
-		b.err = unread(err)
+		b.err = call.Unread(err)
 	}
 	if b.err != nil {
 		return 0, b.err

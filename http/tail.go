@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/queue"
 )
 
@@ -16,7 +17,7 @@ const maxWrite = 64 << 10
 // A tail streams log lines to one client.
 type tail struct {
 	server *Server
-	w      *response
+	w      *call.Response
 	// Wait for new lines after the last one.
 	follow bool
 	// Use server-sent events instead of NDJSON.
@@ -40,7 +41,7 @@ func (t *tail) serve(r *nethttp.Request) error {
 	if t.sse {
 		mediaType = api.TypeSSE
 	}
-	if !t.w.beginStream(r, mediaType) {
+	if !t.w.BeginStream(r, mediaType) {
 		return nil
 	}
 	if t.follow {
@@ -59,7 +60,7 @@ func (t *tail) run(r *nethttp.Request) error {
 	for err == nil && (t.follow || t.next <= t.last) {
 		lines, more, readErr := t.read()
 		if readErr == nil && len(lines) > 0 {
-			_, readErr = t.server.callerNow(logPath, r)
+			_, readErr = t.server.member.CallerNow(call.LogPath, r)
 		}
 		switch {
 		case readErr != nil:
@@ -74,7 +75,7 @@ func (t *tail) run(r *nethttp.Request) error {
 			case <-time.After(t.untilBookmark()):
 			case <-t.server.stopping.Done():
 			case <-r.Context().Done():
-				return errClientGone
+				return call.ErrClientGone
 			}
 		}
 		stopping := t.server.stopping.Err() != nil
@@ -148,7 +149,7 @@ func (t *tail) bookmark() []byte {
 // sendReason ends the stream with the reason why it cannot continue. The response itself ends properly, because
 // everything before the reason is valid.
 func (t *tail) sendReason(err error) error {
-	p := problemOf(t.server.withOldest(err), false)
+	p := call.ProblemOf(t.server.withOldest(err), false)
 	if p.Next == 0 {
 		p.Detail += fmt.Sprintf(": the next line would have been %d", t.next)
 	}
@@ -162,5 +163,5 @@ func (t *tail) sendReason(err error) error {
 // send writes out to the client at once. If it is disconnected, it can continue after the last line that it received.
 func (t *tail) send(out []byte) error {
 	t.sent = time.Now()
-	return t.w.push(out)
+	return t.w.Push(out)
 }

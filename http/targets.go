@@ -10,23 +10,25 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
 	"printq/internal/notify"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 // notifying lets h answer if the server has a Notifier.
-func (s *Server) notifying(h handler) handler {
+func (s *Server) notifying(h call.HandlerFunc) call.HandlerFunc {
 	if s.options.Notifier == nil {
-		return func(*response, *nethttp.Request) error {
-			return fmt.Errorf("%w: this server sends no notifications", errNoRoute)
+		return func(*call.Response, *nethttp.Request) error {
+			return fmt.Errorf("%w: this server sends no notifications", call.ErrNoRoute)
 		}
 	}
 	return h
 }
 
-func (s *Server) targets(w *response, r *nethttp.Request) error {
-	if err := s.read(w, r, parseQuery(r, "consistency")); err != nil {
+func (s *Server) targets(w *call.Response, r *nethttp.Request) error {
+	if err := s.member.Read(w, r, call.ParseQuery(r, "consistency")); err != nil {
 		return err
 	}
 	targets, err := s.options.Notifier.Targets()
@@ -37,18 +39,18 @@ func (s *Server) targets(w *response, r *nethttp.Request) error {
 	for _, t := range targets {
 		list.Targets = append(list.Targets, targetOf(t))
 	}
-	return w.json(nethttp.StatusOK, list)
+	return w.JSON(nethttp.StatusOK, list)
 }
 
 // targetOf leaves out the URL and the secret.
 func targetOf(t *queue.Target) api.Target {
 	s := t.Settings
 	shown := api.Target{
-		Name: s.Name, Kind: "webhook", Address: s.Address, Printers: append([]string{}, s.Printers...), By: t.By, Made: timeOf(t.Made),
+		Name: s.Name, Kind: "webhook", Address: s.Address, Printers: append([]string{}, s.Printers...), By: t.By, Made: view.TimeOf(t.Made),
 		Cursor: t.Cursor, Open: len(t.Told), Failure: t.Failure,
 	}
 	if t.FailingSince != 0 {
-		shown.FailingSince = timeOf(t.FailingSince)
+		shown.FailingSince = view.TimeOf(t.FailingSince)
 	}
 	if s.Slack {
 		shown.Format = "slack"
@@ -61,9 +63,9 @@ func targetOf(t *queue.Target) api.Target {
 }
 
 // addTarget adds a target. A webhook's secret is only in this answer.
-func (s *Server) addTarget(w *response, r *nethttp.Request) error {
+func (s *Server) addTarget(w *call.Response, r *nethttp.Request) error {
 	var body api.NewTarget
-	cause, err := s.readCause(w, r, &body, &body.Cause)
+	cause, err := s.member.ReadCause(w, r, &body, &body.Cause)
 	if err != nil {
 		return err
 	}
@@ -71,42 +73,42 @@ func (s *Server) addTarget(w *response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	answer, err := s.proposeAction(w, r, &queuepb.Command{Body: &queuepb.Command_AddTarget{AddTarget: &queuepb.AddTarget{Settings: settings, Cause: cause}}})
+	answer, err := s.member.ProposeAction(w, r, &queuepb.Command{Body: &queuepb.Command_AddTarget{AddTarget: &queuepb.AddTarget{Settings: settings, Cause: cause}}})
 	if err != nil {
 		return err
 	}
-	w.at = answer.Position
+	w.At = answer.Position
 	added, err := s.targetNamed(body.Name)
 	if err != nil {
-		return fmt.Errorf("%w: %v", errNotShown, err)
+		return fmt.Errorf("%w: %v", call.ErrNotShown, err)
 	}
 	shown := targetOf(added)
 	if settings.Mail == nil && !settings.Slack {
 		shown.Secret = notify.SecretText(settings.Secret)
 	}
-	return w.json(nethttp.StatusCreated, shown)
+	return w.JSON(nethttp.StatusCreated, shown)
 }
 
 func (s *Server) targetSettings(body *api.NewTarget) (*queuepb.TargetSettings, error) {
-	if err := checkText("name", body.Name); err != nil {
+	if err := call.CheckText("name", body.Name); err != nil {
 		return nil, err
 	}
 	settings := &queuepb.TargetSettings{Name: body.Name, Url: body.URL, Slack: body.Format == "slack"}
 	if !settings.Slack && body.Format != "" && body.Format != "standard" {
-		return nil, invalid("format must be standard or slack, got %.40q", body.Format)
+		return nil, call.Invalid("format must be standard or slack, got %.40q", body.Format)
 	}
 	for _, name := range body.Printers {
-		if err := checkText("printers", name); err != nil {
+		if err := call.CheckText("printers", name); err != nil {
 			return nil, err
 		}
 		if strings.Contains(strings.TrimSuffix(name, "*"), "*") {
-			return nil, invalid("printers may have * only at the end, as in ward3-*, got %q", name)
+			return nil, call.Invalid("printers may have * only at the end, as in ward3-*, got %q", name)
 		}
-		settings.Printers = append(settings.Printers, s.printerNamed(name))
+		settings.Printers = append(settings.Printers, s.member.PrinterNamed(name))
 	}
 	mail := &queuepb.MailSettings{From: body.From, To: body.To, JobNames: body.JobNames, Link: body.Link}
 	if body.Delay != "" {
-		delay, err := parseDuration("delay", body.Delay, notify.MaxDelay)
+		delay, err := call.ParseDuration("delay", body.Delay, notify.MaxDelay)
 		if err != nil {
 			return nil, err
 		}
@@ -116,7 +118,7 @@ func (s *Server) targetSettings(body *api.NewTarget) (*queuepb.TargetSettings, e
 		settings.Mail = mail
 	}
 	if err := s.options.Notifier.Prepare(settings); err != nil {
-		return nil, invalid("%v", err)
+		return nil, call.Invalid("%v", err)
 	}
 	return settings, nil
 }
@@ -134,29 +136,29 @@ func (s *Server) targetNamed(name string) (*queue.Target, error) {
 	return nil, &queue.Refusal{Code: "no-target", Values: []string{name}}
 }
 
-func (s *Server) removeTarget(w *response, r *nethttp.Request) error {
+func (s *Server) removeTarget(w *call.Response, r *nethttp.Request) error {
 	var body api.Cause
-	cause, err := s.readCause(w, r, &body, &body)
+	cause, err := s.member.ReadCause(w, r, &body, &body)
 	if err != nil {
 		return err
 	}
 	m := &queuepb.RemoveTarget{Name: r.PathValue("target"), Cause: cause}
-	if err := checkText("the target's name", m.Name); err != nil {
+	if err := call.CheckText("the target's name", m.Name); err != nil {
 		return err
 	}
-	answer, err := s.proposeAction(w, r, &queuepb.Command{Body: &queuepb.Command_RemoveTarget{RemoveTarget: m}})
+	answer, err := s.member.ProposeAction(w, r, &queuepb.Command{Body: &queuepb.Command_RemoveTarget{RemoveTarget: m}})
 	if err != nil {
 		return err
 	}
-	w.at = answer.Position
+	w.At = answer.Position
 	w.WriteHeader(nethttp.StatusNoContent)
 	return nil
 }
 
 // testTarget sends a test message from this member. A receiver's failure is the result of the test, not an error of the
 // request, which clients would repeat at the next member.
-func (s *Server) testTarget(w *response, r *nethttp.Request) error {
-	if err := s.read(w, r, parseQuery(r)); err != nil {
+func (s *Server) testTarget(w *call.Response, r *nethttp.Request) error {
+	if err := s.member.Read(w, r, call.ParseQuery(r)); err != nil {
 		return err
 	}
 	t, err := s.targetNamed(r.PathValue("target"))
@@ -169,7 +171,7 @@ func (s *Server) testTarget(w *response, r *nethttp.Request) error {
 	} else {
 		s.resumeTarget(r.Context(), t.Settings.Name)
 	}
-	return w.json(nethttp.StatusOK, result)
+	return w.JSON(nethttp.StatusOK, result)
 }
 
 // resumeTarget asks the leader to end its pause for a target. The test has succeeded even if that fails.
@@ -178,7 +180,7 @@ func (s *Server) resumeTarget(ctx context.Context, name string) {
 	if s.node.Cluster().Version < queue.VersionOf(cmd) {
 		return
 	}
-	if _, err := s.propose(ctx, cmd, nil); err != nil {
+	if _, err := s.member.Propose(ctx, cmd, nil); err != nil {
 		s.options.Logger.Warn("the leader was not told of a successful test, so the target may stay paused", "target", name, "error", err)
 	}
 }

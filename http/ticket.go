@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/internal/ticket"
 	"printq/node"
@@ -41,15 +42,15 @@ type submission struct {
 func newSubmission(r *nethttp.Request) (*submission, error) {
 	t := &submission{printer: r.PathValue("printer"), key: r.Header.Get(api.HeaderKey), priority: queue.DefaultPriority}
 	t.Strict = true
-	if err := checkText("the printer's name", t.printer); err != nil {
+	if err := call.CheckText("the printer's name", t.printer); err != nil {
 		return nil, err
 	}
-	if err := checkKey(t.key); err != nil {
+	if err := call.CheckKey(t.key); err != nil {
 		return nil, err
 	}
 	values, err := url.ParseQuery(r.URL.RawQuery)
 	if err != nil {
-		return nil, invalid("the query is not well formed: %v", err)
+		return nil, call.Invalid("the query is not well formed: %v", err)
 	}
 	names := make([]string, 0, 8)
 	for name := range values {
@@ -58,7 +59,7 @@ func newSubmission(r *nethttp.Request) (*submission, error) {
 	slices.Sort(names) // two of them may set the same option
 	for _, name := range names {
 		if n := len(values[name]); n > 1 {
-			return nil, invalid("%s is given %d times: give it once", name, n)
+			return nil, call.Invalid("%s is given %d times: give it once", name, n)
 		}
 		if err := t.set(name, values.Get(name)); err != nil {
 			return nil, err
@@ -80,30 +81,30 @@ func (t *submission) set(name, value string) (err error) {
 	var n uint64
 	switch name {
 	case "name":
-		t.name, err = value, checkText(name, value)
+		t.name, err = value, call.CheckText(name, value)
 	case "user":
-		t.user, err = value, checkText(name, value)
+		t.user, err = value, call.CheckText(name, value)
 	case "format":
 		if strings.EqualFold(value, ticket.Raw) {
 			return t.Set(ticket.Raw, "")
 		}
 		if t.Declared = value; formatOf(value) == "" && document.Canonical(value) != document.OctetStream {
-			err = invalid("format must be a media type such as application/pdf, got %q", value)
+			err = call.Invalid("format must be a media type such as application/pdf, got %q", value)
 		}
 	case "copies":
-		n, err = parseNumber(name, value, 1, queue.MaxCopies)
+		n, err = call.ParseNumber(name, value, 1, queue.MaxCopies)
 		t.Copies = uint32(n)
 	case "priority":
-		n, err = parseNumber(name, value, 1, 100)
+		n, err = call.ParseNumber(name, value, 1, 100)
 		t.priority = uint32(n)
 	case "hold":
-		t.hold, err = parseFlag(name, value)
+		t.hold, err = call.ParseFlag(name, value)
 	case "ttl":
-		t.ttl, err = parseDuration(name, value, 10*365*24*time.Hour)
+		t.ttl, err = call.ParseDuration(name, value, 10*365*24*time.Hour)
 	case "durability":
-		t.durability, err = durabilityOf(value)
+		t.durability, err = call.DurabilityOf(value)
 	case "wait":
-		t.wait.longest, err = parseDuration(name, value, maxWait)
+		t.wait.longest, err = call.ParseDuration(name, value, call.MaxWait)
 	case "until":
 		t.wait.until, err = parseUntil(value)
 	default:
@@ -120,9 +121,9 @@ func (t *submission) set(name, value string) (err error) {
 func (t *submission) setOption(name, value string, known []string) error {
 	err := t.Set(name, value)
 	if errors.Is(err, ticket.ErrUnknown) {
-		return unknownParameter(name, known)
+		return call.UnknownParameter(name, known)
 	} else if err != nil {
-		return invalid("%v", err)
+		return call.Invalid("%v", err)
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/http/internal/call"
 	"printq/http/nodetest"
 )
 
@@ -46,7 +47,7 @@ func TestWhenSeenWithTLS(t *testing.T) {
 						t.Error("the request does not have its TLS state")
 					}
 					if first {
-						w.(*response).WhenSeen(func() { read <- true })
+						w.(*call.Response).WhenSeen(func() { read <- true })
 						first = false
 					}
 					io.WriteString(w, "answer")
@@ -102,6 +103,7 @@ func TestOnePort(t *testing.T) {
 	s := newServer(t, nodetest.New("p"), func(o *Options) { o.TLS = newTLS(t) })
 	addr, stop := listen(t, s)
 	defer stop()
+	const switching = "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: TLS/1.2, HTTP/1.1\r\n\r\n"
 	config := &tls.Config{InsecureSkipVerify: true}
 	for name, connect := range map[string]func(plain net.Conn) net.Conn{
 		"plain": func(plain net.Conn) net.Conn { return plain },
@@ -130,18 +132,6 @@ func TestOnePort(t *testing.T) {
 			}
 		}
 		c.Close()
-	}
-}
-
-// A request that somebody has put behind the one that asks for TLS is not taken for the client's. It could make a document
-// of the client's next request, with its password.
-func TestNothingIsAddedBeforeTLS(t *testing.T) {
-	const (
-		asks  = "OPTIONS * HTTP/1.1\r\nUpgrade: TLS/1.2\r\n\r\n"
-		added = "POST /v1/printers/p/jobs HTTP/1.1\r\nContent-Length: 999\r\n\r\n"
-	)
-	if !asksForTLS([]byte(asks)) || asksForTLS([]byte(asks+added)) {
-		t.Error("the server must begin TLS after the first request alone, and not after both")
 	}
 }
 
@@ -183,4 +173,15 @@ func ippRequest(t *testing.T, c net.Conn) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+func readResponse(t *testing.T, c net.Conn) {
+	t.Helper()
+	c.SetReadDeadline(time.Now().Add(10 * time.Second))
+	r, err := nethttp.ReadResponse(bufio.NewReader(c), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	io.Copy(io.Discard, r.Body)
+	r.Body.Close()
 }

@@ -9,26 +9,28 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
 // whoAmI answers with who the server takes the client for.
-func (s *Server) whoAmI(w *response, r *nethttp.Request) error {
-	q := parseQuery(r, "consistency")
-	if q.err != nil {
-		return q.err
+func (s *Server) whoAmI(w *call.Response, r *nethttp.Request) error {
+	q := call.ParseQuery(r, "consistency")
+	if q.Err != nil {
+		return q.Err
 	}
-	if !q.stale() && s.hasSignedOut(r.Context()) {
-		caller, err := s.callerOf(whoAmIPath, r)
+	if !q.Stale() && s.hasSignedOut(r.Context()) {
+		caller, err := s.member.CallerOf(whoAmIPath, r)
 		if err != nil {
 			return err
 		}
 		r = r.WithContext(access.With(r.Context(), caller))
 	}
 	who := s.callerFor(r)
-	who.Servers = s.servers(r)
-	return w.json(nethttp.StatusOK, who)
+	who.Servers = s.member.Servers(r)
+	return w.JSON(nethttp.StatusOK, who)
 }
 
 func (s *Server) callerFor(r *nethttp.Request) api.Caller {
@@ -43,34 +45,34 @@ func (s *Server) callerFor(r *nethttp.Request) api.Caller {
 	return who
 }
 
-func (s *Server) tokens(w *response, r *nethttp.Request) error {
-	if err := s.read(w, r, parseQuery(r, "consistency")); err != nil {
+func (s *Server) tokens(w *call.Response, r *nethttp.Request) error {
+	if err := s.member.Read(w, r, call.ParseQuery(r, "consistency")); err != nil {
 		return err
 	}
 	list := api.AccessTokens{Tokens: []api.AccessToken{}}
 	for _, t := range s.node.Access().Tokens() {
 		list.Tokens = append(list.Tokens, s.accessTokenOf(t))
 	}
-	return w.json(nethttp.StatusOK, list)
+	return w.JSON(nethttp.StatusOK, list)
 }
 
 func (s *Server) accessTokenOf(t *queue.AccessToken) api.AccessToken {
-	a := api.AccessToken{ID: t.Id, Name: t.Name, Roles: append([]string{}, t.Roles...), By: t.By, Made: timeOf(t.Made)}
+	a := api.AccessToken{ID: t.Id, Name: t.Name, Roles: append([]string{}, t.Roles...), By: t.By, Made: view.TimeOf(t.Made)}
 	a.ByName = queue.NameOf(s.node.Access().Person(t.By))
 	if t.Expires != 0 {
-		a.Expires = timeOf(t.Expires)
+		a.Expires = view.TimeOf(t.Expires)
 	}
 	return a
 }
 
 // addToken makes a token. Its secret is only in this answer: the queue keeps a hash.
-func (s *Server) addToken(w *response, r *nethttp.Request) error {
+func (s *Server) addToken(w *call.Response, r *nethttp.Request) error {
 	var body api.NewToken
-	cause, err := s.readCause(w, r, &body, &body.Cause)
+	cause, err := s.member.ReadCause(w, r, &body, &body.Cause)
 	if err != nil {
 		return err
 	}
-	authority, err := s.awaitAuthority(r.Context())
+	authority, err := s.member.AwaitAuthority(r.Context())
 	if err != nil {
 		return err
 	}
@@ -78,7 +80,7 @@ func (s *Server) addToken(w *response, r *nethttp.Request) error {
 		return err
 	}
 	for i, role := range body.Roles {
-		body.Roles[i] = s.roleNamed(role)
+		body.Roles[i] = s.member.RoleNamed(role)
 	}
 	token := access.NewToken()
 	hash := token.Hash()
@@ -88,29 +90,29 @@ func (s *Server) addToken(w *response, r *nethttp.Request) error {
 			return err
 		}
 	}
-	answer, err := s.propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_AddToken{AddToken: m}}, nil)
+	answer, err := s.member.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_AddToken{AddToken: m}}, nil)
 	if err != nil {
 		return err
 	}
-	w.at = answer.Position
+	w.At = answer.Position
 	made := s.node.Access().Token(hash)
 	if made == nil {
-		return fmt.Errorf("%w: the access token was revoked at once", errNotShown)
+		return fmt.Errorf("%w: the access token was revoked at once", call.ErrNotShown)
 	}
 	shown := s.accessTokenOf(made)
 	shown.Token = token.WithAuthority(authority.Hash())
-	return w.json(nethttp.StatusCreated, shown)
+	return w.JSON(nethttp.StatusCreated, shown)
 }
 
 // unixNano returns a time as the queue keeps it: in nanoseconds, which reach to the year 2262.
 func unixNano(t time.Time) (int64, error) {
 	if t.Before(time.Unix(0, 1)) || t.Year() > 2261 {
-		return 0, invalid("expires must be a time from 1970 to 2261, got %s", t.Format(time.RFC3339))
+		return 0, call.Invalid("expires must be a time from 1970 to 2261, got %s", t.Format(time.RFC3339))
 	}
 	return t.UnixNano(), nil
 }
 
-func (s *Server) revokeToken(w *response, r *nethttp.Request) error {
+func (s *Server) revokeToken(w *call.Response, r *nethttp.Request) error {
 	var body api.Cause
 	err := s.proposeForToken(w, r, &body, &body, func(id uint64, c *queuepb.Cause) *queuepb.Command {
 		return &queuepb.Command{Body: &queuepb.Command_RevokeToken{RevokeToken: &queuepb.RevokeToken{Token: id, Cause: c}}}
@@ -122,13 +124,13 @@ func (s *Server) revokeToken(w *response, r *nethttp.Request) error {
 }
 
 // changeRole gives a token a role or takes it away, and answers with the token.
-func (s *Server) changeRole(w *response, r *nethttp.Request) error {
+func (s *Server) changeRole(w *call.Response, r *nethttp.Request) error {
 	var body api.ChangeRole
 	var id uint64
 	err := s.proposeForToken(w, r, &body, &body.Cause, func(token uint64, c *queuepb.Cause) *queuepb.Command {
 		id = token
 		return &queuepb.Command{Body: &queuepb.Command_ChangeRole{
-			ChangeRole: &queuepb.ChangeRole{Token: id, Role: s.roleNamed(body.Role), Take: body.Take, Cause: c},
+			ChangeRole: &queuepb.ChangeRole{Token: id, Role: s.member.RoleNamed(body.Role), Take: body.Take, Cause: c},
 		}}
 	})
 	if errors.Is(err, queue.ErrNoPrinter) {
@@ -139,24 +141,24 @@ func (s *Server) changeRole(w *response, r *nethttp.Request) error {
 	}
 	for _, t := range s.node.Access().Tokens() {
 		if t.Id == id {
-			return w.json(nethttp.StatusOK, s.accessTokenOf(t))
+			return w.JSON(nethttp.StatusOK, s.accessTokenOf(t))
 		}
 	}
-	return fmt.Errorf("%w: access token %d was revoked at once", errNotShown, id)
+	return fmt.Errorf("%w: access token %d was revoked at once", call.ErrNotShown, id)
 }
 
 // proposeForToken commits a command about the token that the path names. It decodes the request into body, a struct that
 // contains cause.
-func (s *Server) proposeForToken(w *response, r *nethttp.Request, body any, cause *api.Cause, command func(id uint64, c *queuepb.Cause) *queuepb.Command) error {
-	id, err := parseNumber("the token's id", r.PathValue("token"), 1, maxNumber)
+func (s *Server) proposeForToken(w *call.Response, r *nethttp.Request, body any, cause *api.Cause, command func(id uint64, c *queuepb.Cause) *queuepb.Command) error {
+	id, err := call.ParseNumber("the token's id", r.PathValue("token"), 1, call.MaxNumber)
 	if err != nil {
 		return err
 	}
-	c, err := s.readCause(w, r, body, cause)
+	c, err := s.member.ReadCause(w, r, body, cause)
 	if err != nil {
 		return err
 	}
-	answer, err := s.propose(r.Context(), command(id, c), nil)
-	w.at = answer.Position
+	answer, err := s.member.Propose(r.Context(), command(id, c), nil)
+	w.At = answer.Position
 	return err
 }

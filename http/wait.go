@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/call"
 	"printq/node"
 	"printq/queue"
 )
@@ -23,18 +24,18 @@ func parseUntil(value string) (func(*node.JobStatus) bool, error) {
 	case "settled":
 		return settled, nil
 	}
-	return nil, invalid("until must be ended, or settled for a job that has ended or needs a person, got %q", value)
+	return nil, call.Invalid("until must be ended, or settled for a job that has ended or needs a person, got %q", value)
 }
 
 func (x jobWait) check() error {
 	if x.until != nil && x.longest == 0 {
-		return invalid("until needs wait, which says for how long: add wait=60s")
+		return call.Invalid("until needs wait, which says for how long: add wait=60s")
 	}
 	return nil
 }
 
 // waitUntil returns a job once it is in the state that is waited for, which by default is its end.
-func (s *Server) waitUntil(w *response, r *nethttp.Request, job *node.JobStatus, wait jobWait) (*node.JobStatus, error) {
+func (s *Server) waitUntil(w *call.Response, r *nethttp.Request, job *node.JobStatus, wait jobWait) (*node.JobStatus, error) {
 	if wait.until == nil {
 		wait.until = ended
 	}
@@ -46,7 +47,7 @@ func (s *Server) waitUntil(w *response, r *nethttp.Request, job *node.JobStatus,
 
 // waitJob is the long poll. It returns the job once an entry after index has changed it, and wait.until, if it is set, holds.
 // When the wait is over or the server stops, it returns the job as it is.
-func (s *Server) waitJob(w *response, r *nethttp.Request, id, index uint64, wait jobWait) (*node.JobStatus, error) {
+func (s *Server) waitJob(w *call.Response, r *nethttp.Request, id, index uint64, wait jobWait) (*node.JobStatus, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), wait.longest)
 	defer cancel()
 	defer context.AfterFunc(s.stopping, cancel)()
@@ -61,7 +62,7 @@ func (s *Server) waitJob(w *response, r *nethttp.Request, id, index uint64, wait
 		index = job.Changed
 	}
 	// Read the position before the job, so that the next poll from there misses no change.
-	w.at = s.node.Applied()
+	w.At = s.node.Applied()
 	return s.node.Job(id)
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/call"
 )
 
 const (
@@ -21,16 +22,16 @@ const (
 )
 
 // watch streams what a board of printers shows, as server-sent events.
-func (s *Server) watch(w *response, r *nethttp.Request) error {
-	if q := parseQuery(r); q.err != nil {
-		return q.err
+func (s *Server) watch(w *call.Response, r *nethttp.Request) error {
+	if q := call.ParseQuery(r); q.Err != nil {
+		return q.Err
 	}
-	if !w.beginStream(r, api.TypeSSE) {
+	if !w.BeginStream(r, api.TypeSSE) {
 		return nil
 	}
-	shown, sent := new(view), time.Time{}
+	shown, sent := new(snapshot), time.Time{}
 	for {
-		caller, err := s.callerNow(watchPath, r)
+		caller, err := s.member.CallerNow(watchPath, r)
 		if err != nil {
 			return err
 		}
@@ -43,14 +44,14 @@ func (s *Server) watch(w *response, r *nethttp.Request) error {
 			message = []byte(":\n\n")
 		}
 		if message != nil {
-			if err := w.push(message); err != nil {
+			if err := w.Push(message); err != nil {
 				return err
 			}
 			sent = time.Now()
 		}
 		shown = now
 		select {
-		case <-time.After(time.Until(time.Now().Truncate(watchEvery).Add(watchEvery))): // all streams at once, for one view
+		case <-time.After(time.Until(time.Now().Truncate(watchEvery).Add(watchEvery))): // all streams at once, for one snapshot
 		case <-s.stopping.Done():
 			return nil
 		case <-r.Context().Done():
@@ -59,8 +60,8 @@ func (s *Server) watch(w *response, r *nethttp.Request) error {
 	}
 }
 
-// since returns the message for a caller who has seen an earlier view, or nil if it would say nothing.
-func (v *view) since(old *view, c *access.Caller) []byte {
+// since returns the message for a caller who has seen an earlier snapshot, or nil if it would say nothing.
+func (v *snapshot) since(old *snapshot, c *access.Caller) []byte {
 	parts := [][]byte{
 		list("printers", changed(v.printers, old.printers, c)),
 		list("jobs", changed(v.jobs, old.jobs, c)),

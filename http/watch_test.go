@@ -139,7 +139,7 @@ func BenchmarkWatch(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		before := &view{taken: now.taken, printers: now.printers, cluster: now.cluster}
+		before := &snapshot{taken: now.taken, printers: now.printers, cluster: now.cluster}
 		for range 50 {
 			now.since(before, caller)
 		}

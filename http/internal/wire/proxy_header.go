@@ -1,4 +1,4 @@
-package http
+package wire
 
 import (
 	"bytes"
@@ -13,9 +13,9 @@ func isProxyHeader(first []byte) bool {
 }
 
 // warnOfProxy logs at most once a minute, since health checks repeat the mistake every second.
-func (l *listener) warnOfProxy(from net.Addr) {
+func (l *Listener) warnOfProxy(from net.Addr) {
 	now, last := time.Now(), l.warned.Load()
 	if now.Sub(time.Unix(0, last)) > time.Minute && l.warned.CompareAndSwap(last, now.UnixNano()) {
-		l.logger.Warn("refused a connection that begins with a PROXY protocol header: name the load balancer with --proxy", "from", from, "on", l.Addr())
+		l.Logger.Warn("refused a connection that begins with a PROXY protocol header: name the load balancer with --proxy", "from", from, "on", l.Addr())
 	}
 }

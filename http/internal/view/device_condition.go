@@ -1,4 +1,4 @@
-package http
+package view
 
 import (
 	"strings"
@@ -24,8 +24,8 @@ func deviceConditionOf(c *queue.Condition) *api.Condition {
 	return condition
 }
 
-// checked returns api.WatchedPrinter.Checked. A tray has no state other than that it could be opened.
-func checked(devices []*queue.Device) (most string) {
+// Checked returns api.WatchedPrinter.Checked. A tray has no state other than that it could be opened.
+func Checked(devices []*queue.Device) (most string) {
 	for _, d := range devices {
 		switch source := d.Condition.GetSource(); {
 		case queue.Blocking(d.Reason):

@@ -1,4 +1,4 @@
-package http
+package wire
 
 import (
 	"bufio"
@@ -69,17 +69,16 @@ func TestWhenSeen(t *testing.T) {
 			n := 0
 			server := &nethttp.Server{
 				Handler: nethttp.HandlerFunc(func(rw nethttp.ResponseWriter, r *nethttp.Request) {
-					c, _ := r.Context().Value(connKey{}).(*conn)
 					n++
 					if n == 1 {
-						(&response{conn: c}).WhenSeen(func() { read <- n })
+						From(r.Context()).WhenSeen(func() { read <- n })
 					}
 					if name == "closed before the response" {
 						<-respond
 					}
 					fmt.Fprint(rw, "answer")
 				}),
-				ConnContext: withConn,
+				ConnContext: WithConn,
 				ConnState: func(c net.Conn, state nethttp.ConnState) {
 					connOf(c).setState(state)
 					if state == nethttp.StateClosed {
@@ -92,7 +91,7 @@ func TestWhenSeen(t *testing.T) {
 				t.Fatal(err)
 			}
 			served := make(chan struct{})
-			go func() { defer close(served); server.Serve(&listener{Listener: l, limiter: admission.NewLimiter(0)}) }()
+			go func() { defer close(served); server.Serve(&Listener{Listener: l, Limiter: admission.NewLimiter(0)}) }()
 			defer func() { server.Close(); <-served }()
 			conn, err := net.Dial("tcp", l.Addr().String())
 			if err != nil {

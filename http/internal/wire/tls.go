@@ -1,4 +1,4 @@
-package http
+package wire
 
 import (
 	"bytes"
@@ -11,10 +11,10 @@ import (
 // A mixedConn is a connection whose client decides whether to use TLS, so that one port serves http, https, ipp and ipps.
 // The client's first byte tells: no HTTP request begins like a handshake.
 //
-// net/http takes it for a connection without TLS. Server.serveHTTP gives the requests their TLS state.
+// net/http takes it for a connection without TLS. Package http gives the requests their TLS state.
 type mixedConn struct {
-	*conn
-	listener *listener
+	*Conn
+	listener *Listener
 	begun    bool                     // the first bytes have arrived; only Read uses it
 	secure   atomic.Pointer[tls.Conn] // nil: the client has not begun a handshake
 }
@@ -27,7 +27,7 @@ func (c *mixedConn) Read(p []byte) (int, error) {
 	if secure := c.secure.Load(); secure != nil {
 		return secure.Read(p)
 	}
-	n, err := c.conn.Read(p)
+	n, err := c.Conn.Read(p)
 	if c.begun || n == 0 {
 		return n, err
 	}
@@ -39,7 +39,7 @@ func (c *mixedConn) Read(p []byte) (int, error) {
 		}
 		return c.Read(p)
 	case asksForTLS(p[:n]):
-		if _, err := c.conn.Write([]byte(switching)); err != nil {
+		if _, err := c.Conn.Write([]byte(switching)); err != nil {
 			return 0, err
 		}
 		return n, c.handshake(nil) // the request itself is answered with TLS
@@ -62,17 +62,17 @@ func asksForTLS(first []byte) bool {
 
 // handshake begins TLS with a client whose first bytes have already been read.
 func (c *mixedConn) handshake(first []byte) error {
-	c.conn.mu.Lock()
-	c.conn.encrypted = true
-	c.conn.mu.Unlock()
-	secure := tls.Server(&replayConn{c.conn, first}, c.listener.tls)
+	c.Conn.mu.Lock()
+	c.Conn.encrypted = true
+	c.Conn.mu.Unlock()
+	secure := tls.Server(&replayConn{c.Conn, first}, c.listener.TLS)
 	c.secure.Store(secure)
 	if err := secure.Handshake(); err != nil {
-		c.listener.logger.Debug("a TLS handshake failed", "client", c.RemoteAddr(), "error", err)
+		c.listener.Logger.Debug("a TLS handshake failed", "client", c.RemoteAddr(), "error", err)
 		return io.EOF // net/http has nobody to answer
 	}
 	state := secure.ConnectionState()
-	c.conn.tls = &state
+	c.Conn.tls = &state
 	return nil
 }
 
@@ -86,7 +86,7 @@ func (c *mixedConn) Close() error { return c.current().Close() }
 func (c *mixedConn) CloseWrite() error { return c.current().CloseWrite() }
 
 // NetConn returns the connection below TLS.
-func (c *mixedConn) NetConn() net.Conn { return c.conn }
+func (c *mixedConn) NetConn() net.Conn { return c.Conn }
 
 func (c *mixedConn) current() interface {
 	net.Conn
@@ -95,19 +95,19 @@ func (c *mixedConn) current() interface {
 	if secure := c.secure.Load(); secure != nil {
 		return secure
 	}
-	return c.conn
+	return c.Conn
 }
 
 // A replayConn begins with bytes that were already read.
 type replayConn struct {
-	*conn
+	*Conn
 	first []byte
 }
 
 // Read implements net.Conn.
 func (c *replayConn) Read(p []byte) (int, error) {
 	if len(c.first) == 0 {
-		return c.conn.Read(p)
+		return c.Conn.Read(p)
 	}
 	n := copy(p, c.first)
 	c.first = c.first[n:]

@@ -1,4 +1,4 @@
-package http
+package call
 
 import (
 	"context"
@@ -22,8 +22,8 @@ func withPreferredWait(ctx context.Context, r *nethttp.Request) context.Context 
 	return ctx
 }
 
-// withTimeout limits how long a request waits for the cluster: to limit, or to what the client prefers if that is less.
-func withTimeout(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+// WithTimeout limits how long a request waits for the cluster: to limit, or to what the client prefers if that is less.
+func WithTimeout(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	if preferred, ok := ctx.Value(preferredKey{}).(time.Duration); ok {
 		limit = min(limit, preferred)
 	}

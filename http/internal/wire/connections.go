@@ -1,4 +1,4 @@
-package http
+package wire
 
 import (
 	"net"
@@ -7,35 +7,37 @@ import (
 	"time"
 )
 
-// connections tracks the open connections of a listener. http.Server.Shutdown waits 5 s for each connection that has
+// Connections tracks the open connections of a listener. http.Server.Shutdown waits 5 s for each connection that has
 // not sent anything, and browsers open such connections in advance, so shutdown closes them itself.
-type connections struct {
+type Connections struct {
 	mu     sync.Mutex        // guards the fields below
 	unused map[net.Conn]bool // the open connections; true: nothing has been received yet
 	closed *sync.Cond        // a connection was closed
 }
 
-func newConnections() *connections {
-	c := &connections{unused: make(map[net.Conn]bool)}
+func NewConnections() *Connections {
+	c := &Connections{unused: make(map[net.Conn]bool)}
 	c.closed = sync.NewCond(&c.mu)
 	return c
 }
 
-// setState is called by http.Server.ConnState.
-func (c *connections) setState(conn net.Conn, state nethttp.ConnState) {
+// SetState is called by http.Server.ConnState.
+func (c *Connections) SetState(accepted net.Conn, state nethttp.ConnState) {
+	conn := connOf(accepted)
+	conn.setState(state)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch state {
 	case nethttp.StateNew, nethttp.StateActive:
-		c.unused[conn] = state == nethttp.StateNew
+		c.unused[conn.Conn] = state == nethttp.StateNew
 	case nethttp.StateClosed, nethttp.StateHijacked:
-		delete(c.unused, conn)
+		delete(c.unused, conn.Conn)
 		c.closed.Broadcast()
 	}
 }
 
-// wait returns when all connections are closed or the timeout has passed.
-func (c *connections) wait(timeout time.Duration) {
+// Wait returns when all connections are closed or the timeout has passed.
+func (c *Connections) Wait(timeout time.Duration) {
 	expired := false
 	timer := time.AfterFunc(timeout, func() {
 		c.mu.Lock()
@@ -51,7 +53,7 @@ func (c *connections) wait(timeout time.Duration) {
 	}
 }
 
-func (c *connections) closeUnused() {
+func (c *Connections) CloseUnused() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for conn, unused := range c.unused {

@@ -1,4 +1,4 @@
-package http
+package call
 
 import (
 	"fmt"
@@ -13,15 +13,6 @@ import (
 // timeLayout is RFC 3339 with milliseconds, as JavaScript writes it.
 const timeLayout = "2006-01-02T15:04:05.000Z07:00"
 
-// now returns the time by which clients set their deadlines. The log's time never goes back, so it can be ahead of this
-// member's clock.
-func (s *Server) now() time.Time {
-	if n, ok := s.options.Node.(interface{ Time() time.Time }); ok {
-		return n.Time()
-	}
-	return time.Now()
-}
-
 // deadlineOf returns when the client gives up a request that changes something; zero: never.
 func deadlineOf(r *nethttp.Request) (time.Time, error) {
 	text := r.Header.Get(api.HeaderDeadline)
@@ -30,13 +21,13 @@ func deadlineOf(r *nethttp.Request) (time.Time, error) {
 	}
 	t, err := time.Parse(time.RFC3339, text)
 	if err != nil || t.Before(time.Unix(0, 1)) || t.Year() > 2261 {
-		return time.Time{}, invalid("%s must be a time from 1970 to 2261, such as 2030-01-31T08:15:00Z, got %.100q", api.HeaderDeadline, text)
+		return time.Time{}, Invalid("%s must be a time from 1970 to 2261, such as 2030-01-31T08:15:00Z, got %.100q", api.HeaderDeadline, text)
 	}
 	return t, nil
 }
 
-// checkDeadline is for changes that do not go through the log. The queue checks the deadlines of all others.
-func checkDeadline(r *nethttp.Request) error {
+// CheckDeadline is for changes that do not go through the log. The queue checks the deadlines of all others.
+func CheckDeadline(r *nethttp.Request) error {
 	if c := access.From(r.Context()); c.IsLate() {
 		return fmt.Errorf("%w: it was %s, and nothing was done", queue.ErrLate, c.Deadline.UTC().Format(timeLayout))
 	}

@@ -1,4 +1,4 @@
-package http
+package wire
 
 import (
 	"net"

@@ -1,6 +1,7 @@
-package http
+package wire
 
 import (
+	"crypto/tls"
 	"io"
 	"log/slog"
 	"net"
@@ -20,7 +21,7 @@ func TestStrayProxyHeaderIsLoggedOnce(t *testing.T) {
 		}
 		defer inner.Close()
 		var logged strings.Builder
-		l := &listener{Listener: inner, limiter: admission.NewLimiter(0), tls: newTLS(t), logger: slog.New(slog.NewTextHandler(&logged, nil))}
+		l := &Listener{Listener: inner, Limiter: admission.NewLimiter(0), TLS: new(tls.Config), Logger: slog.New(slog.NewTextHandler(&logged, nil))}
 		for range 3 {
 			client, err := net.Dial("tcp", inner.Addr().String())
 			if err != nil {

@@ -1,4 +1,4 @@
-package http
+package call
 
 import nethttp "net/http"
 
@@ -15,8 +15,8 @@ func challenges(r *nethttp.Request) []string {
 	return []string{bearer, `Basic realm="printq", charset="UTF-8"`}
 }
 
-// askForTLS sets the headers of the status 426 (RFC 2817 §4.2).
-func askForTLS(h nethttp.Header) {
+// AskForTLS sets the headers of the status 426 (RFC 2817 §4.2).
+func AskForTLS(h nethttp.Header) {
 	h.Set("Upgrade", "TLS/1.2, HTTP/1.1")
 	h.Set("Connection", "Upgrade, close")
 }

@@ -1,4 +1,4 @@
-package http
+package call
 
 import (
 	"crypto/sha256"
@@ -24,8 +24,8 @@ func identifyRequest(r *nethttp.Request, body []byte) {
 
 // noteRepeat adds to the error of a request that it was carried out before. Often that is the very reason for the error: the
 // printer that was to be added exists now.
-func (s *Server) noteRepeat(c *access.Caller, err error) error {
-	if err == nil || c.Request == nil || !s.node.Access().CarriedOut(c.Request) || problemOf(err, true).Outcome == api.OutcomeDone {
+func (m *Member) noteRepeat(c *access.Caller, err error) error {
+	if err == nil || c.Request == nil || !m.Node.Access().CarriedOut(c.Request) || ProblemOf(err, true).Outcome == api.OutcomeDone {
 		return err
 	}
 	return fmt.Errorf("%w; %w", err, errDoneBefore)

@@ -1,4 +1,4 @@
-package http
+package view
 
 import (
 	"maps"
@@ -12,7 +12,7 @@ import (
 func TestJobReportsMootOptions(t *testing.T) {
 	j := &queue.Job{Options: ticket.Options{ticket.NumberUp: "2"}.List(), Moot: ticket.Options{ticket.Resolution: "300dpi"}.List()}
 	want := map[string]string{ticket.NumberUp: "2", ticket.Resolution: "300dpi"}
-	if got := jobOf(&node.JobStatus{Job: j}).Options; !maps.Equal(got, want) {
+	if got := JobOf(&node.JobStatus{Job: j}).Options; !maps.Equal(got, want) {
 		t.Errorf("the options are %v, want %v", got, want)
 	}
 }

@@ -1,4 +1,4 @@
-package http
+package call
 
 import (
 	"fmt"
@@ -10,16 +10,26 @@ import (
 	"printq/node"
 )
 
-// A limit bounds the number of requests that this member works on at the same time, in total and for each caller.
+// A Limit bounds the number of requests that this member works on at the same time, in total and for each caller.
 // Requests that wait for their clients do not count, so that slow clients take nothing from fast ones.
-type limit struct {
+type Limit struct {
 	atomic.Int64
 	max     int64
 	callers *admission.Callers
 }
 
-func (l *limit) set(max int) {
-	l.max, l.callers = int64(max), admission.NewCallers((max+1)/2)
+// NewLimit returns a limit of max requests, of which one caller may have half.
+func NewLimit(max int) *Limit {
+	return &Limit{max: int64(max), callers: admission.NewCallers((max + 1) / 2)}
+}
+
+// Hold takes a place for r until release is called. Unlike the request's own place, it is kept while the body arrives.
+func (l *Limit) Hold(r *nethttp.Request) (release func(), err error) {
+	p := &place{limit: l, caller: callerOf(r)}
+	if err := p.admit(); err != nil {
+		return nil, err
+	}
+	return p.leave, nil
 }
 
 // callerOf returns whom a request counts for.
@@ -27,7 +37,7 @@ func callerOf(r *nethttp.Request) string { return admission.AddressOf(r.RemoteAd
 
 // A place is what a request takes up of the limits.
 type place struct {
-	limit  *limit // nil: none, or the request was refused
+	limit  *Limit // nil: none, or the request was refused
 	caller string
 	guest  *admission.Guest // its connection
 }
@@ -54,7 +64,7 @@ func (p *place) admit() error {
 	}
 	if p.limit.Add(1) > p.limit.max {
 		p.leave()
-		return errBusy
+		return ErrBusy
 	}
 	return nil
 }

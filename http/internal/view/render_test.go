@@ -1,4 +1,4 @@
-package http
+package view
 
 import (
 	"fmt"
@@ -15,7 +15,7 @@ func TestDeviceOrder(t *testing.T) {
 		Devices: []*queue.Device{{Id: 1, Uri: "tray:/gone"}, {Id: 2, Uri: "tray:/a"}, {Id: 3, Uri: "tray:/b"}},
 	}
 	var uris []string
-	for _, d := range printerOf(s).Status {
+	for _, d := range PrinterOf(s).Status {
 		uris = append(uris, d.URI)
 	}
 	if got := fmt.Sprint(uris); got != "[tray:/b tray:/a tray:/gone]" {
@@ -27,7 +27,7 @@ func TestDeviceOrder(t *testing.T) {
 func TestWarningsDoNotStopAPrinter(t *testing.T) {
 	for reason, want := range map[string]string{"": "idle", "none": "idle", "toner-low-warning": "idle", "media-empty": "stopped"} {
 		s := &node.PrinterStatus{Printer: &queue.Printer{}, Devices: []*queue.Device{{Id: 1, Uri: "tray:/a", Reason: reason}}}
-		if got := printerOf(s).State; got != want {
+		if got := PrinterOf(s).State; got != want {
 			t.Errorf("%q: got %s, want %s", reason, got, want)
 		}
 	}

@@ -1,4 +1,6 @@
-package http
+// Package wire accepts the connections of an HTTP server. It serves TLS and plain HTTP on one port, finds out whether a client
+// has read its responses, and tracks the open connections for shutdown.
+package wire
 
 import (
 	"context"
@@ -16,11 +18,11 @@ import (
 	"printq/http/admission"
 )
 
-// A conn is a client's connection that finds out whether the client has read the responses written to it. There are two
+// A Conn is a client's connection that finds out whether the client has read the responses written to it. There are two
 // proofs: another request that arrives after the response, and an orderly close once everything written is
 // acknowledged. (A client that closes with unread data sends a reset.) A connection that breaks or times out proves
 // nothing.
-type conn struct {
+type Conn struct {
 	net.Conn
 	// With TLS, received bytes may belong to a request or to the alert that announces the close.
 	encrypted bool
@@ -42,46 +44,59 @@ type conn struct {
 	onRead []func()
 }
 
-// A listener accepts connections as conns.
-type listener struct {
+// A Listener accepts connections as conns.
+type Listener struct {
 	net.Listener
-	limiter *admission.Limiter
-	tls     *tls.Config // nil: TLS is not served
-	logger  *slog.Logger
+	Limiter *admission.Limiter
+	TLS     *tls.Config // nil: TLS is not served
+	Logger  *slog.Logger
 	warned  atomic.Int64 // when last of a PROXY header, in Unix nanoseconds
 }
 
 // Accept implements net.Listener.
-func (l *listener) Accept() (net.Conn, error) {
+func (l *Listener) Accept() (net.Conn, error) {
 	for {
 		c, err := l.Listener.Accept()
 		if err != nil {
 			return nil, err
 		}
-		guest := l.limiter.Admit(c)
+		guest := l.Limiter.Admit(c)
 		if guest == nil {
 			_ = c.Close()
 			continue
 		}
-		plain := &conn{Conn: c, guest: guest}
-		if l.tls == nil {
+		plain := &Conn{Conn: c, guest: guest}
+		if l.TLS == nil {
 			return plain, nil
 		}
-		return &mixedConn{conn: plain, listener: l}, nil
+		return &mixedConn{Conn: plain, listener: l}, nil
 	}
 }
 
-func (c *conn) guestOf() *admission.Guest {
+// Guest returns the connection as its listener's limiter knows it. c may be nil.
+func (c *Conn) Guest() *admission.Guest {
 	if c == nil {
 		return nil
 	}
 	return c.guest
 }
 
+// TLS returns the state of the connection, or nil if the client does not use TLS.
+func (c *Conn) TLS() *tls.ConnectionState { return c.tls }
+
+// Values returns the values that the requests of this connection share.
+func (c *Conn) Values() *sync.Map { return &c.values }
+
 type connKey struct{}
 
-// withConn makes the connection available in the contexts of its requests.
-func withConn(ctx context.Context, c net.Conn) context.Context {
+// From returns the connection of a request's context, or nil if it did not come from a Listener.
+func From(ctx context.Context) *Conn {
+	c, _ := ctx.Value(connKey{}).(*Conn)
+	return c
+}
+
+// WithConn makes the connection available in the contexts of its requests.
+func WithConn(ctx context.Context, c net.Conn) context.Context {
 	if c := connOf(c); c != nil {
 		return context.WithValue(ctx, connKey{}, c)
 	}
@@ -89,16 +104,16 @@ func withConn(ctx context.Context, c net.Conn) context.Context {
 }
 
 // connOf returns the conn that c is or, with TLS, wraps. It returns nil if there is none.
-func connOf(c net.Conn) *conn {
+func connOf(c net.Conn) *Conn {
 	if wrapper, ok := c.(interface{ NetConn() net.Conn }); ok {
 		c = wrapper.NetConn()
 	}
-	found, _ := c.(*conn)
+	found, _ := c.(*Conn)
 	return found
 }
 
 // setState is called by http.Server.ConnState. A connection becomes idle once its response is written.
-func (c *conn) setState(state nethttp.ConnState) {
+func (c *Conn) setState(state nethttp.ConnState) {
 	c.mu.Lock()
 	c.idle = state == nethttp.StateIdle
 	if c.idle {
@@ -117,15 +132,15 @@ func call(callbacks []func()) {
 
 // takeIfRead returns and removes the callbacks if the client is known to have read all responses. newRequest says that
 // it has just sent another request. The caller holds the mutex.
-func (c *conn) takeIfRead(newRequest bool) (callbacks []func()) {
+func (c *Conn) takeIfRead(newRequest bool) (callbacks []func()) {
 	if c.idle && !c.broken && (newRequest || c.eof && len(c.onRead) > 0 && acknowledged(c.Conn)) {
 		callbacks, c.onRead = c.onRead, nil
 	}
 	return callbacks
 }
 
-// nextRequest is called when a request has been received. With TLS, only this proves that earlier responses were read.
-func (c *conn) nextRequest() {
+// NextRequest is called when a request has been received. With TLS, only this proves that earlier responses were read.
+func (c *Conn) NextRequest() {
 	if c == nil || !c.encrypted {
 		return
 	}
@@ -137,7 +152,7 @@ func (c *conn) nextRequest() {
 }
 
 // Write implements net.Conn.
-func (c *conn) Write(p []byte) (int, error) {
+func (c *Conn) Write(p []byte) (int, error) {
 	c.mu.Lock()
 	// What TLS writes between two requests is the reply to the client's closing alert. Wait for the client's close
 	// first: data sent after it would never be acknowledged.
@@ -158,14 +173,14 @@ const (
 )
 
 // awaitClose reads until the client closes its side, which would otherwise go unnoticed.
-func (c *conn) awaitClose() {
+func (c *Conn) awaitClose() {
 	if c.SetReadDeadline(time.Now().Add(closeTimeout)) == nil {
 		_, _ = io.Copy(io.Discard, io.LimitReader(c, maxTrailing))
 	}
 }
 
 // Read implements net.Conn.
-func (c *conn) Read(p []byte) (int, error) {
+func (c *Conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	c.mu.Lock()
 	switch {
@@ -184,7 +199,7 @@ func (c *conn) Read(p []byte) (int, error) {
 
 // CloseWrite closes the sending side. net/http calls it before it closes a connection whose request it did not read
 // completely.
-func (c *conn) CloseWrite() error {
+func (c *Conn) CloseWrite() error {
 	if tcp, ok := c.Conn.(interface{ CloseWrite() error }); ok {
 		return tcp.CloseWrite()
 	}
@@ -192,7 +207,7 @@ func (c *conn) CloseWrite() error {
 }
 
 // Close implements net.Conn. After the last response of a connection, it gives the client a moment to close its side.
-func (c *conn) Close() error {
+func (c *Conn) Close() error {
 	c.mu.Lock()
 	last := !c.idle && !c.broken && c.onRead != nil
 	c.idle = c.idle || last
@@ -204,4 +219,13 @@ func (c *conn) Close() error {
 	}
 	defer c.guest.Leave()
 	return c.Conn.Close()
+}
+
+// WhenSeen arranges for f to be called once the client is known to have read all responses, including the one in progress.
+func (c *Conn) WhenSeen(f func()) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.broken {
+		c.onRead = append(c.onRead, f)
+	}
 }

@@ -1,4 +1,4 @@
-package http
+package call
 
 import (
 	"encoding/json"
@@ -8,13 +8,13 @@ import (
 
 // The limits of a JSON body, beside its size. A value of three bytes can take hundreds in memory.
 const (
-	maxValues   = 4096   // in all lists and objects of a body, unless its route needs more
-	maxElements = 50_000 // in any one of them
+	MaxValues   = 4096   // in all lists and objects of a body, unless its route needs more
+	MaxElements = 50_000 // in any one of them
 	maxNesting  = 16
 )
 
-// decodeJSON reads a body that is one JSON value, with at most limit values in it, into v. All routes decode their bodies with it.
-func decodeJSON(body io.Reader, limit int, v any) error {
+// DecodeJSON reads a body that is one JSON value, with at most limit values in it, into v. All routes decode their bodies with it.
+func DecodeJSON(body io.Reader, limit int, v any) error {
 	// The decoder reads the whole value before it fills v, so nothing is built of a body that the counter refuses.
 	counter := &valueCounter{r: body, limit: limit}
 	d := json.NewDecoder(counter)
@@ -29,7 +29,7 @@ func decodeJSON(body io.Reader, limit int, v any) error {
 		return counter.err
 	}
 	if err != nil {
-		return invalid("the body is not the JSON that this request needs: %v: see /openapi.json", err)
+		return Invalid("the body is not the JSON that this request needs: %v: see /openapi.json", err)
 	}
 	return nil
 }
@@ -74,8 +74,8 @@ func (c *valueCounter) count(b byte) error {
 	}
 	if c.between && last >= 0 {
 		c.values++
-		if c.open[last]++; c.open[last] > maxElements {
-			return invalid("a list or object in the body may have at most %d elements", maxElements)
+		if c.open[last]++; c.open[last] > MaxElements {
+			return Invalid("a list or object in the body may have at most %d elements", MaxElements)
 		}
 	}
 	opens := b == '[' || b == '{'
@@ -84,9 +84,9 @@ func (c *valueCounter) count(b byte) error {
 	}
 	switch {
 	case c.values > c.limit:
-		return invalid("the body may have at most %d values", c.limit)
+		return Invalid("the body may have at most %d values", c.limit)
 	case len(c.open) > maxNesting:
-		return invalid("the body may nest lists and objects at most %d deep", maxNesting)
+		return Invalid("the body may nest lists and objects at most %d deep", maxNesting)
 	}
 	return nil
 }

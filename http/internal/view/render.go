@@ -1,4 +1,5 @@
-package http
+// Package view converts the records of packages node and queue to the types of package api. It never calls the node.
+package view
 
 import (
 	"cmp"
@@ -14,24 +15,24 @@ import (
 	"printq/queue/queuepb"
 )
 
-// visible returns a job as the caller may see it.
-func visible(r *nethttp.Request, s *node.JobStatus) api.Job {
+// Visible returns a job as the caller may see it.
+func Visible(r *nethttp.Request, s *node.JobStatus) api.Job {
 	access.From(r.Context()).Hide(s.Job)
-	return jobOf(s)
+	return JobOf(s)
 }
 
-// jobOf returns a whole job, as only its submitter may see it.
-func jobOf(s *node.JobStatus) api.Job {
+// JobOf returns a whole job, as only its submitter may see it.
+func JobOf(s *node.JobStatus) api.Job {
 	j := s.Job
 	job := api.Job{
 		ID: j.Id, Printer: j.Printer, State: queue.JobState(j.State).String(), Reason: j.Reason, Waits: s.Waits, Failure: queue.FailureOf(j),
-		Name: j.Name, User: userOf(j), Owner: j.Owner, OwnerName: j.OwnerName, Format: j.Format, Bytes: j.Bytes, SHA256: hex.EncodeToString(j.Sha256),
+		Name: j.Name, User: UserOf(j), Owner: j.Owner, OwnerName: j.OwnerName, Format: j.Format, Bytes: j.Bytes, SHA256: hex.EncodeToString(j.Sha256),
 		Pages: j.Pages, Units: j.Units, Printed: j.Printed, Copies: j.Copies, Priority: j.Priority, Of: j.Of, DuplicateOf: j.DuplicateOf,
 		Submitted: api.Submitted{
-			Index: j.Submitted.GetIndex(), Term: j.Submitted.GetTerm(), Time: timeOf(j.Submitted.GetTime()),
+			Index: j.Submitted.GetIndex(), Term: j.Submitted.GetTerm(), Time: TimeOf(j.Submitted.GetTime()),
 		},
 		Attempts: make([]api.Attempt, len(j.Attempts)),
-		PerSheet: perSheet(j), Reordered: queue.SheetsOf(j).Reordered(), Stopping: stoppingOf(j.Stopping), MoveTo: j.MoveTo, DocumentGone: j.DocumentGone, Changed: j.Changed,
+		PerSheet: PerSheet(j), Reordered: queue.SheetsOf(j).Reordered(), Stopping: stoppingOf(j.Stopping), MoveTo: j.MoveTo, DocumentGone: j.DocumentGone, Changed: j.Changed,
 		Start: j.Start, Reserved: j.Reserved, WaitsFor: j.WaitsFor, Inside: j.Inside, MoreInside: j.MoreInside, PrintsAt: j.PrintsAt,
 		Parts: j.Parts, PartOf: j.PartOf,
 		NeedsPerson: string(s.Need),
@@ -40,16 +41,16 @@ func jobOf(s *node.JobStatus) api.Job {
 		job.TTL = time.Duration(j.Ttl).String()
 	}
 	if job.ReleaseBy = queue.Expires(j); j.Released > 0 && j.ReleaseBy == 0 {
-		job.Released = timeOf(j.Released)
+		job.Released = TimeOf(j.Released)
 	}
 	if j.HoldUntil != 0 {
-		job.HoldUntil = timeOf(j.HoldUntil)
+		job.HoldUntil = TimeOf(j.HoldUntil)
 	}
 	if j.Began > 0 {
-		job.Began = timeOf(j.Began)
+		job.Began = TimeOf(j.Began)
 	}
 	if j.Ended > 0 {
-		job.Ended = timeOf(j.Ended)
+		job.Ended = TimeOf(j.Ended)
 	}
 	if d := j.InDoubt; d != nil {
 		job.InDoubt = &api.Doubt{
@@ -77,8 +78,8 @@ func jobOf(s *node.JobStatus) api.Job {
 	return job
 }
 
-// perSheet returns how many pages are on each sheet, or 0 if the job's units are not sheets.
-func perSheet(j *queue.Job) uint32 {
+// PerSheet returns how many pages are on each sheet, or 0 if the job's units are not sheets.
+func PerSheet(j *queue.Job) uint32 {
 	if !j.Planned {
 		return 0
 	}
@@ -86,8 +87,8 @@ func perSheet(j *queue.Job) uint32 {
 	return uint32(s.PerSide * s.Sides)
 }
 
-// userOf returns for whom a job was submitted.
-func userOf(j *queue.Job) string { return cmp.Or(j.User, j.OwnerName, j.Owner) }
+// UserOf returns for whom a job was submitted.
+func UserOf(j *queue.Job) string { return cmp.Or(j.User, j.OwnerName, j.Owner) }
 
 func stoppingOf(n uint32) string {
 	switch n {
@@ -101,21 +102,21 @@ func stoppingOf(n uint32) string {
 	return ""
 }
 
-func timeOf(unixNano int64) time.Time { return time.Unix(0, unixNano).UTC() }
+func TimeOf(unixNano int64) time.Time { return time.Unix(0, unixNano).UTC() }
 
 func tokenOf(t *queuepb.Token) [2]uint64 { return [2]uint64{t.GetTerm(), t.GetIndex()} }
 
-func printerOf(s *node.PrinterStatus) api.Printer {
+func PrinterOf(s *node.PrinterStatus) api.Printer {
 	p := api.Printer{
 		Name: s.Name, Devices: append([]string{}, s.Settings.Devices...), InDoubt: s.Settings.InDoubt, Pool: s.Settings.Pool,
 		TTL: s.Settings.TTL.String(), Keep: s.Settings.Keep.String(), Retention: s.Settings.Retention.String(),
 		Durability: cmp.Or(string(s.Settings.Durability), "majority"),
 		Offers:     s.Settings.Offers, Defaults: s.Settings.Defaults, Paused: s.Paused, Accepting: !s.Rejecting, Default: s.Default,
-		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: stateOf(s), Reason: s.Reason,
-		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: needsOf(s),
+		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: StateOf(s), Reason: s.Reason,
+		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: NeedsOf(s),
 		Status: make([]api.Device, len(s.OwnDevices())), Created: s.Created, Changed: s.Changed,
 		Networks: s.Networks, PlainNetworks: s.PlainNetworks,
-		Route: routeOf(s), ETag: etagOf(s.Printer), HoldForRelease: optionalDuration(s.Settings.HoldForRelease),
+		Route: RouteOf(s), ETag: etagOf(s.Printer), HoldForRelease: OptionalDuration(s.Settings.HoldForRelease),
 	}
 	if len(p.Devices) > 0 {
 		p.Device = p.Devices[0]
@@ -134,15 +135,15 @@ func printerOf(s *node.PrinterStatus) api.Printer {
 	return p
 }
 
-func needsOf(s *node.PrinterStatus) (needs []api.Need) {
+func NeedsOf(s *node.PrinterStatus) (needs []api.Need) {
 	for _, a := range s.Alarms {
 		needs = append(needs, api.Need{Cause: string(a.Need), Jobs: a.Jobs, Job: a.Job, Why: a.Why})
 	}
 	return needs
 }
 
-// stateOf returns the printer-state of IPP (RFC 8011 §5.4.11). A printer is stopped if it would not print a new job.
-func stateOf(s *node.PrinterStatus) string {
+// StateOf returns the printer-state of IPP (RFC 8011 §5.4.11). A printer is stopped if it would not print a new job.
+func StateOf(s *node.PrinterStatus) string {
 	working := 0
 	for _, d := range s.Devices {
 		if d.Reason == queue.HistoryLost {
@@ -190,7 +191,7 @@ var promises = map[queue.Class]string{
 		"it can be several pages. Nothing else is lost or printed twice.",
 }
 
-func clusterOf(s node.ClusterStatus, version string) api.Cluster {
+func ClusterOf(s node.ClusterStatus, version string) api.Cluster {
 	c := api.Cluster{
 		Cluster: s.Cluster, ID: s.ID, Leader: s.Leader, Term: s.Term, Applied: s.Applied, Commit: s.Commit,
 		Version: s.Version, VersionHeld: s.VersionHeld, Software: version, Members: make([]api.Member, len(s.Members)),
@@ -215,7 +216,7 @@ func clusterOf(s node.ClusterStatus, version string) api.Cluster {
 	return c
 }
 
-func routeOf(s *node.PrinterStatus) api.Route {
+func RouteOf(s *node.PrinterStatus) api.Route {
 	r := api.Route{
 		AliasOf: s.Settings.AliasOf, RedirectTo: s.RedirectTo, PrintsAt: s.Route.At, PrintsAtLocation: s.Route.Location,
 		Aliases: s.Route.Aliases, RedirectedFrom: s.Route.RedirectedFrom, OnlyHolds: s.Route.OnlyHolds, ToAdopt: s.Route.ToAdopt,
@@ -226,8 +227,8 @@ func routeOf(s *node.PrinterStatus) api.Route {
 	return r
 }
 
-// optionalDuration returns a duration as text, or nothing for 0.
-func optionalDuration(d time.Duration) string {
+// OptionalDuration returns a duration as text, or nothing for 0.
+func OptionalDuration(d time.Duration) string {
 	if d == 0 {
 		return ""
 	}
