@@ -18,7 +18,7 @@ func (oldCluster) Cluster() node.ClusterStatus { return node.ClusterStatus{Versi
 
 func TestActionsBeforeTheirVersion(t *testing.T) {
 	n := nodetest.New("p")
-	submit(t, n, "p")
+	submitJob(t, n, "p")
 	n.Start("p")
 	n.End("p", &queuepb.Done{Stopped: true, Unclear: true, Failure: "media-jam"})
 	s := newServer(t, oldCluster{n})
@@ -34,7 +34,7 @@ func TestActionsBeforeTheirVersion(t *testing.T) {
 
 func TestActionsHonourTheirKey(t *testing.T) {
 	n := nodetest.New("p", "q")
-	submit(t, n, "p")
+	submitJob(t, n, "p")
 	for _, c := range [][2]string{
 		{"jobs/1/hold"},
 		{"jobs/1/release"},

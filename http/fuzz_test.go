@@ -18,7 +18,7 @@ func checkAnyRequest(t *testing.T, method, path, query, body, header, value stri
 	r.URL, r.Host = u, "localhost"
 	r.Header.Set(header, value)
 	n := nodetest.New("p")
-	submit(t, n, "p")
+	submitJob(t, n, "p")
 	w := httptest.NewRecorder()
 	newServer(t, n).Handler().ServeHTTP(w, r)
 	if w.Code >= 500 || w.Code < 200 {

@@ -17,7 +17,7 @@ import (
 func TestListReturnsEveryJobOnce(t *testing.T) {
 	n := nodetest.New("p", "q")
 	for i := range 25 {
-		submit(t, n, []string{"p", "q"}[i%2])
+		submitJob(t, n, []string{"p", "q"}[i%2])
 	}
 	n.Start("p")
 	n.End("p", &queuepb.Done{Units: 2})
@@ -60,7 +60,7 @@ func TestLongPoll(t *testing.T) {
 		t.Run(row.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				n := nodetest.New("p")
-				submit(t, n, "p")
+				submitJob(t, n, "p")
 				time.AfterFunc(7*time.Second, func() { n.Start("p") })
 				start := time.Now()
 				w := ask(newServer(t, n), "GET", "/v1/jobs/1"+row.query, "")
@@ -80,7 +80,7 @@ func TestLongPoll(t *testing.T) {
 func TestLongPollsEndWhenTheServerStops(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := nodetest.New("p")
-		submit(t, n, "p")
+		submitJob(t, n, "p")
 		s := newServer(t, n)
 		time.AfterFunc(2*time.Second, s.stop)
 		start := time.Now()
@@ -101,7 +101,7 @@ func TestActions(t *testing.T) {
 		{"resolve", `{"done":true}`, "completed"},
 	} {
 		n := nodetest.New("p", "q")
-		submit(t, n, "p")
+		submitJob(t, n, "p")
 		if row.action == "resolve" {
 			n.Start("p")
 			n.Commit(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: "p"}}})
@@ -117,7 +117,7 @@ func TestActions(t *testing.T) {
 
 func TestReprint(t *testing.T) {
 	n := nodetest.New("p")
-	submit(t, n, "p")
+	submitJob(t, n, "p")
 	cancelJob(n, 1)
 	for range 2 {
 		w := ask(newServer(t, n), "POST", "/v1/jobs/1/reprint", `{"from":1}`, "Idempotency-Key: again")
@@ -130,8 +130,8 @@ func TestReprint(t *testing.T) {
 // TestRefusalCodes: two refusals of one type are told apart by their codes.
 func TestRefusalCodes(t *testing.T) {
 	n := nodetest.New("p")
-	submit(t, n, "p")
-	submit(t, n, "p")
+	submitJob(t, n, "p")
+	submitJob(t, n, "p")
 	cancelJob(n, 1)
 	s := newServer(t, n)
 	for _, row := range []struct{ path, body, kind, code string }{
@@ -182,7 +182,7 @@ func TestDocument(t *testing.T) {
 func TestExpiredDocument(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := nodetest.New("p")
-		submit(t, n, "p")
+		submitJob(t, n, "p")
 		cancelJob(n, 1)
 		time.Sleep(queue.DefaultKeep)
 		n.Commit(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: &queuepb.Expire{Documents: []uint64{1}}}})
@@ -194,10 +194,10 @@ func TestExpiredDocument(t *testing.T) {
 
 func TestEvents(t *testing.T) {
 	n := nodetest.New("p")
-	submit(t, n, "p") // job 1 fills the log
+	submitJob(t, n, "p") // job 1 fills the log
 	for range 3 {
 		addLines(n, 1, 700)
-		submit(t, n, "p")
+		submitJob(t, n, "p")
 	}
 	addLines(n, 3, 600)
 	cancelJob(n, 3)

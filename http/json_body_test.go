@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"printq/http/api"
+	"printq/http/internal/printers"
 	"printq/http/nodetest"
 )
 
@@ -98,7 +99,7 @@ func TestChecksAtATime(t *testing.T) {
 	s := newServer(t, nodetest.New("p"))
 	done := make(chan int)
 	var bodies []*io.PipeWriter
-	for range maxChecks {
+	for range printers.MaxChecks {
 		r, body := io.Pipe()
 		bodies = append(bodies, body)
 		go func() {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"printq/http/admission"
+	"printq/http/internal/submit"
 	"printq/http/nodetest"
 )
 
@@ -82,15 +83,15 @@ func TestArrivingBatches(t *testing.T) {
 		return ask(s, "POST", "/v1/printers/p/jobs:batch", batch, "Content-Type: multipart/mixed; boundary=B").Code
 	}
 	const document = "--B\r\n\r\na label\r\n"
-	s.arriving.Store(maxArriving)
+	s.submit.Arriving.Store(submit.MaxArriving)
 	if code := send(document + "--B--"); code != 503 {
 		t.Errorf("while others have taken all: %d", code)
 	}
-	s.arriving.Store(0)
+	s.submit.Arriving.Store(0)
 	if whole, broken := send(document+"--B--"), send(document); whole != 200 || broken != 400 {
 		t.Errorf("a whole batch: %d, a broken one: %d", whole, broken)
 	}
-	if n := s.arriving.Load(); n != 0 {
+	if n := s.submit.Arriving.Load(); n != 0 {
 		t.Errorf("%d bytes are still counted", n)
 	}
 }

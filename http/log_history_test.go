@@ -32,7 +32,11 @@ func hashOf(t *testing.T, n *nodetest.Node, seq uint64) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return parseLine(lines[0]).Hash
+	var line api.LogLine
+	if err := json.Unmarshal(lines[0].JSON, &line); err != nil {
+		t.Fatal(err)
+	}
+	return line.Hash
 }
 
 func TestLogTellsOfAnotherHistory(t *testing.T) {
@@ -145,7 +149,7 @@ func TestEventsAcrossGaps(t *testing.T) {
 		t.Fatal("canceled twice")
 	}
 	n.Restore(restoreGap)
-	submit(t, n, "p")
+	submitJob(t, n, "p")
 	s := newServer(t, n)
 	for job, want := range map[int][]uint64{
 		1: {2, 3, 4, restored1 + 1, restored1 + 2, restored2 + 1, restored2 + 2, restored2 + 3},

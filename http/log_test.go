@@ -24,18 +24,18 @@ import (
 	"printq/queue/queuepb"
 )
 
-// A stream is an http.ResponseWriter whose body can be read while the handler is writing it.
-type stream struct {
+// A pipeResponse is an http.ResponseWriter whose body can be read while the handler is writing it.
+type pipeResponse struct {
 	header nethttp.Header
 	status int
 	*io.PipeWriter
 }
 
-func (s *stream) Header() nethttp.Header { return s.header }
-func (s *stream) WriteHeader(status int) { s.status = status }
-func (s *stream) Flush()                 {}
+func (s *pipeResponse) Header() nethttp.Header { return s.header }
+func (s *pipeResponse) WriteHeader(status int) { s.status = status }
+func (s *pipeResponse) Flush()                 {}
 
-// follow requests a log stream and returns its lines. The client disconnects when ctx ends or disconnect is called.
+// follow requests a log pipeResponse and returns its lines. The client disconnects when ctx ends or disconnect is called.
 func follow(ctx context.Context, s *Server, target string, headers ...string) (lines *bufio.Scanner, disconnect func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	r := httptest.NewRequestWithContext(ctx, "GET", target, nil)
@@ -49,7 +49,7 @@ func follow(ctx context.Context, s *Server, target string, headers ...string) (l
 	wg.Go(func() {
 		defer pw.Close()
 		defer func() { _ = recover() }() // ErrAbortHandler
-		s.Handler().ServeHTTP(&stream{header: nethttp.Header{}, PipeWriter: pw}, r)
+		s.Handler().ServeHTTP(&pipeResponse{header: nethttp.Header{}, PipeWriter: pw}, r)
 	})
 	return bufio.NewScanner(pr), func() { cancel(); pr.Close(); wg.Wait() }
 }
@@ -80,7 +80,7 @@ func seqs(t testing.TB, lines ...string) (seqs []uint64, bookmark uint64) {
 // newLog returns a node whose log has n lines about job 1 and its printer, p.
 func newLog(t testing.TB, n int) *nodetest.Node {
 	node := nodetest.New("p")
-	submit(t, node, "p")
+	submitJob(t, node, "p")
 	addLines(node, 1, n-2)
 	return node
 }
@@ -99,9 +99,9 @@ func addLines(n *nodetest.Node, job uint64, lines int) {
 
 func TestLogReplay(t *testing.T) {
 	n := nodetest.New("p", "q")
-	submit(t, n, "p")
+	submitJob(t, n, "p")
 	addLines(n, 1, 1197)
-	submit(t, n, "q") // line 1201
+	submitJob(t, n, "q") // line 1201
 	addLines(n, 2, 299)
 	n.TrimLines(100)
 	s := newServer(t, n)
@@ -184,8 +184,8 @@ func TestFollowResumes(t *testing.T) {
 			disconnect()
 			wg.Wait()
 		}
-		if s.feed.subscribers != 0 || s.tails.Load() != 0 {
-			rt.Fatalf("%d subscribers are left", s.feed.subscribers)
+		if s.stream.Followers() != 0 || s.tails.Load() != 0 {
+			rt.Fatalf("%d subscribers are left", s.stream.Followers())
 		}
 	})
 }

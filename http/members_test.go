@@ -122,14 +122,3 @@ func TestRemoveMember(t *testing.T) {
 	remove(1, nethttp.StatusConflict) // the last one
 	remove(9, nethttp.StatusNotFound)
 }
-
-// A server that listens on all addresses is reached where the other members reach it. The one that answers, 2, comes first.
-func TestJoinAddresses(t *testing.T) {
-	n := nodetest.New()
-	for id, http := range map[uint64]string{1: "[::]:8631", 2: "print-2:8631"} {
-		n.Commit(&queuepb.Command{Body: &queuepb.Command_SetMember{SetMember: &queuepb.SetMember{Id: id, Http: http, Peer: fmt.Sprintf("10.0.0.%d:8632", id)}}})
-	}
-	if got := newServer(t, n).joinAddresses(0); fmt.Sprint(got) != "[print-2:8631 10.0.0.1:8631]" {
-		t.Error(got)
-	}
-}

@@ -203,7 +203,7 @@ func (n fullNode) Printer(name string) (*node.PrinterStatus, error) {
 func TestResponsesAreAsDocumented(t *testing.T) {
 	doc := openapiDocument(t)
 	n := nodetest.New("p", "r")
-	submit(t, n, "p")
+	submitJob(t, n, "p")
 	n.Start("p")
 	n.Commit(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: "p"}}})
 	n.End("p", &queuepb.Done{Stopped: true, Unclear: true, Failure: "media-jam"}) // for resolve

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"printq/http/internal/submit"
 	"printq/http/nodetest"
 	"printq/internal/preview"
 )
@@ -69,7 +70,7 @@ func TestPreviewLimits(t *testing.T) {
 			}
 		}
 		var group sync.WaitGroup
-		for range maxPreviews / 2 {
+		for range submit.MaxPreviews / 2 {
 			group.Go(timesOut)
 		}
 		synctest.Wait()

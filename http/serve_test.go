@@ -87,7 +87,7 @@ func TestShutdownEndsTailsWithABookmark(t *testing.T) {
 	if lines.Err() != nil || last != `{"bookmark":3,"hash":"`+n.Cluster().Chain+`"}` {
 		t.Errorf("%q, %v", last, lines.Err())
 	}
-	if s.tails.Load() != 0 || s.feed.subscribers != 0 {
+	if s.tails.Load() != 0 || s.stream.Followers() != 0 {
 		t.Error("a log stream is still open after Serve has returned")
 	}
 }

@@ -15,10 +15,17 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/stream"
 	"printq/http/nodetest"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
+)
+
+const (
+	whoAmIPath   = "/v1/whoami"
+	beginPath    = "/v1/sign-in/provider"
+	callbackPath = "/v1/sign-in/callback"
 )
 
 func newServer(t testing.TB, n Node, change ...func(*Options)) *Server {
@@ -48,7 +55,7 @@ func ask(s *Server, method, target, body string, headers ...string) *httptest.Re
 		}
 		r.Header.Set(name, value)
 	}
-	if target == watchPath { // it would not end
+	if target == stream.WatchPath { // it would not end
 		ctx, cancel := context.WithCancel(r.Context())
 		cancel()
 		r = r.WithContext(ctx)
@@ -80,7 +87,7 @@ func TestProblems(t *testing.T) {
 	fail := func(method string, err error) func() *nodetest.Node {
 		return func() *nodetest.Node {
 			n := nodetest.New("p")
-			submit(t, n, "p")
+			submitJob(t, n, "p")
 			n.Fail(method, fmt.Errorf("%w: do this", err))
 			return n
 		}
@@ -158,8 +165,8 @@ func TestProblems(t *testing.T) {
 	}
 }
 
-// submit makes a job of two pages.
-func submit(t testing.TB, n *nodetest.Node, printer string) {
+// submitJob makes a job of two pages.
+func submitJob(t testing.TB, n *nodetest.Node, printer string) {
 	t.Helper()
 	if w := ask(newServer(t, n), "POST", "/v1/printers/"+printer+"/jobs", "a\fb\f"); w.Code != 201 {
 		t.Fatal(w.Body)

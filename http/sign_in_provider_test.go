@@ -2,7 +2,6 @@ package http
 
 import (
 	"bytes"
-	"fmt"
 	"log/slog"
 	nethttp "net/http"
 	"net/http/cookiejar"
@@ -10,12 +9,12 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/internal/call"
+	"printq/http/internal/people"
 	"printq/http/nodetest"
 	"printq/internal/directory/oidc"
 	"printq/internal/directory/oidc/oidctest"
@@ -150,27 +149,6 @@ func TestProviderCookie(t *testing.T) {
 	v.arrives(callbackPath+"?"+response.Encode(), backWith("expired", "#/"), "")
 }
 
-func TestProviderTakesTooLong(t *testing.T) {
-	v := newVisit(t)
-	s := v.member("")
-	synctest.Test(t, func(t *testing.T) {
-		w, r := httptest.NewRecorder(), httptest.NewRequest("GET", callbackPath+"?state=s", nil)
-		if err := s.keepAttempt(&call.Response{ResponseWriter: w}, r, pendingSignIn{Attempt: oidc.Attempt{State: "s"}, Page: "#/jobs"}); err != nil {
-			t.Fatal(err)
-		}
-		r.AddCookie(w.Result().Cookies()[0])
-		for _, step := range []struct {
-			wait  time.Duration
-			valid bool
-		}{{attemptTime - time.Second, true}, {time.Second, false}} {
-			time.Sleep(step.wait)
-			if p, err := s.takeAttempt(&call.Response{ResponseWriter: w}, r); (err == nil) != step.valid || p.Page != "#/jobs" {
-				t.Errorf("after %v more: the page is %q, and the error %v", step.wait, p.Page, err)
-			}
-		}
-	})
-}
-
 func TestProviderForeignRedirect(t *testing.T) {
 	v := newVisit(t)
 	s := v.member("")
@@ -180,7 +158,7 @@ func TestProviderForeignRedirect(t *testing.T) {
 			t.Errorf("to=%s: %d %s", to, w.Code, w.Body)
 		}
 	}
-	v.arrives(v.begin("#/"+strings.Repeat("x", maxPage))+"&to=//other.example", "/console/#/", "Zoë O'Brien")
+	v.arrives(v.begin("#/"+strings.Repeat("x", people.MaxPage))+"&to=//other.example", "/console/#/", "Zoë O'Brien")
 }
 
 // A sign-in moves to the shared address first, and only once.
@@ -226,16 +204,6 @@ func TestProviderFailures(t *testing.T) {
 		metrics := ask(s, "GET", "/metrics", "").Body.String()
 		if want := `printq_sign_in_failures_total{reason="` + c.code + `"} 1`; !strings.Contains(metrics, want) {
 			t.Errorf("the metrics lack %s", want)
-		}
-	}
-}
-
-func TestProviderCheck(t *testing.T) {
-	o := newVisit(t).member("https://print.example").options.OpenID
-	for _, hasDirectory := range []bool{false, true} {
-		said := fmt.Sprint(openIDProvider{o, hasDirectory}.check(httptest.NewRequest("POST", "/", nil)))
-		if !strings.Contains(said, "register https://print.example"+callbackPath) || strings.Contains(said, "set --oidc-link") != hasDirectory {
-			t.Errorf("with a directory: %v; the check says %s", hasDirectory, said)
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/internal/call"
+	"printq/http/internal/stream"
 	"printq/http/nodetest"
 	"printq/node"
 	"printq/queue"
@@ -134,7 +135,7 @@ func TestSignOutAtMemberThatLags(t *testing.T) {
 
 // The client may look also as a stranger, but that is not whose stream it is.
 func TestSignOutEndsStreams(t *testing.T) {
-	for _, target := range []string{watchPath, call.LogPath + "?follow"} {
+	for _, target := range []string{stream.WatchPath, call.LogPath + "?follow"} {
 		synctest.Test(t, func(t *testing.T) {
 			n := nodetest.New("p")
 			s := newServer(t, n)

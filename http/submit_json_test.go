@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"printq/http/api"
+	"printq/http/internal/submit"
 	"printq/http/nodetest"
 )
 
@@ -30,14 +31,14 @@ func TestSubmitJSON(t *testing.T) {
 	for body, want := range map[string]string{
 		``: "EOF", `{}`: "one of two ways", `{"text":"a","content":"YQ=="}`: "one of two ways", `{"content":"%PDF"}`: "base64",
 		`{"content":{}}`: "content", `{"text":"a","copys":2}`: "copys", `{"text":"a","copies":0}`: "copies must be", `{"text":"a"}}`: "more after",
-		`{"text":"a","options":{"wait":"1s"}}`: "unknown parameter", `{"text":"` + strings.Repeat("a", maxJSONSubmit): "as it is",
+		`{"text":"a","options":{"wait":"1s"}}`: "unknown parameter", `{"text":"` + strings.Repeat("a", submit.MaxJSONSubmit): "as it is",
 	} {
 		w := ask(s, "POST", "/v1/printers/p/jobs:json", body)
 		if p := decodeAs[api.Problem](t, w); w.Code/100 != 4 || !strings.Contains(p.Detail, want) {
 			t.Errorf("%.40s: %d %s, want %q", body, w.Code, p.Detail, want)
 		}
 	}
-	if held := s.arriving.Swap(maxArriving); held != 0 {
+	if held := s.submit.Arriving.Swap(submit.MaxArriving); held != 0 {
 		t.Errorf("%d bytes are still counted", held)
 	}
 	if w := ask(s, "POST", "/v1/printers/p/jobs:json", `{"text":"a"}`); w.Code != 503 {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/http/internal/submit"
 	"printq/http/nodetest"
 	"printq/node"
 	"printq/queue"
@@ -201,11 +202,11 @@ func TestBatch(t *testing.T) {
 }
 
 func TestBatchLimits(t *testing.T) {
-	many := make([]part, maxBatch+1)
+	many := make([]part, submit.MaxBatch+1)
 	for i := range many {
 		many[i] = part{name: "file", file: "f", body: "x"}
 	}
-	heavy := make([]part, maxBatchBytes/queue.MaxInline+1)
+	heavy := make([]part, submit.MaxBatchBytes/queue.MaxInline+1)
 	for i := range heavy {
 		heavy[i] = part{name: "file", file: "f", body: strings.Repeat("x", queue.MaxInline)}
 	}

@@ -12,8 +12,8 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/http/internal/stream"
 	"printq/http/nodetest"
-	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -38,23 +38,23 @@ func nextWatch(t *testing.T, lines *bufio.Scanner) (m api.Watch, comments int) {
 func TestWatchNamesWhatChanged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := nodetest.New("p", "q")
-		lines, disconnect := follow(t.Context(), newServer(t, n), watchPath)
+		lines, disconnect := follow(t.Context(), newServer(t, n), stream.WatchPath)
 		defer disconnect()
 		m, _ := nextWatch(t, lines)
 		if len(m.Printers) != 2 || m.Cluster == nil || m.Cluster.Leader != 1 || m.InDoubt == nil || *m.InDoubt != 0 {
 			t.Fatalf("the first message lacks something: %+v", m)
 		}
 		start := time.Now()
-		submit(t, n, "p")
+		submitJob(t, n, "p")
 		n.Start("p")
 		m, _ = nextWatch(t, lines)
 		if len(m.Printers) != 1 || m.Printers[0].Processing != 1 || len(m.Jobs) != 1 || m.Printers[0].Jobs[0] != m.Jobs[0].ID || m.Cluster != nil || m.InDoubt != nil {
 			t.Errorf("after a submit at p: %+v", m)
 		}
-		if waited := time.Since(start); waited < watchEvery || waited > 2*watchEvery {
+		if waited := time.Since(start); waited < stream.WatchEvery || waited > 2*stream.WatchEvery {
 			t.Errorf("the change took %v", waited)
 		}
-		time.Sleep(watchSilence + 2*watchEvery)
+		time.Sleep(stream.WatchSilence + 2*stream.WatchEvery)
 		n.Commit(&queuepb.Command{Body: &queuepb.Command_RemovePrinter{RemovePrinter: &queuepb.RemovePrinter{Name: "q"}}})
 		if m, comments := nextWatch(t, lines); len(m.Gone) != 1 || m.Gone[0] != "q" || len(m.Printers) != 0 || comments < 1 {
 			t.Errorf("after q was removed: %+v and %d comments", m, comments)
@@ -74,7 +74,7 @@ func TestWatchHidesNames(t *testing.T) {
 		want   string
 	}{{owner, "payslips"}, {other, ""}} {
 		var m api.Watch
-		body := ask(s, "GET", watchPath, "", row.header).Body.String()
+		body := ask(s, "GET", stream.WatchPath, "", row.header).Body.String()
 		if err := json.Unmarshal([]byte(strings.TrimPrefix(body, "data: ")), &m); err != nil || len(m.Jobs) != 1 || m.Jobs[0].Name != row.want {
 			t.Errorf("%s: %s %v, want the name %q", row.header, body, err, row.want)
 		}
@@ -118,30 +118,6 @@ func TestFindJobs(t *testing.T) {
 		}
 		if !slices.Equal(got, row.want) {
 			t.Errorf("%s as ann %v: got %v, want %v", row.query, row.header == owner, got, row.want)
-		}
-	}
-}
-
-// BenchmarkWatch is what 50 open pages cost at each of the four moments in a second, while 200 printers print: a page has
-// come out of each.
-func BenchmarkWatch(b *testing.B) {
-	n := nodetest.New()
-	for i := range 200 {
-		name := string([]rune{'p', rune('a' + i/26), rune('a' + i%26)})
-		n.SetPrinter(name, &queuepb.PrinterSettings{Devices: []string{"tray:/" + name}})
-		n.AddJobs(name, "ann", queue.Processing)
-	}
-	s := newServer(b, n)
-	caller := access.From(b.Context())
-	for b.Loop() {
-		s.board.last = nil
-		now, err := s.board.look()
-		if err != nil {
-			b.Fatal(err)
-		}
-		before := &snapshot{taken: now.taken, printers: now.printers, cluster: now.cluster}
-		for range 50 {
-			now.since(before, caller)
 		}
 	}
 }

@@ -1,0 +1,106 @@
+package cluster
+
+import (
+	"context"
+	"encoding/hex"
+	"fmt"
+	"io"
+	nethttp "net/http"
+	"strconv"
+	"time"
+
+	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/internal/backup"
+	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// Backups is the part of a [node.Node] that backups are made of.
+type Backups interface {
+	Backup(ctx context.Context, w io.Writer) error
+	BackupBytes() int64
+}
+
+// backup streams a backup. It holds everybody's documents, so the log names who asked for it before the first byte is sent.
+// That entry also makes this member as recent as the leader.
+func (h *Handler) backup(w *call.Response, r *nethttp.Request) error {
+	var body api.Backup
+	cause, err := h.ReadCause(w, r, &body, &body.Cause)
+	if err != nil {
+		return err
+	}
+	recipients, err := backup.Recipients(body.Recipients)
+	switch {
+	case err != nil:
+		return call.Invalid("%v", err)
+	case h.backups == nil:
+		return fmt.Errorf("%w: this server makes no backups", call.ErrNoRoute)
+	case !h.backingUp.CompareAndSwap(false, true):
+		return fmt.Errorf("%w: this member is already sending a backup", node.ErrFull)
+	}
+	defer h.backingUp.Store(false)
+	header := backup.Header{Begun: time.Now().UTC(), Software: h.version}
+	if err := h.recordBackup(w, r, &queuepb.RecordBackup{Encrypted: len(recipients) > 0, Cause: cause}); err != nil {
+		return err
+	}
+	if len(recipients) > 0 {
+		if header.Authority, err = h.authorityWithKey(r.Context()); err != nil {
+			return err
+		}
+	}
+	w.Header().Set(api.HeaderBackupBegun, header.Begun.Format(time.RFC3339Nano))
+	w.Header().Set(api.HeaderBackupBytes, strconv.FormatInt(h.backups.BackupBytes(), 10))
+	w.BeginStream(r, "application/octet-stream")
+	if err := w.Push(nil); err != nil { // copying the state may take longer than a client waits for the header
+		return err
+	}
+	return backup.Write(backupWriter{w}, header, recipients, func(w io.Writer) error { return h.backups.Backup(r.Context(), w) })
+}
+
+// A backupWriter gives the client the whole WriteTimeout for each write, however long the member took to prepare it.
+type backupWriter struct{ w *call.Response }
+
+func (b backupWriter) Write(p []byte) (int, error) {
+	b.w.SetWriteDeadline(time.Now())
+	return b.w.Write(p)
+}
+
+func (h *Handler) authorityWithKey(ctx context.Context) (string, error) {
+	a, err := h.AwaitAuthority(ctx)
+	if err != nil {
+		return "", err
+	}
+	text, err := a.Encode()
+	return string(text), err
+}
+
+// backupSaved records that a backup is stored. Only its receiver knows that.
+func (h *Handler) backupSaved(w *call.Response, r *nethttp.Request) error {
+	var body api.BackupSaved
+	cause, err := h.ReadCause(w, r, &body, &body.Cause)
+	if err != nil {
+		return err
+	}
+	sum, err := hex.DecodeString(body.SHA256)
+	switch {
+	case err != nil:
+		return call.Invalid("sha256 must be in hex")
+	case body.Begun.Unix() <= 0 || body.Begun.After(time.Now().Add(24*time.Hour)):
+		return call.Invalid("begun must be the %s of a backup", api.HeaderBackupBegun)
+	}
+	if err := h.recordBackup(w, r, &queuepb.RecordBackup{Saved: body.Begun.UnixNano(), Encrypted: body.Encrypted, Sha256: sum, Cause: cause}); err != nil {
+		return err
+	}
+	return w.JSON(nethttp.StatusOK, h.describeCluster())
+}
+
+func (h *Handler) recordBackup(w *call.Response, r *nethttp.Request, m *queuepb.RecordBackup) error {
+	if err := h.CheckVersion(r.Context(), queue.BackupVersion); err != nil {
+		return err
+	}
+	answer, err := h.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_RecordBackup{RecordBackup: m}}, nil)
+	w.At = answer.Position
+	return err
+}

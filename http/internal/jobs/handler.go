@@ -1,0 +1,56 @@
+// Package jobs answers the requests that read and change jobs, and those for their documents and pages.
+package jobs
+
+import (
+	"context"
+	"io"
+
+	"printq/http/internal/call"
+	"printq/node"
+	"printq/printer/document"
+	"printq/queue"
+)
+
+// A Node is what this package uses of the guarded node. Package http describes the methods.
+type Node interface {
+	Applied() node.Position
+	Job(id uint64) (*node.JobStatus, error)
+	Jobs(f node.JobFilter) ([]*node.JobStatus, error)
+	WaitJob(ctx context.Context, id, index uint64) (*node.JobStatus, error)
+	OpenDocument(ctx context.Context, job *queue.Job) (io.ReadSeekCloser, error)
+	Ready() error
+}
+
+// Pictures draws pages of documents, as a picture.Album does.
+type Pictures interface {
+	Page(ctx context.Context, d document.Stored, layout string, page, width int) (png []byte, err error)
+}
+
+// A Handler answers requests about jobs.
+type Handler struct {
+	*call.Member
+	node     Node
+	pictures Pictures
+}
+
+// New returns a Handler. pictures may be nil.
+func New(m *call.Member, n Node, pictures Pictures) *Handler { return &Handler{m, n, pictures} }
+
+// Routes returns the routes of this package.
+func (h *Handler) Routes() []call.Route {
+	return []call.Route{
+		{Methods: "GET HEAD", Path: "/v1/jobs", Handle: h.jobs},
+		{Methods: "GET HEAD", Path: "/v1/jobs/{id}", Handle: h.job},
+		{Methods: "GET HEAD", Path: "/v1/jobs/{id}/document", Handle: h.document},
+		{Methods: "GET HEAD", Path: "/v1/jobs/{id}/pages/{page}", Handle: h.picture},
+		{Methods: "GET HEAD", Path: "/v1/jobs/{id}/pages/{page}/fields", Handle: h.labelFields},
+		{Methods: "POST", Path: "/v1/jobs/{id}/cancel", Handle: h.cancel},
+		{Methods: "POST", Path: "/v1/jobs/{id}/hold", Handle: h.hold},
+		{Methods: "POST", Path: "/v1/jobs/{id}/release", Handle: h.release},
+		{Methods: "POST", Path: "/v1/jobs/{id}/priority", Handle: h.setPriority},
+		{Methods: "POST", Path: "/v1/jobs/{id}/move", Handle: h.move},
+		{Methods: "POST", Path: "/v1/jobs/{id}/reprint", Handle: h.reprint},
+		{Methods: "POST", Path: "/v1/jobs/{id}/resolve", Handle: h.resolve},
+		{Methods: "POST", Path: "/v1/jobs/{id}/step-aside", Handle: h.stepAside},
+	}
+}

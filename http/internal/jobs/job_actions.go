@@ -1,0 +1,145 @@
+package jobs
+
+import (
+	nethttp "net/http"
+
+	"printq/http/access"
+	"printq/http/api"
+	"printq/http/command"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
+	"printq/node"
+	"printq/queue/queuepb"
+)
+
+// A jobCommand returns the command that an action proposes for a job.
+type jobCommand func(id uint64, cause *queuepb.Cause) (*queuepb.Command, error)
+
+// act carries out an action and answers with the changed job. It decodes the request into body, a struct that
+// contains cause.
+func (h *Handler) act(w *call.Response, r *nethttp.Request, body any, cause *api.Cause, command jobCommand) error {
+	answer, err := h.proposeForJob(w, r, body, cause, command)
+	if err != nil {
+		return err
+	}
+	job, err := h.JobAfter(answer)
+	if err != nil {
+		return NotShown(answer.Job, err)
+	}
+	w.At = answer.Position
+	return w.JSON(nethttp.StatusOK, view.Visible(r, job))
+}
+
+func (h *Handler) proposeForJob(w *call.Response, r *nethttp.Request, body any, cause *api.Cause, command jobCommand) (node.Answer, error) {
+	id, err := jobID(r)
+	if err != nil {
+		return node.Answer{}, err
+	}
+	c, err := h.ReadCause(w, r, body, cause)
+	if err != nil {
+		return node.Answer{}, err
+	}
+	access.From(r.Context()).For = c.For
+	cmd, err := command(id, c)
+	if err != nil {
+		return node.Answer{}, err
+	}
+	answer, err := h.ProposeAction(w, r, cmd)
+	if err != nil {
+		return node.Answer{}, call.AboutJob(id, err)
+	}
+	return answer, nil
+}
+
+func (h *Handler) cancel(w *call.Response, r *nethttp.Request) error {
+	var body api.Cancel
+	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		cmd := command.Cancel(id, c)
+		cmd.GetCancel().Force, cmd.GetCancel().Only = body.Force, body.Only
+		return cmd, nil
+	})
+}
+
+func (h *Handler) hold(w *call.Response, r *nethttp.Request) error {
+	var body api.Stop
+	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		cmd := command.Hold(id, c)
+		cmd.GetHold().Force = body.Force
+		return cmd, nil
+	})
+}
+
+func (h *Handler) setPriority(w *call.Response, r *nethttp.Request) error {
+	var body api.Priority
+	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		return &queuepb.Command{Body: &queuepb.Command_SetJob{SetJob: &queuepb.SetJob{Job: id, Priority: &body.Priority, Cause: c}}}, nil
+	})
+}
+
+func (h *Handler) move(w *call.Response, r *nethttp.Request) error {
+	var body api.Move
+	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		if body.Printer == "" {
+			return nil, call.Invalid(`the printer to move the job to is missing: {"printer":"NAME"}`)
+		}
+		return &queuepb.Command{Body: &queuepb.Command_Move{
+			Move: &queuepb.Move{Job: id, Printer: h.PrinterNamed(body.Printer), Force: body.Force, Cause: c},
+		}}, call.CheckText("printer", body.Printer)
+	})
+}
+
+// reprint answers with the new job that it makes.
+func (h *Handler) reprint(w *call.Response, r *nethttp.Request) error {
+	var body api.Reprint
+	key := r.Header.Get(api.HeaderKey)
+	answer, err := h.proposeForJob(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		return &queuepb.Command{Body: &queuepb.Command_Reprint{
+			Reprint: &queuepb.Reprint{Job: id, From: body.From, Printer: h.PrinterNamed(body.Printer), Key: key, Cause: c},
+		}}, call.CheckText("printer", body.Printer)
+	})
+	if err != nil {
+		return err
+	}
+	return h.Submitted(w, r, answer, Wait{})
+}
+
+func (h *Handler) resolve(w *call.Response, r *nethttp.Request) error {
+	var body api.Resolve
+	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		resolve := &queuepb.Resolve{Job: id, Doubt: body.Doubt, Cause: c}
+		answers := 0
+		if body.Printed != nil {
+			resolve.Answer = &queuepb.Resolve_Printed{Printed: *body.Printed}
+			answers++
+		}
+		if body.ReprintFrom != nil {
+			resolve.Answer = &queuepb.Resolve_ReprintFrom{ReprintFrom: *body.ReprintFrom}
+			answers++
+		}
+		if body.Done {
+			resolve.Answer = &queuepb.Resolve_Done{Done: true}
+			answers++
+		}
+		if answers != 1 {
+			return nil, call.Invalid(`say what was printed, in one of three ways: {"printed":N}, {"reprint_from":N} or {"done":true}`)
+		}
+		return &queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: resolve}}, nil
+	})
+}
+
+func (h *Handler) stepAside(w *call.Response, r *nethttp.Request) error {
+	var body api.StepAside
+	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		return &queuepb.Command{Body: &queuepb.Command_StepAside{StepAside: &queuepb.StepAside{Job: id, Doubt: body.Doubt, Cause: c}}}, nil
+	})
+}
+
+// release lets a held job print; with at, at the printer where its owner stands.
+func (h *Handler) release(w *call.Response, r *nethttp.Request) error {
+	var body api.Release
+	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		cmd := command.Release(id, c)
+		cmd.GetRelease().At = h.PrinterNamed(body.At)
+		return cmd, call.CheckText("at", body.At)
+	})
+}

@@ -1,0 +1,157 @@
+package jobs
+
+import (
+	"cmp"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	nethttp "net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"printq/http/access"
+	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/view"
+	"printq/node"
+	"printq/queue"
+)
+
+// jobs lists jobs, newest first, one page at a time.
+func (h *Handler) jobs(w *call.Response, r *nethttp.Request) error {
+	q := call.ParseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "owner", "find", "key", "limit", "cursor")
+	filter := node.JobFilter{
+		Printer: h.PrinterNamed(q.Text("printer")), User: q.Text("user"), States: parseStates(q, "state"), Before: parseCursor(q, "cursor"),
+		Key: q.Text("key"), KeyOwner: access.From(r.Context()).Name,
+	}
+	limit := int(q.Number("limit", 1, call.MaxList, call.DefaultList))
+	filter.Limit = limit + 1 // the last one tells whether there is another page
+	if q.Has("key") && filter.Key == "" {
+		q.Fail(call.Invalid("key is empty: give the Idempotency-Key of the submit"))
+	}
+	caller, reason, find := access.From(r.Context()), q.Text("reason"), strings.ToLower(q.Text("find"))
+	caller.For = filter.User
+	failed, owner := q.Flag("failed"), q.Text("owner")
+	filter.Visible = func(j *queue.Job) bool {
+		// Callers who may not see the name and the owner of a job cannot search by them either.
+		return (filter.User == "" || caller.Sees(j)) && (owner == "" || owner == j.Owner && caller.Sees(j)) &&
+			(reason == "" || reason == j.Reason) && (!failed || queue.FailureOf(j) != "") &&
+			(find == "" || find == strconv.FormatUint(j.Id, 10) || names(j, find) && caller.Sees(j))
+	}
+	if err := h.Read(w, r, q); err != nil {
+		return err
+	}
+	jobs, err := h.node.Jobs(filter)
+	if filter.Key != "" && errors.Is(err, queue.ErrNoJob) {
+		return fmt.Errorf("%w, but the job with the key %q has ended and is no longer kept: do not submit it again", call.ErrJobGone, filter.Key)
+	} else if err != nil {
+		return err
+	}
+	list := api.Jobs{Jobs: make([]api.Job, min(len(jobs), limit))}
+	for i := range list.Jobs {
+		list.Jobs[i] = view.Visible(r, jobs[i])
+	}
+	if len(jobs) > limit {
+		list.Cursor = cursorOf(jobs[limit-1].Id)
+	}
+	return w.JSON(nethttp.StatusOK, list)
+}
+
+// names reports whether a text in lower case is a part of a job's name, user or owner.
+func names(j *queue.Job, text string) bool {
+	return slices.ContainsFunc([]string{j.Name, j.User, j.Owner, j.OwnerName}, func(s string) bool { return strings.Contains(strings.ToLower(s), text) })
+}
+
+// job answers with a job. With wait, it is a long poll for the next change after index, or after the request. With until, it
+// waits for a state instead, which the job may already have.
+func (h *Handler) job(w *call.Response, r *nethttp.Request) error {
+	q := call.ParseQuery(r, "consistency", "index", "wait", "until")
+	index, wait := q.Number("index", 0, call.MaxNumber, 0), parseWait(q)
+	job, err := h.FindJob(w, r, q)
+	if err != nil {
+		return err
+	}
+	if !q.Has("index") {
+		index = w.At.Index
+	}
+	id := job.Id
+	if wait.Until != nil {
+		job, err = h.waitUntil(w, r, job, wait)
+	} else if wait.Longest > 0 {
+		job, err = h.waitJob(w, r, id, index, wait)
+	}
+	if err != nil {
+		return call.AboutJob(id, err)
+	}
+	return w.JSON(nethttp.StatusOK, view.Visible(r, job))
+}
+
+func parseWait(q *call.Query) (wait Wait) {
+	wait.Longest = q.Duration("wait", call.MaxWait)
+	if q.Has("until") {
+		until, err := ParseUntil(q.Values.Get("until"))
+		wait.Until = until
+		q.Fail(cmp.Or(err, wait.Check()))
+		if q.Has("index") {
+			q.Fail(call.Invalid("until waits for a state, and index for a change: give only one of them"))
+		}
+	}
+	return wait
+}
+
+// FindJob returns the job that the path names.
+func (h *Handler) FindJob(w *call.Response, r *nethttp.Request, q *call.Query) (*node.JobStatus, error) {
+	id, err := jobID(r)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.Read(w, r, q); err != nil {
+		return nil, err
+	}
+	job, err := h.node.Job(id)
+	if err != nil {
+		return nil, call.AboutJob(id, err)
+	}
+	return job, nil
+}
+
+func jobID(r *nethttp.Request) (uint64, error) {
+	return call.ParseNumber("the job's id", r.PathValue("id"), 1, call.MaxNumber)
+}
+
+// parseStates parses a list of job states separated by commas.
+func parseStates(q *call.Query, name string) (states []queue.JobState) {
+	if !q.Has(name) {
+		return nil
+	}
+	for _, text := range strings.Split(q.Values.Get(name), ",") {
+		state := queue.Pending
+		for state <= queue.Completed && state.String() != text {
+			state++
+		}
+		if state > queue.Completed {
+			q.Fail(call.Invalid("state must be pending, held, processing, stopped, completed, canceled or aborted, got %q", text))
+		}
+		states = append(states, state)
+	}
+	return states
+}
+
+// cursorOf returns the cursor for the jobs before an id. It is opaque to clients, so that its content may change.
+func cursorOf(before uint64) string {
+	return base64.RawURLEncoding.EncodeToString([]byte("b" + strconv.FormatUint(before, 10)))
+}
+
+func parseCursor(q *call.Query, name string) uint64 {
+	if !q.Has(name) {
+		return 0
+	}
+	text, err := base64.RawURLEncoding.DecodeString(q.Values.Get(name))
+	digits, ok := strings.CutPrefix(string(text), "b")
+	before, numberErr := strconv.ParseUint(digits, 10, 64)
+	if err != nil || !ok || numberErr != nil || before == 0 {
+		q.Fail(call.Invalid("the cursor is not one that this API returned: start again without it"))
+	}
+	return before
+}

@@ -1,0 +1,73 @@
+package jobs
+
+import (
+	"context"
+	nethttp "net/http"
+	"time"
+
+	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/node"
+	"printq/queue"
+)
+
+// A Wait says for how long a response waits for its job, and for what.
+type Wait struct {
+	Longest time.Duration
+	Until   func(*node.JobStatus) bool // nil: the route's default
+}
+
+func ParseUntil(value string) (func(*node.JobStatus) bool, error) {
+	switch value {
+	case "ended":
+		return Ended, nil
+	case "settled":
+		return settled, nil
+	}
+	return nil, call.Invalid("until must be ended, or settled for a job that has ended or needs a person, got %q", value)
+}
+
+func (x Wait) Check() error {
+	if x.Until != nil && x.Longest == 0 {
+		return call.Invalid("until needs wait, which says for how long: add wait=60s")
+	}
+	return nil
+}
+
+// waitUntil returns a job once it is in the state that is waited for, which by default is its end.
+func (h *Handler) waitUntil(w *call.Response, r *nethttp.Request, job *node.JobStatus, wait Wait) (*node.JobStatus, error) {
+	if wait.Until == nil {
+		wait.Until = Ended
+	}
+	if wait.Until(job) {
+		return job, nil
+	}
+	return h.waitJob(w, r, job.Id, job.Changed, wait)
+}
+
+// waitJob is the long poll. It returns the job once an entry after index has changed it, and wait.until, if it is set, holds.
+// When the wait is over or the server stops, it returns the job as it is.
+func (h *Handler) waitJob(w *call.Response, r *nethttp.Request, id, index uint64, wait Wait) (*node.JobStatus, error) {
+	ctx, cancel := context.WithTimeout(r.Context(), wait.Longest)
+	defer cancel()
+	defer context.AfterFunc(h.Stopping, cancel)()
+	for ctx.Err() == nil {
+		job, err := h.node.WaitJob(ctx, id, index)
+		if err != nil {
+			return nil, err
+		}
+		if wait.Until == nil || wait.Until(job) {
+			break
+		}
+		index = job.Changed
+	}
+	// Read the position before the job, so that the next poll from there misses no change.
+	w.At = h.node.Applied()
+	return h.node.Job(id)
+}
+
+func Ended(job *node.JobStatus) bool { return queue.JobState(job.State).Ended() }
+
+func settled(job *node.JobStatus) bool {
+	return api.Settled(queue.JobState(job.State).String(), job.Reason)
+}

@@ -1,0 +1,152 @@
+package stream
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"sync"
+	"time"
+
+	"printq/http/access"
+	"printq/http/api"
+	"printq/http/internal/view"
+	"printq/internal/ticket"
+	"printq/node"
+	"printq/queue"
+)
+
+// A board computes what watch streams show: once for all of them, however many there are.
+type board struct {
+	node Node
+
+	mu   sync.Mutex // guards last, and is held while the next snapshot is taken: all streams wait for the same
+	last *snapshot
+}
+
+// A snapshot is the board at one moment. It never changes. Values that are the same as in the snapshot before are the same pointers.
+type snapshot struct {
+	taken    time.Time
+	index    uint64
+	printers map[string]*shown
+	jobs     map[uint64]*shown
+	inDoubt  uint64
+	cluster  *shown
+	asked    time.Time // when the node was asked for the cluster
+}
+
+// A shown is a value in JSON, with and without what only some callers may know.
+type shown struct {
+	whole, hidden []byte
+	mayKnow       func(*access.Caller) bool // nil: everybody
+}
+
+// For returns the value as a caller may see it.
+func (s *shown) For(c *access.Caller) []byte {
+	if s.mayKnow == nil || s.mayKnow(c) {
+		return s.whole
+	}
+	return s.hidden
+}
+
+// or returns the old value if it says the same.
+func (s *shown) or(old *shown) *shown {
+	if old != nil && bytes.Equal(s.whole, old.whole) {
+		return old
+	}
+	return s
+}
+
+// look returns a snapshot that is not older than half of WatchEvery.
+func (b *board) look() (*snapshot, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.last != nil && time.Since(b.last.taken) < WatchEvery/2 {
+		return b.last, nil
+	}
+	next, err := b.take(cmp.Or(b.last, new(snapshot)))
+	if err == nil {
+		b.last = next
+	}
+	return next, err
+}
+
+// take returns a snapshot. Of the jobs it reads only those that have changed since the last one.
+func (b *board) take(last *snapshot) (*snapshot, error) {
+	v := &snapshot{taken: time.Now(), index: b.node.Applied().Index, inDoubt: b.node.Stats().InDoubt, cluster: last.cluster, asked: last.asked}
+	if v.taken.Sub(v.asked) >= clusterEvery {
+		v.cluster, v.asked = shownCluster(b.node.Cluster()).or(last.cluster), v.taken
+	}
+	if last.index == v.index {
+		v.printers, v.jobs = last.printers, last.jobs
+		return v, nil
+	}
+	printers, err := b.node.Printers()
+	if err != nil {
+		return nil, err
+	}
+	v.printers, v.jobs = make(map[string]*shown, len(printers)), map[uint64]*shown{}
+	var printing []uint64
+	for i := range printers {
+		p := watchedPrinter(&printers[i])
+		v.printers[p.Name] = (&shown{whole: encode(p)}).or(last.printers[p.Name])
+		printing = append(printing, p.Jobs...)
+	}
+	for _, id := range printing {
+		if job := last.jobs[id]; job != nil {
+			v.jobs[id] = job
+		}
+	}
+	changed, err := b.node.ChangedJobs(printing, last.index)
+	for _, job := range changed {
+		v.jobs[job.Id] = shownJob(job)
+	}
+	return v, err
+}
+
+func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
+	p := api.WatchedPrinter{
+		Name: s.Name, Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: view.StateOf(s), Paused: s.Paused,
+		Route: view.RouteOf(s), Accepting: !s.Rejecting, Default: s.Default, Since: s.StateChanged.UTC(), Checked: view.Checked(s.Devices),
+		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: view.NeedsOf(s),
+	}
+	for _, d := range s.Devices {
+		if p.Reason == "" || d.Reason == queue.Reserved && !queue.Blocking(p.Reason) {
+			p.Reason, p.Detail = d.Reason, d.Detail
+		}
+		p.Recovering = p.Recovering || d.Recovering
+		p.WaitsFor = cmp.Or(p.WaitsFor, d.WaitsFor)
+		if d.Job != 0 && (s.Route.At == "" || s.Processing+s.Stopped > 0) {
+			p.Jobs = append(p.Jobs, d.Job)
+		}
+	}
+	return p
+}
+
+func shownJob(j *queue.Job) *shown {
+	job := api.WatchedJob{
+		ID: j.Id, Printer: j.Printer, State: queue.JobState(j.State).String(), Name: j.Name, User: view.UserOf(j), Owner: j.Owner, OwnerName: j.OwnerName,
+		Format: j.Format, Pages: j.Pages, Units: j.Units, Copies: j.Copies, Printed: j.Printed, Reordered: queue.SheetsOf(j).Reordered(),
+	}
+	if job.PerSheet = view.PerSheet(j); job.PerSheet != 0 {
+		job.PageRanges = queue.OptionValue(j.Options, ticket.PageRanges)
+	}
+	whole := encode(job)
+	job.Name, job.User, job.Owner, job.OwnerName = "", "", "", ""
+	return &shown{whole, encode(job), func(c *access.Caller) bool { return c.Sees(j) }}
+}
+
+func shownCluster(s node.ClusterStatus) *shown {
+	c := api.WatchedCluster{ID: s.ID, Leader: s.Leader, Members: make([]api.WatchedMember, len(s.Members)), Alarms: s.Alarms}
+	for i, m := range s.Members {
+		c.Members[i] = api.WatchedMember{ID: m.ID, HTTP: m.HTTP, Voter: m.Voter, Connected: (m.Connected || m.Running) && !m.CutOff, CutOff: m.CutOff}
+	}
+	whole := encode(c)
+	c.Alarms = nil
+	return &shown{whole, encode(c), (*access.Caller).MayWatch}
+}
+
+// encode returns v in JSON. It cannot fail: v has only strings, numbers and times.
+func encode(v any) []byte {
+	text, _ := json.Marshal(v)
+	return text
+}

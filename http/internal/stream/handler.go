@@ -1,0 +1,47 @@
+// Package stream answers the requests whose responses are streams: the log, the events of a job, and the board of printers.
+package stream
+
+import (
+	"context"
+	"time"
+
+	"printq/http/internal/call"
+	"printq/http/internal/jobs"
+	"printq/node"
+	"printq/queue"
+)
+
+// A Node is what this package uses of the guarded node. Package http describes the methods.
+type Node interface {
+	Applied() node.Position
+	ChangedJobs(ids []uint64, index uint64) ([]*queue.Job, error)
+	Cluster() node.ClusterStatus
+	Printers() ([]node.PrinterStatus, error)
+	Lines(from uint64, max int) ([]queue.Line, error)
+	WaitLines(ctx context.Context, seq uint64) error
+	Stats() node.Stats
+}
+
+// A Handler answers requests for streams.
+type Handler struct {
+	*call.Member
+	node          Node
+	jobs          *jobs.Handler
+	bookmarkEvery time.Duration
+	feed          feed
+	board         board
+}
+
+// New returns a Handler whose log streams send a bookmark after bookmarkEvery of silence.
+func New(m *call.Member, n Node, j *jobs.Handler, bookmarkEvery time.Duration) *Handler {
+	return &Handler{Member: m, node: n, jobs: j, bookmarkEvery: bookmarkEvery, feed: feed{node: n}, board: board{node: n}}
+}
+
+// Routes returns the routes of this package.
+func (h *Handler) Routes() []call.Route {
+	return []call.Route{
+		{Methods: "GET HEAD", Path: "/v1/jobs/{id}/events", Handle: h.events},
+		{Methods: "GET HEAD", Path: call.LogPath, Handle: h.log},
+		{Methods: "GET HEAD", Path: WatchPath, Handle: h.watch},
+	}
+}

@@ -1,0 +1,190 @@
+package submit
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"mime/multipart"
+	nethttp "net/http"
+
+	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/http/internal/jobs"
+	"printq/http/internal/view"
+	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// The limits of a batch.
+const (
+	MaxBatch      = 1000 // documents, each of at most queue.MaxInline bytes
+	MaxBatchBytes = 16 << 20
+	// MaxArriving is how many bytes of all batches and submits in JSON together a member keeps while it waits for the rest of them.
+	MaxArriving = 8 * MaxBatchBytes
+)
+
+// A batchItem is the command for one document of a batch, or the reason why there is none.
+type batchItem struct {
+	command *queuepb.Command
+	payload []byte
+	err     error
+}
+
+// submitBatch makes a job of each document in a multipart body. It submits nothing before it has read the whole body
+// and checked the limits; after that, each document succeeds or fails by itself.
+//
+// With an Idempotency-Key, the n-th document (from 1) has the key KEY/n, unless the header of its part has a key.
+func (h *Handler) submitBatch(w *call.Response, r *nethttp.Request) error {
+	t, err := newSubmission(r)
+	if err != nil {
+		return err
+	}
+	if t.wait.Longest > 0 || t.wait.Until != nil {
+		return call.Invalid("a batch does not support wait: poll its jobs instead")
+	}
+	if err := h.findPrinter(r.Context(), t); err != nil {
+		return err
+	}
+	t.Refused = t.to.Check(&t.Request) // only the parts show whether it is a retry
+	items, err := h.readBatch(h.OpenBody(w, r), r.Header.Get("Content-Type"), t)
+	if err == nil && t.Refused != nil {
+		err = refusalOf(items, t.Refused)
+	}
+	if err != nil {
+		return err
+	}
+	results, at := h.proposeBatch(r.Context(), items)
+	w.At = at
+	return w.JSON(nethttp.StatusOK, results)
+}
+
+// refusalOf returns the error for a batch with options that its printer refuses; nil if some of it is a retry.
+func refusalOf(items []batchItem, refusal error) error {
+	for _, item := range items {
+		if item.err == nil {
+			return nil
+		}
+		if call.ProblemOf(item.err, true).Status == nethttp.StatusServiceUnavailable { // its key could not be looked up
+			refusal = item.err
+		}
+	}
+	return refusal
+}
+
+func (h *Handler) readBatch(body io.Reader, contentType string, t *submission) ([]batchItem, error) {
+	mr, err := newMultipartReader(body, contentType)
+	if err != nil {
+		return nil, err
+	}
+	var items []batchItem
+	total := 0
+	defer func() { h.Arriving.Add(int64(-total)) }()
+	for {
+		p, err := mr.NextPart()
+		if err == io.EOF {
+			skipRest(body)
+			break
+		}
+		if err != nil {
+			return nil, call.Unread(err)
+		}
+		if !isFile(p) {
+			if err := t.setField(p); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		if len(items) == MaxBatch {
+			return nil, fmt.Errorf("more than %d documents: %w: send several batches", MaxBatch, node.ErrTooLarge)
+		}
+		document, err := h.readDocument(p, len(items)+1, &total)
+		if err != nil {
+			return nil, err
+		}
+		items = append(items, newBatchItem(*t, p, document, len(items)+1))
+	}
+	if len(items) == 0 {
+		return nil, call.Invalid("the batch has no documents: send each as a part of its own")
+	}
+	return items, nil
+}
+
+// readDocument reads the n-th document of a batch, and adds its size to the total of the batch.
+func (h *Handler) readDocument(p *multipart.Part, n int, total *int) ([]byte, error) {
+	document, err := readPart(p, queue.MaxInline)
+	if err != nil {
+		return nil, fmt.Errorf("document %d: %w: submit large documents one by one", n, err)
+	}
+	*total += len(document)
+	switch arriving := h.Arriving.Add(int64(len(document))); {
+	case *total > MaxBatchBytes:
+		return nil, fmt.Errorf("more than %d bytes: %w: send several batches", MaxBatchBytes, node.ErrTooLarge)
+	case arriving > MaxArriving:
+		return nil, call.ErrBusy
+	}
+	return document, nil
+}
+
+// newBatchItem returns the item for the n-th document. It changes its own copy of the ticket.
+func newBatchItem(t submission, p *multipart.Part, document []byte, n int) batchItem {
+	t.setFromHeader(p)
+	if key := p.Header.Get(api.HeaderKey); key != "" {
+		t.useKey(key)
+	} else if t.key != "" {
+		t.useKey(fmt.Sprintf("%s/%d", t.key, n))
+	}
+	if err := call.CheckKey(t.key); err != nil {
+		return batchItem{err: err}
+	}
+	doc, err := receiveInline(document, &t)
+	if err != nil {
+		return batchItem{err: err}
+	}
+	cmd, err := t.command(doc)
+	return batchItem{cmd, document, err}
+}
+
+// proposeBatch submits the documents and returns the result of each, and the position of the last job.
+func (h *Handler) proposeBatch(ctx context.Context, items []batchItem) (results []api.BatchItem, last node.Position) {
+	ctx, cancel := call.WithTimeout(ctx, h.CommitTimeout)
+	defer cancel()
+	var commands []*queuepb.Command
+	var payloads [][]byte
+	for _, item := range items {
+		if item.err == nil {
+			commands, payloads = append(commands, item.command), append(payloads, item.payload)
+		}
+	}
+	answers, errs := h.node.ProposeAll(ctx, commands, payloads)
+	for _, item := range items {
+		if item.err != nil {
+			results = append(results, failedItem(item.err))
+			continue
+		}
+		results = append(results, h.batchResult(answers[0], errs[0]))
+		if answers[0].Index > last.Index {
+			last = answers[0].Position
+		}
+		answers, errs = answers[1:], errs[1:]
+	}
+	return results, last
+}
+
+func (h *Handler) batchResult(answer node.Answer, err error) api.BatchItem {
+	if err != nil {
+		return failedItem(call.WithOutcome(err))
+	}
+	status, err := h.jobs.JobAfter(answer)
+	if err != nil {
+		return failedItem(jobs.NotShown(answer.Job, err))
+	}
+	job := view.JobOf(status)
+	job.MissingMembers = answer.Missing
+	return api.BatchItem{Status: nethttp.StatusCreated, Job: &job}
+}
+
+func failedItem(err error) api.BatchItem {
+	p := call.ProblemOf(err, true)
+	return api.BatchItem{Status: p.Status, Problem: &p}
+}

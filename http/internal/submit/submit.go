@@ -1,0 +1,92 @@
+package submit
+
+import (
+	"context"
+	nethttp "net/http"
+	"strings"
+
+	"printq/http/access"
+	"printq/http/internal/call"
+	"printq/http/internal/intake"
+	"printq/queue"
+)
+
+// submit makes a job of the document in the request. With wait, it answers once the job has ended or, with until, settled.
+func (h *Handler) submit(w *call.Response, r *nethttp.Request) error {
+	t, err := newSubmission(r)
+	if err != nil {
+		return err
+	}
+	doc, err := h.receiveRequest(w, r, t)
+	if err != nil {
+		return err
+	}
+	return h.submitDocument(w, r, t, doc)
+}
+
+func (h *Handler) submitDocument(w *call.Response, r *nethttp.Request, t *submission, doc *intake.Document) error {
+	cmd, err := t.command(doc)
+	if err != nil {
+		return err
+	}
+	if err := t.wait.Check(); err != nil {
+		return err
+	}
+	answer, err := h.Propose(r.Context(), cmd, doc.Inline)
+	if err != nil {
+		return err
+	}
+	return h.jobs.Submitted(w, r, answer, t.wait)
+}
+
+func (h *Handler) receiveRequest(w *call.Response, r *nethttp.Request, t *submission) (*intake.Document, error) {
+	body := h.OpenBody(w, r)
+	contentType := r.Header.Get("Content-Type")
+	form := strings.HasPrefix(strings.ToLower(contentType), "multipart/")
+	if !form {
+		t.declare(contentType)
+	}
+	if err := h.findPrinter(r.Context(), t); err != nil {
+		return nil, err
+	}
+	if r.ContentLength < 0 || r.ContentLength > queue.MaxInline {
+		if err := h.checkPrinter(t); err != nil {
+			return nil, err
+		}
+	}
+	if form {
+		return h.receiveForm(r.Context(), body, contentType, t)
+	}
+	if mayBeStringified(r) {
+		return h.receiveStringified(r, body, t)
+	}
+	return h.receive(r.Context(), body, r.ContentLength, t)
+}
+
+// checkPrinter reports a misspelled printer or an unsupported format before the client has sent a large document.
+func (h *Handler) checkPrinter(t *submission) error {
+	_, err := h.node.Printer(t.printer)
+	if err == nil && t.to.Edition == 0 { // otherwise the document's beginning decides
+		err = h.node.Takes(t.printer, formatOf(t.Declared))
+	}
+	if err != nil {
+		return t.Refuse(err)
+	}
+	return nil
+}
+
+// keyLookup returns the ifUsed of a request. It waits for one barrier, however many documents are refused.
+func (h *Handler) keyLookup(ctx context.Context) func(key string, refusal error) error {
+	var waited bool
+	var behind error
+	return func(key string, refusal error) error {
+		if !waited {
+			_, behind = h.Barrier(ctx)
+			waited = true
+		}
+		if behind != nil { // a refusal would tell the client that there is no job
+			return behind
+		}
+		return intake.IfUsed(h.node, access.From(ctx).Name, key, refusal)
+	}
+}
