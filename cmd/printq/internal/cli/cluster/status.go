@@ -170,11 +170,6 @@ func (s *status) readWork(ctx context.Context, c *client.Client) (err error) {
 	return nil
 }
 
-// isStopped reports whether a printer has stopped, and is not only paused.
-func isStopped(p *api.Printer) bool {
-	return p.ToAdopt != "" || p.State == "stopped" && (!p.Paused && p.PausedBy == "" || slices.ContainsFunc(p.Status, func(d api.Device) bool { return d.Stopped }))
-}
-
 // memberColumns are the columns of the members, as the member that answered sees them.
 func memberColumns(v *api.Cluster) []cli.Column[api.Member] {
 	return []cli.Column[api.Member]{

@@ -52,9 +52,24 @@ func needsOf(p *api.Printer) []api.Need {
 	return p.NeedsPerson
 }
 
-// hasStoppedDevice reports whether jobs of a printer wait for a device that cannot print. Other devices of its pool may work.
+// isStopped reports whether a printer has stopped, and is not only paused. These are the printers that
+// [queue.State.PrinterCounts] counts as stopped.
+func isStopped(p *api.Printer) bool {
+	if p.Paused || p.PausedBy != "" || p.OnlyHolds { // then its state says nothing about its devices
+		return needsAdoption(p)
+	}
+	return p.State == "stopped"
+}
+
+// hasStoppedDevice reports whether a printer has a device that must be adopted, or that jobs wait for although it cannot print.
+// Other devices of its pool may work.
 func hasStoppedDevice(p *api.Printer) bool {
-	return slices.ContainsFunc(p.NeedsPerson, func(n api.Need) bool { return queue.Need(n.Cause) == queue.NeedStopped })
+	return needsAdoption(p) || slices.ContainsFunc(p.NeedsPerson, func(n api.Need) bool { return queue.Need(n.Cause) == queue.NeedStopped })
+}
+
+// needsAdoption looks at the devices too, since an older server does not set ToAdopt.
+func needsAdoption(p *api.Printer) bool {
+	return p.ToAdopt != "" || slices.ContainsFunc(p.Status, func(d api.Device) bool { return d.Stopped })
 }
 
 // heldInDoubt counts the listed jobs that wait for an answer, for an older server.
