@@ -14,6 +14,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/internal/backup"
+	"printq/internal/durable"
 )
 
 // replaceBackup puts what write writes in the place of a file, by one rename after a sync.
@@ -35,9 +36,7 @@ func replaceBackup(file string, write func(io.Writer) error) error {
 	if err := os.Rename(f.Name(), file); err != nil {
 		return err
 	}
-	if dir, err := os.Open(filepath.Dir(file)); err == nil {
-		_ = errors.Join(dir.Sync(), dir.Close()) // not every system can sync a directory
-	}
+	_ = durable.SyncDir(filepath.Dir(file)) // not every system can sync a directory
 	return nil
 }
 
