@@ -59,6 +59,9 @@ func TestManPages(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(dir, "printq-renderer.1")); err == nil {
 		t.Error("a hidden command has a page")
 	}
+	if testing.Short() {
+		return // groff runs once for each page
+	}
 	if _, err := exec.LookPath("groff"); err != nil {
 		t.Skip("groff is not installed, so the syntax is not checked")
 	}

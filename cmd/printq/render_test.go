@@ -22,6 +22,9 @@ func TestMain(m *testing.M) {
 }
 
 func TestRender(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles PDFium, and starts a renderer for each case")
+	}
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("two pages.pdf", rendertest.PDF("", "0 0 100 100 re f"), 0o600); err != nil {
 		t.Fatal(err)
