@@ -28,3 +28,22 @@ func newJobPriorityCmd(a *cli.App) *cobra.Command {
 	a.CauseFlags(c, &body.Cause)
 	return c
 }
+
+func newJobStepAsideCmd(a *cli.App) *cobra.Command {
+	var body api.StepAside
+	var key string
+	c := &cobra.Command{
+		Use: "step-aside ID", Short: "Let other jobs go before one that is partly printed",
+		Long: `Let other jobs go before one that is partly printed.
+
+A job that is interrupted keeps its device, so that no other pages get between its own. This command frees the device.
+A held job stays held. If it goes on later, printq job show names the jobs whose pages lie inside it.`,
+		Example: "  printq job step-aside 17 --why 'wristbands are waiting'", Args: cobra.ExactArgs(1),
+		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
+			return PostJob(ctx, a, c, client.Request{Path: client.JobPath(id) + "/step-aside", Key: key, Repeatable: true}, body)
+		}),
+	}
+	cli.KeyFlag(c, &key)
+	a.CauseFlags(c, &body.Cause)
+	return c
+}
