@@ -15,6 +15,7 @@ var Table = complete([]*Setting{
 	{
 		Name: "devices", Column: "device", Flag: "device", Headers: "uri uris url deviceuri deviceuris", Kind: Devices,
 		Help: "the `URI` of the device; several make a pool", Example: "socket://10.0.0.7",
+		More: "Instead of this list, a JSON request may have a single URI as device.",
 	},
 	{
 		Name: "alias_of", Help: "the `PRINTER` whose devices it shares, instead of having its own", Example: "office",

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"printq/internal/printersetting"
 	"printq/internal/ticket"
 )
 
@@ -148,7 +149,7 @@ func (l *List) finishQueue(q *cupsQueue) {
 			l.warn(q.Place, "the resolution %s is not imported: printq renders square dots, at 203 dpi unless the device has dpi=", resolution)
 		}
 	}
-	q.Cells[defaultsColumn] = pairsCell(defaults)
+	q.Cells[defaultsColumn] = strings.Join(printersetting.Pairs(defaults), " ")
 }
 
 // resolveClasses gives each class the devices of its members.

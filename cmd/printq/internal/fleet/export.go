@@ -9,24 +9,25 @@ import (
 	"unicode/utf8"
 
 	"printq/http/api"
+	"printq/internal/printersetting"
 )
 
 // Export writes printers as CSV that [List.Read] reads back.
 func Export(w io.Writer, printers []api.Printer) error {
 	var text bytes.Buffer
 	out := csv.NewWriter(&text)
-	write := func(name string, cell func(*Column) string) {
+	write := func(name string, cell func(*printersetting.Setting) string) {
 		record := []string{name}
-		for _, c := range Columns {
+		for _, c := range printersetting.Table {
 			if !c.Transient {
-				record = append(record, cell(&c))
+				record = append(record, cell(c))
 			}
 		}
 		_ = out.Write(record) // to memory
 	}
-	write(nameColumn, func(c *Column) string { return c.Name })
+	write(nameColumn, func(c *printersetting.Setting) string { return c.Column })
 	for _, p := range printers {
-		write(guard(p.Name), func(c *Column) string { return guard(c.Cell(&p)) })
+		write(guard(p.Name), func(c *printersetting.Setting) string { return guard(c.Cell(&p)) })
 	}
 	out.Flush()
 	mark := ""

@@ -45,7 +45,7 @@ type Remark struct {
 // A Row is a printer as a file describes it.
 type Row struct {
 	Place
-	// Cells has the text of each column that the file has, by Column.Name.
+	// Cells has the text of each column that the file has, by its name in an export.
 	Cells map[string]string
 
 	members []string // of a CUPS class

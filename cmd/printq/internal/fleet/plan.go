@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"printq/http/api"
+	"printq/internal/printersetting"
 )
 
 // A Step is what is to be done to one printer.
@@ -29,9 +30,9 @@ func (s *Step) Diff() (diff []Difference) {
 	if s.New == nil {
 		return nil
 	}
-	for _, c := range Columns {
+	for _, c := range printersetting.Table {
 		if old, now := c.Cell(cmp.Or(s.Old, newPrinter())), c.Cell(s.New); old != now {
-			diff = append(diff, Difference{c.Name, old, now})
+			diff = append(diff, Difference{c.Column, old, now})
 		}
 	}
 	return diff

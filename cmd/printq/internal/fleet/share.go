@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"printq/http/api"
+	"printq/internal/printersetting"
 	"printq/queue"
 )
 
@@ -30,7 +31,7 @@ type claim struct {
 func (l *List) shareDevices(current map[string]*api.Printer) {
 	var claims []*claim
 	for _, r := range l.taken() {
-		if uris := splitDevices(r.Cells[deviceColumn]); len(uris) > 0 && r.Cells[aliasColumn] == "" {
+		if uris := printersetting.SplitDevices(r.Cells[deviceColumn]); len(uris) > 0 && r.Cells[aliasColumn] == "" {
 			claims = append(claims, &claim{r, uris})
 		}
 	}

@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/printersetting"
 )
 
 func newPrinterEditCmd(a *cli.App) *cobra.Command {
@@ -29,10 +29,14 @@ list. All four can be repeated.`,
 		Args: cobra.ExactArgs(1),
 	}
 	c.RunE = onPrinter(a, func(ctx context.Context, cl *client.Client, name string) error {
-		patch, err := patchOf(c)
+		patch, err := flagPatch(c, asCell, oneByOne)
 		if err != nil {
 			return err
 		}
+		if len(patch) == 0 {
+			return cli.Usage("nothing to change: see printq printer edit --help")
+		}
+		fleet.Exclude(patch)
 		r := &client.Request{Method: http.MethodPatch, Path: client.PrinterPath(name), Repeatable: true}
 		if c.Flags().Changed("if-match") {
 			// Not repeatable: if the first request was carried out, a second one would be refused as a conflict.
@@ -40,36 +44,14 @@ list. All four can be repeated.`,
 		}
 		return changePrinter(ctx, a, cl, r, withCause(patch, cause))
 	})
-	for _, column := range fleet.Columns {
-		if column.Flag != "" {
-			c.Flags().StringArray(column.Flag, nil, "set "+column.Help)
+	for _, s := range printersetting.Table {
+		if s.Kind != printersetting.State {
+			c.Flags().StringArray(s.Flag, nil, "set "+s.Usage())
 		}
 	}
 	c.Flags().StringVar(&etag, "if-match", "", "change nothing unless the printer still has this `ETAG`, which printq printer show displays")
 	a.CauseFlags(c, &cause)
 	return c
-}
-
-// patchOf returns the patch that the flags of printq printer edit ask for.
-func patchOf(c *cobra.Command) (api.PrinterPatch, error) {
-	patch := api.PrinterPatch{}
-	for _, column := range fleet.Columns {
-		if !c.Flags().Changed(column.Flag) {
-			continue
-		}
-		values := c.Flags().Lookup(column.Flag).Value.(pflag.SliceValue).GetSlice()
-		if len(values) > 1 && (column.Kind == fleet.Text || column.Kind == fleet.Keyword) {
-			return nil, cli.Usage("--%s is given %d times: give it once", column.Flag, len(values))
-		}
-		if err := column.Put(patch, strings.Join(values, "\n")); err != nil {
-			return nil, cli.Usage("--%s: %v", column.Flag, err)
-		}
-	}
-	if len(patch) == 0 {
-		return nil, cli.Usage("nothing to change: see printq printer edit --help")
-	}
-	fleet.Exclude(patch)
-	return patch, nil
 }
 
 func withCause(patch api.PrinterPatch, cause api.Cause) api.PrinterPatch {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/printersetting"
 )
 
 func newPrinterShowCmd(a *cli.App) *cobra.Command {
@@ -43,37 +43,7 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	if p.Default {
 		cli.Fact(w, "default", "yes")
 	}
-	cli.Fact(w, "info", p.Info)
-	cli.Fact(w, "location", p.Location)
-	for _, name := range slices.Sorted(maps.Keys(p.Offers)) {
-		cli.Fact(w, "offer", name+"="+p.Offers[name])
-	}
-	for _, name := range slices.Sorted(maps.Keys(p.Defaults)) {
-		cli.Fact(w, "default option", name+"="+p.Defaults[name])
-	}
-	for _, network := range p.Networks {
-		if slices.Contains(p.PlainNetworks, network) {
-			network += ", also by IPP without TLS"
-		}
-		cli.Fact(w, "open to", network)
-	}
-	cli.Fact(w, "in doubt", p.InDoubt)
-	if len(p.Devices) > 1 {
-		cli.Fact(w, "pool", p.Pool)
-	}
-	if p.TTL != "0s" {
-		cli.Fact(w, "ttl", p.TTL)
-	}
-	if p.HoldForRelease != "" {
-		cli.Fact(w, "holds jobs", "until their owners release them, for up to "+p.HoldForRelease)
-	}
-	if p.Keep == "1ns" {
-		cli.Fact(w, "keep", "none")
-	} else {
-		cli.Fact(w, "keep", p.Keep)
-	}
-	cli.Fact(w, "retention", p.Retention)
-	cli.Fact(w, "durability", p.Durability)
+	settingFacts(w, p)
 	cli.Fact(w, "etag", strings.Trim(p.ETag, `"`))
 	for _, warning := range p.Warnings {
 		cli.Fact(w, "warning", warning.Message)
@@ -81,6 +51,34 @@ func printerFacts(w io.Writer, p *api.Printer) {
 	for i := range p.Status {
 		fmt.Fprintln(w)
 		deviceFacts(w, &p.Status[i])
+	}
+}
+
+// shownFirst are the settings whose lines come first. The others follow in the order of the table.
+var shownFirst = []string{"info", "location", "offers", "defaults", "networks", "in_doubt", "pool", "ttl", "hold_for_release"}
+
+func settingFacts(w io.Writer, p *api.Printer) {
+	for _, name := range shownFirst {
+		settingLines(w, printersetting.Find(name), p)
+	}
+	for _, s := range printersetting.Table {
+		if s.Label != "" && !slices.Contains(shownFirst, s.Name) {
+			settingLines(w, s, p)
+		}
+	}
+}
+
+func settingLines(w io.Writer, s *printersetting.Setting, p *api.Printer) {
+	for _, text := range s.Texts(p) {
+		switch {
+		case s.Name == "pool" && len(p.Devices) < 2:
+			continue
+		case s.Name == "networks" && slices.Contains(p.PlainNetworks, text):
+			text += ", also by IPP without TLS"
+		case s.Name == "hold_for_release" && text != "":
+			text = "until their owners release them, for up to " + text
+		}
+		cli.Fact(w, s.Label, text)
 	}
 }
 

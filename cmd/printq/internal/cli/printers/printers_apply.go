@@ -13,6 +13,7 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/printersetting"
 )
 
 // applyFlags are those of printq printers apply.
@@ -50,8 +51,8 @@ printer and its aliases.
 func columnHelp() string {
 	var help strings.Builder
 	w := cli.NewTabWriter(&help)
-	for _, c := range fleet.Columns {
-		fmt.Fprintf(w, "  %s\t%s\n", c.Name, strings.ReplaceAll(c.Help, "`", ""))
+	for _, s := range printersetting.Table {
+		fmt.Fprintf(w, "  %s\t%s\n", s.Column, strings.ReplaceAll(s.Usage(), "`", ""))
 	}
 	_ = w.Flush() // to memory
 	return strings.TrimSuffix(help.String(), "\n")
