@@ -22,12 +22,14 @@ function patchOf(settings, part) {
 }
 
 /**
- * Replaces all settings. A cluster that is being upgraded from a version before 5 takes no patch.
+ * Replaces all settings in a cluster before version 5, which takes no patch. It has only these, so the list never grows.
+ * A newer setting in the part is sent too, and refused.
  * @param {Settings} settings
+ * @param {Settings} part
  */
-function replace(settings) {
-  const { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults, hold_for_release } = settings;
-  return put(pathOf(settings), { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults, hold_for_release });
+function replace(settings, part) {
+  const { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults } = settings;
+  return put(pathOf(settings), { devices, in_doubt, pool, ttl, keep, retention, durability, offers, defaults, ...part });
 }
 
 /**
@@ -36,14 +38,14 @@ function replace(settings) {
  * @param {Settings} part
  * @param {() => Promise<unknown>} [older] does it in a cluster that takes no patch
  */
-export async function saveSettings(settings, part, older = () => replace({ ...settings, ...part })) {
+export async function saveSettings(settings, part, older = () => replace(settings, part)) {
   if (!settings.etag) return older();
   try {
     const headers = { "If-Match": settings.etag, "Content-Type": "application/merge-patch+json" };
     return await call("PATCH", pathOf(settings), { body: plain(JSON.stringify(patchOf(settings, part))), headers });
   } catch (caught) {
-    const { status, code } = /** @type {Settings} */ (caught);
-    if (status === 405 || (status === 409 && !code)) return await older();
+    const { status, type, code } = /** @type {Settings} */ (caught);
+    if (status === 405 || (status === 409 && !code && type.endsWith("state"))) return await older();
     throw status === 412 ? changedMeanwhile() : caught;
   } finally {
     changes.value++;
