@@ -16,17 +16,12 @@ import (
 	"printq/queue/queuepb"
 )
 
+// TestEveryWayStoresTheSame in cmd/printq checks this for each row of the table of settings. Here, many are set together.
 func TestPatchKeepsEveryOtherSetting(t *testing.T) {
 	all := []*queuepb.PrinterSettings{{
 		Devices: []string{"tray:/a", "tray:/b"}, InDoubt: "skip", Ttl: 1e9, Keep: 1, Retention: 2e9, Pool: "ordered", Durability: "all",
 		Offers: []*queuepb.Option{{Name: "sides", Value: "one-sided"}}, Defaults: []*queuepb.Option{{Name: "number-up", Value: "2"}},
 	}, {AliasOf: "base", InDoubt: "hold", HoldForRelease: 3e9}}
-	fields := all[0].ProtoReflect().Descriptor().Fields()
-	for i := range fields.Len() {
-		if !slices.ContainsFunc(all, func(s *queuepb.PrinterSettings) bool { return s.ProtoReflect().Has(fields.Get(i)) }) {
-			t.Errorf("add %s to storedSettings, to the columns of package fleet, and to this test", fields.Get(i).Name())
-		}
-	}
 	for _, settings := range all {
 		n := nodetest.New("base")
 		n.SetPrinter("p", settings)

@@ -42,6 +42,14 @@ func (e invalidError) Unwrap() error { return ErrInvalid }
 
 func Invalid(format string, args ...any) error { return invalidError(fmt.Sprintf(format, args...)) }
 
+// AsInvalid makes an error the client's fault. Nil stays nil.
+func AsInvalid(err error) error {
+	if err == nil {
+		return nil
+	}
+	return invalidError(err.Error())
+}
+
 // A MethodError lists the methods that a path supports.
 type MethodError struct{ Allow []string }
 

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"printq/internal/typed"
 	"printq/queue"
@@ -123,11 +122,8 @@ func ParseFlag(name, value string) (bool, error) {
 
 // ParseDuration parses a positive duration.
 func ParseDuration(name, value string, longest time.Duration) (time.Duration, error) {
-	d, err := typed.Duration(value)
-	if err != nil || d <= 0 || d > longest {
-		return 0, Invalid("%s must be a duration such as 30s, 2h or 7d, at most %v, got %q", name, longest, value)
-	}
-	return d, nil
+	d, err := typed.DurationUpTo(name, value, longest)
+	return d, AsInvalid(err)
 }
 
 // IsZero reports whether value is a duration of 0, in any unit.
@@ -138,32 +134,10 @@ func IsZero(value string) bool {
 
 // CheckText rejects text that cannot be stored (invalid UTF-8) or displayed (control characters).
 func CheckText(name, value string) error {
-	if len(value) > queue.MaxText {
-		return Invalid("%s may have at most %d bytes, got %d", name, queue.MaxText, len(value))
-	}
-	for i := range len(value) {
-		if value[i] < ' ' || value[i] == 0x7f {
-			return Invalid("%s must not contain control characters, got one at byte %d", name, i)
-		}
-	}
-	if !utf8.ValidString(value) {
-		return Invalid("%s must be valid UTF-8", name)
-	}
-	return nil
+	return AsInvalid(typed.CheckText(name, value, queue.MaxText))
 }
 
 const (
 	DefaultList = 100
 	MaxList     = 1000
 )
-
-func DurabilityOf(value string) (queue.Durability, error) {
-	d := queue.Durability(value)
-	if value == "majority" {
-		d = queue.ByMajority
-	}
-	if !d.Valid() {
-		return d, Invalid("durability must be majority, zones or all, got %q", value)
-	}
-	return d, nil
-}

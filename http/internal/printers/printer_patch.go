@@ -9,11 +9,10 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"time"
 
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/http/internal/view"
+	"printq/internal/printersetting"
 	"printq/internal/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -84,7 +83,7 @@ func (h *Handler) patchTarget(r *nethttp.Request, name string, asked *queuepb.Pr
 
 // patchCommand returns the command that patches a printer, provided that it is still old. Nil means that it does not exist.
 func (h *Handler) patchCommand(name string, old *queue.Printer, body patch) (*queuepb.Command, error) {
-	v := patched{PrinterSettings: storedSettings(old.GetSettings())}
+	v := patched{PrinterSettings: printersetting.Format(old.GetSettings())}
 	if err := v.merge(body); err != nil {
 		return nil, err
 	}
@@ -108,19 +107,6 @@ func networksOf(list *[]string) *queuepb.Networks {
 		m.Prefixes = append(m.Prefixes, prefixOf(network))
 	}
 	return m
-}
-
-// storedSettings is the inverse of settingsOf. It does not fill in default times.
-func storedSettings(p *queuepb.PrinterSettings) api.PrinterSettings {
-	if p == nil {
-		return api.PrinterSettings{}
-	}
-	s := queue.SettingsOf(p)
-	return api.PrinterSettings{
-		Devices: s.Devices, AliasOf: p.AliasOf, InDoubt: s.InDoubt, Pool: s.Pool, Durability: p.Durability, Offers: s.Offers, Defaults: s.Defaults,
-		TTL: time.Duration(p.Ttl).String(), Keep: time.Duration(p.Keep).String(), Retention: time.Duration(p.Retention).String(),
-		HoldForRelease: view.OptionalDuration(s.HoldForRelease),
-	}
 }
 
 // merge applies a JSON merge patch (RFC 7396).

@@ -13,6 +13,7 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/http/internal/jobs"
+	"printq/internal/printersetting"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
@@ -103,7 +104,8 @@ func (t *submission) set(name, value string) (err error) {
 	case "ttl":
 		t.ttl, err = call.ParseDuration(name, value, 10*365*24*time.Hour)
 	case "durability":
-		t.durability, err = call.DurabilityOf(value)
+		value, err = printersetting.Find(name).ParseKeyword(value)
+		t.durability, err = queue.Durability(value), call.AsInvalid(err)
 	case "wait":
 		t.wait.Longest, err = call.ParseDuration(name, value, call.MaxWait)
 	case "until":

@@ -10,6 +10,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/internal/printersetting"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -108,16 +109,13 @@ func tokenOf(t *queuepb.Token) [2]uint64 { return [2]uint64{t.GetTerm(), t.GetIn
 
 func PrinterOf(s *node.PrinterStatus) api.Printer {
 	p := api.Printer{
-		Name: s.Name, Devices: append([]string{}, s.Settings.Devices...), InDoubt: s.Settings.InDoubt, Pool: s.Settings.Pool,
-		TTL: s.Settings.TTL.String(), Keep: s.Settings.Keep.String(), Retention: s.Settings.Retention.String(),
-		Durability: cmp.Or(string(s.Settings.Durability), "majority"),
-		Offers:     s.Settings.Offers, Defaults: s.Settings.Defaults, Paused: s.Paused, Accepting: !s.Rejecting, Default: s.Default,
+		Name: s.Name, Paused: s.Paused, Accepting: !s.Rejecting, Default: s.Default,
 		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: StateOf(s), Reason: s.Reason,
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: NeedsOf(s),
 		Status: make([]api.Device, len(s.OwnDevices())), Created: s.Created, Changed: s.Changed,
-		Networks: s.Networks, PlainNetworks: s.PlainNetworks,
-		Route: RouteOf(s), ETag: etagOf(s.Printer), HoldForRelease: OptionalDuration(s.Settings.HoldForRelease),
+		Networks: s.Networks, PlainNetworks: s.PlainNetworks, Route: RouteOf(s), ETag: etagOf(s.Printer),
 	}
+	printersetting.Show(&p, &s.Settings)
 	if len(p.Devices) > 0 {
 		p.Device = p.Devices[0]
 	}
@@ -225,14 +223,6 @@ func RouteOf(s *node.PrinterStatus) api.Route {
 		r.PausedBy = s.PausedBy()
 	}
 	return r
-}
-
-// OptionalDuration returns a duration as text, or nothing for 0.
-func OptionalDuration(d time.Duration) string {
-	if d == 0 {
-		return ""
-	}
-	return d.String()
 }
 
 // etagOf returns a printer's entity tag, with its quotes.
