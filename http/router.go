@@ -15,11 +15,12 @@ import (
 // without a path as net/http's ServeMux does. mux.Router.ServeHTTP does not, so the router answers these itself.
 type router struct {
 	routes    *mux.Router
+	list      []*mux.Route // the same routes, in their order
 	unmatched nethttp.Handler
 }
 
 func (m *router) handle(r call.Route, h nethttp.Handler) {
-	m.routes.Handle(r.Path, h).Methods(strings.Fields(r.Methods)...)
+	m.list = append(m.list, m.routes.Handle(r.Path, h).Methods(strings.Fields(r.Methods)...))
 }
 
 // ServeHTTP passes r to the handler of its route, which finds the variables of the path in r.PathValue.
@@ -57,7 +58,11 @@ func (m *router) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 
 // match returns the route for a method and an escaped path, or nil. Its variables are still escaped.
 func (m *router) match(method, escaped string) *mux.RouteMatch {
-	return m.matchRequest(&nethttp.Request{Method: method, URL: &url.URL{Path: normalizeEscapes(escaped)}})
+	return m.matchRequest(requestFor(method, escaped))
+}
+
+func requestFor(method, escaped string) *nethttp.Request {
+	return &nethttp.Request{Method: method, URL: &url.URL{Path: normalizeEscapes(escaped)}}
 }
 
 // matchRequest looks only at the method and at r.URL.Path.
@@ -72,9 +77,12 @@ func (m *router) matchRequest(r *nethttp.Request) *mux.RouteMatch {
 // allowed returns the methods that the path of r supports, for the Allow header.
 func (m *router) allowed(r *nethttp.Request) (methods []string) {
 	clean := cleanPath(r.URL.EscapedPath())
-	for _, method := range []string{"GET", "HEAD", "POST", "PUT", "DELETE"} {
-		if m.match(method, clean) != nil || m.match(method, clean+"/") != nil {
-			methods = append(methods, method)
+	exact, slashed := requestFor("", clean), requestFor("", clean+"/")
+	for _, route := range m.list {
+		own, _ := route.GetMethods() // every route has some
+		exact.Method, slashed.Method = own[0], own[0]
+		if match := new(mux.RouteMatch); route.Match(exact, match) || route.Match(slashed, match) {
+			methods = append(methods, own...)
 		}
 	}
 	return methods

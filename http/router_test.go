@@ -38,7 +38,7 @@ func echoRouters(t *testing.T) (*router, *nethttp.ServeMux) {
 	}
 	ours.unmatched = nethttp.HandlerFunc(func(w nethttp.ResponseWriter, r *nethttp.Request) { fmt.Fprint(w, ours.allowed(r)) })
 	standard.HandleFunc("/", func(w nethttp.ResponseWriter, r *nethttp.Request) {
-		fmt.Fprint(w, slices.DeleteFunc([]string{"GET", "HEAD", "POST", "PUT", "DELETE"}, func(method string) bool {
+		fmt.Fprint(w, slices.DeleteFunc([]string{"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"}, func(method string) bool {
 			_, pattern := standard.Handler(&nethttp.Request{Method: method, URL: r.URL})
 			return pattern == "/"
 		}))
@@ -74,7 +74,7 @@ func TestRouterAnswersAsServeMux(t *testing.T) {
 	}
 	slices.Sort(targets)
 	for _, target := range slices.Compact(targets) {
-		for _, method := range []string{"GET", "HEAD", "POST", "PUT", "DELETE", "OPTIONS", "CONNECT", "get"} {
+		for _, method := range []string{"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "CONNECT", "get"} {
 			r, err := nethttp.ReadRequest(bufio.NewReader(strings.NewReader(method + " " + target + " HTTP/1.1\r\nHost: localhost\r\n\r\n")))
 			if err != nil {
 				t.Fatal(err)

@@ -187,9 +187,14 @@ func checkHeaders(t *testing.T, w *httptest.ResponseRecorder) {
 }
 
 func TestAllowHeader(t *testing.T) {
-	w := ask(newServer(t, nodetest.New("p")), "PATCH", "/v1/printers/p/jobs", "")
-	if got := w.Header()["Allow"]; strings.Join(got, " ") != "POST PUT" {
-		t.Errorf("Allow: %v", got)
+	s := newServer(t, nodetest.New("p"))
+	for _, c := range []struct{ method, path, want string }{
+		{"PATCH", "/v1/printers/p/jobs", "POST PUT"},
+		{"POST", "/v1/printers/p", "GET HEAD PUT PATCH DELETE"},
+	} {
+		if got := ask(s, c.method, c.path, "").Header()["Allow"]; strings.Join(got, " ") != c.want {
+			t.Errorf("%s allows %v, want %s", c.path, got, c.want)
+		}
 	}
 }
 
