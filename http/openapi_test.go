@@ -4,7 +4,13 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"maps"
 	"net/http/httptest"
+	"path/filepath"
 	"reflect"
 	"regexp"
 	"slices"
@@ -12,7 +18,6 @@ import (
 	"testing"
 	"time"
 
-	"printq/http/api"
 	"printq/http/nodetest"
 	"printq/node"
 	"printq/queue"
@@ -328,33 +333,64 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 	}
 }
 
-func TestFieldsAreDocumented(t *testing.T) {
-	doc := openapiDocument(t)
-	for name, v := range map[string]any{
-		"Submission": api.Submission{}, "Job": api.Job{}, "Submitted": api.Submitted{}, "Doubt": api.Doubt{}, "Attempt": api.Attempt{}, "Jobs": api.Jobs{},
-		"BatchItem": api.BatchItem{}, "LogLine": api.LogLine{}, "Printer": api.Printer{}, "Device": api.Device{}, "Cluster": api.Cluster{},
-		"Member": api.Member{}, "Link": api.Link{}, "Problem": api.Problem{}, "Health": api.Health{}, "Cause": api.Cause{}, "Move": api.Move{},
-		"Reprint": api.Reprint{}, "Resolve": api.Resolve{}, "StepAside": api.StepAside{}, "LabelFields": api.LabelFields{}, "Settings": api.PrinterSettings{}, "Transfer": api.Transfer{},
-		"Description": api.Description{}, "Renewal": api.Renewal{}, "Caller": api.Caller{}, "AccessToken": api.AccessToken{}, "AccessTokens": api.AccessTokens{},
-		"Target": api.Target{}, "Targets": api.Targets{}, "NewTarget": api.NewTarget{}, "TargetTest": api.TargetTest{},
-		"SignInMethods": api.SignInMethods{}, "SignInMethod": api.SignInMethod{}, "SignIn": api.SignIn{}, "Person": api.Person{}, "People": api.People{},
-		"Group": api.Group{}, "Groups": api.Groups{}, "ChangeGroupRole": api.ChangeGroupRole{}, "CheckSignIn": api.CheckSignIn{},
-		"SignInCheck": api.SignInCheck{}, "SignInStep": api.SignInStep{},
-		"Condition": api.Condition{}, "Supply": api.Supply{},
-		"Session": api.Session{}, "Watch": api.Watch{}, "WatchedPrinter": api.WatchedPrinter{}, "WatchedJob": api.WatchedJob{},
-		"WatchedCluster": api.WatchedCluster{}, "WatchedMember": api.WatchedMember{}, "Warning": api.Warning{}, "Preview": api.Preview{},
-		"NewToken": api.NewToken{}, "ChangeRole": api.ChangeRole{}, "AllowNetwork": api.AllowNetwork{},
-		"PrinterChange": api.PrinterChange{}, "PrinterCheck": api.PrinterCheck{},
-		"Backup": api.Backup{}, "BackupSaved": api.BackupSaved{}, "Restored": api.Restored{},
-		"Invite": api.Invite{}, "Invitation": api.Invitation{}, "Join": api.Join{}, "Removal": api.Removal{}, "Welcome": api.Welcome{}, "KnownMember": api.KnownMember{},
-	} {
-		props := resolveRef(doc, object{"$ref": "#/components/schemas/" + name})["properties"].(object)
-		got := map[string]bool{}
-		for _, field := range reflect.VisibleFields(reflect.TypeOf(v)) {
-			if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); tag != "" {
-				got[tag] = true
+// apiStructs returns the exported structs in the source of package api.
+func apiStructs(t *testing.T) map[string]*ast.StructType {
+	structs := map[string]*ast.StructType{}
+	names, _ := filepath.Glob("api/*.go") // the pattern is valid
+	for _, name := range slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for n := range ast.Preorder(file) {
+			if spec, ok := n.(*ast.TypeSpec); ok && spec.Name.IsExported() {
+				if s, ok := spec.Type.(*ast.StructType); ok {
+					structs[spec.Name.Name] = s
+				}
 			}
 		}
+	}
+	return structs
+}
+
+// jsonFields returns the JSON names of a struct's fields, including those of embedded structs.
+func jsonFields(structs map[string]*ast.StructType, name string) map[string]bool {
+	fields := map[string]bool{}
+	for _, field := range structs[name].Fields.List {
+		if field.Tag != nil {
+			tag, _, _ := strings.Cut(reflect.StructTag(strings.Trim(field.Tag.Value, "`")).Get("json"), ",")
+			fields[tag] = true
+		} else if field.Names == nil {
+			maps.Copy(fields, jsonFields(structs, types.ExprString(field.Type)))
+		}
+	}
+	return fields
+}
+
+// Each struct of package api has a schema of the same name, unless it is listed here.
+func TestFieldsAreDocumented(t *testing.T) {
+	exceptions := map[string]string{
+		"PrinterSettings": "Settings",
+		"Mail":            "", // only embedded
+		"Route":           "", // only embedded
+		"Bookmark":        "", // a line of a log stream that is not a LogLine
+		"TailEnd":         "", // likewise
+	}
+	doc, structs := openapiDocument(t), apiStructs(t)
+	for name := range exceptions {
+		if structs[name] == nil {
+			t.Errorf("package api has no struct %s", name)
+		}
+	}
+	for name := range structs {
+		schema, listed := exceptions[name]
+		if !listed {
+			schema = name
+		} else if schema == "" {
+			continue
+		}
+		props, _ := resolveRef(doc, doc["components"].(object)["schemas"].(object)[schema])["properties"].(object)
+		got := jsonFields(structs, name)
 		for field := range got {
 			if props[field] == nil {
 				t.Errorf("%s.%s is not documented", name, field)
