@@ -12,7 +12,7 @@ import (
 	"printq/queue"
 )
 
-// A Query holds the parameters of a request. Its methods keep the first error in err, for the caller to check.
+// A Query holds the parameters of a request. Its methods keep the first error in Err, for the caller to check.
 type Query struct {
 	Values url.Values
 	Err    error

@@ -27,12 +27,12 @@ func (m *Member) ReadJSON(w *Response, r *nethttp.Request, v any) error {
 	return m.ReadBody(w, r, v)
 }
 
-// ReadBody is readJSON for requests that have parameters, too.
+// ReadBody is ReadJSON for requests that have parameters, too.
 func (m *Member) ReadBody(w *Response, r *nethttp.Request, v any) error {
 	return m.ReadBodyOf(maxJSON, MaxValues, w, r, v)
 }
 
-// ReadBodyOf is readBody for a body of at most limit bytes, and that many values.
+// ReadBodyOf is ReadBody for a body of at most limit bytes, and that many values.
 func (m *Member) ReadBodyOf(limit, values int, w *Response, r *nethttp.Request, v any) error {
 	body, err := io.ReadAll(io.LimitReader(m.OpenBody(w, r), int64(limit)+1))
 	switch {
@@ -50,7 +50,7 @@ func (m *Member) ReadBodyOf(limit, values int, w *Response, r *nethttp.Request, 
 	return DecodeJSON(bytes.NewReader(body), values, v)
 }
 
-// ReadCause is readJSON for a struct that contains cause, which it checks and returns.
+// ReadCause is ReadJSON for a struct that contains cause, which it checks and returns.
 func (m *Member) ReadCause(w *Response, r *nethttp.Request, body any, cause *api.Cause) (*queuepb.Cause, error) {
 	if err := m.ReadJSON(w, r, body); err != nil {
 		return nil, err

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// One check has up to maxElements changes, with this many bytes and values.
+	// One check has up to call.MaxElements changes, with this many bytes and values.
 	maxChangesJSON   = 32 << 20
 	maxChangesValues = 32 * call.MaxElements
 	// maxChangesOfOne is how often a check may name one printer. Each change gets a copy of all its settings.

@@ -15,7 +15,7 @@ import (
 // committed.
 func (h *Handler) log(w *call.Response, r *nethttp.Request) error {
 	q := call.ParseQuery(r, "consistency", "from", "hash", "follow", "printer", "job", "format")
-	q.Text("printer") // only checks it: resolvePrinter has found its real name
+	q.Text("printer") // only checks it: Admit has found its real name
 	t := &tail{
 		handler: h, w: w, follow: q.Flag("follow"), sse: wantsSSE(q, r),
 		printer: r.PathValue("printer"), job: q.Number("job", 1, call.MaxNumber, 0),
