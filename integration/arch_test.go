@@ -36,7 +36,52 @@ var walls = []wall{
 	{of: "printq/printer/render/encode", never: []string{"printq", "net"}, allowed: []string{"printq/printer/render/encode", "printq/printer/render/raster", "printq/printer/document", "printq/internal/pjlline"}},
 	{of: "printq/node/peer", never: []string{"printq/node", "printq/queue"}, allowed: []string{"printq/node/peer", "printq/node/consensus", "printq/node/nodepb", "printq/queue"}},
 	{of: "printq/http/client", never: []string{"printq"}, allowed: []string{"printq/http/api", "printq/internal/connect"}},
+	{of: "printq/internal/printersetting", never: []string{"printq/http", "printq/node", "printq/cmd"}},
 	{of: "printq", never: []string{"printq/integration", "github.com/anishathalye/porcupine"}, free: []string{"printq/integration"}},
+}
+
+const (
+	apiFolder = "printq/http/internal/"
+	cliFolder = "printq/cmd/printq/internal/"
+)
+
+// subjects says, for the folders of the JSON API and of the command line, which of their packages each one may import directly.
+var subjects = map[string]map[string][]string{
+	apiFolder: {
+		"wire": nil, "view": nil, "intake": nil,
+		"call":     {"wire"},
+		"jobs":     {"call", "view"},
+		"people":   {"call", "view"},
+		"cluster":  {"call", "view"},
+		"printers": {"call", "view", "intake"},
+		"stream":   {"call", "view", "jobs"},
+		"submit":   {"call", "view", "jobs", "intake"},
+	},
+	cliFolder: {
+		"cli":          nil,
+		"cli/jobs":     {"cli"},
+		"cli/people":   {"cli"},
+		"cli/host":     {"cli"},
+		"cli/printers": {"cli", "cli/jobs"},
+		"cli/cluster":  {"cli", "cli/jobs", "cli/printers"},
+	},
+}
+
+// crossings returns the imports of s that subjects does not allow. A package that it does not list may import none that it does.
+func crossings(s source) (found []string) {
+	for folder, rules := range subjects {
+		name, inside := strings.CutPrefix(s.path, folder)
+		if !inside {
+			continue
+		}
+		for _, imported := range s.imports {
+			other, beside := strings.CutPrefix(imported, folder)
+			if _, listed := rules[other]; beside && listed && !slices.Contains(rules[name], other) {
+				found = append(found, fmt.Sprintf("%s imports %s", s.path, imported))
+			}
+		}
+	}
+	return found
 }
 
 func below(path string, roots []string) bool {
@@ -52,6 +97,7 @@ func breaches(sources []source) (found []string) {
 		if s.path != "printq/printer/render" && slices.ContainsFunc(s.imports, func(i string) bool { return strings.Contains(i, "pdfium") }) {
 			found = append(found, s.path+" imports PDFium: only printq/printer/render does, which runs it in a process of its own")
 		}
+		found = append(found, crossings(s)...)
 		for _, w := range walls {
 			if !below(s.path, []string{w.of}) || below(s.path, w.free) {
 				continue
@@ -110,6 +156,10 @@ func TestImportRules(t *testing.T) {
 		{source{path: "printq/http", imports: []string{"github.com/klippa-app/go-pdfium"}}, 1},
 		{source{path: "printq/printer/render", imports: []string{"github.com/klippa-app/go-pdfium"}}, 0},
 		{source{path: "printq/http", imports: []string{"log/slog"}, tests: []string{"log"}}, 1},
+		{source{path: apiFolder + "submit", imports: []string{apiFolder + "call", apiFolder + "jobs"}}, 0},
+		{source{path: apiFolder + "jobs", imports: []string{apiFolder + "people", apiFolder + "wire"}}, 2},
+		{source{path: cliFolder + "cli/people", imports: []string{cliFolder + "cli", cliFolder + "login", cliFolder + "cli/jobs"}}, 1},
+		{source{path: cliFolder + "fleet", imports: []string{cliFolder + "cli"}}, 1},
 	} {
 		if found := breaches([]source{c.source}); len(found) != c.want {
 			t.Errorf("%+v: found %q, want %d", c.source, found, c.want)
