@@ -34,12 +34,11 @@ type browser struct {
 func openBrowser(ctx context.Context, t *testing.T) *browser {
 	t.Helper()
 	harness.NotShort(t, "it drives a browser")
-	path, err := exec.LookPath("chromium")
-	if err != nil {
-		harness.Missing(t, "PRINTQ_BROWSER", "chromium is not installed (Debian: apt-get install chromium)")
-	}
-	axe := readAxe(t)
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.Flag("force-prefers-reduced-motion", true))
+	path, axe := findChromium(t), readAxe(t)
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.Flag("force-prefers-reduced-motion", true),
+		// These save processes that no test needs: those of the address bar, a spare renderer, and those for graphics and the network.
+		chromedp.Flag("disable-features", "Translate,BlinkGenPropertyTrees,WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess"),
+		chromedp.Flag("enable-features", "NetworkServiceInProcess2"), chromedp.Flag("in-process-gpu", true), chromedp.DisableGPU)
 	ctx, endProcess := chromedp.NewExecAllocator(ctx, options...)
 	ctx, endTab := chromedp.NewContext(ctx)
 	b := &browser{t: t, ctx: ctx, axe: axe}
@@ -55,6 +54,18 @@ func openBrowser(ctx context.Context, t *testing.T) *browser {
 	listeners.Go(func() { note(b, exceptions, thrown) })
 	listeners.Go(func() { note(b, entries, b.reported) })
 	return b
+}
+
+// findChromium prefers the headless shell, which is Chromium without its own user interface, and takes half the processor time.
+func findChromium(t *testing.T) string {
+	t.Helper()
+	for _, name := range []string{"chromium-headless-shell", "chromium"} {
+		if path, err := exec.LookPath(name); err == nil {
+			return path
+		}
+	}
+	harness.Missing(t, "PRINTQ_BROWSER", "Chromium is not installed (Debian: apt-get install chromium-headless-shell)")
+	return ""
 }
 
 func thrown(e runtime.EventExceptionThrown) string {

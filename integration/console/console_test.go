@@ -157,8 +157,10 @@ func (b *browser) drop(name, content string) {
 func (b *browser) usable(where string) {
 	b.t.Helper()
 	b.clean(where)
-	b.run(chromedp.Evaluate[chromedp.Void](b.axe))
-	found, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](`axe.run().then((found) => JSON.stringify({
+	if !evaluate[bool](b, `"axe" in window`) {
+		b.run(chromedp.Evaluate[chromedp.Void](b.axe))
+	}
+	found, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](`axe.run({resultTypes: ["violations"]}).then((found) => JSON.stringify({
 		wide: document.documentElement.scrollWidth > innerWidth,
 		violations: found.violations.filter((v) => v.impact === "serious" || v.impact === "critical")
 			.map((v) => v.help + ": " + v.nodes.map((n) => n.html + " " + n.failureSummary).join("\n"))}))`, chromedp.EvalAwaitPromise))

@@ -30,14 +30,14 @@ func Within(t *testing.T, d time.Duration) context.Context {
 	return ctx
 }
 
-// Until polls for a condition that no call can wait for.
+// Until polls for a condition that no call can wait for. The longer it has waited, the less often it polls, because each poll takes
+// processor time from the processes that it waits for.
 func Until(ctx context.Context, t *testing.T, what string, is func() bool) {
 	t.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for !is() {
+	const shortest, longest = 5 * time.Millisecond, 25 * time.Millisecond
+	for began := time.Now(); !is(); {
 		select {
-		case <-tick.C:
+		case <-time.After(min(max(time.Since(began)/8, shortest), longest)):
 		case <-ctx.Done():
 			t.Fatalf("waited until %s: %v", what, context.Cause(ctx))
 		}
