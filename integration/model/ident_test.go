@@ -22,6 +22,12 @@ type ident struct {
 	group   uint64 // for the following indexes: a tray's number from 1, or 0
 }
 
+// reset empties d and keeps its memory.
+func (d *ident) reset(group uint64) *ident {
+	d.bytes, d.indexes, d.group = d.bytes[:0], d.indexes[:0], group
+	return d
+}
+
 func (d *ident) num(n uint64) { d.bytes = binary.AppendUvarint(d.bytes, n) }
 
 func (d *ident) index(i uint64) {

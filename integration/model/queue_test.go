@@ -49,11 +49,16 @@ func (n *node) Get(b queue.Bucket, key []byte) ([]byte, error) {
 }
 
 func (n *node) each(b queue.Bucket, fn func(key, value []byte) error) error {
-	for _, k := range slices.Sorted(maps.Keys(n.records)) {
-		if key, ok := strings.CutPrefix(k, string(b)+"/"); ok {
-			if err := fn([]byte(key), n.records[k]); err != nil {
-				return err
-			}
+	prefix, keys := string(b)+"/", make([]string, 0, 8)
+	for k := range n.records {
+		if strings.HasPrefix(k, prefix) {
+			keys = append(keys, k)
+		}
+	}
+	slices.Sort(keys)
+	for _, k := range keys {
+		if err := fn([]byte(k[len(prefix):]), n.records[k]); err != nil {
+			return err
 		}
 	}
 	return nil

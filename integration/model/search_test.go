@@ -69,6 +69,8 @@ type model struct {
 	encoder encoder
 	seed    maphash.Seed
 	tracing bool
+	// Buffers for the idents of a state and of a driver.
+	hashing, naming ident
 }
 
 func newModel(b bounds, bug bug) *model {

@@ -160,7 +160,7 @@ func (m *model) identOf(l *driver) *ident {
 	if l.ident != nil {
 		return l.ident
 	}
-	d := &ident{group: m.group(l.device)}
+	d := m.naming.reset(m.group(l.device))
 	m.encoder.value(d, reflect.ValueOf(&l.core).Elem())
 	d.flag(l.void)
 	if m.streams {
@@ -177,8 +177,8 @@ func (m *model) identOf(l *driver) *ident {
 	if m.bug == oldMark {
 		m.encoder.value(d, reflect.ValueOf(l.oldMark))
 	}
-	l.ident = d
-	return d
+	l.ident = &ident{slices.Clone(d.bytes), slices.Clone(d.indexes), d.group}
+	return l.ident
 }
 
 // addStream adds what matters for a device without a fence. There the number of failures decides whether a job is given
@@ -196,7 +196,7 @@ func (l *driver) addStream(d *ident) {
 }
 
 func (m *model) hash(s *state) uint64 {
-	d := &ident{bytes: make([]byte, 0, 1024), indexes: make([]uint64, 0, 64)}
+	d := m.hashing.reset(0)
 	d.add(&s.node.ident)
 	for _, l := range s.drivers {
 		if m.over(s, l) {
