@@ -97,7 +97,6 @@ func (w *ward) ends(state string, p *emulator.JetDirect, pages string) {
 
 // TestGonePrinterRecipes takes the commands of redirect.md and in-doubt.md as they are written.
 func TestGonePrinterRecipes(t *testing.T) {
-	harness.NotShort(t, "each recipe needs a cluster")
 	t.Parallel()
 	redirect := func(w *ward, words string) {
 		toAndBack := w.recipe("redirect.md", "## Redirect a broken printer")
@@ -148,7 +147,6 @@ func TestGonePrinterRecipes(t *testing.T) {
 
 // TestGonePrinterAfterRestore loses the cluster as well, and takes the commands of after-restore.md.
 func TestGonePrinterAfterRestore(t *testing.T) {
-	harness.NotShort(t, "it restores a cluster")
 	t.Parallel()
 	w := newWard(t, 17, false)
 	w.restore()

@@ -12,7 +12,6 @@ import (
 // TestLostMember loses a machine with its disk, and takes the steps of docs/operating/lost-member.md, as somebody
 // does who knows nothing else. The new machine gets nothing but the line that the command prints.
 func TestLostMember(t *testing.T) {
-	harness.NotShort(t, "a new member votes after it has kept up for ten seconds")
 	t.Parallel()
 	ctx := harness.Within(t, 60*time.Second)
 	const lost, fresh = "10.0.0.2", "10.0.0.7"

@@ -36,7 +36,6 @@ func (s *rack) daemon(h *host, command string) {
 
 // TestFloatingAddress runs the shipped configuration of keepalived on the members.
 func TestFloatingAddress(t *testing.T) {
-	harness.NotShort(t, "members are killed and cut off")
 	t.Parallel()
 	s := newRack(harness.Within(t, 90*time.Second), t, "--host "+oneAddress, []string{"keepalived", "cupsd", "rlpr"})
 	for i := range s.members {
@@ -48,7 +47,6 @@ func TestFloatingAddress(t *testing.T) {
 
 // TestLoadBalancer runs the shipped configuration of HAProxy on a host of its own.
 func TestLoadBalancer(t *testing.T) {
-	harness.NotShort(t, "members are killed and cut off")
 	t.Parallel()
 	s := newRack(harness.Within(t, 90*time.Second), t, "--host "+oneAddress+" --proxy "+oneAddress, []string{"haproxy", "cupsd", "rlpr"}, oneAddress)
 	balancer := s.byAddr[oneAddress]

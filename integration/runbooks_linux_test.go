@@ -19,7 +19,6 @@ type site struct {
 }
 
 func newSite(ctx context.Context, t *testing.T) *site {
-	harness.NotShort(t, "new members vote after they have kept up for ten seconds")
 	const printer = "10.0.0.9"
 	s := &site{printer: emulator.NewIPP(emulator.IPPOptions{PageTime: time.Millisecond})}
 	s.walk, s.members = startByTheBook(ctx, t, printer)

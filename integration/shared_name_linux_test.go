@@ -15,7 +15,6 @@ const pause = 100 * time.Millisecond
 // newNamedRack is a rack whose computer knows the name print.test, with the addresses of all members.
 func newNamedRack(t *testing.T) *rack {
 	t.Helper()
-	harness.NotShort(t, "members are killed and cut off")
 	t.Parallel()
 	s := newRack(harness.Within(t, 60*time.Second), t, "--host print.test", []string{"cupsd", "nc"})
 	s.take(s.byAddr[computer], `printf '10.0.0.%s print.test\n' 1 2 3 >>/etc/hosts; echo 'multi on' >/etc/host.conf`)

@@ -21,10 +21,7 @@ import (
 func TestStartInAnyOrder(t *testing.T) {
 	t.Parallel()
 	orders := [][]int{{1, 2, 3}, {3, 2, 1}, {2, 3, 1}, {1, 3, 2}, {2, 1, 3}, {3, 1, 2}}
-	switch {
-	case testing.Short():
-		orders = orders[1:2]
-	case !harness.Long():
+	if !harness.Long() {
 		orders = orders[1:3]
 	}
 	for i, order := range orders {

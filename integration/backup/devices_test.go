@@ -15,7 +15,6 @@ import (
 // TestOldBackup restores a backup from before the last 1,000 jobs, on each class of device. Of the two jobs that wait at each
 // printer in the backup, the old cluster has printed the first.
 func TestOldBackup(t *testing.T) {
-	harness.NotShort(t, "it prints a thousand jobs")
 	t.Parallel()
 	ctx := harness.Within(t, 3*time.Minute)
 	head := press.NewHead(t, t.TempDir())

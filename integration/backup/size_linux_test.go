@@ -67,7 +67,6 @@ func onDisk(ctx context.Context, c *harness.Cluster, args []string) (said string
 
 // TestLargeBackup checks that memory does not grow with the backup. PRINTQ_LONG=1 takes 1 GB and 10 GB, and 35 GB of disk.
 func TestLargeBackup(t *testing.T) {
-	harness.NotShort(t, "it moves hundreds of megabytes")
 	sizes := []int{4}
 	if harness.Long() {
 		sizes = []int{10, 100}

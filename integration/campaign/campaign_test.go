@@ -38,7 +38,6 @@ type campaign struct {
 //
 // PRINTQ_LONG=1 makes it 100 kills, 50 pauses and 50 partitions, which take five minutes.
 func TestFaultCampaign(t *testing.T) {
-	harness.NotShort(t, "half a minute of accidents")
 	t.Parallel()
 	kills, pauses, parts := 3, 2, 4
 	limit := 100 * time.Second

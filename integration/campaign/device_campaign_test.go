@@ -18,7 +18,6 @@ import (
 // jobs. What came out is what the log says, or the job says of which units nobody can know; and once somebody has looked at the
 // paper of those, every page is out, and no job lies inside another.
 func TestDeviceCampaign(t *testing.T) {
-	harness.NotShort(t, "accidents take their time")
 	t.Parallel()
 	rounds := 8
 	if harness.Long() {

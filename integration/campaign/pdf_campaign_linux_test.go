@@ -19,7 +19,6 @@ import (
 // TestPDFCampaign prints PDFs on every kind of device and checks every page. Meanwhile it kills the leader, the processes that draw
 // for it, or the printers. With PRINTQ_LONG=1, it does so at each of 50 pages.
 func TestPDFCampaign(t *testing.T) {
-	harness.NotShort(t, "accidents take their time")
 	t.Parallel()
 	rounds, pages := 1, 3
 	if harness.Long() {

@@ -19,7 +19,6 @@ import (
 // after a kill the next leader does, with the same name and UUID. The host name in the advertisement must be one that
 // the server accepts.
 func TestAdvertise(t *testing.T) {
-	harness.NotShort(t, "two elections, and the seconds that announcing takes")
 	t.Parallel()
 	ctx := harness.Within(t, 60*time.Second)
 	on := loopback(t)

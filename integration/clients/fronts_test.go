@@ -27,7 +27,6 @@ import (
 // Every acknowledged label must come out once. LPD clients send a job again until it is acknowledged; raw TCP clients
 // go on with another label.
 func TestLabelsOverRawAndLPD(t *testing.T) {
-	harness.NotShort(t, "two elections, and four hundred labels")
 	t.Parallel()
 	const each, clients = 200, 3
 	ctx := harness.Within(t, 90*time.Second)
@@ -61,7 +60,6 @@ func TestLabelsOverRawAndLPD(t *testing.T) {
 // TestKilledMemberAcknowledgesNothing kills a member that has received a label and cannot commit it. The kernel then
 // closes its connections, which must not look like an acknowledgement.
 func TestKilledMemberAcknowledgesNothing(t *testing.T) {
-	harness.NotShort(t, "a cluster loses its majority")
 	t.Parallel()
 	ctx := harness.Within(t, 30*time.Second)
 	c := harness.NewCluster(t)
@@ -85,7 +83,6 @@ func TestKilledMemberAcknowledgesNothing(t *testing.T) {
 
 // TestLargeOverRawAndLPD sends documents that do not fit into one entry, and checks the members' memory.
 func TestLargeOverRawAndLPD(t *testing.T) {
-	harness.NotShort(t, "it writes large files several times")
 	t.Parallel()
 	const bytes = 64 << 20
 	ctx := harness.Within(t, 60*time.Second)

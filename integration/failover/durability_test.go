@@ -17,7 +17,6 @@ import (
 
 // TestDurability asks for more members than a majority, while one of them is down.
 func TestDurability(t *testing.T) {
-	harness.NotShort(t, "a cluster of its own")
 	t.Parallel()
 	ctx := harness.Within(t, 30*time.Second)
 	c := harness.NewCluster(t)

@@ -18,7 +18,6 @@ import (
 
 // TestDeletedIsGone searches the data directories for documents that are no longer kept, as grep would.
 func TestDeletedIsGone(t *testing.T) {
-	harness.NotShort(t, "it waits for documents to be erased")
 	t.Parallel()
 	ctx := harness.Within(t, 3*time.Minute)
 	c := harness.StartCluster(ctx, t, "--erase-within", "3s")

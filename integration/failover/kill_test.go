@@ -11,7 +11,6 @@ import (
 
 // TestLeaderKilledMidJob kills the leader early, in the middle and late in a job of 200 pages.
 func TestLeaderKilledMidJob(t *testing.T) {
-	harness.NotShort(t, "three jobs of 200 pages on a slow tray")
 	t.Parallel()
 	ctx := harness.Within(t, 60*time.Second)
 	c := harness.StartCluster(ctx, t)
@@ -43,7 +42,6 @@ func TestLeaderKilledMidJob(t *testing.T) {
 
 // TestAllKilledAtOnce simulates a power failure of the whole cluster.
 func TestAllKilledAtOnce(t *testing.T) {
-	harness.NotShort(t, "a cluster goes down and up several times")
 	t.Parallel()
 	ctx := harness.Within(t, 60*time.Second)
 	c := harness.StartCluster(ctx, t)

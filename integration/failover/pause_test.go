@@ -25,7 +25,6 @@ type pauseRound struct {
 // TestLeaderPaused stops the leader in the middle of a job until another member leads, and then lets it continue as if
 // nothing had happened.
 func TestLeaderPaused(t *testing.T) {
-	harness.NotShort(t, "elections that time out")
 	t.Parallel()
 	ctx := harness.Within(t, 90*time.Second)
 	c := harness.StartCluster(ctx, t)

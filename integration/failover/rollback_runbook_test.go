@@ -80,7 +80,6 @@ func (b *rollbackBook) replace(ctx context.Context) {
 }
 
 func TestRunbookForARefusedMember(t *testing.T) {
-	harness.NotShort(t, "a new member votes after it has kept up for ten seconds")
 	t.Parallel()
 	ctx := harness.Within(t, time.Minute)
 	c := harness.StartCluster(ctx, t)
@@ -99,7 +98,6 @@ func TestRunbookForARefusedMember(t *testing.T) {
 }
 
 func TestRunbookForAQuarantinedMember(t *testing.T) {
-	harness.NotShort(t, "a new member votes after it has kept up for ten seconds")
 	t.Parallel()
 	ctx := harness.Within(t, time.Minute)
 	c, lost, kept := fork(ctx, t)

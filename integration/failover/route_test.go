@@ -21,7 +21,6 @@ func call(ctx context.Context, c *harness.Cluster, method, path string, body any
 // TestNamesOnOneDeviceStayUnmixed kills the leader in the middle of jobs, while a printer, its alias and a redirected printer
 // share one tray.
 func TestNamesOnOneDeviceStayUnmixed(t *testing.T) {
-	harness.NotShort(t, "the leader is killed twice")
 	t.Parallel()
 	ctx := harness.Within(t, 60*time.Second)
 	c := harness.StartCluster(ctx, t)

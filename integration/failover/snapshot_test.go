@@ -13,7 +13,6 @@ import (
 // through a snapshot, while the others work, and then leads: it must print documents that it has only from the
 // snapshot.
 func TestSnapshotUnderLoad(t *testing.T) {
-	harness.NotShort(t, "hundreds of entries")
 	t.Parallel()
 	ctx := harness.Within(t, 90*time.Second)
 	retain, entries := []string{"--log-retain", "200"}, uint64(600)

@@ -38,7 +38,6 @@ func awaitStatus(ctx context.Context, t *testing.T, asked []*harness.Member, phr
 
 // One member's connections are blocked in one direction. Whichever member is asked, the status names that one.
 func TestStatusWithAMemberCutOff(t *testing.T) {
-	harness.NotShort(t, "it waits until connections count as silent")
 	for name, inbound := range map[string]bool{"inbound": true, "outbound": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -71,7 +70,6 @@ func TestStatusWithAMemberCutOff(t *testing.T) {
 
 // All disks are low, and then one member gets space.
 func TestLowDiskEverywhereThenOnTwo(t *testing.T) {
-	harness.NotShort(t, "leadership waits for a disk that has been well for ten seconds")
 	t.Parallel()
 	ctx := harness.Within(t, 40*time.Second)
 	c := harness.NewCluster(t)

@@ -14,7 +14,6 @@ import (
 // TestOrderlyStop stops each leader in turn under load, and restarts it, as in a rolling restart. Clients may find
 // that a member is not there, but no request may have an unknown outcome.
 func TestOrderlyStop(t *testing.T) {
-	harness.NotShort(t, "three leaders end in good order")
 	t.Parallel()
 	ctx := harness.Within(t, 60*time.Second)
 	c := harness.StartCluster(ctx, t)

@@ -10,7 +10,6 @@ import (
 
 // TestBigUpload sends large files through a follower, and kills the leader when half of each has been sent.
 func TestBigUpload(t *testing.T) {
-	harness.NotShort(t, "it writes a large file several times")
 	t.Parallel()
 	sizes := []int64{64 << 20}
 	if harness.Long() {

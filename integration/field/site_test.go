@@ -26,7 +26,6 @@ type site struct {
 // newSite makes the test parallel, and starts a member with further flags of serve.
 func newSite(t *testing.T, args ...string) *site {
 	t.Helper()
-	harness.NotShort(t, "the member is not built with the race detector")
 	t.Parallel()
 	s := &site{harness.NewCluster(t, args...), harness.Within(t, 2*time.Minute)}
 	s.Members = s.Members[:1]

@@ -20,7 +20,6 @@ import (
 // PRINTQ_LONG=1 goes on to five members, replaces 20 in a row while other members are killed and paused, and goes back to
 // three.
 func TestMembersComeAndGo(t *testing.T) {
-	harness.NotShort(t, "a new member votes after it has kept up for ten seconds")
 	t.Parallel()
 	ctx := harness.Within(t, 2*time.Minute)
 	g := &comeAndGo{Cluster: harness.NewCluster(t), last: 1}

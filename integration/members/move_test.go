@@ -10,7 +10,6 @@ import (
 // TestMembersMove gives members other addresses: first one alone, which the others hear from it, and then all at once, which
 // --cluster tells them.
 func TestMembersMove(t *testing.T) {
-	harness.NotShort(t, "a cluster")
 	t.Parallel()
 	ctx := harness.Within(t, 2*time.Minute)
 	c := harness.StartCluster(ctx, t)

@@ -23,7 +23,6 @@ import (
 // TestFleet has many printers at one cluster, a third of which are dead in different ways: the others print on as if
 // those were not there, each dead one says why, and when nothing prints the members do next to nothing.
 func TestFleet(t *testing.T) {
-	harness.NotShort(t, "many printers")
 	t.Parallel()
 	good, dead, quiet, away, most := 60, 30, time.Second, time.Second, 10.0
 	if harness.Long() {

@@ -39,7 +39,6 @@ type hospital struct {
 // TestHospital applies many socket printers from a file, a tenth of which are off, and prints on the others while leaders are killed. It
 // fails only if the paper is wrong. With PRINTQ_LONG=1 it is a benchmark, whose table has the aims for 6,000 printers.
 func TestHospital(t *testing.T) {
-	harness.NotShort(t, "many printers")
 	printers, pages, rest := 20, 400, time.Duration(0)
 	if harness.Long() {
 		printers, pages, rest = *hospitalSize, *hospitalPages, *hospitalRest

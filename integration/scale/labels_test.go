@@ -21,7 +21,6 @@ import (
 // TestManyLabels prints 1,800 labels of 1 KiB, most of them in batches, through all members. PRINTQ_LONG=1 makes it
 // 10,000.
 func TestManyLabels(t *testing.T) {
-	harness.NotShort(t, "thousands of labels take their time")
 	t.Parallel()
 	const ofEach = 500
 	batches, single := 3, 300

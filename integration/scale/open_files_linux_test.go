@@ -14,7 +14,6 @@ import (
 // TestFewOpenFiles: a member that may open few files has enough for its log and the other members, however many clients
 // are idle.
 func TestFewOpenFiles(t *testing.T) {
-	harness.NotShort(t, "a document fills several log segments")
 	t.Parallel()
 	ctx := harness.Within(t, 60*time.Second)
 	const files = 300

@@ -84,7 +84,6 @@ func (s *site) openConsole(m *harness.Member) (cookie, pass string) {
 
 // The leader hangs through a sign-out. When it wakes, it still believes that it leads, and finds requests of that session.
 func TestSignOutWhileLeaderHangs(t *testing.T) {
-	harness.NotShort(t, "an election that times out")
 	s := newSite(t).start()
 	hung := s.Leader(s.ctx)
 	others := s.Others(hung)
@@ -126,7 +125,6 @@ func TestSignOutWhileLeaderHangs(t *testing.T) {
 
 // A member wakes, and finds requests that the page has given up, and one that it has repeated elsewhere.
 func TestRequestsThatWereGivenUp(t *testing.T) {
-	harness.NotShort(t, "an election that times out")
 	s := newSite(t).start()
 	_, pass := s.openConsole(s.Members[0])
 	submit := "POST " + harness.JobsPath("office")

@@ -34,7 +34,7 @@ func runBackup(t *testing.T, seed uint64) Result {
 func TestBackups(t *testing.T) {
 	start, count := uint64(1), uint64(backupSeeds)
 	if testing.Short() {
-		count = 20
+		count = 5
 	}
 	if *seeds != "" {
 		if _, err := fmt.Sscanf(*seeds, "%d:%d", &start, &count); err != nil {

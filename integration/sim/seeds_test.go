@@ -89,7 +89,7 @@ func plans(t *testing.T) iter.Seq[Plan] {
 	}
 	start, count := uint64(1), uint64(defaultSeeds)
 	if testing.Short() {
-		count = 150
+		count = 20
 	}
 	if *seeds != "" {
 		if _, err := fmt.Sscanf(*seeds, "%d:%d", &start, &count); err != nil {

@@ -16,10 +16,7 @@ func TestCanceledAtThePanel(t *testing.T) {
 	ctx := harness.Within(t, 3*time.Minute)
 	head := press.NewHead(t, t.TempDir())
 	c := harness.StartCluster(ctx, t, "--device-secrets", head.File)
-	models := map[string]emulator.Options{"direct": {}, "head": {}}
-	if !testing.Short() { // the counter is given time to catch up
-		models["silent"] = counters["only END"]
-	}
+	models := map[string]emulator.Options{"direct": {}, "head": {}, "silent": counters["only END"]}
 	var presses []*press.Press
 	for name, model := range models {
 		p, printer := press.JetDirect(t, name, "", model, true)

@@ -12,7 +12,6 @@ import (
 // A page that is larger than what printq gives away in one piece, or than the printer's network stack ever has room for, may be torn by a
 // leader that is killed while it sends it. Then it is in doubt: half a page is on the paper, and the printer has counted it.
 func TestLargePagesTornAreInDoubt(t *testing.T) {
-	harness.NotShort(t, "a cluster, and a kill for each of several jobs")
 	t.Parallel()
 	for name, size := range map[string]int{"larger than the room": 60 << 10, "larger than a piece": 300 << 10} {
 		t.Run(name, func(t *testing.T) {

@@ -88,7 +88,6 @@ func TestSocketPostScript(t *testing.T) {
 
 // The leader dies in the middle of one; the next goes on at the next page. For two sides of a sheet it stays whole.
 func TestPostScriptJob(t *testing.T) {
-	harness.NotShort(t, "a cluster")
 	t.Parallel()
 	ctx := harness.Within(t, time.Minute)
 	c := harness.StartCluster(ctx, t)

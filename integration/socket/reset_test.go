@@ -12,7 +12,6 @@ import (
 // A printer that breaks a connection loses what it has acknowledged and not read yet, and ejects the half page that it has. Its counter
 // then shows a page that is none: it is said to be in doubt, and no page is lost.
 func TestResetLosesNothing(t *testing.T) {
-	harness.NotShort(t, "a cluster, and accidents that take their time")
 	t.Parallel()
 	ctx := harness.Within(t, 2*time.Minute)
 	c := harness.StartCluster(ctx, t)

@@ -20,7 +20,6 @@ import (
 // A printer that saves its counter every ten sides prints the first cheque, loses its power before it reports that, and comes
 // back with the counter where it was. No cheque prints twice: a person is asked.
 func TestCounterThatForgets(t *testing.T) {
-	harness.NotShort(t, "a cluster and a head")
 	t.Parallel()
 	ctx := harness.Within(t, 2*time.Minute)
 	head := press.NewHead(t, t.TempDir())

@@ -241,7 +241,6 @@ func TestSocketLabels(t *testing.T) {
 
 // A unit is not out before the printer's network stack has acknowledged its last byte.
 func TestSocketAcknowledges(t *testing.T) {
-	harness.NotShort(t, "a printer that hangs is waited for")
 	t.Parallel()
 	j := newJet(t, press.Small(emulator.Options{PJL: emulator.PJLSkipped}, 0), "pjl=off")
 	j.text = func(n int) string { return strings.Repeat("filler ", 10_000) + fmt.Sprintf("page %d\r\n\f", n) }

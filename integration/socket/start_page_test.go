@@ -114,7 +114,6 @@ func onceEach(t *testing.T, paper []emulator.Page, n int) {
 
 // The same with a cluster: the leader dies with the printer's power, and the next one compares, and goes on.
 func TestStartResumes(t *testing.T) {
-	harness.NotShort(t, "a cluster")
 	t.Parallel()
 	ctx := harness.Within(t, time.Minute)
 	c := harness.StartCluster(ctx, t)

@@ -51,7 +51,6 @@ type walk struct {
 // TestWalk takes random steps in rounds. After each, every job must have ended or have an alarm, a person must be able to
 // end the rest, and the paper must be as the log declares.
 func TestWalk(t *testing.T) {
-	harness.NotShort(t, "half a minute of accidents")
 	t.Parallel()
 	seed, lasts := cmp.Or(*seedFlag, rand.Uint64()), *duration
 	if lasts == 0 && harness.Long() {

@@ -36,7 +36,7 @@ type Cluster struct {
 // ClusterSize is the number of members that a cluster starts with.
 const ClusterSize = 3
 
-// NewCluster returns a cluster that has not been started.
+// NewCluster returns a cluster that has not been started. It skips the test with -short.
 func NewCluster(t *testing.T, args ...string) *Cluster {
 	t.Helper()
 	c := &Cluster{T: t, Dir: t.TempDir(), args: args}

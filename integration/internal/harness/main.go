@@ -36,8 +36,12 @@ var readSources = sync.OnceFunc(func() {
 const secretVariable = "PRINTQ_SECRET"
 
 // Main builds printq, runs the tests of a package, and returns the exit code. With go test -race, printq has the race detector too,
-// and a race in any of its processes fails the package.
+// and a race in any of its processes fails the package. With -short it builds nothing, and the tests that need printq are skipped.
 func Main(m *testing.M) int {
+	runMoreAtOnce()
+	if testing.Short() {
+		return m.Run()
+	}
 	dir, err := os.MkdirTemp("", "printq-integration-*")
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -45,7 +49,6 @@ func Main(m *testing.M) int {
 	}
 	defer os.RemoveAll(dir)
 	_ = os.Setenv(secretVariable, rand.Text()) // so that no member reads or writes the user's own
-	runMoreAtOnce()
 	exe = filepath.Join(dir, "printq")
 	if runtime.GOOS == "windows" {
 		exe += ".exe"

@@ -13,8 +13,10 @@ import (
 // before.
 type Launcher chan func()
 
-// NewLauncher returns a launcher that lasts as long as the test.
+// NewLauncher returns a launcher that lasts as long as the test. It skips the test with -short.
 func NewLauncher(t *testing.T) Launcher {
+	t.Helper()
+	NotShort(t, "it starts processes")
 	n := make(Launcher)
 	ended := make(chan struct{})
 	go func() {

@@ -59,6 +59,7 @@ type PDFReader struct {
 }
 
 func NewPDFReader(t *testing.T) *PDFReader {
+	harness.NotShort(t, "it runs printq")
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		t.Fatal(err)
