@@ -43,6 +43,7 @@ func TestFrozenData(t *testing.T) {
 
 // TestFrozenBackups restores the backup that each release made, beside its trays, and follows docs/operating/after-restore.md.
 func TestFrozenBackups(t *testing.T) {
+	harness.NotShort(t, "it runs printq")
 	for _, release := range releases {
 		if release.version < queue.PeopleVersion { // its archive has no backup
 			continue

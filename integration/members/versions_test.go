@@ -81,7 +81,7 @@ func buildNextVersion(ctx context.Context, t *testing.T) (program string) {
 	}
 	replace("overlay.json", string(overlay))
 	program = filepath.Join(dir, filepath.Base(harness.Program()))
-	build := exec.CommandContext(ctx, "go", "build", "-overlay", filepath.Join(dir, "overlay.json"), "-o", program, "printq/cmd/printq")
+	build := exec.CommandContext(ctx, "go", "build", "-ldflags=-s -w", "-overlay", filepath.Join(dir, "overlay.json"), "-o", program, "printq/cmd/printq")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build the next version: %v\n%s", err, out)
 	}

@@ -32,7 +32,7 @@ func TestRules(t *testing.T) {
 			t.Parallel()
 			c.states = *most
 			if testing.Short() {
-				c.states = 500
+				c.states = 300
 			}
 			r := newModel(c.bounds, none).search()
 			t.Logf("%-48s %v", c.name, r)

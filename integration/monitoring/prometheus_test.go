@@ -19,6 +19,7 @@ import (
 // program returns the path of prometheus or promtool.
 func program(t *testing.T, name string) string {
 	t.Helper()
+	harness.NotShort(t, "it runs "+name)
 	path, ok := harness.LookPath(name)
 	if !ok {
 		harness.Missing(t, "PRINTQ_PROMTOOL", name+" is not installed (Debian: prometheus)")
@@ -83,7 +84,6 @@ func TestDashboardQueriesParse(t *testing.T) {
 
 // Prometheus scrapes a cluster with the example configuration, set up as its comment says. Then every panel has data.
 func TestPrometheus(t *testing.T) {
-	harness.NotShort(t, "Prometheus takes five seconds to find its targets")
 	t.Parallel()
 	prometheus := program(t, "prometheus")
 	ctx := harness.Within(t, 30*time.Second)

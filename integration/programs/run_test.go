@@ -17,6 +17,7 @@ import (
 const required = "PRINTQ_EXAMPLES"
 
 func need(t *testing.T, programs ...string) {
+	harness.NotShort(t, "it runs other programs")
 	for _, name := range programs {
 		if _, ok := harness.LookPath(name); !ok {
 			harness.Missing(t, required, name+" is not installed")

@@ -10,8 +10,12 @@ import (
 // hint makes the next ones count less.
 func TestResetStorm(t *testing.T) {
 	const duration = 45 * time.Second
+	seeds := uint64(5)
+	if testing.Short() {
+		seeds = 1
+	}
 	for every := range 5 {
-		for seed := uint64(1); seed <= 5; seed++ {
+		for seed := uint64(1); seed <= seeds; seed++ {
 			p := PlanOf(seed)
 			p.Members, p.Steps, p.Devices = 3, nil, nil
 			pause := []int{0, 50, 150, 400, 950}[every] // added to the 50 ms of the fault

@@ -12,6 +12,10 @@ var (
 
 // TestRollbacks rolls one member's disk back while everything else breaks as usual (rule R14).
 func TestRollbacks(t *testing.T) {
+	seeds := *rollbacks
+	if testing.Short() {
+		seeds = min(seeds, 5)
+	}
 	for _, c := range []struct {
 		name string
 		kind Kind
@@ -19,7 +23,7 @@ func TestRollbacks(t *testing.T) {
 	}{{"random", RollBack, "rolled-back member refused"}, {"fork", Fork, "member quarantined"}} {
 		t.Run(c.name, func(t *testing.T) {
 			var counts Counts
-			for seed := *firstRollback; seed < *firstRollback+*rollbacks; seed++ {
+			for seed := *firstRollback; seed < *firstRollback+seeds; seed++ {
 				r := run(t, applyFlags(t, PlanOf(seed, c.kind)), Mutant{})
 				counts.Merge(r.Counts)
 				if *transcript != "" {
@@ -31,7 +35,7 @@ func TestRollbacks(t *testing.T) {
 			}
 			t.Logf("%d rollbacks, %d members refused, %d quarantined",
 				counts["fault: "+c.kind.String()], counts["rolled-back member refused"], counts["member quarantined"])
-			if counts[c.want] == 0 && *rollbacks > 20 {
+			if counts[c.want] == 0 && seeds > 20 {
 				t.Errorf("this never occurred: %s", c.want)
 			}
 		})
