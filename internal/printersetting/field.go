@@ -1,41 +1,23 @@
 package printersetting
 
 import (
-	"cmp"
 	"reflect"
 	"strings"
-
-	"printq/http/api"
-	"printq/queue"
-	"printq/queue/queuepb"
 )
 
-// fields has the index of a setting's field in each struct that has one.
-type fields map[reflect.Type][]int
-
-// complete fills in the names that rows leave out, and finds their fields: alias_of is AliasOf, and ttl is TTL or Ttl.
-func complete(table []*Setting) []*Setting {
-	for _, s := range table {
-		s.Column = cmp.Or(s.Column, s.Name)
-		s.Flag = cmp.Or(s.Flag, strings.ReplaceAll(s.Name, "_", "-"))
-		s.fields = fields{}
-		goName := strings.ReplaceAll(s.Name, "_", "")
-		for _, v := range []any{(*api.PrinterSettings)(nil), (*queuepb.PrinterSettings)(nil), (*queue.Settings)(nil), (*api.Printer)(nil)} {
-			if f, ok := reflect.TypeOf(v).Elem().FieldByNameFunc(func(name string) bool { return strings.EqualFold(name, goName) }); ok {
-				s.fields[reflect.TypeOf(v)] = f.Index
-			}
-		}
-	}
-	return table
-}
-
-// field returns the setting's field in the struct that v points to.
+// field returns the setting's field in the struct that v points to: alias_of is AliasOf, and ttl is TTL or Ttl.
 func (s *Setting) field(v any) reflect.Value {
-	index, ok := s.fields[reflect.TypeOf(v)]
-	if !ok {
-		panic(reflect.TypeOf(v).String() + " has no field for the printer setting " + s.Name)
+	at := reflect.ValueOf(v).Elem()
+	index, known := s.indexes.Load(at.Type())
+	if !known {
+		f, ok := at.Type().FieldByNameFunc(func(name string) bool { return strings.EqualFold(name, strings.ReplaceAll(s.Name, "_", "")) })
+		if !ok {
+			panic(at.Type().String() + " has no field for the printer setting " + s.Name)
+		}
+		index = f.Index
+		s.indexes.Store(at.Type(), index)
 	}
-	return reflect.ValueOf(v).Elem().FieldByIndex(index)
+	return at.FieldByIndex(index.([]int))
 }
 
 // get returns the value of the setting's field. T may be the underlying type of the field's.

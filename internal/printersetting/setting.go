@@ -1,17 +1,19 @@
 // Package printersetting describes each setting of a printer once, as a row of the [Table]. The JSON API, the command line, CSV
 // files and the references all follow from the rows.
 //
-// A row finds its fields by its name: in [api.PrinterSettings] as it is requested, in [queuepb.PrinterSettings] as it is stored,
-// in [queue.Settings] as it takes effect, and in [api.Printer] as it is shown. Rules between settings are left to the server.
+// A row finds its fields by its name: in api.PrinterSettings as it is requested, in queuepb.PrinterSettings as it is stored, in
+// queue.Settings as it takes effect, and in api.Printer as it is shown. A parameter named request points to the first of these,
+// and one named printer to the last. Rules between settings are left to the server.
+//
 // Package queue does not use the table, because what Apply accepts must not change when a row does.
 package printersetting
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
-
-	"printq/http/api"
 )
 
 // A Kind is the type of a setting's values.
@@ -35,7 +37,7 @@ type Setting struct {
 	// Headers are other names of the column, in lower case and separated by spaces.
 	Headers string
 	Kind    Kind
-	// Apart says that it is stored beside [queuepb.PrinterSettings], so that PUT leaves it alone.
+	// Apart says that it is stored beside queuepb.PrinterSettings, so that PUT leaves it alone.
 	Apart bool
 
 	// Help says what it is, with the name of the flag's value in backquotes. More has further sentences for the references.
@@ -53,15 +55,24 @@ type Setting struct {
 	Max, None time.Duration
 	// OmitZero leaves a Duration of 0 out of responses.
 	OmitZero bool
-	// usual returns the Duration that applies if it is not set; nil: 0.
-	usual func(*api.Printer) time.Duration
+	// Usual is the Duration that applies if it is not set, unless the setting that AtLeast names is longer.
+	Usual   time.Duration
+	AtLeast string
 
 	// On and Off are the actions that change a State; empty: it cannot be changed that way.
 	On, Off string
 	// Transient leaves a State out of exports: applying an old export must not undo a pause.
 	Transient bool
 
-	fields fields
+	indexes sync.Map // of its field, by the type of the struct
+}
+
+// complete fills in the names that rows leave out.
+func complete(table []*Setting) []*Setting {
+	for _, s := range table {
+		s.Column, s.Flag = cmp.Or(s.Column, s.Name), cmp.Or(s.Flag, strings.ReplaceAll(s.Name, "_", "-"))
+	}
+	return table
 }
 
 // Find returns the setting with a name, or nil.

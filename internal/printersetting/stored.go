@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"printq/http/api"
 	"printq/internal/ticket"
 	"printq/internal/typed"
 	"printq/queue"
@@ -18,10 +17,10 @@ import (
 var Stored = slices.DeleteFunc(slices.Clone(Table), func(s *Setting) bool { return s.Apart })
 
 // Parse returns the settings of a request as they are stored. It checks each by itself, except for devices and offers.
-func Parse(v *api.PrinterSettings) (*queuepb.PrinterSettings, error) {
+func Parse(request any) (*queuepb.PrinterSettings, error) {
 	stored := new(queuepb.PrinterSettings)
 	for _, s := range Stored {
-		value, err := s.parse(v)
+		value, err := s.parse(request)
 		if err != nil {
 			return nil, err
 		}
@@ -30,25 +29,25 @@ func Parse(v *api.PrinterSettings) (*queuepb.PrinterSettings, error) {
 	return stored, nil
 }
 
-func (s *Setting) parse(v *api.PrinterSettings) (any, error) {
+func (s *Setting) parse(request any) (any, error) {
 	switch s.Kind {
 	case Text:
-		return get[string](s, v), typed.CheckText(s.Name, get[string](s, v), queue.MaxText)
+		return get[string](s, request), typed.CheckText(s.Name, get[string](s, request), queue.MaxText)
 	case Keyword:
-		return s.ParseKeyword(get[string](s, v))
+		return s.ParseKeyword(get[string](s, request))
 	case Duration:
-		d, err := s.parseDuration(get[string](s, v))
+		d, err := s.parseDuration(get[string](s, request))
 		return int64(d), err
 	case Defaults:
-		options, err := ticket.ParseDefaults(get[map[string]string](s, v))
+		options, err := ticket.ParseDefaults(get[map[string]string](s, request))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", s.Name, err)
 		}
 		return options.List(), nil
 	case Offers:
-		return get[ticket.Options](s, v).List(), nil
+		return get[ticket.Options](s, request).List(), nil
 	}
-	return get[[]string](s, v), nil
+	return get[[]string](s, request), nil
 }
 
 // ParseKeyword returns a value of a Keyword as it is stored.
@@ -72,23 +71,19 @@ func (s *Setting) parseDuration(text string) (time.Duration, error) {
 	return typed.DurationUpTo(s.Name, text, s.Max)
 }
 
-// Format is the inverse of [Parse].
-func Format(stored *queuepb.PrinterSettings) (v api.PrinterSettings) {
-	if stored == nil {
-		return v
-	}
+// Format is the inverse of [Parse]. The stored settings must not be nil.
+func Format(request any, stored *queuepb.PrinterSettings) {
 	settings := queue.SettingsOf(stored)
 	for _, s := range Stored {
 		if s.Kind == Duration { // a default time must stay a default
 			s.set(&settings, get[time.Duration](s, stored))
 		}
 	}
-	Show(&v, &settings)
-	return v
+	Show(request, &settings)
 }
 
-// Show writes the settings that are in effect into the body of a response or a request.
-func Show[T api.Printer | api.PrinterSettings](body *T, settings *queue.Settings) {
+// Show writes the settings that are in effect into a printer or a request.
+func Show(body any, settings *queue.Settings) {
 	for _, s := range Stored {
 		switch s.Kind {
 		case Keyword:

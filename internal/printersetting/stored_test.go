@@ -55,7 +55,9 @@ func TestParseRefuses(t *testing.T) {
 }
 
 func TestFormatFillsInNoDefault(t *testing.T) {
-	got, err := Parse(new(Format(&queuepb.PrinterSettings{})))
+	var v api.PrinterSettings
+	Format(&v, &queuepb.PrinterSettings{})
+	got, err := Parse(&v)
 	if want := (&queuepb.PrinterSettings{InDoubt: "hold"}); err != nil || !proto.Equal(got, want) { // which is stored as ""
 		t.Errorf("{%v}, %v", got, err)
 	}

@@ -3,8 +3,6 @@ package printersetting
 import (
 	"time"
 
-	"printq/http/api"
-	"printq/internal/typed"
 	"printq/queue"
 )
 
@@ -55,18 +53,13 @@ var Table = complete([]*Setting{
 		Help: "the `TIME` after which a job that has not started is aborted", Default: "never", Example: "30s", More: "In responses, 0s means never.",
 	},
 	{
-		Name: "keep", Kind: Duration, Max: tenYears, None: time.Nanosecond, Label: "keep",
+		Name: "keep", Kind: Duration, Max: tenYears, None: time.Nanosecond, Usual: queue.DefaultKeep, Label: "keep",
 		Help: "the `TIME` for which documents are kept for reprints, or none", Default: "1h", Example: "30s", More: "In responses, 1ns means none.",
-		usual: func(*api.Printer) time.Duration { return queue.DefaultKeep },
 	},
 	{
-		Name: "retention", Kind: Duration, Max: tenYears, Label: "retention",
+		Name: "retention", Kind: Duration, Max: tenYears, Usual: queue.DefaultRetain, AtLeast: "keep", Label: "retention",
 		Help: "the `TIME` for which finished jobs are listed", Default: "24h, or keep if longer", Example: "30s",
 		More: "A document is deleted with its job, even if keep is longer.",
-		usual: func(p *api.Printer) time.Duration {
-			keep, _ := typed.Duration(p.Keep)
-			return max(queue.DefaultRetain, keep)
-		},
 	},
 	{
 		Name: "durability", Kind: Keyword, Values: []string{"majority", "zones", "all"}, Label: "durability",

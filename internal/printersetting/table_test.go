@@ -55,11 +55,10 @@ func TestRowsAreComplete(t *testing.T) {
 	for _, s := range Table {
 		for lack, is := range map[string]bool{
 			"a Help with the flag's value in backquotes": s.Kind != State && strings.Count(s.Help, "`") != 2,
-			"an Example":                s.Kind != State && s.Kind != Keyword && s.Example == "",
-			"two Values":                s.Kind == Keyword && len(s.Values) < 2,
-			"a Max and a Default":       s.Kind == Duration && (s.Max == 0 || s.Default == ""),
-			"an action":                 s.Kind == State && s.On == "",
-			"a field in queue.Settings": !s.Apart && s.fields[reflect.TypeFor[*queue.Settings]()] == nil,
+			"an Example":          s.Kind != State && s.Kind != Keyword && s.Example == "",
+			"two Values":          s.Kind == Keyword && len(s.Values) < 2,
+			"a Max and a Default": s.Kind == Duration && (s.Max == 0 || s.Default == ""),
+			"an action":           s.Kind == State && s.On == "",
 		} {
 			if is {
 				t.Errorf("%s needs %s", s.Name, lack)
@@ -68,7 +67,8 @@ func TestRowsAreComplete(t *testing.T) {
 	}
 }
 
-// An export of a printer that has only defaults is empty, so applying it pins none of them.
+// An export of a printer that has only defaults is empty, so applying it pins none of them. Show panics if
+// queue.Settings lacks a field.
 func TestDefaultsAreEmptyCells(t *testing.T) {
 	var p api.Printer
 	Show(&p, new(queue.SettingsOf(&queuepb.PrinterSettings{InDoubt: "wait"})))

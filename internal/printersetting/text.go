@@ -8,12 +8,11 @@ import (
 	"strings"
 	"unicode"
 
-	"printq/http/api"
 	"printq/internal/ticket"
 	"printq/internal/typed"
 )
 
-// Read returns the text of a cell as the value of an [api.PrinterPatch]. Empty text is nil, which resets the setting, and so is
+// Read returns the text of a cell as the value of an api.PrinterPatch. Empty text is nil, which resets the setting, and so is
 // an option without a value, as in sides=. The server checks the values.
 func (s *Setting) Read(text string) (any, error) {
 	switch {
@@ -60,7 +59,7 @@ func (s *Setting) readOptions(list []string) (map[string]any, error) {
 }
 
 // Put writes the value of a patch into the body of a PUT.
-func (s *Setting) Put(v *api.PrinterSettings, value any) {
+func (s *Setting) Put(request, value any) {
 	if options, ok := value.(map[string]any); ok {
 		set := map[string]string{}
 		for name, value := range options {
@@ -68,15 +67,15 @@ func (s *Setting) Put(v *api.PrinterSettings, value any) {
 				set[name] = value.(string)
 			}
 		}
-		s.set(v, set)
+		s.set(request, set)
 	} else if value != nil {
-		s.set(v, value)
+		s.set(request, value)
 	}
 }
 
 // Texts returns a printer's setting for people to read: one text, or one for each element of a list.
-func (s *Setting) Texts(p *api.Printer) []string {
-	switch value := get[any](s, p).(type) {
+func (s *Setting) Texts(printer any) []string {
+	switch value := get[any](s, printer).(type) {
 	case bool:
 		return []string{map[bool]string{true: "yes", false: "no"}[value]}
 	case []string:
@@ -84,7 +83,7 @@ func (s *Setting) Texts(p *api.Printer) []string {
 	case map[string]string:
 		return Pairs(value)
 	}
-	switch text := get[string](s, p); {
+	switch text := get[string](s, printer); {
 	case s.Kind == Duration && text == "0s":
 		return nil
 	case s.None != 0 && text == s.None.String():
@@ -106,14 +105,14 @@ func Pairs(options map[string]string) (pairs []string) {
 var password = regexp.MustCompile(`(//[^/:@\[]*):.*@`)
 
 // Cell returns a printer's setting as [Setting.Read] takes it. It is empty for the default.
-func (s *Setting) Cell(p *api.Printer) string {
-	texts := slices.Clone(s.Texts(p))
+func (s *Setting) Cell(printer any) string {
+	texts := slices.Clone(s.Texts(printer))
 	for i, text := range texts {
 		switch {
 		case s.Kind == Keyword && text == s.Values[0], s.Kind == State && s.Off == "" && text == "no":
 			return ""
 		case s.Kind == Duration:
-			return s.durationCell(text, p)
+			return s.durationCell(text, printer)
 		case s.Kind == Devices:
 			texts[i] = password.ReplaceAllString(text, "$1@")
 		}
@@ -122,8 +121,13 @@ func (s *Setting) Cell(p *api.Printer) string {
 }
 
 // durationCell writes 2h0m0s as 2h, and the usual time as nothing.
-func (s *Setting) durationCell(text string, p *api.Printer) string {
-	if d, _ := typed.Duration(text); s.usual != nil && d == s.usual(p) {
+func (s *Setting) durationCell(text string, printer any) string {
+	usual := s.Usual
+	if s.AtLeast != "" {
+		other, _ := typed.Duration(get[string](Find(s.AtLeast), printer))
+		usual = max(usual, other)
+	}
+	if text == usual.String() {
 		return ""
 	}
 	for _, zero := range []string{"m0s", "h0m"} {

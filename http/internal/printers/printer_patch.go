@@ -83,7 +83,10 @@ func (h *Handler) patchTarget(r *nethttp.Request, name string, asked *queuepb.Pr
 
 // patchCommand returns the command that patches a printer, provided that it is still old. Nil means that it does not exist.
 func (h *Handler) patchCommand(name string, old *queue.Printer, body patch) (*queuepb.Command, error) {
-	v := patched{PrinterSettings: printersetting.Format(old.GetSettings())}
+	var v patched
+	if stored := old.GetSettings(); stored != nil {
+		printersetting.Format(&v.PrinterSettings, stored)
+	}
 	if err := v.merge(body); err != nil {
 		return nil, err
 	}
