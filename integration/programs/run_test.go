@@ -79,12 +79,13 @@ func buildGo(ctx context.Context, t *testing.T) (program string) {
 	dir := filepath.Join(t.TempDir(), "shop")
 	must(t, os.Mkdir(dir, 0o700))
 	must(t, os.Symlink(root, filepath.Join(dir, "..", "printq")))
-	source := read(t, "testdata/main.go.txt")
+	source := strings.Replace(read(t, "testdata/main.go.txt"), "IMPORTS\n", harness.GuideCode(t, "go", "imports"), 1)
 	for name, blocks := range examples {
 		source = strings.Replace(source, strings.ToUpper(name)+"\n", harness.GuideCode(t, "go", blocks...), 1)
 	}
 	write(t, dir, "main.go", source)
-	offline := []string{"GOPROXY=off", "GOWORK=off", "GOFLAGS=-buildvcs=false"}
+	// With the flags of this test, the build cache has the standard library.
+	offline := []string{"GOPROXY=off", "GOWORK=off", "GOFLAGS=" + os.Getenv("GOFLAGS") + " -buildvcs=false"}
 	run(ctx, t, dir, offline, "sh", "-ec", "go mod init shop\n"+harness.GuideCode(t, "sh", "import")+"go build")
 	return filepath.Join(dir, "shop")
 }
