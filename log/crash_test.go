@@ -11,8 +11,12 @@ import (
 // TestCrashAtEveryStep lets the power fail in each changing call of a random life, and goes on
 // living after it.
 func TestCrashAtEveryStep(t *testing.T) {
-	const seeds, steps = 8, 40
-	for seed := range uint64(seeds) {
+	const steps = 40
+	seeds := uint64(8)
+	if testing.Short() {
+		seeds = 1
+	}
+	for seed := range seeds {
 		calls := live(t, seed, 0, steps)
 		for at := 1; at <= calls; at++ {
 			live(t, seed, at, steps)

@@ -14,6 +14,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
@@ -101,7 +102,7 @@ func (l *fakeLog) awaitUnits(id uint64, units int) {
 // Each sheet is a unit, also if a new leader goes on in the middle.
 func TestDrawnSheets(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	for _, c := range []struct {
 		name          string
 		pages, copies int
@@ -143,7 +144,7 @@ func TestDrawnSheets(t *testing.T) {
 // The printer is opened again in the middle of a job, and wants its pages in another way by then. Those that wait are drawn again.
 func TestOtherDrawing(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	d := &plainDevice{state: counted(), drawnPaper: drawnPaper{t: t, renderer: r}}
 	l := print(t, d, Options{Renderer: r, Dir: t.TempDir()})
 	d.before = func(unit int) error {
@@ -161,7 +162,7 @@ func TestOtherDrawing(t *testing.T) {
 // A raw printer that reads PDF cannot put several pages on a sheet.
 func TestArranged(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	state := counted()
 	state.Formats = []string{document.PDF}
 	d := &plainDevice{state: state, drawnPaper: drawnPaper{t: t, renderer: r, perSide: 4}}
@@ -181,7 +182,7 @@ func sequence(n int) (numbers []int) {
 // A printer that takes whole jobs has forgotten one in the middle of its copies. The next job has the sheets that are left.
 func TestRestOfCopies(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	for _, c := range []struct {
 		format, sides string
 		forgets, all  int // units
@@ -232,6 +233,9 @@ func TestUnknownPaperSource(t *testing.T) {
 
 // Usually the pages before one that cannot be drawn are out. With render=first, nothing is.
 func TestRenderFirst(t *testing.T) {
+	if testing.Short() {
+		t.Skip("two pages take all the time that they may")
+	}
 	t.Parallel()
 	r := rendertest.New(t, render.Options{PageTimeout: 3 * time.Second})
 	for _, c := range []struct{ uri, job, paper string }{
@@ -255,7 +259,7 @@ func TestRenderFirst(t *testing.T) {
 // A text is not printed with a box in the place of a letter. Whoever asks why learns where it is, and what to do.
 func TestMissingLetter(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	d := &plainDevice{state: counted(), drawnPaper: drawnPaper{t: t, renderer: r}}
 	l := print(t, d, Options{Renderer: r, Dir: t.TempDir()})
 	for _, s := range []string{"田中\f\n\U0002ebf0", "\u0645 🫨"} {
@@ -287,7 +291,7 @@ func TestDrawingInterrupted(t *testing.T) {
 		}
 	}
 	change(os.WriteFile(works, nil, 0o600))
-	d := &plainDevice{state: blind(), drawnPaper: drawnPaper{t: t, renderer: rendertest.New(t, render.Options{})}}
+	d := &plainDevice{state: blind(), drawnPaper: drawnPaper{t: t, renderer: testrenderer.Borrow(t)}}
 	l := print(t, d, Options{Renderer: children, Dir: dir})
 	d.before = func(unit int) error {
 		switch unit {
@@ -344,7 +348,7 @@ func TestCountingInterrupted(t *testing.T) {
 			t.Parallel()
 			s := blind()
 			s.Formats = []string{document.PDF}
-			d := &plainDevice{state: s, drawnPaper: drawnPaper{t: t, renderer: rendertest.New(t, render.Options{})}}
+			d := &plainDevice{state: s, drawnPaper: drawnPaper{t: t, renderer: testrenderer.Borrow(t)}}
 			l := print(t, d, Options{Renderer: shellRenderer(t, c.script, filepath.Join(t.TempDir(), "starts")), Dir: t.TempDir()})
 			l.submitPDF(rendertest.Coded(1, 2), 1)
 			await(t, func() string { return strings.Fields(l.job(1))[0] }, "completed")
@@ -357,7 +361,7 @@ func TestCountingInterrupted(t *testing.T) {
 // A blind printer that resets the connection between two units may have dropped the one that it had acknowledged.
 func TestLostConnectionWarns(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	for _, c := range []struct {
 		class  queue.Class
 		before int
@@ -383,7 +387,7 @@ func TestLostConnectionWarns(t *testing.T) {
 // A sheet in color at 1200 dpi would not fit in a renderer's memory.
 func TestColorHasAtMost600DPI(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	d := &plainDevice{state: counted(), drawnPaper: drawnPaper{t: t, renderer: r}}
 	d.state.Drawing.Setup = encode.Setup{Format: document.PWG, DPI: 1200, Color: true, Width: 2100, Height: 2970}
 	l := print(t, d, Options{Renderer: r, Dir: t.TempDir()})

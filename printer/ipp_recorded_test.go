@@ -16,8 +16,8 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/outside"
 	"printq/printer/document"
+	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
-	"printq/printer/render/rendertest"
 )
 
 // A recording is what a real printer answered. The recordings come from HP's jipp project (MIT licence). The addresses in
@@ -79,7 +79,7 @@ func TestRecordedModels(t *testing.T) {
 		t.Skip("it renders a thousand pages")
 	}
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	for _, m := range recordings(t) {
 		for _, c := range []struct {
 			name            string
@@ -116,7 +116,7 @@ func TestRecordedModels(t *testing.T) {
 // A model that was recorded while it could not print makes the job wait, says why, and prints it once it is ready.
 func TestRecordedStates(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	causes := map[string]string{
 		"hp-officejet-250-mobile-series": "media-empty",
 		"hp-officejet-pro-7740-series":   "control panel",

@@ -14,6 +14,7 @@ import (
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/rendertest"
 	"printq/queue"
@@ -128,7 +129,7 @@ func sidesOf(t *testing.T, r *render.Renderer, documents [][]byte, perSheet int)
 
 func TestSheetsContinueInTheirOrder(t *testing.T) {
 	t.Parallel()
-	r, pdf := rendertest.New(t, render.Options{}), rendertest.Coded(1, 2, 3)
+	r, pdf := testrenderer.Borrow(t), rendertest.Coded(1, 2, 3)
 	_, raster := continued(t, queue.Work{Format: document.PDF, Units: 3, Copies: 1, Sheets: new(queue.NewSheets(3, ticket.Options{}.Value))}, &coarse, r, pdf)
 	for options, want := range map[string]string{
 		"reverse page-set=even":        "-2-2",
@@ -178,7 +179,7 @@ func TestBlankSides(t *testing.T) {
 // Uncollated sheets are not divided into a job for each copy, whatever the printer can do.
 func TestUncollatedAtIPPPrinters(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	for _, blind := range []bool{false, true} {
 		for _, takes := range []string{document.PDF, document.PWG} {
 			says := stapler("finishings-default=4 job-pages-per-set-supported=true")
@@ -211,7 +212,7 @@ func TestUncollatedAtIPPPrinters(t *testing.T) {
 // A printer that reads the document itself gets a blank page for its back, too.
 func TestBackOfOnePage(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	for format, doc := range map[string][]byte{document.PDF: rendertest.Coded(1), document.JPEG: threePagesAs(t, r, document.JPEG)} {
 		x := newIPPRig(t, r, emulator.IPPOptions{Formats: []string{format, document.PWG}, Describe: saying("")})
 		x.submitNew(setsEdition, format, doc, 1, 1, "page-set=even")

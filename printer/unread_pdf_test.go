@@ -16,7 +16,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/outside"
 	"printq/printer/document"
-	"printq/printer/render"
+	"printq/printer/internal/testrenderer"
 	"printq/printer/render/failure"
 	"printq/printer/render/rendertest"
 )
@@ -32,7 +32,7 @@ func emptyOwnerPassword() []byte {
 
 func TestUnreadablePDFs(t *testing.T) {
 	t.Parallel()
-	r, whole := rendertest.New(t, render.Options{}), threePages()
+	r, whole := testrenderer.Borrow(t), threePages()
 	cut := whole[:len(whole)/2]
 	for name, c := range map[string]struct {
 		pdf                    []byte
@@ -80,7 +80,7 @@ func TestCorpusIsNotHeldWrongly(t *testing.T) {
 		t.Skip("Ghostscript is not installed")
 	}
 	files, _ := filepath.Glob(filepath.Join(outside.Path(t, "pdfs"), "*.pdf"))
-	r, held := rendertest.New(t, render.Options{}), 0
+	r, held := testrenderer.Borrow(t), 0
 	for _, file := range files {
 		data, err := os.ReadFile(file)
 		if err != nil {

@@ -185,7 +185,7 @@ func (p announced) values(name string) goipp.Values {
 
 func (p announced) text(name string) string { return strings.Join(textsIn(p.attrs, name), ",") }
 
-// forFleet checks a property of all setups and recorded models.
+// forFleet checks a property of all setups and, without -short, of all recorded models.
 func forFleet(t *testing.T, check func(announced)) {
 	run := func(t *testing.T, all map[string]setup) {
 		for _, name := range slices.Sorted(maps.Keys(all)) {
@@ -193,5 +193,7 @@ func forFleet(t *testing.T, check func(announced)) {
 		}
 	}
 	run(t, setups)
-	t.Run("recorded", func(t *testing.T) { run(t, recorded(t)) })
+	if !testing.Short() {
+		t.Run("recorded", func(t *testing.T) { run(t, recorded(t)) })
+	}
 }

@@ -20,6 +20,9 @@ import (
 //
 // testdata/lost-marks.txt lists the known ones, with what a language model saw in the pictures.
 func TestCorpusMarks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it renders many documents")
+	}
 	files, _ := filepath.Glob(filepath.Join(outside.Path(t, "pdfs"), "*.pdf"))
 	known, err := os.ReadFile(filepath.Join("testdata", "lost-marks.txt"))
 	if err != nil || len(files) == 0 {

@@ -28,6 +28,9 @@ import (
 // For pictures that differ, testdata/unlike-poppler.txt has what a language model saw in both: which program is wrong, or that
 // neither can be read for want of a font, or that the two are the same but for colours, thin lines and frames around links.
 func TestCorpus(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it renders many documents")
+	}
 	corpus := outside.Path(t, "pdfs")
 	files, err := filepath.Glob(filepath.Join(corpus, "*.pdf"))
 	if err != nil || len(files) == 0 {

@@ -5,13 +5,13 @@ import (
 	"testing"
 
 	"printq/printer/document"
-	"printq/printer/render"
+	"printq/printer/internal/testrenderer"
 	"printq/printer/render/rendertest"
 )
 
 func TestFormat(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	pdf := string(rendertest.PDF("", "", ""))
 	for _, c := range []struct {
 		name, format, data string

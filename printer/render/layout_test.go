@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"printq/printer/document"
+	"printq/printer/internal/testrenderer"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/printer/render/rendertest"
@@ -49,7 +50,7 @@ func stripes(t *testing.T, width, height int) []byte {
 
 func TestThermalDots(t *testing.T) {
 	t.Parallel()
-	r, label := rendertest.New(t, render.Options{}), thermal(document.TSPL, 8008, 4004) // 640 by 320 dots
+	r, label := testrenderer.Borrow(t), thermal(document.TSPL, 8008, 4004) // 640 by 320 dots
 	unscaled, biLevel := label, label
 	unscaled.Scaling, biLevel.BiLevel = "none", true
 	for name, c := range map[string]struct {
@@ -75,7 +76,7 @@ func TestThermalDots(t *testing.T) {
 
 func TestPreviewOfSheet(t *testing.T) {
 	t.Parallel()
-	d := open(rendertest.New(t, render.Options{}), rendertest.PDF("0.5 g "+black, "1 0 0 rg "+black))
+	d := open(testrenderer.Borrow(t), rendertest.PDF("0.5 g "+black, "1 0 0 rg "+black))
 	label := thermal(document.TSPL, 4004, 8008)
 	p, _, err := d.Preview(t.Context(), label, 0, 0)
 	if err != nil || !bytes.Equal(p.(*image.Gray).Pix, tsplDots(t, d, label).Pix) {
@@ -98,7 +99,7 @@ func TestPreviewOfSheet(t *testing.T) {
 
 func TestPlacement(t *testing.T) {
 	t.Parallel()
-	r := rendertest.New(t, render.Options{})
+	r := testrenderer.Borrow(t)
 	receipt, cropped := thermal(document.ESCPOS, 7200, 0), thermal(document.ZPL, 10400, 0)
 	twoUp := thermal(document.ZPL, 5080, 2540)
 	cropped.Crop, twoUp.Crop, twoUp.PerSide, twoUp.Pages = true, true, 2, []int{1, 1}

@@ -81,6 +81,9 @@ func checkMarks(t *testing.T, name string, got, want *image.Gray) {
 
 // The tests share a child, which takes longer to start than they do to run.
 func TestPDFFonts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it compares many pixels")
+	}
 	t.Parallel()
 	r := rendertest.New(t, render.Options{Children: 1})
 	t.Run("LettersAsGhostscript", func(t *testing.T) { testLettersAsGhostscript(t, r) })

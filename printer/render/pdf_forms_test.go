@@ -36,6 +36,9 @@ func extracted(t *testing.T, d *render.Document, pages ...int) []byte {
 
 // The tests share a child, which takes longer to start than they do to run.
 func TestPDFForms(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it compares many pixels")
+	}
 	t.Parallel()
 	r := rendertest.New(t, render.Options{Children: 1})
 	t.Run("PrintFlags", func(t *testing.T) { testPrintFlags(t, r) })

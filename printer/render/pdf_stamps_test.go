@@ -163,6 +163,9 @@ func TestHairlinesBetweenBands(t *testing.T) {
 
 // TestStampsInCorpus compares the first pages of a few PDFs with and without stamps. With PRINTQ_LONG=1, it takes all PDFs.
 func TestStampsInCorpus(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it renders many documents")
+	}
 	t.Parallel()
 	files, err := filepath.Glob(filepath.Join(outside.Path(t, "pdfs"), "*.pdf"))
 	if err != nil {

@@ -155,6 +155,9 @@ func lines(size int) string {
 
 // Pages take fewer bytes than as plain images, and show the same. The preview has the same dots.
 func TestCompact(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it compares many pixels")
+	}
 	r := rendertest.New(t, render.Options{Children: 1})
 	const ramp = "q 200 0 0 100 0 0 cm BI /W 3 /H 2 /BPC 8 /CS /RGB /I true /F /AHx ID 000000 808080 ff0000 000000 2040f0 ffffff>\nEI Q"
 	for _, c := range []struct {
@@ -267,6 +270,9 @@ func TestManyImages(t *testing.T) {
 // TestCorpusCompact prints first pages on A4 in each language, in turns at 600 and 300 dpi, in gray and in color. Without
 // PRINTQ_LONG=1 it takes a sample.
 func TestCorpusCompact(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it compares many pixels")
+	}
 	files, _ := filepath.Glob(filepath.Join(outside.Path(t, "pdfs"), "*.pdf"))
 	r := rendertest.New(t, render.Options{Children: 1})
 	compared := 0
@@ -345,6 +351,9 @@ func TestLetters(t *testing.T) {
 // A printer ejects a page of PCL XL even if it was cut off. Only the bottom of the page may be missing then. A form with all its
 // boxes and only some of its letters would look complete.
 func TestPageThatIsCutOff(t *testing.T) {
+	if testing.Short() {
+		t.Skip("it compares many pixels")
+	}
 	const dpi, uncertain = 300, 300 * 3 / 4 // dots above the lowest mark
 	random := rand.New(rand.NewPCG(3, 4))
 	picture := image.NewGray(image.Rect(0, 0, 800, 1600))
