@@ -1,9 +1,10 @@
-// Package durable makes changes to directories survive a power loss.
+// Package durable makes changes to files and directories survive a power loss.
 package durable
 
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"runtime"
 )
 
@@ -19,4 +20,24 @@ func SyncDir(path string) error {
 		return err
 	}
 	return errors.Join(d.Sync(), d.Close())
+}
+
+// WritePrivate writes a file that only its owner can read, and creates its directory if that is missing. The file appears with
+// its whole content or not at all: it is synced under a temporary name that begins with prefix, and then place gives it its name.
+// Pass [os.Rename] to replace an existing file, or [os.Link] to fail with [os.ErrExist]. The directory is not synced.
+func WritePrivate(path, prefix string, content []byte, place func(from, to string) error) error {
+	dir := filepath.Dir(path)
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(dir, prefix) // mode 0600
+	if err != nil {
+		return err
+	}
+	defer os.Remove(f.Name())
+	_, err = f.Write(content)
+	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
+		return err
+	}
+	return place(f.Name(), path)
 }

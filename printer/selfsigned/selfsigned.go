@@ -15,8 +15,9 @@ import (
 	"math/big"
 	"net/netip"
 	"os"
-	"path/filepath"
 	"time"
+
+	"printq/internal/durable"
 )
 
 // Load reads a key and its certificate from a PEM file. If the file does not exist, Load creates it and its
@@ -26,7 +27,7 @@ func Load(path, name string, hosts ...string) (tls.Certificate, error) {
 	raw, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
 		if raw, err = generate(name, hosts); err == nil {
-			err = write(path, raw)
+			err = durable.WritePrivate(path, "key-", raw, os.Rename)
 		}
 	}
 	if err != nil {
@@ -70,23 +71,4 @@ func generate(name string, hosts []string) ([]byte, error) {
 	}
 	return append(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}),
 		pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate})...), nil
-}
-
-func write(path string, raw []byte) error {
-	dir := filepath.Dir(path)
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return err
-	}
-	f, err := os.CreateTemp(dir, "key-") // readable by its owner only
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(raw)
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		_ = os.Remove(f.Name())
-	}
-	return err
 }

@@ -26,6 +26,7 @@ import (
 	"printq/http"
 	"printq/http/access"
 	"printq/internal/connect"
+	"printq/internal/durable"
 	"printq/internal/typed"
 )
 
@@ -197,19 +198,7 @@ func save(name string, byServer map[string]string) error {
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return err
-	}
-	f, err := os.CreateTemp(filepath.Dir(path), "tokens-") // mode 0600
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name())
-	_, err = f.Write(append(raw, '\n'))
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
+	return durable.WritePrivate(path, "tokens-", append(raw, '\n'), os.Rename)
 }
 
 // read returns the kept tokens by server.

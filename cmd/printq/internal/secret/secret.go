@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"printq/internal/durable"
 	"printq/internal/typed"
 )
 
@@ -118,18 +119,5 @@ func check(text string) (string, error) {
 // create writes a file that only the user can read. It appears with its whole content, or fails with fs.ErrExist if
 // another process was faster: a link, unlike a rename, replaces nothing.
 func create(path, text string) error {
-	dir := filepath.Dir(path)
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return err
-	}
-	f, err := os.CreateTemp(dir, "secret-") // mode 0600
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name())
-	_, err = fmt.Fprintln(f, text)
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Link(f.Name(), path)
+	return durable.WritePrivate(path, "secret-", []byte(text+"\n"), os.Link)
 }
