@@ -15,7 +15,6 @@ type Bar struct {
 	total int64
 
 	mu    sync.Mutex // guards all below
-	now   int64
 	shown time.Time
 	drawn bool
 }
@@ -35,7 +34,6 @@ func (b *Bar) Set(now int64, note string) {
 	const width, every = 30, 100 * time.Millisecond
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.now = now
 	if b.w == nil || b.total <= 0 || time.Until(b.shown) > 0 {
 		return
 	}

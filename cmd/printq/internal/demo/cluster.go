@@ -35,7 +35,6 @@ type cluster struct {
 type member struct {
 	id         int
 	http, peer string
-	client     *client.Client
 	logFile    string
 	cmd        *exec.Cmd // nil: it does not run
 	stdin      io.Closer
@@ -66,9 +65,6 @@ func newCluster(exe, dir string) (*cluster, error) {
 	var all []string
 	for i := range size {
 		m := &member{id: i + 1, http: ports.Addrs[2*i], peer: ports.Addrs[2*i+1], logFile: filepath.Join(dir, fmt.Sprintf("%d.log", i+1))}
-		if m.client, err = client.New(m.http, 2*time.Second, administrator); err != nil {
-			return nil, err
-		}
 		c.members = append(c.members, m)
 		all = append(all, m.http)
 	}
