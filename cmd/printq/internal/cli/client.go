@@ -28,6 +28,17 @@ func (a *App) WithClient(do func(ctx context.Context, c *client.Client) error) f
 	}
 }
 
+// WithName makes the RunE of a command whose first argument is a name, such as that of a printer.
+func (a *App) WithName(do func(ctx context.Context, c *client.Client, name string) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		c, err := a.Client()
+		if err != nil {
+			return err
+		}
+		return do(cmd.Context(), c, args[0])
+	}
+}
+
 // Client returns a client for the servers in --server. It checks the global flags.
 func (a *App) Client() (*client.Client, error) { return a.ClientFor(a.servers()) }
 

@@ -119,36 +119,33 @@ may become the leader, so test each one with --server.
 
 If deliveries to the target are paused after a refusal, a successful test resumes them.`,
 		Example: "  printq notify test helpdesk", Args: cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			cl, err := a.Client()
-			if err != nil {
-				return err
-			}
+		RunE: a.WithName(func(ctx context.Context, cl *client.Client, name string) error {
 			// A test is not repeated at the next member. This request is, and so it picks one that answers.
 			var before api.Targets
-			if err := cl.Get(c.Context(), targetsPath, nil, &before); err != nil {
+			if err := cl.Get(ctx, targetsPath, nil, &before); err != nil {
 				return err
 			}
 			var result api.TargetTest
-			r := &client.Request{Method: http.MethodPost, Path: targetPath(args[0]) + "/test", Wait: notify.TestTimeout}
-			if err := cl.Call(c.Context(), r, nil, &result); err != nil {
+			r := &client.Request{Method: http.MethodPost, Path: targetPath(name) + "/test", Wait: notify.TestTimeout}
+			if err := cl.Call(ctx, r, nil, &result); err != nil {
 				return err
 			}
+			var err error
 			if a.Flags.Output != "table" {
 				err = cli.PrintOne(a, result, nil)
 			} else if result.Delivered {
-				_, err = fmt.Fprintf(a.Stdout, "%s accepted a test message from member %d\n", args[0], result.Member)
+				_, err = fmt.Fprintf(a.Stdout, "%s accepted a test message from member %d\n", name, result.Member)
 			}
 			if !result.Delivered {
-				return fmt.Errorf("the test of %s from member %d failed: %s", args[0], result.Member, result.Failure)
+				return fmt.Errorf("the test of %s from member %d failed: %s", name, result.Member, result.Failure)
 			}
 			for _, t := range before.Targets {
-				if t.Name == args[0] && t.Failure != "" {
+				if t.Name == name && t.Failure != "" {
 					fmt.Fprintf(a.Stderr, "printq: the leader's last delivery failed (%s): see in printq notify list whether that is over\n", cli.Printable(t.Failure))
 				}
 			}
 			return err
-		},
+		}),
 	}
 }
 
@@ -157,13 +154,9 @@ func newNotifyRmCmd(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "rm NAME", Short: "Remove a target", Long: "Remove a target. What it has not received yet is not sent.",
 		Example: "  printq notify rm epic", Args: cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			cl, err := a.Client()
-			if err != nil {
-				return err
-			}
-			return cl.Call(c.Context(), &client.Request{Method: http.MethodDelete, Path: targetPath(args[0])}, cause, nil)
-		},
+		RunE: a.WithName(func(ctx context.Context, cl *client.Client, name string) error {
+			return cl.Call(ctx, &client.Request{Method: http.MethodDelete, Path: targetPath(name)}, cause, nil)
+		}),
 	}
 	a.CauseFlags(c, &cause)
 	return c

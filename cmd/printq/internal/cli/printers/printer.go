@@ -37,7 +37,7 @@ func newPrinterActionCmd(a *cli.App, name, method, suffix, short string) *cobra.
 	keyed := name == "pause" || name == "resume"
 	c := &cobra.Command{
 		Use: name + " NAME", Short: short, Example: "  printq printer " + name + " office", Args: cobra.ExactArgs(1),
-		RunE: onPrinter(a, func(ctx context.Context, c *client.Client, printer string) error {
+		RunE: a.WithName(func(ctx context.Context, c *client.Client, printer string) error {
 			r := &client.Request{Method: method, Path: client.PrinterPath(printer) + suffix, Repeatable: method == http.MethodPost}
 			if keyed {
 				r.Key = cmp.Or(key, rand.Text())
@@ -57,24 +57,13 @@ func newPrinterTestCmd(a *cli.App) *cobra.Command {
 	var cause api.Cause
 	c := &cobra.Command{
 		Use: "test NAME", Short: "Print a test page", Example: "  printq printer test office", Args: cobra.ExactArgs(1),
-		RunE: onPrinter(a, func(ctx context.Context, c *client.Client, name string) error {
+		RunE: a.WithName(func(ctx context.Context, c *client.Client, name string) error {
 			return jobs.PostJob(ctx, a, c, client.Request{Path: client.PrinterPath(name) + "/test", Key: key, Repeatable: true}, cause)
 		}),
 	}
 	cli.KeyFlag(c, &key)
 	a.CauseFlags(c, &cause)
 	return c
-}
-
-// onPrinter makes the RunE of a command whose argument is the name of a printer.
-func onPrinter(a *cli.App, do func(ctx context.Context, c *client.Client, name string) error) func(*cobra.Command, []string) error {
-	return func(c *cobra.Command, args []string) error {
-		cl, err := a.Client()
-		if err != nil {
-			return err
-		}
-		return do(c.Context(), cl, args[0])
-	}
 }
 
 // changePrinter makes a request and prints the printer that it returns. Removing a printer returns none.

@@ -27,7 +27,7 @@ and access tokens are never accepted without TLS. To require TLS again, repeat t
 	}
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		body.Network = args[1]
-		return onPrinter(a, func(ctx context.Context, c *client.Client, name string) error {
+		return a.WithName(func(ctx context.Context, c *client.Client, name string) error {
 			r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/networks", Repeatable: !body.End}
 			return changePrinter(ctx, a, c, r, body)
 		})(cmd, args)

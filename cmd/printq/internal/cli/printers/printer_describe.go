@@ -20,7 +20,7 @@ func newPrinterDescribeCmd(a *cli.App) *cobra.Command {
 		Example: `  printq printer describe office --info "Colour, two-sided" --location "2nd floor"`,
 		Args:    cobra.ExactArgs(1),
 	}
-	c.RunE = onPrinter(a, func(ctx context.Context, cl *client.Client, name string) error {
+	c.RunE = a.WithName(func(ctx context.Context, cl *client.Client, name string) error {
 		if c.Flags().Changed("info") {
 			body.Info = &info
 		}

@@ -28,7 +28,7 @@ list. All four can be repeated.`,
   printq printer edit office --keep 7d --if-match 5c1e0f7a9b3d2e4f6a8c0b1d`,
 		Args: cobra.ExactArgs(1),
 	}
-	c.RunE = onPrinter(a, func(ctx context.Context, cl *client.Client, name string) error {
+	c.RunE = a.WithName(func(ctx context.Context, cl *client.Client, name string) error {
 		patch, err := flagPatch(c, asCell, oneByOne)
 		if err != nil {
 			return err

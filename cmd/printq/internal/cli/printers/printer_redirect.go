@@ -27,7 +27,7 @@ command names it. You need the role operate for both printers and for the aliase
 		Example: `  printq printer redirect ward3 --to ward4 --why 'fuser broken'
   printq printer redirect ward3 --back`,
 		Args: cobra.ExactArgs(1),
-		RunE: onPrinter(a, func(ctx context.Context, c *client.Client, name string) error {
+		RunE: a.WithName(func(ctx context.Context, c *client.Client, name string) error {
 			if body.Back == (body.To != "") {
 				return cli.Usage("use either --to PRINTER, to say where the jobs come out, or --back")
 			}

@@ -32,7 +32,7 @@ http://HOST:631/ipp/print, lpd://HOST/QUEUE, file:/dev/usb/lp0 and head://HOST:8
   printq printer set accounts --device socket://10.0.0.6 --default media=Letter --default charset=cp850 --keep 7d`,
 		Args: cobra.ExactArgs(1),
 	}
-	c.RunE = onPrinter(a, func(ctx context.Context, cl *client.Client, name string) error {
+	c.RunE = a.WithName(func(ctx context.Context, cl *client.Client, name string) error {
 		patch, err := flagPatch(c, oneByOne, asCell)
 		if err != nil {
 			return err

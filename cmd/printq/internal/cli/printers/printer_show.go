@@ -18,7 +18,7 @@ import (
 func newPrinterShowCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "show NAME", Short: "Show a printer, its settings and devices", Example: "  printq printer show office", Args: cobra.ExactArgs(1),
-		RunE: onPrinter(a, func(ctx context.Context, c *client.Client, name string) error {
+		RunE: a.WithName(func(ctx context.Context, c *client.Client, name string) error {
 			p := new(api.Printer)
 			if err := c.Get(ctx, client.PrinterPath(name), nil, p); err != nil {
 				return err
