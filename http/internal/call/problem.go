@@ -197,7 +197,7 @@ func (w *Response) fail(r *nethttp.Request, err error) {
 		}
 		panic(nethttp.ErrAbortHandler)
 	}
-	if access.IsPlain(r) && errors.Is(err, access.ErrSignIn) { // so that the body agrees with the status from plainWriter
+	if access.IsPlain(r) && errors.Is(err, access.ErrSignIn) { // so that the body agrees with the status from the plainWriter of package http
 		err = fmt.Errorf("%w: %v", ErrPlain, err)
 	}
 	p := ProblemOf(err, r.Method != nethttp.MethodGet && r.Method != nethttp.MethodHead)
