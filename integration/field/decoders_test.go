@@ -2,7 +2,8 @@ package field
 
 import (
 	"bytes"
-	"encoding/base64"
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"image"
 	"image/draw"
@@ -11,7 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
+	"sync"
 	"testing"
 
 	"printq/integration/internal/harness"
@@ -43,20 +44,65 @@ func ghostscript(t *testing.T, document []byte, dpi int) (pages []*image.Gray) {
 // zebra returns the labels of a ZPL document, as zpl-renderer-js prints them on labels of that many dots.
 func zebra(t *testing.T, document []byte, width, height int) (labels []*image.Gray) {
 	t.Helper()
-	node := exec.CommandContext(t.Context(), "node", "-e", fmt.Sprintf(`require("zpl-renderer-js").ready.then(async ({api}) => {
-	const labels = await api.zplToBase64MultipleAsync(require("fs").readFileSync(0, "utf8"), %d / 8, %d / 8, 8)
-	process.stdout.write(labels.join("\n"), () => process.exit())
-})`, width, height))
-	node.Stdin = bytes.NewReader(document)
-	out, err := node.Output()
+	node, err := startZebra()
 	if err != nil {
 		harness.Missing(t, "PRINTQ_ZPL", fmt.Sprintf("node and zpl-renderer-js are needed: %v", err))
 	}
-	for label := range strings.FieldsSeq(string(out)) {
-		labels = append(labels, readPNG(t, base64.NewDecoder(base64.StdEncoding, strings.NewReader(label))))
+	node.mu.Lock()
+	defer node.mu.Unlock()
+	var response struct {
+		Labels [][]byte
+		Error  string
+	}
+	err = cmp.Or(node.requests.Encode([]any{document, width, height}), node.responses.Decode(&response))
+	if err != nil || response.Error != "" {
+		t.Fatalf("zpl-renderer-js: %v %s", err, response.Error)
+	}
+	for _, label := range response.Labels {
+		labels = append(labels, readPNG(t, bytes.NewReader(label)))
 	}
 	return labels
 }
+
+// zebraScript writes a line of JSON when it is ready, and then one for each line that it reads.
+const zebraScript = `require("zpl-renderer-js").ready.then(async ({api}) => {
+	console.log("{}")
+	for await (const line of require("readline").createInterface({input: process.stdin})) {
+		const [document, width, height] = JSON.parse(line)
+		try {
+			const labels = await api.zplToBase64MultipleAsync(Buffer.from(document ?? "", "base64").toString(), width / 8, height / 8, 8)
+			console.log(JSON.stringify({labels}))
+		} catch (error) {
+			console.log(JSON.stringify({error: String(error)}))
+		}
+	}
+	process.exit()
+})`
+
+// A zebraProcess runs zebraScript.
+type zebraProcess struct {
+	mu        sync.Mutex // held from a request until its response
+	requests  *json.Encoder
+	responses *json.Decoder
+}
+
+// startZebra starts one process for all tests, because that takes a second. It ends when the test binary does.
+var startZebra = sync.OnceValues(func() (*zebraProcess, error) {
+	node := exec.Command("node", "-e", zebraScript)
+	in, err := node.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	out, err := node.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := node.Start(); err != nil {
+		return nil, err
+	}
+	p := &zebraProcess{requests: json.NewEncoder(in), responses: json.NewDecoder(out)}
+	return p, p.responses.Decode(&struct{}{})
+})
 
 func readPNG(t *testing.T, r io.Reader) *image.Gray {
 	t.Helper()
