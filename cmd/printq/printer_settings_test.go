@@ -133,15 +133,18 @@ func everyWay(t *testing.T, s *printersetting.Setting, text string) {
 func TestSpellingsOfSetAndEdit(t *testing.T) {
 	for _, c := range []struct{ flags, name, set, edit string }{
 		{flags: "--in-doubt Hold", name: "in_doubt", set: "hold"},
-		{flags: "--ttl 1h --ttl 2h", name: "ttl", set: "2h"},
 		{flags: "--default 'n-up=2 landscape'", name: "defaults", set: "number-up=2 orientation-requested=4"},
 		{flags: "--default 'media=A4 landscape'", name: "defaults", set: "media=iso_a4_210x297mm orientation-requested=4"},
-		{flags: "--default n-up=2 --default n-up=4", name: "defaults", set: "number-up=4"},
+		{flags: "--default 'tray=tray-2 sides=long'", name: "defaults", set: "media-source=tray-2 sides=two-sided-long-edge"},
+		{flags: "--default 'tray=Tray 2 landscape'", name: "defaults", set: "media-source=tray-2 orientation-requested=4"},
+		{flags: "--default 'media-type=Heavy Paper' --default 'n-up=2 landscape'", name: "defaults", set: `media-type="Heavy Paper" number-up=2 orientation-requested=4`},
 		{flags: "--default 'sides=two sided long edge'", name: "defaults", set: "sides=two-sided-long-edge"},
-		{flags: "--default n-up=2 --default sides=", name: "defaults", set: "number-up=2"},
 		{flags: "--default n-up=2 --default landscape=", name: "defaults", set: "number-up=2 orientation-requested=4", edit: "number-up=2"},
 		{flags: "--offer 'media=A4 A5'", name: "offers", set: "media=A4,A5"},
-		{flags: "--offer 'media-source=Tray 1'", name: "offers", set: "media-source=Tray 1", edit: "media-source=Tray,1"},
+		{flags: "--offer 'media-source=Tray 1'", name: "offers", set: "media-source=Tray 1"},
+		{flags: "--offer 'media-source=Tray 1,Tray 2'", name: "offers", set: "media-source=Tray 1,Tray 2"},
+		{flags: `--offer 'media-type="Heavy Paper,Plain"'`, name: "offers", set: `media-type="Heavy Paper,Plain"`},
+		{flags: "--offer 'media-type=labels cardstock'", name: "offers", set: `media-type="labels cardstock"`, edit: "media-type=labels,cardstock"},
 		{flags: "--device 'socket://127.0.0.2 socket://127.0.0.3'", name: "devices", set: "socket://127.0.0.2 socket://127.0.0.3"},
 		{flags: "--device tray:/a,tray:/b", name: "devices", set: "tray:/a,tray:/b", edit: "tray:/a tray:/b"},
 	} {
@@ -157,6 +160,42 @@ func TestSpellingsOfSetAndEdit(t *testing.T) {
 				t.Errorf("%s: got %q, want %q: %v", line, s.Cell(&p), want, err)
 			}
 		}
+	}
+}
+
+// An empty value may be a variable that a script has forgotten to set. Only edit takes it, and only set takes a flag twice.
+func TestFlagsThatOnlyOneCommandTakes(t *testing.T) {
+	for flags, refuses := range map[string]string{
+		"--device '' --hold-for-release 8h": "set", "--device tray:/p --default sides=": "set", "--device tray:/p --offer media=": "set",
+		"--device tray:/p --offer ''": "set", "--device tray:/p --device ''": "set",
+		"--device tray:/p --ttl 1h --ttl 2h": "edit", "--device tray:/p --default n-up=2 --default n-up=4": "edit",
+	} {
+		for _, command := range []string{"set", "edit"} {
+			said := settingSite(t, printersetting.Table[0]).printq("printer "+command+" p "+flags, "")
+			if strings.Contains(said, "exit 2") != (command == refuses) {
+				t.Errorf("%s %s: %s", command, flags, said)
+			}
+		}
+	}
+	at := newSite(t, nil)
+	at.must("printer set p --device tray:/p --ttl 1h --ttl 2h --default n-up=2 --default n-up=4 --default portrait --default landscape=false", "")
+	if said := at.must("printers export", ""); !strings.Contains(said, ",2h,") || !strings.Contains(said, ",number-up=4 orientation-requested=3,") {
+		t.Errorf("the last value has not won:\n%s", said)
+	}
+}
+
+func TestExportKeepsSpacesInOptions(t *testing.T) {
+	first, second := newSite(t, nil), newSite(t, nil)
+	first.must("printer set p --device tray:/p --default 'media-type=Heavy Paper' --offer 'media-type=Heavy Paper,a;b' --offer 'media-source=Tray 1,Tray 2'", "")
+	second.must("printers apply -", first.must("printers export", ""))
+	want := first.stored().Settings
+	if got := second.stored().Settings; !proto.Equal(got, want) {
+		t.Errorf("got {%v}, want {%v}", got, want)
+	}
+	// Older exports have no quotes.
+	first.must("printers apply -", "name,defaults,offers\np,media-type=Heavy Paper,\"media-source=Tray 1,Tray 2 media-type=Heavy Paper,a;b\"\n")
+	if got := first.stored().Settings; !proto.Equal(got, want) {
+		t.Errorf("an older export has changed it to {%v}", got)
 	}
 }
 

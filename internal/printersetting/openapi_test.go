@@ -48,6 +48,9 @@ func (s *Setting) schema(patch bool) string {
 
 func (s *Setting) description() string {
 	text := s.sentence(s.Usage())
+	if s.Kind == Defaults || s.Kind == Offers { // their examples are not JSON
+		text = s.sentence(s.Help)
+	}
 	if s.Kind == Duration {
 		text += " At most " + s.limit() + "; 0 means the default."
 	}

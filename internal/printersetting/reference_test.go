@@ -33,7 +33,7 @@ var valueName = regexp.MustCompile("`[^`]+`")
 // sentence returns a help text as a sentence, followed by More. The name of the flag's value becomes an ordinary word.
 func (s *Setting) sentence(help string) string {
 	help = valueName.ReplaceAllStringFunc(help, func(name string) string {
-		if name = strings.Trim(name, "`"); name == "URI" || strings.Contains(name, "=") {
+		if name = strings.Trim(name, "`"); name == "URI" {
 			return name
 		}
 		return strings.ToLower(name)

@@ -90,6 +90,8 @@ func (s *Setting) Usage() string {
 		return s.Help + ": " + s.choices() + " (default " + s.Values[0] + ")"
 	case s.Default != "":
 		return s.Help + " (default " + s.Default + ")"
+	case s.Kind == Defaults, s.Kind == Offers:
+		return s.Help + ", such as " + s.Example
 	}
 	return s.Help
 }

@@ -16,8 +16,8 @@ var Table = complete([]*Setting{
 		More: "Instead of this list, a JSON request may have a single URI as device.",
 	},
 	{
-		Name: "alias_of", Help: "the `PRINTER` whose devices it shares, instead of having its own", Example: "office",
-		More: "You need the role admin for both printers.",
+		Name: "alias_of", Help: "the `PRINTER` whose devices this one shares", Example: "office",
+		More: "An alias has no devices of its own. You need the role admin for both printers.",
 	},
 	{
 		Name: "info", Headers: "description printerinfo comment", Apart: true, Label: "info",
@@ -25,24 +25,26 @@ var Table = complete([]*Setting{
 	},
 	{
 		Name: "location", Headers: "place printerlocation", Apart: true, Label: "location",
-		Help: "the `PLACE` where it stands", Example: "Ward 4",
+		Help: "the `PLACE` where the printer stands", Example: "Ward 4",
 	},
 	{
 		Name: "defaults", Flag: "default", Headers: "defaultoptions options", Kind: Defaults, Label: "default option",
-		Help: "print options for jobs that do not set them, each as `NAME=VALUE`", Example: "media=A4 landscape",
+		Help: "the print `OPTIONS` for jobs that do not name their own", Example: "media=A4 landscape",
+		More: "In JSON, this is an object with the value of each option.",
 	},
 	{
 		Name: "offers", Flag: "offer", Kind: Offers, Label: "offer",
-		Help: "options that the device has but does not report, each as `NAME=VALUE,...` with its default first", Example: "media=A4,A5",
+		Help: "the `CHOICES` that the device has but does not report, with the default first", Example: "media=A4,A5",
+		More: "In JSON, this is an object with the values of each option, separated by commas.",
 	},
 	{
 		Name: "networks", Flag: "network", Headers: "allow allowednetworks", Kind: Networks, Apart: true, Label: "open to",
-		Help: "each `NETWORK` whose clients may print without an access token", Example: "10.1.0.0/16",
+		Help: "the `NETWORKS` whose clients may print without an access token", Example: "10.1.0.0/16",
 	},
 	{
 		Name: "in_doubt", Kind: Keyword, Values: []string{"wait", "hold", "reprint", "skip"}, StoreDefault: true, Label: "in doubt",
 		Help: "the `ACTION` if nobody knows whether a page came out",
-		More: "With wait and hold, a person is asked; only with wait do other jobs wait for the answer. A printer keeps either if PUT names none.",
+		More: "With wait and hold, a person is asked; only with wait do other jobs wait for the answer. If printer set or PUT leaves this out, a printer that has wait or hold keeps it.",
 	},
 	{
 		Name: "pool", Kind: Keyword, Values: []string{"balanced", "ordered", "standby"}, Label: "pool",
@@ -50,7 +52,7 @@ var Table = complete([]*Setting{
 	},
 	{
 		Name: "ttl", Kind: Duration, Max: tenYears, Label: "ttl",
-		Help: "the `TIME` after which a job that has not started is aborted", Default: "never", Example: "30s", More: "In responses, 0s means never.",
+		Help: "the `TIME` after which a job that has not started is aborted", Default: "0: never", Example: "30s",
 	},
 	{
 		Name: "keep", Kind: Duration, Max: tenYears, None: time.Nanosecond, Usual: queue.DefaultKeep, Label: "keep",
@@ -58,13 +60,13 @@ var Table = complete([]*Setting{
 	},
 	{
 		Name: "retention", Kind: Duration, Max: tenYears, Usual: queue.DefaultRetain, AtLeast: "keep", Label: "retention",
-		Help: "the `TIME` for which finished jobs are listed", Default: "24h, or keep if longer", Example: "30s",
-		More: "A document is deleted with its job, even if keep is longer.",
+		Help: "the `TIME` after which finished jobs are deleted, with their documents", Default: "24h, or keep if longer", Example: "30s",
+		More: "This also applies if keep is longer.",
 	},
 	{
 		Name: "durability", Kind: Keyword, Values: []string{"majority", "zones", "all"}, Label: "durability",
-		Help: "the `MEMBERS` that must have a job before it is accepted",
-		More: "With zones, they are a majority and one in each zone. After 5 seconds, the response names those that are missing.",
+		Help: "the `MEMBERS` that store a job before its client gets a response",
+		More: "zones means a majority and one member in each zone. After 5 seconds, a majority is enough, and the response names the missing members.",
 	},
 	{
 		Name: "default", Headers: "defaultprinter isdefault", Kind: State, Apart: true, On: "default",
@@ -72,12 +74,14 @@ var Table = complete([]*Setting{
 	},
 	{
 		Name: "hold_for_release", Kind: Duration, Max: queue.MaxHoldForRelease, OmitZero: true, Label: "holds jobs",
-		Help: "the `TIME` for which jobs wait for their owners to release them at a printer", Default: "no wait", Example: "8h",
-		More: "After that, they are canceled. With this setting, a printer needs no device.",
+		Help: "the `TIME` that owners have to release their jobs at a printer, or else they are canceled", Example: "8h",
+		Default: "0: jobs print at once",
+		More:    "With this setting, a printer needs no device. Jobs without an owner are not held.",
 	},
 	{
 		Name: "plain_networks", Flag: "plain-network", Kind: Networks, Apart: true,
-		Help: "each `NETWORK`, of those that are allowed, whose clients may use IPP without TLS", Example: "10.1.0.0/16",
+		Help: "the `NETWORKS` whose clients may use IPP without TLS", Example: "10.1.0.0/16",
+		More: "Each must also be in networks.",
 	},
 	{Name: "paused", Kind: State, Apart: true, On: "pause", Off: "resume", Transient: true, Help: "yes pauses it, no resumes it; not exported"},
 	{Name: "accepting", Kind: State, Apart: true, On: "accept", Off: "reject", Transient: true, Help: "no refuses new jobs, yes accepts them; not exported"},

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -24,12 +25,34 @@ func (s *Setting) Read(text string) (any, error) {
 		return SplitDevices(text), nil
 	case s.Kind == Networks:
 		return strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || r == ',' || r == ';' }), nil
-	case s.Kind == Defaults:
-		return s.readOptions(ticket.DefaultsList.Split(text))
-	case s.Kind == Offers:
-		return s.readOptions(ticket.OffersList.Split(text))
+	case s.Kind == Defaults, s.Kind == Offers:
+		return s.readOptions(s.splitOptions(text))
 	}
 	return text, nil
+}
+
+func (s *Setting) splitOptions(text string) []string {
+	if s.Kind == Offers {
+		return ticket.OffersList.Split(text)
+	}
+	return ticket.DefaultsList.Split(text)
+}
+
+// Unquote returns the value of an option without the double quotes around it, if it has them.
+func Unquote(value string) string {
+	if plain, err := strconv.Unquote(value); err == nil && value[0] == '"' {
+		return plain
+	}
+	return value
+}
+
+// quote puts the value of NAME=VALUE in double quotes if it would otherwise be read differently.
+func (s *Setting) quote(option string) string {
+	if slices.Equal(s.splitOptions(option), []string{option}) && !strings.Contains(option, `"`) {
+		return option
+	}
+	name, value, _ := strings.Cut(option, "=")
+	return name + "=" + strconv.Quote(value)
 }
 
 // nextDevice matches the gap before a further URI. Spaces and commas also occur inside of URIs.
@@ -52,7 +75,7 @@ func (s *Setting) readOptions(list []string) (map[string]any, error) {
 		case isPair && value == "":
 			options[name] = nil
 		default:
-			options[name] = value
+			options[name] = Unquote(value)
 		}
 	}
 	return options, nil
@@ -115,9 +138,16 @@ func (s *Setting) Cell(printer any) string {
 			return s.durationCell(text, printer)
 		case s.Kind == Devices:
 			texts[i] = password.ReplaceAllString(text, "$1@")
+		case s.Kind == Defaults, s.Kind == Offers:
+			texts[i] = s.quote(text)
 		}
 	}
 	return strings.Join(texts, " ")
+}
+
+// IsCell reports whether an export of a printer has this text. Those of older releases have no quotes around options.
+func (s *Setting) IsCell(text string, printer any) bool {
+	return text == s.Cell(printer) || (s.Kind == Defaults || s.Kind == Offers) && text == strings.Join(s.Texts(printer), " ")
 }
 
 // durationCell writes 2h0m0s as 2h, and the usual time as nothing.

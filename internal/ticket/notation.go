@@ -4,7 +4,6 @@ import (
 	"encoding/csv"
 	"regexp"
 	"strings"
-	"unicode"
 )
 
 // A Notation is a way to write several options in one text. Values contain commas too, so it must say where an option ends.
@@ -51,8 +50,14 @@ func lpdWords(list string) []string { return words(strings.ReplaceAll(list, ",",
 
 var spacedEquals = regexp.MustCompile(`\s+=\s*`)
 
+// cellWord matches the text between spaces, commas and semicolons. These do not separate in a quoted value, and neither does
+// the space in Tray 2.
+var cellWord = func() *regexp.Regexp {
+	const numbered = `(?i:tray|bin) \d+\b`
+	const part = `="(?:[^"\\]|\\.)*"|=` + numbered + `|[^\s\v\x85\pZ,;]`
+	return regexp.MustCompile(`(?:` + numbered + `|` + part + `)(?:` + part + `)*`)
+}()
+
 func cellWords(list string) []string {
-	return strings.FieldsFunc(spacedEquals.ReplaceAllString(list, "="), func(r rune) bool {
-		return unicode.IsSpace(r) || r == ',' || r == ';'
-	})
+	return cellWord.FindAllString(spacedEquals.ReplaceAllString(list, "="), -1)
 }

@@ -38,7 +38,7 @@ func (r *Row) change(old *api.Printer) (api.PrinterChange, error) {
 func (r *Row) matches(p *api.Printer) bool {
 	return !slices.ContainsFunc(printersetting.Table, func(s *printersetting.Setting) bool {
 		text, given := r.Cells[s.Column]
-		return given && text != s.Cell(p)
+		return given && !s.IsCell(text, p)
 	})
 }
 

@@ -29,7 +29,7 @@ list. All four can be repeated.`,
 		Args: cobra.ExactArgs(1),
 	}
 	c.RunE = a.WithName(func(ctx context.Context, cl *client.Client, name string) error {
-		patch, err := flagPatch(c, asCell, oneByOne)
+		patch, err := flagPatch(c, true)
 		if err != nil {
 			return err
 		}

@@ -21,6 +21,7 @@ func newPrinterSetCmd(a *cli.App) *cobra.Command {
 
 With --in-doubt wait or hold, a person is asked about a page in doubt. With wait, other jobs wait for the answer, so that no
 two jobs mix; with hold they go on. A printer that has one of the two keeps it when the flag is left out.
+With --durability zones, a job is stored by a majority and by one member in each --zone.
 
 Devices: tray:/DIR (a directory that stands for a printer), socket://HOST:9100, ipp://HOST/ipp/print, ipps://HOST/ipp/print,
 http://HOST:631/ipp/print, lpd://HOST/QUEUE, file:/dev/usb/lp0 and head://HOST:8634 (see printq head).`,
@@ -33,7 +34,7 @@ http://HOST:631/ipp/print, lpd://HOST/QUEUE, file:/dev/usb/lp0 and head://HOST:8
 		Args: cobra.ExactArgs(1),
 	}
 	c.RunE = a.WithName(func(ctx context.Context, cl *client.Client, name string) error {
-		patch, err := flagPatch(c, oneByOne, asCell)
+		patch, err := flagPatch(c, false)
 		if err != nil {
 			return err
 		}
