@@ -25,7 +25,7 @@ func Serve(in io.Reader, out io.Writer, cache string) error {
 	ended := make(chan error, 2)
 	go func() { ended <- serve(newPipe(requests, out), cache) }()
 	go func() {
-		_, err := io.Copy(copied, in)
+		_, err := io.Copy(copied, pollable(in))
 		ended <- err
 	}()
 	return <-ended
