@@ -8,6 +8,12 @@ import { plain } from "./text.js";
 /** @param {Settings} settings */
 export const pathOf = (settings) => `/v1/printers/${encodeURIComponent(settings.name)}`;
 
+/** The tags after the user's own changes. The next change may come before the page has read the settings again. */
+const ownTags = new WeakMap();
+
+/** @param {Settings} settings */
+export const tagOf = (settings) => ownTags.get(settings) ?? settings.etag;
+
 /**
  * Returns the merge patch for a part of the settings. A part has all of the offers or defaults, so the others are removed.
  * @param {Settings} settings
@@ -41,8 +47,10 @@ function replace(settings, part) {
 export async function saveSettings(settings, part, older = () => replace(settings, part)) {
   if (!settings.etag) return older();
   try {
-    const headers = { "If-Match": settings.etag, "Content-Type": "application/merge-patch+json" };
-    return await call("PATCH", pathOf(settings), { body: plain(JSON.stringify(patchOf(settings, part))), headers });
+    const headers = { "If-Match": tagOf(settings), "Content-Type": "application/merge-patch+json" };
+    const saved = await call("PATCH", pathOf(settings), { body: plain(JSON.stringify(patchOf(settings, part))), headers });
+    ownTags.set(settings, saved.etag);
+    return saved;
   } catch (caught) {
     const { status, type, code } = /** @type {Settings} */ (caught);
     if (status === 405 || (status === 409 && !code && type.endsWith("state"))) return await older();

@@ -7,7 +7,7 @@ import { Device, placeOf, urisOf } from "./devices.js";
 import { attempt, chosen, confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { askLanguage, withoutLanguage } from "./language.js";
-import { changedMeanwhile, pathOf, saveSettings } from "./save.js";
+import { changedMeanwhile, pathOf, saveSettings, tagOf } from "./save.js";
 import { call, changes, may, post } from "./server.js";
 import { lower, paperName, plural, printerName, sentence, upper } from "./words.js";
 
@@ -135,7 +135,7 @@ const changeDevices = (name, uris, save) => confirmed({
 async function removeUnchanged(settings) {
   const send = (headers) => call("DELETE", pathOf(settings), { headers });
   try {
-    await send(settings.etag ? { "If-Match": settings.etag } : {});
+    await send(settings.etag ? { "If-Match": tagOf(settings) } : {});
   } catch (caught) {
     const { status, code } = caught;
     if (status === 409 && !code) return await send({}); // a cluster before version 5 takes no condition
