@@ -1,6 +1,7 @@
 package field
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -13,6 +14,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
+	"printq/printer/pjl"
 )
 
 func TestMain(m *testing.M) { os.Exit(harness.Main(m)) }
@@ -101,13 +103,20 @@ func (q *queue) print(t *testing.T, document []byte, parameters string) (*api.Jo
 	return job, q.output(t)
 }
 
+// endOfPJL ends a connection on which printq has begun a PJL job. It may be written after the job has completed.
+const endOfPJL = pjl.UEL + "@PJL\r\n" + pjl.UEL
+
 // output returns what the printer's file has received since the last call.
-func (q *queue) output(t *testing.T) []byte {
+func (q *queue) output(t *testing.T) (data []byte) {
 	t.Helper()
-	data, err := os.ReadFile(q.file)
-	if err != nil && !os.IsNotExist(err) {
-		t.Fatal(err)
-	}
-	data, q.read = data[q.read:], len(data)
+	harness.Until(q.ctx, t, "the end of the PJL is written", func() bool {
+		all, err := os.ReadFile(q.file)
+		if err != nil && !os.IsNotExist(err) {
+			t.Fatal(err)
+		}
+		data = all[q.read:]
+		return !bytes.Contains(data, []byte(`@PJL JOB NAME="printq/`)) || bytes.HasSuffix(data, []byte(endOfPJL))
+	})
+	q.read += len(data)
 	return data
 }

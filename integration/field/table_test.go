@@ -203,9 +203,8 @@ func (r result) warning(option string) string {
 	return ""
 }
 
-// unique is what differs between equal jobs: their names in PJL, and the ids and dates of extracted PDFs. The PJL that
-// ends a connection may arrive after the job has completed.
-var unique = regexp.MustCompile(`printq/[\w/]+|/ID ?\[[^\]]*\]|\(D:\d+|\x1b%-12345X(@PJL *\r?\n)?`)
+// unique is what differs between equal jobs: their names in PJL, and the ids and dates of extracted PDFs.
+var unique = regexp.MustCompile(`printq/[\w/]+|/ID ?\[[^\]]*\]|\(D:\d+`)
 
 // run prints a document with an option, or with none if the name is empty. LPD and raw TCP get it as the printer's default.
 func (b *bench) run(t *testing.T, protocol string, document []byte, name, value string) (r result) {
