@@ -22,7 +22,7 @@ import (
 // until it is.
 const (
 	// Version is the newest cluster version that this program can apply.
-	Version      = 9
+	Version      = 10
 	firstVersion = 1
 	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12). Its recovery
 	// also doubts a counter that is short, a page that was counted after a second claim, and an open mark of a whole document.
@@ -47,6 +47,9 @@ const (
 	// for Slack, ResumeTarget, and more spellings of LPD devices. From it on, new people from FreeIPA are known by ipaUniqueID.
 	// It also lets an LPD device have the option reserve, and a queue whose name is empty or has spaces.
 	SessionVersion = 9
+	// UsageVersion added the lines that count paper, edition 3 of the rules for documents, a longer log in new clusters, and
+	// printers that enforce their offers.
+	UsageVersion = 10
 )
 
 // since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of

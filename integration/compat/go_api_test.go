@@ -9,7 +9,9 @@ import (
 
 // decided lists what was added to the Go API since the newest release, as apidiff names it: "./http/api.Job.Account" or
 // "package printq/printer/epl". Each entry is promised for good, so put it below an internal folder if you can.
-var decided = []string{}
+var decided = []string{
+	"./queue.UsageVersion",
+}
 
 // testGoAPI lets apidiff compare all packages that are not internal. Since the newest release, additions must be decided on, too.
 func testGoAPI(t *testing.T, old build, newest bool) {
