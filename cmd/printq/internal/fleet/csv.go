@@ -7,6 +7,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"printq/internal/spreadsheet"
 )
 
 // maxTitle is how many lines may come before the header.
@@ -122,9 +124,9 @@ func (l *List) addCells(row *Row, columns, cells []string) {
 	l.Rows = append(l.Rows, row)
 	for i, cell := range cells[:min(len(cells), len(columns))] {
 		if columns[i] == nameColumn {
-			row.Name = unguard(cell)
+			row.Name = spreadsheet.Unguard(cell)
 		} else if columns[i] != "" {
-			row.Cells[columns[i]] = unguard(oneLine.Replace(cell))
+			row.Cells[columns[i]] = spreadsheet.Unguard(oneLine.Replace(cell))
 		}
 	}
 	switch {

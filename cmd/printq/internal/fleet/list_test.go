@@ -59,22 +59,9 @@ func TestOpenQuoteHidesNoRow(t *testing.T) {
 	}
 }
 
-func TestGuard(t *testing.T) {
-	for _, text := range []string{"=1+1", "+49", "-x", "@a", "007", "1e5", "3-4", "1.10", "12:30", "MAR1", "TRUE", " a", "'=a"} {
-		if guard(text) != "'"+text {
-			t.Errorf("%q is exported as %q", text, guard(text))
-		}
-	}
-	for _, text := range []string{"", "2nd floor", "10.1.0.0/16", "2h", "'t Hooft", "marketing1"} {
-		if guard(text) != text {
-			t.Errorf("%q is exported as %q", text, guard(text))
-		}
-	}
-}
-
 // FuzzRead checks that no file makes Read panic, and that any text in an export is read back as it was.
 func FuzzRead(f *testing.F) {
-	for _, seed := range []string{"name;device\na;\"b", "<Printer a>\nDeviceURI ipp://u:p@h/?x\n</Printer>", "''=a ", " \"a\", b", "'", "a\u00a0"} {
+	for _, seed := range []string{"name;device\na;\"b", "<Printer a>\nDeviceURI ipp://u:p@h/?x\n</Printer>", "''=a ", " \"a\", b", "'", "a\u00a0", "x;=1+1;", "x;'=1"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
