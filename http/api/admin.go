@@ -40,6 +40,8 @@ type Printer struct {
 	Stopped    int `json:"stopped"`
 	// NeedsPerson are the alarms about those of the jobs that only a person can make move.
 	NeedsPerson []Need `json:"needs_person,omitempty"`
+	// LowSupplies are those of its own devices, so an alias has none.
+	LowSupplies []LowSupply `json:"low_supplies,omitempty"`
 	// Warnings name settings that may not do what was meant. Lists of printers leave them out.
 	Warnings []Warning `json:"warnings,omitempty"`
 	// Networks are those whose clients may print without an access token, such as 10.1.0.0/16.

@@ -23,3 +23,11 @@ type Supply struct {
 	// Level is the percent that is left, to within 5; of a waste container, its free room. Nil: the printer does not say.
 	Level *int32 `json:"level,omitempty"`
 }
+
+// A LowSupply is a supply of which at most 10 % are left, or that its device warns of. If the device does not say which one it
+// means, Name is a general term such as Toner.
+type LowSupply struct {
+	Supply
+	// Device is the ID of the device.
+	Device uint64 `json:"device"`
+}

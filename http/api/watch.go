@@ -45,8 +45,9 @@ type WatchedPrinter struct {
 	Jobs []uint64 `json:"jobs,omitempty"`
 	// WaitsFor is a job that does not move, and that one of its devices is reserved for.
 	WaitsFor uint64 `json:"waits_for,omitempty"`
-	// NeedsPerson is as in Printer.
-	NeedsPerson []Need `json:"needs_person,omitempty"`
+	// NeedsPerson and LowSupplies are as in Printer.
+	NeedsPerson []Need      `json:"needs_person,omitempty"`
+	LowSupplies []LowSupply `json:"low_supplies,omitempty"`
 }
 
 // A WatchedJob is what a board of printers shows of a Job. Callers who may not know whose it is get it without name, user

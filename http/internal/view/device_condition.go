@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/internal/supply"
+	"printq/node"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -15,13 +17,27 @@ func deviceConditionOf(c *queue.Condition) *api.Condition {
 	}
 	condition := &api.Condition{Source: c.Source, Reasons: c.Reasons, Since: time.Unix(0, c.Since).UTC()}
 	for _, s := range c.Supplies {
-		supply := api.Supply{Name: s.Name, Type: s.Type, Color: s.Color}
-		if s.Level >= 0 {
-			supply.Level = new(s.Level)
-		}
-		condition.Supplies = append(condition.Supplies, supply)
+		condition.Supplies = append(condition.Supplies, supplyOf(s))
 	}
 	return condition
+}
+
+func supplyOf(s *queue.Supply) api.Supply {
+	shown := api.Supply{Name: s.Name, Type: s.Type, Color: s.Color}
+	if s.Level >= 0 {
+		shown.Level = new(s.Level)
+	}
+	return shown
+}
+
+// LowSupplies returns those of a printer's own devices.
+func LowSupplies(p *node.PrinterStatus) (low []api.LowSupply) {
+	for _, d := range p.OwnDevices() {
+		for _, s := range supply.Low(d.Condition) {
+			low = append(low, api.LowSupply{Supply: supplyOf(s), Device: d.Id})
+		}
+	}
+	return low
 }
 
 // Checked returns api.WatchedPrinter.Checked. A tray has no state other than that it could be opened.

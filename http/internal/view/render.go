@@ -113,7 +113,7 @@ func PrinterOf(s *node.PrinterStatus) api.Printer {
 		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: StateOf(s), Reason: s.Reason,
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: NeedsOf(s),
 		Status: make([]api.Device, len(s.OwnDevices())), Created: s.Created, Changed: s.Changed,
-		Networks: s.Networks, PlainNetworks: s.PlainNetworks, Route: RouteOf(s), ETag: etagOf(s.Printer),
+		Networks: s.Networks, PlainNetworks: s.PlainNetworks, Route: RouteOf(s), ETag: etagOf(s.Printer), LowSupplies: LowSupplies(s),
 	}
 	printersetting.Show(&p, &s.Settings)
 	if len(p.Devices) > 0 {
