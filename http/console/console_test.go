@@ -15,7 +15,7 @@ func TestFilesAreThere(t *testing.T) {
 	first := map[string]bool{} // the other modules are loaded after the first view
 	addImports(first, files(), "main.js")
 	for name, file := range files() {
-		if first[name] || !strings.HasSuffix(name, ".js") {
+		if first[name] || !strings.HasSuffix(name, ".js") && name != "later.css" { // pages.js loads that
 			size += len(file.Content)
 		}
 		for _, m := range named.FindAllStringSubmatch(string(file.Content), -1) {

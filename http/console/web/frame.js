@@ -3,6 +3,7 @@
 import { signal } from "@preact/signals";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
+import { readerLanguage, t } from "./messages.js";
 import { administers, may, me, server } from "./server.js";
 import { signOut } from "./session.js";
 import { afterVisit } from "./visit.js";
@@ -11,10 +12,10 @@ import { clock } from "./words.js";
 
 const answersAll = () => may("operate") || may("admin");
 
-/** The main links: [name, address, title, who gets it], the last if not everybody does. */
+/** The main links: [name, address, message, who gets it], the last if not everybody does. */
 const pages = [
-  ["printers", "#/", "Printers"], ["jobs", "#/jobs", "Jobs"], ["doubt", "#/doubt", "In doubt", () => answersAll() || (me.value.name && may("submit"))],
-  ["servers", "#/servers", "Servers", () => may("operate") || may("admin") || may("audit")], ["people", "#/people", "People", administers],
+  ["printers", "#/", "frame.printers"], ["jobs", "#/jobs", "frame.jobs"], ["doubt", "#/doubt", "frame.doubt", () => answersAll() || (me.value.name && may("submit"))],
+  ["servers", "#/servers", "frame.servers", () => may("operate") || may("admin") || may("audit")], ["people", "#/people", "frame.people", administers],
 ];
 const isOffered = ([, , , gets]) => !gets || gets();
 
@@ -23,18 +24,18 @@ export const offers = (name) => pages.every((page) => page[0] !== name || isOffe
 
 const myName = () => me.value.full_name || me.value.name;
 
-export const Top = ({ at }) => html`<div class="top">
+export const Top = ({ at }) => html`<div class="top" lang=${readerLanguage()}>
   <a class="brand" href="#/">printq</a>
-  <nav class="nav" aria-label="Main">${pages.filter(isOffered).map(([name, to, title]) => html`
-    <a href=${to} aria-current=${at === name ? "page" : undefined}><${Icon} name=${name}/>${title}${name === "doubt" && inDoubt.value > 0 && answersAll() && html` <span class="count">${inDoubt.value}<span class="sr"> to answer</span></span>`}</a>`)}
+  <nav class="nav" aria-label=${t("frame.main")}>${pages.filter(isOffered).map(([name, to, title]) => html`
+    <a href=${to} aria-current=${at === name ? "page" : undefined}><${Icon} name=${name}/>${t(title)}${name === "doubt" && inDoubt.value > 0 && answersAll() && html` <span class="count">${inDoubt.value}<span class="sr"> ${t("frame.toAnswer")}</span></span>`}</a>`)}
   </nav>
   <div class="tools">
-    <a class="btn bare find-btn" href="#/jobs?find"><${Icon} name="find"/>Find a job <kbd>/</kbd></a>
-    ${may("submit") && html`<a class="btn print-btn" href="#/print">Print a file</a>`}
-    <button class="btn bare" type="button" aria-label="Light or dark" onClick=${switchTheme}><${Icon} name="light"/></button>
+    <a class="btn bare find-btn" href="#/jobs?find"><${Icon} name="find"/>${t("frame.find")} <kbd>/</kbd></a>
+    ${may("submit") && html`<a class="btn print-btn" href="#/print">${t("frame.print")}</a>`}
+    <button class="btn bare" type="button" aria-label=${t("frame.theme")} onClick=${switchTheme}><${Icon} name="light"/></button>
     ${me.value?.name
-      ? html`<span class="user" title=${myName()}>${myName()}</span><button class="btn" type="button" onClick=${signOut}>Sign out</button>`
-      : html`<a class="btn bare" href="#/sign-in">Sign in</a>`}
+      ? html`<span class="user" title=${myName()}>${myName()}</span><button class="btn" type="button" onClick=${signOut}>${t("frame.signOut")}</button>`
+      : html`<a class="btn bare" href="#/sign-in">${t("frame.signIn")}</a>`}
   </div>
 </div>`;
 

@@ -10,6 +10,7 @@ import { Expiry } from "./expiry.js";
 import { offers, Strip, Top } from "./frame.js";
 import { html } from "./html.js";
 import { Keys } from "./keys.js";
+import { readerLanguage, t } from "./messages.js";
 import { me, onLoopback, server } from "./server.js";
 import { begin, ending, signIn } from "./session.js";
 import { SignIn } from "./sign-in.js";
@@ -63,7 +64,7 @@ function App() {
   if (atDoor) return html`<${SignIn}/>`;
   if (word === "wall") return html`<header><${Strip}/></header><main id="main"><${Board} wall/></main>`;
   return html`
-    <a class="skip" href="#main" onClick=${(event) => { event.preventDefault(); document.getElementById("main").focus(); }}>To the content</a>
+    <a class="skip" lang=${readerLanguage()} href="#main" onClick=${(event) => { event.preventDefault(); document.getElementById("main").focus(); }}>${t("frame.skip")}</a>
     <header><${Top} at=${at}/><${Strip}/></header>
     <main id="main" key=${me.value.name} tabindex="-1"><${Said}/>${offers(at) ? Page && html`<${Page} key=${path} id=${id} query=${query}/>` : html`<${Closed}/>`}</main>
     <${Question}/><${Keys}/><${Expiry}/>`;

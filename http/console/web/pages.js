@@ -1,5 +1,8 @@
 // All pages but the first one, which a browser shows before it loads the others.
 
+import { catalogs } from "./messages.js";
+import later from "./messages-en-later.js";
+
 export { Doubt } from "./doubt.js";
 export { Job } from "./job.js";
 export { Jobs } from "./jobs.js";
@@ -9,3 +12,6 @@ export { Printer } from "./printer.js";
 export { Release } from "./release.js";
 export { ReleaseSign } from "./release-sign.js";
 export { Servers } from "./servers.js";
+
+Object.assign(catalogs.en, later);
+await new Promise((onload, onerror) => document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "later.css", onload, onerror })));

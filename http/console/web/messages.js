@@ -1,0 +1,96 @@
+// Messages in the browser's language. CONTRIBUTING.md describes the catalogs, and how to add a language.
+//
+// Only some pages are translated, and they share sentences with the others. So a message is in the language of the page that is
+// shown, except for those of the frame around it, which are always in the reader's.
+
+import { h } from "preact";
+import english from "./messages-en.js";
+
+/** @typedef {string | {[variant: string]: Message}} Message */
+
+/** The languages that have a catalog, by their own names. */
+export const languages = { en: "English", de: "Deutsch", es: "Español", fr: "Français" };
+
+/** @type {Record<string, Record<string, Message>>} */
+export const catalogs = { en: english };
+
+let reader = "en";
+let translated = false;
+
+/** The language of the frame, as a tag such as de-CH. */
+export const readerLanguage = () => reader;
+export const pageLanguage = () => (translated ? reader : "en");
+
+/** @param {boolean} is Whether the page that is about to be drawn is translated. */
+export function setTranslated(is) {
+  translated = is;
+  document.documentElement.lang = pageLanguage();
+}
+
+/** @param {string} tag */
+export const baseOf = (tag) => tag.split("-")[0].toLowerCase();
+
+/** How long the page waits for a catalog, in milliseconds. A server that hangs sends no error. */
+const patience = 10_000;
+
+/**
+ * Returns whether a language's catalog could be loaded.
+ * @param {string} language
+ */
+export async function loadCatalog(language) {
+  const late = new Promise((done) => setTimeout(done, patience));
+  catalogs[language] ??= (await Promise.race([import(`./messages-${language}.js`).catch(() => {}), late]))?.default;
+  return Boolean(catalogs[language]);
+}
+
+/** Takes the first of the browser's languages that has a catalog. */
+export async function chooseLanguage() {
+  const tag = navigator.languages.find((given) => Object.hasOwn(languages, baseOf(given))) ?? "en";
+  if (baseOf(tag) === "en" || !(await loadCatalog(baseOf(tag)))) return;
+  try {
+    [reader] = Intl.getCanonicalLocales(tag);
+  } catch {
+    reader = baseOf(tag);
+  }
+}
+
+/** English spells these out where a message asks for it. */
+export const numerals = ["no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven", "twelve"];
+
+/** @type {Record<string, {numbers: Intl.NumberFormat, plurals: Intl.PluralRules}>} */
+const rules = {};
+
+/**
+ * Returns a message with its values filled in: a string, or the children of an element if there is markup in either.
+ * Values are never read as markup. Numbers are formatted, so pass an id as a string.
+ * @param {string} key
+ * @param {Record<string, any>} [values] Of a message's variants, `kind` chooses one by name, and `n` by number or plural form.
+ * @returns {any}
+ */
+export function t(key, values = {}, language = key.startsWith("frame.") ? reader : pageLanguage()) {
+  rules[language] ??= { numbers: new Intl.NumberFormat(language), plurals: new Intl.PluralRules(language) };
+  const { numbers, plurals } = rules[language];
+  let message = catalogs[baseOf(language)][key] ?? catalogs.en[key];
+  while (typeof message === "object") {
+    const variants = message;
+    message = variants[[values.kind, values.n, plurals.select(values.n)].find((name) => Object.hasOwn(variants, name)) ?? "other"];
+  }
+  /** @param {string} placeholder */
+  const valueFor = (placeholder) => {
+    const [name, style] = placeholder.toLowerCase().split(":");
+    const value = typeof values[name] === "number" ? (style && numerals[values[name]]) || numbers.format(values[name]) : values[name];
+    return /^[A-Z]/.test(placeholder) ? value.charAt(0).toUpperCase() + value.slice(1) : value;
+  };
+  /** @param {string} text */
+  const fill = (text) => text.split(/\{(.+?)\}/).map((part, i) => (i % 2 ? valueFor(part) : part));
+  const parts = message
+    .split(/<(\w+)>(.*?)<\/\1>/)
+    .flatMap((part, i, all) => (i % 3 === 0 ? fill(part) : i % 3 === 1 ? [h(part, null, fill(all[i + 1]))] : []));
+  return parts.every((part) => typeof part === "string") ? parts.join("") : parts;
+}
+
+/**
+ * Marks a server's words, which are English on every page.
+ * @param {string} text
+ */
+export const inEnglish = (text) => h("span", { lang: "en" }, text);
