@@ -186,6 +186,7 @@ func (t *transition) checkAnswer(m *queuepb.Resume) error {
 
 // recordAnswer records who the device is, and that it has answered.
 func (t *transition) recordAnswer(d *device, m *queuepb.Resume) {
+	t.noteBlind(d)
 	last := t.lastAttempt(d, m.Identity)
 	if d.Identity != m.Identity {
 		t.keepLastAttempt(d)

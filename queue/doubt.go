@@ -67,6 +67,7 @@ func (t *transition) continueAfter(d *device, after uint32) {
 
 // recordDoubt records which units are in doubt: those after the recorded progress, up to last (0: to the end), and why.
 func (t *transition) recordDoubt(j *job, last uint32, why string, values ...any) {
+	t.countDoubt(j)
 	next := min(j.Printed, j.total()-1)
 	doubt := &queuepb.Doubt{Copy: next/j.Units + 1, From: next%j.Units + 1, To: j.Units, Last: last, Why: why, Values: canonical(values)}
 	if last != 0 && (last-1)/j.Units == next/j.Units {

@@ -215,6 +215,7 @@ func (t *transition) retire(j *job) {
 	t.live--
 	t.ended.add(&finished{id: j.Id, ended: t.time, printer: j.Printer, document: extentsOf(j.Document)})
 	t.endKey(j)
+	t.countEnd(j)
 }
 
 // transfer moves a job to another printer.

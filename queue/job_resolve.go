@@ -98,6 +98,7 @@ func (t *transition) resolve(m *queuepb.Resolve) error {
 	if err != nil {
 		return err
 	}
+	t.countAnswer(j, m, out)
 	j.Printed, j.Start = out, out
 	j.InDoubt = nil
 	if out == j.total() {

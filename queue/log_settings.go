@@ -17,6 +17,13 @@ const (
 	MaxLogLines     = 1_000_000_000
 )
 
+// A cluster that begins with [UsageVersion] or later has these settings instead of the defaults. They keep the previous month
+// until the current one is over, which takes up to 62 days, and a week more.
+const (
+	newLogKeep  = 70 * 24 * time.Hour
+	newLogLines = 10_000_000
+)
+
 // LogSettings say how long the members keep lines, and what the lines say.
 type LogSettings struct {
 	// A line is deleted when it is older than Keep, or not among the newest Lines.

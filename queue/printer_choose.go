@@ -104,6 +104,7 @@ func (t *transition) unbind(d *device, outcome string) {
 	j := d.job
 	a := j.attempt()
 	a.Printed, a.Outcome = j.Printed, outcome
+	t.countAttempt(d, a)
 	if t.version >= WaitVersion && leftPaper(a) {
 		d.noteOutput(j)
 		d.reserve(j)

@@ -81,7 +81,9 @@ func (t *transition) done(m *queuepb.Done) error {
 	case len(m.Failure)+len(strings.Join(m.FailureValues, "")) > MaxText:
 		return refuse("report-too-long")
 	}
-	j.Printed = max(j.Printed, m.Units)
+	if m.Units > j.Printed {
+		j.Printed, d.Pages = m.Units, 0
+	}
 	switch {
 	case j.Printed == j.total():
 		t.complete(d)

@@ -167,6 +167,7 @@ func (t *transition) takeTrace(d *device, j *job, trace *queuepb.Trace, unclear 
 		units, fits = j.unit(&queuepb.Mark{Copy: trace.Copy, Page: trace.Page})
 	}
 	if fits {
+		t.countTrace(d, j, units)
 		j.Start = max(j.Start, units)
 		j.Printed = j.Start
 	}

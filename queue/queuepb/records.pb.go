@@ -303,7 +303,11 @@ type Attempt struct {
 	Printed uint32                 `protobuf:"varint,5,opt,name=printed,proto3" json:"printed,omitempty"`
 	Outcome string                 `protobuf:"bytes,6,opt,name=outcome,proto3" json:"outcome,omitempty"`
 	// The device's own id of the job.
-	Remote        string `protobuf:"bytes,7,opt,name=remote,proto3" json:"remote,omitempty"`
+	Remote string `protobuf:"bytes,7,opt,name=remote,proto3" json:"remote,omitempty"`
+	// Its units count as only sent, since the device was blind (rule R21).
+	OnlySent bool `protobuf:"varint,8,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
+	// If it ended in doubt: the printer that the device belonged to. Unset before cluster version 10.
+	At            string `protobuf:"bytes,9,opt,name=at,proto3" json:"at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -383,6 +387,20 @@ func (x *Attempt) GetOutcome() string {
 func (x *Attempt) GetRemote() string {
 	if x != nil {
 		return x.Remote
+	}
+	return ""
+}
+
+func (x *Attempt) GetOnlySent() bool {
+	if x != nil {
+		return x.OnlySent
+	}
+	return false
+}
+
+func (x *Attempt) GetAt() string {
+	if x != nil {
+		return x.At
 	}
 	return ""
 }
@@ -503,7 +521,13 @@ type Job struct {
 	// What the owner was called when the job was made, if it is a person from a directory.
 	OwnerName string `protobuf:"bytes,70,opt,name=owner_name,json=ownerName,proto3" json:"owner_name,omitempty"`
 	// Set on a job without an owner that a client sent in cluster version 8 or later.
-	Sender        *Sender `protobuf:"bytes,111,opt,name=sender,proto3" json:"sender,omitempty"`
+	Sender *Sender `protobuf:"bytes,111,opt,name=sender,proto3" json:"sender,omitempty"`
+	// Counting (rule R21). Paper that was counted as sent, and did not come out according to an answer. It is subtracted from
+	// what comes out next.
+	SidesAhead  uint64 `protobuf:"varint,120,opt,name=sides_ahead,json=sidesAhead,proto3" json:"sides_ahead,omitempty"`
+	SheetsAhead uint64 `protobuf:"varint,121,opt,name=sheets_ahead,json=sheetsAhead,proto3" json:"sheets_ahead,omitempty"`
+	// If only whole copies can be counted: the last unit of a copy that is out from its beginning, but not to its end; 0: none.
+	CopyOpenAt    uint32 `protobuf:"varint,122,opt,name=copy_open_at,json=copyOpenAt,proto3" json:"copy_open_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -998,6 +1022,27 @@ func (x *Job) GetSender() *Sender {
 		return x.Sender
 	}
 	return nil
+}
+
+func (x *Job) GetSidesAhead() uint64 {
+	if x != nil {
+		return x.SidesAhead
+	}
+	return 0
+}
+
+func (x *Job) GetSheetsAhead() uint64 {
+	if x != nil {
+		return x.SheetsAhead
+	}
+	return 0
+}
+
+func (x *Job) GetCopyOpenAt() uint32 {
+	if x != nil {
+		return x.CopyOpenAt
+	}
+	return 0
 }
 
 // Sender is what is known about a client that sent a job without saying who it is. The name that it claimed is Job.user.
@@ -3402,7 +3447,7 @@ const file_records_proto_rawDesc = "" +
 	"\x02id\x18\a \x01(\x04R\x02id\"=\n" +
 	"\aReceipt\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
-	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\"\xc7\x01\n" +
+	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\"\xf4\x01\n" +
 	"\aAttempt\x12,\n" +
 	"\x05token\x18\x01 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x16\n" +
@@ -3410,7 +3455,9 @@ const file_records_proto_rawDesc = "" +
 	"\x04from\x18\x04 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinted\x18\x05 \x01(\rR\aprinted\x12\x18\n" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
-	"\x06remote\x18\a \x01(\tR\x06remote\"\x8d\x10\n" +
+	"\x06remote\x18\a \x01(\tR\x06remote\x12\x1b\n" +
+	"\tonly_sent\x18\b \x01(\bR\bonlySent\x12\x0e\n" +
+	"\x02at\x18\t \x01(\tR\x02at\"\xf3\x10\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3483,7 +3530,12 @@ const file_records_proto_rawDesc = "" +
 	"\breleased\x18R \x01(\x03R\breleased\x12\x1d\n" +
 	"\n" +
 	"owner_name\x18F \x01(\tR\townerName\x12/\n" +
-	"\x06sender\x18o \x01(\v2\x17.printq.queue.v1.SenderR\x06senderB\f\n" +
+	"\x06sender\x18o \x01(\v2\x17.printq.queue.v1.SenderR\x06sender\x12\x1f\n" +
+	"\vsides_ahead\x18x \x01(\x04R\n" +
+	"sidesAhead\x12!\n" +
+	"\fsheets_ahead\x18y \x01(\x04R\vsheetsAhead\x12 \n" +
+	"\fcopy_open_at\x18z \x01(\rR\n" +
+	"copyOpenAtB\f\n" +
 	"\n" +
 	"_key_owner\"@\n" +
 	"\x06Sender\x12\x18\n" +

@@ -1,0 +1,237 @@
+package queue
+
+import (
+	"cmp"
+	"time"
+
+	"printq/queue/queuepb"
+)
+
+// This file is rule R21: the log counts paper when it learns of it. That is at the end of an attempt, at an answer to a
+// doubt, and when a device reports a restored job. usage_paper.go turns units into sides and sheets.
+
+// How well the amounts of a usage line are known.
+const (
+	countConfirmed = "confirmed"
+	countSent      = "sent"
+	countUnknown   = "unknown"
+)
+
+// A usage is a line that will be written when the current command has been carried out.
+type usage struct {
+	job *job
+	// The job's printer at that moment, and the one at which the paper came out.
+	printer, at string
+	paper
+	labels bool
+	count  string // empty: nothing came out
+	doubts uint64
+	final  bool
+}
+
+// usageOf returns the line that takes the next amount of a job. A line has one kind of count.
+func (t *transition) usageOf(j *job, count string) *usage {
+	if n := len(t.used); n > 0 {
+		if u := &t.used[n-1]; u.job == j && (count == "" || u.count == "" || u.count == count) {
+			u.count = cmp.Or(count, u.count)
+			return u
+		}
+	}
+	t.used = append(t.used, usage{job: j, printer: j.Printer, at: cmp.Or(j.PrintsAt, j.Printer), count: count})
+	return &t.used[len(t.used)-1]
+}
+
+// An output is a range of a job's units that has come out at one place.
+type output struct {
+	// The units after from, up to to. Those after begin came out in one piece with them, and were counted before.
+	begin, from, to uint32
+	pages           uint32 // of the unit after them
+	at              string
+	device          *device // nil: it was removed
+	count           string
+}
+
+// countAttempt counts what the attempt that ends now has put out, apart from the units in doubt.
+func (t *transition) countAttempt(d *device, a *queuepb.Attempt) {
+	if t.version < UsageVersion {
+		return
+	}
+	o := output{begin: a.From, from: a.From, to: a.Printed, at: d.printer.Name, device: d, count: countConfirmed}
+	if t.noteBlind(d); a.OnlySent {
+		o.count = countSent
+	}
+	if a.Outcome == reasonInDoubt {
+		a.At = o.at
+	} else if a.Printed < d.job.total() {
+		o.pages = d.Pages
+	}
+	t.countOutput(d.job, o)
+}
+
+// noteBlind records that nobody confirms the progress of the device's attempt, even if the device changes its class.
+func (t *transition) noteBlind(d *device) {
+	if t.version >= UsageVersion && d.job != nil && d.class() == Blind {
+		d.job.attempt().OnlySent = true
+		t.touch(d.job)
+	}
+}
+
+// countAnswer counts what an answer adds: the units in doubt that it says are out. Others that it skips were never printed.
+func (t *transition) countAnswer(j *job, m *queuepb.Resolve, out uint32) {
+	if t.version < UsageVersion {
+		return
+	}
+	a := j.attempt()
+	o := output{begin: a.GetFrom(), from: a.GetPrinted(), to: out, device: t.devices[a.GetDevice()], count: countConfirmed}
+	o.at = cmp.Or(a.GetAt(), j.PrintsAt, j.Printer)
+	switch {
+	case j.Restored != nil && FindingOf(j.Restored) != NotPrinted:
+		o.from = max(o.from, j.Printed)
+		if d := t.deviceAt(j.Restored.Device); d != nil {
+			o.device, o.at = d, d.printer.Name
+		} else if a == nil {
+			o.at = j.printer.host().Name
+		}
+		t.countOutput(j, o)
+	case j.InDoubt != nil && a.GetOutcome() == reasonInDoubt:
+		o.to = min(out, cmp.Or(j.InDoubt.Last, out))
+		t.countOutput(j, o)
+	}
+	// A blind device may have lost units that count as sent. If the answer says so, they do not count again.
+	if _, said := m.Answer.(*queuepb.Resolve_Printed); said && a.GetOnlySent() && out < a.Printed {
+		lost := measureOf(j, o.device).between(max(out, a.From), a.Printed)
+		j.SidesAhead, j.SheetsAhead, a.OnlySent = j.SidesAhead+lost.sides, j.SheetsAhead+lost.sheets, false
+	}
+}
+
+// deviceAt returns the device with a URI, or nil.
+func (s *State) deviceAt(uri string) *device {
+	at, _ := addressOf(uri)
+	for _, d := range s.locations[at.location] {
+		if d.Uri == uri {
+			return d
+		}
+	}
+	return nil
+}
+
+// countTrace counts what a device has printed of a restored job since the copy was made.
+func (t *transition) countTrace(d *device, j *job, units uint32) {
+	if t.version >= UsageVersion {
+		t.countOutput(j, output{begin: j.Start, from: j.Start, to: units, at: d.printer.Name, device: d, count: countConfirmed})
+	}
+}
+
+// countOutput adds an output to the job's next line.
+func (t *transition) countOutput(j *job, o output) {
+	if o.to <= o.from && o.pages == 0 {
+		return
+	}
+	m := measureOf(j, o.device)
+	if m.byCopy || j.CopyOpenAt != 0 {
+		if lost := j.wholeCopies(&o, m.byCopy); lost {
+			t.usageOf(j, countUnknown).at = o.at
+		}
+	}
+	if j.Pages == 0 {
+		t.usageOf(j, countUnknown).at = o.at
+		return
+	}
+	p := m.between(o.begin, o.to).less(m.between(o.begin, o.from)).plus(m.ofPages(o.pages))
+	if o.from == 0 && p.sides > 0 {
+		p = p.plus(m.banners)
+	}
+	ahead := paper{j.SidesAhead, j.SheetsAhead}
+	p, ahead = p.less(ahead), ahead.less(p)
+	j.SidesAhead, j.SheetsAhead = ahead.sides, ahead.sheets
+	if p.sides > 0 {
+		u := t.usageOf(j, o.count)
+		u.at, u.paper, u.labels = o.at, u.plus(p), m.labels
+	}
+}
+
+// wholeCopies narrows an output to the copies that it completes, for a job whose units have different numbers of pages. A copy
+// that is interrupted counts when its rest has come out. It reports whether part of a copy is out that will never count.
+func (j *job) wholeCopies(o *output, narrow bool) (lost bool) {
+	open := j.CopyOpenAt
+	if j.CopyOpenAt = 0; !narrow {
+		return open != 0
+	}
+	lost = open != o.from && (open != 0 || o.from%j.Units != 0)
+	if open == o.from {
+		o.from -= o.from % j.Units
+	}
+	o.from = (o.from + j.Units - 1) / j.Units * j.Units
+	if o.to > o.from && o.to%j.Units != 0 {
+		j.CopyOpenAt = o.to
+	}
+	o.begin, o.to = o.from, max(o.from, o.to-o.to%j.Units)
+	return lost
+}
+
+// countDoubt counts a new doubt.
+func (t *transition) countDoubt(j *job) {
+	if t.version >= UsageVersion && !j.inDoubt() {
+		t.usageOf(j, "").doubts++
+	}
+}
+
+// countEnd gives a job that ends its last line.
+func (t *transition) countEnd(j *job) {
+	if t.version < UsageVersion {
+		return
+	}
+	if j.CopyOpenAt != 0 {
+		t.usageOf(j, countUnknown)
+	}
+	j.CopyOpenAt, j.SidesAhead, j.SheetsAhead = 0, 0, 0
+	t.usageOf(j, "").final = true
+}
+
+// writeUsage writes the lines that are due. They follow those of their command, and do not say who made it.
+func (t *transition) writeUsage() {
+	for i := range t.used {
+		t.writeUsed(&t.used[i])
+	}
+	clear(t.used)
+	t.used = t.used[:0]
+}
+
+func (t *transition) writeUsed(u *usage) {
+	j := u.job
+	t.begin("usage", u.printer, j.Id)
+	if u.at != u.printer {
+		t.str("at", u.at)
+	}
+	if p := t.printers[u.at]; p != nil {
+		t.str("location", p.Description.GetLocation())
+	}
+	t.str("owner", j.Owner)
+	t.str("owner_name", j.OwnerName)
+	if p := t.people.byID[j.Owner]; p != nil {
+		t.str("login", p.Account.GetLogin())
+	}
+	t.str("user", j.User)
+	t.str("account", OptionValue(j.Options, optionAccount))
+	if u.labels {
+		t.opt("labels", u.sides)
+	} else {
+		t.opt("sides", u.sides)
+		t.opt("sheets", u.sheets)
+	}
+	t.str("count", u.count)
+	t.opt("doubts", u.doubts)
+	t.opt("of", j.Of)
+	if u.final {
+		t.str("state", j.state().String())
+		t.str("reason", j.Reason)
+		t.naming("name", j.Name)
+		t.field("submitted")
+		t.scratch = append(time.Unix(0, j.Submitted.GetTime()).UTC().AppendFormat(append(t.scratch, '"'), timeFormat), '"')
+		t.str("format", j.Format)
+		t.opt("bytes", j.Bytes)
+		t.opt("pages", uint64(j.Pages))
+		t.opt("copies", uint64(j.Copies))
+	}
+	t.end()
+}

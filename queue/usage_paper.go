@@ -1,0 +1,111 @@
+package queue
+
+import (
+	"slices"
+	"strings"
+)
+
+// The options that only matter for counting.
+const (
+	optionAccount = "job-account-id"
+	optionBanners = "job-sheets"
+)
+
+// warningUnsupported is the code of a warning about an option that the job's device does not carry out.
+const warningUnsupported = "option-unsupported"
+
+// paper is an amount of printed sides, or labels, and of the sheets that they are on.
+type paper struct{ sides, sheets uint64 }
+
+func (p paper) plus(q paper) paper   { return paper{p.sides + q.sides, p.sheets + q.sheets} }
+func (p paper) times(n uint32) paper { return paper{p.sides * uint64(n), p.sheets * uint64(n)} }
+
+// less subtracts q, but not below zero.
+func (p paper) less(q paper) paper {
+	return paper{p.sides - min(p.sides, q.sides), p.sheets - min(p.sheets, q.sheets)}
+}
+
+// A measure says how much paper the units of a job take at a device. A unit is a sheet, a page, or neither.
+type measure struct {
+	units, pages uint32 // of one copy
+	sheets       Sheets // if each unit is one
+	bySheet      bool
+	byCopy       bool // only whole copies can be counted
+
+	perSide          uint32
+	twoSided, labels bool
+	banners          paper
+}
+
+// measureOf returns the measure of a job at a device, which may be nil.
+func measureOf(j *job, d *device) measure {
+	// option leaves out what the device does not do. A tray is warned about, but stores the sheets of a plan as they are.
+	option := func(name string) string {
+		for _, w := range j.Warnings {
+			if w.Option == name && w.Code == warningUnsupported && !(j.Planned && d != nil && d.isTray() && name != optionBanners) {
+				return ""
+			}
+		}
+		return OptionValue(j.Options, name)
+	}
+	m := measure{units: j.Units, pages: j.Pages, perSide: 1, labels: isLabelFormat(j.Format) || d.printsLabels()}
+	if !isLabelFormat(j.Format) {
+		m.perSide, m.twoSided = uint32(numberUp(option)), isTwoSided(option)
+	}
+	for banner := range strings.SplitSeq(option(optionBanners), ",") {
+		if banner != "" && banner != "none" && j.PartOf == 0 {
+			m.banners = m.banners.plus(paper{1, 1})
+		}
+	}
+	if j.Planned {
+		m.sheets = SheetsOf(&j.Job)
+		m.bySheet = m.sheets.Booklet || m.sheets.PerSide == int(m.perSide)
+	}
+	if ranges := option(optionPageRanges); ranges != "" && !j.Selects { // the printer selects them
+		m.pages = uint32(Sheets{ranges: pageRanges(int(j.Pages), ranges)}.selected())
+	}
+	m.byCopy = j.Pages > 0 && !m.bySheet && m.units != m.pages
+	return m
+}
+
+// between returns the paper of the units after from, up to to, if they come out in one piece.
+func (m measure) between(from, to uint32) paper {
+	switch {
+	case to <= from:
+		return paper{}
+	case m.bySheet:
+		sides := uint64(m.sheets.Impressions(int(to)) - m.sheets.Impressions(int(from)))
+		if !m.twoSided {
+			return paper{sides, sides}
+		}
+		return paper{sides, uint64(to - from)}
+	}
+	head := min(to-from, (m.units-from%m.units)%m.units) // each copy begins on a new sheet
+	rest := to - from - head
+	p := m.ofPages(m.pages).times(rest / m.units)
+	if m.byCopy {
+		return p
+	}
+	return p.plus(m.ofPages(head)).plus(m.ofPages(rest % m.units))
+}
+
+// ofPages returns the paper of pages that begin on a new sheet.
+func (m measure) ofPages(pages uint32) paper {
+	sides := (uint64(pages) + uint64(m.perSide) - 1) / uint64(m.perSide)
+	if m.twoSided {
+		return paper{sides, (sides + 1) / 2}
+	}
+	return paper{sides, sides}
+}
+
+func isLabelFormat(format string) bool {
+	return format == "application/vnd.zebra-zpl" || format == "application/vnd.eltron-epl" || format == "application/vnd.tsc-tspl"
+}
+
+// printsLabels reports whether a device reads a language for labels, and none for office paper.
+func (d *device) printsLabels() bool {
+	isOffice := func(format string) bool {
+		return format == "application/postscript" || strings.HasPrefix(strings.ToLower(format), "application/vnd.hp-pcl")
+	}
+	return d != nil && slices.ContainsFunc(d.Formats, isLabelFormat) && !slices.ContainsFunc(d.Formats, isOffice)
+}
