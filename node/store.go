@@ -17,10 +17,12 @@ import (
 	"printq/queue"
 )
 
-// boltStore is state.db. It has a bbolt bucket for each of the queue's, and one named "raft" for the head.
+// boltStore is state.db. It has a bbolt bucket for each of the queue's, and one named "raft" for the head, and the summary of usage.
 type boltStore struct {
 	db   *bbolt.DB
 	head consensus.Head
+
+	summarized bool // the summary of usage has seen all stored lines
 }
 
 var (
@@ -116,6 +118,9 @@ func (s *boltStore) Each(bucket queue.Bucket, fn func(key, value []byte) error) 
 
 // Commit writes a batch in one transaction and syncs it.
 func (s *boltStore) Commit(b *consensus.Batch) error {
+	if err := s.summarize(); err != nil {
+		return err
+	}
 	err := s.db.Update(func(tx *bbolt.Tx) error {
 		return errors.Join(putHead(tx, b.Head), putChanges(tx, b.Changes), putLines(tx, b.Lines, b.TrimLines))
 	})

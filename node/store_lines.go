@@ -2,6 +2,7 @@ package node
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"go.etcd.io/bbolt"
@@ -22,31 +23,32 @@ const groupBytes = 8 << 10
 // and the next batch waits for this one.
 const trimGroups = 4096
 
-// putLines adds lines, and deletes groups whose lines all have a seq below trim.
+// putLines adds lines, and deletes groups whose lines all have a seq below trim. The summary of usage follows.
 func putLines(tx *bbolt.Tx, lines []queue.Line, trim uint64) error {
 	b, err := tx.CreateBucketIfNotExists([]byte(queue.Lines))
 	if err != nil {
 		return err
 	}
 	b.FillPercent = 0.95
-	most := trimGroups
+	most, sum := trimGroups, summaryOf(tx)
 	for ; len(lines) > 0; most++ {
 		n := groupLength(lines)
 		record, err := encodeLines(lines[:n])
 		if err != nil {
 			return err
 		}
-		if err := b.Put(lineKey(lines[0].Seq), record); err != nil {
+		if err := errors.Join(b.Put(lineKey(lines[0].Seq), record), sum.add(lines[:n])); err != nil {
 			return err
 		}
 		lines = lines[n:]
 	}
-	for _, seq := range groupsBelow(b, trim, most) {
+	old := groupsBelow(b, trim, most)
+	for _, seq := range old {
 		if err := b.Delete(lineKey(seq)); err != nil {
 			return err
 		}
 	}
-	return nil
+	return sum.remove(old)
 }
 
 // groupsBelow returns the oldest groups whose lines all have a seq below trim. The newest group is never among them.

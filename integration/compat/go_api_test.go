@@ -14,6 +14,8 @@ var decided = []string{
 	"./http/api.Printer.LowSupplies",
 	"./http/api.WatchedPrinter.LowSupplies",
 	"./queue.UsageVersion",
+	"./node.(*Node).Usage",
+	"./http/nodetest.(*Node).Usage",
 }
 
 // testGoAPI lets apidiff compare all packages that are not internal. Since the newest release, additions must be decided on, too.
