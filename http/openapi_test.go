@@ -287,6 +287,8 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 		{"GET", "/v1/printers/{printer}/sign", "/v1/printers/r/sign?server=https://print.example.org", "", ""},
 		{"DELETE", "/v1/printers/{printer}", "/v1/printers/q", "", ""},
 		{"GET", "/v1/log", "/v1/log?from=2&job=2&printer=p", "", "Accept: text/event-stream"},
+		{"GET", "/v1/usage", "/v1/usage?by=user", "", ""},
+		{"GET", "/v1/usage", "/v1/usage?format=csv", "", ""},
 		{"POST", "/v1/members", "/v1/members", `{"replaces":2}`, ""},
 		{"POST", "/v1/members/join", "/v1/members/join", "{}", ""}, // TestJoin does more
 		{"GET", "/v1/cluster", "/v1/cluster", "", ""},

@@ -51,6 +51,7 @@ var subjects = map[string]map[string][]string{
 		"wire": nil, "view": nil, "intake": nil,
 		"call":     {"wire"},
 		"jobs":     {"call", "view"},
+		"usage":    {"call"},
 		"people":   {"call", "view"},
 		"cluster":  {"call", "view"},
 		"printers": {"call", "view", "intake"},

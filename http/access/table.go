@@ -64,8 +64,11 @@ var table = []struct {
 		commands:   []any{(*queuepb.Seen)(nil), (*queuepb.JoinMember)(nil)},
 	},
 	{
-		right:  Look,
-		routes: []string{"GET /v1/jobs", "GET /v1/jobs/{id}", "GET /v1/printers", "GET /v1/printers/{printer}", "GET /v1/printers/{printer}/sign", "GET /v1/watch"},
+		right: Look,
+		routes: []string{
+			"GET /v1/jobs", "GET /v1/jobs/{id}", "GET /v1/printers", "GET /v1/printers/{printer}", "GET /v1/printers/{printer}/sign", "GET /v1/watch",
+			"GET /v1/usage", // it counts only what the caller sees, and needs a name
+		},
 		operations: []goipp.Op{
 			goipp.OpGetJobs, goipp.OpGetJobAttributes, goipp.OpGetDocuments, goipp.OpGetDocumentAttributes, goipp.OpGetPrinterSupportedValues,
 			goipp.OpCupsGetDefault, goipp.OpCupsGetPrinters, goipp.OpCupsGetClasses,

@@ -15,6 +15,10 @@ var decided = []string{
 	"./http/api.WatchedPrinter.LowSupplies",
 	"./queue.UsageVersion",
 	"./node.(*Node).Usage",
+	"./http/api.Usage",
+	"./http/api.UsageAmounts",
+	"./http/api.UsageGap",
+	"./http/api.UsageRow",
 	"./http/nodetest.(*Node).Usage",
 }
 
