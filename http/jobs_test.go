@@ -203,7 +203,7 @@ func TestEvents(t *testing.T) {
 	cancelJob(n, 3)
 	addLines(n, 1, 50)
 	s := newServer(t, n)
-	for id, want := range map[string]int{"2": 1, "3": 602, "4": 1} {
+	for id, want := range map[string]int{"2": 1, "3": 603, "4": 1} {
 		w := ask(s, "GET", "/v1/jobs/"+id+"/events", "")
 		if got := strings.Count(w.Body.String(), `"job":`+id+`,`); w.Code != 200 || got != want || strings.Count(w.Body.String(), "\n") != want {
 			t.Errorf("job %s: %d, %d lines, want %d", id, w.Code, got, want)

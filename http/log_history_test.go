@@ -152,7 +152,7 @@ func TestEventsAcrossGaps(t *testing.T) {
 	submitJob(t, n, "p")
 	s := newServer(t, n)
 	for job, want := range map[int][]uint64{
-		1: {2, 3, 4, restored1 + 1, restored1 + 2, restored2 + 1, restored2 + 2, restored2 + 3},
+		1: {2, 3, 4, restored1 + 1, restored1 + 2, restored2 + 1, restored2 + 2, restored2 + 3, restored2 + 4},
 		2: {n.Stats().Lines},
 	} {
 		w := ask(s, "GET", fmt.Sprintf("/v1/jobs/%d/events", job), "")

@@ -23,8 +23,8 @@ func TestLogSettings(t *testing.T) {
 		body string
 		want api.LogSettings
 	}{
-		{`{}`, api.LogSettings{Keep: "720h0m0s", Lines: 1_000_000, JobNames: true}},
-		{`{"job_names":false}`, api.LogSettings{Keep: "720h0m0s", Lines: 1_000_000}},
+		{`{}`, api.LogSettings{Keep: "1680h0m0s", Lines: 10_000_000, JobNames: true}},
+		{`{"job_names":false}`, api.LogSettings{Keep: "1680h0m0s", Lines: 10_000_000}},
 		{`{"keep":"365d","lines":200000000}`, api.LogSettings{Keep: "8760h0m0s", Lines: 200_000_000}},
 	} {
 		answered := decodeAs[api.Cluster](t, ask(s, "POST", "/v1/log/settings", c.body)).Log

@@ -70,7 +70,8 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 	if err := t.checkRemoval(p, uris); err != nil {
 		return err
 	}
-	if p == nil {
+	created := p == nil
+	if created {
 		p = t.newPrinter(m.Name)
 		p.Created, t.access = t.entry.Index, nil
 		p.WaitsByDefault = t.version >= WaitVersion
@@ -82,7 +83,7 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 	if settings.InDoubt != policyWait {
 		t.unreserveAll(p)
 	}
-	t.writePrinterSet(p, m.Cause)
+	t.writePrinterSet(p, created, m.Cause)
 	t.reroute(p)
 	return nil
 }
@@ -143,7 +144,7 @@ func printerName(name string) error {
 	return nil
 }
 
-func (t *transition) writePrinterSet(p *printer, c *queuepb.Cause) {
+func (t *transition) writePrinterSet(p *printer, created bool, c *queuepb.Cause) {
 	t.begin("printer-set", p.Name, 0)
 	t.field("devices")
 	b := append(t.scratch, '[')
@@ -167,6 +168,9 @@ func (t *transition) writePrinterSet(p *printer, c *queuepb.Cause) {
 	t.opt("hold_for_release_ns", uint64(p.Settings.HoldForRelease))
 	t.options("offers", p.Settings.Offers)
 	t.options("defaults", p.Settings.Defaults)
+	if t.version >= UsageVersion {
+		t.flag("created", created)
+	}
 	t.cause(c)
 	t.end()
 }

@@ -223,7 +223,7 @@ func (t *transition) writeUsed(u *usage) {
 	t.opt("doubts", u.doubts)
 	t.opt("of", j.Of)
 	if u.final {
-		t.str("state", j.state().String())
+		t.str("ended", j.state().String()) // not state: programs that follow the log would see the job end twice
 		t.str("reason", j.Reason)
 		t.naming("name", j.Name)
 		t.field("submitted")

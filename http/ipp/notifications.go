@@ -151,9 +151,6 @@ var eventsByType = map[string][]string{
 
 // eventFor returns the event that the line is for a subscription: the most specific one if it is several, "" if it is none.
 func (l *logLine) eventFor(s *queue.Subscription) string {
-	if l.Type == "usage" { // it repeats the state of the line that ended the job
-		return ""
-	}
 	if l.Job == 0 && l.Printer == "" || s.Job != 0 && l.Job != s.Job || s.Printer != "" && l.Printer != s.Printer {
 		return ""
 	}

@@ -78,8 +78,6 @@ func eventOf(raw queue.Line, s *queuepb.TargetSettings) (*event, error) {
 	switch {
 	case l.Type == "restored":
 		e.Type = "cluster.restored"
-	case l.Type == "usage": // it repeats the state of the line that ended the job
-		return nil, nil
 	case l.Type == "close" && l.Reason != "no-document": // the job may have ended before
 		return nil, nil
 	case l.State == "completed" && l.Doubt != nil:
