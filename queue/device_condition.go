@@ -96,6 +96,8 @@ type DeviceCondition struct {
 	Printer string
 	Device  uint64
 	*Condition
+	// Info and Location describe the printer.
+	Info, Location string
 }
 
 // Conditions returns those of all devices, by id.
@@ -103,7 +105,7 @@ func (s *State) Conditions() []DeviceCondition {
 	list := make([]DeviceCondition, 0, len(s.devices))
 	for _, id := range slices.Sorted(maps.Keys(s.devices)) {
 		d := s.devices[id]
-		list = append(list, DeviceCondition{d.printer.Name, id, d.Condition})
+		list = append(list, DeviceCondition{d.printer.Name, id, d.Condition, d.printer.Description.GetInfo(), d.printer.Description.GetLocation()})
 	}
 	return list
 }

@@ -8,7 +8,7 @@ import (
 
 // A StoppedPrinter is a printer that cannot print, although nobody has paused it. A job or a poll may have found that out.
 type StoppedPrinter struct {
-	Name, Location string
+	Name, Info, Location string
 	// Reason is the keyword of its first device. Detail is that device's own message, which may repeat a job's name.
 	Reason, Detail string
 	// Remedy is set if the printer must be adopted. It says why, and how.
@@ -26,7 +26,7 @@ type StoppedPrinter struct {
 // job in doubt is not among them.
 func (s *State) StoppedPrinters() (list []StoppedPrinter) {
 	for _, p := range s.printers {
-		x := StoppedPrinter{Name: p.Name, Location: p.GetDescription().GetLocation()}
+		x := StoppedPrinter{Name: p.Name, Info: p.GetDescription().GetInfo(), Location: p.GetDescription().GetLocation()}
 		stuck := s.stuckAt(p)
 		switch {
 		case x.stop(p):

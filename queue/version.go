@@ -121,6 +121,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Expire.sign_outs": SessionVersion,
 	"printq.queue.v1.Command.deadline": SessionVersion,
 	"printq.queue.v1.Command.request":  SessionVersion,
+
+	"printq.queue.v1.MailSettings.supplies": UsageVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

@@ -28,7 +28,7 @@ type relapse struct {
 const (
 	// mailGap is the least time between two mails.
 	mailGap = 2
-	// calmTime is how long a printer or a member must work before its problem is over. It doubles with each relapse, up
+	// calmTime is how long a printer, a supply or a member must be fine before its problem is over. It doubles with each relapse, up
 	// to maxDoublings times.
 	calmTime     = 4
 	maxDoublings = 5
@@ -56,6 +56,9 @@ func (l *ledger) due(problems map[string]problem, now time.Time) (began, ended [
 		switch {
 		case late < 0:
 			more = more || -late <= l.delay
+			continue
+		case l.told[key] && kindOf(key) == kindSupply: // whoever has refilled it needs no mail
+			l.end(key, now)
 			continue
 		case l.told[key]:
 			ended = append(ended, key)
@@ -100,29 +103,37 @@ func (l *ledger) mustLast(key string) time.Duration {
 	return l.delay
 }
 
-func mayFlap(key string) bool { return kindOf(key) == kindPrinter || kindOf(key) == kindMember }
+func mayFlap(key string) bool { return isPolled(key) || kindOf(key) == kindMember }
+
+func isPolled(key string) bool { return kindOf(key) == kindPrinter || kindOf(key) == kindSupply }
 
 // mayWait returns how long it may then wait for others.
 func (l *ledger) mayWait(key string) time.Duration {
-	if kindOf(key) == kindPrinter {
+	if isPolled(key) {
 		return printerGatherTime * l.delay
 	}
 	return gatherTime * l.delay
 }
 
-// sent notes that what was due has been mailed. It returns the sorted keys of all problems that are told now.
-func (l *ledger) sent(began, ended []string, now time.Time) []string {
+// sent notes that what was due has been mailed.
+func (l *ledger) sent(began, ended []string, now time.Time) {
 	for _, key := range began {
 		l.told[key] = true
 		delete(l.changed, key)
 	}
 	for _, key := range ended {
-		delete(l.told, key)
-		delete(l.changed, key)
-		if mayFlap(key) {
-			l.relapses[key] = relapse{l.relapses[key].count + 1, now}
-		}
+		l.end(key, now)
 	}
 	l.lastMail = now
-	return slices.Sorted(maps.Keys(l.told))
 }
+
+func (l *ledger) end(key string, now time.Time) {
+	delete(l.told, key)
+	delete(l.changed, key)
+	if mayFlap(key) {
+		l.relapses[key] = relapse{l.relapses[key].count + 1, now}
+	}
+}
+
+// open returns the sorted keys of the problems that were told and are not over.
+func (l *ledger) open() []string { return slices.Sorted(maps.Keys(l.told)) }

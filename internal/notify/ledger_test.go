@@ -93,6 +93,17 @@ func TestLetterIsBounded(t *testing.T) {
 	}
 }
 
+func TestStoppedPrinterBeginsWithPlainWords(t *testing.T) {
+	printers := []queue.StoppedPrinter{{
+		Name: "w4-lab", Info: "Lab results", Location: "Ward 4", Serves: []string{"w4-lab"}, Reason: queue.Offline, Detail: "dial tcp: refused", Waiting: 3,
+	}}
+	l := letterOf(workProblems(&queuepb.TargetSettings{Mail: &queuepb.MailSettings{JobNames: true}}, printers, nil))
+	if !strings.HasPrefix(l.body, "Lab results (Ward 4): It does not answer.\n  Printer w4-lab is stopped. Jobs waiting: 3.\n  What to do: ") ||
+		!strings.Contains(l.body, "/printers/w4-lab\n  Technical detail: dial tcp: refused\n") {
+		t.Error(l.body)
+	}
+}
+
 func TestJobNames(t *testing.T) {
 	const name = "Okafor\r\nBcc: eve@example.org\u202e<b>"
 	printers := []queue.StoppedPrinter{{Name: "base", Serves: []string{"base", "a"}, Reason: "media-empty", Detail: "load A4 for " + name}}

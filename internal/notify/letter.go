@@ -40,8 +40,8 @@ var wordings = []wording{
 	{kindBackup, "no recent backup", "", "there is a recent backup again%s", "servers"},
 }
 
-func (w wording) among(keys []string) []string {
-	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return kindOf(key) != w.kind })
+func ofKind(keys []string, kind string) []string {
+	return slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return kindOf(key) != kind })
 }
 
 func (w wording) count(n int) string {
@@ -56,20 +56,22 @@ func writeLetter(problems map[string]problem, began, ended []string, target, lin
 	var body strings.Builder
 	var counts, over []string
 	for _, w := range wordings {
-		keys := w.among(began)
+		keys := ofKind(began, w.kind)
 		if len(keys) > 0 {
 			counts = append(counts, w.count(len(keys)))
 		}
 		for _, key := range keys[:min(len(keys), maxListed)] {
-			p := problems[key]
-			fmt.Fprintf(&body, "%s.\n  %s.\n  What to do: %s\n  %s%s\n\n", capital(p.title), p.details, p.remedy, link, p.page)
+			problems[key].write(&body, link)
 		}
 		if len(keys) > maxListed {
 			fmt.Fprintf(&body, "And %d more, %s in all: %s%s\n\n", len(keys)-maxListed, w.count(len(keys)), link, w.page)
 		}
 	}
+	if low := ofKind(began, kindSupply); len(low) > 0 {
+		counts = append(counts, writeSupplies(&body, problems, low, link))
+	}
 	for _, w := range wordings {
-		keys := w.among(ended)
+		keys := ofKind(ended, w.kind)
 		for _, key := range keys[:min(len(keys), maxListed)] {
 			over = append(over, fmt.Sprintf(w.over, strings.Split(key+"/", "/")[1]))
 		}
@@ -92,6 +94,19 @@ func writeLetter(problems map[string]problem, began, ended []string, target, lin
 		subject = fmt.Sprintf("%d problems resolved", len(ended))
 	}
 	return newLetter(subject, body.String(), target)
+}
+
+func (p problem) write(body *strings.Builder, link string) {
+	if p.heading != "" {
+		fmt.Fprintf(body, "%s.\n  %s. %s.\n", p.heading, capital(p.title), p.details)
+	} else {
+		fmt.Fprintf(body, "%s.\n  %s.\n", capital(p.title), p.details)
+	}
+	fmt.Fprintf(body, "  What to do: %s\n  %s%s\n", p.remedy, link, p.page)
+	if p.message != "" {
+		fmt.Fprintf(body, "  Technical detail: %s\n", p.message)
+	}
+	body.WriteString("\n")
 }
 
 func testLetter(target, link string) *letter {

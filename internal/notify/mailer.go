@@ -19,7 +19,8 @@ const maxOwed = 20
 // others catch up one at a time, each with pauses of its own, so that nobody waits for them or gets a letter twice.
 type mailer struct {
 	*worker
-	ledger *ledger
+	ledger   *ledger
+	supplies supplyWatch
 	// draft is the letter that nobody has yet; nil: none is due.
 	draft      *draft
 	recipients []*recipient
@@ -131,7 +132,17 @@ func (m *mailer) write() error {
 	if err != nil {
 		return err
 	}
+	if s.Mail.Supplies {
+		devices, err := m.Node.Conditions()
+		if err != nil {
+			return err
+		}
+		m.supplies.add(problems, s, devices, m.ledger, time.Now())
+	}
 	began, ended := m.ledger.due(problems, time.Now())
+	if len(m.ledger.told) != len(m.told) { // some have ended without a mail
+		m.publish()
+	}
 	switch {
 	case old != nil && old.unconfirmed:
 	case len(began)+len(ended) == 0:
@@ -183,9 +194,16 @@ func (m *mailer) sent() {
 			r.owed = append(r.owed[max(0, len(r.owed)+1-maxOwed):], m.draft.letter)
 		}
 	}
+	m.ledger.sent(m.draft.began, m.draft.ended, time.Now())
+	m.draft = nil
+	m.publish()
+}
+
+// publish lets Run record what the ledger has as told.
+func (m *mailer) publish() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.told, m.draft = m.ledger.sent(m.draft.began, m.draft.ended, time.Now()), nil
+	m.told = m.ledger.open()
 }
 
 // catchUp sends a recipient the oldest letter that it lacks. If it lacks none, the server is only asked about it.

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -28,13 +29,14 @@ type fakeNode struct {
 	Node
 	lines []queue.Line
 
-	mu        sync.Mutex
-	target    *queue.Target
-	lose      int // so many decisions
-	decisions int
-	stopped   []queue.StoppedPrinter
-	password  string
-	barriers  int
+	mu         sync.Mutex
+	target     *queue.Target
+	lose       int // so many decisions
+	decisions  int
+	stopped    []queue.StoppedPrinter
+	conditions []queue.DeviceCondition
+	password   string
+	barriers   int
 	// deposed means that the others have elected a leader. Only a barrier finds that out.
 	deposed bool
 	// cutOff makes barriers fail.
@@ -80,6 +82,8 @@ func (n *fakeNode) Decide(_ uint64, c *queuepb.Command) bool {
 	if n.decisions++; n.decisions > n.lose {
 		m := c.GetNotified()
 		n.target.Cursor, n.target.FailingSince, n.target.Failure = m.Cursor, m.FailingSince, m.Failure
+		n.target.Told = slices.DeleteFunc(slices.Concat(n.target.Told, m.Began), func(key string) bool { return slices.Contains(m.Ended, key) })
+		slices.Sort(n.target.Told)
 	}
 	return true
 }

@@ -22,6 +22,8 @@ const (
 	// From cluster version 7 on. Older programs cannot word the end of such a problem.
 	kindJob   = "job"   // job/JOB/NEED
 	kindQueue = "queue" // queue/PRINTER/NEED
+	// From cluster version 10 on. The end of such a problem is not mailed.
+	kindSupply = "supply" // supply/DEVICE/HASH, with a hash of the supply's name
 )
 
 func kindOf(key string) string {
@@ -38,6 +40,10 @@ type problem struct {
 	title, details, remedy string
 	// page is the console's page for it.
 	page string
+	// heading, if set, comes before the title in a letter. It names a printer as people know it.
+	heading string
+	// message is what the device says, which comes last.
+	message string
 }
 
 // problems returns the problems that the target is to be told of, by key.
@@ -73,13 +79,17 @@ var reasons = map[string]string{
 	"media-empty": "It is out of paper", "media-needed": "It needs paper", "media-jam": "Paper is stuck",
 	"cover-open": "A cover is open", "door-open": "A door is open", "output-area-full": "Its output tray is full",
 	"toner-empty": "It is out of toner", "marker-supply-empty": "It is out of ink, toner or ribbon",
+	"marker-supply-missing": "A cartridge is missing", "marker-waste-full": "Its waste container is full",
+	"input-tray-missing": "A paper tray is missing", "output-tray-missing": "Its output tray is missing",
+	"offline": "It is offline", "paused": "It was paused at the printer",
+	queue.Restored: "It waits for an administrator after a restore", queue.HistoryLost: "It waits for an administrator",
 }
 
 func reasonInWords(keyword string) string {
 	if words, known := reasons[strings.TrimSuffix(keyword, "-error")]; known {
 		return words
 	}
-	return "Reason: " + plain(keyword, 100)
+	return "It cannot print (" + plain(cmp.Or(keyword, "no reason given"), 100) + ")"
 }
 
 // workProblems returns the problems of the printers that a target covers, by key.
@@ -89,16 +99,17 @@ func workProblems(s *queuepb.TargetSettings, printers []queue.StoppedPrinter, jo
 		if !slices.ContainsFunc(p.Serves, func(name string) bool { return queue.Covers(s, name) }) {
 			continue
 		}
-		details := reasonInWords(p.Reason)
-		if s.Mail.JobNames && p.Detail != "" {
-			details += fmt.Sprintf(" (%q)", plain(p.Detail, 200))
+		message := ""
+		if s.Mail.JobNames {
+			message = plain(p.Detail, 200)
 		}
 		title, remedy := "printer "+p.Name+" is stopped", "check its paper, supplies, power and network; its jobs print when it is ready"
 		if p.Stuck != 0 {
 			title = fmt.Sprintf("a device of printer %s is stopped with job %d", p.Name, p.Stuck)
 		}
 		problems[kindPrinter+"/"+p.Name] = problem{
-			title: title, details: fmt.Sprintf("%s%s. Jobs waiting: %d", details, located(p.Location), p.Waiting),
+			heading: described(p.Name, p.Info, p.Location) + ": " + reasonInWords(p.Reason),
+			title:   title, details: fmt.Sprintf("Jobs waiting: %d", p.Waiting), message: message,
 			remedy: cmp.Or(plain(p.Remedy, 400), remedy), page: "printers/" + url.PathEscape(p.Name),
 		}
 	}
@@ -112,6 +123,15 @@ func workProblems(s *queuepb.TargetSettings, printers []queue.StoppedPrinter, jo
 		}
 	}
 	return problems
+}
+
+// described names a printer by its description, if it has one, and its place.
+func described(name, info, location string) string {
+	text := cmp.Or(strings.TrimSpace(plain(info, 100)), name)
+	if location != "" {
+		text += " (" + plain(location, 100) + ")"
+	}
+	return text
 }
 
 func located(location string) string {

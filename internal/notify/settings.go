@@ -49,6 +49,9 @@ func (n *Notifier) Prepare(s *queuepb.TargetSettings) error {
 		s.Mail = cmp.Or(s.Mail, &queuepb.MailSettings{})
 		return prepareMail(s.Mail)
 	}
+	if s.Mail.GetSupplies() {
+		return errors.New("low supplies are reported only by mail: give a URL such as smtp://HOST")
+	}
 	if s.Mail != nil {
 		return errors.New("a webhook has no sender, recipients, delay, link or job names: for mail, give a URL such as smtp://HOST")
 	}

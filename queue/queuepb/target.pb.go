@@ -129,7 +129,9 @@ type MailSettings struct {
 	Delay    int64 `protobuf:"varint,3,opt,name=delay,proto3" json:"delay,omitempty"`
 	JobNames bool  `protobuf:"varint,4,opt,name=job_names,json=jobNames,proto3" json:"job_names,omitempty"`
 	// The URL at which readers reach printq; empty: the leader's.
-	Link          string `protobuf:"bytes,5,opt,name=link,proto3" json:"link,omitempty"`
+	Link string `protobuf:"bytes,5,opt,name=link,proto3" json:"link,omitempty"`
+	// Low supplies are mailed, too.
+	Supplies      bool `protobuf:"varint,6,opt,name=supplies,proto3" json:"supplies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -197,6 +199,13 @@ func (x *MailSettings) GetLink() string {
 		return x.Link
 	}
 	return ""
+}
+
+func (x *MailSettings) GetSupplies() bool {
+	if x != nil {
+		return x.Supplies
+	}
+	return false
 }
 
 // AddTarget is a fact.
@@ -571,13 +580,14 @@ const file_target_proto_rawDesc = "" +
 	"\bprinters\x18\x04 \x03(\tR\bprinters\x12\x16\n" +
 	"\x06secret\x18\x05 \x01(\fR\x06secret\x121\n" +
 	"\x04mail\x18\x06 \x01(\v2\x1d.printq.queue.v1.MailSettingsR\x04mail\x12\x14\n" +
-	"\x05slack\x18\a \x01(\bR\x05slack\"y\n" +
+	"\x05slack\x18\a \x01(\bR\x05slack\"\x95\x01\n" +
 	"\fMailSettings\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\tR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x03(\tR\x02to\x12\x14\n" +
 	"\x05delay\x18\x03 \x01(\x03R\x05delay\x12\x1b\n" +
 	"\tjob_names\x18\x04 \x01(\bR\bjobNames\x12\x12\n" +
-	"\x04link\x18\x05 \x01(\tR\x04link\"v\n" +
+	"\x04link\x18\x05 \x01(\tR\x04link\x12\x1a\n" +
+	"\bsupplies\x18\x06 \x01(\bR\bsupplies\"v\n" +
 	"\tAddTarget\x12;\n" +
 	"\bsettings\x18\x01 \x01(\v2\x1f.printq.queue.v1.TargetSettingsR\bsettings\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"P\n" +

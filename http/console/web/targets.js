@@ -17,6 +17,7 @@ import { clock, sentence } from "./words.js";
  * @property {string} address
  * @property {string[]} printers
  * @property {string[]} [to]
+ * @property {boolean} [supplies]
  * @property {string} [failing_since]
  * @property {string} [failure]
  * @property {string} [secret]
@@ -49,7 +50,7 @@ function Row({ t }) {
   return html`<li><b>${t.name}</b>
     <span><span class="task">${t.kind === "mail" ? `Mail to ${t.to?.join(", ")}` : `${t.format === "slack" ? "Chat" : "Webhook"} at ${t.address}`}</span>
       ${t.failure && html`<span class="task"><mark>Not reached since ${clock(t.failing_since)}.</mark> ${sentence(t.failure)}</span>`}
-      <span class="note">About ${printers}</span></span>
+      <span class="note">About ${printers}${t.supplies && ", also when supplies run low"}</span></span>
     <span class="acts"><button class="word" type="button" aria-label=${`Test: ${t.name}`} onClick=${() => test(t)}>Test</button>
       <button class="word" type="button" aria-label=${`Remove: ${t.name}`} onClick=${() => removeTarget(t)}>Remove</button></span></li>`;
 }
@@ -84,12 +85,19 @@ function addMail() {
       <${Field} label="From" name="from" example="printq@example.org" hint="An address that the mail server accepts."/>
       <${Field} label="Mail server" name="url" example="smtp://mail.example.org" hint="Begins with smtp:// or smtps://."/>
       <${Printers}/>
-      <div class="field"><label class="check"><input type="checkbox" name="job_names"/>Include the names of jobs</label></div>`,
+      <div class="field"><label class="check"><input type="checkbox" name="job_names"/>Include the names of jobs</label></div>
+      <div class="field"><label class="check"><input type="checkbox" name="supplies"/>Also tell them when toner or other supplies run low</label></div>`,
     yes: "Add it",
     done: "added",
     after: "Added. Press Test to see that mail arrives.",
     work: (/** @type {FormData} */ form) =>
-      post("/v1/targets", { ...targetOf(form), from: textOf(form, "from"), to: listOf(form, "to"), job_names: form.has("job_names") }),
+      post("/v1/targets", {
+        ...targetOf(form),
+        from: textOf(form, "from"),
+        to: listOf(form, "to"),
+        job_names: form.has("job_names"),
+        supplies: form.has("supplies") || undefined, // older servers refuse the field
+      }),
   });
 }
 

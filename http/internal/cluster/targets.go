@@ -64,7 +64,7 @@ func targetOf(t *queue.Target) api.Target {
 	}
 	if m := s.Mail; m != nil {
 		shown.Kind, shown.Cursor = "mail", 0
-		shown.Mail = api.Mail{From: m.From, To: m.To, Delay: time.Duration(m.Delay).String(), JobNames: m.JobNames, Link: m.Link}
+		shown.Mail = api.Mail{From: m.From, To: m.To, Delay: time.Duration(m.Delay).String(), JobNames: m.JobNames, Supplies: m.Supplies, Link: m.Link}
 	}
 	return shown
 }
@@ -113,7 +113,7 @@ func (h *Handler) targetSettings(body *api.NewTarget) (*queuepb.TargetSettings, 
 		}
 		settings.Printers = append(settings.Printers, h.PrinterNamed(name))
 	}
-	mail := &queuepb.MailSettings{From: body.From, To: body.To, JobNames: body.JobNames, Link: body.Link}
+	mail := &queuepb.MailSettings{From: body.From, To: body.To, JobNames: body.JobNames, Supplies: body.Supplies, Link: body.Link}
 	if body.Delay != "" {
 		delay, err := call.ParseDuration("delay", body.Delay, notify.MaxDelay)
 		if err != nil {

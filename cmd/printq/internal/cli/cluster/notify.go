@@ -2,9 +2,12 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,7 +24,7 @@ func NotifyCmd(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "notify", Short: "Set up webhooks and mail",
 		Long: `A webhook tells a program when a job ends, fails or is in doubt. Mail tells people about a job in doubt, a stopped
-printer, a lost member and an old backup: once, and again when it is over.`,
+printer, a lost member and an old backup: once, and again when it is over. With --supplies, it also tells of low toner.`,
 	}
 	c.AddCommand(newNotifyAddCmd(a), newNotifyListCmd(a), newNotifyTestCmd(a), newNotifyRmCmd(a))
 	return c
@@ -53,6 +56,9 @@ of printq serve --device-secrets, on every member.`,
 			}
 			var added api.Target
 			if err := cl.Call(c.Context(), &client.Request{Method: http.MethodPost, Path: targetsPath}, body, &added); err != nil {
+				if p, ok := errors.AsType[*api.Problem](err); ok && body.Supplies && p.Status == http.StatusBadRequest && strings.Contains(p.Detail, `"supplies"`) {
+					return fmt.Errorf("--supplies needs a newer printq on all members: %w", err)
+				}
 				return err
 			}
 			if a.Flags.Output != "table" {
@@ -71,6 +77,7 @@ of printq serve --device-secrets, on every member.`,
 	f.StringSliceVar(&body.To, "to", nil, "send mail to `ADDRESS`; repeatable")
 	f.StringVar(&body.Delay, "delay", "", "mail a problem when it has lasted for `TIME` (default 30s)")
 	f.BoolVar(&body.JobNames, "job-names", false, "include job names and the messages of devices in mail")
+	f.BoolVar(&body.Supplies, "supplies", false, "also mail low supplies, each once until it is refilled")
 	f.StringVar(&body.Link, "link", "", "link mail to the console at `URL` (default the leader's)")
 	a.CauseFlags(c, &body.Cause)
 	return c
@@ -93,6 +100,12 @@ var targetColumns = []cli.Column[api.Target]{
 		}
 		return fmt.Sprintf("failing since %s: %s", t.FailingSince.Format(time.RFC3339), t.Failure)
 	}},
+	{Name: "SUPPLIES", Value: func(t *api.Target) any {
+		if t.Supplies {
+			return "yes"
+		}
+		return ""
+	}},
 }
 
 func newNotifyListCmd(a *cli.App) *cobra.Command {
@@ -106,7 +119,11 @@ target was ever sent anything: printq notify test finds out whether one works.`,
 			if err := c.Get(ctx, targetsPath, nil, &list); err != nil {
 				return err
 			}
-			return cli.PrintList(a, list.Targets, targetColumns)
+			err := cli.PrintList(a, list.Targets, targetColumns)
+			if a.Flags.Output == "table" && slices.ContainsFunc(list.Targets, func(t api.Target) bool { return t.FailingSince.IsZero() }) {
+				a.Hint("ok means that no delivery is failing, even if none was tried yet. To try one: printq notify test NAME")
+			}
+			return err
 		}),
 	}
 }

@@ -90,6 +90,7 @@ func printPrinters(a *cli.App, printers ...api.Printer) error {
 }
 
 func PrintersCmd(a *cli.App) *cobra.Command {
+	var low bool
 	c := &cobra.Command{
 		Use: "printers [flags]", Short: "List printers, or export and apply their settings", Example: "  printq printers -o json", Args: cobra.NoArgs,
 		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
@@ -97,9 +98,13 @@ func PrintersCmd(a *cli.App) *cobra.Command {
 			if err := c.Get(ctx, "/v1/printers", nil, &list); err != nil {
 				return err
 			}
+			if low {
+				return printLowSupplies(a, list.Printers)
+			}
 			return printPrinters(a, list.Printers...)
 		}),
 	}
+	c.Flags().BoolVar(&low, "low-supplies", false, "list only printers that are low on toner or other supplies, and on which")
 	c.AddCommand(newPrintersExportCmd(a), newPrintersApplyCmd(a))
 	return c
 }
