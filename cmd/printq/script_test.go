@@ -39,7 +39,7 @@ import (
 //	    Write a file in the working directory.
 //	printq [terminal] [stdin=TEXT]
 //	ARGUMENTS
-//	    Run printq. $A stands for the address of server a. The output lists the requests that the servers received, what was printed, and the exit code.
+//	    Run printq. $A and $B stand for the addresses of the servers. The output lists the requests that the servers received, what was printed, and the exit code.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		path, err := filepath.Abs(path)
@@ -118,7 +118,8 @@ func (s *script) printq(line, stdin string, terminal bool) string {
 	a := &cli.App{Stdin: strings.NewReader(stdin), Stdout: &out, Stderr: &errs, Terminal: terminal, Getenv: func(name string) string {
 		return map[string]string{"PRINTQ_SERVER": s.addrs, "USER": "ada"}[name]
 	}}
-	code := run(context.Background(), a, split(strings.ReplaceAll(line, "$A", s.servers["a"].http.Listener.Addr().String())))
+	addresses := strings.NewReplacer("$A", s.servers["a"].http.Listener.Addr().String(), "$B", s.servers["b"].http.Listener.Addr().String())
+	code := run(context.Background(), a, split(addresses.Replace(line)))
 	var text strings.Builder
 	for _, name := range []string{"a", "b"} {
 		for _, r := range s.servers[name].take() {

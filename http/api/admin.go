@@ -258,6 +258,10 @@ type Cluster struct {
 	VersionHeld bool     `json:"version_held,omitempty"`
 	Software    string   `json:"software,omitempty"`
 	Members     []Member `json:"members"`
+	// NextVersion is set during an upgrade: it is the newest cluster version that some member knows. VersionWaitsFor are then the
+	// members that do not know it, or are not connected.
+	NextVersion     uint32   `json:"next_version,omitempty"`
+	VersionWaitsFor []uint64 `json:"version_waits_for,omitempty"`
 	// Tolerates is how many more members may fail before nothing is accepted and nothing prints. If it is negative, so many
 	// have to come back. Members count only as far as they can exchange messages with each other.
 	Tolerates int `json:"tolerates"`
@@ -304,6 +308,10 @@ type Member struct {
 	CutOff bool `json:"cut_off,omitempty"`
 	// Lag is the number of log entries that the member is behind the leader, or -1 if that is not known.
 	Lag int64 `json:"lag"`
+	// Software is the version of the member's program, and KnowsVersion the newest cluster version that it knows. Both are what
+	// it told the answering member last. Programs before cluster version 10 do not tell their Software.
+	Software     string `json:"software,omitempty"`
+	KnowsVersion uint32 `json:"knows_version,omitempty"`
 }
 
 // A Link is the way of one member's messages to another.

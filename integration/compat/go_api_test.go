@@ -10,6 +10,18 @@ import (
 // decided lists what was added to the Go API since the newest release, as apidiff names it: "./http/api.Job.Account" or
 // "package printq/printer/epl". Each entry is promised for good, so put it below an internal folder if you can.
 var decided = []string{
+	"./http/api.Cluster.NextVersion",
+	"./http/api.Cluster.VersionWaitsFor",
+	"./http/api.Member.KnowsVersion",
+	"./http/api.Member.Software",
+	"./node.Options.Software",
+	"./node/consensus.Config.Software",
+	"./node/consensus.MemberStatus.KnowsVersion",
+	"./node/consensus.MemberStatus.Software",
+	"./queue.DeviceCondition.Info",
+	"./queue.DeviceCondition.Location",
+	"./queue.StoppedPrinter.Info",
+	"./http/api.Mail.Supplies",
 	"./http/api.LowSupply",
 	"./http/api.Printer.LowSupplies",
 	"./http/api.WatchedPrinter.LowSupplies",

@@ -26,6 +26,8 @@ type Config struct {
 	HTTP, Peer string
 	// The place that this member may fail with, such as a building. Recorded in the log.
 	Zone string
+	// The version of this program, which other members show.
+	Software string
 	// Bytes of requests that may wait or be under way; 64 MiB.
 	MaxPendingBytes int
 	// Requests that may wait or be under way; 16,384.

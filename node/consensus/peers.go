@@ -18,6 +18,7 @@ type peer struct {
 	applied     uint64
 	stored      uint64
 	version     uint32 // the newest cluster version that its program knows
+	software    string // the version of its program
 	checkpoint  checkpoint
 	clockOffset time.Duration // its clock minus this member's, when the status arrived
 	comparison
@@ -73,7 +74,7 @@ func (c *Core) sendStatusTo(id uint64) {
 
 func (c *Core) status() *nodepb.Status {
 	s := &nodepb.Status{Applied: c.applied.Index, Stored: c.batch.durable.Applied.Index, Time: c.now.Wall.UnixNano(), Version: queue.Version}
-	s.Health = c.Health()
+	s.Health, s.Software = c.Health(), c.cfg.Software
 	if n := len(c.checkpoints); n > 0 {
 		last := c.checkpoints[n-1]
 		s.Checkpoint = &nodepb.Checkpoint{Index: last.index, Chain: last.chain[:], Digest: last.digest}
@@ -87,6 +88,7 @@ func (c *Core) noteStatus(from uint64, s *nodepb.Status) error {
 	}
 	p := c.peer(from)
 	p.heardAt, p.applied, p.stored, p.version = c.ticks, s.GetApplied(), s.GetStored(), s.GetVersion()
+	p.software = s.GetSoftware()
 	p.clockOffset = time.Unix(0, s.GetTime()).Sub(c.now.Wall)
 	p.checkpoint = checkpoint{index: s.GetCheckpoint().GetIndex(), digest: s.GetCheckpoint().GetDigest()}
 	copy(p.checkpoint.chain[:], s.GetCheckpoint().GetChain())

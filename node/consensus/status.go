@@ -62,6 +62,9 @@ type MemberStatus struct {
 	Replaces uint64
 	// How many committed entries it lacks; -1: not known.
 	Lag int64
+	// The version of its program and the newest cluster version that this knows, as it said last; zero: it has not said.
+	Software     string
+	KnowsVersion uint32
 }
 
 // Cluster returns the cluster as this member sees it.
@@ -76,14 +79,22 @@ func (c *Core) Cluster() ClusterStatus {
 	}
 	for _, m := range c.queue.Members() {
 		if id := m.GetId(); queue.Belongs(m) {
+			software, knows := c.program(id)
 			s.Members = append(s.Members, MemberStatus{
 				ID: id, HTTP: m.GetHttp(), Peer: m.GetPeer(), Zone: m.GetZone(), Voter: c.votesThroughout(id),
 				Connected: id == c.id || c.responds(id), Leaving: m.GetLeaving(), Spare: m.GetSpare(), Replaces: m.GetReplaces(),
-				Apart: c.apart(id), Lag: c.lag(id, commit), Running: c.running(id), CutOff: c.cutOff(id),
+				Apart: c.apart(id), Lag: c.lag(id, commit), Running: c.running(id), CutOff: c.cutOff(id), Software: software, KnowsVersion: knows,
 			})
 		}
 	}
 	return s
+}
+
+func (c *Core) program(id uint64) (software string, knows uint32) {
+	if id == c.id {
+		return c.cfg.Software, queue.Version
+	}
+	return c.peer(id).software, c.peer(id).version
 }
 
 // votesThroughout reports whether a member votes, both before and after a change of voters that may be under way. Until the

@@ -1,8 +1,11 @@
 package consensus
 
 import (
+	"fmt"
 	"testing"
 	"time"
+
+	"printq/queue"
 )
 
 // The connections of a process that stands still stay open.
@@ -28,4 +31,18 @@ func TestPausedMembersAreNotConnected(t *testing.T) {
 	check("the others are paused", false)
 	w.run(2 * statusTicks)
 	check("they go on", true)
+}
+
+func TestMembersTellTheirPrograms(t *testing.T) {
+	w := newWorld(t, 3)
+	for id, m := range w.members {
+		m.core.cfg.Software = fmt.Sprint("1.", id)
+	}
+	m := w.follower()
+	w.run(2 * statusTicks)
+	for _, other := range m.core.Cluster().Members {
+		if other.Software != fmt.Sprint("1.", other.ID) || other.KnowsVersion != queue.Version {
+			t.Errorf("%+v", other)
+		}
+	}
 }

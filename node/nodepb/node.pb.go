@@ -348,7 +348,9 @@ type Status struct {
 	// Missing if the sender's program is too old to compare histories.
 	History *History `protobuf:"bytes,7,opt,name=history,proto3" json:"history,omitempty"`
 	// Missing if the sender's program is too old to tell.
-	Health        *Health `protobuf:"bytes,8,opt,name=health,proto3" json:"health,omitempty"`
+	Health *Health `protobuf:"bytes,8,opt,name=health,proto3" json:"health,omitempty"`
+	// The version of its program; empty if that is too old to tell.
+	Software      string `protobuf:"bytes,9,opt,name=software,proto3" json:"software,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -437,6 +439,13 @@ func (x *Status) GetHealth() *Health {
 		return x.Health
 	}
 	return nil
+}
+
+func (x *Status) GetSoftware() string {
+	if x != nil {
+		return x.Software
+	}
+	return ""
 }
 
 // Health is what others need to know about a member to choose a leader, and to say how many members may fail.
@@ -1277,7 +1286,7 @@ const file_node_proto_rawDesc = "" +
 	"\x06Reason\x12\v\n" +
 	"\aUNKNOWN\x10\x00\x12\b\n" +
 	"\x04BUSY\x10\x01\x12\r\n" +
-	"\tDISK_FULL\x10\x02\"\xa1\x02\n" +
+	"\tDISK_FULL\x10\x02\"\xbd\x02\n" +
 	"\x06Status\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04time\x12\x18\n" +
@@ -1288,7 +1297,8 @@ const file_node_proto_rawDesc = "" +
 	"\x06stored\x18\x05 \x01(\x04R\x06stored\x12\x18\n" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
 	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
-	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\"\xa9\x01\n" +
+	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\x12\x1a\n" +
+	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xa9\x01\n" +
 	"\x06Health\x12\x1a\n" +
 	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +

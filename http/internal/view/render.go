@@ -208,7 +208,15 @@ func ClusterOf(s node.ClusterStatus, version string) api.Cluster {
 	for i, m := range s.Members {
 		c.Members[i] = api.Member{
 			ID: m.ID, HTTP: m.HTTP, Peer: m.Peer, Zone: m.Zone, Voter: m.Voter, Spare: m.Spare, Leaving: m.Leaving, Replaces: m.Replaces,
-			Connected: m.Connected, Lag: m.Lag, Running: m.Running, CutOff: m.CutOff,
+			Connected: m.Connected, Lag: m.Lag, Running: m.Running, CutOff: m.CutOff, Software: m.Software, KnowsVersion: m.KnowsVersion,
+		}
+		if m.KnowsVersion > s.Version {
+			c.NextVersion = max(c.NextVersion, m.KnowsVersion)
+		}
+	}
+	for _, m := range s.Members {
+		if c.NextVersion != 0 && (m.KnowsVersion < c.NextVersion || !m.Connected || m.CutOff || m.Apart) {
+			c.VersionWaitsFor = append(c.VersionWaitsFor, m.ID)
 		}
 	}
 	return c

@@ -18,7 +18,7 @@ import (
 func (m *Member) newNode() (err error) {
 	httpAddr, peerAddr := m.announced()
 	m.node, err = node.New(node.Options{
-		ID: m.ID, Dir: m.Dir, Members: m.Members, HTTP: httpAddr, Peer: peerAddr, Zone: m.Zone,
+		ID: m.ID, Dir: m.Dir, Members: m.Members, HTTP: httpAddr, Peer: peerAddr, Zone: m.Zone, Software: m.Version,
 		LowDisk: m.LowDisk, RetainEntries: m.RetainEntries, EraseWithin: m.EraseWithin, RequestTimeout: m.RequestTimeout, Logger: m.logger,
 	})
 	if err != nil {

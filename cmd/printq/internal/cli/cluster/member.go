@@ -37,7 +37,17 @@ func newMemberListCmd(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return printMembers(a, v)
+			var views []view
+			if !tellsVersions(v) && len(c.Servers()) > 1 {
+				views = readViews(ctx, c)
+			}
+			completeVersions(ctx, c, v, views)
+			if err := printMembers(a, v); err != nil || a.Flags.Output != "table" || v.Version == 0 {
+				return err
+			}
+			// Scripts take each line of standard output for a member.
+			_, err = fmt.Fprintln(a.Stderr, "cluster version", clusterVersion(v))
+			return err
 		}),
 	}
 }

@@ -2,6 +2,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 	"slices"
@@ -46,7 +47,8 @@ func StatusCmd(a *cli.App) *cobra.Command {
 fit on a screen is summed up by cause.
 
 Name all servers in --server or PRINTQ_SERVER, so that each one reports its own alarms. The command works without a
-quorum. The reserve is how many more members may fail. LAG is how many log entries a member is behind.`,
+quorum. The reserve is how many more members may fail. LAG is how many log entries a member is behind. VERSION is
+that of its program, and KNOWS the newest cluster version that this program knows.`,
 		Example: "  printq status --server a:8631,b:8631,c:8631", Args: cobra.NoArgs,
 		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			s, err := readStatus(ctx, c)
@@ -77,6 +79,7 @@ func readStatus(ctx context.Context, c *client.Client) (*status, error) {
 		}
 	}
 	s.completeMembers()
+	completeVersions(ctx, source, s.Cluster, s.views)
 	if err := s.readWork(ctx, source); err != nil {
 		return nil, err
 	}
@@ -207,5 +210,12 @@ func memberColumns(v *api.Cluster) []cli.Column[api.Member] {
 		}},
 		{Name: "HTTP", Value: func(m *api.Member) any { return m.HTTP }},
 		{Name: "PEER", Value: func(m *api.Member) any { return m.Peer }},
+		{Name: "VERSION", Value: func(m *api.Member) any { return cmp.Or(m.Software, "?") }},
+		{Name: "KNOWS", Value: func(m *api.Member) any {
+			if m.KnowsVersion == 0 {
+				return "?"
+			}
+			return m.KnowsVersion
+		}},
 	}
 }

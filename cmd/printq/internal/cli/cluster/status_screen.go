@@ -97,7 +97,7 @@ func (s *status) facts(w io.Writer, limit int) {
 	if !v.OldestWaiting.IsZero() {
 		cli.Fact(w, "waiting", "the oldest job came "+ago(time.Since(v.OldestWaiting)))
 	}
-	if v.VersionHeld {
+	if v.VersionHeld || v.NextVersion != 0 || v.Version != 0 && limit > 1 {
 		cli.Fact(w, "version", clusterVersion(v))
 	}
 	if limit > 1 { // the last resort, since nobody needs these to mend anything
