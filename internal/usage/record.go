@@ -35,7 +35,7 @@ type Record struct {
 	Of     uint64 `json:"of,omitempty"`
 
 	// Only the line that ends a job has the fields below.
-	State     string    `json:"state,omitempty"`
+	State     string    `json:"ended,omitempty"`
 	Reason    string    `json:"reason,omitempty"`
 	Name      string    `json:"name,omitempty"`
 	Submitted time.Time `json:"submitted,omitzero"`
