@@ -376,6 +376,7 @@ func TestFieldsAreDocumented(t *testing.T) {
 		"Mail":            "", // only embedded
 		"Route":           "", // only embedded
 		"Bookmark":        "", // a line of a log stream that is not a LogLine
+		"Older":           "", // likewise
 		"TailEnd":         "", // likewise
 	}
 	doc, structs := openapiDocument(t), apiStructs(t)

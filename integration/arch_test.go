@@ -48,14 +48,14 @@ const (
 // subjects says, for the folders of the JSON API and of the command line, which of their packages each one may import directly.
 var subjects = map[string]map[string][]string{
 	apiFolder: {
-		"wire": nil, "view": nil, "intake": nil,
+		"wire": nil, "view": nil, "intake": nil, "history": nil,
 		"call":     {"wire"},
-		"jobs":     {"call", "view"},
 		"usage":    {"call"},
+		"jobs":     {"call", "view", "history"},
 		"people":   {"call", "view"},
 		"cluster":  {"call", "view"},
 		"printers": {"call", "view", "intake"},
-		"stream":   {"call", "view", "jobs"},
+		"stream":   {"call", "view", "jobs", "history"},
 		"submit":   {"call", "view", "jobs", "intake"},
 	},
 	cliFolder: {

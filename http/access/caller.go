@@ -130,6 +130,9 @@ func (c *Caller) MayLook() bool { return len(c.Roles()) > 0 }
 // MayWatch reports whether the caller may see how the cluster works.
 func (c *Caller) MayWatch() bool { return c.mayHave(Watch, everywhere) }
 
+// MayAudit reports whether the caller may read the log lines about a printer, or with an empty name, those about none.
+func (c *Caller) MayAudit(printer string) bool { return c.has(queue.RoleAudit, printer) }
+
 // MayPrint reports whether the caller may print at a printer.
 func (c *Caller) MayPrint(printer string) bool { return c.has(queue.RoleSubmit, printer) }
 

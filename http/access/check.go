@@ -66,7 +66,7 @@ func RetryAfter(err error) time.Duration {
 var roleOf = map[Right]string{
 	Look: queue.RoleSubmit, Print: queue.RoleSubmit, Continue: queue.RoleSubmit, Own: queue.RoleOperate, Read: queue.RoleAdmin,
 	Operate: queue.RoleOperate, Watch: queue.RoleOperate, Admin: queue.RoleAdmin, Audit: queue.RoleAudit, Answer: queue.RoleOperate,
-	Sent: queue.RoleOperate,
+	Sent: queue.RoleOperate, Trace: queue.RoleOperate,
 }
 
 // Enter checks a request as soon as it arrives, by what its address says. An empty printer means that it is about none,
@@ -91,6 +91,8 @@ func (c *Caller) mayHave(right Right, printer string) bool {
 		return c.Name != "" && c.has(queue.RoleSubmit, somewhere) || c.has(queue.RoleOperate, at)
 	case Sent:
 		return c.mayHave(Own, printer) || c.has(queue.RoleSubmit, somewhere)
+	case Trace:
+		return c.mayHave(Answer, printer) || c.has(queue.RoleAudit, at)
 	case Answer:
 		return c.mayHave(Own, printer) || c.has(queue.RoleAdmin, at)
 	case Read:
@@ -220,6 +222,11 @@ func (g *Gate) allowJob(ctx context.Context, c *Caller, right Right, j *queue.Jo
 			return nil
 		}
 		return refuse(ErrForbidden, "job %d belongs to somebody else, who alone can add documents to it", j.Id)
+	case Trace:
+		if c.MayAudit(j.Printer) {
+			return nil
+		}
+		fallthrough
 	case Answer:
 		if c.has(queue.RoleAdmin, j.Printer) {
 			return nil

@@ -40,6 +40,8 @@ const (
 	Answer
 	// Sent: as Own, or the sender of a job without an owner. The sender cannot force anything, or name a printer.
 	Sent
+	// Trace: as Own, or admin or audit at the job's printer.
+	Trace
 )
 
 // table is the one place that says which right something needs. Routes are a method and a path; HEAD is like GET.
@@ -92,7 +94,7 @@ var table = []struct {
 		commands:   []any{(*queuepb.AttachDocument)(nil), (*queuepb.CloseJob)(nil)},
 	},
 	{
-		right:  Own,
+		right:  Trace,
 		routes: []string{"GET /v1/jobs/{id}/events"},
 	},
 	{

@@ -18,6 +18,8 @@ const (
 	HeaderRepeated = "Printq-Repeated"
 	// HeaderKey is the request header that makes a submit or an action safe to repeat.
 	HeaderKey = "Idempotency-Key"
+	// HeaderKeptSince, in the response to a search of the log, is the time of the oldest line if older ones have been deleted.
+	HeaderKeptSince = "Printq-Kept-Since"
 )
 
 // Media types of responses, besides application/json.
@@ -239,6 +241,12 @@ type Bookmark struct {
 	Bookmark uint64 `json:"bookmark"`
 	// Hash is the hash of line Bookmark, for ?hash=. It is empty if the member does not have that line yet.
 	Hash string `json:"hash,omitempty"`
+}
+
+// An Older is the last line of a log that is read newest first, if it stops before the oldest line. More lines may match: continue
+// with ?before=Before.
+type Older struct {
+	Before uint64 `json:"before"`
 }
 
 // A TailEnd is the last line of an NDJSON log stream that the server cannot continue.

@@ -50,6 +50,9 @@ func (q Query) Matches(fields ...string) bool {
 
 // Fold returns a text in lower case, without accents, apostrophes and invisible characters.
 func Fold(text string) string {
+	if !strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII || r == '\'' }) {
+		return strings.ToLower(text)
+	}
 	return plainLetters.Replace(strings.Map(func(r rune) rune {
 		if r == '\'' || r == '’' || r >= 0x300 && r <= 0x36f || r > unicode.MaxASCII && unicode.Is(unicode.Cf, r) {
 			return -1

@@ -2,6 +2,8 @@ package call
 
 import (
 	nethttp "net/http"
+	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -27,9 +29,22 @@ func (m *Member) resolvePrinter(path string, r *nethttp.Request) {
 	case r.Method == nethttp.MethodPatch && r.Header.Get("If-None-Match") != "":
 	case name != "":
 		r.SetPathValue("printer", m.PrinterNamed(name))
-	case path == LogPath: // it shows only the lines of this printer
-		r.SetPathValue("printer", m.PrinterNamed(r.URL.Query().Get("printer")))
+	case path == LogPath:
+		r.SetPathValue("printer", m.logPrinter(r.URL.Query()))
 	}
+}
+
+// LogSearch lists the parameters that make a request for the log a search.
+var LogSearch = []string{"since", "until", "user", "people", "type", "order"}
+
+// logPrinter returns the printer at which a reader of the log must be an auditor. For a search or a pattern any will do, since
+// the handler checks each line. The plain log is whole or refused: programs verify its chain.
+func (m *Member) logPrinter(q url.Values) string {
+	name := q.Get("printer")
+	if strings.HasSuffix(name, "*") || name == "" && slices.ContainsFunc(LogSearch, q.Has) {
+		return "*"
+	}
+	return m.PrinterNamed(name)
 }
 
 // RoleNamed returns a role such as submit:LABELS with the printer's real name.

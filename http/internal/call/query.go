@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"printq/internal/period"
 	"printq/internal/typed"
 	"printq/queue"
 )
@@ -90,6 +91,13 @@ func (q *Query) Duration(name string, longest time.Duration) time.Duration {
 	d, err := ParseDuration(name, q.Values.Get(name), longest)
 	q.Fail(err)
 	return d
+}
+
+// Period returns what the parameters since, until and tz say.
+func (q *Query) Period(now time.Time) (period.Period, *time.Location) {
+	p, zone, err := period.FromQuery(q.Values, now)
+	q.Fail(AsInvalid(err))
+	return p, zone
 }
 
 // MaxNumber is the largest id, index or seq that a client may send.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"printq/http/internal/call"
+	"printq/http/internal/history"
 	"printq/http/internal/jobs"
 	"printq/node"
 	"printq/queue"
@@ -27,14 +28,15 @@ type Handler struct {
 	*call.Member
 	node          Node
 	jobs          *jobs.Handler
+	history       *history.Log
 	bookmarkEvery time.Duration
 	feed          feed
 	board         board
 }
 
 // New returns a Handler whose log streams send a bookmark after bookmarkEvery of silence.
-func New(m *call.Member, n Node, j *jobs.Handler, bookmarkEvery time.Duration) *Handler {
-	return &Handler{Member: m, node: n, jobs: j, bookmarkEvery: bookmarkEvery, feed: feed{node: n}, board: board{node: n}}
+func New(m *call.Member, n Node, j *jobs.Handler, log *history.Log, bookmarkEvery time.Duration) *Handler {
+	return &Handler{Member: m, node: n, jobs: j, history: log, bookmarkEvery: bookmarkEvery, feed: feed{node: n}, board: board{node: n}}
 }
 
 // Routes returns the routes of this package.

@@ -3,67 +3,41 @@ package stream
 import (
 	"fmt"
 	nethttp "net/http"
-	"sort"
 
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/http/internal/jobs"
+	"printq/http/internal/history"
 )
 
 // linesAtOnce is how many lines are read from the node at a time.
 const linesAtOnce = 512
 
-// events answers with the log lines about a job as NDJSON, from its submit to its end, or to the newest line if it has
-// not ended. If the first ones are no longer kept, it starts with the oldest that is. Commands that came too late to
-// affect the job are only in /v1/log.
+// events answers with the log lines about a job as NDJSON, from its submit until its record is deleted. If the first ones are
+// no longer kept, it starts with the oldest that is. With history, it adds the first line of each reprint. Commands that came
+// too late to affect the job are only in /v1/log.
 func (h *Handler) events(w *call.Response, r *nethttp.Request) error {
-	job, err := h.jobs.FindJob(w, r, call.ParseQuery(r, "consistency"))
+	q := call.ParseQuery(r, "consistency", "history")
+	reprints := q.Flag("history")
+	job, err := h.jobs.FindJob(w, r, q)
 	if err != nil {
 		return err
 	}
-	if err := h.Access.CheckJob(r.Context(), access.Own, job.Job); err != nil {
+	if err := h.Access.CheckJob(r.Context(), access.Trace, job.Job); err != nil {
 		return err
 	}
-	next, err := h.firstLineAt(job.Submitted.GetIndex())
-	if err != nil {
-		return err
-	}
-	end := h.node.Stats().Lines + 1
-	if jobs.Ended(job) {
-		if end, err = h.firstLineAt(job.Changed + 1); err != nil {
-			return err
-		}
-	}
+	log := h.history.Reader(r.Context())
+	defer log.Rest()
 	w.Header().Set("Content-Type", api.TypeNDJSON)
 	w.Header().Set("Cache-Control", "no-store")
-	for next < end && r.Context().Err() == nil {
-		lines, err := h.node.Lines(next, int(min(linesAtOnce, end-next)))
-		if err != nil || len(lines) == 0 {
-			return h.withOldest(err)
+	for line := range log.Forward(log.StartOfJob(job.Id), log.End) {
+		if history.Deletes(line, job.Id) {
+			break
 		}
-		for _, line := range lines {
-			if line.Job == job.Id && line.Seq < end {
-				fmt.Fprintf(w, "%s\n", line.JSON)
-			}
+		if line.Job == job.Id || reprints && history.Reprints(line, job.Id) {
+			log.Rest()
+			fmt.Fprintf(w, "%s\n", line.JSON)
 		}
-		next = lines[len(lines)-1].Seq + 1
 	}
-	return nil
-}
-
-// firstLineAt returns the seq of the first kept line whose entry is at index or later. Lines are in the order of their
-// entries. If that line is a restore's, the seq may lie in the gap before it.
-func (h *Handler) firstLineAt(index uint64) (uint64, error) {
-	stats := h.node.Stats()
-	oldest := max(stats.OldestLine, 1)
-	var failed error
-	n := sort.Search(int(stats.Lines)+1-int(oldest), func(n int) bool {
-		lines, err := h.node.Lines(oldest+uint64(n), 1)
-		if err != nil {
-			failed = err
-		}
-		return len(lines) == 0 || parseLine(lines[0]).Index >= index
-	})
-	return oldest + uint64(n), h.withOldest(failed)
+	return log.Err()
 }

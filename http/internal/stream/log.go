@@ -1,25 +1,29 @@
 package stream
 
 import (
+	"cmp"
 	"errors"
 	nethttp "net/http"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"printq/http/api"
 	"printq/http/internal/call"
+	"printq/http/internal/history"
 	"printq/node"
+	"printq/queue"
 )
 
 // log answers with lines of the committed job log. With follow, the response continues with new lines as they are
 // committed.
 func (h *Handler) log(w *call.Response, r *nethttp.Request) error {
-	q := call.ParseQuery(r, "consistency", "from", "hash", "follow", "printer", "job", "format")
-	q.Text("printer") // only checks it: Admit has found its real name
-	t := &tail{
-		handler: h, w: w, follow: q.Flag("follow"), sse: wantsSSE(q, r),
-		printer: r.PathValue("printer"), job: q.Number("job", 1, call.MaxNumber, 0),
-	}
+	q := call.ParseQuery(r, slices.Concat([]string{"consistency", "from", "hash", "follow", "printer", "job", "format", "tz", "limit", "before"}, call.LogSearch)...)
+	t := &tail{handler: h, w: w, follow: q.Flag("follow"), mediaType: parseFormat(q, r), limit: q.Number("limit", 1, call.MaxNumber, 0)}
+	t.filter, t.zone = h.parseFilter(q, r)
+	t.searches = slices.ContainsFunc(call.LogSearch, q.Has) || strings.HasSuffix(t.printer, "*")
+	user, newest, before := q.Text("user"), parseOrder(q, t), q.Number("before", 1, call.MaxNumber, call.MaxNumber)
 	from, given := parseFrom(q, r)
 	if hash := parseHash(q); r.Header.Get("Last-Event-ID") == "" { // which replaces from, and so its hash
 		t.claimed = hash
@@ -27,17 +31,54 @@ func (h *Handler) log(w *call.Response, r *nethttp.Request) error {
 	if err := h.Read(w, r, q); err != nil {
 		return err
 	}
-	stats := h.node.Stats()
-	t.next, t.last = from, stats.Lines
-	if !given && t.follow {
-		t.next = stats.Lines + 1
-	} else if from == 0 {
-		t.next = max(stats.OldestLine, 1)
+	t.log = h.history.Reader(r.Context())
+	defer t.log.Rest()
+	if user != "" {
+		t.trail = t.log.Trail(history.NewPerson(user, h.Node.Access()))
+	}
+	first, end := t.log.Oldest, t.log.End
+	if t.searches {
+		first, end = t.bounds(t.log)
+		if t.log.Oldest > 1 {
+			w.Header().Set(api.HeaderKeptSince, t.log.OldestTime().Format(time.RFC3339Nano))
+		}
+	}
+	if err := t.log.Err(); err != nil {
+		return err
+	}
+	if newest {
+		if !t.begin(r) {
+			return nil
+		}
+		return t.runBackward(r, first, min(end, before))
+	}
+	t.next, t.last = cmp.Or(from, first), end-1
+	if !given && t.follow && t.period.IsZero() {
+		t.next = end
 	}
 	if err := t.checkStart(!q.Stale()); err != nil {
 		return err
 	}
+	if t.searches && t.next < first && t.claimed == "" {
+		t.next, t.previous = first, queue.Line{}
+	}
 	return t.serve(r)
+}
+
+// parseOrder reports whether the client asks for the newest line first. It refuses parameters that do not go together.
+func parseOrder(q *call.Query, t *tail) (newest bool) {
+	order := q.Values.Get("order")
+	switch newest = order == "newest"; {
+	case !newest && order != "oldest" && order != "":
+		q.Fail(call.Invalid("order must be oldest or newest, got %q", order))
+	case newest && (t.follow || q.Has("from") || t.mediaType == api.TypeSSE):
+		q.Fail(call.Invalid("order=newest reads backward from before=SEQ: leave out follow and from, and ask for ndjson or csv"))
+	case !newest && q.Has("before"):
+		q.Fail(call.Invalid("before needs order=newest"))
+	case t.follow && (!t.period.Until.IsZero() || t.limit != 0 || t.mediaType == typeCSV):
+		q.Fail(call.Invalid("follow has no end: leave out until, limit and format=csv"))
+	}
+	return newest
 }
 
 // parseFrom returns the first seq that the client asks for, or 0 for the oldest that is kept. given is false if the client
@@ -56,19 +97,19 @@ func parseFrom(q *call.Query, r *nethttp.Request) (seq uint64, given bool) {
 	return q.Number("from", 1, call.MaxNumber, 0), q.Has("from")
 }
 
-// wantsSSE reports whether the client asks for server-sent events instead of NDJSON.
-func wantsSSE(q *call.Query, r *nethttp.Request) bool {
-	switch format := q.Values.Get("format"); format {
-	case "sse":
-		return true
-	case "ndjson":
-		return false
-	case "":
-		return strings.Contains(r.Header.Get("Accept"), api.TypeSSE)
-	default:
-		q.Fail(call.Invalid("format must be ndjson or sse, got %q", format))
-		return false
+const typeCSV = "text/csv; charset=utf-8"
+
+// parseFormat returns the media type that the client asks for.
+func parseFormat(q *call.Query, r *nethttp.Request) string {
+	switch format := q.Values.Get("format"); {
+	case format == "sse", format == "" && strings.Contains(r.Header.Get("Accept"), api.TypeSSE):
+		return api.TypeSSE
+	case format == "csv":
+		return typeCSV
+	case format != "ndjson" && format != "":
+		q.Fail(call.Invalid("format must be ndjson, sse or csv, got %q", format))
 	}
+	return api.TypeNDJSON
 }
 
 // withOldest adds to node.ErrTrimmed where the kept part of the log begins.

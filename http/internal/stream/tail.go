@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	nethttp "net/http"
@@ -8,6 +9,9 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/call"
+	"printq/http/internal/history"
+	"printq/internal/logline"
+	"printq/internal/spreadsheet"
 	"printq/queue"
 )
 
@@ -19,12 +23,18 @@ type tail struct {
 	handler *Handler
 	w       *call.Response
 	// Wait for new lines after the last one.
-	follow bool
-	// Use server-sent events instead of NDJSON.
-	sse bool
-	// Filters; zero values match every line.
-	printer string
-	job     uint64
+	follow    bool
+	mediaType string
+	filter
+	// The request has filters that may pass over millions of lines, so it takes turns with other searches.
+	searches bool
+	log      *history.Reader
+	// How many lines to send at most (0: all), and how many were selected.
+	limit, selected uint64
+
+	out   bytes.Buffer        // what is not sent yet
+	table *spreadsheet.Writer // writes to out; nil unless the client asks for CSV
+	zone  *time.Location      // of the times in the table
 
 	next uint64 // seq of the next line to examine
 	last uint64 // without follow, seq of the last line to send
@@ -36,12 +46,21 @@ type tail struct {
 	sent time.Time
 }
 
-func (t *tail) serve(r *nethttp.Request) error {
-	mediaType := api.TypeNDJSON
-	if t.sse {
-		mediaType = api.TypeSSE
+// begin writes the header of the response. It returns false if the client wants no more than that.
+func (t *tail) begin(r *nethttp.Request) bool {
+	switch t.mediaType {
+	case api.TypeSSE:
+		t.out.WriteString("retry: 1000\n\n")
+	case typeCSV:
+		t.w.Header().Set("Content-Disposition", `attachment; filename="audit-log.csv"`)
+		t.table = spreadsheet.NewWriter(&t.out)
+		t.addRow(logline.Header())
 	}
-	if !t.w.BeginStream(r, mediaType) {
+	return t.w.BeginStream(r, t.mediaType) && t.send(nil) == nil
+}
+
+func (t *tail) serve(r *nethttp.Request) error {
+	if !t.begin(r) {
 		return nil
 	}
 	if t.follow {
@@ -51,16 +70,17 @@ func (t *tail) serve(r *nethttp.Request) error {
 }
 
 // run streams until there is nothing more to send, the client is gone or the server stops.
-func (t *tail) run(r *nethttp.Request) error {
-	var start []byte
-	if t.sse {
-		start = []byte("retry: 1000\n\n")
-	}
-	err := t.send(start)
+func (t *tail) run(r *nethttp.Request) (err error) {
 	for err == nil && (t.follow || t.next <= t.last) {
+		if r.Context().Err() != nil {
+			return call.ErrClientGone
+		}
+		if t.full() {
+			return t.send(t.bookmark())
+		}
 		lines, more, readErr := t.read()
 		if readErr == nil && len(lines) > 0 {
-			_, readErr = t.handler.CallerNow(call.LogPath, r)
+			t.caller, readErr = t.handler.CallerNow(call.LogPath, r)
 		}
 		switch {
 		case readErr != nil:
@@ -70,6 +90,7 @@ func (t *tail) run(r *nethttp.Request) error {
 		case !t.follow:
 			return nil
 		default:
+			t.log.Rest()
 			select {
 			case <-more:
 			case <-time.After(t.untilBookmark()):
@@ -79,7 +100,7 @@ func (t *tail) run(r *nethttp.Request) error {
 			}
 		}
 		stopping := t.handler.Stopping.Err() != nil
-		if err == nil && t.follow && (stopping || t.untilBookmark() <= 0) {
+		if err == nil && (t.follow && stopping || (t.follow || t.searches) && t.untilBookmark() <= 0) {
 			err = t.send(t.bookmark())
 		}
 		if t.follow && stopping {
@@ -95,6 +116,9 @@ func (t *tail) untilBookmark() time.Duration {
 
 // read returns the lines from next on that exist. If there are none, more is closed once there may be.
 func (t *tail) read() (lines []queue.Line, more <-chan struct{}, err error) {
+	if t.searches && !t.log.AwaitTurn() {
+		return nil, nil, t.log.Err()
+	}
 	if t.follow {
 		lines, more, err = t.handler.feed.lines(t.next)
 	}
@@ -107,61 +131,91 @@ func (t *tail) read() (lines []queue.Line, more <-chan struct{}, err error) {
 	return lines, more, err
 }
 
-// sendLines sends the lines that match the filters.
+// sendLines sends the lines that the filter selects.
 func (t *tail) sendLines(lines []queue.Line) error {
-	var out []byte
 	for _, line := range lines {
 		if !t.follow && line.Seq > t.last {
+			t.next = line.Seq // which may be far ahead, after a restore
 			break
 		}
+		if t.full() {
+			break
+		}
+		if err := t.add(line); err != nil {
+			return err
+		}
 		t.next, t.previous = line.Seq+1, line
-		if t.job != 0 && line.Job != t.job || t.printer != "" && line.Printer != t.printer {
-			continue
-		}
-		if t.sse {
-			out = fmt.Appendf(out, "id: %d\ndata: %s\n\n", line.Seq, line.JSON)
-		} else {
-			out = append(append(out, line.JSON...), '\n')
-		}
-		if len(out) >= maxWrite {
-			if err := t.send(out); err != nil {
-				return err
-			}
-			out = out[:0]
-		}
 	}
-	if len(out) == 0 {
+	if t.out.Len() == 0 {
 		return nil
 	}
-	return t.send(out)
+	return t.send(nil)
+}
+
+// full reports whether the client has as many lines as it asked for.
+func (t *tail) full() bool { return t.limit != 0 && t.selected == t.limit }
+
+// add writes a line if the filter selects it.
+func (t *tail) add(line queue.Line) error {
+	selected := t.selects(line)
+	if err := t.log.Err(); err != nil || !selected {
+		return err
+	}
+	t.selected++
+	switch t.mediaType {
+	case api.TypeSSE:
+		fmt.Fprintf(&t.out, "id: %d\ndata: %s\n\n", line.Seq, line.JSON)
+	case typeCSV:
+		t.addRow(logline.Row(line.JSON, t.zone))
+	default:
+		t.out.Write(line.JSON)
+		t.out.WriteByte('\n')
+	}
+	if t.out.Len() < maxWrite {
+		return nil
+	}
+	return t.send(nil)
+}
+
+func (t *tail) addRow(cells []any) {
+	_, _ = t.table.Write(cells...), t.table.Flush() // to memory
 }
 
 // bookmark tells the client that it has seen every line before next that matches its filters. As a server-sent event,
 // it has an id and no data: a browser remembers the id for when it reconnects, and does not report an event (WHATWG
 // HTML §9.2.6).
 func (t *tail) bookmark() []byte {
-	if t.sse {
+	if t.table != nil {
+		return nil
+	}
+	if t.mediaType == api.TypeSSE {
 		return fmt.Appendf(nil, ": bookmark\nid: %d\n\n", t.next-1)
 	}
 	return append(encode(api.Bookmark{Bookmark: t.next - 1, Hash: parseLine(t.previous).Hash}), '\n')
 }
 
 // sendReason ends the stream with the reason why it cannot continue. The response itself ends properly, because
-// everything before the reason is valid.
+// everything before the reason is valid. A table has no place for a reason, so its connection breaks instead.
 func (t *tail) sendReason(err error) error {
+	if t.table != nil {
+		return err
+	}
 	p := call.ProblemOf(t.handler.withOldest(err), false)
-	if p.Next == 0 {
+	if p.Next == 0 && t.next != 0 {
 		p.Detail += fmt.Sprintf(": the next line would have been %d", t.next)
 	}
 	text, _ := json.Marshal(api.TailEnd{Problem: p}) // cannot fail: strings and numbers
-	if t.sse {
+	if t.mediaType == api.TypeSSE {
 		return t.send(fmt.Appendf(nil, "event: problem\ndata: %s\n\n", text))
 	}
 	return t.send(append(text, '\n'))
 }
 
-// send writes out to the client at once. If it is disconnected, it can continue after the last line that it received.
-func (t *tail) send(out []byte) error {
-	t.sent = time.Now()
+// send writes what has accumulated, and then more, to the client at once. If it is disconnected, it can continue after the
+// last line that it received.
+func (t *tail) send(more []byte) error {
+	t.log.Rest()
+	out := append(t.out.Bytes(), more...)
+	t.out, t.sent = bytes.Buffer{}, time.Now() // thousands of idle tails keep no buffers
 	return t.w.Push(out)
 }

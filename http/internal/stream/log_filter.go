@@ -1,0 +1,64 @@
+package stream
+
+import (
+	nethttp "net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"printq/http/access"
+	"printq/http/internal/call"
+	"printq/http/internal/history"
+	"printq/internal/logline"
+	"printq/internal/period"
+	"printq/queue"
+)
+
+// A filter selects lines of the log. A zero field selects all.
+type filter struct {
+	printer string // a name or a pattern
+	job     uint64
+	types   []string
+	people  bool
+	period  period.Period
+	trail   *history.Trail
+	// The caller as of the last batch of lines. It may be an auditor of only some printers.
+	caller *access.Caller
+}
+
+// parseFilter returns the filter without its trail, and the zone of the request.
+func (h *Handler) parseFilter(q *call.Query, r *nethttp.Request) (f filter, zone *time.Location) {
+	f = filter{
+		printer: h.PrinterNamed(q.Text("printer")), job: q.Number("job", 1, call.MaxNumber, 0), people: q.Flag("people"),
+		caller: access.From(r.Context()),
+	}
+	if types := q.Text("type"); types != "" {
+		f.types = strings.Split(strings.ReplaceAll(types, " ", ""), ",")
+	}
+	f.period, zone = q.Period(h.Now())
+	return f, zone
+}
+
+func (f *filter) selects(l queue.Line) bool {
+	if f.trail != nil {
+		f.trail.Follow(l)
+	}
+	// Whoever asks what was done with a job wants to know of its reprints. Whoever follows its state does not.
+	reprints := f.people || f.types != nil
+	return (f.job == 0 || l.Job == f.job || reprints && history.Reprints(l, f.job)) &&
+		(f.printer == "" || l.Printer != "" && queue.Matches(f.printer, l.Printer)) &&
+		(f.types == nil || slices.Contains(f.types, logline.Type(l.JSON))) &&
+		(!f.people || history.ByPerson(l)) &&
+		(f.trail == nil || f.trail.Has(l)) &&
+		(f.period.Since.IsZero() || f.period.Contains(logline.Time(l.JSON))) &&
+		f.caller.MayAudit(l.Printer)
+}
+
+// bounds returns the seqs [from, to) outside which the filter selects nothing.
+func (f *filter) bounds(log *history.Reader) (from, to uint64) {
+	from, to = log.Range(f.period)
+	if f.job != 0 {
+		from = max(from, log.StartOfJob(f.job))
+	}
+	return from, to
+}
