@@ -57,7 +57,7 @@ func (b *browser) passwords(ctx context.Context, h *hospital) {
 	b.fill("Name", "ben")
 	b.reads("Choose what they may do")
 	b.tabTo("At some printers")
-	b.run(chromedp.KeyEvent("Print"), chromedp.KeyEvent(kb.Tab), chromedp.KeyEvent("Kitchen"))
+	b.run(chromedp.KeyEvent("Print"), chromedp.KeyEvent(kb.Tab), chromedp.KeyEvent("Kitchen"+kb.Tab))
 	b.usable("a new password")
 	// A double click makes one password.
 	b.run(chromedp.Evaluate[chromedp.Void](`{ const yes = document.querySelector("dialog .ink"); yes.click(); yes.click(); }`))

@@ -163,6 +163,15 @@ func (b *browser) fill(name, text string) {
 	b.run(chromedp.KeyEvent(text + kb.Enter))
 }
 
+// pickPrinter types what names one printer into the printer picker, and leaves the field.
+func (b *browser) pickPrinter(text string) {
+	b.t.Helper()
+	b.tabTo("Printer")
+	b.run(chromedp.Evaluate[chromedp.Void](`document.activeElement.select()`), chromedp.KeyEvent(text))
+	b.sees("[role=combobox][aria-activedescendant]")
+	b.run(chromedp.KeyEvent(kb.Tab))
+}
+
 func (b *browser) tabTo(name string) {
 	b.t.Helper()
 	for at, seen := b.focus(); at != name; at, seen = b.focus() {

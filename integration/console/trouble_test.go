@@ -70,6 +70,7 @@ func TestConsoleMoveSeveral(t *testing.T) {
 	b.reads("2 selected")
 	b.run(chromedp.KeyEvent("m"))
 	b.reads("Those that have begun print from their first page again")
+	b.pickPrinter("Kitchen")
 	b.choose("Move them")
 	b.reads("One job is moved. Cheques is not moved yet. It waits until Laser has said what came out.")
 }
@@ -84,6 +85,7 @@ func TestConsoleDeadPrinter(t *testing.T) {
 	b.reads("does not answer")
 	b.choose("Move")
 	b.sees("dialog[open]")
+	b.pickPrinter("Kitchen")
 	b.choose("Move it")
 	b.reads("Cheques moves to Kitchen when Laser has said what came out")
 	b.choose("Do not wait")

@@ -1,10 +1,12 @@
 // What people can do with jobs and printers. Each says before what will be lost, and after how to undo it.
 
-import { attempt, chosen, confirmed, say } from "./dialog.js";
+import { attempt, confirmed, say } from "./dialog.js";
 import { html } from "./html.js";
+import { askPrinter } from "./printer-picker.js";
+import { isRedirected } from "./redirect.js";
 import { may, owns, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { byName, findingOf, holdUp, isAway, jobName, lower, printerName, range, restart, stoppedAs, total, unitOf, waitsForOwner } from "./words.js";
+import { clock, count, findingOf, holdUp, isAway, jobName, lower, printerName, range, restart, stoppedAs, total, unitOf, waitsForOwner } from "./words.js";
 
 const ended = (job) => ["completed", "canceled", "aborted"].includes(job.state);
 export const begun = (job) => job.state === "processing" || job.state === "stopped";
@@ -99,39 +101,84 @@ export async function cancelNow(job) {
   })) await attempt("canceled", () => act(job, "cancel", { force: true }), { text: `${jobName(job)} is canceled. Some of it may be on paper.` });
 }
 
+/** The printers that take new jobs, and for which the user has a role. */
+const usable = (role) => [...printers.value.values()].filter((p) => p.accepting && may(role, p.name));
+
+/** Asks where jobs are to move, and returns the printer's name, or undefined. asked is as for confirmed. */
+export async function askMove(jobs, asked) {
+  const others = usable("operate").filter((p) => jobs.some((job) => job.printer !== p.name));
+  return (await askPrinter({ ...asked, printers: others, near: jobs[0].printer }))?.get("printer");
+}
+
 export async function move(job) {
   if (job.stopping === "move") return moveNow(job);
-  const others = byName(printers.value.values()).filter((p) => p.name !== job.printer && p.accepting);
-  const to = await chosen({
-    title: `Move ${jobName(job)} to another printer`, text: begun(job) ? `It has begun. There it prints from ${restart(job)} again.` : "",
-    yes: "Move it", choices: others.map((p) => [p.name, printerName(p)]),
+  const to = await askMove([job], {
+    title: `Move ${jobName(job)} to another printer`, text: begun(job) ? `It has begun. There it prints from ${restart(job)} again.` : "", yes: "Move it",
   });
   if (to && job.stopping) return moveNow({ ...job, move_to: to }); // it waits to be held, and only force ends that
   if (!to || !await attempt("moved", async () => { job = await act(job, "move", { printer: to }); })) return;
   if (!job.stopping) say(moved(job));
-  else say(`${jobName(job)} moves to ${titleOf(to)} when ${titleOf(job.printer)} has said what came out.`, job.state === "stopped" && ["Do not wait", () => moveNow(job)]);
+  else say(`${jobName(job)} moves to ${destination(to)} when ${titleOf(job.printer)} has said what came out.`, job.state === "stopped" && ["Do not wait", () => moveNow(job)]);
 }
 
-const moved = (job) => (waitsForOwner(job) ? forOwner(job) : `${jobName(job)} prints on ${titleOf(job.printer)}.`);
+/** "Office", or where its pages come out while it is redirected. */
+function destination(name) {
+  const p = printers.value.get(name);
+  return p && isRedirected(p) ? `${[titleOf(p.prints_at), p.prints_at_location].filter(Boolean).join(", ")} (${titleOf(name)} is redirected)` : titleOf(name);
+}
+
+/** What happens to a job that has been moved. */
+function moved(job) {
+  const name = jobName(job), there = destination(job.printer), trouble = holdUp(printers.value.get(job.printer));
+  if (waitsForOwner(job)) return forOwner(job);
+  if (ended(job)) return `${name} has ended.`;
+  if (job.failure) return `${name} is moved, but cannot be printed on ${there}.`;
+  if (job.state === "held") return `${name} is moved, and stays held until ${job.hold_until ? clock(job.hold_until) : "somebody releases it"}. Then it prints on ${there}.`;
+  return `${name} prints on ${there}${trouble ? `, but has to wait: ${lower(trouble[0])}` : ""}.`;
+}
+
+/** What to add to the news that several jobs are moved to a printer. */
+export function afterMove(jobs, to) {
+  const held = jobs.filter((job) => job.state === "held").length;
+  return `${held ? ` ${count(held, "job")} ${held === 1 ? "stays" : "stay"} held.` : ""} The pages come out at ${destination(to)}.`;
+}
 
 /** Ends a move that waits for the old printer, which may never answer. */
 async function moveNow(job) {
   if (await confirmed({
     title: `Move ${jobName(job)} without waiting?`, yes: "Move it now", no: "Wait",
-    text: `${titleOf(job.printer)} has not said what came out. All of it prints on ${titleOf(job.move_to)}. Pages may come out twice, also later.`,
+    text: `${titleOf(job.printer)} has not said what came out. All of it prints on ${destination(job.move_to)}. Pages may come out twice, also later.`,
   })) await attempt("moved", async () => say(moved(await act(job, "move", { printer: job.move_to, force: true }))));
 }
 
-export async function reprint(job) {
-  let next, form;
-  if (!owns(job) && !(form = await confirmed({
-    title: `Print ${jobName(job)} again?`, text: "It belongs to somebody else. Your reason is written down with your name.", yes: "Print it again",
-    fields: html`<label class="field"><span>Reason</span><input name="why" required/></label>`,
-  }))) return;
-  if (await attempt("sent", async () => { next = await act(job, "reprint", { why: form?.get("why") }); }, { again: "Reprint" })) location.hash = `#/jobs/${next.id}`;
+const askReason = {
+  text: "It belongs to somebody else. Your reason is written down with your name.",
+  fields: html`<label class="field"><span>Reason</span><input name="why" required/></label>`,
+};
+
+/** Prints a job again, with the reason and the printer that a form has. again names the button. */
+async function sendReprint(job, form, again) {
+  let next;
+  if (await attempt("sent", async () => { next = await act(job, "reprint", Object.fromEntries(form ?? [])); }, { again })) location.hash = `#/jobs/${next.id}`;
 }
 
-export const jobActions = [["Hold", "hold", hold], ["Release", "release", release], ["Urgent", "priority", hurry], ["Move", "move", move], ["Reprint", "reprint", reprint], ["Cancel", "cancel", cancel]];
+export async function reprint(job) {
+  let form;
+  if (owns(job) || (form = await confirmed({ title: `Print ${jobName(job)} again?`, yes: "Print it again", ...askReason }))) await sendReprint(job, form, "Reprint");
+}
+
+async function reprintElsewhere(job) {
+  const form = await askPrinter({
+    title: `Print ${jobName(job)} again on another printer`, yes: "Print it again", ...(!owns(job) && askReason),
+    printers: usable("submit").filter((p) => p.name !== job.printer), near: job.printer,
+  });
+  if (form) await sendReprint(job, form, "Reprint elsewhere");
+}
+
+export const jobActions = [
+  ["Hold", "hold", hold], ["Release", "release", release], ["Urgent", "priority", hurry], ["Move", "move", move],
+  ["Reprint", "reprint", reprint], ["Reprint elsewhere", "reprint", reprintElsewhere], ["Cancel", "cancel", cancel],
+];
 
 const change = (p, verb, body) => post(`/v1/printers/${p.name}/${verb}`, body);
 

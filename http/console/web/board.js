@@ -1,17 +1,18 @@
 // The board: does anything need me, and what prints now?
 
-import { addPrinter } from "./devices.js";
+import { signal } from "@preact/signals";
 import { useDoubts, useFailed, useMishaps } from "./fetched.js";
-import { FindPrinter, found, More } from "./find-printer.js";
 import { FirstRun } from "./first-run.js";
 import { html, memo } from "./html.js";
-import { AskLanguage, unknownLanguage } from "./language.js";
+import { Icon } from "./icons.js";
+import { addPrinter, later } from "./later.js";
 import { needInWords, needOf } from "./needs.js";
 import { tallyOf } from "./progress.js";
 import { isRedirected, Redirected } from "./redirect.js";
 import { administers, mayAnswer, stranded } from "./server.js";
 import { Sheet } from "./sheet.js";
 import { idleWord } from "./supplies.js";
+import { afterVisit } from "./visit.js";
 import { cluster, inDoubt, isCutOff, jobs, printers, titleOf } from "./watch.js";
 import { accident, byName, compare, count, doubtOf, failureOf, isAway, jobName, notice, number, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
 
@@ -19,6 +20,10 @@ import { accident, byName, compare, count, doubtOf, failureOf, isAway, jobName, 
 const many = 30;
 /** So many printers a list shows in a line each. */
 const mostLines = 200;
+
+/** What was typed. It stays while the user looks at a printer. */
+const sought = signal("");
+afterVisit(() => { sought.value = ""; });
 
 export function Board({ wall = false }) {
   const { doubts } = useDoubts(), failedAt = Map.groupBy(useFailed(), (job) => job.printer), mishaps = useMishaps();
@@ -29,7 +34,7 @@ export function Board({ wall = false }) {
   const stopped = (p) => ((p.state === "stopped" && !p.paused && !p.paused_by) || p.waits_for) && !needOf(p, "cannot-stop");
   const kindOf = (p) => (doubtAt.has(p.name) || stopped(p) || p.needs_person ? "needed"
     : isRedirected(p) ? "redirected" : p.processing > 0 || p.state === "processing" ? "printing" : "ready");
-  const finds = !wall && all.length >= many, shown = byName(finds ? found(all) : all);
+  const finds = !wall && all.length >= many, { best, others } = later.value.findPrinters?.(all, finds ? sought.value : "") ?? { best: all, others: [] }, shown = byName(best.length ? best : others);
   const whole = Object.groupBy(all, kindOf), { needed = [], printing = [], ready = [] } = Object.groupBy(shown, kindOf);
   const urgency = (p) => (doubtAt.has(p.name) ? 2 : p.pending + p.stopped + p.processing > 0 || p.needs_person ? 1 : 0);
   const bays = needed.length < many ? needed : needed.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, 6);
@@ -54,6 +59,14 @@ export function Board({ wall = false }) {
     ${["Ready", "Switched on", "Not checked"].map((title) => html`<${Idle} key=${title} title=${title} printers=${ready.filter((p) => idleWord(p) === title)}/>`)}
     ${administers() && !wall && html`<p class="section"><button class="btn" type="button" onClick=${addPrinter}>Add a printer</button></p>`}`;
 }
+
+const FindPrinter = ({ matches }) => html`<div class="filters" role="search">
+  <span class="find"><${Icon} name="find"/>
+    <input type="search" aria-label="Find a printer" placeholder="Find a printer or a place" value=${sought.value} onInput=${(event) => { sought.value = event.target.value; }}/></span>
+  <span class="note" role="status">${sought.value.trim() && (!later.value.findPrinters ? "The search has not loaded" : matches ? `${number(matches)} found` : "No printer found")}</span>
+</div>`;
+
+const More = ({ left }) => html`<p class="note after">And ${number(left)} more. Find them by their name or place.</p>`;
 
 const Idle = ({ title, printers: list }) => list.length > 0 && html`<section class="section">
   <div class="bar"><h2>${title}</h2><span class="note">${number(list.length)} ${plural(list.length, "printer")}${list.some((p) => p.pending) ? "" : ", nothing to do"}</span></div>
@@ -101,11 +114,11 @@ function StoppedBay({ p }) {
 }
 
 function FailedBay({ p, failed, wall }) {
-  const asks = failed.find((job) => job.reason === unknownLanguage), job = asks ?? failed[0];
+  const asks = failed.find((job) => job.reason === "language-unknown"), job = asks ?? failed[0], { AskLanguage } = later.value;
   return html`<${Bay} state="stopped" p=${p} to=${`#/jobs/${job.id}`} tally=${[needOf(p, "failed").jobs, "held"]}
     sheet=${html`<${Sheet} job=${job} unit=${1} state="none" style="--w:84px;--out:58px"/>`}>
     <p class="says"><mark>${jobName(job)} could not be printed</mark></p><p>${failureOf(job)}</p>
-    ${asks && !wall && html`<p class="asked"><${AskLanguage} printer=${p.name}/></p>`}<//>`;
+    ${asks && !wall && AskLanguage && html`<p class="asked"><${AskLanguage} printer=${p.name}/></p>`}<//>`;
 }
 
 function NeedBay({ p }) {

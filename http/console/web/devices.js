@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { post, Problem, put } from "./server.js";
-import { isolate } from "./text.js";
+import { isolate, plain } from "./text.js";
 import { printers } from "./watch.js";
 
 /** The kinds of devices: what people call them, and what is around the address in the device's URI. */
@@ -76,3 +76,6 @@ export function placeOf(uri) {
   const [scheme, rest] = [uri.split(":")[0], uri.replace(/^[a-z]+:(\/\/)?/, "").replace(/[?].*$/, "")];
   return isolate(scheme === "tray" || scheme === "file" ? rest.split("/").pop() : rest.split("/")[0]);
 }
+
+/** The model of a device, if it has told: what is said about it then begins with that name, in quotes or before a colon. */
+export const modelOf = ({ about = "" }) => isolate(plain(about).match(/^"([^"]+)"|^(\p{Lu}[^:]*):/u)?.slice(1).find(Boolean) ?? "");

@@ -1,48 +1,53 @@
-// A fleet is too large to be read from top to bottom: the board shows a part of it, and finds the rest.
+// Finds printers by their names, places, addresses and models, for the board and the printer picker.
 
 import { signal } from "@preact/signals";
-import { html } from "./html.js";
-import { Icon } from "./icons.js";
+import { modelOf, placeOf } from "./devices.js";
+import { search, searchText } from "./search.js";
+import { get } from "./server.js";
 import { afterVisit } from "./visit.js";
-import { number } from "./words.js";
 
 /** @typedef {{name: string, info?: string, location?: string}} Printer */
 
-/** What was typed. It stays while the user looks at a printer. */
-const sought = signal("");
+/**
+ * The search text of each printer's devices, by its name. The stream lacks them, so they are read when somebody searches.
+ * @type {{value: Map<string, string>}}
+ */
+const devices = signal(new Map());
+/** When they are read again, by performance.now. */
+let due = 0;
 afterVisit(() => {
-  sought.value = "";
+  devices.value = new Map();
+  due = 0;
 });
 
+async function readDevices() {
+  if (performance.now() < due) return;
+  due = performance.now() + 60_000;
+  try {
+    /** @type {{printers: {name: string, status: {uri: string, about?: string}[]}[]}} */
+    const { printers } = await get("/v1/printers");
+    devices.value = new Map(printers.map((p) => [p.name, searchText(p.status.flatMap((d) => [placeOf(d.uri), modelOf(d)]))]));
+  } catch {
+    due = Math.min(due, performance.now() + 5000); // names and places are found meanwhile
+  }
+}
+
 /**
- * Returns the printers whose name, description and location contain every word that was typed.
- * @param {Printer[]} printers
+ * The search text of each printer. A printer that changes is a new object.
+ * @type {WeakMap<Printer, string>}
  */
-export function found(printers) {
-  /** @type {string[]} */
-  const words = sought.value.toLowerCase().split(/\s+/).filter(Boolean);
-  if (!words.length) return printers;
-  return printers.filter((p) => {
-    const text = `${p.name} ${p.info ?? ""} ${p.location ?? ""}`.toLowerCase();
-    return words.every((word) => text.includes(word));
+const texts = new WeakMap();
+
+/**
+ * Returns the printers that match what was typed, as search does.
+ * @template {Printer} P
+ * @param {P[]} printers
+ * @param {string} typed
+ */
+export function findPrinters(printers, typed) {
+  if (typed.trim()) readDevices();
+  return search(printers, typed, (p) => {
+    if (!texts.has(p)) texts.set(p, searchText([p.name, p.info, p.location]));
+    return `${texts.get(p)}${devices.value.get(p.name) ?? ""}`;
   });
 }
-
-/** @param {{matches: number}} props */
-export function FindPrinter({ matches }) {
-  /** @param {{target: HTMLInputElement}} event */
-  const type = (event) => {
-    sought.value = event.target.value;
-  };
-  return html`<div class="filters" role="search">
-    <span class="find"><${Icon} name="find"/>
-      <input type="search" aria-label="Find a printer" placeholder="Find a printer or a place" value=${sought.value} onInput=${type}/></span>
-    <span class="note" role="status">${sought.value.trim() && (matches ? `${number(matches)} found` : "No printer found")}</span>
-  </div>`;
-}
-
-/**
- * Says how many printers a list leaves out.
- * @param {{left: number}} props
- */
-export const More = ({ left }) => html`<p class="note after">And ${number(left)} more. Find them by their name or place.</p>`;

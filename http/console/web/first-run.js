@@ -1,8 +1,8 @@
 // The first run: servers work, and there is no printer yet.
 
-import { addPrinter } from "./devices.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
+import { addPrinter } from "./later.js";
 import { administers } from "./server.js";
 import { cluster } from "./watch.js";
 

@@ -1,8 +1,8 @@
 // Jobs: find some, and act on many.
 
 import { useEffect, useRef, useState } from "preact/hooks";
-import { begun, cancel, hold, jobActions, mayPrintTwice, move, notYet, obstacle, release } from "./actions.js";
-import { attempt, chosen, confirmed, say } from "./dialog.js";
+import { afterMove, askMove, begun, cancel, hold, jobActions, mayPrintTwice, move, notYet, obstacle, release } from "./actions.js";
+import { attempt, confirmed, say } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
@@ -113,7 +113,7 @@ async function actOn(jobs, act) {
   const text = verb === "cancel" ? "What is not on paper yet will not print." : again || twice;
   let to;
   if (verb === "move") {
-    to = await chosen({ title: `Move ${able.length} jobs`, text, yes: "Move them", choices: byName(printers.value.values()).map((p) => [p.name, printerName(p)]) });
+    to = await askMove(able, { title: `Move ${able.length} jobs`, text, yes: "Move them" });
     if (!to) return;
   } else if (text && !await confirmed({ title: `${title} ${able.length} jobs?`, text, yes: title })) return;
   const done = { hold: "held", release: "released", move: "moved", cancel: "canceled" }[verb];
@@ -121,7 +121,7 @@ async function actOn(jobs, act) {
     const results = await Promise.allSettled(able.map((job) => post(`/v1/jobs/${job.id}/${verb}`, to ? { printer: to } : {})));
     const changed = results.flatMap((result) => result.value ?? []), problems = results.flatMap((result) => result.reason ?? []);
     if (!changed.length) throw problems[0];
-    say(report(done, changed, problems));
+    say(report(done, changed, problems) + (to ? afterMove(changed, to) : ""));
   });
 }
 

@@ -31,7 +31,10 @@ addEventListener("keydown", (event) => {
   else if (event.key === "?") shown.value = true;
   else if (event.key === "n") location.hash = "#/print";
   else if (event.key === "/") { event.preventDefault(); local.get("/")?.() ?? (location.hash = "#/jobs?find"); }
-  else if (event.key !== "Enter" || !event.target.closest("a, button")) local.get(event.key)?.();
+  else if (local.has(event.key) && (event.key !== "Enter" || !event.target.closest("a, button"))) {
+    event.preventDefault(); // or the letter lands in the field of the dialog that it opens
+    local.get(event.key)();
+  }
 });
 
 const all = [["Find a job", "/"], ["Print a file", "n"], ["Printers", "g", "p"], ["Jobs", "g", "j"], ["In doubt", "g", "d"], ["Servers", "g", "s"],

@@ -10,6 +10,7 @@ import { Expiry } from "./expiry.js";
 import { offers, Strip, Top } from "./frame.js";
 import { html } from "./html.js";
 import { Keys } from "./keys.js";
+import { later } from "./later.js";
 import { readerLanguage, t } from "./messages.js";
 import { me, onLoopback, server } from "./server.js";
 import { begin, ending, signIn } from "./session.js";
@@ -35,9 +36,7 @@ const pages = {
   release: ["Release", "", "Your jobs"], sign: ["ReleaseSign", "printers", "Sign"],
 };
 
-/** The components that are loaded, by name. The first view does not wait for those of the other pages. */
-const components = signal({ Board });
-const loadOthers = () => import("./pages.js").then((others) => { components.value = { Board, ...others }; }, () => { components.value = { Board, Missing }; });
+const loadOthers = () => import("./pages.js").then((others) => { later.value = others; }, () => { later.value = { Missing }; });
 
 /** Stands for the pages that did not load. A browser does not ask for a module twice, so only a new document helps. */
 function Missing() {
@@ -46,11 +45,16 @@ function Missing() {
     <div class="btns"><button class="btn ink" type="button" onClick=${load}>Load it again</button></div></div>`;
 }
 
+/** A part of an address. One that is not percent-encoded, such as 50%, stands for itself. */
+function decoded(part) {
+  try { return decodeURIComponent(part); } catch { return part; }
+}
+
 function App() {
   const [path, query] = place.value.replace(/^#\/?/, "").split("?");
-  const [word, id] = path.split("/").map(decodeURIComponent);
+  const [word, id] = path.split("/").map(decoded);
   const [name, at, title] = word === "jobs" && id ? ["Job", "jobs", "Job"] : pages[word] ?? pages[""];
-  const Page = components.value[name] ?? (server.value === location.origin ? components.value.Missing : Missing); // a server that hangs sends no error
+  const Page = { Board, ...later.value }[name] ?? (server.value === location.origin ? later.value.Missing : Missing); // a server that hangs sends no error
   const atDoor = me.value && (!me.value.roles.length || (ending.value && word !== "wall") || word === "sign-in" || (word === "release" && !me.value.name));
   const shown = Boolean(cluster.value || atDoor); // the page's own server may fail while somebody types a password
   useEffect(() => { if (shown) loadOthers(); }, [shown]);

@@ -4,8 +4,10 @@ import { catalogs } from "./messages.js";
 import later from "./messages-en-later.js";
 
 export { Doubt } from "./doubt.js";
+export { findPrinters } from "./find-printer.js";
 export { Job } from "./job.js";
 export { Jobs } from "./jobs.js";
+export { AskLanguage } from "./language.js";
 export { People } from "./people.js";
 export { Print } from "./print.js";
 export { Printer } from "./printer.js";

@@ -1,7 +1,7 @@
 // A printer: its queue, settings, devices and supplies.
 
 import { adopt, pause, resume, strangeness, testPage } from "./actions.js";
-import { placeOf } from "./devices.js";
+import { modelOf, placeOf } from "./devices.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { linkOf, Progress, State } from "./jobs.js";
@@ -13,7 +13,7 @@ import { may } from "./server.js";
 import { Settings } from "./settings.js";
 import { Sheet } from "./sheet.js";
 import { idleWord, Levels } from "./supplies.js";
-import { isolate, plain } from "./text.js";
+import { isolate } from "./text.js";
 import { jobs, printers } from "./watch.js";
 import { count, isAway, jobName, lower, notice, printerName, total, trouble } from "./words.js";
 
@@ -85,6 +85,3 @@ function Side({ p, settings }) {
       <span class="note">${modelOf(d) && `${placeOf(d.uri)}. `}${promises[d.class] ?? "Has not answered yet."}</span></li>`)}</ul>
   </aside>`;
 }
-
-/** The model of a device, if it has told: what is said about it then begins with that name, in quotes or before a colon. */
-const modelOf = ({ about = "" }) => isolate(plain(about).match(/^"([^"]+)"|^(\p{Lu}[^:]*):/u)?.slice(1).find(Boolean) ?? "");

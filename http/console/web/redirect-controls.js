@@ -1,11 +1,12 @@
 // What a printer's page says about its redirect, and how it begins and ends one.
 
-import { attempt, chosen, confirmed, say } from "./dialog.js";
+import { attempt, confirmed } from "./dialog.js";
 import { html } from "./html.js";
+import { askPrinter } from "./printer-picker.js";
 import { isRedirected } from "./redirect.js";
 import { may, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { byName, printerName, sentence } from "./words.js";
+import { printerName, sentence } from "./words.js";
 
 /** @typedef {import("./redirect.js").Printer} Printer */
 
@@ -24,18 +25,14 @@ const standIns = (p) => [...printers.value.values()].filter((x) => x.name !== p.
 
 /** @param {Printer} p */
 async function redirect(p) {
-  /** @param {Printer} x */
-  const label = (x) => [printerName(x), x.location, x.state === "stopped" && "does not print now"].filter(Boolean).join(", ");
-  const others = byName(standIns(p));
-  if (!others.length) return say("There is no other printer that you may send its jobs to. Ask whoever looks after the printers.", undefined);
-  const to = await chosen({
+  const form = await askPrinter({
     title: `Where do the jobs of ${printerName(p)} come out?`,
     text: "All that wait and all new ones, until you end it. A job that has begun stays here.",
     yes: "Redirect them",
-    choices: [["", "Choose a printer"], ...others.map((x) => [x.name, label(x)])],
-    value: "",
+    printers: standIns(p),
+    near: p.name,
   });
-  if (to) await attempt("redirected", () => redirectTo(p, to));
+  if (form) await attempt("redirected", () => redirectTo(p, String(form.get("printer"))));
 }
 
 /** @param {Printer} p @param {string} to */

@@ -7,8 +7,10 @@ import { Device, placeOf, urisOf } from "./devices.js";
 import { attempt, chosen, confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { askLanguage, withoutLanguage } from "./language.js";
+import { askPrinter } from "./printer-picker.js";
 import { changedMeanwhile, pathOf, saveSettings, tagOf } from "./save.js";
 import { call, changes, may, post } from "./server.js";
+import { printers, titleOf } from "./watch.js";
 import { lower, paperName, plural, printerName, sentence, upper } from "./words.js";
 
 const doubts = {
@@ -63,6 +65,7 @@ export function Settings({ p, settings }) {
       ${pick("retention", "Jobs are listed", retentions)}
       <li><b>Used when none is named</b><span>${p.default ? "Yes" : "No"}</span><${Switch} label="Used when none is named" on=${Boolean(p.default)} change=${admin && !p.default && (() => makeDefault(p))}/></li>
       <${Row} title="Name and place" value=${[printerName(p), p.location].filter(Boolean).join(", ")} change=${admin && describe}/>
+      ${settings.alias_of && html`<${Row} title="Another name for" value=${titleOf(settings.alias_of)} change=${admin && (() => changeAlias(p, (name) => save({ alias_of: name })))}/>`}
       ${!settings.alias_of && html`<${Row} title="Prints on" value=${settings.devices.map(placeOf).join(", ") || "Nothing: its jobs are collected at other printers"} change=${admin && (() => changeDevices(printerName(p), settings.devices, (devices) => save({ devices })))}/>`}
       ${withoutLanguage(settings).length > 0 && html`<${Row} title="Language" value="Not known" note="It cannot print PDFs and pictures until somebody says." change=${admin && (() => askLanguage(p.name))}/>`}
       <${Row} title="Default options" value=${defaultsOf(settings.defaults)} change=${admin && (() => changeDefaults(settings.defaults ?? {}, (defaults) => save({ defaults })))}/>
@@ -129,6 +132,13 @@ function Devices({ uris }) {
 const changeDevices = (name, uris, save) => confirmed({
   title: `What ${name} prints on`, fields: html`<${Devices} uris=${uris}/>`, yes: "Change it", done: "changed",
   after: `${name} prints there from now on.`, work: (form) => save(urisOf(form)),
+});
+
+/** Makes an alias a name for another printer. save gets that printer's name. */
+const changeAlias = (p, save) => askPrinter({
+  title: `Which printer is ${printerName(p)} another name for?`, yes: "Change it", done: "changed", after: `${printerName(p)} prints there from now on.`,
+  printers: [...printers.value.values()].filter((x) => !x.alias_of && x.name !== p.alias_of && may("admin", x.name)), near: p.alias_of,
+  work: (form) => save(form.get("printer")),
 });
 
 /** Removes a printer, unless its settings have changed since they were read. On success, the page does not read what is gone. */

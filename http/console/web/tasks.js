@@ -3,9 +3,10 @@
 import { useState } from "preact/hooks";
 import { attempt, confirmed, say } from "./dialog.js";
 import { html } from "./html.js";
+import { PrinterPicker } from "./printer-picker.js";
 import { Problem } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { byName, count, printerName } from "./words.js";
+import { count } from "./words.js";
 
 /**
  * What the roles let people do: everywhere, and at some printers.
@@ -48,16 +49,14 @@ const several = "*";
 
 /** @param {{roles: string[]}} props */
 export function TaskFields({ roles }) {
-  const all = byName(printers.value.values());
-  const [printer, setPrinter] = useState(all[0]?.name ?? several);
+  const all = [{ name: several, info: "Several, by name" }, ...printers.value.values()];
+  const [printer, setPrinter] = useState("");
   return html`<fieldset class="field tasks"><legend>May</legend>
       ${choicesOf(roles).map((role) => html`<label class="check"><input type="checkbox" name="role" value=${role} defaultChecked=${roles.includes(role)}/>${taskOf(role)}</label>`)}
     </fieldset>
     <fieldset class="device"><label class="field"><span>At some printers</span><select name="task"><option value="">Nothing more</option>
         ${Object.entries(tasks).map(([name, [, at]]) => html`<option value=${name}>${at}</option>`)}</select></label>
-      <label class="field"><span>Printer</span><select name="printer" value=${printer} onChange=${(/** @type {{target: HTMLSelectElement}} */ event) => setPrinter(event.target.value)}>
-        <option value=${several}>Several, by name</option>
-        ${all.map((p) => html`<option key=${p.name} value=${p.name}>${printerName(p)}</option>`)}</select></label>
+      <${PrinterPicker} label="Printer" printers=${all} value=${printer} onChange=${setPrinter}/><input type="hidden" name="printer" value=${printer}/>
     </fieldset>
     ${printer === several && html`<${Pattern}/>`}`;
 }
@@ -84,6 +83,7 @@ export function rolesOf(form) {
   const task = form.get("task");
   const start = startOf(form.get("start") ?? "");
   if (task && form.has("start") && !start) throw missing("say how the names of the printers begin");
+  if (task && !form.get("printer")) throw missing("choose a printer");
   if (start && !task) throw missing("choose what they may do at these printers");
   if (task) roles.push(`${task}:${start ? `${start}*` : form.get("printer")}`);
   if (roles.length === 0) throw missing("choose what they may do");
