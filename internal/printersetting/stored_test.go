@@ -44,7 +44,7 @@ func TestParseRefuses(t *testing.T) {
 		`{"in_doubt":"Hold"}`:        `in_doubt must be wait, hold, reprint or skip, got "Hold"`,
 		`{"ttl":"none"}`:             "ttl must be a duration",
 		`{"keep":"-1s"}`:             "keep must be a duration",
-		`{"hold_for_release":"31d"}`: "at most 720h",
+		`{"hold_for_release":"31d"}`: "at most 30d",
 		`{"alias_of":"ä\n"}`:         "alias_of must not contain control characters, got one at byte 2",
 		`{"defaults":{"pages":"1"}}`: "defaults: page-ranges cannot be a default",
 	} {

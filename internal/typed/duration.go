@@ -59,7 +59,18 @@ func Duration(text string) (time.Duration, error) {
 func DurationUpTo(name, value string, longest time.Duration) (time.Duration, error) {
 	d, err := Duration(value)
 	if err != nil || d <= 0 || d > longest {
-		return 0, fmt.Errorf("%s must be a duration such as 30s, 2h or 7d, at most %v, got %q", name, longest, value)
+		return 0, fmt.Errorf("%s must be a duration such as 30s, 2h or 7d, at most %s, got %q", name, asTyped(longest), value)
 	}
 	return d, nil
+}
+
+// asTyped returns whole days and hours as people type them: 30d, not 720h0m0s.
+func asTyped(d time.Duration) string {
+	switch {
+	case d%day == 0 && d > day:
+		return fmt.Sprintf("%dd", d/day)
+	case d%time.Hour == 0:
+		return fmt.Sprintf("%dh", d/time.Hour)
+	}
+	return d.String()
 }
