@@ -96,11 +96,16 @@ func printJoin(a *cli.App, i *api.Invitation) {
 	if trial {
 		where, program, dir = "this machine, which alone reaches the members", os.Args[0], fmt.Sprintf("printq-%d", i.Member)
 	}
-	a.Hint("Run this on %s, within an hour:", where)
-	a.Hint("")
-	fmt.Fprintf(a.Stdout, "%s serve --join %s --data %s\n", program, i.Token, dir)
 	// Standard output has one line, which scripts run.
-	if !trial && (a.Terminal || a.Installed.RunningMember() != "") {
-		fmt.Fprintf(a.Stderr, "\nOr, where the package is installed, this instead:\n\nsudo printq setup --join %s\n", cli.Printable(i.Token))
+	setup, packaged := "sudo printq setup --join "+cli.Printable(i.Token), !trial && a.Installed.RunningMember() != ""
+	if packaged {
+		fmt.Fprintf(a.Stderr, "Run this on %s, within an hour:\n\n%s\n\nOr, without the package, this instead:\n\n", where, setup)
+	} else {
+		a.Hint("Run this on %s, within an hour:", where)
+		a.Hint("")
+	}
+	fmt.Fprintf(a.Stdout, "%s serve --join %s --data %s\n", program, i.Token, dir)
+	if !trial && !packaged && a.Terminal {
+		fmt.Fprintf(a.Stderr, "\nOr, where the package is installed, this instead:\n\n%s\n", setup)
 	}
 }
