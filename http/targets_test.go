@@ -42,3 +42,11 @@ func TestSlackNeedsItsVersion(t *testing.T) {
 		t.Errorf("standard: %d %s", w.Code, w.Body)
 	}
 }
+
+// An older leader would not mail them.
+func TestSuppliesNeedTheirVersion(t *testing.T) {
+	s := newServer(t, beforeSlack{nodetest.New("p")}, withNotifier)
+	if w := ask(s, "POST", "/v1/targets", `{"name":"a","url":"smtp://mail.invalid","supplies":true}`); w.Code != 409 || !strings.Contains(w.Body.String(), "needs cluster version 10") {
+		t.Errorf("%d %s", w.Code, w.Body)
+	}
+}

@@ -43,8 +43,10 @@ func TestConsoleNotifications(t *testing.T) {
 	b.reads("Chat at")
 
 	b.choose("Send mail to people")
+	b.run(chromedp.Click(chromedp.CSS("dialog [name=supplies]")))
 	enter("name", "desk", "to", "ana@example.org, ben@example.org", "from", "printq@example.org", "url", "smtp://"+harness.FreeAddrs(t, 1)[0])
 	b.reads("Mail to ana@example.org, ben@example.org")
+	b.reads("also when supplies run low")
 	b.choose("Test: desk")
 	b.reads("connection refused")
 	b.usableAtAnyWidth("the notifications")

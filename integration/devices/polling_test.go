@@ -133,6 +133,8 @@ func checkShown(ctx context.Context, c *harness.Cluster) {
 	}
 	_, metrics, _ := c.Do(ctx, &harness.Request{Method: http.MethodGet, Path: "/metrics"})
 	shown := string(metrics) + harness.Command(ctx, c.T, "printer", "show", "office", "--server", c.Members[0].Addr).Stdout
+	_, printers, _ := c.Do(ctx, &harness.Request{Method: http.MethodGet, Path: "/v1/printers"})
+	shown += string(printers)
 	for _, a := range answer.Printer {
 		shown += fmt.Sprintln(a.Name, a.Values)
 		if octets, ok := a.Values[len(a.Values)-1].V.(goipp.Binary); ok {
@@ -142,7 +144,7 @@ func checkShown(ctx context.Context, c *harness.Cluster) {
 	for _, want := range []string{
 		`printq_devices{condition="blocked"} 2`, `printq_devices{condition="offline"} 1`, `printq_printers{state="stopped"} 3`,
 		`printer="office",supply="Black"} 0.08`, `printer="labels",reason="cover-open"} 1`,
-		"by IPP: media-empty", "Black: 8 %",
+		"by IPP: media-empty", "Black: 8 %", `"low_supplies":[{"name":"Black",`,
 		"printer-state-reasons media-empty", "marker-levels [8,-1]", "marker-types [toner,waste-toner]",
 		"class=receptacleThatIsFilled;type=wasteToner;unit=percent;maxcapacity=100;level=-2;",
 	} {
