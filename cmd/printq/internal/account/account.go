@@ -28,6 +28,9 @@ func Lookup(name string) (Account, error) {
 	return Account{name, uid, gid}, errors.Join(errUser, errGroup)
 }
 
+// Name returns the user's name, or its number if it has none.
+func (a Account) Name() string { return a.name }
+
 // Usable reports whether this process may act as the account.
 func (a Account) Usable() bool { return os.Geteuid() == 0 || os.Geteuid() == a.uid }
 

@@ -15,6 +15,9 @@ func (a Account) Do(f func() error) (err error) {
 	if uid == a.uid {
 		return f()
 	}
+	if groups, err := syscall.Getgroups(); err == nil && syscall.Setgroups(nil) == nil { // a user namespace may forbid it
+		defer syscall.Setgroups(groups)
+	}
 	defer func() { err = errors.Join(err, syscall.Seteuid(uid), syscall.Setegid(gid)) }()
 	if err := errors.Join(syscall.Setegid(a.gid), syscall.Seteuid(a.uid)); err != nil {
 		return fmt.Errorf("become user %s: %w", a.name, err)

@@ -22,6 +22,9 @@ type App struct {
 	Installed      *Installation // nil in tests, which must not find the member of their host
 	Version        string
 	Flags          GlobalFlags
+
+	// Set by servers: those of the login that it has chosen, or else how to use a login.
+	signedIn, loginAdvice string
 }
 
 // Run runs a command line with the commands below root, prints its error, and returns the exit code.
@@ -31,7 +34,7 @@ func (a *App) Run(ctx context.Context, root *cobra.Command, args []string) int {
 	root.SetOut(a.Stdout)
 	root.SetErr(a.Stderr)
 	cmd, err := root.ExecuteContextC(ctx)
-	err = a.suggestLogin(cmd, a.Flags.suggestStale(cmd, err))
+	err = a.suggestServers(a.suggestLogin(cmd, a.Flags.suggestStale(cmd, err)))
 	if err != nil && !isSilent(err) {
 		fmt.Fprintln(a.Stderr, "printq: "+Printable(OneLine(err)))
 	}

@@ -60,15 +60,6 @@ func (a *App) ClientFor(servers string) (*client.Client, error) {
 	return c, nil
 }
 
-// servers returns the value of --server. Whoever names neither a server nor a credential, and can open the administrator's
-// socket of the packaged member, gets that.
-func (a *App) servers() string {
-	if a.Flags.serverFlag.Changed || cmp.Or(a.Getenv("PRINTQ_SERVER"), a.Getenv(login.Env), a.Getenv(secret.Env)) != "" {
-		return a.Flags.server
-	}
-	return cmp.Or(a.Installed.RunningMember(), a.Flags.server)
-}
-
 // CopyFrom writes the body of an answer to w.
 func CopyFrom(ctx context.Context, c *client.Client, path string, w io.Writer) error {
 	resp, err := c.Do(ctx, &client.Request{Method: http.MethodGet, Path: path})
@@ -82,9 +73,10 @@ func CopyFrom(ctx context.Context, c *client.Client, path string, w io.Writer) e
 
 // suggestLogin adds the command that signs in to the error of a session that has ended.
 func (a *App) suggestLogin(c *cobra.Command, err error) error {
+	servers := cmp.Or(a.signedIn, a.Flags.server)
 	p, ok := errors.AsType[*api.Problem](err)
-	if !ok || p.Type != api.ProblemSignIn || p.Code != "" || c.Name() == "login" || a.Getenv(login.Env) != "" || !login.HasSession(a.Flags.server) {
+	if !ok || p.Type != api.ProblemSignIn || p.Code != "" || c.Name() == "login" || a.Getenv(login.Env) != "" || !login.HasSession(servers) {
 		return err
 	}
-	return fmt.Errorf("%w: printq login %s --user NAME", err, a.Flags.server)
+	return fmt.Errorf("%w: printq login %s --user NAME", err, servers)
 }

@@ -3,10 +3,14 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
+	"io/fs"
 	"net"
+	"os"
 	"path/filepath"
 	"time"
 
+	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/config"
 	"printq/cmd/printq/internal/systemd"
 	"printq/internal/connect"
@@ -21,6 +25,7 @@ type Installation struct {
 	Config  string // the configuration file
 	Data    string // the data directory, unless the file names another
 	User    string
+	Enabled string // the link that exists while the service is enabled
 	Service Service
 }
 
@@ -33,7 +38,10 @@ type Service interface {
 }
 
 func Packaged() *Installation {
-	return &Installation{Config: PackagedConfig, Data: "/var/lib/printq", User: "printq", Service: systemd.Unit("printq.service")}
+	return &Installation{
+		Config: PackagedConfig, Data: "/var/lib/printq", User: "printq", Service: systemd.Unit("printq.service"),
+		Enabled: "/etc/systemd/system/multi-user.target.wants/printq.service",
+	}
 }
 
 // RunningMember returns the data directory if its member runs and this user can open the administrator's socket, or else "".
@@ -41,15 +49,42 @@ func (i *Installation) RunningMember() string {
 	if i == nil {
 		return ""
 	}
-	var dir string
-	if file, err := config.Read(i.Config); err == nil {
-		dir, _ = file.Value("data").(string)
-	}
-	dir = cmp.Or(dir, i.Data)
+	dir := i.DataDir()
 	c, err := net.DialTimeout("unix", filepath.Join(dir, connect.Socket), time.Second)
 	if err != nil {
 		return ""
 	}
 	_ = c.Close()
 	return dir
+}
+
+// DataDir returns the service's data directory, as far as this user can read the configuration file.
+func (i *Installation) DataDir() string {
+	var dir string
+	if file, err := config.Read(i.Config); err == nil {
+		dir, _ = file.Value("data").(string)
+	}
+	return cmp.Or(dir, i.Data)
+}
+
+// HasMember reports whether this host was set up as a member, which may be down. Users who cannot look into the data directory
+// can still see that the service is enabled, or that the directory has a folder for the log.
+func (i *Installation) HasMember() bool {
+	if i == nil {
+		return false
+	}
+	dir := i.DataDir()
+	_, noManifest := os.Lstat(filepath.Join(dir, "MANIFEST"))
+	_, notEnabled := os.Lstat(i.Enabled)
+	return noManifest == nil || notEnabled == nil || errors.Is(noManifest, fs.ErrPermission) && account.HasFolders(dir)
+}
+
+// Account returns the package's user. If the package is not installed, ok is false.
+func (i *Installation) Account() (_ account.Account, ok bool) {
+	if i == nil {
+		return account.Account{}, false
+	}
+	a, noUser := account.Lookup(i.User)
+	_, noFile := os.Stat(i.Config)
+	return a, noUser == nil && noFile == nil
 }

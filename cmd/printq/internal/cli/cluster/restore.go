@@ -3,11 +3,14 @@ package cluster
 import (
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/cli"
 	"printq/internal/backup"
 	"printq/node"
@@ -18,7 +21,10 @@ import (
 
 const afterRestore = `The result is a new cluster with one member. Its unfinished jobs are held and its printers are stopped, since the old
 cluster may have printed more than this data shows. The command needs no server, and ends with a report of what may be
-lost and what to do next. Run it as the user that runs the member. After an error or a crash, run it again.`
+lost and what to do next. After an error or a crash, run it again.
+
+Run it as the user that runs the member, or as root. Root writes as the owner of the directory. Where the package is
+installed, a new directory goes to the user printq.`
 
 func RestoreCmd(a *cli.App) *cobra.Command {
 	var dir string
@@ -39,8 +45,10 @@ func RestoreCmd(a *cli.App) *cobra.Command {
 						return err
 					}
 				}
-				made, err = node.Restore(dir, r, ca)
-				return err
+				return a.WriteData(dir, true, func(dir string) (err error) {
+					made, err = node.Restore(dir, r, ca)
+					return err
+				})
 			})
 			if err != nil {
 				return fmt.Errorf("nothing was restored: %w", err)
@@ -71,7 +79,11 @@ back, this member refuses them, and they stop for good. The disk needs room for 
 				return cli.Usage("this gives up the other members, and any jobs that only they have: if one of them can be started again, " +
 					"do that; if not, add --others-are-gone")
 			}
-			made, err := node.Recover(c.Context(), dir, func(m *queue.Member) bool { return peer.Runs(c.Context(), m, 2*time.Second) })
+			var made *node.Restored
+			err := a.WriteData(dir, false, func(dir string) (err error) {
+				made, err = node.Recover(c.Context(), dir, func(m *queue.Member) bool { return peer.Runs(c.Context(), m, 2*time.Second) })
+				return err
+			})
 			if err != nil {
 				return fmt.Errorf("nothing was changed: %w", err)
 			}
@@ -121,13 +133,44 @@ func printRestored(a *cli.App, dir string, m *node.Restored) error {
 		fmt.Fprintf(w, `
 Next:
   1. Make sure that no member of the old cluster runs.
-  2. Start this member, with its --http, --peer and device flags:  printq serve --data %s
+  2. %s
   3. See what the printers know about the held jobs:               printq jobs --state held
   4. Let those go on that are safe to print:                       printq job release --restored
   5. Let the printers print:                                       printq printer adopt --all
   6. Add two members:                                              printq member add
-`, cli.Printable(dir))
+`, cli.Printable(startStep(a.Installed, dir)))
 	})
+}
+
+// startStep says how to start the new member: by the package's service, if the directory is meant for that.
+func startStep(i *cli.Installation, dir string) string {
+	step := func(what, command string) string { return fmt.Sprintf("%-62s%s", what+":  ", command) }
+	user, packaged := i.Account()
+	owner, _ := account.OwnerOf(dir)
+	ofService := packaged && sameDir(dir, i.DataDir())
+	if !ofService && (!packaged || owner != user) {
+		return step("Start this member, with its --http, --peer and device flags", "printq serve --data "+dir)
+	}
+	command := "sudo printq setup" // which gives a restored member its addresses
+	if last, err := node.Remembered(dir); err == nil && last.Peer != "" {
+		if command = "sudo systemctl start printq"; !i.Service.Managed() {
+			command = fmt.Sprintf("runuser -u %s -- printq serve --config %s", i.User, i.Config)
+		}
+	}
+	switch {
+	case !ofService:
+		abs, _ := filepath.Abs(dir)
+		return step(fmt.Sprintf("Set data = %q in %s, and start this member", abs, i.Config), command)
+	case os.Geteuid() == 0 && owner != user:
+		command = fmt.Sprintf("sudo chown -R %s: %s; %s", i.User, dir, command)
+	}
+	return step("Start this member", command)
+}
+
+func sameDir(a, b string) bool {
+	first, err1 := os.Stat(a)
+	second, err2 := os.Stat(b)
+	return err1 == nil && err2 == nil && os.SameFile(first, second)
 }
 
 // writeLosses says what the data cannot show.

@@ -26,8 +26,9 @@ type status struct {
 	// Stopped printers, except those that are only paused.
 	Stopped []api.Printer `json:"stopped"`
 
-	views    []view
-	printers []api.Printer
+	views     []view
+	printers  []api.Printer
+	fromLogin bool // the servers are those of printq login
 }
 
 // A view is the cluster as one server sees it, or why that server does not say.
@@ -51,7 +52,7 @@ quorum. The reserve is how many more members may fail. LAG is how many log entri
 that of its program, and KNOWS the newest cluster version that this program knows.`,
 		Example: "  printq status --server a:8631,b:8631,c:8631", Args: cobra.NoArgs,
 		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
-			s, err := readStatus(ctx, c)
+			s, err := readStatus(ctx, c, a.UsesLogin())
 			if err != nil {
 				return err
 			}
@@ -66,12 +67,12 @@ that of its program, and KNOWS the newest cluster version that this program know
 }
 
 // readStatus makes only reads that need no quorum: the status matters most when there is none.
-func readStatus(ctx context.Context, c *client.Client) (*status, error) {
+func readStatus(ctx context.Context, c *client.Client, fromLogin bool) (*status, error) {
 	first, err := c.Cluster(ctx)
 	if err != nil {
 		return nil, err
 	}
-	s := &status{Cluster: first, InDoubt: []api.Job{}, Alarms: []string{}, views: readViews(ctx, c)}
+	s := &status{Cluster: first, InDoubt: []api.Job{}, Alarms: []string{}, views: readViews(ctx, c), fromLogin: fromLogin}
 	source := c
 	for _, v := range s.views {
 		if v.err == nil && v.Cluster.Cluster == first.Cluster && insight(v.Cluster) > insight(s.Cluster) {

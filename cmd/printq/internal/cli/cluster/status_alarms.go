@@ -72,6 +72,8 @@ func (s *status) serverAlarms() (list []string) {
 	allUp := len(members) > 0 && !slices.ContainsFunc(members, func(m api.Member) bool { return isDown(s.Cluster, m) })
 	for _, v := range s.views {
 		switch {
+		case errors.Is(v.err, client.ErrNoServer) && allUp && s.fromLogin:
+			list = append(list, v.server+" does not answer, though all members are up: if it was replaced or removed, run printq login again")
 		case errors.Is(v.err, client.ErrNoServer) && allUp:
 			list = append(list, v.server+" does not answer, though all members are up: if it was replaced or removed, take it out of --server or PRINTQ_SERVER")
 		case v.err != nil:

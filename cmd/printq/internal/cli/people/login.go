@@ -25,8 +25,10 @@ func LoginCmd(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "login SERVER", Short: "Sign in to a cluster with an access token, or with a user name and a password",
 		Long: `Sign in with an access token, or with --user and your password in the site's directory. Either is read from standard input.
-From then on, commands send the token to this server and the other members of its cluster, which you name with --server or
-PRINTQ_SERVER. It is stored in your configuration folder, where only you can read it, until printq logout.
+It is stored in your configuration folder, where only you can read it, until printq logout.
+
+From then on, commands go to this server and the other members of its cluster. Name them with --server or PRINTQ_SERVER if you are
+signed in to several clusters, or if this machine has a member, which comes first. Sign in again after members have changed.
 
 A password is not stored. It is exchanged for a session of 13 hours, which takes the place of the token. It goes only to a server
 whose certificate your system trusts, or comes from the authority in --ca or that of your last sign-in there. Name several
@@ -85,17 +87,18 @@ func loginWithToken(ctx context.Context, a *cli.App, servers, caFile string) err
 	if cl, err = client.New(servers, a.Flags.Timeout, connect.As(login.Sources{Token: text}.Identity)); err != nil {
 		return err
 	}
-	for _, server := range cl.Servers() {
-		if err := logIn(ctx, a, cl.Only(server), server, text); err != nil {
+	for i, server := range cl.Servers() {
+		if err := logIn(ctx, a, cl.Only(server), cl.Servers()[:i+1], text); err != nil {
 			return err
 		}
 	}
+	a.NoteUnusedLogin()
 	return nil
 }
 
-// logIn keeps a token for a server if the server accepts it.
-func logIn(ctx context.Context, a *cli.App, c *client.Client, server, token string) error {
-	who := new(api.Caller)
+// logIn keeps a token for the last of the named servers if that accepts it.
+func logIn(ctx context.Context, a *cli.App, c *client.Client, named []string, token string) error {
+	server, who := named[len(named)-1], new(api.Caller)
 	err := c.Get(ctx, "/v1/whoami", nil, who)
 	if stranger, ok := errors.AsType[*connect.StrangerError](err); ok {
 		return fmt.Errorf("%s was not sent the token: it belongs to another cluster, or its administrator has given it a certificate "+
@@ -108,6 +111,9 @@ func logIn(ctx context.Context, a *cli.App, c *client.Client, server, token stri
 		who.Members = listMembers(ctx, c)
 	}
 	if err := login.Keep(server, token, memberURLs(who.Members)...); err != nil {
+		return err
+	}
+	if err := login.KeepServers(token, named, who.Members); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(a.Stdout, "you are %s at %s\n", cli.Printable(who.Name), server)

@@ -32,9 +32,13 @@ func loginWithPassword(ctx context.Context, a *cli.App, servers, caFile, user st
 	if err := login.Keep(server, session.Token, append(memberURLs(session.Who.Members), members.Servers...)...); err != nil {
 		return err
 	}
+	if err := login.KeepServers(session.Token, members.Servers, session.Who.Members); err != nil {
+		return err
+	}
 	name := cli.Printable(cmp.Or(session.Who.FullName, user))
 	_, err = fmt.Fprintf(a.Stdout, "you are %s at %s until %s\n", name, server, session.Ends.Local().Format("2006-01-02 15:04 MST"))
 	noteTokenInEnvironment(a)
+	a.NoteUnusedLogin()
 	return err
 }
 

@@ -1,0 +1,101 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/login"
+	"printq/cmd/printq/internal/secret"
+	"printq/internal/freeport"
+)
+
+func TestCommandsFollowLogin(t *testing.T) {
+	first, second, other := newTestHost(t), newTestHost(t), newTestHost(t)
+	first.expect("setup", 0, "")
+	second.expect("setup --join "+regexp.MustCompile(`pqjoin1\w+`).FindString(first.expect("member add", 0, "")), 0, "")
+	other.expect("setup", 0, "")
+	tokens := map[*testHost]string{}
+	for h, name := range map[*testHost]string{first: "ann", other: "bob"} {
+		tokens[h] = regexp.MustCompile(`pq1_\w+`).FindString(h.expect("token new "+name+" --role admin", 0, ""))
+	}
+
+	laptop := newTestHost(t) // it has the package, and a new home directory
+	local, env := freeport.ForTest(t, 1)[0], map[string]string{}
+	expect := func(line, stdin string, code int, parts ...string) {
+		t.Helper()
+		var out bytes.Buffer
+		a := &cli.App{Stdin: strings.NewReader(stdin), Stdout: &out, Stderr: &out, Getenv: func(name string) string { return env[name] }, Installed: laptop.Installation}
+		root := newRootCmd(a)
+		if env["PRINTQ_SERVER"] == "" {
+			_ = root.PersistentFlags().Lookup("server").Value.Set(local) // in place of 127.0.0.1:8631
+		}
+		got := a.Run(t.Context(), root, split(line))
+		for _, part := range parts {
+			if got != code || !strings.Contains(out.String(), part) {
+				t.Fatalf("%s: exit %d, want %d and %q in:\n%s", line, got, code, part, &out)
+			}
+		}
+	}
+	const fails = "whoami --timeout 100ms"
+	expect(fails, "", cli.ExitNoQuorum, local)
+	expect("login "+first.http, tokens[first], 0, "you are ann")
+	expect("whoami", "", 0, "ann")
+
+	// What is named or local comes first.
+	expect(fails+" --server "+local, "", cli.ExitNoQuorum, local)
+	env["PRINTQ_SERVER"] = local
+	expect(fails, "", cli.ExitNoQuorum, local)
+	clear(env)
+	listener := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(`{"name":"local"}`)) }))
+	unused := local
+	local = listener.Listener.Addr().String()
+	expect("whoami", "", 0, "local")
+	listener.Close()
+	local = unused
+	laptop.Enabled = filepath.Join(t.TempDir(), "printq.service")
+	if err := os.Mkdir(laptop.Data, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, sign := range []string{laptop.Enabled, filepath.Join(laptop.Data, "MANIFEST")} {
+		writeFile(t, sign, "")
+		expect(fails, "", cli.ExitNoQuorum, local, "own member", "PRINTQ_SERVER to http://"+first.http)
+		os.Remove(sign)
+	}
+
+	expect("login "+other.http, tokens[other], 0, "you are bob")
+	expect(fails, "", cli.ExitNoQuorum, "2 clusters", "PRINTQ_SERVER", first.http, other.http)
+	expect("logout "+other.http, "", 0, "signed out")
+
+	// The member of the login is down. The other one has a copy, once it knows the token.
+	second.expect("token list", 0, "ann")
+	first.stop()
+	expect("whoami --stale", "", 0, "ann")
+}
+
+func TestStoppedTrialComesBeforeRemoteLogin(t *testing.T) {
+	newTestHost(t)
+	_, err := secret.Source{}.FindOrMake()
+	if err := errors.Join(err, login.Keep("https://print.invalid:8631", "pq1_x")); err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	a := &cli.App{Stderr: &out, Getenv: cli.NoEnvironment}
+	local := freeport.ForTest(t, 1)[0]
+	root := newRootCmd(a)
+	_ = root.PersistentFlags().Lookup("server").Value.Set(local)
+	c, err := a.Client()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := c.Servers(); len(got) != 1 || got[0] != "http://"+local {
+		t.Errorf("commands go to %q", got)
+	}
+}
