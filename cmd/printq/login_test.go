@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"errors"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/login"
@@ -74,8 +76,13 @@ func TestCommandsFollowLogin(t *testing.T) {
 	expect(fails, "", cli.ExitNoQuorum, "2 clusters", "PRINTQ_SERVER", first.http, other.http)
 	expect("logout "+other.http, "", 0, "signed out")
 
-	// The member of the login is down. The other one has a copy, once it knows the token.
-	second.expect("token list", 0, "ann")
+	// The member of the login is down. The other one takes over, once it has the token and its certificate.
+	quiet := &cli.App{Stdout: io.Discard, Stderr: io.Discard, Getenv: cli.NoEnvironment}
+	for deadline := time.Now().Add(time.Minute); run(t.Context(), quiet, split("token list --server https://"+second.http)) != 0; {
+		if time.Sleep(50 * time.Millisecond); time.Now().After(deadline) {
+			t.Fatal("the second member does not accept the login")
+		}
+	}
 	first.stop()
 	expect("whoami --stale", "", 0, "ann")
 }

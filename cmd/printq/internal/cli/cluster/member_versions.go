@@ -40,7 +40,7 @@ func completeVersions(ctx context.Context, c *client.Client, v *api.Cluster, vie
 	defer cancel()
 	var asked sync.WaitGroup
 	for i := range v.Members {
-		if m := &v.Members[i]; m.Connected && m.KnowsVersion != 0 && m.Software == "" {
+		if m := &v.Members[i]; m.Connected && m.Software == "" && v.Software != "" {
 			asked.Go(func() { m.Software = askSoftware(ctx, c, m) })
 		}
 	}

@@ -26,9 +26,9 @@ func TestOlderMembersAreAsked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v := &api.Cluster{ID: 1, Members: []api.Member{
+	v := &api.Cluster{ID: 1, Software: "2.0", Members: []api.Member{
 		{ID: 1, HTTP: unasked, Connected: true, KnowsVersion: 10, Software: "2.0"},
-		{ID: 2, HTTP: old, Connected: true, KnowsVersion: 9},
+		{ID: 2, HTTP: old, Connected: true},
 		{ID: 3, HTTP: hangs, Connected: true, KnowsVersion: 9},
 		{ID: 4, HTTP: unasked, KnowsVersion: 9},
 		{ID: 5, HTTP: old, Connected: true, KnowsVersion: 9}, // another member answers there
