@@ -118,6 +118,9 @@ type Job struct {
 	Ended time.Time `json:"ended,omitzero"`
 	// DocumentGone says that the document is no longer kept. It cannot be fetched or printed again.
 	DocumentGone bool `json:"document_gone,omitempty"`
+	// FromLog says that the job's record was deleted, and this is what the log knows. Units, Printed, Priority, Changed, the
+	// index and term of the submit, the hash, the attempts and all options but job-account-id are then empty.
+	FromLog bool `json:"from_log,omitempty"`
 	// MissingMembers is set in the answer to a request that was carried out: these members do not have it yet, although
 	// the durability asks for them. They get it when they are back.
 	MissingMembers []uint64 `json:"missing_members,omitempty"`
@@ -200,6 +203,9 @@ type Jobs struct {
 	Jobs []Job `json:"jobs"`
 	// Cursor is the parameter that selects the next page. It is empty on the last one.
 	Cursor string `json:"cursor,omitempty"`
+	// KnownSince is set with history=true: the log knows every job that has ended since then. It is zero if the cluster's version
+	// does not record that yet.
+	KnownSince time.Time `json:"known_since,omitzero"`
 }
 
 // A BatchItem is the result for one document of a batch. Job is set if Status is 201, and Problem otherwise.

@@ -10,6 +10,8 @@ import (
 // decided lists what was added to the Go API since the newest release, as apidiff names it: "./http/api.Job.Account" or
 // "package printq/printer/epl". Each entry is promised for good, so put it below an internal folder if you can.
 var decided = []string{
+	"./http/api.Job.FromLog",
+	"./http/api.Jobs.KnownSince",
 	"./http/api.Cluster.NextVersion",
 	"./http/api.Cluster.VersionWaitsFor",
 	"./http/api.Member.KnowsVersion",

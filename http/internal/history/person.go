@@ -12,38 +12,29 @@ import (
 
 // A Person is whom somebody searches for. The name of a token, a claimed user name and a person's id must be exact. The login
 // and the full name of a person from the directory match without regard to case and accents.
-type Person struct {
-	typed, folded string
-	people        *queue.Access
-}
+type Person struct{ typed, folded string }
 
 // NewPerson returns the Person that a text names. Several people may have that name.
-func NewPerson(typed string, people *queue.Access) *Person {
-	return &Person{typed, search.Fold(typed), people}
-}
+func NewPerson(typed string) *Person { return &Person{typed, search.Fold(typed)} }
 
 // Is reports whether a verified id or a claimed user name means the person. names are what id was called at the time.
-func (p *Person) Is(id, claimed string, names ...string) bool {
+func (p *Person) Is(people *queue.Access, id, claimed string, names ...string) bool {
 	if id == p.typed || claimed == p.typed {
 		return true
 	}
 	if !strings.HasPrefix(id, queue.PersonPrefix) {
 		return false
 	}
-	now := p.people.Person(id).GetAccount()
+	now := people.Person(id).GetAccount()
 	return p.called(now.GetLogin()) || p.called(now.GetName()) || slices.ContainsFunc(names, p.called)
 }
 
 func (p *Person) called(name string) bool { return name != "" && search.Fold(name) == p.folded }
 
-// caused reports whether the person made the request of a line, or it was made in their name.
-func (p *Person) caused(line []byte) bool {
-	return p.Is(logline.Text(line, "by"), logline.Text(line, "for"), logline.Text(line, "by_name"))
-}
-
 // A Trail selects the lines that a person caused, and those about the person or their jobs.
 type Trail struct {
 	person *Person
+	people *queue.Access
 	log    *Reader
 	// Most lines do not say whose job they are about. So the first lines of jobs are looked up, for a block of ids at a time.
 	// Each block has a bit for each job, which is set if it is the person's.
@@ -53,8 +44,8 @@ type Trail struct {
 const blockJobs = 1024
 
 // Trail returns the Trail of a person.
-func (r *Reader) Trail(p *Person) *Trail {
-	return &Trail{p, r, map[uint64]*[blockJobs / 64]uint64{}}
+func (r *Reader) Trail(p *Person, people *queue.Access) *Trail {
+	return &Trail{p, people, r, map[uint64]*[blockJobs / 64]uint64{}}
 }
 
 // Follow must be called for each line from the Reader's End on, in order, before Has.
@@ -69,11 +60,16 @@ func (t *Trail) Has(l queue.Line) bool {
 	text := func(name string) string { return logline.Text(l.JSON, name) }
 	switch kind := logline.Type(l.JSON); {
 	case kind == "usage":
-		return t.person.Is(text("owner"), text("user"), text("owner_name"), text("login"))
-	case strings.HasPrefix(kind, "person-") && t.person.Is(text("person"), "", text("name"), text("login")):
+		return t.person.Is(t.people, text("owner"), text("user"), text("owner_name"), text("login"))
+	case strings.HasPrefix(kind, "person-") && t.person.Is(t.people, text("person"), "", text("name"), text("login")):
 		return true
 	}
-	return l.Job != 0 && t.owns(l.Job) || ByPerson(l) && t.person.caused(l.JSON)
+	return l.Job != 0 && t.owns(l.Job) || ByPerson(l) && t.caused(l.JSON)
+}
+
+// caused reports whether the person made the request of a line, or it was made in their name.
+func (t *Trail) caused(line []byte) bool {
+	return t.person.Is(t.people, logline.Text(line, "by"), logline.Text(line, "for"), logline.Text(line, "by_name"))
 }
 
 func (t *Trail) owns(job uint64) bool { return t.block(job)[job%blockJobs/64]>>(job%64)&1 == 1 }
@@ -98,7 +94,7 @@ func (t *Trail) block(job uint64) *[blockJobs / 64]uint64 {
 // note records whose job a line creates. A reprint belongs to the owner of the original, whoever has asked for it.
 func (t *Trail) note(l queue.Line) {
 	original := cmp.Or(logline.Number(l.JSON, "of"), logline.Number(l.JSON, "part_of"))
-	if original != 0 && t.owns(original) || original == 0 && t.person.caused(l.JSON) {
+	if original != 0 && t.owns(original) || original == 0 && t.caused(l.JSON) {
 		t.block(l.Job)[l.Job%blockJobs/64] |= 1 << (l.Job % 64)
 	}
 }

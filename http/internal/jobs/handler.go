@@ -6,6 +6,8 @@ import (
 	"io"
 
 	"printq/http/internal/call"
+	"printq/http/internal/history"
+	"printq/internal/usage"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
@@ -19,6 +21,7 @@ type Node interface {
 	WaitJob(ctx context.Context, id, index uint64) (*node.JobStatus, error)
 	OpenDocument(ctx context.Context, job *queue.Job) (io.ReadSeekCloser, error)
 	Ready() error
+	usage.Source
 }
 
 // Pictures draws pages of documents, as a picture.Album does.
@@ -30,11 +33,14 @@ type Pictures interface {
 type Handler struct {
 	*call.Member
 	node     Node
+	history  *history.Log
 	pictures Pictures
 }
 
 // New returns a Handler. pictures may be nil.
-func New(m *call.Member, n Node, pictures Pictures) *Handler { return &Handler{m, n, pictures} }
+func New(m *call.Member, n Node, log *history.Log, pictures Pictures) *Handler {
+	return &Handler{m, n, log, pictures}
+}
 
 // Routes returns the routes of this package.
 func (h *Handler) Routes() []call.Route {

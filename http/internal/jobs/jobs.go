@@ -6,51 +6,52 @@ import (
 	"errors"
 	"fmt"
 	nethttp "net/http"
-	"slices"
 	"strconv"
 	"strings"
 
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/http/internal/view"
 	"printq/node"
 	"printq/queue"
 )
 
 // jobs lists jobs, newest first, one page at a time.
-func (h *Handler) jobs(w *call.Response, r *nethttp.Request) error {
-	q := call.ParseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "owner", "find", "key", "limit", "cursor")
-	filter := node.JobFilter{
-		Printer: h.PrinterNamed(q.Text("printer")), User: q.Text("user"), States: parseStates(q, "state"), Before: parseCursor(q, "cursor"),
-		Key: q.Text("key"), KeyOwner: access.From(r.Context()).Name,
+func (h *Handler) jobs(w *call.Response, r *nethttp.Request) (err error) {
+	q := call.ParseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "owner", "find", "key", "since", "until", "tz", "history", "limit", "cursor")
+	f, limit, withHistory := h.parseFilter(q, r), int(q.Number("limit", 1, call.MaxList, call.DefaultList)), q.Flag("history")
+	records := node.JobFilter{
+		Before: parseCursor(q, "cursor"), Key: q.Text("key"), KeyOwner: f.caller.Name, Visible: func(j *queue.Job) bool { return f.selects(j, "") },
+		Limit: limit + 1, // the last one tells whether there is another page
 	}
-	limit := int(q.Number("limit", 1, call.MaxList, call.DefaultList))
-	filter.Limit = limit + 1 // the last one tells whether there is another page
-	if q.Has("key") && filter.Key == "" {
+	if q.Has("key") && records.Key == "" {
 		q.Fail(call.Invalid("key is empty: give the Idempotency-Key of the submit"))
-	}
-	caller, reason, find := access.From(r.Context()), q.Text("reason"), strings.ToLower(q.Text("find"))
-	caller.For = filter.User
-	failed, owner := q.Flag("failed"), q.Text("owner")
-	filter.Visible = func(j *queue.Job) bool {
-		// Callers who may not see the name and the owner of a job cannot search by them either.
-		return (filter.User == "" || caller.Sees(j)) && (owner == "" || owner == j.Owner && caller.Sees(j)) &&
-			(reason == "" || reason == j.Reason) && (!failed || queue.FailureOf(j) != "") &&
-			(find == "" || find == strconv.FormatUint(j.Id, 10) || names(j, find) && caller.Sees(j))
+	} else if q.Has("key") && withHistory {
+		q.Fail(call.Invalid("finished jobs cannot be found by their key: leave out history"))
 	}
 	if err := h.Read(w, r, q); err != nil {
 		return err
 	}
-	jobs, err := h.node.Jobs(filter)
-	if filter.Key != "" && errors.Is(err, queue.ErrNoJob) {
-		return fmt.Errorf("%w, but the job with the key %q has ended and is no longer kept: do not submit it again", call.ErrJobGone, filter.Key)
+	f.people = h.Node.Access()
+	var list api.Jobs
+	var jobs []*node.JobStatus
+	if withHistory { // first, so that a job that ends meanwhile is not missed
+		if jobs, list.KnownSince, err = h.finished(r.Context(), f, 0, cmp.Or(records.Before, call.MaxNumber), records.Limit); err != nil {
+			return err
+		}
+	}
+	kept, err := h.node.Jobs(records)
+	if records.Key != "" && errors.Is(err, queue.ErrNoJob) {
+		return fmt.Errorf("%w, but the job with the key %q has ended and is no longer kept: do not submit it again", call.ErrJobGone, records.Key)
 	} else if err != nil {
 		return err
 	}
-	list := api.Jobs{Jobs: make([]api.Job, min(len(jobs), limit))}
+	for _, job := range kept {
+		jobs = insert(jobs, job, records.Limit)
+	}
+	list.Jobs = make([]api.Job, min(len(jobs), limit))
 	for i := range list.Jobs {
-		list.Jobs[i] = view.Visible(r, jobs[i])
+		list.Jobs[i] = visible(r, jobs[i])
 	}
 	if len(jobs) > limit {
 		list.Cursor = cursorOf(jobs[limit-1].Id)
@@ -58,15 +59,10 @@ func (h *Handler) jobs(w *call.Response, r *nethttp.Request) error {
 	return w.JSON(nethttp.StatusOK, list)
 }
 
-// names reports whether a text in lower case is a part of a job's name, user or owner.
-func names(j *queue.Job, text string) bool {
-	return slices.ContainsFunc([]string{j.Name, j.User, j.Owner, j.OwnerName}, func(s string) bool { return strings.Contains(strings.ToLower(s), text) })
-}
-
 // job answers with a job. With wait, it is a long poll for the next change after index, or after the request. With until, it
 // waits for a state instead, which the job may already have.
 func (h *Handler) job(w *call.Response, r *nethttp.Request) error {
-	q := call.ParseQuery(r, "consistency", "index", "wait", "until")
+	q := call.ParseQuery(r, "consistency", "index", "wait", "until", "history")
 	index, wait := q.Number("index", 0, call.MaxNumber, 0), parseWait(q)
 	job, err := h.FindJob(w, r, q)
 	if err != nil {
@@ -78,13 +74,13 @@ func (h *Handler) job(w *call.Response, r *nethttp.Request) error {
 	id := job.Id
 	if wait.Until != nil {
 		job, err = h.waitUntil(w, r, job, wait)
-	} else if wait.Longest > 0 {
+	} else if wait.Longest > 0 && !fromLog(job) {
 		job, err = h.waitJob(w, r, id, index, wait)
 	}
 	if err != nil {
 		return call.AboutJob(id, err)
 	}
-	return w.JSON(nethttp.StatusOK, view.Visible(r, job))
+	return w.JSON(nethttp.StatusOK, visible(r, job))
 }
 
 func parseWait(q *call.Query) (wait Wait) {
@@ -100,16 +96,24 @@ func parseWait(q *call.Query) (wait Wait) {
 	return wait
 }
 
-// FindJob returns the job that the path names.
+// FindJob returns the job that the path names. With the parameter history, it may be one that only the log knows.
 func (h *Handler) FindJob(w *call.Response, r *nethttp.Request, q *call.Query) (*node.JobStatus, error) {
 	id, err := jobID(r)
 	if err != nil {
 		return nil, err
 	}
+	withHistory := q.Flag("history")
 	if err := h.Read(w, r, q); err != nil {
 		return nil, err
 	}
 	job, err := h.node.Job(id)
+	if withHistory && errors.Is(err, queue.ErrNoJob) {
+		jobs, _, failed := h.finished(r.Context(), &filter{caller: access.From(r.Context())}, id, id+1, 1)
+		if failed == nil && len(jobs) == 1 {
+			return jobs[0], nil
+		}
+		err = cmp.Or(failed, err)
+	}
 	if err != nil {
 		return nil, call.AboutJob(id, err)
 	}
@@ -126,16 +130,22 @@ func parseStates(q *call.Query, name string) (states []queue.JobState) {
 		return nil
 	}
 	for _, text := range strings.Split(q.Values.Get(name), ",") {
-		state := queue.Pending
-		for state <= queue.Completed && state.String() != text {
-			state++
-		}
+		state := stateNamed(text)
 		if state > queue.Completed {
 			q.Fail(call.Invalid("state must be pending, held, processing, stopped, completed, canceled or aborted, got %q", text))
 		}
 		states = append(states, state)
 	}
 	return states
+}
+
+// stateNamed returns the state with a name, or one above queue.Completed.
+func stateNamed(name string) queue.JobState {
+	state := queue.Pending
+	for state <= queue.Completed && state.String() != name {
+		state++
+	}
+	return state
 }
 
 // cursorOf returns the cursor for the jobs before an id. It is opaque to clients, so that its content may change.

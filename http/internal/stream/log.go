@@ -34,7 +34,7 @@ func (h *Handler) log(w *call.Response, r *nethttp.Request) error {
 	t.log = h.history.Reader(r.Context())
 	defer t.log.Rest()
 	if user != "" {
-		t.trail = t.log.Trail(history.NewPerson(user, h.Node.Access()))
+		t.trail = t.log.Trail(history.NewPerson(user), h.Node.Access())
 	}
 	first, end := t.log.Oldest, t.log.End
 	if t.searches {

@@ -1,0 +1,67 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/http/client"
+	"printq/internal/period"
+	"printq/queue"
+)
+
+// PeriodFlags are --since and --until of the commands that search jobs and the log.
+type PeriodFlags struct{ since, until string }
+
+// Register adds the flags. what begins their help texts, as in "list only jobs submitted".
+func (f *PeriodFlags) Register(c *cobra.Command, what string) {
+	c.Flags().StringVar(&f.since, "since", "", what+" from `TIME` on: "+period.Forms)
+	c.Flags().StringVar(&f.until, "until", "", what+" before `TIME`")
+}
+
+// Parse reads the flags in the local time zone.
+func (f *PeriodFlags) Parse() (period.Period, error) {
+	p, err := period.Parse(f.since, f.until, time.Now())
+	if err != nil {
+		return p, cli.Usage("--%v", err)
+	}
+	return p, nil
+}
+
+// NoteUnknownPrinter says so if no printer has a name, or matches a pattern. That is no error: a printer that was removed
+// still has its history.
+func NoteUnknownPrinter(ctx context.Context, a *cli.App, c *client.Client, name string) {
+	var list api.Printers
+	if name == "" || c.Get(ctx, "/v1/printers", nil, &list) != nil {
+		return
+	}
+	if slices.ContainsFunc(list.Printers, func(p api.Printer) bool { return queue.Matches(name, p.Name) || strings.EqualFold(name, p.Name) }) {
+		return
+	}
+	if strings.ContainsAny(name, "*?") {
+		fmt.Fprintf(a.Stderr, "printq: no printer matches %q now: a pattern is the start of a name, followed by *\n", name)
+		return
+	}
+	fmt.Fprintf(a.Stderr, "printq: no printer is called %q now: printq printers lists them\n", name)
+}
+
+// tooOld reports whether a server has refused a parameter that it does not know.
+func tooOld(err error) bool {
+	p, ok := errors.AsType[*api.Problem](err)
+	return ok && p.Type == api.ProblemInvalid && strings.Contains(p.Detail, "unknown parameter")
+}
+
+// ExplainOldServer adds the cause to the error of a search that the server does not know.
+func ExplainOldServer(err error) error {
+	if tooOld(err) {
+		return fmt.Errorf("this server is too old for such a search: upgrade it, or name a newer one in --server: %w", err)
+	}
+	return err
+}
