@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/renderer"
@@ -18,6 +19,7 @@ func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == renderer.Command {
 		main()
 	}
+	time.Local = time.UTC // the scripts show local times
 	os.Exit(m.Run())
 }
 

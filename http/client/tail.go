@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"printq/http/api"
@@ -30,8 +31,15 @@ type TailOptions struct {
 	From    uint64 // the seq of the first line; 0: the oldest that is kept
 	Hash    string // the hash of the line before From, for the server to check; empty: not known
 	Follow  bool   // wait for new lines
-	Printer string // only lines about this printer; empty: all
+	Printer string // only lines about this printer, or about those that match a pattern such as ward4-*; empty: all
 	Job     uint64 // only lines about this job; 0: all
+
+	// Servers of older releases refuse a pattern, and the options below.
+
+	Since, Until time.Time // only lines from Since on, and before Until; zero: no limit
+	User         string    // only lines that this person caused, or about them or their jobs: an id, a login or a name; empty: all
+	People       bool      // only lines that somebody caused
+	Type         string    // only lines of these types, separated by commas; empty: all
 }
 
 func (o TailOptions) query() url.Values {
@@ -45,8 +53,21 @@ func (o TailOptions) query() url.Values {
 	if o.Follow {
 		q.Set("follow", "true")
 	}
-	if o.Printer != "" {
-		q.Set("printer", o.Printer)
+	if o.People {
+		q.Set("people", "true")
+	}
+	for name, text := range map[string]string{"printer": o.Printer, "user": o.User, "type": o.Type} {
+		if text != "" {
+			q.Set(name, text)
+		}
+	}
+	for name, t := range map[string]time.Time{"since": o.Since, "until": o.Until} {
+		if !t.IsZero() {
+			q.Set(name, t.Format(time.RFC3339Nano))
+		}
+	}
+	if strings.HasSuffix(o.Printer, "*") {
+		q.Set("tz", "UTC") // a server that knows no patterns refuses this, instead of finding nothing
 	}
 	if o.Job != 0 {
 		q.Set("job", strconv.FormatUint(o.Job, 10))

@@ -69,7 +69,7 @@ func (n *Node) Jobs(f node.JobFilter) (found []*node.JobStatus, err error) {
 	for ; id > 0 && len(found) < f.Limit; id-- {
 		job, err := n.job(id)
 		if err != nil {
-			return nil, err
+			continue // it was deleted
 		}
 		if (f.Printer == "" || f.Printer == job.Printer) && (f.User == "" || f.User == job.User || f.User == job.Owner) &&
 			(f.Key == "" || id == keyed) && (f.Visible == nil || f.Visible(job.Job)) &&

@@ -39,13 +39,15 @@ type Trail struct {
 	// Most lines do not say whose job they are about. So the first lines of jobs are looked up, for a block of ids at a time.
 	// Each block has a bit for each job, which is set if it is the person's.
 	blocks map[uint64]*[blockJobs / 64]uint64
+	// originals has, for the reprints and parts in these blocks, the job whose owner they share.
+	originals map[uint64]uint64
 }
 
 const blockJobs = 1024
 
 // Trail returns the Trail of a person.
 func (r *Reader) Trail(p *Person, people *queue.Access) *Trail {
-	return &Trail{p, people, r, map[uint64]*[blockJobs / 64]uint64{}}
+	return &Trail{p, people, r, map[uint64]*[blockJobs / 64]uint64{}, map[uint64]uint64{}}
 }
 
 // Follow must be called for each line from the Reader's End on, in order, before Has.
@@ -72,8 +74,14 @@ func (t *Trail) caused(line []byte) bool {
 	return t.person.Is(t.people, logline.Text(line, "by"), logline.Text(line, "for"), logline.Text(line, "by_name"))
 }
 
-func (t *Trail) owns(job uint64) bool { return t.block(job)[job%blockJobs/64]>>(job%64)&1 == 1 }
+func (t *Trail) owns(job uint64) bool {
+	for t.block(job); t.originals[job] != 0; t.block(job) {
+		job = t.originals[job]
+	}
+	return t.block(job)[job%blockJobs/64]>>(job%64)&1 == 1
+}
 
+// block returns the block of a job, which it loads if necessary.
 func (t *Trail) block(job uint64) *[blockJobs / 64]uint64 {
 	n := job / blockJobs
 	if t.blocks[n] == nil {
@@ -93,8 +101,9 @@ func (t *Trail) block(job uint64) *[blockJobs / 64]uint64 {
 
 // note records whose job a line creates. A reprint belongs to the owner of the original, whoever has asked for it.
 func (t *Trail) note(l queue.Line) {
-	original := cmp.Or(logline.Number(l.JSON, "of"), logline.Number(l.JSON, "part_of"))
-	if original != 0 && t.owns(original) || original == 0 && t.caused(l.JSON) {
+	if original := cmp.Or(logline.Number(l.JSON, "of"), logline.Number(l.JSON, "part_of")); original != 0 {
+		t.originals[l.Job] = original // looking it up now could lead from block to block through the whole log
+	} else if t.caused(l.JSON) {
 		t.block(l.Job)[l.Job%blockJobs/64] |= 1 << (l.Job % 64)
 	}
 }

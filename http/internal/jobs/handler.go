@@ -21,7 +21,6 @@ type Node interface {
 	WaitJob(ctx context.Context, id, index uint64) (*node.JobStatus, error)
 	OpenDocument(ctx context.Context, job *queue.Job) (io.ReadSeekCloser, error)
 	Ready() error
-	usage.Source
 }
 
 // Pictures draws pages of documents, as a picture.Album does.
@@ -34,12 +33,13 @@ type Handler struct {
 	*call.Member
 	node     Node
 	history  *history.Log
+	usage    usage.Source
 	pictures Pictures
 }
 
 // New returns a Handler. pictures may be nil.
-func New(m *call.Member, n Node, log *history.Log, pictures Pictures) *Handler {
-	return &Handler{m, n, log, pictures}
+func New(m *call.Member, n Node, log *history.Log, u usage.Source, pictures Pictures) *Handler {
+	return &Handler{m, n, log, u, pictures}
 }
 
 // Routes returns the routes of this package.

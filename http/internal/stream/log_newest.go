@@ -5,13 +5,12 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/http/internal/call"
 	"printq/http/internal/history"
 )
 
 // runBackward streams the lines in [from, before), newest first. NDJSON ends with an api.Older if it stops early. A table has
 // no place for that, so it takes as long as it needs.
-func (t *tail) runBackward(r *nethttp.Request, from, before uint64) (err error) {
+func (t *tail) runBackward(r *nethttp.Request, from, before uint64) error {
 	began, examined := time.Now(), 0
 	for line := range t.log.Backward(from, before) {
 		if t.full() || t.table == nil && examined%linesAtOnce == 1 && time.Since(began) >= history.PageTime {
@@ -21,7 +20,7 @@ func (t *tail) runBackward(r *nethttp.Request, from, before uint64) (err error) 
 			break
 		}
 		if examined++; examined%linesAtOnce == 0 {
-			if t.caller, err = t.handler.CallerNow(call.LogPath, r); err != nil {
+			if err := t.checkCaller(r); err != nil {
 				return t.sendReason(err)
 			}
 		}

@@ -80,7 +80,7 @@ func (t *tail) run(r *nethttp.Request) (err error) {
 		}
 		lines, more, readErr := t.read()
 		if readErr == nil && len(lines) > 0 {
-			t.caller, readErr = t.handler.CallerNow(call.LogPath, r)
+			readErr = t.checkCaller(r)
 		}
 		switch {
 		case readErr != nil:
@@ -106,6 +106,15 @@ func (t *tail) run(r *nethttp.Request) (err error) {
 		if t.follow && stopping {
 			return err
 		}
+	}
+	return err
+}
+
+// checkCaller finds out what the client may read now. That may wait for the directory, so other searches go on meanwhile.
+func (t *tail) checkCaller(r *nethttp.Request) (err error) {
+	t.log.Rest()
+	if t.caller, err = t.handler.CallerNow(call.LogPath, r); err == nil && t.searches && !t.log.AwaitTurn() {
+		return t.log.Err()
 	}
 	return err
 }

@@ -30,6 +30,15 @@ func (f *GlobalFlags) Register(root *cobra.Command, getenv func(string) string) 
 	p.StringVarP(&f.Output, "output", "o", "table", "print `FORMAT`: table, json or ndjson")
 }
 
+// TakeCSV reports whether --output is csv. The commands that can write it call this before [App.Client], which refuses it.
+func (f *GlobalFlags) TakeCSV() bool {
+	csv := f.Output == "csv"
+	if csv {
+		f.Output = "table"
+	}
+	return csv
+}
+
 // AcceptDays lets the duration flags of c and of all commands below it take days and weeks.
 func AcceptDays(c *cobra.Command) {
 	c.LocalFlags().VisitAll(func(f *pflag.Flag) {

@@ -2,25 +2,37 @@ package cluster
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/hex"
 	"fmt"
+	"io"
+	"net/http"
+	"net/url"
 	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/cli/jobs"
 	"printq/cmd/printq/internal/tail"
+	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/logline"
+	"printq/internal/spreadsheet"
 )
 
 // logFlags are the flags of printq log.
 type logFlags struct {
-	from, hash string
-	printer    string
-	job        uint64
-	follow     bool
-	verify     bool
+	from, hash  string
+	printer     string
+	job         uint64
+	user, types string
+	people      bool
+	period      jobs.PeriodFlags
+	follow      bool
+	verify      bool
 }
 
 func LogCmd(a *cli.App) *cobra.Command {
@@ -28,7 +40,8 @@ func LogCmd(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "log",
 		Short: "Print the committed job log",
-		Long: `Print the committed job log, one JSON object per line, byte for byte as every member has it.
+		Long: `Print the committed job log, one JSON object per line, byte for byte as every member has it. With -o csv, it is
+a table for a spreadsheet. Dates and times in flags are local.
 
 With --verify, recompute the chain of hashes and compare all servers in --server, up to the newest line that any of them
 has. The number of lines and the last hash go to standard error. The first difference ends the command with exit code 1.
@@ -37,6 +50,8 @@ To resume, give the seq of your last line plus 1 in --from, and its hash in --ha
 and lacks that line, the command ends with exit code 5 and says where to go on. It checks the same when it reconnects.`,
 		Example: `  printq log --from 1200
   printq log --follow --printer office
+  printq log --job 17 --type document-read,reprint
+  printq log --user ana --people --since yesterday --until today -o csv
   printq log --verify --server a:8631,b:8631,c:8631 > audit.ndjson`,
 		Args: cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error { return printLog(c.Context(), a, f) },
@@ -46,8 +61,12 @@ and lacks that line, the command ends with exit code 5 and says where to go on. 
 	p.StringVar(&f.hash, "hash", "", "fail unless the line before --from has this `HASH`")
 	p.BoolVarP(&f.follow, "follow", "f", false, "print new lines as they are committed")
 	p.BoolVar(&f.verify, "verify", false, "check the chain of hashes, and that all servers agree")
-	p.StringVarP(&f.printer, "printer", "p", "", "print only lines about `PRINTER`")
+	p.StringVarP(&f.printer, "printer", "p", "", "print only lines about `PRINTER`, or about a pattern such as ward4-*")
 	p.Uint64Var(&f.job, "job", 0, "print only lines about job `ID`")
+	p.StringVar(&f.user, "user", "", "print only lines that `USER` caused, or about them or their jobs: a user name, login or full name")
+	p.BoolVar(&f.people, "people", false, "print only what people and their programs did, also without a name")
+	p.StringVar(&f.types, "type", "", "print only lines of `TYPE,...`, such as document-read")
+	f.period.Register(c, "print only lines")
 	c.AddCommand(newLogSettingsCmd(a))
 	return c
 }
@@ -56,6 +75,10 @@ func printLog(ctx context.Context, a *cli.App, f logFlags) error {
 	if f.verify && (f.printer != "" || f.job != 0) {
 		return cli.Usage("--verify needs all lines: leave out --printer and --job")
 	}
+	if f.verify && (f.user+f.types != "" || f.people || f.period != jobs.PeriodFlags{}) {
+		return cli.Usage("--verify needs all lines: leave out --user, --people, --type, --since and --until")
+	}
+	csv := a.Flags.TakeCSV()
 	c, err := a.Client()
 	if err != nil {
 		return err
@@ -66,7 +89,12 @@ func printLog(ctx context.Context, a *cli.App, f logFlags) error {
 	}
 	out := bufio.NewWriter(a.JSONOut())
 	defer out.Flush()
-	write := func(l client.Line) error { return f.write(out, l) }
+	jobs.NoteUnknownPrinter(ctx, a, c, f.printer)
+	noteDeletedLines(ctx, a, c, o.Since)
+	write, err := f.writer(out, csv)
+	if err != nil {
+		return err
+	}
 	var chain tail.Chain
 	servers := 1
 	if f.verify && !f.follow {
@@ -88,17 +116,41 @@ func printLog(ctx context.Context, a *cli.App, f logFlags) error {
 	if f.verify && err == nil {
 		reportChain(a, chain, servers)
 	}
-	return err
+	return jobs.ExplainOldServer(err)
 }
 
-// write writes a line, and at once if the log is followed.
-func (f *logFlags) write(out *bufio.Writer, l client.Line) error {
-	out.Write(l.JSON)
-	err := out.WriteByte('\n')
-	if f.follow && err == nil {
-		err = out.Flush()
+// writer returns the function that writes a line, and at once if the log is followed.
+func (f *logFlags) writer(out *bufio.Writer, csv bool) (write func(client.Line) error, err error) {
+	write = func(l client.Line) error {
+		out.Write(l.JSON)
+		return out.WriteByte('\n')
 	}
-	return err
+	if csv {
+		table := spreadsheet.NewWriter(struct{ io.Writer }{out}) // or else its Flush would flush out
+		err = cmp.Or(table.Write(logline.Header()...), table.Flush())
+		write = func(l client.Line) error {
+			return cmp.Or(table.Write(logline.Row(l.JSON, time.Local)...), table.Flush())
+		}
+	}
+	if each := write; f.follow {
+		write = func(l client.Line) error { return cmp.Or(each(l), out.Flush()) }
+	}
+	return write, err
+}
+
+// noteDeletedLines says so if the log no longer goes back to a time. Otherwise it would seem that nothing happened then.
+func noteDeletedLines(ctx context.Context, a *cli.App, c *client.Client, since time.Time) {
+	if since.IsZero() {
+		return
+	}
+	resp, err := c.Do(ctx, &client.Request{Method: http.MethodHead, Path: "/v1/log", Query: url.Values{"order": {"newest"}}})
+	if err != nil {
+		return // the search will fail, too
+	}
+	resp.Body.Close()
+	if kept, err := time.Parse(time.RFC3339, resp.Header.Get(api.HeaderKeptSince)); err == nil && since.Before(kept) {
+		fmt.Fprintf(a.Stderr, "printq: the log has lines only since %s: older ones were deleted\n", kept.Local().Format("2006-01-02 15:04"))
+	}
 }
 
 func reportChain(a *cli.App, chain tail.Chain, servers int) {
@@ -114,7 +166,16 @@ func reportChain(a *cli.App, chain tail.Chain, servers int) {
 
 // options returns which lines to print.
 func (f *logFlags) options(ctx context.Context, c *client.Client) (o client.TailOptions, err error) {
-	o = client.TailOptions{Hash: f.hash, Follow: f.follow, Printer: f.printer, Job: f.job}
+	p, err := f.period.Parse()
+	if err != nil {
+		return o, err
+	}
+	if f.follow && !p.Until.IsZero() {
+		return o, cli.Usage("--follow has no end: leave out --until")
+	}
+	o = client.TailOptions{
+		Hash: f.hash, Follow: f.follow, Printer: f.printer, Job: f.job, Since: p.Since, Until: p.Until, User: f.user, People: f.people, Type: f.types,
+	}
 	if _, err := hex.DecodeString(f.hash); f.hash != "" && (err != nil || len(f.hash) != len(tail.Start)) {
 		return o, cli.Usage("--hash must be the 64 hexadecimal digits of a line's hash, got %q", f.hash)
 	}
@@ -125,7 +186,7 @@ func (f *logFlags) options(ctx context.Context, c *client.Client) (o client.Tail
 		}
 	case f.hash != "":
 		return o, cli.Usage("--hash needs --from SEQ: the seq of the line with that hash, plus 1")
-	case f.from == "" && f.follow:
+	case f.from == "" && f.follow && p.Since.IsZero():
 		v, err := c.Cluster(ctx)
 		o.From, o.Hash = v.Seq+1, v.Chain
 		return o, err

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net/http"
+	"net/url"
 	"slices"
 	"time"
 
@@ -21,12 +23,21 @@ func newJobShowCmd(a *cli.App) *cobra.Command {
 		Use: "show ID", Short: "Show a job", Example: "  printq job show 17 -o json", Args: cobra.ExactArgs(1),
 		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
 			job := new(api.Job)
-			if err := c.Get(ctx, client.JobPath(id), nil, job); err != nil {
+			if err := getWithHistory(func(q url.Values) error { return c.Get(ctx, client.JobPath(id), q, job) }); err != nil {
 				return err
 			}
 			return cli.PrintOne(a, job, func(w io.Writer) { jobFacts(w, job) })
 		}),
 	}
+}
+
+// getWithHistory asks for a job that may be past its retention. A server that is too old for that is asked again without it.
+func getWithHistory(get func(url.Values) error) error {
+	err := get(url.Values{"history": {"true"}})
+	if tooOld(err) {
+		return get(nil)
+	}
+	return err
 }
 
 func jobFacts(w io.Writer, j *api.Job) {
@@ -52,22 +63,28 @@ func jobFacts(w io.Writer, j *api.Job) {
 	cli.Fact(w, "user", userFact(j))
 	cli.Fact(w, "owner", j.Owner)
 	cli.Fact(w, "owner name", j.OwnerName)
-	cli.Fact(w, "document", fmt.Sprintf("%s, %d bytes, sha256 %s", cli.OrDash(j.Format), j.Bytes, j.SHA256))
+	cli.Fact(w, "document", fmt.Sprintf("%s, %d bytes%s", cli.OrDash(j.Format), j.Bytes, recorded(j, ", sha256 "+j.SHA256)))
 	if j.Pages > 0 {
 		cli.Fact(w, "pages", j.Pages)
 	}
 	cli.Fact(w, "copies", j.Copies)
-	cli.Fact(w, "printed", printed(j))
+	cli.Fact(w, "printed", recorded(j, printed(j)))
 	for _, name := range slices.Sorted(maps.Keys(j.Options)) {
 		cli.Fact(w, "option", name+"="+j.Options[name])
 	}
-	cli.Fact(w, "priority", j.Priority)
+	cli.Fact(w, "priority", recorded(j, j.Priority))
 	cli.Fact(w, "parts", jobNames(j.Parts))
 	if j.PartOf != 0 {
 		cli.Fact(w, "part of", fmt.Sprintf("job %d", j.PartOf))
 	}
 	if j.Of != 0 {
 		cli.Fact(w, "reprint of", fmt.Sprintf("job %d", j.Of))
+	}
+	if j.FromLog {
+		cli.Fact(w, "submitted", j.Submitted.Time.Format(time.RFC3339))
+		cli.Fact(w, "ended", j.Ended.Format(time.RFC3339))
+		cli.Fact(w, "known from", fmt.Sprintf("the log; printq job events %d says what came out", j.ID))
+		return
 	}
 	cli.Fact(w, "submitted", fmt.Sprintf("%s (log index %d, term %d)", j.Submitted.Time.Format(time.RFC3339), j.Submitted.Index, j.Submitted.Term))
 	for _, at := range j.Attempts {
@@ -149,9 +166,20 @@ func Doubt(j *api.Job) string {
 
 func newJobEventsCmd(a *cli.App) *cobra.Command {
 	return &cobra.Command{
-		Use: "events ID", Short: "Print the log lines about a job", Example: "  printq job events 17", Args: cobra.ExactArgs(1),
+		Use: "events ID", Short: "Print the log lines about a job",
+		Long: `Print the log lines about a job, including who has read its document and reprinted it. They are found for as long as
+the log keeps them.`,
+		Example: "  printq job events 17", Args: cobra.ExactArgs(1),
 		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
-			return cli.CopyFrom(ctx, c, client.JobPath(id)+"/events", a.JSONOut())
+			return getWithHistory(func(q url.Values) error {
+				resp, err := c.Do(ctx, &client.Request{Method: http.MethodGet, Path: client.JobPath(id) + "/events", Query: q})
+				if err != nil {
+					return err
+				}
+				defer resp.Body.Close()
+				_, err = io.Copy(a.JSONOut(), resp.Body)
+				return err
+			})
 		}),
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/period"
 	"printq/queue"
 )
 
@@ -20,12 +22,26 @@ var jobColumns = []cli.Column[api.Job]{
 	{Name: "ID", Value: func(j *api.Job) any { return j.ID }},
 	{Name: "PRINTER", Value: func(j *api.Job) any { return j.Printer }},
 	{Name: "STATE", Value: func(j *api.Job) any { return j.State }},
-	{Name: "PRINTED", Value: func(j *api.Job) any { printed, all, _ := progress(j); return fmt.Sprintf("%d/%d", printed, all) }},
+	{Name: "PRINTED", Value: func(j *api.Job) any {
+		printed, all, _ := progress(j)
+		return recorded(j, fmt.Sprintf("%d/%d", printed, all))
+	}},
 	{Name: "COPIES", Value: func(j *api.Job) any { return j.Copies }},
-	{Name: "PRIORITY", Value: func(j *api.Job) any { return j.Priority }},
+	{Name: "PRIORITY", Value: func(j *api.Job) any { return recorded(j, j.Priority) }},
 	{Name: "USER", Value: func(j *api.Job) any { return senderCell(j) }},
 	{Name: "NAME", Value: func(j *api.Job) any { return j.Name }},
 	{Name: "WHY", Value: func(j *api.Job) any { return whyAndWarnings(j) }},
+}
+
+// submittedColumn comes last and has no space, since scripts split the table there.
+var submittedColumn = cli.Column[api.Job]{Name: "SUBMITTED", Value: func(j *api.Job) any { return localTime(j.Submitted.Time, "2006-01-02T15:04") }}
+
+// recorded returns a value that only the record of a job has, or nothing for a job from the log.
+func recorded(j *api.Job, value any) any {
+	if j.FromLog {
+		return ""
+	}
+	return value
 }
 
 func PrintJobs(a *cli.App, jobs ...api.Job) error { return cli.PrintList(a, jobs, jobColumns) }
@@ -56,63 +72,123 @@ func whyAndWarnings(j *api.Job) string {
 	return strings.TrimPrefix(fmt.Sprintf("%s; has warnings: printq job show %d", why(j), j.ID), "; ")
 }
 
+// jobsFlags are the flags of printq jobs.
+type jobsFlags struct {
+	printer, state, user, owner, find string
+	period                            PeriodFlags
+	history                           bool
+	limit                             int
+}
+
 func JobsCmd(a *cli.App) *cobra.Command {
-	var printer, state, user, owner string
-	var limit int
+	var f jobsFlags
 	c := &cobra.Command{
 		Use: "jobs", Short: "List jobs, newest first",
-		Long: `List jobs, newest first.
+		Long: `List jobs, newest first. With -o csv, the list is for a spreadsheet.
+
+A finished job is listed until its printer's retention is over, by default for 24 hours. With --since, --until or --history,
+it is found for as long as the log has its lines. Dates and times are local.
 
 USER is the verified owner. A name that the sender has only claimed follows in parentheses: ana(bob?), or (bob?) from a
 client that has not signed in. PRINTED counts pages, sheets that hold several, or copies if the pages are not known.`,
 		Example: `  printq jobs -p office --state pending,held,processing,stopped
-  printq jobs --user ada -o ndjson`,
+  printq jobs --user ada -o ndjson
+  printq jobs --since 30d --find 'muller discharge'
+  printq jobs --since yesterday --until today -p 'ward4-*' --limit 10000 -o csv`,
 		Args: cobra.NoArgs,
-		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
-			if limit < 1 {
-				return cli.Usage("--limit must be at least 1, got %d", limit)
-			}
-			q := url.Values{}
-			for name, value := range map[string]string{"printer": printer, "state": state, "user": user, "owner": owner} {
-				if value != "" {
-					q.Set(name, value)
-				}
-			}
-			jobs, err := ListJobs(ctx, c, q, limit)
-			if err != nil {
-				return err
-			}
-			if err = PrintJobs(a, jobs...); err == nil && q.Has("cursor") {
-				fmt.Fprintf(a.Stderr, "printq: there are more jobs than these %d: raise --limit to list them\n", len(jobs))
-			}
-			return err
-		}),
+		RunE: func(c *cobra.Command, _ []string) error { return f.run(c.Context(), a) },
 	}
 	p := c.Flags()
-	p.StringVarP(&printer, "printer", "p", "", "list only jobs of `PRINTER`")
-	p.StringVar(&state, "state", "", "list only jobs in one of `STATE,...`: pending, held, processing, stopped, completed, canceled, aborted")
-	p.StringVar(&user, "user", "", "list only jobs of `USER`, whether verified or claimed")
-	p.StringVar(&owner, "owner", "", "list only jobs whose verified owner is `OWNER`: the name of a token, or the id of a person")
-	p.IntVar(&limit, "limit", 100, "list at most `N` jobs")
+	p.StringVarP(&f.printer, "printer", "p", "", "list only jobs of `PRINTER`, or of a pattern such as ward4-*")
+	p.StringVar(&f.state, "state", "", "list only jobs in one of `STATE,...`: pending, held, processing, stopped, completed, canceled, aborted")
+	p.StringVar(&f.user, "user", "", "list only jobs of `USER`, whether verified or claimed: a user name, login or full name")
+	p.StringVar(&f.owner, "owner", "", "list only jobs whose verified owner is `OWNER`: the name of a token, or the id of a person")
+	p.StringVar(&f.find, "find", "", "list only jobs with all of these `WORDS` in their id, name, user or owner")
+	f.period.Register(c, "list only jobs submitted")
+	p.BoolVar(&f.history, "history", false, "also list finished jobs that only the log still knows")
+	p.IntVar(&f.limit, "limit", 100, "list at most `N` jobs")
 	return c
+}
+
+func (f *jobsFlags) run(ctx context.Context, a *cli.App) error {
+	csv := a.Flags.TakeCSV()
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	if f.limit < 1 {
+		return cli.Usage("--limit must be at least 1, got %d", f.limit)
+	}
+	p, err := f.period.Parse()
+	if err != nil {
+		return err
+	}
+	q := f.query(p)
+	list, err := listJobs(ctx, c, q, f.limit)
+	if err != nil {
+		return ExplainOldServer(err)
+	}
+	if csv {
+		err = writeCSV(a.Stdout, list.Jobs)
+	} else {
+		err = cli.PrintList(a, list.Jobs, append(slices.Clip(jobColumns), submittedColumn))
+	}
+	if err != nil {
+		return err
+	}
+	NoteUnknownPrinter(ctx, a, c, f.printer)
+	switch {
+	case q.Has("cursor"):
+		fmt.Fprintf(a.Stderr, "printq: there are more jobs than these %d: raise --limit to list them\n", len(list.Jobs))
+	case !q.Has("history"):
+		if len(list.Jobs) == 0 && f.user+f.find != "" {
+			a.Hint("To search older jobs, too, add --history or --since.")
+		}
+	case list.KnownSince.IsZero():
+		fmt.Fprintln(a.Stderr, "printq: finished jobs are known only for their printer's retention, until the cluster is upgraded: see printq status")
+	case p.Since.Before(list.KnownSince):
+		fmt.Fprintf(a.Stderr, "printq: the log knows finished jobs only since %s\n", localTime(list.KnownSince, "2006-01-02 15:04"))
+	}
+	return nil
+}
+
+func (f *jobsFlags) query(p period.Period) url.Values {
+	q := url.Values{}
+	for name, value := range map[string]string{"printer": f.printer, "state": f.state, "user": f.user, "owner": f.owner, "find": f.find} {
+		if value != "" {
+			q.Set(name, value)
+		}
+	}
+	p.AddTo(q)
+	if f.history || !p.IsZero() {
+		q.Set("history", "true")
+	}
+	if strings.HasSuffix(f.printer, "*") {
+		q.Set("tz", "UTC") // a server that knows no patterns refuses this, instead of finding nothing
+	}
+	return q
 }
 
 // ListJobs reads up to limit jobs, page by page. It leaves a cursor in q if there are more.
 func ListJobs(ctx context.Context, c *client.Client, q url.Values, limit int) ([]api.Job, error) {
+	list, err := listJobs(ctx, c, q, limit)
+	return list.Jobs, err
+}
+
+func listJobs(ctx context.Context, c *client.Client, q url.Values, limit int) (all api.Jobs, err error) {
 	const pageSize = 1000
-	var jobs []api.Job
-	for len(jobs) < limit {
-		q.Set("limit", strconv.Itoa(min(limit-len(jobs), pageSize)))
-		var list api.Jobs
-		if err := c.Get(ctx, "/v1/jobs", q, &list); err != nil {
-			return nil, err
+	for len(all.Jobs) < limit {
+		q.Set("limit", strconv.Itoa(min(limit-len(all.Jobs), pageSize)))
+		var page api.Jobs
+		if err := c.Get(ctx, "/v1/jobs", q, &page); err != nil {
+			return api.Jobs{}, err
 		}
-		jobs = append(jobs, list.Jobs...)
-		if list.Cursor == "" {
+		all.Jobs, all.KnownSince = append(all.Jobs, page.Jobs...), page.KnownSince
+		if page.Cursor == "" {
 			q.Del("cursor")
 			break
 		}
-		q.Set("cursor", list.Cursor)
+		q.Set("cursor", page.Cursor)
 	}
-	return jobs, nil
+	return all, nil
 }
