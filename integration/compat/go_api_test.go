@@ -29,6 +29,8 @@ var decided = []string{
 	"./queue.DeviceCondition.Location",
 	"./queue.StoppedPrinter.Info",
 	"./http/api.Mail.Supplies",
+	"./http/api.NewTarget.Supplies",
+	"./http/api.Target.Supplies",
 	"./http/access.Trace",
 	"./http/access.(*Caller).MayAudit",
 	"./http/api.HeaderKeptSince",
