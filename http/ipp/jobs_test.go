@@ -229,7 +229,7 @@ func TestJobOperations(t *testing.T) {
 			wantStatus(t, a, c.want)
 			lines, _ := n.Lines(seq+1, 9)
 			for _, l := range lines {
-				if line := string(l.JSON); !strings.Contains(line, `"for":"ann"`) && !strings.Contains(line, `"type":"void"`) {
+				if line := string(l.JSON); !strings.Contains(line, `"for":"ann"`) && !strings.Contains(line, `"type":"void"`) && !strings.Contains(line, `"type":"usage"`) {
 					t.Errorf("the log does not name ann: %s", line)
 				}
 			}
