@@ -19,6 +19,11 @@ type attemptFacts struct {
 	ended        uint64
 	recorded     int
 	forcedCancel bool
+	// Its number, the printer that its device belongs to, the units before its first, and those that a person then said were out.
+	number         uint64
+	printer        string
+	from, answered int
+	pagesPerUnit   int // when it ended
 }
 
 // A roundOutput is what came out of a job since it was last started from its first unit, as far as printers without a
@@ -49,6 +54,7 @@ func (h *committedLog) observeAttempts(r queue.Result) {
 			continue
 		}
 		j, a := h.jobs[d.Work.Job], &attemptFacts{tray: h.w.trayAt(d.URI), device: id, modern: h.modern()}
+		a.number, a.printer, a.from = d.Work.Attempt, d.Printer, d.Work.Start
 		if j.fromStart {
 			j.round++
 		}

@@ -157,6 +157,7 @@ func (w *World) checkEnd() {
 	}
 	w.paper.checkEnd()
 	w.checkRecorded()
+	w.checkUsage()
 	var first *member
 	for _, m := range w.members {
 		if m.gone {

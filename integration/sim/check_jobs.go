@@ -41,6 +41,7 @@ type jobHistory struct {
 	sentAt time.Duration
 	// The time that the job was submitted for, unless a person has held or released it since.
 	heldUntil time.Time
+	usage     jobUsage
 }
 
 // A line is a line of the log, as far as the checks need it.
@@ -63,6 +64,11 @@ type line struct {
 	Units    int         `json:"units"`
 	ID       string      `json:"id"`
 	PartOf   uint64      `json:"part_of"`
+	Printed  int         `json:"printed"`
+	At       string      `json:"at"`
+	Sides    int         `json:"sides"`
+	Count    string      `json:"count"`
+	Ended    string      `json:"ended"`
 
 	HoldUntil time.Time `json:"hold_until"`
 }
@@ -171,6 +177,7 @@ func (h *committedLog) checkLines(r queue.Result) {
 	h.observeAttempts(r)
 	for _, id := range r.Jobs {
 		h.checkEnd(id)
+		h.checkLastUsage(id)
 	}
 }
 
@@ -180,6 +187,7 @@ func (h *committedLog) observeLine(l line) {
 		j = &jobHistory{attempts: map[uint64]bool{}, mayStart: true}
 		h.jobs[l.Job] = j
 	}
+	h.observeUsage(l, j)
 	h.observePerson(l, j)
 	j.observeOwner(l)
 	h.observeTimer(l, j)

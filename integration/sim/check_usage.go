@@ -1,0 +1,90 @@
+package sim
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"printq/queue"
+)
+
+// This file checks rule R21: the usage lines agree with the paper.
+const usageInvariant = 27
+
+// jobUsage is what the usage lines of a job add up to.
+type jobUsage struct {
+	complete        bool // the cluster counted paper from the job's first line on
+	ended           bool
+	confirmed, sent int
+	at              map[string]int // sides, by printer
+}
+
+// observeUsage adds up the lines of a job.
+func (h *committedLog) observeUsage(l line, j *jobHistory) {
+	u := &j.usage
+	switch l.Type {
+	case "submit", "create", "part", "reprint":
+		u.complete = h.state.Version() >= queue.UsageVersion
+	case "resolve":
+		if a := h.attempts[attemptKey{l.Job, j.latest}]; a != nil && a.answered == 0 {
+			a.answered = l.Printed
+		}
+	case "usage":
+		if u.ended {
+			h.w.violated(usageInvariant, "job %d has a usage line after its last one", l.Job)
+		}
+		if u.at == nil {
+			u.at = map[string]int{}
+		}
+		u.ended = l.Ended != ""
+		u.at[cmp.Or(l.At, l.Printer)] += l.Sides
+		if h.w.counts.add("usage line, " + cmp.Or(l.Count, "no paper")); l.Count == "sent" {
+			u.sent += l.Sides
+		} else {
+			u.confirmed += l.Sides
+		}
+	}
+}
+
+// checkLastUsage checks that a job gets its last usage line in the entry that ends it.
+func (h *committedLog) checkLastUsage(id uint64) {
+	job, j := h.job(id), h.jobs[id]
+	if job != nil && j != nil && j.usage.complete && queue.JobState(job.State).Ended() != j.usage.ended {
+		h.w.violated(usageInvariant, "job %d is %v, and has its last usage line: %v", id, queue.JobState(job.State), j.usage.ended)
+	}
+}
+
+// checkUsage compares the usage of each job with its paper. The lines may leave out only what was in doubt and that nobody
+// confirmed, and add only what a blind printer took and lost. Without either, they are exact.
+func (w *World) checkUsage() {
+	h := &w.committed
+	for _, id := range slices.Sorted(maps.Keys(h.jobs)) {
+		j := h.jobs[id]
+		if !j.usage.complete {
+			continue
+		}
+		out, lost, known := 0, 0, map[string]int{}
+		for _, a := range j.facts {
+			key := attemptKey{id, a.number}
+			units := w.paper.out[key]
+			out += len(units) * a.pagesPerUnit
+			if a.tray.plain != nil && a.tray.plain.class == queue.Blind {
+				lost += max(0, w.paper.taken[key]-a.from-len(units)) * a.pagesPerUnit
+			}
+			for _, unit := range units {
+				if unit <= max(a.recorded, a.answered) {
+					known[a.printer] += a.pagesPerUnit
+				}
+			}
+		}
+		if u := j.usage; u.confirmed > out || u.confirmed+u.sent > out+lost {
+			w.violated(usageInvariant, "job %d is counted too often: %d pages confirmed and %d sent, but %d came out and %d were lost",
+				id, u.confirmed, u.sent, out, lost)
+		}
+		for _, printer := range slices.Sorted(maps.Keys(known)) {
+			if counted := j.usage.at[printer]; counted < known[printer] {
+				w.violated(usageInvariant, "job %d is counted short: %d pages at %s, where %d are known to be out", id, counted, printer, known[printer])
+			}
+		}
+	}
+}

@@ -1,0 +1,24 @@
+package sim
+
+// usageBugs break rule R21.
+var usageBugs = []sourceBug{
+	{
+		name: "continued-attempt-counted-from-the-first-page",
+		old:  `	if t.noteBlind(d); a.OnlySent {`,
+		new: `	if PLANTED {
+		o.begin, o.from = 0, 0
+	}
+	if t.noteBlind(d); a.OnlySent {`,
+		focus: []Kind{CutMidUnit, Kill},
+		text:  "counted too often",
+	},
+	{
+		name: "answer-not-counted",
+		old:  `	t.countAnswer(j, m, out)`,
+		new: `	if !PLANTED {
+		t.countAnswer(j, m, out)
+	}`,
+		focus: []Kind{CutMidUnit, Kill},
+		text:  "counted short",
+	},
+}
