@@ -57,10 +57,11 @@ func sheet(d *device.Drawing, w *queue.Work, pages []int) render.Sheet {
 }
 
 // withoutOrder returns a job's options without those that select and order its units. No device may apply them again.
+// The account is left out, too: a printer with accounts of its own would refuse it.
 func withoutOrder(options map[string]string) map[string]string {
 	rest := map[string]string{}
 	for name, value := range options {
-		if o := ticket.Find(name); o == nil || o.Stage != ticket.Ordering && name != ticket.PageSet && name != ticket.Booklet {
+		if o := ticket.Find(name); o == nil || o.Stage != ticket.Ordering && name != ticket.PageSet && name != ticket.Booklet && name != ticket.Account {
 			rest[name] = value
 		}
 	}

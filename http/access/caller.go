@@ -8,7 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"printq/internal/ticket"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // A Caller is a client, as far as the member knows it.
@@ -120,6 +122,7 @@ func (c *Caller) Hide(j *queue.Job) {
 	}
 	if !c.Sent(j) {
 		j.Name, j.User, j.Owner, j.OwnerName, j.Sender = "", "", "", "", nil
+		j.Options = slices.DeleteFunc(slices.Clone(j.Options), func(o *queuepb.Option) bool { return o.Name == ticket.Account })
 	}
 	j.Sha256, j.Key, j.KeyOwner = nil, "", nil // with the hash, a neighbor at the sender's address could guess a short document
 }

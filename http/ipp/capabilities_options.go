@@ -40,6 +40,7 @@ func (c *capabilities) describeOptions() {
 	c.offerOrder()
 	c.setOffers(c.offers)
 	c.setDefaults()
+	c.offerAccount()
 	c.setColor()
 }
 
@@ -145,6 +146,18 @@ func (c *capabilities) setDefaults() {
 		}
 		c.set(o.Name, a.Values, supported)
 	}
+}
+
+// offerAccount says that jobs may name any account (PWG 5100.7).
+func (c *capabilities) offerAccount() {
+	if c.printer.Edition < ticket.Find(ticket.Account).Edition {
+		return
+	}
+	defaults := ticket.Attribute(ticket.Account, c.printer.Defaults[ticket.Account]).Values
+	if len(defaults) == 0 {
+		defaults = outOfBand("", goipp.TagNoValue).Values
+	}
+	c.set(ticket.Account, defaults, boolean("", true).Values)
 }
 
 // setColor decides whether the printer prints in color. If not, its default is monochrome, because CUPS takes auto for color.

@@ -24,13 +24,13 @@ func (h *Handler) jobGroup(q *request, r requested, j *node.JobStatus) goipp.Gro
 // withheld stands for what a client may not know. RFC 8011 §5.3 requires the attributes.
 const withheld = "withheld"
 
-// withoutSecrets replaces the names and the owner in the attributes of a job or document if the client may not know them.
+// withoutSecrets replaces the names, the owner and the account in the attributes of a job or document if the client may not know them.
 func (q *request) withoutSecrets(j *node.JobStatus, attrs []goipp.Attribute) []goipp.Attribute {
 	if q.caller.Sees(j.Job) {
 		return attrs
 	}
 	for i, a := range attrs {
-		if a.Name == "job-name" || a.Name == "document-name" || a.Name == "job-originating-user-name" {
+		if a.Name == "job-name" || a.Name == "document-name" || a.Name == "job-originating-user-name" || a.Name == ticket.Account {
 			attrs[i] = names(a.Name, withheld)
 		}
 	}

@@ -70,7 +70,7 @@ func (t *submission) readOption(a goipp.Attribute, c *capabilities) error {
 func (c *capabilities) optionsIn(a goipp.Attribute) (ticket.Options, error) {
 	options := ticket.Options{}
 	switch col, isCollection := a.Values[0].V.(goipp.Collection); {
-	case a.Values[0].T == goipp.TagNoValue:
+	case a.Values[0].T == goipp.TagNoValue, a.Name == ticket.Account && ticket.Typed(a.Values) == "": // an empty field of a dialog
 		return nil, nil
 	case a.Name != "media-col":
 		return options, options.Set(a.Name, ticket.Typed(a.Values))

@@ -17,7 +17,7 @@ import (
 
 // settableJobAttributes is job-settable-attributes-supported.
 var settableJobAttributes = func() []string {
-	names := []string{"copies", holdUntil, holdUntilTime, "job-name", "job-priority", "media-col"}
+	names := []string{"copies", holdUntil, holdUntilTime, ticket.Account, "job-name", "job-priority", "media-col"}
 	for _, o := range ticket.Table {
 		if o.Stage > ticket.Selecting && o.Name != ticket.Booklet { // the others have decided what the job's units are
 			names = append(names, o.Name)

@@ -16,7 +16,11 @@ func Attribute(name, values string) goipp.Attribute {
 	if o == nil {
 		return a
 	}
-	for text := range strings.SplitSeq(values, ",") {
+	texts := strings.Split(values, ",")
+	if o.Syntax == goipp.TagName { // a name may have commas
+		texts = []string{values}
+	}
+	for _, text := range texts {
 		value := ippValue(o.Syntax, strings.TrimSpace(text))
 		if value == nil {
 			return goipp.Attribute{Name: name}

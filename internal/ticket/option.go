@@ -15,7 +15,7 @@ import (
 type Stage uint8
 
 const (
-	Receiving   Stage = iota // when the format is detected
+	Receiving   Stage = iota // when the job is accepted, and its format is detected
 	Selecting                // when pages are picked from the document
 	Ordering                 // when sheets and their copies are put in order
 	Typesetting              // when a text is broken into lines and pages
@@ -124,8 +124,12 @@ func (o *Option) Flags() (flags []string) {
 	return flags
 }
 
-// Say returns the option with a value as people know it: by its word, if IPP has a number for it.
+// Say returns the option with a value as people know it: by its word, if IPP has a number for it. It leaves out an
+// account, because warnings are shown to people who may not know that.
 func (o *Option) Say(value string) string {
+	if o.Name == Account {
+		return o.Name
+	}
 	if names := words(o.spellings[value]); o.Syntax == goipp.TagEnum && len(names) > 0 {
 		value = names[0]
 	}

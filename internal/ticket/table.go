@@ -9,6 +9,7 @@ import (
 // The names of the options. Most are IPP Job Template attributes (RFC 8011 §5.2, PWG 5100.2, 5100.7 and 5100.13, and the
 // IPP Label Printing Extensions).
 const (
+	Account         = "job-account-id"
 	Booklet         = "imposition-template"
 	CarriageControl = "carriage-control"
 	Charset         = "charset"
@@ -208,6 +209,10 @@ var Table = []Option{
 	{
 		Name: RenderingIntent, Syntax: goipp.TagKeyword, Stage: Printing, Essential: true, Neutral: words("auto"),
 		Help: "how the printer maps colors", Takes: "auto, perceptual, relative, saturation or absolute", parse: keyword,
+	},
+	{
+		Name: Account, Syntax: goipp.TagName, Stage: Receiving, Edition: 3, Aliases: words("account-id"),
+		Help: "the account that usage reports charge the job to", Takes: "a text such as finance", parse: keyword,
 	},
 	{
 		Name: Raw, Syntax: goipp.TagKeyword, Stage: Receiving, Edition: 1, Neutral: words("false"),

@@ -13,6 +13,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/ticket"
 )
 
 // submitFlags are the flags of printq submit.
@@ -24,7 +25,7 @@ type submitFlags struct {
 	wait                             waitTime
 	typed                            []string          // the values of --option
 	options                          map[string]string // check parses them
-	durability                       string
+	durability, account              string
 }
 
 func SubmitCmd(a *cli.App) *cobra.Command {
@@ -59,12 +60,13 @@ Options, as in -O media=Letter -O landscape:
 	p.StringVar(&f.durability, "durability", "", "succeed when `MEMBERS` have the job: majority, zones or all (default the printer's setting)")
 	p.StringVar(&f.name, "name", "", "name the job `NAME` (default the name of the file)")
 	p.StringVar(&f.user, "user", a.Getenv("USER"), "print for `USER`")
+	p.StringVar(&f.account, "account", "", "charge the job to `ACCOUNT` in usage reports; short for -O job-account-id=ACCOUNT")
 	p.StringVar(&f.format, "format", "", "media `TYPE` of the document, such as application/pdf (default detected)")
 	p.StringVar(&f.key, "key", "", "idempotency `KEY`: repeating the command with the same key prints once (default random)")
 	return c
 }
 
-func (f *submitFlags) check(files []string) (err error) {
+func (f *submitFlags) check(files []string) error {
 	stdin := 0
 	for _, file := range files {
 		if file == "-" {
@@ -85,8 +87,14 @@ func (f *submitFlags) check(files []string) (err error) {
 	case f.ttl < 0 || f.wait < 0:
 		return cli.Usage("--ttl and --wait must not be negative")
 	}
-	f.options, err = cli.ParseOptions(f.typed)
-	return err
+	options, err := cli.ParseOptions(f.typed)
+	if f.options = options; err != nil || f.account == "" {
+		return err
+	}
+	if err := options.Set(ticket.Account, f.account); err != nil {
+		return cli.Usage("--account: %v", err)
+	}
+	return nil
 }
 
 // ticket returns what the flags ask for a file. A default is left out, so that the printer's own applies.
