@@ -29,9 +29,10 @@ var fields = []struct {
 		"id printer move_to state reason units copies printed start stopping in_doubt device attempts planned reserved inside receipts restored ttl_runs",
 		"sender name user format bytes sha256 pages priority of submitted document key ttl ended document_gone changed fingerprint " +
 			"options created open hold duplicate_of began place page_ranges part_of parts more joined unplanned owner layout reason_values more_inside waits_for " +
-			"edition selects warnings moot asked prints_at key_owner owner_name hold_for_release release_by released hold_until",
+			"edition selects warnings moot asked prints_at key_owner owner_name hold_for_release release_by released hold_until " +
+			"sides_ahead sheets_ahead copy_open_at",
 	},
-	{&queuepb.Attempt{}, "number device from outcome remote printed", "token"},
+	{&queuepb.Attempt{}, "number device from outcome remote printed", "token only_sent at"},
 	{&queuepb.RestoredJob{}, "unanswered finding", "was_held device copy page"},
 	{&queuepb.Recall{}, "cluster attempt job", ""},
 	{&queue.Printer{}, "paused restored redirect_to", "name settings reason devices created changed rejecting default description hold_new networks plain_networks waits_by_default receipts"},
