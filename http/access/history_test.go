@@ -153,3 +153,19 @@ func TestSearchRights(t *testing.T) {
 		)...)
 	})
 }
+
+func TestHistoryWithoutJobNames(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		w.must(t, callers["admin"], "POST", "/v1/log/settings", `{"job_names":false}`)
+		w.must(t, callers["bob"], "POST", "/v1/printers/p/jobs?name=rota", "b")
+		w.must(t, callers["bob"], "POST", "/v1/jobs/3/cancel", "")
+		find := func(words string) string { return w.found(t, callers["operator"], "/v1/jobs?history&find="+words) }
+		before := find("rota")
+		time.Sleep(48 * time.Hour)
+		w.Commit(&queuepb.Command{Body: &queuepb.Command_Expire{Expire: &queuepb.Expire{Finished: []uint64{2, 3}}}})
+		if byName, byOwner := find("rota"), find("bob"); before != "3" || byName != "" || byOwner != "3" {
+			t.Errorf("found by name: %q, then %q; by owner: %q", before, byName, byOwner)
+		}
+	})
+}
