@@ -10,6 +10,9 @@ import (
 // decided lists what was added to the Go API since the newest release, as apidiff names it: "./http/api.Job.Account" or
 // "package printq/printer/epl". Each entry is promised for good, so put it below an internal folder if you can.
 var decided = []string{
+	"./node/consensus.JobStatus.CopyOpenAt",
+	"./node/consensus.JobStatus.SheetsAhead",
+	"./node/consensus.JobStatus.SidesAhead",
 	"./http/client.TailOptions.Since",
 	"./http/client.TailOptions.Until",
 	"./http/client.TailOptions.User",

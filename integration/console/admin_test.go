@@ -120,7 +120,7 @@ func (b *browser) upkeep(ctx context.Context, h *hospital) {
 	b.tabTo("Names of jobs")
 	b.run(chromedp.KeyEvent(kb.ArrowDown))
 	b.fill("Days", "365")
-	b.reads("Kept for 365 days, at most 1,000,000 lines")
+	b.reads("Kept for 365 days, at most 10,000,000 lines")
 	b.reads("It leaves out the names of jobs")
 	b.choose("Replace it: A server is lost")
 	b.sees("dialog[open]")
