@@ -41,6 +41,7 @@ var decided = []string{
 	"./http/api.LowSupply",
 	"./http/api.Printer.LowSupplies",
 	"./http/api.WatchedPrinter.LowSupplies",
+	"./http/api.WatchedPrinter.NeverAnswered",
 	"./queue.UsageVersion",
 	"./node.(*Node).Usage",
 	"./http/api.Usage",

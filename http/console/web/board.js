@@ -6,89 +6,111 @@ import { FirstRun } from "./first-run.js";
 import { html, memo } from "./html.js";
 import { Icon } from "./icons.js";
 import { addPrinter, later } from "./later.js";
-import { needInWords, needOf } from "./needs.js";
+import { needInWords, needOf, troubleFor } from "./needs.js";
 import { tallyOf } from "./progress.js";
 import { isRedirected, Redirected } from "./redirect.js";
-import { administers, mayAnswer, stranded } from "./server.js";
+import { administers, mayAnswer, owns, stranded } from "./server.js";
 import { Sheet } from "./sheet.js";
-import { idleWord } from "./supplies.js";
+import { idleWord, LowSupplies } from "./supplies.js";
+import { followersOf, isStopped, ownPrinters, paperAt, triage, waitingAt } from "./triage.js";
 import { afterVisit } from "./visit.js";
 import { cluster, inDoubt, isCutOff, jobs, printers, titleOf } from "./watch.js";
 import { accident, byName, compare, count, doubtOf, failureOf, isAway, jobName, notice, number, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
 
 /** So many printers are too many to draw each one. */
 const many = 30;
-/** So many printers a list shows in a line each. */
+/** After so many printers in a line each, a list begins no further place. */
 const mostLines = 200;
 
 /** What was typed. It stays while the user looks at a printer. */
 const sought = signal("");
-afterVisit(() => { sought.value = ""; });
+/** Whether looser matches are shown, too. */
+const widened = signal(false);
+function seek(text) { sought.value = text; widened.value = false; }
+afterVisit(() => seek(""));
 
 export function Board({ wall = false }) {
-  const { doubts } = useDoubts(), failedAt = Map.groupBy(useFailed(), (job) => job.printer), mishaps = useMishaps();
+  const { doubts = [] } = useDoubts(), failedAt = Map.groupBy(useFailed(), (job) => job.printer), mishaps = useMishaps();
   if (!cluster.value) return null; // the stream has not begun
   const all = [...printers.value.values()];
   if (!all.length) return html`<${FirstRun}/>`;
-  const doubtAt = new Map(doubts?.toReversed().sort((a, b) => Boolean(a.reserved) - Boolean(b.reserved)).map((job) => [job.printer, job]));
-  const stopped = (p) => ((p.state === "stopped" && !p.paused && !p.paused_by) || p.waits_for) && !needOf(p, "cannot-stop");
-  const kindOf = (p) => (doubtAt.has(p.name) || stopped(p) || p.needs_person ? "needed"
-    : isRedirected(p) ? "redirected" : p.processing > 0 || p.state === "processing" ? "printing" : "ready");
-  const finds = !wall && all.length >= many, { best, others } = later.value.findPrinters?.(all, finds ? sought.value : "") ?? { best: all, others: [] }, shown = byName(best.length ? best : others);
-  const whole = Object.groupBy(all, kindOf), { needed = [], printing = [], ready = [] } = Object.groupBy(shown, kindOf);
-  const urgency = (p) => (doubtAt.has(p.name) ? 2 : p.pending + p.stopped + p.processing > 0 || p.needs_person ? 1 : 0);
-  const bays = needed.length < many ? needed : needed.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, 6);
-  const inBay = new Set(bays);
+  const sorted = triage(doubts), { kindOf, withCauses } = sorted;
+  const answerable = doubts.filter(mayAnswer), named = ownPrinters(all);
+  const own = new Set(withCauses([...named, ...answerable.flatMap((job) => printers.value.get(paperAt(job)) ?? [])])), some = named.length < all.length;
+  const isOwn = (job) => owns(job) || own.has(printers.value.get(paperAt(job))) || own.has(printers.value.get(job.printer)) || !some;
+  const finds = !wall && all.length >= many, typed = finds ? sought.value.trim() : "";
+  const { best, others } = later.value.findPrinters?.(all, typed) ?? { best: all, others: [] };
+  const found = widened.value || !best.length ? [...best, ...others] : best;
+  const { true: first = [], false: rest = [] } = Object.groupBy(byName(withCauses(found)), (p) => own.has(p));
+  const ownMishaps = mishaps.filter(isOwn);
   return html`
-    <${Call} all=${all} needed=${whole.needed?.length ?? 0} redirected=${whole.redirected?.length ?? 0} aborted=${mishaps.filter((job) => job.state === "aborted").length} printing=${whole.printing?.length ?? 0} answers=${!wall && doubts?.some(mayAnswer)}/>
-    ${finds && html`<${FindPrinter} matches=${shown.length}/>`}
+    <${Call} own=${[...own]} some=${some} kindOf=${kindOf} doubts=${some ? doubts.filter(isOwn).length : inDoubt.value} aborted=${ownMishaps.filter((job) => job.state === "aborted").length}>
+      ${!wall && answerable.length > 0 && html`<a class="btn ink" href="#/doubt">Answer</a>`}
+      ${!wall && administers() && html`<button class="btn" type="button" onClick=${addPrinter}>Add a printer</button>`}<//>
+    ${finds && html`<${FindPrinter} matches=${found.length} more=${best.length + others.length - found.length}/>`}
+    <${Sections} list=${first} sorted=${sorted} failedAt=${failedAt} mishaps=${typed ? [] : ownMishaps} wall=${wall} searched=${Boolean(typed)}/>
+    ${rest.length > 0 && html`<section class="section"><div class="bar"><h2>Other printers</h2><span class="note">${number(rest.length)} ${plural(rest.length, "printer")}</span></div>
+      <${Lines} printers=${rest} sorted=${sorted}/></section>`}`;
+}
+
+/** The user's printers, by what they need. */
+function Sections({ list, sorted, failedAt, mishaps, wall, searched }) {
+  const { doubtAt, kindOf, needsOf, stops, urgency } = sorted;
+  const { needed = [], printing = [], ready = [] } = Object.groupBy(list, kindOf);
+  const room = needed.length < many ? many : Math.min(Math.max(6, needed.filter((p) => doubtAt.has(p.name)).length), many);
+  const bays = needed.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, room), inBay = new Set(bays);
+  const idle = wholePlaces(ready, mostLines), idleAs = (title) => (p) => idleWord(p) === title;
+  return html`
     ${needed.length > 0 && html`<ul class="bays wide">${bays.map((p) => doubtAt.has(p.name)
-      ? html`<${DoubtBay} key=${p.name} p=${printers.value.get(doubtAt.get(p.name).prints_at) ?? p} job=${doubtAt.get(p.name)}/>`
-      : stopped(p) ? html`<${StoppedBay} key=${p.name} p=${p}/>`
+      ? html`<${DoubtBay} key=${p.name} p=${p} job=${doubtAt.get(p.name)}/>`
+      : stops(p) ? html`<${StoppedBay} key=${p.name} p=${p}/>`
       : failedAt.has(p.name) ? html`<${FailedBay} key=${p.name} p=${p} failed=${failedAt.get(p.name)} wall=${wall}/>`
-      : html`<${NeedBay} key=${p.name} p=${p}/>`)}</ul>`}
+      : html`<${NeedBay} key=${p.name} p=${p} need=${needsOf(p)[0]}/>`)}</ul>`}
     ${needed.length > bays.length && html`<section class="section"><div class="bar"><h2>These need a person, too</h2></div>
-      <${Lines} printers=${needed.filter((p) => !inBay.has(p))} most=${2 * many} note=${(p) => (doubtAt.has(p.name) ? "A job is in doubt" : stopped(p) ? trouble(p)[0] : needInWords(p, p.needs_person[0])[0])}/></section>`}
-    <${Redirected} printers=${shown.filter(isRedirected)} most=${mostLines}/>
+      <${Lines} printers=${needed.filter((p) => !inBay.has(p))} most=${2 * many} sorted=${sorted}/></section>`}
+    <${Redirected} printers=${list.filter(isRedirected)} most=${mostLines}/>
     ${mishaps.length > 0 && html`<section class="section"><div class="bar"><h2>Check these jobs</h2></div>
       <ul class="rows">${mishaps.map((job) => html`<${Mishap} key=${job.id} job=${job}/>`)}</ul></section>`}
+    <${LowSupplies} printers=${list} whole=${searched} wall=${wall}/>
     ${printing.length > 0 && html`<section class="section"><div class="bar"><h2>Printing now</h2></div>
       ${printing.length < many
         ? html`<ul class="bays">${printing.map((p) => html`<${PrintingBay} key=${p.name} p=${p} job=${jobAt(p)}/>`)}</ul>`
         : html`<${Lines} printers=${printing}/>`}</section>`}
-    ${["Ready", "Switched on", "Not checked"].map((title) => html`<${Idle} key=${title} title=${title} printers=${ready.filter((p) => idleWord(p) === title)}/>`)}
-    ${administers() && !wall && html`<p class="section"><button class="btn" type="button" onClick=${addPrinter}>Add a printer</button></p>`}`;
+    ${["Ready", "Switched on", "Not checked"].map((title) => html`<${Idle} key=${title} title=${title} all=${ready.filter(idleAs(title))} shown=${idle.filter(idleAs(title))} placed=${ready.length >= many}/>`)}
+    <${More} left=${ready.length - idle.length}/>`;
 }
 
-const FindPrinter = ({ matches }) => html`<div class="filters" role="search">
+const FindPrinter = ({ matches, more }) => html`<div class="filters" role="search">
   <span class="find"><${Icon} name="find"/>
-    <input type="search" aria-label="Find a printer" placeholder="Find a printer or a place" value=${sought.value} onInput=${(event) => { sought.value = event.target.value; }}/></span>
+    <input type="search" aria-label="Find a printer" placeholder="Name, place, address or model" value=${sought.value} onInput=${(event) => seek(event.target.value)}/></span>
   <span class="note" role="status">${sought.value.trim() && (!later.value.findPrinters ? "The search has not loaded" : matches ? `${number(matches)} found` : "No printer found")}</span>
+  ${(more > 0 || widened.value) && html`<button class="word note" type="button" onClick=${() => { widened.value = !widened.value; }}>${more ? `Show ${number(more)} more with these words` : "Show only the best matches"}</button>`}
 </div>`;
 
-const More = ({ left }) => html`<p class="note after">And ${number(left)} more. Find them by their name or place.</p>`;
+const More = ({ left }) => left > 0 && html`<p class="note after">And ${number(left)} more. Find them by their name or place.</p>`;
 
-const Idle = ({ title, printers: list }) => list.length > 0 && html`<section class="section">
-  <div class="bar"><h2>${title}</h2><span class="note">${number(list.length)} ${plural(list.length, "printer")}${list.some((p) => p.pending) ? "" : ", nothing to do"}</span></div>
-  <${Lines} printers=${list}/></section>`;
+const Idle = ({ title, all, shown, placed }) => shown.length > 0 && html`<section class="section">
+  <div class="bar"><h2>${title}</h2><span class="note">${number(all.length)} ${plural(all.length, "printer")}${all.some((p) => p.pending) ? "" : ", nothing to do"}</span></div>
+  <${Lines} printers=${shown} most=${Infinity} placed=${placed}/></section>`;
 
-/** The headline is the answer. */
-function Call({ all, needed, redirected, aborted, printing, answers }) {
+/** The headline is the answer. It is about the user's own printers; some says that there are others. */
+function Call({ own, some, kindOf, doubts, aborted, children }) {
   if (isCutOff()) return html`<section class="call" role="status"><h1>This server is <mark>cut off</mark></h1><p>The others go on printing.</p></section>`;
   if (stranded.value) return html`<section class="call" role="status"><h1><mark>Nothing prints</mark> until another server is back</h1><p>No job is lost.</p></section>`;
-  const doubts = inDoubt.value;
+  const [needed, redirected, printing] = ["needed", "redirected", "printing"].map((kind) => own.filter((p) => kindOf(p) === kind).length);
+  const those = (n) => (some ? `${word(n)} of your printers` : count(n, "printer"));
   const looks = doubts === 1 ? "One job is in doubt" : `${count(doubts, "job")} are in doubt`;
   return html`<section class="call" role="status">
     <h1>${needed
-      ? html`<mark>${count(needed, "printer")}</mark> ${needed === 1 ? "needs" : "need"} a person`
+      ? html`<mark>${those(needed)}</mark> ${needed === 1 ? "needs" : "need"} a person`
       : aborted ? html`<mark>${count(aborted, "job")}</mark> ${aborted === 1 ? "has" : "have"} failed`
-      : all.some((p) => p.checked !== "state") ? "No printer reports a problem"
-      : redirected ? `${count(redirected, "printer")} ${redirected === 1 ? "is" : "are"} redirected`
-      : all.length === 1 ? "The printer is fine" : `All ${number(all.length)} printers are fine`}</h1>
+      : own.some((p) => p.checked !== "state") ? `${some ? "None of your printers" : "No printer"} reports a problem`
+      : redirected ? `${those(redirected)} ${redirected === 1 ? "is" : "are"} redirected`
+      : own.length === 1 ? `${some ? "Your" : "The"} printer is fine` : `All ${number(own.length)} ${some ? "of your " : ""}printers are fine`}</h1>
     <p>${doubts
       ? `${looks}: only someone who looks at the paper can say what came out.`
       : `${printing ? `${word(printing)} ${printing === 1 ? "prints" : "print"}` : "Nothing prints now"}, and nothing is in doubt.`}</p>
-    ${answers && html`<a class="btn ink" href="#/doubt">Answer</a>`}
+    <div class="btns">${children}</div>
   </section>`;
 }
 
@@ -97,18 +119,19 @@ const Bay = ({ state, sheet, tally, p, to, heading = "h2", children }) => html`<
   <${heading}><a href=${to ?? `#/printers/${p.name}`}>${printerName(p)}</a><//>
   <p class="where">${p.location || (p.info ? p.name : "\u00a0")}</p>
   ${children}
+  ${state !== "printing" && followersOf(p).length > 0 && html`<p class="note">Also prints for ${followersOf(p).slice(0, 3).map(printerName).join("; ")}${followersOf(p).length > 3 && "; and more"}.</p>`}
 </li>`;
 
 function DoubtBay({ p, job }) {
-  const { from } = doubtOf(job), answers = mayAnswer(job);
+  const { from } = doubtOf(job), answers = mayAnswer(job), waiting = waitingAt(p);
   return html`<${Bay} state="doubt" p=${p} to=${answers ? `#/doubt/${job.id}` : undefined} tally=${[total(job) - job.printed, "to go"]}
     sheet=${html`<${Sheet} job=${job} unit=${from} state="doubt" style="--w:84px;--out:88px"/>`}>
-    <p class="says"><mark>${question(job)}</mark></p><p>${accident(job)}${job.reserved && p.state === "stopped" && p.pending > 0 && ` ${count(p.pending, "job")} ${p.pending === 1 ? "waits" : "wait"} for the answer.`}</p><//>`;
+    <p class="says"><mark>${question(job)}</mark></p><p>${accident(job)}${job.reserved && p.state === "stopped" && waiting > 0 && ` ${count(waiting, "job")} ${waiting === 1 ? "waits" : "wait"} for the answer.`}${!answers && " Ask its sender, or whoever looks after the printers."}</p><//>`;
 }
 
 function StoppedBay({ p }) {
-  const [what, remedy] = trouble(p), away = isAway(p), job = { id: 0, units: 1, copies: 1, pages: 1, format: /label/i.test(what) ? "label" : "" };
-  return html`<${Bay} state=${away ? "away" : "stopped"} p=${p} to=${p.waits_for && `#/jobs/${p.waits_for}`} tally=${[p.pending + p.stopped + p.processing, "waiting"]}
+  const [what, remedy] = troubleFor(p), away = isAway(p), job = { id: 0, units: 1, copies: 1, pages: 1, format: /label/i.test(what) ? "label" : "" };
+  return html`<${Bay} state=${away ? "away" : "stopped"} p=${p} to=${p.waits_for && `#/jobs/${p.waits_for}`} tally=${[waitingAt(p), "waiting"]}
     sheet=${!away && html`<${Sheet} job=${job} unit=${1} state="none" style=${job.format ? "--w:92px;--out:58px" : "--w:84px;--out:58px"}/>`}>
     <p class="says"><mark>${what}</mark></p><p>${remedy}</p><//>`;
 }
@@ -121,8 +144,8 @@ function FailedBay({ p, failed, wall }) {
     ${asks && !wall && AskLanguage && html`<p class="asked"><${AskLanguage} printer=${p.name}/></p>`}<//>`;
 }
 
-function NeedBay({ p }) {
-  const [need] = p.needs_person, [what, remedy] = needInWords(p, need);
+function NeedBay({ p, need }) {
+  const [what, remedy] = needInWords(p, need);
   return html`<${Bay} state=${isAway(p) ? "away" : "stopped"} p=${p} to=${`#/jobs/${need.job}`} tally=${[p.pending + p.stopped + p.held, "waiting"]}>
     <p class="says"><mark>${what}</mark></p><p>${remedy}</p><//>`;
 }
@@ -141,16 +164,34 @@ const PrintingBay = memo(({ p, job }) => {
     <p>${p.pending ? `${number(p.pending)} waiting` : "None waiting"}</p><//>`;
 });
 
-/** Printers in a line each, if they are many by their places. */
-function Lines({ printers: list, most = mostLines, note }) {
-  if (list.length > most) return html`<${Lines} printers=${list.slice(0, most)} most=${most} note=${note}/><${More} left=${list.length - most}/>`;
-  const lines = (those) => html`<ul class="ready">${those.map((p) => html`<${Line} key=${p.name} p=${p} job=${jobAt(p)} says=${note?.(p)}/>`)}</ul>`;
-  if (list.length < many || !list.some((p) => p.location)) return lines(list);
-  const places = Map.groupBy(list, (p) => p.location ?? "");
-  return [...places].sort(([a], [b]) => !a - !b || compare(a, b)).map(([place, there]) => html`<h3 class="place">${place || "Elsewhere"}</h3>${lines(there)}`);
+/** Groups printers by their places, in order. Those without one come last. */
+const byPlace = (list) => [...Map.groupBy(list, (p) => p.location ?? "")].sort(([a], [b]) => !a - !b || compare(a, b));
+
+/** Cuts a list after the place with which it reaches a length. A part of a place would look like all of it. */
+function wholePlaces(list, most) {
+  if (list.length <= most) return list;
+  const kept = [];
+  for (const [place, there] of byPlace(list)) if (kept.length < most) kept.push(...(place ? there : there.slice(0, most - kept.length)));
+  return kept;
 }
 
-const Line = memo(({ p, job, says }) => {
-  const [at, of] = job ? tallyOf(job) : [], note = says ? says : job ? `${number(at)} ${of}` : notice(p);
-  return html`<li><a href=${`#/printers/${p.name}`}>${printerName(p)}</a>${note && html`<span class="note">${note}</span>`}</li>`;
+/** Printers in a line each, if they are many by their places. With sorted, the result of triage, a line says what its printer needs. */
+function Lines({ printers: list, most = mostLines, sorted, placed = list.length >= many }) {
+  const shown = wholePlaces(list, most);
+  const line = (p) => html`<${Line} key=${p.name} p=${p} job=${jobAt(p)} doubt=${sorted?.doubtAt.has(p.name)} says=${sorted && wantOf(p, sorted)}/>`;
+  const lines = (those) => html`<ul class="ready">${those.map(line)}</ul>`;
+  return html`${placed && list.some((p) => p.location) ? byPlace(shown).map(([place, there]) => html`<h3 class="place">${place || "Elsewhere"}</h3>${lines(there)}`) : lines(shown)}
+    <${More} left=${list.length - shown.length}/>`;
+}
+
+/** What is the matter with a printer, in a few words; "": nothing. */
+function wantOf(p, { doubtAt, needsOf }) {
+  if (doubtAt.has(p.name)) return "A job is in doubt";
+  if (isStopped(p)) return trouble(p)[0];
+  return needsOf(p).length ? needInWords(p, needsOf(p)[0])[0] : isRedirected(p) ? "Redirected" : "";
+}
+
+const Line = memo(({ p, job, says, doubt }) => {
+  const [at, of] = job ? tallyOf(job) : [], note = says || (job ? `${number(at)} ${of}` : notice(p) || (p.low_supplies && "Supplies are low"));
+  return html`<li data-state=${doubt ? "doubt" : undefined}><a href=${`#/printers/${p.name}`}>${printerName(p)}</a>${note && html`<span class="note">${note}</span>`}</li>`;
 });

@@ -29,6 +29,9 @@ function partsOf(uri) {
   return [kinds.at(-1), uri];
 }
 
+/** What people call the kind of a device; undefined if it has only a URI. */
+export const kindOf = (uri) => kinds.slice(0, -1).find((kind) => kind === partsOf(uri)[0])?.[0];
+
 /** The URIs that were filled in. A whole URI is taken as it is, whatever its kind. HOST:PORT is not one. */
 export function urisOf(form) {
   const chosen = form.getAll("kind");

@@ -54,9 +54,9 @@ export async function getAllJobs(path) {
   }
 }
 
-/** The jobs in doubt, oldest first. */
-export function useDoubts() {
-  const { data, ...rest } = useFetched(inDoubt.value ? "/v1/jobs?state=held&reason=in-doubt" : null, getAllJobs);
+/** The jobs in doubt, oldest first. pause is as for useFetched. */
+export function useDoubts(pause) {
+  const { data, ...rest } = useFetched(inDoubt.value ? "/v1/jobs?state=held&reason=in-doubt" : null, getAllJobs, pause);
   return { doubts: inDoubt.value ? data?.jobs.toReversed() : [], ...rest };
 }
 

@@ -1,4 +1,4 @@
-// Finds printers by their names, places, addresses and models, for the board and the printer picker.
+// Finds printers by their names, places, addresses, models and low supplies, for the board and the printer picker.
 
 import { signal } from "@preact/signals";
 import { modelOf, placeOf } from "./devices.js";
@@ -6,7 +6,7 @@ import { search, searchText } from "./search.js";
 import { get } from "./server.js";
 import { afterVisit } from "./visit.js";
 
-/** @typedef {{name: string, info?: string, location?: string}} Printer */
+/** @typedef {{name: string, info?: string, location?: string, low_supplies?: {name: string, type?: string}[]}} Printer */
 
 /**
  * The search text of each printer's devices, by its name. The stream lacks them, so they are read when somebody searches.
@@ -39,6 +39,12 @@ async function readDevices() {
 const texts = new WeakMap();
 
 /**
+ * The words that find a printer whose supplies are low. People say toner for all of them.
+ * @param {Printer} p
+ */
+const lowWords = (p) => (p.low_supplies ?? []).flatMap((supply) => ["low supplies toner", supply.name, supply.type]);
+
+/**
  * Returns the printers that match what was typed, as search does.
  * @template {Printer} P
  * @param {P[]} printers
@@ -47,7 +53,7 @@ const texts = new WeakMap();
 export function findPrinters(printers, typed) {
   if (typed.trim()) readDevices();
   return search(printers, typed, (p) => {
-    if (!texts.has(p)) texts.set(p, searchText([p.name, p.info, p.location]));
+    if (!texts.has(p)) texts.set(p, searchText([p.name, p.info, p.location, ...lowWords(p)]));
     return `${texts.get(p)}${devices.value.get(p.name) ?? ""}`;
   });
 }

@@ -1,20 +1,20 @@
 // What is around every page: where to go, who is signed in, and whether the servers work.
 
 import { signal } from "@preact/signals";
+import { useDoubts } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
 import { readerLanguage, t } from "./messages.js";
-import { administers, may, me, server } from "./server.js";
+import { administers, may, mayAnswer, me, server } from "./server.js";
 import { signOut } from "./session.js";
+import { answersAll } from "./triage.js";
 import { afterVisit } from "./visit.js";
 import { cluster, hasMajority, heard, home, inDoubt, isCutOff, live } from "./watch.js";
 import { clock } from "./words.js";
 
-const answersAll = () => may("operate") || may("admin");
-
 /** The main links: [name, address, message, who gets it], the last if not everybody does. */
 const pages = [
-  ["printers", "#/", "frame.printers"], ["jobs", "#/jobs", "frame.jobs"], ["doubt", "#/doubt", "frame.doubt", () => answersAll() || (me.value.name && may("submit"))],
+  ["printers", "#/", "frame.printers"], ["jobs", "#/jobs", "frame.jobs"], ["doubt", "#/doubt", "frame.doubt", () => may("operate") || may("admin") || (me.value.name && may("submit"))],
   ["servers", "#/servers", "frame.servers", () => may("operate") || may("admin") || may("audit")], ["people", "#/people", "frame.people", administers],
 ];
 const isOffered = ([, , , gets]) => !gets || gets();
@@ -24,10 +24,14 @@ export const offers = (name) => pages.every((page) => page[0] !== name || isOffe
 
 const myName = () => me.value.full_name || me.value.name;
 
+const Count = ({ n }) => n > 0 && html` <span class="count">${n}<span class="sr"> ${t("frame.toAnswer")}</span></span>`;
+/** The stream counts all jobs in doubt. Which of them this user can answer takes a request. */
+const OwnDoubts = () => html`<${Count} n=${useDoubts(3000).doubts?.filter(mayAnswer).length}/>`;
+
 export const Top = ({ at }) => html`<div class="top" lang=${readerLanguage()}>
   <a class="brand" href="#/">printq</a>
   <nav class="nav" aria-label=${t("frame.main")}>${pages.filter(isOffered).map(([name, to, title]) => html`
-    <a href=${to} aria-current=${at === name ? "page" : undefined}><${Icon} name=${name}/>${t(title)}${name === "doubt" && inDoubt.value > 0 && answersAll() && html` <span class="count">${inDoubt.value}<span class="sr"> ${t("frame.toAnswer")}</span></span>`}</a>`)}
+    <a href=${to} aria-current=${at === name ? "page" : undefined}><${Icon} name=${name}/>${t(title)}${name === "doubt" && (answersAll() ? html`<${Count} n=${inDoubt.value}/>` : html`<${OwnDoubts}/>`)}</a>`)}
   </nav>
   <div class="tools">
     <a class="btn bare find-btn" href="#/jobs?find"><${Icon} name="find"/>${t("frame.find")} <kbd>/</kbd></a>

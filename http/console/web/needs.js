@@ -1,7 +1,8 @@
 // A printer's alarms about jobs that need a person, in the words of the board.
 
+import { may } from "./server.js";
 import { titleOf } from "./watch.js";
-import { count, trouble } from "./words.js";
+import { count, isAway, trouble } from "./words.js";
 
 /** @typedef {{cause: string, jobs: number, job: number}} Need */
 /** @typedef {{needs_person?: Need[], paused_by?: string, state: string}} Printer */
@@ -11,6 +12,24 @@ import { count, trouble } from "./words.js";
  * @param {string} cause
  */
 export const needOf = (p, cause) => p?.needs_person?.find((need) => need.cause === cause);
+
+/**
+ * Why a printer does not print, and what this user can do about it.
+ * @param {Printer & {name: string, reason?: string, never_answered?: boolean}} p
+ * @returns {[string, string]}
+ */
+export function troubleFor(p) {
+  const [what, remedy] = trouble(p);
+  if (isAway(p) && p.never_answered) {
+    return [
+      what,
+      `It has never answered. ${remedy} ${may("admin", p.name) ? "Check" : "Whoever looks after the printers can check"} its address and its kind.`,
+    ];
+  }
+  if (p.reason === "reserved-for-job" && !may("operate", p.name))
+    return [what, "That job is partly printed. Ask its sender, or whoever looks after the printers."];
+  return [what, remedy];
+}
 
 /**
  * What is wrong, and what to do. The page of the first job says more.

@@ -6,7 +6,7 @@ import { findPrinters } from "./find-printer.js";
 import { html } from "./html.js";
 import { t } from "./messages.js";
 import { isRedirected } from "./redirect.js";
-import { tokensOf } from "./search.js";
+import { searchText, tokensOf } from "./search.js";
 import { printers as known, titleOf } from "./watch.js";
 import { byName, printerName } from "./words.js";
 
@@ -39,7 +39,7 @@ function nearFirst(list, origin) {
 }
 
 /**
- * Returns the choices for what was typed, the likeliest first, and the one that is meant if no other matches as well.
+ * Returns the choices for what was typed, the likeliest first, and the one that is meant: the only good match, or the only one with just that name.
  * @param {Choice[]} choices
  * @param {string} typed
  * @param {string} near
@@ -48,7 +48,10 @@ function offer(choices, typed, near) {
   const { best, others } = findPrinters(choices, typed);
   /** @param {Choice[]} list */
   const sorted = (list) => [...list.filter((p) => !p.state), ...nearFirst(byName(list.filter((p) => p.state)), known.value.get(near))];
-  return { matches: [...sorted(best), ...sorted(others)], meant: typed.trim() && best.length === 1 ? best[0] : undefined };
+  const whole = searchText([typed]);
+  const exact = best.length > 1 ? best.filter((p) => [p.name, p.info].some((name) => searchText([name]) === whole)) : best;
+  const meant = whole.trim() && exact.length === 1 ? exact[0] : undefined;
+  return { matches: [...new Set([...(meant ? [meant] : []), ...sorted(best), ...sorted(others)])], meant };
 }
 
 /** @param {any} p */

@@ -1,10 +1,11 @@
 // A printer: its queue, settings, devices and supplies.
 
 import { adopt, pause, resume, strangeness, testPage } from "./actions.js";
-import { modelOf, placeOf } from "./devices.js";
+import { kindOf, modelOf, placeOf } from "./devices.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { linkOf, Progress, State } from "./jobs.js";
+import { needOf, troubleFor } from "./needs.js";
 import { placeIn } from "./progress.js";
 import { isRedirected } from "./redirect.js";
 import { RedirectButton, RouteNotice } from "./redirect-controls.js";
@@ -14,6 +15,7 @@ import { Settings } from "./settings.js";
 import { Sheet } from "./sheet.js";
 import { idleWord, Levels } from "./supplies.js";
 import { isolate } from "./text.js";
+import { followersOf } from "./triage.js";
 import { jobs, printers } from "./watch.js";
 import { count, isAway, jobName, lower, notice, printerName, total, trouble } from "./words.js";
 
@@ -25,13 +27,13 @@ export function Printer({ id }) {
   if (!p) return html`<div class="head"><div><h1>There is no printer ${isolate(name)}</h1><p><a href="#/">All printers</a></p></div></div>`;
   const operates = may("operate", name);
   return html`<div class="head">
-      <div><h1>${printerName(p)}</h1><p>${[p.location, summary(p, data?.jobs ?? [])].filter(Boolean).join(". ")}.</p></div>
+      <div><h1>${printerName(p)}</h1><p>${[p.location, summary(p)].filter(Boolean).join(". ")}.</p></div>
       <div class="btns">${may("submit", name) && html`<button class="btn" type="button" onClick=${() => testPage(p)}>Print a test page</button>`}
         ${strangeness(p) && may("admin", p.to_adopt ?? name) && html`<button class="btn" type="button" onClick=${() => adopt(p)}>Go on with it</button>`}
         ${operates && html`<button class="btn" type="button" onClick=${() => (p.paused ? resume(p) : pause(p))}>${p.paused ? "Let it print" : "Pause"}</button>`}
         <${RedirectButton} p=${p}/></div>
     </div>
-    <${RouteNotice} p=${p} warnings=${settings?.warnings}/>
+    <${Advice} p=${p} devices=${settings?.status}/><${RouteNotice} p=${p} warnings=${settings?.warnings}/>
     <div class="with-side"><div>
       <section aria-label="Queue"><${Now} p=${p}/>${data && html`<${Queue} jobs=${data.jobs}/>`}
         ${data?.cursor && html`<p class="note">These are the newest ${data.jobs.length}. Older ones print first: see <a href="#/jobs">Jobs</a>.</p>`}</section>
@@ -39,15 +41,28 @@ export function Printer({ id }) {
     </div>${settings?.status.length > 0 && html`<${Side} p=${p} settings=${settings}/>`}</div>`;
 }
 
-function summary(p, queue) {
-  const doubts = queue.filter((job) => job.reason === "in-doubt").length, waiting = p.pending + p.stopped;
-  const failed = queue.filter((job) => job.failure).length;
-  const waits = doubts ? `${lower(count(doubts, "job"))} ${doubts === 1 ? "is" : "are"} in doubt`
-    : failed ? `${lower(count(failed, "job"))} could not be printed`
-    : waiting ? `${lower(count(waiting, "job"))} ${waiting === 1 ? "waits" : "wait"}` : "nothing waits";
+/** "Printing, two jobs wait, and one job is held" */
+function summary(p) {
+  const [doubts, failed] = ["in-doubt", "failed"].map((cause) => needOf(p, cause)?.jobs ?? 0);
+  const ofOthers = followersOf(p).reduce((sum, x) => sum + x.pending + x.stopped + x.held, 0);
+  const clauses = [
+    [doubts, "is in doubt", "are in doubt"], [failed, "could not be printed", "could not be printed"], [p.pending + p.stopped, "waits", "wait"],
+    [p.held - doubts - failed, "is held", "are held"], [ofOthers, "of another printer waits", "of other printers wait"],
+  ].filter(([n]) => n > 0).map(([n, one, many]) => `${lower(count(n, "job"))} ${n === 1 ? one : many}`);
   const state = p.paused || p.paused_by ? "Paused" : isRedirected(p) && p.state !== "stopped" ? "Redirected"
     : p.state === "stopped" ? trouble(p)[0] : p.state === "processing" ? "Printing" : idleWord(p);
-  return `${state}, and ${waits}`;
+  if (!clauses.length && p.waits_for) return state;
+  const last = clauses.pop() ?? "nothing waits";
+  return `${[state, ...clauses].join(", ")}, and ${last}`;
+}
+
+/** What to do about a printer that waits for a job, or that has never answered. */
+function Advice({ p, devices = [] }) {
+  const silent = isAway(p) && devices.length > 0 && devices.every((d) => !d.class);
+  if (!silent && p.reason !== "reserved-for-job") return null;
+  const [what, remedy] = troubleFor({ ...p, never_answered: silent }), kind = silent && kindOf(devices[0].uri);
+  return html`<ul class="rows neighbours"><li><b>${silent ? html`<mark>Does not answer</mark>` : html`<a href=${`#/jobs/${p.waits_for}`}><mark>${what}</mark></a>`}</b>
+    <span>${remedy}${kind && html`<span class="note">It is set up as “${kind}”.${may("admin", p.name) && " If it is another kind, change that below, at Prints on."}</span>`}</span></li></ul>`;
 }
 
 function Now({ p }) {
@@ -76,10 +91,10 @@ const promises = {
 function Side({ p, settings }) {
   const supplies = settings.status.map((d) => notice({ ...p, paused: false, accepting: true, reason: d.reason })).filter(Boolean);
   const state = (d) => (d.reason && !/-(warning|report)$/.test(d.reason) ? lower(trouble({ ...p, ...d })[0]) : d.job ? "printing" : d.condition?.source === "connect" ? "switched on" : d.condition || d.uri.startsWith("tray:") ? "ready" : "not checked");
-  const now = isAway(p) ? "Not known" : p.state === "stopped" && !p.paused && p.reason !== "reserved-for-job" ? trouble(p)[0] : supplies[0] ?? (p.checked === "state" ? "Nothing is missing" : "Not known");
+  const now = isAway(p) ? "Not known" : p.state === "stopped" && !p.paused && p.reason !== "reserved-for-job" ? trouble(p)[0] : supplies[0] ?? (p.low_supplies ? "Supplies are low" : p.checked === "state" ? "Nothing is missing" : "Not known");
   return html`<aside class="side">
     <h2>Supplies</h2>
-    <dl class="facts"><div><dt>Now</dt><dd>${now}</dd></div><${Levels} devices=${settings.status}/></dl>
+    <dl class="facts"><div><dt>Now</dt><dd>${now}</dd></div><${Levels} devices=${settings.status} low=${settings.low_supplies}/></dl>
     <h2>${settings.status.length === 1 ? "Device" : "Devices"}</h2>
     <ul class="devices">${settings.status.map((d) => html`<li key=${d.id}><b>${modelOf(d) || placeOf(d.uri)}</b>, ${state(d)}
       <span class="note">${modelOf(d) && `${placeOf(d.uri)}. `}${promises[d.class] ?? "Has not answered yet."}</span></li>`)}</ul>

@@ -111,7 +111,7 @@ func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 	}
 	for _, d := range s.Devices {
 		if p.Reason == "" || d.Reason == queue.Reserved && !queue.Blocking(p.Reason) {
-			p.Reason, p.Detail = d.Reason, d.Detail
+			p.Reason, p.Detail, p.NeverAnswered = d.Reason, d.Detail, d.Reason != "" && !d.Known
 		}
 		p.Recovering = p.Recovering || d.Recovering
 		p.WaitsFor = cmp.Or(p.WaitsFor, d.WaitsFor)
