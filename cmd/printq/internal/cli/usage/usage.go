@@ -1,0 +1,108 @@
+// Package usage has the command that reports what was printed.
+package usage
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/http/client"
+	"printq/internal/period"
+)
+
+// A request is what the flags ask for.
+type request struct {
+	since, until, month, tz              string
+	by, printer, user, account, location string
+}
+
+// Cmd returns the command usage.
+func Cmd(a *cli.App) *cobra.Command {
+	var r request
+	c := &cobra.Command{
+		Use: "usage", Short: "Report jobs, pages and sheets by user, printer, location, account or day",
+		Long: `Report what was printed in a period, by default in this month. With -o csv, the report is for a spreadsheet.
+
+A TIME is ` + period.Forms + `.
+
+Sides and labels are CONFIRMED if they are known to have come out, and otherwise SENT. UNKNOWN counts the jobs whose
+pages cannot be counted. Auditors and administrators get all jobs, operators those of their printers, and others their own.
+If the log does not cover the whole period, a warning says what is missing.`,
+		Example: `  printq usage --month last --by user
+  printq usage --since 2026-11-01 --until 2026-12-01 -p 'ward4-*'
+  printq usage --month 2026-11 --by account -o csv > november.csv`,
+		Args: cobra.NoArgs,
+	}
+	p := c.Flags()
+	p.StringVar(&r.since, "since", "", "count from `TIME` on (default the start of the month)")
+	p.StringVar(&r.until, "until", "", "count up to, but not including, `TIME` (default the end of today)")
+	p.StringVar(&r.month, "month", "", "count one `MONTH`: last, this, or such as 2026-11")
+	p.StringVar(&r.tz, "tz", "", "take dates and days in `ZONE`, such as Europe/Berlin (default that of this machine)")
+	p.StringVar(&r.by, "by", "printer", "make a row for each `KIND`: user, printer, location, account or day")
+	p.StringVarP(&r.printer, "printer", "p", "", "count only the printer `NAME`, or those of a pattern such as 'ward4-*'")
+	p.StringVar(&r.user, "user", "", "count only the jobs of `NAME`: a login, a full name or an id")
+	p.StringVar(&r.account, "account", "", "count only jobs whose job-account-id is `ACCOUNT`")
+	p.StringVar(&r.location, "location", "", "count only paper that came out at `LOCATION`")
+	c.RunE = func(c *cobra.Command, _ []string) error { return r.run(c.Context(), a) }
+	return c
+}
+
+// reportTime is how much longer than for other requests a server may take.
+const reportTime = 5 * time.Second
+
+func (r *request) run(ctx context.Context, a *cli.App) error {
+	format := a.Flags.Output
+	switch format {
+	case "csv":
+		a.Flags.Output = "table" // the client knows only the formats that all commands have
+	case "table", "json", "ndjson":
+	default:
+		return cli.Usage("--output must be table, csv, json or ndjson, got %q", format)
+	}
+	zone, err := r.zone(a)
+	if err != nil {
+		return err
+	}
+	query, err := r.query(time.Now().In(zone))
+	if err != nil {
+		return err
+	}
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	u := new(api.Usage)
+	err = c.Call(ctx, &client.Request{Method: http.MethodGet, Path: "/v1/usage", Query: query, Wait: reportTime}, nil, u)
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Type == api.ProblemNoRoute {
+		return errors.New("the server has an older printq, which does not report usage: upgrade all members")
+	} else if err != nil {
+		return err
+	}
+	a.Hint("From %s until %s, in %s:", stamp(u.Since, zone), stamp(u.Until, zone), zone)
+	err = write(a, format, u)
+	for _, note := range append(notes(u, zone), r.noMatch(ctx, c, u)...) {
+		tell(a, note)
+	}
+	return err
+}
+
+func (r *request) query(now time.Time) (url.Values, error) {
+	p, err := r.period(now)
+	if err != nil {
+		return nil, err
+	}
+	q := url.Values{"by": {r.by}}
+	p.AddTo(q)
+	for name, value := range map[string]string{"tz": r.tz, "printer": r.printer, "user": r.user, "account": r.account, "location": r.location} {
+		if value != "" {
+			q.Set(name, value)
+		}
+	}
+	return q, nil
+}
