@@ -114,7 +114,8 @@ func (q *Query) matches(r *Record) bool {
 
 func (r *Record) isOf(user string) bool {
 	if r.Owner == "" {
-		return r.User != "" && strings.EqualFold(strings.TrimPrefix(user, claimedPrefix), r.User)
+		// Claiming a person's id does not add to that person's report.
+		return r.User != "" && !strings.HasPrefix(user, queue.PersonPrefix) && strings.EqualFold(strings.TrimPrefix(user, claimedPrefix), r.User)
 	}
 	return strings.EqualFold(user, r.Owner) || strings.EqualFold(user, r.Login) || strings.EqualFold(user, r.OwnerName)
 }
