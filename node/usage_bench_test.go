@@ -14,7 +14,7 @@ import (
 )
 
 // BenchmarkUsage reports on a month of a hospital with 600 printers and 20,000 people, while batches are written. The
-// larger month needs 3.5 GB in the temporary directory.
+// larger month needs 5 GB in the temporary directory.
 //
 // A submit does not wait for a batch, but its loop reads state.db, and a read waits if a batch waits for a report. So
 // the slowest read bounds what the store adds to a submit.

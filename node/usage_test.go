@@ -2,11 +2,13 @@ package node
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -15,6 +17,7 @@ import (
 	"printq/internal/usage"
 	"printq/node/consensus"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // timeOfSeq is the time of a made-up line. Four lines share each second.
@@ -170,4 +173,43 @@ func TestUsageSummaryIsRebuilt(t *testing.T) {
 	commitLines(t, tail.store, nil, 401)
 	reopen(tail.store, remove)
 	check("missing after a trim", all[len(all)-100:], usage.Gap{Reason: usage.Trimmed, Until: timeOfSeq(401).Add(time.Microsecond)})
+}
+
+func TestUsageFollowsTheLogOnAllMembers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.opts = func(o *Options) { o.Tick = time.Second } // an hour passes
+		c.all()
+		defer c.end()
+		propose := func(cmd *queuepb.Command) {
+			if _, err := c.h.nodes[1].Propose(t.Context(), cmd, nil); err != nil {
+				t.Fatal(err)
+			}
+		}
+		endJob := func() uint64 {
+			job := c.print(c.h.nodes[1], "p", []byte("x"))
+			propose(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: job}}})
+			return job
+		}
+		check := func(when string, gaps int, want ...uint64) {
+			for id, n := range c.h.nodes {
+				var jobs []uint64
+				_, errBarrier := n.Barrier(t.Context())
+				coverage, err := n.Usage(t.Context(), usage.Range{}, func(r *usage.Record) bool { jobs = append(jobs, r.Job); return true })
+				if err := errors.Join(errBarrier, err); err != nil || !slices.Equal(jobs, want) || len(coverage) != gaps {
+					t.Errorf("%s, member %d: jobs %v, gaps %v, %v; want %v", when, id, jobs, coverage, err, want)
+				}
+			}
+		}
+		propose(setPrinter("p", "tray:/p"))
+		propose(&queuepb.Command{Body: &queuepb.Command_SetLog{SetLog: &queuepb.SetLog{Keep: int64(time.Hour)}}})
+		first := endJob()
+		check("at once", 0, first)
+		c.restart()
+		time.Sleep(30 * time.Minute) // virtual
+		second := endJob()
+		check("after a restart", 0, first, second)
+		time.Sleep(31 * time.Minute)
+		check("after an hour", 1, second)
+	})
 }
