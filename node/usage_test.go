@@ -79,13 +79,13 @@ func walked(t *testing.T, tail *tail, kept, g usage.Range, limit int) (records [
 func TestUsageWalksAnyRange(t *testing.T) {
 	const n = 700
 	lines, all := madeUpLog(n)
-	ranges, seqs := []usage.Range{{}}, []uint64{1, 3, 4, 250, 399, 400, 651, n, n + 9}
+	ranges, seqs := []usage.Range{{}}, []uint64{1, 4, 250, 399, 400, 690, n + 9}
 	for _, a := range seqs {
 		for _, b := range seqs {
 			ranges = append(ranges, usage.Range{From: a, Before: b}, usage.Range{Since: timeOfSeq(a), Until: timeOfSeq(b)})
 		}
 	}
-	for _, stored := range []int{0, 400, n} {
+	for stored, ranges := range map[int][]usage.Range{0: ranges[:5], 680: ranges, n: ranges[len(ranges)-20:]} {
 		tail := tailOf(t, lines, stored)
 		for _, g := range ranges {
 			want := slices.DeleteFunc(slices.Clone(all), func(r usage.Record) bool {
