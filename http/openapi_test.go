@@ -250,6 +250,7 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 		{"POST", "/v1/printers/{printer}/pause", "/v1/printers/q/pause", "", ""},
 		{"POST", "/v1/printers/{printer}/resume", "/v1/printers/q/resume", "", ""},
 		{"POST", "/v1/printers/{printer}/redirect", "/v1/printers/q/redirect", `{"back":true}`, ""},
+		{"POST", "/v1/printers/{printer}/promote", "/v1/printers/q/promote", "", ""},
 		{"POST", "/v1/printers/{printer}/adopt", "/v1/printers/q/adopt", "", ""},
 		{"POST", "/v1/printers/{printer}/accept", "/v1/printers/q/accept", "", ""},
 		{"POST", "/v1/printers/{printer}/reject", "/v1/printers/q/reject", "", ""},

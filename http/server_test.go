@@ -136,7 +136,7 @@ func TestProblems(t *testing.T) {
 		{"body", nil, "POST", "/v1/jobs/1/move", `{"to":"q"}`, 400, api.ProblemInvalid, "none", "openapi"},
 		{"two ways to resolve", nil, "POST", "/v1/jobs/1/resolve", `{"printed":1,"done":true}`, 400, api.ProblemInvalid, "none", "reprint_from"},
 		{"more after the object", nil, "POST", "/v1/jobs/1/cancel", `{} {}`, 400, api.ProblemInvalid, "none", "after the object"},
-		{"no device", nil, "PUT", "/v1/printers/q", `{}`, 400, api.ProblemInvalid, "none", "tray:DIR"},
+		{"no device", nil, "PUT", "/v1/printers/q", `{}`, 400, api.ProblemInvalid, "none", "a device, such as socket://"},
 		{"in doubt", nil, "PUT", "/v1/printers/q", `{"device":"tray:/x","in_doubt":"guess"}`, 400, api.ProblemInvalid, "none", "reprint"},
 		{"path", nil, "GET", "/v2/jobs", "", 404, api.ProblemNoRoute, "", "openapi"},
 		{"method", nil, "DELETE", "/v1/jobs/1", "", 405, api.ProblemMethod, "none", "GET"},

@@ -1,6 +1,9 @@
 package node
 
 import (
+	"maps"
+	"strings"
+
 	"printq/queue"
 )
 
@@ -12,12 +15,21 @@ func (s *PrinterStatus) OwnDevices() []*queue.Device {
 	return s.Devices
 }
 
-// Offers returns what the administrator says that the printer's Devices can do.
+// Offers returns what the administrator says that the printer's Devices can do. Offers that are enforced replace the others.
 func (s *PrinterStatus) Offers() map[string]string {
+	offers := s.Settings.Offers
 	if s.Route.At != "" {
-		return s.Route.Offers
+		offers = s.Route.Offers
 	}
-	return s.Settings.Offers
+	if len(s.Route.Limits.Offers) == 0 {
+		return offers
+	}
+	all := map[string]string{}
+	maps.Copy(all, offers)
+	for name, values := range s.Route.Limits.Offers {
+		all[name] = strings.Join(values, ",")
+	}
+	return all
 }
 
 // PausedBy returns the name of the paused printer that keeps this one's jobs from beginning; empty if there is none.

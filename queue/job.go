@@ -223,6 +223,7 @@ func (t *transition) transfer(j *job, to *printer, state JobState, reason string
 	t.withdraw(j)
 	t.unreserve(j)
 	j.Printer, j.printer, j.PrintsAt = to.Name, to, ""
+	j.conform()
 	j.markForRelease()
 	t.awaitRelease(j)
 	t.to(j, state, reason)

@@ -78,6 +78,11 @@ func (t *transition) checkChange(j *job, m *queuepb.SetJob) error {
 	case m.Hold != nil && !*m.Hold && j.Reason == HeldForRelease:
 		return refuse("held-for-release", j.Id)
 	}
+	if j.printer != nil { // a document that is still to come is checked when it arrives
+		if err := j.printer.checkLimits(m.GetCopies(), m.Options); err != nil {
+			return err
+		}
+	}
 	if err := cmp.Or(j.checkTimed(holdUntil(m.GetHold(), m.HoldUntil)), checkOptions(m.Options)); err != nil || len(m.Options) == 0 {
 		return err
 	}

@@ -155,7 +155,7 @@ func (t *transition) checkReleaseElsewhere(j *job, p *printer) error {
 	case !takes:
 		return refuse("release-format", p.Name, j.Id, j.Format, strings.Join(formats, ", "))
 	}
-	return nil
+	return p.checkArrivals(j)
 }
 
 // releaseSentence is what Waits says of a job that waits for its owner.

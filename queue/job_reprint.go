@@ -40,9 +40,13 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 	case m.From > old.Units:
 		return 0, false, refuse("reprint-from", old.Id, old.Units, m.From)
 	}
+	if err := p.checkArrivals(j); err != nil {
+		return 0, false, err
+	}
 	t.result.Retain = append(t.result.Retain, extentsOf(j.Document)...)
 	j.Ttl = cmp.Or(j.Ttl, p.Settings.GetTtl())
 	t.add(j, p)
+	j.conform()
 	t.enqueue(j)
 	t.writeSubmit("reprint", j, m.Cause.GetFor(), m.Cause.GetWhy())
 	return j.Id, false, nil

@@ -123,6 +123,8 @@ func (t *transition) move(m *queuepb.Move) error {
 		return refuse("job-incoming", j.Id)
 	case j.inDoubt():
 		return unresolved(j)
+	case p.checkArrivals(j) != nil:
+		return p.checkArrivals(j)
 	case j.device != nil && m.Force:
 		if err := t.checkNotCanceled(j); err != nil {
 			return err

@@ -76,6 +76,12 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 		p.Created, t.access = t.entry.Index, nil
 		p.WaitsByDefault = t.version >= WaitVersion
 	}
+	t.storeSettings(p, settings, uris, created, m.Cause)
+	return nil
+}
+
+// storeSettings gives a printer settings that were checked, with the URIs of their devices.
+func (t *transition) storeSettings(p *printer, settings *queuepb.PrinterSettings, uris map[address]string, created bool, c *queuepb.Cause) {
 	p.Settings, p.Changed = settings, t.entry.Index
 	t.outdateCaches()
 	t.configChanged(p)
@@ -83,9 +89,8 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 	if settings.InDoubt != policyWait {
 		t.unreserveAll(p)
 	}
-	t.writePrinterSet(p, created, m.Cause)
+	t.writePrinterSet(p, created, c)
 	t.reroute(p)
-	return nil
 }
 
 // settingsOf checks settings and normalizes defaults.
@@ -94,7 +99,7 @@ func (t *transition) settingsOf(m *queuepb.SetPrinter) (*queuepb.PrinterSettings
 	s := &queuepb.PrinterSettings{
 		Devices: in.GetDevices(), InDoubt: in.GetInDoubt(), Ttl: in.GetTtl(), Keep: in.GetKeep(), Retention: in.GetRetention(),
 		Pool: in.GetPool(), Offers: in.GetOffers(), Durability: in.GetDurability(), Defaults: in.GetDefaults(), AliasOf: in.GetAliasOf(),
-		HoldForRelease: in.GetHoldForRelease(),
+		HoldForRelease: in.GetHoldForRelease(), Enforce: in.GetEnforce(), MaxCopies: in.GetMaxCopies(),
 	}
 	if err := cmp.Or(checkOptions(s.Offers), checkOptions(s.Defaults)); err != nil {
 		return nil, err
@@ -104,6 +109,9 @@ func (t *transition) settingsOf(m *queuepb.SetPrinter) (*queuepb.PrinterSettings
 	}
 	if s.Durability == "majority" {
 		s.Durability = string(ByMajority)
+	}
+	if s.Enforce == "none" {
+		s.Enforce = enforceNone
 	}
 	switch s.InDoubt {
 	case "":
@@ -126,6 +134,10 @@ func (t *transition) settingsOf(m *queuepb.SetPrinter) (*queuepb.PrinterSettings
 		return nil, refuse("pool-policy", s.Pool)
 	case !t.knows("durability", s.Durability):
 		return nil, refuse("durability", s.Durability)
+	case s.Enforce != enforceNone && !t.knows("enforce", s.Enforce):
+		return nil, refuse("enforce", s.Enforce)
+	case s.MaxCopies > MaxCopies:
+		return nil, refuse("copies", MaxCopies, s.MaxCopies)
 	case len(s.Devices) > MaxDevices:
 		return nil, refuse("too-many", "devices", MaxDevices, len(s.Devices))
 	}
@@ -171,6 +183,8 @@ func (t *transition) writePrinterSet(p *printer, created bool, c *queuepb.Cause)
 	if t.version >= UsageVersion {
 		t.flag("created", created)
 	}
+	t.str("enforce", p.Settings.Enforce)
+	t.opt("max_copies", uint64(p.Settings.MaxCopies))
 	t.cause(c)
 	t.end()
 }
@@ -270,6 +284,9 @@ type Settings struct {
 	AliasOf string
 	// HoldForRelease is how long jobs with an owner wait to be released at a printer; 0: they print at once.
 	HoldForRelease time.Duration
+	// Enforce and MaxCopies are the printer's own. [Route.Limits] has what applies to its jobs.
+	Enforce   string
+	MaxCopies uint32
 }
 
 // SettingsOf returns the settings p with defaults filled in.
@@ -288,6 +305,7 @@ func SettingsOf(p *queuepb.PrinterSettings) Settings {
 		Retention: time.Duration(orDefault(p.GetRetention(), DefaultRetain)),
 		Offers:    byName(p.GetOffers()), Defaults: byName(p.GetDefaults()), Durability: Durability(p.GetDurability()),
 		AliasOf: p.GetAliasOf(), HoldForRelease: time.Duration(p.GetHoldForRelease()),
+		Enforce: p.GetEnforce(), MaxCopies: p.GetMaxCopies(),
 	}
 }
 

@@ -128,6 +128,8 @@ type Route struct {
 	Reserving []uint64
 	// Offers are those of the printer At. An alias that is not redirected may override them.
 	Offers map[string]string
+	// Limits are what the printer allows its jobs, wherever they come out.
+	Limits JobLimits
 	// Bypassed are the devices of a redirected printer.
 	Bypassed []*Device
 	// Staying are the jobs that a redirect leaves at their devices, because some of their pages may have come out there.
@@ -146,7 +148,7 @@ func (s *State) Route(name string) (r Route) {
 	if p == nil {
 		return r
 	}
-	r.Aliases, r.RedirectedFrom = namesOf(p.aliases), namesOf(p.redirected)
+	r.Aliases, r.RedirectedFrom, r.Limits = namesOf(p.aliases), namesOf(p.redirected), p.limits()
 	if x := p.pausedBy(); x != nil {
 		r.PausedBy = x.Name
 	}

@@ -47,6 +47,9 @@ var sentences = map[string]sentence{
 	"unseen-for":          {ErrInvalid, "unseen_for must be 0 to %s"},
 	"resolve":             {ErrInvalid, "say what came out of job %[1]s: printed, 0 to %[2]s, reprint_from, 1 to %[2]s, or done"},
 	"reprint-from":        {ErrInvalid, "job %s can be printed again from page 1 to %s, got %s"},
+	"enforce":             {ErrInvalid, "enforce must be none or offers, got %q"},
+	"max-copies":          {ErrInvalid, "the most copies that printer %s allows is %s, and the job has %s"},
+	"not-offered":         {ErrInvalid, "printer %s allows only %s=%s, not %q"},
 	"printer-name":        {ErrInvalid, "printer name %q must be 1 to %s of A-Z a-z 0-9 . _ - and not begin with . or -"},
 	"in-doubt-policy":     {ErrInvalid, "in_doubt must be hold, reprint, skip or, from cluster version 2 on, wait, got %q"},
 	"durability":          {ErrInvalid, "durability must be majority, zones or all, got %q"},
@@ -104,7 +107,7 @@ var sentences = map[string]sentence{
 	"device-taken":        {ErrState, "%s is a device of printer %s"},
 	"device-busy":         {ErrState, "device %[1]s prints job %[2]s: wait, or if the device is gone, first run printq job hold %[2]s --force, or printq job cancel %[2]s --force"},
 	"device-reserved":     {ErrState, "device %s has the first pages of job %s: resolve or cancel that job first, or run printq job step-aside %[2]s"},
-	"printer-busy":        {ErrState, "printer %s has jobs that have not ended (%s): move or cancel them first"},
+	"printer-busy":        {ErrState, "printer %s has jobs that have not ended (%s): first run printq job cancel --all -p %[1]s, or printq job move --all -p %[1]s --to PRINTER"},
 	"job-subscription":    {ErrState, "subscription %s lasts as long as job %s: it cannot be renewed"},
 
 	"alias-with-devices":    {ErrInvalid, "an alias prints on the devices of another printer: give either devices or alias_of"},
@@ -115,6 +118,8 @@ var sentences = map[string]sentence{
 	"printer-has-alias":     {ErrState, "printer %s has the alias %s: remove or change the alias first"},
 	"printer-is-target":     {ErrState, "printer %s prints the jobs of %s: first redirect %[2]s to another printer, or back"},
 	"redirect-history-lost": {ErrState, "printer %s may have printed the waiting jobs for a log that is gone: compare them with its paper, then run printq printer adopt %[1]s"},
+	"promote-redirected":    {ErrState, "printer %s is redirected: first run printq printer redirect %[1]s --back"},
+	"promote-unadopted":     {ErrState, "printer %s waits to be adopted: see printq printer show %[1]s"},
 	"too-many-sharing":      {ErrLimit, "%[2]s printers share the devices of %[1]s in this way, and may be no more"},
 
 	"hold-for-release":     {ErrInvalid, "hold_for_release must be at most %s days, and not negative"},

@@ -48,7 +48,7 @@ const (
 	// It also lets an LPD device have the option reserve, and a queue whose name is empty or has spaces.
 	SessionVersion = 9
 	// UsageVersion added the lines that count paper, edition 3 of the rules for documents, a longer log in new clusters, and
-	// printers that enforce their offers.
+	// printers that enforce their offers or limit copies. It also added PromoteAlias.
 	UsageVersion = 10
 )
 
@@ -122,13 +122,17 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.deadline": SessionVersion,
 	"printq.queue.v1.Command.request":  SessionVersion,
 
-	"printq.queue.v1.MailSettings.supplies": UsageVersion,
+	"printq.queue.v1.MailSettings.supplies":      UsageVersion,
+	"printq.queue.v1.PrinterSettings.enforce":    UsageVersion,
+	"printq.queue.v1.PrinterSettings.max_copies": UsageVersion,
+	"printq.queue.v1.Command.promote_alias":      UsageVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.
 var keywords = map[string]map[string]uint32{
 	"in_doubt":   {policyHold: firstVersion, "reprint": firstVersion, "skip": firstVersion, policyWait: WaitVersion},
 	"pool":       {poolBalanced: firstVersion, poolOrdered: firstVersion, poolStandby: firstVersion},
+	"enforce":    {enforceOffers: UsageVersion},
 	"durability": {string(ByMajority): firstVersion, string(InAllZones): firstVersion, string(ByAll): firstVersion},
 }
 

@@ -74,6 +74,8 @@ func subjectOf(cmd *queuepb.Command) subject {
 		return subject{message: b.Seen}
 	case *queuepb.Command_SetDefault: // it changes a second printer, the one that was the default
 		return subject{message: b.SetDefault}
+	case *queuepb.Command_PromoteAlias: // it changes every printer that leads to the same devices
+		return subject{message: b.PromoteAlias}
 	case *queuepb.Command_AddToken:
 		return subject{message: b.AddToken}
 	case *queuepb.Command_RevokeToken:

@@ -143,7 +143,7 @@ var table = []struct {
 		right: Admin,
 		routes: []string{
 			"PUT /v1/printers/{printer}", "PATCH /v1/printers/{printer}", "DELETE /v1/printers/{printer}", "POST /v1/printers/{printer}/adopt",
-			"POST /v1/printers/{printer}/default", "POST /v1/printers/{printer}/describe", "POST /v1/printers/{printer}/networks",
+			"POST /v1/printers/{printer}/default", "POST /v1/printers/{printer}/describe", "POST /v1/printers/{printer}/networks", "POST /v1/printers/{printer}/promote",
 			"GET /v1/tokens", "POST /v1/tokens", "DELETE /v1/tokens/{token}", "POST /v1/tokens/{token}/roles",
 			"GET /v1/people", "POST /v1/people/{person}/block", "POST /v1/people/{person}/unblock", "POST /v1/people/{person}/sign-out",
 			"GET /v1/groups", "POST /v1/groups/roles", "GET /v1/directory/groups", "POST /v1/sign-in/check",
@@ -155,7 +155,7 @@ var table = []struct {
 		operations: []goipp.Op{goipp.OpSetPrinterAttributes, goipp.OpCupsSetDefault},
 		commands: []any{
 			(*queuepb.SetPrinter)(nil), (*queuepb.RemovePrinter)(nil), (*queuepb.AdoptPrinter)(nil), (*queuepb.SetDefault)(nil),
-			(*queuepb.DescribePrinter)(nil), (*queuepb.AllowNetwork)(nil),
+			(*queuepb.DescribePrinter)(nil), (*queuepb.AllowNetwork)(nil), (*queuepb.PromoteAlias)(nil),
 			(*queuepb.AddToken)(nil), (*queuepb.RevokeToken)(nil), (*queuepb.ChangeRole)(nil), (*queuepb.SetLog)(nil),
 			(*queuepb.InviteMember)(nil), (*queuepb.RemoveMember)(nil), (*queuepb.HoldVersion)(nil), (*queuepb.PinLeader)(nil), (*queuepb.RenewAuthority)(nil),
 			(*queuepb.RecordBackup)(nil), (*queuepb.AddTarget)(nil), (*queuepb.RemoveTarget)(nil), (*queuepb.ResumeTarget)(nil),

@@ -20,6 +20,9 @@ type Printer struct {
 	Defaults   map[string]string `json:"defaults,omitempty"`
 	// HoldForRelease is as in PrinterSettings. It is empty if the printer does not hold jobs by a setting of its own.
 	HoldForRelease string `json:"hold_for_release,omitempty"`
+	// Enforce and MaxCopies are as in PrinterSettings. They are empty if the printer has no such setting of its own.
+	Enforce   string `json:"enforce,omitempty"`
+	MaxCopies uint32 `json:"max_copies,omitempty"`
 	// Choices are the values of the job options sides and media that people can choose from, the default first. They come from
 	// Offers or from the devices. Lists of printers leave them out.
 	Choices map[string][]string `json:"choices,omitempty"`
@@ -150,6 +153,10 @@ type PrinterSettings struct {
 	Offers map[string]string `json:"offers,omitempty"`
 	// Defaults are options for jobs that do not set them. They need cluster version 3.
 	Defaults map[string]string `json:"defaults,omitempty"`
+	// Enforce is offers if jobs may have only the offered values of each offered option, or none (default). MaxCopies is the
+	// most copies that a job may have; 0: no limit. Both need cluster version 10.
+	Enforce   string `json:"enforce,omitempty"`
+	MaxCopies uint32 `json:"max_copies,omitempty"`
 	Cause
 }
 

@@ -1,6 +1,7 @@
 package ipp
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"printq/http/internal/intake"
 	"printq/internal/ticket"
+	"printq/queue"
 )
 
 // trayTemplate has what print dialogs expect of an office printer. A tray records the options of a job without applying them.
@@ -42,7 +44,10 @@ func (c *capabilities) describeOptions() {
 	c.setDefaults()
 	c.offerAccount()
 	c.setColor()
+	c.set("copies", integers("", 1).Values, rangeOfInteger("", 1, c.maxCopies()).Values)
 }
+
+func (c *capabilities) maxCopies() int { return int(cmp.Or(c.printer.Limits.Copies, queue.MaxCopies)) }
 
 // setResolution offers the resolution at which printq renders pages, or none if the devices of a pool need different ones.
 func (c *capabilities) setResolution() {

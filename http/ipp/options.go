@@ -57,7 +57,7 @@ func (t *submission) readOption(a goipp.Attribute, c *capabilities) error {
 			supported = false
 			t.Ignore(o.Name, fmt.Errorf("the printer does not support %s", ticket.Find(o.Name).Say(o.Value)))
 		case t.Options[o.Name] == "" || o.Value != t.Usual[o.Name]: // a dialog may send the default beside another spelling
-			t.Options[o.Name] = o.Value
+			t.Options[o.Name], _ = c.printer.Allowed(o.Name, o.Value)
 		}
 	}
 	if !supported {
@@ -81,8 +81,12 @@ func (c *capabilities) optionsIn(a goipp.Attribute) (ticket.Options, error) {
 }
 
 // accepts reports whether a job may have an option: if the printer lists the value or, unless the administrator has made
-// that list, if it may be carried out.
+// that list, if it may be carried out. An offer that is enforced allows nothing else.
 func (c *capabilities) accepts(name, value string) bool {
+	if _, enforced := c.printer.Limits.Offers[name]; enforced {
+		_, ok := c.printer.Allowed(name, value)
+		return ok
+	}
 	_, restricted := c.offers[name]
 	return c.lists(name, value) || (!restricted || !ticket.Options{name: value}.Asks(name)) && c.printer.MayCarry(name, value)
 }

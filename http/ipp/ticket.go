@@ -74,7 +74,7 @@ func (c *capabilities) readTemplate(job goipp.Attributes) (*submission, error) {
 			}
 		} else if wrong := c.unsupportedIn(goipp.Attributes{a}); wrong != nil {
 			if a.Name == "copies" && wrong[0].Values[0].T == goipp.TagInteger { // as cupsd does: one copy would pass for success
-				return nil, &failure{goipp.StatusErrorAttributesOrValues, fmt.Sprintf("copies must be 1 to %d", queue.MaxCopies), wrong}
+				return nil, &failure{goipp.StatusErrorAttributesOrValues, fmt.Sprintf("copies must be 1 to %d", c.maxCopies()), wrong}
 			}
 			t.ignore(a, wrong[0])
 		} else {

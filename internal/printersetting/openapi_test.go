@@ -40,6 +40,8 @@ func (s *Setting) schema(patch bool) string {
 		return typeOf("array") + `, "items": {"type": "string"}`
 	case s.Kind == Defaults, s.Kind == Offers:
 		return typeOf("object") + `, "additionalProperties": {` + typeOf("string") + `}`
+	case s.Kind == Number:
+		return typeOf("integer") + fmt.Sprintf(`, "minimum": 0, "maximum": %d`, s.Most)
 	case s.Kind == Keyword && !patch:
 		return typeOf("string") + `, "enum": ["` + strings.Join(s.Values, `", "`) + `"]`
 	}

@@ -53,6 +53,8 @@ func TestManual(t *testing.T) {
 			continue
 		case Keyword:
 			values, usual = s.choices(), s.Values[0]
+		case Number:
+			values = fmt.Sprint("up to ", s.Most)
 		case Duration:
 			values = "up to " + s.limit()
 		}

@@ -27,6 +27,7 @@ const (
 	Networks      // a list of IP networks
 	Defaults      // job options, each with its value
 	Offers        // job options, each with a list of values
+	Number        // up to Most; 0 means the default
 	State         // yes or no. It is changed by an action, not by PUT or PATCH.
 )
 
@@ -53,7 +54,9 @@ type Setting struct {
 
 	// Max is the longest Duration, and None is what the word none stands for; 0: the word is not accepted.
 	Max, None time.Duration
-	// OmitZero leaves a Duration of 0 out of responses.
+	// Most is the largest Number.
+	Most uint32
+	// OmitZero leaves the default out of responses.
 	OmitZero bool
 	// Usual is the Duration that applies if it is not set, unless the setting that AtLeast names is longer.
 	Usual   time.Duration

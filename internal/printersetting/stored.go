@@ -26,6 +26,11 @@ func Parse(request any) (*queuepb.PrinterSettings, error) {
 		}
 		s.set(stored, value)
 	}
+	if stored.Enforce != "" { // the queue compares them with the options of jobs
+		for _, o := range stored.Offers {
+			o.Value = strings.Join(ticket.Offered(o.Name, o.Value), ",")
+		}
+	}
 	return stored, nil
 }
 
@@ -38,6 +43,11 @@ func (s *Setting) parse(request any) (any, error) {
 	case Duration:
 		d, err := s.parseDuration(get[string](s, request))
 		return int64(d), err
+	case Number:
+		if n := get[uint32](s, request); n > s.Most {
+			return nil, s.badNumber(fmt.Sprint(n))
+		}
+		return get[uint32](s, request), nil
 	case Defaults:
 		options, err := ticket.ParseDefaults(get[map[string]string](s, request))
 		if err != nil {
@@ -48,6 +58,10 @@ func (s *Setting) parse(request any) (any, error) {
 		return get[ticket.Options](s, request).List(), nil
 	}
 	return get[[]string](s, request), nil
+}
+
+func (s *Setting) badNumber(text string) error {
+	return fmt.Errorf("%s must be a whole number from 0 to %d, got %.64q", s.Name, s.Most, text)
 }
 
 // ParseKeyword returns a value of a Keyword as it is stored.
@@ -87,7 +101,9 @@ func Show(body any, settings *queue.Settings) {
 	for _, s := range Stored {
 		switch s.Kind {
 		case Keyword:
-			s.set(body, cmp.Or(get[string](s, settings), s.Values[0]))
+			if value := get[string](s, settings); value != "" || !s.OmitZero {
+				s.set(body, cmp.Or(value, s.Values[0]))
+			}
 		case Duration:
 			if d := get[time.Duration](s, settings); d != 0 || !s.OmitZero {
 				s.set(body, d.String())

@@ -83,6 +83,16 @@ var Table = complete([]*Setting{
 		Help: "the `NETWORKS` whose clients may use IPP without TLS", Example: "10.1.0.0/16",
 		More: "Each must also be in networks.",
 	},
+	{
+		Name: "enforce", Kind: Keyword, Values: []string{"none", "offers"}, OmitZero: true, Label: "enforces",
+		Help: "the `LIMITS` that bind the jobs of every protocol",
+		More: "With offers, a job can have only the offered values of each offered option. An alias with none has the limits of its printer.",
+	},
+	{
+		Name: "max_copies", Kind: Number, Most: queue.MaxCopies, OmitZero: true, Label: "max copies",
+		Help: "the largest `NUMBER` of copies that a job may have", Default: "0: no limit", Example: "20",
+		More: "An alias with 0 has the limit of its printer.",
+	},
 	{Name: "paused", Kind: State, Apart: true, On: "pause", Off: "resume", Transient: true, Help: "yes pauses it, no resumes it; not exported"},
 	{Name: "accepting", Kind: State, Apart: true, On: "accept", Off: "reject", Transient: true, Help: "no refuses new jobs, yes accepts them; not exported"},
 })

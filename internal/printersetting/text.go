@@ -21,6 +21,12 @@ func (s *Setting) Read(text string) (any, error) {
 		return nil, nil
 	case s.Kind == Keyword:
 		return strings.ToLower(text), nil
+	case s.Kind == Number:
+		n, err := strconv.ParseUint(strings.TrimSpace(text), 10, 32)
+		if err != nil {
+			return nil, s.badNumber(text)
+		}
+		return uint32(n), nil
 	case s.Kind == Devices:
 		return SplitDevices(text), nil
 	case s.Kind == Networks:
@@ -60,7 +66,7 @@ var nextDevice = regexp.MustCompile(`[\s,;]+([A-Za-z]+:/)`)
 
 // SplitDevices returns the URIs in a cell.
 func SplitDevices(text string) []string {
-	return strings.FieldsFunc(nextDevice.ReplaceAllString(text, "\n$1"), func(r rune) bool { return r == '\n' })
+	return strings.FieldsFunc(nextDevice.ReplaceAllString(strings.TrimSpace(text), "\n$1"), func(r rune) bool { return r == '\n' })
 }
 
 func (s *Setting) readOptions(list []string) (map[string]any, error) {
@@ -101,6 +107,11 @@ func (s *Setting) Texts(printer any) []string {
 	switch value := get[any](s, printer).(type) {
 	case bool:
 		return []string{map[bool]string{true: "yes", false: "no"}[value]}
+	case uint32:
+		if value == 0 {
+			return nil
+		}
+		return []string{fmt.Sprint(value)}
 	case []string:
 		return value
 	case map[string]string:

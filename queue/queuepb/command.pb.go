@@ -162,6 +162,7 @@ type Command struct {
 	//	*Command_RemoveTarget
 	//	*Command_ResumeTarget
 	//	*Command_RedirectPrinter
+	//	*Command_PromoteAlias
 	//	*Command_SetPerson
 	//	*Command_BlockPerson
 	//	*Command_SignOutPerson
@@ -725,6 +726,15 @@ func (x *Command) GetRedirectPrinter() *RedirectPrinter {
 	return nil
 }
 
+func (x *Command) GetPromoteAlias() *PromoteAlias {
+	if x != nil {
+		if x, ok := x.Body.(*Command_PromoteAlias); ok {
+			return x.PromoteAlias
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetSetPerson() *SetPerson {
 	if x != nil {
 		if x, ok := x.Body.(*Command_SetPerson); ok {
@@ -1135,6 +1145,10 @@ type Command_RedirectPrinter struct {
 	RedirectPrinter *RedirectPrinter `protobuf:"bytes,90,opt,name=redirect_printer,json=redirectPrinter,proto3,oneof"`
 }
 
+type Command_PromoteAlias struct {
+	PromoteAlias *PromoteAlias `protobuf:"bytes,91,opt,name=promote_alias,json=promoteAlias,proto3,oneof"`
+}
+
 type Command_SetPerson struct {
 	SetPerson *SetPerson `protobuf:"bytes,95,opt,name=set_person,json=setPerson,proto3,oneof"`
 }
@@ -1326,6 +1340,8 @@ func (*Command_ResumeTarget) isCommand_Body() {}
 
 func (*Command_RedirectPrinter) isCommand_Body() {}
 
+func (*Command_PromoteAlias) isCommand_Body() {}
+
 func (*Command_SetPerson) isCommand_Body() {}
 
 func (*Command_BlockPerson) isCommand_Body() {}
@@ -1383,7 +1399,7 @@ const file_command_proto_rawDesc = "" +
 	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\fpeople.proto\x1a\x0eredirect.proto\x1a\x0esign_out.proto\x1a\ftarget.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xc1#\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x87$\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1452,7 +1468,8 @@ const file_command_proto_rawDesc = "" +
 	"add_target\x18P \x01(\v2\x1a.printq.queue.v1.AddTargetH\x00R\taddTarget\x12D\n" +
 	"\rremove_target\x18Q \x01(\v2\x1d.printq.queue.v1.RemoveTargetH\x00R\fremoveTarget\x12D\n" +
 	"\rresume_target\x18S \x01(\v2\x1d.printq.queue.v1.ResumeTargetH\x00R\fresumeTarget\x12M\n" +
-	"\x10redirect_printer\x18Z \x01(\v2 .printq.queue.v1.RedirectPrinterH\x00R\x0fredirectPrinter\x12;\n" +
+	"\x10redirect_printer\x18Z \x01(\v2 .printq.queue.v1.RedirectPrinterH\x00R\x0fredirectPrinter\x12D\n" +
+	"\rpromote_alias\x18[ \x01(\v2\x1d.printq.queue.v1.PromoteAliasH\x00R\fpromoteAlias\x12;\n" +
 	"\n" +
 	"set_person\x18_ \x01(\v2\x1a.printq.queue.v1.SetPersonH\x00R\tsetPerson\x12A\n" +
 	"\fblock_person\x18` \x01(\v2\x1c.printq.queue.v1.BlockPersonH\x00R\vblockPerson\x12H\n" +
@@ -1544,31 +1561,32 @@ var file_command_proto_goTypes = []any{
 	(*RemoveTarget)(nil),    // 44: printq.queue.v1.RemoveTarget
 	(*ResumeTarget)(nil),    // 45: printq.queue.v1.ResumeTarget
 	(*RedirectPrinter)(nil), // 46: printq.queue.v1.RedirectPrinter
-	(*SetPerson)(nil),       // 47: printq.queue.v1.SetPerson
-	(*BlockPerson)(nil),     // 48: printq.queue.v1.BlockPerson
-	(*SignOutPerson)(nil),   // 49: printq.queue.v1.SignOutPerson
-	(*ChangeGroupRole)(nil), // 50: printq.queue.v1.ChangeGroupRole
-	(*SignOut)(nil),         // 51: printq.queue.v1.SignOut
-	(*Claim)(nil),           // 52: printq.queue.v1.Claim
-	(*Resume)(nil),          // 53: printq.queue.v1.Resume
-	(*Printed)(nil),         // 54: printq.queue.v1.Printed
-	(*Done)(nil),            // 55: printq.queue.v1.Done
-	(*Closed)(nil),          // 56: printq.queue.v1.Closed
-	(*Report)(nil),          // 57: printq.queue.v1.Report
-	(*Expire)(nil),          // 58: printq.queue.v1.Expire
-	(*Checkpoint)(nil),      // 59: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),    // 60: printq.queue.v1.RaiseVersion
-	(*Intent)(nil),          // 61: printq.queue.v1.Intent
-	(*Remote)(nil),          // 62: printq.queue.v1.Remote
-	(*Doubtful)(nil),        // 63: printq.queue.v1.Doubtful
-	(*Yield)(nil),           // 64: printq.queue.v1.Yield
-	(*PromoteMembers)(nil),  // 65: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),   // 66: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),        // 67: printq.queue.v1.UseSpare
-	(*Plan)(nil),            // 68: printq.queue.v1.Plan
-	(*Warn)(nil),            // 69: printq.queue.v1.Warn
-	(*Observe)(nil),         // 70: printq.queue.v1.Observe
-	(*Notified)(nil),        // 71: printq.queue.v1.Notified
+	(*PromoteAlias)(nil),    // 47: printq.queue.v1.PromoteAlias
+	(*SetPerson)(nil),       // 48: printq.queue.v1.SetPerson
+	(*BlockPerson)(nil),     // 49: printq.queue.v1.BlockPerson
+	(*SignOutPerson)(nil),   // 50: printq.queue.v1.SignOutPerson
+	(*ChangeGroupRole)(nil), // 51: printq.queue.v1.ChangeGroupRole
+	(*SignOut)(nil),         // 52: printq.queue.v1.SignOut
+	(*Claim)(nil),           // 53: printq.queue.v1.Claim
+	(*Resume)(nil),          // 54: printq.queue.v1.Resume
+	(*Printed)(nil),         // 55: printq.queue.v1.Printed
+	(*Done)(nil),            // 56: printq.queue.v1.Done
+	(*Closed)(nil),          // 57: printq.queue.v1.Closed
+	(*Report)(nil),          // 58: printq.queue.v1.Report
+	(*Expire)(nil),          // 59: printq.queue.v1.Expire
+	(*Checkpoint)(nil),      // 60: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),    // 61: printq.queue.v1.RaiseVersion
+	(*Intent)(nil),          // 62: printq.queue.v1.Intent
+	(*Remote)(nil),          // 63: printq.queue.v1.Remote
+	(*Doubtful)(nil),        // 64: printq.queue.v1.Doubtful
+	(*Yield)(nil),           // 65: printq.queue.v1.Yield
+	(*PromoteMembers)(nil),  // 66: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),   // 67: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),        // 68: printq.queue.v1.UseSpare
+	(*Plan)(nil),            // 69: printq.queue.v1.Plan
+	(*Warn)(nil),            // 70: printq.queue.v1.Warn
+	(*Observe)(nil),         // 71: printq.queue.v1.Observe
+	(*Notified)(nil),        // 72: printq.queue.v1.Notified
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1617,36 +1635,37 @@ var file_command_proto_depIdxs = []int32{
 	44, // 43: printq.queue.v1.Command.remove_target:type_name -> printq.queue.v1.RemoveTarget
 	45, // 44: printq.queue.v1.Command.resume_target:type_name -> printq.queue.v1.ResumeTarget
 	46, // 45: printq.queue.v1.Command.redirect_printer:type_name -> printq.queue.v1.RedirectPrinter
-	47, // 46: printq.queue.v1.Command.set_person:type_name -> printq.queue.v1.SetPerson
-	48, // 47: printq.queue.v1.Command.block_person:type_name -> printq.queue.v1.BlockPerson
-	49, // 48: printq.queue.v1.Command.sign_out_person:type_name -> printq.queue.v1.SignOutPerson
-	50, // 49: printq.queue.v1.Command.change_group_role:type_name -> printq.queue.v1.ChangeGroupRole
-	51, // 50: printq.queue.v1.Command.sign_out:type_name -> printq.queue.v1.SignOut
-	52, // 51: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
-	53, // 52: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
-	54, // 53: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
-	55, // 54: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
-	56, // 55: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
-	57, // 56: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
-	58, // 57: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
-	59, // 58: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
-	60, // 59: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
-	61, // 60: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
-	62, // 61: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
-	63, // 62: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
-	64, // 63: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
-	65, // 64: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
-	66, // 65: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
-	67, // 66: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
-	68, // 67: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
-	69, // 68: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
-	70, // 69: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
-	71, // 70: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
-	71, // [71:71] is the sub-list for method output_type
-	71, // [71:71] is the sub-list for method input_type
-	71, // [71:71] is the sub-list for extension type_name
-	71, // [71:71] is the sub-list for extension extendee
-	0,  // [0:71] is the sub-list for field type_name
+	47, // 46: printq.queue.v1.Command.promote_alias:type_name -> printq.queue.v1.PromoteAlias
+	48, // 47: printq.queue.v1.Command.set_person:type_name -> printq.queue.v1.SetPerson
+	49, // 48: printq.queue.v1.Command.block_person:type_name -> printq.queue.v1.BlockPerson
+	50, // 49: printq.queue.v1.Command.sign_out_person:type_name -> printq.queue.v1.SignOutPerson
+	51, // 50: printq.queue.v1.Command.change_group_role:type_name -> printq.queue.v1.ChangeGroupRole
+	52, // 51: printq.queue.v1.Command.sign_out:type_name -> printq.queue.v1.SignOut
+	53, // 52: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
+	54, // 53: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
+	55, // 54: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
+	56, // 55: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
+	57, // 56: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
+	58, // 57: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
+	59, // 58: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
+	60, // 59: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
+	61, // 60: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
+	62, // 61: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
+	63, // 62: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
+	64, // 63: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
+	65, // 64: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
+	66, // 65: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
+	67, // 66: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
+	68, // 67: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
+	69, // 68: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
+	70, // 69: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
+	71, // 70: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
+	72, // 71: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
+	72, // [72:72] is the sub-list for method output_type
+	72, // [72:72] is the sub-list for method input_type
+	72, // [72:72] is the sub-list for extension type_name
+	72, // [72:72] is the sub-list for extension extendee
+	0,  // [0:72] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1708,6 +1727,7 @@ func file_command_proto_init() {
 		(*Command_RemoveTarget)(nil),
 		(*Command_ResumeTarget)(nil),
 		(*Command_RedirectPrinter)(nil),
+		(*Command_PromoteAlias)(nil),
 		(*Command_SetPerson)(nil),
 		(*Command_BlockPerson)(nil),
 		(*Command_SignOutPerson)(nil),

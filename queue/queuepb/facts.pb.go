@@ -2765,8 +2765,12 @@ type PrinterSettings struct {
 	AliasOf string `protobuf:"bytes,10,opt,name=alias_of,json=aliasOf,proto3" json:"alias_of,omitempty"`
 	// Nanoseconds for which jobs with an owner wait to be released at a printer; 0: they print at once.
 	HoldForRelease int64 `protobuf:"varint,11,opt,name=hold_for_release,json=holdForRelease,proto3" json:"hold_for_release,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// With offers, jobs may have no other values of the offered options, which are then spelled as in jobs. Empty: they may.
+	Enforce string `protobuf:"bytes,12,opt,name=enforce,proto3" json:"enforce,omitempty"`
+	// The most copies that a job may have; 0: no limit.
+	MaxCopies     uint32 `protobuf:"varint,13,opt,name=max_copies,json=maxCopies,proto3" json:"max_copies,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *PrinterSettings) Reset() {
@@ -2872,6 +2876,20 @@ func (x *PrinterSettings) GetAliasOf() string {
 func (x *PrinterSettings) GetHoldForRelease() int64 {
 	if x != nil {
 		return x.HoldForRelease
+	}
+	return 0
+}
+
+func (x *PrinterSettings) GetEnforce() string {
+	if x != nil {
+		return x.Enforce
+	}
+	return ""
+}
+
+func (x *PrinterSettings) GetMaxCopies() uint32 {
+	if x != nil {
+		return x.MaxCopies
 	}
 	return 0
 }
@@ -3761,7 +3779,7 @@ const file_facts_proto_rawDesc = "" +
 	"\x06exists\x18\x02 \x01(\bR\x06exists\x12\x16\n" +
 	"\x06absent\x18\x03 \x01(\bR\x06absent\"&\n" +
 	"\bNetworks\x12\x1a\n" +
-	"\bprefixes\x18\x01 \x03(\tR\bprefixes\"\xe9\x02\n" +
+	"\bprefixes\x18\x01 \x03(\tR\bprefixes\"\xa2\x03\n" +
 	"\x0fPrinterSettings\x12\x18\n" +
 	"\adevices\x18\x01 \x03(\tR\adevices\x12\x19\n" +
 	"\bin_doubt\x18\x02 \x01(\tR\ainDoubt\x12\x10\n" +
@@ -3776,7 +3794,10 @@ const file_facts_proto_rawDesc = "" +
 	"\bdefaults\x18\t \x03(\v2\x17.printq.queue.v1.OptionR\bdefaults\x12\x19\n" +
 	"\balias_of\x18\n" +
 	" \x01(\tR\aaliasOf\x12(\n" +
-	"\x10hold_for_release\x18\v \x01(\x03R\x0eholdForRelease\"\x8e\x01\n" +
+	"\x10hold_for_release\x18\v \x01(\x03R\x0eholdForRelease\x12\x18\n" +
+	"\aenforce\x18\f \x01(\tR\aenforce\x12\x1d\n" +
+	"\n" +
+	"max_copies\x18\r \x01(\rR\tmaxCopies\"\x8e\x01\n" +
 	"\rRemovePrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12;\n" +

@@ -85,6 +85,59 @@ func (x *RedirectPrinter) GetCause() *Cause {
 	return nil
 }
 
+// PromoteAlias gives an alias the devices of its base, which becomes its alias. Other aliases and redirects follow the devices.
+type PromoteAlias struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Cause         *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PromoteAlias) Reset() {
+	*x = PromoteAlias{}
+	mi := &file_redirect_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PromoteAlias) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PromoteAlias) ProtoMessage() {}
+
+func (x *PromoteAlias) ProtoReflect() protoreflect.Message {
+	mi := &file_redirect_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PromoteAlias.ProtoReflect.Descriptor instead.
+func (*PromoteAlias) Descriptor() ([]byte, []int) {
+	return file_redirect_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *PromoteAlias) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *PromoteAlias) GetCause() *Cause {
+	if x != nil {
+		return x.Cause
+	}
+	return nil
+}
+
 var File_redirect_proto protoreflect.FileDescriptor
 
 const file_redirect_proto_rawDesc = "" +
@@ -93,7 +146,10 @@ const file_redirect_proto_rawDesc = "" +
 	"\x0fRedirectPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\tR\x02to\x12,\n" +
-	"\x05cause\x18\x03 \x01(\v2\x16.printq.queue.v1.CauseR\x05causeB\x16Z\x14printq/queue/queuepbb\x06proto3"
+	"\x05cause\x18\x03 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"P\n" +
+	"\fPromoteAlias\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12,\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05causeB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
 var (
 	file_redirect_proto_rawDescOnce sync.Once
@@ -107,18 +163,20 @@ func file_redirect_proto_rawDescGZIP() []byte {
 	return file_redirect_proto_rawDescData
 }
 
-var file_redirect_proto_msgTypes = make([]protoimpl.MessageInfo, 1)
+var file_redirect_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
 var file_redirect_proto_goTypes = []any{
 	(*RedirectPrinter)(nil), // 0: printq.queue.v1.RedirectPrinter
-	(*Cause)(nil),           // 1: printq.queue.v1.Cause
+	(*PromoteAlias)(nil),    // 1: printq.queue.v1.PromoteAlias
+	(*Cause)(nil),           // 2: printq.queue.v1.Cause
 }
 var file_redirect_proto_depIdxs = []int32{
-	1, // 0: printq.queue.v1.RedirectPrinter.cause:type_name -> printq.queue.v1.Cause
-	1, // [1:1] is the sub-list for method output_type
-	1, // [1:1] is the sub-list for method input_type
-	1, // [1:1] is the sub-list for extension type_name
-	1, // [1:1] is the sub-list for extension extendee
-	0, // [0:1] is the sub-list for field type_name
+	2, // 0: printq.queue.v1.RedirectPrinter.cause:type_name -> printq.queue.v1.Cause
+	2, // 1: printq.queue.v1.PromoteAlias.cause:type_name -> printq.queue.v1.Cause
+	2, // [2:2] is the sub-list for method output_type
+	2, // [2:2] is the sub-list for method input_type
+	2, // [2:2] is the sub-list for extension type_name
+	2, // [2:2] is the sub-list for extension extendee
+	0, // [0:2] is the sub-list for field type_name
 }
 
 func init() { file_redirect_proto_init() }
@@ -133,7 +191,7 @@ func file_redirect_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_redirect_proto_rawDesc), len(file_redirect_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   1,
+			NumMessages:   2,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

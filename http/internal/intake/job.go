@@ -43,12 +43,17 @@ func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
 		j.Warnings = append(j.Warnings, ticket.MultipliedCopies(r.Copies, d.Format, d.beginning())...)
 	}
 	if len(r.Options)+len(p.Defaults)+len(d.Settings) == 0 && r.implied().isEmpty() { // most jobs
-		return j, nil
+		return j, j.enforce()
 	}
-	if err := j.merge(); err != nil || len(j.Options) == 0 {
+	if err := j.merge(); err != nil {
 		return j, err
 	}
-	j.bindBooklet()
+	if err := j.enforce(); err != nil || len(j.Options) == 0 {
+		return j, err
+	}
+	if err := j.bindBooklet(); err != nil {
+		return nil, err
+	}
 	if err := j.selectPages(); err != nil {
 		return nil, err
 	}
@@ -159,12 +164,16 @@ func (j *Job) warnOfMissingBack(pages int) {
 }
 
 // bindBooklet sets the sides of a booklet, unless there will be none.
-func (j *Job) bindBooklet() {
+func (j *Job) bindBooklet() error {
 	folds := func(d Device) bool { return d.mayRender() || d.Stores && j.Format == document.PDF }
 	if j.asks(ticket.Booklet) && !j.asks(ticket.Raw) && slices.Contains(ticket.Renderable, j.Format) && slices.ContainsFunc(j.printer.Devices, folds) {
 		j.Options.BindBooklet()
 		j.wanted[ticket.Sides] = j.Options[ticket.Sides]
+		if !j.printer.Limits.Allows(ticket.Sides, j.Options[ticket.Sides]) {
+			return invalid("a booklet cannot be printed: %v", j.printer.notOffered(ticket.Sides, j.Options[ticket.Sides]))
+		}
 	}
+	return nil
 }
 
 func (d Device) mayRender() bool { return d.Renders || d.unheard }

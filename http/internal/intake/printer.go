@@ -14,6 +14,7 @@ import (
 	"printq/node"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/queue"
 )
 
 // A Printer is what a member knows of a printer when a request arrives. It does not change.
@@ -22,6 +23,7 @@ type Printer struct {
 	// Edition is that of new jobs. Those of edition 0 can have neither warnings nor defaults.
 	Edition  uint32
 	Defaults ticket.Options
+	Limits   queue.JobLimits
 	Devices  []Device
 
 	offers map[string]string
@@ -39,11 +41,12 @@ type Device struct {
 
 // For returns the Printer with that status.
 func For(status *node.PrinterStatus) *Printer {
-	p := &Printer{Name: status.GetName(), Edition: status.Edition, Defaults: ticket.Options{}, offers: status.Offers()}
+	p := &Printer{Name: status.GetName(), Edition: status.Edition, Defaults: ticket.Options{}, Limits: status.Route.Limits, offers: status.Offers()}
 	if media := status.GetDescription().GetMedia(); media != "" { // set over IPP
 		p.Defaults[ticket.Media] = media
 	}
 	maps.Copy(p.Defaults, status.Settings.Defaults)
+	p.enforceDefaults()
 	for _, record := range status.Devices {
 		state := profile.State(record)
 		d := Device{Device: profile.Device(record.Uri, state), Drawing: state.Drawing, pjl: state.Options.PJL}

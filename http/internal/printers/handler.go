@@ -43,6 +43,7 @@ func (h *Handler) Routes() []call.Route {
 		{Methods: "POST", Path: "/v1/printers/{printer}/pause", Handle: h.printerAction(command.Pause)},
 		{Methods: "POST", Path: "/v1/printers/{printer}/resume", Handle: h.printerAction(command.Resume)},
 		{Methods: "POST", Path: "/v1/printers/{printer}/redirect", Handle: h.redirect},
+		{Methods: "POST", Path: "/v1/printers/{printer}/promote", Handle: h.printerAction(promote)},
 		{Methods: "POST", Path: "/v1/printers/{printer}/adopt", Handle: h.printerAction(command.Adopt)},
 		{Methods: "POST", Path: "/v1/printers/{printer}/accept", Handle: h.printerAction(command.Accept)},
 		{Methods: "POST", Path: "/v1/printers/{printer}/reject", Handle: h.printerAction(command.Reject)},

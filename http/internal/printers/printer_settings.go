@@ -26,7 +26,7 @@ func (h *Handler) settingsOf(v *api.PrinterSettings, has ...string) (*queuepb.Pr
 		settings.Devices = []string{v.Device}
 	}
 	if len(settings.Devices) == 0 && v.AliasOf == "" && settings.HoldForRelease == 0 {
-		return nil, call.Invalid(`a printer needs a device: {"device":"tray:DIR"}`)
+		return nil, call.Invalid("a printer needs a device, such as socket://10.0.0.7, unless it is an alias or holds jobs for release")
 	}
 	for _, uri := range settings.Devices {
 		if err := h.checkDevice(uri); err != nil && !slices.Contains(has, uri) {
@@ -37,12 +37,15 @@ func (h *Handler) settingsOf(v *api.PrinterSettings, has ...string) (*queuepb.Pr
 }
 
 // settingWarnings names the settings of a printer that may not do what its administrator expects.
-func settingWarnings(s *queue.Settings) []api.Warning {
-	if s.Retention >= s.Keep || s.Keep == queue.DefaultKeep {
-		return nil
+func settingWarnings(s *queue.Settings) (warnings []api.Warning) {
+	if s.Retention < s.Keep && s.Keep != queue.DefaultKeep {
+		warnings = append(warnings, api.Warning{Code: "retention-short", Message: fmt.Sprintf(
+			"documents are deleted with their jobs after %v: to keep them for %v, make the retention as long", s.Retention, s.Keep)})
 	}
-	return []api.Warning{{Code: "retention-short", Message: fmt.Sprintf(
-		"documents are deleted with their jobs after %v: to keep them for %v, make the retention as long", s.Retention, s.Keep)}}
+	if s.Enforce != "" && len(s.Offers) == 0 && s.AliasOf == "" { // an alias lifts the limits of its base in this way
+		warnings = append(warnings, api.Warning{Code: "nothing-enforced", Message: "nothing is enforced, because the printer has no offers"})
+	}
+	return warnings
 }
 
 func (h *Handler) checkDevice(uri string) error {

@@ -34,6 +34,11 @@ func (h *Handler) redirect(w *call.Response, r *nethttp.Request) error {
 	})
 }
 
+// promote returns the command by which an alias takes over the devices of its base.
+func promote(name string, c *queuepb.Cause) *queuepb.Command {
+	return &queuepb.Command{Body: &queuepb.Command_PromoteAlias{PromoteAlias: &queuepb.PromoteAlias{Name: name, Cause: c}}}
+}
+
 // checkLanguage refuses a redirect to a printer that is sent whatever arrives: it would print a label's code as text. Other
 // printers hold the jobs that they cannot read.
 func (h *Handler) checkLanguage(ctx context.Context, m *queuepb.RedirectPrinter) error {
