@@ -31,7 +31,10 @@ type site struct {
 
 // newSite starts one. Each request goes through via, which may be nil.
 func newSite(t *testing.T, via func(w http.ResponseWriter, r *http.Request, next http.Handler)) *site {
-	n := nodetest.New()
+	return newSiteOf(t, nodetest.New(), via)
+}
+
+func newSiteOf(t *testing.T, n *nodetest.Node, via func(w http.ResponseWriter, r *http.Request, next http.Handler)) *site {
 	s, err := printqhttp.New(printqhttp.Options{
 		Node: n, Member: 1, Insecure: true, Access: nodetest.Open(n), Logger: slog.New(slog.DiscardHandler),
 		CheckDevice: func(uri string) error { _, err := printer.Open(uri); return err }, // which does not connect

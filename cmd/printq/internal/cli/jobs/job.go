@@ -58,8 +58,5 @@ func PostJob(ctx context.Context, a *cli.App, c *client.Client, r client.Request
 	}
 	defer reportParts(ctx, a, c, job)
 	defer warnStopping(a, job)
-	if m, is := body.(api.Move); is && m.Force {
-		defer warnForced(a, job)
-	}
 	return PrintJobs(a, job)
 }

@@ -24,12 +24,14 @@ type jobAction struct {
 	cause api.Cause
 	key   string
 	at    string // only of a release
-	force bool   // only of a cancel or hold
+	to    string // only of a move
+	force bool   // not of a release
 	only  bool   // only of a cancel
-	// With restored, the jobs are those of the printer, or of all, that a restore has held and that selects accepts.
-	restored bool
-	printer  string
-	selects  func(*api.Job) bool
+	// With all, the jobs are those of the printer. With restored, they are those of the printer, or of all printers, that a
+	// restore has held and that selects accepts.
+	all, restored bool
+	printer       string
+	selects       func(*api.Job) bool
 }
 
 func newJobHoldCmd(a *cli.App) *cobra.Command {
@@ -48,10 +50,17 @@ func newJobCancelCmd(a *cli.App) *cobra.Command {
 	c := newJobActionCmd(a, action, "Cancel jobs; one that is printing stops after the current page")
 	c.Long = `Cancel jobs. A job that is printing stops after the current page.
 
-Use --force if its printer does not answer. The job ends at once, and pages that the printer may have printed are recorded as in doubt.`
+With --all, the jobs are those that the printer has now, including those in doubt. Jobs that arrive later are left alone:
+printq printer reject refuses them.
+
+Use --force if the printer does not answer. The job ends at once, and pages that the printer may have printed are recorded as in doubt.`
 	action.forceFlag(c)
 	c.Flags().BoolVar(&action.only, "only", false, "leave the other documents that were sent in the same job")
 	action.restoredFlags(c, "cancel all jobs that are still held after a restore")
+	c.Flags().BoolVar(&action.all, "all", false, "cancel all jobs of --printer")
+	c.Flags().Lookup("printer").Usage = "with --all or --restored: only jobs of `PRINTER`"
+	c.MarkFlagsMutuallyExclusive("all", "restored")
+	c.Example += "\n  printq job cancel --all -p ward3"
 	return c
 }
 
@@ -92,8 +101,15 @@ func (x *jobAction) forceFlag(c *cobra.Command) {
 	c.Flags().BoolVar(&x.force, "force", false, "do not wait for the printer")
 }
 
+func (x *jobAction) request(id uint64, key string) *client.Request {
+	return &client.Request{Method: http.MethodPost, Path: client.JobPath(id) + "/" + x.name, Key: key, Repeatable: true}
+}
+
 // body returns the body of the request.
 func (x *jobAction) body() any {
+	if x.to != "" {
+		return api.Move{Printer: x.to, Force: x.force, Cause: x.cause}
+	}
 	if x.force || x.only {
 		return api.Cancel{Only: x.only, Stop: api.Stop{Force: x.force, Cause: x.cause}}
 	}
@@ -109,13 +125,25 @@ func newJobActionCmd(a *cli.App, x *jobAction, short string) *cobra.Command {
 	c := &cobra.Command{
 		Use: x.name + " ID...", Short: short, Example: "  printq job " + x.name + " 17 18 --why 'wrong paper'",
 		Args: func(c *cobra.Command, args []string) error {
-			if x.restored {
+			switch {
+			case x.restored:
 				return cobra.NoArgs(c, args)
+			case x.all, x.printer != "": // RunE says what is missing
+				return nil
 			}
 			return cobra.MinimumNArgs(1)(c, args)
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if !x.restored && (x.printer != "" || cmd.Flags().Changed("unconfirmed")) {
+			switch {
+			case x.name == "move" && x.to == "":
+				return cli.Usage("--to is missing: name the printer to move the job to; printq printers lists them")
+			case x.all && len(args) > 0:
+				return cli.Usage("give either --all or the ids of jobs")
+			case x.printer != "" && !x.all && !x.restored && cmd.Flags().Lookup("all") != nil:
+				return cli.Usage("--printer needs --all, which means all its jobs")
+			case x.all && x.printer == "":
+				return cli.Usage("--all needs --printer: name the printer whose jobs are meant")
+			case !x.restored && !x.all && (x.printer != "" || cmd.Flags().Changed("unconfirmed")):
 				return cli.Usage("--printer and --unconfirmed need --restored")
 			}
 			ids := make([]uint64, len(args))
@@ -140,9 +168,11 @@ func act(ctx context.Context, a *cli.App, c *client.Client, x *jobAction, ids []
 		}
 	}
 	key := cmp.Or(x.key, rand.Text()) // each job keeps its own keys
+	if x.all {
+		return actOnAll(ctx, a, c, x, key)
+	}
 	jobs, err := cli.ForEach(a, ids, func(id uint64) (job api.Job, err error) {
-		r := &client.Request{Method: http.MethodPost, Path: client.JobPath(id) + "/" + x.name, Key: key, Repeatable: true}
-		err = c.Call(ctx, r, x.body(), &job)
+		err = c.Call(ctx, x.request(id, key), x.body(), &job)
 		return job, err
 	})
 	if len(jobs) == 0 && err != nil {

@@ -1,34 +1,25 @@
 package jobs
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/http/api"
-	"printq/http/client"
 )
 
 func newJobMoveCmd(a *cli.App) *cobra.Command {
-	var body api.Move
-	var key string
-	c := &cobra.Command{
-		Use: "move ID --to PRINTER", Short: "Move a job to another printer",
-		Long: `Move a job to another printer, where it starts at page 1. If it is printing, it stops first.
+	action := &jobAction{name: "move"}
+	c := newJobActionCmd(a, action, "Move jobs to another printer")
+	c.Use += " --to PRINTER"
+	c.Long = `Move jobs to another printer, where they start at page 1. A job that is printing stops first.
 
-Use --force if the old printer does not answer. Pages that it may have printed are then recorded as in doubt.`,
-		Example: "  printq job move 17 --to backup --why 'out of toner'", Args: cobra.ExactArgs(1),
-		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
-			if body.Printer == "" {
-				return cli.Usage("--to is missing: name the printer to move the job to; printq printers lists them")
-			}
-			return PostJob(ctx, a, c, client.Request{Path: client.JobPath(id) + "/move", Key: key, Repeatable: true}, body)
-		}),
-	}
-	c.Flags().StringVar(&body.Printer, "to", "", "move the job to `PRINTER`")
-	c.Flags().BoolVar(&body.Force, "force", false, "do not wait for the old printer")
-	cli.KeyFlag(c, &key)
-	a.CauseFlags(c, &body.Cause)
+With --all, the jobs are those that the printer has now. Jobs in doubt stay, and without --force so do those that have begun
+to print. The command names them, and exits with 5. To let another printer stand in for a while, see printq printer redirect.
+
+Use --force if the old printer does not answer. Pages that it may have printed are then recorded as in doubt.`
+	c.Example = "  printq job move 17 18 --to backup --why 'out of toner'\n  printq job move --all -p ward3 --to ward4"
+	c.Flags().StringVar(&action.to, "to", "", "move the jobs to `PRINTER`")
+	c.Flags().BoolVar(&action.force, "force", false, "do not wait for the old printer")
+	c.Flags().BoolVar(&action.all, "all", false, "move all jobs of --printer")
+	c.Flags().StringVarP(&action.printer, "printer", "p", "", "with --all: the `PRINTER` that has the jobs")
 	return c
 }

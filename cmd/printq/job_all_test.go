@@ -1,0 +1,90 @@
+package main
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"printq/http/nodetest"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+func wantSaid(t *testing.T, said string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(said, part) {
+			t.Errorf("nothing says %q:\n%s", part, said[max(0, len(said)-2000):])
+		}
+	}
+}
+
+// The list has two pages. Meanwhile jobs arrive, and responses are lost as in a failover.
+func TestCancelAllOfMany(t *testing.T) {
+	n := nodetest.New("p", "q")
+	n.AddJobs("p", "ann", slices.Repeat([]queue.JobState{queue.Pending}, 1010)...)
+	n.AddJobs("q", "ann", queue.Pending)
+	var requests atomic.Int64
+	s := newSiteOf(t, n, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		if r.URL.Query().Has("cursor") {
+			n.AddJobs("p", "bob", queue.Pending)
+		}
+		if r.Method == http.MethodPost && requests.Add(1)%500 == 0 {
+			n.AddJobs("p", "bob", queue.Pending)
+			next.ServeHTTP(httptest.NewRecorder(), r)
+			panic(http.ErrAbortHandler)
+		}
+		next.ServeHTTP(w, r)
+	})
+	wantSaid(t, s.must("job cancel --all -p p", ""), "1010 of 1010 jobs canceled.")
+	if left := s.must("jobs --state pending", ""); strings.Count(left, "bob") != 3 || strings.Count(left, "ann") != 1 {
+		t.Error(left)
+	}
+}
+
+func TestMoveAllLeavesPaperAlone(t *testing.T) {
+	s := newSiteOf(t, nodetest.New("p", "q"), nil)
+	s.must("printer edit p --in-doubt hold", "")
+	s.node.AddJobs("p", "ann", queue.Processing)
+	s.node.Commit(&queuepb.Command{Body: &queuepb.Command_Hold{Hold: &queuepb.Hold{Job: 1, Force: true}}})
+	s.node.AddJobs("p", "ann", queue.Processing, queue.Pending, queue.Held, queue.Canceled)
+	wantSaid(t, s.printq("job move --all -p p --to q", ""),
+		"1 job (1): not moved, because pages are in doubt", "1 job (2): not moved, because printing has begun", "2 of 4 jobs moved.\nexit 5\n")
+	wantSaid(t, s.must("job move 3 4 --to p", ""), "3   p        pending", "4   p        held")
+	wantSaid(t, s.must("job cancel --all -p p", ""), "1 job (1): pages are in doubt", "1 job (2): not canceled until", "3 of 4 jobs canceled.")
+	wantSaid(t, s.must("job cancel --all -p p --force", ""), "1 of 1 job canceled.")
+	wantSaid(t, s.must("job cancel --all -p p", ""), "0 of 0 jobs canceled.")
+}
+
+func TestAllWithoutTheRight(t *testing.T) {
+	s := newSiteOf(t, nodetest.New("p"), func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		if r.Method == http.MethodGet || strings.Contains(r.URL.Path, "/2/") {
+			next.ServeHTTP(w, r)
+			return
+		}
+		w.Header().Set("Content-Type", "application/problem+json")
+		w.WriteHeader(http.StatusForbidden)
+		_, _ = w.Write([]byte(`{"type":"forbidden","title":"Forbidden","status":403,"detail":"not your job"}`))
+	})
+	s.node.AddJobs("p", "ann", queue.Pending, queue.Pending, queue.Pending)
+	wantSaid(t, s.printq("job cancel --all -p p", ""), "2 jobs (3 and 1): not canceled: Forbidden: not your job", "1 of 3 jobs canceled.\nexit 4\n")
+}
+
+func TestAllIsNeverImplied(t *testing.T) {
+	s := newSiteOf(t, nodetest.New("p"), nil)
+	s.node.AddJobs("p", "ann", queue.Pending)
+	before := s.node.Applied()
+	for line, want := range map[string]string{
+		"job cancel --all": "--all needs --printer", "job cancel -p p": "--printer needs --all", "job cancel --all -p ''": "--all needs --printer",
+		"job cancel --all -p p 1": "either --all or", "job cancel --all -p typo": "exit 3", "job cancel --all -p '*'": "exit 3",
+		"job move --all -p p": "--to is missing", "job move --all -p p --to P": "at p already", "job move --all -p p --to typo": "exit 3",
+	} {
+		wantSaid(t, s.printq(line, ""), want)
+	}
+	if s.node.Applied() != before {
+		t.Error("something was changed")
+	}
+}
