@@ -12,6 +12,7 @@ import (
 const (
 	nameColumn     = "name"
 	deviceColumn   = "device"
+	infoColumn     = "info"
 	aliasColumn    = "alias_of"
 	holdColumn     = "hold_for_release"
 	plainColumn    = "plain_networks"
@@ -19,11 +20,24 @@ const (
 	defaultColumn  = "default"
 )
 
+// The names of columns that are no settings, but from which a new printer gets its device or name.
+const (
+	addressColumn = "ipaddress"
+	portColumn    = "portname"
+	driverColumn  = "drivername"
+	shareColumn   = "sharename"
+)
+
 // columnOf returns the name of the column with a header, or "".
 func columnOf(header string) string {
 	key := headerKey(header)
-	if slices.Contains([]string{nameColumn, "printer", "printername", "queue", "queuename"}, key) {
+	switch key {
+	case nameColumn, "printer", "printername", "queue", "queuename":
 		return nameColumn
+	case addressColumn, "ip", "ipv4", "ipv4address", "ipadresse", "adresseip":
+		return addressColumn
+	case portColumn:
+		return portColumn
 	}
 	for _, s := range printersetting.Table {
 		if key != "" && slices.Contains(strings.Fields(headerKey(s.Column)+" "+headerKey(s.Name)+" "+s.Headers), key) {

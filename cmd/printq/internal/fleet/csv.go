@@ -80,6 +80,36 @@ func columnsOf(header []string) (columns []string) {
 	return columns
 }
 
+// maxIgnored is how many columns a warning names.
+const maxIgnored = 50
+
+// checkColumns refuses two columns for one setting, and warns of those that are ignored. Beside a column of devices,
+// addresses and ports are among them.
+func (l *List) checkColumns(at Place, header, columns []string) error {
+	var ignored []string
+	for i, c := range columns {
+		first := slices.Index(columns, c)
+		switch {
+		case (c == addressColumn || c == portColumn) && (first < i || slices.Contains(columns, deviceColumn)):
+			columns[i] = ""
+		case c != "" && first < i:
+			return fmt.Errorf("%s: the columns %q and %q both mean %s: rename or remove one", at.Where(), header[first], header[i], c)
+		}
+		if columns[i] == "" && headerKey(header[i]) != "" {
+			ignored = append(ignored, fmt.Sprintf("%.64q", header[i]))
+		}
+	}
+	if len(ignored) > maxIgnored {
+		ignored = append(ignored[:maxIgnored], "and more")
+	}
+	if len(ignored) == 1 {
+		l.warn(at, "the column %s is ignored: see printq printers apply --help", ignored[0])
+	} else if len(ignored) > 1 {
+		l.warn(at, "the columns %s are ignored: see printq printers apply --help", strings.Join(ignored, ", "))
+	}
+	return nil
+}
+
 func (l *List) readCSV(file, text string) error {
 	s := &sheet{lines: strings.Split(text, "\n")}
 	header := s.findHeader()
@@ -87,14 +117,11 @@ func (l *List) readCSV(file, text string) error {
 		return fmt.Errorf("%s has no header line: want the column name and at least one more, such as name,device", file)
 	}
 	columns := columnsOf(header)
-	for i, c := range columns {
-		at := Place{File: file, Line: s.next}
-		if first := slices.Index(columns, c); c != "" && first < i {
-			return fmt.Errorf("%s: the columns %q and %q both mean %s: rename or remove one", at.Where(), header[first], header[i], c)
-		}
-		if c == "" && headerKey(header[i]) != "" {
-			l.warn(at, "the column %.64q is ignored: see printq printers apply --help", header[i])
-		}
+	if windowsColumns(header, columns) {
+		defer l.finishWindows(len(l.Rows))
+	}
+	if err := l.checkColumns(Place{File: file, Line: s.next}, header, columns); err != nil {
+		return err
 	}
 	for s.next < len(s.lines) {
 		if strings.HasPrefix(s.lines[s.next], "#") && columns[0] == nameColumn { // no name begins like this

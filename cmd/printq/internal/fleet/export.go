@@ -11,7 +11,7 @@ import (
 // Export writes printers as CSV that [List.Read] reads back.
 func Export(w io.Writer, printers []api.Printer) error {
 	var rows [][]any
-	add := func(name string, cell func(*printersetting.Setting) string) {
+	add := func(name string, cell func(*printersetting.Setting) any) {
 		row := []any{name}
 		for _, c := range printersetting.Table {
 			if !c.Transient {
@@ -20,9 +20,14 @@ func Export(w io.Writer, printers []api.Printer) error {
 		}
 		rows = append(rows, row)
 	}
-	add(nameColumn, func(c *printersetting.Setting) string { return c.Column })
+	add(nameColumn, func(c *printersetting.Setting) any { return c.Column })
 	for _, p := range printers {
-		add(p.Name, func(c *printersetting.Setting) string { return c.Cell(&p) })
+		add(p.Name, func(c *printersetting.Setting) any {
+			if c.Kind == printersetting.Number {
+				return spreadsheet.Plain(c.Cell(&p))
+			}
+			return c.Cell(&p)
+		})
 	}
 	return spreadsheet.WriteAll(w, rows)
 }

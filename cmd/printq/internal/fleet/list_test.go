@@ -67,6 +67,8 @@ func FuzzRead(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		if l := new(List); l.Read("f", strings.NewReader(text)) == nil {
 			l.resolveClasses()
+			l.FixNames()
+			l.resolveAddresses(nil)
 			l.shareDevices(nil)
 		}
 		if strings.ToValidUTF8(text, "") != text || strings.ContainsFunc(text, func(r rune) bool { return r < ' ' }) {

@@ -2,6 +2,7 @@ package fleet
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -53,6 +54,7 @@ func (l *List) Plan(printers []api.Printer, prune bool, check func([]api.Printer
 		current[printers[i].Name] = &printers[i]
 	}
 	l.checkNames(current)
+	l.resolveAddresses(current)
 	l.resolveClasses()
 	l.shareDevices(current)
 	plan := &Plan{}
@@ -77,7 +79,7 @@ func (l *List) Plan(printers []api.Printer, prune bool, check func([]api.Printer
 	return plan, nil
 }
 
-// checkNames refuses a second row for a printer, a second default, and a name that a spreadsheet may have capitalized.
+// checkNames refuses a second row for a printer, a second default, and a new name that differs only in case from another.
 func (l *List) checkNames(current map[string]*api.Printer) {
 	first, alike := map[string]*Row{}, map[string]string{}
 	var isDefault *Row
@@ -85,16 +87,17 @@ func (l *List) checkNames(current map[string]*api.Printer) {
 		first[r.Name] = cmp.Or(first[r.Name], r)
 	}
 	for name := range current {
-		if first[name] == nil {
-			alike[strings.ToLower(name)] = name
-		}
+		lower := strings.ToLower(name)
+		alike[lower] = max(alike[lower], "the printer "+name)
 	}
 	for _, r := range l.taken() {
-		switch other := alike[strings.ToLower(r.Name)]; {
+		other := alike[strings.ToLower(r.Name)]
+		alike[strings.ToLower(r.Name)] = cmp.Or(other, fmt.Sprintf("%.127s in %s:%d", r.Name, r.File, r.Line))
+		switch {
 		case first[r.Name] != r:
 			l.refuse(r, "the name is also in %s:%d", first[r.Name].File, first[r.Name].Line)
 		case other != "" && current[r.Name] == nil:
-			l.refuse(r, "the name differs only in case from that of the printer %s: spell it the same", other)
+			l.refuse(r, "the name differs only in case from that of %s: spell it the same", other)
 		case isYes(r.Cells[defaultColumn]) && isDefault != nil:
 			l.refuse(r, "%s is the default printer already", isDefault.Name)
 		case isYes(r.Cells[defaultColumn]):
@@ -139,6 +142,8 @@ func (l *List) addChecked(plan *Plan, s *Step, check api.PrinterCheck) {
 	switch {
 	case check.Problem != nil && check.Problem.Code == "device-taken":
 		l.Problems = append(l.Problems, Remark{s.Place, check.Problem.Detail + ": to share it, name that printer in alias_of instead"})
+	case check.Problem != nil && check.Problem.Code == "printer-name" && ValidName(s.Name) != "":
+		l.Problems = append(l.Problems, Remark{s.Place, check.Problem.Detail + ": --fix-names makes it " + ValidName(s.Name)})
 	case check.Problem != nil:
 		l.Problems = append(l.Problems, Remark{s.Place, check.Problem.Detail})
 	case s.Old != nil && s.New != nil && len(s.Diff()) == 0: // the row spells something differently

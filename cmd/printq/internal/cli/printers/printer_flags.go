@@ -34,7 +34,7 @@ func flagPatch(c *cobra.Command, edit bool) (patch api.PrinterPatch, err error) 
 			if edit && len(texts) > 1 {
 				return nil, cli.Usage("--%s is given %d times: give it once", s.Flag, len(texts))
 			}
-			patch[s.Name], err = s.Read(texts[len(texts)-1])
+			patch[s.Name], err = asCell(s, texts[len(texts)-1:])
 		}
 		if err != nil {
 			return nil, err
@@ -116,7 +116,11 @@ func oneByOne(s *printersetting.Setting, texts []string) (any, error) {
 		}
 		return map[string]any{name: printersetting.Unquote(values)}, nil
 	}
-	return texts, nil
+	trimmed := make([]string, len(texts))
+	for i, text := range texts {
+		trimmed[i] = strings.TrimSpace(text)
+	}
+	return trimmed, nil
 }
 
 // isValid reports whether a value passes the server's checks, as far as they are known here. It contacts no device.

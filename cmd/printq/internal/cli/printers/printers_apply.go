@@ -18,14 +18,14 @@ import (
 
 // applyFlags are those of printq printers apply.
 type applyFlags struct {
-	dryRun, prune, skipInvalid bool
-	cause                      api.Cause
+	dryRun, prune, skipInvalid, fixNames bool
+	cause                                api.Cause
 }
 
 func newPrintersApplyCmd(a *cli.App) *cobra.Command {
 	var f applyFlags
 	c := &cobra.Command{
-		Use: "apply FILE...", Short: "Create and change printers from CSV or from the files of CUPS",
+		Use: "apply FILE...", Short: "Create and change printers from CSV, or from the files of CUPS or Windows",
 		Long: `Create and change printers from CSV, or from printers.conf and classes.conf of CUPS. The file - is standard input.
 
 All rows are checked first. If one cannot be taken, each such row is named, and nothing is changed. A printer that somebody else
@@ -33,9 +33,14 @@ changes in the meantime is not overwritten. After an interruption, run the comma
 
 A CSV file has a header line with the column name and some of the columns below. A column that it lacks leaves that setting
 alone, and an empty cell means the default. Spaces separate several values in a cell. Rows with the same device become one
-printer and its aliases.
+printer and its aliases. Instead of a device, a new printer may have an IP address in a column of that name, which means socket://.
 
-` + columnHelp(),
+` + columnHelp() + `
+
+On a Windows print server, Get-Printer | Export-Csv writes a file that can be applied. It has only the names of the ports, though.
+This PowerShell command also writes their addresses:
+
+  ` + fleet.WindowsExport,
 		Example: `  printq printers apply printers.csv --dry-run
   printq printers apply /etc/cups/printers.conf /etc/cups/classes.conf --skip-invalid`,
 		Args: cobra.MinimumNArgs(1),
@@ -44,6 +49,7 @@ printer and its aliases.
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "check the files and show the differences, but change nothing and contact no device")
 	c.Flags().BoolVar(&f.prune, "prune", false, "also remove the printers that the files do not name")
 	c.Flags().BoolVar(&f.skipInvalid, "skip-invalid", false, "apply the other rows even if some cannot be taken")
+	c.Flags().BoolVar(&f.fixNames, "fix-names", false, "remove accents from names, and put hyphens for spaces and signs; always done for files from Windows")
 	a.CauseFlags(c, &f.cause)
 	return c
 }
@@ -71,6 +77,9 @@ func applyPrinters(ctx context.Context, a *cli.App, files []string, f applyFlags
 		if err := readPrinters(a, list, file); err != nil {
 			return err
 		}
+	}
+	if f.fixNames {
+		list.FixNames()
 	}
 	if f.prune && len(list.Rows) == 0 {
 		return cli.Usage("the files name no printer, so --prune would remove all: nothing was changed")

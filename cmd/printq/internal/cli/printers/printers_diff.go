@@ -58,9 +58,13 @@ func showPlan(a *cli.App, list *fleet.List, plan *fleet.Plan, differences bool) 
 
 func writeStep(w io.Writer, s shownStep) {
 	fmt.Fprintln(w, map[string]string{"create": "+", "change": "~", "remove": "-"}[s.Action], cli.Printable(s.Name))
-	for _, d := range s.Diff {
+	writeDiff(w, s.Diff, s.Action == "create")
+}
+
+func writeDiff(w io.Writer, diff []fleet.Difference, created bool) {
+	for _, d := range diff {
 		text := cmp.Or(d.Old, "(not set)") + " -> " + cmp.Or(d.New, "(not set)")
-		if s.Action == "create" {
+		if created {
 			text = d.New
 		}
 		fmt.Fprintf(w, "    %s: %s\n", d.Column, cli.Printable(text))
