@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"syscall"
 	"testing"
@@ -57,9 +58,10 @@ func TestRootWritesForTheOwner(t *testing.T) {
 	h.expect("setup", 0, "It is running") // as root, in this process
 	h.expect("token new ann", 0, "")
 	h.stop()
-	handedOver(h.Data)
 
 	must(os.Chown(filepath.Join(h.Data, "MANIFEST"), 0, 0)) // as older programs have left it
+	h.expect("recover --others-are-gone --data "+h.Data, cli.ExitError, "chown -R")
+	must(exec.Command("chown", "-R", "nobody:", h.Data).Run())
 	h.expect("recover --others-are-gone --data "+h.Data, 0, "  sudo systemctl start printq\n")
 	handedOver(h.Data)
 

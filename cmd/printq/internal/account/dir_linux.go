@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"syscall"
 )
@@ -80,49 +79,6 @@ func (a Account) DoIn(dir string, f func(dir string) error) (err error) {
 		dir = "."
 	}
 	return a.Do(func() error { return f(dir) })
-}
-
-// Receive gives the account those of root's entries in its directory that match a pattern, with all below them. It follows no
-// link out of the directory, and leaves files that have another name, too.
-func (a Account) Receive(dir string, patterns []string) error {
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	if info, err := root.Stat("."); err != nil || int(statOf(info).Uid) != a.uid {
-		return err
-	}
-	return fs.WalkDir(root.FS(), ".", func(name string, e fs.DirEntry, err error) error {
-		matches := func(pattern string) bool { ok, _ := filepath.Match(pattern, name); return ok }
-		switch {
-		case name == ".":
-		case filepath.Dir(name) == "." && !slices.ContainsFunc(patterns, matches):
-			if e.IsDir() {
-				return fs.SkipDir
-			}
-		case err == nil && (e.IsDir() || e.Type().IsRegular()):
-			err = a.receive(root, name)
-		}
-		if errors.Is(err, fs.ErrNotExist) { // a running member has deleted it
-			return nil
-		}
-		return err
-	})
-}
-
-// receive checks and changes the open file, since the account can replace a name at any time.
-func (a Account) receive(root *os.Root, name string) error {
-	f, err := root.OpenFile(name, os.O_RDONLY|syscall.O_NONBLOCK, 0)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	info, err := f.Stat()
-	if err != nil || statOf(info).Uid != 0 || !info.IsDir() && (!info.Mode().IsRegular() || statOf(info).Nlink != 1) {
-		return err
-	}
-	return f.Chown(a.uid, a.gid)
 }
 
 // HasFolders reports whether a directory is known to contain another. It needs no right to open it.

@@ -13,8 +13,5 @@ func (a Account) DoIn(dir string, f func(dir string) error) error {
 	return a.Do(func() error { return f(dir) })
 }
 
-// Receive does nothing.
-func (Account) Receive(string, []string) error { return nil }
-
 // HasFolders knows of none.
 func HasFolders(string) bool { return false }

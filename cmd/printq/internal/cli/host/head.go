@@ -113,7 +113,7 @@ func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	defer borrowData(logger, f.data)()
+	warnOfRoot(logger, f.data)
 	certificate, identity, err := head.LoadKey(f.data)
 	if err != nil {
 		return err

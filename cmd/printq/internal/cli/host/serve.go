@@ -205,7 +205,7 @@ func (f *serveFlags) run(ctx context.Context, stdin io.Reader, stderr io.Writer)
 		ctx = untilEOF(ctx, stdin)
 	}
 	warnOfReaders(logger, f.secret.File, f.DeviceSecrets, f.KeyFile, f.LDAP.PasswordFile, f.OIDC.SecretFile)
-	defer borrowData(logger, f.Dir)()
+	warnOfRoot(logger, f.Dir)
 	m, err := member.New(ctx, f.Config, logger)
 	if err != nil {
 		return err

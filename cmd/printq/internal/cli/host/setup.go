@@ -194,7 +194,7 @@ func (s *setup) checkVacant() error {
 
 func (s *setup) enroll(ctx context.Context) (err error) {
 	if s.member.ID != 0 { // restored
-		return cli.HandOverData(s.member.Dir)
+		return nil
 	}
 	if err := s.owner.MakeDir(s.member.Dir); err != nil {
 		return err
