@@ -96,7 +96,9 @@ func (r *request) noMatch(ctx context.Context, c *client.Client, u *api.Usage) [
 		return nil
 	}
 	var list api.Printers
-	matches := func(p api.Printer) bool { return queue.Matches(r.printer, p.Name) || strings.EqualFold(r.printer, p.Name) }
+	matches := func(p api.Printer) bool {
+		return queue.Matches(r.printer, p.Name) || strings.EqualFold(r.printer, p.Name)
+	}
 	if r.printer != "" && c.Get(ctx, "/v1/printers", nil, &list) == nil && !slices.ContainsFunc(list.Printers, matches) {
 		return []string{fmt.Sprintf("note: no printer matches %q: see printq printers", r.printer)}
 	}
