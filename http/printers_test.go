@@ -56,6 +56,7 @@ func TestPrinters(t *testing.T) {
 		t.Errorf("describe: %+v", p)
 	}
 	step("POST", "/v1/printers/q/describe", `{"info":"`+strings.Repeat("x", 128)+`"}`, 400)
+	step("POST", "/v1/printers/q/describe", `{"operator_message":"`+strings.Repeat("x", 128)+`"}`, 400)
 	step("POST", "/v1/printers/q/describe", `{"colour":"yes"}`, 400)
 	step("POST", "/v1/printers/q/adopt", `{"why":"new tray"}`, 200)
 	if job := decodeAs[api.Job](t, step("POST", "/v1/printers/q/test", `{"for":"eve"}`, 201)); job.Pages != 1 || job.User != "eve" {

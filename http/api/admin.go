@@ -33,6 +33,8 @@ type Printer struct {
 	Default  bool   `json:"default,omitempty"`
 	Info     string `json:"info,omitempty"`
 	Location string `json:"location,omitempty"`
+	// OperatorMessage is as in Description.
+	OperatorMessage string `json:"operator_message,omitempty"`
 	// State is idle, processing or stopped. A printer is stopped while it is paused or none of its devices can print.
 	State  string `json:"state"`
 	Reason string `json:"reason,omitempty"`
@@ -164,6 +166,8 @@ type PrinterSettings struct {
 type Description struct {
 	Info     *string `json:"info,omitempty"`
 	Location *string `json:"location,omitempty"`
+	// OperatorMessage is for the printer's users, such as whom to call. It is IPP's printer-message-from-operator.
+	OperatorMessage *string `json:"operator_message,omitempty"`
 	Cause
 }
 

@@ -25,6 +25,8 @@ type Route struct {
 	PausedBy string `json:"paused_by,omitempty"`
 	// ToAdopt is the first printer on the way that waits to be adopted, which may be this one.
 	ToAdopt string `json:"to_adopt,omitempty"`
+	// HeldBy is the first printer on the way that holds jobs until their owners release them, which may be this one.
+	HeldBy string `json:"held_by,omitempty"`
 	// OnlyHolds says that the jobs have no device to print on: they wait to be released at other printers.
 	OnlyHolds bool `json:"only_holds,omitempty"`
 	// Aliases and RedirectedFrom are the printers that name this one in AliasOf and in RedirectTo.

@@ -28,6 +28,11 @@ func TestFilesAreThere(t *testing.T) {
 			t.Errorf("%s names another site", name)
 		}
 	}
+	translation := 0 // a browser loads the first part of one
+	for _, language := range translations(t) {
+		translation = max(translation, len(Find("messages-"+language+".js").Content))
+	}
+	size += translation
 	if found < 50 {
 		t.Errorf("only %d names were found in the files", found)
 	}

@@ -36,6 +36,7 @@ func openBrowser(ctx context.Context, t *testing.T) *browser {
 	harness.NotShort(t, "it drives a browser")
 	path, axe := findChromium(t), readAxe(t)
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.Flag("force-prefers-reduced-motion", true),
+		chromedp.Flag("accept-lang", "en-US"), // the console follows it, and by default it is the machine's
 		// These save processes that no test needs: those of the address bar, a spare renderer, and those for graphics and the network.
 		chromedp.Flag("disable-features", "Translate,BlinkGenPropertyTrees,WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess"),
 		chromedp.Flag("enable-features", "NetworkServiceInProcess2"), chromedp.Flag("in-process-gpu", true), chromedp.DisableGPU)

@@ -53,7 +53,7 @@ func TestConsoleAtThePrinter(t *testing.T) {
 	shows("keeping", "#/jobs/1", "Keeps the printer")
 	shows("question", "#/doubt", "Bed 12, <b>Zoë</b>\nTube 3 of 5\n0042-3")
 	b.press("Let the others go first")
-	b.reads("may lie under sheets of other jobs")
+	b.reads("may lie under labels of other jobs")
 	zebra.DuringPage(2, zebra.Reset)
 	b.press("Yes, it is complete")
 	b.open("#/jobs/1")
@@ -65,7 +65,7 @@ func TestConsoleAtThePrinter(t *testing.T) {
 	b.press("Answer")
 	b.reads("Tube 4 of 5")
 	b.press("No, missing or half printed")
-	b.press("An earlier page is missing, too") // takes the answer back
+	b.press("An earlier label is missing, too") // takes the answer back
 	b.press("Back to the question")
 	b.press("Yes, it is complete")
 	b.run(chromedp.Navigate("about:blank"))

@@ -95,8 +95,7 @@ func (b *browser) jobByKeyboard() {
 	b.drop("letter.txt", strings.Repeat("Dear patient,\n\f", 30)) // the dialog that chooses a file is the system's
 	b.tabTo("Copies")
 	b.run(chromedp.KeyEvent("2"))
-	b.tabTo("Printer")
-	b.run(chromedp.KeyEvent("Print room"))
+	b.pickPrinter("Print room")
 	b.choose("Print")
 	b.reads("letter")
 	b.reads("Copies\n2") // it was not forgotten when the page was drawn again

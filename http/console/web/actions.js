@@ -2,11 +2,12 @@
 
 import { attempt, confirmed, say } from "./dialog.js";
 import { html } from "./html.js";
+import { t } from "./messages.js";
 import { askPrinter } from "./printer-picker.js";
 import { isRedirected } from "./redirect.js";
 import { may, owns, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { clock, count, findingOf, holdUp, isAway, jobName, lower, printerName, range, restart, stoppedAs, total, unitOf, waitsForOwner } from "./words.js";
+import { aboutUnits, clock, count, findingOf, holdUp, isAway, jobName, lower, printerName, restart, stoppedAs, total, unitOf, waitsForOwner } from "./words.js";
 
 const ended = (job) => ["completed", "canceled", "aborted"].includes(job.state);
 export const begun = (job) => job.state === "processing" || job.state === "stopped";
@@ -33,19 +34,18 @@ export function obstacle(job, verb) {
 
 /** What to say of a job that was told to stop. It is held, canceled or moved only when it is known what came out. */
 export function notYet(job) {
-  const done = stoppedAs[job.stopping];
-  if (job.state === "processing") return `${jobName(job)} is ${done} as soon as the printer has stopped.`;
-  return `${jobName(job)} is not ${done} yet. It waits until ${titleOf(job.prints_at ?? job.printer)} has said what came out.`;
+  const values = { kind: job.stopping, job: jobName(job), printer: titleOf(job.prints_at ?? job.printer) };
+  return t(job.state === "processing" ? "job.stopsSoon" : "job.notYet", values);
 }
 
-const forOwner = (job) => `${jobName(job)} waits until ${owns(job) ? "you release" : "its owner releases"} it at a printer.`;
+const forOwner = (job) => t(owns(job) ? "job.waitsForYou" : "job.waitsForOwner", { job: jobName(job) });
 
 /** Holds or cancels a job, and says whether that is done. back is the way to undo it then. */
 const stop = (job, verb, back) => attempt(stoppedAs[verb], async () => {
   const now = await act(job, verb);
   if (now.stopping) say(notYet(now));
   else if (waitsForOwner(now)) say(forOwner(now));
-  else say(`${jobName(job)} is ${stoppedAs[verb]}.`, back);
+  else say(t("job.stopped", { kind: verb, job: jobName(job) }), back);
 });
 
 export async function hold(job) {
@@ -73,7 +73,7 @@ function outlook(job) {
 
 /** Frees the printer that a partly printed job keeps. */
 export const stepAside = (job) => attempt("changed", () => act(job, "step-aside", { doubt: job.reason === "in-doubt" ? job.in_doubt.id : undefined }), {
-  text: `The others go first. Their pages will lie on top of ${jobName(job)}.`,
+  text: t("job.steppedAside", { kind: unitOf(job), job: jobName(job) }),
 });
 
 /** The priority of jobs that print before all others. */
@@ -86,10 +86,10 @@ export const hurry = (job) => attempt("changed", () => act(job, "priority", { pr
 
 export async function cancel(job) {
   const all = total(job), n = Math.min(job.printed + (job.state === "processing" ? 1 : 0), all); // the page at hand still comes out
-  const rest = n < all ? `${range(job, n + 1, all, [" will not print", " will not print"])}.` : "";
-  const out = n ? `${range(job, 1, n, [" is on paper", " are on paper"])}. ` : "";
-  const text = unitOf(job) !== "document" ? out + rest : begun(job) ? "It has begun, so some or all of it may come out." : "It will not print.";
-  if (!await confirmed({ title: `Cancel ${jobName(job)}?`, text, yes: "Cancel the job", no: "Keep it" })) return;
+  const rest = n < all ? t("units.dropped", aboutUnits(job, n + 1, all)) : "";
+  const out = n ? `${t("units.out", aboutUnits(job, 1, n))} ` : "";
+  const text = unitOf(job) !== "document" ? out + rest : t(begun(job) ? "job.mayComeOut" : "job.willNotPrint");
+  if (!await confirmed({ title: t("job.cancelTitle", { job: jobName(job) }), text, yes: t("job.cancel"), no: t("job.keep") })) return;
   await stop(job, "cancel");
 }
 

@@ -3,6 +3,7 @@
 import { signal } from "@preact/signals";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { html } from "./html.js";
+import { pageLanguage, t } from "./messages.js";
 import { afterVisit, thisVisit } from "./visit.js";
 import { failure } from "./words.js";
 
@@ -15,8 +16,8 @@ afterVisit(() => { question.value = said.value = null; });
  * work gets the data first, and while it fails the dialog stays, with all that was typed. done is the word for it, as in
  * "Not changed", and after is what to say when it is done. no is the way back; "": there is none, because all is done.
  */
-export function confirmed({ no = "Go back", ...asked }) {
-  return new Promise((answer) => { question.value = { no, ...asked, answer }; });
+export function confirmed({ no = t("dialog.back"), ...asked }) {
+  return new Promise((answer) => { question.value = { no, ...asked, answer, language: pageLanguage() }; });
 }
 
 /** Lets the user choose one of [value, label], and returns its value, or undefined. */
@@ -47,24 +48,22 @@ export function Question() {
     if (failed && !dialog.current?.open) dialog.current?.showModal(); // a second Escape closes it in any case
     failed?.settled?.then((last) => setProblem((shown) => (shown === failed ? last : shown)));
     if (failed) return setProblem(failed);
-    if (asked.after) say(asked.after);
+    if (asked.after) say(asked.after, undefined, asked.language);
     answer(data);
   };
   const goBack = () => working.current === asked || answer(null); // what is on its way cannot be called back
-  return html`<dialog ref=${dialog} aria-labelledby="question" onCancel=${(event) => { event.preventDefault(); goBack(); }}>
+  return html`<dialog ref=${dialog} lang=${asked.language} aria-labelledby="question" onCancel=${(event) => { event.preventDefault(); goBack(); }}>
     <form onSubmit=${submit} autocomplete="off">
       <h2 id="question">${asked.title}</h2>
       ${asked.text && html`<p class="asked">${asked.text}</p>`}
       ${asked.fields && html`<div class="asked">${asked.fields}</div>`}
       ${problem && html`<p class="asked" role="alert"><mark>${problem[0]}</mark> ${problem[1]}</p>`}
-      ${waits && html`<p class="asked" role="status">${waiting}</p>`}
+      ${waits && html`<p class="asked" role="status">${t("dialog.waiting", {}, asked.language)}</p>`}
       <p class="btns asked"><button class="btn ink" aria-disabled=${waits || undefined}>${asked.yes}</button>
         ${asked.no && html`<button class="btn" type="button" autofocus=${!asked.fields} aria-disabled=${waits || undefined} onClick=${goBack}>${asked.no}</button>`}</p>
     </form>
   </dialog>`;
 }
-
-const waiting = "Waiting for the servers.";
 
 /**
  * Does something, and returns what to say if the servers did not do it: [that it failed, what to do]. If the outcome is not known
@@ -82,8 +81,8 @@ async function problemOf(done, work, onSlow, again) {
   }
 }
 
-/** Says what was done, with a way back if there is one: [label, function]. */
-export function say(text, back) { said.value = { text, back }; }
+/** Says what was done, with a way back if there is one: [label, function]. The words may be from the page before, in its language. */
+export function say(text, back, language = pageLanguage()) { said.value = { text, back, language }; }
 
 /**
  * Does something, and says what came of it. done is the word for it, as in "Not sent", and again names the button if it prints
@@ -91,24 +90,24 @@ export function say(text, back) { said.value = { text, back }; }
  */
 export async function attempt(done, work, { text, back, again } = {}) {
   said.value = null;
-  const button = document.activeElement?.closest("button"), slow = { text: waiting };
+  const button = document.activeElement?.closest("button"), language = pageLanguage(), slow = { text: t("dialog.waiting"), language };
   button?.setAttribute("aria-busy", "true");
   const failed = await problemOf(done, work, () => { said.value ??= slow; }, again).finally(() => button?.removeAttribute("aria-busy"));
   if (said.value === slow) said.value = null;
   if (failed) sayFailed(failed);
-  else if (text) say(text, back);
+  else if (text) say(text, back, language);
   return !failed;
 }
 
 function sayFailed(failed) {
-  const mine = said.value = { what: failed[0], text: failed[1] };
+  const mine = said.value = { what: failed[0], text: failed[1], language: pageLanguage() };
   failed.settled?.then((last) => { if (said.value === mine) sayFailed(last); });
 }
 
 /** What was said last. It goes with the page that it was said on. */
 export function Said() {
-  const { what, text, back } = said.value ?? {};
-  return html`<div class="in-sight" role="status">${said.value && html`<div class="problem said-last">
+  const { what, text, back, language } = said.value ?? {};
+  return html`<div class="in-sight" role="status">${said.value && html`<div class="problem said-last" lang=${language}>
     <p>${what && html`<mark>${what}</mark> `}${text}</p>
     ${back && html`<button class="word" type="button" onClick=${() => { said.value = null; back[1](); }}>${back[0]}</button>`}
   </div>`}</div>`;

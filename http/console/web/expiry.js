@@ -3,6 +3,7 @@
 import { signal } from "@preact/signals";
 import { latest } from "./clock.js";
 import { html } from "./html.js";
+import { readerLanguage, t } from "./messages.js";
 import { session, uploadProgress } from "./server.js";
 import { askAgain, ending, endOf, leave, renew, whyOver } from "./session.js";
 import { afterVisit, lookForSignOut } from "./visit.js";
@@ -87,9 +88,9 @@ const show = (/** @type {HTMLElement | null} */ element) => queueMicrotask(() =>
 
 export function Expiry() {
   if (!soon.value) return null;
-  return html`<div class="expiry" popover="manual" role="alert" ref=${show}>${
+  return html`<div class="expiry" lang=${readerLanguage()} popover="manual" role="alert" ref=${show}>${
     soon.value === "idle"
-      ? html`<p><b>Are you still there?</b> You will be signed out in less than a minute.</p><button class="btn" type="button">Stay signed in</button>`
-      : html`<p><b>Your session ends in less than a minute.</b> Finish what you are doing, then sign in again.</p>`
+      ? html`<p>${t("frame.idleSoon")}</p><button class="btn" type="button">${t("frame.stay")}</button>`
+      : html`<p>${t("frame.endsSoon")}</p>`
   }</div>`;
 }

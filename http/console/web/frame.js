@@ -4,7 +4,7 @@ import { signal } from "@preact/signals";
 import { useDoubts } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
-import { readerLanguage, t } from "./messages.js";
+import { inEnglish, readerLanguage, t } from "./messages.js";
 import { administers, may, mayAnswer, me, server } from "./server.js";
 import { signOut } from "./session.js";
 import { answersAll } from "./triage.js";
@@ -64,30 +64,32 @@ afterVisit(() => keepPrinter("", ""));
 /** The cluster's health. It is also where the page says that its server has died. */
 export function Strip() {
   const known = cluster.value;
-  if (!known) return html`<div class="strip" role="status"><div><span>${live.value ? "" : "Connecting"}</span></div></div>`;
+  if (!known) return html`<div class="strip" lang=${readerLanguage()} role="status"><div><span>${live.value ? "" : t("frame.connecting")}</span></div></div>`;
   const all = known.members, works = (m) => live.value ? m.connected : m.id !== known.id && m.connected;
   const working = all.filter(works).length, majority = hasMajority(all, works);
   const moved = live.value && server.value !== location.origin && !all.find((m) => m.id === home.value)?.connected && all.find((m) => server.value.endsWith(m.http));
   const lost = !live.value || !majority || !known.leader || isCutOff(), more = offers("servers") ? "#/servers" : undefined;
-  return html`<div class="strip" data-state=${lost ? "lost" : "well"} role="status"><div>
+  return html`<div class="strip" lang=${readerLanguage()} data-state=${lost ? "lost" : "well"} role="status"><div>
     <ol class="servers" aria-hidden="true">${all.map((m) => html`<li data-is=${!works(m) ? "gone" : m.id === known.leader ? "leads" : undefined}>${m.id}</li>`)}</ol>
     ${health({ known, all, working, majority, more })}
-    ${moved && !lost && html`<a href=${more} class="notice">${`Server ${home.value} does not answer. This page goes on with server ${moved.id}`}</a>`}
-    ${!lost && !moved && notices(all, known).slice(0, 1).map((text) => html`<a href=${more} class="notice">${text}</a>`)}
-    <span class="live">${live.value && !lost ? html`<i></i>Live` : `As of ${clock(heard.value, true)}`}</span>
+    ${moved && !lost && html`<a href=${more} class="notice">${t("frame.moved", { home: String(home.value), id: String(moved.id) })}</a>`}
+    ${!lost && !moved && notices(all, known, readerLanguage()).slice(0, 1).map((text) => html`<a href=${more} class="notice">${text}</a>`)}
+    <span class="live">${live.value && !lost ? html`<i></i>${t("frame.live")}` : t("frame.asOf", { time: clock(heard.value, true, readerLanguage()) })}</span>
   </div></div>`;
 }
 
 function health({ known, all, working, majority, more }) {
-  if (!live.value) return html`<span>Server ${known.id} does not answer. Trying ${all.length > 1 ? "the others" : "again"}.</span>`;
-  if (isCutOff()) return html`<span>Server ${known.id} is cut off from the others, which go on printing. This page may be out of date.</span>`;
-  if (!majority) return html`<span>Only ${working} of ${all.length} servers ${working === 1 ? "works" : "work"}. Nothing prints until another one is back. No job is lost.</span>`;
-  if (!known.leader) return html`<span>The servers choose who leads. Printing goes on in a moment.</span>`;
-  if (all.length === 1) return html`<a href=${more}>The server works</a>`;
-  return html`<a href=${more}>${working} of ${all.length} servers work${working < all.length && ", printing goes on"}<span class="hide">. Server ${known.leader} leads.</span></a>`;
+  const values = { id: String(known.id), n: working, all: all.length };
+  if (!live.value) return html`<span>${t(all.length > 1 ? "frame.tryingOthers" : "frame.tryingAgain", values)}</span>`;
+  if (isCutOff()) return html`<span>${t("frame.cutOff", values)}</span>`;
+  if (!majority) return html`<span>${t("frame.noMajority", values)}</span>`;
+  if (!known.leader) return html`<span>${t("frame.election")}</span>`;
+  if (all.length === 1) return html`<a href=${more}>${t("frame.alone")}</a>`;
+  return html`<a href=${more}>${t(working < all.length ? "frame.someWork" : "frame.allWork", values)}<span class="hide">. ${t("frame.leads", { id: String(known.leader) })}</span></a>`;
 }
 
-/** What is wrong with the servers, one sentence each. */
-export function notices(all, known) {
-  return [...all.filter((m) => !m.connected).map((m) => `Server ${m.id} ${m.cut_off ? "is cut off from the others" : "does not answer"}`), ...(known.alarms ?? [])];
+/** What is wrong with the servers, one sentence each. Their own alarms are English. */
+export function notices(all, known, language = "en") {
+  const absent = all.filter((m) => !m.connected).map((m) => t(m.cut_off ? "frame.otherCutOff" : "frame.otherAway", { id: String(m.id) }, language));
+  return [...absent, ...(known.alarms ?? []).map((alarm) => (language === "en" ? alarm : t("frame.alarm", { detail: inEnglish(alarm) })))];
 }

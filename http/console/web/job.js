@@ -15,6 +15,7 @@ import { storyOf } from "./story.js";
 import { isolate, plain } from "./text.js";
 import { Warnings } from "./warnings.js";
 import { printers, titleOf } from "./watch.js";
+import { WhoAnswers } from "./who-answers.js";
 import { clock, doubtOf, jobName, number, paperName, plural, question, stateOf, total, unitOf, upper } from "./words.js";
 
 export function Job({ id }) {
@@ -43,7 +44,7 @@ function Others({ job }) {
   const keeps = job.reserved && job.state !== "processing";
   if (!keeps && !job.waits_for && !job.inside) return null;
   return html`<ul class="rows neighbours">
-    ${job.waits_for && html`<li><b>Waits for</b><span><${JobLink} id=${job.waits_for}/></span></li>`}
+    ${job.waits_for && html`<li><b>Waits for</b><span><${JobLink} id=${job.waits_for}/><span class="note"><${WhoAnswers} job=${job.waits_for} printer=${job.printer}/></span></span></li>`}
     ${keeps && html`<li><b>Keeps the printer</b><span>Other jobs wait, so that their pages do not get inside this one.</span>
       ${mayAnswer(job) && html`<button class="btn" type="button" onClick=${() => stepAside(job)}>Let the others go first</button>`}</li>`}
     ${job.inside && html`<li><b><mark>Other pages lie inside</mark></b><span>

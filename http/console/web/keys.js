@@ -4,6 +4,7 @@ import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { signal } from "@preact/signals";
 import { keep, kept } from "./frame.js";
 import { html } from "./html.js";
+import { readerLanguage, t } from "./messages.js";
 import { afterVisit } from "./visit.js";
 
 const off = signal(kept("keys") === "off");
@@ -37,19 +38,19 @@ addEventListener("keydown", (event) => {
   }
 });
 
-const all = [["Find a job", "/"], ["Print a file", "n"], ["Printers", "g", "p"], ["Jobs", "g", "j"], ["In doubt", "g", "d"], ["Servers", "g", "s"],
-  ["Down, up a list", "j", "k"], ["Select", "x"], ["Hold", "h"], ["Release", "r"], ["Move", "m"], ["Cancel, after asking", "c"]];
+const all = [["frame.find", "/"], ["frame.print", "n"], ["frame.printers", "g", "p"], ["frame.jobs", "g", "j"], ["frame.doubt", "g", "d"], ["frame.servers", "g", "s"],
+  ["frame.keys.step", "j", "k"], ["frame.keys.select", "x"], ["frame.keys.hold", "h"], ["frame.keys.release", "r"], ["frame.keys.move", "m"], ["frame.keys.cancel", "c"]];
 
 export function Keys() {
   const dialog = useRef();
   useEffect(() => { if (shown.value) dialog.current.showModal(); }, [shown.value]);
   if (!shown.value) return null;
   const close = () => { shown.value = false; };
-  return html`<dialog ref=${dialog} aria-labelledby="keys-h" onClose=${close}>
-    <h2 id="keys-h">Keys</h2>
-    <dl class="keys">${all.map(([what, ...keys]) => html`<div><dt>${what}</dt><dd>${keys.map((key) => html`<kbd>${key}</kbd>`)}</dd></div>`)}</dl>
-    <p class="note">The two answers in doubt have no keys: a slip could print a cheque twice.</p>
-    <form method="dialog" class="btns asked"><button class="btn ink">Close</button>
-      <button class="btn" type="button" aria-pressed=${off.value} onClick=${() => { off.value = !off.value; keep("keys", off.value ? "off" : "on"); }}>Turn single keys ${off.value ? "on" : "off"}</button></form>
+  return html`<dialog ref=${dialog} lang=${readerLanguage()} aria-labelledby="keys-h" onClose=${close}>
+    <h2 id="keys-h">${t("frame.keys")}</h2>
+    <dl class="keys">${all.map(([what, ...keys]) => html`<div><dt>${t(what)}</dt><dd>${keys.map((key) => html`<kbd>${key}</kbd>`)}</dd></div>`)}</dl>
+    <p class="note">${t("frame.keys.answers")}</p>
+    <form method="dialog" class="btns asked"><button class="btn ink">${t("frame.keys.close")}</button>
+      <button class="btn" type="button" aria-pressed=${off.value} onClick=${() => { off.value = !off.value; keep("keys", off.value ? "off" : "on"); }}>${t(off.value ? "frame.keys.on" : "frame.keys.off")}</button></form>
   </dialog>`;
 }

@@ -11,7 +11,7 @@ import { offers, Strip, Top } from "./frame.js";
 import { html } from "./html.js";
 import { Keys } from "./keys.js";
 import { later } from "./later.js";
-import { readerLanguage, t } from "./messages.js";
+import { chooseLanguage, readerLanguage, setTranslated, t } from "./messages.js";
 import { me, onLoopback, server } from "./server.js";
 import { begin, ending, signIn } from "./session.js";
 import { SignIn } from "./sign-in.js";
@@ -31,18 +31,21 @@ afterVisit(() => {
 /** The pages by the first word of the address: [component, the main link that it belongs to, title]. */
 const pages = {
   "": ["Board", "printers", "Printers"], printers: ["Printer", "printers", "Printer"], jobs: ["Jobs", "jobs", "Jobs"],
-  doubt: ["Doubt", "doubt", "In doubt"], servers: ["Servers", "servers", "Servers"],
-  people: ["People", "people", "People"], print: ["Print", "", "Print a file"],
-  release: ["Release", "", "Your jobs"], sign: ["ReleaseSign", "printers", "Sign"],
+  doubt: ["Doubt", "doubt", "frame.doubt"], servers: ["Servers", "servers", "Servers"],
+  people: ["People", "people", "People"], print: ["Print", "", "frame.print"],
+  release: ["Release", "", "title.release"], sign: ["ReleaseSign", "printers", "title.sign"],
 };
+
+/** The pages that follow the browser's language, as signing in does. Their titles are messages. */
+const translated = ["doubt", "print", "release", "sign"];
 
 const loadOthers = () => import("./pages.js").then((others) => { later.value = others; }, () => { later.value = { Missing }; });
 
 /** Stands for the pages that did not load. A browser does not ask for a module twice, so only a new document helps. */
 function Missing() {
   const load = () => (server.value === location.origin ? location.reload() : location.assign(`${server.value}/console/${location.hash}`));
-  return html`<div class="head"><div><h1>This page did not load</h1><p>Its server did not answer. No job is lost.</p></div>
-    <div class="btns"><button class="btn ink" type="button" onClick=${load}>Load it again</button></div></div>`;
+  return html`<div class="head"><div><h1>${t("page.missing")}</h1><p>${t("page.missingWhy")}</p></div>
+    <div class="btns"><button class="btn ink" type="button" onClick=${load}>${t("page.reload")}</button></div></div>`;
 }
 
 /** A part of an address. One that is not percent-encoded, such as 50%, stands for itself. */
@@ -58,7 +61,9 @@ function App() {
   const atDoor = me.value && (!me.value.roles.length || (ending.value && word !== "wall") || word === "sign-in" || (word === "release" && !me.value.name));
   const shown = Boolean(cluster.value || atDoor); // the page's own server may fail while somebody types a password
   useEffect(() => { if (shown) loadOthers(); }, [shown]);
-  useEffect(() => { document.title = `${title} · printq`; }, [title]);
+  setTranslated(Boolean(atDoor) || translated.includes(word));
+  const heading = atDoor ? t("frame.signIn") : translated.includes(word) ? t(title) : title;
+  useEffect(() => { document.title = `${heading} · printq`; }, [heading]);
   const last = useRef(path);
   useEffect(() => { // a link that has gone with its page takes the focus with it
     if (last.current !== path && document.activeElement === document.body) document.getElementById("main")?.focus({ preventScroll: true });
@@ -70,11 +75,11 @@ function App() {
   return html`
     <a class="skip" lang=${readerLanguage()} href="#main" onClick=${(event) => { event.preventDefault(); document.getElementById("main").focus(); }}>${t("frame.skip")}</a>
     <header><${Top} at=${at}/><${Strip}/></header>
-    <main id="main" key=${me.value.name} tabindex="-1"><${Said}/>${offers(at) ? Page && html`<${Page} key=${path} id=${id} query=${query}/>` : html`<${Closed}/>`}</main>
+    <main id="main" key=${me.value.name} tabindex="-1"><${Said}/>${offers(at) ? Page && html`<${Page} key=${path} id=${id} query=${query}/>` : html`<${Closed} key=${path}/>`}</main>
     <${Question}/><${Keys}/><${Expiry}/>`;
 }
 
-const Closed = () => html`<div class="head"><div><h1>This page is not for you</h1><p>Whoever looks after the printers here can change that.</p></div></div>`;
+const Closed = () => html`<div class="head"><div><h1>${t("page.closed")}</h1><p>${t("page.closedWhy")}</p></div></div>`;
 
 async function start() {
   // The demo prints an address that signs in. Elsewhere that would let a link sign somebody in as somebody else.
@@ -87,6 +92,6 @@ async function start() {
   if (!me.value) await begin();
 }
 
-render(html`<${App}/>`, document.body);
+chooseLanguage().then(() => render(html`<${App}/>`, document.body));
 start();
 watch();

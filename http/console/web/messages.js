@@ -6,7 +6,7 @@
 import { h } from "preact";
 import english from "./messages-en.js";
 
-/** @typedef {string | {[variant: string]: Message}} Message */
+/** @typedef {string | Record<string, string>} Message A text, or its variants by name. */
 
 /** The languages that have a catalog, by their own names. */
 export const languages = { en: "English", de: "Deutsch", es: "Español", fr: "Français" };
@@ -34,24 +34,31 @@ export const baseOf = (tag) => tag.split("-")[0].toLowerCase();
 const patience = 10_000;
 
 /**
- * Returns whether a language's catalog could be loaded.
+ * Loads a part of a language's catalog, and returns whether it could.
  * @param {string} language
+ * @param {"" | "-later"} part The first is what the first view needs.
  */
-export async function loadCatalog(language) {
+export async function loadCatalog(language, part) {
   const late = new Promise((done) => setTimeout(done, patience));
-  catalogs[language] ??= (await Promise.race([import(`./messages-${language}.js`).catch(() => {}), late]))?.default;
-  return Boolean(catalogs[language]);
+  const module = await Promise.race([import(`./messages-${language}${part}.js`).catch(() => {}), late]);
+  if (module) catalogs[language] = { ...catalogs[language], ...module.default };
+  return Boolean(module);
 }
 
 /** Takes the first of the browser's languages that has a catalog. */
 export async function chooseLanguage() {
   const tag = navigator.languages.find((given) => Object.hasOwn(languages, baseOf(given))) ?? "en";
-  if (baseOf(tag) === "en" || !(await loadCatalog(baseOf(tag)))) return;
+  if (baseOf(tag) === "en" || !(await loadCatalog(baseOf(tag), ""))) return;
   try {
     [reader] = Intl.getCanonicalLocales(tag);
   } catch {
     reader = baseOf(tag);
   }
+}
+
+/** Loads the rest of the reader's catalog. Without it, the console goes on in English. */
+export async function completeCatalog() {
+  if (reader !== "en" && !(await loadCatalog(baseOf(reader), "-later"))) reader = "en";
 }
 
 /** English spells these out where a message asks for it. */
@@ -64,17 +71,15 @@ const rules = {};
  * Returns a message with its values filled in: a string, or the children of an element if there is markup in either.
  * Values are never read as markup. Numbers are formatted, so pass an id as a string.
  * @param {string} key
- * @param {Record<string, any>} [values] Of a message's variants, `kind` chooses one by name, and `n` by number or plural form.
+ * @param {Record<string, any>} [values] `kind` chooses a variant by its name, or the first of several, and `n` by number or plural form.
  * @returns {any}
  */
 export function t(key, values = {}, language = key.startsWith("frame.") ? reader : pageLanguage()) {
   rules[language] ??= { numbers: new Intl.NumberFormat(language), plurals: new Intl.PluralRules(language) };
   const { numbers, plurals } = rules[language];
-  let message = catalogs[baseOf(language)][key] ?? catalogs.en[key];
-  while (typeof message === "object") {
-    const variants = message;
-    message = variants[[values.kind, values.n, plurals.select(values.n)].find((name) => Object.hasOwn(variants, name)) ?? "other"];
-  }
+  const found = catalogs[baseOf(language)][key] ?? catalogs.en[key];
+  const variants = typeof found === "string" ? { other: found } : found;
+  const message = variants[[values.kind, values.n, plurals.select(values.n)].flat().find((name) => Object.hasOwn(variants, name)) ?? "other"];
   /** @param {string} placeholder */
   const valueFor = (placeholder) => {
     const [name, style] = placeholder.toLowerCase().split(":");

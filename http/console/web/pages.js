@@ -1,6 +1,6 @@
 // All pages but the first one, which a browser shows before it loads the others.
 
-import { catalogs } from "./messages.js";
+import { catalogs, completeCatalog } from "./messages.js";
 import later from "./messages-en-later.js";
 
 export { Doubt } from "./doubt.js";
@@ -16,4 +16,5 @@ export { ReleaseSign } from "./release-sign.js";
 export { Servers } from "./servers.js";
 
 Object.assign(catalogs.en, later);
-await new Promise((onload, onerror) => document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "later.css", onload, onerror })));
+const styles = new Promise((onload, onerror) => document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "later.css", onload, onerror })));
+await Promise.all([styles, completeCatalog()]);

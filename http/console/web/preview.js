@@ -3,8 +3,9 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
+import { t } from "./messages.js";
 import { call } from "./server.js";
-import { number, sentence } from "./words.js";
+import { explained, sentence } from "./words.js";
 
 /**
  * @typedef {object} Preview The schema of that name in openapi.json, as far as it is shown here.
@@ -67,12 +68,12 @@ export function usePreview(file, printer, options, revision) {
 /** @param {{name: string, preview?: Preview, stale: boolean}} props */
 export function Paper({ name, preview, stale }) {
   const shape = preview?.png ? preview.width / preview.height : preview?.fields ? 10 / 7 : 210 / 297;
-  const label = [`Preview of ${name}`, ...(preview?.fields ?? [])].join(", ");
+  const label = [t("preview.of", { name }), ...(preview?.fields ?? [])].join(", ");
   const shown = preview?.png
     ? html`<img src=${`data:image/png;base64,${preview.png}`} alt=""/>`
     : preview?.fields && html`<span class="fields">${preview.fields.map((text) => html`<bdi>${text}</bdi>`)}</span>`;
   return html`<div class="sheet preview" data-state=${shown ? "printed" : "none"} style=${`--shape: ${shape}`} role="img" aria-label=${label} aria-busy=${stale}>
-    ${shown || html`<b>${stale ? "Making the preview" : "No preview"}</b>`}</div>`;
+    ${shown || html`<b>${t(stale ? "preview.busy" : "preview.none")}</b>`}</div>`;
 }
 
 /**
@@ -81,9 +82,9 @@ export function Paper({ name, preview, stale }) {
  */
 const enlarge = (png) =>
   confirmed({
-    title: "Preview",
-    fields: html`<div class="enlarged" tabindex="0" role="img" aria-label="The sheet, enlarged"><img src=${`data:image/png;base64,${png}`} alt=""/></div>`,
-    yes: "Close",
+    title: t("preview.title"),
+    fields: html`<div class="enlarged" tabindex="0" role="img" aria-label=${t("preview.enlarged")}><img src=${`data:image/png;base64,${png}`} alt=""/></div>`,
+    yes: t("preview.close"),
     no: "",
   });
 
@@ -91,15 +92,15 @@ const enlarge = (png) =>
 export function Caption({ preview, sheet, side, turn }) {
   const { sheets, sides, width, height, note, png } = preview;
   const facts = [
-    sheets > 0 && `${preview.fields ? "Label" : "Sheet"} ${number(sheet)} of ${number(sheets)}`,
-    png && sides > 1 && (side === 1 ? "front" : "back"),
+    sheets > 0 && t(preview.fields ? "preview.label" : "preview.sheet", { at: sheet, all: sheets }),
+    png && sides > 1 && t(side === 1 ? "preview.front" : "preview.back"),
     width && `${Math.round(width / 100)} × ${Math.round(height / 100)} mm`,
   ];
   /** @type {(text: string, by: number, end: boolean) => unknown} */
   const button = (text, by, end) =>
     sheets * sides > 1 && html`<button class="btn" type="button" aria-disabled=${end ? "true" : undefined} onClick=${() => turn(by)}>${text}</button>`;
-  return html`<p class="leaves">${button("Previous", -1, sheet * side === 1)}<span>${facts.filter(Boolean).join(", ")}</span>
-    ${button("Next", 1, sheet === sheets && side === sides)}</p>
-    ${png && html`<p class="note"><button class="word" type="button" onClick=${() => enlarge(png)}>Enlarge</button></p>`}
-    ${note && html`<p class="note">${sentence(note)}</p>`}`;
+  return html`<p class="leaves">${button(t("preview.previous"), -1, sheet * side === 1)}<span>${facts.filter(Boolean).join(", ")}</span>
+    ${button(t("preview.next"), 1, sheet === sheets && side === sides)}</p>
+    ${png && html`<p class="note"><button class="word" type="button" onClick=${() => enlarge(png)}>${t("preview.enlarge")}</button></p>`}
+    ${note && html`<p class="note">${explained("preview.note", preview.fields ? "texts" : png ? "approximate" : "none", sentence(note))}</p>`}`;
 }

@@ -1,20 +1,27 @@
 // Print a file: drop it, choose a printer, check the preview, and it is on its way.
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { say } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { keepPrinter, lastPrinter } from "./frame.js";
 import { html } from "./html.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
+import { pageLanguage, t } from "./messages.js";
 import { Caption, Paper, usePreview } from "./preview.js";
-import { comesOut, isRedirected } from "./redirect.js";
-import { call, may, newKey } from "./server.js";
-import { idleWord } from "./supplies.js";
+import { PrinterPicker } from "./printer-picker.js";
+import { destinationOf, isRedirected } from "./redirect.js";
+import { call, may, me, newKey } from "./server.js";
 import { isolate } from "./text.js";
-import { Remedies } from "./warnings.js";
+import { useRemedies } from "./warnings.js";
 import { printers } from "./watch.js";
-import { byName, failure, failureOf, isAway, notice, paperName, printerName, trouble } from "./words.js";
+import { WhoAnswers } from "./who-answers.js";
+import { byName, failure, failureOf, isAway, jobName, notice, paperName, trouble, waitsForOwner } from "./words.js";
 
-const optionsOf = (form) => new URLSearchParams([...new FormData(form)].filter(([, value]) => value && !/^all$/i.test(value)));
+/** The field for pages also takes the word for all of them. */
+const optionsOf = (form) => new URLSearchParams([...new FormData(form)].filter(([name, value]) => value && !(name === "page-ranges" && /^\p{L}/u.test(value))));
+
+/** Of so many printers, the first of the alphabet is no good guess. */
+const many = 20;
 
 export function Print() {
   const [file, setFile] = useState(null);
@@ -25,12 +32,13 @@ export function Print() {
   const [asked, setAsked] = useState("");
   const key = useRef(), picker = useRef(), form = useRef();
   const offered = byName(printers.value.values()).filter((x) => may("submit", x.name));
-  const p = offered.find((x) => x.name === chosen) ?? offered.find((x) => x.default) ?? offered[0];
+  const p = offered.find((x) => x.name === chosen) ?? offered.find((x) => x.default) ?? (offered.length < many ? offered[0] : undefined);
   const { data: settings } = useFetched(p ? `/v1/printers/${encodeURIComponent(p.name)}` : null);
   const shown = usePreview(file, p?.name, asked, JSON.stringify([settings?.changed, settings?.status.map((d) => d.formats)]));
   const follow = () => { if (form.current?.checkValidity()) setAsked(String(optionsOf(form.current))); };
+  const [warnings, moreOptions] = useRemedies(key.current, shown.preview?.warnings);
   useLayoutEffect(follow); // fields also come and go with the printer and the file
-  if (!p) return html`<div class="head"><div><h1>Print a file</h1><p>There is no printer that you may use. Ask whoever looks after the printers here.</p></div></div>`;
+  if (!offered.length) return html`<div class="head"><div><h1>${t("frame.print")}</h1><p>${t("print.noPrinter")}</p></div></div>`;
 
   const take = (next) => { // the same file under the same key cannot print twice, however often it is sent
     if (!next) return;
@@ -52,59 +60,77 @@ export function Print() {
       const job = await call("POST", `/v1/printers/${encodeURIComponent(p.name)}/jobs?${options}`, {
         body: file, headers: { "Idempotency-Key": key.current, "Content-Type": "application/octet-stream" }, // file.type goes by the name alone
       });
-      location.hash = `#/jobs/${job.id}`;
+      showJob(job);
     } catch (failed) {
-      const words = failure(failed, "sent", "Print");
+      const words = failure(failed, "sent", t("print.print"));
       setProblem(words);
-      failed.settled?.then((last) => setProblem((now) => (now === words ? failure(last, "sent", "Print") : now)));
+      failed.settled?.then((last) => setProblem((now) => (now === words ? failure(last, "sent", t("print.print")) : now)));
       setSending(false);
     }
   };
-  return html`<div class="head"><h1>Print a file</h1></div>
+  const all = t("print.all"), own = p && settings?.name === p.name ? settings : undefined;
+  const holds = Boolean(me.value.name && (p?.held_by || p?.only_holds || own?.hold_for_release)); // older servers do not send held_by
+  return html`<div class="head"><h1>${t("frame.print")}</h1></div>
     <form class="submit" ref=${form} onInput=${follow} onSubmit=${send} onDragOver=${(event) => { event.preventDefault(); setOver(true); }} onDragLeave=${() => setOver(false)} onDrop=${drop}>
       <div class="desk" data-over=${over ? "" : undefined}><div class="bed">${file
         ? html`<${Paper} name=${isolate(file.name)} ...${shown}/>`
-        : html`<div class="sheet" data-state="none"><b>Drop a file here</b><button class="btn" type="button" onClick=${() => picker.current.click()}>Choose a file</button></div>`}</div>
+        : html`<div class="sheet" data-state="none"><b>${t("print.drop")}</b><button class="btn" type="button" onClick=${() => picker.current.click()}>${t("print.choose")}</button></div>`}</div>
         ${shown.preview && html`<${Caption} ...${shown}/>`}</div>
       <div class="options">
         <input ref=${picker} type="file" hidden onChange=${(event) => take(event.target.files[0])}/>
-        ${file && html`<p class="file"><span><b>${isolate(file.name)}</b><span class="note block">Drop another one to replace it.</span></span><button class="btn" type="button" onClick=${() => picker.current.click()}>Choose</button></p>`}
+        ${file && html`<p class="file"><span><b>${isolate(file.name)}</b><span class="note block">${t("print.replace")}</span></span><button class="btn" type="button" onClick=${() => picker.current.click()}>${t("print.chooseOther")}</button></p>`}
+        <div><${PrinterPicker} printers=${offered} value=${p?.name ?? ""} onChange=${setChosen} label=${t("print.printer")} required/>
+          ${p && html`<p class="note readiness">${readiness(p, holds)} <${WhoAnswers} job=${p.waits_for} printer=${p.name}/></p>`}</div>
         <${Obstacle} ...${shown}/>
-        ${file && html`<${Remedies} key=${key.current} warnings=${shown.preview?.warnings}/>`}
-        <label class="field"><span>Printer</span><select value=${p.name} onChange=${(event) => setChosen(event.target.value)}>
-          ${offered.map((x) => html`<option value=${x.name} selected=${x === p}>${printerName(x)}</option>`)}</select><small>${readiness(p)}</small></label>
+        ${warnings}
         <div class="pair">
-          <label class="field"><span>Copies</span><input name="copies" type="number" defaultValue="1" min="1" max="9999" inputmode="numeric" required/></label>
-          <label class="field"><span>Pages</span><input name="page-ranges" defaultValue="All" pattern="[Aa]ll|([0-9 ,;–]|-)+" title="All, or numbers such as 2-5"/></label>
+          <label class="field"><span>${t("print.copies")}</span><input name="copies" type="number" defaultValue="1" min="1" max="9999" inputmode="numeric" required/></label>
+          <label class="field"><span>${t("print.pages")}</span><input name="page-ranges" defaultValue=${all} pattern=${`${all}|${all.toLowerCase()}|([0-9 ,;–]|-)+`} title=${t("print.pagesHint")}/></label>
         </div>
-        ${settings?.name === p.name && html`<${Choices} key=${p.name} choices=${settings.choices} defaults=${settings.defaults}/>`}
-        <label class="check"><input name="hold" type="checkbox" value="true"/>Hold it until I release it</label>
-        <div>${problem && html`<div class="problem" role="alert"><p><mark>${problem[0]}</mark> ${problem[1]}</p></div>`}
-          <button class="btn ink tall full" aria-disabled=${sending ? "true" : undefined}>${sending ? "Sending" : file ? "Print" : "Choose a file to print"}</button></div>
+        ${own && html`<${Choices} key=${p.name} choices=${own.choices} defaults=${own.defaults}/>`}
+        ${!holds && html`<label class="check"><input name="hold" type="checkbox" value="true"/>${t("print.hold")}</label>`}
+        ${moreOptions}
+        <div class="send">${problem && html`<div class="problem" role="alert"><p><mark>${problem[0]}</mark> ${problem[1]}</p></div>`}
+          <button class="btn ink tall full" aria-disabled=${sending ? "true" : undefined}>${t(sending ? "print.sending" : file ? "print.print" : "print.chooseFirst")}</button></div>
       </div>
     </form>`;
 }
 
-function readiness(p) {
-  const stopped = p.paused || p.paused_by ? "Paused" : p.state === "stopped" && (isAway(p) ? "It does not answer" : trouble(p)[0]);
-  const state = stopped && p.accepting ? `${stopped}. Your job will wait` : notice({ ...p, paused: false }) || (p.processing ? "Printing" : idleWord(p));
-  return [state, isRedirected(p) ? comesOut(p) : p.location].filter(Boolean).join(". ") + ".";
+/** Goes to the page of a job that was sent. That page is English, so others are told in their language what happens next. */
+function showJob(job) {
+  const language = pageLanguage(), text = t("print.sent", { kind: waitsForOwner(job) ? "owner" : job.state, job: jobName(job) });
+  if (language !== "en") addEventListener("hashchange", () => say(text, undefined, language), { once: true });
+  location.hash = `#/jobs/${job.id}`;
+}
+
+/** How the printer is, where it stands, and whether a job will wait. holds: until its owner releases it. */
+function readiness(p, holds) {
+  const stopped = p.paused || p.paused_by ? t("printer.paused") : p.state === "stopped" && (isAway(p) ? t("print.away") : trouble(p)[0]);
+  const state = (p.accepting && stopped) || notice({ ...p, paused: false }) || t("print.state", { kind: p.processing ? "printing" : p.only_holds ? "state" : p.checked });
+  const wait = p.accepting && (holds ? t("print.held") : stopped && t("print.waits"));
+  return `${[state, wait, isRedirected(p) ? t("picker.redirected", { place: destinationOf(p) }) : p.location].filter(Boolean).join(". ")}.`;
 }
 
 /** What the printer lets people choose. What it does not offer is not asked, and its default options come first. */
 function Choices({ choices: { sides = [], media = [] } = {}, defaults = {} }) {
   const usual = defaults.sides ?? sides[0], papers = [...new Set([defaults.media ?? media[0], ...media])];
-  return html`${sides.length > 1 && html`<fieldset class="field"><legend>Sides</legend><div class="choice">
-      <label><input type="radio" name="sides" value="one-sided" defaultChecked=${usual === "one-sided"}/>One</label>
-      <label><input type="radio" name="sides" value=${usual === "one-sided" ? "two-sided-long-edge" : usual} defaultChecked=${usual !== "one-sided"}/>Both</label></div></fieldset>`}
-    ${media.length > 1 && html`<label class="field"><span>Paper</span><select name="media">${papers.map((m) => html`<option value=${m}>${paperName(m)}</option>`)}</select></label>`}`;
+  return html`${sides.length > 1 && html`<fieldset class="field"><legend>${t("print.sides")}</legend><div class="choice">
+      <label><input type="radio" name="sides" value="one-sided" defaultChecked=${usual === "one-sided"}/>${t("print.oneSided")}</label>
+      <label><input type="radio" name="sides" value=${usual === "one-sided" ? "two-sided-long-edge" : usual} defaultChecked=${usual !== "one-sided"}/>${t("print.twoSided")}</label></div></fieldset>`}
+    ${media.length > 1 && html`<label class="field"><span>${t("print.paper")}</span><select name="media">${papers.map((m) => html`<option value=${m}>${paperName(m)}</option>`)}</select></label>`}`;
 }
 
 /** Why the file would not print, or why nobody can tell. */
 function Obstacle({ preview, problem }) {
   if (!problem && !preview?.failure) return null;
   const refused = [400, 409, 415, 422].includes(problem?.status) && !problem.type.endsWith("no-picture");
-  return html`<div class="problem" role="alert"><p>${problem && !refused ? "There is no preview" : html`<mark>It would not print</mark>`}</p>
+  return html`<div class="problem" role="alert"><p>${t(problem && !refused ? "print.noPreview" : "print.refused")}</p>
     <p>${problem ? failure(problem, "shown")[1] : failureOf(preview)}</p>
-    ${preview?.reason === unknownLanguage && html`<p><${AskLanguage} printer=${preview.printer}/></p>`}</div>`;
+    ${preview?.reason === unknownLanguage && html`<p><${Language} printer=${preview.printer}/></p>`}</div>`;
+}
+
+/** The dialog for a printer's language is English, so a translated page leads to the printer's page, which has it too. */
+function Language({ printer }) {
+  if (pageLanguage() === "en") return html`<${AskLanguage} printer=${printer}/>`;
+  return may("admin", printer) ? html`<a class="btn" href=${`#/printers/${printer}`}>${t("print.settings")}</a>` : t("print.askLanguage");
 }

@@ -25,10 +25,16 @@ import { count, printerName } from "./words.js";
 export const isRedirected = (p) => Boolean(p.prints_at) && p.prints_at !== p.alias_of;
 
 /**
+ * "Letters, 2nd floor"
+ * @param {Printer} p
+ */
+export const destinationOf = (p) => [titleOf(p.prints_at), p.prints_at_location].filter(Boolean).join(", ");
+
+/**
  * "Comes out at Letters, 2nd floor"
  * @param {Printer} p
  */
-export const comesOut = (p) => `Comes out at ${[titleOf(p.prints_at), p.prints_at_location].filter(Boolean).join(", ")}`;
+export const comesOut = (p) => `Comes out at ${destinationOf(p)}`;
 
 /**
  * The board's list of redirected printers.

@@ -6,12 +6,14 @@ import { attempt, confirmed } from "./dialog.js";
 import { getAllJobs, useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { State } from "./jobs.js";
+import { t } from "./messages.js";
 import { pagesOf } from "./progress.js";
-import { comesOut, isRedirected } from "./redirect.js";
+import { destinationOf, isRedirected } from "./redirect.js";
 import { get, may, me, post } from "./server.js";
 import { isolate } from "./text.js";
 import { printers, titleOf } from "./watch.js";
-import { clock, count, failure, failureOf, isTimeout, jobName, lower, number, plural, printerName, restart, total, trouble, unitOf, upper } from "./words.js";
+import { WhoAnswers } from "./who-answers.js";
+import { clock, failure, failureOf, isTimeout, jobName, lower, printerName, total, trouble, unitName, unitOf, upper } from "./words.js";
 
 /** @typedef {import("./progress.js").Job & Record<string, any>} Job */
 /** @typedef {import("./redirect.js").Printer & Record<string, any>} Printer */
@@ -47,11 +49,11 @@ async function readJobs(path, shown) {
  * @param {Printer} p
  */
 function riskOf(p) {
-  const later = "Your pages would come out later, when you may have gone.";
-  if (isRedirected(p)) return ["This printer is redirected", `${comesOut(p)}, not here.`];
-  if (p.paused || p.paused_by) return ["This printer is paused", later];
+  const later = t("release.later");
+  if (isRedirected(p)) return [t("release.redirected"), t("release.comesOut", { place: destinationOf(p) })];
+  if (p.paused || p.paused_by) return [t("release.paused"), later];
   if (p.state === "stopped") return [trouble(p)[0], later];
-  if (p.waits_for) return ["Another job needs a person first", later];
+  if (p.waits_for) return [t("release.blocked"), later];
 }
 
 /**
@@ -73,17 +75,18 @@ function releaseName(job, p) {
 function headline(jobs) {
   const waiting = jobs.filter(waits).length;
   const released = jobs.filter((job) => job.released && job.state !== "canceled");
-  if (released.some((job) => job.state === "stopped" || job.state === "held" || job.state === "aborted")) return html`<mark>A job cannot go on</mark>`;
-  if (released.some(isOnItsWay)) return released.some((job) => job.state === "processing") ? "Your pages are printing" : "Your pages wait for the printer";
-  if (waiting) return `${count(waiting, "job")} ${waiting === 1 ? "waits" : "wait"} for you`;
-  return released.length ? "Your pages are printed" : "No job waits for you";
+  if (released.some((job) => job.state === "stopped" || job.state === "held" || job.state === "aborted")) return t("release.stuck");
+  const kind = released.every((job) => unitOf(job) === "label") ? "label" : "page";
+  if (released.some(isOnItsWay)) return t(released.some((job) => job.state === "processing") ? "release.printing" : "release.queued", { kind });
+  if (waiting) return t("release.waiting", { n: waiting });
+  return released.length ? t("release.printed", { kind }) : t("release.nothing");
 }
 
 /** @param {{id?: string}} props */
 export function Release({ id = "" }) {
   const p = printers.value.get(id);
   if (p) return html`<${Jobs} key=${me.value.name} p=${p}/>`;
-  return html`<div class="head"><div><h1>There is no printer ${isolate(id)}</h1><p>The sign may be old. Tell whoever looks after the printers.</p></div></div>`;
+  return html`<div class="head"><div><h1>${t("printer.unknown", { name: isolate(id) })}</h1><p>${t("release.oldSign")}</p></div></div>`;
 }
 
 /** @param {{p: Printer}} props */
@@ -103,8 +106,8 @@ function Jobs({ p }) {
   /** @param {Job[]} chosen */
   async function print(chosen) {
     if (working.current) return;
-    const title = risk && (risk[0] === trouble(p)[0] ? `${printerName(p)}: ${lower(risk[0])}` : risk[0]);
-    if (risk && !(await confirmed({ title, text: risk[1], yes: "Print anyway", no: "Keep them waiting" }))) return;
+    const title = risk && (risk[0] === trouble(p)[0] ? t("release.trouble", { printer: printerName(p), trouble: lower(risk[0]) }) : risk[0]);
+    if (risk && !(await confirmed({ title, text: risk[1], yes: t("release.anyway"), no: t("release.keepWaiting") }))) return;
     working.current = true;
     setBusy(true);
     setSending(chosen.map((job) => job.id));
@@ -118,9 +121,9 @@ function Jobs({ p }) {
       await post(`/v1/jobs/${job.id}/release`, { at: releaseName(job, p) }).then(
         (released) => shown.current.set(job.id, released),
         (/** @type {Error & {settled?: Promise<{outcome: string}>}} */ caught) => {
-          failed[job.id] = failure(caught, "printed", "Print");
+          failed[job.id] = failure(caught, "printed", t("print.print"));
           caught.settled?.then((last) => {
-            const words = last.outcome === "done" ? undefined : failure(last, "printed", "Print"); // the list shows a job that was released
+            const words = last.outcome === "done" ? undefined : failure(last, "printed", t("print.print")); // the list shows a job that was released
             setRefused((/** @type {object} */ now) => (now === failed ? { ...failed, [job.id]: words } : now));
           });
           silent = isTimeout(caught);
@@ -140,13 +143,13 @@ function Jobs({ p }) {
   const all = (jobs ?? []).filter((job) => waits(job) && releaseName(job, p) && !job.duplicate_of);
   const barred = jobs?.some((job) => waits(job) && !releaseName(job, p));
   return html`<div class="release">
-    <div class="head"><div role="status"><h1 ref=${heading} tabindex="-1">${jobs ? headline(jobs) : "Your jobs"}</h1>
-      <p>At ${[printerName(p), p.location].filter(Boolean).join(", ")}</p></div></div>
-    ${risk && html`<p class="risk" role="alert"><b><mark>${risk[0]}.</mark></b> ${risk[1]} Scan the sign at another printer instead.</p>`}
-    ${barred && html`<p class="risk"><b><mark>${p.only_holds ? "Nothing comes out here." : "You may not print here."}</mark></b> Scan the sign at another printer.</p>`}
-    ${problem && html`<p class="risk" role="alert"><b><mark>The servers do not answer.</mark></b> This list may be out of date. <button class="word" type="button" onClick=${reload}>Try again</button></p>`}
-    ${all.length > 1 && html`<button class=${risk ? "btn all" : "btn all ink"} type="button" aria-disabled=${busy || undefined} onClick=${() => print(all)}>${sending.length > 1 ? "Sending" : `Print ${all.length === 2 ? "both" : `all ${number(all.length)}`} jobs`}</button>`}
-    ${jobs?.length === 0 && html`<div class="empty"><p>Print from your computer first, signed in with the same name. The job then appears here.</p></div>`}
+    <div class="head"><div role="status"><h1 ref=${heading} tabindex="-1">${jobs ? headline(jobs) : t("title.release")}</h1>
+      <p>${t("release.at", { place: [printerName(p), p.location].filter(Boolean).join(", ") })}</p></div></div>
+    ${risk && html`<p class="risk" role="alert"><b><mark>${risk[0]}.</mark></b> ${risk[1]} <${WhoAnswers} job=${p.waits_for} printer=${p.name}/> ${t("release.instead")}</p>`}
+    ${barred && html`<p class="risk"><b><mark>${t(p.only_holds ? "release.onlyHolds" : "release.barred")}</mark></b> ${t("release.elsewhere")}</p>`}
+    ${problem && html`<p class="risk" role="alert"><b><mark>${t("release.offline")}</mark></b> ${t("release.stale")} <button class="word" type="button" onClick=${reload}>${t("release.retry")}</button></p>`}
+    ${all.length > 1 && html`<button class=${risk ? "btn all" : "btn all ink"} type="button" aria-disabled=${busy || undefined} onClick=${() => print(all)}>${sending.length > 1 ? t("print.sending") : t("release.all", { n: all.length })}</button>`}
+    ${jobs?.length === 0 && html`<div class="empty"><p>${t("release.empty")}</p></div>`}
     <ul>${jobs?.map((job) => html`<${Row} key=${job.id} job=${job} p=${p} main=${!risk && all.length === 1 && all[0] === job} busy=${busy} sending=${sending.includes(job.id)} refused=${refused[job.id]} print=${() => print([job])} after=${toHeading}/>`)}</ul>
   </div>`;
 }
@@ -156,24 +159,29 @@ function Row({ job, p, main, busy, sending, refused, print, after }) {
   const name = jobName(job);
   /** @param {string} verb @param {() => unknown} press */
   const button = (verb, press, kind = "btn") =>
-    html`<button key=${press === print ? "Print" : verb} class=${kind} type="button" aria-label=${`${verb}: ${name}`} aria-disabled=${busy || undefined} onClick=${() => busy || press()}>${verb}</button>`;
+    html`<button key=${press === print ? "Print" : verb} class=${kind} type="button" aria-label=${t("release.button", { action: verb, job: name })} aria-disabled=${busy || undefined} onClick=${() => busy || press()}>${verb}</button>`;
   /** @param {string} verb */
   const act = (verb) => post(`/v1/jobs/${job.id}/${verb}`);
   const takeBack = () => attempt("taken back", () => act("hold")).then(after);
   const remove = () =>
-    confirmed({ title: `Delete ${name}?`, text: "It will not print.", yes: "Delete it", no: "Keep it", done: "deleted", work: () => act("cancel") }).then(
-      (done) => done && after(),
-    );
+    confirmed({
+      title: t("release.deleteTitle", { job: name }),
+      text: t("job.willNotPrint"),
+      yes: t("release.deleteIt"),
+      no: t("job.keep"),
+      done: "deleted",
+      work: () => act("cancel"),
+    }).then((done) => done && after());
   return html`<li>
     <div><h2>${name}</h2>
       <p>${waits(job) ? summaryOf(job) : html`<${State} job=${job}/>`}</p>
       <p class="note">${noteOf(job, p)}</p>
       ${refused && waits(job) && html`<p role="alert"><mark>${refused[0]}</mark> ${refused[1]}</p>`}</div>
     <div class="btns">
-      ${waits(job) && releaseName(job, p) && button(sending ? "Sending" : "Print", print, main ? "btn ink" : "btn")}
-      ${job.reason === "in-doubt" && html`<a class="btn" href=${`#/doubt/${job.id}`}>Answer</a>`}
-      ${!job.ended && job.stopping !== "cancel" && (waits(job) ? button("Delete", remove) : button("Cancel", () => cancel(job)))}
-      ${["pending", "stopped"].includes(job.state) && !job.stopping && !job.printed && button("Take back", takeBack)}
+      ${waits(job) && releaseName(job, p) && button(t(sending ? "print.sending" : "print.print"), print, main ? "btn ink" : "btn")}
+      ${job.reason === "in-doubt" && html`<a class="btn" href=${`#/doubt/${job.id}`}>${t("doubt.answer")}</a>`}
+      ${!job.ended && job.stopping !== "cancel" && (waits(job) ? button(t("release.delete"), remove) : button(t("release.cancel"), () => cancel(job)))}
+      ${["pending", "stopped"].includes(job.state) && !job.stopping && !job.printed && button(t("release.takeBack"), takeBack)}
     </div></li>`;
 }
 
@@ -182,10 +190,12 @@ function Row({ job, p, main, busy, sending, refused, print, after }) {
  * @param {Job} job
  */
 function summaryOf(job) {
-  const unit = unitOf(job) === "label" ? "label" : "page";
   const pages = pagesOf(job);
-  const size = [pages > 0 && `${number(pages)} ${plural(pages, unit)}`, job.copies > 1 && `${number(job.copies)} copies`];
-  return upper([...size, `kept until ${clock(job.release_by)}`].filter(Boolean).join(", "));
+  const size = [
+    pages > 0 && t(unitOf(job) === "label" ? "release.labels" : "release.pages", { n: pages }),
+    job.copies > 1 && t("release.copies", { n: job.copies }),
+  ];
+  return upper([...size, t("release.keptUntil", { time: clock(job.release_by) })].filter(Boolean).join(", "));
 }
 
 /**
@@ -194,13 +204,17 @@ function summaryOf(job) {
  * @param {Printer} p
  */
 function noteOf(job, p) {
-  if (waits(job) && job.printed > 0) return `Some of it came out before. It prints from ${restart(job)}.`;
-  if (waits(job)) return job.duplicate_of ? "It may have been sent twice, so it prints only by its own button." : "";
-  if (job.restored) return "Whoever looks after the printers has to check it first.";
+  if (waits(job) && job.printed > 0)
+    return job.start ? t("release.resumes", { unit: unitName(job, job.start + 1) }) : t("release.restarts", { kind: unitOf(job) });
+  if (waits(job)) return job.duplicate_of ? t("release.duplicate") : "";
+  if (job.restored) return t("release.restored");
   if (job.failure) return failureOf(job);
-  if (job.stopping) return `${job.stopping === "cancel" ? "It is canceled" : "It waits for you again"} once the printer has said what came out.`;
+  if (job.stopping) return t(job.stopping === "cancel" ? "release.canceling" : "release.holding");
   const at = job.prints_at ?? job.printer;
   const far =
-    job.printed > 0 && job.printed < total(job) && unitOf(job) !== "document" && `${number(job.printed)} of ${number(total(job))} ${unitOf(job)}s came out.`;
-  return [far, job.released && at !== (p.alias_of ?? p.name) && `At ${titleOf(at)}, not here.`].filter(Boolean).join(" ");
+    job.printed > 0 &&
+    job.printed < total(job) &&
+    unitOf(job) !== "document" &&
+    t("release.progress", { kind: unitOf(job), out: job.printed, all: total(job) });
+  return [far, job.released && at !== (p.alias_of ?? p.name) && t("release.notHere", { place: titleOf(at) })].filter(Boolean).join(" ");
 }

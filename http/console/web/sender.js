@@ -1,6 +1,7 @@
 // Who did something. The servers verify a job's owner and a line's by. A job's user and a line's for are only claimed.
 
 import { html } from "./html.js";
+import { t } from "./messages.js";
 
 /** @typedef {{owner?: string, owner_name?: string, user?: string}} Job */
 /** @typedef {{by?: string, by_name?: string, via?: string, for?: string}} Line */
@@ -13,7 +14,7 @@ import { html } from "./html.js";
  */
 function claim(claimed, id, name) {
   if (!claimed || [id, name].some((known) => known?.toLowerCase() === claimed.toLowerCase())) return "";
-  return `${id ? "for " : ""}“${claimed}” (not\u00a0verified)`;
+  return t(id ? "sender.for" : "sender.claimed", { name: claimed });
 }
 
 /** @param {Job} job */

@@ -2,6 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { html } from "./html.js";
+import { t } from "./messages.js";
 import { call, mayAnswer, owns } from "./server.js";
 import { afterVisit, thisVisit } from "./visit.js";
 import { doubtOf, pageOf, unitName, unitOf } from "./words.js";
@@ -82,4 +83,4 @@ export function Sheet({ job, unit, state, width = 160, style, label }) {
 }
 
 /** The label of a page for screen readers. */
-export const sheetLabel = (job, unit, state) => `${unitName(job, unit)}, ${{ doubt: "in doubt" }[state] ?? state}`;
+export const sheetLabel = (job, unit, state) => t("unit.state", { kind: state, unit: unitName(job, unit) });

@@ -2,6 +2,7 @@
 
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { html } from "./html.js";
+import { t } from "./messages.js";
 import { get, me, server } from "./server.js";
 import { ending, signIn, signInAs } from "./session.js";
 import { sayEnding, sayFailure, sayOutages } from "./sign-in-words.js";
@@ -82,20 +83,20 @@ function Form() {
       <h1>printq</h1>
       ${ending.value && html`<p role="alert">${sayEnding(ending.value)}</p>`}
       <div id="wrong" role="alert" hidden=${!said.length}>${said.map((text) => html`<p><mark>${text}</mark></p>`)}</div>
-      <p role="status" hidden=${!back || said.length > 0}>Signing in works again.</p>
+      <p role="status" hidden=${!back || said.length > 0}>${t("signIn.back")}</p>
       ${provider && !byToken && html`<a class=${`btn tall ${provider.problem ? "" : "ink"}`} href=${`${server.value}/v1/sign-in/provider?to=${encodeURIComponent(to)}`}>
-        Sign in with ${provider.name || "your work account"}</a>`}
-      ${provider && directory && !byToken && html`<p>Or with your user name and password:</p>`}
-      ${directory && !byToken && html`<label class="field"><span>User name</span>
+        ${provider.name ? t("signIn.with", { name: provider.name }) : t("signIn.withAccount")}</a>`}
+      ${provider && directory && !byToken && html`<p>${t("signIn.or")}</p>`}
+      ${directory && !byToken && html`<label class="field"><span>${t("signIn.name")}</span>
         <input name="name" type="text" autocomplete="username" autocapitalize="none" autocorrect="off" spellcheck=${false} required/></label>`}
       ${(directory || byToken) && html`
-        <label class="field" key=${byToken}><span>${wantsToken ? "Password from printq" : "Password"}</span>
+        <label class="field" key=${byToken}><span>${t(wantsToken ? "signIn.token" : "signIn.password")}</span>
           <input name="password" type="password" autocomplete="current-password" required aria-describedby="wrong"/></label>
-        <button class=${`btn tall ${byToken || !provider || provider.problem ? "ink" : ""}`} aria-disabled=${busy}>${busy ? "Signing in" : "Sign in"}</button>`}
+        <button class=${`btn tall ${byToken || !provider || provider.problem ? "ink" : ""}`} aria-disabled=${busy}>${t(busy ? "signIn.busy" : "frame.signIn")}</button>`}
     </form></div>
     ${(directory || provider) && html`<p class="under"><button class="btn bare" type="button" onClick=${() => { setWantsToken(!wantsToken); setFailure(null); }}>
-      ${wantsToken ? "Use your work account" : "Use a password from printq"}</button></p>`}
-    ${ending.value && me.value.roles.length > 0 && html`<p class="under"><a class="btn bare" href="#/" onClick=${() => { ending.value = null; }}>Go on without signing in</a></p>`}
-    <p class="under note">No password yet? Ask whoever looks after the printers here.</p>
+      ${t(wantsToken ? "signIn.useAccount" : "signIn.useToken")}</button></p>`}
+    ${ending.value && me.value.roles.length > 0 && html`<p class="under"><a class="btn bare" href="#/" onClick=${() => { ending.value = null; }}>${t("signIn.skip")}</a></p>`}
+    <p class="under note">${t("signIn.noPassword")}</p>
   </main>`;
 }

@@ -1,61 +1,59 @@
 // Warnings about a job, and the options that help.
 
-import { useRef, useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { html } from "./html.js";
-import { warningOf } from "./words.js";
+import { inEnglish, t } from "./messages.js";
+import { kindOfWarning, warningOf } from "./words.js";
 
 /** @typedef {{option?: string, code: string, message: string}} Warning */
 
 /**
- * The options that help, with their titles and the names of their values.
- * @type {Record<string, [string, Record<string, string>]>}
+ * The options that help, and their values.
+ * @type {Record<string, string[]>}
  */
 const remedies = {
-  crop: ["Blank edges", { ink: "Cut them off", none: "Keep them" }],
-  charset: [
-    "The text is written in",
-    {
-      "windows-1252": "A Western European language",
-      cp850: "A Western European language, by an old program",
-      cp437: "English, by an old program",
-      "windows-1250": "Polish, Czech or Hungarian",
-      cp852: "Polish, Czech or Hungarian, by an old program",
-      "windows-1251": "Russian or Ukrainian",
-      cp866: "Russian, by an old program",
-      "windows-1253": "Greek",
-      "windows-1254": "Turkish",
-      "windows-1255": "Hebrew",
-      "windows-1256": "Arabic",
-      "windows-1257": "A Baltic language",
-      shift_jis: "Japanese",
-      gbk: "Simplified Chinese",
-      big5: "Traditional Chinese",
-      "euc-kr": "Korean",
-    },
-  ],
-  "print-scaling": ["Size", { none: "Actual size", fit: "Fit it to the paper" }],
-  "orientation-requested": ["Direction", { portrait: "Upright", landscape: "Sideways", none: "Whichever fits" }],
-  cpi: ["Letters of a text", { 12: "Narrow", 17: "Very narrow" }],
-  lpi: ["Lines of a text", { 8: "Close", 10: "Very close" }],
+  crop: ["ink", "none"],
+  charset:
+    "windows-1252 cp850 cp437 windows-1250 cp852 windows-1251 cp866 windows-1253 windows-1254 windows-1255 windows-1256 windows-1257 shift_jis gbk big5 euc-kr".split(
+      " ",
+    ),
+  "print-scaling": ["none", "fit"],
+  "orientation-requested": ["portrait", "landscape", "none"],
+  cpi: ["12", "17"],
+  lpi: ["8", "10"],
 };
 
+/** @param {{name: string}} props */
+const Remedy = ({
+  name,
+}) => html`<label class="field"><span>${t("option.name", { kind: name })}</span><select name=${name}><option value="">${t("option.usual")}</option>
+  ${remedies[name].map((value) => html`<option value=${value}>${t("option.value", { kind: `${name}=${value}` })}</option>`)}</select></label>`;
+
+/** @param {Warning} warning */
+function advise(warning) {
+  const [what, more] = warningOf(warning);
+  return html`<div class="problem"><p><mark>${what}</mark></p><p>${t("warning.advice", { kind: kindOfWarning(warning), detail: inEnglish(more) })}</p></div>`;
+}
+
 /**
- * The warnings of a preview. An option is offered once a warning names it, and stays when it has helped.
- * @param {{warnings?: Warning[]}} props
+ * Returns two parts of the print page: the warnings of a preview with the options that help, and the remaining options.
+ * An option joins the first part once a warning names it, and stays when it has helped. One that is shown does not move.
+ * @param {string | undefined} file Names the file. Both parts begin anew with another one.
+ * @param {Warning[]} warnings
  */
-export function Remedies({ warnings = [] }) {
-  const [all, setAll] = useState(false);
-  const named = useRef(new Set()).current;
-  for (const { option } of warnings) named.add(option);
+export function useRemedies(file, warnings = []) {
+  const [opened, setOpened] = useState();
+  const named = useMemo(() => new Set(), [file]);
+  if (!file) return [];
+  const all = opened === file;
+  if (!all) for (const { option } of warnings) named.add(option);
   if (named.has("columns")) named.add("orientation-requested").add("cpi");
-  const offered = Object.entries(remedies).filter(([name]) => all || named.has(name));
-  const said = warnings.map(warningOf).map(([what, more, remedy]) => html`<div class="problem"><p><mark>${what}</mark></p><p>${remedy ?? more}</p></div>`);
-  const fields = offered.map(
-    ([name, [title, values]]) => html`<label class="field" key=${name}><span>${title}</span><select name=${name}><option value="">As usual</option>
-      ${Object.entries(values).map(([value, text]) => html`<option value=${value}>${text}</option>`)}</select></label>`,
-  );
-  return html`<div class="warnings" role="status">${said}</div>${fields}
-    ${!all && html`<p><button class="word" type="button" onClick=${() => setAll(true)}>More options</button></p>`}`;
+  /** @param {boolean} wanted */
+  const fields = (wanted) => Object.keys(remedies).map((name) => named.has(name) === wanted && html`<${Remedy} key=${`${file} ${name}`} name=${name}/>`);
+  return [
+    html`<div class="warnings" role="status">${warnings.map(advise)}</div>${fields(true)}`,
+    all ? fields(false) : html`<p><button class="word" type="button" onClick=${() => setOpened(file)}>${t("option.more")}</button></p>`,
+  ];
 }
 
 /**

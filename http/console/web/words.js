@@ -1,24 +1,27 @@
 // The words of the interface for people who print. What happened comes first, then what to do.
+// What the translated pages show comes from the catalogs (messages.js). What is spelled out here is only for English pages.
 
-const small = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine", "Ten", "Eleven", "Twelve"];
+import { inEnglish, numerals, pageLanguage, t } from "./messages.js";
 
 /** "Three", "13": numbers up to twelve are words at the beginning of a sentence. */
-export const word = (n) => small[n] ?? number(n);
+export const word = (n) => upper(numerals[n] ?? number(n));
 export const count = (n, noun) => `${word(n)} ${plural(n, noun)}`;
 export const plural = (n, noun) => (n === 1 ? noun : `${noun}s`);
 export const number = new Intl.NumberFormat("en").format;
 /** The order of names. */
 export const compare = new Intl.Collator("en", { numeric: true }).compare;
-export const lower = (text) => text.charAt(0).toLowerCase() + text.slice(1);
+/** Other languages may begin with a noun that keeps its capital. */
+export const lower = (text) => (pageLanguage() === "en" ? text.charAt(0).toLowerCase() + text.slice(1) : text);
 /** For the servers' sentences, which may be isolated (text.js), and our own words. Names keep their case. */
 export const upper = (text) => text.replace(/^\u2066?./, (first) => first.toUpperCase());
 export const sentence = (text) => `${upper(text)}${/[.?]\u2069?$/.test(text) ? "" : "."}`;
 
 /** "14:06", with the day if it is not today. A list has many: toLocaleString would take most of its time. */
-export function clock(time, seconds = false) {
-  const t = new Date(time), day = t.toDateString(); // "Wed Dec 23 2026"
-  const at = [t.getHours(), t.getMinutes(), t.getSeconds()].slice(0, seconds ? 3 : 2).map((n) => String(n).padStart(2, "0")).join(":");
-  return day === new Date().toDateString() ? at : `${t.getDate()} ${day.slice(4, 7)} ${at}`;
+export function clock(time, seconds = false, language = pageLanguage()) {
+  const date = new Date(time), day = date.toDateString(), today = day === new Date().toDateString(); // "Wed Dec 23 2026"
+  if (language !== "en") return date.toLocaleString(language, { hour: "numeric", minute: "2-digit", second: seconds ? "2-digit" : undefined, ...(!today && { day: "numeric", month: "numeric" }) });
+  const at = [date.getHours(), date.getMinutes(), date.getSeconds()].slice(0, seconds ? 3 : 2).map((n) => String(n).padStart(2, "0")).join(":");
+  return today ? at : `${date.getDate()} ${day.slice(4, 7)} ${at}`;
 }
 
 /** "23 Dec 2026", for what is far away. */
@@ -26,10 +29,13 @@ export const day = (time) => new Date(time).toLocaleDateString("en-GB", { day: "
 
 export const printerName = (p) => p?.info || p?.name || "";
 export const byName = (printers) => [...printers].sort((a, b) => compare(printerName(a), printerName(b)));
-export const jobName = (job) => job.name || `Job ${job.id}`;
+export const jobName = (job) => job.name || t("job.name", { id: String(job.id) });
 
 /** "A4 (210 × 297 mm)" for iso_a4_210x297mm. */
-export const paperName = (media) => upper(media.replace(/^[a-z]+_(.+)_([\d.]+)x([\d.]+)(mm|in)$/, "$1 ($2 × $3 $4)"));
+export function paperName(media) {
+  const [, name, width, height, kind] = media.match(/^[a-z]+_(.+)_([\d.]+)x([\d.]+)(mm|in)$/) ?? [];
+  return name ? t("paper", { name, width: Number(width), height: Number(height), kind }) : upper(media);
+}
 
 /** What a job's units are called. A document that prints in one piece is one. */
 export function unitOf(job) {
@@ -55,22 +61,31 @@ export function pageOf(job, n) {
 
 /** "page 7", "sheet 4", or "page 7 of copy 2". n counts over all copies. */
 export function unitName(job, n) {
-  const unit = unitOf(job), copy = Math.ceil(n / job.units);
-  if (job.reordered) return `${unit} ${n}`;
-  if (unit === "document") return job.copies > 1 ? `copy ${n}` : "the document";
-  return `${unit} ${unit === "page" ? pageOf(job, n) : n - (copy - 1) * job.units}${job.copies > 1 ? ` of copy ${copy}` : ""}`;
+  const kind = unitOf(job), copy = Math.ceil(n / job.units);
+  if (kind === "document") return t("unit.name", { kind: job.copies > 1 ? "copy" : kind, number: String(n) });
+  if (job.reordered) return t("unit.name", { kind, number: String(n) });
+  const number = String(kind === "page" ? pageOf(job, n) : n - (copy - 1) * job.units);
+  return t(job.copies > 1 ? "unit.ofCopy" : "unit.name", { kind, number, copy: String(copy) });
+}
+
+/** The values of a message about one unit. */
+export const aboutUnit = (job, n) => ({ kind: unitOf(job), unit: unitName(job, n) });
+
+/** The values of a message about the units from one to another. Its variants are single, page, label, sheet and copy. */
+export function aboutUnits(job, from, to) {
+  const kind = from === to ? "single" : unitOf(job) === "document" ? "copy" : unitOf(job);
+  const named = (n) => (kind === "page" && job.copies === 1 ? pageOf(job, n) : n);
+  return { kind, unit: unitName(job, from), from: named(from), to: named(to) };
 }
 
 /** "Page 8 prints", "Pages 8 to 24 print". */
-export function range(job, from, to, [one, many] = ["", ""]) {
-  const unit = unitOf(job) === "document" ? "copy" : unitOf(job);
-  if (from === to) return `${upper(unitName(job, from))}${one}`;
-  const named = (n) => number(unit === "page" && job.copies === 1 ? pageOf(job, n) : n);
-  return `${upper(unit === "copy" ? "copies" : `${unit}s`)} ${named(from)} to ${named(to)}${many}`;
+export function range(job, first, last, [one, many] = ["", ""]) {
+  const { kind, unit, from, to } = aboutUnits(job, first, last);
+  return kind === "single" ? `${upper(unit)}${one}` : `${upper(kind === "copy" ? "copies" : `${kind}s`)} ${number(from)} to ${number(to)}${many}`;
 }
 
 /** Where a job begins again after a release or a move: where a person last let it go on. */
-export const restart = (job) => (job.start ? unitName(job, job.start + 1) : "its first page");
+export const restart = (job) => (job.start ? unitName(job, job.start + 1) : `its first ${unitOf(job) === "label" ? "label" : "page"}`);
 
 /** The first and the last unit in doubt, counted over all copies. */
 export function doubtOf(job) {
@@ -79,79 +94,68 @@ export function doubtOf(job) {
 }
 
 /** What happened while a page was printing, by the code of the doubt. */
-export function accident(job) {
-  const page = unitName(job, doubtOf(job).from);
-  return {
-    "device-cannot-tell": `The connection was lost while ${page} was printing.`,
-    "stopped-unclear": `The job was stopped while ${page} was printing.`,
-    "moved-by-force": `The job was moved away while ${page} was printing.`,
-    "canceled-by-force": `The job was canceled without the printer while ${page} was printing.`,
-    "held-by-force": `The job was held without the printer while ${page} was printing.`,
-    "cut-off": `The printer was cut off while ${page} was printing.`,
-    "canceled-restored": `The servers were set up again from a copy, in which ${page} was next. More may have printed since.`,
-    "doubt-restored": `The servers were set up again from a copy, in which ${page} was in doubt. More may have printed since.`,
-    "page-torn": `The connection broke while ${page} was printing.`,
-  }[job.in_doubt.code] ?? `The printer cannot say whether ${page} came out.`;
-}
+export const accident = (job) => t("accident", { kind: job.in_doubt.code, unit: unitName(job, doubtOf(job).from) });
 
 /** "Is page 7 complete?" */
 export function question(job) {
   const { from, to } = doubtOf(job);
-  if (unitOf(job) === "document") return "Is the document complete?";
-  return from === to ? `Is ${unitName(job, from)} complete?` : `Which ${unitOf(job)}s came out?`;
+  return t(from === to || unitOf(job) === "document" ? "question.one" : "question.several", aboutUnit(job, from));
 }
 
 const labels = (p) => /label|band/i.test(`${p.name} ${p.info}`);
 
-// By the beginning of IPP's printer-state-reasons: what is wrong, and what to do.
-const troubles = [
-  ["media-empty", (p) => (labels(p) ? ["Out of labels", "Put in a new roll. It goes on by itself."] : ["Out of paper", "Put some in. It goes on by itself."])],
-  ["media-needed", () => ["Needs other paper", "Put it in. It goes on by itself."]],
-  ["media-jam", () => ["Paper is stuck", "Open it and pull the paper out. It goes on by itself."]],
-  ["input-tray-missing", () => ["The drawer is open", "Push it in. It goes on by itself."]],
-  ["cover-open", () => ["A cover is open", "Close it. It goes on by itself."]],
-  ["interlock-open", () => ["A cover is open", "Close it. It goes on by itself."]],
-  ["door-open", () => ["A door is open", "Close it. It goes on by itself."]],
-  ["toner-empty", () => ["Out of toner", "Put in a new cartridge. It goes on by itself."]],
-  ["marker-supply-empty", () => ["Out of ink", "Put in a new cartridge. It goes on by itself."]],
-  ["marker-supply-missing", () => ["The cartridge is missing", "Put it in. It goes on by itself."]],
-  ["marker-waste-full", () => ["The waste box is full", "Empty or replace it. It goes on by itself."]],
-  ["output-area-full", () => ["The tray is full", "Take the paper out. It goes on by itself."]],
-  ["paused", () => ["Paused at the printer", "Press its button to go on."]],
-  ["offline", () => ["Switched off line", "Press its button to go on."]],
-  ["timed-out", away], ["connecting-to-device", away], ["shutdown", away],
-  ["reserved-for-job", (p) => [`Waits for job ${p.waits_for}`, "That job is partly printed. Finish it, cancel it, or let the others go first."]],
-  ["history-lost", () => ["Needs whoever looks after the printers", "It has printed pages that the servers no longer know of."]],
-  ["restored", () => ["Needs whoever looks after the printers", "The servers were set up again from a copy. Its jobs wait."]],
-  ["identity-changed", () => ["Needs whoever looks after the printers", "Another printer is at its place."]],
-];
+const goesOn = (remedy) => `${remedy} It goes on by itself.`;
+const away = ["away", "Is it switched on? Is the cable in?"];
 
-function away(p) {
-  return [p.since ? `Does not answer since ${clock(p.since)}` : "Does not answer", "Is it switched on? Is the cable in?"];
-}
+// By the beginning of IPP's printer-state-reasons: the variant of the message "trouble", and what to do.
+const troubles = {
+  "media-empty": ["paper", goesOn("Put some in.")],
+  "media-needed": ["otherPaper", goesOn("Put it in.")],
+  "media-jam": ["jam", goesOn("Open it and pull the paper out.")],
+  "input-tray-missing": ["drawer", goesOn("Push it in.")],
+  "cover-open": ["cover", goesOn("Close it.")],
+  "interlock-open": ["cover", goesOn("Close it.")],
+  "door-open": ["door", goesOn("Close it.")],
+  "toner-empty": ["toner", goesOn("Put in a new cartridge.")],
+  "marker-supply-empty": ["ink", goesOn("Put in a new cartridge.")],
+  "marker-supply-missing": ["cartridge", goesOn("Put it in.")],
+  "marker-waste-full": ["waste", goesOn("Empty or replace it.")],
+  "output-area-full": ["output", goesOn("Take the paper out.")],
+  paused: ["paused", "Press its button to go on."],
+  offline: ["offline", "Press its button to go on."],
+  "timed-out": away, "connecting-to-device": away, shutdown: away,
+  "reserved-for-job": ["reserved", "That job is partly printed. Finish it, cancel it, or let the others go first."],
+  "history-lost": ["admin", "It has printed pages that the servers no longer know of."],
+  restored: ["admin", "The servers were set up again from a copy. Its jobs wait."],
+  "identity-changed": ["admin", "Another printer is at its place."],
+};
 
 const lacksDevice = (p) => p?.needs_person?.some((need) => need.cause === "no-device");
 
-/** Why a printer does not print, as [what is wrong, what to do]. */
+function causeOf(p) {
+  if (lacksDevice(p)) return ["noDevice", "Move its jobs to another printer, or tell whoever looks after the printers."];
+  const known = Object.entries(troubles).find(([reason]) => p.reason?.startsWith(reason))?.[1];
+  if (known?.[0] === "paper" && labels(p)) return ["labels", goesOn("Put in a new roll.")];
+  if (known === away && p.since) return ["awaySince", away[1]];
+  return known ?? ["other", p.detail ? upper(p.detail) : "Look at its display."];
+}
+
+/** Why a printer does not print, as [what is wrong, what to do]. Only the first is translated. */
 export function trouble(p) {
-  const known = troubles.find(([reason]) => p.reason?.startsWith(reason));
-  if (lacksDevice(p)) return ["Has nothing to print on", "Move its jobs to another printer, or tell whoever looks after the printers."];
-  return known ? known[1](p) : ["Cannot print", p.detail ? upper(p.detail) : "Look at its display."];
+  const [kind, remedy] = causeOf(p);
+  return [t("trouble", { kind, id: String(p.waits_for), time: p.since && clock(p.since) }), remedy];
 }
 
 export const isAway = (p) => p.state === "stopped" && /^(timed-out|connecting-to-device|shutdown)/.test(p.reason ?? "");
 
-const notices = {
-  "toner-low": "Toner is low", "marker-supply-low": "Ink is low", "media-low": "Paper is low", "media-empty": "A drawer is empty",
-  "marker-waste-almost-full": "The waste box is nearly full", "opc-near-eol": "The drum is worn",
-  "drawing-page": "A page takes long to draw",
-};
+const notices = ["toner-low", "marker-supply-low", "media-low", "media-empty", "marker-waste-almost-full", "opc-near-eol", "drawing-page"];
 
 /** What a printer that works has to say; "": nothing. */
 export function notice(p) {
-  if (p.paused || p.paused_by) return "Paused";
-  if (!p.accepting) return "Takes no new jobs";
-  return notices[p.reason?.replace(/-(warning|report)$/, "")] ?? "";
+  if (p.paused || p.paused_by) return t("printer.paused");
+  if (!p.accepting) return t("printer.rejects");
+  const kind = p.reason?.replace(/-(warning|report)$/, "");
+  return notices.includes(kind) ? t("printer.notice", { kind }) : "";
 }
 
 /** What a job is once it has stopped, by its field stopping. */
@@ -162,24 +166,26 @@ export const waitsForOwner = (job) => job.reason === "job-held-for-release";
 
 /** The state of a job as [its drawing, its word, why]. */
 export function stateOf(job, printer) {
+  const is = (drawing, why = "", kind = drawing) => [drawing, t("state", { kind }), why];
+  const because = (kind, values) => t("state.why", { kind, ...values });
   switch (job.state) {
-    case "pending": return ["waiting", "Waiting", job.waits_for ? `for job ${job.waits_for}, which needs a person` : waitsFor(printer)];
-    case "processing": return ["printing", "Printing", job.stopping ? "stops after this page" : slow(printer)];
-    case "stopped": return ["stopped", "Cannot go on", [printer && lower(stopOf(printer)[0]), job.stopping && `not ${stoppedAs[job.stopping]} yet`].filter(Boolean).join(", ")];
-    case "completed": return ["printed", "Printed", ""];
-    case "canceled": return ["canceled", "Canceled", job.reason === "job-release-expired" ? "nobody collected it" : ""];
-    case "aborted": return ["canceled", "Failed", ""];
+    case "pending": return is("waiting", job.waits_for ? because("behind", { id: String(job.waits_for) }) : waitsFor(printer));
+    case "processing": return is("printing", job.stopping ? because(unitOf(job) === "label" ? "lastLabel" : "lastPage") : slow(printer));
+    case "stopped": return is("stopped", [printer && lower(stopOf(printer)[0]), job.stopping && because(job.stopping)].filter(Boolean).join(", "));
+    case "completed": return is("printed");
+    case "canceled": return is("canceled", job.reason === "job-release-expired" ? because("expired") : "");
+    case "aborted": return is("canceled", "", "failed");
   }
-  if (job.reason === "in-doubt") return ["doubt", "In doubt", job.in_doubt ? unitName(job, doubtOf(job).from) : ""];
-  if (job.failure) return ["stopped", "Held", "could not be printed"];
-  if (job.restored) return ["held", "Held", findingOf(job)[0]];
-  if (waitsForOwner(job)) return ["held", "Held", "until its owner collects it"];
-  if (job.hold_until) return ["held", "Held", `until ${clock(job.hold_until)}`];
-  return ["held", "Held", job.duplicate_of ? `same as job ${job.duplicate_of}` : ""];
+  if (job.reason === "in-doubt") return is("doubt", job.in_doubt ? unitName(job, doubtOf(job).from) : "");
+  if (job.failure) return is("stopped", because("failed"), "held");
+  if (job.restored) return is("held", findingOf(job)[0]);
+  if (waitsForOwner(job)) return is("held", because("owner"));
+  if (job.hold_until) return is("held", because("until", { time: clock(job.hold_until) }));
+  return is("held", job.duplicate_of ? because("duplicate", { id: String(job.duplicate_of) }) : "");
 }
 
 /** Why a job that has begun cannot go on, as [what is wrong, what to do]. */
-export const stopOf = (p) => (p.reason || !p.recovering ? trouble(p) : ["Asks the printer what came out", "It goes on by itself."]);
+export const stopOf = (p) => (p.reason || !p.recovering ? trouble(p) : [t("printer.asked"), "It goes on by itself."]);
 
 /** Why a printer begins no job, as [what is wrong, what to do]; undefined: nothing is wrong. */
 export function holdUp(p) {
@@ -187,67 +193,54 @@ export function holdUp(p) {
   return p?.state === "stopped" || lacksDevice(p) ? trouble(p) : undefined;
 }
 
-const mayBeOut = ["may be printed already", "The printer cannot say whether it has printed this job. Look for it before you release it."];
+/** What the printer knows about a job that is held after a restore, as [in a list, in full]. Only the first is translated. */
+export const findingOf = (job) => [t("state.finding", { kind: job.restored.finding }), {
+  "not-printed": `The printer says that ${job.start ? "the rest" : "it"} has not come out. Release prints it from ${restart(job)}.`,
+  "partly-printed": `The printer has printed some or all of it. Release prints it from ${restart(job)} again.`,
+  printed: "The printer has printed all of it. Release ends the job, and prints nothing.",
+}[job.restored.finding] ?? "The printer cannot say whether it has printed this job. Look for it before you release it."];
 
-/** What the printer knows about a job that is held after a restore, as [in a list, in full]. */
-export const findingOf = (job) => ({
-  "not-printed": ["not printed yet", `The printer says that ${job.start ? "the rest" : "it"} has not come out. Release prints it from ${restart(job)}.`],
-  "partly-printed": ["partly printed already", `The printer has printed some or all of it. Release prints it from ${restart(job)} again.`],
-  printed: ["printed already", "The printer has printed all of it. Release ends the job, and prints nothing."],
-})[job.restored.finding] ?? mayBeOut;
-
-const slow = (p) => (p?.reason === "drawing-page-report" ? lower(notices["drawing-page"]) : "");
+const slow = (p) => (p?.reason === "drawing-page-report" ? lower(t("printer.notice", { kind: "drawing-page" })) : "");
 
 function waitsFor(p) {
   if (!p) return "";
-  if (p.paused || p.paused_by) return "printer is paused";
-  if (p.state === "stopped" || lacksDevice(p)) return isAway(p) ? "printer does not answer" : lower(trouble(p)[0]);
-  return p.processing ? "for the jobs before it" : "";
+  if (p.paused || p.paused_by) return t("state.why", { kind: "paused" });
+  if (p.state === "stopped" || lacksDevice(p)) return isAway(p) ? t("state.why", { kind: "away" }) : lower(trouble(p)[0]);
+  return p.processing ? t("state.why", { kind: "turn" }) : "";
 }
 
-const wrongLetters = ["Some letters may be wrong", "Check names and units such as µg in the preview. If they are wrong, say what the text is written in."];
+/** Names the kind of a warning, the most exact name first. */
+export const kindOfWarning = ({ code, option }) => (/^content-(charset|invalid-char)/.test(code) ? ["letters"] : [`${code} ${option}`, code]);
 
-// By the code of a warning, or its code and option: what is wrong, and what to do on the print page.
-const warnings = {
-  "option-ignored": ["An option is left out"], "option-unsupported": ["An option is left out"],
-  "content-scaled": ["It comes out smaller", "The page is larger than the paper, or lies across it."],
-  "content-scaled crop": ["It comes out small", "Most of the page is blank, and barcodes may not scan. Cut off the blank edges to print it at full size."],
-  "content-cut-off": ["A part is cut off", "Fit it to the paper to print all of it."],
-  "content-charset-guessed": wrongLetters, "content-charset-mismatch": wrongLetters, "content-invalid-characters": wrongLetters,
-  "content-lines-wrapped": ["Long lines are broken", "If it is a table, print it sideways or with narrower letters."],
-  "content-page-overflow": ["Pages run over", "Set the lines closer to keep each page on one sheet."],
-};
+/** A warning as [what is wrong, the servers' words]. */
+export const warningOf = (warning) => [t("warning", { kind: kindOfWarning(warning) }), sentence(warning.message)];
 
-/** A warning as [what is wrong, the servers' words, what to do on the print page]. */
-export function warningOf({ code, option = "", message }) {
-  const [what, remedy] = warnings[`${code} ${option}`] ?? warnings[code] ?? ["It may not look as meant"];
-  return [what, sentence(message), remedy];
-}
+/** Returns a server's sentence on an English page. On another one, the message for its kind stands for it, and may quote it. */
+export const explained = (key, kind, detail) => (pageLanguage() === "en" ? detail : t(key, { kind, detail: inEnglish(detail) }));
 
 /** Why a job is held that could not be printed. */
-export const failureOf = (job) => (job.reason === "language-unknown" ? "Nobody has said which language this printer speaks." : sentence(job.failure));
+export const failureOf = (job) => (job.reason === "language-unknown" ? t("job.noLanguage") : explained("problem", job.reason, sentence(job.failure)));
 
 /**
- * What to say of a request that failed, as [that it did, what to do]. done is what did not happen, as in "sent". button is the name
- * of the button if it prints something. Whoever gives one also shows what problem.settled comes to.
+ * What to say of a request that failed, as [that it did, what to do]. done is the English word for what did not happen, as in "sent".
+ * button is the name of the button if it prints something. Whoever gives one also shows what problem.settled comes to.
  */
 export function failure(problem, done, button) {
-  if (isTimeout(problem) && problem.outcome === "unknown") return [`Not known whether it was ${done}.`, button ? whereToLook(problem, button) : "No server answered in time. Check before you try again."];
-  if (isTimeout(problem) && button) return [`Not ${done}.`, `Press ${button} again.`];
-  if (isTimeout(problem)) return [`Not ${done}.`, "No server answered in time, and it will not happen later. Try again."];
+  const [not, unknown] = [t("failure.not", { kind: done }), t("failure.unknown", { kind: done })];
+  const next = (kind) => t("failure.next", { kind, button });
+  if (isTimeout(problem) && problem.outcome === "unknown") return [unknown, next(!button ? "check" : problem.settled ? "stay" : "look")];
+  if (isTimeout(problem)) return [not, next(button ? "press" : "late")];
   if (problem.type?.endsWith(":repeated")) return [`It was ${done}, but its secret was lost on the way.`, "Remove it, and make another."];
-  if (problem.outcome === "unknown") return [`Not known whether it was ${done}.`, problem.message];
-  if (problem.outcome === "done") return [`It was ${done}.`, "Only the answer was lost. Do not do it again."];
-  if (problem.code === "doubt-answered") return [`Not ${done}.`, "Somebody has answered already."];
-  if (problem.code === "doubt-stale") return [`Not ${done}.`, "Somebody has answered already, and there is a new question. Look at the paper again."];
-  if (problem.status === 403) return [`Not ${done}.`, "You may not do this. Ask whoever looks after the printers."];
-  if (problem.status === 503) return [`Not ${done}.`, "The servers are busy or not connected. Try again."];
-  return [`Not ${done}.`, sentence(problem.message)];
+  if (problem.outcome === "unknown") return [unknown, explained("problem", "unknown", problem.message)];
+  if (problem.outcome === "done") return [t("failure.done", { kind: done }), next("done")];
+  if (problem.code === "doubt-answered" || problem.code === "doubt-stale") return [not, next(problem.code)];
+  if (problem.status === 403) return [not, next("denied")];
+  if (problem.status === 503) return [not, next("busy")];
+  return [not, explainProblem(problem)];
 }
 
-const whereToLook = (problem, button) => (problem.settled
-  ? "The servers do not answer. Stay on this page: it tells you when they are back. If you cannot wait, look for your pages at the printer."
-  : `Look for your pages at the printer, and for the job under Jobs, before you press ${button} again.`);
+/** Says what a server has against a request, by the problem's code or else its type. */
+const explainProblem = (problem) => explained("problem", [problem.code, problem.type?.split(":").at(-1)], sentence(problem.message));
 
 /** Whether a request was given up, by the page or by a server, because its deadline had passed. */
 export const isTimeout = (problem) => problem.code === "no-answer" || Boolean(problem.type?.endsWith(":late"));

@@ -135,21 +135,22 @@ func (h *Handler) describePrinter(w *call.Response, r *nethttp.Request) error {
 	var body api.Description
 	return h.actPrinter(w, r, &body, &body.Cause, func(name string, c *queuepb.Cause) (*queuepb.Command, error) {
 		return &queuepb.Command{Body: &queuepb.Command_DescribePrinter{
-			DescribePrinter: &queuepb.DescribePrinter{Printer: name, Info: body.Info, Location: body.Location, Cause: c},
-		}}, checkDescription(body.Info, body.Location)
+			DescribePrinter: &queuepb.DescribePrinter{Printer: name, Info: body.Info, Location: body.Location, Message: body.OperatorMessage, Cause: c},
+		}}, cmp.Or(checkDescription(body.Info, body.Location), checkDescribing("operator_message", body.OperatorMessage))
 	})
 }
 
 // checkDescription checks those of a printer's texts that are not nil.
 func checkDescription(info, location *string) error {
-	check := func(field string, text *string) error {
-		switch {
-		case text == nil:
-			return nil
-		case len(*text) > maxDescription:
-			return call.Invalid("%s may have at most %d bytes, got %d", field, maxDescription, len(*text))
-		}
-		return call.CheckText(field, *text)
+	return cmp.Or(checkDescribing("info", info), checkDescribing("location", location))
+}
+
+func checkDescribing(field string, text *string) error {
+	switch {
+	case text == nil:
+		return nil
+	case len(*text) > maxDescription:
+		return call.Invalid("%s may have at most %d bytes, got %d", field, maxDescription, len(*text))
 	}
-	return cmp.Or(check("info", info), check("location", location))
+	return call.CheckText(field, *text)
 }

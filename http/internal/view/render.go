@@ -110,7 +110,7 @@ func tokenOf(t *queuepb.Token) [2]uint64 { return [2]uint64{t.GetTerm(), t.GetIn
 func PrinterOf(s *node.PrinterStatus) api.Printer {
 	p := api.Printer{
 		Name: s.Name, Paused: s.Paused, Accepting: !s.Rejecting, Default: s.Default,
-		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: StateOf(s), Reason: s.Reason,
+		Info: s.Description.GetInfo(), Location: s.Description.GetLocation(), State: StateOf(s), Reason: s.Reason, OperatorMessage: s.Description.GetMessage(),
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: NeedsOf(s),
 		Status: make([]api.Device, len(s.OwnDevices())), Created: s.Created, Changed: s.Changed,
 		Networks: s.Networks, PlainNetworks: s.PlainNetworks, Route: RouteOf(s), ETag: etagOf(s.Printer), LowSupplies: LowSupplies(s),
@@ -226,6 +226,7 @@ func RouteOf(s *node.PrinterStatus) api.Route {
 	r := api.Route{
 		AliasOf: s.Settings.AliasOf, RedirectTo: s.RedirectTo, PrintsAt: s.Route.At, PrintsAtLocation: s.Route.Location,
 		Aliases: s.Route.Aliases, RedirectedFrom: s.Route.RedirectedFrom, OnlyHolds: s.Route.OnlyHolds, ToAdopt: s.Route.ToAdopt,
+		HeldBy: s.Route.HeldBy,
 	}
 	if !s.Paused {
 		r.PausedBy = s.PausedBy()

@@ -13,7 +13,7 @@ import (
 
 func newPrinterDescribeCmd(a *cli.App) *cobra.Command {
 	var body api.Description
-	var info, location string
+	var info, location, message string
 	c := &cobra.Command{
 		Use: "describe NAME", Short: "Change what print dialogs say about a printer",
 		Long:    "Change what print dialogs say about a printer. A text that is left out stays; an empty one is removed.",
@@ -27,14 +27,18 @@ func newPrinterDescribeCmd(a *cli.App) *cobra.Command {
 		if c.Flags().Changed("location") {
 			body.Location = &location
 		}
-		if body.Info == nil && body.Location == nil {
-			return cli.Usage("want --info or --location")
+		if c.Flags().Changed("message") {
+			body.OperatorMessage = &message
+		}
+		if body.Info == nil && body.Location == nil && body.OperatorMessage == nil {
+			return cli.Usage("want --info, --location or --message")
 		}
 		r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/describe", Repeatable: true}
 		return changePrinter(ctx, a, cl, r, body)
 	})
 	c.Flags().StringVar(&info, "info", "", "describe the printer as `TEXT`")
 	c.Flags().StringVar(&location, "location", "", "say that it is at `PLACE`")
+	c.Flags().StringVar(&message, "message", "", "tell people who wait behind another job `TEXT`, such as the help desk's number")
 	a.CauseFlags(c, &body.Cause)
 	return c
 }

@@ -44,6 +44,7 @@ func printerFacts(w io.Writer, p *api.Printer) {
 		cli.Fact(w, "default", "yes")
 	}
 	settingFacts(w, p)
+	cli.Fact(w, "message", p.OperatorMessage)
 	cli.Fact(w, "etag", strings.Trim(p.ETag, `"`))
 	for _, warning := range p.Warnings {
 		cli.Fact(w, "warning", warning.Message)
