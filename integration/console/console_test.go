@@ -28,7 +28,7 @@ func TestConsole(t *testing.T) {
 	cheques := cheques(8)
 	b.run(chromedp.Click(chromedp.CSS(".print-btn")))
 	b.reads("Drop a file here")
-	b.pickPrinter("Payslips")
+	b.printAt("Payslips")
 	b.drop("cheques.txt", string(cheques.Text()))
 	b.reads("cheques.txt")
 	killLeader := h.killLeaderAt(ctx, 3)

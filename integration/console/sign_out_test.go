@@ -161,7 +161,7 @@ func TestNextUserStartsAfresh(t *testing.T) {
 	ben := new(api.AccessToken)
 	h.must(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: "Ben", Roles: []string{"submit:kitchen"}}, ben)
 	b.open("#/print")
-	b.pickPrinter("Payslips")
+	b.printAt("Payslips")
 	b.drop("rota.txt", string(letter(1)))
 	b.reads("rota.txt")
 	b.press("Print")

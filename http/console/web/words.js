@@ -140,7 +140,10 @@ function causeOf(p) {
   return known ?? ["other", p.detail ? upper(p.detail) : "Look at its display."];
 }
 
-/** Why a printer does not print, as [what is wrong, what to do]. Only the first is translated. */
+/**
+ * Why a printer does not print, as [what is wrong, what to do]. Only the first is translated.
+ * @returns {[string, string]}
+ */
 export function trouble(p) {
   const [kind, remedy] = causeOf(p);
   return [t("trouble", { kind, id: String(p.waits_for), time: p.since && clock(p.since) }), remedy];
@@ -210,7 +213,7 @@ function waitsFor(p) {
 }
 
 /** Names the kind of a warning, the most exact name first. */
-export const kindOfWarning = ({ code, option }) => (/^content-(charset|invalid-char)/.test(code) ? ["letters"] : [`${code} ${option}`, code]);
+export const kindOfWarning = ({ code, option = "" }) => (/^content-(charset|invalid-char)/.test(code) ? ["letters"] : [`${code} ${option}`, code]);
 
 /** A warning as [what is wrong, the servers' words]. */
 export const warningOf = (warning) => [t("warning", { kind: kindOfWarning(warning) }), sentence(warning.message)];
