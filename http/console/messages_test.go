@@ -124,17 +124,12 @@ func TestMessagesOfFirstView(t *testing.T) {
 				continue
 			}
 			for _, m := range looksLikeAKey.FindAllStringSubmatch(string(Find(name).Content), -1) {
-				if key := m[1] + m[2]; english[key] != nil && part[key] == nil && !neverOnBoard(name, key) {
+				if key := m[1] + m[2]; english[key] != nil && part[key] == nil {
 					t.Errorf("%s needs %s in messages-%s.js", name, key, language)
 				}
 			}
 		}
 	}
-}
-
-// neverOnBoard reports whether a message of a module of the first view is only for later pages: the state of a job, or a size of paper.
-func neverOnBoard(module, key string) bool {
-	return module == "words.js" && (strings.HasPrefix(key, "state") || key == "paper" || key == "printer.asked")
 }
 
 // Every translation has the messages of the English catalog, with the same placeholders, markup and variants, and with the plural

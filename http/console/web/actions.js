@@ -2,12 +2,13 @@
 
 import { attempt, confirmed, say } from "./dialog.js";
 import { html } from "./html.js";
+import { aboutUnits, findingOf, holdUp, restart, stoppedAs, waitsForOwner } from "./job-words.js";
 import { t } from "./messages.js";
 import { askPrinter } from "./printer-picker.js";
 import { isRedirected } from "./redirect.js";
 import { may, owns, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { aboutUnits, clock, count, findingOf, holdUp, isAway, jobName, lower, printerName, restart, stoppedAs, total, unitOf, waitsForOwner } from "./words.js";
+import { clock, count, isAway, jobName, lower, printerName, total, unitOf } from "./words.js";
 
 const ended = (job) => ["completed", "canceled", "aborted"].includes(job.state);
 export const begun = (job) => job.state === "processing" || job.state === "stopped";

@@ -2,7 +2,7 @@
 
 import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
-import { paperName } from "./words.js";
+import { paperName } from "./job-words.js";
 
 /** @typedef {Record<string, string>} Options */
 

@@ -5,6 +5,7 @@ import { stepAside } from "./actions.js";
 import { attempt, confirmed, say } from "./dialog.js";
 import { useDoubts, useFetched } from "./fetched.js";
 import { html } from "./html.js";
+import { aboutUnits } from "./job-words.js";
 import { t } from "./messages.js";
 import { senderOf } from "./sender.js";
 import { mayAnswer, me, post } from "./server.js";
@@ -12,7 +13,7 @@ import { Sheet, sheetLabel } from "./sheet.js";
 import { thisVisit } from "./visit.js";
 import { printers, titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
-import { aboutUnit, aboutUnits, accident, doubtOf, jobName, printerName, question, total, unitName, unitOf, upper } from "./words.js";
+import { aboutUnit, accident, doubtOf, jobName, printerName, question, total, unitName, unitOf, upper } from "./words.js";
 
 /** How long an answer can be taken back, in seconds. */
 const patience = 5;

@@ -5,6 +5,7 @@ import { attempt } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
+import { paperName, stateOf } from "./job-words.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
 import { pagesOf, placeIn } from "./progress.js";
 import { Sender, senderOf } from "./sender.js";
@@ -16,7 +17,7 @@ import { isolate, plain } from "./text.js";
 import { Warnings } from "./warnings.js";
 import { printers, titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
-import { clock, doubtOf, jobName, number, paperName, plural, question, stateOf, total, unitOf, upper } from "./words.js";
+import { clock, doubtOf, jobName, number, plural, question, total, unitOf, upper } from "./words.js";
 
 export function Job({ id }) {
   const { data: job, problem } = useFetched(`/v1/jobs/${id}`);

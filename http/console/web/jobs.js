@@ -6,13 +6,14 @@ import { attempt, confirmed, say } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
+import { stateOf } from "./job-words.js";
 import { useKeys } from "./keys.js";
 import { progressOf, unitAtHand } from "./progress.js";
 import { Sender } from "./sender.js";
 import { may, mayAnswer, me, post } from "./server.js";
 import { isolate } from "./text.js";
 import { printers, titleOf } from "./watch.js";
-import { byName, clock, count, failure, jobName, lower, printerName, stateOf, total, warningOf } from "./words.js";
+import { byName, clock, count, failure, jobName, lower, printerName, total, warningOf } from "./words.js";
 
 const states = { All: "", Waiting: "pending", Printing: "processing,stopped", Held: "held", Ended: "completed,canceled,aborted" };
 

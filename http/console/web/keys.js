@@ -1,14 +1,13 @@
 // Keys for people who work with many jobs. They rest while a field has the focus.
 
-import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { signal } from "@preact/signals";
-import { keep, kept } from "./frame.js";
-import { html } from "./html.js";
-import { readerLanguage, t } from "./messages.js";
+import { kept } from "./frame.js";
 import { afterVisit } from "./visit.js";
 
-const off = signal(kept("keys") === "off");
-const shown = signal(false);
+export const off = signal(kept("keys") === "off");
+/** Whether the list of keys is open. */
+export const shown = signal(false);
 afterVisit(() => { shown.value = false; });
 
 /** What the page at hand does with keys: functions by key. They are in place as soon as the page shows what they act on. */
@@ -37,20 +36,3 @@ addEventListener("keydown", (event) => {
     local.get(event.key)();
   }
 });
-
-const all = [["frame.find", "/"], ["frame.print", "n"], ["frame.printers", "g", "p"], ["frame.jobs", "g", "j"], ["frame.doubt", "g", "d"], ["frame.servers", "g", "s"],
-  ["frame.keys.step", "j", "k"], ["frame.keys.select", "x"], ["frame.keys.hold", "h"], ["frame.keys.release", "r"], ["frame.keys.move", "m"], ["frame.keys.cancel", "c"]];
-
-export function Keys() {
-  const dialog = useRef();
-  useEffect(() => { if (shown.value) dialog.current.showModal(); }, [shown.value]);
-  if (!shown.value) return null;
-  const close = () => { shown.value = false; };
-  return html`<dialog ref=${dialog} lang=${readerLanguage()} aria-labelledby="keys-h" onClose=${close}>
-    <h2 id="keys-h">${t("frame.keys")}</h2>
-    <dl class="keys">${all.map(([what, ...keys]) => html`<div><dt>${t(what)}</dt><dd>${keys.map((key) => html`<kbd>${key}</kbd>`)}</dd></div>`)}</dl>
-    <p class="note">${t("frame.keys.answers")}</p>
-    <form method="dialog" class="btns asked"><button class="btn ink">${t("frame.keys.close")}</button>
-      <button class="btn" type="button" aria-pressed=${off.value} onClick=${() => { off.value = !off.value; keep("keys", off.value ? "off" : "on"); }}>${t(off.value ? "frame.keys.on" : "frame.keys.off")}</button></form>
-  </dialog>`;
-}

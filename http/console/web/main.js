@@ -9,7 +9,7 @@ import { Question, Said } from "./dialog.js";
 import { Expiry } from "./expiry.js";
 import { offers, Strip, Top } from "./frame.js";
 import { html } from "./html.js";
-import { Keys } from "./keys.js";
+import "./keys.js";
 import { later } from "./later.js";
 import { chooseLanguage, readerLanguage, setTranslated, t } from "./messages.js";
 import { me, onLoopback, server } from "./server.js";
@@ -76,7 +76,7 @@ function App() {
     <a class="skip" lang=${readerLanguage()} href="#main" onClick=${(event) => { event.preventDefault(); document.getElementById("main").focus(); }}>${t("frame.skip")}</a>
     <header><${Top} at=${at}/><${Strip}/></header>
     <main id="main" key=${me.value.name} tabindex="-1"><${Said}/>${offers(at) ? Page && html`<${Page} key=${path} id=${id} query=${query}/>` : html`<${Closed} key=${path}/>`}</main>
-    <${Question}/><${Keys}/><${Expiry}/>`;
+    <${Question}/>${later.value.Keys && html`<${later.value.Keys}/>`}<${Expiry}/>`;
 }
 
 const Closed = () => html`<div class="head"><div><h1>${t("page.closed")}</h1><p>${t("page.closedWhy")}</p></div></div>`;

@@ -1,6 +1,18 @@
 // German: the pages. Model-translated; no native speaker has checked it.
 
 export default {
+  "frame.keys": "Tastenkürzel",
+  "frame.keys.step": "In der Liste ab, auf",
+  "frame.keys.select": "Auswählen",
+  "frame.keys.hold": "Anhalten",
+  "frame.keys.release": "Freigeben",
+  "frame.keys.move": "Verschieben",
+  "frame.keys.cancel": "Abbrechen, mit Rückfrage",
+  "frame.keys.answers": "Für die beiden Antworten unter „Unklar“ gibt es keine Tasten: Ein Tippfehler könnte einen Scheck doppelt drucken.",
+  "frame.keys.close": "Schließen",
+  "frame.keys.on": "Tastenkürzel einschalten",
+  "frame.keys.off": "Tastenkürzel ausschalten",
+
   "unit.name": { page: "Seite {number}", label: "Etikett {number}", sheet: "Blatt {number}", copy: "Exemplar {number}", document: "das Dokument" },
   "unit.ofCopy": { page: "Seite {number} von Exemplar {copy}", label: "Etikett {number} von Exemplar {copy}", sheet: "Blatt {number} von Exemplar {copy}" },
   "unit.state": { printed: "{unit}, gedruckt", printing: "{unit}, wird gedruckt", doubt: "{unit}, unklar", other: "{unit}, wartet" },

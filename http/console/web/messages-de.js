@@ -39,18 +39,6 @@ export default {
   "frame.stay": "Angemeldet bleiben",
   "frame.endsSoon": "<b>Ihre Sitzung endet in weniger als einer Minute.</b> Schließen Sie Ihre Arbeit ab und melden Sie sich neu an.",
 
-  "frame.keys": "Tastenkürzel",
-  "frame.keys.step": "In der Liste ab, auf",
-  "frame.keys.select": "Auswählen",
-  "frame.keys.hold": "Anhalten",
-  "frame.keys.release": "Freigeben",
-  "frame.keys.move": "Verschieben",
-  "frame.keys.cancel": "Abbrechen, mit Rückfrage",
-  "frame.keys.answers": "Für die beiden Antworten unter „Unklar“ gibt es keine Tasten: Ein Tippfehler könnte einen Scheck doppelt drucken.",
-  "frame.keys.close": "Schließen",
-  "frame.keys.on": "Tastenkürzel einschalten",
-  "frame.keys.off": "Tastenkürzel ausschalten",
-
   "title.release": "Ihre Aufträge",
   "title.sign": "Aushang",
   "page.missing": "Diese Seite wurde nicht geladen",

@@ -1,6 +1,18 @@
 // The English messages that the first view does not need. pages.js adds them to those of messages-en.js.
 
 export default {
+  "frame.keys": "Keys",
+  "frame.keys.step": "Down, up a list",
+  "frame.keys.select": "Select",
+  "frame.keys.hold": "Hold",
+  "frame.keys.release": "Release",
+  "frame.keys.move": "Move",
+  "frame.keys.cancel": "Cancel, after asking",
+  "frame.keys.answers": "The two answers in doubt have no keys: a slip could print a cheque twice.",
+  "frame.keys.close": "Close",
+  "frame.keys.on": "Turn single keys on",
+  "frame.keys.off": "Turn single keys off",
+
   "picker.choose": "Choose a printer",
   "picker.undecided": "Choose a printer from the list.",
   "picker.none": "No printer found",

@@ -39,18 +39,6 @@ export default {
   "frame.stay": "Stay signed in",
   "frame.endsSoon": "<b>Your session ends in less than a minute.</b> Finish what you are doing, then sign in again.",
 
-  "frame.keys": "Keys",
-  "frame.keys.step": "Down, up a list",
-  "frame.keys.select": "Select",
-  "frame.keys.hold": "Hold",
-  "frame.keys.release": "Release",
-  "frame.keys.move": "Move",
-  "frame.keys.cancel": "Cancel, after asking",
-  "frame.keys.answers": "The two answers in doubt have no keys: a slip could print a cheque twice.",
-  "frame.keys.close": "Close",
-  "frame.keys.on": "Turn single keys on",
-  "frame.keys.off": "Turn single keys off",
-
   "title.release": "Your jobs",
   "title.sign": "Sign",
   "page.missing": "This page did not load",

@@ -1,6 +1,18 @@
 // Spanish: the pages. Model-translated; no native speaker has checked it.
 
 export default {
+  "frame.keys": "Atajos de teclado",
+  "frame.keys.step": "Bajar, subir en la lista",
+  "frame.keys.select": "Seleccionar",
+  "frame.keys.hold": "Retener",
+  "frame.keys.release": "Liberar",
+  "frame.keys.move": "Mover",
+  "frame.keys.cancel": "Cancelar, tras confirmar",
+  "frame.keys.answers": "Las dos respuestas de «En duda» no tienen atajo: un descuido podría imprimir un cheque dos veces.",
+  "frame.keys.close": "Cerrar",
+  "frame.keys.on": "Activar los atajos",
+  "frame.keys.off": "Desactivar los atajos",
+
   // Pages, labels and sheets are feminine. A copy and the document are masculine, and their kind is document.
   "unit.name": { page: "la página {number}", label: "la etiqueta {number}", sheet: "la hoja {number}", copy: "el ejemplar {number}", document: "el documento" },
   "unit.ofCopy": {

@@ -39,18 +39,6 @@ export default {
   "frame.stay": "Mantener la sesión",
   "frame.endsSoon": "<b>Su sesión caduca en menos de un minuto.</b> Termine lo que está haciendo y vuelva a iniciar sesión.",
 
-  "frame.keys": "Atajos de teclado",
-  "frame.keys.step": "Bajar, subir en la lista",
-  "frame.keys.select": "Seleccionar",
-  "frame.keys.hold": "Retener",
-  "frame.keys.release": "Liberar",
-  "frame.keys.move": "Mover",
-  "frame.keys.cancel": "Cancelar, tras confirmar",
-  "frame.keys.answers": "Las dos respuestas de «En duda» no tienen atajo: un descuido podría imprimir un cheque dos veces.",
-  "frame.keys.close": "Cerrar",
-  "frame.keys.on": "Activar los atajos",
-  "frame.keys.off": "Desactivar los atajos",
-
   "title.release": "Sus trabajos",
   "title.sign": "Cartel",
   "page.missing": "Esta página no se ha cargado",

@@ -2,6 +2,18 @@
 // The spaces inside guillemets, and before a colon or a question mark, are no-break spaces.
 
 export default {
+  "frame.keys": "Raccourcis clavier",
+  "frame.keys.step": "Descendre, monter dans la liste",
+  "frame.keys.select": "Sélectionner",
+  "frame.keys.hold": "Suspendre",
+  "frame.keys.release": "Libérer",
+  "frame.keys.move": "Déplacer",
+  "frame.keys.cancel": "Annuler, après confirmation",
+  "frame.keys.answers": "Les deux réponses de « À vérifier » n’ont pas de raccourci : une faute de frappe pourrait imprimer un chèque deux fois.",
+  "frame.keys.close": "Fermer",
+  "frame.keys.on": "Activer les raccourcis",
+  "frame.keys.off": "Désactiver les raccourcis",
+
   // Pages, labels and sheets are feminine. A copy and the document are masculine, and their kind is document.
   "unit.name": {
     page: "la page {number}",

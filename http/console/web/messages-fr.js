@@ -40,18 +40,6 @@ export default {
   "frame.stay": "Garder ma session",
   "frame.endsSoon": "<b>Votre session expire dans moins d’une minute.</b> Terminez ce que vous faites, puis reconnectez-vous.",
 
-  "frame.keys": "Raccourcis clavier",
-  "frame.keys.step": "Descendre, monter dans la liste",
-  "frame.keys.select": "Sélectionner",
-  "frame.keys.hold": "Suspendre",
-  "frame.keys.release": "Libérer",
-  "frame.keys.move": "Déplacer",
-  "frame.keys.cancel": "Annuler, après confirmation",
-  "frame.keys.answers": "Les deux réponses de « À vérifier » n’ont pas de raccourci : une faute de frappe pourrait imprimer un chèque deux fois.",
-  "frame.keys.close": "Fermer",
-  "frame.keys.on": "Activer les raccourcis",
-  "frame.keys.off": "Désactiver les raccourcis",
-
   "title.release": "Vos tâches",
   "title.sign": "Affiche",
   "page.missing": "Cette page ne s’est pas chargée",

@@ -7,6 +7,7 @@ export { Doubt } from "./doubt.js";
 export { findPrinters } from "./find-printer.js";
 export { Job } from "./job.js";
 export { Jobs } from "./jobs.js";
+export { Keys } from "./keys-help.js";
 export { AskLanguage } from "./language.js";
 export { People } from "./people.js";
 export { Print } from "./print.js";

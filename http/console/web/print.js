@@ -5,6 +5,7 @@ import { say } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { keepPrinter, lastPrinter } from "./frame.js";
 import { html } from "./html.js";
+import { paperName, waitsForOwner } from "./job-words.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
 import { pageLanguage, t } from "./messages.js";
 import { Caption, Paper, usePreview } from "./preview.js";
@@ -15,7 +16,7 @@ import { isolate } from "./text.js";
 import { useRemedies } from "./warnings.js";
 import { printers } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
-import { byName, failure, failureOf, isAway, jobName, notice, paperName, trouble, waitsForOwner } from "./words.js";
+import { byName, failure, failureOf, isAway, jobName, notice, trouble } from "./words.js";
 
 /** The field for pages also takes the word for all of them. */
 const optionsOf = (form) => new URLSearchParams([...new FormData(form)].filter(([name, value]) => value && !(name === "page-ranges" && /^\p{L}/u.test(value))));

@@ -2,9 +2,10 @@
 
 import { attempt, confirmed } from "./dialog.js";
 import { html } from "./html.js";
+import { waitsForOwner } from "./job-words.js";
 import { may, owns, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { clock, jobName, waitsForOwner } from "./words.js";
+import { clock, jobName } from "./words.js";
 
 /** @typedef {Record<string, any>} Job */
 

@@ -6,12 +6,13 @@ import { changeDefaults, defaultsOf } from "./defaults.js";
 import { Device, placeOf, urisOf } from "./devices.js";
 import { attempt, chosen, confirmed } from "./dialog.js";
 import { html } from "./html.js";
+import { paperName } from "./job-words.js";
 import { askLanguage, withoutLanguage } from "./language.js";
 import { askPrinter } from "./printer-picker.js";
 import { changedMeanwhile, pathOf, saveSettings, tagOf } from "./save.js";
 import { call, changes, may, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { lower, paperName, plural, printerName, sentence, upper } from "./words.js";
+import { lower, plural, printerName, sentence, upper } from "./words.js";
 
 const doubts = {
   wait: ["Ask a person, and wait", "Never twice, never lost, never mixed. Other jobs wait behind one that is partly printed."],

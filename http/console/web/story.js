@@ -1,8 +1,9 @@
 // Turns the log's lines about a job into what happened, for people.
 
+import { findingOf, holdUp, range, restart, stopOf, stoppedAs } from "./job-words.js";
 import { claimOf, personOf } from "./sender.js";
 import { printers, titleOf } from "./watch.js";
-import { clock, failureOf, findingOf, holdUp, lower, range, restart, stopOf, stoppedAs, total, unitName, upper } from "./words.js";
+import { clock, failureOf, lower, total, unitName, upper } from "./words.js";
 
 /** "canceled", or "asked to cancel" if the job had to stop first. The same for hold and move. */
 export const did = (line) => (line.stopping ? `asked to ${line.type}` : stoppedAs[line.type]);

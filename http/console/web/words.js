@@ -31,12 +31,6 @@ export const printerName = (p) => p?.info || p?.name || "";
 export const byName = (printers) => [...printers].sort((a, b) => compare(printerName(a), printerName(b)));
 export const jobName = (job) => job.name || t("job.name", { id: String(job.id) });
 
-/** "A4 (210 × 297 mm)" for iso_a4_210x297mm. */
-export function paperName(media) {
-  const [, name, width, height, kind] = media.match(/^[a-z]+_(.+)_([\d.]+)x([\d.]+)(mm|in)$/) ?? [];
-  return name ? t("paper", { name, width: Number(width), height: Number(height), kind }) : upper(media);
-}
-
 /** What a job's units are called. A document that prints in one piece is one. */
 export function unitOf(job) {
   if (job.per_sheet > 1) return "sheet";
@@ -70,22 +64,6 @@ export function unitName(job, n) {
 
 /** The values of a message about one unit. */
 export const aboutUnit = (job, n) => ({ kind: unitOf(job), unit: unitName(job, n) });
-
-/** The values of a message about the units from one to another. Its variants are single, page, label, sheet and copy. */
-export function aboutUnits(job, from, to) {
-  const kind = from === to ? "single" : unitOf(job) === "document" ? "copy" : unitOf(job);
-  const named = (n) => (kind === "page" && job.copies === 1 ? pageOf(job, n) : n);
-  return { kind, unit: unitName(job, from), from: named(from), to: named(to) };
-}
-
-/** "Page 8 prints", "Pages 8 to 24 print". */
-export function range(job, first, last, [one, many] = ["", ""]) {
-  const { kind, unit, from, to } = aboutUnits(job, first, last);
-  return kind === "single" ? `${upper(unit)}${one}` : `${upper(kind === "copy" ? "copies" : `${kind}s`)} ${number(from)} to ${number(to)}${many}`;
-}
-
-/** Where a job begins again after a release or a move: where a person last let it go on. */
-export const restart = (job) => (job.start ? unitName(job, job.start + 1) : `its first ${unitOf(job) === "label" ? "label" : "page"}`);
 
 /** The first and the last unit in doubt, counted over all copies. */
 export function doubtOf(job) {
@@ -130,7 +108,7 @@ const troubles = {
   "identity-changed": ["admin", "Another printer is at its place."],
 };
 
-const lacksDevice = (p) => p?.needs_person?.some((need) => need.cause === "no-device");
+export const lacksDevice = (p) => p?.needs_person?.some((need) => need.cause === "no-device");
 
 function causeOf(p) {
   if (lacksDevice(p)) return ["noDevice", "Move its jobs to another printer, or tell whoever looks after the printers."];
@@ -159,57 +137,6 @@ export function notice(p) {
   if (!p.accepting) return t("printer.rejects");
   const kind = p.reason?.replace(/-(warning|report)$/, "");
   return notices.includes(kind) ? t("printer.notice", { kind }) : "";
-}
-
-/** What a job is once it has stopped, by its field stopping. */
-export const stoppedAs = { hold: "held", cancel: "canceled", move: "moved" };
-
-/** Whether a job prints only when its owner releases it at a printer. */
-export const waitsForOwner = (job) => job.reason === "job-held-for-release";
-
-/** The state of a job as [its drawing, its word, why]. */
-export function stateOf(job, printer) {
-  const is = (drawing, why = "", kind = drawing) => [drawing, t("state", { kind }), why];
-  const because = (kind, values) => t("state.why", { kind, ...values });
-  switch (job.state) {
-    case "pending": return is("waiting", job.waits_for ? because("behind", { id: String(job.waits_for) }) : waitsFor(printer));
-    case "processing": return is("printing", job.stopping ? because(unitOf(job) === "label" ? "lastLabel" : "lastPage") : slow(printer));
-    case "stopped": return is("stopped", [printer && lower(stopOf(printer)[0]), job.stopping && because(job.stopping)].filter(Boolean).join(", "));
-    case "completed": return is("printed");
-    case "canceled": return is("canceled", job.reason === "job-release-expired" ? because("expired") : "");
-    case "aborted": return is("canceled", "", "failed");
-  }
-  if (job.reason === "in-doubt") return is("doubt", job.in_doubt ? unitName(job, doubtOf(job).from) : "");
-  if (job.failure) return is("stopped", because("failed"), "held");
-  if (job.restored) return is("held", findingOf(job)[0]);
-  if (waitsForOwner(job)) return is("held", because("owner"));
-  if (job.hold_until) return is("held", because("until", { time: clock(job.hold_until) }));
-  return is("held", job.duplicate_of ? because("duplicate", { id: String(job.duplicate_of) }) : "");
-}
-
-/** Why a job that has begun cannot go on, as [what is wrong, what to do]. */
-export const stopOf = (p) => (p.reason || !p.recovering ? trouble(p) : [t("printer.asked"), "It goes on by itself."]);
-
-/** Why a printer begins no job, as [what is wrong, what to do]; undefined: nothing is wrong. */
-export function holdUp(p) {
-  if (p?.paused || p?.paused_by) return ["Paused", "It goes on when somebody lets it print."];
-  return p?.state === "stopped" || lacksDevice(p) ? trouble(p) : undefined;
-}
-
-/** What the printer knows about a job that is held after a restore, as [in a list, in full]. Only the first is translated. */
-export const findingOf = (job) => [t("state.finding", { kind: job.restored.finding }), {
-  "not-printed": `The printer says that ${job.start ? "the rest" : "it"} has not come out. Release prints it from ${restart(job)}.`,
-  "partly-printed": `The printer has printed some or all of it. Release prints it from ${restart(job)} again.`,
-  printed: "The printer has printed all of it. Release ends the job, and prints nothing.",
-}[job.restored.finding] ?? "The printer cannot say whether it has printed this job. Look for it before you release it."];
-
-const slow = (p) => (p?.reason === "drawing-page-report" ? lower(t("printer.notice", { kind: "drawing-page" })) : "");
-
-function waitsFor(p) {
-  if (!p) return "";
-  if (p.paused || p.paused_by) return t("state.why", { kind: "paused" });
-  if (p.state === "stopped" || lacksDevice(p)) return isAway(p) ? t("state.why", { kind: "away" }) : lower(trouble(p)[0]);
-  return p.processing ? t("state.why", { kind: "turn" }) : "";
 }
 
 /** Names the kind of a warning, the most exact name first. */

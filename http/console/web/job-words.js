@@ -1,0 +1,126 @@
+// The words for a job's state, its pages and its paper. They are apart from words.js because the first view does not need them.
+
+import { t } from "./messages.js";
+import { clock, doubtOf, isAway, lacksDevice, lower, number, pageOf, trouble, unitName, unitOf, upper } from "./words.js";
+
+/** @typedef {Record<string, any>} Job */
+/** @typedef {Record<string, any>} Printer */
+
+/**
+ * "A4 (210 × 297 mm)" for iso_a4_210x297mm.
+ * @param {string} media
+ */
+export function paperName(media) {
+  const [, name, width, height, kind] = media.match(/^[a-z]+_(.+)_([\d.]+)x([\d.]+)(mm|in)$/) ?? [];
+  return name ? t("paper", { name, width: Number(width), height: Number(height), kind }) : upper(media);
+}
+
+/**
+ * The values of a message about the units from one to another. Its variants are single, page, label, sheet and copy.
+ * @param {Job} job
+ * @param {number} from
+ * @param {number} to
+ */
+export function aboutUnits(job, from, to) {
+  const kind = from === to ? "single" : unitOf(job) === "document" ? "copy" : unitOf(job);
+  /** @param {number} n */
+  const named = (n) => (kind === "page" && job.copies === 1 ? pageOf(job, n) : n);
+  return { kind, unit: unitName(job, from), from: named(from), to: named(to) };
+}
+
+/**
+ * "Page 8 prints", "Pages 8 to 24 print".
+ * @param {Job} job
+ * @param {number} first
+ * @param {number} last
+ */
+export function range(job, first, last, [one, many] = ["", ""]) {
+  const { kind, unit, from, to } = aboutUnits(job, first, last);
+  return kind === "single" ? `${upper(unit)}${one}` : `${upper(kind === "copy" ? "copies" : `${kind}s`)} ${number(from)} to ${number(to)}${many}`;
+}
+
+/**
+ * Where a job begins again after a release or a move: where a person last let it go on.
+ * @param {Job} job
+ */
+export const restart = (job) => (job.start ? unitName(job, job.start + 1) : `its first ${unitOf(job) === "label" ? "label" : "page"}`);
+
+/** What a job is once it has stopped, by its field stopping. */
+export const stoppedAs = { hold: "held", cancel: "canceled", move: "moved" };
+
+/**
+ * Whether a job prints only when its owner releases it at a printer.
+ * @param {Job} job
+ */
+export const waitsForOwner = (job) => job.reason === "job-held-for-release";
+
+/**
+ * The state of a job as [its drawing, its word, why].
+ * @param {Job} job
+ * @param {Printer | undefined} printer
+ */
+export function stateOf(job, printer) {
+  /** @param {string} drawing */
+  const is = (drawing, why = "", kind = drawing) => [drawing, t("state", { kind }), why];
+  /** @param {string} kind */
+  const because = (kind, values = {}) => t("state.why", { kind, ...values });
+  switch (job.state) {
+    case "pending":
+      return is("waiting", job.waits_for ? because("behind", { id: String(job.waits_for) }) : waitsFor(printer));
+    case "processing":
+      return is("printing", job.stopping ? because(unitOf(job) === "label" ? "lastLabel" : "lastPage") : slow(printer));
+    case "stopped":
+      return is("stopped", [printer && lower(stopOf(printer)[0]), job.stopping && because(job.stopping)].filter(Boolean).join(", "));
+    case "completed":
+      return is("printed");
+    case "canceled":
+      return is("canceled", job.reason === "job-release-expired" ? because("expired") : "");
+    case "aborted":
+      return is("canceled", "", "failed");
+  }
+  if (job.reason === "in-doubt") return is("doubt", job.in_doubt ? unitName(job, doubtOf(job).from) : "");
+  if (job.failure) return is("stopped", because("failed"), "held");
+  if (job.restored) return is("held", findingOf(job)[0]);
+  if (waitsForOwner(job)) return is("held", because("owner"));
+  if (job.hold_until) return is("held", because("until", { time: clock(job.hold_until) }));
+  return is("held", job.duplicate_of ? because("duplicate", { id: String(job.duplicate_of) }) : "");
+}
+
+/**
+ * Why a job that has begun cannot go on, as [what is wrong, what to do].
+ * @param {Printer} p
+ */
+export const stopOf = (p) => (p.reason || !p.recovering ? trouble(p) : [t("printer.asked"), "It goes on by itself."]);
+
+/**
+ * Why a printer begins no job, as [what is wrong, what to do]; undefined: nothing is wrong.
+ * @param {Printer} p
+ */
+export function holdUp(p) {
+  if (p?.paused || p?.paused_by) return ["Paused", "It goes on when somebody lets it print."];
+  return p?.state === "stopped" || lacksDevice(p) ? trouble(p) : undefined;
+}
+
+/**
+ * What the printer knows about a job that is held after a restore, as [in a list, in full]. Only the first is translated.
+ * @param {Job} job
+ */
+export const findingOf = (job) => [
+  t("state.finding", { kind: job.restored.finding }),
+  {
+    "not-printed": `The printer says that ${job.start ? "the rest" : "it"} has not come out. Release prints it from ${restart(job)}.`,
+    "partly-printed": `The printer has printed some or all of it. Release prints it from ${restart(job)} again.`,
+    printed: "The printer has printed all of it. Release ends the job, and prints nothing.",
+  }[String(job.restored.finding)] ?? "The printer cannot say whether it has printed this job. Look for it before you release it.",
+];
+
+/** @param {Printer} [p] */
+const slow = (p) => (p?.reason === "drawing-page-report" ? lower(t("printer.notice", { kind: "drawing-page" })) : "");
+
+/** @param {Printer} [p] */
+function waitsFor(p) {
+  if (!p) return "";
+  if (p.paused || p.paused_by) return t("state.why", { kind: "paused" });
+  if (p.state === "stopped" || lacksDevice(p)) return isAway(p) ? t("state.why", { kind: "away" }) : lower(trouble(p)[0]);
+  return p.processing ? t("state.why", { kind: "turn" }) : "";
+}
