@@ -250,7 +250,16 @@ func (w *wards) elsewhere(ctx context.Context) {
 	}
 
 	h.must(ctx, http.MethodPut, "/v1/printers/bands", api.PrinterSettings{AliasOf: "ward4-office"}, nil)
+	h.must(ctx, http.MethodPut, "/v1/printers/files", api.PrinterSettings{AliasOf: "ward4-charts"}, nil)
+	for _, name := range []string{"files", "ward4-charts"} { // and back
+		b.open("#/printers/" + name)
+		b.choose("Use this one: Main name")
+		b.choose("Change it")
+		b.reads(name + " is the main name now.")
+		b.reads("Prints on\nward4-charts")
+	}
 	b.open("#/printers/bands")
+	h.must(ctx, http.MethodDelete, "/v1/printers/files", nil, nil)
 	b.choose("Change: Another name for")
 	b.pickPrinter("ward4-wrist")
 	b.choose("Change it")

@@ -10,7 +10,7 @@ import { paperName } from "./job-words.js";
 import { askLanguage, withoutLanguage } from "./language.js";
 import { askPrinter } from "./printer-picker.js";
 import { changedMeanwhile, pathOf, saveSettings, tagOf } from "./save.js";
-import { call, changes, may, post } from "./server.js";
+import { administers, call, changes, may, post, Problem } from "./server.js";
 import { printers, titleOf } from "./watch.js";
 import { lower, plural, printerName, sentence, upper } from "./words.js";
 
@@ -67,6 +67,7 @@ export function Settings({ p, settings }) {
       <li><b>Used when none is named</b><span>${p.default ? "Yes" : "No"}</span><${Switch} label="Used when none is named" on=${Boolean(p.default)} change=${admin && !p.default && (() => makeDefault(p))}/></li>
       <${Row} title="Name and place" value=${[printerName(p), p.location].filter(Boolean).join(", ")} change=${admin && describe}/>
       ${settings.alias_of && html`<${Row} title="Another name for" value=${titleOf(settings.alias_of)} change=${admin && (() => changeAlias(p, (name) => save({ alias_of: name })))}/>`}
+      ${settings.alias_of && administers() && html`<${Row} title="Main name" value=${settings.alias_of} note="The devices belong to it, so it cannot be removed." verb="Use this one" change=${() => promote(p, settings.alias_of)}/>`}
       ${!settings.alias_of && html`<${Row} title="Prints on" value=${settings.devices.map(placeOf).join(", ") || "Nothing: its jobs are collected at other printers"} change=${admin && (() => changeDevices(printerName(p), settings.devices, (devices) => save({ devices })))}/>`}
       ${withoutLanguage(settings).length > 0 && html`<${Row} title="Language" value="Not known" note="It cannot print PDFs and pictures until somebody says." change=${admin && (() => askLanguage(p.name))}/>`}
       <${Row} title="Default options" value=${defaultsOf(settings.defaults)} change=${admin && (() => changeDefaults(settings.defaults ?? {}, (defaults) => save({ defaults })))}/>
@@ -140,6 +141,16 @@ const changeAlias = (p, save) => askPrinter({
   title: `Which printer is ${printerName(p)} another name for?`, yes: "Change it", done: "changed", after: `${printerName(p)} prints there from now on.`,
   printers: [...printers.value.values()].filter((x) => !x.alias_of && x.name !== p.alias_of && may("admin", x.name)), near: p.alias_of,
   work: (form) => save(form.get("printer")),
+});
+
+/** Lets an alias and its printer change places. */
+const promote = (p, base) => confirmed({
+  title: `Make ${p.name} the main name?`, text: `It gets the devices, and ${base} becomes another name for it. Both go on printing.`,
+  yes: "Change it", done: "changed", after: `${p.name} is the main name now.`,
+  work: () => post(`${pathOf(p)}/promote`).catch((caught) => {
+    const unknown = [404, 405].includes(caught.status) && !caught.code;
+    throw unknown ? new Problem({ outcome: "none", detail: "this server cannot do that until it is updated" }) : caught;
+  }),
 });
 
 /** Removes a printer, unless its settings have changed since they were read. On success, the page does not read what is gone. */
