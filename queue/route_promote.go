@@ -34,11 +34,11 @@ func (t *transition) promoteAlias(m *queuepb.PromoteAlias) error {
 	devices := base.Settings.Devices
 	// What follows was checked above, so it cannot be refused.
 	route(p, "", nil, nil)
+	for _, x := range slices.Clone(base.redirected) { // first: one of them may also be an alias, and cannot be redirected to its base
+		_ = t.redirect(&queuepb.RedirectPrinter{Name: x.Name, To: p.Name, Cause: m.Cause})
+	}
 	for _, x := range slices.Clone(base.aliases) {
 		route(x, p.Name, nil, nil)
-	}
-	for _, x := range slices.Clone(base.redirected) {
-		_ = t.redirect(&queuepb.RedirectPrinter{Name: x.Name, To: p.Name, Cause: m.Cause})
 	}
 	route(base, p.Name, nil, nil)
 	route(p, "", devices, uris)

@@ -39,6 +39,17 @@ func TestPromoteAlias(t *testing.T) {
 	}
 }
 
+func TestPromoteAliasBesideARedirectedOne(t *testing.T) {
+	w := routed(t)
+	w.raise(UsageVersion)
+	w.must(redirectTo("q", "p"))
+	w.must(aliasOf("q", "p"))
+	w.must(promoteAlias("a"))
+	if q := w.Printer("q"); q.RedirectTo != "a" || q.Settings.AliasOf != "a" {
+		t.Errorf("q is %v", q)
+	}
+}
+
 func TestPromoteAliasLeavesPaperAlone(t *testing.T) {
 	w := routed(t)
 	w.raise(UsageVersion)

@@ -199,6 +199,8 @@ func TestRandomRoutes(t *testing.T) {
 				a.entry(redirectTo(name(), name()))
 			case 3:
 				a.entry(redirectTo(name(), ""))
+			case 4:
+				a.entry(promoteAlias(name()))
 			default:
 				g.entry()
 			}
