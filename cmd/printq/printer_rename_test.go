@@ -55,7 +55,7 @@ func TestRenameWaitsForPaper(t *testing.T) {
 	s := newSite(t, nil)
 	s.must("printer set old --device tray:/a", "")
 	s.node.AddJobs("old", "ann", queue.Processing)
-	if said := s.printq("printer rename old new", ""); !strings.Contains(said, "run the command again") || !strings.HasSuffix(said, "exit 5\n") {
+	if said := s.printq("printer rename old new", ""); !strings.Contains(said, "printq printer pause old; old still prints") || !strings.HasSuffix(said, "exit 5\n") {
 		t.Error(said)
 	}
 }
@@ -77,7 +77,7 @@ func TestRenameNamesTargets(t *testing.T) {
 func TestOlderCluster(t *testing.T) {
 	s := newSiteOf(t, nodetest.NewAt(queue.SessionVersion, "old"), nil)
 	for _, line := range []string{"printer rename old new", "printer edit old --enforce offers", "printer edit old --max-copies 5"} {
-		if said := s.printq(line, ""); !strings.Contains(said, "version 10") || !strings.Contains(said, "exit ") {
+		if said := s.printq(line, ""); !strings.Contains(said, "version 10, and this cluster has 9") || !strings.Contains(said, "exit 5") {
 			t.Errorf("%s: %s", line, said)
 		}
 	}

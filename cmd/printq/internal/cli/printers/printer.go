@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"fmt"
 	"net/http"
 
 	"github.com/spf13/cobra"
@@ -13,6 +14,7 @@ import (
 	"printq/cmd/printq/internal/cli/jobs"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/queue"
 )
 
 func PrinterCmd(a *cli.App) *cobra.Command {
@@ -79,4 +81,23 @@ func changePrinter(ctx context.Context, a *cli.App, c *client.Client, r *client.
 		a.Warn("printer "+p.Name, p.Warnings)
 	}
 	return printPrinters(a, p)
+}
+
+// needVersion says that the cluster is too old for something. An older member would only say that it does not understand the
+// request. If the version cannot be read, the request itself will show why.
+func needVersion(ctx context.Context, c *client.Client, what string, version uint32) error {
+	var cluster api.Cluster
+	if c.Get(ctx, "/v1/cluster", nil, &cluster) == nil && cluster.Version < version {
+		return &api.Problem{Status: http.StatusConflict, Title: "Not possible in this state", Detail: fmt.Sprintf(
+			"%s needs cluster version %d, and this cluster has %d: upgrade all members first", what, version, cluster.Version)}
+	}
+	return nil
+}
+
+// checkLimits is needVersion for the settings that limit jobs.
+func checkLimits(ctx context.Context, c *client.Client, patch api.PrinterPatch) error {
+	if patch["enforce"] == nil && patch["max_copies"] == nil {
+		return nil
+	}
+	return needVersion(ctx, c, "a limit on options or copies", queue.UsageVersion)
 }

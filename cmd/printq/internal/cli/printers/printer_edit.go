@@ -36,6 +36,9 @@ list. All four can be repeated.`,
 		if len(patch) == 0 {
 			return cli.Usage("nothing to change: see printq printer edit --help")
 		}
+		if err := checkLimits(ctx, cl, patch); err != nil {
+			return err
+		}
 		fleet.Exclude(patch)
 		r := &client.Request{Method: http.MethodPatch, Path: client.PrinterPath(name), Repeatable: true}
 		if c.Flags().Changed("if-match") {

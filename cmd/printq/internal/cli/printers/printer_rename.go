@@ -3,6 +3,7 @@ package printers
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -61,6 +62,9 @@ func (r *renaming) run(ctx context.Context, name string) error {
 			return withValidName(err, r.to)
 		}
 		if err := r.handOver(ctx); err != nil {
+			if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "device-busy" { // its sentence is about a device that is gone
+				p.Detail = "a job is printing: wait until it has ended, and if more follow, run printq printer pause " + r.old.Name
+			}
 			return fmt.Errorf("%w; %s still prints, and %s is an alias so far: run the command again to finish", err, r.old.Name, r.to)
 		}
 	}
@@ -70,7 +74,9 @@ func (r *renaming) run(ctx context.Context, name string) error {
 
 // read fetches all that names the printer. Whoever may read it also has the right to make the changes.
 func (r *renaming) read(ctx context.Context, name string) error {
-	var cluster api.Cluster
+	if err := needVersion(ctx, r.c, "renaming", queue.UsageVersion); err != nil {
+		return err
+	}
 	for _, x := range []struct {
 		path string
 		into any
@@ -79,7 +85,6 @@ func (r *renaming) read(ctx context.Context, name string) error {
 		{"/v1/tokens", &r.tokens},
 		{"/v1/groups", &r.groups},
 		{"/v1/printers", &r.printers},
-		{"/v1/cluster", &cluster},
 	} {
 		if err := r.c.Get(ctx, x.path, nil, x.into); err != nil {
 			return err
@@ -91,8 +96,6 @@ func (r *renaming) read(ctx context.Context, name string) error {
 	switch {
 	case r.old.Name == r.to:
 		return cli.Usage("the printer is called %s already", r.to)
-	case cluster.Version < queue.UsageVersion:
-		return fmt.Errorf("renaming needs cluster version %d, and this cluster has %d: upgrade all members first", queue.UsageVersion, cluster.Version)
 	case r.old.RedirectTo != "" && r.old.AliasOf != r.to:
 		return cli.Usage("printer %s is redirected: first run printq printer redirect %[1]s --back", r.old.Name)
 	}

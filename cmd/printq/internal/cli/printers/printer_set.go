@@ -49,6 +49,9 @@ http://HOST:631/ipp/print, lpd://HOST/QUEUE, file:/dev/usb/lp0 and head://HOST:8
 		if len(body.Devices) == 0 && body.AliasOf == "" && body.HoldForRelease == "" {
 			return cli.Usage("--device is missing: say where the printer is, such as --device socket://10.0.0.7")
 		}
+		if err := checkLimits(ctx, cl, patch); err != nil {
+			return err
+		}
 		return setPrinter(ctx, a, cl, name, body, patch)
 	})
 	for _, s := range printersetting.Stored {
