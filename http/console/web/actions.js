@@ -5,7 +5,7 @@ import { html } from "./html.js";
 import { aboutUnits, findingOf, holdUp, restart, stoppedAs, waitsForOwner } from "./job-words.js";
 import { t } from "./messages.js";
 import { askPrinter } from "./printer-picker.js";
-import { isRedirected } from "./redirect.js";
+import { destinationOf, isRedirected } from "./redirect.js";
 import { may, owns, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
 import { clock, count, isAway, jobName, lower, printerName, total, unitOf } from "./words.js";
@@ -125,7 +125,7 @@ export async function move(job) {
 /** "Office", or where its pages come out while it is redirected. */
 function destination(name) {
   const p = printers.value.get(name);
-  return p && isRedirected(p) ? `${[titleOf(p.prints_at), p.prints_at_location].filter(Boolean).join(", ")} (${titleOf(name)} is redirected)` : titleOf(name);
+  return p && isRedirected(p) ? `${destinationOf(p)} (${titleOf(name)} is redirected)` : titleOf(name);
 }
 
 /** What happens to a job that has been moved. */

@@ -5,9 +5,9 @@ import { confirmed, say } from "./dialog.js";
 import { findPrinters } from "./find-printer.js";
 import { html } from "./html.js";
 import { t } from "./messages.js";
-import { isRedirected } from "./redirect.js";
+import { destinationOf, isRedirected } from "./redirect.js";
 import { searchText, tokensOf } from "./search.js";
-import { printers as known, titleOf } from "./watch.js";
+import { printers as known } from "./watch.js";
 import { byName, printerName } from "./words.js";
 
 /** @typedef {{name: string, info?: string, location?: string, state?: string}} Choice A printer, or without a state something like "Every printer". */
@@ -56,7 +56,7 @@ function offer(choices, typed, near) {
 
 /** @param {any} p */
 function noteOf(p) {
-  const place = isRedirected(p) && [titleOf(p.prints_at), p.prints_at_location].filter(Boolean).join(", ");
+  const place = isRedirected(p) && destinationOf(p);
   return [p.location, place && t("picker.redirected", { place }), p.state === "stopped" && t("picker.stopped")].filter(Boolean).join(" · ");
 }
 
