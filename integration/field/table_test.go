@@ -104,10 +104,14 @@ func cornerPNG(t *testing.T) []byte {
 }
 
 func (b *bench) checkCell(t *testing.T, cell string, document []byte, name string, plain result, others []string) {
-	if samples[name] == "" {
+	sample := samples[name]
+	if sample == "" {
 		t.Fatalf("%s has no sample", name)
 	}
-	want := b.run(t, "http", document, name, samples[name])
+	if name == ticket.ColorMode && strings.HasPrefix(cell, "tray/") { // color is its default, which IPP clients send back without a warning
+		sample = "monochrome"
+	}
+	want := b.run(t, "http", document, name, sample)
 	switch unmet := want.warning(name) != ""; {
 	case want.job == nil:
 		want.paper = plain.paper
@@ -119,7 +123,7 @@ func (b *bench) checkCell(t *testing.T, cell string, document []byte, name strin
 		t.Errorf("%s has an effect, but the job says %v", cell, want.job.Warnings)
 	}
 	for _, protocol := range others {
-		got := b.run(t, protocol, document, name, samples[name])
+		got := b.run(t, protocol, document, name, sample)
 		switch isIPP := protocol != "lpd" && protocol != "raw"; {
 		case got.paper != want.paper:
 			t.Errorf("%s: %s gives other paper than HTTP: %+v", cell, protocol, got.job)
