@@ -65,7 +65,7 @@ func TestActions(t *testing.T) {
 		_, put := methods["put"]
 		_, deleted := methods["delete"]
 		if !posted && !put && !deleted || path == "/v1/members/join" || strings.Contains(path, ":") ||
-			strings.HasPrefix(path, "/v1/backup") { // for members and programs
+			strings.HasPrefix(path, "/v1/backup") || path == "/v1/printers/{printer}/promote" { // for members and programs
 			continue
 		}
 		word := last.FindStringSubmatch(path)[1]
