@@ -49,6 +49,8 @@ var decided = []string{
 	"./http/api.Description.OperatorMessage",
 	"./http/api.Printer.OperatorMessage",
 	"./http/api.Route.HeldBy",
+	"./http/api.Printer.HeldBy",
+	"./http/api.WatchedPrinter.HeldBy",
 	"./http/api.LowSupply",
 	"./http/api.Printer.LowSupplies",
 	"./http/api.WatchedPrinter.LowSupplies",
