@@ -16,26 +16,25 @@ import (
 // offers is what each role is offered: on every page, and on some. What the servers refuse is in
 // http/access/testdata/rights.txt.
 const offers = `
-submit: Printers, Jobs, In doubt, Find a job, Print a file
+submit: Printers, Jobs, In doubt, Usage, Find a job, Print a file
   #/printers/kitchen: Print a test page
   #/print: Choose a file, Choose a file to print
-operate: Printers, Jobs, In doubt, Servers, Find a job
+operate: Printers, Jobs, In doubt, Usage, Servers, Find a job
   #/: Answer
   #/jobs/1: Cancel, Let the others go first, Answer
   #/doubt: Yes, it is complete, No, missing or half printed, An earlier page is missing, too, Do not print the rest, Let the others go first
   #/printers/kitchen: Let it print, Redirect, Takes new jobs, Open: Sign for the printer
-admin: Printers, Jobs, In doubt, Servers, People, Find a job
+admin: Printers, Jobs, In doubt, Usage, Servers, People, Find a job
   #/: Answer, Add a printer
   #/jobs/1: Let the others go first, Answer
   #/doubt: Yes, it is complete, No, missing or half printed, An earlier page is missing, too, Do not print the rest, Let the others go first
   #/printers/kitchen: Change: When a page is in doubt, Change: A job may wait, Change: Jobs wait for their owner, Open: Sign for the printer, Change: Files are kept, Change: Jobs are listed, Used when none is named, Change: Name and place, Change: Prints on, Change: Default options, Change: People can choose, Change: A job is taken, Change: Prints without a password, Remove this printer
   #/servers: Let server N lead, Let server N lead, Send mail to people, Add a webhook, Add one: Another server, Replace it: A server is lost, Remove it: A server is not needed, Change: Who leads, Let them wait: After an update, Change: The log, Change the certificates: A machine was stolen
   #/people: Give somebody a password, Change: Ana, Take back: Ana, Change: Ben, Take back: Ben, Change: Ben, Take back: Ben, Change: Ben, Take back: Ben
-audit: Printers, Jobs, Servers, Find a job
-  #/servers: Only what people did
-operate:kitchen: Printers, Jobs, In doubt, Servers, Find a job
+audit: Printers, Jobs, Usage, Log, Servers, Find a job
+operate:kitchen: Printers, Jobs, In doubt, Usage, Servers, Find a job
   #/printers/kitchen: Let it print, Redirect, Takes new jobs, Open: Sign for the printer
-admin:kitchen: Printers, Jobs, In doubt, Servers, Find a job
+admin:kitchen: Printers, Jobs, In doubt, Usage, Servers, Find a job
   #/printers/kitchen: Change: When a page is in doubt, Change: A job may wait, Change: Jobs wait for their owner, Open: Sign for the printer, Change: Files are kept, Change: Jobs are listed, Used when none is named, Change: Name and place, Change: Prints on, Change: Default options, Change: People can choose, Change: A job is taken, Change: Prints without a password, Remove this printer
 `
 

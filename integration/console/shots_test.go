@@ -90,6 +90,8 @@ func TestScreenshots(t *testing.T) {
 		{"job", "#/jobs/4"},
 		{"job-in-doubt", "#/jobs/1"},
 		{"printer", "#/printers/print-room"},
+		{"usage", "#/usage"},
+		{"log", "#/log"},
 		{"servers", "#/servers"},
 		{"people", "#/people"},
 		{"print", "#/print"},

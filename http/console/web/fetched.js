@@ -10,7 +10,8 @@ const same = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 
 /**
  * Returns {data, problem, reload} for a path, null for none. The old data stays while new data is on its way or cannot
- * be had. load is what reads it, and pause the least time between two reads, in milliseconds.
+ * be had. load is what reads it, and pause the least time between two reads, in milliseconds, or a function
+ * that gives it for a result.
  */
 export function useFetched(path, load = get, pause = 1000) {
   const [state, setState] = useState({});
@@ -27,7 +28,7 @@ export function useFetched(path, load = get, pause = 1000) {
       if (mine !== turn) return; // the page is gone, or a later answer counts
       if (next.problem?.code === "no-answer") missed = true;
       setState((old) => (same(old, next) ? old : { data: old.data, ...next })); // the same state is not drawn again
-      timer = setTimeout(() => { busy = false; if (missed) read(); }, pause);
+      timer = setTimeout(() => { busy = false; if (missed) read(); }, typeof pause === "function" ? pause(next) : pause);
     };
     const release = effect(() => {
       void [printers.value, jobs.value, inDoubt.value, me.value];

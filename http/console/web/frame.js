@@ -15,6 +15,7 @@ import { clock } from "./words.js";
 /** The main links: [name, address, message, who gets it], the last if not everybody does. */
 const pages = [
   ["printers", "#/", "frame.printers"], ["jobs", "#/jobs", "frame.jobs"], ["doubt", "#/doubt", "frame.doubt", () => may("operate") || may("admin") || (me.value.name && may("submit"))],
+  ["usage", "#/usage", "frame.usage", () => me.value.name], ["log", "#/log", "frame.log", () => may("audit")],
   ["servers", "#/servers", "frame.servers", () => may("operate") || may("admin") || may("audit")], ["people", "#/people", "frame.people", administers],
 ];
 const isOffered = ([, , , gets]) => !gets || gets();

@@ -16,6 +16,8 @@ const shapes = {
   light: () => html`<path d="M8 1.5a6.5 6.5 0 1 0 0 13z" fill="currentColor"/><circle cx="8" cy="8" r="6.5"/>`,
   printers: () => html`<path d="M4 9V2h8v7M1 9.5h14M3 9.5V14h10V9.5"/>`,
   jobs: () => html`<path d="M5.5 3h8M5.5 8h8M5.5 13h8M2.3 3v.01M2.3 8v.01M2.3 13v.01"/>`,
+  usage: () => html`<path d="M1.5 14.5h13M4 12V8M8 12V2M12 12V5"/>`,
+  log: () => html`<circle cx="8" cy="8" r="6.5"/><path d="M8 4v4l2.5 2"/>`,
   people: () => html`<circle cx="8" cy="5" r="3.2"/><path d="M2 14.5c0-3.3 2.4-5 6-5s6 1.7 6 5"/>`,
   servers: () => html`<path d="M2 2.5h12v3H2zM2 6.5h12v3H2zM2 10.5h12v3H2z"/>`,
 };

@@ -1,42 +1,48 @@
 // A job: where are my pages, and who did what?
 
 import { begun, cancelNow, jobActions, obstacle, stepAside } from "./actions.js";
-import { attempt } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
 import { paperName, stateOf } from "./job-words.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
 import { pagesOf, placeIn } from "./progress.js";
-import { Sender, senderOf } from "./sender.js";
-import { call, may, mayAnswer, owns, readLines } from "./server.js";
+import { personOf, Sender, senderOf } from "./sender.js";
+import { call, get, may, mayAnswer, owns, readLines } from "./server.js";
 import { HeldForRelease } from "./release-held.js";
+import { download, Unread } from "./report.js";
 import { Sheet, sheetLabel } from "./sheet.js";
-import { storyOf } from "./story.js";
-import { isolate, plain } from "./text.js";
+import { isReading, storyOf, withProgress } from "./story.js";
+import { isolate } from "./text.js";
 import { Warnings } from "./warnings.js";
 import { printers, titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
 import { clock, doubtOf, jobName, number, plural, question, total, unitOf, upper } from "./words.js";
 
 export function Job({ id }) {
-  const { data: job, problem } = useFetched(`/v1/jobs/${id}`);
-  const own = job && (may("operate", job.printer) || owns(job));
-  const { data: lines } = useFetched(own ? `/v1/jobs/${id}/events` : null, getLines);
-  if (!job) return problem?.status === 404 && html`<div class="head"><div><h1>There is no job ${isolate(id)}</h1><p>It may have ended long ago. <a href="#/jobs">All jobs</a></p></div></div>`;
-  const at = job.prints_at ?? job.printer, p = printers.value.get(job.printer), actions = jobActions.filter(([, verb]) => own && (verb !== "move" || may("operate", job.printer)));
+  const numbered = /^[1-9]\d{0,14}$/.test(id);
+  const { data: found, problem } = useFetched(numbered ? `/v1/jobs/${id}` : null, getJob, ({ data, problem }) => (data?.from_log || problem?.status === 404 ? 60000 : 1000));
+  const own = found && (may("operate", found.printer) || owns(found));
+  const told = found && (own || may("audit", found.printer) || may("admin", found.printer));
+  const { data: log, problem: untold } = useFetched(told ? `/v1/jobs/${id}/events${found.ended ? "?history=true" : ""}` : null, getLines, found?.ended ? 10000 : 1000);
+  const job = found && withProgress(found, log?.lines ?? []);
+  if (!numbered || !job && problem?.status === 404) return html`<div class="head"><div><h1>There is no job ${isolate(id)}</h1><p>${numbered ? "It may have ended long ago." : "Jobs go by numbers."} <a href="#/jobs">All jobs</a></p></div></div>`;
+  if (!job) return problem && html`<div class="head"><h1>Job ${id}</h1></div><${Unread} problem=${problem}/>`;
+  const at = job.prints_at ?? job.printer, p = printers.value.get(job.printer), actions = jobActions.filter(([, verb]) => own && !job.from_log && (verb !== "move" || may("operate", job.printer)));
   return html`<div class="head">
       <div><h1>${jobName(job)}</h1><p>${summary(job, p)} <a href=${`#/printers/${at}`}>${titleOf(at)}</a>${job.prints_at && `. It was sent to ${titleOf(job.printer)}.`}</p></div>
-      <div class="btns">${actions.map(([title, verb, act]) => {
+      <div class="btns" hidden=${!actions.length}>${actions.map(([title, verb, act]) => {
         const why = obstacle(job, verb);
         return html`<button class="btn" type="button" aria-disabled=${why ? "true" : undefined} title=${why || undefined} onClick=${() => why || act(job)}>${title}</button>`;
       })}</div>
     </div>
     ${job.warnings && html`<${Warnings} warnings=${job.warnings}/>`}
     <${HeldForRelease} job=${job}/><${Others} job=${job}/>
+    ${job.from_log && html`<p class="said-last">Only the log still knows this job. Its file is gone.</p>`}
+    ${untold && !log && html`<${Unread} what="Who did what is missing here." problem=${untold}/>`}
     <div class="with-side">
-      <ol class="story" aria-label="What happened">${storyOf(job, lines ?? []).map((event) => html`<${Event} key=${event.key} job=${job} event=${event}/>`)}</ol>
-      <${Side} job=${job}/>
+      <ol class="story" aria-label="What happened">${storyOf(job, log?.lines ?? []).map((event) => html`<${Event} key=${event.key} job=${job} event=${event}/>`)}</ol>
+      <${Side} job=${job} log=${log}/>
     </div>`;
 }
 
@@ -59,8 +65,16 @@ function JobLink({ id }) {
   return html`<a href=${`#/jobs/${id}`}>${jobName(job)}</a>${senderOf(job) && `, from ${senderOf(job)}`}`;
 }
 
-/** The lines of the log about a job. They come one in a line. */
-const getLines = (path) => call("GET", path, { read: readLines });
+/** An older server refuses to look into the log, and is asked for what it knows without. */
+const orElse = (older) => (problem) => (problem.status === 400 ? older() : Promise.reject(problem));
+
+const getJob = (path) => get(`${path}?history=true`).catch(orElse(() => get(path)));
+
+/** The lines of the log about a job. cut says that they stop at the job's end. */
+function getLines(path) {
+  const read = (from, cut) => call("GET", from, { read: readLines }).then((lines) => ({ lines, cut }));
+  return read(path, false).catch(orElse(() => read(path.split("?")[0], true)));
+}
 
 function summary(job, p) {
   const [, word, why] = stateOf(job, p), all = total(job);
@@ -108,7 +122,7 @@ function Pages({ job, from, to, fixed }) {
   })}</ol>`;
 }
 
-function Side({ job }) {
+function Side({ job, log }) {
   const all = total(job), count = { printed: job.printed, printing: job.state === "processing" && job.printed < all ? 1 : 0, doubt: 0 };
   if (job.in_doubt && (job.state === "held" || job.state === "canceled" && doubtOf(job).from > job.printed)) count.doubt = doubtOf(job).to - doubtOf(job).from + 1;
   count.waiting = all - count.printed - count.printing - count.doubt;
@@ -120,19 +134,22 @@ function Side({ job }) {
   return html`<aside class="side">
     <h2>${upper(unitOf(job) === "document" ? "copie" : unitOf(job))}s</h2>
     <dl class="facts">${row("printed", "Printed")}${row("printing", "Printing")}${row("doubt", "In doubt")}${row("waiting", ended ? "Not printed" : "Waiting")}</dl>
+    ${log && html`<${Readers} job=${job} log=${log}/>`}
     <h2>About this job</h2>
-    <dl class="facts">${fact("Number", job.id)}${fact("From", senderOf(job) && html`<${Sender} job=${job}/>`)}${fact(unitOf(job) === "label" ? "Labels" : "Pages", pagesOf(job) > 0 && number(pagesOf(job)))}${fact("Copies", number(job.copies))}${fact("Paper", paper)}${fact("Turn", job.priority === 50 ? "Usual (50)" : job.priority)}
-      ${fact("File", html`${mine && html`<button class="word" type="button" onClick=${() => open(job)}>Open</button>, `}${size(job.bytes)}`)}
+    <dl class="facts">${fact("Number", job.id)}${fact("From", senderOf(job) && html`<${Sender} job=${job}/>`)}${fact(unitOf(job) === "label" ? "Labels" : "Pages", pagesOf(job) > 0 && number(pagesOf(job)))}${fact("Copies", number(job.copies))}${fact("Paper", paper)}${fact("Account", job.options?.["job-account-id"])}${fact("Turn", job.priority === 50 ? "Usual (50)" : job.priority || "")}
+      ${fact("File", html`${mine && html`<button class="word" type="button" onClick=${() => download(`/v1/jobs/${job.id}/document`, jobName(job), "opened")}>Open</button>, `}${size(job.bytes)}`)}
       ${fact("Kept", job.document_gone ? "No longer" : "For a while after the last page")}</dl>
   </aside>`;
 }
 
-const open = (job) => attempt("opened", async () => {
-  const link = document.createElement("a");
-  link.href = URL.createObjectURL(await call("GET", `/v1/jobs/${job.id}/document`, { read: (answer) => answer.blob() }));
-  link.download = plain(jobName(job));
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 1000); // Safari reads it only after the click
-});
+/** Who else has had the document, each with the last time. It says "nobody" only if the log has all of the job. */
+function Readers({ job, log }) {
+  const readings = new Map(log.lines.filter((line) => isReading(job, line)).map((line) => [`${line.type} ${line.by}`, line]));
+  const whole = !log.cut && log.lines.some((line) => line.job === job.id && ["submit", "create", "reprint", "part"].includes(line.type));
+  return html`<h2>Who has read it</h2>
+    <ul class="devices" id="readers">${[...readings].map(([key, line]) => html`<li key=${key}><b>${personOf(line)}</b>
+        <span class="note">${line.type === "reprint" ? "Reprinted" : "Read"} ${clock(line.time)}${line.why && `: “${line.why}”`}</span></li>`)}
+      ${whole ? readings.size === 0 && html`<li>Nobody else has opened or reprinted it.</li>` : html`<li>Not all of its history is known.</li>`}</ul>`;
+}
 
 const size = (bytes) => (bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} KB` : `${(bytes / 1e6).toFixed(1)} MB`);

@@ -4,47 +4,76 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { afterMove, askMove, begun, cancel, hold, jobActions, mayPrintTwice, move, notYet, obstacle, release } from "./actions.js";
 import { attempt, confirmed, say } from "./dialog.js";
 import { useFetched } from "./fetched.js";
+import { Choice, Field, periodOf, PrinterFilter, queryOf, useFilter } from "./filters.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
 import { stateOf } from "./job-words.js";
 import { useKeys } from "./keys.js";
 import { progressOf, unitAtHand } from "./progress.js";
+import { Unread, useReport } from "./report.js";
 import { Sender } from "./sender.js";
 import { may, mayAnswer, me, post } from "./server.js";
 import { isolate } from "./text.js";
 import { printers, titleOf } from "./watch.js";
-import { byName, clock, count, failure, jobName, lower, printerName, total, warningOf } from "./words.js";
+import { clock, count, day, failure, jobName, lower, total, warningOf } from "./words.js";
 
-const states = { All: "", Waiting: "pending", Printing: "processing,stopped", Held: "held", Ended: "completed,canceled,aborted" };
+const stateNames = { "": "All", waiting: "Waiting", printing: "Printing", held: "Held", ended: "Ended" };
+const states = { waiting: "pending", printing: "processing,stopped", held: "held", ended: "completed,canceled,aborted" };
 
-export function Jobs({ query }) {
-  const [filter, setFilter] = useState({ find: "", state: "All", printer: "", owner: "" });
+/** Whether the user has no business with other people's jobs, and sees not even their names. */
+const onlyPrints = () => !["operate", "admin", "audit"].some((role) => may(role));
+
+export function Jobs() {
+  const [filter, setFilter] = useFilter();
   const change = (part) => setFilter({ ...filter, cursor: "", ...part });
-  const wanted = new URLSearchParams(Object.entries({ ...filter, find: filter.find.trim(), state: states[filter.state], limit: "100" }).filter(([, value]) => value));
-  const { data, problem } = useFetched(`/v1/jobs?${wanted}`);
-  const field = useRef(), answered = Boolean(data || problem);
-  useEffect(() => { if (answered && query === "find") field.current.focus(); }, [answered, query]);
+  const mine = Boolean(me.value.name) && (filter.person ? filter.person === "me" : onlyPrints());
+  const { jobs, cursor, knownFrom, searching, problem } = useJobs({
+    find: filter.find?.trim(), state: states[filter.state], printer: filter.printer, owner: mine && me.value.name, cursor: filter.cursor, ...(filter.day && periodOf(filter.day, filter.day)),
+  });
+  const field = useRef(), answered = Boolean(jobs || problem), finding = filter.find === "" && location.hash === "#/jobs?find";
+  useEffect(() => { if (answered && finding) field.current.focus(); }, [answered, finding && filter]);
   useKeys({ "/": () => { field.current?.focus(); return true; } });
   if (!answered) return html`<div class="head"><h1>Jobs</h1></div>`; // the list is there sooner if the filters are drawn with it
+  const refused = problem?.status >= 400 && problem.status < 500;
   return html`<div class="head"><h1>Jobs</h1></div>
     <form class="filters" role="search" onSubmit=${(event) => event.preventDefault()}>
-      <span class="find"><${Icon} name="find"/><input ref=${field} type="search" aria-label="Find a job" placeholder="Name, number or person" value=${filter.find} onInput=${(event) => change({ find: event.target.value })}/><kbd aria-hidden="true">/</kbd></span>
-      <fieldset class="choice"><legend class="sr">State</legend>${Object.keys(states).map((name) => html`
-        <label><input type="radio" name="state" checked=${filter.state === name} onChange=${() => change({ state: name })}/>${name}</label>`)}</fieldset>
-      <select aria-label="Printer" onChange=${(event) => change({ printer: event.target.value })}><option value="">Every printer</option>
-        ${byName(printers.value.values()).map((p) => html`<option value=${p.name}>${printerName(p)}</option>`)}</select>
-      ${me.value.name && html`<select aria-label="Person" onChange=${(event) => change({ owner: event.target.value })}><option value="">Everybody</option><option value=${me.value.name}>Me</option></select>`}
+      <span class="find"><${Icon} name="find"/><input ref=${field} type="search" aria-label="Find a job" placeholder="Name, number or person" value=${filter.find ?? ""} onInput=${(event) => change({ find: event.target.value })}/><kbd aria-hidden="true">/</kbd></span>
+      <${Choice} label="State" choices=${stateNames} value=${filter.state ?? ""} change=${(state) => change({ state })}/>
+      <div class="filters labeled"><${PrinterFilter} value=${filter.printer} change=${(printer) => change({ printer })}/>
+        <${Field} label="Day" type="date" value=${filter.day} change=${(day) => change({ day })}/>
+        ${me.value.name && html`<label class="field"><span>Person</span><select value=${mine ? "me" : "all"} onChange=${(event) => change({ person: event.target.value })}><option value="all">Everybody</option><option value="me">Me</option></select></label>`}
+        <span class="note" id="reach">${searching ? "Looking into the log" : knownFrom ? `Finished jobs go back to ${day(knownFrom)}.` : "Finished jobs are listed for as long as their printer keeps them."}</span></div>
     </form>
-    ${problem && html`<div class="problem"><p><mark>The list is old.</mark> The servers do not answer. It comes back by itself.</p></div>`}
-    ${data && (data.jobs.length ? html`<${List} jobs=${data.jobs}/>` : html`<${Empty} filter=${filter} all=${() => setFilter({ find: "", state: "All", printer: "", owner: "" })}/>`)}
-    ${(data?.cursor || filter.cursor) && html`<div class="btns">
+    ${refused ? html`<${Unread} problem=${problem}/>` : problem && html`<div class="problem"><p><mark>The list is old.</mark> The servers do not answer. It comes back by itself.</p></div>`}
+    ${jobs && !refused && (jobs.length ? html`<${List} jobs=${jobs}/>` : cursor ? html`<p>Nothing so far. The search has not reached the oldest jobs yet.</p>` : !searching && html`<${Empty} filter=${filter} mine=${mine} all=${() => setFilter({})}/>`)}
+    ${(cursor || filter.cursor) && html`<div class="btns after">
       ${filter.cursor && html`<button class="btn" type="button" onClick=${() => change({})}>Newest jobs</button>`}
-      ${data?.cursor && html`<button class="btn" type="button" onClick=${() => { change({ cursor: data.cursor }); scrollTo(0, 0); }}>Older jobs</button>`}</div>`}`;
+      ${cursor && html`<button class="btn" type="button" onClick=${() => { change({ cursor }); scrollTo(0, 0); }}>Older jobs</button>`}</div>`}`;
 }
 
-function Empty({ filter, all }) {
-  const filtered = filter.find || filter.state !== "All" || filter.printer || filter.owner;
-  return html`<div class="empty"><h2>${filter.find ? `Nothing is called “${isolate(filter.find)}”` : filtered ? "No such job" : "No jobs yet"}</h2>
+/**
+ * Reads a page of jobs. Those in the queue are kept up to date. Those that only the log knows do not change, and take longer to find, so they
+ * are read apart.
+ */
+function useJobs(wanted) {
+  const path = `/v1/jobs?${queryOf({ ...wanted, limit: 100 })}`;
+  const { data: live, problem } = useFetched(path);
+  const { data, stale } = useReport(wanted.state && wanted.state !== states.ended ? null : `${path}&history=true`);
+  const past = stale ? undefined : data;
+  if (!live || !past) return { ...live, searching: stale, problem };
+  // Where one of the two pages is cut, the other has to end, too.
+  const endOf = (page) => page.jobs.at(-1)?.id ?? 0;
+  const [cut] = [live, past].filter((page) => page.cursor).sort((a, b) => endOf(b) - endOf(a));
+  const byId = new Map([...past.jobs.filter((job) => job.from_log), ...live.jobs].map((job) => [job.id, job]));
+  const jobs = [...byId.values()].filter((job) => !cut || job.id >= endOf(cut)).sort((a, b) => b.id - a.id);
+  return { jobs, cursor: cut?.cursor, knownFrom: past.known_since, problem };
+}
+
+const isNarrowed = (filter) => Boolean(filter.find || filter.state || filter.printer || filter.day || filter.cursor);
+
+function Empty({ filter, mine, all }) {
+  const filtered = isNarrowed(filter) || mine && !onlyPrints();
+  return html`<div class="empty"><h2>${filter.find ? `Nothing is called “${isolate(filter.find)}”` : filtered ? "No such job" : mine ? "You have no jobs" : "No jobs yet"}</h2>
     <p>${filtered ? "There may be others." : "Print a file, and it shows up here."}</p>
     ${filtered ? html`<button class="btn" type="button" onClick=${all}>Show all jobs</button>` : may("submit") && html`<a class="btn" href="#/print">Print a file</a>`}</div>`;
 }
@@ -60,7 +89,7 @@ function List({ jobs }) {
   const [drawn, setDrawn] = useState(screenful);
   useEffect(() => setDrawn(Infinity), []);
   const byId = new Map(jobs.map((job) => [job.id, job]));
-  const kept = still?.map((id) => byId.get(id)).filter(Boolean);
+  const kept = still && jobs.filter((job) => still.includes(job.id) || job.from_log); // those come later, but are not new
   const shown = kept?.length ? kept : jobs; // on another page of the list, no row is left to keep still
   const fresh = jobs.length - shown.length;
   const chosen = shown.filter((job) => selected.has(job.id));

@@ -12,6 +12,8 @@ const all = [
   ["frame.printers", "g", "p"],
   ["frame.jobs", "g", "j"],
   ["frame.doubt", "g", "d"],
+  ["frame.usage", "g", "u"],
+  ["frame.log", "g", "l"],
   ["frame.servers", "g", "s"],
   ["frame.keys.step", "j", "k"],
   ["frame.keys.select", "x"],

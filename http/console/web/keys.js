@@ -19,7 +19,7 @@ export function useKeys(keys) {
   });
 }
 
-const go = { p: "#/", j: "#/jobs", d: "#/doubt", s: "#/servers" };
+const go = { p: "#/", j: "#/jobs", d: "#/doubt", u: "#/usage", l: "#/log", s: "#/servers" };
 let went = 0; // when g was pressed
 
 addEventListener("keydown", (event) => {

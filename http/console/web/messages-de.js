@@ -6,6 +6,8 @@ export default {
   "frame.printers": "Drucker",
   "frame.jobs": "Aufträge",
   "frame.doubt": "Unklar",
+  "frame.usage": "Nutzung",
+  "frame.log": "Protokoll",
   "frame.servers": "Server",
   "frame.people": "Personen",
   "frame.toAnswer": "zu beantworten",

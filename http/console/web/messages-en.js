@@ -6,6 +6,8 @@ export default {
   "frame.printers": "Printers",
   "frame.jobs": "Jobs",
   "frame.doubt": "In doubt",
+  "frame.usage": "Usage",
+  "frame.log": "Log",
   "frame.servers": "Servers",
   "frame.people": "People",
   "frame.toAnswer": "to answer",

@@ -6,6 +6,8 @@ export default {
   "frame.printers": "Impresoras",
   "frame.jobs": "Trabajos",
   "frame.doubt": "En duda",
+  "frame.usage": "Uso",
+  "frame.log": "Registro",
   "frame.servers": "Servidores",
   "frame.people": "Personas",
   "frame.toAnswer": "por responder",

@@ -7,6 +7,8 @@ export default {
   "frame.printers": "Imprimantes",
   "frame.jobs": "Tâches",
   "frame.doubt": "À vérifier",
+  "frame.usage": "Usage",
+  "frame.log": "Journal",
   "frame.servers": "Serveurs",
   "frame.people": "Personnes",
   "frame.toAnswer": "en attente de réponse",

@@ -9,12 +9,14 @@ export { Job } from "./job.js";
 export { Jobs } from "./jobs.js";
 export { Keys } from "./keys-help.js";
 export { AskLanguage } from "./language.js";
+export { Log } from "./log.js";
 export { People } from "./people.js";
 export { Print } from "./print.js";
 export { Printer } from "./printer.js";
 export { Release } from "./release.js";
 export { ReleaseSign } from "./release-sign.js";
 export { Servers } from "./servers.js";
+export { Usage } from "./usage.js";
 
 Object.assign(catalogs.en, later);
 const styles = new Promise((onload, onerror) => document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "later.css", onload, onerror })));

@@ -1,22 +1,24 @@
 // Servers: who leads, who is behind, and what happened.
 
-import { useEffect, useState } from "preact/hooks";
+import { useEffect } from "preact/hooks";
+import { earliest } from "./clock.js";
 import { attempt, say } from "./dialog.js";
 import { useFetched } from "./fetched.js";
 import { notices } from "./frame.js";
 import { html } from "./html.js";
-import { claimOf, personOf } from "./sender.js";
-import { administers, call, get, may, post, readLines, stranded } from "./server.js";
-import { did } from "./story.js";
+import { newsTypes } from "./lines.js";
+import { getLines, Lines } from "./log.js";
+import { Unread, useReport } from "./report.js";
+import { administers, may, post, stranded } from "./server.js";
 import { Targets } from "./targets.js";
 import { Upkeep } from "./upkeep.js";
-import { cluster, isCutOff, jobs, titleOf } from "./watch.js";
-import { clock, count, lower, number, upper } from "./words.js";
+import { cluster, isCutOff } from "./watch.js";
+import { clock, count, lower, number, plural, upper } from "./words.js";
 
 export function Servers() {
   const known = cluster.value;
   const { data, reload } = useFetched(may("operate") || may("admin") || may("audit") ? "/v1/cluster" : null);
-  const changing = data?.invitations || data?.members.some((m) => m.leaving || !m.voter && !m.spare);
+  const changing = data?.invitations || data?.next_version || data?.members.some((m) => m.leaving || !m.voter && !m.spare);
   useEffect(() => {
     const timer = changing && setInterval(reload, 2000); // the stream does not tell how far a new server is
     return () => clearInterval(timer);
@@ -26,12 +28,14 @@ export function Servers() {
   return html`<div class="head"><div>
       <h1>${working === all.length ? (all.length === 1 ? "The server works" : `All ${lower(count(all.length, "server"))} work`) : html`<mark>${count(all.length - working, "server")}</mark> ${all.length - working === 1 ? "does" : "do"} not ${all.some((m) => m.cut_off) ? "work" : "answer"}`}</h1>
       <p>${reserve(all, data)}</p></div></div>
-    <ul class="members">${all.map((m) => html`<${Member} key=${m.id} m=${m} known=${known} more=${details.get(m.id)}/>`)}</ul>
+    <ul class="members">${all.map((m) => html`<${Member} key=${m.id} m=${m} known=${known} more=${details.get(m.id)} next=${data?.next_version}/>`)}</ul>
     ${wrong.length > 0 && html`<section class="section" id="notices"><div class="bar"><h2>Needs a person</h2></div>
       <ul class="rows loose">${wrong.map((text) => html`<li key=${text}><b><mark>${upper(text)}</mark></b><span>${/does not answer$/.test(text) ? "Is it switched on? Is the cable in? It catches up by itself when it is back." : "Tell whoever looks after the servers."}</span></li>`)}</ul></section>`}
+    ${data?.next_version && html`<${Update} status=${data}/>`}
+    ${data && html`<${Backup} begun=${data.backup}/>`}
     ${administers() && html`<${Targets}/>`}
     ${administers() && data && html`<${Upkeep} members=${all} more=${data}/>`}
-    ${may("audit") && html`<${Log}/>`}`;
+    ${may("audit") && html`<${Latest}/>`}`;
 }
 
 /** What happens if another server stops. */
@@ -43,7 +47,7 @@ function reserve(all, data) {
   return `If ${data.tolerates === 1 ? "one stops" : `${lower(count(data.tolerates, "server"))} stop`}, the others go on by themselves.`;
 }
 
-function Member({ m, known, more = {} }) {
+function Member({ m, known, more = {}, next }) {
   const leads = m.id === known.leader, behind = more.lag > 0 ? more.lag : 0;
   const lead = () => {
     attempt("changed", () => post("/v1/leader/transfer", { to: m.id }, { slow: true }), { text: `Server ${m.id} leads.` });
@@ -52,7 +56,8 @@ function Member({ m, known, more = {} }) {
   return html`<li class="member" data-is=${leads ? "leads" : "follows"}><h2>Server ${m.id} <span>${doing({ ...m, ...more, leads })}</span></h2>
     <div class="ticks" style=${`--behind:${m.connected ? Math.min(behind, 60) : 60}`} aria-hidden="true"></div>
     <dl class="facts"><div><dt>Address</dt><dd>${m.http.replace(/:8631$/, "")}</dd></div>
-      ${more.lag >= 0 && html`<div><dt>Behind</dt><dd>${behind ? `${number(behind)} ${behind === 1 ? "entry" : "entries"}` : "Nothing"}</dd></div>`}</dl>
+      ${more.lag >= 0 && html`<div><dt>Behind</dt><dd>${behind ? `${number(behind)} ${behind === 1 ? "entry" : "entries"}` : "Nothing"}</dd></div>`}
+      ${(more.software || next) && html`<div><dt>Program</dt><dd>${more.software ?? (more.knows_version ? "An older one" : "Not known")}${next && more.knows_version && `, ${more.knows_version >= next ? "updated" : "not updated yet"}`}</dd></div>`}</dl>
     ${!leads && known.leader > 0 && m.connected && m.voter && administers() && html`<button class="btn" type="button" onClick=${lead}>Let server ${m.id} lead</button>`}</li>`;
 }
 
@@ -64,66 +69,30 @@ function doing(m) {
   return m.voter ? "Follows" : m.spare ? "Spare" : "Gets a copy";
 }
 
-/** So many lines of the log are looked at, and so many are shown. */
-const looked = 400, shown = 20;
-
-function Log() {
-  const [people, setPeople] = useState(false);
-  const { data } = useFetched("/v1/log", getLog, 2000);
-  return html`<section class="section"><div class="bar"><h2>Log</h2><span class="note"><button class="word" type="button" aria-pressed=${people} onClick=${() => setPeople(!people)}>Only what people did</button></span></div>
-    <table class="tail"><thead class="sr"><tr><th>Time</th><th>What</th><th>Line</th></tr></thead>
-      <tbody>${latest(data ?? [], people).map(([line, text]) => html`<tr key=${line.seq}><td>${clock(line.time, true)}</td><td>${text}${claimOf(line) && html` <span class="note">${claimOf(line)}</span>`}</td><td class="num">${line.seq}</td></tr>`)}</tbody></table></section>`;
+/** How far an update has come, and what its new features wait for. */
+function Update({ status: { members, next_version: next, version_waits_for: awaited = [], version_held: held } }) {
+  const updated = members.filter((m) => m.knows_version >= next).length;
+  const waits = awaited.length ? `New features wait for ${plural(awaited.length, "server")} ${new Intl.ListFormat("en").format(awaited.map(String))}.` : held ? "New features wait until somebody lets them start." : "New features start in a moment.";
+  return html`<section class="section" id="update"><div class="bar"><h2>Update</h2></div>
+    <ul class="rows loose"><li><b>${updated} of ${members.length} servers ${updated === 1 ? "is" : "are"} updated</b><span>${waits}</span></li></ul></section>`;
 }
 
-/** The lines that are shown, the latest first, with their words. */
-function latest(lines, people) {
-  const names = new Map(lines.filter((line) => line.name).map((line) => [line.job, line.name])); // of jobs that have ended, too
-  const found = [];
-  for (let i = lines.length - 1; i >= 0 && found.length < shown; i--) {
-    const text = (!people || lines[i].by || lines[i].via) && told(lines[i], names);
-    if (text) found.push([lines[i], text]);
-  }
-  return found;
+/** A backup is old after so many milliseconds. The alert and the notification take the same two days. */
+const backupOverdue = 48 * 3600_000;
+
+/** How old the newest backup is. */
+function Backup({ begun }) {
+  const age = begun && Math.max(0, earliest() - new Date(begun)), hours = Math.floor(age / 3600_000);
+  const old = hours < 1 ? "Less than an hour old" : `${hours < 48 ? count(hours, "hour") : count(Math.floor(hours / 24), "day")} old`;
+  const well = begun && age < backupOverdue;
+  return html`<section class="section" id="backup"><div class="bar"><h2>Backup</h2></div>
+    <ul class="rows loose"><li><b>${well ? old : html`<mark>${begun ? old : "None yet"}</mark>`}</b><span>${begun ? `The newest is from ${clock(begun)}.` : "If all servers are lost, so are the printers’ settings and the jobs."}
+      ${!well && html`<span class="note">Whoever looks after the servers makes one with <code>printq backup</code>, best every night.</span>`}</span></li></ul></section>`;
 }
 
-async function getLog(path, from) {
-  return call("GET", `${path}?from=${from ?? Math.max(1, (await get("/v1/cluster")).seq - looked)}`, { read: readLines }).catch((problem) => {
-    if (problem.status === 410) return getLog(path, problem.details.oldest);
-    if (problem.status === 409 && !from) return getLog(path, problem.details.next); // the cluster was restored
-    throw problem;
-  });
-}
-
-/** A line in words; null: it matters only to the servers. */
-function told(line, names) {
-  const who = personOf(line), job = line.job && html`<a href=${`#/jobs/${line.job}`}>${names.get(line.job) || jobs.value.get(line.job)?.name || `job ${line.job}`}</a>`;
-  const p = line.printer && html`<a href=${`#/printers/${line.printer}`}>${titleOf(line.printer)}</a>`;
-  const why = line.why && (line.by || line.via) ? `: “${line.why}”` : "";
-  switch (line.type) {
-    case "submit": return html`${who} sent ${job}`;
-    case "printed": return html`Page ${line.printed} of ${job} is out`;
-    case "done": return line.outcome === "completed" ? html`The last page of ${job} is out` : html`${job} has stopped`;
-    case "hold": case "cancel": return html`${who} ${did(line)} ${job}${why}`;
-    case "release": return html`${who} released ${job}${why}`;
-    case "move": return html`${who} ${did(line)} ${job} to ${titleOf(line.to)}${why}`;
-    case "resolve": return html`${who} looked at the paper of ${job}${why}`;
-    case "printer-set": return html`${who} changed ${p}${why}`;
-    case "printer-paused": return html`${who} paused ${p}${why}`;
-    case "printer-resumed": return html`${who} let ${p} print again${why}`;
-    case "token-added": return `${who} gave ${line.name} a password`;
-    case "token-revoked": return `${who} took back the password of ${line.name}`;
-    case "role-given": case "role-taken": return `${who} changed what ${line.name} may do`;
-    case "group-role-given": case "group-role-taken": return `${who} changed what the group ${line.group} may do`;
-    case "person-blocked": return `${who} blocked ${line.name}${why}`;
-    case "person-unblocked": return `${who} unblocked ${line.name}${why}`;
-    case "person-signed-out": return `${who} signed ${line.name} out${why}`;
-    case "signed-out": return `${who} signed out`;
-    case "member-invited": return `${who} invited server ${line.member}`;
-    case "member-removed": return `${who} removed server ${line.member}`;
-    case "member-promoted": return `Server ${line.member} takes part`;
-    case "restored": return "The servers were restored to an earlier state";
-    case "log-set": return `${who} changed what the log keeps${why}`;
-    case "term": return "Another server leads";
-  }
-  return null;
+function Latest() {
+  const { data, problem } = useReport(`/v1/log?order=newest&limit=20&type=${newsTypes}`, getLines, 2000);
+  return html`<section class="section"><div class="bar"><h2>Log</h2><a class="note" href="#/log">Search what people did</a></div>
+    ${problem && html`<${Unread} problem=${problem}/>`}
+    ${data && html`<${Lines} lines=${data.lines}/>`}</section>`;
 }

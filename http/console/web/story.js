@@ -1,40 +1,49 @@
 // Turns the log's lines about a job into what happened, for people.
 
 import { findingOf, holdUp, range, restart, stopOf, stoppedAs } from "./job-words.js";
-import { claimOf, personOf } from "./sender.js";
+import { isByPerson, remarksOf, sentenceOf } from "./lines.js";
 import { printers, titleOf } from "./watch.js";
-import { clock, failureOf, lower, total, unitName, upper } from "./words.js";
+import { clock, doubtOf, failureOf, lower, total, unitName, upper } from "./words.js";
 
-/** "canceled", or "asked to cancel" if the job had to stop first. The same for hold and move. */
-export const did = (line) => (line.stopping ? `asked to ${line.type}` : stoppedAs[line.type]);
+/** Whether a line says that somebody got the job's document, on the screen or on paper. That also happens after its end. */
+export const isReading = (job, line) => line.type === "document-read" || line.type === "reprint" && line.of === job.id;
 
-const people = {
-  hold: (who, line) => [`${who} ${did(line)} it`], release: (who) => [`${who} released it`], cancel: (who, line) => [`${who} ${did(line)} it${line.force ? " without the printer" : ""}`],
-  "step-aside": (who) => [`${who} let the others go first`],
-  move: (who, line) => [`${who} ${did(line)} it`, `to ${titleOf(line.to)}${line.force ? ", without waiting" : ""}`],
-  "job-set": (who, line) => [`${who} ${line.priority ? "changed its turn" : "changed it"}`], "job-reordered": (who) => [`${who} changed its turn`],
-};
+/** Leaves out a reading that repeats the line before it. Looking at three pages writes three lines. */
+const withoutRepeats = (lines) => lines.filter((line, i) => line.type !== "document-read" || ["type", "by", "for", "why"].some((field) => line[field] !== lines[i - 1]?.[field]));
+
+const eventOf = (job, line, rest) => ({ key: line.seq, time: line.time, what: sentenceOf(line, { here: job.id }), note: upper(remarksOf(line)), is: "person", ...rest });
+
+/** Adds to a job that only the log knows how long it was, and how far it came. Only its lines say that. */
+export function withProgress(job, lines) {
+  if (!job.from_log) return job;
+  const last = (field) => lines.findLast((line) => line.job === job.id && line[field] !== undefined && !["intent", "remote", "usage"].includes(line.type));
+  const counted = last("units"), units = counted?.units || job.pages || 1, copies = job.copies || 1;
+  const printed = job.state === "completed" ? units * copies : last("printed")?.printed ?? 0;
+  return { ...job, units, copies, printed, reordered: counted?.type === "plan" && units !== job.pages };
+}
 
 /**
  * Returns the events in their order: {what, more, note, time, is, pages, state, doubt}. pages are the first and the last unit
  * that came out then; they keep their state if the job begins again. Those that are still to come are in the last event.
  */
-export function storyOf(job, lines) {
+export function storyOf(job, allLines) {
+  const isLater = (line) => isReading(job, line) && new Date(line.time) >= new Date(job.ended);
+  const lines = withoutRepeats(allLines.filter((line) => !isLater(line))), later = withoutRepeats(allLines.filter(isLater));
   const events = [], all = total(job);
-  let out = 0, began = null, leader = null;
-  const add = (line, [what, more], rest) => events.push({ key: line.seq, time: line.time, what, more, note: upper(claimOf(line)), ...rest });
+  let out = 0, began = null, leader = null, lastDoubt = null;
+  const add = (line, rest) => events.push(eventOf(job, line, rest));
   const printed = (line) => { // a page is out: it belongs to the run that is going on
     if (line.printed <= out) return;
     began ??= { line, from: out + 1 };
     out = line.printed;
   };
   const close = () => {
-    if (began) add(began.line, [range(job, began.from, out, [" printed", " printed"])], { pages: [began.from, out], state: "printed" });
+    if (began) events.push({ key: `from ${began.line.seq}`, time: began.line.time, what: range(job, began.from, out, [" printed", " printed"]), pages: [began.from, out], state: "printed" });
     began = null;
   };
   for (const line of lines) {
-    if (["submit", "create", "reprint", "part"].includes(line.type)) add(line, [`${personOf(line)} sent it`]);
-    else if (["printed", "done", "recall"].includes(line.type)) printed(line);
+    if (["submit", "create", "reprint", "part"].includes(line.type) && line.job === job.id) add(line, { is: undefined });
+    else if (["printed", "done", "doubt", "recall"].includes(line.type)) printed(line);
     else if (line.type === "start") {
       leader = line.term;
       if (line.from < out) { // it prints again, after a hold or a move
@@ -45,25 +54,41 @@ export function storyOf(job, lines) {
       printed(line);
       close();
       leader = line.term;
-      add(line, ["Its server stopped, and another took over"], { is: "server", note: tookOver(job, line, out) });
+      add(line, { what: "Its server stopped, and another took over", is: "server", note: tookOver(job, line, out) });
     } else if (line.type === "resolve") {
       close();
       const doubt = out + 1, there = line.printed >= doubt;
       out = line.printed;
-      add(line, [`${personOf(line)} looked at the paper:`, `${unitName(job, doubt)} was ${there ? "there" : "not there"}`], { is: "person", pages: there ? [doubt, out] : undefined });
+      add(line, { what: [sentenceOf(line, { here: job.id }), ":"], more: `${unitName(job, doubt)} was ${there ? "there" : "not there"}`, pages: there ? [doubt, out] : undefined });
     } else if (line.type === "job-restored") {
       close();
-      add(line, ["The servers were set up again from a copy"], { is: "server" });
-    } else if (people[line.type]) {
+      add(line, { is: "server" });
+    } else if (actions.includes(line.type) || isByPerson(line) && line.type !== "attach") {
       close();
-      add(line, people[line.type](personOf(line), line), { is: "person" });
+      add(line);
+    }
+    if (line.doubt && line.doubt.id !== lastDoubt && !isOpen(job, line.doubt)) {
+      close();
+      lastDoubt = line.doubt.id;
+      events.push(pastDoubt(job, line));
     }
   }
   if (lines.length) printed({ ...lines.at(-1), printed: job.printed }); // the job may have been read after its lines
   if (job.state === "pending") close();
   out = job.state === "pending" ? job.printed : Math.max(out, job.printed);
   if (!lines.length) events.push({ key: "sent", time: job.submitted.time, what: "Sent" }, ...(out ? [{ key: "out", time: job.began, what: range(job, 1, out, [" printed", " printed"]), pages: [1, out] }] : []));
-  return [...finish(job, events, began, out, all)];
+  return [...finish(job, events, began, out, all), ...later.map((line) => eventOf(job, line))];
+}
+
+/** These belong to the story even if their line names nobody. */
+const actions = ["hold", "release", "cancel", "move", "step-aside", "job-set", "job-reordered"];
+
+/** Whether a doubt still waits for its answer. The last event asks for that. */
+const isOpen = (job, doubt) => job.state === "held" && job.in_doubt?.id === doubt.id;
+
+function pastDoubt(job, line) {
+  const { from, to } = doubtOf({ ...job, in_doubt: line.doubt });
+  return { key: `doubt ${line.seq}`, time: line.time, what: range(job, from, to, [" was in doubt", " were in doubt"]), is: "doubt" };
 }
 
 /** The last event has what is still to come, and is where the job is now. */

@@ -23,9 +23,9 @@ const tasks = {
 const matching = (start) => [...printers.value.keys()].filter((name) => name.startsWith(start));
 
 /** @param {string} role */
-function taskOf(role) {
+export function taskOf(role) {
   const [name, printer] = role.split(":");
-  const [everywhere, at] = tasks[name];
+  const [everywhere, at] = tasks[name] ?? [`Act as ${name}`, `Act as ${name} at`];
   if (!printer) return everywhere;
   if (!printer.endsWith("*")) return `${at} ${titleOf(printer)}`;
   const n = matching(printer.slice(0, -1)).length;

@@ -1,0 +1,85 @@
+// Filters for lists. They are kept in the page's address, so that Back, a reload and a link find the same again.
+
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { html } from "./html.js";
+import { PrinterPicker } from "./printer-picker.js";
+import { printers } from "./watch.js";
+
+/** @typedef {Record<string, string>} Filter */
+/** @typedef {{target: HTMLInputElement}} Typed */
+
+/** @param {Record<string, unknown>} values Those that are empty are left out. */
+export const queryOf = (values) => String(new URLSearchParams(Object.entries(values).flatMap(([name, value]) => (value ? [[name, String(value)]] : []))));
+
+const inAddress = () => Object.fromEntries(new URLSearchParams(location.hash.replace(/^[^?]*/, "")));
+
+/**
+ * Returns the filter in the address, and a function that replaces it. That adds no step to the browser's history.
+ * @returns {[Filter, (next: Filter) => void]}
+ */
+export function useFilter() {
+  const [filter, setFilter] = useState(inAddress);
+  useEffect(() => {
+    const page = location.hash.split("?")[0];
+    const follow = () => location.hash.split("?")[0] === page && setFilter(inAddress());
+    setFilter(inAddress());
+    addEventListener("hashchange", follow);
+    return () => removeEventListener("hashchange", follow);
+  }, []);
+  /** @param {Filter} next */
+  const replace = (next) => {
+    setFilter(next);
+    history.replaceState(null, "", [location.hash.split("?")[0], queryOf(next)].filter(Boolean).join("?"));
+  };
+  return [filter, replace];
+}
+
+/**
+ * Returns the day after one such as 2026-11-30. What is no day stays as it is, for the server to refuse.
+ * @param {string} day
+ */
+export const dayAfter = (day) => new Date(Date.parse(`${day}T00:00Z`) + 86_400_000).toJSON()?.slice(0, 10) ?? day;
+
+/**
+ * The parameters for the days from the first to the last, in the browser's time zone. Either may be missing.
+ * @param {string | undefined} first
+ * @param {string | undefined} last
+ */
+export const periodOf = (first, last) => ({ since: first, until: last && dayAfter(last), tz: Intl.DateTimeFormat().resolvedOptions().timeZone });
+
+/** @param {{label: string, value?: string, change: (value: string) => void, type?: string, placeholder?: string}} props */
+export const Field = ({ label, value = "", change, type = "search", placeholder }) => html`<label class="field"><span>${label}</span>
+  <input type=${type} value=${value} placeholder=${placeholder} onInput=${(/** @type {Typed} */ event) => change(event.target.value)}/></label>`;
+
+/**
+ * A few words to choose from.
+ * @param {{label: string, choices: Filter, value: string, change: (value: string) => void}} props choices has the words by their values.
+ */
+export const Choice = ({ label, choices, value, change }) => html`<fieldset class="choice"><legend class="sr">${label}</legend>
+  ${Object.entries(choices).map(([key, word]) => html`<label><input type="radio" name=${label} checked=${key === value} onChange=${() => change(key)}/>${word}</label>`)}</fieldset>`;
+
+/**
+ * Returns a pattern such as ward4-* for each beginning that several names share.
+ * @param {string[]} names
+ */
+function patternsOf(names) {
+  const starts = names.flatMap((name) => name.match(/^[^-_.]+[-_.]/) ?? []).sort();
+  return [...new Set(starts.filter((start, i) => start === starts[i + 1]))].map((start) => `${start}*`);
+}
+
+/**
+ * Chooses every printer, one, or all whose names begin alike. value may name a printer that is gone.
+ * @param {{value?: string, change: (value: string) => void}} props
+ */
+export function PrinterFilter({ value = "", change }) {
+  const known = printers.value;
+  const choices = useMemo(() => {
+    const others = new Set([...patternsOf([...known.keys()]), ...(value && !known.has(value) ? [value] : [])]);
+    return [
+      { name: "", info: "Every printer" },
+      ...[...others].map((name) => ({ name, info: name.endsWith("*") ? `All of ${name}` : name })),
+      ...known.values(),
+    ];
+  }, [known, value]);
+  return html`<${PrinterPicker} id="printer-filter" label="Printer" printers=${choices} value=${value} onChange=${change}/>`;
+}

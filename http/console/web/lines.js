@@ -1,0 +1,159 @@
+// The lines of the audit log in words. The log's page, the Servers page and a job's story all use these.
+
+import { html } from "./html.js";
+import { stoppedAs } from "./job-words.js";
+import { claimOf, personOf } from "./sender.js";
+import { taskOf } from "./tasks.js";
+import { titleOf } from "./watch.js";
+import { clock, lower, number } from "./words.js";
+
+/** @typedef {Record<string, any>} Line As docs/reference/log-lines.md has it. */
+
+/**
+ * @typedef {object} Names What a sentence calls those that its line is about.
+ * @property {string} who
+ * @property {unknown} job
+ * @property {unknown} ofJob " of" and the job. It is empty on the job's own page.
+ * @property {unknown} printer
+ * @property {string} [name] That of the job.
+ * @property {number} [here] The job whose page it is.
+ */
+
+/**
+ * "canceled", or "asked to cancel" if the job had to stop first. The same for hold and move.
+ * @param {Line} line
+ */
+const did = (line) => (line.stopping ? `asked to ${line.type}` : /** @type {Line} */ (stoppedAs)[line.type]);
+
+/** @param {Line} line */
+const rolesIn = (line) => (line.roles ?? []).map((/** @type {string} */ role) => lower(taskOf(role))).join("; ");
+
+/** @param {Line} line */
+const personIn = (line) => line.name || line.login || line.person;
+
+/** @param {{id: number, name?: string}} props */
+const JobLink = ({ id, name }) => html`<a href=${`#/jobs/${id}`}>${name || `job ${id}`}</a>`;
+
+/** @param {{name: string}} props */
+export const PrinterLink = ({ name }) => html`<a href=${`#/printers/${name}`}>${titleOf(name)}</a>`;
+
+/** @type {Record<string, (line: Line, names: Names) => unknown>} */
+const sentences = {
+  submit: (_, { who, job }) => html`${who} sent ${job}`,
+  create: (_, { who, job }) => html`${who} sent ${job}`,
+  part: (_, { who, job }) => html`${who} sent ${job}`,
+  reprint: (line, { who, here, name }) =>
+    html`${who} reprinted ${line.of === here ? "it" : html`<${JobLink} id=${line.of} name=${name}/>`} as ${line.job === here ? "this job" : html`<${JobLink} id=${line.job}/>`}`,
+  attach: (_, { who, ofJob }) => html`${who} sent the document${ofJob}`,
+  close: (_, { who, ofJob }) => html`${who} said that no further document${ofJob} follows`,
+  "parts-set": (_, { who, ofJob }) => html`${who} changed what happens to further documents${ofJob}`,
+  hold: (line, { who, job }) => html`${who} ${did(line)} ${job}`,
+  release: (line, { who, job, ofJob }) => (line.hold_until && !line.via ? html`The hold${ofJob} ended by itself` : html`${who} released ${job}`),
+  cancel: (line, { who, job }) => html`${who} ${did(line)} ${job}${line.force && " without the printer"}`,
+  move: (line, { who, job }) => html`${who} ${did(line)} ${job} to ${titleOf(line.to)}${line.force && ", without waiting"}`,
+  "job-set": (line, { who, job, ofJob }) => (line.priority ? html`${who} changed the turn${ofJob}` : html`${who} changed ${job}`),
+  "job-reordered": (_, { who, ofJob }) => html`${who} changed the turn${ofJob}`,
+  resolve: (_, { who, ofJob }) => html`${who} looked at the paper${ofJob}`,
+  "step-aside": (_, { who, job }) => html`${who} let the others go before ${job}`,
+  "document-read": (_, { who, ofJob }) => html`${who} read the document${ofJob}`,
+
+  term: () => "Another server leads",
+  printed: (line, { ofJob }) => html`Page ${number(line.printed)}${ofJob} is out`,
+  done: (line, { job, ofJob }) => (line.outcome === "completed" ? html`The last page${ofJob} is out` : html`The printer has stopped ${job}`),
+  doubt: (_, { ofJob }) => html`The printer cannot say which pages${ofJob} came out`,
+
+  "printer-set": (line, { who, printer }) => html`${who} ${line.created ? "added" : line.created === false ? "changed" : "added or changed"} ${printer}`,
+  "printer-described": (_, { who, printer }) => html`${who} changed the description of ${printer}`,
+  "printer-removed": (line, { who }) => `${who} removed the printer ${line.printer}`,
+  "printer-redirected": (line, { who, printer }) =>
+    line.to ? html`${who} redirected ${printer} to <${PrinterLink} name=${line.to}/>` : html`${who} ended the redirect of ${printer}`,
+  "printer-paused": (_, { who, printer }) => html`${who} paused ${printer}`,
+  "printer-resumed": (_, { who, printer }) => html`${who} let ${printer} print again`,
+  "printer-adopted": (_, { who, printer }) => html`${who} let ${printer} go on as it is now`,
+  "printer-rejecting": (_, { who, printer }) => html`${who} made ${printer} refuse new jobs`,
+  "printer-accepting": (_, { who, printer }) => html`${who} let ${printer} take new jobs again`,
+  "new-jobs-held": (_, { who, printer }) => html`${who} made ${printer} hold new jobs`,
+  "new-jobs-released": (_, { who, printer }) => html`${who} released the new jobs of ${printer}`,
+  "default-set": (line, { who, printer }) => (line.printer ? html`${who} made ${printer} the default printer` : `${who} left no default printer`),
+  subscribed: (line, { who }) => `${who} subscribed to notifications (subscription ${line.subscription})`,
+  "subscription-renewed": (line, { who }) => `${who} renewed subscription ${line.subscription}`,
+  unsubscribed: (line, { who }) => `${who} ended subscription ${line.subscription}`,
+
+  "token-added": (line, { who }) => `${who} gave ${line.name} a password, to ${rolesIn(line)}`,
+  "token-revoked": (line, { who }) => `${who} took back the password of ${line.name}`,
+  "role-given": (line, { who }) => `${who} let ${line.name} ${rolesIn(line)}`,
+  "role-taken": (line, { who }) => `${who} no longer lets ${line.name} ${rolesIn(line)}`,
+  "group-role-given": (line, { who }) => `${who} let the group ${line.group} ${rolesIn(line)}`,
+  "group-role-taken": (line, { who }) => `${who} no longer lets the group ${line.group} ${rolesIn(line)}`,
+  "person-added": (line) => `The account of ${personIn(line)} was first seen`,
+  "person-changed": (line) => `The account of ${personIn(line)} has changed`,
+  "person-disabled": (line) => `The account of ${personIn(line)} was disabled`,
+  "person-blocked": (line, { who }) => `${who} blocked ${personIn(line)}`,
+  "person-unblocked": (line, { who }) => `${who} unblocked ${personIn(line)}`,
+  "person-signed-out": (line, { who }) => `${who} signed ${personIn(line)} out`,
+  "signed-out": (_, { who }) => `${who} signed out`,
+  "network-allowed": (line, { who, printer }) => html`${who} let ${line.network} print on ${printer} without a password`,
+  "network-ended": (line, { who, printer }) => html`${who} no longer lets ${line.network} print on ${printer} without a password`,
+  "authority-renewed": (_, { who }) => `${who} changed the certificates`,
+  "target-added": (line, { who }) => `${who} added the notification ${line.name}, which goes to ${line.recipients?.join(", ") ?? line.address}`,
+  "target-removed": (line, { who }) => `${who} removed the notification ${line.name}`,
+
+  "member-invited": (line, { who }) => `${who} invited server ${line.member}`,
+  "member-joined": (line) => `Server ${line.member} has joined`,
+  "member-promoted": (line) => `Server ${line.member} takes part`,
+  "member-removed": (line, { who }) => `${who} removed server ${line.member}`,
+  "member-left": (line) => `Server ${line.member} has left`,
+  "spare-used": (line) => `Server ${line.member} stands in for server ${line.replaces}`,
+  "leader-pinned": (line, { who }) => `${who} made the servers keep their parts until ${clock(line.until)}`,
+  "leader-unpinned": (_, { who }) => `${who} let the servers decide who leads`,
+  version: () => "The features of the new program have started",
+  "version-held": (_, { who }) => `${who} let new features wait`,
+  "version-released": (_, { who }) => `${who} let new features start`,
+  "log-set": (_, { who }) => `${who} changed what the log keeps`,
+  void: (line, { who }) => `${who} tried something that had no effect (${line.what}: ${line.why})`,
+
+  "backup-begun": (line, { who }) => `${who} fetched a backup of all jobs and documents${line.encrypted ? "" : ", not encrypted"}`,
+  "backup-saved": (_, { who }) => `${who} stored a backup`,
+  restored: () => "The servers were set up again from a copy",
+  "job-restored": (_, { job }) => html`The servers were set up again from a copy, with ${job} unfinished`,
+};
+
+/**
+ * Whether a person caused a line, signed in or not.
+ * @param {Line} line
+ */
+export const isByPerson = (line) => Boolean(line.by || line.via);
+
+/** The types of line that tell people something. The others matter only to the servers. */
+export const newsTypes = Object.keys(sentences).filter((type) => type !== "void");
+
+/** The fields that say nothing in a plain form, or that are shown beside it. */
+const framing = new Set(["seq", "index", "term", "time", "type", "hash", "by", "by_name", "via", "from", "for", "why"]);
+
+/**
+ * The plain form of a line that has no words, such as one from a newer server.
+ * @param {Line} line
+ * @param {Names} names
+ */
+function plainly(line, { who }) {
+  const fields = Object.entries(line).filter(([name]) => !framing.has(name));
+  const details = fields.map(([name, value]) => `${name} ${typeof value === "string" ? value : JSON.stringify(value)}`).join(", ");
+  return `${isByPerson(line) ? who : "The servers"}: ${line.type}${details && ` (${details})`}`;
+}
+
+/**
+ * A line as a sentence: "Ana held Rota", or on the page of that job "Ana held it".
+ * @param {Line} line
+ * @param {{name?: string, here?: number}} [about] The name of its job, and the job whose page it is.
+ */
+export function sentenceOf(line, { name, here } = {}) {
+  const job = here ? "it" : html`<${JobLink} id=${line.job} name=${name}/>`;
+  const printer = html`<${PrinterLink} name=${line.printer}/>`;
+  return (sentences[line.type] ?? plainly)(line, { who: personOf(line), job, ofJob: here ? "" : html` of ${job}`, printer, name, here });
+}
+
+/**
+ * For whom and why somebody says that they did it. It may be empty.
+ * @param {Line} line
+ */
+export const remarksOf = (line) => [claimOf(line), line.why && line.type !== "void" && `reason: “${line.why}”`].filter(Boolean).join(", ");

@@ -1,0 +1,96 @@
+// The log: who did what, for those who may read it.
+
+import { useRef, useState } from "preact/hooks";
+import { attempt } from "./dialog.js";
+import { Choice, Field, PrinterFilter, periodOf, queryOf, useFilter } from "./filters.js";
+import { html } from "./html.js";
+import { PrinterLink, remarksOf, sentenceOf } from "./lines.js";
+import { download, Unread, useReport } from "./report.js";
+import { call, Problem, readLines } from "./server.js";
+import { jobs } from "./watch.js";
+import { clock, count, day, number } from "./words.js";
+
+/** @typedef {import("./lines.js").Line} Line */
+/** @typedef {import("./filters.js").Filter} Filter */
+
+/** So many lines are read at once. */
+const pageSize = 100;
+
+/**
+ * Reads lines, the newest first. before is where older ones may follow: a server stops when it has enough, or has searched for a while.
+ * @param {string} path
+ * @returns {Promise<{lines: Line[], before?: number, keptSince?: string}>}
+ */
+export async function getLines(path) {
+  const read = async (/** @type {Response} */ answer) => [await readLines(answer), answer.headers.get("Printq-Kept-Since")];
+  const [all, keptSince] = await call("GET", path, { read, slow: true });
+  const last = all.at(-1);
+  if (last?.problem) throw new Problem({ outcome: "none", ...last.problem });
+  return { lines: all.filter((/** @type {Line} */ line) => line.seq), before: last?.seq ? undefined : last?.before, keptSince };
+}
+
+/** @param {Filter} filter */
+function pathOf({ person, job, printer, from, to, only }) {
+  const type = only === "readings" && "document-read,reprint";
+  return `/v1/log?${queryOf({ people: true, type, user: person?.trim(), job: job?.replace(/^\s*(job|#)?\s*|\s+$/gi, ""), printer, ...periodOf(from, to) })}`;
+}
+
+export function Log() {
+  const [filter, setFilter] = useFilter();
+  /** @param {string} name */
+  const bound = (name) => ({ value: filter[name] ?? "", change: (/** @type {string} */ value) => setFilter({ ...filter, [name]: value }) });
+  const path = pathOf(filter);
+  const { lines, before: more, keptSince, older, problem, stale, reload } = usePages(`${path}&order=newest&limit=${pageSize}`);
+  const filtered = Object.values(filter).some(Boolean);
+  return html`<div class="head"><div><h1>Who did what</h1><p>Everything that somebody did, the latest first, ${keptSince ? `since ${day(keptSince)}` : "for as long as the log keeps it"}.</p></div>
+      <div class="btns"><button class="btn" type="button" onClick=${() => download(`${path}&format=csv`, "printq-log.csv")}>Download as CSV</button></div></div>
+    <div class="filters labeled" role="search">
+      <${Field} label="Person" placeholder="Name or user name" ...${bound("person")}/><${Field} label="Job" placeholder="Its number" ...${bound("job")}/>
+      <${PrinterFilter} ...${bound("printer")}/><${Field} label="From" type="date" ...${bound("from")}/><${Field} label="To" type="date" ...${bound("to")}/></div>
+    <div class="filters"><${Choice} label="What" choices=${{ "": "Everything", readings: "Who read a document" }} ...${bound("only")}/>
+      <span class="note" role="status">${stale ? "Searching" : lines?.length ? (more ? `The latest ${number(lines.length)} lines` : count(lines.length, "line")) : ""}</span></div>
+    ${problem && html`<${Unread} problem=${problem} again=${reload}/>`}
+    ${lines?.length > 0 && html`<${Lines} lines=${lines} stale=${stale}/>`}
+    ${lines?.length === 0 && more && !stale && html`<p>Nothing so far. The search has not reached the oldest lines yet.</p>`}
+    ${lines?.length === 0 && !more && !stale && html`<${Empty} all=${filtered && (() => setFilter({}))}/>`}
+    ${more && !stale && html`<p class="after"><button class="btn" type="button" onClick=${older}>Older lines</button></p>`}`;
+}
+
+/** @param {{all: false | (() => void)}} props */
+const Empty = ({ all }) => html`<div class="empty"><h2>${all ? "The log has no such line" : "Nobody has done anything yet"}</h2>
+  <p>The log deletes lines when they are old.</p>${all && html`<button class="btn" type="button" onClick=${all}>Show all lines</button>`}</div>`;
+
+/**
+ * Reads the latest lines, and older ones on request. From then on no newer ones are added, which could leave a gap.
+ * @param {string} path
+ */
+function usePages(path) {
+  const { data, ...rest } = useReport(path, getLines);
+  const [kept, keep] = useState(null);
+  const now = useRef(path);
+  if (now.current !== path) keep(null);
+  now.current = path;
+  const page = kept?.path === path ? kept : data;
+  const older = () =>
+    attempt("loaded", async () => {
+      const next = await getLines(`${path}&before=${page.before}`);
+      keep({ ...next, path, lines: [...page.lines, ...next.lines] });
+    });
+  return { ...page, older, ...rest };
+}
+
+/**
+ * A table of lines. A job is called by its name if one of them has it, or if it is printing.
+ * @param {{lines: Line[], stale?: boolean}} props
+ */
+export function Lines({ lines, stale }) {
+  const names = new Map(lines.toReversed().flatMap((line) => (line.job && line.name ? [[line.job, line.name]] : [])));
+  /** @param {Line} line */
+  const row = (line) => html`<tr key=${line.seq}><td><time datetime=${line.time}>${clock(line.time, true)}</time></td>
+    <td>${sentenceOf(line, { name: names.get(line.job) ?? jobs.value.get(line.job)?.name })}${remarksOf(line) && html` <span class="note">${remarksOf(line)}</span>`}</td>
+    <td class="where">${line.job && line.printer && html`<${PrinterLink} name=${line.printer}/>`}</td>
+    <td class="where">${line.via && (line.from || "On a server")}</td><td class="num">${line.seq}</td></tr>`;
+  return html`<table class="tail" aria-busy=${stale || undefined}>
+    <thead><tr><th>Time</th><th>What</th><th class="where">Printer</th><th class="where">From where</th><th class="num">Line</th></tr></thead>
+    <tbody>${lines.map(row)}</tbody></table>`;
+}

@@ -1,0 +1,68 @@
+// What the pages share that ask the log a question: they read its answer, say why there is none, and download it.
+
+import { useEffect, useState } from "preact/hooks";
+import { attempt } from "./dialog.js";
+import { useFetched } from "./fetched.js";
+import { html } from "./html.js";
+import { call } from "./server.js";
+import { plain } from "./text.js";
+import { sentence } from "./words.js";
+
+/** @typedef {{status: number, message: string}} Problem */
+
+/** How long typing has to rest before the log is searched, in milliseconds. */
+const rest = 250;
+
+/**
+ * Like useFetched, for a search through the log, which is too costly for every key and every change.
+ * The last answer stays while the next is on its way, and stale says so.
+ * @param {string | null} path
+ * @param {(path: string) => Promise<any>} [load]
+ * @param {number} [pause]
+ * @returns {{data?: any, problem?: Problem, stale: boolean, reload: () => void}}
+ */
+export function useReport(path, load = (from) => call("GET", from, { slow: true }), pause = 60_000) {
+  const [asked, setAsked] = useState(path);
+  useEffect(() => {
+    const timer = setTimeout(setAsked, rest, path);
+    return () => clearTimeout(timer);
+  }, [path]);
+  /** @param {string} from */
+  const read = (from) =>
+    load(from).then(
+      (data) => ({ from, data }),
+      (problem) => ({ from, problem }),
+    );
+  const { data: answer, reload } = useFetched(asked, read, pause);
+  const stale = path !== null && answer?.from !== path;
+  return { data: path ? answer?.data : undefined, problem: stale ? undefined : answer?.problem, stale, reload };
+}
+
+/** @param {Problem} problem */
+function explain({ status, message }) {
+  if (status === 403) return "You may not see this. Choose a printer that you look after, or ask whoever looks after the printers.";
+  if (status === 404 || (status === 400 && /^unknown parameter/.test(message)))
+    return "This server has an older program, which cannot answer that. Try again when all servers are updated.";
+  return status >= 400 && status < 500 ? sentence(message) : "The servers are busy or do not answer.";
+}
+
+/**
+ * Says why something could not be read.
+ * @param {{problem: Problem, what?: string, again?: () => void}} props
+ */
+export const Unread = ({ problem, what = "Nothing to show.", again }) => html`<div class="problem said-last" role="alert">
+  <p><mark>${what}</mark> ${explain(problem)}</p>${again && html`<button class="word" type="button" onClick=${again}>Try again</button>`}</div>`;
+
+/**
+ * Saves a response as a file. A link would not do: it has no pass, and knows only one server.
+ * @param {string} path
+ * @param {string} name
+ */
+export const download = (path, name, done = "downloaded") =>
+  attempt(done, async () => {
+    const link = document.createElement("a");
+    link.href = URL.createObjectURL(await call("GET", path, { slow: true, read: (/** @type {Response} */ answer) => answer.blob() }));
+    link.download = plain(name);
+    link.click();
+    setTimeout(() => URL.revokeObjectURL(link.href), 1000); // Safari reads it only after the click
+  });
