@@ -41,15 +41,23 @@ func (b *browser) usableAtAnyWidth(name string) {
 	for _, width := range []int64{390, 1280} {
 		b.run(chromedp.EmulateViewport(width, 844))
 		b.usable(name)
-		if dir := os.Getenv("PRINTQ_SHOTS"); dir != "" {
-			picture, err := chromedp.Run(b.ctx, chromedp.FullScreenshot(100))
-			if err == nil {
-				err = os.WriteFile(filepath.Join(dir, fmt.Sprintf("%s-%d.png", name, width)), shrink(b.t, picture), 0o666)
-			}
-			if err != nil {
-				b.t.Fatal(err)
-			}
-		}
+		b.savePicture(fmt.Sprintf("%s-%d", name, width))
+	}
+}
+
+// savePicture takes a picture of the page if PRINTQ_SHOTS names a folder.
+func (b *browser) savePicture(name string) {
+	b.t.Helper()
+	dir := os.Getenv("PRINTQ_SHOTS")
+	if dir == "" {
+		return
+	}
+	picture, err := chromedp.Run(b.ctx, chromedp.FullScreenshot(100))
+	if err == nil {
+		err = os.WriteFile(filepath.Join(dir, name+".png"), shrink(b.t, picture), 0o666)
+	}
+	if err != nil {
+		b.t.Fatal(err)
 	}
 }
 

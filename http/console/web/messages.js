@@ -3,6 +3,7 @@
 // Only some pages are translated, and they share sentences with the others. So a message is in the language of the page that is
 // shown, except for those of the frame around it, which are always in the reader's.
 
+import { signal } from "@preact/signals";
 import { h } from "preact";
 import english from "./messages-en.js";
 
@@ -14,12 +15,12 @@ export const languages = { en: "English", de: "Deutsch", es: "Español", fr: "Fr
 /** @type {Record<string, Record<string, Message>>} */
 export const catalogs = { en: english };
 
-let reader = "en";
+const reader = signal("en");
 let translated = false;
 
 /** The language of the frame, as a tag such as de-CH. */
-export const readerLanguage = () => reader;
-export const pageLanguage = () => (translated ? reader : "en");
+export const readerLanguage = () => reader.value;
+export const pageLanguage = () => (translated ? reader.value : "en");
 
 /** @param {boolean} is Whether the page that is about to be drawn is translated. */
 export function setTranslated(is) {
@@ -50,15 +51,15 @@ export async function chooseLanguage() {
   const tag = navigator.languages.find((given) => Object.hasOwn(languages, baseOf(given))) ?? "en";
   if (baseOf(tag) === "en" || !(await loadCatalog(baseOf(tag), ""))) return;
   try {
-    [reader] = Intl.getCanonicalLocales(tag);
+    [reader.value] = Intl.getCanonicalLocales(tag);
   } catch {
-    reader = baseOf(tag);
+    reader.value = baseOf(tag);
   }
 }
 
 /** Loads the rest of the reader's catalog. Without it, the console goes on in English. */
 export async function completeCatalog() {
-  if (reader !== "en" && !(await loadCatalog(baseOf(reader), "-later"))) reader = "en";
+  if (reader.value !== "en" && !(await loadCatalog(baseOf(reader.value), "-later"))) reader.value = "en";
 }
 
 /** English spells these out where a message asks for it. */
@@ -74,7 +75,7 @@ const rules = {};
  * @param {Record<string, any>} [values] `kind` chooses a variant by its name, or the first of several, and `n` by number or plural form.
  * @returns {any}
  */
-export function t(key, values = {}, language = key.startsWith("frame.") ? reader : pageLanguage()) {
+export function t(key, values = {}, language = key.startsWith("frame.") ? reader.value : pageLanguage()) {
   rules[language] ??= { numbers: new Intl.NumberFormat(language), plurals: new Intl.PluralRules(language) };
   const { numbers, plurals } = rules[language];
   const found = catalogs[baseOf(language)][key] ?? catalogs.en[key];
