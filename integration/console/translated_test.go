@@ -175,7 +175,7 @@ func TestConsoleTranslated(t *testing.T) {
 var unmarked = regexp.MustCompile(`[A-Za-z]([^\x{2060}]|$)`)
 
 // rareStates returns the words for states that take long to bring about.
-const rareStates = `Promise.all([import("./words.js"), import("./sign-in-words.js")]).then(([w, signIn]) => {
+const rareStates = `Promise.all([import("./words.js"), import("./job-words.js"), import("./sign-in-words.js")]).then(([w, { stateOf }, signIn]) => {
 	const job = { id: 1, units: 9, copies: 2, in_doubt: { copy: 1, from: 2 } }, since = "2020-01-02T03:04:05Z";
 	const printers = ["media-empty", "media-jam", "timed-out", "restored", "new"].map((reason) => ({ state: "stopped", reason, since, detail: "English" }));
 	const states = ["pending", "processing", "stopped", "completed", "canceled", "aborted", "held"];
@@ -183,7 +183,7 @@ const rareStates = `Promise.all([import("./words.js"), import("./sign-in-words.j
 	const problems = [{ code: "no-answer" }, { code: "no-answer", outcome: "unknown" }, { outcome: "unknown" }, { outcome: "done" }, { code: "doubt-stale" },
 		{ status: 403 }, { status: 503 }, { type: "urn:printq:problem:too-large" }];
 	return [
-		states.flatMap((state) => details.flatMap((more) => printers.map((p) => w.stateOf({ ...job, state, ...more }, p).slice(1)))),
+		states.flatMap((state) => details.flatMap((more) => printers.map((p) => stateOf({ ...job, state, ...more }, p).slice(1)))),
 		problems.flatMap((problem) => ["sent", "changed"].map((done) => w.failure({ message: "English", ...problem }, done, "Ω"))),
 		w.accident(job), w.question(job), w.notice({}), w.notice({ accepting: true, reason: "toner-low-warning" }), w.failureOf({ reason: "document-locked", failure: "English" }),
 		signIn.sayOutages({ directory: { problem: "untrusted" }, provider: { problem: "unreachable" } }), signIn.sayFailure({ code: "constructor" }),
@@ -223,7 +223,8 @@ func (b *browser) fitsInEveryLanguage(home, password string) {
 				b.t.Errorf("%s: the page is wider than %d pixels", language, width)
 			}
 		}
-		b.sees(".evidence .fields")
+		b.sees(".evidence figure:last-child .fields")
+		b.run(chromedp.Evaluate[chromedp.Void](`for (const label of document.querySelectorAll(".evidence .sheet")) label.style.aspectRatio = "210 / 297"`)) // pages are taller
 		if !evaluate[bool](b, `document.querySelector(".answer + .answer").getBoundingClientRect().bottom < document.querySelector("nav").offsetTop`) {
 			b.t.Errorf("%s: the two answers do not fit the first screen", language)
 		}
@@ -274,7 +275,7 @@ func (b *browser) releasesInGerman(ctx context.Context, h *hospital) {
 	b.pressGerman("Trotzdem drucken")
 	b.readsGerman("Ihre Seiten warten auf den Drucker")
 	b.pressGerman("Abbrechen")
-	b.readsGerman("Seite 1 wird nicht gedruckt")
+	b.readsGerman("Seite\u00a01 wird nicht gedruckt")
 	b.pressGerman("Auftrag abbrechen")
 	b.readsGerman("ist abgebrochen")
 	h.Post(ctx, "/v1/printers/ward4/resume")

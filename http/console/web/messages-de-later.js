@@ -13,8 +13,18 @@ export default {
   "frame.keys.on": "Tastenkürzel einschalten",
   "frame.keys.off": "Tastenkürzel ausschalten",
 
-  "unit.name": { page: "Seite {number}", label: "Etikett {number}", sheet: "Blatt {number}", copy: "Exemplar {number}", document: "das Dokument" },
-  "unit.ofCopy": { page: "Seite {number} von Exemplar {copy}", label: "Etikett {number} von Exemplar {copy}", sheet: "Blatt {number} von Exemplar {copy}" },
+  "unit.name": {
+    page: "Seite\u00a0{number}",
+    label: "Etikett\u00a0{number}",
+    sheet: "Blatt\u00a0{number}",
+    copy: "Exemplar\u00a0{number}",
+    document: "das Dokument",
+  },
+  "unit.ofCopy": {
+    page: "Seite\u00a0{number} von Exemplar\u00a0{copy}",
+    label: "Etikett\u00a0{number} von Exemplar\u00a0{copy}",
+    sheet: "Blatt\u00a0{number} von Exemplar\u00a0{copy}",
+  },
   "unit.state": { printed: "{unit}, gedruckt", printing: "{unit}, wird gedruckt", doubt: "{unit}, unklar", other: "{unit}, wartet" },
   accident: {
     "device-cannot-tell": "Die Verbindung ging verloren, während {unit} gedruckt wurde.",
@@ -240,7 +250,7 @@ export default {
   "doubt.picture": "{Unit} wie gesendet",
   "doubt.cameOut": "Gedruckt",
   "doubt.lookFor": "Wird gesucht",
-  "doubt.notSent": "Noch nicht gesendet",
+  "doubt.notSent": "Steht noch aus",
   "doubt.yes": "Ja, vollständig gedruckt",
   "doubt.no": "Nein, fehlt ganz oder teilweise",
   "doubt.wasLast": "Dann ist der Auftrag fertig",

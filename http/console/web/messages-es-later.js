@@ -14,11 +14,17 @@ export default {
   "frame.keys.off": "Desactivar los atajos",
 
   // Pages, labels and sheets are feminine. A copy and the document are masculine, and their kind is document.
-  "unit.name": { page: "la página {number}", label: "la etiqueta {number}", sheet: "la hoja {number}", copy: "el ejemplar {number}", document: "el documento" },
+  "unit.name": {
+    page: "la página\u00a0{number}",
+    label: "la etiqueta\u00a0{number}",
+    sheet: "la hoja\u00a0{number}",
+    copy: "el ejemplar\u00a0{number}",
+    document: "el documento",
+  },
   "unit.ofCopy": {
-    page: "la página {number} del ejemplar {copy}",
-    label: "la etiqueta {number} del ejemplar {copy}",
-    sheet: "la hoja {number} del ejemplar {copy}",
+    page: "la página\u00a0{number} del ejemplar\u00a0{copy}",
+    label: "la etiqueta\u00a0{number} del ejemplar\u00a0{copy}",
+    sheet: "la hoja\u00a0{number} del ejemplar\u00a0{copy}",
   },
   "unit.state": { printed: "{unit}, ya ha salido", printing: "{unit}, imprimiéndose", doubt: "{unit}, en duda", other: "{unit}, en espera" },
   accident: {
@@ -186,11 +192,11 @@ export default {
     copy: "Ahora se imprimen los ejemplares {from} a {to}.",
   },
   "units.printThen": {
-    single: "Después se imprimirá {unit}",
-    page: "Después se imprimirán las páginas {from} a {to}",
-    label: "Después se imprimirán las etiquetas {from} a {to}",
-    sheet: "Después se imprimirán las hojas {from} a {to}",
-    copy: "Después se imprimirán los ejemplares {from} a {to}",
+    single: "Después sale {unit}",
+    page: "Después salen las páginas {from} a {to}",
+    label: "Después salen las etiquetas {from} a {to}",
+    sheet: "Después salen las hojas {from} a {to}",
+    copy: "Después salen los ejemplares {from} a {to}",
   },
   "units.dropped": {
     single: "No se imprimirá {unit}.",
@@ -243,9 +249,9 @@ export default {
   "doubt.no": { document: "No, falta o está incompleto", other: "No, falta o está incompleta" },
   "doubt.wasLast": "Con esto termina el trabajo",
   "doubt.again": {
-    alone: "Se reimprimirá {unit}",
-    andLast: "Se reimprimirá {unit} y seguirá con el n.º {to}",
-    andRest: "Se reimprimirá {unit} y seguirá del n.º {from} al {to}",
+    alone: "Se reimprime {unit}",
+    andLast: "Se reimprime {unit} y sigue {to}",
+    andRest: "Se reimprime {unit} y siguen {from} a {to}",
   },
   "doubt.isLast": "{Unit} es la última completa",
   "doubt.noneButton": "Ninguna",
