@@ -250,7 +250,7 @@ export default {
   "doubt.picture": "{Unit} wie gesendet",
   "doubt.cameOut": "Gedruckt",
   "doubt.lookFor": "Wird gesucht",
-  "doubt.notSent": "Steht noch aus",
+  "doubt.notSent": "Steht aus",
   "doubt.yes": "Ja, vollständig gedruckt",
   "doubt.no": "Nein, fehlt ganz oder teilweise",
   "doubt.wasLast": "Dann ist der Auftrag fertig",
