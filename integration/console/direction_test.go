@@ -64,6 +64,7 @@ func TestConsoleDirection(t *testing.T) {
 			{"#/printers/" + name, "Settings"},
 			{"#/printers/" + name + "-off", "Settings"},
 			{"#/servers", "administrator held"},
+			{"#/log", "administrator held"},
 			{"#/release/" + name + "-off", "Does not answer"},
 			{"#/sign/" + name, "Scan the code"},
 			{"#/wall", "Printing now"},

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -308,8 +309,15 @@ func (d *desk) largeUsage() {
 			rows: Array.from({length: 5000}, (_, i) => ({key: "person:" + i, name: "Nurse Müller " + i, unverified: i === 1, ...amounts(5000 - i)})),
 			days: Array.from({length: 26}, (_, i) => ({key: "2020-11-" + String(i + 5).padStart(2, "0"), ...amounts(i % 7 > 4 ? 3000 : 15_000 + i % 5 * 1000)})),
 		};
-		window.fetch = (url, options) => url.includes("/v1/usage") ? Promise.resolve(Response.json(report)) : real(url, options);
+		window.fetch = (url, options) => url.includes("/v1/usage") && (window.asked = url) ? Promise.resolve(Response.json(report)) : real(url, options);
 	}`))
+	b.open("#/usage?period=last")
+	b.reads("800,002 labels in ")
+	asked, _ := url.Parse(evaluate[string](b, `asked`))
+	since, _ := time.Parse(time.DateOnly, asked.Query().Get("since"))
+	if until := asked.Query().Get("until"); since.Day() != 1 || until != since.AddDate(0, 1, 0).Format(time.DateOnly) || until > b.dayOf(time.Now()) {
+		d.T.Errorf("last month is %s", asked.RawQuery)
+	}
 	b.open("#/usage?period=days&from=2020-11-01&to=2020-11-30")
 	b.reads("At least 3,600,009 sides and 800,002 labels from 1 Nov 2020 to 30 Nov 2020")
 	b.inSequence("the printers that you look after", "3,200,008 are confirmed, 1,200,003 only sent", "The pages of one job could not be counted", "This is not the whole period. The log no longer has the time before",

@@ -55,7 +55,7 @@ func TestConsoleRoles(t *testing.T) {
 		b.reads("Ready")
 		fmt.Fprintf(&got, "\n%s: %s", role, b.offered("header"))
 		for _, page := range [][2]string{ // and what is there last
-			{"#/", "[data-state=doubt]"}, {"#/jobs", "table"}, {"#/jobs/1", ".side"}, {"#/doubt", "h1"}, {"#/printers/kitchen", ".side"}, {"#/servers", "h1 + p"}, {"#/people", "h1"}, {"#/print", "h1"},
+			{"#/", "[data-state=doubt]"}, {"#/jobs?person=all", "table"}, {"#/jobs/1", ".side"}, {"#/doubt", "h1"}, {"#/printers/kitchen", ".side"}, {"#/servers", "h1 + p"}, {"#/people", "h1"}, {"#/print", "h1"},
 		} {
 			b.open(page[0])
 			b.sees("main " + page[1])

@@ -48,7 +48,7 @@ async function reach(at, path, options) {
 /** Like fetch, by default at the server in use. It is aborted when the page leaves that server. deadline is by the servers' clock. */
 export async function ask(path, { at = server.value, deadline, pass = session.value?.pass, signal = thisVisit(), ...options } = {}) {
   lookForSignOut(); // which aborts the signal
-  if (stranded.value && (options.method ?? "GET") === "GET" && /^\/v1\/(jobs|printers|cluster|log|tokens|groups|people)/.test(path)) path += `${path.includes("?") ? "&" : "?"}consistency=stale`;
+  if (stranded.value && (options.method ?? "GET") === "GET" && /^\/v1\/(jobs|printers|cluster|log|usage|tokens|groups|people)/.test(path)) path += `${path.includes("?") ? "&" : "?"}consistency=stale`;
   const headers = new Headers(options.headers);
   if (pass && !headers.has("Authorization")) headers.set("Authorization", `Bearer ${pass}`);
   if (deadline && (at === home || timed.has(at))) headers.set("Printq-Deadline", new Date(deadline).toISOString());

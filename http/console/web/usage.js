@@ -6,6 +6,7 @@ import { Choice, Field, PrinterFilter, periodOf, queryOf, useFilter } from "./fi
 import { html } from "./html.js";
 import { download, Unread, useReport } from "./report.js";
 import { search, searchText } from "./search.js";
+import { isolate } from "./text.js";
 import { Chart, dayName, isoDay } from "./usage-chart.js";
 import { titleOf } from "./watch.js";
 import { clock, count, lower, number, plural } from "./words.js";
@@ -81,7 +82,7 @@ function headline(total, period) {
  * @param {string} [printer]
  */
 function summary({ scope, total }, printer) {
-  const at = printer ? ` on ${titleOf(printer)}` : "";
+  const at = printer ? ` on ${isolate(titleOf(printer))}` : "";
   const whose = { own: `Only your own jobs${at}.`, printers: `Only your own jobs and those of the printers that you look after${at && `,${at}`}.` }[
     String(scope)
   ];
