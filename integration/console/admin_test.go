@@ -33,7 +33,7 @@ func TestConsoleAdministrator(t *testing.T) {
 	b.reads("All of it is printed")
 	b.choose("Reprint")
 	b.fill("Reason", "the first one was torn")
-	b.reads("Ana sent it")
+	b.reads(fmt.Sprintf("Ana reprinted job %d as this job", menu))
 	b.upkeep(ctx, h)
 	b.newServer(ctx, h)
 	b.usable("the servers")

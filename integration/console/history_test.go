@@ -275,6 +275,14 @@ func (d *desk) findJobs() {
 	b.readsNo("Cheques")
 	b.reads("Résumé")
 	b.reads("Discharge letter")
+
+	b.tabTo("Printer")
+	b.run(chromedp.KeyEvent("kitchen"))
+	b.sees("[role=combobox][aria-activedescendant]")
+	b.open("#/usage") // the field chooses as it loses the focus
+	if at := evaluate[string](b, `location.hash`); at != "#/usage" {
+		d.T.Errorf("a filter has followed to %s", at)
+	}
 }
 
 // always is a period that has all of the test, whatever the date is.

@@ -106,7 +106,7 @@ func (b *browser) jobByKeyboard() {
 		{"Release", "", "", "prints when it is its turn"},
 		{"Move", "Prescription", "Move it", "letter prints on"}, // which is slow
 		{"Cancel", "", "Cancel the job", "letter is canceled"},
-		{"Reprint", "", "", "sent it"},
+		{"Reprint", "", "", "as this job"},
 	} {
 		b.choose(step.control)
 		if step.typed != "" {

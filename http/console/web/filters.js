@@ -11,6 +11,7 @@ import { printers } from "./watch.js";
 /** @param {Record<string, unknown>} values Those that are empty are left out. */
 export const queryOf = (values) => String(new URLSearchParams(Object.entries(values).flatMap(([name, value]) => (value ? [[name, String(value)]] : []))));
 
+const pageInAddress = () => location.hash.split("?")[0];
 const inAddress = () => Object.fromEntries(new URLSearchParams(location.hash.replace(/^[^?]*/, "")));
 
 /**
@@ -19,17 +20,18 @@ const inAddress = () => Object.fromEntries(new URLSearchParams(location.hash.rep
  */
 export function useFilter() {
   const [filter, setFilter] = useState(inAddress);
+  const [page] = useState(pageInAddress);
   useEffect(() => {
-    const page = location.hash.split("?")[0];
-    const follow = () => location.hash.split("?")[0] === page && setFilter(inAddress());
-    setFilter(inAddress());
+    const follow = () => pageInAddress() === page && setFilter(inAddress());
+    follow();
     addEventListener("hashchange", follow);
     return () => removeEventListener("hashchange", follow);
   }, []);
   /** @param {Filter} next */
   const replace = (next) => {
+    if (pageInAddress() !== page) return; // a field may report its value as the page goes
     setFilter(next);
-    history.replaceState(null, "", [location.hash.split("?")[0], queryOf(next)].filter(Boolean).join("?"));
+    history.replaceState(null, "", [page, queryOf(next)].filter(Boolean).join("?"));
   };
   return [filter, replace];
 }
