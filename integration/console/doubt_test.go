@@ -58,7 +58,7 @@ func TestConsoleAtThePrinter(t *testing.T) {
 	b.press("Yes, it is complete")
 	b.open("#/jobs/1")
 	b.reads("Is label 4 complete?")
-	b.reads("nurse let the others go first")
+	b.reads("nurse let the others go before it")
 
 	signIn("admin", "admin", "submit")
 	shows("inside", "#/jobs/1", "Urgent sample, from administrator, for “Laboratory”")
