@@ -76,12 +76,6 @@ func (t *transition) setPrinter(m *queuepb.SetPrinter) error {
 		p.Created, t.access = t.entry.Index, nil
 		p.WaitsByDefault = t.version >= WaitVersion
 	}
-	t.storeSettings(p, settings, uris, created, m.Cause)
-	return nil
-}
-
-// storeSettings gives a printer settings that were checked, with the URIs of their devices.
-func (t *transition) storeSettings(p *printer, settings *queuepb.PrinterSettings, uris map[address]string, created bool, c *queuepb.Cause) {
 	p.Settings, p.Changed = settings, t.entry.Index
 	t.outdateCaches()
 	t.configChanged(p)
@@ -89,8 +83,9 @@ func (t *transition) storeSettings(p *printer, settings *queuepb.PrinterSettings
 	if settings.InDoubt != policyWait {
 		t.unreserveAll(p)
 	}
-	t.writePrinterSet(p, created, c)
+	t.writePrinterSet(p, created, m.Cause)
 	t.reroute(p)
+	return nil
 }
 
 // settingsOf checks settings and normalizes defaults.

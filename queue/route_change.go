@@ -59,15 +59,19 @@ func (t *transition) redirect(m *queuepb.RedirectPrinter) error {
 	if err := t.checkRedirect(p, m.To); err != nil {
 		return err
 	}
-	p.RedirectTo = m.To
+	t.storeRedirect(p, m.To, m.Cause)
+	t.reroute(p)
+	return nil
+}
+
+func (t *transition) storeRedirect(p *printer, to string, c *queuepb.Cause) {
+	p.RedirectTo = to
 	t.outdateCaches()
 	t.configChanged(p)
 	t.begin("printer-redirected", p.Name, 0)
-	t.str("to", m.To)
-	t.cause(m.Cause)
+	t.str("to", to)
+	t.cause(c)
 	t.end()
-	t.reroute(p)
-	return nil
 }
 
 func (t *transition) checkRedirect(p *printer, to string) error {

@@ -8,8 +8,8 @@ import (
 	"printq/queue/queuepb"
 )
 
-// promoteAlias lets an alias and its base change places. It consists of ordinary changes of settings and redirects. They are one
-// command so that the devices always belong to exactly one printer, and no name is ever without them. No job changes its printer.
+// promoteAlias lets an alias and its base change places. Every name leads to the same devices as before, so no job is rerouted.
+// The devices keep their records: who they are, what they can do, and whose paper they have.
 func (t *transition) promoteAlias(m *queuepb.PromoteAlias) error {
 	p := t.printers[m.Name]
 	switch {
@@ -22,26 +22,17 @@ func (t *transition) promoteAlias(m *queuepb.PromoteAlias) error {
 	if err := t.checkPromotion(p); err != nil {
 		return err
 	}
-	uris := map[address]string{}
-	for _, d := range base.devices {
-		uris[d.address] = d.Uri
+	t.handOverDevices(base, p)
+	t.setRoute(p, "", base.Settings.Devices, m.Cause)
+	for _, x := range slices.Clone(base.redirected) {
+		t.storeRedirect(x, p.Name, m.Cause)
+		t.link(x)
 	}
-	route := func(x *printer, aliasOf string, devices []string, uris map[address]string) {
-		s := proto.CloneOf(x.Settings)
-		s.AliasOf, s.Devices = aliasOf, devices
-		t.storeSettings(x, s, uris, false, m.Cause)
+	for _, x := range append(slices.Clone(base.aliases), base) {
+		t.setRoute(x, p.Name, nil, m.Cause)
 	}
-	devices := base.Settings.Devices
-	// What follows was checked above, so it cannot be refused.
-	route(p, "", nil, nil)
-	for _, x := range slices.Clone(base.redirected) { // first: one of them may also be an alias, and cannot be redirected to its base
-		_ = t.redirect(&queuepb.RedirectPrinter{Name: x.Name, To: p.Name, Cause: m.Cause})
-	}
-	for _, x := range slices.Clone(base.aliases) {
-		route(x, p.Name, nil, nil)
-	}
-	route(base, p.Name, nil, nil)
-	route(p, "", devices, uris)
+	t.access = nil
+	t.outdateCaches()
 	if base.Paused { // the pause stays with the devices
 		_ = t.pause(p.Name, true, m.Cause)
 		_ = t.pause(base.Name, false, m.Cause)
@@ -49,7 +40,30 @@ func (t *transition) promoteAlias(m *queuepb.PromoteAlias) error {
 	return nil
 }
 
-// checkPromotion checks that nothing is lost with the records of the base's devices, and that all routes can be changed.
+// handOverDevices gives all devices of a printer to one that has none.
+func (t *transition) handOverDevices(from, to *printer) {
+	to.devices, to.Devices = from.devices, from.Devices
+	from.devices, from.Devices = nil, nil
+	for _, d := range to.devices {
+		d.printer, d.Printer = to, to.Name
+		t.deviceChanged(d)
+		if j := d.job; j != nil {
+			j.PrintsAt = j.elsewhere(to)
+			t.jobChanged(j)
+		}
+	}
+}
+
+// setRoute changes the settings alias_of and devices of a printer, and leaves its jobs and the devices themselves alone.
+func (t *transition) setRoute(p *printer, aliasOf string, devices []string, c *queuepb.Cause) {
+	p.Settings, p.Changed = proto.CloneOf(p.Settings), t.entry.Index
+	p.Settings.AliasOf, p.Settings.Devices = aliasOf, devices
+	t.link(p)
+	t.configChanged(p)
+	t.writePrinterSet(p, false, c)
+}
+
+// checkPromotion checks that no route is redirected or waits for adoption, and that no job is partly printed.
 func (t *transition) checkPromotion(p *printer) error {
 	for _, x := range []*printer{p, p.base} {
 		if x.target != nil {

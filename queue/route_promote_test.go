@@ -29,8 +29,7 @@ func TestPromoteAlias(t *testing.T) {
 		}
 	}
 	w.must(pausing("a", false))
-	const device = 3
-	w.answers(device, &queuepb.Resume{Class: uint32(Blind)})
+	const device = 1
 	for _, id := range jobs {
 		if got := w.Device(device).Job; got != id {
 			t.Fatalf("the device prints job %d, want %d", got, id)
@@ -73,4 +72,59 @@ func TestPromoteAliasDoesNotAdopt(t *testing.T) {
 	w.printers["p"].Restored = true
 	w.refusesWith("promote-unadopted", promoteAlias("a"))
 	w.printers["p"].Restored = false
+}
+
+// renamed makes a the name of printer p, with a restart.
+func (w *world) renamed() {
+	w.Helper()
+	s := w.Printer("p").Settings
+	s.Devices, s.AliasOf = nil, "p"
+	w.must(setPrinter("a", s))
+	w.must(promoteAlias("a"))
+	check(w, w.State)
+	w.drain()
+}
+
+func TestPromoteAliasKeepsDocumentsTogether(t *testing.T) {
+	w := traysAt(t, Version)
+	first, other := w.begun("p"), w.submit("p", 1, 1)
+	w.output(1, first)
+	w.renamed()
+	w.takeOver(w.Printer("a").Devices[0], &queuepb.Mark{Closed: true}, "e1")
+	w.is(other, Pending, "")
+	w.output(1, w.addDocument(first, true), other)
+}
+
+func TestPromoteAliasKeepsJobsReleased(t *testing.T) {
+	w := releasing(t)
+	w.must(pausing("p", true))
+	id := w.annSends("p")
+	w.must(releaseAt("ann", id, "p"))
+	w.renamed()
+	w.is(id, Pending, "")
+}
+
+func TestPromoteAliasRemembersTheDevice(t *testing.T) {
+	w := routed(t)
+	w.raise(UsageVersion)
+	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Identity: w.Device(1).Identity, Formats: []string{"application/postscript"}})
+	w.renamed()
+	id := w.Printer("a").Devices[0]
+	if d := w.Device(id); len(d.Formats) != 1 {
+		t.Errorf("the device is %v", d)
+	}
+	w.answers(id, &queuepb.Resume{Class: uint32(Blind), Identity: "another"})
+	if d := w.Device(id); d.Reason != "identity-changed" {
+		t.Errorf("another machine answers, and the device is %v", d)
+	}
+}
+
+func TestPromoteAliasWithAnUnsentJob(t *testing.T) {
+	w := routed(t)
+	w.raise(UsageVersion)
+	id := w.submit("p", 1, 1)
+	w.renamed()
+	if j := w.job(id); j.Device != 1 || j.PrintsAt != "a" {
+		t.Errorf("the job is %v", j)
+	}
 }
