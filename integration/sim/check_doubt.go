@@ -50,7 +50,11 @@ func (p *paper) round(job, attempt uint64) *roundOutput {
 func (h *committedLog) observeAttempts(r queue.Result) {
 	for _, id := range r.Devices {
 		d := h.drive(id)
-		if d == nil || d.Work == nil || h.attempts[attemptKey{d.Work.Job, d.Work.Attempt}] != nil {
+		if d == nil || d.Work == nil {
+			continue
+		}
+		if a := h.attempts[attemptKey{d.Work.Job, d.Work.Attempt}]; a != nil {
+			a.printer = d.Printer // it may have been renamed before anything was sent
 			continue
 		}
 		j, a := h.jobs[d.Work.Job], &attemptFacts{tray: h.w.trayAt(d.URI), device: id, modern: h.modern()}

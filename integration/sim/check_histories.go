@@ -82,6 +82,8 @@ func (l *clientHistories) beginCommand(cmd *queuepb.Command) *operation {
 		return l.begin(jobName(b.Resolve.Job), opInput{verb: doResolve, keyed: cmd.Key != ""})
 	case *queuepb.Command_SetPrinter:
 		return printer(doSet, b.SetPrinter.Name, b.SetPrinter.Settings.Retention)
+	case *queuepb.Command_PromoteAlias:
+		return printer(doPromote, strings.TrimSuffix(b.PromoteAlias.Name, newName), 0)
 	case *queuepb.Command_PausePrinter:
 		return printer(doPause, b.PausePrinter.Name, 0)
 	case *queuepb.Command_ResumePrinter:
@@ -107,7 +109,7 @@ func (l *clientHistories) end(o *operation, job uint64, err error) {
 		o.pending, o.out = false, opOutput{status: refused} // it is the other printer that does not exist
 	case errors.Is(err, queue.ErrNoJob), errors.Is(err, queue.ErrNoPrinter):
 		o.pending, o.out = false, opOutput{status: absent}
-	case errors.Is(err, queue.ErrState), errors.Is(err, queue.ErrInvalid), errors.Is(err, queue.ErrNoUpload):
+	case errors.Is(err, queue.ErrState), errors.Is(err, queue.ErrInvalid), errors.Is(err, queue.ErrNoUpload), errors.Is(err, queue.ErrCondition):
 		o.pending, o.out = false, opOutput{status: refused}
 	}
 }

@@ -66,6 +66,7 @@ type line struct {
 	PartOf   uint64      `json:"part_of"`
 	Printed  int         `json:"printed"`
 	At       string      `json:"at"`
+	To       string      `json:"to"`
 	Sides    int         `json:"sides"`
 	Count    string      `json:"count"`
 	Ended    string      `json:"ended"`
@@ -188,6 +189,7 @@ func (h *committedLog) observeLine(l line) {
 		h.jobs[l.Job] = j
 	}
 	h.observeUsage(l, j)
+	h.checkLimits(l)
 	h.observePerson(l, j)
 	j.observeOwner(l)
 	h.observeTimer(l, j)

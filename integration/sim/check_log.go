@@ -27,6 +27,7 @@ type committedLog struct {
 	attempts     map[attemptKey]*attemptFacts
 	doubts       map[uint64]map[int]bool // units that were ever in doubt, by job
 	routes       routes
+	reconfigured bool                   // the last entry has changed a printer
 	lastBegun    map[uint64]*jobHistory // by device
 	members      memberHistory
 	raised       uint64   // the last entry that was applied in a version without rule R11
@@ -155,9 +156,9 @@ func (h *committedLog) apply(e entry) {
 			h.w.trace.logf(h.w.now, "LOG %s", l.JSON)
 		}
 	}
-	old := h.drives
+	old, oldRoutes := h.drives, h.routes
 	h.drives = h.state.Drives()
-	if slices.ContainsFunc(r.Lines, func(l queue.Line) bool { return bytes.Contains(l.JSON, []byte(`"type":"printer-`)) }) {
+	if h.reconfigured = slices.ContainsFunc(r.Lines, isOfType("printer-")); h.reconfigured {
 		h.routes = routesOf(h.state)
 	}
 	h.w.successor.observe(r)
@@ -167,6 +168,7 @@ func (h *committedLog) apply(e entry) {
 	h.checkProgress(r)
 	h.checkLines(r)
 	h.observeEnds(old)
+	h.checkPromotion(commands, oldRoutes, r)
 	h.observeHolds(commands)
 	for _, id := range r.Jobs {
 		h.checkWhole(id)

@@ -26,12 +26,13 @@ const (
 	doForceCancel
 	doForceHold
 	doReleaseAt
+	doPromote
 )
 
 func (v verb) String() string {
 	return [...]string{
 		"read", "submit", "cancel", "hold", "release", "move", "forced move", "resolve", "set", "pause", "resume", "forced cancel", "forced hold",
-		"release at a printer",
+		"release at a printer", "promote",
 	}[v]
 }
 
@@ -129,6 +130,8 @@ type printerView struct {
 	made   bool
 	value  int64
 	paused bool
+	// renamed: a promotion may have moved the pause to or from the printer's other name, and nobody has looked since.
+	renamed bool
 }
 
 // printerModel is the porcupine model of a printer: a register for its settings, and one for the pause.
@@ -138,19 +141,22 @@ func printerModel() porcupine.Model {
 		Step: func(state, input, output any) (bool, any) {
 			p, in, out := state.(printerView), input.(opInput), output.(opOutput)
 			switch {
+			case in.verb == doPromote:
+				p.renamed = p.renamed || out.status == done || out.status == unknown
+				return true, p
 			case out.status == absent:
 				return !p.made, p
 			case out.status == refused:
 				return true, p
 			case in.verb == doRead:
-				return p == printerView{true, out.value, out.paused}, p
+				return p.made && p.value == out.value && (p.renamed || p.paused == out.paused), printerView{true, out.value, out.paused, false}
 			case in.verb == doSet:
 				p.made, p.value = true, in.value
 				return true, p
 			case !p.made:
 				return out.status == unknown, p
 			}
-			p.paused = in.verb == doPause
+			p.paused, p.renamed = in.verb == doPause, false
 			return true, p
 		},
 	}

@@ -77,8 +77,8 @@ func (h *committedLog) observeWhole(l line, j *jobHistory) {
 	case "cancel", "close": // the clients close a job only by canceling it
 		whole.canceled, whole.device = true, 0
 	case "hold", "release", "parts-set":
-		whole.held, whole.device, whole.disturbed = l.Type == "hold" || l.Hold, 0, true
-		whole.holdAsked, whole.released = whole.held, whole.released || l.Type == "release"
+		whole.held, whole.device, whole.disturbed = l.Type == "hold" || l.Hold && l.HoldUntil.IsZero(), 0, true // a timed hold ends by itself
+		whole.holdAsked, whole.released = whole.held || l.Hold, whole.released || l.Type == "release"
 		for _, id := range whole.documents {
 			h.jobs[id].held = whole.held
 		}

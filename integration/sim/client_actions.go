@@ -33,9 +33,17 @@ func (w *World) clientStep(s Step) {
 			c.outageStep(s)
 		}
 		return
+	case Rename:
+		w.counts.add("client: " + s.Kind.String())
+		c.rename(s)
+		return
+	case Limit:
+		w.counts.add("client: " + s.Kind.String())
+		c.limit(s)
+		return
 	case PausePrinter:
-		name := w.plan.printer(s.A)
-		c.command(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: name}}})
+		name := c.printer(s.A)
+		c.command(pause(name))
 		w.after(s.For, func() { c.resumePrinter(name) })
 		return
 	}
@@ -44,7 +52,7 @@ func (w *World) clientStep(s Step) {
 		if s.Kind == Reprint {
 			c.reprint(job, uint32(s.B%3))
 		} else {
-			c.act(s.Kind, job, w.plan.printer(s.B))
+			c.act(s.Kind, job, c.printer(s.B))
 		}
 	}
 }
@@ -81,7 +89,7 @@ func (c *clients) command(cmd *queuepb.Command) {
 func (c *clients) checkError(cmd *queuepb.Command, err error) {
 	for _, known := range []error{
 		nil, errDied, node.ErrNoQuorum, node.ErrUnknown, node.ErrFull, queue.ErrState, queue.ErrNoJob, queue.ErrNoPrinter, queue.ErrInvalid,
-		queue.ErrVoid, queue.ErrDocumentGone,
+		queue.ErrVoid, queue.ErrDocumentGone, queue.ErrCondition,
 	} {
 		if errors.Is(err, known) {
 			return

@@ -41,6 +41,9 @@ func (c *clients) operatePrinters() {
 			c.command(adopt(d.Printer))
 		}
 	}
+	if w.plan.Renames {
+		c.liftLimits()
+	}
 	if w.plan.Outages {
 		c.retireDevices()
 	}

@@ -21,8 +21,8 @@ func (c *clients) outageStep(s Step) {
 	case s.Kind == SubmitParts:
 		c.submitParts(s)
 	case s.Kind == Redirect:
-		name := w.plan.printer(s.A)
-		c.command(redirect(name, w.plan.printer(s.A+1+s.B%3)))
+		name := c.printer(s.A)
+		c.command(redirect(name, c.printer(s.A+1+s.B%3)))
 		w.after(s.For, func() {
 			if !w.healed {
 				c.command(redirect(name, ""))
@@ -31,7 +31,7 @@ func (c *clients) outageStep(s Step) {
 	case s.Kind == ReleaseAt:
 		for j := range w.committed.state.LiveJobs(0) {
 			if j.Reason == queue.HeldForRelease && (j.Id+uint64(s.C))%3 > 0 {
-				c.command(releaseAt(j, w.plan.printer(s.B)))
+				c.command(releaseAt(j, c.printer(s.B)))
 			}
 		}
 	case s.Kind == ReplaceDevice && len(pool) > 0 && len(w.trays) < maxDevices:
@@ -72,7 +72,7 @@ func (c *clients) retireDevices() {
 		if len(c.pools[i]) == 0 {
 			c.pools[i] = []int{w.addTray(w.trays[i].kind)}
 		}
-		if !slices.Equal(w.committed.routes[printerName(i)].GetSettings().GetDevices(), c.devices(i)) {
+		if !slices.Equal(w.committed.routes[c.current(i)].GetSettings().GetDevices(), c.devices(i)) {
 			c.changeSettings(i)
 		}
 	}
@@ -84,8 +84,10 @@ func (c *clients) retireDevices() {
 		}
 	}
 	for _, name := range w.plan.printerNames() {
-		if w.committed.routes[name].GetRedirectTo() == followMe {
-			c.command(redirect(name, ""))
+		for _, name := range []string{name, name + newName} {
+			if w.committed.routes[name].GetRedirectTo() == followMe {
+				c.command(redirect(name, ""))
+			}
 		}
 	}
 }

@@ -34,7 +34,7 @@ func (c *clients) submitParts(s Step) {
 	for w.random.IntN(3) > 0 {
 		w.after(w.between(100*time.Millisecond, 4*time.Second), func() {
 			if k := []Kind{Cancel, Hold, Release, Release, Move}[w.random.IntN(5)]; b.job != 0 && !w.healed {
-				c.act(k, b.job, w.plan.printer(w.random.IntN(60)))
+				c.act(k, b.job, c.printer(w.random.IntN(60)))
 			}
 		})
 	}
@@ -75,6 +75,7 @@ func (b *bundle) next() (cmd *queuepb.Command, payload []byte) {
 	if b.job == 0 {
 		cmd.Body = &queuepb.Command_CreateJob{CreateJob: &queuepb.CreateJob{
 			Printer: s.Printer, Key: s.Key, Copies: s.Copies, Priority: s.Priority, Hold: s.Hold, HoldUntil: s.HoldUntil, Ttl: s.Ttl,
+			Options: s.Options,
 		}}
 		return cmd, nil
 	}

@@ -35,11 +35,15 @@ func (c *clients) settings(i int, name string) *queuepb.Command {
 	switch {
 	case i < p.Printers:
 		s.Devices, s.Pool = c.devices(i), p.Pooling
+		c.limits[i].applyTo(s)
 	case name == aliasName:
-		s.AliasOf = printerName(0)
+		s.AliasOf = c.current(0)
 	}
 	if name == followMe || name == p.Secure {
 		s.HoldForRelease = int64(holdForRelease)
+	}
+	if p.Renames && c.w.committed.state.Version() >= queue.UsageVersion {
+		c.followRename(i, cmd.GetSetPrinter())
 	}
 	return cmd
 }

@@ -28,12 +28,14 @@ type clients struct {
 	tailedSeq       uint64 // the last line that a tail has read
 	invitations     int
 	bundles         []*bundle
-	pools           [][]int // the devices that each of p0, p1 and p2 is meant to have
+	pools           [][]int       // the devices that each of p0, p1 and p2 is meant to have
+	limits          map[int]limit // and the limits
 }
 
 // A submission is one document that a client submits, and retries until the answer is certain.
 type submission struct {
-	intake *queuepb.Intake
+	intake  *queuepb.Intake
+	options []*queuepb.Option
 
 	key           string
 	printer       string
@@ -61,6 +63,7 @@ type submission struct {
 
 func (c *clients) init(w *World) {
 	c.w, c.jobs, c.byDocument, c.pages = w, map[uint64]*submission{}, map[[32]byte]*submission{}, map[uint64][][]byte{}
+	c.limits = map[int]limit{}
 	for i := range w.plan.Printers {
 		c.pools = append(c.pools, []int{i})
 	}
@@ -80,7 +83,7 @@ func (c *clients) submit(s Step) {
 // newSubmission makes a document. n is part of its key and its text, and must be new.
 func (c *clients) newSubmission(n string, s Step) *submission {
 	sub := &submission{
-		key: fmt.Sprint("key-", n), printer: c.w.plan.printer(s.A), copies: uint32(1 + s.B/4%2),
+		key: fmt.Sprint("key-", n), printer: c.printer(s.A), copies: uint32(1 + s.B/4%2),
 		noKey: c.w.mutant.NoKey, priority: []uint32{50, 50, 50, 80, 20}[s.C%5], hold: s.C%17 == 3, term: c.w.committed.state.Term(),
 	}
 	for page := range 1 + s.B%4 {
@@ -103,6 +106,9 @@ func (c *clients) newSubmission(n string, s Step) *submission {
 	sub.counted = s.B%3 == 0
 	if c.w.plan.Staplers && s.C%7 != 0 {
 		sub.intake = stapled(s)
+	}
+	if c.w.plan.Renames && s.B/16%3 == 0 {
+		sub.options = []*queuepb.Option{{Name: colorMode, Value: "color"}}
 	}
 	sub.submittedAt = c.w.now
 	if p := &c.w.plan; p.FollowMe || p.Secure != "" { // a queue without devices takes no anonymous job
@@ -192,7 +198,7 @@ func (sub *submission) command() *queuepb.Command {
 	return &queuepb.Command{By: sub.owner, Body: &queuepb.Command_Submit{Submit: &queuepb.Submit{
 		Printer: sub.printer, Key: key, Bytes: uint64(len(sub.doc)), Sha256: sum[:], Format: format,
 		Pages: uint32(len(sub.pages)), Units: units, Copies: sub.copies, Priority: sub.priority, Hold: sub.hold, Ttl: int64(sub.ttl),
-		Chunks: uint32(sub.chunks), Upload: sub.upload, HoldUntil: sub.holdUntil(), Intake: sub.intake,
+		Chunks: uint32(sub.chunks), Upload: sub.upload, HoldUntil: sub.holdUntil(), Intake: sub.intake, Options: sub.options,
 	}}}
 }
 

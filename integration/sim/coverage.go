@@ -155,6 +155,8 @@ func Required() []string {
 		"attempt ended at a broken device: yielded", "attempt ended at a broken device: in-doubt", "job expired after it was given to a device",
 		"job begins at another printer's device", "job begins after its release at a printer", "job not collected", "further document begins",
 		"job needs a person: in-doubt", "job needs a person: cannot-stop", "job needs a person: printer-stopped", "job needs a person: no-device",
+		"alias promoted", "rename interrupted", "rename refused: device-busy", "rename refused: device-reserved", "rename refused: promote-redirected",
+		"rename refused: promote-unadopted", "job comes to a printer that limits copies", "job comes to a printer that enforces its offers",
 		"snapshot begun", "snapshot installed", "snapshot aborted", "document taken from another member",
 	)
 }

@@ -22,7 +22,7 @@
 //
 //  1. Clients and faults follow the plan. Every second plan has outages: devices die, or are off or empty for a long
 //     time, while people use aliases, redirects, release at the printer and jobs of several documents, stop jobs by force,
-//     and replace and remove devices.
+//     replace and remove devices, rename printers and set limits on them.
 //  2. Members and network are healed. In a plan with outages, the broken devices stay so and nobody helps, until the
 //     working devices have printed all that they can. Each job that is left must wait by somebody's choice, or have an alarm.
 //  3. The devices are repaired, apart from the dead ones. An administrator takes the jobs from those and replaces them,

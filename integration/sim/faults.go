@@ -4,7 +4,7 @@ import "time"
 
 // execute executes one step of the plan.
 func (w *World) execute(s Step) {
-	if w.suspends(s.Kind) || s.Kind.needsOutages() && !w.plan.Outages {
+	if w.suspends(s.Kind) || s.Kind.needsOutages() && !w.plan.Outages || s.Kind >= Rename && !w.plan.Renames {
 		return
 	}
 	w.trace.mix(13, uint64(s.Kind), uint64(s.At))

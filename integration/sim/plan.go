@@ -28,6 +28,8 @@ type Plan struct {
 	Alias    bool   `json:",omitempty"`
 	FollowMe bool   `json:",omitempty"`
 	Secure   string `json:",omitempty"`
+	// Renames allows the steps Rename and Limit, and makes some jobs ask for color.
+	Renames bool `json:",omitempty"`
 	// InDoubt is the printers' in-doubt policy; empty means the default.
 	InDoubt string
 	// Version is the cluster version at the start; 0 means the first, which the leader soon raises.
@@ -120,6 +122,8 @@ const (
 	StepAside
 	ReleaseAt   // owners release their jobs at a printer
 	SubmitParts // a job of several documents
+	Rename
+	Limit // a printer limits copies or enforces its offers for a while
 	lastKind
 )
 
@@ -134,7 +138,7 @@ var kindNames = [...]string{
 	"fault in the middle of a unit", "storm of connection resets", "all disks put back", "member added", "member replaced",
 	"member removed", "one disk rolled back", "forked history", "device dies", "device switched off", "printer runs empty",
 	"replace device", "remove device", "redirect", "forced cancel", "forced hold", "step aside", "release at a printer",
-	"submit several documents",
+	"submit several documents", "rename", "limit",
 }
 
 func (k Kind) String() string { return kindNames[k] }
@@ -205,6 +209,7 @@ func PlanOf(seed uint64, focus ...Kind) Plan {
 		p.Old = 1 + r.Uint64N(3)
 	}
 	p.addOutages(focus)
+	p.addRenames(focus)
 	slices.SortStableFunc(p.Steps, func(a, b Step) int { return int(a.At - b.At) })
 	return p
 }
@@ -283,7 +288,7 @@ func (k Kind) maxDuration() time.Duration {
 		return 10 * time.Second
 	case CutDevice, Hang, Clock:
 		return 15 * time.Second
-	case SwitchOff, RunEmpty, Redirect:
+	case SwitchOff, RunEmpty, Redirect, Limit:
 		return 40 * time.Second
 	case RemoveDevice:
 		return 20 * time.Second

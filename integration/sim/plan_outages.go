@@ -77,6 +77,32 @@ func (p *Plan) addOutages(focus []Kind) {
 	}
 }
 
+// addRenames gives half of the plans with outages renames and limits, most of them shortly after another event at a printer.
+// A plan with a focus gets them only if it asks for them.
+func (p *Plan) addRenames(focus []Kind) {
+	r := rand.New(rand.NewPCG(p.Seed, 0x4e4a3e))
+	p.Renames = slices.Contains(focus, Rename) || slices.Contains(focus, Limit) || len(focus) == 0 && p.Outages && r.IntN(2) == 0
+	if !p.Renames {
+		return
+	}
+	events := slices.DeleteFunc(slices.Clone(p.Steps), func(s Step) bool { return s.Kind < CutMidUnit || s.Kind == ReleaseAt && r.IntN(5) > 0 })
+	for range 2 + r.IntN(4) {
+		s := events[r.IntN(len(events))]
+		at := s.At + time.Duration(r.Int64N(int64(2*time.Second)))
+		if p.addStep(r, Rename, at, s.A); r.IntN(4) == 0 {
+			p.addStep(r, Kill, at+time.Duration(r.Int64N(int64(20*time.Millisecond))), 0).C *= 3
+		}
+	}
+	p.addStep(r, Rename, time.Duration(r.Int64N(int64(3*time.Second))), r.IntN(1<<20)) // perhaps before the version is raised
+	for range r.IntN(3) {
+		at, printer := time.Duration(r.Int64N(int64(p.Length/2))), r.IntN(p.Printers)
+		p.addStep(r, Limit, at, printer)
+		for range 3 {
+			p.addStep(r, []Kind{Move, ForceMove, Reprint}[r.IntN(3)], at+time.Duration(r.Int64N(int64(10*time.Second))), r.IntN(1<<20)).B = printer
+		}
+	}
+}
+
 // addPrinters draws the pool, and the printers that need a new cluster version from the start.
 func (p *Plan) addPrinters(r *rand.Rand, sometimes func(oneIn int) bool) {
 	p.Pool = p.Pool || sometimes(3)
