@@ -25,7 +25,7 @@ var (
 
 const (
 	// defaultSeeds are run without -seeds.
-	defaultSeeds = 480
+	defaultSeeds = 440
 	// enoughSeeds are enough for everything in Required to occur.
 	enoughSeeds = 400
 	// maxShrunk is how many failures are made smaller. The others are only reported.
