@@ -25,7 +25,7 @@ var (
 
 const (
 	// defaultSeeds are run without -seeds.
-	defaultSeeds = 440
+	defaultSeeds = 480
 	// enoughSeeds are enough for everything in Required to occur.
 	enoughSeeds = 400
 	// maxShrunk is how many failures are made smaller. The others are only reported.
