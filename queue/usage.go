@@ -133,7 +133,7 @@ func (t *transition) countOutput(j *job, o output) {
 			t.usageOf(j, countUnknown).at = o.at
 		}
 	}
-	if j.Pages == 0 {
+	if j.chargedPages() == 0 {
 		t.usageOf(j, countUnknown).at = o.at
 		return
 	}

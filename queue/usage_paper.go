@@ -39,16 +39,16 @@ type measure struct {
 
 // measureOf returns the measure of a job at a device, which may be nil.
 func measureOf(j *job, d *device) measure {
-	// option leaves out what the device does not do. A tray is warned about, but stores the sheets of a plan as they are.
+	// option leaves out what the device does not do.
 	option := func(name string) string {
 		for _, w := range j.Warnings {
-			if w.Option == name && w.Code == warningUnsupported && !(j.Planned && d != nil && d.isTray() && name != optionBanners) {
+			if w.Option == name && w.Code == warningUnsupported {
 				return ""
 			}
 		}
 		return OptionValue(j.Options, name)
 	}
-	m := measure{units: j.Units, pages: j.Pages, perSide: 1, labels: isLabelFormat(j.Format) || d.printsLabels()}
+	m := measure{units: j.Units, pages: j.chargedPages(), perSide: 1, labels: isLabelFormat(j.Format) || d.printsLabels()}
 	if !isLabelFormat(j.Format) {
 		m.perSide, m.twoSided = uint32(numberUp(option)), isTwoSided(option)
 	}
@@ -62,10 +62,22 @@ func measureOf(j *job, d *device) measure {
 		m.bySheet = m.sheets.Booklet || m.sheets.PerSide == int(m.perSide)
 	}
 	if ranges := option(optionPageRanges); ranges != "" && !j.Selects { // the printer selects them
-		m.pages = uint32(Sheets{ranges: pageRanges(int(j.Pages), ranges)}.selected())
+		m.pages = uint32(Sheets{ranges: pageRanges(int(m.pages), ranges)}.selected())
 	}
-	m.byCopy = j.Pages > 0 && !m.bySheet && m.units != m.pages
+	m.byCopy = j.chargedPages() > 0 && !m.bySheet && m.units != m.pages
 	return m
+}
+
+// fullPage is the most bytes on a page of text: 66 lines of 132 columns, with CR and LF.
+const fullPage = 66 * (132 + 2)
+
+// chargedPages returns the pages of one copy for counting paper; 0 if unknown. A text has no Pages if a printer may break one
+// of them, since recovery from a page counter needs the exact number. Its units count, unless they are too large to be pages.
+func (j *job) chargedPages() uint32 {
+	if j.Pages == 0 && j.Format == "text/plain" && (j.Selects || j.Bytes <= uint64(j.Units)*fullPage) {
+		return j.Units
+	}
+	return j.Pages
 }
 
 // between returns the paper of the units after from, up to to, if they come out in one piece.

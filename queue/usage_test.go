@@ -113,6 +113,29 @@ func TestUsageCountsPages(t *testing.T) {
 	}
 }
 
+// A text has no number of pages if a printer may break one of them.
+func TestUsageOfLongPages(t *testing.T) {
+	for _, c := range []struct {
+		units, copies, bytes uint32
+		want                 string
+	}{
+		{1, 1, 156, "p sides=1 sheets=1 sent completed"},
+		{10, 2, 40_000, "p sides=20 sheets=20 sent completed"},
+		{1, 1, 40_000, "p unknown completed"},
+	} {
+		w := counting(t)
+		w.blindPrinter(&queuepb.PrinterSettings{}, 1)
+		m := document("text/plain", c.units, c.copies, 0)
+		m.Session, m.Seq, m.Payload, m.GetSubmit().Bytes = 77, w.at, c.bytes, uint64(c.bytes)
+		must(t, w.packed(make([]byte, c.bytes), m).Outcomes[0].Err)
+		if c.units > 1 && w.jobs[1].pagesPerUnit() != 0 {
+			t.Error("recovery takes each unit for one page")
+		}
+		w.finish(1)
+		w.uses(c.want)
+	}
+}
+
 func answer(id uint64, m *queuepb.Resolve) *queuepb.Command {
 	m.Job = id
 	return &queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: m}}
@@ -298,14 +321,14 @@ func TestUsageByDevice(t *testing.T) {
 		w.finish(1)
 		w.uses("p labels=2 sent completed")
 	})
-	t.Run("a tray stores sheets", func(t *testing.T) {
+	t.Run("a tray ignores sides", func(t *testing.T) {
 		w := setUp(t, nil)
 		w.raise(UsageVersion)
 		w.send(document(pdf, 1, 1, 5, twoSided))
 		must(t, w.warns(w.Drive(1).Work.Attempt, &queuepb.Warning{Option: "sides", Code: warningUnsupported}))
 		w.planPages(1, 5, "")
 		w.done(1, 3, false, "")
-		w.uses("p sides=5 sheets=3 confirmed completed")
+		w.uses("p sides=5 sheets=5 confirmed completed")
 	})
 }
 

@@ -45,6 +45,7 @@ func TestUsageEqualsPaper(t *testing.T) {
 	tags := m.print("labels", []byte("^XA^FDa^FS^PQ50^XZ"), "copies=2")
 	m.print("labels", []byte("^XA^FDa^FS^PQ3^XZ^XA^FDb^FS^PQ4^XZ"), "")
 	m.print("blind", []byte("one\ftwo\f"), "copies=2")
+	m.print("blind", slices.Repeat(append(slices.Repeat([]byte("line\n"), 55), '\f'), 2), "")
 	m.reprint(report)
 	m.reprint(tags)
 
