@@ -50,3 +50,19 @@ func TestBigTIFFIsHeld(t *testing.T) {
 		t.Errorf("the job is %s (%s), and the printer got %d bytes", j.State, j.Reason, len(out))
 	}
 }
+
+func TestPrinterThatReadsOnlyPDF(t *testing.T) {
+	s, pdf := newSite(t), Input(t, "office/six.pdf")
+	office := s.addFile(t, "office", "speaks=pdf&pjl=off&dpi=72", nil)
+	only := s.addFile(t, "only", "speaks=pdf&pjl=off", map[string]string{"raw": "true"})
+	for option, value := range map[string]string{"number-up": "2", "sides": "two-sided-long-edge"} {
+		if _, out := office.print(t, pdf, option+"="+value); !bytes.Contains(out, []byte("%!PS")) {
+			t.Errorf("%s: an office printer got %.40q, want PostScript", option, out)
+		}
+		job, out := only.print(t, pdf, option+"="+value)
+		checkLayoutWarning(t, job, option)
+		if !bytes.Equal(out, pdf) {
+			t.Errorf("%s: with raw, the printer got %d bytes, want the %d of the PDF", option, len(out), len(pdf))
+		}
+	}
+}
