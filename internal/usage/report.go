@@ -3,8 +3,10 @@ package usage
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"printq/queue"
 )
@@ -28,6 +30,7 @@ const claimedPrefix = "claimed:"
 type Amounts struct{ Jobs, Sides, Labels, Sheets, Confirmed, Sent, Unknown, Reprints, Doubts uint64 }
 
 // A Row has the amounts of one user, printer, location, account or day. Records without one have the empty key.
+// Locations, accounts and claimed names that differ only in case share a row, which has the spelling of its first record.
 type Row struct {
 	Key, Name, Login string
 	Unverified       bool
@@ -163,18 +166,37 @@ func (q *Query) keyOf(r *Record) rowKey {
 	return rowKey{text: cmp.Or(r.Owner, r.User), claimed: r.Owner == "" && r.User != ""}
 }
 
+// fold returns the same text for all that [strings.EqualFold] takes as equal.
+func fold(text string) string {
+	return strings.Map(func(r rune) rune {
+		for unicode.SimpleFold(r) > r { // it cycles through the cases in ascending order
+			r = unicode.SimpleFold(r)
+		}
+		return r
+	}, text)
+}
+
+// ownLabels are what tables call the rows that they add. An account or a location with such a name is put in quotes.
+var ownLabels = []string{"(none)", "(all others)", "TOTAL"}
+
 // rowOf returns where a record counts. Rows copy their texts, since those of a record keep its whole group in memory.
 func (p *Report) rowOf(r *Record) *Amounts {
 	key := p.query.keyOf(r)
+	text, freeText := key.text, p.query.By == "account" || p.query.By == "location"
+	if freeText || key.claimed {
+		key.text = fold(text)
+	}
 	row := p.rows[key]
 	if row == nil {
 		if len(p.rows) >= MaxRows || p.rowText >= maxRowText {
 			return &p.Other
 		}
-		key.text = strings.Clone(key.text)
-		row = &Row{Key: key.text, Name: key.text, Unverified: key.claimed}
+		key.text, text = strings.Clone(key.text), strings.Clone(text)
+		row = &Row{Key: text, Name: text, Unverified: key.claimed}
 		if key.claimed {
-			row.Key = claimedPrefix + key.text
+			row.Key = claimedPrefix + text
+		} else if freeText && slices.Contains(ownLabels, text) {
+			row.Name = strconv.Quote(text)
 		}
 		p.rows[key], p.rowText = row, p.rowText+len(row.Key)+len(row.Name)
 	}

@@ -188,6 +188,24 @@ func TestRowsAndFilters(t *testing.T) {
 	}
 }
 
+func TestSpellingsShareARow(t *testing.T) {
+	var records []Record
+	for i, name := range []string{"Finanz Süd", "FINANZ SÜD", "Finanz Sud", "ΟΔΟΣ", "οδος", "", "(none)"} {
+		records = append(records, Record{Sides: 1 << i, Account: name, Location: name, User: name})
+	}
+	for by, none := range map[string]string{"account": `"(none)"`, "location": `"(none)"`, "user": "(none)"} {
+		q := november
+		q.By = by
+		var got []string
+		for _, row := range reportOf(q, records...).Rows() {
+			got = append(got, fmt.Sprintf("%s=%d", row.Name, row.Sides))
+		}
+		if want := []string{none + "=64", "=32", "ΟΔΟΣ=24", "Finanz Sud=4", "Finanz Süd=3"}; !slices.Equal(got, want) {
+			t.Errorf("by %s: %q, want %q", by, got, want)
+		}
+	}
+}
+
 func TestDaysFollowTheZone(t *testing.T) {
 	for _, c := range []struct{ zone, since, until, want string }{
 		{"Europe/Berlin", "2026-03-28", "2026-03-31", "2026-03-28=96 2026-03-29=92 2026-03-30=96"},
