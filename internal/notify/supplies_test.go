@@ -26,10 +26,12 @@ func toner(device uint64, level int32, reasons ...string) queue.DeviceCondition 
 func TestSuppliesAreMailedOnce(t *testing.T) {
 	const warning, one = "toner-low-warning", "printq: printer p1 is low on supplies"
 	s := mailTarget("smtp://relay.invalid", "a@x")
-	s.Printers, s.Mail.Supplies = []string{"p1", "p2"}, true
+	s.Printers, s.Mail.Supplies = []string{"p1", "p2", "new"}, true
 	mailTest(t, s, func(t *testing.T, n *fakeNode, r *relay) {
 		n.stop()
 		var want []string
+		renamed := toner(1, 5)
+		renamed.Printer = "new"
 		for _, step := range []struct {
 			what    string
 			first   queue.DeviceCondition
@@ -39,6 +41,7 @@ func TestSuppliesAreMailedOnce(t *testing.T) {
 			{"low", toner(1, 4), 5, "printq: 2 printers low on supplies"},
 			{"wavers", toner(1, 20), 60, ""},
 			{"low as before", toner(1, 5), 5, ""},
+			{"renamed", renamed, 60, ""},
 			{"taken out", toner(1, -1), 5, ""},
 			{"full for a moment", toner(1, 100), 0, ""},
 			{"put back", toner(1, 0), 5, ""},
