@@ -38,7 +38,7 @@ func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
 		return nil, ErrPIN
 	}
 	j := &Job{Info: d.Info, Copies: max(r.Copies, 1), printer: p, request: r, document: d}
-	j.Warnings = slices.Concat(ticket.Flaws(d.Found), r.Warnings, ticket.Unconfirmed(d.Found), p.labelWarnings(r, d.Found))
+	j.Warnings = slices.Concat(ticket.Flaws(d.Found), p.blameVersion(r.Warnings), ticket.Unconfirmed(d.Found), p.labelWarnings(r, d.Found))
 	if !r.Resubmitted || len(d.Settings) == 0 { // otherwise its copies are those of the PJL header
 		j.Warnings = append(j.Warnings, ticket.MultipliedCopies(r.Copies, d.Format, d.beginning())...)
 	}
@@ -59,6 +59,17 @@ func (p *Printer) Decide(r *Request, d *Document) (*Job, error) {
 	}
 	j.Units = document.Units(j.Format, j.Options[ticket.Sides], j.Units)
 	return j, j.settle()
+}
+
+// blameVersion corrects the warnings about options that no printer can have before an upgrade. IPP takes them for unsupported.
+func (p *Printer) blameVersion(warnings []ticket.Warning) []ticket.Warning {
+	warnings = slices.Clone(warnings)
+	for i, w := range warnings {
+		if o := ticket.Find(w.Option); o != nil && o.Edition > p.Edition {
+			warnings[i].Message = fmt.Sprint(o.Name, " is ignored: it needs cluster version ", queue.FirstWith(o.Edition))
+		}
+	}
+	return warnings
 }
 
 func invalid(format string, args ...any) error {
