@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"printq/internal/logline"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite the fields in the reference of log lines")
@@ -32,6 +34,9 @@ func TestLogLines(t *testing.T) {
 		}
 		return fmt.Sprintf("| `%s` | %s | %s |", m[1], m[2], strings.Join(fields[m[1]], " "))
 	})
+	if types := slices.Sorted(maps.Keys(listed)); !slices.Equal(types, logline.Types) {
+		t.Errorf("logline.Types must be those of %s: %s", file, strings.Join(types, " "))
+	}
 	_, glossary, _ := strings.Cut(want, "\n## Fields\n")
 	for _, kind := range slices.Sorted(maps.Keys(fields)) {
 		if !listed[kind] {

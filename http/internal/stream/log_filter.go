@@ -35,6 +35,12 @@ func (h *Handler) parseFilter(q *call.Query, r *nethttp.Request) (f filter, zone
 	if types := q.Text("type"); types != "" {
 		f.types = strings.Split(strings.ReplaceAll(types, " ", ""), ",")
 	}
+	for _, kind := range f.types { // an empty result would say that no such thing has happened
+		if !slices.Contains(logline.Types, kind) {
+			q.Fail(call.Invalid("no log line has the type %.64q: the nearest type is %s", kind, logline.NearestType(kind)))
+			break
+		}
+	}
 	f.period, zone = q.Period(h.Now())
 	return f, zone
 }
