@@ -236,7 +236,11 @@ func (g *Gate) allowJob(ctx context.Context, c *Caller, right Right, j *queue.Jo
 		if c.owns(j.Owner) && c.has(queue.RoleSubmit, somewhere) || c.has(queue.RoleOperate, j.Printer) {
 			return nil
 		}
-		return refuse(ErrDenied, "job %d does not belong to %s: whoever has the role operate:%s can do this", j.Id, c.title(), j.Printer)
+		role := queue.RoleOperate + ":" + j.Printer
+		if right == Trace {
+			role = queue.RoleAudit + ":" + j.Printer + " or " + role
+		}
+		return refuse(ErrDenied, "job %d does not belong to %s: whoever has the role %s can do this", j.Id, c.title(), role)
 	case Read:
 		return g.mayRead(ctx, c, j, why)
 	}

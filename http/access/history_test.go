@@ -169,3 +169,21 @@ func TestHistoryWithoutJobNames(t *testing.T) {
 		}
 	})
 }
+
+// TestAdviceToAuditors checks that a refusal does not advise a wider role than is needed.
+func TestAdviceToAuditors(t *testing.T) {
+	w := newWorld(t)
+	w.addToken("auditor-q", "audit:q*")
+	auditor := caller{addr: "192.0.2.1:7", token: "auditor-q"}
+	for target, want := range map[string]string{
+		"/v1/log?job=1":           "add --printer '*'",
+		"/v1/log?job=9999":        "add --printer '*'",
+		"/v1/log?job=1&printer=p": "printq grant auditor-q audit:p",
+		"/v1/jobs/1/events":       "the role audit:p or operate:p",
+	} {
+		if a := w.ask(auditor, "GET", target, "", ""); a.Code != 403 || !strings.Contains(a.Body.String(), want) {
+			t.Errorf("%s: %d %s", target, a.Code, a.Body)
+		}
+	}
+	w.must(t, auditor, "GET", "/v1/log?job=1&printer=*", "")
+}

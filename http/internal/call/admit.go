@@ -1,6 +1,7 @@
 package call
 
 import (
+	"errors"
 	"fmt"
 	nethttp "net/http"
 
@@ -38,7 +39,12 @@ func (m *Member) CallerOf(path string, r *nethttp.Request) (*access.Caller, erro
 		return nil, err
 	}
 	right, _ := access.Route(r.Method, path)
-	return caller, m.Access.Enter(caller, right, r.PathValue("printer"))
+	err = m.Access.Enter(caller, right, r.PathValue("printer"))
+	if path == LogPath && errors.Is(err, access.ErrDenied) && r.PathValue("printer") == "" && caller.MayAudit("*") {
+		// The usual advice would be to grant the role for all printers.
+		err = fmt.Errorf("%w: your role audit covers only some printers: add --printer '*' (printer=*) for their lines, or use printq job events ID", access.ErrDenied)
+	}
+	return caller, err
 }
 
 // CallerNow is callerOf for a stream, which may outlive the token or the session that it was opened with. It does not go on
