@@ -25,3 +25,28 @@ func TestLogSaysWhatWasDeleted(t *testing.T) {
 		}
 	}
 }
+
+func TestLogRefusesUnknownType(t *testing.T) {
+	s := newSite(t, nil)
+	for typed, want := range map[string]string{
+		"document_read": "document-read", "read": "document-read", "submit,reprints": "reprint", "Submit": "submit", "nope": "",
+	} {
+		if said := s.printq("log --type "+typed, ""); !strings.Contains(said, "the nearest type is "+want) || !strings.HasSuffix(said, "exit 2\n") {
+			t.Errorf("%s: %s", typed, said)
+		}
+	}
+}
+
+func TestVerifyNamesAbsentServer(t *testing.T) {
+	s := newSite(t, nil)
+	absent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }))
+	defer absent.Close()
+	said := s.printq("log --verify --timeout 3s --server "+absent.URL+","+s.url, "")
+	_, others, _ := strings.Cut(said, "--server ")
+	if !strings.Contains(said, absent.Listener.Addr().String()+", so nothing") || !strings.HasSuffix(said, "exit 6\n") {
+		t.Fatal(said)
+	}
+	if said := s.must("log --verify --server "+strings.Fields(others)[0], ""); !strings.Contains(said, " lines") {
+		t.Error(said)
+	}
+}

@@ -77,11 +77,48 @@ func TestRenameNamesTargets(t *testing.T) {
 func TestOlderCluster(t *testing.T) {
 	s := newSiteOf(t, nodetest.NewAt(queue.SessionVersion, "old"), nil)
 	for _, line := range []string{"printer rename old new", "printer edit old --enforce offers", "printer edit old --max-copies 5"} {
-		if said := s.printq(line, ""); !strings.Contains(said, "version 10, and this cluster has 9") || !strings.Contains(said, "exit 5") {
+		if said := s.printq(line, ""); !strings.Contains(said, "version 10, and this cluster has 9") || !strings.Contains(said, "printq version release") || !strings.Contains(said, "exit 5") {
 			t.Errorf("%s: %s", line, said)
 		}
 	}
 	if list, err := s.node.Printers(); err != nil || len(list) != 1 {
 		t.Errorf("the printers are %v, %v", list, err)
+	}
+}
+
+func TestCommandsNameMissedAliases(t *testing.T) {
+	s := newSite(t, nil)
+	s.must("printer set old --device tray:/a --max-copies 9", "")
+	s.must("printer rename old new", "")
+	for _, c := range []struct {
+		line   string
+		missed bool
+	}{
+		{"printer edit new --max-copies 2", true},
+		{"printer edit old --max-copies 0", false},
+		{"printer edit new --max-copies 3", false}, // an alias without a limit has that of its printer
+		{"printer edit new --hold-for-release 8h --enforce offers --offer media=A4", false},
+		{"printer edit old --hold-for-release 8h --offer media=A4", false},
+		{"printer edit new --hold-for-release 0", true},
+		{"printer edit new --offer media=A5", true},
+		{"printer edit new --device tray:/b", false},
+		{"printer reject new", true},
+		{"printer accept new", false},
+		{"printer pause new", false},
+		{"printer allow new 192.0.2.0/24", true},
+		{"printer describe new --location Hall", true},
+		{"printer set new --device tray:/b --ttl 1h", true},
+		{"printers apply -", true},
+		{"jobs -p NEW", true},
+		{"jobs -p n*", true},
+		{"jobs -p *", false},
+		{"jobs -p old", false},
+		{"log -p new", true},
+		{"usage -p new", true},
+		{"usage", false},
+	} {
+		if said := s.must(c.line, "name,ttl\nnew,2h\n"); strings.Contains(said, "the alias old") != c.missed {
+			t.Errorf("%s: %s", c.line, said)
+		}
 	}
 }

@@ -2,9 +2,13 @@ package tail
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -54,16 +58,44 @@ func Compare(ctx context.Context, c *client.Client, from uint64, hash string, ti
 	return chain, err
 }
 
-// newest returns the highest seq that any server has.
-func newest(ctx context.Context, c *client.Client) (seq uint64, err error) {
-	for _, server := range c.Servers() {
-		v, err := c.Only(server).Cluster(ctx)
-		if err != nil {
-			return 0, fmt.Errorf("%s: %w", server, err)
-		}
-		seq = max(seq, v.Seq)
+// newest returns the highest seq that any server has. It asks all at once, so that it can say which ones answer.
+func newest(ctx context.Context, c *client.Client) (uint64, error) {
+	servers := c.Servers()
+	seqs, errs := make([]uint64, len(servers)), make([]error, len(servers))
+	var asking sync.WaitGroup
+	for i, server := range servers {
+		asking.Go(func() {
+			if v, err := c.Only(server).Cluster(ctx); err != nil {
+				errs[i] = fmt.Errorf("%s: %w", server, err)
+			} else {
+				seqs[i] = v.Seq
+			}
+		})
 	}
-	return seq, nil
+	asking.Wait()
+	var absent absentError
+	for i, err := range errs {
+		if err == nil {
+			absent.others = append(absent.others, servers[i])
+		} else if errors.Is(err, client.ErrNoServer) {
+			absent.servers = append(absent.servers, servers[i])
+		}
+	}
+	err := cmp.Or(errs...)
+	if errors.Is(err, client.ErrNoServer) && len(absent.others) > 0 {
+		return 0, &absent
+	}
+	return slices.Max(seqs), err
+}
+
+// An absentError is a client.ErrNoServer for only some of the servers.
+type absentError struct{ servers, others []string }
+
+func (e *absentError) Unwrap() error { return client.ErrNoServer }
+
+func (e *absentError) Error() string {
+	return fmt.Sprintf("no answer from %s, so nothing was verified: to verify and export the log of the others, add --server %s",
+		strings.Join(e.servers, " and "), strings.Join(e.others, ","))
 }
 
 // A feed is the log as one server sends it.

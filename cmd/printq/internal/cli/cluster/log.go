@@ -89,7 +89,7 @@ func printLog(ctx context.Context, a *cli.App, f logFlags) error {
 	}
 	out := bufio.NewWriter(a.JSONOut())
 	defer out.Flush()
-	jobs.NoteUnknownPrinter(ctx, a, c, f.printer)
+	jobs.NotePrinter(ctx, a, c, f.printer)
 	noteDeletedLines(ctx, a, c, o.Since)
 	write, err := f.writer(out, csv)
 	if err != nil {

@@ -2,12 +2,16 @@ package jobs
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"net/http"
 	"net/url"
 	"os"
 
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
 	"printq/http/client"
 )
 
@@ -24,7 +28,7 @@ which the job log keeps. Without a quorum the log cannot do that: then use --sta
 				path += "?" + url.Values{"why": {why}}.Encode()
 			}
 			if file == "" {
-				return cli.CopyFrom(ctx, c, path, a.Stdout)
+				return explainEnded(ctx, c, id, cli.CopyFrom(ctx, c, path, a.Stdout))
 			}
 			f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 			if err != nil {
@@ -33,7 +37,7 @@ which the job log keeps. Without a quorum the log cannot do that: then use --sta
 			if err := cli.CopyFrom(ctx, c, path, f); err != nil {
 				f.Close()
 				os.Remove(file)
-				return err
+				return explainEnded(ctx, c, id, err)
 			}
 			return f.Close()
 		}),
@@ -41,4 +45,17 @@ which the job log keeps. Without a quorum the log cannot do that: then use --sta
 	c.Flags().StringVar(&file, "to", "", "write to `FILE`, which must not exist")
 	c.Flags().StringVar(&why, "why", "", "record `REASON` in the log, for the document of somebody else")
 	return c
+}
+
+// explainEnded rewords "no such job" for a job that is past its retention, if the caller may find it in the log.
+func explainEnded(ctx context.Context, c *client.Client, id uint64, err error) error {
+	var job api.Job
+	p, ok := errors.AsType[*api.Problem](err)
+	if ok && p.Type == api.ProblemNoJob && c.Get(ctx, client.JobPath(id), url.Values{"history": {"true"}}, &job) == nil && job.FromLog {
+		return &api.Problem{
+			Type: api.ProblemDocumentGone, Status: http.StatusGone,
+			Detail: fmt.Sprintf("job %d ended at %s, and its document is no longer kept", id, localTime(job.Ended, "2006-01-02 15:04")),
+		}
+	}
+	return err
 }

@@ -17,7 +17,8 @@ func newJobReprintCmd(a *cli.App) *cobra.Command {
 		Use: "reprint ID", Short: "Print a job's document again, as a new job",
 		Example: "  printq job reprint 17 --from 5 -p backup", Args: cobra.ExactArgs(1),
 		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
-			return PostJob(ctx, a, c, client.Request{Path: client.JobPath(id) + "/reprint", Key: key, Repeatable: true}, body)
+			err := PostJob(ctx, a, c, client.Request{Path: client.JobPath(id) + "/reprint", Key: key, Repeatable: true}, body)
+			return explainEnded(ctx, c, id, err)
 		}),
 	}
 	c.Flags().Uint32Var(&body.From, "from", 1, "start at page `N`")

@@ -63,7 +63,11 @@ func jobFacts(w io.Writer, j *api.Job) {
 	cli.Fact(w, "user", userFact(j))
 	cli.Fact(w, "owner", j.Owner)
 	cli.Fact(w, "owner name", j.OwnerName)
-	cli.Fact(w, "document", fmt.Sprintf("%s, %d bytes%s", cli.OrDash(j.Format), j.Bytes, recorded(j, ", sha256 "+j.SHA256)))
+	content := fmt.Sprintf("%s, %d bytes", cli.OrDash(j.Format), j.Bytes)
+	if j.SHA256 != "" {
+		content += ", sha256 " + j.SHA256
+	}
+	cli.Fact(w, "document", content)
 	if j.Pages > 0 {
 		cli.Fact(w, "pages", j.Pages)
 	}
@@ -121,6 +125,8 @@ func answerUnit(j *api.Job) string {
 	switch {
 	case inSheets(j):
 		what = "sheets"
+	case inLabelFormats(j):
+		what = "label formats"
 	case j.PerSheet == 0 && j.Units == 1 && j.Pages != 1:
 		return "whole copies"
 	}

@@ -5,6 +5,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
+	format "printq/printer/document"
 )
 
 // stoppedAs is what a job becomes once its device has stopped, by [api.Job.Stopping].
@@ -34,10 +35,17 @@ func progress(j *api.Job) (printed, all uint64, what string) {
 	switch {
 	case j.PerSheet > 1:
 		return uint64(j.Printed), units(j), "sheets"
+	case inLabelFormats(j):
+		return uint64(j.Printed), units(j), "label formats"
 	case j.PerSheet == 1 || j.Units != 1 || j.Pages == 1:
 		return uint64(j.Printed), units(j), "pages"
 	case j.Pages == 0 || j.Options["page-ranges"] != "": // then Pages includes those that do not print
 		return uint64(j.Printed), units(j), "copies"
 	}
 	return uint64(j.Printed) * uint64(j.Pages), units(j) * uint64(j.Pages), "pages"
+}
+
+// inLabelFormats reports whether a job's units are ZPL formats, of which some print several labels with ^PQ.
+func inLabelFormats(j *api.Job) bool {
+	return j.Format == format.ZPL && j.PerSheet == 0 && j.Units > 1 && j.Pages > j.Units && j.Options["page-ranges"] == ""
 }

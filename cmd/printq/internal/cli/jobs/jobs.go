@@ -136,13 +136,13 @@ func (f *jobsFlags) run(ctx context.Context, a *cli.App) error {
 	if err != nil {
 		return err
 	}
-	NoteUnknownPrinter(ctx, a, c, f.printer)
+	NotePrinter(ctx, a, c, f.printer)
 	switch {
 	case q.Has("cursor"):
 		fmt.Fprintf(a.Stderr, "printq: there are more jobs than these %d: raise --limit to list them\n", len(list.Jobs))
 	case !q.Has("history"):
 		if len(list.Jobs) == 0 && f.user+f.find != "" {
-			a.Hint("To search older jobs, too, add --history or --since.")
+			fmt.Fprintln(a.Stderr, "printq: to search older jobs, too, add --since or --history")
 		}
 	case list.KnownSince.IsZero():
 		fmt.Fprintln(a.Stderr, "printq: finished jobs are known only for their printer's retention, until the cluster is upgraded: see printq status")

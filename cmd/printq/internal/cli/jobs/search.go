@@ -14,7 +14,6 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/period"
-	"printq/queue"
 )
 
 // PeriodFlags are --since and --until of the commands that search jobs and the log.
@@ -35,14 +34,15 @@ func (f *PeriodFlags) Parse() (period.Period, error) {
 	return p, nil
 }
 
-// NoteUnknownPrinter says so if no printer has a name, or matches a pattern. That is no error: a printer that was removed
-// still has its history.
-func NoteUnknownPrinter(ctx context.Context, a *cli.App, c *client.Client, name string) {
+// NotePrinter names the aliases that a search for a name or pattern leaves out, or says that it selects no printer. That is
+// no error: a printer that was removed still has its history.
+func NotePrinter(ctx context.Context, a *cli.App, c *client.Client, name string) {
 	var list api.Printers
 	if name == "" || c.Get(ctx, "/v1/printers", nil, &list) != nil {
 		return
 	}
-	if slices.ContainsFunc(list.Printers, func(p api.Printer) bool { return queue.Matches(name, p.Name) || strings.EqualFold(name, p.Name) }) {
+	if slices.ContainsFunc(list.Printers, func(p api.Printer) bool { return cli.Selects(name, p.Name) }) {
+		a.NoteAliases(list.Printers, name, "note: this leaves out %s: a job belongs to the name that it was sent to", nil)
 		return
 	}
 	if strings.ContainsAny(name, "*?") {

@@ -44,6 +44,9 @@ func newPrinterActionCmd(a *cli.App, name, method, suffix, short string) *cobra.
 			if keyed {
 				r.Key = cmp.Or(key, rand.Text())
 			}
+			if name == "reject" || name == "accept" {
+				return changePrinter(ctx, a, c, r, cause, "accepting")
+			}
 			return changePrinter(ctx, a, c, r, cause)
 		}),
 	}
@@ -68,8 +71,9 @@ func newPrinterTestCmd(a *cli.App) *cobra.Command {
 	return c
 }
 
-// changePrinter makes a request and prints the printer that it returns. Removing a printer returns none.
-func changePrinter(ctx context.Context, a *cli.App, c *client.Client, r *client.Request, body any) error {
+// changePrinter makes a request and prints the printer that it returns. Removing a printer returns none. settings
+// names those that the request sets.
+func changePrinter(ctx context.Context, a *cli.App, c *client.Client, r *client.Request, body any, settings ...string) error {
 	if r.Method == http.MethodDelete {
 		return c.Call(ctx, r, body, nil)
 	}
@@ -80,6 +84,7 @@ func changePrinter(ctx context.Context, a *cli.App, c *client.Client, r *client.
 	if r.Method == http.MethodPut || r.Method == http.MethodPatch {
 		a.Warn("printer "+p.Name, p.Warnings)
 	}
+	warnAliases(ctx, a, c, change{&p, settings})
 	return printPrinters(a, p)
 }
 
@@ -89,7 +94,8 @@ func needVersion(ctx context.Context, c *client.Client, what string, version uin
 	var cluster api.Cluster
 	if c.Get(ctx, "/v1/cluster", nil, &cluster) == nil && cluster.Version < version {
 		return &api.Problem{Status: http.StatusConflict, Title: "Not possible in this state", Detail: fmt.Sprintf(
-			"%s needs cluster version %d, and this cluster has %d: upgrade all members first", what, version, cluster.Version)}
+			"%s needs cluster version %d, and this cluster has %d: upgrade all members, and run printq version release if the version is held",
+			what, version, cluster.Version)}
 	}
 	return nil
 }

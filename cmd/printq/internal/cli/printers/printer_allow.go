@@ -29,7 +29,7 @@ and access tokens are never accepted without TLS. To require TLS again, repeat t
 		body.Network = args[1]
 		return a.WithName(func(ctx context.Context, c *client.Client, name string) error {
 			r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/networks", Repeatable: !body.End}
-			return changePrinter(ctx, a, c, r, body)
+			return changePrinter(ctx, a, c, r, body, "networks", "plain_networks")
 		})(cmd, args)
 	}
 	c.Flags().BoolVar(&body.End, "end", false, "end the permission")

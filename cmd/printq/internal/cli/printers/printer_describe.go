@@ -21,11 +21,12 @@ func newPrinterDescribeCmd(a *cli.App) *cobra.Command {
 		Args:    cobra.ExactArgs(1),
 	}
 	c.RunE = a.WithName(func(ctx context.Context, cl *client.Client, name string) error {
+		var settings []string
 		if c.Flags().Changed("info") {
-			body.Info = &info
+			body.Info, settings = &info, append(settings, "info")
 		}
 		if c.Flags().Changed("location") {
-			body.Location = &location
+			body.Location, settings = &location, append(settings, "location")
 		}
 		if c.Flags().Changed("message") {
 			body.OperatorMessage = &message
@@ -34,7 +35,7 @@ func newPrinterDescribeCmd(a *cli.App) *cobra.Command {
 			return cli.Usage("want --info, --location or --message")
 		}
 		r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/describe", Repeatable: true}
-		return changePrinter(ctx, a, cl, r, body)
+		return changePrinter(ctx, a, cl, r, body, settings...)
 	})
 	c.Flags().StringVar(&info, "info", "", "describe the printer as `TEXT`")
 	c.Flags().StringVar(&location, "location", "", "say that it is at `PLACE`")

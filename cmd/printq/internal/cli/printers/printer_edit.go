@@ -2,7 +2,9 @@ package printers
 
 import (
 	"context"
+	"maps"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -45,7 +47,8 @@ list. All four can be repeated.`,
 			// Not repeatable: if the first request was carried out, a second one would be refused as a conflict.
 			r.Header, r.Repeatable = http.Header{"If-Match": {`"` + strings.Trim(etag, `"`) + `"`}}, false
 		}
-		return changePrinter(ctx, a, cl, r, withCause(patch, cause))
+		settings := slices.Collect(maps.Keys(patch))
+		return changePrinter(ctx, a, cl, r, withCause(patch, cause), settings...)
 	})
 	for _, s := range printersetting.Table {
 		if s.Kind != printersetting.State {

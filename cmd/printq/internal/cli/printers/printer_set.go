@@ -85,6 +85,7 @@ func setPrinter(ctx context.Context, a *cli.App, c *client.Client, name string, 
 	case unread != nil && !isProblem(unread, api.ProblemNoPrinter):
 		fmt.Fprintf(a.Stderr, "printq: warning: printer %s: its former settings could not be read; those that were left out were reset\n", now.Name)
 	}
+	warnAliases(ctx, a, c, changeOf(&fleet.Step{Old: &old, New: &now}))
 	return printPrinters(a, now)
 }
 

@@ -104,6 +104,13 @@ func applyPrinters(ctx context.Context, a *cli.App, files []string, f applyFlags
 	if err := carryOut(ctx, a, c, plan.Steps, f.cause); err != nil {
 		return err
 	}
+	var changes []change
+	for _, s := range plan.Steps {
+		if s.Old != nil && s.New != nil {
+			changes = append(changes, changeOf(s))
+		}
+	}
+	warnAliases(ctx, a, c, changes...)
 	summarize(a, "%d created, %d changed, %d removed", list, plan)
 	return nil
 }

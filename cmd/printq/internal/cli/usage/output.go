@@ -2,7 +2,6 @@ package usage
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,10 +9,8 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	"printq/http/client"
 	"printq/internal/usage"
 	"printq/internal/usage/usagecsv"
-	"printq/queue"
 )
 
 func write(a *cli.App, format string, u *api.Usage) error {
@@ -91,15 +88,11 @@ func describe(g api.UsageGap, zone *time.Location) string {
 
 // noMatch explains a report that filters have left empty. A printer that was removed still has its usage, so the list of
 // printers matters only then.
-func (r *request) noMatch(ctx context.Context, c *client.Client, u *api.Usage) []string {
+func (r *request) noMatch(u *api.Usage, printers []api.Printer, listed bool) []string {
 	if u.Total != (api.UsageAmounts{}) || cmp.Or(r.printer, r.user, r.account, r.location) == "" {
 		return nil
 	}
-	var list api.Printers
-	matches := func(p api.Printer) bool {
-		return queue.Matches(r.printer, p.Name) || strings.EqualFold(r.printer, p.Name)
-	}
-	if r.printer != "" && c.Get(ctx, "/v1/printers", nil, &list) == nil && !slices.ContainsFunc(list.Printers, matches) {
+	if listed && !slices.ContainsFunc(printers, func(p api.Printer) bool { return cli.Selects(r.printer, p.Name) }) {
 		return []string{fmt.Sprintf("note: no printer matches %q: see printq printers", r.printer)}
 	}
 	return []string{"note: no job of this period matches the filters"}

@@ -86,9 +86,12 @@ func (r *request) run(ctx context.Context, a *cli.App) error {
 	}
 	a.Hint("From %s until %s, in %s:", stamp(u.Since, zone), stamp(u.Until, zone), zone)
 	err = write(a, format, u)
-	for _, note := range append(notes(u, zone), r.noMatch(ctx, c, u)...) {
+	var list api.Printers
+	listed := r.printer != "" && c.Get(ctx, "/v1/printers", nil, &list) == nil
+	for _, note := range append(notes(u, zone), r.noMatch(u, list.Printers, listed)...) {
 		tell(a, note)
 	}
+	a.NoteAliases(list.Printers, r.printer, "note: this leaves out what was printed under a former name, which may be %s", nil)
 	return err
 }
 
