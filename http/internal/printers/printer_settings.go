@@ -3,11 +3,14 @@ package printers
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"printq/http/api"
 	"printq/http/internal/call"
+	"printq/http/internal/intake"
 	"printq/http/ipp"
 	"printq/internal/printersetting"
+	"printq/internal/ticket"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -44,6 +47,22 @@ func settingWarnings(s *queue.Settings) (warnings []api.Warning) {
 	}
 	if s.Enforce != "" && len(s.Offers) == 0 && s.AliasOf == "" { // an alias lifts the limits of its base in this way
 		warnings = append(warnings, api.Warning{Code: "nothing-enforced", Message: "nothing is enforced, because the printer has no offers"})
+	}
+	if s.Enforce != "" {
+		warnings = append(warnings, unofferedDefaults(s)...)
+	}
+	return warnings
+}
+
+// unofferedDefaults warns of the defaults that enforced offers replace.
+func unofferedDefaults(s *queue.Settings) (warnings []api.Warning) {
+	for _, o := range ticket.Options(s.Offers).List() {
+		offered := strings.Split(o.Value, ",")
+		p := intake.Printer{Limits: queue.JobLimits{Offers: map[string][]string{o.Name: offered}}}
+		if value, ok := p.Allowed(o.Name, s.Defaults[o.Name]); !ok && value != "" {
+			warnings = append(warnings, api.Warning{Code: "default-not-offered", Message: fmt.Sprintf(
+				"the default %s=%s is not offered, so jobs get %s: offer it, or change the default", o.Name, value, offered[0])})
+		}
 	}
 	return warnings
 }
