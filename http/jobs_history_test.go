@@ -85,8 +85,8 @@ func TestJobsPastRetention(t *testing.T) {
 			}
 		}
 		j := decodeAs[api.Job](t, ask(s, "GET", "/v1/jobs/6?history&wait=1m", ""))
-		if got := fmt.Sprintln(j.FromLog, j.DocumentGone, j.Printer, j.State, j.Name, j.User, j.Pages, j.Submitted.Time, j.Ended); got !=
-			"true true ward5 canceled =1+1 bob 1 2000-01-02 16:00:00 +0000 UTC 2000-01-04 00:00:00 +0000 UTC\n" {
+		if got := fmt.Sprintln(j.FromLog, j.DocumentGone, j.Printer, j.State, j.Name, j.User, j.Pages, j.Priority, j.Submitted.Time, j.Ended); got !=
+			"true true ward5 canceled =1+1 bob 1 50 2000-01-02 16:00:00 +0000 UTC 2000-01-04 00:00:00 +0000 UTC\n" {
 			t.Error(got)
 		}
 		if events := ask(s, "GET", "/v1/jobs/6/events?history", "").Body.String(); strings.Count(events, `"job":6,`) != 3 {

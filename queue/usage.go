@@ -232,6 +232,7 @@ func (t *transition) writeUsed(u *usage) {
 		t.opt("bytes", j.Bytes)
 		t.opt("pages", uint64(j.Pages))
 		t.opt("copies", uint64(j.Copies))
+		t.opt("priority", uint64(j.Priority))
 	}
 	t.end()
 }

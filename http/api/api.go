@@ -118,7 +118,7 @@ type Job struct {
 	Ended time.Time `json:"ended,omitzero"`
 	// DocumentGone says that the document is no longer kept. It cannot be fetched or printed again.
 	DocumentGone bool `json:"document_gone,omitempty"`
-	// FromLog says that the job's record was deleted, and this is what the log knows. Units, Printed, Priority, Changed, the
+	// FromLog says that the job's record was deleted, and this is what the log knows. Units, Printed, Changed, the
 	// index and term of the submit, the hash, the attempts and all options but job-account-id are then empty.
 	FromLog bool `json:"from_log,omitempty"`
 	// MissingMembers is set in the answer to a request that was carried out: these members do not have it yet, although

@@ -23,8 +23,8 @@ var errCorrupt = errors.New("the summary of usage is corrupt")
 
 func (r *Record) times() [2]*time.Time { return [...]*time.Time{&r.Time, &r.Submitted} }
 
-func (r *Record) numbers() [10]*uint64 {
-	return [...]*uint64{&r.Seq, &r.Job, &r.Sides, &r.Labels, &r.Sheets, &r.Doubts, &r.Of, &r.Bytes, &r.Pages, &r.Copies}
+func (r *Record) numbers() [11]*uint64 {
+	return [...]*uint64{&r.Seq, &r.Job, &r.Sides, &r.Labels, &r.Sheets, &r.Doubts, &r.Of, &r.Bytes, &r.Pages, &r.Copies, &r.Priority}
 }
 
 func (r *Record) texts() [13]*string {

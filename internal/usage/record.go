@@ -43,6 +43,7 @@ type Record struct {
 	Bytes     uint64    `json:"bytes,omitempty"`
 	Pages     uint64    `json:"pages,omitempty"`
 	Copies    uint64    `json:"copies,omitempty"`
+	Priority  uint64    `json:"priority,omitempty"`
 }
 
 // The values of [Record.Count].

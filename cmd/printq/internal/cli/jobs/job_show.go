@@ -76,7 +76,7 @@ func jobFacts(w io.Writer, j *api.Job) {
 	for _, name := range slices.Sorted(maps.Keys(j.Options)) {
 		cli.Fact(w, "option", name+"="+j.Options[name])
 	}
-	cli.Fact(w, "priority", recorded(j, j.Priority))
+	cli.Fact(w, "priority", j.Priority)
 	cli.Fact(w, "parts", jobNames(j.Parts))
 	if j.PartOf != 0 {
 		cli.Fact(w, "part of", fmt.Sprintf("job %d", j.PartOf))

@@ -27,7 +27,7 @@ var jobColumns = []cli.Column[api.Job]{
 		return recorded(j, fmt.Sprintf("%d/%d", printed, all))
 	}},
 	{Name: "COPIES", Value: func(j *api.Job) any { return j.Copies }},
-	{Name: "PRIORITY", Value: func(j *api.Job) any { return recorded(j, j.Priority) }},
+	{Name: "PRIORITY", Value: func(j *api.Job) any { return j.Priority }},
 	{Name: "USER", Value: func(j *api.Job) any { return senderCell(j) }},
 	{Name: "NAME", Value: func(j *api.Job) any { return j.Name }},
 	{Name: "WHY", Value: func(j *api.Job) any { return whyAndWarnings(j) }},
