@@ -77,17 +77,19 @@ func TestLogSearch(t *testing.T) {
 		}
 		s := newServer(t, n)
 		for query, selects := range map[string]func(line) bool{
-			"since=2000-01-02&until=2000-01-03":             func(l line) bool { return l.Time.Day() == 2 },
-			"until=2000-01-02":                              func(l line) bool { return l.Time.Day() == 1 },
-			"since=2000-01-02&tz=America/New_York":          func(l line) bool { return l.Time.Day() == 3 },
-			"since=today":                                   func(line) bool { return false },
-			"until=1999-01-01":                              func(line) bool { return false },
-			"user=ann":                                      func(l line) bool { return owners[l.Job] == "ann" },
+			"since=2000-01-02&until=2000-01-03":    func(l line) bool { return l.Time.Day() == 2 },
+			"until=2000-01-02":                     func(l line) bool { return l.Time.Day() == 1 },
+			"since=2000-01-02&tz=America/New_York": func(l line) bool { return l.Time.Day() == 3 },
+			"since=today":                          func(line) bool { return false },
+			"until=1999-01-01":                     func(line) bool { return false },
+			"user=ann":                             func(l line) bool { return owners[l.Job] == "ann" },
+			"user=ANN":                             func(l line) bool { return owners[l.Job] == "ann" },
+			"user=an":                              func(line) bool { return false },
 			"user=ann&since=yesterday&printer=ward4-*":      func(l line) bool { return owners[l.Job] == "ann" && l.Time.Day() == 3 && l.Printer != "ward5" },
 			"user=ann&since=2000-01-02&type=cancel,log-set": func(l line) bool { return l.Type == "cancel" && (l.Job == 8 || l.Job == 15) },
-			"people=true":                                   func(l line) bool { return l.Via != "" || l.Type == "restored" },
-			"printer=*":                                     func(l line) bool { return l.Printer != "" },
-			"job=15&order=oldest":                           func(l line) bool { return l.Job == 15 },
+			"people=true":         func(l line) bool { return l.Via != "" || l.Type == "restored" },
+			"printer=*":           func(l line) bool { return l.Printer != "" },
+			"job=15&order=oldest": func(l line) bool { return l.Job == 15 },
 		} {
 			var want []uint64
 			for _, l := range all {

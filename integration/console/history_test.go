@@ -77,7 +77,7 @@ func (d *desk) finished(id uint64) {
 // asAna sends a request from the page, in which Ana is signed in, and returns the response.
 func (d *desk) asAna(method, path, body string) string {
 	d.T.Helper()
-	return evaluate[string](d.b, fmt.Sprintf(`import("./server.js").then(({call}) => call(%q, %q, {body: %q || undefined, read: (answer) => answer.text()}))`, method, path, body))
+	return evaluate[string](d.b, fmt.Sprintf(`import("./server.js").then(({call}) => call(%q, %q, {body: %q || undefined, change: false, read: (answer) => answer.text()}))`, method, path, body))
 }
 
 // become opens a page for somebody else.
@@ -122,6 +122,13 @@ func (d *desk) words() {
 	if got, want := d.sentences(lines["from-the-future"])[0], "ana: from-the-future (colour <red>)"; got != want {
 		d.T.Errorf("an unknown type reads %q, want %q", got, want)
 	}
+	for answer, want := range map[string]string{
+		`"pending", "printed": 0`: "nothing came out", `"pending", "printed": 4`: "page 4 was the last that came out", `"completed", "printed": 5`: "all of it came out",
+	} {
+		if got := d.sentences([]string{`{"type": "resolve", "by": "ana", "job": 1, "state": ` + answer + `}`})[0]; got != "ana looked at the paper of job 1: "+want {
+			d.T.Errorf("the answer %s reads %q", answer, got)
+		}
+	}
 }
 
 func (d *desk) sentences(lines []string) []string {
@@ -146,14 +153,13 @@ func (d *desk) backup() {
 	b.open("#/servers")
 	b.sees("#backup mark")
 	b.reads("None yet")
+	b.reads("except letting another server lead")
 	for _, backup := range []struct {
 		age    time.Duration
 		reads  string
 		marked bool
 	}{{73 * time.Hour, "Three days old", true}, {time.Minute, "Less than an hour old", false}} {
 		d.asAna(http.MethodPost, "/v1/backup/saved", fmt.Sprintf(`{"sha256": "%064d", "begun": %q}`, 0, time.Now().Add(-backup.age).Format(time.RFC3339)))
-		b.open("#/")
-		b.open("#/servers")
 		b.reads(backup.reads)
 		if marked := evaluate[bool](b, `document.querySelector("#backup mark") !== null`); marked != backup.marked {
 			d.T.Errorf("%q is marked: %v", backup.reads, marked)
@@ -213,11 +219,13 @@ func (d *desk) auditLog() {
 
 	for query, want := range map[string]string{
 		fmt.Sprint("job=", d.letter): "Three lines", "only=readings": "Two lines", "printer=ward4-brief&person=zoe": "One line", "to=2020-01-01": "The log has no such line",
-		"job=one": "Job must be",
+		"job=one": "Job must be", "printer=ward4-brief&person=ZOE": "One line", "person=zo": "Only a whole name", "printer=nowhere": "No printer has the short name",
+		"from=2020-01-02&to=2020-01-01": "To is before From",
 	} {
 		b.open("#/")
 		b.open("#/log?" + query)
 		b.reads(want)
+		b.lacks("deleted")
 	}
 	day := b.dayOf(d.job(d.ctx, d.letter).Submitted.Time)
 	b.open(fmt.Sprintf("#/log?from=%s&to=%[1]s&printer=ward4-*", day))
@@ -265,6 +273,14 @@ func (d *desk) findJobs() {
 		d.T.Errorf("after Back, the page says:\n%s", text)
 	}
 
+	b.open(fmt.Sprint("#/jobs?find=Job+", d.letter))
+	b.reads("Discharge letter")
+	for _, page := range []string{"#/constructor", "#/__proto__"} {
+		b.open("#/jobs")
+		b.open(page)
+		b.sees(`nav a[href="#/"][aria-current]`)
+	}
+
 	b.open("#/jobs?day=2020-01-01")
 	b.reads("No such job")
 	b.open("#/jobs?day=" + b.dayOf(d.job(d.ctx, d.letter).Submitted.Time))
@@ -294,6 +310,8 @@ func (d *desk) usage() {
 	b := d.b
 	b.open("#/usage?period=days&from=2020-01-01&to=2020-01-31")
 	b.reads("Nothing counted from 1 Jan 2020 to 31 Jan 2020")
+	b.open("#/usage?period=days&from=2020-01-02&to=2020-01-01")
+	b.reads("To is before From")
 	b.open("#/usage?printer=ward4-*&" + always())
 	b.reads("5 sides from")
 	b.reads("Everybody’s jobs on ward4-*")
@@ -328,7 +346,7 @@ func (d *desk) largeUsage() {
 	}
 	b.open("#/usage?period=days&from=2020-11-01&to=2020-11-30")
 	b.reads("At least 3,600,009 sides and 800,002 labels from 1 Nov 2020 to 30 Nov 2020")
-	b.inSequence("the printers that you look after", "3,200,008 are confirmed, 1,200,003 only sent", "The pages of one job could not be counted", "This is not the whole period. The log no longer has the time before",
+	b.inSequence("the printers that you look after", "Of the sides and labels, 3,200,008 are confirmed, 1,200,003 only sent", "The pages of one job could not be counted", "This is not the whole period. The log no longer has the time before",
 		"5 Nov 2020: 120,000 confirmed, 45,000 only sent", "Nurse Müller 1 (not\u00a0verified)", "4,950 are left")
 	b.run(chromedp.SendKeys(chromedp.CSS("input[type=search]"), "4321 muller"))
 	b.reads("Nurse Müller 4321")

@@ -185,6 +185,40 @@ func TestNextUserStartsAfresh(t *testing.T) {
 	b.reads("Ben sent it")
 }
 
+// Back and a reload keep a user's searches, and Back does not show them to the next one. A link works across signing in.
+func TestNextUserSeesNoSearches(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	back := func(want string) {
+		t.Helper()
+		got := evaluate[string](b, `new Promise((gone) => { addEventListener("hashchange", () => gone(location.hash)); history.back(); })`)
+		if got != want {
+			t.Fatalf("Back leads to %s, want %s", got, want)
+		}
+	}
+	b.open("#/log?person=nurse")
+	b.open("#/jobs")
+	b.run(chromedp.SendKeys(chromedp.CSS("input[type=search]"), "muller"))
+	b.reads("Nothing is called")
+	b.open("#/servers")
+	back("#/jobs?find=muller")
+	b.run(chromedp.Reload())
+	b.reads("Nothing is called")
+	b.open("#/servers")
+	b.signOut()
+	b.reads("You are signed out")
+	back("#/jobs")
+
+	b.run(chromedp.Reload())
+	b.sees("input[type=search]")
+	b.lacks("muller")
+	back("#/log")
+	b.open("#/jobs?find=pasted")
+	b.run(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`import("./session.js").then(({ signIn }) => signIn(%q))`, h.tokenFor(ctx, "Ben")), chromedp.EvalAwaitPromise))
+	b.reads("Ben")
+	b.reads("pasted")
+}
+
 // An answer that could still be taken back is sent when she signs out, as when she leaves the page.
 func TestSignOutSendsAnswer(t *testing.T) {
 	t.Parallel()

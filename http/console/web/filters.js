@@ -1,6 +1,7 @@
 // Filters for lists. They are kept in the page's address, so that Back, a reload and a link find the same again.
 
 import { useEffect, useMemo, useState } from "preact/hooks";
+import "./back.js";
 import { html } from "./html.js";
 import { PrinterPicker } from "./printer-picker.js";
 import { printers } from "./watch.js";
@@ -31,7 +32,7 @@ export function useFilter() {
   const replace = (next) => {
     if (pageInAddress() !== page) return; // a field may report its value as the page goes
     setFilter(next);
-    history.replaceState(null, "", [page, queryOf(next)].filter(Boolean).join("?"));
+    history.replaceState(history.state, "", [page, queryOf(next)].filter(Boolean).join("?"));
   };
   return [filter, replace];
 }
@@ -48,6 +49,14 @@ export const dayAfter = (day) => new Date(Date.parse(`${day}T00:00Z`) + 86_400_0
  * @param {string | undefined} last
  */
 export const periodOf = (first, last) => ({ since: first, until: last && dayAfter(last), tz: Intl.DateTimeFormat().resolvedOptions().timeZone });
+
+/**
+ * Returns what to show instead of a result if the last day is before the first, and else nothing.
+ * @param {string | undefined} first
+ * @param {string | undefined} last
+ */
+export const backwards = (first = "", last = "") =>
+  Date.parse(last) < Date.parse(first) && html`<div class="problem said-last" role="alert"><p><mark>To is before From.</mark> Change one of them.</p></div>`;
 
 /** @param {{label: string, value?: string, change: (value: string) => void, type?: string, placeholder?: string}} props */
 export const Field = ({ label, value = "", change, type = "search", placeholder }) => html`<label class="field"><span>${label}</span>

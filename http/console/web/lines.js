@@ -31,6 +31,15 @@ const rolesIn = (line) => (line.roles ?? []).map((/** @type {string} */ role) =>
 /** @param {Line} line */
 const personIn = (line) => line.name || line.login || line.person;
 
+/**
+ * What somebody has said about a job in doubt. The line has how much is out, but not what was asked.
+ * @param {Line} line
+ */
+function answerIn({ state, printed }) {
+  if (state === "completed") return "all of it came out";
+  return printed > 0 ? `page ${number(printed)} was the last that came out` : "nothing came out";
+}
+
 /** @param {{id: number, name?: string}} props */
 const JobLink = ({ id, name }) => html`<a href=${`#/jobs/${id}`}>${name || `job ${id}`}</a>`;
 
@@ -53,7 +62,7 @@ const sentences = {
   move: (line, { who, job }) => html`${who} ${did(line)} ${job} to ${titleOf(line.to)}${line.force && ", without waiting"}`,
   "job-set": (line, { who, job, ofJob }) => (line.priority ? html`${who} changed the turn${ofJob}` : html`${who} changed ${job}`),
   "job-reordered": (_, { who, ofJob }) => html`${who} changed the turn${ofJob}`,
-  resolve: (_, { who, ofJob }) => html`${who} looked at the paper${ofJob}`,
+  resolve: (line, { who, ofJob, here }) => html`${who} looked at the paper${ofJob}${!here && `: ${answerIn(line)}`}`, // the story knows more
   "step-aside": (_, { who, job }) => html`${who} let the others go before ${job}`,
   "document-read": (_, { who, ofJob }) => html`${who} read the document${ofJob}`,
 

@@ -2,12 +2,13 @@
 
 import { useRef, useState } from "preact/hooks";
 import { attempt } from "./dialog.js";
-import { Choice, Field, PrinterFilter, periodOf, queryOf, useFilter } from "./filters.js";
+import { backwards, Choice, Field, PrinterFilter, periodOf, queryOf, useFilter } from "./filters.js";
 import { html } from "./html.js";
 import { PrinterLink, remarksOf, sentenceOf } from "./lines.js";
 import { download, Unread, useReport } from "./report.js";
 import { call, Problem, readLines } from "./server.js";
-import { jobs } from "./watch.js";
+import { isolate } from "./text.js";
+import { cluster, jobs, printers } from "./watch.js";
 import { clock, count, day, number } from "./words.js";
 
 /** @typedef {import("./lines.js").Line} Line */
@@ -40,29 +41,46 @@ export function Log() {
   /** @param {string} name */
   const bound = (name) => ({ value: filter[name] ?? "", change: (/** @type {string} */ value) => setFilter({ ...filter, [name]: value }) });
   const path = pathOf(filter);
-  const { lines, before: more, keptSince, older, problem, stale, reload } = usePages(`${path}&order=newest&limit=${pageSize}`);
-  const filtered = Object.values(filter).some(Boolean);
+  const wrong = backwards(filter.from, filter.to);
+  const { lines, before: more, keptSince, older, problem, stale, reload } = usePages(wrong ? null : `${path}&order=newest&limit=${pageSize}`);
   return html`<div class="head"><div><h1>Who did what</h1><p>Everything that somebody did, the latest first, ${keptSince ? `since ${day(keptSince)}` : "for as long as the log keeps it"}.</p></div>
-      <div class="btns"><button class="btn" type="button" onClick=${() => download(`${path}&format=csv`, "printq-log.csv")}>Download as CSV</button></div></div>
+      <div class="btns"><button class="btn" type="button" disabled=${Boolean(wrong)} onClick=${() => download(`${path}&format=csv`, "printq-log.csv")}>Download as CSV</button></div></div>
     <div class="filters labeled" role="search">
       <${Field} label="Person" placeholder="Name or user name" ...${bound("person")}/><${Field} label="Job" placeholder="Its number" ...${bound("job")}/>
       <${PrinterFilter} ...${bound("printer")}/><${Field} label="From" type="date" ...${bound("from")}/><${Field} label="To" type="date" ...${bound("to")}/></div>
     <div class="filters"><${Choice} label="What" choices=${{ "": "Everything", readings: "Who read a document" }} ...${bound("only")}/>
       <span class="note" role="status">${stale ? "Searching" : lines?.length ? (more ? `The latest ${number(lines.length)} lines` : count(lines.length, "line")) : ""}</span></div>
-    ${problem && html`<${Unread} problem=${problem} again=${reload}/>`}
+    ${wrong}${problem && html`<${Unread} problem=${problem} again=${reload}/>`}
     ${lines?.length > 0 && html`<${Lines} lines=${lines} stale=${stale}/>`}
     ${lines?.length === 0 && more && !stale && html`<p>Nothing so far. The search has not reached the oldest lines yet.</p>`}
-    ${lines?.length === 0 && !more && !stale && html`<${Empty} all=${filtered && (() => setFilter({}))}/>`}
+    ${lines?.length === 0 && !more && !stale && html`<${Empty} filter=${filter} keptSince=${keptSince} all=${() => setFilter({})}/>`}
     ${more && !stale && html`<p class="after"><button class="btn" type="button" onClick=${older}>Older lines</button></p>`}`;
 }
 
-/** @param {{all: false | (() => void)}} props */
-const Empty = ({ all }) => html`<div class="empty"><h2>${all ? "The log has no such line" : "Nobody has done anything yet"}</h2>
-  <p>The log deletes lines when they are old.</p>${all && html`<button class="btn" type="button" onClick=${all}>Show all lines</button>`}</div>`;
+/** @param {string} sought A name, or a pattern such as ward4-*. */
+function namesPrinter(sought) {
+  const start = sought.endsWith("*") && sought.slice(0, -1);
+  return [...printers.value.keys()].some((name) => (start === false ? name.toLowerCase() === sought.toLowerCase() : name.startsWith(start)));
+}
+
+/**
+ * Says that nothing was found, and what the cause may be.
+ * @param {{filter: Filter, keptSince?: string, all: () => void}} props
+ */
+function Empty({ filter, keptSince, all }) {
+  const filtered = Object.values(filter).some(Boolean);
+  const person = filter.person?.trim();
+  const { printer } = filter;
+  return html`<div class="empty"><h2>${filtered || keptSince ? "The log has no such line" : "Nobody has done anything yet"}</h2>
+    ${person && html`<p>You searched for the person “${isolate(person)}”. Only a whole name or user name is found.</p>`}
+    ${printer && cluster.value && !namesPrinter(printer) && html`<p>No printer has the short name “${isolate(printer)}” now.</p>`}
+    ${keptSince && html`<p>The lines before ${clock(keptSince)} have been deleted.</p>`}
+    ${filtered && html`<button class="btn" type="button" onClick=${all}>Show all lines</button>`}</div>`;
+}
 
 /**
  * Reads the latest lines, and older ones on request. From then on no newer ones are added, which could leave a gap.
- * @param {string} path
+ * @param {string | null} path
  */
 function usePages(path) {
   const { data, ...rest } = useReport(path, getLines);

@@ -57,7 +57,7 @@ function decoded(part) {
 function App() {
   const [path, query] = place.value.replace(/^#\/?/, "").split("?");
   const [word, id] = path.split("/").map(decoded);
-  const [name, at, title] = word === "jobs" && id ? ["Job", "jobs", "Job"] : pages[word] ?? pages[""];
+  const [name, at, title] = word === "jobs" && id ? ["Job", "jobs", "Job"] : pages[Object.hasOwn(pages, word) ? word : ""];
   const Page = { Board, ...later.value }[name] ?? (server.value === location.origin ? later.value.Missing : Missing); // a server that hangs sends no error
   const atDoor = me.value && (!me.value.roles.length || (ending.value && word !== "wall") || word === "sign-in" || (word === "release" && !me.value.name));
   const shown = Boolean(cluster.value || atDoor); // the page's own server may fail while somebody types a password
@@ -71,7 +71,7 @@ function App() {
     last.current = path;
   }, [path]);
   if (!me.value) return null;
-  if (atDoor) return html`<${SignIn}/>`;
+  if (atDoor) return html`<${SignIn} address=${location.hash}/>`; // it leads on to the address, which may change
   if (word === "wall") return html`<header><${Strip}/></header><main id="main"><${Board} wall/></main>`;
   return html`
     <a class="skip" lang=${readerLanguage()} href="#main" onClick=${(event) => { event.preventDefault(); document.getElementById("main").focus(); }}>${t("frame.skip")}</a>

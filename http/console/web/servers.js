@@ -12,17 +12,18 @@ import { Unread, useReport } from "./report.js";
 import { administers, may, post, stranded } from "./server.js";
 import { Targets } from "./targets.js";
 import { Upkeep } from "./upkeep.js";
-import { cluster, isCutOff } from "./watch.js";
+import { cluster, isCutOff, live } from "./watch.js";
 import { clock, count, lower, number, plural, upper } from "./words.js";
 
 export function Servers() {
   const known = cluster.value;
   const { data, reload } = useFetched(may("operate") || may("admin") || may("audit") ? "/v1/cluster" : null);
   const changing = data?.invitations || data?.next_version || data?.members.some((m) => m.leaving || !m.voter && !m.spare);
+  const pause = changing ? 2000 : live.value && !stranded.value && 5000;
   useEffect(() => {
-    const timer = changing && setInterval(reload, 2000); // the stream does not tell how far a new server is
+    const timer = pause && setInterval(reload, pause); // the stream tells neither of a backup nor how far a new server is
     return () => clearInterval(timer);
-  }, [changing]);
+  }, [pause]);
   if (!known) return null;
   const all = known.members, working = all.filter((m) => m.connected).length, details = new Map(data?.members.map((m) => [m.id, m])), wrong = notices(all, known);
   return html`<div class="head"><div>
@@ -35,7 +36,7 @@ export function Servers() {
     ${data && html`<${Backup} begun=${data.backup}/>`}
     ${administers() && html`<${Targets}/>`}
     ${administers() && data && html`<${Upkeep} members=${all} more=${data}/>`}
-    ${may("audit") && html`<${Latest}/>`}`;
+    ${may("audit") && html`<${Latest} backup=${data?.backup}/>`}`;
 }
 
 /** What happens if another server stops. */
@@ -90,8 +91,9 @@ function Backup({ begun }) {
       ${!well && html`<span class="note">Whoever looks after the servers makes one with <code>printq backup</code>, best every night.</span>`}</span></li></ul></section>`;
 }
 
-function Latest() {
-  const { data, problem } = useReport(`/v1/log?order=newest&limit=20&type=${newsTypes}`, getLines, 2000);
+function Latest({ backup }) {
+  const { data, problem, reload } = useReport(`/v1/log?order=newest&limit=20&type=${newsTypes}`, getLines, 2000);
+  useEffect(() => { if (backup) reload(); }, [backup]);
   return html`<section class="section"><div class="bar"><h2>Log</h2><a class="note" href="#/log">Search what people did</a></div>
     ${problem && html`<${Unread} problem=${problem}/>`}
     ${data && html`<${Lines} lines=${data.lines}/>`}</section>`;

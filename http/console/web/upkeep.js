@@ -12,7 +12,7 @@ export function Upkeep({ members, more }) {
   const { invitations = [], pinned, version_held: held, log } = more;
   const choices = [["", "Choose one"], ...members.map((m) => [m.id, `Server ${m.id}${m.connected ? "" : ", does not answer"}`])];
   return html`<section class="section">
-    <div class="bar"><h2>Upkeep</h2><span class="note">Every change is written down with your name</span></div>
+    <div class="bar"><h2>Upkeep</h2><span class="note">Every change is written down with your name, except letting another server lead</span></div>
     <ul class="rows">
       ${invitations.map((i) => html`<${Row} key=${i.member} title=${`Server ${i.member}`} value=${`May join until ${clock(i.expires)}`} note=${i.replaces && `It takes the place of server ${i.replaces}.`}
         verb="Withdraw" change=${() => withdraw(i.member)}/>`)}

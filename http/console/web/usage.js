@@ -2,7 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { earliest } from "./clock.js";
-import { Choice, Field, PrinterFilter, periodOf, queryOf, useFilter } from "./filters.js";
+import { backwards, Choice, Field, PrinterFilter, periodOf, queryOf, useFilter } from "./filters.js";
 import { html } from "./html.js";
 import { download, Unread, useReport } from "./report.js";
 import { search, searchText } from "./search.js";
@@ -40,17 +40,18 @@ export function Usage() {
   const { first, last, name } = daysOf(filter);
   const by = filter.by || "user";
   const path = `/v1/usage?${queryOf({ ...periodOf(first, last), by, printer: filter.printer })}`;
-  const { data, problem, stale, reload } = useReport(path);
+  const wrong = backwards(first, last);
+  const { data, problem, stale, reload } = useReport(wrong ? null : path);
   /** @param {string} period */
   const choose = (period) => setFilter({ ...filter, period, from: period === "days" ? first : "", to: period === "days" ? last : "" });
   const current = data && !stale;
-  return html`<div class="head"><div aria-live="polite"><h1>${current ? headline(data.total, name) : problem ? "Usage" : "Counting"}</h1>
+  return html`<div class="head"><div aria-live="polite"><h1>${current ? headline(data.total, name) : problem || wrong ? "Usage" : "Counting"}</h1>
         <p>${current ? summary(data, filter.printer) : "\u00a0"}</p></div>
-      <div class="btns"><button class="btn" type="button" onClick=${() => download(`${path}&format=csv`, `printq-usage-${first}-to-${last}.csv`)}>Download as CSV</button></div></div>
+      <div class="btns"><button class="btn" type="button" disabled=${Boolean(wrong)} onClick=${() => download(`${path}&format=csv`, `printq-usage-${first}-to-${last}.csv`)}>Download as CSV</button></div></div>
     <div class="filters labeled"><${Choice} label="Period" choices=${periods} value=${filter.period ?? ""} change=${choose}/>
       ${filter.period === "days" && html`<${Field} label="From" type="date" ...${bound("from")}/><${Field} label="To" type="date" ...${bound("to")}/>`}
       <${PrinterFilter} ...${bound("printer")}/></div>
-    ${problem && html`<${Unread} problem=${problem} again=${reload}/>`}
+    ${wrong}${problem && html`<${Unread} problem=${problem} again=${reload}/>`}
     ${current && !data.complete && html`<p class="said-last" id="uncovered"><span><mark>This is not the whole period.</mark> ${data.gaps?.map(gapOf).join(" ")}</span></p>`}
     ${
       data?.rows.length > 0 &&
@@ -86,9 +87,10 @@ function summary({ scope, total }, printer) {
   const whose = { own: `Only your own jobs${at}.`, printers: `Only your own jobs and those of the printers that you look after${at && `,${at}`}.` }[
     String(scope)
   ];
+  const units = [total.sides > 0 && "sides", total.labels > 0 && "labels"].filter(Boolean).join(" and ");
   return [
     whose ?? `Everybody’s jobs${at}.`,
-    total.sent > 0 && `${number(total.confirmed ?? 0)} ${total.confirmed === 1 ? "is" : "are"} confirmed, ${number(total.sent)} only sent.`,
+    total.sent > 0 && `Of the ${units}, ${number(total.confirmed ?? 0)} ${total.confirmed === 1 ? "is" : "are"} confirmed, ${number(total.sent)} only sent.`,
     total.unknown > 0 && `The pages of ${lower(count(total.unknown, "job"))} could not be counted.`,
   ]
     .filter(Boolean)

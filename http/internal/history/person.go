@@ -10,8 +10,8 @@ import (
 	"printq/queue"
 )
 
-// A Person is whom somebody searches for. The name of a token, a claimed user name and a person's id must be exact. The login
-// and the full name of a person from the directory match without regard to case and accents.
+// A Person is whom somebody searches for. A person's id must be exact. Any other name must be whole, but matches without regard
+// to case and accents: that of a token, a claimed user name, or the login or full name of a person from the directory.
 type Person struct{ typed, folded string }
 
 // NewPerson returns the Person that a text names. Several people may have that name.
@@ -19,11 +19,11 @@ func NewPerson(typed string) *Person { return &Person{typed, search.Fold(typed)}
 
 // Is reports whether a verified id or a claimed user name means the person. names are what id was called at the time.
 func (p *Person) Is(people *queue.Access, id, claimed string, names ...string) bool {
-	if id == p.typed || claimed == p.typed {
+	if id == p.typed || p.called(claimed) {
 		return true
 	}
 	if !strings.HasPrefix(id, queue.PersonPrefix) {
-		return false
+		return p.called(id)
 	}
 	now := people.Person(id).GetAccount()
 	return p.called(now.GetLogin()) || p.called(now.GetName()) || slices.ContainsFunc(names, p.called)
