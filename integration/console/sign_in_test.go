@@ -63,7 +63,9 @@ func TestSignInAtProvider(t *testing.T) {
 	h.Kill(h.Members[1]) // which has made her session
 	p.process.Kill()
 	b.run(chromedp.Navigate("about:blank"), chromedp.Navigate(p.origin+"/console/#/print"))
-	b.sees(`.options option[value="ward4-desk"]`)
+	harness.Until(ctx, t, "her printer is offered", func() bool {
+		return strings.Contains(evaluate[string](b, `document.querySelector(".options [role=combobox]")?.value ?? ""`), "Desk, Ward 4")
+	})
 	if now := b.whoAmI(); now.Name != zoe.Name {
 		t.Errorf("without her server and the provider, she is %+v", now)
 	}
