@@ -74,6 +74,7 @@ func TestConsoleDirection(t *testing.T) {
 			b.reads(page[1])
 			b.inOrder(page[0])
 		}
+		b.printAt(name + "-off")
 		b.drop(text, "Dear patient")
 		b.reads("Sheet 1 of 1")
 		b.inOrder("a file's name")

@@ -252,6 +252,7 @@ func TestConsoleSlowUpload(t *testing.T) {
 	}
 	b.open("#/print")
 	b.reads("Drop a file here")
+	b.printAt("Kitchen")
 	b.run(chromedp.SetUploadFiles(chromedp.CSS("input[type=file]"), []string{file}))
 	b.reads("Sheet 1 of")
 	b.run(chromedp.Click(chromedp.CSS("input[name=hold]")))

@@ -66,10 +66,10 @@ func (b *browser) printerByKeyboard() {
 	b.reads("--device-path")
 	b.fill("Address", "127.0.0.1:1")
 	b.reads("Prints on") // its page: the board has another Reception
-	b.reads("Reception\n")
+	b.reads("Reception (reception-2)\n")
 	for _, step := range []struct{ control, typed, says string }{
-		{"Pause", "", "Reception is paused"},
-		{"Let it print", "", "Reception is no longer paused"},
+		{"Pause", "", "Reception (reception-2) is paused"},
+		{"Let it print", "", "Reception (reception-2) is no longer paused"},
 		{"Change: When a page is in doubt", "Print", "It may come out twice"},
 		{"Change: Name and place", "Front desk", "Front desk"},
 		{"Change: Prints on", "Network", "127.0.0.1:1"},

@@ -68,6 +68,7 @@ func TestConsolePreview(t *testing.T) {
 	h.add(ctx, "dispatch", "Dispatch labels", "Gate B", "file:"+filepath.Join(h.Dir, "labels.prn")+"?speaks=zpl&media=4x6in")
 	b.reads("Dispatch labels")
 	b.choose("Print a file")
+	b.printAt("Dispatch")
 	b.upload("labels/label-on-letter.pdf")
 	b.reads("It comes out small")
 	b.reads("Sheet 1 of 1, 102 × 152 mm")

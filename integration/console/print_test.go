@@ -63,6 +63,8 @@ func TestConsolePrintPage(t *testing.T) {
 	b.signIn(ben.Token)
 	b.run(chromedp.Evaluate[chromedp.Void](`import("./frame.js").then(({ keepPrinter }) => keepPrinter("kitchen"))`, chromedp.EvalAwaitPromise))
 	b.open("#/print")
+	b.sees(".options:not(:has(.readiness)) [role=combobox]:invalid") // of two printers, none is guessed
+	b.printAt("Sample")
 	b.reads("That job’s sender or an operator has to answer. " + helpDesk)
 	b.run(chromedp.Click(chromedp.CSS("[role=combobox]")))
 	b.sees("[role=option]")
@@ -92,11 +94,4 @@ func TestConsolePrintPage(t *testing.T) {
 	}
 	b.reads(fmt.Sprintf("Urgent sample waits for job %d, which is in doubt.", doubtful))
 	b.usableAtAnyWidth("behind-doubt")
-
-	for i := range 18 {
-		h.must(ctx, http.MethodPut, fmt.Sprint("/v1/printers/station-", i), api.PrinterSettings{AliasOf: "kitchen"}, nil)
-	}
-	b.open("#/print")
-	b.sees(".options:not(:has(.readiness)) [role=combobox]:invalid") // of twenty printers, none is guessed
-	b.clean("with many printers")
 }

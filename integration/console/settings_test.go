@@ -23,6 +23,7 @@ func TestConsoleChoices(t *testing.T) {
 	}
 	h.add(ctx, "admissions", "Admissions", "Main entrance", uri)
 	b.choose("Print a file")
+	b.printAt("Admissions")
 	b.reads("Letter (8.5 × 11 in)")
 	b.drop("letter.txt", "Dear patient,")
 	b.tabTo("One")

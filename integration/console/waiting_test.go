@@ -45,7 +45,7 @@ func TestConsolePDFAtDeadPrinter(t *testing.T) {
 		}
 	}
 	b.open(fmt.Sprint("#/jobs/", id))
-	b.reads("It waits for the printer. Laser: does not answer since")
+	b.reads("It waits for the printer. Laser: does not answer.")
 	b.reads("Is it switched on?")
 	b.reads("Pages\n6\n")
 	b.usable("a PDF at a dead printer")

@@ -1,6 +1,7 @@
 // The board: does anything need me, and what prints now?
 
 import { signal } from "@preact/signals";
+import { BlankSheet } from "./blank-sheet.js";
 import { useDoubts, useFailed, useMishaps } from "./fetched.js";
 import { FirstRun } from "./first-run.js";
 import { html, memo } from "./html.js";
@@ -10,12 +11,11 @@ import { needInWords, needOf, troubleFor } from "./needs.js";
 import { tallyOf } from "./progress.js";
 import { isRedirected, Redirected } from "./redirect.js";
 import { administers, mayAnswer, owns, stranded } from "./server.js";
-import { Sheet } from "./sheet.js";
 import { idleWord, LowSupplies } from "./supplies.js";
 import { followersOf, isStopped, ownPrinters, paperAt, triage, waitingAt } from "./triage.js";
 import { afterVisit } from "./visit.js";
 import { cluster, inDoubt, isCutOff, jobs, printers, titleOf } from "./watch.js";
-import { accident, byName, compare, count, doubtOf, failureOf, isAway, jobName, notice, number, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
+import { accident, byName, compare, count, doubtOf, failureOf, isAway, jobName, nameBesidePlace, notice, number, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
 
 /** So many printers are too many to draw each one. */
 const many = 30;
@@ -109,14 +109,14 @@ function Call({ own, some, kindOf, doubts, aborted, children }) {
       : own.length === 1 ? `${some ? "Your" : "The"} printer is fine` : `All ${number(own.length)} ${some ? "of your " : ""}printers are fine`}</h1>
     <p>${doubts
       ? `${looks}: only someone who looks at the paper can say what came out.`
-      : `${printing ? `${word(printing)} ${printing === 1 ? "prints" : "print"}` : "Nothing prints now"}, and nothing is in doubt.`}</p>
+      : `${printing ? `${count(printing, "printer")} ${printing === 1 ? "is" : "are"} printing` : "Nothing prints now"}, and nothing is in doubt.`}</p>
     <div class="btns">${children}</div>
   </section>`;
 }
 
 const Bay = ({ state, sheet, tally, p, to, heading = "h2", children }) => html`<li class="bay" data-state=${state}>
   <div class="bed">${sheet}<p class="tally"><b>${number(tally[0])}</b> ${tally[1]}</p></div>
-  <${heading}><a href=${to ?? `#/printers/${p.name}`}>${printerName(p)}</a><//>
+  <${heading}><a href=${to ?? `#/printers/${p.name}`}>${nameBesidePlace(p)}</a><//>
   <p class="where">${p.location || (p.info ? p.name : "\u00a0")}</p>
   ${children}
   ${state !== "printing" && followersOf(p).length > 0 && html`<p class="note">Also prints for ${followersOf(p).slice(0, 3).map(printerName).join("; ")}${followersOf(p).length > 3 && "; and more"}.</p>`}
@@ -125,21 +125,21 @@ const Bay = ({ state, sheet, tally, p, to, heading = "h2", children }) => html`<
 function DoubtBay({ p, job }) {
   const { from } = doubtOf(job), answers = mayAnswer(job), waiting = waitingAt(p);
   return html`<${Bay} state="doubt" p=${p} to=${answers ? `#/doubt/${job.id}` : undefined} tally=${[total(job) - job.printed, "to go"]}
-    sheet=${html`<${Sheet} job=${job} unit=${from} state="doubt" style="--w:84px;--out:88px"/>`}>
+    sheet=${html`<${BlankSheet} job=${job} unit=${from} state="doubt" style="--w:84px;--out:88px"/>`}>
     <p class="says"><mark>${question(job)}</mark></p><p>${accident(job)}${job.reserved && p.state === "stopped" && waiting > 0 && ` ${count(waiting, "job")} ${waiting === 1 ? "waits" : "wait"} for the answer.`}${!answers && " Ask its sender, or whoever looks after the printers."}</p><//>`;
 }
 
 function StoppedBay({ p }) {
   const [what, remedy] = troubleFor(p), away = isAway(p), job = { id: 0, units: 1, copies: 1, pages: 1, format: /label/i.test(what) ? "label" : "" };
   return html`<${Bay} state=${away ? "away" : "stopped"} p=${p} to=${p.waits_for && `#/jobs/${p.waits_for}`} tally=${[waitingAt(p), "waiting"]}
-    sheet=${!away && html`<${Sheet} job=${job} unit=${1} state="none" style=${job.format ? "--w:92px;--out:58px" : "--w:84px;--out:58px"}/>`}>
+    sheet=${!away && html`<${BlankSheet} job=${job} unit=${1} state="none" style=${job.format ? "--w:92px;--out:58px" : "--w:84px;--out:58px"}/>`}>
     <p class="says"><mark>${what}</mark></p><p>${remedy}</p><//>`;
 }
 
 function FailedBay({ p, failed, wall }) {
   const asks = failed.find((job) => job.reason === "language-unknown"), job = asks ?? failed[0], { AskLanguage } = later.value;
   return html`<${Bay} state="stopped" p=${p} to=${`#/jobs/${job.id}`} tally=${[needOf(p, "failed").jobs, "held"]}
-    sheet=${html`<${Sheet} job=${job} unit=${1} state="none" style="--w:84px;--out:58px"/>`}>
+    sheet=${html`<${BlankSheet} job=${job} unit=${1} state="none" style="--w:84px;--out:58px"/>`}>
     <p class="says"><mark>${jobName(job)} could not be printed</mark></p><p>${failureOf(job)}</p>
     ${asks && !wall && AskLanguage && html`<p class="asked"><${AskLanguage} printer=${p.name}/></p>`}<//>`;
 }
@@ -159,7 +159,7 @@ const PrintingBay = memo(({ p, job }) => {
   if (!job) return html`<${Bay} state="ready" heading="h3" p=${p} tally=${[p.processing, plural(p.processing, "job")]}/>`;
   const unit = Math.min(job.printed + 1, total(job));
   return html`<${Bay} state="printing" heading="h3" p=${p} tally=${tallyOf(job)}
-    sheet=${html`<${Sheet} key=${unitOf(job) === "document" ? job.id : `${job.id}/${unit}`} job=${job} unit=${unit} state="printed" style="--w:78px;--out:84px"/>`}>
+    sheet=${html`<${BlankSheet} key=${unitOf(job) === "document" ? job.id : `${job.id}/${unit}`} job=${job} unit=${unit} state="printed" style="--w:78px;--out:84px"/>`}>
     <p class="says">${p.recovering ? "Asks the printer what came out" : jobName(job)}</p>
     <p>${p.pending ? `${number(p.pending)} waiting` : "None waiting"}</p><//>`;
 });
@@ -177,10 +177,10 @@ function wholePlaces(list, most) {
 
 /** Printers in a line each, if they are many by their places. With sorted, the result of triage, a line says what its printer needs. */
 function Lines({ printers: list, most = mostLines, sorted, placed = list.length >= many }) {
-  const shown = wholePlaces(list, most);
-  const line = (p) => html`<${Line} key=${p.name} p=${p} job=${jobAt(p)} doubt=${sorted?.doubtAt.has(p.name)} says=${sorted && wantOf(p, sorted)}/>`;
+  const shown = wholePlaces(list, most), headed = placed && list.some((p) => p.location);
+  const line = (p) => html`<${Line} key=${p.name} p=${p} job=${jobAt(p)} headed=${headed} doubt=${sorted?.doubtAt.has(p.name)} says=${sorted && wantOf(p, sorted)}/>`;
   const lines = (those) => html`<ul class="ready">${those.map(line)}</ul>`;
-  return html`${placed && list.some((p) => p.location) ? byPlace(shown).map(([place, there]) => html`<h3 class="place">${place || "Elsewhere"}</h3>${lines(there)}`) : lines(shown)}
+  return html`${headed ? byPlace(shown).map(([place, there]) => html`<h3 class="place">${place || "Elsewhere"}</h3>${lines(there)}`) : lines(shown)}
     <${More} left=${list.length - shown.length}/>`;
 }
 
@@ -191,7 +191,7 @@ function wantOf(p, { doubtAt, needsOf }) {
   return needsOf(p).length ? needInWords(p, needsOf(p)[0])[0] : isRedirected(p) ? "Redirected" : "";
 }
 
-const Line = memo(({ p, job, says, doubt }) => {
+const Line = memo(({ p, job, headed, says, doubt }) => {
   const [at, of] = job ? tallyOf(job) : [], note = says || (job ? `${number(at)} ${of}` : notice(p) || (p.low_supplies && "Supplies are low"));
-  return html`<li data-state=${doubt ? "doubt" : undefined}><a href=${`#/printers/${p.name}`}>${printerName(p)}</a>${note && html`<span class="note">${note}</span>`}</li>`;
+  return html`<li data-state=${doubt ? "doubt" : undefined}><a href=${`#/printers/${p.name}`}>${headed ? nameBesidePlace(p) : printerName(p)}</a>${note && html`<span class="note">${note}</span>`}</li>`;
 });

@@ -13,7 +13,7 @@ import { Sheet, sheetLabel } from "./sheet.js";
 import { thisVisit } from "./visit.js";
 import { printers, titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
-import { aboutUnit, accident, doubtOf, jobName, printerName, question, total, unitName, unitOf, upper } from "./words.js";
+import { aboutUnit, accident, doubtOf, jobName, nameBesidePlace, question, total, unitName, unitOf, upper } from "./words.js";
 
 /** How long an answer can be taken back, in seconds. */
 const patience = 5;
@@ -59,7 +59,7 @@ function Ask({ job, answered }) {
   const { from, to } = doubtOf(job), all = total(job), several = from < to, kind = unitOf(job);
   const [row, setRow] = useState(several); // all sheets in a row, to press the last one that is there
   const [last, setLast] = useState(null); // the one that was pressed: so many are there
-  const p = printers.value.get(job.prints_at ?? job.printer), where = [printerName(p) || job.printer, p?.location].filter(Boolean).join(", ");
+  const p = printers.value.get(job.prints_at ?? job.printer), where = [nameBesidePlace(p) || job.printer, p?.location].filter(Boolean).join(", ");
   const send = async (body) => {
     const next = body.done ? all + 1 : body.reprint_from ?? body.printed + 1;
     // An answer that names its doubt is safe to repeat at another server. keepalive lets it outlive the page.
@@ -81,7 +81,7 @@ function Ask({ job, answered }) {
   return html`<article class="ask">
     <div class="q1">
       <h1><span>${accident(job)}</span>${t(row && !whole ? "doubt.pressLast" : "doubt.look", aboutUnit(job, from))}</h1>
-      <p>${t("doubt.go", { kind: p?.location && "located", printer: printerName(p) || job.printer, location: p?.location })} <${Lies} job=${job} unit=${from} several=${several}/>${" "}
+      <p>${t("doubt.go", { kind: p?.location && "located", printer: nameBesidePlace(p) || job.printer, location: p?.location })} <${Lies} job=${job} unit=${from} several=${several}/>${" "}
         ${t(sender ? "doubt.jobFrom" : "doubt.job", { job: link, sender })}${job.reserved && ` ${t("doubt.blocks")}`}</p>
     </div>
     <div class=${row && !whole ? "evidence row" : "evidence"}>${row && !whole
@@ -91,7 +91,7 @@ function Ask({ job, answered }) {
       ? last === null ? [] : [[Full, last ? t("doubt.isLast", aboutUnit(job, last)) : t("doubt.noneThere", { kind }), rest(last), { printed: last }]]
       : [[Full, t("doubt.yes", { kind }), rest(from), { printed: from }],
         [Torn, t("doubt.no", { kind }), again, { reprint_from: from }]]}>
-      ${!whole && (!row ? html`<button class="word" type="button" onClick=${() => show(true, null)}>${t("doubt.earlier", { kind })}</button>`
+      ${!whole && (!row ? from > 1 && html`<button class="word" type="button" onClick=${() => show(true, null)}>${t("doubt.earlier", { kind })}</button>`
         : !several && html`<button class="word" type="button" onClick=${() => show(false, null)}>${t("doubt.back")}</button>`)}
       <button class="word" type="button" onClick=${nobody}>${t("doubt.dropRest")}</button>
       ${job.reserved && html`<button class="word" type="button" onClick=${() => stepAside(job)}>${t("doubt.stepAside")}</button>`}
@@ -112,7 +112,7 @@ function Lies({ job, unit, several }) {
 function Neighbours({ job, unit }) {
   const figure = (n, state, says) => html`<figure>${n > 0 && n <= total(job) && html`
     <${Sheet} job=${job} unit=${n} state=${state} width=${480} label=${t("doubt.picture", aboutUnit(job, n))}/>
-    <figcaption><b>${upper(unitName(job, n))}</b>${t(says, aboutUnit(job, n))}</figcaption>`}</figure>`;
+    <figcaption><b>${upper(unitName(job, n, ["doubt.caption", "doubt.captionOfCopy"]))}</b>${t(says, aboutUnit(job, n))}</figcaption>`}</figure>`;
   return html`${figure(unit - 1, "printed", "doubt.cameOut")}${figure(unit, "doubt", "doubt.lookFor")}${figure(unit + 1, "waiting", "doubt.notSent")}`;
 }
 

@@ -52,8 +52,10 @@ const lowWords = (p) => (p.low_supplies ?? []).flatMap((supply) => ["low supplie
  */
 export function findPrinters(printers, typed) {
   if (typed.trim()) readDevices();
-  return search(printers, typed, (p) => {
+  /** @param {Printer} p */
+  const textOf = (p) => {
     if (!texts.has(p)) texts.set(p, searchText([p.name, p.info, p.location, ...lowWords(p)]));
     return `${texts.get(p)}${devices.value.get(p.name) ?? ""}`;
-  });
+  };
+  return search(printers, typed, textOf, (p) => searchText([p.name, p.info]));
 }

@@ -18,7 +18,7 @@ export default {
   "frame.signIn": "Iniciar sesión",
 
   "frame.connecting": "Conectando",
-  "frame.live": "Al día",
+  "frame.live": "En directo",
   "frame.asOf": "Actualizado: {time}",
   "frame.alone": "El servidor funciona",
   "frame.allWork": "Funcionan {n} de {all} servidores",

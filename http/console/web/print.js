@@ -21,19 +21,24 @@ import { byName, failure, failureOf, isAway, jobName, notice, trouble } from "./
 /** The field for pages also takes the word for all of them. */
 const optionsOf = (form) => new URLSearchParams([...new FormData(form)].filter(([name, value]) => value && !(name === "page-ranges" && /^\p{L}/u.test(value))));
 
-/** Of so many printers, the first of the alphabet is no good guess. */
-const many = 20;
+/**
+ * For a button that takes the focus only when its click is complete. Leaving the printer's field may choose a printer, whose
+ * options would move the button from under the pointer.
+ */
+const focusLate = { onMouseDown: (event) => event.preventDefault(), onClick: (event) => event.currentTarget.focus() };
 
 export function Print() {
   const [file, setFile] = useState(null);
   const [over, setOver] = useState(false);
-  const [chosen, setChosen] = useState(lastPrinter);
+  const [last] = useState(lastPrinter);
+  const [chosen, setChosen] = useState(null); // "" while what was typed names no printer
   const [sending, setSending] = useState(false);
   const [problem, setProblem] = useState(null);
   const [asked, setAsked] = useState("");
   const key = useRef(), picker = useRef(), form = useRef();
   const offered = byName(printers.value.values()).filter((x) => may("submit", x.name));
-  const p = offered.find((x) => x.name === chosen) ?? offered.find((x) => x.default) ?? (offered.length < many ? offered[0] : undefined);
+  const usual = offered.find((x) => x.name === last) ?? offered.find((x) => x.default || offered.length === 1);
+  const p = chosen === null ? usual : offered.find((x) => x.name === chosen);
   const { data: settings } = useFetched(p ? `/v1/printers/${encodeURIComponent(p.name)}` : null);
   const shown = usePreview(file, p?.name, asked, JSON.stringify([settings?.changed, settings?.status.map((d) => d.formats)]));
   const follow = () => { if (form.current?.checkValidity()) setAsked(String(optionsOf(form.current))); };
@@ -80,7 +85,7 @@ export function Print() {
       <div class="options">
         <input ref=${picker} type="file" hidden onChange=${(event) => take(event.target.files[0])}/>
         ${file && html`<p class="file"><span><b>${isolate(file.name)}</b><span class="note block">${t("print.replace")}</span></span><button class="btn" type="button" onClick=${() => picker.current.click()}>${t("print.chooseOther")}</button></p>`}
-        <div><${PrinterPicker} printers=${offered} value=${p?.name ?? ""} onChange=${setChosen} label=${t("print.printer")} required/>
+        <div><${PrinterPicker} printers=${offered} value=${p?.name ?? ""} near=${(p ?? usual)?.name} onChange=${setChosen} label=${t("print.printer")} required/>
           ${p && html`<p class="note readiness">${readiness(p, holds)} <${WhoAnswers} job=${p.waits_for} printer=${p.name}/></p>`}</div>
         <${Obstacle} ...${shown}/>
         ${warnings}
@@ -92,7 +97,7 @@ export function Print() {
         ${!holds && html`<label class="check"><input name="hold" type="checkbox" value="true"/>${t("print.hold")}</label>`}
         ${moreOptions}
         <div class="send">${problem && html`<div class="problem" role="alert"><p><mark>${problem[0]}</mark> ${problem[1]}</p></div>`}
-          <button class="btn ink tall full" aria-disabled=${sending ? "true" : undefined}>${t(sending ? "print.sending" : file ? "print.print" : "print.chooseFirst")}</button></div>
+          <button class="btn ink tall full" ...${focusLate} formNoValidate=${!file} aria-disabled=${sending ? "true" : undefined}>${t(sending ? "print.sending" : file ? "print.print" : "print.chooseFirst")}</button></div>
       </div>
     </form>`;
 }

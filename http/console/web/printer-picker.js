@@ -8,7 +8,7 @@ import { t } from "./messages.js";
 import { destinationOf, isRedirected } from "./redirect.js";
 import { searchText, tokensOf } from "./search.js";
 import { printers as known } from "./watch.js";
-import { byName, printerName } from "./words.js";
+import { byName, nameBesidePlace, printerName } from "./words.js";
 
 /** @typedef {{name: string, info?: string, location?: string, state?: string}} Choice A printer, or without a state something like "Every printer". */
 
@@ -39,7 +39,18 @@ function nearFirst(list, origin) {
 }
 
 /**
- * Returns the choices for what was typed, the likeliest first, and the one that is meant: the only good match, or the only one with just that name.
+ * Whether each typed word begins a word of a printer's names or place. A single letter must be a whole one, as in "Ward B".
+ * @param {Choice} p
+ * @param {string} typed
+ */
+function spells(p, typed) {
+  const text = searchText([p.name, p.info, p.location]);
+  return tokensOf(typed).every((token) => text.includes(token.length > 1 ? ` ${token}` : ` ${token} `));
+}
+
+/**
+ * Returns the choices for what was typed, the likeliest first; those that match only loosely; and the one that is meant: the only
+ * good match, or the only one with just that name.
  * @param {Choice[]} choices
  * @param {string} typed
  * @param {string} near
@@ -50,8 +61,8 @@ function offer(choices, typed, near) {
   const sorted = (list) => [...list.filter((p) => !p.state), ...nearFirst(byName(list.filter((p) => p.state)), known.value.get(near))];
   const whole = searchText([typed]);
   const exact = best.length > 1 ? best.filter((p) => [p.name, p.info].some((name) => searchText([name]) === whole)) : best;
-  const meant = whole.trim() && exact.length === 1 ? exact[0] : undefined;
-  return { matches: [...new Set([...(meant ? [meant] : []), ...sorted(best), ...sorted(others)])], meant };
+  const meant = whole.trim() && exact.length === 1 && spells(exact[0], typed) ? exact[0] : undefined;
+  return { matches: [...new Set([...(meant ? [meant] : []), ...sorted(best), ...sorted(others)])], loose: others, meant };
 }
 
 /** @param {any} p */
@@ -68,7 +79,7 @@ function noteOf(p) {
  * @param {string} props.label
  * @param {string} [props.id] Of the input element.
  * @param {string} [props.near] The printer whose neighbors come first; by default the chosen one.
- * @param {boolean} [props.required] Its form is not sent without a choice.
+ * @param {boolean} [props.required] Its form is not sent without a choice. Typing ends the earlier choice.
  * @param {boolean} [props.quiet] Only screen readers get the label.
  * @param {boolean} [props.listed] The list is always shown, and covers nothing.
  */
@@ -80,7 +91,7 @@ export function PrinterPicker({ printers, value, onChange, label, id, near = val
   const shows = open || listed;
   const chosen = printers.find((p) => p.name === value);
   const blank = printers.find((p) => p.name === "");
-  const { matches, meant } = shows ? offer(printers, typed, near) : { matches: /** @type {Choice[]} */ ([]), meant: undefined };
+  const { matches, loose, meant } = offer(shows ? printers : [], shows ? typed : "", near);
   const options = matches.slice(0, most);
   const active = options.find((p) => p.name === at) ?? (edited ? meant : undefined);
   const activeId = active && `${own}-${options.indexOf(active)}`;
@@ -100,6 +111,10 @@ export function PrinterPicker({ printers, value, onChange, label, id, near = val
     else if (blank && edited && !typed.trim()) choose(blank);
     else setState(edited && typed.trim() && !blank ? { typed, edited } : listed && !edited ? { typed } : {});
   };
+  const type = () => {
+    setState({ typed: field.current.value, edited: true, open: true });
+    if (required && value) onChange("");
+  };
   /** @param {KeyboardEvent} event */
   const press = (event) => {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
@@ -116,15 +131,17 @@ export function PrinterPicker({ printers, value, onChange, label, id, near = val
 
   /** @param {Choice} p @param {number} i */
   const option = (p, i) => html`<li key=${p.name} id=${`${own}-${i}`} role="option" aria-selected=${p === active} onClick=${() => choose(p)}>
-    <b>${printerName(p)}</b> <span class="note">${noteOf(p)}</span></li>`;
+    <b>${nameBesidePlace(p)}</b> ${loose.includes(p) && html`<mark>${t("picker.loose")}</mark>`} <span class="note">${noteOf(p)}</span></li>`;
   const left = matches.length - options.length;
-  const count = !matches.length ? t("picker.none") : left ? t("picker.more", { n: left }) : typed.trim() && t("picker.found", { n: matches.length });
+  const good = matches.length - loose.length;
+  const found = typed.trim() && (good ? t("picker.found", { n: good }) : t("picker.loose"));
+  const count = !matches.length ? t("picker.none") : left ? t("picker.more", { n: left }) : found;
   return html`<div class="picker" data-listed=${listed ? "" : undefined}>
     <label class="field"><span id=${`${own}-label`} class=${quiet ? "sr" : undefined}>${label}</span>
       <input ref=${field} id=${id} role="combobox" aria-autocomplete="list" aria-expanded=${options.length > 0} aria-controls=${`${own}-list`}
         aria-activedescendant=${activeId} aria-required=${required} autocomplete="off" autocapitalize="off" spellcheck=${false} placeholder=${t("picker.choose")}
         value=${edited ? typed : printerName(chosen)} onKeyDown=${press} onBlur=${leave} onFocus=${() => field.current.select()}
-        onClick=${() => setState({ typed, edited, open: true, at })} onInput=${() => setState({ typed: field.current.value, edited: true, open: true })}/></label>
+        onClick=${() => setState({ typed, edited, open: true, at })} onInput=${type}/></label>
     <div hidden=${!shows} onMouseDown=${(/** @type {Event} */ event) => event.preventDefault()}>
       <ul id=${`${own}-list`} role="listbox" tabindex="-1" aria-labelledby=${`${own}-label`} hidden=${!options.length}>${options.map(option)}</ul>
       <p class="note" aria-hidden="true">${count}</p></div>

@@ -1,6 +1,7 @@
 // A printer: its queue, settings, devices and supplies.
 
 import { adopt, pause, resume, strangeness, testPage } from "./actions.js";
+import { BlankSheet } from "./blank-sheet.js";
 import { kindOf, modelOf, placeOf } from "./devices.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
@@ -10,14 +11,14 @@ import { placeIn } from "./progress.js";
 import { isRedirected } from "./redirect.js";
 import { RedirectButton, RouteNotice } from "./redirect-controls.js";
 import { Sender, senderOf } from "./sender.js";
-import { may } from "./server.js";
+import { may, owns } from "./server.js";
 import { Settings } from "./settings.js";
 import { Sheet } from "./sheet.js";
 import { idleWord, Levels } from "./supplies.js";
 import { isolate } from "./text.js";
 import { followersOf } from "./triage.js";
 import { jobs, printers } from "./watch.js";
-import { count, isAway, jobName, lower, notice, printerName, total, trouble } from "./words.js";
+import { count, isAway, jobName, lower, nameBesidePlace, notice, total, trouble } from "./words.js";
 
 export function Printer({ id }) {
   const alike = [...printers.value.keys()].filter((other) => other.toLowerCase() === id.toLowerCase()), name = alike.length === 1 ? alike[0] : id;
@@ -27,7 +28,7 @@ export function Printer({ id }) {
   if (!p) return html`<div class="head"><div><h1>There is no printer ${isolate(name)}</h1><p><a href="#/">All printers</a></p></div></div>`;
   const operates = may("operate", name);
   return html`<div class="head">
-      <div><h1>${printerName(p)}</h1><p>${[p.location, summary(p)].filter(Boolean).join(". ")}.</p></div>
+      <div><h1>${nameBesidePlace(p)}</h1><p>${[p.location, summary(p)].filter(Boolean).join(". ")}.</p></div>
       <div class="btns">${may("submit", name) && html`<button class="btn" type="button" onClick=${() => testPage(p)}>Print a test page</button>`}
         ${strangeness(p) && may("admin", p.to_adopt ?? name) && html`<button class="btn" type="button" onClick=${() => adopt(p)}>Go on with it</button>`}
         ${operates && html`<button class="btn" type="button" onClick=${() => (p.paused ? resume(p) : pause(p))}>${p.paused ? "Let it print" : "Pause"}</button>`}
@@ -69,7 +70,7 @@ function Now({ p }) {
   const job = (p.jobs ?? []).map((id) => jobs.value.get(id)).find(Boolean);
   if (!job) return html`<div class=${`now empty-bed bay`} data-state=${isAway(p) ? "away" : "ready"}><div class="bed"></div></div>`;
   const unit = Math.min(job.printed + 1, total(job)), stuck = job.state === "stopped"; // then nobody knows of any paper yet
-  return html`<div class="now bay" data-state=${isAway(p) ? "away" : undefined}><div class="bed"><${Sheet} key=${unit} job=${job} unit=${unit} state=${stuck ? "none" : "printed"} width=${320}/></div>
+  return html`<div class="now bay" data-state=${isAway(p) ? "away" : undefined}><div class="bed"><${owns(job) ? Sheet : BlankSheet} key=${unit} job=${job} unit=${unit} state=${stuck ? "none" : "printed"} width=${320}/></div>
     <p class="said"><b><a href=${`#/jobs/${job.id}`}>${jobName(job)}</a></b>${placeIn(job, unit)}${senderOf(job) && `, from ${senderOf(job)}`}</p></div>`;
 }
 

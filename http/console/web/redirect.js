@@ -1,8 +1,8 @@
 // Redirects: where do the pages of a printer come out?
 
 import { html } from "./html.js";
-import { titleOf } from "./watch.js";
-import { count, printerName } from "./words.js";
+import { printers } from "./watch.js";
+import { count, nameBesidePlace, printerName } from "./words.js";
 
 /**
  * A printer as the stream shows it.
@@ -28,7 +28,7 @@ export const isRedirected = (p) => Boolean(p.prints_at) && p.prints_at !== p.ali
  * "Letters, 2nd floor"
  * @param {Printer} p
  */
-export const destinationOf = (p) => [titleOf(p.prints_at), p.prints_at_location].filter(Boolean).join(", ");
+export const destinationOf = (p) => [nameBesidePlace(printers.value.get(p.prints_at)) || p.prints_at, p.prints_at_location].filter(Boolean).join(", ");
 
 /**
  * "Comes out at Letters, 2nd floor"

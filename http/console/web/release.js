@@ -13,7 +13,7 @@ import { get, may, me, post } from "./server.js";
 import { isolate } from "./text.js";
 import { printers, titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
-import { clock, failure, failureOf, isTimeout, jobName, lower, printerName, total, trouble, unitName, unitOf, upper } from "./words.js";
+import { clock, failure, failureOf, isTimeout, jobName, lower, nameBesidePlace, printerName, total, trouble, unitName, unitOf, upper } from "./words.js";
 
 /** @typedef {import("./progress.js").Job & Record<string, any>} Job */
 /** @typedef {import("./redirect.js").Printer & Record<string, any>} Printer */
@@ -144,7 +144,7 @@ function Jobs({ p }) {
   const barred = jobs?.some((job) => waits(job) && !releaseName(job, p));
   return html`<div class="release">
     <div class="head"><div role="status"><h1 ref=${heading} tabindex="-1">${jobs ? headline(jobs) : t("title.release")}</h1>
-      <p>${t("release.at", { place: [printerName(p), p.location].filter(Boolean).join(", ") })}</p></div></div>
+      <p>${t("release.at", { place: [nameBesidePlace(p), p.location].filter(Boolean).join(", ") })}</p></div></div>
     ${risk && html`<p class="risk" role="alert"><b><mark>${risk[0]}.</mark></b> ${risk[1]} <${WhoAnswers} job=${p.waits_for} printer=${p.name}/> ${t("release.instead")}</p>`}
     ${barred && html`<p class="risk"><b><mark>${t(p.only_holds ? "release.onlyHolds" : "release.barred")}</mark></b> ${t("release.elsewhere")}</p>`}
     ${problem && html`<p class="risk" role="alert"><b><mark>${t("release.offline")}</mark></b> ${t("release.stale")} <button class="word" type="button" onClick=${reload}>${t("release.retry")}</button></p>`}

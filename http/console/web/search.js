@@ -32,30 +32,35 @@ const phraseOf = (tokens) => tokens.join(" ").replace(/^\d/, " $&").replace(/\d$
 
 /**
  * Returns the items that have all typed words, in two parts. The best also have each number behind the word that it was typed
- * with: "ward 4" is better matched by "Ward 4" than by "Ward 3, floor 4".
+ * with: "ward 4" is better matched by "Ward 4" than by "Ward 3, floor 4", even if there is no Ward 4. If the words beside a number
+ * are never numbered, as in "wrist 4", the best have it in their names.
  * @template T
  * @param {T[]} items
  * @param {string} typed
  * @param {(item: T) => string} textOf Returns the searchText of an item.
+ * @param {(item: T) => string} [nameOf] Returns the searchText of its names alone.
  * @returns {{best: T[], others: T[]}}
  */
-export function search(items, typed, textOf) {
+export function search(items, typed, textOf, nameOf = textOf) {
   const words = typed
     .split(/\s+/)
     .map(tokensOf)
     .filter((word) => word.length > 0);
   if (words.length === 0) return { best: items, others: [] };
   const texts = items.map(textOf);
-  const pairs = words.flatMap((word, i) => {
+  /** @param {string[] | undefined} word */
+  const isNumbered = (word) => word && texts.some((text) => text.split(`${word.join(" ")} `).some((rest, i) => i > 0 && /^\d/.test(rest)));
+  const numbers = words.flatMap((word, i) => {
     if (word.length > 1 || !/^\d/.test(word[0])) return [];
-    const phrases = [words[i - 1], words[i + 1]].filter(Boolean).map((neighbor) => phraseOf([...neighbor, ...word]));
-    return phrases.find((phrase) => texts.some((text) => text.includes(phrase))) ?? [];
+    const neighbor = [words[i - 1], words[i + 1]].find(isNumbered);
+    return { phrase: phraseOf([...(neighbor ?? []), ...word]), within: neighbor ? textOf : nameOf };
   });
   const needed = words.map(phraseOf);
   /** @type {{best: T[], others: T[]}} */
   const found = { best: [], others: [] };
   texts.forEach((text, i) => {
-    if (needed.every((word) => text.includes(word))) found[pairs.every((pair) => text.includes(pair)) ? "best" : "others"].push(items[i]);
+    if (!needed.every((word) => text.includes(word))) return;
+    found[numbers.every(({ phrase, within }) => within(items[i]).includes(phrase)) ? "best" : "others"].push(items[i]);
   });
   return found;
 }

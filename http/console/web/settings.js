@@ -12,7 +12,7 @@ import { askPrinter } from "./printer-picker.js";
 import { changedMeanwhile, pathOf, saveSettings, tagOf } from "./save.js";
 import { administers, call, changes, may, post, Problem } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { lower, plural, printerName, sentence, upper } from "./words.js";
+import { lower, nameBesidePlace, plural, printerName, sentence, upper } from "./words.js";
 
 const doubts = {
   wait: ["Ask a person, and wait", "Never twice, never lost, never mixed. Other jobs wait behind one that is partly printed."],
@@ -65,7 +65,7 @@ export function Settings({ p, settings }) {
       ${pick("keep", "Files are kept", keeps, settings.warnings?.some((w) => w.code === "retention-short") && "They go sooner, because jobs are not listed that long.")}
       ${pick("retention", "Jobs are listed", retentions)}
       <li><b>Used when none is named</b><span>${p.default ? "Yes" : "No"}</span><${Switch} label="Used when none is named" on=${Boolean(p.default)} change=${admin && !p.default && (() => makeDefault(p))}/></li>
-      <${Row} title="Name and place" value=${[printerName(p), p.location].filter(Boolean).join(", ")} change=${admin && describe}/>
+      <${Row} title="Name and place" value=${[nameBesidePlace(p), p.location].filter(Boolean).join(", ")} change=${admin && describe}/>
       ${settings.alias_of && html`<${Row} title="Another name for" value=${titleOf(settings.alias_of)} change=${admin && (() => changeAlias(p, (name) => save({ alias_of: name })))}/>`}
       ${settings.alias_of && administers() && html`<${Row} title="Main name" value=${settings.alias_of} note="The devices belong to it, so it cannot be removed." verb="Use this one" change=${() => promote(p, settings.alias_of)}/>`}
       ${!settings.alias_of && html`<${Row} title="Prints on" value=${settings.devices.map(placeOf).join(", ") || "Nothing: its jobs are collected at other printers"} change=${admin && (() => changeDevices(printerName(p), settings.devices, (devices) => save({ devices })))}/>`}

@@ -1,11 +1,12 @@
 // A page on the screen: its picture if it can be drawn, the texts of a ZPL label, or else a white sheet with its number.
 
 import { useEffect, useState } from "preact/hooks";
+import { BlankSheet, numberOn } from "./blank-sheet.js";
 import { html } from "./html.js";
 import { t } from "./messages.js";
 import { call, mayAnswer, owns } from "./server.js";
 import { afterVisit, thisVisit } from "./visit.js";
-import { doubtOf, pageOf, unitName, unitOf } from "./words.js";
+import { doubtOf, unitName } from "./words.js";
 
 const kept = new Map(); // pictures by path, oldest first; null: there is none
 const keep = 300;
@@ -64,7 +65,7 @@ function maySee(job, unit) {
  * hear of it.
  */
 export function Sheet({ job, unit, state, width = 160, style, label }) {
-  const page = job.reordered ? unit : pageOf(job, unit), see = maySee(job, unit) && state !== "none";
+  const page = numberOn(job, unit), see = maySee(job, unit) && state !== "none";
   const path = `/v1/jobs/${job.id}/pages/${page}${isZPL(job) ? "/fields" : `?width=${width}`}${job.reordered ? `${isZPL(job) ? "?" : "&"}unit=true` : ""}`, [image, setImage] = useState(kept.get(path));
   useEffect(() => {
     let ended = false;
@@ -72,14 +73,7 @@ export function Sheet({ job, unit, state, width = 160, style, label }) {
     if (see && !kept.has(path)) picture(job, path, () => !ended).then((found) => { if (!ended) setImage(found); });
     return () => { ended = true; };
   }, [path, see]);
-  const fields = image?.fields?.length > 0 && image.fields;
-  const small = unitOf(job) === "label", [w, h] = image?.url ? [image.width, image.height] : small ? [100, 70] : [210, 297];
-  return html`<span class="sheet" data-state=${state} style=${`aspect-ratio: ${w} / ${h}; ${style ?? ""}`} role=${label && "img"} aria-label=${label && fields ? `${label}: ${fields.join(", ")}` : label} aria-hidden=${label ? undefined : "true"}>
-    ${fields ? html`<span class="fields">${fields.map((text) => html`<bdi>${text}</bdi>`)}</span>` : html`<svg viewBox=${`0 0 ${w} ${h}`}>${image?.url
-      ? html`<image href=${image.url} width=${w} height=${h}/>`
-      : html`<text x=${w / 2} y=${h / 2} font-size=${h / 4} text-anchor="middle" dominant-baseline="central" fill="currentColor">${unitOf(job) === "document" ? "" : page}</text>`}</svg>`}
-    ${state === "doubt" && width <= 160 && html`<b class="q">?</b>`}
-  </span>`;
+  return html`<${BlankSheet} ...${{ job, unit, state, width, style, label, image }}/>`;
 }
 
 /** The label of a page for screen readers. */

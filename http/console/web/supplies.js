@@ -2,7 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { html } from "./html.js";
-import { number, plural, printerName } from "./words.js";
+import { nameBesidePlace, number, plural } from "./words.js";
 
 /** @typedef {{name: string, level?: number, device?: number}} Supply */
 /** @typedef {{name: string, location?: string, low_supplies?: Supply[]}} Printer */
@@ -44,7 +44,7 @@ export function LowSupplies({ printers, whole, wall }) {
   /** @param {Supply} supply */
   const level = ({ name, level }) => html`<span class="supply">${name}: <mark>${level === undefined ? "check it" : `${level}\u00a0% left`}</mark></span>`;
   /** @param {Printer} p */
-  const row = (p) => html`<li key=${p.name}><b><a href=${`#/printers/${p.name}`}>${printerName(p)}</a></b>
+  const row = (p) => html`<li key=${p.name}><b><a href=${`#/printers/${p.name}`}>${nameBesidePlace(p)}</a></b>
     <span>${p.low_supplies?.map(level)}<span class="note">${p.location}</span></span></li>`;
   return html`<section class="section low"><div class="bar"><h2>Low supplies</h2><span class="note">${number(low.length)} ${plural(low.length, "printer")}</span></div>
     <ul class="rows">${low.slice(0, whole || unfolded ? most : few).map(row)}</ul>

@@ -39,6 +39,17 @@ export function hasMajority(members, works = (m) => m.connected) {
 /** Whether the server in use is cut off from the others, which go on without it. */
 export const isCutOff = () => cluster.value?.members.some((m) => m.id === cluster.value.id && m.cut_off) ?? false;
 
+/** Notes what tells printers with the same description apart. A printer that changes is a new object. */
+function tellApart(all) {
+  for (const alike of Map.groupBy(all.values(), (p) => p.info || p.name).values()) {
+    const places = Map.groupBy(alike, (p) => p.location);
+    for (const p of alike) {
+      const toldBy = alike.length === 1 || !p.info ? undefined : p.location && places.get(p.location).length === 1 ? "place" : "name";
+      if (toldBy !== p.toldBy) all.set(p.name, { ...p, toldBy });
+    }
+  }
+}
+
 function apply(message, first) {
   const merge = (map, items, key) => {
     const next = new Map(first ? [] : map);
@@ -48,6 +59,7 @@ function apply(message, first) {
   if (first || message.printers || message.gone) {
     const next = merge(printers.value, message.printers, "name");
     for (const name of message.gone ?? []) next.delete(name);
+    tellApart(next);
     printers.value = next;
   }
   if (first || message.jobs) {

@@ -27,7 +27,10 @@ export function clock(time, seconds = false, language = pageLanguage()) {
 /** "23 Dec 2026", for what is far away. */
 export const day = (time) => new Date(time).toLocaleDateString("en-GB", { day: "numeric", month: "short", year: "numeric" });
 
-export const printerName = (p) => p?.info || p?.name || "";
+/** What a printer is called: its description, with its place or else its name if another has the same. watch.js sets toldBy. */
+export const printerName = (p) => (p?.toldBy === "place" ? `${p.info}, ${p.location}` : nameBesidePlace(p));
+/** The same, where its place is shown anyway. */
+export const nameBesidePlace = (p) => (p?.toldBy === "name" ? `${p.info} (${p.name})` : p?.info || p?.name || "");
 export const byName = (printers) => [...printers].sort((a, b) => compare(printerName(a), printerName(b)));
 export const jobName = (job) => job.name || t("job.name", { id: String(job.id) });
 
@@ -53,13 +56,13 @@ export function pageOf(job, n) {
   return left + 1;
 }
 
-/** "page 7", "sheet 4", or "page 7 of copy 2". n counts over all copies. */
-export function unitName(job, n) {
+/** "page 7", "sheet 4", or "page 7 of copy 2". n counts over all copies. Other messages may name it in another form. */
+export function unitName(job, n, [name, ofCopy] = ["unit.name", "unit.ofCopy"]) {
   const kind = unitOf(job), copy = Math.ceil(n / job.units);
-  if (kind === "document") return t("unit.name", { kind: job.copies > 1 ? "copy" : kind, number: String(n) });
-  if (job.reordered) return t("unit.name", { kind, number: String(n) });
+  if (kind === "document") return t(name, { kind: job.copies > 1 ? "copy" : kind, number: String(n) });
+  if (job.reordered) return t(name, { kind, number: String(n) });
   const number = String(kind === "page" ? pageOf(job, n) : n - (copy - 1) * job.units);
-  return t(job.copies > 1 ? "unit.ofCopy" : "unit.name", { kind, number, copy: String(copy) });
+  return t(job.copies > 1 ? ofCopy : name, { kind, number, copy: String(copy) });
 }
 
 /** The values of a message about one unit. */
@@ -114,7 +117,7 @@ function causeOf(p) {
   if (lacksDevice(p)) return ["noDevice", "Move its jobs to another printer, or tell whoever looks after the printers."];
   const known = Object.entries(troubles).find(([reason]) => p.reason?.startsWith(reason))?.[1];
   if (known?.[0] === "paper" && labels(p)) return ["labels", goesOn("Put in a new roll.")];
-  if (known === away && p.since) return ["awaySince", away[1]];
+  if (known === away && p.since && !p.never_answered) return ["awaySince", away[1]];
   return known ?? ["other", p.detail ? upper(p.detail) : "Look at its display."];
 }
 

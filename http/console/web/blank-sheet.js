@@ -1,0 +1,30 @@
+// A white sheet with its number. It reads no document, so it suits pages that stay open: reading another person's is logged.
+
+import { html } from "./html.js";
+import { pageOf, unitOf } from "./words.js";
+
+/** @param {any} job @param {number} unit */
+export const numberOn = (job, unit) => (job.reordered ? unit : pageOf(job, unit));
+
+/**
+ * @param {object} props
+ * @param {any} props.job
+ * @param {number} props.unit Counts over all copies.
+ * @param {string} props.state printed, printing, doubt, waiting or none.
+ * @param {number} [props.width]
+ * @param {string} [props.style]
+ * @param {string} [props.label] With it, screen readers hear of the sheet.
+ * @param {any} [props.image] What Sheet has read, to be drawn in place of the number.
+ */
+export function BlankSheet({ job, unit, state, width = 160, style, label, image }) {
+  const fields = image?.fields?.length > 0 && image.fields;
+  const usual = unitOf(job) === "label" ? [100, 70] : [210, 297];
+  const [w, h] = image?.url ? [image.width, image.height] : usual;
+  const face = image?.url
+    ? html`<image href=${image.url} width=${w} height=${h}/>`
+    : html`<text x=${w / 2} y=${h / 2} font-size=${h / 4} text-anchor="middle" dominant-baseline="central" fill="currentColor">${unitOf(job) === "document" ? "" : numberOn(job, unit)}</text>`;
+  return html`<span class="sheet" data-state=${state} style=${`aspect-ratio: ${w} / ${h}; ${style ?? ""}`} role=${label && "img"} aria-label=${label && fields ? `${label}: ${fields.join(", ")}` : label} aria-hidden=${label ? undefined : "true"}>
+    ${fields ? html`<span class="fields">${fields.map((/** @type {string} */ text) => html`<bdi>${text}</bdi>`)}</span>` : html`<svg viewBox=${`0 0 ${w} ${h}`}>${face}</svg>`}
+    ${state === "doubt" && width <= 160 && html`<b class="q">?</b>`}
+  </span>`;
+}
