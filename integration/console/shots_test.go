@@ -48,7 +48,7 @@ func TestScreenshots(t *testing.T) {
 		)
 		harness.Until(ctx, t, "the pages in doubt and their neighbours are drawn", func() bool {
 			drawn, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool](`[...document.querySelectorAll(".sheet[data-state=doubt], figure .sheet")].every((sheet) => sheet.querySelector("image"))`))
-			return err == nil && drawn
+			return name == "board" || err == nil && drawn // the board shows no documents
 		})
 		height, err := chromedp.Run(b.ctx, chromedp.Evaluate[int64](`document.documentElement.scrollHeight`))
 		if err != nil {
