@@ -22,7 +22,7 @@ import (
 // until it is.
 const (
 	// Version is the newest cluster version that this program can apply.
-	Version      = 10
+	Version      = 11
 	firstVersion = 1
 	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12). Its recovery
 	// also doubts a counter that is short, a page that was counted after a second claim, and an open mark of a whole document.
@@ -50,6 +50,8 @@ const (
 	// UsageVersion added the lines that count paper, edition 3 of the rules for documents, a longer log in new clusters, and
 	// printers that enforce their offers or limit copies. It also added PromoteAlias.
 	UsageVersion = 10
+	// ConfirmVersion added whether a job was confirmed or only sent, counters of labels, and jobs that check a printer.
+	ConfirmVersion = 11
 )
 
 // since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of

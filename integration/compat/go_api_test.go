@@ -59,6 +59,7 @@ var decided = []string{
 	"./integration/sim.Plan.Renames",
 	"./integration/sim.Rename",
 	"./queue.UsageVersion",
+	"./queue.ConfirmVersion",
 	"./node.(*Node).Usage",
 	"./http/api.Usage",
 	"./http/api.UsageAmounts",
