@@ -83,10 +83,11 @@ type Transport struct {
 	handler  Handler
 	listener net.Listener
 	// run tells this process from earlier ones of the same member.
-	run     uint64
-	streams chan struct{} // holds a token for each stream that is served
-	self    atomic.Pointer[identity]
-	refused complaints
+	run       uint64
+	streams   chan struct{} // holds a token for each stream that is served
+	questions chan struct{} // the same for questions
+	self      atomic.Pointer[identity]
+	refused   complaints
 
 	mu      sync.RWMutex // guards the fields below
 	cluster string
@@ -121,8 +122,8 @@ func New(opts Options, handler Handler) (*Transport, error) {
 	opts.Advertise = cmp.Or(opts.Advertise, l.Addr().String())
 	return &Transport{
 		opts: opts, handler: handler, listener: l, run: rand.Uint64(),
-		streams: make(chan struct{}, opts.MaxStreams),
-		peers:   map[uint64]*peer{}, leaving: map[uint64]*peer{}, conns: map[net.Conn]bool{},
+		streams: make(chan struct{}, opts.MaxStreams), questions: make(chan struct{}, maxQuestions),
+		peers: map[uint64]*peer{}, leaving: map[uint64]*peer{}, conns: map[net.Conn]bool{},
 	}, nil
 }
 

@@ -12,6 +12,13 @@ import (
 // maxAnswer bounds the answer to a probe, in bytes.
 const maxAnswer = 64 << 10
 
+// A stream whose header begins with questionMark is small, but may wait long for its answer. Such streams have a limit of
+// their own, so that they never keep a member from its snapshot.
+const (
+	questionMark = '?'
+	maxQuestions = 96
+)
+
 // Stream asks a member for a stream, which the header names. The caller must close the reader. Reading fails when ctx
 // ends, when nothing arrives for Options.IdleTimeout, and when Run ends.
 func (t *Transport) Stream(ctx context.Context, to uint64, header []byte) (io.ReadCloser, error) {
@@ -102,13 +109,17 @@ func (t *Transport) Probe(ctx context.Context, addr string) ([]byte, error) {
 }
 
 func (t *Transport) serveStream(conn *secureConn, from uint64, header []byte) {
+	places := t.streams
+	if len(header) > 0 && header[0] == questionMark {
+		places = t.questions
+	}
 	select {
-	case t.streams <- struct{}{}:
+	case places <- struct{}{}:
 	default:
-		t.refuse(conn, reply{refusal: fmt.Sprintf("all %d streams of member %d are in use: try again later", t.opts.MaxStreams, t.opts.ID)})
+		t.refuse(conn, reply{refusal: fmt.Sprintf("all %d streams of member %d are in use: try again later", cap(places), t.opts.ID)})
 		return
 	}
-	defer func() { <-t.streams }()
+	defer func() { <-places }()
 	t.answer(conn, func(ctx context.Context, w io.Writer) error { return t.handler.ServeStream(ctx, from, header, w) })
 }
 

@@ -91,6 +91,9 @@ func TestStream(t *testing.T) {
 		if _, err := a.Stream(t.Context(), 2, []byte("silent")); !errors.As(err, &remote) || !strings.Contains(remote.Text, "in use") {
 			t.Errorf("one too many: %v", err)
 		}
+		if _, err := read(t, a, "?"); err != nil {
+			t.Errorf("a question beside them: %v", err)
+		}
 		cancel()
 		if _, err := io.ReadAll(open[0]); !errors.Is(err, context.Canceled) {
 			t.Errorf("cancelled: %v", err)
