@@ -1,0 +1,39 @@
+// Package check compares what a printer reports with what a person sees come out of it.
+//
+// [Run] prints about ten numbered sheets, tells the person what to do to the printer, and returns a [Record]. [Judge] turns a record
+// into a [Verdict]: findings, what printq can promise on this printer, and the URI for that. Judge is pure, so a record that an
+// owner has sent in can be replayed in a test.
+//
+// The caller must hold the device while Run runs, because anybody else's pages spoil the counts. Run changes no setting of the
+// printer, and every wait in it is bounded.
+package check
+
+import (
+	"context"
+	"errors"
+	"io"
+	"time"
+)
+
+// ErrUnsupported means that there is no check for this kind of device.
+var ErrUnsupported = errors.New("this printer cannot be checked")
+
+// A Printer is the printer to check.
+type Printer struct {
+	// URI is its device, socket: or file:. The record keeps only the scheme and the options that are known to be harmless.
+	URI string
+	// Speaks has what is known of its languages beyond the URI, by the names of the option speaks, and "pjl" if it has answered PJL.
+	// If neither says enough, the person is asked.
+	Speaks []string
+	// Dial opens a connection for reading and writing. Close must end a Read or Write that is blocked. A socket is dialed
+	// a second time while the first connection is open; a file never is.
+	Dial func(context.Context) (io.ReadWriteCloser, error)
+	// Uptime returns for how long the printer has been on according to SNMP, or 0 if that is unknown. It may be nil.
+	Uptime func(context.Context) time.Duration
+}
+
+// Supports returns an error that wraps ErrUnsupported if a device of this URI cannot be checked.
+func Supports(uri string) error {
+	_, err := deviceOf(uri)
+	return err
+}
