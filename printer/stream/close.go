@@ -65,7 +65,8 @@ func (c *connection) awaitEnd(limit time.Duration) bool {
 		}
 		select {
 		case <-c.messages:
-		case <-c.labels.answers:
+		case <-c.news:
+			c.monitor.receiveAll()
 		case <-c.ended:
 			return true
 		case <-time.After(min(pause, left)):

@@ -29,7 +29,7 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 	} else if err != nil {
 		return nil, d.unreachable(err)
 	}
-	c := newConnection(conn, d.o.HostStatus)
+	c := d.newConnection(conn)
 	if !ask {
 		return c, nil
 	}

@@ -28,7 +28,8 @@ type connection struct {
 
 	messages chan pjl.Message
 	notPJL   chan struct{} // closed when the printer has sent much data without any PJL
-	labels   labelPrinter
+	monitor  monitor       // nil without the option status
+	news     chan struct{} // has an element after an answer was queued for the monitor
 	ended    chan struct{} // closed when reading has ended
 	readErr  error         // why; valid once ended is closed
 	quit     chan struct{}
@@ -45,18 +46,23 @@ type connection struct {
 	job         pjlJob
 }
 
-func newConnection(conn Conn, hostStatus bool) *connection {
+func (d *Device) newConnection(conn Conn) *connection {
 	c := &connection{
-		conn: conn, messages: make(chan pjl.Message, 16), notPJL: make(chan struct{}),
+		conn: conn, messages: make(chan pjl.Message, 16), notPJL: make(chan struct{}), news: make(chan struct{}, 1),
 		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(),
+	}
+	if dialect := d.o.dialect(); dialect != nil {
+		c.monitor = dialect.monitor(d, c)
 	}
 	if w, ok := conn.(interface{ WriteOnly() bool }); ok && w.WriteOnly() {
 		c.writeOnly = true
 		return c
 	}
-	if hostStatus {
-		c.labels = newLabelPrinter()
-		c.reading.Go(c.readHostStatus)
+	if c.monitor != nil {
+		c.reading.Go(func() {
+			defer close(c.ended)
+			c.readErr = c.monitor.read()
+		})
 	} else {
 		c.reading.Go(c.readPJL)
 	}

@@ -45,6 +45,10 @@ type Options struct {
 	Media      string        // that drawn pages are for unless their job names another; empty: A4, or any label
 	Connect    time.Duration // timeout; 0: 5 s
 	Probe      time.Duration // 0: 3 s
+
+	status    string // status=escpos or status=tspl
+	noConfirm bool   // confirm=off, with status=escpos
+	count     bool   // count=on, with status=zpl
 }
 
 // A Conn is a connection to a printer. Write returns os.ErrDeadlineExceeded if not everything could be written before
@@ -140,11 +144,10 @@ func (d *Device) identify(ctx context.Context, c *connection) (device.State, err
 	case d.o.PJL == Auto && !c.writeOnly:
 		state.Learned = silent
 	}
-	if d.o.HostStatus {
-		if _, err := d.probeLabelPrinter(ctx, c); err != nil {
+	if c.monitor != nil {
+		if err := c.monitor.identify(ctx, &state); err != nil {
 			return state, err
 		}
-		state.About = "a label printer that answers ~HS: a label is out when the printer has nothing left to print"
 	}
 	if c.answers {
 		if err := d.ask(ctx, c, &state); err != nil {

@@ -128,7 +128,7 @@ func TestAbortEndsReading(t *testing.T) {
 	if err != nil {
 		t.Skip(err)
 	}
-	l := newConnection(conn, false)
+	l := new(Device).newConnection(conn)
 	if l.writeOnly {
 		t.Error("the terminal is write-only")
 	}

@@ -39,10 +39,12 @@ const (
 // silenceCauses are the usual reasons why a label printer ignores ~HS.
 const silenceCauses = "it may be out of labels or ribbon, or its print head may be open, or its rewinder full"
 
-// A labelPrinter is what a label printer has answered on a connection. The zero value is for a printer that is not
-// asked.
+// A labelPrinter is the monitor of status=zpl.
 type labelPrinter struct {
-	answers         chan zpl.Status // nil: the printer is not asked
+	d *Device
+	c *connection
+
+	answers         chan zpl.Status
 	asked, answered int
 	lastAsked       time.Time
 	interval        time.Duration // until the next question
@@ -53,24 +55,48 @@ type labelPrinter struct {
 	errorsAfter int       // the value of asked when ~HQES was sent; 0: it was answered
 }
 
-func newLabelPrinter() labelPrinter { return labelPrinter{answers: make(chan zpl.Status, 16)} }
+func newLabelPrinter(d *Device, c *connection) monitor {
+	return &labelPrinter{d: d, c: c, answers: make(chan zpl.Status, 16)}
+}
 
-func (c *connection) readHostStatus() {
-	defer close(c.ended)
-	r := zpl.NewReader(c)
-	for {
+func (l *labelPrinter) read() error {
+	for r := zpl.NewReader(l.c); ; {
 		s, err := r.Next()
 		if err != nil {
-			c.readErr = err
-			return
+			return err
 		}
-		select {
-		case c.labels.answers <- s:
-		case <-c.quit:
-			return
+		if err := deliver(l.c, l.answers, s); err != nil {
+			return err
 		}
 	}
 }
+
+func (l *labelPrinter) identify(ctx context.Context, state *device.State) error {
+	if _, err := l.probe(ctx); err != nil {
+		return err
+	}
+	state.About = "a label printer that answers ~HS: a label is out when the printer has nothing left to print"
+	return nil
+}
+
+func (l *labelPrinter) checkPrintable(ctx context.Context) error {
+	status, err := l.probe(ctx)
+	if err == nil && status.Stopped() {
+		return &device.Trouble{Reason: status.Reason(), Detail: fmt.Sprintf("the printer reports: %v", status)}
+	}
+	return err
+}
+
+func (l *labelPrinter) afterUnit(*sending, int) error { return nil }
+
+func (l *labelPrinter) out(s *sending) int {
+	if l.idleAnswers < idleAnswersNeeded {
+		return s.w.From
+	}
+	return s.begun
+}
+
+func (l *labelPrinter) confirms() bool { return true }
 
 // unanswered reports whether an answer is missing.
 func (l *labelPrinter) unanswered() bool { return l.asked > l.answered }
@@ -115,14 +141,15 @@ func (l *labelPrinter) waitingFor() (reason, detail string) {
 	return "", ""
 }
 
-// probeLabelPrinter makes sure that the printer answers ~HS, and returns its answer.
-func (d *Device) probeLabelPrinter(ctx context.Context, c *connection) (zpl.Status, error) {
-	if c.writeOnly {
-		return zpl.Status{}, d.unreachable(errors.New("it cannot be read from: remove status=zpl"))
+// probe makes sure that the printer answers ~HS, and returns its answer.
+func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
+	d := l.d
+	if err := d.checkReadable(l.c); err != nil {
+		return zpl.Status{}, err
 	}
-	status, err := c.queryLabelPrinter(ctx, zpl.HostStatus, d.o.Probe)
+	status, err := l.query(ctx, zpl.HostStatus, d.o.Probe)
 	if errors.Is(err, errNoAnswer) {
-		status, err = c.queryLabelPrinter(ctx, zpl.ErrorStatus, min(d.o.Probe, errorsInterval))
+		status, err = l.query(ctx, zpl.ErrorStatus, min(d.o.Probe, errorsInterval))
 	}
 	switch {
 	case status.ErrorsOnly && status.Stopped():
@@ -138,13 +165,14 @@ func (d *Device) probeLabelPrinter(ctx context.Context, c *connection) (zpl.Stat
 	return status, nil
 }
 
-// queryLabelPrinter sends a question and returns the next answer.
-func (c *connection) queryLabelPrinter(ctx context.Context, question string, limit time.Duration) (s zpl.Status, err error) {
+// query sends a question and returns the next answer.
+func (l *labelPrinter) query(ctx context.Context, question string, limit time.Duration) (s zpl.Status, err error) {
+	c := l.c
 	if _, err := c.writeAll(ctx, limit, []byte(question)); err != nil {
 		return s, err
 	}
 	select {
-	case s = <-c.labels.answers:
+	case s = <-l.answers:
 		return s, nil
 	case <-c.ended:
 		return s, c.readErr
@@ -155,15 +183,15 @@ func (c *connection) queryLabelPrinter(ctx context.Context, question string, lim
 	}
 }
 
-// awaitLabelPrinter waits until the printer would print the next label at once. Nothing of the label is sent meanwhile.
-func (s *sending) awaitLabelPrinter() error {
+// awaitReady waits until the printer would print the next label at once. Nothing of the label is sent meanwhile.
+func (l *labelPrinter) awaitReady(s *sending) error {
 	var partial partialFormat
 	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
-		ask := s.askLabelPrinter
-		if s.labels.unanswered() {
-			ask = s.askErrors
+		ask := l.ask
+		if l.unanswered() {
+			ask = l.askErrors
 		}
-		if err := ask(); err != nil {
+		if err := ask(s); err != nil {
 			return err
 		}
 		if err := sleep(s.ctx, pause); err != nil {
@@ -172,21 +200,21 @@ func (s *sending) awaitLabelPrinter() error {
 		if err := s.check(); err != nil {
 			return err
 		}
-		status := s.labels.status
-		running := !s.labels.unanswered() && !status.ErrorsOnly && !status.Stopped()
+		status := l.status
+		running := !l.unanswered() && !status.ErrorsOnly && !status.Stopped()
 		if running {
-			if err := partial.clear(s); err != nil {
+			if err := partial.clear(s, status); err != nil {
 				return err
 			}
 		}
 		switch {
 		case running && status.Formats == 0 && !status.Partial:
-			s.labels.idleAnswers, s.labels.interval = 0, 0 // ask again right after the label
+			l.idleAnswers, l.interval = 0, 0 // ask again right after the label
 			s.progress.start()
 			return nil
 		case s.stopping():
 			return errStopped
-		case s.labels.unanswered() && time.Since(s.labels.lastAsked) > hostStatusTimeout:
+		case l.unanswered() && time.Since(l.lastAsked) > hostStatusTimeout:
 			return fmt.Errorf("%w to ~HS within %v: %s", errNoAnswer, hostStatusTimeout, silenceCauses)
 		}
 	}
@@ -200,9 +228,9 @@ type partialFormat struct {
 
 // clear takes the printer's latest answer, and discards an unfinished format that has stayed for partialTime. It returns an
 // error if that does not help.
-func (p *partialFormat) clear(s *sending) error {
+func (p *partialFormat) clear(s *sending, status zpl.Status) error {
 	switch {
-	case !s.labels.status.Partial:
+	case !status.Partial:
 		*p = partialFormat{}
 	case p.since.IsZero():
 		p.since = time.Now()
@@ -216,18 +244,17 @@ func (p *partialFormat) clear(s *sending) error {
 	return nil
 }
 
-func (s *sending) askLabelPrinter() error {
-	s.labels.asked++
-	s.labels.lastAsked = time.Now()
-	if s.labels.silentSince.IsZero() {
-		s.labels.silentSince = s.labels.lastAsked
+func (l *labelPrinter) ask(s *sending) error {
+	l.asked++
+	l.lastAsked = time.Now()
+	if l.silentSince.IsZero() {
+		l.silentSince = l.lastAsked
 	}
 	return s.writeCommands([]byte(zpl.HostStatus))
 }
 
 // askErrors asks a printer that has not answered ~HS for the reason, one question at a time.
-func (s *sending) askErrors() error {
-	l := &s.labels
+func (l *labelPrinter) askErrors(s *sending) error {
 	if !l.unanswered() || l.errorsAfter > 0 || time.Since(l.lastAsked) < errorsInterval {
 		return nil
 	}
@@ -235,11 +262,11 @@ func (s *sending) askErrors() error {
 	return s.writeCommands([]byte(zpl.ErrorStatus))
 }
 
-// pollLabelPrinter asks what is left to print, after all labels of the window were sent.
-func (s *sending) pollLabelPrinter() error {
-	since := time.Since(s.labels.lastAsked)
-	if since < s.labels.interval || s.labels.unanswered() && since < stallTime+time.Second {
-		return s.askErrors()
+// poll asks what is left to print, after all labels of the window were sent.
+func (l *labelPrinter) poll(s *sending) error {
+	since := time.Since(l.lastAsked)
+	if since < l.interval || l.unanswered() && since < stallTime+time.Second {
+		return l.askErrors(s)
 	}
-	return s.askLabelPrinter()
+	return l.ask(s)
 }

@@ -16,20 +16,28 @@ import (
 
 var _ device.Poller = (*Device)(nil)
 
-// Poll implements device.Poller for sockets. A printer whose URI says that it speaks ZPL is asked with ~HS. Any other gets no
-// byte, because it might print it: its SNMP agent is asked, or else whether it accepts a connection.
+// Poll implements device.Poller for sockets. A printer is asked in its own language if its URI has the option status, or says
+// that it speaks ZPL. Any other gets no byte, because it might print it: its SNMP agent is asked, or else whether it accepts
+// a connection.
 func (d *Device) Poll(ctx context.Context) (*queue.Condition, error) {
 	switch {
 	case !d.socket:
 		return nil, errors.ErrUnsupported
-	case d.asksZPL():
+	case d.idleQuestion() != nil:
 		return d.visit(ctx)
 	}
 	return d.agent.Poll(ctx, d.visit)
 }
 
-func (d *Device) asksZPL() bool {
-	return d.o.HostStatus || len(d.o.Speaks) == 1 && d.o.Speaks[0] == "zpl"
+// idleQuestion returns how an idle printer is asked in its own language, or nil.
+func (d *Device) idleQuestion() func(*Device, net.Conn, *queue.Condition) error {
+	if dialect := d.o.dialect(); dialect != nil {
+		return dialect.poll
+	}
+	if len(d.o.Speaks) == 1 && d.o.Speaks[0] == "zpl" {
+		return (*Device).askHostStatus
+	}
+	return nil
 }
 
 func (d *Device) visit(ctx context.Context) (*queue.Condition, error) {
@@ -46,8 +54,8 @@ func (d *Device) visit(ctx context.Context) (*queue.Condition, error) {
 	}
 	c, tcp := &queue.Condition{Source: device.ByConnect}, conn.(*net.TCPConn)
 	device.Visit(ctx, tcp, func() {
-		if d.asksZPL() {
-			err = d.askHostStatus(tcp, c)
+		if ask := d.idleQuestion(); ask != nil {
+			err = ask(d, tcp, c)
 		}
 	})
 	return c, err

@@ -2,7 +2,6 @@ package stream
 
 import (
 	"context"
-	"fmt"
 
 	"printq/printer/device"
 	"printq/printer/pjl"
@@ -11,12 +10,8 @@ import (
 // checkPrintable returns a Trouble if the printer says that it has stopped. A job that is refused here has not been announced,
 // so the log knows that nothing of it was sent.
 func (d *Device) checkPrintable(ctx context.Context, c *connection) error {
-	if d.o.HostStatus {
-		status, err := d.probeLabelPrinter(ctx, c)
-		if err == nil && status.Stopped() {
-			return &device.Trouble{Reason: status.Reason(), Detail: fmt.Sprintf("the printer reports: %v", status)}
-		}
-		return err
+	if c.monitor != nil {
+		return c.monitor.checkPrintable(ctx)
 	}
 	if c.answers && !d.counts { // else the status came with the counter
 		d.status = pjl.Status{}

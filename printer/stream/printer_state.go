@@ -31,8 +31,10 @@ func (p *progress) waitingFor() (reason, detail string) {
 	if status := s.d.status; s.answers && status.Stopped() {
 		return status.Reason(), describe(status)
 	}
-	if reason, detail = s.labels.waitingFor(); reason != "" {
-		return reason, detail
+	if s.monitor != nil {
+		if reason, detail = s.monitor.waitingFor(); queue.Blocking(reason) {
+			return reason, detail
+		}
 	}
 	if p.inactive() < stallTime {
 		return p.warning()
@@ -55,6 +57,9 @@ func (p *progress) waitingFor() (reason, detail string) {
 
 // warning returns what the printer needs soon, although it still prints.
 func (p *progress) warning() (reason, detail string) {
+	if p.s.monitor != nil {
+		return p.s.monitor.waitingFor()
+	}
 	if w := p.s.d.warning; p.s.answers && w.Code != 0 {
 		return w.Reason(), describe(w)
 	}

@@ -113,8 +113,8 @@ func (p *progress) receive(m pjl.Message) {
 // poll asks the printer for its state if it has reported nothing for a while. All data has been sent, so the printer is
 // in PJL.
 func (p *progress) poll() error {
-	if p.s.d.o.HostStatus {
-		return p.s.pollLabelPrinter()
+	if p.s.monitor != nil {
+		return p.s.monitor.poll(p.s)
 	}
 	job, interval := &p.s.job, pollReporting
 	switch {
@@ -160,10 +160,8 @@ func (p *progress) idleEnough() bool {
 // out returns how many units are out.
 func (p *progress) out() int {
 	switch s := p.s; {
-	case s.d.o.HostStatus && s.labels.idleAnswers < idleAnswersNeeded:
-		return s.w.From
-	case s.d.o.HostStatus:
-		return s.begun
+	case s.monitor != nil:
+		return s.monitor.out(s)
 	case s.d.counts:
 		return p.unitsCounted()
 	case s.job.canceled:

@@ -64,7 +64,7 @@ func (d *Device) Send(ctx context.Context, w device.Window) (device.Sent, error)
 // checkConnection makes sure that the connection is still the one that Ready made for this attempt. Send must not make
 // another one: whoever opened the printer since then has waited only for this one to end.
 func (d *Device) checkConnection(w *device.Window) error {
-	if d.conn != nil && (d.conn.job.attempt != w.Job.Attempt || (d.answers || d.o.HostStatus) && d.conn.readError() != nil) {
+	if d.conn != nil && (d.conn.job.attempt != w.Job.Attempt || (d.answers || d.conn.monitor != nil) && d.conn.readError() != nil) {
 		d.abort()
 	}
 	if d.conn == nil {
@@ -107,8 +107,8 @@ func (s *sending) run() error {
 // awaitReady waits until the printer would print. Nothing has been sent yet, so nothing is in doubt however long that
 // takes.
 func (s *sending) awaitReady() error {
-	if s.d.o.HostStatus {
-		return s.awaitLabelPrinter()
+	if s.monitor != nil {
+		return s.monitor.awaitReady(s)
 	}
 	for s.answers {
 		s.receiveAll() // query would drop a cancellation that came between two windows
@@ -147,7 +147,7 @@ func (s *sending) check() error {
 		return shortfall
 	case writeErr != nil:
 		return writeErr
-	case readErr != nil && (s.answers || s.d.o.HostStatus || !errors.Is(readErr, io.EOF)):
+	case readErr != nil && (s.answers || s.monitor != nil || !errors.Is(readErr, io.EOF)):
 		return readErr
 	case s.stopping() && time.Since(s.stopped) > stopTimeout && time.Since(s.progress.advanced) > stopTimeout:
 		return errStopped
@@ -159,7 +159,9 @@ func (s *sending) receiveAll() {
 	for len(s.messages) > 0 {
 		s.progress.receive(<-s.messages)
 	}
-	s.labels.receiveAll()
+	if s.monitor != nil {
+		s.monitor.receiveAll()
+	}
 }
 
 // updateAcknowledged counts the units that have arrived at the other side.
@@ -221,8 +223,7 @@ func (s *sending) awaitOut() error {
 		select {
 		case m := <-s.messages:
 			s.progress.receive(m)
-		case status := <-s.labels.answers:
-			s.labels.receive(status)
+		case <-s.news:
 			pause = time.Millisecond
 		case <-ended:
 			ended = nil
@@ -243,7 +244,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	lost := errors.As(err, new(device.Lost))
 	settled := s.begun <= s.sent.Out && !lost // nothing is in doubt
 	if s.begun > s.w.From {
-		s.unconfirmed = !settled || !s.d.counts && !s.d.o.HostStatus
+		s.unconfirmed = !settled || !s.d.counts && (s.monitor == nil || !s.monitor.confirms())
 	}
 	switch {
 	case errors.Is(context.Cause(s.ctx), device.ErrCalledOff):

@@ -34,6 +34,11 @@ func (s *sending) sendUnit(number int, piece device.Piece) error {
 	}
 	s.begun = max(s.begun, number) // also for an empty unit
 	s.ends = append(s.ends, s.written)
+	if s.monitor != nil {
+		if err := s.monitor.afterUnit(s, number); err != nil {
+			return err
+		}
+	}
 	return s.check()
 }
 

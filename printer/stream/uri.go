@@ -83,7 +83,7 @@ func File(address string, options url.Values, policy *reach.Policy) (*Device, er
 	if err := policy.CheckFile(path); err != nil {
 		return nil, err
 	}
-	read := o.PJL == On || o.PJL == Auto || o.HostStatus
+	read := o.PJL == On || o.PJL == Auto || o.statusLanguage() != ""
 	p := &port{policy: policy, path: path, read: read, line: line, devices: deviceDir}
 	return New("file:"+path, p.open, o), nil
 }
@@ -96,18 +96,24 @@ func parseOptions(options url.Values, pjl Mode) (o Options, err error) {
 	for _, name := range slices.Sorted(maps.Keys(options)) {
 		value := options.Get(name)
 		if err := o.set(name, value); errors.Is(err, errOption) {
-			return o, fmt.Errorf("%w %q: %s", err, name, "the options are pjl, speaks, dpi, color, images, media, status, unit, window, start, lines, timeout, probe, poll and member; for a socket also snmp; for a serial port also baud and flow")
+			return o, fmt.Errorf("%w %q: %s", err, name, "the options are pjl, speaks, dpi, color, images, media, status, confirm, count, unit, window, start, lines, timeout, probe, poll and member; for a socket also snmp; for a serial port also baud and flow")
 		} else if err != nil {
 			return o, fmt.Errorf("%s=%s: %w", name, value, err)
 		}
 	}
-	switch {
-	case o.HostStatus && options.Has("pjl") && o.PJL != Off:
-		return o, errors.New("status=zpl and pjl contradict each other")
-	case o.HostStatus:
+	switch status := o.statusLanguage(); {
+	case options.Has("confirm") && status != "escpos":
+		return o, errors.New("confirm needs status=escpos")
+	case options.Has("count") && status != "zpl":
+		return o, errors.New("count needs status=zpl")
+	case status != "" && options.Has("pjl") && o.PJL != Off:
+		return o, fmt.Errorf("status=%s and pjl contradict each other", status)
+	case o.status != "" && o.Speaks != nil && !slices.Contains(o.Speaks, status):
+		return o, fmt.Errorf("status=%s and speaks=%s contradict each other", status, strings.Join(o.Speaks, ","))
+	case status != "":
 		o.PJL = Off
 		if o.Speaks == nil {
-			o.Speaks = []string{"zpl"}
+			o.Speaks = []string{status}
 		}
 	case !options.Has("pjl") && len(o.Speaks) > 0 && languages[o.Speaks[0]].noPJL:
 		o.PJL = Off
@@ -129,7 +135,12 @@ func (o *Options) set(name, value string) (err error) {
 	case "lines":
 		o.RawLines, err = choose(value, map[string]bool{"auto": false, "raw": true})
 	case "status":
-		o.HostStatus, err = choose(value, map[string]bool{"zpl": true})
+		o.status, err = choose(value, map[string]string{"zpl": "", "escpos": "escpos", "tspl": "tspl"})
+		o.HostStatus = err == nil && o.status == ""
+	case "confirm":
+		o.noConfirm, err = choose(value, map[string]bool{"on": false, "off": true})
+	case "count":
+		o.count, err = choose(value, map[string]bool{"off": false, "on": true})
 	case "window":
 		if o.Window, err = strconv.Atoi(value); err != nil || o.Window < 1 || o.Window > MaxWindow {
 			err = fmt.Errorf("must be 1 to %d", MaxWindow)
