@@ -23,8 +23,8 @@ import (
 	"strings"
 	"time"
 
+	"printq/internal/snmp"
 	"printq/printer/device"
-	"printq/printer/internal/snmp"
 	"printq/printer/reach"
 	"printq/printer/stream"
 	"printq/queue"

@@ -9,9 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/internal/snmp"
 	"printq/printer/device"
 	"printq/printer/internal/setting"
-	"printq/printer/internal/snmp"
 	"printq/printer/pjl"
 	"printq/queue"
 )

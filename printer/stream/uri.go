@@ -14,9 +14,9 @@ import (
 	"strings"
 	"time"
 
+	"printq/internal/snmp"
 	"printq/internal/ticket"
 	"printq/internal/typed"
-	"printq/printer/internal/snmp"
 	"printq/printer/reach"
 )
 
