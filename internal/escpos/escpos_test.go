@@ -1,0 +1,70 @@
+package escpos
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func readAll(text string) (answers []Answer) {
+	for r := NewReader(strings.NewReader(text)); ; {
+		a, err := r.Next()
+		if err != nil {
+			return answers
+		}
+		answers = append(answers, a)
+	}
+}
+
+func TestReader(t *testing.T) {
+	id, well := Answer{Kind: Processed, ID: "a2 ~"}, Answer{Kind: RealTime, Byte: 0x12}
+	for text, want := range map[string][]Answer{
+		"7\"a2 ~\x00":              {id},
+		"7\"a\x132\x11 ~\x00":      {id}, // XOFF and XON
+		"_TM-T20\x007\"a2 ~\x00":   {id},
+		"_7\"a2 ~\x00":             {id}, // after a torn block
+		"7\"a2\x00":                nil,
+		"7\"a2 ~":                  nil,
+		"_\x12":                    {well},
+		"\x10\x00\x12":             {well}, // after a torn automatic status
+		"\x03\x12":                 {{Kind: InOrder, Byte: 3}, well},
+		"\x14\x00\x03\x0f":         {{Kind: Automatic, Status: Status{PaperLow: true}}},
+		"\x38\x00\x0c\x00":         {{Kind: Automatic, Status: Status{CoverOpen: true, NoPaper: true}}},
+		"\x18\x08\x00\x00\xff\x12": {{Kind: Automatic, Status: Status{Fault: true}}, well},
+	} {
+		if got := readAll(text); !slices.Equal(got, want) {
+			t.Errorf("%q: got %+v, want %+v", text, got, want)
+		}
+	}
+}
+
+func TestParseStatus(t *testing.T) {
+	for answers, want := range map[string]string{
+		"\x12\x12": "", "\x1a\x12": "", "\x16\x72": "cover-open", "\x32\x12": "media-empty", "\x12\x7e": "media-empty",
+		"\x52\x12": "other", "\x12\x1e": "media-low-warning",
+	} {
+		s := ParseStatus(answers[0], answers[1])
+		if s.Reason() != want || s.Stopped() != (want != "" && want != "media-low-warning") {
+			t.Errorf("%q: got %+v, want %q", answers, s, want)
+		}
+	}
+}
+
+// No garbage makes the reader invent an ID, or miss one that follows a few NULs.
+func FuzzReader(f *testing.F) {
+	f.Add("\x12\x10\x00\x00\x00_EPSON\x007\"abcd\x00")
+	f.Add("\x107\"")
+	f.Fuzz(func(t *testing.T, text string) {
+		id := NewID()
+		text += "\x00\x00\x007\"" + id + "\x00"
+		answers, plain := readAll(text), strings.NewReplacer("\x11", "", "\x13", "").Replace(text)
+		for _, a := range answers {
+			if a.Kind == Processed && !strings.Contains(plain, "7\""+a.ID+"\x00") {
+				t.Errorf("invented %q", a.ID)
+			}
+		}
+		if len(answers) == 0 || answers[len(answers)-1].ID != id {
+			t.Errorf("missed %q: %+v", id, answers)
+		}
+	})
+}
