@@ -173,6 +173,8 @@ func (t *transition) checkAnswer(m *queuepb.Resume) error {
 	switch {
 	case m.Class > uint32(Blind):
 		return refuse("unknown-class", m.Class, t.version)
+	case m.Feedback > uint32(Confirms):
+		return refuse("unknown-class", m.Feedback, t.version)
 	case len(m.Learned) > MaxText || len(m.About) > MaxText || len(m.Identity) > MaxText || len(m.Formats) > MaxFormats || len(m.Capabilities) > MaxCapability:
 		return refuse("answer-too-long")
 	}
@@ -203,7 +205,7 @@ func (t *transition) recordAnswer(d *device, m *queuepb.Resume) {
 	}
 	d.Known, d.Epoch, d.Adopt, d.Stopped, d.Resumed, d.OutOfOrder = true, m.Epoch, false, false, true, false
 	d.Class, d.Skips, d.About, d.Formats, d.Capabilities = m.Class, m.Skips, m.About, m.Formats, m.Capabilities
-	d.Learned = m.Learned
+	d.Learned, d.Feedback = m.Learned, m.Feedback
 	d.Reason, d.Detail, d.ReasonValues = "", "", nil
 	d.Recovering, d.Interrupted, d.Renew = false, false, ""
 	if d.class() == Fenced {

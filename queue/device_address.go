@@ -91,6 +91,8 @@ func devicesVersion(uris []string) (version uint32) {
 		address, query, _ := strings.Cut(rest, "?")
 		options, _ := url.ParseQuery(query) // a malformed query is refused where devices are opened
 		switch {
+		case options.Has("confirm"), options.Has("count"), options.Has("status") && !strings.EqualFold(options.Get("status"), "zpl"):
+			version = max(version, ConfirmVersion)
 		case strings.EqualFold(scheme, "lpd") && (options.Has("reserve") || hasUnusualQueue(address)):
 			version = max(version, SessionVersion)
 		case options.Has("images"):

@@ -57,6 +57,9 @@ func (t *transition) holdInDoubt(d *device) {
 func (t *transition) continueAfter(d *device, after uint32) {
 	j := d.job
 	t.unbind(d, reasonInDoubt)
+	if after > j.Printed {
+		t.rateOutput(j, outputSent)
+	}
 	j.Printed = after
 	if after >= j.total() {
 		t.to(j, Completed, reasonWarnings)

@@ -99,6 +99,9 @@ func (t *transition) resolve(m *queuepb.Resolve) error {
 		return err
 	}
 	t.countAnswer(j, m, out)
+	if out > j.Printed { // a person's word is not the printer's
+		t.rateOutput(j, outputSent)
+	}
 	j.Printed, j.Start = out, out
 	j.InDoubt = nil
 	if out == j.total() {

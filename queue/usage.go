@@ -60,6 +60,7 @@ func (t *transition) countAttempt(d *device, a *queuepb.Attempt) {
 	if t.noteBlind(d); a.OnlySent {
 		o.count = countSent
 	}
+	t.rateAttempt(d.job, a)
 	if a.Outcome == reasonInDoubt {
 		a.At = o.at
 	} else if a.Printed < d.job.total() {
@@ -70,9 +71,13 @@ func (t *transition) countAttempt(d *device, a *queuepb.Attempt) {
 
 // noteBlind records that nobody confirms the progress of the device's attempt, even if the device changes its class.
 func (t *transition) noteBlind(d *device) {
-	if t.version >= UsageVersion && d.job != nil && d.class() == Blind {
+	switch {
+	case t.version < UsageVersion || d.job == nil:
+	case d.onlySends():
 		d.job.attempt().OnlySent = true
 		t.touch(d.job)
+	case FeedbackOf(&d.Device) == FeedbackUnknown:
+		t.rateOutput(d.job, outputUnknown)
 	}
 }
 
@@ -117,9 +122,15 @@ func (s *State) deviceAt(uri string) *device {
 
 // countTrace counts what a device has printed of a restored job since the copy was made.
 func (t *transition) countTrace(d *device, j *job, units uint32) {
-	if t.version >= UsageVersion {
-		t.countOutput(j, output{begin: j.Start, from: j.Start, to: units, at: d.printer.Name, device: d, count: countConfirmed})
+	if t.version < UsageVersion {
+		return
 	}
+	o := output{begin: j.Start, from: j.Start, to: units, at: d.printer.Name, device: d, count: countConfirmed}
+	if t.version >= ConfirmVersion && d.onlySends() {
+		o.count = countSent
+	}
+	t.rateOutput(j, outputUnknown) // the log that knew is gone
+	t.countOutput(j, o)
 }
 
 // countOutput adds an output to the job's next line.
@@ -225,6 +236,7 @@ func (t *transition) writeUsed(u *usage) {
 	if u.final {
 		t.str("ended", j.state().String()) // not state: programs that follow the log would see the job end twice
 		t.str("reason", j.Reason)
+		t.str("output", OutputOf(&j.Job))
 		t.naming("name", j.Name)
 		t.field("submitted")
 		t.scratch = append(time.Unix(0, j.Submitted.GetTime()).UTC().AppendFormat(append(t.scratch, '"'), timeFormat), '"')

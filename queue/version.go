@@ -128,6 +128,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.PrinterSettings.enforce":    UsageVersion,
 	"printq.queue.v1.PrinterSettings.max_copies": UsageVersion,
 	"printq.queue.v1.Command.promote_alias":      UsageVersion,
+
+	"printq.queue.v1.Resume.feedback": ConfirmVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

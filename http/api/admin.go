@@ -36,8 +36,10 @@ type Printer struct {
 	// OperatorMessage is as in Description.
 	OperatorMessage string `json:"operator_message,omitempty"`
 	// State is idle, processing or stopped. A printer is stopped while it is paused or none of its devices can print.
-	State  string `json:"state"`
-	Reason string `json:"reason,omitempty"`
+	State string `json:"state"`
+	// Unchecked says that State is idle only because no device has answered or failed yet.
+	Unchecked bool   `json:"unchecked,omitempty"`
+	Reason    string `json:"reason,omitempty"`
 	// The numbers of jobs that have not ended, by state.
 	Pending    int `json:"pending"`
 	Held       int `json:"held"`
@@ -95,6 +97,10 @@ type Device struct {
 	// device has first answered.
 	Class   string `json:"class,omitempty"`
 	Promise string `json:"promise,omitempty"`
+	// PromiseKeyword names the promise. From the strongest: exact, counted, whole-job, confirmed, relayed, watched, sent.
+	PromiseKeyword string `json:"promise_keyword,omitempty"`
+	// Unchecked says that the device has neither answered nor failed yet.
+	Unchecked bool `json:"unchecked,omitempty"`
 	// About is the device's description of itself.
 	About string `json:"about,omitempty"`
 	// Formats are the document formats that the device supports. It is empty if the device does not say.

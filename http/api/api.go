@@ -71,6 +71,9 @@ type Job struct {
 	Printed  uint32 `json:"printed"`
 	Copies   uint32 `json:"copies"`
 	Priority uint32 `json:"priority"`
+	// Output is confirmed if the printer has confirmed all printed units, and sent if any counts as printed without that. It is
+	// empty if nothing is printed, while the job prints, and if it is not known.
+	Output string `json:"output,omitempty"`
 	// Start is the number of units that a release or a move does not print again, such as those of an earlier answer.
 	Start uint32 `json:"start,omitempty"`
 	// Of is the job that this one reprints.

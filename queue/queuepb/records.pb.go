@@ -304,7 +304,7 @@ type Attempt struct {
 	Outcome string                 `protobuf:"bytes,6,opt,name=outcome,proto3" json:"outcome,omitempty"`
 	// The device's own id of the job.
 	Remote string `protobuf:"bytes,7,opt,name=remote,proto3" json:"remote,omitempty"`
-	// Its units count as only sent, since the device was blind (rule R21).
+	// Its units count as only sent, since the device does not confirm them (rule R21).
 	OnlySent bool `protobuf:"varint,8,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
 	// If it ended in doubt: the printer that the device belonged to. Unset before cluster version 10.
 	At            string `protobuf:"bytes,9,opt,name=at,proto3" json:"at,omitempty"`
@@ -527,7 +527,9 @@ type Job struct {
 	SidesAhead  uint64 `protobuf:"varint,120,opt,name=sides_ahead,json=sidesAhead,proto3" json:"sides_ahead,omitempty"`
 	SheetsAhead uint64 `protobuf:"varint,121,opt,name=sheets_ahead,json=sheetsAhead,proto3" json:"sheets_ahead,omitempty"`
 	// If only whole copies can be counted: the last unit of a copy that is out from its beginning, but not to its end; 0: none.
-	CopyOpenAt    uint32 `protobuf:"varint,122,opt,name=copy_open_at,json=copyOpenAt,proto3" json:"copy_open_at,omitempty"`
+	CopyOpenAt uint32 `protobuf:"varint,122,opt,name=copy_open_at,json=copyOpenAt,proto3" json:"copy_open_at,omitempty"`
+	// How its units are known to be out; see queue.OutputOf. Unset before cluster version 11.
+	Output        uint32 `protobuf:"varint,140,opt,name=output,proto3" json:"output,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1041,6 +1043,13 @@ func (x *Job) GetSheetsAhead() uint64 {
 func (x *Job) GetCopyOpenAt() uint32 {
 	if x != nil {
 		return x.CopyOpenAt
+	}
+	return 0
+}
+
+func (x *Job) GetOutput() uint32 {
+	if x != nil {
+		return x.Output
 	}
 	return 0
 }
@@ -2094,6 +2103,7 @@ type Device struct {
 	About        string   `protobuf:"bytes,21,opt,name=about,proto3" json:"about,omitempty"`
 	Formats      []string `protobuf:"bytes,22,rep,name=formats,proto3" json:"formats,omitempty"`
 	Capabilities []byte   `protobuf:"bytes,23,opt,name=capabilities,proto3" json:"capabilities,omitempty"`
+	Feedback     uint32   `protobuf:"varint,140,opt,name=feedback,proto3" json:"feedback,omitempty"`
 	// Of the current attempt on a device without a fence: units announced, and units taken completely, over all copies.
 	Intended uint32 `protobuf:"varint,24,opt,name=intended,proto3" json:"intended,omitempty"`
 	Sent     uint32 `protobuf:"varint,25,opt,name=sent,proto3" json:"sent,omitempty"`
@@ -2333,6 +2343,13 @@ func (x *Device) GetCapabilities() []byte {
 		return x.Capabilities
 	}
 	return nil
+}
+
+func (x *Device) GetFeedback() uint32 {
+	if x != nil {
+		return x.Feedback
+	}
+	return 0
 }
 
 func (x *Device) GetIntended() uint32 {
@@ -3457,7 +3474,7 @@ const file_records_proto_rawDesc = "" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
 	"\x06remote\x18\a \x01(\tR\x06remote\x12\x1b\n" +
 	"\tonly_sent\x18\b \x01(\bR\bonlySent\x12\x0e\n" +
-	"\x02at\x18\t \x01(\tR\x02at\"\xf3\x10\n" +
+	"\x02at\x18\t \x01(\tR\x02at\"\x8c\x11\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3535,7 +3552,8 @@ const file_records_proto_rawDesc = "" +
 	"sidesAhead\x12!\n" +
 	"\fsheets_ahead\x18y \x01(\x04R\vsheetsAhead\x12 \n" +
 	"\fcopy_open_at\x18z \x01(\rR\n" +
-	"copyOpenAtB\f\n" +
+	"copyOpenAt\x12\x17\n" +
+	"\x06output\x18\x8c\x01 \x01(\rR\x06outputB\f\n" +
 	"\n" +
 	"_key_owner\"@\n" +
 	"\x06Sender\x12\x18\n" +
@@ -3627,7 +3645,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\x85\v\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xa2\v\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -3654,7 +3672,8 @@ const file_records_proto_rawDesc = "" +
 	"\x05skips\x18\x14 \x01(\bR\x05skips\x12\x14\n" +
 	"\x05about\x18\x15 \x01(\tR\x05about\x12\x18\n" +
 	"\aformats\x18\x16 \x03(\tR\aformats\x12\"\n" +
-	"\fcapabilities\x18\x17 \x01(\fR\fcapabilities\x12\x1a\n" +
+	"\fcapabilities\x18\x17 \x01(\fR\fcapabilities\x12\x1b\n" +
+	"\bfeedback\x18\x8c\x01 \x01(\rR\bfeedback\x12\x1a\n" +
 	"\bintended\x18\x18 \x01(\rR\bintended\x12\x12\n" +
 	"\x04sent\x18\x19 \x01(\rR\x04sent\x12\x16\n" +
 	"\x06counts\x18\x1a \x01(\bR\x06counts\x12\x18\n" +

@@ -11,6 +11,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/internal/printersetting"
+	"printq/internal/promise"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -36,7 +37,7 @@ func JobOf(s *node.JobStatus) api.Job {
 		PerSheet: PerSheet(j), Reordered: queue.SheetsOf(j).Reordered(), Stopping: stoppingOf(j.Stopping), MoveTo: j.MoveTo, DocumentGone: j.DocumentGone, Changed: j.Changed,
 		Start: j.Start, Reserved: j.Reserved, WaitsFor: j.WaitsFor, Inside: j.Inside, MoreInside: j.MoreInside, PrintsAt: j.PrintsAt,
 		Parts: j.Parts, PartOf: j.PartOf,
-		NeedsPerson: string(s.Need),
+		NeedsPerson: string(s.Need), Output: queue.OutputOf(j),
 	}
 	if j.Ttl > 0 {
 		job.TTL = time.Duration(j.Ttl).String()
@@ -114,6 +115,7 @@ func PrinterOf(s *node.PrinterStatus) api.Printer {
 		Pending: s.Pending, Held: s.Held, Processing: s.Processing, Stopped: s.Stopped, NeedsPerson: NeedsOf(s),
 		Status: make([]api.Device, len(s.OwnDevices())), Created: s.Created, Changed: s.Changed,
 		Networks: s.Networks, PlainNetworks: s.PlainNetworks, Route: RouteOf(s), ETag: etagOf(s.Printer), LowSupplies: LowSupplies(s),
+		Unchecked: Unchecked(s),
 	}
 	printersetting.Show(&p, &s.Settings)
 	if len(p.Devices) > 0 {
@@ -160,6 +162,13 @@ func StateOf(s *node.PrinterStatus) string {
 	return "idle"
 }
 
+// Unchecked reports whether a printer is idle only because none of its devices has answered or failed yet.
+func Unchecked(s *node.PrinterStatus) bool {
+	return len(s.Devices) > 0 && !slices.ContainsFunc(s.Devices, func(d *queue.Device) bool { return !unchecked(d) }) && StateOf(s) == "idle"
+}
+
+func unchecked(d *queue.Device) bool { return !d.Known && d.Reason == "" && d.Condition == nil }
+
 func deviceOf(d *queue.Device) api.Device {
 	device := api.Device{
 		ID: d.Id, URI: d.Uri, Token: tokenOf(d.Token), Resumed: d.Resumed, Identity: d.Identity, Epoch: d.Epoch,
@@ -168,25 +177,14 @@ func deviceOf(d *queue.Device) api.Device {
 	}
 	device.Condition = deviceConditionOf(d.Condition)
 	if d.Known {
-		class := queue.Class(d.Class)
-		device.Class, device.Promise = class.String(), promises[class]
+		p := promise.At(d)
+		device.Class, device.Promise, device.PromiseKeyword = queue.Class(d.Class).String(), p.Sentence(), string(p)
 	}
+	device.Unchecked = unchecked(d)
 	if d.Intended > d.Progress {
 		device.Announced = d.Intended
 	}
 	return device
-}
-
-// promises explain to people what each class of device guarantees.
-var promises = map[queue.Class]string{
-	queue.Fenced: "Every page is printed exactly once, whichever member fails. The device keeps a durable mark and rejects outdated requests.",
-	queue.Counted: "Every page is printed exactly once as long as only printq uses the device. After a failure, the device's page counter " +
-		"shows what was printed. If it cannot, the pages that were being printed are reported as in doubt.",
-	queue.WholeJob: "Every job is printed exactly once as long as the device remembers its jobs. After a failure, printq asks the device " +
-		"about the job. If the device has forgotten it, the job is reported as in doubt.",
-	queue.Blind: "The device cannot say what it has printed. After a failure, the page that was being printed is reported as in doubt, " +
-		"or the whole document if its format does not allow single pages to be printed. With window or unit=job in the device's URI, " +
-		"it can be several pages. Nothing else is lost or printed twice.",
 }
 
 func ClusterOf(s node.ClusterStatus, version string) api.Cluster {

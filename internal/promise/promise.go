@@ -1,0 +1,91 @@
+// Package promise says what printq can promise at a device, as a keyword and in plain sentences.
+package promise
+
+import (
+	"slices"
+
+	"printq/queue"
+)
+
+// A Promise is a keyword of the API.
+type Promise string
+
+// The promises, from the strongest to the weakest.
+const (
+	Exact     Promise = "exact"     // a tray, or a print head whose printer confirms
+	Counted   Promise = "counted"   // a counter settles what was printed
+	WholeJob  Promise = "whole-job" // the printer's list of jobs settles it
+	Confirmed Promise = "confirmed" // the printer confirms each unit, but cannot be asked later
+	Relayed   Promise = "relayed"   // a print head whose printer is not known to confirm
+	Watched   Promise = "watched"   // the printer reports its state, and confirms nothing
+	Sent      Promise = "sent"      // the printer says nothing
+)
+
+// All returns the promises, from the strongest to the weakest.
+func All() []Promise { return []Promise{Exact, Counted, WholeJob, Confirmed, Relayed, Watched, Sent} }
+
+// Of returns the promise at a device of a class. confirms means that the printer itself says when a unit is out, and reports
+// that it says when it cannot print. A tray confirms.
+func Of(class queue.Class, confirms, reports bool) Promise {
+	switch {
+	case class == queue.Fenced && confirms:
+		return Exact
+	case class == queue.Fenced:
+		return Relayed
+	case class == queue.Counted:
+		return Counted
+	case class == queue.WholeJob:
+		return WholeJob
+	case confirms:
+		return Confirmed
+	case reports:
+		return Watched
+	}
+	return Sent
+}
+
+// At returns the promise at a device of the log, or "" if the device has never answered.
+func At(d *queue.Device) Promise {
+	if !d.Known {
+		return ""
+	}
+	f := queue.FeedbackOf(d)
+	return Of(queue.Class(d.Class), f == queue.Confirms, f == queue.ReportsState)
+}
+
+// Compare is negative if p is stronger than q, and positive if it is weaker. Unknown keywords are the weakest.
+func Compare(p, q Promise) int { return q.strength() - p.strength() }
+
+func (p Promise) strength() int {
+	all := All()
+	slices.Reverse(all)
+	return slices.Index(all, p)
+}
+
+const blindDoubt = "After a failure, the page that was being printed is reported as in doubt, " +
+	"or the whole document if its format does not allow single pages to be printed. With window or unit=job in the device's URI, " +
+	"it can be several pages. Nothing else is lost or printed twice."
+
+// Sentence explains the promise to people. It is empty for an unknown keyword.
+func (p Promise) Sentence() string {
+	switch p {
+	case Exact:
+		return "Every page is printed exactly once, whichever member fails. The device keeps a durable mark and rejects outdated requests."
+	case Counted:
+		return "Every page is printed exactly once as long as only printq uses the device. After a failure, the device's page counter " +
+			"shows what was printed. If it cannot, the pages that were being printed are reported as in doubt."
+	case WholeJob:
+		return "Every job is printed exactly once as long as the device remembers its jobs. After a failure, printq asks the device " +
+			"about the job. If the device has forgotten it, the job is reported as in doubt."
+	case Confirmed:
+		return "The printer confirms each page, so a completed job is on paper. It cannot be asked later. " + blindDoubt
+	case Relayed:
+		return "Every page is sent exactly once, whichever member fails. The print head does not say that its printer confirms pages, " +
+			"so a completed job may not be on paper."
+	case Watched:
+		return "The printer says when it cannot print, and jobs wait. It does not confirm pages, so a completed job was only sent. " + blindDoubt
+	case Sent:
+		return "The device cannot say what it has printed. " + blindDoubt
+	}
+	return ""
+}
