@@ -2,7 +2,7 @@
 // that comes out.
 //
 // [JetDirect] is a printer for raw TCP (AppSocket, port 9100) with PJL. [IPP] is an IPP/2.0 printer. Both embed an
-// [Engine], which prints one sheet after the other.
+// [Engine], which prints one sheet after the other. With [Thermal], a JetDirect is a label or receipt printer instead.
 //
 // # Paper
 //
@@ -38,12 +38,13 @@
 //
 //   - A host can send more than Options.Buffer before it has to wait, because the operating system buffers data as well.
 //     Options.SocketBuffer keeps that small.
-//   - The printer reads no further than the page that it prints. So it answers a question after it has printed the pages
+//   - A printer with PJL reads no further than the page that it prints. So it answers a question after it has printed the pages
 //     that were sent before it, and it never reports the end of a job after the start of the next one, which the manual
 //     allows.
 //   - Pages are not rendered. PostScript, PDF and URF documents are printed as a whole, with the pages that Options.Pages or
 //     Options.OtherPages says.
 //   - PJL lacks the file system, passwords, RDYMSG and similar commands, and EXECUTE. SET and DEFAULT do not
 //     change what is printed.
-//   - SNMP, IPP subscriptions and authentication are missing.
+//   - SNMP has only a few objects. IPP subscriptions and authentication are missing.
+//   - Thermal printers, and their device IDs, are written from manuals and not recorded from hardware.
 package emulator

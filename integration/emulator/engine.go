@@ -26,7 +26,8 @@ type Page struct {
 	Sum  [sha256.Size]byte
 	// Time is when the page came out.
 	Time time.Time
-	// Torn means that the power failed while the page was being printed.
+	// Torn means that the power failed while the page was being printed. On a thermal printer, it also marks a label that an error
+	// has spoiled, and a receipt with a command that a broken connection has cut off.
 	Torn bool
 }
 
@@ -143,7 +144,7 @@ func (e *Engine) run(calls []func()) {
 func (e *Engine) print(boot int, stop func() bool, pages ...Page) bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	for e.boot == boot && e.stopped() && (stop == nil || !stop()) {
+	for e.boot == boot && (e.stopped() || e.sheet != nil) && (stop == nil || !stop()) {
 		e.cond.Wait()
 	}
 	if e.boot != boot || stop != nil && stop() {

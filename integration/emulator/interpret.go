@@ -31,7 +31,10 @@ func (s *session) interpret() {
 	switch {
 	case s.p.options.HostStatus:
 		i.begin("ZPL")
-		i.split = &zplSplitter{hostStatus: s.hostStatus, errorStatus: s.errorStatus}
+		i.split = &zplSplitter{
+			hostStatus:  func() { s.sayNow(func() string { return s.p.hostStatus(0, 0, false) }) },
+			errorStatus: func() { s.sayNow(s.p.errorStatus) },
+		}
 	case s.p.options.PJL == PJLPrinted && s.p.options.Languages == nil:
 		i.begin("PCL")
 	case s.p.options.PJL == PJLPrinted:

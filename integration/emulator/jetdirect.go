@@ -3,6 +3,7 @@ package emulator
 import (
 	"errors"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -14,12 +15,18 @@ type JetDirect struct {
 	options Options
 
 	// Engine.mu guards the fields below.
-	gate    *gate
-	session *session // nil: no connection is served
-	count   int      // the page counter, which survives a power failure unless SavesEvery is set
-	cancel  bool     // CancelJob was called, and no job has noticed yet
+	gate     *gate
+	sessions []*session // the connections that are served
+	count    int        // the page counter, which survives a power failure unless SavesEvery is set
+	cancel   bool       // CancelJob was called, and no job has noticed yet
 	// countedAt has the time from which the counter shows a page, for those that it does not show yet.
 	countedAt []time.Time
+	started   time.Time        // when the power came on
+	agents    []net.PacketConn // for SNMP
+
+	thermal     *thermal // nil: it is no thermal printer
+	roll        int      // labels that are left, or endless
+	losesAnswer bool     // LoseAnswer was called, and no answer is lost yet
 
 	serving sync.WaitGroup
 }
@@ -32,10 +39,14 @@ func NewJetDirect(o Options) *JetDirect {
 	if o.HostStatus {
 		o.PJL = PJLPrinted
 	}
+	if o.Thermal.Language != "" {
+		o.PJL = PJLFull // it answers, if not in PJL
+	}
 	if o.Pages == nil {
 		o.Pages = repeated(o.OtherPages)
 	}
-	p := &JetDirect{options: o}
+	p := &JetDirect{options: o, count: o.Thermal.Count, started: time.Now().Add(-time.Hour), roll: endless}
+	p.thermal = newThermal(p)
 	p.init(o.PageTime, o.Sums)
 	return p
 }
@@ -97,7 +108,7 @@ func (p *JetDirect) serve(g *gate) error {
 		switch {
 		case s == nil:
 			reset(conn)
-		case p.options.RefusesSecond:
+		case p.options.RefusesSecond, p.options.ServesTwo:
 			busy.Go(s.run)
 		default:
 			s.run()
@@ -110,14 +121,17 @@ func (p *JetDirect) serve(g *gate) error {
 func (p *JetDirect) begin(conn net.Conn, powered func() bool) *session {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for p.session != nil && (!p.session.alive() || p.session.closing) && !p.closed {
-		p.cond.Wait() // until the session that lost its power, or is closing its connection, has ended
+	most := 1 + bit(p.options.ServesTwo)
+	ending := func(s *session) bool { return !s.alive() || s.closing }
+	for !p.closed && (slices.ContainsFunc(p.sessions, ending) || len(p.sessions) == most && !p.options.RefusesSecond) {
+		p.cond.Wait() // until a session that lost its power, is closing its connection or is in the way has ended
 	}
-	if p.off || p.closed || p.session != nil || !powered() {
+	if p.off || p.closed || len(p.sessions) == most || !powered() {
 		return nil
 	}
-	p.session = newSession(p, conn)
-	return p.session
+	s := newSession(p, conn)
+	p.sessions = append(p.sessions, s)
+	return s
 }
 
 // Close turns the printer off for good. It returns when every goroutine of the printer has ended.
@@ -125,8 +139,11 @@ func (p *JetDirect) Close() error {
 	p.mu.Lock()
 	p.closed = true
 	p.powerOff()
-	if p.session != nil {
-		reset(p.session.conn)
+	for _, s := range p.sessions {
+		reset(s.conn)
+	}
+	for _, agent := range p.agents {
+		agent.Close()
 	}
 	g := p.gate
 	p.cond.Broadcast()

@@ -14,11 +14,12 @@ func (p *JetDirect) PowerOff() {
 		return
 	}
 	p.loseCounts()
+	p.thermal = newThermal(p)
 	if p.gate != nil {
 		p.gate.close()
 	}
-	if p.session != nil {
-		reset(p.session.conn)
+	for _, s := range p.sessions {
+		reset(s.conn)
 	}
 }
 
@@ -36,6 +37,7 @@ func (p *JetDirect) PowerOn() error {
 	if !p.powerOn() {
 		return nil
 	}
+	p.started = time.Now()
 	if p.gate == nil {
 		return nil
 	}
@@ -67,9 +69,9 @@ func (p *JetDirect) Hang(hang bool) { p.press(&p.hung, hang) }
 func (p *JetDirect) Reset() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.session != nil {
-		p.session.breakOff()
-		reset(p.session.conn)
+	for _, s := range p.sessions {
+		s.breakOff()
+		reset(s.conn)
 	}
 }
 
@@ -77,17 +79,21 @@ func (p *JetDirect) Reset() {
 func (p *JetDirect) Connected() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.session != nil
+	return len(p.sessions) > 0
 }
 
 // Buffered returns the number of bytes in the input buffer.
 func (p *JetDirect) Buffered() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.session == nil {
-		return 0
+	if p.thermal != nil {
+		return p.thermal.buffered()
 	}
-	return len(p.session.buffer)
+	n := 0
+	for _, s := range p.sessions {
+		n += len(s.buffer)
+	}
+	return n
 }
 
 // PageCount returns the page counter, as INFO PAGECOUNT does. It counts whole pages over the life of the printer, and
@@ -95,6 +101,19 @@ func (p *JetDirect) Buffered() int {
 func (p *JetDirect) PageCount() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	return p.shownCount()
+}
+
+// addCount adds to the page counter. mu must be held.
+func (p *JetDirect) addCount(pages int) {
+	p.count += pages
+	if lag := p.options.CounterLag; lag > 0 {
+		p.countedAt = append(p.countedAt, slices.Repeat([]time.Time{time.Now().Add(lag)}, pages)...)
+	}
+}
+
+// shownCount returns the page counter. mu must be held.
+func (p *JetDirect) shownCount() int {
 	p.countedAt = slices.DeleteFunc(p.countedAt, time.Now().After)
 	return p.count - len(p.countedAt)
 }
@@ -133,13 +152,14 @@ func (p *JetDirect) change(to func()) {
 	defer p.mu.Unlock()
 	to()
 	p.cond.Broadcast()
-	s := p.session
-	if s == nil {
-		return
+	if p.thermal != nil {
+		p.thermal.reader.changed()
 	}
-	if now := p.status(); now.Code != s.reported && s.pjl.status["DEVICE"] != "OFF" {
-		s.reported = now.Code
-		s.sayLocked(unsolicited("DEVICE", now.lines()...))
+	for _, s := range p.sessions {
+		if now := p.status(); now.Code != s.reported && s.pjl.status["DEVICE"] != "OFF" {
+			s.reported = now.Code
+			s.sayLocked(unsolicited("DEVICE", now.lines()...))
+		}
+		s.signal()
 	}
-	s.signal()
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"time"
 )
 
 // A job prints pages and counts them. It lasts from the JOB command to EOJ, or else as long as the connection (chapter
@@ -171,10 +170,7 @@ func (s *session) countPages(pages int) bool {
 	if s.p.options.CountsSheets {
 		pages = 1
 	}
-	s.p.count += pages
-	if lag := s.p.options.CounterLag; lag > 0 {
-		s.p.countedAt = append(s.p.countedAt, slices.Repeat([]time.Time{time.Now().Add(lag)}, pages)...)
-	}
+	s.p.addCount(pages)
 	if s.boot != s.p.boot { // the power failed right after the page
 		s.p.loseCounts()
 	}

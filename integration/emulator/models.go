@@ -28,6 +28,18 @@ var (
 	// ZebraZD420 is a label printer (Zebra, ZPL II Programming Guide). It ignores PJL.
 	ZebraZD420 = Options{HostStatus: true, SilentWhenStopped: true}
 
+	// ZebraZT410 is a label printer with a label count and user variables.
+	ZebraZT410 = Options{
+		ID: "ZT410-200dpi", DeviceID: "MANUFACTURER:Zebra Technologies;COMMAND SET:ZPL;MODEL:ZTC ZT410-203dpi ZPL;",
+		Thermal: Thermal{Language: "ZPL"}, SilentWhenStopped: true,
+	}
+
+	// EpsonTMT88V is a receipt printer that reports its state and confirms what it has printed.
+	EpsonTMT88V = Options{ID: "TM-T88V", DeviceID: "MFG:EPSON;CMD:ESC/POS;MDL:TM-T88V;", Thermal: Thermal{Language: "ESCPOS"}}
+
+	// TSCTE210 is a label printer that reports its state (TSC, TSPL/TSPL2 Programming Manual).
+	TSCTE210 = Options{ID: "TE210", DeviceID: "MFG:TSC;CMD:TSPL2;MDL:TE210;", Thermal: Thermal{Language: "TSPL"}}
+
 	// EpsonTMT20 is a receipt printer with Ethernet (Epson, ESC/POS Command Reference). It prints PJL as text.
 	EpsonTMT20 = Options{PJL: PJLPrinted, Languages: []string{"ESCPOS"}}
 )

@@ -41,6 +41,12 @@ type Options struct {
 	Received io.Writer
 	// RefusesSecond resets a second connection. Otherwise it waits until the pages of the first one have come out.
 	RefusesSecond bool
+	// ServesTwo serves two connections at once, so that their pages can mix.
+	ServesTwo bool
+	// Thermal makes a label or receipt printer that reads ahead of what it prints.
+	Thermal Thermal
+	// DeviceID is the IEEE 1284 device ID, for [JetDirect.StartSNMP].
+	DeviceID string
 
 	// PJL says how well the printer knows PJL.
 	PJL PJL

@@ -1,5 +1,7 @@
 package emulator
 
+import "slices"
+
 // StartAt is like [JetDirect.Start], at an address that the caller has reserved. A printer that stays off for long needs
 // that, or another test's printer may take its port.
 func (p *JetDirect) StartAt(addr string) error {
@@ -38,7 +40,7 @@ func gateAt(addr string, bufferSize int, enter func(*gate) error) (*gate, error)
 func (p *JetDirect) Receiving() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.session != nil && p.session.end == open
+	return slices.ContainsFunc(p.sessions, func(s *session) bool { return s.end == open })
 }
 
 // Reset resets all connections. The printer keeps its jobs.

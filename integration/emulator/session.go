@@ -3,6 +3,7 @@ package emulator
 import (
 	"io"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -62,7 +63,11 @@ func (s *session) run() {
 	var work sync.WaitGroup
 	work.Go(s.receive)
 	work.Go(s.send)
-	s.interpret()
+	if s.p.options.Thermal.Language != "" {
+		s.awaitEnd()
+	} else {
+		s.interpret()
+	}
 	s.finish()
 	work.Wait()
 }
@@ -89,7 +94,7 @@ func (s *session) finish() {
 func (s *session) unregister() {
 	s.p.mu.Lock()
 	defer s.p.mu.Unlock()
-	s.p.session = nil
+	s.p.sessions = slices.DeleteFunc(s.p.sessions, func(other *session) bool { return other == s })
 	s.p.cond.Broadcast()
 }
 
@@ -125,19 +130,33 @@ func (s *session) receive() {
 func (s *session) space() int {
 	s.p.mu.Lock()
 	defer s.p.mu.Unlock()
-	for s.alive() && s.end == open && (s.p.hung || len(s.buffer) >= s.p.options.Buffer) {
+	for s.alive() && s.end == open && (s.p.hung || s.buffered() >= s.p.options.Buffer) {
 		s.p.cond.Wait()
 	}
 	if !s.alive() || s.end != open {
 		return 0
 	}
-	return s.p.options.Buffer - len(s.buffer)
+	return s.p.options.Buffer - s.buffered()
+}
+
+// buffered returns the number of bytes in the input buffer. mu must be held.
+func (s *session) buffered() int {
+	if s.p.thermal != nil {
+		return s.p.thermal.buffered()
+	}
+	return len(s.buffer)
 }
 
 func (s *session) received(data []byte, err error) {
 	s.p.mu.Lock()
 	defer s.p.mu.Unlock()
-	s.buffer = append(s.buffer, data...)
+	if t := s.p.thermal; t == nil {
+		s.buffer = append(s.buffer, data...)
+	} else if s.alive() && s.end == open {
+		for _, b := range data {
+			t.reader.read(s, b)
+		}
+	}
 	if w := s.p.options.Received; w != nil {
 		w.Write(data)
 	}

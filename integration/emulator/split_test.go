@@ -191,7 +191,7 @@ func FuzzSession(f *testing.F) {
 func (p *JetDirect) settled() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for p.session != nil {
+	for len(p.sessions) > 0 {
 		p.cond.Wait()
 	}
 }

@@ -185,25 +185,30 @@ func (s *session) variables() []string {
 	return append(lines, fmt.Sprintf("TIMED=%d [2 RANGE]", s.pjl.timed/time.Second), "\t5", "\t300")
 }
 
-// hostStatus answers the ~HS command (ZPL II Programming Guide). It says that no label is in the buffer.
-func (s *session) hostStatus() {
+// sayNow sends what text returns. It calls text with mu held.
+func (s *session) sayNow(text func() string) {
 	s.p.mu.Lock()
 	defer s.p.mu.Unlock()
-	p := s.p
-	if p.options.SilentWhenStopped && (p.noPaper || p.coverOpen) {
-		return
-	}
-	s.sayLocked(fmt.Sprintf("\x02030,%d,%d,1245,000,0,0,0,000,0,0,0\x03\r\n\x02000,0,%d,0,1,%s,4,0,00000000,1,000\x03\r\n\x021234,0\x03\r\n",
-		bit(p.noPaper), bit(p.stopped()), bit(p.coverOpen), cmp.Or(p.options.PrintMode, "2")))
+	s.sayLocked(text())
 }
 
-// errorStatus answers the ~HQES command.
-func (s *session) errorStatus() {
-	s.p.mu.Lock()
-	defer s.p.mu.Unlock()
-	if bits := bit(s.p.noPaper) | bit(s.p.coverOpen)<<2; !s.p.options.NoErrorStatus {
-		s.sayLocked(fmt.Sprintf("\x02\r\n  PRINTER STATUS\r\n   ERRORS:   %d 00000000 %08X\r\n   WARNINGS: 0 00000000 00000000\r\n\x03", bit(bits != 0), bits))
+// hostStatus returns the answer to ~HS (ZPL II Programming Guide), if there is one. Its arguments are the formats in the buffer, the labels
+// that are left of the batch, and whether a format is incomplete. mu must be held.
+func (p *JetDirect) hostStatus(formats, labels int, partial bool) string {
+	if p.options.SilentWhenStopped && (p.noPaper || p.coverOpen) {
+		return ""
 	}
+	return fmt.Sprintf("\x02030,%d,%d,1245,%03d,0,0,%d,000,0,0,0\x03\r\n\x02000,0,%d,0,1,%s,4,0,%08d,1,000\x03\r\n\x021234,0\x03\r\n",
+		bit(p.noPaper), bit(p.stopped()), formats, bit(partial), bit(p.coverOpen), cmp.Or(p.options.PrintMode, "2"), labels)
+}
+
+// errorStatus returns the answer to ~HQES, if there is one. mu must be held.
+func (p *JetDirect) errorStatus() string {
+	if p.options.NoErrorStatus {
+		return ""
+	}
+	bits := bit(p.noPaper) | bit(p.coverOpen)<<2
+	return fmt.Sprintf("\x02\r\n  PRINTER STATUS\r\n   ERRORS:   %d 00000000 %08X\r\n   WARNINGS: 0 00000000 00000000\r\n\x03", bit(bits != 0), bits)
 }
 
 func bit(set bool) int {

@@ -1,0 +1,246 @@
+package emulator
+
+import (
+	"slices"
+	"time"
+)
+
+// Thermal describes a label or receipt printer. Unlike a laser printer, it reads ahead of what it prints, and answers some queries on
+// arrival. It does not know where a connection ends: it serves the next one while it prints, an incomplete command continues there, and
+// a late answer goes there.
+//
+// Options.CounterLag and SavesEvery apply to the label count. Options.NoStatus ignores DLE EOT, ~HS and the queries of TSPL.
+type Thermal struct {
+	// Language is ZPL, ESCPOS or TSPL. Without one, the printer is not a thermal printer.
+	Language string
+	// Old ignores the newer queries: getvar and setvar, GS ( H, and ESC ! S.
+	Old bool
+	// PrintsQueries prints those queries as text. With Options.NoStatus, it also prints DLE EOT.
+	PrintsQueries bool
+	// ConfirmsEarly answers GS ( H on arrival, even without paper.
+	ConfirmsEarly bool
+
+	// Count is the label count of the new printer.
+	Count int
+	// NoCount, NoUptime and NoUserVars answer "?" for odometer.total_label_count, device.uptime and device.user_vars.
+	NoCount, NoUptime, NoUserVars bool
+	// LineEnd sends CR LF after the value of a variable.
+	LineEnd bool
+	// CountsAtStart counts a label when it begins, and CountsBatches when the last label of its format is out.
+	CountsAtStart, CountsBatches bool
+	// CountsFeeds counts the blank labels of [JetDirect.Feed], and CountsSpoiled those that an error interrupts.
+	CountsFeeds, CountsSpoiled bool
+}
+
+// A reader interprets the bytes of a thermal printer as they arrive. The engine's mu is held.
+type reader interface {
+	read(from *session, b byte)
+	// hangUp is called at the end of a connection.
+	hangUp()
+	// changed is called when the state of the printer may have changed.
+	changed()
+}
+
+// A task waits in the buffer of a thermal printer: something to print, or a command that is carried out in its turn.
+type task struct {
+	page Page
+	size int // in the buffer, in bytes
+	// left is the number of copies that have not come out, and done the number of those that have.
+	left, done int
+	begun      bool
+	repeats    bool   // a copy that an error interrupts is printed again
+	command    func() // called with mu held
+}
+
+// A thermal is the memory of a thermal printer, which is lost with the power. The engine's mu guards it.
+type thermal struct {
+	p       *JetDirect
+	reader  reader
+	tasks   []*task
+	working bool // a goroutine carries out the tasks
+	faulted bool // the printer has been without paper or open since the page began
+}
+
+func newThermal(p *JetDirect) *thermal {
+	t := &thermal{p: p}
+	switch language := p.options.Thermal.Language; language {
+	case "":
+		return nil
+	case "ZPL":
+		t.reader = &zplReader{thermal: t, vars: map[string]string{}}
+	case "ESCPOS":
+		t.reader = &escposReader{thermal: t}
+	case "TSPL":
+		t.reader = &tsplReader{thermal: t}
+	default:
+		panic("no thermal printer speaks " + language)
+	}
+	return t
+}
+
+// buffered returns the number of bytes that wait for the printer.
+func (t *thermal) buffered() (n int) {
+	for _, k := range t.tasks {
+		if !k.begun {
+			n += k.size
+		}
+	}
+	return n
+}
+
+// printing returns a task that prints copies of a page.
+func (t *thermal) printing(data []byte, copies int) *task {
+	t.p.jobs++
+	k := &task{page: t.p.page(data), size: len(data), left: copies}
+	k.page.Job = t.p.jobs
+	return k
+}
+
+func (t *thermal) add(k *task) {
+	t.tasks = append(t.tasks, k)
+	if !t.working {
+		t.working = true
+		t.p.serving.Go(t.work)
+	}
+}
+
+// say sends a text to a host, or to the next one if that has gone.
+func (t *thermal) say(to *session, text string) {
+	if !slices.Contains(t.p.sessions, to) && len(t.p.sessions) > 0 {
+		to = t.p.sessions[0]
+	}
+	if slices.Contains(t.p.sessions, to) && !to.finished {
+		to.sayLocked(text)
+	}
+}
+
+// answer is like say, for the answers that LoseAnswer drops.
+func (t *thermal) answer(to *session, text string) {
+	if !t.p.losesAnswer {
+		t.say(to, text)
+	}
+	t.p.losesAnswer = false
+}
+
+// powered reports whether the power has been on since this memory was new.
+func (t *thermal) powered() bool { return t.p.thermal == t && !t.p.off }
+
+// work carries out tasks until there are none.
+func (t *thermal) work() {
+	p := t.p
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for t.powered() && len(t.tasks) > 0 {
+		switch k := t.tasks[0]; {
+		case p.stopped():
+			p.cond.Wait()
+		case k.command != nil:
+			t.tasks = t.tasks[1:]
+			k.command()
+		case t.takePaper():
+			t.print(k)
+		}
+		p.cond.Broadcast()
+	}
+	t.working = false
+}
+
+// takePaper reports whether the roll has another label. The printer notices the end of the roll only now.
+func (t *thermal) takePaper() bool {
+	p := t.p
+	if p.roll == 0 {
+		p.roll, p.noPaper = endless, true
+		t.reader.changed()
+		return false
+	}
+	if p.roll != endless {
+		p.roll--
+	}
+	return true
+}
+
+// print prints one copy of the first task.
+func (t *thermal) print(k *task) {
+	p, o := t.p, t.p.options.Thermal
+	page := k.page
+	page.Number = k.done + 1
+	k.begun, t.faulted, p.sheet = true, false, []Page{page}
+	p.cond.Broadcast()
+	if o.CountsAtStart {
+		p.addCount(1)
+	}
+	boot := p.boot
+	p.run(p.due(true, p.printed+1))
+	p.feed(boot)
+	if !t.powered() {
+		return // powerOff has added the torn page
+	}
+	spoiled := t.faulted && o.Language == "ZPL"
+	p.addPages(p.sheet, spoiled)
+	p.sheet = nil
+	if !spoiled || !k.repeats {
+		k.left--
+		k.done++
+	}
+	if k.left == 0 {
+		t.tasks = t.tasks[1:]
+	}
+	switch {
+	case o.CountsAtStart, spoiled && !o.CountsSpoiled:
+	case spoiled, !o.CountsBatches:
+		p.addCount(1)
+	case k.left == 0:
+		p.addCount(k.done)
+	}
+	if !spoiled {
+		p.printed++
+		p.run(p.due(false, p.printed))
+	}
+}
+
+// awaitEnd waits until the host has sent everything. The printer has read it by then, but may not have printed it.
+func (s *session) awaitEnd() {
+	s.p.mu.Lock()
+	defer s.p.mu.Unlock()
+	for s.alive() && s.end == open {
+		s.p.cond.Wait()
+	}
+	if s.alive() {
+		s.p.thermal.reader.hangUp()
+	}
+}
+
+// endless is the length of a roll that never ends.
+const endless = -1
+
+// LoadRoll gives a thermal printer paper for n labels or receipts. It stops when it begins one more. PaperIn then loads an endless roll.
+func (p *JetDirect) LoadRoll(n int) { p.change(func() { p.roll, p.noPaper = n, false }) }
+
+// Feed presses the feed button of a thermal printer. The blank label is not one of the pages.
+func (p *JetDirect) Feed() {
+	p.change(func() {
+		if p.thermal != nil && !p.off && !p.stopped() && p.thermal.takePaper() && p.options.Thermal.CountsFeeds {
+			p.addCount(1)
+		}
+	})
+}
+
+// LoseAnswer drops the next answer of a thermal printer to GS ( H or getvar.
+func (p *JetDirect) LoseAnswer() { p.press(&p.losesAnswer, true) }
+
+// Idle reports whether the printer has nothing left to print of what it has read.
+func (p *JetDirect) Idle() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.thermal != nil {
+		return len(p.thermal.tasks) == 0
+	}
+	return p.sheet == nil && !slices.ContainsFunc(p.sessions, func(s *session) bool { return len(s.buffer) > 0 })
+}
+
+// Uptime returns the time since the power came on. A new printer has been on for an hour.
+func (p *JetDirect) Uptime() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return time.Since(p.started)
+}

@@ -1,0 +1,76 @@
+package emulator
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"strconv"
+)
+
+// A tsplReader reads TSPL (TSC, TSPL/TSPL2 Programming Manual). The data of a label is everything since the last PRINT command.
+type tsplReader struct {
+	*thermal
+	label, line []byte
+	bitmap      int // bytes of an image that are still to read
+}
+
+var tsplBitmap = regexp.MustCompile(`^\s*BITMAP [^,]*,[^,]*, *(\d+), *(\d+),[^,]*,$`)
+
+func (t *tsplReader) read(from *session, b byte) {
+	if t.bitmap > 0 {
+		t.label = append(t.label, b)
+		t.bitmap--
+		return
+	}
+	t.line = append(t.line, b)
+	switch {
+	case bytes.HasSuffix(t.line, []byte("\x1b!?")), bytes.HasSuffix(t.line, []byte("\x1b!S")):
+		t.line = t.line[:len(t.line)-3]
+		t.query(from, b)
+	case b == ',':
+		if m := tsplBitmap.FindSubmatch(t.line); m != nil {
+			width, _ := strconv.Atoi(string(m[1]))
+			height, _ := strconv.Atoi(string(m[2]))
+			t.label, t.line, t.bitmap = append(t.label, t.line...), nil, width*height
+		}
+	case b == '\n':
+		sets, copies := 0, 1
+		fmt.Sscanf(string(bytes.TrimSpace(t.line)), "PRINT %d,%d", &sets, &copies)
+		t.label, t.line = append(t.label, t.line...), nil
+		if sets > 0 && copies > 0 {
+			t.add(t.printing(t.label, sets*copies))
+			t.label = nil
+		}
+	}
+}
+
+// query answers ESC ! and a letter.
+func (t *tsplReader) query(from *session, letter byte) {
+	p, o := t.p, t.p.options.Thermal
+	switch {
+	case letter == 'S' && o.PrintsQueries:
+		t.add(t.printing([]byte("\x1b!S"), 1))
+	case p.options.NoStatus, letter == 'S' && o.Old:
+	case letter == 'S':
+		from.sayLocked(fmt.Sprintf("\x02%c@@%c\x03\r\n", t.message(), 0x40|bit(p.noPaper)|0x20*bit(p.coverOpen)))
+	default:
+		from.sayLocked(string(rune(bit(p.coverOpen) | 0x04*bit(p.noPaper) | 0x10*bit(p.offline) | 0x20*bit(t.message() == 'P'))))
+	}
+}
+
+// message returns the first byte of the answer to ESC ! S.
+func (t *tsplReader) message() byte {
+	switch {
+	case t.p.noPaper || t.p.coverOpen:
+		return 'E'
+	case t.p.offline:
+		return '`'
+	case len(t.tasks) > 0:
+		return 'P'
+	}
+	return '@'
+}
+
+func (t *tsplReader) hangUp() {}
+
+func (t *tsplReader) changed() {}

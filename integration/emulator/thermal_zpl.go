@@ -1,0 +1,157 @@
+package emulator
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A zplReader reads ZPL and Set-Get-Do commands (Zebra, ZPL II Programming Guide). The guide does not say what follows a torn format. This
+// printer assumes the worst: everything up to the next ^XZ or ~JX belongs to it, except for commands that begin with a tilde.
+type zplReader struct {
+	*thermal
+	text     []byte // the format so far, or the line outside of one
+	inFormat bool
+	noRepeat bool              // ^JZN
+	vars     map[string]string // below device.user_vars
+}
+
+var sgdCommand = regexp.MustCompile(`! U1 (getvar|setvar) "([^"]*)"(?: "([^"]*)")? *[\r\n]$`)
+
+func (z *zplReader) read(from *session, b byte) {
+	z.text = append(z.text, b)
+	o := &z.p.options
+	switch {
+	case z.cut("~HS"):
+		if !o.NoStatus {
+			from.sayLocked(z.hostStatus())
+		}
+	case z.cut("~HQES"):
+		from.sayLocked(z.p.errorStatus())
+	case z.cut("~HI"):
+		from.sayLocked("\x02" + cmp.Or(o.ID, "EMULATOR") + ",V75.20.01Z,8,8192KB\x03\r\n")
+	case z.cut("~JX"):
+		z.text, z.inFormat = nil, false
+	case z.cut("~JA"):
+		z.cancelAll()
+	case z.inFormat:
+		if z.ends("^XZ") {
+			z.endFormat()
+		}
+	case z.ends("^XA"):
+		z.text, z.inFormat = z.text[len(z.text)-3:], true
+	case b == '\r' || b == '\n':
+		if m := sgdCommand.FindStringSubmatch(string(z.text)); m != nil {
+			z.setGetDo(from, m[1], m[2], m[3])
+		}
+		z.text = nil
+	}
+}
+
+func (z *zplReader) ends(command string) bool {
+	at := len(z.text) - len(command)
+	return at >= 0 && z.text[at] == command[0] && bytes.EqualFold(z.text[at:], []byte(command))
+}
+
+// cut removes a command from the end of the text, and reports whether it was there.
+func (z *zplReader) cut(command string) bool {
+	found := z.ends(command)
+	if found {
+		z.text = z.text[:len(z.text)-len(command)]
+	}
+	return found
+}
+
+// cancelAll drops everything but the label that is being printed.
+func (z *zplReader) cancelAll() {
+	z.text, z.inFormat = nil, false
+	if z.p.sheet == nil {
+		z.tasks = nil
+		return
+	}
+	z.tasks = z.tasks[:1]
+	z.tasks[0].left = 1
+}
+
+func (z *zplReader) endFormat() {
+	format := zplSplitter{label: z.text}
+	z.text, z.inFormat = nil, false
+	z.noRepeat = (z.noRepeat || bytes.Contains(format.label, []byte("^JZN"))) && !bytes.Contains(format.label, []byte("^JZY"))
+	if format.prints() {
+		k := z.printing(format.label, format.quantity())
+		k.repeats = !z.noRepeat
+		z.add(k)
+	}
+}
+
+// hostStatus counts a format as buffered until its first label begins. From then on, it counts the labels that have not come out.
+func (z *zplReader) hostStatus() string {
+	formats, labels := len(z.tasks), 0
+	if formats > 0 && z.tasks[0].begun {
+		formats, labels = formats-1, z.tasks[0].left
+	}
+	return z.p.hostStatus(formats, labels, z.inFormat)
+}
+
+const userVars = "device.user_vars."
+
+func (z *zplReader) setGetDo(from *session, verb, name, value string) {
+	o := z.p.options.Thermal
+	short, isUserVar := strings.CutPrefix(name, userVars)
+	_, exists := z.vars[short]
+	switch {
+	case o.PrintsQueries:
+		z.add(z.printing(slices.Clone(z.text), 1))
+	case o.Old:
+	case verb == "getvar" && o.LineEnd:
+		z.answer(from, `"`+z.variable(name)+"\"\r\n")
+	case verb == "getvar":
+		z.answer(from, `"`+z.variable(name)+`"`)
+	case !isUserVar || o.NoUserVars:
+	case short == "create":
+		z.create(value)
+	case exists:
+		z.vars[short] = value
+	}
+}
+
+// create makes a variable from NAME:TYPE:RANGE:VALUE. It does nothing if the name is taken, or a string is out of range.
+func (z *zplReader) create(definition string) {
+	parts := strings.Split(definition, ":")
+	if len(parts) != 4 || parts[0] == "" || len(parts[0]) > 64 {
+		return
+	}
+	name, least, most := strings.ToLower(strings.ReplaceAll(parts[0], ".", "_")), 0, 1024
+	fmt.Sscanf(parts[2], "%d-%d", &least, &most)
+	if _, taken := z.vars[name]; !taken && (parts[1] != "STRING" || least <= len(parts[3]) && len(parts[3]) <= most) {
+		z.vars[name] = parts[3]
+	}
+}
+
+func (z *zplReader) variable(name string) string {
+	o := z.p.options.Thermal
+	short, isUserVar := strings.CutPrefix(name, userVars)
+	switch value, exists := z.vars[short]; {
+	case isUserVar && exists:
+		return value
+	case name == "odometer.total_label_count" && !o.NoCount:
+		return strconv.Itoa(z.p.shownCount())
+	case name == "device.uptime" && !o.NoUptime:
+		s := int(time.Since(z.p.started).Seconds())
+		return fmt.Sprintf("%02d days %02d hours %02d mins %02d secs", s/86400, s/3600%24, s/60%60, s%60)
+	case name == "ezpl.print_width":
+		return "832"
+	case name == "zpl.label_length":
+		return "1245"
+	}
+	return "?"
+}
+
+func (z *zplReader) hangUp() {}
+
+func (z *zplReader) changed() { z.faulted = z.faulted || z.p.noPaper || z.p.coverOpen }
