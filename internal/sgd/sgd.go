@@ -1,0 +1,83 @@
+// Package sgd has the Set/Get/Do commands that read a Zebra printer's variables, and reads their answers ("ZPL II
+// Programming Guide", SGD Printer Commands).
+//
+// A command must not be sent inside a label format, and the guide asks that the two be sent separately. The printer
+// answers on arrival, not after printing. An answer does not name its variable, so ask one question at a time.
+package sgd
+
+import (
+	"fmt"
+	"strconv"
+	"time"
+)
+
+// The variables that printq reads.
+const (
+	// LabelCount is the number of labels that the printer has ever printed, without feeds and calibration.
+	LabelCount = "odometer.total_label_count"
+	// Uptime is for how long the printer has been on.
+	Uptime = "device.uptime"
+	// BootID is the variable that CreateBootID makes. The printer forgets it when it loses power.
+	BootID = "device.user_vars." + bootName
+
+	bootName = "printq_boot"
+)
+
+// Unknown is the answer for a variable that the printer does not have.
+const Unknown = "?"
+
+// MaxValue is the length of the longest answer that a Scanner reports.
+const MaxValue = 64
+
+// Get returns the command that asks for a variable.
+func Get(name string) string { return `! U1 getvar "` + name + "\"\r\n" }
+
+// CreateBootID returns the command that creates BootID with a value of at most MaxValue letters and digits. It has no
+// answer, and no effect if the variable exists.
+func CreateBootID(value string) string {
+	return fmt.Sprintf("! U1 setvar \"device.user_vars.create\" \"%s:STRING:0-%d:%s\"\r\n", bootName, MaxValue, value)
+}
+
+// ParseCount parses the value of LabelCount.
+func ParseCount(value string) (count uint64, ok bool) {
+	count, err := strconv.ParseUint(value, 10, 63)
+	return count, err == nil
+}
+
+// ParseUptime parses the value of Uptime, such as "00 days 02 hours 45 mins 30 secs".
+func ParseUptime(value string) (uptime time.Duration, ok bool) {
+	var days uint16
+	var hours, minutes, seconds uint8
+	if _, err := fmt.Sscanf(value, "%d days %d hours %d mins %d secs", &days, &hours, &minutes, &seconds); err != nil {
+		return 0, false
+	}
+	return (time.Duration(days)*24+time.Duration(hours))*time.Hour + time.Duration(minutes)*time.Minute + time.Duration(seconds)*time.Second, true
+}
+
+// A Scanner finds answers in the bytes that a printer sends. An answer is printable ASCII between double quotes, with or
+// without a line end. The Scanner skips everything else, including the answers to ~HS and ~HQES.
+type Scanner struct {
+	// Found is called with each answer, without its quotes.
+	Found func(value string)
+
+	quoted bool
+	value  []byte // cut off after MaxValue+1 bytes
+}
+
+// Write never fails.
+func (s *Scanner) Write(p []byte) (int, error) {
+	for _, b := range p {
+		switch {
+		case b == '"':
+			if s.quoted && len(s.value) <= MaxValue {
+				s.Found(string(s.value))
+			}
+			s.quoted, s.value = !s.quoted, s.value[:0]
+		case b < ' ' || b > '~':
+			s.quoted = false
+		case s.quoted && len(s.value) <= MaxValue:
+			s.value = append(s.value, b)
+		}
+	}
+	return len(p), nil
+}
