@@ -81,6 +81,8 @@ type Device struct {
 	counting counting
 	watch    device.Watch
 
+	ignoredID time.Time // when a receipt printer last left GS ( H unanswered before a job; zero: never
+
 	status       pjl.Status // reported last
 	warning      pjl.Status // the last warning, until the printer reports that all is well
 	warned       bool       // the reason that the caller was given last is a warning

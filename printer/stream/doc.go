@@ -27,6 +27,9 @@
 //	lines=raw   send text unchanged; by default PCL is told that a line feed alone ends a line, and the last
 //	            page gets a form feed. With PJL it still does
 //	status=zpl  ask a label printer for its state with ~HS, before and after each label. Implies pjl=off
+//	status=escpos  ask a receipt printer for its state before each unit, and to confirm it (GS ( H). Implies pjl=off
+//	confirm=off with status=escpos: ask for the state alone
+//	status=tspl ask a label printer for its state before each unit. Implies pjl=off
 //	snmp=PORT   where a socket's host is asked by SNMP for its state and uptime, or off; default 161
 //	baud=N      speed of a serial port, 1200 to 230400; by default it is not changed
 //	flow=F      flow control of a serial port: none, xonxoff or rtscts; by default it is not changed
@@ -43,7 +46,8 @@
 // agent for the uptime.
 //
 // Any other printer is blind. A unit is out when the printer's network stack has acknowledged its last byte; with
-// status=zpl, when the printer has said twice that it has nothing left to print.
+// status=zpl, when the printer has said twice that it has nothing left to print; with status=escpos, when it has
+// returned the unit's ID.
 //
 // If the printer can answer, no byte of a unit is sent before it has answered on the same connection. Every failure
 // after the first byte is device.ErrUnclear. A printer without paper is not a failure: it is waited for until the

@@ -22,6 +22,10 @@ func (o *Options) dialect() *dialect {
 	switch o.statusLanguage() {
 	case "zpl":
 		return &dialect{newLabelPrinter, (*Device).askHostStatus}
+	case "escpos":
+		return &dialect{newReceiptPrinter, (*Device).askReceiptPrinter}
+	case "tspl":
+		return &dialect{newTSPLPrinter, (*Device).askTSPL}
 	}
 	return nil
 }

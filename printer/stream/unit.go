@@ -114,6 +114,9 @@ func (s *sending) header(number int, head []byte) (header []byte, used int) {
 	if len(before) > 0 {
 		used, s.job.settingsSent = settingsAt(s.w.Job, head), true
 	}
+	if p, ok := s.monitor.(*receiptPrinter); ok && len(before) == 0 {
+		before, used = p.beforeUnit(head)
+	}
 	rawLines := s.d.o.RawLines || setting.Raw(s.w.Job.Options)
 	return slices.Concat(s.job.begin(s.w, number, head, rawLines, s.answers), head[:used], before), used
 }

@@ -1,0 +1,164 @@
+package stream
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"net"
+	"time"
+
+	"printq/internal/escpos"
+	"printq/printer/device"
+	"printq/queue"
+)
+
+// With status=escpos each unit is followed by GS ( H with a new ID, and is out when the printer returns that ID. The
+// question is never repeated: a printer that has lost the unit would answer the second one, too.
+//
+// The answers to DLE EOT do not say which question they belong to, and a document may contain its own. So a state can be
+// wrong until the next question. It decides only whether to wait, never whether a unit is out.
+
+// A printer that says that it is well must confirm a unit within confirmTime, and a second more for each KiB, up to
+// maxConfirmTime. It has received the unit, so this is the time to print what its buffer holds.
+const confirmTime, maxConfirmTime = 30 * time.Second, 2 * time.Minute
+
+// A receiptPrinter is the monitor of status=escpos.
+type receiptPrinter struct {
+	*stateQuery
+	id      string // of the GS ( H that was not answered yet; empty: none
+	inOrder bool   // the printer has answered the last GS r
+	padded  bool   // it was sent zeros, because it seemed to wait for the rest of an image
+
+	wellSince time.Time
+	wellFor   time.Duration // how long it has answered that it is well since the last unit was sent
+
+	unit      int           // that was sent last; 0: none
+	unitStart int64         // where it begins, in bytes written
+	limit     time.Duration // for wellFor
+}
+
+func newReceiptPrinter(d *Device, c *connection) monitor {
+	return &receiptPrinter{stateQuery: newStateQuery(d, c, escpos.AskStatus, "DLE EOT")}
+}
+
+func (p *receiptPrinter) read() error {
+	for r := escpos.NewReader(p.c); ; {
+		a, err := r.Next()
+		if err != nil {
+			return err
+		}
+		if err := deliver(p.c, p.inbox, func() { p.receive(a) }); err != nil {
+			return err
+		}
+	}
+}
+
+func (p *receiptPrinter) receive(a escpos.Answer) {
+	switch a.Kind {
+	case escpos.Processed:
+		if a.ID == p.id {
+			p.id = ""
+		}
+	case escpos.InOrder:
+		p.inOrder = true
+	case escpos.Automatic:
+		p.state = a.Status
+	case escpos.RealTime:
+		if p.answered() { // the document has asked
+			return
+		}
+		if p.begun = append(p.begun, a.Byte); len(p.begun) == 2 {
+			p.answer(escpos.ParseStatus(p.begun[0], p.begun[1]))
+			if p.wellSince.IsZero() {
+				p.wellSince = time.Now()
+			}
+			p.wellFor = time.Since(p.wellSince)
+		}
+	}
+	if p.state != nil && p.state.Stopped() {
+		p.wellSince, p.wellFor = time.Time{}, 0
+	}
+}
+
+func (p *receiptPrinter) confirms() bool { return !p.d.o.noConfirm }
+
+func (p *receiptPrinter) identify(ctx context.Context, state *device.State) error {
+	state.About = "a receipt printer that tells its state: a receipt is sent when it is ready, but not confirmed (confirm=off)"
+	if state.Confirms = p.confirms(); state.Confirms {
+		state.About = "a receipt printer that tells its state: a receipt is out when the printer confirms it (GS ( H)"
+	}
+	return p.probe(ctx)
+}
+
+func (p *receiptPrinter) checkPrintable(ctx context.Context) error {
+	if err := p.probe(ctx); err != nil {
+		return err
+	}
+	if err := p.trouble(); err != nil || !p.confirms() {
+		return err
+	}
+	return p.checkConfirms(ctx)
+}
+
+// beforeUnit turns automatic status on. It is the only way to learn why the printer stops in the middle of a unit. It
+// goes after the first used bytes of the unit, which would turn it off again.
+func (p *receiptPrinter) beforeUnit(head []byte) (commands []byte, used int) {
+	if !p.confirms() {
+		return nil, 0
+	}
+	for bytes.HasPrefix(head[used:], []byte(escpos.Reset)) {
+		used += len(escpos.Reset)
+	}
+	p.unitStart = p.c.written
+	return []byte(escpos.AutomaticOn), used
+}
+
+func (p *receiptPrinter) afterUnit(s *sending, number int) error {
+	if p.confirms() {
+		p.id, p.unit = escpos.NewID(), number
+		p.limit = min(confirmTime+time.Duration((p.c.written-p.unitStart)>>10)*time.Second, maxConfirmTime)
+		p.asked, p.wellSince, p.wellFor = time.Now(), time.Time{}, 0 // most receipts are out before the next question
+		if err := s.writeCommands([]byte(escpos.AskProcessed(p.id) + escpos.AutomaticOff)); err != nil {
+			return err
+		}
+	}
+	return p.stateQuery.afterUnit(s, number)
+}
+
+// poll asks for the state while the confirmation is missing.
+func (p *receiptPrinter) poll(s *sending) error {
+	switch {
+	case !p.confirms():
+	case p.wellFor >= p.limit:
+		return fmt.Errorf("the printer has not confirmed the receipt within %v, although it reports no fault: it may have been "+
+			"turned off, or the document ends in the middle of a command (if it never confirms, use confirm=off)", p.limit)
+	case p.due():
+		return s.writeCommands(p.ask())
+	}
+	return nil
+}
+
+func (p *receiptPrinter) out(s *sending) int {
+	switch {
+	case !p.confirms():
+		return s.acknowledged
+	case p.id == "":
+		return max(p.unit, s.w.From)
+	}
+	return max(p.unit-1, s.w.From)
+}
+
+// askReceiptPrinter adds to c what an idle receipt printer answers.
+func (d *Device) askReceiptPrinter(conn net.Conn, c *queue.Condition) error {
+	return d.askIdle(conn, c, escpos.AskStatus, func() (printerState, error) {
+		var answers []byte
+		for r := escpos.NewReader(conn); len(answers) < 2; {
+			if a, err := r.Next(); err != nil {
+				return nil, err
+			} else if a.Kind == escpos.RealTime {
+				answers = append(answers, a.Byte)
+			}
+		}
+		return escpos.ParseStatus(answers[0], answers[1]), nil
+	})
+}

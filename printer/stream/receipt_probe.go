@@ -1,0 +1,97 @@
+package stream
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"printq/internal/escpos"
+	"printq/printer/device"
+)
+
+// A printer whose connection broke in the middle of an image takes whatever comes next for the rest of it. It may answer
+// DLE EOT all the same, so only a question that waits its turn shows that it reads commands again. Zeros fill the image
+// up: they are white in an image, and ignored outside of one.
+
+const (
+	// The first block of zeros, and the last. Each is twice as large as the one before. A larger image is filled up by
+	// several attempts.
+	minPadding, maxPadding = 8 << 10, 128 << 10
+	// retestTime is how long a printer that has ignored GS ( H is not asked again. It may print the question.
+	retestTime = time.Hour
+)
+
+// probe makes sure that the printer answers DLE EOT. Some do not inside an image.
+func (p *receiptPrinter) probe(ctx context.Context) error {
+	if err := p.d.checkReadable(p.c); err != nil {
+		return err
+	}
+	err := p.exchange(ctx, p.ask(), p.answered)
+	if errors.Is(err, errNoAnswer) { // one block only: silence has more likely causes
+		err = p.exchange(ctx, append(make([]byte, maxPadding/4), p.ask()...), p.answered)
+		if err == nil {
+			err = p.cutOff(ctx)
+		}
+	}
+	return p.explain(err)
+}
+
+// checkConfirms makes sure that the printer reads commands and answers GS ( H, before anything of a job is announced.
+func (p *receiptPrinter) checkConfirms(ctx context.Context) error {
+	d := p.d
+	unsupported := &device.Trouble{Reason: "other", Detail: d.name + " does not confirm receipts (GS ( H), as older models do not: " +
+		"add confirm=off to its device"}
+	if !d.ignoredID.IsZero() && time.Since(d.ignoredID) < retestTime {
+		return unsupported
+	}
+	if err := p.finishImage(ctx); err != nil {
+		return err
+	}
+	for range 2 { // one answer may get lost
+		p.id, p.inOrder = escpos.NewID(), false
+		err := p.exchange(ctx, []byte(escpos.AskProcessed(p.id)+escpos.AskInOrder), func() bool { return p.id == "" && p.inOrder })
+		if !errors.Is(err, errNoAnswer) {
+			return p.explain(err)
+		}
+		if !p.inOrder || p.padded { // it may not have read the question yet
+			return p.stalled(ctx)
+		}
+	}
+	d.ignoredID = time.Now()
+	return unsupported
+}
+
+// finishImage returns nil once the printer reads commands.
+func (p *receiptPrinter) finishImage(ctx context.Context) error {
+	inOrder := func() bool { return p.inOrder }
+	p.inOrder = false
+	err := p.exchange(ctx, []byte(escpos.AskInOrder), inOrder)
+	for size := minPadding; errors.Is(err, errNoAnswer); size *= 2 {
+		if size > maxPadding || p.c.unsent() {
+			return p.stalled(ctx)
+		}
+		p.padded = true
+		err = p.exchange(ctx, append(make([]byte, size), escpos.AskInOrder...), inOrder)
+	}
+	if err == nil && p.padded {
+		err = p.cutOff(ctx)
+	}
+	return p.explain(err)
+}
+
+// cutOff cuts off a torn receipt, so that it does not become the beginning of the next one.
+func (p *receiptPrinter) cutOff(ctx context.Context) error {
+	return p.exchange(ctx, []byte(escpos.Reset+escpos.Cut), func() bool { return true })
+}
+
+// stalled returns why a printer does not read commands.
+func (p *receiptPrinter) stalled(ctx context.Context) error {
+	if err := p.exchange(ctx, p.ask(), p.answered); err != nil {
+		return p.explain(err)
+	}
+	if err := p.trouble(); err != nil {
+		return err
+	}
+	return &device.Trouble{Reason: "other", Detail: p.d.name + " tells its state but does not obey commands: it may wait for the " +
+		"rest of an image. If this lasts, turn it off and on; if that does not help, add confirm=off to its device"}
+}

@@ -1,0 +1,212 @@
+package stream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"time"
+
+	"printq/printer/device"
+	"printq/queue"
+)
+
+// stateInterval is the time between two questions to a printer that answers. A silent one is asked every stallTime.
+const stateInterval = 500 * time.Millisecond
+
+// A printerState is what a printer has said about itself.
+type printerState interface {
+	Stopped() bool
+	Reason() string
+	String() string
+}
+
+func reported(s printerState) string { return fmt.Sprintf("the printer reports: %v", s) }
+
+// A stateQuery is the part of a monitor that asks for the printer's state before each unit. It cannot tell what was
+// printed: a unit is out when it has arrived.
+type stateQuery struct {
+	d        *Device
+	c        *connection
+	question string
+	name     string // of the question, for people
+
+	inbox chan func() // each processes something that the printer has sent
+
+	state       printerState // nil before the first answer
+	begun       []byte       // what has arrived of an answer that comes in parts
+	asked       time.Time    // last
+	silentSince time.Time    // of the first question since the last answer; zero: there was none
+}
+
+func newStateQuery(d *Device, c *connection, question, name string) *stateQuery {
+	return &stateQuery{d: d, c: c, question: question, name: name, inbox: make(chan func(), 256)}
+}
+
+func (q *stateQuery) receiveAll() {
+	for len(q.inbox) > 0 {
+		(<-q.inbox)()
+	}
+}
+
+// answer records the answer to the question.
+func (q *stateQuery) answer(s printerState) { q.state, q.silentSince = s, time.Time{} }
+
+func (q *stateQuery) answered() bool { return q.silentSince.IsZero() }
+
+// ask returns the question, which the caller must send. What has arrived until now is no answer to it.
+func (q *stateQuery) ask() []byte {
+	q.receiveAll()
+	if q.begun, q.asked = nil, time.Now(); q.answered() {
+		q.silentSince = q.asked
+	}
+	return []byte(q.question)
+}
+
+// due reports whether it is time to ask again.
+func (q *stateQuery) due() bool {
+	since := time.Since(q.asked)
+	return since >= stallTime || since >= stateInterval && q.answered()
+}
+
+// exchange sends a question outside of Send, and waits until done says that it is answered. It returns errNoAnswer if
+// the printer is silent for the time of the option probe after it has taken the question.
+func (q *stateQuery) exchange(ctx context.Context, question []byte, done func() bool) error {
+	left := -1 // bytes that the printer has not taken
+	for until := time.Now().Add(q.d.o.Probe); ; {
+		if len(question) > 0 {
+			n, err := q.c.write(question)
+			if err != nil {
+				return err
+			}
+			question = question[n:]
+		}
+		ended := q.c.readError() // first, so that answers from before the end count
+		q.receiveAll()
+		unacknowledged, _, _ := q.c.unacknowledged() // reading notices a broken connection
+		switch {
+		case len(question) == 0 && done():
+			return nil
+		case ended != nil:
+			return ended
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case left != len(question)+unacknowledged: // a serial line is slow
+			left, until = len(question)+unacknowledged, time.Now().Add(q.d.o.Probe)
+		case time.Now().After(until):
+			return errNoAnswer
+		}
+		if len(question) == 0 {
+			q.pause(ctx)
+		}
+	}
+}
+
+// pause waits for a moment, or until the printer has sent something.
+func (q *stateQuery) pause(ctx context.Context) {
+	select {
+	case <-q.c.news:
+	case <-q.c.ended:
+	case <-ctx.Done():
+	case <-time.After(writeSlice):
+	}
+}
+
+// probe makes sure that the printer answers.
+func (q *stateQuery) probe(ctx context.Context) error {
+	if err := q.d.checkReadable(q.c); err != nil {
+		return err
+	}
+	return q.explain(q.exchange(ctx, q.ask(), q.answered))
+}
+
+// explain turns an error of exchange into one of package device.
+func (q *stateQuery) explain(err error) error {
+	switch d := q.d; {
+	case err == nil:
+		return nil
+	case errors.Is(err, errNoAnswer):
+		return fmt.Errorf("%s does not answer %s within %v: it may be out of paper, or open; otherwise %w by another host, "+
+			"or does not know the question (then remove status=%s)", d.name, q.name, d.o.Probe, device.ErrUsed, d.o.status)
+	case errors.Is(err, io.EOF), isReset(err):
+		return d.closesAtOnce(readable(err))
+	}
+	return q.d.unreachable(err)
+}
+
+// trouble returns a Trouble if the printer has said that it has stopped.
+func (q *stateQuery) trouble() error {
+	if q.state.Stopped() {
+		return &device.Trouble{Reason: q.state.Reason(), Detail: reported(q.state)}
+	}
+	return nil
+}
+
+// awaitReady does not give up on a silent printer. The question may be stuck behind the last unit, which a reset of the
+// connection would tear.
+func (q *stateQuery) awaitReady(s *sending) error {
+	for first := true; ; first = false {
+		if first || q.due() {
+			if err := s.writeCommands(q.ask()); err != nil {
+				return err
+			}
+		}
+		if err := s.check(); err != nil {
+			return err
+		}
+		switch {
+		case s.stopping():
+			return errStopped
+		case q.answered() && !q.state.Stopped():
+			return nil
+		}
+		q.pause(s.ctx)
+	}
+}
+
+// afterUnit asks for the state before the next unit of the window.
+func (q *stateQuery) afterUnit(s *sending, number int) error {
+	if number == s.w.To {
+		return nil
+	}
+	if err := s.awaitOut(); err != nil {
+		return err
+	}
+	return q.awaitReady(s)
+}
+
+func (q *stateQuery) poll(*sending) error { return nil }
+
+func (q *stateQuery) out(s *sending) int { return s.acknowledged }
+
+func (q *stateQuery) confirms() bool { return false }
+
+func (q *stateQuery) waitingFor() (reason, detail string) {
+	switch silent := time.Since(q.silentSince); {
+	case !q.state.Stopped() && !q.answered() && silent > stallTime:
+		return timedOut, fmt.Sprintf("the printer has not answered for %v: it may be out of paper, or open", silent.Round(time.Second))
+	case q.state.Reason() != "":
+		return q.state.Reason(), reported(q.state)
+	}
+	return "", ""
+}
+
+// askIdle adds to c what an idle printer answers to a question. next reads the answer.
+func (d *Device) askIdle(conn net.Conn, c *queue.Condition, question string, next func() (printerState, error)) error {
+	_ = conn.SetDeadline(time.Now().Add(d.o.Probe)) // if it is closed, the write fails
+	var state printerState
+	_, err := io.WriteString(conn, question)
+	if err == nil {
+		state, err = next()
+	}
+	switch c.Source = d.o.status; {
+	case isTimeout(err):
+		c.Reasons, c.Detail = []string{timedOut}, "the printer does not say how it is: it may be out of paper, or open"
+	case err != nil:
+		return d.closesAtOnce(readable(err))
+	case state.Reason() != "":
+		c.Reasons, c.Detail = []string{state.Reason()}, reported(state)
+	}
+	return nil
+}
