@@ -16,7 +16,7 @@ type Poller interface {
 	Poll(context.Context) (*queue.Condition, error)
 }
 
-// The values of queue.Condition.Source.
+// The values of queue.Condition.Source. A printer that is asked in ESC/POS or TSPL has "escpos" or "tspl".
 const (
 	ByIPP     = "ipp"
 	ByZPL     = "zpl"

@@ -147,6 +147,7 @@ func (d *Device) identify(ctx context.Context, c *connection) (device.State, err
 		state.Learned = silent
 	}
 	if c.monitor != nil {
+		state.Reports = true
 		if err := c.monitor.identify(ctx, &state); err != nil {
 			return state, err
 		}

@@ -240,7 +240,7 @@ func TestWhatEachURISends(t *testing.T) {
 	} {
 		p := new(fakeReceiptPrinter)
 		withReceiptPrinter(t, p, query, func(t *testing.T, d *Device) {
-			if state, err := d.Open(t.Context(), device.Opening{}); err != nil || state.Confirms {
+			if state, err := d.Open(t.Context(), device.Opening{}); err != nil || state.Confirms || state.Reports != strings.HasPrefix(query, "status") {
 				t.Fatalf("%s: %+v, %v", query, state, err)
 			}
 			w, _ := receipts(t, d, 2, receipt)
