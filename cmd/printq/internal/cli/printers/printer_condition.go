@@ -15,7 +15,7 @@ func conditionFacts(w io.Writer, c *api.Condition) {
 	if c == nil {
 		return
 	}
-	how := map[string]string{"ipp": "by IPP", "zpl": "by ~HS", "snmp": "by SNMP", "connect": "by connecting only"}[c.Source]
+	how := map[string]string{"ipp": "by IPP", "zpl": "by ~HS", "escpos": "in ESC/POS", "tspl": "in TSPL", "snmp": "by SNMP", "connect": "by connecting only"}[c.Source]
 	fine := "no problem"
 	if c.Source == "connect" {
 		fine = "switched on"
