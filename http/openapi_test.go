@@ -247,6 +247,7 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 		{"PATCH", "/v1/printers/{printer}", "/v1/printers/q", `{"ttl":"1h"}`, ""},
 		{"PATCH", "/v1/printers/{printer}", "/v1/printers/q", `{"ttl":"2h"}`, `If-Match: "old"`},
 		{"POST", "/v1/printers:check", "/v1/printers:check", `{"changes":[{"name":"q"},{"name":"none"}]}`, ""},
+		{"POST", "/v1/printers:detect", "/v1/printers:detect", `{"address":"10.0.1.999"}`, ""},
 		{"POST", "/v1/printers/{printer}/pause", "/v1/printers/q/pause", "", ""},
 		{"POST", "/v1/printers/{printer}/resume", "/v1/printers/q/resume", "", ""},
 		{"POST", "/v1/printers/{printer}/redirect", "/v1/printers/q/redirect", `{"back":true}`, ""},

@@ -14,6 +14,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/admission"
+	"printq/http/api"
 	"printq/internal/directory/oidc"
 	"printq/internal/preview"
 	"printq/node"
@@ -31,6 +32,8 @@ type Options struct {
 	Access *access.Gate
 	// CheckDevice validates the URI of a device when a printer is set (see printer.Opener). Default: no check.
 	CheckDevice func(uri string) error
+	// Detect finds out what printer is at an address. Default: requests for that are answered with 404.
+	Detect func(ctx context.Context, address string) (api.Detection, error)
 
 	// MaxDocument is the size of the largest document, in bytes. Larger ones are answered with 413. Default: 4 GiB - 1.
 	MaxDocument int64

@@ -137,7 +137,7 @@ var table = []struct {
 	},
 	{
 		right:  Watch,
-		routes: []string{"GET /v1/cluster", "POST /v1/printers:check"},
+		routes: []string{"GET /v1/cluster", "POST /v1/printers:check", "POST /v1/printers:detect"},
 	},
 	{
 		right: Admin,

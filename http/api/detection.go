@@ -16,9 +16,9 @@ type Detection struct {
 	// Summary says in a sentence or two what is there, and what to do if Device is empty.
 	Summary string `json:"summary"`
 	Model   string `json:"model,omitempty"`
-	// Languages are those that printq can use there, the best first: values of the URI option speaks, or pwg or urf.
+	// Languages are those that Device would use, the best first: values of the URI option speaks, or pwg or urf.
 	Languages []string `json:"languages"`
-	// DPI is the resolution at which pages would be rendered, and Media the paper. Both are missing if the device does not tell.
+	// DPI is the resolution at which pages would be rendered, and Media the paper. Both are missing if they are not known.
 	DPI   int    `json:"dpi,omitempty"`
 	Media string `json:"media,omitempty"`
 	// Device is the proposed URI, and Promise is that of its candidate. Both are empty if there is none.
@@ -32,7 +32,7 @@ type Detection struct {
 	// Tried says what was asked, and what came of it.
 	Tried []Probe `json:"tried"`
 	// InUse says that this cluster drives the device already, so it was not contacted. UsedBy is the printer that has it, if the
-	// caller may see that one.
+	// caller has a role there.
 	InUse  bool   `json:"in_use,omitempty"`
 	UsedBy string `json:"used_by,omitempty"`
 }

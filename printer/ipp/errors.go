@@ -63,7 +63,10 @@ func checkStatus(op goipp.Op, m *goipp.Message) error {
 	return &StatusError{op, goipp.Status(m.Code), clip.UTF8(group(m.Operation).text("status-message"), 255)}
 }
 
-var errBadRequest = errors.New("HTTP 400 Bad Request")
+var (
+	errBadRequest = errors.New("HTTP 400 Bad Request")
+	errNeedsTLS   = errors.New("the printer requires TLS")
+)
 
 // httpError explains an HTTP response that is not 200 OK and so carries no IPP.
 func httpError(r *http.Response) error {
@@ -73,7 +76,7 @@ func httpError(r *http.Response) error {
 	case http.StatusUnauthorized, http.StatusForbidden:
 		return fmt.Errorf("HTTP %s: the printer requires another user and password: write ipp://USER@HOST/…, and the password into the file of printq serve --device-secrets", r.Status)
 	case http.StatusUpgradeRequired:
-		return fmt.Errorf("HTTP %s: the printer requires TLS: write ipps://", r.Status)
+		return fmt.Errorf("HTTP %s: %w: write ipps://", r.Status, errNeedsTLS)
 	case http.StatusBadRequest:
 		return fmt.Errorf("%w: is this a printer? Most printers have the path /ipp/print", errBadRequest)
 	case http.StatusNotFound:

@@ -23,12 +23,13 @@ type Handler struct {
 	node        Node
 	deviceCheck func(uri string) error                        // nil: no check
 	choices     func(*node.PrinterStatus) map[string][]string // nil: none
+	detect      DetectFunc                                    // nil: none
 	checks      *call.Limit                                   // of changes to many printers
 }
 
-// New returns a Handler. Package http describes the options CheckDevice and Choices.
-func New(m *call.Member, n Node, checkDevice func(uri string) error, choices func(*node.PrinterStatus) map[string][]string) *Handler {
-	return &Handler{Member: m, node: n, deviceCheck: checkDevice, choices: choices, checks: call.NewLimit(MaxChecks)}
+// New returns a Handler. Package http describes the options CheckDevice, Choices and Detect.
+func New(m *call.Member, n Node, checkDevice func(uri string) error, choices func(*node.PrinterStatus) map[string][]string, detect DetectFunc) *Handler {
+	return &Handler{Member: m, node: n, deviceCheck: checkDevice, choices: choices, detect: detect, checks: call.NewLimit(MaxChecks)}
 }
 
 // Routes returns the routes of this package.
@@ -40,6 +41,7 @@ func (h *Handler) Routes() []call.Route {
 		{Methods: "PATCH", Path: "/v1/printers/{printer}", Handle: h.patchPrinter},
 		{Methods: "DELETE", Path: "/v1/printers/{printer}", Handle: h.removePrinter},
 		{Methods: "POST", Path: "/v1/printers:check", Handle: h.checkPrinters},
+		{Methods: "POST", Path: "/v1/printers:detect", Handle: h.detectPrinter},
 		{Methods: "POST", Path: "/v1/printers/{printer}/pause", Handle: h.printerAction(command.Pause)},
 		{Methods: "POST", Path: "/v1/printers/{printer}/resume", Handle: h.printerAction(command.Resume)},
 		{Methods: "POST", Path: "/v1/printers/{printer}/redirect", Handle: h.redirect},

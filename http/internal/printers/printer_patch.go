@@ -98,7 +98,8 @@ func (h *Handler) patchCommand(name string, old *queue.Printer, body patch) (*qu
 	var badSettings, badCause error
 	m.Settings, badSettings = h.settingsOf(&v.PrinterSettings, old.GetSettings().GetDevices()...)
 	m.Cause, badCause = call.CauseOf(v.Cause)
-	return &queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: m}}, cmp.Or(badSettings, badCause, checkDescription(v.Info, v.Location))
+	badAddress := checkAddresses(devicesOf(&v.PrinterSettings), old.GetSettings().GetDevices())
+	return &queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: m}}, cmp.Or(badAddress, badSettings, badCause, checkDescription(v.Info, v.Location))
 }
 
 func networksOf(list *[]string) *queuepb.Networks {

@@ -1,6 +1,7 @@
 package printers
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/http/ipp"
+	"printq/internal/hostaddr"
 	"printq/internal/printersetting"
 	"printq/internal/ticket"
 	"printq/queue"
@@ -66,6 +68,39 @@ func unofferedDefaults(s *queue.Settings) (warnings []api.Warning) {
 	}
 	return warnings
 }
+
+// checkAddresses refuses the devices whose hosts are mistyped. A host that the printer has already stays allowed: 127.1 may well work.
+func checkAddresses(uris, has []string) error {
+	for _, uri := range uris {
+		host, _ := hostaddr.HostOf(uri)
+		same := func(old string) bool {
+			other, _ := hostaddr.HostOf(old)
+			return old == uri || host != "" && other == host
+		}
+		if err := hostaddr.CheckURI(uri); err != nil && !slices.ContainsFunc(has, same) {
+			return call.AsInvalid(err)
+		}
+	}
+	return nil
+}
+
+// checkNewAddresses is checkAddresses for a printer that has not been read yet.
+func (h *Handler) checkNewAddresses(ctx context.Context, name string, uris []string) error {
+	if checkAddresses(uris, nil) == nil {
+		return nil
+	}
+	if _, err := h.Barrier(ctx); err != nil {
+		return err
+	}
+	var has []string
+	if p, err := h.node.Printer(name); err == nil {
+		has = p.Printer.GetSettings().GetDevices()
+	}
+	return checkAddresses(uris, has)
+}
+
+// devicesOf returns the URIs in both fields that may have them.
+func devicesOf(v *api.PrinterSettings) []string { return append([]string{v.Device}, v.Devices...) }
 
 func (h *Handler) checkDevice(uri string) error {
 	if err := call.CheckText("device", uri); err != nil {

@@ -95,7 +95,7 @@ func (h *Handler) setPrinter(w *call.Response, r *nethttp.Request) error {
 		condition, badCondition := conditionOf(r)
 		return &queuepb.Command{Body: &queuepb.Command_SetPrinter{
 			SetPrinter: &queuepb.SetPrinter{Name: name, Settings: settings, Cause: c, Condition: condition},
-		}}, cmp.Or(err, badCondition)
+		}}, cmp.Or(h.checkNewAddresses(r.Context(), name, devicesOf(&body)), err, badCondition)
 	})
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ import (
 	"printq/http/ipp"
 	"printq/http/lpd"
 	"printq/http/raw"
+	"printq/internal/detect"
 	"printq/node"
 )
 
@@ -51,6 +52,7 @@ func (m *Member) newHTTPServer() error {
 		Node: servedNode{watchedNode{m.node, m.opener, new(deviceAlarmCache)}, m}, Access: m.access, Limiter: m.limiter, IPP: m.ipp, Choices: ipp.Choices, PPD: ipp.PPD,
 		Pictures: m.pictures, Backups: m.node, Preview: m.preview, TempDir: m.pagesDir(), Member: m.ID, CheckDevice: m.opener.Check,
 		MaxDocument: m.MaxDocument, AllowedHosts: m.hostNames(), AllowedOrigins: m.Origins, TLS: m.clientTLS(),
+		Detect:                 detect.NewService(m.node, m.opener.Policy).Detect,
 		SessionEndsWithBrowser: m.SessionEndsWithBrowser,
 		Insecure:               m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, conditionMetrics{m.node.Conditions}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}},
 		Notifier: m.notifier, OpenID: openID, Version: m.Version, Logger: m.logger,

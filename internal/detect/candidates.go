@@ -1,0 +1,210 @@
+package detect
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"printq/internal/ticket"
+	"printq/printer/document"
+	"printq/printer/ipp"
+	"printq/queue"
+)
+
+// A candidate is one way to reach the printer.
+type candidate struct {
+	uri      string
+	class    queue.Class
+	confirms bool // the printer says when a unit is out
+	reports  bool // and when it cannot print
+	notes    []string
+
+	// How a PDF would be printed. Without languages it would be held.
+	languages []string
+	dpi       int
+	media     string
+}
+
+var formatNames = map[string]string{document.PWG: "pwg", document.URF: "urf", document.PCLXL: "pclxl", document.PCL: "pcl", document.PostScript: "ps"}
+
+func ippCandidate(f ipp.Found) candidate {
+	c := candidate{uri: f.URI, class: f.State.Class, dpi: f.State.Drawing.DPI}
+	if _, _, ok := ticket.MediaSize(f.Media); ok {
+		c.media = clean(f.Media, maxText)
+	}
+	if slices.ContainsFunc(f.State.Formats, func(format string) bool { return strings.EqualFold(format, document.PDF) }) {
+		c.languages = []string{"pdf"}
+	}
+	if name := formatNames[f.State.Drawing.Format]; name != "" {
+		c.languages = append(c.languages, name)
+	}
+	if f.Pinned {
+		c.note("No known authority vouches for the printer's certificate, so the URI pins the key that it presented just now.")
+	}
+	return c
+}
+
+func (c *candidate) note(text string) { c.notes = append(c.notes, text) }
+
+// option adds an option to the URI. The value must need no escaping.
+func (c *candidate) option(name, value string) {
+	separator := "?"
+	if strings.Contains(c.uri, "?") {
+		separator = "&"
+	}
+	c.uri += separator + name + "=" + value
+}
+
+// uri returns that of a port, which it names unless it is the scheme's own.
+func (s *survey) uri(scheme string, port, standard uint16) string {
+	host := net.JoinHostPort(strings.ReplaceAll(s.host, "%", "%25"), strconv.Itoa(int(port)))
+	return scheme + "://" + strings.TrimSuffix(host, fmt.Sprint(":", standard))
+}
+
+// speaks returns the device ID, with the printer's own list of languages if the ID has none or if PJL has answered.
+func (f *facts) speaks() deviceID {
+	id := f.id
+	if len(id.commands) == 0 || f.answers && id.lists("PJL") {
+		id.commands = slices.Concat(id.commands, f.interpreters)
+	}
+	return id
+}
+
+func isOffice(language string) bool {
+	return language == "pclxl" || language == "pcl" || language == "ps"
+}
+
+// rawCandidates returns the ways to use the raw port, the best first.
+func (s *survey) rawCandidates() []candidate {
+	c := candidate{uri: s.uri("socket", s.ports.Raw, Standard.Raw), class: queue.Blind}
+	languages := s.speaks().languages()
+	switch {
+	case len(languages) == 0:
+	case isOffice(languages[0]):
+		s.describePages(&c, "")
+		switch {
+		case s.answers:
+			c.option("pjl", "on")
+			c.reports = true
+			if s.counts {
+				c.class = queue.Counted
+			}
+		case s.speaks().lists("PJL"):
+			c.option("pjl", "auto")
+			c.note("The printer lists PJL. If it answers that later, its pages are counted.")
+		default:
+			c.option("pjl", "off")
+		}
+		return []candidate{c}
+	case s.id.isZebraWithZPL():
+		s.describePages(&c, "zpl")
+		c.note("If its label counter is exact, a failover needs no person: printq printer check finds that out.")
+		return []candidate{c}
+	case languages[0] == "escpos" && isEpsonTM(s.id), languages[0] == "tspl" && s.id.madeBy("TSC"):
+		plain := c
+		s.describePages(&plain, "")
+		s.describePages(&c, languages[0])
+		if c.confirms = withProcessID.MatchString(s.id.model); languages[0] == "escpos" && !c.confirms {
+			c.option("confirm", "off")
+		}
+		return []candidate{c, plain}
+	}
+	if s.describePages(&c, ""); len(languages) > 0 && languages[0] != "epl" {
+		c.note("It is not known to answer status queries, and might print them: printq printer check finds that out.")
+	}
+	return []candidate{c}
+}
+
+func (s *survey) lpdCandidate() candidate {
+	c := candidate{uri: s.uri("lpd", s.ports.LPD, Standard.LPD) + "/lp", class: queue.Blind}
+	s.describePages(&c, "")
+	c.note("The name of the queue, lp, is the usual one: the printer's manual may name another.")
+	return c
+}
+
+// describePages adds the options that say how pages are rendered. status is the value of that option, which names the language, too.
+func (s *survey) describePages(c *candidate, status string) {
+	languages := s.speaks().languages()
+	if len(languages) == 0 {
+		c.option("pjl", "off")
+		return
+	}
+	office := isOffice(languages[0])
+	c.languages = slices.DeleteFunc(languages, func(l string) bool { return isOffice(l) != office })
+	if status != "" {
+		c.languages, c.reports = []string{status}, true
+		c.option("status", status)
+	} else {
+		c.option("speaks", strings.Join(c.languages, ","))
+	}
+	if office {
+		s.describeSheets(c)
+	} else {
+		s.describeRoll(c)
+	}
+}
+
+func (s *survey) describeSheets(c *candidate) {
+	if c.dpi = 300; c.languages[0] == "pclxl" {
+		c.dpi = 600
+	}
+	if s.color && c.languages[0] != "pcl" {
+		c.option("color", "on")
+	}
+	if s.media == "" {
+		c.note("The printer does not name its paper, so A4 is assumed: otherwise add &media=Letter, for example.")
+		return
+	}
+	c.media = s.media
+	c.option("media", ticket.PageSize(s.media))
+}
+
+func (s *survey) describeRoll(c *candidate) {
+	if c.dpi = cmp.Or(s.dpi, resolutionOf(s.id)); c.dpi != 0 {
+		c.option("dpi", strconv.Itoa(c.dpi))
+	} else {
+		c.note("The printer does not name its resolution, so 203 dpi is assumed: otherwise add &dpi=300, for example.")
+	}
+	switch {
+	case s.label != "":
+		c.media = s.label
+	case isEpsonTM(s.id) && strings.HasPrefix(s.id.model, "TM-m10"):
+		c.media = "58mm"
+	case c.languages[0] == "escpos":
+		c.note("A roll of 80 mm is assumed: otherwise add &media=58mm, for example.")
+		return
+	default:
+		c.note("The printer does not name the size of its labels: add &media=100x50mm, for example.")
+		return
+	}
+	c.option("media", c.media)
+}
+
+// isEpsonTM reports whether the printer is one of Epson's receipt printers, which all answer DLE EOT.
+func isEpsonTM(id deviceID) bool { return id.madeBy("EPSON") && strings.HasPrefix(id.model, "TM-") }
+
+var (
+	// withProcessID matches those that have GS ( H: the thermal models from the TM-T90 and the TM-T88IV on.
+	withProcessID = regexp.MustCompile(`^TM-(T20|T70|T8[123]|T88(IV|V)|T90|T100|L90|L100|m[135]0)`)
+	// Other thermal models have 203 dpi, but for the TM-T70 and the TM-T90, which are made with either.
+	with180DPI, with203DPI = regexp.MustCompile(`^TM-T88`), regexp.MustCompile(`^TM-(T20|T8[123]|L90|m[13]0)`)
+	inModel                = regexp.MustCompile(`\b(152|200|203|300|600)dpi\b`)
+)
+
+// resolutionOf returns the resolution that follows from a model's name, or 0.
+func resolutionOf(id deviceID) int {
+	switch named := inModel.FindStringSubmatch(id.model); {
+	case named != nil:
+		dpi, _ := strconv.Atoi(strings.Replace(named[1], "200", "203", 1))
+		return dpi
+	case isEpsonTM(id) && with180DPI.MatchString(id.model):
+		return 180
+	case isEpsonTM(id) && with203DPI.MatchString(id.model):
+		return 203
+	}
+	return 0
+}
