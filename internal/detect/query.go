@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"printq/internal/sgd"
 	"printq/printer/pjl"
 )
 
@@ -98,7 +99,7 @@ func (f *facts) queryZebra(to io.Writer, from *bufio.Reader) {
 
 // getNumber returns a variable of a Zebra, or 0. The answer is in quotes, and "?" if the printer does not know the variable.
 func getNumber(to io.Writer, from *bufio.Reader, variable string) int {
-	if _, err := fmt.Fprintf(to, "! U1 getvar %q\r\n", variable); err != nil {
+	if _, err := io.WriteString(to, sgd.Get(variable)); err != nil {
 		return 0
 	}
 	_, _ = from.ReadString('"') // an error comes again

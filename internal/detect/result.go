@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/queue"
+	"printq/internal/promise"
 )
 
 func (s *survey) result(found bool, summary string) api.Detection {
@@ -32,19 +32,12 @@ func (s *survey) candidates() (all []candidate) {
 		all = all[:len(s.queues)]
 	}
 	slices.SortStableFunc(all, func(a, b candidate) int {
-		return cmp.Or(min(len(b.languages), 1)-min(len(a.languages), 1), b.strength()-a.strength())
+		return cmp.Or(min(len(b.languages), 1)-min(len(a.languages), 1), promise.Compare(a.promise(), b.promise()))
 	})
 	return all
 }
 
-func (c candidate) strength() int {
-	if c.class == queue.Blind && c.confirms {
-		return 1
-	}
-	return map[queue.Class]int{queue.WholeJob: 2, queue.Counted: 3}[c.class]
-}
-
-func (c candidate) promise() (keyword, sentence string) { return "", "" }
+func (c candidate) promise() promise.Promise { return promise.Of(c.class, c.confirms, c.reports) }
 
 func (s *survey) isServer() bool { return len(s.queues) > 0 && s.queues[0].Queue }
 
@@ -55,12 +48,12 @@ func (s *survey) conclude() api.Detection {
 	}
 	d := s.result(true, "")
 	for _, c := range all {
-		keyword, sentence := c.promise()
 		if len(c.languages) == 0 {
 			c.note("With this URI, PDFs are not printed.")
 		}
 		d.Candidates = append(d.Candidates, api.Candidate{
-			Device: c.uri, Class: c.class.String(), Promise: keyword, Note: strings.Join(append([]string{sentence}, c.notes...), " "),
+			Device: c.uri, Class: c.class.String(), Promise: string(c.promise()),
+			Note: strings.Join(append([]string{c.promise().Sentence()}, c.notes...), " "),
 		})
 	}
 	switch best, listed := all[0], s.speaks(); {
