@@ -20,7 +20,7 @@ var ErrUnsupported = errors.New("this printer cannot be checked")
 
 // A Printer is the printer to check.
 type Printer struct {
-	// URI is its device, socket: or file:. The record keeps only the scheme and the options that are known to be harmless.
+	// URI is its device, socket: or file:. The record keeps only the scheme.
 	URI string
 	// Speaks has what is known of its languages beyond the URI, by the names of the option speaks, and "pjl" if it has answered PJL.
 	// If neither says enough, the person is asked.
@@ -34,6 +34,6 @@ type Printer struct {
 
 // Supports returns an error that wraps ErrUnsupported if a device of this URI cannot be checked.
 func Supports(uri string) error {
-	_, err := deviceOf(uri)
+	_, _, err := parseURI(uri)
 	return err
 }

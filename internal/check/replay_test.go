@@ -1,0 +1,81 @@
+package check
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"printq/printer"
+	"printq/printer/reach"
+)
+
+func written(t testing.TB, r Record) string {
+	t.Helper()
+	var file strings.Builder
+	if err := r.Write(&file); err != nil {
+		t.Fatal(err)
+	}
+	return file.String()
+}
+
+func mustRead(t testing.TB, file string) Record {
+	t.Helper()
+	r, err := Read(strings.NewReader(file))
+	if err != nil {
+		t.Fatalf("%v:\n%s", err, file)
+	}
+	return r
+}
+
+// mustOpen checks a URI as the server does, which connects to nothing.
+func mustOpen(t testing.TB, uri string) {
+	t.Helper()
+	if err := (printer.Opener{Member: 1, Policy: reach.Unlimited()}).Check(uri); err != nil {
+		t.Errorf("%s: %v", uri, err)
+	}
+}
+
+func shown(v Verdict) string {
+	var text strings.Builder
+	for _, f := range v.Findings {
+		fmt.Fprintf(&text, "%-7s  %-15s  %s\n", f.Result, f.Topic, f.Text)
+	}
+	fmt.Fprintf(&text, "promise: %s\n", v.Promise)
+	if v.Promise == "" {
+		fmt.Fprintln(&text, v.Sentence)
+	}
+	return text.String()
+}
+
+// records returns the files of all records by their paths.
+func records(t testing.TB) map[string]string {
+	t.Helper()
+	paths, _ := filepath.Glob("testdata/*.json")
+	if len(paths) == 0 {
+		t.Fatal("there are no records")
+	}
+	files := map[string]string{}
+	for _, path := range paths {
+		file, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files[path] = string(file)
+	}
+	return files
+}
+
+// TestReplay judges each record in testdata, and compares the verdict with the file beside it.
+func TestReplay(t *testing.T) {
+	for path, file := range records(t) {
+		t.Run(filepath.Base(path), func(t *testing.T) {
+			r := mustRead(t, file)
+			v := Judge(r)
+			uri := v.URI(map[string]string{"socket": address, "file": "file:/dev/usb/lp0"}[r.Device])
+			mustOpen(t, uri)
+			golden(t, strings.TrimSuffix(path, ".json")+".verdict", shown(v)+"device: "+uri+"\n")
+		})
+	}
+}

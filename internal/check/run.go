@@ -1,0 +1,190 @@
+package check
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+)
+
+const (
+	// maxTime is how long a check may hold the printer.
+	maxTime = 45 * time.Minute
+	// greetTime is how long the printer may take to answer the first queries.
+	greetTime = 5 * time.Second
+	// Once the person has seen the sheets, the printer's reports may take settleTime to agree; lateTime where the delay is measured.
+	// quietTime follows, in which a counter can go too far.
+	settleTime, lateTime, quietTime = 20 * time.Second, time.Minute, 2 * time.Second
+	// holdTime is how long a printer that cannot print has for a false report.
+	holdTime = 15 * time.Second
+	// bootTime is how long a printer may take to start.
+	bootTime = 3 * time.Minute
+)
+
+// Run checks a printer. With an error it returns the record so far.
+func Run(ctx context.Context, p Printer, person Person) (Record, error) {
+	scheme, options, err := parseURI(p.URI)
+	if err != nil {
+		return Record{}, err
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, maxTime, fmt.Errorf("the check has taken more than %.0f minutes", maxTime.Minutes()))
+	defer cancel()
+	c := &checker{ctx: ctx, printer: p, person: person, began: time.Now()}
+	c.record = Record{Version: Version, Date: c.began.UTC().Format(time.DateOnly), Device: scheme}
+	speaks := spoken(options, p.Speaks)
+	c.begin(stepFirst)
+	c.introduce(dialectFor(speaks))
+	if c.err == nil && c.first(speaks) {
+		c.experiment()
+	}
+	if c.link != nil {
+		if c.polling {
+			c.link.send(c.dialect.farewell)
+		}
+		c.link.close()
+	}
+	if s := c.step(); c.err != nil && len(s.sent()) > 0 && s.answer(askSeen).Question == "" {
+		person.Tell(c.words("A test {sheet} may still come out when the printer is ready again. Throw it away."))
+	}
+	c.record.Finished = c.err == nil
+	return c.record, c.err
+}
+
+// experiment runs the steps that apply to a printer whose queries are safe.
+func (c *checker) experiment() {
+	c.polling = true
+	c.settle(len(c.step().seen()), lateTime)
+	reports := c.count != nil || c.confirms && c.dialect.count == "" // where the language has a counter, the driver needs it
+	if reports {
+		c.timed()
+	}
+	if reports && c.dialect.roll {
+		c.batch()
+	}
+	if c.count != nil {
+		c.double()
+	}
+	if c.count != nil && c.dialect.roll {
+		c.feed()
+	}
+	c.fault(stepPaper, askPaperOut, c.dialect.paperOut, askPaperIn, "Put the {paper} back, and close the printer.")
+	c.fault(stepCover, askOpen, c.dialect.openCover, askClose, "Close the cover.")
+	if c.dialect.repeats {
+		c.interrupt()
+	}
+	if c.record.Device == "socket" {
+		c.connections()
+	}
+	if c.count != nil {
+		c.power()
+	}
+}
+
+// introduce makes sure of the language and of the person's consent. Nothing is sent before.
+func (c *checker) introduce(known *dialect) {
+	c.tell("This check takes about five minutes and prints about ten numbered sheets. It changes no setting of the printer.\n" +
+		"Stay where you can reach the printer, and let nobody else print on it. To end the check, type stop at any question.")
+	if c.dialect = known; known == nil {
+		c.dialect = dialects[c.ask(Question{
+			ID: askLanguage, Hint: "pjl, zpl, tspl, escpos or stop", Choices: []string{"pjl", "zpl", "tspl", "escpos"},
+			Text: "What kind of printer is this? Its manual or its settings page names the language.\n" +
+				"  pjl     an office printer, such as a laser printer\n" +
+				"  zpl     a label printer by Zebra, or one that says ZPL\n" +
+				"  tspl    a label printer by TSC, or one that says TSPL\n" +
+				"  escpos  a receipt printer\n" +
+				"If the choice is wrong, the printer may print a line of stray text, or nothing.",
+		}).Answer]
+	}
+	if c.err == nil {
+		c.record.Language = c.dialect.name
+		c.do(askStart, "Turn the printer on, load {paper}, and take away anything that it has printed.\n"+
+			"The check begins with some questions to the printer. A printer that does not know one may print it as a line of stray text.")
+	}
+}
+
+// first finds out which queries the printer answers, and whether it prints any. It reports whether there is more to find out.
+func (c *checker) first(speaks []string) bool {
+	c.greet()
+	for try := 0; c.tellsState && c.state != ready && try < maxTries && c.err == nil; try++ {
+		text := fmt.Sprintf("The printer %s. Put that right; if nothing helps, turn it off and on. If the printer is fine, type skip.", stateWords[c.state])
+		if c.ask(Question{ID: askAttend, Text: text, Hint: "press Enter, or type skip", Choices: []string{done, skip}}).Answer != done {
+			break
+		}
+		c.hangUp()
+		c.greet()
+	}
+	if c.link != nil {
+		c.postScript = needsPostScript(speaks, c.link.firstBytes())
+	}
+	c.print(job{sheets: c.numbers(1)})
+	seen := c.askSeen()
+	c.identify()
+	stray := c.yes(askStray, "Did anything else come out, such as a line of odd letters on the {sheet} or on an extra one?")
+	if len(seen) == 0 || !c.tellsState {
+		return false
+	}
+	if stray {
+		c.begin(stepStray)
+		c.tell("The next {sheet} shows which question the printer has printed.")
+		if c.link != nil {
+			c.link.send(c.queries())
+		}
+		c.print(job{sheets: c.numbers(1)})
+		c.askSeen()
+		stray = c.yes(askStray, "Did odd letters come out again, with this last {sheet}?")
+	}
+	return !stray && c.err == nil
+}
+
+// greet connects, sends each query once, and waits for the answers.
+func (c *checker) greet() {
+	for try := 1; c.err == nil; try++ {
+		err := c.connect()
+		if err == nil {
+			break
+		}
+		if err = fmt.Errorf("the printer cannot be reached: %w", err); try == maxTries || c.ctx.Err() != nil {
+			c.fail(errors.Join(context.Cause(c.ctx), err))
+		}
+		c.do(askTurnOn, fmt.Sprintf("Nothing was sent, because %v.\nSee that it is on and that its cables are in, and wait until it is ready.", err))
+	}
+	if c.err != nil {
+		return
+	}
+	d := c.dialect
+	c.link.send(d.greeting + d.count + d.state + d.why)
+	c.watch(greetTime, nil)
+}
+
+// identify records the model, and says so, because an owner may have renamed it.
+func (c *checker) identify() {
+	if c.link == nil {
+		return
+	}
+	model, firmware := c.dialect.identity(c.link.firstBytes())
+	c.record.Model, c.record.Firmware = modelOf(model, c.printer.URI), firmwareOf(firmware)
+	if c.record.Model != "" {
+		c.tell(fmt.Sprintf("The record will name the model as %q.", c.record.Model))
+	}
+}
+
+func (c *checker) askSeen() []int {
+	return c.ask(Question{ID: askSeen, Hint: "numbers, or none", Text: "Wait until the printer has finished. Which numbers are on the {sheet}s that came out just now?\n" +
+		"If a number came out twice, even in part, type it twice."}).Seen
+}
+
+// settle waits until the printer's reports agree with that many sheets.
+func (c *checker) settle(sheets int, limit time.Duration) {
+	agrees := func() bool {
+		s := c.step()
+		return c.state == ready && (c.count == nil || s.counted() >= int64(sheets)) && (!c.confirms || s.confirmed() >= min(sheets, len(s.sent())))
+	}
+	if !c.watch(quietTime, agrees) {
+		c.tell(fmt.Sprintf("Waiting up to %.0f seconds for the printer's report.", limit.Seconds()))
+		c.watch(limit-quietTime, agrees)
+	}
+	c.watch(quietTime, nil)
+}
+
+// compare asks what came out, and gives the printer time to say the same.
+func (c *checker) compare() { c.settle(distinct(c.askSeen()), settleTime) }

@@ -1,0 +1,123 @@
+package check
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+func (c *checker) timed() {
+	c.begin(stepTimed)
+	if !c.offer(askTimed, "The next {sheet} is timed. Press Enter to print it. Then watch it, and press Enter again as soon as it is all the way out.") {
+		return
+	}
+	c.print(job{sheets: c.numbers(1)})
+	c.do(askOut, "Press Enter as soon as the {sheet} is out.")
+	c.settle(len(c.askSeen()), lateTime)
+}
+
+func (c *checker) batch() {
+	c.begin(stepBatch)
+	c.tell("Now two {sheet}s are printed.")
+	c.print(job{sheets: c.numbers(2)})
+	c.compare()
+}
+
+func (c *checker) double() {
+	c.begin(stepDouble)
+	if c.dialect.roll {
+		c.tell("Now one {sheet} is printed twice.")
+		c.print(job{sheets: slices.Repeat(c.numbers(1), 2), double: true})
+		c.settle(len(c.askSeen()), settleTime)
+		return
+	}
+	c.tell("Now two pages are printed, on both sides of one {sheet} if the printer can do that. Look at the back, too.")
+	c.print(job{sheets: c.numbers(2), double: true})
+	seen := c.askSeen()
+	c.yes(askBothSides, "Are the two numbers on the front and the back of one {sheet}?")
+	c.settle(len(seen), settleTime)
+}
+
+func (c *checker) feed() {
+	c.begin(stepFeed)
+	if c.offer(askFeed, "Press the printer's Feed button once, so that a blank {sheet} comes out.") {
+		c.tell("Please wait a moment.")
+		c.watch(holdTime, func() bool { return c.step().counted() != 0 })
+	}
+}
+
+// fault sends a sheet to a printer that the person has stopped.
+func (c *checker) fault(step, cause, causeText, cure, cureText string) {
+	c.begin(step)
+	if !c.offer(cause, causeText) {
+		return
+	}
+	c.tell("A {sheet} is now sent that the printer cannot print. Leave the printer as it is for 20 seconds.")
+	c.watch(silentTime+quietTime, nil)
+	c.print(job{sheets: c.numbers(1)})
+	c.watch(holdTime, nil)
+	c.yes(askCameOut, fmt.Sprintf("Has {sheet} %d come out all the same?", c.sheets))
+	c.do(cure, cureText+resume)
+	c.compare()
+}
+
+const resume = " If the printer does not go on by itself, press its Pause, Feed or OK button."
+
+func (c *checker) interrupt() {
+	c.begin(stepInterrupt)
+	if !c.offer(askInterrupt, "Five seconds after you press Enter, three {sheet}s are printed. Open the cover while one of them is coming out.\n"+
+		"Do not touch the print head: it is hot.") {
+		return
+	}
+	c.watch(5*time.Second, nil)
+	c.print(job{sheets: c.numbers(3)})
+	c.do(askClose, "Open the cover now. Count to five, and close it."+resume)
+	c.compare()
+}
+
+// connections asks for the state on a second connection, and then sees whether the first one still answers.
+func (c *checker) connections() {
+	c.begin(stepConnections)
+	c.tell("Now a second connection is tried. Nothing is printed.")
+	if !c.answersNow() {
+		return
+	}
+	first := c.link
+	second, err := dial(c.ctx, c.printer, c.dialect)
+	if err != nil {
+		c.note(Event{Second: secondRefused})
+		return
+	}
+	second.send(c.dialect.state)
+	result := secondWaits
+	c.polling = false // no third connection
+	c.watch(greetTime, func() bool {
+		select {
+		case r, ok := <-second.reports:
+			if !ok {
+				result = secondRefused
+			} else if r.state != "" {
+				result = secondServed
+			}
+		default:
+		}
+		return result != secondWaits
+	})
+	if result == secondServed && (c.link != first || !c.answersNow()) {
+		result = secondReplaces
+	}
+	second.close()
+	c.polling = true
+	c.note(Event{Second: result})
+}
+
+// answersNow reports whether the printer answers a new query on the connection that is open.
+func (c *checker) answersNow() bool {
+	c.watch(silentTime, func() bool { return c.link != nil && !c.awaited })
+	if c.link == nil || c.err != nil {
+		return false
+	}
+	before := c.answers
+	c.link.send(c.queries())
+	return c.watch(silentTime, func() bool { return c.answers > before })
+}

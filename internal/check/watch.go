@@ -1,0 +1,239 @@
+package check
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+)
+
+const (
+	// The printer is asked every pollInterval. A ZPL printer that has just said that it is idle is asked again after tick, as the driver does.
+	tick, pollInterval = 25 * time.Millisecond, 250 * time.Millisecond
+	// A printer that has not answered for silentTime is silent, and is asked again.
+	silentTime = 3 * time.Second
+	// redialInterval is the pause between attempts to connect.
+	redialInterval = time.Second
+	// maxReports is how many changes of the printer's reports a step holds.
+	maxReports = 150
+)
+
+// A checker is one run of the check. After the first error its methods do nothing, so that the procedure reads like a script.
+type checker struct {
+	ctx     context.Context
+	err     error
+	printer Printer
+	person  Person
+	dialect *dialect
+	// postScript says that a PJL printer gets its sheets in PostScript.
+	postScript bool
+	began      time.Time
+	record     Record
+
+	link *link // nil: not connected
+	// polling is set once it is known that the queries which the printer answers do not print.
+	polling         bool
+	dialed, polled  time.Time
+	awaited         bool // the last poll has no answer yet
+	idleAnswers     int  // in a row, since the last job
+	sheets, reports int  // sheets so far, and reports in this step
+
+	// What the printer has ever answered, and its last answers.
+	tellsState, confirms bool
+	state                string
+	count                *uint64
+	variable             report // to the query for uptime or boot ID
+	answers              int    // to the state query, so far
+}
+
+func (c *checker) fail(err error) {
+	if c.err == nil {
+		c.err = err
+	}
+}
+
+// begin starts a step.
+func (c *checker) begin(name string) {
+	if c.err != nil {
+		return
+	}
+	c.record.Steps, c.reports = append(c.record.Steps, Step{Name: name, Events: []Event{}}), 0
+	if c.state != "" {
+		c.note(Event{State: c.state, Count: c.count})
+	}
+}
+
+func (c *checker) step() *Step { return &c.record.Steps[len(c.record.Steps)-1] }
+
+// note adds an event to the step.
+func (c *checker) note(e Event) {
+	if c.err == nil {
+		e.Ms = time.Since(c.began).Milliseconds()
+		c.step().Events = append(c.step().Events, e)
+	}
+}
+
+// noteReport is note for what the printer says, which has no end of its own.
+func (c *checker) noteReport(e Event) {
+	if c.reports++; c.reports > maxReports {
+		c.step().Truncated = true
+		return
+	}
+	c.note(e)
+}
+
+// watch follows the printer until done returns true, and reports whether that happened within the limit. done may be nil.
+func (c *checker) watch(limit time.Duration, done func() bool) bool {
+	ticker, deadline := time.NewTicker(tick), time.Now().Add(limit)
+	defer ticker.Stop()
+	for c.err == nil {
+		if done != nil && done() {
+			return true
+		}
+		if !time.Now().Before(deadline) {
+			break
+		}
+		var reports <-chan report
+		if c.link != nil {
+			reports = c.link.reports
+		}
+		select {
+		case r, ok := <-reports:
+			if ok {
+				c.receive(r)
+			} else {
+				c.hangUp()
+			}
+		case <-ticker.C:
+			c.poll()
+		case <-c.ctx.Done():
+			c.fail(context.Cause(c.ctx))
+		}
+	}
+	return false
+}
+
+func (c *checker) connect() (err error) {
+	c.link, err = dial(c.ctx, c.printer, c.dialect)
+	c.dialed, c.awaited = time.Now(), false
+	return err
+}
+
+func (c *checker) hangUp() {
+	if c.link != nil {
+		c.link.close()
+		c.link = nil
+	}
+	if c.tellsState {
+		c.setState(disconnected)
+	}
+}
+
+// poll asks the printer, if it is time for that, with the queries that it has answered before.
+func (c *checker) poll() {
+	if !c.polling || c.link == nil && (time.Since(c.dialed) < redialInterval || c.connect() != nil) {
+		return
+	}
+	interval, queries := pollInterval, c.queries()
+	switch {
+	case c.awaited:
+		interval, queries = silentTime, c.dialect.state+c.dialect.why
+	case c.idleAnswers == 1:
+		interval = tick
+	}
+	if time.Since(c.polled) < interval {
+		return
+	}
+	if c.awaited && !isStop(c.state) { // a printer that has said why it stopped may then be silent
+		c.setState(silent)
+	}
+	if len(c.link.writes) == 0 { // leave room for a job
+		c.link.send(queries)
+	}
+	c.polled, c.awaited = time.Now(), true
+}
+
+// queries returns those queries for state and counter that the printer has answered.
+func (c *checker) queries() string {
+	var queries string
+	if c.count != nil {
+		queries = c.dialect.count
+	}
+	if c.tellsState {
+		queries += c.dialect.state
+	}
+	return queries
+}
+
+func (c *checker) receive(r report) {
+	if r.count != nil && (c.count == nil || *r.count != *c.count) {
+		c.count = r.count
+		c.noteReport(Event{Count: r.count})
+	}
+	if r.uptime != nil || r.bootID != nil {
+		c.variable = r
+	}
+	if r.state != "" {
+		c.tellsState, c.awaited = true, false
+		c.answers++
+		c.setState(r.state)
+		c.countIdle(r.state)
+	}
+	if r.receipt != nil {
+		c.confirms = true
+		c.confirm(slices.Index(c.step().sent(), *r.receipt) + 1)
+	}
+	if r.pages > 0 {
+		c.confirms = true
+		c.confirm(r.pages)
+	}
+}
+
+func (c *checker) setState(state string) {
+	if state != c.state {
+		c.state = state
+		c.noteReport(Event{State: state})
+	}
+}
+
+// countIdle takes two idle answers in a row for a receipt, where the driver does.
+func (c *checker) countIdle(state string) {
+	if !c.dialect.idleConfirms || !c.polling || state != ready {
+		c.idleAnswers = 0
+	} else if c.idleAnswers++; c.idleAnswers >= 2 {
+		c.confirms = true
+		c.confirm(len(c.step().sent()))
+	}
+}
+
+func (c *checker) confirm(sheets int) {
+	if sheets > c.step().confirmed() {
+		c.noteReport(Event{Confirmed: sheets})
+	}
+}
+
+// numbers returns the numbers of the next n sheets.
+func (c *checker) numbers(n int) (sheets []int) {
+	for range n {
+		c.sheets++
+		sheets = append(sheets, c.sheets)
+	}
+	return sheets
+}
+
+// print sends a job. It first waits for the answer to the last poll, which would otherwise seem to be about this job.
+func (c *checker) print(j job) {
+	if c.link == nil && !c.polling && c.err == nil {
+		_ = c.connect() // reported below
+	}
+	c.watch(silentTime, func() bool { return c.link != nil && !c.awaited })
+	if c.err != nil {
+		return
+	}
+	j.receipts, j.postScript = c.confirms, c.postScript
+	if c.link == nil || !c.link.send(c.dialect.job(j)) {
+		c.fail(errors.New("the printer no longer takes data: check its cables, turn it off and on, and run the check again"))
+	}
+	c.idleAnswers, c.polled = 0, time.Time{}
+	c.note(Event{Sent: j.sheets})
+}
