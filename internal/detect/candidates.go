@@ -155,12 +155,11 @@ func (s *survey) describeSheets(c *candidate) {
 	if s.color && c.languages[0] != "pcl" {
 		c.option("color", "on")
 	}
-	if s.media == "" {
+	if c.media = cmp.Or(s.media, s.loaded); c.media == "" {
 		c.note("The printer does not name its paper, so A4 is assumed: otherwise add &media=Letter, for example.")
 		return
 	}
-	c.media = s.media
-	c.option("media", ticket.PageSize(s.media))
+	c.option("media", ticket.PageSize(c.media))
 }
 
 func (s *survey) describeRoll(c *candidate) {

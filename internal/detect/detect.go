@@ -122,7 +122,7 @@ func (s *survey) checkAddresses(ips []netip.Addr) error {
 		}
 	}
 	switch {
-	case !allowed:
+	case !allowed && forbidden != nil:
 		return forbidden
 	case v4 > 1: // one host's ID would vouch for another's raw port
 		return fmt.Errorf("the name %s has %d IPv4 addresses, which may be several printers: give one address", s.host, v4)

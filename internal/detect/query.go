@@ -30,7 +30,7 @@ func (s *survey) query(ctx context.Context, conn net.Conn) {
 	case s.id.isZebraWithZPL():
 		what = "ZPL query"
 		s.queryZebra(conn, bufio.NewReader(answers))
-	case s.id.lists("PJL"):
+	case s.id.lists("PJL") && (len(s.queues) == 0 || s.id.languages() != nil): // an inkjet is driven by IPP in any case
 		what = "PJL query"
 		s.queryPJL(conn, pjl.NewReader(answers))
 	default:
@@ -67,7 +67,7 @@ func (f *facts) queryPJL(to io.Writer, from *pjl.Reader) {
 			f.interpreters = parseDeviceID("CMD:" + strings.Join(listed, ",")).commands
 		}
 		if m.Head == paper && len(m.Lines) > 0 {
-			f.media = cmp.Or(papers[keyword(m.Lines[0])], f.media)
+			f.media = cmp.Or(f.media, papers[keyword(m.Lines[0])])
 		}
 	}
 }

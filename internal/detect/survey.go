@@ -43,7 +43,8 @@ type facts struct {
 	id           deviceID
 	interpreters []string // by the Printer MIB, or by PJL, in the words of a device ID
 	model        string
-	media, label string // the size of its sheets, or of its labels
+	media, label string // the default size of its sheets, or that of its labels
+	loaded       string // the paper in a tray
 	dpi          int
 	color        bool
 	answers      bool // the questions on the raw port
@@ -142,7 +143,7 @@ func (s *survey) learnFromSNMP(agent snmp.Identity, err error) {
 	}
 	s.alive, s.system, s.interpreters = true, clean(agent.System, maxText), agent.Interpreters
 	s.model = cmp.Or(s.model, s.id.name(), clean(agent.Printer, maxText))
-	s.color, s.media = s.color || agent.Color, cmp.Or(s.media, officePaper(agent.Trays))
+	s.color, s.loaded = s.color || agent.Color, officePaper(agent.Trays)
 	result := cmp.Or(s.id.name(), clean(agent.Printer, maxText), s.system, "an agent without a description")
 	if len(s.id.commands) > 0 {
 		result += ", which speaks " + strings.Join(s.id.commands, ", ")

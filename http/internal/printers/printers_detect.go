@@ -24,6 +24,9 @@ func (h *Handler) detectPrinter(w *call.Response, r *nethttp.Request) error {
 		return err
 	}
 	caller := access.From(r.Context())
+	if body.Printer == "*" { // to the gate that means any one printer
+		body.Printer = ""
+	}
 	if err := cmp.Or(call.CheckText("the printer's name", body.Printer), h.Access.Enter(caller, access.Admin, body.Printer)); err != nil {
 		return err
 	}
