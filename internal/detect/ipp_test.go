@@ -28,7 +28,7 @@ var (
 		"hp-officejet-pro-276dw-mfp": "color=on&media=Letter", "hp-officejet-pro-8730": "color=on&media=Letter",
 		"hp-officejet-pro-x576dw-mfp": "color=on&media=Letter", "hp-pagewide-pro-452dw-printer": "color=on&media=Letter",
 	}
-	// These lack Create-Job, or the Samsung another operation that following a job takes.
+	// These lack Create-Job, or in the case of the Samsung, Send-Document.
 	recordedBlind  = []string{"hp-officejet-6600", "hp-officejet-pro-8600", "hp-photosmart-6510-series", "samsung-c1860-series"}
 	recordedWithA4 = []string{
 		"canon-mf6100-series", "hp-envy-5530-series", "hp-laserjet-400-mfp-m425dn", "hp-officejet-4650-series", "hp-photosmart-7520-series",
@@ -99,6 +99,20 @@ func TestIPPPaths(t *testing.T) {
 		}))
 		want(t, "candidates", candidatesOf(r.detect(at(r.Ports.IPP))), "ipp://IPP"+path+" whole-job")
 	}
+}
+
+// The ID of a queue says nothing about the server's raw port, where a query would become a job.
+func TestQueueDoesNotVouch(t *testing.T) {
+	r := newRig(t)
+	r.startHTTP(r.newIPP(emulator.IPPOptions{Describe: func(all goipp.Attributes) goipp.Attributes {
+		return append(goipp.Attributes{
+			goipp.MakeAttr("printer-uri-supported", goipp.TagURI, goipp.String("ipp://localhost/ipp/print/labels")),
+			goipp.MakeAttr("printer-device-id", goipp.TagText, goipp.String(emulator.ZebraZT410.DeviceID)),
+		}, all...)
+	}}))
+	r.startRaw(emulator.EpsonTMT20)
+	want(t, "candidates", candidatesOf(r.detect("127.0.0.1")), "ipp://IPP/ipp/print whole-job")
+	want(t, "sent", r.sent(), "")
 }
 
 func TestTLS(t *testing.T) {

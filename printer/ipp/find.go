@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/OpenPrinting/goipp"
@@ -68,13 +69,12 @@ type finder struct {
 func (f finder) find(ctx context.Context) ([]Found, error) {
 	var first error
 	for _, path := range usualPaths {
-		found, isServer, err := f.describe(ctx, path)
+		found, err := f.describe(ctx, path)
 		if _, unsent := errors.AsType[*dialError](err); unsent || errors.Is(err, errNeedsTLS) || err != nil && ctx.Err() != nil {
 			return nil, cmp.Or(first, err)
 		}
 		if err == nil {
-			// A server answers for its default queue, which may be another one tomorrow.
-			if found.Queue = isServer; isServer {
+			if found.Queue { // a server answers for its default queue, which may be another one tomorrow
 				if queues := f.queues(ctx); len(queues) > 0 {
 					return queues, nil
 				}
@@ -96,12 +96,12 @@ func (f finder) printer(path string) *Printer {
 	return New(f.at, f.policy, f.options)
 }
 
-func (f finder) describe(ctx context.Context, path string) (found Found, isServer bool, err error) {
+func (f finder) describe(ctx context.Context, path string) (found Found, err error) {
 	p := f.printer(path)
 	defer p.closeConnections()
 	c, err := p.getCapabilities(ctx)
 	if err != nil {
-		return found, false, err
+		return found, err
 	}
 	found = Found{
 		URI: p.address.printerURI(), Pinned: f.at.Pin != nil, State: c.state(),
@@ -110,7 +110,9 @@ func (f finder) describe(ctx context.Context, path string) (found Found, isServe
 	if found.State.Class = p.class(c); found.Pinned {
 		found.URI += "?pin=" + hex.EncodeToString(f.at.Pin)
 	}
-	return found, c.supports(goipp.OpCupsGetPrinters), nil
+	own := c.text("printer-uri-supported") // PAPPL does not list the operation, but names its queues so
+	found.Queue = c.supports(goipp.OpCupsGetPrinters) || strings.Contains(strings.TrimRight(own, "/"), "/ipp/print/")
+	return found, nil
 }
 
 // queues returns those that answer. Of their URIs only the paths count: the server must not lead to another host.
@@ -134,7 +136,7 @@ func (f finder) queues(ctx context.Context) (queues []Found) {
 		if err != nil || u.Host == "" || u.Path == "" || len(u.EscapedPath()) > 512 {
 			continue
 		}
-		if found, _, err := f.describe(ctx, u.EscapedPath()); err == nil {
+		if found, err := f.describe(ctx, u.EscapedPath()); err == nil {
 			found.Queue = true
 			queues = append(queues, found)
 		}
