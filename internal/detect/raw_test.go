@@ -65,6 +65,7 @@ func TestEmulators(t *testing.T) {
 		"clone":            {withID(printsAll, "MFG:Xprinter;MDL:TM-T88V;CMD:ESC/POS;"), "", "socket://RAW?speaks=escpos sent", "Xprinter TM-T88V", ""},
 		"TSC":              {emulator.TSCTE210, "", "socket://RAW?status=tspl watched, socket://RAW?speaks=tspl sent", "TSC TE210", ""},
 		"TSPL of another":  {withID(printsAll, "MFG:4BARCODE;CMD:TSPL2;MDL:3B-363B;CLS:PRINTER;"), "", "socket://RAW?speaks=tspl sent", "4BARCODE 3B-363B", ""},
+		"only sysDescr":    {emulator.Options{ID: "ZebraNet Wired PS", DeviceID: "?"}, "", "socket://RAW?pjl=off sent", "ZebraNet Wired PS", "which language"},
 		"receipts, no ID":  {emulator.EpsonTMT20, "", "socket://RAW?pjl=off sent", "", "which language"},
 		"labels, no ID":    {emulator.ZebraZD420, "", "socket://RAW?pjl=off sent", "", "which language"},
 		"laser, no ID":     {emulator.BrotherHLL5100DN, "", "socket://RAW?pjl=off sent", "", "which language"},

@@ -47,6 +47,9 @@ func (s *survey) conclude() api.Detection {
 		return s.result(false, s.whyNothing())
 	}
 	d := s.result(true, "")
+	if !s.isServer() {
+		d.Model = cmp.Or(d.Model, s.system)
+	}
 	for _, c := range all {
 		if len(c.languages) == 0 {
 			c.note("With this URI, PDFs are not printed.")
