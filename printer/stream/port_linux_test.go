@@ -173,3 +173,31 @@ func TestNoFileTakesThePlaceOfADevice(t *testing.T) {
 		t.Errorf("a FIFO that is gone: %v", err)
 	}
 }
+
+func TestReceiptOnASerialPort(t *testing.T) {
+	printer, host := terminal(t)
+	p := new(fakeReceiptPrinter)
+	p.serve(printer)
+	defer p.running.Wait()
+	defer printer.Close()
+	d, err := File(host.Name(), url.Values{"status": {"escpos"}, "flow": {"xonxoff"}, "probe": {"1m"}}, reach.Unlimited())
+	must(t, err)
+	defer d.abort()
+	w, _ := receipts(t, d, 2, imageReceipt)
+	wantOut(t, d, w)
+	p.set(func() {
+		if p.paper != "#|#|" {
+			t.Errorf("the paper has %q", p.paper)
+		}
+	})
+}
+
+func TestStatusNeedsAReadablePort(t *testing.T) {
+	for _, language := range []string{"escpos", "tspl", "zpl"} {
+		d, err := File(filepath.Join(t.TempDir(), "plain"), url.Values{"status": {language}}, reach.Unlimited())
+		must(t, err)
+		if _, err := d.Open(t.Context(), device.Opening{}); !strings.Contains(fmt.Sprint(err), "remove status="+language) {
+			t.Errorf("%s: %v", language, err)
+		}
+	}
+}

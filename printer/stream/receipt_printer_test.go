@@ -3,6 +3,7 @@ package stream
 import (
 	"context"
 	"errors"
+	"io"
 	"net"
 	"net/url"
 	"slices"
@@ -33,12 +34,17 @@ type fakeReceiptPrinter struct {
 	automatic                  bool
 	ids                        []string
 	answers                    chan string
-	conns                      []net.Conn
+	conns                      []io.Closer
 	running                    sync.WaitGroup
 }
 
 func (p *fakeReceiptPrinter) dial(context.Context) (Conn, error) {
 	here, there := net.Pipe()
+	p.serve(there)
+	return pipeConn{here}, nil
+}
+
+func (p *fakeReceiptPrinter) serve(there io.ReadWriteCloser) {
 	answers, done := make(chan string, 1024), make(chan struct{})
 	p.set(func() { p.answers, p.conns = answers, append(p.conns, there) })
 	p.running.Go(func() {
@@ -65,7 +71,6 @@ func (p *fakeReceiptPrinter) dial(context.Context) (Conn, error) {
 			}
 		}
 	})
-	return pipeConn{here}, nil
 }
 
 // A pipeConn knows that a pipe holds no data.
@@ -284,7 +289,7 @@ func TestStoppedPrinterGetsNothing(t *testing.T) {
 				w, reasons := receipts(t, d, 1, receipt)
 				p.set(func() { p.status = status })
 				stop := make(chan struct{})
-				time.AfterFunc(time.Hour, func() { close(stop) })
+				time.AfterFunc(time.Minute, func() { close(stop) })
 				w.Stop = stop
 				if sent, err := d.Send(t.Context(), w); err != nil || sent != (device.Sent{}) || !slices.Equal(*reasons, []string{reason, ""}) {
 					t.Errorf("%s: %+v, %v, after %q", query, sent, err, *reasons)
@@ -314,9 +319,9 @@ func TestPaperEndsInTheMiddleOfAReceipt(t *testing.T) {
 		p := &fakeReceiptPrinter{runsOut: true, small: small}
 		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
 			w, reasons := receipts(t, d, 1, asks+imageReceipt[len(escpos.Reset):])
-			p.refillAfter(10 * time.Minute)
+			p.refillAfter(3 * time.Minute)
 			begun := time.Now()
-			if wantOut(t, d, w); time.Since(begun) < 10*time.Minute || !slices.Equal(*reasons, []string{"media-empty", ""}) {
+			if wantOut(t, d, w); time.Since(begun) < 3*time.Minute || !slices.Equal(*reasons, []string{"media-empty", ""}) {
 				t.Errorf("small buffer %v: out after %v and %q", small, time.Since(begun), *reasons)
 			}
 			p.wantPaper(t, "#|")
