@@ -312,13 +312,14 @@ func TestLowPaperIsAWarning(t *testing.T) {
 	}
 }
 
-// The document's own questions are answered before the paper ends. They neither complete it nor hide the reason.
+// The answers to the document's own questions, early or late, neither complete it nor hide the reason.
 func TestPaperEndsInTheMiddleOfAReceipt(t *testing.T) {
 	const asks = escpos.Reset + "\x10\x04\x01\x10\x04\x01\x1dIC\x1dr\x01\x1d(H\x06\x00000001"
 	for _, small := range []bool{false, true} {
 		p := &fakeReceiptPrinter{runsOut: true, small: small}
 		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
 			w, reasons := receipts(t, d, 1, asks+imageReceipt[len(escpos.Reset):])
+			time.AfterFunc(time.Minute, func() { p.set(func() { p.answers <- "7\"0002\x00\x00" }) })
 			p.refillAfter(3 * time.Minute)
 			begun := time.Now()
 			if wantOut(t, d, w); time.Since(begun) < 3*time.Minute || !slices.Equal(*reasons, []string{"media-empty", ""}) {
