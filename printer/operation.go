@@ -101,6 +101,10 @@ type Result struct {
 	Pages    int              // CountPages; 0: the document stays one unit
 	Warnings []queue.Warning  // CountPages
 	Err      error
+
+	// quantity returns the number of labels that a unit makes, or 0 if that is not known. The unit counts from 1 over all
+	// copies. ReadyDevice sets it if the device counts labels and gets the document's own formats.
+	quantity func(unit int) int
 }
 
 // makesUnits reports whether the units are made from the document, and are not parts of its bytes.

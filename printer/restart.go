@@ -37,7 +37,7 @@ func (t *takeover) date(now time.Time) {
 // askRestart lets an Opening ask whether the printer has restarted, if its counter is going to decide about units.
 func (c *Core) askRestart(o *device.Opening) {
 	if w := c.drive.Work; w != nil && c.drive.Class == queue.Counted && w.Intended > w.Printed {
-		o.InFlight, o.Since = true, c.takeover.since
+		o.InFlight, o.Since, o.Batch = true, c.takeover.since, w.Batch
 	}
 }
 

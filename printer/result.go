@@ -171,13 +171,16 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 	switch op.Kind {
 	case OpenDevice:
 		c.session = session{token: op.Token, state: r.State, adopt: op.Opening.Adopt}
+		c.awaitLabel(op.Opening)
 	case PrintUnit:
 		c.session.printed = progress{op.Unit.Attempt, (op.Unit.Copy-1)*op.Work.Units + op.Unit.Page}
 	case CloseAttempt:
 		c.attemptClosed(op, r.Mark)
 	case ReadyDevice:
-		c.session.ready, c.takeover = readiness{op.Work.Attempt, op.From, op.Pages, r.Ready}, takeover{}
+		c.session.ready, c.takeover = readiness{op.Work.Attempt, op.From, op.Pages, r.Ready, r.quantity}, takeover{}
+		c.checkLateLabel()
 	case SendWindow:
+		c.session.ready.renew(r.Sent)
 		if r.Sent.Unclear {
 			c.session.unclear = op.Work.Attempt
 		}

@@ -26,6 +26,7 @@ type session struct {
 	// Of a stream: the units that it accepted completely, and what it answered to Ready.
 	accepted progress
 	ready    readiness
+	awaited  progress // the unit that was in flight when a label printer was opened
 	// Of a spooler: the job that it created, and how that ended.
 	created created
 	ended   ended
@@ -47,6 +48,7 @@ type readiness struct {
 	attempt     uint64
 	base, pages int // units out at that time, and pages of the next one
 	device.Readiness
+	quantity func(unit int) int // as in Result
 }
 
 type created struct {

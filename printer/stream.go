@@ -76,7 +76,7 @@ func (p *planner) announce(w *queue.Work, to int) {
 	r := p.session.ready
 	p.propose(intent, &queuepb.Command{Body: &queuepb.Command_Intent{Intent: &queuepb.Intent{
 		Device: p.drive.Device, Token: p.token(), Attempt: w.Attempt, Units: uint32(to), Counts: r.Counts && !overflows(w, p.drawing(w)),
-		Counter: r.Counter, Base: uint32(r.base), Pages: uint32(r.pages),
+		Counter: r.Counter, Base: uint32(r.base), Pages: uint32(r.pages), Batch: p.batch(w, to),
 	}}})
 }
 

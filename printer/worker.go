@@ -98,6 +98,9 @@ func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job de
 		r.Err = errClass
 	case op.Kind == ReadyDevice:
 		r.Ready, r.Err = stream.Ready(ctx, job)
+		if r.Err == nil && r.Ready.Labels {
+			r.quantity, r.Err = w.document.quantities(ctx, d, op)
+		}
 	case op.Kind == SendWindow:
 		next := op.From
 		r.Sent, r.Err = stream.Send(ctx, device.Window{

@@ -1,6 +1,10 @@
 package queue
 
-import "printq/queue/queuepb"
+import (
+	"google.golang.org/protobuf/proto"
+
+	"printq/queue/queuepb"
+)
 
 // intent announces units to a device without a fence before their first byte is sent. What was not announced cannot
 // have been printed.
@@ -19,14 +23,20 @@ func (t *transition) intent(m *queuepb.Intent) error {
 		return refuse("announces-nothing", m.Units, j.Printed, j.total())
 	case m.Base > j.Printed:
 		return refuse("counter-ahead", m.Base, j.Printed)
+	case len(m.Batch.GetBootId()) > MaxText:
+		return refuse("report-too-long")
+	}
+	var batch *queuepb.LabelBatch
+	if b := m.Batch; b != nil { // a copy, without fields that this program does not know
+		batch = &queuepb.LabelBatch{Labels: b.Labels, BootId: b.BootId}
 	}
 	units := max(d.Intended, m.Units)
 	if units == d.Intended && tokenOf(d.Announced) == d.token() &&
-		d.Counts == m.Counts && d.Counter == m.Counter && d.Base == m.Base && d.BasePages == m.Pages {
+		d.Counts == m.Counts && d.Counter == m.Counter && d.Base == m.Base && d.BasePages == m.Pages && proto.Equal(d.Batch, batch) {
 		return nil
 	}
 	d.Intended, d.Announced = units, d.Token
-	d.Counts, d.Counter, d.Base, d.BasePages = m.Counts, m.Counter, m.Base, m.Pages
+	d.Counts, d.Counter, d.Base, d.BasePages, d.Batch = m.Counts, m.Counter, m.Base, m.Pages, batch
 	t.deviceChanged(d)
 	t.beginAttemptLine("intent", d)
 	t.num("attempt", d.Attempt)
@@ -35,6 +45,7 @@ func (t *transition) intent(m *queuepb.Intent) error {
 		t.num("counter", d.Counter)
 		t.num("base", uint64(d.Base))
 		t.opt("pages", uint64(d.BasePages))
+		t.opt("labels", uint64(d.Batch.GetLabels()))
 	}
 	t.end()
 	return nil

@@ -95,6 +95,8 @@ type Work struct {
 	// begins to lead, it sets Unwatched to the time since it last heard that leader; 0: unknown (rule R20).
 	Watcher   uint64
 	Unwatched time.Duration
+	// Batch is set if the last unit was announced to a device that counts labels.
+	Batch *Batch
 
 	Name     string
 	User     string
@@ -103,6 +105,15 @@ type Work struct {
 	Bytes    int64
 	SHA256   [32]byte
 	Document []Extent
+}
+
+// A Batch is one unit at a printer that counts labels.
+type Batch struct {
+	// Counter is the label count before the unit, and Labels by how much the unit raises it; 0: not known.
+	Counter uint64
+	Labels  int
+	// BootID is a text that the printer keeps until it restarts. It is empty if the printer cannot keep one.
+	BootID string
 }
 
 // Drives returns the Drive of every device, by id.
@@ -135,6 +146,9 @@ func (s *State) Drive(id uint64) Drive {
 		w.Attempt, w.Stopping, w.Start = d.Attempt, j.Stopping != notStopping || d.Withdrawn, int(j.attempt().From)
 		w.Intended, w.Sent, w.PagesOut, w.Remote = int(d.Intended), int(d.Sent), int(d.Pages), d.Remote
 		w.Watcher, w.RemoteLast = d.watcher(), int(d.RemoteLast)
+		if b := d.Batch; b != nil {
+			w.Batch = &Batch{Counter: d.Counter, Labels: int(b.Labels), BootID: b.BootId}
+		}
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (drive.Others || j.printer.host() != d.printer) && d.reserved == nil
 		drive.Work = w

@@ -33,7 +33,7 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 	j.Printed, d.Pages = max(j.Printed, e.out), e.pages
 	switch {
 	case e.doubt != 0:
-		t.inDoubt(d, e.doubt, e.why)
+		t.inDoubt(d, e.doubt, e.why, e.values...)
 		return reasonInDoubt
 	case j.Printed >= j.total():
 		t.complete(d)
@@ -60,8 +60,9 @@ type evidence struct {
 	out   uint32 // units, over all copies
 	pages uint32 // of the unit after them
 	// The last unit in doubt, of those after out; 0: none.
-	doubt uint32
-	why   string // a code of sentences
+	doubt  uint32
+	why    string // a code of sentences
+	values []any  // of its sentence
 }
 
 // evidence compares a device's page counter with its earlier value. If the device cannot count, or the counter makes no
@@ -82,6 +83,8 @@ func (d *device) evidence(m *queuepb.Resume, replaced bool) evidence {
 		return unknown("counter-unknown")
 	case m.Counter < d.Counter:
 		return unknown("counter-back")
+	case d.Batch != nil:
+		return d.labelEvidence(m.Counter - d.Counter)
 	}
 	per := uint64(j.pagesPerUnit())
 	if per == 0 {
@@ -107,6 +110,28 @@ func (d *device) evidence(m *queuepb.Resume, replaced bool) evidence {
 		return evidence{out: uint32(out), doubt: uint32(out) + 1, why: "device-cannot-skip"}
 	}
 	return evidence{out: uint32(out), pages: uint32(rest)}
+}
+
+// labelEvidence compares the labels that a device has counted with the batch that was announced. No label is torn by a broken
+// connection: a format prints only when its last command has arrived.
+func (d *device) labelEvidence(counted uint64) evidence {
+	printed, due := d.job.Printed, uint64(d.Batch.Labels)
+	doubt := func(why string, values ...any) evidence {
+		return evidence{out: printed, doubt: d.Intended, why: why, values: values}
+	}
+	switch {
+	case d.Base != printed || d.Intended != printed+1:
+		return doubt("counter-unknown")
+	case counted == 0:
+		return evidence{out: printed}
+	case due == 0:
+		return doubt("labels-unknown", counted)
+	case counted < due:
+		return doubt("labels-short", counted, due)
+	case counted > due:
+		return doubt("labels-beyond", counted, due)
+	}
+	return evidence{out: d.Intended}
 }
 
 // pagesPerUnit returns the number of pages that a device counts for each unit; 0 if unknown. The blank back of a planned

@@ -16,11 +16,14 @@ const clockSlack = 10 * time.Minute
 func OnSince(uptime, age time.Duration) bool { return age >= 0 && uptime-clockSlack > age }
 
 // doubtRestart extends the doubt to all announced units that the counter does not show, if the device may have restarted.
+// A label is in doubt even if it was counted: the power may have failed while it printed.
 func (t *transition) doubtRestart(d *device, m *queuepb.Resume, e evidence) evidence {
 	uptime := time.Duration(m.UptimeSeconds) * time.Second
 	switch {
-	case !m.MayHaveRestarted, max(e.out, e.doubt) >= d.Intended:
-	case OnSince(uptime, time.Duration(t.time-d.job.Began)):
+	case !m.MayHaveRestarted, OnSince(uptime, time.Duration(t.time-d.job.Began)):
+	case d.Batch != nil && d.inFlight():
+		return evidence{out: d.job.Printed, doubt: d.Intended, why: "labels-restarted"}
+	case max(e.out, e.doubt) >= d.Intended:
 	case !d.counterMayMislead() && m.Counter > d.Counter: // with start=on, the owner vouches for a counter that has moved
 	default:
 		return evidence{out: e.out, doubt: d.Intended, why: "counter-restarted"}

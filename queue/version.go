@@ -129,6 +129,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.PrinterSettings.max_copies": UsageVersion,
 	"printq.queue.v1.Command.promote_alias":      UsageVersion,
 
+	"printq.queue.v1.Intent.batch": ConfirmVersion,
+
 	"printq.queue.v1.Resume.feedback": ConfirmVersion,
 }
 

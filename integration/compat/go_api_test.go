@@ -10,6 +10,16 @@ import (
 // decided lists what was added to the Go API since the newest release, as apidiff names it: "./http/api.Job.Account" or
 // "package printq/printer/epl". Each entry is promised for good, so put it below an internal folder if you can.
 var decided = []string{
+	"./printer/device.Opening.Batch",
+	"./printer/device.Readiness.Labels",
+	"./printer/device.Readiness.BootID",
+	"./printer/device.Sent.Counter",
+	"./printer/document.Quantity",
+	"./printer/document.QuantityScanner",
+	"./printer/document.NewQuantityScanner",
+	"./printer/stream.Options.CountLabels",
+	"./queue.Batch",
+	"./queue.Work.Batch",
 	"./node/consensus.JobStatus.CopyOpenAt",
 	"./node/consensus.JobStatus.SheetsAhead",
 	"./node/consensus.JobStatus.SidesAhead",

@@ -28,6 +28,10 @@ type Readiness struct {
 	// Single means that each unit needs a call of Ready and a window of its own: all that the device gets at once is one
 	// document for it, and these units cannot be joined.
 	Single bool
+	// Labels means that Counter counts labels, of which a unit may make any number. Each window is then one unit, and its
+	// Sent.Counter replaces Counter. BootID is as in queue.Batch.
+	Labels bool
+	BootID string
 }
 
 // A Window is a range of units that the log has announced: those after From, up to To, counted over all copies.
@@ -93,4 +97,6 @@ type Sent struct {
 	// Broken means that the device ended the connection. Units after Out may be lost although it had acknowledged
 	// them. Only Send's result sets it.
 	Broken bool
+	// Counter is the label count after a window that is out (Readiness.Labels). Only Send's result sets it.
+	Counter uint64
 }

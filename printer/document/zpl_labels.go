@@ -15,6 +15,8 @@ type labelScanner struct {
 	count  int
 	unsure bool // a stored format has a quantity of its own
 	size   zplSize
+
+	printed func() // is called at the end of each format that prints; may be nil
 }
 
 func newLabelScanner() *labelScanner {
@@ -54,6 +56,9 @@ func (l *labelScanner) write(p []byte, unit func(Span)) {
 			return
 		}
 		l.size.print()
+		if l.printed != nil {
+			l.printed()
+		}
 		if l.last.Len > 0 {
 			unit(l.last)
 		}

@@ -32,23 +32,23 @@ const MaxWindow = 64
 
 // Options are the options of a device URI, as the package comment describes them.
 type Options struct {
-	PJL        Mode
-	WholeJob   bool // unit=job
-	Window     int  // 0: 8 if the printer counts pages, else 1
-	Start      bool
-	RawLines   bool
-	HostStatus bool          // status=zpl
-	Speaks     []string      // names of languages; none: ask the printer
-	DPI        int           // of drawn pages; 0: as usual for the language
-	Color      bool          // of drawn pages
-	Plain      bool          // as in encode.Setup
-	Media      string        // that drawn pages are for unless their job names another; empty: A4, or any label
-	Connect    time.Duration // timeout; 0: 5 s
-	Probe      time.Duration // 0: 3 s
+	PJL         Mode
+	WholeJob    bool // unit=job
+	Window      int  // 0: 8 if the printer counts pages, else 1
+	Start       bool
+	RawLines    bool
+	HostStatus  bool          // status=zpl
+	CountLabels bool          // count=on, with status=zpl
+	Speaks      []string      // names of languages; none: ask the printer
+	DPI         int           // of drawn pages; 0: as usual for the language
+	Color       bool          // of drawn pages
+	Plain       bool          // as in encode.Setup
+	Media       string        // that drawn pages are for unless their job names another; empty: A4, or any label
+	Connect     time.Duration // timeout; 0: 5 s
+	Probe       time.Duration // 0: 3 s
 
 	status    string // status=escpos or status=tspl
 	noConfirm bool   // confirm=off, with status=escpos
-	count     bool   // count=on, with status=zpl
 }
 
 // A Conn is a connection to a printer. Write returns os.ErrDeadlineExceeded if not everything could be written before
@@ -80,6 +80,7 @@ type Device struct {
 
 	counting counting
 	watch    device.Watch
+	settled  labelReading // the last label count that was final
 
 	ignoredID time.Time // when a receipt printer last left GS ( H unanswered before a job; zero: never
 
@@ -114,6 +115,9 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		return device.State{}, err
 	}
 	state, err := d.identify(ctx, c)
+	if l, ok := c.monitor.(*labelCounter); ok && err == nil {
+		err = l.open(ctx, o, &state)
+	}
 	if err == nil && o.Printable {
 		err = d.checkPrintable(ctx, c)
 	}
@@ -129,7 +133,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		return device.State{}, d.unreachable(err)
 	}
 	d.close(c)
-	if o.InFlight && state.Counts && !d.watch.OnSince(o.Since) {
+	if o.InFlight && d.counts && state.Counts && !d.watch.OnSince(o.Since) {
 		// After the counter, so that the uptime covers the time until it was read.
 		state.MayHaveRestarted, state.Uptime = true, d.agent.Uptime(ctx)
 	}
@@ -245,6 +249,9 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 	}
 	if err == nil {
 		err = d.checkPrintable(ctx, c)
+	}
+	if l, ok := c.monitor.(*labelCounter); ok && err == nil {
+		err = l.ready(ctx, &ready)
 	}
 	if err != nil {
 		d.abort()

@@ -50,6 +50,7 @@ type labelPrinter struct {
 	interval        time.Duration // until the next question
 	status          zpl.Status
 	idleAnswers     int // in a row, that nothing is left to print
+	interruptions   int // times that the printer has stopped in a way that spoils a label
 
 	silentSince time.Time // of the first ~HS since the last answer to one; zero: there was none
 	errorsAfter int       // the value of asked when ~HQES was sent; 0: it was answered
@@ -59,8 +60,10 @@ func newLabelPrinter(d *Device, c *connection) monitor {
 	return &labelPrinter{d: d, c: c, answers: make(chan zpl.Status, 16)}
 }
 
-func (l *labelPrinter) read() error {
-	for r := zpl.NewReader(l.c); ; {
+func (l *labelPrinter) read() error { return l.readFrom(l.c) }
+
+func (l *labelPrinter) readFrom(from io.Reader) error {
+	for r := zpl.NewReader(from); ; {
 		s, err := r.Next()
 		if err != nil {
 			return err
@@ -101,7 +104,13 @@ func (l *labelPrinter) confirms() bool { return true }
 // unanswered reports whether an answer is missing.
 func (l *labelPrinter) unanswered() bool { return l.asked > l.answered }
 
+// spoils reports whether a printer that stops in this way may leave a label half printed.
+func spoils(s zpl.Status) bool { return s.NoLabels || s.NoRibbon || s.HeadOpen || s.Jammed }
+
 func (l *labelPrinter) receive(s zpl.Status) {
+	if spoils(s) && !spoils(l.status) {
+		l.interruptions++
+	}
 	if s.ErrorsOnly {
 		if !l.silentSince.IsZero() { // else ~HS was only slow, and its answer says more
 			if l.status.Stopped() { // the silence until now had a reason
@@ -203,7 +212,7 @@ func (l *labelPrinter) awaitReady(s *sending) error {
 		status := l.status
 		running := !l.unanswered() && !status.ErrorsOnly && !status.Stopped()
 		if running {
-			if err := partial.clear(s, status); err != nil {
+			if err := partial.clear(status, l.d.name, s.writeCommands); err != nil {
 				return err
 			}
 		}
@@ -228,7 +237,7 @@ type partialFormat struct {
 
 // clear takes the printer's latest answer, and discards an unfinished format that has stayed for partialTime. It returns an
 // error if that does not help.
-func (p *partialFormat) clear(s *sending, status zpl.Status) error {
+func (p *partialFormat) clear(status zpl.Status, printer string, write func([]byte) error) error {
 	switch {
 	case !status.Partial:
 		*p = partialFormat{}
@@ -237,9 +246,9 @@ func (p *partialFormat) clear(s *sending, status zpl.Status) error {
 	case time.Since(p.since) < partialTime:
 	case !p.discarded:
 		*p = partialFormat{since: time.Now(), discarded: true}
-		return s.writeCommands([]byte(zpl.CancelPartial))
+		return write([]byte(zpl.CancelPartial))
 	default:
-		return &device.Trouble{Reason: "other", Detail: s.d.name + " has an unfinished label that ~JX does not discard: turn the printer off and on"}
+		return &device.Trouble{Reason: "other", Detail: printer + " has an unfinished label that ~JX does not discard: turn the printer off and on"}
 	}
 	return nil
 }

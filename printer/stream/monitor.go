@@ -21,6 +21,9 @@ type dialect struct {
 func (o *Options) dialect() *dialect {
 	switch o.statusLanguage() {
 	case "zpl":
+		if o.CountLabels {
+			return &dialect{newLabelCounter, (*Device).askHostStatus}
+		}
 		return &dialect{newLabelPrinter, (*Device).askHostStatus}
 	case "escpos":
 		return &dialect{newReceiptPrinter, (*Device).askReceiptPrinter}

@@ -58,7 +58,11 @@ func (d *Device) Send(ctx context.Context, w device.Window) (device.Sent, error)
 	s.connection = d.conn
 	w.Next = s.job.continued(&w)
 	s.progress.begin(s)
-	return s.finish(s.run())
+	sent, err := s.finish(s.run())
+	if l, ok := s.monitor.(*labelCounter); ok {
+		sent.Counter = l.base.count
+	}
+	return sent, err
 }
 
 // checkConnection makes sure that the connection is still the one that Ready made for this attempt. Send must not make
@@ -276,7 +280,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	s.sent.Unclear = !settled
 	// With start=on the counter is trusted to the page, so a lost connection takes nothing back.
 	s.sent.Broken = s.d.counts && s.ctx.Err() == nil && !stopped && !(s.d.o.Start && jobPerUnit(s.w.Job))
-	s.d.counting.withheld = lost || s.d.counting.inexact
+	s.d.counting.withheld = lost || s.d.counts && s.d.counting.inexact
 	if stopped {
 		return s.sent, nil
 	}

@@ -118,6 +118,9 @@ func parseOptions(options url.Values, pjl Mode) (o Options, err error) {
 	case !options.Has("pjl") && len(o.Speaks) > 0 && languages[o.Speaks[0]].noPJL:
 		o.PJL = Off
 	}
+	if o.CountLabels && (o.Window > 1 || o.WholeJob) {
+		return o, errors.New("count=on prints one label format at a time: remove window and unit")
+	}
 	if o.Window > 0 && o.WholeJob {
 		return o, errors.New("window=N and unit=job contradict each other")
 	}
@@ -140,7 +143,7 @@ func (o *Options) set(name, value string) (err error) {
 	case "confirm":
 		o.noConfirm, err = choose(value, map[string]bool{"on": false, "off": true})
 	case "count":
-		o.count, err = choose(value, map[string]bool{"off": false, "on": true})
+		o.CountLabels, err = choose(value, map[string]bool{"off": false, "on": true})
 	case "window":
 		if o.Window, err = strconv.Atoi(value); err != nil || o.Window < 1 || o.Window > MaxWindow {
 			err = fmt.Errorf("must be 1 to %d", MaxWindow)

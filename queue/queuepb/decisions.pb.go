@@ -934,10 +934,12 @@ type Intent struct {
 	// Units of the attempt that may be out from now on, over all copies.
 	Units uint32 `protobuf:"varint,4,opt,name=units,proto3" json:"units,omitempty"`
 	// The device's page counter, if it has one, when base units and some pages of the next one were out.
-	Counts        bool   `protobuf:"varint,5,opt,name=counts,proto3" json:"counts,omitempty"`
-	Counter       uint64 `protobuf:"varint,6,opt,name=counter,proto3" json:"counter,omitempty"`
-	Base          uint32 `protobuf:"varint,7,opt,name=base,proto3" json:"base,omitempty"`
-	Pages         uint32 `protobuf:"varint,8,opt,name=pages,proto3" json:"pages,omitempty"`
+	Counts  bool   `protobuf:"varint,5,opt,name=counts,proto3" json:"counts,omitempty"`
+	Counter uint64 `protobuf:"varint,6,opt,name=counter,proto3" json:"counter,omitempty"`
+	Base    uint32 `protobuf:"varint,7,opt,name=base,proto3" json:"base,omitempty"`
+	Pages   uint32 `protobuf:"varint,8,opt,name=pages,proto3" json:"pages,omitempty"`
+	// Set if the counter counts labels. Then the one unit after base is announced.
+	Batch         *LabelBatch `protobuf:"bytes,9,opt,name=batch,proto3" json:"batch,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1028,6 +1030,68 @@ func (x *Intent) GetPages() uint32 {
 	return 0
 }
 
+func (x *Intent) GetBatch() *LabelBatch {
+	if x != nil {
+		return x.Batch
+	}
+	return nil
+}
+
+// LabelBatch is what a label printer is going to make of one unit.
+type LabelBatch struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The number of labels; 0: not known.
+	Labels uint32 `protobuf:"varint,1,opt,name=labels,proto3" json:"labels,omitempty"`
+	// A text that the printer keeps until it restarts; empty: it cannot keep one.
+	BootId        string `protobuf:"bytes,2,opt,name=boot_id,json=bootId,proto3" json:"boot_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LabelBatch) Reset() {
+	*x = LabelBatch{}
+	mi := &file_decisions_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LabelBatch) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LabelBatch) ProtoMessage() {}
+
+func (x *LabelBatch) ProtoReflect() protoreflect.Message {
+	mi := &file_decisions_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LabelBatch.ProtoReflect.Descriptor instead.
+func (*LabelBatch) Descriptor() ([]byte, []int) {
+	return file_decisions_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *LabelBatch) GetLabels() uint32 {
+	if x != nil {
+		return x.Labels
+	}
+	return 0
+}
+
+func (x *LabelBatch) GetBootId() string {
+	if x != nil {
+		return x.BootId
+	}
+	return ""
+}
+
 // Remote is the device's own id for the job of this attempt. The first one wins.
 type Remote struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -1043,7 +1107,7 @@ type Remote struct {
 
 func (x *Remote) Reset() {
 	*x = Remote{}
-	mi := &file_decisions_proto_msgTypes[11]
+	mi := &file_decisions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1055,7 +1119,7 @@ func (x *Remote) String() string {
 func (*Remote) ProtoMessage() {}
 
 func (x *Remote) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[11]
+	mi := &file_decisions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1068,7 +1132,7 @@ func (x *Remote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Remote.ProtoReflect.Descriptor instead.
 func (*Remote) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{11}
+	return file_decisions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Remote) GetDevice() uint64 {
@@ -1120,7 +1184,7 @@ type Doubtful struct {
 
 func (x *Doubtful) Reset() {
 	*x = Doubtful{}
-	mi := &file_decisions_proto_msgTypes[12]
+	mi := &file_decisions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1132,7 +1196,7 @@ func (x *Doubtful) String() string {
 func (*Doubtful) ProtoMessage() {}
 
 func (x *Doubtful) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[12]
+	mi := &file_decisions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1145,7 +1209,7 @@ func (x *Doubtful) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Doubtful.ProtoReflect.Descriptor instead.
 func (*Doubtful) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{12}
+	return file_decisions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Doubtful) GetDevice() uint64 {
@@ -1197,7 +1261,7 @@ type Yield struct {
 
 func (x *Yield) Reset() {
 	*x = Yield{}
-	mi := &file_decisions_proto_msgTypes[13]
+	mi := &file_decisions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1209,7 +1273,7 @@ func (x *Yield) String() string {
 func (*Yield) ProtoMessage() {}
 
 func (x *Yield) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[13]
+	mi := &file_decisions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1222,7 +1286,7 @@ func (x *Yield) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Yield.ProtoReflect.Descriptor instead.
 func (*Yield) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{13}
+	return file_decisions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Yield) GetDevice() uint64 {
@@ -1271,7 +1335,7 @@ type Closed struct {
 
 func (x *Closed) Reset() {
 	*x = Closed{}
-	mi := &file_decisions_proto_msgTypes[14]
+	mi := &file_decisions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1283,7 +1347,7 @@ func (x *Closed) String() string {
 func (*Closed) ProtoMessage() {}
 
 func (x *Closed) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[14]
+	mi := &file_decisions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1296,7 +1360,7 @@ func (x *Closed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Closed.ProtoReflect.Descriptor instead.
 func (*Closed) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{14}
+	return file_decisions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Closed) GetDevice() uint64 {
@@ -1335,7 +1399,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_decisions_proto_msgTypes[15]
+	mi := &file_decisions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1347,7 +1411,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[15]
+	mi := &file_decisions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1360,7 +1424,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{15}
+	return file_decisions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Report) GetDevice() uint64 {
@@ -1425,7 +1489,7 @@ type Expire struct {
 
 func (x *Expire) Reset() {
 	*x = Expire{}
-	mi := &file_decisions_proto_msgTypes[16]
+	mi := &file_decisions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1437,7 +1501,7 @@ func (x *Expire) String() string {
 func (*Expire) ProtoMessage() {}
 
 func (x *Expire) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[16]
+	mi := &file_decisions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1450,7 +1514,7 @@ func (x *Expire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expire.ProtoReflect.Descriptor instead.
 func (*Expire) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{16}
+	return file_decisions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Expire) GetTtl() []uint64 {
@@ -1553,7 +1617,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_decisions_proto_msgTypes[17]
+	mi := &file_decisions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1565,7 +1629,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[17]
+	mi := &file_decisions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1578,7 +1642,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{17}
+	return file_decisions_proto_rawDescGZIP(), []int{18}
 }
 
 type RaiseVersion struct {
@@ -1590,7 +1654,7 @@ type RaiseVersion struct {
 
 func (x *RaiseVersion) Reset() {
 	*x = RaiseVersion{}
-	mi := &file_decisions_proto_msgTypes[18]
+	mi := &file_decisions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1602,7 +1666,7 @@ func (x *RaiseVersion) String() string {
 func (*RaiseVersion) ProtoMessage() {}
 
 func (x *RaiseVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[18]
+	mi := &file_decisions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1615,7 +1679,7 @@ func (x *RaiseVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseVersion.ProtoReflect.Descriptor instead.
 func (*RaiseVersion) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{18}
+	return file_decisions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *RaiseVersion) GetVersion() uint32 {
@@ -1636,7 +1700,7 @@ type PromoteMembers struct {
 
 func (x *PromoteMembers) Reset() {
 	*x = PromoteMembers{}
-	mi := &file_decisions_proto_msgTypes[19]
+	mi := &file_decisions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1648,7 +1712,7 @@ func (x *PromoteMembers) String() string {
 func (*PromoteMembers) ProtoMessage() {}
 
 func (x *PromoteMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[19]
+	mi := &file_decisions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1661,7 +1725,7 @@ func (x *PromoteMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteMembers.ProtoReflect.Descriptor instead.
 func (*PromoteMembers) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{19}
+	return file_decisions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *PromoteMembers) GetMembers() []uint64 {
@@ -1681,7 +1745,7 @@ type DismissMember struct {
 
 func (x *DismissMember) Reset() {
 	*x = DismissMember{}
-	mi := &file_decisions_proto_msgTypes[20]
+	mi := &file_decisions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1693,7 +1757,7 @@ func (x *DismissMember) String() string {
 func (*DismissMember) ProtoMessage() {}
 
 func (x *DismissMember) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[20]
+	mi := &file_decisions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1706,7 +1770,7 @@ func (x *DismissMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DismissMember.ProtoReflect.Descriptor instead.
 func (*DismissMember) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{20}
+	return file_decisions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *DismissMember) GetMember() uint64 {
@@ -1727,7 +1791,7 @@ type UseSpare struct {
 
 func (x *UseSpare) Reset() {
 	*x = UseSpare{}
-	mi := &file_decisions_proto_msgTypes[21]
+	mi := &file_decisions_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1739,7 +1803,7 @@ func (x *UseSpare) String() string {
 func (*UseSpare) ProtoMessage() {}
 
 func (x *UseSpare) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[21]
+	mi := &file_decisions_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1752,7 +1816,7 @@ func (x *UseSpare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UseSpare.ProtoReflect.Descriptor instead.
 func (*UseSpare) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{21}
+	return file_decisions_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *UseSpare) GetSpare() uint64 {
@@ -1849,7 +1913,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\astopped\x18\x05 \x01(\bR\astopped\x12\x18\n" +
 	"\afailure\x18\x06 \x01(\tR\afailure\x12\x18\n" +
 	"\aunclear\x18\a \x01(\bR\aunclear\x12%\n" +
-	"\x0efailure_values\x18\b \x03(\tR\rfailureValues\"\xda\x01\n" +
+	"\x0efailure_values\x18\b \x03(\tR\rfailureValues\"\x8d\x02\n" +
 	"\x06Intent\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -1858,7 +1922,12 @@ const file_decisions_proto_rawDesc = "" +
 	"\x06counts\x18\x05 \x01(\bR\x06counts\x12\x18\n" +
 	"\acounter\x18\x06 \x01(\x04R\acounter\x12\x12\n" +
 	"\x04base\x18\a \x01(\rR\x04base\x12\x14\n" +
-	"\x05pages\x18\b \x01(\rR\x05pages\"\x8c\x01\n" +
+	"\x05pages\x18\b \x01(\rR\x05pages\x121\n" +
+	"\x05batch\x18\t \x01(\v2\x1b.printq.queue.v1.LabelBatchR\x05batch\"=\n" +
+	"\n" +
+	"LabelBatch\x12\x16\n" +
+	"\x06labels\x18\x01 \x01(\rR\x06labels\x12\x17\n" +
+	"\aboot_id\x18\x02 \x01(\tR\x06bootId\"\x8c\x01\n" +
 	"\x06Remote\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -1925,7 +1994,7 @@ func file_decisions_proto_rawDescGZIP() []byte {
 	return file_decisions_proto_rawDescData
 }
 
-var file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
+var file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_decisions_proto_goTypes = []any{
 	(*Token)(nil),          // 0: printq.queue.v1.Token
 	(*Claim)(nil),          // 1: printq.queue.v1.Claim
@@ -1938,18 +2007,19 @@ var file_decisions_proto_goTypes = []any{
 	(*Printed)(nil),        // 8: printq.queue.v1.Printed
 	(*Done)(nil),           // 9: printq.queue.v1.Done
 	(*Intent)(nil),         // 10: printq.queue.v1.Intent
-	(*Remote)(nil),         // 11: printq.queue.v1.Remote
-	(*Doubtful)(nil),       // 12: printq.queue.v1.Doubtful
-	(*Yield)(nil),          // 13: printq.queue.v1.Yield
-	(*Closed)(nil),         // 14: printq.queue.v1.Closed
-	(*Report)(nil),         // 15: printq.queue.v1.Report
-	(*Expire)(nil),         // 16: printq.queue.v1.Expire
-	(*Checkpoint)(nil),     // 17: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),   // 18: printq.queue.v1.RaiseVersion
-	(*PromoteMembers)(nil), // 19: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),  // 20: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),       // 21: printq.queue.v1.UseSpare
-	(*Warning)(nil),        // 22: printq.queue.v1.Warning
+	(*LabelBatch)(nil),     // 11: printq.queue.v1.LabelBatch
+	(*Remote)(nil),         // 12: printq.queue.v1.Remote
+	(*Doubtful)(nil),       // 13: printq.queue.v1.Doubtful
+	(*Yield)(nil),          // 14: printq.queue.v1.Yield
+	(*Closed)(nil),         // 15: printq.queue.v1.Closed
+	(*Report)(nil),         // 16: printq.queue.v1.Report
+	(*Expire)(nil),         // 17: printq.queue.v1.Expire
+	(*Checkpoint)(nil),     // 18: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),   // 19: printq.queue.v1.RaiseVersion
+	(*PromoteMembers)(nil), // 20: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),  // 21: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),       // 22: printq.queue.v1.UseSpare
+	(*Warning)(nil),        // 23: printq.queue.v1.Warning
 }
 var file_decisions_proto_depIdxs = []int32{
 	2,  // 0: printq.queue.v1.Claim.stale:type_name -> printq.queue.v1.StaleClaim
@@ -1961,20 +2031,21 @@ var file_decisions_proto_depIdxs = []int32{
 	5,  // 6: printq.queue.v1.Resume.traces:type_name -> printq.queue.v1.Trace
 	0,  // 7: printq.queue.v1.Plan.token:type_name -> printq.queue.v1.Token
 	0,  // 8: printq.queue.v1.Warn.token:type_name -> printq.queue.v1.Token
-	22, // 9: printq.queue.v1.Warn.warnings:type_name -> printq.queue.v1.Warning
+	23, // 9: printq.queue.v1.Warn.warnings:type_name -> printq.queue.v1.Warning
 	0,  // 10: printq.queue.v1.Printed.token:type_name -> printq.queue.v1.Token
 	0,  // 11: printq.queue.v1.Done.token:type_name -> printq.queue.v1.Token
 	0,  // 12: printq.queue.v1.Intent.token:type_name -> printq.queue.v1.Token
-	0,  // 13: printq.queue.v1.Remote.token:type_name -> printq.queue.v1.Token
-	0,  // 14: printq.queue.v1.Doubtful.token:type_name -> printq.queue.v1.Token
-	0,  // 15: printq.queue.v1.Yield.token:type_name -> printq.queue.v1.Token
-	0,  // 16: printq.queue.v1.Closed.token:type_name -> printq.queue.v1.Token
-	0,  // 17: printq.queue.v1.Report.token:type_name -> printq.queue.v1.Token
-	18, // [18:18] is the sub-list for method output_type
-	18, // [18:18] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	11, // 13: printq.queue.v1.Intent.batch:type_name -> printq.queue.v1.LabelBatch
+	0,  // 14: printq.queue.v1.Remote.token:type_name -> printq.queue.v1.Token
+	0,  // 15: printq.queue.v1.Doubtful.token:type_name -> printq.queue.v1.Token
+	0,  // 16: printq.queue.v1.Yield.token:type_name -> printq.queue.v1.Token
+	0,  // 17: printq.queue.v1.Closed.token:type_name -> printq.queue.v1.Token
+	0,  // 18: printq.queue.v1.Report.token:type_name -> printq.queue.v1.Token
+	19, // [19:19] is the sub-list for method output_type
+	19, // [19:19] is the sub-list for method input_type
+	19, // [19:19] is the sub-list for extension type_name
+	19, // [19:19] is the sub-list for extension extendee
+	0,  // [0:19] is the sub-list for field type_name
 }
 
 func init() { file_decisions_proto_init() }
@@ -1989,7 +2060,7 @@ func file_decisions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_decisions_proto_rawDesc), len(file_decisions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   22,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2145,6 +2145,8 @@ type Device struct {
 	Withdrawn bool `protobuf:"varint,91,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
 	// The device was claimed twice in one term with units in flight, and has not answered since (rule R20).
 	Interrupted bool `protobuf:"varint,50,opt,name=interrupted,proto3" json:"interrupted,omitempty"`
+	// From the last Intent.
+	Batch *LabelBatch `protobuf:"bytes,150,opt,name=batch,proto3" json:"batch,omitempty"`
 	// The document that follows the device's latest paper, and goes before other jobs (rule R19); 0: none.
 	NextPart uint64 `protobuf:"varint,110,opt,name=next_part,json=nextPart,proto3" json:"next_part,omitempty"`
 	// The job whose next document the device is kept free for, and when the one before arrived; 0: none.
@@ -2511,6 +2513,13 @@ func (x *Device) GetInterrupted() bool {
 		return x.Interrupted
 	}
 	return false
+}
+
+func (x *Device) GetBatch() *LabelBatch {
+	if x != nil {
+		return x.Batch
+	}
+	return nil
 }
 
 func (x *Device) GetNextPart() uint64 {
@@ -3645,7 +3654,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\xa2\v\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xd6\v\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -3699,7 +3708,8 @@ const file_records_proto_rawDesc = "" +
 	"\tcondition\x18- \x01(\v2\x1a.printq.queue.v1.ConditionR\tcondition\x12\x18\n" +
 	"\aoverdue\x18Z \x01(\bR\aoverdue\x12\x1c\n" +
 	"\twithdrawn\x18[ \x01(\bR\twithdrawn\x12 \n" +
-	"\vinterrupted\x182 \x01(\bR\vinterrupted\x12\x1b\n" +
+	"\vinterrupted\x182 \x01(\bR\vinterrupted\x122\n" +
+	"\x05batch\x18\x96\x01 \x01(\v2\x1b.printq.queue.v1.LabelBatchR\x05batch\x12\x1b\n" +
 	"\tnext_part\x18n \x01(\x04R\bnextPart\x12\x1f\n" +
 	"\vawaits_part\x18o \x01(\x04R\n" +
 	"awaitsPart\x12!\n" +
@@ -3835,6 +3845,7 @@ var file_records_proto_goTypes = []any{
 	(*CreateJob)(nil),          // 31: printq.queue.v1.CreateJob
 	(*PrinterSettings)(nil),    // 32: printq.queue.v1.PrinterSettings
 	(*Condition)(nil),          // 33: printq.queue.v1.Condition
+	(*LabelBatch)(nil),         // 34: printq.queue.v1.LabelBatch
 }
 var file_records_proto_depIdxs = []int32{
 	28, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
@@ -3860,14 +3871,15 @@ var file_records_proto_depIdxs = []int32{
 	28, // 20: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
 	18, // 21: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
 	33, // 22: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
-	0,  // 23: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	23, // 24: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	19, // 25: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	26, // [26:26] is the sub-list for method output_type
-	26, // [26:26] is the sub-list for method input_type
-	26, // [26:26] is the sub-list for extension type_name
-	26, // [26:26] is the sub-list for extension extendee
-	0,  // [0:26] is the sub-list for field type_name
+	34, // 23: printq.queue.v1.Device.batch:type_name -> printq.queue.v1.LabelBatch
+	0,  // 24: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	23, // 25: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	19, // 26: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	27, // [27:27] is the sub-list for method output_type
+	27, // [27:27] is the sub-list for method input_type
+	27, // [27:27] is the sub-list for extension type_name
+	27, // [27:27] is the sub-list for extension extendee
+	0,  // [0:27] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }

@@ -1,0 +1,44 @@
+package document
+
+// A Quantity is the number of labels that a ZPL format prints.
+type Quantity struct {
+	// Labels is the first parameter of ^PQ, which includes replicates, or else 1.
+	Labels int
+	// Recalls means that the format uses a stored one (^XF). That may have a ^PQ of its own, so there may be more labels.
+	Recalls bool
+	// Unknown, with Recalls, means that such a format was stored earlier in the same data.
+	Unknown bool
+	// NoReprint means that the printer was told not to repeat a label after an error (^JZN).
+	NoReprint bool
+}
+
+// A QuantityScanner finds the formats that print in the ZPL that is written to it. From edition 1 on, each is a unit.
+type QuantityScanner struct{ scan *labelScanner }
+
+// NewQuantityScanner returns a QuantityScanner that calls found at the end of each format that prints.
+func NewQuantityScanner(found func(Quantity)) *QuantityScanner {
+	l := newLabelScanner()
+	var q Quantity
+	l.observe = func(name string, parameters []byte) {
+		l.note(name, parameters)
+		switch {
+		case name == "XA":
+			q.Recalls = false
+		case name == "XF":
+			q.Recalls = true
+		case name == "JZ" && len(parameters) > 0 && (upper(parameters[0]) == 'N' || upper(parameters[0]) == 'Y'):
+			q.NoReprint = upper(parameters[0]) == 'N'
+		}
+	}
+	l.printed = func() {
+		q.Labels, q.Unknown = l.quantity, q.Recalls && l.unsure
+		found(q)
+	}
+	return &QuantityScanner{l}
+}
+
+// Write never fails.
+func (s *QuantityScanner) Write(p []byte) (int, error) {
+	s.scan.write(p, func(Span) {})
+	return len(p), nil
+}

@@ -1,0 +1,141 @@
+package stream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"printq/internal/sgd"
+	"printq/printer/device"
+	"printq/printer/document"
+)
+
+// With count=on a label printer is also asked for its label count, whenever it is idle. A window is one unit. With more, a
+// label that the printer repeats after an error could stand in for one that it never received.
+
+const (
+	// labelLag is how far the count may be behind the paper. A slower one leaves every label in doubt, so it does not go
+	// unnoticed until a failover.
+	labelLag = 5 * time.Second
+	// settleMissing is how long an idle printer's count must stand still to show that an announced label did not come out.
+	settleMissing = 2 * labelLag
+)
+
+// A labelCounter is the monitor of status=zpl&count=on.
+type labelCounter struct {
+	*labelPrinter
+	values chan string               // answers to getvar
+	scan   *document.QuantityScanner // of all that is sent on the connection
+
+	base    labelReading // before the current unit
+	unit    document.Quantity
+	counted bool         // the current unit is out
+	last    labelReading // the latest reading since the printer became idle
+	still   time.Time    // since when it has had that count; zero: it is not idle
+}
+
+func newLabelCounter(d *Device, c *connection) monitor {
+	l := &labelCounter{labelPrinter: newLabelPrinter(d, c).(*labelPrinter), values: make(chan string, 1)}
+	l.scan = document.NewQuantityScanner(func(q document.Quantity) {
+		l.unit.Labels += q.Labels
+		l.unit.Recalls, l.unit.NoReprint = l.unit.Recalls || q.Recalls, l.unit.NoReprint || q.NoReprint
+	})
+	return l
+}
+
+func (l *labelCounter) read() error {
+	return l.readFrom(io.TeeReader(l.c, &sgd.Scanner{Found: func(value string) {
+		select {
+		case l.values <- value:
+		default: // nobody has asked
+		}
+	}}))
+}
+
+// awaitReady also makes sure that the count is still the one that the log has for this unit.
+func (l *labelCounter) awaitReady(s *sending) error {
+	if err := l.labelPrinter.awaitReady(s); err != nil {
+		return err
+	}
+	switch r, err := l.readVariables(s.ctx); {
+	case err != nil:
+		return err
+	case r.restartedSince(l.base):
+		return errors.New("the printer has restarted")
+	case r.count != l.base.count:
+		return device.Lost(fmt.Sprintf("the printer's label count went from %d to %d between two labels: "+
+			"one may have come out twice, or others print there, too", l.base.count, r.count))
+	}
+	l.unit, l.counted, l.still, l.interruptions = document.Quantity{}, false, time.Time{}, 0
+	next := s.w.Next
+	s.w.Next = func(ctx context.Context) (device.Piece, error) {
+		piece, err := next(ctx)
+		piece.Body = io.TeeReader(piece.Body, l.scan)
+		return piece, err
+	}
+	return nil
+}
+
+func (l *labelCounter) out(s *sending) int {
+	if l.counted {
+		return s.begun
+	}
+	return s.w.From
+}
+
+// poll reads the count each time that the printer has nothing left to print.
+func (l *labelCounter) poll(s *sending) error {
+	if !l.status.Idle() {
+		l.still = time.Time{}
+	}
+	if l.idleAnswers < idleAnswersNeeded {
+		return l.labelPrinter.poll(s)
+	}
+	l.idleAnswers-- // the next reading needs another answer
+	r, err := l.readVariables(s.ctx)
+	if errors.Is(err, errNoCount) {
+		return device.Lost(err.Error())
+	} else if err != nil {
+		return err
+	}
+	if l.counted, err = l.judge(r, l.stillFor(r)); l.counted {
+		l.base, l.d.settled = r, r
+	}
+	return err
+}
+
+// stillFor takes a reading of an idle printer, and returns for how long its count has not changed.
+func (l *labelCounter) stillFor(r labelReading) time.Duration {
+	if l.still.IsZero() || r.count != l.last.count {
+		l.still = time.Now()
+	}
+	l.last = r
+	return time.Since(l.still)
+}
+
+// judge reports whether a reading shows that the current unit is out. It returns a device.Lost if none will.
+func (l *labelCounter) judge(r labelReading, still time.Duration) (bool, error) {
+	counted, due := int64(r.count)-int64(l.base.count), int64(l.unit.Labels)
+	switch {
+	case r.restartedSince(l.base): // a serial or USB port does not show that
+		return false, device.Lost("the printer restarted while it printed the label")
+	case counted < 0:
+		return false, device.Lost("the printer's label count went back")
+	case l.interruptions > 0 && l.unit.NoReprint:
+		return false, device.Lost("the printer stopped in the middle, and the document tells it not to repeat a spoiled label (^JZN)")
+	case counted < due && still < labelLag:
+		return false, nil
+	case counted < due:
+		return false, device.Lost(fmt.Sprintf("the printer is idle and has counted %d of %d labels", counted, due))
+	case counted == due && due > 0 && l.interruptions == 0:
+		return true, nil
+	case counted <= due+int64(l.interruptions), l.unit.Recalls, due == 0:
+		// The printer repeats the label that an error has interrupted, and may count both. Stored formats and other languages
+		// make an unknown number. The count is the next unit's base, so it must be final.
+		return still >= settleIdle, nil
+	}
+	return false, device.Lost(fmt.Sprintf("the printer has counted %d labels instead of %d: "+
+		"one may have come out twice, or others print there, too", counted, due))
+}

@@ -1,0 +1,106 @@
+package stream
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"printq/printer/device"
+	"printq/queue"
+)
+
+// settleInterval is the time between questions while a label count settles.
+const settleInterval = 100 * time.Millisecond
+
+// open adds to the state what the label count says about a unit in flight.
+func (l *labelCounter) open(ctx context.Context, o device.Opening, state *device.State) error {
+	state.Class, state.About = queue.Counted, "a label printer that answers ~HS and counts its labels"
+	if o.Batch == nil {
+		return l.checkCount(ctx)
+	}
+	r, err := l.settle(ctx, func(r labelReading) time.Duration {
+		if r.count == o.Batch.Counter && r.bootID == o.Batch.BootID { // the count may lag, or the label may be on its way
+			return settleMissing
+		}
+		return settleIdle
+	})
+	if errors.Is(err, errNoCount) { // the unit is in doubt, and the next Ready says why
+		return nil
+	} else if err != nil {
+		return l.explain(err)
+	}
+	state.Counts, state.Counter = !l.d.counting.withheld, r.count
+	if o.Batch.BootID != "" {
+		state.MayHaveRestarted = r.bootID != o.Batch.BootID
+	} else if !l.d.watch.OnSince(o.Since) {
+		state.MayHaveRestarted, state.Uptime = true, r.uptime
+	}
+	return nil
+}
+
+// checkCount returns an error if the printer is idle and has no label count, so that its owner learns that before the first job.
+func (l *labelCounter) checkCount(ctx context.Context) error {
+	status, err := l.probe(ctx)
+	if err == nil && status.Idle() {
+		_, err = l.readVariables(ctx)
+	}
+	return l.explain(err)
+}
+
+// ready reads the count before the first unit on a connection.
+func (l *labelCounter) ready(ctx context.Context, ready *device.Readiness) error {
+	known := l.d.settled
+	r, err := l.settle(ctx, func(r labelReading) time.Duration {
+		if r.count == known.count && r.count > 0 {
+			return 0
+		}
+		return settleIdle
+	})
+	if err == nil && r.bootID == "" {
+		if err = l.createBootID(ctx); err == nil {
+			r, err = l.readVariables(ctx)
+		}
+	}
+	l.base = r
+	ready.Counts, ready.Counter, ready.Labels, ready.BootID = true, r.count, true, r.bootID
+	return l.explain(err)
+}
+
+// settle waits until the printer is idle and its count has stood still for as long as needed says. It discards an unfinished
+// format, of which nothing has come out.
+func (l *labelCounter) settle(ctx context.Context, needed func(labelReading) time.Duration) (r labelReading, err error) {
+	d, begun := l.d, time.Now()
+	var partial partialFormat
+	for {
+		status, err := l.probe(ctx)
+		if err == nil && !status.Stopped() {
+			err = partial.clear(status, d.name, func(p []byte) error { return l.write(ctx, p) })
+		}
+		switch {
+		case err != nil:
+			return r, err
+		case status.Stopped():
+			return r, &device.Trouble{Reason: status.Reason(), Detail: fmt.Sprintf("%s reports: %v", d.name, status)}
+		case status.Idle():
+			if r, err = l.readVariables(ctx); err != nil {
+				return r, err
+			}
+			if l.stillFor(r) >= needed(r) {
+				d.settled = r
+				return r, nil
+			}
+		default:
+			l.still = time.Time{}
+		}
+		if d.socket {
+			d.watch.Seen(time.Now())
+		}
+		if time.Since(begun) > idleLimit {
+			return r, fmt.Errorf("%w: %s is printing (%v): its labels are counted when it is idle", device.ErrUsed, d.name, status)
+		}
+		if err := sleep(ctx, settleInterval); err != nil {
+			return r, err
+		}
+	}
+}
