@@ -147,7 +147,7 @@ func TestNoPrinter(t *testing.T) {
 		"404 Not Found":      status(404),
 		"user and password":  status(401),
 		"TLS":                status(426),
-		"302 Found":          http.RedirectHandler("http://"+at(port), 302),
+		"302 Found":          http.RedirectHandler("http://"+at(port), http.StatusFound),
 		"is not valid IPP":   http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>Welcome</html>") }),
 		"more than 1048576 ": http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Write(make([]byte, 2<<20)) }),
 	} {

@@ -64,12 +64,13 @@ func CheckURI(uri string) error {
 		}
 		return nil
 	}
-	if strings.ContainsAny(uri, "/@?") || !strings.ContainsAny(uri, ".0123456789") {
+	if uri == "" || strings.ContainsAny(uri, "/@?") {
 		return nil
 	}
 	_, _, err := Parse(uri)
 	if err == nil {
-		return fmt.Errorf("%s is an address, not a device URI: printq printer add NAME %[1]s finds the URI", strings.TrimSpace(uri))
+		return fmt.Errorf("%s is not a device URI such as ipp://HOST/ipp/print or file:/dev/usb/lp0: if it is a printer's address, "+
+			"printq printer add NAME %[1]s finds the URI", strings.TrimSpace(uri))
 	} else if uri[0] < '0' || uri[0] > '9' {
 		return nil // it may be meant as a URI, whose parser knows better
 	}

@@ -47,7 +47,7 @@ func TestMistyped(t *testing.T) {
 
 func TestCheckURI(t *testing.T) {
 	for uri, want := range map[string]string{
-		"10.0.0.9": "printq printer add NAME 10.0.0.9 ", "lobby.example:9100": "printq printer add", "[fd00::9]": "printq printer add", "10.0.1.999": "0 to 255",
+		"10.0.0.9": "printq printer add NAME 10.0.0.9 ", "lobby": "printq printer add", "lobby.example:9100": "printq printer add", "[fd00::9]": "printq printer add", "10.0.1.999": "0 to 255",
 		"socket://10.0.0.9": "", "head://[fd00::9]:8634": "", "tray:/10.0.1.999": "", "file://10.0.1/x": "", "tray:dir1": "", "": "", "lpd://lobby/1.2.3": "",
 	} {
 		if err := CheckURI(uri); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
