@@ -91,7 +91,7 @@ func devicesVersion(uris []string) (version uint32) {
 		address, query, _ := strings.Cut(rest, "?")
 		options, _ := url.ParseQuery(query) // a malformed query is refused where devices are opened
 		switch {
-		case options.Has("confirm"), options.Has("count"), options.Has("status") && !strings.EqualFold(options.Get("status"), "zpl"):
+		case options.Has("confirm"), options.Has("count"), slices.ContainsFunc(options["status"], isNewStatus):
 			version = max(version, ConfirmVersion)
 		case strings.EqualFold(scheme, "lpd") && (options.Has("reserve") || hasUnusualQueue(address)):
 			version = max(version, SessionVersion)
@@ -103,6 +103,8 @@ func devicesVersion(uris []string) (version uint32) {
 	}
 	return version
 }
+
+func isNewStatus(language string) bool { return !strings.EqualFold(language, "zpl") }
 
 // hasUnusualQueue reports whether //HOST/QUEUE names a queue that is empty or has spaces.
 func hasUnusualQueue(address string) bool {

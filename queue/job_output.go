@@ -55,13 +55,23 @@ const (
 // without that. It returns "" if nothing is printed, if an attempt is under way that may change the answer, or if it is not known.
 func OutputOf(j *Job) string {
 	switch {
-	case j.Printed == 0:
+	case j.Printed == 0 && j.Units > 0: // a job that only the log knows has neither
 	case j.Output == outputSent:
 		return countSent
 	case j.Output == outputConfirmed && j.Device == 0:
 		return countConfirmed
 	}
 	return ""
+}
+
+// SetOutput sets the output of a job that is made up from its last usage line.
+func SetOutput(j *Job, output string) {
+	switch output {
+	case countConfirmed:
+		j.Output = outputConfirmed
+	case countSent:
+		j.Output = outputSent
+	}
 }
 
 // rateOutput records how some of a job's units are known to be out.

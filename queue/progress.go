@@ -84,6 +84,9 @@ func (t *transition) done(m *queuepb.Done) error {
 	if m.Units > j.Printed {
 		j.Printed, d.Pages = m.Units, 0
 	}
+	if m.OnlySent {
+		j.attempt().OnlySent = true
+	}
 	switch {
 	case j.Printed == j.total():
 		t.complete(d)

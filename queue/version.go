@@ -131,6 +131,7 @@ var since = map[protoreflect.FullName]uint32{
 
 	"printq.queue.v1.Intent.batch": ConfirmVersion,
 
+	"printq.queue.v1.Done.only_sent":  ConfirmVersion,
 	"printq.queue.v1.Resume.feedback": ConfirmVersion,
 }
 

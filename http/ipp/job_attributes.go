@@ -100,6 +100,9 @@ func jobStateReasons(j *queue.Job) (reasons []string) {
 	if queue.JobState(j.State) == queue.Aborted {
 		reasons = append(reasons, "aborted-by-system")
 	}
+	if queue.JobState(j.State) == queue.Completed && queue.OutputOf(j) == "sent" { // RFC 8011 §5.3.8
+		reasons = append(reasons, "queued-in-device")
+	}
 	if reasons == nil {
 		reasons = []string{"none"}
 	}

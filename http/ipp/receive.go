@@ -57,7 +57,7 @@ func (h *Handler) receive(ctx context.Context, q *request, c *capabilities, stor
 	if wanted, err := takeCUPSTestPage(q.body, compression); err != nil {
 		return nil, unreadDocument(err)
 	} else if wanted {
-		body, r.Declared = bytes.NewReader(intake.TestPage(c.printer.Name)), document.Text
+		body, r.Declared = bytes.NewReader(intake.TestPage(c.printer.Name, h.node.Cluster().Version)), document.Text
 	}
 	if c.printer.Edition == 0 {
 		body = cutPages(body, r)

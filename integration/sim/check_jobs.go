@@ -68,6 +68,7 @@ type line struct {
 	At       string      `json:"at"`
 	To       string      `json:"to"`
 	Sides    int         `json:"sides"`
+	Output   string      `json:"output"`
 	Count    string      `json:"count"`
 	Ended    string      `json:"ended"`
 

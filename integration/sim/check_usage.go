@@ -16,6 +16,7 @@ type jobUsage struct {
 	complete        bool // the cluster counted paper from the job's first line on
 	ended           bool
 	confirmed, sent int
+	output          string         // of the last line
 	at              map[string]int // sides, by printer
 }
 
@@ -36,7 +37,7 @@ func (h *committedLog) observeUsage(l line, j *jobHistory) {
 		if u.at == nil {
 			u.at = map[string]int{}
 		}
-		u.ended = l.Ended != ""
+		u.ended, u.output = l.Ended != "", l.Output
 		u.at[cmp.Or(l.At, l.Printer)] += l.Sides
 		if h.w.counts.add("usage line, " + cmp.Or(l.Count, "no paper")); l.Count == "sent" {
 			u.sent += l.Sides
@@ -63,6 +64,7 @@ func (w *World) checkUsage() {
 		if !j.usage.complete {
 			continue
 		}
+		w.checkOutput(id, j)
 		out, lost, known := 0, 0, map[string]int{}
 		for _, a := range j.facts {
 			key := attemptKey{id, a.number}
@@ -84,6 +86,22 @@ func (w *World) checkUsage() {
 		for _, printer := range slices.Sorted(maps.Keys(known)) {
 			if counted := j.usage.at[printer]; counted < known[printer] {
 				w.violated(usageInvariant, "job %d is counted short: %d pages at %s, where %d are known to be out", id, counted, printer, known[printer])
+			}
+		}
+	}
+}
+
+// checkOutput checks that a job is called confirmed only if all units that its attempts have recorded are on paper, and none
+// was only sent.
+func (w *World) checkOutput(id uint64, j *jobHistory) {
+	if j.usage.output != "confirmed" {
+		return
+	}
+	for _, a := range j.facts {
+		blind := a.tray.plain != nil && a.tray.plain.class == queue.Blind
+		for unit := a.from + 1; unit <= a.recorded; unit++ {
+			if blind || !slices.Contains(w.paper.out[attemptKey{id, a.number}], unit) {
+				w.violated(usageInvariant, "job %d is called confirmed, but unit %d of attempt %d was only sent", id, unit, a.number)
 			}
 		}
 	}

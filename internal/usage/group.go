@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"printq/queue"
@@ -16,7 +17,8 @@ import (
 //	its numbers
 //	its texts, each after its length
 //
-// and all numbers are varints. A change of this format needs a new name for the bucket in which members store groups.
+// and all numbers are varints. The output, if there is one, follows the state in its text, after a space.
+// A change of this format needs a new name for the bucket in which members store groups.
 type Group string
 
 var errCorrupt = errors.New("the summary of usage is corrupt")
@@ -59,7 +61,11 @@ func (r *Record) appendTo(b []byte) []byte {
 	for _, n := range r.numbers() {
 		b = binary.AppendUvarint(b, *n)
 	}
-	for _, s := range r.texts() {
+	packed := *r
+	if r.Output != "" {
+		packed.State += " " + r.Output
+	}
+	for _, s := range packed.texts() {
 		b = append(binary.AppendUvarint(b, uint64(len(*s))), *s...)
 	}
 	return b
@@ -81,6 +87,7 @@ func (g Group) AppendRecords(records []Record) ([]Record, error) {
 		for _, s := range r.texts() {
 			*s = d.text()
 		}
+		r.State, r.Output, _ = strings.Cut(r.State, " ")
 		if d.short {
 			return nil, errCorrupt
 		}

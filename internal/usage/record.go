@@ -37,6 +37,7 @@ type Record struct {
 	// Only the line that ends a job has the fields below.
 	State     string    `json:"ended,omitempty"`
 	Reason    string    `json:"reason,omitempty"`
+	Output    string    `json:"output,omitempty"`
 	Name      string    `json:"name,omitempty"`
 	Submitted time.Time `json:"submitted,omitzero"`
 	Format    string    `json:"format,omitempty"`

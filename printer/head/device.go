@@ -32,6 +32,7 @@ type Device struct {
 	mu       sync.Mutex // guards all below
 	expected string     // the identity that the next TLS handshake must find; empty: any
 	identity string     // of the head that the last TLS handshake reached
+	confirms bool       // as the last Open has returned it
 }
 
 var _ device.Fenced = (*Device)(nil)
@@ -116,6 +117,10 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	state := description{s.Formats, s.Drawing, s.Options, s.PJL}.state()
 	state.Class, state.Mark, state.Epoch, state.Cluster, state.High = queue.Fenced, s.Mark.device(), s.Epoch, s.Cluster, s.Token.queue()
 	state.Identity, state.About = identityPrefix+d.reached(), "a print head: "+s.About
+	state.Relays, state.Confirms = s.Confirms != nil, s.Confirms != nil && *s.Confirms
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.confirms = state.Confirms
 	return state, nil
 }
 
@@ -128,9 +133,12 @@ func (d *Device) Close(ctx context.Context, c device.Closing) (device.Mark, erro
 
 // Print implements device.Fenced.
 func (d *Device) Print(ctx context.Context, u device.Unit) error {
+	d.mu.Lock()
+	confirmed := d.confirms
+	d.mu.Unlock()
 	header, err := json.Marshal(Unit{
 		Token: tokenOf(u.Token), Epoch: u.Epoch, Attempt: u.Attempt, Job: u.Job, Copy: u.Copy, Page: u.Page, PerCopy: u.PerCopy,
-		First: u.First, Last: u.Last, Sides: u.Sides, Format: u.Format, Size: u.Size, Options: u.Options,
+		First: u.First, Last: u.Last, Sides: u.Sides, Format: u.Format, Size: u.Size, Options: u.Options, Confirmed: confirmed,
 	})
 	if err != nil {
 		return fmt.Errorf("encode the unit: %w", err)

@@ -80,6 +80,8 @@ type Unit struct {
 	Format  string `json:"format,omitempty"`
 	Size    int64  `json:"size"`
 	Options string `json:"options,omitempty"`
+	// Confirmed says that the unit will count as confirmed. It is refused if the printer no longer confirms.
+	Confirmed bool `json:"confirmed,omitempty"`
 }
 
 // Mark is the last unit that came out. See [device.Mark].
@@ -105,6 +107,8 @@ type State struct {
 	// Options says that the head passes a unit's job options on to its printer, and PJL that the printer understands PJL.
 	Options bool `json:"options,omitempty"`
 	PJL     bool `json:"pjl,omitempty"`
+	// Confirms says whether the printer itself says when a unit is out. Older heads leave it out.
+	Confirms *bool `json:"confirms,omitempty"`
 }
 
 // Status is the response of /v1/status.

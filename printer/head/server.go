@@ -336,8 +336,12 @@ func (s *Server) state() *State {
 	return &State{
 		Mark: markOf(f.Mark), Epoch: f.Epoch, Cluster: f.Cluster, Token: s.store.record.High, About: s.about.About,
 		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, PJL: s.about.Options.PJL,
+		Confirms: new(confirms(s.about)),
 	}
 }
+
+// confirms reports whether a printer itself says when a unit is out.
+func confirms(printer device.State) bool { return printer.Class == queue.Counted || printer.Confirms }
 
 func (s *Server) status() *Status {
 	s.mu.Lock()

@@ -181,10 +181,16 @@ type readiness struct {
 // printer's page counter before it. The counter is known if each unit is a page, or for the first unit.
 func (s *Server) prepare(u Unit, job device.Job, to int) (*begun, error) {
 	if !s.opened { // a claim outlasts a restart of the head; what the head knew of its printer does not
-		if _, err := s.printer.Open(s.ctx, device.Opening{Token: queue.Token{Term: 1, Index: 1}}); err != nil {
+		about, err := s.printer.Open(s.ctx, device.Opening{Token: queue.Token{Term: 1, Index: 1}})
+		if err != nil {
 			return nil, asTrouble(err)
 		}
-		s.opened = true
+		s.mu.Lock()
+		s.opened, s.about = true, about
+		s.mu.Unlock()
+	}
+	if u.Confirmed && !confirms(s.about) { // a new claim tells the log
+		return nil, fmt.Errorf("%w: the printer no longer confirms its pages", device.ErrRefused)
 	}
 	if s.ready.attempt != u.Attempt || s.ready.Single {
 		ready, err := s.printer.Ready(s.ctx, job)

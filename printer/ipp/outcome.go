@@ -20,7 +20,7 @@ func (m *monitor) outcome(ctx context.Context, s *jobStatus, canceledByUs bool) 
 		return o
 	}
 	if s.state == completed {
-		o.End = device.Completed
+		o.End, o.PassedOn = device.Completed, s.hasReason("queued-in-device")
 		if doubt := m.doubt(ctx, s); doubt != "" {
 			o.Detail = doubt
 		} else {

@@ -834,6 +834,8 @@ type Done struct {
 	Unclear bool `protobuf:"varint,7,opt,name=unclear,proto3" json:"unclear,omitempty"`
 	// The values of the failure's sentence, such as a page.
 	FailureValues []string `protobuf:"bytes,8,rep,name=failure_values,json=failureValues,proto3" json:"failure_values,omitempty"`
+	// The device has passed the job on to something that does not report back.
+	OnlySent      bool `protobuf:"varint,40,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -922,6 +924,13 @@ func (x *Done) GetFailureValues() []string {
 		return x.FailureValues
 	}
 	return nil
+}
+
+func (x *Done) GetOnlySent() bool {
+	if x != nil {
+		return x.OnlySent
+	}
+	return false
 }
 
 // Intent announces units to a device without a fence, before their first byte is sent. What was not announced cannot
@@ -1904,7 +1913,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
 	"\aattempt\x18\x03 \x01(\x04R\aattempt\x12\x14\n" +
 	"\x05units\x18\x04 \x01(\rR\x05units\x12\x12\n" +
-	"\x04sent\x18\x05 \x01(\rR\x04sent\"\xf1\x01\n" +
+	"\x04sent\x18\x05 \x01(\rR\x04sent\"\x8e\x02\n" +
 	"\x04Done\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -1913,7 +1922,8 @@ const file_decisions_proto_rawDesc = "" +
 	"\astopped\x18\x05 \x01(\bR\astopped\x12\x18\n" +
 	"\afailure\x18\x06 \x01(\tR\afailure\x12\x18\n" +
 	"\aunclear\x18\a \x01(\bR\aunclear\x12%\n" +
-	"\x0efailure_values\x18\b \x03(\tR\rfailureValues\"\x8d\x02\n" +
+	"\x0efailure_values\x18\b \x03(\tR\rfailureValues\x12\x1b\n" +
+	"\tonly_sent\x18( \x01(\bR\bonlySent\"\x8d\x02\n" +
 	"\x06Intent\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +

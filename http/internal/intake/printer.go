@@ -143,6 +143,9 @@ func (d Device) awaitsLanguage(format string) bool {
 	return len(d.Reads) == 0 && !d.Stores && !d.Spools && format != document.Text && slices.Contains(ticket.Renderable, format)
 }
 
+// LanguageUnknown reports whether it is certain by now that a PDF would be held at the device for want of its language.
+func (d Device) LanguageUnknown() bool { return !d.unheard && d.awaitsLanguage(document.PDF) }
+
 // hasNoCommand reports whether only an IPP printer could be asked for an option, and this is none.
 func (d Device) hasNoCommand(name, value string) bool {
 	o := ticket.Find(name)

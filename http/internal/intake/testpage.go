@@ -3,19 +3,25 @@ package intake
 import (
 	"bytes"
 	"fmt"
+
+	"printq/queue"
 )
 
-// TestPage returns the same text on every member, because a request that is repeated
-// with its key must have the same document.
-func TestPage(printer string) []byte {
+// TestPage returns the same text on every member of a cluster version, because a request that is repeated with its key must
+// have the same document. So it cannot depend on the device. Its lines fit the 32 columns of a narrow receipt.
+func TestPage(printer string, version uint32) []byte {
+	columns, verdict := 32, "If every line above is complete,\r\nplain text prints here.\r\nThis page does not test PDFs."
+	if version < queue.ConfirmVersion {
+		columns, verdict = 47, "If every line above is complete, this printer works."
+	}
 	var page bytes.Buffer
 	fmt.Fprintf(&page, "printq test page\r\n\r\nprinter  %s\r\n\r\n", printer)
-	for c := byte('!'); c <= '~'; c++ {
-		page.WriteByte(c)
-		if (c-'!')%47 == 46 {
+	for c := '!'; c <= '~'; c++ {
+		page.WriteRune(c)
+		if int(c-'!')%columns == columns-1 || c == '~' {
 			page.WriteString("\r\n")
 		}
 	}
-	page.WriteString("\r\nIf every line above is complete, this printer works.\r\n\f")
+	fmt.Fprintf(&page, "\r\n%s\r\n\f", verdict)
 	return page.Bytes()
 }

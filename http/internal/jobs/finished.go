@@ -79,6 +79,7 @@ func fill(j *queue.Job, r *usage.Record) *queue.Job {
 		Priority: uint32(r.Priority),
 		Of:       r.Of, Submitted: &queuepb.Position{Time: r.Submitted.UnixNano()}, Ended: r.Time.UnixNano(), DocumentGone: true,
 	}
+	queue.SetOutput(j, r.Output)
 	if r.Account != "" {
 		j.Options = []*queuepb.Option{{Name: "job-account-id", Value: r.Account}}
 	}

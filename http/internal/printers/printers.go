@@ -45,6 +45,7 @@ func (h *Handler) showPrinter(w *call.Response, r *nethttp.Request, warnings ...
 	shown.Warnings = append(warnings, settingWarnings(&p.Settings)...)
 	shown.Warnings = append(shown.Warnings, redirectWarnings(p)...)
 	shown.Warnings = append(shown.Warnings, releaseWarnings(p)...)
+	shown.Warnings = append(shown.Warnings, languageWarnings(p)...)
 	if h.choices != nil {
 		shown.Choices = h.choices(p)
 	}

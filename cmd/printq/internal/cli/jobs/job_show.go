@@ -73,6 +73,7 @@ func jobFacts(w io.Writer, j *api.Job) {
 	}
 	cli.Fact(w, "copies", j.Copies)
 	cli.Fact(w, "printed", recorded(j, printed(j)))
+	cli.Fact(w, "output", outputFact(j.Output))
 	for _, name := range slices.Sorted(maps.Keys(j.Options)) {
 		cli.Fact(w, "option", name+"="+j.Options[name])
 	}
@@ -98,6 +99,16 @@ func jobFacts(w io.Writer, j *api.Job) {
 		}
 		cli.Fact(w, "attempt", text+", "+cmp.Or(at.Outcome, "not finished"))
 	}
+}
+
+func outputFact(output string) string {
+	switch output {
+	case "confirmed":
+		return "confirmed by the printer"
+	case "sent":
+		return "only sent: the printer has not confirmed every page"
+	}
+	return output
 }
 
 // inside names the jobs that have printed in the middle of a job.

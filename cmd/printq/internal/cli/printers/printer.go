@@ -7,6 +7,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -63,12 +64,24 @@ func newPrinterTestCmd(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "test NAME", Short: "Print a test page", Example: "  printq printer test office", Args: cobra.ExactArgs(1),
 		RunE: a.WithName(func(ctx context.Context, c *client.Client, name string) error {
-			return jobs.PostJob(ctx, a, c, client.Request{Path: client.PrinterPath(name) + "/test", Key: key, Repeatable: true}, cause)
+			err := jobs.PostJob(ctx, a, c, client.Request{Path: client.PrinterPath(name) + "/test", Key: key, Repeatable: true}, cause)
+			if err == nil {
+				warnLanguage(ctx, a, c, name)
+			}
+			return err
 		}),
 	}
 	cli.KeyFlag(c, &key)
 	a.CauseFlags(c, &cause)
 	return c
+}
+
+// warnLanguage warns if a printer that prints the test page would hold a PDF.
+func warnLanguage(ctx context.Context, a *cli.App, c *client.Client, name string) {
+	var p api.Printer
+	if c.Get(ctx, client.PrinterPath(name), nil, &p) == nil { // the page is submitted in any case
+		a.Warn("printer "+p.Name, slices.DeleteFunc(p.Warnings, func(w api.Warning) bool { return w.Code != "language-unknown" }))
+	}
 }
 
 // changePrinter makes a request and prints the printer that it returns. Removing a printer returns none. settings

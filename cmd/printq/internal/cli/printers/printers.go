@@ -37,10 +37,13 @@ var printerColumns = []cli.Column[api.Printer]{
 	{Name: "WHY", Value: func(p *api.Printer) any { return PrinterWhy(p) }},
 }
 
-// printerState is the printer's state, but never idle while one of its jobs needs a person.
+// printerState is the printer's state, but never idle while one of its jobs needs a person, or before a device has answered.
 func printerState(p *api.Printer) string {
 	if p.State == "idle" && len(p.NeedsPerson) > 0 {
 		return "attention"
+	}
+	if p.Unchecked {
+		return "unchecked" // one word, for scripts that split the table at spaces
 	}
 	return p.State
 }
@@ -81,6 +84,9 @@ func StoppedWhy(p *api.Printer) string {
 		if p.State == "stopped" && d.Detail != "" {
 			return d.Detail
 		}
+	}
+	if p.Unchecked && p.Reason == "" {
+		return "not checked yet"
 	}
 	return p.Reason
 }
