@@ -52,6 +52,7 @@ var subjects = map[string]map[string][]string{
 		"call":     {"wire"},
 		"usage":    {"call"},
 		"jobs":     {"call", "view", "history"},
+		"checks":   {"call", "view"},
 		"people":   {"call", "view"},
 		"cluster":  {"call", "view"},
 		"printers": {"call", "view", "intake"},

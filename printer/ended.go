@@ -10,11 +10,12 @@ import (
 // then on no byte of it may be sent.
 
 // checkEnded aborts an operation that could send more of an attempt that has ended, and any operation of a removed device.
+// A leader that hands over does not wait for a check, which takes minutes.
 func (p *planner) checkEnded() {
 	if p.op == nil || p.op.aborted || !p.leads {
 		return
 	}
-	if p.drive.Removed || p.op.Kind.readsDocument() && p.calledOff(p.op.Work, p.drive) {
+	if p.drive.Removed || p.op.Kind == RunCheck && p.drain || p.op.Kind.readsDocument() && p.calledOff(p.op.Work, p.drive) {
 		op := *p.op // the goroutine that runs the operation reads the old one
 		op.aborted = true
 		p.op, p.todo.Abort = &op, op.ID

@@ -17,7 +17,7 @@ var ErrNotLeader = errors.New("this member does not lead")
 // A Kind of operation.
 type Kind uint8
 
-// The kinds of operations. Each is a call of the device's method, except CountPages, which reads the document.
+// The kinds of operations. Each is a call of the device's method, except CountPages, which reads the document, and RunCheck.
 const (
 	OpenDevice   Kind = iota + 1 // device.Device.Open
 	PrintUnit                    // device.Fenced.Print
@@ -28,10 +28,13 @@ const (
 	FollowJob                    // device.Spooler.Follow
 	CancelJob                    // device.Spooler.Cancel
 	CountPages                   // without a device
+	RunCheck                     // Options.Check
 )
 
 // long reports whether operations of this kind may take long. They report what they wait for and can be stopped.
-func (k Kind) long() bool { return k == SendWindow || k == FollowJob || k == CountPages }
+func (k Kind) long() bool {
+	return k == SendWindow || k == FollowJob || k == CountPages || k == RunCheck
+}
 
 // An Operation is one request to the device.
 type Operation struct {

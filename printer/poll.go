@@ -177,7 +177,7 @@ func (l *loop) updatePolling(w *worker) {
 // disprove withdraws what an operation that succeeded has shown to be out of date. The next poll follows soon.
 func (l *loop) disprove(w *worker, op *Operation, r Result) {
 	logged := w.core.drive.Condition
-	if r.Err != nil || op.Kind == CountPages || !w.core.current(op) || l.options.Poll == 0 || !queue.Blocked(logged) {
+	if r.Err != nil || op.Kind == CountPages || op.Kind == RunCheck || !w.core.current(op) || l.options.Poll == 0 || !queue.Blocked(logged) {
 		return
 	}
 	w.polling.due = time.Now()

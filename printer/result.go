@@ -41,6 +41,10 @@ func (c *Core) Result(now time.Time, r Result) {
 	if !c.current(op) {
 		return
 	}
+	if op.Kind == RunCheck {
+		c.session.checked = checkEnd(op, r.Err)
+		return
+	}
 	if op.aborted {
 		c.afterAbort(now, op)
 		return

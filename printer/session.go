@@ -5,6 +5,7 @@ import (
 
 	"printq/printer/device"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // A session is what is known of the device under one claim. A new claim begins a new session.
@@ -18,6 +19,8 @@ type session struct {
 	closed  progress // of the attempt that was closed last
 	failed  failedAttempt
 	unclear uint64 // the attempt of which one unit may or may not be out
+
+	checked *queuepb.Done // how its check has ended; nil: it has not
 
 	counted progress        // pages of the document, once it was read
 	layout  string          // of the text when they were counted

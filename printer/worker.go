@@ -48,6 +48,9 @@ func (w *worker) run(ctx context.Context, d *Driver, uri string, op *Operation) 
 		return r
 	}
 	switch op.Kind {
+	case RunCheck:
+		r.Err = w.runCheck(ctx, d, op)
+		return r
 	case OpenDevice:
 		r.State, r.Err = w.device.Open(ctx, op.Opening)
 		return r

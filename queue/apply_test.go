@@ -86,7 +86,7 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 		if j.TtlRuns && slices.ContainsFunc(j.Attempts, leftPaper) {
 			r.Fatalf("job %d has left paper, and may still expire", j.Id)
 		}
-		if (j.waitingSlot != 0) != (j.state() == Pending && j.Reserved == 0 && j.Joined.GetEarlier() == 0) || (j.deadlineSlot != 0) != (ttl || j.ReleaseBy != 0 || j.incoming()) {
+		if (j.waitingSlot != 0) != (j.state() == Pending && j.Reserved == 0 && j.Joined.GetEarlier() == 0 && !j.isCheck()) || (j.deadlineSlot != 0) != (ttl || j.ReleaseBy != 0 || j.incoming()) {
 			r.Fatalf("job %d is %s in slots %d, %d", j.Id, j.state(), j.waitingSlot, j.deadlineSlot)
 		}
 		if timed := j.HoldUntil != 0; (j.timerSlot != 0) != (timed && j.Reason == reasonHold) || timed && (j.state() != Held || j.Printed > j.Start) {
@@ -110,6 +110,9 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 		}
 		if j := d.reserved; j != nil && (j.Reserved != d.Id || !slices.Contains(j.printer.reservations, d) || j.state().Ended() || d.job != nil && d.job != j) {
 			r.Fatalf("device %d has job %d, and is reserved for %v", d.Id, d.Job, j)
+		}
+		if c := d.check; c != nil && (c.ChecksDevice != d.Id || c.state().Ended() || c.state() == Held) || d.job.isCheck() && (d.job != c || !d.Resumed) {
+			r.Fatalf("device %d has job %d and the check %v", d.Id, d.Job, c)
 		}
 		if d.job == nil && (d.Overdue || d.Withdrawn) {
 			r.Fatalf("device %d has no job, and is overdue or withdrawn", d.Id)
@@ -143,7 +146,7 @@ func checkOpen(r interface{ Fatalf(string, ...any) }, s *State) {
 		if j.incoming() {
 			open++
 		}
-		if j.incoming() != (!j.state().Ended() && j.Bytes == 0) || j.incoming() && (j.state() != Held || j.Reason != reasonIncoming || !j.Created) {
+		if j.incoming() != (!j.state().Ended() && j.Bytes == 0 && !j.isCheck()) || j.incoming() && (j.state() != Held || j.Reason != reasonIncoming || !j.Created) {
 			r.Fatalf("job %d of %d bytes is %s %q, incoming: %v", j.Id, j.Bytes, j.state(), j.Reason, j.incoming())
 		}
 	}

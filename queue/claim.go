@@ -54,6 +54,7 @@ func (t *transition) beginTerm() {
 
 // revokeClaim replaces a device's claim by the next one, or by none.
 func (t *transition) revokeClaim(d *device, next Token) {
+	t.interruptCheck(d.job)
 	d.Token, d.Resumed, d.Closing = next.message(), false, 0
 	d.Recovering = d.job != nil
 	t.deviceChanged(d)

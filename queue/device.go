@@ -19,6 +19,7 @@ type device struct {
 	job      *job
 	reserved *job   // the only job that it may print; nil: any
 	nextPart *job   // as NextPart names it; it may be nil once that has ended
+	check    *job   // that waits for it or holds it; nil: none
 	changed  uint64 // index of the last entry that may have changed its Drive
 	removed  bool
 }
@@ -165,6 +166,7 @@ func (s *State) addDevice(d *device) {
 }
 
 func (t *transition) removeDevice(d *device) {
+	t.interruptCheck(d.check)
 	if d.job != nil {
 		t.giveBack(d, causeRemoved)
 	}

@@ -82,6 +82,8 @@ type Work struct {
 	Foreign bool
 	// Further reports that this is a further document of a job, not its first.
 	Further bool
+	// Check reports that the job has no document, and holds the device for a check (R22).
+	Check bool
 	// Stopping asks the driver to close the attempt at the device and to propose Done with stopped set (R9).
 	Stopping bool
 
@@ -160,7 +162,7 @@ func (j *job) work() *Work {
 	w := &Work{
 		Job: j.Id, Units: int(j.Units), Copies: int(j.Copies), Printed: int(j.Printed), Start: int(j.Start), Pages: int(j.Pages),
 		Name: j.Name, User: j.User, Format: j.Format, Options: byName(j.Options), Bytes: int64(j.Bytes), Document: extentsOf(j.Document),
-		Edition: j.Edition, Selects: j.Selects, Warnings: WarningsOf(j.Warnings), Further: j.PartOf != 0,
+		Edition: j.Edition, Selects: j.Selects, Warnings: WarningsOf(j.Warnings), Further: j.PartOf != 0, Check: j.isCheck(),
 	}
 	copy(w.SHA256[:], j.Sha256)
 	if j.Planned {

@@ -42,10 +42,10 @@ func Failure(code string, values ...string) string {
 	return code
 }
 
-// FailureOf returns in words why a held job could not be printed. It is empty for all other jobs.
+// FailureOf returns in words why a held job could not be printed, or a check has ended early. It is empty for all other jobs.
 func FailureOf(j *Job) string {
 	if shelfOf(j) != shelfFailed {
-		return ""
+		return checkFailure(j)
 	}
 	return explainFailure(j)
 }

@@ -186,9 +186,9 @@ func (t *transition) to(j *job, state JobState, reason string, values ...string)
 	}
 }
 
-// lineUp puts a pending job into its printer's queue, unless it has a device reserved or follows another document.
+// lineUp puts a pending job into its printer's queue, unless it has a device reserved, follows another document or is a check.
 func (j *job) lineUp() {
-	if j.state() == Pending && j.Reserved == 0 && j.Joined.GetEarlier() == 0 {
+	if j.state() == Pending && j.Reserved == 0 && j.Joined.GetEarlier() == 0 && !j.isCheck() {
 		j.printer.waiting.push(j)
 	}
 }
@@ -213,6 +213,9 @@ func (t *transition) retire(j *job) {
 	t.stopWaiting(j)
 	t.deadlines.remove(j)
 	t.live--
+	if j.isCheck() {
+		t.devices[j.ChecksDevice].check = nil
+	}
 	t.ended.add(&finished{id: j.Id, ended: t.time, printer: j.Printer, document: extentsOf(j.Document)})
 	t.endKey(j)
 	t.countEnd(j)

@@ -10,7 +10,7 @@ import (
 
 // setJob changes what was asked for a job that has not printed yet. Either everything changes or nothing.
 func (t *transition) setJob(m *queuepb.SetJob) error {
-	j, err := t.liveJob(m.Job)
+	j, err := t.changeableJob(m.Job)
 	switch {
 	case err != nil:
 		return err

@@ -53,6 +53,8 @@ func (s *State) NeedsPerson(job uint64) bool { return s.Need(job) != "" }
 
 func (s *State) need(j *job) Need {
 	switch {
+	case j.isCheck(): // a person is there already
+		return ""
 	case j.follows():
 		return s.need(s.liveDocuments(j, nil)[0])
 	case j.state() == Pending:

@@ -17,7 +17,7 @@ func byPlace(j *job) sortKey { return sortKey{^j.Priority, j.place()} }
 
 // reorder puts a pending job at another place in its printer's queue.
 func (t *transition) reorder(m *queuepb.Reorder) error {
-	j, err := t.liveJob(m.Job)
+	j, err := t.changeableJob(m.Job)
 	switch {
 	case err != nil:
 		return err

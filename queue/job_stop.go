@@ -21,6 +21,8 @@ func (t *transition) cancel(m *queuepb.Cancel) error {
 	switch {
 	case err != nil:
 		return err
+	case j.isCheck():
+		t.endCheck(j, Canceled, reasonCanceled)
 	case j.device == nil:
 		if j.Restored != nil && FindingOf(j.Restored) != NotPrinted {
 			t.doubtRestored(j)
@@ -39,7 +41,7 @@ func (t *transition) cancel(m *queuepb.Cancel) error {
 }
 
 func (t *transition) hold(m *queuepb.Hold) error {
-	j, err := t.liveJob(m.Job)
+	j, err := t.changeableJob(m.Job)
 	switch {
 	case err != nil:
 		return err
@@ -71,7 +73,7 @@ func (t *transition) hold(m *queuepb.Hold) error {
 }
 
 func (t *transition) release(m *queuepb.Release) error {
-	j, err := t.liveJob(m.Job)
+	j, err := t.changeableJob(m.Job)
 	switch {
 	case err != nil:
 		return err
@@ -107,7 +109,7 @@ func (t *transition) endHold(j *job) {
 }
 
 func (t *transition) move(m *queuepb.Move) error {
-	j, err := t.liveJob(m.Job)
+	j, err := t.changeableJob(m.Job)
 	if err != nil {
 		return err
 	}

@@ -15,6 +15,8 @@ func (s *State) Waits(id uint64) string {
 	switch {
 	case j == nil || j.state().Ended():
 		return ""
+	case j.isCheck() && j.device == nil:
+		return s.checkWaits(j)
 	case j.inDoubt():
 		why := bracketed(Sentence(j.InDoubt.Why, j.InDoubt.Values))
 		return fmt.Sprintf("in doubt, %s%s: look at the paper, then run %s", j.pagesInDoubt(), why, j.resolveCommand())
@@ -102,6 +104,8 @@ func (s *State) waitsInQueue(j *job) string {
 		return fmt.Sprintf("waiting for device %s, which has its first pages%s; printq job step-aside %d lets it go on at any device", d.Uri, d.reported(), j.Id)
 	case j.waitsFor() != nil:
 		return j.waitsFor().blocks()
+	case p.runningCheck() != nil:
+		return fmt.Sprintf("somebody is checking printer %s, which takes about five minutes; printq job cancel %d ends the check", p.Name, p.runningCheck().Id)
 	case o.down != nil && o.down.Stopped:
 		return o.down.stopSentence()
 	case o.down != nil:

@@ -173,6 +173,11 @@ func (l *loader) job(key, value []byte) error {
 		}
 		d.keepFor(j)
 	}
+	if j.isCheck() {
+		if err := l.linkCheck(j); err != nil {
+			return err
+		}
+	}
 	l.admit(j)
 	j.printer.counts[j.State]++
 	l.counts[j.State]++

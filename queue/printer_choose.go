@@ -61,8 +61,10 @@ func (t *transition) choose() {
 func (d *device) next() *job {
 	switch {
 	case d.reserved == nil && d.printer.onward() == nil:
-		return d.nextWaiting()
-	case d.reserved != nil && d.reserved.state() == Pending && !d.reserved.printer.halted():
+		return d.checkBefore(d.nextWaiting())
+	case d.reserved == nil:
+		return d.checkBefore(nil)
+	case d.reserved.state() == Pending && !d.reserved.printer.halted():
 		return d.reserved
 	}
 	return nil

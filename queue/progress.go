@@ -17,6 +17,8 @@ func (t *transition) deviceAtAttempt(id uint64, token *queuepb.Token, attempt ui
 		return nil, refuse("claim-not-resumed", d.token())
 	case d.job == nil || attempt != d.Attempt:
 		return nil, refuse("attempt-not-live", attempt, d.Attempt)
+	case d.job.isCheck() && t.origin.GetDone() == nil:
+		return nil, refuse("attempt-is-check", attempt)
 	}
 	return d, nil
 }
@@ -68,6 +70,9 @@ func (t *transition) done(m *queuepb.Done) error {
 	d, err := t.deviceAtAttempt(m.Device, m.Token, m.Attempt)
 	if err != nil {
 		return err
+	}
+	if d.job.isCheck() {
+		return t.checkDone(d.job, m)
 	}
 	j, attempt, printer := d.job, d.Attempt, d.job.Printer // before a move
 	if err := d.checkUnits(m.Units, 0); err != nil {

@@ -57,7 +57,7 @@ func makesSecret(c *queuepb.Command) bool {
 
 // jobKeyOf returns the idempotency key of a command that makes a job.
 func jobKeyOf(c *queuepb.Command) string {
-	return c.GetSubmit().GetKey() + c.GetReprint().GetKey() + c.GetCreateJob().GetKey()
+	return c.GetSubmit().GetKey() + c.GetReprint().GetKey() + c.GetCreateJob().GetKey() + c.GetCheckPrinter().GetKey()
 }
 
 // executeInTime carries out a command, unless its deadline has passed. One that only finds the job of its key is never late.

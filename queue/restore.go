@@ -134,6 +134,7 @@ func (t *transition) dropRequests() {
 
 // restoreDevice ends the device's claim and attempt, and asks it what it has printed since.
 func (t *transition) restoreDevice(d *device, all *queuepb.Recall) {
+	t.interruptCheck(d.check)
 	d.Recall = &queuepb.Recall{Cluster: all.Cluster, Job: all.Job, Attempt: d.LastAttempt + 1}
 	if j := d.job; j != nil {
 		d.Recall.Attempt, j.Start = d.Attempt, j.Printed

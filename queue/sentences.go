@@ -223,6 +223,17 @@ var sentences = map[string]sentence{
 	"canceled-restored":  {nil, "it was printing before the cluster was restored, and may have gone on since"},
 	"counter-beyond":     {nil, "the device printed more than it was given: others print there, too"},
 
+	// Checks of printers.
+	"check-alias":        {ErrState, "printer %s is an alias: run printq printer check %s"},
+	"check-other-device": {ErrState, "printer %s does not have this device"},
+	"check-exists":       {ErrState, "printer %[1]s already has a check, job %[2]s: wait for its end, or run printq job cancel %[2]s"},
+	"check-unadopted":    {ErrState, "printer %[1]s is stopped: printq printer show %[1]s says why"},
+	"check-paused":       {ErrState, "printer %[1]s is paused, and a check is a job like any other: run printq printer resume %[1]s"},
+	"check-unreachable":  {ErrState, "the leader cannot use printer %[1]s (%[2]s): printq printer show %[1]s says why"},
+	"too-many-checks":    {ErrState, "%s checks of printers wait or run already: try again when one has ended"},
+	"job-is-check":       {ErrState, "job %s is a check of a printer: it can only be canceled"},
+	"attempt-is-check":   {ErrVoid, "attempt %s is a check"},
+
 	// Why a device is stopped until it is adopted.
 	"identity-in-use":  {nil, "it is the same device as %s of printer %s"},
 	"identity-changed": {nil, "it was %q, and is %q now"},

@@ -21,10 +21,10 @@ const (
 const outcomeContinued = "continued"
 
 // sentNothing reports whether the log proves that nothing of the current attempt has reached the device. It never does for a
-// fenced device, which is sent units without an announcement.
+// fenced device or a check, which send without an announcement.
 func (d *device) sentNothing() bool {
 	from := d.job.attempt().GetFrom()
-	return d.job.Printed == from && (d.class().announced() && d.Intended <= from || d.class() == WholeJob && d.Remote == "")
+	return !d.job.isCheck() && d.job.Printed == from && (d.class().announced() && d.Intended <= from || d.class() == WholeJob && d.Remote == "")
 }
 
 // unsent reports whether the device has a job that can leave it at once, without a doubt.
@@ -42,7 +42,7 @@ func (t *transition) leavesForChange(j *job) bool {
 // causeToLeave returns why the device should not begin its job; empty if it should.
 func (d *device) causeToLeave() string {
 	switch j := d.job; {
-	case j.Stopping != notStopping, j.Reserved != 0:
+	case j.Stopping != notStopping, j.Reserved != 0, j.isCheck():
 		return ""
 	case d.Overdue:
 		return causeExpired

@@ -133,6 +133,8 @@ var since = map[protoreflect.FullName]uint32{
 
 	"printq.queue.v1.Done.only_sent":  ConfirmVersion,
 	"printq.queue.v1.Resume.feedback": ConfirmVersion,
+
+	"printq.queue.v1.Command.check_printer": ConfirmVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

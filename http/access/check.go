@@ -152,9 +152,11 @@ func (g *Gate) Allow(ctx context.Context, cmd *queuepb.Command) error {
 	}
 	c := From(ctx)
 	var err error
-	if right == Sent {
+	switch {
+	case g.endsCheck(c, cmd):
+	case right == Sent:
 		cmd.AsSender, err = g.allowSent(ctx, c, o)
-	} else {
+	default:
 		err = g.allowSubject(ctx, c, right, o)
 	}
 	if err != nil {
@@ -162,6 +164,15 @@ func (g *Gate) Allow(ctx context.Context, cmd *queuepb.Command) error {
 	}
 	cmd.By, cmd.Via, cmd.From = c.Name, uint32(c.Via), c.Addr.AsSlice()
 	return g.limitCommand(c, cmd)
+}
+
+// endsCheck reports whether a command cancels a check, for a caller who may start one there.
+func (g *Gate) endsCheck(c *Caller, cmd *queuepb.Command) bool {
+	if cmd.GetCancel() == nil {
+		return false
+	}
+	j, err := g.node.Job(cmd.GetCancel().Job)
+	return err == nil && j.ChecksDevice != 0 && g.Enter(c, Admin, j.Printer) == nil
 }
 
 func (g *Gate) allowSubject(ctx context.Context, c *Caller, right Right, o subject) error {

@@ -56,6 +56,8 @@ func subjectOf(cmd *queuepb.Command) subject {
 		return subject{message: b.ResumePrinter, printer: b.ResumePrinter.Name}
 	case *queuepb.Command_AdoptPrinter:
 		return subject{message: b.AdoptPrinter, printer: b.AdoptPrinter.Name}
+	case *queuepb.Command_CheckPrinter:
+		return subject{message: b.CheckPrinter, printer: b.CheckPrinter.Printer}
 	case *queuepb.Command_SetAccepting:
 		return subject{message: b.SetAccepting, printer: b.SetAccepting.Printer}
 	case *queuepb.Command_DescribePrinter:

@@ -144,6 +144,8 @@ var table = []struct {
 		routes: []string{
 			"PUT /v1/printers/{printer}", "PATCH /v1/printers/{printer}", "DELETE /v1/printers/{printer}", "POST /v1/printers/{printer}/adopt",
 			"POST /v1/printers/{printer}/default", "POST /v1/printers/{printer}/describe", "POST /v1/printers/{printer}/networks", "POST /v1/printers/{printer}/promote",
+			"POST /v1/printers/{printer}/checks", "GET /v1/printers/{printer}/checks/{id}",
+			"POST /v1/printers/{printer}/checks/{id}/answer", "POST /v1/printers/{printer}/checks/{id}/cancel",
 			"GET /v1/tokens", "POST /v1/tokens", "DELETE /v1/tokens/{token}", "POST /v1/tokens/{token}/roles",
 			"GET /v1/people", "POST /v1/people/{person}/block", "POST /v1/people/{person}/unblock", "POST /v1/people/{person}/sign-out",
 			"GET /v1/groups", "POST /v1/groups/roles", "GET /v1/directory/groups", "POST /v1/sign-in/check",
@@ -155,7 +157,7 @@ var table = []struct {
 		operations: []goipp.Op{goipp.OpSetPrinterAttributes, goipp.OpCupsSetDefault},
 		commands: []any{
 			(*queuepb.SetPrinter)(nil), (*queuepb.RemovePrinter)(nil), (*queuepb.AdoptPrinter)(nil), (*queuepb.SetDefault)(nil),
-			(*queuepb.DescribePrinter)(nil), (*queuepb.AllowNetwork)(nil), (*queuepb.PromoteAlias)(nil),
+			(*queuepb.DescribePrinter)(nil), (*queuepb.AllowNetwork)(nil), (*queuepb.PromoteAlias)(nil), (*queuepb.CheckPrinter)(nil),
 			(*queuepb.AddToken)(nil), (*queuepb.RevokeToken)(nil), (*queuepb.ChangeRole)(nil), (*queuepb.SetLog)(nil),
 			(*queuepb.InviteMember)(nil), (*queuepb.RemoveMember)(nil), (*queuepb.HoldVersion)(nil), (*queuepb.PinLeader)(nil), (*queuepb.RenewAuthority)(nil),
 			(*queuepb.RecordBackup)(nil), (*queuepb.AddTarget)(nil), (*queuepb.RemoveTarget)(nil), (*queuepb.ResumeTarget)(nil),

@@ -82,6 +82,8 @@ type Job struct {
 	// An action on one of them reaches all.
 	Parts  []uint64 `json:"parts,omitempty"`
 	PartOf uint64   `json:"part_of,omitempty"`
+	// ChecksDevice is set if the job has no document, and holds the device with this id while a person checks it.
+	ChecksDevice uint64 `json:"checks_device,omitempty"`
 	// DuplicateOf is an equal job whose client may not have received the answer, and so may have submitted this one as
 	// a repetition. This job is held until a person decides.
 	DuplicateOf uint64    `json:"duplicate_of,omitempty"`

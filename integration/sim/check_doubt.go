@@ -227,7 +227,7 @@ func (p *paper) checkTorn(job uint64, c *roundOutput) {
 }
 
 func (p *paper) checkMissing(id uint64, total int, j *jobHistory, c *roundOutput) {
-	for u := j.roundStart + 1; u <= total; u++ {
+	for u := j.roundStart + 1; u <= total && j.check == nil; u++ {
 		switch {
 		case c.whole[u] > 0, p.fenced[roundKey{id, j.round}][u], p.w.committed.doubts[id][u]:
 		case c.lost[u] > 0:

@@ -195,6 +195,9 @@ func (l *clientHistories) operations(object string) (ops []porcupine.Operation, 
 // check checks every object's history.
 func (l *clientHistories) check() {
 	for _, object := range slices.Sorted(maps.Keys(l.objects)) {
+		if l.w.committed.namesCheck(object) { // the model of a job has a document
+			continue
+		}
 		ops, cut := l.operations(object)
 		l.w.counts["operations in histories"] += len(ops)
 		if cut {

@@ -42,6 +42,7 @@ type jobHistory struct {
 	// The time that the job was submitted for, unless a person has held or released it since.
 	heldUntil time.Time
 	usage     jobUsage
+	check     *checkFacts // nil: the job prints a document
 }
 
 // A line is a line of the log, as far as the checks need it.
@@ -191,6 +192,7 @@ func (h *committedLog) observeLine(l line) {
 	}
 	h.observeUsage(l, j)
 	h.checkLimits(l)
+	h.observeCheck(l, j)
 	h.observePerson(l, j)
 	j.observeOwner(l)
 	h.observeTimer(l, j)
@@ -263,10 +265,15 @@ func (h *committedLog) checkStart(l line, j *jobHistory) {
 	if err != nil || began == nil {
 		h.w.violated(9, "job %d begins, but does not exist: %v", l.Job, err)
 	}
-	h.checkRoute(l, j, began)
+	if began.ChecksDevice == 0 {
+		h.checkRoute(l, j, began)
+	}
 	h.checkPartStart(l, j, began)
 	for other := range h.state.LiveJobs(0) {
 		if queue.JobState(other.State) != queue.Pending || h.routes.host(other.Printer) != h.routes.host(l.Printer) || h.halted(other.Printer) {
+			continue
+		}
+		if other.ChecksDevice != 0 && other.ChecksDevice != l.Device || began.ChecksDevice != 0 && !h.takesTurns(l.Device) {
 			continue
 		}
 		if began.Reserved != 0 {
@@ -308,7 +315,7 @@ func (h *committedLog) checkEnd(id uint64) {
 		return
 	}
 	a := j.Attempts[len(j.Attempts)-1]
-	if queue.JobState(j.State) != queue.Completed || a.Outcome != "completed" {
+	if queue.JobState(j.State) != queue.Completed || a.Outcome != "completed" || j.ChecksDevice != 0 {
 		return
 	}
 	total := int(j.Units * j.Copies)

@@ -21,7 +21,7 @@ func (j *jobHistory) unsent() bool {
 
 // unsentAt reports whether a device has an attempt of which nothing was sent.
 func (h *committedLog) unsentAt(d *queue.Drive) bool {
-	return d.Work.PagesOut == 0 && h.attempts[attemptKey{d.Work.Job, d.Work.Attempt}].unsent()
+	return !d.Work.Check && d.Work.PagesOut == 0 && h.attempts[attemptKey{d.Work.Job, d.Work.Attempt}].unsent()
 }
 
 // unasked reports whether a job's first attempt has recorded nothing at a fenced device that cannot print, and the device is not
@@ -50,6 +50,7 @@ func down(d *queue.Drive) bool { return d.Stopped || queue.Blocking(d.Reason) }
 func (h *committedLog) checkUnsent(j *queue.Job, jobs []*queue.Job) {
 	d, host := h.drive(j.Device), h.routes.host(j.Printer)
 	switch {
+	case j.ChecksDevice != 0: // it stays with its device
 	case d == nil && queue.JobState(j.State) != queue.Pending, d != nil && !h.unsentAt(d) && !h.unasked(j):
 	case j.Stopping != 0:
 		h.w.violated(unsentInvariant, "job %d does not stop, although nothing of it was sent to %s", j.Id, d.URI)
@@ -91,7 +92,7 @@ func (h *committedLog) stranded(jobs []*queue.Job) string {
 	for _, j := range jobs {
 		d := h.drive(j.Device)
 		free := queue.JobState(j.State) == queue.Pending || d != nil && h.unsentAt(d)
-		if !free || j.Reserved != 0 || h.followsPart(j) || h.halted(j.Printer) {
+		if !free || j.Reserved != 0 || j.ChecksDevice != 0 || h.followsPart(j) || h.halted(j.Printer) {
 			continue
 		}
 		for _, x := range h.drives {

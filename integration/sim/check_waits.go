@@ -38,7 +38,7 @@ func (h *committedLog) checkWaits(j *queue.Job) {
 // pausedBlocker returns the job of a paused printer for which the only device of a pending job is reserved, or 0.
 func (h *committedLog) pausedBlocker(j *queue.Job) uint64 {
 	host := h.routes[h.routes.host(j.Printer)]
-	if queue.JobState(j.State) != queue.Pending || j.Reserved != 0 || tied(j) || len(host.Devices) != 1 || h.halted(j.Printer) {
+	if queue.JobState(j.State) != queue.Pending || j.Reserved != 0 || j.ChecksDevice != 0 || tied(j) || len(host.Devices) != 1 || h.halted(j.Printer) {
 		return 0
 	}
 	for other := range h.state.LiveJobs(0) {
@@ -58,6 +58,7 @@ func (h *committedLog) unnoticed(jobs []*queue.Job) string {
 			return fmt.Sprintf("job %d does not move, and does not say why", j.Id)
 		case alarm:
 			h.w.counts.add("job needs a person: " + string(h.state.Need(j.Id)))
+		case j.ChecksDevice != 0: // its owner is told why, and it expires
 		case !h.waitsByChoice(j) && !h.followsPart(j): // then the alarm is about the earlier document
 			return fmt.Sprintf("job %d does not move, and there is no alarm: %s", j.Id, why)
 		}

@@ -40,6 +40,10 @@ func (s *simDriver) beginOperation(h *deviceHandler, op *printer.Operation) {
 		s.reportEmpty(h, x)
 	}
 	s.m.after(s.schedulingDelay(), func() {
+		if op.Kind == printer.RunCheck {
+			s.runCheck(h, x)
+			return
+		}
 		if op.Kind == printer.CountPages {
 			s.countPages(h, x)
 			return

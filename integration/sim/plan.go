@@ -30,6 +30,8 @@ type Plan struct {
 	Secure   string `json:",omitempty"`
 	// Renames allows the steps Rename and Limit, and makes some jobs ask for color.
 	Renames bool `json:",omitempty"`
+	// Checks adds an administrator who checks printers.
+	Checks bool `json:",omitempty"`
 	// InDoubt is the printers' in-doubt policy; empty means the default.
 	InDoubt string
 	// Version is the cluster version at the start; 0 means the first, which the leader soon raises.

@@ -189,6 +189,9 @@ func (w *World) run() {
 	}
 	w.after(100*time.Millisecond, w.clients.configure)
 	w.after(time.Second, w.clients.attend)
+	if w.plan.Checks {
+		w.after(time.Second, w.clients.checkPrinters)
+	}
 	w.after(time.Second, w.watchExpiry)
 	w.after(time.Second, w.watchWaits)
 	w.after(time.Second, w.watchLearners)

@@ -69,6 +69,7 @@ type Device struct {
 	conn *connection // made by Ready, used by Send; nil: none
 
 	socket bool        // dial returns a *net.TCPConn
+	port   *port       // of a file: URI; else nil
 	agent  *snmp.Agent // of a socket's host; nil: none
 
 	lingering chan struct{} // has an element for each connection that is closing in the background

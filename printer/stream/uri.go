@@ -85,7 +85,9 @@ func File(address string, options url.Values, policy *reach.Policy) (*Device, er
 	}
 	read := o.PJL == On || o.PJL == Auto || o.statusLanguage() != ""
 	p := &port{policy: policy, path: path, read: read, line: line, devices: deviceDir}
-	return New("file:"+path, p.open, o), nil
+	d := New("file:"+path, p.open, o)
+	d.port = p
+	return d, nil
 }
 
 // errOption hides the value of an option that does not exist: it may be a password.

@@ -168,6 +168,7 @@ type Command struct {
 	//	*Command_SignOutPerson
 	//	*Command_ChangeGroupRole
 	//	*Command_SignOut
+	//	*Command_CheckPrinter
 	//	*Command_Claim
 	//	*Command_Resume
 	//	*Command_Printed
@@ -780,6 +781,15 @@ func (x *Command) GetSignOut() *SignOut {
 	return nil
 }
 
+func (x *Command) GetCheckPrinter() *CheckPrinter {
+	if x != nil {
+		if x, ok := x.Body.(*Command_CheckPrinter); ok {
+			return x.CheckPrinter
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetClaim() *Claim {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Claim); ok {
@@ -1169,6 +1179,10 @@ type Command_SignOut struct {
 	SignOut *SignOut `protobuf:"bytes,99,opt,name=sign_out,json=signOut,proto3,oneof"`
 }
 
+type Command_CheckPrinter struct {
+	CheckPrinter *CheckPrinter `protobuf:"bytes,100,opt,name=check_printer,json=checkPrinter,proto3,oneof"`
+}
+
 type Command_Claim struct {
 	// Decisions.
 	Claim *Claim `protobuf:"bytes,48,opt,name=claim,proto3,oneof"`
@@ -1352,6 +1366,8 @@ func (*Command_ChangeGroupRole) isCommand_Body() {}
 
 func (*Command_SignOut) isCommand_Body() {}
 
+func (*Command_CheckPrinter) isCommand_Body() {}
+
 func (*Command_Claim) isCommand_Body() {}
 
 func (*Command_Resume) isCommand_Body() {}
@@ -1396,10 +1412,10 @@ var File_command_proto protoreflect.FileDescriptor
 
 const file_command_proto_rawDesc = "" +
 	"\n" +
-	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\fpeople.proto\x1a\x0eredirect.proto\x1a\x0esign_out.proto\x1a\ftarget.proto\"Q\n" +
+	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\vcheck.proto\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\fpeople.proto\x1a\x0eredirect.proto\x1a\x0esign_out.proto\x1a\ftarget.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x87$\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xcd$\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1475,7 +1491,8 @@ const file_command_proto_rawDesc = "" +
 	"\fblock_person\x18` \x01(\v2\x1c.printq.queue.v1.BlockPersonH\x00R\vblockPerson\x12H\n" +
 	"\x0fsign_out_person\x18a \x01(\v2\x1e.printq.queue.v1.SignOutPersonH\x00R\rsignOutPerson\x12N\n" +
 	"\x11change_group_role\x18b \x01(\v2 .printq.queue.v1.ChangeGroupRoleH\x00R\x0fchangeGroupRole\x125\n" +
-	"\bsign_out\x18c \x01(\v2\x18.printq.queue.v1.SignOutH\x00R\asignOut\x12.\n" +
+	"\bsign_out\x18c \x01(\v2\x18.printq.queue.v1.SignOutH\x00R\asignOut\x12D\n" +
+	"\rcheck_printer\x18d \x01(\v2\x1d.printq.queue.v1.CheckPrinterH\x00R\fcheckPrinter\x12.\n" +
 	"\x05claim\x180 \x01(\v2\x16.printq.queue.v1.ClaimH\x00R\x05claim\x121\n" +
 	"\x06resume\x181 \x01(\v2\x17.printq.queue.v1.ResumeH\x00R\x06resume\x124\n" +
 	"\aprinted\x182 \x01(\v2\x18.printq.queue.v1.PrintedH\x00R\aprinted\x12+\n" +
@@ -1567,26 +1584,27 @@ var file_command_proto_goTypes = []any{
 	(*SignOutPerson)(nil),   // 50: printq.queue.v1.SignOutPerson
 	(*ChangeGroupRole)(nil), // 51: printq.queue.v1.ChangeGroupRole
 	(*SignOut)(nil),         // 52: printq.queue.v1.SignOut
-	(*Claim)(nil),           // 53: printq.queue.v1.Claim
-	(*Resume)(nil),          // 54: printq.queue.v1.Resume
-	(*Printed)(nil),         // 55: printq.queue.v1.Printed
-	(*Done)(nil),            // 56: printq.queue.v1.Done
-	(*Closed)(nil),          // 57: printq.queue.v1.Closed
-	(*Report)(nil),          // 58: printq.queue.v1.Report
-	(*Expire)(nil),          // 59: printq.queue.v1.Expire
-	(*Checkpoint)(nil),      // 60: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),    // 61: printq.queue.v1.RaiseVersion
-	(*Intent)(nil),          // 62: printq.queue.v1.Intent
-	(*Remote)(nil),          // 63: printq.queue.v1.Remote
-	(*Doubtful)(nil),        // 64: printq.queue.v1.Doubtful
-	(*Yield)(nil),           // 65: printq.queue.v1.Yield
-	(*PromoteMembers)(nil),  // 66: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),   // 67: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),        // 68: printq.queue.v1.UseSpare
-	(*Plan)(nil),            // 69: printq.queue.v1.Plan
-	(*Warn)(nil),            // 70: printq.queue.v1.Warn
-	(*Observe)(nil),         // 71: printq.queue.v1.Observe
-	(*Notified)(nil),        // 72: printq.queue.v1.Notified
+	(*CheckPrinter)(nil),    // 53: printq.queue.v1.CheckPrinter
+	(*Claim)(nil),           // 54: printq.queue.v1.Claim
+	(*Resume)(nil),          // 55: printq.queue.v1.Resume
+	(*Printed)(nil),         // 56: printq.queue.v1.Printed
+	(*Done)(nil),            // 57: printq.queue.v1.Done
+	(*Closed)(nil),          // 58: printq.queue.v1.Closed
+	(*Report)(nil),          // 59: printq.queue.v1.Report
+	(*Expire)(nil),          // 60: printq.queue.v1.Expire
+	(*Checkpoint)(nil),      // 61: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),    // 62: printq.queue.v1.RaiseVersion
+	(*Intent)(nil),          // 63: printq.queue.v1.Intent
+	(*Remote)(nil),          // 64: printq.queue.v1.Remote
+	(*Doubtful)(nil),        // 65: printq.queue.v1.Doubtful
+	(*Yield)(nil),           // 66: printq.queue.v1.Yield
+	(*PromoteMembers)(nil),  // 67: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),   // 68: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),        // 69: printq.queue.v1.UseSpare
+	(*Plan)(nil),            // 70: printq.queue.v1.Plan
+	(*Warn)(nil),            // 71: printq.queue.v1.Warn
+	(*Observe)(nil),         // 72: printq.queue.v1.Observe
+	(*Notified)(nil),        // 73: printq.queue.v1.Notified
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1641,31 +1659,32 @@ var file_command_proto_depIdxs = []int32{
 	50, // 49: printq.queue.v1.Command.sign_out_person:type_name -> printq.queue.v1.SignOutPerson
 	51, // 50: printq.queue.v1.Command.change_group_role:type_name -> printq.queue.v1.ChangeGroupRole
 	52, // 51: printq.queue.v1.Command.sign_out:type_name -> printq.queue.v1.SignOut
-	53, // 52: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
-	54, // 53: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
-	55, // 54: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
-	56, // 55: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
-	57, // 56: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
-	58, // 57: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
-	59, // 58: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
-	60, // 59: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
-	61, // 60: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
-	62, // 61: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
-	63, // 62: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
-	64, // 63: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
-	65, // 64: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
-	66, // 65: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
-	67, // 66: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
-	68, // 67: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
-	69, // 68: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
-	70, // 69: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
-	71, // 70: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
-	72, // 71: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
-	72, // [72:72] is the sub-list for method output_type
-	72, // [72:72] is the sub-list for method input_type
-	72, // [72:72] is the sub-list for extension type_name
-	72, // [72:72] is the sub-list for extension extendee
-	0,  // [0:72] is the sub-list for field type_name
+	53, // 52: printq.queue.v1.Command.check_printer:type_name -> printq.queue.v1.CheckPrinter
+	54, // 53: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
+	55, // 54: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
+	56, // 55: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
+	57, // 56: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
+	58, // 57: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
+	59, // 58: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
+	60, // 59: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
+	61, // 60: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
+	62, // 61: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
+	63, // 62: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
+	64, // 63: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
+	65, // 64: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
+	66, // 65: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
+	67, // 66: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
+	68, // 67: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
+	69, // 68: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
+	70, // 69: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
+	71, // 70: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
+	72, // 71: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
+	73, // 72: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
+	73, // [73:73] is the sub-list for method output_type
+	73, // [73:73] is the sub-list for method input_type
+	73, // [73:73] is the sub-list for extension type_name
+	73, // [73:73] is the sub-list for extension extendee
+	0,  // [0:73] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1673,6 +1692,7 @@ func file_command_proto_init() {
 	if File_command_proto != nil {
 		return
 	}
+	file_check_proto_init()
 	file_condition_proto_init()
 	file_decisions_proto_init()
 	file_facts_proto_init()
@@ -1733,6 +1753,7 @@ func file_command_proto_init() {
 		(*Command_SignOutPerson)(nil),
 		(*Command_ChangeGroupRole)(nil),
 		(*Command_SignOut)(nil),
+		(*Command_CheckPrinter)(nil),
 		(*Command_Claim)(nil),
 		(*Command_Resume)(nil),
 		(*Command_Printed)(nil),

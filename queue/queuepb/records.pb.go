@@ -528,6 +528,8 @@ type Job struct {
 	SheetsAhead uint64 `protobuf:"varint,121,opt,name=sheets_ahead,json=sheetsAhead,proto3" json:"sheets_ahead,omitempty"`
 	// If only whole copies can be counted: the last unit of a copy that is out from its beginning, but not to its end; 0: none.
 	CopyOpenAt uint32 `protobuf:"varint,122,opt,name=copy_open_at,json=copyOpenAt,proto3" json:"copy_open_at,omitempty"`
+	// The device that the job holds while a person checks it (R22); 0: the job prints a document.
+	ChecksDevice uint64 `protobuf:"varint,150,opt,name=checks_device,json=checksDevice,proto3" json:"checks_device,omitempty"`
 	// How its units are known to be out; see queue.OutputOf. Unset before cluster version 11.
 	Output        uint32 `protobuf:"varint,140,opt,name=output,proto3" json:"output,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1043,6 +1045,13 @@ func (x *Job) GetSheetsAhead() uint64 {
 func (x *Job) GetCopyOpenAt() uint32 {
 	if x != nil {
 		return x.CopyOpenAt
+	}
+	return 0
+}
+
+func (x *Job) GetChecksDevice() uint64 {
+	if x != nil {
+		return x.ChecksDevice
 	}
 	return 0
 }
@@ -3483,7 +3492,7 @@ const file_records_proto_rawDesc = "" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
 	"\x06remote\x18\a \x01(\tR\x06remote\x12\x1b\n" +
 	"\tonly_sent\x18\b \x01(\bR\bonlySent\x12\x0e\n" +
-	"\x02at\x18\t \x01(\tR\x02at\"\x8c\x11\n" +
+	"\x02at\x18\t \x01(\tR\x02at\"\xb2\x11\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3561,7 +3570,8 @@ const file_records_proto_rawDesc = "" +
 	"sidesAhead\x12!\n" +
 	"\fsheets_ahead\x18y \x01(\x04R\vsheetsAhead\x12 \n" +
 	"\fcopy_open_at\x18z \x01(\rR\n" +
-	"copyOpenAt\x12\x17\n" +
+	"copyOpenAt\x12$\n" +
+	"\rchecks_device\x18\x96\x01 \x01(\x04R\fchecksDevice\x12\x17\n" +
 	"\x06output\x18\x8c\x01 \x01(\rR\x06outputB\f\n" +
 	"\n" +
 	"_key_owner\"@\n" +

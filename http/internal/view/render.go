@@ -36,7 +36,7 @@ func JobOf(s *node.JobStatus) api.Job {
 		Attempts: make([]api.Attempt, len(j.Attempts)),
 		PerSheet: PerSheet(j), Reordered: queue.SheetsOf(j).Reordered(), Stopping: stoppingOf(j.Stopping), MoveTo: j.MoveTo, DocumentGone: j.DocumentGone, Changed: j.Changed,
 		Start: j.Start, Reserved: j.Reserved, WaitsFor: j.WaitsFor, Inside: j.Inside, MoreInside: j.MoreInside, PrintsAt: j.PrintsAt,
-		Parts: j.Parts, PartOf: j.PartOf,
+		Parts: j.Parts, PartOf: j.PartOf, ChecksDevice: j.ChecksDevice,
 		NeedsPerson: string(s.Need), Output: queue.OutputOf(j),
 	}
 	if j.Ttl > 0 {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"printq/internal/checksession"
 	"printq/node"
 	"printq/node/peer"
 	"printq/printer"
@@ -42,9 +43,11 @@ func (m *Member) newDriver() error {
 	if err := os.RemoveAll(pages); err != nil { // an earlier process may have left some
 		return err
 	}
+	checks := checksession.NewLeader()
+	m.node.Answer(checksession.Subject, checks.Answer)
 	m.driver = printer.New(driverLog{m.node}, printer.Options{
 		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Logger: m.logger,
-		Poll: m.Poll, Version: func() uint32 { return m.node.Cluster().Version },
+		Poll: m.Poll, Version: func() uint32 { return m.node.Cluster().Version }, Check: checks.Run,
 	})
 	return nil
 }

@@ -27,7 +27,7 @@ func PrinterCmd(a *cli.App) *cobra.Command {
 		newPrinterActionCmd(a, "reject", http.MethodPost, "/reject", "Refuse new jobs; those in the queue still print"),
 		newPrinterActionCmd(a, "accept", http.MethodPost, "/accept", "Accept new jobs again"),
 		newPrinterActionCmd(a, "default", http.MethodPost, "/default", "Make this the printer of clients that name none"),
-		newPrinterRedirectCmd(a), newPrinterAdoptCmd(a), newPrinterRenameCmd(a),
+		newPrinterRedirectCmd(a), newPrinterAdoptCmd(a), newPrinterRenameCmd(a), newPrinterCheckCmd(a),
 		newPrinterActionCmd(a, "rm", http.MethodDelete, "", "Remove a printer, and the roles for it alone"),
 	)
 	return c

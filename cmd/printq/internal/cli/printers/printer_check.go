@@ -1,0 +1,96 @@
+package printers
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/http/client"
+	"printq/queue"
+)
+
+func newPrinterCheckCmd(a *cli.App) *cobra.Command {
+	var body api.CheckRequest
+	var record, replay string
+	c := &cobra.Command{
+		Use: "check NAME", Short: "Find out, standing at a printer, what printq can promise on it",
+		Long: `Find out, standing at a printer, what printq can promise on it. The check takes about five minutes and ten sheets. It tells
+you what to do, asks what came out, and compares that with what the printer reported. Other jobs wait meanwhile.
+
+It changes no setting of the printer or of printq, and ends with the command that would. It saves a record without addresses, serial
+numbers or documents. Answers are read from standard input, one to a line. Ctrl-C ends the check and frees the printer.`,
+		Example: `  printq printer check office
+  printq printer check pool --device socket://10.0.0.9 --record left.json
+  printq printer check --replay left.json`,
+		Args: func(c *cobra.Command, args []string) error {
+			if c.Flags().Changed("replay") {
+				return cobra.NoArgs(c, args)
+			}
+			return cobra.ExactArgs(1)(c, args)
+		},
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return replayCheck(a, replay)
+			}
+			return a.WithName(func(ctx context.Context, c *client.Client, name string) error {
+				return checkPrinter(ctx, a, c, name, body, record)
+			})(c, args)
+		},
+	}
+	c.Flags().StringVar(&body.Device, "device", "", "the `URI` of the device to check, if the printer has several")
+	c.Flags().StringVar(&record, "record", "", "save the record in this new `FILE` (default printer-check-DATE-TIME.json)")
+	c.Flags().StringVar(&replay, "replay", "", "judge the record in this `FILE` again, without a printer or a server")
+	c.MarkFlagsMutuallyExclusive("replay", "record")
+	c.MarkFlagsMutuallyExclusive("replay", "device")
+	a.CauseFlags(c, &body.Cause)
+	return c
+}
+
+func checkPrinter(ctx context.Context, a *cli.App, c *client.Client, name string, body api.CheckRequest, path string) error {
+	if err := needVersion(ctx, c, "a check of a printer", queue.ConfirmVersion); err != nil {
+		return err
+	}
+	var p api.Printer
+	if err := c.Get(ctx, client.PrinterPath(name), nil, &p); err != nil {
+		return err
+	}
+	file, err := createRecord(path) // before any paper is spent
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	state, err := runCheck(ctx, a, c, p.Name, body)
+	if state.Record == nil {
+		return errors.Join(err, os.Remove(file.Name()))
+	}
+	return errors.Join(reportCheck(a, &p, state, file), err)
+}
+
+// runCheck starts a check and talks with the person. If it ends early, the state is what could be saved.
+func runCheck(ctx context.Context, a *cli.App, c *client.Client, name string, body api.CheckRequest) (api.Check, error) {
+	talk := &checkTalk{app: a, client: c, typed: readAnswers(a.Stdin)}
+	talk.say(fmt.Sprintf("Other jobs for %s wait during the check. Ctrl-C ends it and frees the printer.", name))
+	var started api.Check
+	r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/checks", Key: rand.Text(), Repeatable: true}
+	if err := c.Call(ctx, r, body, &started); err != nil {
+		return api.Check{}, err
+	}
+	talk.path = fmt.Sprintf("%s/%d", r.Path, started.Job.ID)
+	state, err := talk.follow(ctx)
+	switch {
+	case err != nil:
+		return talk.cancel(ctx, body.Cause), err
+	case state.Failure != "":
+		return state, fmt.Errorf("%w: %s", cli.ErrAborted, state.Failure)
+	case state.Record == nil:
+		return state, errors.New("the leader has changed at the end of the check, and its record is lost")
+	}
+	return state, nil
+}

@@ -1,0 +1,93 @@
+package checks
+
+import (
+	"fmt"
+	nethttp "net/http"
+	"strings"
+
+	"printq/http/api"
+	"printq/http/internal/call"
+	"printq/internal/check"
+	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// start makes the job of a check.
+func (h *Handler) start(w *call.Response, r *nethttp.Request) error {
+	var body api.CheckRequest
+	cause, err := h.ReadCause(w, r, &body, &body.Cause)
+	if err != nil {
+		return err
+	}
+	m := &queuepb.CheckPrinter{Printer: r.PathValue("printer"), Key: r.Header.Get(api.HeaderKey), Cause: cause}
+	if err := call.CheckKey(m.Key); err != nil {
+		return err
+	}
+	if err := h.Read(w, r, new(call.Query)); err != nil {
+		return err
+	}
+	p, err := h.node.Printer(m.Printer)
+	if err != nil {
+		return err
+	}
+	if err := h.CheckVersion(r.Context(), queue.ConfirmVersion); err != nil {
+		return err
+	}
+	if m.Device, err = deviceOf(p, body.Device); err != nil {
+		return err
+	}
+	answer, err := h.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_CheckPrinter{CheckPrinter: m}}, nil)
+	if err != nil {
+		return err
+	}
+	if w.At = answer.Position; answer.Repeated {
+		w.Header().Set(api.HeaderRepeated, "true")
+	}
+	job, err := h.node.Job(answer.Job)
+	if err != nil {
+		return err
+	}
+	return show(w, nethttp.StatusOK, job, api.Check{})
+}
+
+// deviceOf returns the device to check. Its URI may be given without the options.
+func deviceOf(p *node.PrinterStatus, uri string) (id uint64, err error) {
+	if base := p.Settings.AliasOf; base != "" {
+		return 0, &queue.Refusal{Code: "check-alias", Values: []string{p.Name, base}}
+	}
+	var all []string
+	var found []*queue.Device
+	for _, d := range p.OwnDevices() {
+		all = append(all, d.Uri)
+		if address, _, _ := strings.Cut(d.Uri, "?"); uri == "" || uri == d.Uri || uri == address {
+			found = append(found, d)
+		}
+	}
+	switch {
+	case len(all) == 0:
+		return 0, fmt.Errorf("%w: printer %s has no device to check", queue.ErrState, p.Name)
+	case len(found) != 1:
+		return 0, call.Invalid("say which device of printer %s to check (--device): %s", p.Name, strings.Join(all, ", "))
+	}
+	if err := check.Supports(found[0].Uri); err != nil {
+		return 0, fmt.Errorf("%w: %w: %s", queue.ErrState, check.ErrUnsupported, instead(p.Name, found[0].Uri, err))
+	}
+	return found[0].Id, nil
+}
+
+// instead says why a device cannot be checked, and what to do.
+func instead(printer, uri string, err error) string {
+	const bySocket = "if the printer also has a raw port, add a second printer with socket://HOST, and check that"
+	switch scheme, _, _ := strings.Cut(strings.ToLower(uri), ":"); scheme {
+	case "tray":
+		return "it is a directory, whose ledger says exactly what was printed"
+	case "head":
+		return "only the print agent talks to it: stop the agent, give its device to a printer of a member that reaches it, and check that"
+	case "lpd":
+		return "LPD reports nothing about paper; " + bySocket
+	case "ipp", "ipps", "http", "https":
+		return fmt.Sprintf("over IPP it reports the state of each job itself: printq printer test %s prints a test page; %s", printer, bySocket)
+	}
+	return strings.TrimPrefix(err.Error(), check.ErrUnsupported.Error()+": ")
+}

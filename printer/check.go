@@ -1,0 +1,93 @@
+package printer
+
+import (
+	"context"
+	"errors"
+	"io"
+	"strings"
+
+	"printq/internal/check"
+	"printq/printer/stream"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// This file is the driver's part of rule R22. The entry that gave a check its device is all the permission that it needs: the log
+// ends a check with its claim, so no other session can find it, and this one runs it once.
+
+// check runs a check, and then proposes its end.
+func (p *planner) check(w *queue.Work) {
+	if p.session.checked != nil {
+		p.end(w, &queuepb.Done{Failure: p.session.checked.Failure, FailureValues: p.session.checked.FailureValues})
+		return
+	}
+	p.trouble, p.retry = trouble{}, backoff{} // the person sees what the printer lacks
+	p.begin(&Operation{Kind: RunCheck, Work: w})
+}
+
+// checkEnd says how a check has ended.
+func checkEnd(op *Operation, err error) *queuepb.Done {
+	switch {
+	case err == nil:
+		return &queuepb.Done{}
+	case op.aborted, errors.Is(err, ErrNotLeader), errors.Is(err, context.Canceled):
+		return &queuepb.Done{Failure: queue.CheckInterrupted}
+	}
+	return &queuepb.Done{Failure: queue.CheckFailed, FailureValues: []string{truncate(strings.ToValidUTF8(err.Error(), "?"))}}
+}
+
+// runCheck hands the printer to Options.Check.
+func (w *worker) runCheck(ctx context.Context, d *Driver, op *Operation) error {
+	s, ok := w.device.(*stream.Device)
+	if !ok || d.options.Check == nil {
+		return check.ErrUnsupported
+	}
+	w.disconnect()
+	leads := func() error { return d.checkLeads(ctx, op) }
+	return d.options.Check(ctx, op.Work.Job, check.Printer{
+		URI: w.uri, Speaks: s.Languages(), Uptime: s.Uptime,
+		Dial: func(limited context.Context) (io.ReadWriteCloser, error) {
+			if err := leads(); err != nil {
+				return nil, err
+			}
+			conn, err := s.Dial(limited)
+			if err != nil {
+				return nil, err
+			}
+			return &checkConn{conn, leads, context.AfterFunc(ctx, func() { reset(conn) })}, nil
+		},
+	})
+}
+
+// A checkConn sends nothing once its check or the term has ended (R6, R15).
+type checkConn struct {
+	io.ReadWriteCloser
+	leads   func() error
+	unwatch func() bool
+}
+
+func (c *checkConn) Write(b []byte) (int, error) {
+	if err := c.leads(); err != nil {
+		return 0, err
+	}
+	return c.ReadWriteCloser.Write(b)
+}
+
+func (c *checkConn) Close() error {
+	if c.unwatch(); c.leads() != nil {
+		reset(c.ReadWriteCloser)
+		return nil
+	}
+	return c.ReadWriteCloser.Close()
+}
+
+// reset closes a connection so that what the printer has not received is dropped.
+func reset(conn io.Closer) {
+	if tcp, ok := conn.(interface{ SetLinger(int) error }); ok {
+		_ = tcp.SetLinger(0) // it fails only if the connection is closed
+	}
+	if port, ok := conn.(interface{ Discard() }); ok {
+		port.Discard()
+	}
+	_ = conn.Close()
+}

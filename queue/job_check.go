@@ -1,0 +1,203 @@
+package queue
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"printq/queue/queuepb"
+)
+
+// This file is rule R22. A check is a job without a document that holds one device while a person tries the printer. It has one
+// attempt, under one claim: each ends with the other. So it is never recovered or in doubt, and the device answers a new claim
+// before it gets another job. A pending check is in no queue: its device points to it.
+
+const (
+	// maxChecks is how many checks may wait or run in a cluster.
+	maxChecks = 16
+	// checkTTL is how long a check waits for its turn.
+	checkTTL = 30 * time.Minute
+)
+
+// Why a check is aborted.
+const (
+	// CheckInterrupted means that its claim has ended, or its device is gone.
+	CheckInterrupted = "check-interrupted"
+	// CheckFailed means that the driver has given it up. The reason's value says why.
+	CheckFailed = "check-failed"
+)
+
+func (j *job) isCheck() bool { return j != nil && j.ChecksDevice != 0 }
+
+// checkPrinter makes a check. Redirects and holds of new jobs do not apply to it.
+func (t *transition) checkPrinter(m *queuepb.CheckPrinter) (id uint64, repeated bool, err error) {
+	j := &job{Job: Job{
+		Printer: m.Printer, ChecksDevice: m.Device, Key: m.Key, Name: "printq printer check", User: m.Cause.GetFor(), Owner: t.origin.By,
+		Units: 1, Copies: 1, Priority: DefaultPriority, Ttl: int64(checkTTL),
+	}}
+	if err := j.checkTicket(); err != nil {
+		return 0, false, err
+	}
+	if id, err := t.madeBefore(j); id != 0 || err != nil {
+		return id, err == nil, err
+	}
+	p, d := t.printers[m.Printer], t.devices[m.Device]
+	if p == nil {
+		return 0, false, refuse("no-printer", m.Printer)
+	}
+	if err := t.mayCheck(p, d); err != nil {
+		return 0, false, err
+	}
+	t.add(j, p)
+	d.check, j.HoldForRelease = j, 0
+	t.deadlines.push(j)
+	t.to(j, Pending, "")
+	t.begin("check", j.Printer, j.Id)
+	t.str("state", j.state().String())
+	t.num("device", d.Id)
+	t.naming("name", j.Name)
+	t.naming("key", j.Key)
+	t.cause(m.Cause)
+	t.end()
+	return j.Id, false, nil
+}
+
+// mayCheck refuses a check that could not begin without somebody's help. d may be nil.
+func (t *transition) mayCheck(p *printer, d *device) error {
+	checks := 0
+	for _, x := range t.devices {
+		if x.check != nil {
+			checks++
+		}
+	}
+	switch {
+	case p.base != nil:
+		return refuse("check-alias", p.Name, p.base.Name)
+	case d == nil || d.printer != p:
+		return refuse("check-other-device", p.Name)
+	case d.check != nil:
+		return refuse("check-exists", p.Name, d.check.Id)
+	case p.needsAdoption() || d.Stopped:
+		return refuse("check-unadopted", p.Name)
+	case p.Paused:
+		return refuse("check-paused", p.Name)
+	case !d.Resumed && Blocking(d.Reason):
+		return refuse("check-unreachable", p.Name, d.Reason)
+	case checks >= maxChecks:
+		return refuse("too-many-checks", checks)
+	}
+	return nil
+}
+
+// changeableJob returns a live job that is not a check. A check can only be canceled.
+func (t *transition) changeableJob(id uint64) (*job, error) {
+	j, err := t.liveJob(id)
+	if j.isCheck() {
+		return nil, refuse("job-is-check", id)
+	}
+	return j, err
+}
+
+// checkBefore returns the device's check if its turn comes before that of j, and else j. j is the next job, or nil.
+func (d *device) checkBefore(j *job) *job {
+	switch c := d.check; {
+	case c == nil, c.state() != Pending, d.AwaitsPart != 0, d.goesOnWith(j):
+	case j == nil || d.printer.waiting.before(c, j):
+		return c
+	}
+	return j
+}
+
+// endCheck ends a check. If it has begun, that ends the claim, too: what the device answered then no longer holds.
+func (t *transition) endCheck(j *job, state JobState, reason string, values ...string) {
+	if d := j.device; d != nil {
+		t.usageOf(j, countUnknown) // the log does not learn how much paper it took
+		t.unbind(d, cmp.Or(map[JobState]string{Completed: "completed", Canceled: "canceled"}[state], reason))
+		d.noteOutput(j)
+		t.revokeClaim(d, Token{})
+	}
+	t.to(j, state, reason, values...)
+}
+
+// interruptCheck aborts a check that cannot go on. j may be any job, or nil.
+func (t *transition) interruptCheck(j *job) {
+	if j.isCheck() {
+		t.endCheck(j, Aborted, CheckInterrupted)
+		t.writeChecked(j)
+	}
+}
+
+// checkDone takes the driver's word that a check is over.
+func (t *transition) checkDone(j *job, m *queuepb.Done) error {
+	switch {
+	case m.Failure == "":
+		t.endCheck(j, Completed, reasonCompleted)
+	case m.Failure == CheckInterrupted:
+		t.endCheck(j, Aborted, CheckInterrupted)
+	case len(m.FailureValues) != 1 || len(m.FailureValues[0]) > MaxText:
+		return refuse("report-too-long")
+	default:
+		t.endCheck(j, Aborted, CheckFailed, m.FailureValues...)
+	}
+	t.writeChecked(j)
+	return nil
+}
+
+func (t *transition) writeChecked(j *job) {
+	t.begin("checked", j.Printer, j.Id)
+	t.num("device", j.ChecksDevice)
+	t.str("state", j.state().String())
+	t.str("reason", j.Reason)
+	t.end()
+}
+
+// checkWaits says why a pending check has not begun.
+func (s *State) checkWaits(j *job) string {
+	switch d := s.devices[j.ChecksDevice]; {
+	case d.printer.Paused:
+		return fmt.Sprintf("printer %s is paused: run printq printer resume %[1]s", d.printer.Name)
+	case d.blocker() != nil:
+		return d.blocker().blocks()
+	case d.job != nil:
+		return fmt.Sprintf("waiting for job %d%s", d.job.Id, d.reported())
+	default:
+		return "waiting for the device to answer" + d.reported()
+	}
+}
+
+// runningCheck returns a check that keeps the printer's jobs waiting; nil if there is none, or another device works.
+func (p *printer) runningCheck() (check *job) {
+	for _, d := range p.devices {
+		if d.job.isCheck() {
+			check = d.job
+		} else if d.canPrint() && d.needed() {
+			return nil
+		}
+	}
+	return check
+}
+
+// checkFailure says in words why a check has ended early. It is empty for any other job.
+func checkFailure(j *Job) string {
+	switch state := JobState(j.State); {
+	case j.ChecksDevice == 0 || !state.Ended() || state == Completed:
+		return ""
+	case state == Canceled:
+		return "somebody has canceled the check"
+	case j.Reason == reasonTTL:
+		return fmt.Sprintf("the printer was not free within %.0f minutes", checkTTL.Minutes())
+	case j.Reason == CheckFailed && len(j.ReasonValues) > 0:
+		return j.ReasonValues[0]
+	}
+	return "the check was interrupted, because the leader or the printer's device has changed"
+}
+
+// linkCheck lets the device of a loaded check point to it.
+func (l *loader) linkCheck(j *job) error {
+	d := l.devices[j.ChecksDevice]
+	if d == nil || d.check != nil {
+		return fmt.Errorf("%w: job %d cannot check device %d", errRecords, j.Id, j.ChecksDevice)
+	}
+	d.check = j
+	return nil
+}
