@@ -15,7 +15,7 @@ var escposText = regexp.MustCompile("_([ -~]*)\x00")
 
 var escposDialect = dialect{
 	name: "escpos", sheet: "receipt", paper: "paper", paperOut: rollOut, openCover: openRollCover,
-	greeting: escposIdentify + escposReceipt(0), state: escpos.AskStatus,
+	greeting: escposIdentify + escposReceipt(0) + escpos.AskInOrder, state: escpos.AskStatus,
 	read: readESCPOS, identity: escposIdentity, job: escposJob, roll: true,
 }
 
@@ -25,6 +25,7 @@ func escposReceipt(sheet int) string { return escpos.AskProcessed(fmt.Sprintf(es
 
 func readESCPOS(from io.Reader, say func(report)) {
 	var status []byte
+	greeted := false // the driver needs both answers to the greeting
 	for r := escpos.NewReader(from); ; {
 		a, err := r.Next()
 		var sheet int
@@ -38,9 +39,13 @@ func readESCPOS(from io.Reader, say func(report)) {
 				status = nil
 			}
 		case a.Kind == escpos.Processed:
-			if _, err := fmt.Sscanf(a.ID, escposID, &sheet); err == nil {
+			if _, err := fmt.Sscanf(a.ID, escposID, &sheet); err == nil && sheet > 0 {
 				say(report{receipt: &sheet})
+			} else if err == nil {
+				greeted = true
 			}
+		case a.Kind == escpos.InOrder && greeted:
+			say(report{receipt: new(0)})
 		}
 	}
 }
@@ -56,11 +61,11 @@ func escposIdentity(said string) (model, firmware string) {
 // escposJob begins with a line feed, which prints what a printer has taken for text. ESC @ would hide that.
 func escposJob(j job) (data string) {
 	for _, n := range j.sheets {
-		data += escpos.AskInOrder + escpos.AutomaticOn + fmt.Sprintf("\n%s: number %d\n\n\n\n", sheetTitle, n) + escpos.Cut
+		sheet := fmt.Sprintf("\n%s: number %d\n\n\n\n", sheetTitle, n) + escpos.Cut
 		if j.receipts {
-			data += escposReceipt(n)
+			sheet = escpos.AutomaticOn + sheet + escposReceipt(n) + escpos.AutomaticOff
 		}
-		data += escpos.AutomaticOff
+		data += sheet
 	}
 	return data
 }

@@ -26,8 +26,12 @@ const (
 	topicRestart       = "restart"
 )
 
-// earlyMs is how long before the person's Enter a report counts as early. People need a moment to see a sheet and press a key.
-const earlyMs = 3000
+const (
+	// earlyMs is how long before the person's Enter a report counts as early. People need a moment to see a sheet and press a key.
+	earlyMs = 3000
+	// hastyMs is less than any sheet and any person take together.
+	hastyMs = 400
+)
 
 func (j *judge) findAll() {
 	j.find(topicPaper, func() (string, string) { return j.stateIn(stepPaper, "Without {paper}") })
@@ -134,6 +138,8 @@ func (j *judge) receipts() (result, text string) {
 	switch {
 	case j.dialect.count != "" && !j.has(hasCount): // the driver has no use for it
 		return "", ""
+	case j.Language == "tspl":
+		return note, "printq knows no way to ask a TSPL printer whether a label is out."
 	case !j.has(hasConfirmed) && optional:
 		return note, "The printer does not report single pages, so printq reads its counter."
 	case !j.has(hasConfirmed):
@@ -144,6 +150,9 @@ func (j *judge) receipts() (result, text string) {
 			return bad, fmt.Sprintf("The printer confirmed %s when %d came out (step %q).", amount(said, "{sheet}"), seen, s.Name)
 		}
 	}
+	if j.dialect.idleConfirms {
+		return good, "The printer says that it has finished when the {sheet}s have come out."
+	}
 	return good, "The printer confirms the {sheet}s that come out, and no others."
 }
 
@@ -153,11 +162,22 @@ func (s Step) moved() (Event, bool) {
 	return s.first(func(e Event) bool { return hasCount(e) && *e.Count != *start.Count })
 }
 
+// timed returns the step with the timed sheet and the person's word that it is out, or why there is none.
+func (j *judge) timed() (s Step, out Event, whyNot string) {
+	s = j.step(stepTimed)
+	switch out = s.answer(askOut); {
+	case out.Question == "":
+		whyNot = "that step was skipped"
+	case out.Ms-s.last(func(e Event) bool { return len(e.Sent) > 0 }).Ms < hastyMs:
+		whyNot = "Enter was pressed before the {sheet} could be out"
+	}
+	return s, out, whyNot
+}
+
 func (j *judge) timing() (result, text string) {
-	s := j.step(stepTimed)
-	out := s.answer(askOut)
-	if out.Question == "" {
-		return unknown, "Whether the printer reports a {sheet} before it is out was not checked: that step was skipped."
+	s, out, whyNot := j.timed()
+	if whyNot != "" {
+		return unknown, "Whether the printer reports a {sheet} before it is out was not checked: " + whyNot + "."
 	}
 	// The driver believes the first of two reports, but a ZPL printer only when it has made both.
 	said, ok := s.first(hasConfirmed)

@@ -58,10 +58,9 @@ func (j *judge) counter() (result, text string) {
 
 // lag compares the counter with the printer's own report or the person's, whichever came first.
 func (j *judge) lag() (result, text string) {
-	s := j.step(stepTimed)
-	out := s.answer(askOut)
-	if out.Question == "" {
-		return unknown, "When the counter moves was not checked: that step was skipped."
+	s, out, whyNot := j.timed()
+	if whyNot != "" {
+		return unknown, "When the counter moves was not checked: " + whyNot + "."
 	}
 	if said, ok := s.first(hasConfirmed); ok && (said.Ms < out.Ms || j.dialect.idleConfirms) {
 		out = said

@@ -15,6 +15,8 @@ var (
 	modelWord = regexp.MustCompile(`^([A-Za-z]{1,12}\+?|[A-Za-z]{0,6}[0-9]{1,5}[A-Za-z]{0,4}\+?)(-([A-Za-z]{1,12}|[A-Za-z]{0,3}[0-9]{1,4}[A-Za-z]{0,4})){0,2}$`)
 	// version has two or three numbers, which no address has: V75.19.15Z, 30.12.
 	version = regexp.MustCompile(`^(?i:ver\.?|v)?([0-9]{1,3}(\.[0-9]{1,3}){1,2}[A-Za-z]{0,3})$`)
+	// hexAddress is a MAC or IPv6 address, and all that follows.
+	hexAddress = regexp.MustCompile(`(?s)(^|\s)[0-9A-Fa-f]{1,4}:.*`)
 	// label announces something that is not the model.
 	label = regexp.MustCompile(`(?i)^(sn|s-n|ser|serial|serialno|serialnumber|no|nr|id|ip|ipv[46]|mac|host|hostname|name|at|on|in|of|for|by|user|owner|asset|location)(-|[0-9]|$)`)
 )
@@ -27,6 +29,7 @@ func modelOf(id, uri string) string {
 	if u, err := url.Parse(uri); err == nil {
 		host, _, _ = strings.Cut(u.Hostname(), ".")
 	}
+	id = hexAddress.ReplaceAllString(id, "")
 	if end := strings.IndexAny(id, ":;,(["); end >= 0 {
 		id = id[:end]
 	}

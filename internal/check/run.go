@@ -38,7 +38,7 @@ func Run(ctx context.Context, p Printer, person Person) (Record, error) {
 		c.experiment()
 	}
 	if c.link != nil {
-		if c.polling {
+		if c.tellsState {
 			c.link.send(c.dialect.farewell)
 		}
 		c.link.close()

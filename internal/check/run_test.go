@@ -62,19 +62,19 @@ const (
 var variants = []variant{
 	{name: "pjl", uri: laser, promise: "counted", query: "speaks=pcl", kept: true},
 	{name: "pjl-refuses-second", uri: laser, printer: func(o *options) { o.RefusesSecond = true }, promise: "counted", query: "speaks=pcl"},
-	{name: "pjl-postscript", uri: laser, printer: func(o *options) {
+	{name: "pjl-postscript", uri: address + "?speaks=ps", printer: func(o *options) {
 		o.Languages = []string{"POSTSCRIPT"}
 		o.Pages = func(doc []byte) [][]byte {
 			pages := bytes.Split(doc, []byte("showpage"))
 			return pages[:len(pages)-1]
 		}
-	}, promise: "counted", query: "speaks=pcl"},
+	}, promise: "counted", query: "speaks=ps"},
 	{name: "pjl-no-page-reports", uri: laser, printer: func(o *options) { o.NoStatus = true }, promise: "counted", query: "speaks=pcl", findings: "confirmation:note"},
 	{name: "pjl-lags", uri: laser, printer: func(o *options) { o.CounterLag = 6 * time.Second }, promise: "counted", query: "speaks=pcl", findings: "lag:note"},
 	{name: "pjl-lags-long", uri: laser, printer: func(o *options) { o.CounterLag = 25 * time.Second }, promise: "sent", query: oneWay, findings: "lag:bad"},
 	{name: "pjl-forgets", uri: laser, printer: func(o *options) { o.SavesEvery = 10 }, promise: "counted", query: "speaks=pcl", findings: "power:note", kept: true},
 	{name: "pjl-counts-sheets", uri: laser, printer: func(o *options) { o.Duplex, o.CountsSheets, o.NoStatus = true, true, true }, promise: "counted", query: "speaks=pcl", findings: "confirmation:note double:note"},
-	{name: "pjl-no-counter", uri: laser, printer: func(o *options) { o.NoPageCount = true }, promise: "watched", query: "speaks=pcl", findings: "counter:bad"},
+	{name: "pjl-no-counter", uri: laser, printer: func(o *options) { o.NoPageCount = true }, promise: "sent", query: "speaks=pcl", findings: "counter:bad"},
 	{name: "pjl-two-connections", uri: laser, printer: func(o *options) { o.ServesTwo = true }, promise: "sent", query: oneWay, findings: "connections:bad"},
 	{name: "pjl-mute", uri: laser, printer: func(o *options) { o.PJL = emulator.PJLMute }, promise: "sent", query: oneWay, findings: "queries:bad"},
 	{name: "pjl-printed", uri: laser, printer: func(o *options) { o.PJL = emulator.PJLPrinted }, promise: "sent", query: "speaks=pcl&pjl=off", findings: "queries:bad"},
@@ -85,6 +85,7 @@ var variants = []variant{
 	{name: "pjl-reports-early", uri: laser, owner: func(o *owner) { // the sheet is still on its way
 		o.instead[askOut] = func(context.Context) (string, error) { time.Sleep(10 * time.Second); return "", nil }
 	}, promise: "sent", query: oneWay, findings: "timing:bad"},
+	{name: "pjl-hasty-owner", uri: laser, owner: func(o *owner) { o.says(askOut, "") }, query: "speaks=pcl", findings: "timing:unknown lag:unknown"},
 	{name: "pjl-other-tray", uri: laser, owner: func(o *owner) { o.says(askPaperOut, "") }, query: "speaks=pcl", findings: "paper:unknown without-paper:unknown"},
 	{name: "pjl-plug-skipped", uri: laser, owner: skips(askUnplug), query: "speaks=pcl", findings: "power:unknown restart:unknown"},
 
@@ -116,7 +117,7 @@ var variants = []variant{
 	{name: "escpos-paper-skipped", uri: epson, owner: skips(askPaperOut), promise: "sent", query: "speaks=escpos&status=escpos&confirm=off", findings: "paper:unknown without-paper:unknown"},
 	{name: "escpos-stray-twice", uri: epson, owner: func(o *owner) { o.says(askStray, "yes", "yes") }, promise: "sent", query: "speaks=escpos", findings: "queries:bad"},
 
-	{name: "tspl", uri: tsc, promise: "watched", query: "speaks=tspl&status=tspl", findings: "confirmation:bad", kept: true},
+	{name: "tspl", uri: tsc, promise: "watched", query: "speaks=tspl&status=tspl", findings: "confirmation:note", kept: true},
 	{name: "tspl-old", uri: tsc, printer: func(o *options) { o.Thermal.Old = true }, promise: "sent", query: "speaks=tspl", findings: "queries:bad"},
 	{name: "tspl-prints-queries", uri: tsc, printer: func(o *options) { o.Thermal.PrintsQueries = true }, promise: "sent", query: "speaks=tspl", findings: "queries:bad"},
 }
