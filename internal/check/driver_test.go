@@ -6,7 +6,6 @@ import (
 
 	"printq/integration/emulator"
 	"printq/internal/promise"
-	"printq/printer"
 	"printq/printer/device"
 )
 
@@ -30,10 +29,7 @@ func TestDriverAgrees(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			d, err := printer.Open("socket://" + addr + "?snmp=off&probe=1m&" + v.query)
-			if err != nil {
-				t.Fatal(err)
-			}
+			d := mustOpen(t, "socket://"+addr+"?snmp=off&probe=1m&"+v.query)
 			defer d.Release()
 			state, err := d.Open(t.Context(), device.Opening{})
 			if got := promise.Of(state.Class, state.Confirms, state.Reports); err != nil || string(got) != v.promise {

@@ -2,13 +2,14 @@ package check
 
 import (
 	"fmt"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"printq/printer"
 	"printq/printer/reach"
+	"printq/printer/stream"
 )
 
 func written(t testing.TB, r Record) string {
@@ -29,12 +30,22 @@ func mustRead(t testing.TB, file string) Record {
 	return r
 }
 
-// mustOpen checks a URI as the server does, which connects to nothing.
-func mustOpen(t testing.TB, uri string) {
+// mustOpen returns the driver's device for a URI, without connecting to it. Package printer would do that, but it imports this one.
+func mustOpen(t testing.TB, uri string) *stream.Device {
 	t.Helper()
-	if err := (printer.Opener{Member: 1, Policy: reach.Unlimited()}).Check(uri); err != nil {
-		t.Errorf("%s: %v", uri, err)
+	scheme, rest, _ := strings.Cut(uri, ":")
+	address, query, _ := strings.Cut(rest, "?")
+	options, _ := url.ParseQuery(query)
+	options.Del("member") // is for package printer
+	open := stream.Socket
+	if scheme == "file" {
+		open = stream.File
 	}
+	d, err := open(address, options, reach.Unlimited())
+	if err != nil {
+		t.Fatalf("%s: %v", uri, err)
+	}
+	return d
 }
 
 func shown(v Verdict) string {
