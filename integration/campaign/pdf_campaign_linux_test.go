@@ -82,9 +82,12 @@ type pdfCampaign struct {
 // A gate stops a printer in the middle of a page.
 type gate struct{ reached, opened chan struct{} }
 
-func newGate(ctx context.Context, p press.Emulated) *gate {
+func newGate(ctx context.Context, p press.Emulated) *gate { return gateAt(ctx, p, 1) }
+
+// gateAt returns a gate at the nth page from now.
+func gateAt(ctx context.Context, p press.Emulated, n int) *gate {
 	g := &gate{make(chan struct{}), make(chan struct{})}
-	p.DuringPage(1, func() {
+	p.DuringPage(n, func() {
 		close(g.reached)
 		select {
 		case <-g.opened:
