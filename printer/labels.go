@@ -59,7 +59,7 @@ func (c *Core) checkLateLabel() {
 	}
 }
 
-// quantities reads a ZPL document and returns Result.quantity. It returns nil for any other.
+// quantities reads a ZPL document and returns Result.Quantity. It returns nil for any other.
 func (r *documentReader) quantities(ctx context.Context, d *Driver, op *Operation) (func(unit int) int, error) {
 	w := op.Work
 	if op.makesUnits() || w.Edition == 0 || document.Canonical(w.Format) != document.ZPL {

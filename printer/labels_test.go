@@ -28,6 +28,8 @@ type zebraRig struct {
 	close  func()
 	// onWrite, if set, sees what the driver writes, and returns what the printer gets.
 	onWrite atomic.Pointer[func(string) string]
+	// onDial, if set, is called before the next connection.
+	onDial atomic.Pointer[func()]
 }
 
 func (x *zebraRig) Accept() (net.Conn, error) {
@@ -43,6 +45,9 @@ func (x *zebraRig) Close() error   { x.close(); return nil }
 func (x *zebraRig) Addr() net.Addr { return nil }
 
 func (x *zebraRig) dial(context.Context) (stream.Conn, error) {
+	if f := x.onDial.Swap(nil); f != nil {
+		(*f)()
+	}
 	here, there := net.Pipe()
 	x.conns <- there
 	return tappedConn{here, x}, nil
@@ -120,7 +125,7 @@ const (
 	allLabels   = "a b b b c = completed 3"
 )
 
-func withZebra(t *testing.T, o emulator.Options, doc, options string, before func(*zebraRig)) (outcome string) {
+func withZebra(t *testing.T, o emulator.Options, doc, option string, before func(*zebraRig)) (outcome string) {
 	x := new(zebraRig)
 	driveWith(t, 0, func(_ *fakeLog, o *Options) {
 		o.Open = func(string) (device.Device, error) {
@@ -136,7 +141,11 @@ func withZebra(t *testing.T, o emulator.Options, doc, options string, before fun
 		units, _ := document.CountUnits(queue.Edition(queue.Version), document.ZPL, strings.NewReader(doc))
 		l.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		l.printer("p", "socket://zebra?status=zpl&count=on")
-		l.submitNew(queue.Edition(queue.Version), document.ZPL, []byte(doc), units, 1, options)
+		m := &queuepb.Submit{Printer: "p", Format: document.ZPL, Units: uint32(units), Copies: 1, Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)}}
+		if name, value, ok := strings.Cut(option, "="); ok {
+			m.Options, m.Intake.Selects = []*queuepb.Option{{Name: name, Value: value}}, true
+		}
+		l.submitDocument(m, doc)
 		outcome = x.outcome()
 	})
 	return outcome
@@ -185,6 +194,15 @@ func TestCountedLabels(t *testing.T) {
 				time.AfterFunc(8*time.Second, func() { x.otherHost("^XA^FDa^FS^XZ") })
 			},
 			want: allLabels,
+		},
+		"a late label after the new leader has given up on it": {
+			model: func(m *model) { m.ServesTwo = true },
+			fault: func(x *zebraRig) {
+				x.cutAt("a", 0)
+				late := func() { x.otherHost("^XA^FDa^FS^XZ") }
+				time.AfterFunc(5*time.Second, func() { x.onDial.Store(&late) }) // while the new leader waits for the count
+			},
+			want: "a = held 0, doubt 1: .*counted a label late.*",
 		},
 		"another host's label": {
 			model: func(m *model) { m.ServesTwo = true },

@@ -105,9 +105,9 @@ type Result struct {
 	Warnings []queue.Warning  // CountPages
 	Err      error
 
-	// quantity returns the number of labels that a unit makes, or 0 if that is not known. The unit counts from 1 over all
+	// Quantity returns the number of labels that a unit makes, or 0 if that is not known. The unit counts from 1 over all
 	// copies. ReadyDevice sets it if the device counts labels and gets the document's own formats.
-	quantity func(unit int) int
+	Quantity func(unit int) int
 }
 
 // makesUnits reports whether the units are made from the document, and are not parts of its bytes.

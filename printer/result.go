@@ -181,7 +181,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 	case CloseAttempt:
 		c.attemptClosed(op, r.Mark)
 	case ReadyDevice:
-		c.session.ready, c.takeover = readiness{op.Work.Attempt, op.From, op.Pages, r.Ready, r.quantity}, takeover{}
+		c.session.ready, c.takeover = readiness{op.Work.Attempt, op.From, op.Pages, r.Ready, r.Quantity}, takeover{}
 		c.checkLateLabel()
 	case SendWindow:
 		c.session.ready.renew(r.Sent)

@@ -102,7 +102,7 @@ func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job de
 	case op.Kind == ReadyDevice:
 		r.Ready, r.Err = stream.Ready(ctx, job)
 		if r.Err == nil && r.Ready.Labels {
-			r.quantity, r.Err = w.document.quantities(ctx, d, op)
+			r.Quantity, r.Err = w.document.quantities(ctx, d, op)
 		}
 	case op.Kind == SendWindow:
 		next := op.From

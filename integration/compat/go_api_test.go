@@ -19,6 +19,8 @@ var decided = []string{
 	"./printer/document.NewQuantityScanner",
 	"./printer/stream.Options.CountLabels",
 	"./queue.Batch",
+	"./printer.Result.Quantity",
+	"./integration/sim.Plan.Labels",
 	"./queue.Work.Batch",
 	"./node/consensus.JobStatus.CopyOpenAt",
 	"./node/consensus.JobStatus.SheetsAhead",

@@ -63,6 +63,9 @@ func newPlainPrinter(t *tray, m DeviceKind) *plainPrinter {
 	case Spooler:
 		p.jobs = jobList{impressions: number%2 == 0, copies: number % 3}
 	}
+	if p.countsLabels() {
+		p.window = 1
+	}
 	if p.staples() && m == Blind { // an IPP printer without Create-Job
 		p.window, p.jobs.copies = 0, 1
 	}
@@ -96,7 +99,7 @@ func (p *plainPrinter) printNext() {
 }
 
 func (p *plainPrinter) printed(i printedUnit) {
-	p.counter++
+	p.counter += uint64(p.quantity(i.unit))
 	p.w.paper.checkPlainPage(p, i)
 	if i.spooled != nil {
 		i.spooled.unitPrinted(i)
@@ -137,6 +140,7 @@ func (p *plainPrinter) resume() {
 // losePower discards the buffer and all connections. The page being printed either comes out whole or not at all;
 // docs/printing/devices.md describes real printers.
 func (p *plainPrinter) losePower() {
+	p.spoilLabel()
 	p.restart()
 	for _, i := range p.buffer {
 		p.w.paper.unitLost(p, i)
@@ -183,6 +187,9 @@ func (p *plainPrinter) nextDelivery(l *link) (f delivery) {
 		f = l.closeDelivery
 	case p.w.random.IntN(1000) < p.w.network.loss*3:
 		f = delivery(1 + p.w.random.IntN(3))
+	}
+	if f == torn && p.countsLabels() { // a format prints only when it is complete
+		f = lost
 	}
 	if f != delivered {
 		p.w.counts.add("fault: " + deliveryNames[f] + ", " + p.class.String())

@@ -65,6 +65,11 @@ func (p *plainPrinter) tellRestart(h *deviceHandler, o device.Opening, s *device
 	if p.class != queue.Counted || !o.InFlight {
 		return
 	}
+	if o.Batch != nil && o.Batch.BootID != "" {
+		s.MayHaveRestarted = o.Batch.BootID != p.bootID()
+		p.w.counts.add("label in flight at a new claim")
+		return
+	}
 	watch := p.watchOf(h)
 	watch.Seen(epoch.Add(p.w.now))
 	if watch.OnSince(o.Since) {

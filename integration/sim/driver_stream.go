@@ -71,6 +71,9 @@ func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r requ
 				p.tellRestart(h, op.Opening, &result.State)
 			} else {
 				result.Ready = device.Readiness{Counts: p.class == queue.Counted, Counter: p.counter}
+				if p.countsLabels() {
+					result.Ready.Labels, result.Ready.BootID, result.Quantity = true, p.bootID(), p.quantity
+				}
 			}
 			l.sendBack(func() { s.finish(h, x, result) })
 		}
@@ -155,7 +158,11 @@ func (x *execution) progress() device.Sent { return device.Sent{Whole: x.acknowl
 // finishWindow ends a window once every unit that was sent is out.
 func (s *simDriver) finishWindow(h *deviceHandler, x *execution) {
 	if !x.done && x.out >= x.sent && x.op.Kind == printer.SendWindow {
-		s.finish(h, x, printer.Result{ID: x.op.ID, Sent: x.progress(), Err: x.err})
+		sent := x.progress()
+		if l := h.link; l != nil && l.p.countsLabels() {
+			sent.Counter = l.p.counter
+		}
+		s.finish(h, x, printer.Result{ID: x.op.ID, Sent: sent, Err: x.err})
 	}
 }
 
@@ -192,7 +199,7 @@ func (s *simDriver) unitReported(l *link, i printedUnit) {
 func (s *simDriver) connectionLost(l *link) {
 	if x := l.handler.current; x != nil && l.handler.link == l && x.op.Kind == printer.SendWindow {
 		sent := x.progress()
-		sent.Broken = l.p.class == queue.Counted
+		sent.Broken = l.p.class == queue.Counted && !l.p.countsLabels()
 		s.finish(l.handler, x, printer.Result{ID: x.op.ID, Sent: sent, Err: errBroken})
 	}
 }

@@ -20,6 +20,8 @@ type Plan struct {
 	Devices []DeviceKind `json:",omitempty"`
 	// Staplers makes spoolers and blind devices staple, and most jobs ask for it. It needs the newest Version.
 	Staplers bool `json:",omitempty"`
+	// Labels makes the counted printers label printers. It needs queue.ConfirmVersion from the start.
+	Labels bool `json:",omitempty"`
 	// Outages allows the steps from Die on. Devices that are broken at the end stay so for a while after all else is healed.
 	Outages bool `json:",omitempty"`
 	// Pooling is the printers' pool setting; empty means the default.

@@ -55,7 +55,8 @@ func ParseUptime(value string) (uptime time.Duration, ok bool) {
 }
 
 // A Scanner finds answers in the bytes that a printer sends. An answer is printable ASCII between double quotes, with or
-// without a line end. The Scanner skips everything else, including the answers to ~HS and ~HQES.
+// without a line end, or Unknown on a line of its own. The Scanner skips everything else, including the answers to ~HS and
+// ~HQES.
 type Scanner struct {
 	// Found is called with each answer, without its quotes.
 	Found func(value string)
@@ -74,8 +75,11 @@ func (s *Scanner) Write(p []byte) (int, error) {
 			}
 			s.quoted, s.value = !s.quoted, s.value[:0]
 		case b < ' ' || b > '~':
-			s.quoted = false
-		case s.quoted && len(s.value) <= MaxValue:
+			if !s.quoted && string(s.value) == Unknown {
+				s.Found(Unknown)
+			}
+			s.quoted, s.value = false, s.value[:0]
+		case len(s.value) <= MaxValue:
 			s.value = append(s.value, b)
 		}
 	}

@@ -22,6 +22,7 @@ func TestScanner(t *testing.T) {
 		"\x02030,0,0\x03\r\n\"7\"\x021234,0\x03": {"7"},
 		"4\" label\x02030\x03\"7\"":              {"7"},
 		`"` + strings.Repeat("9", 65) + `""7"`:   {"7"},
+		"\"7\"\r\n?\r\nwhat?\r\n":                {"7", "?"},
 		`"31`:                                    nil,
 	} {
 		if got := scan(sent); !slices.Equal(got, want) {
@@ -55,7 +56,7 @@ func FuzzScanner(f *testing.F) {
 			t.Fatalf("got %q at once, and %q in two writes", values, split)
 		}
 		for _, v := range values {
-			if uptime, _ := ParseUptime(v); len(v) > MaxValue || uptime < 0 || !strings.Contains(sent, `"`+v+`"`) {
+			if uptime, _ := ParseUptime(v); len(v) > MaxValue || uptime < 0 || v != Unknown && !strings.Contains(sent, `"`+v+`"`) {
 				t.Fatalf("found %q", v)
 			}
 		}

@@ -286,6 +286,9 @@ func (s *Server) settle(ctx context.Context, printable bool) error {
 	s.mu.Unlock()
 	if b != nil && b.Counts {
 		opening.InFlight, opening.Since = true, b.since(s.boot)
+		if b.Labels {
+			opening.Batch = &queue.Batch{Counter: b.Counter, BootID: b.BootID}
+		}
 	}
 	about, err := s.printer.Open(ctx, opening)
 	if s.opened = err == nil; err != nil {

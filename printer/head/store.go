@@ -42,6 +42,9 @@ type begun struct {
 	Boot string    `json:"boot,omitempty"`
 	// Broken means that the connection to the printer broke during the unit.
 	Broken bool `json:"broken,omitempty"`
+	// Labels and BootID are as in device.Readiness.
+	Labels bool   `json:"labels,omitempty"`
+	BootID string `json:"boot_id,omitempty"`
 }
 
 var (

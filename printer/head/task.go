@@ -158,6 +158,8 @@ func (s *Server) send(t *task, spooled *os.File) error {
 	}
 	if err != nil {
 		s.ready = readiness{}
+	} else if s.ready.Labels {
+		s.ready.base, s.ready.Counter = to, sent.Counter
 	}
 	return err
 }
@@ -203,6 +205,7 @@ func (s *Server) prepare(u Unit, job device.Job, to int) (*begun, error) {
 	pages := since * max(u.Sides, 1)
 	return &begun{
 		Unit: u, Counts: s.ready.Counts && (since == 0 || u.PerCopy > 1), Counter: s.ready.Counter + uint64(pages), At: time.Now(), Boot: s.boot,
+		Labels: s.ready.Labels, BootID: s.ready.BootID,
 	}, nil
 }
 

@@ -1,0 +1,51 @@
+package head
+
+import (
+	"context"
+	"testing"
+
+	"printq/printer/device"
+	"printq/queue"
+)
+
+// A labelPrinter counts three labels for each unit, and breaks the connection before the second.
+type labelPrinter struct {
+	fakePrinter
+	asked chan queue.Batch
+}
+
+func (p *labelPrinter) Open(_ context.Context, o device.Opening) (device.State, error) {
+	if o.Batch != nil {
+		p.asked <- *o.Batch
+	}
+	return device.State{Class: queue.Counted, Counts: true, Counter: 103}, nil
+}
+
+func (p *labelPrinter) Ready(context.Context, device.Job) (device.Readiness, error) {
+	return device.Readiness{Counts: true, Counter: 100, Labels: true, BootID: "b"}, nil
+}
+
+func (p *labelPrinter) Send(_ context.Context, w device.Window) (device.Sent, error) {
+	if w.To > 1 {
+		return device.Sent{Whole: 1, Out: 1, Unclear: true}, device.ErrUnclear
+	}
+	return device.Sent{Whole: 1, Out: 1, Counter: 103}, nil
+}
+
+func TestLabelCountIsRenewedForEachUnit(t *testing.T) {
+	p := &labelPrinter{asked: make(chan queue.Batch, 8)}
+	_, d := start(t, t.TempDir(), p)
+	s, err := d.Open(t.Context(), opening(5))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if first, second := d.Print(t.Context(), page(s, 5, 7, 1, "one")), d.Print(t.Context(), page(s, 5, 7, 2, "two")); first != nil || second == nil {
+		t.Fatalf("the units ended with %v and %v", first, second)
+	}
+	if s, err = d.Open(t.Context(), opening(6)); err != nil || s.Mark.Unclear || len(p.asked) == 0 {
+		t.Fatalf("the mark is %+v, after %d questions about the unit: %v", s.Mark, len(p.asked), err)
+	}
+	if got := <-p.asked; got != (queue.Batch{Counter: 103, BootID: "b"}) {
+		t.Errorf("the printer was asked about %+v", got)
+	}
+}
