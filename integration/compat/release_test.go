@@ -28,6 +28,7 @@ var releases = []release{
 	{"5a17fd7", "5a17fd734db2a20e89910885af876641a1a3491e", 7},
 	{"9c42b31", "9c42b3178a5a7520e7ab450585f0b62f676ee807", 8},
 	{"6d05a54", "6d05a54ffab09d3fd2a399b0b307e3dc03e61a2f", 9},
+	{"07bf0bf", "07bf0bf7b5d8fcbdf9c480e1c97dae2398b8386d", 10},
 }
 
 // root is the folder of the current source.
