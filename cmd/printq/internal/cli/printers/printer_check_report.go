@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -118,28 +117,23 @@ func replayCheck(a *cli.App, path string) error {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	report := checkReport{Verdict: check.Judge(record)}
+	report.Proposed = report.URI(map[string]string{"socket": "socket://HOST", "file": "file:PATH"}[record.Device]) // a record has no address
 	return cli.PrintOne(a, report, report.write)
 }
 
 func (r checkReport) write(w io.Writer) {
 	for _, f := range r.Findings {
-		cli.Fact(w, f.Topic, f.Text)
+		cli.Fact(w, f.Topic, f.Result+": "+f.Text)
 	}
-	cli.Fact(w, "promise", r.Promise+": "+r.Sentence)
-	switch {
-	case r.Command != "":
+	if r.Promise == "" { // the record shows too little
+		cli.Fact(w, "verdict", r.Sentence)
+	} else {
+		cli.Fact(w, "promise", r.Promise+": "+r.Sentence)
+		if r.Proposed == r.Device {
+			r.Proposed += " (nothing to change)"
+		}
 		cli.Fact(w, "device", r.Proposed)
 		cli.Fact(w, "to use it", r.Command)
-	case r.Device != "":
-		cli.Fact(w, "device", r.Device+" (nothing to change)")
-	default: // a record has no address
-		for _, name := range slices.Sorted(maps.Keys(r.Options)) {
-			if value := r.Options[name]; value != "" {
-				cli.Fact(w, "in the URI", "set "+name+"="+value)
-			} else {
-				cli.Fact(w, "in the URI", "remove "+name)
-			}
-		}
 	}
 	cli.Fact(w, "record", r.Record)
 }
