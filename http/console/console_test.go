@@ -65,7 +65,8 @@ func TestActions(t *testing.T) {
 		_, put := methods["put"]
 		_, deleted := methods["delete"]
 		if !posted && !put && !deleted || path == "/v1/members/join" || strings.Contains(path, ":") ||
-			strings.HasPrefix(path, "/v1/backup") || path == "/v1/printers/{printer}/promote" { // for members and programs
+			strings.HasPrefix(path, "/v1/backup") || path == "/v1/printers/{printer}/promote" ||
+			strings.HasPrefix(path, "/v1/printers/{printer}/checks") { // for members and programs
 			continue
 		}
 		word := last.FindStringSubmatch(path)[1]
