@@ -18,7 +18,7 @@ import (
 func TestEverydayTasks(t *testing.T) {
 	t.Parallel()
 	w := &ward{site: &site{}}
-	w.walk, w.members = startByTheBook(harness.Within(t, 2*time.Minute), t, "10.0.0.11", "10.0.0.12", "10.0.0.13")
+	w.walk, w.members = startByTheBook(harness.Within(t, 2*time.Minute), t, "10.0.0.11", "10.0.0.12", "10.0.0.13", "10.0.0.14")
 	office := emulator.NewIPP(emulator.IPPOptions{Describe: func(attrs goipp.Attributes) goipp.Attributes {
 		return append(attrs, goipp.MakeAttr("marker-names", goipp.TagName, goipp.String("Black cartridge")),
 			goipp.MakeAttr("marker-types", goipp.TagKeyword, goipp.String("toner")), goipp.MakeAttr("marker-levels", goipp.TagInteger, goipp.Integer(4)))
@@ -26,6 +26,9 @@ func TestEverydayTasks(t *testing.T) {
 	t.Cleanup(func() { office.Close() })
 	go office.Serve(w.listen(w.byAddr["10.0.0.11"], "10.0.0.11:631"))
 	w.plugIn("10.0.0.12")
+	unpacked := emulator.NewIPP(emulator.IPPOptions{})
+	t.Cleanup(func() { unpacked.Close() })
+	go unpacked.Serve(w.listen(w.byAddr["10.0.0.14"], "10.0.0.14:631"))
 	w.enter(`set -e
 		printq printer set ward4-office --device ipp://10.0.0.11/ipp/print
 		printq printer set ward3 --device socket://10.0.0.13 # it is off
@@ -44,7 +47,7 @@ func TestEverydayTasks(t *testing.T) {
 		`ward4-office.*Black cartridge`,
 		`ward4-office`, `ward3`, `ward3`, `1 of 1 job moved`, `0 of 0 jobs canceled`, `ward3`,
 		`ward3`, `ward3`, `ward3-office`,
-		`pharmacy`, `pharmacy`,
+		`(?s)ward5.*ipp://10.0.0.14.*promise`, `pharmacy`, `pharmacy`,
 		`(?s)backup.*VERSION|VERSION.*backup`,
 	}
 	page, err := os.ReadFile("../docs/operating/everyday.md")

@@ -27,6 +27,7 @@ type site struct {
 	t    *testing.T
 	node *nodetest.Node
 	url  string
+	lan  *lan
 }
 
 // newSite starts one. Each request goes through via, which may be nil.
@@ -42,14 +43,15 @@ func newSiteOf(t *testing.T, n *nodetest.Node, via func(w http.ResponseWriter, r
 	if err != nil {
 		t.Fatal(err)
 	}
-	handler := s.Handler()
+	lan := &lan{next: s.Handler()}
+	var handler http.Handler = lan
 	if via != nil {
-		handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { via(w, r, s.Handler()) })
+		handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { via(w, r, lan) })
 	}
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
-	return &site{t, n, server.URL}
+	return &site{t, n, server.URL, lan}
 }
 
 // printq returns all that a command line prints, and its exit code unless that is 0.
@@ -68,6 +70,8 @@ func (s *site) printq(line, stdin string) string {
 //
 //	file name=N     Write the input to a file.
 //	printq          Run the command line in the input.
+//	at address=A    Let detection find the JSON in the input at an address. Without input, the printer there is switched off.
+//	asked           List the addresses that detection was asked for since the last time.
 //	job printer=P   Give a printer a waiting job.
 //	roundtrip       Check that the export changes nothing here, and makes the same printers in an empty cluster.
 func TestFleet(t *testing.T) {
@@ -90,6 +94,11 @@ func (s *site) do(t *testing.T, d *datadriven.TestData) (name string) {
 		}
 	case "printq":
 		return s.printq(d.Input, "")
+	case "at":
+		d.ScanArgs(t, "address", &name)
+		s.lan.put(name, d.Input)
+	case "asked":
+		return s.lan.takeAsked()
 	case "job":
 		d.ScanArgs(t, "printer", &name)
 		s.node.Commit(&queuepb.Command{Body: &queuepb.Command_CreateJob{CreateJob: &queuepb.CreateJob{Printer: name}}})

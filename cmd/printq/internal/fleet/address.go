@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"net/url"
@@ -12,30 +13,64 @@ import (
 	"printq/internal/printersetting"
 )
 
-// resolveAddresses gives new printers the devices that their addresses or Windows ports stand for. An address says less than
-// a URI, so a printer that exists keeps its devices.
-func (l *List) resolveAddresses(current map[string]*api.Printer) {
+// resolveAddresses gives rows the devices that their addresses or Windows ports stand for. An address says less than a URI, so
+// one at which a printer of the list has a device means that device, and is not asked again.
+func (l *List) resolveAddresses(current map[string]*api.Printer, detect Detector) error {
+	byHost := map[string][]string{}
 	for _, r := range l.taken() {
-		address, port := r.Cells[addressColumn], r.Cells[portColumn]
-		if address+port == "" || r.Cells[aliasColumn] != "" {
-			continue
+		for _, uri := range cmp.Or(current[r.Name], newPrinter()).Devices {
+			byHost[hostOf(uri)] = append(byHost[hostOf(uri)], uri)
 		}
-		uris, note, err := devicesAt(address)
-		if address == "" {
-			uris, note, err = devicesOfPorts(port)
+	}
+	var wishes []wish
+	for _, r := range l.taken() {
+		w, err := wishOf(r)
+		p := current[r.Name]
+		var own []string
+		if p != nil {
+			own = cmp.Or(current[p.AliasOf], p).Devices
 		}
-		switch p := current[r.Name]; {
-		case p != nil:
-			l.keepDevices(r, p, uris)
+		switch {
+		case len(w.places) == 0 && err == nil:
+		case p != nil && r.Cells[deviceColumn] == "": // only the column device changes a device
+			l.keepDevices(r, p, w.places)
 		case err != nil:
 			l.refuse(r, "%v", err)
 		default:
-			r.Cells[deviceColumn] = strings.Join(l.withDriver(r, uris), " ")
-			if note != "" {
-				l.warn(r.Place, "%s", note)
+			for i, place := range w.places {
+				if isBare(place) {
+					w.places[i] = known(place, own, byHost)
+				}
+			}
+			if p != nil && p.AliasOf != "" && slices.Equal(w.places, own) {
+				r.Cells[deviceColumn], r.Cells[aliasColumn] = "", p.AliasOf
+			} else {
+				wishes = append(wishes, w)
 			}
 		}
 	}
+	return l.grant(wishes, detect)
+}
+
+// addressCell matches a cell of the column device that is meant as addresses: it has no scheme and no path.
+var addressCell = regexp.MustCompile(`^[^/]*\.[^/]*$|^[\d:[][^/]*$|^[^/]*::[^/]*$`)
+
+// wishOf returns a wish without places if the row names its devices by URIs, or has none.
+func wishOf(r *Row) (w wish, err error) {
+	w.Row = r
+	switch {
+	case r.Cells[aliasColumn] != "":
+	case addressCell.MatchString(r.Cells[deviceColumn]):
+		w.places, err = placesAt(strings.Join(strings.Fields(r.Cells[deviceColumn]), ","))
+	case r.Cells[addressColumn] != "":
+		w.places, err = placesAt(r.Cells[addressColumn])
+		w.guess = "it is taken for a raw TCP printer, socket://: for IPP, LPD or a language, give the URI in a column device"
+	case r.Cells[portColumn] != "":
+		w.places, err = placesOfPorts(r.Cells[portColumn])
+		w.guess = "the name of its port is taken for the address of a raw TCP printer, socket://, but the port may have another address or use LPR: " +
+			"the PowerShell command in printq printers apply --help exports what is set"
+	}
+	return w, err
 }
 
 // keepDevices makes a row name the devices that its printer has, so that other rows with that address become its aliases.
@@ -53,10 +88,17 @@ func (l *List) keepDevices(r *Row, p *api.Printer, uris []string) {
 	}
 }
 
-func hostOf(uri string) string {
-	u, err := url.Parse(uri)
+// hostOf returns the host of a URI or a bare address.
+func hostOf(place string) string {
+	if isBare(place) {
+		place = "//" + place
+	}
+	u, err := url.Parse(place)
 	if err != nil {
-		return uri
+		return place
+	}
+	if ip, err := netip.ParseAddr(u.Hostname()); err == nil {
+		return ip.String()
 	}
 	return strings.ToLower(u.Hostname())
 }
@@ -64,22 +106,27 @@ func hostOf(uri string) string {
 // hostName matches a name in DNS with an optional port. Its last label has a letter, unlike that of a mistyped IP address.
 var hostName = regexp.MustCompile(`^([\w-]+\.)*[A-Za-z][\w-]*\.?(:\d+)?$`)
 
-// devicesAt returns the devices for a cell with IP addresses, host names or URIs, and what to tell about them.
-func devicesAt(cell string) (uris []string, note string, err error) {
-	if strings.Contains(cell, ":/") {
-		return printersetting.SplitDevices(cell), "", nil
+// placesAt returns the IP addresses, host names or URIs in a cell.
+func placesAt(cell string) (places []string, err error) {
+	if !isBare(cell) {
+		return printersetting.SplitDevices(cell), nil
 	}
 	for _, host := range strings.FieldsFunc(cell, func(r rune) bool { return r == ',' || r == ';' }) {
 		host = strings.TrimSpace(host)
-		ip, notIP := netip.ParseAddr(host)
+		_, notIP := netip.ParseAddr(strings.TrimSuffix(strings.TrimPrefix(host, "["), "]"))
 		_, notWithPort := netip.ParseAddrPort(host)
-		switch {
-		case notIP == nil && ip.Is6():
-			host = "[" + host + "]"
-		case notIP != nil && notWithPort != nil && !(hostName.MatchString(host) && strings.Contains(host, ".")): // such as DHCP or none
-			return nil, "", fmt.Errorf("%.64q is neither an IP address, such as 10.0.0.7, nor a full host name", host)
+		if notIP != nil && notWithPort != nil && !(hostName.MatchString(host) && strings.Contains(host, ".")) { // such as DHCP or none
+			return nil, fmt.Errorf("%.64q is neither an IP address, such as 10.0.0.7, nor a full host name", host)
 		}
-		uris = append(uris, "socket://"+host)
+		places = append(places, Authority(host))
 	}
-	return uris, "its address is taken for a raw TCP printer, socket://: for IPP or LPD, give the URI in a column device", nil
+	return places, nil
+}
+
+// Authority returns an address as it is written in a URI.
+func Authority(address string) string {
+	if ip, err := netip.ParseAddr(address); err == nil && ip.Is6() {
+		return "[" + address + "]"
+	}
+	return address
 }

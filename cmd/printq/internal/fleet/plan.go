@@ -47,14 +47,16 @@ type Plan struct {
 }
 
 // Plan compares the list with the printers of a cluster, and adds to its problems what check refuses. With prune, the plan
-// removes the printers that no row names. It can be called once.
-func (l *List) Plan(printers []api.Printer, prune bool, check func([]api.PrinterChange) ([]api.PrinterCheck, error)) (*Plan, error) {
+// removes the printers that no row names. If detect is nil, no address is asked. It can be called once.
+func (l *List) Plan(printers []api.Printer, prune bool, detect Detector, check func([]api.PrinterChange) ([]api.PrinterCheck, error)) (*Plan, error) {
 	current := map[string]*api.Printer{}
 	for i := range printers {
 		current[printers[i].Name] = &printers[i]
 	}
 	l.checkNames(current)
-	l.resolveAddresses(current)
+	if err := l.resolveAddresses(current, detect); err != nil {
+		return nil, err
+	}
 	l.resolveClasses()
 	l.shareDevices(current)
 	plan := &Plan{}

@@ -75,44 +75,40 @@ func (l *List) finishWindows(first int) {
 // addressPort matches the names that Windows and installers give to TCP/IP ports: IP_10.0.0.7, 10.0.0.7 and 10.0.0.7_1.
 var addressPort = regexp.MustCompile(`(?i)^(?:IP_)?([\d.]+)(?:_\w+)?$`)
 
-// devicesOfPorts returns the devices for the ports of a printer, and what to tell about them. A pool has several.
-func devicesOfPorts(cell string) (uris []string, note string, err error) {
+// placesOfPorts returns the URIs or addresses of the ports of a printer. A pool has several.
+func placesOfPorts(cell string) (places []string, err error) {
 	for port := range strings.SplitSeq(cell, ",") {
 		port = strings.TrimSpace(port)
 		ip, notIP := netip.ParseAddr(addressPort.ReplaceAllString(port, "$1"))
 		switch {
 		case strings.Contains(port, "://"):
-			uris = append(uris, port)
+			places = append(places, port)
 		case notIP == nil && ip.Is4():
-			uris = append(uris, "socket://"+ip.String())
-			note = "the name of its port is taken for the address of a raw TCP printer, socket://, but the port may have another address or use LPR: " +
-				"the PowerShell command in printq printers apply --help exports what is set"
+			places = append(places, ip.String())
 		case localPort.MatchString(port):
-			return nil, "", fmt.Errorf("its port %.64q is attached to a computer: run printq head there, and add the printer with printq printer set", port)
+			return nil, fmt.Errorf("its port %.64q is attached to a computer: run printq head there, and add the printer with printq printer set", port)
 		case strings.HasPrefix(port, "WSD"):
-			return nil, "", fmt.Errorf("its port %.64q is a WSD port, which has no fixed address: write the printer's address into PortName", port)
+			return nil, fmt.Errorf("its port %.64q is a WSD port, which has no fixed address: write the printer's address into PortName", port)
 		default:
-			return nil, "", fmt.Errorf("the name of its port, %.64q, does not tell the address: export the file with the PowerShell command in "+
+			return nil, fmt.Errorf("the name of its port, %.64q, does not tell the address: export the file with the PowerShell command in "+
 				"printq printers apply --help, or write the address into PortName", port)
 		}
 	}
-	return uris, note, nil
+	return places, nil
 }
 
 // localPort matches USB, parallel and serial ports, and the shares of other computers.
 var localPort = regexp.MustCompile(`(?i)^((USB|DOT4_|LPT|COM)\d+:?$|\\\\)`)
 
-// withDriver adds the language that a label printer's driver has in its name to the devices that cannot be asked for it.
-func (l *List) withDriver(r *Row, uris []string) []string {
+// withDriver adds the language that a label printer's driver has in its name to a device that cannot be asked for it.
+func (l *List) withDriver(r *Row, uri string) string {
 	language := labelLanguage(r.Cells[driverColumn])
-	for i, uri := range uris {
-		switch scheme, _, _ := strings.Cut(uri, ":"); {
-		case r.Cells[driverColumn] == "", strings.Contains(uri, "?"), scheme != "socket" && scheme != "lpd":
-		case language != "":
-			uris[i] += "?speaks=" + language
-		default:
-			l.warn(r.Place, "its driver is not imported: if printq cannot ask the printer for its language, add ?speaks= to the device")
-		}
+	switch scheme, _, _ := strings.Cut(uri, ":"); {
+	case r.Cells[driverColumn] == "", strings.Contains(uri, "?"), scheme != "socket" && scheme != "lpd":
+	case language != "":
+		return uri + "?speaks=" + language
+	default:
+		l.warn(r.Place, "its driver is not imported: if printq cannot ask the printer for its language, add ?speaks= to the device")
 	}
-	return uris
+	return uri
 }

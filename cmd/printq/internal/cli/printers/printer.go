@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"fmt"
 	"net/http"
 	"slices"
 
@@ -19,8 +18,9 @@ import (
 )
 
 func PrinterCmd(a *cli.App) *cobra.Command {
-	c := &cobra.Command{Use: "printer", Short: "Show or change a printer"}
+	c := &cobra.Command{Use: "printer", Short: "Add, show or change a printer"}
 	c.AddCommand(
+		newPrinterAddCmd(a),
 		newPrinterShowCmd(a), newPrinterSetCmd(a), newPrinterEditCmd(a), newPrinterDescribeCmd(a), newPrinterTestCmd(a), newPrinterAllowCmd(a),
 		newPrinterActionCmd(a, "pause", http.MethodPost, "/pause", "Start no more jobs; the current one is finished"),
 		newPrinterActionCmd(a, "resume", http.MethodPost, "/resume", "Print again after a pause"),
@@ -106,9 +106,8 @@ func changePrinter(ctx context.Context, a *cli.App, c *client.Client, r *client.
 func needVersion(ctx context.Context, c *client.Client, what string, version uint32) error {
 	var cluster api.Cluster
 	if c.Get(ctx, "/v1/cluster", nil, &cluster) == nil && cluster.Version < version {
-		return &api.Problem{Status: http.StatusConflict, Title: "Not possible in this state", Detail: fmt.Sprintf(
-			"%s needs cluster version %d, and this cluster has %d: upgrade all members, and run printq version release if the version is held",
-			what, version, cluster.Version)}
+		return conflict("%s needs cluster version %d, and this cluster has %d: upgrade all members, and run printq version release if the version is held",
+			what, version, cluster.Version)
 	}
 	return nil
 }

@@ -18,8 +18,8 @@ import (
 
 // applyFlags are those of printq printers apply.
 type applyFlags struct {
-	dryRun, prune, skipInvalid, fixNames bool
-	cause                                api.Cause
+	dryRun, prune, skipInvalid, fixNames, noDetect bool
+	cause                                          api.Cause
 }
 
 func newPrintersApplyCmd(a *cli.App) *cobra.Command {
@@ -33,7 +33,11 @@ changes in the meantime is not overwritten. After an interruption, run the comma
 
 A CSV file has a header line with the column name and some of the columns below. A column that it lacks leaves that setting
 alone, and an empty cell means the default. Spaces separate several values in a cell. Rows with the same device become one
-printer and its aliases. Instead of a device, a new printer may have an IP address in a column of that name, which means socket://.
+printer and its aliases.
+
+A device may be a bare address, such as 10.0.0.9. The cluster then finds out what is there, as for printq printer add, unless it
+has a device at that address already. If it cannot, the row is refused. A new printer may also have its address in a column
+IP Address, or in the name of a Windows port. If that cannot be detected, it is taken for socket://, with a warning.
 
 ` + columnHelp() + `
 
@@ -46,7 +50,8 @@ This PowerShell command also writes their addresses:
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, files []string) error { return applyPrinters(c.Context(), a, files, f) },
 	}
-	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "check the files and show the differences, but change nothing and contact no device")
+	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "check the files and show the differences, but change nothing")
+	c.Flags().BoolVar(&f.noDetect, "no-detect", false, "contact no device to find out what is at an address")
 	c.Flags().BoolVar(&f.prune, "prune", false, "also remove the printers that the files do not name")
 	c.Flags().BoolVar(&f.skipInvalid, "skip-invalid", false, "apply the other rows even if some cannot be taken")
 	c.Flags().BoolVar(&f.fixNames, "fix-names", false, "remove accents from names, and put hyphens for spaces and signs; always done for files from Windows")
@@ -84,7 +89,7 @@ func applyPrinters(ctx context.Context, a *cli.App, files []string, f applyFlags
 	if f.prune && len(list.Rows) == 0 {
 		return cli.Usage("the files name no printer, so --prune would remove all: nothing was changed")
 	}
-	plan, err := planPrinters(ctx, c, list, f.prune)
+	plan, err := planPrinters(ctx, a, c, list, f)
 	if err != nil {
 		return err
 	}
@@ -134,18 +139,27 @@ func readPrinters(a *cli.App, list *fleet.List, file string) error {
 	return nil
 }
 
-func planPrinters(ctx context.Context, c *client.Client, list *fleet.List, prune bool) (*fleet.Plan, error) {
+func planPrinters(ctx context.Context, a *cli.App, c *client.Client, list *fleet.List, f applyFlags) (*fleet.Plan, error) {
 	var current api.Printers
 	if err := c.Get(ctx, "/v1/printers", nil, &current); err != nil {
 		return nil, err
 	}
-	return list.Plan(current.Printers, prune, func(changes []api.PrinterChange) ([]api.PrinterCheck, error) {
-		var answer api.PrinterChecks
-		r := &client.Request{Method: http.MethodPost, Path: "/v1/printers:check", Repeatable: true}
-		err := c.Call(ctx, r, api.PrinterChanges{Changes: changes}, &answer)
-		if err == nil && len(answer.Checks) != len(changes) {
-			err = fmt.Errorf("the server has checked %d of %d changes", len(answer.Checks), len(changes))
-		}
-		return answer.Checks, err
+	var detector fleet.Detector
+	if !f.noDetect {
+		detector = func(all []api.Detect) ([]fleet.Finding, error) { return detectAll(ctx, a, c, all) }
+	}
+	return list.Plan(current.Printers, f.prune, detector, func(changes []api.PrinterChange) ([]api.PrinterCheck, error) {
+		return checkChanges(ctx, c, changes)
 	})
+}
+
+// checkChanges asks the server what would come of each change.
+func checkChanges(ctx context.Context, c *client.Client, changes []api.PrinterChange) ([]api.PrinterCheck, error) {
+	var answer api.PrinterChecks
+	r := &client.Request{Method: http.MethodPost, Path: "/v1/printers:check", Repeatable: true}
+	err := c.Call(ctx, r, api.PrinterChanges{Changes: changes}, &answer)
+	if err == nil && len(answer.Checks) != len(changes) {
+		err = fmt.Errorf("the server has checked %d of %d changes", len(answer.Checks), len(changes))
+	}
+	return answer.Checks, err
 }

@@ -29,7 +29,7 @@ func carryOut(ctx context.Context, a *cli.App, c *client.Client, steps []*fleet.
 	refusals := make([]error, len(steps))
 	do := func(ctx context.Context, i int) error {
 		err := makeStep(ctx, c, steps[i], cause)
-		if p, ok := errors.AsType[*api.Problem](err); ok && p.Status < 500 && p.Status != http.StatusUnauthorized {
+		if isRefusal(err) {
 			refusals[i] = err
 			return nil
 		}

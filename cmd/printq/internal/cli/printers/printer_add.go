@@ -1,0 +1,206 @@
+package printers
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/fleet"
+	"printq/http/api"
+	"printq/http/client"
+	"printq/internal/printersetting"
+)
+
+// addFlags are those of printq printer add, apart from the settings.
+type addFlags struct {
+	kind, paper string
+	dryRun      bool
+	cause       api.Cause
+}
+
+// An addition is what printq printer add prints as JSON.
+type addition struct {
+	*api.Printer
+	// Detection is missing if a URI was given.
+	Detection *api.Detection `json:"detection,omitempty"`
+}
+
+func newPrinterAddCmd(a *cli.App) *cobra.Command {
+	var f addFlags
+	c := &cobra.Command{
+		Use: "add NAME ADDRESS", Short: "Find out what printer is at an address, and add it",
+		Long: `Find out what printer is at an address, and add it. ADDRESS is an IP address or a host name, with or without a port.
+
+The leader asks by IPP and SNMP, and looks for open ports. That prints nothing. The command shows the model, its language,
+what printq can promise there, and the device URI that it has chosen. If the printer does not tell its language, the command
+asks you, or takes --kind:
+
+` + kindHelp() + `
+
+If nothing answers, nothing is added. To add a printer that is off, or a device without an address, give a device URI instead of
+ADDRESS: see printq printer set --help. A printer that exists is never changed.`,
+		Example: `  printq printer add office 10.0.0.9 --location "2nd floor"
+  printq printer add office 10.0.0.9 --dry-run
+  printq printer add labels 10.0.0.7 --kind zebra --paper 100x50mm
+  printq printer add spare ipp://10.0.0.8/ipp/print`,
+		Args: cobra.ExactArgs(2),
+		RunE: func(c *cobra.Command, args []string) error {
+			patch, err := flagPatch(c, false)
+			if err != nil {
+				return err
+			}
+			return addPrinter(c.Context(), a, args[0], strings.TrimSpace(args[1]), patch, f)
+		},
+	}
+	for _, s := range printersetting.Table {
+		if s.Kind != printersetting.State && s.Kind != printersetting.Devices && s.Name != "alias_of" {
+			c.Flags().StringArray(s.Flag, nil, "set "+s.Usage())
+		}
+	}
+	c.Flags().StringVar(&f.kind, "kind", "", "the `KIND` of printer, if it does not tell its language: "+kindNames())
+	c.Flags().StringVar(&f.paper, "paper", "", "the `SIZE` of its labels or roll, such as 100x50mm, 4x6in or 58mm")
+	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what is there and check the settings, but add nothing")
+	a.CauseFlags(c, &f.cause)
+	return c
+}
+
+func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api.PrinterPatch, f addFlags) error {
+	if f.kind != "" && findKind(f.kind) == nil {
+		return cli.Usage("--kind must be %s, got %.64q", kindNames(), f.kind)
+	}
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	if err := cmp.Or(checkUnused(ctx, c, name), checkLimits(ctx, c, patch)); err != nil {
+		return err
+	}
+	var added addition
+	uri := address
+	if !strings.Contains(address, ":/") {
+		if added.Detection, err = detectPrinter(ctx, a, c, name, address); err != nil {
+			return err
+		}
+		uri = added.Detection.Device
+	}
+	if uri, err = completeDevice(ctx, a, uri, added.Detection, f); err != nil {
+		return err
+	}
+	patch["devices"] = []string{uri}
+	if added.Printer, err = createPrinter(ctx, c, api.PrinterChange{Name: name, Patch: patch}, f); err != nil {
+		return withValidName(err, name)
+	}
+	a.Warn("printer "+name, added.Warnings)
+	if err := cli.PrintOne(a, added, added.write); err != nil {
+		return err
+	}
+	if f.dryRun {
+		fmt.Fprintln(a.Stderr, "Dry run, nothing was added.")
+	} else {
+		fmt.Fprintf(a.Stderr, "Added. To try it: printq printer test %s\n", name)
+	}
+	return nil
+}
+
+// checkUnused refuses the name of a printer that exists, before any device is contacted.
+func checkUnused(ctx context.Context, c *client.Client, name string) error {
+	var p api.Printer
+	switch err := c.Get(ctx, client.PrinterPath(name), nil, &p); {
+	case err == nil:
+		return conflict("there is a printer %s already: choose another name, or change it with printq printer edit", p.Name)
+	case errors.Is(err, client.ErrNoServer):
+		return err
+	}
+	return nil // the request that adds it has a condition, too
+}
+
+// detectPrinter returns what is at an address, if that is one printer that can be added.
+func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, name, address string) (*api.Detection, error) {
+	byURI := fmt.Sprintf("printq printer add %s URI, with a URI such as socket://%s or ipp://%[2]s/ipp/print", name, fleet.Authority(address))
+	if err := canDetect(ctx, c); err != nil {
+		return nil, fmt.Errorf("%w. Until then, use %s", err, byURI)
+	}
+	a.Hint("Asking %s ...", cli.Printable(address))
+	d, err := detect(ctx, c, api.Detect{Address: address, Printer: name})
+	switch {
+	case err != nil:
+		return nil, err
+	case d.Device != "" || asksPerson(d):
+		return d, nil
+	case d.InUse && d.UsedBy != "":
+		return nil, conflict("the printer %s prints there already: for a second name, use printq printer set %s --alias-of %[1]s", d.UsedBy, name)
+	case d.InUse:
+		return nil, conflict("another printer prints there already, and a device belongs to one printer")
+	}
+	fmt.Fprintln(a.Stderr, cli.Printable(d.Summary))
+	for _, p := range d.Tried {
+		fmt.Fprintln(a.Stderr, cli.Printable("  "+p.What+": "+p.Result))
+	}
+	for _, candidate := range d.Candidates {
+		fmt.Fprintln(a.Stderr, cli.Printable("  found "+candidate.Device))
+	}
+	if d.Found {
+		return nil, cli.Usage("nothing was added: say where to print, with printq printer add %s URI", name)
+	}
+	return nil, fmt.Errorf("nothing was added. To add a printer that is off, use %s", byURI)
+}
+
+// createPrinter creates a printer unless it exists, and returns it. A dry run returns what it would be.
+func createPrinter(ctx context.Context, c *client.Client, change api.PrinterChange, f addFlags) (*api.Printer, error) {
+	checks, err := checkChanges(ctx, c, []api.PrinterChange{change})
+	switch {
+	case err != nil:
+		return nil, err
+	case checks[0].Problem != nil:
+		return nil, checks[0].Problem
+	case f.dryRun:
+		return checks[0].Printer, nil
+	}
+	p := checks[0].Printer
+	err = makeStep(ctx, c, &fleet.Step{Place: fleet.Place{Name: change.Name}, Change: change, New: p}, f.cause)
+	if isProblem(err, api.ProblemPrecondition) {
+		return nil, conflict("somebody else has just added a printer %s, and it was not changed", change.Name)
+	}
+	return p, err
+}
+
+func (added addition) write(w io.Writer) {
+	cli.Fact(w, "printer", added.Name)
+	cli.Fact(w, "device", strings.Join(added.Devices, " "))
+	d := added.Detection
+	if d == nil {
+		return
+	}
+	cli.Fact(w, "model", cmp.Or(d.Model, "not known"))
+	cli.Fact(w, "language", strings.Join(d.Languages, ", "))
+	if d.DPI > 0 {
+		cli.Fact(w, "resolution", fmt.Sprintf("%d dpi", d.DPI))
+	}
+	cli.Fact(w, "paper", d.Media)
+	if d.Device == "" {
+		cli.Fact(w, "promise", "Not known yet. printq printer check "+added.Name+" finds out whether this printer can confirm what it prints.")
+		return
+	}
+	for _, c := range d.Candidates {
+		if c.Device == d.Device {
+			cli.Fact(w, "promise", c.Note)
+		}
+	}
+	for _, c := range d.Candidates {
+		if c.Device != d.Device {
+			cli.Fact(w, "also possible", c.Device+" ("+c.Promise+")")
+		}
+	}
+}
+
+// conflict returns an error with the exit code of a request that the cluster's state does not allow.
+func conflict(format string, args ...any) error {
+	return &api.Problem{Status: http.StatusConflict, Title: "Not possible in this state", Detail: fmt.Sprintf(format, args...)}
+}

@@ -1,0 +1,124 @@
+package fleet
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strings"
+
+	"printq/http/api"
+)
+
+// A Finding is what is at an address, or in Err why the cluster has refused to look.
+type Finding struct {
+	Detection *api.Detection
+	Err       error
+}
+
+// A Detector returns a finding for each address.
+type Detector func([]api.Detect) ([]Finding, error)
+
+// device returns the URI that was found, or why there is none. The causes name no address, so that equal ones are shown once.
+func (f Finding) device() (uri, cause string) {
+	switch d := f.Detection; {
+	case f.Err != nil:
+		return "", f.Err.Error()
+	case d == nil:
+		return "", "its address was not asked"
+	case d.Device != "":
+		return d.Device, ""
+	case d.InUse:
+		return "", cmp.Or(d.UsedBy, "another printer") + " prints at its address already"
+	case d.Ask != "":
+		return "", "the printer at its address does not tell its language"
+	case d.Found:
+		return "", strings.TrimSuffix(d.Summary, ".")
+	}
+	return "", "no printer answers at its address"
+}
+
+// A wish is a row whose devices are not all known yet. Each of its places is a URI or a bare address.
+type wish struct {
+	*Row
+	places []string
+	// guess is the warning for an address that is taken for socket://. Without one, such a row is refused.
+	guess string
+}
+
+func isBare(place string) bool { return !strings.Contains(place, ":/") }
+
+// grant gives rows the devices at their addresses. Each address is asked once.
+func (l *List) grant(wishes []wish, detect Detector) error {
+	var questions []api.Detect
+	findings := map[string]Finding{}
+	for _, w := range wishes {
+		for _, place := range w.places {
+			if _, asked := findings[place]; isBare(place) && !asked {
+				findings[place], questions = Finding{}, append(questions, api.Detect{Address: place, Printer: w.Name})
+			}
+		}
+	}
+	if detect != nil && len(questions) > 0 {
+		answers, err := detect(questions)
+		if err != nil {
+			return err
+		}
+		for i, q := range questions {
+			findings[q.Address] = answers[i]
+		}
+	}
+	for _, w := range wishes {
+		l.grantOne(w, findings)
+	}
+	return nil
+}
+
+func (l *List) grantOne(w wish, findings map[string]Finding) {
+	var uris []string
+	for _, place := range w.places {
+		found := findings[place]
+		uri, cause := found.device()
+		switch {
+		case !isBare(place):
+			uri = l.withDriver(w.Row, place)
+		case uri != "":
+		case w.guess == "" && found.Detection != nil && found.Detection.InUse:
+			l.refuse(w.Row, "%s: to share its device, name that printer in alias_of instead", cause)
+			return
+		case w.guess == "":
+			l.refuse(w.Row, "%s: write a device URI instead, such as socket://%s", cause, place)
+			return
+		default:
+			uri = l.withDriver(w.Row, "socket://"+place)
+			l.warn(w.Place, "%s, so %s", cause, w.guess)
+		}
+		uris = append(uris, uri)
+	}
+	w.Cells[deviceColumn] = strings.Join(uris, " ")
+}
+
+// usualPorts are the ports of URIs that name none.
+var usualPorts = map[string]string{"socket": "9100", "ipp": "631", "ipps": "631", "lpd": "515", "http": "80", "https": "443"}
+
+// isAt reports whether a device has the host of a bare address, and its port if it names one.
+func isAt(uri, address string) bool {
+	u, err := url.Parse(uri)
+	port := (&url.URL{Host: address}).Port()
+	return err == nil && hostOf(uri) == hostOf(address) && (port == "" || port == cmp.Or(u.Port(), usualPorts[u.Scheme]))
+}
+
+// known returns the device that a printer of the list has at an address already, or else the address. The row's own devices come first.
+// That of another printer counts only if it is the one device there, on the port that is named or usual: a print server has many.
+func known(address string, own []string, byHost map[string][]string) string {
+	elsewhere := func(uri string) bool { return !isAt(uri, address) }
+	if mine := slices.DeleteFunc(slices.Clone(own), elsewhere); len(mine) > 0 {
+		return mine[0]
+	}
+	if others := slices.DeleteFunc(slices.Clone(byHost[hostOf(address)]), elsewhere); len(others) == 1 {
+		u, _ := url.Parse(others[0]) // isAt has parsed it
+		if usual, ok := usualPorts[u.Scheme]; ok && (u.Port() == "" || u.Port() == usual || strings.HasSuffix(address, ":"+u.Port())) {
+			return others[0]
+		}
+	}
+	return address
+}

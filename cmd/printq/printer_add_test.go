@@ -1,0 +1,169 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/iotest"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/queue/queuepb"
+)
+
+// A lan answers detections in place of the leader, so that no test dials the addresses of its examples.
+type lan struct {
+	next http.Handler
+
+	mu    sync.Mutex // guards all below
+	at    map[string]string
+	asked []string
+}
+
+func (l *lan) put(address, answer string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.at == nil {
+		l.at = map[string]string{}
+	}
+	l.at[address] = answer
+}
+
+func (l *lan) takeAsked() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	asked := l.asked
+	l.asked = nil
+	slices.Sort(asked)
+	return cmp.Or(strings.Join(asked, " "), "none")
+}
+
+func (l *lan) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path != "/v1/printers:detect" {
+		l.next.ServeHTTP(w, r)
+		return
+	}
+	var what api.Detect
+	var problem api.Problem
+	_ = json.NewDecoder(r.Body).Decode(&what) // a bad request shows as an empty address
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.asked = append(l.asked, what.Address)
+	answer := cmp.Or(l.at[what.Address], `{"summary":"Nothing answers.","tried":[{"what":"port 9100","result":"no answer"}]}`)
+	_ = json.Unmarshal([]byte(answer), &problem) // the client reports bad JSON
+	if problem.Status != 0 {
+		w.Header().Set("Content-Type", "application/problem+json")
+		w.WriteHeader(problem.Status)
+	}
+	io.WriteString(w, answer)
+}
+
+const (
+	openPort = `{"address":"192.0.2.7","found":true,"ask":"language","candidates":[{"device":"socket://192.0.2.7?pjl=off"}]}`
+	laser    = `{"address":"192.0.2.9","found":true,"model":"Laser","device":"ipp://192.0.2.9/ipp/print"}`
+)
+
+func TestAddAsksThePerson(t *testing.T) {
+	for typed, want := range map[string]string{
+		"1\n":                  "socket://192.0.2.7?speaks=pcl,",
+		"2\n100 × 50 mm\n":     "socket://192.0.2.7?status=zpl&media=100x50mm,",
+		"9\nTSPL\nbig\n\n":     "socket://192.0.2.7?speaks=tspl,",
+		" 6 \r\n":              "socket://192.0.2.7?speaks=escpos,",
+		"":                     "",
+		"2\nbig\n10\n100x50\n": "",
+	} {
+		s := newSite(t, nil)
+		s.lan.put("192.0.2.7", openPort)
+		var out bytes.Buffer
+		a := &cli.App{Stdin: iotest.OneByteReader(strings.NewReader(typed)), Stdout: &out, Stderr: &out, Terminal: true, Getenv: cli.NoEnvironment}
+		code := run(t.Context(), a, split("printer add new 192.0.2.7 --server "+s.url))
+		_, row, added := strings.Cut(s.printq("printers export", ""), "\nnew,")
+		if !strings.HasPrefix(row, want) || added != (want != "") || added != (code == 0) || !strings.Contains(out.String(), "a receipt printer") {
+			t.Errorf("%q: exit %d and the row %q, want %q\n%s", typed, code, row, want, &out)
+		}
+	}
+}
+
+func TestAddDoesNotOverwrite(t *testing.T) {
+	var s *site
+	s = newSite(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		if r.Method == http.MethodPatch {
+			s.node.SetPrinter("a", &queuepb.PrinterSettings{Devices: []string{"tray:/theirs"}})
+		}
+		next.ServeHTTP(w, r)
+	})
+	said := s.printq("printer add a tray:/mine", "")
+	if export := s.printq("printers export", ""); !strings.HasSuffix(said, "exit 5\n") || !strings.Contains(export, "a,tray:/theirs") {
+		t.Errorf("%s%s", said, export)
+	}
+}
+
+func TestAddAsJSON(t *testing.T) {
+	s := newSite(t, nil)
+	s.lan.put("192.0.2.9", laser)
+	var got struct {
+		api.Printer
+		Detection api.Detection
+	}
+	said := s.printq("printer add a 192.0.2.9 -o json", "")
+	if err := json.NewDecoder(strings.NewReader(said)).Decode(&got); err != nil || got.Name != "a" || len(got.Devices) != 1 || got.Detection.Model != "Laser" {
+		t.Errorf("%s: %v", said, err)
+	}
+}
+
+func TestAddressesInAnOlderCluster(t *testing.T) {
+	s := newSite(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		if r.URL.Path == "/v1/cluster" {
+			io.WriteString(w, `{"version":10}`)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+	for _, c := range []struct{ line, file, want string }{
+		{"printer add a 192.0.2.9", "", "Until then, use printq printer add a URI"},
+		{"printers apply -", "name,device\na,192.0.2.9", "nothing was changed"},
+		{"printers apply -", "name,ip\na,192.0.2.9", "device: socket://192.0.2.9"},
+	} {
+		if said := s.printq(c.line, c.file); !strings.Contains(said, c.want) || !strings.Contains(said, "needs cluster version 11") {
+			t.Errorf("%s: %s", c.line, said)
+		}
+	}
+	if said := s.printq("printer add b tray:/b", ""); !strings.Contains(said, "Added.") || s.lan.takeAsked() != "none" {
+		t.Error(said)
+	}
+}
+
+func TestApplyDetectsSeveralAtOnce(t *testing.T) {
+	const together = 8
+	var mu sync.Mutex
+	arrived, enough := 0, make(chan struct{})
+	s := newSite(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		if r.URL.Path == "/v1/printers:detect" {
+			mu.Lock()
+			if arrived++; arrived == together {
+				close(enough)
+			}
+			mu.Unlock()
+			select {
+			case <-enough:
+			case <-t.Context().Done():
+			}
+		}
+		next.ServeHTTP(w, r)
+	})
+	file := "name,device\n"
+	for i := range 40 {
+		file += fmt.Sprintf("p%d,192.0.2.%[1]d\n", i+1)
+		s.lan.put(fmt.Sprintf("192.0.2.%d", i+1), fmt.Sprintf(`{"found":true,"device":"ipp://192.0.2.%d/ipp/print"}`, i+1))
+	}
+	if said := s.printq("printers apply -", file); !strings.Contains(said, "Asking 40 addresses") || !strings.Contains(said, "+ p17\n    device: ipp://192.0.2.17/") || !strings.Contains(said, "40 created") {
+		t.Error(said)
+	}
+}
