@@ -97,7 +97,7 @@ func TestConsoleDirection(t *testing.T) {
 		b.open("#/")
 		b.press("Add a printer")
 		b.sees("dialog[open]")
-		b.run(chromedp.SendKeys(chromedp.CSS("[name=info]"), "new"), chromedp.SendKeys(chromedp.CSS("[name=address]"), "\u202eמגש:x y\r"))
+		b.run(chromedp.SendKeys(chromedp.CSS("[name=info]"), "new"), chromedp.SendKeys(chromedp.CSS("[name=address]"), "ipp://\u202eמגש:x y/ipp/print\r"))
 		b.reads("Not added.")
 		b.inOrder("an error")
 		b.choose("Go back")

@@ -64,7 +64,7 @@ func (b *browser) printerByKeyboard() {
 	b.reads("There is already a printer")
 	b.fill("Short name", "reception-2")
 	b.reads("--device-path")
-	b.fill("Address", "127.0.0.1:1")
+	b.fill("Address", "ipp://127.0.0.1:1/ipp/print")
 	b.reads("Prints on") // its page: the board has another Reception
 	b.reads("Reception (reception-2)\n")
 	for _, step := range []struct{ control, typed, says string }{

@@ -1,11 +1,7 @@
 // Devices: what a printer is connected to, as people say it and as the servers want it.
 
-import { useState } from "preact/hooks";
-import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
-import { post, Problem, put } from "./server.js";
 import { isolate, plain } from "./text.js";
-import { printers } from "./watch.js";
 
 /** The kinds of devices: what people call them, and what is around the address in the device's URI. */
 const kinds = [
@@ -32,12 +28,15 @@ function partsOf(uri) {
 /** What people call the kind of a device; undefined if it has only a URI. */
 export const kindOf = (uri) => kinds.slice(0, -1).find((kind) => kind === partsOf(uri)[0])?.[0];
 
-/** The URIs that were filled in. A whole URI is taken as it is, whatever its kind. HOST:PORT is not one. */
+/** Whether what was typed is a whole URI. HOST:PORT and an IPv6 address are not. */
+export const isURI = (typed) => /^[a-z]+:(?![\da-f:]+$)/.test(typed);
+
+/** The URIs that were filled in. A whole URI is taken as it is, whatever its kind. */
 export function urisOf(form) {
   const chosen = form.getAll("kind");
   return form.getAll("address").map((typed, i) => {
     const address = typed.trim(), [, begin, end] = kinds[chosen[i]];
-    return /^[a-z]+:(?!\d+$)/.test(address) ? address : begin + address + end;
+    return isURI(address) ? address : begin + address + end;
   });
 }
 
@@ -48,30 +47,6 @@ export function Device({ uri = "", remove }) {
     <label class="field"><span>Address</span><input name="address" defaultValue=${address} required spellcheck="false" autocapitalize="off" placeholder="10.0.0.9"/></label>
     ${remove && html`<button class="word" type="button" onClick=${remove}>Remove this one</button>`}
   </fieldset>`;
-}
-
-/** A name for commands and addresses, made from what people call the printer. */
-const shortName = (text) => text.normalize("NFKD").toLowerCase().replace(/[\u0300-\u036f]/g, "").replace(/[^a-z0-9]+/g, "-").replace(/^-|-$/g, "");
-
-function NewPrinter() {
-  const [name, setName] = useState("");
-  return html`<label class="field"><span>Name</span><input name="info" required placeholder="Wristbands, Ward 4" onInput=${(event) => setName(shortName(event.target.value))}/></label>
-    <label class="field"><span>Place</span><input name="location" placeholder="Nurses’ station, 2nd floor"/></label>
-    <${Device}/>
-    <label class="field"><span>Short name</span><input name="name" value=${name} required spellcheck="false" autocapitalize="off"/><small>For commands and other programs. It cannot be changed later.</small></label>`;
-}
-
-export async function addPrinter() {
-  let made = ""; // the printer that an earlier try has added, but not described
-  const work = async (form) => {
-    const { name, info, location } = Object.fromEntries(form);
-    if (name !== made && [...printers.value.keys()].some((other) => other.toLowerCase() === name.toLowerCase())) throw new Problem({ detail: `there is already a printer with the short name ${name}` });
-    await put(`/v1/printers/${encodeURIComponent(name)}`, { devices: urisOf(form) });
-    made = name;
-    await post(`/v1/printers/${encodeURIComponent(name)}/describe`, { info, location });
-  };
-  const form = await confirmed({ title: "Add a printer", fields: html`<${NewPrinter}/>`, yes: "Add it", done: "added", work });
-  if (form) location.hash = `#/printers/${encodeURIComponent(made)}`;
 }
 
 /** Where a device is: its host, or the last part of its folder. */

@@ -19,8 +19,8 @@ export function FirstRun() {
         ? html`<p class="btns asked"><button class="btn ink" type="button" onClick=${addPrinter}>Add a printer</button></p>`
         : html`<p class="after">Whoever looks after the printers here adds the first one. If that is you, make a password in a terminal on a server, and sign in with it:</p>
           <${Command} text="printq token new ana --role admin --role submit"/>`}
-      <section class="section"><h2>Or in a terminal</h2><${Command} text=${`export PRINTQ_SERVER=${all.join(",")}`}/><${Command} text="printq printer set office --device ipp://10.0.0.9/ipp/print"/>
-        <p class="note after">No printer at hand? <code>--device tray:$PWD/tray</code> prints into a folder.</p></section>
+      <section class="section"><h2>Or in a terminal</h2><${Command} text=${`export PRINTQ_SERVER=${all.join(",")}`}/><${Command} text="printq printer add office 10.0.0.9"/>
+        <p class="note after">No printer at hand? The address <code>tray:$PWD/tray</code> prints into a folder.</p></section>
     </div>
     <div class="now" role="status">
       <div class="bed"><span class="sheet" data-state="none" aria-hidden="true"></span></div>

@@ -7,6 +7,7 @@ import { Icon } from "./icons.js";
 import { paperName, stateOf } from "./job-words.js";
 import { AskLanguage, unknownLanguage } from "./language.js";
 import { pagesOf, placeIn } from "./progress.js";
+import { outputs } from "./promises.js";
 import { personOf, Sender, senderOf } from "./sender.js";
 import { call, get, may, mayAnswer, owns, readLines } from "./server.js";
 import { HeldForRelease } from "./release-held.js";
@@ -28,7 +29,7 @@ export function Job({ id }) {
   const job = found && withProgress(found, log?.lines ?? []);
   if (!numbered || !job && problem?.status === 404) return html`<div class="head"><div><h1>There is no job ${isolate(id)}</h1><p>${numbered ? "It may have ended long ago." : "Jobs go by numbers."} <a href="#/jobs">All jobs</a></p></div></div>`;
   if (!job) return problem && html`<div class="head"><h1>Job ${id}</h1></div><${Unread} problem=${problem}/>`;
-  const at = job.prints_at ?? job.printer, p = printers.value.get(job.printer), actions = jobActions.filter(([, verb]) => own && !job.from_log && (verb !== "move" || may("operate", job.printer)));
+  const at = job.prints_at ?? job.printer, p = printers.value.get(job.printer), actions = jobActions.filter(([, verb]) => own && !job.from_log && (!job.checks_device || verb === "cancel") && (verb !== "move" || may("operate", job.printer)));
   return html`<div class="head">
       <div><h1>${jobName(job)}</h1><p>${summary(job, p)} <a href=${`#/printers/${at}`}>${titleOf(at)}</a>${job.prints_at && `. It was sent to ${titleOf(job.printer)}.`}</p></div>
       <div class="btns" hidden=${!actions.length}>${actions.map(([title, verb, act]) => {
@@ -38,6 +39,7 @@ export function Job({ id }) {
     </div>
     ${job.warnings && html`<${Warnings} warnings=${job.warnings}/>`}
     <${HeldForRelease} job=${job}/><${Others} job=${job}/>
+    ${job.checks_device && html`<p class="said-last">This is a check of the printer. Other jobs wait until it ends, and it can only be canceled.</p>`}
     ${job.from_log && html`<p class="said-last">Only the log still knows this job. Its file is gone.</p>`}
     ${untold && !log && html`<${Unread} what="Who did what is missing here." problem=${untold}/>`}
     <div class="with-side">
@@ -136,7 +138,7 @@ function Side({ job, log }) {
     <dl class="facts">${row("printed", "Printed")}${row("printing", "Printing")}${row("doubt", "In doubt")}${row("waiting", ended ? "Not printed" : "Waiting")}</dl>
     ${log && html`<${Readers} job=${job} log=${log}/>`}
     <h2>About this job</h2>
-    <dl class="facts">${fact("Number", job.id)}${fact("From", senderOf(job) && html`<${Sender} job=${job}/>`)}${fact(unitOf(job) === "label" ? "Labels" : "Pages", pagesOf(job) > 0 && number(pagesOf(job)))}${fact("Copies", number(job.copies))}${fact("Paper", paper)}${fact("Account", job.options?.["job-account-id"])}${fact("Turn", job.priority === 50 ? "Usual (50)" : job.priority || "")}
+    <dl class="facts">${fact("Number", job.id)}${fact("From", senderOf(job) && html`<${Sender} job=${job}/>`)}${fact(unitOf(job) === "label" ? "Labels" : "Pages", pagesOf(job) > 0 && number(pagesOf(job)))}${fact("Copies", number(job.copies))}${fact("Paper", paper)}${fact("Output", outputs[job.output])}${fact("Account", job.options?.["job-account-id"])}${fact("Turn", job.priority === 50 ? "Usual (50)" : job.priority || "")}
       ${fact("File", html`${mine && html`<button class="word" type="button" onClick=${() => download(`/v1/jobs/${job.id}/document`, jobName(job), "opened")}>Open</button>, `}${size(job.bytes)}`)}
       ${fact("Kept", job.document_gone ? "No longer" : "For a while after the last page")}</dl>
   </aside>`;

@@ -11,7 +11,7 @@ export const later = signal({});
 
 /** Opens the dialog that adds a printer, also if the button is pressed before that has loaded. */
 export const addPrinter = () =>
-  import("./devices.js").then(
-    (devices) => devices.addPrinter(),
+  import("./add-printer.js").then(
+    (part) => part.addPrinter(),
     () => say("A part of this page did not load. Load the page again.", undefined),
   );

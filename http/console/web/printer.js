@@ -6,8 +6,10 @@ import { kindOf, modelOf, placeOf } from "./devices.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { linkOf, Progress, State } from "./jobs.js";
+import { AskLanguage, withoutLanguage } from "./language.js";
 import { needOf, troubleFor } from "./needs.js";
 import { placeIn } from "./progress.js";
+import { promiseOf } from "./promises.js";
 import { isRedirected } from "./redirect.js";
 import { RedirectButton, RouteNotice } from "./redirect-controls.js";
 import { Sender, senderOf } from "./sender.js";
@@ -34,7 +36,7 @@ export function Printer({ id }) {
         ${operates && html`<button class="btn" type="button" onClick=${() => (p.paused ? resume(p) : pause(p))}>${p.paused ? "Let it print" : "Pause"}</button>`}
         <${RedirectButton} p=${p}/></div>
     </div>
-    <${Advice} p=${p} devices=${settings?.status}/><${RouteNotice} p=${p} warnings=${settings?.warnings}/>
+    <${Advice} p=${p} devices=${settings?.status}/><${Language} settings=${settings}/><${RouteNotice} p=${p} warnings=${settings?.warnings}/>
     <div class="with-side"><div>
       <section aria-label="Queue"><${Now} p=${p}/>${data && html`<${Queue} jobs=${data.jobs}/>`}
         ${data?.cursor && html`<p class="note">These are the newest ${data.jobs.length}. Older ones print first: see <a href="#/jobs">Jobs</a>.</p>`}</section>
@@ -51,7 +53,7 @@ function summary(p) {
     [p.held - doubts - failed, "is held", "are held"], [ofOthers, "of another printer waits", "of other printers wait"],
   ].filter(([n]) => n > 0).map(([n, one, many]) => `${lower(count(n, "job"))} ${n === 1 ? one : many}`);
   const state = p.paused || p.paused_by ? "Paused" : isRedirected(p) && p.state !== "stopped" ? "Redirected"
-    : p.state === "stopped" ? trouble(p)[0] : p.state === "processing" ? "Printing" : idleWord(p);
+    : p.state === "stopped" ? trouble(p)[0] : p.state === "processing" ? "Printing" : p.unchecked ? "Not checked yet" : idleWord(p);
   if (!clauses.length && p.waits_for) return state;
   const last = clauses.pop() ?? "nothing waits";
   return `${[state, ...clauses].join(", ")}, and ${last}`;
@@ -65,6 +67,10 @@ function Advice({ p, devices = [] }) {
   return html`<ul class="rows neighbours"><li><b>${silent ? html`<mark>Does not answer</mark>` : html`<a href=${`#/jobs/${p.waits_for}`}><mark>${what}</mark></a>`}</b>
     <span>${remedy}${kind && html`<span class="note">It is set up as “${kind}”.${may("admin", p.name) && " If it is another kind, change that below, at Prints on."}</span>`}</span></li></ul>`;
 }
+
+/** Says before the first PDF that it would be held. */
+const Language = ({ settings }) => settings && withoutLanguage(settings).length > 0 && html`<ul class="rows neighbours"><li><b>Its language is not known</b>
+  <span>Plain text and the test page print. PDFs and pictures are held.</span><span><${AskLanguage} printer=${settings.name}/></span></li></ul>`;
 
 function Now({ p }) {
   const job = (p.jobs ?? []).map((id) => jobs.value.get(id)).find(Boolean);
@@ -84,20 +90,15 @@ function Queue({ jobs: list }) {
       <td class="job"><a href=${linkOf(job)}>${jobName(job)}</a></td><td class="who"><${Sender} job=${job}/></td><td class="st"><${State} job=${job} alone/></td><td class="num pg"><${Progress} job=${job}/></td></tr>`)}</tbody></table>`;
 }
 
-const promises = {
-  fenced: "Keeps a record of its pages, so none is lost or printed twice.", counted: "Counts its pages, so printq knows which came out.",
-  "whole-job": "Remembers its jobs, so printq knows which came out.", blind: "Cannot say what came out. After an accident, a person is asked.",
-};
-
 function Side({ p, settings }) {
   const supplies = settings.status.map((d) => notice({ ...p, paused: false, accepting: true, reason: d.reason })).filter(Boolean);
-  const state = (d) => (d.reason && !/-(warning|report)$/.test(d.reason) ? lower(trouble({ ...p, ...d })[0]) : d.job ? "printing" : d.condition?.source === "connect" ? "switched on" : d.condition || d.uri.startsWith("tray:") ? "ready" : "not checked");
+  const state = (d) => (d.reason && !/-(warning|report)$/.test(d.reason) ? lower(trouble({ ...p, ...d })[0]) : d.job ? "printing" : d.unchecked ? "not checked yet" : d.condition?.source === "connect" ? "switched on" : d.condition || d.uri.startsWith("tray:") ? "ready" : "not checked");
   const now = isAway(p) ? "Not known" : p.state === "stopped" && !p.paused && p.reason !== "reserved-for-job" ? trouble(p)[0] : supplies[0] ?? (p.low_supplies ? "Supplies are low" : p.checked === "state" ? "Nothing is missing" : "Not known");
   return html`<aside class="side">
     <h2>Supplies</h2>
     <dl class="facts"><div><dt>Now</dt><dd>${now}</dd></div><${Levels} devices=${settings.status} low=${settings.low_supplies}/></dl>
     <h2>${settings.status.length === 1 ? "Device" : "Devices"}</h2>
     <ul class="devices">${settings.status.map((d) => html`<li key=${d.id}><b>${modelOf(d) || placeOf(d.uri)}</b>, ${state(d)}
-      <span class="note">${modelOf(d) && `${placeOf(d.uri)}. `}${promises[d.class] ?? "Has not answered yet."}</span></li>`)}</ul>
+      <span class="note">${modelOf(d) && `${placeOf(d.uri)}. `}${promiseOf(d.promise_keyword ?? d.class) ?? "Has not answered yet."}</span></li>`)}</ul>
   </aside>`;
 }

@@ -1,0 +1,199 @@
+// Adds a printer: asks for its address, says what answers there, and only then adds it.
+
+import { signal } from "@preact/signals";
+import { useState } from "preact/hooks";
+import { isURI } from "./devices.js";
+import { confirmed } from "./dialog.js";
+import { html } from "./html.js";
+import { paperName } from "./job-words.js";
+import { promiseOf } from "./promises.js";
+import { call, Problem, post, put } from "./server.js";
+import { isolate, plain } from "./text.js";
+import { printers, titleOf } from "./watch.js";
+
+/** @typedef {{name: string, info: string, location: string, address: string}} Draft */
+/** @typedef {{device: string, promise: string, note: string}} Candidate */
+/**
+ * @typedef {object} Detection
+ * @property {string} summary
+ * @property {boolean} [found]
+ * @property {string} [model]
+ * @property {string[]} [languages]
+ * @property {number} [dpi]
+ * @property {string} [media]
+ * @property {string} [device]
+ * @property {Candidate[]} [candidates]
+ * @property {string} [ask]
+ * @property {{what: string, result: string}[]} [tried]
+ */
+
+/** What a person can say about a printer, and the query of its socket: URI. */
+const kinds = [
+  ["Office printer (PCL)", "speaks=pcl"],
+  ["Zebra label printer (ZPL)", "status=zpl"],
+  ["Other label printer, with TSPL", "speaks=tspl"],
+  ["Other label printer, with ZPL", "speaks=zpl"],
+  ["Older label printer (EPL)", "speaks=epl"],
+  ["Receipt printer (ESC/POS)", "speaks=escpos"],
+];
+
+/** @type {Record<string, string>} */
+const languages = { pclxl: "PCL 6", ps: "PostScript", escpos: "ESC/POS", pwg: "PWG Raster", urf: "AirPrint" };
+
+/** @type {Record<string, string>} */
+const ways = { ipp: "IPP", ipps: "IPP, encrypted", socket: "Raw TCP", lpd: "LPD" };
+
+/**
+ * A name for commands and addresses, made from what people call the printer.
+ * @param {string} text
+ */
+const shortName = (text) =>
+  text
+    .normalize("NFKD")
+    .toLowerCase()
+    .replace(/\p{M}/gu, "")
+    .replace(/[^a-z0-9]+/g, "-")
+    .replace(/^-|-$/g, "");
+
+/** @param {(text: string) => void} take */
+const typing = (take) => (/** @type {{target: HTMLInputElement}} */ event) => take(event.target.value);
+
+/** @param {{draft: Draft, onAddress: (text: string) => void}} props */
+function Where({ draft, onAddress }) {
+  const [name, setName] = useState(draft.name);
+  return html`<label class="field"><span>Name</span>
+      <input name="info" defaultValue=${draft.info} required placeholder="Wristbands, Ward 4" onInput=${typing((text) => setName(shortName(text)))}/></label>
+    <label class="field"><span>Address</span>
+      <input name="address" defaultValue=${draft.address} required spellcheck="false" autocapitalize="off" placeholder="10.0.0.9" onInput=${typing(onAddress)}/>
+      <small>Its IP address or host name. Looking for it prints nothing. A device URI is taken as it is.</small></label>
+    <label class="field"><span>Place</span><input name="location" defaultValue=${draft.location} placeholder="Nurses’ station, 2nd floor"/></label>
+    <label class="field"><span>Short name</span><input name="name" value=${name} required spellcheck="false" autocapitalize="off" onInput=${typing(setName)}/>
+      <small>For commands and other programs.</small></label>`;
+}
+
+/** @param {{facts: [string, unknown][]}} props */
+const Facts = ({ facts }) =>
+  html`<dl class="facts">${facts.filter(([, value]) => value).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
+
+/**
+ * What has answered, and the ways to reach it.
+ * @param {{found: Detection}} props
+ */
+function Found({ found }) {
+  const { candidates = [] } = found;
+  const [device, setDevice] = useState(found.device ?? "");
+  const chosen = candidates.find((c) => c.device === device);
+  /** @param {Candidate} c */
+  const option = (c) => html`<option value=${c.device} selected=${c === chosen}>${ways[c.device.split(":")[0]] ?? "Other"}: ${c.device}</option>`;
+  const facts = [
+    ["Model", found.model || "Not known"],
+    ["Language", found.languages?.map((language) => languages[language] ?? language.toUpperCase()).join(", ")],
+    ["Resolution", found.dpi && `${found.dpi} dpi`],
+    ["Paper", found.media && paperName(found.media)],
+    ["Promise", chosen && (promiseOf(chosen.promise) ?? chosen.note)],
+  ];
+  return html`<div aria-live="polite"><${Facts} facts=${facts}/></div>
+    <label class="field"><span>Reach it by</span><select name="device" required onChange=${typing(setDevice)}>
+      ${!found.device && html`<option value="">Choose one</option>`}${candidates.map(option)}</select>
+      ${found.device && candidates.length > 1 && html`<small>The first has the strongest promise.</small>`}</label>`;
+}
+
+/**
+ * Asks what a printer is that does not tell, or does not answer.
+ * @param {{found: Detection, address: string}} props
+ */
+function Unknown({ found, address }) {
+  const host = /^[^[]*:.*:/.test(address) ? `[${address}]` : address;
+  const socket = found.candidates?.[0]?.device.split("?")[0] ?? `socket://${host}`;
+  const choices = kinds.map(([text, query]) => [text, `${socket}?${query}`]);
+  if (!found.ask) choices.unshift(["Office printer (IPP, AirPrint)", `ipp://${host}/ipp/print`]);
+  const [device, setDevice] = useState("");
+  return html`${!found.ask && found.tried && html`<${Facts} facts=${found.tried.map(({ what, result }) => [what, result])}/>`}
+    <label class="field"><span>Kind</span><select name="device" required onChange=${typing(setDevice)}>
+      <option value="">Choose one</option>${choices.map(([text, uri]) => html`<option value=${uri}>${text}</option>`)}</select>
+      <small>Its manual or its configuration page says so. With the wrong one, it prints pages of nonsense.</small></label>
+    ${
+      /=(zpl|tspl|epl)$/.test(device) &&
+      html`<label class="field"><span>Size of a label</span><input name="paper" spellcheck="false" autocapitalize="off" placeholder="100x50mm"/>
+        <small>Width and height, in mm or in. Without it, each page keeps its own size.</small></label>`
+    }`;
+}
+
+/**
+ * Finds out what is at the address. Servers that are too old for that find nothing.
+ * @param {Draft} draft
+ * @returns {Promise<Detection>}
+ */
+async function detect({ address, name }) {
+  const body = plain(JSON.stringify({ address, printer: name }));
+  const found = await call("POST", "/v1/printers:detect", { body, headers: { "Content-Type": "application/json" }, change: false, slow: true }).catch(
+    (caught) => {
+      if (![404, 405, 409].includes(caught.status)) throw caught;
+      return { summary: "The servers cannot look for a printer until all of them are updated." };
+    },
+  );
+  if (found.in_use) throw new Problem({ detail: `${found.used_by ? titleOf(found.used_by) : "another printer"} prints there already` });
+  return found;
+}
+
+/**
+ * Shows what was found, and adds the printer if the user agrees.
+ * @param {Detection} found
+ * @param {string} address
+ * @param {(uri: string) => Promise<void>} add
+ */
+function agree(found, address, add) {
+  const known = !found.ask && Boolean(found.candidates?.length);
+  const there = isolate(address);
+  return confirmed({
+    title: found.found ? `A printer answers at ${there}` : found.tried ? `No printer answers at ${there}` : `What is at ${there}?`,
+    text: found.ask
+      ? "It does not tell its language, so printq cannot promise anything yet. What is it?"
+      : found.tried && !found.found
+        ? "Is it switched on, and is the address right? If it is only off, say what it is, and add it anyway."
+        : !found.device && found.summary,
+    fields: html`<div class="detected"><${known ? Found : Unknown} found=${found} address=${address}/></div>`,
+    yes: found.tried && !found.found ? "Add it anyway" : "Add it",
+    done: "added",
+    work: (/** @type {FormData} */ form) => {
+      const paper = `${form.get("paper") ?? ""}`.replace(/\s/g, "").replace("×", "x").replaceAll(",", ".");
+      return add(`${form.get("device")}${paper && `&media=${encodeURIComponent(paper)}`}`);
+    },
+  });
+}
+
+export async function addPrinter() {
+  const draft = { name: "", info: "", location: "", address: "" };
+  let made = ""; // the printer that an earlier try has added, but perhaps not described
+  const checkName = () => {
+    const taken = [...printers.value.keys()].some((other) => other.toLowerCase() === draft.name.toLowerCase());
+    if (taken && draft.name !== made) throw new Problem({ detail: `there is already a printer with the short name ${isolate(draft.name)}` });
+  };
+  /** @param {string} uri */
+  const add = async (uri) => {
+    checkName();
+    const path = `/v1/printers/${encodeURIComponent(draft.name)}`;
+    await put(path, { devices: [uri] });
+    made = draft.name;
+    await post(`${path}/describe`, { info: draft.info, location: draft.location });
+  };
+  for (let added = false; !added; ) {
+    /** @type {Detection | undefined} */
+    let found;
+    const yes = signal("Look for it");
+    /** @param {FormData} form */
+    const work = async (form) => {
+      for (const [field, value] of form) Object.assign(draft, { [field]: `${value}`.trim() });
+      checkName();
+      if (isURI(draft.address)) await add(draft.address);
+      else found = await detect(draft);
+    };
+    /** @param {string} text */
+    const onAddress = (text) => {
+      yes.value = isURI(text.trim()) ? "Add it" : "Look for it";
+    };
+    if (!(await confirmed({ title: "Add a printer", fields: html`<${Where} draft=${draft} onAddress=${onAddress}/>`, yes, done: "added", work }))) return;
+    added = !found || Boolean(await agree(found, draft.address, add));
+  }
+  location.hash = `#/printers/${encodeURIComponent(made)}`;
+}

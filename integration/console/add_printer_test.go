@@ -1,0 +1,100 @@
+package console
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"printq/http/api"
+	"printq/integration/emulator"
+	"printq/integration/internal/harness"
+)
+
+// The dialog says what is at an address before it adds a printer.
+func TestConsoleAddsByAddress(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	lookFor := func(name, address string) {
+		b.t.Helper()
+		b.open("#/")
+		b.press("Add a printer")
+		b.sees("dialog[open] [name=address]")
+		b.run(chromedp.KeyEvent(name))
+		b.fill("Address", address)
+	}
+	added := func(name string) string {
+		b.t.Helper()
+		b.reads("Prints on")
+		var p api.Printer
+		h.must(ctx, http.MethodGet, "/v1/printers/"+name, nil, &p)
+		return p.Device
+	}
+
+	mute := emulator.NewJetDirect(emulator.Options{HostStatus: true})
+	uri := socketOf(t, mute, "")
+	address := strings.TrimPrefix(uri, "socket://")
+	lookFor("Wristbands", "127.0.0.999")
+	b.reads("Not added.")
+	b.tabTo("Place") // coming back selects the address
+	b.fill("Address", address)
+	b.reads("It does not tell its language")
+	b.choose("Go back") // with all that was typed
+	b.sees("dialog[open] [name=address]")
+	b.usableAtAnyWidth("add-address")
+	b.choose("Look for it")
+	b.reads("It does not tell its language")
+	var all api.Printers
+	h.must(ctx, http.MethodGet, "/v1/printers", nil, &all)
+	if slices.ContainsFunc(all.Printers, func(p api.Printer) bool { return p.Name == "wristbands" }) || mute.PageCount() > 0 {
+		t.Errorf("looking has added the printer, or printed %d pages", mute.PageCount())
+	}
+	b.run(chromedp.KeyEvent("Zebra"))
+	b.sees("[name=paper]")
+	b.usableAtAnyWidth("add-unknown")
+	b.fill("Size of a label", "25 x 280 mm")
+	if got := added("wristbands"); got != uri+"?status=zpl&media=25x280mm" {
+		t.Errorf("the label printer is %s", got)
+	}
+
+	lookFor("Second", address)
+	b.reads("prints there already")
+	b.choose("Go back")
+
+	lookFor("Spare", "127.0.0.1:1")
+	b.reads("No printer answers at 127.0.0.1:1")
+	b.usableAtAnyWidth("add-off")
+	b.choose("Go back")
+	b.sees("dialog[open] [name=address]")
+	b.fill("Address", socketOf(t, emulator.NewJetDirect(emulator.Options{}), "?pjl=off&poll=off"))
+	added("spare")
+	b.reads("Not checked")
+
+	for name, want := range map[string]string{"payslips": "Only sent", "kitchen": "Confirmed by the printer"} {
+		id := h.submitAs(ctx, name, "Letter", "Ana", []byte("Hello\n"))
+		harness.Until(ctx, t, "the job is printed", func() bool { return h.job(ctx, id).State == "completed" })
+		b.open(fmt.Sprintf("#/jobs/%d", id))
+		b.reads(want)
+	}
+	b.open("#/printers/payslips")
+	b.reads("PDFs and pictures are held")
+	b.reads("Cannot say what came out")
+	b.usableAtAnyWidth("no-language")
+
+	office := emulator.NewIPP(emulator.IPPOptions{})
+	if err := office.StartAt("127.43.13.1:631"); err != nil {
+		t.Skipf("the rest needs the port of IPP: %v", err)
+	}
+	defer office.Close()
+	lookFor("Letters, Ward 5", "127.43.13.1")
+	b.reads("A printer answers at 127.43.13.1")
+	b.reads("Remembers its jobs")
+	b.usableAtAnyWidth("add-printer")
+	b.choose("Add it")
+	if got := added("letters-ward-5"); !strings.HasPrefix(got, "ipp://127.43.13.1") || office.PageCount() > 0 {
+		t.Errorf("the office printer is %s, and has printed %d pages", got, office.PageCount())
+	}
+}
