@@ -68,7 +68,7 @@ func FuzzRead(f *testing.F) {
 		if l := new(List); l.Read("f", strings.NewReader(text)) == nil {
 			l.resolveClasses()
 			l.FixNames()
-			l.resolveAddresses(nil)
+			_ = l.resolveAddresses(nil, nil) // only a detector can fail
 			l.shareDevices(nil)
 		}
 		if strings.ToValidUTF8(text, "") != text || strings.ContainsFunc(text, func(r rune) bool { return r < ' ' }) {

@@ -28,7 +28,7 @@ func TestEncodingsOfPowerShell(t *testing.T) {
 	utf16, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(kind + table)
 	for _, text := range []string{table, "\ufeff" + kind + table, utf16, kind + strings.NewReplacer(",", ";", "ü", "\xfc").Replace(table)} {
 		l := read(t, text)
-		l.resolveAddresses(nil)
+		_ = l.resolveAddresses(nil, nil) // only a detector can fail
 		if len(l.Rows) != 1 || l.Rows[0].Name != "Kuche-1" || l.Rows[0].Cells[infoColumn] != "Küche 1" || l.Rows[0].Cells[deviceColumn] != "socket://192.0.2.1" {
 			t.Errorf("%q: rows %+v, problems %v", text, l.Rows, l.Problems)
 		}
