@@ -72,7 +72,8 @@ const (
 
 func TestAddAsksThePerson(t *testing.T) {
 	for typed, want := range map[string]string{
-		"1\n":                  "socket://192.0.2.7?speaks=pcl,",
+		"1\n":                  "socket://192.0.2.7?speaks=pcl&pjl=off,",
+		"4\n\n":                "socket://192.0.2.7?speaks=zpl&poll=off,",
 		"2\n100 × 50 mm\n":     "socket://192.0.2.7?status=zpl&media=100x50mm,",
 		"9\nTSPL\nbig\n\n":     "socket://192.0.2.7?speaks=tspl,",
 		" 6 \r\n":              "socket://192.0.2.7?speaks=escpos,",
@@ -87,6 +88,33 @@ func TestAddAsksThePerson(t *testing.T) {
 		_, row, added := strings.Cut(s.printq("printers export", ""), "\nnew,")
 		if !strings.HasPrefix(row, want) || added != (want != "") || added != (code == 0) || !strings.Contains(out.String(), "a receipt printer") {
 			t.Errorf("%q: exit %d and the row %q, want %q\n%s", typed, code, row, want, &out)
+		}
+	}
+}
+
+func TestAddWarnsOfQueries(t *testing.T) {
+	s := newSite(t, nil)
+	s.lan.put("192.0.2.7", openPort)
+	s.lan.put("192.0.2.9", `{"found":true,"device":"socket://192.0.2.9?status=zpl"}`)
+	for args, want := range map[string]string{
+		"192.0.2.7 --kind zebra":                   "for its state",
+		"192.0.2.7 --kind zpl":                     "",
+		"192.0.2.7 --kind office":                  "",
+		"192.0.2.9":                                "",
+		"socket://192.0.2.8":                       "add pjl=off",
+		"socket://192.0.2.8 --kind office":         "",
+		"socket://192.0.2.8?pjl=on --kind office":  "in PJL",
+		"socket://192.0.2.8?pjl=oneway":            "",
+		"socket://192.0.2.8?speaks=ZPL":            "add poll=off",
+		"socket://192.0.2.8?speaks=zpl,epl":        "",
+		"socket://192.0.2.8?speaks=escpos":         "",
+		"socket://192.0.2.8?status=tspl":           "for its state",
+		"socket://192.0.2.8?status=zpl --kind zpl": "for its state",
+		"lpd://192.0.2.8/lp --kind zpl":            "",
+	} {
+		said := s.printq("printer add a --dry-run "+args, "")
+		if !strings.Contains(said, "Dry run") || !strings.Contains(said, want) || strings.Contains(said, "may print") != (want != "") {
+			t.Errorf("%s: want %q, got\n%s", args, want, said)
 		}
 	}
 }

@@ -157,6 +157,8 @@ func (j *judge) unconfirmed() promise.Promise {
 func (j *judge) withoutQueries() map[string]string {
 	options := map[string]string{"status": "", "confirm": "", "count": "", "pjl": "off"}
 	switch {
+	case j.Language == "zpl": // speaks=zpl alone is polled with ~HS
+		options["speaks"], options["poll"] = j.Language, "off"
 	case j.Language != "pjl":
 		options["speaks"] = j.Language
 	case !j.stray(stepStray) && (j.answers() || !j.stray(stepFirst)):

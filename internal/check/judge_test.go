@@ -71,6 +71,7 @@ func TestMissingStep(t *testing.T) {
 func TestURI(t *testing.T) {
 	lagging := Judge(mustRead(t, edited(t, "pjl")))
 	lagging.Options["start"] = ""
+	uselessZPL := Judge(mustRead(t, strings.ReplaceAll(edited(t, "zpl"), `"ready"`, `"stopped"`)))
 	verdict := func(name string) Verdict { return Judge(mustRead(t, edited(t, name))) }
 	for _, c := range []struct {
 		verdict       Verdict
@@ -86,6 +87,10 @@ func TestURI(t *testing.T) {
 		{verdict("zpl-counts-feeds"), "socket://h?status=zpl&count=on", "socket://h?status=zpl"},
 		{verdict("escpos"), "file:/dev/ttyS0?baud=9600&status=escpos&confirm=off", "file:/dev/ttyS0?baud=9600&status=escpos"},
 		{verdict("escpos-prints-all-queries"), "socket://h?status=escpos&media=58mm", "socket://h?media=58mm&speaks=escpos"},
+		{uselessZPL, "socket://h?status=zpl", "socket://h?speaks=zpl&poll=off"},
+		{uselessZPL, "file:/dev/usb/lp0?status=zpl", "file:/dev/usb/lp0?speaks=zpl"},
+		{verdict("zpl-counts-feeds"), "socket://h?speaks=zpl&poll=off", "socket://h?speaks=zpl&status=zpl"},
+		{verdict("zpl-counts-feeds"), "socket://h?status=zpl&poll=off", "socket://h?status=zpl&poll=off"},
 		{Verdict{}, "socket://h?&dpi=300", "socket://h?&dpi=300"},
 	} {
 		got := c.verdict.URI(c.current)

@@ -36,7 +36,8 @@ func mustOpen(t testing.TB, uri string) *stream.Device {
 	scheme, rest, _ := strings.Cut(uri, ":")
 	address, query, _ := strings.Cut(rest, "?")
 	options, _ := url.ParseQuery(query)
-	options.Del("member") // is for package printer
+	options.Del("member") // these are for package printer
+	options.Del("poll")
 	open := stream.Socket
 	if scheme == "file" {
 		open = stream.File

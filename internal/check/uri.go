@@ -45,6 +45,28 @@ func spoken(options url.Values, known []string) (speaks []string) {
 	return speaks
 }
 
+// QueryWarning says which queries a URI has printq send without a job, and how to avoid them. It is empty if there are none.
+func QueryWarning(uri string) string {
+	scheme, options, err := parseURI(uri)
+	if err != nil || scheme != "socket" {
+		return ""
+	}
+	const risk = ", also without a job. A printer that does not know the query may print it: "
+	speaks, pjl := spoken(options, nil), strings.ToLower(options.Get("pjl"))
+	thermal := len(speaks) > 0 && slices.Contains([]string{"zpl", "epl", "tspl", "escpos"}, speaks[0])
+	switch {
+	case options.Has("status"):
+		return "printq asks this printer for its state" + risk + "then run printq printer check, which finds a URI without queries"
+	case pjl == "on", pjl == "auto":
+		return "printq asks this printer in PJL" + risk + "to avoid that, use pjl=off"
+	case pjl == "" && !thermal:
+		return "printq asks this printer in PJL" + risk + "to avoid that, add pjl=off to the URI"
+	case slices.Equal(speaks, []string{"zpl"}) && !options.Has("poll"):
+		return "printq polls this printer with ~HS" + risk + "to avoid that, add poll=off to the URI"
+	}
+	return ""
+}
+
 // URI returns a printer's URI with the options of the verdict. All else stays as it was written.
 func (v Verdict) URI(current string) string {
 	if len(v.Options) == 0 {
@@ -64,7 +86,7 @@ func (v Verdict) URI(current string) string {
 			options, wanted[name] = append(options, name+"="+value), ""
 		}
 	}
-	for _, name := range []string{"status", "speaks", "pjl", "confirm", "count", "snmp"} {
+	for _, name := range []string{"status", "speaks", "pjl", "confirm", "count", "snmp", "poll"} {
 		if wanted[name] != "" {
 			options = append(options, name+"="+wanted[name])
 		}
@@ -89,8 +111,12 @@ func (v Verdict) changes(address, query string) map[string]string {
 	if slices.Contains(spoken(url.Values{"speaks": had["speaks"]}, nil), wanted["speaks"]) {
 		delete(wanted, "speaks")
 	}
+	if wanted["status"] == "zpl" && !had.Has("status") {
+		wanted["poll"] = "" // it was off because the printer might have printed the query
+	}
 	if !socket {
 		delete(wanted, "snmp")
+		delete(wanted, "poll")
 	}
 	return wanted
 }

@@ -116,6 +116,9 @@ func (s *survey) rawCandidates() []candidate {
 	if s.describePages(&c, ""); len(languages) > 0 && languages[0] != "epl" {
 		c.note("It is not known to answer status queries, and might print them: printq printer check finds that out.")
 	}
+	if slices.Equal(c.languages, []string{"zpl"}) {
+		c.option("poll", "off") // or it would be asked with ~HS
+	}
 	return []candidate{c}
 }
 

@@ -54,7 +54,7 @@ func TestEmulators(t *testing.T) {
 			withID(printsAll, "MANUFACTURER:Zebra Technologies ;COMMAND SET:CPCL;MODEL:ZTC ZQ520 (CPCL);"),
 			"", "socket://RAW?pjl=off sent", "Zebra Technologies ZTC ZQ520 (CPCL)", "speaks CPCL",
 		},
-		"ZPL of another maker": {withID(printsAll, "MFG:Acme;CMD:ZPL;MDL:Z-300dpi;"), "", "socket://RAW?speaks=zpl&dpi=300 sent", "Acme Z-300dpi", ""},
+		"ZPL of another maker": {withID(printsAll, "MFG:Acme;CMD:ZPL;MDL:Z-300dpi;"), "", "socket://RAW?speaks=zpl&dpi=300&poll=off sent", "Acme Z-300dpi", ""},
 		"Epson": {
 			emulator.EpsonTMT88V, "", "socket://RAW?status=escpos&dpi=180 confirmed, socket://RAW?speaks=escpos&dpi=180 sent", "EPSON TM-T88V", "",
 		},

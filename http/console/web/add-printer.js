@@ -29,10 +29,10 @@ import { printers, titleOf } from "./watch.js";
 
 /** What a person can say about a printer, and the query of its socket: URI. */
 const kinds = [
-  ["Office printer (PCL)", "speaks=pcl"],
+  ["Office printer (PCL)", "speaks=pcl&pjl=off"],
   ["Zebra label printer (ZPL)", "status=zpl"],
   ["Other label printer, with TSPL", "speaks=tspl"],
-  ["Other label printer, with ZPL", "speaks=zpl"],
+  ["Other label printer, with ZPL", "speaks=zpl&poll=off"],
   ["Older label printer (EPL)", "speaks=epl"],
   ["Receipt printer (ESC/POS)", "speaks=escpos"],
 ];
@@ -113,7 +113,7 @@ function Unknown({ found, address }) {
       <option value="">Choose one</option>${choices.map(([text, uri]) => html`<option value=${uri}>${text}</option>`)}</select>
       <small>Its manual or its configuration page says so. With the wrong one, it prints pages of nonsense.</small></label>
     ${
-      /=(zpl|tspl|epl)$/.test(device) &&
+      /=(zpl|tspl|epl)\b/.test(device) &&
       html`<label class="field"><span>Size of a label</span><input name="paper" spellcheck="false" autocapitalize="off" placeholder="100x50mm"/>
         <small>Width and height, in mm or in. Without it, each page keeps its own size.</small></label>`
     }`;

@@ -15,6 +15,7 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/check"
 	"printq/internal/printersetting"
 )
 
@@ -44,8 +45,12 @@ asks you, or takes --kind:
 
 ` + kindHelp() + `
 
+Of these kinds, only zebra is sent queries, which a printer of another maker may print. printq printer check finds out whether
+a printer answers queries, and the URI with a stronger promise.
+
 If nothing answers, nothing is added. To add a printer that is off, or a device without an address, give a device URI instead of
-ADDRESS: see printq printer set --help. A printer that exists is never changed.`,
+ADDRESS: see printq printer set --help. A URI may have printq send queries at once: a warning says so, also with --dry-run.
+A printer that exists is never changed.`,
 		Example: `  printq printer add office 10.0.0.9 --location "2nd floor"
   printq printer add office 10.0.0.9 --dry-run
   printq printer add labels 10.0.0.7 --kind zebra --paper 100x50mm
@@ -98,6 +103,9 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 		return withValidName(err, name)
 	}
 	a.Warn("printer "+name, added.Warnings)
+	if warning := check.QueryWarning(uri); warning != "" && (added.Detection == nil || asksPerson(added.Detection)) {
+		a.Warn("printer "+name, []api.Warning{{Message: warning}})
+	}
 	if err := cli.PrintOne(a, added, added.write); err != nil {
 		return err
 	}

@@ -20,16 +20,17 @@ type kind struct {
 	name, words string
 	language    string
 	option      string // the URI option that is set to the language
+	quiet       string // the URI option that is set to off, so that a socket gets no query that it might print
 	labels      bool
 }
 
 var kinds = []kind{
-	{"office", "an office printer (PCL)", "pcl", "speaks", false},
-	{"zebra", "a Zebra label printer (ZPL)", "zpl", "status", true},
-	{"tspl", "another label printer, with TSPL, such as a TSC", "tspl", "speaks", true},
-	{"zpl", "another label printer, with ZPL", "zpl", "speaks", true},
-	{"epl", "an older Zebra or Eltron label printer (EPL)", "epl", "speaks", true},
-	{"receipt", "a receipt printer (ESC/POS)", "escpos", "speaks", false},
+	{"office", "an office printer (PCL)", "pcl", "speaks", "pjl", false},
+	{"zebra", "a Zebra label printer (ZPL)", "zpl", "status", "", true},
+	{"tspl", "another label printer, with TSPL, such as a TSC", "tspl", "speaks", "", true},
+	{"zpl", "another label printer, with ZPL", "zpl", "speaks", "poll", true},
+	{"epl", "an older Zebra or Eltron label printer (EPL)", "epl", "speaks", "", true},
+	{"receipt", "a receipt printer (ESC/POS)", "escpos", "speaks", "", false},
 }
 
 // findKind returns the kind with a name, or nil.
@@ -87,6 +88,9 @@ func completeDevice(ctx context.Context, a *cli.App, uri string, d *api.Detectio
 	} else if k != nil {
 		uri = withOption(uri, k.option, k.language)
 	}
+	if k != nil && k.quiet != "" && scheme == "socket" && !hasOption(uri, k.quiet) && !hasOption(uri, "status") {
+		uri = withOption(uri, k.quiet, "off")
+	}
 	if paper == "" {
 		return uri, nil
 	}
@@ -97,6 +101,11 @@ func completeDevice(ctx context.Context, a *cli.App, uri string, d *api.Detectio
 		d.Media = paper
 	}
 	return withOption(uri, "media", paper), nil
+}
+
+func hasOption(uri, name string) bool {
+	_, query, _ := strings.Cut(uri, "?")
+	return strings.Contains("&"+query, "&"+name+"=")
 }
 
 // withOption sets an option of a URI, and leaves the others as they are written.
