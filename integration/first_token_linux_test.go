@@ -31,12 +31,12 @@ func TestFirstToken(t *testing.T) {
 		curl --silent --fail --cacert printq.pem --oauth2-bearer TOKEN --output metrics https://10.0.0.1:8631/metrics`)
 
 	// The examples get the test's printer as their device, and must not run forever. A first preview has to compile the renderer.
-	device := regexp.MustCompile(`--device \w+://(\S+)`)
+	device := regexp.MustCompile(`(--device |printer add \S+ )(?:\w+://|\d)(\S+)`)
 	values := strings.NewReplacer(" --follow", "", "printq render ", "printq --timeout 10m render ", "HASH", strings.Repeat("0", 64))
 	// The last command of members.md invalidates all tokens.
 	for _, page := range []string{"access", "certificates", "printers", "in-doubt", "troubleshooting", "audit-log", "upgrade", "monitoring", "members"} {
 		for _, command := range clientCommands(t, "../docs/operating/"+page+".md") {
-			command = values.Replace(device.ReplaceAllString(command, "--device ipp://10.0.0.9/ipp/print/$1"))
+			command = values.Replace(device.ReplaceAllString(command, "${1}ipp://10.0.0.9/ipp/print/$2"))
 			if strings.HasSuffix(command, "--stolen") {
 				members["10.0.0.2"].Kill()
 			}
