@@ -28,13 +28,24 @@ func (j *job) counting() string {
 		what = "sheets"
 	case j.inCopies():
 		what = "whole copies"
+	case j.inBatches():
+		what = "label formats"
 	case j.Copies == 1:
 		return ""
 	}
 	if j.Copies > 1 && !j.inCopies() {
 		what += " over all copies"
 	}
+	if j.inBatches() {
+		return fmt.Sprintf(" (N counts %s, not labels: at least %d of %d are out; one that is partly out prints all its labels "+
+			"again if N leaves it out, and none of the missing ones if N includes it)", what, j.Printed, j.total())
+	}
 	return fmt.Sprintf(" (N counts %s: at least %d of %d are out)", what, j.Printed, j.total())
+}
+
+// inBatches reports whether a unit of a job may make several labels, as a ZPL format does with ^PQ.
+func (j *job) inBatches() bool {
+	return isLabelFormat(j.Format) && !j.Planned && !j.Selects && j.Pages != j.Units
 }
 
 // inCopies reports whether a job's units are whole documents.
@@ -55,7 +66,10 @@ func (j *job) sheetsInDoubt() string {
 // pagesInDoubt says which pages are in doubt, by the numbers that an answer uses.
 func (j *job) pagesInDoubt() string {
 	d := j.InDoubt
-	from, to := int(d.From), int(d.To)
+	from, to, unit := int(d.From), int(d.To), "page"
+	if j.inBatches() {
+		unit = "label format"
+	}
 	switch {
 	case j.inSheets():
 		return j.sheetsInDoubt()
@@ -64,11 +78,11 @@ func (j *job) pagesInDoubt() string {
 	case j.inCopies():
 		return fmt.Sprintf("copy %d", d.Copy)
 	case d.Last == 0 || d.Last > (d.Copy-1)*j.Units+d.To:
-		return fmt.Sprintf("from page %d of copy %d on", from, d.Copy)
+		return fmt.Sprintf("from %s %d of copy %d on", unit, from, d.Copy)
 	case from == to:
-		return fmt.Sprintf("page %d of copy %d", from, d.Copy)
+		return fmt.Sprintf("%s %d of copy %d", unit, from, d.Copy)
 	}
-	return fmt.Sprintf("pages %d to %d of copy %d", from, to, d.Copy)
+	return fmt.Sprintf("%ss %d to %d of copy %d", unit, from, to, d.Copy)
 }
 
 // jobInDoubt returns the live job that an answer is for. If the answer names a doubt, that one must be open (R12).

@@ -30,6 +30,9 @@ func (s *State) Waits(id uint64) string {
 		return j.timedSentence()
 	case j.state() == Held && j.Reason == reasonHold && j.Joined != nil && s.liveDocuments(j, nil)[0].inDoubt(): // a release is refused
 		return s.waitsInJob(j)
+	case j.state() == Held && j.Reason == reasonHold && j.Printed > j.Start:
+		return fmt.Sprintf("held by a user: run printq job resolve %d --printed %d to print the rest; printq job release %[1]d prints it again from %[3]s",
+			id, j.Printed, j.restart())
 	case j.state() == Held && j.Reason == reasonHold:
 		return fmt.Sprintf("held by a user: run printq job release %d", id)
 	case j.Reason == HeldForRelease:

@@ -93,3 +93,37 @@ func TestNoPageNamesOptions(t *testing.T) {
 		t.Error(FailureOf(w.job(id)))
 	}
 }
+
+// Whoever counts labels where formats are meant loses the rest of a format.
+func TestDoubtInLabelFormat(t *testing.T) {
+	const answers = "; one that is partly out prints all its labels again if N leaves it out, and none of the missing ones if N includes it)"
+	for _, c := range []struct {
+		labels, formats, copies uint32
+		names, counts           string
+	}{
+		{5, 2, 1, "label format 1 of copy 1", " (N counts label formats, not labels: at least 0 of 2 are out" + answers},
+		{5, 2, 3, "label format 1 of copy 1", " (N counts label formats over all copies, not labels: at least 0 of 6 are out" + answers},
+		{4, 1, 1, "copy 1", " (N counts whole copies, not labels: at least 0 of 1 are out" + answers},
+		{2, 2, 1, "page 1 of copy 1", ""},
+	} {
+		j := &job{Job: Job{Format: "application/vnd.zebra-zpl", Pages: c.labels, Units: c.formats, Copies: c.copies}}
+		j.InDoubt = &queuepb.Doubt{Copy: 1, From: 1, To: 1, Last: 1}
+		if names, counts := j.pagesInDoubt(), j.counting(); names != c.names || counts != c.counts {
+			t.Errorf("%+v: got %q and %q", c, names, counts)
+		}
+	}
+}
+
+// A release starts over, so a job that was held while it printed says how to print only the rest.
+func TestHeldJobSaysHowToContinue(t *testing.T) {
+	w := setUp(t, nil)
+	id := w.submit("p", 4, 1)
+	w.printed(1, 1)
+	w.must(holdJob(id))
+	w.done(1, 2, true, "")
+	w.waitsSays(id, "held by a user: run printq job resolve 1 --printed 2 to print the rest; printq job release 1 prints it again from the beginning")
+	w.must(resolveJob(id, 2, 0))
+	if got := w.Drive(1).Work.Printed; got != 2 {
+		t.Errorf("it continues after page %d, want 2", got)
+	}
+}

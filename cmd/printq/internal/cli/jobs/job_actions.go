@@ -39,6 +39,9 @@ func newJobHoldCmd(a *cli.App) *cobra.Command {
 	c := newJobActionCmd(a, action, "Hold jobs until they are released")
 	c.Long = `Hold jobs until they are released. A job that is printing stops after the current page.
 
+printq job release prints such a job again from the beginning. To print only the rest, run printq job resolve ID --printed N
+instead: printq job show has the number.
+
 Use --force if its printer does not answer. Pages that the printer may have printed are then in doubt. After printq job resolve,
 the rest prints at any device that works.`
 	action.forceFlag(c)
@@ -82,6 +85,9 @@ func newJobReleaseCmd(a *cli.App) *cobra.Command {
 	}}
 	c := newJobActionCmd(a, action, "Release held jobs")
 	c.Long = `Release held jobs.
+
+A job that was held while it printed starts over, so its first pages come out twice. To print only the rest, run
+printq job resolve ID --printed N instead: printq job show has the number.
 
 A job that waits for its owner at a printer needs --at, which says where it is to come out. Its owner may name any printer
 at which they may print. An operator names the job's own printer, and moves it first if necessary.

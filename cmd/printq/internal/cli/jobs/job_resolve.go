@@ -20,7 +20,11 @@ func newJobResolveCmd(a *cli.App) *cobra.Command {
 
 A job is in doubt when the printer cannot say whether a page was printed. Look at the paper in its tray and count the
 pages of this job, over all copies. Count sheets if they have several pages, as when both sides are printed, and whole copies
-if the printer got the document in one piece: printq job show says which.
+if the printer got the document in one piece: printq job show says which. At a printer that is out of paper, refill it
+before you count: what it has in its memory still comes out.
+
+In ZPL, count label formats (^XA to ^XZ), not labels. If a format makes several labels with ^PQ and only some came out,
+leave it out of N to print all of them again, or include it to print none of the missing ones.
 
 The answer is for the doubt that --doubt names (printq job show has its id), or else for the one that the job has now.
 If the job has another doubt by the time the answer arrives, nothing is changed.`,

@@ -16,6 +16,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
+	format "printq/printer/document"
 )
 
 func newJobShowCmd(a *cli.App) *cobra.Command {
@@ -150,9 +151,13 @@ func answerUnit(j *api.Job) string {
 // Doubt names the pages of which nobody knows whether they came out, and what to do about them.
 func Doubt(j *api.Job) string {
 	d := j.InDoubt
-	text := fmt.Sprintf("copy %d, page %d", d.Copy, d.From)
+	unit := "page"
+	if inLabelFormats(j) {
+		unit = "label format"
+	}
+	text := fmt.Sprintf("copy %d, %s %d", d.Copy, unit, d.From)
 	if d.To != d.From {
-		text = fmt.Sprintf("copy %d, pages %d to %d", d.Copy, d.From, d.To)
+		text = fmt.Sprintf("copy %d, %ss %d to %d", d.Copy, unit, d.From, d.To)
 	}
 	if j.Units == 1 {
 		text = fmt.Sprintf("copy %d", d.Copy)
@@ -173,7 +178,12 @@ func Doubt(j *api.Job) string {
 		if id := openDoubt(j); id != 0 {
 			text += fmt.Sprintf(" --doubt %d", id)
 		}
-		return fmt.Sprintf("%s --printed N, where N counts %s (at least %d are out)", text, answerUnit(j), j.Printed)
+		text += fmt.Sprintf(" --printed N, where N counts %s (at least %d are out)", answerUnit(j), j.Printed)
+		if inLabelFormats(j) || j.Format == format.ZPL && j.PerSheet == 0 && j.Units == 1 && j.Pages > 1 {
+			text += fmt.Sprintf(". N does not count labels, of which a copy has %d. A format that is partly out prints all its labels again "+
+				"if N leaves it out, and none of the missing ones if N includes it", j.Pages)
+		}
+		return text
 	}
 	if j.State == "canceled" {
 		return text + " may or may not have come out"
