@@ -64,7 +64,9 @@ func (p Promise) strength() int {
 
 const blindDoubt = "After a failure, the page that was being printed is reported as in doubt, " +
 	"or the whole document if its format does not allow single pages to be printed. With window or unit=job in the device's URI, " +
-	"it can be several pages. Nothing else is lost or printed twice."
+	"it can be several pages. "
+
+const onlySent = "Nothing else is printed twice, but pages that the printer has received can be lost unnoticed, as when its power fails."
 
 // Sentence explains the promise to people. It is empty for an unknown keyword.
 func (p Promise) Sentence() string {
@@ -78,14 +80,15 @@ func (p Promise) Sentence() string {
 		return "Every job is printed exactly once as long as the device remembers its jobs. After a failure, printq asks the device " +
 			"about the job. If the device has forgotten it, the job is reported as in doubt."
 	case Confirmed:
-		return "The printer confirms each page, so a completed job is on paper. It cannot be asked later. " + blindDoubt
+		return "The printer confirms each page, so a completed job is on paper. It cannot be asked later. " + blindDoubt +
+			"Nothing else is lost or printed twice."
 	case Relayed:
 		return "Every page is sent exactly once, whichever member fails. The print head does not say that its printer confirms pages, " +
 			"so a completed job may not be on paper."
 	case Watched:
-		return "The printer says when it cannot print, and jobs wait. It does not confirm pages, so a completed job was only sent. " + blindDoubt
+		return "The printer says when it cannot print, and jobs wait. It does not confirm pages, so a completed job was only sent. " + blindDoubt + onlySent
 	case Sent:
-		return "The device cannot say what it has printed. " + blindDoubt
+		return "The device cannot say what it has printed. " + blindDoubt + onlySent
 	}
 	return ""
 }

@@ -2,6 +2,7 @@ package promise
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"printq/queue"
@@ -39,5 +40,14 @@ func TestCompare(t *testing.T) {
 	slices.SortFunc(got, Compare)
 	if want := []Promise{Exact, Counted, Confirmed, Watched, Sent, "newer"}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+// A printer that does not confirm loses what it has received when its power fails, and no doubt is raised.
+func TestOnlySentPromisesNoPaper(t *testing.T) {
+	for _, p := range []Promise{Watched, Sent} {
+		if s := p.Sentence(); strings.Contains(s, "Nothing else is lost") || !strings.Contains(s, "can be lost unnoticed") {
+			t.Errorf("%s: %q", p, s)
+		}
 	}
 }
