@@ -30,8 +30,9 @@ func behindPrintServer() emulator.Options {
 }
 
 // owners are people with a printer. They look for its name in docs/printing/devices.md, and write what stands there.
+// A TM-T20 answers queries as a TM-T88V does; its own emulator answers none.
 var owners = map[string]emulator.Options{
-	"ZD420": emulator.ZebraZD420, "LaserJet 4": behindPrintServer(), "HL-L5100DN": emulator.BrotherHLL5100DN, "TM-T20": emulator.EpsonTMT20,
+	"ZD420": emulator.ZebraZD420, "LaserJet 4": behindPrintServer(), "HL-L5100DN": emulator.BrotherHLL5100DN, "TM-T20": emulator.EpsonTMT88V,
 }
 
 // An owner has a printer and uses the command line.
