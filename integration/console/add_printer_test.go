@@ -3,6 +3,7 @@ package console
 import (
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +14,32 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 )
+
+// The dialog does not overwrite a printer that the page has not heard of yet.
+func TestConsoleAddsNoPrinterTwice(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	tray := func(name string) string { return "tray:" + filepath.ToSlash(filepath.Join(h.Dir, name)) }
+	b.press("Add a printer")
+	b.sees("dialog[open] [name=address]")
+	b.run(chromedp.SendKeys(chromedp.CSS("[name=info]"), "Lab"), chromedp.SendKeys(chromedp.CSS("[name=address]"), tray("mine")))
+	// The other request is synchronous, so the page cannot learn of it before it sends its own.
+	if status := evaluate[int](b, fmt.Sprintf(`{
+		const other = new XMLHttpRequest();
+		other.open("PUT", "/v1/printers/lab", false);
+		other.setRequestHeader("Authorization", %q);
+		other.send(JSON.stringify({ devices: [%q] }));
+		document.querySelector("dialog form").requestSubmit();
+		other.status;
+	}`, "Bearer "+h.password, tray("theirs"))); status >= http.StatusMultipleChoices {
+		t.Fatalf("the other request got %d", status)
+	}
+	b.reads("Not added. There is already a printer with the short name lab: choose another one")
+	var p api.Printer
+	if h.must(ctx, http.MethodGet, "/v1/printers/lab", nil, &p); p.Device != tray("theirs") || p.Info != "" {
+		t.Errorf("the printer became %s, %q", p.Device, p.Info)
+	}
+}
 
 // The dialog says what is at an address before it adds a printer.
 func TestConsoleAddsByAddress(t *testing.T) {

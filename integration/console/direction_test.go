@@ -97,8 +97,8 @@ func TestConsoleDirection(t *testing.T) {
 		b.open("#/")
 		b.press("Add a printer")
 		b.sees("dialog[open]")
-		b.run(chromedp.SendKeys(chromedp.CSS("[name=info]"), "new"), chromedp.SendKeys(chromedp.CSS("[name=address]"), "ipp://\u202eמגש:x y/ipp/print\r"))
-		b.reads("Not added.")
+		b.run(chromedp.SendKeys(chromedp.CSS("[name=info]"), "new"), chromedp.SendKeys(chromedp.CSS("[name=address]"), "\u202eמגש:x y\r"))
+		b.reads("Not added. Bad address") // nothing is looked up
 		b.inOrder("an error")
 		b.choose("Go back")
 	}

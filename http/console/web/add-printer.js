@@ -55,6 +55,12 @@ const shortName = (text) =>
     .replace(/[^a-z0-9]+/g, "-")
     .replace(/^-|-$/g, "");
 
+/**
+ * Makes isolated text run from left to right, as an address does even if it begins in Hebrew or Arabic.
+ * @param {string} text
+ */
+const leftToRight = (text) => text.replaceAll("\u2068", "\u2066");
+
 /** @param {(text: string) => void} take */
 const typing = (take) => (/** @type {{target: HTMLInputElement}} */ event) => take(event.target.value);
 
@@ -128,7 +134,7 @@ async function detect({ address, name }) {
   const body = plain(JSON.stringify({ address, printer: name }));
   const found = await call("POST", "/v1/printers:detect", { body, headers: { "Content-Type": "application/json" }, change: false, slow: true }).catch(
     (caught) => {
-      if (![404, 405, 409].includes(caught.status)) throw caught;
+      if (![404, 405, 409].includes(caught.status)) throw Object.assign(caught, { message: leftToRight(caught.message) }); // it quotes the address
       return { summary: "The servers cannot look for a printer until all of them are updated." };
     },
   );
@@ -144,7 +150,7 @@ async function detect({ address, name }) {
  */
 function agree(found, address, add) {
   const known = !found.ask && Boolean(found.candidates?.length);
-  const there = isolate(address);
+  const there = leftToRight(isolate(address));
   return confirmed({
     title: found.found ? `A printer answers at ${there}` : found.tried ? `No printer answers at ${there}` : `What is at ${there}?`,
     text: found.ask
@@ -165,15 +171,19 @@ function agree(found, address, add) {
 export async function addPrinter() {
   const draft = { name: "", info: "", location: "", address: "" };
   let made = ""; // the printer that an earlier try has added, but perhaps not described
+  const nameTaken = () => new Problem({ detail: `there is already a printer with the short name ${isolate(draft.name)}: choose another one` });
   const checkName = () => {
     const taken = [...printers.value.keys()].some((other) => other.toLowerCase() === draft.name.toLowerCase());
-    if (taken && draft.name !== made) throw new Problem({ detail: `there is already a printer with the short name ${isolate(draft.name)}` });
+    if (taken && draft.name !== made) throw nameTaken();
   };
   /** @param {string} uri */
   const add = async (uri) => {
     checkName();
     const path = `/v1/printers/${encodeURIComponent(draft.name)}`;
-    await put(path, { devices: [uri] });
+    const headers = draft.name === made ? {} : { "If-None-Match": "*" }; // the page may not know yet of one that somebody else has added
+    await put(path, { devices: [uri] }, { headers }).catch((caught) => {
+      throw caught.status === 412 ? nameTaken() : caught;
+    });
     made = draft.name;
     await post(`${path}/describe`, { info: draft.info, location: draft.location });
   };
