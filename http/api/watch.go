@@ -33,6 +33,8 @@ type WatchedPrinter struct {
 	// Checked is what is known of its working devices while they are idle: "state", only that they accept a "connection",
 	// or nothing.
 	Checked string `json:"checked,omitempty"`
+	// Unchecked is as in Printer.
+	Unchecked bool `json:"unchecked,omitempty"`
 	// NeverAnswered says that the device with that Reason has not answered since it was added. Its URI may be wrong.
 	NeverAnswered bool `json:"never_answered,omitempty"`
 	// Since is when the state last changed.

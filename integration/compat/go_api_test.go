@@ -24,6 +24,7 @@ var decided = []string{
 	"./http/api.Job.Output",
 	"./http/api.Printer.Unchecked",
 	"./http/api.Probe",
+	"./http/api.WatchedPrinter.Unchecked",
 	"./integration/emulator.(*JetDirect).Feed",
 	"./integration/emulator.(*JetDirect).Idle",
 	"./integration/emulator.(*JetDirect).LoadRoll",

@@ -17,6 +17,7 @@ const act = (job, verb, body) => post(`/v1/jobs/${job.id}/${verb}`, body);
 /** Why the user cannot do something with a job now; "": nothing speaks against it. */
 export function obstacle(job, verb) {
   const operates = may("operate", job.printer), doubt = job.reason === "in-doubt";
+  if (job.checks_device && verb !== "cancel") return "A check of a printer can only be canceled";
   if (verb === "reprint") {
     if (!ended(job)) return "It has not ended yet";
     if (job.document_gone) return "Its file is no longer kept";

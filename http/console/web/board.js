@@ -76,7 +76,7 @@ function Sections({ list, sorted, failedAt, mishaps, wall, searched }) {
       ${printing.length < many
         ? html`<ul class="bays">${printing.map((p) => html`<${PrintingBay} key=${p.name} p=${p} job=${jobAt(p)}/>`)}</ul>`
         : html`<${Lines} printers=${printing}/>`}</section>`}
-    ${["Ready", "Switched on", "Not checked"].map((title) => html`<${Idle} key=${title} title=${title} all=${ready.filter(idleAs(title))} shown=${idle.filter(idleAs(title))} placed=${ready.length >= many}/>`)}
+    ${["Ready", "Switched on", "Not checked yet", "Not checked"].map((title) => html`<${Idle} key=${title} title=${title} all=${ready.filter(idleAs(title))} shown=${idle.filter(idleAs(title))} placed=${ready.length >= many}/>`)}
     <${More} left=${ready.length - idle.length}/>`;
 }
 

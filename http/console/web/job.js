@@ -39,12 +39,12 @@ export function Job({ id }) {
     </div>
     ${job.warnings && html`<${Warnings} warnings=${job.warnings}/>`}
     <${HeldForRelease} job=${job}/><${Others} job=${job}/>
-    ${job.checks_device && html`<p class="said-last">This is a check of the printer. Other jobs wait until it ends, and it can only be canceled.</p>`}
+    ${job.checks_device && !job.ended && html`<p class="said-last">This is a check of the printer. Other jobs wait until it ends, and it can only be canceled.</p>`}
     ${job.from_log && html`<p class="said-last">Only the log still knows this job. Its file is gone.</p>`}
     ${untold && !log && html`<${Unread} what="Who did what is missing here." problem=${untold}/>`}
     <div class="with-side">
       <ol class="story" aria-label="What happened">${storyOf(job, log?.lines ?? []).map((event) => html`<${Event} key=${event.key} job=${job} event=${event}/>`)}</ol>
-      <${Side} job=${job} log=${log}/>
+      ${!job.checks_device && html`<${Side} job=${job} log=${log}/>`}
     </div>`;
 }
 
@@ -80,6 +80,7 @@ function getLines(path) {
 
 function summary(job, p) {
   const [, word, why] = stateOf(job, p), all = total(job);
+  if (job.checks_device) return "A check of";
   if (job.state === "processing") return `${placeIn(job, Math.min(job.printed + 1, all))} is printing on`;
   if (job.reason === "in-doubt") return "Waits until somebody looks at the paper at";
   if (job.failure) return html`<mark>Could not be printed</mark> on`;

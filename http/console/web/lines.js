@@ -63,7 +63,8 @@ const sentences = {
   "job-set": (line, { who, job, ofJob }) => (line.priority ? html`${who} changed the turn${ofJob}` : html`${who} changed ${job}`),
   "job-reordered": (_, { who, ofJob }) => html`${who} changed the turn${ofJob}`,
   resolve: (line, { who, ofJob, here }) => html`${who} looked at the paper${ofJob}${!here && `: ${answerIn(line)}`}`, // the story knows more
-  check: (_, { who, job }) => html`${who} started a check of the printer as ${job}`,
+  check: (_, { who, printer }) => html`${who} started a check of ${printer}`,
+  checked: (line, { printer }) => html`The check of ${printer} ${line.state === "completed" ? "is finished" : "ended early"}`,
   "step-aside": (_, { who, job }) => html`${who} let the others go before ${job}`,
   "document-read": (_, { who, ofJob }) => html`${who} read the document${ofJob}`,
 

@@ -180,7 +180,7 @@ export default {
   "print.replace": "Drop another one to replace it.",
   "print.chooseOther": "Choose",
   "print.printer": "Printer",
-  "print.state": { printing: "Printing", state: "Ready", connection: "Switched on", other: "Not checked" },
+  "print.state": { printing: "Printing", state: "Ready", connection: "Switched on", unchecked: "Not checked yet", other: "Not checked" },
   "print.away": "It does not answer",
   "print.waits": "Your job will wait",
   "print.held": "It waits until you release it",

@@ -118,6 +118,8 @@ export default {
     "canceled-restored": "The servers were set up again from a copy, in which {unit} was next. More may have printed since.",
     "doubt-restored": "The servers were set up again from a copy, in which {unit} was in doubt. More may have printed since.",
     "page-torn": "The connection broke while {unit} was printing.",
+    "labels-beyond": "The printer counted too many labels. Some may have come out twice, from {unit} on.",
+    "labels-restarted": "The printer may have restarted while {unit} was printing.",
     other: "The printer cannot say whether {unit} came out.",
   },
   "question.one": { document: "Is the document complete?", other: "Is {unit} complete?" },

@@ -53,7 +53,7 @@ function summary(p) {
     [p.held - doubts - failed, "is held", "are held"], [ofOthers, "of another printer waits", "of other printers wait"],
   ].filter(([n]) => n > 0).map(([n, one, many]) => `${lower(count(n, "job"))} ${n === 1 ? one : many}`);
   const state = p.paused || p.paused_by ? "Paused" : isRedirected(p) && p.state !== "stopped" ? "Redirected"
-    : p.state === "stopped" ? trouble(p)[0] : p.state === "processing" ? "Printing" : p.unchecked ? "Not checked yet" : idleWord(p);
+    : p.state === "stopped" ? trouble(p)[0] : p.state === "processing" ? "Printing" : idleWord(p);
   if (!clauses.length && p.waits_for) return state;
   const last = clauses.pop() ?? "nothing waits";
   return `${[state, ...clauses].join(", ")}, and ${last}`;

@@ -91,8 +91,11 @@ function Backup({ begun }) {
       ${!well && html`<span class="note">Whoever looks after the servers makes one with <code>printq backup</code>, best every night.</span>`}</span></li></ul></section>`;
 }
 
+/** An older server refuses the types of line that it does not know, and is asked again without them. */
+const getNews = (path) => getLines(path).catch((problem) => (problem.status === 400 ? getLines(path.replace(/,check(ed)?(?=,|$)/g, "")) : Promise.reject(problem)));
+
 function Latest({ backup }) {
-  const { data, problem, reload } = useReport(`/v1/log?order=newest&limit=20&type=${newsTypes}`, getLines, 2000);
+  const { data, problem, reload } = useReport(`/v1/log?order=newest&limit=20&type=${newsTypes}`, getNews, 2000);
   useEffect(() => { if (backup) reload(); }, [backup]);
   return html`<section class="section"><div class="bar"><h2>Log</h2><a class="note" href="#/log">Search what people did</a></div>
     ${problem && html`<${Unread} problem=${problem}/>`}

@@ -27,6 +27,7 @@ export function withProgress(job, lines) {
  * that came out then; they keep their state if the job begins again. Those that are still to come are in the last event.
  */
 export function storyOf(job, allLines) {
+  if (job.checks_device) return storyOfCheck(job, allLines);
   const isLater = (line) => isReading(job, line) && new Date(line.time) >= new Date(job.ended);
   const lines = withoutRepeats(allLines.filter((line) => !isLater(line))), later = withoutRepeats(allLines.filter(isLater));
   const events = [], all = total(job);
@@ -78,6 +79,13 @@ export function storyOf(job, allLines) {
   out = job.state === "pending" ? job.printed : Math.max(out, job.printed);
   if (!lines.length) events.push({ key: "sent", time: job.submitted.time, what: "Sent" }, ...(out ? [{ key: "out", time: job.began, what: range(job, 1, out, [" printed", " printed"]), pages: [1, out] }] : []));
   return [...finish(job, events, began, out, all), ...later.map((line) => eventOf(job, line))];
+}
+
+/** A check of a printer has no pages. It is started, perhaps canceled, and ends. */
+function storyOfCheck(job, lines) {
+  const events = lines.filter((line) => line.type === "check" || line.type === "cancel").map((line) => eventOf(job, line));
+  const what = { pending: "It waits for its turn", completed: "The check is finished", canceled: "It was canceled", aborted: "The check ended early" }[job.state];
+  return [...events, { key: "now", time: job.ended, is: "now", what: what ?? "The printer is being checked", note: job.failure && failureOf(job) }];
 }
 
 /** These belong to the story even if their line names nobody. */

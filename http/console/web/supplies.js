@@ -9,9 +9,10 @@ import { nameBesidePlace, number, plural } from "./words.js";
 
 /**
  * What can be said of a printer that has no job and reports no problem.
- * @param {{checked?: string, only_holds?: boolean}} p
+ * @param {{checked?: string, only_holds?: boolean, unchecked?: boolean}} p
  */
-export const idleWord = (p) => (p.checked === "state" || p.only_holds ? "Ready" : p.checked === "connection" ? "Switched on" : "Not checked");
+export const idleWord = (p) =>
+  p.checked === "state" || p.only_holds ? "Ready" : p.checked === "connection" ? "Switched on" : p.unchecked ? "Not checked yet" : "Not checked";
 
 /**
  * The levels of a printer's supplies, as rows of a list of facts.
