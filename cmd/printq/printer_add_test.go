@@ -119,6 +119,21 @@ func TestAddWarnsOfQueries(t *testing.T) {
 	}
 }
 
+func TestAddWarnsOfAWebAddress(t *testing.T) {
+	s := newSite(t, nil)
+	for uri, want := range map[string]bool{"http://192.0.2.8": true, "https://192.0.2.8/": true, "http://192.0.2.8:631/ipp": false, "ipp://192.0.2.8": false} {
+		if said := s.printq("printer add a --dry-run "+uri, ""); strings.Contains(said, "give only its address, 192.0.2.8\n") != want {
+			t.Errorf("%s: %s", uri, said)
+		}
+	}
+}
+
+func TestImportExplainsALeadingZero(t *testing.T) {
+	if said := newSite(t, nil).printq("printers apply -", "name,device\na,192.0.02.4"); !strings.Contains(said, "zero") {
+		t.Error(said)
+	}
+}
+
 func TestAddDoesNotOverwrite(t *testing.T) {
 	var s *site
 	s = newSite(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {

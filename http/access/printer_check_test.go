@@ -24,7 +24,7 @@ func TestWhoMayCheck(t *testing.T) {
 		return check
 	}
 	for device, advice := range map[string]string{
-		"tray:/t": "directory", "head://h": "print agent", "lpd://h/q": "raw port", "ipp://h/ipp/print": "printer test",
+		"tray:/t": "directory", "head://h": "print agent", "lpd://h/q": "raw port, pause this printer", "ipp://h/ipp/print": "printer test",
 	} {
 		try("owner", "PUT", "p", fmt.Sprintf(`{"device":%q}`, device), 200, "")
 		try("owner", "POST", "p/checks", "", 409, advice)
@@ -32,6 +32,7 @@ func TestWhoMayCheck(t *testing.T) {
 	try("owner", "PUT", "p", `{"devices":["socket://a","socket://b?pjl=on"]}`, 200, "")
 	try("owner", "POST", "p/checks", "", 400, "socket://a, socket://b")
 	const body = `{"device":"socket://b"}`
+	try("owner", "POST", "p/checks", `{"device":"c"}`, 400, "has no device with that URI")
 	try("olaf", "POST", "p/checks", body, 403, "admin:p")
 	id := try("owner", "POST", "p/checks", body, 200, "checks_device").Job.ID
 	path := fmt.Sprint("p/checks/", id)

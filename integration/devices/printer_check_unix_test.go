@@ -115,7 +115,7 @@ func (x *checkup) untilPaper() (waiting, check uint64) {
 }
 
 // ends waits for the command, and checks its exit code and that it has said something.
-func (x *checkup) ends(code int, says string) {
+func (x *checkup) ends(code int, says ...string) {
 	x.Helper()
 	for q := x.question(); q != ""; q = x.question() {
 		if code == 0 {
@@ -123,7 +123,8 @@ func (x *checkup) ends(code int, says string) {
 		}
 	}
 	x.cmd.Wait()
-	if all := x.heard.String() + x.stdout.String(); x.cmd.ProcessState.ExitCode() != code || !strings.Contains(all, says) {
+	all := x.heard.String() + x.stdout.String()
+	if x.cmd.ProcessState.ExitCode() != code || slices.ContainsFunc(says, func(s string) bool { return !strings.Contains(all, s) }) {
 		x.Errorf("exit code %d, want %d and %q:\n%s", x.cmd.ProcessState.ExitCode(), code, says, all)
 	}
 }
@@ -179,7 +180,7 @@ func TestPrinterCheck(t *testing.T) {
 		x := startCheckup(ctx, t, c, "canceled", "", emulator.Options{})
 		waiting, check := x.untilPaper()
 		x.cmd.Process.Signal(os.Interrupt)
-		x.ends(aborted, "interrupted")
+		x.ends(aborted, "printq: the check was interrupted", "put that right", "may still come out")
 		x.frees(c.Client, waiting, check, "canceled", "job-canceled-by-user")
 		x.hasRecord(true)
 	})
@@ -190,7 +191,7 @@ func TestPrinterCheck(t *testing.T) {
 		waiting, check := x.untilPaper()
 		leader := c.Leader(ctx)
 		leader.Process.Pause(t)
-		x.ends(aborted, "the leader")
+		x.ends(aborted, "the leader", "put that right", "may still come out", "No record was saved")
 		leader.Process.Wake() // until then it keeps the printer's only connection
 		x.frees(c.Client, waiting, check, "aborted", "check-interrupted")
 		x.hasRecord(false)

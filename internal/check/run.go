@@ -105,7 +105,13 @@ func (c *checker) introduce(known *dialect) {
 // first finds out which queries the printer answers, and whether it prints any. It reports whether there is more to find out.
 func (c *checker) first(speaks []string) bool {
 	c.greet()
-	for try := 0; c.tellsState && c.state != ready && try < maxTries && c.err == nil; try++ {
+	for try := 0; c.tellsState && c.state != ready && c.err == nil; try++ {
+		if try == maxTries && (c.state == mediaEmpty || c.state == coverOpen) {
+			c.fail(errors.New(c.words(fmt.Sprintf("the printer still %s, so nothing was printed", stateWords[c.state]))))
+			return false
+		} else if try == maxTries {
+			break
+		}
 		text := fmt.Sprintf("The printer %s. Put that right; if nothing helps, turn it off and on. If the printer is fine, type skip.", stateWords[c.state])
 		if c.ask(Question{ID: askAttend, Text: text, Hint: "press Enter, or type skip", Choices: []string{done, skip}}).Answer != done {
 			break

@@ -53,6 +53,7 @@ func (c *checker) unplug() bool {
 		text = "The printer still answers, so it has power. Pull the plug of the printer that has printed the {sheet}s, and leave it out."
 	}
 	if c.err == nil {
+		c.tell("The printer has kept answering, so this step is left out.")
 		c.step().Skipped = true
 	}
 	return false

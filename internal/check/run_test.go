@@ -264,6 +264,15 @@ func TestRecovers(t *testing.T) {
 	}
 }
 
+func TestPlugIsNeverPulled(t *testing.T) {
+	withOwner(t, emulator.ZebraZT410, zebra, func(t *testing.T, o *owner) {
+		o.says(askUnplug, slices.Repeat([]string{""}, maxTries)...)
+		if _, err := o.run(t); err != nil || !strings.Contains(o.heard.String(), "so this step is left out") {
+			t.Errorf("got %v\n%s", err, &o.heard)
+		}
+	})
+}
+
 // TestEnds has mishaps that end the check, in time and with a record that promises nothing.
 func TestEnds(t *testing.T) {
 	again := slices.Repeat([]string{""}, maxTries)
@@ -272,6 +281,7 @@ func TestEnds(t *testing.T) {
 		err    string
 	}{
 		"stays off":        {func(o *owner) { refusing(o); o.says(askTurnOn, again...) }, "cannot be reached"},
+		"stays empty":      {func(o *owner) { o.p.PaperOut(); o.says(askAttend, again...) }, "out of labels, so nothing was printed"},
 		"never comes back": {func(o *owner) { o.says(askPlugIn, ""); o.says(askTurnOn, "") }, "has not come back"},
 		"nonsense":         {func(o *owner) { o.says(askSeen, again...) }, "none of 5 answers"},
 		"loses its power": {func(o *owner) {

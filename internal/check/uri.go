@@ -56,7 +56,7 @@ func QueryWarning(uri string) string {
 	thermal := len(speaks) > 0 && slices.Contains([]string{"zpl", "epl", "tspl", "escpos"}, speaks[0])
 	switch {
 	case options.Has("status"):
-		return "printq asks this printer for its state" + risk + "then run printq printer check, which finds a URI without queries"
+		return "printq asks this printer for its state" + risk + "to avoid that, use " + WithoutStatus(uri)
 	case pjl == "on", pjl == "auto":
 		return "printq asks this printer in PJL" + risk + "to avoid that, use pjl=off"
 	case pjl == "" && !thermal:
@@ -65,6 +65,17 @@ func QueryWarning(uri string) string {
 		return "printq polls this printer with ~HS" + risk + "to avoid that, add poll=off to the URI"
 	}
 	return ""
+}
+
+// WithoutStatus returns a URI that names the same language as one with the option status, but sends no queries.
+// Any other URI is returned as it is.
+func WithoutStatus(uri string) string {
+	_, options, err := parseURI(uri)
+	if err != nil || !options.Has("status") {
+		return uri
+	}
+	j := judge{Record: Record{Language: strings.ToLower(options.Get("status"))}}
+	return Verdict{Options: j.withoutQueries()}.URI(uri)
 }
 
 // URI returns a printer's URI with the options of the verdict. All else stays as it was written.

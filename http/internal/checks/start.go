@@ -67,6 +67,8 @@ func deviceOf(p *node.PrinterStatus, uri string) (id uint64, err error) {
 	switch {
 	case len(all) == 0:
 		return 0, fmt.Errorf("%w: printer %s has no device to check", queue.ErrState, p.Name)
+	case len(found) == 0:
+		return 0, call.Invalid("printer %s has no device with that URI: --device takes one of %s", p.Name, strings.Join(all, ", "))
 	case len(found) != 1:
 		return 0, call.Invalid("say which device of printer %s to check (--device): %s", p.Name, strings.Join(all, ", "))
 	}
@@ -78,7 +80,7 @@ func deviceOf(p *node.PrinterStatus, uri string) (id uint64, err error) {
 
 // instead says why a device cannot be checked, and what to do.
 func instead(printer, uri string, err error) string {
-	const bySocket = "if the printer also has a raw port, add a second printer with socket://HOST, and check that"
+	const bySocket = "if the printer also has a raw port, pause this printer, so that no pages mix, add a second one with socket://HOST, check that, and remove it again"
 	switch scheme, _, _ := strings.Cut(strings.ToLower(uri), ":"); scheme {
 	case "tray":
 		return "it is a directory, whose ledger says exactly what was printed"

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"printq/http/api"
+	"printq/internal/hostaddr"
 	"printq/internal/printersetting"
 )
 
@@ -106,6 +107,8 @@ func hostOf(place string) string {
 // hostName matches a name in DNS with an optional port. Its last label has a letter, unlike that of a mistyped IP address.
 var hostName = regexp.MustCompile(`^([\w-]+\.)*[A-Za-z][\w-]*\.?(:\d+)?$`)
 
+var leadingZero = regexp.MustCompile(`\b0\d`)
+
 // placesAt returns the IP addresses, host names or URIs in a cell.
 func placesAt(cell string) (places []string, err error) {
 	if !isBare(cell) {
@@ -116,6 +119,9 @@ func placesAt(cell string) (places []string, err error) {
 		_, notIP := netip.ParseAddr(strings.TrimSuffix(strings.TrimPrefix(host, "["), "]"))
 		_, notWithPort := netip.ParseAddrPort(host)
 		if notIP != nil && notWithPort != nil && !(hostName.MatchString(host) && strings.Contains(host, ".")) { // such as DHCP or none
+			if _, _, err := hostaddr.Parse(host); err != nil && leadingZero.MatchString(host) { // it looks right, so say why it is not
+				return nil, err
+			}
 			return nil, fmt.Errorf("%.64q is neither an IP address, such as 10.0.0.7, nor a full host name", host)
 		}
 		places = append(places, Authority(host))

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -103,7 +104,7 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 		return withValidName(err, name)
 	}
 	a.Warn("printer "+name, added.Warnings)
-	if warning := check.QueryWarning(uri); warning != "" && (added.Detection == nil || asksPerson(added.Detection)) {
+	if warning := cmp.Or(check.QueryWarning(uri), webAddressWarning(uri)); warning != "" && (added.Detection == nil || asksPerson(added.Detection)) {
 		a.Warn("printer "+name, []api.Warning{{Message: warning}})
 	}
 	if err := cli.PrintOne(a, added, added.write); err != nil {
@@ -115,6 +116,15 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 		fmt.Fprintf(a.Stderr, "Added. To try it: printq printer test %s\n", name)
 	}
 	return nil
+}
+
+// webAddressWarning is for a URI that looks as if it was copied from a browser. It is empty for any other.
+func webAddressWarning(uri string) string {
+	u, err := url.Parse(uri)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Port() != "" || strings.Trim(u.Path, "/") != "" {
+		return ""
+	}
+	return "this URI is used for IPP, but looks like that of the printer's web page. To have the printer detected, give only its address, " + u.Host
 }
 
 // checkUnused refuses the name of a printer that exists, before any device is contacted.

@@ -7,12 +7,15 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/check"
 	"printq/queue"
 )
 
@@ -22,7 +25,7 @@ func newPrinterCheckCmd(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "check NAME", Short: "Find out, standing at a printer, what printq can promise on it",
 		Long: `Find out, standing at a printer, what printq can promise on it. The check takes about five minutes and ten sheets. It tells
-you what to do, asks what came out, and compares that with what the printer reported. Other jobs wait meanwhile.
+you what to do, asks what came out, and compares that with what the printer reported. No other job prints there meanwhile.
 
 It changes no setting of the printer or of printq, and ends with the command that would. It saves a record without addresses, serial
 numbers or documents. Answers are read from standard input, one to a line. Ctrl-C ends the check and frees the printer.`,
@@ -66,6 +69,7 @@ func checkPrinter(ctx context.Context, a *cli.App, c *client.Client, name string
 		return err
 	}
 	defer file.Close()
+	fmt.Fprint(a.Stderr, silentAdvice(&p, body.Device))
 	state, err := runCheck(ctx, a, c, p.Name, body)
 	if state.Record == nil {
 		return errors.Join(err, os.Remove(file.Name()))
@@ -73,24 +77,43 @@ func checkPrinter(ctx context.Context, a *cli.App, c *client.Client, name string
 	return errors.Join(reportCheck(a, &p, state, file), err)
 }
 
+// silentAdvice has lines for the devices that have not answered the queries of their URI: a check cannot begin there.
+// device is the one that was chosen, or empty.
+func silentAdvice(p *api.Printer, device string) (advice string) {
+	for _, d := range p.Status {
+		address, _, _ := strings.Cut(d.URI, "?")
+		silent := !d.Resumed && (d.Class == "" || d.Reason == "connecting-to-device" || d.Reason == "timed-out")
+		if quiet := check.WithoutStatus(d.URI); silent && quiet != d.URI && slices.Contains([]string{"", address, d.URI}, device) {
+			advice += cli.Printable(address) + " has not answered the status queries of its URI yet, and the check cannot begin until it does.\n" +
+				"Is it on and ready? Then it may not know them. Take them out, wait a minute, and run the check, which proposes them if they work:\n" +
+				"  " + cli.Printable(editCommand(p, d.URI, quiet)) + "\n"
+		}
+	}
+	return advice
+}
+
 // runCheck starts a check and talks with the person. If it ends early, the state is what could be saved.
 func runCheck(ctx context.Context, a *cli.App, c *client.Client, name string, body api.CheckRequest) (api.Check, error) {
 	talk := &checkTalk{app: a, client: c, typed: readAnswers(a.Stdin)}
-	talk.say(fmt.Sprintf("Other jobs for %s wait during the check. Ctrl-C ends it and frees the printer.", name))
 	var started api.Check
 	r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/checks", Key: rand.Text(), Repeatable: true}
 	if err := c.Call(ctx, r, body, &started); err != nil {
 		return api.Check{}, err
 	}
+	talk.say("No other job prints on this device during the check. Ctrl-C ends it and frees the printer.")
 	talk.path = fmt.Sprintf("%s/%d", r.Path, started.Job.ID)
 	state, err := talk.follow(ctx)
+	heardEnd := err == nil && state.Record != nil
 	switch {
 	case err != nil:
-		return talk.cancel(ctx, body.Cause), err
+		state = talk.cancel(ctx, body.Cause)
 	case state.Failure != "":
-		return state, fmt.Errorf("%w: %s", cli.ErrAborted, state.Failure)
+		err = cutShort(state.Failure)
 	case state.Record == nil:
-		return state, errors.New("the leader has changed at the end of the check, and its record is lost")
+		return state, errors.New("the leader has changed at the end of the check, and its record is lost: run the check again")
 	}
-	return state, nil
+	if err != nil && talk.seen > 0 {
+		talk.sayWhatIsLeft(heardEnd, state.Record != nil)
+	}
+	return state, err
 }

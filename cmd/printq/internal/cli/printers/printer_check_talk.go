@@ -25,9 +25,15 @@ const (
 	maxTyped = 64 << 10
 )
 
-var (
-	errInputEnded  = fmt.Errorf("%w: standard input has ended, and a question is not answered", cli.ErrAborted)
-	errInterrupted = fmt.Errorf("%w: the check was interrupted", cli.ErrAborted)
+// A cutShort says why a check has ended early. It has the exit code of a job that did not complete.
+type cutShort string
+
+func (e cutShort) Error() string { return string(e) }
+func (cutShort) Unwrap() error   { return cli.ErrAborted }
+
+const (
+	errInputEnded  cutShort = "standard input has ended, and a question is not answered"
+	errInterrupted cutShort = "the check was interrupted"
 )
 
 // A checkTalk is the person's side of a check.
@@ -152,6 +158,17 @@ func (t *checkTalk) cancel(ctx context.Context, cause api.Cause) api.Check {
 		if t.seen += len(p.state.Steps); p.err != nil || p.state.Ended {
 			return p.state
 		}
+	}
+}
+
+// sayWhatIsLeft follows a check that was cut short. If its last steps were shown, they have told of a sheet that is left.
+func (t *checkTalk) sayWhatIsLeft(heardEnd, hasRecord bool) {
+	t.say("\nIf you have taken out paper, opened the cover or pulled the plug, put that right for the next job.")
+	if !heardEnd {
+		t.say("A numbered test sheet may still come out, ahead of the next job. Throw it away.")
+	}
+	if !hasRecord {
+		t.say("No record was saved, because it could not be had from the member that ran the check. Run the check again.")
 	}
 }
 

@@ -30,3 +30,19 @@ func TestEditCommandKeepsThePool(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
+
+func TestSilentAdvice(t *testing.T) {
+	p := &api.Printer{Name: "p", Status: []api.Device{
+		{URI: "socket://a?status=zpl&count=on", Class: "blind", Reason: "connecting-to-device"}, // the class is that of an earlier URI
+		{URI: "socket://b?status=escpos&confirm=off"},
+		{URI: "socket://c?status=zpl", Class: "blind", Resumed: true},
+		{URI: "socket://d"},
+	}}
+	for device, want := range map[string]string{
+		"socket://a": "'socket://a?speaks=zpl&poll=off'\n", "socket://b": "'socket://b?speaks=escpos'\n", "socket://c": "", "socket://d": "",
+	} {
+		if got := silentAdvice(p, device); !strings.HasSuffix(got, want) || (got == "") != (want == "") {
+			t.Errorf("%s: got %q, want %q", device, got, want)
+		}
+	}
+}
