@@ -32,3 +32,20 @@ func TestBusyPrinterIsWatched(t *testing.T) {
 		c.Result(now, Result{ID: op.ID, Err: device.ErrUsed})
 	}
 }
+
+func TestReceiptInFlightIsNamedAtOpening(t *testing.T) {
+	for _, c := range []struct {
+		confirms bool
+		intended int
+		want     bool
+	}{{true, 1, true}, {true, 0, false}, {false, 1, false}} {
+		core := NewCore(1, 7)
+		core.Lead(3, queue.Drive{
+			Device: 1, URI: "socket://a", Class: queue.Blind, Confirms: c.confirms, Token: queue.Token{Term: 3, Index: 9},
+			Work: &queue.Work{Job: 1, Attempt: 5, Units: 1, Copies: 3, Intended: c.intended},
+		})
+		if op := core.Step(time.Unix(1000, 0)).Operation; op == nil || op.Opening.InFlight != c.want {
+			t.Errorf("%+v: %+v", c, op)
+		}
+	}
+}

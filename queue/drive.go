@@ -42,6 +42,8 @@ type Drive struct {
 	Removed bool
 	// Class is known once the device has answered.
 	Class Class
+	// Confirms reports that the device has said that its printer confirms each unit.
+	Confirms bool
 	// Others reports that the printer has further devices, or that the job is routed to another printer by now. These could
 	// take a job that this one cannot begin.
 	Others bool
@@ -139,7 +141,7 @@ func (s *State) Drive(id uint64) Drive {
 		Reason: d.Reason, Detail: d.explanation(), Stopped: d.Stopped, Class: d.class(), Others: len(d.printer.devices) > 1,
 	}
 	drive.Condition, drive.OutOfOrder = d.Condition, d.OutOfOrder && d.Recall == nil && !d.Adopt
-	drive.Wanted = d.wanted()
+	drive.Wanted, drive.Confirms = d.wanted(), Feedback(d.Feedback) == Confirms
 	if r := d.Recall; r != nil {
 		drive.Recall, drive.Adopt = &Recall{Cluster: r.Cluster, Attempt: r.Attempt, Job: r.Job, Epoch: d.Epoch}, false
 	}

@@ -82,12 +82,15 @@ func (t *transition) rateOutput(j *job, output uint32) {
 	}
 }
 
+// unfinished reports whether a warning says that the document's last page may not print. No printer reports that.
+func unfinished(w *queuepb.Warning) bool { return w.GetCode() == "document-unfinished" }
+
 // rateAttempt records how the units of the attempt that ends now are known to be out.
 func (t *transition) rateAttempt(j *job, a *queuepb.Attempt) {
 	hasUnits := func(x *queuepb.Attempt) bool { return x != a && x.Printed > x.From }
 	switch {
 	case a.Printed <= a.From:
-	case a.OnlySent:
+	case a.OnlySent, slices.ContainsFunc(j.Warnings, unfinished):
 		t.rateOutput(j, outputSent)
 	case j.Output == 0 && (a.From > j.Attempts[0].From || slices.ContainsFunc(j.Attempts, hasUnits)): // begun before ConfirmVersion
 		t.rateOutput(j, outputUnknown)

@@ -110,3 +110,23 @@ func TestConfirmingDevicesNeedTheirVersion(t *testing.T) {
 		}
 	}
 }
+
+// A printer that has taken a label without its end has nothing left to print, although the label never comes out.
+func TestUnfinishedDocumentIsOnlySent(t *testing.T) {
+	w := printingWith(t, Version, "socket://h", Counted, FeedbackUnknown)
+	d := w.Drive(1)
+	w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Warn{Warn: &queuepb.Warn{
+		Device: 1, Token: d.Token.message(), Attempt: d.Work.Attempt, Warnings: []*queuepb.Warning{{Code: "document-unfinished"}},
+	}}}))
+	w.sends(1, 4)
+	w.done(1, 4, false, "")
+	w.gives("sent")
+}
+
+func TestDriveSaysWhetherABlindDeviceConfirms(t *testing.T) {
+	for _, f := range []Feedback{NoFeedback, ReportsState, Confirms} {
+		if got := printingWith(t, Version, "socket://h", Blind, f).Drive(1).Confirms; got != (f == Confirms) {
+			t.Errorf("feedback %d: %v", f, got)
+		}
+	}
+}

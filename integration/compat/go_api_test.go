@@ -74,6 +74,7 @@ var decided = []string{
 	"./queue.CheckInterrupted",
 	"./queue.ConfirmVersion",
 	"./queue.Confirms",
+	"./queue.Drive.Confirms",
 	"./queue.Feedback",
 	"./queue.FeedbackOf",
 	"./queue.FeedbackUnknown",

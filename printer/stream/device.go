@@ -119,6 +119,9 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	if l, ok := c.monitor.(*labelCounter); ok && err == nil {
 		err = l.open(ctx, o, &state)
 	}
+	if p, ok := c.monitor.(*receiptPrinter); ok && err == nil && o.InFlight {
+		err = p.trouble()
+	}
 	if err == nil && o.Printable {
 		err = d.checkPrintable(ctx, c)
 	}

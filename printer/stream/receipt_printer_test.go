@@ -419,3 +419,18 @@ func TestPollAsksForTheState(t *testing.T) {
 		}
 	}
 }
+
+// The receipt may still be in the printer's memory, so whoever counted now would have it printed twice.
+func TestReceiptInFlightWaitsForPaper(t *testing.T) {
+	p := &fakeReceiptPrinter{status: escpos.Status{NoPaper: true}}
+	withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
+		_, err := d.Open(t.Context(), device.Opening{InFlight: true})
+		if trouble := new(device.Trouble); !errors.As(err, &trouble) || trouble.Reason != "media-empty" {
+			t.Errorf("without paper: %v", err)
+		}
+		p.set(func() { p.status = escpos.Status{} })
+		if _, err := d.Open(t.Context(), device.Opening{InFlight: true}); err != nil {
+			t.Errorf("with paper: %v", err)
+		}
+	})
+}
