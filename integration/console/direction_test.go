@@ -98,7 +98,8 @@ func TestConsoleDirection(t *testing.T) {
 		b.press("Add a printer")
 		b.sees("dialog[open]")
 		b.run(chromedp.SendKeys(chromedp.CSS("[name=info]"), "new"), chromedp.SendKeys(chromedp.CSS("[name=address]"), "\u202eמגש:x y\r"))
-		b.reads("Not added. Bad address") // nothing is looked up
+		b.reads("Not added.")
+		b.reads("the port must be") // so nothing was looked up
 		b.inOrder("an error")
 		b.choose("Go back")
 	}
