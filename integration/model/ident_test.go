@@ -151,6 +151,10 @@ func (e encoder) value(d *ident, v reflect.Value) {
 		d.flag(v.Bool())
 	case reflect.String:
 		d.text(v.String())
+	case reflect.Func: // only printers that count labels have one, and the model has none of them
+		if !v.IsNil() {
+			panic("model: cannot tell apart: " + v.Type().String())
+		}
 	default:
 		panic("model: cannot tell apart: " + v.Type().String())
 	}
