@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -37,6 +38,8 @@ func (w *wire) Addr() net.Addr { return &net.UnixAddr{} }
 
 // An owner is a simulated person. They do to an emulator what the questions say, and know only its paper.
 type owner struct {
+	turnedOn atomic.Bool // Dial reads it while the owner acts
+
 	p       *emulator.JetDirect
 	options emulator.Options
 	printer Printer
@@ -141,6 +144,7 @@ func (o *owner) obey(ctx context.Context, q Question) string {
 	case askPlugIn, askTurnOn:
 		time.Sleep(15 * time.Second)
 		o.booted = time.Now()
+		o.turnedOn.Store(true)
 		_ = o.p.PowerOn() // fails only with a real port
 	}
 	return ""

@@ -227,9 +227,9 @@ func TestFileIsOpenedOnceAtATime(t *testing.T) {
 
 // refusing lets Dial fail while the printer is off.
 func refusing(o *owner) {
-	dial, booted := o.printer.Dial, o.booted
+	dial := o.printer.Dial
 	o.printer.Dial = func(ctx context.Context) (io.ReadWriteCloser, error) {
-		if o.booted.Equal(booted) {
+		if !o.turnedOn.Load() {
 			return nil, errors.New("dial tcp 192.0.2.7:9100: connection refused")
 		}
 		return dial(ctx)
