@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"printq/integration/emulator"
@@ -249,7 +250,11 @@ func TestRecovers(t *testing.T) {
 		"wrong plug":            {func(o *owner) { o.says(askUnplug, "") }, "The printer still answers"},
 		"not plugged in":        {func(o *owner) { o.says(askPlugIn, "") }, "does not answer yet"},
 		"connection reset": {func(o *owner) {
-			o.instead[askTimed] = func(context.Context) (string, error) { o.p.Reset(); return "", nil }
+			o.instead[askTimed] = func(context.Context) (string, error) {
+				synctest.Wait() // until the printer has read the label, or the reset would sometimes lose it
+				o.p.Reset()
+				return "", nil
+			}
 		}, "is timed"},
 	} {
 		t.Run(name, func(t *testing.T) {
