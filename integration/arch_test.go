@@ -64,6 +64,7 @@ var subjects = map[string]map[string][]string{
 		"cli/jobs":     {"cli"},
 		"cli/people":   {"cli"},
 		"cli/host":     {"cli"},
+		"cli/sites":    {"cli"},
 		"cli/usage":    {"cli"},
 		"cli/printers": {"cli", "cli/jobs"},
 		"cli/cluster":  {"cli", "cli/jobs", "cli/printers"},

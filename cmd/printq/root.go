@@ -11,6 +11,7 @@ import (
 	"printq/cmd/printq/internal/cli/jobs"
 	"printq/cmd/printq/internal/cli/people"
 	"printq/cmd/printq/internal/cli/printers"
+	"printq/cmd/printq/internal/cli/sites"
 	"printq/cmd/printq/internal/cli/usage"
 )
 
@@ -43,7 +44,8 @@ Exit codes:
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return cli.Usage("%v: see %s --help", err, c.CommandPath()) })
 	serve, secret, head, demo, draw := host.ServeCmd(a), host.SecretCmd(a), host.HeadCmd(a), host.DemoCmd(a), jobs.RenderCmd(a)
 	addGroup(root, "Jobs:", jobs.SubmitCmd(a), jobs.JobsCmd(a), jobs.JobCmd(a), usage.Cmd(a), draw)
-	addGroup(root, "Printers:", printers.PrintersCmd(a), printers.PrinterCmd(a))
+	site := sites.Cmd(a)
+	addGroup(root, "Printers:", printers.PrintersCmd(a), printers.PrinterCmd(a), site)
 	addGroup(root, "People and programs:", people.TokenCmd(a), people.GrantCmd(a), people.GroupCmd(a), people.PersonCmd(a), people.SignInCmd(a),
 		people.LoginCmd(a), people.LogoutCmd(a), people.WhoAmICmd(a), people.CACmd(a), cluster.NotifyCmd(a))
 	addGroup(root, "Cluster:", cluster.StatusCmd(a), cluster.MemberCmd(a), cluster.LogCmd(a), cluster.LeaderCmd(a), cluster.BenchCmd(a))

@@ -79,6 +79,8 @@ type Need struct {
 type Device struct {
 	ID  uint64 `json:"id"`
 	URI string `json:"uri"`
+	// Site is the site that the URI names with site=NAME.
+	Site string `json:"site,omitempty"`
 	// Token is the term and index of the leader's claim on the device, or [0,0] if there is none.
 	Token [2]uint64 `json:"token"`
 	// Resumed says that the device has answered the claim.

@@ -6,6 +6,8 @@ type Detect struct {
 	Address string `json:"address"`
 	// Printer is the name that the device is meant for. It is needed by callers whose role admin covers only some printers.
 	Printer string `json:"printer,omitempty"`
+	// Site is the site whose agent looks at the address. Default: the answering member does.
+	Site string `json:"site,omitempty"`
 }
 
 // A Detection answers [Detect]. Its texts come in part from the device.
