@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"printq/internal/check"
+	"printq/printer/internal/unsent"
 	"printq/printer/stream"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -54,7 +55,7 @@ func (w *worker) runCheck(ctx context.Context, d *Driver, op *Operation) error {
 			if err != nil {
 				return nil, err
 			}
-			return &checkConn{conn, leads, context.AfterFunc(ctx, func() { reset(conn) })}, nil
+			return &checkConn{conn, leads, context.AfterFunc(ctx, func() { unsent.Reset(conn) })}, nil
 		},
 	})
 }
@@ -75,19 +76,8 @@ func (c *checkConn) Write(b []byte) (int, error) {
 
 func (c *checkConn) Close() error {
 	if c.unwatch(); c.leads() != nil {
-		reset(c.ReadWriteCloser)
+		unsent.Reset(c.ReadWriteCloser)
 		return nil
 	}
 	return c.ReadWriteCloser.Close()
-}
-
-// reset closes a connection so that what the printer has not received is dropped.
-func reset(conn io.Closer) {
-	if tcp, ok := conn.(interface{ SetLinger(int) error }); ok {
-		_ = tcp.SetLinger(0) // it fails only if the connection is closed
-	}
-	if port, ok := conn.(interface{ Discard() }); ok {
-		port.Discard()
-	}
-	_ = conn.Close()
 }

@@ -1,6 +1,10 @@
 package stream
 
-import "time"
+import (
+	"time"
+
+	"printq/printer/internal/unsent"
+)
 
 // Closing too early loses data. If a printer sends anything to a closed socket, the system resets the connection, and the
 // printer may discard what it has acknowledged but not read. Closing a USB port cancels the pending transfer.
@@ -17,12 +21,7 @@ const (
 
 // abort resets the connection: data that the printer has not received yet is dropped.
 func (c *connection) abort() {
-	if tcp, ok := c.conn.(interface{ SetLinger(int) error }); ok {
-		_ = tcp.SetLinger(0) // the connection is closed in any case
-	}
-	if port, ok := c.conn.(interface{ Discard() }); ok {
-		port.Discard()
-	}
+	unsent.Drop(c.conn)
 	c.end()
 }
 

@@ -1,0 +1,20 @@
+// Package unsent keeps data that was written for a printer from reaching it (rule R15).
+package unsent
+
+import "io"
+
+// Drop discards what the printer has not received yet. The caller closes the connection next, which resets a socket.
+func Drop(conn io.Closer) {
+	if tcp, ok := conn.(interface{ SetLinger(int) error }); ok {
+		_ = tcp.SetLinger(0) // it fails only if the connection is closed
+	}
+	if port, ok := conn.(interface{ Discard() }); ok {
+		port.Discard()
+	}
+}
+
+// Reset drops what is unsent, and closes the connection.
+func Reset(conn io.Closer) {
+	Drop(conn)
+	_ = conn.Close() // nothing is left that could get lost
+}
