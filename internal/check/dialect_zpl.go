@@ -3,7 +3,6 @@ package check
 import (
 	"fmt"
 	"io"
-	"regexp"
 	"time"
 
 	"printq/internal/sgd"
@@ -12,7 +11,7 @@ import (
 
 var zplDialect = dialect{
 	name: "zpl", sheet: "label", paper: "labels", paperOut: rollOut, openCover: openRollCover,
-	greeting: "~HI\r\n", state: zpl.HostStatus, why: zpl.ErrorStatus, count: sgd.Get(sgd.LabelCount),
+	greeting: sgd.HostIdentification, state: zpl.HostStatus, why: zpl.ErrorStatus, count: sgd.Get(sgd.LabelCount),
 	uptime: sgd.Get(sgd.Uptime), bootID: sgd.Get(sgd.BootID), createBootID: sgd.CreateBootID,
 	read: readZPL, identity: zplIdentity, job: zplJob, roll: true, repeats: true, idleConfirms: true,
 }
@@ -39,14 +38,9 @@ func readZPL(from io.Reader, say func(report)) {
 	}
 }
 
-// hostIdentity is the beginning of the answer to ~HI.
-var hostIdentity = regexp.MustCompile("\x02([^,\x02\x03]*),(V[^,\x02\x03]*),")
-
 func zplIdentity(said string) (model, firmware string) {
-	if m := hostIdentity.FindStringSubmatch(said); m != nil {
-		return m[1], m[2]
-	}
-	return "", ""
+	id, _ := sgd.FindIdentity(said)
+	return id.Model, id.Firmware
 }
 
 // zplJob has only commands that end with their format.

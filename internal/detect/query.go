@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"regexp"
 	"strconv"
 	"strings"
 
@@ -72,21 +71,17 @@ func (f *facts) queryPJL(to io.Writer, from *pjl.Reader) {
 	}
 }
 
-// identification matches the answer to ~HI: model, firmware, dots per millimeter, memory.
-var identification = regexp.MustCompile("\x02[^,]*,[^,]*, *([0-9]+) *,")
-
 // queryZebra reads the resolution and the size of the labels. Variables are asked for only once the printer has shown that it is in ZPL mode.
 func (f *facts) queryZebra(to io.Writer, from *bufio.Reader) {
-	if _, err := io.WriteString(to, "~HI\r\n"); err != nil {
+	if _, err := io.WriteString(to, sgd.HostIdentification); err != nil {
 		return
 	}
 	line, err := from.ReadString('\x03')
-	fields := identification.FindStringSubmatch(line)
-	if err != nil || fields == nil {
+	id, ok := sgd.FindIdentity(line)
+	if err != nil || !ok {
 		return
 	}
-	f.answers = true
-	if f.dpi = map[string]int{"6": 152, "8": 203, "12": 300, "24": 600}[fields[1]]; f.dpi == 0 {
+	if f.answers, f.dpi = true, id.DPI; f.dpi == 0 {
 		return
 	}
 	millimeters := func(variable string) float64 { return float64(getNumber(to, from, variable)) * 25.4 / float64(f.dpi) }
@@ -97,16 +92,16 @@ func (f *facts) queryZebra(to io.Writer, from *bufio.Reader) {
 	}
 }
 
-// getNumber returns a variable of a Zebra, or 0. The answer is in quotes, and "?" if the printer does not know the variable.
-func getNumber(to io.Writer, from *bufio.Reader, variable string) int {
-	if _, err := io.WriteString(to, sgd.Get(variable)); err != nil {
-		return 0
+// getNumber returns a variable of a Zebra, or 0.
+func getNumber(to io.Writer, from io.Reader, variable string) (n int) {
+	answered := false
+	answers := &sgd.Scanner{Found: func(value string) {
+		n, _ = strconv.Atoi(strings.TrimSpace(value))
+		answered = true
+	}}
+	_, err := io.WriteString(to, sgd.Get(variable))
+	for err == nil && !answered {
+		_, err = io.CopyN(answers, from, 1) // what follows belongs to the next answer
 	}
-	_, _ = from.ReadString('"') // an error comes again
-	value, err := from.ReadString('"')
-	if err != nil {
-		return 0
-	}
-	n, _ := strconv.Atoi(strings.Trim(value, ` "`))
 	return n
 }
