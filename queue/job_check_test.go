@@ -88,6 +88,34 @@ func TestCheckEnds(t *testing.T) {
 	}
 }
 
+// A check never reaches the mark of a fenced device, so there is nothing to close after it.
+func TestCheckOfAFencedDevice(t *testing.T) {
+	for name, end := range map[string]func(w *world, id uint64){
+		"done":     func(w *world, _ uint64) { w.done(2, 0, false, "") },
+		"new term": func(w *world, _ uint64) { w.epoch++; w.entry() },
+		"forced cancel": func(w *world, id uint64) {
+			w.must(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: id, Force: true}}})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := checkable(t)
+			fenced := func() {
+				w.answers(2, &queuepb.Resume{Class: uint32(Fenced), Epoch: "e", Mark: &queuepb.Mark{Closed: true}})
+			}
+			fenced()
+			id := w.must(checkOf("q", 2))
+			next := w.submit("q", 1, 1)
+			w.prints(0, id)
+			end(w, id)
+			if d := w.Drive(2); d.Closing != 0 || d.Work != nil || w.job(id).InDoubt != nil {
+				t.Errorf("the device is %+v, and the check %v", d, w.job(id))
+			}
+			fenced()
+			w.prints(0, next)
+		})
+	}
+}
+
 func TestCheckStaysWhereItIs(t *testing.T) {
 	w := checkable(t)
 	w.submit("p", 1, 1)
