@@ -30,6 +30,8 @@ type Printer struct {
 	Dial func(context.Context) (io.ReadWriteCloser, error)
 	// Uptime returns for how long the printer has been on according to SNMP, or 0 if that is unknown. It may be nil.
 	Uptime func(context.Context) time.Duration
+	// Ping is set for a printer at a site. It makes one round trip to the agent, and fails for good once the line was cut.
+	Ping func(context.Context) error
 }
 
 // Supports returns an error that wraps ErrUnsupported if a device of this URI cannot be checked.

@@ -145,6 +145,8 @@ func (e Event) validate(after int64) error {
 		return fmt.Errorf("sent and seen must have at most %d numbers from 1 to 99", maxSeen)
 	case e.Confirmed < 0:
 		return fmt.Errorf("confirmed cannot be %d", e.Confirmed)
+	case e.RoundTripMs < 0 || e.RoundTripMs > maxNumber:
+		return fmt.Errorf("round_trip_ms cannot be %d", e.RoundTripMs)
 	case e.Uptime != nil && (*e.Uptime < 0 || *e.Uptime > maxNumber):
 		return fmt.Errorf("uptime cannot be %d", *e.Uptime)
 	}

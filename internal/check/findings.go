@@ -165,11 +165,14 @@ func (s Step) moved() (Event, bool) {
 // timed returns the step with the timed sheet and the person's word that it is out, or why there is none.
 func (j *judge) timed() (s Step, out Event, whyNot string) {
 	s = j.step(stepTimed)
+	roundTrip := s.last(func(e Event) bool { return e.RoundTripMs > 0 }).RoundTripMs
 	switch out = s.answer(askOut); {
 	case out.Question == "":
 		whyNot = "that step was skipped"
 	case out.Ms-s.last(func(e Event) bool { return len(e.Sent) > 0 }).Ms < hastyMs:
 		whyNot = "Enter was pressed before the {sheet} could be out"
+	case roundTrip > lagMs: // reports arrive that much later, so a prompt counter would seem to lag, and an early one to be on time
+		whyNot = fmt.Sprintf("the line to the site took up to %.1f seconds for an answer", float64(roundTrip)/1000)
 	}
 	return s, out, whyNot
 }

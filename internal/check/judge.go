@@ -168,6 +168,9 @@ func (j *judge) withoutQueries() map[string]string {
 }
 
 func (j *judge) advise(p promise.Promise, options map[string]string) Verdict {
+	if j.AtSite {
+		p = p.BehindHead()
+	}
 	return Verdict{Findings: j.findings, Promise: string(p), Sentence: p.Sentence(), Options: options}
 }
 

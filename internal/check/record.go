@@ -2,8 +2,8 @@ package check
 
 import "slices"
 
-// Version is the version of the records that Run returns.
-const Version = 1
+// Version is the latest version of records. Only those from a site need it: others have firstVersion, which older programs read.
+const firstVersion, Version = 1, 2
 
 // A Record is what happened in a check. It has keywords, numbers and times. Its only texts from the printer are Model and Firmware.
 type Record struct {
@@ -12,6 +12,8 @@ type Record struct {
 	Date string `json:"date"`
 	// Device is socket or file.
 	Device string `json:"device"`
+	// AtSite says that the printer is behind the agent of a site.
+	AtSite bool `json:"at_site,omitempty"`
 	// Language is pjl, zpl, escpos or tspl. It is empty if the check ended before that was known.
 	Language string `json:"language,omitempty"`
 	Model    string `json:"model,omitempty"`
@@ -73,6 +75,8 @@ type Event struct {
 	BootID *bool `json:"boot_id,omitempty"`
 	// Second is what became of a second connection: refused, waits, replaces (the first) or served.
 	Second string `json:"second,omitempty"`
+	// RoundTripMs is the longest round trip to the site during the step.
+	RoundTripMs int64 `json:"round_trip_ms,omitempty"`
 }
 
 // The values of Event.State.

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,9 +30,26 @@ func Run(ctx context.Context, p Printer, person Person) (Record, error) {
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, maxTime, fmt.Errorf("the check has taken more than %.0f minutes", maxTime.Minutes()))
 	defer cancel()
-	c := &checker{ctx: ctx, printer: p, person: person, began: time.Now()}
-	c.record = Record{Version: Version, Date: c.began.UTC().Format(time.DateOnly), Device: scheme}
-	speaks := spoken(options, p.Speaks)
+	ctx, abort := context.WithCancelCause(ctx)
+	defer abort(nil)
+	c := &checker{ctx: ctx, printer: p, person: person, began: time.Now(), line: line{ping: p.Ping}}
+	c.record = Record{Version: firstVersion, Date: c.began.UTC().Format(time.DateOnly), Device: scheme}
+	lineError := func() error { return nil }
+	if p.Ping != nil {
+		c.record.Version, c.record.AtSite = Version, true
+		lineError = c.line.follow(ctx, abort)
+	}
+	c.run(spoken(options, p.Speaks))
+	c.err = cmp.Or(lineError(), c.err) // it explains what the printer seemed to do
+	if s := c.step(); c.err != nil && len(s.sent()) > 0 && s.answer(askSeen).Question == "" {
+		person.Tell(c.words("A test {sheet} may still come out when the printer is ready again. Throw it away."))
+	}
+	c.record.Finished = c.err == nil
+	return c.record, c.err
+}
+
+// run is the whole procedure. It leaves no connection open.
+func (c *checker) run(speaks []string) {
 	c.begin(stepFirst)
 	c.introduce(dialectFor(speaks))
 	if c.err == nil && c.first(speaks) {
@@ -43,11 +61,6 @@ func Run(ctx context.Context, p Printer, person Person) (Record, error) {
 		}
 		c.link.close()
 	}
-	if s := c.step(); c.err != nil && len(s.sent()) > 0 && s.answer(askSeen).Question == "" {
-		person.Tell(c.words("A test {sheet} may still come out when the printer is ready again. Throw it away."))
-	}
-	c.record.Finished = c.err == nil
-	return c.record, c.err
 }
 
 // experiment runs the steps that apply to a printer whose queries are safe.

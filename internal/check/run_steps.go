@@ -11,9 +11,13 @@ func (c *checker) timed() {
 	if !c.offer(askTimed, "The next {sheet} is timed. Press Enter to print it. Then watch it, and press Enter again as soon as it is all the way out.") {
 		return
 	}
+	c.line.longest.Store(0)
 	c.print(job{sheets: c.numbers(1)})
 	c.do(askOut, "Press Enter as soon as the {sheet} is out.")
 	c.settle(len(c.askSeen()), lateTime)
+	if ms := c.line.longest.Load(); ms > 0 {
+		c.note(Event{RoundTripMs: ms})
+	}
 }
 
 func (c *checker) batch() {

@@ -29,6 +29,7 @@ type checker struct {
 	postScript bool
 	began      time.Time
 	record     Record
+	line       line
 
 	link *link // nil: not connected
 	// polling is set once it is known that the queries which the printer answers do not print.

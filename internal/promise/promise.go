@@ -44,6 +44,9 @@ func Of(class queue.Class, confirms, reports bool) Promise {
 	return Sent
 }
 
+// BehindHead returns the promise at a print head, such as the agent of a site, whose printer would have p by itself.
+func (p Promise) BehindHead() Promise { return Of(queue.Fenced, p == Counted || p == Confirmed, false) }
+
 // At returns the promise at a device of the log, or "" if the device has never answered.
 func At(d *queue.Device) Promise {
 	if !d.Known {
