@@ -30,7 +30,11 @@ func (s shell) Loaded(seq uint64) {
 
 func (s shell) Publish(lines []queue.Line) { s.n.tail.append(lines) }
 
-func (s shell) Access(a *queue.Access) { s.n.access.Store(a) }
+func (s shell) Access(a *queue.Access) {
+	if old := s.n.access.Swap(a); old.Sites() != a.Sites() {
+		s.n.sitesChanged.broadcast()
+	}
+}
 
 func (s shell) HandOver(to uint64) {
 	s.n.work.Go(func() { s.n.handOver(s.n.background, to) })

@@ -17,7 +17,7 @@ import (
 // An Access has the access tokens, the people and groups of a directory, and the networks whose clients may print without signing
 // in. It never changes: the State makes a new one when something in it does. So any goroutine can look up a client in it.
 //
-// There is also a new one when the cluster version, a printer's settings or a device's capabilities change. What is derived
+// There is also a new one when the cluster version, a site, a printer's settings or a device's capabilities change. What is derived
 // from these can be cached for as long as the Access stays the same.
 type Access struct {
 	version   uint32
@@ -29,6 +29,7 @@ type Access struct {
 	networks  map[string][]netip.Prefix // by printer; each printer is in it
 	plain     map[string][]netip.Prefix // by printer: those of its networks that need no TLS
 	aliases   map[string][]string       // by printer
+	sites     *Sites
 
 	signOuts          map[string]*queuepb.SignOuts // by user
 	signOutsForgotten int64
@@ -50,7 +51,7 @@ func (s *State) Access() *Access {
 	}
 	slices.SortFunc(a.tokens, func(x, y *AccessToken) int { return cmp.Compare(x.Id, y.Id) })
 	a.people, a.groups = s.people.share(), s.shareGroups()
-	a.version, a.requests = s.version, s.requests.Hashes
+	a.sites, a.requests = s.Sites(), s.requests.Hashes
 	a.signOuts, a.signOutsForgotten = s.shareSignOuts(), s.signOutsForgotten
 	a.aliases, a.plain = map[string][]string{}, map[string][]netip.Prefix{}
 	for name, p := range s.printers {

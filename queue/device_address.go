@@ -91,6 +91,8 @@ func devicesVersion(uris []string) (version uint32) {
 		address, query, _ := strings.Cut(rest, "?")
 		options, _ := url.ParseQuery(query) // a malformed query is refused where devices are opened
 		switch {
+		case options.Has("site"):
+			version = max(version, SiteVersion)
 		case options.Has("confirm"), options.Has("count"), slices.ContainsFunc(options["status"], isNewStatus):
 			version = max(version, ConfirmVersion)
 		case strings.EqualFold(scheme, "lpd") && (options.Has("reserve") || hasUnusualQueue(address)):
@@ -143,13 +145,21 @@ func addressOf(uri string) (address, error) {
 }
 
 // memberOf returns the last member=N of a query, as the devices read it, without leading zeros.
-func memberOf(query string) string {
+func memberOf(query string) string { return strings.TrimLeft(lastOption(query, "member"), "0") }
+
+// SiteOf returns the site that a device is at: the last site=NAME of its URI, or "" if it has none.
+func SiteOf(uri string) string {
+	_, query, _ := strings.Cut(uri, "?")
+	return lastOption(query, "site")
+}
+
+func lastOption(query, name string) string {
 	options, _ := url.ParseQuery(query) // a malformed query is refused where devices are opened
-	members := options["member"]
-	if len(members) == 0 {
+	values := options[name]
+	if len(values) == 0 {
 		return ""
 	}
-	return strings.TrimLeft(members[len(members)-1], "0")
+	return values[len(values)-1]
 }
 
 func isScheme(s string) bool {

@@ -27,6 +27,9 @@ const (
 // Offline is the reason of a device that does not answer.
 const Offline = "connecting-to-device"
 
+// WaitsForSite is the reason of a device whose site is not connected.
+const WaitsForSite = "waiting-for-site"
+
 // LowSupply is the level, in percent, up to which a supply is low.
 const LowSupply = 10
 

@@ -17,7 +17,9 @@ var (
 	ErrNoToken = errors.New("no such access token")
 	// ErrNoMember: the member does not exist, or has left.
 	ErrNoMember = errors.New("no such member")
-	// ErrInvitation: the secret does not admit this member to the cluster.
+	// ErrNoSite: the site does not exist.
+	ErrNoSite = errors.New("no such site")
+	// ErrInvitation: the secret does not admit this member or this agent of a site to the cluster.
 	ErrInvitation = errors.New("the invitation does not count")
 	// ErrState: the current state of the job or printer does not allow the request.
 	ErrState = errors.New("the state forbids it")

@@ -58,6 +58,10 @@ const (
 	SpareInterval  = time.Hour // at least, between two uses of a spare
 	MaxPin         = 24 * time.Hour
 
+	// Sites.
+	MaxSites    = 5000
+	maxSiteName = 63 // bytes
+
 	// Sessions.
 	MaxAnswers  = 1 << 16 // kept for one session
 	MaxSessions = 4       // kept for one member

@@ -25,6 +25,7 @@ func Load(each func(bucket Bucket, fn func(key, value []byte) error) error) (*St
 		load   func(key, value []byte) error
 	}{
 		{Meta, l.meta},
+		{SiteRecords, l.site},
 		{Printers, l.printer},
 		{Devices, l.device},
 		{Live, l.job},

@@ -52,6 +52,7 @@ const (
 	Groups        Bucket = "groups"        // name → queuepb.Group
 	SignOuts      Bucket = "sign-outs"     // user → queuepb.SignOuts
 	Requests      Bucket = "requests"      // "requests" → queuepb.Requests
+	SiteRecords   Bucket = "sites"         // name → queuepb.Site
 	Meta          Bucket = "meta"          // "meta" → queuepb.Meta
 	Lines         Bucket = "lines"         // seq → line; written by the caller from Result.Lines
 )
@@ -59,7 +60,7 @@ const (
 // Buckets lists all buckets.
 var Buckets = []Bucket{
 	Live, Finished, Keys, Printers, Devices, Uploads, Sessions, Members, Times, Unseen, RemovedDevices, Subscriptions, AccessTokens,
-	Targets, People, Groups, Meta, Lines, SignOuts, Requests,
+	Targets, People, Groups, Meta, Lines, SignOuts, Requests, SiteRecords,
 }
 
 // A Change is a record to write or, if Value is nil, to delete.

@@ -52,7 +52,7 @@ func (t *transition) executeRequest(c *queuepb.Command) (job uint64, repeated bo
 
 // makesSecret reports whether the member has made up a secret for the command. That of a repeat is not the one that counts.
 func makesSecret(c *queuepb.Command) bool {
-	return c.GetAddToken() != nil || c.GetInviteMember() != nil || len(c.GetAddTarget().GetSettings().GetSecret()) > 0
+	return c.GetAddToken() != nil || c.GetInviteMember() != nil || c.GetInviteSite() != nil || len(c.GetAddTarget().GetSettings().GetSecret()) > 0
 }
 
 // jobKeyOf returns the idempotency key of a command that makes a job.

@@ -42,6 +42,7 @@ func (s *State) Restore(r Restoration, v View) (Result, error) {
 	t.beginCluster(r, lost)
 	t.raiseTo(cmp.Or(r.version, Version))
 	t.restoreMembers(r)
+	t.restoreSites()
 	t.dropRequests()
 	for _, id := range slices.Sorted(maps.Keys(t.devices)) {
 		t.restoreDevice(t.devices[id], recall)

@@ -234,6 +234,23 @@ var sentences = map[string]sentence{
 	"job-is-check":       {ErrState, "job %s is a check of a printer: it can only be canceled"},
 	"attempt-is-check":   {ErrVoid, "attempt %s is a check"},
 
+	// Sites.
+	"no-site":           {ErrNoSite, "no such site: %q: see printq site list"},
+	"site-name":         {ErrInvalid, "site name %q must be 1 to %s of a-z 0-9 . _ - and begin with a letter or a digit"},
+	"site-key":          {ErrInvalid, "a site's key must be %s bytes, got %s"},
+	"site-code-taken":   {ErrInvalid, "another site has the same code"},
+	"site-code-late":    {ErrInvalid, "the code would have expired at %s: choose a later time"},
+	"site-exists":       {ErrState, "there is already a site named %[1]s: choose another name, or get a new code for it with printq site renew %[1]s"},
+	"too-many-sites":    {ErrLimit, "there are %s sites, and may be no more: remove one first"},
+	"no-site-code":      {ErrInvitation, "this cluster does not know the code, because a newer one has replaced it or its site was removed: get another with printq site renew or printq site add"},
+	"site-code-used":    {ErrInvitation, "the code was used at %[2]s, and works only once: get another with printq site renew %[1]s"},
+	"site-code-expired": {ErrInvitation, "the code expired at %[2]s: get another with printq site renew %[1]s"},
+	"site-key-known":    {ErrInvitation, "this agent belongs to site %[1]s: use another data directory, or first run printq site remove %[1]s"},
+	"site-key-cloned":   {ErrInvitation, "two agents have run with this key of site %[1]s: join with a new code from printq site renew %[1]s, and a new key"},
+	"site-key-not-live": {ErrVoid, "the site was removed, or has another key"},
+	"sites-unknown":     {ErrVoid, "none of the sites exists and has joined"},
+	"sites-too-many":    {ErrVoid, "%s sites were observed, and there are at most %s"},
+
 	// Why a device is stopped until it is adopted.
 	"identity-in-use":  {nil, "it is the same device as %s of printer %s"},
 	"identity-changed": {nil, "it was %q, and is %q now"},

@@ -22,7 +22,7 @@ import (
 // until it is.
 const (
 	// Version is the newest cluster version that this program can apply.
-	Version      = 11
+	Version      = 12
 	firstVersion = 1
 	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12). Its recovery
 	// also doubts a counter that is short, a page that was counted after a second claim, and an open mark of a whole document.
@@ -52,6 +52,8 @@ const (
 	UsageVersion = 10
 	// ConfirmVersion added whether a job was confirmed or only sent, counters of labels, and jobs that check a printer.
 	ConfirmVersion = 11
+	// SiteVersion added sites, and devices that are at one.
+	SiteVersion = 12
 )
 
 // since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of
@@ -135,6 +137,12 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Resume.feedback": ConfirmVersion,
 
 	"printq.queue.v1.Command.check_printer": ConfirmVersion,
+
+	"printq.queue.v1.Command.invite_site":   SiteVersion,
+	"printq.queue.v1.Command.join_site":     SiteVersion,
+	"printq.queue.v1.Command.remove_site":   SiteVersion,
+	"printq.queue.v1.Command.stop_site":     SiteVersion,
+	"printq.queue.v1.Command.observe_sites": SiteVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

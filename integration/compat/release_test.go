@@ -29,6 +29,7 @@ var releases = []release{
 	{"9c42b31", "9c42b3178a5a7520e7ab450585f0b62f676ee807", 8},
 	{"6d05a54", "6d05a54ffab09d3fd2a399b0b307e3dc03e61a2f", 9},
 	{"07bf0bf", "07bf0bf7b5d8fcbdf9c480e1c97dae2398b8386d", 10},
+	{"6b43a82", "6b43a8239673b5a68610e10d04e1668d8c5be09b", 11},
 }
 
 // root is the folder of the current source.

@@ -169,6 +169,10 @@ type Command struct {
 	//	*Command_ChangeGroupRole
 	//	*Command_SignOut
 	//	*Command_CheckPrinter
+	//	*Command_InviteSite
+	//	*Command_JoinSite
+	//	*Command_RemoveSite
+	//	*Command_StopSite
 	//	*Command_Claim
 	//	*Command_Resume
 	//	*Command_Printed
@@ -189,6 +193,7 @@ type Command struct {
 	//	*Command_Warn
 	//	*Command_Observe
 	//	*Command_Notified
+	//	*Command_ObserveSites
 	Body          isCommand_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -790,6 +795,42 @@ func (x *Command) GetCheckPrinter() *CheckPrinter {
 	return nil
 }
 
+func (x *Command) GetInviteSite() *InviteSite {
+	if x != nil {
+		if x, ok := x.Body.(*Command_InviteSite); ok {
+			return x.InviteSite
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetJoinSite() *JoinSite {
+	if x != nil {
+		if x, ok := x.Body.(*Command_JoinSite); ok {
+			return x.JoinSite
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetRemoveSite() *RemoveSite {
+	if x != nil {
+		if x, ok := x.Body.(*Command_RemoveSite); ok {
+			return x.RemoveSite
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetStopSite() *StopSite {
+	if x != nil {
+		if x, ok := x.Body.(*Command_StopSite); ok {
+			return x.StopSite
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetClaim() *Claim {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Claim); ok {
@@ -965,6 +1006,15 @@ func (x *Command) GetNotified() *Notified {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Notified); ok {
 			return x.Notified
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetObserveSites() *ObserveSites {
+	if x != nil {
+		if x, ok := x.Body.(*Command_ObserveSites); ok {
+			return x.ObserveSites
 		}
 	}
 	return nil
@@ -1183,6 +1233,22 @@ type Command_CheckPrinter struct {
 	CheckPrinter *CheckPrinter `protobuf:"bytes,100,opt,name=check_printer,json=checkPrinter,proto3,oneof"`
 }
 
+type Command_InviteSite struct {
+	InviteSite *InviteSite `protobuf:"bytes,101,opt,name=invite_site,json=inviteSite,proto3,oneof"`
+}
+
+type Command_JoinSite struct {
+	JoinSite *JoinSite `protobuf:"bytes,102,opt,name=join_site,json=joinSite,proto3,oneof"`
+}
+
+type Command_RemoveSite struct {
+	RemoveSite *RemoveSite `protobuf:"bytes,103,opt,name=remove_site,json=removeSite,proto3,oneof"`
+}
+
+type Command_StopSite struct {
+	StopSite *StopSite `protobuf:"bytes,104,opt,name=stop_site,json=stopSite,proto3,oneof"`
+}
+
 type Command_Claim struct {
 	// Decisions.
 	Claim *Claim `protobuf:"bytes,48,opt,name=claim,proto3,oneof"`
@@ -1262,6 +1328,10 @@ type Command_Observe struct {
 
 type Command_Notified struct {
 	Notified *Notified `protobuf:"bytes,82,opt,name=notified,proto3,oneof"`
+}
+
+type Command_ObserveSites struct {
+	ObserveSites *ObserveSites `protobuf:"bytes,105,opt,name=observe_sites,json=observeSites,proto3,oneof"`
 }
 
 func (*Command_Submit) isCommand_Body() {}
@@ -1368,6 +1438,14 @@ func (*Command_SignOut) isCommand_Body() {}
 
 func (*Command_CheckPrinter) isCommand_Body() {}
 
+func (*Command_InviteSite) isCommand_Body() {}
+
+func (*Command_JoinSite) isCommand_Body() {}
+
+func (*Command_RemoveSite) isCommand_Body() {}
+
+func (*Command_StopSite) isCommand_Body() {}
+
 func (*Command_Claim) isCommand_Body() {}
 
 func (*Command_Resume) isCommand_Body() {}
@@ -1408,14 +1486,17 @@ func (*Command_Observe) isCommand_Body() {}
 
 func (*Command_Notified) isCommand_Body() {}
 
+func (*Command_ObserveSites) isCommand_Body() {}
+
 var File_command_proto protoreflect.FileDescriptor
 
 const file_command_proto_rawDesc = "" +
 	"\n" +
-	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\vcheck.proto\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\fpeople.proto\x1a\x0eredirect.proto\x1a\x0esign_out.proto\x1a\ftarget.proto\"Q\n" +
+	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\vcheck.proto\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\fpeople.proto\x1a\x0eredirect.proto\x1a\x0esign_out.proto\x1a\n" +
+	"site.proto\x1a\ftarget.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xcd$\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x87'\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1492,7 +1573,13 @@ const file_command_proto_rawDesc = "" +
 	"\x0fsign_out_person\x18a \x01(\v2\x1e.printq.queue.v1.SignOutPersonH\x00R\rsignOutPerson\x12N\n" +
 	"\x11change_group_role\x18b \x01(\v2 .printq.queue.v1.ChangeGroupRoleH\x00R\x0fchangeGroupRole\x125\n" +
 	"\bsign_out\x18c \x01(\v2\x18.printq.queue.v1.SignOutH\x00R\asignOut\x12D\n" +
-	"\rcheck_printer\x18d \x01(\v2\x1d.printq.queue.v1.CheckPrinterH\x00R\fcheckPrinter\x12.\n" +
+	"\rcheck_printer\x18d \x01(\v2\x1d.printq.queue.v1.CheckPrinterH\x00R\fcheckPrinter\x12>\n" +
+	"\vinvite_site\x18e \x01(\v2\x1b.printq.queue.v1.InviteSiteH\x00R\n" +
+	"inviteSite\x128\n" +
+	"\tjoin_site\x18f \x01(\v2\x19.printq.queue.v1.JoinSiteH\x00R\bjoinSite\x12>\n" +
+	"\vremove_site\x18g \x01(\v2\x1b.printq.queue.v1.RemoveSiteH\x00R\n" +
+	"removeSite\x128\n" +
+	"\tstop_site\x18h \x01(\v2\x19.printq.queue.v1.StopSiteH\x00R\bstopSite\x12.\n" +
 	"\x05claim\x180 \x01(\v2\x16.printq.queue.v1.ClaimH\x00R\x05claim\x121\n" +
 	"\x06resume\x181 \x01(\v2\x17.printq.queue.v1.ResumeH\x00R\x06resume\x124\n" +
 	"\aprinted\x182 \x01(\v2\x18.printq.queue.v1.PrintedH\x00R\aprinted\x12+\n" +
@@ -1514,7 +1601,8 @@ const file_command_proto_rawDesc = "" +
 	"\x04plan\x18J \x01(\v2\x15.printq.queue.v1.PlanH\x00R\x04plan\x12+\n" +
 	"\x04warn\x18L \x01(\v2\x15.printq.queue.v1.WarnH\x00R\x04warn\x124\n" +
 	"\aobserve\x18U \x01(\v2\x18.printq.queue.v1.ObserveH\x00R\aobserve\x127\n" +
-	"\bnotified\x18R \x01(\v2\x19.printq.queue.v1.NotifiedH\x00R\bnotifiedB\x06\n" +
+	"\bnotified\x18R \x01(\v2\x19.printq.queue.v1.NotifiedH\x00R\bnotified\x12D\n" +
+	"\robserve_sites\x18i \x01(\v2\x1d.printq.queue.v1.ObserveSitesH\x00R\fobserveSitesB\x06\n" +
 	"\x04bodyB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
 var (
@@ -1585,26 +1673,31 @@ var file_command_proto_goTypes = []any{
 	(*ChangeGroupRole)(nil), // 51: printq.queue.v1.ChangeGroupRole
 	(*SignOut)(nil),         // 52: printq.queue.v1.SignOut
 	(*CheckPrinter)(nil),    // 53: printq.queue.v1.CheckPrinter
-	(*Claim)(nil),           // 54: printq.queue.v1.Claim
-	(*Resume)(nil),          // 55: printq.queue.v1.Resume
-	(*Printed)(nil),         // 56: printq.queue.v1.Printed
-	(*Done)(nil),            // 57: printq.queue.v1.Done
-	(*Closed)(nil),          // 58: printq.queue.v1.Closed
-	(*Report)(nil),          // 59: printq.queue.v1.Report
-	(*Expire)(nil),          // 60: printq.queue.v1.Expire
-	(*Checkpoint)(nil),      // 61: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),    // 62: printq.queue.v1.RaiseVersion
-	(*Intent)(nil),          // 63: printq.queue.v1.Intent
-	(*Remote)(nil),          // 64: printq.queue.v1.Remote
-	(*Doubtful)(nil),        // 65: printq.queue.v1.Doubtful
-	(*Yield)(nil),           // 66: printq.queue.v1.Yield
-	(*PromoteMembers)(nil),  // 67: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),   // 68: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),        // 69: printq.queue.v1.UseSpare
-	(*Plan)(nil),            // 70: printq.queue.v1.Plan
-	(*Warn)(nil),            // 71: printq.queue.v1.Warn
-	(*Observe)(nil),         // 72: printq.queue.v1.Observe
-	(*Notified)(nil),        // 73: printq.queue.v1.Notified
+	(*InviteSite)(nil),      // 54: printq.queue.v1.InviteSite
+	(*JoinSite)(nil),        // 55: printq.queue.v1.JoinSite
+	(*RemoveSite)(nil),      // 56: printq.queue.v1.RemoveSite
+	(*StopSite)(nil),        // 57: printq.queue.v1.StopSite
+	(*Claim)(nil),           // 58: printq.queue.v1.Claim
+	(*Resume)(nil),          // 59: printq.queue.v1.Resume
+	(*Printed)(nil),         // 60: printq.queue.v1.Printed
+	(*Done)(nil),            // 61: printq.queue.v1.Done
+	(*Closed)(nil),          // 62: printq.queue.v1.Closed
+	(*Report)(nil),          // 63: printq.queue.v1.Report
+	(*Expire)(nil),          // 64: printq.queue.v1.Expire
+	(*Checkpoint)(nil),      // 65: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),    // 66: printq.queue.v1.RaiseVersion
+	(*Intent)(nil),          // 67: printq.queue.v1.Intent
+	(*Remote)(nil),          // 68: printq.queue.v1.Remote
+	(*Doubtful)(nil),        // 69: printq.queue.v1.Doubtful
+	(*Yield)(nil),           // 70: printq.queue.v1.Yield
+	(*PromoteMembers)(nil),  // 71: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),   // 72: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),        // 73: printq.queue.v1.UseSpare
+	(*Plan)(nil),            // 74: printq.queue.v1.Plan
+	(*Warn)(nil),            // 75: printq.queue.v1.Warn
+	(*Observe)(nil),         // 76: printq.queue.v1.Observe
+	(*Notified)(nil),        // 77: printq.queue.v1.Notified
+	(*ObserveSites)(nil),    // 78: printq.queue.v1.ObserveSites
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1660,31 +1753,36 @@ var file_command_proto_depIdxs = []int32{
 	51, // 50: printq.queue.v1.Command.change_group_role:type_name -> printq.queue.v1.ChangeGroupRole
 	52, // 51: printq.queue.v1.Command.sign_out:type_name -> printq.queue.v1.SignOut
 	53, // 52: printq.queue.v1.Command.check_printer:type_name -> printq.queue.v1.CheckPrinter
-	54, // 53: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
-	55, // 54: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
-	56, // 55: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
-	57, // 56: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
-	58, // 57: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
-	59, // 58: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
-	60, // 59: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
-	61, // 60: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
-	62, // 61: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
-	63, // 62: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
-	64, // 63: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
-	65, // 64: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
-	66, // 65: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
-	67, // 66: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
-	68, // 67: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
-	69, // 68: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
-	70, // 69: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
-	71, // 70: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
-	72, // 71: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
-	73, // 72: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
-	73, // [73:73] is the sub-list for method output_type
-	73, // [73:73] is the sub-list for method input_type
-	73, // [73:73] is the sub-list for extension type_name
-	73, // [73:73] is the sub-list for extension extendee
-	0,  // [0:73] is the sub-list for field type_name
+	54, // 53: printq.queue.v1.Command.invite_site:type_name -> printq.queue.v1.InviteSite
+	55, // 54: printq.queue.v1.Command.join_site:type_name -> printq.queue.v1.JoinSite
+	56, // 55: printq.queue.v1.Command.remove_site:type_name -> printq.queue.v1.RemoveSite
+	57, // 56: printq.queue.v1.Command.stop_site:type_name -> printq.queue.v1.StopSite
+	58, // 57: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
+	59, // 58: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
+	60, // 59: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
+	61, // 60: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
+	62, // 61: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
+	63, // 62: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
+	64, // 63: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
+	65, // 64: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
+	66, // 65: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
+	67, // 66: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
+	68, // 67: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
+	69, // 68: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
+	70, // 69: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
+	71, // 70: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
+	72, // 71: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
+	73, // 72: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
+	74, // 73: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
+	75, // 74: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
+	76, // 75: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
+	77, // 76: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
+	78, // 77: printq.queue.v1.Command.observe_sites:type_name -> printq.queue.v1.ObserveSites
+	78, // [78:78] is the sub-list for method output_type
+	78, // [78:78] is the sub-list for method input_type
+	78, // [78:78] is the sub-list for extension type_name
+	78, // [78:78] is the sub-list for extension extendee
+	0,  // [0:78] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1700,6 +1798,7 @@ func file_command_proto_init() {
 	file_people_proto_init()
 	file_redirect_proto_init()
 	file_sign_out_proto_init()
+	file_site_proto_init()
 	file_target_proto_init()
 	file_command_proto_msgTypes[1].OneofWrappers = []any{
 		(*Command_Submit)(nil),
@@ -1754,6 +1853,10 @@ func file_command_proto_init() {
 		(*Command_ChangeGroupRole)(nil),
 		(*Command_SignOut)(nil),
 		(*Command_CheckPrinter)(nil),
+		(*Command_InviteSite)(nil),
+		(*Command_JoinSite)(nil),
+		(*Command_RemoveSite)(nil),
+		(*Command_StopSite)(nil),
 		(*Command_Claim)(nil),
 		(*Command_Resume)(nil),
 		(*Command_Printed)(nil),
@@ -1774,6 +1877,7 @@ func file_command_proto_init() {
 		(*Command_Warn)(nil),
 		(*Command_Observe)(nil),
 		(*Command_Notified)(nil),
+		(*Command_ObserveSites)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

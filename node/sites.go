@@ -1,0 +1,10 @@
+package node
+
+import "printq/queue"
+
+// Sites returns the sites as of what is applied here, and a channel that is closed when they have changed. It does not wait
+// for the loop.
+func (n *Node) Sites() (*queue.Sites, <-chan struct{}) {
+	changed := n.sitesChanged.wait() // first, so that no change is missed
+	return n.Access().Sites(), changed
+}
