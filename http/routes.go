@@ -31,7 +31,8 @@ func (s *Server) routes() []call.Route {
 		{Methods: "GET HEAD", Path: "/ca.pem", Handle: s.authority},
 	}
 	// The router tries them in this order, so submits come first.
-	return slices.Concat(s.submit.Routes(), s.jobs.Routes(), s.printers.Routes(), s.checks.Routes(), s.people.Routes(), s.cluster.Routes(), s.stream.Routes(), s.usage.Routes(), own)
+	return slices.Concat(s.submit.Routes(), s.jobs.Routes(), s.printers.Routes(), s.checks.Routes(), s.people.Routes(), s.cluster.Routes(),
+		s.sites.Routes(), s.stream.Routes(), s.usage.Routes(), own)
 }
 
 // newRouter returns the handler for all routes, or an error if package access does not say who may use one of them.

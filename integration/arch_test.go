@@ -55,6 +55,7 @@ var subjects = map[string]map[string][]string{
 		"checks":   {"call", "view"},
 		"people":   {"call", "view"},
 		"cluster":  {"call", "view"},
+		"sites":    {"call", "view"},
 		"printers": {"call", "view", "intake"},
 		"stream":   {"call", "view", "jobs", "history"},
 		"submit":   {"call", "view", "jobs", "intake"},
@@ -67,7 +68,7 @@ var subjects = map[string]map[string][]string{
 		"cli/sites":    {"cli"},
 		"cli/usage":    {"cli"},
 		"cli/printers": {"cli", "cli/jobs"},
-		"cli/cluster":  {"cli", "cli/jobs", "cli/printers"},
+		"cli/cluster":  {"cli", "cli/jobs", "cli/printers", "cli/sites"},
 	},
 }
 

@@ -112,6 +112,10 @@ func subjectOf(cmd *queuepb.Command) subject {
 		return subject{message: b.RemoveTarget}
 	case *queuepb.Command_ResumeTarget:
 		return subject{message: b.ResumeTarget}
+	case *queuepb.Command_InviteSite:
+		return subject{message: b.InviteSite}
+	case *queuepb.Command_RemoveSite:
+		return subject{message: b.RemoveSite}
 	}
 	return subject{} // what no client may do
 }

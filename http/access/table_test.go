@@ -100,6 +100,7 @@ var bodies = map[string]string{
 	"POST /v1/sign-in":                       `{"name":"ann","password":"sécret of ann"}`,
 	"POST /v1/sign-in/check":                 `{"name":"ann"}`,
 	"POST /v1/groups/roles":                  `{"group":"kitchen","role":"admin"}`,
+	"POST /v1/sites":                         `{"name":"shop"}`,
 	"POST /v1/leader/transfer":               `{}`,
 	"POST /v1/leader/pin":                    `{"lasts":"0s"}`,
 	"POST /v1/printers/{printer}/describe":   `{"info":"x"}`,
@@ -115,7 +116,7 @@ func (w *world) tryRoute(c caller, route string) string {
 	if strings.HasSuffix(path, "/document") || strings.Contains(path, "/pages/{page}") {
 		query = "?why=a+test"
 	}
-	target := strings.NewReplacer("{id}", job, "{printer}", "p", "{icon}", "printer-48.png", "{token}", "1", "{person}", "cook", "{page}", "1").Replace(path) + query
+	target := strings.NewReplacer("{id}", job, "{printer}", "p", "{icon}", "printer-48.png", "{token}", "1", "{person}", "cook", "{page}", "1", "{site}", "shop").Replace(path) + query
 	body, known := bodies[route]
 	if !known && method != "GET" {
 		body = `{"why":"a test"}`

@@ -1,8 +1,12 @@
 package call
 
 import (
+	"net"
 	nethttp "net/http"
+	"net/netip"
+	"slices"
 
+	"printq/internal/connect"
 	"printq/queue"
 )
 
@@ -24,6 +28,28 @@ func (m *Member) ClientAddresses() (addrs []string) {
 	for _, other := range m.Node.Members() {
 		if queue.Belongs(other) && other.Http != "" {
 			addrs = append(addrs, other.Http)
+		}
+	}
+	return addrs
+}
+
+// JoinAddresses returns where a new member or the agent of a site can ask to be let in: at this member first, since it works.
+func (m *Member) JoinAddresses(except uint64) (addrs []string) {
+	for _, other := range m.Node.Members() {
+		if !queue.Stays(other) || other.Id == except && other.Id != m.ID { // the one to replace is probably down, unless it answers
+			continue
+		}
+		host, port, err := net.SplitHostPort(other.Http)
+		if err != nil {
+			continue
+		}
+		if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() {
+			host = connect.HostOf(other.Peer) // the others reach it there
+		}
+		if addr := net.JoinHostPort(host, port); other.Id == m.ID {
+			addrs = slices.Insert(addrs, 0, addr)
+		} else {
+			addrs = append(addrs, addr)
 		}
 	}
 	return addrs

@@ -135,6 +135,7 @@ var kinds = []kind{
 	{queue.ErrNoPerson, 404, api.ProblemNoPerson, "No such person", none},
 	{queue.ErrNoMember, 404, api.ProblemNoMember, "No such member", none},
 	{queue.ErrNoTarget, 404, api.ProblemNoTarget, "No such notification target", none},
+	{queue.ErrNoSite, 404, api.ProblemNoSite, "No such site", none},
 	{queue.ErrInvitation, 403, api.ProblemInvitation, "The invitation does not count", none},
 	{ErrNoRoute, 404, api.ProblemNoRoute, "No such path", none},
 	{errMethod, 405, api.ProblemMethod, "Method not allowed", none},

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"net"
 	nethttp "net/http"
-	"net/netip"
 	"slices"
 	"time"
 
@@ -35,7 +34,7 @@ func (h *Handler) inviteMember(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	i := access.Invitation{Secret: access.NewToken(), Authority: authority.Hash(), Servers: h.joinAddresses(body.Replaces)}
+	i := access.Invitation{Secret: access.NewToken(), Authority: authority.Hash(), Servers: h.JoinAddresses(body.Replaces)}
 	hash, expires := i.Secret.Hash(), time.Now().Add(invitationLifetime).Truncate(time.Second)
 	answer, err := h.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_InviteMember{
 		InviteMember: &queuepb.InviteMember{Sha256: hash[:], Expires: expires.UnixNano(), Replaces: body.Replaces, Cause: cause},
@@ -45,28 +44,6 @@ func (h *Handler) inviteMember(w *call.Response, r *nethttp.Request) error {
 	}
 	w.At = answer.Position
 	return w.JSON(nethttp.StatusCreated, api.Invitation{Member: answer.Member, Replaces: body.Replaces, Expires: expires.UTC(), Token: i.String()})
-}
-
-// joinAddresses returns where a new member can ask to be let in: at this member first, since it works.
-func (h *Handler) joinAddresses(except uint64) (addrs []string) {
-	for _, m := range h.node.Members() {
-		if !queue.Stays(m) || m.Id == except && m.Id != h.ID { // the one to replace is probably down, unless it answers
-			continue
-		}
-		host, port, err := net.SplitHostPort(m.Http)
-		if err != nil {
-			continue
-		}
-		if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() {
-			host = connect.HostOf(m.Peer) // the others reach it there
-		}
-		if addr := net.JoinHostPort(host, port); m.Id == h.ID {
-			addrs = slices.Insert(addrs, 0, addr)
-		} else {
-			addrs = append(addrs, addr)
-		}
-	}
-	return addrs
 }
 
 // joinMember lets in a new member that knows the secret of an invitation.

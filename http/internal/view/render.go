@@ -171,7 +171,7 @@ func unchecked(d *queue.Device) bool { return !d.Known && d.Reason == "" && d.Co
 
 func deviceOf(d *queue.Device) api.Device {
 	device := api.Device{
-		ID: d.Id, URI: d.Uri, Token: tokenOf(d.Token), Resumed: d.Resumed, Identity: d.Identity, Epoch: d.Epoch,
+		ID: d.Id, URI: d.Uri, Site: queue.SiteOf(d.Uri), Token: tokenOf(d.Token), Resumed: d.Resumed, Identity: d.Identity, Epoch: d.Epoch,
 		Job: d.Job, Attempt: d.Attempt, Printed: d.Progress, Recovering: d.Recovering,
 		Reason: d.Reason, Detail: d.Detail, Stopped: d.Stopped, About: d.About, Formats: d.Formats, Remote: d.Remote, WaitsFor: d.WaitsFor,
 	}

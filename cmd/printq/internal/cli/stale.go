@@ -15,7 +15,7 @@ import (
 // has to know which.
 var readingCommands = []string{
 	"jobs", "job show", "job events", "job document", "render", "printers", "printers export", "printer show", "usage",
-	"token list", "group list", "person list", "person show", "whoami", "ca", "status", "member list", "log",
+	"token list", "group list", "person list", "person show", "whoami", "ca", "status", "member list", "log", "site list", "site show",
 }
 
 // AddStaleFlag gives --stale to the reading commands among c and those below it.

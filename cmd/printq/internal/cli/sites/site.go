@@ -2,9 +2,19 @@
 package sites
 
 import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/http/api"
+	"printq/http/client"
+	"printq/queue"
 )
 
 // Cmd returns printq site.
@@ -17,5 +27,36 @@ to let nothing in. Nothing prints at a site while its line is down: jobs wait, o
   sudo printq site join CODE
   printq printer add till 192.168.1.50 --site shop-17`,
 	}
+	c.AddCommand(newAddCmd(a), newListCmd(a), newShowCmd(a), newRenewCmd(a), newRemoveCmd(a))
 	return c
+}
+
+const sitesPath = "/v1/sites"
+
+func sitePath(name string) string { return sitesPath + "/" + url.PathEscape(name) }
+
+// Get reads a site.
+func Get(ctx context.Context, c *client.Client, name string) (*api.Site, error) {
+	if err := queue.CheckSiteName(name); err != nil { // a path would not keep an empty name or a dot
+		return nil, cli.Usage("%v", err)
+	}
+	s := new(api.Site)
+	return s, call(ctx, c, &client.Request{Method: http.MethodGet, Path: sitePath(name)}, nil, s)
+}
+
+// call is [client.Client.Call], and explains the response of a server that knows no sites.
+func call(ctx context.Context, c *client.Client, r *client.Request, body, answer any) error {
+	err := c.Call(ctx, r, body, answer)
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Type == api.ProblemNoRoute {
+		return fmt.Errorf("sites need a newer printq on all members: %w", err)
+	}
+	return err
+}
+
+// localTime is empty for the zero time.
+func localTime(t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	return t.Local().Format("2006-01-02 15:04")
 }

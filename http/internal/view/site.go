@@ -1,0 +1,31 @@
+package view
+
+import (
+	"time"
+
+	"printq/http/api"
+	"printq/queue"
+)
+
+// SiteOf returns what a site's record says. Only the leader knows whether one that has joined is connected.
+func SiteOf(s *queue.Site) api.Site {
+	optional := func(unixNano int64) time.Time {
+		if unixNano == 0 {
+			return time.Time{}
+		}
+		return TimeOf(unixNano)
+	}
+	site := api.Site{
+		Name: s.Name, State: "joined", Added: TimeOf(s.Added), Joined: optional(s.Joined), CodeExpires: optional(s.Expires),
+		AbsentSince: optional(s.AbsentSince),
+	}
+	switch {
+	case s.Joined == 0:
+		site.State = "invited"
+	case s.Cloned != 0:
+		site.State = "cloned"
+	case s.AbsentSince != 0:
+		site.State = "absent"
+	}
+	return site
+}

@@ -1,0 +1,92 @@
+package http
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/http/api"
+	"printq/http/nodetest"
+	"printq/internal/tunnel"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+func siteCode(t *testing.T, s *Server, path, body string) (api.SiteCode, tunnel.Code) {
+	t.Helper()
+	var answer api.SiteCode
+	w := ask(s, "POST", path, body)
+	if err := json.Unmarshal(w.Body.Bytes(), &answer); err != nil || w.Code != 201 {
+		t.Fatalf("%s %s: %d %s", path, body, w.Code, w.Body)
+	}
+	code, err := tunnel.ParseCode(answer.Code)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return answer, code
+}
+
+// joinSite adds a site, and uses its code.
+func joinSite(t *testing.T, s *Server, n *nodetest.Node, name string) (key []byte) {
+	_, code := siteCode(t, s, "/v1/sites", fmt.Sprintf(`{"name":%q}`, name))
+	hash := code.Hash()
+	n.Commit(&queuepb.Command{Body: &queuepb.Command_JoinSite{JoinSite: &queuepb.JoinSite{Sha256: hash[:], Key: hash[:]}}})
+	return hash[:]
+}
+
+func TestSiteCodes(t *testing.T) {
+	n := nodetest.New()
+	s := newServer(t, n)
+	authority, _ := n.Authority(t.Context())
+	answer, code := siteCode(t, s, "/v1/sites", `{"name":"shop"}`)
+	if code.Site != "shop" || code.Authority != authority.Hash() || !code.Follow || !slices.Equal(code.Addresses, []string{"127.0.0.1:3", "127.0.0.1:1"}) ||
+		time.Until(answer.Expires).Round(time.Hour) != 24*time.Hour {
+		t.Errorf("by default: %+v until %v", code, answer.Expires)
+	}
+	answer, renewed := siteCode(t, s, "/v1/sites/shop/renew", `{"addresses":["https://print.invalid"],"expires_in":"7d"}`)
+	if renewed.Follow || !slices.Equal(renewed.Addresses, []string{"https://print.invalid"}) || time.Until(answer.Expires).Round(time.Hour) != 7*24*time.Hour {
+		t.Errorf("as asked: %+v until %v", renewed, answer.Expires)
+	}
+	if hash := renewed.Hash(); !bytes.Equal(n.Access().Sites().ByName("shop").Invitation, hash[:]) {
+		t.Error("the log does not have the newest code")
+	}
+}
+
+func TestSiteRefusals(t *testing.T) {
+	n := nodetest.New()
+	s, old := newServer(t, n), newServer(t, nodetest.NewAt(queue.SiteVersion-1))
+	joinSite(t, s, n, "shop")
+	for _, c := range []struct {
+		server             *Server
+		request, body, key string
+		status             int
+		detail             string
+	}{
+		{s, "POST /v1/sites", `{"name":"Shop 17"}`, "", 400, "a-z 0-9"},
+		{s, "POST /v1/sites", `{"name":"shop"}`, "", 409, "printq site renew shop"},
+		{s, "POST /v1/sites", `{"name":"a","addresses":["print.invalid"]}`, "", 400, "HOST:PORT"},
+		{s, "POST /v1/sites", `{"name":"a","addresses":[` + strings.Repeat(`"h:1",`, 16) + `"h:1"]}`, "", 400, "at most 16"},
+		{s, "POST /v1/sites", `{"name":"a","expires_in":"91d"}`, "", 400, "expires_in"},
+		{s, "POST /v1/sites", `{"name":"a","expires_in":"0s"}`, "", 400, "expires_in"},
+		{s, "POST /v1/sites/none/renew", "", "", 404, api.ProblemNoSite},
+		{s, "GET /v1/sites/none", "", "", 404, api.ProblemNoSite},
+		{s, "GET /v1/sites/%ff", "", "", 400, "a-z 0-9"},
+		{s, "DELETE /v1/sites/none", "", "", 404, api.ProblemNoSite},
+		{s, "POST /v1/sites/shop/renew", "", "k", 201, "pqsite"},
+		{s, "POST /v1/sites/shop/renew", "", "k", 409, api.ProblemRepeated},
+		{s, "DELETE /v1/sites/shop", "", "k", 204, ""},
+		{s, "DELETE /v1/sites/shop", "", "k", 204, ""},
+		{old, "POST /v1/sites", `{"name":"a"}`, "", 409, "needs cluster version 12"},
+		{old, "DELETE /v1/sites/a", "", "", 409, "needs cluster version 12"},
+		{old, "GET /v1/sites", "", "", 200, `{"sites":[]}`},
+	} {
+		method, path, _ := strings.Cut(c.request, " ")
+		if w := ask(c.server, method, path, c.body, api.HeaderKey+": "+c.key); w.Code != c.status || !strings.Contains(w.Body.String(), c.detail) {
+			t.Errorf("%s %.60s: %d %s", c.request, c.body, w.Code, w.Body)
+		}
+	}
+}
