@@ -35,9 +35,8 @@ func (p *Printer) connect() (*client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", device.ErrUnreachable, err)
 	}
-	dialer := p.policy.Dialer(p.options.Connect)
-	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
-		conn, err := dialer.DialContext(ctx, network, address)
+	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
+		conn, err := p.policy.Dial(ctx, address, p.options.Connect)
 		if err != nil {
 			return nil, &dialError{err}
 		}

@@ -80,7 +80,9 @@ func Parse(address string, options url.Values, policy *reach.Policy) (*Queue, er
 		return nil, err
 	}
 	q.policy, q.timeout = policy, cmp.Or(o.Connect, 5*time.Second)
-	q.dial = policy.Dialer(q.timeout).DialContext
+	q.dial = func(ctx context.Context, _, address string) (net.Conn, error) {
+		return policy.Dial(ctx, address, q.timeout)
+	}
 	q.composer = stream.New(q.String(), func(context.Context) (stream.Conn, error) { return q.data, nil }, o)
 	return q, nil
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // Dialer returns a dialer that connects only to what the policy allows. It waits at most timeout for a connection;
-// 0 means as long as its context.
+// 0 means as long as its context. It connects from this host: devices that may be at a site use [Policy.Dial].
 func (p *Policy) Dialer(timeout time.Duration) *net.Dialer {
 	return &net.Dialer{Timeout: timeout, ControlContext: func(ctx context.Context, _, address string, _ syscall.RawConn) error {
 		at, err := netip.ParseAddrPort(address)
@@ -27,11 +27,16 @@ func (p *Policy) Dialer(timeout time.Duration) *net.Dialer {
 	}}
 }
 
+// Dial connects to HOST:PORT by TCP, like Dialer, or through the site of a policy that [Policy.At] has made.
+func (p *Policy) Dial(ctx context.Context, address string, timeout time.Duration) (net.Conn, error) {
+	return p.DialFrom(ctx, Ports{}, address, timeout)
+}
+
 // CheckHost returns ErrForbidden if a device with this address, HOST:PORT, can never be connected to. A name is not
 // resolved, so only Dialer knows whether it is allowed.
 func (p *Policy) CheckHost(address string) error {
 	host, text, err := net.SplitHostPort(address)
-	if err != nil {
+	if err != nil || p.forward != nil {
 		return err
 	}
 	if strings.EqualFold(strings.TrimSuffix(host, "."), "localhost") {
@@ -63,11 +68,11 @@ func (p *Policy) checkAddress(at netip.AddrPort) error {
 	case slices.ContainsFunc(p.nets, func(n network) bool { return n.opens(ip, at.Port(), here) }):
 		return nil
 	case here:
-		return fmt.Errorf("%w: %v is on this host: if a printer is there, allow it with printq serve --device-net", ErrForbidden, at)
+		return p.forbid("%v is on this host: if a printer is there, allow it with %s --device-net", at, p.Command())
 	case ip.IsLinkLocalUnicast():
-		return fmt.Errorf("%w: %v is a link-local address: if a printer is there, allow it with printq serve --device-net", ErrForbidden, at)
+		return p.forbid("%v is a link-local address: if a printer is there, allow it with %s --device-net", at, p.Command())
 	case len(p.nets) > 0:
-		return fmt.Errorf("%w: %v is not among the addresses of printq serve --device-net: add it there if a printer has it", ErrForbidden, at)
+		return p.forbid("%v is not among the addresses of %s --device-net: add it there if a printer has it", at, p.Command())
 	}
 	return nil
 }

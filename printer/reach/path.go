@@ -36,14 +36,14 @@ func (p *Policy) allowed(path string, named []string) (string, error) {
 	}
 	path = filepath.Clean(path)
 	if p.o.Private != "" && below(path, p.o.Private) {
-		return "", fmt.Errorf("%w: %s is in the data directory of printq itself: use another place", ErrForbidden, path)
+		return "", p.forbid("%s is in the data directory of printq itself: use another place", path)
 	}
 	for _, n := range named {
 		if below(path, n) {
 			return filepath.Clean(n), nil
 		}
 	}
-	return "", fmt.Errorf("%w: allow its path with printq serve --device-path %s", ErrForbidden, path)
+	return "", p.forbid("allow its path with %s --device-path %s", p.Command(), path)
 }
 
 // below reports whether a path is dir or in it, as far as the names tell.

@@ -17,6 +17,8 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"strconv"
+	"strings"
 )
 
 // ErrForbidden means that the flags of this member do not let it use a device. The wrapping error says which flag would.
@@ -32,8 +34,8 @@ type Options struct {
 	// Private is the member's data directory, where no device may be even if Paths or Trays include it. Empty: none.
 	Private string
 
-	// Nets are the only addresses that devices may have. Each is a prefix such as 10.1.0.0/16, an address, or
-	// ADDRESS:PORT. This host and link-local addresses need an entry of their own: 0.0.0.0/0 does not include them.
+	// Nets are the only addresses that devices may have. Each is a prefix such as 10.1.0.0/16 or an address,
+	// with or without :PORT. This host and link-local addresses need an entry of their own: 0.0.0.0/0 does not include them.
 	Nets []string
 	// Ports are this member's own ports.
 	Ports []uint16
@@ -42,6 +44,9 @@ type Options struct {
 
 	// Secrets are the passwords of devices, as ReadSecrets returns them.
 	Secrets map[string]string
+
+	// Agent says that the options are those of a site's agent, so that errors name its command.
+	Agent bool
 }
 
 // A Policy decides what devices may use. Its methods may be called at any time.
@@ -50,6 +55,9 @@ type Policy struct {
 	nets      []network
 	unlimited bool
 	own       ownAddresses
+
+	site    string  // of a policy that At has made; else empty
+	forward Forward // with site
 }
 
 // New returns the policy that the options describe.
@@ -82,11 +90,14 @@ func parseNetwork(text string) (network, error) {
 	if ip, err := netip.ParseAddr(text); err == nil {
 		return network{prefix: single(ip.Unmap())}, nil
 	}
-	prefix, err := netip.ParsePrefix(text)
-	if err != nil {
+	address, bits, _ := strings.Cut(text, "/")
+	bits, number, hasPort := strings.Cut(bits, ":")
+	port, errPort := strconv.ParseUint(number, 10, 16)
+	prefix, err := netip.ParsePrefix(address + "/" + bits)
+	if err != nil || hasPort && (errPort != nil || port == 0) {
 		return network{}, fmt.Errorf("--device-net must be a prefix or ADDRESS:PORT, such as 10.1.0.0/16 or 127.0.0.1:9100, got %q", text)
 	}
-	return network{prefix: prefix.Masked()}, nil
+	return network{prefix.Masked(), uint16(port)}, nil
 }
 
 func single(ip netip.Addr) netip.Prefix { return netip.PrefixFrom(ip.WithZone(""), ip.BitLen()) }

@@ -16,10 +16,16 @@ type Ports struct{ First, Count int }
 // maxPortTries is how many ports of a range are tried for one connection.
 const maxPortTries = 32
 
-// DialFrom connects like Dialer, from a free port of a range. A port may serve several servers at once, and need not wait
+// DialFrom connects like Dial, from a free port of a range unless that is empty. A port may serve several servers at once, and need not wait
 // out its last connection: a small range would otherwise allow only a few connections a minute.
 func (p *Policy) DialFrom(ctx context.Context, from Ports, address string, timeout time.Duration) (conn net.Conn, err error) {
 	d := p.Dialer(timeout)
+	switch {
+	case p.forward != nil:
+		return p.forward(ctx, from, address, timeout)
+	case from.Count == 0:
+		return d.DialContext(ctx, "tcp", address)
+	}
 	check := d.ControlContext
 	d.ControlContext = func(ctx context.Context, network, address string, c syscall.RawConn) error {
 		if err := check(ctx, network, address, c); err != nil {

@@ -21,6 +21,7 @@ func DefaultPort(scheme string) string { return ports[scheme] }
 //
 //	head://till-3        K3YB…
 //	ipps://print@10.0.0.5  a password with spaces
+//	ipps://print@192.168.1.50?site=shop-17  that of a printer at a site
 //	snmp://10.0.0.7      the community of this host
 //	snmp://*             that of all others
 //
@@ -58,13 +59,23 @@ func parseKey(device string) (string, error) {
 	}
 	port := ports[u.Scheme]
 	_, password := u.User.Password()
-	if port == "" || u.Hostname() == "" || password || u.Path != "" || u.RawQuery != "" || (u.Scheme == "head" || u.Scheme == "snmp") != (u.User == nil) {
+	site := u.Query().Get("site")
+	if port == "" || u.Hostname() == "" || password || u.Path != "" || u.RawQuery != strings.TrimPrefix(atSite(site), "?") || site != "" && u.User == nil ||
+		(u.Scheme == "head" || u.Scheme == "snmp") != (u.User == nil) {
 		return "", errors.New("no device with a password")
 	}
 	if u.Port() != "" {
 		port = u.Port()
 	}
-	return key(u.Scheme, u.User.Username(), net.JoinHostPort(u.Hostname(), port)), nil
+	return key(u.Scheme, u.User.Username(), net.JoinHostPort(u.Hostname(), port)) + atSite(site), nil
+}
+
+// atSite returns the end of the key of a device at a site. Sites have the same addresses, and must not get each other's passwords.
+func atSite(site string) string {
+	if site == "" {
+		return ""
+	}
+	return "?site=" + site
 }
 
 func key(scheme, user, address string) string {
@@ -79,7 +90,7 @@ func (p *Policy) Secret(scheme, user, address string) (string, error) {
 	if p.unlimited {
 		return "", nil
 	}
-	k := key(scheme, user, address)
+	k := key(scheme, user, address) + atSite(p.site)
 	s, known := p.o.Secrets[k]
 	if !known {
 		return "", fmt.Errorf("%w: its password is missing: add the line %q to the file of printq serve --device-secrets", ErrForbidden, k+" PASSWORD")
