@@ -1,10 +1,12 @@
 package tunnel
 
 import (
+	"bytes"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode"
 
@@ -48,6 +50,11 @@ type Roster struct {
 	Members []Member `json:"members"`
 	// Authority is as in Code. It is empty if the cluster has never renewed it.
 	Authority []byte `json:"authority,omitempty"`
+}
+
+// Same reports whether two rosters differ at most in their index.
+func (r Roster) Same(other Roster) bool {
+	return r.Cluster == other.Cluster && slices.Equal(r.Members, other.Members) && bytes.Equal(r.Authority, other.Authority)
 }
 
 // A Member is one that may come to lead, with the address of its client port.

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -60,8 +61,9 @@ func Decline(w http.ResponseWriter, status int, why error) {
 }
 
 // Relay passes a request for a tunnel on to the client port at HOST:PORT, and then the bytes in both directions, until one side or ctx
-// ends. It adds no TLS: the tunnel has its own.
-func Relay(ctx context.Context, w http.ResponseWriter, r *http.Request, member uint64, address string) {
+// ends. It adds no TLS: the tunnel has its own. proxies are the addresses from which members want a header of the PROXY protocol; this host
+// has one of them if a load balancer runs on it.
+func Relay(ctx context.Context, w http.ResponseWriter, r *http.Request, member uint64, address string, proxies []netip.Prefix) {
 	back, err := (&net.Dialer{Timeout: relayTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		Decline(w, http.StatusBadGateway, fmt.Errorf("member %d cannot be reached", member))
@@ -76,6 +78,10 @@ func Relay(ctx context.Context, w http.ResponseWriter, r *http.Request, member u
 	end := func() { _, _ = back.Close(), front.Close() }
 	defer end()
 	defer context.AfterFunc(ctx, end)()
+	own := back.LocalAddr().(*net.TCPAddr).AddrPort().Addr().Unmap().WithZone("")
+	if slices.ContainsFunc(proxies, func(p netip.Prefix) bool { return p.Contains(own) }) {
+		_, _ = io.WriteString(back, "PROXY UNKNOWN\r\n") // if it fails, so does the request
+	}
 	if passOn(r, member, address).Write(back) != nil {
 		return
 	}

@@ -17,6 +17,7 @@ import (
 	"sync"
 	"time"
 
+	"printq/internal/tunnel"
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/queue"
@@ -28,11 +29,13 @@ type Device struct {
 	secret string
 	pin    string
 	client *http.Client
+	site   *Site // nil: the head is dialed
 
 	mu       sync.Mutex // guards all below
 	expected string     // the identity that the next TLS handshake must find; empty: any
 	identity string     // of the head that the last TLS handshake reached
 	confirms bool       // as the last Open has returned it
+	waiting  string     // the header of the last unit if the head has said that it waits, so that it may have its bytes
 }
 
 var _ device.Fenced = (*Device)(nil)
@@ -44,6 +47,7 @@ func New(address, secret, pin string, policy *reach.Policy) *Device {
 	d.client = &http.Client{Transport: &http.Transport{
 		DialContext:         policy.Dialer(5 * time.Second).DialContext,
 		TLSHandshakeTimeout: 5 * time.Second, ResponseHeaderTimeout: 10 * Patience, MaxConnsPerHost: 2, IdleConnTimeout: time.Minute,
+		ExpectContinueTimeout: 10 * Patience,
 		TLSClientConfig: &tls.Config{
 			MinVersion:         tls.VersionTLS13,
 			InsecureSkipVerify: true, // the certificate is self-signed: verifyKey checks the key
@@ -104,6 +108,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	d.expect(strings.TrimPrefix(o.Identity, identityPrefix))
 	var s State
 	err := d.call(ctx, "/v1/open", Open{tokenOf(o.Token), o.Cluster, o.Adopt, o.Renew, o.Printable}, &s)
+	s.Epoch, s.Cluster = tunnel.Text(s.Epoch, maxWord), tunnel.Text(s.Cluster, maxWord)
 	switch identity := d.reached(); {
 	case errors.Is(err, errOther):
 		return device.State{Class: queue.Fenced, Mark: device.Mark{Closed: true}, Identity: identityPrefix + identity}, nil
@@ -114,9 +119,14 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	default:
 		d.expect(identity)
 	}
-	state := description{s.Formats, s.Drawing, s.Options, s.PJL}.state()
+	var state device.State
+	if d.site != nil {
+		state = d.site.state(&s)
+	} else {
+		state = description{s.Formats, s.Drawing, s.Options, s.PJL}.state()
+		state.Identity, state.About = identityPrefix+d.reached(), "a print head: "+s.About
+	}
 	state.Class, state.Mark, state.Epoch, state.Cluster, state.High = queue.Fenced, s.Mark.device(), s.Epoch, s.Cluster, s.Token.queue()
-	state.Identity, state.About = identityPrefix+d.reached(), "a print head: "+s.About
 	state.Relays, state.Confirms = s.Confirms != nil, s.Confirms != nil && *s.Confirms
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -134,7 +144,7 @@ func (d *Device) Close(ctx context.Context, c device.Closing) (device.Mark, erro
 // Print implements device.Fenced.
 func (d *Device) Print(ctx context.Context, u device.Unit) error {
 	d.mu.Lock()
-	confirmed := d.confirms
+	confirmed, waiting := d.confirms, d.waiting
 	d.mu.Unlock()
 	header, err := json.Marshal(Unit{
 		Token: tokenOf(u.Token), Epoch: u.Epoch, Attempt: u.Attempt, Job: u.Job, Copy: u.Copy, Page: u.Page, PerCopy: u.PerCopy,
@@ -149,7 +159,16 @@ func (d *Device) Print(ctx context.Context, u device.Unit) error {
 	}
 	r.ContentLength = u.Size
 	r.Header.Set("Printq-Unit", string(header))
-	return d.do(r, nil)
+	if waiting == string(header) {
+		r.Header.Set("Expect", "100-continue") // the head does not ask for the bytes of a unit that it is printing
+	}
+	err = d.do(r, nil)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.waiting = ""; errors.As(err, new(*device.Trouble)) {
+		d.waiting = string(header)
+	}
+	return err
 }
 
 // Release implements device.Device.
@@ -171,7 +190,13 @@ func (d *Device) call(ctx context.Context, path string, ask, answer any) error {
 }
 
 func (d *Device) do(r *http.Request, answer any) error {
-	r.Header.Set("Authorization", "Bearer "+d.secret)
+	who, where := "print head", "print head "+r.URL.Host
+	if d.site != nil {
+		who, where = "site "+d.site.Name, "site "+d.site.Name
+		r.Header.Set(DeviceHeader, d.site.URI)
+	} else {
+		r.Header.Set("Authorization", "Bearer "+d.secret)
+	}
 	resp, err := d.client.Do(r)
 	if err != nil {
 		var cause *url.Error
@@ -184,26 +209,26 @@ func (d *Device) do(r *http.Request, answer any) error {
 		case errors.Is(err, errOther) && r.URL.Path != "/v1/open":
 			return fmt.Errorf("%w: %w at %s now", device.ErrRefused, err, r.URL.Host)
 		}
-		return fmt.Errorf("%w: print head %s: %w", device.ErrUnreachable, r.URL.Host, err)
+		return fmt.Errorf("%w: %s: %w", device.ErrUnreachable, where, err)
 	}
 	defer resp.Body.Close()
-	switch resp.StatusCode {
-	case http.StatusNoContent:
+	switch status := resp.StatusCode; {
+	case status == http.StatusNoContent && answer == nil:
 		return nil
-	case http.StatusOK:
+	case status == http.StatusOK && answer != nil:
 		if err := read(resp.Body, answer); err != nil {
-			return fmt.Errorf("%w: print head %s: %w", device.ErrUnreachable, r.URL.Host, err)
+			return fmt.Errorf("%w: %s: %w", device.ErrUnreachable, where, err)
 		}
 		return nil
-	case http.StatusUnauthorized:
-		return fmt.Errorf("%w: print head %s refuses the secret: set the right one with --device-secrets", device.ErrUnreachable, r.URL.Host)
+	case status == http.StatusUnauthorized:
+		return fmt.Errorf("%w: %s refuses the secret: set the right one with --device-secrets", device.ErrUnreachable, where)
 	}
 	var p Problem
 	if err := read(resp.Body, &p); err != nil {
-		return fmt.Errorf("%w: print head %s answered %s: %w", device.ErrUnreachable, r.URL.Host, resp.Status, err)
+		return fmt.Errorf("%w: %s answered %s: %w", device.ErrUnreachable, where, resp.Status, err)
 	}
 	if s, ok := answer.(*State); ok && p.State != nil {
 		*s = *p.State
 	}
-	return errorOf(p)
+	return errorOf(who, p)
 }

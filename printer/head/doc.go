@@ -12,6 +12,7 @@
 //	POST /v1/open    Open    → State        opens a token, returns the mark
 //	POST /v1/print   Unit in the header Printq-Unit, its bytes in the body → 204
 //	POST /v1/close   Close   → State        closes an attempt
+//	POST /v1/poll    → the printer's condition, if it is idle
 //	GET  /v1/status  → Status               for people and scripts
 //
 // Each request has the head's secret in the header Authorization: Bearer. The answer to a failed request is a
@@ -22,6 +23,9 @@
 //
 // The head's certificate is self-signed. Its identity is the SHA-256 of its public key. The log records it when the
 // head is opened first; if it changes, the printer stops until the head is adopted.
+//
+// The agent of a site runs a Server for each of its printers, and gets the same requests through its tunnel ([AtSite]). They have no
+// secret, and name the printer's URI in the header Printq-Device.
 package head
 
 import (
@@ -29,6 +33,7 @@ import (
 	"fmt"
 	"time"
 
+	"printq/internal/tunnel"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -39,6 +44,7 @@ const (
 	// MaxUnit is the largest unit in bytes. It is stored in the data directory until it is out.
 	MaxUnit = 4 << 30
 	maxJSON = 64 << 10 // bytes
+	maxWord = 128      // bytes of a keyword or an ID in an answer
 )
 
 // A Token is a claim's token as [term, index].
@@ -109,6 +115,8 @@ type State struct {
 	PJL     bool `json:"pjl,omitempty"`
 	// Confirms says whether the printer itself says when a unit is out. Older heads leave it out.
 	Confirms *bool `json:"confirms,omitempty"`
+	// Learned is device.State.Learned of the printer.
+	Learned string `json:"learned,omitempty"`
 }
 
 // Status is the response of /v1/status.
@@ -155,16 +163,17 @@ func problemOf(err error) (status int, p Problem) {
 	return 500, Problem{Kind: "failed", Detail: err.Error()}
 }
 
-func errorOf(p Problem) error {
+func errorOf(who string, p Problem) error {
+	p.Detail = tunnel.Text(p.Detail, queue.MaxText)
 	for _, k := range kinds {
 		if p.Kind == k.kind {
-			return fmt.Errorf("%w: print head: %s", k.err, p.Detail)
+			return fmt.Errorf("%w: %s: %s", k.err, who, p.Detail)
 		}
 	}
 	if p.Kind == "waits" {
-		return &device.Trouble{Reason: p.Reason, Detail: p.Detail}
+		return &device.Trouble{Reason: tunnel.Text(p.Reason, maxWord), Detail: p.Detail}
 	}
-	return fmt.Errorf("print head: %s", p.Detail)
+	return fmt.Errorf("%s: %s", who, p.Detail)
 }
 
 func markOf(m device.Mark) Mark {

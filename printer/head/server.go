@@ -33,6 +33,9 @@ type Options struct {
 	URI string
 	// Secret must be in every request.
 	Secret string
+	// Open is set at a site instead of Secret, because only members can send requests there. It returns the printer for a URI that
+	// differs from URI in its options.
+	Open func(uri string) (device.Stream, error)
 	// Version of the program, for Status.
 	Version string
 
@@ -58,6 +61,8 @@ type Server struct {
 	mu             sync.Mutex // guards what follows
 	store          *store
 	about          device.State // the printer's last answer to Open
+	uri            string       // of printer; who changes the two also holds printing
+	poll           *poll        // the last one, or nil
 	task           *task        // under way, or nil
 	reason, detail string       // what the printer waits for
 	failed         error        // the store's error: nothing prints any more
@@ -66,21 +71,18 @@ type Server struct {
 // NewServer returns a Server and opens its store. If the head was killed while a unit printed, the next Open finds
 // out what became of it.
 func NewServer(identity string, o Options) (*Server, error) {
-	if o.Secret == "" {
+	if o.Secret == "" && o.Open == nil {
 		return nil, errors.New("a print head needs a secret: without one, anybody could print on it")
 	}
 	if err := os.MkdirAll(o.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create the head's directory: %w", err)
 	}
-	left, _ := filepath.Glob(filepath.Join(o.Dir, "unit-*"))
-	for _, path := range left {
-		_ = os.Remove(path) // the store says what became of the unit
-	}
 	st, err := openStore(o.Dir)
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{options: o, printer: o.Printer, identity: identity, boot: hostBoot(), store: st, after: o.After}
+	EraseUnits(o.Dir)
+	s := &Server{options: o, printer: o.Printer, uri: o.URI, identity: identity, boot: hostBoot(), store: st, after: o.After}
 	if s.after == nil {
 		s.after = func(d time.Duration) (<-chan time.Time, func()) {
 			t := time.NewTimer(d)
@@ -91,10 +93,36 @@ func NewServer(identity string, o Options) (*Server, error) {
 	return s, nil
 }
 
+// EraseUnits removes the documents that a killed head has left in its directory. The store says what became of them.
+func EraseUnits(dir string) {
+	entries, _ := os.ReadDir(dir) // the next start tries again
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), "unit-") {
+			_ = os.Remove(filepath.Join(dir, e.Name()))
+		}
+	}
+}
+
+// Finish waits until the unit under way has ended, or ctx has.
+func (s *Server) Finish(ctx context.Context) {
+	s.mu.Lock()
+	t := s.task
+	s.mu.Unlock()
+	if t != nil {
+		select {
+		case <-t.done:
+		case <-ctx.Done():
+		}
+	}
+}
+
 // Close ends the unit under way and releases the printer and the store. A unit that is cut off is unclear in the mark.
 func (s *Server) Close() error {
 	s.stop(errors.New("the print head is closed"))
+	s.endPoll()
 	s.running.Wait()
+	s.printing.Lock()
+	defer s.printing.Unlock()
 	return errors.Join(s.printer.Release(), s.store.close())
 }
 
@@ -107,6 +135,13 @@ func (s *Server) Err() error { return context.Cause(s.ctx) }
 // ServeHTTP implements the protocol in the package documentation.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	answer, err := s.serve(r)
+	respond(w, answer, err)
+}
+
+// Fail answers a request that no Server can take.
+func Fail(w http.ResponseWriter, err error) { respond(w, nil, err) }
+
+func respond(w http.ResponseWriter, answer any, err error) {
 	w.Header().Set("Content-Type", "application/json")
 	switch {
 	case errors.Is(err, errForbidden):
@@ -138,7 +173,7 @@ func (s *Server) serve(r *http.Request) (any, error) {
 		if err := read(r.Body, &o); err != nil {
 			return nil, err
 		}
-		return s.open(r.Context(), o)
+		return s.open(r.Context(), o, s.uriOf(r))
 	case "POST /v1/print":
 		return nil, s.receive(r)
 	case "POST /v1/close":
@@ -147,6 +182,8 @@ func (s *Server) serve(r *http.Request) (any, error) {
 			return nil, err
 		}
 		return s.close(r.Context(), c)
+	case "POST /v1/poll":
+		return s.askPrinter(r.Context(), s.uriOf(r)), nil
 	case "GET /v1/status":
 		return s.status(), nil
 	}
@@ -154,6 +191,9 @@ func (s *Server) serve(r *http.Request) (any, error) {
 }
 
 func (s *Server) allowed(r *http.Request) bool {
+	if s.options.Secret == "" {
+		return true
+	}
 	given := sha256.Sum256([]byte(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer ")))
 	return slices.ContainsFunc(typed.Encodings(s.options.Secret), func(secret string) bool {
 		want := sha256.Sum256([]byte(secret))
@@ -177,8 +217,11 @@ func (s *Server) receive(r *http.Request) error {
 	if u.Size < 0 || u.Size > MaxUnit || u.PerCopy < 1 || u.Copy < 1 || u.Page < 1 || u.Page > u.PerCopy {
 		return fmt.Errorf("bad unit: %d bytes, copy %d, page %d of %d", u.Size, u.Copy, u.Page, u.PerCopy)
 	}
-	if done, err := s.decided(u); done || err != nil {
-		return err // without reading its bytes
+	switch t, done, err := s.decided(u, s.uriOf(r)); { // without reading its bytes
+	case t != nil:
+		return s.await(r.Context(), t)
+	case done, err != nil:
+		return err
 	}
 	f, err := os.CreateTemp(s.options.Dir, "unit-")
 	if err != nil {
@@ -195,27 +238,33 @@ func (s *Server) receive(r *http.Request) error {
 	return s.print(r.Context(), u, f)
 }
 
-// decided reports whether a unit is out already, or returns why it is refused.
-func (s *Server) decided(u Unit) (done bool, err error) {
+// decided returns the task that prints a unit already, or reports whether it is out, or returns why it is refused.
+func (s *Server) decided(u Unit, uri string) (t *task, done bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.task != nil && s.task.unit == u {
-		return false, nil
+		return s.task, false, nil
 	}
 	f := s.store.record.fence()
 	if err := f.Check(u.Token.queue(), u.Epoch); err != nil {
-		return false, err
+		return nil, false, err
+	}
+	if uri != s.uri {
+		return nil, false, fmt.Errorf("%w: the printer was opened with other options", device.ErrRefused)
 	}
 	verdict, err := f.Print(u.page())
-	return verdict == device.Repeats, err
+	return nil, verdict == device.Repeats, err
 }
 
 // open opens a token when no unit of an older token prints any more.
-func (s *Server) open(ctx context.Context, o Open) (*State, error) {
+func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
+	if state, err := s.refuseStale(o); err != nil {
+		return state, err
+	}
 	if err := s.idle(ctx, o.Token, math.MaxUint64); err != nil {
 		return nil, err
 	}
-	if err := s.settle(ctx, o.Printable); err != nil {
+	if err := s.settle(ctx, o, uri); err != nil {
 		return nil, err
 	}
 	s.mu.Lock()
@@ -230,7 +279,7 @@ func (s *Server) open(ctx context.Context, o Open) (*State, error) {
 	f := r.fence()
 	if f.Adopts(device.Opening{Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew}) {
 		f = device.NewFence(rand.Text(), o.Cluster)
-		r = record{Mark: markOf(f.Mark)}
+		r = record{Mark: markOf(f.Mark), URI: r.URI, Learned: r.Learned}
 	}
 	if err := f.Open(o.Token.queue()); err != nil {
 		return s.state(), err
@@ -243,6 +292,17 @@ func (s *Server) open(ctx context.Context, o Open) (*State, error) {
 		}
 	}
 	return s.state(), nil
+}
+
+// refuseStale refuses an old leader before it can disturb the printer's connection.
+func (s *Server) refuseStale(o Open) (*State, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f := s.store.record.fence()
+	if f.Cluster != o.Cluster || f.Adopts(device.Opening{Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew}) {
+		return nil, nil
+	}
+	return s.state(), f.Open(o.Token.queue())
 }
 
 // idle waits for the task under way, for at most Patience. It drops a unit that has not begun, unless that is of a later token
@@ -272,7 +332,8 @@ func (s *Server) idle(ctx context.Context, token Token, attempt uint64) error {
 
 // settle opens the printer. If a unit was begun and did not end, the printer's page counter may show that it did
 // not come out.
-func (s *Server) settle(ctx context.Context, printable bool) error {
+func (s *Server) settle(ctx context.Context, o Open, uri string) error {
+	s.endPoll()
 	if !s.printing.TryLock() {
 		return &device.Trouble{Reason: "connecting-to-device", Detail: "the printer is busy with another request"}
 	}
@@ -280,7 +341,10 @@ func (s *Server) settle(ctx context.Context, printable bool) error {
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	s.ready = readiness{}
-	opening := device.Opening{Token: queue.Token{Term: 1, Index: 1}, Printable: printable}
+	if err := s.use(uri); err != nil {
+		return err
+	}
+	opening := device.Opening{Printable: o.Printable}
 	s.mu.Lock()
 	b := s.store.record.Begun
 	s.mu.Unlock()
@@ -290,15 +354,14 @@ func (s *Server) settle(ctx context.Context, printable bool) error {
 			opening.Batch = &queue.Batch{Counter: b.Counter, BootID: b.BootID}
 		}
 	}
-	about, err := s.printer.Open(ctx, opening)
-	if s.opened = err == nil; err != nil {
-		return asTrouble(err)
+	opening.Adopt = o.Adopt
+	if err := s.openPrinter(ctx, opening); err != nil {
+		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.about = about
 	r := s.store.record
-	if s.task != nil || b == nil || r.Begun != b || !b.disproved(about, time.Now()) {
+	if s.task != nil || b == nil || r.Begun != b || !b.disproved(s.about, time.Now()) {
 		return nil
 	}
 	r.Begun = nil
@@ -330,6 +393,10 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 	if err := s.save(r); err != nil {
 		return nil, err
 	}
+	if f.Mark.Closed && s.printing.TryLock() { // else somebody uses the printer anew
+		defer s.printing.Unlock()
+		s.ready, _ = readiness{}, s.printer.Release() // what it has taken is recorded
+	}
 	return s.state(), nil
 }
 
@@ -339,7 +406,7 @@ func (s *Server) state() *State {
 	return &State{
 		Mark: markOf(f.Mark), Epoch: f.Epoch, Cluster: f.Cluster, Token: s.store.record.High, About: s.about.About,
 		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, PJL: s.about.Options.PJL,
-		Confirms: new(confirms(s.about)),
+		Confirms: new(confirms(s.about)), Learned: s.about.Learned,
 	}
 }
 
@@ -350,7 +417,7 @@ func (s *Server) status() *Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return &Status{
-		Version: s.options.Version, Identity: s.identity, Device: s.options.URI, State: *s.state(),
+		Version: s.options.Version, Identity: s.identity, Device: s.uri, State: *s.state(),
 		Reason: s.reason, Detail: s.detail,
 	}
 }

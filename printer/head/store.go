@@ -29,6 +29,9 @@ type record struct {
 	Mark    Mark   `json:"mark"`
 	// Begun is the unit that was begun and has not ended, or nil.
 	Begun *begun `json:"begun,omitempty"`
+	// Learned is device.State.Learned of the printer with this URI. A printer that has printed a question is not asked again.
+	URI     string `json:"uri,omitempty"`
+	Learned string `json:"learned,omitempty"`
 }
 
 // begun is a unit that may have reached the printer. It is saved before the unit's first byte is sent.

@@ -126,6 +126,7 @@ func (s *Server) run(t *task, after device.Mark, spooled *os.File) {
 
 // send saves that the unit is begun, and sends it to the printer.
 func (s *Server) send(t *task, spooled *os.File) error {
+	s.endPoll()
 	s.printing.Lock()
 	defer s.printing.Unlock()
 	u := t.unit
@@ -183,13 +184,9 @@ type readiness struct {
 // printer's page counter before it. The counter is known if each unit is a page, or for the first unit.
 func (s *Server) prepare(u Unit, job device.Job, to int) (*begun, error) {
 	if !s.opened { // a claim outlasts a restart of the head; what the head knew of its printer does not
-		about, err := s.printer.Open(s.ctx, device.Opening{Token: queue.Token{Term: 1, Index: 1}})
-		if err != nil {
-			return nil, asTrouble(err)
+		if err := s.openPrinter(s.ctx, device.Opening{}); err != nil {
+			return nil, err
 		}
-		s.mu.Lock()
-		s.opened, s.about = true, about
-		s.mu.Unlock()
 	}
 	if u.Confirmed && !confirms(s.about) { // a new claim tells the log
 		return nil, fmt.Errorf("%w: the printer no longer confirms its pages", device.ErrRefused)

@@ -1,0 +1,57 @@
+package head
+
+import (
+	"context"
+	"net/http"
+
+	"printq/printer/device"
+	"printq/queue"
+)
+
+// uriOf returns the URI of the printer that a request means.
+func (s *Server) uriOf(r *http.Request) string {
+	if s.options.Open == nil {
+		return s.options.URI
+	}
+	return r.Header.Get(DeviceHeader)
+}
+
+// use replaces the printer if its URI has changed. The caller holds printing.
+func (s *Server) use(uri string) error {
+	if uri == s.uri {
+		return nil
+	}
+	next, err := s.options.Open(uri)
+	if err != nil {
+		return err
+	}
+	_ = s.printer.Release() // what it has taken is recorded
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.printer, s.uri, s.opened = next, uri, false
+	return nil
+}
+
+// openPrinter asks the printer what it is, and saves what must not be asked again. With Adopt, that is forgotten first. The caller holds
+// printing.
+func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
+	s.mu.Lock()
+	if r := s.store.record; r.URI == s.uri && !o.Adopt {
+		o.Learned = r.Learned
+	}
+	s.mu.Unlock()
+	o.Token, o.Adopt = queue.Token{Term: 1, Index: 1}, false
+	about, err := s.printer.Open(ctx, o)
+	if s.opened = err == nil; err != nil {
+		return asTrouble(err)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.about = about
+	if about.Learned == o.Learned {
+		return nil
+	}
+	r := s.store.record
+	r.URI, r.Learned = s.uri, about.Learned
+	return s.save(r)
+}
