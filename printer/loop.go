@@ -180,10 +180,11 @@ func (l *loop) ended(w *worker, op *Operation, r Result) {
 	if aborted {
 		w.document.close() // it may have been cut off in the middle of a page
 	}
+	r.Err = l.blameSite(w, r.Err)
 	w.core.Result(time.Now(), r)
 	l.disprove(w, op, r)
 	l.setStats(w.core)
-	if op.Term == l.term && !aborted {
+	if op.Term == l.term && !aborted && !l.cutOff(w) { // the site is logged once, not for each device
 		l.warn(w, r.Err)
 	}
 	l.step(w)

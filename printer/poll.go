@@ -84,7 +84,7 @@ func (l *loop) startPolls() {
 	now := time.Now()
 	var due []*worker
 	for _, w := range l.workers {
-		if w.poll != nil || !w.core.idle() || w.core.options.noPoll || w.polling.unsupported || w.uri != w.core.drive.URI {
+		if w.poll != nil || !w.core.idle() || w.core.options.noPoll || w.polling.unsupported || w.uri != w.core.drive.URI || l.cutOff(w) {
 			continue
 		}
 		if w.polling.due.IsZero() && w.core.drive.Condition != nil { // the log knows it: there is no hurry
@@ -139,7 +139,7 @@ func (l *loop) polled(w *worker, found *queue.Condition, err error) {
 	case errors.Is(err, errors.ErrUnsupported):
 		p.unsupported = true
 		return
-	case errors.Is(err, device.ErrUsed):
+	case errors.Is(err, device.ErrUsed), err != nil && l.cutOff(w):
 		return
 	case err != nil:
 		found = offline(logged, err)

@@ -106,7 +106,7 @@ func (c *Core) blame(err error) string {
 // needsAttention reports whether the device itself says what it lacks, such as paper.
 func needsAttention(err error) bool {
 	t, is := errors.AsType[*device.Trouble](err)
-	return is && t.Reason != reasonConnecting && t.Reason != reasonFull
+	return is && t.Reason != reasonConnecting && t.Reason != reasonFull && t.Reason != queue.WaitsForSite
 }
 
 // documentFault returns the failure if the document is to blame for the error.

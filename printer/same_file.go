@@ -50,10 +50,10 @@ func checkOwnFile(uri string, others []queue.Drive) error {
 	return nil
 }
 
-// filePath returns the path of a file: URI, or "" for any other.
+// filePath returns the path of a file: URI, or "" for any other and for one at a site.
 func filePath(uri string) string {
 	scheme, rest, _ := strings.Cut(uri, ":")
-	if !strings.EqualFold(scheme, "file") {
+	if !strings.EqualFold(scheme, "file") || queue.SiteOf(uri) != "" {
 		return ""
 	}
 	address, _, _ := strings.Cut(rest, "?")

@@ -14,6 +14,7 @@ import (
 	"printq/printer/reach"
 	"printq/printer/stream"
 	"printq/printer/tray"
+	"printq/queue"
 )
 
 // ErrURI means that a device URI is not valid. The wrapping error says what is wrong and what to write.
@@ -23,6 +24,7 @@ var ErrURI = errors.New("bad device URI")
 type common struct {
 	member      uint64 // the only one that may drive the device; 0: all
 	renderFirst bool   // all pages of a document are drawn before the first one is printed
+	site        string // whose agent reaches the device; empty: the members do
 	noPoll      bool   // the device is not polled
 }
 
@@ -31,6 +33,8 @@ type Opener struct {
 	// Member is the ID of this member, and Policy says what its devices may use. Both are required.
 	Member uint64
 	Policy *reach.Policy
+	// Sites leads to the agents of sites. If it is nil, the devices there cannot be reached.
+	Sites Sites
 }
 
 // A scheme is one kind of device. Its open function gets the URI's text between the colon and the question mark,
@@ -73,13 +77,14 @@ func openIPP(scheme string) func(string, url.Values, *reach.Policy) (device.Devi
 //	head://HOST[:8634]    a print head (package head)
 //
 // With ?member=N, the device is driven only while member N leads, because no other member reaches it.
+// With ?site=NAME, the agent of that site reaches the device: socket: and file: through a head, IPP and LPD by forwarding their connections.
 // With ?render=first, a document prints only if all of its pages can be drawn.
 // With ?poll=off, the device is not asked for its state while it is idle.
 //
 // Open does not connect to the device. Its error is ErrURI, or reach.ErrForbidden if this member's flags do not allow the
 // device.
 func (x Opener) Open(uri string) (device.Device, error) {
-	d, _, err := parse(uri, x.Policy)
+	d, _, err := x.parse(uri)
 	return d, err
 }
 
@@ -107,6 +112,10 @@ func commonOptions(uri string) common {
 }
 
 func parse(uri string, policy *reach.Policy) (device.Device, common, error) {
+	return Opener{Policy: policy}.parse(uri)
+}
+
+func (x Opener) parse(uri string) (device.Device, common, error) {
 	if hasPassword(uri) {
 		return nil, common{}, fmt.Errorf("%w %q: it contains a password: write only USER@, and the password into the file of "+
 			"printq serve --device-secrets (in a path, write @ as %%40)", ErrURI, redact(uri))
@@ -118,7 +127,7 @@ func parse(uri string, policy *reach.Policy) (device.Device, common, error) {
 			examples = append(examples, fmt.Sprintf("%s (%s)", s.name, s.example))
 			continue
 		}
-		d, o, err := s.parse(rest, policy)
+		d, o, err := s.parse(rest, x)
 		switch {
 		case errors.Is(err, reach.ErrForbidden):
 			return nil, common{}, fmt.Errorf("device %q: %w", uri, err) // it is valid, so it contains no password
@@ -152,7 +161,7 @@ func redact(uri string) string {
 	return address
 }
 
-func (s scheme) parse(rest string, policy *reach.Policy) (device.Device, common, error) {
+func (s scheme) parse(rest string, x Opener) (device.Device, common, error) {
 	address, query, _ := strings.Cut(rest, "?")
 	options, err := url.ParseQuery(query)
 	if err != nil {
@@ -165,7 +174,12 @@ func (s scheme) parse(rest string, policy *reach.Policy) (device.Device, common,
 	if err != nil {
 		return nil, common{}, err
 	}
-	d, err := s.open(address, options, policy)
+	var d device.Device
+	if o.site != "" {
+		d, err = x.openAt(o.site, s, address, options)
+	} else {
+		d, err = s.open(address, options, x.Policy)
+	}
 	if err != nil {
 		return nil, common{}, err // not d, which may be a nil pointer in a non-nil interface
 	}
@@ -192,6 +206,15 @@ func takeCommon(options url.Values) (o common, err error) {
 		}
 		o.noPoll = true
 	}
+	if o.site = options.Get("site"); options.Has("site") {
+		if err := queue.CheckSiteName(o.site); err != nil {
+			return o, err
+		}
+		if o.member != 0 {
+			return o, errors.New("site and member contradict each other: every member reaches a site")
+		}
+	}
+	options.Del("site")
 	options.Del("poll")
 	options.Del("member")
 	options.Del("render")

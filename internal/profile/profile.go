@@ -52,7 +52,7 @@ func parts(uri string) (address string, options url.Values) {
 	for name, values := range options {
 		options.Set(name, values[len(values)-1])
 	}
-	for _, name := range []string{"member", "render", "poll", "snmp"} {
+	for _, name := range []string{"member", "site", "render", "poll", "snmp"} {
 		options.Del(name)
 	}
 	return address, options

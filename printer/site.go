@@ -1,0 +1,109 @@
+package printer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"time"
+
+	"printq/internal/tunnel"
+	"printq/printer/device"
+	"printq/printer/head"
+	"printq/printer/lpd"
+	"printq/printer/reach"
+	"printq/printer/stream"
+	"printq/queue"
+)
+
+// Sites has a member's tunnels to the agents of sites. Its methods are safe for concurrent use.
+type Sites interface {
+	// RoundTrip sends a request to a site's agent. It fails if there is no tunnel.
+	RoundTrip(site string, r *http.Request) (*http.Response, error)
+	// Reaches reports whether there is a tunnel now. Whoever makes one calls Driver.SiteArrived afterwards.
+	Reaches(site string) bool
+}
+
+// An agent is the http.RoundTripper of one site.
+type agent struct {
+	sites Sites // may be nil
+	site  string
+}
+
+func (a agent) RoundTrip(r *http.Request) (*http.Response, error) {
+	if a.sites == nil {
+		return nil, errors.New("only the members of a cluster reach its sites")
+	}
+	return a.sites.RoundTrip(a.site, r)
+}
+
+// openAt returns a device at a site. The agent decides whether its address or file is allowed.
+func (x Opener) openAt(site string, s scheme, address string, options url.Values) (device.Device, error) {
+	at := head.Site{Name: site, Agent: agent{x.Sites, site}, URI: s.name + ":" + address}
+	if len(options) > 0 {
+		at.URI += "?" + options.Encode()
+	}
+	switch s.name {
+	case "tray", "head":
+		return nil, fmt.Errorf("a %s cannot be at a site: use socket:, file:, IPP or LPD there", s.name)
+	case "socket", "file": // a stream reasons from its TCP connection, which must not be a tunnel
+		d, err := s.open(address, options, reach.Unlimited())
+		if err != nil {
+			return nil, err
+		}
+		at.Describe = d.(*stream.Device).Describe
+		return head.AtSite(at), nil
+	}
+	d, err := s.open(address, options, x.Policy.At(site, func(ctx context.Context, from reach.Ports, address string, timeout time.Duration) (net.Conn, error) {
+		return tunnel.Forward(ctx, at.Agent, tunnel.Forwarding{Address: address, Timeout: timeout, FirstPort: from.First, Ports: from.Count})
+	}))
+	if q, ok := d.(*lpd.Queue); ok && err == nil {
+		return siteQueue{q, head.AtSite(at)}, nil
+	}
+	return d, err
+}
+
+// A siteQueue is an LPD queue that its site's agent polls, because SNMP is not forwarded.
+type siteQueue struct {
+	*lpd.Queue
+	agent device.Poller
+}
+
+func (q siteQueue) Poll(ctx context.Context) (*queue.Condition, error) { return q.agent.Poll(ctx) }
+
+// SiteArrived tells the driver that this member has a new tunnel to a site, so that its devices are tried at once. It never blocks.
+func (d *Driver) SiteArrived(site string) {
+	d.post(func(l *loop) {
+		for _, w := range l.workers {
+			if w.core.leads && w.core.options.site == site {
+				w.core.Wake()
+				l.step(w)
+			}
+		}
+	})
+}
+
+// Wake tells the core that the site of its device has connected.
+func (c *Core) Wake() {
+	c.retry, c.reclaim = backoff{count: min(c.retry.count, 1)}, backoff{}
+	if c.trouble.reason == queue.WaitsForSite {
+		c.trouble = trouble{}
+	}
+}
+
+// cutOff reports whether a device is at a site to which this member has no tunnel.
+func (l *loop) cutOff(w *worker) bool {
+	site := w.core.options.site
+	return site != "" && l.options.Sites != nil && !l.options.Sites.Reaches(site)
+}
+
+// blameSite replaces the error of an operation that had no effect if the device is cut off. Since the loop asks, SiteArrived comes after the
+// result whenever the site is blamed.
+func (l *loop) blameSite(w *worker, err error) error {
+	if !errors.Is(err, device.ErrUnreachable) || errors.Is(err, device.ErrUnclear) || !l.cutOff(w) {
+		return err
+	}
+	return &device.Trouble{Reason: queue.WaitsForSite, Detail: "site " + w.core.options.site + " is not connected"}
+}
