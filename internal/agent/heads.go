@@ -1,0 +1,156 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"printq/printer"
+	"printq/printer/device"
+	"printq/printer/head"
+	"printq/printer/reach"
+)
+
+// maxHeads is how many printers with a store a site may have had.
+const maxHeads = 1000
+
+// heads are the print heads of a site. Each is made when a member first names its printer.
+type heads struct {
+	dir, version string
+	opener       printer.Opener
+	fail         context.CancelCauseFunc // stops the agent
+	requests     sync.WaitGroup
+	watching     sync.WaitGroup
+
+	mu      sync.Mutex              // guards what follows, and the beginning of requests
+	servers map[string]*head.Server // by head.StoreName; nil: the agent does not run
+	failed  error                   // of the first store that has failed
+}
+
+func newHeads(dir string, policy *reach.Policy, version string) *heads {
+	return &heads{dir: dir, version: version, opener: printer.Opener{Policy: policy}}
+}
+
+// begin erases what a killed agent has left, also for printers that no member names any more.
+func (h *heads) begin(fail context.CancelCauseFunc) {
+	stores, _ := os.ReadDir(h.dir) // there may be none
+	for _, store := range stores {
+		head.EraseUnits(filepath.Join(h.dir, store.Name()))
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.servers, h.fail = map[string]*head.Server{}, fail
+}
+
+// close lets the units under way end, and closes the stores. The tunnels have ended.
+func (h *heads) close() error {
+	h.mu.Lock()
+	servers, err := h.servers, h.failed
+	h.servers = nil
+	h.mu.Unlock()
+	h.requests.Wait()
+	ctx, cancel := context.WithTimeout(context.Background(), head.Patience)
+	defer cancel()
+	for _, s := range servers {
+		s.Finish(ctx)
+		err = errors.Join(err, s.Close())
+	}
+	h.watching.Wait()
+	return err
+}
+
+// ServeHTTP passes a request to the head of the printer that it names.
+func (h *heads) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	uri := r.Header.Get(head.DeviceHeader)
+	if strings.HasPrefix(uri, "lpd:") && r.URL.Path == "/v1/poll" {
+		if d, err := h.opener.Open(uri); err != nil {
+			head.Fail(w, err)
+		} else {
+			head.ServePoll(w, r, d.(device.Poller))
+		}
+		return
+	}
+	s, err := h.enter(uri)
+	if err != nil {
+		head.Fail(w, err)
+		return
+	}
+	defer h.requests.Done()
+	s.ServeHTTP(w, r)
+}
+
+// enter returns the head of a printer, and counts a request for it.
+func (h *heads) enter(uri string) (*head.Server, error) {
+	name, err := head.StoreName(uri)
+	if err != nil {
+		return nil, fmt.Errorf("this agent does not know the request, or its device: %w", err)
+	}
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.servers == nil {
+		return nil, fmt.Errorf("%w: the agent is stopping", device.ErrUnreachable)
+	}
+	s := h.servers[name]
+	if s == nil {
+		if s, err = h.add(name, uri); err != nil {
+			return nil, err
+		}
+	}
+	h.requests.Add(1)
+	return s, nil
+}
+
+// add makes a head. The caller holds mu.
+func (h *heads) add(name, uri string) (*head.Server, error) {
+	stream, err := h.open(uri)
+	if err != nil {
+		return nil, err
+	}
+	dir := filepath.Join(h.dir, name)
+	if _, err := os.Stat(dir); err != nil {
+		if stores, _ := os.ReadDir(h.dir); len(stores) >= maxHeads {
+			return nil, fmt.Errorf("the agent has stores for %d printers, which is the limit: divide the site", maxHeads)
+		}
+	}
+	s, err := head.NewServer(name, head.Options{Dir: dir, Printer: stream, URI: uri, Open: h.open, Version: h.version})
+	if err != nil {
+		return nil, err
+	}
+	h.servers[name] = s
+	h.watching.Go(func() { h.watch(s) })
+	return s, nil
+}
+
+// watch stops the agent when a store fails. Only a new process can find out what the disk has.
+func (h *heads) watch(s *head.Server) {
+	<-s.Failed()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.servers != nil && h.failed == nil {
+		h.failed = s.Err()
+		h.fail(h.failed)
+	}
+}
+
+// open returns a printer that needs a head, if the agent's own rules allow it.
+func (h *heads) open(uri string) (device.Stream, error) {
+	if !strings.HasPrefix(uri, "socket:") && !strings.HasPrefix(uri, "file:") {
+		return nil, fmt.Errorf("%w %q: an agent has heads only for socket: and file:", printer.ErrURI, uri)
+	}
+	d, err := h.opener.Open(uri)
+	if errors.Is(err, printer.ErrURI) {
+		return nil, fmt.Errorf("%w; the site's printq, version %s, may be too old for it", err, h.version)
+	} else if err != nil {
+		return nil, err
+	}
+	stream, ok := d.(device.Stream)
+	if !ok {
+		return nil, fmt.Errorf("%w %q: it is at another site", printer.ErrURI, uri)
+	}
+	return stream, nil
+}
