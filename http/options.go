@@ -94,6 +94,8 @@ type Options struct {
 	Notifier Notifier
 	// OpenID lets browsers sign in at an OpenID provider. Default: there is none.
 	OpenID *OpenID
+	// Tunnels serves GET /v1/tunnel. Default: it is answered with 404.
+	Tunnels Tunnels
 	// IPP handles requests of type application/ipp. Default: they are answered with 404.
 	IPP nethttp.Handler
 	// Choices returns what print dialogs offer for a printer, as in [api.Printer]. Default: nothing.

@@ -58,7 +58,7 @@ func (m *Member) newOpener() error {
 	}
 	o.Ports, o.Members = m.ports.numbers, m.memberAddresses
 	policy, err := reach.New(o)
-	m.opener = printer.Opener{Member: m.ID, Policy: policy}
+	m.opener = printer.Opener{Member: m.ID, Policy: policy, Sites: m.sites}
 	return err
 }
 

@@ -18,6 +18,7 @@ import (
 	"printq/http/lpd"
 	"printq/http/raw"
 	"printq/internal/notify"
+	"printq/internal/sitehub"
 	"printq/node"
 	"printq/node/peer"
 	"printq/printer"
@@ -33,6 +34,7 @@ type Member struct {
 
 	node      *node.Node      // the replicated queue
 	transport *peer.Transport // carries the node's messages to the other members
+	sites     *sitehub.Hub    // has the tunnels to the agents of sites
 	opener    printer.Opener  // opens devices, as far as the flags allow
 	driver    *printer.Driver // drives the printers while this member leads
 
@@ -64,6 +66,7 @@ func New(ctx context.Context, c Config, logger *slog.Logger) (*Member, error) {
 		m.listen,
 		func() error { return m.join(ctx) },
 		m.newNode,
+		m.newSites,
 		m.newOpener,
 		m.newPictures,
 		m.newDriver,

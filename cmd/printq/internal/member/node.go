@@ -8,7 +8,9 @@ import (
 	"os"
 	"path/filepath"
 
+	"printq/cmd/printq/internal/proxy"
 	"printq/internal/checksession"
+	"printq/internal/sitehub"
 	"printq/node"
 	"printq/node/peer"
 	"printq/printer"
@@ -26,6 +28,15 @@ func (m *Member) newNode() (err error) {
 		return err
 	}
 	m.transport, err = peer.New(peer.Options{ID: m.ID, Secret: m.Secret, Listener: m.ports.peer, Advertise: peerAddr, Logger: m.logger}, m.node)
+	return err
+}
+
+// newSites makes what takes the tunnels of sites.
+func (m *Member) newSites() (err error) {
+	m.proxies, err = proxy.Parse(m.Proxies)
+	m.sites = sitehub.New(sitehub.Options{
+		Node: m.node, Member: m.ID, Proxies: m.proxies, Arrived: func(site string) { m.driver.SiteArrived(site) }, Logger: m.logger,
+	})
 	return err
 }
 
@@ -47,7 +58,7 @@ func (m *Member) newDriver() error {
 	m.node.Answer(checksession.Subject, checks.Answer)
 	m.driver = printer.New(driverLog{m.node}, printer.Options{
 		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Logger: m.logger,
-		Poll: m.Poll, Version: func() uint32 { return m.node.Cluster().Version }, Check: checks.Run,
+		Poll: m.Poll, Version: func() uint32 { return m.node.Cluster().Version }, Check: checks.Run, Sites: m.sites,
 	})
 	return nil
 }

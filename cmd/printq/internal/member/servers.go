@@ -55,7 +55,7 @@ func (m *Member) newHTTPServer() error {
 		Detect:                 detect.NewService(m.node, m.opener.Policy).Detect,
 		SessionEndsWithBrowser: m.SessionEndsWithBrowser,
 		Insecure:               m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, conditionMetrics{m.node.Conditions}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}},
-		Notifier: m.notifier, OpenID: openID, Version: m.Version, Logger: m.logger,
+		Tunnels: m.sites, Notifier: m.notifier, OpenID: openID, Version: m.Version, Logger: m.logger,
 	})
 	return err
 }
@@ -106,10 +106,7 @@ func (m *Member) newLegacyServers() (err error) {
 const proxySilence = time.Minute
 
 // newFailoverPorts gives the ports of print protocols their servers.
-func (m *Member) newFailoverPorts() (err error) {
-	if m.proxies, err = proxy.Parse(m.Proxies); err != nil {
-		return err
-	}
+func (m *Member) newFailoverPorts() error {
 	m.failover = &failoverPorts{probe: m.probe, logger: m.logger}
 	add := func(addr net.Addr, protocol string, mute bool, silence time.Duration, serve func(context.Context, net.Listener) error) {
 		if addr == nil {
