@@ -224,12 +224,13 @@ func (h *Hub) RoundTrip(site string, r *http.Request) (*http.Response, error) {
 
 // Stream is [tunnel.Stream] to the agent of a site.
 func (h *Hub) Stream(ctx context.Context, site, path string, header http.Header) (net.Conn, error) {
-	return tunnel.Stream(ctx, agent{h, site}, path, header)
+	return tunnel.Stream(ctx, route{h, site}, path, header)
 }
 
-type agent struct {
+// A route is the http.RoundTripper of one site.
+type route struct {
 	hub  *Hub
 	site string
 }
 
-func (a agent) RoundTrip(r *http.Request) (*http.Response, error) { return a.hub.RoundTrip(a.site, r) }
+func (a route) RoundTrip(r *http.Request) (*http.Response, error) { return a.hub.RoundTrip(a.site, r) }
