@@ -21,12 +21,12 @@ func TestReference(t *testing.T) {
 	const marker = "<!-- The rest is generated: go test ./cmd/printq -run TestReference -rewrite -->\n\n"
 	root := newRootCmd(&cli.App{Getenv: cli.NoEnvironment})
 	find := func(name string) *cobra.Command {
-		c, _, _ := root.Find([]string{name})
+		c, _, _ := root.Find(strings.Fields(name))
 		return c
 	}
 	for name, want := range map[string]string{
 		"commands.md":      manual.Commands(root),
-		"configuration.md": manual.Settings(find("serve"), find("head")),
+		"configuration.md": manual.Settings(find("serve"), find("head"), find("site run")),
 	} {
 		path := filepath.Join("..", "..", "docs", "reference", name)
 		page, err := os.ReadFile(path)

@@ -44,7 +44,8 @@ Exit codes:
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error { return cli.Usage("%v: see %s --help", err, c.CommandPath()) })
 	serve, secret, head, demo, draw := host.ServeCmd(a), host.SecretCmd(a), host.HeadCmd(a), host.DemoCmd(a), jobs.RenderCmd(a)
 	addGroup(root, "Jobs:", jobs.SubmitCmd(a), jobs.JobsCmd(a), jobs.JobCmd(a), usage.Cmd(a), draw)
-	site := sites.Cmd(a)
+	site, siteRun := sites.Cmd(a), host.SiteRunCmd(a)
+	site.AddCommand(host.SiteJoinCmd(a), siteRun)
 	addGroup(root, "Printers:", printers.PrintersCmd(a), printers.PrinterCmd(a), site)
 	addGroup(root, "People and programs:", people.TokenCmd(a), people.GrantCmd(a), people.GroupCmd(a), people.PersonCmd(a), people.SignInCmd(a),
 		people.LoginCmd(a), people.LogoutCmd(a), people.WhoAmICmd(a), people.CACmd(a), cluster.NotifyCmd(a))
@@ -57,7 +58,7 @@ Exit codes:
 	a.Flags.AddStaleFlag(root)
 	checkUsage(root)
 	cli.AcceptDays(root)
-	trimUsage(root, setup, configuration, serve, secret, head, demo)
+	trimUsage(root, setup, configuration, serve, secret, head, demo, siteRun)
 	return root
 }
 

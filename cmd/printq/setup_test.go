@@ -53,6 +53,7 @@ func newTestHost(t *testing.T) *testHost {
 
 func (h *testHost) Managed() bool                             { return !h.noSystem }
 func (h *testHost) Check(context.Context) error               { return nil }
+func (h *testHost) Status(context.Context) string             { return "" }
 func (h *testHost) Journal(context.Context, time.Time) string { return "the cause\n" }
 
 func (h *testHost) Start(context.Context) error {

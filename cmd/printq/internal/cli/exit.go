@@ -7,7 +7,9 @@ import (
 
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/agent"
 	"printq/internal/connect"
+	"printq/internal/tunnel"
 	"printq/node"
 )
 
@@ -64,11 +66,13 @@ func ExitCode(err error) int {
 		return ExitAborted
 	case errors.Is(err, client.ErrUnknown):
 		return ExitUnknown
-	case errors.Is(err, client.ErrNoServer):
+	case errors.Is(err, client.ErrNoServer), errors.Is(err, agent.ErrUnreachable):
 		return ExitNoQuorum
 	case errors.As(err, &stranger), errors.Is(err, node.ErrRemoved), errors.Is(err, node.ErrWiped), errors.Is(err, node.ErrRolledBack):
 		return ExitRefused
 	case errors.Is(err, node.ErrNotEmpty), errors.Is(err, node.ErrOthersRun):
+		return ExitRefused
+	case errors.As(err, new(tunnel.Refusal)), errors.Is(err, tunnel.ErrOtherCluster), errors.Is(err, agent.ErrNotJoined):
 		return ExitRefused
 	case errors.As(err, &problem):
 		return problemCode(problem)

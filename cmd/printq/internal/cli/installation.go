@@ -20,20 +20,22 @@ import (
 // an installed package does not change what a trial does.
 const PackagedConfig = "/etc/printq/printq.toml"
 
-// An Installation is where the package keeps this host's member.
+// An Installation is where the package keeps this host's member, or its agent for a site.
 type Installation struct {
 	Config  string // the configuration file
 	Data    string // the data directory, unless the file names another
 	User    string
 	Enabled string // the link that exists while the service is enabled
 	Service Service
+	Site    *Installation // the agent's
 }
 
-// A Service runs the member; see [systemd.Unit].
+// A Service runs a server; see [systemd.Unit].
 type Service interface {
 	Managed() bool
 	Check(ctx context.Context) error
 	Start(ctx context.Context) error
+	Status(ctx context.Context) string
 	Journal(ctx context.Context, since time.Time) string
 }
 
@@ -41,6 +43,7 @@ func Packaged() *Installation {
 	return &Installation{
 		Config: PackagedConfig, Data: "/var/lib/printq", User: "printq", Service: systemd.Unit("printq.service"),
 		Enabled: "/etc/systemd/system/multi-user.target.wants/printq.service",
+		Site:    &Installation{Config: "/etc/printq/site.toml", Data: "/var/lib/printq-site", User: "printq", Service: systemd.Unit("printq-site.service")},
 	}
 }
 

@@ -122,7 +122,7 @@ func FuzzParse(f *testing.F) {
 		if err != nil || file.Value("added") != nil {
 			return
 		}
-		longer, err := file.Extended("comment", map[string]string{"added": "'\"\n"})
+		longer, err := file.With("comment", map[string]any{"added": "'\"\n"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -130,4 +130,15 @@ func FuzzParse(f *testing.F) {
 			t.Errorf("%q: %v", longer, err)
 		}
 	})
+}
+
+func TestWith(t *testing.T) {
+	file, err := Parse("f", []byte("# Ours.\nhost = [\n  'a', # first\n  'b',\n] # names\n\"zone\" = 'east'\ndata = 'd'\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := file.With("New.", map[string]any{"host": []string{"c"}, "zone": "west", "peer": ":1"})
+	if want := "# Ours.\nhost = ['c'] # names\nzone = 'west'\ndata = 'd'\n\n# New.\npeer = ':1'\n"; err != nil || string(got) != want {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
 }

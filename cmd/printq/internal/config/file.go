@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strconv"
@@ -31,6 +32,7 @@ type entry struct {
 	key   string
 	line  int
 	value any
+	raw   unstable.Range // from the key to the end of the value
 }
 
 // An Error is a mistake in a file.
@@ -74,7 +76,7 @@ func Parse(path string, saved []byte) (*File, error) {
 		if p.Expression().Kind != unstable.KeyValue || !parts.IsLast() {
 			return nil, &Error{path, line, fmt.Errorf("%q begins a table, and this file has none: write each setting as KEY = VALUE", key)}
 		}
-		f.entries = append(f.entries, entry{key, line, values[key]})
+		f.entries = append(f.entries, entry{key, line, values[key], p.Expression().Raw})
 	}
 	return f, p.Error()
 }
@@ -200,14 +202,25 @@ func describe(value any) string {
 	return "a date or time"
 }
 
-// Extended returns the file's text in UTF-8, followed by a comment and the given keys, which it must not have yet.
-func (f *File) Extended(comment string, values map[string]string) ([]byte, error) {
-	if len(values) == 0 {
-		return f.text, nil
+// With returns the file's text in UTF-8 with the given values, which are strings or slices of them. A key that the file has stays
+// in its place. The others follow a comment at the end.
+func (f *File) With(comment string, values map[string]any) ([]byte, error) {
+	text, added := slices.Clone(f.text), maps.Clone(values)
+	for _, e := range slices.Backward(f.entries) {
+		if value, ok := values[e.key]; ok {
+			line, err := toml.Marshal(map[string]any{e.key: value})
+			if err != nil {
+				return nil, err
+			}
+			text = slices.Replace(text, int(e.raw.Offset), int(e.raw.Offset+e.raw.Length), bytes.TrimSpace(line)...)
+			delete(added, e.key)
+		}
 	}
-	lines, err := toml.Marshal(values)
-	text := slices.Clone(bytes.TrimRight(f.text, "\n"))
-	if len(text) > 0 {
+	if len(added) == 0 {
+		return text, nil
+	}
+	lines, err := toml.Marshal(added)
+	if text = bytes.TrimRight(text, "\n"); len(text) > 0 {
 		text = append(text, "\n\n"...)
 	}
 	return fmt.Appendf(text, "# %s\n%s", comment, lines), err

@@ -1,4 +1,4 @@
-// Package systemd tells the service manager how a server is (sd_notify(3)), and starts the packaged service.
+// Package systemd tells the service manager how a server is (sd_notify(3)), and starts the packaged services.
 package systemd
 
 import (

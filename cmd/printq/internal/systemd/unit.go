@@ -37,6 +37,12 @@ func (u Unit) control(ctx context.Context, verb string) error {
 	return nil
 }
 
+// Status returns what the service has last reported as its [State].Status, or nothing if that cannot be read.
+func (u Unit) Status(ctx context.Context) string {
+	out, _ := exec.CommandContext(ctx, "systemctl", "show", "--property", "StatusText", "--value", string(u)).Output()
+	return strings.TrimSpace(string(out))
+}
+
 // Journal returns the last messages of the service since a time, or nothing if they cannot be read.
 func (u Unit) Journal(ctx context.Context, since time.Time) string {
 	out, _ := exec.CommandContext(ctx, "journalctl", "--unit", string(u), "--since", fmt.Sprint("@", since.Unix()),

@@ -2,8 +2,10 @@ package host
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 
@@ -45,6 +47,20 @@ func configure(flags *pflag.FlagSet, getenv func(string) string, file *config.Fi
 	return asUsage(file.Apply(flags))
 }
 
+// configured returns the RunE of a server that takes its flags also from the environment and from --config.
+func configured(a *cli.App, log *loggingFlags, run func(ctx context.Context, stderr io.Writer) error) func(*cobra.Command, []string) error {
+	return func(c *cobra.Command, _ []string) error {
+		file, err := namedConfig(a, c)
+		if err == nil {
+			err = configure(c.LocalFlags(), a.Getenv, file)
+		}
+		if err == nil {
+			err = run(c.Context(), c.ErrOrStderr())
+		}
+		return log.report(c.ErrOrStderr(), err)
+	}
+}
+
 // asUsage gives a mistake in a configuration file the exit code of a mistake in the command line.
 func asUsage(err error) error {
 	if _, ok := errors.AsType[*config.Error](err); ok {
@@ -71,7 +87,7 @@ func ConfigCmd(a *cli.App) *cobra.Command {
 settings in the environment. It opens no port and changes nothing, so the member may be running.
 
 FILE defaults to ` + config.Env + `, and then to ` + cli.PackagedConfig + `. A file that is named head.toml, or has the key device or
-listen, is checked for printq head.`,
+listen, is checked for printq head. One that is named site.toml, or has the key address, is checked for printq site run.`,
 		Example: "  sudo printq config check && sudo systemctl restart printq\n  printq config check /etc/printq/head.toml",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -86,11 +102,16 @@ func checkConfig(a *cli.App, path string) error {
 	if err != nil {
 		return asUsage(err)
 	}
-	command, check := "serve", checkServeConfig
-	if filepath.Base(path) == "head.toml" || file.Value("device") != nil || file.Value("listen") != nil {
-		command, check = "head", checkHeadConfig
+	var command string
+	switch name := filepath.Base(path); {
+	case name == "site.toml" || file.Value("address") != nil:
+		command, err = "site run", checkAgentConfig(new(siteFlags), file, a.Getenv)
+	case name == "head.toml" || file.Value("device") != nil || file.Value("listen") != nil:
+		command, err = "head", checkAgentConfig(new(headFlags), file, a.Getenv)
+	default:
+		command, err = "serve", checkServeConfig(a, file)
 	}
-	if err := check(a, file); err != nil {
+	if err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(a.Stdout, "%s is valid for printq %s\n", cli.Printable(path), command)
@@ -120,10 +141,17 @@ func checkServeConfig(a *cli.App, file *config.File) error {
 	return nil
 }
 
-func checkHeadConfig(a *cli.App, file *config.File) error {
-	f, flags := new(headFlags), pflag.NewFlagSet("head", pflag.ContinueOnError)
+// agentFlags are the flags of printq head or printq site run.
+type agentFlags interface {
+	register(*pflag.FlagSet)
+	dryRun() error
+}
+
+// checkAgentConfig sets f from an environment and a file, and checks it.
+func checkAgentConfig(f agentFlags, file *config.File, getenv func(string) string) error {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	f.register(flags)
-	if err := configure(flags, a.Getenv, file); err != nil {
+	if err := configure(flags, getenv, file); err != nil {
 		return err
 	}
 	if err := f.dryRun(); err != nil {

@@ -13,7 +13,7 @@ import (
 
 func TestSettingsOfCommands(t *testing.T) {
 	a := &cli.App{Getenv: func(string) string { return "" }}
-	for _, c := range []*cobra.Command{ServeCmd(a), HeadCmd(a)} {
+	for _, c := range []*cobra.Command{ServeCmd(a), HeadCmd(a), SiteRunCmd(a)} {
 		for _, f := range config.Settings(c.Flags()) {
 			if strings.Contains(f.Usage, "repeatable") != (config.TypeOf(f) == config.Array) {
 				t.Errorf("--%s is of type %s, and its help says: %s", f.Name, config.TypeOf(f), f.Usage)

@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -19,7 +18,6 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/member"
-	"printq/cmd/printq/internal/systemd"
 	"printq/internal/typed"
 	"printq/printer"
 	"printq/printer/device"
@@ -46,16 +44,7 @@ of printq serve --device-secrets.` + settingsHelp,
 		Example: `  printq head --listen :8634 --device file:/dev/usb/lp0 --data /var/lib/printq-head
   printq printer set receipts --device head://till-3:8634`,
 		Args: cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			file, err := namedConfig(a, c)
-			if err == nil {
-				err = configure(c.LocalFlags(), a.Getenv, file)
-			}
-			if err == nil {
-				err = f.run(c.Context(), c.ErrOrStderr())
-			}
-			return f.log.report(c.ErrOrStderr(), err)
-		},
+		RunE: configured(a, &f.log, f.run),
 	}
 	f.register(c.Flags())
 	return c
@@ -140,15 +129,9 @@ func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certif
 	logger.Info("print head", "version", f.version, "listen", l.Addr(), "device", f.device, "data", f.data, "identity", identity)
 	done := make(chan error, 1)
 	go func() { done <- h.ServeTLS(l, "", "") }()
-	serving, stopping := context.WithCancel(ctx)
-	var notifier sync.WaitGroup
-	defer notifier.Wait()
-	defer stopping()
-	notifier.Go(func() { // a head has no loop to ask, and may rightly wait for its printer
-		systemd.Notify(serving, logger, func(context.Context) (systemd.State, error) {
-			return systemd.State{Status: fmt.Sprintf("listening on %s for %s", l.Addr(), f.device)}, server.Err()
-		})
-	})
+	defer notify(ctx, logger, func() (string, error) { // a head has no loop to ask, and may rightly wait for its printer
+		return fmt.Sprintf("listening on %s for %s", l.Addr(), f.device), server.Err()
+	})()
 	select {
 	case <-ctx.Done():
 		logger.Info("stopping: the current page has 5 s to finish")

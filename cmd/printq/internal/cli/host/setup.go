@@ -3,9 +3,7 @@ package host
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 	"net/netip"
 	"path/filepath"
 	"regexp"
@@ -85,8 +83,8 @@ func (s *setup) checkFlags(joins bool) error {
 	return nil
 }
 
-func (s *setup) run(ctx context.Context) error {
-	if err := s.checkHost(ctx); err != nil {
+func (s *setup) run(ctx context.Context) (err error) {
+	if s.owner, err = serviceUser(ctx, s.Installed, "printq setup", "use printq serve"); err != nil {
 		return err
 	}
 	text, err := s.plan()
@@ -106,23 +104,6 @@ func (s *setup) run(ctx context.Context) error {
 	return s.start(ctx)
 }
 
-// checkHost checks that the package is installed and that this user may set it up.
-func (s *setup) checkHost(ctx context.Context) (err error) {
-	const install = "install the deb or rpm package first; without a package, use printq serve"
-	if s.owner, err = account.Lookup(s.Installed.User); err != nil {
-		return fmt.Errorf("%w: %s", err, install)
-	}
-	if !s.owner.Usable() {
-		return errors.New("printq setup needs root: run it with sudo")
-	}
-	if service := s.Installed.Service; service.Managed() {
-		if err := service.Check(ctx); err != nil {
-			return fmt.Errorf("the service is not installed (%w): %s", err, install)
-		}
-	}
-	return nil
-}
-
 // plan completes the member's settings, and returns the new text of the configuration file.
 func (s *setup) plan() ([]byte, error) {
 	if err := s.readSettings(); err != nil {
@@ -139,7 +120,7 @@ func (s *setup) plan() ([]byte, error) {
 	if _, err := trial.DryRun(); err != nil {
 		return nil, cli.Usage("%s: %v", s.file.Path, err)
 	}
-	added := map[string]string{}
+	added := map[string]any{}
 	for key, value := range map[string]string{
 		"data": m.Dir, "http": m.HTTP, "peer": m.Peer, "advertise-http": m.AdvertiseHTTP, "advertise-peer": m.AdvertisePeer,
 	} {
@@ -151,15 +132,13 @@ func (s *setup) plan() ([]byte, error) {
 			return nil, cli.Usage("%s: %s is empty: give it a value, or delete the line", s.file.Path, key)
 		}
 	}
-	return s.file.Extended("Added by printq setup.", added)
+	return s.file.With("Added by printq setup.", added)
 }
 
 // readSettings reads what the administrator has written. The environment does not count: the service has another one.
 func (s *setup) readSettings() (err error) {
-	if s.file, err = config.Read(s.Installed.Config); errors.Is(err, fs.ErrNotExist) {
-		s.file = &config.File{Path: s.Installed.Config}
-	} else if err != nil {
-		return asUsage(err)
+	if s.file, err = serviceConfig(s.Installed); err != nil {
+		return err
 	}
 	f, err := serveSettings(s.file, cli.NoEnvironment)
 	if err != nil {
@@ -215,9 +194,7 @@ func (s *setup) start(ctx context.Context) error {
 		v, err = s.await(ctx)
 	}
 	if err != nil {
-		for line := range strings.Lines(s.Installed.Service.Journal(ctx, began)) {
-			fmt.Fprintln(s.Stderr, "  "+cli.Printable(strings.TrimSpace(line)))
-		}
+		showJournal(ctx, s.Stderr, s.Installed.Service, began)
 		return fmt.Errorf("the member is set up, but does not work: %w. See journalctl -u printq, remove the cause, and run systemctl restart printq", err)
 	}
 	_, err = fmt.Fprintf(s.Stdout, "It is running, and clients reach it at https://%s/.\n\n%s\n", cmp.Or(s.member.AdvertiseHTTP, s.member.HTTP), nextStep(v))

@@ -1,0 +1,68 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"strings"
+	"sync"
+	"time"
+
+	"printq/cmd/printq/internal/account"
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/config"
+	"printq/cmd/printq/internal/systemd"
+)
+
+// serviceUser returns the user of a packaged service. It checks that the package is installed, and that this process may set the
+// service up. The errors name the command, and say what to do instead without a package.
+func serviceUser(ctx context.Context, installed *cli.Installation, command, instead string) (user account.Account, err error) {
+	install := "install the deb or rpm package first; without a package, " + instead
+	if installed == nil {
+		return user, errors.New(install)
+	}
+	if user, err = account.Lookup(installed.User); err != nil {
+		return user, fmt.Errorf("%w: %s", err, install)
+	}
+	if !user.Usable() {
+		return user, fmt.Errorf("%s needs root: run it with sudo", command)
+	}
+	if service := installed.Service; service.Managed() {
+		if err := service.Check(ctx); err != nil {
+			return user, fmt.Errorf("the service is not installed (%w): %s", err, install)
+		}
+	}
+	return user, nil
+}
+
+// serviceConfig reads the configuration file of a packaged service. A missing one is empty.
+func serviceConfig(installed *cli.Installation) (*config.File, error) {
+	file, err := config.Read(installed.Config)
+	if errors.Is(err, fs.ErrNotExist) {
+		return &config.File{Path: installed.Config}, nil
+	}
+	return file, asUsage(err)
+}
+
+// showJournal prints the last messages of a service that does not work.
+func showJournal(ctx context.Context, w io.Writer, service cli.Service, since time.Time) {
+	for line := range strings.Lines(service.Journal(ctx, since)) {
+		fmt.Fprintln(w, "  "+cli.Printable(strings.TrimSpace(line)))
+	}
+}
+
+// notify tells systemd that an agent is ready, and keeps reporting its status until ctx ends or stop is called.
+func notify(ctx context.Context, logger *slog.Logger, status func() (string, error)) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var notifier sync.WaitGroup
+	notifier.Go(func() {
+		systemd.Notify(ctx, logger, func(context.Context) (systemd.State, error) {
+			line, err := status()
+			return systemd.State{Status: line}, err
+		})
+	})
+	return func() { cancel(); notifier.Wait() }
+}

@@ -1,0 +1,268 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/config"
+	"printq/internal/agent"
+	"printq/internal/tunnel"
+	"printq/internal/typed"
+)
+
+// A siteJoin makes this host the agent of a site. A code works once, so it makes every check that it can before it uses the code.
+type siteJoin struct {
+	*cli.App
+	flags   siteFlags
+	noStart bool
+	code    tunnel.Code
+}
+
+func SiteJoinCmd(a *cli.App) *cobra.Command {
+	j := &siteJoin{App: a}
+	c := &cobra.Command{
+		Use: "join CODE", Short: "Make this computer the agent of a site",
+		Long: `Make this computer the agent of a site, after the package was installed. CODE is what printq site add or printq site renew
+has printed. With - it is read from standard input, which keeps it out of the shell's history.
+
+The command enrolls the computer, enables and starts printq-site.service, and waits until the agent is connected. It saves
+--proxy, --address, --device-net and --device-path in /etc/printq/site.toml, and also uses what is in that file already. If it
+fails, run it again with the same code.
+
+With --data it needs neither the package nor root. It then only enrolls: start the agent with printq site run.`,
+		Example: "  sudo printq site join pqsite1_...\n  sudo printq site join - --proxy http://proxy:3128 < code.txt",
+		Args:    cobra.MinimumNArgs(1), // mail programs put spaces into long words
+		RunE: func(c *cobra.Command, args []string) error {
+			if runtime.GOOS == "windows" {
+				return errNoSitesOnWindows
+			}
+			if err := j.flags.checkNetwork(); err != nil {
+				return err
+			}
+			if err := j.readCode(c.Context(), strings.Join(args, "")); err != nil {
+				return err
+			}
+			if c.Flags().Changed("data") {
+				return j.joinInDir(c.Context())
+			}
+			return j.joinAsService(c.Context())
+		},
+	}
+	p := c.Flags()
+	p.StringVar(&j.flags.Dir, "data", "", "only enroll, and keep the site's key in `DIR`, which is created if it does not exist")
+	p.BoolVar(&j.noStart, "no-start", false, "prepare the service, but neither enable nor start it")
+	j.flags.registerNetwork(p)
+	return c
+}
+
+// maxCodeInput is more than the longest code, even in UTF-16.
+const maxCodeInput = 32 << 10
+
+func (j *siteJoin) readCode(ctx context.Context, text string) (err error) {
+	switch {
+	case text != "-":
+	case j.Keyboard() != nil:
+		text, err = j.ReadSecret(ctx, "Code: ")
+	default:
+		text, err = cli.Await(ctx, func() (string, error) {
+			saved, err := io.ReadAll(io.LimitReader(j.Stdin, maxCodeInput))
+			return string(typed.Text(saved)), err
+		})
+	}
+	if err != nil {
+		return fmt.Errorf("read the code: %w", err)
+	}
+	if j.code, err = tunnel.ParseCode(text); err != nil {
+		return cli.Usage("%v", err)
+	}
+	return nil
+}
+
+func (j *siteJoin) enroll(ctx context.Context, o agent.Options) error {
+	o.Version = j.Version
+	return agent.Join(ctx, o, j.code)
+}
+
+// joinInDir enrolls for an agent that the user will run.
+func (j *siteJoin) joinInDir(ctx context.Context) error {
+	f := &j.flags
+	f.log = loggingFlags{level: "info", format: "text"}
+	if err := f.dryRun(); err != nil {
+		return err
+	}
+	err := j.WriteData(f.Dir, false, func(dir string) error {
+		o := f.Options
+		o.Dir = dir
+		return j.enroll(ctx, o)
+	})
+	if err != nil {
+		return err
+	}
+	same := ""
+	if len(f.networkSettings()) > 0 {
+		same = ", and add the other flags of this command"
+	}
+	_, err = fmt.Fprintf(j.Stdout, "This computer has joined as site %s. Start its agent, or restart it if it is running%s:\n\n  printq site run --data %s\n",
+		j.code.Site, same, cli.Printable(f.Dir))
+	return err
+}
+
+// networkSettings returns the flags of registerNetwork that have a value, as keys of a configuration file.
+func (f *siteFlags) networkSettings() map[string]any {
+	values := map[string]any{}
+	if f.Proxy != "" {
+		values["proxy"] = f.Proxy
+	}
+	for key, list := range map[string][]string{"address": f.Addresses, "device-net": f.Reach.Nets, "device-path": f.Reach.Paths} {
+		if len(list) > 0 {
+			values[key] = list
+		}
+	}
+	return values
+}
+
+// joinAsService enrolls for the packaged service, and starts it.
+func (j *siteJoin) joinAsService(ctx context.Context) error {
+	var site *cli.Installation
+	if j.Installed != nil {
+		site = j.Installed.Site
+	}
+	owner, err := serviceUser(ctx, site, "printq site join", "add --data DIR")
+	if err != nil {
+		return err
+	}
+	if !site.Service.Managed() && !j.noStart {
+		return errors.New("this computer has no systemd to run the agent: add --no-start, and let your service manager run it")
+	}
+	text, o, err := j.plan(site)
+	if err != nil {
+		return err
+	}
+	if strings.Contains(o.Proxy, "@") {
+		if err := hideFromOthers(site.Config); err != nil {
+			return err
+		}
+	}
+	// The file changes only if the computer has joined, so that a mistyped flag does not stay.
+	err = owner.ShareFile(site.Config, text, func() error {
+		if err := owner.MakeDir(o.Dir); err != nil {
+			return err
+		}
+		return owner.Do(func() error { return j.enroll(ctx, o) })
+	})
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(j.Stdout, "This computer has joined as site %s.\n", j.code.Site)
+	return j.start(ctx, site)
+}
+
+// plan returns the new text of the service's configuration file, and the options that the service will take from it.
+func (j *siteJoin) plan(site *cli.Installation) (text []byte, o agent.Options, err error) {
+	file, err := serviceConfig(site)
+	if err != nil {
+		return nil, o, err
+	}
+	values := j.flags.networkSettings()
+	if file.Value("data") == nil {
+		values["data"] = site.Data
+	}
+	if proxy := environmentProxy(j.code.Addresses[0]); proxy != nil && j.flags.Proxy == "" && file.Value("proxy") == nil {
+		values["proxy"] = proxy.String() // the service has another environment
+	}
+	if text, err = file.With("Added by printq site join.", values); err != nil {
+		return nil, o, err
+	}
+	if file, err = config.Parse(file.Path, text); err != nil {
+		return nil, o, asUsage(err)
+	}
+	f := new(siteFlags)
+	if err := checkAgentConfig(f, file, cli.NoEnvironment); err != nil {
+		return nil, o, err
+	}
+	if !filepath.IsAbs(f.Dir) {
+		return nil, o, cli.Usage("%s: data must be an absolute path, got %q", file.Path, f.Dir)
+	}
+	return text, f.Options, nil
+}
+
+// environmentProxy returns the proxy that the environment names for an address of the cluster, or nil.
+func environmentProxy(address string) *url.URL {
+	if !strings.Contains(address, "://") {
+		address = "https://" + address
+	}
+	u, err := url.Parse(address)
+	if err != nil {
+		return nil
+	}
+	proxy, _ := http.ProxyFromEnvironment(&http.Request{URL: u})
+	return proxy
+}
+
+// hideFromOthers takes the rights of other users from a file, if it exists.
+func hideFromOthers(path string) error {
+	info, err := os.Stat(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	return os.Chmod(path, info.Mode().Perm()&^0o007)
+}
+
+// start starts the service, and says what to do next.
+func (j *siteJoin) start(ctx context.Context, site *cli.Installation) error {
+	if j.noStart {
+		command := "systemctl enable printq-site && systemctl restart printq-site"
+		if !site.Service.Managed() {
+			command = fmt.Sprintf("runuser -u %s -G lp -G dialout -g %[1]s -- printq site run --config %s", site.User, site.Config)
+		}
+		_, err := fmt.Fprintf(j.Stdout, "To start its agent, run as root:\n\n  %s\n", command)
+		return err
+	}
+	began := time.Now()
+	err := site.Service.Start(ctx)
+	if err == nil {
+		err = j.await(ctx, site.Service)
+	}
+	if err != nil {
+		showJournal(ctx, j.Stderr, site.Service, began)
+		return fmt.Errorf("the agent does not work yet: %w. It keeps trying, and needs no new code: see systemctl status printq-site", err)
+	}
+	_, err = fmt.Fprintf(j.Stdout, "It is connected, and connects again whenever it starts. Leave it switched on.\n\n"+
+		"Nothing more is to be done here. An administrator of the cluster adds each printer by its address at this site:\n\n"+
+		"  printq printer add NAME ADDRESS --site %s\n", j.code.Site)
+	return err
+}
+
+// await waits until the service reports that it is connected.
+func (j *siteJoin) await(ctx context.Context, service cli.Service) error {
+	for deadline := time.Now().Add(j.Flags.Timeout); ; {
+		status := service.Status(ctx)
+		if strings.HasPrefix(status, connected) {
+			return nil
+		}
+		if time.Now().After(deadline) {
+			return fmt.Errorf("after %v it is %s", j.Flags.Timeout, cmp.Or(status, "not connected"))
+		}
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(200 * time.Millisecond):
+		}
+	}
+}

@@ -1,0 +1,125 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"runtime"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/internal/agent"
+	"printq/printer/reach"
+)
+
+var errNoSitesOnWindows = errors.New("a site's agent is not supported on Windows: run it on a computer with Linux")
+
+// siteFlags are the flags of printq site run. Most of them are the agent's options, which check completes.
+type siteFlags struct {
+	agent.Options
+	deviceSecrets string
+	log           loggingFlags
+}
+
+func SiteRunCmd(a *cli.App) *cobra.Command {
+	f := &siteFlags{Options: agent.Options{Version: a.Version}}
+	c := &cobra.Command{
+		Use: "run --data DIR", Short: "Run the agent of a site",
+		Long: `Run the agent of a site until SIGTERM or Ctrl-C, after printq site join. The agent connects to the cluster, and serves all
+printers of the site. It opens no port. Where the package is installed, printq-site.service runs this command.
+
+The cluster can use only the addresses and files that this command allows. By default these are the printing ports (515, 631,
+9100 to 9102, and 161 for SNMP) in private networks, and USB, parallel and serial ports.` + settingsHelp,
+		Example: "  printq site run --data /var/lib/printq-site",
+		Args:    cobra.NoArgs,
+		RunE:    configured(a, &f.log, f.run),
+	}
+	f.register(c.Flags())
+	return c
+}
+
+func (f *siteFlags) register(p *pflag.FlagSet) {
+	addConfigFlag(p)
+	p.StringVar(&f.Dir, "data", "", "the `DIR` of printq site join, with the site's key and what was printed; do not copy or delete it")
+	f.registerNetwork(p)
+	p.StringVar(&f.deviceSecrets, "device-secrets", "", "read SNMP communities from `FILE`, with lines such as snmp://HOST COMMUNITY")
+	f.log.register(p)
+}
+
+// registerNetwork adds the flags that printq site join has, too.
+func (f *siteFlags) registerNetwork(p *pflag.FlagSet) {
+	p.StringVar(&f.Proxy, "proxy", "", "connect through the HTTP proxy at `URL`, such as http://USER:PASSWORD@proxy:3128 (default HTTPS_PROXY)")
+	p.StringArrayVar(&f.Addresses, "address", nil, "connect to the cluster at `ADDR`, which is HOST:PORT or a URL; repeatable (default the addresses in the code)")
+	p.StringArrayVar(&f.Reach.Nets, "device-net", nil, "let devices have only addresses in `NET`, such as 192.168.1.0/24 or 192.168.1.50:9100; repeatable (default the printing ports in private networks)")
+	p.StringArrayVar(&f.Reach.Paths, "device-path", nil, "let devices use only files at and below `PATH`; repeatable (default USB, parallel and serial ports)")
+}
+
+// check checks the flags and completes the options. It opens no connection and writes nothing.
+func (f *siteFlags) check(stderr io.Writer) (err error) {
+	if f.Dir == "" {
+		return cli.Usage("--data is missing: name the directory where the agent keeps its data")
+	}
+	if f.Logger, err = f.log.logger(stderr); err != nil {
+		return err
+	}
+	if f.deviceSecrets != "" {
+		if f.Reach.Secrets, err = reach.ReadSecrets(f.deviceSecrets); err != nil {
+			return cli.Usage("%v", err)
+		}
+	}
+	return f.checkNetwork()
+}
+
+func (f *siteFlags) dryRun() error { return f.check(io.Discard) }
+
+// checkNetwork checks the flags of registerNetwork, and makes the paths absolute.
+func (f *siteFlags) checkNetwork() (err error) {
+	for i, path := range f.Reach.Paths {
+		if path == "" {
+			return cli.Usage("--device-path is empty: name a file or directory, such as /dev/usb/lp0")
+		}
+		if f.Reach.Paths[i], err = filepath.Abs(path); err != nil {
+			return fmt.Errorf("--device-path: %w", err)
+		}
+	}
+	if err := f.Check(); err != nil {
+		return cli.Usage("%v", err)
+	}
+	return nil
+}
+
+func (f *siteFlags) run(ctx context.Context, stderr io.Writer) error {
+	if runtime.GOOS == "windows" {
+		return errNoSitesOnWindows
+	}
+	if err := f.check(stderr); err != nil {
+		return err
+	}
+	warnOfReaders(f.Logger, f.deviceSecrets)
+	warnOfRoot(f.Logger, f.Dir)
+	a, err := agent.New(f.Options)
+	if err != nil {
+		return err
+	}
+	// The agent is ready before it is connected, or a line that is down would hold up the boot and every upgrade.
+	defer notify(ctx, f.Logger, func() (string, error) { return statusLine(a.Status()), nil })()
+	return a.Run(ctx)
+}
+
+// connected begins the status line of an agent that has a tunnel. printq site join waits for it.
+const connected = "connected"
+
+func statusLine(s agent.Status) string {
+	line := "not connected as site " + s.Site
+	if s.Connected > 0 {
+		line = fmt.Sprintf("%s to %d of %d members as site %s", connected, s.Connected, s.Members, s.Site)
+	}
+	if s.Problem != "" {
+		line += ": " + s.Problem
+	}
+	return line
+}
