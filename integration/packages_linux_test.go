@@ -91,7 +91,7 @@ func TestPackageContents(t *testing.T) {
 	s.run("test -s /usr/share/zsh/vendor-completions/_printq; test -s /usr/share/fish/vendor_completions.d/printq.fish")
 
 	// Every example in the configuration files is valid, but for the files that it names.
-	s.run(`for file in printq.toml head.toml; do
+	s.run(`for file in printq.toml head.toml site.toml; do
 		sed -E '/^#(tls-|device-secrets|ldap|oidc-secret-file)/d; s/^#([a-z-]+ = )/\1/' /etc/printq/$file >$file; printq config check $file; done`)
 	notices := s.run("grep -A1 '^=====' /usr/share/doc/printq/THIRD-PARTY-NOTICES | grep ': '")
 	for _, part := range []string{"Go: LICENSE", "go.etcd.io/raft/v3 ", "PDFium: freetype", "LICENSE-Noto", "LICENSE-Liberation", "web/fonts", "preact.LICENSE"} {
@@ -100,6 +100,10 @@ func TestPackageContents(t *testing.T) {
 		}
 	}
 	s.run("tar -xf " + released(".tar.gz") + "; cmp printq_*/printq /usr/bin/printq; cmp printq_*/THIRD-PARTY-NOTICES /usr/share/doc/printq/THIRD-PARTY-NOTICES")
+	// Every architecture has the unit of a site's agent, whose computer is often an arm64 one.
+	s.run(`for deb in printq_*.deb; do
+		dpkg-deb -c $deb | grep -q /printq-site.service; rpm -qlp ${deb%.deb}.rpm | grep -q /printq-site.service
+		tar -tf ${deb%.deb}.tar.gz | grep -q /printq-site.service; done`)
 
 	s.run("install -d -o nobody /home/nobody; cd /home/nobody; HOME=$PWD setpriv --reuid nobody --regid nogroup --clear-groups printq demo")
 

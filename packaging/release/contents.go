@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -44,7 +45,15 @@ var copied = []struct{ from, to string }{
 // forTests matches the files in those folders that are not shipped.
 var forTests = regexp.MustCompile(`\.go$|[._]test\.|/testdata/`)
 
-// service returns the files that only the packages have. It takes what git tracks, so that no stray file is shipped.
+// forSites returns the unit and the configuration of a site's agent. Archives have them too: a small computer may run a
+// distribution that takes neither deb nor rpm.
+func forSites(service []file) []file {
+	return slices.DeleteFunc(slices.Clone(service), func(f file) bool {
+		return !slices.Contains([]string{"printq-site.service", "site.toml"}, path.Base(f.path))
+	})
+}
+
+// service returns the files that the packages add to the program. It takes what git tracks, so that no stray file is shipped.
 func (r *release) service() (files []file, err error) {
 	for _, c := range copied {
 		list, err := r.command(nil, "git", "ls-files", "-z", "--", c.from)

@@ -89,14 +89,17 @@ func (r *release) build(t target, help []file) error {
 		return err
 	}
 	minimal := append(legal, program)
-	if err := r.writeArchive(t, slices.Concat(minimal, help)); err != nil || t.os != "linux" {
-		return err
-	}
-	if err := r.writeImage(t, minimal); err != nil {
-		return err
+	if t.os != "linux" {
+		return r.writeArchive(t, slices.Concat(minimal, help))
 	}
 	service, err := r.service()
 	if err != nil {
+		return err
+	}
+	if err := r.writeArchive(t, slices.Concat(minimal, help, forSites(service))); err != nil {
+		return err
+	}
+	if err := r.writeImage(t, minimal); err != nil {
 		return err
 	}
 	return r.writePackages(t, slices.Concat(minimal, help, service))
