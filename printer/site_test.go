@@ -1,0 +1,91 @@
+package printer
+
+import (
+	"crypto/sha256"
+	"errors"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/reach"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+type fakeSites struct{ down atomic.Bool }
+
+func (s *fakeSites) Reaches(string) bool { return !s.down.Load() }
+
+func (*fakeSites) RoundTrip(string, *http.Request) (*http.Response, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func TestLineToASite(t *testing.T) {
+	sites, p := new(fakeSites), &panel{level: 80}
+	d := &fakeDevice{fence: device.NewFence("e", "c")}
+	driveWith(t, 0, func(_ *fakeLog, o *Options) {
+		o.Sites, o.Poll, o.Version = sites, pollEvery, func() uint32 { return queue.Version }
+		o.Open = func(string) (device.Device, error) { return polledDevice{d, p, t}, nil }
+	}, func(l *fakeLog, _ []*fakeDevice) {
+		l.Decide(1, &queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
+		settle()
+		code := make([]byte, sha256.Size)
+		l.fact(&queuepb.Command{Body: &queuepb.Command_InviteSite{InviteSite: &queuepb.InviteSite{Name: "shop", Sha256: code, Expires: 1 << 62}}})
+		l.fact(&queuepb.Command{Body: &queuepb.Command_JoinSite{JoinSite: &queuepb.JoinSite{Sha256: code, Key: code}}})
+		l.printer("till", "socket://192.0.2.1?site=shop")
+		l.expectAfter(2*pollEvery, 1, "toner 80")
+
+		sites.down.Store(true)
+		d.failWith(device.ErrUnreachable)
+		p.set(10, "media-empty") // nobody can know
+		l.expectAfter(10*pollEvery, 1, "toner 80")
+		l.submit("till", "a\f")
+		time.Sleep(10 * time.Minute)
+		synctest.Wait()
+		expect(t, l.reason(1), queue.WaitsForSite)
+		expect(t, l.warned.String(), "")
+		if tries := l.driver.Stats()[0].Errors; tries > 40 {
+			t.Errorf("%d tries in ten minutes", tries)
+		}
+
+		p.set(80, "")
+		d.failWith(nil)
+		sites.down.Store(false)
+		l.driver.SiteArrived("shop")
+		synctest.Wait() // no time passes
+		expect(t, d.paper.String(), "a\fa\f")
+		settle()
+		expect(t, l.reason(1), "")
+	})
+}
+
+func TestURIsAtSites(t *testing.T) {
+	policy, _ := reach.New(reach.Options{Nets: []string{"10.0.0.1"}, Secrets: map[string]string{
+		"ipps://a@till:631": "of the cluster's own", "ipps://b@till:631?site=shop": "of the shop's",
+	}})
+	for uri, want := range map[string]string{
+		"socket://127.0.0.1?site=shop":       "", // the agent decides
+		"file:/dev/usb/lp0?site=shop":        "",
+		"ipp://127.0.0.1/p?site=shop":        "",
+		"lpd://127.0.0.1/lp?site=shop":       "",
+		"ipps://b@till/p?site=shop":          "",
+		"ipps://b@till/p?site=other":         `"ipps://b@till:631?site=other PASSWORD"`,
+		"ipps://a@till/p?site=shop":          "its password is missing",
+		"ipps://till/p?site=shop&ca=/etc/ca": "--device-path", // a file of the member
+		"socket://till?site=shop&nonsense=1": "unknown option",
+		"socket://till?site=shop&member=1":   "contradict",
+		"socket://till?site=":                "site",
+		"socket://till?site=A%20b":           "site",
+		"tray:/tmp/x?site=shop":              "cannot be at a site",
+		"head://till?site=shop":              "cannot be at a site",
+	} {
+		err := Opener{Member: 1, Policy: policy}.Check(uri)
+		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", uri, err, want)
+		}
+	}
+}
