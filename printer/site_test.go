@@ -37,12 +37,12 @@ func TestLineToASite(t *testing.T) {
 		l.fact(&queuepb.Command{Body: &queuepb.Command_InviteSite{InviteSite: &queuepb.InviteSite{Name: "shop", Sha256: code, Expires: 1 << 62}}})
 		l.fact(&queuepb.Command{Body: &queuepb.Command_JoinSite{JoinSite: &queuepb.JoinSite{Sha256: code, Key: code}}})
 		l.printer("till", "socket://192.0.2.1?site=shop")
-		l.expectAfter(2*pollEvery, 1, "toner 80")
+		l.expectAfter(2*pollEvery, 1, "Black 80")
 
 		sites.down.Store(true)
 		d.failWith(device.ErrUnreachable)
 		p.set(10, "media-empty") // nobody can know
-		l.expectAfter(10*pollEvery, 1, "toner 80")
+		l.expectAfter(10*pollEvery, 1, "Black 80")
 		l.submit("till", "a\f")
 		time.Sleep(10 * time.Minute)
 		synctest.Wait()

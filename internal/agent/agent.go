@@ -97,8 +97,8 @@ func (o Options) proxy() (*url.URL, error) {
 		text = "http://" + text
 	}
 	u, err := url.Parse(text)
-	if err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, errors.New("the proxy must be http://[USER:PASSWORD@]HOST:PORT") // not the text, which may have a password
+	if err != nil || u.Hostname() == "" || strings.Trim(u.Path, "/")+u.RawQuery+u.Fragment != "" || u.Scheme != "http" && u.Scheme != "https" {
+		return nil, errors.New("the proxy must be http://[USER:PASSWORD@]HOST:PORT; in a password, write / as %2F, ? as %3F and # as %23") // not the text, which may have a password
 	}
 	return u, nil
 }

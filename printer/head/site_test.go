@@ -3,6 +3,8 @@ package head
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"io"
 	"net/http"
@@ -151,4 +153,14 @@ func FuzzSiteAnswers(f *testing.F) {
 			t.Errorf("%v", c)
 		}
 	})
+}
+
+// An agent finds its stores by these names, and the log has them as identities.
+func TestStoreNamesStay(t *testing.T) {
+	for uri, endpoint := range map[string]string{"socket://192.168.1.50?status=zpl": "socket://192.168.1.50:9100/", "file:/dev/usb/lp0": "file:/dev/usb/lp0"} {
+		sum := sha256.Sum256([]byte(endpoint))
+		if name, err := StoreName(uri); err != nil || name != hex.EncodeToString(sum[:16]) {
+			t.Errorf("%s: %s, %v", uri, name, err)
+		}
+	}
 }
