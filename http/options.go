@@ -34,6 +34,8 @@ type Options struct {
 	CheckDevice func(uri string) error
 	// Detect finds out what printer is at an address. Default: requests for that are answered with 404.
 	Detect func(ctx context.Context, address string) (api.Detection, error)
+	// DetectAtSite does the same in the network of a site, with the same default.
+	DetectAtSite func(ctx context.Context, site, address string) (api.Detection, error)
 
 	// MaxDocument is the size of the largest document, in bytes. Larger ones are answered with 413. Default: 4 GiB - 1.
 	MaxDocument int64

@@ -109,3 +109,26 @@ func TestMistypedDevices(t *testing.T) {
 		}
 	}
 }
+
+// The address of a site never goes to the function that dials from the cluster.
+func TestDetectAtSite(t *testing.T) {
+	local := func(context.Context, string) (api.Detection, error) {
+		t.Error("a member has examined the address")
+		return api.Detection{}, nil
+	}
+	s := newServer(t, nodetest.New(), func(o *Options) {
+		o.Detect, o.DetectAtSite = local, func(_ context.Context, site, address string) (api.Detection, error) {
+			return api.Detection{Summary: address + " at " + site}, nil
+		}
+	})
+	if w := ask(s, "POST", "/v1/printers:detect", `{"address":"lobby","site":"shop"}`); w.Code != 200 || !strings.Contains(w.Body.String(), "lobby at shop") {
+		t.Errorf("%d %s", w.Code, w.Body)
+	}
+	if w := ask(s, "POST", "/v1/printers:detect", `{"address":"lobby","site":"a&b"}`); w.Code != 400 {
+		t.Errorf("a bad name: %d %s", w.Code, w.Body)
+	}
+	s = newServer(t, nodetest.New(), func(o *Options) { o.Detect = local })
+	if w := ask(s, "POST", "/v1/printers:detect", `{"address":"lobby","site":"shop"}`); w.Code != 404 {
+		t.Errorf("a server without sites: %d %s", w.Code, w.Body)
+	}
+}

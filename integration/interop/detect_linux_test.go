@@ -22,8 +22,8 @@ import (
 // detectAt examines a loopback address that has only the given ports.
 func detectAt(ctx context.Context, t *testing.T, address string, ports detect.Ports) api.Detection {
 	t.Helper()
-	d := detect.Detector{Policy: reach.Unlimited(), Ports: ports, Devices: func() (map[string]string, error) { return nil, nil }}
-	found, err := d.Detect(ctx, address)
+	d := detect.Detector{Policy: reach.Unlimited(), Ports: ports}
+	found, err := d.Detect(ctx, address, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,6 +24,7 @@ import (
 	"strings"
 	"sync"
 
+	"printq/internal/detect"
 	"printq/internal/tunnel"
 	"printq/printer/reach"
 )
@@ -105,13 +106,14 @@ func (o Options) proxy() (*url.URL, error) {
 
 // An Agent serves one site.
 type Agent struct {
-	options Options
-	logger  *slog.Logger
-	policy  *reach.Policy
-	proxy   *url.URL
-	start   string // as in tunnel.Hello
-	heads   *heads
-	changed chan struct{} // holds a token if the roster has changed
+	options   Options
+	logger    *slog.Logger
+	policy    *reach.Policy
+	proxy     *url.URL
+	start     string // as in tunnel.Hello
+	heads     *heads
+	detection http.Handler
+	changed   chan struct{} // holds a token if the roster has changed
 
 	mu        sync.Mutex // guards what follows, and site.json
 	enrolment enrolment
@@ -134,6 +136,7 @@ func New(o Options) (*Agent, error) {
 		return nil, err
 	}
 	a.heads = newHeads(filepath.Join(o.Dir, "heads"), a.policy, o.Version)
+	a.detection = (&detect.Detector{Policy: a.policy, Ports: detect.Standard, AtSite: true}).AgentHandler()
 	return a, nil
 }
 
@@ -155,6 +158,7 @@ func (a *Agent) handler() http.Handler {
 	routes := http.NewServeMux()
 	routes.HandleFunc("PUT "+tunnel.RosterPath, a.serveRoster)
 	routes.HandleFunc("POST "+tunnel.ForwardPath, a.serveForward)
+	routes.Handle("POST "+detect.AgentPath, a.detection)
 	routes.Handle("/", a.heads)
 	return routes
 }

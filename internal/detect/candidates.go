@@ -17,11 +17,12 @@ import (
 
 // A candidate is one way to reach the printer.
 type candidate struct {
-	uri      string
-	class    queue.Class
-	confirms bool // the printer says when a unit is out
-	reports  bool // and when it cannot print
-	notes    []string
+	uri        string
+	class      queue.Class
+	confirms   bool // the printer says when a unit is out
+	reports    bool // and when it cannot print
+	behindHead bool
+	notes      []string
 
 	// How a PDF would be printed. Without languages it would be held.
 	languages []string
@@ -50,13 +51,15 @@ func ippCandidate(f ipp.Found) candidate {
 
 func (c *candidate) note(text string) { c.notes = append(c.notes, text) }
 
-// option adds an option to the URI. The value must need no escaping.
-func (c *candidate) option(name, value string) {
+func (c *candidate) option(name, value string) { c.uri = withOption(c.uri, name, value) }
+
+// withOption adds an option to a URI. The value must need no escaping.
+func withOption(uri, name, value string) string {
 	separator := "?"
-	if strings.Contains(c.uri, "?") {
+	if strings.Contains(uri, "?") {
 		separator = "&"
 	}
-	c.uri += separator + name + "=" + value
+	return uri + separator + name + "=" + value
 }
 
 // uri returns that of a port, which it names unless it is the scheme's own.
@@ -80,7 +83,7 @@ func isOffice(language string) bool {
 
 // rawCandidates returns the ways to use the raw port, the best first.
 func (s *survey) rawCandidates() []candidate {
-	c := candidate{uri: s.uri("socket", s.ports.Raw, Standard.Raw), class: queue.Blind}
+	c := candidate{uri: s.uri("socket", s.ports.Raw, Standard.Raw), class: queue.Blind, behindHead: s.atSite}
 	languages := s.speaks().languages()
 	switch {
 	case len(languages) == 0:
@@ -102,7 +105,11 @@ func (s *survey) rawCandidates() []candidate {
 		return []candidate{c}
 	case s.id.isZebraWithZPL():
 		s.describePages(&c, "zpl")
-		c.note("If its label counter is exact, a failover needs no person: printq printer check finds that out.")
+		gain := "a failover needs no person"
+		if s.atSite {
+			gain = "each label is confirmed"
+		}
+		c.note("If its label counter is exact, " + gain + ": printq printer check finds that out.")
 		return []candidate{c}
 	case languages[0] == "escpos" && isEpsonTM(s.id), languages[0] == "tspl" && s.id.madeBy("TSC"):
 		plain := c

@@ -6,6 +6,8 @@
 //
 // The URIs that it proposes keep to the same rule: each names the printer's language, and none leads to a PJL query at a printer that is not
 // known to speak PJL.
+//
+// An address is examined by whoever will have to reach it: the leader, or the agent of its site.
 package detect
 
 import (
@@ -41,11 +43,11 @@ const (
 
 // A Detector examines addresses. Its methods may be called from any goroutine.
 type Detector struct {
-	// Policy applies to every port and address. Policy, Ports and Devices are required.
+	// Policy applies to every port and address. Policy and Ports are required.
 	Policy *reach.Policy
 	Ports  Ports
-	// Devices returns the URIs of the cluster's devices, each with the name of its printer.
-	Devices func() (map[string]string, error)
+	// AtSite says that the detector is that of a site's agent, where a raw port is behind a print head.
+	AtSite bool
 
 	resolve func(ctx context.Context, network, host string) ([]netip.Addr, error) // nil: the system's resolver
 	names   names
@@ -58,13 +60,13 @@ func (r refusal) Error() string { return string(r) }
 func (r refusal) Unwrap() error { return queue.ErrInvalid }
 
 // Detect examines HOST or HOST:PORT. The error is a queue.ErrInvalid if the address is mistyped or out of reach. A host that is off, or
-// has no printer, is no error.
-func (d *Detector) Detect(ctx context.Context, address string) (api.Detection, error) {
+// has no printer, is no error. devices has the URIs of the cluster's devices in this network, each with the name of its printer.
+func (d *Detector) Detect(ctx context.Context, address string, devices map[string]string) (api.Detection, error) {
 	host, port, err := hostaddr.Parse(address)
 	if err != nil {
 		return api.Detection{}, refusal(err.Error())
 	}
-	s := &survey{policy: d.Policy, address: strings.TrimSpace(address), host: host, ports: d.Ports.only(port), named: port != 0}
+	s := &survey{policy: d.Policy, atSite: d.AtSite, address: strings.TrimSpace(address), host: host, ports: d.Ports.only(port), named: port != 0}
 	ips, err := d.lookup(ctx, host)
 	if err != nil {
 		s.note("name lookup", err.Error())
@@ -73,9 +75,7 @@ func (d *Detector) Detect(ctx context.Context, address string) (api.Detection, e
 	if err := s.checkAddresses(ips); err != nil {
 		return api.Detection{}, refusal(err.Error())
 	}
-	if printer, err := d.owner(ctx, host, ips, port); err != nil {
-		return api.Detection{}, err
-	} else if printer != "" {
+	if printer := d.owner(ctx, devices, host, ips, port); printer != "" {
 		result := s.result(true, "A printer of this cluster has this device already, so it was not contacted.")
 		result.InUse, result.UsedBy = true, printer
 		return result, nil

@@ -19,7 +19,7 @@ import (
 
 func (r *rig) wantRefused(address, cause string) {
 	r.t.Helper()
-	if _, err := r.Detect(r.t.Context(), address); !errors.Is(err, queue.ErrInvalid) || !strings.Contains(err.Error(), cause) {
+	if _, err := r.Detect(r.t.Context(), address, nil); !errors.Is(err, queue.ErrInvalid) || !strings.Contains(err.Error(), cause) {
 		r.t.Errorf("%s: got %v, want a refusal with %q", address, err, cause)
 	}
 }
@@ -74,7 +74,7 @@ func TestPolicy(t *testing.T) {
 	r.allow(at(r.Ports.Raw)) // so the agent cannot say that it is a Zebra
 	d := r.detect("127.0.0.1")
 	want(t, "ask", d.Ask, "language")
-	want(t, "ports that were left out", strings.Count(fmt.Sprint(d.Tried), notAllowed), 3)
+	want(t, "ports that were left out", strings.Count(fmt.Sprint(d.Tried), "not tried: printq serve --device-net does not allow it"), 3)
 	want(t, "sent", r.sent(), "")
 	want(t, "connections", ipp.connections()+lpd.connections(), 0)
 }
@@ -124,7 +124,7 @@ func (l *slowLeader) AskLeader(ctx context.Context, _ string, _ []byte) ([]byte,
 func TestLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		leader := new(slowLeader)
-		s := NewService(leader, nil)
+		s := NewService(leader, nil, nil, nil)
 		ctx, cancel := context.WithTimeout(t.Context(), 2*maxWait)
 		defer cancel()
 		var all sync.WaitGroup

@@ -3,17 +3,18 @@ package detect
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"time"
 
 	"printq/http/api"
 	"printq/node"
 	"printq/printer/reach"
+	"printq/queue"
 )
 
 const (
-	subject = "detect"
+	// A site has a subject of its own, so that no older leader takes its address for one in the cluster's network.
+	subject, siteSubject = "detect", "detect-at-site"
 	// A member has up to maxRunning detections at the leader. Others wait for at most maxWait.
 	maxRunning = 32
 	maxWait    = 20 * time.Second
@@ -24,40 +25,66 @@ type Node interface {
 	Answer(subject string, answer func(ctx context.Context, question []byte) ([]byte, error))
 	AskLeader(ctx context.Context, subject string, question []byte) ([]byte, error)
 	PrinterSettings() ([]node.PrinterStatus, error)
+	Sites() (*queue.Sites, <-chan struct{})
 }
 
-// An answer is what the leader sends back.
+// An answer is what the leader or an agent sends back.
 type answer struct {
 	Detection api.Detection `json:"detection"`
 	Refusal   refusal       `json:"refusal,omitempty"`
+	Absence   absence       `json:"absence,omitempty"`
 }
 
-// A Service has addresses examined by the leader, which is the member that will have to reach the printer.
+// answerOf takes the results of Detector.Detect.
+func answerOf(d api.Detection, err error) answer {
+	if err != nil {
+		return answer{Refusal: refusal(err.Error())}
+	}
+	return answer{Detection: d}
+}
+
+// A Service has addresses examined by the leader, which is the member that will have to reach the printer, or by the agent that it asks.
 type Service struct {
-	node    Node
-	running chan struct{}
+	node        Node
+	agents      Agents
+	checkDevice func(uri string) error
+	running     chan struct{}
 }
 
-// NewService also lets the node examine addresses under a policy whenever it leads.
-func NewService(n Node, policy *reach.Policy) *Service {
-	d := &Detector{Policy: policy, Ports: Standard, Devices: func() (map[string]string, error) { return devicesOf(n) }}
+// NewService also lets the node examine addresses under a policy whenever it leads. checkDevice validates the URIs that agents propose.
+func NewService(n Node, policy *reach.Policy, agents Agents, checkDevice func(uri string) error) *Service {
+	s := &Service{n, agents, checkDevice, make(chan struct{}, maxRunning)}
+	d := &Detector{Policy: policy, Ports: Standard}
 	n.Answer(subject, func(ctx context.Context, address []byte) ([]byte, error) {
-		var a answer
-		var err error
-		if a.Detection, err = d.Detect(ctx, string(address)); err != nil && !errors.As(err, &a.Refusal) {
+		devices, err := s.devicesAt("")
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(answerOf(d.Detect(ctx, string(address), devices)))
+	})
+	n.Answer(siteSubject, func(ctx context.Context, question []byte) ([]byte, error) {
+		var at siteAddress
+		if err := json.Unmarshal(question, &at); err != nil {
+			return nil, err
+		}
+		a, err := s.askAgent(ctx, at)
+		if err != nil {
 			return nil, err
 		}
 		return json.Marshal(a)
 	})
-	return &Service{n, make(chan struct{}, maxRunning)}
+	return s
 }
 
-func devicesOf(n Node) (map[string]string, error) {
-	printers, err := n.PrinterSettings()
+// devicesAt returns the URIs of the devices at a site, or with "" at none, each with the name of its printer.
+func (s *Service) devicesAt(site string) (map[string]string, error) {
+	printers, err := s.node.PrinterSettings()
 	devices := map[string]string{}
 	for _, p := range printers {
 		for _, uri := range p.Printer.GetSettings().GetDevices() { // its own, not those of an alias's base
-			devices[uri] = p.Name
+			if queue.SiteOf(uri) == site {
+				devices[uri] = p.Name
+			}
 		}
 	}
 	return devices, err
@@ -66,6 +93,17 @@ func devicesOf(n Node) (map[string]string, error) {
 // Detect returns what the leader finds. The caller has checked the rights. The errors are those of [Detector.Detect] and of
 // node.AskLeader, and node.ErrFull.
 func (s *Service) Detect(ctx context.Context, address string) (api.Detection, error) {
+	return s.ask(ctx, subject, []byte(address))
+}
+
+// DetectAtSite is like Detect, but returns what the agent of a site finds. An unknown site is a queue.ErrInvalid, and one
+// that gives no answer a queue.ErrState.
+func (s *Service) DetectAtSite(ctx context.Context, site, address string) (api.Detection, error) {
+	question, _ := json.Marshal(siteAddress{site, address}) // it has only texts
+	return s.ask(ctx, siteSubject, question)
+}
+
+func (s *Service) ask(ctx context.Context, subject string, question []byte) (api.Detection, error) {
 	select {
 	case s.running <- struct{}{}:
 		defer func() { <-s.running }()
@@ -74,7 +112,7 @@ func (s *Service) Detect(ctx context.Context, address string) (api.Detection, er
 	case <-ctx.Done():
 		return api.Detection{}, ctx.Err()
 	}
-	encoded, err := s.node.AskLeader(ctx, subject, []byte(address))
+	encoded, err := s.node.AskLeader(ctx, subject, question)
 	if err != nil {
 		return api.Detection{}, err
 	}
@@ -83,6 +121,8 @@ func (s *Service) Detect(ctx context.Context, address string) (api.Detection, er
 		return api.Detection{}, fmt.Errorf("read the leader's answer: %w", err)
 	} else if a.Refusal != "" {
 		return api.Detection{}, a.Refusal
+	} else if a.Absence != "" {
+		return api.Detection{}, a.Absence
 	}
 	return a.Detection, nil
 }

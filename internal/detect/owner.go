@@ -17,11 +17,7 @@ import (
 
 // owner returns the printer that has a device at a host, or "". With a port, a device at another port counts only if both usually lead to one
 // printer.
-func (d *Detector) owner(ctx context.Context, host string, ips []netip.Addr, port uint16) (string, error) {
-	devices, err := d.Devices()
-	if err != nil {
-		return "", err
-	}
+func (d *Detector) owner(ctx context.Context, devices map[string]string, host string, ips []netip.Addr, port uint16) string {
 	printers := map[string]string{} // by host
 	for _, uri := range slices.Sorted(maps.Keys(devices)) {
 		if other, _ := hostaddr.HostOf(uri); other != "" && (port == 0 || d.samePrinter(port, portOf(uri))) {
@@ -29,18 +25,18 @@ func (d *Detector) owner(ctx context.Context, host string, ips []netip.Addr, por
 		}
 	}
 	if printer := printers[canonical(host)]; printer != "" {
-		return printer, nil
+		return printer
 	}
 	hosts := slices.Sorted(maps.Keys(printers))
 	known := d.names.lookUp(ctx, hosts, d.lookup)
 	for _, other := range hosts {
 		for _, ip := range known[other] {
 			if slices.Contains(ips, ip) {
-				return printers[other], nil
+				return printers[other]
 			}
 		}
 	}
-	return "", nil
+	return ""
 }
 
 func canonical(host string) string { return strings.ToLower(strings.TrimSuffix(host, ".")) }

@@ -8,7 +8,11 @@ import (
 
 	"printq/http/api"
 	"printq/internal/promise"
+	"printq/queue"
 )
+
+// askLanguage is the one value of api.Detection.Ask.
+const askLanguage = "language"
 
 func (s *survey) result(found bool, summary string) api.Detection {
 	return api.Detection{
@@ -37,7 +41,21 @@ func (s *survey) candidates() (all []candidate) {
 	return all
 }
 
-func (c candidate) promise() promise.Promise { return promise.Of(c.class, c.confirms, c.reports) }
+func (c candidate) promise() promise.Promise {
+	own := promise.Of(c.class, c.confirms, c.reports)
+	if c.behindHead {
+		return own.BehindHead()
+	}
+	return own
+}
+
+// deviceClass returns the class that the cluster will see.
+func (c candidate) deviceClass() queue.Class {
+	if c.behindHead {
+		return queue.Fenced
+	}
+	return c.class
+}
 
 func (s *survey) isServer() bool { return len(s.queues) > 0 && s.queues[0].Queue }
 
@@ -55,7 +73,7 @@ func (s *survey) conclude() api.Detection {
 			c.note("With this URI, PDFs are not printed.")
 		}
 		d.Candidates = append(d.Candidates, api.Candidate{
-			Device: c.uri, Class: c.class.String(), Promise: string(c.promise()),
+			Device: c.uri, Class: c.deviceClass().String(), Promise: string(c.promise()),
 			Note: strings.Join(append([]string{c.promise().Sentence()}, c.notes...), " "),
 		})
 	}
@@ -74,8 +92,12 @@ func (s *survey) conclude() api.Detection {
 		d.Summary = fmt.Sprintf("The printer speaks %s, which printq cannot render. It can only be sent documents that are in its own language. "+
 			"If it has AirPrint or IPP, turn that on.", strings.Join(listed.commands, ", "))
 	default:
-		d.Ask, d.Summary = "language", fmt.Sprintf("%s accepts connections, but does not say which language it speaks: its data sheet does.", s.address)
-		if s.named && s.ports.SNMP == 0 {
+		d.Ask, d.Summary = askLanguage, fmt.Sprintf("%s accepts connections, but does not say which language it speaks: its data sheet does.", s.address)
+		switch {
+		case !s.named || s.ports.SNMP != 0:
+		case s.atSite:
+			d.Summary += fmt.Sprintf(" If it is no printer's raw port, write the URI, such as ipp://%s/ipp/print for IPP.", s.at(s.ports.Raw))
+		default:
 			d.Summary += fmt.Sprintf(" If it is no printer's raw port, write the URI: ipp://%s/ipp/print for IPP or another printq, head://%[1]s for a print agent.",
 				s.at(s.ports.Raw))
 		}

@@ -32,7 +32,6 @@ type rig struct {
 func newRig(t *testing.T) *rig {
 	r := &rig{t: t, devices: map[string]string{}}
 	r.Detector = &Detector{
-		Devices: func() (map[string]string, error) { return r.devices, nil },
 		resolve: func(_ context.Context, _, host string) ([]netip.Addr, error) {
 			t.Errorf("%q was looked up", host)
 			return nil, errors.New("no lookups")
@@ -157,7 +156,7 @@ func (r *rig) sent() string {
 // detect also checks what holds for every result. In URIs it writes the addresses of the ports as IPP, RAW and LPD.
 func (r *rig) detect(address string) api.Detection {
 	r.t.Helper()
-	d, err := r.Detect(r.t.Context(), address)
+	d, err := r.Detect(r.t.Context(), address, r.devices)
 	if err != nil || d.Summary == "" {
 		r.t.Fatalf("%+v, %v", d, err)
 	}

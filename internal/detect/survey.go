@@ -21,6 +21,7 @@ import (
 // A survey collects what one host says.
 type survey struct {
 	policy  *reach.Policy
+	atSite  bool
 	address string // as it was given
 	host    string
 	ports   Ports
@@ -130,7 +131,7 @@ func ippFailure(err error) string {
 func (s *survey) learnFromSNMP(agent snmp.Identity, err error) {
 	what := fmt.Sprintf("SNMP on port %d", s.ports.SNMP)
 	if errors.Is(err, reach.ErrForbidden) {
-		s.note(what, notAllowed)
+		s.note(what, s.notAllowed())
 		return
 	} else if err != nil {
 		s.note(what, "no answer: SNMP may be off, or have another community")
@@ -180,7 +181,9 @@ func (s *survey) dial(ctx context.Context, port uint16) (net.Conn, error) {
 
 func (s *survey) at(port uint16) string { return net.JoinHostPort(s.host, strconv.Itoa(int(port))) }
 
-const notAllowed = "not tried: printq serve --device-net does not allow it"
+func (s *survey) notAllowed() string {
+	return fmt.Sprintf("not tried: %s --device-net does not allow it", s.policy.Command())
+}
 
 // noteConnection notes what came of an attempt to connect, and reports whether the port is open.
 func (s *survey) noteConnection(protocol string, port uint16, err error) bool {
@@ -191,7 +194,7 @@ func (s *survey) noteConnection(protocol string, port uint16, err error) bool {
 		return false
 	case errors.Is(err, reach.ErrForbidden):
 		s.forbidden = cmp.Or(errors.Unwrap(err), err)
-		s.note(fmt.Sprintf("%s on port %d", protocol, port), notAllowed)
+		s.note(fmt.Sprintf("%s on port %d", protocol, port), s.notAllowed())
 		return false
 	case err == nil:
 		s.alive, result = true, "open"

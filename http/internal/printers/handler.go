@@ -23,12 +23,12 @@ type Handler struct {
 	node        Node
 	deviceCheck func(uri string) error                        // nil: no check
 	choices     func(*node.PrinterStatus) map[string][]string // nil: none
-	detect      DetectFunc                                    // nil: none
-	checks      *call.Limit                                   // of changes to many printers
+	detect      Detection
+	checks      *call.Limit // of changes to many printers
 }
 
-// New returns a Handler. Package http describes the options CheckDevice, Choices and Detect.
-func New(m *call.Member, n Node, checkDevice func(uri string) error, choices func(*node.PrinterStatus) map[string][]string, detect DetectFunc) *Handler {
+// New returns a Handler. Package http describes the options CheckDevice, Choices, Detect and DetectAtSite.
+func New(m *call.Member, n Node, checkDevice func(uri string) error, choices func(*node.PrinterStatus) map[string][]string, detect Detection) *Handler {
 	return &Handler{Member: m, node: n, deviceCheck: checkDevice, choices: choices, detect: detect, checks: call.NewLimit(MaxChecks)}
 }
 

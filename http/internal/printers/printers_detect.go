@@ -14,10 +14,13 @@ import (
 	"printq/queue"
 )
 
-// A DetectFunc finds out what is at an address.
-type DetectFunc = func(ctx context.Context, address string) (api.Detection, error)
+// Detection finds out what is at an address. Each function may be nil.
+type Detection struct {
+	Local  func(ctx context.Context, address string) (api.Detection, error)
+	AtSite func(ctx context.Context, site, address string) (api.Detection, error)
+}
 
-// detectPrinter answers what the leader finds at an address. It needs the right to set a device, which contacts the address, too.
+// detectPrinter answers what the leader or the agent of a site finds at an address. It needs the right to set a device, which contacts the address, too.
 func (h *Handler) detectPrinter(w *call.Response, r *nethttp.Request) error {
 	var body api.Detect
 	if err := h.ReadJSON(w, r, &body); err != nil {
@@ -33,13 +36,7 @@ func (h *Handler) detectPrinter(w *call.Response, r *nethttp.Request) error {
 	if _, _, err := hostaddr.Parse(body.Address); err != nil {
 		return call.AsInvalid(err)
 	}
-	if h.detect == nil {
-		return fmt.Errorf("%w: this server has no devices", call.ErrNoRoute)
-	}
-	if err := h.CheckVersion(r.Context(), queue.ConfirmVersion); err != nil { // older members could not drive what it proposes
-		return err
-	}
-	found, err := h.detect(r.Context(), strings.TrimSpace(body.Address))
+	found, err := h.examine(r.Context(), body.Site, strings.TrimSpace(body.Address))
 	if r.Context().Err() != nil {
 		return call.ErrClientGone
 	} else if err != nil {
@@ -51,6 +48,26 @@ func (h *Handler) detectPrinter(w *call.Response, r *nethttp.Request) error {
 		found.UsedBy = ""
 	}
 	return w.JSON(nethttp.StatusOK, found)
+}
+
+// examine first checks the cluster's version: older members could not drive what is proposed.
+func (h *Handler) examine(ctx context.Context, site, address string) (api.Detection, error) {
+	switch {
+	case site == "" && h.detect.Local != nil:
+		if err := h.CheckVersion(ctx, queue.ConfirmVersion); err != nil {
+			return api.Detection{}, err
+		}
+		return h.detect.Local(ctx, address)
+	case site != "" && h.detect.AtSite != nil:
+		if err := queue.CheckSiteName(site); err != nil {
+			return api.Detection{}, call.AsInvalid(err)
+		}
+		if err := h.CheckVersion(ctx, queue.SiteVersion); err != nil {
+			return api.Detection{}, err
+		}
+		return h.detect.AtSite(ctx, site, address)
+	}
+	return api.Detection{}, fmt.Errorf("%w: this server has no devices", call.ErrNoRoute)
 }
 
 func (h *Handler) hasRoleAt(c *access.Caller, printer string) bool {

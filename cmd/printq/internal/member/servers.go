@@ -48,11 +48,12 @@ func (m *Member) newHTTPServer() error {
 	if err != nil {
 		return err
 	}
+	detection := detect.NewService(m.node, m.opener.Policy, m.sites, m.opener.Check)
 	m.http, err = http.New(http.Options{
 		Node: servedNode{watchedNode{m.node, m.opener, new(deviceAlarmCache)}, m}, Access: m.access, Limiter: m.limiter, IPP: m.ipp, Choices: ipp.Choices, PPD: ipp.PPD,
 		Pictures: m.pictures, Backups: m.node, Preview: m.preview, TempDir: m.pagesDir(), Member: m.ID, CheckDevice: m.opener.Check,
 		MaxDocument: m.MaxDocument, AllowedHosts: m.hostNames(), AllowedOrigins: m.Origins, TLS: m.clientTLS(),
-		Detect:                 detect.NewService(m.node, m.opener.Policy).Detect,
+		Detect: detection.Detect, DetectAtSite: detection.DetectAtSite,
 		SessionEndsWithBrowser: m.SessionEndsWithBrowser,
 		Insecure:               m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, conditionMetrics{m.node.Conditions}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}},
 		Tunnels: m.sites, Notifier: m.notifier, OpenID: openID, Version: m.Version, Logger: m.logger,
