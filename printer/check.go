@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"printq/internal/check"
+	"printq/printer/head"
 	"printq/printer/internal/unsent"
 	"printq/printer/stream"
 	"printq/queue"
@@ -23,7 +24,7 @@ func (p *planner) check(w *queue.Work) {
 		return
 	}
 	p.trouble, p.retry = trouble{}, backoff{} // the person sees what the printer lacks
-	p.begin(&Operation{Kind: RunCheck, Work: w})
+	p.begin(&Operation{Kind: RunCheck, Work: w, epoch: p.drive.Epoch})
 }
 
 // checkEnd says how a check has ended.
@@ -39,25 +40,32 @@ func checkEnd(op *Operation, err error) *queuepb.Done {
 
 // runCheck hands the printer to Options.Check.
 func (w *worker) runCheck(ctx context.Context, d *Driver, op *Operation) error {
-	s, ok := w.device.(*stream.Device)
-	if !ok || d.options.Check == nil {
+	if d.options.Check == nil {
 		return check.ErrUnsupported
 	}
 	w.disconnect()
 	leads := func() error { return d.checkLeads(ctx, op) }
-	return d.options.Check(ctx, op.Work.Job, check.Printer{
-		URI: w.uri, Speaks: s.Languages(), Uptime: s.Uptime,
-		Dial: func(limited context.Context) (io.ReadWriteCloser, error) {
+	run := func(p check.Printer) error {
+		dial := p.Dial
+		p.URI, p.Dial = w.uri, func(limited context.Context) (io.ReadWriteCloser, error) {
 			if err := leads(); err != nil {
 				return nil, err
 			}
-			conn, err := s.Dial(limited)
+			conn, err := dial(limited)
 			if err != nil {
 				return nil, err
 			}
 			return &checkConn{conn, leads, context.AfterFunc(ctx, func() { unsent.Reset(conn) })}, nil
-		},
-	})
+		}
+		return d.options.Check(ctx, op.Work.Job, p)
+	}
+	switch device := w.device.(type) {
+	case *stream.Device:
+		return run(check.Printer{Speaks: device.Languages(), Dial: device.Dial, Uptime: device.Uptime})
+	case *head.Device:
+		return device.Check(ctx, op.Token, op.epoch, run)
+	}
+	return check.ErrUnsupported
 }
 
 // A checkConn sends nothing once its check or the term has ended (R6, R15).

@@ -79,6 +79,8 @@ type Operation struct {
 	// OneCopy means that the device gets the rest of one copy as a job of its own. For a spooler, Work ends with that copy.
 	OneCopy bool
 
+	epoch string // of a fenced device, for RunCheck
+
 	// Set by the driver: what the device calls while the operation runs, and the channel that stops it.
 	progress func(device.Sent)
 	waits    func(reason, detail string)

@@ -44,6 +44,11 @@ type checkup struct {
 func startCheckup(ctx context.Context, t *testing.T, c *harness.Cluster, name, options string, o emulator.Options) *checkup {
 	p, jet := press.JetDirect(t, name, options, press.Small(o, 20*time.Millisecond), false)
 	p.Make(ctx, c)
+	return checkupOf(ctx, t, c, name, jet)
+}
+
+// checkupOf starts the check of a printer that exists.
+func checkupOf(ctx context.Context, t *testing.T, c *harness.Cluster, name string, jet *emulator.JetDirect) *checkup {
 	x := &checkup{T: t, ctx: ctx, cluster: c, printer: name, jet: jet, record: filepath.Join(t.TempDir(), "record.json")}
 	follower := c.Others(c.Leader(ctx))[0]
 	x.cmd = exec.CommandContext(ctx, harness.Program(), "--server", follower.Addr, "printer", "check", name, "--record", x.record)

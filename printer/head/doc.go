@@ -25,7 +25,7 @@
 // head is opened first; if it changes, the printer stops until the head is adopted.
 //
 // The agent of a site runs a Server for each of its printers, and gets the same requests through its tunnel ([AtSite]). They have no
-// secret, and name the printer's URI in the header Printq-Device.
+// secret, and name the printer's URI in the header Printq-Device. The leader can also borrow such a printer for a check ([Device.Check]).
 package head
 
 import (

@@ -64,6 +64,7 @@ type Server struct {
 	uri            string       // of printer; who changes the two also holds printing
 	poll           *poll        // the last one, or nil
 	task           *task        // under way, or nil
+	loan           *loan        // of the task if that is a check
 	reason, detail string       // what the printer waits for
 	failed         error        // the store's error: nothing prints any more
 }
@@ -134,6 +135,10 @@ func (s *Server) Err() error { return context.Cause(s.ctx) }
 
 // ServeHTTP implements the protocol in the package documentation.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if s.isCheck(r) && s.allowed(r) {
+		s.serveCheck(w, r)
+		return
+	}
 	answer, err := s.serve(r)
 	respond(w, answer, err)
 }
