@@ -114,6 +114,9 @@ func check(r interface{ Fatalf(string, ...any) }, s *State) {
 		if c := d.check; c != nil && (c.ChecksDevice != d.Id || c.state().Ended() || c.state() == Held) || d.job.isCheck() && (d.job != c || !d.Resumed) {
 			r.Fatalf("device %d has job %d and the check %v", d.Id, d.Job, c)
 		}
+		if name := d.address.site; d.site != s.sites[name] || name != "" && !slices.Contains(s.atSite[name], d) || d.away() && d.job != nil && d.job.state() != Stopped {
+			r.Fatalf("device %d with job %d does not follow site %q", d.Id, d.Job, name)
+		}
 		if d.job == nil && (d.Overdue || d.Withdrawn) {
 			r.Fatalf("device %d has no job, and is overdue or withdrawn", d.Id)
 		}

@@ -15,6 +15,7 @@ type device struct {
 	record
 	Device
 	address  address // of Uri
+	site     *site   // that the address names; nil: none, or it was removed
 	printer  *printer
 	job      *job
 	reserved *job   // the only job that it may print; nil: any
@@ -41,7 +42,7 @@ func (d *device) resetFlight(units uint32) {
 
 // idle reports whether the device can take a job.
 func (d *device) idle() bool {
-	return d.Token != nil && d.Resumed && d.job == nil && d.Closing == 0 && !d.Stopped && !d.removed && !d.printer.Paused
+	return d.Token != nil && d.Resumed && d.job == nil && d.Closing == 0 && !d.Stopped && !d.removed && !d.printer.Paused && !d.away()
 }
 
 // A Class says how much a device can tell about what it printed. The values are stored.
@@ -85,13 +86,16 @@ func Blocking(reason string) bool {
 func (t *transition) freeDevices(printer string, devices []string) (map[address]string, error) {
 	uris := make(map[address]string, len(devices))
 	for i, uri := range devices {
-		at, err := addressOf(uri)
+		at, err := t.addressOf(uri)
+		if err == nil {
+			err = t.checkSite(printer, at)
+		}
 		if err != nil {
 			return nil, err
 		}
 		version := t.rulesFor(printer, at)
 		for _, before := range devices[:i] {
-			if other, _ := addressOf(before); at.overlaps(other, max(version, t.rulesFor(printer, other))) {
+			if other, _ := t.addressOf(before); at.overlaps(other, max(version, t.rulesFor(printer, other))) {
 				return nil, refuse("same-device", before, uri)
 			}
 		}
@@ -108,10 +112,15 @@ func (t *transition) freeDevices(printer string, devices []string) (map[address]
 // rulesFor returns the cluster version by which a device of a printer is compared with others. A device that the printer
 // has already stays allowed, even if an older version has let another printer have it under another spelling.
 func (t *transition) rulesFor(printer string, at address) uint32 {
-	if p := t.printers[printer]; p != nil && slices.ContainsFunc(p.devices, func(d *device) bool { return d.address == at }) {
+	if t.hasDevice(printer, at) {
 		return firstVersion
 	}
 	return t.version
+}
+
+func (s *State) hasDevice(printer string, at address) bool {
+	p := s.printers[printer]
+	return p != nil && slices.ContainsFunc(p.devices, func(d *device) bool { return d.address == at })
 }
 
 // checkRemoval checks that no device that is missing in uris has a job that may be partly printed.
@@ -144,7 +153,7 @@ func (t *transition) setDevices(p *printer, uris map[address]string) {
 		delete(uris, d.address)
 	}
 	for _, uri := range p.Settings.Devices {
-		at, _ := addressOf(uri)
+		at, _ := t.addressOf(uri)
 		if _, isNew := uris[at]; isNew {
 			d := &device{Device: Device{Id: t.nextDevice, Uri: uri, Printer: p.Name}, address: at, printer: p}
 			t.nextDevice++
@@ -161,8 +170,23 @@ func (t *transition) setDevices(p *printer, uris map[address]string) {
 
 func (s *State) addDevice(d *device) {
 	s.devices[d.Id] = d
-	s.locations[d.address.endpoint] = append(s.locations[d.address.endpoint], d)
+	s.indexDevice(d)
 	d.printer.devices = append(d.printer.devices, d)
+}
+
+func (s *State) indexDevice(d *device) {
+	s.locations[d.address.endpoint] = append(s.locations[d.address.endpoint], d)
+	if name := d.address.site; name != "" {
+		d.site, s.atSite[name] = s.sites[name], append(s.atSite[name], d)
+	}
+}
+
+func unindex(index map[string][]*device, key string, d *device) {
+	if left := slices.DeleteFunc(index[key], func(x *device) bool { return x == d }); len(left) > 0 {
+		index[key] = left
+	} else {
+		delete(index, key)
+	}
 }
 
 func (t *transition) removeDevice(d *device) {
@@ -170,12 +194,8 @@ func (t *transition) removeDevice(d *device) {
 	if d.job != nil {
 		t.giveBack(d, causeRemoved)
 	}
-	isIt := func(x *device) bool { return x == d }
-	if left := slices.DeleteFunc(t.locations[d.address.endpoint], isIt); len(left) > 0 {
-		t.locations[d.address.endpoint] = left
-	} else {
-		delete(t.locations, d.address.endpoint)
-	}
+	unindex(t.locations, d.address.endpoint, d)
+	unindex(t.atSite, d.address.site, d)
 	delete(t.devices, d.Id)
 	delete(t.awaiting, d.Id)
 	if t.identities[d.Identity] == d {
@@ -186,7 +206,7 @@ func (t *transition) removeDevice(d *device) {
 		t.endRecall(d, false)
 	}
 	d.removed = true
-	d.printer.devices = slices.DeleteFunc(d.printer.devices, isIt)
+	d.printer.devices = slices.DeleteFunc(d.printer.devices, func(x *device) bool { return x == d })
 	t.deviceChanged(d)
 	t.erase(d)
 }
@@ -233,7 +253,8 @@ func (s *State) Device(id uint64) *Device {
 		return nil
 	}
 	m := proto.Clone(d).(*Device)
-	m.Reason, m.Detail = d.shownReason(), d.explanation()
+	m.Reason = d.shownReason()
+	_, m.Detail = d.trouble()
 	if reason := d.polledReason(); reason != "" {
 		m.Detail = ""
 		if reason == d.Condition.Reasons[0] {

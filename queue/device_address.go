@@ -21,6 +21,8 @@ type address struct {
 	service string
 	// endpoint is the service with its path decoded, and its IP address in one spelling.
 	endpoint string
+	// site is the site that the device is at; empty: none. The location, service and endpoint then begin with it.
+	site string
 }
 
 // overlaps reports whether a and b may be the same device: a location that all members reach is also that of each one.
@@ -30,8 +32,8 @@ func (a address) overlaps(b address, version uint32) bool {
 	return same && (a.member == b.member || a.member == "" || b.member == "")
 }
 
-// DeviceEndpoint returns a text that is equal for all spellings of a device's URI, and the only member that reaches the
-// device, or "" if all do.
+// DeviceEndpoint returns a text that is equal for all spellings of a device's URI and differs between sites, and the only
+// member that reaches the device, or "" if all do.
 func DeviceEndpoint(uri string) (endpoint, member string, err error) {
 	at, err := addressOf(uri)
 	return at.endpoint, at.member, err
@@ -114,8 +116,18 @@ func hasUnusualQueue(address string) bool {
 	return err == nil && u.Path != "" && (strings.Trim(u.Path, "/") == "" || strings.Contains(u.Path, " "))
 }
 
-// addressOf parses a device's URI. Of its query only member=N counts; which schemes exist is not checked here.
+// addressOf parses a device's URI. Of its query only member=N and site=NAME count; which schemes exist is not checked here.
 func addressOf(uri string) (address, error) {
+	at, err := plainAddressOf(uri)
+	if site := SiteOf(uri); err == nil && site != "" {
+		prefix := "@" + site + " " // no scheme begins like this
+		at = address{prefix + at.location, at.member, prefix + at.service, prefix + at.endpoint, site}
+	}
+	return at, err
+}
+
+// plainAddressOf is addressOf without regard to sites, as before SiteVersion.
+func plainAddressOf(uri string) (address, error) {
 	scheme, rest, found := strings.Cut(uri, ":")
 	if !found || !isScheme(scheme) {
 		return address{}, refuse("device-uri", uri)
@@ -141,7 +153,7 @@ func addressOf(uri string) (address, error) {
 	}
 	location := strings.ToLower(scheme) + ":" + host + path.Clean(rest)
 	service, endpoint := serviceOf(location)
-	return address{location, memberOf(query), service, endpoint}, nil
+	return address{location, memberOf(query), service, endpoint, ""}, nil
 }
 
 // memberOf returns the last member=N of a query, as the devices read it, without leading zeros.

@@ -81,6 +81,8 @@ func (t *transition) mayCheck(p *printer, d *device) error {
 		return refuse("check-unadopted", p.Name)
 	case p.Paused:
 		return refuse("check-paused", p.Name)
+	case d.away():
+		return refuse("check-unreachable", p.Name, WaitsForSite)
 	case !d.Resumed && Blocking(d.Reason):
 		return refuse("check-unreachable", p.Name, d.Reason)
 	case checks >= maxChecks:

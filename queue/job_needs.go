@@ -1,9 +1,6 @@
 package queue
 
-import (
-	"cmp"
-	"slices"
-)
+import "slices"
 
 // This file is rule R18: it says of any live job whether only a person can make it move. Alarms, mail and metrics follow from
 // it, and job_waits.go puts it into words. It changes nothing. Apply uses only blocker.
@@ -12,7 +9,8 @@ import (
 // wake a person wait for some minutes first.
 
 // A Need is the cause for which a job needs a person. It is empty if the job moves by itself, or if somebody has held it or
-// paused its printer on purpose. The values are part of the API.
+// paused its printer on purpose, or if a [TroubledSite] stands for it.
+// The values are part of the API.
 type Need string
 
 // The needs.
@@ -65,6 +63,8 @@ func (s *State) need(j *job) Need {
 		return ""
 	case j.Stopping != notStopping:
 		return NeedStopping
+	case j.device.reportedWithSite():
+		return ""
 	}
 	return NeedStopped
 }
@@ -119,21 +119,28 @@ func obstacleAt(devices []*device, kept bool) obstacle {
 	for _, d := range devices {
 		switch {
 		case d.down():
-			down = cmp.Or(down, d)
+			if down == nil || down.reportedWithSite() {
+				down = d
+			}
 		case d.blocker() != nil:
 			blocked = true
 		case kept || d.needed():
 			return obstacle{}
 		}
 	}
-	if blocked {
+	switch {
+	case blocked:
 		return obstacle{need: NeedBlocked}
+	case down != nil && down.reportedWithSite():
+		return obstacle{down: down}
 	}
 	return obstacle{need: NeedStopped, down: down}
 }
 
-// down reports whether the device's driver, or a poll, has found that it cannot print.
-func (d *device) down() bool { return d.Stopped || Blocking(d.Reason) || Blocking(d.polledReason()) }
+// down reports whether the device's driver, or a poll, has found that it cannot print, or whether its site is away.
+func (d *device) down() bool {
+	return d.Stopped || d.away() || Blocking(d.Reason) || Blocking(d.polledReason())
+}
 
 // blocker returns the job that the device is reserved for, if that job cannot begin although the device could; nil: none.
 func (d *device) blocker() *job {

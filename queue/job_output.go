@@ -22,7 +22,7 @@ const (
 	Confirms
 )
 
-// FeedbackOf returns the feedback of a device that has answered. Only blind devices and print heads have to state it.
+// FeedbackOf returns the feedback of a device that has answered. Only blind devices, print heads and agents have to state it.
 func FeedbackOf(d *Device) Feedback {
 	scheme, _, _ := strings.Cut(d.Uri, ":")
 	switch class := Class(d.Class); {
@@ -32,7 +32,7 @@ func FeedbackOf(d *Device) Feedback {
 		return Feedback(d.Feedback)
 	case class == Blind:
 		return NoFeedback
-	case strings.EqualFold(scheme, "head"):
+	case strings.EqualFold(scheme, "head"), SiteOf(d.Uri) != "":
 		return FeedbackUnknown
 	}
 	return Confirms

@@ -60,11 +60,14 @@ func (s *State) withoutDevice(j *job) string {
 		return ""
 	case j.Stopping != notStopping:
 		return "; if it will not come back, run " + j.forceCommand()
-	case s.version < OutageVersion, s.unsent(d), d.Reason != Offline && j.printer.host() == d.printer:
+	case s.version < OutageVersion, s.unsent(d), !d.silent() && j.printer.host() == d.printer:
 		return ""
 	}
 	return fmt.Sprintf("; if it will not come back, run printq job hold %d --force, and then say what came out", j.Id)
 }
+
+// silent reports whether the device is known not to answer.
+func (d *device) silent() bool { return d.Reason == Offline || d.Reason == WaitsForSite || d.away() }
 
 // forceCommand returns the command that does what was asked of a stopping job without its device.
 func (j *job) forceCommand() string {
@@ -169,6 +172,10 @@ func (d *device) waits() string {
 	switch {
 	case d.Stopped:
 		return d.stopSentence()
+	case d.Overdue && d.Withdrawn && d.address.site != "":
+		return "expired: it ends as soon as the device says that nothing came out" + d.reported()
+	case d.away() && d.job.Stopping == notStopping:
+		return "the device cannot print" + d.reported()
 	case d.Recovering && d.Token == nil:
 		return "recovering: waiting for the leader to claim the device" + d.reported()
 	case d.Recovering:
@@ -190,7 +197,7 @@ func (d *device) stopSentence() string {
 }
 
 func (d *device) reported() string {
-	reason, why := d.Reason, d.explanation()
+	reason, why := d.trouble()
 	if polled := d.polledReason(); Blocking(polled) {
 		reason, why = polled, ""
 	}
@@ -201,6 +208,14 @@ func (d *device) reported() string {
 		return ": " + reason
 	}
 	return ": " + why + " (" + reason + ")"
+}
+
+// trouble returns what the device has reported, unless its site is away.
+func (d *device) trouble() (reason, why string) {
+	if d.away() && !d.Stopped {
+		return WaitsForSite, d.siteSentence()
+	}
+	return d.Reason, d.explanation()
 }
 
 // explanation returns the reason of the device in words, and for a stopped device what to do. It is empty if the device

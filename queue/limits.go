@@ -59,8 +59,9 @@ const (
 	MaxPin         = 24 * time.Hour
 
 	// Sites.
-	MaxSites    = 5000
-	maxSiteName = 63 // bytes
+	MaxSites        = 5000
+	maxSiteName     = 63  // bytes
+	maxSitePrinters = 100 // that a line names
 
 	// Sessions.
 	MaxAnswers  = 1 << 16 // kept for one session

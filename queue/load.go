@@ -136,7 +136,7 @@ func (l *loader) device(key, value []byte) error {
 		return err
 	}
 	var err error
-	if d.address, err = addressOf(d.Uri); err != nil {
+	if d.address, err = l.addressOf(d.Uri); err != nil {
 		return fmt.Errorf("%w: device %d: %w", errRecords, d.Id, err)
 	}
 	if d.printer = l.printers[d.Printer]; d.printer == nil {

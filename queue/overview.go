@@ -11,7 +11,7 @@ type PrinterCounts struct {
 	Idle, Processing int
 	Paused           int // and it does not need to be adopted
 	Stopped          int // none of the devices that serve it can print
-	StoppedWithJobs  int // of Stopped: jobs are pending or have begun; and any other printer with a job that has NeedStopped
+	StoppedWithJobs  int // of Stopped: jobs are pending or have begun, and no TroubledSite stands for them; and any other printer with a job that has NeedStopped
 	Redirected       int // of all
 	// Needs counts their jobs that need a person.
 	Needs NeedCounts
@@ -34,7 +34,8 @@ func (s *State) PrinterCounts() (c PrinterCounts) {
 			c.Paused++
 		case paused || toAdopt || !slices.ContainsFunc(devices, works) && !p.onlyHolds():
 			c.Stopped++
-			withJobs = withJobs || p.counts[Pending]+p.counts[Stopped] > 0
+			onlySite := !toAdopt && len(devices) > 0 && !slices.ContainsFunc(devices, func(d *device) bool { return !d.reportedWithSite() })
+			withJobs = withJobs || !onlySite && p.counts[Pending]+p.counts[Stopped] > 0
 		case p.counts[Processing] > 0 || p.onward() == nil && slices.ContainsFunc(devices, prints):
 			c.Processing++
 		default:

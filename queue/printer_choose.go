@@ -103,6 +103,7 @@ func (t *transition) bind(d *device, j *job) {
 
 // unbind ends the current attempt of a device.
 func (t *transition) unbind(d *device, outcome string) {
+	d.noteReached()
 	j := d.job
 	a := j.attempt()
 	a.Printed, a.Outcome = j.Printed, outcome
@@ -139,7 +140,7 @@ func (t *transition) updateJobState(d *device) {
 	switch {
 	case d.Recovering:
 		t.to(j, Stopped, reasonRecovering)
-	case Blocking(d.Reason):
+	case Blocking(d.Reason), d.away():
 		t.to(j, Stopped, reasonStopped)
 	case j.Stopping != notStopping:
 		t.to(j, Processing, reasonStopping)
@@ -170,7 +171,7 @@ func byPool(a, b *device) int {
 func (d *device) poolIndex() int {
 	return slices.IndexFunc(d.printer.Settings.GetDevices(), func(uri string) bool {
 		at, _ := addressOf(uri)
-		return at == d.address
+		return uri == d.Uri || at == d.address
 	})
 }
 

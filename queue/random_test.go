@@ -81,6 +81,9 @@ func (g *gibberish) limit(c *queuepb.Command) {
 }
 
 func (g *gibberish) command() *queuepb.Command {
+	if g.w.version >= SiteVersion && g.n(6) == 0 {
+		return g.siteChange()
+	}
 	if g.w.version >= SessionVersion && g.n(30) == 0 {
 		return signOut(fmt.Sprint("user", g.n(1)), browserSession(g.n(5), g.w.now.Add(time.Duration(g.n(3))*time.Hour)))
 	}

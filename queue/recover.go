@@ -14,8 +14,12 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 	if j != nil {
 		printer = j.Printer // before a move
 	}
+	rolledBack := !amnesia && before == Fenced && d.class() == Fenced && t.noticeRollback(d, mark)
 	switch {
 	case j == nil:
+	case rolledBack:
+		t.inDoubt(d, 0, "mark-rolled-back")
+		outcome = reasonInDoubt
 	case before != d.class() && (before == Fenced || d.class() == Fenced):
 		t.inDoubt(d, 0, "class-changed", before, d.class())
 		outcome = reasonInDoubt
@@ -23,6 +27,9 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 		outcome = t.recoverUnfenced(d, m, amnesia, before)
 	default:
 		outcome = t.recoverFenced(d, mark, amnesia)
+	}
+	if amnesia || d.isBehind(mark) { // the device goes on from what it has now
+		d.Reached = nil
 	}
 	if a := mark.GetAttempt(); a != 0 && !mark.GetClosed() && !(d.job != nil && a == d.Attempt) {
 		d.Closing = a

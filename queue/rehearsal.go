@@ -52,8 +52,8 @@ func (r *Rehearsal) add(record *Printer, devices []*Device) {
 	for _, of := range devices {
 		d := &device{printer: p}
 		proto.Merge(&d.Device, of)
-		d.Recall = nil                  // it is about jobs that are not copied
-		d.address, _ = addressOf(d.Uri) // it was checked when it was set
+		d.Recall = nil                      // it is about jobs that are not copied
+		d.address, _ = r.t.addressOf(d.Uri) // it was checked when it was set
 		r.t.addDevice(d)
 		r.t.nextDevice = max(r.t.nextDevice, d.Id+1)
 	}
@@ -65,6 +65,13 @@ func (r *Rehearsal) addJob(j *Job) {
 	d := r.t.devices[j.Device]
 	if r.t.jobs[j.Id] == nil && (d == nil || d.Job == j.Id) {
 		_ = (&loader{State: r.t.State, bucket: Live}).job(number(j.Id), marshal(j))
+	}
+}
+
+// SetSites names the sites that new devices may be at. Without it there are none.
+func (r *Rehearsal) SetSites(sites *Sites) {
+	for _, x := range sites.All() {
+		r.t.sites[x.Name] = &site{Site: Site{Name: x.Name}}
 	}
 }
 

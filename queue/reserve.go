@@ -79,6 +79,8 @@ func (d *device) reason() string {
 	switch {
 	case d.printer.Restored:
 		return Restored
+	case d.away() && !d.Stopped:
+		return WaitsForSite
 	case d.waitsFor() != nil && !Blocking(d.Reason):
 		return Reserved
 	}

@@ -142,6 +142,7 @@ func (t *transition) restoreDevice(d *device, all *queuepb.Recall) {
 		t.unbind(d, reasonInDoubt)
 	}
 	d.Stopped, d.Adopt, d.Reason, d.Detail, d.ReasonValues = false, false, "", "", nil
+	d.Reached = nil
 	t.revokeClaim(d, Token{})
 }
 

@@ -203,6 +203,7 @@ var sentences = map[string]sentence{
 	"mark-new":           {nil, "the device has a new mark: what it printed before is forgotten"},
 	"mark-later":         {nil, "the device's mark is from a later attempt"},
 	"mark-behind":        {nil, "the device's mark shows less than was recorded"},
+	"mark-rolled-back":   {nil, "the agent has forgotten pages that it printed: its disk was replaced by an older copy"},
 	"class-changed":      {nil, "the device was %s, and is %s now"},
 	"device-replaced":    {nil, "the pages went to another device, which this one has replaced"},
 	"device-cannot-tell": {nil, "the device cannot say what came out"},
@@ -237,6 +238,7 @@ var sentences = map[string]sentence{
 	// Sites.
 	"no-site":           {ErrNoSite, "no such site: %q: see printq site list"},
 	"site-name":         {ErrInvalid, "site name %q must be 1 to %s of a-z 0-9 . _ - and begin with a letter or a digit"},
+	"device-site":       {ErrInvalid, "there is no site %[1]s: see printq site list, or first run printq site add %[1]s"},
 	"site-key":          {ErrInvalid, "a site's key must be %s bytes, got %s"},
 	"site-code-taken":   {ErrInvalid, "another site has the same code"},
 	"site-code-late":    {ErrInvalid, "the code would have expired at %s: choose a later time"},

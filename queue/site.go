@@ -46,6 +46,7 @@ func CheckSiteName(name string) error {
 func (t *transition) siteChanged(x *site) {
 	x.shared, t.sharedSites, t.access = nil, nil, nil
 	t.touch(x)
+	t.followSite(x.Name)
 }
 
 func (t *transition) inviteSite(m *queuepb.InviteSite) (repeated bool, err error) {
@@ -152,6 +153,7 @@ func (t *transition) stopSite(m *queuepb.StopSite) error {
 	t.siteChanged(x)
 	t.begin("site-cloned", "", 0)
 	t.str("site", x.Name)
+	t.writePrintersAt(x)
 	t.end()
 	return nil
 }
@@ -172,6 +174,7 @@ func (t *transition) observeSites(m *queuepb.ObserveSites) error {
 			t.begin("site-absent", "", 0)
 			t.str("site", x.Name)
 			t.str("since", stamp(x.AbsentSince))
+			t.writePrintersAt(x)
 			t.end()
 		}
 	}
@@ -182,6 +185,7 @@ func (t *transition) observeSites(m *queuepb.ObserveSites) error {
 			t.begin("site-back", "", 0)
 			t.str("site", x.Name)
 			t.str("since", stamp(since))
+			t.writePrintersAt(x)
 			t.end()
 		}
 	}

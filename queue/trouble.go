@@ -23,7 +23,7 @@ type StoppedPrinter struct {
 }
 
 // StoppedPrinters returns the stopped printers by name. Together they serve every job with NeedStopped. A printer that only waits for a
-// job in doubt is not among them.
+// job in doubt, or for a [TroubledSite], is not among them.
 func (s *State) StoppedPrinters() (list []StoppedPrinter) {
 	for _, p := range s.printers {
 		x := StoppedPrinter{Name: p.Name, Info: p.GetDescription().GetInfo(), Location: p.GetDescription().GetLocation()}
@@ -52,6 +52,7 @@ func (s *State) StoppedPrinters() (list []StoppedPrinter) {
 // stop reports whether the whole printer is stopped, and notes why.
 func (x *StoppedPrinter) stop(p *printer) bool {
 	adopt := slices.IndexFunc(p.devices, func(d *device) bool { return d.Stopped })
+	own := slices.IndexFunc(p.devices, func(d *device) bool { return !d.reportedWithSite() })
 	switch {
 	case p.Restored:
 		x.Reason, x.Remedy = Restored, p.restoredSentence()
@@ -59,10 +60,10 @@ func (x *StoppedPrinter) stop(p *printer) bool {
 		return false
 	case adopt >= 0:
 		x.blame(p.devices[adopt])
-	case p.Paused:
+	case p.Paused, own < 0:
 		return false
 	default:
-		x.blame(p.devices[0])
+		x.blame(p.devices[own])
 	}
 	return true
 }
@@ -71,6 +72,8 @@ func (x *StoppedPrinter) blame(d *device) {
 	switch x.Reason = d.shownReason(); {
 	case d.Stopped:
 		x.Remedy = d.explanation()
+	case d.away():
+		x.Detail = d.siteSentence()
 	case x.Reason == d.Reason:
 		x.Detail = d.Detail
 	}

@@ -111,7 +111,7 @@ func (t *transition) countAnswer(j *job, m *queuepb.Resolve, out uint32) {
 
 // deviceAt returns the device with a URI, or nil.
 func (s *State) deviceAt(uri string) *device {
-	at, _ := addressOf(uri)
+	at, _ := s.addressOf(uri)
 	for _, d := range s.locations[at.location] {
 		if d.Uri == uri {
 			return d

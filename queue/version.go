@@ -225,7 +225,11 @@ func (t *transition) raiseTo(version uint32) {
 	if version <= t.version {
 		return
 	}
+	before := t.version
 	t.version, t.access = version, nil
+	if before < SiteVersion && version >= SiteVersion {
+		t.readdress()
+	}
 	t.identifyDoubts()
 	t.begin("version", "", 0)
 	t.num("version", uint64(version))

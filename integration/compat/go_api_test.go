@@ -20,8 +20,11 @@ var decided = []string{
 	"./http/api.SiteCodeRequest",
 	"./http/api.Sites",
 	"./node.(*Node).Sites",
+	"./node.(*Node).TroubledSites",
 	"./queue.(*Access).Sites",
+	"./queue.(*Rehearsal).SetSites",
 	"./queue.(*State).Sites",
+	"./queue.(*State).TroubledSites",
 	"./queue.CheckSiteName",
 	"./queue.ErrNoSite",
 	"./queue.MaxSites",
@@ -30,6 +33,7 @@ var decided = []string{
 	"./queue.SiteRecords",
 	"./queue.SiteVersion",
 	"./queue.Sites",
+	"./queue.TroubledSite",
 	"./queue.WaitsForSite",
 }
 

@@ -17,7 +17,7 @@ var Types = strings.Fields(`
 	person-signed-out person-unblocked plan plan-dropped printed printer-accepting printer-adopted printer-described printer-paused
 	printer-redirected printer-rejecting printer-removed printer-resumed printer-set recall release remote report reprint resolve
 	restored resume role-given role-taken seen signed-out site-absent site-added site-back site-cloned site-joined site-removed
-	site-renewed spare-used start step-aside stopped submit subscribed subscription-renewed target-added target-removed term
+	site-renewed site-rolled-back spare-used start step-aside stopped submit subscribed subscription-renewed target-added target-removed term
 	token-added token-revoked unsubscribed usage version version-held version-released void warn withdraw yield`)
 
 // NearestType returns the type that a wrong name most likely means. One that has the name as a word comes first.

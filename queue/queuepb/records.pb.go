@@ -2159,8 +2159,10 @@ type Device struct {
 	// The document that follows the device's latest paper, and goes before other jobs (rule R19); 0: none.
 	NextPart uint64 `protobuf:"varint,110,opt,name=next_part,json=nextPart,proto3" json:"next_part,omitempty"`
 	// The job whose next document the device is kept free for, and when the one before arrived; 0: none.
-	AwaitsPart    uint64 `protobuf:"varint,111,opt,name=awaits_part,json=awaitsPart,proto3" json:"awaits_part,omitempty"`
-	AwaitsSince   int64  `protobuf:"varint,112,opt,name=awaits_since,json=awaitsSince,proto3" json:"awaits_since,omitempty"`
+	AwaitsPart  uint64 `protobuf:"varint,111,opt,name=awaits_part,json=awaitsPart,proto3" json:"awaits_part,omitempty"`
+	AwaitsSince int64  `protobuf:"varint,112,opt,name=awaits_since,json=awaitsSince,proto3" json:"awaits_since,omitempty"`
+	// Of a fenced device at a site: the last unit that is recorded as out in its epoch (rule R24).
+	Reached       *Mark `protobuf:"bytes,160,opt,name=reached,proto3" json:"reached,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2550,6 +2552,13 @@ func (x *Device) GetAwaitsSince() int64 {
 		return x.AwaitsSince
 	}
 	return 0
+}
+
+func (x *Device) GetReached() *Mark {
+	if x != nil {
+		return x.Reached
+	}
+	return nil
 }
 
 // Recall asks a device what it has printed for the cluster that this one was restored from.
@@ -3664,7 +3673,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\xd6\v\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\x88\f\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -3723,7 +3732,8 @@ const file_records_proto_rawDesc = "" +
 	"\tnext_part\x18n \x01(\x04R\bnextPart\x12\x1f\n" +
 	"\vawaits_part\x18o \x01(\x04R\n" +
 	"awaitsPart\x12!\n" +
-	"\fawaits_since\x18p \x01(\x03R\vawaitsSince\"N\n" +
+	"\fawaits_since\x18p \x01(\x03R\vawaitsSince\x120\n" +
+	"\areached\x18\xa0\x01 \x01(\v2\x15.printq.queue.v1.MarkR\areached\"N\n" +
 	"\x06Recall\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x10\n" +
@@ -3856,6 +3866,7 @@ var file_records_proto_goTypes = []any{
 	(*PrinterSettings)(nil),    // 32: printq.queue.v1.PrinterSettings
 	(*Condition)(nil),          // 33: printq.queue.v1.Condition
 	(*LabelBatch)(nil),         // 34: printq.queue.v1.LabelBatch
+	(*Mark)(nil),               // 35: printq.queue.v1.Mark
 }
 var file_records_proto_depIdxs = []int32{
 	28, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
@@ -3882,14 +3893,15 @@ var file_records_proto_depIdxs = []int32{
 	18, // 21: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
 	33, // 22: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
 	34, // 23: printq.queue.v1.Device.batch:type_name -> printq.queue.v1.LabelBatch
-	0,  // 24: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	23, // 25: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	19, // 26: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	27, // [27:27] is the sub-list for method output_type
-	27, // [27:27] is the sub-list for method input_type
-	27, // [27:27] is the sub-list for extension type_name
-	27, // [27:27] is the sub-list for extension extendee
-	0,  // [0:27] is the sub-list for field type_name
+	35, // 24: printq.queue.v1.Device.reached:type_name -> printq.queue.v1.Mark
+	0,  // 25: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	23, // 26: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	19, // 27: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	28, // [28:28] is the sub-list for method output_type
+	28, // [28:28] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }

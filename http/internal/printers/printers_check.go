@@ -107,7 +107,9 @@ func (h *Handler) newRehearsal() (*queue.Rehearsal, error) {
 			return nil, err
 		}
 	}
-	return queue.NewRehearsal(h.node.Cluster().Version, originals), nil
+	r := queue.NewRehearsal(h.node.Cluster().Version, originals)
+	r.SetSites(h.node.Access().Sites())
+	return r, nil
 }
 
 // occupants returns the jobs that a printer's own devices print or are reserved for.

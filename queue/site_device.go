@@ -1,0 +1,124 @@
+package queue
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+)
+
+// This file is rule R23. A device cannot print while its site is absent, cloned, removed or has not joined. That follows from
+// the site's record, so it takes no entry for each device.
+
+// addressOf returns the address of a URI in the cluster's version.
+func (s *State) addressOf(uri string) (address, error) {
+	if s.version < SiteVersion {
+		return plainAddressOf(uri)
+	}
+	return addressOf(uri)
+}
+
+// readdress indexes all devices anew, because site= has begun to count.
+func (s *State) readdress() {
+	clear(s.locations)
+	for _, id := range slices.Sorted(maps.Keys(s.devices)) {
+		d := s.devices[id]
+		d.address, _ = s.addressOf(d.Uri) // it was checked when it was set
+		s.indexDevice(d)
+	}
+}
+
+// checkSite refuses a device at a site that does not exist, unless the printer has it already.
+func (t *transition) checkSite(printer string, at address) error {
+	if at.site == "" || t.sites[at.site] != nil || t.hasDevice(printer, at) {
+		return nil
+	}
+	return cmp.Or(CheckSiteName(at.site), refuse("device-site", at.site))
+}
+
+// followSite brings the devices of a site up to date with its record.
+func (t *transition) followSite(name string) {
+	for _, d := range t.atSite[name] {
+		d.site = t.sites[name]
+		t.deviceChanged(d)
+		t.updateJobState(d)
+		t.reconsider(d.printer)
+	}
+}
+
+// troubled reports whether a site, which may be nil, is absent or cloned.
+func (x *site) troubled() bool { return x != nil && (x.AbsentSince != 0 || x.Cloned != 0) }
+
+// away reports whether the log says that the device's site is not connected.
+func (d *device) away() bool {
+	return d.address.site != "" && (d.site == nil || d.site.Joined == 0 || d.site.troubled())
+}
+
+// reportedWithSite reports whether TroubledSites stands for the device, so that it needs no alarm of its own.
+func (d *device) reportedWithSite() bool { return d.site.troubled() && !d.Stopped }
+
+// siteSentence says why a device is away, and what to do.
+func (d *device) siteSentence() string {
+	switch x, name := d.site, d.address.site; {
+	case x == nil:
+		return fmt.Sprintf("site %[1]s was removed; give the printer another device, or run printq site add %[1]s", name)
+	case x.Joined == 0:
+		return fmt.Sprintf("site %s is not connected, because its agent has not joined yet; run printq site join there", name)
+	case x.Cloned != 0:
+		return fmt.Sprintf("site %[1]s is not connected, because two agents ran with its key; stop one, and run printq site renew %[1]s", name)
+	default:
+		return fmt.Sprintf("site %s is not connected", name)
+	}
+}
+
+// printersAt returns the printers that have a device at a site, by name.
+func (s *State) printersAt(site string) (printers []*printer) {
+	for _, d := range s.atSite[site] {
+		printers = append(printers, d.printer)
+	}
+	slices.SortFunc(printers, func(a, b *printer) int { return cmp.Compare(a.Name, b.Name) })
+	return slices.Compact(printers)
+}
+
+// writePrintersAt adds the printers of a site to the line.
+func (t *transition) writePrintersAt(x *site) {
+	printers := t.printersAt(x.Name)
+	t.strs("printers", namesOf(printers[:min(len(printers), maxSitePrinters)]))
+}
+
+// A TroubledSite is absent or cloned. It stands for all that waits only for it: such jobs have no [Need], and such printers
+// are not among the StoppedPrinters.
+type TroubledSite struct {
+	Name string
+	// Cloned reports that two agents ran with its key. Since is when that was noticed, or else when its absence began.
+	Cloned bool
+	Since  time.Time
+	// Printers have a device there. Serves names the other printers whose jobs these print: aliases, and those that are redirected.
+	Printers, Serves []string
+	// Waiting is the number of pending and stopped jobs of both.
+	Waiting int
+}
+
+// TroubledSites returns them by name.
+func (s *State) TroubledSites() (list []TroubledSite) {
+	for _, x := range s.sites {
+		if !x.troubled() {
+			continue
+		}
+		printers := s.printersAt(x.Name)
+		var all StoppedPrinter
+		for _, p := range printers {
+			if p.onward() == nil {
+				all.serve(p)
+			}
+		}
+		names := namesOf(printers)
+		list = append(list, TroubledSite{
+			Name: x.Name, Cloned: x.Cloned != 0, Since: timeOf(cmp.Or(x.Cloned, x.AbsentSince)), Printers: names, Waiting: all.Waiting,
+			Serves: slices.DeleteFunc(all.Serves, func(name string) bool { _, own := slices.BinarySearch(names, name); return own }),
+		})
+	}
+	slices.SortFunc(list, func(a, b TroubledSite) int { return cmp.Compare(a.Name, b.Name) })
+	return list
+}
