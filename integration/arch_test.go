@@ -67,7 +67,7 @@ var subjects = map[string]map[string][]string{
 		"cli/host":     {"cli"},
 		"cli/sites":    {"cli"},
 		"cli/usage":    {"cli"},
-		"cli/printers": {"cli", "cli/jobs"},
+		"cli/printers": {"cli", "cli/jobs", "cli/sites"},
 		"cli/cluster":  {"cli", "cli/jobs", "cli/printers", "cli/sites"},
 	},
 }

@@ -55,6 +55,9 @@ func (l *lan) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewDecoder(r.Body).Decode(&what) // a bad request shows as an empty address
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if what.Site != "" {
+		what.Address += "@" + what.Site
+	}
 	l.asked = append(l.asked, what.Address)
 	answer := cmp.Or(l.at[what.Address], `{"summary":"Nothing answers.","tried":[{"what":"port 9100","result":"no answer"}]}`)
 	_ = json.Unmarshal([]byte(answer), &problem) // the client reports bad JSON

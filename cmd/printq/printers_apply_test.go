@@ -71,9 +71,11 @@ func (s *site) printq(line, stdin string) string {
 //	file name=N     Write the input to a file.
 //	printq          Run the command line in the input.
 //	at address=A    Let detection find the JSON in the input at an address. Without input, the printer there is switched off.
+//	                An address at a site is ADDRESS@SITE.
+//	site name=S     Add a site.
 //	asked           List the addresses that detection was asked for since the last time.
 //	job printer=P   Give a printer a waiting job.
-//	roundtrip       Check that the export changes nothing here, and makes the same printers in an empty cluster.
+//	roundtrip       Check that the export changes nothing here, and makes the same printers in an empty cluster with the same sites.
 func TestFleet(t *testing.T) {
 	datadriven.Walk(t, "internal/fleet/testdata/scripts", func(t *testing.T, path string) {
 		path, err := filepath.Abs(path)
@@ -97,6 +99,11 @@ func (s *site) do(t *testing.T, d *datadriven.TestData) (name string) {
 	case "at":
 		d.ScanArgs(t, "address", &name)
 		s.lan.put(name, d.Input)
+	case "site":
+		d.ScanArgs(t, "name", &name)
+		if said := s.printq("site add "+name, ""); strings.Contains(said, "\nexit ") {
+			t.Fatal(said)
+		}
 	case "asked":
 		return s.lan.takeAsked()
 	case "job":
@@ -105,6 +112,9 @@ func (s *site) do(t *testing.T, d *datadriven.TestData) (name string) {
 	case "roundtrip":
 		export, before, other := s.printq("printers export", ""), s.node.Applied(), newSite(t, nil)
 		said := s.printq("printers apply -", export)
+		for _, x := range s.node.Access().Sites().All() {
+			other.printq("site add "+x.Name, "")
+		}
 		other.printq("printers apply -", export)
 		if copied := other.printq("printers export", ""); copied != export || s.node.Applied() != before {
 			t.Errorf("the log went from %v to %v, and the copy of\n%s is\n%s", before, s.node.Applied(), export, copied)

@@ -12,15 +12,17 @@ import (
 	"printq/http/api"
 	"printq/internal/hostaddr"
 	"printq/internal/printersetting"
+	"printq/queue"
 )
 
 // resolveAddresses gives rows the devices that their addresses or Windows ports stand for. An address says less than a URI, so
 // one at which a printer of the list has a device means that device, and is not asked again.
 func (l *List) resolveAddresses(current map[string]*api.Printer, detect Detector) error {
-	byHost := map[string][]string{}
+	byHost := map[siteHost][]string{}
 	for _, r := range l.taken() {
 		for _, uri := range cmp.Or(current[r.Name], newPrinter()).Devices {
-			byHost[hostOf(uri)] = append(byHost[hostOf(uri)], uri)
+			at := siteHost{queue.SiteOf(uri), hostOf(uri)}
+			byHost[at] = append(byHost[at], uri)
 		}
 	}
 	var wishes []wish
@@ -31,16 +33,18 @@ func (l *List) resolveAddresses(current map[string]*api.Printer, detect Detector
 		if p != nil {
 			own = cmp.Or(current[p.AliasOf], p).Devices
 		}
+		w.site = r.site(own)
 		switch {
 		case len(w.places) == 0 && err == nil:
+			l.placeDevices(r, own)
 		case p != nil && r.Cells[deviceColumn] == "": // only the column device changes a device
-			l.keepDevices(r, p, w.places)
+			l.keepDevices(w, p)
 		case err != nil:
 			l.refuse(r, "%v", err)
 		default:
 			for i, place := range w.places {
 				if isBare(place) {
-					w.places[i] = known(place, own, byHost)
+					w.places[i] = known(place, w.site, own, byHost)
 				}
 			}
 			if p != nil && p.AliasOf != "" && slices.Equal(w.places, own) {
@@ -52,6 +56,9 @@ func (l *List) resolveAddresses(current map[string]*api.Printer, detect Detector
 	}
 	return l.grant(wishes, detect)
 }
+
+// A siteHost is a name or an IP address at a site, or on the members' network. Every shop may have the same addresses.
+type siteHost struct{ site, name string }
 
 // addressCell matches a cell of the column device that is meant as addresses: it has no scheme and no path.
 var addressCell = regexp.MustCompile(`^[^/]*\.[^/]*$|^[\d:[][^/]*$|^[^/]*::[^/]*$`)
@@ -75,14 +82,15 @@ func wishOf(r *Row) (w wish, err error) {
 }
 
 // keepDevices makes a row name the devices that its printer has, so that other rows with that address become its aliases.
-func (l *List) keepDevices(r *Row, p *api.Printer, uris []string) {
+func (l *List) keepDevices(w wish, p *api.Printer) {
+	r := w.Row
 	if p.AliasOf != "" {
 		r.Cells[aliasColumn] = p.AliasOf // an empty cell would leave it with neither
 		return
 	}
 	r.Cells[deviceColumn] = printersetting.Find("devices").Cell(p)
-	for _, uri := range uris {
-		if !slices.ContainsFunc(p.Devices, func(has string) bool { return hostOf(has) == hostOf(uri) }) {
+	for _, uri := range w.places {
+		if !slices.ContainsFunc(p.Devices, func(has string) bool { return hostOf(has) == hostOf(uri) && queue.SiteOf(has) == w.site }) {
 			l.warn(r.Place, "it has another address than in the file, and keeps its device: change that in a column device, or with printq printer edit")
 			return
 		}

@@ -26,6 +26,7 @@ const (
 	portColumn    = "portname"
 	driverColumn  = "drivername"
 	shareColumn   = "sharename"
+	siteColumn    = "site"
 )
 
 // columnOf returns the name of the column with a header, or "".
@@ -36,6 +37,8 @@ func columnOf(header string) string {
 		return nameColumn
 	case addressColumn, "ip", "ipv4", "ipv4address", "ipadresse", "adresseip":
 		return addressColumn
+	case siteColumn, "sitename":
+		return siteColumn
 	case portColumn:
 		return portColumn
 	}

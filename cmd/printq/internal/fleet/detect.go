@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"printq/http/api"
+	"printq/queue"
 )
 
 // A Finding is what is at an address, or in Err why the cluster has refused to look.
@@ -41,6 +42,8 @@ func (f Finding) device() (uri, cause string) {
 type wish struct {
 	*Row
 	places []string
+	// site is where its addresses are; empty: on the members' network.
+	site string
 	// guess is the warning for an address that is taken for socket://. Without one, such a row is refused.
 	guess string
 }
@@ -50,11 +53,11 @@ func isBare(place string) bool { return !strings.Contains(place, ":/") }
 // grant gives rows the devices at their addresses. Each address is asked once.
 func (l *List) grant(wishes []wish, detect Detector) error {
 	var questions []api.Detect
-	findings := map[string]Finding{}
+	findings := map[siteHost]Finding{}
 	for _, w := range wishes {
 		for _, place := range w.places {
-			if _, asked := findings[place]; isBare(place) && !asked {
-				findings[place], questions = Finding{}, append(questions, api.Detect{Address: place, Printer: w.Name})
+			if _, asked := findings[siteHost{w.site, place}]; isBare(place) && !asked {
+				findings[siteHost{w.site, place}], questions = Finding{}, append(questions, api.Detect{Address: place, Printer: w.Name, Site: w.site})
 			}
 		}
 	}
@@ -64,7 +67,7 @@ func (l *List) grant(wishes []wish, detect Detector) error {
 			return err
 		}
 		for i, q := range questions {
-			findings[q.Address] = answers[i]
+			findings[siteHost{q.Site, q.Address}] = answers[i]
 		}
 	}
 	for _, w := range wishes {
@@ -73,10 +76,10 @@ func (l *List) grant(wishes []wish, detect Detector) error {
 	return nil
 }
 
-func (l *List) grantOne(w wish, findings map[string]Finding) {
+func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 	var uris []string
 	for _, place := range w.places {
-		found := findings[place]
+		found := findings[siteHost{w.site, place}]
 		uri, cause := found.device()
 		switch {
 		case !isBare(place):
@@ -86,7 +89,7 @@ func (l *List) grantOne(w wish, findings map[string]Finding) {
 			l.refuse(w.Row, "%s: to share its device, name that printer in alias_of instead", cause)
 			return
 		case w.guess == "":
-			l.refuse(w.Row, "%s: write a device URI instead, such as socket://%s", cause, place)
+			l.refuse(w.Row, "%s: write a device URI instead, such as %s", cause, SocketAt(place, w.site))
 			return
 		default:
 			uri = l.withDriver(w.Row, "socket://"+place)
@@ -94,7 +97,7 @@ func (l *List) grantOne(w wish, findings map[string]Finding) {
 		}
 		uris = append(uris, uri)
 	}
-	w.Cells[deviceColumn] = strings.Join(uris, " ")
+	l.putAtSite(w.Row, w.site, uris)
 }
 
 // usualPorts are the ports of URIs that name none.
@@ -109,12 +112,12 @@ func isAt(uri, address string) bool {
 
 // known returns the device that a printer of the list has at an address already, or else the address. The row's own devices come first.
 // That of another printer counts only if it is the one device there, on the port that is named or usual: a print server has many.
-func known(address string, own []string, byHost map[string][]string) string {
-	elsewhere := func(uri string) bool { return !isAt(uri, address) }
+func known(address, site string, own []string, byHost map[siteHost][]string) string {
+	elsewhere := func(uri string) bool { return !isAt(uri, address) || queue.SiteOf(uri) != site }
 	if mine := slices.DeleteFunc(slices.Clone(own), elsewhere); len(mine) > 0 {
 		return mine[0]
 	}
-	if others := slices.DeleteFunc(slices.Clone(byHost[hostOf(address)]), elsewhere); len(others) == 1 {
+	if others := slices.DeleteFunc(slices.Clone(byHost[siteHost{site, hostOf(address)}]), elsewhere); len(others) == 1 {
 		u, _ := url.Parse(others[0]) // isAt has parsed it
 		if usual, ok := usualPorts[u.Scheme]; ok && (u.Port() == "" || u.Port() == usual || strings.HasSuffix(address, ":"+u.Port())) {
 			return others[0]

@@ -20,7 +20,10 @@ import (
 const parallelDetections = 32
 
 // canDetect returns an error if the cluster is too old to find out what is at an address.
-func canDetect(ctx context.Context, c *client.Client) error {
+func canDetect(ctx context.Context, c *client.Client, site string) error {
+	if site != "" {
+		return needVersion(ctx, c, "a printer at a site", queue.SiteVersion)
+	}
 	return needVersion(ctx, c, "finding a printer by its address", queue.ConfirmVersion)
 }
 
@@ -32,7 +35,7 @@ func detect(ctx context.Context, c *client.Client, what api.Detect) (*api.Detect
 // detectAll is a fleet.Detector. A refusal concerns one address. Any other failure ends it, since it says nothing about the printers.
 func detectAll(ctx context.Context, a *cli.App, c *client.Client, all []api.Detect) ([]fleet.Finding, error) {
 	findings := make([]fleet.Finding, len(all))
-	if tooOld := canDetect(ctx, c); tooOld != nil {
+	if tooOld := canDetect(ctx, c, ""); tooOld != nil {
 		for i := range findings {
 			findings[i].Err = tooOld
 		}

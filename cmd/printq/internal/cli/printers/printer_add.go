@@ -22,9 +22,9 @@ import (
 
 // addFlags are those of printq printer add, apart from the settings.
 type addFlags struct {
-	kind, paper string
-	dryRun      bool
-	cause       api.Cause
+	kind, paper, site string
+	dryRun            bool
+	cause             api.Cause
 }
 
 // An addition is what printq printer add prints as JSON.
@@ -51,15 +51,22 @@ a printer answers queries, and the URI with a stronger promise.
 
 If nothing answers, nothing is added. To add a printer that is off, or a device without an address, give a device URI instead of
 ADDRESS: see printq printer set --help. A URI may have printq send queries at once: a warning says so, also with --dry-run.
-A printer that exists is never changed.`,
+A printer that exists is never changed.
+
+With --site, the agent of that site asks the address, and prints there: see printq site. ADDRESS may then also be a path on the
+agent's computer, such as /dev/usb/lp0.`,
 		Example: `  printq printer add office 10.0.0.9 --location "2nd floor"
   printq printer add office 10.0.0.9 --dry-run
   printq printer add labels 10.0.0.7 --kind zebra --paper 100x50mm
+  printq printer add till 192.168.1.50 --site shop-17
   printq printer add spare ipp://10.0.0.8/ipp/print`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			patch, err := flagPatch(c, false)
 			if err != nil {
+				return err
+			}
+			if f.site, err = siteFlag(c); err != nil {
 				return err
 			}
 			return addPrinter(c.Context(), a, args[0], strings.TrimSpace(args[1]), patch, f)
@@ -72,6 +79,7 @@ A printer that exists is never changed.`,
 	}
 	c.Flags().StringVar(&f.kind, "kind", "", "the `KIND` of printer, if it does not tell its language: "+kindNames())
 	c.Flags().StringVar(&f.paper, "paper", "", "the `SIZE` of its labels or roll, such as 100x50mm, 4x6in or 58mm")
+	c.Flags().String("site", "", "the printer is at the site `NAME`")
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "show what is there and check the settings, but add nothing")
 	a.CauseFlags(c, &f.cause)
 	return c
@@ -90,11 +98,13 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 	}
 	var added addition
 	uri := address
-	if !strings.Contains(address, ":/") {
-		if added.Detection, err = detectPrinter(ctx, a, c, name, address); err != nil {
+	if fleet.IsAddress(address, f.site) {
+		if added.Detection, err = detectPrinter(ctx, a, c, api.Detect{Address: address, Printer: name, Site: f.site}); err != nil {
 			return err
 		}
 		uri = added.Detection.Device
+	} else if uri, err = fleet.AtSite(uri, f.site); err != nil {
+		return cli.Usage("%v", err)
 	}
 	if uri, err = completeDevice(ctx, a, uri, added.Detection, f); err != nil {
 		return err
@@ -140,13 +150,20 @@ func checkUnused(ctx context.Context, c *client.Client, name string) error {
 }
 
 // detectPrinter returns what is at an address, if that is one printer that can be added.
-func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, name, address string) (*api.Detection, error) {
-	byURI := fmt.Sprintf("printq printer add %s URI, with a URI such as socket://%s or ipp://%[2]s/ipp/print", name, fleet.Authority(address))
-	if err := canDetect(ctx, c); err != nil {
+func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, what api.Detect) (*api.Detection, error) {
+	name, address := what.Printer, what.Address
+	command := "printq printer add " + name + " URI"
+	if what.Site != "" {
+		command += " --site " + what.Site
+	}
+	byURI := fmt.Sprintf("%s, with a URI such as socket://%s or ipp://%[2]s/ipp/print", command, fleet.Authority(address))
+	if err := canDetect(ctx, c, what.Site); err != nil && what.Site != "" {
+		return nil, err
+	} else if err != nil {
 		return nil, fmt.Errorf("%w. Until then, use %s", err, byURI)
 	}
 	a.Hint("Asking %s ...", cli.Printable(address))
-	d, err := detect(ctx, c, api.Detect{Address: address, Printer: name})
+	d, err := detect(ctx, c, what)
 	switch {
 	case err != nil:
 		return nil, err
@@ -165,7 +182,7 @@ func detectPrinter(ctx context.Context, a *cli.App, c *client.Client, name, addr
 		fmt.Fprintln(a.Stderr, cli.Printable("  found "+candidate.Device))
 	}
 	if d.Found {
-		return nil, cli.Usage("nothing was added: say where to print, with printq printer add %s URI", name)
+		return nil, cli.Usage("nothing was added: say where to print, with %s", command)
 	}
 	return nil, fmt.Errorf("nothing was added. To add a printer that is off, use %s", byURI)
 }

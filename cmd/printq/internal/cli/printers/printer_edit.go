@@ -2,6 +2,7 @@ package printers
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"net/http"
 	"slices"
@@ -35,6 +36,9 @@ list. All four can be repeated.`,
 		if err != nil {
 			return err
 		}
+		if err := putAtSite(c, patch); err != nil {
+			return err
+		}
 		if len(patch) == 0 {
 			return cli.Usage("nothing to change: see printq printer edit --help")
 		}
@@ -48,7 +52,18 @@ list. All four can be repeated.`,
 			r.Header, r.Repeatable = http.Header{"If-Match": {`"` + strings.Trim(etag, `"`) + `"`}}, false
 		}
 		settings := slices.Collect(maps.Keys(patch))
-		return changePrinter(ctx, a, cl, r, withCause(patch, cause), settings...)
+		var old api.Printer
+		devices, _ := patch["devices"].([]string)
+		if len(devices) > 0 {
+			if err := cl.Get(ctx, client.PrinterPath(name), nil, &old); errors.Is(err, client.ErrNoServer) { // the change reports any other
+				return err
+			}
+		}
+		if err := changePrinter(ctx, a, cl, r, withCause(patch, cause), settings...); err != nil {
+			return err
+		}
+		warnLeftSite(a, &old, devices)
+		return nil
 	})
 	for _, s := range printersetting.Table {
 		if s.Kind != printersetting.State {
@@ -56,6 +71,7 @@ list. All four can be repeated.`,
 		}
 	}
 	c.Flags().StringVar(&etag, "if-match", "", "change nothing unless the printer still has this `ETAG`, which printq printer show displays")
+	c.Flags().String("site", "", "each --device is at the site `NAME`")
 	a.CauseFlags(c, &cause)
 	return c
 }

@@ -66,6 +66,9 @@ func completeDevice(ctx context.Context, a *cli.App, uri string, d *api.Detectio
 	switch {
 	case asksPerson(d):
 		uri, _, _ = strings.Cut(d.Candidates[0].Device, "?")
+		if f.site != "" {
+			uri = withOption(uri, "site", f.site)
+		}
 		if k == nil {
 			if k, paper, err = askKind(ctx, a, d, paper); err != nil {
 				return "", err

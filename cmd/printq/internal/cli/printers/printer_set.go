@@ -43,6 +43,9 @@ http://HOST:631/ipp/print, lpd://HOST/QUEUE, file:/dev/usb/lp0 and head://HOST:8
 		if err != nil {
 			return err
 		}
+		if err := putAtSite(c, patch); err != nil {
+			return err
+		}
 		for _, s := range printersetting.Stored {
 			s.Put(&body, patch[s.Name])
 		}
@@ -57,6 +60,7 @@ http://HOST:631/ipp/print, lpd://HOST/QUEUE, file:/dev/usb/lp0 and head://HOST:8
 	for _, s := range printersetting.Stored {
 		c.Flags().StringArray(s.Flag, nil, "set "+s.Usage())
 	}
+	c.Flags().String("site", "", "each --device is at the site `NAME`")
 	a.CauseFlags(c, &body.Cause)
 	return c
 }
@@ -72,6 +76,7 @@ func setPrinter(ctx context.Context, a *cli.App, c *client.Client, name string, 
 		return withValidName(err, name)
 	}
 	a.Warn("printer "+now.Name, now.Warnings)
+	warnLeftSite(a, &old, now.Devices)
 	reset := slices.DeleteFunc((&fleet.Step{Old: &old, New: &now}).Diff(), func(d fleet.Difference) bool {
 		return !slices.ContainsFunc(printersetting.Stored, func(s *printersetting.Setting) bool {
 			_, given := named[s.Name]

@@ -97,12 +97,16 @@ func printPrinters(a *cli.App, printers ...api.Printer) error {
 
 func PrintersCmd(a *cli.App) *cobra.Command {
 	var low bool
+	var site string
 	c := &cobra.Command{
 		Use: "printers [flags]", Short: "List printers, or export and apply their settings", Example: "  printq printers -o json", Args: cobra.NoArgs,
 		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
 			var list api.Printers
 			if err := c.Get(ctx, "/v1/printers", nil, &list); err != nil {
 				return err
+			}
+			if site != "" {
+				list.Printers = slices.DeleteFunc(list.Printers, func(p api.Printer) bool { return !isAtSite(&p, site) })
 			}
 			if low {
 				return printLowSupplies(a, list.Printers)
@@ -111,6 +115,7 @@ func PrintersCmd(a *cli.App) *cobra.Command {
 		}),
 	}
 	c.Flags().BoolVar(&low, "low-supplies", false, "list only printers that are low on toner or other supplies, and on which")
+	c.Flags().StringVar(&site, "site", "", "list only printers that have a device at the site `NAME`")
 	c.AddCommand(newPrintersExportCmd(a), newPrintersApplyCmd(a))
 	return c
 }

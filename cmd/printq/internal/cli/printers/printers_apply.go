@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/cli/sites"
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
@@ -38,6 +39,9 @@ printer and its aliases.
 A device may be a bare address, such as 10.0.0.9. The cluster then finds out what is there, as for printq printer add, unless it
 has a device at that address already. If it cannot, the row is refused. A new printer may also have its address in a column
 IP Address, or in the name of a Windows port. If that cannot be detected, it is taken for socket://, with a warning.
+
+A column site says at which site a row's addresses, URIs and paths are (see printq site). That site's agent then asks the
+address. An empty cell means the members' own network. Without the column, an address is where its printer is now.
 
 ` + columnHelp() + `
 
@@ -143,6 +147,13 @@ func planPrinters(ctx context.Context, a *cli.App, c *client.Client, list *fleet
 	var current api.Printers
 	if err := c.Get(ctx, "/v1/printers", nil, &current); err != nil {
 		return nil, err
+	}
+	if list.UsesSites() {
+		all, err := sites.List(ctx, c)
+		if err != nil && !isProblem(err, api.ProblemNoRoute) { // an older server has no sites
+			return nil, err
+		}
+		list.CheckSites(all)
 	}
 	var detector fleet.Detector
 	if !f.noDetect {

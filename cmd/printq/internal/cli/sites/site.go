@@ -35,6 +35,13 @@ const sitesPath = "/v1/sites"
 
 func sitePath(name string) string { return sitesPath + "/" + url.PathEscape(name) }
 
+// List reads all sites.
+func List(ctx context.Context, c *client.Client) ([]api.Site, error) {
+	var list api.Sites
+	err := call(ctx, c, &client.Request{Method: http.MethodGet, Path: sitesPath}, nil, &list)
+	return list.Sites, err
+}
+
 // Get reads a site.
 func Get(ctx context.Context, c *client.Client, name string) (*api.Site, error) {
 	if err := queue.CheckSiteName(name); err != nil { // a path would not keep an empty name or a dot

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -55,13 +54,13 @@ func newListCmd(a *cli.App) *cobra.Command {
 					return cli.Usage("--state must be some of %s, got %.64q", cli.FirstNames(states, len(states)), state)
 				}
 			}
-			var list api.Sites
-			if err := call(ctx, c, &client.Request{Method: http.MethodGet, Path: sitesPath}, nil, &list); err != nil {
+			all, err := List(ctx, c)
+			if err != nil {
 				return err
 			}
-			summary := Summary(list.Sites)
-			shown := slices.DeleteFunc(list.Sites, func(s api.Site) bool { return len(only) > 0 && !slices.Contains(only, s.State) })
-			err := cli.PrintList(a, shown, siteColumns)
+			summary := strings.TrimSuffix(cli.Counted(len(all), "site")+": "+CountStates(all), ": ")
+			shown := slices.DeleteFunc(all, func(s api.Site) bool { return len(only) > 0 && !slices.Contains(only, s.State) })
+			err = cli.PrintList(a, shown, siteColumns)
 			explain(a, "%s", summary)
 			return err
 		}),
@@ -70,8 +69,8 @@ func newListCmd(a *cli.App) *cobra.Command {
 	return c
 }
 
-// Summary counts sites by state: "3 sites: 1 absent, 2 connected".
-func Summary(sites []api.Site) string {
+// CountStates returns a text such as "1 absent, 2 connected".
+func CountStates(sites []api.Site) string {
 	n := map[string]int{}
 	for _, s := range sites {
 		n[s.State]++
@@ -82,7 +81,7 @@ func Summary(sites []api.Site) string {
 			counts = append(counts, fmt.Sprint(n[state], " ", state))
 		}
 	}
-	return strings.TrimSuffix(cli.Counted(len(sites), "site")+": "+strings.Join(counts, ", "), ": ")
+	return strings.Join(counts, ", ")
 }
 
 func newShowCmd(a *cli.App) *cobra.Command {

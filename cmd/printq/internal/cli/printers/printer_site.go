@@ -1,0 +1,57 @@
+package printers
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/fleet"
+	"printq/http/api"
+	"printq/queue"
+)
+
+// siteFlag returns the value of --site. It refuses an empty one, as from a variable that is not set: the members would take a shop's
+// address for one of their own network.
+func siteFlag(cmd *cobra.Command) (string, error) {
+	if !cmd.Flags().Changed("site") {
+		return "", nil
+	}
+	site := cmd.Flags().Lookup("site").Value.String()
+	if err := queue.CheckSiteName(site); err != nil {
+		return "", cli.Usage("--site: %v", err)
+	}
+	return site, nil
+}
+
+// putAtSite applies --site to the devices in a patch.
+func putAtSite(cmd *cobra.Command, patch api.PrinterPatch) error {
+	site, err := siteFlag(cmd)
+	if site == "" || err != nil {
+		return err
+	}
+	uris, _ := patch["devices"].([]string)
+	if len(uris) == 0 {
+		return cli.Usage("--site says where the devices are: name them with --device")
+	}
+	for i := range uris {
+		if uris[i], err = fleet.AtSite(uris[i], site); err != nil {
+			return cli.Usage("%v", err)
+		}
+	}
+	return nil
+}
+
+func isAtSite(p *api.Printer, site string) bool {
+	return slices.ContainsFunc(p.Devices, func(uri string) bool { return queue.SiteOf(uri) == site })
+}
+
+// warnLeftSite warns if a printer at a site has got only devices that are at none, as when --site was forgotten.
+func warnLeftSite(a *cli.App, old *api.Printer, devices []string) {
+	hasSite := func(uri string) bool { return queue.SiteOf(uri) != "" }
+	if hasSite(old.Device) && len(devices) > 0 && !slices.ContainsFunc(devices, hasSite) {
+		a.Warn("printer "+old.Name, []api.Warning{{Message: fmt.Sprintf(
+			"it was at the site %s, and is now on the members' own network: if that was not meant, run the command again with --site %[1]s", queue.SiteOf(old.Device))}})
+	}
+}
