@@ -38,7 +38,9 @@ func newMetrics(s *Server) (*metrics, error) {
 		m.requests, m.seconds, m.tailsCut,
 		gauge("printq_http_tails", "Open log streams.", s.tails),
 		gauge("printq_http_requests", "Requests in progress, without log streams.", s.requests),
-		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), newNodeCollector(s.node), s.options.Access.Collector(),
+		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), newNodeCollector(s.node),
+		siteMetrics{s.node},
+		s.options.Access.Collector(),
 	}, s.options.Collectors...) {
 		if err := s.options.Registry.Register(c); err != nil {
 			return nil, err

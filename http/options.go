@@ -17,6 +17,7 @@ import (
 	"printq/http/api"
 	"printq/internal/directory/oidc"
 	"printq/internal/preview"
+	"printq/internal/sitehub"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
@@ -36,6 +37,8 @@ type Options struct {
 	Detect func(ctx context.Context, address string) (api.Detection, error)
 	// DetectAtSite does the same in the network of a site, with the same default.
 	DetectAtSite func(ctx context.Context, site, address string) (api.Detection, error)
+	// SiteConnections returns the leader's tunnels by site. Default: the API does not say whether a site is connected.
+	SiteConnections func(context.Context) (map[string]sitehub.Connection, error)
 
 	// MaxDocument is the size of the largest document, in bytes. Larger ones are answered with 413. Default: 4 GiB - 1.
 	MaxDocument int64

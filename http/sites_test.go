@@ -2,15 +2,18 @@ package http
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"printq/http/api"
 	"printq/http/nodetest"
+	"printq/internal/sitehub"
 	"printq/internal/tunnel"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -89,4 +92,50 @@ func TestSiteRefusals(t *testing.T) {
 			t.Errorf("%s %.60s: %d %s", c.request, c.body, w.Code, w.Body)
 		}
 	}
+}
+
+func TestSiteStates(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, silent := nodetest.New(), false
+		s := newServer(t, n, func(o *Options) {
+			o.SiteConnections = func(ctx context.Context) (map[string]sitehub.Connection, error) {
+				if silent {
+					<-ctx.Done()
+					return nil, ctx.Err()
+				}
+				c := sitehub.Connection{Since: time.Now(), From: "192.0.2.1"}
+				return map[string]sitehub.Connection{"b": c, "e": c, "f": c}, nil
+			}
+		})
+		siteCode(t, s, "/v1/sites", `{"name":"a"}`)
+		var key []byte
+		for _, name := range []string{"b", "c", "d", "e", "f"} {
+			key = joinSite(t, s, n, name)
+		}
+		n.Commit(&queuepb.Command{Body: &queuepb.Command_ObserveSites{ObserveSites: &queuepb.ObserveSites{Absent: []string{"d", "e"}}}})
+		n.Commit(&queuepb.Command{Body: &queuepb.Command_StopSite{StopSite: &queuepb.StopSite{Name: "f", Key: key}}})
+		n.SetPrinter("pool", &queuepb.PrinterSettings{Devices: []string{"file:/1?site=b", "file:/1?site=c", "file:/2?site=b"}})
+		for _, want := range []string{
+			"invited[] connected192.0.2.1[pool] connecting[pool] absent[] connected192.0.2.1[] cloned[] 0s",
+			"invited[] joined[pool] joined[pool] absent[] absent[] cloned[] 2s",
+		} {
+			var list api.Sites
+			start, got := time.Now(), ""
+			w := ask(s, "GET", "/v1/sites", "")
+			checkResponse(t, openapiDocument(t), "GET", "/v1/sites", w)
+			json.Unmarshal(w.Body.Bytes(), &list)
+			for _, site := range list.Sites {
+				got += fmt.Sprintf("%s%s%v ", site.State, site.From, site.Printers)
+			}
+			if got += time.Since(start).String(); got != want {
+				t.Errorf("got  %s\nwant %s", got, want)
+			}
+			silent = true
+		}
+		metrics := ask(s, "GET", "/metrics", "").Body.String()
+		if !strings.Contains(metrics, `printq_sites{state="absent"} 2`) || !strings.Contains(metrics, `printq_site_down{site="f",state="cloned"} 1`) ||
+			strings.Count(metrics, "printq_site_down{") != 4 {
+			t.Errorf("the metrics are\n%s", metrics)
+		}
+	})
 }

@@ -11,6 +11,7 @@ import (
 // "package printq/printer/epl". Each entry is promised for good, so put it below an internal folder if you can.
 var decided = []string{
 	"./http.Options.DetectAtSite",
+	"./http.Options.SiteConnections",
 	"./printer/head.(*Device).Check",
 	"./http/api.Device.Site",
 	"./http/api.NewSite",

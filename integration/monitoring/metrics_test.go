@@ -56,6 +56,9 @@ func startBusyCluster(ctx context.Context, t *testing.T) (c *harness.Cluster, le
 	if err := leader.Call(ctx, http.MethodPost, "/v1/targets", target, nil); err != nil {
 		t.Fatal(err)
 	}
+	if err := leader.Call(ctx, http.MethodPost, "/v1/sites", map[string]string{"name": "shop"}, nil); err != nil {
+		t.Fatal(err)
+	}
 
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+leader.Addr+"/v1/cluster", nil)
 	if err != nil {

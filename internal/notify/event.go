@@ -18,6 +18,8 @@ type event struct {
 	Type      string `json:"type"`
 	Timestamp string `json:"timestamp"`
 	Data      data   `json:"data"`
+	// moreSites are further sites that a chat message tells the same of.
+	moreSites []string
 }
 
 type data struct {
@@ -30,6 +32,10 @@ type data struct {
 	// After is the seq of the last line before a restore, or before lines that are lost.
 	After uint64 `json:"after,omitempty"`
 	AsOf  string `json:"as_of,omitempty"`
+	// Printers are those that have a device at Site, and Since is when its absence began.
+	Site     string   `json:"site,omitempty"`
+	Printers []string `json:"printers,omitempty"`
+	Since    string   `json:"since,omitempty"`
 }
 
 // A doubt is that of a line, without the values, in which a device may repeat the job's name.
@@ -66,12 +72,16 @@ func (l *line) id(prefix string) string { return fmt.Sprintf("%s_%d_%.16s", pref
 func eventOf(raw queue.Line, s *queuepb.TargetSettings) (*event, error) {
 	// Quotes within values are escaped, so these tests find only fields. They spare most lines the decoding.
 	aboutJob := raw.Job != 0 && queue.Covers(s, raw.Printer) && bytes.Contains(raw.JSON, []byte(`,"state":"`))
-	if !aboutJob && !bytes.Contains(raw.JSON, []byte(`,"type":"restored"`)) {
+	aboutSite := isAboutSite(raw)
+	if !aboutJob && !aboutSite && !bytes.Contains(raw.JSON, []byte(`,"type":"restored"`)) {
 		return nil, nil
 	}
 	l, err := parse(raw)
 	if err != nil {
 		return nil, err
+	}
+	if aboutSite {
+		return siteEventOf(l, s), nil
 	}
 	e := &event{id: l.id("evt"), Timestamp: l.Time, Data: l.data}
 	stopped := l.State == "held" && (l.Type == "done" || l.Type == "resume") // an attempt has ended, but not its job

@@ -53,6 +53,10 @@ func (w *worker) nextSteps() (steps []step, err error) {
 			steps, err = w.lose(lines[0])
 		}
 	}
+	slack := w.target.Settings.Slack
+	if slack && len(lines) == readLines && isAboutSite(lines[readLines-1]) { // so that one message tells of all sites
+		lines, err = w.Node.Lines(lines[0].Seq, readLines+queue.MaxSites)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read the log: %w", err)
 	}
@@ -62,6 +66,9 @@ func (w *worker) nextSteps() (steps []step, err error) {
 			return nil, err
 		}
 		steps = append(steps, step{l.Seq, e})
+	}
+	if slack {
+		return mergeSites(steps), nil
 	}
 	return steps, nil
 }

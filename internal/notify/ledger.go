@@ -28,8 +28,8 @@ type relapse struct {
 const (
 	// mailGap is the least time between two mails.
 	mailGap = 2
-	// calmTime is how long a printer, a supply or a member must be fine before its problem is over. It doubles with each relapse, up
-	// to maxDoublings times.
+	// calmTime is how long a printer, a supply, a site or a member must be fine before its problem is over. It doubles with each
+	// relapse, up to maxDoublings times.
 	calmTime     = 4
 	maxDoublings = 5
 	// A change waits for those that are about to follow it, so that they are one mail: for gatherTime, or for
@@ -103,7 +103,9 @@ func (l *ledger) mustLast(key string) time.Duration {
 	return l.delay
 }
 
-func mayFlap(key string) bool { return isPolled(key) || kindOf(key) == kindMember }
+func mayFlap(key string) bool {
+	return isPolled(key) || kindOf(key) == kindMember || kindOf(key) == kindSite
+}
 
 func isPolled(key string) bool { return kindOf(key) == kindPrinter || kindOf(key) == kindSupply }
 

@@ -35,6 +35,8 @@ var wordings = []wording{
 	{kindDoubt, "1 job in doubt", "%d jobs in doubt", "the doubt about job %s is settled", "doubt"},
 	{kindJob, "1 job needs a person", "%d jobs need a person", "job %s was dealt with", "jobs"},
 	{kindMember, "1 member lost", "%d members lost", "member %s is back, or was removed", "servers"},
+	{kindClone, "1 site cloned", "%d sites cloned", "site %s has joined again, or was removed", "sites"},
+	{kindSite, "1 site absent", "%d sites absent", "site %s is no longer absent", "sites"},
 	{kindPrinter, "1 printer stopped", "%d printers stopped", "printer %s is no longer stopped", ""},
 	{kindQueue, "jobs stuck at 1 printer", "jobs stuck at %d printers", "what held up the jobs of printer %s is over", ""},
 	{kindBackup, "no recent backup", "", "there is a recent backup again%s", "servers"},

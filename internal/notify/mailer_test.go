@@ -26,6 +26,12 @@ func (n *fakeNode) Troubles() ([]queue.StoppedPrinter, []queue.DoubtfulJob, erro
 	return n.stopped, nil, nil
 }
 
+func (n *fakeNode) TroubledSites() ([]queue.TroubledSite, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.sites, nil
+}
+
 func (n *fakeNode) Cluster() node.ClusterStatus { return node.ClusterStatus{} }
 
 // stop makes these the stopped printers.

@@ -37,6 +37,7 @@ type Node interface {
 
 	Troubles() ([]queue.StoppedPrinter, []queue.DoubtfulJob, error)
 	StuckJobs() ([]queue.StuckJob, error)
+	TroubledSites() ([]queue.TroubledSite, error)
 	Conditions() ([]queue.DeviceCondition, error)
 	Cluster() node.ClusterStatus
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -34,6 +35,7 @@ type fakeNode struct {
 	lose       int // so many decisions
 	decisions  int
 	stopped    []queue.StoppedPrinter
+	sites      []queue.TroubledSite
 	conditions []queue.DeviceCondition
 	password   string
 	barriers   int
@@ -90,11 +92,12 @@ func (n *fakeNode) Decide(_ uint64, c *queuepb.Command) bool {
 
 func (n *fakeNode) OldestLine() uint64 { return n.lines[0].Seq }
 
-func (n *fakeNode) Lines(seq uint64, _ int) ([]queue.Line, error) {
+func (n *fakeNode) Lines(seq uint64, limit int) ([]queue.Line, error) {
 	if seq < n.OldestLine() {
 		return nil, node.ErrTrimmed
 	}
-	return n.lines[seq-n.OldestLine():], nil
+	lines := n.lines[seq-n.OldestLine():]
+	return lines[:min(len(lines), limit)], nil
 }
 
 func (n *fakeNode) WaitLines(ctx context.Context, seq uint64) error {
@@ -178,7 +181,7 @@ func TestTrimmedLinesAreReported(t *testing.T) {
 	if err != nil || len(steps) != 2 {
 		t.Fatalf("%v, %v", steps, err)
 	}
-	if lost := steps[0]; lost.seq != 49 || lost.event.Type != "events.lost" || lost.event.Data != (data{After: 9, Seq: 49}) || lost.event.id == steps[1].event.id {
+	if lost := steps[0]; lost.seq != 49 || lost.event.Type != "events.lost" || !reflect.DeepEqual(lost.event.Data, data{After: 9, Seq: 49}) || lost.event.id == steps[1].event.id {
 		t.Errorf("got %+v, then %+v", lost.event, steps[1].event)
 	}
 }

@@ -24,6 +24,9 @@ const (
 	kindQueue = "queue" // queue/PRINTER/NEED
 	// From cluster version 10 on. The end of such a problem is not mailed.
 	kindSupply = "supply" // supply/DEVICE/HASH, with a hash of the supply's name
+	// From cluster version 12 on.
+	kindSite  = "site"  // site/NAME, which is absent
+	kindClone = "clone" // clone/NAME
 )
 
 func kindOf(key string) string {
@@ -62,6 +65,11 @@ func (w *worker) problems() (map[string]problem, error) {
 		}
 		addStuckJobs(problems, s, stuck)
 	}
+	sites, err := w.Node.TroubledSites()
+	if err != nil {
+		return nil, err
+	}
+	addSites(problems, s, sites)
 	if len(s.Printers) == 0 {
 		addClusterProblems(problems, cluster, time.Unix(0, w.target.Made), time.Now())
 	}

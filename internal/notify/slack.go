@@ -24,6 +24,8 @@ func slackMessageOf(e *event, link string) slackMessage {
 		return slackMessage{"This is a test of printq. Nothing needs to be done. " + link}
 	case "cluster.restored":
 		return slackMessage{"The cluster was restored from a backup. Jobs may be held, or unknown. " + link + "jobs"}
+	case "site.absent", "site.back", "site.cloned":
+		return slackMessage{slackSiteText(e) + ". " + link + "sites"}
 	case "events.lost":
 		return slackMessage{"Some events were deleted from the log before they could be posted here. " + link + "jobs"}
 	}

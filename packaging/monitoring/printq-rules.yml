@@ -68,6 +68,22 @@ groups:
           summary: "Printers stopped with jobs waiting: {{ $value }}"
           description: printq status lists them by cause.
 
+      - alert: PrintqSiteAbsent
+        # PrintqPrintersStopped leaves out the printers of such a site.
+        expr: max by (job, site) (printq_site_down{state="absent"} and ignoring (site, state) printq_leading == 1) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Site {{ $labels.site }} is absent: nothing prints there"
+          description: Check its power, its line and its agent. printq site show {{ $labels.site }} names its printers.
+
+      - alert: PrintqSiteCloned
+        expr: max by (job, site) (printq_site_down{state="cloned"} and ignoring (site, state) printq_leading == 1) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "Two agents have run as site {{ $labels.site }}: nothing prints there"
+          description: Switch off the copy, and join again with the code from printq site renew {{ $labels.site }}.
+
       - alert: PrintqJobWaitsLong
         expr: max by (job) (printq_oldest_waiting_job_age_seconds and printq_leading == 1) > 3600
         for: 5m

@@ -1,12 +1,10 @@
 package call
 
 import (
-	"net"
 	nethttp "net/http"
-	"net/netip"
 	"slices"
 
-	"printq/internal/connect"
+	"printq/internal/sitehub"
 	"printq/queue"
 )
 
@@ -39,16 +37,11 @@ func (m *Member) JoinAddresses(except uint64) (addrs []string) {
 		if !queue.Stays(other) || other.Id == except && other.Id != m.ID { // the one to replace is probably down, unless it answers
 			continue
 		}
-		host, port, err := net.SplitHostPort(other.Http)
-		if err != nil {
-			continue
-		}
-		if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() {
-			host = connect.HostOf(other.Peer) // the others reach it there
-		}
-		if addr := net.JoinHostPort(host, port); other.Id == m.ID {
+		switch addr := sitehub.Address(other); {
+		case addr == "":
+		case other.Id == m.ID:
 			addrs = slices.Insert(addrs, 0, addr)
-		} else {
+		default:
 			addrs = append(addrs, addr)
 		}
 	}

@@ -3,9 +3,9 @@ package sites
 
 import (
 	"context"
-	"time"
 
 	"printq/http/internal/call"
+	"printq/internal/sitehub"
 	"printq/node"
 )
 
@@ -14,14 +14,8 @@ type Node interface {
 	Printers() ([]node.PrinterStatus, error)
 }
 
-// A Connection is a tunnel from an agent.
-type Connection struct {
-	Since          time.Time
-	From, Software string
-}
-
 // A ConnectionsFunc returns the leader's tunnels by site.
-type ConnectionsFunc = func(context.Context) (map[string]Connection, error)
+type ConnectionsFunc = func(context.Context) (map[string]sitehub.Connection, error)
 
 // A Handler answers requests about sites.
 type Handler struct {

@@ -9,6 +9,7 @@ import (
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/http/internal/view"
+	"printq/internal/sitehub"
 	"printq/queue"
 )
 
@@ -72,7 +73,7 @@ func (h *Handler) describe(ctx context.Context, records []*queue.Site) ([]api.Si
 }
 
 // tunnels returns those of the leader, if it tells them in time.
-func (h *Handler) tunnels(ctx context.Context) (bySite map[string]Connection, known bool) {
+func (h *Handler) tunnels(ctx context.Context) (bySite map[string]sitehub.Connection, known bool) {
 	if h.connections == nil {
 		return nil, false
 	}

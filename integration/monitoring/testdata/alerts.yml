@@ -204,3 +204,20 @@ tests:
       - expr: *firing
         eval_time: 80m
         exp_samples: []
+
+  - name: one site goes away, one only for a moment, one is cloned, and one has not joined yet
+    interval: 1m
+    input_series:
+      - {series: 'printq_leading{job="printq", instance="a"}', values: 1x10}
+      - {series: 'printq_leading{job="printq", instance="b"}', values: 0x10}
+      - {series: 'printq_site_down{job="printq", instance="a", site="gone", state="absent"}', values: 1x10}
+      - {series: 'printq_site_down{job="printq", instance="a", site="brief", state="absent"}', values: 1x3 stale}
+      - {series: 'printq_site_down{job="printq", instance="a", site="twin", state="cloned"}', values: 1x10}
+      - {series: 'printq_site_down{job="printq", instance="a", site="new", state="invited"}', values: 1x10}
+      - {series: 'printq_site_down{job="printq", instance="b", site="outdated", state="absent"}', values: 1x10}
+    promql_expr_test:
+      - expr: sum by (alertname, site) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="PrintqSiteAbsent", site="gone"}', value: 1}
+          - {labels: '{alertname="PrintqSiteCloned", site="twin"}', value: 1}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"printq/internal/sitehub"
 	"printq/printer"
 )
 
@@ -38,4 +39,9 @@ func (m driverMetrics) Collect(ch chan<- prometheus.Metric) {
 			ch <- prometheus.MustNewConstMetric(c.desc, prometheus.CounterValue, float64(c.value(&s.Stats)), s.Printer, strconv.FormatUint(s.Device, 10))
 		}
 	}
+}
+
+func tunnelMetric(hub *sitehub.Hub) prometheus.Collector {
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "printq_site_tunnels", Help: "Sites that have a tunnel to this member."},
+		func() float64 { return float64(len(hub.Connected())) })
 }

@@ -23,12 +23,17 @@ type status struct {
 	Waiting []api.Job    `json:"waiting"` // the newest maxWaiting
 	InDoubt []api.Job    `json:"in_doubt"`
 	Alarms  []string     `json:"alarms"` // of the cluster, and of every server in --server
-	// Stopped printers, except those that are only paused.
+	// Stopped printers, except those that are only paused, or that one of Sites stands for.
 	Stopped []api.Printer `json:"stopped"`
+	// Sites that are absent or cloned.
+	Sites []api.Site `json:"sites,omitempty"`
 
 	views     []view
 	printers  []api.Printer
 	fromLogin bool // the servers are those of printq login
+
+	siteSummary string
+	behindSite  map[string]string // by printer: the one of Sites that stands for it
 }
 
 // A view is the cluster as one server sees it, or why that server does not say.
@@ -45,7 +50,7 @@ func StatusCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "status", Short: "Show alarms, members, stopped printers, jobs in doubt and waiting jobs",
 		Long: `Show alarms, members, stopped printers, jobs in doubt, and waiting jobs with what they wait for. What does not
-fit on a screen is summed up by cause.
+fit on a screen is summed up by cause. An absent or cloned site is one alarm, which stands for its printers.
 
 Name all servers in --server or PRINTQ_SERVER, so that each one reports its own alarms. The command works without a
 quorum. The reserve is how many more members may fail. LAG is how many log entries a member is behind. VERSION is
@@ -148,7 +153,7 @@ func (s *status) completeMembers() {
 	}
 }
 
-// readWork reads the printers and the waiting jobs.
+// readWork reads the printers, the sites and the waiting jobs.
 func (s *status) readWork(ctx context.Context, c *client.Client) (err error) {
 	if s.Waiting, err = jobs.ListJobs(ctx, c, url.Values{"state": {"pending,held,stopped"}, "consistency": {"stale"}}, maxWaiting); err != nil {
 		return err
@@ -158,7 +163,12 @@ func (s *status) readWork(ctx context.Context, c *client.Client) (err error) {
 		return err
 	}
 	s.printers = printers.Printers
-	s.Stopped = slices.DeleteFunc(slices.Clone(s.printers), func(p api.Printer) bool { return !isStopped(&p) && !hasStoppedDevice(&p) })
+	if err := s.readSites(ctx, c); err != nil {
+		return err
+	}
+	s.Stopped = slices.DeleteFunc(slices.Clone(s.printers), func(p api.Printer) bool {
+		return !isStopped(&p) && !hasStoppedDevice(&p) || s.behindSite[p.Name] != ""
+	})
 	candidates := s.Waiting
 	if len(s.Waiting) == maxWaiting && slices.ContainsFunc(s.printers, func(p api.Printer) bool { return p.Held > 0 }) {
 		// A job in doubt may be older than all of those.

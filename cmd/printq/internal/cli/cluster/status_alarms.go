@@ -12,7 +12,7 @@ import (
 
 // alarms returns what needs a person, the gravest first. With merge, an alarm of several members is listed once.
 func (s *status) alarms(merge bool) []string {
-	return slices.Concat(s.memberAlarms(), linkAlarms(s.Cluster), s.workAlarms(), s.serverAlarms(), s.ownAlarms(merge))
+	return slices.Concat(s.memberAlarms(), linkAlarms(s.Cluster), s.siteAlarms(merge), s.workAlarms(), s.serverAlarms(), s.ownAlarms(merge))
 }
 
 // isDown reports whether nothing is heard of a member.

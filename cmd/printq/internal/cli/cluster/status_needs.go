@@ -24,6 +24,9 @@ func (s *status) workAlarms() (list []string) {
 		p := &s.printers[i]
 		for _, n := range needsOf(p) {
 			cause := queue.Need(n.Cause)
+			if cause == queue.NeedStopped && s.behindSite[p.Name] != "" {
+				continue
+			}
 			if groups[cause] == nil {
 				causes, groups[cause], first[cause] = append(causes, cause), new(group), n.Job
 			}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	printqhttp "printq/http"
+	"printq/http/api"
 	"printq/http/client"
 	"printq/http/nodetest"
 	"printq/queue"
@@ -64,7 +65,7 @@ func statusOf(t *testing.T, n *nodetest.Node) *status {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := new(status)
+	s := &status{Cluster: &api.Cluster{Version: queue.Version}}
 	if err := s.readWork(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}

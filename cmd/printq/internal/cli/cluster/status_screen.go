@@ -94,6 +94,7 @@ func (s *status) facts(w io.Writer, limit int) {
 	}
 	cli.Fact(w, "reserve", s.reserve())
 	cli.Fact(w, "backup", backupAge(v.Backup, time.Now()))
+	cli.Fact(w, "sites", s.siteSummary)
 	if !v.OldestWaiting.IsZero() {
 		cli.Fact(w, "waiting", "the oldest job came "+ago(time.Since(v.OldestWaiting)))
 	}

@@ -1,0 +1,56 @@
+package cluster
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/http/nodetest"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// absentSites returns a member with so many absent sites. Each has a printer with a waiting job.
+func absentSites(count int) *nodetest.Node {
+	n := nodetest.New()
+	var names []string
+	for i := range count {
+		name, printer := fmt.Sprint("shop-", i), fmt.Sprint("till-", i)
+		hash := sha256.Sum256([]byte(name))
+		n.Commit(&queuepb.Command{Body: &queuepb.Command_InviteSite{InviteSite: &queuepb.InviteSite{Name: name, Sha256: hash[:], Expires: time.Now().Add(time.Hour).UnixNano()}}})
+		n.Commit(&queuepb.Command{Body: &queuepb.Command_JoinSite{JoinSite: &queuepb.JoinSite{Sha256: hash[:], Key: hash[:]}}})
+		n.SetPrinter(printer, &queuepb.PrinterSettings{Devices: []string{"socket://192.0.2.50?site=" + name}})
+		n.AddJobs(printer, "ada", queue.Pending)
+		names = append(names, name)
+	}
+	n.Commit(&queuepb.Command{Body: &queuepb.Command_ObserveSites{ObserveSites: &queuepb.ObserveSites{Absent: names}}})
+	return n
+}
+
+func TestAbsentSiteStandsForItsPrinters(t *testing.T) {
+	n := absentSites(1)
+	n.SetPrinter("alias", &queuepb.PrinterSettings{AliasOf: "till-0"})
+	n.AddJobs("alias", "ada", queue.Pending)
+	n.SetPrinter("labels", &queuepb.PrinterSettings{Devices: []string{"socket://192.0.2.51?site=shop-0"}})
+	n.SetPrinter("other", &queuepb.PrinterSettings{Devices: []string{"tray:/a"}})
+	n.Answer(3, &queuepb.Resume{Cluster: "other"})
+	s := statusOf(t, n)
+	if alarms := append(s.siteAlarms(true), s.workAlarms()...); len(alarms) != 1 || !strings.Contains(alarms[0], "with 2 jobs waiting for labels and till-0") {
+		t.Errorf("alarms: %q", alarms)
+	}
+	if len(s.Stopped) != 1 || s.Stopped[0].Name != "other" {
+		t.Errorf("stopped: %+v", s.Stopped)
+	}
+}
+
+func TestManyAbsentSitesAreOneAlarm(t *testing.T) {
+	s := statusOf(t, absentSites(50))
+	if text := s.render(3); strings.Count(text, "shop-") != namesShown || !strings.Contains(text, "50 sites are absent, with 50 jobs waiting") || strings.Contains(text, "Stopped") {
+		t.Errorf("the status is\n%s", text)
+	}
+	if alarms := s.siteAlarms(false); len(alarms) != 50 {
+		t.Errorf("a script gets %d alarms", len(alarms))
+	}
+}
