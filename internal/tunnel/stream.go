@@ -1,6 +1,7 @@
 package tunnel
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -95,12 +96,12 @@ func (s *stream) Close() error {
 
 // Splice answers a request of Stream with a connection, which it closes. It may end the handler with the panic http.ErrAbortHandler.
 func Splice(w http.ResponseWriter, r *http.Request, c io.ReadWriteCloser) {
-	ctx, cancel := context.WithCancel(r.Context())
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(r.Context())
+	defer cancel(nil)
 	var running sync.WaitGroup
 	running.Go(func() {
 		<-ctx.Done()
-		if tcp, ok := c.(interface{ SetLinger(int) error }); ok && r.Context().Err() != nil {
+		if tcp, ok := c.(interface{ SetLinger(int) error }); ok && context.Cause(ctx) != io.EOF {
 			_ = tcp.SetLinger(0) // it fails only if the connection is closed
 		}
 		_, _ = c.Close(), r.Body.Close()
@@ -118,7 +119,7 @@ func Splice(w http.ResponseWriter, r *http.Request, c io.ReadWriteCloser) {
 	if err == nil {
 		_, err = io.Copy(answer, c)
 	}
-	cancel()
+	cancel(cmp.Or(err, io.EOF))
 	running.Wait()
 	if err != nil {
 		panic(http.ErrAbortHandler) // the only way to end a response that has begun with an error
