@@ -52,7 +52,7 @@ func (l *ledger) due(problems map[string]problem, now time.Time) (began, ended [
 	l.observe(problems, now)
 	more, overdue := false, false
 	for key, since := range l.changed {
-		late := now.Sub(since) - l.mustLast(key)
+		late := now.Sub(since) - max(l.mustLast(key), problems[key].grace)
 		switch {
 		case late < 0:
 			more = more || -late <= l.delay

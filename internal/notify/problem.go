@@ -47,6 +47,8 @@ type problem struct {
 	heading string
 	// message is what the device says, which comes last.
 	message string
+	// grace is how long it must last before it is mailed, if that is longer than the target's delay.
+	grace time.Duration
 }
 
 // problems returns the problems that the target is to be told of, by key.
@@ -91,6 +93,7 @@ var reasons = map[string]string{
 	"input-tray-missing": "A paper tray is missing", "output-tray-missing": "Its output tray is missing",
 	"offline": "It is offline", "paused": "It was paused at the printer",
 	queue.Restored: "It waits for an administrator after a restore", queue.HistoryLost: "It waits for an administrator",
+	queue.WaitsForSite: "Its site is not connected",
 }
 
 func reasonInWords(keyword string) string {
@@ -115,10 +118,14 @@ func workProblems(s *queuepb.TargetSettings, printers []queue.StoppedPrinter, jo
 		if p.Stuck != 0 {
 			title = fmt.Sprintf("a device of printer %s is stopped with job %d", p.Name, p.Stuck)
 		}
+		var grace time.Duration
+		if p.Reason == queue.WaitsForSite {
+			grace, remedy = siteGrace, "run printq printer show "+p.Name+", which says why its site is not connected"
+		}
 		problems[kindPrinter+"/"+p.Name] = problem{
 			heading: described(p.Name, p.Info, p.Location) + ": " + reasonInWords(p.Reason),
 			title:   title, details: fmt.Sprintf("Jobs waiting: %d", p.Waiting), message: message,
-			remedy: cmp.Or(plain(p.Remedy, 400), remedy), page: "printers/" + url.PathEscape(p.Name),
+			remedy: cmp.Or(plain(p.Remedy, 400), remedy), page: "printers/" + url.PathEscape(p.Name), grace: grace,
 		}
 	}
 	for _, j := range jobs {

@@ -3,10 +3,15 @@ package notify
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"printq/queue"
 	"printq/queue/queuepb"
 )
+
+// siteGrace is how long a printer must wait for its site before it is mailed by itself. By then a site that has lost its line is
+// absent, and stands for the printer. What remains are printers whose site was removed, or has never joined.
+const siteGrace = 2 * time.Minute
 
 // addSites adds the absent and cloned sites that a target has a printer at. Such printers are no problems of their own.
 func addSites(problems map[string]problem, s *queuepb.TargetSettings, sites []queue.TroubledSite) {

@@ -86,3 +86,19 @@ func TestSitesShareChatMessages(t *testing.T) {
 		t.Errorf("a program gets %d events of %d", len(steps), readLines)
 	}
 }
+
+// Printers stop at once, and their site is absent only a minute later.
+func TestPrintersWaitForTheirSite(t *testing.T) {
+	mailTest(t, mailTarget("smtp://relay.invalid", "a@x"), func(t *testing.T, n *fakeNode, r *relay) {
+		waiting := []queue.StoppedPrinter{{Name: "p", Serves: []string{"p"}, Reason: queue.WaitsForSite}}
+		n.with(func() { n.stopped = waiting })
+		time.Sleep(70 * time.Second)
+		n.with(func() { n.stopped, n.sites = nil, []queue.TroubledSite{{Name: "shop", Printers: []string{"p"}}} })
+		time.Sleep(time.Minute)
+		n.with(func() { n.stopped, n.sites = waiting, nil }) // the site is removed
+		time.Sleep(time.Hour)
+		if got := r.got("a@x", "Subject"); !slices.Equal(got, []string{"printq: site shop is absent", "printq: resolved: site shop is no longer absent", stoppedP}) {
+			t.Errorf("got %q", got)
+		}
+	})
+}
