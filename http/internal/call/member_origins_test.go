@@ -1,10 +1,9 @@
-package cluster
+package call
 
 import (
 	"fmt"
 	"testing"
 
-	"printq/http/internal/call"
 	"printq/http/nodetest"
 	"printq/queue/queuepb"
 )
@@ -15,7 +14,7 @@ func TestJoinAddresses(t *testing.T) {
 	for id, http := range map[uint64]string{1: "[::]:8631", 2: "print-2:8631"} {
 		n.Commit(&queuepb.Command{Body: &queuepb.Command_SetMember{SetMember: &queuepb.SetMember{Id: id, Http: http, Peer: fmt.Sprintf("10.0.0.%d:8632", id)}}})
 	}
-	if got := New(&call.Member{ID: 2}, n, "", nil, nil).joinAddresses(0); fmt.Sprint(got) != "[print-2:8631 10.0.0.1:8631]" {
+	if got := (&Member{ID: 2, Node: n}).JoinAddresses(0); fmt.Sprint(got) != "[print-2:8631 10.0.0.1:8631]" {
 		t.Error(got)
 	}
 }
