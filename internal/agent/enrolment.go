@@ -175,7 +175,7 @@ func present(ctx context.Context, dialer tunnel.Dialer, addresses []string, hell
 			failures[i] = err
 		}
 	}
-	return tunnel.Welcome{}, fmt.Errorf("%w; the same code can be tried again:\n%w", ErrUnreachable, errors.Join(failures...))
+	return tunnel.Welcome{}, fmt.Errorf("%w, so try the same code again later: %w", ErrUnreachable, errors.Join(failures...))
 }
 
 // ErrUnreachable means that no member has answered.

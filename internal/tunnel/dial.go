@@ -75,6 +75,9 @@ func (d Dialer) upgrade(ctx context.Context, address string, member uint64) (*we
 	client := &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	socket, response, err := websocket.Dial(ctx, u.String(), &websocket.DialOptions{HTTPClient: client})
 	if failed, ok := errors.AsType[*url.Error](err); ok {
+		if dial, ok := failed.Err.(*net.OpError); ok && dial.Op == "dial" {
+			return nil, dial.Err // without the address, which the caller names
+		}
 		return nil, failed.Err
 	}
 	switch {
@@ -88,8 +91,11 @@ func (d Dialer) upgrade(ctx context.Context, address string, member uint64) (*we
 }
 
 func checkProxy(_ context.Context, proxy *url.URL, _ *http.Request, response *http.Response) error {
-	if response.StatusCode == http.StatusOK {
+	switch response.StatusCode {
+	case http.StatusOK:
 		return nil
+	case http.StatusProxyAuthRequired, http.StatusUnauthorized:
+		return fmt.Errorf("the proxy %s wants a password, or another one: write it as http://USER:PASSWORD@%[1]s", proxy.Host)
 	}
 	return fmt.Errorf("the proxy %s answers %s", proxy.Host, Text(response.Status, 64))
 }

@@ -112,13 +112,28 @@ func (j *siteJoin) joinInDir(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	same := ""
-	if len(f.networkSettings()) > 0 {
-		same = ", and add the other flags of this command"
-	}
-	_, err = fmt.Fprintf(j.Stdout, "This computer has joined as site %s. Start its agent, or restart it if it is running%s:\n\n  printq site run --data %s\n",
-		j.code.Site, same, cli.Printable(f.Dir))
+	_, err = fmt.Fprintf(j.Stdout, "This computer has joined as site %s. Start its agent, or restart it if it is running:\n\n  %s\n", j.code.Site, cli.Printable(f.runCommand()))
 	return err
+}
+
+// runCommand returns the command that runs an agent with these flags, but for the password of a proxy.
+func (f *siteFlags) runCommand() string {
+	command := "printq site run --data " + cli.ShellWord(f.Dir)
+	add := func(flag string, values ...string) {
+		for _, value := range values {
+			command += " --" + flag + " " + cli.ShellWord(value)
+		}
+	}
+	if at := strings.LastIndex(f.Proxy, "@"); at >= 0 {
+		scheme := f.Proxy[:strings.LastIndex(f.Proxy[:at], "/")+1]
+		add("proxy", scheme+"USER:PASSWORD"+f.Proxy[at:])
+	} else if f.Proxy != "" {
+		add("proxy", f.Proxy)
+	}
+	add("address", f.Addresses...)
+	add("device-net", f.Reach.Nets...)
+	add("device-path", f.Reach.Paths...)
+	return command
 }
 
 // networkSettings returns the flags of registerNetwork that have a value, as keys of a configuration file.

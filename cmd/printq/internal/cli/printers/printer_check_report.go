@@ -8,9 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"printq/cmd/printq/internal/cli"
@@ -82,7 +80,7 @@ func saveRecord(file *os.File, raw []byte) error {
 
 // editCommand returns the command that replaces one device. It names all, because --device replaces the whole list.
 func editCommand(p *api.Printer, old, proposed string) string {
-	command := "printq printer edit " + shellWord(p.Name)
+	command := "printq printer edit " + cli.ShellWord(p.Name)
 	devices := p.Devices
 	if !slices.Contains(devices, old) {
 		devices = []string{old}
@@ -91,19 +89,9 @@ func editCommand(p *api.Printer, old, proposed string) string {
 		if uri == old {
 			uri = proposed
 		}
-		command += " --device " + shellWord(uri)
+		command += " --device " + cli.ShellWord(uri)
 	}
 	return command
-}
-
-var plainWord = regexp.MustCompile(`^[\w./:=,@-]+$`)
-
-// shellWord quotes a word for a POSIX shell.
-func shellWord(s string) string {
-	if plainWord.MatchString(s) {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 }
 
 func replayCheck(a *cli.App, path string) error {

@@ -59,6 +59,9 @@ func newListCmd(a *cli.App) *cobra.Command {
 				return err
 			}
 			summary := strings.TrimSuffix(cli.Counted(len(all), "site")+": "+CountStates(all), ": ")
+			if late := countExpired(all); late > 0 {
+				summary += fmt.Sprintf("; the code of %s has expired: see printq site show", cli.Counted(late, "invited site"))
+			}
 			shown := slices.DeleteFunc(all, func(s api.Site) bool { return len(only) > 0 && !slices.Contains(only, s.State) })
 			err = cli.PrintList(a, shown, siteColumns)
 			explain(a, "%s", summary)
@@ -67,6 +70,16 @@ func newListCmd(a *cli.App) *cobra.Command {
 	}
 	c.Flags().StringSliceVar(&only, "state", nil, "list only sites in one of these `STATES`, separated by commas")
 	return c
+}
+
+// countExpired returns how many sites cannot join without a new code.
+func countExpired(sites []api.Site) (n int) {
+	for _, s := range sites {
+		if s.State == "invited" && !s.CodeExpires.After(time.Now()) {
+			n++
+		}
+	}
+	return n
 }
 
 // CountStates returns a text such as "1 absent, 2 connected".
