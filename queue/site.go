@@ -105,6 +105,11 @@ func (t *transition) joinSite(m *queuepb.JoinSite) (repeated bool, err error) {
 		}
 	}
 	x.Key, x.Expires, x.Joined, x.Cloned = bytes.Clone(m.Key), 0, t.time, 0
+	for _, d := range t.atSite[x.Name] { // or a job would be bound to what the old agent has answered, and be in doubt at the new one
+		if d.Token != nil {
+			t.revokeClaim(d, Token{})
+		}
+	}
 	t.siteChanged(x)
 	t.begin("site-joined", "", 0)
 	t.str("site", x.Name)

@@ -71,7 +71,10 @@ func TestSiteCountsFromItsVersion(t *testing.T) {
 
 func TestSiteAway(t *testing.T) {
 	invite := func(w *world, renew bool) { w.must(inviteSite("a", "again", w.now.Add(time.Hour), renew)) }
-	join := func(w *world) { w.must(joinSite("again", "new")) }
+	join := func(w *world) {
+		w.must(joinSite("again", "new"))
+		w.takeOver(1, &queuepb.Mark{Closed: true}, "e1")
+	}
 	for name, c := range map[string]struct {
 		leave, ret func(*world)
 		says       string
@@ -112,6 +115,15 @@ func TestSiteAway(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestFirstJobOfNewAgentIsNotInDoubt(t *testing.T) {
+	w := tillWorld(t)
+	w.must(inviteSite("a", "again", w.now.Add(time.Hour), true))
+	w.must(joinSite("again", "new"))
+	w.is(w.submit("p", 1, 1), Pending, "")
+	w.takeOver(1, &queuepb.Mark{Closed: true}, "e2")
+	w.is(1, Processing, reasonPrinting)
 }
 
 func TestPoolOverSites(t *testing.T) {
