@@ -49,9 +49,20 @@ type WatchedPrinter struct {
 	Jobs []uint64 `json:"jobs,omitempty"`
 	// WaitsFor is a job that does not move, and that one of its devices is reserved for.
 	WaitsFor uint64 `json:"waits_for,omitempty"`
+	// WaitsForSite is set if all its devices are at sites that are out, even if it has no job. It is the first of those sites.
+	WaitsForSite *WatchedSite `json:"waits_for_site,omitempty"`
 	// NeedsPerson and LowSupplies are as in Printer.
 	NeedsPerson []Need      `json:"needs_person,omitempty"`
 	LowSupplies []LowSupply `json:"low_supplies,omitempty"`
+}
+
+// A WatchedSite is a site that printers wait for.
+type WatchedSite struct {
+	Name string `json:"name"`
+	// State is invited, connecting, absent or cloned, as in Site, or removed if there is no such site.
+	State string `json:"state"`
+	// Since is set for an absent or cloned site.
+	Since time.Time `json:"since,omitzero"`
 }
 
 // A WatchedJob is what a board of printers shows of a Job. Callers who may not know whose it is get it without name, user
@@ -84,6 +95,8 @@ type WatchedCluster struct {
 	// Leader is 0 if no leader is known; then nothing prints.
 	Leader  uint64          `json:"leader"`
 	Members []WatchedMember `json:"members"`
+	// Sites is the number of sites.
+	Sites int `json:"sites,omitempty"`
 	// Alarms are the problems of the answering member, for callers who may see GET /v1/cluster.
 	Alarms []string `json:"alarms,omitempty"`
 }

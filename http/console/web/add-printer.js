@@ -2,16 +2,17 @@
 
 import { signal } from "@preact/signals";
 import { useState } from "preact/hooks";
-import { isURI } from "./devices.js";
+import { atSite, isURI } from "./devices.js";
 import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { paperName } from "./job-words.js";
 import { promiseOf } from "./promises.js";
 import { call, Problem, post, put } from "./server.js";
+import { SiteField } from "./site-field.js";
 import { isolate, plain } from "./text.js";
 import { printers, titleOf } from "./watch.js";
 
-/** @typedef {{name: string, info: string, location: string, address: string}} Draft */
+/** @typedef {{name: string, info: string, location: string, address: string, site: string}} Draft */
 /** @typedef {{device: string, promise: string, note: string}} Candidate */
 /**
  * @typedef {object} Detection
@@ -72,6 +73,7 @@ function Where({ draft, onAddress }) {
     <label class="field"><span>Address</span>
       <input name="address" defaultValue=${draft.address} required spellcheck="false" autocapitalize="off" placeholder="10.0.0.9" onInput=${typing(onAddress)}/>
       <small>Its IP address or host name. Looking for it prints nothing. A device URI is taken as it is.</small></label>
+    <${SiteField} site=${draft.site}/>
     <label class="field"><span>Place</span><input name="location" defaultValue=${draft.location} placeholder="Nurses’ station, 2nd floor"/></label>
     <label class="field"><span>Short name</span><input name="name" value=${name} required spellcheck="false" autocapitalize="off" onInput=${typing(setName)}/>
       <small>For commands and other programs.</small></label>`;
@@ -130,8 +132,8 @@ function Unknown({ found, address }) {
  * @param {Draft} draft
  * @returns {Promise<Detection>}
  */
-async function detect({ address, name }) {
-  const body = plain(JSON.stringify({ address, printer: name }));
+async function detect({ address, name, site }) {
+  const body = plain(JSON.stringify({ address, printer: name, site: site || undefined }));
   const found = await call("POST", "/v1/printers:detect", { body, headers: { "Content-Type": "application/json" }, change: false, slow: true }).catch(
     (caught) => {
       if (![404, 405, 409].includes(caught.status)) throw Object.assign(caught, { message: leftToRight(caught.message) }); // it quotes the address
@@ -168,8 +170,9 @@ function agree(found, address, add) {
   });
 }
 
-export async function addPrinter() {
-  const draft = { name: "", info: "", location: "", address: "" };
+/** @param {string} [site] The one that is chosen at first. */
+export async function addPrinter(site = "") {
+  const draft = { name: "", info: "", location: "", address: "", site };
   let made = ""; // the printer that an earlier try has added, but perhaps not described
   const nameTaken = () => new Problem({ detail: `there is already a printer with the short name ${isolate(draft.name)}: choose another one` });
   const checkName = () => {
@@ -181,7 +184,7 @@ export async function addPrinter() {
     checkName();
     const path = `/v1/printers/${encodeURIComponent(draft.name)}`;
     const headers = draft.name === made ? {} : { "If-None-Match": "*" }; // the page may not know yet of one that somebody else has added
-    await put(path, { devices: [uri] }, { headers }).catch((caught) => {
+    await put(path, { devices: [atSite(uri, draft.site)] }, { headers }).catch((caught) => {
       throw caught.status === 412 ? nameTaken() : caught;
     });
     made = draft.name;

@@ -8,14 +8,14 @@ import { html, memo } from "./html.js";
 import { Icon } from "./icons.js";
 import { addPrinter, later } from "./later.js";
 import { needInWords, needOf, troubleFor } from "./needs.js";
-import { tallyOf } from "./progress.js";
+import { Outages, outagesOf } from "./outages.js";
 import { isRedirected, Redirected } from "./redirect.js";
 import { administers, mayAnswer, owns, stranded } from "./server.js";
 import { idleWord, LowSupplies } from "./supplies.js";
 import { followersOf, isStopped, ownPrinters, paperAt, triage, waitingAt } from "./triage.js";
 import { afterVisit } from "./visit.js";
 import { cluster, inDoubt, isCutOff, jobs, printers, titleOf } from "./watch.js";
-import { accident, byName, compare, count, doubtOf, failureOf, isAway, jobName, nameBesidePlace, notice, number, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
+import { accident, byName, compare, count, doubtOf, failureOf, isAway, isWhole, jobName, lower, nameBesidePlace, notice, number, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
 
 /** So many printers are too many to draw each one. */
 const many = 30;
@@ -56,11 +56,12 @@ export function Board({ wall = false }) {
 /** The user's printers, by what they need. */
 function Sections({ list, sorted, failedAt, mishaps, wall, searched }) {
   const { doubtAt, kindOf, needsOf, stops, urgency } = sorted;
-  const { needed = [], printing = [], ready = [] } = Object.groupBy(list, kindOf);
+  const { needed = [], waiting = [], printing = [], ready = [] } = Object.groupBy(list, kindOf);
   const room = needed.length < many ? many : Math.min(Math.max(6, needed.filter((p) => doubtAt.has(p.name)).length), many);
   const bays = needed.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, room), inBay = new Set(bays);
   const idle = wholePlaces(ready, mostLines), idleAs = (title) => (p) => idleWord(p) === title;
   return html`
+    <${Outages} printers=${list} wall=${wall}/>
     ${needed.length > 0 && html`<ul class="bays wide">${bays.map((p) => doubtAt.has(p.name)
       ? html`<${DoubtBay} key=${p.name} p=${p} job=${doubtAt.get(p.name)}/>`
       : stops(p) ? html`<${StoppedBay} key=${p.name} p=${p}/>`
@@ -76,6 +77,7 @@ function Sections({ list, sorted, failedAt, mishaps, wall, searched }) {
       ${printing.length < many
         ? html`<ul class="bays">${printing.map((p) => html`<${PrintingBay} key=${p.name} p=${p} job=${jobAt(p)}/>`)}</ul>`
         : html`<${Lines} printers=${printing}/>`}</section>`}
+    ${waiting.length > 0 && html`<section class="section"><div class="bar"><h2>Waiting for their site</h2></div><${Lines} printers=${waiting}/></section>`}
     ${["Ready", "Switched on", "Not checked yet", "Not checked"].map((title) => html`<${Idle} key=${title} title=${title} all=${ready.filter(idleAs(title))} shown=${idle.filter(idleAs(title))} placed=${ready.length >= many}/>`)}
     <${More} left=${ready.length - idle.length}/>`;
 }
@@ -99,10 +101,11 @@ function Call({ own, some, kindOf, doubts, aborted, children }) {
   if (stranded.value) return html`<section class="call" role="status"><h1><mark>Nothing prints</mark> until another server is back</h1><p>No job is lost.</p></section>`;
   const [needed, redirected, printing] = ["needed", "redirected", "printing"].map((kind) => own.filter((p) => kindOf(p) === kind).length);
   const those = (n) => (some ? `${word(n)} of your printers` : count(n, "printer"));
+  const sites = outagesOf(own).length, who = [sites && count(sites, "site"), needed && (sites ? lower(those(needed)) : those(needed))].filter(Boolean);
   const looks = doubts === 1 ? "One job is in doubt" : `${count(doubts, "job")} are in doubt`;
   return html`<section class="call" role="status">
-    <h1>${needed
-      ? html`<mark>${those(needed)}</mark> ${needed === 1 ? "needs" : "need"} a person`
+    <h1>${who.length
+      ? html`<mark>${who.join(" and ")}</mark> ${sites + needed === 1 ? "needs" : "need"} a person`
       : aborted ? html`<mark>${count(aborted, "job")}</mark> ${aborted === 1 ? "has" : "have"} failed`
       : own.some((p) => p.checked !== "state") ? `${some ? "None of your printers" : "No printer"} reports a problem`
       : redirected ? `${those(redirected)} ${redirected === 1 ? "is" : "are"} redirected`
@@ -154,6 +157,13 @@ const Mishap = ({ job }) => html`<li><b><a href=${`#/jobs/${job.id}`}>${jobName(
   <span><mark>${job.state === "aborted" ? "It failed" : warningOf(job.warnings[0])[0]}</mark><span class="note">${titleOf(job.printer)}</span></span></li>`;
 
 const jobAt = (p) => (p.jobs ?? []).map((id) => jobs.value.get(id)).find(Boolean);
+
+/** What is printing, as [a number, the words after it]: "7", "of 24". */
+function tallyOf(job) {
+  const at = Math.min(job.printed + 1, total(job));
+  if (!isWhole(job)) return [at, `of ${number(total(job))}`];
+  return job.copies > 1 ? [at, `of ${number(job.copies)} copies`] : [1, "document"];
+}
 
 const PrintingBay = memo(({ p, job }) => {
   if (!job) return html`<${Bay} state="ready" heading="h3" p=${p} tally=${[p.processing, plural(p.processing, "job")]}/>`;

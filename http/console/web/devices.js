@@ -16,8 +16,17 @@ const kinds = [
   ["Something else, by its URI", "", ""],
 ];
 
-/** Returns the kind of a device, and its address. */
-function partsOf(uri) {
+/** The site that a device is at; "": none. */
+export const siteOf = (uri) => new URLSearchParams(uri.split("?")[1]).getAll("site").at(-1) ?? "";
+
+const withoutSite = (uri) => uri.replace(/(?<=[?&])site=[^&]*&?/g, "").replace(/[?&]$/, "");
+
+/** Puts a device at a site, unless its URI names one. */
+export const atSite = (uri, site) => (site && !siteOf(uri) ? `${uri}${uri.includes("?") ? "&" : "?"}site=${site}` : uri);
+
+/** Returns the kind of a device, and its address. Its site is in neither. */
+function partsOf(whole) {
+  const uri = withoutSite(whole);
   for (const kind of kinds) {
     const [, begin, end] = kind, address = uri.slice(begin.length, uri.length - end.length);
     if (begin + address + end === uri && !/[/?]/.test(address)) return [kind, address];
@@ -31,20 +40,23 @@ export const kindOf = (uri) => kinds.slice(0, -1).find((kind) => kind === partsO
 /** Whether what was typed is a whole URI. HOST:PORT and an IPv6 address are not. */
 export const isURI = (typed) => /^[a-z]+:(?![\da-f:]+$)/.test(typed);
 
-/** The URIs that were filled in. A whole URI is taken as it is, whatever its kind. */
+/** The URIs that were filled in. A whole URI is taken as it is, whatever its kind. One that was not changed stays as it was spelled. */
 export function urisOf(form) {
-  const chosen = form.getAll("kind");
+  const chosen = form.getAll("kind"), sites = form.getAll("site"), old = form.getAll("uri");
   return form.getAll("address").map((typed, i) => {
     const address = typed.trim(), [, begin, end] = kinds[chosen[i]];
-    return isURI(address) ? address : begin + address + end;
+    const uri = isURI(address) ? address : begin + address + end;
+    return uri === withoutSite(old[i]) && sites[i] === siteOf(old[i]) ? old[i] : atSite(uri, sites[i]);
   });
 }
 
-export function Device({ uri = "", remove }) {
+/** The fields of one device. Its child is the one for the site. */
+export function Device({ uri = "", remove, children }) {
   const [kind, address] = uri ? partsOf(uri) : [kinds[0], ""];
   return html`<fieldset class="device">
     <label class="field"><span>Kind</span><select name="kind">${kinds.map((k, i) => html`<option value=${i} selected=${k === kind}>${k[0]}</option>`)}</select></label>
     <label class="field"><span>Address</span><input name="address" defaultValue=${address} required spellcheck="false" autocapitalize="off" placeholder="10.0.0.9"/></label>
+    ${children}<input type="hidden" name="uri" value=${uri}/>
     ${remove && html`<button class="word" type="button" onClick=${remove}>Remove this one</button>`}
   </fieldset>`;
 }
@@ -54,6 +66,9 @@ export function placeOf(uri) {
   const [scheme, rest] = [uri.split(":")[0], uri.replace(/^[a-z]+:(\/\/)?/, "").replace(/[?].*$/, "")];
   return isolate(scheme === "tray" || scheme === "file" ? rest.split("/").pop() : rest.split("/")[0]);
 }
+
+/** The same with its site, since sites often have the same addresses. */
+export const placeAndSite = (uri) => [placeOf(uri), isolate(siteOf(uri))].filter(Boolean).join(" at ");
 
 /** The model of a device, if it has told: what is said about it then begins with that name, in quotes or before a colon. */
 export const modelOf = ({ about = "" }) => isolate(plain(about).match(/^"([^"]+)"|^(\p{Lu}[^:]*):/u)?.slice(1).find(Boolean) ?? "");

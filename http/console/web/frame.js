@@ -16,7 +16,8 @@ import { clock } from "./words.js";
 const pages = [
   ["printers", "#/", "frame.printers"], ["jobs", "#/jobs", "frame.jobs"], ["doubt", "#/doubt", "frame.doubt", () => may("operate") || may("admin") || (me.value.name && may("submit"))],
   ["usage", "#/usage", "frame.usage", () => me.value.name], ["log", "#/log", "frame.log", () => may("audit")],
-  ["servers", "#/servers", "frame.servers", () => may("operate") || may("admin") || may("audit")], ["people", "#/people", "frame.people", administers],
+  ["servers", "#/servers", "frame.servers", () => may("operate") || may("admin") || may("audit")],
+  ["sites", "#/sites", "frame.sites", administers], ["people", "#/people", "frame.people", administers],
 ];
 const isOffered = ([, , , gets]) => !gets || gets();
 
@@ -31,7 +32,7 @@ const OwnDoubts = () => html`<${Count} n=${useDoubts(3000).doubts?.filter(mayAns
 
 export const Top = ({ at }) => html`<div class="top" lang=${readerLanguage()}>
   <a class="brand" href="#/">printq</a>
-  <nav class="nav" aria-label=${t("frame.main")}>${pages.filter(isOffered).map(([name, to, title]) => html`
+  <nav class="nav" aria-label=${t("frame.main")}>${pages.filter(isOffered).filter(([name]) => name !== "sites" || at === name || cluster.value?.sites).map(([name, to, title]) => html`
     <a href=${to} aria-current=${at === name ? "page" : undefined}><${Icon} name=${name}/>${t(title)}${name === "doubt" && (answersAll() ? html`<${Count} n=${inDoubt.value}/>` : html`<${OwnDoubts}/>`)}</a>`)}
   </nav>
   <div class="tools">

@@ -19,6 +19,7 @@ const shapes = {
   usage: () => html`<path d="M1.5 14.5h13M4 12V8M8 12V2M12 12V5"/>`,
   log: () => html`<circle cx="8" cy="8" r="6.5"/><path d="M8 4v4l2.5 2"/>`,
   people: () => html`<circle cx="8" cy="5" r="3.2"/><path d="M2 14.5c0-3.3 2.4-5 6-5s6 1.7 6 5"/>`,
+  sites: () => html`<path d="M2.5 14.5v-8L8 2l5.5 4.5v8zM8 14.5v-4"/>`,
   servers: () => html`<path d="M2 2.5h12v3H2zM2 6.5h12v3H2zM2 10.5h12v3H2z"/>`,
 };
 

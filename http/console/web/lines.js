@@ -109,6 +109,14 @@ const sentences = {
   "target-added": (line, { who }) => `${who} added the notification ${line.name}, which goes to ${line.recipients?.join(", ") ?? line.address}`,
   "target-removed": (line, { who }) => `${who} removed the notification ${line.name}`,
 
+  "site-added": (line, { who }) => `${who} added the site ${line.site}`,
+  "site-renewed": (line, { who }) => `${who} made a new code for the site ${line.site}`,
+  "site-joined": (line) => `A computer has joined as the site ${line.site}`,
+  "site-absent": (line) => `The site ${line.site} lost its connection at ${clock(line.since)}`,
+  "site-back": (line) => `The site ${line.site} is connected again`,
+  "site-cloned": (line) => `Two computers have used the key of the site ${line.site}, so both are refused`,
+  "site-removed": (line, { who }) => `${who} removed the site ${line.site}`,
+
   "member-invited": (line, { who }) => `${who} invited server ${line.member}`,
   "member-joined": (line) => `Server ${line.member} has joined`,
   "member-promoted": (line) => `Server ${line.member} takes part`,

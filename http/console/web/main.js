@@ -32,7 +32,7 @@ afterVisit(() => {
 const pages = {
   "": ["Board", "printers", "Printers"], printers: ["Printer", "printers", "Printer"], jobs: ["Jobs", "jobs", "Jobs"],
   doubt: ["Doubt", "doubt", "frame.doubt"], servers: ["Servers", "servers", "Servers"],
-  people: ["People", "people", "People"], print: ["Print", "", "frame.print"],
+  sites: ["Sites", "sites", "Sites"], people: ["People", "people", "People"], print: ["Print", "", "frame.print"],
   usage: ["Usage", "usage", "Usage"], log: ["Log", "log", "Log"],
   release: ["Release", "", "title.release"], sign: ["ReleaseSign", "printers", "title.sign"],
 };

@@ -9,6 +9,7 @@ export default {
   "frame.usage": "Nutzung",
   "frame.log": "Protokoll",
   "frame.servers": "Server",
+  "frame.sites": "Standorte",
   "frame.people": "Personen",
   "frame.toAnswer": "zu beantworten",
   "frame.find": "Auftrag suchen",

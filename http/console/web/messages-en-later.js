@@ -284,6 +284,7 @@ export default {
   "release.paused": "This printer is paused",
   "release.blocked": "Another job needs a person first",
   "release.trouble": "{printer}: {trouble}",
+  "release.checkSite": "Check that the small computer for the printers has power, and that the internet works here.",
   "release.later": "Your pages would come out later, when you may have gone.",
   "release.instead": "Scan the sign at another printer instead.",
   "release.anyway": "Print anyway",

@@ -9,6 +9,7 @@ export default {
   "frame.usage": "Uso",
   "frame.log": "Registro",
   "frame.servers": "Servidores",
+  "frame.sites": "Sedes",
   "frame.people": "Personas",
   "frame.toAnswer": "por responder",
   "frame.find": "Buscar un trabajo",

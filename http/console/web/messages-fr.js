@@ -10,6 +10,7 @@ export default {
   "frame.usage": "Usage",
   "frame.log": "Journal",
   "frame.servers": "Serveurs",
+  "frame.sites": "Sites",
   "frame.people": "Personnes",
   "frame.toAnswer": "en attente de réponse",
   "frame.find": "Chercher une tâche",

@@ -17,6 +17,7 @@ export { Printer } from "./printer.js";
 export { Release } from "./release.js";
 export { ReleaseSign } from "./release-sign.js";
 export { Servers } from "./servers.js";
+export { Sites } from "./sites.js";
 export { Usage } from "./usage.js";
 
 Object.assign(catalogs.en, later);

@@ -82,8 +82,9 @@ function noteOf(p) {
  * @param {boolean} [props.required] Its form is not sent without a choice. Typing ends the earlier choice.
  * @param {boolean} [props.quiet] Only screen readers get the label.
  * @param {boolean} [props.listed] The list is always shown, and covers nothing.
+ * @param {{choose?: string, undecided?: string, none?: string}} [props.words] What it says if the choices are not printers.
  */
-export function PrinterPicker({ printers, value, onChange, label, id, near = value, required, quiet, listed }) {
+export function PrinterPicker({ printers, value, onChange, label, id, near = value, required, quiet, listed, words = {} }) {
   const own = useId();
   const field = useRef();
   // edited says that the field shows typed, not the chosen printer. at is the name to which the arrow keys have led.
@@ -97,7 +98,7 @@ export function PrinterPicker({ printers, value, onChange, label, id, near = val
   const activeId = active && `${own}-${options.indexOf(active)}`;
   const undecided = edited ? Boolean(typed.trim()) || required : required && !chosen;
 
-  useLayoutEffect(() => field.current.setCustomValidity(undecided ? t("picker.undecided") : ""), [undecided]);
+  useLayoutEffect(() => field.current.setCustomValidity(undecided ? (words.undecided ?? t("picker.undecided")) : ""), [undecided]);
   useLayoutEffect(() => document.getElementById(activeId ?? "")?.scrollIntoView({ block: "nearest" }), [activeId]);
 
   /** @param {Choice} p */
@@ -135,11 +136,11 @@ export function PrinterPicker({ printers, value, onChange, label, id, near = val
   const left = matches.length - options.length;
   const good = matches.length - loose.length;
   const found = typed.trim() && (good ? t("picker.found", { n: good }) : t("picker.loose"));
-  const count = !matches.length ? t("picker.none") : left ? t("picker.more", { n: left }) : found;
+  const count = !matches.length ? (words.none ?? t("picker.none")) : left ? t("picker.more", { n: left }) : found;
   return html`<div class="picker" data-listed=${listed ? "" : undefined}>
     <label class="field"><span id=${`${own}-label`} class=${quiet ? "sr" : undefined}>${label}</span>
       <input ref=${field} id=${id} role="combobox" aria-autocomplete="list" aria-expanded=${options.length > 0} aria-controls=${`${own}-list`}
-        aria-activedescendant=${activeId} aria-required=${required} autocomplete="off" autocapitalize="off" spellcheck=${false} placeholder=${t("picker.choose")}
+        aria-activedescendant=${activeId} aria-required=${required} autocomplete="off" autocapitalize="off" spellcheck=${false} placeholder=${words.choose ?? t("picker.choose")}
         value=${edited ? typed : printerName(chosen)} onKeyDown=${press} onBlur=${leave} onFocus=${() => field.current.select()}
         onClick=${() => setState({ typed, edited, open: true, at })} onInput=${type}/></label>
     <div hidden=${!shows} onMouseDown=${(/** @type {Event} */ event) => event.preventDefault()}>

@@ -8,19 +8,20 @@ import { html } from "./html.js";
 import { linkOf, Progress, State } from "./jobs.js";
 import { AskLanguage, withoutLanguage } from "./language.js";
 import { needOf, troubleFor } from "./needs.js";
+import { outageInWords } from "./outages.js";
 import { placeIn } from "./progress.js";
 import { promiseOf } from "./promises.js";
 import { isRedirected } from "./redirect.js";
 import { RedirectButton, RouteNotice } from "./redirect-controls.js";
 import { Sender, senderOf } from "./sender.js";
-import { may, owns } from "./server.js";
+import { administers, may, owns } from "./server.js";
 import { Settings } from "./settings.js";
 import { Sheet } from "./sheet.js";
 import { idleWord, Levels } from "./supplies.js";
 import { isolate } from "./text.js";
 import { followersOf } from "./triage.js";
 import { jobs, printers } from "./watch.js";
-import { count, isAway, jobName, lower, nameBesidePlace, notice, total, trouble } from "./words.js";
+import { count, isAway, jobName, lower, nameBesidePlace, notice, siteRemedy, total, trouble } from "./words.js";
 
 export function Printer({ id }) {
   const alike = [...printers.value.keys()].filter((other) => other.toLowerCase() === id.toLowerCase()), name = alike.length === 1 ? alike[0] : id;
@@ -59,8 +60,9 @@ function summary(p) {
   return `${[state, ...clauses].join(", ")}, and ${last}`;
 }
 
-/** What to do about a printer that waits for a job, or that has never answered. */
+/** What to do about a printer that waits for its site or for a job, or that has never answered. */
 function Advice({ p, devices = [] }) {
+  if (p.waits_for_site) return html`<ul class="rows neighbours"><li><b><mark>${outageInWords(p.waits_for_site)}</mark></b><span>${siteRemedy(p.waits_for_site.state)}</span></li></ul>`;
   const silent = isAway(p) && devices.length > 0 && devices.every((d) => !d.class);
   if (!silent && p.reason !== "reserved-for-job") return null;
   const [what, remedy] = troubleFor({ ...p, never_answered: silent }), kind = silent && kindOf(devices[0].uri);
@@ -72,11 +74,14 @@ function Advice({ p, devices = [] }) {
 const Language = ({ settings }) => settings && withoutLanguage(settings).length > 0 && html`<ul class="rows neighbours"><li><b>Its language is not known</b>
   <span>Plain text and the test page print. PDFs and pictures are held.</span><span><${AskLanguage} printer=${settings.name}/></span></li></ul>`;
 
+/** Whether nothing is heard of the printer. */
+const isSilent = (p) => isAway(p) || Boolean(p.waits_for_site);
+
 function Now({ p }) {
   const job = (p.jobs ?? []).map((id) => jobs.value.get(id)).find(Boolean);
-  if (!job) return html`<div class=${`now empty-bed bay`} data-state=${isAway(p) ? "away" : "ready"}><div class="bed"></div></div>`;
+  if (!job) return html`<div class=${`now empty-bed bay`} data-state=${isSilent(p) ? "away" : "ready"}><div class="bed"></div></div>`;
   const unit = Math.min(job.printed + 1, total(job)), stuck = job.state === "stopped"; // then nobody knows of any paper yet
-  return html`<div class="now bay" data-state=${isAway(p) ? "away" : undefined}><div class="bed"><${owns(job) ? Sheet : BlankSheet} key=${unit} job=${job} unit=${unit} state=${stuck ? "none" : "printed"} width=${320}/></div>
+  return html`<div class="now bay" data-state=${isSilent(p) ? "away" : undefined}><div class="bed"><${owns(job) ? Sheet : BlankSheet} key=${unit} job=${job} unit=${unit} state=${stuck ? "none" : "printed"} width=${320}/></div>
     <p class="said"><b><a href=${`#/jobs/${job.id}`}>${jobName(job)}</a></b>${placeIn(job, unit)}${senderOf(job) && `, from ${senderOf(job)}`}</p></div>`;
 }
 
@@ -92,13 +97,14 @@ function Queue({ jobs: list }) {
 
 function Side({ p, settings }) {
   const supplies = settings.status.map((d) => notice({ ...p, paused: false, accepting: true, reason: d.reason })).filter(Boolean);
-  const state = (d) => (d.reason && !/-(warning|report)$/.test(d.reason) ? lower(trouble({ ...p, ...d })[0]) : d.job ? "printing" : d.unchecked ? "not checked yet" : d.condition?.source === "connect" ? "switched on" : d.condition || d.uri.startsWith("tray:") ? "ready" : "not checked");
-  const now = isAway(p) ? "Not known" : p.state === "stopped" && !p.paused && p.reason !== "reserved-for-job" ? trouble(p)[0] : supplies[0] ?? (p.low_supplies ? "Supplies are low" : p.checked === "state" ? "Nothing is missing" : "Not known");
+  const state = (d) => (p.waits_for_site ? "waits for its site" : d.reason && !/-(warning|report)$/.test(d.reason) ? lower(trouble({ ...p, ...d })[0]) : d.job ? "printing" : d.unchecked ? "not checked yet" : d.condition?.source === "connect" ? "switched on" : d.condition || d.uri.startsWith("tray:") ? "ready" : "not checked");
+  const now = isSilent(p) ? "Not known" : p.state === "stopped" && !p.paused && p.reason !== "reserved-for-job" ? trouble(p)[0] : supplies[0] ?? (p.low_supplies ? "Supplies are low" : p.checked === "state" ? "Nothing is missing" : "Not known");
   return html`<aside class="side">
     <h2>Supplies</h2>
     <dl class="facts"><div><dt>Now</dt><dd>${now}</dd></div><${Levels} devices=${settings.status} low=${settings.low_supplies}/></dl>
     <h2>${settings.status.length === 1 ? "Device" : "Devices"}</h2>
     <ul class="devices">${settings.status.map((d) => html`<li key=${d.id}><b>${modelOf(d) || placeOf(d.uri)}</b>, ${state(d)}
+      ${d.site && html`<span class="note">At the site ${administers() ? html`<a href=${`#/sites/${d.site}`}>${d.site}</a>` : d.site}</span>`}
       <span class="note">${modelOf(d) && `${placeOf(d.uri)}. `}${promiseOf(d.promise_keyword ?? d.class) ?? "Has not answered yet."}</span></li>`)}</ul>
   </aside>`;
 }

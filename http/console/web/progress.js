@@ -1,14 +1,8 @@
 // How long a job is, and how far it has come. The servers count in units, and a PDF of any length is one unit until its printer answers.
 
-import { number, plural, total, unitName, unitOf, upper } from "./words.js";
+import { isWhole, number, plural, total, unitName, unitOf, upper } from "./words.js";
 
 /** @typedef {{state: string, units: number, copies: number, printed: number, pages?: number, per_sheet?: number, reordered?: boolean, options?: Record<string, string>}} Job */
-
-/**
- * Whether each copy goes to the printer in one piece, which may have any number of pages.
- * @param {Job} job
- */
-const isWhole = (job) => !job.per_sheet && job.units === 1 && job.pages !== 1;
 
 /**
  * The pages of one copy that print, or 0 if nobody knows yet.
@@ -38,17 +32,6 @@ export function progressOf(job) {
   if (part && !isWhole(job)) return part;
   if (part && all > 1) return `copy ${part}`;
   return pagesOf(job) ? number(pagesOf(job) * job.copies) : "";
-}
-
-/**
- * What is printing, as [a number, the words after it]: "7", "of 24".
- * @param {Job} job
- * @returns {[number, string]}
- */
-export function tallyOf(job) {
-  const at = Math.min(job.printed + 1, total(job));
-  if (!isWhole(job)) return [at, `of ${number(total(job))}`];
-  return job.copies > 1 ? [at, `of ${number(job.copies)} copies`] : [1, "document"];
 }
 
 /**

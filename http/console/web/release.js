@@ -52,6 +52,7 @@ function riskOf(p) {
   const later = t("release.later");
   if (isRedirected(p)) return [t("release.redirected"), t("release.comesOut", { place: destinationOf(p) })];
   if (p.paused || p.paused_by) return [t("release.paused"), later];
+  if (["connecting", "absent"].includes(p.waits_for_site?.state)) return [trouble(p)[0], `${t("release.checkSite")} ${later}`];
   if (p.state === "stopped") return [trouble(p)[0], later];
   if (p.waits_for) return [t("release.blocked"), later];
 }

@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import { makeDefault, setAccepting } from "./actions.js";
 import { changeDefaults, defaultsOf } from "./defaults.js";
-import { Device, placeOf, urisOf } from "./devices.js";
+import { Device, placeAndSite, siteOf, urisOf } from "./devices.js";
 import { attempt, chosen, confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { paperName } from "./job-words.js";
@@ -11,6 +11,7 @@ import { askLanguage, withoutLanguage } from "./language.js";
 import { askPrinter } from "./printer-picker.js";
 import { changedMeanwhile, pathOf, saveSettings, tagOf } from "./save.js";
 import { administers, call, changes, may, post, Problem } from "./server.js";
+import { SiteField } from "./site-field.js";
 import { printers, titleOf } from "./watch.js";
 import { lower, nameBesidePlace, plural, printerName, sentence, upper } from "./words.js";
 
@@ -68,7 +69,7 @@ export function Settings({ p, settings }) {
       <${Row} title="Name and place" value=${[nameBesidePlace(p), p.location].filter(Boolean).join(", ")} change=${admin && describe}/>
       ${settings.alias_of && html`<${Row} title="Another name for" value=${titleOf(settings.alias_of)} change=${admin && (() => changeAlias(p, (name) => save({ alias_of: name })))}/>`}
       ${settings.alias_of && administers() && html`<${Row} title="Main name" value=${settings.alias_of} note="The devices belong to it, so it cannot be removed." verb="Use this one" change=${() => promote(p, settings.alias_of)}/>`}
-      ${!settings.alias_of && html`<${Row} title="Prints on" value=${settings.devices.map(placeOf).join(", ") || "Nothing: its jobs are collected at other printers"} change=${admin && (() => changeDevices(printerName(p), settings.devices, (devices) => save({ devices })))}/>`}
+      ${!settings.alias_of && html`<${Row} title="Prints on" value=${settings.devices.map(placeAndSite).join(", ") || "Nothing: its jobs are collected at other printers"} change=${admin && (() => changeDevices(printerName(p), settings.devices, (devices) => save({ devices })))}/>`}
       ${withoutLanguage(settings).length > 0 && html`<${Row} title="Language" value="Not known" note="It cannot print PDFs and pictures until somebody says." change=${admin && (() => askLanguage(p.name))}/>`}
       <${Row} title="Default options" value=${defaultsOf(settings.defaults)} change=${admin && (() => changeDefaults(settings.defaults ?? {}, (defaults) => save({ defaults })))}/>
       <${Row} title="People can choose" value=${choicesOf(settings.choices)} change=${admin && (() => changeOffers(settings.offers, (offers) => save({ offers })))}/>
@@ -126,7 +127,8 @@ async function removePrinter(p, settings) {
 /** The devices of one printer. Several share its jobs. */
 function Devices({ uris }) {
   const [rows, setRows] = useState(uris.map((uri, key) => ({ uri, key })));
-  return html`${rows.map(({ uri, key }) => html`<${Device} key=${key} uri=${uri} remove=${rows.length > 1 && (() => setRows(rows.filter((r) => r.key !== key)))}/>`)}
+  return html`${rows.map(({ uri, key }) => html`<${Device} key=${key} uri=${uri} remove=${rows.length > 1 && (() => setRows(rows.filter((r) => r.key !== key)))}>
+      <${SiteField} site=${siteOf(uri ?? uris[0] ?? "")}/><//>`)}
     <button class="word" type="button" onClick=${() => setRows([...rows, { key: rows.at(-1).key + 1 }])}>Add another one, to share the jobs</button>`;
 }
 

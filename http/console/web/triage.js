@@ -34,9 +34,11 @@ export const isStopped = (p) => Boolean((p.state === "stopped" && !p.paused && !
 
 /** The needs that an alias or a redirected printer has only because of the printer at which its pages come out. */
 const inherited = ["printer-stopped", "blocked", "no-device"];
+/** The needs that a printer has only because it waits for its site. */
+const ofSite = ["printer-stopped", "blocked", "cannot-stop"];
 
 /**
- * Sorts out what needs a person. Trouble is counted once, at the printer to which somebody has to walk.
+ * Sorts out what needs a person. Trouble is counted once, at the printer or the site to which somebody has to go.
  * @param {Job[]} doubts The jobs in doubt, oldest first.
  */
 export function triage(doubts) {
@@ -54,15 +56,16 @@ export function triage(doubts) {
   /** Returns the needs that no other printer shows. @param {Printer} p @returns {{cause: string}[]} */
   const needsOf = (p) =>
     (p.needs_person ?? []).filter((/** @type {{cause: string}} */ { cause }) =>
-      cause === "in-doubt" ? !p.prints_at && !doubtsOf.has(p.name) : !(causeOf(p) && inherited.includes(cause)),
+      cause === "in-doubt" ? !p.prints_at && !doubtsOf.has(p.name) : !(p.waits_for_site ? ofSite : causeOf(p) ? inherited : []).includes(cause),
     );
   /** @param {Printer} p */
-  const stops = (p) => isStopped(p) && !causeOf(p);
+  const stops = (p) => isStopped(p) && !causeOf(p) && !p.waits_for_site;
   /** @param {Printer} p */
   const kindOf = (p) => {
     if (doubtAt.has(p.name) || stops(p) || needsOf(p).length > 0) return "needed";
     if (isRedirected(/** @type {any} */ (p))) return "redirected";
     if (causeOf(p)) return "follows";
+    if (p.waits_for_site) return "waiting";
     return p.processing > 0 || p.state === "processing" ? "printing" : "ready";
   };
   /** Adds the printers at which the trouble of these is shown. @param {Printer[]} list @returns {Printer[]} */

@@ -5,7 +5,8 @@ import { Command } from "./first-run.js";
 import { html } from "./html.js";
 import { get, onLoopback, post, remove } from "./server.js";
 import { Row } from "./settings.js";
-import { home } from "./watch.js";
+import { addSite } from "./site-actions.js";
+import { cluster, home } from "./watch.js";
 import { clock, number, plural, printerName } from "./words.js";
 
 export function Upkeep({ members, more }) {
@@ -19,6 +20,7 @@ export function Upkeep({ members, more }) {
       <${Row} title="Another server" value="It gets a copy of everything, and then takes part" note="Add two at a time: four are no safer than three." verb="Add one" change=${() => invite()}/>
       <${Row} title="A server is lost" value="A new one takes its place" verb="Replace it" change=${() => replace(choices)}/>
       <${Row} title="A server is not needed" value="It leaves for good" verb="Remove it" change=${() => dismiss(choices)}/>
+      ${!cluster.value.sites && html`<${Row} title="Printers at another site" value="A small computer there connects them" note="For shops and branches that the servers cannot reach." verb="Add a site" change=${addSite}/>`}
       <${Row} title="Who leads" value=${pinned ? `Does not change until ${clock(pinned)}` : "The servers decide"} note="If the one that leads stops, another one always takes over." change=${() => pin(pinned)}/>
       <${Row} title="After an update" value=${held ? "New features wait" : "New features start when all servers have the new program"}
         note=${held ? "So the old program can come back." : "Then the old program cannot come back."} verb=${held ? "Let them start" : "Let them wait"} change=${() => holdVersion(!held)}/>

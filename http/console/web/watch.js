@@ -50,6 +50,9 @@ function tellApart(all) {
   }
 }
 
+/** A printer whose site is out is stopped, also while it has no job: what it last reported may be old. */
+const withOutage = (p) => (p.waits_for_site ? { ...p, state: "stopped", reason: "waiting-for-site" } : p);
+
 function apply(message, first) {
   const merge = (map, items, key) => {
     const next = new Map(first ? [] : map);
@@ -57,7 +60,7 @@ function apply(message, first) {
     return next;
   };
   if (first || message.printers || message.gone) {
-    const next = merge(printers.value, message.printers, "name");
+    const next = merge(printers.value, message.printers?.map(withOutage), "name");
     for (const name of message.gone ?? []) next.delete(name);
     tellApart(next);
     printers.value = next;

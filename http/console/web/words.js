@@ -44,6 +44,9 @@ export function unitOf(job) {
 
 export const total = (job) => job.units * job.copies;
 
+/** Whether each copy goes to the printer in one piece, which may have any number of pages. */
+export const isWhole = (job) => !job.per_sheet && job.units === 1 && job.pages !== 1;
+
 /** The first page of the document on a unit. n counts over all copies. */
 export function pageOf(job, n) {
   const ranges = job.page_ranges ?? job.options?.["page-ranges"];
@@ -111,10 +114,18 @@ const troubles = {
   "identity-changed": ["admin", "Another printer is at its place."],
 };
 
+/** What to do about a site, by its state. */
+export const siteRemedy = (state) => ({
+  cloned: "Two computers have used its key. Whoever looks after the printers has to give it a new code.",
+  invited: "Its small computer has to join with the site’s code.",
+  removed: "Whoever looks after the printers can add the site again, or remove its printers.",
+})[state] ?? "At the site, check the small computer’s power and the internet line. Printing goes on by itself.";
+
 export const lacksDevice = (p) => p?.needs_person?.some((need) => need.cause === "no-device");
 
 function causeOf(p) {
   if (lacksDevice(p)) return ["noDevice", "Move its jobs to another printer, or tell whoever looks after the printers."];
+  if (p.reason === "waiting-for-site") return ["site", siteRemedy(p.waits_for_site?.state)];
   const known = Object.entries(troubles).find(([reason]) => p.reason?.startsWith(reason))?.[1];
   if (known?.[0] === "paper" && labels(p)) return ["labels", goesOn("Put in a new roll.")];
   if (known === away && p.since && !p.never_answered) return ["awaySince", away[1]];

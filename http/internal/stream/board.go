@@ -73,8 +73,9 @@ func (b *board) look() (*snapshot, error) {
 // take returns a snapshot. Of the jobs it reads only those that have changed since the last one.
 func (b *board) take(last *snapshot) (*snapshot, error) {
 	v := &snapshot{taken: time.Now(), index: b.node.Applied().Index, inDoubt: b.node.Stats().InDoubt, cluster: last.cluster, asked: last.asked}
+	sites := b.node.Access().Sites()
 	if v.taken.Sub(v.asked) >= clusterEvery {
-		v.cluster, v.asked = shownCluster(b.node.Cluster()).or(last.cluster), v.taken
+		v.cluster, v.asked = shownCluster(b.node.Cluster(), len(sites.All())).or(last.cluster), v.taken
 	}
 	if last.index == v.index {
 		v.printers, v.jobs = last.printers, last.jobs
@@ -88,6 +89,7 @@ func (b *board) take(last *snapshot) (*snapshot, error) {
 	var printing []uint64
 	for i := range printers {
 		p := watchedPrinter(&printers[i])
+		p.WaitsForSite = awaitedSite(printers[i].Devices, sites)
 		v.printers[p.Name] = (&shown{whole: encode(p)}).or(last.printers[p.Name])
 		printing = append(printing, p.Jobs...)
 	}
@@ -123,6 +125,32 @@ func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {
 	return p
 }
 
+// awaitedSite returns api.WatchedPrinter.WaitsForSite. An idle device has no reason to go by, because polls record nothing while
+// its site is out.
+func awaitedSite(devices []*queue.Device, sites *queue.Sites) (first *api.WatchedSite) {
+	for _, d := range devices {
+		awaited := &api.WatchedSite{Name: queue.SiteOf(d.Uri)}
+		switch site := sites.ByName(awaited.Name); {
+		case awaited.Name == "":
+			return nil
+		case site == nil:
+			awaited.State = "removed"
+		case site.Cloned != 0:
+			awaited.State, awaited.Since = "cloned", time.Unix(0, site.Cloned).UTC()
+		case site.Joined == 0:
+			awaited.State = "invited"
+		case site.AbsentSince != 0:
+			awaited.State, awaited.Since = "absent", time.Unix(0, site.AbsentSince).UTC()
+		case d.Reason == queue.WaitsForSite:
+			awaited.State = "connecting"
+		default:
+			return nil
+		}
+		first = cmp.Or(first, awaited)
+	}
+	return first
+}
+
 func shownJob(j *queue.Job) *shown {
 	job := api.WatchedJob{
 		ID: j.Id, Printer: j.Printer, State: queue.JobState(j.State).String(), Name: j.Name, User: view.UserOf(j), Owner: j.Owner, OwnerName: j.OwnerName,
@@ -136,8 +164,8 @@ func shownJob(j *queue.Job) *shown {
 	return &shown{whole, encode(job), func(c *access.Caller) bool { return c.Sees(j) }}
 }
 
-func shownCluster(s node.ClusterStatus) *shown {
-	c := api.WatchedCluster{ID: s.ID, Leader: s.Leader, Members: make([]api.WatchedMember, len(s.Members)), Alarms: s.Alarms}
+func shownCluster(s node.ClusterStatus, sites int) *shown {
+	c := api.WatchedCluster{ID: s.ID, Leader: s.Leader, Members: make([]api.WatchedMember, len(s.Members)), Sites: sites, Alarms: s.Alarms}
 	for i, m := range s.Members {
 		c.Members[i] = api.WatchedMember{ID: m.ID, HTTP: m.HTTP, Voter: m.Voter, Connected: (m.Connected || m.Running) && !m.CutOff, CutOff: m.CutOff}
 	}

@@ -14,6 +14,7 @@ import (
 
 // A Node is what this package uses of the guarded node. Package http describes the methods.
 type Node interface {
+	Access() *queue.Access
 	Applied() node.Position
 	ChangedJobs(ids []uint64, index uint64) ([]*queue.Job, error)
 	Cluster() node.ClusterStatus

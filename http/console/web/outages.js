@@ -1,0 +1,58 @@
+// Sites that printers wait for. The board shows each once, and not again at its printers.
+
+import { html } from "./html.js";
+import { administers } from "./server.js";
+import { clock, compare, count, number, siteRemedy } from "./words.js";
+
+/** @typedef {{name: string, state: string, since?: string}} Outage */
+/** @typedef {{waits_for_site?: Outage, prints_at?: string}} Printer */
+
+/** What is wrong with one site and with several, by state. @type {Record<string, string[]>} */
+const faults = {
+  cloned: ["is refused", "are refused"],
+  absent: ["is not connected", "are not connected"],
+  invited: ["has not joined yet", "have not joined yet"],
+  removed: ["was removed", "were removed"],
+};
+
+/** So many sites with the same fault get a line each. */
+const few = 3;
+
+/** @param {Outage} site */
+const faultOf = ({ state }) => (state in faults ? state : "absent");
+
+/** "shop-17 is not connected since 14:02" @param {Outage} site */
+export const outageInWords = (site) => `${site.name} ${faults[faultOf(site)][0]}${site.since ? ` since ${clock(site.since)}` : ""}`;
+
+/**
+ * Returns the sites that printers wait for, by name, each with their number. An alias is not another printer.
+ * @param {Printer[]} printers
+ */
+export function outagesOf(printers) {
+  /** @type {Map<string, Outage & {waiting: number}>} */
+  const sites = new Map();
+  for (const { waits_for_site: site, prints_at } of printers)
+    if (site && !prints_at) sites.set(site.name, { ...site, waiting: (sites.get(site.name)?.waiting ?? 0) + 1 });
+  return [...sites.values()].sort((a, b) => compare(a.name, b.name));
+}
+
+/** @param {{printers: Printer[], wall: boolean}} props */
+export function Outages({ printers, wall }) {
+  const all = outagesOf(printers);
+  const lines = Object.keys(faults).flatMap((fault) => {
+    const sites = all.filter((site) => faultOf(site) === fault);
+    return sites.length > few ? [sites] : sites.map((site) => [site]);
+  });
+  /** @param {typeof all} sites */
+  const line = (sites) => {
+    const [first] = sites;
+    const waiting = sites.reduce((sum, site) => sum + site.waiting, 0);
+    const folded = sites.length > 1;
+    const what = html`<mark>${folded ? `${count(sites.length, "site")} ${faults[faultOf(first)][1]}` : outageInWords(first)}</mark>`;
+    const names = sites.slice(0, few).map((site) => site.name);
+    return html`<li key=${first.name}><b>${!wall && administers() ? html`<a href=${folded ? "#/sites" : `#/sites/${first.name}`}>${what}</a>` : what}</b>
+      <span>${count(waiting, "printer")} ${waiting === 1 ? "waits" : "wait"}. ${siteRemedy(first.state)}
+        ${folded && html`<span class="note">${names.join(", ")} and ${number(sites.length - few)} more</span>`}</span></li>`;
+  };
+  return all.length > 0 && html`<ul class="rows loose neighbours outages">${lines.map(line)}</ul>`;
+}
