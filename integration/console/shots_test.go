@@ -85,10 +85,10 @@ func TestScreenshots(t *testing.T) {
 	h.must(ctx, http.MethodPost, "/v1/tokens", api.NewToken{Name: "ward-4", Roles: []string{"submit:wristbands-4", "operate:wristbands-4"}}, nil)
 	b.reads("Three printers need a person")
 	for _, page := range [][2]string{
+		{"job-in-doubt", "#/jobs/1"}, // first, because its story lists every look at its pages
 		{"in-doubt", "#/doubt"},
 		{"jobs", "#/jobs"},
 		{"job", "#/jobs/4"},
-		{"job-in-doubt", "#/jobs/1"},
 		{"printer", "#/printers/print-room"},
 		{"usage", "#/usage"},
 		{"log", "#/log"},

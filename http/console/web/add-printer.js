@@ -11,6 +11,7 @@ import { call, Problem, post, put } from "./server.js";
 import { SiteField } from "./site-field.js";
 import { isolate, plain } from "./text.js";
 import { printers, titleOf } from "./watch.js";
+import { sentence } from "./words.js";
 
 /** @typedef {{name: string, info: string, location: string, address: string, site: string}} Draft */
 /** @typedef {{device: string, promise: string, note: string}} Candidate */
@@ -128,7 +129,7 @@ function Unknown({ found, address }) {
 }
 
 /**
- * Finds out what is at the address. Servers that are too old for that find nothing.
+ * Finds out what is at the address. Servers that are too old for that find nothing, and nor does a site that is not connected.
  * @param {Draft} draft
  * @returns {Promise<Detection>}
  */
@@ -136,7 +137,8 @@ async function detect({ address, name, site }) {
   const body = plain(JSON.stringify({ address, printer: name, site: site || undefined }));
   const found = await call("POST", "/v1/printers:detect", { body, headers: { "Content-Type": "application/json" }, change: false, slow: true }).catch(
     (caught) => {
-      if (![404, 405, 409].includes(caught.status)) throw Object.assign(caught, { message: leftToRight(caught.message) }); // it quotes the address
+      if (site && [409, 503].includes(caught.status)) return { summary: `${sentence(caught.message)} If you know what the printer is, add it now.` };
+      if (site || ![404, 405, 409].includes(caught.status)) throw Object.assign(caught, { message: leftToRight(caught.message) }); // it quotes the address
       return { summary: "The servers cannot look for a printer until all of them are updated." };
     },
   );
