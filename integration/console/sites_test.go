@@ -75,12 +75,12 @@ func (h *hospital) hasDevices(ctx context.Context, printer string, want ...strin
 	}
 }
 
-// pickSite types into the site's picker, and takes what that names.
+// pickSite types into the site's picker, and leaves it.
 func (b *browser) pickSite(text string) {
 	b.t.Helper()
 	b.retype("dialog [role=combobox]", text)
 	b.sees("[role=combobox][aria-activedescendant]")
-	b.run(chromedp.KeyEvent(kb.Enter))
+	b.run(chromedp.KeyEvent(kb.Tab))
 }
 
 func (b *browser) editsDeviceAtSite(ctx context.Context, h *hospital) {

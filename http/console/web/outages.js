@@ -54,5 +54,5 @@ export function Outages({ printers, wall }) {
       <span>${count(waiting, "printer")} ${waiting === 1 ? "waits" : "wait"}. ${siteRemedy(first.state)}
         ${folded && html`<span class="note">${names.join(", ")} and ${number(sites.length - few)} more</span>`}</span></li>`;
   };
-  return all.length > 0 && html`<ul class="rows loose neighbours outages">${lines.map(line)}</ul>`;
+  return all.length > 0 && html`<ul class="rows loose neighbours">${lines.map(line)}</ul>`;
 }

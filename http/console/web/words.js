@@ -116,8 +116,8 @@ const troubles = {
 
 /** What to do about a site, by its state. */
 export const siteRemedy = (state) => ({
-  cloned: "Two computers have used its key. Whoever looks after the printers has to give it a new code.",
-  invited: "Its small computer has to join with the site’s code.",
+  cloned: "Two computers have used one key. Whoever looks after the printers has to make a new code.",
+  invited: "At the site, the small computer has to join with its code.",
   removed: "Whoever looks after the printers can add the site again, or remove its printers.",
 })[state] ?? "At the site, check the small computer’s power and the internet line. Printing goes on by itself.";
 
