@@ -92,7 +92,7 @@ function Backup({ begun }) {
 }
 
 /** An older server refuses the types of line that it does not know, and is asked again without them. */
-const getNews = (path) => getLines(path).catch((problem) => (problem.status === 400 ? getLines(path.replace(/,check(ed)?(?=,|$)/g, "")) : Promise.reject(problem)));
+const getNews = (path) => getLines(path).catch((problem) => (problem.status === 400 ? getLines(path.replace(/,(check(ed)?|site-[a-z]+)(?=,|$)/g, "")) : Promise.reject(problem)));
 
 function Latest({ backup }) {
   const { data, problem, reload } = useReport(`/v1/log?order=newest&limit=20&type=${newsTypes}`, getNews, 2000);
