@@ -59,13 +59,13 @@ func RunBackup(p Plan, m Mutant) (r Result) {
 }
 
 // play starts the members, and schedules the steps that come before the end. Clients' histories are not checked,
-// so nobody reads.
+// so nobody reads. A restore cannot notice an agent that was rolled back.
 func (w *World) play(steps []Step, end time.Duration) {
 	for _, m := range w.members {
 		m.after(w.between(0, 20*time.Millisecond), m.start)
 	}
 	for _, s := range steps {
-		if s.At < end && s.Kind != RestoreDisks && s.Kind != Read && s.Kind != Tail {
+		if s.At < end && s.Kind != RestoreDisks && s.Kind != Read && s.Kind != Tail && s.Kind != RollBackAgent {
 			w.after(s.At, func() { w.execute(s) })
 		}
 	}
@@ -73,6 +73,7 @@ func (w *World) play(steps []Step, end time.Duration) {
 	w.after(time.Second, w.clients.attend)
 	w.after(time.Second, w.watchWaits)
 	w.after(time.Second, w.watchLearners)
+	w.startSites()
 }
 
 // runUntilLost runs a cluster until all its processes are gone and the devices are at rest. It returns the backup to
@@ -170,7 +171,11 @@ func (w *World) save() *savedState {
 // nextWorld returns a world with one member and another plan. It takes over the devices, their paper and the clock.
 func (w *World) nextWorld(nth int) *World {
 	p := w.plan
-	p.Members, p.Length, p.Steps = 1, 20*time.Second, PlanOf(p.Seed+uint64(nth)<<40).Steps
+	var focus []Kind
+	if p.Sites > 0 {
+		focus = []Kind{MisuseCode}
+	}
+	p.Members, p.Length, p.Steps = 1, 20*time.Second, PlanOf(p.Seed+uint64(nth)<<40, focus...).Steps
 	if p.Seed%2 == 0 {
 		p.Steps = append(p.Steps, Step{Kind: AddMember}, Step{Kind: AddMember})
 	}
@@ -180,6 +185,7 @@ func (w *World) nextWorld(nth int) *World {
 	for _, t := range next.trays {
 		t.handOver(next)
 	}
+	next.takeSites(w)
 	// The clients go on counting, so that keys, documents and invitations are new. They wait for no old answer.
 	c := &next.clients
 	c.pages, c.invitations, c.pools = w.clients.pages, w.clients.invitations, w.clients.pools

@@ -65,7 +65,7 @@ func superseded(j *queue.Job, s sheet) bool {
 func (c *successor) noteSheet(backup *queue.State, j *queue.Job, s sheet) {
 	drives, r := backup.Drives(), routesOf(backup)
 	own := []string{cmp.Or(r[j.Printer].Settings.AliasOf, j.Printer), r.host(j.Printer), r.host(cmp.Or(j.MoveTo, j.Printer))}
-	switch i := slices.IndexFunc(drives, func(d queue.Drive) bool { return d.URI == c.w.trays[s.tray].uri() }); {
+	switch i := slices.IndexFunc(drives, func(d queue.Drive) bool { return d.URI == c.w.trays[s.tray].uri }); {
 	case i < 0:
 	case slices.Contains(own, drives[i].Printer):
 		c.out[pageKey{s.job, s.unit}] = true

@@ -18,12 +18,15 @@ var backupRequired = []string{
 	"restored job had been moved to a tray", "second restore",
 }
 
-// runBackup runs the plan of a seed with RunBackup. In half of them, all devices are of one kind.
+// runBackup runs the plan of a seed with RunBackup. Every seventh has sites. In half of the others, all devices are of one kind.
 func runBackup(t *testing.T, seed uint64) Result {
 	t.Helper()
 	p := PlanOf(seed)
+	if seed%7 == 0 {
+		p = PlanOf(seed, Reconnect)
+	}
 	p.Transcript = *transcript != ""
-	if seed/2%2 == 0 {
+	if seed/2%2 == 0 && p.Sites == 0 {
 		p.Devices = slices.Repeat([]DeviceKind{[]DeviceKind{Head, Tray, Head, Spooler}[seed/4%4]}, p.Printers+1)
 	}
 	cryptotest.SetGlobalRandom(t, seed)

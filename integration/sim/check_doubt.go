@@ -14,7 +14,9 @@ type attemptFacts struct {
 	round     int // how often the job had been started from its first unit
 	announced int
 	remote    string
-	modern    bool // it began in a cluster version with the rules R15 to R19
+	modern    bool   // it began in a cluster version with the rules R15 to R19
+	epoch     string // of its device when it began
+	disturbed bool   // its head has crashed in one of its units, or was rolled back
 	// The entry that ended it, and the units that were then recorded as out.
 	ended        uint64
 	recorded     int
@@ -58,7 +60,7 @@ func (h *committedLog) observeAttempts(r queue.Result) {
 			continue
 		}
 		j, a := h.jobs[d.Work.Job], &attemptFacts{tray: h.w.trayAt(d.URI), device: id, modern: h.modern()}
-		a.number, a.printer, a.from = d.Work.Attempt, d.Printer, d.Work.Start
+		a.number, a.printer, a.from, a.epoch = d.Work.Attempt, d.Printer, d.Work.Start, d.Epoch
 		if j.fromStart {
 			j.round++
 		}

@@ -75,12 +75,15 @@ func (w *World) outlast() {
 	for _, t := range w.trays {
 		t.endOutage()
 	}
+	for _, s := range w.sites {
+		s.offline = s.closed
+	}
 }
 
 // restless describes something that has yet to happen without a person, and returns the invariant that demands it.
 func (w *World) restless() (invariant int, text string) {
 	h := &w.committed
-	if text := cmp.Or(w.clients.unanswered(), h.moving()); text != "" || !h.modern() {
+	if text := cmp.Or(w.clients.unanswered(), h.moving(), w.unsettledSite()); text != "" || !h.modern() {
 		return 14, "the healed cluster does not come to rest: " + cmp.Or(text, "its version is not raised")
 	}
 	jobs := slices.Collect(h.state.LiveJobs(0))
@@ -125,7 +128,7 @@ func (w *World) unfinished() string {
 			return "a dead device is still there: " + describe(d)
 		}
 	}
-	if text := w.unsettled(); text != "" {
+	if text := cmp.Or(w.unsettled(), w.unsettledSite()); text != "" {
 		return text
 	}
 	for _, m := range w.members {

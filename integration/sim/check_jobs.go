@@ -43,6 +43,10 @@ type jobHistory struct {
 	heldUntil time.Time
 	usage     jobUsage
 	check     *checkFacts // nil: the job prints a document
+	// A part of it has entered a tunnel; how it was called off before that, and in which term.
+	leftForSite bool
+	calledOff   string
+	calledOffIn uint64
 }
 
 // A line is a line of the log, as far as the checks need it.
@@ -118,7 +122,8 @@ func (h *committedLog) checkTags(e queue.Entry, commands []*queuepb.Command, r q
 func isDecision(c *queuepb.Command) bool {
 	switch c.GetBody().(type) {
 	case *queuepb.Command_Claim, *queuepb.Command_Resume, *queuepb.Command_Printed, *queuepb.Command_Done,
-		*queuepb.Command_Plan, *queuepb.Command_Closed, *queuepb.Command_Report, *queuepb.Command_Expire, *queuepb.Command_Checkpoint:
+		*queuepb.Command_Plan, *queuepb.Command_Closed, *queuepb.Command_Report, *queuepb.Command_Expire, *queuepb.Command_Checkpoint,
+		*queuepb.Command_ObserveSites:
 		return true
 	}
 	return false
@@ -176,6 +181,7 @@ func (h *committedLog) checkLines(r queue.Result) {
 		if l.Job != 0 {
 			h.observeLine(l)
 		}
+		h.observeSiteLine(l)
 	}
 	h.observeAttempts(r)
 	for _, id := range r.Jobs {
@@ -269,6 +275,7 @@ func (h *committedLog) checkStart(l line, j *jobHistory) {
 		h.checkRoute(l, j, began)
 	}
 	h.checkPartStart(l, j, began)
+	h.checkSiteStart(l)
 	for other := range h.state.LiveJobs(0) {
 		if queue.JobState(other.State) != queue.Pending || h.routes.host(other.Printer) != h.routes.host(l.Printer) || h.halted(other.Printer) {
 			continue
@@ -293,6 +300,7 @@ func (h *committedLog) checkStart(l line, j *jobHistory) {
 func (h *committedLog) checkDoubt(l line, j *jobHistory) {
 	h.w.counts.add("job in doubt")
 	j.mayStart = true // the printer's policy may begin another attempt
+	h.checkSiteDoubt(l)
 	if j.forceMoved {
 		return
 	}

@@ -21,6 +21,7 @@ type committedLog struct {
 	leaders      map[uint64]leader
 	jobs         map[uint64]*jobHistory
 	drives       []queue.Drive // after the last entry
+	lastDrive    uint64        // the last entry that has changed one
 	acknowledged uint64        // the highest index that a client was told
 	claims       map[queue.Token]bool
 	reprints     map[string]bool
@@ -143,7 +144,7 @@ func (h *committedLog) apply(e entry) {
 	if h.state.Version() < queue.WaitVersion {
 		h.raised = q.Index
 	}
-	before := h.state.Term()
+	before, sites := h.state.Term(), h.state.Sites()
 	r, err := h.state.Apply(q, h.view)
 	if err != nil {
 		h.w.violated(1, "entry %d cannot be applied: %v", q.Index, err)
@@ -157,7 +158,9 @@ func (h *committedLog) apply(e entry) {
 		}
 	}
 	old, oldRoutes := h.drives, h.routes
-	h.drives = h.state.Drives()
+	if h.drives = h.state.Drives(); len(r.Devices) > 0 {
+		h.lastDrive = q.Index
+	}
 	if h.reconfigured = slices.ContainsFunc(r.Lines, isOfType("printer-")); h.reconfigured {
 		h.routes = routesOf(h.state)
 	}
@@ -165,6 +168,7 @@ func (h *committedLog) apply(e entry) {
 	commands := h.commands(q)
 	h.checkTags(q, commands, r)
 	h.checkTokens(old)
+	h.checkSites(sites)
 	h.checkProgress(r)
 	h.checkLines(r)
 	h.observeEnds(old)

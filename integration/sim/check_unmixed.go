@@ -10,6 +10,7 @@ import (
 // add puts a sheet on its device's paper.
 func (p *paper) add(s sheet) {
 	p.w.successor.checkSheet(s)
+	p.w.committed.checkSiteSheet(s)
 	var others []uint64
 	for _, before := range slices.Backward(p.sheets) {
 		if before.tray != s.tray {

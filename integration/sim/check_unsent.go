@@ -28,7 +28,7 @@ func (h *committedLog) unsentAt(d *queue.Drive) bool {
 // asked to give it back.
 func (h *committedLog) unasked(j *queue.Job) bool {
 	d := h.drive(j.Device)
-	return d != nil && d.Class == queue.Fenced && down(d) && !d.Work.Stopping && d.Work.Printed == d.Work.Start &&
+	return d != nil && d.Class == queue.Fenced && h.down(d) && !d.Work.Stopping && d.Work.Printed == d.Work.Start &&
 		len(j.Attempts) == 1 && j.Reserved == 0 && h.attempts[attemptKey{j.Id, d.Work.Attempt}].modern
 }
 
@@ -44,7 +44,9 @@ func (h *committedLog) begunByPolicy(j *queue.Job) bool {
 }
 
 // down reports whether the log knows that a device cannot print.
-func down(d *queue.Drive) bool { return d.Stopped || queue.Blocking(d.Reason) }
+func (h *committedLog) down(d *queue.Drive) bool {
+	return d.Stopped || queue.Blocking(d.Reason) || h.siteAway(d)
+}
 
 // checkUnsent checks that a job does not stay where it is, if the log knows of something better.
 func (h *committedLog) checkUnsent(j *queue.Job, jobs []*queue.Job) {
@@ -57,7 +59,7 @@ func (h *committedLog) checkUnsent(j *queue.Job, jobs []*queue.Job) {
 	case j.Reserved != 0, d != nil && h.begunByPolicy(j):
 	case d != nil && d.Printer != host:
 		h.w.violated(unsentInvariant, "job %d does not follow its route to %s, although nothing of it is out at %s", j.Id, host, d.URI)
-	case d != nil && !down(d), d == nil && tied(j), h.halted(j.Printer):
+	case d != nil && !h.down(d), d == nil && tied(j), h.halted(j.Printer):
 	default:
 		if ready := h.readyDevice(host, jobs); ready != nil {
 			h.w.violated(unsentInvariant, "job %d is %v, and waits beside %s", j.Id, queue.JobState(j.State), describe(*ready))
@@ -72,7 +74,7 @@ func (h *committedLog) readyDevice(printer string, jobs []*queue.Job) *queue.Dri
 		d := h.drive(h.w.trayAt(uri).deviceID())
 		last := h.lastBegun[d.Device]
 		switch {
-		case down(d):
+		case h.down(d):
 		case d.Resumed && d.Work == nil && d.Closing == 0 && !reserved(d, jobs) && (last == nil || last.whole == nil):
 			return d
 		case h.w.plan.Pooling == "standby":

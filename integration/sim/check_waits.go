@@ -17,6 +17,7 @@ func (w *World) watchWaits() {
 		for _, j := range jobs {
 			h.checkUnsent(j, jobs)
 			h.checkWaits(j)
+			h.checkOneAlarm(j)
 		}
 	}
 	w.after(time.Second, w.watchWaits)
@@ -30,7 +31,7 @@ func (h *committedLog) checkWaits(j *queue.Job) {
 	if j.Reason == heldByUser && h.state.NeedsPerson(j.Id) {
 		h.w.violated(waitsInvariant, "job %d is held by a user, and raises an alarm", j.Id)
 	}
-	if blocker := h.pausedBlocker(j); blocker != 0 && !h.state.NeedsPerson(j.Id) {
+	if blocker := h.pausedBlocker(j); blocker != 0 && !h.state.NeedsPerson(j.Id) && !h.siteAlarm(j) {
 		h.w.violated(waitsInvariant, "job %d waits for job %d of a paused printer, and there is no alarm", j.Id, blocker)
 	}
 }
@@ -58,6 +59,7 @@ func (h *committedLog) unnoticed(jobs []*queue.Job) string {
 			return fmt.Sprintf("job %d does not move, and does not say why", j.Id)
 		case alarm:
 			h.w.counts.add("job needs a person: " + string(h.state.Need(j.Id)))
+		case h.siteAlarm(j):
 		case j.ChecksDevice != 0: // its owner is told why, and it expires
 		case !h.waitsByChoice(j) && !h.followsPart(j): // then the alarm is about the earlier document
 			return fmt.Sprintf("job %d does not move, and there is no alarm: %s", j.Id, why)

@@ -51,7 +51,7 @@ func (c *clients) settings(i int, name string) *queuepb.Command {
 // configureDuplicate tries to create a printer for a device that already has one.
 func (c *clients) configureDuplicate() {
 	c.w.retryUntil(func(m *member, done func(bool)) {
-		m.propose(setPrinter("second", "", c.w.trays[0].uri()), nil, func(_ node.Answer, err error) {
+		m.propose(setPrinter("second", "", c.w.trays[0].uri), nil, func(_ node.Answer, err error) {
 			if err == nil {
 				c.w.violated(0, "two printers share one device")
 			}
@@ -77,7 +77,7 @@ func (c *clients) changeSettings(i int) {
 
 func (c *clients) devices(i int) (uris []string) {
 	for _, t := range c.pools[i] {
-		uris = append(uris, c.w.trays[t].uri())
+		uris = append(uris, c.w.trays[t].uri)
 	}
 	return uris
 }

@@ -76,6 +76,9 @@ func (w *World) countLatePages(t *tray, r request) {
 	}
 	if r.op.Term < w.committed.state.Term() {
 		w.counts.add("race: old leader's page arrives after its term")
+		if t.site != nil {
+			w.counts.add("site: old leader's page arrives after its term")
+		}
 	}
 	d := w.committed.drive(t.deviceID())
 	if d != nil && d.Work != nil && d.Work.Attempt == r.op.Unit.Attempt && d.Work.Stopping {

@@ -10,8 +10,10 @@ import (
 // and records durably that the unit is out. It does one thing at a time.
 type head struct {
 	busy           bool
+	unit           request // that it is busy with
 	waiting        []func()
-	crashedMidUnit int // how often it crashed between the two records
+	unopened       bool // its agent has started, and no member has opened it since
+	crashedMidUnit int  // how often it crashed between the two records
 }
 
 // printOnHead prints a unit in these steps; the head may crash between them.
@@ -30,7 +32,7 @@ func (t *tray) printOnHead(r request) {
 	}
 	begun.Unclear = true
 	t.fence.Mark = begun
-	h.busy = true
+	h.busy, h.unit = true, r
 	t.triggerFault(r.from)
 	life, epoch := t.incarnation, t.fence.Epoch
 	dies := w.oneIn(150) && !w.healed
@@ -61,6 +63,7 @@ func (t *tray) printOnHead(r request) {
 func (h *head) crashed(t *tray) {
 	if h.busy {
 		h.crashedMidUnit++
+		t.disturb()
 		t.w.counts.add("fault: head crashed in the middle of a unit")
 	}
 	h.busy, h.waiting = false, nil

@@ -3,7 +3,6 @@ package sim
 import (
 	"fmt"
 	"io"
-	"strconv"
 	"time"
 
 	"printq/printer"
@@ -18,6 +17,13 @@ type tray struct {
 	w      *World
 	number int
 	kind   DeviceKind
+	uri    string
+	// In a plan with sites, heads and spoolers have an address in their network: at a site, or else in that of the members.
+	site    *site
+	address string
+	// The last entry before its agent's disk was rolled back, and whether the log has yet to hear the old mark.
+	rolledBackAt uint64
+	behind       bool
 	outage
 	identity       string
 	fence          device.Fence
@@ -50,16 +56,15 @@ func (w *World) addTray(kind DeviceKind) int {
 	default:
 		t.plain = newPlainPrinter(t, kind)
 	}
+	w.place(t)
 	w.trays = append(w.trays, t)
 	return number
 }
 
-func (t *tray) uri() string { return "tray:/t" + strconv.Itoa(t.number) }
-
 // deviceID is this device's number in the log, or 0 before it is configured.
 func (t *tray) deviceID() uint64 {
 	for i := range t.w.committed.drives {
-		if d := &t.w.committed.drives[i]; d.URI == t.uri() {
+		if d := &t.w.committed.drives[i]; d.URI == t.uri {
 			return d.Device
 		}
 	}
@@ -97,6 +102,10 @@ func (t *tray) arrive(r request) {
 		t.crashBeforePrint = false
 		t.w.counts.add("device crashed before it printed")
 		t.crash()
+		return
+	}
+	if t.head != nil && t.head.unopened && r.op.Kind != printer.OpenDevice && !t.w.mutant.TrustsOldClaim {
+		t.answer(r, printer.Result{ID: r.op.ID, Err: fmt.Errorf("%w: the agent has restarted", device.ErrRefused)})
 		return
 	}
 	if t.head != nil && r.op.Kind == printer.PrintUnit {
@@ -165,7 +174,9 @@ func (t *tray) execute(r request) printer.Result {
 			t.forget()
 		}
 		if f.Cluster == r.op.Opening.Cluster {
-			result.Err = w.mutant.open(f, r.op.Token)
+			if result.Err = w.mutant.open(f, r.op.Token); result.Err == nil && t.head != nil {
+				t.head.unopened = false
+			}
 		}
 		result.State = device.State{
 			Mark: f.Mark, Epoch: w.mutant.epoch(f.Epoch), Cluster: f.Cluster, High: f.High, Identity: t.identity,

@@ -23,6 +23,7 @@ type simDriver struct {
 	handlers map[uint64]*deviceHandler
 	revoking bool          // the end of ctx is on its way to the driver's loop
 	lastPost time.Duration // when the last event for the loop arrives
+	hub      hub
 }
 
 type deviceHandler struct {
@@ -33,12 +34,19 @@ type deviceHandler struct {
 	current  *execution
 	previous *execution // from an earlier term
 	link     *link      // the connection to a printer without a fence
+	// The core's last step has asked for nothing; it has proposed something; the last operation has found no tunnel.
+	asleep, proposes, waitsForSite bool
 }
 
 var _ consensus.Driver = (*simDriver)(nil)
 
 func newDriver(m *member) *simDriver {
-	return &simDriver{w: m.w, m: m, handlers: map[uint64]*deviceHandler{}}
+	s := &simDriver{w: m.w, m: m, handlers: map[uint64]*deviceHandler{}}
+	s.hub = hub{sites: &queue.Sites{}, tunnels: map[string]*tunnel{}, missing: map[string]time.Duration{}}
+	if m.w.plan.Sites > 0 {
+		m.after(0, s.watchTunnels)
+	}
+	return s
 }
 
 // schedulingDelay is the time until another goroutine of this process runs.
@@ -169,6 +177,8 @@ func (s *simDriver) revoke() {
 func (s *simDriver) step(h *deviceHandler) {
 	todo := h.core.Step(epoch.Add(s.w.now))
 	term := s.term
+	h.proposes = len(todo.Decisions) > 0
+	h.asleep = todo.Wake.IsZero() && h.current == nil
 	for _, c := range todo.Decisions {
 		s.decide(term, c)
 	}

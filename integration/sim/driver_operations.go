@@ -26,6 +26,7 @@ type execution struct {
 	requests                int
 	hasDocument             bool
 	err                     error
+	tunnel                  *tunnel // nil unless the device is at a site
 }
 
 // beginOperation does what a goroutine of printer.Driver does for one operation: it reads the document, checks that
@@ -63,16 +64,25 @@ func (s *simDriver) beginOperation(h *deviceHandler, op *printer.Operation) {
 			return
 		}
 		// A process may be stopped between the check and the request.
-		s.m.after(s.schedulingDelay(), func() {
-			if p := h.tray.plain; p != nil {
-				if x.ctx.Err() == nil || s.w.mutant.ignoresRevocation() {
-					s.beginPlain(h, x, p, r)
-				}
-				return
-			}
-			s.sendToTray(h, x, r)
-		})
+		s.m.after(s.schedulingDelay(), func() { s.send(h, x, r) })
 	})
+}
+
+// send sends the first request of an operation.
+func (s *simDriver) send(h *deviceHandler, x *execution, r request) {
+	if s.awaitsTunnel(h) {
+		s.m.after(tick, func() {
+			if !x.done && !x.aborted && x.ctx.Err() == nil {
+				s.send(h, x, r)
+			}
+		})
+	} else if err := s.findTunnel(h, x); err != nil {
+		s.finish(h, x, printer.Result{ID: x.op.ID, Err: err})
+	} else if p := h.tray.plain; p == nil {
+		s.sendToTray(h, x, r)
+	} else if x.ctx.Err() == nil || s.w.mutant.ignoresRevocation() {
+		s.beginPlain(h, x, p, r)
+	}
 }
 
 // maySend is the driver's last check before a request leaves, which may carry a part of the document.
@@ -121,7 +131,7 @@ func (s *simDriver) sendToTray(h *deviceHandler, x *execution, r request) {
 			w.counts.add("request to a device delayed")
 		}
 		x.inFlight++
-		w.after(delay, func() { t.arrive(r) })
+		w.carry(x.tunnel, delay, func() { t.arrive(r) })
 	}
 }
 
@@ -137,7 +147,8 @@ func (s *simDriver) receiveReply(h *deviceHandler, x *execution, r printer.Resul
 		return
 	}
 	if s.m.up && s.m.driver == s { // otherwise nobody is left to hear it
-		s.m.after(w.between(200*time.Microsecond, 5*time.Millisecond), func() { s.finish(h, x, r) })
+		birth := s.m.incarnation
+		w.carry(x.tunnel, w.between(200*time.Microsecond, 5*time.Millisecond), func() { s.m.run(birth, func() { s.finish(h, x, r) }) })
 	}
 }
 
@@ -147,6 +158,7 @@ func (s *simDriver) finish(h *deviceHandler, x *execution, r printer.Result) {
 		return
 	}
 	x.done, h.current = true, nil
+	r.Err = s.blameSite(h, r.Err)
 	if r.Err != nil || x.op.Kind == printer.OpenDevice {
 		h.link.close()
 		h.link = nil
@@ -175,7 +187,7 @@ func (s *simDriver) cancelOperation(h *deviceHandler) {
 
 func (w *World) trayAt(uri string) *tray {
 	for _, t := range w.trays {
-		if t.uri() == uri {
+		if t.uri == uri {
 			return t
 		}
 	}

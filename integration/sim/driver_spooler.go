@@ -27,7 +27,7 @@ func (s *simDriver) roundTrip(h *deviceHandler, x *execution, p *plainPrinter, a
 			w.counts.add("device's reply lost")
 			return
 		}
-		w.after(w.between(200*time.Microsecond, 5*time.Millisecond), func() {
+		w.carry(x.tunnel, w.between(200*time.Microsecond, 5*time.Millisecond), func() {
 			s.m.run(birth, func() {
 				if x.requests == asked && !x.done {
 					do()
@@ -64,7 +64,7 @@ func (s *simDriver) roundTrip(h *deviceHandler, x *execution, p *plainPrinter, a
 		delay = w.between(50*time.Millisecond, 8*time.Second)
 		w.counts.add("request to a device delayed")
 	}
-	w.after(delay, arrive)
+	w.carry(x.tunnel, delay, arrive)
 }
 
 // createJob looks for the job by its title, and creates it if the spooler has none.

@@ -36,8 +36,10 @@ func (t *tray) inject(s Step) bool {
 			t.fence.Cluster = "another"
 			t.w.counts.add("device of another cluster")
 		case 1:
-			t.identity += "'"
-			t.w.counts.add("device of another identity")
+			if t.site == nil { // there it follows from the address
+				t.identity += "'"
+				t.w.counts.add("device of another identity")
+			}
 		}
 	}
 	return true

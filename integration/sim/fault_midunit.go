@@ -23,6 +23,7 @@ func (s midUnitFault) String() string {
 // triggerFault lets the waiting fault strike while m sends a unit.
 func (t *tray) triggerFault(m *member) {
 	t.triggerOutage()
+	t.site.triggerFault()
 	what := t.midUnitFault
 	if what == noFault || t.w.healed {
 		return

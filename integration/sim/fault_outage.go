@@ -14,7 +14,7 @@ type outage struct {
 }
 
 // broken reports whether the device prints nothing until somebody attends to it.
-func (t *tray) broken() bool { return t.off || t.empty }
+func (t *tray) broken() bool { return t.off || t.empty || t.site.away() }
 
 // injectOutage breaks a device, at once or in its next unit.
 func (t *tray) injectOutage(s Step) bool {
@@ -89,7 +89,8 @@ func (s *simDriver) reportEmpty(h *deviceHandler, x *execution) {
 	})
 }
 
-// carryOver gives a device of another run the same outage, if that is for good.
+// carryOver gives a device of another run the same place, and the same outage if that is for good.
 func (t *tray) carryOver(old *tray) {
+	t.uri, t.site, t.address = old.uri, old.site, old.address
 	t.off, t.dead, t.down = old.dead, old.dead, old.dead
 }

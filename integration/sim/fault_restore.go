@@ -58,6 +58,7 @@ func (w *World) restore() {
 		m.disk, m.store, m.birthRecord = c.disk, c.store, c.birthRecord
 	}
 	next.unattended = true
+	next.startSites()
 	next.heal()
 	next.runUntil(next.now + 20*time.Second)
 	for _, d := range next.committed.drives {
@@ -73,6 +74,7 @@ func (w *World) restore() {
 func (w *World) replay(before *World) {
 	last := uint64(before.backup.entries) + 1
 	w.clients.pools = before.clients.pools
+	w.takeSites(before)
 	for i, old := range before.trays {
 		if i == len(w.trays) {
 			w.addTray(old.kind)

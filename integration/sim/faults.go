@@ -4,11 +4,15 @@ import "time"
 
 // execute executes one step of the plan.
 func (w *World) execute(s Step) {
-	if w.suspends(s.Kind) || s.Kind.needsOutages() && !w.plan.Outages || s.Kind >= Rename && !w.plan.Renames {
+	if w.suspends(s.Kind) || s.Kind.needsOutages() && !w.plan.Outages || (s.Kind == Rename || s.Kind == Limit) && !w.plan.Renames {
 		return
 	}
 	w.trace.mix(13, uint64(s.Kind), uint64(s.At))
 	w.trace.logf(w.now, "STEP %v %d %d %d for %v", s.Kind, s.A, s.B, s.C, s.For)
+	if s.Kind.needsSites() {
+		w.siteStep(s)
+		return
+	}
 	if s.Kind.byClient() {
 		w.clientStep(s)
 		return

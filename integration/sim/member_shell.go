@@ -73,7 +73,7 @@ func (m *member) HandOver(to uint64) {
 }
 
 // Access implements consensus.Shell.
-func (m *member) Access(*queue.Access) {}
+func (m *member) Access(a *queue.Access) { m.driver.sitesChanged(a.Sites()) }
 
 // Members implements consensus.Shell. The transport ends connections with members that it no longer trusts, and begins
 // others.

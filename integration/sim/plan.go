@@ -34,6 +34,12 @@ type Plan struct {
 	Renames bool `json:",omitempty"`
 	// Checks adds an administrator who checks printers.
 	Checks bool `json:",omitempty"`
+	// Sites is the number of sites, and allows the steps from CutLine on. It needs Outages. Places says at which site, from 1, each
+	// head and spooler is; 0: at none. Devices that are bought later go through the list again.
+	Sites  int   `json:",omitempty"`
+	Places []int `json:",omitempty"`
+	// AbsentAfter is how long the leader misses a site before it says so. Most plans shorten it, so that absences meet other faults.
+	AbsentAfter time.Duration `json:",omitempty"`
 	// InDoubt is the printers' in-doubt policy; empty means the default.
 	InDoubt string
 	// Version is the cluster version at the start; 0 means the first, which the leader soon raises.
@@ -129,6 +135,19 @@ const (
 	Rename
 	Limit // a printer limits copies or enforces its offers for a while
 	lastKind
+	CutLine   // a site does not reach some members, or any
+	SlowLine  // requests and answers arrive seconds late
+	Reconnect // its tunnels are reset
+	LoseLine  // it is offline for a long time
+	CloseSite // it never comes back
+	KillAgent
+	WipeAgent
+	RollBackAgent // its disk is copied, and put back later
+	CloneAgent
+	RenewSite
+	RemoveSite // for a while
+	MisuseCode // another agent presents a code that is used, replaced or expired
+	lastSiteKind
 )
 
 var kindNames = [...]string{
@@ -142,7 +161,8 @@ var kindNames = [...]string{
 	"fault in the middle of a unit", "storm of connection resets", "all disks put back", "member added", "member replaced",
 	"member removed", "one disk rolled back", "forked history", "device dies", "device switched off", "printer runs empty",
 	"replace device", "remove device", "redirect", "forced cancel", "forced hold", "step aside", "release at a printer",
-	"submit several documents", "rename", "limit",
+	"submit several documents", "rename", "limit", "", "line cut", "slow line", "tunnels reset", "line lost", "site closed", "agent killed",
+	"agent wiped", "agent rolled back", "agent cloned", "site renewed", "site removed", "code misused",
 }
 
 func (k Kind) String() string { return kindNames[k] }
@@ -214,6 +234,7 @@ func PlanOf(seed uint64, focus ...Kind) Plan {
 	}
 	p.addOutages(focus)
 	p.addRenames(focus)
+	p.addSites(focus)
 	slices.SortStableFunc(p.Steps, func(a, b Step) int { return int(a.At - b.At) })
 	return p
 }
@@ -290,9 +311,9 @@ func (k Kind) maxDuration() time.Duration {
 		return 6 * time.Second
 	case CutOneWay, CutBothWays, Isolate, OldLeaderOnly, LoseFrames, DuplicateFrames, DelayFrames, SlowGoroutines, ResetStorm:
 		return 10 * time.Second
-	case CutDevice, Hang, Clock:
+	case CutDevice, Hang, Clock, CutLine, SlowLine, RemoveSite:
 		return 15 * time.Second
-	case SwitchOff, RunEmpty, Redirect, Limit:
+	case SwitchOff, RunEmpty, Redirect, Limit, LoseLine:
 		return 40 * time.Second
 	case RemoveDevice:
 		return 20 * time.Second

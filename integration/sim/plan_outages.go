@@ -44,7 +44,7 @@ func (k Kind) needsOutages() bool { return k >= Die && k < lastKind }
 func (p *Plan) addOutages(focus []Kind) {
 	r := rand.New(rand.NewPCG(p.Seed, 0x0ff))
 	focused := slices.ContainsFunc(focus, Kind.needsOutages)
-	if p.Outages = focused || r.IntN(2) == 0; !p.Outages {
+	if p.Outages = focused || slices.ContainsFunc(focus, Kind.needsSites) || r.IntN(2) == 0; !p.Outages {
 		return
 	}
 	if focused {
@@ -78,10 +78,10 @@ func (p *Plan) addOutages(focus []Kind) {
 }
 
 // addRenames gives half of the plans with outages renames and limits, most of them shortly after another event at a printer.
-// A plan with a focus gets them only if it asks for them.
+// A plan with a focus gets them only if it asks for them, or for sites.
 func (p *Plan) addRenames(focus []Kind) {
 	r := rand.New(rand.NewPCG(p.Seed, 0x4e4a3e))
-	p.Renames = slices.Contains(focus, Rename) || slices.Contains(focus, Limit) || len(focus) == 0 && p.Outages && r.IntN(2) == 0
+	p.Renames = slices.Contains(focus, Rename) || slices.Contains(focus, Limit) || (len(focus) == 0 || focus[0].needsSites()) && p.Outages && r.IntN(2) == 0
 	if !p.Renames {
 		return
 	}

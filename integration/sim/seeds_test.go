@@ -40,11 +40,14 @@ func run(t *testing.T, p Plan, m Mutant) Result {
 }
 
 // TestSeeds runs the plans of many seeds, and checks that every kind of fault and every race occurred.
-func TestSeeds(t *testing.T) {
+func TestSeeds(t *testing.T) { runPlans(t, plans(t, defaultSeeds), enoughSeeds, Required()) }
+
+// runPlans runs plans. If there are enough of them, everything that is required must occur.
+func runPlans(t *testing.T, all iter.Seq[Plan], enough int, required []string) {
 	var counts Counts
 	var total Result
 	began, n, failed := time.Now(), 0, 0
-	for p := range plans(t) {
+	for p := range all {
 		r := run(t, p, Mutant{})
 		n++
 		counts.Merge(r.Counts)
@@ -67,19 +70,19 @@ func TestSeeds(t *testing.T) {
 		lines = append(lines, fmt.Sprintf("%8d %s", counts[what], what))
 	}
 	t.Logf("what occurred:\n%s", strings.Join(lines, "\n"))
-	if n < enoughSeeds {
-		t.Logf("%d seeds are too few to expect every fault and race; %d are enough", n, enoughSeeds)
+	if n < enough {
+		t.Logf("%d seeds are too few to expect every fault and race; %d are enough", n, enough)
 		return
 	}
-	for _, what := range Required() {
+	for _, what := range required {
 		if counts[what] == 0 {
 			t.Errorf("in %d seeds this never occurred: %s", n, what)
 		}
 	}
 }
 
-// plans returns the plans that the flags ask for.
-func plans(t *testing.T) iter.Seq[Plan] {
+// plans returns the plans that the flags ask for, or else those of the first count seeds.
+func plans(t *testing.T, count uint64, focus ...Kind) iter.Seq[Plan] {
 	if *planFile != "" {
 		p, err := ReadPlan(*planFile)
 		if err != nil {
@@ -87,9 +90,9 @@ func plans(t *testing.T) iter.Seq[Plan] {
 		}
 		return func(yield func(Plan) bool) { yield(applyFlags(t, p)) }
 	}
-	start, count := uint64(1), uint64(defaultSeeds)
+	start := uint64(1)
 	if testing.Short() {
-		count = 20
+		count /= 24
 	}
 	if *seeds != "" {
 		if _, err := fmt.Sscanf(*seeds, "%d:%d", &start, &count); err != nil {
@@ -98,7 +101,7 @@ func plans(t *testing.T) iter.Seq[Plan] {
 	}
 	return func(yield func(Plan) bool) {
 		for i := range count {
-			if !yield(applyFlags(t, PlanOf(start+i))) {
+			if !yield(applyFlags(t, PlanOf(start+i, focus...))) {
 				return
 			}
 		}
@@ -155,7 +158,11 @@ func write(t *testing.T, file string, b []byte) {
 
 // replay returns the command that runs a plan again.
 func replay(p Plan) string {
-	s := fmt.Sprintf("go test ./integration/sim -run Seeds -seeds %d:1 -transcript /tmp/seed-%d.txt", p.Seed, p.Seed)
+	test := "Seeds"
+	if p.Sites > 0 {
+		test = "TestSites"
+	}
+	s := fmt.Sprintf("go test ./integration/sim -run %s -seeds %d:1 -transcript /tmp/seed-%[2]d.txt", test, p.Seed)
 	var dropped []string
 	for i := range p.Steps {
 		if p.Dropped[i] {

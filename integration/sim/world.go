@@ -19,6 +19,7 @@ type World struct {
 	nextEvent        uint64
 	members          []*member
 	trays            []*tray
+	sites            []*site
 	network          network
 	clients          clients
 	committed        committedLog
@@ -164,6 +165,9 @@ func newWorld(p Plan, m Mutant) *World {
 	w.histories.init(w)
 	w.clients.init(w)
 	w.network.init(w)
+	for i := range p.Sites {
+		w.sites = append(w.sites, newSite(w, i+1))
+	}
 	trays := p.Printers
 	if p.Pool {
 		trays++
@@ -195,6 +199,7 @@ func (w *World) run() {
 	w.after(time.Second, w.watchExpiry)
 	w.after(time.Second, w.watchWaits)
 	w.after(time.Second, w.watchLearners)
+	w.startSites()
 	w.runUntil(w.plan.Length)
 	if w.rollback != nil {
 		w.finishRollback()
