@@ -88,19 +88,11 @@ func (w *World) clockWasOff(since time.Duration) bool {
 	return !w.clocksAgree || w.agreementChanged > since
 }
 
-// expiryDelay is how late a job may expire. It may be stamped by a clock that is ahead, and compared with one that is behind.
-const expiryDelay = 2*clockNear + 3*time.Second
-
-// expiresInTime reports whether the clocks have agreed and one member has led for a while.
-func (w *World) expiresInTime() bool {
-	l := w.leader()
-	return l != nil && w.clocksAgree && w.now-w.agreementChanged >= 5*time.Second && w.now-l.leadingSince >= 5*time.Second &&
-		!l.paused && w.now >= l.busyUntil && w.medianHolds
-}
-
-// overdue returns a job that should have expired long ago, or nil.
+// overdue returns a job that should have expired long ago, or nil. It looks only if the clocks have agreed and one
+// member has led for a while.
 func (w *World) overdue() *queue.Job {
-	if !w.expiresInTime() {
+	l := w.leader()
+	if l == nil || !w.clocksAgree || w.now-w.agreementChanged < 5*time.Second || w.now-l.leadingSince < 5*time.Second || l.paused || w.now < l.busyUntil || !w.medianHolds {
 		return nil
 	}
 	for j := range w.committed.state.LiveJobs(0) {
@@ -108,7 +100,7 @@ func (w *World) overdue() *queue.Job {
 		if w.forgotten(j) {
 			w.violated(waitsInvariant, "job %d is still held, long after its time", j.Id)
 		}
-		if j.Ttl > 0 && j.Bytes > 0 && h != nil && (h.unsent() || w.committed.unasked(j)) && w.now-h.submittedAt > time.Duration(j.Ttl)+expiryDelay {
+		if j.Ttl > 0 && j.Bytes > 0 && h != nil && (h.unsent() || w.committed.unasked(j)) && w.now-h.submittedAt > time.Duration(j.Ttl)+2*clockNear+3*time.Second { // stamped by a clock that is ahead, compared with one that is behind
 			return j
 		}
 	}

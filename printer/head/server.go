@@ -66,6 +66,7 @@ type Server struct {
 	task           *task        // under way, or nil
 	loan           *loan        // of the task if that is a check
 	reason, detail string       // what the printer waits for
+	claimed        bool         // a token was opened since the head started
 	failed         error        // the store's error: nothing prints any more
 }
 
@@ -251,7 +252,7 @@ func (s *Server) decided(u Unit, uri string) (t *task, done bool, err error) {
 		return s.task, false, nil
 	}
 	f := s.store.record.fence()
-	if err := f.Check(u.Token.queue(), u.Epoch); err != nil {
+	if err := s.checkClaim(&f, u.Token, u.Epoch); err != nil {
 		return nil, false, err
 	}
 	if uri != s.uri {
@@ -296,7 +297,18 @@ func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
 			return nil, err
 		}
 	}
+	s.claimed = true
 	return s.state(), nil
+}
+
+// checkClaim checks the token and the epoch of a request. At a site, no claim outlasts a restart: the disk may be an older copy, and only
+// the answer to a new claim shows its mark to the log (rule R24). The caller holds mu.
+func (s *Server) checkClaim(f *device.Fence, t Token, epoch string) error {
+	err := f.Check(t.queue(), epoch)
+	if err == nil && s.options.Open != nil && !s.claimed {
+		return fmt.Errorf("%w: the agent has restarted since the printer was opened", device.ErrRefused)
+	}
+	return err
 }
 
 // refuseStale refuses an old leader before it can disturb the printer's connection.
@@ -385,7 +397,7 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 	}
 	r := s.store.record
 	f := r.fence()
-	if err := f.Check(c.Token.queue(), c.Epoch); err != nil {
+	if err := s.checkClaim(&f, c.Token, c.Epoch); err != nil {
 		return nil, err
 	}
 	if err := f.Close(c.Token.queue(), c.Attempt); err != nil {
