@@ -109,14 +109,14 @@ func (w *World) watchSites() {
 		if d.Work == nil || t.site == nil || l.driver.hub.tunnels[t.site.name] != nil || handler.current != nil {
 			continue
 		}
-		job, j := h.job(d.Work.Job), h.jobs[d.Work.Job]
+		j := h.jobs[d.Work.Job]
 		if j.leftForSite || j.restored || j.check != nil || len(j.facts) != 1 || j.calledOff != "" {
 			continue
 		}
 		switch {
 		case j.canceled:
 			j.calledOff = "was canceled"
-		case job.Ttl > 0 && w.expiresInTime() && w.now-j.submittedAt > time.Duration(job.Ttl)+expiryDelay && h.down(&d):
+		case h.down(&d) && h.state.Device(d.Device).Overdue:
 			j.calledOff = "has expired"
 		default:
 			continue

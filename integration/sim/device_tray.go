@@ -104,7 +104,7 @@ func (t *tray) arrive(r request) {
 		t.crash()
 		return
 	}
-	if t.head != nil && t.head.unopened && r.op.Kind != printer.OpenDevice && !t.w.mutant.TrustsOldClaim {
+	if t.head != nil && t.head.unopened && r.op.Kind != printer.OpenDevice {
 		t.answer(r, printer.Result{ID: r.op.ID, Err: fmt.Errorf("%w: the agent has restarted", device.ErrRefused)})
 		return
 	}

@@ -11,6 +11,7 @@
 //	network               frames between the members
 //	driver                what runs printer's cores, and talks to the devices
 //	device_               trays, print heads, streams with and without a counter, spoolers
+//	site                  agents, and their tunnels to the members
 //	client_               people and programs that print, and an administrator, who also adds and replaces members
 //	fault_                what breaks: disks, clocks, links, devices, processes
 //	check_                the invariants; check_histories tests that answers to clients are linearizable
@@ -34,6 +35,7 @@
 //	go test ./integration/sim -run Seeds -seeds 100000:20000 -timeout 0 -v
 //	go test ./integration/sim -run Seeds -seeds 42:1 -transcript FILE  one seed, and everything that happened
 //	go test ./integration/sim -run Rollbacks -rollbacks 2000 -v        seeds in which one member's disk is rolled back
+//	go test ./integration/sim -run TestSites -seeds 1000:3000 -v       seeds with printers at other sites
 //	go test ./integration/sim -run Mutants -update                     after production code has changed: find new seeds for the mutants
 //
 // A seed that fails is replayed and made smaller at once, and the test prints the command that replays what is left.
@@ -46,7 +48,7 @@
 //
 // # What is not simulated
 //
-// The goroutines of node.Node and printer.Driver, HTTP, real networks and file systems, bbolt, and the tray's ledger
-// are replaced here, and have tests of their own. Seeds are samples: they cannot prove that a fault is harmless.
-// Memory never runs out.
+// The goroutines of node.Node and printer.Driver, HTTP, real networks and file systems, bbolt, the tray's ledger, and the
+// tunnels and agents of sites are replaced here, and have tests of their own. Seeds are samples: they cannot prove that
+// a fault is harmless. Memory never runs out.
 package sim

@@ -30,7 +30,7 @@ func (w *World) siteStep(step Step) {
 // triggerFault lets a waiting fault strike while a device of the site gets a unit.
 func (s *site) triggerFault() {
 	if s != nil && s.inUnit != nil {
-		s.w.after(s.w.between(0, 40*time.Millisecond), s.inUnit)
+		s.w.after(s.w.between(0, 15*time.Millisecond), s.inUnit)
 		s.inUnit = nil
 	}
 }

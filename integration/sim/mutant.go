@@ -22,8 +22,6 @@ type Mutant struct {
 	Unfenced bool
 	// NoEpoch makes the device's epoch always the same.
 	NoEpoch bool
-	// TrustsOldClaim lets an agent that has restarted go on under the token on its disk.
-	TrustsOldClaim bool
 
 	NoLocalCheck bool // the driver does not check whether it still leads
 	// Lock replaces leadership over the devices by a lock with this timeout, which the leader renews. The driver

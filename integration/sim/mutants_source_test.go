@@ -34,7 +34,7 @@ type sourceBug struct {
 	decide func(*simDriver, *queuepb.Command) []*queuepb.Command
 }
 
-var sourceBugs = slices.Concat(clusterBugs, outageBugs, usageBugs, renameBugs)
+var sourceBugs = slices.Concat(clusterBugs, outageBugs, usageBugs, renameBugs, siteBugs)
 
 var clusterBugs = []sourceBug{
 	{
