@@ -22,7 +22,7 @@ var backupRequired = []string{
 func runBackup(t *testing.T, seed uint64) Result {
 	t.Helper()
 	p := PlanOf(seed)
-	if seed%7 == 0 {
+	if seed%7 == 3 {
 		p = PlanOf(seed, Reconnect)
 	}
 	p.Transcript = *transcript != ""

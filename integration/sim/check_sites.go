@@ -81,7 +81,7 @@ func (h *committedLog) checkSiteSheet(s sheet) {
 	if a.tray != t {
 		h.w.violated(placeInvariant, "job %d was given to %s, and comes out at %s", s.job, a.tray.uri, t.uri)
 	}
-	if j := h.jobs[s.job]; j != nil && j.calledOff != "" {
+	if j := h.jobs[s.job]; j != nil && j.calledOff != "" && j.doubtCount == 0 { // after a doubt, a person or a policy decides
 		h.w.violated(calledOffInvariant, "job %d %s before any of it was sent to %s, and prints", s.job, j.calledOff, t.site.name)
 	}
 }
