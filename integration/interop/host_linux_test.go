@@ -29,9 +29,7 @@ type host struct {
 func newHost(t *testing.T) (context.Context, *host) {
 	t.Helper()
 	harness.NotShort(t, "it waits for an election and for another program")
-	if errNotIsolated != nil {
-		harness.Missing(t, "PRINTQ_NETWORK", errNotIsolated.Error())
-	}
+	harness.NeedIsolation(t)
 	t.Parallel()
 	return harness.Within(t, time.Minute), addHost(t)
 }

@@ -84,10 +84,15 @@ func servesAll(addr string) bool {
 // Label is a label printer that is asked by ~HS. Each page is a label. What it lost with its power was in doubt, so that may go, too.
 func Label(t *testing.T, page time.Duration) *Press {
 	t.Helper()
-	p, jet := JetDirect(t, "labels", "?status=zpl", Small(emulator.Options{HostStatus: true}, page), true)
+	return Socket(t, "labels", "?status=zpl", Small(emulator.Options{HostStatus: true}, page), true).WithLabels()
+}
+
+// WithLabels makes each page a ZPL label. It returns p.
+func (p *Press) WithLabels() *Press {
+	labels := p.Pages
 	p.labels = true
 	p.Pages = func() []emulator.Page {
-		pages := jet.Pages()
+		pages := labels()
 		for i, s := range pages {
 			pages[i].Data = bytes.TrimSuffix(bytes.TrimPrefix(s.Data, []byte("^XA^FD")), []byte("^XZ"))
 		}
@@ -136,21 +141,26 @@ func Tray(c *harness.Cluster, page time.Duration) *Press {
 	return p
 }
 
-// File is a plain file; what stands between two beginnings of a page, or form feeds, is a sheet.
+// File is a plain file.
 func File(c *harness.Cluster) *Press {
 	path := filepath.Join(c.Dir, "press-file")
 	p := &Press{Name: "file", URI: "file:" + filepath.ToSlash(path), Rests: func() bool { return true }}
-	p.Pages = func() (pages []emulator.Page) {
+	p.Pages = func() []emulator.Page {
 		b, err := os.ReadFile(path)
 		if err != nil {
 			c.T.Fatal(err)
 		}
-		for _, sheet := range strings.Split(strings.ReplaceAll(string(b), "=== ", "\f=== "), "\f") {
-			if strings.TrimSpace(sheet) != "" {
-				pages = append(pages, emulator.Page{Data: []byte(sheet)})
-			}
-		}
-		return pages
+		return sheetsOf(b)
 	}
 	return p
+}
+
+// sheetsOf cuts text at form feeds and before each beginning of a page.
+func sheetsOf(text []byte) (pages []emulator.Page) {
+	for sheet := range strings.SplitSeq(strings.ReplaceAll(string(text), "=== ", "\f=== "), "\f") {
+		if strings.TrimSpace(sheet) != "" {
+			pages = append(pages, emulator.Page{Data: []byte(sheet)})
+		}
+	}
+	return pages
 }
