@@ -1,0 +1,174 @@
+package sites
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"printq/http/api"
+	"printq/integration/emulator"
+	"printq/integration/internal/harness"
+	"printq/integration/internal/press"
+)
+
+const pageTime = 60 * time.Millisecond
+
+// A branch is a shop of the campaign, with its agent and four printers. It gets a load of jobs and one fault at a time.
+type branch struct {
+	*shop
+	c       *harness.Cluster
+	agent   *agentProcess
+	presses []*press.Press
+
+	waiting map[*press.Press][]uint64 // the jobs that were not seen completed yet
+	excused map[*press.Press]bool     // the agent dies during this load, and the printer has had no doubt since
+	faulty  atomic.Bool
+	fault   string    // of this load
+	loaded  time.Time // zero once the load is done
+	slowest map[string]time.Duration
+}
+
+func (d *dataCenter) newBranch(name string) *branch {
+	s, dev := d.newShop(), d.T.TempDir()
+	return &branch{
+		shop: s, c: d.Cluster, agent: newAgent(d.Cluster, s.computer, name, "--device-path", dev),
+		waiting: map[*press.Press][]uint64{}, excused: map[*press.Press]bool{}, slowest: map[string]time.Duration{},
+		presses: []*press.Press{
+			s.printer(name+"-counted", "192.168.1.50", "", press.Small(emulator.Options{}, pageTime)),
+			s.printer(name+"-labels", "192.168.1.51", "?status=zpl", press.Small(emulator.Options{HostStatus: true}, pageTime)).WithLabels(),
+			s.printer(name+"-blind", "192.168.1.52", "?pjl=off", press.Small(emulator.Options{PJL: emulator.PJLSkipped}, pageTime)),
+			press.FIFO(d.T, name+"-usb", dev, pageTime/2),
+		},
+	}
+}
+
+// open enrolls the site, and adds its printers.
+func (b *branch) open(ctx context.Context, addresses ...string) *branch {
+	b.agent.enroll(ctx, addresses...)
+	for _, p := range b.presses {
+		b.agent.serve(ctx, p)
+	}
+	return b
+}
+
+// load submits two jobs to each printer, and returns the number of their pages.
+func (b *branch) load(ctx context.Context, random *rand.Rand) (pages int) {
+	for range 2 {
+		for _, p := range b.presses {
+			n := 1 + random.IntN(5)
+			p.Submit(ctx, b.c, n)
+			b.waiting[p] = append(b.waiting[p], p.Jobs[len(p.Jobs)-1])
+			pages += n
+		}
+	}
+	b.loaded = time.Now()
+	return pages
+}
+
+// A siteFault happens to a site. Its function calls wait while the fault lasts.
+type siteFault struct {
+	name    string
+	excuses bool // a doubt at each printer
+	happen  func(b *branch, wait func()) error
+}
+
+var siteFaults = []siteFault{
+	{"no fault at the site", false, func(*branch, func()) error { return nil }},
+	{"agent killed", true, func(b *branch, wait func()) error { b.agent.kill(); wait(); return b.agent.start() }},
+	{"line cut silently", false, cutBy("drop")},
+	{"line reset", false, cutBy("meta l4proto tcp reject with tcp reset")},
+	{"NAT state lost", false, func(b *branch, _ func()) error { return b.forget() }},
+	{"line delayed", false, func(b *branch, wait func()) error {
+		b.setRoundTrip(300 * time.Millisecond)
+		wait()
+		wait()
+		b.setRoundTrip(0)
+		return nil
+	}},
+}
+
+// longCut outlasts the pings, so that both ends give their tunnels up.
+var longCut = siteFault{"line cut silently for 25 s", false, func(b *branch, _ func()) error {
+	return cutBy("drop")(b, func() { harness.Sleep(b.c.T.Context(), 25*time.Second) })
+}}
+
+func cutBy(statement string) func(*branch, func()) error {
+	return func(b *branch, wait func()) error {
+		err := b.cut(statement)
+		wait()
+		return errors.Join(err, b.mend())
+	}
+}
+
+// suffer lets a fault begin after a time, in a goroutine of its own.
+func (b *branch) suffer(ctx context.Context, faulting *sync.WaitGroup, f siteFault, after, lasts time.Duration) {
+	for _, p := range b.presses {
+		b.excused[p] = f.excuses
+	}
+	b.fault = f.name
+	b.faulty.Store(true)
+	faulting.Go(func() {
+		defer b.faulty.Store(false)
+		harness.Sleep(ctx, after)
+		if err := f.happen(b, func() { harness.Sleep(ctx, lasts) }); err != nil {
+			b.c.T.Errorf("%s: %s: %v", b.agent.site, f.name, err)
+		}
+	})
+}
+
+// attend answers doubts as a person would, by looking at the paper. It reports whether the load is printed and the fault is over.
+func (b *branch) attend(ctx context.Context) (idle bool) {
+	if b.faulty.Load() {
+		return false
+	}
+	if !b.agent.process.Running() {
+		b.c.T.Fatalf("the agent of %s has exited: %v", b.agent.site, b.agent.process.Err)
+	}
+	idle = true
+	for _, p := range b.presses {
+		for len(b.waiting[p]) > 0 && b.completed(ctx, p, b.waiting[p][0]) {
+			b.waiting[p] = b.waiting[p][1:]
+		}
+		idle = idle && len(b.waiting[p]) == 0
+	}
+	if idle && !b.loaded.IsZero() {
+		b.slowest[b.fault], b.loaded = max(b.slowest[b.fault], harness.Since(b.loaded)), time.Time{}
+	}
+	return idle
+}
+
+// completed reports whether a job is completed. If it is in doubt, and the printer is at rest, it resolves the doubt.
+func (b *branch) completed(ctx context.Context, p *press.Press, id uint64) bool {
+	j := jobOf(ctx, b.c, id)
+	if j.State == "held" && b.excused[p] {
+		if p.Rests() {
+			b.excused[p] = false
+			if !p.Resolve(ctx, b.c, []*api.Job{j}) {
+				b.c.T.FailNow()
+			}
+		}
+	} else if j.State == "held" || api.Ended(j.State) && j.State != "completed" {
+		b.c.T.Fatalf("%s: job %d is %s, and no death of its agent explains that (%s)\n%s", p.Name, id, j.State, b.fault, b.c.Describe([]uint64{id}))
+	}
+	return j.State == "completed"
+}
+
+func jobOf(ctx context.Context, c *harness.Cluster, id uint64) *api.Job {
+	c.T.Helper()
+	return call[*api.Job](ctx, c, http.MethodGet, fmt.Sprintf("/v1/jobs/%d", id), nil)
+}
+
+// judge compares the paper with the documents, and requires that none is left on the agent's disk.
+func (b *branch) judge(ctx context.Context) {
+	t := b.c.T
+	for _, p := range b.presses {
+		t.Logf("%-16s %3d jobs, %2d in doubt: %v", p.Name, len(p.Jobs), p.Doubts, checkPaper(ctx, t, p))
+	}
+	t.Logf("%s: the longest time to print a load: %v", b.agent.site, b.slowest)
+	awaitErased(ctx, t, b.agent.dir, b.presses...)
+}

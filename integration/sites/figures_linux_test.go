@@ -1,0 +1,212 @@
+package sites
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"printq/http/api"
+	"printq/integration/emulator"
+	"printq/integration/internal/harness"
+	"printq/integration/internal/press"
+	"printq/internal/agent"
+	"printq/internal/tunnel"
+	"printq/printer/reach"
+)
+
+var sizes = flag.String("sites", "", "runs TestSiteFigures with these numbers of sites, such as 200,2000")
+
+// TestSiteFigures is the benchmark of docs/reference/performance.md. It logs figures, and fails on none of them.
+func TestSiteFigures(t *testing.T) {
+	if *sizes == "" {
+		t.Skip("a benchmark: it runs with -sites 200,2000")
+	}
+	for size := range strings.SplitSeq(*sizes, ",") {
+		n, err := strconv.Atoi(size)
+		if err != nil || n < 1 {
+			t.Fatalf("-sites must list positive numbers, got %q", size)
+		}
+		for _, way := range []string{"direct", "balanced"} {
+			t.Run(size+"/"+way, func(t *testing.T) {
+				ctx := harness.Within(t, time.Minute)
+				f := &fleet{dataCenter: newDataCenter(ctx, t)}
+				if way == "balanced" {
+					f.addresses = []string{f.startBalancer(ctx).anonymous}
+				}
+				f.measureMemory(ctx, n)
+				f.measureRestart(ctx)
+				f.measureFailover(ctx)
+				if way == "direct" {
+					f.measureLabel(ctx)
+				}
+			})
+		}
+	}
+}
+
+// A fleet is many sites whose agents run in the test's process. Each has a printer.
+type fleet struct {
+	*dataCenter
+	addresses []string
+	agents    []*agent.Agent
+	tills     []*press.Press // of the first sites; the printers of the others are plain files
+}
+
+// tills is the number of sites that print in the benchmark.
+const tills = 20
+
+// measureMemory enrolls n sites, and compares the members' memory before and after the agents have connected.
+func (f *fleet) measureMemory(ctx context.Context, n int) {
+	empty := f.Usages()
+	f.enroll(ctx, n)
+	var running sync.WaitGroup
+	f.T.Cleanup(running.Wait)
+	began := time.Now()
+	for _, a := range f.agents {
+		running.Go(func() { _ = a.Run(f.T.Context()) }) // if it fails, it never connects
+	}
+	f.awaitTunnels(ctx)
+	f.T.Logf("all connected after %v", harness.Since(began))
+	f.printAtTills(ctx)
+	harness.Sleep(ctx, 12*time.Second) // until each tunnel was pinged
+	var each []int64
+	for i, u := range f.Usages() {
+		each = append(each, (u.RSS-empty[i].RSS)/int64(n)>>10)
+	}
+	f.T.Logf("memory for each site and its printer: at most %d KiB (members: %v; the leader is %d)", slices.Max(each), each, f.Leader(ctx).ID)
+}
+
+// enroll adds n sites and their printers, and makes their agents.
+func (f *fleet) enroll(ctx context.Context, n int) {
+	dir, devices := f.T.TempDir(), make([]string, n)
+	for i := range devices {
+		devices[i] = "file:" + filepath.Join(dir, fmt.Sprint("paper-", i))
+		if i < tills {
+			f.tills = append(f.tills, press.At(f.T, siteName(i), f.host.listen("127.0.0.1:0"), emulator.Options{}))
+			devices[i] = f.tills[i].URI
+		}
+	}
+	f.agents = make([]*agent.Agent, n)
+	var joining sync.WaitGroup
+	const atOnce = 16
+	for first := range atOnce {
+		joining.Go(func() {
+			for i := first; i < n && !f.T.Failed(); i += atOnce {
+				var err error
+				if f.agents[i], err = f.join(ctx, siteName(i), devices[i], dir); err != nil {
+					f.T.Error(err)
+				}
+			}
+		})
+	}
+	if joining.Wait(); f.T.Failed() {
+		f.T.FailNow()
+	}
+}
+
+func siteName(i int) string { return fmt.Sprint("shop-", i) }
+
+// join adds a site, and a printer of the same name.
+func (f *fleet) join(ctx context.Context, name, device, dir string) (*agent.Agent, error) {
+	var added api.SiteCode
+	if err := f.Call(ctx, http.MethodPost, "/v1/sites", api.NewSite{Name: name, SiteCodeRequest: api.SiteCodeRequest{Addresses: f.addresses}}, &added); err != nil {
+		return nil, err
+	}
+	code, err := tunnel.ParseCode(added.Code)
+	if err != nil {
+		return nil, err
+	}
+	o := agent.Options{Dir: filepath.Join(dir, name), Reach: reach.Options{Nets: []string{"127.0.0.1"}, Paths: []string{dir}}}
+	if err := agent.Join(ctx, o, code); err != nil {
+		return nil, err
+	}
+	if err := f.Call(ctx, http.MethodPut, "/v1/printers/"+name, api.PrinterSettings{Device: atSite(device, name)}, nil); err != nil {
+		return nil, err
+	}
+	return agent.New(o)
+}
+
+// awaitTunnels waits until each agent has a tunnel to each member.
+func (f *fleet) awaitTunnels(ctx context.Context) {
+	harness.Until(ctx, f.T, "all agents have all tunnels", func() bool {
+		return !slices.ContainsFunc(f.agents, func(a *agent.Agent) bool { return a.Status().Connected < len(f.Members) })
+	})
+}
+
+// printAtTills submits a page to each till, and waits until all are out.
+func (f *fleet) printAtTills(ctx context.Context) {
+	for _, p := range f.tills {
+		p.Submit(ctx, f.Cluster, 1)
+	}
+	harness.Until(ctx, f.T, "all tills have printed", func() bool {
+		return !slices.ContainsFunc(f.tills, func(p *press.Press) bool { return len(p.Pages()) < len(p.Jobs) })
+	})
+}
+
+// measureRestart kills a follower, and starts it again at once.
+func (f *fleet) measureRestart(ctx context.Context) {
+	m := f.Others(f.Leader(ctx))[0]
+	f.Kill(m)
+	harness.Until(ctx, f.T, "all agents have noticed", func() bool {
+		return !slices.ContainsFunc(f.agents, func(a *agent.Agent) bool { return a.Status().Connected == len(f.Members) })
+	})
+	began := time.Now()
+	f.Start(m)
+	f.awaitTunnels(ctx)
+	f.T.Logf("all tunnels are back %v after a member's start", harness.Since(began))
+}
+
+// measureFailover kills the leader, and then prints.
+func (f *fleet) measureFailover(ctx context.Context) {
+	leader := f.Leader(ctx)
+	began := time.Now()
+	f.Kill(leader)
+	f.printAtTills(ctx)
+	f.T.Logf("%d sites have printed a new job %v after the leader was killed", len(f.tills), harness.Since(began))
+	f.Start(leader)
+	f.awaitTunnels(ctx)
+}
+
+// measureLabel prints labels by turns on a local printer and at a shop with a slow line.
+func (f *fleet) measureLabel(ctx context.Context) {
+	const roundTrip, turns = 100 * time.Millisecond, 15
+	s, zebra := f.newShop(), emulator.Options{HostStatus: true}
+	far := newAgent(f.Cluster, s.computer, "far").enroll(ctx).serve(ctx, s.printer("far", "192.168.1.50", "?status=zpl", zebra).WithLabels())
+	near := press.Socket(f.T, "near", "?status=zpl", zebra, false).WithLabels()
+	near.Make(ctx, f.Cluster)
+	s.setRoundTrip(roundTrip)
+	var out, completed []float64
+	for range turns {
+		farOut, farCompleted := f.timeLabel(ctx, far)
+		nearOut, nearCompleted := f.timeLabel(ctx, near)
+		out = append(out, float64(farOut-nearOut)/float64(roundTrip))
+		completed = append(completed, float64(farCompleted-nearCompleted)/float64(roundTrip))
+		harness.Sleep(ctx, 2*roundTrip) // so that nothing of this turn is still on the line
+	}
+	f.T.Logf("a label's extra round trips of %v: %s until it is out, %s until its job is completed", roundTrip, median(out), median(completed))
+}
+
+func (f *fleet) timeLabel(ctx context.Context, p *press.Press) (out, completed time.Duration) {
+	p.Size = 200
+	began := time.Now()
+	p.Submit(ctx, f.Cluster, 1)
+	_, err := f.WaitJob(ctx, p.Jobs[len(p.Jobs)-1], harness.Ended)
+	f.host.must(err)
+	completed = time.Since(began)
+	harness.Until(ctx, f.T, "the label is out", func() bool { return len(p.Pages()) == len(p.Jobs) })
+	return p.Pages()[len(p.Jobs)-1].Time.Sub(began), completed
+}
+
+// median returns the median and the range.
+func median(values []float64) string {
+	slices.Sort(values)
+	return fmt.Sprintf("%.1f (%.1f-%.1f)", values[len(values)/2], values[0], values[len(values)-1])
+}
