@@ -45,7 +45,15 @@ func (l *List) UsesSites() bool {
 }
 
 // CheckSites refuses the rows that name another site than these. Ignoring the cell would make the members dial its address.
+// In a cluster without sites the column is ignored: many lists have one for the building.
 func (l *List) CheckSites(sites []api.Site) {
+	if len(sites) == 0 && len(l.Rows) > 0 {
+		l.warn(l.Rows[0].Place, "the column site is ignored, because the cluster has no sites: see printq site add")
+		for _, r := range l.Rows {
+			delete(r.Cells, siteColumn)
+		}
+		return
+	}
 	exists := map[string]bool{"": true}
 	for _, s := range sites {
 		exists[s.Name] = true
