@@ -25,6 +25,9 @@ const (
 	steady     = 5 * time.Second
 )
 
+// directTimeout is how long a member's own address is tried before each other one.
+const directTimeout = 2 * time.Second
+
 // errConnecting is why there is no tunnel before the first try.
 var errConnecting = errors.New("connecting")
 
@@ -91,6 +94,12 @@ func (a *Agent) dial(ctx context.Context, member uint64, turn int) (*tunnel.Line
 	addresses, hello := e.addresses(a.options, member), tunnel.Hello{Software: a.options.Version, Start: a.start}
 	if !e.Follow || len(a.options.Addresses) > 0 {
 		turn += slices.IndexFunc(e.Roster.Members, func(m tunnel.Member) bool { return m.ID == member }) + len(addresses) // not all at one address
+	} else if turn%len(addresses) != 0 { // a member that is back must not stay behind another, which may hang
+		soon, cancel := context.WithTimeout(ctx, directTimeout)
+		defer cancel()
+		if line, err := dialer.Dial(soon, addresses[0], member, hello); err == nil {
+			return line, nil
+		}
 	}
 	return dialer.Dial(ctx, addresses[turn%len(addresses)], member, hello)
 }
