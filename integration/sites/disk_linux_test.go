@@ -45,6 +45,8 @@ func (k *kiosk) stallInJob(ctx context.Context) (goOn func()) {
 	case <-ctx.Done():
 		k.c.T.Fatalf("the third page has not begun\n%s", k.c.Describe(k.till.Jobs))
 	}
+	_, err := k.c.Out(ctx, k.till.Jobs[len(k.till.Jobs)-1], 2)
+	k.on.must(err)
 	return goOn
 }
 

@@ -36,7 +36,7 @@ func TestSiteFigures(t *testing.T) {
 		}
 		for _, way := range []string{"direct", "balanced"} {
 			t.Run(size+"/"+way, func(t *testing.T) {
-				ctx := harness.Within(t, time.Minute)
+				ctx := harness.Within(t, 2*time.Minute)
 				f := &fleet{dataCenter: newDataCenter(ctx, t)}
 				if way == "balanced" {
 					f.addresses = []string{f.startBalancer(ctx).anonymous}
@@ -70,8 +70,11 @@ func (f *fleet) measureMemory(ctx context.Context, n int) {
 	var running sync.WaitGroup
 	f.T.Cleanup(running.Wait)
 	began := time.Now()
-	for _, a := range f.agents {
+	for i, a := range f.agents {
 		running.Go(func() { _ = a.Run(f.T.Context()) }) // if it fails, it never connects
+		if i%50 == 49 {                                 // this one process cannot make the handshakes of all agents within their timeout
+			harness.Until(ctx, f.T, "an agent has connected", func() bool { return a.Status().Connected == len(f.Members) })
+		}
 	}
 	f.awaitTunnels(ctx)
 	f.T.Logf("all connected after %v", harness.Since(began))
