@@ -25,8 +25,9 @@ const (
 	steady     = 5 * time.Second
 )
 
-// directTimeout is how long a member's own address is tried before each other one.
-const directTimeout = 2 * time.Second
+// patientTries is the number of tries after which the pause is some seconds. A member that has just died gets no more than these: thousands
+// of agents that ask for it at the other members would keep those from taking over.
+const patientTries = 5
 
 // errConnecting is why there is no tunnel before the first try.
 var errConnecting = errors.New("connecting")
@@ -64,15 +65,19 @@ func (a *Agent) keepLines(ctx context.Context) {
 
 // keepLine keeps a tunnel to one member until ctx ends.
 func (a *Agent) keepLine(ctx context.Context, member uint64, handler http.Handler) {
-	for failures := 0; ; failures++ {
-		line, err := a.dial(ctx, member, failures)
-		if err == nil {
+	direct := false // the last tunnel went to the member's own address
+	for failures, turn := 0, 0; ; failures, turn = failures+1, turn+1 {
+		line, own, err := a.dial(ctx, member, turn, direct)
+		switch {
+		case err == nil:
 			began := time.Now()
 			a.note(ctx, member, nil)
 			line.Serve(ctx, handler, a.logger)
-			if err = errEnded; time.Since(began) >= steady {
+			if err, direct, turn = errEnded, own, -1; time.Since(began) >= steady {
 				failures = -1
 			}
+		case errors.Is(err, tunnel.ErrNoRelay):
+			failures = max(failures, patientTries)
 		}
 		a.note(ctx, member, err)
 		wait := min(firstPause<<min(max(failures, 0), 10), maxPause)
@@ -82,26 +87,27 @@ func (a *Agent) keepLine(ctx context.Context, member uint64, handler http.Handle
 	}
 }
 
-// dial asks for a member at the address whose turn it is.
-func (a *Agent) dial(ctx context.Context, member uint64, turn int) (*tunnel.Line, error) {
+// dial asks for a member at the address whose turn it is, and reports whether that is its own. If that has worked, the others have their turns
+// only while it does not: a tunnel should not stay behind another member, which may hang.
+func (a *Agent) dial(ctx context.Context, member uint64, turn int, direct bool) (_ *tunnel.Line, own bool, _ error) {
 	a.mu.Lock()
 	e := a.enrolment
 	a.mu.Unlock()
 	dialer, err := e.dialer(a.proxy)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	addresses, hello := e.addresses(a.options, member), tunnel.Hello{Software: a.options.Version, Start: a.start}
-	if !e.Follow || len(a.options.Addresses) > 0 {
+	follows := e.Follow && len(a.options.Addresses) == 0
+	if !follows {
 		turn += slices.IndexFunc(e.Roster.Members, func(m tunnel.Member) bool { return m.ID == member }) + len(addresses) // not all at one address
-	} else if turn%len(addresses) != 0 { // a member that is back must not stay behind another, which may hang
-		soon, cancel := context.WithTimeout(ctx, directTimeout)
-		defer cancel()
-		if line, err := dialer.Dial(soon, addresses[0], member, hello); err == nil {
-			return line, nil
+	} else if direct {
+		if line, err := dialer.Dial(ctx, addresses[0], member, hello); err == nil || turn < patientTries || turn%len(addresses) == 0 {
+			return line, true, err
 		}
 	}
-	return dialer.Dial(ctx, addresses[turn%len(addresses)], member, hello)
+	line, err := dialer.Dial(ctx, addresses[turn%len(addresses)], member, hello)
+	return line, follows && turn%len(addresses) == 0, err
 }
 
 func pause(ctx context.Context, d time.Duration) bool {

@@ -17,6 +17,9 @@ import (
 // ErrOtherCluster means that the server at an address has no certificate of the expected authority.
 var ErrOtherCluster = errors.New("the server is not of this site's cluster, or the cluster has a new certificate authority")
 
+// ErrNoRelay means that a member has answered, and cannot pass the tunnel on to the one that was asked for.
+var ErrNoRelay = errors.New("the tunnel cannot be passed on")
+
 // A Dialer makes the tunnels of an agent.
 type Dialer struct {
 	// Certificate has the site's Ed25519 key. Nothing else in it counts.
@@ -83,6 +86,8 @@ func (d Dialer) upgrade(ctx context.Context, address string, member uint64) (*we
 	switch {
 	case err == nil, response == nil:
 		return socket, err
+	case response.Header.Get(problemHeader) != "" && response.StatusCode == http.StatusBadGateway:
+		return nil, fmt.Errorf("%w: %s", ErrNoRelay, Text(response.Header.Get(problemHeader), maxProblem))
 	case response.Header.Get(problemHeader) != "":
 		return nil, errors.New(Text(response.Header.Get(problemHeader), maxProblem))
 	}
