@@ -102,7 +102,9 @@ func (a *Agent) dial(ctx context.Context, member uint64, turn int, direct bool) 
 	if !follows {
 		turn += slices.IndexFunc(e.Roster.Members, func(m tunnel.Member) bool { return m.ID == member }) + len(addresses) // not all at one address
 	} else if direct {
-		if line, err := dialer.Dial(ctx, addresses[0], member, hello); err == nil || turn < patientTries || turn%len(addresses) == 0 {
+		began := time.Now()
+		line, err := dialer.Dial(ctx, addresses[0], member, hello)
+		if refused := time.Since(began) < steady; err == nil || refused && turn < patientTries || turn%len(addresses) == 0 {
 			return line, true, err
 		}
 	}
