@@ -140,7 +140,7 @@ func (h *heads) watch(s *head.Server) {
 // open returns a printer that needs a head, if the agent's own rules allow it.
 func (h *heads) open(uri string) (device.Stream, error) {
 	if !strings.HasPrefix(uri, "socket:") && !strings.HasPrefix(uri, "file:") {
-		return nil, fmt.Errorf("%w %q: an agent has heads only for socket: and file:", printer.ErrURI, uri)
+		return nil, fmt.Errorf("%w %q: an agent has heads only for sockets and files", printer.ErrURI, uri)
 	}
 	d, err := h.opener.Open(uri)
 	if errors.Is(err, printer.ErrURI) {
