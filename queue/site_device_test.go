@@ -230,3 +230,13 @@ func TestAgentRolledBack(t *testing.T) {
 		})
 	}
 }
+
+func TestStuckCancelNamesTheSite(t *testing.T) {
+	w := tillWorld(t)
+	job := w.submit("p", 1, 1)
+	w.must(w.siteAbsent("a"))
+	w.must(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: job}}})
+	if stuck := w.StuckJobs(); len(stuck) != 1 || !strings.HasPrefix(stuck[0].Remedy, "site a is not connected") {
+		t.Errorf("%+v", stuck)
+	}
+}

@@ -121,6 +121,8 @@ func workProblems(s *queuepb.TargetSettings, printers []queue.StoppedPrinter, jo
 		var grace time.Duration
 		if p.Reason == queue.WaitsForSite {
 			grace, remedy = siteGrace, "run printq printer show "+p.Name+", which says why its site is not connected"
+		} else if p.Reason == "other" { // often a setting, such as a device that is out of reach
+			remedy = "run printq printer show " + p.Name + ", which says why; its jobs print when it is ready"
 		}
 		problems[kindPrinter+"/"+p.Name] = problem{
 			heading: described(p.Name, p.Info, p.Location) + ": " + reasonInWords(p.Reason),
