@@ -79,6 +79,7 @@ var decided = []string{
 	"./queue.Sites",
 	"./queue.TroubledSite",
 	"./queue.WaitsForSite",
+	"package printq/integration/sites",
 }
 
 // testGoAPI lets apidiff compare all packages that are not internal. Since the newest release, additions must be decided on, too.
