@@ -14,7 +14,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/netip"
 	"sync"
@@ -183,7 +182,7 @@ func (h *Hub) Reaches(site string) bool {
 	return l != nil
 }
 
-// await returns the tunnel of a site. It waits if there has been one just now.
+// await returns the tunnel of a site. If the last one ended less than grace ago, it waits for the next.
 func (h *Hub) await(ctx context.Context, site string) (*link, error) {
 	for {
 		h.mu.Lock()
@@ -221,16 +220,3 @@ func (h *Hub) RoundTrip(site string, r *http.Request) (*http.Response, error) {
 	}
 	return response, err
 }
-
-// Stream is [tunnel.Stream] to the agent of a site.
-func (h *Hub) Stream(ctx context.Context, site, path string, header http.Header) (net.Conn, error) {
-	return tunnel.Stream(ctx, route{h, site}, path, header)
-}
-
-// A route is the http.RoundTripper of one site.
-type route struct {
-	hub  *Hub
-	site string
-}
-
-func (a route) RoundTrip(r *http.Request) (*http.Response, error) { return a.hub.RoundTrip(a.site, r) }

@@ -200,3 +200,11 @@ func listen(t *testing.T, serve func(*net.TCPConn)) string {
 	}()
 	return l.Addr().String()
 }
+
+// A route is the http.RoundTripper of one site.
+type route struct {
+	hub  *Hub
+	site string
+}
+
+func (a route) RoundTrip(r *http.Request) (*http.Response, error) { return a.hub.RoundTrip(a.site, r) }
