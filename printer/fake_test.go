@@ -61,7 +61,7 @@ func (l *fakeLog) commit(data []byte) {
 func (l *fakeLog) fact(c *queuepb.Command) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.commit(queue.Pack(0, []queue.Packed{{Head: queue.Encode(c), Payload: make([]byte, c.Payload)}}))
+	l.commit(queue.Pack(time.Now().UnixNano(), []queue.Packed{{Head: queue.Encode(c), Payload: make([]byte, c.Payload)}}))
 }
 
 func (l *fakeLog) printer(name, uri string) {
