@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"printq/internal/clip"
 	"printq/printer/device"
@@ -98,12 +97,4 @@ func tidy(c *queue.Condition) *queue.Condition {
 }
 
 // plain returns a device's text as one short line of UTF-8.
-func plain(s string) string {
-	s = strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return ' '
-		}
-		return r
-	}, s)
-	return strings.TrimSpace(clip.UTF8(s, queue.MaxConditionText))
-}
+func plain(s string) string { return clip.Line(s, queue.MaxConditionText) }

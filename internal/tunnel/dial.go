@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"net/url"
 
+	"printq/internal/clip"
+
 	"github.com/coder/websocket"
 )
 
@@ -87,12 +89,12 @@ func (d Dialer) upgrade(ctx context.Context, address string, member uint64) (*we
 	case err == nil, response == nil:
 		return socket, err
 	case response.Header.Get(problemHeader) != "" && response.StatusCode == http.StatusBadGateway:
-		return nil, fmt.Errorf("%w: %s", ErrNoRelay, Text(response.Header.Get(problemHeader), maxProblem))
+		return nil, fmt.Errorf("%w: %s", ErrNoRelay, clip.Line(response.Header.Get(problemHeader), maxProblem))
 	case response.Header.Get(problemHeader) != "":
-		return nil, errors.New(Text(response.Header.Get(problemHeader), maxProblem))
+		return nil, errors.New(clip.Line(response.Header.Get(problemHeader), maxProblem))
 	}
 	return nil, fmt.Errorf("it answers %s instead of opening a WebSocket: it must be a member of a release that has sites, or a proxy that passes WebSockets to one",
-		Text(response.Status, 64))
+		clip.Line(response.Status, 64))
 }
 
 func checkProxy(_ context.Context, proxy *url.URL, _ *http.Request, response *http.Response) error {
@@ -102,7 +104,7 @@ func checkProxy(_ context.Context, proxy *url.URL, _ *http.Request, response *ht
 	case http.StatusProxyAuthRequired, http.StatusUnauthorized:
 		return fmt.Errorf("the proxy %s wants a password, or another one: write it as http://USER:PASSWORD@%[1]s", proxy.Host)
 	}
-	return fmt.Errorf("the proxy %s answers %s", proxy.Host, Text(response.Status, 64))
+	return fmt.Errorf("the proxy %s answers %s", proxy.Host, clip.Line(response.Status, 64))
 }
 
 // verify accepts any server whose certificate the authority has signed: only members have one. It ignores the dates, because a small
@@ -124,7 +126,7 @@ func (l *Line) greet(hello Hello) error {
 	case err != nil:
 		return fmt.Errorf("the member has hung up: %w", err)
 	case l.Refusal != "":
-		return Refusal(Text(string(l.Refusal), maxProblem))
+		return Refusal(clip.Line(string(l.Refusal), maxProblem))
 	case l.Version < OldestVersion || l.Version > Version:
 		return fmt.Errorf("the member has chosen version %d of the protocol, which this agent does not speak", l.Version)
 	}

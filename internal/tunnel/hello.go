@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
-	"unicode"
 
 	"printq/internal/clip"
 )
@@ -97,7 +95,7 @@ func readMessage(r io.Reader, message any) error {
 func readHello(r io.Reader) (h Hello, err error) {
 	const maxWord = 64
 	err = readMessage(r, &h)
-	h.Software, h.Start = Text(h.Software, maxWord), Text(h.Start, maxWord)
+	h.Software, h.Start = clip.Line(h.Software, maxWord), clip.Line(h.Start, maxWord)
 	return h, err
 }
 
@@ -111,14 +109,4 @@ func (h Hello) agree() (int, Refusal) {
 		return 0, Refusal(fmt.Sprintf(versions, h.Oldest, h.Version, OldestVersion, Version, "on the members first"))
 	}
 	return min(h.Version, Version), ""
-}
-
-// Text returns what the other end has said as one line of at most limit bytes.
-func Text(said string, limit int) string {
-	return strings.TrimSpace(clip.UTF8(strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return ' '
-		}
-		return r
-	}, said), limit))
 }

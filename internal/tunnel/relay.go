@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"printq/internal/clip"
 )
 
 const (
@@ -55,7 +57,7 @@ func ParseRequest(r *http.Request) (q Request, err error) {
 
 // Decline answers a request for a tunnel that cannot be opened now.
 func Decline(w http.ResponseWriter, status int, why error) {
-	w.Header().Set(problemHeader, Text(why.Error(), maxProblem))
+	w.Header().Set(problemHeader, clip.Line(why.Error(), maxProblem))
 	w.Header().Set("Connection", "close")
 	http.Error(w, why.Error(), status)
 }

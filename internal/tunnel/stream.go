@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"printq/internal/clip"
 )
 
 // A stream is a request whose body and response are the two directions of a connection that the agent has made. The end of either is an
@@ -52,7 +54,7 @@ func Stream(ctx context.Context, agent http.RoundTripper, path string, header ht
 func ResponseError(r *http.Response) error {
 	defer r.Body.Close()
 	text, _ := io.ReadAll(io.LimitReader(r.Body, maxProblem)) // a part is better than nothing
-	if said := Text(string(text), maxProblem); said != "" {
+	if said := clip.Line(string(text), maxProblem); said != "" {
 		return errors.New(said)
 	}
 	return errors.New("the agent answers " + http.StatusText(r.StatusCode))

@@ -17,7 +17,7 @@ import (
 	"sync"
 	"time"
 
-	"printq/internal/tunnel"
+	"printq/internal/clip"
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/queue"
@@ -108,7 +108,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	d.expect(strings.TrimPrefix(o.Identity, identityPrefix))
 	var s State
 	err := d.call(ctx, "/v1/open", Open{tokenOf(o.Token), o.Cluster, o.Adopt, o.Renew, o.Printable}, &s)
-	s.Epoch, s.Cluster = tunnel.Text(s.Epoch, maxWord), tunnel.Text(s.Cluster, maxWord)
+	s.Epoch, s.Cluster = clip.Line(s.Epoch, maxWord), clip.Line(s.Cluster, maxWord)
 	switch identity := d.reached(); {
 	case errors.Is(err, errOther):
 		return device.State{Class: queue.Fenced, Mark: device.Mark{Closed: true}, Identity: identityPrefix + identity}, nil

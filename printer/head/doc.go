@@ -33,7 +33,7 @@ import (
 	"fmt"
 	"time"
 
-	"printq/internal/tunnel"
+	"printq/internal/clip"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -164,14 +164,14 @@ func problemOf(err error) (status int, p Problem) {
 }
 
 func errorOf(who string, p Problem) error {
-	p.Detail = tunnel.Text(p.Detail, queue.MaxText)
+	p.Detail = clip.Line(p.Detail, queue.MaxText)
 	for _, k := range kinds {
 		if p.Kind == k.kind {
 			return fmt.Errorf("%w: %s: %s", k.err, who, p.Detail)
 		}
 	}
 	if p.Kind == "waits" {
-		return &device.Trouble{Reason: tunnel.Text(p.Reason, maxWord), Detail: p.Detail}
+		return &device.Trouble{Reason: clip.Line(p.Reason, maxWord), Detail: p.Detail}
 	}
 	return fmt.Errorf("%s: %s", who, p.Detail)
 }

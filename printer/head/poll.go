@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/tunnel"
+	"printq/internal/clip"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -46,7 +46,7 @@ func (d *Device) Poll(ctx context.Context) (*queue.Condition, error) {
 	case p.Error != "":
 		return nil, errors.New(p.Error)
 	}
-	c.Source = tunnel.Text(c.Source, maxWord)
+	c.Source = clip.Line(c.Source, maxWord)
 	return c, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"net/http"
 
+	"printq/internal/clip"
 	"printq/internal/tunnel"
 	"printq/printer/device"
 	"printq/queue"
@@ -42,10 +43,10 @@ func StoreName(uri string) (string, error) {
 // state returns what an answer to Open says about the printer. The identity does not depend on the agent: a new one is the same device
 // with another epoch, and none can pass for the device of another site.
 func (s *Site) state(answer *State) device.State {
-	learned := tunnel.Text(answer.Learned, maxWord)
+	learned := clip.Line(answer.Learned, maxWord)
 	state := s.Describe(answer.Formats, learned)
 	store, _ := StoreName(s.URI) // the log has taken the URI
 	state.Identity, state.Learned = "site:"+s.Name+"/"+store, learned
-	state.About = tunnel.Text("at site "+s.Name+": "+answer.About, queue.MaxText)
+	state.About = clip.Line("at site "+s.Name+": "+answer.About, queue.MaxText)
 	return state
 }
