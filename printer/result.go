@@ -45,6 +45,9 @@ func (c *Core) Result(now time.Time, r Result) {
 		c.session.checked = checkEnd(op, r.Err)
 		return
 	}
+	if op.Kind == PrintUnit && !r.NoTunnel {
+		c.session.offered = op.Unit.Attempt
+	}
 	if op.aborted {
 		c.afterAbort(now, op)
 		return
@@ -84,6 +87,9 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		if e, is := errors.AsType[failure.NoFont](r.Err); is {
 			c.session.failed.values = e.Values()
 		}
+	case op.Kind == CloseAttempt && reasonOf(r.Err) == queue.WaitsForSite && c.neverOffered(op.Closing.Attempt): // R23
+		c.session.closed, c.retry = progress{attempt: op.Closing.Attempt}, backoff{}
+		c.setTrouble(queue.WaitsForSite, r.Err.Error())
 	default:
 		c.session.ready = readiness{}
 		c.keepWatching(op, r.Err)

@@ -20,7 +20,7 @@ import (
 
 // Sites has a member's tunnels to the agents of sites. Its methods are safe for concurrent use.
 type Sites interface {
-	// RoundTrip sends a request to a site's agent. It fails if there is no tunnel.
+	// RoundTrip sends a request to a site's agent. Without a tunnel it sends nothing, and returns tunnel.ErrNotConnected.
 	RoundTrip(site string, r *http.Request) (*http.Response, error)
 	// Reaches reports whether there is a tunnel now. Whoever makes one calls Driver.SiteArrived afterwards.
 	Reaches(site string) bool
@@ -106,4 +106,10 @@ func (l *loop) blameSite(w *worker, err error) error {
 		return err
 	}
 	return &device.Trouble{Reason: queue.WaitsForSite, Detail: "site " + w.core.options.site + " is not connected"}
+}
+
+// neverOffered reports whether no unit of an attempt can have reached the device, so that there is nothing to close. The driver knows that
+// only of an attempt that began under the live claim.
+func (c *Core) neverOffered(attempt uint64) bool {
+	return attempt > c.drive.Token.Index && attempt > c.session.offered
 }

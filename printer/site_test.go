@@ -1,6 +1,7 @@
 package printer
 
 import (
+	"context"
 	"crypto/sha256"
 	"errors"
 	"net/http"
@@ -10,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"printq/internal/tunnel"
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/queue"
@@ -24,12 +26,35 @@ func (*fakeSites) RoundTrip(string, *http.Request) (*http.Response, error) {
 	return nil, errors.ErrUnsupported
 }
 
-func TestLineToASite(t *testing.T) {
+// A distantDevice is behind the tunnel of fakeSites.
+type distantDevice struct {
+	polledDevice
+	sites *fakeSites
+}
+
+var errNoTunnel = errors.Join(device.ErrUnreachable, tunnel.ErrNotConnected)
+
+func (d distantDevice) Print(ctx context.Context, u device.Unit) error {
+	if d.sites.down.Load() {
+		return errNoTunnel
+	}
+	return d.polledDevice.Print(ctx, u)
+}
+
+func (d distantDevice) Close(ctx context.Context, c device.Closing) (device.Mark, error) {
+	if d.sites.down.Load() {
+		return device.Mark{}, errNoTunnel
+	}
+	return d.polledDevice.Close(ctx, c)
+}
+
+// driveAtSite runs a test with the printer till at the site shop.
+func driveAtSite(t *testing.T, test func(*fakeLog, *fakeSites, *fakeDevice, *panel)) {
 	sites, p := new(fakeSites), &panel{level: 80}
 	d := &fakeDevice{fence: device.NewFence("e", "c")}
 	driveWith(t, 0, func(_ *fakeLog, o *Options) {
 		o.Sites, o.Poll, o.Version = sites, pollEvery, func() uint32 { return queue.Version }
-		o.Open = func(string) (device.Device, error) { return polledDevice{d, p, t}, nil }
+		o.Open = func(string) (device.Device, error) { return distantDevice{polledDevice{d, p, t}, sites}, nil }
 	}, func(l *fakeLog, _ []*fakeDevice) {
 		l.Decide(1, &queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		settle()
@@ -37,6 +62,50 @@ func TestLineToASite(t *testing.T) {
 		l.fact(&queuepb.Command{Body: &queuepb.Command_InviteSite{InviteSite: &queuepb.InviteSite{Name: "shop", Sha256: code, Expires: 1 << 62}}})
 		l.fact(&queuepb.Command{Body: &queuepb.Command_JoinSite{JoinSite: &queuepb.JoinSite{Sha256: code, Key: code}}})
 		l.printer("till", "socket://192.0.2.1?site=shop")
+		settle()
+		test(l, sites, d, p)
+	})
+}
+
+// A job ends without its site only if this claim's driver knows that nothing of it was sent.
+func TestCancelWhileTheLineIsDown(t *testing.T) {
+	for name, c := range map[string]struct {
+		sent, newTerm bool
+	}{"nothing was sent": {}, "a unit got no answer": {sent: true}, "an earlier leader has sent a unit": {sent: true, newTerm: true}} {
+		t.Run(name, func(t *testing.T) {
+			driveAtSite(t, func(l *fakeLog, sites *fakeSites, d *fakeDevice, _ *panel) {
+				sites.down.Store(!c.sent)
+				d.failWith(device.ErrUnreachable)
+				l.submit("till", "a\f")
+				settle()
+				sites.down.Store(true)
+				d.failWith(nil)
+				if c.newTerm { // the device is opened, and the line breaks before the next unit
+					l.lead()
+					settle()
+				}
+				l.fact(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 1}}})
+				time.Sleep(2 * maxRetry)
+				settle()
+				if ended := strings.HasPrefix(l.job(1), "canceled"); ended == c.sent {
+					t.Errorf("while the line is down, the job is %s", l.job(1))
+				}
+				expect(t, l.reason(1), queue.WaitsForSite)
+
+				sites.down.Store(false)
+				l.driver.SiteArrived("shop")
+				settle()
+				expect(t, l.reason(1), "")
+				l.submit("till", "b\f")
+				settle()
+				expect(t, d.paper.String(), "b\fb\f")
+			})
+		})
+	}
+}
+
+func TestLineToASite(t *testing.T) {
+	driveAtSite(t, func(l *fakeLog, sites *fakeSites, d *fakeDevice, p *panel) {
 		l.expectAfter(2*pollEvery, 1, "Black 80")
 
 		sites.down.Store(true)

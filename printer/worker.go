@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"printq/internal/tunnel"
 	"printq/printer/device"
 )
 
@@ -92,6 +93,7 @@ func (w *worker) runFenced(ctx context.Context, op *Operation, unit device.Unit,
 	case op.Kind == CloseAttempt:
 		r.Mark, r.Err = fenced.Close(ctx, op.Closing)
 	}
+	r.NoTunnel = errors.Is(r.Err, tunnel.ErrNotConnected)
 }
 
 func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job device.Job, r *Result) {

@@ -46,6 +46,7 @@ var decided = []string{
 	"./printer.(*Driver).SiteArrived",
 	"./printer.Opener.Sites",
 	"./printer.Options.Sites",
+	"./printer.Result.NoTunnel",
 	"./printer.Sites",
 	"./printer/head.(*Device).Check",
 	"./printer/head.(*Device).Poll",

@@ -77,7 +77,7 @@ func (s *simDriver) send(h *deviceHandler, x *execution, r request) {
 			}
 		})
 	} else if err := s.findTunnel(h, x); err != nil {
-		s.finish(h, x, printer.Result{ID: x.op.ID, Err: err})
+		s.finish(h, x, printer.Result{ID: x.op.ID, Err: err, NoTunnel: true})
 	} else if p := h.tray.plain; p == nil {
 		s.sendToTray(h, x, r)
 	} else if x.ctx.Err() == nil || s.w.mutant.ignoresRevocation() {

@@ -37,6 +37,13 @@ var siteBugs = []sourceBug{
 		text:  "has expired before",
 	},
 	{
+		name:  "sent-attempt-ends-without-its-site",
+		old:   `attempt > c.session.offered`,
+		new:   `(attempt > c.session.offered || PLANTED)`,
+		focus: []Kind{LoseLine},
+		text:  "came out",
+	},
+	{
 		name:  "tunnel-wakes-nothing",
 		old:   "func (c *Core) Wake() {",
 		new:   "func (c *Core) Wake() {\n	if PLANTED {\n		return\n	}",

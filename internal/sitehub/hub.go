@@ -11,7 +11,6 @@ package sitehub
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -28,9 +27,6 @@ import (
 
 // grace is how long after the end of a tunnel a request waits for the next one, so that nobody notices a reconnection.
 const grace = 5 * time.Second
-
-// ErrNotConnected means that this member has no tunnel to a site. The request was not sent.
-var ErrNotConnected = errors.New("the site is not connected")
 
 // A Node is what the hub uses of a [node.Node].
 type Node interface {
@@ -194,7 +190,7 @@ func (h *Hub) await(ctx context.Context, site string) (*link, error) {
 		}
 		wait := time.Until(lost.Add(grace))
 		if sites, _ := h.Node.Sites(); wait <= 0 || sites.ByName(site) == nil {
-			return nil, ErrNotConnected
+			return nil, tunnel.ErrNotConnected
 		}
 		select {
 		case <-opened:

@@ -94,6 +94,9 @@ func (c *Caller) Open(ctx context.Context, w Welcome) (*Tunnel, error) {
 // Host is the host in the URLs of requests to an agent, whose scheme is http. It is never resolved.
 const Host = "agent.invalid"
 
+// ErrNotConnected means that a member has no tunnel to a site. No byte of the request was sent.
+var ErrNotConnected = errors.New("the site is not connected")
+
 // A Tunnel is the member's end. Its methods may be called from any goroutine.
 type Tunnel struct {
 	conn   *conn
