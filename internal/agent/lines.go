@@ -97,19 +97,36 @@ func (a *Agent) dial(ctx context.Context, member uint64, turn int, direct bool) 
 	if err != nil {
 		return nil, false, err
 	}
-	addresses, hello := e.addresses(a.options, member), tunnel.Hello{Software: a.options.Version, Start: a.start}
+	addresses := e.addresses(a.options, member)
 	follows := e.Follow && len(a.options.Addresses) == 0
 	if !follows {
 		turn += slices.IndexFunc(e.Roster.Members, func(m tunnel.Member) bool { return m.ID == member }) + len(addresses) // not all at one address
 	} else if direct {
 		began := time.Now()
-		line, err := dialer.Dial(ctx, addresses[0], member, hello)
+		line, err := a.dialAt(ctx, dialer, addresses[0], member)
 		if refused := time.Since(began) < steady; err == nil || refused && turn < patientTries || turn%len(addresses) == 0 {
 			return line, true, err
 		}
 	}
-	line, err := dialer.Dial(ctx, addresses[turn%len(addresses)], member, hello)
+	line, err := a.dialAt(ctx, dialer, addresses[turn%len(addresses)], member)
 	return line, follows && turn%len(addresses) == 0, err
+}
+
+// dialAt asks for a member at one address. If it is not known there, the agent takes the roster of whichever member answers: all that it
+// knows may be gone.
+func (a *Agent) dialAt(ctx context.Context, dialer tunnel.Dialer, address string, member uint64) (*tunnel.Line, error) {
+	hello := tunnel.Hello{Software: a.options.Version, Start: a.start}
+	line, err := dialer.Dial(ctx, address, member, hello)
+	if !errors.Is(err, tunnel.ErrNoMember) {
+		return line, err
+	}
+	other, failed := dialer.Dial(ctx, address, 0, hello)
+	if failed != nil {
+		return nil, failed
+	}
+	other.Close()
+	a.takeRoster(other.Roster)
+	return nil, err
 }
 
 func pause(ctx context.Context, d time.Duration) bool {
@@ -179,7 +196,6 @@ func (a *Agent) Status() Status {
 	return s
 }
 
-// serveRoster takes a roster. The agent goes on with it even if it cannot be saved: the next member sends it again after a restart.
 func (a *Agent) serveRoster(w http.ResponseWriter, r *http.Request) {
 	const maxRoster = 64 << 10
 	var roster tunnel.Roster
@@ -187,9 +203,14 @@ func (a *Agent) serveRoster(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, "read the roster: "+err.Error(), http.StatusBadRequest)
 		return
 	}
+	a.takeRoster(roster)
+	w.WriteHeader(http.StatusNoContent)
+}
+
+// takeRoster goes on with a roster even if it cannot be saved: the next member sends it again after a restart.
+func (a *Agent) takeRoster(roster tunnel.Roster) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	w.WriteHeader(http.StatusNoContent)
 	if !a.enrolment.learn(roster) {
 		return
 	}

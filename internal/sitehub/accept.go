@@ -52,7 +52,7 @@ func (h *Hub) relay(w http.ResponseWriter, r *http.Request, id uint64, known fun
 	members := h.members()
 	i := slices.IndexFunc(members, func(m tunnel.Member) bool { return m.ID == id })
 	if i < 0 {
-		tunnel.Decline(w, http.StatusBadGateway, fmt.Errorf("member %d knows no member %d", h.Member, id))
+		tunnel.Decline(w, http.StatusGone, fmt.Errorf("member %d knows no member %d", h.Member, id))
 		return
 	}
 	defer time.AfterFunc(2*tunnel.HandshakeTimeout, known).Stop() // the other member has sent a stranger away by then

@@ -34,6 +34,19 @@ func TestTunnelToEveryMemberThroughOne(t *testing.T) {
 	}
 }
 
+// A computer that was in the mail, or whose cluster was restored, may know only members that are gone.
+func TestAgentKnowsNoPresentMember(t *testing.T) {
+	c := newCluster(t, 1)
+	o := c.join("shop")
+	c.addMember()
+	c.mu.Lock()
+	c.members = c.members[1:]
+	c.mu.Unlock()
+	o.Addresses = []string{c.servers[1].URL}
+	a, _ := c.run(o)
+	await(t, "the tunnel", func() bool { return a.Status() == agent.Status{Site: "shop", Connected: 1, Members: 1} })
+}
+
 func TestCodes(t *testing.T) {
 	c := newCluster(t, 1)
 	used, first := c.invite("shop", time.Hour), agent.Options{Dir: t.TempDir()}

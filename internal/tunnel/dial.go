@@ -22,6 +22,9 @@ var ErrOtherCluster = errors.New("the server is not of this site's cluster, or t
 // ErrNoRelay means that a member has answered, and cannot pass the tunnel on to the one that was asked for.
 var ErrNoRelay = errors.New("the tunnel cannot be passed on")
 
+// ErrNoMember means that a member has answered, and does not know the one that was asked for.
+var ErrNoMember = errors.New("the members have changed")
+
 // A Dialer makes the tunnels of an agent.
 type Dialer struct {
 	// Certificate has the site's Ed25519 key. Nothing else in it counts.
@@ -85,15 +88,24 @@ func (d Dialer) upgrade(ctx context.Context, address string, member uint64) (*we
 		}
 		return nil, failed.Err
 	}
-	switch {
-	case err == nil, response == nil:
+	if err == nil || response == nil {
 		return socket, err
-	case response.Header.Get(problemHeader) != "" && response.StatusCode == http.StatusBadGateway:
-		return nil, fmt.Errorf("%w: %s", ErrNoRelay, clip.Line(response.Header.Get(problemHeader), maxProblem))
-	case response.Header.Get(problemHeader) != "":
-		return nil, errors.New(clip.Line(response.Header.Get(problemHeader), maxProblem))
 	}
-	return nil, fmt.Errorf("it answers %s instead of opening a WebSocket: it must be a member of a release that has sites, or a proxy that passes WebSockets to one",
+	return nil, declined(response)
+}
+
+// declined returns the error for a response that opens no WebSocket.
+func declined(response *http.Response) error {
+	switch problem := clip.Line(response.Header.Get(problemHeader), maxProblem); {
+	case problem == "":
+	case response.StatusCode == http.StatusBadGateway:
+		return fmt.Errorf("%w: %s", ErrNoRelay, problem)
+	case response.StatusCode == http.StatusGone:
+		return fmt.Errorf("%w: %s", ErrNoMember, problem)
+	default:
+		return errors.New(problem)
+	}
+	return fmt.Errorf("it answers %s instead of opening a WebSocket: it must be a member of a release that has sites, or a proxy that passes WebSockets to one",
 		clip.Line(response.Status, 64))
 }
 
