@@ -95,6 +95,11 @@ func TestSiteJoin(t *testing.T) {
 	if shop.starts != starts || shop.configText() != text {
 		t.Error("--data has touched the service")
 	}
+
+	foreign := "site join " + siteCode(member, "site add third")
+	shop.expect(foreign, cli.ExitUsage, "agent of site shop, and the code is for third")
+	shop.expect(foreign+" --data "+dir, cli.ExitUsage, "agent of site other")
+	shop.expect(foreign+" --data "+dir+" --replace", 0, "joined as site third")
 }
 
 func TestProxyPasswordIsHidden(t *testing.T) {

@@ -52,17 +52,17 @@ func (a *agentProcess) enroll(ctx context.Context, addresses ...string) *agentPr
 }
 
 // join runs printq site join.
-func (a *agentProcess) join(ctx context.Context, code string) harness.Outcome {
-	cmd := exec.CommandContext(ctx, harness.Program(), slices.Concat([]string{"site", "join", code, "--data", a.dir, "--no-start"}, a.route)...)
+func (a *agentProcess) join(ctx context.Context, code string, flags ...string) harness.Outcome {
+	cmd := exec.CommandContext(ctx, harness.Program(), slices.Concat([]string{"site", "join", code, "--data", a.dir, "--no-start"}, a.route, flags)...)
 	var stdout, stderr strings.Builder
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	_ = a.on.Do(cmd.Run) // the exit code tells
 	return harness.Outcome{Code: cmd.ProcessState.ExitCode(), Stdout: stdout.String(), Stderr: stderr.String()}
 }
 
-func (a *agentProcess) mustJoin(ctx context.Context, code string) {
+func (a *agentProcess) mustJoin(ctx context.Context, code string, flags ...string) {
 	a.c.T.Helper()
-	if out := a.join(ctx, code); out.Code != 0 {
+	if out := a.join(ctx, code, flags...); out.Code != 0 {
 		a.c.T.Fatalf("join as %s: %+v", a.site, out)
 	}
 }

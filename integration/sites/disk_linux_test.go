@@ -4,9 +4,11 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
+	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
@@ -120,4 +122,19 @@ func TestLostRecord(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A computer goes to another site, whose printer has the same address. Its old marks must not be taken for those of a lost log.
+func TestComputerMovesToAnotherSite(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 30*time.Second)
+	k := newKiosk(ctx, harness.StartCluster(ctx, t), "north")
+	k.print(ctx, 2)
+	k.kill()
+	k.mustJoin(ctx, addSite(ctx, k.c, "south", api.SiteCodeRequest{}).Code, "--replace")
+	k.on.must(k.start())
+	k.till.URI = strings.Replace(k.till.URI, "site=north", "site=south", 1)
+	k.till.Make(ctx, k.c)
+	k.print(ctx, 2)
+	checkPaper(ctx, t, k.till)
 }

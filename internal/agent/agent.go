@@ -7,7 +7,7 @@
 //  2. It touches only the addresses and files that its own Options allow. The cluster cannot widen them.
 //  3. It keeps a document only until it is out, and prints nothing by itself.
 //
-// Its directory has site.json, with the key and the way to the cluster, and heads/NAME/head.db for each printer.
+// Its directory has site.json, with the key and the way to the cluster, and heads/SITE-NAME/head.db for each printer.
 package agent
 
 import (
@@ -135,7 +135,7 @@ func New(o Options) (*Agent, error) {
 	if a.enrolment, err = readEnrolment(filepath.Join(o.Dir, siteFile)); err != nil {
 		return nil, err
 	}
-	a.heads = newHeads(filepath.Join(o.Dir, "heads"), a.policy, o.Version)
+	a.heads = newHeads(filepath.Join(o.Dir, "heads"), a.enrolment.Site, a.policy, o.Version)
 	a.detection = (&detect.Detector{Policy: a.policy, Ports: detect.Standard, AtSite: true}).AgentHandler()
 	return a, nil
 }

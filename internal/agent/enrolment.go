@@ -112,6 +112,12 @@ func (e enrolment) addresses(o Options, member uint64) []string {
 	return list
 }
 
+// SiteIn returns the site that a directory belongs to, or "" if there is none.
+func SiteIn(dir string) string {
+	e, _ := readEnrolment(filepath.Join(dir, siteFile))
+	return e.Site
+}
+
 // Join makes a directory that of the code's site, with a new key. It may be repeated with the same code. The heads' stores are kept, and so is
 // an earlier enrolment if the code is refused. An agent that runs there has to be started again.
 func Join(ctx context.Context, o Options, code tunnel.Code) error {

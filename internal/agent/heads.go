@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,6 +23,7 @@ const maxHeads = 1000
 // heads are the print heads of a site. Each is made when a member first names its printer.
 type heads struct {
 	dir, version string
+	site         string // as another site, the computer has other devices, whose marks begin anew
 	opener       printer.Opener
 	fail         context.CancelCauseFunc // stops the agent
 	requests     sync.WaitGroup
@@ -32,8 +34,8 @@ type heads struct {
 	failed  error                   // of the first store that has failed
 }
 
-func newHeads(dir string, policy *reach.Policy, version string) *heads {
-	return &heads{dir: dir, version: version, opener: printer.Opener{Policy: policy}}
+func newHeads(dir, site string, policy *reach.Policy, version string) *heads {
+	return &heads{dir: dir, site: site, version: version, opener: printer.Opener{Policy: policy}}
 }
 
 // begin erases what a killed agent has left, also for printers that no member names any more.
@@ -111,7 +113,7 @@ func (h *heads) add(name, uri string) (*head.Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	dir := filepath.Join(h.dir, name)
+	dir := filepath.Join(h.dir, url.PathEscape(h.site)+"-"+name)
 	if _, err := os.Stat(dir); err != nil {
 		if stores, _ := os.ReadDir(h.dir); len(stores) >= maxHeads {
 			return nil, fmt.Errorf("the agent has stores for %d printers, which is the limit: divide the site", maxHeads)

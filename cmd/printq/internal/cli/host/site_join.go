@@ -29,6 +29,7 @@ type siteJoin struct {
 	*cli.App
 	flags   siteFlags
 	noStart bool
+	replace bool
 	code    tunnel.Code
 }
 
@@ -65,6 +66,7 @@ With --data it needs neither the package nor root. It then only enrolls: start t
 	p := c.Flags()
 	p.StringVar(&j.flags.Dir, "data", "", "only enroll, and keep the site's key in `DIR`, which is created if it does not exist")
 	p.BoolVar(&j.noStart, "no-start", false, "prepare the service, but neither enable nor start it")
+	p.BoolVar(&j.replace, "replace", false, "join although this computer is the agent of another site, which then has none")
 	j.flags.registerNetwork(p)
 	return c
 }
@@ -93,6 +95,9 @@ func (j *siteJoin) readCode(ctx context.Context, text string) (err error) {
 }
 
 func (j *siteJoin) enroll(ctx context.Context, o agent.Options) error {
+	if site := agent.SiteIn(o.Dir); site != "" && site != j.code.Site && !j.replace {
+		return cli.Usage("this computer is the agent of site %s, and the code is for %s: check the code, or add --replace, after which nothing prints at %[1]s", site, j.code.Site)
+	}
 	o.Version = j.Version
 	return agent.Join(ctx, o, j.code)
 }
