@@ -57,6 +57,12 @@ func TestSiteCodes(t *testing.T) {
 	if hash := renewed.Hash(); !bytes.Equal(n.Access().Sites().ByName("shop").Invitation, hash[:]) {
 		t.Error("the log does not have the newest code")
 	}
+	if _, again := siteCode(t, s, "/v1/sites/shop/renew", `{}`); again.Follow || !slices.Equal(again.Addresses, renewed.Addresses) {
+		t.Errorf("the addresses are not kept: %+v", again)
+	}
+	if _, reset := siteCode(t, s, "/v1/sites/shop/renew", `{"addresses":[]}`); !reset.Follow || !slices.Equal(reset.Addresses, code.Addresses) {
+		t.Errorf("with an empty list: %+v", reset)
+	}
 }
 
 func TestSiteRefusals(t *testing.T) {
@@ -72,6 +78,7 @@ func TestSiteRefusals(t *testing.T) {
 		{s, "POST /v1/sites", `{"name":"Shop 17"}`, "", 400, "a-z 0-9"},
 		{s, "POST /v1/sites", `{"name":"shop"}`, "", 409, "printq site renew shop"},
 		{s, "POST /v1/sites", `{"name":"a","addresses":["print.invalid"]}`, "", 400, "HOST:PORT"},
+		{s, "POST /v1/sites", `{"name":"a","addresses":["192.0.2.999:443"]}`, "", 400, "0 to 255"},
 		{s, "POST /v1/sites", `{"name":"a","addresses":[` + strings.Repeat(`"h:1",`, 16) + `"h:1"]}`, "", 400, "at most 16"},
 		{s, "POST /v1/sites", `{"name":"a","expires_in":"91d"}`, "", 400, "expires_in"},
 		{s, "POST /v1/sites", `{"name":"a","expires_in":"0s"}`, "", 400, "expires_in"},

@@ -73,7 +73,7 @@ func (t *transition) inviteSite(m *queuepb.InviteSite) (repeated bool, err error
 		x = &site{Site: Site{Name: m.Name, Added: t.time}}
 		t.sites[x.Name] = x
 	}
-	x.Invitation, x.Expires = bytes.Clone(m.Sha256), m.Expires
+	x.Invitation, x.Expires, x.Addresses = bytes.Clone(m.Sha256), m.Expires, slices.Clone(m.Addresses)
 	t.siteChanged(x)
 	t.begin(map[bool]string{false: "site-added", true: "site-renewed"}[m.Renew], "", 0)
 	t.str("site", x.Name)

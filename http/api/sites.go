@@ -28,6 +28,8 @@ type Site struct {
 	ConnectedSince time.Time `json:"connected_since,omitzero"`
 	From           string    `json:"from,omitempty"`
 	Software       string    `json:"software,omitempty"`
+	// Addresses are those of the newest code, unless they were the members' own.
+	Addresses []string `json:"addresses,omitempty"`
 	// Printers are the names of the printers that have a device at the site.
 	Printers []string `json:"printers"`
 }
@@ -45,9 +47,9 @@ type NewSite struct {
 
 // A SiteCodeRequest is the body of POST /v1/sites/{site}/renew.
 type SiteCodeRequest struct {
-	// Addresses are where the agent reaches the cluster: HOST:PORT, or http or https URLs. Default: the members' own addresses,
-	// and the agent follows when members come and go.
-	Addresses []string `json:"addresses,omitempty"`
+	// Addresses are where the agent reaches the cluster: HOST:PORT, or http or https URLs. An empty list means the members' own
+	// addresses, and the agent follows when members come and go. Nil means the same for a new site, and no change for a renewed one.
+	Addresses []string `json:"addresses,omitzero"`
 	// ExpiresIn is how long the code works, a duration. Default: 24h.
 	ExpiresIn string `json:"expires_in,omitempty"`
 	Cause

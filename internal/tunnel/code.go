@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"printq/internal/hostaddr"
 )
 
 // A Code lets one agent join as a site. It says where the cluster is, and how to recognize it.
@@ -89,7 +91,10 @@ func isWord(text string) bool {
 
 // CheckAddress returns an error unless agents can dial the address: HOST:PORT, which means https, or an http or https URL.
 func CheckAddress(address string) error {
-	_, err := urlOf(address, 0)
+	u, err := urlOf(address, 0)
+	if err == nil {
+		_, _, err = hostaddr.Parse(u.Host)
+	}
 	return err
 }
 

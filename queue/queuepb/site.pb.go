@@ -39,7 +39,9 @@ type Site struct {
 	// Since when the leader has had no tunnel to the site; 0: it has one, or has not missed it for long.
 	AbsentSince int64 `protobuf:"varint,7,opt,name=absent_since,json=absentSince,proto3" json:"absent_since,omitempty"`
 	// When two agents were found to run with the key, which is refused since; 0: they were not.
-	Cloned        int64 `protobuf:"varint,8,opt,name=cloned,proto3" json:"cloned,omitempty"`
+	Cloned int64 `protobuf:"varint,8,opt,name=cloned,proto3" json:"cloned,omitempty"`
+	// Those of its newest code; none: the members' own.
+	Addresses     []string `protobuf:"bytes,9,rep,name=addresses,proto3" json:"addresses,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -130,6 +132,13 @@ func (x *Site) GetCloned() int64 {
 	return 0
 }
 
+func (x *Site) GetAddresses() []string {
+	if x != nil {
+		return x.Addresses
+	}
+	return nil
+}
+
 // InviteSite adds a site, and admits the agent that knows a secret.
 type InviteSite struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -139,8 +148,10 @@ type InviteSite struct {
 	// Unix nanoseconds.
 	Expires int64 `protobuf:"varint,3,opt,name=expires,proto3" json:"expires,omitempty"`
 	// The site exists. Its key works until the new code is used.
-	Renew         bool   `protobuf:"varint,4,opt,name=renew,proto3" json:"renew,omitempty"`
-	Cause         *Cause `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
+	Renew bool   `protobuf:"varint,4,opt,name=renew,proto3" json:"renew,omitempty"`
+	Cause *Cause `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
+	// Where the code tells the agent to connect; none: at the members' own addresses.
+	Addresses     []string `protobuf:"bytes,6,rep,name=addresses,proto3" json:"addresses,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -206,6 +217,13 @@ func (x *InviteSite) GetRenew() bool {
 func (x *InviteSite) GetCause() *Cause {
 	if x != nil {
 		return x.Cause
+	}
+	return nil
+}
+
+func (x *InviteSite) GetAddresses() []string {
+	if x != nil {
+		return x.Addresses
 	}
 	return nil
 }
@@ -437,7 +455,7 @@ var File_site_proto protoreflect.FileDescriptor
 const file_site_proto_rawDesc = "" +
 	"\n" +
 	"\n" +
-	"site.proto\x12\x0fprintq.queue.v1\x1a\vfacts.proto\"\xcf\x01\n" +
+	"site.proto\x12\x0fprintq.queue.v1\x1a\vfacts.proto\"\xed\x01\n" +
 	"\x04Site\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x1e\n" +
@@ -448,14 +466,16 @@ const file_site_proto_rawDesc = "" +
 	"\x05added\x18\x05 \x01(\x03R\x05added\x12\x16\n" +
 	"\x06joined\x18\x06 \x01(\x03R\x06joined\x12!\n" +
 	"\fabsent_since\x18\a \x01(\x03R\vabsentSince\x12\x16\n" +
-	"\x06cloned\x18\b \x01(\x03R\x06cloned\"\x96\x01\n" +
+	"\x06cloned\x18\b \x01(\x03R\x06cloned\x12\x1c\n" +
+	"\taddresses\x18\t \x03(\tR\taddresses\"\xb4\x01\n" +
 	"\n" +
 	"InviteSite\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06sha256\x18\x02 \x01(\fR\x06sha256\x12\x18\n" +
 	"\aexpires\x18\x03 \x01(\x03R\aexpires\x12\x14\n" +
 	"\x05renew\x18\x04 \x01(\bR\x05renew\x12,\n" +
-	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"4\n" +
+	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x1c\n" +
+	"\taddresses\x18\x06 \x03(\tR\taddresses\"4\n" +
 	"\bJoinSite\x12\x16\n" +
 	"\x06sha256\x18\x01 \x01(\fR\x06sha256\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\"N\n" +

@@ -12,6 +12,7 @@ import { clock, count, number } from "./words.js";
  * @property {string} name
  * @property {string} state
  * @property {string[]} printers
+ * @property {string[]} [addresses]
  * @property {string} [code_expires]
  * @property {string} [absent_since]
  * @property {string} [connected_since]
@@ -22,24 +23,25 @@ import { clock, count, number } from "./words.js";
 /** So many printers a confirmation names. */
 const named = 20;
 
-const Address = () => html`<label class="field"><span>Public address (optional)</span>
-  <input name="addresses" spellcheck="false" autocapitalize="off" placeholder="print.example.org:443"/>
+/** @param {{known?: string[]}} props */
+const Address = ({ known }) => html`<label class="field"><span>Public address (optional)</span>
+  <input name="addresses" defaultValue=${known?.join(" ")} spellcheck="false" autocapitalize="off" placeholder="print.example.org:443"/>
   <small>Where the site reaches the servers: a host and port, or a URL. Without it, the site uses the servers’ own addresses.</small></label>`;
 
 /**
  * Asks for a code, and shows the command that uses it. Returns whether one was made.
  * @param {string} path
- * @param {{title: string, text: string, fields?: unknown, yes: string, done: string}} asked
+ * @param {{title: string, text: string, fields?: unknown, known?: string[], yes: string, done: string}} asked
  */
-async function makeCode(path, { fields, ...asked }) {
+async function makeCode(path, { fields, known, ...asked }) {
   /** @type {{name?: string, code?: string, expires?: string, addresses?: string[]}} */
   let made = {};
   /** @param {FormData} form */
   const work = async (form) => {
-    const addresses = `${form.get("addresses")}`.match(/[^\s,]+/g) ?? undefined;
+    const addresses = `${form.get("addresses")}`.match(/[^\s,]+/g) ?? [];
     made = await post(path, { name: form.get("name")?.toString().trim(), addresses });
   };
-  if (!(await confirmed({ ...asked, fields: html`${fields}<${Address}/>`, work }))) return false;
+  if (!(await confirmed({ ...asked, fields: html`${fields}<${Address} known=${known}/>`, work }))) return false;
   await confirmed({
     title: `Run this at ${made.name}`,
     text: `On the small computer there, with printq installed. The code is shown only now, and works once, until ${clock(made.expires)}.`,
@@ -63,7 +65,7 @@ export async function addSite() {
 }
 
 /** @param {Site} site */
-export function renewSite({ name, state }) {
+export function renewSite({ name, state, addresses }) {
   const texts = new Map([
     ["invited", "The earlier code stops working."],
     ["cloned", "Use it on the one computer that belongs there. The copy stays refused."],
@@ -71,6 +73,7 @@ export function renewSite({ name, state }) {
   return makeCode(`/v1/sites/${name}/renew`, {
     title: `A new code for ${name}`,
     text: texts.get(state) ?? "For a new computer, or one whose disk was wiped. The old one works until the code is used.",
+    known: addresses,
     yes: "Make the code",
     done: "made",
   });

@@ -52,7 +52,13 @@ func (h *Handler) invite(w *call.Response, r *nethttp.Request, body *api.SiteCod
 	if err != nil {
 		return err
 	}
-	code := tunnel.NewCode(m.Name, authority.Hash(), body.Addresses, len(body.Addresses) == 0)
+	if m.Addresses = body.Addresses; m.Addresses == nil && m.Renew {
+		if _, err := h.Barrier(r.Context()); err != nil {
+			return err
+		}
+		m.Addresses = h.Node.Access().Sites().ByName(m.Name).GetAddresses()
+	}
+	code := tunnel.NewCode(m.Name, authority.Hash(), m.Addresses, len(m.Addresses) == 0)
 	if code.Follow {
 		code.Addresses = h.JoinAddresses(0)
 	}

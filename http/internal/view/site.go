@@ -17,7 +17,7 @@ func SiteOf(s *queue.Site) api.Site {
 	}
 	site := api.Site{
 		Name: s.Name, State: "joined", Added: TimeOf(s.Added), Joined: optional(s.Joined), CodeExpires: optional(s.Expires),
-		AbsentSince: optional(s.AbsentSince),
+		AbsentSince: optional(s.AbsentSince), Addresses: s.Addresses,
 	}
 	switch {
 	case s.Joined == 0:

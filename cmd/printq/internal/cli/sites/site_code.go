@@ -51,7 +51,8 @@ func newRenewCmd(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use: "renew NAME", Short: "Print a new code for a site",
 		Long: `Print a new code for a site whose computer was replaced, wiped or cloned. The site keeps its printers. Its present agent works
-until the code is used: to cut it off at once, use printq site remove. The addresses of earlier codes are not remembered.` + aboutCode,
+until the code is used: to cut it off at once, use printq site remove. Without --address, the code has the addresses of the
+last one. An empty --address goes back to the members' own.` + aboutCode,
 		Example: "  printq site renew shop-17", Args: cobra.ExactArgs(1),
 		RunE: a.WithName(func(ctx context.Context, cl *client.Client, name string) error {
 			return printCode(ctx, a, cl, sitePath(name)+"/renew", &body, &body)
@@ -62,7 +63,7 @@ until the code is used: to cut it off at once, use printq site remove. The addre
 }
 
 func codeFlags(a *cli.App, c *cobra.Command, body *api.SiteCodeRequest) {
-	c.Flags().StringSliceVar(&body.Addresses, "address", nil, "the agent reaches the cluster at `ADDR`, HOST:PORT or a URL; repeatable (default the members' addresses)")
+	c.Flags().StringSliceVar(&body.Addresses, "address", nil, "the agent reaches the cluster at `ADDR`, HOST:PORT or a URL; repeatable (a new site's default is the members' addresses)")
 	c.Flags().StringVar(&body.ExpiresIn, "expires", "", "the code works for `TIME`, at most 90d (default 24h)")
 	a.CauseFlags(c, &body.Cause)
 }
@@ -98,6 +99,9 @@ var sharedAddresses = netip.MustParsePrefix("100.64.0.0/10")
 
 // mayBePublic reports false for a HOST:PORT that certainly has a meaning only on its own network. It asks no name server.
 func mayBePublic(address string) bool {
+	if strings.Contains(address, "://") { // somebody has chosen it
+		return true
+	}
 	host := strings.ToLower(strings.TrimSuffix(connect.HostOf(address), "."))
 	if ip, err := netip.ParseAddr(host); err == nil {
 		return ip.IsGlobalUnicast() && !ip.IsPrivate() && !sharedAddresses.Contains(ip.Unmap())

@@ -117,6 +117,7 @@ func siteFacts(w io.Writer, s *api.Site) {
 	cli.Fact(w, "absent since", localTime(s.AbsentSince))
 	cli.Fact(w, "connected since", localTime(s.ConnectedSince))
 	cli.Fact(w, "from", s.From)
+	cli.Fact(w, "connects to", strings.Join(s.Addresses, " "))
 	cli.Fact(w, "version", s.Software)
 	cli.Fact(w, "added", localTime(s.Added))
 	cli.Fact(w, "joined", localTime(s.Joined))
