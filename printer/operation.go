@@ -107,8 +107,8 @@ type Result struct {
 	Warnings []queue.Warning  // CountPages
 	Err      error
 
-	// NoTunnel reports that the request has not left this member, because the device's site is not connected.
-	NoTunnel bool
+	// Unsent reports that a unit has not left this member: its site did not answer, or the operation was stopped before it did.
+	Unsent bool
 
 	// Quantity returns the number of labels that a unit makes, or 0 if that is not known. The unit counts from 1 over all
 	// copies. ReadyDevice sets it if the device counts labels and gets the document's own formats.

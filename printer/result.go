@@ -45,11 +45,14 @@ func (c *Core) Result(now time.Time, r Result) {
 		c.session.checked = checkEnd(op, r.Err)
 		return
 	}
-	if op.Kind == PrintUnit && !r.NoTunnel {
+	if op.Kind == PrintUnit && !r.Unsent {
 		c.session.offered = op.Unit.Attempt
 	}
 	if op.aborted {
 		c.afterAbort(now, op)
+		return
+	}
+	if op.stopped && r.Unsent {
 		return
 	}
 	if op.Kind == CancelJob && c.abandoned != nil && c.abandoned.Attempt == op.Work.Attempt && !errors.Is(r.Err, device.ErrUnreachable) {

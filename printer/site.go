@@ -108,6 +108,22 @@ func (l *loop) blameSite(w *worker, err error) error {
 	return &device.Trouble{Reason: queue.WaitsForSite, Detail: "site " + w.core.options.site + " is not connected"}
 }
 
+// awaitLine keeps the first unit of an attempt back until its site has answered. A silent line would hold the unit where nobody can call it
+// off, and deliver it when it is back.
+func (w *worker) awaitLine(ctx context.Context, op *Operation) error {
+	h, ok := w.device.(*head.Device)
+	if !ok || !op.Unit.First {
+		return nil
+	}
+	err := h.Ping(ctx)
+	select {
+	case <-op.stop:
+		return context.Canceled
+	default:
+		return err
+	}
+}
+
 // neverOffered reports whether no unit of an attempt can have reached the device, so that there is nothing to close. The driver knows that
 // only of an attempt that began under the live claim.
 func (c *Core) neverOffered(attempt uint64) bool {

@@ -33,7 +33,7 @@ func (p *planner) stopOperation() bool {
 	if p.op == nil {
 		return true
 	}
-	if p.op.Kind.long() && !p.op.stopped {
+	if (p.op.Kind.long() || p.op.Unit.First && p.options.site != "") && !p.op.stopped {
 		op := *p.op // the goroutine that runs the operation reads the old one
 		op.stopped = true
 		p.op, p.todo.Stop = &op, op.ID

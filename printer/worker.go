@@ -44,6 +44,10 @@ func (w *worker) run(ctx context.Context, d *Driver, uri string, op *Operation) 
 		if r.Err = w.document.fill(ctx, d, op, &unit); r.Err != nil {
 			return r
 		}
+		if r.Err = w.awaitLine(ctx, op); r.Err != nil {
+			r.Unsent = true
+			return r
+		}
 	}
 	if r.Err = d.checkLeads(ctx, op); r.Err != nil { // as late as possible
 		return r
@@ -90,10 +94,10 @@ func (w *worker) runFenced(ctx context.Context, op *Operation, unit device.Unit,
 		r.Err = errClass
 	case op.Kind == PrintUnit:
 		r.Err = fenced.Print(ctx, unit)
+		r.Unsent = errors.Is(r.Err, tunnel.ErrNotConnected)
 	case op.Kind == CloseAttempt:
 		r.Mark, r.Err = fenced.Close(ctx, op.Closing)
 	}
-	r.NoTunnel = errors.Is(r.Err, tunnel.ErrNotConnected)
 }
 
 func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job device.Job, r *Result) {

@@ -202,6 +202,7 @@ func (s *simDriver) checkWake(h *deviceHandler, asleep, waited bool) {
 	d := h.drive
 	switch {
 	case s.term == 0 || s.draining || d.Removed || d.Stopped:
+	case asleep && d.Reason == queue.WaitsForSite: // its job has left, and it takes the reason back
 	case asleep:
 		if s.w.counts.add("site: idle device reconnects"); !h.asleep {
 			s.w.violated(absenceInvariant, "a new tunnel makes an idle device act: %s", describe(d))

@@ -70,14 +70,17 @@ func (s *simDriver) beginOperation(h *deviceHandler, op *printer.Operation) {
 
 // send sends the first request of an operation.
 func (s *simDriver) send(h *deviceHandler, x *execution, r request) {
-	if s.awaitsTunnel(h) {
+	if s.awaitsTunnel(h) || s.awaitsLine(h, x) {
 		s.m.after(tick, func() {
 			if !x.done && !x.aborted && x.ctx.Err() == nil {
 				s.send(h, x, r)
 			}
 		})
+	} else if x.op.Unit.First && x.stopping {
+		s.w.counts.add("site: first unit is stopped before it leaves")
+		s.finish(h, x, printer.Result{ID: x.op.ID, Err: context.Canceled, Unsent: true})
 	} else if err := s.findTunnel(h, x); err != nil {
-		s.finish(h, x, printer.Result{ID: x.op.ID, Err: err, NoTunnel: true})
+		s.finish(h, x, printer.Result{ID: x.op.ID, Err: err, Unsent: x.op.Kind == printer.PrintUnit})
 	} else if p := h.tray.plain; p == nil {
 		s.sendToTray(h, x, r)
 	} else if x.ctx.Err() == nil || s.w.mutant.ignoresRevocation() {

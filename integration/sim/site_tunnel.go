@@ -157,6 +157,12 @@ func (s *simDriver) awaitsTunnel(h *deviceHandler) bool {
 	return missed && s.w.now < since+tunnelGrace
 }
 
+// awaitsLine reports whether the first unit of an attempt waits for a silent agent. Some do not, as if it had just answered.
+func (s *simDriver) awaitsLine(h *deviceHandler, x *execution) bool {
+	t := s.hub.tunnels[queue.SiteOf(h.drive.URI)]
+	return t != nil && x.op.Unit.First && x.op.ID%2 == 0 && (!t.open() || !t.site.lineTo(s.m))
+}
+
 // findTunnel gives an operation the tunnel that the URI of its device asks for, if it asks for one.
 func (s *simDriver) findTunnel(h *deviceHandler, x *execution) error {
 	name := queue.SiteOf(h.drive.URI)

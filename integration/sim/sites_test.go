@@ -16,7 +16,7 @@ func siteRequired() (all []string) {
 		"lost on a cut line", "delayed on a slow line", "tunnel ends under an operation", "old leader's page arrives after its term",
 		"agent dies in the middle of a unit", "doubt after a crash or a rollback", "doubt after a lost store",
 		"job was canceled while it waits for a tunnel", "job has expired while it waits for a tunnel",
-		"idle device reconnects", "waiting device is woken",
+		"idle device reconnects", "waiting device is woken", "first unit is stopped before it leaves",
 	} {
 		all = append(all, "site: "+what)
 	}

@@ -192,7 +192,7 @@ func (f *fleet) measureLabel(ctx context.Context) {
 		nearOut, nearCompleted := f.timeLabel(ctx, near)
 		out = append(out, float64(farOut-nearOut)/float64(roundTrip))
 		completed = append(completed, float64(farCompleted-nearCompleted)/float64(roundTrip))
-		harness.Sleep(ctx, 2*roundTrip) // so that nothing of this turn is still on the line
+		harness.Sleep(ctx, time.Second) // so that the line is idle, and has to be tried before the next label
 	}
 	f.T.Logf("a label's extra round trips of %v: %s until it is out, %s until its job is completed", roundTrip, median(out), median(completed))
 }

@@ -1,6 +1,7 @@
 package sites
 
 import (
+	"fmt"
 	"net/http"
 	"testing"
 	"time"
@@ -30,4 +31,36 @@ func TestPoolLeavesASiteThatHasGone(t *testing.T) {
 	call[api.Printer](ctx, k.c, http.MethodPut, "/v1/printers/"+k.till.Name, api.PrinterSettings{Device: k.till.URI})
 	k.print(ctx, 1)
 	checkPaper(ctx, t, k.till)
+}
+
+// Jobs are given to their printers and canceled while a line is silent. They must not wait in the tunnel, and print when it is back.
+func TestCancelWhileALineIsSilent(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 30*time.Second)
+	d := newDataCenter(ctx, t)
+	s := d.newShop()
+	a, quick := newAgent(d.Cluster, s.computer, "north").enroll(ctx), press.Small(emulator.Options{}, time.Millisecond)
+	forced := map[*press.Press]bool{
+		a.serve(ctx, s.printer("north-asked", "192.168.1.50", "?poll=off", quick)):  false,
+		a.serve(ctx, s.printer("north-forced", "192.168.1.51", "?poll=off", quick)): true,
+	}
+	printAtBoth := func() {
+		for p := range forced {
+			p.Submit(ctx, d.Cluster, 1)
+			p.Finish(ctx, d.Cluster)
+			checkPaper(ctx, t, p)
+		}
+	}
+	printAtBoth()
+	s.router.must(s.cut("drop"))
+	harness.Sleep(ctx, time.Second) // an answer vouches for the line this long
+	for p, force := range forced {
+		unwanted := &press.Press{Name: p.Name}
+		unwanted.Submit(ctx, d.Cluster, 1)
+		harness.Sleep(ctx, 200*time.Millisecond) // nothing shows that a page is in the tunnel
+		call[api.Job](ctx, d.Cluster, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/cancel", unwanted.Jobs[0]), map[string]bool{"force": force})
+	}
+	harness.Sleep(ctx, time.Second)
+	s.router.must(s.mend())
+	printAtBoth()
 }

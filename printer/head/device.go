@@ -36,6 +36,7 @@ type Device struct {
 	identity string     // of the head that the last TLS handshake reached
 	confirms bool       // as the last Open has returned it
 	waiting  string     // the header of the last unit if the head has said that it waits, so that it may have its bytes
+	answered time.Time  // when the last response arrived
 }
 
 var _ device.Fenced = (*Device)(nil)
@@ -212,6 +213,9 @@ func (d *Device) do(r *http.Request, answer any) error {
 		return fmt.Errorf("%w: %s: %w", device.ErrUnreachable, where, err)
 	}
 	defer resp.Body.Close()
+	d.mu.Lock()
+	d.answered = time.Now()
+	d.mu.Unlock()
 	switch status := resp.StatusCode; {
 	case status == http.StatusNoContent && answer == nil:
 		return nil

@@ -1,9 +1,12 @@
 package head
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"fmt"
 	"net/http"
+	"time"
 
 	"printq/internal/clip"
 	"printq/internal/tunnel"
@@ -31,6 +34,24 @@ func AtSite(s Site) *Device {
 	return &Device{base: "http://" + tunnel.Host, site: &s, client: &http.Client{
 		Transport: s.Agent, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
+}
+
+// freshAnswer is how long a response shows that the line works. Jobs that follow each other thus need no extra round trip.
+const freshAnswer = time.Second
+
+// Ping waits until the agent answers, unless it has just done so. It does nothing for a head that is at no site.
+func (d *Device) Ping(ctx context.Context) error {
+	d.mu.Lock()
+	fresh := time.Since(d.answered) < freshAnswer
+	d.mu.Unlock()
+	if d.site == nil || fresh {
+		return nil
+	}
+	r, err := http.NewRequestWithContext(ctx, http.MethodGet, d.base+"/v1/status", nil)
+	if err != nil {
+		return fmt.Errorf("ask the agent: %w", err)
+	}
+	return d.do(r, new(Status))
 }
 
 // StoreName returns the name of the store of a printer at a site. It is the same for all spellings and options of the URI.
