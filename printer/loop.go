@@ -153,7 +153,8 @@ func (l *loop) start(w *worker, op *Operation) {
 	}
 	op.waits = func(reason, detail string) {
 		l.post(func(l *loop) {
-			w.core.Waits(op.ID, reason, detail)
+			w.waited = waited{op.ID, trouble{reason, detail}}
+			l.tellWaits(w)
 			l.step(w)
 		})
 	}

@@ -3,6 +3,7 @@ package printer
 import (
 	"context"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -142,7 +143,7 @@ func (l *loop) polled(w *worker, found *queue.Condition, err error) {
 	case errors.Is(err, device.ErrUsed), err != nil && l.cutOff(w):
 		return
 	case err != nil:
-		found = offline(logged, err)
+		found = offline(logged, fmt.Errorf("%s%w", w.core.options.place(), err))
 	default:
 		found = tidy(found)
 	}

@@ -109,6 +109,9 @@ func (c *Core) blame(err error) string {
 	if errors.Is(err, device.ErrUsed) && c.drive.Work != nil && c.session.token == (queue.Token{}) {
 		return "the previous leader may still be connected to it: if printq status names a member that hangs, restart that. Otherwise: "
 	}
+	if reasonOf(err) == reasonConnecting {
+		return c.options.place()
+	}
 	return ""
 }
 

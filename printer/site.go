@@ -79,6 +79,7 @@ func (d *Driver) SiteArrived(site string) {
 		for _, w := range l.workers {
 			if w.core.leads && w.core.options.site == site {
 				w.core.Wake()
+				l.tellWaits(w)
 				l.step(w)
 			}
 		}
@@ -105,7 +106,32 @@ func (l *loop) blameSite(w *worker, err error) error {
 	if !errors.Is(err, device.ErrUnreachable) || errors.Is(err, device.ErrUnclear) || !l.cutOff(w) {
 		return err
 	}
-	return &device.Trouble{Reason: queue.WaitsForSite, Detail: "site " + w.core.options.site + " is not connected"}
+	return &device.Trouble{Reason: queue.WaitsForSite, Detail: w.core.options.notConnected()}
+}
+
+// waited is what an operation has last said that it waits for.
+type waited struct {
+	op uint64
+	trouble
+}
+
+// tellWaits passes that on to the core. An IPP job outlasts its tunnel, and cannot tell a cut line from a printer that is off.
+func (l *loop) tellWaits(w *worker) {
+	t := w.waited.trouble
+	if t.reason == reasonConnecting && l.cutOff(w) {
+		t = trouble{queue.WaitsForSite, w.core.options.notConnected()}
+	}
+	w.core.Waits(w.waited.op, t.reason, t.detail)
+}
+
+func (o common) notConnected() string { return "site " + o.site + " is not connected" }
+
+// place returns the words before an error that names a device's address, which every site may have.
+func (o common) place() string {
+	if o.site == "" {
+		return ""
+	}
+	return "at site " + o.site + ": "
 }
 
 // awaitLine keeps the first unit of an attempt back until its site has answered. A silent line would hold the unit where nobody can call it

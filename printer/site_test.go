@@ -132,6 +132,17 @@ func TestLineToASite(t *testing.T) {
 	})
 }
 
+func TestPrinterThatIsOffNamesItsSite(t *testing.T) {
+	driveAtSite(t, func(l *fakeLog, _ *fakeSites, d *fakeDevice, _ *panel) {
+		d.failWith(device.ErrUnreachable)
+		l.submit("till", "a\f")
+		settle()
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		expect(t, l.state.Device(1).Detail, "at site shop: device cannot be reached")
+	})
+}
+
 func TestURIsAtSites(t *testing.T) {
 	policy, _ := reach.New(reach.Options{Nets: []string{"10.0.0.1"}, Secrets: map[string]string{
 		"ipps://a@till:631": "of the cluster's own", "ipps://b@till:631?site=shop": "of the shop's",

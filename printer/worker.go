@@ -19,6 +19,7 @@ type worker struct {
 	timer     *time.Timer
 	scheduled int    // counts timers, to recognise one that was stopped too late
 	warned    string // the last error, empty after a success
+	waited    waited
 	polling   polling
 	poll      *poll // under way; nil: none
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"printq/http/api"
 	"printq/integration/cups"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
@@ -26,8 +28,10 @@ func TestIPPAtSite(t *testing.T) {
 	bus := filepath.Join(dir, "bus") // ippeveprinter does not start without one
 	s.devices.daemon("dbus-daemon", "--session", "--nofork", "--address=unix:path="+bus)
 	harness.Until(ctx, t, "D-Bus listens", func() bool { return s.devices.reaches("unix", bus) })
+	engine, jam := filepath.Join(dir, "engine"), filepath.Join(dir, "jam")
+	d.host.must(d.host.sh(`printf '#!/bin/sh\nwhile [ -e %s ]; do touch %[1]s.seen; sleep 0.1; done\n' >%s; chmod +x %[2]s`, jam, engine))
 	s.devices.daemon("env", "DBUS_SYSTEM_BUS_ADDRESS=unix:path="+bus, s.devices.find("ippeveprinter"),
-		"-r", "off", "-p", "631", "-k", "-d", dir, "-f", "text/plain", "-c", "/bin/true", "office")
+		"-r", "off", "-p", "631", "-k", "-d", dir, "-f", "text/plain", "-c", engine, "office")
 	harness.Until(ctx, t, "ippeveprinter listens", func() bool { return s.computer.reaches("tcp", "192.168.1.50:631") })
 
 	a := newAgent(d.Cluster, s.computer, "north").enroll(ctx)
@@ -44,6 +48,16 @@ func TestIPPAtSite(t *testing.T) {
 		return pages
 	}
 	printTwoJobs(ctx, a, p)
+
+	// The agent dies while the printer has a job. That is not the printer's fault.
+	d.host.must(os.WriteFile(jam, nil, 0o600))
+	p.Submit(ctx, a.c, 1)
+	harness.Until(ctx, t, "the printer has the job", func() bool { _, err := os.Stat(jam + ".seen"); return err == nil })
+	a.kill()
+	awaitWaiting(ctx, a.c, p)
+	if site := call[api.Site](ctx, a.c, http.MethodGet, "/v1/sites/north", nil); site.State != "connecting" {
+		t.Errorf("the printer was blamed until its site was %s", site.State)
+	}
 }
 
 // TestLPDAtSite prints on a queue of cups-lpd, at an address to which the members have no route.

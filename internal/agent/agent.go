@@ -171,7 +171,7 @@ func (a *Agent) serveForward(w http.ResponseWriter, r *http.Request) {
 		conn, err = a.policy.DialFrom(r.Context(), reach.Ports{First: f.FirstPort, Count: f.Ports}, f.Address, f.Timeout)
 	}
 	if err != nil {
-		http.Error(w, "at the site: "+err.Error(), http.StatusBadGateway)
+		http.Error(w, err.Error(), http.StatusBadGateway)
 		return
 	}
 	tunnel.Splice(w, r, conn)

@@ -96,7 +96,7 @@ func (a *Address) option(name, value string) (err error) {
 			return fmt.Errorf("images must be compact or plain, got %s", value)
 		}
 	default:
-		return fmt.Errorf("unknown option %q: the options of an IPP printer are member, poll, images, pin, ca and class", name)
+		return fmt.Errorf("unknown option %q: the options of an IPP printer are member, site, poll, images, pin, ca and class", name)
 	}
 	return nil
 }
