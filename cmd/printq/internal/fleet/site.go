@@ -39,6 +39,12 @@ func IsAddress(device, site string) bool {
 	return isBare(device) && (site == "" || !strings.HasPrefix(device, "/"))
 }
 
+// LeavesSite reports whether a printer at a site gets only devices that are at none, as when the site was forgotten.
+func LeavesSite(old, devices []string) bool {
+	hasSite := func(uri string) bool { return queue.SiteOf(uri) != "" }
+	return len(old) > 0 && hasSite(old[0]) && len(devices) > 0 && !slices.ContainsFunc(devices, hasSite)
+}
+
 // UsesSites reports whether a row names a site in the column site.
 func (l *List) UsesSites() bool {
 	return slices.ContainsFunc(l.Rows, func(r *Row) bool { return r.Cells[siteColumn] != "" })
@@ -89,6 +95,8 @@ func (l *List) putAtSite(r *Row, site string, uris []string) {
 func (l *List) placeDevices(r *Row, own []string) {
 	site := r.site(nil)
 	switch _, hasDevices := r.Cells[deviceColumn]; {
+	case site == "" && r.site(own) != "" && LeavesSite(own, printersetting.SplitDevices(r.Cells[deviceColumn])):
+		l.warn(r.Place, "it moves from the site %s to the members' own network: if that is not meant, add a column site", r.site(own))
 	case site == "":
 	case r.Cells[deviceColumn] != "":
 		l.putAtSite(r, site, printersetting.SplitDevices(r.Cells[deviceColumn]))

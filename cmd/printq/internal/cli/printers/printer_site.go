@@ -47,10 +47,8 @@ func isAtSite(p *api.Printer, site string) bool {
 	return slices.ContainsFunc(p.Devices, func(uri string) bool { return queue.SiteOf(uri) == site })
 }
 
-// warnLeftSite warns if a printer at a site has got only devices that are at none, as when --site was forgotten.
 func warnLeftSite(a *cli.App, old *api.Printer, devices []string) {
-	hasSite := func(uri string) bool { return queue.SiteOf(uri) != "" }
-	if hasSite(old.Device) && len(devices) > 0 && !slices.ContainsFunc(devices, hasSite) {
+	if fleet.LeavesSite(old.Devices, devices) {
 		a.Warn("printer "+old.Name, []api.Warning{{Message: fmt.Sprintf(
 			"it was at the site %s, and is now on the members' own network: if that was not meant, run the command again with --site %[1]s", queue.SiteOf(old.Device))}})
 	}

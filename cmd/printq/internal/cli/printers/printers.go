@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
+	"printq/cmd/printq/internal/cli/sites"
 	"printq/http/api"
 	"printq/http/client"
 	"printq/queue"
@@ -107,6 +108,11 @@ func PrintersCmd(a *cli.App) *cobra.Command {
 			}
 			if site != "" {
 				list.Printers = slices.DeleteFunc(list.Printers, func(p api.Printer) bool { return !isAtSite(&p, site) })
+			}
+			if site != "" && len(list.Printers) == 0 {
+				if _, err := sites.Get(ctx, c, site); isProblem(err, api.ProblemNoSite) {
+					return err
+				}
 			}
 			if low {
 				return printLowSupplies(a, list.Printers)
