@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"strings"
 	"sync"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/internal/agent"
@@ -56,6 +58,7 @@ func TestConsoleSite(t *testing.T) {
 	job := h.submitAs(ctx, "till", "Receipt", "Ana", letter(1))
 	h.submitAs(ctx, "shelf", "Price", "Ana", []byte("^XA^FDx^FS^XZ"))
 	b.showsSiteOnce(job)
+	b.showsExpiry(ctx, h)
 	stop = runAgent(ctx, t, shop)
 	harness.Until(ctx, t, "the job is printed", func() bool { return h.job(ctx, job).State == "completed" })
 
@@ -143,4 +146,13 @@ func (b *browser) showsSiteOnce(job uint64) {
 	b.reads("Its site is not connected. Your job will wait")
 	b.open("#/release/till")
 	b.reads("Check that the small computer for the printers has power")
+}
+
+// showsExpiry lets a job expire while its site is not connected.
+func (b *browser) showsExpiry(ctx context.Context, h *hospital) {
+	b.t.Helper()
+	h.must(ctx, http.MethodPatch, "/v1/printers/till", api.PrinterPatch{"ttl": "1s"}, nil)
+	b.open(fmt.Sprintf("#/jobs/%d", h.submitAs(ctx, "till", "Order", "Ana", letter(1))))
+	b.reads("It waited too long, and has expired")
+	b.savePicture("site-job-expired")
 }

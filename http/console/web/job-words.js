@@ -76,7 +76,7 @@ export function stateOf(job, printer) {
     case "canceled":
       return is("canceled", job.reason === "job-release-expired" ? because("expired") : "");
     case "aborted":
-      return is("canceled", "", "failed");
+      return is("canceled", job.reason === "job-ttl-expired" ? because("overdue") : "", "failed");
   }
   if (job.reason === "in-doubt") return is("doubt", job.in_doubt ? unitName(job, doubtOf(job).from) : "");
   if (job.failure) return is("stopped", because("failed"), "held");

@@ -157,6 +157,7 @@ export default {
     cancel: "noch nicht abgebrochen",
     move: "noch nicht verschoben",
     expired: "nicht abgeholt",
+    overdue: "zu lange gewartet",
     failed: "konnte nicht gedruckt werden",
     owner: "bis zur Abholung",
     until: "bis {time}",

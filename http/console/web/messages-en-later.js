@@ -49,6 +49,7 @@ export default {
     cancel: "not canceled yet",
     move: "not moved yet",
     expired: "nobody collected it",
+    overdue: "it waited too long",
     failed: "could not be printed",
     owner: "until its owner collects it",
     until: "until {time}",

@@ -158,6 +158,7 @@ export default {
     cancel: "aún no cancelado",
     move: "aún no movido",
     expired: "nadie lo ha recogido",
+    overdue: "ha esperado demasiado",
     failed: "no se ha podido imprimir",
     owner: "hasta que su propietario lo recoja",
     until: "hasta: {time}",

@@ -159,6 +159,7 @@ export default {
     cancel: "pas encore annulée",
     move: "pas encore déplacée",
     expired: "personne ne l’a récupérée",
+    overdue: "elle a attendu trop longtemps",
     failed: "impression impossible",
     owner: "jusqu’à sa récupération",
     until: "jusqu’à {time}",

@@ -6,7 +6,7 @@ const promises = {
   counted: "Counts its pages, so printq knows which came out.",
   "whole-job": "Remembers its jobs, so printq knows which came out.",
   confirmed: "Confirms each page that comes out. After an accident, a person is asked.",
-  relayed: "Its print head knows what it has sent, but the printer does not confirm it.",
+  relayed: "The computer beside it knows what it has sent, but the printer does not confirm it.",
   watched: "Says when it cannot print, but not what came out. After an accident, a person is asked.",
   sent: "Cannot say what came out. After an accident, a person is asked.",
 };

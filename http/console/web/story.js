@@ -107,8 +107,9 @@ function* finish(job, events, began, out, all) {
   const printer = printers.value.get(job.printer);
   const from = began && job.state !== "held" ? began.from : out + 1;
   if (job.reason === "in-doubt" && job.state === "held") yield { key: "doubt", is: "now", doubt: true, pages: [out + 1, all] };
-  else if (ended) yield { key: "end", time: job.ended, is: "now", what: { completed: "All of it is printed", canceled: job.reason === "job-release-expired" ? "Nobody collected it in time" : "It was canceled", aborted: "It failed" }[job.state], pages: out < all ? [out + 1, all] : undefined, note: comfort(job, events) };
+  else if (ended) yield { key: "end", time: job.ended, is: "now", what: { completed: "All of it is printed", canceled: job.reason === "job-release-expired" ? "Nobody collected it in time" : "It was canceled", aborted: job.reason === "job-ttl-expired" ? "It waited too long, and has expired" : "It failed" }[job.state], pages: out < all ? [out + 1, all] : undefined, note: comfort(job, events) };
   else if (job.state === "stopped" && job.stopping) yield { key: "now", is: "now", what: `It is not ${stoppedAs[job.stopping]} yet.`, more: "It waits until the printer says what came out.", note: stuck(job), pages: [from, all] };
+  else if (job.state === "stopped" && job.waits?.startsWith("expired")) yield { key: "now", is: "now", what: "It waited too long.", more: "It expires as soon as the printer says that nothing came out.", pages: [from, all] };
   else if (job.state === "stopped") yield { key: "now", is: "now", what: "It cannot go on.", ...because(job, printer && stopOf(printer)), pages: [from, all] };
   else if (job.state === "processing") yield { key: "now", time: began?.line.time, is: "now", what: from > 1 ? `${upper(unitName(job, from))} was sent, and the rest follows` : "It is printing", pages: [from, all] };
   else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: failureOf(job), note: job.waits?.includes("printq job cancel") ? "Releasing it would only hold it again." : `Release tries it again, from ${restart(job)}.`, pages: [out + 1, all] };

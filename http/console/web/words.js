@@ -119,7 +119,7 @@ export const siteRemedy = (state) => ({
   cloned: "Two computers have used one key. Whoever looks after the printers has to make a new code.",
   invited: "At the site, the small computer has to join with its code.",
   removed: "Whoever looks after the printers can add the site again, or remove its printers.",
-})[state] ?? "At the site, check the small computer’s power and the internet line. Printing goes on by itself.";
+})[state] ?? "At the site, check the small computer’s power and the internet line. Printing resumes once both work.";
 
 export const lacksDevice = (p) => p?.needs_person?.some((need) => need.cause === "no-device");
 
