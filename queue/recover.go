@@ -47,6 +47,9 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, amnesia bool) 
 		mapped = false // the last unit closes its attempt, so the mark counts the sheets of a plan that the log has lost
 	}
 	switch {
+	case amnesia && d.address.site != "":
+		t.inDoubt(d, 0, "agent-new")
+		return reasonInDoubt
 	case amnesia:
 		t.inDoubt(d, 0, "mark-new")
 		return reasonInDoubt

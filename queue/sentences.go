@@ -203,6 +203,7 @@ var sentences = map[string]sentence{
 	"mark-new":           {nil, "the device has a new mark: what it printed before is forgotten"},
 	"mark-later":         {nil, "the device's mark is from a later attempt"},
 	"mark-behind":        {nil, "the device's mark shows less than was recorded"},
+	"agent-new":          {nil, "the computer at the site was replaced or has lost its data, so it cannot say what came out"},
 	"mark-rolled-back":   {nil, "the agent has forgotten pages that it printed: its disk was replaced by an older copy"},
 	"class-changed":      {nil, "the device was %s, and is %s now"},
 	"device-replaced":    {nil, "the pages went to another device, which this one has replaced"},

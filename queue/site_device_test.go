@@ -201,7 +201,7 @@ func TestAgentRolledBack(t *testing.T) {
 		"earlier attempt": {func(*world, uint64, uint64) (*mark, string) { return &mark{Closed: true}, "e1" }, "mark-rolled-back"},
 		"earlier copy":    {func(_ *world, a, _ uint64) (*mark, string) { return &mark{Attempt: a, Copy: 1, Page: 2}, "e1" }, "mark-rolled-back"},
 		"earlier page":    {func(_ *world, a, _ uint64) (*mark, string) { return &mark{Attempt: a, Copy: 2, Page: 1}, "e1" }, "mark-rolled-back"},
-		"wiped":           {func(w *world, _, _ uint64) (*mark, string) { w.printed(1, 1); return &mark{Closed: true}, "e2" }, "mark-new"},
+		"wiped":           {func(w *world, _, _ uint64) (*mark, string) { w.printed(1, 1); return &mark{Closed: true}, "e2" }, "agent-new"},
 		"within the job": {func(w *world, _, b uint64) (*mark, string) {
 			w.printed(1, 2)
 			return &mark{Attempt: b, Copy: 1, Page: 1}, "e1"

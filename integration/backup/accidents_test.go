@@ -74,7 +74,7 @@ func TestBadBackups(t *testing.T) {
 	_, otherKey := newKey(t)
 	plain, encrypted := backUp(ctx, c), backUp(ctx, c, "-r", recipient)
 	authority := administer(ctx, c, "ca")
-	if status := administer(ctx, c, "status"); !strings.Contains(status, "just now") && !strings.Contains(status, "minutes ago") {
+	if status := administer(ctx, c, "status"); !strings.Contains(status, "just now") && !strings.Contains(status, " minute") {
 		t.Errorf("the status lacks the backup:\n%s", status)
 	}
 	harness.WantFailure(t, harness.Command(ctx, t, "backup", key, "--server", c.Members[0].Addr), 2, "is not a backup")

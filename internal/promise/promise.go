@@ -75,7 +75,7 @@ const onlySent = "Nothing else is printed twice, but pages that the printer has 
 func (p Promise) Sentence() string {
 	switch p {
 	case Exact:
-		return "Every page is printed exactly once, whichever member fails. The device keeps a durable mark and rejects outdated requests."
+		return "Every page is printed exactly once, whichever member fails. The device keeps a durable record of what it has printed, and rejects outdated requests."
 	case Counted:
 		return "Every page is printed exactly once as long as only printq uses the device. After a failure, the device's page counter " +
 			"shows what was printed. If it cannot, the pages that were being printed are reported as in doubt."
@@ -86,7 +86,7 @@ func (p Promise) Sentence() string {
 		return "The printer confirms each page, so a completed job is on paper. It cannot be asked later. " + blindDoubt +
 			"Nothing else is lost or printed twice."
 	case Relayed:
-		return "Every page is sent exactly once, whichever member fails. The print head does not say that its printer confirms pages, " +
+		return "Every page is sent exactly once, whichever member fails. The agent does not say that its printer confirms pages, " +
 			"so a completed job may not be on paper."
 	case Watched:
 		return "The printer says when it cannot print, and jobs wait. It does not confirm pages, so a completed job was only sent. " + blindDoubt + onlySent

@@ -65,7 +65,7 @@ func redirectWarnings(p *node.PrinterStatus) (warnings []api.Warning) {
 		warnings = append(warnings, api.Warning{Code: code, Message: fmt.Sprintf(format, args...)})
 	}
 	for _, id := range p.Route.Staying {
-		warn("job-stays", "job %d stays at its device, where some of it may have come out: if it cannot end there, look at the paper, "+
+		warn("job-stays", "job %d follows only if its device says that none of it came out. If it stays and cannot end there, look at the paper, "+
 			"and printq job show %[1]d says how it can go on", id)
 	}
 	if p.Held > 0 {

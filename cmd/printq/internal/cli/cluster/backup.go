@@ -177,8 +177,10 @@ func backupAge(begun, now time.Time) string {
 
 func ago(d time.Duration) string {
 	switch {
-	case d < 2*time.Minute:
+	case d < time.Minute:
 		return "just now"
+	case d < 2*time.Minute:
+		return "a minute ago"
 	case d < 2*time.Hour:
 		return fmt.Sprintf("%d minutes ago", d/time.Minute)
 	case d < 48*time.Hour:
