@@ -56,6 +56,9 @@ func (h *committedLog) observeSiteLine(l line) {
 	if strings.HasPrefix(l.Type, "site-") {
 		h.w.counts.add("site: line " + l.Type)
 	}
+	if j := h.jobs[l.Job]; j != nil && !j.canceled && (l.Outcome == "moved" || l.Type == "resume" && l.Outcome == "stopped") {
+		j.calledOff = "" // a person has asked for it elsewhere before it could expire
+	}
 	if d := h.drive(l.Device); l.Type == "resume" && d != nil && d.Token.Index > h.w.trayAt(d.URI).rolledBackAt {
 		h.w.trayAt(d.URI).behind = false
 	}
