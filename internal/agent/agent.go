@@ -109,8 +109,8 @@ type Agent struct {
 	options   Options
 	logger    *slog.Logger
 	policy    *reach.Policy
-	proxy     *url.URL
-	start     string // as in tunnel.Hello
+	dialer    tunnel.Dialer // but for its Authority, which may change
+	start     string        // as in tunnel.Hello
 	heads     *heads
 	detection http.Handler
 	changed   chan struct{} // holds a token if the roster has changed
@@ -130,9 +130,12 @@ func New(o Options) (*Agent, error) {
 		changed: make(chan struct{}, 1), lines: map[uint64]error{},
 	}
 	a.policy, _ = o.policy() // checked
-	a.proxy, _ = o.proxy()
+	proxy, _ := o.proxy()
 	var err error
 	if a.enrolment, err = readEnrolment(filepath.Join(o.Dir, siteFile)); err != nil {
+		return nil, err
+	}
+	if a.dialer, err = a.enrolment.dialer(proxy); err != nil {
 		return nil, err
 	}
 	a.heads = newHeads(filepath.Join(o.Dir, "heads"), a.enrolment.Site, a.policy, o.Version)

@@ -93,10 +93,8 @@ func (a *Agent) dial(ctx context.Context, member uint64, turn int, direct bool) 
 	a.mu.Lock()
 	e := a.enrolment
 	a.mu.Unlock()
-	dialer, err := e.dialer(a.proxy)
-	if err != nil {
-		return nil, false, err
-	}
+	dialer := a.dialer
+	dialer.Authority = [32]byte(e.Authority)
 	addresses := e.addresses(a.options, member)
 	follows := e.Follow && len(a.options.Addresses) == 0
 	if !follows {

@@ -74,7 +74,8 @@ func (d Dialer) upgrade(ctx context.Context, address string, member uint64) (*we
 	}
 	transport := &http.Transport{
 		Proxy: http.ProxyFromEnvironment, OnProxyConnectResponse: checkProxy, MaxResponseHeaderBytes: maxHeader,
-		TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, // the TLS inside is verified
+		// The TLS inside is verified, and has the post-quantum key exchange. This one is cheap, since all agents reconnect at once.
+		TLSClientConfig: &tls.Config{InsecureSkipVerify: true, CurvePreferences: []tls.CurveID{tls.CurveP256, tls.CurveP384}},
 	}
 	if d.Proxy != nil {
 		transport.Proxy = http.ProxyURL(d.Proxy)
