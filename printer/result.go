@@ -78,6 +78,7 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 	case op.Kind == SendWindow && errors.Is(r.Err, device.ErrRejected) && c.fallBack(op),
 		op.Kind == SendWindow && (fault == "" || !untouched(r.Err)):
 		c.interrupt(now, op, r)
+	case op.Kind == CloseAttempt && c.closeUnsent(op.Closing.Attempt, r.Err):
 	case errors.Is(r.Err, device.ErrStale), errors.Is(r.Err, device.ErrRefused), errors.Is(r.Err, errClass):
 		c.breakSession(now, op)
 		if op.Kind == OpenDevice {
@@ -90,9 +91,6 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		if e, is := errors.AsType[failure.NoFont](r.Err); is {
 			c.session.failed.values = e.Values()
 		}
-	case op.Kind == CloseAttempt && reasonOf(r.Err) == queue.WaitsForSite && c.neverOffered(op.Closing.Attempt): // R23
-		c.session.closed, c.retry = progress{attempt: op.Closing.Attempt}, backoff{}
-		c.setTrouble(queue.WaitsForSite, r.Err.Error())
 	default:
 		c.session.ready = readiness{}
 		c.keepWatching(op, r.Err)

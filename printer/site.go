@@ -150,6 +150,23 @@ func (w *worker) awaitLine(ctx context.Context, op *Operation) error {
 	}
 }
 
+// closeUnsent counts an attempt as closed if its site has got nothing of it, and reports whether it did (R23). The error says why the agent
+// has not closed it: there is no tunnel, or it has restarted.
+func (c *Core) closeUnsent(attempt uint64, err error) bool {
+	switch {
+	case c.options.site == "" || !c.neverOffered(attempt):
+		return false
+	case reasonOf(err) == queue.WaitsForSite:
+		c.setTrouble(queue.WaitsForSite, err.Error())
+	case errors.Is(err, device.ErrRefused):
+		c.trouble = trouble{} // as after a close that succeeds
+	default:
+		return false
+	}
+	c.session.closed, c.retry = progress{attempt: attempt}, backoff{}
+	return true
+}
+
 // neverOffered reports whether no unit of an attempt can have reached the device, so that there is nothing to close. The driver knows that
 // only of an attempt that began under the live claim.
 func (c *Core) neverOffered(attempt uint64) bool {

@@ -64,3 +64,28 @@ func TestCancelWhileALineIsSilent(t *testing.T) {
 	s.router.must(s.mend())
 	printAtBoth()
 }
+
+// An agent that has restarted needs a new claim, which its printer cannot answer while it is off. A new job must not get stuck in that.
+func TestCancelAtAPrinterThatIsOffAfterARestart(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 30*time.Second)
+	d := newDataCenter(ctx, t)
+	s := d.newShop()
+	a := newAgent(d.Cluster, s.computer, "north").enroll(ctx)
+	k := &kiosk{a, a.serve(ctx, s.printer("north-till", "192.168.1.50", "?poll=off", press.Small(emulator.Options{}, time.Millisecond)))}
+	k.print(ctx, 1)
+	k.kill()
+	s.computer.must(s.computer.sh("ip route add unreachable 192.168.1.50"))
+	harness.Sleep(ctx, time.Second) // an answer vouches for the agent this long
+	k.on.must(k.start())
+
+	unwanted := &press.Press{Name: k.till.Name}
+	unwanted.Submit(ctx, k.c, 1)
+	awaitPrinterSays(ctx, k.c, k.till.Name, "no route to host")
+	call[api.Job](ctx, k.c, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/cancel", unwanted.Jobs[0]), nil)
+	harness.Until(ctx, t, "the job is canceled", func() bool { return jobOf(ctx, k.c, unwanted.Jobs[0]).State == "canceled" })
+
+	s.computer.must(s.computer.sh("ip route del unreachable 192.168.1.50"))
+	k.print(ctx, 1)
+	checkPaper(ctx, t, k.till)
+}

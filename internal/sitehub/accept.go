@@ -101,7 +101,7 @@ func (h *Hub) siteOf(ctx context.Context, c *tunnel.Caller) (string, error) {
 		return "", err
 	case site == nil:
 		return "", tunnel.Refusal("the cluster does not know this computer's key: the site was removed, or another computer has joined in its place. " +
-			"Ask for a new code, and run printq site join with it")
+			"Ask for a new code, run printq site join with it, and restart the agent")
 	case site.Cloned != 0:
 		return "", tunnel.Refusal(fmt.Sprintf("site %s is stopped, because two computers had its key: switch the copy off, "+
 			"get a code from printq site renew %[1]s, and run printq site join with it", site.Name))

@@ -17,7 +17,7 @@ import (
 )
 
 // ErrOtherCluster means that the server at an address has no certificate of the expected authority.
-var ErrOtherCluster = errors.New("the server is not of this site's cluster, or the cluster has a new certificate authority")
+var ErrOtherCluster = errors.New("the server is not of this site's cluster, or the cluster has a new certificate authority: check the address, or join with a code from printq site renew")
 
 // ErrNoRelay means that a member has answered, and cannot pass the tunnel on to the one that was asked for.
 var ErrNoRelay = errors.New("the tunnel cannot be passed on")

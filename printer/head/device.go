@@ -36,7 +36,7 @@ type Device struct {
 	identity string     // of the head that the last TLS handshake reached
 	confirms bool       // as the last Open has returned it
 	waiting  string     // the header of the last unit if the head has said that it waits, so that it may have its bytes
-	answered time.Time  // when the last response arrived
+	answered time.Time  // when the last unit was acknowledged
 }
 
 var _ device.Fenced = (*Device)(nil)
@@ -168,6 +168,8 @@ func (d *Device) Print(ctx context.Context, u device.Unit) error {
 	defer d.mu.Unlock()
 	if d.waiting = ""; errors.As(err, new(*device.Trouble)) {
 		d.waiting = string(header)
+	} else if err == nil {
+		d.answered = time.Now()
 	}
 	return err
 }
@@ -213,9 +215,6 @@ func (d *Device) do(r *http.Request, answer any) error {
 		return fmt.Errorf("%w: %s: %w", device.ErrUnreachable, where, err)
 	}
 	defer resp.Body.Close()
-	d.mu.Lock()
-	d.answered = time.Now()
-	d.mu.Unlock()
 	switch status := resp.StatusCode; {
 	case status == http.StatusNoContent && answer == nil:
 		return nil

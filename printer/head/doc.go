@@ -13,6 +13,7 @@
 //	POST /v1/print   Unit in the header Printq-Unit, its bytes in the body → 204
 //	POST /v1/close   Close   → State        closes an attempt
 //	POST /v1/poll    → the printer's condition, if it is idle
+//	POST /v1/ping    → 204                  before the first unit at a site
 //	GET  /v1/status  → Status               for people and scripts
 //
 // Each request has the head's secret in the header Authorization: Bearer. The answer to a failed request is a

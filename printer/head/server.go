@@ -190,6 +190,8 @@ func (s *Server) serve(r *http.Request) (any, error) {
 		return s.close(r.Context(), c)
 	case "POST /v1/poll":
 		return s.askPrinter(r.Context(), s.uriOf(r)), nil
+	case "POST /v1/ping":
+		return nil, s.ping(r.Context(), s.uriOf(r))
 	case "GET /v1/status":
 		return s.status(), nil
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"net/http"
 	"time"
 
@@ -36,7 +35,7 @@ func AtSite(s Site) *Device {
 	}}
 }
 
-// freshAnswer is how long a response shows that the line works. Jobs that follow each other thus need no extra round trip.
+// freshAnswer is how long an acknowledged unit shows that the line works. Jobs that follow each other thus need no extra round trip.
 const freshAnswer = time.Second
 
 // Ping waits until the agent answers, unless it has just done so. It does nothing for a head that is at no site.
@@ -47,11 +46,19 @@ func (d *Device) Ping(ctx context.Context) error {
 	if d.site == nil || fresh {
 		return nil
 	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodGet, d.base+"/v1/status", nil)
-	if err != nil {
-		return fmt.Errorf("ask the agent: %w", err)
+	return d.call(ctx, "/v1/ping", struct{}{}, nil)
+}
+
+// ping fails if the agent has restarted and its printer is off. The driver then keeps its claim, under which it can end a job that it has
+// not sent. A new claim would tie the job to the printer until that answers.
+func (s *Server) ping(ctx context.Context, uri string) error {
+	s.mu.Lock()
+	restarted := s.options.Open != nil && !s.claimed && s.store.record.Begun == nil
+	s.mu.Unlock()
+	if !restarted {
+		return nil
 	}
-	return d.do(r, new(Status))
+	return s.settle(ctx, Open{}, uri)
 }
 
 // StoreName returns the name of the store of a printer at a site. It is the same for all spellings and options of the URI.
