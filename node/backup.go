@@ -47,6 +47,7 @@ type Contents struct {
 	Time         time.Time
 	Seq, LastJob uint64
 	Printers     int
+	Sites        int
 	// Unfinished counts the jobs that have not ended.
 	Unfinished int
 	// DocumentBytes is the size of all documents, counted once for each job.
@@ -58,7 +59,7 @@ func contentsOf(s *queue.State) Contents {
 	jobs := s.Stats()
 	c := Contents{
 		Cluster: s.Cluster(), Time: s.Time(), Seq: s.Seq(), LastJob: s.JobBefore(s.LastJob() + 1), Printers: len(s.Printers()),
-		Unfinished: jobs.Pending + jobs.Held + jobs.Processing + jobs.Stopped, Tokens: s.Access().Tokens(),
+		Unfinished: jobs.Pending + jobs.Held + jobs.Processing + jobs.Stopped, Tokens: s.Access().Tokens(), Sites: len(s.Sites().All()),
 	}
 	for x := range s.Documents() {
 		c.DocumentBytes += int64(x.Length)

@@ -150,6 +150,7 @@ func TestPlainBackup(t *testing.T) {
 	ctx := harness.Within(t, time.Minute)
 	c := waitingJobs(ctx, t)
 	administer(ctx, c, "token", "new", "ann", "--role", "operate")
+	administer(ctx, c, "site", "add", "shop")
 	authority := administer(ctx, c, "ca")
 	file := save(t, []byte(administer(ctx, c, "backup", "-")))
 	if bytes.Contains(load(t, file), []byte("PRIVATE KEY")) {
@@ -157,7 +158,7 @@ func TestPlainBackup(t *testing.T) {
 	}
 	administer(ctx, c, "token", "revoke", "ann")
 	report := restore(ctx, c, file)
-	for _, want := range []string{"even if they were revoked since", "1 ann operate", "new certificate authority", "printq login"} {
+	for _, want := range []string{"even if they were revoked since", "1 ann operate", "new certificate authority", "printq login", "printq site list", "printq site renew"} {
 		if !strings.Contains(report, want) {
 			t.Errorf("the report lacks %q:\n%s", want, report)
 		}

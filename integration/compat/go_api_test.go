@@ -42,6 +42,7 @@ var decided = []string{
 	"./integration/sim.WipeAgent",
 	"./node.(*Node).Sites",
 	"./node.(*Node).TroubledSites",
+	"./node.Contents.Sites",
 	"./printer.(*Core).Wake",
 	"./printer.(*Driver).SiteArrived",
 	"./printer.Opener.Sites",

@@ -110,13 +110,14 @@ type restoreReport struct {
 	Damaged      []uint64  `json:"damaged,omitempty"`
 	NewAuthority bool      `json:"new_authority"`
 	Tokens       []string  `json:"tokens"` // that work in the new cluster, as ID NAME ROLES
+	Sites        int       `json:"sites,omitempty"`
 }
 
 func printRestored(a *cli.App, dir string, m *node.Restored) error {
 	r := &restoreReport{
 		Cluster: m.Cluster, Member: m.Member, OldCluster: m.Old.Cluster, AsOf: m.Old.Time, LastSeq: m.Old.Seq, LastJob: m.Old.LastJob,
 		NextJob: m.NextJob, Printers: m.Old.Printers, Held: m.Held, InDoubt: m.InDoubt, Damaged: m.Damaged, NewAuthority: m.NewAuthority,
-		Tokens: []string{},
+		Tokens: []string{}, Sites: m.Old.Sites,
 	}
 	for _, t := range m.Old.Tokens {
 		if t.Expires == 0 || t.Expires > time.Now().UnixNano() {
@@ -190,6 +191,9 @@ May be lost, if it came after that time:
 			fmt.Fprintln(w, "  "+cli.Printable(t))
 		}
 	}
+	if r.Sites > 0 {
+		fmt.Fprintln(w, "\nSites have the keys of that time. Check printq site list, and add, renew or remove again those that changed since.")
+	}
 	if r.NewAuthority {
 		fmt.Fprintf(w, `
 The cluster has a new certificate authority, so clients that use TLS will refuse it:
@@ -197,5 +201,8 @@ The cluster has a new certificate authority, so clients that use TLS will refuse
   - give programs and browsers the output of printq ca
   - on computers with CUPS, delete the certificates that it has stored for these servers (/etc/cups/ssl, ~/.cups/ssl)
 `, dir)
+		if r.Sites > 0 {
+			fmt.Fprintln(w, "  - let every site join again, with a code from printq site renew NAME")
+		}
 	}
 }
