@@ -104,10 +104,10 @@ var sambaJob = regexp.MustCompile(`jobid\[(\d+)\].*` + documentFile)
 
 // cancel uses the spooler service, as Windows does. smbclient's own commands for queues need SMB 1.
 func (s samba) cancel(ctx context.Context, d desk, printer string) {
-	queue := s.spooler(ctx, d, "enumjobs "+printer)
-	job := sambaJob.FindStringSubmatch(queue)
-	if job == nil {
-		d.t.Fatalf("the job is not in the queue:\n%s", queue)
-	}
+	var job []string
+	harness.Until(ctx, d.t, "Samba lists the job", func() bool { // it updates its queues in the background
+		job = sambaJob.FindStringSubmatch(s.spooler(ctx, d, "enumjobs "+printer))
+		return job != nil
+	})
 	s.spooler(ctx, d, "setjob "+printer+" "+job[1]+" DELETE")
 }
