@@ -157,7 +157,7 @@ func (s *simDriver) awaitsTunnel(h *deviceHandler) bool {
 	return missed && s.w.now < since+tunnelGrace
 }
 
-// awaitsLine reports whether the first unit of an attempt waits for a silent agent. Some do not, as if it had just answered.
+// awaitsLine reports whether the first unit of an attempt waits for a silent agent. Half do not, as after a recent answer.
 func (s *simDriver) awaitsLine(h *deviceHandler, x *execution) bool {
 	t := s.hub.tunnels[queue.SiteOf(h.drive.URI)]
 	return t != nil && x.op.Unit.First && x.op.ID%2 == 0 && (!t.open() || !t.site.lineTo(s.m))

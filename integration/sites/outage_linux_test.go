@@ -33,7 +33,7 @@ func TestPoolLeavesASiteThatHasGone(t *testing.T) {
 	checkPaper(ctx, t, k.till)
 }
 
-// Jobs are given to their printers and canceled while a line is silent. They must not wait in the tunnel, and print when it is back.
+// Jobs are given to their printers and canceled while a line is silent. None may print when it is back.
 func TestCancelWhileALineIsSilent(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 30*time.Second)
