@@ -68,6 +68,10 @@ type Work struct {
 	// Start is the number of units before the attempt's first one: a job may go on in the middle after somebody
 	// resolved it.
 	Start int
+	// Omit is the number of labels that the attempt leaves out of its first unit, because they came out before.
+	Omit int
+	// CountsLabels reports that the log knows how many labels each unit makes, and takes progress inside a unit.
+	CountsLabels bool
 	// Pages of one copy; 0: unknown.
 	Pages int
 	// Sheets is set if each unit is a sheet, and Layout is how its pages were found (queuepb.Plan). CanPlan reports that a Plan

@@ -22,7 +22,7 @@ import (
 // until it is.
 const (
 	// Version is the newest cluster version that this program can apply.
-	Version      = 12
+	Version      = 13
 	firstVersion = 1
 	// WaitVersion added the in_doubt value wait with StepAside (R11), ids of doubts and keys of actions (R12). Its recovery
 	// also doubts a counter that is short, a page that was counted after a second claim, and an open mark of a whole document.
@@ -54,6 +54,8 @@ const (
 	ConfirmVersion = 11
 	// SiteVersion added sites, and devices that are at one.
 	SiteVersion = 12
+	// PaperVersion added edition 4 of the rules for documents, progress and answers in labels (R25), and releases that continue.
+	PaperVersion = 13
 )
 
 // since holds the version in which a field of a command was added, unless it is the first. A whole command is a field of
@@ -143,6 +145,15 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.remove_site":   SiteVersion,
 	"printq.queue.v1.Command.stop_site":     SiteVersion,
 	"printq.queue.v1.Command.observe_sites": SiteVersion,
+
+	"printq.queue.v1.Intake.quantities": PaperVersion,
+	"printq.queue.v1.Printed.part":      PaperVersion,
+	"printq.queue.v1.Done.part":         PaperVersion,
+	"printq.queue.v1.Done.part_at_most": PaperVersion,
+	"printq.queue.v1.Resolve.came_out":  PaperVersion,
+	"printq.queue.v1.Resolve.partial":   PaperVersion,
+
+	"printq.queue.v1.Release.start_over": PaperVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

@@ -228,11 +228,15 @@ type Reprint struct {
 // Resolve is the body of POST /v1/jobs/{id}/resolve. Exactly one of Printed, ReprintFrom and Done must be set. Units
 // are counted over all copies, from 1.
 type Resolve struct {
+	// CameOut is how many came out complete, in the unit of the job's Progress and over all copies. The rest is printed.
+	CameOut *uint32 `json:"came_out,omitempty"`
+	// Partial says what to do if that ends inside an Indivisible: reprint all of it, or skip its rest.
+	Partial string `json:"partial,omitempty"`
 	// Printed is the number of units that are printed.
 	Printed *uint32 `json:"printed,omitempty"`
 	// ReprintFrom is the first unit to print again.
 	ReprintFrom *uint32 `json:"reprint_from,omitempty"`
-	// Done says that everything is printed.
+	// Done says that everything is printed. If part of the job was never sent, it cancels the job instead.
 	Done bool `json:"done,omitempty"`
 	// Doubt is the ID of the doubt that is answered. If the job has another one by now, or none, the status is 409.
 	Doubt uint64 `json:"doubt,omitempty"`

@@ -71,6 +71,8 @@ type Job struct {
 	Printed  uint32 `json:"printed"`
 	Copies   uint32 `json:"copies"`
 	Priority uint32 `json:"priority"`
+	// Progress says the same in what a person can count. It is missing if the job has no document, or is from the log.
+	Progress *Progress `json:"progress,omitempty"`
 	// Output is confirmed if the printer has confirmed all printed units, and sent if any counts as printed without that. It is
 	// empty if nothing is printed, while the job prints, and if it is not known.
 	Output string `json:"output,omitempty"`
@@ -134,6 +136,15 @@ type Job struct {
 	Changed uint64 `json:"changed"`
 }
 
+// Progress is how much of a job has come out, over all copies.
+type Progress struct {
+	// Unit is what is counted: label, receipt, page, sheet, copy (of the whole document), or format (a ZPL format whose number of
+	// labels is not known).
+	Unit  string `json:"unit"`
+	Out   uint32 `json:"out"`
+	Total uint32 `json:"total"`
+}
+
 // A Warning says that a job may not come out as its sender expects.
 type Warning struct {
 	// Option is the job option that is not carried out, or the one that would help.
@@ -168,6 +179,22 @@ type Doubt struct {
 	Code string `json:"code,omitempty"`
 	// ID tells the doubts of a job apart. It is 0 before cluster version 2.
 	ID uint64 `json:"id,omitempty"`
+	// Unit is that of the job's Progress. AtLeast so many of them came out, and AtMost so many, over all copies.
+	Unit    string `json:"unit,omitempty"`
+	AtLeast uint32 `json:"at_least"`
+	AtMost  uint32 `json:"at_most"`
+	// Indivisible lists the first 64 batches in doubt that cannot be continued in the middle.
+	Indivisible []Indivisible `json:"indivisible,omitempty"`
+}
+
+// An Indivisible is a batch of labels or receipts that prints only as a whole. A count from First up to Last-1 needs
+// Resolve.Partial.
+type Indivisible struct {
+	First uint32 `json:"first"`
+	Last  uint32 `json:"last"`
+	// Code is serial-numbers, rfid, stored-format or one-document. Why says it in words.
+	Code string `json:"code"`
+	Why  string `json:"why"`
 }
 
 // LabelFields are the texts of a ZPL label, barcodes included, in the order of its source.

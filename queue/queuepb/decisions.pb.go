@@ -749,7 +749,9 @@ type Printed struct {
 	Attempt uint64                 `protobuf:"varint,3,opt,name=attempt,proto3" json:"attempt,omitempty"`
 	Units   uint32                 `protobuf:"varint,4,opt,name=units,proto3" json:"units,omitempty"`
 	// Units that the device has taken completely, over all copies; 0: unknown.
-	Sent          uint32 `protobuf:"varint,5,opt,name=sent,proto3" json:"sent,omitempty"`
+	Sent uint32 `protobuf:"varint,5,opt,name=sent,proto3" json:"sent,omitempty"`
+	// Labels that are out beyond units, of those that this attempt has sent.
+	Part          uint32 `protobuf:"varint,6,opt,name=part,proto3" json:"part,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -819,6 +821,13 @@ func (x *Printed) GetSent() uint32 {
 	return 0
 }
 
+func (x *Printed) GetPart() uint32 {
+	if x != nil {
+		return x.Part
+	}
+	return 0
+}
+
 // Done ends an attempt.
 type Done struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -835,7 +844,11 @@ type Done struct {
 	// The values of the failure's sentence, such as a page.
 	FailureValues []string `protobuf:"bytes,8,rep,name=failure_values,json=failureValues,proto3" json:"failure_values,omitempty"`
 	// The device has passed the job on to something that does not report back.
-	OnlySent      bool `protobuf:"varint,40,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
+	OnlySent bool `protobuf:"varint,40,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
+	// With unclear: the least and the most labels that are out beyond units, of those that this attempt has sent. The most is
+	// known only if the printer has discarded the others.
+	Part          uint32  `protobuf:"varint,9,opt,name=part,proto3" json:"part,omitempty"`
+	PartAtMost    *uint32 `protobuf:"varint,10,opt,name=part_at_most,json=partAtMost,proto3,oneof" json:"part_at_most,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -931,6 +944,20 @@ func (x *Done) GetOnlySent() bool {
 		return x.OnlySent
 	}
 	return false
+}
+
+func (x *Done) GetPart() uint32 {
+	if x != nil {
+		return x.Part
+	}
+	return 0
+}
+
+func (x *Done) GetPartAtMost() uint32 {
+	if x != nil && x.PartAtMost != nil {
+		return *x.PartAtMost
+	}
+	return 0
 }
 
 // Intent announces units to a device without a fence, before their first byte is sent. What was not announced cannot
@@ -1907,13 +1934,14 @@ const file_decisions_proto_rawDesc = "" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
 	"\aattempt\x18\x03 \x01(\x04R\aattempt\x124\n" +
-	"\bwarnings\x18\x04 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\"\x93\x01\n" +
+	"\bwarnings\x18\x04 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\"\xa7\x01\n" +
 	"\aPrinted\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
 	"\aattempt\x18\x03 \x01(\x04R\aattempt\x12\x14\n" +
 	"\x05units\x18\x04 \x01(\rR\x05units\x12\x12\n" +
-	"\x04sent\x18\x05 \x01(\rR\x04sent\"\x8e\x02\n" +
+	"\x04sent\x18\x05 \x01(\rR\x04sent\x12\x12\n" +
+	"\x04part\x18\x06 \x01(\rR\x04part\"\xda\x02\n" +
 	"\x04Done\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -1923,7 +1951,12 @@ const file_decisions_proto_rawDesc = "" +
 	"\afailure\x18\x06 \x01(\tR\afailure\x12\x18\n" +
 	"\aunclear\x18\a \x01(\bR\aunclear\x12%\n" +
 	"\x0efailure_values\x18\b \x03(\tR\rfailureValues\x12\x1b\n" +
-	"\tonly_sent\x18( \x01(\bR\bonlySent\"\x8d\x02\n" +
+	"\tonly_sent\x18( \x01(\bR\bonlySent\x12\x12\n" +
+	"\x04part\x18\t \x01(\rR\x04part\x12%\n" +
+	"\fpart_at_most\x18\n" +
+	" \x01(\rH\x00R\n" +
+	"partAtMost\x88\x01\x01B\x0f\n" +
+	"\r_part_at_most\"\x8d\x02\n" +
 	"\x06Intent\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -2064,6 +2097,7 @@ func file_decisions_proto_init() {
 		return
 	}
 	file_facts_proto_init()
+	file_decisions_proto_msgTypes[9].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

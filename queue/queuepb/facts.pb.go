@@ -290,7 +290,9 @@ type Intake struct {
 	// The request's pages and units count only those that the option page-ranges selects.
 	Selects bool `protobuf:"varint,6,opt,name=selects,proto3" json:"selects,omitempty"`
 	// The sender's options that the job does not get, because they ask nothing of this document on this printer. Sorted by name.
-	Moot          []*Option `protobuf:"bytes,110,rep,name=moot,proto3" json:"moot,omitempty"`
+	Moot []*Option `protobuf:"bytes,110,rep,name=moot,proto3" json:"moot,omitempty"`
+	// The pieces of all units of one copy. Empty: each unit is one piece, or the numbers are not known.
+	Quantities    []*Quantity `protobuf:"bytes,7,rep,name=quantities,proto3" json:"quantities,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -374,6 +376,75 @@ func (x *Intake) GetMoot() []*Option {
 	return nil
 }
 
+func (x *Intake) GetQuantities() []*Quantity {
+	if x != nil {
+		return x.Quantities
+	}
+	return nil
+}
+
+// Quantity says how many pieces each of some consecutive units makes. A piece is what a person counts: a label or a receipt.
+type Quantity struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Units  uint32                 `protobuf:"varint,1,opt,name=units,proto3" json:"units,omitempty"`
+	Pieces uint32                 `protobuf:"varint,2,opt,name=pieces,proto3" json:"pieces,omitempty"`
+	// A paper.Obstacle: why such a unit cannot be continued in the middle; 0: it can.
+	Obstacle      uint32 `protobuf:"varint,3,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Quantity) Reset() {
+	*x = Quantity{}
+	mi := &file_facts_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Quantity) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Quantity) ProtoMessage() {}
+
+func (x *Quantity) ProtoReflect() protoreflect.Message {
+	mi := &file_facts_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Quantity.ProtoReflect.Descriptor instead.
+func (*Quantity) Descriptor() ([]byte, []int) {
+	return file_facts_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Quantity) GetUnits() uint32 {
+	if x != nil {
+		return x.Units
+	}
+	return 0
+}
+
+func (x *Quantity) GetPieces() uint32 {
+	if x != nil {
+		return x.Pieces
+	}
+	return 0
+}
+
+func (x *Quantity) GetObstacle() uint32 {
+	if x != nil {
+		return x.Obstacle
+	}
+	return 0
+}
+
 // Warning says that a job may not come out as its sender expects.
 type Warning struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -387,7 +458,7 @@ type Warning struct {
 
 func (x *Warning) Reset() {
 	*x = Warning{}
-	mi := &file_facts_proto_msgTypes[3]
+	mi := &file_facts_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -399,7 +470,7 @@ func (x *Warning) String() string {
 func (*Warning) ProtoMessage() {}
 
 func (x *Warning) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[3]
+	mi := &file_facts_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -412,7 +483,7 @@ func (x *Warning) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Warning.ProtoReflect.Descriptor instead.
 func (*Warning) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{3}
+	return file_facts_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Warning) GetOption() string {
@@ -447,7 +518,7 @@ type Option struct {
 
 func (x *Option) Reset() {
 	*x = Option{}
-	mi := &file_facts_proto_msgTypes[4]
+	mi := &file_facts_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -459,7 +530,7 @@ func (x *Option) String() string {
 func (*Option) ProtoMessage() {}
 
 func (x *Option) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[4]
+	mi := &file_facts_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -472,7 +543,7 @@ func (x *Option) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Option.ProtoReflect.Descriptor instead.
 func (*Option) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{4}
+	return file_facts_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Option) GetName() string {
@@ -502,7 +573,7 @@ type Chunk struct {
 
 func (x *Chunk) Reset() {
 	*x = Chunk{}
-	mi := &file_facts_proto_msgTypes[5]
+	mi := &file_facts_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -514,7 +585,7 @@ func (x *Chunk) String() string {
 func (*Chunk) ProtoMessage() {}
 
 func (x *Chunk) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[5]
+	mi := &file_facts_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -527,7 +598,7 @@ func (x *Chunk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Chunk.ProtoReflect.Descriptor instead.
 func (*Chunk) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{5}
+	return file_facts_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Chunk) GetUpload() []byte {
@@ -578,7 +649,7 @@ type CreateJob struct {
 
 func (x *CreateJob) Reset() {
 	*x = CreateJob{}
-	mi := &file_facts_proto_msgTypes[6]
+	mi := &file_facts_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -590,7 +661,7 @@ func (x *CreateJob) String() string {
 func (*CreateJob) ProtoMessage() {}
 
 func (x *CreateJob) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[6]
+	mi := &file_facts_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -603,7 +674,7 @@ func (x *CreateJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CreateJob.ProtoReflect.Descriptor instead.
 func (*CreateJob) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{6}
+	return file_facts_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *CreateJob) GetPrinter() string {
@@ -721,7 +792,7 @@ type AttachDocument struct {
 
 func (x *AttachDocument) Reset() {
 	*x = AttachDocument{}
-	mi := &file_facts_proto_msgTypes[7]
+	mi := &file_facts_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -733,7 +804,7 @@ func (x *AttachDocument) String() string {
 func (*AttachDocument) ProtoMessage() {}
 
 func (x *AttachDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[7]
+	mi := &file_facts_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -746,7 +817,7 @@ func (x *AttachDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachDocument.ProtoReflect.Descriptor instead.
 func (*AttachDocument) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{7}
+	return file_facts_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *AttachDocument) GetJob() uint64 {
@@ -858,7 +929,7 @@ type CloseJob struct {
 
 func (x *CloseJob) Reset() {
 	*x = CloseJob{}
-	mi := &file_facts_proto_msgTypes[8]
+	mi := &file_facts_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -870,7 +941,7 @@ func (x *CloseJob) String() string {
 func (*CloseJob) ProtoMessage() {}
 
 func (x *CloseJob) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[8]
+	mi := &file_facts_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -883,7 +954,7 @@ func (x *CloseJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloseJob.ProtoReflect.Descriptor instead.
 func (*CloseJob) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{8}
+	return file_facts_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *CloseJob) GetJob() uint64 {
@@ -921,7 +992,7 @@ type SetJob struct {
 
 func (x *SetJob) Reset() {
 	*x = SetJob{}
-	mi := &file_facts_proto_msgTypes[9]
+	mi := &file_facts_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -933,7 +1004,7 @@ func (x *SetJob) String() string {
 func (*SetJob) ProtoMessage() {}
 
 func (x *SetJob) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[9]
+	mi := &file_facts_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -946,7 +1017,7 @@ func (x *SetJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetJob.ProtoReflect.Descriptor instead.
 func (*SetJob) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{9}
+	return file_facts_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *SetJob) GetJob() uint64 {
@@ -1017,7 +1088,7 @@ type SetAccepting struct {
 
 func (x *SetAccepting) Reset() {
 	*x = SetAccepting{}
-	mi := &file_facts_proto_msgTypes[10]
+	mi := &file_facts_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1029,7 +1100,7 @@ func (x *SetAccepting) String() string {
 func (*SetAccepting) ProtoMessage() {}
 
 func (x *SetAccepting) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[10]
+	mi := &file_facts_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1042,7 +1113,7 @@ func (x *SetAccepting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetAccepting.ProtoReflect.Descriptor instead.
 func (*SetAccepting) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{10}
+	return file_facts_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *SetAccepting) GetPrinter() string {
@@ -1077,7 +1148,7 @@ type SetDefault struct {
 
 func (x *SetDefault) Reset() {
 	*x = SetDefault{}
-	mi := &file_facts_proto_msgTypes[11]
+	mi := &file_facts_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1089,7 +1160,7 @@ func (x *SetDefault) String() string {
 func (*SetDefault) ProtoMessage() {}
 
 func (x *SetDefault) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[11]
+	mi := &file_facts_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1102,7 +1173,7 @@ func (x *SetDefault) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetDefault.ProtoReflect.Descriptor instead.
 func (*SetDefault) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{11}
+	return file_facts_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SetDefault) GetPrinter() string {
@@ -1139,7 +1210,7 @@ type DescribePrinter struct {
 
 func (x *DescribePrinter) Reset() {
 	*x = DescribePrinter{}
-	mi := &file_facts_proto_msgTypes[12]
+	mi := &file_facts_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1151,7 +1222,7 @@ func (x *DescribePrinter) String() string {
 func (*DescribePrinter) ProtoMessage() {}
 
 func (x *DescribePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[12]
+	mi := &file_facts_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1164,7 +1235,7 @@ func (x *DescribePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DescribePrinter.ProtoReflect.Descriptor instead.
 func (*DescribePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{12}
+	return file_facts_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *DescribePrinter) GetPrinter() string {
@@ -1242,7 +1313,7 @@ type HoldNew struct {
 
 func (x *HoldNew) Reset() {
 	*x = HoldNew{}
-	mi := &file_facts_proto_msgTypes[13]
+	mi := &file_facts_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1254,7 +1325,7 @@ func (x *HoldNew) String() string {
 func (*HoldNew) ProtoMessage() {}
 
 func (x *HoldNew) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[13]
+	mi := &file_facts_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1267,7 +1338,7 @@ func (x *HoldNew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldNew.ProtoReflect.Descriptor instead.
 func (*HoldNew) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{13}
+	return file_facts_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *HoldNew) GetPrinter() string {
@@ -1304,7 +1375,7 @@ type Reorder struct {
 
 func (x *Reorder) Reset() {
 	*x = Reorder{}
-	mi := &file_facts_proto_msgTypes[14]
+	mi := &file_facts_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1316,7 +1387,7 @@ func (x *Reorder) String() string {
 func (*Reorder) ProtoMessage() {}
 
 func (x *Reorder) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[14]
+	mi := &file_facts_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1329,7 +1400,7 @@ func (x *Reorder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reorder.ProtoReflect.Descriptor instead.
 func (*Reorder) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{14}
+	return file_facts_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Reorder) GetJob() uint64 {
@@ -1363,7 +1434,7 @@ type Seen struct {
 
 func (x *Seen) Reset() {
 	*x = Seen{}
-	mi := &file_facts_proto_msgTypes[15]
+	mi := &file_facts_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1375,7 +1446,7 @@ func (x *Seen) String() string {
 func (*Seen) ProtoMessage() {}
 
 func (x *Seen) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[15]
+	mi := &file_facts_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1388,7 +1459,7 @@ func (x *Seen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Seen.ProtoReflect.Descriptor instead.
 func (*Seen) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{15}
+	return file_facts_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Seen) GetJobs() []uint64 {
@@ -1417,7 +1488,7 @@ type Subscribe struct {
 
 func (x *Subscribe) Reset() {
 	*x = Subscribe{}
-	mi := &file_facts_proto_msgTypes[16]
+	mi := &file_facts_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1429,7 +1500,7 @@ func (x *Subscribe) String() string {
 func (*Subscribe) ProtoMessage() {}
 
 func (x *Subscribe) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[16]
+	mi := &file_facts_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1442,7 +1513,7 @@ func (x *Subscribe) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscribe.ProtoReflect.Descriptor instead.
 func (*Subscribe) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{16}
+	return file_facts_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Subscribe) GetPrinter() string {
@@ -1512,7 +1583,7 @@ type Renew struct {
 
 func (x *Renew) Reset() {
 	*x = Renew{}
-	mi := &file_facts_proto_msgTypes[17]
+	mi := &file_facts_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1524,7 +1595,7 @@ func (x *Renew) String() string {
 func (*Renew) ProtoMessage() {}
 
 func (x *Renew) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[17]
+	mi := &file_facts_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1537,7 +1608,7 @@ func (x *Renew) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Renew.ProtoReflect.Descriptor instead.
 func (*Renew) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{17}
+	return file_facts_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Renew) GetSubscription() uint64 {
@@ -1563,7 +1634,7 @@ type Unsubscribe struct {
 
 func (x *Unsubscribe) Reset() {
 	*x = Unsubscribe{}
-	mi := &file_facts_proto_msgTypes[18]
+	mi := &file_facts_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1575,7 +1646,7 @@ func (x *Unsubscribe) String() string {
 func (*Unsubscribe) ProtoMessage() {}
 
 func (x *Unsubscribe) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[18]
+	mi := &file_facts_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1588,7 +1659,7 @@ func (x *Unsubscribe) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unsubscribe.ProtoReflect.Descriptor instead.
 func (*Unsubscribe) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{18}
+	return file_facts_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Unsubscribe) GetSubscription() uint64 {
@@ -1616,7 +1687,7 @@ type AddToken struct {
 
 func (x *AddToken) Reset() {
 	*x = AddToken{}
-	mi := &file_facts_proto_msgTypes[19]
+	mi := &file_facts_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1628,7 +1699,7 @@ func (x *AddToken) String() string {
 func (*AddToken) ProtoMessage() {}
 
 func (x *AddToken) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[19]
+	mi := &file_facts_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1641,7 +1712,7 @@ func (x *AddToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AddToken.ProtoReflect.Descriptor instead.
 func (*AddToken) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{19}
+	return file_facts_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *AddToken) GetSha256() []byte {
@@ -1689,7 +1760,7 @@ type RevokeToken struct {
 
 func (x *RevokeToken) Reset() {
 	*x = RevokeToken{}
-	mi := &file_facts_proto_msgTypes[20]
+	mi := &file_facts_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1701,7 +1772,7 @@ func (x *RevokeToken) String() string {
 func (*RevokeToken) ProtoMessage() {}
 
 func (x *RevokeToken) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[20]
+	mi := &file_facts_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1714,7 +1785,7 @@ func (x *RevokeToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RevokeToken.ProtoReflect.Descriptor instead.
 func (*RevokeToken) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{20}
+	return file_facts_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *RevokeToken) GetToken() uint64 {
@@ -1744,7 +1815,7 @@ type ChangeRole struct {
 
 func (x *ChangeRole) Reset() {
 	*x = ChangeRole{}
-	mi := &file_facts_proto_msgTypes[21]
+	mi := &file_facts_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1756,7 +1827,7 @@ func (x *ChangeRole) String() string {
 func (*ChangeRole) ProtoMessage() {}
 
 func (x *ChangeRole) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[21]
+	mi := &file_facts_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1769,7 +1840,7 @@ func (x *ChangeRole) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangeRole.ProtoReflect.Descriptor instead.
 func (*ChangeRole) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{21}
+	return file_facts_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ChangeRole) GetToken() uint64 {
@@ -1816,7 +1887,7 @@ type AllowNetwork struct {
 
 func (x *AllowNetwork) Reset() {
 	*x = AllowNetwork{}
-	mi := &file_facts_proto_msgTypes[22]
+	mi := &file_facts_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1828,7 +1899,7 @@ func (x *AllowNetwork) String() string {
 func (*AllowNetwork) ProtoMessage() {}
 
 func (x *AllowNetwork) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[22]
+	mi := &file_facts_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1841,7 +1912,7 @@ func (x *AllowNetwork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AllowNetwork.ProtoReflect.Descriptor instead.
 func (*AllowNetwork) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{22}
+	return file_facts_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *AllowNetwork) GetPrinter() string {
@@ -1890,7 +1961,7 @@ type ReadDocument struct {
 
 func (x *ReadDocument) Reset() {
 	*x = ReadDocument{}
-	mi := &file_facts_proto_msgTypes[23]
+	mi := &file_facts_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1902,7 +1973,7 @@ func (x *ReadDocument) String() string {
 func (*ReadDocument) ProtoMessage() {}
 
 func (x *ReadDocument) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[23]
+	mi := &file_facts_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1915,7 +1986,7 @@ func (x *ReadDocument) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadDocument.ProtoReflect.Descriptor instead.
 func (*ReadDocument) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{23}
+	return file_facts_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *ReadDocument) GetJob() uint64 {
@@ -1947,7 +2018,7 @@ type RecordBackup struct {
 
 func (x *RecordBackup) Reset() {
 	*x = RecordBackup{}
-	mi := &file_facts_proto_msgTypes[24]
+	mi := &file_facts_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1959,7 +2030,7 @@ func (x *RecordBackup) String() string {
 func (*RecordBackup) ProtoMessage() {}
 
 func (x *RecordBackup) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[24]
+	mi := &file_facts_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1972,7 +2043,7 @@ func (x *RecordBackup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordBackup.ProtoReflect.Descriptor instead.
 func (*RecordBackup) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{24}
+	return file_facts_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *RecordBackup) GetSaved() int64 {
@@ -2017,7 +2088,7 @@ type Cancel struct {
 
 func (x *Cancel) Reset() {
 	*x = Cancel{}
-	mi := &file_facts_proto_msgTypes[25]
+	mi := &file_facts_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2029,7 +2100,7 @@ func (x *Cancel) String() string {
 func (*Cancel) ProtoMessage() {}
 
 func (x *Cancel) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[25]
+	mi := &file_facts_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2042,7 +2113,7 @@ func (x *Cancel) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cancel.ProtoReflect.Descriptor instead.
 func (*Cancel) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{25}
+	return file_facts_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Cancel) GetJob() uint64 {
@@ -2085,7 +2156,7 @@ type Hold struct {
 
 func (x *Hold) Reset() {
 	*x = Hold{}
-	mi := &file_facts_proto_msgTypes[26]
+	mi := &file_facts_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2097,7 +2168,7 @@ func (x *Hold) String() string {
 func (*Hold) ProtoMessage() {}
 
 func (x *Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[26]
+	mi := &file_facts_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2110,7 +2181,7 @@ func (x *Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hold.ProtoReflect.Descriptor instead.
 func (*Hold) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{26}
+	return file_facts_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Hold) GetJob() uint64 {
@@ -2139,14 +2210,16 @@ type Release struct {
 	Job   uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
 	Cause *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
 	// The printer at which a job that waits for its owner is to come out. Such a job needs it, and no other job takes it.
-	At            string `protobuf:"bytes,3,opt,name=at,proto3" json:"at,omitempty"`
+	At string `protobuf:"bytes,3,opt,name=at,proto3" json:"at,omitempty"`
+	// Print the job from its beginning, even if pages are out.
+	StartOver     bool `protobuf:"varint,4,opt,name=start_over,json=startOver,proto3" json:"start_over,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Release) Reset() {
 	*x = Release{}
-	mi := &file_facts_proto_msgTypes[27]
+	mi := &file_facts_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2158,7 +2231,7 @@ func (x *Release) String() string {
 func (*Release) ProtoMessage() {}
 
 func (x *Release) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[27]
+	mi := &file_facts_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2171,7 +2244,7 @@ func (x *Release) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Release.ProtoReflect.Descriptor instead.
 func (*Release) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{27}
+	return file_facts_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Release) GetJob() uint64 {
@@ -2195,6 +2268,13 @@ func (x *Release) GetAt() string {
 	return ""
 }
 
+func (x *Release) GetStartOver() bool {
+	if x != nil {
+		return x.StartOver
+	}
+	return false
+}
+
 type Move struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Job     uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -2208,7 +2288,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_facts_proto_msgTypes[28]
+	mi := &file_facts_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2220,7 +2300,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[28]
+	mi := &file_facts_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2233,7 +2313,7 @@ func (x *Move) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Move.ProtoReflect.Descriptor instead.
 func (*Move) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{28}
+	return file_facts_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Move) GetJob() uint64 {
@@ -2280,7 +2360,7 @@ type Reprint struct {
 
 func (x *Reprint) Reset() {
 	*x = Reprint{}
-	mi := &file_facts_proto_msgTypes[29]
+	mi := &file_facts_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2292,7 +2372,7 @@ func (x *Reprint) String() string {
 func (*Reprint) ProtoMessage() {}
 
 func (x *Reprint) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[29]
+	mi := &file_facts_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2305,7 +2385,7 @@ func (x *Reprint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reprint.ProtoReflect.Descriptor instead.
 func (*Reprint) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{29}
+	return file_facts_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Reprint) GetJob() uint64 {
@@ -2352,8 +2432,11 @@ type Resolve struct {
 	//	*Resolve_Printed
 	//	*Resolve_ReprintFrom
 	//	*Resolve_Done
+	//	*Resolve_CameOut
 	Answer isResolve_Answer `protobuf_oneof:"answer"`
-	Cause  *Cause           `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
+	// What to do if came_out ends inside a unit that cannot be continued: reprint all of that unit, or skip its rest.
+	Partial string `protobuf:"bytes,8,opt,name=partial,proto3" json:"partial,omitempty"`
+	Cause   *Cause `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
 	// The id of the doubt that is answered; 0: whichever the job has.
 	Doubt         uint64 `protobuf:"varint,6,opt,name=doubt,proto3" json:"doubt,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -2362,7 +2445,7 @@ type Resolve struct {
 
 func (x *Resolve) Reset() {
 	*x = Resolve{}
-	mi := &file_facts_proto_msgTypes[30]
+	mi := &file_facts_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2374,7 +2457,7 @@ func (x *Resolve) String() string {
 func (*Resolve) ProtoMessage() {}
 
 func (x *Resolve) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[30]
+	mi := &file_facts_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2387,7 +2470,7 @@ func (x *Resolve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resolve.ProtoReflect.Descriptor instead.
 func (*Resolve) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{30}
+	return file_facts_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Resolve) GetJob() uint64 {
@@ -2431,6 +2514,22 @@ func (x *Resolve) GetDone() bool {
 	return false
 }
 
+func (x *Resolve) GetCameOut() uint32 {
+	if x != nil {
+		if x, ok := x.Answer.(*Resolve_CameOut); ok {
+			return x.CameOut
+		}
+	}
+	return 0
+}
+
+func (x *Resolve) GetPartial() string {
+	if x != nil {
+		return x.Partial
+	}
+	return ""
+}
+
 func (x *Resolve) GetCause() *Cause {
 	if x != nil {
 		return x.Cause
@@ -2464,11 +2563,18 @@ type Resolve_Done struct {
 	Done bool `protobuf:"varint,4,opt,name=done,proto3,oneof"`
 }
 
+type Resolve_CameOut struct {
+	// The number of pieces that came out, over all copies. Printing goes on after them.
+	CameOut uint32 `protobuf:"varint,7,opt,name=came_out,json=cameOut,proto3,oneof"`
+}
+
 func (*Resolve_Printed) isResolve_Answer() {}
 
 func (*Resolve_ReprintFrom) isResolve_Answer() {}
 
 func (*Resolve_Done) isResolve_Answer() {}
+
+func (*Resolve_CameOut) isResolve_Answer() {}
 
 // StepAside frees the device that is reserved for a job, so that other jobs go first (rule R11).
 type StepAside struct {
@@ -2483,7 +2589,7 @@ type StepAside struct {
 
 func (x *StepAside) Reset() {
 	*x = StepAside{}
-	mi := &file_facts_proto_msgTypes[31]
+	mi := &file_facts_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2495,7 +2601,7 @@ func (x *StepAside) String() string {
 func (*StepAside) ProtoMessage() {}
 
 func (x *StepAside) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[31]
+	mi := &file_facts_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2508,7 +2614,7 @@ func (x *StepAside) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StepAside.ProtoReflect.Descriptor instead.
 func (*StepAside) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{31}
+	return file_facts_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *StepAside) GetJob() uint64 {
@@ -2550,7 +2656,7 @@ type SetPrinter struct {
 
 func (x *SetPrinter) Reset() {
 	*x = SetPrinter{}
-	mi := &file_facts_proto_msgTypes[32]
+	mi := &file_facts_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2562,7 +2668,7 @@ func (x *SetPrinter) String() string {
 func (*SetPrinter) ProtoMessage() {}
 
 func (x *SetPrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[32]
+	mi := &file_facts_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2575,7 +2681,7 @@ func (x *SetPrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPrinter.ProtoReflect.Descriptor instead.
 func (*SetPrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{32}
+	return file_facts_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *SetPrinter) GetName() string {
@@ -2647,7 +2753,7 @@ type Precondition struct {
 
 func (x *Precondition) Reset() {
 	*x = Precondition{}
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2659,7 +2765,7 @@ func (x *Precondition) String() string {
 func (*Precondition) ProtoMessage() {}
 
 func (x *Precondition) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[33]
+	mi := &file_facts_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2672,7 +2778,7 @@ func (x *Precondition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Precondition.ProtoReflect.Descriptor instead.
 func (*Precondition) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{33}
+	return file_facts_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Precondition) GetTags() []string {
@@ -2706,7 +2812,7 @@ type Networks struct {
 
 func (x *Networks) Reset() {
 	*x = Networks{}
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2718,7 +2824,7 @@ func (x *Networks) String() string {
 func (*Networks) ProtoMessage() {}
 
 func (x *Networks) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[34]
+	mi := &file_facts_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2731,7 +2837,7 @@ func (x *Networks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Networks.ProtoReflect.Descriptor instead.
 func (*Networks) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{34}
+	return file_facts_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Networks) GetPrefixes() []string {
@@ -2775,7 +2881,7 @@ type PrinterSettings struct {
 
 func (x *PrinterSettings) Reset() {
 	*x = PrinterSettings{}
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2787,7 +2893,7 @@ func (x *PrinterSettings) String() string {
 func (*PrinterSettings) ProtoMessage() {}
 
 func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[35]
+	mi := &file_facts_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2800,7 +2906,7 @@ func (x *PrinterSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterSettings.ProtoReflect.Descriptor instead.
 func (*PrinterSettings) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{35}
+	return file_facts_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *PrinterSettings) GetDevices() []string {
@@ -2905,7 +3011,7 @@ type RemovePrinter struct {
 
 func (x *RemovePrinter) Reset() {
 	*x = RemovePrinter{}
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2917,7 +3023,7 @@ func (x *RemovePrinter) String() string {
 func (*RemovePrinter) ProtoMessage() {}
 
 func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[36]
+	mi := &file_facts_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2930,7 +3036,7 @@ func (x *RemovePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovePrinter.ProtoReflect.Descriptor instead.
 func (*RemovePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{36}
+	return file_facts_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *RemovePrinter) GetName() string {
@@ -2964,7 +3070,7 @@ type PausePrinter struct {
 
 func (x *PausePrinter) Reset() {
 	*x = PausePrinter{}
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2976,7 +3082,7 @@ func (x *PausePrinter) String() string {
 func (*PausePrinter) ProtoMessage() {}
 
 func (x *PausePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[37]
+	mi := &file_facts_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2989,7 +3095,7 @@ func (x *PausePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PausePrinter.ProtoReflect.Descriptor instead.
 func (*PausePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{37}
+	return file_facts_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *PausePrinter) GetName() string {
@@ -3016,7 +3122,7 @@ type ResumePrinter struct {
 
 func (x *ResumePrinter) Reset() {
 	*x = ResumePrinter{}
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3028,7 +3134,7 @@ func (x *ResumePrinter) String() string {
 func (*ResumePrinter) ProtoMessage() {}
 
 func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[38]
+	mi := &file_facts_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3041,7 +3147,7 @@ func (x *ResumePrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResumePrinter.ProtoReflect.Descriptor instead.
 func (*ResumePrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{38}
+	return file_facts_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ResumePrinter) GetName() string {
@@ -3069,7 +3175,7 @@ type AdoptPrinter struct {
 
 func (x *AdoptPrinter) Reset() {
 	*x = AdoptPrinter{}
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3081,7 +3187,7 @@ func (x *AdoptPrinter) String() string {
 func (*AdoptPrinter) ProtoMessage() {}
 
 func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[39]
+	mi := &file_facts_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3094,7 +3200,7 @@ func (x *AdoptPrinter) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AdoptPrinter.ProtoReflect.Descriptor instead.
 func (*AdoptPrinter) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{39}
+	return file_facts_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *AdoptPrinter) GetName() string {
@@ -3124,7 +3230,7 @@ type SetMember struct {
 
 func (x *SetMember) Reset() {
 	*x = SetMember{}
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3136,7 +3242,7 @@ func (x *SetMember) String() string {
 func (*SetMember) ProtoMessage() {}
 
 func (x *SetMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[40]
+	mi := &file_facts_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3149,7 +3255,7 @@ func (x *SetMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetMember.ProtoReflect.Descriptor instead.
 func (*SetMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{40}
+	return file_facts_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *SetMember) GetId() uint64 {
@@ -3196,7 +3302,7 @@ type InviteMember struct {
 
 func (x *InviteMember) Reset() {
 	*x = InviteMember{}
-	mi := &file_facts_proto_msgTypes[41]
+	mi := &file_facts_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3208,7 +3314,7 @@ func (x *InviteMember) String() string {
 func (*InviteMember) ProtoMessage() {}
 
 func (x *InviteMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[41]
+	mi := &file_facts_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3221,7 +3327,7 @@ func (x *InviteMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InviteMember.ProtoReflect.Descriptor instead.
 func (*InviteMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{41}
+	return file_facts_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *InviteMember) GetSha256() []byte {
@@ -3269,7 +3375,7 @@ type JoinMember struct {
 
 func (x *JoinMember) Reset() {
 	*x = JoinMember{}
-	mi := &file_facts_proto_msgTypes[42]
+	mi := &file_facts_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3281,7 +3387,7 @@ func (x *JoinMember) String() string {
 func (*JoinMember) ProtoMessage() {}
 
 func (x *JoinMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[42]
+	mi := &file_facts_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3294,7 +3400,7 @@ func (x *JoinMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinMember.ProtoReflect.Descriptor instead.
 func (*JoinMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{42}
+	return file_facts_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *JoinMember) GetSha256() []byte {
@@ -3344,7 +3450,7 @@ type RemoveMember struct {
 
 func (x *RemoveMember) Reset() {
 	*x = RemoveMember{}
-	mi := &file_facts_proto_msgTypes[43]
+	mi := &file_facts_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3356,7 +3462,7 @@ func (x *RemoveMember) String() string {
 func (*RemoveMember) ProtoMessage() {}
 
 func (x *RemoveMember) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[43]
+	mi := &file_facts_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3369,7 +3475,7 @@ func (x *RemoveMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveMember.ProtoReflect.Descriptor instead.
 func (*RemoveMember) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{43}
+	return file_facts_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *RemoveMember) GetMember() uint64 {
@@ -3398,7 +3504,7 @@ type RenewAuthority struct {
 
 func (x *RenewAuthority) Reset() {
 	*x = RenewAuthority{}
-	mi := &file_facts_proto_msgTypes[44]
+	mi := &file_facts_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3410,7 +3516,7 @@ func (x *RenewAuthority) String() string {
 func (*RenewAuthority) ProtoMessage() {}
 
 func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[44]
+	mi := &file_facts_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3423,7 +3529,7 @@ func (x *RenewAuthority) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewAuthority.ProtoReflect.Descriptor instead.
 func (*RenewAuthority) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{44}
+	return file_facts_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *RenewAuthority) GetSha256() []byte {
@@ -3451,7 +3557,7 @@ type PinLeader struct {
 
 func (x *PinLeader) Reset() {
 	*x = PinLeader{}
-	mi := &file_facts_proto_msgTypes[45]
+	mi := &file_facts_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3463,7 +3569,7 @@ func (x *PinLeader) String() string {
 func (*PinLeader) ProtoMessage() {}
 
 func (x *PinLeader) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[45]
+	mi := &file_facts_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3476,7 +3582,7 @@ func (x *PinLeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinLeader.ProtoReflect.Descriptor instead.
 func (*PinLeader) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{45}
+	return file_facts_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *PinLeader) GetUntil() int64 {
@@ -3504,7 +3610,7 @@ type HoldVersion struct {
 
 func (x *HoldVersion) Reset() {
 	*x = HoldVersion{}
-	mi := &file_facts_proto_msgTypes[46]
+	mi := &file_facts_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3516,7 +3622,7 @@ func (x *HoldVersion) String() string {
 func (*HoldVersion) ProtoMessage() {}
 
 func (x *HoldVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_facts_proto_msgTypes[46]
+	mi := &file_facts_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3529,7 +3635,7 @@ func (x *HoldVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldVersion.ProtoReflect.Descriptor instead.
 func (*HoldVersion) Descriptor() ([]byte, []int) {
-	return file_facts_proto_rawDescGZIP(), []int{46}
+	return file_facts_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *HoldVersion) GetHold() bool {
@@ -3577,7 +3683,7 @@ const file_facts_proto_rawDesc = "" +
 	"durability\x12/\n" +
 	"\x06intake\x18\x12 \x01(\v2\x17.printq.queue.v1.IntakeR\x06intake\x12\x1d\n" +
 	"\n" +
-	"hold_until\x18d \x01(\x03R\tholdUntil\"\x82\x02\n" +
+	"hold_until\x18d \x01(\x03R\tholdUntil\"\xbd\x02\n" +
 	"\x06Intake\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
 	"\x06format\x18\x02 \x01(\tR\x06format\x12\x16\n" +
@@ -3585,7 +3691,14 @@ const file_facts_proto_rawDesc = "" +
 	"\aoptions\x18\x04 \x03(\v2\x17.printq.queue.v1.OptionR\aoptions\x124\n" +
 	"\bwarnings\x18\x05 \x03(\v2\x18.printq.queue.v1.WarningR\bwarnings\x12\x18\n" +
 	"\aselects\x18\x06 \x01(\bR\aselects\x12+\n" +
-	"\x04moot\x18n \x03(\v2\x17.printq.queue.v1.OptionR\x04moot\"O\n" +
+	"\x04moot\x18n \x03(\v2\x17.printq.queue.v1.OptionR\x04moot\x129\n" +
+	"\n" +
+	"quantities\x18\a \x03(\v2\x19.printq.queue.v1.QuantityR\n" +
+	"quantities\"T\n" +
+	"\bQuantity\x12\x14\n" +
+	"\x05units\x18\x01 \x01(\rR\x05units\x12\x16\n" +
+	"\x06pieces\x18\x02 \x01(\rR\x06pieces\x12\x1a\n" +
+	"\bobstacle\x18\x03 \x01(\rR\bobstacle\"O\n" +
 	"\aWarning\x12\x16\n" +
 	"\x06option\x18\x01 \x01(\tR\x06option\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
@@ -3734,11 +3847,13 @@ const file_facts_proto_rawDesc = "" +
 	"\x04Hold\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
-	"\x05force\x18\x03 \x01(\bR\x05force\"Y\n" +
+	"\x05force\x18\x03 \x01(\bR\x05force\"x\n" +
 	"\aRelease\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x0e\n" +
-	"\x02at\x18\x03 \x01(\tR\x02at\"v\n" +
+	"\x02at\x18\x03 \x01(\tR\x02at\x12\x1d\n" +
+	"\n" +
+	"start_over\x18\x04 \x01(\bR\tstartOver\"v\n" +
 	"\x04Move\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3749,12 +3864,14 @@ const file_facts_proto_rawDesc = "" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinter\x18\x03 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03key\x18\x04 \x01(\tR\x03key\x12,\n" +
-	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\xc0\x01\n" +
+	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\xf7\x01\n" +
 	"\aResolve\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x1a\n" +
 	"\aprinted\x18\x02 \x01(\rH\x00R\aprinted\x12#\n" +
 	"\freprint_from\x18\x03 \x01(\rH\x00R\vreprintFrom\x12\x14\n" +
-	"\x04done\x18\x04 \x01(\bH\x00R\x04done\x12,\n" +
+	"\x04done\x18\x04 \x01(\bH\x00R\x04done\x12\x1b\n" +
+	"\bcame_out\x18\a \x01(\rH\x00R\acameOut\x12\x18\n" +
+	"\apartial\x18\b \x01(\tR\apartial\x12,\n" +
 	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x14\n" +
 	"\x05doubt\x18\x06 \x01(\x04R\x05doubtB\b\n" +
 	"\x06answer\"a\n" +
@@ -3853,109 +3970,111 @@ func file_facts_proto_rawDescGZIP() []byte {
 	return file_facts_proto_rawDescData
 }
 
-var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 47)
+var file_facts_proto_msgTypes = make([]protoimpl.MessageInfo, 48)
 var file_facts_proto_goTypes = []any{
 	(*Cause)(nil),           // 0: printq.queue.v1.Cause
 	(*Submit)(nil),          // 1: printq.queue.v1.Submit
 	(*Intake)(nil),          // 2: printq.queue.v1.Intake
-	(*Warning)(nil),         // 3: printq.queue.v1.Warning
-	(*Option)(nil),          // 4: printq.queue.v1.Option
-	(*Chunk)(nil),           // 5: printq.queue.v1.Chunk
-	(*CreateJob)(nil),       // 6: printq.queue.v1.CreateJob
-	(*AttachDocument)(nil),  // 7: printq.queue.v1.AttachDocument
-	(*CloseJob)(nil),        // 8: printq.queue.v1.CloseJob
-	(*SetJob)(nil),          // 9: printq.queue.v1.SetJob
-	(*SetAccepting)(nil),    // 10: printq.queue.v1.SetAccepting
-	(*SetDefault)(nil),      // 11: printq.queue.v1.SetDefault
-	(*DescribePrinter)(nil), // 12: printq.queue.v1.DescribePrinter
-	(*HoldNew)(nil),         // 13: printq.queue.v1.HoldNew
-	(*Reorder)(nil),         // 14: printq.queue.v1.Reorder
-	(*Seen)(nil),            // 15: printq.queue.v1.Seen
-	(*Subscribe)(nil),       // 16: printq.queue.v1.Subscribe
-	(*Renew)(nil),           // 17: printq.queue.v1.Renew
-	(*Unsubscribe)(nil),     // 18: printq.queue.v1.Unsubscribe
-	(*AddToken)(nil),        // 19: printq.queue.v1.AddToken
-	(*RevokeToken)(nil),     // 20: printq.queue.v1.RevokeToken
-	(*ChangeRole)(nil),      // 21: printq.queue.v1.ChangeRole
-	(*AllowNetwork)(nil),    // 22: printq.queue.v1.AllowNetwork
-	(*ReadDocument)(nil),    // 23: printq.queue.v1.ReadDocument
-	(*RecordBackup)(nil),    // 24: printq.queue.v1.RecordBackup
-	(*Cancel)(nil),          // 25: printq.queue.v1.Cancel
-	(*Hold)(nil),            // 26: printq.queue.v1.Hold
-	(*Release)(nil),         // 27: printq.queue.v1.Release
-	(*Move)(nil),            // 28: printq.queue.v1.Move
-	(*Reprint)(nil),         // 29: printq.queue.v1.Reprint
-	(*Resolve)(nil),         // 30: printq.queue.v1.Resolve
-	(*StepAside)(nil),       // 31: printq.queue.v1.StepAside
-	(*SetPrinter)(nil),      // 32: printq.queue.v1.SetPrinter
-	(*Precondition)(nil),    // 33: printq.queue.v1.Precondition
-	(*Networks)(nil),        // 34: printq.queue.v1.Networks
-	(*PrinterSettings)(nil), // 35: printq.queue.v1.PrinterSettings
-	(*RemovePrinter)(nil),   // 36: printq.queue.v1.RemovePrinter
-	(*PausePrinter)(nil),    // 37: printq.queue.v1.PausePrinter
-	(*ResumePrinter)(nil),   // 38: printq.queue.v1.ResumePrinter
-	(*AdoptPrinter)(nil),    // 39: printq.queue.v1.AdoptPrinter
-	(*SetMember)(nil),       // 40: printq.queue.v1.SetMember
-	(*InviteMember)(nil),    // 41: printq.queue.v1.InviteMember
-	(*JoinMember)(nil),      // 42: printq.queue.v1.JoinMember
-	(*RemoveMember)(nil),    // 43: printq.queue.v1.RemoveMember
-	(*RenewAuthority)(nil),  // 44: printq.queue.v1.RenewAuthority
-	(*PinLeader)(nil),       // 45: printq.queue.v1.PinLeader
-	(*HoldVersion)(nil),     // 46: printq.queue.v1.HoldVersion
+	(*Quantity)(nil),        // 3: printq.queue.v1.Quantity
+	(*Warning)(nil),         // 4: printq.queue.v1.Warning
+	(*Option)(nil),          // 5: printq.queue.v1.Option
+	(*Chunk)(nil),           // 6: printq.queue.v1.Chunk
+	(*CreateJob)(nil),       // 7: printq.queue.v1.CreateJob
+	(*AttachDocument)(nil),  // 8: printq.queue.v1.AttachDocument
+	(*CloseJob)(nil),        // 9: printq.queue.v1.CloseJob
+	(*SetJob)(nil),          // 10: printq.queue.v1.SetJob
+	(*SetAccepting)(nil),    // 11: printq.queue.v1.SetAccepting
+	(*SetDefault)(nil),      // 12: printq.queue.v1.SetDefault
+	(*DescribePrinter)(nil), // 13: printq.queue.v1.DescribePrinter
+	(*HoldNew)(nil),         // 14: printq.queue.v1.HoldNew
+	(*Reorder)(nil),         // 15: printq.queue.v1.Reorder
+	(*Seen)(nil),            // 16: printq.queue.v1.Seen
+	(*Subscribe)(nil),       // 17: printq.queue.v1.Subscribe
+	(*Renew)(nil),           // 18: printq.queue.v1.Renew
+	(*Unsubscribe)(nil),     // 19: printq.queue.v1.Unsubscribe
+	(*AddToken)(nil),        // 20: printq.queue.v1.AddToken
+	(*RevokeToken)(nil),     // 21: printq.queue.v1.RevokeToken
+	(*ChangeRole)(nil),      // 22: printq.queue.v1.ChangeRole
+	(*AllowNetwork)(nil),    // 23: printq.queue.v1.AllowNetwork
+	(*ReadDocument)(nil),    // 24: printq.queue.v1.ReadDocument
+	(*RecordBackup)(nil),    // 25: printq.queue.v1.RecordBackup
+	(*Cancel)(nil),          // 26: printq.queue.v1.Cancel
+	(*Hold)(nil),            // 27: printq.queue.v1.Hold
+	(*Release)(nil),         // 28: printq.queue.v1.Release
+	(*Move)(nil),            // 29: printq.queue.v1.Move
+	(*Reprint)(nil),         // 30: printq.queue.v1.Reprint
+	(*Resolve)(nil),         // 31: printq.queue.v1.Resolve
+	(*StepAside)(nil),       // 32: printq.queue.v1.StepAside
+	(*SetPrinter)(nil),      // 33: printq.queue.v1.SetPrinter
+	(*Precondition)(nil),    // 34: printq.queue.v1.Precondition
+	(*Networks)(nil),        // 35: printq.queue.v1.Networks
+	(*PrinterSettings)(nil), // 36: printq.queue.v1.PrinterSettings
+	(*RemovePrinter)(nil),   // 37: printq.queue.v1.RemovePrinter
+	(*PausePrinter)(nil),    // 38: printq.queue.v1.PausePrinter
+	(*ResumePrinter)(nil),   // 39: printq.queue.v1.ResumePrinter
+	(*AdoptPrinter)(nil),    // 40: printq.queue.v1.AdoptPrinter
+	(*SetMember)(nil),       // 41: printq.queue.v1.SetMember
+	(*InviteMember)(nil),    // 42: printq.queue.v1.InviteMember
+	(*JoinMember)(nil),      // 43: printq.queue.v1.JoinMember
+	(*RemoveMember)(nil),    // 44: printq.queue.v1.RemoveMember
+	(*RenewAuthority)(nil),  // 45: printq.queue.v1.RenewAuthority
+	(*PinLeader)(nil),       // 46: printq.queue.v1.PinLeader
+	(*HoldVersion)(nil),     // 47: printq.queue.v1.HoldVersion
 }
 var file_facts_proto_depIdxs = []int32{
-	4,  // 0: printq.queue.v1.Submit.options:type_name -> printq.queue.v1.Option
+	5,  // 0: printq.queue.v1.Submit.options:type_name -> printq.queue.v1.Option
 	2,  // 1: printq.queue.v1.Submit.intake:type_name -> printq.queue.v1.Intake
-	4,  // 2: printq.queue.v1.Intake.options:type_name -> printq.queue.v1.Option
-	3,  // 3: printq.queue.v1.Intake.warnings:type_name -> printq.queue.v1.Warning
-	4,  // 4: printq.queue.v1.Intake.moot:type_name -> printq.queue.v1.Option
-	4,  // 5: printq.queue.v1.CreateJob.options:type_name -> printq.queue.v1.Option
-	3,  // 6: printq.queue.v1.CreateJob.warnings:type_name -> printq.queue.v1.Warning
-	4,  // 7: printq.queue.v1.AttachDocument.options:type_name -> printq.queue.v1.Option
-	2,  // 8: printq.queue.v1.AttachDocument.intake:type_name -> printq.queue.v1.Intake
-	0,  // 9: printq.queue.v1.CloseJob.cause:type_name -> printq.queue.v1.Cause
-	0,  // 10: printq.queue.v1.SetJob.cause:type_name -> printq.queue.v1.Cause
-	4,  // 11: printq.queue.v1.SetJob.options:type_name -> printq.queue.v1.Option
-	0,  // 12: printq.queue.v1.SetAccepting.cause:type_name -> printq.queue.v1.Cause
-	0,  // 13: printq.queue.v1.SetDefault.cause:type_name -> printq.queue.v1.Cause
-	0,  // 14: printq.queue.v1.DescribePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 15: printq.queue.v1.HoldNew.cause:type_name -> printq.queue.v1.Cause
-	0,  // 16: printq.queue.v1.Reorder.cause:type_name -> printq.queue.v1.Cause
-	0,  // 17: printq.queue.v1.AddToken.cause:type_name -> printq.queue.v1.Cause
-	0,  // 18: printq.queue.v1.RevokeToken.cause:type_name -> printq.queue.v1.Cause
-	0,  // 19: printq.queue.v1.ChangeRole.cause:type_name -> printq.queue.v1.Cause
-	0,  // 20: printq.queue.v1.AllowNetwork.cause:type_name -> printq.queue.v1.Cause
-	0,  // 21: printq.queue.v1.ReadDocument.cause:type_name -> printq.queue.v1.Cause
-	0,  // 22: printq.queue.v1.RecordBackup.cause:type_name -> printq.queue.v1.Cause
-	0,  // 23: printq.queue.v1.Cancel.cause:type_name -> printq.queue.v1.Cause
-	0,  // 24: printq.queue.v1.Hold.cause:type_name -> printq.queue.v1.Cause
-	0,  // 25: printq.queue.v1.Release.cause:type_name -> printq.queue.v1.Cause
-	0,  // 26: printq.queue.v1.Move.cause:type_name -> printq.queue.v1.Cause
-	0,  // 27: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
-	0,  // 28: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
-	0,  // 29: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
-	35, // 30: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
-	0,  // 31: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
-	33, // 32: printq.queue.v1.SetPrinter.condition:type_name -> printq.queue.v1.Precondition
-	34, // 33: printq.queue.v1.SetPrinter.networks:type_name -> printq.queue.v1.Networks
-	34, // 34: printq.queue.v1.SetPrinter.plain_networks:type_name -> printq.queue.v1.Networks
-	4,  // 35: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
-	4,  // 36: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
-	0,  // 37: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
-	33, // 38: printq.queue.v1.RemovePrinter.condition:type_name -> printq.queue.v1.Precondition
-	0,  // 39: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 40: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 41: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
-	0,  // 42: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 43: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
-	0,  // 44: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
-	0,  // 45: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
-	0,  // 46: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
-	47, // [47:47] is the sub-list for method output_type
-	47, // [47:47] is the sub-list for method input_type
-	47, // [47:47] is the sub-list for extension type_name
-	47, // [47:47] is the sub-list for extension extendee
-	0,  // [0:47] is the sub-list for field type_name
+	5,  // 2: printq.queue.v1.Intake.options:type_name -> printq.queue.v1.Option
+	4,  // 3: printq.queue.v1.Intake.warnings:type_name -> printq.queue.v1.Warning
+	5,  // 4: printq.queue.v1.Intake.moot:type_name -> printq.queue.v1.Option
+	3,  // 5: printq.queue.v1.Intake.quantities:type_name -> printq.queue.v1.Quantity
+	5,  // 6: printq.queue.v1.CreateJob.options:type_name -> printq.queue.v1.Option
+	4,  // 7: printq.queue.v1.CreateJob.warnings:type_name -> printq.queue.v1.Warning
+	5,  // 8: printq.queue.v1.AttachDocument.options:type_name -> printq.queue.v1.Option
+	2,  // 9: printq.queue.v1.AttachDocument.intake:type_name -> printq.queue.v1.Intake
+	0,  // 10: printq.queue.v1.CloseJob.cause:type_name -> printq.queue.v1.Cause
+	0,  // 11: printq.queue.v1.SetJob.cause:type_name -> printq.queue.v1.Cause
+	5,  // 12: printq.queue.v1.SetJob.options:type_name -> printq.queue.v1.Option
+	0,  // 13: printq.queue.v1.SetAccepting.cause:type_name -> printq.queue.v1.Cause
+	0,  // 14: printq.queue.v1.SetDefault.cause:type_name -> printq.queue.v1.Cause
+	0,  // 15: printq.queue.v1.DescribePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 16: printq.queue.v1.HoldNew.cause:type_name -> printq.queue.v1.Cause
+	0,  // 17: printq.queue.v1.Reorder.cause:type_name -> printq.queue.v1.Cause
+	0,  // 18: printq.queue.v1.AddToken.cause:type_name -> printq.queue.v1.Cause
+	0,  // 19: printq.queue.v1.RevokeToken.cause:type_name -> printq.queue.v1.Cause
+	0,  // 20: printq.queue.v1.ChangeRole.cause:type_name -> printq.queue.v1.Cause
+	0,  // 21: printq.queue.v1.AllowNetwork.cause:type_name -> printq.queue.v1.Cause
+	0,  // 22: printq.queue.v1.ReadDocument.cause:type_name -> printq.queue.v1.Cause
+	0,  // 23: printq.queue.v1.RecordBackup.cause:type_name -> printq.queue.v1.Cause
+	0,  // 24: printq.queue.v1.Cancel.cause:type_name -> printq.queue.v1.Cause
+	0,  // 25: printq.queue.v1.Hold.cause:type_name -> printq.queue.v1.Cause
+	0,  // 26: printq.queue.v1.Release.cause:type_name -> printq.queue.v1.Cause
+	0,  // 27: printq.queue.v1.Move.cause:type_name -> printq.queue.v1.Cause
+	0,  // 28: printq.queue.v1.Reprint.cause:type_name -> printq.queue.v1.Cause
+	0,  // 29: printq.queue.v1.Resolve.cause:type_name -> printq.queue.v1.Cause
+	0,  // 30: printq.queue.v1.StepAside.cause:type_name -> printq.queue.v1.Cause
+	36, // 31: printq.queue.v1.SetPrinter.settings:type_name -> printq.queue.v1.PrinterSettings
+	0,  // 32: printq.queue.v1.SetPrinter.cause:type_name -> printq.queue.v1.Cause
+	34, // 33: printq.queue.v1.SetPrinter.condition:type_name -> printq.queue.v1.Precondition
+	35, // 34: printq.queue.v1.SetPrinter.networks:type_name -> printq.queue.v1.Networks
+	35, // 35: printq.queue.v1.SetPrinter.plain_networks:type_name -> printq.queue.v1.Networks
+	5,  // 36: printq.queue.v1.PrinterSettings.offers:type_name -> printq.queue.v1.Option
+	5,  // 37: printq.queue.v1.PrinterSettings.defaults:type_name -> printq.queue.v1.Option
+	0,  // 38: printq.queue.v1.RemovePrinter.cause:type_name -> printq.queue.v1.Cause
+	34, // 39: printq.queue.v1.RemovePrinter.condition:type_name -> printq.queue.v1.Precondition
+	0,  // 40: printq.queue.v1.PausePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 41: printq.queue.v1.ResumePrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 42: printq.queue.v1.AdoptPrinter.cause:type_name -> printq.queue.v1.Cause
+	0,  // 43: printq.queue.v1.InviteMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 44: printq.queue.v1.RemoveMember.cause:type_name -> printq.queue.v1.Cause
+	0,  // 45: printq.queue.v1.RenewAuthority.cause:type_name -> printq.queue.v1.Cause
+	0,  // 46: printq.queue.v1.PinLeader.cause:type_name -> printq.queue.v1.Cause
+	0,  // 47: printq.queue.v1.HoldVersion.cause:type_name -> printq.queue.v1.Cause
+	48, // [48:48] is the sub-list for method output_type
+	48, // [48:48] is the sub-list for method input_type
+	48, // [48:48] is the sub-list for extension type_name
+	48, // [48:48] is the sub-list for extension extendee
+	0,  // [0:48] is the sub-list for field type_name
 }
 
 func init() { file_facts_proto_init() }
@@ -3963,21 +4082,22 @@ func file_facts_proto_init() {
 	if File_facts_proto != nil {
 		return
 	}
-	file_facts_proto_msgTypes[9].OneofWrappers = []any{}
-	file_facts_proto_msgTypes[12].OneofWrappers = []any{}
-	file_facts_proto_msgTypes[30].OneofWrappers = []any{
+	file_facts_proto_msgTypes[10].OneofWrappers = []any{}
+	file_facts_proto_msgTypes[13].OneofWrappers = []any{}
+	file_facts_proto_msgTypes[31].OneofWrappers = []any{
 		(*Resolve_Printed)(nil),
 		(*Resolve_ReprintFrom)(nil),
 		(*Resolve_Done)(nil),
+		(*Resolve_CameOut)(nil),
 	}
-	file_facts_proto_msgTypes[32].OneofWrappers = []any{}
+	file_facts_proto_msgTypes[33].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_facts_proto_rawDesc), len(file_facts_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   47,
+			NumMessages:   48,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

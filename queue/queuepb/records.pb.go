@@ -155,7 +155,10 @@ type Doubt struct {
 	Why    string   `protobuf:"bytes,5,opt,name=why,proto3" json:"why,omitempty"`
 	Values []string `protobuf:"bytes,6,rep,name=values,proto3" json:"values,omitempty"`
 	// Tells the doubts of a job apart: the number of the attempt that ended in it. 0 in cluster version 1.
-	Id            uint64 `protobuf:"varint,7,opt,name=id,proto3" json:"id,omitempty"`
+	Id uint64 `protobuf:"varint,7,opt,name=id,proto3" json:"id,omitempty"`
+	// The pieces that were out, and the last piece in doubt, if they lie inside a unit; otherwise 0.
+	AfterPiece    uint32 `protobuf:"varint,8,opt,name=after_piece,json=afterPiece,proto3" json:"after_piece,omitempty"`
+	LastPiece     uint32 `protobuf:"varint,9,opt,name=last_piece,json=lastPiece,proto3" json:"last_piece,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -239,6 +242,20 @@ func (x *Doubt) GetId() uint64 {
 	return 0
 }
 
+func (x *Doubt) GetAfterPiece() uint32 {
+	if x != nil {
+		return x.AfterPiece
+	}
+	return 0
+}
+
+func (x *Doubt) GetLastPiece() uint32 {
+	if x != nil {
+		return x.LastPiece
+	}
+	return 0
+}
+
 // Receipt records an action that was carried out under an idempotency key.
 type Receipt struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -307,7 +324,10 @@ type Attempt struct {
 	// Its units count as only sent, since the device does not confirm them (rule R21).
 	OnlySent bool `protobuf:"varint,8,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
 	// If it ended in doubt: the printer that the device belonged to. Unset before cluster version 10.
-	At            string `protobuf:"bytes,9,opt,name=at,proto3" json:"at,omitempty"`
+	At string `protobuf:"bytes,9,opt,name=at,proto3" json:"at,omitempty"`
+	// As Job.start_piece and Job.printed_piece.
+	FromPiece     uint32 `protobuf:"varint,10,opt,name=from_piece,json=fromPiece,proto3" json:"from_piece,omitempty"`
+	PrintedPiece  uint32 `protobuf:"varint,11,opt,name=printed_piece,json=printedPiece,proto3" json:"printed_piece,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -403,6 +423,20 @@ func (x *Attempt) GetAt() string {
 		return x.At
 	}
 	return ""
+}
+
+func (x *Attempt) GetFromPiece() uint32 {
+	if x != nil {
+		return x.FromPiece
+	}
+	return 0
+}
+
+func (x *Attempt) GetPrintedPiece() uint32 {
+	if x != nil {
+		return x.PrintedPiece
+	}
+	return 0
 }
 
 // Job is the record of a job, from its submission until it is deleted.
@@ -531,7 +565,19 @@ type Job struct {
 	// The device that the job holds while a person checks it (R22); 0: the job prints a document.
 	ChecksDevice uint64 `protobuf:"varint,150,opt,name=checks_device,json=checksDevice,proto3" json:"checks_device,omitempty"`
 	// How its units are known to be out; see queue.OutputOf. Unset before cluster version 11.
-	Output        uint32 `protobuf:"varint,140,opt,name=output,proto3" json:"output,omitempty"`
+	Output uint32 `protobuf:"varint,140,opt,name=output,proto3" json:"output,omitempty"`
+	// From the Intake.
+	Quantities []*Quantity `protobuf:"bytes,160,rep,name=quantities,proto3" json:"quantities,omitempty"`
+	// The last piece that is out, and the one after which the next attempt begins, over all copies. Each counts only if it lies
+	// inside the unit after printed or start.
+	PrintedPiece uint32 `protobuf:"varint,161,opt,name=printed_piece,json=printedPiece,proto3" json:"printed_piece,omitempty"`
+	StartPiece   uint32 `protobuf:"varint,162,opt,name=start_piece,json=startPiece,proto3" json:"start_piece,omitempty"`
+	// The last piece that any ended attempt may have printed. Unset before cluster version 13.
+	Reach uint32 `protobuf:"varint,163,opt,name=reach,proto3" json:"reach,omitempty"`
+	// Pieces that an answer has left out, although they did not come out.
+	LeftOut uint32 `protobuf:"varint,164,opt,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
+	// What the device of the latest attempt prints on: label or receipt; empty: sheets, or not known.
+	Stock         string `protobuf:"bytes,165,opt,name=stock,proto3" json:"stock,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1061,6 +1107,48 @@ func (x *Job) GetOutput() uint32 {
 		return x.Output
 	}
 	return 0
+}
+
+func (x *Job) GetQuantities() []*Quantity {
+	if x != nil {
+		return x.Quantities
+	}
+	return nil
+}
+
+func (x *Job) GetPrintedPiece() uint32 {
+	if x != nil {
+		return x.PrintedPiece
+	}
+	return 0
+}
+
+func (x *Job) GetStartPiece() uint32 {
+	if x != nil {
+		return x.StartPiece
+	}
+	return 0
+}
+
+func (x *Job) GetReach() uint32 {
+	if x != nil {
+		return x.Reach
+	}
+	return 0
+}
+
+func (x *Job) GetLeftOut() uint32 {
+	if x != nil {
+		return x.LeftOut
+	}
+	return 0
+}
+
+func (x *Job) GetStock() string {
+	if x != nil {
+		return x.Stock
+	}
+	return ""
 }
 
 // Sender is what is known about a client that sent a job without saying who it is. The name that it claimed is Job.user.
@@ -3480,7 +3568,7 @@ const file_records_proto_rawDesc = "" +
 	"\bPosition\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x12\n" +
-	"\x04time\x18\x03 \x01(\x03R\x04time\"\x8d\x01\n" +
+	"\x04time\x18\x03 \x01(\x03R\x04time\"\xcd\x01\n" +
 	"\x05Doubt\x12\x12\n" +
 	"\x04copy\x18\x01 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x0e\n" +
@@ -3488,10 +3576,14 @@ const file_records_proto_rawDesc = "" +
 	"\x04last\x18\x04 \x01(\rR\x04last\x12\x10\n" +
 	"\x03why\x18\x05 \x01(\tR\x03why\x12\x16\n" +
 	"\x06values\x18\x06 \x03(\tR\x06values\x12\x0e\n" +
-	"\x02id\x18\a \x01(\x04R\x02id\"=\n" +
+	"\x02id\x18\a \x01(\x04R\x02id\x12\x1f\n" +
+	"\vafter_piece\x18\b \x01(\rR\n" +
+	"afterPiece\x12\x1d\n" +
+	"\n" +
+	"last_piece\x18\t \x01(\rR\tlastPiece\"=\n" +
 	"\aReceipt\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
-	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\"\xf4\x01\n" +
+	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\"\xb8\x02\n" +
 	"\aAttempt\x12,\n" +
 	"\x05token\x18\x01 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\x04R\x06number\x12\x16\n" +
@@ -3501,7 +3593,11 @@ const file_records_proto_rawDesc = "" +
 	"\aoutcome\x18\x06 \x01(\tR\aoutcome\x12\x16\n" +
 	"\x06remote\x18\a \x01(\tR\x06remote\x12\x1b\n" +
 	"\tonly_sent\x18\b \x01(\bR\bonlySent\x12\x0e\n" +
-	"\x02at\x18\t \x01(\tR\x02at\"\xb2\x11\n" +
+	"\x02at\x18\t \x01(\tR\x02at\x12\x1d\n" +
+	"\n" +
+	"from_piece\x18\n" +
+	" \x01(\rR\tfromPiece\x12#\n" +
+	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\x80\x13\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3581,7 +3677,16 @@ const file_records_proto_rawDesc = "" +
 	"\fcopy_open_at\x18z \x01(\rR\n" +
 	"copyOpenAt\x12$\n" +
 	"\rchecks_device\x18\x96\x01 \x01(\x04R\fchecksDevice\x12\x17\n" +
-	"\x06output\x18\x8c\x01 \x01(\rR\x06outputB\f\n" +
+	"\x06output\x18\x8c\x01 \x01(\rR\x06output\x12:\n" +
+	"\n" +
+	"quantities\x18\xa0\x01 \x03(\v2\x19.printq.queue.v1.QuantityR\n" +
+	"quantities\x12$\n" +
+	"\rprinted_piece\x18\xa1\x01 \x01(\rR\fprintedPiece\x12 \n" +
+	"\vstart_piece\x18\xa2\x01 \x01(\rR\n" +
+	"startPiece\x12\x15\n" +
+	"\x05reach\x18\xa3\x01 \x01(\rR\x05reach\x12\x1a\n" +
+	"\bleft_out\x18\xa4\x01 \x01(\rR\aleftOut\x12\x15\n" +
+	"\x05stock\x18\xa5\x01 \x01(\tR\x05stockB\f\n" +
 	"\n" +
 	"_key_owner\"@\n" +
 	"\x06Sender\x12\x18\n" +
@@ -3863,10 +3968,11 @@ var file_records_proto_goTypes = []any{
 	(*Option)(nil),             // 29: printq.queue.v1.Option
 	(*Warning)(nil),            // 30: printq.queue.v1.Warning
 	(*CreateJob)(nil),          // 31: printq.queue.v1.CreateJob
-	(*PrinterSettings)(nil),    // 32: printq.queue.v1.PrinterSettings
-	(*Condition)(nil),          // 33: printq.queue.v1.Condition
-	(*LabelBatch)(nil),         // 34: printq.queue.v1.LabelBatch
-	(*Mark)(nil),               // 35: printq.queue.v1.Mark
+	(*Quantity)(nil),           // 32: printq.queue.v1.Quantity
+	(*PrinterSettings)(nil),    // 33: printq.queue.v1.PrinterSettings
+	(*Condition)(nil),          // 34: printq.queue.v1.Condition
+	(*LabelBatch)(nil),         // 35: printq.queue.v1.LabelBatch
+	(*Mark)(nil),               // 36: printq.queue.v1.Mark
 }
 var file_records_proto_depIdxs = []int32{
 	28, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
@@ -3883,25 +3989,26 @@ var file_records_proto_depIdxs = []int32{
 	31, // 11: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
 	10, // 12: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
 	6,  // 13: printq.queue.v1.Job.sender:type_name -> printq.queue.v1.Sender
-	9,  // 14: printq.queue.v1.Joined.coming:type_name -> printq.queue.v1.Coming
-	32, // 15: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
-	12, // 16: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
-	3,  // 17: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
-	28, // 18: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	28, // 19: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	28, // 20: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	18, // 21: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
-	33, // 22: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
-	34, // 23: printq.queue.v1.Device.batch:type_name -> printq.queue.v1.LabelBatch
-	35, // 24: printq.queue.v1.Device.reached:type_name -> printq.queue.v1.Mark
-	0,  // 25: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	23, // 26: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	19, // 27: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	28, // [28:28] is the sub-list for method output_type
-	28, // [28:28] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	32, // 14: printq.queue.v1.Job.quantities:type_name -> printq.queue.v1.Quantity
+	9,  // 15: printq.queue.v1.Joined.coming:type_name -> printq.queue.v1.Coming
+	33, // 16: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	12, // 17: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
+	3,  // 18: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
+	28, // 19: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	28, // 20: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	28, // 21: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	18, // 22: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
+	34, // 23: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
+	35, // 24: printq.queue.v1.Device.batch:type_name -> printq.queue.v1.LabelBatch
+	36, // 25: printq.queue.v1.Device.reached:type_name -> printq.queue.v1.Mark
+	0,  // 26: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	23, // 27: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	19, // 28: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	29, // [29:29] is the sub-list for method output_type
+	29, // [29:29] is the sub-list for method input_type
+	29, // [29:29] is the sub-list for extension type_name
+	29, // [29:29] is the sub-list for extension extendee
+	0,  // [0:29] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }
