@@ -54,5 +54,6 @@ func (p *planner) endEarly(w *queue.Work, units int) {
 
 func (p *planner) end(w *queue.Work, end *queuepb.Done) {
 	end.Device, end.Token, end.Attempt = p.drive.Device, p.token(), w.Attempt
+	end.OnlySent = end.OnlySent || p.session.noPaper == w.Attempt
 	p.propose(done, &queuepb.Command{Body: &queuepb.Command_Done{Done: end}})
 }

@@ -19,6 +19,7 @@ type session struct {
 	closed  progress // of the attempt that was closed last
 	failed  failedAttempt
 	unclear uint64 // the attempt of which one unit may or may not be out
+	noPaper uint64 // the attempt of which a unit is out without evidence of paper
 	offered uint64 // the last attempt of which a unit may have reached a fenced device
 
 	checked *queuepb.Done // how its check has ended; nil: it has not

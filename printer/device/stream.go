@@ -92,6 +92,9 @@ type Sent struct {
 	Whole int
 	// Out is the number of units known to be out. A blind device knows no better than Whole.
 	Out int
+	// NoPaper means that the printer has processed one of these units without evidence of paper, so the job is only sent, not
+	// confirmed. It must be set by the time that Out includes that unit.
+	NoPaper bool
 	// Unclear means that the unit after Out was begun and cut off.
 	Unclear bool
 	// Broken means that the device ended the connection. Units after Out may be lost although it had acknowledged

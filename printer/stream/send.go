@@ -41,6 +41,7 @@ type sending struct {
 	ends         []int64   // where the units after these end, in bytes written
 	blocked      bool      // data waits to be written
 	partial      bool      // the system was given only a part of a unit
+	noPaper      bool      // a monitor sets it for Sent.NoPaper
 	stopped      time.Time // when Stop was seen closed; zero: it was not
 
 	progress progress
@@ -188,7 +189,7 @@ func (s *sending) updateAcknowledged() error {
 // report tells the caller how far the printer is, if that has changed.
 func (s *sending) report() {
 	now := device.Sent{Whole: max(s.acknowledged, s.sent.Whole), Out: max(s.progress.out(), s.sent.Out)}
-	now.Whole = max(now.Whole, now.Out)
+	now.Whole, now.NoPaper = max(now.Whole, now.Out), s.noPaper
 	if now != s.sent {
 		s.sent = now
 		if s.w.Progress != nil {
