@@ -100,7 +100,7 @@ func (t *transition) release(m *queuepb.Release) error {
 
 // endHold lets a held job go on. Nothing is left of a restored job that a device has printed to its end (R13).
 func (t *transition) endHold(j *job) {
-	j.Printed = j.Start
+	j.rewind()
 	if Finding(j.Restored.GetFinding()) == Printed {
 		t.to(j, Completed, reasonCompleted)
 	} else {
@@ -132,7 +132,7 @@ func (t *transition) move(m *queuepb.Move) error {
 			return err
 		}
 		t.cutOff(j, stopMove)
-		j.Printed = j.Start
+		j.rewind()
 		t.transfer(j, p, Pending, "")
 	case j.device != nil:
 		if err := t.stop(j, stopMove, p.Name); err != nil {
@@ -206,7 +206,7 @@ func (t *transition) finishStopping(j *job) {
 			t.to(j, Held, reasonNoPrinter)
 			return
 		}
-		j.Printed = j.Start
+		j.rewind()
 		t.transfer(j, to, Pending, "")
 	default:
 		t.to(j, Held, reasonHold)

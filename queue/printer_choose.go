@@ -42,7 +42,7 @@ func (t *transition) choose() {
 	slices.SortFunc(idle, byPool)
 	for _, d := range idle {
 		if j := d.next(); j != nil && !t.passOver(d) {
-			j.Printed = j.Start
+			j.rewind()
 			t.dropPlan(j)
 			inside := j.noteInside(d)
 			t.bind(d, j)

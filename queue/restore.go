@@ -138,7 +138,8 @@ func (t *transition) restoreDevice(d *device, all *queuepb.Recall) {
 	t.interruptCheck(d.check)
 	d.Recall = &queuepb.Recall{Cluster: all.Cluster, Job: all.Job, Attempt: d.LastAttempt + 1}
 	if j := d.job; j != nil {
-		d.Recall.Attempt, j.Start = d.Attempt, j.Printed
+		d.Recall.Attempt = d.Attempt
+		j.keepProgress()
 		t.unbind(d, reasonInDoubt)
 	}
 	d.Stopped, d.Adopt, d.Reason, d.Detail, d.ReasonValues = false, false, "", "", nil

@@ -169,7 +169,7 @@ func (t *transition) takeTrace(d *device, j *job, trace *queuepb.Trace, unclear 
 	if fits {
 		t.countTrace(d, j, units)
 		j.Start = max(j.Start, units)
-		j.Printed = j.Start
+		j.rewind()
 	}
 	switch {
 	case !fits && j.find(PartlyPrinted, d):

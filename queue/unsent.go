@@ -135,7 +135,7 @@ func (t *transition) setAside(d *device) {
 // yieldAttempt makes the device's job pending again, and returns it.
 func (t *transition) yieldAttempt(d *device, reason, detail string) *job {
 	j, a := d.job, d.job.attempt()
-	j.Start = a.From // the in_doubt setting may have begun the attempt later in the job
+	j.keepProgress() // the in_doubt setting may have begun the attempt later in the job
 	t.unbind(d, "yielded")
 	t.to(j, Pending, "")
 	t.begin("yield", j.Printer, j.Id)
