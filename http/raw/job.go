@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"strings"
 
+	"printq/internal/escpos"
 	"printq/printer/document"
 )
 
@@ -56,7 +57,7 @@ func (j *jobReader) next() {
 		j.whole = false
 	}
 	first, err := j.r.Peek(1)
-	if err == nil && j.format == "" && strings.IndexByte(escposPrefixes, first[0]) >= 0 && !continues(j.r, "\x10C") { // as before ZPL
+	if err == nil && j.format == "" && strings.IndexByte(escpos.Prefixes, first[0]) >= 0 && !continues(j.r, "\x10C") { // as before ZPL
 		command, _ := j.r.Peek(2)
 		j.detect(command)
 	}
@@ -98,7 +99,7 @@ func (j *jobReader) nextOfLabel() {
 
 // beforeCommand returns p up to where the next ESC/POS command begins after its first byte.
 func beforeCommand(p []byte) []byte {
-	if i := bytes.IndexAny(p[1:], escposPrefixes); i >= 0 {
+	if i := bytes.IndexAny(p[1:], escpos.Prefixes); i >= 0 {
 		return p[:i+1]
 	}
 	return p
@@ -106,7 +107,7 @@ func beforeCommand(p []byte) []byte {
 
 // nextOfReceipt takes a command, or the text up to the next one.
 func (j *jobReader) nextOfReceipt() {
-	if p := arrived(j.r, maxLine); strings.IndexByte(escposPrefixes, p[0]) < 0 {
+	if p := arrived(j.r, maxLine); strings.IndexByte(escpos.Prefixes, p[0]) < 0 {
 		j.left = int64(len(beforeCommand(p)))
 		return
 	}

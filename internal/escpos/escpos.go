@@ -1,5 +1,6 @@
 // Package escpos has the ESC/POS commands that ask a receipt printer about itself, and reads its answers (Epson, ESC/POS
 // Command Reference). None of them may be sent inside another command.
+// It also finds the commands in a document.
 package escpos
 
 import "math/rand/v2"

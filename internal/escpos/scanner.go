@@ -1,0 +1,117 @@
+package escpos
+
+import "strings"
+
+// maxPending limits how much of a command is kept to learn its length. Only a set of logos comes near it.
+const maxPending = 1 << 20
+
+// A Scanner follows the commands of a document that is written to it. The zero Scanner is at the beginning.
+type Scanner struct {
+	pending []byte // the beginning of a command whose length or effect is not known yet
+	skip    int64  // bytes of the current command that are still to come
+	unknown bool
+	cuts    int  // that had content before them
+	inked   bool // since the last cut
+}
+
+// Write never fails.
+func (s *Scanner) Write(p []byte) (int, error) {
+	size := len(p)
+	if len(s.pending) > 0 {
+		p, s.pending = append(s.pending, p...), nil
+	}
+	for len(p) > 0 {
+		switch {
+		case s.skip > 0:
+			n := min(s.skip, int64(len(p)))
+			s.skip, p = s.skip-n, p[n:]
+		case p[0] >= ' ' || strings.IndexByte(Prefixes, p[0]) < 0:
+			s.inked, p = s.inked || p[0] > ' ', p[1:]
+		case s.begin(p):
+		case len(p) > maxPending:
+			s.unknown, p = true, nil
+		default:
+			s.pending, p = append(s.pending, p...), nil
+		}
+	}
+	return size, nil
+}
+
+// measure returns the length of the command with which p begins. If p is too short to tell, it is taken to go on with zeros.
+func measure(p []byte) (n int64, known, short bool) {
+	n, known = Length(func(at int64) int64 {
+		if at < int64(len(p)) {
+			return int64(p[at])
+		}
+		short = true
+		return 0
+	})
+	return n, known, short
+}
+
+// begin takes the command with which p begins, and reports whether p has enough of it.
+func (s *Scanner) begin(p []byte) bool {
+	const header = 9 // up to the function of GS 8 L
+	n, known, short := measure(p)
+	if short || int64(len(p)) < min(n, header) {
+		return false
+	}
+	s.skip, s.unknown = n, s.unknown || !known
+	switch c := string(p[:min(n, header)]); c[:2] {
+	case "\x1dV", "\x1bi", "\x1bm":
+		if s.inked {
+			s.cuts++
+		}
+		s.inked = false
+	case "\x1d:", "\x1d^": // a macro may print and cut any number of times
+		s.unknown = true
+	default:
+		s.inked = s.inked || prints(c)
+	}
+	return true
+}
+
+// prints reports whether the command that begins with c prints an image, a code or a test page.
+func prints(c string) bool {
+	is := func(name string, at int, functions string) bool {
+		return strings.HasPrefix(c, name) && at < len(c) && strings.IndexByte(functions, c[at]) >= 0
+	}
+	const graphics = "\x022EU" // from the print buffer, from NV memory, and downloaded ones
+	return is("\x1d", 1, "vQk/c") || is("\x1b", 1, "*") || is("\x1c", 1, "p") || is("\x1d(", 2, "AQ") ||
+		is("\x1d(k", 6, "Q") || is("\x1d(L", 6, graphics) || is("\x1d8L", 8, graphics)
+}
+
+// Known reports whether all commands were understood. If not, the other results are guesses.
+func (s *Scanner) Known() bool { return !s.unknown }
+
+// Receipts returns the number of cuts with content before them. Content after the last cut is one more.
+func (s *Scanner) Receipts() int {
+	if s.inked {
+		return s.cuts + 1
+	}
+	return s.cuts
+}
+
+// Missing returns how many zeros would complete the last command.
+func (s *Scanner) Missing() int64 {
+	if len(s.pending) == 0 {
+		return s.skip
+	}
+	n, _, _ := measure(s.pending)
+	return max(n-int64(len(s.pending)), 1)
+}
+
+// Finish returns what must follow a document that ends inside a command: the Missing bytes, which the caller has to limit, and a
+// cut if the receipt has lost its own. It returns nothing for any other document.
+func (s *Scanner) Finish() (rest []byte, torn bool) {
+	if rest = make([]byte, s.Missing()); len(rest) == 0 {
+		return nil, false
+	}
+	if string(s.pending) == "\x1b=" { // 0 would make the printer ignore all further data
+		rest[0] = 1
+	}
+	if _, _ = s.Write(rest); s.inked {
+		return append(rest, "\n"+Cut...), true // a printer cuts only at the beginning of a line
+	}
+	return rest, false
+}
