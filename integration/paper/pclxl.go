@@ -14,7 +14,7 @@ var xlOrientation = []byte("\xc0\x00\xf8\x28")
 // Attributes of PCL XL.
 const (
 	xlColorSpace, xlPaletteData, xlPoint = 3, 6, 76
-	xlGrayLevel                          = 9
+	xlGrayLevel, xlTxMode                = 9, 45
 	xlColorDepth, xlDestinationSize      = 98, 103
 	xlSourceWidth, xlStartLine           = 108, 109
 	xlCharCode, xlFontName               = 162, 168
@@ -23,9 +23,11 @@ const (
 
 // An xlPage follows the operators of one page of PCL XL. Of RGB it keeps green.
 type xlPage struct {
-	attributes [256][]byte // the last value of each
-	lines      [][]byte
-	chars      map[string][]byte // by the name of the font and the code
+	attributes  [256][]byte // the last value of each
+	lines       [][]byte
+	chars       map[string][]byte // by the name of the font and the code
+	brush       byte              // a shade, at first black. As in GhostPCL, SetColorSpace does not reset it
+	transparent bool              // white in an image or a character leaves the page as it is
 }
 
 func xlPicture(sheet []byte) (*image.Gray, error) {
@@ -53,9 +55,13 @@ func xlPicture(sheet []byte) (*image.Gray, error) {
 			} else if operator == 0x53 { // ReadChar
 				p.chars[p.char(p.attributes[xlCharCode][0])] = data
 			}
+		case 0x63: // SetBrushSource
+			p.brush = p.attributes[xlGrayLevel][0]
+		case 0x7c: // SetSourceTxMode
+			p.transparent = p.attributes[xlTxMode][0] == 1
 		case 0xa8:
 			p.text()
-		case 0x43, 0x4f, 0x50, 0x51, 0x52, 0x53, 0x54, 0x63, 0x6a, 0x6b, 0x6f, 0x7c, 0xb0, 0xb1, 0xb2:
+		case 0x43, 0x4f, 0x50, 0x51, 0x52, 0x53, 0x54, 0x6a, 0x6b, 0x6f, 0xb0, 0xb1, 0xb2:
 			operator = tag
 		case 0x44: // EndPage
 			rest = nil
@@ -69,6 +75,14 @@ func xlPicture(sheet []byte) (*image.Gray, error) {
 // number returns one of the numbers of an attribute.
 func (p *xlPage) number(attribute byte, i int) int {
 	return int(binary.LittleEndian.Uint16(append(slices.Clip(p.attributes[attribute]), 0)[2*i:]))
+}
+
+// paint applies the default raster operation, 252: source OR brush. So only a black brush leaves an image unchanged. SetROP, which
+// would choose another, is an unknown tag here.
+func (p *xlPage) paint(dot *byte, source byte) {
+	if source != 0xff || !p.transparent {
+		*dot = source | p.brush
+	}
 }
 
 func (p *xlPage) readImage(data []byte) {
@@ -85,9 +99,9 @@ func (p *xlPage) readImage(data []byte) {
 			line := p.line(y, left+width*step)[left:]
 			for x := range width * step {
 				if i := x / step; bits == 1 {
-					line[x] = p.attributes[xlPaletteData][data[i/8]>>(7-i%8)&1]
+					p.paint(&line[x], p.attributes[xlPaletteData][data[i/8]>>(7-i%8)&1])
 				} else {
-					line[x] = data[i*bits/8+bits/24]
+					p.paint(&line[x], data[i*bits/8+bits/24])
 				}
 			}
 			y++
@@ -106,9 +120,7 @@ func (p *xlPage) text() {
 		for bits := range slices.Chunk(char[10:], (width+7)/8) {
 			line := p.line(y, left+width)[left:]
 			for x, v := range fromBits(bits)[:width] {
-				if v == 0 {
-					line[x] = p.attributes[xlGrayLevel][0]
-				}
+				p.paint(&line[x], v)
 			}
 			y++
 		}

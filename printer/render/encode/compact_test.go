@@ -348,7 +348,7 @@ func TestLetters(t *testing.T) {
 	}
 }
 
-// A printer ejects a page of PCL XL even if it was cut off. Only the bottom of the page may be missing then. A form with all its
+// A printer may eject a page of PCL XL that was cut off. Only the bottom of the sheet may be missing then. A form with all its
 // boxes and only some of its letters would look complete.
 func TestPageThatIsCutOff(t *testing.T) {
 	if testing.Short() {

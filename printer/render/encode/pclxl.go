@@ -107,7 +107,8 @@ func (l pclXL) header() []byte {
 
 func (pclXL) footer() []byte { return xlStream(nil).do(xlCloseDataSource).do(xlEndSession) }
 
-// page sends a sheet from top to bottom, so that a page that is cut off visibly lacks its end.
+// page sends a sheet from top to bottom, so that a page that is cut off has no gaps far above its lowest mark. It can still look
+// whole: the bottom of the sheet is the side of a landscape page.
 func (l pclXL) page(w *bufio.Writer, p *picture, back bool) {
 	_, _ = w.Write(l.sheet(back).do(xlBeginPage))
 	images := xlImages{w: w, mosaic: newMosaic(p, l.Setup, 2)}
