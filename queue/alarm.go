@@ -50,7 +50,7 @@ func (s *State) tally(p *printer) (t tally) {
 			return
 		}
 		if i := slices.Index(needs[:], s.need(j)); i >= 0 {
-			if t[i].jobs == 0 {
+			if t[i].jobs == 0 || j.lane != nil && t[i].first.lane != nil && p.waiting.before(j, t[i].first) {
 				t[i].first = j
 			}
 			t[i].jobs += jobs
@@ -64,7 +64,7 @@ func (s *State) tally(p *printer) (t tally) {
 			count(d.reserved, 1)
 		}
 	}
-	count(p.waiting.first(), len(p.waiting.list))
+	p.eachLane(func(h *jobHeap) { count(h.first(), len(h.list)) })
 	for i := shelfBound + 1; i < shelves; i++ {
 		count(p.shelved[i].first(), len(p.shelved[i].list))
 	}

@@ -26,6 +26,9 @@ func (t *transition) intent(m *queuepb.Intent) error {
 	case len(m.Batch.GetBootId()) > MaxText:
 		return refuse("report-too-long")
 	}
+	if t.expireUnsent(d) {
+		return nil
+	}
 	var batch *queuepb.LabelBatch
 	if b := m.Batch; b != nil { // a copy, without fields that this program does not know
 		batch = &queuepb.LabelBatch{Labels: b.Labels, BootId: b.BootId}
@@ -70,6 +73,9 @@ func (t *transition) remote(m *queuepb.Remote) error {
 		return refuse("remote-known", d.Attempt, d.Remote)
 	case m.Last != 0 && (m.Last <= d.job.Printed || m.Last > d.job.total()):
 		return refuse("announces-nothing", m.Last, d.job.Printed, d.job.total())
+	}
+	if t.expireUnsent(d) {
+		return nil
 	}
 	d.Remote, d.RemoteLast, d.job.attempt().Remote = m.Id, m.Last, m.Id
 	t.deviceChanged(d)

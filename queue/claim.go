@@ -135,6 +135,7 @@ func (t *transition) resume(m *queuepb.Resume) error {
 	}
 	t.recordAnswer(d, m)
 	t.continueJob(d, m, amnesia, before)
+	t.expireResumed(d)
 	return nil
 }
 

@@ -1,6 +1,8 @@
 package queue
 
 import (
+	"cmp"
+	"fmt"
 	"strconv"
 
 	"printq/queue/queuepb"
@@ -25,6 +27,7 @@ func (t *transition) defaultPolicy(p *printer) string {
 // last (0: to the end). A stopping job stops; any other goes on as the printer's in_doubt setting says.
 func (t *transition) inDoubt(d *device, last uint32, why string, values ...any) {
 	j := d.job
+	tries := t.failedTries(j) + 1
 	t.recordDoubt(j, last, why, values...)
 	policy := j.printer.Settings.GetInDoubt()
 	switch {
@@ -37,12 +40,50 @@ func (t *transition) inDoubt(d *device, last uint32, why string, values ...any) 
 		}
 		t.holdInDoubt(d)
 	case policy == "reprint":
-		t.continueAfter(d, j.Printed)
+		if t.version >= PaperVersion {
+			j.InDoubt.Tries = tries
+		}
+		if j.InDoubt.Tries < maxTries {
+			t.continueAfter(d, j.Printed)
+		} else {
+			t.holdInDoubt(d)
+		}
+	case policy == "skip" && last == 0 && t.version >= PaperVersion:
+		t.continueAfter(d, j.total())
 	case policy == "skip":
 		t.continueAfter(d, max(last, j.Printed+1))
 	default:
 		t.holdInDoubt(d)
 	}
+}
+
+// The limits of in_doubt=reprint (R27). They change only with the cluster version.
+const (
+	// maxTries is how many tries in a row may end in doubt before a person is asked.
+	maxTries = 3
+	// cleanRun is how many units beyond a doubt show that the device works again.
+	cleanRun = 20
+)
+
+// failedTries returns how many tries before the current attempt count against a job. None does once the job has left its last
+// doubt well behind. A failover is not the device's fault, so then it is enough that the units of that doubt are out.
+func (t *transition) failedTries(j *job) uint32 {
+	behind := cmp.Or(j.InDoubt.GetLast(), j.total())
+	if j.attempt().Token.GetTerm() == t.term {
+		behind += cleanRun
+	}
+	if j.Printed >= behind {
+		return 0
+	}
+	return j.InDoubt.GetTries()
+}
+
+// gaveUp begins the remedy for a doubt at which in_doubt=reprint has given up. It is empty for any other doubt.
+func (j *job) gaveUp() string {
+	if j.InDoubt.GetTries() < maxTries {
+		return ""
+	}
+	return fmt.Sprintf("printq gave up reprinting after %d tries, so some of it may be there more than once; ", j.InDoubt.Tries)
 }
 
 // holdInDoubt holds a job until somebody says what came out.
@@ -115,6 +156,7 @@ func (t *transition) writeDoubt(j *job) {
 		t.scratch = strconv.AppendUint(t.scratch, uint64(f.n), 10)
 	}
 	t.opt("id", d.Id)
+	t.opt("tries", uint64(d.Tries))
 	t.str("why", d.Why)
 	if d.Why != "reported" || !t.log.hideNames { // see naming
 		t.strs("values", d.Values)

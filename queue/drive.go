@@ -158,7 +158,7 @@ func (s *State) Drive(id uint64) Drive {
 			w.Batch = &Batch{Counter: d.Counter, Labels: int(b.Labels), BootID: b.BootId}
 		}
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
-		drive.Others = (drive.Others || j.printer.host() != d.printer) && d.reserved == nil
+		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil
 		drive.Work = w
 	}
 	return drive
@@ -168,7 +168,7 @@ func (j *job) work() *Work {
 	w := &Work{
 		Job: j.Id, Units: int(j.Units), Copies: int(j.Copies), Printed: int(j.Printed), Start: int(j.Start), Pages: int(j.Pages),
 		Name: j.Name, User: j.User, Format: j.Format, Options: byName(j.Options), Bytes: int64(j.Bytes), Document: extentsOf(j.Document),
-		Edition: j.Edition, Selects: j.Selects, Warnings: WarningsOf(j.Warnings), Further: j.PartOf != 0, Check: j.isCheck(),
+		Edition: j.Edition, Selects: j.Selects, Warnings: WarningsOf(j.documentWarnings()), Further: j.PartOf != 0, Check: j.isCheck(),
 	}
 	copy(w.SHA256[:], j.Sha256)
 	if j.Planned {

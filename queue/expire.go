@@ -16,7 +16,15 @@ func (s *State) Due(now time.Time, limit int) *queuepb.Expire {
 	at := now.UnixNano()
 	over := func(start, lasts int64) bool { return at-start >= lasts }
 	m := &queuepb.Expire{}
-	s.deadlines.walk(limit, func(j *job) bool { left, _, _ := lifetime(&j.Job); return over(j.Submitted.GetTime(), left) }, func(j *job) { m.Ttl = append(m.Ttl, j.Id) })
+	due := func(j *job) bool { // the log's time may be ahead of now, and devices wait behind jobs that have expired by it (R28)
+		left, _, _ := lifetime(&j.Job)
+		return over(j.Submitted.GetTime(), left) || s.version >= PaperVersion && s.elapsed(j.Submitted.GetTime(), left)
+	}
+	s.deadlines.walk(limit, due, func(j *job) {
+		if j.deadline() <= at || s.pastTTL(j) {
+			m.Ttl = append(m.Ttl, j.Id)
+		}
+	})
 	slices.Sort(m.Ttl)
 	for _, u := range s.idleUploads(over) {
 		m.Uploads = append(m.Uploads, u.Id)

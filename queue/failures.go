@@ -34,6 +34,9 @@ var lasting = []string{
 	"options-unsupported", "sides-unsupported", "number-up-unsupported", "booklet-unsupported", "sheets-need-rendering",
 }
 
+// midway are the failures of a job that cannot be continued, but can start over.
+var midway = []string{"layout-changed", "sheets-need-rendering"}
+
 // Failure returns what the failure of an attempt means, in words. Some say on which page it was, and more.
 func Failure(code string, values ...string) string {
 	if text, known := failures[code]; known {

@@ -75,8 +75,10 @@ type job struct {
 	Job
 	printer *printer
 	device  *device // that the job is bound to; nil: none
+	lane    *lane   // nil unless it is in printer.waiting
 	// The job's slots in the heaps that hold it; 0: none.
 	waitingSlot  int32 // in printer.waiting
+	laneSlot     int32 // in lane
 	deadlineSlot int32 // in State.deadlines, or in State.incoming
 	timerSlot    int32 // in State.timers
 	shelfSlot    int32 // in printer.shelved[shelf]
@@ -189,7 +191,7 @@ func (t *transition) to(j *job, state JobState, reason string, values ...string)
 // lineUp puts a pending job into its printer's queue, unless it has a device reserved, follows another document or is a check.
 func (j *job) lineUp() {
 	if j.state() == Pending && j.Reserved == 0 && j.Joined.GetEarlier() == 0 && !j.isCheck() {
-		j.printer.waiting.push(j)
+		j.enterQueue()
 	}
 }
 
@@ -198,7 +200,10 @@ func (t *transition) withdraw(j *job) {
 	if j.State == 0 {
 		return
 	}
-	j.printer.waiting.remove(j)
+	if j.state() == Pending && t.pastTTL(j) { // a device may be idle behind it (R28)
+		t.reconsider(j.printer)
+	}
+	j.leaveQueue()
 	j.printer.counts[j.State]--
 	t.counts[j.State]--
 	t.countWaiting(j, -1)

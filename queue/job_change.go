@@ -83,7 +83,7 @@ func (t *transition) checkChange(j *job, m *queuepb.SetJob) error {
 			return err
 		}
 	}
-	if err := cmp.Or(j.checkTimed(holdUntil(m.GetHold(), m.HoldUntil)), checkOptions(m.Options)); err != nil || len(m.Options) == 0 {
+	if err := cmp.Or(t.checkTimed(j, holdUntil(m.GetHold(), m.HoldUntil)), checkOptions(m.Options)); err != nil || len(m.Options) == 0 {
 		return err
 	}
 	merged := mergeOptions(j.Options, m.Options)
@@ -101,7 +101,7 @@ func (t *transition) applyChange(j *job, m *queuepb.SetJob) {
 		j.Copies = *m.Copies
 	}
 	if m.Priority != nil && *m.Priority != j.Priority {
-		j.printer.waiting.remove(j)
+		j.leaveQueue()
 		j.Priority = *m.Priority
 		j.lineUp()
 	}

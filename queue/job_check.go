@@ -167,12 +167,12 @@ func (s *State) checkWaits(j *job) string {
 	}
 }
 
-// runningCheck returns a check that keeps the printer's jobs waiting; nil if there is none, or another device works.
-func (p *printer) runningCheck() (check *job) {
+// runningCheck returns a check that keeps a job waiting; nil if there is none, or another device works.
+func (p *printer) runningCheck(j *job) (check *job) {
 	for _, d := range p.devices {
 		if d.job.isCheck() {
 			check = d.job
-		} else if d.canPrint() && d.needed() {
+		} else if d.canPrint() && d.needed(j) {
 			return nil
 		}
 	}

@@ -45,13 +45,13 @@ func checkHoldUntil(until, since, ttl int64) error {
 }
 
 // checkTimed refuses to let the clock release a job that a person has to look at, or whose pages it would print again.
-func (j *job) checkTimed(until int64) error {
+func (s *State) checkTimed(j *job, until int64) error {
 	switch {
 	case until == 0:
 		return nil
 	case j.ReleaseBy != 0:
 		return refuse("held-for-release", j.Id)
-	case j.Printed > j.Start, j.state() == Held && j.Reason != reasonHold && !j.incoming():
+	case j.Printed > j.Start && s.version < PaperVersion, j.state() == Held && j.Reason != reasonHold && !j.incoming():
 		return refuse("hold-needs-person", j.Id)
 	case hasTTL(&j.Job):
 		return checkHoldUntil(until, j.Submitted.GetTime(), j.Ttl)
@@ -74,9 +74,12 @@ func (t *transition) expireHolds(ids []uint64) {
 			continue
 		}
 		until := j.HoldUntil
-		if j.printer.HoldNew {
+		switch {
+		case j.printer.HoldNew:
 			t.to(j, Held, reasonHeldNew)
-		} else {
+		case t.version >= PaperVersion:
+			t.endHold(j)
+		default:
 			t.to(j, Pending, "")
 		}
 		t.begin("release", j.Printer, j.Id)

@@ -224,11 +224,14 @@ func (d *device) nextWaiting() (first *job) {
 	switch {
 	case d.goesOnWith(d.nextPart):
 		return d.nextPart
-	case d.AwaitsPart != 0 || !d.needed():
+	case d.AwaitsPart != 0:
 		return nil
 	}
 	mayTake := func(j *job) bool { x := j.staysAt(); return x == nil || x == d }
 	d.printer.eachQueue(func(h *jobHeap) {
+		if !d.needed(h.first()) {
+			return
+		}
 		if j := h.firstWhere(0, mayTake); j != nil && (first == nil || h.before(j, first)) {
 			first = j
 		}
@@ -238,7 +241,7 @@ func (d *device) nextWaiting() (first *job) {
 
 // goesOnWith reports whether the device begins a document before all jobs of the queue.
 func (d *device) goesOnWith(j *job) bool {
-	return j != nil && j == d.nextPart && j.waitingSlot != 0 && j.paperAt() == d.Id &&
+	return j != nil && j == d.nextPart && j.waitingSlot != 0 && j.paperAt() == d.Id && d.mayGet(j) &&
 		j.printer.host() == d.printer && j.printer.onRoute((*printer).halted) == nil
 }
 
@@ -249,7 +252,7 @@ func (j *job) staysAt() *device {
 	}
 	id := j.paperAt()
 	for _, d := range j.printer.host().devices {
-		if d.Id == id && d.canPrint() && d.blocker() == nil && (d.needed() || d.goesOnWith(j)) {
+		if d.Id == id && d.canPrint() && d.blocker() == nil && (d.needed(j) || d.goesOnWith(j)) {
 			return d
 		}
 	}

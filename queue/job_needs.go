@@ -80,11 +80,11 @@ type obstacle struct {
 	down            *device
 }
 
-// obstacle returns what keeps a pending job from beginning. It is the same for all jobs in a printer's queue.
+// obstacle returns what keeps a pending job from beginning. It is the same for all jobs in a lane of a printer's queue.
 func (s *State) obstacle(j *job) obstacle {
 	p, kept := j.printer, s.devices[j.Reserved]
 	host, first := p.host(), p.onRoute
-	devices := host.devices
+	devices := host.devicesFor(j)
 	if kept != nil { // it goes on there, whatever its route is by now
 		host, devices = kept.printer, []*device{kept}
 		first = func(is func(*printer) bool) *printer {
@@ -109,11 +109,11 @@ func (s *State) obstacle(j *job) obstacle {
 	case len(devices) == 0:
 		return obstacle{need: NeedDevice}
 	}
-	return obstacleAt(devices, kept != nil)
+	return obstacleAt(devices, j)
 }
 
-// obstacleAt returns an obstacle if none of the devices will get to a job. With kept, they are reserved for that job.
-func obstacleAt(devices []*device, kept bool) obstacle {
+// obstacleAt returns an obstacle if none of the devices will get to a job.
+func obstacleAt(devices []*device, j *job) obstacle {
 	var down *device
 	blocked := false
 	for _, d := range devices {
@@ -124,7 +124,7 @@ func obstacleAt(devices []*device, kept bool) obstacle {
 			}
 		case d.blocker() != nil:
 			blocked = true
-		case kept || d.needed():
+		case j.Reserved != 0 || d.needed(j):
 			return obstacle{}
 		}
 	}

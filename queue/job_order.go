@@ -24,7 +24,7 @@ func (t *transition) reorder(m *queuepb.Reorder) error {
 	case j.state() != Pending:
 		return refuse("not-waiting", j.Id, j.state())
 	}
-	j.printer.waiting.remove(j)
+	j.leaveQueue()
 	priority, place, err := t.placeAfter(j, m.After)
 	if err == nil {
 		j.Priority = priority

@@ -138,8 +138,7 @@ func (t *transition) releaseAt(j *job, m *queuepb.Release) error {
 	}
 	t.setReleaseBy(j, 0)
 	j.Released = max(t.time, 1)
-	t.endHold(j)
-	t.writeAction("release", j, m.Cause)
+	t.releaseHeld(j, m)
 	return nil
 }
 
@@ -159,10 +158,14 @@ func (t *transition) checkReleaseElsewhere(j *job, p *printer) error {
 }
 
 // releaseSentence is what Waits says of a job that waits for its owner.
-func (j *job) releaseSentence() string {
+func (s *State) releaseSentence(j *job) string {
 	at := j.Printer
 	if j.printer.onlyHolds() {
 		at = "PRINTER"
 	}
-	return fmt.Sprintf("waiting for its owner until %s: scan the sign at the printer, or run printq job release %d --at %s", stamp(Expires(&j.Job).UnixNano()), j.Id, at)
+	rest := ""
+	if j.Printed > 0 && s.version >= PaperVersion {
+		rest = ", which " + s.releaseEffect(j)
+	}
+	return fmt.Sprintf("waiting for its owner until %s: scan the sign at the printer, or run printq job release %d --at %s%s", stamp(Expires(&j.Job).UnixNano()), j.Id, at, rest)
 }

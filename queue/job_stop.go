@@ -93,19 +93,8 @@ func (t *transition) release(m *queuepb.Release) error {
 	case j.state() != Held:
 		return nil
 	}
-	t.endHold(j)
-	t.writeAction("release", j, m.Cause)
+	t.releaseHeld(j, m)
 	return nil
-}
-
-// endHold lets a held job go on. Nothing is left of a restored job that a device has printed to its end (R13).
-func (t *transition) endHold(j *job) {
-	j.rewind()
-	if Finding(j.Restored.GetFinding()) == Printed {
-		t.to(j, Completed, reasonCompleted)
-	} else {
-		t.to(j, Pending, "")
-	}
 }
 
 func (t *transition) move(m *queuepb.Move) error {
@@ -132,7 +121,7 @@ func (t *transition) move(m *queuepb.Move) error {
 			return err
 		}
 		t.cutOff(j, stopMove)
-		j.rewind()
+		t.rewindMoved(j)
 		t.transfer(j, p, Pending, "")
 	case j.device != nil:
 		if err := t.stop(j, stopMove, p.Name); err != nil {
@@ -141,6 +130,9 @@ func (t *transition) move(m *queuepb.Move) error {
 	case j.state() == Held && (j.Reason == reasonHold || j.Reason == reasonDuplicate || j.Reason == Restored):
 		t.transfer(j, p, Held, j.Reason)
 	default:
+		if t.version >= PaperVersion && j.ReleaseBy == 0 && j.state() == Held { // the move ends its hold
+			t.rewindMoved(j)
+		}
 		t.transfer(j, p, Pending, "")
 	}
 	t.writeMove(m, j, from)
@@ -188,6 +180,9 @@ func (t *transition) writeStop(kind string, j *job, force bool, c *queuepb.Cause
 // endStopped ends the attempt of a stopping job when it is known what came out (R9).
 func (t *transition) endStopped(d *device) {
 	j := d.job
+	if j.Stopping == stopHold && t.holdInsideUnit(d) {
+		return
+	}
 	t.unbind(d, stoppedAs[j.Stopping])
 	t.finishStopping(j)
 }
@@ -206,7 +201,7 @@ func (t *transition) finishStopping(j *job) {
 			t.to(j, Held, reasonNoPrinter)
 			return
 		}
-		j.rewind()
+		t.rewindMoved(j)
 		t.transfer(j, to, Pending, "")
 	default:
 		t.to(j, Held, reasonHold)

@@ -19,7 +19,7 @@ func (s *State) Waits(id uint64) string {
 		return s.checkWaits(j)
 	case j.inDoubt():
 		why := bracketed(Sentence(j.InDoubt.Why, j.InDoubt.Values))
-		return fmt.Sprintf("in doubt, %s%s: look at the paper, then run %s", j.pagesInDoubt(), why, j.resolveCommand())
+		return fmt.Sprintf("in doubt, %s%s: %slook at the paper, then run %s", j.pagesInDoubt(), why, j.gaveUp(), j.resolveCommand())
 	case j.incoming():
 		return "waiting for its document"
 	case j.state() == Held && j.Reason == reasonDuplicate:
@@ -30,19 +30,23 @@ func (s *State) Waits(id uint64) string {
 		return j.timedSentence()
 	case j.state() == Held && j.Reason == reasonHold && j.Joined != nil && s.liveDocuments(j, nil)[0].inDoubt(): // a release is refused
 		return s.waitsInJob(j)
+	case j.state() == Held && j.Reason == reasonHold && j.Printed > 0 && s.version >= PaperVersion:
+		return fmt.Sprintf("held by a user: printq job release %d %s", id, s.releaseEffect(j))
 	case j.state() == Held && j.Reason == reasonHold && j.Printed > j.Start:
 		return fmt.Sprintf("held by a user: run printq job resolve %d --printed %d to print the rest; printq job release %[1]d prints it again from %[3]s",
 			id, j.Printed, j.restart())
 	case j.state() == Held && j.Reason == reasonHold:
 		return fmt.Sprintf("held by a user: run printq job release %d", id)
 	case j.Reason == HeldForRelease:
-		return j.releaseSentence()
+		return s.releaseSentence(j)
 	case j.Restored != nil:
 		return s.restoredSentence(j)
+	case j.state() == Held && slices.Contains(midway, j.Reason) && j.Printed > 0 && s.version >= PaperVersion:
+		return fmt.Sprintf("held: %s; printq job release %d --start-over prints all of it again", explainFailure(&j.Job), id)
 	case j.state() == Held && slices.Contains(lasting, j.Reason):
 		return fmt.Sprintf("held: %s; printq job cancel %d discards this job", explainFailure(&j.Job), id)
 	case j.state() == Held:
-		return fmt.Sprintf("held: %s; printq job release %d prints it from %s", explainFailure(&j.Job), id, j.restart())
+		return fmt.Sprintf("held: %s; printq job release %d %s", explainFailure(&j.Job), id, s.releaseEffect(j))
 	case j.device != nil:
 		return j.device.waits() + s.withoutDevice(j)
 	}
@@ -85,6 +89,18 @@ func (j *job) resolveCommand() string {
 	return fmt.Sprintf("printq job resolve %d --doubt %d --printed N%s", j.Id, j.InDoubt.Id, j.counting())
 }
 
+// releaseEffect says what the release of a held job prints.
+func (s *State) releaseEffect(j *job) string {
+	switch {
+	case s.version < PaperVersion || j.Printed == 0:
+		return "prints it from " + j.restart()
+	case j.attempt().GetOnlySent():
+		return "continues after what was sent, or with --start-over prints all of it again; the printer confirms nothing, so if some of that " +
+			"is missing, use printq job resolve instead"
+	}
+	return "continues after what is out, or with --start-over prints all of it again"
+}
+
 // restart says where the job's next attempt begins.
 func (j *job) restart() string {
 	if j.Start == 0 {
@@ -110,10 +126,12 @@ func (s *State) waitsInQueue(j *job) string {
 		return fmt.Sprintf("waiting for device %s, which has its first pages%s; printq job step-aside %d lets it go on at any device", d.Uri, d.reported(), j.Id)
 	case j.waitsFor() != nil:
 		return j.waitsFor().blocks()
-	case p.runningCheck() != nil:
-		return fmt.Sprintf("somebody is checking printer %s, which takes about five minutes; printq job cancel %d ends the check", p.Name, p.runningCheck().Id)
+	case p.runningCheck(j) != nil:
+		return fmt.Sprintf("somebody is checking printer %s, which takes about five minutes; printq job cancel %d ends the check", p.Name, p.runningCheck(j).Id)
 	case o.down != nil && o.down.Stopped:
 		return o.down.stopSentence()
+	case o.down != nil && len(p.devicesFor(j)) < len(p.devices):
+		return fmt.Sprintf("waiting for device %s, since not every device of printer %s can print this job%s", o.down.Uri, p.Name, o.down.reported())
 	case o.down != nil:
 		return fmt.Sprintf("printer %s cannot print%s", p.Name, o.down.reported())
 	}
@@ -243,11 +261,11 @@ func (j *job) waitsFor() (blocker *job) {
 	if j.state() != Pending || j.Reserved != 0 {
 		return nil
 	}
-	for _, d := range j.printer.host().devices {
+	for _, d := range j.printer.host().devicesFor(j) {
 		if blocker == nil {
 			blocker = d.blocker()
 		}
-		if d.blocker() == nil && d.canPrint() && d.needed() {
+		if d.blocker() == nil && d.canPrint() && d.needed(j) {
 			return nil
 		}
 	}

@@ -41,10 +41,10 @@ func (t *transition) warn(m *queuepb.Warn) error {
 		return err
 	}
 	j := d.job
-	if err := checkWarnings(m.Warnings); err != nil || slices.Equal(WarningsOf(m.Warnings), WarningsOf(j.Warnings)) {
+	if err := checkWarnings(m.Warnings); err != nil || slices.Equal(WarningsOf(m.Warnings), WarningsOf(j.documentWarnings())) {
 		return err
 	}
-	j.Warnings = m.Warnings
+	j.Warnings = slices.Concat(m.Warnings, j.Warnings[len(j.documentWarnings()):])
 	t.deviceChanged(d)
 	t.jobChanged(j)
 	t.beginAttemptLine("warn", d)

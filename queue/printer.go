@@ -22,6 +22,7 @@ type printer struct {
 	reservations []*device // that are reserved for its jobs, whichever printer they belong to
 	times        *times
 	waiting      jobHeap
+	lanes        map[demand]*lane // the same jobs
 	shelved      [shelves]jobHeap
 	counts       [Completed + 1]int // of live jobs, by state
 	considered   bool               // in transition.consider
@@ -45,7 +46,7 @@ func (p *printer) settings() *queuepb.PrinterSettings {
 }
 
 func (s *State) newPrinter(name string) *printer {
-	p := &printer{Printer: Printer{Name: name}, waiting: jobHeap{key: byPlace, slot: waitingSlot}, times: &times{printer: name}}
+	p := &printer{Printer: Printer{Name: name}, waiting: jobHeap{key: byPlace, slot: waitingSlot}, lanes: map[demand]*lane{}, times: &times{printer: name}}
 	s.printers[name] = p
 	return p
 }

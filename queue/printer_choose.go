@@ -29,7 +29,6 @@ func (t *transition) lookAt(p *printer) {
 func (t *transition) choose() {
 	var idle []*device
 	for _, p := range t.consider {
-		p.considered = false
 		if p.halted() {
 			continue
 		}
@@ -41,7 +40,7 @@ func (t *transition) choose() {
 	}
 	slices.SortFunc(idle, byPool)
 	for _, d := range idle {
-		if j := d.next(); j != nil && !t.passOver(d) {
+		if j := t.nextInTime(d); j != nil && !t.passOver(d, j) {
 			j.rewind()
 			t.dropPlan(j)
 			inside := j.noteInside(d)
@@ -54,6 +53,9 @@ func (t *transition) choose() {
 			t.str("at", j.PrintsAt)
 			t.end()
 		}
+	}
+	for _, p := range t.consider {
+		p.considered = false
 	}
 }
 
@@ -175,15 +177,18 @@ func (d *device) poolIndex() int {
 	})
 }
 
-// needed reports whether the device takes part in printing. A standby device does only while all devices before it are
-// out of order.
-func (d *device) needed() bool {
+// needed reports whether the device takes part in printing a job. A standby device does only while all devices before it are
+// out of order, or cannot print that job.
+func (d *device) needed(j *job) bool {
+	if !d.mayGet(j) {
+		return false
+	}
 	if d.printer.Settings.GetPool() != poolStandby || len(d.printer.devices) == 1 {
 		return true
 	}
 	own := d.poolIndex()
 	for _, x := range d.printer.devices {
-		if x.poolIndex() < own && x.canPrint() {
+		if x.poolIndex() < own && x.canPrint() && x.mayGet(j) {
 			return false
 		}
 	}

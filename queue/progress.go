@@ -117,8 +117,7 @@ func (t *transition) done(m *queuepb.Done) error {
 		t.giveBack(d, cmp.Or(d.causeToLeave(), causeWithdrawn))
 		return nil
 	default:
-		t.unbind(d, m.Failure)
-		t.to(j, Held, m.Failure, m.FailureValues...)
+		t.fail(d, m.Failure, m.FailureValues)
 	}
 	t.writeDone(d, j, attempt, printer)
 	return nil

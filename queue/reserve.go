@@ -8,8 +8,8 @@ import (
 
 // This file is rule R11. On a printer with in_doubt=wait, a job that is interrupted with some of its pages out keeps its
 // device. The device prints no other job, and the job goes on at no other device, until the job ends or a person gives the
-// device up: by StepAside, by holding or moving the job, or by changing the setting. The setting of the job's printer counts,
-// whichever printer the device belongs to.
+// device up: by StepAside, by holding or moving the job, by a redirect, or by changing the setting. The setting of the job's
+// printer counts, whichever printer the device belongs to.
 
 // Reserved is the reason that a device shows while it is reserved for a job that needs a person. It is not stored.
 const Reserved = "reserved-for-job"
@@ -63,6 +63,30 @@ func (t *transition) stepAside(m *queuepb.StepAside) error {
 	t.end()
 	t.unreserve(j)
 	return nil
+}
+
+// followRoute ends the device's reservation if the rest of its job is ready to print, and belongs elsewhere by now: the job's
+// printer is redirected away from the device, or its route leads elsewhere and the device cannot print.
+func (t *transition) followRoute(d *device) {
+	j := d.reserved
+	if t.version < PaperVersion || j == nil || j.printer.host() == d.printer {
+		return
+	}
+	waits := j.state() == Pending
+	unbegun := d.job == j && j.Stopping == notStopping && (t.unsent(d) || d.class() == Fenced && !j.begunAtDevice())
+	if leaves := waits && d.printer == j.printer.home() || (waits || unbegun) && !d.canPrint(); !leaves {
+		return
+	}
+	t.begin("step-aside", j.Printer, j.Id)
+	t.num("device", d.Id)
+	t.str("state", j.state().String())
+	t.str("reason", causeRedirected)
+	t.end()
+	t.unreserve(j)
+	if waits && j.Released != 0 { // it would come out away from its owner
+		t.to(j, Held, reasonHold)
+		t.writeAction("hold", j, nil)
+	}
 }
 
 // waitsFor returns the held job that the device is reserved for; nil: none.

@@ -149,6 +149,9 @@ func (t *transition) restoreDevice(d *device, all *queuepb.Recall) {
 
 // restoreJob holds a job that has not ended. A job in doubt stays so, now up to its end.
 func (t *transition) restoreJob(j *job, trays []*device) {
+	if t.version >= PaperVersion && j.state() == Held && !j.inDoubt() {
+		j.keepProgress()
+	}
 	restored, stopping, to := t.knownOf(j), j.Stopping, t.printers[j.MoveTo]
 	j.Stopping, j.MoveTo = notStopping, ""
 	switch {

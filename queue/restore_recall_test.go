@@ -266,16 +266,17 @@ func TestDecisionsAboutRestoredJobs(t *testing.T) {
 
 // The sentence names the last sheet only while a single attempt is known to have left paper.
 func TestSentenceOfAJobThatHadFailed(t *testing.T) {
-	w := trays(t)
-	w.submit("p", 3, 2)
-	w.done(1, 4, true, "document-damaged")
-	w.restore("c2")
-	for _, part := range []string{"it up to sheet 1 of copy 2", "some or all of it"} {
+	traces := []*queuepb.Trace{{Job: 1, Attempt: 20, Copy: 2, Page: 2}, {Job: 1, Attempt: 30, Copy: 1, Page: 1}}
+	for i, part := range []string{"it up to sheet 2 of copy 2", "some or all of it"} {
+		w := trays(t)
+		w.submit("p", 3, 2)
+		w.done(1, 4, true, "document-damaged")
+		w.restore("c2")
+		w.recalls(1, listing(traces[:i+1]...))
 		want := "restored, and was held before: device tray:/p has printed " + part + "; look at the paper, then run printq job resolve 1 --printed N (N counts pages over all copies: at least 4 of 6 are out)"
 		if got := w.Waits(1); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
-		w.recalls(1, listing(&queuepb.Trace{Job: 1, Attempt: 20, Copy: 2, Page: 2}))
 	}
 }
 

@@ -86,7 +86,7 @@ func TestRestoreJobs(t *testing.T) {
 		{"failed in the middle", func(w *world) {
 			printing()(w)
 			w.done(1, 2, true, "document-damaged")
-		}, `held "restored" at p from 0, partly-printed [1 0], was held, reserves 1`},
+		}, `held "restored" at p from 2, unanswered [1 0], was held, reserves 1`},
 		{"completed", func(w *world) {
 			printing()(w)
 			w.done(1, 3, false, "")

@@ -67,7 +67,7 @@ func (p *printer) eachQueue(visit func(*jobHeap)) {
 	if p.halted() {
 		return
 	}
-	visit(&p.waiting)
+	p.eachLane(visit)
 	for x := range p.feeders() {
 		x.eachQueue(visit)
 	}

@@ -17,7 +17,7 @@ type StoppedPrinter struct {
 	Serves []string
 	// Waiting is the number of their pending and stopped jobs.
 	Waiting int
-	// Stuck is set if the printer is paused or has a device that works, but this job is at one that does not. Reason and Detail are
+	// Stuck is set if the printer is paused or has a device that works, but this job is at, or needs, one that does not. Reason and Detail are
 	// then those of that device.
 	Stuck uint64
 }
@@ -32,14 +32,14 @@ func (s *State) StoppedPrinters() (list []StoppedPrinter) {
 		case x.stop(p):
 			x.serve(p)
 		case len(stuck) > 0:
-			x.Stuck = stuck[0].keeps().Id
+			x.Stuck = s.stuckFor(stuck[0]).Id
 			x.blame(stuck[0])
 			x.Serves, x.Waiting = []string{p.Name}, len(stuck)
 		default:
 			continue
 		}
 		for _, d := range stuck { // their printers may have been redirected elsewhere since
-			if name := d.keeps().Printer; !slices.Contains(x.Serves, name) {
+			if name := s.stuckFor(d).Printer; !slices.Contains(x.Serves, name) {
 				x.Serves = append(x.Serves, name)
 			}
 		}
@@ -79,13 +79,25 @@ func (x *StoppedPrinter) blame(d *device) {
 	}
 }
 
-// keeps returns the job that can go on at no other device; nil: none.
-func (d *device) keeps() *job { return cmp.Or(d.job, d.reserved) }
+// stuckFor returns the first job that waits only because the device is down: one that it keeps, or one that the working
+// devices of its pool cannot print. It returns nil if there is none.
+func (s *State) stuckFor(d *device) (first *job) {
+	if j := cmp.Or(d.job, d.reserved); j != nil && s.need(j) == NeedStopped {
+		return j
+	}
+	d.printer.eachQueue(func(h *jobHeap) {
+		j := h.first()
+		if o := s.obstacle(j); o.down == d && o.need == NeedStopped && (first == nil || h.before(j, first)) {
+			first = j
+		}
+	})
+	return first
+}
 
-// stuckAt returns the devices of a printer that are down, and keep a job that waits for just that.
+// stuckAt returns the devices of a printer that are down, and have a job that waits for just that.
 func (s *State) stuckAt(p *printer) (devices []*device) {
 	for _, d := range p.devices {
-		if j := d.keeps(); j != nil && d.down() && s.need(j) == NeedStopped {
+		if d.down() && s.stuckFor(d) != nil {
 			devices = append(devices, d)
 		}
 	}
@@ -118,7 +130,7 @@ func (s *State) DoubtfulJobs() (list []DoubtfulJob) {
 	for _, j := range oldest(jobs, MaxTold) {
 		list = append(list, DoubtfulJob{
 			Job: j.Id, Doubt: j.InDoubt.Id, Printer: j.Printer, Name: j.Name,
-			Pages: j.pagesInDoubt(), Remedy: fmt.Sprintf("look at the paper, then answer in the console or run %s", j.resolveCommand()),
+			Pages: j.pagesInDoubt(), Remedy: j.gaveUp() + fmt.Sprintf("look at the paper, then answer in the console or run %s", j.resolveCommand()),
 		})
 	}
 	return list

@@ -1,7 +1,5 @@
 package queue
 
-import "slices"
-
 // This file is rule R17. A job of which nothing was sent belongs to no device. It stays bound only while there is nothing
 // better to do with it, so that it prints as soon as the device works again.
 
@@ -52,7 +50,7 @@ func (d *device) causeToLeave() string {
 		return ""
 	case j.printer.pausedBy() != nil:
 		return causePaused
-	case slices.ContainsFunc(d.printer.devices, (*device).canPrint):
+	case d.printer.canPrint(j):
 		return causePool
 	}
 	return ""
@@ -62,6 +60,7 @@ func (d *device) causeToLeave() string {
 func (t *transition) takeBackUnsent() {
 	for i := 0; i < len(t.consider); i++ { // the list grows
 		for _, d := range t.consider[i].devices {
+			t.followRoute(d)
 			if !t.unsent(d) || d.Attempt == t.entry.Index { // the job's next attempt would get the same number
 				continue
 			}
@@ -84,15 +83,20 @@ func (t *transition) withdrawStuck() {
 				continue
 			}
 			if cause := d.causeToLeave(); cause != "" {
-				d.Withdrawn = true
-				t.deviceChanged(d)
-				t.beginAttemptLine("withdraw", d)
-				t.num("attempt", d.Attempt)
-				t.str("reason", d.lineReason(cause))
-				t.end()
+				t.withdrawAttempt(d, cause)
 			}
 		}
 	}
+}
+
+// withdrawAttempt asks the driver to close the attempt, and to say whether anything came out.
+func (t *transition) withdrawAttempt(d *device, cause string) {
+	d.Withdrawn = true
+	t.deviceChanged(d)
+	t.beginAttemptLine("withdraw", d)
+	t.num("attempt", d.Attempt)
+	t.str("reason", d.lineReason(cause))
+	t.end()
 }
 
 // begunAtDevice reports whether a bound job is known to have paper at its device, in one piece with what follows.
@@ -118,8 +122,8 @@ func (t *transition) giveBack(d *device, cause string) {
 }
 
 // passOver sets an idle device aside, and reports so, if it would have to give its next job back to the pool at once.
-func (t *transition) passOver(d *device) bool {
-	if t.version < OutageVersion || d.reserved != nil || d.canPrint() || !slices.ContainsFunc(d.printer.devices, (*device).canPrint) {
+func (t *transition) passOver(d *device, j *job) bool {
+	if t.version < OutageVersion || d.reserved != nil || d.canPrint() || !d.printer.canPrint(j) {
 		return false
 	}
 	t.setAside(d)

@@ -147,9 +147,11 @@ func TestStandbyTakesOverFromStoppedDevice(t *testing.T) {
 	w.prints(first, second)
 }
 
-// The rest of a job follows a redirect whether it is resolved before it steps aside, or after.
+// Before PaperVersion, the rest of a job has to step aside. It follows a redirect whether it is resolved before that, or after.
 func TestResolvedJobStepsAsideToTarget(t *testing.T) {
-	w := blindWorld(t, &queuepb.PrinterSettings{}, 1)
+	w := newWorld(t)
+	w.raise(SiteVersion)
+	w.blindPrinter(&queuepb.PrinterSettings{}, 1)
 	w.must(replacing("q", "socket://q"))
 	w.answers(2, &queuepb.Resume{Class: uint32(Blind)})
 	id := w.submit("p", 4, 1)

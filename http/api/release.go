@@ -5,6 +5,8 @@ type Release struct {
 	// At is the printer at which a job that waits for its owner is to come out. Such a job needs it, and no other job takes it.
 	// The caller must be allowed to print there, and must own the job unless the job is at that printer already.
 	At string `json:"at,omitempty"`
+	// StartOver prints the job from its beginning. Without it, the job continues after what is out.
+	StartOver bool `json:"start_over,omitempty"`
 	Cause
 }
 

@@ -98,7 +98,7 @@ func (c *Core) expire() {
 		return
 	}
 	due := c.queue.Due(c.now.Wall, expireLimit)
-	c.lead.expireAgain = len(due.GetFinished()) >= expireLimit || len(due.GetDocuments()) >= expireLimit || len(due.GetKeys()) >= expireLimit
+	c.lead.expireAgain = max(len(due.GetTtl()), len(due.GetFinished()), len(due.GetDocuments()), len(due.GetKeys())) >= expireLimit
 	if due != nil {
 		c.lead.expiring = c.applied.Index + 1
 		c.Decide(&queuepb.Command{Term: c.term, Body: &queuepb.Command_Expire{Expire: due}})

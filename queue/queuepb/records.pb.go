@@ -157,8 +157,10 @@ type Doubt struct {
 	// Tells the doubts of a job apart: the number of the attempt that ended in it. 0 in cluster version 1.
 	Id uint64 `protobuf:"varint,7,opt,name=id,proto3" json:"id,omitempty"`
 	// The pieces that were out, and the last piece in doubt, if they lie inside a unit; otherwise 0.
-	AfterPiece    uint32 `protobuf:"varint,8,opt,name=after_piece,json=afterPiece,proto3" json:"after_piece,omitempty"`
-	LastPiece     uint32 `protobuf:"varint,9,opt,name=last_piece,json=lastPiece,proto3" json:"last_piece,omitempty"`
+	AfterPiece uint32 `protobuf:"varint,8,opt,name=after_piece,json=afterPiece,proto3" json:"after_piece,omitempty"`
+	LastPiece  uint32 `protobuf:"varint,9,opt,name=last_piece,json=lastPiece,proto3" json:"last_piece,omitempty"`
+	// Under in_doubt=reprint: how many tries in a row have ended in doubt, with this one (rule R27).
+	Tries         uint32 `protobuf:"varint,20,opt,name=tries,proto3" json:"tries,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -252,6 +254,13 @@ func (x *Doubt) GetAfterPiece() uint32 {
 func (x *Doubt) GetLastPiece() uint32 {
 	if x != nil {
 		return x.LastPiece
+	}
+	return 0
+}
+
+func (x *Doubt) GetTries() uint32 {
+	if x != nil {
+		return x.Tries
 	}
 	return 0
 }
@@ -566,6 +575,8 @@ type Job struct {
 	ChecksDevice uint64 `protobuf:"varint,150,opt,name=checks_device,json=checksDevice,proto3" json:"checks_device,omitempty"`
 	// How its units are known to be out; see queue.OutputOf. Unset before cluster version 11.
 	Output uint32 `protobuf:"varint,140,opt,name=output,proto3" json:"output,omitempty"`
+	// The devices of a pool that could not print it (rule R30).
+	RefusedBy []uint64 `protobuf:"varint,180,rep,packed,name=refused_by,json=refusedBy,proto3" json:"refused_by,omitempty"`
 	// From the Intake.
 	Quantities []*Quantity `protobuf:"bytes,160,rep,name=quantities,proto3" json:"quantities,omitempty"`
 	// The last piece that is out, and the one after which the next attempt begins, over all copies. Each counts only if it lies
@@ -1107,6 +1118,13 @@ func (x *Job) GetOutput() uint32 {
 		return x.Output
 	}
 	return 0
+}
+
+func (x *Job) GetRefusedBy() []uint64 {
+	if x != nil {
+		return x.RefusedBy
+	}
+	return nil
 }
 
 func (x *Job) GetQuantities() []*Quantity {
@@ -3568,7 +3586,7 @@ const file_records_proto_rawDesc = "" +
 	"\bPosition\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x12\n" +
-	"\x04time\x18\x03 \x01(\x03R\x04time\"\xcd\x01\n" +
+	"\x04time\x18\x03 \x01(\x03R\x04time\"\xe3\x01\n" +
 	"\x05Doubt\x12\x12\n" +
 	"\x04copy\x18\x01 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x0e\n" +
@@ -3580,7 +3598,8 @@ const file_records_proto_rawDesc = "" +
 	"\vafter_piece\x18\b \x01(\rR\n" +
 	"afterPiece\x12\x1d\n" +
 	"\n" +
-	"last_piece\x18\t \x01(\rR\tlastPiece\"=\n" +
+	"last_piece\x18\t \x01(\rR\tlastPiece\x12\x14\n" +
+	"\x05tries\x18\x14 \x01(\rR\x05tries\"=\n" +
 	"\aReceipt\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\fR\x03key\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\fR\vfingerprint\"\xb8\x02\n" +
@@ -3597,7 +3616,7 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"from_piece\x18\n" +
 	" \x01(\rR\tfromPiece\x12#\n" +
-	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\x80\x13\n" +
+	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\xa0\x13\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3677,7 +3696,9 @@ const file_records_proto_rawDesc = "" +
 	"\fcopy_open_at\x18z \x01(\rR\n" +
 	"copyOpenAt\x12$\n" +
 	"\rchecks_device\x18\x96\x01 \x01(\x04R\fchecksDevice\x12\x17\n" +
-	"\x06output\x18\x8c\x01 \x01(\rR\x06output\x12:\n" +
+	"\x06output\x18\x8c\x01 \x01(\rR\x06output\x12\x1e\n" +
+	"\n" +
+	"refused_by\x18\xb4\x01 \x03(\x04R\trefusedBy\x12:\n" +
 	"\n" +
 	"quantities\x18\xa0\x01 \x03(\v2\x19.printq.queue.v1.QuantityR\n" +
 	"quantities\x12$\n" +

@@ -139,7 +139,7 @@ func (h *Handler) release(w *call.Response, r *nethttp.Request) error {
 	var body api.Release
 	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
 		cmd := command.Release(id, c)
-		cmd.GetRelease().At = h.PrinterNamed(body.At)
+		cmd.GetRelease().At, cmd.GetRelease().StartOver = h.PrinterNamed(body.At), body.StartOver
 		return cmd, call.CheckText("at", body.At)
 	})
 }

@@ -24,6 +24,7 @@ type jobAction struct {
 	cause api.Cause
 	key   string
 	at    string // only of a release
+	over  bool   // only of a release: start over
 	to    string // only of a move
 	force bool   // not of a release
 	only  bool   // only of a cancel
@@ -39,8 +40,7 @@ func newJobHoldCmd(a *cli.App) *cobra.Command {
 	c := newJobActionCmd(a, action, "Hold jobs until they are released")
 	c.Long = `Hold jobs until they are released. A job that is printing stops after the current page.
 
-printq job release prints such a job again from the beginning. To print only the rest, run printq job resolve ID --printed N
-instead: printq job show has the number.
+printq job release then prints the rest.
 
 Use --force if its printer does not answer. Pages that the printer may have printed are then in doubt. After printq job resolve,
 the rest prints at any device that works.`
@@ -86,8 +86,7 @@ func newJobReleaseCmd(a *cli.App) *cobra.Command {
 	c := newJobActionCmd(a, action, "Release held jobs")
 	c.Long = `Release held jobs.
 
-A job that was held while it printed starts over, so its first pages come out twice. To print only the rest, run
-printq job resolve ID --printed N instead: printq job show has the number.
+A partly printed job continues after the pages that are out. With --start-over, it prints them again.
 
 A job that waits for its owner at a printer needs --at, which says where it is to come out. Its owner may name any printer
 at which they may print. An operator names the job's own printer, and moves it first if necessary.
@@ -98,7 +97,9 @@ held before, and those that are partly printed.`
 	action.restoredFlags(c, "release the jobs that a restore has held, if no page can print twice")
 	c.Example += "\n  printq job release 17 --at ward4"
 	c.Flags().StringVar(&action.at, "at", "", "print jobs that wait for their owner at `PRINTER`, now")
+	c.Flags().BoolVar(&action.over, "start-over", false, "print from the beginning, even if pages are out")
 	c.MarkFlagsMutuallyExclusive("at", "restored")
+	c.MarkFlagsMutuallyExclusive("start-over", "restored")
 	c.Flags().BoolVar(&unconfirmed, "unconfirmed", false, "with --restored: also jobs whose printer cannot say; they may print twice")
 	return c
 }
@@ -119,7 +120,7 @@ func (x *jobAction) body() any {
 	if x.force || x.only {
 		return api.Cancel{Only: x.only, Stop: api.Stop{Force: x.force, Cause: x.cause}}
 	}
-	return api.Release{At: x.at, Cause: x.cause}
+	return api.Release{At: x.at, StartOver: x.over, Cause: x.cause}
 }
 
 func (x *jobAction) restoredFlags(c *cobra.Command, help string) {
@@ -186,6 +187,9 @@ func act(ctx context.Context, a *cli.App, c *client.Client, x *jobAction, ids []
 	}
 	defer reportParts(ctx, a, c, jobs...)
 	defer warnStopping(a, jobs...)
+	if x.to != "" {
+		defer warnMoved(a, jobs...)
+	}
 	if x.force {
 		defer warnForced(a, jobs...)
 	}

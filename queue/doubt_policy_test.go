@@ -1,0 +1,90 @@
+package queue
+
+import (
+	"strings"
+	"testing"
+
+	"printq/queue/queuepb"
+)
+
+// worldOf returns a world in the newest version whose printer p has one device of a class.
+func worldOf(t *testing.T, class Class, inDoubt string) *world {
+	w := blindWorld(t, &queuepb.PrinterSettings{InDoubt: inDoubt}, 1)
+	w.answers(1, &queuepb.Resume{Class: uint32(class)})
+	return w
+}
+
+func (w *world) createsRemote() {
+	d := w.Drive(1)
+	w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Remote{Remote: &queuepb.Remote{Device: 1, Token: d.Token.message(), Attempt: d.Work.Attempt, Id: "7"}}}))
+}
+
+// doubtsAfter lets device 1 put out so many more units, and then lose track.
+func (w *world) doubtsAfter(units uint32) {
+	w.Helper()
+	d := w.Drive(1)
+	units += uint32(d.Work.Printed)
+	switch d.Class {
+	case WholeJob:
+		w.createsRemote()
+		w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Doubtful{Doubtful: &queuepb.Doubtful{Device: 1, Token: d.Token.message(), Attempt: d.Work.Attempt, Units: units}}}))
+	case Fenced:
+		w.answers(1, &queuepb.Resume{Mark: &queuepb.Mark{Attempt: d.Work.Attempt, Copy: min(units, 1), Page: units, Unclear: true, Closed: true}})
+	default:
+		w.sends(1, units+1)
+		w.answers(1, &queuepb.Resume{Class: uint32(d.Class)})
+	}
+	w.drain()
+}
+
+func (w *world) waitsWith(id uint64, words string) {
+	w.Helper()
+	if got := w.Waits(id); !strings.Contains(got, words) {
+		w.Errorf("job %d says %q, want %q in it", id, got, words)
+	}
+}
+
+func TestSkipLeavesOutADoubtToTheEnd(t *testing.T) {
+	w := worldOf(t, WholeJob, "skip")
+	id := w.submit("p", 12, 1)
+	w.doubtsAfter(1)
+	w.is(id, Completed, reasonWarnings)
+	if j := w.job(id); len(j.Attempts) != 1 || j.Attempts[0].Printed != 1 || OutputOf(j) != countSent {
+		t.Errorf("the output is %q after %v", OutputOf(j), j.Attempts)
+	}
+}
+
+func TestReprintGivesUp(t *testing.T) {
+	for class := range Blind + 1 {
+		for progress := range uint32(3) {
+			w := worldOf(t, class, "reprint")
+			id, next := w.submit("p", 10, 1), w.submit("p", 1, 1)
+			for range 3 {
+				w.prints(id)
+				w.doubtsAfter(progress)
+			}
+			w.prints(next)
+			w.waitsWith(id, "gave up reprinting after 3 tries")
+			if told := w.DoubtfulJobs(); w.Need(id) != NeedInDoubt || !strings.Contains(told[0].Remedy, "gave up") {
+				t.Errorf("%v: the job needs %q, and the alarm is %+v", class, w.Need(id), told)
+			}
+		}
+	}
+}
+
+func TestReprintSurvivesSeparateDoubts(t *testing.T) {
+	w := worldOf(t, Blind, "reprint")
+	id := w.submit("p", 1000, 1)
+	for unit := range uint32(10) {
+		w.sends(1, unit+1)
+		w.epoch++
+		w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
+		w.prints(id)
+	}
+	for range 10 {
+		w.doubtsAfter(cleanRun + 1)
+		w.prints(id)
+	}
+	w.finish(1)
+	w.is(id, Completed, reasonWarnings)
+}
