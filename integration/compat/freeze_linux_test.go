@@ -18,13 +18,14 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/api"
+	"printq/integration/internal/harness"
 	"printq/internal/directory/ldap/ldaptest"
 )
 
 var freeze = flag.String("freeze", "", "let the release with this `name` write testdata/NAME.zip")
 
 // TestFreeze writes the data that TestFrozenData opens, with the backup that TestFrozenBackups restores. It needs slapd, and a
-// release with cluster version 6 or later.
+// release with cluster version 12 or later.
 func TestFreeze(t *testing.T) {
 	if *freeze == "" || *freeze == legacy.name {
 		t.Skip("runs only with -freeze and the name of a release")
@@ -46,7 +47,9 @@ func TestFreeze(t *testing.T) {
 	s.makeRestingJobs(r.Jobs)
 	r.Token = s.call(http.MethodPost, "/v1/tokens", api.NewToken{Name: "ward", Roles: []string{"submit:office"}})["token"].(string)
 	s.makeDoubt(r.Jobs)
+	s.makeDoubtInQuantity(r.Jobs)
 	s.makeRoutedJobs(r.Jobs)
+	agent := s.joinAgent(r.Jobs)
 	s.makeJobOfPerson(r.Jobs, directory)
 	s.signOut(r.Token)
 	stop(s.ctx, s.Cluster, s.member) // so that these jobs are in the state file, and the next ones in the write-ahead log
@@ -57,6 +60,7 @@ func TestFreeze(t *testing.T) {
 		r.Answers[path] = s.call(http.MethodGet, path, nil)
 	}
 	mustRun(t, "", s.member.Program, "backup", backupFile, "--server", s.member.Addr)
+	s.makeJobsAtAgent(r.Jobs, agent)
 	s.makeJobAtHead(r.Jobs)
 	s.makeJobsAtTrays(r.Jobs)
 	r.Log = s.log()
@@ -174,16 +178,30 @@ func (s *site) answers(jobs map[string]uint64) map[string]any {
 func (s *site) makeDoubt(jobs map[string]uint64) {
 	port, first := s.pipe("labels"), pages("in doubt")[0]
 	s.setDevice("labels", "file:"+here+"labels")
-	id := s.submit("labels", "in doubt")
+	jobs["in doubt"] = s.submit("labels", "in doubt")
+	s.disconnect(port, first, jobs["in doubt"])
+}
+
+// disconnect closes a port during a job's second unit, and leaves a file with the first in its place.
+func (s *site) disconnect(port *os.File, first string, id uint64) {
 	_, err := io.CopyN(io.Discard, port, int64(len(first))+1)
 	check(s.T, err)
-	check(s.T, os.Remove("labels"))
-	writeFile(s.T, "labels", first)
+	check(s.T, os.Remove(port.Name()))
+	writeFile(s.T, port.Name(), first)
 	check(s.T, port.Close())
 	if job := s.await(id, "held"); job.InDoubt == nil {
 		s.T.Fatalf("the job is not in doubt: %+v", job)
 	}
-	jobs["in doubt"] = id
+}
+
+// makeDoubtInQuantity disconnects a blind printer during the second of three formats with quantities.
+func (s *site) makeDoubtInQuantity(jobs map[string]uint64) {
+	port, formats := s.pipe("zebra"), quantities()
+	s.setDevice("zebra", "file:"+here+"zebra?speaks=zpl")
+	r := submission("zebra", "quantities")
+	r.Body = harness.InMemory([]byte(strings.Join(formats, "")))
+	jobs["quantities"] = s.makeJob(r)
+	s.disconnect(port, formats[0], jobs["quantities"])
 }
 
 // makeJobAtHead kills the head during page 3. Only its store knows that this page was begun.
@@ -247,9 +265,4 @@ func pack(t *testing.T) string {
 	}))
 	check(t, w.Close())
 	return archive.String()
-}
-
-func writeFile(t *testing.T, path, content string) {
-	t.Helper()
-	check(t, os.WriteFile(path, []byte(content), 0o600))
 }

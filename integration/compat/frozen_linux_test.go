@@ -16,7 +16,7 @@ import (
 	"printq/queue"
 )
 
-// TestFrozenData runs the current binary on the data directory, trays and head store that each release left behind when
+// TestFrozenData runs the current binary on the data directory, trays and agents' data that each release left behind when
 // it was killed. TestFreeze shows how the jobs got into their states.
 func TestFrozenData(t *testing.T) {
 	for _, release := range releases {
@@ -33,6 +33,10 @@ func TestFrozenData(t *testing.T) {
 			s.finishRestingJobs(r.Jobs)
 			if release.version >= queue.PeopleVersion {
 				s.finishRoutedJobs(r.Jobs)
+			}
+			if release.version >= queue.SiteVersion {
+				s.finishQuantities(r.Jobs["quantities"])
+				s.finishJobsAtAgent(r.Jobs)
 			}
 			if log := s.log(); len(log) < len(r.Log) || !slices.Equal(log[:len(r.Log)], r.Log) {
 				t.Errorf("the log does not begin with the lines in %s:\n%s", recordFile, strings.Join(log, "\n"))
@@ -60,6 +64,10 @@ func TestFrozenBackups(t *testing.T) {
 				return isJob && !api.Ended(state)
 			})
 			s.checkRemembered(r)
+			if release.version >= queue.SiteVersion { // the certificate authority is new, so the agent needs a new code
+				s.enroll("/v1/sites/shop/renew", api.SiteCodeRequest{Addresses: []string{s.member.Addr}})
+				s.startAgent()
+			}
 			t.Setenv("PRINTQ_TOKEN", "")
 			mustRun(t, "", harness.Program(), "job", "release", "--restored", "--unconfirmed", "--server", s.member.Addr)
 			mustRun(t, "", harness.Program(), "printer", "adopt", "--all", "--server", s.member.Addr)
@@ -67,6 +75,10 @@ func TestFrozenBackups(t *testing.T) {
 			s.Post(s.ctx, "/v1/printers/office/resume")
 			s.await(r.Jobs["pending"], "completed")
 			s.wantPaper(s.tray("office"), "completed", "urgent", "urgent", "pending")
+			if release.version >= queue.SiteVersion {
+				s.await(s.submit("counter", "restored"), "completed")
+				s.wantPaper(string(readFile(t, "counter")), "completed in the shop", "restored")
+			}
 		})
 	}
 }
@@ -98,6 +110,14 @@ func (s *site) finishInterruptedJobs(jobs map[string]uint64) {
 
 	s.await(jobs["stopping"], "pending")
 	s.wantPaper(s.tray("stuck"))
+}
+
+// finishQuantities answers a doubt in formats, as the release has counted them. They print with their quantities unchanged.
+func (s *site) finishQuantities(id uint64) {
+	s.resolve(id, 2)
+	if got := string(readFile(s.T, "zebra")); got != strings.Join(quantities(), "") {
+		s.T.Errorf("want each format once and unchanged, got formats that begin with %.30q", strings.SplitAfter(got, "^XZ"))
+	}
 }
 
 // resolve expects a job to be in doubt from a page on, and lets it finish from there.

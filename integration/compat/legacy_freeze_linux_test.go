@@ -178,7 +178,7 @@ func (s *site) subscribe(seconds int, attributes ...goipp.Attribute) int {
 		goipp.MakeAttribute("notify-pull-method", goipp.TagKeyword, goipp.String("ippget")),
 		goipp.MakeAttribute("notify-lease-duration", goipp.TagInteger, goipp.Integer(seconds)),
 	}
-	ids := subscriptionsIn(s.askIPP("office", m, "", attributes...))
+	ids := subscriptionsIn(askIPP(s.ctx, s.T, s.member, "office", m, "", attributes...))
 	if len(ids) != 1 {
 		s.T.Fatalf("made the subscriptions %v, want one", ids)
 	}
@@ -187,7 +187,7 @@ func (s *site) subscribe(seconds int, attributes ...goipp.Attribute) int {
 
 // subscriptions returns the IDs of all subscriptions.
 func (s *site) subscriptions() []int {
-	return subscriptionsIn(s.askIPP("office", goipp.NewRequest(goipp.DefaultVersion, goipp.OpGetSubscriptions, 1), ""))
+	return subscriptionsIn(askIPP(s.ctx, s.T, s.member, "office", goipp.NewRequest(goipp.DefaultVersion, goipp.OpGetSubscriptions, 1), ""))
 }
 
 func subscriptionsIn(answer goipp.Message) (ids []int) {

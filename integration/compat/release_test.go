@@ -30,6 +30,7 @@ var releases = []release{
 	{"6d05a54", "6d05a54ffab09d3fd2a399b0b307e3dc03e61a2f", 9},
 	{"07bf0bf", "07bf0bf7b5d8fcbdf9c480e1c97dae2398b8386d", 10},
 	{"6b43a82", "6b43a8239673b5a68610e10d04e1668d8c5be09b", 11},
+	{"9500cbc", "9500cbc1586ffbd3368f48e22259643d63d56320", 12},
 }
 
 // root is the folder of the current source.
@@ -143,6 +144,11 @@ func readFile(t *testing.T, path ...string) []byte {
 	data, err := os.ReadFile(filepath.Join(path...))
 	check(t, err)
 	return data
+}
+
+func writeFile(t *testing.T, path, content string) {
+	t.Helper()
+	check(t, os.WriteFile(path, []byte(content), 0o600))
 }
 
 func check(t *testing.T, err error) {

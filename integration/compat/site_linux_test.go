@@ -89,12 +89,17 @@ func pages(name string) (pages []string) {
 	}
 	for page := 1; page <= count; page++ {
 		lines := 1
-		if name == "in doubt" && page == 2 || name == "half at the head" && page == 3 || strings.HasPrefix(name, "large") && page == 2 {
+		if name == "in doubt" && page == 2 || strings.HasPrefix(name, "half at the") && page == 3 || strings.HasPrefix(name, "large") && page == 2 {
 			lines = 100_000 // more than fits in a pipe, or in one log entry
 		}
 		pages = append(pages, strings.Repeat(fmt.Sprintf("%s, page %d\r\n", name, page), lines)+"\f")
 	}
 	return pages
+}
+
+// quantities returns three formats of five labels each. The second does not fit in a pipe.
+func quantities() []string {
+	return []string{"^XA^FDone^FS^PQ5^XZ", "^XA" + strings.Repeat("^FO9,9^FDtwo^FS", 100_000) + "^PQ5^XZ", "^XA^FDthree^FS^PQ5^XZ"}
 }
 
 // text returns the documents with these names, one after the other.
@@ -129,8 +134,6 @@ func (s *site) makeJob(r *harness.Request) uint64 {
 	check(s.T, json.Unmarshal(body, &job))
 	return job.ID
 }
-
-func jobPath(id uint64) string { return fmt.Sprint("/v1/jobs/", id) }
 
 func (s *site) call(method, path string, body any) (answer map[string]any) {
 	s.T.Helper()
@@ -173,7 +176,7 @@ func (s *site) log() (lines []string) {
 // ipp sends a request about a job to a printer, and returns the job's ID.
 func (s *site) ipp(printer string, op goipp.Op, document string, attributes ...goipp.Attribute) uint64 {
 	s.T.Helper()
-	answer := s.askIPP(printer, goipp.NewRequest(goipp.DefaultVersion, op, 1), document, attributes...)
+	answer := askIPP(s.ctx, s.T, s.member, printer, goipp.NewRequest(goipp.DefaultVersion, op, 1), document, attributes...)
 	for _, a := range answer.Job {
 		if a.Name == "job-id" {
 			return uint64(a.Values[0].V.(goipp.Integer))
@@ -181,25 +184,6 @@ func (s *site) ipp(printer string, op goipp.Op, document string, attributes ...g
 	}
 	s.T.Fatalf("%v: %v: %v", op, goipp.Status(answer.Code), answer.Operation)
 	return 0
-}
-
-// askIPP sends a request to a printer.
-func (s *site) askIPP(printer string, m *goipp.Message, document string, attributes ...goipp.Attribute) (answer goipp.Message) {
-	s.T.Helper()
-	path := "/ipp/print/" + printer
-	m.Operation = append(goipp.Attributes{
-		goipp.MakeAttribute("attributes-charset", goipp.TagCharset, goipp.String("utf-8")),
-		goipp.MakeAttribute("attributes-natural-language", goipp.TagLanguage, goipp.String("en")),
-		goipp.MakeAttribute("printer-uri", goipp.TagURI, goipp.String("ipp://"+s.member.Addr+path)),
-	}, attributes...)
-	body, err := m.EncodeBytes()
-	check(s.T, err)
-	_, body, err = s.Do(s.ctx, &harness.Request{
-		Method: http.MethodPost, Path: path, ContentType: goipp.ContentType, Body: harness.InMemory(append(body, document...)),
-	})
-	check(s.T, err)
-	check(s.T, answer.DecodeBytes(body))
-	return answer
 }
 
 // sendDocument adds the document with a name to a created job.
