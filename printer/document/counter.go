@@ -44,6 +44,14 @@ func newScanner(edition uint32, format string) scanner {
 		}
 	case PCL:
 		return &whole{count: new(pclCounter)}
+	case EPL, TSPL:
+		if edition >= piecesEdition {
+			return &whole{count: newLineCounter(Canonical(format))}
+		}
+	case ESCPOS:
+		if edition >= piecesEdition {
+			return &whole{count: new(receiptCounter)}
+		}
 	case JPEG, PNG:
 		return &whole{count: fixed(1)}
 	case GIF:

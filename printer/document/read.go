@@ -56,6 +56,10 @@ type Found struct {
 	PreambleSkipped bool
 	// Label is the size that the first label in ZPL or EPL sets.
 	Label Dots
+
+	// Runs, from edition 4 on, has the labels or receipts of all units. It is nil if they are not known, and for ZPL with one
+	// label in each format.
+	Runs []Run
 }
 
 // Read is like [Receive], but also uses what the sender declared and what the device speaks. store gets the bytes of body
@@ -100,6 +104,9 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 		if h.Edition >= 2 {
 			found.Label = labelSize(found.Format, payload.to.scan, head)
 			found.Markup = found.Format == Text && d.declared != Text && markupOf(head) != noMarkup
+		}
+		if h.Edition >= piecesEdition && !pjl.asksForCopies() {
+			found.Runs = runsOf(found.Info, payload.to.scan)
 		}
 	}
 	if err != nil {

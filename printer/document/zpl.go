@@ -20,12 +20,13 @@ const zplMaxParameters = 128
 type zplScanner struct {
 	zplSyntax
 
-	start, at int64
-	inFormat  bool
-	blank     bool // only white space since start
-	quantity  int  // ^PQ of this format
-	labels    int
-	skip      int64
+	start, at  int64
+	inFormat   bool
+	blank      bool    // only white space since start
+	quantity   int     // ^PQ of this format
+	quantityAt Section // its digits
+	labels     int
+	skip       int64
 
 	command []byte // the current command with its parameters; nil outside of one
 	from    int64  // its offset
@@ -99,7 +100,7 @@ func (z *zplScanner) byte(b byte, unit func(Span)) {
 		z.command = append(z.command, b)
 		z.payload()
 	default:
-		z.show()
+		z.leave()
 		z.command = nil
 	}
 }
@@ -137,7 +138,10 @@ func (z *zplScanner) leave() {
 	if len(z.command) < 3 || string(z.command[1:3]) != "PQ" {
 		return
 	}
-	if n, err := strconv.Atoi(z.parameters()[0]); err == nil && n > 0 {
+	number := bytes.TrimLeft(z.command[3:], "+ \t\r\n")
+	digits := len(number) - len(bytes.TrimLeft(number, "0123456789"))
+	if n, err := strconv.Atoi(string(number[:digits])); err == nil && n > 0 {
+		z.quantityAt = Section{z.from + int64(len(z.command)-len(number)), int64(digits)}
 		z.quantity = min(n, 99_999_999) // the guide's largest
 	}
 }

@@ -1,6 +1,7 @@
 package document
 
 import (
+	"cmp"
 	"math"
 	"strings"
 )
@@ -15,6 +16,9 @@ type labelScanner struct {
 	count  int
 	unsure bool // a stored format has a quantity of its own
 	size   zplSize
+
+	obstacle string // why this format cannot be continued in the middle
+	runs     runs
 
 	printed func() // is called at the end of each format that prints; may be nil
 }
@@ -40,13 +44,24 @@ func (l *labelScanner) note(name string, parameters []byte) {
 	case "PW", "LL", "MU", "JM":
 		l.size.note(name, parameters)
 	}
+	switch name {
+	case "XF":
+		l.obstacle = storedFormat
+	case "SN", "SF":
+		l.obstacle = cmp.Or(l.obstacle, serialNumbers)
+	case "RF", "RL", "RQ", "RU", "RZ", "WF", "WT":
+		l.obstacle = cmp.Or(l.obstacle, rfid)
+	}
 }
 
 // endFormat reports whether the format that has just ended prints.
 func (l *labelScanner) endFormat() bool {
 	prints := l.draws && !l.stores
 	l.unsure = l.unsure || l.stores && l.quantity > 1
-	l.draws, l.stores = false, false
+	if prints {
+		l.runs.add(l.quantity, l.obstacle)
+	}
+	l.draws, l.stores, l.obstacle = false, false, ""
 	return prints
 }
 

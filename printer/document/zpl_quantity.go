@@ -1,5 +1,10 @@
 package document
 
+import (
+	"io"
+	"strconv"
+)
+
 // A Quantity is the number of labels that a ZPL format prints.
 type Quantity struct {
 	// Labels is the first parameter of ^PQ, which includes replicates, or else 1.
@@ -41,4 +46,16 @@ func NewQuantityScanner(found func(Quantity)) *QuantityScanner {
 func (s *QuantityScanner) Write(p []byte) (int, error) {
 	s.scan.write(p, func(Span) {})
 	return len(p), nil
+}
+
+// omitFromZPL returns the edit that lowers the quantity of the first format that prints, or nil if it has too few labels.
+func omitFromZPL(unit io.Reader, labels int) (edits []edit, err error) {
+	l := newLabelScanner()
+	l.printed = func() {
+		if l.count == 0 && labels < l.quantity {
+			edits = []edit{{l.quantityAt, strconv.Itoa(l.quantity - labels)}}
+		}
+	}
+	_, err = io.Copy(&QuantityScanner{l}, unit)
+	return edits, err
 }

@@ -1,0 +1,196 @@
+package document
+
+import (
+	"bytes"
+	"cmp"
+	"io"
+	"math"
+	"regexp"
+	"strconv"
+)
+
+// A lineSyntax describes a label language with one command on each line. The patterns match from the beginning of a line.
+type lineSyntax struct {
+	ends string // the characters that end a line
+	// data is a command up to its binary data, whose size is the product of the groups.
+	data *regexp.Regexp
+	// print is a print command. Its groups are its numbers together, the sets, and the copies of each.
+	print *regexp.Regexp
+	clear *regexp.Regexp // empties the image buffer
+	// plain commands draw or set something, and do no harm if they are repeated without printing.
+	plain        *regexp.Regexp
+	serial, rfid *regexp.Regexp
+	// opaque commands make the number of labels unknown: programs, forms, and data of unknown size.
+	opaque *regexp.Regexp
+}
+
+// From Zebra's EPL2 Programmer's Manual. Counters exist only in forms.
+var eplLines = &lineSyntax{
+	ends:   "\n",
+	data:   regexp.MustCompile(`^(?:GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})[^\d\r]|GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})\r\n|GM"[^"]*",?(\d{1,9})\r?\n)$`),
+	print:  regexp.MustCompile(`^P *((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
+	clear:  regexp.MustCompile(`^N\s*$`),
+	plain:  regexp.MustCompile(`^(?:[ABbDfIiJLOoQqRrSXZ;]|G[GK]|U[NS])`),
+	serial: regexp.MustCompile(`^C\d+,`),
+	rfid:   regexp.MustCompile(`^RF`),
+	opaque: regexp.MustCompile(`^(?:P|F[RS]|ES|G[MW]|\?)`),
+}
+
+// From TSC's TSPL/TSPL2 Programming Manual. A counter is named @0 to @55.
+var tsplLines = &lineSyntax{
+	ends:  "\r\n",
+	data:  regexp.MustCompile(`(?i)^(?:BITMAP +\d+ *, *\d+ *, *(\d{1,9}) *, *(\d{1,9}) *, *[0-2] *,|DOWNLOAD +(?:\w *, *)?"[^"]*" *, *(\d{1,9}) *,)$`),
+	print: regexp.MustCompile(`(?i)^PRINT +((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
+	clear: regexp.MustCompile(`(?i)^CLS\s*$`),
+	plain: regexp.MustCompile(`(?i)^(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|CODEPAGE|LIMITFEED|SET|SOUND|REM|KILL|` +
+		`BAR|BARCODE|BOX|CIRCLE|ELLIPSE|DIAGONAL|ERASE|REVERSE|TEXT|BLOCK|PUTBMP|PUTPCX|QRCODE|DMATRIX|PDF417|MPDF417|MAXICODE|AZTEC|CODABLOCK|RSS|TLC39|EOJ|END)\b`),
+	serial: regexp.MustCompile(`^(?:[^"]|"[^"]*")*@\d`),
+	rfid:   regexp.MustCompile(`(?i)^RFID`),
+	opaque: regexp.MustCompile(`(?i)^(?:PRINT|BITMAP|DOWNLOAD|RUN|FOR|WHILE|DO|IF|GOTO|GOSUB|SELFTEST)\b`),
+}
+
+// linePrefix is what may precede a command: blanks, and the markup of Seagull's Windows drivers.
+var linePrefix = regexp.MustCompile(`^(?:[\s\x00]|<xpml>.*?</xpml>)*`)
+
+const (
+	// maxLine is how much of a line is looked at, and maxDataCommand how far into it binary data may begin.
+	maxLine        = 2048
+	maxDataCommand = 64
+	// maxSets is the largest first number of a print command in EPL.
+	maxSets = 65535
+)
+
+// A lineCounter counts the labels of a document in EPL or TSPL.
+type lineCounter struct {
+	*lineSyntax
+	line     []byte
+	from, at int64 // where the line begins, and the bytes read
+	skip     int64
+
+	labels   int64
+	prints   int
+	unknown  bool
+	obstacle string
+	stale    bool // the image buffer was not cleared since the last print command
+
+	// printed is called for each print command, with the place of the command and that of its numbers. It may be nil.
+	printed func(labels int64, command, numbers Section)
+}
+
+func newLineCounter(format string) *lineCounter {
+	if format == EPL {
+		return &lineCounter{lineSyntax: eplLines}
+	}
+	return &lineCounter{lineSyntax: tsplLines}
+}
+
+func (c *lineCounter) write(p []byte) {
+	for len(p) > 0 && !c.unknown {
+		if n := min(c.skip, int64(len(p))); n > 0 {
+			c.skip, c.at, c.from, p = c.skip-n, c.at+n, c.at+n, p[n:]
+			continue
+		}
+		b := p[0]
+		if c.at, p = c.at+1, p[1:]; len(c.line) < maxLine {
+			c.line = append(c.line, b)
+		}
+		if !c.beginsData() && (b == c.ends[0] || b == '\n') {
+			c.endLine()
+		}
+	}
+}
+
+func (c *lineCounter) Write(p []byte) (int, error) {
+	c.write(p)
+	return len(p), nil
+}
+
+// beginsData skips binary data if it follows the line so far.
+func (c *lineCounter) beginsData() bool {
+	n := len(c.line)
+	if n < 2 || n > maxDataCommand || '0' <= c.line[n-1] && c.line[n-1] <= '9' {
+		return false
+	}
+	if name := string([]byte{upper(c.line[0]), upper(c.line[1])}); name != "GW" && name != "GM" && name != "BI" && name != "DO" {
+		return false // this only saves time
+	}
+	m := c.data.FindSubmatch(c.line)
+	if m != nil {
+		c.skip, c.line, c.from = product(m[1:]), c.line[:0], c.at
+	}
+	return m != nil
+}
+
+// product multiplies the numbers that are not empty.
+func product(numbers [][]byte) int64 {
+	p := int64(1)
+	for _, text := range numbers {
+		if n, err := strconv.ParseInt(string(text), 10, 64); err == nil {
+			p *= n
+		}
+	}
+	return p
+}
+
+func (c *lineCounter) endLine() {
+	prefix := len(linePrefix.Find(c.line))
+	line, from := c.line[prefix:], c.from+int64(prefix)
+	c.line, c.from = c.line[:0], c.at
+	switch m := c.print.FindSubmatch(line); {
+	case len(line) == 0:
+	case m != nil:
+		numbers := Section{from + int64(bytes.Index(line, m[1])), int64(len(m[1]))}
+		c.count(product(m[2:]), Section{from, numbers.Off + numbers.Len - from}, numbers)
+	case c.clear.Match(line):
+		c.stale = false
+	case c.opaque.Match(line):
+		c.unknown = true
+	case c.serial.Match(line):
+		c.obstacle = serialNumbers
+	case c.rfid.Match(line):
+		c.obstacle = rfid
+	case !c.plain.Match(line):
+		c.obstacle = cmp.Or(c.obstacle, oneDocument)
+	}
+}
+
+func (c *lineCounter) count(labels int64, command, numbers Section) {
+	// Without a clear command, a label depends on whether printing has emptied the buffer.
+	if c.prints++; c.stale || labels > maxSets || c.prints > MaxUnits {
+		c.obstacle = cmp.Or(c.obstacle, oneDocument)
+	}
+	if c.printed != nil {
+		c.printed(labels, command, numbers)
+	}
+	c.labels, c.stale = c.labels+labels, true
+	c.unknown = labels == 0 || c.labels > math.MaxInt32
+}
+
+// pages is 0, as in all editions: no page counter is compared with these labels.
+func (c *lineCounter) pages() int { return 0 }
+
+// run ends the document, and returns its labels. It has no pieces if their number is not known.
+func (c *lineCounter) run() Run {
+	if c.endLine(); c.unknown || c.skip > 0 {
+		return Run{}
+	}
+	var r runs
+	r.add(int(c.labels), c.obstacle)
+	return r.last
+}
+
+// omit returns the edits that leave out the first labels of a document, or nil if it has too few.
+func (c *lineCounter) omit(document io.Reader, omitted int) (edits []edit, err error) {
+	c.printed = func(labels int64, command, numbers Section) {
+		switch left := c.labels + labels - int64(omitted); {
+		case left <= 0:
+			edits = append(edits, edit{Section: command})
+		case left < labels:
+			edits = append(edits, edit{numbers, strconv.FormatInt(left, 10)})
+		}
+	}
+	if _, err := io.Copy(c, document); err != nil || int(c.run().Pieces) <= omitted {
+		return nil, err
+	}
+	return edits, nil
+}
