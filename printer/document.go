@@ -171,7 +171,7 @@ func (r *documentReader) rest(ctx context.Context, d *Driver, op *Operation) (de
 		return device.Piece{}, 0, err
 	}
 	copies, last := 1, w.Units*w.Copies
-	whole := w.Start%w.Units == 0 && !op.ExpandCopies && !w.Order().Uncollated()
+	whole := w.Start%w.Units == 0 && w.Omit == 0 && !op.ExpandCopies && !w.Order().Uncollated()
 	if whole {
 		copies, last = w.Copies-w.Start/w.Units, w.Start+w.Units
 	}

@@ -96,6 +96,9 @@ func readQuantities(doc Document, w *queue.Work) (func(unit int) int, error) {
 		if w.Selects {
 			number = units.selected.Page(number)
 		}
+		if unit == w.Start+1 {
+			return max(0, int(labels[number-1])-w.Omit)
+		}
 		return int(labels[number-1])
 	}, nil
 }

@@ -141,6 +141,9 @@ func (op *Operation) job() (device.Job, error) {
 	if op.makesUnits() {
 		j.Options, j.Bytes = deviceOptions(op), 0 // their size is not known
 	}
+	if w.Omit > 0 { // the first unit is not the document's own
+		j.Pages, j.Bytes = 0, 0
+	}
 	if op.unfinished {
 		j.Options[ticket.Finishings] = "3" // none
 	}

@@ -85,6 +85,9 @@ func lastUnit(w *queue.Work) int { return cmp.Or(w.RemoteLast, w.Units*w.Copies)
 // oneCopy returns a job of which only the rest of one copy is left, after that many units.
 func oneCopy(w *queue.Work, units int) *queue.Work {
 	rest := *w
+	if units != w.Start {
+		rest.Omit = 0
+	}
 	rest.Start, rest.Copies = units, units/w.Units+1
 	return &rest
 }

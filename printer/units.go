@@ -55,6 +55,22 @@ func (r *unitReader) joined() bool {
 // unit returns a unit, numbered from 1 over all copies. With ended, it ends so that another can follow on the same connection.
 func (r *unitReader) unit(number int, ended bool) (piece device.Piece, err error) {
 	w := r.work
+	if w.Omit == 0 || number != w.Start+1 {
+		return r.wholeUnit(number, ended)
+	}
+	piece.Size, piece.Body, err = document.Omit(w.Format, w.Omit, func() (int64, io.Reader, error) {
+		whole, err := r.wholeUnit(number, ended)
+		return whole.Size, whole.Body, err
+	})
+	if errors.Is(err, document.ErrUnreadable) && !errors.Is(err, device.ErrFormat) {
+		err = fmt.Errorf("%w: %w", device.ErrFormat, err)
+	}
+	return piece, err
+}
+
+// wholeUnit is like unit, but includes the labels that came out in an earlier attempt.
+func (r *unitReader) wholeUnit(number int, ended bool) (piece device.Piece, err error) {
+	w := r.work
 	if r.joined() {
 		return r.join(number-1, number)
 	}

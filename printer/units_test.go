@@ -48,6 +48,8 @@ func TestUnitsForSpooler(t *testing.T) {
 		{queue.Work{Format: document.ZPL, Units: 4, Start: 2}, labels, "", labelB + labelC},
 		{queue.Work{Edition: 1, Format: document.ZPL, Units: 3, Start: 2}, labels, "", storedFormat + labelC},
 		{queue.Work{Edition: 1, Format: document.ZPL, Units: 1}, labels, "2", storedFormat + labelB},
+		{queue.Work{Edition: 4, Format: document.ZPL, Units: 3, Start: 1, Omit: 2}, storedFormat + strings.Repeat("^XA^FDa^PQ5^XZ", 3), "", storedFormat + "^XA^FDa^PQ3^XZ^XA^FDa^PQ5^XZ"},
+		{queue.Work{Edition: 4, Format: document.EPL, Units: 1, Omit: 2}, "N\nP5\n", "", "N\nP3\n"},
 		{queue.Work{Edition: 1, Format: document.Text, Units: 2}, "a\fb\fc", "1,3-2147483647", "a\fc\f"},
 		{queue.Work{Edition: 1, Format: document.Text, Units: 1}, "a\f\x1a", "", "a\f"},
 		{queue.Work{Edition: 1, Format: document.URF, Units: 1, Pages: 1}, "UNIRAST\x00\x00\x00\x00\x02" + page("a") + page("b"), "2", "UNIRAST\x00\x00\x00\x00\x01" + page("b")},

@@ -24,6 +24,9 @@ func actionOf(c *queuepb.Command) action {
 	switch b := c.Body.(type) {
 	case *queuepb.Command_Resolve:
 		m := b.Resolve
+		if _, counts := m.Answer.(*queuepb.Resolve_CameOut); counts {
+			return action{kind: "resolve", job: m.Job, arguments: []any{m.GetCameOut(), m.Partial}}
+		}
 		return action{kind: "resolve", job: m.Job, arguments: []any{m.GetPrinted(), m.GetReprintFrom(), m.GetDone()}}
 	case *queuepb.Command_StepAside:
 		return action{kind: "step-aside", job: b.StepAside.Job}

@@ -49,8 +49,8 @@ func TestAnswerCountsOnce(t *testing.T) {
 	if _, err := w.ask(resolveJob(a, 4, second)); !errors.Is(err, ErrState) {
 		t.Errorf("a second answer to one doubt: %v", err)
 	}
-	w.must(withKey("k3", resolveJob(a, 6, 0)))
-	w.repeats(withKey("k3", resolveJob(a, 6, 0)))
+	w.must(withKey("k3", resolveJob(a, 4, 0)))
+	w.repeats(withKey("k3", resolveJob(a, 4, 0)))
 }
 
 func TestLateRepeatUndoesNothing(t *testing.T) {

@@ -120,6 +120,7 @@ func (t *transition) recordDoubt(j *job, last uint32, why string, values ...any)
 	if t.version >= WaitVersion {
 		doubt.Id = j.attempt().Number
 	}
+	doubt.AfterPiece = j.PrintedPiece
 	j.InDoubt = doubt
 }
 
@@ -155,6 +156,11 @@ func (t *transition) writeDoubt(j *job) {
 		t.scratch = append(t.scratch, ':')
 		t.scratch = strconv.AppendUint(t.scratch, uint64(f.n), 10)
 	}
+	if j.pieces().runs != nil {
+		g := ProgressOf(&j.Job)
+		t.num("at_least", uint64(g.AtLeast))
+		t.num("at_most", uint64(g.AtMost))
+	}
 	t.opt("id", d.Id)
 	t.opt("tries", uint64(d.Tries))
 	t.str("why", d.Why)
@@ -183,6 +189,7 @@ func (t *transition) doubtful(m *queuepb.Doubtful) error {
 	t.num("device", d.Id)
 	t.num("attempt", a)
 	t.num("printed", uint64(j.Printed))
+	t.writeOut(j, j.Printed, j.PrintedPiece)
 	t.str("state", j.state().String())
 	t.writeDoubt(j)
 	t.end()

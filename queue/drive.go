@@ -157,6 +157,7 @@ func (s *State) Drive(id uint64) Drive {
 		if b := d.Batch; b != nil {
 			w.Batch = &Batch{Counter: d.Counter, Labels: int(b.Labels), BootID: b.BootId}
 		}
+		w.Omit, w.CountsLabels = j.omitted(), s.version >= PaperVersion && j.countsLabels()
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil
 		drive.Work = w

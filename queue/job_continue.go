@@ -10,10 +10,10 @@ import (
 // if a person asks for that or moves it.
 
 // rewind sets the job's progress to where its next attempt begins.
-func (j *job) rewind() { j.Printed = j.Start }
+func (j *job) rewind() { j.Printed, j.PrintedPiece = j.Start, j.StartPiece }
 
 // keepProgress lets the next attempt begin after what is out.
-func (j *job) keepProgress() { j.Start = j.Printed }
+func (j *job) keepProgress() { j.Start, j.StartPiece = j.Printed, j.PrintedPiece }
 
 // startOver sets a held job back to its beginning. That of a reprint may lie inside the document.
 func (j *job) startOver() {
@@ -23,7 +23,7 @@ func (j *job) startOver() {
 	if j.Of == 0 || len(j.Attempts) == MaxAttempts || j.Start == j.total() {
 		j.Start = 0
 	}
-	j.StartPiece, j.LeftOut, j.Restored = 0, 0, nil
+	j.StartPiece, j.LeftOut, j.Skipped, j.Restored = 0, j.pieces().in(j.Start), false, nil
 	j.rewind()
 }
 

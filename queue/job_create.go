@@ -114,7 +114,7 @@ func (t *transition) setDocument(j, doc *job, unseenFor int64) {
 	changed := !equalOptions(j.Options, doc.Options)
 	copies := j.Copies
 	j.Options, j.Copies, j.Edition, j.Selects, j.Warnings = doc.Options, doc.Copies, doc.Edition, doc.Selects, doc.Warnings
-	j.Moot = doc.Moot
+	j.Moot, j.Quantities = doc.Moot, doc.Quantities
 	j.DuplicateOf = t.awaitSeen(j, unseenFor)
 	t.stopWaiting(j)
 	t.enqueue(j)

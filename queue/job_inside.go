@@ -10,7 +10,9 @@ import (
 // jobs in its output for that.
 
 // leftPaper reports whether anything of an ended attempt may have come out.
-func leftPaper(a *queuepb.Attempt) bool { return a.Printed > a.From || a.Outcome == reasonInDoubt }
+func leftPaper(a *queuepb.Attempt) bool {
+	return a.Printed > a.From || a.PrintedPiece > a.FromPiece || a.Outcome == reasonInDoubt
+}
 
 // noteOutput records that the device's latest paper is the job's.
 func (d *device) noteOutput(j *job) {

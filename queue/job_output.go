@@ -55,7 +55,7 @@ const (
 // without that. It returns "" if nothing is printed, if an attempt is under way that may change the answer, or if it is not known.
 func OutputOf(j *Job) string {
 	switch {
-	case j.Printed == 0 && j.Units > 0: // a job that only the log knows has neither
+	case j.Printed == 0 && j.PrintedPiece == 0 && j.Units > 0: // a job that only the log knows has neither
 	case j.Output == outputSent:
 		return countSent
 	case j.Output == outputConfirmed && j.Device == 0:
@@ -89,7 +89,7 @@ func unfinished(w *queuepb.Warning) bool { return w.GetCode() == "document-unfin
 func (t *transition) rateAttempt(j *job, a *queuepb.Attempt) {
 	hasUnits := func(x *queuepb.Attempt) bool { return x != a && x.Printed > x.From }
 	switch {
-	case a.Printed <= a.From:
+	case a.Printed <= a.From && a.PrintedPiece <= a.FromPiece:
 	case a.OnlySent, slices.ContainsFunc(j.Warnings, unfinished):
 		t.rateOutput(j, outputSent)
 	case j.Output == 0 && (a.From > j.Attempts[0].From || slices.ContainsFunc(j.Attempts, hasUnits)): // begun before ConfirmVersion

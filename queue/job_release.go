@@ -164,7 +164,7 @@ func (s *State) releaseSentence(j *job) string {
 		at = "PRINTER"
 	}
 	rest := ""
-	if j.Printed > 0 && s.version >= PaperVersion {
+	if j.piecesOut() > 0 && s.version >= PaperVersion {
 		rest = ", which " + s.releaseEffect(j)
 	}
 	return fmt.Sprintf("waiting for its owner until %s: scan the sign at the printer, or run printq job release %d --at %s%s", stamp(Expires(&j.Job).UnixNano()), j.Id, at, rest)

@@ -15,7 +15,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 	j := &job{Job: Job{
 		Printer: cmp.Or(m.Printer, old.Printer), Key: m.Key, Name: old.Name, User: old.User, Format: old.Format, Sha256: old.Sha256,
 		Bytes: old.Bytes, Pages: old.Pages, Units: old.Units, Copies: old.Copies, Priority: old.Priority, Options: old.Options, Planned: old.Planned, Layout: old.Layout,
-		Document: old.Document, Of: old.Id, Start: max(m.From, 1) - 1, Owner: old.Owner,
+		Document: old.Document, Of: old.Id, Start: max(m.From, 1) - 1, Owner: old.Owner, Quantities: old.Quantities,
 		Unplanned: old.Unplanned, Edition: old.Edition, Selects: old.Selects, Warnings: old.documentWarnings(), HoldForRelease: old.HoldForRelease, Moot: old.Moot,
 	}}
 	if SheetsOf(&j.Job).Uncollated() { // all copies of the sheets before are left out
@@ -42,6 +42,9 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 	}
 	if err := p.checkArrivals(j); err != nil {
 		return 0, false, err
+	}
+	if t.version >= PaperVersion {
+		j.LeftOut = j.pieces().in(j.Start)
 	}
 	t.result.Retain = append(t.result.Retain, extentsOf(j.Document)...)
 	j.Ttl = cmp.Or(j.Ttl, p.Settings.GetTtl())

@@ -2,87 +2,25 @@ package queue
 
 import (
 	"cmp"
-	"fmt"
 
 	"printq/queue/queuepb"
 )
 
+// This file is the second half of rule R25: a person's answer loses no piece.
+
+// The values of Resolve.Partial.
+const (
+	partialReprint = "reprint"
+	partialSkip    = "skip"
+)
+
+// unresolved refuses a request for a job in doubt.
 func unresolved(j *job) error {
-	if j.inSheets() {
-		return refuse("sheets-in-doubt", j.Id, j.firstInDoubt())
-	}
-	return refuse("job-in-doubt", j.Id, j.InDoubt.From, j.InDoubt.Copy)
-}
-
-// inSheets reports whether a job's units are sheets whose numbers are not those of its pages.
-func (j *job) inSheets() bool {
-	s := SheetsOf(&j.Job)
-	return s.Reordered() || j.Planned && (s.PerSide*s.Sides > 1 || !s.All())
-}
-
-// counting says what an answer to a doubt counts, unless that is the pages of the only copy.
-func (j *job) counting() string {
-	what := "pages"
-	switch {
-	case j.inSheets():
-		what = "sheets"
-	case j.inCopies():
-		what = "whole copies"
-	case j.inBatches():
-		what = "label formats"
-	case j.Copies == 1:
-		return ""
-	}
-	if j.Copies > 1 && !j.inCopies() {
-		what += " over all copies"
-	}
-	if j.inBatches() {
-		return fmt.Sprintf(" (N counts %s, not labels: at least %d of %d are out; one that is partly out prints all its labels "+
-			"again if N leaves it out, and none of the missing ones if N includes it)", what, j.Printed, j.total())
-	}
-	return fmt.Sprintf(" (N counts %s: at least %d of %d are out)", what, j.Printed, j.total())
-}
-
-// inBatches reports whether a unit of a job may make several labels, as a ZPL format does with ^PQ.
-func (j *job) inBatches() bool {
-	return isLabelFormat(j.Format) && !j.Planned && !j.Selects && j.Pages != j.Units
-}
-
-// inCopies reports whether a job's units are whole documents.
-func (j *job) inCopies() bool { return !j.Planned && j.Units == 1 && j.Pages != 1 }
-
-// firstInDoubt returns the first unit in doubt, counted over all copies.
-func (j *job) firstInDoubt() uint32 { return (j.InDoubt.Copy-1)*j.Units + j.InDoubt.From }
-
-// sheetsInDoubt is pagesInDoubt for a job that counts in sheets.
-func (j *job) sheetsInDoubt() string {
-	first, last := j.firstInDoubt(), cmp.Or(j.InDoubt.Last, j.total())
-	if first >= last {
-		return fmt.Sprintf("sheet %d of %d", first, j.total())
-	}
-	return fmt.Sprintf("sheets %d to %d of %d", first, last, j.total())
-}
-
-// pagesInDoubt says which pages are in doubt, by the numbers that an answer uses.
-func (j *job) pagesInDoubt() string {
 	d := j.InDoubt
-	from, to, unit := int(d.From), int(d.To), "page"
-	if j.inBatches() {
-		unit = "label format"
+	if inSheets(&j.Job) {
+		return refuse("sheets-in-doubt", j.Id, (d.Copy-1)*j.Units+d.From)
 	}
-	switch {
-	case j.inSheets():
-		return j.sheetsInDoubt()
-	case j.inCopies() && cmp.Or(d.Last, j.Copies) > d.Copy:
-		return fmt.Sprintf("from copy %d on", d.Copy)
-	case j.inCopies():
-		return fmt.Sprintf("copy %d", d.Copy)
-	case d.Last == 0 || d.Last > (d.Copy-1)*j.Units+d.To:
-		return fmt.Sprintf("from %s %d of copy %d on", unit, from, d.Copy)
-	case from == to:
-		return fmt.Sprintf("%s %d of copy %d", unit, from, d.Copy)
-	}
-	return fmt.Sprintf("%ss %d to %d of copy %d", unit, from, to, d.Copy)
+	return refuse("job-in-doubt", j.Id, d.From, d.Copy)
 }
 
 // jobInDoubt returns the live job that an answer is for. If the answer names a doubt, that one must be open (R12).
@@ -108,28 +46,127 @@ func (t *transition) resolve(m *queuepb.Resolve) error {
 	if j.state() != Held || len(j.Attempts) == 0 && j.Restored == nil {
 		return refuse("not-resolvable", j.Id, j.state())
 	}
-	out, err := answered(m, j.total())
+	if t.version >= PaperVersion && m.GetDone() && j.mostOut() < j.pieces().in(j.total()) { // nobody needs the rest
+		return t.cancel(&queuepb.Cancel{Job: j.Id, Cause: m.Cause})
+	}
+	out, err := t.piecesAnswered(j, m)
 	if err != nil {
 		return err
 	}
+	next, err := j.continuation(out, m.Partial)
+	if err != nil {
+		return err
+	}
+	t.takeAnswer(j, m, out, next)
+	return nil
+}
+
+// takeAnswer records that the pieces up to out are there, and lets the job go on after the piece next.
+func (t *transition) takeAnswer(j *job, m *queuepb.Resolve, out, next uint32) {
 	t.countAnswer(j, m, out)
-	if out > j.Printed { // a person's word is not the printer's
+	if out > j.piecesOut() { // a person's word is not the printer's
 		t.rateOutput(j, outputSent)
 	}
-	j.Printed, j.Start = out, out
-	j.InDoubt = nil
-	if out == j.total() {
-		t.to(j, Completed, reasonCompleted)
+	cameOut := j.counted(out)
+	j.LeftOut = min(j.LeftOut+max(next, out)-out, next)
+	j.seek(next)
+	j.keepProgress()
+	j.InDoubt, j.Skipped = nil, j.Skipped || next > out
+	if j.Printed == j.total() {
+		t.to(j, Completed, j.completedAs())
 	} else {
 		t.to(j, Pending, "")
 	}
 	t.begin("resolve", j.printer.Name, j.Id)
 	t.str("state", j.state().String())
-	t.num("printed", uint64(out))
+	t.num("printed", uint64(j.Printed))
+	t.writeOut(j, j.Printed, j.PrintedPiece)
 	t.opt("doubt_id", m.Doubt)
+	if t.version >= PaperVersion {
+		t.str("answer", kindOfAnswer(m))
+		t.str("unit", unitOf(&j.Job))
+		if !m.GetDone() {
+			t.num("came_out", uint64(cameOut))
+		}
+		if next != out {
+			t.str("partial", m.Partial)
+		}
+	}
 	t.cause(m.Cause)
 	t.end()
-	return nil
+}
+
+// completedAs returns the reason of a job that is completed.
+func (j *job) completedAs() string {
+	if j.InDoubt != nil || j.Skipped {
+		return reasonWarnings
+	}
+	return reasonCompleted
+}
+
+func kindOfAnswer(m *queuepb.Resolve) string {
+	switch m.Answer.(type) {
+	case *queuepb.Resolve_CameOut:
+		return "came_out"
+	case *queuepb.Resolve_Printed:
+		return "printed"
+	case *queuepb.Resolve_ReprintFrom:
+		return "reprint_from"
+	}
+	return "done"
+}
+
+// mostOut returns the last piece of a held job that may be on paper.
+func (j *job) mostOut() uint32 {
+	switch p, a := j.pieces(), j.attempt(); {
+	case j.Restored != nil:
+		return p.in(j.total())
+	case j.inDoubt():
+		return cmp.Or(j.InDoubt.LastPiece, p.in(max(cmp.Or(j.InDoubt.Last, j.total()), j.Reach)))
+	case a.Outcome == j.Reason: // it has failed
+		return p.in(cmp.Or(j.Reach, j.total()))
+	default:
+		_, to := j.span(a) // a move may have started it over
+		return max(j.piecesOut(), min(to, p.in(j.total())))
+	}
+}
+
+// piecesAnswered returns the last piece that is out according to an answer. That cannot be one that was never sent.
+func (t *transition) piecesAnswered(j *job, m *queuepb.Resolve) (uint32, error) {
+	if a, counts := m.Answer.(*queuepb.Resolve_CameOut); counts {
+		if most := j.counted(j.mostOut()); a.CameOut > most {
+			return 0, refuse("came-out-unsent", j.Id, a.CameOut, most, ProgressOf(&j.Job).Units())
+		}
+		return a.CameOut + j.LeftOut, nil
+	}
+	units, err := answered(m, j.total())
+	switch out := j.pieces().in(units); {
+	case err != nil:
+		return 0, err
+	case t.version >= PaperVersion && out > j.mostOut():
+		return 0, refuse("answer-unsent", j.Id, j.counted(out), j.counted(j.mostOut()), ProgressOf(&j.Job).Units())
+	case units == j.Printed && !j.inDoubt() && m.GetReprintFrom() == 0: // it agrees with the log, which knows more
+		return j.piecesOut(), nil
+	default:
+		return out, nil
+	}
+}
+
+// continuation returns the piece after which a job goes on, if those up to out are there.
+func (j *job) continuation(out uint32, partial string) (uint32, error) {
+	at := j.pieces().after(out)
+	switch before := out - at.part; {
+	case partial != "" && partial != partialReprint && partial != partialSkip:
+		return 0, refuse("partial")
+	case !at.stuck():
+		return out, nil
+	case partial == partialReprint:
+		return before, nil
+	case partial == partialSkip:
+		return before + at.of, nil
+	default:
+		return 0, refuse("indivisible", j.Id, ProgressOf(&j.Job).Units(), j.counted(before)+1, j.counted(before+at.of), at.obstacle, at.part, at.of-at.part)
+	}
 }
 
 // answered returns the number of units that are out according to the answer.

@@ -19,7 +19,7 @@ func (s *State) Waits(id uint64) string {
 		return s.checkWaits(j)
 	case j.inDoubt():
 		why := bracketed(Sentence(j.InDoubt.Why, j.InDoubt.Values))
-		return fmt.Sprintf("in doubt, %s%s: %slook at the paper, then run %s", j.pagesInDoubt(), why, j.gaveUp(), j.resolveCommand())
+		return fmt.Sprintf("in doubt, %s%s: %s%s", ProgressOf(&j.Job).InDoubt(), why, j.gaveUp(), j.question("this job's"))
 	case j.incoming():
 		return "waiting for its document"
 	case j.state() == Held && j.Reason == reasonDuplicate:
@@ -30,7 +30,7 @@ func (s *State) Waits(id uint64) string {
 		return j.timedSentence()
 	case j.state() == Held && j.Reason == reasonHold && j.Joined != nil && s.liveDocuments(j, nil)[0].inDoubt(): // a release is refused
 		return s.waitsInJob(j)
-	case j.state() == Held && j.Reason == reasonHold && j.Printed > 0 && s.version >= PaperVersion:
+	case j.state() == Held && j.Reason == reasonHold && j.piecesOut() > 0 && s.version >= PaperVersion:
 		return fmt.Sprintf("held by a user: printq job release %d %s", id, s.releaseEffect(j))
 	case j.state() == Held && j.Reason == reasonHold && j.Printed > j.Start:
 		return fmt.Sprintf("held by a user: run printq job resolve %d --printed %d to print the rest; printq job release %[1]d prints it again from %[3]s",
@@ -81,18 +81,10 @@ func (j *job) forceCommand() string {
 	return fmt.Sprintf("printq job %s %d --force", j.stopping(), j.Id)
 }
 
-// resolveCommand returns the command that answers the job's present doubt, and no later one.
-func (j *job) resolveCommand() string {
-	if j.InDoubt.Id == 0 {
-		return fmt.Sprintf("printq job resolve %d --printed N%s", j.Id, j.counting())
-	}
-	return fmt.Sprintf("printq job resolve %d --doubt %d --printed N%s", j.Id, j.InDoubt.Id, j.counting())
-}
-
 // releaseEffect says what the release of a held job prints.
 func (s *State) releaseEffect(j *job) string {
 	switch {
-	case s.version < PaperVersion || j.Printed == 0:
+	case s.version < PaperVersion || j.piecesOut() == 0:
 		return "prints it from " + j.restart()
 	case j.attempt().GetOnlySent():
 		return "continues after what was sent, or with --start-over prints all of it again; the printer confirms nothing, so if some of that " +
@@ -285,7 +277,7 @@ func (j *job) blocking() (cause, remedy string) {
 	case j.Restored != nil:
 		state = "may have been partly printed before the cluster was restored"
 	case j.inDoubt():
-		state, remedy = "may be partly printed", "look at the paper and run "+j.resolveCommand()
+		state, remedy = "may be partly printed", j.question("its")
 	}
 	return fmt.Sprintf("waiting for job %d, which %s", j.Id, state), fmt.Sprintf("%s, or let the others go first with printq job step-aside %d", remedy, j.Id)
 }

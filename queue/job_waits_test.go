@@ -55,15 +55,20 @@ func TestWaitsWithValues(t *testing.T) {
 func TestDoubtSaysWhatToCount(t *testing.T) {
 	twoSided := []*queuepb.Option{{Name: optionSides, Value: "two-sided-long-edge"}}
 	for want, j := range map[string]*job{
-		"": {Job: Job{Pages: 5, Units: 5, Copies: 1}},
-		" (N counts pages over all copies: at least 0 of 10 are out)":  {Job: Job{Pages: 5, Units: 5, Copies: 2}},
-		" (N counts sheets: at least 0 of 6 are out)":                  {Job: Job{Pages: 12, Units: 6, Copies: 1, Planned: true, Options: twoSided}},
-		" (N counts sheets over all copies: at least 0 of 12 are out)": {Job: Job{Pages: 12, Units: 6, Copies: 2, Planned: true, Options: twoSided}},
-		" (N counts whole copies: at least 0 of 1 are out)":            {Job: Job{Pages: 6, Units: 1, Copies: 1}},
+		"page 1 of 5: pages":                        {Job: Job{Pages: 5, Units: 5, Copies: 1}},
+		"page 1 of 10: pages over all copies":       {Job: Job{Pages: 5, Units: 5, Copies: 2}},
+		"sheet 1 of 6: sheets":                      {Job: Job{Pages: 12, Units: 6, Copies: 1, Planned: true, Options: twoSided}},
+		"sheet 1 of 12: sheets over all copies":     {Job: Job{Pages: 12, Units: 6, Copies: 2, Planned: true, Options: twoSided}},
+		"copy 1 of 1: copies of the whole document": {Job: Job{Pages: 6, Units: 1, Copies: 1}},
+		"label 1 of 2: labels":                      {Job: Job{Format: zpl, Pages: 2, Units: 2, Copies: 1}},
+		"label 1 of 3: labels":                      {Job: Job{Format: pdf, Pages: 3, Units: 3, Copies: 1, Planned: true, Stock: unitLabel}},
+
+		"label format 1 of 2: label formats (^XA to ^XZ; one is complete if all its labels are out)": {Job: Job{Format: zpl, Pages: 5, Units: 2, Copies: 1}},
 	} {
-		j.Id, j.InDoubt = 7, &queuepb.Doubt{Id: 3}
-		if got := j.resolveCommand(); got != "printq job resolve 7 --doubt 3 --printed N"+want {
-			t.Errorf("%v: got %q, want it to end with %q", &j.Job, got, want)
+		j.Id, j.State, j.Reason, j.InDoubt = 7, uint32(Held), reasonInDoubt, &queuepb.Doubt{Id: 3, Copy: 1, From: 1, To: 1, Last: 1}
+		want = strings.Replace(want, ": ", ": count its complete ", 1) + ", then run printq job resolve 7 --doubt 3 --came-out N"
+		if got := ProgressOf(&j.Job).InDoubt() + ": " + j.question("its"); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
@@ -91,26 +96,6 @@ func TestNoPageNamesOptions(t *testing.T) {
 	const want = "page-ranges=3 with page-set=even selects none"
 	if w.waitsSays(id, want); !strings.Contains(FailureOf(w.job(id)), want) {
 		t.Error(FailureOf(w.job(id)))
-	}
-}
-
-// Whoever counts labels where formats are meant loses the rest of a format.
-func TestDoubtInLabelFormat(t *testing.T) {
-	const answers = "; one that is partly out prints all its labels again if N leaves it out, and none of the missing ones if N includes it)"
-	for _, c := range []struct {
-		labels, formats, copies uint32
-		names, counts           string
-	}{
-		{5, 2, 1, "label format 1 of copy 1", " (N counts label formats, not labels: at least 0 of 2 are out" + answers},
-		{5, 2, 3, "label format 1 of copy 1", " (N counts label formats over all copies, not labels: at least 0 of 6 are out" + answers},
-		{4, 1, 1, "copy 1", " (N counts whole copies, not labels: at least 0 of 1 are out" + answers},
-		{2, 2, 1, "page 1 of copy 1", ""},
-	} {
-		j := &job{Job: Job{Format: "application/vnd.zebra-zpl", Pages: c.labels, Units: c.formats, Copies: c.copies}}
-		j.InDoubt = &queuepb.Doubt{Copy: 1, From: 1, To: 1, Last: 1}
-		if names, counts := j.pagesInDoubt(), j.counting(); names != c.names || counts != c.counts {
-			t.Errorf("%+v: got %q and %q", c, names, counts)
-		}
 	}
 }
 

@@ -49,6 +49,7 @@ func (t *transition) choose() {
 			t.token(d.token())
 			t.num("attempt", d.Attempt)
 			t.num("from", uint64(j.Start))
+			t.writeOut(j, j.Printed, j.PrintedPiece)
 			t.ids("inside", inside)
 			t.str("at", j.PrintsAt)
 			t.end()
@@ -98,8 +99,11 @@ func (t *transition) bind(d *device, j *job) {
 		j.Attempts = slices.Delete(j.Attempts, 0, 1)
 	}
 	j.Attempts = append(j.Attempts, &queuepb.Attempt{
-		Token: d.Token, Number: d.Attempt, Device: d.Id, From: j.Printed, Printed: j.Printed,
+		Token: d.Token, Number: d.Attempt, Device: d.Id, From: j.Printed, Printed: j.Printed, FromPiece: j.firstPiece(),
 	})
+	if t.version >= PaperVersion {
+		j.Stock = d.stock()
+	}
 	t.updateJobState(d)
 }
 
@@ -108,7 +112,10 @@ func (t *transition) unbind(d *device, outcome string) {
 	d.noteReached()
 	j := d.job
 	a := j.attempt()
-	a.Printed, a.Outcome = j.Printed, outcome
+	a.Printed, a.PrintedPiece, a.Outcome = j.Printed, j.PrintedPiece, outcome
+	if t.version >= PaperVersion && j.Printed < j.total() {
+		j.Reach = cmp.Or(d.lastInFlight(), j.total())
+	}
 	t.countAttempt(d, a)
 	if t.version >= WaitVersion && leftPaper(a) {
 		d.noteOutput(j)

@@ -34,11 +34,12 @@ func (t *transition) printed(m *queuepb.Printed) error {
 		return err
 	}
 	sent := max(d.Sent, m.Sent)
-	if m.Units <= j.Printed && sent == d.Sent {
-		return nil
-	}
-	if m.Units > j.Printed {
+	moved := m.Units > j.Printed
+	if moved {
 		j.Printed, d.Pages = m.Units, 0
+	}
+	if !d.notePart(m.Units, m.Part) && !moved && sent == d.Sent {
+		return nil
 	}
 	d.Sent = sent
 	t.deviceChanged(d)
@@ -46,6 +47,7 @@ func (t *transition) printed(m *queuepb.Printed) error {
 	t.beginAttemptLine("printed", d)
 	t.num("attempt", d.Attempt)
 	t.num("printed", uint64(j.Printed))
+	t.writeOut(j, j.Printed, j.PrintedPiece)
 	t.opt("sent", uint64(m.Sent))
 	t.end()
 	return nil
@@ -89,25 +91,15 @@ func (t *transition) done(m *queuepb.Done) error {
 	if m.Units > j.Printed {
 		j.Printed, d.Pages = m.Units, 0
 	}
+	d.notePart(m.Units, m.Part)
 	if m.OnlySent {
 		j.attempt().OnlySent = true
 	}
 	switch {
 	case j.Printed == j.total():
 		t.complete(d)
-	case m.Unclear:
-		last := d.lastAtDevice()
-		switch {
-		case d.class().announced():
-			last = max(d.Intended, j.Printed+1)
-		case d.class() == Fenced: // a fenced device prints one unit at a time
-			last = j.Printed + 1
-		}
-		if m.Failure != "" {
-			t.inDoubt(d, last, "reported", m.Failure)
-		} else {
-			t.inDoubt(d, last, "stopped-unclear")
-		}
+	case m.Unclear, j.insideUnit():
+		t.endUnclear(d, m)
 	case j.Stopping != notStopping:
 		t.endStopped(d)
 	case m.Failure == "" && j.begunAtDevice(): // it was withdrawn too late, or the next copy gets a job of its own at the device
@@ -134,6 +126,7 @@ func (t *transition) writeDone(d *device, j *job, attempt uint64, printer string
 	t.num("device", d.Id)
 	t.num("attempt", a.Number)
 	t.num("printed", uint64(a.Printed))
+	t.writeOut(j, a.Printed, a.PrintedPiece)
 	t.str("outcome", a.Outcome)
 	t.str("state", j.state().String())
 	if a.Outcome == reasonInDoubt || t.version >= OutageVersion && j.state().Ended() {
@@ -146,11 +139,7 @@ func (t *transition) writeDone(d *device, j *job, attempt uint64, printer string
 func (t *transition) complete(d *device) {
 	j := d.job
 	t.unbind(d, "completed")
-	if j.InDoubt != nil {
-		t.to(j, Completed, reasonWarnings)
-		return
-	}
-	t.to(j, Completed, reasonCompleted)
+	t.to(j, Completed, j.completedAs())
 }
 
 // closed records that the device has closed the attempt that it had to close.

@@ -56,7 +56,7 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, amnesia bool) 
 	case mark.GetAttempt() > d.Attempt:
 		t.inDoubt(d, 0, "mark-later")
 		return reasonInDoubt
-	case !same && j.Printed > a.From, same && (!mapped || units < j.Printed):
+	case !same && (j.Printed > a.From || j.insideUnit()), same && (!mapped || units < j.Printed):
 		t.inDoubt(d, 0, "mark-behind")
 		return reasonInDoubt
 	case !same:
@@ -65,7 +65,7 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, amnesia bool) 
 	}
 	j.Printed = units
 	switch {
-	case mark.GetUnclear() && units < j.total():
+	case mark.GetUnclear() && units < j.total(), mark.GetClosed() && j.insideUnit():
 		t.inDoubt(d, units+1, "cut-off")
 		return reasonInDoubt
 	case units >= j.total():
@@ -112,11 +112,12 @@ func (t *transition) writeResume(d *device, j *job, m *queuepb.Resume, outcome, 
 	if j != nil {
 		t.num("attempt", j.attempt().Number)
 		t.str("outcome", outcome)
-		printed := j.Printed
+		printed, piece := j.Printed, j.PrintedPiece
 		if outcome == "stopped" && t.version >= OutageVersion { // a move has started the job over
-			printed = j.attempt().Printed
+			printed, piece = j.attempt().Printed, j.attempt().PrintedPiece
 		}
 		t.num("printed", uint64(printed))
+		t.writeOut(j, printed, piece)
 		t.str("state", j.state().String())
 		t.writeDoubt(j)
 	}

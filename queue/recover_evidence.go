@@ -31,6 +31,9 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 	}
 	e = t.doubtRestart(d, m, e)
 	j.Printed, d.Pages = max(j.Printed, e.out), e.pages
+	if e.doubt == 0 && j.insideUnit() { // the unit must not be sent again
+		e.doubt, e.why = d.lastInFlight(), "counter-behind"
+	}
 	switch {
 	case e.doubt != 0:
 		t.inDoubt(d, e.doubt, e.why, e.values...)

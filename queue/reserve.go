@@ -27,7 +27,7 @@ func (d *device) keepFor(j *job) {
 }
 
 // severalSheets reports whether the job is known to take more than one sheet or label.
-func (j *job) severalSheets() bool { return j.total() > 1 || !j.Planned && j.Pages > 1 }
+func (j *job) severalSheets() bool { return j.pieces().in(j.total()) > 1 || !j.Planned && j.Pages > 1 }
 
 // unreserve frees the device that is reserved for a job, if there is one.
 func (t *transition) unreserve(j *job) {

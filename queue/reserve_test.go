@@ -102,7 +102,7 @@ func TestInterruptedJobKeepsItsDevice(t *testing.T) {
 				t.Errorf("job 2 waits for %d and says %q; the printer says %q", w.job(b).WaitsFor, says, w.Printer("p").Reason)
 			}
 			w.must(pauseP())
-			w.must(resolveJob(a, 2, 0))
+			w.must(resolveJob(a, 1, 0))
 			w.must(reorder(a, b))
 			w.must(setJob(a, func(m *queuepb.SetJob) { m.Priority = new(uint32(1)) }))
 			w.prints(0)
@@ -152,7 +152,7 @@ func TestPeopleFreeTheDevice(t *testing.T) {
 	for name, asks := range map[string][]*queuepb.Command{
 		"step aside": {stepAside(1, 0)},
 		"cancel":     {cancelJob(1)},
-		"all is out": {resolveJob(1, 4, 0)},
+		"done":       {allCameOut()},
 		"hold":       {pauseP(), resolveJob(1, 2, 0), holdJob(1), resumeP()},
 		"move":       {setPrinter("q", nil), pauseP(), resolveJob(1, 2, 0), moveJob(1, "q", false), resumeP()},
 		"setting":    {setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://d1"}, InDoubt: "hold"})},
@@ -205,7 +205,7 @@ func TestInside(t *testing.T) {
 		w.submit("p", 1, 1)
 		w.finish(1)
 		a := w.submit("p", 4, 1)
-		w.must(stepAside(a, w.breakAt(1, 2)))
+		w.must(stepAside(a, w.breakAt(1, 4)))
 		w.submit("p", 1, 1)
 		w.done(1, 0, true, "document-damaged") // leaves no paper
 		var others []uint64

@@ -199,8 +199,8 @@ func (j *job) find(f Finding, d *device) bool {
 // restoredSentence says what is known about a restored job, and what a person can do.
 func (s *State) restoredSentence(j *job) string {
 	r, pages, from := j.Restored, "it", ""
-	if j.Start > 0 {
-		pages = fmt.Sprintf("the rest (at least %d of %d are out)", j.Start, j.total())
+	if start := j.counted(j.pieces().position(j.Start, j.StartPiece)); start > 0 {
+		pages = fmt.Sprintf("the rest (at least %d of %d are out)", start, ProgressOf(&j.Job).Total)
 	}
 	if r.WasHeld {
 		from = ", and was held before"
@@ -220,16 +220,17 @@ func (s *State) restoredSentence(j *job) string {
 		if j.ReleaseBy != 0 {
 			return fmt.Sprintf("restored%s: it may have been released and printed since; %s returns it to its owner", from, release)
 		}
-		if len(j.Attempts) > 0 && j.total() > 1 {
-			release = fmt.Sprintf("printq job resolve %d --printed N%s,", j.Id, j.counting())
+		remedy := "look at the paper, then run " + release
+		if len(j.Attempts) > 0 && j.pieces().in(j.total()) > 1 {
+			remedy = j.question("its") + ","
 		}
-		return fmt.Sprintf("restored%s: its printer cannot say whether it has printed %s; look at the paper, then run %s or cancel it", from, pages, release)
+		return fmt.Sprintf("restored%s: its printer cannot say whether it has printed %s; %s or cancel it", from, pages, remedy)
 	case PartlyPrinted:
-		remedy := fmt.Sprintf("run printq job resolve %d --printed N%s", j.Id, j.counting())
-		if j.inCopies() { // an answer would count copies, and be taken for sheets
-			remedy = fmt.Sprintf("cancel it, or print it again with %s", release)
+		remedy := j.question("its")
+		if unitOf(&j.Job) == unitCopy { // an answer would count copies, and be taken for sheets
+			remedy = "look at the paper, then cancel it, or print it again with " + release
 		}
-		return fmt.Sprintf("restored%s: device %s has printed %s; look at the paper, then %s", from, cmp.Or(r.Device, "(removed)"), partOf(r), remedy)
+		return fmt.Sprintf("restored%s: device %s has printed %s; %s", from, cmp.Or(r.Device, "(removed)"), partOf(r), remedy)
 	}
 	return fmt.Sprintf("restored%s: device %s has printed all of it; %s completes it without printing", from, r.Device, release)
 }

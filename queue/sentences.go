@@ -82,8 +82,8 @@ var sentences = map[string]sentence{
 	"job-ended":           {ErrState, "job %s is %s since %s"},
 	"job-stopping":        {ErrState, "job %[1]s is already stopping (%[2]s): try again once it has stopped, or with --force if its printer is gone"},
 	"job-canceling":       {ErrState, "job %[1]s is being canceled: if its printer is gone, run printq job cancel %[1]s --force; printq job reprint prints it again"},
-	"sheets-in-doubt":     {ErrState, "job %[1]s is in doubt from sheet %[2]s on: count its sheets, then run printq job resolve %[1]s --printed N"},
-	"job-in-doubt":        {ErrState, "job %[1]s is in doubt from page %[2]s of copy %[3]s on: look at the paper, then run printq job resolve %[1]s --printed N"},
+	"sheets-in-doubt":     {ErrState, "job %[1]s is in doubt from sheet %[2]s on: count its sheets, then run printq job resolve %[1]s --came-out N"},
+	"job-in-doubt":        {ErrState, "job %[1]s is in doubt: first say what came out, with printq job resolve %[1]s --came-out N; printq job show %[1]s says what to count"},
 	"job-incoming":        {ErrState, "job %s waits for its document"},
 	"job-at-printer":      {ErrState, "job %s is at %s already"},
 	"job-printing":        {ErrState, "job %s is %s: it can only be changed before it prints"},
@@ -218,12 +218,26 @@ var sentences = map[string]sentence{
 	"counter-short":      {nil, "the device has counted fewer pages than it received"},
 	"counter-restarted":  {nil, "the device may have restarted, and its page counter may have lost pages that came out"},
 	"labels-unknown":     {nil, "the printer's label count rose by %s, and the document does not say by how much it should"},
-	"labels-short":       {nil, "the printer has counted %s of the %s labels of this batch"},
+	"labels-short":       {nil, "the printer has counted %s of the %s labels that it was last sent"},
 	"labels-beyond":      {nil, "the printer has counted %s labels instead of %s: it may have repeated one after an error, or others print there, too"},
 	"labels-restarted":   {nil, "the printer may have restarted while it printed the label"},
 	"doubt-restored":     {nil, "it was in doubt before the cluster was restored, and may have gone on since"},
 	"canceled-restored":  {nil, "it was printing before the cluster was restored, and may have gone on since"},
 	"counter-beyond":     {nil, "the device printed more than it was given: others print there, too"},
+
+	// Counting pieces.
+	"quantity":         {ErrInvalid, "a quantity must have units, pieces and no unknown obstacle"},
+	"partial":          {ErrInvalid, "partial must be reprint or skip"},
+	"came-out-unsent":  {ErrInvalid, "at most %[3]s %[4]s of job %[1]s can have come out, not %[2]s: count only those of this job, and none twice"},
+	"answer-unsent":    {ErrInvalid, "this answer would take %[2]s %[4]s of job %[1]s for printed, but at most %[3]s can have come out: count the %[4]s and run printq job resolve %[1]s --came-out N (in the API, came_out), or cancel the job"},
+	"indivisible":      {ErrInvalid, "%[2]s %[3]s to %[4]s of job %[1]s print only together (%[5]s): add --partial reprint to print them all again, and throw away the %[6]s that came out; or --partial skip to leave out the missing %[7]s"},
+	"stopped-in-batch": {nil, "printing was stopped in the middle of a batch"},
+
+	// Why a unit cannot be continued in the middle.
+	"serial-numbers": {nil, "the printer numbers them, and would begin with the first number again"},
+	"rfid":           {nil, "the printer writes their RFID tags"},
+	"stored-format":  {nil, "they use a format that is stored in the printer, which may number them"},
+	"one-document":   {nil, "their document cannot be divided"},
 
 	// Checks of printers.
 	"check-alias":        {ErrState, "printer %s is an alias: run printq printer check %s"},

@@ -168,7 +168,7 @@ func TestUncollatedJob(t *testing.T) {
 	})
 	j := &job{Job: Job{Edition: orderEdition, Planned: true, Pages: 13, Units: 13, Copies: 2, Options: w.job(id).Options}}
 	j.InDoubt = &queuepb.Doubt{Copy: 1, From: 13, To: 13, Last: 14}
-	if got, want := j.pagesInDoubt(), "sheets 13 to 14 of 26"; got != want {
+	if got, want := ProgressOf(&j.Job).InDoubt(), "sheets 13 to 14 of 26"; got != want {
 		t.Errorf("in doubt: %s, want %s", got, want)
 	}
 	w.done(1, 26, false, "")

@@ -144,7 +144,7 @@ func TestTroubles(t *testing.T) {
 	w.must(&queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: &queuepb.ResumePrinter{Name: "p"}}})
 	report("")
 	w.takeOver(1, &queuepb.Mark{Attempt: w.Drive(1).Work.Attempt, Copy: 1, Page: 1, Unclear: true}, "e1")
-	check("in doubt", "1 page 2 of copy 1")
+	check("in doubt", "1 page 2 of 3")
 	w.must(cancelJob(id))
 	check("canceled", "")
 	w.must(pausing("p", true))

@@ -2,7 +2,6 @@ package queue
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 )
 
@@ -130,7 +129,7 @@ func (s *State) DoubtfulJobs() (list []DoubtfulJob) {
 	for _, j := range oldest(jobs, MaxTold) {
 		list = append(list, DoubtfulJob{
 			Job: j.Id, Doubt: j.InDoubt.Id, Printer: j.Printer, Name: j.Name,
-			Pages: j.pagesInDoubt(), Remedy: j.gaveUp() + fmt.Sprintf("look at the paper, then answer in the console or run %s", j.resolveCommand()),
+			Pages: ProgressOf(&j.Job).InDoubt(), Remedy: j.gaveUp() + "answer in the console, or " + j.question("the job's"),
 		})
 	}
 	return list

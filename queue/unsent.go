@@ -102,7 +102,7 @@ func (t *transition) withdrawAttempt(d *device, cause string) {
 // begunAtDevice reports whether a bound job is known to have paper at its device, in one piece with what follows.
 func (j *job) begunAtDevice() bool {
 	n := len(j.Attempts)
-	return j.Printed > j.attempt().From || n > 1 && j.Attempts[n-2].Outcome == outcomeContinued
+	return j.Printed > j.attempt().From || j.insideUnit() || n > 1 && j.Attempts[n-2].Outcome == outcomeContinued
 }
 
 // giveBack ends an attempt that has sent nothing. An announcement that is still on its way is then void (R5).

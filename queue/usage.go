@@ -41,9 +41,9 @@ func (t *transition) usageOf(j *job, count string) *usage {
 	return &t.used[len(t.used)-1]
 }
 
-// An output is a range of a job's units that has come out at one place.
+// An output is a range of a job's pieces that has come out at one place.
 type output struct {
-	// The units after from, up to to. Those after begin came out in one piece with them, and were counted before.
+	// The pieces after from, up to to. Those after begin came out in one piece with them, and were counted before.
 	begin, from, to uint32
 	pages           uint32 // of the unit after them
 	at              string
@@ -56,7 +56,8 @@ func (t *transition) countAttempt(d *device, a *queuepb.Attempt) {
 	if t.version < UsageVersion {
 		return
 	}
-	o := output{begin: a.From, from: a.From, to: a.Printed, at: d.printer.Name, device: d, count: countConfirmed}
+	from, to := d.job.span(a)
+	o := output{begin: from, from: from, to: to, at: d.printer.Name, device: d, count: countConfirmed}
 	if t.noteBlind(d); a.OnlySent {
 		o.count = countSent
 	}
@@ -67,6 +68,12 @@ func (t *transition) countAttempt(d *device, a *queuepb.Attempt) {
 		o.pages = d.Pages
 	}
 	t.countOutput(d.job, o)
+}
+
+// span returns the pieces that were out when an attempt began and when it ended. The attempt may be nil.
+func (j *job) span(a *queuepb.Attempt) (from, to uint32) {
+	p := j.pieces()
+	return p.position(a.GetFrom(), a.GetFromPiece()), p.position(a.GetPrinted(), a.GetPrintedPiece())
 }
 
 // noteBlind records that nobody confirms the progress of the device's attempt, even if the device changes its class.
@@ -81,17 +88,21 @@ func (t *transition) noteBlind(d *device) {
 	}
 }
 
-// countAnswer counts what an answer adds: the units in doubt that it says are out. Others that it skips were never printed.
+// countAnswer counts what an answer adds: the pieces in doubt that it says are out. Others that it skips were never printed.
 func (t *transition) countAnswer(j *job, m *queuepb.Resolve, out uint32) {
 	if t.version < UsageVersion {
 		return
 	}
 	a := j.attempt()
-	o := output{begin: a.GetFrom(), from: a.GetPrinted(), to: out, device: t.devices[a.GetDevice()], count: countConfirmed}
+	from, to := j.span(a)
+	o := output{begin: from, from: to, to: out, device: t.devices[a.GetDevice()], count: countConfirmed}
+	if t.version >= PaperVersion { // only a printer confirms
+		o.count = countSent
+	}
 	o.at = cmp.Or(a.GetAt(), j.PrintsAt, j.Printer)
 	switch {
 	case j.Restored != nil && FindingOf(j.Restored) != NotPrinted:
-		o.from = max(o.from, j.Printed)
+		o.from = max(o.from, j.piecesOut())
 		if d := t.deviceAt(j.Restored.Device); d != nil {
 			o.device, o.at = d, d.printer.Name
 		} else if a == nil {
@@ -99,12 +110,12 @@ func (t *transition) countAnswer(j *job, m *queuepb.Resolve, out uint32) {
 		}
 		t.countOutput(j, o)
 	case j.InDoubt != nil && a.GetOutcome() == reasonInDoubt:
-		o.to = min(out, cmp.Or(j.InDoubt.Last, out))
+		o.to = min(out, cmp.Or(j.pieces().in(j.InDoubt.Last), out))
 		t.countOutput(j, o)
 	}
 	// A blind device may have lost units that count as sent. If the answer says so, they do not count again.
-	if _, said := m.Answer.(*queuepb.Resolve_Printed); said && a.GetOnlySent() && out < a.Printed {
-		lost := measureOf(j, o.device).between(max(out, a.From), a.Printed)
+	if m.GetReprintFrom() == 0 && a.GetOnlySent() && out < to {
+		lost := measureOf(j, o.device).between(max(out, from), to)
 		j.SidesAhead, j.SheetsAhead, a.OnlySent = j.SidesAhead+lost.sides, j.SheetsAhead+lost.sheets, false
 	}
 }
@@ -125,7 +136,9 @@ func (t *transition) countTrace(d *device, j *job, units uint32) {
 	if t.version < UsageVersion {
 		return
 	}
-	o := output{begin: j.Start, from: j.Start, to: units, at: d.printer.Name, device: d, count: countConfirmed}
+	p := j.pieces()
+	start := p.position(j.Start, j.StartPiece)
+	o := output{begin: start, from: start, to: p.in(units), at: d.printer.Name, device: d, count: countConfirmed}
 	if t.version >= ConfirmVersion && d.onlySends() {
 		o.count = countSent
 	}

@@ -25,7 +25,8 @@ func (p paper) less(q paper) paper {
 	return paper{p.sides - min(p.sides, q.sides), p.sheets - min(p.sheets, q.sheets)}
 }
 
-// A measure says how much paper the units of a job take at a device. A unit is a sheet, a page, or neither.
+// A measure says how much paper the units of a job take at a device. A unit is a sheet, a page, or neither. If the job
+// has quantities, its pieces take the place of its units.
 type measure struct {
 	units, pages uint32 // of one copy
 	sheets       Sheets // if each unit is one
@@ -57,6 +58,10 @@ func measureOf(j *job, d *device) measure {
 			m.banners = m.banners.plus(paper{1, 1})
 		}
 	}
+	if p := j.pieces(); p.runs != nil {
+		m.units = p.perCopy
+		return m
+	}
 	if j.Planned {
 		m.sheets = SheetsOf(&j.Job)
 		m.bySheet = m.sheets.Booklet || m.sheets.PerSide == int(m.perSide)
@@ -74,6 +79,9 @@ const fullPage = 66 * (132 + 2)
 // chargedPages returns the pages of one copy for counting paper; 0 if unknown. A text has no Pages if a printer may break one
 // of them, since recovery from a page counter needs the exact number. Its units count, unless they are too large to be pages.
 func (j *job) chargedPages() uint32 {
+	if p := j.pieces(); p.runs != nil && isLabelFormat(j.Format) {
+		return p.perCopy
+	}
 	if j.Pages == 0 && j.Format == "text/plain" && (j.Selects || j.Bytes <= uint64(j.Units)*fullPage) {
 		return j.Units
 	}

@@ -250,7 +250,7 @@ func TestUsageOfActions(t *testing.T) {
 			w.restore("c2")
 			w.recalls(1, listing(&queuepb.Trace{Job: 1, Attempt: 99, Copy: 1, Page: 5}))
 			w.must(resolveJob(1, 5, 0))
-		}, []string{two, "p sides=3 sheets=3 confirmed"}},
+		}, []string{two, "p sides=3 sheets=3 sent"}},
 		"restore, and the device vouches that nothing followed": {func(w *world) {
 			w.restore("c2")
 			w.recalls(1, listing())

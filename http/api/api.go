@@ -143,6 +143,9 @@ type Progress struct {
 	Unit  string `json:"unit"`
 	Out   uint32 `json:"out"`
 	Total uint32 `json:"total"`
+	// LeftOut is how many the job does not print because an answer has skipped them, or because it is a reprint from a later
+	// page. No other count includes them.
+	LeftOut uint32 `json:"left_out,omitempty"`
 }
 
 // A Warning says that a job may not come out as its sender expects.

@@ -128,6 +128,9 @@ func impressions(j *queue.Job) (each, completed int) {
 		s, copies := queue.SheetsOf(j), int(max(j.Copies, 1))
 		return s.Impressions(int(j.Units)*copies) / copies, s.Impressions(int(j.Printed))
 	}
+	if g := queue.ProgressOf(j); len(j.Quantities) > 0 && g.Unit == "label" {
+		return int(j.Pages), int(g.Out + g.LeftOut)
+	}
 	// A unit is a page, or the whole document.
 	return int(j.Pages), int(uint64(j.Printed) * uint64(j.Pages) / uint64(max(j.Units, 1)))
 }

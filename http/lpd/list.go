@@ -92,7 +92,8 @@ type ranked struct {
 
 func (j ranked) long(b *strings.Builder) {
 	fmt.Fprintf(b, "\n%-40s [job %d]\n", clean(j.User)+": "+j.rank, j.Id)
-	fmt.Fprintf(b, "        %-32s %d bytes, %d of %d out\n", clean(j.Name), j.Bytes, j.Printed, j.Units*j.Copies)
+	g := queue.ProgressOf(j.Job)
+	fmt.Fprintf(b, "        %-32s %d bytes, %d of %d out\n", clean(j.Name), j.Bytes, g.Out, g.Total)
 	if j.Waits != "" {
 		fmt.Fprintf(b, "        %s\n", clean(j.Waits))
 	}

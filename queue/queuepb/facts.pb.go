@@ -388,8 +388,8 @@ type Quantity struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Units  uint32                 `protobuf:"varint,1,opt,name=units,proto3" json:"units,omitempty"`
 	Pieces uint32                 `protobuf:"varint,2,opt,name=pieces,proto3" json:"pieces,omitempty"`
-	// A paper.Obstacle: why such a unit cannot be continued in the middle; 0: it can.
-	Obstacle      uint32 `protobuf:"varint,3,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
+	// Why such a unit cannot be continued in the middle, as a code that queue.Sentence puts into words; empty: it can.
+	Obstacle      string `protobuf:"bytes,3,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -438,11 +438,11 @@ func (x *Quantity) GetPieces() uint32 {
 	return 0
 }
 
-func (x *Quantity) GetObstacle() uint32 {
+func (x *Quantity) GetObstacle() string {
 	if x != nil {
 		return x.Obstacle
 	}
-	return 0
+	return ""
 }
 
 // Warning says that a job may not come out as its sender expects.
@@ -3698,7 +3698,7 @@ const file_facts_proto_rawDesc = "" +
 	"\bQuantity\x12\x14\n" +
 	"\x05units\x18\x01 \x01(\rR\x05units\x12\x16\n" +
 	"\x06pieces\x18\x02 \x01(\rR\x06pieces\x12\x1a\n" +
-	"\bobstacle\x18\x03 \x01(\rR\bobstacle\"O\n" +
+	"\bobstacle\x18\x03 \x01(\tR\bobstacle\"O\n" +
 	"\aWarning\x12\x16\n" +
 	"\x06option\x18\x01 \x01(\tR\x06option\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +

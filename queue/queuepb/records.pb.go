@@ -583,10 +583,12 @@ type Job struct {
 	// inside the unit after printed or start.
 	PrintedPiece uint32 `protobuf:"varint,161,opt,name=printed_piece,json=printedPiece,proto3" json:"printed_piece,omitempty"`
 	StartPiece   uint32 `protobuf:"varint,162,opt,name=start_piece,json=startPiece,proto3" json:"start_piece,omitempty"`
-	// The last piece that any ended attempt may have printed. Unset before cluster version 13.
+	// The last unit that the latest attempt may have sent, once it has ended. Unset before cluster version 13.
 	Reach uint32 `protobuf:"varint,163,opt,name=reach,proto3" json:"reach,omitempty"`
-	// Pieces that an answer has left out, although they did not come out.
+	// Pieces before the progress that never came out, because an answer or a reprint has left them out.
 	LeftOut uint32 `protobuf:"varint,164,opt,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
+	// An answer has left out some of them.
+	Skipped bool `protobuf:"varint,176,opt,name=skipped,proto3" json:"skipped,omitempty"`
 	// What the device of the latest attempt prints on: label or receipt; empty: sheets, or not known.
 	Stock         string `protobuf:"bytes,165,opt,name=stock,proto3" json:"stock,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -1160,6 +1162,13 @@ func (x *Job) GetLeftOut() uint32 {
 		return x.LeftOut
 	}
 	return 0
+}
+
+func (x *Job) GetSkipped() bool {
+	if x != nil {
+		return x.Skipped
+	}
+	return false
 }
 
 func (x *Job) GetStock() string {
@@ -3616,7 +3625,7 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"from_piece\x18\n" +
 	" \x01(\rR\tfromPiece\x12#\n" +
-	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\xa0\x13\n" +
+	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\xbb\x13\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3706,7 +3715,8 @@ const file_records_proto_rawDesc = "" +
 	"\vstart_piece\x18\xa2\x01 \x01(\rR\n" +
 	"startPiece\x12\x15\n" +
 	"\x05reach\x18\xa3\x01 \x01(\rR\x05reach\x12\x1a\n" +
-	"\bleft_out\x18\xa4\x01 \x01(\rR\aleftOut\x12\x15\n" +
+	"\bleft_out\x18\xa4\x01 \x01(\rR\aleftOut\x12\x19\n" +
+	"\askipped\x18\xb0\x01 \x01(\bR\askipped\x12\x15\n" +
 	"\x05stock\x18\xa5\x01 \x01(\tR\x05stockB\f\n" +
 	"\n" +
 	"_key_owner\"@\n" +

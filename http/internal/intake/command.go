@@ -50,6 +50,7 @@ func (j *Job) intake(options ticket.Options, copies uint32) *queuepb.Intake {
 	if j.printer.Edition >= queue.Edition(queue.ClientVersion) {
 		m.Moot = j.moot()
 	}
+	m.Quantities = j.quantities()
 	if j.Format != j.document.Original {
 		m.Format = j.Format
 	}
@@ -57,6 +58,17 @@ func (j *Job) intake(options ticket.Options, copies uint32) *queuepb.Intake {
 		m.Copies = j.Copies
 	}
 	return m
+}
+
+// quantities returns the labels or receipts of the job's units.
+func (j *Job) quantities() (list []*queuepb.Quantity) {
+	for _, r := range j.document.Runs {
+		if j.Selects && r.Obstacle != "" { // each unit is one label, and any of them may be this one
+			return []*queuepb.Quantity{{Units: j.Units, Pieces: 1, Obstacle: r.Obstacle}}
+		}
+		list = append(list, &queuepb.Quantity{Units: r.Units, Pieces: r.Pieces, Obstacle: r.Obstacle})
+	}
+	return list
 }
 
 // moot returns the sender's options that the job has lost without a warning, such as a default that a dialog has sent back.

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"errors"
 	nethttp "net/http"
 
 	"printq/http/access"
@@ -9,6 +10,7 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/view"
 	"printq/node"
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -108,6 +110,15 @@ func (h *Handler) resolve(w *call.Response, r *nethttp.Request) error {
 	return h.act(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
 		resolve := &queuepb.Resolve{Job: id, Doubt: body.Doubt, Cause: c}
 		answers := 0
+		if body.CameOut != nil {
+			resolve.Answer, resolve.Partial = &queuepb.Resolve_CameOut{CameOut: *body.CameOut}, body.Partial
+			if err := h.CheckVersion(r.Context(), queue.PaperVersion); errors.Is(err, queue.ErrState) { // each unit is one piece
+				resolve.Answer, resolve.Partial = &queuepb.Resolve_Printed{Printed: *body.CameOut}, ""
+			} else if err != nil {
+				return nil, err
+			}
+			answers++
+		}
 		if body.Printed != nil {
 			resolve.Answer = &queuepb.Resolve_Printed{Printed: *body.Printed}
 			answers++
@@ -121,7 +132,10 @@ func (h *Handler) resolve(w *call.Response, r *nethttp.Request) error {
 			answers++
 		}
 		if answers != 1 {
-			return nil, call.Invalid(`say what was printed, in one of three ways: {"printed":N}, {"reprint_from":N} or {"done":true}`)
+			return nil, call.Invalid(`say what was printed, in one way: {"came_out":N}, {"printed":N}, {"reprint_from":N} or {"done":true}`)
+		}
+		if body.Partial != "" && (body.CameOut == nil || body.Partial != "reprint" && body.Partial != "skip") {
+			return nil, call.Invalid("partial must be reprint or skip, and needs came_out")
 		}
 		return &queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: resolve}}, nil
 	})

@@ -20,7 +20,7 @@ import (
 // picture answers with a picture of a page. Callers who may read the document may see it. If the page is in doubt, so may those
 // who have to say whether it came out.
 func (h *Handler) picture(w *call.Response, r *nethttp.Request) error {
-	q := call.ParseQuery(r, "consistency", "why", "width", "unit")
+	q := call.ParseQuery(r, "consistency", "why", "width", "unit", "piece")
 	width := q.Number("width", 1, 2000, 800)
 	return h.showPage(w, r, q, func(job *node.JobStatus, doc io.ReadSeeker, page int) error {
 		png, err := h.draw(r.Context(), job, doc, page, int(width))
@@ -33,7 +33,7 @@ func (h *Handler) picture(w *call.Response, r *nethttp.Request) error {
 
 // labelFields answers with the texts of a ZPL label, which printq cannot draw, to those who may see its picture.
 func (h *Handler) labelFields(w *call.Response, r *nethttp.Request) error {
-	return h.showPage(w, r, call.ParseQuery(r, "consistency", "why", "unit"), func(job *node.JobStatus, doc io.ReadSeeker, page int) error {
+	return h.showPage(w, r, call.ParseQuery(r, "consistency", "why", "unit", "piece"), func(job *node.JobStatus, doc io.ReadSeeker, page int) error {
 		switch {
 		case job.Format != document.ZPL:
 			return call.Invalid("only ZPL labels have fields, and this document is %s", job.Format)
@@ -50,7 +50,7 @@ func (h *Handler) labelFields(w *call.Response, r *nethttp.Request) error {
 
 // showPage opens the document for the page that the path names, if the caller may see that page, and lets show answer.
 func (h *Handler) showPage(w *call.Response, r *nethttp.Request, q *call.Query, show func(*node.JobStatus, io.ReadSeeker, int) error) error {
-	why, isUnit := q.Text("why"), q.Flag("unit")
+	why, isUnit, piece := q.Text("why"), q.Flag("unit"), q.Number("piece", 1, math.MaxInt32, 0)
 	page, err := call.ParseNumber("the page", r.PathValue("page"), 1, 1<<31-1)
 	if err != nil {
 		return err
@@ -58,6 +58,9 @@ func (h *Handler) showPage(w *call.Response, r *nethttp.Request, q *call.Query, 
 	job, err := h.FindJob(w, r, q)
 	if err != nil {
 		return err
+	}
+	if piece != 0 {
+		page, isUnit = uint64(queue.UnitWith(job.Job, uint32(piece))), true
 	}
 	if isUnit {
 		if page = uint64(firstPageOf(job, page)); page == 0 {

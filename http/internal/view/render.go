@@ -54,11 +54,11 @@ func JobOf(s *node.JobStatus) api.Job {
 	if j.Ended > 0 {
 		job.Ended = TimeOf(j.Ended)
 	}
-	if d := j.InDoubt; d != nil {
-		job.InDoubt = &api.Doubt{
-			Copy: d.Copy, From: d.From, To: d.To, Last: cmp.Or(d.Last, j.Units*j.Copies), Why: queue.Sentence(d.Why, d.Values), Code: d.Why, ID: d.Id,
-		}
+	if j.Units > 0 && j.Bytes > 0 {
+		g := queue.ProgressOf(j)
+		job.Progress = &api.Progress{Unit: g.Unit, Out: g.Out, Total: g.Total, LeftOut: g.LeftOut}
 	}
+	job.InDoubt = doubtOf(j)
 	if r := j.Restored; r != nil {
 		job.Restored = &api.Restored{Finding: queue.FindingOf(r).String(), WasHeld: r.WasHeld}
 	}
@@ -78,6 +78,22 @@ func JobOf(s *node.JobStatus) api.Job {
 		}
 	}
 	return job
+}
+
+func doubtOf(j *queue.Job) *api.Doubt {
+	d := j.InDoubt
+	if d == nil {
+		return nil
+	}
+	g := queue.ProgressOf(j)
+	doubt := &api.Doubt{
+		Copy: d.Copy, From: d.From, To: d.To, Last: cmp.Or(d.Last, j.Units*j.Copies), Why: queue.Sentence(d.Why, d.Values), Code: d.Why, ID: d.Id,
+		Unit: g.Unit, AtLeast: g.AtLeast, AtMost: g.AtMost,
+	}
+	for _, x := range g.Indivisible {
+		doubt.Indivisible = append(doubt.Indivisible, api.Indivisible{First: x.First, Last: x.Last, Code: x.Code, Why: queue.Sentence(x.Code, nil)})
+	}
+	return doubt
 }
 
 // PerSheet returns how many pages are on each sheet, or 0 if the job's units are not sheets.

@@ -12,42 +12,47 @@ import (
 
 func newJobResolveCmd(a *cli.App) *cobra.Command {
 	var body api.Resolve
-	var printed, from uint32
+	var cameOut, printed, from uint32
 	var key string
 	c := &cobra.Command{
-		Use: "resolve ID --printed N|--reprint-from N|--done", Short: "Say which pages of a job in doubt came out",
-		Long: `Say which pages of a job in doubt came out, so that it can go on.
+		Use: "resolve ID --came-out N", Short: "Say how much of a job in doubt came out",
+		Long: `Say how much of a job in doubt came out, so that the rest can print.
 
-A job is in doubt when the printer cannot say whether a page was printed. Look at the paper in its tray and count the
-pages of this job, over all copies. Count sheets if they have several pages, as when both sides are printed, and whole copies
-if the printer got the document in one piece: printq job show says which. At a printer that is out of paper, refill it
-before you count: what it has in its memory still comes out.
+A job is in doubt when the printer cannot say what it has printed. Wait until the printer has stopped. If it is out of paper,
+refill it first: what it has in its memory still comes out. Then count this job's complete labels, receipts, pages or sheets,
+over all copies. printq job show says what to count. Throw away a last one that is torn or incomplete, and do not count it.
 
-In ZPL, count label formats (^XA to ^XZ), not labels. If a format makes several labels with ^PQ and only some came out,
-leave it out of N to print all of them again, or include it to print none of the missing ones.
+Some batches print only as a whole, such as labels with serial numbers. If only part of one came out, --partial says whether
+to print all of it again, or to leave out its rest. To print nothing more, use printq job cancel.
 
 The answer is for the doubt that --doubt names (printq job show has its id), or else for the one that the job has now.
-If the job has another doubt by the time the answer arrives, nothing is changed.`,
-		Example: `  printq job resolve 17 --printed 12         # 12 pages came out: go on with page 13
-  printq job resolve 17 --reprint-from 12    # page 12 is missing or spoiled: print it and all that follow
-  printq job resolve 17 --done               # everything came out, or nobody needs the rest`,
+If the job has another doubt by the time the answer arrives, nothing is changed.
+
+--printed and --reprint-from count units, in which a ZPL format is one, however many labels it makes.`,
+		Example: `  printq job resolve 17 --came-out 12                      # 12 came out: go on with number 13
+  printq job resolve 17 --came-out 12 --partial reprint    # begin the batch of number 13 again`,
 		Args: cobra.ExactArgs(1),
 	}
-	c.Flags().Uint32Var(&printed, "printed", 0, "`N` pages or sheets came out, over all copies; print the rest")
-	c.Flags().Uint32Var(&from, "reprint-from", 0, "print page or sheet `N`, counted over all copies, and all that follow")
-	c.Flags().BoolVar(&body.Done, "done", false, "print nothing more; the job is completed")
+	c.Flags().Uint32Var(&cameOut, "came-out", 0, "`N` labels, receipts, pages or sheets came out complete, over all copies; print the rest")
+	c.Flags().StringVar(&body.Partial, "partial", "", "`WHAT` to do with a batch that is partly out and prints only as a whole: reprint or skip")
+	c.Flags().Uint32Var(&printed, "printed", 0, "`N` units came out, over all copies; print the rest")
+	c.Flags().Uint32Var(&from, "reprint-from", 0, "print unit `N`, counted over all copies, and all that follow")
+	c.Flags().BoolVar(&body.Done, "done", false, "everything came out; cancels the job if part of it was never sent")
 	c.Flags().Uint64Var(&body.Doubt, "doubt", 0, "answer only the doubt with this `ID` (default the present one)")
 	cli.KeyFlag(c, &key)
 	a.CauseFlags(c, &body.Cause)
 	c.RunE = onJob(a, func(ctx context.Context, cl *client.Client, id uint64) error {
 		given := 0
-		for _, name := range []string{"printed", "reprint-from", "done"} {
+		for _, name := range []string{"came-out", "printed", "reprint-from", "done"} {
 			if c.Flags().Changed(name) {
 				given++
 			}
 		}
 		if given != 1 {
-			return cli.Usage("want exactly one of --printed N, --reprint-from N and --done")
+			return cli.Usage("want exactly one of --came-out N, --printed N, --reprint-from N and --done")
+		}
+		if c.Flags().Changed("came-out") {
+			body.CameOut = &cameOut
 		}
 		if c.Flags().Changed("printed") {
 			body.Printed = &printed

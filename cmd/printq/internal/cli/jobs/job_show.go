@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,7 +17,6 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	format "printq/printer/document"
 )
 
 func newJobShowCmd(a *cli.App) *cobra.Command {
@@ -46,7 +46,11 @@ func jobFacts(w io.Writer, j *api.Job) {
 	cli.Fact(w, "printer", j.Printer)
 	cli.Fact(w, "comes out at", j.PrintsAt)
 	cli.Fact(w, "state", j.State)
-	cli.Fact(w, "why", why(j))
+	if j.Reason == "in-doubt" { // the doubt has a line of its own
+		cli.Fact(w, "why", j.Reason)
+	} else {
+		cli.Fact(w, "why", why(j))
+	}
 	cli.Fact(w, "needs a person", j.NeedsPerson)
 	for _, warning := range j.Warnings {
 		cli.Fact(w, "warning", warning.Message)
@@ -98,6 +102,9 @@ func jobFacts(w io.Writer, j *api.Job) {
 		if at.From > 0 {
 			text += fmt.Sprintf(", the first %d earlier", at.From)
 		}
+		if g := progressOf(j); uint64(g.Total+g.LeftOut) != units(j) { // an attempt counts units
+			text = fmt.Sprintf("%d on device %d", at.Number, at.Device)
+		}
 		cli.Fact(w, "attempt", text+", "+cmp.Or(at.Outcome, "not finished"))
 	}
 }
@@ -123,67 +130,20 @@ func inside(j *api.Job) string {
 // printed says how much of a job is out, over all copies.
 func printed(j *api.Job) string {
 	printed, all, what := progress(j)
+	if n := progressOf(j).LeftOut; n > 0 {
+		what += fmt.Sprintf("; another %d left out", n)
+	}
 	return fmt.Sprintf("%d of %d %s", printed, all, what)
 }
 
-// inSheets reports whether a job's units are sheets whose numbers are not those of its pages.
-func inSheets(j *api.Job) bool {
-	return j.Reordered || j.PerSheet > 1 || j.PerSheet == 1 && j.Units != j.Pages
-}
-
-// answerUnit says what the answer to a doubt counts.
-func answerUnit(j *api.Job) string {
-	what := "pages"
-	switch {
-	case inSheets(j):
-		what = "sheets"
-	case inLabelFormats(j):
-		what = "label formats"
-	case j.PerSheet == 0 && j.Units == 1 && j.Pages != 1:
-		return "whole copies"
-	}
-	if j.Copies > 1 {
-		what += " over all copies"
-	}
-	return what
-}
-
-// Doubt names the pages of which nobody knows whether they came out, and what to do about them.
+// Doubt names the paper of which nobody knows whether it came out, and what to do about it.
 func Doubt(j *api.Job) string {
-	d := j.InDoubt
-	unit := "page"
-	if inLabelFormats(j) {
-		unit = "label format"
+	if j.Reason == "in-doubt" && j.Waits != "" {
+		return strings.TrimPrefix(j.Waits, "in doubt, ")
 	}
-	text := fmt.Sprintf("copy %d, %s %d", d.Copy, unit, d.From)
-	if d.To != d.From {
-		text = fmt.Sprintf("copy %d, %ss %d to %d", d.Copy, unit, d.From, d.To)
-	}
-	if j.Units == 1 {
-		text = fmt.Sprintf("copy %d", d.Copy)
-	}
-	if d.Last > (d.Copy-1)*j.Units+d.To {
-		text += " and everything after it"
-	}
-	if first := (d.Copy-1)*j.Units + d.From; inSheets(j) {
-		if text = fmt.Sprintf("sheet %d", first); d.Last > first {
-			text = fmt.Sprintf("sheets %d to %d", first, d.Last)
-		}
-	}
-	if d.Why != "" {
-		text += " (" + d.Why + ")"
-	}
-	if j.State == "held" {
-		text += fmt.Sprintf(" may or may not be printed: check the paper, then run printq job resolve %d", j.ID)
-		if id := openDoubt(j); id != 0 {
-			text += fmt.Sprintf(" --doubt %d", id)
-		}
-		text += fmt.Sprintf(" --printed N, where N counts %s (at least %d are out)", answerUnit(j), j.Printed)
-		if inLabelFormats(j) || j.Format == format.ZPL && j.PerSheet == 0 && j.Units == 1 && j.Pages > 1 {
-			text += fmt.Sprintf(". N does not count labels, of which a copy has %d. A format that is partly out prints all its labels again "+
-				"if N leaves it out, and none of the missing ones if N includes it", j.Pages)
-		}
-		return text
+	text := progressOf(j).InDoubt()
+	if j.InDoubt.Why != "" {
+		text += " (" + j.InDoubt.Why + ")"
 	}
 	if j.State == "canceled" {
 		return text + " may or may not have come out"

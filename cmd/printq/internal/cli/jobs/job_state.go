@@ -1,11 +1,12 @@
 package jobs
 
 import (
+	"cmp"
 	"fmt"
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	format "printq/printer/document"
+	"printq/queue"
 )
 
 // stoppedAs is what a job becomes once its device has stopped, by [api.Job.Stopping].
@@ -32,20 +33,23 @@ func warnForced(a *cli.App, jobs ...api.Job) {
 // progress returns how much of a job is printed and how much there is, over all copies, and what they count. A PDF is
 // one unit until its printer answers, or for good, so its pages are given if they are known.
 func progress(j *api.Job) (printed, all uint64, what string) {
-	switch {
-	case j.PerSheet > 1:
-		return uint64(j.Printed), units(j), "sheets"
-	case inLabelFormats(j):
-		return uint64(j.Printed), units(j), "label formats"
-	case j.PerSheet == 1 || j.Units != 1 || j.Pages == 1:
-		return uint64(j.Printed), units(j), "pages"
-	case j.Pages == 0 || j.Options["page-ranges"] != "": // then Pages includes those that do not print
-		return uint64(j.Printed), units(j), "copies"
+	g := progressOf(j)
+	if g.Unit == "copy" && j.Pages > 0 && j.Options["page-ranges"] == "" && j.InDoubt == nil { // Pages includes those that do not print
+		return uint64(g.Out) * uint64(j.Pages), uint64(g.Total) * uint64(j.Pages), "pages"
 	}
-	return uint64(j.Printed) * uint64(j.Pages), units(j) * uint64(j.Pages), "pages"
+	return uint64(g.Out), uint64(g.Total), g.Units()
 }
 
-// inLabelFormats reports whether a job's units are ZPL formats, of which some print several labels with ^PQ.
-func inLabelFormats(j *api.Job) bool {
-	return j.Format == format.ZPL && j.PerSheet == 0 && j.Units > 1 && j.Pages > j.Units && j.Options["page-ranges"] == ""
+// progressOf returns the progress of a job. A server from before cluster version 13 has only units.
+func progressOf(j *api.Job) queue.Progress {
+	d := cmp.Or(j.InDoubt, new(api.Doubt))
+	if p := j.Progress; p != nil {
+		return queue.Progress{Unit: p.Unit, Out: p.Out, Total: p.Total, LeftOut: p.LeftOut, AtLeast: d.AtLeast, AtMost: d.AtMost}
+	}
+	g := queue.ProgressOf(&queue.Job{Format: j.Format, Pages: j.Pages, Units: j.Units, Copies: j.Copies, Printed: j.Printed, Planned: j.PerSheet > 0})
+	if j.PerSheet > 1 {
+		g.Unit = "sheet"
+	}
+	g.AtLeast, g.AtMost = (d.Copy-1)*j.Units+d.From-1, d.Last
+	return g
 }

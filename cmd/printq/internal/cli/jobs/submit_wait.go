@@ -43,7 +43,7 @@ func (w *waitTime) String() string {
 
 // await follows a job to its end, and says at once when it needs a person. It returns the job as last seen, even with an error.
 func await(ctx context.Context, a *cli.App, c *client.Client, job *api.Job, wait time.Duration) (*api.Job, error) {
-	bar := a.NewBar(fmt.Sprintf("job %d", job.ID), int64(units(job)))
+	bar := a.NewBar(fmt.Sprintf("job %d", job.ID), int64(progressOf(job).Total))
 	defer bar.Done()
 	limited, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
@@ -63,7 +63,7 @@ func await(ctx context.Context, a *cli.App, c *client.Client, job *api.Job, wait
 			known = j.Warnings
 		}
 		tell(j)
-		bar.Set(int64(j.Printed), why(j))
+		bar.Set(int64(progressOf(j).Out), why(j))
 	})
 	state := job.State
 	if w := why(job); w != "" {

@@ -1,0 +1,114 @@
+package queue
+
+import (
+	"iter"
+	"math"
+	"slices"
+
+	"printq/queue/queuepb"
+)
+
+// This file is the first half of rule R25. Devices print units, but people count pieces: labels, receipts or sheets. Most units are
+// one piece. A ZPL format with ^PQ20 is twenty, so a job may stop and go on inside a unit.
+
+// maxQuantities limits Job.Quantities.
+const maxQuantities = 4096
+
+// obstacleStored marks a unit that may make more pieces than its document says.
+const obstacleStored = "stored-format"
+
+// obstacles are the values of Quantity.Obstacle.
+var obstacles = []string{"", "serial-numbers", "rfid", obstacleStored, "one-document"}
+
+// pieces converts between the units and the pieces of a job. Both count over all copies.
+type pieces struct {
+	runs           []*queuepb.Quantity // nil: each unit is one piece
+	units, perCopy uint32
+}
+
+func piecesOf(j *Job) pieces {
+	var units, perCopy uint64
+	for _, q := range j.Quantities {
+		units, perCopy = units+uint64(q.Units), min(perCopy+uint64(q.Units)*uint64(q.Pieces), math.MaxUint32)
+	}
+	if units != uint64(j.Units) || units == 0 || j.Planned || perCopy*uint64(j.Copies) > math.MaxInt32 {
+		return pieces{}
+	}
+	return pieces{j.Quantities, j.Units, uint32(perCopy)}
+}
+
+func (j *job) pieces() pieces { return piecesOf(&j.Job) }
+
+// checkQuantities checks the quantities of a new job.
+func checkQuantities(list []*queuepb.Quantity) error {
+	if len(list) > maxQuantities {
+		return refuse("too-many", "quantities", maxQuantities, len(list))
+	}
+	if slices.ContainsFunc(list, func(q *queuepb.Quantity) bool {
+		return q.Units == 0 || q.Pieces == 0 || !slices.Contains(obstacles, q.Obstacle)
+	}) {
+		return refuse("quantity")
+	}
+	return nil
+}
+
+// in returns the number of pieces in the first units.
+func (p pieces) in(units uint32) uint32 {
+	if p.runs == nil {
+		return units
+	}
+	n, rest := units/p.units*p.perCopy, units%p.units
+	for _, q := range p.runs {
+		taken := min(rest, q.Units)
+		n, rest = n+taken*q.Pieces, rest-taken
+	}
+	return n
+}
+
+// A place is the point after some pieces of a job.
+type place struct {
+	units uint32 // that are complete
+	part  uint32 // pieces of the next unit
+	// The pieces of that unit, and why it cannot be continued in the middle; empty: it can.
+	of       uint32
+	obstacle string
+}
+
+// after returns the place after the first n pieces.
+func (p pieces) after(n uint32) place {
+	if p.runs == nil {
+		return place{units: n, of: 1}
+	}
+	units, rest, runs := n/p.perCopy*p.units, n%p.perCopy, p.runs
+	for ; rest >= runs[0].Units*runs[0].Pieces; runs = runs[1:] {
+		units, rest = units+runs[0].Units, rest-runs[0].Units*runs[0].Pieces
+	}
+	q := runs[0]
+	return place{units + rest/q.Pieces, rest % q.Pieces, q.Pieces, q.Obstacle}
+}
+
+// indivisible yields the first piece and the quantity of each unit that cannot be continued, from the unit that begins after a
+// piece up to the one with the last.
+func (p pieces) indivisible(after, last uint32) iter.Seq2[uint32, *queuepb.Quantity] {
+	return func(yield func(uint32, *queuepb.Quantity) bool) {
+		if !slices.ContainsFunc(p.runs, func(q *queuepb.Quantity) bool { return q.Obstacle != "" }) {
+			return
+		}
+		for begin, i := after-after%p.perCopy, 0; begin < last; i++ {
+			q := p.runs[i%len(p.runs)]
+			end := begin + q.Units*q.Pieces
+			for n := max(begin, after); q.Obstacle != "" && n < min(end, last); n += q.Pieces {
+				if !yield(n+1, q) {
+					return
+				}
+			}
+			begin = end
+		}
+	}
+}
+
+// stuck reports whether printing cannot go on from the place.
+func (at place) stuck() bool { return at.part > 0 && at.obstacle != "" }
+
+// position returns the number of pieces that a count of units stands for, with its companion such as Job.PrintedPiece.
+func (p pieces) position(units, piece uint32) uint32 { return max(p.in(units), piece) }

@@ -1,0 +1,177 @@
+package queue
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// What people count (Progress.Unit).
+const (
+	unitLabel   = "label"
+	unitReceipt = "receipt"
+	unitPage    = "page"
+	unitSheet   = "sheet"
+	unitCopy    = "copy"
+	unitFormat  = "format" // of ZPL, with an unknown number of labels
+)
+
+const formatReceipt = "application/vnd.escpos"
+
+// maxIndivisible limits Progress.Indivisible.
+const maxIndivisible = 64
+
+// Progress says how much of a job is out, in what a person can count. The numbers run over all copies, and skip LeftOut.
+type Progress struct {
+	// Unit is label, receipt, page, sheet, copy or format.
+	Unit       string
+	Out, Total uint32
+	// LeftOut is how many of the document's pieces the job does not print, because somebody has asked for that.
+	LeftOut uint32
+	// AtLeast and AtMost are the bounds of the job's doubt, if it has one.
+	AtLeast, AtMost uint32
+	// Indivisible lists the first batches in doubt that print only as a whole.
+	Indivisible []Indivisible
+}
+
+// An Indivisible is a unit that cannot be continued in the middle. Code is the cause, which [Sentence] puts into words.
+type Indivisible struct {
+	First, Last uint32
+	Code        string
+}
+
+// ProgressOf returns the progress of a job.
+func ProgressOf(j *Job) Progress {
+	p := piecesOf(j)
+	counted := func(n uint32) uint32 { return n - min(n, j.LeftOut) }
+	g := Progress{Unit: unitOf(j), Out: counted(p.position(j.Printed, j.PrintedPiece)), Total: counted(p.in(j.Units * j.Copies)), LeftOut: j.LeftOut}
+	d := j.InDoubt
+	if d == nil {
+		return g
+	}
+	least, most := p.position((d.Copy-1)*j.Units+d.From-1, d.AfterPiece), cmp.Or(d.LastPiece, p.in(cmp.Or(d.Last, j.Units*j.Copies)))
+	g.AtLeast, g.AtMost = counted(least), counted(most)
+	for first, q := range p.indivisible(least-p.after(least).part, most) {
+		if g.Indivisible = append(g.Indivisible, Indivisible{counted(first), counted(first - 1 + q.Pieces), q.Obstacle}); len(g.Indivisible) == maxIndivisible {
+			break
+		}
+	}
+	return g
+}
+
+// UnitWith returns the unit that makes a piece, as [Progress] counts them. Both are numbered from 1.
+func UnitWith(j *Job, piece uint32) uint32 { return piecesOf(j).after(piece-1+j.LeftOut).units + 1 }
+
+func unitOf(j *Job) string {
+	switch known := piecesOf(j).runs != nil; {
+	case known && j.Format == formatReceipt:
+		return unitReceipt
+	case known:
+		return unitLabel
+	case inCopies(j):
+		return unitCopy
+	case isLabelFormat(j.Format) && !j.Planned && j.Pages != j.Units:
+		return unitFormat
+	case isLabelFormat(j.Format), j.Stock == unitLabel:
+		return unitLabel
+	case j.Stock == unitReceipt && j.Units == 1: // the pages of a longer one are not cut apart
+		return unitReceipt
+	case inSheets(j):
+		return unitSheet
+	}
+	return unitPage
+}
+
+// inSheets reports whether a job's units are sheets whose numbers are not those of its pages.
+func inSheets(j *Job) bool {
+	s := SheetsOf(j)
+	return s.Reordered() || j.Planned && (s.PerSide*s.Sides > 1 || !s.All())
+}
+
+// inCopies reports whether a job's units are whole documents.
+func inCopies(j *Job) bool { return !j.Planned && j.Units == 1 && j.Pages != 1 }
+
+// stock returns Job.Stock for an attempt at the device.
+func (d *device) stock() string {
+	switch {
+	case d.printsLabels():
+		return unitLabel
+	case slices.Contains(d.Formats, formatReceipt):
+		return unitReceipt
+	}
+	return ""
+}
+
+// Units returns the plural of the unit, as people read it.
+func (g Progress) Units() string {
+	switch g.Unit {
+	case unitCopy:
+		return "copies"
+	case unitFormat:
+		return "label formats"
+	}
+	return g.Unit + "s"
+}
+
+// InDoubt names the pieces in doubt, such as "labels 2 to 20 of 20".
+func (g Progress) InDoubt() string {
+	switch {
+	case g.AtMost > g.AtLeast+1:
+		return fmt.Sprintf("%s %d to %d of %d", g.Units(), g.AtLeast+1, g.AtMost, g.Total)
+	case g.Unit == unitFormat:
+		return fmt.Sprintf("label format %d of %d", g.AtMost, g.Total)
+	}
+	return fmt.Sprintf("%s %d of %d", g.Unit, g.AtMost, g.Total)
+}
+
+// question tells a person what to count, and the command that takes the answer. That is for the present doubt, and no later one.
+func (j *job) question(whose string) string {
+	g := ProgressOf(&j.Job)
+	var b strings.Builder
+	fmt.Fprintf(&b, "count %s complete %s", whose, g.Units())
+	switch {
+	case g.Unit == unitFormat:
+		b.WriteString(" (^XA to ^XZ; one is complete if all its labels are out)")
+	case g.Unit == unitCopy:
+		b.WriteString(" of the whole document")
+	case j.Copies > 1:
+		b.WriteString(" over all copies")
+	}
+	if j.wentBack() {
+		b.WriteString(", leaving out extra ones from before it started again")
+	}
+	fmt.Fprintf(&b, ", then run printq job resolve %d", j.Id)
+	if j.inDoubt() && j.InDoubt.Id != 0 {
+		fmt.Fprintf(&b, " --doubt %d", j.InDoubt.Id)
+	}
+	b.WriteString(" --came-out N")
+	if g.Out > 0 {
+		fmt.Fprintf(&b, " (N includes the %d before)", g.Out)
+	}
+	if len(g.Indivisible) > 0 {
+		b.WriteString(g.Indivisible[0].advice(g.Units()))
+	}
+	return b.String()
+}
+
+// wentBack reports whether the job has begun again what was out, or may have been.
+func (j *job) wentBack() bool {
+	var out uint32
+	for _, a := range j.Attempts {
+		from, to := j.span(a)
+		if from < out {
+			return true
+		}
+		out = to
+	}
+	return j.InDoubt.GetTries() > 1
+}
+
+func (x Indivisible) advice(units string) string {
+	if x.First == x.Last {
+		return "; if the format that is stored in the printer makes several labels each time, count complete sets of them"
+	}
+	return fmt.Sprintf("; %s %d to %d print only together, because %s: if only some are there, add --partial reprint to print them all again, "+
+		"or --partial skip to leave out the missing ones", units, x.First, x.Last, Sentence(x.Code, nil))
+}
