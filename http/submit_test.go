@@ -201,6 +201,46 @@ func TestBatch(t *testing.T) {
 	}
 }
 
+func TestBatchFields(t *testing.T) {
+	file := part{name: "file", file: "f", body: "x"}
+	field := func(name, value string) part { return part{name: name, body: value} }
+	for name, c := range map[string]struct {
+		parts  []part
+		status int
+		want   string
+	}{
+		"after":       {[]part{file, file, field("copies", "3"), field("hold", "true"), field("name", "n")}, 200, "n 3 held ;n 3 held ;"},
+		"around":      {[]part{field("copies", "2"), file, file, field("job-account-id", "a")}, 200, "f 2 pending a;f 2 pending a;"},
+		"between":     {[]part{field("job-account-id", "a"), file, field("job-account-id", "b"), field("copies", "2"), file}, 200, "f 1 pending a;f 2 pending b;"},
+		"after each":  {[]part{file, field("copies", "2"), file, field("copies", "3")}, 400, ""},
+		"wait before": {[]part{field("wait", "1s"), file}, 400, ""},
+		"wait after":  {[]part{file, field("wait", "1s")}, 400, ""},
+	} {
+		s := newServer(t, nodetest.New("p"))
+		body, header := form(t, c.parts...)
+		w, got := ask(s, "POST", "/v1/printers/p/jobs:batch", body, header), ""
+		for _, j := range decodeAs[api.Jobs](t, ask(s, "GET", "/v1/jobs", "")).Jobs {
+			got = fmt.Sprintf("%s %d %s %s;", j.Name, j.Copies, j.State, j.Options["job-account-id"]) + got
+		}
+		if w.Code != c.status || got != c.want {
+			t.Errorf("%s: %d with the jobs %q, want %d with %q", name, w.Code, got, c.status, c.want)
+		}
+	}
+}
+
+// If nothing is accepted, the status tells a client to try another member, as that of a single submit does.
+func TestBatchWithoutQuorum(t *testing.T) {
+	body, header := form(t, part{name: "file", file: "empty"}, part{name: "file", file: "f", body: "x"})
+	for err, want := range map[error]string{node.ErrNoQuorum: "503 none", context.DeadlineExceeded: "503 unknown", node.ErrDiskFull: "507 none"} {
+		n := nodetest.New("p")
+		n.Fail("Propose", err)
+		w := ask(newServer(t, n), "POST", "/v1/printers/p/jobs:batch", body, header)
+		if got := fmt.Sprint(w.Code, " ", decodeAs[api.Problem](t, w).Outcome); got != want {
+			t.Errorf("%v: %s, want %s", err, got, want)
+		}
+	}
+}
+
 func TestBatchLimits(t *testing.T) {
 	many := make([]part, submit.MaxBatch+1)
 	for i := range many {

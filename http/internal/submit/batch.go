@@ -1,9 +1,11 @@
 package submit
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"mime/multipart"
 	nethttp "net/http"
 
@@ -40,8 +42,8 @@ func (h *Handler) submitBatch(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	if t.wait.Longest > 0 || t.wait.Until != nil {
-		return call.Invalid("a batch does not support wait: poll its jobs instead")
+	if err := t.checkNoWait(); err != nil {
+		return err
 	}
 	if err := h.findPrinter(r.Context(), t); err != nil {
 		return err
@@ -55,8 +57,37 @@ func (h *Handler) submitBatch(w *call.Response, r *nethttp.Request) error {
 		return err
 	}
 	results, at := h.proposeBatch(r.Context(), items)
+	if err := unavailable(items); err != nil {
+		return err
+	}
 	w.At = at
 	return w.JSON(nethttp.StatusOK, results)
+}
+
+func (t *submission) checkNoWait() error {
+	if t.wait.Longest > 0 || t.wait.Until != nil {
+		return call.Invalid("a batch does not support wait: poll its jobs instead")
+	}
+	return nil
+}
+
+// unavailable returns the error for a batch of which nothing was accepted, if a retry may help. An unknown outcome of one
+// document is that of the batch.
+func unavailable(items []batchItem) (err error) {
+	for _, item := range items {
+		if item.err == nil {
+			return nil
+		}
+		p := call.ProblemOf(item.err, true)
+		passing := p.Status == nethttp.StatusServiceUnavailable || p.Status == nethttp.StatusInsufficientStorage
+		switch {
+		case !passing && p.Outcome != api.OutcomeNone:
+			return nil
+		case passing && (err == nil || p.Outcome == api.OutcomeUnknown):
+			err = item.err
+		}
+	}
+	return err
 }
 
 // refusalOf returns the error for a batch with options that its printer refuses; nil if some of it is a retry.
@@ -72,12 +103,22 @@ func refusalOf(items []batchItem, refusal error) error {
 	return refusal
 }
 
+// A batchPart is a document of a batch, with the parameters that came before it.
+type batchPart struct {
+	before   submission
+	header   partHeader
+	document []byte
+}
+
+// readBatch reads the documents of a batch. A field applies to those that follow it. Fields after the last one apply to all, as
+// in a single submit.
 func (h *Handler) readBatch(body io.Reader, contentType string, t *submission) ([]batchItem, error) {
 	mr, err := newMultipartReader(body, contentType)
 	if err != nil {
 		return nil, err
 	}
-	var items []batchItem
+	var parts []batchPart
+	var after, between string // the name of a field after the last document so far, and of one between two documents
 	total := 0
 	defer func() { h.Arriving.Add(int64(-total)) }()
 	for {
@@ -93,21 +134,36 @@ func (h *Handler) readBatch(body io.Reader, contentType string, t *submission) (
 			if err := t.setField(p); err != nil {
 				return nil, err
 			}
+			if len(parts) > 0 {
+				after = p.FormName()
+			}
 			continue
 		}
-		if len(items) == MaxBatch {
+		if len(parts) == MaxBatch {
 			return nil, fmt.Errorf("more than %d documents: %w: send several batches", MaxBatch, node.ErrTooLarge)
 		}
-		document, err := h.readDocument(p, len(items)+1, &total)
+		document, err := h.readDocument(p, len(parts)+1, &total)
 		if err != nil {
 			return nil, err
 		}
-		items = append(items, newBatchItem(*t, p, document, len(items)+1))
+		parts = append(parts, batchPart{*t, headerOf(p), document})
+		t.Options = maps.Clone(t.Options)
+		after, between = "", cmp.Or(between, after)
 	}
-	if len(items) == 0 {
+	switch {
+	case len(parts) == 0:
 		return nil, call.Invalid("the batch has no documents: send each as a part of its own")
+	case after != "" && between != "":
+		return nil, call.Invalid("the field %s follows the last file, but %s is between files: put each field before the files that it is for", after, between)
 	}
-	return items, nil
+	items := make([]batchItem, len(parts))
+	for i, p := range parts {
+		if after != "" {
+			p.before = *t
+		}
+		items[i] = newBatchItem(p.before, p.header, p.document, i+1)
+	}
+	return items, t.checkNoWait()
 }
 
 // readDocument reads the n-th document of a batch, and adds its size to the total of the batch.
@@ -127,10 +183,10 @@ func (h *Handler) readDocument(p *multipart.Part, n int, total *int) ([]byte, er
 }
 
 // newBatchItem returns the item for the n-th document. It changes its own copy of the ticket.
-func newBatchItem(t submission, p *multipart.Part, document []byte, n int) batchItem {
+func newBatchItem(t submission, p partHeader, document []byte, n int) batchItem {
 	t.setFromHeader(p)
-	if key := p.Header.Get(api.HeaderKey); key != "" {
-		t.useKey(key)
+	if p.key != "" {
+		t.useKey(p.key)
 	} else if t.key != "" {
 		t.useKey(fmt.Sprintf("%s/%d", t.key, n))
 	}
@@ -145,7 +201,8 @@ func newBatchItem(t submission, p *multipart.Part, document []byte, n int) batch
 	return batchItem{cmd, document, err}
 }
 
-// proposeBatch submits the documents and returns the result of each, and the position of the last job.
+// proposeBatch submits the documents and returns the result of each, and the position of the last job. It sets the
+// errors of the items that fail.
 func (h *Handler) proposeBatch(ctx context.Context, items []batchItem) (results []api.BatchItem, last node.Position) {
 	ctx, cancel := call.WithTimeout(ctx, h.CommitTimeout)
 	defer cancel()
@@ -157,12 +214,13 @@ func (h *Handler) proposeBatch(ctx context.Context, items []batchItem) (results 
 		}
 	}
 	answers, errs := h.node.ProposeAll(ctx, commands, payloads)
-	for _, item := range items {
+	for i, item := range items {
 		if item.err != nil {
 			results = append(results, failedItem(item.err))
 			continue
 		}
-		results = append(results, h.batchResult(answers[0], errs[0]))
+		items[i].err = call.WithOutcome(errs[0])
+		results = append(results, h.batchResult(answers[0], items[i].err))
 		if answers[0].Index > last.Index {
 			last = answers[0].Position
 		}
@@ -173,7 +231,7 @@ func (h *Handler) proposeBatch(ctx context.Context, items []batchItem) (results 
 
 func (h *Handler) batchResult(answer node.Answer, err error) api.BatchItem {
 	if err != nil {
-		return failedItem(call.WithOutcome(err))
+		return failedItem(err)
 	}
 	status, err := h.jobs.JobAfter(answer)
 	if err != nil {

@@ -10,6 +10,7 @@ import (
 	"path"
 	"strings"
 
+	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/internal/ticket"
@@ -95,7 +96,7 @@ func (h *Handler) receiveForm(ctx context.Context, body io.Reader, contentType s
 		case file && doc != nil:
 			return nil, call.Invalid("the form has more than one file: submit them to jobs:batch, or one by one")
 		case file:
-			t.setFromHeader(p)
+			t.setFromHeader(headerOf(p))
 			doc, err = h.receive(ctx, p, -1, t)
 		case doc != nil && (p.FormName() == "format" || ticket.Find(p.FormName()) == ticket.Find(ticket.Raw)):
 			err = call.Invalid("the field %s must come before the file", p.FormName())
@@ -112,12 +113,19 @@ func (h *Handler) receiveForm(ctx context.Context, body io.Reader, contentType s
 	return doc, nil
 }
 
+// A partHeader is what the header of a part says about its document.
+type partHeader struct{ fileName, contentType, key string }
+
+func headerOf(p *multipart.Part) partHeader {
+	return partHeader{p.FileName(), p.Header.Get("Content-Type"), p.Header.Get(api.HeaderKey)}
+}
+
 // setFromHeader takes the document's name and format from the header of its part, unless the request has set them.
-func (t *submission) setFromHeader(p *multipart.Part) {
-	if name := path.Base(strings.ReplaceAll(p.FileName(), `\`, "/")); t.name == "" && name != "." && call.CheckText("name", name) == nil {
+func (t *submission) setFromHeader(p partHeader) {
+	if name := path.Base(strings.ReplaceAll(p.fileName, `\`, "/")); t.name == "" && name != "." && call.CheckText("name", name) == nil {
 		t.name = name
 	}
-	t.declare(p.Header.Get("Content-Type"))
+	t.declare(p.contentType)
 }
 
 // setField sets the parameter that a part holds.
