@@ -189,13 +189,18 @@ func TestColorIsAnnouncedAlike(t *testing.T) {
 
 func TestAnnouncedValues(t *testing.T) {
 	black := map[string]string{"color-supported": "false", "print-color-mode-supported": "auto,monochrome", "print-color-mode-default": "monochrome"}
+	unknown := map[string]string{"color-supported": "true", "print-color-mode-default": "auto"}
 	for _, c := range []struct {
 		setup string
 		want  map[string]string // a member of a collection follows a slash
 	}{
 		{"zpl", black},
 		{"escpos", black},
-		{"ps", black},
+		{"ps in black", black},
+		{"pclxl", black},
+		{"ps", unknown},
+		{"pdf", unknown},
+		{"lpd", unknown},
 		{"ipp laser", black},
 		{"ps in color", map[string]string{"color-supported": "true", "print-color-mode-supported": "auto,color,monochrome"}},
 		{"zpl", map[string]string{

@@ -98,7 +98,7 @@ func (ds devices) carry(name, value string) bool {
 func (ds devices) color() bool {
 	for i, d := range ds.all {
 		color, reported, err := valueOf[goipp.Boolean](ds.reports[i], "color-supported", goipp.TagBoolean)
-		if reported && err == nil && !bool(color) || !reported && d.Renders && !d.Drawing.Color {
+		if reported && err == nil && !bool(color) || !reported && d.Renders && !d.Drawing.Color && !d.MayPrintColor {
 			return false
 		}
 	}

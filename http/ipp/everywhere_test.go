@@ -33,6 +33,7 @@ func TestDriverlessQueueHasTheDefaults(t *testing.T) {
 	queues := 0
 	for name, defaults := range map[string]string{
 		"zpl": "PageSize=100x50mm ColorModel=Gray", "escpos": "PageSize=72x297mm", "ipp label": "ColorModel=Gray", "ps in color": "PageSize=A4 ColorModel=RGB",
+		"pdf": "ColorModel=RGB", "ps": "ColorModel=RGB", "ps in black": "ColorModel=Gray",
 		"offers": "PageSize=Letter InputSlot=Tray2 MediaType=StationeryLetterhead", "alias": "PageSize=Letter InputSlot=ByPassTray ColorModel=Gray",
 		"ipp inkjet": "PageSize=A4 InputSlot=Main", "pool of ipp printers": "PageSize=A4",
 	} {

@@ -104,6 +104,7 @@ var setups = map[string]setup{
 	"pclxl":                   {devices: "socket://a?speaks=pclxl,pcl"},
 	"pcl without PJL":         {devices: "socket://a?speaks=pcl&pjl=off&media=Letter"},
 	"ps":                      {devices: "socket://a?speaks=ps"},
+	"ps in black":             {devices: "socket://a?speaks=ps&color=off"},
 	"ps in color":             {devices: "socket://a?speaks=ps&color=on"},
 	"pdf":                     {devices: "socket://a?speaks=pdf"},
 	"zpl":                     {devices: "socket://a?status=zpl&media=100x50mm"},

@@ -81,3 +81,10 @@ func Device(uri string, s device.State) ticket.Device {
 	}
 	return d
 }
+
+// MayPrintColor reports whether a device that cannot be asked may print documents in color although printq renders in gray for it:
+// it reads PDF or PostScript itself, and its URI does not say whether it has color.
+func MayPrintColor(uri string, d ticket.Device) bool {
+	_, options := parts(uri)
+	return !d.Spools && !options.Has("color") && (slices.Contains(d.Reads, document.PDF) || slices.Contains(d.Reads, document.PostScript))
+}

@@ -34,6 +34,8 @@ type Printer struct {
 type Device struct {
 	ticket.Device
 	Drawing device.Drawing
+	// MayPrintColor says that documents which it reads itself may come out in color, whatever Drawing says.
+	MayPrintColor bool
 	// unheard says that it has yet to tell what it can do.
 	unheard bool
 	pjl     bool
@@ -50,6 +52,7 @@ func For(status *node.PrinterStatus) *Printer {
 	for _, record := range status.Devices {
 		state := profile.State(record)
 		d := Device{Device: profile.Device(record.Uri, state), Drawing: state.Drawing, pjl: state.Options.PJL}
+		d.MayPrintColor = profile.MayPrintColor(record.Uri, d.Device)
 		d.unheard = !d.Stores && len(d.Reads) == 0 && (state.Options.Carries == nil || state.Options.PJL && !record.Known)
 		p.Devices, p.speaks = append(p.Devices, d), append(p.speaks, d.Reads...)
 	}
