@@ -81,9 +81,10 @@ func (l *List) Plan(printers []api.Printer, prune bool, detect Detector, check f
 	return plan, nil
 }
 
-// checkNames refuses a second row for a printer, a second default, and a new name that differs only in case from another.
+// checkNames refuses a second row for a printer, a second default, and a name that a spreadsheet may have capitalized. A list that
+// has both spellings means two printers, and gets a warning.
 func (l *List) checkNames(current map[string]*api.Printer) {
-	first, alike := map[string]*Row{}, map[string]string{}
+	first, alike, unlisted := map[string]*Row{}, map[string]string{}, map[string]string{}
 	var isDefault *Row
 	for _, r := range l.Rows {
 		first[r.Name] = cmp.Or(first[r.Name], r)
@@ -91,15 +92,22 @@ func (l *List) checkNames(current map[string]*api.Printer) {
 	for name := range current {
 		lower := strings.ToLower(name)
 		alike[lower] = max(alike[lower], "the printer "+name)
+		if first[name] == nil {
+			unlisted[lower] = max(unlisted[lower], name)
+		}
 	}
 	for _, r := range l.taken() {
-		other := alike[strings.ToLower(r.Name)]
-		alike[strings.ToLower(r.Name)] = cmp.Or(other, fmt.Sprintf("%.127s in %s:%d", r.Name, r.File, r.Line))
+		lower, isNew := strings.ToLower(r.Name), current[r.Name] == nil
+		other := alike[lower]
+		if isNew && other != "" && first[r.Name] == r && unlisted[lower] == "" {
+			l.warn(r.Place, "the name differs only in case from that of %s: these are two printers", other)
+		}
+		alike[lower] = cmp.Or(other, fmt.Sprintf("%.127s in %s:%d", r.Name, r.File, r.Line))
 		switch {
 		case first[r.Name] != r:
 			l.refuse(r, "the name is also in %s:%d", first[r.Name].File, first[r.Name].Line)
-		case other != "" && current[r.Name] == nil:
-			l.refuse(r, "the name differs only in case from that of %s: spell it the same", other)
+		case isNew && unlisted[lower] != "":
+			l.refuse(r, "the name differs only in case from that of the printer %s: spell it the same", unlisted[lower])
 		case isYes(r.Cells[defaultColumn]) && isDefault != nil:
 			l.refuse(r, "%s is the default printer already", isDefault.Name)
 		case isYes(r.Cells[defaultColumn]):

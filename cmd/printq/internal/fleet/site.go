@@ -1,13 +1,16 @@
 package fleet
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
 	"strings"
+	"unicode"
 
 	"printq/http/api"
 	"printq/internal/printersetting"
+	"printq/internal/typed"
 	"printq/queue"
 )
 
@@ -51,14 +54,22 @@ func (l *List) UsesSites() bool {
 }
 
 // CheckSites refuses the rows that name another site than these. Ignoring the cell would make the members dial its address.
-// In a cluster without sites the column is ignored: many lists have one for the building.
+// Many lists have such a column for the building, so it is ignored in a file in which no cell resembles the name of a site.
 func (l *List) CheckSites(sites []api.Site) {
-	if len(sites) == 0 && len(l.Rows) > 0 {
-		l.warn(l.Rows[0].Place, "the column site is ignored, because the cluster has no sites: see printq site add")
-		for _, r := range l.Rows {
-			delete(r.Cells, siteColumn)
+	meant, first := map[string]bool{}, map[string]*Row{} // by file
+	for _, r := range l.Rows {
+		if cell := r.Cells[siteColumn]; cell != "" && !meant[r.File] {
+			first[r.File] = cmp.Or(first[r.File], r)
+			meant[r.File] = slices.ContainsFunc(sites, func(s api.Site) bool { return resembles(cell, s.Name) })
 		}
-		return
+	}
+	for _, r := range l.Rows {
+		if first[r.File] == nil || meant[r.File] {
+			continue
+		}
+		if delete(r.Cells, siteColumn); r == first[r.File] {
+			l.warn(r.Place, "the column site is ignored, because it names no site of this cluster: see printq site add")
+		}
 	}
 	exists := map[string]bool{"": true}
 	for _, s := range sites {
@@ -69,6 +80,15 @@ func (l *List) CheckSites(sites []api.Site) {
 			l.refuse(r, "there is no site %.64q: add it with printq site add, or rename the column site if it means something else", r.Cells[siteColumn])
 		}
 	}
+}
+
+// resembles reports whether a cell is the name of a site, that name mistyped, or that of another site with only another number.
+func resembles(cell, site string) bool {
+	letters := func(name string) string {
+		return strings.Join(strings.FieldsFunc(strings.ToLower(name), func(r rune) bool { return !unicode.IsLetter(r) }), "")
+	}
+	cell, site = letters(cell), letters(site)
+	return cell == site || len(site) > 3 && len(cell) <= len(site)+2 && typed.Distance(cell, site) <= 2
 }
 
 // site returns where the addresses of a row are. Without the column, that is where its printer has its first device.
