@@ -44,6 +44,25 @@ func TestListReturnsEveryJobOnce(t *testing.T) {
 	}
 }
 
+func TestExactAndLooseSearch(t *testing.T) {
+	s := newServer(t, nodetest.New("p"))
+	for _, query := range []string{"user=muller&name=INV20261042", "user=M%C3%BCller&name=order+1042", "user=Muller&name=x"} {
+		ask(s, "POST", "/v1/printers/p/jobs?"+query, "x")
+	}
+	for query, want := range map[string][]uint64{
+		"user=muller": {1}, "user=M%C3%BCller": {2}, "user=MULLER": nil, "person=MULLER": {3, 2, 1}, "user=Muller&person=Muller": {3},
+		"find=1042": {2, 1}, "find=nv2026": {1}, "find=1042+muller": {2}, "find=3": {3}, "words=1042": {2},
+	} {
+		var ids []uint64
+		for _, job := range decodeAs[api.Jobs](t, ask(s, "GET", "/v1/jobs?"+query, "")).Jobs {
+			ids = append(ids, job.ID)
+		}
+		if !slices.Equal(ids, want) {
+			t.Errorf("%s: %v, want %v", query, ids, want)
+		}
+	}
+}
+
 func TestLongPoll(t *testing.T) {
 	// Entry 1 makes the printer, and entry 2 the job.
 	for _, row := range []struct {

@@ -92,9 +92,10 @@ func TestSearchRights(t *testing.T) {
 			{"helpdesk", "/v1/jobs?history&find=pena+ana", "3"},
 			{"helpdesk", "/v1/jobs?history&find=r%C3%A9sum%C3%A9+mull", "3"},
 			{"helpdesk", "/v1/jobs?history&find=resume+4", ""},
-			{"helpdesk", "/v1/jobs?history&find=person", ""},
-			{"operator", "/v1/jobs?history&user=AMuller", "6 3"},
-			{"operator", "/v1/jobs?history&user=ana+muller-pena", "6 3"},
+			{"helpdesk", "/v1/jobs?history&words=person", ""},
+			{"operator", "/v1/jobs?history&person=AMuller", "6 3"},
+			{"operator", "/v1/jobs?history&user=AMuller", ""},
+			{"operator", "/v1/jobs?history&person=ana+muller-pena", "6 3"},
 			{"operator", "/v1/jobs?history&user=ana", ""},
 			{"operator", "/v1/jobs?history&user=cook", "5"},
 			{"operator-q", "/v1/jobs?history&user=amuller", "6"}, // rights follow the job's printer, not the device
@@ -103,6 +104,8 @@ func TestSearchRights(t *testing.T) {
 			{"bob", "/v1/jobs?history&find=resume", ""},
 			{"bob", "/v1/jobs?history&find=3+resume", ""},
 			{"bob", "/v1/jobs?history&user=amuller", ""},
+			{"bob", "/v1/jobs?history&person=amuller", ""},
+			{"bob", "/v1/jobs?history&words=resume", ""},
 			{"network", "/v1/jobs?history&find=amuller", ""},
 
 			{"nurse", "/v1/jobs/3/events?history", story},

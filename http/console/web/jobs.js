@@ -28,7 +28,7 @@ export function Jobs() {
   const change = (part) => setFilter({ ...filter, cursor: "", ...part });
   const mine = Boolean(me.value.name) && (filter.person ? filter.person === "me" : onlyPrints());
   const { jobs, cursor, knownFrom, searching, problem } = useJobs({
-    find: filter.find?.trim().replace(/^job\s*#?(?=\d+$)/i, ""), state: states[filter.state], printer: filter.printer, owner: mine && me.value.name, cursor: filter.cursor, ...(filter.day && periodOf(filter.day, filter.day)),
+    words: filter.find?.trim().replace(/^job\s*#?(?=\d+$)/i, ""), state: states[filter.state], printer: filter.printer, owner: mine && me.value.name, cursor: filter.cursor, ...(filter.day && periodOf(filter.day, filter.day)),
   });
   const field = useRef(), answered = Boolean(jobs || problem), finding = filter.find === "" && location.hash === "#/jobs?find";
   useEffect(() => { if (answered && finding) field.current.focus(); }, [answered, finding && filter]);

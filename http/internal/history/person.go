@@ -10,12 +10,23 @@ import (
 	"printq/queue"
 )
 
-// A Person is whom somebody searches for. A person's id must be exact. Any other name must be whole, but matches without regard
-// to case and accents: that of a token, a claimed user name, or the login or full name of a person from the directory.
-type Person struct{ typed, folded string }
+// A Person is whom somebody searches for, by a person's id or by a whole name: that of a token, a claimed user name, or the login or
+// full name of a person from the directory.
+type Person struct {
+	typed  string
+	called func(name string) bool
+}
 
-// NewPerson returns the Person that a text names. Several people may have that name.
-func NewPerson(typed string) *Person { return &Person{typed, search.Fold(typed)} }
+// NewPerson returns the Person that a text names, without regard to case and accents. Several people may have that name.
+func NewPerson(typed string) *Person {
+	folded := search.Fold(typed)
+	return &Person{typed, func(name string) bool { return name != "" && search.Fold(name) == folded }}
+}
+
+// ExactPerson returns the Person whose name is spelled exactly like a text, which must not be empty.
+func ExactPerson(typed string) *Person {
+	return &Person{typed, func(name string) bool { return name == typed }}
+}
 
 // Is reports whether a verified id or a claimed user name means the person. names are what id was called at the time.
 func (p *Person) Is(people *queue.Access, id, claimed string, names ...string) bool {
@@ -28,8 +39,6 @@ func (p *Person) Is(people *queue.Access, id, claimed string, names ...string) b
 	now := people.Person(id).GetAccount()
 	return p.called(now.GetLogin()) || p.called(now.GetName()) || slices.ContainsFunc(names, p.called)
 }
-
-func (p *Person) called(name string) bool { return name != "" && search.Fold(name) == p.folded }
 
 // A Trail selects the lines that a person caused, and those about the person or their jobs.
 type Trail struct {

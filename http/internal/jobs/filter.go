@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	nethttp "net/http"
 	"slices"
 	"strconv"
@@ -26,21 +27,30 @@ type filter struct {
 	failed  bool
 	period  period.Period // of the submit
 
-	owner string
-	user  *history.Person
-	find  string
-	words search.Query // of find
+	owner        string
+	user, person *history.Person
+	find, words  phrase
 }
+
+// A phrase is a text to search for.
+type phrase struct {
+	typed, lower string
+	words        search.Query
+}
+
+func phraseOf(typed string) phrase { return phrase{typed, strings.ToLower(typed), search.Parse(typed)} }
 
 func (h *Handler) parseFilter(q *call.Query, r *nethttp.Request) *filter {
 	f := &filter{
 		caller: access.From(r.Context()), printer: h.PrinterNamed(q.Text("printer")), states: parseStates(q, "state"),
-		reason: q.Text("reason"), failed: q.Flag("failed"), owner: q.Text("owner"), find: q.Text("find"),
+		reason: q.Text("reason"), failed: q.Flag("failed"), owner: q.Text("owner"), find: phraseOf(q.Text("find")), words: phraseOf(q.Text("words")),
 	}
-	f.words = search.Parse(f.find)
 	f.period, _ = q.Period(h.Now())
 	if f.caller.For = q.Text("user"); f.caller.For != "" {
-		f.user = history.NewPerson(f.caller.For)
+		f.user = history.ExactPerson(f.caller.For)
+	}
+	if name := q.Text("person"); name != "" {
+		f.person, f.caller.For = history.NewPerson(name), cmp.Or(f.caller.For, name)
 	}
 	return f
 }
@@ -53,19 +63,32 @@ func (f *filter) selects(j *queue.Job, formerLogin string) bool {
 		(f.reason == "" || f.reason == j.Reason) && (!f.failed || queue.FailureOf(j) != "") &&
 		f.period.Contains(view.TimeOf(j.Submitted.GetTime())) &&
 		(f.owner == "" || f.owner == j.Owner && f.caller.Sees(j)) &&
-		(f.user == nil || f.user.Is(f.people, j.Owner, j.User, j.OwnerName, formerLogin) && f.caller.Sees(j)) &&
-		(f.find == "" || f.finds(j, formerLogin))
+		f.isOf(f.user, j, formerLogin) && f.isOf(f.person, j, formerLogin) &&
+		f.hasWords(f.words, j, formerLogin) && (f.hasWords(f.find, j, formerLogin) || f.hasText(f.find, j))
 }
 
-func (f *filter) finds(j *queue.Job, formerLogin string) bool {
+func (f *filter) isOf(p *history.Person, j *queue.Job, formerLogin string) bool {
+	return p == nil || p.Is(f.people, j.Owner, j.User, j.OwnerName, formerLogin) && f.caller.Sees(j)
+}
+
+// hasText reports whether the whole phrase is a part of a job's name, user or owner.
+func (f *filter) hasText(p phrase, j *queue.Job) bool {
+	has := func(field string) bool { return strings.Contains(strings.ToLower(field), p.lower) }
+	return slices.ContainsFunc([]string{j.Name, j.User, j.Owner, j.OwnerName}, has) && f.caller.Sees(j)
+}
+
+func (f *filter) hasWords(p phrase, j *queue.Job, formerLogin string) bool {
+	if p.typed == "" {
+		return true
+	}
 	id := strconv.FormatUint(j.Id, 10)
 	switch {
 	case !f.caller.Sees(j):
-		return f.words.Matches(id)
+		return p.words.Matches(id)
 	case !strings.HasPrefix(j.Owner, queue.PersonPrefix):
-		return f.words.Matches(id, j.Name, j.User, j.Owner)
+		return p.words.Matches(id, j.Name, j.User, j.Owner)
 	}
 	// A person's id is random text, of which any part could match by chance.
 	now := f.people.Person(j.Owner).GetAccount()
-	return f.find == j.Owner || f.words.Matches(id, j.Name, j.User, j.OwnerName, formerLogin, now.GetLogin(), now.GetName())
+	return p.typed == j.Owner || p.words.Matches(id, j.Name, j.User, j.OwnerName, formerLogin, now.GetLogin(), now.GetName())
 }

@@ -18,7 +18,8 @@ import (
 
 // jobs lists jobs, newest first, one page at a time.
 func (h *Handler) jobs(w *call.Response, r *nethttp.Request) (err error) {
-	q := call.ParseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "owner", "find", "key", "since", "until", "tz", "history", "limit", "cursor")
+	q := call.ParseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "person", "owner", "find", "words",
+		"key", "since", "until", "tz", "history", "limit", "cursor")
 	f, limit, withHistory := h.parseFilter(q, r), int(q.Number("limit", 1, call.MaxList, call.DefaultList)), q.Flag("history")
 	records := node.JobFilter{
 		Before: parseCursor(q, "cursor"), Key: q.Text("key"), KeyOwner: f.caller.Name, Visible: func(j *queue.Job) bool { return f.selects(j, "") },

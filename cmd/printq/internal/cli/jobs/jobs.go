@@ -74,10 +74,12 @@ func whyAndWarnings(j *api.Job) string {
 
 // jobsFlags are the flags of printq jobs.
 type jobsFlags struct {
-	printer, state, user, owner, find string
-	period                            PeriodFlags
-	history                           bool
-	limit                             int
+	printer, state      string
+	user, person, owner string
+	find, words         string
+	period              PeriodFlags
+	history             bool
+	limit               int
 }
 
 func JobsCmd(a *cli.App) *cobra.Command {
@@ -101,9 +103,11 @@ client that has not signed in. PRINTED counts pages, sheets that hold several, o
 	p := c.Flags()
 	p.StringVarP(&f.printer, "printer", "p", "", "list only jobs of `PRINTER`, or of a pattern such as ward4-*")
 	p.StringVar(&f.state, "state", "", "list only jobs in one of `STATE,...`: pending, held, processing, stopped, completed, canceled, aborted")
-	p.StringVar(&f.user, "user", "", "list only jobs of `USER`, whether verified or claimed: a user name, login or full name")
+	p.StringVar(&f.user, "user", "", "list only jobs of `USER`, whether verified or claimed: a user name, login or full name, spelled exactly")
+	p.StringVar(&f.person, "person", "", "like --user, but for everybody called `NAME` in any case, with or without accents")
 	p.StringVar(&f.owner, "owner", "", "list only jobs whose verified owner is `OWNER`: the name of a token, or the id of a person")
 	p.StringVar(&f.find, "find", "", "list only jobs with all of these `WORDS` in their id, name, user or owner")
+	p.StringVar(&f.words, "words", "", "like --find, but a number in `WORDS` never matches a part of a longer one")
 	f.period.Register(c, "list only jobs submitted")
 	p.BoolVar(&f.history, "history", false, "also list finished jobs that only the log still knows")
 	p.IntVar(&f.limit, "limit", 100, "list at most `N` jobs")
@@ -141,7 +145,7 @@ func (f *jobsFlags) run(ctx context.Context, a *cli.App) error {
 	case q.Has("cursor"):
 		fmt.Fprintf(a.Stderr, "printq: there are more jobs than these %d: raise --limit to list them\n", len(list.Jobs))
 	case !q.Has("history"):
-		if len(list.Jobs) == 0 && f.user+f.find != "" {
+		if len(list.Jobs) == 0 && f.user+f.person+f.find+f.words != "" {
 			fmt.Fprintln(a.Stderr, "printq: to search older jobs, too, add --since or --history")
 		}
 	case list.KnownSince.IsZero():
@@ -154,7 +158,9 @@ func (f *jobsFlags) run(ctx context.Context, a *cli.App) error {
 
 func (f *jobsFlags) query(p period.Period) url.Values {
 	q := url.Values{}
-	for name, value := range map[string]string{"printer": f.printer, "state": f.state, "user": f.user, "owner": f.owner, "find": f.find} {
+	for name, value := range map[string]string{
+		"printer": f.printer, "state": f.state, "user": f.user, "person": f.person, "owner": f.owner, "find": f.find, "words": f.words,
+	} {
 		if value != "" {
 			q.Set(name, value)
 		}
