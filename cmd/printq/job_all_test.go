@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"printq/cmd/printq/internal/cli"
 	"printq/http/nodetest"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -87,4 +89,37 @@ func TestAllIsNeverImplied(t *testing.T) {
 	if s.node.Applied() != before {
 		t.Error("something was changed")
 	}
+}
+
+func TestAllOfOneUser(t *testing.T) {
+	s := newSiteOf(t, nodetest.New("p", "q"), nil)
+	for _, user := range []string{"muller", "Müller", "bob", "muller"} {
+		s.node.AddJobs("p", user, queue.Pending)
+	}
+	wantSaid(t, s.printq("job cancel --all -p p --user ''", ""), "--user is empty", "exit 2")
+	wantSaid(t, s.printq("job cancel 2 --user muller", ""), "exit 2")
+	wantSaid(t, s.must("job cancel --all -p p --user muller --for bob", ""), "2 of 2 jobs canceled.")
+	wantSaid(t, s.must("job move --all -p p --to q --user bob", ""), "1 of 1 job moved.")
+	wantSaid(t, s.must("jobs --state pending", ""), "2   p ", "3   q ")
+}
+
+func TestForIsNoSelection(t *testing.T) {
+	s := newSiteOf(t, nodetest.New("p", "q"), nil)
+	s.node.AddJobs("p", "ann", queue.Held)
+	s.node.AddJobs("p", "bob", queue.Held)
+	s.node.AddJobs("q", "eve", queue.Pending)
+	before := s.node.Applied()
+	for _, line := range []string{
+		"cancel --all -p p --for ann", "cancel --all -p p --by ANN", "cancel --all -p p --for eve", "move --all -p p --to q --for ann",
+		"cancel --restored --for ann", "release --restored --for ann",
+	} {
+		wantSaid(t, s.printq("job "+line, ""), "add --user", "exit 2")
+	}
+	typed := &cli.App{Terminal: true, Stdout: io.Discard, Stderr: io.Discard, Getenv: func(string) string { return "" }}
+	if code := run(t.Context(), typed, split("job cancel --all -p p --for anm --server "+s.url)); code != 2 || s.node.Applied() != before {
+		t.Fatalf("exit code %d at a terminal; the log went from %v to %v", code, before, s.node.Applied())
+	}
+	wantSaid(t, s.must("job cancel --all -p q --for eve", ""), "1 of 1 job canceled.")
+	wantSaid(t, s.must("job move --all -p p --to q --for ann --everybody", ""), "2 of 2 jobs moved.")
+	wantSaid(t, s.must("job cancel --all -p q --for nightly", ""), "warning: --for is only a note", "2 of 2 jobs canceled.")
 }

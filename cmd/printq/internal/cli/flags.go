@@ -76,3 +76,11 @@ func (a *App) CauseFlags(c *cobra.Command, cause *api.Cause) {
 	_ = c.Flags().MarkHidden("by")
 	c.Flags().StringVar(&cause.Why, "why", "", "record `REASON` in the log")
 }
+
+// GivenFor returns the name in --for of [App.CauseFlags], or "" if the command line does not have that flag.
+func GivenFor(c *cobra.Command) string {
+	if !c.Flags().Changed("for") && !c.Flags().Changed("by") {
+		return ""
+	}
+	return c.Flags().Lookup("for").Value.String()
+}

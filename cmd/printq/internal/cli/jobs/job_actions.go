@@ -5,7 +5,6 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
-	"math"
 	"net/http"
 	"net/url"
 	"slices"
@@ -32,6 +31,7 @@ type jobAction struct {
 	// restore has held and that selects accepts.
 	all, restored bool
 	printer       string
+	whose         whose
 	selects       func(*api.Job) bool
 }
 
@@ -62,8 +62,9 @@ Use --force if the printer does not answer. The job ends at once, and pages that
 	action.restoredFlags(c, "cancel all jobs that are still held after a restore")
 	c.Flags().BoolVar(&action.all, "all", false, "cancel all jobs of --printer")
 	c.Flags().Lookup("printer").Usage = "with --all or --restored: only jobs of `PRINTER`"
+	action.whose.register(c, "--all or --restored")
 	c.MarkFlagsMutuallyExclusive("all", "restored")
-	c.Example += "\n  printq job cancel --all -p ward3"
+	c.Example += "\n  printq job cancel --all -p ward3\n  printq job cancel --all -p ward3 --user ana"
 	return c
 }
 
@@ -95,6 +96,7 @@ After a restore, --restored takes the jobs about which the printers are sure: th
 did are completed without printing. Jobs that are released at the printer return to their owners. It leaves those that were
 held before, and those that are partly printed.`
 	action.restoredFlags(c, "release the jobs that a restore has held, if no page can print twice")
+	action.whose.register(c, "--restored")
 	c.Example += "\n  printq job release 17 --at ward4"
 	c.Flags().StringVar(&action.at, "at", "", "print jobs that wait for their owner at `PRINTER`, now")
 	c.Flags().BoolVar(&action.over, "start-over", false, "print from the beginning, even if pages are out")
@@ -153,6 +155,9 @@ func newJobActionCmd(a *cli.App, x *jobAction, short string) *cobra.Command {
 			case !x.restored && !x.all && (x.printer != "" || cmd.Flags().Changed("unconfirmed")):
 				return cli.Usage("--printer and --unconfirmed need --restored")
 			}
+			if err := x.whose.parse(cmd, x.all || x.restored); err != nil {
+				return err
+			}
 			ids := make([]uint64, len(args))
 			for i, arg := range args {
 				var err error
@@ -202,7 +207,10 @@ func restoredJobs(ctx context.Context, a *cli.App, c *client.Client, x *jobActio
 	if x.printer != "" {
 		q.Set("printer", x.printer)
 	}
-	held, err := ListJobs(ctx, c, q, math.MaxInt)
+	held, err := x.whose.list(ctx, a, c, q)
+	if err != nil {
+		return nil, err
+	}
 	left := 0
 	for _, j := range slices.Backward(held) {
 		switch {
@@ -216,5 +224,5 @@ func restoredJobs(ctx context.Context, a *cli.App, c *client.Client, x *jobActio
 	if left > 0 {
 		fmt.Fprintf(a.Stderr, "printq: restored jobs that stay held: %d; printq jobs --state held says why\n", left)
 	}
-	return ids, err
+	return ids, nil
 }

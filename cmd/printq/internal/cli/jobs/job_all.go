@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"net/http"
 	"net/url"
 	"slices"
@@ -73,7 +72,7 @@ func (s *sweep) list(ctx context.Context) (p *api.Printer, jobs []api.Job, err e
 			return nil, nil, cli.Usage("the jobs are at %s already", p.Name)
 		}
 	}
-	jobs, err = ListJobs(ctx, s.c, url.Values{"printer": {p.Name}, "state": {"pending,held,processing,stopped"}}, math.MaxInt)
+	jobs, err = s.whose.list(ctx, s.a, s.c, url.Values{"printer": {p.Name}, "state": {"pending,held,processing,stopped"}})
 	if s.to != "" {
 		slices.Reverse(jobs)
 	}

@@ -28,6 +28,7 @@ Use --force if the old printer does not answer. Pages that it may have printed a
 	c.Flags().BoolVar(&action.force, "force", false, "do not wait for the old printer")
 	c.Flags().BoolVar(&action.all, "all", false, "move all jobs of --printer")
 	c.Flags().StringVarP(&action.printer, "printer", "p", "", "with --all: the `PRINTER` that has the jobs")
+	action.whose.register(c, "--all")
 	return c
 }
 

@@ -35,6 +35,9 @@ func newPrinterAdoptCmd(a *cli.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if noted := cli.GivenFor(cmd); all && len(names) > 1 && slices.Contains(names, noted) {
+				return cli.Usage("--for is only a note for the log, and selects no printer: name the printers instead of --all")
+			}
 			key := cmp.Or(key, rand.Text()) // each printer keeps its own keys
 			printers, err := cli.ForEach(a, names, func(name string) (p api.Printer, err error) {
 				r := &client.Request{Method: http.MethodPost, Path: client.PrinterPath(name) + "/adopt", Key: key, Repeatable: true}
