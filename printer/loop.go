@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 	"printq/queue"
 )
 
@@ -121,6 +122,9 @@ func (l *loop) step(w *worker) {
 		l.releaseIdle(w)
 		return
 	}
+	if op := w.core.op; op != nil {
+		w.core.watchdog.move(op.ID, w.motions.Load())
+	}
 	todo := w.core.Step(time.Now())
 	for _, command := range todo.Decisions {
 		l.log.Decide(w.core.term, command)
@@ -141,7 +145,8 @@ func (l *loop) step(w *worker) {
 
 // start runs an operation in its own goroutine. Until it ends, that goroutine owns the worker's device and document.
 func (l *loop) start(w *worker, op *Operation) {
-	ctx, abort := context.WithCancelCause(l.ctx)
+	w.motions.Store(0)
+	ctx, abort := context.WithCancelCause(motion.Count(l.ctx, &w.motions))
 	uri := w.core.drive.URI
 	w.used = true
 	op.stop, op.abort = make(chan struct{}), abort

@@ -26,6 +26,7 @@ const (
 	yield
 	plan
 	warn
+	stall
 	decisions // their number
 )
 

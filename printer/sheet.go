@@ -10,6 +10,7 @@ import (
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/collate"
+	"printq/printer/internal/motion"
 	"printq/printer/render"
 	"printq/printer/render/encode"
 	"printq/queue"
@@ -145,6 +146,7 @@ func valueOf(d *device.Drawing) device.Drawing {
 
 // writeUnit draws or extracts a unit, numbered from 1 within a copy.
 func (r *documentReader) writeUnit(ctx context.Context, op *Operation, unit int, to io.Writer) error {
+	defer motion.Note(ctx)
 	w := op.Work
 	if op.Drawing == nil {
 		return r.drawn.Extract(ctx, w.Sheets.On(unit), to)

@@ -3,6 +3,7 @@ package printer
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"printq/internal/tunnel"
@@ -20,6 +21,7 @@ type worker struct {
 	scheduled int    // counts timers, to recognise one that was stopped too late
 	warned    string // the last error, empty after a success
 	waited    waited
+	motions   atomic.Int64 // of the operation under way
 	polling   polling
 	poll      *poll // under way; nil: none
 

@@ -232,18 +232,27 @@ func (t *transition) report(m *queuepb.Report) error {
 		return refuse("report-too-long")
 	case d.Stopped:
 		return refuse("device-stopped", d.printer.Name, d.Reason)
+	case m.StalledJob != nil:
+		t.reportStall(d, *m.StalledJob)
+		return nil
 	case d.Reason == m.Reason && d.Detail == m.Detail:
 		return nil
 	}
 	d.Reason, d.Detail = m.Reason, m.Detail
+	t.noteJam(d)
 	t.deviceChanged(d)
 	t.reconsider(d.printer) // a standby device may be needed now
 	t.updateJobState(d)
-	t.beginDeviceLine("report", d)
-	t.str("reason", d.Reason)
-	t.naming("detail", d.Detail)
-	t.end()
+	t.writeReport(d)
 	return nil
+}
+
+func (t *transition) writeReport(d *device) {
+	reason, detail := d.ownTrouble()
+	t.beginDeviceLine("report", d)
+	t.str("reason", reason)
+	t.naming("detail", detail)
+	t.end()
 }
 
 // Device returns a device; nil if it does not exist. Its Reason may be one that polling has found.

@@ -77,7 +77,7 @@ func withinLimits(c *Condition) bool {
 func (d *device) polledReason() string {
 	own := d.reason()
 	for _, reason := range d.Condition.GetReasons() {
-		if Blocking(reason) && !Blocking(own) && d.job == nil || !Blocking(reason) && own == "" {
+		if Blocking(reason) && !Blocking(own) && d.job == nil || !Blocking(reason) && own == "" && !d.Stalled {
 			return reason
 		}
 	}
@@ -88,8 +88,12 @@ func (d *device) polledReason() string {
 // poll has found, since that may be minutes old.
 func (d *device) shownReason() string {
 	reason := cmp.Or(d.polledReason(), d.reason())
-	if !Blocking(reason) && d.blocker() != nil {
+	switch {
+	case Blocking(reason):
+	case d.blocker() != nil:
 		return Reserved
+	case d.Stalled:
+		return reasonStalled
 	}
 	return reason
 }

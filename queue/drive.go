@@ -38,6 +38,8 @@ type Drive struct {
 	Stopped bool
 	// OutOfOrder reports that the device has given a job back, and has not answered since.
 	OutOfOrder bool
+	// Stalled reports that the log has a job here as making no progress (R26).
+	Stalled bool
 	// Removed reports that the device is no longer configured and must not be used.
 	Removed bool
 	// Class is known once the device has answered.
@@ -88,6 +90,10 @@ type Work struct {
 	Foreign bool
 	// Further reports that this is a further document of a job, not its first.
 	Further bool
+	// Watched reports that the log takes a report that the job is stalled.
+	Watched bool
+	// Torn reports that an earlier attempt may have left a part of a receipt on the roll.
+	Torn bool
 	// Check reports that the job has no document, and holds the device for a check (R22).
 	Check bool
 	// Stopping asks the driver to close the attempt at the device and to propose Done with stopped set (R9).
@@ -146,6 +152,7 @@ func (s *State) Drive(id uint64) Drive {
 	}
 	drive.Condition, drive.OutOfOrder = d.Condition, d.OutOfOrder && d.Recall == nil && !d.Adopt
 	drive.Wanted, drive.Confirms = d.wanted(), Feedback(d.Feedback) == Confirms
+	drive.Stalled = d.Stalled
 	if r := d.Recall; r != nil {
 		drive.Recall, drive.Adopt = &Recall{Cluster: r.Cluster, Attempt: r.Attempt, Job: r.Job, Epoch: d.Epoch}, false
 	}
@@ -160,6 +167,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.Omit, w.CountsLabels = j.omitted(), s.version >= PaperVersion && j.countsLabels()
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil
+		w.Watched, w.Torn = s.version >= PaperVersion && !w.Check, d.Torn
 		drive.Work = w
 	}
 	return drive

@@ -137,9 +137,9 @@ func obstacleAt(devices []*device, j *job) obstacle {
 	return obstacle{need: NeedStopped, down: down}
 }
 
-// down reports whether the device's driver, or a poll, has found that it cannot print, or whether its site is away.
+// down reports whether the device's driver, or a poll, has found that it cannot print, or whether it is stalled or its site is away.
 func (d *device) down() bool {
-	return d.Stopped || d.away() || Blocking(d.Reason) || Blocking(d.polledReason())
+	return d.Stopped || d.Stalled || d.away() || Blocking(d.Reason) || Blocking(d.polledReason())
 }
 
 // blocker returns the job that the device is reserved for, if that job cannot begin although the device could; nil: none.

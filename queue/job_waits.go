@@ -225,7 +225,7 @@ func (d *device) trouble() (reason, why string) {
 	if d.away() && !d.Stopped {
 		return WaitsForSite, d.siteSentence()
 	}
-	return d.Reason, d.explanation()
+	return d.ownTrouble()
 }
 
 // explanation returns the reason of the device in words, and for a stopped device what to do. It is empty if the device

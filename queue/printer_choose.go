@@ -117,6 +117,8 @@ func (t *transition) unbind(d *device, outcome string) {
 		j.Reach = cmp.Or(d.lastInFlight(), j.total())
 	}
 	t.countAttempt(d, a)
+	t.noteTorn(d, a)
+	d.Stalled = d.Stalled && d.OutOfOrder // the job that it gives back may return, again and again
 	if t.version >= WaitVersion && leftPaper(a) {
 		d.noteOutput(j)
 		d.reserve(j)
@@ -149,7 +151,7 @@ func (t *transition) updateJobState(d *device) {
 	switch {
 	case d.Recovering:
 		t.to(j, Stopped, reasonRecovering)
-	case Blocking(d.Reason), d.away():
+	case Blocking(d.Reason), d.away(), d.Stalled:
 		t.to(j, Stopped, reasonStopped)
 	case j.Stopping != notStopping:
 		t.to(j, Processing, reasonStopping)

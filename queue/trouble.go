@@ -75,6 +75,8 @@ func (x *StoppedPrinter) blame(d *device) {
 		x.Detail = d.siteSentence()
 	case x.Reason == d.Reason:
 		x.Detail = d.Detail
+	case x.Reason == reasonStalled:
+		x.Detail = detailStalled
 	}
 }
 

@@ -146,6 +146,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.stop_site":     SiteVersion,
 	"printq.queue.v1.Command.observe_sites": SiteVersion,
 
+	"printq.queue.v1.Report.stalled_job": PaperVersion,
+
 	"printq.queue.v1.Intake.quantities": PaperVersion,
 	"printq.queue.v1.Printed.part":      PaperVersion,
 	"printq.queue.v1.Done.part":         PaperVersion,
@@ -242,6 +244,7 @@ func (t *transition) raiseTo(version uint32) {
 		t.readdress()
 	}
 	t.identifyDoubts()
+	t.beginWatching(before)
 	t.begin("version", "", 0)
 	t.num("version", uint64(version))
 	t.end()

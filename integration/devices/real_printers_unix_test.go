@@ -21,6 +21,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
+	"printq/printer/render/rendertest"
 )
 
 // missing skips a test, unless the environment says that what it needs has to be there.
@@ -87,6 +88,17 @@ func TestCUPSPrints(t *testing.T) {
 	c.Start(leader)
 	c.Ready(ctx, leader)
 	c.CompareLogs(ctx)
+
+	// The raw queue reports one impression for a file, whatever its pages.
+	before, d := len(p.Pages()), harness.TextOf(p.Name, "three", 1, 1)
+	d.Data = harness.InMemory(rendertest.PDF("", "", ""))
+	if _, err := d.Send(ctx, c.Client); err != nil {
+		t.Fatal(err)
+	}
+	j, err := c.WaitJob(ctx, d.Job, func(j *api.Job) bool { return harness.Ended(j) || j.InDoubt != nil })
+	if err != nil || j.State != "completed" || j.Output != "sent" || j.InDoubt != nil || len(p.Pages()) != before+1 {
+		t.Errorf("a PDF of three pages: %+v, %v, %d documents at the printer", j, err, len(p.Pages())-before)
+	}
 }
 
 // eveningPrinter is ippeveprinter, CUPS's sample of a printer, and the folder where it keeps what it got. It needs so long for each job.

@@ -198,6 +198,7 @@ func (w *World) run() {
 	}
 	w.after(time.Second, w.watchExpiry)
 	w.after(time.Second, w.watchWaits)
+	w.after(time.Second, w.watchStalls)
 	w.after(time.Second, w.watchLearners)
 	w.startSites()
 	w.runUntil(w.plan.Length)

@@ -87,7 +87,7 @@ func TestReceiptIsInDoubtAfterAPowerCut(t *testing.T) {
 func TestReceiptAfterATornImage(t *testing.T) {
 	t.Parallel()
 	j := newTill(t, emulator.EpsonTMT88V, "probe=1s")
-	j.text = func(n int) string { return receiptOf(n)[:12<<10] }
+	j.text = func(n int) string { return "\x1b\x00" + receiptOf(n)[:12<<10] } // after an unknown command, it is not filled up
 	if _, err := j.device.Ready(t.Context(), receiptJob(1, 1)); err != nil {
 		t.Fatal(err)
 	}

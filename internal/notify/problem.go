@@ -91,7 +91,8 @@ var reasons = map[string]string{
 	"toner-empty": "It is out of toner", "marker-supply-empty": "It is out of ink, toner or ribbon",
 	"marker-supply-missing": "A cartridge is missing", "marker-waste-full": "Its waste container is full",
 	"input-tray-missing": "A paper tray is missing", "output-tray-missing": "Its output tray is missing",
-	"offline": "It is offline", "paused": "It was paused at the printer",
+	"no-progress": "Its job has made no progress for minutes",
+	"offline":     "It is offline", "paused": "It was paused at the printer",
 	queue.Restored: "It waits for an administrator after a restore", queue.HistoryLost: "It waits for an administrator",
 	queue.WaitsForSite: "Its site is not connected",
 }

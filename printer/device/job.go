@@ -21,6 +21,8 @@ type Job struct {
 	PagesPerSet int
 	// Continues means that an earlier job at the device has printed the job's beginning, and its banner.
 	Continues bool
+	// Torn means that an earlier attempt may have left a part of a receipt on the roll, which has to be cut off first.
+	Torn bool
 	// Sides is how many printed sides each unit has, if it is a sheet, else 0.
 	Sides int
 	// Blanks returns how many sides of a unit are blank, and how many of them are at its end. The unit counts from 1 over all

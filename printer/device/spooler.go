@@ -63,7 +63,7 @@ type Outcome struct {
 	Known bool
 	// Rejected means that the device could not read the document, and that nothing of it came out.
 	Rejected bool
-	// PassedOn means that the device has handed the job to something that does not report back.
+	// PassedOn means that the device has handed the job to something that does not report back, or shows no paper for it.
 	PassedOn bool
 	// Detail is the device's explanation, if it gives one.
 	Detail string

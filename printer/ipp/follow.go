@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 )
 
 // A monitor is one call of Follow or Cancel. It polls a job until the job has ended.
@@ -24,6 +25,7 @@ type monitor struct {
 
 	last     *jobStatus
 	lastSent int64         // of the document, in bytes, at the last poll
+	begun    time.Time     // when the job was first seen processing
 	changed  time.Time     // when the job or its transfer last made progress
 	interval time.Duration // until the next poll
 	notFound int           // polls in a row that did not find the job
@@ -138,12 +140,28 @@ func (m *monitor) update(ctx context.Context, now *jobStatus) error {
 	} else if err := m.checkPrinter(ctx); err != nil {
 		return err
 	}
+	if sent > m.lastSent || m.prints(now) {
+		motion.Note(ctx)
+	}
 	m.last, m.lastSent = now, sent
 	if !now.gone {
 		m.delivery.processed = m.delivery.processed || now.mayHavePrinted()
 		m.reportProgress(now)
 	}
 	return nil
+}
+
+// prints reports whether the printer has counted another page. One that counts none is believed for a time.
+func (m *monitor) prints(now *jobStatus) bool {
+	if m.begun.IsZero() && now.state == processing {
+		m.begun = time.Now()
+	}
+	if now.hasOutput() && !m.capabilities.forwardsBlindly() {
+		return m.last != nil && (now.impressions > m.last.impressions || now.sheets > m.last.sheets)
+	}
+	copies, units := remaining(m.remote.Job)
+	pages := copies * units * max(m.remote.Job.PagesPerUnit(), 1)
+	return now.state == processing && int(time.Since(m.begun)/motion.PageTime) < pages
 }
 
 const forgotten = "it was restarted, or keeps no history of jobs; if this happens to every job, turn on its job history " +

@@ -46,7 +46,7 @@ func (m *monitor) countsAllSides(s *jobStatus) bool {
 	if m.remote.Job.Sides == 2 {
 		sides-- // the last back may be blank
 	}
-	return m.minImpressions() > 0 && !m.mayBeTorn() && s.impressions >= copies*sides
+	return m.minImpressions() > 0 && !m.mayBeTorn() && !m.countsFiles(s) && s.impressions >= copies*sides
 }
 
 // impressionsArePages reports whether no option puts several pages on a side, omits pages or adds some.
@@ -64,7 +64,8 @@ func (m *monitor) twoSided() bool {
 func (m *monitor) unitsAreImpressions() bool {
 	j := m.remote.Job
 	copies, _ := remaining(j)
-	return copies == 1 && j.Units == j.Pages && m.minImpressions() > 0 && !m.twoSided() && !m.otherKind()
+	return copies == 1 && j.Units == j.Pages && m.minImpressions() > 0 && !m.twoSided() && !m.otherKind() &&
+		!m.capabilities.forwardsBlindly()
 }
 
 // countsImpressions reports whether the printer counts impressions at all, as its other jobs show.

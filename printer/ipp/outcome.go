@@ -20,7 +20,7 @@ func (m *monitor) outcome(ctx context.Context, s *jobStatus, canceledByUs bool) 
 		return o
 	}
 	if s.state == completed {
-		o.End, o.PassedOn = device.Completed, s.hasReason("queued-in-device")
+		o.End, o.PassedOn = device.Completed, !m.showsPaper(s)
 		if doubt := m.doubt(ctx, s); doubt != "" {
 			o.Detail = doubt
 		} else {
@@ -81,6 +81,9 @@ func refusedDocument(s *jobStatus) bool {
 // doubt explains why a completed job may not have printed everything. It is empty if the job is known to be complete.
 func (m *monitor) doubt(ctx context.Context, s *jobStatus) string {
 	impressions, kOctets := m.minImpressions(), m.documentKOctets()
+	if m.countsFiles(s) {
+		impressions = 0
+	}
 	switch {
 	case m.delivery.broken:
 		return "the transfer of the document broke off, but the printer completed the job"
@@ -94,7 +97,7 @@ func (m *monitor) doubt(ctx context.Context, s *jobStatus) string {
 		return fmt.Sprintf("the printer completed the job with %d impressions, at least %d were expected", s.impressions, impressions)
 	case m.remote.Job.Sides == 2 && s.sheets > 0 && s.sheets < impressions:
 		return fmt.Sprintf("the printer completed the job with %d sheets, %d were expected", s.sheets, impressions)
-	case s.impressions == 0 && s.sheets <= 0 && m.countsImpressions(ctx):
+	case s.impressions == 0 && s.sheets <= 0 && !m.countsFiles(s) && m.countsImpressions(ctx):
 		return "the printer completed the job without any impression, although it counts those of other jobs"
 	case m.delivery.accepted, m.countsAllSides(s):
 		return ""

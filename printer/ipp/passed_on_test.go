@@ -21,3 +21,27 @@ func TestPassedOn(t *testing.T) {
 		t.Errorf("passed on: %+v", o)
 	}
 }
+
+func TestEvidenceOfPaper(t *testing.T) {
+	for _, c := range []struct {
+		backend             string // of a CUPS queue
+		impressions, sheets int
+		want                bool
+	}{
+		{"", 3, -1, true},
+		{"", 0, 2, true},
+		{"", -1, -1, true},
+		{"", 0, -1, false},
+		{"socket://a", 3, 3, false},
+		{"ipps://a/ipp/print", 3, 3, true},
+		{"dnssd://a._ipp._tcp.local/", 3, 3, true},
+	} {
+		m := monitor{capabilities: new(capabilities)}
+		if c.backend != "" {
+			m.capabilities.group = group{name("cups-version", "2.4"), name("device-uri", c.backend)}
+		}
+		if got := m.showsPaper(&jobStatus{impressions: c.impressions, sheets: c.sheets}); got != c.want {
+			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}

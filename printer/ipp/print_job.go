@@ -9,6 +9,7 @@ import (
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/collate"
+	"printq/printer/internal/motion"
 )
 
 // Ready implements device.Stream: it checks that the printer accepts jobs.
@@ -57,6 +58,7 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 	if err != nil {
 		return sent, fmt.Errorf("document of job %d: %w", w.Job.ID, err)
 	}
+	body.Reader = motion.Reader(ctx, body.Reader)
 	sending, cancel := device.UntilStopped(ctx, w.Stop, 0)
 	defer cancel()
 	operation := goipp.Attributes{requestingUser(), name("job-name", job.Title()), boolean("ipp-attribute-fidelity", false)}

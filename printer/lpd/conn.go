@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 )
 
 const (
@@ -59,7 +60,7 @@ func (q *Queue) refusal() *device.Trouble {
 }
 
 // submit sends the control file and the data file of a job, whose names end with suffix.
-func (c *conn) submit(suffix string, w device.Window, data *dataFile) error {
+func (c *conn) submit(ctx context.Context, suffix string, w device.Window, data *dataFile) error {
 	control := controlFile(w.Job, "df"+suffix)
 	for _, message := range [][]byte{
 		fmt.Appendf(nil, "\x02%d cf%s\n", len(control), suffix),
@@ -72,7 +73,7 @@ func (c *conn) submit(suffix string, w device.Window, data *dataFile) error {
 	}
 	p := &patient{Conn: c.Conn, waits: c.waits, detail: "the printer does not take the rest of the job: check that it has paper and is on line"}
 	defer p.report(false)
-	_, err := io.Copy(p, data.reader())
+	_, err := io.Copy(p, motion.Reader(ctx, data.reader()))
 	if err == nil {
 		p.detail = "the whole job is sent, but the LPD server has not acknowledged it: check that the printer has paper and is on line"
 		err = exchange(p, []byte{0})

@@ -166,7 +166,7 @@ func (q *Queue) send(ctx context.Context, w device.Window) error {
 	}
 	// The number is part of the file names, which must differ from those of the jobs that still wait at the server.
 	q.number = cmp.Or(q.number, w.Job.Attempt) + 1
-	if err := c.submit(fmt.Sprintf("A%03d%s", q.number%1000, clientHost), w, q.data); err != nil {
+	if err := c.submit(ctx, fmt.Sprintf("A%03d%s", q.number%1000, clientHost), w, q.data); err != nil {
 		c.abort()
 		return err
 	}

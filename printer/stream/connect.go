@@ -10,6 +10,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/pjl"
+	"printq/queue"
 )
 
 // connect makes a connection. If ask is set, it also makes sure that the printer answers on it: then the printer serves
@@ -127,6 +128,7 @@ func (d *Device) awaitIdle(ctx context.Context, c *connection) (uint64, error) {
 		if err != nil {
 			return 0, err
 		}
+		d.counting.withheld = d.counting.withheld || d.status.Reason() == queue.Jammed
 		now := time.Now()
 		if first || counter != last || d.status.Busy() || d.status.Stopped() {
 			last, since = counter, now

@@ -83,6 +83,8 @@ type Device struct {
 	watch    device.Watch
 	settled  labelReading // the last label count that was final
 
+	cut       bool      // a torn receipt was cut off in this term, and no unit was sent since
+	term      uint64    // of the last Open
 	ignoredID time.Time // when a receipt printer last left GS ( H unanswered before a job; zero: never
 
 	status       pjl.Status // reported last
@@ -111,6 +113,7 @@ const (
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
 	_ = d.Release() // it never fails
 	d.answers = o.Learned == answersPJL
+	d.cut, d.term = d.cut && d.term == o.Token.Term, o.Token.Term
 	c, err := d.connect(ctx, d.o.PJL == On || d.o.PJL == Auto && o.Learned != silent)
 	if err != nil {
 		return device.State{}, err

@@ -196,7 +196,7 @@ func TestCanceledAtThePrinter(t *testing.T) {
 	})
 }
 
-// Pages for which the printer sends no status are out when its counter says so.
+// Pages for which the printer sends no status are out when its counter says so, and they have had time to leave the printer.
 func TestMissingPageStatus(t *testing.T) {
 	p := &fakePrinter{status: ready, pages: true, silent: 3}
 	withPrinter(t, p, Options{}, textJob(6), func(t *testing.T, d *Device) {
@@ -209,7 +209,7 @@ func TestMissingPageStatus(t *testing.T) {
 			p.status = "CODE=10023\r\nDISPLAY=\"PRINTING\"" // it never becomes idle
 			return page(n)
 		}))
-		if took := time.Since(begun); err != nil || sent.Out != 6 || took > 2*pollReporting {
+		if took := time.Since(begun); err != nil || sent.Out != 6 || took < pathTime || took > pathTime+2*pollReporting {
 			t.Errorf("%+v, %v after %v", sent, err, took)
 		}
 	})

@@ -3,7 +3,9 @@ package stream
 import (
 	"time"
 
+	"printq/printer/internal/motion"
 	"printq/printer/pjl"
+	"printq/queue"
 )
 
 const (
@@ -27,6 +29,8 @@ type progress struct {
 	counted                 bool // the printer has reported its counter
 	counter, counterAtStart uint64
 	counterBefore           uint64 // what counterAtStart would be without lag
+	counterAtRest           uint64 // the last value that no sheet on its way had raised
+	jammed                  bool   // since the window's first byte
 	blanks                  blanks
 
 	echo      string // text of the ECHO that was not answered yet; empty: none
@@ -46,6 +50,7 @@ func (p *progress) begin(s *sending) {
 // start is called before the first byte.
 func (p *progress) start() {
 	p.counterAtStart, p.counterBefore, p.changed = p.counter, p.s.d.counting.base(p.counter), time.Now()
+	p.counterAtRest, p.jammed = 0, false
 	p.s.job.beginWindow()
 }
 
@@ -53,6 +58,9 @@ func (p *progress) start() {
 func (p *progress) advance() {
 	now := time.Now()
 	p.changed, p.advanced, p.idleSince, p.idleFor = now, now, time.Time{}, 0
+	if p.s.begun > p.s.w.From {
+		motion.Note(p.s.ctx)
+	}
 }
 
 // inactive returns how long nothing has happened.
@@ -64,6 +72,9 @@ func (p *progress) inactive() time.Duration {
 }
 
 func (p *progress) setInFlight(n int) {
+	if n < p.inFlight && (p.s.partial || len(p.s.ends) > 0) { // bytes of a unit, not of a question
+		motion.Note(p.s.ctx)
+	}
 	if n != p.inFlight {
 		p.inFlight, p.changed = n, time.Now()
 	}
@@ -86,6 +97,7 @@ func (p *progress) receive(m pjl.Message) {
 	}
 	if n, ok := m.Page(); ok {
 		job.pageStatus(n, p.s.w)
+		p.s.d.counting.reports = true
 		p.advance()
 	}
 	if _, _, ok := m.Job(); ok {
@@ -97,6 +109,7 @@ func (p *progress) receive(m pjl.Message) {
 			p.advance()
 		}
 		p.s.d.updateStatus(status)
+		p.jammed = p.jammed || status.Reason() == queue.Jammed
 	}
 	if n, ok := m.PageCount(); ok {
 		if !p.counted || n != p.counter {
@@ -107,6 +120,12 @@ func (p *progress) receive(m pjl.Message) {
 	if text, ok := m.Echo(); ok && text == p.echo && text != "" {
 		p.echo = ""
 		p.updateIdle()
+		if p.atRest() {
+			p.counterAtRest = p.counter
+		}
+		if p.printsUncounted() {
+			motion.Note(p.s.ctx)
+		}
 	}
 }
 
@@ -147,6 +166,12 @@ func (p *progress) updateIdle() {
 	default:
 		p.idleFor = time.Since(p.idleSince)
 	}
+}
+
+// printsUncounted reports whether a printer that has counted nothing is still believed to print. Some count only at the end of a job.
+func (p *progress) printsUncounted() bool {
+	return p.s.d.status.Busy() && p.counter == p.counterAtStart && p.pagesReported() == 0 &&
+		int(time.Since(p.advanced)/motion.PageTime) < p.pagesSent()
 }
 
 // idleEnough reports whether the printer has been idle for so long that it will print nothing more.

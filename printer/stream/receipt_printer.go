@@ -29,6 +29,8 @@ type receiptPrinter struct {
 	inOrder bool   // the printer has answered the last GS r
 	padded  bool   // it was sent zeros, because it seemed to wait for the rest of an image
 
+	realTimes, inOrders int // answers of these kinds
+
 	wellSince time.Time
 	wellFor   time.Duration // how long it has answered that it is well since the last unit was sent
 
@@ -61,9 +63,11 @@ func (p *receiptPrinter) receive(a escpos.Answer) {
 		}
 	case escpos.InOrder:
 		p.inOrder = true
+		p.inOrders++
 	case escpos.Automatic:
 		p.state = a.Status
 	case escpos.RealTime:
+		p.realTimes++
 		if p.answered() { // the document has asked
 			return
 		}
@@ -118,7 +122,11 @@ func (p *receiptPrinter) afterUnit(s *sending, number int) error {
 		p.id, p.unit = escpos.NewID(), number
 		p.limit = min(confirmTime+time.Duration((p.c.written-p.unitStart)>>10)*time.Second, maxConfirmTime)
 		p.asked, p.wellSince, p.wellFor = time.Now(), time.Time{}, 0 // most receipts are out before the next question
-		if err := s.writeCommands([]byte(escpos.AskProcessed(p.id) + escpos.AutomaticOff)); err != nil {
+		var zeros []byte
+		if r := s.ending.receipt; r != nil && !r.Known() { // its last command may lack parameters
+			zeros = make([]byte, maxParameters)
+		}
+		if err := s.writeCommands(append(zeros, escpos.AskProcessed(p.id)+escpos.AutomaticOff...)); err != nil {
 			return err
 		}
 	}
@@ -131,7 +139,7 @@ func (p *receiptPrinter) poll(s *sending) error {
 	case !p.confirms():
 	case p.wellFor >= p.limit:
 		return fmt.Errorf("the printer has not confirmed the receipt within %v, although it reports no fault: it may have been "+
-			"turned off, or the document ends in the middle of a command (if it never confirms, use confirm=off)", p.limit)
+			"turned off, or the document ends in the middle of an unknown command (if it never confirms, use confirm=off)", p.limit)
 	case p.due():
 		return s.writeCommands(p.ask())
 	}

@@ -108,7 +108,7 @@ func (p *fakeReceiptPrinter) take(data string) {
 	}
 }
 
-var fakeCommands = map[string]int{"\x1b@": 2, "\x1b!S": 3, "\x10\x04": 3, "\x1da": 3, "\x1dr": 3, "\x1dI": 3, "\x1dV": 4, "\x1dv0": 8, "\x1d(H": 11}
+var fakeCommands = map[string]int{"\x1b@": 2, "\x1b!S": 3, "\x10\x04": 3, "\x1da": 3, "\x1dr": 3, "\x1dI": 3, "\x1dV": 4, "\x1bp": 5, "\x1dv0": 8, "\x1d(H": 11}
 
 // print obeys the buffer. On the paper, an image is # and a cut is |.
 func (p *fakeReceiptPrinter) print() {
@@ -342,8 +342,9 @@ func TestCancelInTheMiddleOfAReceipt(t *testing.T) {
 	})
 }
 
+// After an unknown command, an image that is cut short is not filled up.
 func TestMissingConfirmationIsADoubt(t *testing.T) {
-	for text, lost := range map[string]bool{receipt: true, imageStart + "\xff": false} {
+	for text, lost := range map[string]bool{receipt: true, "\x1b\x00" + imageStart + "\xff": false} {
 		p := new(fakeReceiptPrinter)
 		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
 			w, _ := receipts(t, d, 2, text)
@@ -357,7 +358,7 @@ func TestMissingConfirmationIsADoubt(t *testing.T) {
 			p.set(func() { p.old = false })
 			w, _ = receipts(t, d, 1, receipt)
 			wantOut(t, d, w)
-			p.wantPaper(t, map[bool]string{true: "tea|tea|", false: "#|tea|"}[lost])
+			p.wantPaper(t, map[bool]string{true: "tea|tea|", false: "\x1b#|tea|"}[lost])
 		})
 	}
 }

@@ -17,6 +17,8 @@ const (
 	// The first block of zeros, and the last. Each is twice as large as the one before. A larger image is filled up by
 	// several attempts.
 	minPadding, maxPadding = 8 << 10, 128 << 10
+	// blindPadding is the one block for a printer that cannot show when it has had enough. It fills any image that printq renders.
+	blindPadding = 32 << 10
 	// retestTime is how long a printer that has ignored GS ( H is not asked again. It may print the question.
 	retestTime = time.Hour
 )
@@ -26,11 +28,12 @@ func (p *receiptPrinter) probe(ctx context.Context) error {
 	if err := p.d.checkReadable(p.c); err != nil {
 		return err
 	}
+	before := p.realTimes
 	err := p.exchange(ctx, p.ask(), p.answered)
 	if errors.Is(err, errNoAnswer) { // one block only: silence has more likely causes
-		err = p.exchange(ctx, append(make([]byte, maxPadding/4), p.ask()...), p.answered)
+		err = p.exchange(ctx, append(make([]byte, blindPadding), p.ask()...), p.answered)
 		if err == nil {
-			err = p.cutOff(ctx)
+			err = p.cutOff(ctx, func() bool { return p.realTimes >= before+4 }) // two answers to each question
 		}
 	}
 	return p.explain(err)
@@ -65,23 +68,31 @@ func (p *receiptPrinter) checkConfirms(ctx context.Context) error {
 func (p *receiptPrinter) finishImage(ctx context.Context) error {
 	inOrder := func() bool { return p.inOrder }
 	p.inOrder = false
+	due := p.inOrders + 1
 	err := p.exchange(ctx, []byte(escpos.AskInOrder), inOrder)
 	for size := minPadding; errors.Is(err, errNoAnswer); size *= 2 {
 		if size > maxPadding || p.c.unsent() {
 			return p.stalled(ctx)
 		}
 		p.padded = true
+		due++
 		err = p.exchange(ctx, append(make([]byte, size), escpos.AskInOrder...), inOrder)
 	}
 	if err == nil && p.padded {
-		err = p.cutOff(ctx)
+		err = p.cutOff(ctx, func() bool { return p.inOrders >= due })
 	}
 	return p.explain(err)
 }
 
-// cutOff cuts off a torn receipt, so that it does not become the beginning of the next one.
-func (p *receiptPrinter) cutOff(ctx context.Context) error {
-	return p.exchange(ctx, []byte(escpos.Reset+escpos.Cut), func() bool { return true })
+// cutOff cuts off a torn receipt, so that it does not become the beginning of the next one. A printer that answers all
+// questions in the end was only slow: no image has swallowed one.
+func (p *receiptPrinter) cutOff(ctx context.Context, allAnswered func() bool) error {
+	err := p.exchange(ctx, nil, allAnswered)
+	if errors.Is(err, errNoAnswer) {
+		err = p.exchange(ctx, []byte(escpos.Reset+escpos.Cut), func() bool { return true })
+		p.d.cut = err == nil
+	}
+	return err
 }
 
 // stalled returns why a printer does not read commands.

@@ -41,6 +41,7 @@ type sending struct {
 	ends         []int64   // where the units after these end, in bytes written
 	blocked      bool      // data waits to be written
 	partial      bool      // the system was given only a part of a unit
+	ending       ending    // of the unit that is being written
 	noPaper      bool      // a monitor sets it for Sent.NoPaper
 	stopped      time.Time // when Stop was seen closed; zero: it was not
 
@@ -281,7 +282,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	s.sent.Unclear = !settled
 	// With start=on the counter is trusted to the page, so a lost connection takes nothing back.
 	s.sent.Broken = s.d.counts && s.ctx.Err() == nil && !stopped && !(s.d.o.Start && jobPerUnit(s.w.Job))
-	s.d.counting.withheld = lost || s.d.counts && s.d.counting.inexact
+	s.d.counting.withheld = lost || s.d.counts && (s.d.counting.inexact || s.progress.jammed)
 	if stopped {
 		return s.sent, nil
 	}

@@ -13,11 +13,14 @@ import (
 
 // Neither the end of a job nor an idle printer proves that pages are out: a printer that has dropped them looks the
 // same. So the pages of a window must add up. There are three sources, and the highest counts, because each may lag or
-// be missing: the page statuses, the number of pages at the end of a job, and the page counter.
+// be missing: the page statuses, the number of pages at the end of a job, and the page counter. The counter may rise when
+// a sheet leaves the input tray (HP-LASERJET-COMMON-MIB), so it counts only at rest, and not after a jam.
 
 const (
 	// lagTime is how far the page counter may be behind the paper.
 	lagTime = 15 * time.Second
+	// pathTime is more than a sheet takes from the input tray until it is out, or is reported as a jam.
+	pathTime = 30 * time.Second
 	// maxLosses is how many times in a row a job may lose the same unit. With in_doubt=reprint, a document that the
 	// printer never finishes would otherwise be printed until the paper runs out.
 	maxLosses = 3
@@ -26,6 +29,7 @@ const (
 // counting is what earlier windows have shown about a printer's page counter.
 type counting struct {
 	sides   bool // it counts both sides of a sheet
+	reports bool // the printer also reports each page
 	inexact bool // it has shown fewer pages than were out
 
 	// due is the value that the counter reaches by dueBy without another page. A counter that is only catching up says
@@ -33,7 +37,7 @@ type counting struct {
 	due   uint64
 	dueBy time.Time
 
-	// withheld means that the last window lost pages, or broke off while the counter is inexact. The counter cannot tell
+	// withheld means that the last window lost pages, or broke off after a jam or while the counter is inexact. The counter cannot tell
 	// which pages are missing then, so Open does not report it.
 	withheld bool
 	lost     lostUnit
@@ -138,10 +142,25 @@ func (p *progress) sheetsSent() int {
 // pagesOut returns how many pages of the window are out, including those that the printer was told to skip.
 func (p *progress) pagesOut() int {
 	pages := p.pagesReported()
-	if p.counted && p.counter > p.counterBefore {
-		pages = max(pages, int(min(p.counter-p.counterBefore, math.MaxInt32/2))+p.s.w.Pages)
+	if p.counterAtRest > p.counterBefore {
+		pages = max(pages, int(min(p.counterAtRest-p.counterBefore, math.MaxInt32/2))+p.s.w.Pages)
 	}
 	return pages
+}
+
+// atRest reports whether every sheet that the printer has just counted is out.
+func (p *progress) atRest() bool {
+	switch status, job := p.s.d.status, &p.s.job; {
+	case p.jammed:
+		return false
+	case status.Stopped(): // an empty tray lets the sheets before it run out
+		return status.Reason() == "media-empty" && time.Since(p.advanced) >= pathTime
+	case status.Busy(): // some say so for minutes after a job
+		return time.Since(p.advanced) >= pathTime
+	case p.s.d.counting.reports && !job.ended(), job.reportsJobs && job.endsDue > 0: // some say "ready" while they print
+		return p.idleEnough()
+	}
+	return true
 }
 
 // pagesReported is like pagesOut, but without the counter.
@@ -206,6 +225,8 @@ func (p *progress) shortfall() error {
 	switch {
 	case !s.d.counts || !p.idleEnough() || p.idleFor < lagTime || p.addsUp():
 		return nil
+	case p.jammed:
+		return device.Lost(fmt.Sprintf("paper was stuck, and the printer has confirmed %d of the last %d pages", p.pagesOut(), p.pagesSent()))
 	case p.counted && p.counter == p.counterAtStart && !s.job.reportsPages && !s.job.ended() && s.w.From == s.w.Job.Start && s.w.Pages == 0:
 		return fmt.Errorf("%w: %s has received the whole document, is idle (%v) and has printed nothing: it may not support %s",
 			device.ErrFormat, s.d.name, s.d.status, s.w.Job.Format)

@@ -25,6 +25,7 @@ const (
 
 // sendUnit writes a unit. It returns nil when the system has all of it.
 func (s *sending) sendUnit(number int, piece device.Piece) error {
+	s.ending = s.newEnding()
 	send := s.sendWhole
 	if piece.Size > maxWholeUnit {
 		send = s.sendChunks
@@ -54,6 +55,9 @@ func (s *sending) sendWhole(number int, piece device.Piece) error {
 	if err := s.d.checkText(s.w.Job.Format, body); err != nil && !setting.Raw(s.w.Job.Options) {
 		return documentError{err}
 	}
+	if err := s.follow(number, body, 0); err != nil {
+		return err
+	}
 	if err := s.awaitWindow(len(body) + maxFraming); err != nil {
 		return err
 	}
@@ -73,6 +77,9 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 	body := bufio.NewReaderSize(piece.Body, chunkSize)
 	head, _ := body.Peek(chunkSize) // Read returns the error again
 	header, used := s.header(number, head)
+	if err := s.follow(number, head[:used], piece.Size); err != nil {
+		return err
+	}
 	_, _ = body.Discard(used) // they are in the buffer
 	if err := s.writeCommands(header); err != nil {
 		return err
@@ -84,6 +91,9 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 		n, err := body.Read(buffer)
 		if n > 0 {
 			size += int64(n)
+			if err := s.follow(number, buffer[:n], piece.Size-size); err != nil {
+				return err
+			}
 			if err := s.writeData(number, buffer[:n]); err != nil {
 				return err
 			}
@@ -118,13 +128,14 @@ func (s *sending) header(number int, head []byte) (header []byte, used int) {
 		before, used = p.beforeUnit(head)
 	}
 	rawLines := s.d.o.RawLines || setting.Raw(s.w.Job.Options)
-	return slices.Concat(s.job.begin(s.w, number, head, rawLines, s.answers), head[:used], before), used
+	return slices.Concat(s.cutTorn(number), s.job.begin(s.w, number, head, rawLines, s.answers), head[:used], before), used
 }
 
 // trailer returns the commands after a unit. After the last of a window they make the printer eject the page without waiting
 // for more data.
 func (s *sending) trailer(number int) []byte {
 	_, after := s.settings(number)
+	after = append(s.fill(), after...)
 	if number < s.w.To {
 		return after
 	}

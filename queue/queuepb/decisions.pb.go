@@ -1426,9 +1426,11 @@ type Report struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Device uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
 	// Zero if the device is not claimed yet.
-	Token         *Token `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
-	Reason        string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
-	Detail        string `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
+	Token  *Token `protobuf:"bytes,2,opt,name=token,proto3" json:"token,omitempty"`
+	Reason string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	Detail string `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
+	// If present, the report says only that this job makes no progress at the device, or with 0 that none is stalled (rule R26).
+	StalledJob    *uint64 `protobuf:"varint,175,opt,name=stalled_job,json=stalledJob,proto3,oneof" json:"stalled_job,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1489,6 +1491,13 @@ func (x *Report) GetDetail() string {
 		return x.Detail
 	}
 	return ""
+}
+
+func (x *Report) GetStalledJob() uint64 {
+	if x != nil && x.StalledJob != nil {
+		return *x.StalledJob
+	}
+	return 0
 }
 
 // Expire lists what the leader found due.
@@ -1992,12 +2001,15 @@ const file_decisions_proto_rawDesc = "" +
 	"\x06Closed\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
-	"\aattempt\x18\x03 \x01(\x04R\aattempt\"~\n" +
+	"\aattempt\x18\x03 \x01(\x04R\aattempt\"\xb5\x01\n" +
 	"\x06Report\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x16\n" +
-	"\x06detail\x18\x04 \x01(\tR\x06detail\"\xe1\x02\n" +
+	"\x06detail\x18\x04 \x01(\tR\x06detail\x12%\n" +
+	"\vstalled_job\x18\xaf\x01 \x01(\x04H\x00R\n" +
+	"stalledJob\x88\x01\x01B\x0e\n" +
+	"\f_stalled_job\"\xe1\x02\n" +
 	"\x06Expire\x12\x10\n" +
 	"\x03ttl\x18\x01 \x03(\x04R\x03ttl\x12\x18\n" +
 	"\auploads\x18\x02 \x03(\fR\auploads\x12\x1c\n" +
@@ -2098,6 +2110,7 @@ func file_decisions_proto_init() {
 	}
 	file_facts_proto_init()
 	file_decisions_proto_msgTypes[9].OneofWrappers = []any{}
+	file_decisions_proto_msgTypes[16].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -2277,7 +2277,11 @@ type Device struct {
 	AwaitsPart  uint64 `protobuf:"varint,111,opt,name=awaits_part,json=awaitsPart,proto3" json:"awaits_part,omitempty"`
 	AwaitsSince int64  `protobuf:"varint,112,opt,name=awaits_since,json=awaitsSince,proto3" json:"awaits_since,omitempty"`
 	// Of a fenced device at a site: the last unit that is recorded as out in its epoch (rule R24).
-	Reached       *Mark `protobuf:"bytes,160,opt,name=reached,proto3" json:"reached,omitempty"`
+	Reached *Mark `protobuf:"bytes,160,opt,name=reached,proto3" json:"reached,omitempty"`
+	// Its job has made no progress for minutes (rule R26).
+	Stalled bool `protobuf:"varint,175,opt,name=stalled,proto3" json:"stalled,omitempty"`
+	// The last attempt that may have left paper ended in doubt, or in the middle of a copy.
+	Torn          bool `protobuf:"varint,176,opt,name=torn,proto3" json:"torn,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2674,6 +2678,20 @@ func (x *Device) GetReached() *Mark {
 		return x.Reached
 	}
 	return nil
+}
+
+func (x *Device) GetStalled() bool {
+	if x != nil {
+		return x.Stalled
+	}
+	return false
+}
+
+func (x *Device) GetTorn() bool {
+	if x != nil {
+		return x.Torn
+	}
+	return false
 }
 
 // Recall asks a device what it has printed for the cluster that this one was restored from.
@@ -3809,7 +3827,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\x88\f\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xb8\f\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -3869,7 +3887,9 @@ const file_records_proto_rawDesc = "" +
 	"\vawaits_part\x18o \x01(\x04R\n" +
 	"awaitsPart\x12!\n" +
 	"\fawaits_since\x18p \x01(\x03R\vawaitsSince\x120\n" +
-	"\areached\x18\xa0\x01 \x01(\v2\x15.printq.queue.v1.MarkR\areached\"N\n" +
+	"\areached\x18\xa0\x01 \x01(\v2\x15.printq.queue.v1.MarkR\areached\x12\x19\n" +
+	"\astalled\x18\xaf\x01 \x01(\bR\astalled\x12\x13\n" +
+	"\x04torn\x18\xb0\x01 \x01(\bR\x04torn\"N\n" +
 	"\x06Recall\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x10\n" +

@@ -1,0 +1,37 @@
+// Package motion tells the driver's watchdog that an operation moves inside a unit: bytes of the document flow, a page is
+// rendered, or the printer counts one. Questions to a printer, and its answers, are no motion.
+package motion
+
+import (
+	"context"
+	"io"
+	"sync/atomic"
+	"time"
+)
+
+// PageTime is how long a printer that says that it prints, but counts nothing, is believed for each page.
+const PageTime = 15 * time.Second
+
+type key struct{}
+
+// Count returns a context whose motions are added to n.
+func Count(ctx context.Context, n *atomic.Int64) context.Context {
+	return context.WithValue(ctx, key{}, n)
+}
+
+// Note records a motion. Any goroutine may call it.
+func Note(ctx context.Context) {
+	if n, ok := ctx.Value(key{}).(*atomic.Int64); ok {
+		n.Add(1)
+	}
+}
+
+// Reader returns a reader that notes a motion whenever r has given bytes.
+func Reader(ctx context.Context, r io.Reader) io.Reader { return io.TeeReader(r, noter{ctx}) }
+
+type noter struct{ ctx context.Context }
+
+func (n noter) Write(p []byte) (int, error) {
+	Note(n.ctx)
+	return len(p), nil
+}

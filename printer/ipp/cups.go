@@ -1,0 +1,37 @@
+package ipp
+
+import "strings"
+
+// A CUPS server is no printer. Its impressions are the pages that its filters have made. Where no filter runs, as in a raw queue, its
+// backend reports one for each copy of the file. Only the backend for IPP waits for the printer, and passes its count on.
+
+func (c *capabilities) isCUPS() bool { return c.text("cups-version") != "" }
+
+// isRaw reports whether a CUPS queue has no driver.
+func (c *capabilities) isRaw() bool {
+	model := c.text("printer-make-and-model")
+	return model == "Local Raw Printer" || model == "Remote Printer"
+}
+
+// forwardsBlindly reports whether this is a CUPS queue that may complete a job when it has sent it.
+func (c *capabilities) forwardsBlindly() bool {
+	uri := c.text("device-uri")
+	scheme, _, _ := strings.Cut(uri, ":")
+	switch scheme {
+	case "", "ipp", "ipps", "http", "https", "implicitclass":
+		return c.isCUPS() && c.isRaw()
+	}
+	return c.isCUPS() && (c.isRaw() || !strings.Contains(uri, "._ipp")) // dnssd:
+}
+
+// countsFiles reports whether the job's impressions may be copies of its file, whatever their pages.
+func (m *monitor) countsFiles(s *jobStatus) bool {
+	copies, _ := remaining(m.remote.Job)
+	return m.capabilities.forwardsBlindly() && s.impressions <= copies
+}
+
+// showsPaper reports whether a completed job is the printer's word that paper came out. It is not if the printer counts 0 pages.
+func (m *monitor) showsPaper(s *jobStatus) bool {
+	counted := s.hasOutput() || s.impressions < 0 && s.sheets < 0
+	return counted && !s.hasReason("queued-in-device") && !m.capabilities.forwardsBlindly()
+}

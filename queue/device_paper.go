@@ -1,0 +1,27 @@
+package queue
+
+import "printq/queue/queuepb"
+
+// This file remembers what has happened to the paper in a device, for a later attempt or leader.
+
+// Jammed is the reason of a device in which paper is stuck.
+const Jammed = "media-jam"
+
+// noteJam keeps a page counter from deciding about the sheets that were in flight during a jam. It may count them when they leave
+// the input tray.
+func (t *transition) noteJam(d *device) {
+	if t.version >= PaperVersion && d.Reason == Jammed && d.Batch == nil && d.job != nil && d.Intended > d.job.Printed {
+		d.Counts = false
+	}
+}
+
+// noteTorn records whether the attempt that ends now may leave a part of a receipt on the roll.
+func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
+	switch {
+	case t.version < PaperVersion:
+	case a.Outcome == reasonInDoubt:
+		d.Torn = true
+	case a.Printed > a.From:
+		d.Torn = a.Printed%d.job.Units != 0 && a.Outcome != outcomeContinued
+	}
+}
