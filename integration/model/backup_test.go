@@ -119,7 +119,7 @@ func (m *model) breakRestore(n *node) {
 			j.Restored.Unanswered = slices.DeleteFunc(j.Restored.Unanswered, func(id uint64) bool { return id == 0 })
 		})
 	case heldUnprinted:
-		edit(n, queue.Live, func(j *queue.Job) { j.Restored.Finding = uint32(queue.NotPrinted) })
+		edit(n, queue.Live, func(j *queue.Job) { j.Printed, j.Start = 0, 0 })
 	case renewForgotten:
 		edit(n, queue.Devices, func(d *queue.Device) { d.Renew = "" })
 	}

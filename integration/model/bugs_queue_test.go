@@ -39,6 +39,8 @@ func (m *model) misreadCommand(n *node, c *queuepb.Command) *queuepb.Command {
 		if m.bug == noReserve {
 			b.SetPrinter.Settings.InDoubt = "hold"
 		}
+	case *queuepb.Command_Release:
+		b.Release.StartOver = b.Release.StartOver || m.bug == startsOver
 	case *queuepb.Command_Move:
 		b.Move.Force = b.Move.Force || m.bug == moveAtOnce
 	case *queuepb.Command_Resolve:
@@ -107,6 +109,14 @@ func (m *model) recordsWithBug(n *node, c *queuepb.Command) *node {
 				j.Attempts[len(j.Attempts)-1].Device = r.Device
 			}
 		}
+	case m.bug == triesForever:
+		changeJob = func(j *queue.Job) {
+			if j.InDoubt != nil {
+				j.InDoubt.Tries = 0
+			}
+		}
+	case m.bug == skipsOne && c.GetDoubtful() != nil:
+		change = func(d *queue.Device) { d.RemoteLast = 1 }
 	case m.bug == noInside:
 		change = func(d *queue.Device) { d.Output = nil }
 	case m.bug == resumeTwice && r != nil:

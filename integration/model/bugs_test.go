@@ -67,6 +67,9 @@ const (
 	noInside         // a job that goes on behind others does not name them
 	withdrawsBlindly // takes a job from a fenced device, whatever that has printed
 	noKey            // an action ignores its key (no R12)
+	triesForever     // reprint does not count its tries (no R27)
+	skipsOne         // skip leaves out only the first unit of a doubt
+	startsOver       // every release starts over (no R29)
 	// Bugs of a restore (R13).
 	notHeld        // unfinished jobs go on
 	notStopped     // printers go on
@@ -76,7 +79,7 @@ const (
 	anyEpoch       // a device that has lost its memory vouches
 	markOfAny      // a mark is that of every job whose attempt has its number
 	ownDevicesOnly // a job does not wait for the trays of other printers
-	heldUnprinted  // a held job that begins again counts as not printed
+	heldUnprinted  // a held job forgets its progress
 	listsAnyEpoch  // a tray's traces of an earlier epoch count
 	renewForgotten // a tray that has printed for a log that is gone vouches
 )
@@ -96,7 +99,7 @@ var bugs = []plantedBug{
 	{"a device without a fence", noFence, []string{"inv 5", "inv 6"}, bounds{terms: 2, jobs: two, paperOnly: true}},
 	{"a fence that ignores the token", noToken, []string{"inv 4"}, bounds{terms: 2, jobs: two}},
 	{"a mark without the attempt", noAttempt, []string{"inv 6", "inv 7"}, bounds{
-		terms: 1, jobs: one, facts: commands{hold(1), release(1)},
+		terms: 1, jobs: one, facts: commands{hold(1), startOver(1)},
 	}},
 	{"a mark without the copy", noCopy, []string{"inv 7"}, bounds{terms: 1, jobs: commands{submit(2, 2)}}},
 	{"a fence that takes an earlier attempt", noOrder, []string{"R9"}, bounds{terms: 1, jobs: two, lost: 1, facts: commands{cancel(1)}}},
@@ -134,7 +137,7 @@ var bugs = []plantedBug{
 		terms: 1, printers: again, jobs: one, wipes: 1,
 	}},
 	{"a unit skipped that was not in doubt", policyTooFar, []string{"inv 6"}, bounds{
-		terms: 1, printers: skips, jobs: commands{submit(3, 1)}, wipes: 1,
+		terms: 1, printers: of(queue.Blind, "skip"), jobs: three, exclusive: true, window: 1, lost: 1,
 	}},
 	{"a doubt that leaves out a page", lateDoubt, []string{"inv 8"}, bounds{terms: 1, jobs: one, wipes: 1}},
 	{"a log that went back, and a page twice", noHistory, []string{"inv 6"}, bounds{terms: 1, jobs: one, restored: 1}},
@@ -196,7 +199,7 @@ func TestBugsAreFound(t *testing.T) {
 	if testing.Short() {
 		t.Skip("searches 200,000 states for each bug")
 	}
-	for _, b := range slices.Concat(bugs, outageBugs, backupBugs) {
+	for _, b := range slices.Concat(bugs, outageBugs, policyBugs, backupBugs) {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
 			b.states = 200_000

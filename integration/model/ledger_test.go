@@ -110,14 +110,20 @@ func doubtful(j *queue.Job) uint32 {
 func (m *model) asks(s *state, was, j *queue.Job, c *queuepb.Command, policy bool) {
 	after := was.GetStart()
 	switch {
+	case policy && m.skips(j.Printer):
+		s.entitled(j.Id).missing |= 1<<lastDoubtful(j) - 1<<(doubtful(j)-1)
+		return
 	case policy:
+		s.checkTries(j)
 		after = doubtful(j) - 1
 	case was == nil:
 		after = max(c.GetReprint().GetFrom(), 1) - 1
 		s.entitlements = append(slices.Clip(s.entitlements), &entitled{times: make([]byte, j.Units*j.Copies), missing: 1<<after - 1})
 	case c.GetResolve().GetJob() == j.Id:
 		after = answered(c.GetResolve(), j)
-	case c.GetRelease().GetJob() != j.Id && c.GetMove().GetJob() != j.Id:
+	case c.GetRelease().GetJob() == j.Id && c.GetRelease().StartOver:
+		after = 0
+	case c.GetMove().GetJob() != j.Id:
 		return
 	}
 	e := s.entitled(j.Id)
@@ -136,10 +142,6 @@ func (m *model) asks(s *state, was, j *queue.Job, c *queuepb.Command, policy boo
 	}
 	if c.GetResolve() != nil {
 		e.missing |= 1<<after - 1
-	} else if policy && m.skips(j.Printer) {
-		for unit := after; unit < max(after+1, lastSkipped(j)); unit++ {
-			e.missing |= 1 << unit
-		}
 	}
 }
 
@@ -151,15 +153,13 @@ func (s *state) entitled(job uint64) *entitled {
 	return &e
 }
 
-// lastDoubtful returns the last unit in doubt. lastSkipped returns the last one that the policy skip leaves out.
+// lastDoubtful returns the last unit in doubt.
 func lastDoubtful(j *queue.Job) uint32 {
 	if last := j.InDoubt.GetLast(); last != 0 {
 		return last
 	}
 	return j.Units * j.Copies
 }
-
-func lastSkipped(j *queue.Job) uint32 { return j.InDoubt.GetLast() }
 
 // answered returns how many units are out according to the answer.
 func answered(r *queuepb.Resolve, j *queue.Job) uint32 {

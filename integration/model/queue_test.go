@@ -226,8 +226,11 @@ func nameJob(d *ident, j *queue.Job, group func(device int) uint64, streams bool
 	d.text(j.MoveTo)
 	d.num(uint64(j.State))
 	d.text(j.Reason)
-	for _, u := range []uint32{j.Units, j.Copies, j.Printed, j.Start, j.Stopping, j.InDoubt.GetCopy(), j.InDoubt.GetFrom(), j.InDoubt.GetLast()} {
+	for _, u := range []uint32{j.Units, j.Copies, j.Printed, j.Start, j.Stopping, j.InDoubt.GetCopy(), j.InDoubt.GetFrom(), j.InDoubt.GetLast(), j.InDoubt.GetTries()} {
 		d.num(uint64(u))
+	}
+	if j.InDoubt.GetTries() > 0 { // a failover counts differently
+		d.num(j.Attempts[len(j.Attempts)-1].Token.GetTerm())
 	}
 	d.flag(j.Planned)
 	d.flag(j.TtlRuns)

@@ -223,7 +223,7 @@ func (c *successor) observeLine(l line) {
 		if restored {
 			c.w.counts.add("restored job released: " + f.String())
 		}
-		c.decided[l.Job] = c.decided[l.Job] || !c.safe(l.Job)
+		c.decided[l.Job] = c.decided[l.Job] || !c.safe(l.Job) || l.StartOver
 		delete(c.held, l.Job)
 	case "start":
 		if c.held[l.Job] {

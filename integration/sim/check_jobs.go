@@ -24,6 +24,7 @@ type jobHistory struct {
 	// the last such attempt started.
 	fromStart, begun  bool
 	round, roundStart int
+	wishes            wishes
 	canceled          bool
 	abortedAt         time.Duration
 	// The last entry in which a person gave up the job's device.
@@ -77,6 +78,7 @@ type line struct {
 	Count    string      `json:"count"`
 	Ended    string      `json:"ended"`
 
+	StartOver bool      `json:"start_over"`
 	HoldUntil time.Time `json:"hold_until"`
 }
 
@@ -201,6 +203,7 @@ func (h *committedLog) observeLine(l line) {
 	h.observeCheck(l, j)
 	h.observePerson(l, j)
 	j.observeOwner(l)
+	h.observePolicies(l, j)
 	h.observeTimer(l, j)
 	switch l.Type {
 	case "start":
@@ -233,7 +236,7 @@ func (h *committedLog) observeLine(l line) {
 			a.forcedCancel = l.Force
 		}
 	case "release", "move":
-		j.mayStart, j.fromStart = true, true
+		j.mayStart, j.fromStart = true, j.fromStart || l.Type == "move" || l.StartOver || !h.paperRules
 	case "resolve", "yield":
 		j.mayStart = true
 	case "plan":
@@ -286,7 +289,7 @@ func (h *committedLog) checkStart(l line, j *jobHistory) {
 		if began.Reserved != 0 {
 			h.w.counts.add("job goes on before a waiting one")
 		}
-		if began.Reserved != 0 || other.Reserved != 0 || began.PartOf != 0 || tied(other) { // see checkPartStart
+		if began.Reserved != 0 || other.Reserved != 0 || began.PartOf != 0 || tied(other) || !h.mayGet(h.drive(l.Device), other) { // see checkPartStart
 			continue
 		}
 		if other.Priority > began.Priority || other.Priority == began.Priority && other.Id < began.Id {

@@ -29,6 +29,7 @@ type committedLog struct {
 	doubts       map[uint64]map[int]bool // units that were ever in doubt, by job
 	routes       routes
 	reconfigured bool                   // the last entry has changed a printer
+	paperRules   bool                   // the last entry began in a version with the rules R27 to R30
 	lastBegun    map[uint64]*jobHistory // by device
 	members      memberHistory
 	raised       uint64   // the last entry that was applied in a version without rule R11
@@ -144,6 +145,7 @@ func (h *committedLog) apply(e entry) {
 	if h.state.Version() < queue.WaitVersion {
 		h.raised = q.Index
 	}
+	h.paperRules = h.state.Version() >= queue.PaperVersion
 	before, sites := h.state.Term(), h.state.Sites()
 	r, err := h.state.Apply(q, h.view)
 	if err != nil {

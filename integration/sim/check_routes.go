@@ -46,6 +46,9 @@ func (h *committedLog) checkRoute(l line, j *jobHistory, began *queue.Job) {
 	if began.Reserved != 0 { // it goes on there, whatever its route is by now
 		allowed = began.Reserved == l.Device && !h.routes[at].Paused && !h.routes[l.Printer].Paused
 	}
+	if home := cmp.Or(h.routes[l.Printer].Settings.AliasOf, l.Printer); h.paperRules && at == home && at != h.routes.host(l.Printer) && began.Reserved != 0 {
+		h.w.violated(9, "the rest of job %d begins at %s, which is redirected", l.Job, at)
+	}
 	if !allowed {
 		h.w.violated(9, "job %d begins at %s, but its route is %v, halted %v", l.Job, at, h.routes.way(l.Printer), h.halted(l.Printer))
 	}

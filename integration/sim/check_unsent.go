@@ -61,7 +61,7 @@ func (h *committedLog) checkUnsent(j *queue.Job, jobs []*queue.Job) {
 		h.w.violated(unsentInvariant, "job %d does not follow its route to %s, although nothing of it is out at %s", j.Id, host, d.URI)
 	case d != nil && !h.down(d), d == nil && tied(j), h.halted(j.Printer):
 	default:
-		if ready := h.readyDevice(host, jobs); ready != nil {
+		if ready := h.readyDevice(host, j, jobs); ready != nil {
 			h.w.violated(unsentInvariant, "job %d is %v, and waits beside %s", j.Id, queue.JobState(j.State), describe(*ready))
 		}
 	}
@@ -69,12 +69,12 @@ func (h *committedLog) checkUnsent(j *queue.Job, jobs []*queue.Job) {
 
 // readyDevice returns a device of the printer that has answered and is idle, or nil. In a standby pool, all devices before it
 // must be down. One that may be waiting for a further document does not count.
-func (h *committedLog) readyDevice(printer string, jobs []*queue.Job) *queue.Drive {
+func (h *committedLog) readyDevice(printer string, j *queue.Job, jobs []*queue.Job) *queue.Drive {
 	for _, uri := range h.routes[printer].Settings.Devices {
 		d := h.drive(h.w.trayAt(uri).deviceID())
 		last := h.lastBegun[d.Device]
 		switch {
-		case h.down(d):
+		case h.down(d), !h.mayGet(d, j):
 		case d.Resumed && d.Work == nil && d.Closing == 0 && !reserved(d, jobs) && (last == nil || last.whole == nil):
 			return d
 		case h.w.plan.Pooling == "standby":

@@ -116,7 +116,9 @@ func (c *clients) resolve(j *queue.Job) *queuepb.Command {
 		return releaseAt(j, printerName(c.w.random.IntN(c.w.plan.Printers)))
 	}
 	if j.Reason != "in-doubt" {
-		return action(Release, j.Id, "")
+		cmd := action(Release, j.Id, "")
+		cmd.GetRelease().StartOver = j.Id%3 == 0 && j.Restored == nil && c.w.committed.paperRules
+		return cmd
 	}
 	if a := c.w.committed.attempts[attemptKey{j.Id, j.Attempts[len(j.Attempts)-1].Number}]; a != nil && a.tray != nil && a.tray.plain != nil {
 		out, atRest := c.inspectPaper(j)

@@ -104,6 +104,9 @@ func (c *clients) newSubmission(n string, s Step) *submission {
 		sub.hold, sub.heldFor = sub.hold || s.C%7 == 1, time.Duration(1+s.B%2500)*time.Millisecond
 	}
 	sub.counted = s.B%3 == 0
+	if c.w.plan.mixed {
+		sub.intake = &queuepb.Intake{Edition: queue.Edition(queue.Version)}
+	}
 	if c.w.plan.Staplers && s.C%7 != 0 {
 		sub.intake = stapled(s)
 	}

@@ -179,7 +179,7 @@ func (t *tray) execute(r request) printer.Result {
 			}
 		}
 		result.State = device.State{
-			Mark: f.Mark, Epoch: w.mutant.epoch(f.Epoch), Cluster: f.Cluster, High: f.High, Identity: t.identity,
+			Mark: f.Mark, Epoch: w.mutant.epoch(f.Epoch), Cluster: f.Cluster, High: f.High, Identity: t.identity, Formats: w.formats(t),
 		}
 		result.State.Traces, result.State.AllTraces = t.recall(r.op.Opening)
 	case printer.CloseAttempt:

@@ -39,8 +39,8 @@ var outageBugs = []sourceBug{
 	},
 	{
 		name:  "unsent-job-stays-in-a-pool",
-		old:   `case slices.ContainsFunc(d.printer.devices, (*device).canPrint):`,
-		new:   `case slices.ContainsFunc(d.printer.devices, (*device).canPrint) && (!PLANTED || d.class() == Fenced):`,
+		old:   `case d.printer.canPrint(j):`,
+		new:   `case d.printer.canPrint(j) && (!PLANTED || d.class() == Fenced):`,
 		focus: []Kind{Die, Kill},
 		text:  "is stopped, and waits beside",
 	},
@@ -74,8 +74,8 @@ var outageBugs = []sourceBug{
 	},
 	{
 		name:  "job-between-two-documents",
-		old:   `case d.AwaitsPart != 0 || !d.needed():`,
-		new:   `case d.AwaitsPart != 0 && !PLANTED || !d.needed():`,
+		old:   "case d.AwaitsPart != 0:\n		return nil",
+		new:   "case d.AwaitsPart != 0 && !PLANTED:\n		return nil",
 		focus: []Kind{SubmitParts},
 		text:  "between the documents",
 	},

@@ -26,6 +26,8 @@ type sourceBug struct {
 	// active.
 	old, new string
 	focus    []Kind
+	// plan replaces the random plans, which have too few of the events that the bug needs.
+	plan func(seed uint64) Plan
 	// text is part of the violation's message.
 	text string
 	// historiesOnly disables all checks but that of client histories.
@@ -34,7 +36,7 @@ type sourceBug struct {
 	decide func(*simDriver, *queuepb.Command) []*queuepb.Command
 }
 
-var sourceBugs = slices.Concat(clusterBugs, outageBugs, usageBugs, renameBugs, siteBugs)
+var sourceBugs = slices.Concat(clusterBugs, outageBugs, usageBugs, renameBugs, siteBugs, policyBugs)
 
 var clusterBugs = []sourceBug{
 	{
@@ -370,7 +372,11 @@ func TestActiveBug(t *testing.T) {
 	for _, b := range sourceBugs {
 		if b.name == *active {
 			search(t, b.name, func(seed uint64) *Violation {
-				v := run(t, PlanOf(seed, b.focus...), Mutant{HistoriesOnly: b.historiesOnly, Decide: b.decide}).Violation
+				p := PlanOf(seed, b.focus...)
+				if b.plan != nil {
+					p = b.plan(seed)
+				}
+				v := run(t, p, Mutant{HistoriesOnly: b.historiesOnly, Decide: b.decide}).Violation
 				if v == nil || !strings.Contains(v.Text, b.text) {
 					return nil
 				}

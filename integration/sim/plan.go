@@ -52,6 +52,8 @@ type Plan struct {
 	Dropped map[int]bool
 	// Transcript asks for the text of the run.
 	Transcript bool
+
+	mixed bool // the first tray reads only text
 }
 
 // A Step is one action of a client or one fault. Its kind decides what A, B and C mean; each is taken modulo the

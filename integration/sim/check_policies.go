@@ -1,0 +1,117 @@
+package sim
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"printq/printer/document"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// The invariants of the rules R27 to R30. They hold from queue.PaperVersion on.
+const (
+	triesInvariant    = 35
+	inTimeInvariant   = 36
+	continueInvariant = 37
+	suitsInvariant    = 38
+)
+
+// wishes are what people have asked of a job since its latest attempt began.
+type wishes struct{ answered, moved, startOver bool }
+
+// observePolicies follows the lines of a job for these rules.
+func (h *committedLog) observePolicies(l line, j *jobHistory) {
+	switch l.Type {
+	case "resolve":
+		j.wishes.answered = true
+	case "move":
+		j.wishes.moved = true
+	case "release":
+		j.wishes.startOver = j.wishes.startOver || l.StartOver
+	case "start", "intent", "remote":
+		if j.unsent() {
+			h.checkInTime(l)
+		}
+	case "resume":
+		if d := h.drive(l.Device); l.Outcome == "begin" && len(j.facts) == 1 && !j.restored && d != nil && d.Work != nil && d.Work.Job == l.Job && !d.Work.Stopping {
+			h.checkInTime(l)
+		}
+	}
+	if l.Type == "start" && !h.mayGet(h.drive(l.Device), h.job(l.Job)) {
+		h.w.violated(suitsInvariant, "job %d begins at device %d, which does not read it", l.Job, l.Device)
+	}
+}
+
+// checkInTime checks a line that lets the first paper of a job out.
+func (h *committedLog) checkInTime(l line) {
+	j := h.job(l.Job)
+	if !h.paperRules || j.GetTtl() == 0 || l.Type != "start" && (j.Reserved != 0 || !j.TtlRuns) {
+		return
+	}
+	if late := h.state.Time().Sub(time.Unix(0, j.Submitted.Time+j.Ttl)); late >= 0 {
+		h.w.violated(inTimeInvariant, "job %d has a line %s after its time to live, by %v", j.Id, l.Type, late)
+	}
+}
+
+// checkContinuation checks where a new attempt begins. It is called before that is among the job's facts.
+func (h *committedLog) checkContinuation(id uint64, j *jobHistory, a *attemptFacts) {
+	job, asked := h.job(id), j.wishes
+	j.wishes, a.paperRules = wishes{moved: job.MoveTo != ""}, h.paperRules
+	if len(j.facts) == 0 || !j.facts[len(j.facts)-1].paperRules {
+		return
+	}
+	before := job.Attempts[len(job.Attempts)-2]
+	warned := slices.ContainsFunc(job.Warnings, func(w *queuepb.Warning) bool { return w.Code == "printed-again" })
+	switch out := int(before.Printed); {
+	case before.Outcome == "in-doubt" && !j.attempts[a.number]: // it has no start line
+		h.checkPolicy(job, j.facts[len(j.facts)-1], a, out)
+	case asked.answered:
+	case asked.startOver:
+		if h.w.counts.add("job starts over"); a.from != 0 && job.Of == 0 {
+			h.w.violated(continueInvariant, "job %d starts over after unit %d", id, a.from)
+		}
+	case asked.moved && a.from < out:
+		if !warned {
+			h.w.violated(continueInvariant, "job %d was moved, and prints units %d to %d again without a warning", id, a.from+1, out)
+		}
+	case a.from != out:
+		h.w.violated(continueInvariant, "job %d continues after unit %d, but %d are out", id, a.from, out)
+	case out > 0 && before.Outcome == "held":
+		h.w.counts.add("job continues after a hold")
+	}
+}
+
+// checkPolicy checks an attempt that in_doubt has begun.
+func (h *committedLog) checkPolicy(job *queue.Job, before, a *attemptFacts, out int) {
+	if h.state.Settings(job.Printer).InDoubt == "skip" {
+		if last := int(cmp.Or(job.InDoubt.Last, job.Units*job.Copies)); a.from != last {
+			h.w.violated(triesInvariant, "job %d skips to unit %d, but is in doubt up to unit %d", job.Id, a.from+1, last)
+		}
+		return
+	}
+	if a.reprints = 1; out == before.from {
+		a.reprints += before.reprints
+	}
+	if a.reprints >= 3 {
+		h.w.violated(triesInvariant, "job %d tries unit %d a fourth time", job.Id, out+1)
+	}
+}
+
+// formats returns what a device says that it reads; nil: anything.
+func (w *World) formats(t *tray) []string {
+	if w.plan.mixed && t.number == 0 {
+		return []string{document.Text}
+	}
+	return nil
+}
+
+// mayGet reports whether a device reads a job, or has to try it because it is alone.
+func (h *committedLog) mayGet(d *queue.Drive, j *queue.Job) bool {
+	if !h.w.plan.mixed || len(h.routes[d.Printer].Devices) == 1 {
+		return true
+	}
+	formats := h.w.formats(h.w.trayAt(d.URI))
+	return formats == nil || slices.Contains(formats, j.Format)
+}

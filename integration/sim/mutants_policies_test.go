@@ -1,0 +1,135 @@
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"printq/queue"
+)
+
+// policyPlan has four rounds of steps, at one printer whose devices are of a kind.
+func policyPlan(kind DeviceKind, inDoubt string, round ...Step) func(seed uint64) Plan {
+	return func(seed uint64) Plan {
+		p := Plan{Seed: seed, Members: 3, Printers: 1, Devices: []DeviceKind{kind, kind}, Version: queue.Version, InDoubt: inDoubt, Length: 60 * time.Second}
+		for i := range 4 {
+			for _, s := range round {
+				s.At += time.Duration(5+13*i) * time.Second
+				p.Steps = append(p.Steps, s)
+			}
+		}
+		return p
+	}
+}
+
+// mixedPlan is the plan of a seed at a pool of two trays, of which the first reads only text.
+func mixedPlan(seed uint64) Plan {
+	p := PlanOf(seed)
+	for p.Outages || p.Checks || p.Devices != nil || !p.Pool {
+		seed += 1000
+		p = PlanOf(seed)
+	}
+	p.mixed, p.Version = true, queue.Version
+	return p
+}
+
+// TestPolicies runs the plans that the bugs below need, without the bugs.
+func TestPolicies(t *testing.T) {
+	for _, b := range policyBugs {
+		for seed := uint64(1); seed <= 4 && b.plan != nil; seed++ {
+			if v := run(t, b.plan(seed), Mutant{}).Violation; v != nil {
+				t.Errorf("the plan for %s, seed %d: %v", b.name, seed, v)
+			}
+		}
+	}
+}
+
+// policyBugs break the rules R27 to R30, and the end of R11.
+var policyBugs = []sourceBug{
+	{
+		name: "skip-leaves-out-one-unit",
+		old:  `case policy == "skip" && last == 0 &&`,
+		new:  `case !PLANTED && policy == "skip" && last == 0 &&`,
+		plan: policyPlan(Spooler, "skip", Step{Kind: FaultMidUnit, B: int(faultPrinter) - 1}, Step{Kind: Submit, B: 7, C: 1}),
+		text: "skips to unit",
+	},
+	{
+		name: "reprint-never-gives-up",
+		old:  `if j.InDoubt.Tries < maxTries {`,
+		new:  `if j.InDoubt.Tries < maxTries || PLANTED {`,
+		plan: stubbornPlan,
+		text: "a fourth time",
+	},
+	{
+		name:  "expired-job-begins",
+		old:   `for ; t.pastTTL(j); j = d.next() {`,
+		new:   `for ; t.pastTTL(j) && !PLANTED; j = d.next() {`,
+		focus: []Kind{Power, SwitchOff},
+		text:  "line start after its time",
+	},
+	{
+		name: "expired-job-is-announced",
+		old:  `if !t.unsent(d) || !t.tooLate(d) {`,
+		new:  `if PLANTED || !t.unsent(d) || !t.tooLate(d) {`,
+		plan: policyPlan(Blind, "", Step{Kind: OutOfPaper, For: 3 * time.Second}, Step{Kind: Submit, B: 1, C: 5}),
+		text: "line intent after its time",
+	},
+	{
+		name: "expired-job-is-resumed",
+		old:  `	t.expireResumed(d)`,
+		new:  "	if !PLANTED {\n		t.expireResumed(d)\n	}",
+		plan: powerCutPlan,
+		text: "line resume after its time",
+	},
+	{
+		name:  "release-starts-over",
+		old:   "func (t *transition) endHold(j *job) {",
+		new:   "func (t *transition) endHold(j *job) {\n	if PLANTED {\n		j.rewind()\n	}",
+		focus: []Kind{Hold},
+		text:  "continues after unit",
+	},
+	{
+		name:  "start-over-continues",
+		old:   "	j.startOver()\n",
+		new:   "	if !PLANTED {\n		j.startOver()\n	}\n",
+		focus: []Kind{Hold},
+		text:  "starts over after",
+	},
+	{
+		name:  "move-repeats-in-silence",
+		old:   "func (t *transition) rewindMoved(j *job) {",
+		new:   "func (t *transition) rewindMoved(j *job) {\n	if PLANTED {\n		j.rewind()\n		return\n	}",
+		focus: []Kind{Move},
+		text:  "without a warning",
+	},
+	{
+		name: "pool-ignores-formats",
+		old:  `(format == "" || len(d.Formats) == 0 ||`,
+		new:  `(PLANTED || format == "" || len(d.Formats) == 0 ||`,
+		plan: mixedPlan,
+		text: "does not read it",
+	},
+	{
+		name:  "rest-ignores-a-redirect",
+		old:   `			t.followRoute(d)`,
+		new:   "			if !PLANTED {\n				t.followRoute(d)\n			}",
+		focus: []Kind{Redirect, CutMidUnit},
+		text:  "is redirected",
+	},
+}
+
+// stubbornPlan cuts the connection in every unit for a while.
+func stubbornPlan(seed uint64) Plan {
+	round := []Step{{Kind: Submit, B: 7, C: 1}}
+	for i := range 60 {
+		round = append(round, Step{At: time.Duration(i) * 50 * time.Millisecond, Kind: CutMidUnit})
+	}
+	return policyPlan(Blind, "reprint", round...)(seed)
+}
+
+// powerCutPlan stops the only member for longer than its jobs may live.
+func powerCutPlan(seed uint64) Plan {
+	urgent := Step{Kind: Submit, B: 3, C: 5}
+	p := policyPlan(Tray, "", urgent, urgent, Step{At: time.Duration(seed%20) * 5 * time.Millisecond, Kind: Power, For: 6 * time.Second})(seed)
+	p.Members = 1
+	return p
+}
