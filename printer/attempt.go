@@ -8,17 +8,20 @@ import (
 // recordProgress proposes to record what is out while the device goes on. Only one record is on its way at a time.
 func (p *planner) recordProgress(w *queue.Work) {
 	units, sent := p.unitsOut(), p.unitsSent(w)
-	if units <= w.Printed && sent <= w.Sent {
-		return
-	}
+	part := uint32(p.session.labels.beyond(w.Attempt, units).Part)
 	last := &p.proposals[printed]
 	r := last.command.GetPrinted()
+	// A part is proposed only once. If it gets lost, the next one says more.
+	proposed := part == 0 || r.GetAttempt() == w.Attempt && int(r.GetUnits()) == units && r.GetPart() >= part
+	if units <= w.Printed && sent <= w.Sent && proposed {
+		return
+	}
 	pending := r.GetAttempt() == w.Attempt && (int(r.GetUnits()) > w.Printed || int(r.GetSent()) > w.Sent)
 	if pending && p.now.Before(last.again) {
-		units, sent = int(r.GetUnits()), int(r.GetSent())
+		units, sent, part = int(r.GetUnits()), int(r.GetSent()), r.GetPart()
 	}
 	p.propose(printed, &queuepb.Command{Body: &queuepb.Command_Printed{Printed: &queuepb.Printed{
-		Device: p.drive.Device, Token: p.token(), Attempt: w.Attempt, Units: uint32(units), Sent: uint32(sent),
+		Device: p.drive.Device, Token: p.token(), Attempt: w.Attempt, Units: uint32(units), Sent: uint32(sent), Part: part,
 	}}})
 }
 
@@ -45,6 +48,11 @@ func (p *planner) complete(w *queue.Work) {
 func (p *planner) endEarly(w *queue.Work, units int) {
 	end := &queuepb.Done{
 		Units: uint32(units), Stopped: true, Unclear: p.session.unclear == w.Attempt && units < lastUnit(w),
+	}
+	if s := p.session.labels.beyond(w.Attempt, units); end.Unclear {
+		if end.Part = uint32(s.Part); s.Discarded {
+			end.PartAtMost = new(uint32(s.PartAtMost))
+		}
 	}
 	if p.session.failed.attempt == w.Attempt {
 		end.Failure, end.FailureValues = p.session.failed.reason, p.session.failed.values

@@ -35,6 +35,7 @@ func (c *Core) calledOff(w *queue.Work, d queue.Drive) bool {
 func (c *Core) afterAbort(now time.Time, op *Operation) {
 	if op.Kind == SendWindow { // the printer may have pages left, and only a new claim waits until its counter is final
 		c.breakSession(now, op)
+		c.forced = true
 	}
 }
 

@@ -41,6 +41,6 @@ func (p *planner) printUnit(w *queue.Work, n int) {
 // closeAttempt closes an attempt at the device. w is its job if the device is still bound to it.
 func (p *planner) closeAttempt(attempt uint64, w *queue.Work) {
 	p.begin(&Operation{Kind: CloseAttempt, Work: w, Closing: device.Closing{
-		Token: p.drive.Token, Epoch: p.drive.Epoch, Attempt: attempt,
+		Token: p.drive.Token, Epoch: p.drive.Epoch, Attempt: attempt, Discard: w == nil || p.unwanted(),
 	}})
 }

@@ -126,29 +126,35 @@ const (
 )
 
 func withZebra(t *testing.T, o emulator.Options, doc, option string, before func(*zebraRig)) (outcome string) {
+	driveZebra(t, o, func(x *zebraRig) device.Device {
+		return stream.New("zebra", x.dial, stream.Options{PJL: stream.Off, HostStatus: true, CountLabels: true})
+	}, func(x *zebraRig) {
+		before(x)
+		units, _ := document.CountUnits(queue.Edition(queue.Version), document.ZPL, strings.NewReader(doc))
+		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
+		x.printer("p", "socket://zebra?status=zpl&count=on")
+		m := &queuepb.Submit{Printer: "p", Format: document.ZPL, Units: uint32(units), Copies: 1, Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)}}
+		if name, value, ok := strings.Cut(option, "="); ok {
+			m.Options, m.Intake.Selects = []*queuepb.Option{{Name: name, Value: value}}, true
+		}
+		x.submitDocument(m, doc)
+		outcome = x.outcome()
+	})
+	return outcome
+}
+
+func driveZebra(t *testing.T, o emulator.Options, open func(*zebraRig) device.Device, test func(*zebraRig)) {
 	x := new(zebraRig)
 	driveWith(t, 0, func(_ *fakeLog, o *Options) {
-		o.Open = func(string) (device.Device, error) {
-			return stream.New("zebra", x.dial, stream.Options{PJL: stream.Off, HostStatus: true, CountLabels: true}), nil
-		}
+		o.Open = func(string) (device.Device, error) { return open(x), nil }
 	}, func(l *fakeLog, _ []*fakeDevice) {
 		o.PageTime, o.Thermal.Count = 300*time.Millisecond, 1000
 		x.fakeLog, x.zebra, x.conns = l, emulator.NewJetDirect(o), make(chan net.Conn, 100)
 		x.closed, x.close = context.WithCancel(l.t.Context())
 		go x.zebra.Serve(x)
 		defer x.zebra.Close()
-		before(x)
-		units, _ := document.CountUnits(queue.Edition(queue.Version), document.ZPL, strings.NewReader(doc))
-		l.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
-		l.printer("p", "socket://zebra?status=zpl&count=on")
-		m := &queuepb.Submit{Printer: "p", Format: document.ZPL, Units: uint32(units), Copies: 1, Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)}}
-		if name, value, ok := strings.Cut(option, "="); ok {
-			m.Options, m.Intake.Selects = []*queuepb.Option{{Name: name, Value: value}}, true
-		}
-		l.submitDocument(m, doc)
-		outcome = x.outcome()
+		test(x)
 	})
-	return outcome
 }
 
 func TestCountedLabels(t *testing.T) {
@@ -212,7 +218,7 @@ func TestCountedLabels(t *testing.T) {
 		"batch canceled": {
 			model: func(m *model) { m.ServesTwo = true },
 			fault: func(x *zebraRig) { x.zebra.DuringPage(3, func() { x.lead(); go x.otherHost("~JA") }) },
-			want:  "a b b = held 1, doubt 2: the printer has counted 2 of the 3 labels of this batch",
+			want:  "a b b = held 1, doubt 2: the printer has counted 2 of the 3 labels that it was last sent",
 		},
 		"power cut in a label that is counted": {
 			model: func(m *model) { m.Thermal.CountsAtStart = true },

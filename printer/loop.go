@@ -136,6 +136,9 @@ func (l *loop) step(w *worker) {
 	if op := w.core.op; op != nil && op.ID == todo.Stop {
 		close(op.stop) // Step asks for it once
 	}
+	if op := w.core.op; op != nil && op.ID == todo.discard {
+		close(op.discard)
+	}
 	if op := w.core.op; op != nil && op.ID == todo.Abort {
 		op.abort(device.ErrCalledOff)
 	}
@@ -149,7 +152,10 @@ func (l *loop) start(w *worker, op *Operation) {
 	ctx, abort := context.WithCancelCause(motion.Count(l.ctx, &w.motions))
 	uri := w.core.drive.URI
 	w.used = true
-	op.stop, op.abort = make(chan struct{}), abort
+	op.stop, op.discard, op.abort = make(chan struct{}), make(chan struct{}), abort
+	if op.discards {
+		close(op.discard)
+	}
 	op.progress = func(s device.Sent) {
 		l.post(func(l *loop) {
 			w.core.Progress(op.ID, s)
@@ -182,7 +188,7 @@ func (l *loop) start(w *worker, op *Operation) {
 }
 
 func (l *loop) ended(w *worker, op *Operation, r Result) {
-	aborted := w.core.op.aborted
+	aborted := w.core.op.aborted || w.core.op.gaveWay(r.Err)
 	if aborted {
 		w.document.close() // it may have been cut off in the middle of a page
 	}

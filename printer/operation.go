@@ -86,8 +86,11 @@ type Operation struct {
 	waits    func(reason, detail string)
 	draws    func(slowly bool) // the driver, not the device
 	stop     chan struct{}
+	discard  chan struct{}
 	abort    context.CancelCauseFunc
 
+	inherits   bool // OpenDevice: the printer may have units of an earlier claim
+	discards   bool // discard is closed, or Todo.discard was returned
 	stopped    bool // Todo.Stop was returned
 	aborted    bool // Todo.Abort was returned
 	started    time.Time

@@ -52,7 +52,7 @@ func (c *Core) Result(now time.Time, r Result) {
 		c.afterAbort(now, op)
 		return
 	}
-	if op.stopped && r.Unsent {
+	if op.stopped && r.Unsent || op.gaveWay(r.Err) {
 		return
 	}
 	if op.Kind == CancelJob && c.abandoned != nil && c.abandoned.Attempt == op.Work.Attempt && !errors.Is(r.Err, device.ErrUnreachable) {
@@ -60,6 +60,8 @@ func (c *Core) Result(now time.Time, r Result) {
 	}
 	if op.Kind == SendWindow {
 		c.advance(op, r.Sent) // even if the window failed: the units before are out
+	} else if r.Sent != (device.Sent{}) && op.Work != nil { // from a print head
+		c.notePaper(op, r.Sent)
 	}
 	if r.Err == nil {
 		c.succeeded(now, op, r)
@@ -94,6 +96,9 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 	default:
 		c.session.ready = readiness{}
 		c.keepWatching(op, r.Err)
+		if op.Closing.Discard && errors.As(r.Err, new(*device.Trouble)) { // a long batch has used up the short pauses
+			c.retry.count = min(c.retry.count, watchRetries)
+		}
 		c.delay(&c.retry, now)
 		if soon := now.Add(attendedRetry); needsAttention(r.Err) && soon.Before(c.retry.until) {
 			c.retry.until = soon
@@ -185,6 +190,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 	switch op.Kind {
 	case OpenDevice:
 		c.session = session{token: op.Token, state: r.State, adopt: op.Opening.Adopt}
+		c.forced = false
 		c.awaitLabel(op.Opening)
 	case PrintUnit:
 		c.session.printed = progress{op.Unit.Attempt, (op.Unit.Copy-1)*op.Work.Units + op.Unit.Page}

@@ -30,6 +30,7 @@ type session struct {
 
 	// Of a stream: the units that it accepted completely, and what it answered to Ready.
 	accepted progress
+	labels   labelProgress
 	ready    readiness
 	awaited  progress // the unit that was in flight when a label printer was opened
 	// Of a spooler: the job that it created, and how that ended.
@@ -40,6 +41,20 @@ type session struct {
 type progress struct {
 	attempt uint64
 	units   int
+}
+
+// A labelProgress is what a device has said last about an attempt whose labels the log counts.
+type labelProgress struct {
+	attempt uint64
+	device.Sent
+}
+
+// beyond returns that if it is about the labels after these units.
+func (l labelProgress) beyond(attempt uint64, units int) device.Sent {
+	if l.attempt != attempt || l.Out != units {
+		return device.Sent{}
+	}
+	return l.Sent
 }
 
 // A failedAttempt is an attempt that cannot go on, and why.

@@ -8,6 +8,7 @@ import (
 
 	"printq/internal/tunnel"
 	"printq/printer/device"
+	"printq/printer/head"
 )
 
 // errClass means that a device lacks the methods of the class it reported.
@@ -55,12 +56,18 @@ func (w *worker) run(ctx context.Context, d *Driver, uri string, op *Operation) 
 	if r.Err = d.checkLeads(ctx, op); r.Err != nil { // as late as possible
 		return r
 	}
+	ctx, release := w.untilUnwanted(ctx, op)
+	defer release()
 	switch op.Kind {
 	case RunCheck:
 		r.Err = w.runCheck(ctx, d, op)
 		return r
 	case OpenDevice:
-		r.State, r.Err = w.device.Open(ctx, op.Opening)
+		opening := op.Opening
+		if op.inherits {
+			opening.Discard = op.discard
+		}
+		r.State, r.Err = w.device.Open(ctx, opening)
 		return r
 	case PrintUnit, CloseAttempt:
 		w.runFenced(ctx, op, unit, &r)
@@ -101,6 +108,9 @@ func (w *worker) runFenced(ctx context.Context, op *Operation, unit device.Unit,
 	case op.Kind == CloseAttempt:
 		r.Mark, r.Err = fenced.Close(ctx, op.Closing)
 	}
+	if h, ok := w.device.(*head.Device); ok && op.Work != nil {
+		r.Sent = h.Labels(op.Work.Attempt)
+	}
 }
 
 func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job device.Job, r *Result) {
@@ -118,7 +128,7 @@ func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job de
 		r.Sent, r.Err = stream.Send(ctx, device.Window{
 			Document: w.document.joined(d, op),
 			Token:    op.Token, Job: job, From: op.From, To: op.To, Pages: op.Pages, Dir: d.options.Dir,
-			Progress: op.progress, Waits: op.waits, Stop: op.stop,
+			Progress: op.progress, Waits: op.waits, Stop: op.stop, Discard: op.discard,
 			Next: func(ctx context.Context) (device.Piece, error) {
 				next++
 				piece, err := w.document.piece(ctx, d, op, next)

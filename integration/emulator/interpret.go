@@ -32,7 +32,7 @@ func (s *session) interpret() {
 	case s.p.options.HostStatus:
 		i.begin("ZPL")
 		i.split = &zplSplitter{
-			hostStatus:  func() { s.sayNow(func() string { return s.p.hostStatus(0, 0, false) }) },
+			hostStatus:  func(busy bool) { s.sayNow(func() string { return s.p.hostStatus(0, bit(busy), false) }) },
 			errorStatus: func() { s.sayNow(s.p.errorStatus) },
 		}
 	case s.p.options.PJL == PJLPrinted && s.p.options.Languages == nil:

@@ -106,8 +106,9 @@ func (s *sensing) rest(page func([]byte)) {
 type zplSplitter struct {
 	label       []byte
 	in          bool
-	hostStatus  func() // called for ~HS between labels; may be nil
-	errorStatus func() // the same for ~HQES
+	unseen      bool            // no ~HS has followed the last label
+	hostStatus  func(busy bool) // called for ~HS between labels; may be nil
+	errorStatus func()          // the same for ~HQES
 }
 
 func (z *zplSplitter) write(b byte, page func([]byte)) {
@@ -123,11 +124,15 @@ func (z *zplSplitter) write(b byte, page func([]byte)) {
 			for range z.quantity() {
 				page(z.label)
 			}
+			z.unseen = true
 		}
+		z.in, z.label = false, nil
+	case "~JX":
 		z.in, z.label = false, nil
 	case "~HS":
 		if !z.in && z.hostStatus != nil {
-			z.hostStatus()
+			z.hostStatus(z.unseen) // a real printer answers before the label is out
+			z.unseen = false
 		}
 	case "QES":
 		if !z.in && z.errorStatus != nil && bytes.HasSuffix(z.label, []byte("~HQES")) {

@@ -20,6 +20,11 @@ type Thermal struct {
 	// ConfirmsEarly answers GS ( H on arrival, even without paper.
 	ConfirmsEarly bool
 
+	// ParseTime is how long a ZPL format takes to show in ~HS, and to begin.
+	ParseTime time.Duration
+	// NoCancel ignores ~JA and ESC ! and a period.
+	NoCancel bool
+
 	// Count is the label count of the new printer.
 	Count int
 	// NoCount, NoUptime and NoUserVars answer "?" for odometer.total_label_count, device.uptime and device.user_vars.
@@ -57,6 +62,7 @@ type thermal struct {
 	p       *JetDirect
 	reader  reader
 	tasks   []*task
+	unseen  bool // no answer has shown the last task
 	working bool // a goroutine carries out the tasks
 	faulted bool // the printer has been without paper or open since the page began
 }
@@ -67,7 +73,7 @@ func newThermal(p *JetDirect) *thermal {
 	case "":
 		return nil
 	case "ZPL":
-		t.reader = &zplReader{thermal: t, vars: map[string]string{}}
+		t.reader = &zplReader{thermal: t, caret: '^', tilde: '~', vars: map[string]string{}}
 	case "ESCPOS":
 		t.reader = &escposReader{thermal: t}
 	case "TSPL":
@@ -97,10 +103,30 @@ func (t *thermal) printing(data []byte, copies int) *task {
 }
 
 func (t *thermal) add(k *task) {
-	t.tasks = append(t.tasks, k)
+	t.tasks, t.unseen = append(t.tasks, k), true
 	if !t.working {
 		t.working = true
 		t.p.serving.Go(t.work)
+	}
+}
+
+// seemsBusy reports whether an answer shows a label that is out already. No real printer is faster than the question after a
+// label, but one in a test may be.
+func (t *thermal) seemsBusy() bool {
+	unseen := t.unseen
+	t.unseen = false
+	return unseen && len(t.tasks) == 0 && len(t.p.paper) > 0 && time.Since(t.p.paper[len(t.p.paper)-1].Time) < 100*time.Millisecond
+}
+
+// cancelAll drops everything but the label that is being printed.
+func (t *thermal) cancelAll() {
+	switch {
+	case t.p.options.Thermal.NoCancel:
+	case t.p.sheet == nil:
+		t.tasks = nil
+	default:
+		t.tasks = t.tasks[:1]
+		t.tasks[0].left = 1
 	}
 }
 

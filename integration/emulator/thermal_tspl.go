@@ -27,6 +27,9 @@ func (t *tsplReader) read(from *session, b byte) {
 	case bytes.HasSuffix(t.line, []byte("\x1b!?")), bytes.HasSuffix(t.line, []byte("\x1b!S")):
 		t.line = t.line[:len(t.line)-3]
 		t.query(from, b)
+	case bytes.HasSuffix(t.line, []byte("\x1b!.")):
+		t.label, t.line = nil, nil
+		t.cancelAll()
 	case b == ',':
 		if m := tsplBitmap.FindSubmatch(t.line); m != nil {
 			width, _ := strconv.Atoi(string(m[1]))
@@ -65,7 +68,7 @@ func (t *tsplReader) message() byte {
 		return 'E'
 	case t.p.offline:
 		return '`'
-	case len(t.tasks) > 0:
+	case t.seemsBusy(), len(t.tasks) > 0:
 		return 'P'
 	}
 	return '@'

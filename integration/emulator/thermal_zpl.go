@@ -15,18 +15,47 @@ import (
 // printer assumes the worst: everything up to the next ^XZ or ~JX belongs to it, except for commands that begin with a tilde.
 type zplReader struct {
 	*thermal
-	text     []byte // the format so far, or the line outside of one
-	inFormat bool
-	noRepeat bool              // ^JZN
-	vars     map[string]string // below device.user_vars
+	text         []byte // the format so far, or the line outside of one
+	inFormat     bool
+	binary       int // bytes of an image that are still to read
+	caret, tilde byte
+	noRepeat     bool              // ^JZN
+	vars         map[string]string // below device.user_vars
 }
 
 var sgdCommand = regexp.MustCompile(`! U1 (getvar|setvar) "([^"]*)"(?: "([^"]*)")? *[\r\n]$`)
 
 func (z *zplReader) read(from *session, b byte) {
+	switch {
+	case z.binary > 0:
+		z.text = append(z.text, b)
+		z.binary--
+	case z.cut("~CC"), z.cut("^CC"):
+		z.caret = b
+	case z.cut("~CT"), z.cut("^CT"):
+		z.tilde = b
+	case b == z.caret:
+		z.command(from, '^')
+	case b == z.tilde:
+		z.command(from, '~')
+	case b == '^', b == '~': // no longer a prefix
+		z.command(from, '?')
+	default:
+		z.command(from, b)
+	}
+}
+
+var zplBinary = regexp.MustCompile(`\^GFB,(\d+),\d*,\d*,$`)
+
+// command reads a byte in the default syntax.
+func (z *zplReader) command(from *session, b byte) {
 	z.text = append(z.text, b)
 	o := &z.p.options
 	switch {
+	case b == ',':
+		if m := zplBinary.FindSubmatch(z.text[max(0, len(z.text)-32):]); m != nil {
+			z.binary, _ = strconv.Atoi(string(m[1]))
+		}
 	case z.cut("~HS"):
 		if !o.NoStatus {
 			from.sayLocked(z.hostStatus())
@@ -38,6 +67,7 @@ func (z *zplReader) read(from *session, b byte) {
 	case z.cut("~JX"):
 		z.text, z.inFormat = nil, false
 	case z.cut("~JA"):
+		z.text, z.inFormat = nil, false
 		z.cancelAll()
 	case z.inFormat:
 		if z.ends("^XZ") {
@@ -67,17 +97,6 @@ func (z *zplReader) cut(command string) bool {
 	return found
 }
 
-// cancelAll drops everything but the label that is being printed.
-func (z *zplReader) cancelAll() {
-	z.text, z.inFormat = nil, false
-	if z.p.sheet == nil {
-		z.tasks = nil
-		return
-	}
-	z.tasks = z.tasks[:1]
-	z.tasks[0].left = 1
-}
-
 func (z *zplReader) endFormat() {
 	format := zplSplitter{label: z.text}
 	z.text, z.inFormat = nil, false
@@ -85,8 +104,21 @@ func (z *zplReader) endFormat() {
 	if format.prints() {
 		k := z.printing(format.label, format.quantity())
 		k.repeats = !z.noRepeat
-		z.add(k)
+		z.parse(k)
 	}
+}
+
+// parse adds a task after Thermal.ParseTime.
+func (z *zplReader) parse(k *task) {
+	wait := z.p.options.Thermal.ParseTime
+	if wait == 0 {
+		z.add(k)
+		return
+	}
+	z.p.serving.Go(func() {
+		time.Sleep(wait)
+		z.p.change(func() { z.add(k) })
+	})
 }
 
 // hostStatus counts a format as buffered until its first label begins. From then on, it counts the labels that have not come out.
@@ -94,6 +126,9 @@ func (z *zplReader) hostStatus() string {
 	formats, labels := len(z.tasks), 0
 	if formats > 0 && z.tasks[0].begun {
 		formats, labels = formats-1, z.tasks[0].left
+	}
+	if z.seemsBusy() {
+		labels = 1
 	}
 	return z.p.hostStatus(formats, labels, z.inFormat)
 }

@@ -94,11 +94,11 @@ func flaws(found document.Found) []Warning {
 	case found.Portfolio:
 		return []Warning{{Code: Flaw + "portfolio", Message: "only the cover of this PDF portfolio prints: send each of its files as a job"}}
 	case found.Unfinished && found.Format == document.ZPL:
-		return []Warning{{Code: Flaw + "unfinished", Message: "the last label may not print: end it with ^XZ"}}
+		return []Warning{{Code: Flaw + "unfinished", Message: "the last label may not print: end each ^XA with ^XZ, and send all the data of each image"}}
 	case found.Unfinished && found.Format == document.PostScript:
 		return []Warning{{Code: Flaw + "unfinished", Message: "this EPS figure may not print, since it has no showpage: save it as a PDF"}}
 	case found.Unfinished:
-		return []Warning{{Code: Flaw + "unfinished", Message: "the last label may not print: end its print command with a line feed"}}
+		return []Warning{{Code: Flaw + "unfinished", Message: "the last label may not print: end its print command with a line feed, and complete each image and form"}}
 	}
 	return nil
 }

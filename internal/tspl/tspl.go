@@ -9,6 +9,9 @@ import (
 // AskStatus is answered on arrival, even while the printer has stopped. Firmware before 6.29 does not know it.
 const AskStatus = "\x1b!S"
 
+// CancelAll makes the printer drop what it has not printed. Old firmware does not know it.
+const CancelAll = "\x1b!."
+
 // A Status is the state of a label printer.
 type Status struct {
 	HeadOpen, NoPaper, NoRibbon, Jammed bool

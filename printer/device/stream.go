@@ -48,7 +48,7 @@ type Window struct {
 	// Document returns all units of the window as one document, and is then called instead of Next. It is nil unless the window
 	// is one copy for a device that has State.Copies.
 	Document func(context.Context) (Piece, error)
-	// Progress is called while the device accepts and prints units. The numbers never fall.
+	// Progress is called while the device accepts and prints units. The numbers never fall, except Part when Out rises.
 	Progress func(Sent)
 	// Waits is called when the device has to wait, with a printer-state-reasons keyword (RFC 8011 §5.4.12) and a
 	// sentence, and with two empty strings when it goes on.
@@ -56,6 +56,8 @@ type Window struct {
 	// Stop is closed when no further unit is wanted. The device finishes the current unit. If that is a whole
 	// document, it may cut it off and set Sent.Unclear.
 	Stop <-chan struct{}
+	// Discard is closed when somebody has called the job off. A label printer then drops what it has not printed.
+	Discard <-chan struct{}
 	// Dir is a folder for temporary files. It may not exist yet. Empty means the system's.
 	Dir string
 }
@@ -92,6 +94,12 @@ type Sent struct {
 	Whole int
 	// Out is the number of units known to be out. A blind device knows no better than Whole.
 	Out int
+	// Part is the number of labels known to be out beyond Out.
+	Part int
+	// Discarded means that the printer has dropped the rest of the window, so that at most PartAtMost labels are out beyond Out.
+	// Only Send's result sets them, with Unclear.
+	Discarded  bool
+	PartAtMost int
 	// NoPaper means that the printer has processed one of these units without evidence of paper, so the job is only sent, not
 	// confirmed. It must be set by the time that Out includes that unit.
 	NoPaper bool

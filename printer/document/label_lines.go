@@ -22,11 +22,15 @@ type lineSyntax struct {
 	serial, rfid *regexp.Regexp
 	// opaque commands make the number of labels unknown: programs, forms, and data of unknown size.
 	opaque *regexp.Regexp
+	// After a store command, the printer saves all lines up to endStore.
+	store    *regexp.Regexp
+	endStore string
 }
 
 // From Zebra's EPL2 Programmer's Manual. Counters exist only in forms.
 var eplLines = &lineSyntax{
-	ends:   "\n",
+	ends:  "\n",
+	store: regexp.MustCompile(`^FS *"`), endStore: "FE",
 	data:   regexp.MustCompile(`^(?:GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})[^\d\r]|GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})\r\n|GM"[^"]*",?(\d{1,9})\r?\n)$`),
 	print:  regexp.MustCompile(`^P *((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
 	clear:  regexp.MustCompile(`^N\s*$`),
@@ -39,6 +43,7 @@ var eplLines = &lineSyntax{
 // From TSC's TSPL/TSPL2 Programming Manual. A counter is named @0 to @55.
 var tsplLines = &lineSyntax{
 	ends:  "\r\n",
+	store: regexp.MustCompile(`(?i)^DOWNLOAD +(?:\w *, *)?"[^"]*\.BAS"\s*$`), endStore: "EOP",
 	data:  regexp.MustCompile(`(?i)^(?:BITMAP +\d+ *, *\d+ *, *(\d{1,9}) *, *(\d{1,9}) *, *[0-2] *,|DOWNLOAD +(?:\w *, *)?"[^"]*" *, *(\d{1,9}) *,)$`),
 	print: regexp.MustCompile(`(?i)^PRINT +((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
 	clear: regexp.MustCompile(`(?i)^CLS\s*$`),
@@ -48,6 +53,8 @@ var tsplLines = &lineSyntax{
 	rfid:   regexp.MustCompile(`(?i)^RFID`),
 	opaque: regexp.MustCompile(`(?i)^(?:PRINT|BITMAP|DOWNLOAD|RUN|FOR|WHILE|DO|IF|GOTO|GOSUB|SELFTEST)\b`),
 }
+
+var anyPrint = regexp.MustCompile(`^(?:P *\d[\d ,]*\s*$|(?i:PRINT)\b)`)
 
 // linePrefix is what may precede a command: blanks, and the markup of Seagull's Windows drivers.
 var linePrefix = regexp.MustCompile(`^(?:[\s\x00]|<xpml>.*?</xpml>)*`)
@@ -71,6 +78,8 @@ type lineCounter struct {
 	prints   int
 	unknown  bool
 	obstacle string
+	storing  bool
+	anyPrint bool // there was a print command of EPL, TSPL or CPCL
 	stale    bool // the image buffer was not cleared since the last print command
 
 	// printed is called for each print command, with the place of the command and that of its numbers. It may be nil.
@@ -85,7 +94,7 @@ func newLineCounter(format string) *lineCounter {
 }
 
 func (c *lineCounter) write(p []byte) {
-	for len(p) > 0 && !c.unknown {
+	for len(p) > 0 {
 		if n := min(c.skip, int64(len(p))); n > 0 {
 			c.skip, c.at, c.from, p = c.skip-n, c.at+n, c.at+n, p[n:]
 			continue
@@ -136,6 +145,8 @@ func (c *lineCounter) endLine() {
 	prefix := len(linePrefix.Find(c.line))
 	line, from := c.line[prefix:], c.from+int64(prefix)
 	c.line, c.from = c.line[:0], c.at
+	c.storing = c.store.Match(line) || c.storing && !bytes.EqualFold(bytes.TrimSpace(line), []byte(c.endStore))
+	c.anyPrint = c.anyPrint || anyPrint.Match(line)
 	switch m := c.print.FindSubmatch(line); {
 	case len(line) == 0:
 	case m != nil:
@@ -163,7 +174,20 @@ func (c *lineCounter) count(labels int64, command, numbers Section) {
 		c.printed(labels, command, numbers)
 	}
 	c.labels, c.stale = c.labels+labels, true
-	c.unknown = labels == 0 || c.labels > math.MaxInt32
+	c.unknown = c.unknown || labels == 0 || c.labels > math.MaxInt32
+}
+
+// close returns what ends an open command, form or program, and takes it as read.
+func (c *lineCounter) close() []byte {
+	end := make([]byte, min(c.skip, maxPadding))
+	if line := c.line[len(linePrefix.Find(c.line)):]; c.skip > 0 || len(line) > 0 && line[0] > ' ' {
+		end = append(end, "\r\n"...)
+	}
+	if c.endLine(); c.storing {
+		end = append(end, c.endStore+"\r\n"...)
+	}
+	c.skip, c.storing = 0, false
+	return end
 }
 
 // pages is 0, as in all editions: no page counter is compared with these labels.

@@ -161,9 +161,13 @@ func (f *Found) noteFlaws(s scanner, head, tail []byte) {
 	case PDF:
 		f.Portfolio = s.(*whole).count.(*pdfCounter).portfolio
 	case ZPL:
-		f.Unfinished = s.(*labelScanner).inFormat && s.(*labelScanner).draws
+		f.Unfinished = s.(*labelScanner).unfinished()
 	case EPL, TSPL:
 		f.Unfinished = openPrintCommand.Match(tail[max(0, len(tail)-64):])
+		if c, ok := s.(*whole).count.(*lineCounter); ok {
+			c.endLine()
+			f.Unfinished = f.Unfinished || c.skip > 0 || c.storing
+		}
 	}
 }
 

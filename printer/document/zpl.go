@@ -27,6 +27,7 @@ type zplScanner struct {
 	quantityAt Section // its digits
 	labels     int
 	skip       int64
+	skipped    []byte // the first bytes of that payload
 
 	command []byte // the current command with its parameters; nil outside of one
 	from    int64  // its offset
@@ -45,6 +46,7 @@ func (z *zplScanner) write(p []byte, unit func(Span)) {
 	for len(p) > 0 {
 		if z.skip > 0 {
 			n := min(z.skip, int64(len(p)))
+			z.skipped = append(z.skipped, p[:min(int(n), len(":Z64:")-len(z.skipped))]...)
 			z.skip -= n
 			z.at += n
 			p = p[n:]
@@ -185,10 +187,19 @@ func (z *zplScanner) payload() {
 		return
 	}
 	if n, err := strconv.ParseInt(length, 10, 32); err == nil && n > 0 {
-		z.skip = n
+		z.skip, z.skipped = n, z.skipped[:0]
 	}
 	z.show()
 	z.command = nil
+}
+
+// unfinished reports whether a document that ends here is known to end inside a format or a payload. One in base64 may be
+// shorter than its declared length.
+func (z *zplScanner) unfinished() bool {
+	if z.skip > 0 {
+		return string(z.skipped) != ":Z64:" && string(z.skipped) != ":B64:"
+	}
+	return z.inFormat
 }
 
 func (z *zplScanner) format(unit func(Span)) {

@@ -113,15 +113,21 @@ func (p *parts) enter(syntax zplSyntax, inFormat bool) {
 	if p.inFormat && !inFormat {
 		p.text(p.syntax.spell("^XZ\n"))
 	}
-	for _, c := range [][3]byte{{'C', p.syntax.caret, syntax.caret}, {'D', p.syntax.comma, syntax.comma}, {'T', p.syntax.tilde, syntax.tilde}} {
-		if name, old, wanted := c[0], c[1], c[2]; old != wanted {
-			p.text(string([]byte{p.syntax.tilde, 'C', name, wanted}))
-		}
-	}
+	p.text(string(p.syntax.changeTo(syntax)))
 	if !p.inFormat && inFormat {
 		p.text(syntax.spell("^XA"))
 	}
 	p.syntax, p.inFormat = syntax, inFormat
+}
+
+// changeTo returns the commands that give a printer another syntax.
+func (s zplSyntax) changeTo(to zplSyntax) (commands []byte) {
+	for _, c := range [][3]byte{{'C', s.caret, to.caret}, {'D', s.comma, to.comma}, {'T', s.tilde, to.tilde}} {
+		if name, old, wanted := c[0], c[1], c[2]; old != wanted {
+			commands = append(commands, s.tilde, 'C', name, wanted)
+		}
+	}
+	return commands
 }
 
 // spell translates format commands from the default syntax.

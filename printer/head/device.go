@@ -31,12 +31,13 @@ type Device struct {
 	client *http.Client
 	site   *Site // nil: the head is dialed
 
-	mu       sync.Mutex // guards all below
-	expected string     // the identity that the next TLS handshake must find; empty: any
-	identity string     // of the head that the last TLS handshake reached
-	confirms bool       // as the last Open has returned it
-	waiting  string     // the header of the last unit if the head has said that it waits, so that it may have its bytes
-	answered time.Time  // when the last unit was acknowledged
+	mu       sync.Mutex  // guards all below
+	expected string      // the identity that the next TLS handshake must find; empty: any
+	identity string      // of the head that the last TLS handshake reached
+	confirms bool        // as the last Open has returned it
+	waiting  string      // the header of the last unit if the head has said that it waits, so that it may have its bytes
+	labels   labelReport // of the last response
+	answered time.Time   // when the last unit was acknowledged
 }
 
 var _ device.Fenced = (*Device)(nil)
@@ -108,7 +109,13 @@ const identityPrefix = "head:"
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
 	d.expect(strings.TrimPrefix(o.Identity, identityPrefix))
 	var s State
-	err := d.call(ctx, "/v1/open", Open{tokenOf(o.Token), o.Cluster, o.Adopt, o.Renew, o.Printable}, &s)
+	request := Open{Token: tokenOf(o.Token), Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew, Printable: o.Printable}
+	select {
+	case <-o.Discard:
+		request.Discard = true
+	default:
+	}
+	err := d.call(ctx, "/v1/open", request, &s)
 	s.Epoch, s.Cluster = clip.Line(s.Epoch, maxWord), clip.Line(s.Cluster, maxWord)
 	switch identity := d.reached(); {
 	case errors.Is(err, errOther):
@@ -138,7 +145,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 // Close implements device.Fenced.
 func (d *Device) Close(ctx context.Context, c device.Closing) (device.Mark, error) {
 	var s State
-	err := d.call(ctx, "/v1/close", Close{tokenOf(c.Token), c.Epoch, c.Attempt}, &s)
+	err := d.call(ctx, "/v1/close", Close{tokenOf(c.Token), c.Epoch, c.Attempt, c.Discard}, &s)
 	return s.Mark.device(), err
 }
 
@@ -215,6 +222,7 @@ func (d *Device) do(r *http.Request, answer any) error {
 		return fmt.Errorf("%w: %s: %w", device.ErrUnreachable, where, err)
 	}
 	defer resp.Body.Close()
+	d.readLabels(resp.Header)
 	switch status := resp.StatusCode; {
 	case status == http.StatusNoContent && answer == nil:
 		return nil

@@ -63,6 +63,8 @@ type Open struct {
 	Renew   string `json:"renew,omitempty"`
 	// Printable is device.Opening.Printable.
 	Printable bool `json:"printable,omitempty"`
+	// Discard is as in Close, for a unit of an older token.
+	Discard bool `json:"discard,omitempty"`
 }
 
 // Close is the request body of /v1/close.
@@ -70,6 +72,8 @@ type Close struct {
 	Token   Token  `json:"token"`
 	Epoch   string `json:"epoch"`
 	Attempt uint64 `json:"attempt"`
+	// Discard makes a label printer drop the rest of the unit under way, which is then unclear. Older heads let it finish.
+	Discard bool `json:"discard,omitempty"`
 }
 
 // Unit is the value of the header Printq-Unit of /v1/print, as JSON. See [device.Unit].

@@ -66,6 +66,7 @@ type Server struct {
 	task           *task        // under way, or nil
 	loan           *loan        // of the task if that is a check
 	reason, detail string       // what the printer waits for
+	labels         labelReport  // of the latest unit
 	claimed        bool         // a token was opened since the head started
 	failed         error        // the store's error: nothing prints any more
 }
@@ -141,6 +142,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	answer, err := s.serve(r)
+	if !errors.Is(err, errForbidden) {
+		s.reportLabels(w.Header())
+	}
 	respond(w, answer, err)
 }
 
@@ -269,7 +273,8 @@ func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
 	if state, err := s.refuseStale(o); err != nil {
 		return state, err
 	}
-	if err := s.idle(ctx, o.Token, math.MaxUint64); err != nil {
+	o.Discard = o.Discard && o.Cluster == s.status().Cluster
+	if err := s.idle(ctx, o.Token, math.MaxUint64, o.Discard); err != nil {
 		return nil, err
 	}
 	if err := s.settle(ctx, o, uri); err != nil {
@@ -288,6 +293,7 @@ func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
 	if f.Adopts(device.Opening{Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew}) {
 		f = device.NewFence(rand.Text(), o.Cluster)
 		r = record{Mark: markOf(f.Mark), URI: r.URI, Learned: r.Learned}
+		s.labels = labelReport{}
 	}
 	if err := f.Open(o.Token.queue()); err != nil {
 		return s.state(), err
@@ -325,12 +331,14 @@ func (s *Server) refuseStale(o Open) (*State, error) {
 }
 
 // idle waits for the task under way, for at most Patience. It drops a unit that has not begun, unless that is of a later token
-// or attempt.
-func (s *Server) idle(ctx context.Context, token Token, attempt uint64) error {
+// or attempt. If such a unit has begun and is unwanted, a label printer discards its rest.
+func (s *Server) idle(ctx context.Context, token Token, attempt uint64, unwanted bool) error {
 	s.mu.Lock()
 	t := s.task
 	if t != nil && !token.queue().Less(t.unit.Token.queue()) && attempt >= t.unit.Attempt {
-		t.drop()
+		if t.drop(); unwanted {
+			t.callOff()
+		}
 	}
 	s.mu.Unlock()
 	if t == nil {
@@ -373,6 +381,12 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 			opening.Batch = &queue.Batch{Counter: b.Counter, BootID: b.BootID}
 		}
 	}
+	if b != nil {
+		unwanted := make(chan struct{})
+		if opening.Discard = unwanted; o.Discard {
+			close(unwanted)
+		}
+	}
 	opening.Adopt = o.Adopt
 	if err := s.openPrinter(ctx, opening); err != nil {
 		return err
@@ -389,7 +403,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 
 // close closes an attempt after its unit under way has ended.
 func (s *Server) close(ctx context.Context, c Close) (*State, error) {
-	if err := s.idle(ctx, c.Token, c.Attempt); err != nil {
+	if err := s.idle(ctx, c.Token, c.Attempt, c.Discard && c.Epoch == s.status().Epoch); err != nil {
 		return nil, err
 	}
 	s.mu.Lock()

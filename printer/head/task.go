@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 	"time"
 
 	"printq/printer/device"
@@ -22,6 +23,9 @@ type task struct {
 	// Server.mu guards these. A task is never both begun and dropped.
 	begun, dropped bool
 	stop           chan struct{} // closed when it is dropped
+
+	unwanted chan struct{} // device.Window.Discard
+	callOff  func()        // closes it
 }
 
 var errDropped = &device.Trouble{Reason: "connecting-to-device", Detail: "the printer was not ready for the page"}
@@ -68,7 +72,8 @@ func (s *Server) begin(u Unit, spooled *os.File) (*task, error) {
 	if err != nil || verdict != device.Prints {
 		return nil, err
 	}
-	t := &task{unit: u, done: make(chan struct{}), stop: make(chan struct{})}
+	t := &task{unit: u, done: make(chan struct{}), stop: make(chan struct{}), unwanted: make(chan struct{})}
+	t.callOff = sync.OnceFunc(func() { close(t.unwanted) })
 	s.task = t
 	s.running.Go(func() { s.run(t, f.Mark, spooled) })
 	return t, nil
@@ -152,8 +157,9 @@ func (s *Server) send(t *task, spooled *os.File) error {
 			_, err := spooled.Seek(0, io.SeekStart)
 			return device.Piece{Size: u.Size, Body: io.LimitReader(spooled, u.Size)}, err
 		},
-		Progress: func(device.Sent) {}, Waits: s.waits, Stop: t.stop,
+		Progress: func(sent device.Sent) { s.noteLabels(u.Attempt, sent) }, Waits: s.waits, Stop: t.stop, Discard: t.unwanted,
 	})
+	s.noteLabels(u.Attempt, sent)
 	if err == nil && sent.Out < to {
 		err = fmt.Errorf("%w: the printer stopped", device.ErrUnclear)
 	}

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"printq/printer/document"
 	"printq/printer/pjl"
 )
 
@@ -44,6 +45,7 @@ type connection struct {
 	maxWindow   int  // the largest TCP window that the printer has offered
 	bufferGrown bool // the system was asked for a larger send buffer
 	job         pjlJob
+	tracker     *document.LabelTracker // nil unless the job is for a label printer
 }
 
 func (d *Device) newConnection(conn Conn) *connection {

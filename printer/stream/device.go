@@ -118,6 +118,10 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	if err != nil {
 		return device.State{}, err
 	}
+	if err := d.awaitBatch(ctx, c, o.Discard); err != nil {
+		c.abort()
+		return device.State{}, err
+	}
 	state, err := d.identify(ctx, c)
 	if l, ok := c.monitor.(*labelCounter); ok && err == nil {
 		err = l.open(ctx, o, &state)
@@ -246,6 +250,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		return device.Readiness{}, err
 	}
 	c.job = pjlJob{attempt: j.Attempt, framed: d.printer().PJL}
+	c.tracker = d.newTracker(j.Format)
 	d.conn, d.counting.withheld = c, false
 	ready := device.Readiness{Counts: d.counts, Single: !d.counts && c.job.single(j)}
 	if d.counts {
@@ -282,7 +287,7 @@ func (d *Device) Release() error {
 func (d *Device) finishJob(ctx context.Context) {
 	c := d.conn
 	d.conn = nil
-	_, _ = c.writeAll(ctx, time.Second, c.job.finish(c.answers)) // a printer that takes nothing now may still have pages to read
+	_, _ = c.writeAll(ctx, time.Second, append(d.endLabels(c), c.job.finish(c.answers)...)) // a printer that takes nothing now may still have pages to read
 	d.close(c)
 }
 

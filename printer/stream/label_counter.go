@@ -1,7 +1,6 @@
 package stream
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -9,7 +8,6 @@ import (
 
 	"printq/internal/sgd"
 	"printq/printer/device"
-	"printq/printer/document"
 )
 
 // With count=on a label printer is also asked for its label count, whenever it is idle. A window is one unit. With more, a
@@ -26,23 +24,16 @@ const (
 // A labelCounter is the monitor of status=zpl&count=on.
 type labelCounter struct {
 	*labelPrinter
-	values chan string               // answers to getvar
-	scan   *document.QuantityScanner // of all that is sent on the connection
+	values chan string // answers to getvar
 
 	base    labelReading // before the current unit
-	unit    document.Quantity
 	counted bool         // the current unit is out
 	last    labelReading // the latest reading since the printer became idle
 	still   time.Time    // since when it has had that count; zero: it is not idle
 }
 
 func newLabelCounter(d *Device, c *connection) monitor {
-	l := &labelCounter{labelPrinter: newLabelPrinter(d, c).(*labelPrinter), values: make(chan string, 1)}
-	l.scan = document.NewQuantityScanner(func(q document.Quantity) {
-		l.unit.Labels += q.Labels
-		l.unit.Recalls, l.unit.NoReprint = l.unit.Recalls || q.Recalls, l.unit.NoReprint || q.NoReprint
-	})
-	return l
+	return &labelCounter{labelPrinter: newLabelPrinter(d, c).(*labelPrinter), values: make(chan string, 1)}
 }
 
 func (l *labelCounter) read() error {
@@ -68,32 +59,24 @@ func (l *labelCounter) awaitReady(s *sending) error {
 		return device.Lost(fmt.Sprintf("the printer's label count went from %d to %d between two labels: "+
 			"one may have come out twice, or others print there, too", l.base.count, r.count))
 	}
-	l.unit, l.counted, l.still, l.interruptions = document.Quantity{}, false, time.Time{}, 0
-	next := s.w.Next
-	s.w.Next = func(ctx context.Context) (device.Piece, error) {
-		piece, err := next(ctx)
-		piece.Body = io.TeeReader(piece.Body, l.scan)
-		return piece, err
-	}
+	l.counted, l.still = false, time.Time{}
 	return nil
 }
 
-func (l *labelCounter) out(s *sending) int {
-	if l.counted {
-		return s.begun
-	}
-	return s.w.From
-}
+func (l *labelCounter) out(s *sending) int { return l.unitsOut(s, l.counted) }
 
 // poll reads the count each time that the printer has nothing left to print.
 func (l *labelCounter) poll(s *sending) error {
+	if l.mustDiscard(s) {
+		return l.discard(s)
+	}
 	if !l.status.Idle() {
 		l.still = time.Time{}
 	}
-	if l.idleAnswers < idleAnswersNeeded {
+	if l.idle.answers < idleAnswersNeeded {
 		return l.labelPrinter.poll(s)
 	}
-	l.idleAnswers-- // the next reading needs another answer
+	l.idle.answers-- // the next reading needs another answer
 	r, err := l.readVariables(s.ctx)
 	if errors.Is(err, errNoCount) {
 		return device.Lost(err.Error())
@@ -101,6 +84,7 @@ func (l *labelCounter) poll(s *sending) error {
 		return err
 	}
 	if l.counted, err = l.judge(r, l.stillFor(r)); l.counted {
+		s.noPaper = r.count == l.base.count
 		l.base, l.d.settled = r, r
 	}
 	return err
@@ -117,21 +101,24 @@ func (l *labelCounter) stillFor(r labelReading) time.Duration {
 
 // judge reports whether a reading shows that the current unit is out. It returns a device.Lost if none will.
 func (l *labelCounter) judge(r labelReading, still time.Duration) (bool, error) {
-	counted, due := int64(r.count)-int64(l.base.count), int64(l.unit.Labels)
+	counted, due := int64(r.count)-int64(l.base.count), int64(l.bounds.Labels)
+	ignored := counted == 0 && due == 0 && l.c.tracker.Foreign
 	switch {
 	case r.restartedSince(l.base): // a serial or USB port does not show that
 		return false, device.Lost("the printer restarted while it printed the label")
 	case counted < 0:
 		return false, device.Lost("the printer's label count went back")
-	case l.interruptions > 0 && l.unit.NoReprint:
+	case l.interruptions > 0 && l.bounds.NoReprint:
 		return false, device.Lost("the printer stopped in the middle, and the document tells it not to repeat a spoiled label (^JZN)")
-	case counted < due && still < labelLag:
+	case (counted < due || ignored) && still < labelLag:
 		return false, nil
+	case ignored:
+		return false, device.Lost("the printer has counted no label: the document is not in ZPL, and the printer may not read its language")
 	case counted < due:
 		return false, device.Lost(fmt.Sprintf("the printer is idle and has counted %d of %d labels", counted, due))
 	case counted == due && due > 0 && l.interruptions == 0:
 		return true, nil
-	case counted <= due+int64(l.interruptions), l.unit.Recalls, due == 0:
+	case counted <= due+int64(l.interruptions), l.bounds.Recalls, due == 0:
 		// The printer repeats the label that an error has interrupted, and may count both. Stored formats and other languages
 		// make an unknown number. The count is the next unit's base, so it must be final.
 		return still >= settleIdle, nil

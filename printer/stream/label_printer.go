@@ -24,8 +24,8 @@ const (
 	// the fewer labels are in doubt when a leader dies.
 	idleAnswersNeeded = 2
 	idleInterval      = 25 * time.Millisecond
-	// maxInterval is the longest time between questions while something is left to print.
-	maxInterval = 200 * time.Millisecond
+	// While something is left to print, the time between questions doubles from firstInterval to maxInterval.
+	firstInterval, maxInterval = 3 * time.Millisecond, 200 * time.Millisecond
 	// hostStatusTimeout is how long the answer may take before the first byte of a label. Some printers do not answer
 	// while they have stopped, nor afterwards.
 	hostStatusTimeout = 30 * time.Second
@@ -49,8 +49,11 @@ type labelPrinter struct {
 	lastAsked       time.Time
 	interval        time.Duration // until the next question
 	status          zpl.Status
-	idleAnswers     int // in a row, that nothing is left to print
-	interruptions   int // times that the printer has stopped in a way that spoils a label
+	idle            idleness
+	bounds          labelBounds
+	partial         partialFormat
+	firstAnswer     time.Time // after the window was sent; zero: there was none
+	interruptions   int       // times that the printer has stopped in a way that spoils a label
 
 	silentSince time.Time // of the first ~HS since the last answer to one; zero: there was none
 	errorsAfter int       // the value of asked when ~HQES was sent; 0: it was answered
@@ -90,13 +93,35 @@ func (l *labelPrinter) checkPrintable(ctx context.Context) error {
 	return err
 }
 
-func (l *labelPrinter) afterUnit(*sending, int) error { return nil }
+func (l *labelPrinter) afterUnit(s *sending, _ int) error {
+	l.bounds.addUnit(s.tracker)
+	return nil
+}
 
-func (l *labelPrinter) out(s *sending) int {
-	if l.idleAnswers < idleAnswersNeeded {
-		return s.w.From
+func (l *labelPrinter) out(s *sending) int { return l.unitsOut(s, l.idle.done() && !s.discarded) }
+
+// unitsOut returns how many units of the attempt are out, and tells s how many labels beyond them.
+func (l *labelPrinter) unitsOut(s *sending, all bool) (units int) {
+	if s.part = 0; all {
+		return s.begun
 	}
-	return s.begun
+	units, s.part = l.bounds.split()
+	return s.w.From + units
+}
+
+// inOrder reports whether no label is missing between those that are out.
+func (l *labelPrinter) inOrder() bool { return l.interruptions == 0 || !l.bounds.NoReprint }
+
+// noteProgress raises the number of labels that are out by the latest answer, and returns how many have begun. A format that
+// the printer does not show yet would seem to be out.
+func (l *labelPrinter) noteProgress() (begun int) {
+	s, b := l.status, &l.bounds
+	shown := len(b.batches) == 1 || time.Since(l.firstAnswer) >= showTime
+	if midway(s) && shown && !s.Partial && !s.Full && l.inOrder() {
+		begun = b.begun(s)
+	}
+	b.least = max(b.least, begun-1)
+	return begun
 }
 
 func (l *labelPrinter) confirms() bool { return true }
@@ -107,16 +132,21 @@ func (l *labelPrinter) unanswered() bool { return l.asked > l.answered }
 // spoils reports whether a printer that stops in this way may leave a label half printed.
 func spoils(s zpl.Status) bool { return s.NoLabels || s.NoRibbon || s.HeadOpen || s.Jammed }
 
-func (l *labelPrinter) receive(s zpl.Status) {
+func (l *labelPrinter) noteInterruption(s zpl.Status) {
 	if spoils(s) && !spoils(l.status) {
 		l.interruptions++
 	}
+}
+
+func (l *labelPrinter) receive(s zpl.Status) {
+	l.noteInterruption(s)
 	if s.ErrorsOnly {
 		if !l.silentSince.IsZero() { // else ~HS was only slow, and its answer says more
 			if l.status.Stopped() { // the silence until now had a reason
 				l.silentSince = time.Now()
 			}
-			l.status, l.idleAnswers = s, 0
+			l.status = s
+			l.idle.note(false, false)
 		}
 		if !s.Stopped() || s.Fault { // only now is ~HS worth repeating; a printer may print in spite of a fault
 			l.answered = max(l.answered, l.errorsAfter)
@@ -124,11 +154,19 @@ func (l *labelPrinter) receive(s zpl.Status) {
 		l.errorsAfter = 0
 		return
 	}
+	ours := l.unanswered() // a document may ask, too
 	l.status, l.answered, l.silentSince = s, min(l.answered+1, l.asked), time.Time{}
+	if ours && l.firstAnswer.IsZero() {
+		l.firstAnswer = time.Now()
+	}
+	if ours {
+		l.noteProgress()
+		l.idle.note(s.Idle(), hasLabels(s))
+	}
 	if s.Idle() {
-		l.idleAnswers, l.interval = l.idleAnswers+1, idleInterval
+		l.interval = idleInterval
 	} else {
-		l.idleAnswers, l.interval = 0, min(max(2*l.interval, idleInterval), maxInterval)
+		l.interval = min(max(2*l.interval, firstInterval), maxInterval)
 	}
 }
 
@@ -194,7 +232,7 @@ func (l *labelPrinter) query(ctx context.Context, question string, limit time.Du
 
 // awaitReady waits until the printer would print the next label at once. Nothing of the label is sent meanwhile.
 func (l *labelPrinter) awaitReady(s *sending) error {
-	var partial partialFormat
+	l.bounds, l.partial = labelBounds{}, partialFormat{}
 	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
 		ask := l.ask
 		if l.unanswered() {
@@ -212,13 +250,14 @@ func (l *labelPrinter) awaitReady(s *sending) error {
 		status := l.status
 		running := !l.unanswered() && !status.ErrorsOnly && !status.Stopped()
 		if running {
-			if err := partial.clear(status, l.d.name, s.writeCommands); err != nil {
+			if err := l.partial.clear(status, l.d.name, s.writeCommands); err != nil {
 				return err
 			}
 		}
 		switch {
-		case running && status.Formats == 0 && !status.Partial:
-			l.idleAnswers, l.interval = 0, 0 // ask again right after the label
+		case running && status.Idle():
+			l.idle, l.firstAnswer, l.interruptions = idleness{}, time.Time{}, 0
+			l.interval = 0 // ask again right after the label
 			s.progress.start()
 			return nil
 		case s.stopping():
@@ -273,9 +312,29 @@ func (l *labelPrinter) askErrors(s *sending) error {
 
 // poll asks what is left to print, after all labels of the window were sent.
 func (l *labelPrinter) poll(s *sending) error {
+	if l.mustDiscard(s) {
+		most, known := l.discard(s)
+		return l.endDiscarded(s, most, known)
+	}
+	if err := l.checkPartial(s); err != nil {
+		return err
+	}
 	since := time.Since(l.lastAsked)
 	if since < l.interval || l.unanswered() && since < stallTime+time.Second {
 		return l.askErrors(s)
 	}
 	return l.ask(s)
+}
+
+// checkPartial gives up on a document that leaves the printer inside a format, although the tracker has seen none open.
+func (l *labelPrinter) checkPartial(s *sending) error {
+	status := l.status
+	status.Partial = status.Partial && !hasLabels(status) && !status.Stopped()
+	if l.unanswered() {
+		return nil
+	}
+	if err := l.partial.clear(status, l.d.name, s.writeCommands); err != nil || !l.partial.discarded {
+		return err
+	}
+	return device.Lost("the document ends inside a label format, which did not print")
 }

@@ -241,7 +241,7 @@ func TestWhatEachURISends(t *testing.T) {
 		"speaks=escpos":             receipt + receipt,
 		"speaks=tspl":               receipt + receipt,
 		"status=escpos&confirm=off": strings.Repeat(escpos.AskStatus, 3) + receipt + escpos.AskStatus + receipt,
-		"status=tspl":               strings.Repeat(tspl.AskStatus, 3) + receipt + tspl.AskStatus + receipt,
+		"status=tspl":               strings.Repeat(tspl.AskStatus, 3) + receipt + tspl.AskStatus + receipt + tspl.AskStatus,
 	} {
 		p := new(fakeReceiptPrinter)
 		withReceiptPrinter(t, p, query, func(t *testing.T, d *Device) {
@@ -251,6 +251,9 @@ func TestWhatEachURISends(t *testing.T) {
 			w, _ := receipts(t, d, 2, receipt)
 			wantOut(t, d, w)
 		})
+		for strings.HasSuffix(p.got, tspl.AskStatus+tspl.AskStatus) { // until it is idle
+			p.got = strings.TrimSuffix(p.got, tspl.AskStatus)
+		}
 		if p.got != want {
 			t.Errorf("%s: sent %q, want %q", query, p.got, want)
 		}

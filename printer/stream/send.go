@@ -16,6 +16,8 @@ const (
 	// settleTime is how long a connection must have been quiet before its data counts as delivered, if the system does
 	// not tell what was acknowledged. The printer could still reset the connection.
 	settleTime = time.Second
+	// partInterval is the least time between two reports of progress inside a unit. Each is an entry in the log.
+	partInterval = time.Second
 )
 
 // errStopped says that Stop was closed in the middle of a document, or while the printer made no progress.
@@ -42,6 +44,9 @@ type sending struct {
 	blocked      bool      // data waits to be written
 	partial      bool      // the system was given only a part of a unit
 	ending       ending    // of the unit that is being written
+	part         int       // a monitor sets it for Sent.Part
+	reported     time.Time // when Progress was last called
+	discarded    bool      // the printer was told to drop its labels
 	noPaper      bool      // a monitor sets it for Sent.NoPaper
 	stopped      time.Time // when Stop was seen closed; zero: it was not
 
@@ -191,8 +196,11 @@ func (s *sending) updateAcknowledged() error {
 func (s *sending) report() {
 	now := device.Sent{Whole: max(s.acknowledged, s.sent.Whole), Out: max(s.progress.out(), s.sent.Out)}
 	now.Whole, now.NoPaper = max(now.Whole, now.Out), s.noPaper
+	if now.Part = s.part; now.Out == s.sent.Out && time.Since(s.reported) < partInterval {
+		now.Part = s.sent.Part
+	}
 	if now != s.sent {
-		s.sent = now
+		s.sent, s.reported = now, time.Now()
 		if s.w.Progress != nil {
 			s.w.Progress(now)
 		}
@@ -256,7 +264,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	case errors.Is(context.Cause(s.ctx), device.ErrCalledOff):
 		s.d.abort() // or the system would deliver what it still has, whenever the printer takes it
 	case err == nil && s.begun < s.w.Job.Total() && !s.stopping() && !s.job.single(s.w.Job): // the next window uses the connection
-	case err == nil, settled && (unread || stopped), lost && !s.partial, errors.Is(err, device.ErrFormat):
+	case err == nil, settled && (unread || stopped), lost && !s.partial, s.discarded && !s.unsent(), errors.Is(err, device.ErrFormat):
 		s.d.finishJob(s.ctx)
 	case s.ctx.Err() != nil && !s.partial:
 		// Only whole units are on their way. Close gently, so that the printer receives them: to reset the connection
@@ -279,7 +287,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	case s.begun == s.w.From && !lost:
 		return s.sent, s.d.unreachable(readable(err))
 	}
-	s.sent.Unclear = !settled
+	s.sent.Unclear, s.sent.Part = !settled, s.part
 	// With start=on the counter is trusted to the page, so a lost connection takes nothing back.
 	s.sent.Broken = s.d.counts && s.ctx.Err() == nil && !stopped && !(s.d.o.Start && jobPerUnit(s.w.Job))
 	s.d.counting.withheld = lost || s.d.counts && (s.d.counting.inexact || s.progress.jammed)

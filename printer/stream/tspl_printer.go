@@ -2,42 +2,119 @@ package stream
 
 import (
 	"context"
+	"errors"
 	"net"
+	"time"
 
 	"printq/internal/tspl"
 	"printq/printer/device"
 	"printq/queue"
 )
 
-// A tsplPrinter is the monitor of status=tspl.
-type tsplPrinter struct{ *stateQuery }
-
-func newTSPLPrinter(d *Device, c *connection) monitor {
-	return tsplPrinter{newStateQuery(d, c, tspl.AskStatus, "<ESC>!S")}
+// A tsplPrinter is the monitor of status=tspl. A window is out when the printer is idle again. It does not say how many labels
+// it has left.
+type tsplPrinter struct {
+	*stateQuery
+	status    tspl.Status
+	idle      idleness
+	calledOff time.Time // when Window.Discard was seen closed; zero: it was not
 }
 
-func (p tsplPrinter) read() error {
+// finishTime is how long a running printer may take to finish after its job was called off. Cutting it short causes a doubt.
+const finishTime = time.Second
+
+func newTSPLPrinter(d *Device, c *connection) monitor {
+	return &tsplPrinter{stateQuery: newStateQuery(d, c, tspl.AskStatus, "<ESC>!S")}
+}
+
+func (p *tsplPrinter) read() error {
 	for r := tspl.NewReader(p.c); ; {
 		s, err := r.Next()
 		if err != nil {
 			return err
 		}
-		if err := deliver(p.c, p.inbox, func() { p.answer(s) }); err != nil {
+		if err := deliver(p.c, p.inbox, func() { p.receive(s) }); err != nil {
 			return err
 		}
 	}
 }
 
-func (p tsplPrinter) identify(ctx context.Context, state *device.State) error {
+func (p *tsplPrinter) identify(ctx context.Context, state *device.State) error {
 	state.About = "a label printer that tells its state in TSPL: a label is sent when it is ready, but not confirmed"
 	return p.probe(ctx)
 }
 
-func (p tsplPrinter) checkPrintable(ctx context.Context) error {
+func (p *tsplPrinter) checkPrintable(ctx context.Context) error {
 	if err := p.probe(ctx); err != nil {
 		return err
 	}
 	return p.trouble()
+}
+
+func (p *tsplPrinter) receive(s tspl.Status) {
+	p.answer(s)
+	p.status = s
+	p.idle.note(!s.Busy && !s.Stopped(), s.Busy)
+}
+
+// awaitReady also waits for the labels of others, which a cancel would drop.
+func (p *tsplPrinter) awaitReady(s *sending) error {
+	for {
+		if err := p.stateQuery.awaitReady(s); err != nil || !p.status.Busy {
+			p.idle = idleness{}
+			return err
+		}
+		if err := sleep(s.ctx, settleInterval); err != nil {
+			return err
+		}
+	}
+}
+
+// afterUnit keeps the next unit of the window from a printer that has stopped.
+func (p *tsplPrinter) afterUnit(s *sending, number int) (err error) {
+	if number < s.w.To {
+		if err = p.stateQuery.awaitReady(s); errors.Is(err, errStopped) {
+			err = nil // poll deals with the units that were sent
+		}
+	}
+	p.idle = idleness{}
+	if err == nil && number == s.w.To {
+		err = s.writeCommands(p.ask())
+	}
+	return err
+}
+
+func (p *tsplPrinter) out(s *sending) int {
+	if p.idle.done() && !s.discarded && !s.partial {
+		return s.begun
+	}
+	return s.w.From
+}
+
+func (p *tsplPrinter) poll(s *sending) error {
+	if p.calledOff.IsZero() && isClosed(s.w.Discard) {
+		p.calledOff = time.Now()
+	}
+	switch {
+	case !p.calledOff.IsZero() && time.Since(p.calledOff) >= finishTime && p.idle.answers == 0:
+		_, err := p.c.writeAll(s.ctx, p.d.o.Probe, []byte(tspl.CancelAll))
+		if s.discarded = err == nil; s.discarded {
+			_ = p.d.awaitBatch(s.ctx, p.c, make(chan struct{})) // the window is in doubt in any case
+		}
+		return errStopped
+	case p.due(), p.answered() && !p.status.Stopped() && time.Since(p.asked) >= idleInterval:
+		return s.writeCommands(p.ask())
+	}
+	return nil
+}
+
+func (p *tsplPrinter) cancelCommand() string { return tspl.CancelAll }
+
+func (p *tsplPrinter) backlog(ctx context.Context) (backlog, error) {
+	if err := p.probe(ctx); err != nil || !p.status.Busy && !p.status.Stopped() {
+		return noLabels, err
+	}
+	return manyLabels, p.trouble()
 }
 
 // askTSPL adds to c what an idle label printer answers.

@@ -63,7 +63,7 @@ func (s *sending) sendWhole(number int, piece device.Piece) error {
 	}
 	s.progress.blanks.add(s.w.Job, number, body)
 	header, used := s.header(number, body)
-	whole := slices.Concat(header, body[used:], s.trailer(number))
+	whole := slices.Concat(header, s.track(body[used:]), s.trailer(number))
 	s.partial = true
 	if err := s.writeData(number, whole); err != nil {
 		return err
@@ -94,11 +94,11 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 			if err := s.follow(number, buffer[:n], piece.Size-size); err != nil {
 				return err
 			}
-			if err := s.writeData(number, buffer[:n]); err != nil {
+			if err := s.writeData(number, s.track(buffer[:n])); err != nil {
 				return err
 			}
 			if s.w.Job.Units == 1 && size < piece.Size && s.stopping() {
-				return errStopped
+				return s.cutShort()
 			}
 		}
 		if errors.Is(err, io.EOF) {
@@ -128,14 +128,14 @@ func (s *sending) header(number int, head []byte) (header []byte, used int) {
 		before, used = p.beforeUnit(head)
 	}
 	rawLines := s.d.o.RawLines || setting.Raw(s.w.Job.Options)
-	return slices.Concat(s.cutTorn(number), s.job.begin(s.w, number, head, rawLines, s.answers), head[:used], before), used
+	return slices.Concat(s.cutTorn(number), s.job.begin(s.w, number, head, rawLines, s.answers), head[:used], s.track(before), s.beginLabel()), used
 }
 
 // trailer returns the commands after a unit. After the last of a window they make the printer eject the page without waiting
 // for more data.
 func (s *sending) trailer(number int) []byte {
 	_, after := s.settings(number)
-	after = append(s.fill(), after...)
+	after = slices.Concat(s.fill(), s.endLabel(number), s.track(after))
 	if number < s.w.To {
 		return after
 	}

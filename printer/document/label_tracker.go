@@ -1,0 +1,107 @@
+package document
+
+// maxPadding limits the zeros that complete binary data. Few label printers have more memory for a download.
+const maxPadding = 8 << 20
+
+// A LabelTracker follows what a label printer is sent. Such a printer does not know where a job ends, so the next job
+// would continue a command that a document has left open.
+type LabelTracker struct {
+	// Batches has an element for each format of ZPL that makes labels, and Formats counts all formats. The
+	// caller may reset both.
+	Batches []Quantity
+	Formats int
+	// Foreign, after Close, means that a document that is not known to be ZPL has a print command of EPL, TSPL or CPCL.
+	Foreign bool
+
+	format    string
+	zpl       *labelScanner
+	lines     *lineCounter
+	suspended *zplSyntax // the document's, while the printer has the default
+}
+
+// NewLabelTracker returns a LabelTracker for the units of a job in the given format.
+func NewLabelTracker(format string) *LabelTracker {
+	t := &LabelTracker{format: Canonical(format), lines: newLineCounter(Canonical(format))}
+	t.zpl = NewQuantityScanner(func(q Quantity) { t.Batches = append(t.Batches[:min(len(t.Batches), MaxUnits)], q) }).scan
+	observe := t.zpl.observe
+	t.zpl.observe = func(name string, parameters []byte) {
+		if observe(name, parameters); name == "XA" {
+			t.Formats++
+		}
+	}
+	return t
+}
+
+// Write never fails.
+func (t *LabelTracker) Write(p []byte) (int, error) {
+	if t.format != EPL && t.format != TSPL {
+		t.zpl.write(p, func(Span) {})
+	}
+	if t.format != ZPL {
+		t.lines.write(p)
+	}
+	return len(p), nil
+}
+
+// Close returns what ends the open command or format, and takes it as sent. That is nothing after a complete unit. An open
+// format of ZPL is discarded, since it may lack fields.
+func (t *LabelTracker) Close() (end []byte) {
+	switch z := t.zpl; t.format {
+	case EPL, TSPL:
+		end = t.lines.close()
+	case ZPL:
+		if !z.unfinished() {
+			z.skip, z.inFormat = 0, false
+		}
+		end = make([]byte, min(z.skip, maxPadding))
+		if z.changing() {
+			end = append(end, map[byte]byte{'C': z.caret, 'T': z.tilde, 'D': z.comma}[z.command[2]])
+		}
+		if z.inFormat {
+			end = append(end, z.tilde, 'J', 'X', '\r', '\n')
+		}
+		z.skip, z.command, z.inFormat, z.draws, z.stores = 0, nil, false, false, false
+	default:
+		t.lines.endLine()
+	}
+	t.Foreign = t.lines.anyPrint
+	return end
+}
+
+// Restore returns the commands that undo a document's changes to the prefix characters, and takes them as sent. A document
+// without labels is meant to set up the printer, so its changes stay.
+func (t *LabelTracker) Restore() []byte {
+	if t.format != ZPL || t.zpl.count == 0 {
+		return nil
+	}
+	t.suspended = nil
+	return t.change(newZPLScanner().zplSyntax)
+}
+
+// Suspend is like Restore, but only for the tilde, without which the printer answers no question.
+func (t *LabelTracker) Suspend() []byte {
+	if t.zpl.tilde == '~' {
+		return nil
+	}
+	t.suspended = new(t.zpl.zplSyntax)
+	to := t.zpl.zplSyntax
+	if to.tilde = '~'; to.caret == '~' || to.comma == '~' {
+		to = newZPLScanner().zplSyntax
+	}
+	return t.change(to)
+}
+
+// Resume undoes Suspend before the next unit.
+func (t *LabelTracker) Resume() []byte {
+	to := t.suspended
+	if t.suspended = nil; to == nil {
+		return nil
+	}
+	return t.change(*to)
+}
+
+func (t *LabelTracker) change(to zplSyntax) []byte {
+	commands := t.zpl.changeTo(to)
+	t.zpl.zplSyntax = to
+	return commands
+}

@@ -1,0 +1,30 @@
+package document
+
+import "testing"
+
+func TestLabelTrackerEndsOnlyWhatIsOpen(t *testing.T) {
+	for _, c := range []struct{ format, doc, want string }{
+		{ZPL, "CT~~CD,~CC^~CT~\n^XA^GFB,3,3,1,^XA^FS^XZ\r\n", ""},
+		{ZPL, "~CC++XA+FDa+XZ~CC^", ""},
+		{ZPL, "~CC+", ""},
+		{ZPL, "^XA^GFB,800,800,8,:Z64:eJw=:1234^FS^XZ", ""},
+		{ZPL, "~CT#~CD;^XA^FDa^XZ^XA", "#JX\r\n#CT~"},
+		{ZPL, "~DYR:A,B,G,4,1,xx", "\x00\x00"},
+		{EPL, "N\nGW0,0,1,2,xx\nP1\n\x00\x1a", ""},
+		{EPL, "N\nP1", "\r\n"},
+		{EPL, "FR\"A\"\nGW0,0,2,2,xx", "\x00\x00\r\n"},
+		{EPL, "FS\"A\"\nFE\n", ""},
+		{EPL, "FS\"A\"\n", "FE\r\n"},
+		{TSPL, "PRINT 1\r\n<xpml></page></xpml><xpml><end/></xpml>", ""},
+		{TSPL, "DOWNLOAD \"A.BAS\"\r\nCLS", "\r\nEOP\r\n"},
+		{OctetStream, "^XA", ""},
+	} {
+		tracker := NewLabelTracker(c.format)
+		for range 2 { // copies
+			tracker.Write([]byte(c.doc))
+			if got := string(tracker.Close()) + string(tracker.Restore()); got != c.want {
+				t.Errorf("%q ends with %q, want %q", c.doc, got, c.want)
+			}
+		}
+	}
+}

@@ -1,0 +1,57 @@
+package head
+
+import (
+	"encoding/json"
+	"net/http"
+
+	"printq/printer/device"
+)
+
+// labelsHeader has a labelReport in a response, if there is anything to report. Older heads leave it out.
+const labelsHeader = "Printq-Labels"
+
+// A labelReport is what the printer has said about the latest unit beyond the mark, as in device.Sent. It is not saved: without
+// it, the whole unit is in doubt.
+type labelReport struct {
+	Attempt    uint64 `json:"attempt"`
+	Out        int    `json:"out"`
+	Part       int    `json:"part,omitempty"`
+	Discarded  bool   `json:"discarded,omitempty"`
+	PartAtMost int    `json:"part_at_most,omitempty"`
+	NoPaper    bool   `json:"no_paper,omitempty"`
+}
+
+func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.labels = labelReport{attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper}
+}
+
+func (s *Server) reportLabels(h http.Header) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if l := s.labels; l.Part > 0 || l.Discarded || l.NoPaper {
+		text, _ := json.Marshal(l) // it has only numbers
+		h.Set(labelsHeader, string(text))
+	}
+}
+
+func (d *Device) readLabels(h http.Header) {
+	var l labelReport
+	if json.Unmarshal([]byte(h.Get(labelsHeader)), &l) != nil || l.Part < 0 || l.Discarded && l.PartAtMost < l.Part {
+		l = labelReport{}
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.labels = l
+}
+
+// Labels returns what the head's last response has said about the paper of an attempt. Out only says which unit that is about.
+func (d *Device) Labels(attempt uint64) device.Sent {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if l := d.labels; l.Attempt == attempt {
+		return device.Sent{Out: l.Out, Part: l.Part, Discarded: l.Discarded, PartAtMost: l.PartAtMost, NoPaper: l.NoPaper}
+	}
+	return device.Sent{}
+}

@@ -1,0 +1,106 @@
+package stream
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"printq/printer/device"
+)
+
+// showTime is how long a label printer may take to show in its state that it has received a label. 190 ms were measured on a ZD421.
+const showTime = time.Second
+
+// An idleness decides when a label printer that says it is idle has printed what it was sent.
+type idleness struct {
+	busy    bool      // it has shown that it had something to print
+	answers int       // in a row, that it is idle
+	since   time.Time // of the first of them
+	lasted  bool      // they span showTime
+}
+
+// note takes an answer. A printer that has stopped may be neither idle nor busy.
+func (i *idleness) note(idle, busy bool) {
+	if !idle {
+		*i = idleness{busy: i.busy || busy}
+		return
+	}
+	if i.answers++; i.answers == 1 {
+		i.since = time.Now()
+	}
+	i.lasted = time.Since(i.since) >= showTime
+}
+
+func (i *idleness) done() bool { return i.answers >= idleAnswersNeeded && (i.busy || i.lasted) }
+
+// A batchPrinter is the monitor of a printer that goes on printing long after it has received a unit.
+type batchPrinter interface {
+	// backlog asks what is left to print. Its error is a Trouble if the printer has stopped with that.
+	backlog(context.Context) (backlog, error)
+	// cancelCommand makes the printer drop it.
+	cancelCommand() string
+}
+
+type backlog int
+
+const (
+	noLabels   backlog = iota
+	lastLabels         // cutting them short would only cause a doubt
+	manyLabels         // or an unknown number, or the printer has stopped
+)
+
+// awaitBatch waits until a label printer has finished the units of an earlier claim, as device.Opening.Discard describes. Until
+// then it is too early for anybody to count them.
+func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan struct{}) error {
+	p, ok := c.monitor.(batchPrinter)
+	if !ok || discard == nil {
+		return nil
+	}
+	for begun, canceled := time.Now(), false; ; {
+		left, err := p.backlog(ctx)
+		if err == nil && d.socket {
+			d.watch.Seen(time.Now())
+		}
+		switch {
+		case left == manyLabels && isClosed(discard) && !canceled && ctx.Err() == nil:
+			if _, err := c.writeAll(ctx, d.o.Probe, []byte(p.cancelCommand())); err != nil {
+				return d.unreachable(err)
+			}
+			canceled = true
+		case canceled && errors.As(err, new(*device.Trouble)):
+			return nil
+		case err != nil, left == noLabels:
+			return err
+		case time.Since(begun) > idleLimit:
+			return fmt.Errorf("%w: %s is printing: its labels are counted when it is idle", device.ErrUsed, d.name)
+		}
+		if err := sleep(ctx, settleInterval); err != nil {
+			return d.unreachable(err)
+		}
+	}
+}
+
+// cutShort gives up a long document of which a part was sent. A label printer would print all that it has received.
+func (s *sending) cutShort() error {
+	p, ok := s.monitor.(batchPrinter)
+	if !ok || !isClosed(s.w.Discard) {
+		return errStopped
+	}
+	s.discarded = true
+	err := s.writeCommands(append(s.endLabel(s.begun), p.cancelCommand()...))
+	for err == nil && s.unsent() {
+		err = cmp.Or(sleep(s.ctx, settleInterval), s.check())
+	}
+	return cmp.Or(err, errStopped)
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}

@@ -1,0 +1,113 @@
+package stream
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/zpl"
+)
+
+const (
+	// cancelAll drops all formats and the rest of the batch. The printer finishes its current label (ZPL II Programming Guide, ~JA).
+	cancelAll = "~JA\r\n"
+	// fewLabels is how many labels a running printer may finish after their job was called off.
+	fewLabels = 2
+)
+
+func (l *labelPrinter) cancelCommand() string { return cancelAll }
+
+func (l *labelPrinter) backlog(ctx context.Context) (backlog, error) {
+	switch s, err := l.probe(ctx); {
+	case s.ErrorsOnly && s.Stopped():
+		return manyLabels, err
+	case err != nil, !hasLabels(s):
+		return noLabels, err
+	case s.Stopped():
+		return manyLabels, &device.Trouble{Reason: s.Reason(), Detail: fmt.Sprintf("%s reports: %v", l.d.name, s)}
+	case s.Formats == 0 && s.Labels <= fewLabels:
+		return lastLabels, nil
+	}
+	return manyLabels, nil
+}
+
+func hasLabels(s zpl.Status) bool { return s.Formats > 0 || s.Labels > 0 }
+
+// mustDiscard reports whether the job was called off, and its labels will not be out in a moment.
+func (l *labelPrinter) mustDiscard(s *sending) bool {
+	switch status := l.status; {
+	case !isClosed(s.w.Discard):
+		return false
+	case l.unanswered():
+		return status.ErrorsOnly && status.Stopped() || !l.silentSince.IsZero() && time.Since(l.silentSince) > stallTime
+	case status.Stopped():
+		return status.ErrorsOnly || hasLabels(status)
+	default:
+		return status.Labels > fewLabels || status.Formats > 0 && l.bounds.Labels-l.bounds.begun(status) > fewLabels
+	}
+}
+
+// discard makes the printer drop its labels, and returns how many of the window are out at most, if that is known. From now on
+// an idle printer says nothing about them, so the answers bypass receive.
+func (l *labelPrinter) discard(s *sending) (most int, known bool) {
+	ask := func(question string) (zpl.Status, bool) {
+		status, err := l.query(s.ctx, question, l.d.o.Probe)
+		l.noteInterruption(status)
+		l.status = status
+		return status, err == nil && !status.ErrorsOnly
+	}
+	begun, inStep := 0, !l.unanswered()
+	if inStep {
+		_, inStep = ask(zpl.HostStatus)
+		begun = l.noteProgress()
+	}
+	if s.discarded = s.ctx.Err() == nil; !s.discarded { // else the labels may be the next leader's
+		return 0, false
+	}
+	// ~JA may delete the question before it, or overtake it. So that answer counts only if the next one arrives too, and only
+	// for the upper bound.
+	status, ok := ask(zpl.HostStatus + cancelAll + zpl.HostStatus)
+	most = l.bounds.most(status)
+	for question, until := "", time.Now().Add(stopTimeout); ok && inStep && time.Now().Before(until); question = zpl.HostStatus {
+		switch status, ok = ask(question); {
+		case midway(status): // it may not know the command
+			most = max(most, l.bounds.most(status))
+		case ok && !hasLabels(status):
+			if l.interruptions == 0 {
+				l.bounds.least = max(l.bounds.least, begun)
+			}
+			return most, !l.bounds.Recalls && most >= l.bounds.least
+		}
+		ok = ok && sleep(s.ctx, idleInterval) == nil
+	}
+	return 0, false
+}
+
+// endDiscarded ends a window with the results of discard.
+func (l *labelPrinter) endDiscarded(s *sending, most int, known bool) error {
+	s.report()
+	if known && s.sent.Out < s.begun {
+		s.sent.Discarded, s.sent.PartAtMost = true, s.part+most-l.bounds.least
+	}
+	return errStopped
+}
+
+// discard narrows the bounds to the label count, once that is final. A count outside of them is not believed.
+func (l *labelCounter) discard(s *sending) error {
+	b := &l.bounds
+	most, known := l.labelPrinter.discard(s)
+	if !known || sleep(s.ctx, labelLag) != nil {
+		return l.endDiscarded(s, most, known)
+	}
+	r, err := l.readVariables(s.ctx)
+	counted := int(int64(r.count) - int64(l.base.count))
+	good := counted - l.interruptions // spoiled labels may count
+	if err == nil && !r.restartedSince(l.base) && counted >= b.least && good <= most && l.inOrder() {
+		b.least, most = max(b.least, good), min(most, counted)
+		if l.counted = b.least == b.Labels && b.Labels > 0; l.counted {
+			l.base = r
+		}
+	}
+	return l.endDiscarded(s, most, known)
+}
