@@ -12,6 +12,8 @@ type LabelTracker struct {
 	Formats int
 	// Foreign, after Close, means that a document that is not known to be ZPL has a print command of EPL, TSPL or CPCL.
 	Foreign bool
+	// LineLabels, after Close, is the sum of the quantities in EPL or TSPL.
+	LineLabels int64
 
 	format    string
 	zpl       *labelScanner
@@ -64,7 +66,7 @@ func (t *LabelTracker) Close() (end []byte) {
 	default:
 		t.lines.endLine()
 	}
-	t.Foreign = t.lines.anyPrint
+	t.Foreign, t.LineLabels = t.lines.anyPrint, t.lines.labels
 	return end
 }
 

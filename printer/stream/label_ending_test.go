@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"printq/integration/emulator"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/internal/motion"
 )
 
 // A labelRig is a device with an emulated label printer, in virtual time.
@@ -22,6 +24,7 @@ type labelRig struct {
 	t         *testing.T
 	d         *Device
 	calledOff chan struct{}
+	motions   atomic.Int64
 }
 
 type labelPort struct {
@@ -70,7 +73,7 @@ func withLabelRig(t *testing.T, query string, test func(x *labelRig)) {
 
 // print sends a job unit by unit, and gives up after a minute.
 func (x *labelRig) print(format string, units ...string) (sent device.Sent, err error) {
-	ctx, cancel := context.WithTimeout(x.t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(motion.Count(x.t.Context(), &x.motions), time.Minute)
 	defer cancel()
 	job := device.Job{Attempt: 1, Format: format, Units: len(units), Copies: 1}
 	_, err = x.d.Ready(ctx, job)
@@ -173,4 +176,24 @@ func TestTSPLJobsDoNotRunAhead(t *testing.T) {
 			t.Errorf("%d jobs are out on 3 labels", out)
 		}
 	})
+}
+
+// The watchdog must tell a long batch from a printer that hangs.
+func TestRunningBatchMoves(t *testing.T) {
+	for _, c := range []struct{ query, format, doc string }{
+		{"status=zpl", document.ZPL, "^XA^FDa^FS^PQ100^XZ"},
+		{"status=tspl", document.TSPL, "PRINT 100\r\n"},
+	} {
+		withLabelRig(t, c.query, func(x *labelRig) {
+			seen := make(chan int64, 4)
+			for _, s := range []time.Duration{5, 10, 20, 30} {
+				time.AfterFunc(s*time.Second, func() { seen <- x.motions.Load() })
+			}
+			x.DuringPage(40, x.Offline)
+			x.print(c.format, c.doc)
+			if n := []int64{<-seen, <-seen, <-seen, <-seen}; n[0] == n[1] || n[2] != n[3] {
+				t.Errorf("%s: motions while it prints and while it is paused: %v", c.query, n)
+			}
+		})
+	}
 }

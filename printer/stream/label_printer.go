@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 	"printq/printer/zpl"
 )
 
@@ -52,6 +53,7 @@ type labelPrinter struct {
 	idle            idleness
 	bounds          labelBounds
 	partial         partialFormat
+	left            [2]int    // formats and labels, at the last motion
 	firstAnswer     time.Time // after the window was sent; zero: there was none
 	interruptions   int       // times that the printer has stopped in a way that spoils a label
 
@@ -315,6 +317,10 @@ func (l *labelPrinter) poll(s *sending) error {
 	if l.mustDiscard(s) {
 		most, known := l.discard(s)
 		return l.endDiscarded(s, most, known)
+	}
+	if left := [2]int{l.status.Formats, l.status.Labels}; hasLabels(l.status) && left != l.left {
+		l.left = left
+		motion.Note(s.ctx)
 	}
 	if err := l.checkPartial(s); err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 
 	"printq/internal/tspl"
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 	"printq/queue"
 )
 
@@ -19,6 +20,9 @@ type tsplPrinter struct {
 	idle      idleness
 	calledOff time.Time // when Window.Discard was seen closed; zero: it was not
 }
+
+// labelTime is for how long a printer that says it prints is believed, for each label that it was sent.
+const labelTime = 10 * time.Second
 
 // finishTime is how long a running printer may take to finish after its job was called off. Cutting it short causes a doubt.
 const finishTime = time.Second
@@ -92,6 +96,9 @@ func (p *tsplPrinter) out(s *sending) int {
 }
 
 func (p *tsplPrinter) poll(s *sending) error {
+	if p.status.Busy && p.answered() && s.tracker != nil && int64(time.Since(s.progress.advanced)/labelTime) < s.tracker.LineLabels {
+		motion.Note(s.ctx)
+	}
 	if p.calledOff.IsZero() && isClosed(s.w.Discard) {
 		p.calledOff = time.Now()
 	}
