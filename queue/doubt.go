@@ -158,6 +158,7 @@ func (t *transition) writeDoubt(j *job) {
 	}
 	if j.pieces().runs != nil {
 		g := ProgressOf(&j.Job)
+		t.str("unit", g.Unit)
 		t.num("at_least", uint64(g.AtLeast))
 		t.num("at_most", uint64(g.AtMost))
 	}

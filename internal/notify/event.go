@@ -46,6 +46,10 @@ type doubt struct {
 	To   uint32 `json:"to"`
 	Last uint32 `json:"last,omitempty"`
 	Why  string `json:"why"`
+	// A job with quantities also has the bounds in what a person counts.
+	Unit    string  `json:"unit,omitempty"`
+	AtLeast *uint32 `json:"at_least,omitempty"`
+	AtMost  uint32  `json:"at_most,omitempty"`
 }
 
 // A line has the fields of a log line that events are made of.

@@ -56,6 +56,25 @@ func TestEventTypes(t *testing.T) {
 	}
 }
 
+func TestDoubtInPieces(t *testing.T) {
+	for _, c := range []struct{ state, bounds, text string }{
+		{"held", `"unit":"label","at_least":0,"at_most":20`, "say what came out of labels 1 to 20."},
+		{"completed", `"unit":"receipt","at_least":2,"at_most":3`, "but receipt 3 may be missing or printed twice."},
+	} {
+		l := lineOf(t, `{"seq":7,"type":"doubt","printer":"p","job":1,"state":"`+c.state+`","doubt":{"copy":1,"from":1,"to":1,`+c.bounds+`},"hash":"aa"}`)
+		e, err := eventOf(l, &queuepb.TargetSettings{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if body, _ := json.Marshal(e); !strings.Contains(string(body), c.bounds) {
+			t.Errorf("the event lacks %s: %s", c.bounds, body)
+		}
+		if got := slackMessageOf(e, "").Text; !strings.Contains(got, c.text) {
+			t.Errorf("got %q, want %q in it", got, c.text)
+		}
+	}
+}
+
 func TestCompletedWithAPageInDoubt(t *testing.T) {
 	l := lineOf(t, `{"seq":7,"type":"done","printer":"p","job":1,"outcome":"completed","state":"completed","doubt":{"copy":1,"from":2,"to":2,"id":4},"hash":"aa"}`)
 	e, err := eventOf(l, &queuepb.TargetSettings{})

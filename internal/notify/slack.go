@@ -3,6 +3,8 @@ package notify
 import (
 	"fmt"
 	"regexp"
+
+	"printq/queue"
 )
 
 // A slackMessage is the body that the incoming webhooks of Slack and Mattermost accept. Both refuse one without text.
@@ -32,11 +34,26 @@ func slackMessageOf(e *event, link string) slackMessage {
 	text := fmt.Sprintf("Job %d at printer %s %s", d.Job, literal(d.Printer), slackEvents[e.Type])
 	switch {
 	case e.Type == "job.completed" && d.Doubt != nil:
-		text += ", but pages may be missing or printed twice"
+		text += ", but " + d.Doubt.pieces() + " may be missing or printed twice"
+	case e.Type == "job.in_doubt" && d.Doubt.counted():
+		text += " of " + d.Doubt.pieces()
 	case e.Type != "job.in_doubt" && d.Reason != "":
 		text += " (" + literal(d.Reason) + ")"
 	}
 	return slackMessage{fmt.Sprintf("%s. %sjobs/%d", text, link, d.Job)}
+}
+
+func (d *doubt) counted() bool { return d != nil && d.Unit != "" && d.AtLeast != nil }
+
+// pieces names what is in doubt, such as "labels 4 to 6".
+func (d *doubt) pieces() string {
+	switch {
+	case !d.counted():
+		return "pages"
+	case d.AtMost > *d.AtLeast+1:
+		return fmt.Sprintf("%s %d to %d", queue.Progress{Unit: d.Unit}.Units(), *d.AtLeast+1, d.AtMost)
+	}
+	return fmt.Sprintf("%s %d", d.Unit, d.AtMost)
 }
 
 var notInNames = regexp.MustCompile(`[^A-Za-z0-9._-]`)
