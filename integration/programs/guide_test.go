@@ -22,7 +22,7 @@ import (
 	"printq/integration/internal/harness"
 )
 
-const labels = "^XA^FD1^FS^XZ^XA^FD2^FS^XZ^XA^FD3^FS^XZ^XA^FD4^FS^XZ"
+const labels = "^XA^FD1^FS^PQ3^XZ^XA^FD2^FS^PQ3^XZ^XA^FD3^FS^PQ3^XZ^XA^FD4^FS^PQ3^XZ^XA^FD5^FS^PQ3^XZ"
 
 // A shop runs the examples of one language, as a user and with a printer of its own.
 type shop struct {
@@ -74,12 +74,22 @@ func (s *shop) reads(ctx context.Context, e *example, text string) {
 	harness.Until(ctx, s.t, fmt.Sprintf("%s prints %q", s.language, text), func() bool { return strings.Contains(read(s.t, e.out), text) })
 }
 
-// openShop sets up a paused printer that will fail in the second label, and starts the examples.
+// paper returns the digit on each complete label.
+func (s *shop) paper() (digits string) {
+	for _, label := range s.zebra.Pages() {
+		if _, text, _ := strings.Cut(string(label.Data), "^FD"); !label.Torn {
+			digits += text[:1]
+		}
+	}
+	return digits
+}
+
+// openShop sets up a paused printer that will lose its power in the fifth label, and starts the examples.
 func openShop(ctx context.Context, c *harness.Cluster, language string, env []string) *shop {
 	t := c.T
 	s := &shop{t: t, language: language, dir: t.TempDir(), receiver: harness.FreeAddrs(t, 1)[0]}
 	s.zebra = emulator.NewJetDirect(emulator.Options{HostStatus: true, PageTime: time.Millisecond})
-	s.zebra.DuringPage(2, s.zebra.Reset)
+	s.zebra.DuringPage(5, func() { s.zebra.PowerOff(); s.zebra.PowerOn() })
 	addr, err := s.zebra.Start()
 	must(t, err)
 	t.Cleanup(func() { s.zebra.Close() })
@@ -131,11 +141,11 @@ func TestGuide(t *testing.T) {
 		c.Post(ctx, "/v1/printers/"+s.language+"/resume")
 	}
 	for i, s := range shops {
-		s.reads(ctx, s.print, fmt.Sprintf("job %d is held\nHow many", i+1))
-		fmt.Fprintln(s.print.stdin, len(s.zebra.Pages()))
+		s.reads(ctx, s.print, fmt.Sprintf("job %d is held\nHow many came out? Count each complete label of the job", i+1))
+		fmt.Fprintln(s.print.stdin, len(s.paper()))
 		s.reads(ctx, s.print, fmt.Sprintf("job %d is completed\n", i+1))
-		if n := len(s.zebra.Pages()); n != 4 {
-			t.Errorf("%s: %d labels came out, want 4", s.language, n)
+		if got, want := s.paper(), "111222333444555"; got != want {
+			t.Errorf("%s: the labels are %s, want %s", s.language, got, want)
 		}
 	}
 	if must(t, c.Call(ctx, "GET", "/v1/jobs", nil, &list)); len(list.Jobs) != len(shops) {
