@@ -86,6 +86,8 @@ type WatchedJob struct {
 	Copies     uint32 `json:"copies"`
 	// Printed counts the units that are printed, over all copies. The next one is printing.
 	Printed uint32 `json:"printed"`
+	// Progress is as in Job.
+	Progress *Progress `json:"progress,omitempty"`
 }
 
 // A WatchedCluster says whether the cluster works, as the answering member sees it.
@@ -95,6 +97,8 @@ type WatchedCluster struct {
 	// Leader is 0 if no leader is known; then nothing prints.
 	Leader  uint64          `json:"leader"`
 	Members []WatchedMember `json:"members"`
+	// Version is the cluster version.
+	Version uint32 `json:"version,omitempty"`
 	// Sites is the number of sites.
 	Sites int `json:"sites,omitempty"`
 	// Alarms are the problems of the answering member, for callers who may see GET /v1/cluster.

@@ -185,7 +185,7 @@ func pluralForms(name string) []string {
 }
 
 // units are variants that a translation may add to any message, for words that agree with what is printed.
-var units = []string{"page", "label", "sheet", "document", "other"}
+var units = []string{"page", "label", "sheet", "receipt", "batch", "document", "other"}
 
 func compareMessages(english, translated any, forms []string, isEnglish bool) error {
 	if translated == nil {

@@ -41,9 +41,9 @@ func TestConsole(t *testing.T) {
 	b.press("Answer")
 	b.reads("No, missing or half printed")
 	doubt := h.job(ctx, 1).InDoubt.From
-	right, wrong, was := "No, missing or half printed", "Yes, it is complete", "was not there"
+	right, wrong, out := "No, missing or half printed", "Yes, it is complete", doubt-1
 	if len(cheques.Out(h.payslips.Pages())[doubt-1]) > 0 {
-		right, wrong, was = wrong, right, "was there"
+		right, wrong, out = wrong, right, doubt
 	}
 	b.press(wrong) // a slip, which she takes back
 	b.reads("Press again to take it back")
@@ -52,7 +52,7 @@ func TestConsole(t *testing.T) {
 	b.reads("There is no other question")
 	b.run(chromedp.Evaluate[chromedp.Void](`location.hash = "#/jobs/1"`))
 	b.reads("All of it is printed")
-	b.reads(fmt.Sprintf("page %d %s", doubt, was))
+	b.reads(fmt.Sprintf("Ana answered: %d page", out))
 	h.rests(ctx)
 	for i, places := range cheques.Out(h.payslips.Pages()) {
 		if len(places) != 1 {

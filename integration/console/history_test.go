@@ -123,9 +123,14 @@ func (d *desk) words() {
 		d.T.Errorf("an unknown type reads %q, want %q", got, want)
 	}
 	for answer, want := range map[string]string{
-		`"pending", "printed": 0`: "nothing came out", `"pending", "printed": 4`: "page 4 was the last that came out", `"completed", "printed": 5`: "all of it came out",
+		`"pending", "printed": 0`:   "print it from its beginning",
+		`"pending", "printed": 4`:   "go on with page or label format 5",
+		`"completed", "printed": 5`: "print no more of it",
+		`"pending", "printed": 1, "out": 3, "answer": "reprint_from", "unit": "label", "came_out": 3`: "go on with label 4",
+		`"pending", "printed": 1, "out": 4, "answer": "came_out", "unit": "label", "came_out": 4`:     "4 labels came out",
+		`"pending", "printed": 0, "answer": "came_out", "unit": "copy", "came_out": 0`:                "nothing came out",
 	} {
-		if got := d.sentences([]string{`{"type": "resolve", "by": "ana", "job": 1, "state": ` + answer + `}`})[0]; got != "ana looked at the paper of job 1: "+want {
+		if got := d.sentences([]string{`{"type": "resolve", "by": "ana", "job": 1, "state": ` + answer + `}`})[0]; got != "ana answered for job 1: "+want {
 			d.T.Errorf("the answer %s reads %q", answer, got)
 		}
 	}
@@ -245,10 +250,10 @@ func (d *desk) story() {
 	b.inSequence("Résumé of the night", "Only the log still knows", "zoe sent it", "Pages 1 to 2 printed", "All of it is printed", "Account\nSurgery")
 
 	id := d.submitInDoubt(d.ctx, "Cheques")
-	d.must(d.ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/resolve", id), map[string]bool{"done": true}, nil)
+	d.must(d.ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/resolve", id), map[string]int{"came_out": 0}, nil)
 	b.open(fmt.Sprint("#/jobs/", id))
-	b.reads("administrator looked at the paper:")
-	b.inSequence("sent it", " in doubt", "looked at the paper:")
+	b.reads("administrator answered: nothing came out")
+	b.inSequence("sent it", " in doubt", "answered: nothing came out")
 
 	b.open("#/jobs/abc")
 	b.reads("There is no job abc")

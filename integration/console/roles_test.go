@@ -27,7 +27,7 @@ operate: Printers, Jobs, In doubt, Usage, Servers, Find a job
 admin: Printers, Jobs, In doubt, Usage, Servers, People, Find a job
   #/: Answer, Add a printer
   #/jobs/1: Let the others go first, Answer
-  #/doubt: Yes, it is complete, No, missing or half printed, An earlier page is missing, too, Do not print the rest, Let the others go first
+  #/doubt: Yes, it is complete, No, missing or half printed, An earlier page is missing, too, Let the others go first
   #/printers/kitchen: Change: When a page is in doubt, Change: A job may wait, Change: Jobs wait for their owner, Open: Sign for the printer, Change: Files are kept, Change: Jobs are listed, Used when none is named, Change: Name and place, Change: Prints on, Change: Default options, Change: People can choose, Change: A job is taken, Change: Prints without a password, Remove this printer
   #/servers: Let server N lead, Let server N lead, Send mail to people, Add a webhook, Add one: Another server, Replace it: A server is lost, Remove it: A server is not needed, Add a site: Printers at another site, Change: Who leads, Let them wait: After an update, Change: The log, Change the certificates: A machine was stolen
   #/people: Give somebody a password, Change: Ana, Take back: Ana, Change: Ben, Take back: Ben, Change: Ben, Take back: Ben, Change: Ben, Take back: Ben

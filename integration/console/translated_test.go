@@ -299,12 +299,13 @@ func (b *browser) answersInGerman() {
 	b.readsGerman("liegt der Ausdruck obenauf")
 	b.usable("a question in German")
 	b.pressGerman("Den Rest nicht drucken")
-	b.readsGerman("Die Etiketten 2 bis 5 werden nicht gedruckt")
+	b.readsGerman("Die Etiketten 3 bis 5 werden nicht gedruckt")
 	b.pressGerman("Zurück")
 	b.pressGerman("Auch ein früheres Etikett fehlt")
 	b.pressGerman("Keines")
-	b.readsGerman("Nichts davon ist da")
-	b.pressGerman("Nichts davon ist da")
+	b.readsGerman("Nichts davon ist vollständig")
+	b.readsGerman("Dann folgen die Etiketten 1 bis 5")
+	b.pressGerman("Nichts davon ist vollständig")
 	b.run(chromedp.Evaluate[chromedp.Void](`document.dispatchEvent(new Event("visibilitychange"))`)) // sends the answer at once
-	b.readsGerman("Die Etiketten 1 bis 5 werden jetzt gedruckt")
+	b.readsGerman("ist beendet")
 }

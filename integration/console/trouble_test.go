@@ -99,7 +99,7 @@ func TestConsoleDeadPrinter(t *testing.T) {
 	b.usable("a job that was moved")
 }
 
-// An open page asks again when the same job is in doubt a second time.
+// An open page offers the new question when the same job is in doubt a second time.
 func TestConsoleDoubtTwice(t *testing.T) {
 	t.Parallel()
 	ctx, b, h := atConsole(t)
@@ -107,8 +107,11 @@ func TestConsoleDoubtTwice(t *testing.T) {
 	b.reads("Nothing is in doubt")
 	h.payslips.PaperOut()
 	id := h.submitAs(ctx, "payslips", "Cheques", "Ana", cheques(20).Text())
-	for range 2 {
+	for i := range 2 {
 		h.cutPowerMidPage(ctx, id)
+		if i > 0 {
+			b.press("Open this question")
+		}
 		b.reads("Look at the paper")
 		b.choose("No, missing or half printed")
 		b.reads("There is no other question")

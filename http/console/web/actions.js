@@ -2,13 +2,13 @@
 
 import { attempt, confirmed, say } from "./dialog.js";
 import { html } from "./html.js";
-import { aboutUnits, findingOf, holdUp, restart, stoppedAs, waitsForOwner } from "./job-words.js";
+import { aboutUnits, continues, findingOf, holdUp, restart, resumption, stoppedAs, waitsForOwner } from "./job-words.js";
 import { t } from "./messages.js";
 import { askPrinter } from "./printer-picker.js";
 import { destinationOf, isRedirected } from "./redirect.js";
 import { may, owns, post } from "./server.js";
 import { printers, titleOf } from "./watch.js";
-import { clock, count, isAway, jobName, lower, printerName, total, unitOf } from "./words.js";
+import { clock, count, isAway, jobName, lower, outOf, printerName, total, unitOf } from "./words.js";
 
 const ended = (job) => ["completed", "canceled", "aborted"].includes(job.state);
 export const begun = (job) => job.state === "processing" || job.state === "stopped";
@@ -52,7 +52,7 @@ const stop = (job, verb, back) => attempt(stoppedAs[verb], async () => {
 
 export async function hold(job) {
   if (begun(job) && !await confirmed({
-    title: `Hold ${jobName(job)}?`, text: `It has begun. Other jobs go first then. When you release it, it prints from ${restart(job)} again.`, yes: "Hold it", no: "Let it print",
+    title: `Hold ${jobName(job)}?`, text: `It has begun. Other jobs go first then. When you release it, it ${continues() ? "goes on where it stopped" : `prints from ${restart(job)} again`}.`, yes: "Hold it", no: "Let it print",
   })) return;
   await stop(job, "hold", ["Release it", () => release(job)]);
 }
@@ -70,7 +70,16 @@ export async function release(job) {
 /** When a released job prints. */
 function outlook(job) {
   const trouble = holdUp(printers.value.get(job.printer));
-  return trouble ? `${jobName(job)} is released, and waits for ${titleOf(job.printer)}: ${lower(trouble[0])}.` : `${jobName(job)} prints when it is its turn.`;
+  return trouble ? `${jobName(job)} is released, and waits for ${titleOf(job.printer)}: ${lower(trouble[0])}.` : `${jobName(job)} prints when it is its turn${outOf(job) > 0 ? `, from ${resumption(job)}` : ""}.`;
+}
+
+/** Whether starting over is another thing than a release. */
+export const mayStartOver = (job) => continues() && outOf(job) > 0 && !obstacle(job, "release");
+
+export async function startOver(job) {
+  if (await confirmed({
+    title: `Print ${jobName(job)} from its beginning?`, text: `${t("units.out", aboutUnits(job, 1, outOf(job)))} That much comes out a second time.`, yes: "Print all of it", no: "Keep it held",
+  })) await attempt("released", () => act(job, "release", { start_over: true }), { again: "Start over", text: `${jobName(job)} is released, and starts over.` });
 }
 
 /** Frees the printer that a partly printed job keeps. */
@@ -87,7 +96,7 @@ export const hurry = (job) => attempt("changed", () => act(job, "priority", { pr
 });
 
 export async function cancel(job) {
-  const all = total(job), n = Math.min(job.printed + (job.state === "processing" ? 1 : 0), all); // the page at hand still comes out
+  const all = total(job), n = Math.min(outOf(job) + (job.state === "processing" ? 1 : 0), all); // the page at hand still comes out
   const rest = n < all ? t("units.dropped", aboutUnits(job, n + 1, all)) : "";
   const out = n ? `${t("units.out", aboutUnits(job, 1, n))} ` : "";
   const text = unitOf(job) !== "document" ? out + rest : t(begun(job) ? "job.mayComeOut" : "job.willNotPrint");
@@ -115,7 +124,7 @@ export async function askMove(jobs, asked) {
 export async function move(job) {
   if (job.stopping === "move") return moveNow(job);
   const to = await askMove([job], {
-    title: `Move ${jobName(job)} to another printer`, text: begun(job) ? `It has begun. There it prints from ${restart(job)} again.` : "", yes: "Move it",
+    title: `Move ${jobName(job)} to another printer`, text: begun(job) || job.failure && outOf(job) > 0 ? `It has begun. There it prints from ${restart(job)} again.` : "", yes: "Move it",
   });
   if (to && job.stopping) return moveNow({ ...job, move_to: to }); // it waits to be held, and only force ends that
   if (!to || !await attempt("moved", async () => { job = await act(job, "move", { printer: to }); })) return;

@@ -1,10 +1,10 @@
 // A white sheet with its number. It reads no document, so it suits pages that stay open: reading another person's is logged.
 
 import { html } from "./html.js";
-import { pageOf, unitOf } from "./words.js";
+import { isCounted, pageOf, unitOf } from "./words.js";
 
 /** @param {any} job @param {number} unit */
-export const numberOn = (job, unit) => (job.reordered ? unit : pageOf(job, unit));
+const numberOn = (job, unit) => (job.reordered || isCounted(job) ? unit : pageOf(job, unit));
 
 /**
  * @param {object} props
@@ -18,7 +18,7 @@ export const numberOn = (job, unit) => (job.reordered ? unit : pageOf(job, unit)
  */
 export function BlankSheet({ job, unit, state, width = 160, style, label, image }) {
   const fields = image?.fields?.length > 0 && image.fields;
-  const usual = unitOf(job) === "label" ? [100, 70] : [210, 297];
+  const usual = ["label", "batch"].includes(unitOf(job)) ? [100, 70] : [210, 297];
   const [w, h] = image?.url ? [image.width, image.height] : usual;
   const face = image?.url
     ? html`<image href=${image.url} width=${w} height=${h}/>`

@@ -15,7 +15,7 @@ import { idleWord, LowSupplies } from "./supplies.js";
 import { followersOf, isStopped, ownPrinters, paperAt, triage, waitingAt } from "./triage.js";
 import { afterVisit } from "./visit.js";
 import { cluster, inDoubt, isCutOff, jobs, printers, titleOf } from "./watch.js";
-import { accident, byName, compare, count, doubtOf, failureOf, isAway, isWhole, jobName, lower, nameBesidePlace, notice, number, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
+import { accident, byName, compare, count, doubtOf, failureOf, isAway, isWhole, jobName, lower, nameBesidePlace, nextOf, notice, number, outOf, plural, printerName, question, total, trouble, unitOf, warningOf, word } from "./words.js";
 
 /** So many printers are too many to draw each one. */
 const many = 30;
@@ -127,7 +127,7 @@ const Bay = ({ state, sheet, tally, p, to, heading = "h2", children }) => html`<
 
 function DoubtBay({ p, job }) {
   const { from } = doubtOf(job), answers = mayAnswer(job), waiting = waitingAt(p);
-  return html`<${Bay} state="doubt" p=${p} to=${answers ? `#/doubt/${job.id}` : undefined} tally=${[total(job) - job.printed, "to go"]}
+  return html`<${Bay} state="doubt" p=${p} to=${answers ? `#/doubt/${job.id}` : undefined} tally=${[total(job) - outOf(job), "to go"]}
     sheet=${html`<${BlankSheet} job=${job} unit=${from} state="doubt" style="--w:84px;--out:88px"/>`}>
     <p class="says"><mark>${question(job)}</mark></p><p>${accident(job)}${job.reserved && p.state === "stopped" && waiting > 0 && ` ${count(waiting, "job")} ${waiting === 1 ? "waits" : "wait"} for the answer.`}${!answers && " Ask its sender, or whoever looks after the printers."}</p><//>`;
 }
@@ -160,14 +160,15 @@ const jobAt = (p) => (p.jobs ?? []).map((id) => jobs.value.get(id)).find(Boolean
 
 /** What is printing, as [a number, the words after it]: "7", "of 24". */
 function tallyOf(job) {
-  const at = Math.min(job.printed + 1, total(job));
+  const at = nextOf(job);
+  if (unitOf(job) === "batch") return [at, `of ${number(total(job))} ${plural(total(job), "batch")}`];
   if (!isWhole(job)) return [at, `of ${number(total(job))}`];
   return job.copies > 1 ? [at, `of ${number(job.copies)} copies`] : [1, "document"];
 }
 
 const PrintingBay = memo(({ p, job }) => {
   if (!job) return html`<${Bay} state="ready" heading="h3" p=${p} tally=${[p.processing, plural(p.processing, "job")]}/>`;
-  const unit = Math.min(job.printed + 1, total(job));
+  const unit = nextOf(job);
   return html`<${Bay} state="printing" heading="h3" p=${p} tally=${tallyOf(job)}
     sheet=${html`<${BlankSheet} key=${unitOf(job) === "document" ? job.id : `${job.id}/${unit}`} job=${job} unit=${unit} state="printed" style="--w:78px;--out:84px"/>`}>
     <p class="says">${p.recovering ? "Asks the printer what came out" : jobName(job)}</p>

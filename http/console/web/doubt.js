@@ -1,19 +1,22 @@
 // In doubt: did this page come out? One question fills the page, and the others wait below.
 
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { stepAside } from "./actions.js";
-import { attempt, confirmed, say } from "./dialog.js";
+import { obstacle, stepAside } from "./actions.js";
+import { attempt, chosen, confirmed, say } from "./dialog.js";
+import { answersTo, Count, restAfter } from "./doubt-count.js";
+import { Settled } from "./doubt-settled.js";
 import { useDoubts, useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { aboutUnits } from "./job-words.js";
 import { t } from "./messages.js";
+import { pagesOf } from "./progress.js";
 import { senderOf } from "./sender.js";
 import { mayAnswer, me, post } from "./server.js";
 import { Sheet, sheetLabel } from "./sheet.js";
 import { thisVisit } from "./visit.js";
 import { printers, titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
-import { aboutUnit, accident, doubtOf, jobName, nameBesidePlace, question, total, unitName, unitOf, upper } from "./words.js";
+import { aboutUnit, accident, doubtOf, hasQuantities, isCounted, jobName, nameBesidePlace, outOf, question, total, unitName, unitOf, upper } from "./words.js";
 
 /** How long an answer can be taken back, in seconds. */
 const patience = 5;
@@ -21,30 +24,33 @@ const patience = 5;
 /** Names a question. A job may be in doubt more than once. */
 const keyOf = (job) => `${job.id}/${job.in_doubt.id ?? job.changed}`;
 
+/** The page keeps to the first question that it shows. Only a press opens another, so that no answer goes to the wrong one. */
 export function Doubt({ id }) {
   const { doubts, reload } = useDoubts();
-  const [done, setDone] = useState([]); // what was answered here, until the servers' list says so, too
-  const [said, setSaid] = useState(); // what the last answer did
-  if (!doubts) return null;
-  const open = doubts.filter((job) => mayAnswer(job) && !done.includes(keyOf(job)));
-  const job = open.find((j) => String(j.id) === id) ?? open[0];
-  if (!job) return html`<div class="head"><div role="status">${said
-    ? html`<h1>${said[0]}</h1><p>${said[1]} ${t("doubt.noOther")}</p>`
-    : html`<h1>${t(doubts.length ? "doubt.noneOfYours" : "doubt.none")}</h1><p>${t("doubt.purpose")}</p>`}</div></div>
-    ${me.value.name && html`<${Behind} doubts=${doubts.filter((j) => !mayAnswer(j))}/>`}`;
+  const [own, setOwn] = useState({}); // what was answered here, by question
+  const [shown, setShown] = useState({}); // asked is the job as it was first shown; over says that its question has gone
+  if (!doubts && !shown.asked) return null;
+  const open = (doubts ?? []).filter((job) => mayAnswer(job) && !own[keyOf(job)]);
+  shown.asked ??= open.find((j) => !id || String(j.id) === id);
+  const { asked } = shown, job = asked && !shown.over && open.find((j) => keyOf(j) === keyOf(asked));
+  shown.over = asked && !job;
   const others = open.filter((j) => j !== job), here = location.hash;
-  const answered = (...text) => {
-    setDone((before) => [...before, keyOf(job)]);
-    setSaid(text);
-    if (others.length > 0 || location.hash !== here) say(text.join(" "));
+  const answered = (answer) => {
+    setOwn((before) => ({ ...before, [keyOf(asked)]: answer }));
+    if (location.hash !== here) say(t("doubt.saved", { job: jobName(asked) })); // in the language of the page that is shown by then
     reload();
   };
-  return html`<${Ask} key=${keyOf(job)} job=${job} answered=${answered}/>
+  const settled = asked || /^[1-9]\d{0,14}$/.test(id) && !doubts.some((j) => String(j.id) === id);
+  return html`${job ? html`<${Ask} key=${keyOf(job)} job=${job} answered=${answered} isOver=${() => shown.over}/>` : html`<div class="head"><div role="status">${settled
+      ? html`<${Settled} id=${asked?.id ?? Number(id)} asked=${asked} own=${asked && own[keyOf(asked)]}/>${!others.length && html`<p>${t("doubt.noOther")}</p>`}`
+      : others.length ? html`<h1>${t("doubt.whoAnswers")}</h1>`
+      : html`<h1>${t(doubts.length ? "doubt.noneOfYours" : "doubt.none")}</h1><p>${t("doubt.purpose")}</p>`}</div></div>`}
+    ${!open.length && me.value.name && html`<${Behind} doubts=${doubts?.filter((j) => !mayAnswer(j)) ?? []}/>`}
     ${others.length > 0 && html`<section class="section">
       <div class="bar"><h2>${t("doubt.then", { n: others.length })}</h2></div>
       <ul class="rows">${others.map((j) => html`<li key=${j.id}><b>${titleOf(j.prints_at ?? j.printer)}</b>
         <span>${question(j)}<span class="note">${accident(j)} ${jobName(j)}.</span></span>
-        <a class="btn" href=${`#/doubt/${j.id}`}>${t("doubt.first")}</a></li>`)}</ul></section>`}`;
+        <a class="btn" href=${`#/doubt/${j.id}`} onClick=${() => String(j.id) === id && setShown({ asked: j })}>${t(job ? "doubt.first" : "doubt.open")}</a></li>`)}</ul></section>`}`;
 }
 
 /** The user's jobs that wait behind somebody else's doubt: the newest at each printer. */
@@ -55,47 +61,78 @@ function Behind({ doubts }) {
     <span>${t("doubt.behind", { job: jobName(job), id: String(job.waits_for) })} <${WhoAnswers} job=${job.waits_for} printer=${printer}/></span></li>`)}</ul>`;
 }
 
-function Ask({ job, answered }) {
-  const { from, to } = doubtOf(job), all = total(job), several = from < to, kind = unitOf(job);
-  const [row, setRow] = useState(several); // all sheets in a row, to press the last one that is there
-  const [last, setLast] = useState(null); // the one that was pressed: so many are there
-  const p = printers.value.get(job.prints_at ?? job.printer), where = [nameBesidePlace(p) || job.printer, p?.location].filter(Boolean).join(", ");
-  const send = async (body) => {
-    const next = body.done ? all + 1 : body.reprint_from ?? body.printed + 1;
-    // An answer that names its doubt is safe to repeat at another server. keepalive lets it outlive the page.
-    const doubt = job.in_doubt.id, resolve = () => post(`/v1/jobs/${job.id}/resolve`, { ...body, doubt }, { repeatable: Boolean(doubt), keepalive: true });
-    if (await attempt("answered", resolve)) answered( // in the language of the page that is shown by then
-      next <= all ? t("units.printNow", aboutUnits(job, next, all)) : t("doubt.ended", { job: jobName(job) }),
-      `${where}.${body.reprint_from ? ` ${t("doubt.discard", { kind })}` : ""}`);
-  };
+/** Sends an answer. An older server knows only printed, which is the same number unless the job has quantities. */
+function resolve(job, { came_out, partial }) {
+  // An answer that names its doubt is safe to repeat at another server. keepalive lets it outlive the page.
+  const doubt = job.in_doubt.id, send = (body) => post(`/v1/jobs/${job.id}/resolve`, { ...body, doubt }, { repeatable: Boolean(doubt), keepalive: true });
+  if (!job.in_doubt.unit) return send({ printed: came_out });
+  const isOlder = (problem) => problem.status === 400 && !problem.code && !hasQuantities(job);
+  return send({ came_out, partial }).catch((problem) => (isOlder(problem) ? send({ printed: came_out }) : Promise.reject(problem)));
+}
+
+/** Asks what to do with an indivisible batch that the doubt does not list, such as an earlier one. */
+const askPartial = (job) => chosen({
+  title: t("doubt.inBatch", { job: jobName(job) }), yes: t("doubt.answer"), choices: [["reprint", t("doubt.batchAgain")], ["skip", t("doubt.batchSkip")]],
+});
+
+/** The two answers about one unit. */
+function yesOrNo(job, unit) {
+  const all = total(job), kind = unitOf(job);
+  const again = t("doubt.again", { ...aboutUnit(job, unit), kind: unit === all ? "alone" : unit + 1 === all ? "andLast" : "andRest", from: unit + 1, to: all });
+  return [{ title: t("doubt.yes", { kind }), does: restAfter(job, unit), came_out: unit }, { title: t("doubt.no", { kind }), does: again, came_out: unit - 1, torn: true }];
+}
+
+/** What to check, where a glance at the top of the pile would mislead. */
+function adviceOn(job) {
+  const kind = unitOf(job), n = pagesOf(job), labels = /zpl|epl|tspl/.test(job.format);
+  const size = n > 1 && !/escpos/.test(job.format) && t("doubt.size", { kind: labels && "label", n });
+  if (kind === "batch" || kind === "document") return [t("doubt.check", { kind }), size].filter(Boolean).join(" ");
+  if (job.per_sheet > 1 && job.options?.sides?.startsWith("two")) return t("doubt.check", { kind: "sides" });
+  return !isCounted(job) && total(job) > 1 && (kind === "label" || job.copies > 1) ? t("doubt.check", { kind: "alike" }) : "";
+}
+
+function Ask({ job, answered, isOver }) {
+  const { from, to } = doubtOf(job), several = from < to, kind = unitOf(job), counted = isCounted(job);
+  const [row, setRow] = useState(several && !counted); // all sheets in a row, to press the last one that is there
+  const [last, setLast] = useState(null); // the one that was pressed, or the number that was typed: so many are there
+  const p = printers.value.get(job.prints_at ?? job.printer);
+  const send = (answer) => attempt("answered", () => resolve(job, answer).then(() => answered(answer), (problem) => {
+    if (problem.code !== "indivisible") throw problem;
+    askPartial(job).then((partial) => partial && send({ ...answer, partial, next: NaN }));
+  }));
   const pending = usePending(send);
   const show = (asRow, pressed) => { pending.takeBack(); setRow(asRow); setLast(pressed); };
-  const nobody = async () => {
+  const dropRest = async () => {
     pending.takeBack();
-    const left = from === to && from === all ? "" : t("units.dropped", aboutUnits(job, from, all));
-    if (await confirmed({ title: t("doubt.end", { job: jobName(job) }), text: left, yes: t("doubt.dropRest") })) await send({ done: true });
+    const text = [to < total(job) && t("units.dropped", aboutUnits(job, to + 1, total(job))), t("doubt.notAgain")].filter(Boolean).join(" ");
+    if (!await confirmed({ title: t("job.cancelTitle", { job: jobName(job) }), text, yes: t("doubt.dropRest") })) return;
+    if (isOver()) say(`${t("failure.not", { kind: "canceled" })} ${t("failure.next", { kind: "doubt-answered" })}`);
+    else if (await attempt("canceled", () => post(`/v1/jobs/${job.id}/cancel`))) answered({});
   };
-  const rest = (n) => (n < all ? t("units.printThen", aboutUnits(job, n + 1, all)) : t("doubt.wasLast", { kind }));
-  const again = t("doubt.again", { ...aboutUnit(job, from), kind: from === all ? "alone" : from + 1 === all ? "andLast" : "andRest", from: from + 1, to: all });
-  const whole = kind === "document", sender = senderOf(job), link = html`<a href=${`#/jobs/${job.id}`}>${jobName(job)}</a>`;
+  const answers = counted ? answersTo(job, last) : !row ? yesOrNo(job, from) : last === null ? []
+    : [{ title: last ? t("doubt.isLast", aboutUnit(job, last)) : t("doubt.noneThere", { kind }), does: restAfter(job, last), came_out: last }];
+  const box = useRef();
+  useLayoutEffect(() => { if (counted && answers.length) box.current.scrollIntoView({ block: "nearest" }); }, [answers.length]); // on a phone
+  const sender = senderOf(job), link = html`<a href=${`#/jobs/${job.id}`}>${jobName(job)}</a>`;
   return html`<article class="ask">
     <div class="q1">
-      <h1><span>${accident(job)}</span>${t(row && !whole ? "doubt.pressLast" : "doubt.look", aboutUnit(job, from))}</h1>
-      <p>${t("doubt.go", { kind: p?.location && "located", printer: nameBesidePlace(p) || job.printer, location: p?.location })} <${Lies} job=${job} unit=${from} several=${several}/>${" "}
-        ${t(sender ? "doubt.jobFrom" : "doubt.job", { job: link, sender })}${job.reserved && ` ${t("doubt.blocks")}`}</p>
+      <h1><span>${accident(job)}</span>${t(counted ? "doubt.count" : row ? "doubt.pressLast" : "doubt.look", aboutUnit(job, from))}</h1>
+      <p>${t("doubt.go", { kind: p?.location && "located", printer: nameBesidePlace(p) || job.printer, location: p?.location })} ${!counted && html`<${Lies} job=${job} unit=${from} several=${several}/>`}${" "}
+        <b>${adviceOn(job)}</b> ${t(sender ? "doubt.jobFrom" : "doubt.job", { job: link, sender })}${job.reserved && ` ${t("doubt.blocks")}`}</p>
     </div>
-    <div class=${row && !whole ? "evidence row" : "evidence"}>${row && !whole
+    <div class=${row ? "evidence row" : "evidence"}>${row
       ? html`<${Row} job=${job} from=${from} to=${to} last=${last} press=${(n) => show(true, n)}/>`
-      : html`<${Neighbours} job=${job} unit=${from}/>`}</div>
-    <${Answers} key=${`${row}/${last}`} pending=${pending} answers=${row && !whole
-      ? last === null ? [] : [[Full, last ? t("doubt.isLast", aboutUnit(job, last)) : t("doubt.noneThere", { kind }), rest(last), { printed: last }]]
-      : [[Full, t("doubt.yes", { kind }), rest(from), { printed: from }],
-        [Torn, t("doubt.no", { kind }), again, { reprint_from: from }]]}>
-      ${!whole && (!row ? from > 1 && html`<button class="word" type="button" onClick=${() => show(true, null)}>${t("doubt.earlier", { kind })}</button>`
-        : !several && html`<button class="word" type="button" onClick=${() => show(false, null)}>${t("doubt.back")}</button>`)}
-      <button class="word" type="button" onClick=${nobody}>${t("doubt.dropRest")}</button>
-      ${job.reserved && html`<button class="word" type="button" onClick=${() => stepAside(job)}>${t("doubt.stepAside")}</button>`}
-    <//>
+      : html`<${Neighbours} job=${job} from=${from} to=${to}/>`}</div>
+    <div class="answers" ref=${box}>
+      ${counted && html`<${Count} job=${job} count=${last} onCount=${(n) => show(false, n)}/>`}
+      <${Answers} key=${`${row}/${last}`} pending=${pending} answers=${answers}/>
+      <div class="others">
+        ${!counted && (!row ? from > 1 && html`<button class="word" type="button" onClick=${() => show(true, null)}>${t("doubt.earlier", { kind })}</button>`
+          : !several && html`<button class="word" type="button" onClick=${() => show(false, null)}>${t("doubt.back")}</button>`)}
+        ${!obstacle(job, "cancel") && html`<button class="word" type="button" onClick=${dropRest}>${t("doubt.dropRest")}</button>`}
+        ${job.reserved && html`<button class="word" type="button" onClick=${() => stepAside(job)}>${t("doubt.stepAside")}</button>`}
+      </div>
+    </div>
   </article>`;
 }
 
@@ -103,17 +140,17 @@ function Ask({ job, answered }) {
 function Lies({ job, unit, several }) {
   const { data } = useFetched(`/v1/jobs?printer=${encodeURIComponent(job.printer)}&limit=20`);
   if (!data) return null;
-  const since = !job.reserved && (job.inside || data.jobs.some((j) => j.id !== job.id && j.changed > job.changed && j.printed > 0));
+  const since = !job.reserved && (job.inside || data.jobs.some((j) => j.id !== job.id && j.changed > job.changed && outOf(j) > 0));
   if (several) return t(since ? "doubt.lastBelow" : "doubt.lastOnTop", aboutUnit(job, unit));
   return t(since ? "doubt.below" : "doubt.onTop", aboutUnit(job, unit));
 }
 
-/** The page in doubt between the ones before and after it. */
-function Neighbours({ job, unit }) {
+/** The first page in doubt, between the last that came out and the first that was not sent. */
+function Neighbours({ job, from, to }) {
   const figure = (n, state, says) => html`<figure>${n > 0 && n <= total(job) && html`
     <${Sheet} job=${job} unit=${n} state=${state} width=${480} label=${t("doubt.picture", aboutUnit(job, n))}/>
     <figcaption><b>${upper(unitName(job, n, ["doubt.caption", "doubt.captionOfCopy"]))}</b>${t(says, aboutUnit(job, n))}</figcaption>`}</figure>`;
-  return html`${figure(unit - 1, "printed", "doubt.cameOut")}${figure(unit, "doubt", "doubt.lookFor")}${figure(unit + 1, "waiting", "doubt.notSent")}`;
+  return html`${figure(from - 1, "printed", "doubt.cameOut")}${figure(from, "doubt", isCounted(job) ? "frame.doubt" : "doubt.lookFor")}${figure(to + 1, "waiting", "doubt.notSent")}`;
 }
 
 /** The sheets that may be there, and the one before them. 0 stands for none. */
@@ -165,11 +202,8 @@ function usePending(send) {
 }
 
 /** The answers, of which none is the main one. The second click of a double click does nothing: it may have begun on another page. */
-function Answers({ answers, pending: { pressed, left, press, takeBack }, children }) {
-  return html`<div class="answers">
-    ${answers.map(([Drawing, title, does, body], i) => html`<button class="answer" type="button" aria-pressed=${pressed === i} onClick=${(event) => event.detail < 2 && (pressed === i ? takeBack() : press(i, body))}>
-      <${Drawing}/><b>${title}</b><span>${pressed === i && left > 0 ? t("doubt.countdown", { seconds: left }) : does}</span></button>`)}
-    <p class="sr" role="status">${pressed !== null && t("doubt.pressed", { answer: answers[pressed][1], n: patience })}</p>
-    <div class="others">${children}</div>
-  </div>`;
+function Answers({ answers, pending: { pressed, left, press, takeBack } }) {
+  return html`${answers.map((answer, i) => html`<button class="answer" type="button" aria-pressed=${pressed === i} onClick=${(event) => event.detail < 2 && (pressed === i ? takeBack() : press(i, answer))}>
+      <${answer.torn ? Torn : Full}/><b>${answer.title}</b><span>${pressed === i && left > 0 ? t("doubt.countdown", { seconds: left }) : answer.does}</span></button>`)}
+    <p class="sr" role="status">${answers[pressed] && t("doubt.pressed", { answer: answers[pressed].title, n: patience })}</p>`;
 }

@@ -1,7 +1,8 @@
 // The words for a job's state, its pages and its paper. They are apart from words.js because the first view does not need them.
 
 import { t } from "./messages.js";
-import { clock, doubtOf, isAway, lacksDevice, lower, number, pageOf, trouble, unitName, unitOf, upper } from "./words.js";
+import { cluster } from "./watch.js";
+import { clock, doubtOf, hasQuantities, isAway, lacksDevice, lower, nextOf, number, outOf, pageOf, plural, trouble, unitName, unitOf, upper } from "./words.js";
 
 /** @typedef {Record<string, any>} Job */
 /** @typedef {Record<string, any>} Printer */
@@ -16,7 +17,7 @@ export function paperName(media) {
 }
 
 /**
- * The values of a message about the units from one to another. Its variants are single, page, label, sheet and copy.
+ * The values of a message about the units from one to another. Its variants are single, page, label, sheet, receipt, batch and copy.
  * @param {Job} job
  * @param {number} from
  * @param {number} to
@@ -36,14 +37,26 @@ export function aboutUnits(job, from, to) {
  */
 export function range(job, first, last, [one, many] = ["", ""]) {
   const { kind, unit, from, to } = aboutUnits(job, first, last);
-  return kind === "single" ? `${upper(unit)}${one}` : `${upper(kind === "copy" ? "copies" : `${kind}s`)} ${number(from)} to ${number(to)}${many}`;
+  return kind === "single" ? `${upper(unit)}${one}` : `${upper(plural(2, kind))} ${number(from)} to ${number(to)}${many}`;
+}
+
+/** Whether a release goes on after what is out. Before cluster version 13, it begins again. */
+export const continues = () => cluster.value?.version >= 13;
+
+/**
+ * Where a job begins if it does not continue: where a person last let it go on.
+ * @param {Job} job
+ */
+export function restart(job) {
+  if (hasQuantities(job) && (job.start || job.attempts?.length > 1)) return "where it last began";
+  return job.start ? unitName(job, job.start + 1) : `its first ${unitOf(job) === "label" ? "label" : "page"}`;
 }
 
 /**
- * Where a job begins again after a release or a move: where a person last let it go on.
+ * Where a held job goes on when it is released.
  * @param {Job} job
  */
-export const restart = (job) => (job.start ? unitName(job, job.start + 1) : `its first ${unitOf(job) === "label" ? "label" : "page"}`);
+export const resumption = (job) => (continues() && outOf(job) > 0 ? unitName(job, nextOf(job)) : restart(job));
 
 /** What a job is once it has stopped, by its field stopping. */
 export const stoppedAs = { hold: "held", cancel: "canceled", move: "moved" };
@@ -78,7 +91,7 @@ export function stateOf(job, printer) {
     case "aborted":
       return is("canceled", job.reason === "job-ttl-expired" ? because("overdue") : "", "failed");
   }
-  if (job.reason === "in-doubt") return is("doubt", job.in_doubt ? unitName(job, doubtOf(job).from) : "");
+  if (job.reason === "in-doubt") return is("doubt", job.in_doubt ? t("units.name", aboutUnits(job, doubtOf(job).from, doubtOf(job).to)) : "");
   if (job.failure) return is("stopped", because("failed"), "held");
   if (job.restored) return is("held", findingOf(job)[0]);
   if (waitsForOwner(job)) return is("held", because("owner"));
@@ -108,8 +121,8 @@ export function holdUp(p) {
 export const findingOf = (job) => [
   t("state.finding", { kind: job.restored.finding }),
   {
-    "not-printed": `The printer says that ${job.start ? "the rest" : "it"} has not come out. Release prints it from ${restart(job)}.`,
-    "partly-printed": `The printer has printed some or all of it. Release prints it from ${restart(job)} again.`,
+    "not-printed": `The printer says that ${job.start ? "the rest" : "it"} has not come out. Release prints it from ${resumption(job)}.`,
+    "partly-printed": `The printer has printed some or all of it. Release prints it from ${resumption(job)}, so some may come out twice.`,
     printed: "The printer has printed all of it. Release ends the job, and prints nothing.",
   }[String(job.restored.finding)] ?? "The printer cannot say whether it has printed this job. Look for it before you release it.",
 ];

@@ -1,6 +1,6 @@
 // A job: where are my pages, and who did what?
 
-import { begun, cancelNow, jobActions, obstacle, stepAside } from "./actions.js";
+import { begun, cancelNow, jobActions, mayStartOver, obstacle, startOver, stepAside } from "./actions.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
@@ -18,7 +18,7 @@ import { isolate } from "./text.js";
 import { Warnings } from "./warnings.js";
 import { printers, titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
-import { clock, doubtOf, jobName, number, plural, question, total, unitOf, upper } from "./words.js";
+import { clock, doubtOf, jobName, nextOf, number, outOf, plural, question, total, unitOf, upper } from "./words.js";
 
 export function Job({ id }) {
   const numbered = /^[1-9]\d{0,14}$/.test(id);
@@ -35,7 +35,7 @@ export function Job({ id }) {
       <div class="btns" hidden=${!actions.length}>${actions.map(([title, verb, act]) => {
         const why = obstacle(job, verb);
         return html`<button class="btn" type="button" aria-disabled=${why ? "true" : undefined} title=${why || undefined} onClick=${() => why || act(job)}>${title}</button>`;
-      })}</div>
+      })}${mayStartOver(job) && html`<button class="btn" type="button" onClick=${() => startOver(job)}>Start over</button>`}</div>
     </div>
     ${job.warnings && html`<${Warnings} warnings=${job.warnings}/>`}
     <${HeldForRelease} job=${job}/><${Others} job=${job}/>
@@ -79,10 +79,11 @@ function getLines(path) {
 }
 
 function summary(job, p) {
-  const [, word, why] = stateOf(job, p), all = total(job);
+  const [, word, why] = stateOf(job, p);
   if (job.checks_device) return "A check of";
-  if (job.state === "processing") return `${placeIn(job, Math.min(job.printed + 1, all))} is printing on`;
+  if (job.state === "processing") return `${placeIn(job, nextOf(job))} is printing on`;
   if (job.reason === "in-doubt") return "Waits until somebody looks at the paper at";
+  if (job.unseen) return "Ended by an answer, at";
   if (job.failure) return html`<mark>Could not be printed</mark> on`;
   if (job.state === "stopped") return "Cannot go on at"; // the story says why
   return `${word}${why ? `, ${why},` : ""} ${job.state === "completed" ? "on" : "at"}`;
@@ -100,10 +101,10 @@ const Event = ({ job, event }) => html`<li data-is=${event.is}>
   </div></li>`;
 
 export function pageState(job, n) {
-  if (n <= job.printed) return "printed";
+  if (n <= outOf(job)) return "printed";
   const goesOn = job.state === "pending" || begun(job); // after a move by force, pages in doubt print again
   if (job.in_doubt && !goesOn && n >= doubtOf(job).from && n <= doubtOf(job).to) return "doubt";
-  return job.state === "processing" && n === job.printed + 1 ? "printing" : "waiting";
+  return job.state === "processing" && n === outOf(job) + 1 ? "printing" : "waiting";
 }
 
 /** So many pages are shown one by one. Of more, those in the middle are a number. */
@@ -116,8 +117,9 @@ function caption(job, n) {
 }
 
 function Pages({ job, from, to, fixed }) {
-  const all = Array.from({ length: to - from + 1 }, (_, i) => from + i), near = job.printed + 1;
-  const shown = all.length <= many ? all : all.filter((n) => n < from + 3 || n > to - 1 || Math.abs(n - near) <= 3 || pageState(job, n) === "doubt" && n < near + 20);
+  const run = (first, length) => Array.from({ length }, (_, i) => first + i), next = outOf(job) + 1;
+  const some = to - from < many ? run(from, to - from + 1) : [...run(from, 3), ...run(next - 3, 7), ...run(next, 20).filter((n) => pageState(job, n) === "doubt"), to];
+  const shown = [...new Set(some)].filter((n) => n >= from && n <= to).sort((a, b) => a - b);
   return html`<ol class="pages">${shown.map((n, i) => {
     const state = fixed ?? pageState(job, n), gap = i > 0 ? n - shown[i - 1] - 1 : 0;
     return html`${gap > 0 && html`<li key=${`gap ${n}`} class="gap"><p>${number(gap)} more</p></li>`}
@@ -126,20 +128,20 @@ function Pages({ job, from, to, fixed }) {
 }
 
 function Side({ job, log }) {
-  const all = total(job), count = { printed: job.printed, printing: job.state === "processing" && job.printed < all ? 1 : 0, doubt: 0 };
-  if (job.in_doubt && (job.state === "held" || job.state === "canceled" && doubtOf(job).from > job.printed)) count.doubt = doubtOf(job).to - doubtOf(job).from + 1;
+  const all = total(job), count = { printed: outOf(job), printing: job.state === "processing" && outOf(job) < all ? 1 : 0, doubt: 0 };
+  if (job.in_doubt && (job.state === "held" || job.state === "canceled" && doubtOf(job).from > outOf(job))) count.doubt = doubtOf(job).to - doubtOf(job).from + 1;
   count.waiting = all - count.printed - count.printing - count.doubt;
-  const ended = job.state === "canceled" || job.state === "aborted";
+  const ended = ["completed", "canceled", "aborted"].includes(job.state);
   const row = (name, word) => html`<div><dt><span class="state" data-state=${name}><${Icon} name=${name} class=""/>${name === "doubt" && count.doubt ? html`<mark>${word}</mark>` : word}</span></dt><dd class="num">${number(count[name])}</dd></div>`;
   const { media, sides } = job.options ?? {}, paper = [media && paperName(media), sides && (sides === "one-sided" ? "one side" : "both sides")].filter(Boolean).join(", ");
   const fact = (name, value) => value && html`<div><dt>${name}</dt><dd>${value}</dd></div>`;
   const mine = owns(job) && !job.document_gone;
   return html`<aside class="side">
-    <h2>${upper(unitOf(job) === "document" ? "copie" : unitOf(job))}s</h2>
-    <dl class="facts">${row("printed", "Printed")}${row("printing", "Printing")}${row("doubt", "In doubt")}${row("waiting", ended ? "Not printed" : "Waiting")}</dl>
+    <h2>${upper(plural(2, unitOf(job) === "document" ? "copy" : unitOf(job)))}</h2>
+    <dl class="facts">${row("printed", "Printed")}${row("printing", "Printing")}${row("doubt", "In doubt")}${row("waiting", job.unseen ? "Not known" : ended ? "Not printed" : "Waiting")}${fact("Left out", job.progress?.left_out && number(job.progress.left_out))}</dl>
     ${log && html`<${Readers} job=${job} log=${log}/>`}
     <h2>About this job</h2>
-    <dl class="facts">${fact("Number", job.id)}${fact("From", senderOf(job) && html`<${Sender} job=${job}/>`)}${fact(unitOf(job) === "label" ? "Labels" : "Pages", pagesOf(job) > 0 && number(pagesOf(job)))}${fact("Copies", number(job.copies))}${fact("Paper", paper)}${fact("Output", outputs[job.output])}${fact("Account", job.options?.["job-account-id"])}${fact("Turn", job.priority === 50 ? "Usual (50)" : job.priority || "")}
+    <dl class="facts">${fact("Number", job.id)}${fact("From", senderOf(job) && html`<${Sender} job=${job}/>`)}${fact({ label: "Labels", batch: "Labels", receipt: "Receipts" }[unitOf(job)] ?? "Pages", pagesOf(job) > 0 && number(pagesOf(job)))}${fact("Copies", number(job.copies))}${fact("Paper", paper)}${fact("Output", outputs[job.output])}${fact("Account", job.options?.["job-account-id"])}${fact("Turn", job.priority === 50 ? "Usual (50)" : job.priority || "")}
       ${fact("File", html`${mine && html`<button class="word" type="button" onClick=${() => download(`/v1/jobs/${job.id}/document`, jobName(job), "opened")}>Open</button>, `}${size(job.bytes)}`)}
       ${fact("Kept", job.document_gone ? "No longer" : "For a while after the last page")}</dl>
   </aside>`;

@@ -7,7 +7,7 @@ import { useFetched } from "./fetched.js";
 import { Choice, Field, periodOf, PrinterFilter, queryOf, useFilter } from "./filters.js";
 import { html } from "./html.js";
 import { Icon } from "./icons.js";
-import { stateOf } from "./job-words.js";
+import { continues, stateOf } from "./job-words.js";
 import { useKeys } from "./keys.js";
 import { progressOf, unitAtHand } from "./progress.js";
 import { Unread, useReport } from "./report.js";
@@ -138,7 +138,7 @@ async function actOn(jobs, act) {
   const [title, verb] = jobActions.find(([, , does]) => does === act), able = jobs.filter((job) => !obstacle(job, verb));
   if (!able.length && jobs.length) return say(`${obstacle(jobs[0], verb)}.`);
   if (able.length < 2) return able.length && act(able[0]);
-  const again = verb !== "release" && able.some(begun) ? "Those that have begun print from their first page again." : "";
+  const again = (verb === "move" || verb === "hold" && !continues()) && able.some(begun) ? "Those that have begun print from their first page again." : "";
   const twice = verb === "release" && able.some(mayPrintTwice) ? "Some may be printed already, and would come out twice." : "";
   const text = verb === "cancel" ? "What is not on paper yet will not print." : again || twice;
   let to;

@@ -4,6 +4,7 @@ import { placeOf } from "./devices.js";
 import { attempt, confirmed } from "./dialog.js";
 import { getAllJobs } from "./fetched.js";
 import { html } from "./html.js";
+import { continues } from "./job-words.js";
 import { saveSettings } from "./save.js";
 import { get, may, owns, post } from "./server.js";
 import { titleOf } from "./watch.js";
@@ -44,7 +45,7 @@ async function heldAt(name) {
 /** @param {string} name */
 export async function askLanguage(name) {
   const printer = await get(`/v1/printers/${encodeURIComponent(name)}`);
-  const begun = (await heldAt(name)).some((job) => job.printed > 0);
+  const begun = !continues() && (await heldAt(name)).some((job) => job.printed > 0);
   const uris = withoutLanguage(printer);
   /** @param {string} uri */
   const field = (uri) => html`<label class="field"><span>${uris.length > 1 ? placeOf(uri) : "Language"}</span><select name=${uri} required>

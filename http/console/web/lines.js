@@ -5,7 +5,7 @@ import { stoppedAs } from "./job-words.js";
 import { claimOf, personOf } from "./sender.js";
 import { taskOf } from "./tasks.js";
 import { titleOf } from "./watch.js";
-import { clock, lower, number } from "./words.js";
+import { clock, lower, number, plural } from "./words.js";
 
 /** @typedef {Record<string, any>} Line As docs/reference/log-lines.md has it. */
 
@@ -32,12 +32,19 @@ const rolesIn = (line) => (line.roles ?? []).map((/** @type {string} */ role) =>
 const personIn = (line) => line.name || line.login || line.person;
 
 /**
- * What somebody has said about a job in doubt. The line has how much is out, but not what was asked.
+ * What somebody has answered about a job in doubt. Only a count says what they saw. Before cluster version 13, a line
+ * has no answer: one that ended its job may also have meant that nobody needs the rest.
  * @param {Line} line
+ * @param {(n: number) => string} [nameOf] Names a unit of the job, if that is at hand.
  */
-function answerIn({ state, printed }) {
-  if (state === "completed") return "all of it came out";
-  return printed > 0 ? `page ${number(printed)} was the last that came out` : "nothing came out";
+export function answerIn({ answer, state, printed, out = printed, came_out: seen = 0, unit, partial }, nameOf) {
+  const noun = unit === "format" ? "batch" : (unit ?? "page or label format");
+  if (answer === "came_out") {
+    const choice = { reprint: "; print the unfinished batch again", skip: "; leave out the rest of the batch" }[String(partial)] ?? "";
+    return `${seen ? `${number(seen)} ${plural(seen, noun)}` : "nothing"} came out${choice}`;
+  }
+  if (state === "completed") return "print no more of it";
+  return out > 0 ? `go on with ${nameOf?.(out + 1) ?? `${noun} ${number(out + 1)}`}` : "print it from its beginning";
 }
 
 /** @param {{id: number, name?: string}} props */
@@ -57,19 +64,20 @@ const sentences = {
   close: (_, { who, ofJob }) => html`${who} said that no further document${ofJob} follows`,
   "parts-set": (_, { who, ofJob }) => html`${who} changed what happens to further documents${ofJob}`,
   hold: (line, { who, job }) => html`${who} ${did(line)} ${job}`,
-  release: (line, { who, job, ofJob }) => (line.hold_until && !line.via ? html`The hold${ofJob} ended by itself` : html`${who} released ${job}`),
+  release: (line, { who, job, ofJob }) =>
+    line.hold_until && !line.via ? html`The hold${ofJob} ended by itself` : html`${who} released ${job}${line.start_over && ", to start over"}`,
   cancel: (line, { who, job }) => html`${who} ${did(line)} ${job}${line.force && " without the printer"}`,
   move: (line, { who, job }) => html`${who} ${did(line)} ${job} to ${titleOf(line.to)}${line.force && ", without waiting"}`,
   "job-set": (line, { who, job, ofJob }) => (line.priority ? html`${who} changed the turn${ofJob}` : html`${who} changed ${job}`),
   "job-reordered": (_, { who, ofJob }) => html`${who} changed the turn${ofJob}`,
-  resolve: (line, { who, ofJob, here }) => html`${who} looked at the paper${ofJob}${!here && `: ${answerIn(line)}`}`, // the story knows more
+  resolve: (line, { who, job, here }) => (here ? `${who} answered` : html`${who} answered for ${job}: ${answerIn(line)}`), // the story knows more
   check: (_, { who, printer }) => html`${who} started a check of ${printer}`,
   checked: (line, { printer }) => html`The check of ${printer} ${line.state === "completed" ? "is finished" : "ended early"}`,
   "step-aside": (_, { who, job }) => html`${who} let the others go before ${job}`,
   "document-read": (_, { who, ofJob }) => html`${who} read the document${ofJob}`,
 
   term: () => "Another server leads",
-  printed: (line, { ofJob }) => html`Page ${number(line.printed)}${ofJob} is out`,
+  printed: (line, { ofJob }) => html`${line.out === undefined ? "Page" : "Label or receipt"} ${number(line.out ?? line.printed)}${ofJob} is out`,
   done: (line, { job, ofJob }) => (line.outcome === "completed" ? html`The last page${ofJob} is out` : html`The printer has stopped ${job}`),
   doubt: (_, { ofJob }) => html`The printer cannot say which pages${ofJob} came out`,
 

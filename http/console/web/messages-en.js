@@ -106,9 +106,21 @@ export default {
   "signIn.idle": "You were signed out because this page was not used for {duration}.",
   "signIn.cut": "<mark>The last action on this page may not have been done.</mark> If it was yours, sign in and check.",
 
-  "unit.name": { page: "page {number}", label: "label {number}", sheet: "sheet {number}", copy: "copy {number}", document: "the document" },
-  "unit.ofCopy": { page: "page {number} of copy {copy}", label: "label {number} of copy {copy}", sheet: "sheet {number} of copy {copy}" },
-  "unit.state": { printed: "{unit}, printed", printing: "{unit}, printing", doubt: "{unit}, in doubt", other: "{unit}, waiting" },
+  "unit.name": {
+    page: "page {number}",
+    label: "label {number}",
+    sheet: "sheet {number}",
+    copy: "copy {number}",
+    document: "the document",
+    receipt: "receipt {number}",
+    batch: "batch {number}",
+  },
+  "unit.ofCopy": {
+    page: "page {number} of copy {copy}",
+    label: "label {number} of copy {copy}",
+    sheet: "sheet {number} of copy {copy}",
+    batch: "batch {number} of copy {copy}",
+  },
   accident: {
     "device-cannot-tell": "The connection was lost while {unit} was printing.",
     "stopped-unclear": "The job was stopped while {unit} was printing.",
@@ -121,10 +133,18 @@ export default {
     "page-torn": "The connection broke while {unit} was printing.",
     "labels-beyond": "The printer counted too many labels. Some may have come out twice, from {unit} on.",
     "labels-restarted": "The printer may have restarted while {unit} was printing.",
+    somewhere: "The printer cannot say how far it got.",
     other: "The printer cannot say whether {unit} came out.",
   },
   "question.one": { document: "Is the document complete?", other: "Is {unit} complete?" },
-  "question.several": { page: "Which pages came out?", label: "Which labels came out?", sheet: "Which sheets came out?" },
+  "question.several": { page: "Which pages came out?", label: "Which labels came out?", sheet: "Which sheets came out?", batch: "Which batches came out?" },
+  "question.count": {
+    page: "How many pages came out?",
+    label: "How many labels came out?",
+    sheet: "How many sheets came out?",
+    receipt: "How many receipts came out?",
+    document: "How many copies came out?",
+  },
 
   trouble: {
     paper: "Out of paper",
@@ -172,6 +192,7 @@ export default {
     letters: "Some letters may be wrong",
     "content-lines-wrapped": "Long lines are broken",
     "content-page-overflow": "Pages run over",
+    "printed-again": "Some of it may be at two printers",
     other: "It may not look as meant",
   },
 

@@ -21,7 +21,7 @@ import { idleWord, Levels } from "./supplies.js";
 import { isolate } from "./text.js";
 import { followersOf } from "./triage.js";
 import { jobs, printers } from "./watch.js";
-import { count, isAway, jobName, lower, nameBesidePlace, notice, siteRemedy, total, trouble } from "./words.js";
+import { count, isAway, jobName, lower, nameBesidePlace, nextOf, notice, siteRemedy, trouble } from "./words.js";
 
 export function Printer({ id }) {
   const alike = [...printers.value.keys()].filter((other) => other.toLowerCase() === id.toLowerCase()), name = alike.length === 1 ? alike[0] : id;
@@ -80,7 +80,7 @@ const isSilent = (p) => isAway(p) || Boolean(p.waits_for_site);
 function Now({ p }) {
   const job = (p.jobs ?? []).map((id) => jobs.value.get(id)).find(Boolean);
   if (!job) return html`<div class=${`now empty-bed bay`} data-state=${isSilent(p) ? "away" : "ready"}><div class="bed"></div></div>`;
-  const unit = Math.min(job.printed + 1, total(job)), stuck = job.state === "stopped"; // then nobody knows of any paper yet
+  const unit = nextOf(job), stuck = job.state === "stopped"; // then nobody knows of any paper yet
   return html`<div class="now bay" data-state=${isSilent(p) ? "away" : undefined}><div class="bed"><${owns(job) ? Sheet : BlankSheet} key=${unit} job=${job} unit=${unit} state=${stuck ? "none" : "printed"} width=${320}/></div>
     <p class="said"><b><a href=${`#/jobs/${job.id}`}>${jobName(job)}</a></b>${placeIn(job, unit)}${senderOf(job) && `, from ${senderOf(job)}`}</p></div>`;
 }

@@ -1,6 +1,6 @@
 // How long a job is, and how far it has come. The servers count in units, and a PDF of any length is one unit until its printer answers.
 
-import { isWhole, number, plural, total, unitName, unitOf, upper } from "./words.js";
+import { hasQuantities, isCounted, isWhole, number, outOf, plural, total, unitName, unitOf, upper } from "./words.js";
 
 /** @typedef {{state: string, units: number, copies: number, printed: number, pages?: number, per_sheet?: number, reordered?: boolean, options?: Record<string, string>}} Job */
 
@@ -9,16 +9,17 @@ import { isWhole, number, plural, total, unitName, unitOf, upper } from "./words
  * @param {Job} job
  */
 export function pagesOf(job) {
+  if (hasQuantities(job)) return Math.ceil(total(job) / job.copies);
   if (job.per_sheet === 1) return job.units;
   const selected = (job.options?.["page-ranges"] || job.reordered) && (job.per_sheet || isWhole(job)); // then pages counts the others, too
-  return selected ? 0 : job.pages || (isWhole(job) || job.per_sheet ? 0 : job.units);
+  return selected ? 0 : job.pages || (isWhole(job) || job.per_sheet || unitOf(job) === "batch" ? 0 : job.units);
 }
 
 /**
  * The unit that is printing, or else the last one that is out.
  * @param {Job} job
  */
-export const unitAtHand = (job) => Math.min(job.printed + (job.state === "processing" ? 1 : 0), total(job));
+export const unitAtHand = (job) => Math.min(outOf(job) + (job.state === "processing" ? 1 : 0), total(job));
 
 /**
  * What stands under "Pages": "24", "7 of 24", "2 of 12 sheets" or "copy 1 of 2". It is empty if the pages are not counted.
@@ -28,7 +29,7 @@ export function progressOf(job) {
   const all = total(job);
   const at = job.state === "completed" ? 0 : unitAtHand(job);
   const part = at ? `${number(at)} of ${number(all)}` : "";
-  if (unitOf(job) === "sheet") return `${part || number(all)} ${plural(all, "sheet")}`;
+  if (unitOf(job) === "sheet" || (part && unitOf(job) === "batch")) return `${part || number(all)} ${plural(all, unitOf(job))}`;
   if (part && !isWhole(job)) return part;
   if (part && all > 1) return `copy ${part}`;
   return pagesOf(job) ? number(pagesOf(job) * job.copies) : "";
@@ -42,6 +43,6 @@ export function progressOf(job) {
 export function placeIn(job, n) {
   const name = upper(unitName(job, n));
   if (unitOf(job) === "document") return job.copies > 1 ? `${name} of ${number(job.copies)}` : name;
-  if (job.reordered) return `${name} of ${number(total(job))}`;
+  if (job.reordered || isCounted(job)) return `${name} of ${number(total(job))}`;
   return job.copies > 1 ? name : `${name} of ${number(job.units)}`;
 }

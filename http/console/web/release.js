@@ -5,6 +5,7 @@ import { cancel } from "./actions.js";
 import { attempt, confirmed } from "./dialog.js";
 import { getAllJobs, useFetched } from "./fetched.js";
 import { html } from "./html.js";
+import { continues } from "./job-words.js";
 import { State } from "./jobs.js";
 import { t } from "./messages.js";
 import { pagesOf } from "./progress.js";
@@ -13,7 +14,23 @@ import { get, may, me, post } from "./server.js";
 import { isolate } from "./text.js";
 import { printers, titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
-import { clock, failure, failureOf, isTimeout, jobName, lower, nameBesidePlace, printerName, total, trouble, unitName, unitOf, upper } from "./words.js";
+import {
+  clock,
+  failure,
+  failureOf,
+  isTimeout,
+  jobName,
+  lower,
+  nameBesidePlace,
+  nextOf,
+  outOf,
+  printerName,
+  total,
+  trouble,
+  unitName,
+  unitOf,
+  upper,
+} from "./words.js";
 
 /** @typedef {import("./progress.js").Job & Record<string, any>} Job */
 /** @typedef {import("./redirect.js").Printer & Record<string, any>} Printer */
@@ -182,7 +199,7 @@ function Row({ job, p, main, busy, sending, refused, print, after }) {
       ${waits(job) && releaseName(job, p) && button(t(sending ? "print.sending" : "print.print"), print, main ? "btn ink" : "btn")}
       ${job.reason === "in-doubt" && html`<a class="btn" href=${`#/doubt/${job.id}`}>${t("doubt.answer")}</a>`}
       ${!job.ended && job.stopping !== "cancel" && (waits(job) ? button(t("release.delete"), remove) : button(t("release.cancel"), () => cancel(job)))}
-      ${["pending", "stopped"].includes(job.state) && !job.stopping && !job.printed && button(t("release.takeBack"), takeBack)}
+      ${["pending", "stopped"].includes(job.state) && !job.stopping && !outOf(job) && button(t("release.takeBack"), takeBack)}
     </div></li>`;
 }
 
@@ -193,7 +210,8 @@ function Row({ job, p, main, busy, sending, refused, print, after }) {
 function summaryOf(job) {
   const pages = pagesOf(job);
   const size = [
-    pages > 0 && t(unitOf(job) === "label" ? "release.labels" : "release.pages", { n: pages }),
+    pages > 0 &&
+      t(["label", "batch"].includes(unitOf(job)) ? "release.labels" : unitOf(job) === "receipt" ? "release.receipts" : "release.pages", { n: pages }),
     job.copies > 1 && t("release.copies", { n: job.copies }),
   ];
   return upper([...size, t("release.keptUntil", { time: clock(job.release_by) })].filter(Boolean).join(", "));
@@ -205,7 +223,8 @@ function summaryOf(job) {
  * @param {Printer} p
  */
 function noteOf(job, p) {
-  if (waits(job) && job.printed > 0)
+  if (waits(job) && outOf(job) > 0 && continues()) return t("release.resumes", { unit: unitName(job, nextOf(job)) });
+  if (waits(job) && outOf(job) > 0)
     return job.start ? t("release.resumes", { unit: unitName(job, job.start + 1) }) : t("release.restarts", { kind: unitOf(job) });
   if (waits(job)) return job.duplicate_of ? t("release.duplicate") : "";
   if (job.restored) return t("release.restored");
@@ -213,9 +232,6 @@ function noteOf(job, p) {
   if (job.stopping) return t(job.stopping === "cancel" ? "release.canceling" : "release.holding");
   const at = job.prints_at ?? job.printer;
   const far =
-    job.printed > 0 &&
-    job.printed < total(job) &&
-    unitOf(job) !== "document" &&
-    t("release.progress", { kind: unitOf(job), out: job.printed, all: total(job) });
+    outOf(job) > 0 && outOf(job) < total(job) && unitOf(job) !== "document" && t("release.progress", { kind: unitOf(job), out: outOf(job), all: total(job) });
   return [far, job.released && at !== (p.alias_of ?? p.name) && t("release.notHere", { place: titleOf(at) })].filter(Boolean).join(" ");
 }

@@ -1,12 +1,12 @@
 // A page on the screen: its picture if it can be drawn, the texts of a ZPL label, or else a white sheet with its number.
 
 import { useEffect, useState } from "preact/hooks";
-import { BlankSheet, numberOn } from "./blank-sheet.js";
+import { BlankSheet } from "./blank-sheet.js";
 import { html } from "./html.js";
 import { t } from "./messages.js";
 import { call, mayAnswer, owns } from "./server.js";
 import { afterVisit, thisVisit } from "./visit.js";
-import { doubtOf, unitName } from "./words.js";
+import { doubtOf, hasQuantities, pageOf, unitName } from "./words.js";
 
 const kept = new Map(); // pictures by path, oldest first; null: there is none
 const keep = 300;
@@ -20,6 +20,11 @@ afterVisit(() => {
 });
 
 const isZPL = (job) => /zpl/.test(job.format);
+
+function pathOf(job, unit, width) {
+  const query = [!isZPL(job) && `width=${width}`, hasQuantities(job) ? `piece=${unit}` : job.reordered && "unit=true"].filter(Boolean).join("&");
+  return `/v1/jobs/${job.id}/pages/${job.reordered ? unit : pageOf(job, unit)}${isZPL(job) ? "/fields" : ""}${query && `?${query}`}`;
+}
 
 /** Reads a picture of a page: {url, width, height}, {fields} for a ZPL label, or null if there is none. */
 async function readPicture(job, path) {
@@ -65,8 +70,7 @@ function maySee(job, unit) {
  * hear of it.
  */
 export function Sheet({ job, unit, state, width = 160, style, label }) {
-  const page = numberOn(job, unit), see = maySee(job, unit) && state !== "none";
-  const path = `/v1/jobs/${job.id}/pages/${page}${isZPL(job) ? "/fields" : `?width=${width}`}${job.reordered ? `${isZPL(job) ? "?" : "&"}unit=true` : ""}`, [image, setImage] = useState(kept.get(path));
+  const see = maySee(job, unit) && state !== "none", path = pathOf(job, unit, width), [image, setImage] = useState(kept.get(path));
   useEffect(() => {
     let ended = false;
     setImage(kept.get(path));

@@ -1,9 +1,9 @@
 // Turns the log's lines about a job into what happened, for people.
 
-import { findingOf, holdUp, range, restart, stopOf, stoppedAs } from "./job-words.js";
-import { isByPerson, remarksOf, sentenceOf } from "./lines.js";
+import { findingOf, holdUp, range, resumption, stopOf, stoppedAs } from "./job-words.js";
+import { answerIn, isByPerson, remarksOf, sentenceOf } from "./lines.js";
 import { printers, titleOf } from "./watch.js";
-import { clock, doubtOf, failureOf, lower, total, unitName, upper } from "./words.js";
+import { clock, doubtOf, failureOf, lower, outOf, total, unitName, upper } from "./words.js";
 
 /** Whether a line says that somebody got the job's document, on the screen or on paper. That also happens after its end. */
 export const isReading = (job, line) => line.type === "document-read" || line.type === "reprint" && line.of === job.id;
@@ -13,13 +13,29 @@ const withoutRepeats = (lines) => lines.filter((line, i) => line.type !== "docum
 
 const eventOf = (job, line, rest) => ({ key: line.seq, time: line.time, what: sentenceOf(line, { here: job.id }), note: upper(remarksOf(line)), is: "person", ...rest });
 
-/** Adds to a job that only the log knows how long it was, and how far it came. Only its lines say that. */
-export function withProgress(job, lines) {
-  if (!job.from_log) return job;
+/** Converts a number of the API's units. Where labels have quantities, the lines say it themselves. */
+const counted = (job, units) => Math.max(units - (job.progress?.left_out ?? 0), 0);
+
+/**
+ * Adds to a job what only its lines know. unseen says that an answer has completed it without saying what came out: before cluster
+ * version 13, "Do not print the rest" did that. Then only what was out before counts as printed.
+ */
+export function withProgress(found, lines) {
+  const job = found.from_log ? fromLog(found, lines) : found;
+  const [last, before] = lines.filter((line) => line.job === job.id && ["printed", "done", "doubt", "resume", "resolve"].includes(line.type)).reverse();
+  if (last?.type !== "resolve" || last.answer || last.state !== "completed") return job;
+  const out = before?.printed ?? 0;
+  return { ...job, unseen: true, printed: out, progress: job.progress && { ...job.progress, out } };
+}
+
+/** Adds to a job that only the log knows how long it was, and how far it came. */
+function fromLog(job, lines) {
   const last = (field) => lines.findLast((line) => line.job === job.id && line[field] !== undefined && !["intent", "remote", "usage"].includes(line.type));
-  const counted = last("units"), units = counted?.units || job.pages || 1, copies = job.copies || 1;
+  const sized = last("units"), units = sized?.units || job.pages || 1, copies = job.copies || 1;
   const printed = job.state === "completed" ? units * copies : last("printed")?.printed ?? 0;
-  return { ...job, units, copies, printed, reordered: counted?.type === "plan" && units !== job.pages };
+  const out = last("out")?.out, unit = /escpos/.test(job.format) ? "receipt" : "label";
+  const progress = out === undefined ? undefined : { unit, out, total: job.state === "completed" ? out : Math.max(out, (job.pages || units) * copies) };
+  return { ...job, units, copies, printed, progress, reordered: sized?.type === "plan" && units !== job.pages };
 }
 
 /**
@@ -32,11 +48,12 @@ export function storyOf(job, allLines) {
   const lines = withoutRepeats(allLines.filter((line) => !isLater(line))), later = withoutRepeats(allLines.filter(isLater));
   const events = [], all = total(job);
   let out = 0, began = null, leader = null, lastDoubt = null;
+  const outIn = (line) => line.out ?? counted(job, line.printed);
   const add = (line, rest) => events.push(eventOf(job, line, rest));
   const printed = (line) => { // a page is out: it belongs to the run that is going on
-    if (line.printed <= out) return;
+    if (!(outIn(line) > out)) return;
     began ??= { line, from: out + 1 };
-    out = line.printed;
+    out = outIn(line);
   };
   const close = () => {
     if (began) events.push({ key: `from ${began.line.seq}`, time: began.line.time, what: range(job, began.from, out, [" printed", " printed"]), pages: [began.from, out], state: "printed" });
@@ -47,10 +64,9 @@ export function storyOf(job, allLines) {
     else if (["printed", "done", "doubt", "recall"].includes(line.type)) printed(line);
     else if (line.type === "start") {
       leader = line.term;
-      if (line.from < out) { // it prints again, after a hold or a move
-        close();
-        out = line.from;
-      }
+      const from = line.out ?? counted(job, line.from ?? out);
+      if (from < out) close(); // it prints again
+      out = Math.min(from, out);
     } else if (line.type === "resume" && leader && line.term !== leader) {
       printed(line);
       close();
@@ -58,9 +74,9 @@ export function storyOf(job, allLines) {
       add(line, { what: "Its server stopped, and another took over", is: "server", note: tookOver(job, line, out) });
     } else if (line.type === "resolve") {
       close();
-      const doubt = out + 1, there = line.printed >= doubt;
-      out = line.printed;
-      add(line, { what: [sentenceOf(line, { here: job.id }), ":"], more: `${unitName(job, doubt)} was ${there ? "there" : "not there"}`, pages: there ? [doubt, out] : undefined });
+      const seen = Math.min(line.came_out ?? 0, outIn(line)), pages = seen > out ? [out + 1, seen] : undefined;
+      add(line, { what: [sentenceOf(line, { here: job.id }), ":"], more: answerIn(line, (n) => unitName(job, n)), pages, state: "printed", gap: line.partial === "skip" });
+      out = job.unseen && line.state === "completed" ? outOf(job) : outIn(line);
     } else if (line.type === "job-restored") {
       close();
       add(line, { is: "server" });
@@ -74,9 +90,9 @@ export function storyOf(job, allLines) {
       events.push(pastDoubt(job, line));
     }
   }
-  if (lines.length) printed({ ...lines.at(-1), printed: job.printed }); // the job may have been read after its lines
+  if (lines.length) printed({ ...lines.at(-1), out: outOf(job) }); // the job may have been read after its lines
   if (job.state === "pending") close();
-  out = job.state === "pending" ? job.printed : Math.max(out, job.printed);
+  out = job.state === "pending" ? outOf(job) : Math.max(out, outOf(job));
   if (!lines.length) events.push({ key: "sent", time: job.submitted.time, what: "Sent" }, ...(out ? [{ key: "out", time: job.began, what: range(job, 1, out, [" printed", " printed"]), pages: [1, out] }] : []));
   return [...finish(job, events, began, out, all), ...later.map((line) => eventOf(job, line))];
 }
@@ -95,7 +111,8 @@ const actions = ["hold", "release", "cancel", "move", "step-aside", "job-set", "
 const isOpen = (job, doubt) => job.state === "held" && job.in_doubt?.id === doubt.id;
 
 function pastDoubt(job, line) {
-  const { from, to } = doubtOf({ ...job, in_doubt: line.doubt });
+  const { copy, from: first, last = job.units * job.copies } = line.doubt;
+  const { from, to } = doubtOf({ ...job, in_doubt: { at_least: counted(job, (copy - 1) * job.units + first - 1), at_most: counted(job, last), ...line.doubt } });
   return { key: `doubt ${line.seq}`, time: line.time, what: range(job, from, to, [" was in doubt", " were in doubt"]), is: "doubt" };
 }
 
@@ -107,19 +124,25 @@ function* finish(job, events, began, out, all) {
   const printer = printers.value.get(job.printer);
   const from = began && job.state !== "held" ? began.from : out + 1;
   if (job.reason === "in-doubt" && job.state === "held") yield { key: "doubt", is: "now", doubt: true, pages: [out + 1, all] };
-  else if (ended) yield { key: "end", time: job.ended, is: "now", what: { completed: "All of it is printed", canceled: job.reason === "job-release-expired" ? "Nobody collected it in time" : "It was canceled", aborted: job.reason === "job-ttl-expired" ? "It waited too long, and has expired" : "It failed" }[job.state], pages: out < all ? [out + 1, all] : undefined, note: comfort(job, events) };
+  else if (ended) yield { key: "end", time: job.ended, is: "now", what: { completed: completion(job, events), canceled: job.reason === "job-release-expired" ? "Nobody collected it in time" : "It was canceled", aborted: job.reason === "job-ttl-expired" ? "It waited too long, and has expired" : "It failed" }[job.state], pages: out < all ? [out + 1, all] : undefined, note: comfort(job, events) };
   else if (job.state === "stopped" && job.stopping) yield { key: "now", is: "now", what: `It is not ${stoppedAs[job.stopping]} yet.`, more: "It waits until the printer says what came out.", note: stuck(job), pages: [from, all] };
   else if (job.state === "stopped" && job.waits?.startsWith("expired")) yield { key: "now", is: "now", what: "It waited too long.", more: "It expires as soon as the printer says that nothing came out.", pages: [from, all] };
   else if (job.state === "stopped") yield { key: "now", is: "now", what: "It cannot go on.", ...because(job, printer && stopOf(printer)), pages: [from, all] };
   else if (job.state === "processing") yield { key: "now", time: began?.line.time, is: "now", what: from > 1 ? `${upper(unitName(job, from))} was sent, and the rest follows` : "It is printing", pages: [from, all] };
-  else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: failureOf(job), note: job.waits?.includes("printq job cancel") ? "Releasing it would only hold it again." : `Release tries it again, from ${restart(job)}.`, pages: [out + 1, all] };
+  else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: failureOf(job), note: job.waits?.includes("printq job cancel") ? "Releasing it would only hold it again." : `Release tries it again, from ${resumption(job)}.`, pages: [out + 1, all] };
   else if (job.restored) yield { key: "now", is: "now", what: "It is held.", more: findingOf(job)[1], pages: out < all ? [out + 1, all] : undefined };
   else if (job.needs_person === "possible-duplicate") yield { key: "now", is: "now", what: "It is held.", more: `It is the same as job ${job.duplicate_of}.`, note: "Cancel it, or release it if both are wanted.", pages: [out + 1, all] };
   else if (job.waits_for) yield { key: "now", is: "ahead", what: `It waits for job ${job.waits_for}.`, more: "That job is partly printed, and needs a person.", pages: [out + 1, all] };
   else if (job.reason === "job-incoming") yield { key: "now", is: "ahead", what: "It waits for its file" };
   else if (job.hold_until) yield { key: "now", is: "ahead", what: `It is held until ${clock(job.hold_until)}.`, note: "Then it prints by itself. Release prints it now.", pages: [out + 1, all] };
   else if (job.state === "pending" && holdUp(printer)) yield { key: "now", is: "now", what: "It waits for the printer.", ...because(job, holdUp(printer)), pages: [out + 1, all] };
-  else yield { key: "now", is: "ahead", what: job.state === "held" ? "It is held" : "It waits for its turn", pages: [out + 1, all] };
+  else yield { key: "now", is: "ahead", what: job.state === "held" ? "It is held" : "It waits for its turn", note: job.state === "held" && out > 0 && `Release prints it from ${resumption(job)}.`, pages: [out + 1, all] };
+}
+
+function completion(job, events) {
+  if (job.unseen) return "It has ended. The log does not say whether the rest came out";
+  if (events.some((event) => event.gap)) return "It is printed, except for what was left out";
+  return job.in_doubt || job.reason === "job-completed-with-warnings" ? "It has ended. What was in doubt may be missing, or there twice" : "All of it is printed";
 }
 
 /** The part of an event that says what is wrong with the printer, and what to do. */
@@ -139,6 +162,6 @@ function tookOver(job, line, out) {
 
 /** What people want to know after an accident. Whatever is printed twice takes a second attempt. */
 function comfort(job, events) {
-  const once = job.state === "completed" && job.attempts?.length === 1;
+  const once = job.state === "completed" && job.attempts?.length === 1 && !events.some((event) => event.is === "doubt");
   return once && events.some((event) => event.is === "server") && "Nothing is missing, and nothing came out twice.";
 }

@@ -6,7 +6,7 @@ import { inEnglish, numerals, pageLanguage, t } from "./messages.js";
 /** "Three", "13": numbers up to twelve are words at the beginning of a sentence. */
 export const word = (n) => upper(numerals[n] ?? number(n));
 export const count = (n, noun) => `${word(n)} ${plural(n, noun)}`;
-export const plural = (n, noun) => (n === 1 ? noun : `${noun}s`);
+export const plural = (n, noun) => (n === 1 ? noun : { copy: "copies", batch: "batches" }[noun] ?? `${noun}s`);
 export const number = new Intl.NumberFormat("en").format;
 /** The order of names. */
 export const compare = new Intl.Collator("en", { numeric: true }).compare;
@@ -34,18 +34,36 @@ export const nameBesidePlace = (p) => (p?.toldBy === "name" ? `${p.info} (${p.na
 export const byName = (printers) => [...printers].sort((a, b) => compare(printerName(a), printerName(b)));
 export const jobName = (job) => job.name || t("job.name", { id: String(job.id) });
 
-/** What a job's units are called. A document that prints in one piece is one. */
+/**
+ * What a person counts of a job: page, sheet, label, receipt, document (a copy that prints in one piece) or batch (a label format
+ * that makes an unknown number of labels). In the console, that is a unit. Older servers send no progress.
+ */
 export function unitOf(job) {
+  if (job.in_doubt?.indivisible?.some(isOpenEnded) && !hasQuantities(job)) return "batch";
+  if (job.progress) return { copy: "document", format: "batch" }[job.progress.unit] ?? job.progress.unit;
   if (job.per_sheet > 1) return "sheet";
-  if (/zpl|epl|escpos|label/i.test(job.format ?? "")) return "label";
+  const uneven = !job.per_sheet && (job.pages ?? job.units) !== job.units;
+  if (/zpl/i.test(job.format)) return uneven ? "batch" : "label";
+  if (/epl|tspl|escpos|label/i.test(job.format) && !uneven) return "label";
   if (job.reordered) return "sheet";
-  return job.units === 1 && job.pages !== 1 && job.pages !== undefined ? "document" : "page";
+  return job.units === 1 && uneven ? "document" : "page";
 }
 
-export const total = (job) => job.units * job.copies;
+/** Whether an indivisible batch is counted as one label, but may make more. */
+export const isOpenEnded = ({ code, first, last }) => code === "stored-format" && first === last;
+
+export const total = (job) => job.progress?.total ?? job.units * job.copies;
+export const outOf = (job) => job.progress?.out ?? job.printed;
+export const nextOf = (job) => Math.min(outOf(job) + 1, total(job));
+
+/** Whether the document itself asks for several of a label, or some are left out. The API's units, printed and start then count something else. */
+export const hasQuantities = (job) => total(job) !== job.units * job.copies || job.progress?.left_out > 0;
+
+/** Whether a job's paper is all alike, or may be. Then only counting tells how far it has come. */
+export const isCounted = (job) => unitOf(job) !== "batch" && total(job) > 1 && (hasQuantities(job) || job.units === 1 || unitOf(job) === "receipt");
 
 /** Whether each copy goes to the printer in one piece, which may have any number of pages. */
-export const isWhole = (job) => !job.per_sheet && job.units === 1 && job.pages !== 1;
+export const isWhole = (job) => unitOf(job) === "document";
 
 /** The first page of the document on a unit. n counts over all copies. */
 export function pageOf(job, n) {
@@ -63,7 +81,7 @@ export function pageOf(job, n) {
 export function unitName(job, n, [name, ofCopy] = ["unit.name", "unit.ofCopy"]) {
   const kind = unitOf(job), copy = Math.ceil(n / job.units);
   if (kind === "document") return t(name, { kind: job.copies > 1 ? "copy" : kind, number: String(n) });
-  if (job.reordered) return t(name, { kind, number: String(n) });
+  if (job.reordered || isCounted(job)) return t(name, { kind, number: String(n) });
   const number = String(kind === "page" ? pageOf(job, n) : n - (copy - 1) * job.units);
   return t(job.copies > 1 ? ofCopy : name, { kind, number, copy: String(copy) });
 }
@@ -73,17 +91,22 @@ export const aboutUnit = (job, n) => ({ kind: unitOf(job), unit: unitName(job, n
 
 /** The first and the last unit in doubt, counted over all copies. */
 export function doubtOf(job) {
+  const { at_least: least = 0, at_most: most } = job.in_doubt;
+  if (most) return { from: Math.min(least + 1, most), to: most };
   const from = (job.in_doubt.copy - 1) * job.units + job.in_doubt.from;
   return { from, to: Math.max(from, Math.min(job.in_doubt.last ?? total(job), total(job))) };
 }
 
 /** What happened while a page was printing, by the code of the doubt. */
-export const accident = (job) => t("accident", { kind: job.in_doubt.code, unit: unitName(job, doubtOf(job).from) });
+export function accident(job) {
+  const { from, to } = doubtOf(job), { code } = job.in_doubt;
+  return t("accident", { kind: from < to && isCounted(job) && !/restored|beyond/.test(code) ? "somewhere" : code, unit: unitName(job, from) });
+}
 
 /** "Is page 7 complete?" */
 export function question(job) {
   const { from, to } = doubtOf(job);
-  return t(from === to || unitOf(job) === "document" ? "question.one" : "question.several", aboutUnit(job, from));
+  return t(isCounted(job) ? "question.count" : from === to ? "question.one" : "question.several", aboutUnit(job, from));
 }
 
 const labels = (p) => /label|band/i.test(`${p.name} ${p.info}`);

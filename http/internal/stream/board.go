@@ -155,6 +155,7 @@ func shownJob(j *queue.Job) *shown {
 	job := api.WatchedJob{
 		ID: j.Id, Printer: j.Printer, State: queue.JobState(j.State).String(), Name: j.Name, User: view.UserOf(j), Owner: j.Owner, OwnerName: j.OwnerName,
 		Format: j.Format, Pages: j.Pages, Units: j.Units, Copies: j.Copies, Printed: j.Printed, Reordered: queue.SheetsOf(j).Reordered(),
+		Progress: view.ProgressOf(j),
 	}
 	if job.PerSheet = view.PerSheet(j); job.PerSheet != 0 {
 		job.PageRanges = queue.OptionValue(j.Options, ticket.PageRanges)
@@ -165,7 +166,7 @@ func shownJob(j *queue.Job) *shown {
 }
 
 func shownCluster(s node.ClusterStatus, sites int) *shown {
-	c := api.WatchedCluster{ID: s.ID, Leader: s.Leader, Members: make([]api.WatchedMember, len(s.Members)), Sites: sites, Alarms: s.Alarms}
+	c := api.WatchedCluster{ID: s.ID, Leader: s.Leader, Version: s.Version, Members: make([]api.WatchedMember, len(s.Members)), Sites: sites, Alarms: s.Alarms}
 	for i, m := range s.Members {
 		c.Members[i] = api.WatchedMember{ID: m.ID, HTTP: m.HTTP, Voter: m.Voter, Connected: (m.Connected || m.Running) && !m.CutOff, CutOff: m.CutOff}
 	}

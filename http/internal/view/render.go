@@ -54,11 +54,7 @@ func JobOf(s *node.JobStatus) api.Job {
 	if j.Ended > 0 {
 		job.Ended = TimeOf(j.Ended)
 	}
-	if j.Units > 0 && j.Bytes > 0 {
-		g := queue.ProgressOf(j)
-		job.Progress = &api.Progress{Unit: g.Unit, Out: g.Out, Total: g.Total, LeftOut: g.LeftOut}
-	}
-	job.InDoubt = doubtOf(j)
+	job.Progress, job.InDoubt = ProgressOf(j), doubtOf(j)
 	if r := j.Restored; r != nil {
 		job.Restored = &api.Restored{Finding: queue.FindingOf(r).String(), WasHeld: r.WasHeld}
 	}
@@ -78,6 +74,15 @@ func JobOf(s *node.JobStatus) api.Job {
 		}
 	}
 	return job
+}
+
+// ProgressOf returns nil for a job without a document.
+func ProgressOf(j *queue.Job) *api.Progress {
+	if j.Units == 0 || j.Bytes == 0 {
+		return nil
+	}
+	g := queue.ProgressOf(j)
+	return &api.Progress{Unit: g.Unit, Out: g.Out, Total: g.Total, LeftOut: g.LeftOut}
 }
 
 func doubtOf(j *queue.Job) *api.Doubt {
