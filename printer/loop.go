@@ -2,6 +2,7 @@ package printer
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -205,7 +206,7 @@ func (l *loop) ended(w *worker, op *Operation, r Result) {
 // warn logs an error, but not again while retries fail in the same way.
 func (l *loop) warn(w *worker, err error) {
 	text := ""
-	if err != nil {
+	if err != nil && !errors.As(err, new(motion.Underway)) {
 		text = err.Error()
 	}
 	if text != "" && text != w.warned {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 	"printq/printer/render/failure"
 	"printq/queue"
 )
@@ -80,6 +81,9 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 	case op.Kind == SendWindow && errors.Is(r.Err, device.ErrRejected) && c.fallBack(op),
 		op.Kind == SendWindow && (fault == "" || !untouched(r.Err)):
 		c.interrupt(now, op, r)
+	case errors.As(r.Err, new(motion.Underway)):
+		c.retry, c.trouble = backoff{until: now.Add(firstRetry)}, trouble{}
+		c.watchdog.rewind()
 	case op.Kind == CloseAttempt && c.closeUnsent(op.Closing.Attempt, r.Err):
 	case errors.Is(r.Err, device.ErrStale), errors.Is(r.Err, device.ErrRefused), errors.Is(r.Err, errClass):
 		c.breakSession(now, op)

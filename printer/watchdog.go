@@ -103,7 +103,8 @@ func (p *planner) watch() {
 }
 
 func (p *planner) position(w *queue.Work) position {
-	return position{out: p.unitsOut(), part: w.PagesOut, taken: max(w.Sent, p.unitsSent(w))}
+	out := p.unitsOut()
+	return position{out: out, part: max(w.PagesOut, p.session.labels.beyond(w.Attempt, out).Part), taken: max(w.Sent, p.unitsSent(w))}
 }
 
 func (p *planner) reportStall(job uint64) {

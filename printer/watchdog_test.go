@@ -45,6 +45,18 @@ func (d slowDevice) Follow(ctx context.Context, j device.RemoteJob) (device.Outc
 	return device.Outcome{End: device.Completed, Known: true}, nil
 }
 
+// Print is that of an agent whose unit moves for as long as work returns true.
+func (d slowDevice) Print(ctx context.Context, _ device.Unit) error {
+	if d.work(ctx, nil) {
+		return motion.Underway{Err: device.ErrUnreachable}
+	}
+	return device.ErrUnreachable
+}
+
+func (slowDevice) Close(context.Context, device.Closing) (device.Mark, error) {
+	return device.Mark{Closed: true}, nil
+}
+
 func lasts(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):
@@ -118,5 +130,10 @@ func TestWatchdog(t *testing.T) {
 			t.Errorf("%v, sent again and again: %s", class, got)
 		}
 	}
+	requests := 0
+	expect(t, watchJob(t, slowDevice{class: queue.Fenced, work: func(ctx context.Context, _ waits) bool {
+		requests++
+		return lasts(ctx, 5*time.Second) && requests < 59
+	}}, 7, 0), ".....!!")
 	expect(t, watchJob(t, slowDevice{class: queue.WholeJob, work: hangs}, 7, 5), "...!!!!") // a new leader is no progress
 }

@@ -36,6 +36,7 @@ import (
 
 	"printq/internal/clip"
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 	"printq/queue"
 )
 
@@ -142,6 +143,7 @@ type Problem struct {
 	Kind   string `json:"kind"`
 	Reason string `json:"reason,omitempty"` // of kind waits: a printer-state-reasons keyword
 	Detail string `json:"detail"`
+	Moves  bool   `json:"moves,omitempty"` // of kind waits: the unit is printing, and nobody has to help
 	State  *State `json:"state,omitempty"` // if Open refused a stale token
 }
 
@@ -165,7 +167,7 @@ func problemOf(err error) (status int, p Problem) {
 		}
 	}
 	if trouble, ok := errors.AsType[*device.Trouble](err); ok {
-		return 503, Problem{Kind: "waits", Reason: trouble.Reason, Detail: err.Error()}
+		return 503, Problem{Kind: "waits", Reason: trouble.Reason, Detail: err.Error(), Moves: errors.As(err, new(motion.Underway))}
 	}
 	return 500, Problem{Kind: "failed", Detail: err.Error()}
 }
@@ -178,7 +180,11 @@ func errorOf(who string, p Problem) error {
 		}
 	}
 	if p.Kind == "waits" {
-		return &device.Trouble{Reason: clip.Line(p.Reason, maxWord), Detail: p.Detail}
+		trouble := &device.Trouble{Reason: clip.Line(p.Reason, maxWord), Detail: p.Detail}
+		if p.Moves {
+			return motion.Underway{Err: trouble}
+		}
+		return trouble
 	}
 	return fmt.Errorf("%s: %s", who, p.Detail)
 }

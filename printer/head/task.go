@@ -7,9 +7,11 @@ import (
 	"io"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 	"printq/printer/internal/setting"
 	"printq/queue"
 )
@@ -24,9 +26,15 @@ type task struct {
 	begun, dropped bool
 	stop           chan struct{} // closed when it is dropped
 
+	motions atomic.Int64 // since moved
+	moved   time.Time    // when any were last seen; Server.mu guards it
+
 	unwanted chan struct{} // device.Window.Discard
 	callOff  func()        // closes it
 }
+
+// stillTime is how long a unit counts as printing after its last motion.
+const stillTime = time.Minute
 
 var errDropped = &device.Trouble{Reason: "connecting-to-device", Detail: "the printer was not ready for the page"}
 
@@ -94,7 +102,14 @@ func (s *Server) await(ctx context.Context, t *task) error {
 	if ctx.Err() != nil || s.reason != "" {
 		t.drop()
 	}
-	return s.waitsFor("the printer has not finished the page yet")
+	if t.motions.Swap(0) > 0 {
+		t.moved = time.Now()
+	}
+	err := s.waitsFor("the printer has not finished the page yet")
+	if s.reason == "" && time.Since(t.moved) < stillTime {
+		return motion.Underway{Err: err}
+	}
+	return err
 }
 
 // run prints the task's unit. The argument after is the mark when the unit is out.
@@ -148,7 +163,7 @@ func (s *Server) send(t *task, spooled *os.File) error {
 	if err != nil {
 		return err
 	}
-	sent, err := s.printer.Send(s.ctx, device.Window{
+	sent, err := s.printer.Send(motion.Count(s.ctx, &t.motions), device.Window{
 		Token: u.Token.queue(), Job: job, From: to - 1, To: to,
 		Next: func(context.Context) (device.Piece, error) {
 			if !s.startSending(t) {

@@ -55,6 +55,7 @@ type labelPrinter struct {
 	partial         partialFormat
 	left            [2]int    // formats and labels, at the last motion
 	firstAnswer     time.Time // after the window was sent; zero: there was none
+	moved           bool      // less is left to print than before the last question
 	interruptions   int       // times that the printer has stopped in a way that spoils a label
 
 	silentSince time.Time // of the first ~HS since the last answer to one; zero: there was none
@@ -156,6 +157,7 @@ func (l *labelPrinter) receive(s zpl.Status) {
 		l.errorsAfter = 0
 		return
 	}
+	l.moved = l.moved || s.Labels < l.status.Labels || s.Formats < l.status.Formats
 	ours := l.unanswered() // a document may ask, too
 	l.status, l.answered, l.silentSince = s, min(l.answered+1, l.asked), time.Time{}
 	if ours && l.firstAnswer.IsZero() {
@@ -295,6 +297,10 @@ func (p *partialFormat) clear(status zpl.Status, printer string, write func([]by
 }
 
 func (l *labelPrinter) ask(s *sending) error {
+	if l.moved {
+		l.moved = false
+		motion.Note(s.ctx)
+	}
 	l.asked++
 	l.lastAsked = time.Now()
 	if l.silentSince.IsZero() {

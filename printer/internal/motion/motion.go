@@ -12,6 +12,13 @@ import (
 // PageTime is how long a printer that says that it prints, but counts nothing, is believed for each page.
 const PageTime = 15 * time.Second
 
+// Underway wraps the error of a print agent whose unit is not out yet, but moves.
+type Underway struct{ Err error }
+
+func (u Underway) Error() string { return u.Err.Error() }
+
+func (u Underway) Unwrap() error { return u.Err }
+
 type key struct{}
 
 // Count returns a context whose motions are added to n.

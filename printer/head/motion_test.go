@@ -1,0 +1,43 @@
+package head
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/internal/motion"
+)
+
+// An endlessPrinter moves once, lets a request time out, and never finishes.
+type endlessPrinter struct {
+	fakePrinter
+	timeouts chan time.Time
+}
+
+func (p *endlessPrinter) Send(ctx context.Context, _ device.Window) (device.Sent, error) {
+	motion.Note(ctx)
+	close(p.timeouts)
+	<-ctx.Done()
+	return device.Sent{}, ctx.Err()
+}
+
+func TestHeadSaysWhetherItsUnitMoves(t *testing.T) {
+	p := &endlessPrinter{timeouts: make(chan time.Time)}
+	s, d := start(t, t.TempDir(), p)
+	s.after = func(time.Duration) (<-chan time.Time, func()) { return p.timeouts, func() {} }
+	state, err := d.Open(t.Context(), opening(5))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, moves := range []bool{true, false} {
+		err := d.Print(t.Context(), page(state, 5, 7, 1, "one"))
+		if !errors.Is(err, device.ErrUnreachable) || errors.As(err, new(motion.Underway)) != moves {
+			t.Fatalf("%#v, want it to move: %v", err, moves)
+		}
+		s.mu.Lock()
+		s.task.moved = s.task.moved.Add(-stillTime)
+		s.mu.Unlock()
+	}
+}
