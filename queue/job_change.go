@@ -121,7 +121,7 @@ func (t *transition) setHold(j *job, m *queuepb.SetJob) bool {
 		j.Hold = *m.Hold
 		return was != *m.Hold || retimed
 	case *m.Hold == (j.state() == Held):
-		return retimed
+		return t.keepDuplicateHeld(j) || retimed
 	case *m.Hold:
 		t.to(j, Held, reasonHold)
 	default:

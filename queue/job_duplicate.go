@@ -2,6 +2,7 @@ package queue
 
 import (
 	"crypto/sha256"
+	"math"
 
 	"printq/queue/queuepb"
 )
@@ -9,6 +10,10 @@ import (
 // An unseen answer may not have reached its client. A client that lost the answer to its document may submit it again
 // without an idempotency key, as CUPS does. So an equal job that comes while the answer is unseen is held as a possible
 // duplicate. Members report which answers arrived.
+//
+// From PaperVersion on, that report releases the held job. A retry is created after its original, and a lost answer causes one retry
+// at most. So among equal jobs, the answer of each but the newest has one job waiting for it: the next to get its document, or the
+// job itself if its document came late. As many jobs stay held as answers were lost.
 type unseen struct {
 	record
 	queuepb.Unseen
@@ -28,7 +33,9 @@ type unseens struct {
 }
 
 func (x *unseens) add(u *unseen) {
-	x.byPrint[string(u.Print)], x.byJob[u.Job] = u, u
+	if x.byJob[u.Job] = u; u.Waiter == 0 {
+		x.byPrint[string(u.Print)] = u
+	}
 	x.byAge.push(u)
 }
 
@@ -47,21 +54,47 @@ func (t *transition) awaitSeen(j *job, lasts int64) (duplicateOf uint64) {
 	}
 	t.pruneUnseen()
 	u := &unseen{Unseen: queuepb.Unseen{Job: j.Id, Print: j.likeness(), Until: t.time + lasts, Index: t.entry.Index}}
-	if old := t.unseen.byPrint[string(u.Print)]; old != nil {
-		if old.Until > t.time && t.mayHavePrinted(old.Job) {
-			duplicateOf = old.Job
-		}
+	switch old := t.unseen.byPrint[string(u.Print)]; {
+	case old == nil:
+	case old.Until <= t.time, !t.mayHavePrinted(old.Job), old.Arrived && old.Job < j.Id:
 		t.dropUnseen(old)
+	case t.version < PaperVersion:
+		duplicateOf = old.Job
+		t.dropUnseen(old)
+	case old.Job < j.Id:
+		duplicateOf = old.Job
+		old.setWaiter(j)
+		t.touch(old)
+	default:
+		duplicateOf = old.Job
+		u.setWaiter(j)
 	}
 	t.unseen.add(u)
 	t.touch(u)
 	return duplicateOf
 }
 
-// mayHavePrinted reports whether a job has printed or will. A canceled or aborted job is submitted again for a reason.
+func (u *unseen) setWaiter(j *job) {
+	u.Waiter, u.Hold, u.HoldUntil = j.Id, j.Hold, j.HoldUntil
+	u.Gathers = j.HoldUntil != 0 && j.HoldUntil == j.Joined.GetComing().GetGathersUntil()
+}
+
+// mayHavePrinted reports whether a job has printed or will. A canceled or aborted job is submitted again for a reason, unless it
+// was a duplicate of one that prints.
 func (t *transition) mayHavePrinted(id uint64) bool {
+	prints := func(j *job) bool { return j == nil || j.state() != Canceled && j.state() != Aborted }
 	j := t.find(id)
-	return j == nil || j.state() != Canceled && j.state() != Aborted
+	return prints(j) || t.version >= PaperVersion && j.DuplicateOf != 0 && prints(t.find(j.DuplicateOf))
+}
+
+// keepDuplicateHeld leaves the release of a possible duplicate to a person. It reports whether that changed anything.
+func (t *transition) keepDuplicateHeld(j *job) bool {
+	u := t.unseen.byJob[min(j.Id, j.DuplicateOf)]
+	if u == nil || u.Waiter != j.Id || j.Reason != reasonDuplicate {
+		return false
+	}
+	t.dropUnseen(u)
+	return true
 }
 
 // pruneUnseen drops answers that are too old, and the oldest where there are too many.
@@ -93,16 +126,70 @@ func (t *transition) seen(m *queuepb.Seen) error {
 		return refuse("too-many", "jobs", MaxSeen, len(m.Jobs))
 	}
 	var jobs []uint64
+	var awaited []*unseen
+	oldestIncoming := t.oldestIncoming()
 	for _, id := range m.Jobs {
-		if u := t.unseen.byJob[id]; u != nil {
+		switch u := t.unseen.byJob[id]; {
+		case u == nil || u.Arrived:
+			continue
+		case u.Waiter != 0:
+			awaited = append(awaited, u)
 			t.dropUnseen(u)
-			jobs = append(jobs, id)
+		case t.version >= PaperVersion && oldestIncoming < id:
+			u.Arrived = true
+			t.touch(u)
+		default:
+			t.dropUnseen(u)
 		}
+		jobs = append(jobs, id)
+	}
+	if m.Submitted != 0 && t.acknowledge(m.Submitted) {
+		jobs = append(jobs, m.Submitted)
 	}
 	if jobs != nil {
 		t.begin("seen", "", 0)
 		t.ids("jobs", jobs)
 		t.end()
 	}
+	for _, u := range awaited {
+		t.releaseWaiter(u)
+	}
 	return nil
+}
+
+// oldestIncoming returns the lowest id of the jobs that wait for their documents.
+func (t *transition) oldestIncoming() uint64 {
+	id := uint64(math.MaxUint64)
+	for _, x := range t.incoming.list {
+		id = min(id, x.job.Id)
+	}
+	return id
+}
+
+// acknowledge records that the client of a submit has its answer. It reports whether that is news.
+func (t *transition) acknowledge(id uint64) bool {
+	j := t.find(id)
+	if j == nil || j.Acknowledged {
+		return false
+	}
+	j.Acknowledged = true
+	t.rewriteEnded(j)
+	return true
+}
+
+// releaseWaiter lets a job that has turned out to be no retry go on as it was asked for.
+func (t *transition) releaseWaiter(u *unseen) {
+	j := t.jobs[u.Waiter]
+	if j == nil || j.Reason != reasonDuplicate {
+		return
+	}
+	of, origin := j.DuplicateOf, t.origin
+	t.origin = nil // the report may have come with the request of somebody else
+	j.DuplicateOf, j.HoldUntil = 0, u.HoldUntil
+	t.pendOrHold(j, t.holds(u.Hold, u.HoldUntil) && (!u.Gathers || j.More))
+	t.begin("release", j.Printer, j.Id)
+	t.str("state", j.state().String())
+	t.num("duplicate_of", of)
+	t.end()
+	t.origin = origin
 }

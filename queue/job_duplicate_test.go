@@ -2,6 +2,7 @@ package queue
 
 import (
 	"errors"
+	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
@@ -144,4 +145,90 @@ func TestUnseenIsBounded(t *testing.T) {
 	if n := len(w.unseen.byJob); n != 1 {
 		t.Errorf("%d answers are kept too long", n)
 	}
+}
+
+// attachUnseen gives a job the document that all have, and returns its id.
+func (w *world) attachUnseen(id uint64, change ...func(*queuepb.AttachDocument)) uint64 {
+	w.Helper()
+	c := attachTo(id, "x")
+	c.GetAttachDocument().UnseenFor = int64(10 * time.Minute)
+	for _, f := range change {
+		f(c.GetAttachDocument())
+	}
+	if _, out := w.attachCommand(c, "x"); out.Err != nil {
+		w.Fatal(out.Err)
+	}
+	return id
+}
+
+// Four equal jobs get their documents and answers in a random order. A lost answer may have caused any later job, so it must keep
+// exactly one job held.
+func TestOneJobIsHeldForEachLostAnswer(t *testing.T) {
+	for seed := range uint64(300) {
+		w, dice := traysAt(t, Version), rand.New(rand.NewPCG(seed, 0))
+		for range 4 {
+			w.must(createJob("p"))
+		}
+		lost, held := 0, 0
+		for _, n := range dice.Perm(8) {
+			switch id := uint64(1 + n/2); {
+			case w.job(id).Bytes == 0:
+				w.attachUnseen(id)
+			case dice.IntN(3) > 0:
+				w.must(seen(id))
+			case id < 4:
+				lost++
+			}
+			w.drain()
+		}
+		for id := range uint64(4) {
+			if w.job(id+1).Reason == reasonDuplicate {
+				held++
+			}
+		}
+		if held != lost {
+			t.Fatalf("seed %d: %d jobs are held, want %d", seed, held, lost)
+		}
+	}
+}
+
+func TestWantedRepeatKeepsItsHolds(t *testing.T) {
+	gather := func(m *queuepb.AttachDocument) { m.Last, m.Gather = false, true }
+	hold := func(until int64) *queuepb.Command {
+		return setJob(2, func(m *queuepb.SetJob) { m.Hold, m.HoldUntil = new(true), until })
+	}
+	later := dawn.Add(time.Hour).UnixNano()
+	for name, c := range map[string]struct {
+		send   func(*world)
+		state  JobState
+		reason string
+		until  int64
+	}{
+		"none":          {func(w *world) { w.attachUnseen(2) }, Pending, "", 0},
+		"asked for":     {func(w *world) { w.must(hold(0)); w.attachUnseen(2) }, Held, reasonHold, 0},
+		"timed":         {func(w *world) { w.must(hold(later)); w.attachUnseen(2) }, Held, reasonHold, later},
+		"held later":    {func(w *world) { w.must(holdJob(w.attachUnseen(2))) }, Held, reasonDuplicate, 0},
+		"set later":     {func(w *world) { w.attachUnseen(2); w.must(hold(0)) }, Held, reasonDuplicate, 0},
+		"canceled":      {func(w *world) { w.must(cancelJob(w.attachUnseen(2))) }, Canceled, reasonCanceled, 0},
+		"more may come": {func(w *world) { w.attachUnseen(2, gather) }, Held, reasonHold, dawn.Add(PartWait).UnixNano()},
+		"all have come": {func(w *world) { w.must(closeJob(w.attachUnseen(2, gather))) }, Pending, "", 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := traysAt(t, Version)
+			w.attachUnseen(w.must(createJob("p")))
+			w.must(createJob("p"))
+			c.send(w)
+			w.must(seen(1))
+			if w.is(2, c.state, c.reason); w.job(2).HoldUntil != c.until {
+				t.Errorf("held until %d, want %d", w.job(2).HoldUntil, c.until)
+			}
+		})
+	}
+}
+
+func TestRetryOfACanceledDuplicate(t *testing.T) {
+	w := traysAt(t, Version)
+	w.attachUnseen(w.must(createJob("p")))
+	w.must(cancelJob(w.attachUnseen(w.must(createJob("p")))))
+	w.is(w.attachUnseen(w.must(createJob("p"))), Held, reasonDuplicate)
 }

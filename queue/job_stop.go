@@ -59,6 +59,7 @@ func (t *transition) hold(m *queuepb.Hold) error {
 	case j.HoldUntil != 0: // now only a person releases it
 		t.setHoldUntil(j, 0)
 		t.jobChanged(j)
+	case t.keepDuplicateHeld(j):
 	case j.state() == Held || j.Stopping == stopHold:
 		return nil
 	case j.device == nil:

@@ -106,6 +106,11 @@ func (t *transition) enqueue(j *job) {
 	t.awaitRelease(j)
 	hold := t.holds(j.Hold, j.HoldUntil)
 	j.Hold = false
+	t.pendOrHold(j, hold)
+}
+
+// pendOrHold gives a new job its first state. hold says that its sender has asked for a hold.
+func (t *transition) pendOrHold(j *job, hold bool) {
 	switch {
 	case j.DuplicateOf != 0:
 		t.to(j, Held, reasonDuplicate)

@@ -148,6 +148,8 @@ var since = map[protoreflect.FullName]uint32{
 
 	"printq.queue.v1.Report.stalled_job": PaperVersion,
 
+	"printq.queue.v1.Seen.submitted": PaperVersion,
+
 	"printq.queue.v1.Intake.quantities": PaperVersion,
 	"printq.queue.v1.Printed.part":      PaperVersion,
 	"printq.queue.v1.Done.part":         PaperVersion,

@@ -5,12 +5,14 @@ import (
 	"sync"
 	"time"
 
+	"printq/http/internal/intake"
+	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
-// seen collects the jobs whose clients have read the response to their document, until the log records it. The log may learn
-// this late and in batches: it only decides whether the same document in another job is held as a possible duplicate.
+// seen collects the jobs whose clients have read the response to their document, until the log records it. Meanwhile, the same
+// document in another job is held as a possible duplicate.
 type seen struct {
 	mu    sync.Mutex // guards jobs
 	jobs  []uint64
@@ -20,8 +22,11 @@ type seen struct {
 const (
 	// maxSeen bounds the jobs that are waiting to be recorded. The oldest are dropped.
 	maxSeen = 1 << 16
-	// seenDelay is how long jobs are collected before they are recorded together.
-	seenDelay = time.Second
+	// seenDelay is how long jobs are collected before they are recorded together, and seenRetry how long after an error.
+	seenDelay = 10 * time.Millisecond
+	seenRetry = time.Second
+	// duplicateWait is how long the response about a possible duplicate waits for its release.
+	duplicateWait = 2 * time.Second
 )
 
 func (s *seen) add(jobs ...uint64) {
@@ -52,6 +57,14 @@ func (h *Handler) reportWhenSeen(q *request, job uint64) {
 	}
 }
 
+// awaitNoDuplicate gives the response to an equal, older job time to arrive. So a client that prints a document again on purpose is
+// not told of a hold, and its next job does not overtake this one.
+func (h *Handler) awaitNoDuplicate(ctx context.Context, id uint64) {
+	intake.AwaitJob(ctx, h.node.Job, id, duplicateWait, func(j *node.JobStatus) bool {
+		return j.DuplicateOf == 0 || j.DuplicateOf > id || queue.JobState(j.State) != queue.Held || j.Edition < queue.Edition(queue.PaperVersion)
+	})
+}
+
 func seenCommand(jobs []uint64) *queuepb.Command {
 	return &queuepb.Command{Body: &queuepb.Command_Seen{Seen: &queuepb.Seen{Jobs: jobs}}}
 }
@@ -59,7 +72,7 @@ func seenCommand(jobs []uint64) *queuepb.Command {
 // Run records in the log which responses to documents their clients have read, until ctx ends. Without it, equal documents are
 // held as possible duplicates although the client meant to print them again.
 func (h *Handler) Run(ctx context.Context) error {
-	for {
+	for delay := seenDelay; ; {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -68,23 +81,25 @@ func (h *Handler) Run(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(seenDelay):
+		case <-time.After(delay):
 		}
-		h.recordSeen(ctx)
+		if delay = seenDelay; !h.recordSeen(ctx) {
+			delay = seenRetry
+		}
 	}
 }
 
-// recordSeen commits the collected jobs. After an error they are kept for the next time.
-func (h *Handler) recordSeen(ctx context.Context) {
+// recordSeen commits the collected jobs, and reports whether it could. If not, they are kept for the next time.
+func (h *Handler) recordSeen(ctx context.Context) bool {
 	for {
 		jobs := h.seen.take(queue.MaxSeen)
 		if len(jobs) == 0 {
-			return
+			return true
 		}
 		if _, err := h.propose(ctx, seenCommand(jobs), nil); err != nil {
 			h.options.Logger.Debug("cannot record yet which responses were read", "jobs", len(jobs), "error", err)
 			h.seen.add(jobs...)
-			return
+			return false
 		}
 	}
 }

@@ -72,6 +72,7 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 		return nil, err
 	}
 	if last {
+		h.awaitNoDuplicate(ctx, j.Id)
 		h.reportWhenSeen(q, j.Id)
 	}
 	h.countDocuments(q, j.Id, bool(last))

@@ -22,10 +22,9 @@
 // acknowledgement, by going on or by ending the connection in good order, and only if the first job is younger than ten
 // minutes.
 //
-// Only the member that sent an acknowledgement knows whether it was received, and only until it restarts. So if a
-// client always uses the same number and sends the same label through another member within ten minutes, it prints
-// once. Everything else rests on idempotency keys, which all members share. A client that takes a new number for a
-// repeat is not recognised.
+// The member that sent an acknowledgement records in the log that it was received. If it fails first, and the client
+// sends the same label under the same number through another member within ten minutes, it prints once. Everything else
+// rests on idempotency keys, which all members share. A client that takes a new number for a repeat is not recognised.
 //
 // # How a job is printed
 //

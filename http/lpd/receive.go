@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 
+	"printq/http/internal/wire"
 	"printq/http/tcpserver"
 	"printq/printer/document"
 )
@@ -47,16 +48,19 @@ func (n *session) receive(ctx context.Context) error {
 		}
 		// More data or an orderly end shows that the client has received the acknowledgement.
 		n.Busy(false)
-		if _, err := n.r.Peek(1); err != nil && err != io.EOF {
+		if _, err = n.r.Peek(1); err != nil && err != io.EOF {
 			return nil
 		}
 		n.Busy(true)
-		n.sent.confirm(*submitted, n.options.RepeatWindow)
+		n.sent.confirm(submitted.identity, n.options.RepeatWindow)
+		if err == nil || wire.Acknowledged(n.Conn.Conn) { // a client that had closed before may have given up, to try another member
+			n.recordReceipt(ctx, submitted.first)
+		}
 	}
 }
 
-// receiveJob takes one job. It returns the job's identity, or nil if the client has no more jobs.
-func (n *session) receiveJob(ctx context.Context) (*identity, error) {
+// receiveJob takes one job. It returns nil if the client has no more jobs.
+func (n *session) receiveJob(ctx context.Context) (*committed, error) {
 	j := &job{files: map[string]*tcpserver.Document{}}
 	defer func() { n.waiting.Add(-j.inMemory) }()
 	for {

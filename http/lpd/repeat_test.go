@@ -2,6 +2,8 @@ package lpd_test
 
 import (
 	"context"
+	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -126,5 +128,57 @@ func TestUnknown(t *testing.T) {
 	}
 	if n.Count() != 2 {
 		t.Errorf("%d jobs", n.Count())
+	}
+}
+
+// A client that always uses the same number wants a label each time, whichever member it reaches.
+func TestWantedAgainAtAnotherMember(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("the system does not report what was acknowledged")
+	}
+	n := tcpservertest.New("labels")
+	one, _ := serve(t, n, nil)
+	two, _ := serve(t, n, nil)
+	for _, label := range []string{"x", strings.Repeat("large\n", 1<<16)} {
+		for _, addr := range []string{one, two, one, two} {
+			c := dial(t, addr)
+			c.label(7, label)
+			c.Close()
+		}
+	}
+	if n.Count() != 8 {
+		t.Errorf("%d jobs, want 8", n.Count())
+	}
+}
+
+// A client that gives up closes its connection in good order, too.
+func TestGivenUpAndSentToAnotherMember(t *testing.T) {
+	n := tcpservertest.New("labels")
+	arrived, closed := make(chan struct{}, 8), make(chan struct{})
+	n.OnPropose = func(_ context.Context, _ *queuepb.Command, commit func() (node.Answer, error)) (node.Answer, error) {
+		arrived <- struct{}{}
+		<-closed
+		return commit()
+	}
+	one, _ := serve(t, n, nil)
+	two, _ := serve(t, n, nil)
+	c := dial(t, one)
+	c.begin("labels")
+	c.wantFile(2, "cfA007host", labelControl(7))
+	c.send("\x031 dfA007host\nx\x00")
+	if _, err := c.Read(make([]byte, 1)); err != nil {
+		t.Fatal(err)
+	}
+	<-arrived
+	c.Close()
+	close(closed)
+	if err := n.WaitLines(t.Context(), 2); err != nil {
+		t.Fatal(err)
+	}
+	c = dial(t, two)
+	c.label(7, "x")
+	c.end()
+	if n.Count() != 1 {
+		t.Errorf("%d jobs, want 1", n.Count())
 	}
 }

@@ -12,16 +12,28 @@ import (
 	"printq/http/internal/intake"
 	"printq/http/tcpserver"
 	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // maxRounds is how many times the same job may be sent on purpose and still have an idempotency key.
 const maxRounds = 1000
 
+// receiptWait is how long a job that looks like a retry waits for another member to record that the first was acknowledged.
+const receiptWait = time.Second
+
+// A committed job is in the log.
+type committed struct {
+	identity
+	first uint64 // the job of its first file
+}
+
 // submit submits one job for each file of a complete LPD job. If only some of them are committed and the client sends
 // the job again, these are not repeated.
-func (n *session) submit(ctx context.Context, j *job) (*identity, error) {
+func (n *session) submit(ctx context.Context, j *job) (*committed, error) {
 	id := identify(n.Host(), n.printer, j)
 	r := n.sent.next(id, n.options.RepeatWindow)
+	var first uint64
 	var refused error // one unreadable file keeps all from printing
 	for _, p := range j.control.prints {
 		refused = cmp.Or(refused, j.files[p.file].Refused)
@@ -34,10 +46,11 @@ func (n *session) submit(ctx context.Context, j *job) (*identity, error) {
 		if err != nil {
 			return nil, refuse("%w", err)
 		}
+		first = cmp.Or(first, a.Job)
 		n.options.Logger.Debug("submitted a job over lpd", "printer", n.printer, "host", n.Host(), "job", a.Job, "repeated", a.Repeated)
 	}
 	n.sent.note(id, r.number, false, n.options.RepeatWindow)
-	return &id, nil
+	return &committed{id, first}, nil
 }
 
 // A round counts how many times a client has sent the same job on purpose.
@@ -47,7 +60,7 @@ type round struct {
 }
 
 // submitFile submits a file, and finds the round of the job unless it is fixed already. If the job of a round is older
-// than the repeat window, this is a later round; if it is younger, this is a repeat.
+// than the repeat window or its client has the acknowledgement, this is a later round. Otherwise it is a repeat.
 func (n *session) submitFile(ctx context.Context, of tcpserver.Job, doc *tcpserver.Document, r *round, key func(int) string) (node.Answer, error) {
 	for ; ; r.number++ {
 		if of.Key = key(r.number); r.number >= maxRounds {
@@ -55,7 +68,7 @@ func (n *session) submitFile(ctx context.Context, of tcpserver.Job, doc *tcpserv
 		}
 		of.Request.Excuse = func(refusal error) error { return n.ifUsed(ctx, of.Key, refusal) }
 		a, err := tcpserver.Submit(ctx, n.options.Node, of, doc, n.options.CommitTimeout)
-		if err == nil && a.Repeated && !r.fixed && !n.recent(a.Job) {
+		if err == nil && a.Repeated && !r.fixed && !n.mayBeRetried(ctx, a.Job) {
 			continue
 		}
 		r.fixed = r.fixed || err == nil
@@ -73,10 +86,28 @@ func (n *session) ifUsed(ctx context.Context, key string, refusal error) error {
 	return intake.IfUsed(n.options.Node, access.From(ctx).Name, key, refusal)
 }
 
-// recent reports whether the job was submitted within the repeat window.
-func (n *session) recent(id uint64) bool {
+// mayBeRetried reports whether the job was submitted within the repeat window, and its client may lack the acknowledgement.
+func (n *session) mayBeRetried(ctx context.Context, id uint64) bool {
 	j, err := n.options.Node.Job(id)
-	return err == nil && time.Since(time.Unix(0, j.GetSubmitted().GetTime())) < n.options.RepeatWindow
+	if err != nil || time.Since(time.Unix(0, j.GetSubmitted().GetTime())) >= n.options.RepeatWindow {
+		return false
+	}
+	return !recordsReceipt(j) || !intake.AwaitJob(ctx, n.options.Node.Job, id, receiptWait, (*node.JobStatus).GetAcknowledged)
+}
+
+// recordsReceipt reports whether the cluster's version lets the log know that the client of a job has its acknowledgement.
+func recordsReceipt(j *node.JobStatus) bool { return j.Edition >= queue.Edition(queue.PaperVersion) }
+
+// recordReceipt tells the other members that the client of a job has its acknowledgement.
+func (n *session) recordReceipt(ctx context.Context, id uint64) {
+	if j, err := n.options.Node.Job(id); err != nil || !recordsReceipt(j) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, n.options.CommitTimeout)
+	defer cancel()
+	if _, err := n.options.Node.Propose(ctx, &queuepb.Command{Body: &queuepb.Command_Seen{Seen: &queuepb.Seen{Submitted: id}}}, nil); err != nil {
+		n.options.Logger.Debug("cannot record that an acknowledgement was received", "job", id, "error", err)
+	}
 }
 
 // An identity is equal for jobs with the same sender, control file and documents.

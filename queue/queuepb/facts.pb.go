@@ -1426,8 +1426,10 @@ func (x *Reorder) GetCause() *Cause {
 
 // Seen lists jobs whose clients have received the answer to AttachDocument.
 type Seen struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Jobs          []uint64               `protobuf:"varint,1,rep,packed,name=jobs,proto3" json:"jobs,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Jobs  []uint64               `protobuf:"varint,1,rep,packed,name=jobs,proto3" json:"jobs,omitempty"`
+	// A job whose client has received the answer to its Submit; 0: none.
+	Submitted     uint64 `protobuf:"varint,2,opt,name=submitted,proto3" json:"submitted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1467,6 +1469,13 @@ func (x *Seen) GetJobs() []uint64 {
 		return x.Jobs
 	}
 	return nil
+}
+
+func (x *Seen) GetSubmitted() uint64 {
+	if x != nil {
+		return x.Submitted
+	}
+	return 0
 }
 
 // Subscribe asks for the events of a printer or a job, or, if neither is set, for all events.
@@ -3793,9 +3802,10 @@ const file_facts_proto_rawDesc = "" +
 	"\aReorder\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x04R\x05after\x12,\n" +
-	"\x05cause\x18\x03 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\x1a\n" +
+	"\x05cause\x18\x03 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"8\n" +
 	"\x04Seen\x12\x12\n" +
-	"\x04jobs\x18\x01 \x03(\x04R\x04jobs\"\xce\x01\n" +
+	"\x04jobs\x18\x01 \x03(\x04R\x04jobs\x12\x1c\n" +
+	"\tsubmitted\x18\x02 \x01(\x04R\tsubmitted\"\xce\x01\n" +
 	"\tSubscribe\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03job\x18\x02 \x01(\x04R\x03job\x12\x12\n" +

@@ -590,7 +590,9 @@ type Job struct {
 	// An answer has left out some of them.
 	Skipped bool `protobuf:"varint,176,opt,name=skipped,proto3" json:"skipped,omitempty"`
 	// What the device of the latest attempt prints on: label or receipt; empty: sheets, or not known.
-	Stock         string `protobuf:"bytes,165,opt,name=stock,proto3" json:"stock,omitempty"`
+	Stock string `protobuf:"bytes,165,opt,name=stock,proto3" json:"stock,omitempty"`
+	// Its LPD client has received the acknowledgement, so the same request again is no retry.
+	Acknowledged  bool `protobuf:"varint,190,opt,name=acknowledged,proto3" json:"acknowledged,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1176,6 +1178,13 @@ func (x *Job) GetStock() string {
 		return x.Stock
 	}
 	return ""
+}
+
+func (x *Job) GetAcknowledged() bool {
+	if x != nil {
+		return x.Acknowledged
+	}
+	return false
 }
 
 // Sender is what is known about a client that sent a job without saying who it is. The name that it claimed is Job.user.
@@ -1896,7 +1905,15 @@ type Unseen struct {
 	// Unix nanoseconds.
 	Until int64 `protobuf:"varint,3,opt,name=until,proto3" json:"until,omitempty"`
 	// The entry that attached the document.
-	Index         uint64 `protobuf:"varint,4,opt,name=index,proto3" json:"index,omitempty"`
+	Index uint64 `protobuf:"varint,4,opt,name=index,proto3" json:"index,omitempty"`
+	// The possible duplicate that is released if the answer has arrived; 0: none.
+	Waiter uint64 `protobuf:"varint,5,opt,name=waiter,proto3" json:"waiter,omitempty"`
+	// The hold that the waiter has asked for, its end, and whether it only gathers further documents.
+	Hold      bool  `protobuf:"varint,6,opt,name=hold,proto3" json:"hold,omitempty"`
+	HoldUntil int64 `protobuf:"varint,7,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
+	Gathers   bool  `protobuf:"varint,8,opt,name=gathers,proto3" json:"gathers,omitempty"`
+	// The answer has arrived. The record stays because an older job may still get an equal document.
+	Arrived       bool `protobuf:"varint,9,opt,name=arrived,proto3" json:"arrived,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1957,6 +1974,41 @@ func (x *Unseen) GetIndex() uint64 {
 		return x.Index
 	}
 	return 0
+}
+
+func (x *Unseen) GetWaiter() uint64 {
+	if x != nil {
+		return x.Waiter
+	}
+	return 0
+}
+
+func (x *Unseen) GetHold() bool {
+	if x != nil {
+		return x.Hold
+	}
+	return false
+}
+
+func (x *Unseen) GetHoldUntil() int64 {
+	if x != nil {
+		return x.HoldUntil
+	}
+	return 0
+}
+
+func (x *Unseen) GetGathers() bool {
+	if x != nil {
+		return x.Gathers
+	}
+	return false
+}
+
+func (x *Unseen) GetArrived() bool {
+	if x != nil {
+		return x.Arrived
+	}
+	return false
 }
 
 type Subscription struct {
@@ -3643,7 +3695,7 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"from_piece\x18\n" +
 	" \x01(\rR\tfromPiece\x12#\n" +
-	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\xbb\x13\n" +
+	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\xe0\x13\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3735,7 +3787,8 @@ const file_records_proto_rawDesc = "" +
 	"\x05reach\x18\xa3\x01 \x01(\rR\x05reach\x12\x1a\n" +
 	"\bleft_out\x18\xa4\x01 \x01(\rR\aleftOut\x12\x19\n" +
 	"\askipped\x18\xb0\x01 \x01(\bR\askipped\x12\x15\n" +
-	"\x05stock\x18\xa5\x01 \x01(\tR\x05stockB\f\n" +
+	"\x05stock\x18\xa5\x01 \x01(\tR\x05stock\x12#\n" +
+	"\facknowledged\x18\xbe\x01 \x01(\bR\facknowledgedB\f\n" +
 	"\n" +
 	"_key_owner\"@\n" +
 	"\x06Sender\x12\x18\n" +
@@ -3799,12 +3852,18 @@ const file_records_proto_rawDesc = "" +
 	"\amessage\x18\a \x01(\tR\amessage\"<\n" +
 	"\fPrinterTimes\x12\x14\n" +
 	"\x05state\x18\x01 \x01(\x03R\x05state\x12\x16\n" +
-	"\x06config\x18\x02 \x01(\x03R\x06config\"\\\n" +
+	"\x06config\x18\x02 \x01(\x03R\x06config\"\xdb\x01\n" +
 	"\x06Unseen\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x14\n" +
 	"\x05print\x18\x02 \x01(\fR\x05print\x12\x14\n" +
 	"\x05until\x18\x03 \x01(\x03R\x05until\x12\x14\n" +
-	"\x05index\x18\x04 \x01(\x04R\x05index\"\xb3\x02\n" +
+	"\x05index\x18\x04 \x01(\x04R\x05index\x12\x16\n" +
+	"\x06waiter\x18\x05 \x01(\x04R\x06waiter\x12\x12\n" +
+	"\x04hold\x18\x06 \x01(\bR\x04hold\x12\x1d\n" +
+	"\n" +
+	"hold_until\x18\a \x01(\x03R\tholdUntil\x12\x18\n" +
+	"\agathers\x18\b \x01(\bR\agathers\x12\x18\n" +
+	"\aarrived\x18\t \x01(\bR\aarrived\"\xb3\x02\n" +
 	"\fSubscription\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x10\n" +

@@ -2,10 +2,12 @@ package intake
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"printq/node"
 	"printq/printer/document"
@@ -107,4 +109,20 @@ func (x *replay) identify(declared string) (*node.Document, document.Found, erro
 		body, store = bytes.NewReader(x.head), func(io.Reader) (*node.Document, error) { return x.stored, nil }
 	}
 	return document.Read(body, document.Hints{Declared: declared}, store)
+}
+
+// AwaitJob reports whether a job meets a condition within a short time. It is for what another member is about to record.
+func AwaitJob(ctx context.Context, find func(id uint64) (*node.JobStatus, error), id uint64, within time.Duration, meets func(*node.JobStatus) bool) bool {
+	ctx, cancel := context.WithTimeout(ctx, within)
+	defer cancel()
+	for pause := time.Millisecond; ; pause = min(2*pause, 20*time.Millisecond) {
+		if j, err := find(id); err != nil || meets(j) {
+			return err == nil
+		}
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(pause):
+		}
+	}
 }

@@ -133,7 +133,7 @@ func call(callbacks []func()) {
 // takeIfRead returns and removes the callbacks if the client is known to have read all responses. newRequest says that
 // it has just sent another request. The caller holds the mutex.
 func (c *Conn) takeIfRead(newRequest bool) (callbacks []func()) {
-	if c.idle && !c.broken && (newRequest || c.eof && len(c.onRead) > 0 && acknowledged(c.Conn)) {
+	if c.idle && !c.broken && (newRequest || c.eof && len(c.onRead) > 0 && Acknowledged(c.Conn)) {
 		callbacks, c.onRead = c.onRead, nil
 	}
 	return callbacks

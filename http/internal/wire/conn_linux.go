@@ -7,9 +7,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// acknowledged reports whether the peer has acknowledged everything written to c: the send queue is empty (tcp(7),
+// Acknowledged reports whether the peer has acknowledged everything written to c: the send queue is empty (tcp(7),
 // SIOCOUTQ), and not because of a reset.
-func acknowledged(c net.Conn) bool {
+func Acknowledged(c net.Conn) bool {
 	raw, ok := c.(syscall.Conn)
 	if !ok {
 		return false

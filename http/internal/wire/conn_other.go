@@ -4,5 +4,5 @@ package wire
 
 import "net"
 
-// acknowledged always returns false: this system does not report it.
-func acknowledged(net.Conn) bool { return false }
+// Acknowledged always returns false: this system does not report it.
+func Acknowledged(net.Conn) bool { return false }
