@@ -17,10 +17,10 @@ type output struct {
 	spools bool
 }
 
-// A sheet is a whole page. Its document is nil if it is no page that was sent.
+// A sheet is a whole piece. Its document is nil if it is no page that was sent.
 type sheet struct {
 	*document
-	page int
+	piece
 	// attempt is known if the printer spools: it is in the name of the printer's job.
 	attempt uint64
 }
@@ -35,7 +35,7 @@ type repair struct {
 	spare    int
 }
 
-// check compares the paper with the history.
+// check compares the paper with the history, and with the documents.
 func check(h *history, outputs []output) []fault {
 	faults := slices.Clone(h.faults)
 	jobs := map[*document]*job{}
@@ -62,12 +62,21 @@ func check(h *history, outputs []output) []fault {
 			}
 		}
 	}
+	for _, id := range ids {
+		if j := h.jobs[id]; j.document != nil {
+			var out []piece
+			for _, o := range outputs {
+				out = append(out, o.of(j.document)...)
+			}
+			faults = append(faults, j.promises(out)...)
+		}
+	}
 	return faults
 }
 
 // A pile is the sheets of one job at one printer.
 //
-// A sheet does not say which attempt or copy it is of, and an attempt in doubt may have put out any number of the units in
+// A sheet does not say which attempt or copy it is of, and an attempt in doubt may have put out any number of the pieces in
 // doubt. So the pile is right if there is some way to deal its sheets out to the attempts that breaks no rule.
 type pile struct {
 	output
@@ -105,13 +114,13 @@ func (p pile) deal(tries []*attempt, places []int, before *attempt, last int, ru
 	if len(tries) == 0 {
 		return len(places) == 0
 	}
-	a := tries[0]
+	a, all := tries[0], p.job.pieces(p.job.units())
 	most := max(a.printed, a.doubt) - a.from
 	if a.ended == 0 {
-		most = p.job.units() - a.from
+		most = len(all) - a.from
 	}
-	for n := 0; n <= min(most, len(places)); n++ {
-		if n > 0 && p.sheets[places[n-1]].page != (a.from+n-1)%p.job.Pages+1 {
+	for n := 0; n <= min(most, len(places), len(all)-a.from); n++ {
+		if n > 0 && p.sheets[places[n-1]].piece != all[a.from+n-1] {
 			break
 		}
 		broken := func(r rule) bool { return !r(a, places[:n], before, last) }
@@ -165,9 +174,9 @@ func (p pile) straggles(j *job, s sheet) bool {
 func (p pile) describe() string {
 	var b strings.Builder
 	for _, a := range p.tries {
-		fmt.Fprintf(&b, "attempt %d: after unit %d, printed to %d, in doubt to %d, ended at seq %d\n", a.number, a.from, a.printed, a.doubt, a.ended)
+		fmt.Fprintf(&b, "attempt %d: after piece %d, printed to %d, in doubt to %d, ended at seq %d\n", a.number, a.from, a.printed, a.doubt, a.ended)
 	}
-	fmt.Fprintf(&b, "paper (%d pages, %d copies):", p.job.Pages, p.job.copies)
+	fmt.Fprintf(&b, "paper (%d pages, quantities %v, %d copies):", p.job.Pages, p.job.quantities, p.job.copies)
 	if len(p.places) == 0 {
 		return b.String()
 	}
@@ -179,6 +188,9 @@ func (p pile) describe() string {
 		}
 		if j := p.jobs[p.sheets[i].document]; j != nil {
 			fmt.Fprintf(&b, " %d/%d", j.id, p.sheets[i].page)
+			if j.numbered {
+				fmt.Fprintf(&b, "#%d", p.sheets[i].serial)
+			}
 		}
 	}
 	return b.String()

@@ -48,12 +48,20 @@ type emulated interface {
 type tap struct {
 	mu   sync.Mutex
 	data []byte
+	// reset drops the printer's connections.
+	reset func()
 }
+
+// fatal begins the name of a document at which a printer drops its connection. It does so often enough to show that retries have no limit.
+const fatal = "fatal"
 
 func (t *tap) Write(b []byte) (int, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.data = append(t.data, b...)
+	if m := pageMark.FindSubmatch(b); m != nil && bytes.HasPrefix(m[1], []byte(fatal)) && bytes.Count(t.data, m[0]) <= mostTries+1 {
+		go t.reset() // the printer is locked until Write returns
+	}
 	return len(b), nil
 }
 
@@ -63,7 +71,7 @@ func (t *tap) String() string {
 	return string(t.data)
 }
 
-// newDevice starts a printer of a kind: label, pjl, ipp or head. Once all heads are used up, it has none.
+// newDevice starts a printer of a kind: label, counter (which counts its labels), pjl, ipp or head. Once all heads are used up, it has none.
 func (w *walk) newDevice(kind string) *device {
 	if kind == "head" && len(w.heads) == 0 {
 		kind = "pjl"
@@ -76,15 +84,20 @@ func (w *walk) newDevice(kind string) *device {
 		err = p.StartAt(addr)
 		d.emulated, d.uri = p, p.URI()
 	} else {
-		label := kind == "label"
-		d.jet = emulator.NewJetDirect(emulator.Options{PageTime: pageTime, HostStatus: label, Received: &d.received})
-		err = d.jet.StartAt(addr)
-		protocol := "pjl=on" // with auto, a slow first answer makes it blind
-		if label {
-			protocol = "status=zpl"
-		}
+		o := emulator.Options{PageTime: pageTime, Received: &d.received}
 		// With a window of 1, a printer often runs empty between two windows, when the next is announced but not sent.
-		d.emulated, d.uri = d.jet, fmt.Sprintf("socket://%s?%s&window=%d", addr, protocol, one(w, 1, 1, 8))
+		window := fmt.Sprint("&window=", one(w, 1, 1, 8))
+		query := "pjl=on" + window // with auto, a slow first answer makes it blind
+		switch kind {
+		case "label":
+			o.Thermal.Language, query = "ZPL", "status=zpl"+window
+		case "counter":
+			o.Thermal.Language, query = "ZPL", "status=zpl&count=on"
+		}
+		d.jet = emulator.NewJetDirect(o)
+		d.received.reset = d.jet.Reset
+		err = d.jet.StartAt(addr)
+		d.emulated, d.uri = d.jet, "socket://"+addr+"?"+query
 	}
 	w.T.Cleanup(func() { d.Close() })
 	w.must(err)
@@ -99,7 +112,7 @@ func (w *walk) newDevice(kind string) *device {
 func (d *device) String() string { return d.kind + " " + d.uri }
 
 // pageMark is how a page of package paper begins.
-var pageMark = regexp.MustCompile(`=== (doc\d+), page (\d+) ===`)
+var pageMark = regexp.MustCompile(`=== ([a-z]+\d+), page (\d+) ===`)
 
 // output reads the paper. A sheet that a power failure has torn is left out.
 func (w *walk) output(d *device) output {
@@ -109,11 +122,14 @@ func (w *walk) output(d *device) output {
 			continue
 		}
 		var s sheet
-		p.Data = bytes.TrimSuffix(p.Data, []byte("^XZ"))
+		p.Data, _, _ = bytes.Cut(p.Data, []byte("^FS"))
 		if m := pageMark.FindSubmatch(p.Data); m != nil {
 			doc := w.documents[string(m[1])]
 			if s.page, _ = strconv.Atoi(string(m[2])); len(doc.Out([]emulator.Page{p})[s.page-1]) > 0 {
 				s.document = doc
+			}
+			if doc.numbered {
+				s.serial = p.Number
 			}
 		}
 		if o.spools { // printq/CLUSTER/JOB/ATTEMPT
@@ -143,6 +159,10 @@ func (w *walk) mend(d *device) {
 	if (d.jet != nil || d.state == off) && w.calledOff(d) != 0 {
 		d.repairs = append(d.repairs, w.inspect(d))
 	}
+	w.restore(d)
+}
+
+func (w *walk) restore(d *device) {
 	w.note("%v is no longer %s", d, d.state)
 	d.state = ""
 	d.PaperIn()
@@ -180,7 +200,9 @@ func (w *walk) inspect(d *device) repair {
 	r.sheets = len(sheets)
 	if d.state == empty {
 		for _, m := range pageMark.FindAllStringSubmatch(d.received.String(), -1) {
-			r.buffered[w.documents[m[1]]]++
+			doc := w.documents[m[1]]
+			page, _ := strconv.Atoi(m[2])
+			r.buffered[doc] += len(doc.batch(page))
 		}
 		for _, s := range sheets {
 			r.buffered[s.document]--
@@ -214,5 +236,5 @@ func (d *device) rests() bool {
 	if p, ok := d.emulated.(*emulator.IPP); ok {
 		return p.Status().Display == "00 READY" // a job whose document never came keeps it from being idle
 	}
-	return !d.jet.Connected()
+	return !d.jet.Connected() && d.jet.Idle()
 }

@@ -2,39 +2,43 @@ package walk
 
 import (
 	"bytes"
-	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
+	"time"
 
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/api"
 	"printq/integration/internal/harness"
-	"printq/integration/paper"
 )
 
-// newDocument returns a unique document for a printer: ZPL or text. Its pages are so small that no connection tears one.
-func (w *walk) newDocument(printer string, copies int) (*document, []byte) {
-	d := &document{paper.Document{Name: fmt.Sprint("doc", len(w.documents)+1), Pages: one(w, 1, 2, 3, 4, 6, 9), Size: 1}, copies}
-	data := d.Text()
-	if family(printer) == "labels" {
-		data = []byte("^XA^FD" + strings.ReplaceAll(strings.TrimSuffix(string(data), "\f"), "\f", "^XZ^XA^FD") + "^XZ")
-	}
-	w.documents[d.Name], w.history.documents[fmt.Sprintf("%x", sha256.Sum256(data))] = d, d
-	return d, data
-}
+const shortTTL = time.Second
 
 func (w *walk) submit(printer string) {
-	d, data := w.newDocument(printer, one(w, 1, 1, 1, 2, 3))
-	q := url.Values{"name": {d.Name}, "copies": {fmt.Sprint(d.copies)}, "priority": {one(w, "50", "50", "20", "80")}}
-	if ttl := one(w, "", "", "", "1s"); ttl != "" {
-		q.Set("ttl", ttl)
+	d := w.someDocument(printer)
+	d.copies = one(w, 1, 1, 1, 2, 3)
+	w.send(d, printer, one(w, "50", "50", "20", "80"), one(w, 0, 0, 0, shortTTL))
+}
+
+// send submits a document, and returns its job. Its id is 0 if it was refused.
+func (w *walk) send(d *document, printer, priority string, ttl time.Duration) (j api.Job) {
+	q := url.Values{"name": {d.Name}, "copies": {fmt.Sprint(d.copies)}, "priority": {priority}}
+	if ttl != 0 {
+		q.Set("ttl", ttl.String())
 	}
-	w.do(&harness.Request{
-		Method: http.MethodPost, Path: harness.JobsPath(printer), Query: q, ContentType: "application/octet-stream", Body: harness.InMemory(data),
+	answer := w.do(&harness.Request{
+		Method: http.MethodPost, Path: harness.JobsPath(printer), Query: q, ContentType: "application/octet-stream",
+		Body: harness.InMemory(w.encode(d, printer)),
 	}, q.Encode())
+	if ttl != 0 {
+		d.deadline = time.Now().Add(ttl)
+	}
+	if answer != nil {
+		w.must(json.Unmarshal(answer, &j))
+	}
+	return j
 }
 
 // submitParts sends several documents as one IPP job. Like lp, it gives up at the first error.
@@ -42,8 +46,7 @@ func (w *walk) submitParts() {
 	printer, parts := one(w, w.printers()...).Name, one(w, 2, 3)
 	id := w.ipp(goipp.OpCreateJob, printer, nil)
 	for n := 1; n <= parts && id != 0; n++ {
-		_, data := w.newDocument(printer, 1)
-		id = w.ipp(goipp.OpSendDocument, printer, data,
+		id = w.ipp(goipp.OpSendDocument, printer, w.encode(w.someDocument(printer), printer),
 			goipp.MakeAttr("job-id", goipp.TagInteger, id),
 			goipp.MakeAttr("document-format", goipp.TagMimeType, goipp.String("application/octet-stream")),
 			goipp.MakeAttr("last-document", goipp.TagBoolean, goipp.Boolean(n == parts)))
@@ -113,22 +116,4 @@ func (w *walk) end(j api.Job, action string, force bool) bool {
 		body["printer"] = w.sibling(j.Printer)
 	}
 	return w.act(j, action, body)
-}
-
-// resolve answers a doubt without a look at the paper: whatever the answer, it is a person's decision.
-func (w *walk) resolve(j api.Job) {
-	if j.InDoubt == nil {
-		return
-	}
-	answer := api.Resolve{Doubt: j.InDoubt.ID}
-	next := min(j.Printed+1, j.Units*j.Copies)
-	switch w.random.IntN(5) {
-	case 0:
-		answer.Done = true
-	case 1, 2:
-		answer.ReprintFrom = &next
-	default:
-		answer.Printed = &next
-	}
-	w.act(j, "resolve", answer)
 }

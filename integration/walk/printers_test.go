@@ -16,7 +16,8 @@ type queue struct {
 
 var queues = []queue{
 	{"labels-single", []string{"label"}},
-	{"labels-pool", []string{"label", "label"}},
+	{"labels-counter", []string{"counter"}},
+	{"labels-pool", []string{"label", "counter"}},
 	{"office-pjl", []string{"pjl"}},
 	{"office-ipp", []string{"ipp"}},
 	{"office-head", []string{"head"}},
@@ -59,6 +60,10 @@ func (w *walk) alias() {
 func (w *walk) redirect() {
 	p := one(w, w.printers()...)
 	w.tell(p, "redirect", api.Redirect{To: w.sibling(p.Name), Force: true})
+}
+
+func (w *walk) changePolicy() {
+	w.swap(w.somePrinter(func(p api.Printer) bool { return p.AliasOf == "" }), nil)
 }
 
 // resize adds a device to a printer, or removes one.

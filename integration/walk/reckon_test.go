@@ -11,7 +11,7 @@ import (
 	"printq/integration/internal/harness"
 )
 
-// reckon ends a round. Dead devices stay dead, and nobody answers the doubts that are left.
+// reckon ends a round. Dead devices stay dead, and nobody guesses any more.
 func (w *walk) reckon() {
 	w.note("the round ends")
 	w.revive()
@@ -43,8 +43,9 @@ func (w *walk) settle(left func() []api.Job) []api.Job {
 	}
 }
 
-// unattended takes back what people have asked for: pauses, holds, and jobs that were given no document. It returns the jobs
-// that have no alarm, and those for which one is not enough: they must expire, or are at a device that works.
+// unattended takes back what people have asked for: pauses, holds, and jobs that were given no document, and answers the doubts
+// that a count can answer. It returns the jobs that have no alarm, and those for which one is not enough:
+// they must expire, or are at a device that works.
 func (w *walk) unattended() []api.Job {
 	for _, p := range only(w.printers(), func(p api.Printer) bool { return p.Paused }) {
 		w.tell(p, "resume", api.Cause{})
@@ -60,6 +61,7 @@ func (w *walk) unattended() []api.Job {
 			return w.act(j, "release", api.Release{}) || !slices.ContainsFunc(jobs, func(other api.Job) bool {
 				return w.history.jobs[other.ID].first == w.history.jobs[j.ID].first && alarmed(other, printers)
 			})
+		case j.Reason == "in-doubt" && alarmed(j, printers) && w.countable(j) && w.count(j):
 		case j.TTL != "" && w.unsent(j):
 		case bound(j.State) && w.device(w.history.devices[j.Attempts[len(j.Attempts)-1].Device]).state != dead:
 		default:
@@ -114,15 +116,19 @@ func (w *walk) checkPaper() []fault {
 }
 
 func (w *walk) report(faults []fault) {
-	const most = 10
-	for _, f := range faults[:min(most, len(faults))] {
+	const most = 3 // of each kind
+	found := map[string]int{}
+	for _, f := range faults {
+		if found[f.kind]++; found[f.kind] > most {
+			continue
+		}
 		var lines []string
 		if j := w.history.jobs[f.job]; j != nil {
 			lines = j.lines
 		}
 		w.T.Errorf("%s: job %d: %s\n%s", f.kind, f.job, f.what, strings.Join(lines, "\n"))
 	}
-	if len(faults) > most {
-		w.T.Errorf("and %d more", len(faults)-most)
+	if len(faults) > 0 {
+		w.T.Errorf("faults: %v", found)
 	}
 }

@@ -1,13 +1,12 @@
 package walk
 
 import (
-	"context"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"printq/http/api"
-	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 )
 
@@ -17,13 +16,14 @@ var steps = []struct {
 	weight int
 	take   func(*walk)
 }{
-	{"submit", 56, func(w *walk) { w.submit(one(w, w.printers()...).Name) }},
+	{"submit", 40, func(w *walk) { w.submit(one(w, w.printers()...).Name) }},
 	{"submit-parts", 8, (*walk).submitParts},
 	{"cancel", 8, func(w *walk) { w.end(w.someJob(), "cancel", one(w, false, true)) }},
 	{"hold", 8, func(w *walk) { w.end(w.someJob(), "hold", one(w, false, true)) }},
 	{"move", 10, func(w *walk) { w.end(w.someJob(), "move", one(w, false, true)) }},
 	{"release", 8, func(w *walk) { w.act(w.heldJob(false), "release", api.Release{}) }},
-	{"resolve", 14, func(w *walk) { w.resolve(w.heldJob(true)) }},
+	{"start-over", 2, func(w *walk) { w.act(w.heldJob(false), "release", map[string]any{"start_over": true}) }},
+	{"resolve", 20, func(w *walk) { w.resolve(w.heldJob(true)) }},
 	{"step-aside", 4, func(w *walk) { w.act(w.heldJob(true), "step-aside", api.StepAside{}) }},
 
 	{"pause", 2, func(w *walk) { w.tell(one(w, w.printers()...), "pause", api.Cause{}) }},
@@ -35,6 +35,7 @@ var steps = []struct {
 	{"redirect-back", 4, func(w *walk) {
 		w.tell(w.somePrinter(func(p api.Printer) bool { return p.RedirectTo != "" }), "redirect", api.Redirect{Back: true})
 	}},
+	{"policy", 4, (*walk).changePolicy},
 	{"pool", 3, (*walk).resize},
 	{"replace", 6, (*walk).replace},
 	{"remove", 1, (*walk).remove},
@@ -44,6 +45,10 @@ var steps = []struct {
 	{"dead", 2, func(w *walk) { w.breakOne(dead) }},
 	{"cut", 8, (*walk).cut},
 	{"call-off", 10, (*walk).callOff},
+	{"flicker", 12, func(w *walk) { w.midJob(w.flicker) }},
+	{"interrupt", 6, func(w *walk) { w.midJob(func(d *device) { w.end(w.jobAt(d), "hold", false) }) }},
+	{"stop-batch", 3, (*walk).stopBatch},
+	{"fatal", 2, (*walk).submitFatal},
 	{"repair", 18, func(w *walk) {
 		if d := one(w, only(w.devices, (*device).repairable)...); d != nil {
 			w.mend(d)
@@ -52,6 +57,7 @@ var steps = []struct {
 
 	{"kill", 2, (*walk).killLeader},
 	{"stop", 2, (*walk).stopLeader},
+	{"blackout", 1, (*walk).blackout},
 	{"revive", 12, (*walk).revive},
 }
 
@@ -59,7 +65,9 @@ var steps = []struct {
 func (w *walk) step() {
 	var deck []int
 	for i, s := range steps {
-		deck = append(deck, slices.Repeat([]int{i}, s.weight)...)
+		if *chosen == "" || slices.Contains(strings.Split(*chosen, ","), s.name) {
+			deck = append(deck, slices.Repeat([]int{i}, s.weight)...)
+		}
 	}
 	s, pause := steps[one(w, deck...)], time.Duration(w.random.Int64N(int64(4*pageTime)))
 	w.taken[s.name]++
@@ -118,30 +126,6 @@ func (w *walk) cut() {
 		w.note("%v resets its connections", d)
 		d.Reset()
 	}
-}
-
-// callOff is a sequence that single steps would seldom make: a printer breaks before or during a job, and somebody takes
-// the job away.
-func (w *walk) callOff() {
-	d, printer := w.working()
-	if d == nil {
-		return
-	}
-	state, early := one(w, off, empty, empty, empty), one(w, false, false, true)
-	if early {
-		w.spoil(d, state)
-	}
-	w.submit(printer)
-	if !early {
-		ctx, cancel := context.WithTimeout(w.ctx, 10*pageTime) // the job may go elsewhere, or wait
-		defer cancel()
-		before := len(d.Pages())
-		_, _ = d.Wait(ctx, func(paper []emulator.Page) bool { return len(paper) > before })
-		harness.Sleep(w.ctx, pageTime/2) // until the next page is on its way
-		w.spoil(d, state)
-	}
-	harness.Sleep(w.ctx, 3*pageTime)
-	w.end(w.jobAt(d), one(w, "cancel", "hold", "move"), one(w, false, true, true))
 }
 
 func (w *walk) killLeader() {

@@ -26,10 +26,12 @@ import (
 var (
 	seedFlag = flag.Uint64("seed", 0, "the seed of the walk; 0 means a random one")
 	duration = flag.Duration("for", 0, "begin further rounds for this long; PRINTQ_LONG=1 means 20m")
+	program  = flag.String("program", "", "the absolute path of a printq binary that the members run, instead of the one under test")
+	chosen   = flag.String("steps", "", "the names of the only steps to take, separated by commas")
 )
 
 // roundSteps is the number of steps after which everything is checked.
-const roundSteps = 250
+const roundSteps = 160
 
 // A walk is a cluster, its printers, and what has happened to them.
 type walk struct {
@@ -49,7 +51,7 @@ type walk struct {
 }
 
 // TestWalk takes random steps in rounds. After each, every job must have ended or have an alarm, a person must be able to
-// end the rest, and the paper must be as the log declares.
+// end the rest, and the paper must be as the log declares and as printq promises.
 func TestWalk(t *testing.T) {
 	t.Parallel()
 	seed, lasts := cmp.Or(*seedFlag, rand.Uint64()), *duration
@@ -95,6 +97,11 @@ func start(t *testing.T, seed uint64, heads int) *walk {
 	}
 	w.Cluster = harness.NewCluster(t, "--device-secrets", file)
 	w.must(os.WriteFile(file, secrets, 0o600))
+	if *program != "" {
+		for _, m := range w.Members {
+			m.Program, m.Args = *program, []string{"--poll", "0"}
+		}
+	}
 	w.Start(w.Members...)
 	w.Ready(w.ctx, w.Members...)
 	for _, q := range queues {
