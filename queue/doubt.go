@@ -61,18 +61,18 @@ func (t *transition) inDoubt(d *device, last uint32, why string, values ...any) 
 const (
 	// maxTries is how many tries in a row may end in doubt before a person is asked.
 	maxTries = 3
-	// cleanRun is how many units beyond a doubt show that the device works again.
+	// cleanRun is how many pieces beyond a doubt show that the device works again.
 	cleanRun = 20
 )
 
 // failedTries returns how many tries before the current attempt count against a job. None does once the job has left its last
-// doubt well behind. A failover is not the device's fault, so then it is enough that the units of that doubt are out.
+// doubt well behind. A failover is not the device's fault, so then it is enough that the pieces of that doubt are out.
 func (t *transition) failedTries(j *job) uint32 {
-	behind := cmp.Or(j.InDoubt.GetLast(), j.total())
+	behind := cmp.Or(j.InDoubt.GetLastPiece(), j.pieces().in(cmp.Or(j.InDoubt.GetLast(), j.total())))
 	if j.attempt().Token.GetTerm() == t.term {
 		behind += cleanRun
 	}
-	if j.Printed >= behind {
+	if j.piecesOut() >= behind {
 		return 0
 	}
 	return j.InDoubt.GetTries()

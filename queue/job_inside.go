@@ -35,7 +35,7 @@ func (d *device) outputAfter(j *Job) []uint64 {
 // noteInside records and returns the jobs that end up inside j when its next attempt begins on the device. A job that
 // begins at its first page again comes out in one piece.
 func (j *job) noteInside(d *device) []uint64 {
-	if j.Start == 0 {
+	if j.Start == 0 && j.StartPiece == 0 {
 		return nil
 	}
 	others := d.outputAfter(&j.Job)

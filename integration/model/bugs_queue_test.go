@@ -109,6 +109,8 @@ func (m *model) recordsWithBug(n *node, c *queuepb.Command) *node {
 				j.Attempts[len(j.Attempts)-1].Device = r.Device
 			}
 		}
+	case m.bug == anyCount && c.GetResolve() != nil:
+		changeJob = func(j *queue.Job) { j.Reach = j.Units * j.Copies }
 	case m.bug == triesForever:
 		changeJob = func(j *queue.Job) {
 			if j.InDoubt != nil {

@@ -67,6 +67,7 @@ const (
 	noInside         // a job that goes on behind others does not name them
 	withdrawsBlindly // takes a job from a fenced device, whatever that has printed
 	noKey            // an action ignores its key (no R12)
+	anyCount         // an answer may count what was never sent (no R25)
 	triesForever     // reprint does not count its tries (no R27)
 	skipsOne         // skip leaves out only the first unit of a doubt
 	startsOver       // every release starts over (no R29)

@@ -121,6 +121,7 @@ func (m *model) asks(s *state, was, j *queue.Job, c *queuepb.Command, policy boo
 		s.entitlements = append(slices.Clip(s.entitlements), &entitled{times: make([]byte, j.Units*j.Copies), missing: 1<<after - 1})
 	case c.GetResolve().GetJob() == j.Id:
 		after = answered(c.GetResolve(), j)
+		s.checkAnswer(was, j)
 	case c.GetRelease().GetJob() == j.Id && c.GetRelease().StartOver:
 		after = 0
 	case c.GetMove().GetJob() != j.Id:

@@ -232,6 +232,9 @@ func nameJob(d *ident, j *queue.Job, group func(device int) uint64, streams bool
 	if j.InDoubt.GetTries() > 0 { // a failover counts differently
 		d.num(j.Attempts[len(j.Attempts)-1].Token.GetTerm())
 	}
+	if queue.JobState(j.State) == queue.Held { // only an answer reads it
+		d.num(uint64(j.Reach))
+	}
 	d.flag(j.Planned)
 	d.flag(j.TtlRuns)
 	d.num(j.Device)

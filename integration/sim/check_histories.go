@@ -79,6 +79,9 @@ func (l *clientHistories) beginCommand(cmd *queuepb.Command) *operation {
 		}
 		return job(doMove, b.Move.Job)
 	case *queuepb.Command_Resolve:
+		if b.Resolve.GetDone() {
+			return job(doResolveDone, b.Resolve.Job)
+		}
 		return l.begin(jobName(b.Resolve.Job), opInput{verb: doResolve, keyed: cmd.Key != ""})
 	case *queuepb.Command_SetPrinter:
 		return printer(doSet, b.SetPrinter.Name, b.SetPrinter.Settings.Retention)

@@ -170,6 +170,11 @@ func requested(v verb, p phase) (to phase, refusable bool) {
 		return 0, true
 	case doMove, doForceMove:
 		return movedFrom(v, p), true
+	case doResolveDone:
+		if p&(held|inDoubt) != 0 {
+			return canceled | completed, true
+		}
+		return 0, true
 	case doResolve:
 		if p&(held|inDoubt) != 0 {
 			return pending | completed, true

@@ -78,6 +78,7 @@ type line struct {
 	Count    string      `json:"count"`
 	Ended    string      `json:"ended"`
 
+	Answer    string    `json:"answer"`
 	StartOver bool      `json:"start_over"`
 	HoldUntil time.Time `json:"hold_until"`
 }

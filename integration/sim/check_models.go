@@ -20,6 +20,7 @@ const (
 	doMove
 	doForceMove
 	doResolve
+	doResolveDone
 	doSet
 	doPause
 	doResume
@@ -31,7 +32,7 @@ const (
 
 func (v verb) String() string {
 	return [...]string{
-		"read", "submit", "cancel", "hold", "release", "move", "forced move", "resolve", "set", "pause", "resume", "forced cancel", "forced hold",
+		"read", "submit", "cancel", "hold", "release", "move", "forced move", "resolve", "resolve as done", "set", "pause", "resume", "forced cancel", "forced hold",
 		"release at a printer", "promote",
 	}[v]
 }

@@ -10,12 +10,13 @@ import (
 	"printq/queue/queuepb"
 )
 
-// The invariants of the rules R27 to R30. They hold from queue.PaperVersion on.
+// The invariants of the rules R25 and R27 to R30. They hold from queue.PaperVersion on.
 const (
 	triesInvariant    = 35
 	inTimeInvariant   = 36
 	continueInvariant = 37
 	suitsInvariant    = 38
+	answerInvariant   = 39
 )
 
 // wishes are what people have asked of a job since its latest attempt began.
@@ -26,6 +27,7 @@ func (h *committedLog) observePolicies(l line, j *jobHistory) {
 	switch l.Type {
 	case "resolve":
 		j.wishes.answered = true
+		h.checkCount(l, j)
 	case "move":
 		j.wishes.moved = true
 	case "release":
@@ -41,6 +43,14 @@ func (h *committedLog) observePolicies(l line, j *jobHistory) {
 	}
 	if l.Type == "start" && !h.mayGet(h.drive(l.Device), h.job(l.Job)) {
 		h.w.violated(suitsInvariant, "job %d begins at device %d, which does not read it", l.Job, l.Device)
+	}
+}
+
+// checkCount checks that an answer passes over no unit that was never announced.
+func (h *committedLog) checkCount(l line, j *jobHistory) {
+	a := h.attempts[attemptKey{l.Job, j.latest}]
+	if h.w.successor == nil && a != nil && a.paperRules && a.announced > 0 && l.Printed > a.announced {
+		h.w.violated(answerInvariant, "job %d is answered up to unit %d (%s), but only %d were announced", l.Job, l.Printed, l.Answer, a.announced)
 	}
 }
 

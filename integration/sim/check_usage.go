@@ -65,10 +65,13 @@ func (w *World) checkUsage() {
 			continue
 		}
 		w.checkOutput(id, j)
-		out, lost, known := 0, 0, map[string]int{}
+		out, lost, recorded, known := 0, 0, 0, map[string]int{}
 		for _, a := range j.facts {
 			key := attemptKey{id, a.number}
 			units := w.paper.out[key]
+			if recorded += (a.recorded - a.from) * a.pagesPerUnit; !a.paperRules { // an answer counted as confirmed then
+				recorded += max(0, a.answered-a.recorded) * a.pagesPerUnit
+			}
 			out += len(units) * a.pagesPerUnit
 			if a.tray.plain != nil && a.tray.plain.class == queue.Blind {
 				lost += max(0, w.paper.taken[key]-a.from-len(units)) * a.pagesPerUnit
@@ -82,6 +85,9 @@ func (w *World) checkUsage() {
 		if u := j.usage; u.confirmed > out || u.confirmed+u.sent > out+lost {
 			w.violated(usageInvariant, "job %d is counted too often: %d pages confirmed and %d sent, but %d came out and %d were lost",
 				id, u.confirmed, u.sent, out, lost)
+		}
+		if j.usage.confirmed > recorded {
+			w.violated(usageInvariant, "job %d has %d pages confirmed, but printers have reported only %d", id, j.usage.confirmed, recorded)
 		}
 		for _, printer := range slices.Sorted(maps.Keys(known)) {
 			if counted := j.usage.at[printer]; counted < known[printer] {

@@ -80,10 +80,24 @@ func (c *clients) attend() {
 		case j.Reserved != 0 && (j.Reason != "in-doubt" || doubt%3 == 0):
 			c.command(stepAside(j.Id))
 		case j.Reason == "in-doubt" && doubt != 0:
+			c.overstate(j)
 			c.answer(j)
 		}
 	}
 	w.after(3*time.Second, c.attend)
+}
+
+// overstate sometimes says that more has come out than was sent. A number must be refused, and "all" must cancel the job.
+func (c *clients) overstate(j *queue.Job) {
+	a := c.w.committed.attempts[attemptKey{j.Id, j.InDoubt.Id}]
+	if !c.w.plan.careless || a == nil || a.announced == 0 || a.announced >= int(j.Units*j.Copies) {
+		return
+	}
+	cmd := resolved(j.Id, uint32(a.announced+1))
+	if cmd.GetResolve().Doubt = j.InDoubt.Id; c.w.oneIn(2) {
+		cmd.GetResolve().Answer = &queuepb.Resolve_Done{Done: true}
+	}
+	c.command(cmd)
 }
 
 // answer resolves a job. Once that has succeeded, copies of the request keep arriving: some have only its key, and some

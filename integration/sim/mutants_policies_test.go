@@ -43,8 +43,29 @@ func TestPolicies(t *testing.T) {
 	}
 }
 
-// policyBugs break the rules R27 to R30, and the end of R11.
+// policyBugs break the rules R25 and R27 to R30, and the end of R11.
 var policyBugs = []sourceBug{
+	{
+		name: "answer-beyond-what-was-sent",
+		old:  `case t.version >= PaperVersion && out > j.mostOut():`,
+		new:  `case t.version >= PaperVersion && out > j.mostOut() && !PLANTED:`,
+		plan: carelessPlan,
+		text: "(printed), but only",
+	},
+	{
+		name: "done-completes-what-was-never-sent",
+		old:  `func (j *job) mostOut() uint32 {`,
+		new:  "func (j *job) mostOut() uint32 {\n	if PLANTED {\n		return j.total()\n	}",
+		plan: carelessPlan,
+		text: "(done), but only",
+	},
+	{
+		name:  "answer-counts-as-confirmed",
+		old:   `if t.version >= PaperVersion { // only a printer confirms`,
+		new:   `if t.version >= PaperVersion && !PLANTED {`,
+		focus: []Kind{CutMidUnit, Kill},
+		text:  "printers have reported only",
+	},
 	{
 		name: "skip-leaves-out-one-unit",
 		old:  `case policy == "skip" && last == 0 &&`,
@@ -109,12 +130,27 @@ var policyBugs = []sourceBug{
 		text: "does not read it",
 	},
 	{
-		name:  "rest-ignores-a-redirect",
-		old:   `			t.followRoute(d)`,
-		new:   "			if !PLANTED {\n				t.followRoute(d)\n			}",
-		focus: []Kind{Redirect, CutMidUnit},
-		text:  "is redirected",
+		name: "rest-ignores-a-redirect",
+		old:  `			t.followRoute(d)`,
+		new:  "			if !PLANTED {\n				t.followRoute(d)\n			}",
+		plan: redirectedPlan,
+		text: "is redirected",
 	},
+}
+
+// carelessPlan has doubts early in long jobs, and a person who overstates what came out.
+func carelessPlan(seed uint64) Plan {
+	p := policyPlan(Blind, "hold", Step{Kind: CutMidUnit}, Step{Kind: Submit, B: 7, C: 1})(seed)
+	p.careless = true
+	return p
+}
+
+// redirectedPlan redirects a printer while a job is in doubt there.
+func redirectedPlan(seed uint64) Plan {
+	away := Step{At: time.Second, Kind: Redirect, For: 8 * time.Second}
+	p := policyPlan(Blind, "", Step{Kind: CutMidUnit}, Step{Kind: Submit, B: 7, C: 1}, away)(seed)
+	p.Printers, p.Outages = 2, true
+	return p
 }
 
 // stubbornPlan cuts the connection in every unit for a while.

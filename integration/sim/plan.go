@@ -53,7 +53,8 @@ type Plan struct {
 	// Transcript asks for the text of the run.
 	Transcript bool
 
-	mixed bool // the first tray reads only text
+	careless bool // some answers count more than was sent
+	mixed    bool // the first tray reads only text
 }
 
 // A Step is one action of a client or one fault. Its kind decides what A, B and C mean; each is taken modulo the
