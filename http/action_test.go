@@ -69,3 +69,16 @@ func TestLabelFields(t *testing.T) {
 		}
 	}
 }
+
+func TestReleaseContinuesOrStartsOver(t *testing.T) {
+	for body, want := range map[string]string{"": `"printed":1,"copies"`, `{"start_over":true}`: `"printed":0,"copies"`} {
+		n := nodetest.New("p")
+		s := newServer(t, n)
+		ask(s, "POST", "/v1/printers/p/jobs?copies=3", "text")
+		n.Start("p")
+		n.End("p", &queuepb.Done{Units: 1, Stopped: true, Failure: "aborted-by-device"})
+		if a := ask(s, "POST", "/v1/jobs/1/release", body); a.Code != 200 || !strings.Contains(a.Body.String(), want) {
+			t.Errorf("with %q: %d %s, want %s", body, a.Code, a.Body, want)
+		}
+	}
+}
