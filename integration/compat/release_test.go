@@ -68,6 +68,9 @@ func TestReleases(t *testing.T) {
 			t.Run("json", func(t *testing.T) { wantKept(t, jsonFields(t, old), jsonFields(t, current)) })
 			t.Run("apidiff", func(t *testing.T) { testGoAPI(t, old, r == releases[len(releases)-1]) })
 			t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
+			if r == releases[len(releases)-1] {
+				t.Run("results", func(t *testing.T) { testResults(t, old, current) })
+			}
 			if r.version == 7 { // the last one that sends each page as one image
 				t.Run("half printed", func(t *testing.T) { testHalfPrinted(t, old) })
 			}
