@@ -19,7 +19,7 @@ var (
 	accidental = oneOf("seq index term hash chain changed created etag token epoch identity cursor attempt number public_key software " +
 		".*-uuid .*time-at-.* .*-(up|current|change|change-date)-time")
 	// How many of these lines there are depends on timing. Those with a doubt are compared.
-	timedLine = oneOf("term version claim resume intent printed report void")
+	timedLine = oneOf("term version claim resume intent printed report void seen")
 	// These are masked inside of texts: times and loopback addresses.
 	accidentalText = regexp.MustCompile(`\d{4}-\d\d-\d\d(T[\d:.]+(Z|[+-][\d:]+))?|127\.\d+\.\d+\.\d+(:\d+)?`)
 	// These are masked in documents: the name of a PJL job, and the ID and date of a PDF that printq has cut.
