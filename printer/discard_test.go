@@ -223,3 +223,27 @@ func TestEarlyIdleIsNotBelieved(t *testing.T) {
 		}
 	})
 }
+
+func TestBatchIsCanceledAtThePrinter(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"status", "count", "site"} {
+		for label, paused := range map[int]bool{50: false, 195: true} {
+			t.Run(fmt.Sprint(kind, "/", label), func(t *testing.T) {
+				withBatch(t, emulator.ZebraZT410, kind, batchOf200, func(x *zebraRig) {
+					x.zebra.DuringPage(label, func() {
+						if paused {
+							x.zebra.Offline()
+							time.AfterFunc(4*time.Second, x.zebra.Online)
+						}
+						time.AfterFunc(2*time.Second, func() {
+							x.onWrite.Store(new(func(string) string { x.onWrite.Store(nil); return "~JA~HS" }))
+						})
+					})
+					if out, _ := x.wantBounds(); out == 200 {
+						t.Error("all labels are out")
+					}
+				})
+			})
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,7 +54,8 @@ type labelPrinter struct {
 	idle            idleness
 	bounds          labelBounds
 	partial         partialFormat
-	left            [2]int    // formats and labels, at the last motion
+	sighted         sighting  // the last answer since the window was sent
+	lost            bool      // some of its labels have vanished
 	firstAnswer     time.Time // after the window was sent; zero: there was none
 	moved           bool      // less is left to print than before the last question
 	interruptions   int       // times that the printer has stopped in a way that spoils a label
@@ -101,7 +103,9 @@ func (l *labelPrinter) afterUnit(s *sending, _ int) error {
 	return nil
 }
 
-func (l *labelPrinter) out(s *sending) int { return l.unitsOut(s, l.idle.done() && !s.discarded) }
+func (l *labelPrinter) out(s *sending) int {
+	return l.unitsOut(s, l.idle.done() && !s.discarded && !l.lost)
+}
 
 // unitsOut returns how many units of the attempt are out, and tells s how many labels beyond them.
 func (l *labelPrinter) unitsOut(s *sending, all bool) (units int) {
@@ -113,7 +117,9 @@ func (l *labelPrinter) unitsOut(s *sending, all bool) (units int) {
 }
 
 // inOrder reports whether no label is missing between those that are out.
-func (l *labelPrinter) inOrder() bool { return l.interruptions == 0 || !l.bounds.NoReprint }
+func (l *labelPrinter) inOrder() bool {
+	return !l.lost && (l.interruptions == 0 || !l.bounds.NoReprint)
+}
 
 // noteProgress raises the number of labels that are out by the latest answer, and returns how many have begun. A format that
 // the printer does not show yet would seem to be out.
@@ -159,6 +165,9 @@ func (l *labelPrinter) receive(s zpl.Status) {
 	}
 	l.moved = l.moved || s.Labels < l.status.Labels || s.Formats < l.status.Formats
 	ours := l.unanswered() // a document may ask, too
+	if ours {
+		l.lost, l.sighted = l.lost || l.vanished(s), sighting{s, cmp.Or(l.silentSince, l.lastAsked)}
+	}
 	l.status, l.answered, l.silentSince = s, min(l.answered+1, l.asked), time.Time{}
 	if ours && l.firstAnswer.IsZero() {
 		l.firstAnswer = time.Now()
@@ -261,6 +270,7 @@ func (l *labelPrinter) awaitReady(s *sending) error {
 		switch {
 		case running && status.Idle():
 			l.idle, l.firstAnswer, l.interruptions = idleness{}, time.Time{}, 0
+			l.sighted, l.lost = sighting{}, false
 			l.interval = 0 // ask again right after the label
 			s.progress.start()
 			return nil
@@ -324,9 +334,8 @@ func (l *labelPrinter) poll(s *sending) error {
 		most, known := l.discard(s)
 		return l.endDiscarded(s, most, known)
 	}
-	if left := [2]int{l.status.Formats, l.status.Labels}; hasLabels(l.status) && left != l.left {
-		l.left = left
-		motion.Note(s.ctx)
+	if l.lost && !hasLabels(l.status) && !l.d.o.CountLabels {
+		return errVanished
 	}
 	if err := l.checkPartial(s); err != nil {
 		return err
