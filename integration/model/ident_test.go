@@ -86,6 +86,8 @@ var unnamed = []string{
 	"URI", "Printer", "Cluster", "Identity", "Reason", "values", "Detail", "Name", "User", "Format", "Bytes",
 	"SHA256", "Document", "Ext", "Size", "Body", "About", "Formats", "Capabilities", "Options", "progress", "waits", "draws", "stop", "abort",
 	"Drawing", "Layout", "layout", "ranges", "Warnings", "content", "inspection", "takeover", "Watcher", "Unwatched", "Uptime",
+	// The search has no watchdog, and its devices neither cut receipts nor discard labels.
+	"watchdog", "Torn", "forced", "inherits", "discards", "discard", "Discard",
 }
 
 // The core uses only the constant fields of an operation's Work.

@@ -109,6 +109,11 @@ func (l *library) node(before *node, s *queue.State, c *queuepb.Command) *node {
 		must(err)
 	}
 	n.drives = s.Drives()
+	for _, d := range n.drives {
+		if d.Work != nil {
+			d.Work.Watched = false // every wait is over at once, so each job would seem to stall
+		}
+	}
 	n.read(l.group, l.streams)
 	if known, ok := l.nodes[n.ident.exact()]; ok {
 		return known
