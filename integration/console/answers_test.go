@@ -116,7 +116,7 @@ func TestConsoleCountsLabels(t *testing.T) {
 		b.answerTruthfully(r, c.choice)
 		b.reads("Tubes has ended")
 		if got := r.beds(); got != c.want {
-			t.Errorf("%s: the labels are %s, want %s", c.name, got, c.want)
+			t.Fatalf("%s: the labels are %s, want %s", c.name, got, c.want)
 		}
 		b.open(fmt.Sprint("#/jobs/", id))
 		b.reads(c.story)
