@@ -62,10 +62,6 @@ func (w *walk) redirect() {
 	w.tell(p, "redirect", api.Redirect{To: w.sibling(p.Name), Force: true})
 }
 
-func (w *walk) changePolicy() {
-	w.swap(w.somePrinter(func(p api.Printer) bool { return p.AliasOf == "" }), nil)
-}
-
 // resize adds a device to a printer, or removes one.
 func (w *walk) resize() {
 	q := one(w, queues...)

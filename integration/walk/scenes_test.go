@@ -41,14 +41,23 @@ func (w *walk) callOff() {
 	w.end(w.jobAt(d), one(w, "cancel", "hold", "move"), one(w, false, true, true))
 }
 
-// midJob does something at a device that has just put out some pieces.
+// midJob gives an idle printer a new policy and a job, and does something when some pieces are out.
 func (w *walk) midJob(do func(*device)) {
-	if d, printer := w.working(); d != nil {
-		w.submit(printer)
-		w.awaitPaper(d, one(w, 1, 2, 3))
-		do(d)
+	idle := func(s api.Device) bool { return s.Job == 0 && w.device(s.URI).state == "" }
+	p := w.somePrinter(func(p api.Printer) bool {
+		return p.AliasOf == "" && takesJobs(p) && slices.ContainsFunc(p.Status, idle)
+	})
+	if p.Name == "" {
+		return
 	}
+	d := w.device(only(p.Status, idle)[0].URI)
+	w.swap(p, nil)
+	w.submit(p.Name)
+	w.awaitPaper(d, one(w, 1, 2, 3))
+	do(d)
 }
+
+func takesJobs(p api.Printer) bool { return !p.Paused && p.RedirectTo == "" && len(p.NeedsPerson) == 0 }
 
 func (w *walk) flicker(d *device) {
 	w.spoil(d, off)
@@ -97,9 +106,7 @@ const (
 
 // stopBatch cancels or holds a large quantity while it prints, at a printer that works.
 func (w *walk) stopBatch() {
-	p := w.somePrinter(func(p api.Printer) bool {
-		return family(p.Name) == "labels" && !p.Paused && p.RedirectTo == "" && len(p.NeedsPerson) == 0
-	})
+	p := w.somePrinter(func(p api.Printer) bool { return family(p.Name) == "labels" && takesJobs(p) })
 	if p.Name == "" {
 		return
 	}

@@ -35,7 +35,6 @@ var steps = []struct {
 	{"redirect-back", 4, func(w *walk) {
 		w.tell(w.somePrinter(func(p api.Printer) bool { return p.RedirectTo != "" }), "redirect", api.Redirect{Back: true})
 	}},
-	{"policy", 4, (*walk).changePolicy},
 	{"pool", 3, (*walk).resize},
 	{"replace", 6, (*walk).replace},
 	{"remove", 1, (*walk).remove},
