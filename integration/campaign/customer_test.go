@@ -136,9 +136,7 @@ func (k *customer) cancel(ctx context.Context, p *promise) error {
 }
 
 func (k *customer) hold(ctx context.Context, p *promise) error {
-	_, sent, err := k.act(ctx, p, "hold", "", "")
-	p.restarts += sent
-	if err != nil {
+	if _, _, err := k.act(ctx, p, "hold", "", ""); err != nil {
 		return err
 	}
 	harness.Sleep(ctx, rand.N(60*time.Millisecond))

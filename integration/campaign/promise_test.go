@@ -14,8 +14,7 @@ type promise struct {
 	states []string
 	// The printers at which its pages may come out.
 	printers []string
-	// The number of requests that may have restarted the job from its first page: holds and moves, with their
-	// repetitions.
+	// The number of requests that may have restarted the job from its first page: moves, with their repetitions.
 	restarts int
 }
 
@@ -47,12 +46,13 @@ func (v *verdict) String() string {
 type run struct {
 	printer string
 	attempt uint64
-	units   int // printed, from the first one on
+	from    int // the units before its first
+	units   int // up to its last
 }
 
 // checkPromises compares the paper with what clients were told, for jobs that were held, moved and canceled while they
-// printed. Each attempt must print the job's pages in order from the first one, and only the last attempt of a
-// completed job may print all of them.
+// printed. Each attempt must print the job's pages in order, after those of the attempt before it or, after a move, from
+// the first one. Only the last attempt of a completed job may reach the end.
 func checkPromises(papers map[string][]harness.AttemptSheet, promises []*promise, states map[uint64]string) *verdict {
 	v := &verdict{jobs: len(promises), ended: map[string]int{}}
 	jobs, runs := map[uint64]*promise{}, map[uint64][]run{}
@@ -88,19 +88,19 @@ func (v *verdict) cut(printer string, paper []harness.AttemptSheet, jobs map[uin
 			v.altered = append(v.altered, where+" does not exist")
 			continue
 		}
+		unit := (s.Copy-1)*len(p.Pages) + s.Page - 1
 		if open == nil || last.Job != s.Job || last.Attempt != s.Attempt {
 			at := slices.IndexFunc(runs[s.Job], func(r run) bool { return r.printer == printer && r.attempt == s.Attempt })
 			if at < 0 {
 				v.attempts++
 				at = len(runs[s.Job])
-				runs[s.Job] = append(runs[s.Job], run{printer: printer, attempt: s.Attempt})
+				runs[s.Job] = append(runs[s.Job], run{printer: printer, attempt: s.Attempt, from: unit, units: unit})
 			} else {
 				v.mixed = append(v.mixed, where+" comes after a page of another attempt, and its own had begun")
 			}
 			open = &runs[s.Job][at]
 		}
 		last = s
-		unit := (s.Copy-1)*len(p.Pages) + s.Page - 1
 		switch {
 		case unit < open.units:
 			v.doubled = append(v.doubled, where+" came out again")
@@ -117,10 +117,18 @@ func (v *verdict) cut(printer string, paper []harness.AttemptSheet, jobs map[uin
 // judge compares how a job ended with its runs.
 func (v *verdict) judge(p *promise, runs []run, state string) {
 	title := fmt.Sprintf("job %d (%s)", p.Job, p.Name)
-	total, full := len(p.Pages)*p.Copies, 0
+	total, full, starts, out := len(p.Pages)*p.Copies, 0, 0, 0
 	slices.SortFunc(runs, func(a, b run) int { return int(a.attempt) - int(b.attempt) })
 	for _, r := range runs {
-		if r.units == total {
+		switch {
+		case r.from == 0:
+			starts++
+		case r.from < out:
+			v.doubled = append(v.doubled, fmt.Sprintf("%s went back to page %d: %v", title, r.from+1, runs))
+		case r.from > out:
+			v.lost = append(v.lost, fmt.Sprintf("%s went on with page %d after %d pages only: %v", title, r.from+1, out, runs))
+		}
+		if out = r.units; out == total {
 			full++
 		}
 		if !slices.Contains(p.printers, r.printer) {
@@ -137,7 +145,7 @@ func (v *verdict) judge(p *promise, runs []run, state string) {
 	case state != "completed" && full > 0:
 		v.broken = append(v.broken, fmt.Sprintf("%s is %s, but all pages came out: %v", title, state, runs))
 	}
-	if full > 1 || len(runs) > 1+p.restarts {
-		v.doubled = append(v.doubled, fmt.Sprintf("%s was started %d times, but at most %d restarts were requested: %v", title, len(runs), p.restarts, runs))
+	if full > 1 || starts > 1+p.restarts {
+		v.doubled = append(v.doubled, fmt.Sprintf("%s was started %d times, but at most %d restarts were requested: %v", title, starts, p.restarts, runs))
 	}
 }
