@@ -33,15 +33,10 @@ func (d *pdf) extract(pages []int, w io.Writer) error {
 	}
 	result := kept.document
 	if len(order) > len(distinct) {
-		created, err := d.pdfium.FPDF_CreateNewDocument(&requests.FPDF_CreateNewDocument{})
-		if err != nil {
-			return failure.Damaged
+		if result, err = kept.repeat(order); err != nil {
+			return err
 		}
-		result = created.Document
 		defer closePDF(d.pdfium, result)
-		if kept.copyTo(result, order) != nil {
-			return failure.Damaged
-		}
 	} else if !slices.IsSorted(order) {
 		if _, err := d.pdfium.FPDF_MovePages(&requests.FPDF_MovePages{Document: result, PageIndices: order}); err != nil {
 			return failure.Damaged
@@ -96,6 +91,23 @@ func (d *pdf) fillFields(numbers []int) error {
 		tidy(i + 1)
 	}
 	return nil
+}
+
+// repeat returns a new document of the pages with these indexes, of which some occur more than once.
+func (d *pdf) repeat(indexes []int) (references.FPDF_DOCUMENT, error) {
+	if layered := d.repeatWithLayers(indexes); layered != nil {
+		layered.content.Close()
+		return layered.document, nil
+	}
+	created, err := d.pdfium.FPDF_CreateNewDocument(&requests.FPDF_CreateNewDocument{})
+	if err != nil {
+		return "", failure.Damaged
+	}
+	if d.copyTo(created.Document, indexes) != nil {
+		closePDF(d.pdfium, created.Document)
+		return "", failure.Damaged
+	}
+	return created.Document, nil
 }
 
 // copyTo copies the pages with these indexes to an empty document. It has no form, so fields become a part of the page.

@@ -288,6 +288,24 @@ func TestExtractCopiesForm(t *testing.T) {
 	}
 }
 
+func TestRepeatedPagesKeepTheirLayers(t *testing.T) {
+	t.Parallel()
+	r, pages := testrenderer.Borrow(t), []int{30, 10, 0, 30, 10}
+	data := extracted(t, open(r, layered(30)), pages...)
+	for i, page := range pages {
+		var want []image.Rectangle
+		if page != 0 {
+			want = []image.Rectangle{image.Rect(180, 0, 200, 20), image.Rect(0, 50, barOf(page), 100)}
+		}
+		picture, err := open(r, data).Draw(t.Context(), i+1, render.Look{DPI: 72})
+		if err != nil {
+			t.Fatal(err)
+		}
+		checkInk(t, fmt.Sprint("page ", i+1), picture, want)
+	}
+	checkMarks(t, "by Ghostscript", printedByGS(t, data, 4, 144), printedByGS(t, layered(30), 30, 144))
+}
+
 // layered returns a PDF of 200 by 100 points. Page n has a bar of barOf(n) points at the bottom, a hidden layer over the upper half, and
 // a form's field in the upper right corner.
 func layered(pages int) []byte {
