@@ -14,6 +14,7 @@ const (
 	InOrder                   // to GS r, or to another command that is answered with one byte in its turn
 	Automatic                 // automatic status
 	Processed                 // to GS ( H
+	PowerOn                   // the notice after a restart, if memory switch 1-1 is on
 )
 
 // An Answer is something that the printer has sent.
@@ -80,7 +81,7 @@ func (r *Reader) automatic(first byte) (a Answer, err error) {
 // maxBlock limits what a stray byte that looks like a header can hide.
 const maxBlock = 256
 
-// block reads from a header to NUL. It returns no answer unless that is a process ID.
+// block reads from a header to NUL. It returns no answer unless that is a process ID or the power-on notice.
 func (r *Reader) block(header byte) (Answer, error) {
 	const prefix = "\x37\x22"
 	for data := []byte{header}; len(data) < maxBlock; {
@@ -90,6 +91,8 @@ func (r *Reader) block(header byte) (Answer, error) {
 			return Answer{}, err
 		case b == 0 && start >= 0 && string(data[start:start+len(prefix)]) == prefix:
 			return Answer{Kind: Processed, ID: string(data[start+len(prefix):])}, nil
+		case b == 0 && string(data) == "\x3b\x31":
+			return Answer{Kind: PowerOn}, nil
 		case b == 0:
 			return Answer{}, nil
 		case b&0xf3 == 0x12: // no text: a real-time status

@@ -29,6 +29,10 @@ type receiptPrinter struct {
 	inOrder bool   // the printer has answered the last GS r
 	padded  bool   // it was sent zeros, because it seemed to wait for the rest of an image
 
+	// restarted means that the printer has restarted since the last unit began. A serial or USB port stays open then, and
+	// the printer would confirm the rest of the unit.
+	restarted bool
+
 	realTimes, inOrders int // answers of these kinds
 
 	wellSince time.Time
@@ -57,8 +61,10 @@ func (p *receiptPrinter) read() error {
 
 func (p *receiptPrinter) receive(a escpos.Answer) {
 	switch a.Kind {
+	case escpos.PowerOn:
+		p.restarted = true
 	case escpos.Processed:
-		if a.ID == p.id {
+		if a.ID == p.id && !p.restarted {
 			p.id = ""
 		}
 	case escpos.InOrder:
@@ -113,7 +119,7 @@ func (p *receiptPrinter) beforeUnit(head []byte) (commands []byte, used int) {
 	for bytes.HasPrefix(head[used:], []byte(escpos.Reset)) {
 		used += len(escpos.Reset)
 	}
-	p.unitStart = p.c.written
+	p.unitStart, p.restarted = p.c.written, false
 	return []byte(escpos.AutomaticOn), used
 }
 
@@ -137,6 +143,8 @@ func (p *receiptPrinter) afterUnit(s *sending, number int) error {
 func (p *receiptPrinter) poll(s *sending) error {
 	switch {
 	case !p.confirms():
+	case p.restarted:
+		return device.Lost("the printer restarted while it printed the receipt")
 	case p.wellFor >= p.limit:
 		return fmt.Errorf("the printer has not confirmed the receipt within %v, although it reports no fault: it may have been "+
 			"turned off, or the document ends in the middle of an unknown command (if it never confirms, use confirm=off)", p.limit)

@@ -438,3 +438,22 @@ func TestReceiptInFlightWaitsForPaper(t *testing.T) {
 		}
 	})
 }
+
+// A serial or USB port stays open while the printer restarts.
+func TestPowerOnNotice(t *testing.T) {
+	p := new(fakeReceiptPrinter)
+	notice := func() { p.set(func() { p.answers <- "\x3b\x31\x00" }) }
+	withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
+		w, _ := receipts(t, d, 1, receipt)
+		notice()
+		wantOut(t, d, w)
+
+		w, _ = receipts(t, d, 1, imageReceipt)
+		p.set(func() { p.small, p.runsOut = true, true }) // so that the receipt takes a while
+		time.AfterFunc(time.Second, notice)
+		p.refillAfter(2 * time.Second)
+		if sent, err := d.Send(t.Context(), w); !errors.As(err, new(device.Lost)) || sent.Out != 0 || !sent.Unclear {
+			t.Errorf("%+v, %v", sent, err)
+		}
+	})
+}
