@@ -18,6 +18,8 @@ func (t *transition) findDocument(j *job, m *queuepb.AttachDocument) (repeated b
 		return false, nil
 	case int(m.Number) > have+1:
 		return false, refuse("document-number", j.Id, have, m.Number)
+	case m.Number == 0 && m.Last && j.More && t.version >= PaperVersion: // the original of a retry would have closed the job
+		return false, nil
 	case j.has(m) && m.Number <= 1:
 		return true, nil
 	}

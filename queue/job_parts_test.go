@@ -70,6 +70,20 @@ func TestParts(t *testing.T) {
 	}
 }
 
+// From PaperVersion on, a document that closes its job is no retry of one that left it open.
+func TestEqualLastDocument(t *testing.T) {
+	w := worldOf(t, Fenced, "")
+	id := w.must(createJob("p"))
+	for _, last := range []bool{false, false, true, true} {
+		if _, out := w.attachCommand(more(attachTo(id, "a"), 0, last), "a"); out.Err != nil {
+			t.Fatal(out.Err)
+		}
+	}
+	if parts := w.job(id).Parts; len(parts) != 1 {
+		t.Errorf("the further documents are %v, want one", parts)
+	}
+}
+
 func sum(body string) (s [32]byte) {
 	copy(s[:], attachTo(0, body).GetAttachDocument().Sha256)
 	return s
