@@ -54,13 +54,17 @@ func (c *Core) noteEnded(next queue.Drive) {
 	c.retry.until = time.Time{}
 }
 
-// cleared reports whether a spooler has no job that the log has ended, and cancels it if there is one. The log does not know
-// of this: if the leader changes first, the job stays at the device, as its doubt allows.
+// cleared reports whether a spooler has no job that the log has ended, and cancels it if there is one. From
+// queue.PaperVersion on, the log keeps that job for the next leader until it is told of the cancel.
 func (p *planner) cleared() bool {
-	if p.abandoned == nil || p.drive.Class != queue.WholeJob {
-		p.abandoned = nil
-		return true
+	if p.abandoned != nil && p.drive.Class == queue.WholeJob {
+		p.begin(p.remoteOperation(CancelJob, p.abandoned))
+		return false
 	}
-	p.begin(p.remoteOperation(CancelJob, p.abandoned))
-	return false
+	p.abandoned = nil
+	if w := p.drive.Abandoned; w != nil {
+		p.recordClosed(w.Attempt)
+		return false
+	}
+	return true
 }

@@ -116,6 +116,8 @@ type Result struct {
 	// Quantity returns the number of labels that a unit makes, or 0 if that is not known. The unit counts from 1 over all
 	// copies. ReadyDevice sets it if the device counts labels and gets the document's own formats.
 	Quantity func(unit int) int
+
+	traits *queue.Traits // of a stream that was used; else nil
 }
 
 // makesUnits reports whether the units are made from the document, and are not parts of its bytes.

@@ -27,6 +27,7 @@ const (
 	plan
 	warn
 	stall
+	traits
 	decisions // their number
 )
 
@@ -75,6 +76,16 @@ func (p *planner) report() {
 		r.Token = p.token()
 	}
 	p.propose(report, &queuepb.Command{Body: &queuepb.Command_Report{Report: r}})
+}
+
+// recordTraits proposes to record the printer's traits, if they have changed.
+func (p *planner) recordTraits() {
+	if !p.drive.KeepsTraits || p.traits == p.drive.Traits {
+		p.proposals[traits] = proposal{}
+		return
+	}
+	r := &queuepb.Report{Device: p.drive.Device, Traits: new(uint32(p.traits))}
+	p.propose(traits, &queuepb.Command{Body: &queuepb.Command_Report{Report: r}})
 }
 
 // healthy reports whether the device has answered to the live claim and its last operation succeeded.

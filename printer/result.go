@@ -42,6 +42,9 @@ func (c *Core) Result(now time.Time, r Result) {
 	if !c.current(op) {
 		return
 	}
+	if r.traits != nil {
+		c.traits = *r.traits
+	}
 	if op.Kind == RunCheck {
 		c.session.checked = checkEnd(op, r.Err)
 		return
@@ -194,7 +197,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 	switch op.Kind {
 	case OpenDevice:
 		c.session = session{token: op.Token, state: r.State, adopt: op.Opening.Adopt}
-		c.forced = false
+		c.forced, c.traits = false, op.Opening.Traits
 		c.awaitLabel(op.Opening)
 	case PrintUnit:
 		c.session.printed = progress{op.Unit.Attempt, (op.Unit.Copy-1)*op.Work.Units + op.Unit.Page}

@@ -115,15 +115,17 @@ func (w *worker) runFenced(ctx context.Context, op *Operation, unit device.Unit,
 
 func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job device.Job, r *Result) {
 	stream, ok := w.device.(device.Stream)
-	switch {
-	case !ok:
+	if !ok {
 		r.Err = errClass
-	case op.Kind == ReadyDevice:
+		return
+	}
+	switch op.Kind {
+	case ReadyDevice:
 		r.Ready, r.Err = stream.Ready(ctx, job)
 		if r.Err == nil && r.Ready.Labels {
 			r.Quantity, r.Err = w.document.quantities(ctx, d, op)
 		}
-	case op.Kind == SendWindow:
+	case SendWindow:
 		next := op.From
 		r.Sent, r.Err = stream.Send(ctx, device.Window{
 			Document: w.document.joined(d, op),
@@ -139,6 +141,7 @@ func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job de
 			},
 		})
 	}
+	r.traits = new(device.TraitsOf(stream))
 }
 
 func (w *worker) runSpooler(ctx context.Context, d *Driver, op *Operation, job device.Job, r *Result) {

@@ -147,7 +147,7 @@ func (t *transition) setDevices(p *printer, uris map[address]string) {
 		case !stays:
 			t.removeDevice(d)
 		case uri != d.Uri:
-			d.Uri, d.Learned, d.Condition = uri, "", nil
+			d.Uri, d.Learned, d.Traits, d.Condition = uri, "", 0, nil
 			t.deviceChanged(d)
 		}
 		delete(uris, d.address)
@@ -222,6 +222,9 @@ func (t *transition) beginDeviceLine(kind string, d *device) {
 
 // report records what a device is waiting for.
 func (t *transition) report(m *queuepb.Report) error {
+	if m.Traits != nil {
+		return t.reportTraits(m)
+	}
 	d := t.devices[m.Device]
 	switch {
 	case d == nil:

@@ -30,6 +30,11 @@ type Drive struct {
 	Recall *Recall
 	// Closing is an attempt to close at the device before anything else is printed; 0: none.
 	Closing uint64
+	// Abandoned is an attempt to cancel at a whole-job device before anything else is printed; nil: none. It has no document.
+	Abandoned *Work
+	// Traits is what printing has shown about the printer. KeepsTraits reports that the log takes a report of them.
+	Traits      Traits
+	KeepsTraits bool
 	// Reason is what the device last reported, as an IPP printer-state-reasons keyword, or why it is stopped. Detail
 	// explains it.
 	Reason, Detail string
@@ -155,6 +160,10 @@ func (s *State) Drive(id uint64) Drive {
 	drive.Condition, drive.OutOfOrder = d.Condition, d.OutOfOrder && d.Recall == nil && !d.Adopt
 	drive.Wanted, drive.Confirms = d.wanted(), Feedback(d.Feedback) == Confirms
 	drive.Stalled = d.Stalled
+	drive.Traits, drive.KeepsTraits = Traits(d.Traits), s.version >= PaperVersion
+	if a := d.Abandoned; a != nil {
+		drive.Abandoned = &Work{Job: a.Job, Attempt: a.Attempt, Remote: a.Remote, Units: 1, Copies: 1}
+	}
 	if r := d.Recall; r != nil {
 		drive.Recall, drive.Adopt = &Recall{Cluster: r.Cluster, Attempt: r.Attempt, Job: r.Job, Epoch: d.Epoch}, false
 	}

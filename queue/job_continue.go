@@ -30,6 +30,9 @@ func (j *job) startOver() {
 // releaseHeld carries out the release of a held job.
 func (t *transition) releaseHeld(j *job, m *queuepb.Release) {
 	if !m.StartOver {
+		if t.version >= PaperVersion && Finding(j.Restored.GetFinding()) == PartlyPrinted { // the log cannot tell where it continues
+			j.warnOfRepeat("the job was partly printed before a restore and released without a count, so some of it may come out twice")
+		}
 		t.endHold(j)
 		t.writeAction("release", j, m.Cause)
 		return
@@ -64,28 +67,36 @@ func (t *transition) holdInsideUnit(d *device) bool {
 	if t.version < PaperVersion || d.Pages == 0 {
 		return false
 	}
-	d.job.Stopping = stopHold
+	if d.job.Stopping != stopMove {
+		d.job.Stopping = stopHold
+	}
 	t.inDoubt(d, d.job.Printed+1, "device-cannot-skip")
 	return true
 }
 
-// warnMoved is the code of the only warning that is about a job's history. It comes last, and drivers do not see it.
-const warnMoved = "printed-again"
+// warnRepeat is the code of the only warning that is about a job's history. It comes last, and drivers do not see it.
+const warnRepeat = "printed-again"
 
 // rewindMoved lets a moved job print again what it has printed since it was last continued, and says so. The old printer may have
-// spoiled those pages, or may never put them out.
-func (t *transition) rewindMoved(j *job) {
+// spoiled those pages, or may never put them out. If only the rest was moved, the job continues.
+func (t *transition) rewindMoved(j *job, rest bool) {
+	if rest {
+		j.keepProgress()
+		return
+	}
 	if a := j.attempt(); t.version >= PaperVersion && (j.Printed > j.Start || a != nil && leftPaper(a)) {
-		j.Warnings = append(slices.Clone(j.documentWarnings()), &queuepb.Warning{
-			Code: warnMoved, Message: "the job was moved after it had begun to print, so some of it may have come out at both printers",
-		})
+		j.warnOfRepeat("the job was moved after it had begun to print, so some of it may have come out at both printers")
 	}
 	j.rewind()
 }
 
+func (j *job) warnOfRepeat(message string) {
+	j.Warnings = append(slices.Clone(j.documentWarnings()), &queuepb.Warning{Code: warnRepeat, Message: message})
+}
+
 // documentWarnings returns the job's warnings about its document and options.
 func (j *job) documentWarnings() []*queuepb.Warning {
-	if n := len(j.Warnings); n > 0 && j.Warnings[n-1].GetCode() == warnMoved {
+	if n := len(j.Warnings); n > 0 && j.Warnings[n-1].GetCode() == warnRepeat {
 		return j.Warnings[:n-1]
 	}
 	return j.Warnings

@@ -121,3 +121,40 @@ func TestAnsweredRestFollowsARedirect(t *testing.T) {
 		w.beginsAfter(2, 1)
 	}
 }
+
+func TestMoveOfTheRest(t *testing.T) {
+	rest := func() *queuepb.Command {
+		c := moveJob(1, "q", false)
+		c.GetMove().Rest = true
+		return c
+	}
+	w := worldOf(t, Fenced, "")
+	w.addBlind("q", 2)
+	w.submit("p", 10, 1)
+	w.must(rest())
+	w.done(1, 2, true, "")
+	w.beginsAfter(2, 2)
+
+	w = worldOf(t, Blind, "")
+	w.addBlind("q", 2)
+	w.submit("p", 10, 1)
+	w.sends(1, 3)
+	w.must(rest())
+	w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
+	w.is(1, Held, reasonInDoubt)
+	check(w, w.State)
+	w.must(resolveJob(1, 3, 0))
+	w.beginsAfter(2, 3)
+}
+
+func TestReleaseOfAPartlyPrintedJobWarns(t *testing.T) {
+	w := trays(t)
+	w.submit("p", 3, 1)
+	attempt := w.Drive(1).Work.Attempt
+	w.restore("c2")
+	w.recalls(1, marked(&queuepb.Mark{Attempt: attempt, Copy: 1, Page: 1}))
+	w.must(releaseJob(1))
+	if got := w.job(1).Warnings; len(got) != 1 || got[0].Code != "printed-again" {
+		t.Errorf("the job has the warnings %v", got)
+	}
+}

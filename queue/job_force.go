@@ -1,15 +1,20 @@
 package queue
 
+import "printq/queue/queuepb"
+
 // This file is rule R16. A cancel, hold or move with force ends an attempt without the device, which may be gone for good.
 
 // cutOff ends the attempt of a bound job without asking its device, and drops an earlier request to stop. If anything may be on
 // paper beyond the recorded progress, it records a doubt and returns true. A fenced device has to close the attempt before it
-// prints anything else.
+// prints anything else, and a whole-job device has to cancel it.
 func (t *transition) cutOff(j *job, what uint32) (doubt bool) {
 	d, outcome := j.device, stoppedAs[what]
 	why := [...]string{stopCancel: "canceled-by-force", stopHold: "held-by-force", stopMove: "moved-by-force"}[what]
 	if d.class() == Fenced && d.Resumed && d.Closing == 0 {
 		d.Closing = d.Attempt
+	}
+	if d.Remote != "" && t.version >= PaperVersion {
+		d.Abandoned = &queuepb.AbandonedJob{Job: j.Id, Attempt: d.Attempt, Remote: d.Remote}
 	}
 	switch announced := d.class().announced(); {
 	case announced && d.Intended > j.Printed:

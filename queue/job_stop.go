@@ -1,6 +1,10 @@
 package queue
 
-import "printq/queue/queuepb"
+import (
+	"cmp"
+
+	"printq/queue/queuepb"
+)
 
 // What becomes of a job once its attempt has stopped (Job.stopping, R9).
 const (
@@ -122,9 +126,12 @@ func (t *transition) move(m *queuepb.Move) error {
 			return err
 		}
 		t.cutOff(j, stopMove)
-		t.rewindMoved(j)
+		t.rewindMoved(j, false)
 		t.transfer(j, p, Pending, "")
 	case j.device != nil:
+		if j.Stopping == notStopping {
+			j.MovesRest = m.Rest
+		}
 		if err := t.stop(j, stopMove, p.Name); err != nil {
 			return err
 		}
@@ -132,7 +139,7 @@ func (t *transition) move(m *queuepb.Move) error {
 		t.transfer(j, p, Held, j.Reason)
 	default:
 		if t.version >= PaperVersion && j.ReleaseBy == 0 && j.state() == Held { // the move ends its hold
-			t.rewindMoved(j)
+			t.rewindMoved(j, m.Rest)
 		}
 		t.transfer(j, p, Pending, "")
 	}
@@ -181,7 +188,7 @@ func (t *transition) writeStop(kind string, j *job, force bool, c *queuepb.Cause
 // endStopped ends the attempt of a stopping job when it is known what came out (R9).
 func (t *transition) endStopped(d *device) {
 	j := d.job
-	if j.Stopping == stopHold && t.holdInsideUnit(d) {
+	if (j.Stopping == stopHold || j.Stopping == stopMove && j.MovesRest) && t.holdInsideUnit(d) {
 		return
 	}
 	t.unbind(d, stoppedAs[j.Stopping])
@@ -198,11 +205,15 @@ func (t *transition) finishStopping(j *job) {
 	case stopMove:
 		to := t.printers[j.MoveTo]
 		j.MoveTo = ""
+		if j.MovesRest && j.attempt().Outcome == reasonInDoubt { // a person has to say where the rest begins
+			t.transfer(j, cmp.Or(to, j.printer), Held, reasonInDoubt)
+			return
+		}
 		if to == nil {
 			t.to(j, Held, reasonNoPrinter)
 			return
 		}
-		t.rewindMoved(j)
+		t.rewindMoved(j, j.MovesRest)
 		t.transfer(j, to, Pending, "")
 	default:
 		t.to(j, Held, reasonHold)

@@ -142,16 +142,19 @@ func (t *transition) complete(d *device) {
 	t.to(j, Completed, j.completedAs())
 }
 
-// closed records that the device has closed the attempt that it had to close.
+// closed records that the device has closed the attempt that it had to close or cancel.
 func (t *transition) closed(m *queuepb.Closed) error {
 	d, err := t.deviceWithToken(m.Device, m.Token)
 	switch {
 	case err != nil:
 		return err
+	case d.Abandoned != nil && m.Attempt == d.Abandoned.Attempt:
+		d.Abandoned = nil
 	case d.Closing == 0 || m.Attempt != d.Closing:
 		return refuse("close-not-asked", m.Attempt, d.Closing)
+	default:
+		d.Closing = 0
 	}
-	d.Closing = 0
 	t.reconsider(d.printer)
 	t.deviceChanged(d)
 	t.begin("closed", d.printer.Name, 0)

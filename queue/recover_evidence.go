@@ -30,6 +30,9 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		e = evidence{out: e.out, doubt: d.Intended, why: "counter-short"}
 	}
 	e = t.doubtRestart(d, m, e)
+	if d.has(CountsShort) && max(e.out, e.doubt) < d.Intended {
+		e = evidence{out: e.out, doubt: d.Intended, why: "counter-lags"}
+	}
 	j.Printed, d.Pages = max(j.Printed, e.out), e.pages
 	if e.doubt == 0 && j.insideUnit() { // the unit must not be sent again
 		e.doubt, e.why = d.lastInFlight(), "counter-behind"
@@ -129,6 +132,8 @@ func (d *device) labelEvidence(counted uint64) evidence {
 		return evidence{out: printed}
 	case due == 0:
 		return doubt("labels-unknown", counted)
+	case d.has(NoReprint):
+		return doubt("labels-spoiled", counted)
 	case counted < due:
 		return doubt("labels-short", counted, due)
 	case counted > due:

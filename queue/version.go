@@ -158,6 +158,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Resolve.partial":   PaperVersion,
 
 	"printq.queue.v1.Release.start_over": PaperVersion,
+	"printq.queue.v1.Move.rest":          PaperVersion,
+	"printq.queue.v1.Report.traits":      PaperVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

@@ -123,3 +123,27 @@ func TestForIsNoSelection(t *testing.T) {
 	wantSaid(t, s.must("job move --all -p p --to q --for ann --everybody", ""), "2 of 2 jobs moved.")
 	wantSaid(t, s.must("job cancel --all -p q --for nightly", ""), "warning: --for is only a note", "2 of 2 jobs canceled.")
 }
+
+// The job begins after the command has read it. An older member does not know how to move only the rest.
+func TestMoveAllOfAJobThatJustBegins(t *testing.T) {
+	for _, older := range []bool{false, true} {
+		n := nodetest.New("p", "q")
+		n.AddJobs("p", "ann", queue.Processing)
+		s := newSiteOf(t, n, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+			if strings.HasSuffix(r.URL.Path, "/jobs/1") {
+				w.Header().Set("Content-Type", "application/json")
+				_, _ = io.WriteString(w, `{"id":1,"printer":"p","state":"pending"}`)
+				return
+			}
+			if older {
+				body, _ := io.ReadAll(r.Body)
+				r.Body = io.NopCloser(strings.NewReader(strings.Replace(string(body), `"rest"`, `"what"`, 1)))
+			}
+			next.ServeHTTP(w, r)
+		})
+		s.must("job move --all -p p --to q", "")
+		if j, err := n.Job(1); err != nil || j.MoveTo != "q" || j.MovesRest == older {
+			t.Errorf("older member %t: %v, %v", older, j, err)
+		}
+	}
+}

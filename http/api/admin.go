@@ -207,6 +207,8 @@ type Move struct {
 	// Force moves the job without waiting for its device, which may be dead. What the device may have printed is in
 	// doubt.
 	Force bool `json:"force,omitempty"`
+	// Rest lets a job that has begun continue after what is out. It excludes Force.
+	Rest bool `json:"rest,omitempty"`
 	Cause
 }
 

@@ -200,6 +200,7 @@ func (n *node) device(value []byte, group func(device int) uint64) {
 	d.num(r.Recall.GetJob())
 	d.index(r.LastAttempt)
 	d.index(r.Closing)
+	d.index(r.Abandoned.GetAttempt())
 	d.index(r.Attempt)
 	d.num(r.Job)
 	d.num(uint64(r.Class))

@@ -141,3 +141,24 @@ func TestLaggingCounterIsNoEvidence(t *testing.T) {
 		})
 	}
 }
+
+// A printer that loses half of a two-sided job looks like one that counts sheets, until it is known to count sides.
+func TestHalfOfATwoSidedJob(t *testing.T) {
+	job := device.Job{Format: "text/plain", Units: 1, Pages: 4, Copies: 1, Options: map[string]string{"sides": "two-sided-long-edge"}}
+	inVirtualTime(t, "only counter", emulator.Options{NoStatus: true, Duplex: true}, stream.Options{}, func(t *testing.T, j *jet) {
+		j.text = func(int) string { return "a\fb\fc\fd\f" }
+		j.cancelAfter(2)
+		if sent, err := j.print(t.Context(), job); err != nil || !sent.NoPaper {
+			t.Errorf("the first half job: %+v, %v", sent, err)
+		}
+		j.told = nil
+		if sent, err := j.print(t.Context(), job); err != nil || sent.NoPaper {
+			t.Errorf("a whole job: %+v, %v", sent, err)
+		}
+		j.openWith(device.Opening{Traits: device.TraitsOf(j.device)})
+		j.cancelAfter(2)
+		if sent, err := j.print(t.Context(), job); !errors.Is(err, device.ErrUnclear) {
+			t.Errorf("the second half job: %+v, %v", sent, err)
+		}
+	})
+}

@@ -111,3 +111,12 @@ type Sent struct {
 	// Counter is the label count after a window that is out (Readiness.Labels). Only Send's result sets it.
 	Counter uint64
 }
+
+// TraitsOf returns the traits that a stream was opened with, as printing has changed them since. A stream that has any
+// tells them with a method Traits. No other call of the stream may be under way.
+func TraitsOf(s Stream) queue.Traits {
+	if t, ok := s.(interface{ Traits() queue.Traits }); ok {
+		return t.Traits()
+	}
+	return 0
+}

@@ -14,6 +14,8 @@ type LabelTracker struct {
 	Foreign bool
 	// LineLabels, after Close, is the sum of the quantities in EPL or TSPL.
 	LineLabels int64
+	// NoReprint is the printer's setting, as in Quantity. It outlasts a job, so the caller may set it first.
+	NoReprint bool
 
 	format    string
 	zpl       *labelScanner
@@ -24,11 +26,16 @@ type LabelTracker struct {
 // NewLabelTracker returns a LabelTracker for the units of a job in the given format.
 func NewLabelTracker(format string) *LabelTracker {
 	t := &LabelTracker{format: Canonical(format), lines: newLineCounter(Canonical(format))}
-	t.zpl = NewQuantityScanner(func(q Quantity) { t.Batches = append(t.Batches[:min(len(t.Batches), MaxUnits)], q) }).scan
+	t.zpl = NewQuantityScanner(func(q Quantity) {
+		q.NoReprint = t.NoReprint
+		t.Batches = append(t.Batches[:min(len(t.Batches), MaxUnits)], q)
+	}).scan
 	observe := t.zpl.observe
 	t.zpl.observe = func(name string, parameters []byte) {
 		if observe(name, parameters); name == "XA" {
 			t.Formats++
+		} else if name == "JZ" {
+			t.NoReprint = noReprint(t.NoReprint, parameters)
 		}
 	}
 	return t

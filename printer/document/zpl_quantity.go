@@ -31,8 +31,8 @@ func NewQuantityScanner(found func(Quantity)) *QuantityScanner {
 			q.Recalls = false
 		case name == "XF":
 			q.Recalls = true
-		case name == "JZ" && len(parameters) > 0 && (upper(parameters[0]) == 'N' || upper(parameters[0]) == 'Y'):
-			q.NoReprint = upper(parameters[0]) == 'N'
+		case name == "JZ":
+			q.NoReprint = noReprint(q.NoReprint, parameters)
 		}
 	}
 	l.printed = func() {
@@ -40,6 +40,14 @@ func NewQuantityScanner(found func(Quantity)) *QuantityScanner {
 		found(q)
 	}
 	return &QuantityScanner{l}
+}
+
+// noReprint returns the setting after a ^JZ. A printer ignores the command unless it says Y or N.
+func noReprint(before bool, parameters []byte) bool {
+	if len(parameters) == 0 {
+		return before
+	}
+	return upper(parameters[0]) == 'N' || before && upper(parameters[0]) != 'Y'
 }
 
 // Write never fails.

@@ -17,6 +17,8 @@ import (
 
 // A fakePrinter is blind, or counts its pages. It calls at before each step.
 type fakePrinter struct {
+	traits queue.Traits
+
 	mu     sync.Mutex
 	paper  []string
 	counts bool
@@ -77,6 +79,8 @@ func (p *fakePrinter) Send(ctx context.Context, w device.Window) (device.Sent, e
 	}
 	return device.Sent{Whole: w.To, Out: w.To}, nil
 }
+
+func (p *fakePrinter) Traits() queue.Traits { return p.traits }
 
 func (p *fakePrinter) Release() error { return nil }
 

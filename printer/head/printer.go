@@ -37,7 +37,7 @@ func (s *Server) use(uri string) error {
 func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 	s.mu.Lock()
 	if r := s.store.record; r.URI == s.uri && !o.Adopt {
-		o.Learned = r.Learned
+		o.Learned, o.Traits = r.Learned, r.Traits
 	}
 	s.mu.Unlock()
 	o.Token, o.Adopt = queue.Token{Term: 1, Index: 1}, false
@@ -48,10 +48,20 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.about = about
-	if about.Learned == o.Learned {
+	if about.Learned == o.Learned && s.store.record.Traits == o.Traits {
 		return nil
 	}
 	r := s.store.record
-	r.URI, r.Learned = s.uri, about.Learned
+	r.URI, r.Learned, r.Traits = s.uri, about.Learned, o.Traits
 	return s.save(r)
+}
+
+// saveTraits saves the printer's traits if a unit has changed them. The caller holds printing.
+func (s *Server) saveTraits() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if r, traits := s.store.record, device.TraitsOf(s.printer); traits != r.Traits {
+		r.URI, r.Learned, r.Traits = s.uri, s.about.Learned, traits
+		_ = s.save(r) // after an error the server stops, and the unit's own save fails
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/queue"
 )
 
 // The printer breaks the connection in a unit, and its counter has not moved. Only its uptime can show that nothing came out.
@@ -41,5 +42,26 @@ func TestBegunAtAnUnknownTime(t *testing.T) {
 		if b := (&begun{Counts: true, At: at}); b.disproved(answer, now) {
 			t.Errorf("%s: the unit is said not to be out", name)
 		}
+	}
+}
+
+// The counter has not moved and the printer has stayed on, but its counter is known to lag.
+func TestLaggingCounterDisprovesNothing(t *testing.T) {
+	p := &fakePrinter{counts: true, uptime: 24 * time.Hour, traits: queue.CountsShort, at: func(step string) error {
+		if step == "before" {
+			return device.ErrUnclear
+		}
+		return nil
+	}}
+	_, d := start(t, t.TempDir(), p)
+	s, err := d.Open(t.Context(), opening(5))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := d.Print(t.Context(), page(s, 5, 7, 1, "one")); err == nil {
+		t.Fatal("the unit is called out")
+	}
+	if s, err = d.Open(t.Context(), opening(6)); err != nil || !s.Mark.Unclear {
+		t.Errorf("the mark is %+v: %v", s.Mark, err)
 	}
 }

@@ -292,7 +292,7 @@ func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
 	f := r.fence()
 	if f.Adopts(device.Opening{Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew}) {
 		f = device.NewFence(rand.Text(), o.Cluster)
-		r = record{Mark: markOf(f.Mark), URI: r.URI, Learned: r.Learned}
+		r = record{Mark: markOf(f.Mark), URI: r.URI, Learned: r.Learned, Traits: r.Traits}
 		s.labels = labelReport{}
 	}
 	if err := f.Open(o.Token.queue()); err != nil {
@@ -394,7 +394,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.store.record
-	if s.task != nil || b == nil || r.Begun != b || !b.disproved(s.about, time.Now()) {
+	if s.task != nil || b == nil || r.Begun != b || r.Traits&queue.CountsShort != 0 || !b.disproved(s.about, time.Now()) {
 		return nil
 	}
 	r.Begun = nil

@@ -12,6 +12,7 @@ import (
 	berrors "go.etcd.io/bbolt/errors"
 
 	"printq/printer/device"
+	"printq/queue"
 )
 
 // A store keeps what a head remembers: one record, replaced as a whole and synced before save returns. Only one
@@ -32,6 +33,8 @@ type record struct {
 	// Learned is device.State.Learned of the printer with this URI. A printer that has printed a question is not asked again.
 	URI     string `json:"uri,omitempty"`
 	Learned string `json:"learned,omitempty"`
+	// Traits are those of the same printer.
+	Traits queue.Traits `json:"traits,omitempty"`
 }
 
 // begun is a unit that may have reached the printer. It is saved before the unit's first byte is sent.

@@ -175,6 +175,7 @@ func (s *Server) send(t *task, spooled *os.File) error {
 		Progress: func(sent device.Sent) { s.noteLabels(u.Attempt, sent) }, Waits: s.waits, Stop: t.stop, Discard: t.unwanted,
 	})
 	s.noteLabels(u.Attempt, sent)
+	s.saveTraits()
 	if err == nil && sent.Out < to {
 		err = fmt.Errorf("%w: the printer stopped", device.ErrUnclear)
 	}

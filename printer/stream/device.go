@@ -80,6 +80,7 @@ type Device struct {
 	counts  bool     // and INFO PAGECOUNT
 
 	counting counting
+	traits   queue.Traits
 	watch    device.Watch
 	settled  labelReading // the last label count that was final
 
@@ -112,7 +113,7 @@ const (
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
 	_ = d.Release() // it never fails
-	d.answers = o.Learned == answersPJL
+	d.answers, d.traits = o.Learned == answersPJL, o.Traits
 	d.cut, d.term = d.cut && d.term == o.Token.Term, o.Token.Term
 	c, err := d.connect(ctx, d.o.PJL == On || d.o.PJL == Auto && o.Learned != silent)
 	if err != nil {
@@ -150,6 +151,9 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	}
 	return state, nil
 }
+
+// Traits serves device.TraitsOf.
+func (d *Device) Traits() queue.Traits { return d.traits }
 
 // identify finds out what the printer can tell, and reads its counter if it has one.
 func (d *Device) identify(ctx context.Context, c *connection) (device.State, error) {
@@ -250,7 +254,6 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		return device.Readiness{}, err
 	}
 	c.job = pjlJob{attempt: j.Attempt, framed: d.printer().PJL}
-	c.tracker = d.newTracker(j.Format)
 	d.conn, d.counting.withheld = c, false
 	ready := device.Readiness{Counts: d.counts, Single: !d.counts && c.job.single(j)}
 	if d.counts {
@@ -269,6 +272,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		d.abort()
 		return device.Readiness{}, err
 	}
+	c.tracker = d.newTracker(j.Format) // last: a restart changes the traits
 	return ready, nil
 }
 

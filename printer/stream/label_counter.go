@@ -8,6 +8,7 @@ import (
 
 	"printq/internal/sgd"
 	"printq/printer/device"
+	"printq/queue"
 )
 
 // With count=on a label printer is also asked for its label count, whenever it is idle. A window is one unit. With more, a
@@ -63,6 +64,14 @@ func (l *labelCounter) awaitReady(s *sending) error {
 	return nil
 }
 
+// afterUnit also keeps the unit's ^JZ for later jobs.
+func (l *labelCounter) afterUnit(s *sending, number int) error {
+	if l.d.traits &^= queue.NoReprint; s.tracker.NoReprint {
+		l.d.traits |= queue.NoReprint
+	}
+	return l.labelPrinter.afterUnit(s, number)
+}
+
 func (l *labelCounter) out(s *sending) int { return l.unitsOut(s, l.counted) }
 
 // poll reads the count each time that the printer has nothing left to print.
@@ -109,7 +118,7 @@ func (l *labelCounter) judge(r labelReading, still time.Duration) (bool, error) 
 	case counted < 0:
 		return false, device.Lost("the printer's label count went back")
 	case l.interruptions > 0 && l.bounds.NoReprint:
-		return false, device.Lost("the printer stopped in the middle, and the document tells it not to repeat a spoiled label (^JZN)")
+		return false, device.Lost("the printer stopped in the middle, and this job or an earlier one told it not to repeat a spoiled label (^JZN)")
 	case (counted < due || ignored) && still < labelLag:
 		return false, nil
 	case ignored:

@@ -4,12 +4,15 @@ import (
 	"slices"
 
 	"printq/printer/document"
+	"printq/queue"
 )
 
 // newTracker returns what follows the units of a job for a label printer, or nil.
 func (d *Device) newTracker(format string) *document.LabelTracker {
 	if d.o.HostStatus || slices.Contains([]string{document.ZPL, document.EPL, document.TSPL}, document.Canonical(format)) {
-		return document.NewLabelTracker(format)
+		t := document.NewLabelTracker(format)
+		t.NoReprint = d.traits&queue.NoReprint != 0
+		return t
 	}
 	return nil
 }

@@ -61,6 +61,9 @@ func (l *labelCounter) ready(ctx context.Context, ready *device.Readiness) error
 		if err = l.createBootID(ctx); err == nil {
 			r, err = l.readVariables(ctx)
 		}
+		if r.bootID != "" { // it keeps one, so it has restarted
+			l.d.traits &^= queue.NoReprint
+		}
 	}
 	l.base = r
 	ready.Counts, ready.Counter, ready.Labels, ready.BootID = true, r.count, true, r.bootID

@@ -50,6 +50,9 @@ func (p *progress) begin(s *sending) {
 // start is called before the first byte.
 func (p *progress) start() {
 	p.counterAtStart, p.counterBefore, p.changed = p.counter, p.s.d.counting.base(p.counter), time.Now()
+	if p.counted && p.counterAtStart < p.counterBefore {
+		p.s.d.traits |= queue.CountsShort
+	}
 	p.counterAtRest, p.jammed = 0, false
 	p.s.job.beginWindow()
 }

@@ -9,6 +9,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/queue"
 )
 
 // Neither the end of a job nor an idle printer proves that pages are out: a printer that has dropped them looks the
@@ -28,7 +29,6 @@ const (
 
 // counting is what earlier windows have shown about a printer's page counter.
 type counting struct {
-	sides   bool // it counts both sides of a sheet
 	reports bool // the printer also reports each page
 	inexact bool // it has shown fewer pages than were out
 
@@ -103,6 +103,10 @@ func (p *progress) unitsCounted() int {
 	units, perUnit := s.w.From, s.w.Job.PagesPerUnit()
 	switch {
 	case !job.canceled && (p.idleEnough() || job.ended()) && p.addsUp():
+		if p.bySheet() {
+			s.d.traits |= queue.CountsShort
+			s.noPaper = s.noPaper || !job.succeeded // it may as well have lost half of the pages
+		}
 		return s.begun
 	// With a PJL job for each unit, a page can belong to any unit that was sent, unless there is only one.
 	case perUnit > 0 && (!jobPerUnit(s.w.Job) || !job.reportsJobs && s.begun == units+1):
@@ -180,16 +184,21 @@ func (p *progress) pagesReported() int {
 // an explanation that fits their number exactly.
 func (p *progress) addsUp() bool {
 	out, sent, job := p.pagesOut(), p.pagesSent(), &p.s.job
-	bySheet := out == p.sheetsSent() && !p.s.d.counting.sides
 	switch {
 	case p.copyIsShort():
 		return false
 	case out >= sent-p.blanks.trailing:
 		return true
 	case job.ended() && job.succeeded:
-		return bySheet || out == sent-p.blanks.all
+		return p.bySheet() || out == sent-p.blanks.all
 	}
-	return bySheet && p.pagesReported() == 0 // PJL defines that statuses count sides
+	return p.bySheet() && p.pagesReported() == 0 // PJL defines that statuses count sides
+}
+
+// bySheet reports whether pages are missing unless the printer counts sheets, and it may do so.
+func (p *progress) bySheet() bool {
+	out := p.pagesOut()
+	return out < p.pagesSent()-p.blanks.trailing && out == p.sheetsSent() && p.s.d.traits&queue.CountsSides == 0
 }
 
 // copyIsShort reports whether a copy has ended with too few pages and another with more. The sum may hide that.
@@ -214,7 +223,7 @@ func (p *progress) carryOver() {
 	c.due, c.dueBy = p.counterBefore+uint64(max(out-p.s.w.Pages, 0)), time.Now().Add(lagTime)
 	c.inexact = c.inexact || out < p.pagesSent() && !p.s.job.canceled
 	if sheets := p.sheetsSent(); sheets < p.pagesSent() && out > sheets {
-		c.sides = true
+		p.s.d.traits |= queue.CountsSides
 	}
 }
 

@@ -1430,7 +1430,9 @@ type Report struct {
 	Reason string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
 	Detail string `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
 	// If present, the report says only that this job makes no progress at the device, or with 0 that none is stalled (rule R26).
-	StalledJob    *uint64 `protobuf:"varint,175,opt,name=stalled_job,json=stalledJob,proto3,oneof" json:"stalled_job,omitempty"`
+	StalledJob *uint64 `protobuf:"varint,175,opt,name=stalled_job,json=stalledJob,proto3,oneof" json:"stalled_job,omitempty"`
+	// If present, the report says only that these are the queue.Traits of the device.
+	Traits        *uint32 `protobuf:"varint,180,opt,name=traits,proto3,oneof" json:"traits,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1496,6 +1498,13 @@ func (x *Report) GetDetail() string {
 func (x *Report) GetStalledJob() uint64 {
 	if x != nil && x.StalledJob != nil {
 		return *x.StalledJob
+	}
+	return 0
+}
+
+func (x *Report) GetTraits() uint32 {
+	if x != nil && x.Traits != nil {
+		return *x.Traits
 	}
 	return 0
 }
@@ -2001,15 +2010,17 @@ const file_decisions_proto_rawDesc = "" +
 	"\x06Closed\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
-	"\aattempt\x18\x03 \x01(\x04R\aattempt\"\xb5\x01\n" +
+	"\aattempt\x18\x03 \x01(\x04R\aattempt\"\xde\x01\n" +
 	"\x06Report\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x16\n" +
 	"\x06detail\x18\x04 \x01(\tR\x06detail\x12%\n" +
 	"\vstalled_job\x18\xaf\x01 \x01(\x04H\x00R\n" +
-	"stalledJob\x88\x01\x01B\x0e\n" +
-	"\f_stalled_job\"\xe1\x02\n" +
+	"stalledJob\x88\x01\x01\x12\x1c\n" +
+	"\x06traits\x18\xb4\x01 \x01(\rH\x01R\x06traits\x88\x01\x01B\x0e\n" +
+	"\f_stalled_jobB\t\n" +
+	"\a_traits\"\xe1\x02\n" +
 	"\x06Expire\x12\x10\n" +
 	"\x03ttl\x18\x01 \x03(\x04R\x03ttl\x12\x18\n" +
 	"\auploads\x18\x02 \x03(\fR\auploads\x12\x1c\n" +

@@ -2289,8 +2289,10 @@ type Move struct {
 	Job     uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
 	Printer string                 `protobuf:"bytes,2,opt,name=printer,proto3" json:"printer,omitempty"`
 	// Move away from a dead device: the attempt ends in doubt without asking the device.
-	Force         bool   `protobuf:"varint,3,opt,name=force,proto3" json:"force,omitempty"`
-	Cause         *Cause `protobuf:"bytes,4,opt,name=cause,proto3" json:"cause,omitempty"`
+	Force bool   `protobuf:"varint,3,opt,name=force,proto3" json:"force,omitempty"`
+	Cause *Cause `protobuf:"bytes,4,opt,name=cause,proto3" json:"cause,omitempty"`
+	// Print only what is not out yet. It has no effect with force.
+	Rest          bool `protobuf:"varint,5,opt,name=rest,proto3" json:"rest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2351,6 +2353,13 @@ func (x *Move) GetCause() *Cause {
 		return x.Cause
 	}
 	return nil
+}
+
+func (x *Move) GetRest() bool {
+	if x != nil {
+		return x.Rest
+	}
+	return false
 }
 
 // Reprint makes a new job of an ended job's document.
@@ -3863,12 +3872,13 @@ const file_facts_proto_rawDesc = "" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\tR\x02at\x12\x1d\n" +
 	"\n" +
-	"start_over\x18\x04 \x01(\bR\tstartOver\"v\n" +
+	"start_over\x18\x04 \x01(\bR\tstartOver\"\x8a\x01\n" +
 	"\x04Move\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
 	"\x05force\x18\x03 \x01(\bR\x05force\x12,\n" +
-	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\x89\x01\n" +
+	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x12\n" +
+	"\x04rest\x18\x05 \x01(\bR\x04rest\"\x89\x01\n" +
 	"\aReprint\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x18\n" +

@@ -592,7 +592,9 @@ type Job struct {
 	// What the device of the latest attempt prints on: label or receipt; empty: sheets, or not known.
 	Stock string `protobuf:"bytes,165,opt,name=stock,proto3" json:"stock,omitempty"`
 	// Its LPD client has received the acknowledgement, so the same request again is no retry.
-	Acknowledged  bool `protobuf:"varint,190,opt,name=acknowledged,proto3" json:"acknowledged,omitempty"`
+	Acknowledged bool `protobuf:"varint,190,opt,name=acknowledged,proto3" json:"acknowledged,omitempty"`
+	// Move.rest. It counts only while the job is stopping for a move.
+	MovesRest     bool `protobuf:"varint,195,opt,name=moves_rest,json=movesRest,proto3" json:"moves_rest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1183,6 +1185,13 @@ func (x *Job) GetStock() string {
 func (x *Job) GetAcknowledged() bool {
 	if x != nil {
 		return x.Acknowledged
+	}
+	return false
+}
+
+func (x *Job) GetMovesRest() bool {
+	if x != nil {
+		return x.MovesRest
 	}
 	return false
 }
@@ -2333,7 +2342,11 @@ type Device struct {
 	// Its job has made no progress for minutes (rule R26).
 	Stalled bool `protobuf:"varint,175,opt,name=stalled,proto3" json:"stalled,omitempty"`
 	// The last attempt that may have left paper ended in doubt, or in the middle of a copy.
-	Torn          bool `protobuf:"varint,176,opt,name=torn,proto3" json:"torn,omitempty"`
+	Torn bool `protobuf:"varint,176,opt,name=torn,proto3" json:"torn,omitempty"`
+	// Set until the device was asked to cancel that job (rule R15).
+	Abandoned *AbandonedJob `protobuf:"bytes,180,opt,name=abandoned,proto3" json:"abandoned,omitempty"`
+	// A queue.Traits, until the URI changes.
+	Traits        uint32 `protobuf:"varint,181,opt,name=traits,proto3" json:"traits,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2746,6 +2759,81 @@ func (x *Device) GetTorn() bool {
 	return false
 }
 
+func (x *Device) GetAbandoned() *AbandonedJob {
+	if x != nil {
+		return x.Abandoned
+	}
+	return nil
+}
+
+func (x *Device) GetTraits() uint32 {
+	if x != nil {
+		return x.Traits
+	}
+	return 0
+}
+
+// AbandonedJob is an attempt that was ended by force, and that a whole-job device may still have.
+type AbandonedJob struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Job           uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
+	Attempt       uint64                 `protobuf:"varint,2,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	Remote        string                 `protobuf:"bytes,3,opt,name=remote,proto3" json:"remote,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AbandonedJob) Reset() {
+	*x = AbandonedJob{}
+	mi := &file_records_proto_msgTypes[18]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AbandonedJob) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AbandonedJob) ProtoMessage() {}
+
+func (x *AbandonedJob) ProtoReflect() protoreflect.Message {
+	mi := &file_records_proto_msgTypes[18]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AbandonedJob.ProtoReflect.Descriptor instead.
+func (*AbandonedJob) Descriptor() ([]byte, []int) {
+	return file_records_proto_rawDescGZIP(), []int{18}
+}
+
+func (x *AbandonedJob) GetJob() uint64 {
+	if x != nil {
+		return x.Job
+	}
+	return 0
+}
+
+func (x *AbandonedJob) GetAttempt() uint64 {
+	if x != nil {
+		return x.Attempt
+	}
+	return 0
+}
+
+func (x *AbandonedJob) GetRemote() string {
+	if x != nil {
+		return x.Remote
+	}
+	return ""
+}
+
 // Recall asks a device what it has printed for the cluster that this one was restored from.
 type Recall struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
@@ -2760,7 +2848,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2772,7 +2860,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2785,7 +2873,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{18}
+	return file_records_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Recall) GetCluster() string {
@@ -2822,7 +2910,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2834,7 +2922,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2847,7 +2935,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{19}
+	return file_records_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Gap) GetLastJob() uint64 {
@@ -2889,7 +2977,7 @@ type RemovedDevice struct {
 
 func (x *RemovedDevice) Reset() {
 	*x = RemovedDevice{}
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2901,7 +2989,7 @@ func (x *RemovedDevice) String() string {
 func (*RemovedDevice) ProtoMessage() {}
 
 func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2914,7 +3002,7 @@ func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedDevice.ProtoReflect.Descriptor instead.
 func (*RemovedDevice) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{20}
+	return file_records_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *RemovedDevice) GetIdentity() string {
@@ -2944,7 +3032,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2956,7 +3044,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2969,7 +3057,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{21}
+	return file_records_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Upload) GetId() []byte {
@@ -3015,7 +3103,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3027,7 +3115,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3040,7 +3128,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{22}
+	return file_records_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Session) GetId() uint64 {
@@ -3100,7 +3188,7 @@ type SessionAnswer struct {
 
 func (x *SessionAnswer) Reset() {
 	*x = SessionAnswer{}
-	mi := &file_records_proto_msgTypes[23]
+	mi := &file_records_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3112,7 +3200,7 @@ func (x *SessionAnswer) String() string {
 func (*SessionAnswer) ProtoMessage() {}
 
 func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[23]
+	mi := &file_records_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3125,7 +3213,7 @@ func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionAnswer.ProtoReflect.Descriptor instead.
 func (*SessionAnswer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{23}
+	return file_records_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *SessionAnswer) GetSeq() uint64 {
@@ -3182,7 +3270,7 @@ type Key struct {
 
 func (x *Key) Reset() {
 	*x = Key{}
-	mi := &file_records_proto_msgTypes[24]
+	mi := &file_records_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3194,7 +3282,7 @@ func (x *Key) String() string {
 func (*Key) ProtoMessage() {}
 
 func (x *Key) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[24]
+	mi := &file_records_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3207,7 +3295,7 @@ func (x *Key) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Key.ProtoReflect.Descriptor instead.
 func (*Key) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{24}
+	return file_records_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Key) GetJob() uint64 {
@@ -3259,7 +3347,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_records_proto_msgTypes[25]
+	mi := &file_records_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3271,7 +3359,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[25]
+	mi := &file_records_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3284,7 +3372,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{25}
+	return file_records_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Member) GetId() uint64 {
@@ -3405,7 +3493,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_records_proto_msgTypes[26]
+	mi := &file_records_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3417,7 +3505,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[26]
+	mi := &file_records_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3430,7 +3518,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{26}
+	return file_records_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Meta) GetTerm() uint64 {
@@ -3618,7 +3706,7 @@ type Requests struct {
 
 func (x *Requests) Reset() {
 	*x = Requests{}
-	mi := &file_records_proto_msgTypes[27]
+	mi := &file_records_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3630,7 +3718,7 @@ func (x *Requests) String() string {
 func (*Requests) ProtoMessage() {}
 
 func (x *Requests) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[27]
+	mi := &file_records_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3643,7 +3731,7 @@ func (x *Requests) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Requests.ProtoReflect.Descriptor instead.
 func (*Requests) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{27}
+	return file_records_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Requests) GetHashes() [][]byte {
@@ -3695,7 +3783,7 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"from_piece\x18\n" +
 	" \x01(\rR\tfromPiece\x12#\n" +
-	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\xe0\x13\n" +
+	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\x80\x14\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3788,7 +3876,9 @@ const file_records_proto_rawDesc = "" +
 	"\bleft_out\x18\xa4\x01 \x01(\rR\aleftOut\x12\x19\n" +
 	"\askipped\x18\xb0\x01 \x01(\bR\askipped\x12\x15\n" +
 	"\x05stock\x18\xa5\x01 \x01(\tR\x05stock\x12#\n" +
-	"\facknowledged\x18\xbe\x01 \x01(\bR\facknowledgedB\f\n" +
+	"\facknowledged\x18\xbe\x01 \x01(\bR\facknowledged\x12\x1e\n" +
+	"\n" +
+	"moves_rest\x18\xc3\x01 \x01(\bR\tmovesRestB\f\n" +
 	"\n" +
 	"_key_owner\"@\n" +
 	"\x06Sender\x12\x18\n" +
@@ -3886,7 +3976,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\xb8\f\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\x8f\r\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -3948,7 +4038,13 @@ const file_records_proto_rawDesc = "" +
 	"\fawaits_since\x18p \x01(\x03R\vawaitsSince\x120\n" +
 	"\areached\x18\xa0\x01 \x01(\v2\x15.printq.queue.v1.MarkR\areached\x12\x19\n" +
 	"\astalled\x18\xaf\x01 \x01(\bR\astalled\x12\x13\n" +
-	"\x04torn\x18\xb0\x01 \x01(\bR\x04torn\"N\n" +
+	"\x04torn\x18\xb0\x01 \x01(\bR\x04torn\x12<\n" +
+	"\tabandoned\x18\xb4\x01 \x01(\v2\x1d.printq.queue.v1.AbandonedJobR\tabandoned\x12\x17\n" +
+	"\x06traits\x18\xb5\x01 \x01(\rR\x06traits\"R\n" +
+	"\fAbandonedJob\x12\x10\n" +
+	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
+	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x16\n" +
+	"\x06remote\x18\x03 \x01(\tR\x06remote\"N\n" +
 	"\x06Recall\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x10\n" +
@@ -4044,7 +4140,7 @@ func file_records_proto_rawDescGZIP() []byte {
 	return file_records_proto_rawDescData
 }
 
-var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
+var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_records_proto_goTypes = []any{
 	(*Extent)(nil),             // 0: printq.queue.v1.Extent
 	(*Position)(nil),           // 1: printq.queue.v1.Position
@@ -4064,61 +4160,63 @@ var file_records_proto_goTypes = []any{
 	(*Subscription)(nil),       // 15: printq.queue.v1.Subscription
 	(*AccessToken)(nil),        // 16: printq.queue.v1.AccessToken
 	(*Device)(nil),             // 17: printq.queue.v1.Device
-	(*Recall)(nil),             // 18: printq.queue.v1.Recall
-	(*Gap)(nil),                // 19: printq.queue.v1.Gap
-	(*RemovedDevice)(nil),      // 20: printq.queue.v1.RemovedDevice
-	(*Upload)(nil),             // 21: printq.queue.v1.Upload
-	(*Session)(nil),            // 22: printq.queue.v1.Session
-	(*SessionAnswer)(nil),      // 23: printq.queue.v1.SessionAnswer
-	(*Key)(nil),                // 24: printq.queue.v1.Key
-	(*Member)(nil),             // 25: printq.queue.v1.Member
-	(*Meta)(nil),               // 26: printq.queue.v1.Meta
-	(*Requests)(nil),           // 27: printq.queue.v1.Requests
-	(*Token)(nil),              // 28: printq.queue.v1.Token
-	(*Option)(nil),             // 29: printq.queue.v1.Option
-	(*Warning)(nil),            // 30: printq.queue.v1.Warning
-	(*CreateJob)(nil),          // 31: printq.queue.v1.CreateJob
-	(*Quantity)(nil),           // 32: printq.queue.v1.Quantity
-	(*PrinterSettings)(nil),    // 33: printq.queue.v1.PrinterSettings
-	(*Condition)(nil),          // 34: printq.queue.v1.Condition
-	(*LabelBatch)(nil),         // 35: printq.queue.v1.LabelBatch
-	(*Mark)(nil),               // 36: printq.queue.v1.Mark
+	(*AbandonedJob)(nil),       // 18: printq.queue.v1.AbandonedJob
+	(*Recall)(nil),             // 19: printq.queue.v1.Recall
+	(*Gap)(nil),                // 20: printq.queue.v1.Gap
+	(*RemovedDevice)(nil),      // 21: printq.queue.v1.RemovedDevice
+	(*Upload)(nil),             // 22: printq.queue.v1.Upload
+	(*Session)(nil),            // 23: printq.queue.v1.Session
+	(*SessionAnswer)(nil),      // 24: printq.queue.v1.SessionAnswer
+	(*Key)(nil),                // 25: printq.queue.v1.Key
+	(*Member)(nil),             // 26: printq.queue.v1.Member
+	(*Meta)(nil),               // 27: printq.queue.v1.Meta
+	(*Requests)(nil),           // 28: printq.queue.v1.Requests
+	(*Token)(nil),              // 29: printq.queue.v1.Token
+	(*Option)(nil),             // 30: printq.queue.v1.Option
+	(*Warning)(nil),            // 31: printq.queue.v1.Warning
+	(*CreateJob)(nil),          // 32: printq.queue.v1.CreateJob
+	(*Quantity)(nil),           // 33: printq.queue.v1.Quantity
+	(*PrinterSettings)(nil),    // 34: printq.queue.v1.PrinterSettings
+	(*Condition)(nil),          // 35: printq.queue.v1.Condition
+	(*LabelBatch)(nil),         // 36: printq.queue.v1.LabelBatch
+	(*Mark)(nil),               // 37: printq.queue.v1.Mark
 }
 var file_records_proto_depIdxs = []int32{
-	28, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
+	29, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
 	1,  // 1: printq.queue.v1.Job.submitted:type_name -> printq.queue.v1.Position
 	0,  // 2: printq.queue.v1.Job.document:type_name -> printq.queue.v1.Extent
-	29, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
+	30, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
 	8,  // 4: printq.queue.v1.Job.joined:type_name -> printq.queue.v1.Joined
 	4,  // 5: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
 	2,  // 6: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
 	7,  // 7: printq.queue.v1.Job.unplanned:type_name -> printq.queue.v1.Count
 	3,  // 8: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
-	30, // 9: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
-	29, // 10: printq.queue.v1.Job.moot:type_name -> printq.queue.v1.Option
-	31, // 11: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
+	31, // 9: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
+	30, // 10: printq.queue.v1.Job.moot:type_name -> printq.queue.v1.Option
+	32, // 11: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
 	10, // 12: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
 	6,  // 13: printq.queue.v1.Job.sender:type_name -> printq.queue.v1.Sender
-	32, // 14: printq.queue.v1.Job.quantities:type_name -> printq.queue.v1.Quantity
+	33, // 14: printq.queue.v1.Job.quantities:type_name -> printq.queue.v1.Quantity
 	9,  // 15: printq.queue.v1.Joined.coming:type_name -> printq.queue.v1.Coming
-	33, // 16: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	34, // 16: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
 	12, // 17: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
 	3,  // 18: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
-	28, // 19: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	28, // 20: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	28, // 21: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	18, // 22: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
-	34, // 23: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
-	35, // 24: printq.queue.v1.Device.batch:type_name -> printq.queue.v1.LabelBatch
-	36, // 25: printq.queue.v1.Device.reached:type_name -> printq.queue.v1.Mark
-	0,  // 26: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	23, // 27: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	19, // 28: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	29, // [29:29] is the sub-list for method output_type
-	29, // [29:29] is the sub-list for method input_type
-	29, // [29:29] is the sub-list for extension type_name
-	29, // [29:29] is the sub-list for extension extendee
-	0,  // [0:29] is the sub-list for field type_name
+	29, // 19: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	29, // 20: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	29, // 21: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	19, // 22: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
+	35, // 23: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
+	36, // 24: printq.queue.v1.Device.batch:type_name -> printq.queue.v1.LabelBatch
+	37, // 25: printq.queue.v1.Device.reached:type_name -> printq.queue.v1.Mark
+	18, // 26: printq.queue.v1.Device.abandoned:type_name -> printq.queue.v1.AbandonedJob
+	0,  // 27: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	24, // 28: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	20, // 29: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	30, // [30:30] is the sub-list for method output_type
+	30, // [30:30] is the sub-list for method input_type
+	30, // [30:30] is the sub-list for extension type_name
+	30, // [30:30] is the sub-list for extension extendee
+	0,  // [0:30] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }
@@ -4136,7 +4234,7 @@ func file_records_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_records_proto_rawDesc), len(file_records_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   28,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -105,7 +105,7 @@ export default {
     letters: "Einige Zeichen können falsch sein",
     "content-lines-wrapped": "Lange Zeilen werden umbrochen",
     "content-page-overflow": "Seiten passen nicht auf ein Blatt",
-    "printed-again": "Ein Teil kann an zwei Druckern liegen",
+    "printed-again": "Ein Teil kann doppelt gedruckt sein",
     other: "Der Ausdruck kann anders aussehen",
   },
 

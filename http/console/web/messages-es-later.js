@@ -106,7 +106,7 @@ export default {
     letters: "Algunos caracteres pueden salir mal",
     "content-lines-wrapped": "Las líneas largas se dividen",
     "content-page-overflow": "Hay páginas que no caben en una hoja",
-    "printed-again": "Una parte puede estar en dos impresoras",
+    "printed-again": "Una parte puede salir dos veces",
     other: "Puede que no salga como se espera",
   },
 

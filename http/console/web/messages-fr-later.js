@@ -107,7 +107,7 @@ export default {
     letters: "Certains caractères sont peut-être faux",
     "content-lines-wrapped": "Les lignes longues passent à la ligne",
     "content-page-overflow": "Des pages débordent",
-    "printed-again": "Une partie est peut-être sortie sur deux imprimantes",
+    "printed-again": "Une partie est peut-être sortie deux fois",
     other: "Le résultat peut être différent",
   },
 

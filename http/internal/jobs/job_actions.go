@@ -84,8 +84,11 @@ func (h *Handler) move(w *call.Response, r *nethttp.Request) error {
 		if body.Printer == "" {
 			return nil, call.Invalid(`the printer to move the job to is missing: {"printer":"NAME"}`)
 		}
+		if body.Rest && body.Force {
+			return nil, call.Invalid("rest and force exclude each other: only the printer can say what is out")
+		}
 		return &queuepb.Command{Body: &queuepb.Command_Move{
-			Move: &queuepb.Move{Job: id, Printer: h.PrinterNamed(body.Printer), Force: body.Force, Cause: c},
+			Move: &queuepb.Move{Job: id, Printer: h.PrinterNamed(body.Printer), Force: body.Force, Rest: body.Rest, Cause: c},
 		}}, call.CheckText("printer", body.Printer)
 	})
 }

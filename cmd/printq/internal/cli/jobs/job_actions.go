@@ -195,10 +195,24 @@ func act(ctx context.Context, a *cli.App, c *client.Client, x *jobAction, ids []
 	if x.to != "" {
 		defer warnMoved(a, jobs...)
 	}
+	if x.name == "release" {
+		defer warnRepeated(a, jobs...)
+	}
 	if x.force {
 		defer warnForced(a, jobs...)
 	}
 	return cmp.Or(PrintJobs(a, jobs...), err)
+}
+
+// warnRepeated names the released jobs that may print pages twice.
+func warnRepeated(a *cli.App, jobs ...api.Job) {
+	for _, j := range jobs {
+		for _, w := range j.Warnings {
+			if w.Code == "printed-again" {
+				fmt.Fprintf(a.Stderr, "printq: job %d: %s\n", j.ID, cli.Printable(w.Message))
+			}
+		}
+	}
 }
 
 // restoredJobs returns the restored jobs that an action selects, oldest first.

@@ -95,7 +95,7 @@ func (s *sweep) take(ctx context.Context, listed *api.Job) error {
 		return nil
 	default:
 		var after api.Job
-		if err := s.c.Call(ctx, s.request(j.ID, s.key), s.body(), &after); err != nil {
+		if err := s.call(ctx, j.ID, &after); err != nil {
 			return s.refused(&j, err)
 		}
 		j = after
@@ -109,7 +109,19 @@ func (s *sweep) take(ctx context.Context, listed *api.Job) error {
 	return nil
 }
 
-// stays reports whether a move leaves a job alone, and notes why. A moved job starts again at its first page.
+// call sends the request for one job. A move asks for only the rest, because the job may have begun since it was read.
+func (s *sweep) call(ctx context.Context, id uint64, after *api.Job) error {
+	if s.to != "" && !s.force {
+		err := s.c.Call(ctx, s.request(id, s.key), api.Move{Printer: s.to, Rest: true, Cause: s.cause}, after)
+		// An older member or cluster version refuses the field before the queue sees it, so without a code.
+		if p, ok := errors.AsType[*api.Problem](err); !ok || p.Code != "" || p.Type != api.ProblemInvalid && p.Type != api.ProblemState {
+			return err
+		}
+	}
+	return s.c.Call(ctx, s.request(id, s.key), s.body(), after)
+}
+
+// stays reports whether a move leaves a job alone, and notes why. Its pages would lie at two printers.
 func (s *sweep) stays(j *api.Job) bool {
 	switch {
 	case s.to == "":

@@ -1,0 +1,79 @@
+package printer
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"printq/integration/emulator"
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/printer/stream"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// afterEarlierJob prints a document, changes the leader, and runs the test.
+func afterEarlierJob(t *testing.T, model emulator.Options, o stream.Options, submit func(*zebraRig), test func(*zebraRig)) {
+	driveZebra(t, model, func(x *zebraRig) device.Device { return stream.New("jet", x.dial, o) }, func(x *zebraRig) {
+		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
+		x.printer("p", "socket://jet")
+		submit(x)
+		time.Sleep(3 * time.Minute)
+		x.lead()
+		time.Sleep(time.Minute)
+		test(x)
+	})
+}
+
+// The leader dies before the log knows that the printer has the pages, and the next one reads a counter that has not moved yet.
+func TestLaggingCounterOutlastsTheLeader(t *testing.T) {
+	t.Parallel()
+	first := func(x *zebraRig) { x.submit("p", "a\fb\f") }
+	afterEarlierJob(t, emulator.Options{CounterLag: 12 * time.Second}, stream.Options{Window: 1}, first, func(x *zebraRig) {
+		tap := func(data string) string {
+			if strings.Contains(data, "second") {
+				x.onWrite.Store(nil)
+				x.lead()
+			}
+			return data
+		}
+		x.onWrite.Store(&tap)
+		x.submit("p", "second\fjob\f")
+		time.Sleep(3 * time.Minute)
+		if got, pages := x.job(2), len(x.zebra.Pages()); !strings.HasPrefix(got, "held in-doubt") || pages != 5 {
+			x.t.Errorf("the job is %s, and %d pages are out", got, pages)
+		}
+	})
+}
+
+func TestNoReprintOfAnEarlierJob(t *testing.T) {
+	t.Parallel()
+	submit := func(x *zebraRig, doc string) {
+		x.submitDocument(&queuepb.Submit{Printer: "p", Format: document.ZPL, Units: 1, Copies: 1, Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)}}, doc)
+	}
+	model, o := emulator.ZebraZT410, stream.Options{PJL: stream.Off, HostStatus: true, CountLabels: true}
+	model.Thermal.CountsSpoiled = true
+	for name, c := range map[string]struct {
+		before      func(*zebraRig)
+		setup, want string
+	}{
+		"still set": {func(*zebraRig) {}, "", "held in-doubt"},
+		"failover":  {func(x *zebraRig) { x.zebra.DuringPage(1, x.lead) }, "", "held in-doubt"},
+		"set back":  {func(*zebraRig) {}, "^JZY", "completed"},
+		"restarted": {func(x *zebraRig) { x.powerCut(); time.Sleep(time.Minute) }, "", "completed"},
+	} {
+		afterEarlierJob(t, model, o, func(x *zebraRig) { submit(x, "^XA^JZN^XZ") }, func(x *zebraRig) {
+			c.before(x)
+			x.zebra.DuringPage(2, func() {
+				x.zebra.PaperOut()
+				time.AfterFunc(time.Minute, x.zebra.PaperIn)
+			})
+			submit(x, "^XA"+c.setup+"^FDb^FS^PQ3^XZ")
+			time.Sleep(3 * time.Minute)
+			if got := x.job(2); !strings.HasPrefix(got, c.want) {
+				x.t.Errorf("%s: the job is %s, want %s", name, got, c.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,32 @@
+package queue
+
+import "printq/queue/queuepb"
+
+// Traits is a set of facts about a printer that it cannot be asked for, and that show only while it prints. They say how far
+// its counter can be trusted, so they must outlast the leader that has seen them.
+type Traits uint32
+
+// The traits. The values are stored.
+const (
+	// CountsSides means that the page counter counts both sides of a sheet.
+	CountsSides Traits = 1 << iota
+	// CountsShort means that the page counter lags or counts sheets, so it shows only what is out at least.
+	CountsShort
+	// NoReprint means that a document has told the printer not to repeat a spoiled label (^JZN).
+	NoReprint
+)
+
+func (d *device) has(trait Traits) bool { return Traits(d.Traits)&trait != 0 }
+
+// reportTraits replaces the traits of a device.
+func (t *transition) reportTraits(m *queuepb.Report) error {
+	d := t.devices[m.Device]
+	if d == nil {
+		return refuse("no-device", m.Device)
+	}
+	if d.Traits != m.GetTraits() {
+		d.Traits = m.GetTraits()
+		t.deviceChanged(d)
+	}
+	return nil
+}
