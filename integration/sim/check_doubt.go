@@ -28,6 +28,7 @@ type attemptFacts struct {
 	printer        string
 	from, answered int
 	pagesPerUnit   int // when it ended
+	labels         attemptLabels
 }
 
 // A roundOutput is what came out of a job since it was last started from its first unit, as far as printers without a
@@ -188,6 +189,9 @@ func (p *paper) checkPlainPage(x *plainPrinter, i printedUnit) {
 // unitLost notes a unit that was in a buffer when the power went. A blind printer is excused: what it acknowledged
 // counts as out.
 func (p *paper) unitLost(x *plainPrinter, i printedUnit) {
+	if i.batch != nil && !x.confirms() {
+		p.labelsLost(i.batch)
+	}
 	if x.class == queue.Blind && !i.torn {
 		p.round(i.job, i.attempt).lost[i.unit]++
 	}

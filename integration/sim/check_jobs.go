@@ -43,6 +43,7 @@ type jobHistory struct {
 	// The time that the job was submitted for, unless a person has held or released it since.
 	heldUntil time.Time
 	usage     jobUsage
+	labels    *labelJob   // nil: it has no quantities
 	check     *checkFacts // nil: the job prints a document
 	// A part of it has entered a tunnel; how it was called off before that, and in which term.
 	leftForSite bool
@@ -79,6 +80,9 @@ type line struct {
 	Ended    string      `json:"ended"`
 
 	Answer    string    `json:"answer"`
+	Labels    int       `json:"labels"`
+	CameOut   int       `json:"came_out"`
+	Partial   string    `json:"partial"`
 	StartOver bool      `json:"start_over"`
 	HoldUntil time.Time `json:"hold_until"`
 }
@@ -86,6 +90,8 @@ type line struct {
 type doubtRange struct {
 	Copy, From, To, Last uint32
 	ID                   uint64 // 0 in the first cluster version
+	AtLeast              int    `json:"at_least"`
+	AtMost               int    `json:"at_most"`
 }
 
 // repeats reports whether d is the same doubt as the earlier one. A plan may have changed its units since.
@@ -206,6 +212,7 @@ func (h *committedLog) observeLine(l line) {
 	j.observeOwner(l)
 	h.observePolicies(l, j)
 	h.observeTimer(l, j)
+	h.observeLabels(l, j)
 	switch l.Type {
 	case "start":
 		h.checkStart(l, j)

@@ -35,6 +35,7 @@ func (h *committedLog) observeEnds(before []queue.Drive) {
 			continue
 		}
 		a.ended, a.recorded = h.last(), int(j.Attempts[i].Printed)
+		h.endLabels(j.Id, a, j.Attempts[i])
 		a.pagesPerUnit = old.Work.Pages / old.Work.Units
 		if a.tray.broken() {
 			h.w.counts.add("attempt ended at a broken device: " + j.Attempts[i].Outcome)

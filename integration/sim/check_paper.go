@@ -48,8 +48,9 @@ func (p *paper) lastUnit(job, attempt uint64) int {
 }
 
 // checkPage checks a page at the moment it comes out of a fenced device (invariants 5 and 6).
-func (p *paper) checkPage(t *tray, u device.Unit, body []byte) {
-	w := p.w
+func (p *paper) checkPage(t *tray, r request) {
+	w, u, body := p.w, r.unit, r.body
+	r.batch.finish()
 	unit := (u.Copy-1)*u.PerCopy + u.Page
 	w.trace.mix(9, uint64(t.number), u.Job, u.Attempt, uint64(unit))
 	w.trace.logf(w.now, "PAPER device %d: job %d copy %d page %d (attempt %d)", t.number, u.Job, u.Copy, u.Page, u.Attempt)

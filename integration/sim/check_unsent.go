@@ -29,7 +29,7 @@ func (h *committedLog) unsentAt(d *queue.Drive) bool {
 func (h *committedLog) unasked(j *queue.Job) bool {
 	d := h.drive(j.Device)
 	return d != nil && d.Class == queue.Fenced && h.down(d) && !d.Work.Stopping && d.Work.Printed == d.Work.Start &&
-		len(j.Attempts) == 1 && j.Reserved == 0 && h.attempts[attemptKey{j.Id, d.Work.Attempt}].modern
+		j.PrintedPiece == 0 && len(j.Attempts) == 1 && j.Reserved == 0 && h.attempts[attemptKey{j.Id, d.Work.Attempt}].modern
 }
 
 // begunByPolicy reports whether the job's attempt began in the entry in which the one before it ended in doubt. It may go on at its

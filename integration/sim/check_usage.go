@@ -40,9 +40,9 @@ func (h *committedLog) observeUsage(l line, j *jobHistory) {
 		u.ended, u.output = l.Ended != "", l.Output
 		u.at[cmp.Or(l.At, l.Printer)] += l.Sides
 		if h.w.counts.add("usage line, " + cmp.Or(l.Count, "no paper")); l.Count == "sent" {
-			u.sent += l.Sides
+			u.sent += l.Sides + l.Labels
 		} else {
-			u.confirmed += l.Sides
+			u.confirmed += l.Sides + l.Labels
 		}
 	}
 }
@@ -65,6 +65,10 @@ func (w *World) checkUsage() {
 			continue
 		}
 		w.checkOutput(id, j)
+		if j.labels != nil {
+			w.checkLabels(id, j)
+			continue
+		}
 		out, lost, recorded, known := 0, 0, 0, map[string]int{}
 		for _, a := range j.facts {
 			key := attemptKey{id, a.number}

@@ -134,6 +134,9 @@ func (c *clients) resolve(j *queue.Job) *queuepb.Command {
 		cmd.GetRelease().StartOver = j.Id%3 == 0 && j.Restored == nil && c.w.committed.paperRules
 		return cmd
 	}
+	if l := c.w.committed.labelsOf(j.Id); l != nil {
+		return c.countLabels(j, l)
+	}
 	if a := c.w.committed.attempts[attemptKey{j.Id, j.Attempts[len(j.Attempts)-1].Number}]; a != nil && a.tray != nil && a.tray.plain != nil {
 		out, atRest := c.inspectPaper(j)
 		if !atRest {
@@ -158,7 +161,7 @@ func resolved(job uint64, out uint32) *queuepb.Command {
 func (c *clients) inspectPaper(j *queue.Job) (out uint32, atRest bool) {
 	w := c.w
 	for _, t := range w.trays {
-		if t.plain != nil && (len(t.plain.buffer) > 0 || t.plain.serving != nil && t.plain.serving.inFlight > 0) {
+		if t.plain != nil && t.plain.busy() {
 			return 0, false
 		}
 	}

@@ -75,6 +75,9 @@ func (c *clients) init(w *World) {
 // submit starts a submission, as a step of the plan describes it.
 func (c *clients) submit(s Step) {
 	sub := c.newSubmission(fmt.Sprint(len(c.submissions)), s)
+	if c.w.plan.Quantities && !c.w.oneIn(6) {
+		c.makeLabels(sub)
+	}
 	c.submissions = append(c.submissions, sub)
 	c.byDocument[sha256.Sum256(sub.doc)] = sub
 	c.send(sub)
@@ -195,12 +198,16 @@ func (sub *submission) command() *queuepb.Command {
 		key = fmt.Sprint(key, "-", sub.tries)
 	}
 	format, units := document.Text, uint32(len(sub.pages))
+	pages := units
+	if all := sub.formats(); all != nil {
+		format, pages = document.ZPL, uint32(all[units-1].to)
+	}
 	if sub.counted {
 		format, units = document.PDF, 1
 	}
 	return &queuepb.Command{By: sub.owner, Body: &queuepb.Command_Submit{Submit: &queuepb.Submit{
 		Printer: sub.printer, Key: key, Bytes: uint64(len(sub.doc)), Sha256: sum[:], Format: format,
-		Pages: uint32(len(sub.pages)), Units: units, Copies: sub.copies, Priority: sub.priority, Hold: sub.hold, Ttl: int64(sub.ttl),
+		Pages: pages, Units: units, Copies: sub.copies, Priority: sub.priority, Hold: sub.hold, Ttl: int64(sub.ttl),
 		Chunks: uint32(sub.chunks), Upload: sub.upload, HoldUntil: sub.holdUntil(), Intake: sub.intake, Options: sub.options,
 	}}}
 }

@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"printq/printer"
 	"printq/printer/device"
 )
 
@@ -14,6 +15,10 @@ type head struct {
 	waiting        []func()
 	unopened       bool // its agent has started, and no member has opened it since
 	crashedMidUnit int  // how often it crashed between the two records
+	// It was told to discard its unit; the last attempt of which it has done so, and how far that came.
+	unwanted  bool
+	discarded uint64
+	report    device.Sent
 }
 
 // printOnHead prints a unit in these steps; the head may crash between them.
@@ -32,32 +37,36 @@ func (t *tray) printOnHead(r request) {
 	}
 	begun.Unclear = true
 	t.fence.Mark = begun
-	h.busy, h.unit = true, r
+	h.busy, h.unit, h.unwanted = true, r, false
 	t.triggerFault(r.from)
 	life, epoch := t.incarnation, t.fence.Epoch
 	dies := w.oneIn(150) && !w.healed
-	w.after(w.between(2*time.Millisecond, 30*time.Millisecond), func() {
+	finish := func() {
 		switch {
 		case t.incarnation != life:
 		case dies:
 			if w.oneIn(2) {
-				w.paper.checkPage(t, u, r.body)
+				w.paper.checkPage(t, r)
 			}
 			t.crash()
 		default:
 			if t.fence.Epoch == epoch {
 				t.fence.Mark = before
 			}
-			result := t.execute(r)
-			h.busy = false
-			waiting := h.waiting
-			h.waiting = nil
-			t.answer(r, result)
-			for _, do := range waiting {
-				w.after(0, do)
-			}
+			t.endUnit(r, t.execute(r))
 		}
-	})
+	}
+	t.printBatch(r, func() { w.after(w.between(2*time.Millisecond, 30*time.Millisecond), finish) })
+}
+
+// endUnit answers the request that a head was busy with, and serves those that wait.
+func (t *tray) endUnit(r request, result printer.Result) {
+	waiting := t.head.waiting
+	t.head.busy, t.head.waiting = false, nil
+	t.answer(r, result)
+	for _, do := range waiting {
+		t.w.after(0, do)
+	}
 }
 
 func (h *head) crashed(t *tray) {
@@ -66,5 +75,5 @@ func (h *head) crashed(t *tray) {
 		t.disturb()
 		t.w.counts.add("fault: head crashed in the middle of a unit")
 	}
-	h.busy, h.waiting = false, nil
+	h.busy, h.waiting, h.discarded = false, nil, 0
 }

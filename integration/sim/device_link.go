@@ -191,6 +191,7 @@ func (l *link) takeUnit(r request, i printedUnit) {
 	i.torn, i.link = f == torn, l
 	if f != lost {
 		w.paper.checkUnit(p.tray, i, r.body)
+		i.batch, i.execution = p.tray.batchOf(r.op.Work, i.unit, r.body), r.execution
 		p.buffer = append(p.buffer, i)
 		p.printNext()
 	}

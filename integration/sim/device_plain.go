@@ -35,6 +35,8 @@ type printedUnit struct {
 	torn         bool
 	link         *link
 	spooled      *spoolerJob
+	batch        *batch
+	execution    *execution // that has sent it over the link
 }
 
 // A delivery says what happens to a unit on its way to the printer.
@@ -75,6 +77,11 @@ func newPlainPrinter(t *tray, m DeviceKind) *plainPrinter {
 // blocked reports whether the printer cannot print for now.
 func (p *plainPrinter) blocked() bool { return p.tray.down || p.tray.hung || p.outOfPaper }
 
+// busy reports whether the printer has units to print, or is about to get one.
+func (p *plainPrinter) busy() bool {
+	return len(p.buffer) > 0 || p.serving != nil && p.serving.inFlight > 0
+}
+
 // printNext prints the buffer, one page after the other.
 func (p *plainPrinter) printNext() {
 	if p.printing || len(p.buffer) == 0 || p.blocked() {
@@ -90,21 +97,30 @@ func (p *plainPrinter) printNext() {
 		if len(p.buffer) == 0 || p.blocked() {
 			return
 		}
-		next := p.buffer[0]
-		p.buffer = p.buffer[1:]
-		p.printed(next)
-		p.notifyIdle()
+		if next := p.buffer[0]; !p.advance(next) {
+			p.buffer = p.buffer[1:]
+			p.printed(next)
+			p.notifyIdle()
+		}
 		p.printNext()
 	})
 }
 
 func (p *plainPrinter) printed(i printedUnit) {
-	p.counter += uint64(p.quantity(i.unit))
+	switch {
+	case i.batch == nil:
+		p.counter += uint64(p.quantity(i.unit))
+	case i.torn:
+		p.counter++
+	default:
+		p.counter += uint64(i.batch.left())
+		i.batch.finish()
+	}
 	p.w.paper.checkPlainPage(p, i)
 	if i.spooled != nil {
 		i.spooled.unitPrinted(i)
 	}
-	if i.link != nil && p.class == queue.Counted && !i.torn {
+	if i.link != nil && p.confirms() && !i.torn {
 		i.link.reportUnit(i)
 	}
 }
@@ -188,7 +204,7 @@ func (p *plainPrinter) nextDelivery(l *link) (f delivery) {
 	case p.w.random.IntN(1000) < p.w.network.loss*3:
 		f = delivery(1 + p.w.random.IntN(3))
 	}
-	if f == torn && p.countsLabels() { // a format prints only when it is complete
+	if f == torn && (p.countsLabels() || p.w.plan.Quantities) { // a format prints only when it is complete
 		f = lost
 	}
 	if f != delivered {

@@ -47,6 +47,9 @@ type tray struct {
 
 // addTray makes a device, and returns its number.
 func (w *World) addTray(kind DeviceKind) int {
+	if kind == Spooler && w.plan.Quantities {
+		kind = Head
+	}
 	number := len(w.trays)
 	t := &tray{w: w, number: number, kind: kind, identity: fmt.Sprint("tray-", number), fence: device.NewFence(fmt.Sprint("e", number), w.committed.state.Cluster())}
 	switch kind {
@@ -79,7 +82,13 @@ type request struct {
 	unit        device.Unit
 	body        []byte
 	reply       func(printer.Result)
+	progress    func(device.Sent)
+	batch       *batch
 	execution   *execution
+}
+
+func refusal(r request, why string) printer.Result {
+	return printer.Result{ID: r.op.ID, Err: fmt.Errorf("%w: %s", device.ErrRefused, why)}
 }
 
 // arrive is called for each copy of a request that reaches the device.
@@ -93,6 +102,7 @@ func (t *tray) arrive(r request) {
 		t.waiting = append(t.waiting, func() { t.arrive(r) })
 		return
 	case t.head != nil && t.head.busy:
+		t.head.unwanted = t.head.unwanted || t.callsOff(r)
 		t.head.waiting = append(t.head.waiting, func() { t.arrive(r) })
 		return
 	}
@@ -105,8 +115,11 @@ func (t *tray) arrive(r request) {
 		return
 	}
 	if t.head != nil && t.head.unopened && r.op.Kind != printer.OpenDevice {
-		t.answer(r, printer.Result{ID: r.op.ID, Err: fmt.Errorf("%w: the agent has restarted", device.ErrRefused)})
+		t.answer(r, refusal(r, "the agent has restarted"))
 		return
+	}
+	if u := r.unit; r.op.Kind == printer.PrintUnit {
+		r.batch = t.batchOf(r.op.Work, (u.Copy-1)*u.PerCopy+u.Page, r.body)
 	}
 	if t.head != nil && r.op.Kind == printer.PrintUnit {
 		t.printOnHead(r)
@@ -185,6 +198,9 @@ func (t *tray) execute(r request) printer.Result {
 	case printer.CloseAttempt:
 		result.Err = w.mutant.close(f, r.op.Closing)
 		result.Mark = f.Mark
+		if h := t.head; h != nil && h.discarded == r.op.Closing.Attempt {
+			result.Sent = h.report
+		}
 	case printer.PrintUnit:
 		result.Err = t.print(r)
 	}
@@ -204,7 +220,7 @@ func (t *tray) print(r request) error {
 	t.lastJob = u.Job
 	t.list(u)
 	t.triggerOutage()
-	t.w.paper.checkPage(t, u, r.body)
+	t.w.paper.checkPage(t, r)
 	return nil
 }
 

@@ -196,6 +196,9 @@ func (s *simDriver) step(h *deviceHandler) {
 	if h.current != nil && h.current.op.ID == todo.Stop {
 		s.stopOperation(h)
 	}
+	if x := h.current; s.w.plan.Quantities && x != nil && (x.op.ID == toDiscard(todo) || x.op == todo.Operation && opensToDiscard(x.op)) {
+		s.discard(h, x)
+	}
 	if h.current != nil && h.current.op.ID == todo.Abort {
 		s.w.counts.add("operation aborted")
 		h.current.aborted = true

@@ -59,6 +59,7 @@ func (s *simDriver) beginOperation(h *deviceHandler, op *printer.Operation) {
 			r.body = body
 		}
 		r.reply = func(result printer.Result) { s.receiveReply(h, x, result) }
+		r.progress = func(sent device.Sent) { s.partReported(h, x, sent) }
 		if err := s.maySend(x, op.Kind == printer.PrintUnit); err != nil {
 			s.finish(h, x, printer.Result{ID: op.ID, Err: err})
 			return

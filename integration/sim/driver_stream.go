@@ -72,14 +72,14 @@ func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r requ
 			} else {
 				result.Ready = device.Readiness{Counts: p.class == queue.Counted, Counter: p.counter}
 				if p.countsLabels() {
-					result.Ready.Labels, result.Ready.BootID, result.Quantity = true, p.bootID(), p.quantity
+					result.Ready.Labels, result.Ready.BootID, result.Quantity = true, p.bootID(), p.quantities(op.Work)
 				}
 			}
 			l.sendBack(func() { s.finish(h, x, result) })
 		}
 		if p.outOfPaper && (op.Kind == printer.ReadyDevice || op.Opening.Printable) {
 			l.sendBack(func() { s.finish(h, x, printer.Result{ID: op.ID, Err: errEmpty}) })
-		} else if p.class == queue.Counted {
+		} else if p.confirms() {
 			p.whenIdle(answer)
 		} else {
 			answer()
@@ -173,7 +173,7 @@ func (s *simDriver) unitAcknowledged(l *link, x *execution, unit int) {
 		return
 	}
 	x.acknowledged = unit
-	if l.p.class == queue.Blind {
+	if !l.p.confirms() {
 		x.out = unit
 	}
 	h.core.Progress(x.op.ID, x.progress())

@@ -115,7 +115,7 @@ func (s *site) kill(d time.Duration) {
 		if r := t.head.unit; t.head.busy {
 			s.w.counts.add("site: agent dies in the middle of a unit")
 			if s.w.oneIn(2) {
-				s.w.paper.checkPage(t, r.unit, r.body)
+				s.w.paper.checkPage(t, r)
 			}
 		}
 		t.incarnation++

@@ -83,6 +83,10 @@ func runPlans(t *testing.T, all iter.Seq[Plan], enough int, required []string) {
 
 // plans returns the plans that the flags ask for, or else those of the first count seeds.
 func plans(t *testing.T, count uint64, focus ...Kind) iter.Seq[Plan] {
+	return plansBy(t, count, func(seed uint64) Plan { return PlanOf(seed, focus...) })
+}
+
+func plansBy(t *testing.T, count uint64, planOf func(seed uint64) Plan) iter.Seq[Plan] {
 	if *planFile != "" {
 		p, err := ReadPlan(*planFile)
 		if err != nil {
@@ -101,7 +105,7 @@ func plans(t *testing.T, count uint64, focus ...Kind) iter.Seq[Plan] {
 	}
 	return func(yield func(Plan) bool) {
 		for i := range count {
-			if !yield(applyFlags(t, PlanOf(start+i, focus...))) {
+			if !yield(applyFlags(t, planOf(start+i))) {
 				return
 			}
 		}
@@ -159,7 +163,9 @@ func write(t *testing.T, file string, b []byte) {
 // replay returns the command that runs a plan again.
 func replay(p Plan) string {
 	test := "Seeds"
-	if p.Sites > 0 {
+	if p.Quantities {
+		test = "TestPieces"
+	} else if p.Sites > 0 {
 		test = "TestSites"
 	}
 	s := fmt.Sprintf("go test ./integration/sim -run %s -seeds %d:1 -transcript /tmp/seed-%[2]d.txt", test, p.Seed)
