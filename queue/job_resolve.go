@@ -155,9 +155,12 @@ func (t *transition) piecesAnswered(j *job, m *queuepb.Resolve) (uint32, error) 
 // continuation returns the piece after which a job goes on, if those up to out are there.
 func (j *job) continuation(out uint32, partial string) (uint32, error) {
 	at := j.pieces().after(out)
+	settled := j.pieces().position(j.Start, j.StartPiece)
 	switch before := out - at.part; {
 	case partial != "" && partial != partialReprint && partial != partialSkip:
 		return 0, refuse("partial")
+	case j.Skipped && out > 0 && out < settled: // LeftOut says how many pieces before that were skipped, but not which
+		return 0, refuse("before-skipped", j.Id, j.counted(settled), ProgressOf(&j.Job).Units())
 	case !at.stuck():
 		return out, nil
 	case partial == partialReprint:

@@ -159,6 +159,20 @@ func TestGoldenV13Pieces(t *testing.T) {
 	golden(t, w, "testdata/golden-v13-pieces.ndjson", []string{"resolve", "usage"})
 }
 
+func TestAnswerBeforeSkippedLabels(t *testing.T) {
+	w := labelWorld(t, "wait", 1, formats(1, 5, ""), formats(1, 4, "rfid"), formats(1, 9, ""))
+	w.reaches(1, 0)
+	w.losesPower()
+	w.must(cameOut(7, "skip"))
+	w.reaches(2, 0)
+	w.losesPower()
+	w.turnsDown(cameOut(2, ""), "first 7 labels") // it would go on after label 4
+	w.turnsDown(cameOut(6, "reprint"), "first 7 labels")
+	w.turnsDown(resolveJob(1, 1, 0), "first 7 labels")
+	w.must(cameOut(7, ""))
+	w.stands("processing 7/16, from format 3 without 0")
+}
+
 func TestStopInsideQuantity(t *testing.T) {
 	for _, c := range []struct {
 		stop     func(uint64) *queuepb.Command
