@@ -1,6 +1,7 @@
 package printer
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -13,9 +14,18 @@ import (
 	"printq/queue/queuepb"
 )
 
+// stayedOn rules out a restart, which would put the units in flight in doubt whatever the traits.
+type stayedOn struct{ *stream.Device }
+
+func (d stayedOn) Open(ctx context.Context, o device.Opening) (device.State, error) {
+	s, err := d.Device.Open(ctx, o)
+	s.MayHaveRestarted = false
+	return s, err
+}
+
 // afterEarlierJob prints a document, changes the leader, and runs the test.
 func afterEarlierJob(t *testing.T, model emulator.Options, o stream.Options, submit func(*zebraRig), test func(*zebraRig)) {
-	driveZebra(t, model, func(x *zebraRig) device.Device { return stream.New("jet", x.dial, o) }, func(x *zebraRig) {
+	driveZebra(t, model, func(x *zebraRig) device.Device { return stayedOn{stream.New("jet", x.dial, o)} }, func(x *zebraRig) {
 		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		x.printer("p", "socket://jet")
 		submit(x)

@@ -117,8 +117,8 @@ var policyBugs = []sourceBug{
 	},
 	{
 		name:  "move-repeats-in-silence",
-		old:   "func (t *transition) rewindMoved(j *job) {",
-		new:   "func (t *transition) rewindMoved(j *job) {\n	if PLANTED {\n		j.rewind()\n		return\n	}",
+		old:   "func (t *transition) rewindMoved(j *job, rest bool) {",
+		new:   "func (t *transition) rewindMoved(j *job, rest bool) {\n	if PLANTED {\n		j.rewind()\n		return\n	}",
 		focus: []Kind{Move},
 		text:  "without a warning",
 	},
