@@ -15,9 +15,16 @@ import (
 )
 
 // stayedOn rules out a restart, which would put the units in flight in doubt whatever the traits.
-type stayedOn struct{ *stream.Device }
+// Each Open forgets all else, as if another member made it.
+type stayedOn struct {
+	*stream.Device
+	dial    stream.Dial
+	options stream.Options
+}
 
-func (d stayedOn) Open(ctx context.Context, o device.Opening) (device.State, error) {
+func (d *stayedOn) Open(ctx context.Context, o device.Opening) (device.State, error) {
+	_ = d.Release()
+	d.Device = stream.New("jet", d.dial, d.options)
 	s, err := d.Device.Open(ctx, o)
 	s.MayHaveRestarted = false
 	return s, err
@@ -25,7 +32,7 @@ func (d stayedOn) Open(ctx context.Context, o device.Opening) (device.State, err
 
 // afterEarlierJob prints a document, changes the leader, and runs the test.
 func afterEarlierJob(t *testing.T, model emulator.Options, o stream.Options, submit func(*zebraRig), test func(*zebraRig)) {
-	driveZebra(t, model, func(x *zebraRig) device.Device { return stayedOn{stream.New("jet", x.dial, o)} }, func(x *zebraRig) {
+	driveZebra(t, model, func(x *zebraRig) device.Device { return &stayedOn{stream.New("jet", x.dial, o), x.dial, o} }, func(x *zebraRig) {
 		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		x.printer("p", "socket://jet")
 		submit(x)
@@ -34,6 +41,14 @@ func afterEarlierJob(t *testing.T, model emulator.Options, o stream.Options, sub
 		time.Sleep(time.Minute)
 		test(x)
 	})
+}
+
+// secondJob returns the state of job 2, and the cause of its doubt.
+func (x *zebraRig) secondJob() string {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	j, _ := x.state.Job(2, x.records)
+	return strings.TrimSpace(queue.JobState(j.State).String() + " " + j.InDoubt.GetWhy())
 }
 
 // The leader dies before the log knows that the printer has the pages, and the next one reads a counter that has not moved yet.
@@ -51,7 +66,7 @@ func TestLaggingCounterOutlastsTheLeader(t *testing.T) {
 		x.onWrite.Store(&tap)
 		x.submit("p", "second\fjob\f")
 		time.Sleep(3 * time.Minute)
-		if got, pages := x.job(2), len(x.zebra.Pages()); !strings.HasPrefix(got, "held in-doubt") || pages != 5 {
+		if got, pages := x.secondJob(), len(x.zebra.Pages()); got != "held counter-lags" || pages != 5 {
 			x.t.Errorf("the job is %s, and %d pages are out", got, pages)
 		}
 	})
@@ -68,8 +83,8 @@ func TestNoReprintOfAnEarlierJob(t *testing.T) {
 		before      func(*zebraRig)
 		setup, want string
 	}{
-		"still set": {func(*zebraRig) {}, "", "held in-doubt"},
-		"failover":  {func(x *zebraRig) { x.zebra.DuringPage(1, x.lead) }, "", "held in-doubt"},
+		"still set": {func(*zebraRig) {}, "", "held reported"},
+		"failover":  {func(x *zebraRig) { x.zebra.DuringPage(1, x.lead) }, "", "held labels-spoiled"},
 		"set back":  {func(*zebraRig) {}, "^JZY", "completed"},
 		"restarted": {func(x *zebraRig) { x.powerCut(); time.Sleep(time.Minute) }, "", "completed"},
 	} {
@@ -81,7 +96,7 @@ func TestNoReprintOfAnEarlierJob(t *testing.T) {
 			})
 			submit(x, "^XA"+c.setup+"^FDb^FS^PQ3^XZ")
 			time.Sleep(3 * time.Minute)
-			if got := x.job(2); !strings.HasPrefix(got, c.want) {
+			if got := x.secondJob(); got != c.want {
 				x.t.Errorf("%s: the job is %s, want %s", name, got, c.want)
 			}
 		})
