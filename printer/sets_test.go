@@ -35,10 +35,12 @@ func (l *fakeLog) submitNew(edition uint32, format string, data []byte, units, c
 }
 
 // warningCodes returns those of the only job.
-func (l *fakeLog) warningCodes() string {
+func (l *fakeLog) warningCodes() string { return l.warningCodesOf(1) }
+
+func (l *fakeLog) warningCodesOf(job uint64) string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	j, _ := l.state.Job(1, l.records)
+	j, _ := l.state.Job(job, l.records)
 	var codes []string
 	for _, w := range j.GetWarnings() {
 		codes = append(codes, w.Code)
@@ -154,7 +156,7 @@ func TestTwoSidedCopiesOfText(t *testing.T) {
 	await(t, func() string { return x.jobs("sides") }, "3 sides=two-sided-long-edge, 3 sides=two-sided-long-edge")
 }
 
-// A person lets a job go on in the middle of its first copy.
+// A person reprints a job from the middle of its first copy.
 func TestInterruptedSet(t *testing.T) {
 	t.Parallel()
 	r := testrenderer.Borrow(t)
@@ -170,12 +172,12 @@ func TestInterruptedSet(t *testing.T) {
 			j, _ := x.state.Job(1, x.records)
 			return fmt.Sprint(j.GetPlanned())
 		}, "true")
-		x.fact(&queuepb.Command{Body: &queuepb.Command_Hold{Hold: &queuepb.Hold{Job: 1}}})
-		x.fact(&queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{Job: 1, Answer: &queuepb.Resolve_Printed{Printed: 1}}}})
+		x.fact(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 1}}})
+		x.fact(&queuepb.Command{Body: &queuepb.Command_Reprint{Reprint: &queuepb.Reprint{Job: 1, From: 2}}})
 		ready.Store(true)
-		expect(t, x.result(1), "2 3 1 2 3 1 2 3")
+		expect(t, x.result(2), "2 3 1 2 3 1 2 3")
 		expect(t, x.jobs("copies"), want)
-		expect(t, x.warningCodes(), warningSplit)
+		expect(t, x.warningCodesOf(2), warningSplit)
 	}
 }
 
