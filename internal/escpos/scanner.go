@@ -12,6 +12,7 @@ type Scanner struct {
 	unknown bool
 	cuts    int  // that had content before them
 	inked   bool // since the last cut
+	inLine  bool // text waits for the end of its line
 }
 
 // Write never fails.
@@ -26,6 +27,7 @@ func (s *Scanner) Write(p []byte) (int, error) {
 			n := min(s.skip, int64(len(p)))
 			s.skip, p = s.skip-n, p[n:]
 		case p[0] >= ' ' || strings.IndexByte(Prefixes, p[0]) < 0:
+			s.inLine = p[0] > ' ' || s.inLine && p[0] != '\n' && p[0] != '\f'
 			s.inked, p = s.inked || p[0] > ' ', p[1:]
 		case s.begin(p):
 		case len(p) > maxPending:
@@ -62,7 +64,9 @@ func (s *Scanner) begin(p []byte) bool {
 		if s.inked {
 			s.cuts++
 		}
-		s.inked = false
+		s.inked, s.inLine = false, false
+	case "\x1bd", "\x1be", "\x1bJ", "\x1bK", "\x1b\f", "\x1b@":
+		s.inLine = false
 	case "\x1d:", "\x1d^": // a macro may print and cut any number of times
 		s.unknown = true
 	default:
@@ -102,9 +106,13 @@ func (s *Scanner) Missing() int64 {
 }
 
 // Finish returns what must follow a document that ends inside a command: the Missing bytes, which the caller has to limit, and a
-// cut if the receipt has lost its own. It returns nothing for any other document.
+// cut if the receipt has lost its own. A last line of text gets the line feed without which it would not print. It returns nothing
+// for any other document.
 func (s *Scanner) Finish() (rest []byte, torn bool) {
-	if rest = make([]byte, s.Missing()); len(rest) == 0 {
+	if rest = make([]byte, s.Missing()); len(rest) == 0 && s.inLine && !s.unknown {
+		s.inLine = false
+		return []byte{'\n'}, false
+	} else if len(rest) == 0 {
 		return nil, false
 	}
 	if string(s.pending) == "\x1b=" { // 0 would make the printer ignore all further data

@@ -53,3 +53,13 @@ func FuzzScanner(f *testing.F) {
 		}
 	})
 }
+
+func TestLastLineIsEnded(t *testing.T) {
+	for doc, want := range map[string]string{"a\nTotal 12": "\n", "a\x1bE\x00": "\n", "a\n ": "", "a\x1bd\x03": "", "a" + Cut: ""} {
+		var s Scanner
+		_, _ = s.Write([]byte(doc))
+		if rest, torn := s.Finish(); string(rest) != want || torn {
+			t.Errorf("%q is followed by %q, torn %v", doc, rest, torn)
+		}
+	}
+}
