@@ -29,7 +29,9 @@ func newScanner(edition uint32, format string) scanner {
 		return newRasterScanner(pwgFormat())
 	case ZPL:
 		if edition > 0 {
-			return newLabelScanner()
+			l := newLabelScanner()
+			l.joinsLayers = edition >= piecesEdition
+			return l
 		}
 		return newZPLScanner()
 	case PDF:

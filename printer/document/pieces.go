@@ -55,7 +55,8 @@ func runsOf(info Info, s scanner) []Run {
 	case *labelScanner:
 		switch r := s.runs; {
 		case info.Pages == 0, info.Pages == math.MaxInt32:
-		case info.Units == 1 && (len(r.before) > 0 || r.last.Units > 1): // it has too many formats to be split
+		case s.openEnded && info.Pages != info.Units: // a count of labels would not say where it stands
+		case info.Units == 1 && (len(r.before) > 0 || r.last.Units > 1): // its formats cannot be split
 			return []Run{{1, info.Pages, oneDocument}}
 		case len(r.before) == 0 && r.last.Pieces == 1 && r.last.Obstacle == "":
 		case len(r.before) < maxRuns:

@@ -20,6 +20,11 @@ type labelScanner struct {
 	obstacle string // why this format cannot be continued in the middle
 	runs     runs
 
+	// keeps is set by ^MCN, and kept when a format has then left its image for the next. layered means that a label has used one.
+	keeps, kept, layered bool
+	joinsLayers          bool // such a document is one unit
+	openEnded            bool // a format recalls a stored one, and does not say how often
+
 	printed func() // is called at the end of each format that prints; may be nil
 }
 
@@ -41,6 +46,8 @@ func (l *labelScanner) note(name string, parameters []byte) {
 	case "IS": // ^ISname,print
 		p := l.parameters()
 		l.stores = l.stores || len(p) > 1 && strings.EqualFold(p[1], "N")
+	case "MC":
+		l.keeps = strings.EqualFold(l.parameters()[0], "N")
 	case "PW", "LL", "MU", "JM":
 		l.size.note(name, parameters)
 	}
@@ -60,7 +67,10 @@ func (l *labelScanner) endFormat() bool {
 	l.unsure = l.unsure || l.stores && l.quantity > 1
 	if prints {
 		l.runs.add(l.quantity, l.obstacle)
+		l.layered = l.layered || l.kept
+		l.openEnded = l.openEnded || l.obstacle == storedFormat && l.quantityAt.Off <= l.start
 	}
+	l.kept = l.keeps && (l.kept || l.draws)
 	l.draws, l.stores, l.obstacle = false, false, ""
 	return prints
 }
@@ -85,6 +95,9 @@ func (l *labelScanner) write(p []byte, unit func(Span)) {
 func (l *labelScanner) rest() (Span, bool) {
 	return Span{Off: l.last.Off, Len: l.at - l.last.Off}, l.at > 0
 }
+
+// broken keeps labels together that would lack their background if printing began at one of them.
+func (l *labelScanner) broken() bool { return l.layered && l.joinsLayers }
 
 func (l *labelScanner) pages() int {
 	if l.unsure {
