@@ -117,7 +117,8 @@ func TestActions(t *testing.T) {
 		{"move", `{"printer":"q","force":true}`, "pending"},
 		{"resolve", `{"printed":0}`, "pending"},
 		{"resolve", `{"reprint_from":2,"for":"eve"}`, "pending"},
-		{"resolve", `{"done":true}`, "completed"},
+		{"resolve", `{"came_out":1}`, "pending"},
+		{"resolve", `{"done":true}`, "canceled"}, // page 2 was never sent
 	} {
 		n := nodetest.New("p", "q")
 		submitJob(t, n, "p")

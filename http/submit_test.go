@@ -60,6 +60,9 @@ func TestSubmit(t *testing.T) {
 			want := row.want
 			want.ID, want.Printer, want.State, want.Bytes, want.SHA256 = 1, "p", cmp.Or(want.State, "pending"), got.Bytes, got.SHA256
 			want.Submitted, want.Attempts, want.Changed, want.Waits = got.Submitted, got.Attempts, got.Changed, got.Waits
+			if want.Progress = got.Progress; got.Progress.Out != 0 || got.Progress.Total != want.Units*want.Copies {
+				t.Errorf("progress %+v", got.Progress)
+			}
 			if fmt.Sprintf("%+v", got) != fmt.Sprintf("%+v", want) {
 				t.Errorf("got  %+v\nwant %+v", got, want)
 			}

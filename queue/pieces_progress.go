@@ -139,7 +139,10 @@ func (j *job) question(whose string) string {
 		b.WriteString(" over all copies")
 	}
 	if j.wentBack() {
-		b.WriteString(", leaving out extra ones from before it started again")
+		b.WriteString(", but of each kind no more than were ordered")
+	}
+	if j.printer != nil && j.printer.Settings.GetInDoubt() == "skip" && len(j.Attempts) > 1 {
+		b.WriteString(", and any that in_doubt=skip has left out")
 	}
 	fmt.Fprintf(&b, ", then run printq job resolve %d", j.Id)
 	if j.inDoubt() && j.InDoubt.Id != 0 {

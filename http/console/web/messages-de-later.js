@@ -283,7 +283,7 @@ export default {
   },
   "doubt.countWhat": "Zählen Sie den ganzen Auftrag von Anfang an, auch was schon entnommen wurde. Halb Gedrucktes zählt nicht.",
   "doubt.countBefore": "Was vor der Störung kam ({n}), zählt mit.",
-  "doubt.countOnce": "Was neu gedruckt wurde, zählt nur einmal.",
+  "doubt.countOnce": "Zählen Sie von jeder Sorte höchstens so viele, wie bestellt waren.",
   "doubt.between": "Erwartet: {from} bis {to}",
   "doubt.digits": "Geben Sie nur Ziffern ein.",
   "doubt.tooMany": "Mehr als {n} können es nicht sein. Zählen Sie noch einmal, ohne andere Aufträge und ohne Doppelte.",

@@ -159,7 +159,7 @@ export default {
   },
   "doubt.countWhat": "Count all of this job, from its first one, also those already taken away. Leave out any that is half printed.",
   "doubt.countBefore": "Include the {n} from before the trouble.",
-  "doubt.countOnce": "What was printed over again counts once.",
+  "doubt.countOnce": "Of each kind, count no more than were ordered.",
   "doubt.between": "Expect {from} to {to}",
   "doubt.digits": "Type digits only.",
   "doubt.tooMany": "At most {n} can have come out. Count again, without other jobs and without doubles.",

@@ -280,7 +280,7 @@ export default {
   },
   "doubt.countWhat": "Cuente todo este trabajo desde el principio, también lo que ya se haya retirado. Lo impreso a medias no cuenta.",
   "doubt.countBefore": "Incluya lo que salió antes del fallo ({n}).",
-  "doubt.countOnce": "Lo que se reimprimió cuenta una sola vez.",
+  "doubt.countOnce": "De cada tipo, no cuente más de lo que se pidió.",
   "doubt.between": "Se esperan de {from} a {to}",
   "doubt.digits": "Escriba solo cifras.",
   "doubt.tooMany": "No pueden ser más de {n}. Vuelva a contar, sin otros trabajos ni duplicados.",

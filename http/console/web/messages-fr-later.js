@@ -286,7 +286,7 @@ export default {
   },
   "doubt.countWhat": "Comptez toute cette tâche depuis le début, y compris ce qui a déjà été pris. Ce qui est à moitié imprimé ne compte pas.",
   "doubt.countBefore": "Incluez ce qui est sorti avant l’incident ({n}).",
-  "doubt.countOnce": "Ce qui a été réimprimé ne compte qu’une fois.",
+  "doubt.countOnce": "Pour chaque modèle, ne comptez pas plus que la quantité demandée.",
   "doubt.between": "Attendu : de {from} à {to}",
   "doubt.digits": "Saisissez uniquement des chiffres.",
   "doubt.tooMany": "Il ne peut pas y en avoir plus de {n}. Recomptez, sans les autres tâches ni les doublons.",
