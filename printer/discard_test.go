@@ -103,6 +103,7 @@ func TestBatchIsCalledOff(t *testing.T) {
 		"hold":            func(x *zebraRig) { x.hold(false) },
 		"force":           func(x *zebraRig) { x.hold(true) },
 		"hold, failover":  func(x *zebraRig) { x.hold(false); x.lead() },
+		"force, failover": func(x *zebraRig) { x.hold(true); x.lead() },
 		"failover, hold":  func(x *zebraRig) { x.lead(); soon(func() { x.hold(false) }) },
 		"failover, force": func(x *zebraRig) { x.lead(); soon(func() { x.hold(true) }) },
 		"empty roll": func(x *zebraRig) {
@@ -227,7 +228,7 @@ func TestEarlyIdleIsNotBelieved(t *testing.T) {
 func TestBatchIsCanceledAtThePrinter(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"status", "count", "site"} {
-		for label, paused := range map[int]bool{50: false, 195: true} {
+		for label, paused := range map[int]bool{50: false, 175: true, 195: true} {
 			t.Run(fmt.Sprint(kind, "/", label), func(t *testing.T) {
 				withBatch(t, emulator.ZebraZT410, kind, batchOf200, func(x *zebraRig) {
 					x.zebra.DuringPage(label, func() {
@@ -236,7 +237,12 @@ func TestBatchIsCanceledAtThePrinter(t *testing.T) {
 							time.AfterFunc(4*time.Second, x.zebra.Online)
 						}
 						time.AfterFunc(2*time.Second, func() {
-							x.onWrite.Store(new(func(string) string { x.onWrite.Store(nil); return "~JA~HS" }))
+							x.onWrite.Store(new(func(string) string {
+								if x.onWrite.Store(nil); label == 175 { // the pause ends with the cancel
+									x.zebra.Online()
+								}
+								return "~JA~HS"
+							}))
 						})
 					})
 					if out, _ := x.wantBounds(); out == 200 {
@@ -246,4 +252,44 @@ func TestBatchIsCanceledAtThePrinter(t *testing.T) {
 			})
 		}
 	}
+}
+
+// The connection to a print server outlasts the printer's restart.
+func TestBatchIsGoneAfterSilenceOrAStop(t *testing.T) {
+	t.Parallel()
+	for _, empty := range []bool{false, true} {
+		withBatch(t, emulator.ZebraZT410, "status", batchOf200, func(x *zebraRig) {
+			x.zebra.DuringPage(50, func() {
+				if empty {
+					x.zebra.PaperOut()
+					time.AfterFunc(time.Minute, x.zebra.PaperIn)
+				} else {
+					x.onWrite.Store(new(func(string) string { return " " }))
+				}
+				time.AfterFunc(20*time.Second, func() {
+					x.onWrite.Store(new(func(data string) string {
+						if x.onWrite.Store(nil); empty {
+							return "~JA" + data
+						}
+						return "~JA"
+					}))
+				})
+			})
+			x.wantBounds()
+		})
+	}
+}
+
+func TestFailoverDoublesNoBatch(t *testing.T) {
+	t.Parallel()
+	withBatch(t, emulator.ZebraZT410, "status", batchOf200, func(x *zebraRig) {
+		x.fact(&queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: &queuepb.SetPrinter{
+			Name: "p", Settings: &queuepb.PrinterSettings{Devices: []string{"socket://zebra?status=zpl"}, InDoubt: "reprint"},
+		}}})
+		x.zebra.DuringPage(22, func() { x.lead() })
+		time.Sleep(5 * time.Minute)
+		if n, state := len(x.zebra.Pages()), queue.JobState(x.firstJob().State); n != 200 || state != queue.Completed {
+			t.Errorf("%d labels, and the job is %v", n, state)
+		}
+	})
 }

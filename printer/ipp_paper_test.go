@@ -78,14 +78,19 @@ func countPages(format string, data []byte) int {
 // "1+2" for two pages on a side. A page that is not upright is a question mark. If the job is held, its state comes first.
 func (x *ippRig) result(perSide int) string {
 	x.t.Helper()
+	return x.resultOf(1, perSide)
+}
+
+func (x *ippRig) resultOf(job uint64, perSide int) string {
+	x.t.Helper()
 	await(x.t, func() string {
-		if state := x.job(1); !strings.HasPrefix(state, "completed") && !strings.HasPrefix(state, "held") || !x.emulated.Idle() {
+		if state := x.job(job); !strings.HasPrefix(state, "completed") && !strings.HasPrefix(state, "held") || !x.emulated.Idle() {
 			return state
 		}
 		return "ended"
 	}, "ended")
 	text := ""
-	if state := x.job(1); !strings.HasPrefix(state, "completed job-completed-successfully") {
+	if state := x.job(job); !strings.HasPrefix(state, "completed job-completed-successfully") {
 		text = state
 	}
 	pages := x.emulated.Pages()

@@ -173,9 +173,12 @@ func TestInterruptedSet(t *testing.T) {
 			return fmt.Sprint(j.GetPlanned())
 		}, "true")
 		x.fact(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 1}}})
+		x.mu.Lock()
+		x.documents[2] = x.documents[1]
+		x.mu.Unlock()
 		x.fact(&queuepb.Command{Body: &queuepb.Command_Reprint{Reprint: &queuepb.Reprint{Job: 1, From: 2}}})
 		ready.Store(true)
-		expect(t, x.result(2), "2 3 1 2 3 1 2 3")
+		expect(t, x.resultOf(2, 1), "2 3 1 2 3 1 2 3")
 		expect(t, x.jobs("copies"), want)
 		expect(t, x.warningCodesOf(2), warningSplit)
 	}

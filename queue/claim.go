@@ -134,6 +134,7 @@ func (t *transition) resume(m *queuepb.Resume) error {
 		amnesia = d.Known && m.Identity != d.Identity
 	}
 	t.recordAnswer(d, m)
+	d.CalledOff = false
 	t.continueJob(d, m, amnesia, before)
 	t.expireResumed(d)
 	return nil

@@ -30,6 +30,8 @@ type Drive struct {
 	Recall *Recall
 	// Closing is an attempt to close at the device before anything else is printed; 0: none.
 	Closing uint64
+	// CalledOff reports that the printer may still be making the labels of an attempt that was ended by force.
+	CalledOff bool
 	// Abandoned is an attempt to cancel at a whole-job device before anything else is printed; nil: none. It has no document.
 	Abandoned *Work
 	// Traits is what printing has shown about the printer. KeepsTraits reports that the log takes a report of them.
@@ -159,7 +161,7 @@ func (s *State) Drive(id uint64) Drive {
 	}
 	drive.Condition, drive.OutOfOrder = d.Condition, d.OutOfOrder && d.Recall == nil && !d.Adopt
 	drive.Wanted, drive.Confirms = d.wanted(), Feedback(d.Feedback) == Confirms
-	drive.Stalled = d.Stalled
+	drive.Stalled, drive.CalledOff = d.Stalled, d.CalledOff
 	drive.Traits, drive.KeepsTraits = Traits(d.Traits), s.version >= PaperVersion
 	if a := d.Abandoned; a != nil {
 		drive.Abandoned = &Work{Job: a.Job, Attempt: a.Attempt, Remote: a.Remote, Units: 1, Copies: 1}

@@ -90,6 +90,15 @@ func (t *transition) endUnclear(d *device, m *queuepb.Done) {
 	}
 }
 
+// sawBatchEnd reports whether a new leader has seen the unit in flight print to its end, so that in_doubt=reprint need not double it.
+// It could have been another host's batch, so the other policies still doubt it.
+func (t *transition) sawBatchEnd(d *device, m *queuepb.Resume) bool {
+	j := d.job
+	at := j.pieces().after(j.piecesOut())
+	return m.Drained > 0 && m.Drained <= at.of-at.part && d.Intended == j.Printed+1 && d.class() == Blind && d.Announced.GetTerm() < t.term &&
+		j.Stopping == notStopping && (at.obstacle == "" || d.Sent == d.Intended) && j.printer.Settings.GetInDoubt() == "reprint"
+}
+
 // countsLabels reports whether the log knows how many labels each unit makes.
 func (j *job) countsLabels() bool { return isLabelFormat(j.Format) && unitOf(&j.Job) == unitLabel }
 

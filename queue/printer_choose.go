@@ -85,6 +85,7 @@ func (t *transition) bind(d *device, j *job) {
 		j.Began = t.time
 	}
 	d.job, d.Job, d.Attempt, d.Recovering = j, j.Id, t.entry.Index, false
+	d.CalledOff = false
 	d.goOnWith(nil)
 	if len(d.printer.devices) > 1 {
 		d.Used = t.entry.Index

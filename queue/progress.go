@@ -153,7 +153,7 @@ func (t *transition) closed(m *queuepb.Closed) error {
 	case d.Closing == 0 || m.Attempt != d.Closing:
 		return refuse("close-not-asked", m.Attempt, d.Closing)
 	default:
-		d.Closing = 0
+		d.Closing, d.CalledOff = 0, false
 	}
 	t.reconsider(d.printer)
 	t.deviceChanged(d)

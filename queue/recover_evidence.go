@@ -30,6 +30,9 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		e = evidence{out: e.out, doubt: d.Intended, why: "counter-short"}
 	}
 	e = t.doubtRestart(d, m, e)
+	if !replaced && t.sawBatchEnd(d, m) {
+		e = evidence{out: d.Intended}
+	}
 	if d.has(CountsShort) && max(e.out, e.doubt) < d.Intended {
 		e = evidence{out: e.out, doubt: d.Intended, why: "counter-lags"}
 	}

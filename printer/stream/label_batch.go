@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/zpl"
 )
 
 // showTime is how long a label printer may take to show in its state that it has received a label. 190 ms were measured on a ZD421.
@@ -73,13 +74,32 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 			return nil
 		case err != nil, left == noLabels:
 			return err
-		case time.Since(begun) > idleLimit:
+		case time.Since(begun) > idleLimit && (left == manyLabels || time.Since(begun) > 2*idleLimit):
 			return fmt.Errorf("%w: %s is printing: its labels are counted when it is idle", device.ErrUsed, d.name)
 		}
 		if err := sleep(ctx, settleInterval); err != nil {
 			return d.unreachable(err)
 		}
 	}
+}
+
+// A drain follows the batch of an earlier claim.
+type drain struct {
+	first, last int  // labels that were left when it was first and last seen
+	mixed       bool // there were several
+}
+
+func (d *drain) note(s zpl.Status) {
+	d.mixed = d.mixed || s.Formats > 1 || d.first > 0 && s.Labels > d.last
+	d.first, d.last = cmp.Or(d.first, s.Labels), cmp.Or(s.Labels, d.last)
+}
+
+// labels returns device.State.Drained, once the printer is idle.
+func (d *drain) labels() int {
+	if d.mixed || d.last > fewLabels || d.first == d.last {
+		return 0
+	}
+	return d.first
 }
 
 // cutShort gives up a long document of which a part was sent. A label printer would print all that it has received.

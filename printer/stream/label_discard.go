@@ -19,7 +19,9 @@ const (
 func (l *labelPrinter) cancelCommand() string { return cancelAll }
 
 func (l *labelPrinter) backlog(ctx context.Context) (backlog, error) {
-	switch s, err := l.probe(ctx); {
+	s, err := l.probe(ctx)
+	l.drained.note(s)
+	switch {
 	case s.ErrorsOnly && s.Stopped():
 		return manyLabels, err
 	case err != nil, !hasLabels(s):

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/internal/tspl"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/motion"
@@ -195,5 +196,24 @@ func TestRunningBatchMoves(t *testing.T) {
 				t.Errorf("%s: motions while it prints and while it is paused: %v", c.query, n)
 			}
 		})
+	}
+}
+
+func TestTSPLBatchVanishes(t *testing.T) {
+	p := &tsplPrinter{stateQuery: &stateQuery{c: &connection{tracker: &document.LabelTracker{LineLabels: 40}}}}
+	for _, c := range []struct {
+		before, now tspl.Status
+		silent      time.Duration
+		want        bool
+	}{
+		{tspl.Status{Busy: true}, tspl.Status{}, 0, false},
+		{tspl.Status{Busy: true}, tspl.Status{}, time.Minute, true},
+		{tspl.Status{Paused: true}, tspl.Status{}, 0, true},
+		{tspl.Status{Paused: true}, tspl.Status{Busy: true}, time.Minute, false},
+	} {
+		p.status, p.silentSince, p.lost = c.before, time.Now().Add(-c.silent), false
+		if p.receive(c.now); p.lost != c.want {
+			t.Errorf("%+v: lost is %v", c, p.lost)
+		}
 	}
 }

@@ -1,7 +1,6 @@
 package stream
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,9 +51,10 @@ type labelPrinter struct {
 	interval        time.Duration // until the next question
 	status          zpl.Status
 	idle            idleness
+	drained         drain
 	bounds          labelBounds
 	partial         partialFormat
-	sighted         sighting  // the last answer since the window was sent
+	sighted         sighting
 	lost            bool      // some of its labels have vanished
 	firstAnswer     time.Time // after the window was sent; zero: there was none
 	moved           bool      // less is left to print than before the last question
@@ -86,6 +86,7 @@ func (l *labelPrinter) identify(ctx context.Context, state *device.State) error 
 	if _, err := l.probe(ctx); err != nil {
 		return err
 	}
+	state.Drained = l.drained.labels()
 	state.About = "a label printer that answers ~HS: a label is out when the printer has nothing left to print"
 	return nil
 }
@@ -149,6 +150,9 @@ func (l *labelPrinter) noteInterruption(s zpl.Status) {
 
 func (l *labelPrinter) receive(s zpl.Status) {
 	l.noteInterruption(s)
+	if s.ErrorsOnly || l.unanswered() {
+		l.sight(s)
+	}
 	if s.ErrorsOnly {
 		if !l.silentSince.IsZero() { // else ~HS was only slow, and its answer says more
 			if l.status.Stopped() { // the silence until now had a reason
@@ -165,9 +169,6 @@ func (l *labelPrinter) receive(s zpl.Status) {
 	}
 	l.moved = l.moved || s.Labels < l.status.Labels || s.Formats < l.status.Formats
 	ours := l.unanswered() // a document may ask, too
-	if ours {
-		l.lost, l.sighted = l.lost || l.vanished(s), sighting{s, cmp.Or(l.silentSince, l.lastAsked)}
-	}
 	l.status, l.answered, l.silentSince = s, min(l.answered+1, l.asked), time.Time{}
 	if ours && l.firstAnswer.IsZero() {
 		l.firstAnswer = time.Now()

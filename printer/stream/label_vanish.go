@@ -1,42 +1,87 @@
 package stream
 
 import (
+	"cmp"
 	"time"
 
+	"printq/internal/tspl"
 	"printq/printer/device"
 	"printq/printer/zpl"
 )
 
 // A batch that somebody cancels at the printer leaves it as idle as one that has printed. So does a power failure, which need not
-// break a serial or USB connection. Only the way in which the labels have gone tells the difference.
+// break the connection to a serial port, a USB port or a print server.
+// Only the way in which the labels have gone tells the difference.
 
-const errVanished = device.Lost("labels have left the printer without time to print: somebody may have pressed Cancel there, or it has restarted")
+const errVanished = device.Lost("the printer no longer has the labels, but was not seen to print them: it may have restarted, or somebody has pressed Cancel")
 
-// shortestLabel is less than any label takes: a quarter of an inch at 14 inches a second takes 18 ms.
-const shortestLabel = 15 * time.Millisecond
+const (
+	// topPace is the most labels that any printer makes in maxInterval: a quarter of an inch at 14 inches a second takes 18 ms.
+	topPace = 12
+	// paceMargin is how many times as fast as it was ever seen a printer is believed to be.
+	paceMargin = 4
+)
 
-// A sighting is an answer to ~HS, with the time of its question.
+// A sighting is what is known of a window from the answers so far.
 type sighting struct {
-	zpl.Status
-	asked time.Time
+	zpl.Status           // the last answer to ~HS
+	asked      time.Time // its question, plus the time for which the printer has said since that it has stopped
+	pace       int       // the most labels of a batch that have gone between two answers
+
+	heard   time.Time // the last answer of any kind
+	stopped time.Time // the first answer of the present stop; zero: the printer runs
+	away    bool      // since the last answer to ~HS, it was silent for long enough to restart
 }
 
-// vanished reports whether an answer lacks labels that cannot have printed since the one before.
+// sight takes an answer to a question about the window.
+func (l *labelPrinter) sight(s zpl.Status) {
+	x, now := &l.sighted, time.Now()
+	x.away = x.away || min(now.Sub(x.heard), now.Sub(cmp.Or(l.silentSince, now))) > stallTime
+	if !s.ErrorsOnly {
+		l.lost = l.lost || l.vanished(s)
+		x.Status, x.asked, x.pace, x.away = s, cmp.Or(l.silentSince, l.lastAsked), max(x.pace, x.Labels-s.Labels), false
+	} else if spoils(s) && spoils(l.status) {
+		x.asked = x.asked.Add(now.Sub(x.heard))
+	}
+	if x.heard, x.stopped = now, cmp.Or(x.stopped, now); !s.Stopped() {
+		x.stopped = time.Time{}
+	}
+}
+
+// vanished reports whether an answer lacks labels that cannot have printed since the one before, or may have gone with the power.
 func (l *labelPrinter) vanished(now zpl.Status) bool {
 	before, b := l.sighted, &l.bounds
-	elapsed, begun := time.Since(before.asked), b.Labels
-	if hasLabels(now) {
+	elapsed, empty, begun := time.Since(before.asked), !hasLabels(now), b.Labels
+	if !empty {
 		begun = b.begun(now)
 	}
+	gone := begun - b.most(before.Status)
 	switch {
-	case !midway(before.Status):
+	case !hasLabels(before.Status):
 		return false
-	case before.Paused && now.Paused && elapsed < showTime:
-		return begun > b.most(before.Status) || !hasLabels(now) && (before.Labels > 1 || before.Formats > 1)
-	case elapsed > stallTime && !l.d.socket && !l.status.Stopped(): // it was silent without a reason
-		return !hasLabels(now)
-	case before.Stopped(), before.asked.Sub(l.firstAnswer) < showTime: // a virtual printer takes no time
+	case before.away:
+		return empty && (midway(before.Status) || !before.stopped.IsZero())
+	case spoils(before.Status) && spoils(now) && elapsed < showTime && before.asked.Sub(before.stopped) >= showTime && empty:
+		return true
+	case before.Paused && now.Paused && !spoils(now) && elapsed < showTime: // it finishes one label
+		return gone > 0 || empty && (before.Labels > 1 || before.Formats > 1)
+	case before.asked.Sub(l.firstAnswer) < showTime, before.pace == 0 && spoils(before.Status): // a virtual printer takes no time
 		return false
 	}
-	return begun-b.most(before.Status) > int(elapsed/shortestLabel)
+	pace := paceMargin * before.pace
+	if pace == 0 || len(b.batches) > 1 { // formats differ in length
+		pace = max(pace, topPace)
+	}
+	return gone > pace*int(1+elapsed/maxInterval)
+}
+
+// vanished reports whether a TSPL printer has become idle without being seen to print: after a silence, or straight from a stop
+// within a batch.
+func (p *tsplPrinter) vanished(now tspl.Status) bool {
+	before, away := p.status, !p.answered() && time.Since(p.silentSince) >= stallTime
+	if now.Busy || now.Stopped() || before.Waiting {
+		return false
+	}
+	batch := p.c.tracker != nil && p.c.tracker.LineLabels-p.labelsBefore > 1
+	return away && (before.Busy || before.Stopped()) || before.Stopped() && batch
 }

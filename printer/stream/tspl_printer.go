@@ -19,10 +19,13 @@ type tsplPrinter struct {
 	status    tspl.Status
 	idle      idleness
 	calledOff time.Time // when Window.Discard was seen closed; zero: it was not
+
+	labelsBefore int64 // that were sent before the window
+	lost         bool  // its labels have vanished
 }
 
 // labelTime is for how long a printer that says it prints is believed, for each label that it was sent.
-const labelTime = 10 * time.Second
+const labelTime = 4 * time.Second
 
 // finishTime is how long a running printer may take to finish after its job was called off. Cutting it short causes a doubt.
 const finishTime = time.Second
@@ -56,6 +59,7 @@ func (p *tsplPrinter) checkPrintable(ctx context.Context) error {
 }
 
 func (p *tsplPrinter) receive(s tspl.Status) {
+	p.lost = p.lost || p.vanished(s)
 	p.answer(s)
 	p.status = s
 	p.idle.note(!s.Busy && !s.Stopped(), s.Busy)
@@ -65,7 +69,9 @@ func (p *tsplPrinter) receive(s tspl.Status) {
 func (p *tsplPrinter) awaitReady(s *sending) error {
 	for {
 		if err := p.stateQuery.awaitReady(s); err != nil || !p.status.Busy {
-			p.idle = idleness{}
+			if p.idle, p.lost = (idleness{}), false; s.tracker != nil {
+				p.labelsBefore = s.tracker.LineLabels
+			}
 			return err
 		}
 		if err := sleep(s.ctx, settleInterval); err != nil {
@@ -89,7 +95,7 @@ func (p *tsplPrinter) afterUnit(s *sending, number int) (err error) {
 }
 
 func (p *tsplPrinter) out(s *sending) int {
-	if p.idle.done() && !s.discarded && !s.partial {
+	if p.idle.done() && !s.discarded && !s.partial && !p.lost {
 		return s.begun
 	}
 	return s.w.From
@@ -109,7 +115,9 @@ func (p *tsplPrinter) poll(s *sending) error {
 			_ = p.d.awaitBatch(s.ctx, p.c, make(chan struct{})) // the window is in doubt in any case
 		}
 		return errStopped
-	case p.due(), p.answered() && !p.status.Stopped() && time.Since(p.asked) >= idleInterval:
+	case p.lost && p.idle.answers > 0:
+		return errVanished
+	case p.due(), p.answered() && time.Since(p.asked) >= maxInterval, p.answered() && !p.status.Stopped() && time.Since(p.asked) >= idleInterval:
 		return s.writeCommands(p.ask())
 	}
 	return nil

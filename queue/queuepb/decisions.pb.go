@@ -308,7 +308,9 @@ type Resume struct {
 	MayHaveRestarted bool   `protobuf:"varint,25,opt,name=may_have_restarted,json=mayHaveRestarted,proto3" json:"may_have_restarted,omitempty"`
 	UptimeSeconds    uint32 `protobuf:"varint,26,opt,name=uptime_seconds,json=uptimeSeconds,proto3" json:"uptime_seconds,omitempty"`
 	// A queue.Feedback, from a blind device or a print head.
-	Feedback      uint32 `protobuf:"varint,40,opt,name=feedback,proto3" json:"feedback,omitempty"`
+	Feedback uint32 `protobuf:"varint,40,opt,name=feedback,proto3" json:"feedback,omitempty"`
+	// The printer still had so many labels of one batch, and was seen to print them.
+	Drained       uint32 `protobuf:"varint,41,opt,name=drained,proto3" json:"drained,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -500,6 +502,13 @@ func (x *Resume) GetUptimeSeconds() uint32 {
 func (x *Resume) GetFeedback() uint32 {
 	if x != nil {
 		return x.Feedback
+	}
+	return 0
+}
+
+func (x *Resume) GetDrained() uint32 {
+	if x != nil {
+		return x.Drained
 	}
 	return 0
 }
@@ -1908,7 +1917,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x04copy\x18\x02 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\rR\x04page\x12\x16\n" +
 	"\x06closed\x18\x04 \x01(\bR\x06closed\x12\x18\n" +
-	"\aunclear\x18\x05 \x01(\bR\aunclear\"\xc1\x05\n" +
+	"\aunclear\x18\x05 \x01(\bR\aunclear\"\xdb\x05\n" +
 	"\x06Resume\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12)\n" +
@@ -1934,7 +1943,8 @@ const file_decisions_proto_rawDesc = "" +
 	"all_traces\x18\x14 \x01(\bR\tallTraces\x12,\n" +
 	"\x12may_have_restarted\x18\x19 \x01(\bR\x10mayHaveRestarted\x12%\n" +
 	"\x0euptime_seconds\x18\x1a \x01(\rR\ruptimeSeconds\x12\x1a\n" +
-	"\bfeedback\x18( \x01(\rR\bfeedback\"\x87\x01\n" +
+	"\bfeedback\x18( \x01(\rR\bfeedback\x12\x18\n" +
+	"\adrained\x18) \x01(\rR\adrained\"\x87\x01\n" +
 	"\x05Trace\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x12\n" +

@@ -2346,7 +2346,9 @@ type Device struct {
 	// Set until the device was asked to cancel that job (rule R15).
 	Abandoned *AbandonedJob `protobuf:"bytes,180,opt,name=abandoned,proto3" json:"abandoned,omitempty"`
 	// A queue.Traits, until the URI changes.
-	Traits        uint32 `protobuf:"varint,181,opt,name=traits,proto3" json:"traits,omitempty"`
+	Traits uint32 `protobuf:"varint,181,opt,name=traits,proto3" json:"traits,omitempty"`
+	// An attempt was ended by force, and the printer may still be making its labels.
+	CalledOff     bool `protobuf:"varint,182,opt,name=called_off,json=calledOff,proto3" json:"called_off,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2771,6 +2773,13 @@ func (x *Device) GetTraits() uint32 {
 		return x.Traits
 	}
 	return 0
+}
+
+func (x *Device) GetCalledOff() bool {
+	if x != nil {
+		return x.CalledOff
+	}
+	return false
 }
 
 // AbandonedJob is an attempt that was ended by force, and that a whole-job device may still have.
@@ -3976,7 +3985,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\x8f\r\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xaf\r\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -4040,7 +4049,9 @@ const file_records_proto_rawDesc = "" +
 	"\astalled\x18\xaf\x01 \x01(\bR\astalled\x12\x13\n" +
 	"\x04torn\x18\xb0\x01 \x01(\bR\x04torn\x12<\n" +
 	"\tabandoned\x18\xb4\x01 \x01(\v2\x1d.printq.queue.v1.AbandonedJobR\tabandoned\x12\x17\n" +
-	"\x06traits\x18\xb5\x01 \x01(\rR\x06traits\"R\n" +
+	"\x06traits\x18\xb5\x01 \x01(\rR\x06traits\x12\x1e\n" +
+	"\n" +
+	"called_off\x18\xb6\x01 \x01(\bR\tcalledOff\"R\n" +
 	"\fAbandonedJob\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x16\n" +
