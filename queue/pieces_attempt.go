@@ -95,8 +95,10 @@ func (t *transition) endUnclear(d *device, m *queuepb.Done) {
 func (t *transition) sawBatchEnd(d *device, m *queuepb.Resume) bool {
 	j := d.job
 	at := j.pieces().after(j.piecesOut())
-	return m.Drained > 0 && m.Drained <= at.of-at.part && d.Intended == j.Printed+1 && d.class() == Blind && d.Announced.GetTerm() < t.term &&
-		j.Stopping == notStopping && (at.obstacle == "" || d.Sent == d.Intended) && j.printer.Settings.GetInDoubt() == "reprint"
+	const onePacket = 1400 // a longer unit may have arrived in part, but a single format prints only when it is whole
+	arrived := j.Bytes <= onePacket || j.Format == "application/vnd.zebra-zpl" && at.obstacle != "one-document"
+	return j.countsLabels() && m.Drained > 0 && m.Drained <= at.of-at.part && d.Intended == j.Printed+1 && d.class() == Blind && d.Announced.GetTerm() < t.term &&
+		j.Stopping == notStopping && arrived && j.printer.Settings.GetInDoubt() == "reprint"
 }
 
 // countsLabels reports whether the log knows how many labels each unit makes.

@@ -48,6 +48,9 @@ func (p *tsplPrinter) read() error {
 
 func (p *tsplPrinter) identify(ctx context.Context, state *device.State) error {
 	state.About = "a label printer that tells its state in TSPL: a label is sent when it is ready, but not confirmed"
+	if p.idle.busy && !p.lost { // it does not say how many
+		state.Drained = 1
+	}
 	return p.probe(ctx)
 }
 

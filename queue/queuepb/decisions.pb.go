@@ -309,7 +309,7 @@ type Resume struct {
 	UptimeSeconds    uint32 `protobuf:"varint,26,opt,name=uptime_seconds,json=uptimeSeconds,proto3" json:"uptime_seconds,omitempty"`
 	// A queue.Feedback, from a blind device or a print head.
 	Feedback uint32 `protobuf:"varint,40,opt,name=feedback,proto3" json:"feedback,omitempty"`
-	// The printer still had so many labels of one batch, and was seen to print them.
+	// The printer still had at least so many labels of one batch, and was seen to print them.
 	Drained       uint32 `protobuf:"varint,41,opt,name=drained,proto3" json:"drained,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
