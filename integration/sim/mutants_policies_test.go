@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -32,9 +33,9 @@ func mixedPlan(seed uint64) Plan {
 	return p
 }
 
-// TestPolicies runs the plans that the bugs below need, without the bugs.
+// TestPolicies runs the plans that the bugs below and those of sites need, without the bugs.
 func TestPolicies(t *testing.T) {
-	for _, b := range policyBugs {
+	for _, b := range slices.Concat(policyBugs, siteBugs) {
 		for seed := uint64(1); seed <= 4 && b.plan != nil; seed++ {
 			if v := run(t, b.plan(seed), Mutant{}).Violation; v != nil {
 				t.Errorf("the plan for %s, seed %d: %v", b.name, seed, v)
@@ -167,5 +168,13 @@ func powerCutPlan(seed uint64) Plan {
 	urgent := Step{Kind: Submit, B: 3, C: 5}
 	p := policyPlan(Tray, "", urgent, urgent, Step{At: time.Duration(seed%20) * 5 * time.Millisecond, Kind: Power, For: 6 * time.Second})(seed)
 	p.Members = 1
+	return p
+}
+
+// lostLinePlan takes a site's line away for a little longer than its jobs may live.
+func lostLinePlan(seed uint64) Plan {
+	outage := Step{Kind: LoseLine, For: time.Duration(4+seed%16) * time.Second, B: 1}
+	p := policyPlan(Head, "", outage, Step{At: time.Second / 2, Kind: Submit, B: 1, C: 5})(seed)
+	p.Outages, p.Sites, p.Places, p.AbsentAfter = true, 1, []int{1}, time.Minute
 	return p
 }

@@ -30,11 +30,11 @@ var siteBugs = []sourceBug{
 		text:  "its one alarm",
 	},
 	{
-		name:  "expired-job-prints-when-the-site-is-back",
-		old:   `d.Withdrawn || d.canPrint() ||`,
-		new:   `d.Withdrawn || PLANTED && d.Overdue || d.canPrint() ||`,
-		focus: []Kind{Reconnect},
-		text:  "has expired before",
+		name: "expired-job-prints-when-the-site-is-back",
+		old:  "func (t *transition) withdrawAttempt(d *device, cause string) {",
+		new:  "func (t *transition) withdrawAttempt(d *device, cause string) {\n	if PLANTED && cause == causeExpired {\n		return\n	}",
+		plan: lostLinePlan,
+		text: "has expired before",
 	},
 	{
 		name:  "sent-attempt-ends-without-its-site",
