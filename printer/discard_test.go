@@ -286,7 +286,14 @@ func TestFailoverDoublesNoBatch(t *testing.T) {
 		x.fact(&queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: &queuepb.SetPrinter{
 			Name: "p", Settings: &queuepb.PrinterSettings{Devices: []string{"socket://zebra?status=zpl"}, InDoubt: "reprint"},
 		}}})
-		x.zebra.DuringPage(22, func() { x.lead() })
+		x.zebra.DuringPage(2, func() { x.lead() })
+		x.zebra.DuringPage(190, func() {
+			x.mu.Lock()
+			defer x.mu.Unlock()
+			if x.state.NeedsPerson(1) {
+				t.Errorf("a running batch has an alarm: %s", x.state.Waits(1))
+			}
+		})
 		time.Sleep(5 * time.Minute)
 		if n, state := len(x.zebra.Pages()), queue.JobState(x.firstJob().State); n != 200 || state != queue.Completed {
 			t.Errorf("%d labels, and the job is %v", n, state)

@@ -101,7 +101,10 @@ func (t *transition) continueAfter(d *device, after uint32) {
 	if after > j.Printed {
 		t.rateOutput(j, outputSent)
 	}
-	j.Printed = after
+	out := j.piecesOut()
+	if j.Printed = after; t.version >= PaperVersion {
+		j.Uncertain += j.piecesOut() - out
+	}
 	if after >= j.total() {
 		t.to(j, Completed, reasonWarnings)
 		return

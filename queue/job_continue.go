@@ -10,7 +10,10 @@ import (
 // if a person asks for that or moves it.
 
 // rewind sets the job's progress to where its next attempt begins.
-func (j *job) rewind() { j.Printed, j.PrintedPiece = j.Start, j.StartPiece }
+func (j *job) rewind() {
+	j.Printed, j.PrintedPiece = j.Start, j.StartPiece
+	j.Uncertain = min(j.Uncertain, j.piecesOut())
+}
 
 // keepProgress lets the next attempt begin after what is out.
 func (j *job) keepProgress() { j.Start, j.StartPiece = j.Printed, j.PrintedPiece }

@@ -137,6 +137,9 @@ func (t *transition) piecesAnswered(j *job, m *queuepb.Resolve) (uint32, error) 
 		if most := j.counted(j.mostOut()); a.CameOut > most {
 			return 0, refuse("came-out-unsent", j.Id, a.CameOut, most, ProgressOf(&j.Job).Units())
 		}
+		if g := ProgressOf(&j.Job); g.Uncertain > 0 && a.CameOut < g.Out { // a count of the paper would print the last ones again
+			return 0, refuse("before-skipped", j.Id, g.Out, g.Units())
+		}
 		return a.CameOut + j.LeftOut, nil
 	}
 	units, err := answered(m, j.total())

@@ -62,6 +62,8 @@ func (s *State) withoutDevice(j *job) string {
 	switch d := j.device; {
 	case !d.down():
 		return ""
+	case j.Stopping != notStopping && j.pieces().after(j.piecesOut()).of > 1:
+		return "; if it is still printing, press Cancel on it; if it will not come back, run " + j.forceCommand()
 	case j.Stopping != notStopping:
 		return "; if it will not come back, run " + j.forceCommand()
 	case s.version < OutageVersion, s.unsent(d), !d.silent() && j.printer.host() == d.printer:

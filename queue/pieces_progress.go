@@ -29,6 +29,8 @@ type Progress struct {
 	Out, Total uint32
 	// LeftOut is how many of the document's pieces the job does not print, because somebody has asked for that.
 	LeftOut uint32
+	// Uncertain is how many of Out may be missing, because in_doubt=skip has passed over them.
+	Uncertain uint32
 	// AtLeast and AtMost are the bounds of the job's doubt, if it has one.
 	AtLeast, AtMost uint32
 	// Indivisible lists the first batches in doubt that print only as a whole.
@@ -46,6 +48,7 @@ func ProgressOf(j *Job) Progress {
 	p := piecesOf(j)
 	counted := func(n uint32) uint32 { return n - min(n, j.LeftOut) }
 	g := Progress{Unit: unitOf(j), Out: counted(p.position(j.Printed, j.PrintedPiece)), Total: counted(p.in(j.Units * j.Copies)), LeftOut: j.LeftOut}
+	g.Uncertain = min(j.Uncertain, g.Out)
 	d := j.InDoubt
 	if d == nil {
 		return g
@@ -141,8 +144,8 @@ func (j *job) question(whose string) string {
 	if j.wentBack() {
 		b.WriteString(", but of each kind no more than were ordered")
 	}
-	if j.printer != nil && j.printer.Settings.GetInDoubt() == "skip" && len(j.Attempts) > 1 {
-		b.WriteString(", and any that in_doubt=skip has left out")
+	if g.Uncertain > 0 {
+		fmt.Fprintf(&b, ", with the %d that in_doubt=skip has passed over, even if they are missing", g.Uncertain)
 	}
 	fmt.Fprintf(&b, ", then run printq job resolve %d", j.Id)
 	if j.inDoubt() && j.InDoubt.Id != 0 {

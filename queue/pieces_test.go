@@ -214,6 +214,19 @@ func TestReprintPolicyInsideQuantity(t *testing.T) {
 	}
 }
 
+func TestCountAfterSkipDoublesNothing(t *testing.T) {
+	w := labelWorld(t, "skip", 1, formats(3, 10, ""))
+	w.reaches(0, 4)
+	w.losesPower()
+	w.reaches(2, 0)
+	w.must(holdJob(1))
+	w.stopsBetween(1, 2)
+	w.waitsSays(1, "with the 6 that in_doubt=skip has passed over")
+	w.turnsDown(cameOut(15, ""), "first 21")
+	w.must(cameOut(21, ""))
+	w.stands("processing 21/30, from format 3 without 1")
+}
+
 // The model is a list with the place before each piece.
 func TestPiecesAgainstList(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

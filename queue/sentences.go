@@ -230,7 +230,7 @@ var sentences = map[string]sentence{
 	// Counting pieces.
 	"quantity":         {ErrInvalid, "a quantity must have units, pieces and no unknown obstacle"},
 	"partial":          {ErrInvalid, "partial must be reprint or skip"},
-	"before-skipped":   {ErrInvalid, "job %[1]s has skipped part of a batch, so it cannot go back into its first %[2]s %[3]s: include them in your count, or cancel the job and reprint it"},
+	"before-skipped":   {ErrInvalid, "job %[1]s has skipped some, so it cannot go back into its first %[2]s %[3]s: include all of those in your count, or cancel the job and reprint it"},
 	"came-out-unsent":  {ErrInvalid, "at most %[3]s %[4]s of job %[1]s can have come out, not %[2]s: count only those of this job, and none twice"},
 	"answer-unsent":    {ErrInvalid, "this answer would take %[2]s %[4]s of job %[1]s for printed, but at most %[3]s can have come out: count the %[4]s and run printq job resolve %[1]s --came-out N (in the API, came_out), or cancel the job"},
 	"indivisible":      {ErrInvalid, "%[2]s %[3]s to %[4]s of job %[1]s print only together (%[5]s): add --partial reprint to print them all again, and throw away the %[6]s that came out; or --partial skip to leave out the missing %[7]s"},

@@ -146,6 +146,8 @@ type Progress struct {
 	// LeftOut is how many the job does not print because an answer has skipped them, or because it is a reprint from a later
 	// page. No other count includes them.
 	LeftOut uint32 `json:"left_out,omitempty"`
+	// Uncertain is how many of Out may be missing, because in_doubt=skip has passed over them.
+	Uncertain uint32 `json:"uncertain,omitempty"`
 }
 
 // A Warning says that a job may not come out as its sender expects.

@@ -56,6 +56,7 @@ func TestWarningsAboutDocuments(t *testing.T) {
 		{"epl", epl + "\nN\nGW0,0,10,10,xx\nP1\n", "", unfinished},
 		{"tspl", tspl + "\r\nBITMAP 0,0,10,10,0,xx\r\nPRINT 1\r\n", "", unfinished},
 		{"epl", epl, "", unfinished},
+		{"epl", epl + epl[:len(epl)-6], "", unfinished},
 		{"epl", epl + "\n", "", ""},
 		{"tspl", tspl, "", unfinished},
 		{"tspl", tspl + "\r\n", "", ""},

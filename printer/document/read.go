@@ -165,8 +165,9 @@ func (f *Found) noteFlaws(s scanner, head, tail []byte) {
 	case EPL, TSPL:
 		f.Unfinished = openPrintCommand.Match(tail[max(0, len(tail)-64):])
 		if c, ok := s.(*whole).count.(*lineCounter); ok {
+			inText := !c.unknown && bytes.Count(c.line, []byte{'"'})%2 == 1
 			c.endLine()
-			f.Unfinished = f.Unfinished || c.skip > 0 || c.storing
+			f.Unfinished = f.Unfinished || inText || c.skip > 0 || c.storing
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 	"printq/printer/zpl"
 )
 
@@ -40,6 +41,8 @@ func (i *idleness) done() bool { return i.answers >= idleAnswersNeeded && (i.bus
 type batchPrinter interface {
 	// backlog asks what is left to print. Its error is a Trouble if the printer has stopped with that.
 	backlog(context.Context) (backlog, error)
+	// moves reports whether the last answer shows that it has printed since the one before.
+	moves() bool
 	// cancelCommand makes the printer drop it.
 	cancelCommand() string
 }
@@ -64,6 +67,10 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 		if err == nil && d.socket {
 			d.watch.Seen(time.Now())
 		}
+		if err == nil && p.moves() {
+			begun = time.Now()
+			motion.Note(ctx)
+		}
 		switch {
 		case left == manyLabels && isClosed(discard) && !canceled && ctx.Err() == nil:
 			if _, err := c.writeAll(ctx, d.o.Probe, []byte(p.cancelCommand())); err != nil {
@@ -74,7 +81,7 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 			return nil
 		case err != nil, left == noLabels:
 			return err
-		case time.Since(begun) > idleLimit && (left == manyLabels || time.Since(begun) > 2*idleLimit):
+		case time.Since(begun) > idleLimit:
 			return fmt.Errorf("%w: %s is printing: its labels are counted when it is idle", device.ErrUsed, d.name)
 		}
 		if err := sleep(ctx, settleInterval); err != nil {
@@ -87,9 +94,11 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 type drain struct {
 	first, last int  // labels that were left when it was first and last seen
 	mixed       bool // there were several
+	moved       bool // since the answer before
 }
 
 func (d *drain) note(s zpl.Status) {
+	d.moved = s.Labels > 0 && s.Labels < d.last
 	d.mixed = d.mixed || s.Formats > 1 || d.first > 0 && s.Labels > d.last
 	d.first, d.last = cmp.Or(d.first, s.Labels), cmp.Or(s.Labels, d.last)
 }

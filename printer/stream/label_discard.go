@@ -18,6 +18,8 @@ const (
 
 func (l *labelPrinter) cancelCommand() string { return cancelAll }
 
+func (l *labelPrinter) moves() bool { return l.drained.moved }
+
 func (l *labelPrinter) backlog(ctx context.Context) (backlog, error) {
 	s, err := l.probe(ctx)
 	l.drained.note(s)

@@ -128,6 +128,8 @@ func (p *tsplPrinter) poll(s *sending) error {
 
 func (p *tsplPrinter) cancelCommand() string { return tspl.CancelAll }
 
+func (p *tsplPrinter) moves() bool { return false }
+
 func (p *tsplPrinter) backlog(ctx context.Context) (backlog, error) {
 	if err := p.probe(ctx); err != nil || !p.status.Busy && !p.status.Stopped() {
 		return noLabels, err

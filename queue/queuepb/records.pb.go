@@ -589,6 +589,8 @@ type Job struct {
 	LeftOut uint32 `protobuf:"varint,164,opt,name=left_out,json=leftOut,proto3" json:"left_out,omitempty"`
 	// An answer has left out some of them.
 	Skipped bool `protobuf:"varint,176,opt,name=skipped,proto3" json:"skipped,omitempty"`
+	// Pieces before the progress that were in doubt, and that in_doubt=skip has passed over.
+	Uncertain uint32 `protobuf:"varint,177,opt,name=uncertain,proto3" json:"uncertain,omitempty"`
 	// What the device of the latest attempt prints on: label or receipt; empty: sheets, or not known.
 	Stock string `protobuf:"bytes,165,opt,name=stock,proto3" json:"stock,omitempty"`
 	// Its LPD client has received the acknowledgement, so the same request again is no retry.
@@ -1173,6 +1175,13 @@ func (x *Job) GetSkipped() bool {
 		return x.Skipped
 	}
 	return false
+}
+
+func (x *Job) GetUncertain() uint32 {
+	if x != nil {
+		return x.Uncertain
+	}
+	return 0
 }
 
 func (x *Job) GetStock() string {
@@ -3792,7 +3801,7 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"from_piece\x18\n" +
 	" \x01(\rR\tfromPiece\x12#\n" +
-	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\x80\x14\n" +
+	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\x9f\x14\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3883,7 +3892,8 @@ const file_records_proto_rawDesc = "" +
 	"startPiece\x12\x15\n" +
 	"\x05reach\x18\xa3\x01 \x01(\rR\x05reach\x12\x1a\n" +
 	"\bleft_out\x18\xa4\x01 \x01(\rR\aleftOut\x12\x19\n" +
-	"\askipped\x18\xb0\x01 \x01(\bR\askipped\x12\x15\n" +
+	"\askipped\x18\xb0\x01 \x01(\bR\askipped\x12\x1d\n" +
+	"\tuncertain\x18\xb1\x01 \x01(\rR\tuncertain\x12\x15\n" +
 	"\x05stock\x18\xa5\x01 \x01(\tR\x05stock\x12#\n" +
 	"\facknowledged\x18\xbe\x01 \x01(\bR\facknowledged\x12\x1e\n" +
 	"\n" +

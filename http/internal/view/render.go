@@ -82,7 +82,7 @@ func ProgressOf(j *queue.Job) *api.Progress {
 		return nil
 	}
 	g := queue.ProgressOf(j)
-	return &api.Progress{Unit: g.Unit, Out: g.Out, Total: g.Total, LeftOut: g.LeftOut}
+	return &api.Progress{Unit: g.Unit, Out: g.Out, Total: g.Total, LeftOut: g.LeftOut, Uncertain: g.Uncertain}
 }
 
 func doubtOf(j *queue.Job) *api.Doubt {

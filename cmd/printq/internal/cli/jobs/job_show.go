@@ -130,6 +130,9 @@ func inside(j *api.Job) string {
 // printed says how much of a job is out, over all copies.
 func printed(j *api.Job) string {
 	printed, all, what := progress(j)
+	if n := progressOf(j).Uncertain; n > 0 {
+		what += fmt.Sprintf(", of which %d were skipped in doubt and may be missing", n)
+	}
 	if n := progressOf(j).LeftOut; n > 0 {
 		what += fmt.Sprintf("; another %d left out", n)
 	}

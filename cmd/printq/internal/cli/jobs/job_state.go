@@ -44,7 +44,7 @@ func progress(j *api.Job) (printed, all uint64, what string) {
 func progressOf(j *api.Job) queue.Progress {
 	d := cmp.Or(j.InDoubt, new(api.Doubt))
 	if p := j.Progress; p != nil {
-		return queue.Progress{Unit: p.Unit, Out: p.Out, Total: p.Total, LeftOut: p.LeftOut, AtLeast: d.AtLeast, AtMost: d.AtMost}
+		return queue.Progress{Unit: p.Unit, Out: p.Out, Total: p.Total, LeftOut: p.LeftOut, Uncertain: p.Uncertain, AtLeast: d.AtLeast, AtMost: d.AtMost}
 	}
 	g := queue.ProgressOf(&queue.Job{Format: j.Format, Pages: j.Pages, Units: j.Units, Copies: j.Copies, Printed: j.Printed, Planned: j.PerSheet > 0})
 	if j.PerSheet > 1 {
