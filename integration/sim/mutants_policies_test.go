@@ -33,9 +33,9 @@ func mixedPlan(seed uint64) Plan {
 	return p
 }
 
-// TestPolicies runs the plans that the bugs below and those of sites need, without the bugs.
+// TestPolicies runs the plans that bugs in the source need, without the bugs.
 func TestPolicies(t *testing.T) {
-	for _, b := range slices.Concat(policyBugs, siteBugs) {
+	for _, b := range slices.Concat(clusterBugs, policyBugs, siteBugs) {
 		for seed := uint64(1); seed <= 4 && b.plan != nil; seed++ {
 			if v := run(t, b.plan(seed), Mutant{}).Violation; v != nil {
 				t.Errorf("the plan for %s, seed %d: %v", b.name, seed, v)
@@ -176,5 +176,12 @@ func lostLinePlan(seed uint64) Plan {
 	outage := Step{Kind: LoseLine, For: time.Duration(4+seed%16) * time.Second, B: 1}
 	p := policyPlan(Head, "", outage, Step{At: time.Second / 2, Kind: Submit, B: 1, C: 5})(seed)
 	p.Outages, p.Sites, p.Places, p.AbsentAfter = true, 1, []int{1}, time.Minute
+	return p
+}
+
+// startOverPlan holds job 3 while it prints. The administrator lets every third job start over.
+func startOverPlan(seed uint64) Plan {
+	p := policyPlan(Tray, "", Step{Kind: Submit, B: 7, C: 1})(seed)
+	p.Steps[3] = Step{At: p.Steps[2].At + time.Duration(seed%20)*20*time.Millisecond, Kind: Hold}
 	return p
 }

@@ -191,6 +191,7 @@ var clusterBugs = []sourceBug{
 		name: "completed-though-not-known",
 		old:  `e.End == device.Completed && e.Known:`,
 		new:  `e.End == device.Completed && (e.Known || PLANTED):`,
+		plan: policyPlan(Spooler, "", Step{Kind: CutMidUnit, B: int(torn) - 1}, Step{Kind: Submit, B: 2, C: 1}), // an even job would be aborted
 	},
 	{
 		name:   "given-back-after-an-intent",

@@ -19,6 +19,8 @@ type plantedBug struct {
 	mutant Mutant
 	// focus are faults under which the bug shows. They are added to every plan.
 	focus []Kind
+	// plan replaces the random plans.
+	plan func(seed uint64) Plan
 	// without is the mutant without the bug. The seed that finds the bug must pass with it.
 	without Mutant
 	// invariant is the one that must be violated, with a message that contains text. 0 stands for any.
@@ -32,7 +34,7 @@ var mutants = []plantedBug{
 	{name: "leader-through-a-lock", mutant: Mutant{Lock: 3 * time.Second}.with(unfenced), focus: []Kind{Pause, SlowGoroutines, OldLeaderOnly}, invariant: 5, text: "mixed"},
 	{name: "driver-without-its-local-check", mutant: Mutant{NoLocalCheck: true}.with(unfenced), without: unfenced, focus: []Kind{OldLeaderOnly, Isolate}},
 	{name: "device-without-fence", mutant: Mutant{}.with(unfenced), focus: []Kind{DelayFrames, DuplicateFrames}},
-	{name: "mark-without-attempt", mutant: Mutant{Print: printByJob}, focus: []Kind{Hold, Release}, invariant: 6},
+	{name: "mark-without-attempt", mutant: Mutant{Print: printByJob}, plan: startOverPlan, invariant: 6},
 	{name: "mark-without-copy", mutant: Mutant{Print: printByPage}},
 	{name: "no-epoch", mutant: Mutant{NoEpoch: true}, focus: []Kind{Forget, Forget, Kill}},
 	{name: "close-not-remembered", mutant: Mutant{Close: closeForgotten}, focus: []Kind{DelayFrames, Cancel, Hold}},
@@ -75,6 +77,9 @@ func TestMutants(t *testing.T) {
 		t.Run(b.name, func(t *testing.T) {
 			search(t, b.name, func(seed uint64) *Violation {
 				p := PlanOf(seed, b.focus...)
+				if b.plan != nil {
+					p = b.plan(seed)
+				}
 				v := run(t, p, b.mutant).Violation
 				if v == nil || b.invariant != 0 && v.Invariant != b.invariant || !strings.Contains(v.Text, b.text) ||
 					run(t, p, b.without).Violation != nil {
