@@ -23,6 +23,8 @@ type Job struct {
 	Continues bool
 	// Torn means that an earlier attempt may have left a part of a receipt on the roll, which has to be cut off first.
 	Torn bool
+	// Limited means that the log limits the tries of a job in doubt (rule R27), so the device need not fail it for that.
+	Limited bool
 	// Sides is how many printed sides each unit has, if it is a sheet, else 0.
 	Sides int
 	// Blanks returns how many sides of a unit are blank, and how many of them are at its end. The unit counts from 1 over all

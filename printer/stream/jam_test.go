@@ -53,3 +53,29 @@ func TestCounterIsWithheldAfterAJam(t *testing.T) {
 		}
 	})
 }
+
+// However often a job loses a page, somebody has to say what came out.
+func TestRepeatedLossStaysADoubt(t *testing.T) {
+	p, job := &fakePrinter{status: ready, pages: true, silent: 1}, textJob(1)
+	job.Limited = true
+	withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
+		d.counting.lost, d.counting.losses = lostUnit{job.ID, 1}, maxLosses
+		p.show(printing)
+		time.AfterFunc(8*time.Second, func() { p.show(jammed) })
+		time.AfterFunc(2*time.Minute, func() { p.show(ready) })
+		if sent, err := d.Send(t.Context(), window(job, 0, 1, page)); errors.Is(err, device.ErrFormat) || !sent.Unclear {
+			t.Errorf("%+v, %v", sent, err)
+		}
+	})
+}
+
+// Without jam recovery, the pages after the jam are reported in the place of the lost one.
+func TestDoubtBeginsAtTheJam(t *testing.T) {
+	for reported, want := range map[int]int{5: 2, 6: 6} {
+		s := &sending{connection: new(connection), d: new(Device), w: &device.Window{Job: textJob(6)}, begun: 6}
+		s.job.pages = reported
+		if got := (&progress{s: s, jammed: true, pagesBeforeJam: 2}).unitsCounted(); got != want {
+			t.Errorf("with %d pages reported, %d are out, want %d", reported, got, want)
+		}
+	}
+}

@@ -335,7 +335,10 @@ func (l *labelPrinter) poll(s *sending) error {
 		most, known := l.discard(s)
 		return l.endDiscarded(s, most, known)
 	}
-	if l.lost && !hasLabels(l.status) && !l.d.o.CountLabels {
+	if l.lost && !l.d.o.CountLabels {
+		if hasLabels(l.status) { // they would follow a gap, which a count does not show
+			l.discard(s)
+		}
 		return errVanished
 	}
 	if err := l.checkPartial(s); err != nil {

@@ -20,6 +20,8 @@ const (
 	topPace = 12
 	// paceMargin is how many times as fast as it was ever seen a printer is believed to be.
 	paceMargin = 4
+	// longestLabel is how long a printer may take to pause: six inches at two inches a second.
+	longestLabel = 3 * time.Second
 )
 
 // A sighting is what is known of a window from the answers so far.
@@ -55,16 +57,17 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 	if !empty {
 		begun = b.begun(now)
 	}
-	gone := begun - b.most(before.Status)
+	gone, stood := begun-b.most(before.Status), before.asked.Sub(before.stopped)
 	switch {
 	case !hasLabels(before.Status):
 		return false
 	case before.away:
 		return empty && (midway(before.Status) || !before.stopped.IsZero())
-	case spoils(before.Status) && spoils(now) && elapsed < showTime && before.asked.Sub(before.stopped) >= showTime && empty:
-		return true
-	case before.Paused && now.Paused && !spoils(now) && elapsed < showTime: // it finishes one label
-		return gone > 0 || empty && (before.Labels > 1 || before.Formats > 1)
+	case spoils(before.Status) && spoils(now) && elapsed < showTime && stood >= showTime:
+		return begun > b.begun(before.Status)
+	case before.Paused && now.Paused && !spoils(now) && elapsed < showTime:
+		fewer := begun - b.begun(before.Status)
+		return fewer > 1 || fewer == 1 && stood >= longestLabel // it finishes one label
 	case before.asked.Sub(l.firstAnswer) < showTime, before.pace == 0 && spoils(before.Status): // a virtual printer takes no time
 		return false
 	}

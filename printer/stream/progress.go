@@ -31,6 +31,7 @@ type progress struct {
 	counterBefore           uint64 // what counterAtStart would be without lag
 	counterAtRest           uint64 // the last value that no sheet on its way had raised
 	jammed                  bool   // since the window's first byte
+	pagesBeforeJam          int
 	blanks                  blanks
 
 	echo      string // text of the ECHO that was not answered yet; empty: none
@@ -112,7 +113,9 @@ func (p *progress) receive(m pjl.Message) {
 			p.advance()
 		}
 		p.s.d.updateStatus(status)
-		p.jammed = p.jammed || status.Reason() == queue.Jammed
+		if !p.jammed && status.Reason() == queue.Jammed {
+			p.jammed, p.pagesBeforeJam = true, p.pagesOut()
+		}
 	}
 	if n, ok := m.PageCount(); ok {
 		if !p.counted || n != p.counter {

@@ -22,6 +22,9 @@ import (
 // maxConfirmTime. It has received the unit, so this is the time to print what its buffer holds.
 const confirmTime, maxConfirmTime = 30 * time.Second, 2 * time.Minute
 
+// receiptTime is how much longer the confirmation may take for each further receipt of a unit.
+const receiptTime = 5 * time.Second
+
 // A receiptPrinter is the monitor of status=escpos.
 type receiptPrinter struct {
 	*stateQuery
@@ -127,6 +130,9 @@ func (p *receiptPrinter) afterUnit(s *sending, number int) error {
 	if p.confirms() {
 		p.id, p.unit = escpos.NewID(), number
 		p.limit = min(confirmTime+time.Duration((p.c.written-p.unitStart)>>10)*time.Second, maxConfirmTime)
+		if r := s.ending.receipt; r != nil {
+			p.limit += time.Duration(max(r.Receipts()-1, 0)) * receiptTime
+		}
 		p.asked, p.wellSince, p.wellFor = time.Now(), time.Time{}, 0 // most receipts are out before the next question
 		var zeros []byte
 		if r := s.ending.receipt; r != nil && !r.Known() { // its last command may lack parameters

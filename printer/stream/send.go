@@ -282,7 +282,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 		return s.sent, nil
 	case errors.Is(err, device.ErrFormat), settled && (unread || s.ctx.Err() != nil):
 		return s.sent, err
-	case lost && !s.d.counting.lose(lostUnit{s.w.Job.ID, s.sent.Out + 1}):
+	case lost && !s.d.counting.lose(lostUnit{s.w.Job.ID, s.sent.Out + 1}) && !s.w.Job.Limited:
 		return s.sent, fmt.Errorf("%w: %s has stopped at the same place %d times: %w", device.ErrFormat, s.d.name, maxLosses, err)
 	case s.begun == s.w.From && !lost:
 		return s.sent, s.d.unreachable(readable(err))

@@ -22,8 +22,8 @@ const (
 	lagTime = 15 * time.Second
 	// pathTime is more than a sheet takes from the input tray until it is out, or is reported as a jam.
 	pathTime = 30 * time.Second
-	// maxLosses is how many times in a row a job may lose the same unit. With in_doubt=reprint, a document that the
-	// printer never finishes would otherwise be printed until the paper runs out.
+	// maxLosses is how many times in a row a job that is not Limited may lose the same unit. With in_doubt=reprint, a document
+	// that the printer never finishes would otherwise be printed until the paper runs out.
 	maxLosses = 3
 )
 
@@ -108,6 +108,8 @@ func (p *progress) unitsCounted() int {
 			s.noPaper = s.noPaper || !job.succeeded // it may as well have lost half of the pages
 		}
 		return s.begun
+	case p.jammed && p.pagesOut() < p.pagesSent() && perUnit > 0 && !jobPerUnit(s.w.Job): // the printer may go on without that sheet
+		units += p.pagesBeforeJam / perUnit
 	// With a PJL job for each unit, a page can belong to any unit that was sent, unless there is only one.
 	case perUnit > 0 && (!jobPerUnit(s.w.Job) || !job.reportsJobs && s.begun == units+1):
 		units += p.pagesOut() / perUnit

@@ -1,0 +1,44 @@
+package stream
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"printq/printer/document"
+	"printq/printer/zpl"
+)
+
+func TestLabelsVanishFromAStoppedPrinter(t *testing.T) {
+	paused := func(formats, labels int) zpl.Status {
+		return zpl.Status{Paused: true, Formats: formats, Labels: labels}
+	}
+	for _, c := range []struct {
+		before, now zpl.Status
+		stood       time.Duration
+		want        bool
+	}{
+		{paused(2, 7), paused(2, 7), time.Minute, false},
+		{paused(2, 7), paused(2, 6), time.Second, false}, // the label under way
+		{paused(2, 1), paused(1, 5), time.Second, false},
+		{paused(2, 7), paused(1, 5), time.Second, true},
+		{paused(2, 1), paused(1, 5), time.Minute, true},
+		{zpl.Status{NoLabels: true, Labels: 1}, zpl.Status{NoLabels: true}, time.Minute, true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			l := &labelPrinter{sighted: sighting{Status: c.before, asked: time.Now(), stopped: time.Now().Add(-c.stood)}}
+			l.bounds.addUnit(&document.LabelTracker{Batches: []document.Quantity{{Labels: 10}, {Labels: 5}, {Labels: 5}}})
+			if got := l.vanished(c.now); got != c.want {
+				t.Errorf("%#v: got %v", c, got)
+			}
+		})
+	}
+}
+
+func TestSpoiledLabelStandsInForNoCanceledOne(t *testing.T) {
+	l := &labelCounter{labelPrinter: &labelPrinter{d: new(Device), lost: true, interruptions: 1}}
+	l.bounds.Labels = 6
+	if out, err := l.judge(labelReading{count: 6}, time.Minute); out || err == nil {
+		t.Errorf("out is %v, %v", out, err)
+	}
+}
