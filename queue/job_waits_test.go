@@ -66,6 +66,9 @@ func TestDoubtSaysWhatToCount(t *testing.T) {
 		"label format 1 of 2: label formats (^XA to ^XZ; one is complete if all its labels are out)": {Job: Job{Format: zpl, Pages: 5, Units: 2, Copies: 1}},
 	} {
 		j.Id, j.State, j.Reason, j.InDoubt = 7, uint32(Held), reasonInDoubt, &queuepb.Doubt{Id: 3, Copy: 1, From: 1, To: 1, Last: 1}
+		if j.total() > 2 {
+			want += " up to the first missing one"
+		}
 		want = strings.Replace(want, ": ", ": count its complete ", 1) + ", then run printq job resolve 7 --doubt 3 --came-out N"
 		if got := ProgressOf(&j.Job).InDoubt() + ": " + j.question("its"); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"printq/queue/queuepb"
 )
 
 // What people count (Progress.Unit).
@@ -141,8 +143,15 @@ func (j *job) question(whose string) string {
 	case j.Copies > 1:
 		b.WriteString(" over all copies")
 	}
-	if j.wentBack() {
-		b.WriteString(", but of each kind no more than were ordered")
+	paper := slices.DeleteFunc(slices.Clone(j.Attempts), func(a *queuepb.Attempt) bool { return !leftPaper(a) })
+	if slices.ContainsFunc(paper, func(a *queuepb.Attempt) bool { return a.Device != paper[0].Device }) {
+		b.WriteString(" from every printer that had it")
+	}
+	if g.Total > 2 && g.Uncertain == 0 {
+		b.WriteString(" up to the first missing one")
+	}
+	if len(paper) > 1 {
+		b.WriteString(", in the job's order and without surplus ones")
 	}
 	if g.Uncertain > 0 {
 		fmt.Fprintf(&b, ", with the %d that in_doubt=skip has passed over, even if they are missing", g.Uncertain)
@@ -153,25 +162,12 @@ func (j *job) question(whose string) string {
 	}
 	b.WriteString(" --came-out N")
 	if g.Out > 0 {
-		fmt.Fprintf(&b, " (N includes the %d before)", g.Out)
+		fmt.Fprintf(&b, " (expect at least %d)", g.Out)
 	}
 	if len(g.Indivisible) > 0 {
 		b.WriteString(g.Indivisible[0].advice(g.Units()))
 	}
 	return b.String()
-}
-
-// wentBack reports whether the job has begun again what was out, or may have been.
-func (j *job) wentBack() bool {
-	var out uint32
-	for _, a := range j.Attempts {
-		from, to := j.span(a)
-		if from < out {
-			return true
-		}
-		out = to
-	}
-	return j.InDoubt.GetTries() > 1
 }
 
 func (x Indivisible) advice(units string) string {

@@ -273,7 +273,7 @@ func TestSentenceOfAJobThatHadFailed(t *testing.T) {
 		w.done(1, 4, true, "document-damaged")
 		w.restore("c2")
 		w.recalls(1, listing(traces[:i+1]...))
-		want := "restored, and was held before: device tray:/p has printed " + part + "; count its complete pages over all copies, then run printq job resolve 1 --came-out N (N includes the 4 before)"
+		want := "restored, and was held before: device tray:/p has printed " + part + "; count its complete pages over all copies up to the first missing one, then run printq job resolve 1 --came-out N (expect at least 4)"
 		if got := w.Waits(1); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
@@ -304,8 +304,8 @@ func TestRestoredSentences(t *testing.T) {
 	says(1, "restored: its printer has not printed the rest (at least 1 of 3 are out); run printq job release 1")
 	says(2, "restored, and was held before: its printer has not printed it; run printq job release 2")
 	says(3, "restored: device tray:/p has printed all of it; printq job release 3 completes it without printing")
-	says(4, "restored: device tray:/p has printed it up to sheet 2 of copy 1; count its complete pages, then run printq job resolve 4 --came-out N")
-	says(5, "restored: device tray:/p has printed some or all of it; count its complete pages, then run printq job resolve 5 --came-out N")
+	says(4, "restored: device tray:/p has printed it up to sheet 2 of copy 1; count its complete pages up to the first missing one, then run printq job resolve 4 --came-out N")
+	says(5, "restored: device tray:/p has printed some or all of it; count its complete pages up to the first missing one, then run printq job resolve 5 --came-out N")
 	says(6, "restored: its printer cannot say whether it has printed it; look at the paper, then run printq job release 6 or cancel it")
 	if d := w.Device(1); !d.Stopped || d.Reason != Restored || w.Printer("p").Reason != Restored || FailureOf(w.job(1)) != "" {
 		t.Errorf("device %v, failure %q", d, FailureOf(w.job(1)))

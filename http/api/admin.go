@@ -220,7 +220,7 @@ type Priority struct {
 
 // Reprint is the body of POST /v1/jobs/{id}/reprint.
 type Reprint struct {
-	// From is the first page to print. Default: 1.
+	// From is the first unit to print: a page, a sheet, or a ZPL format with all its labels. Default: 1.
 	From uint32 `json:"from,omitempty"`
 	// Printer is the printer for the new job. Default: that of the old one.
 	Printer string `json:"printer,omitempty"`

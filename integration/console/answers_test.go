@@ -74,7 +74,7 @@ func (b *browser) answerTruthfully(r roll, choice string) {
 	var label int
 	fmt.Sscanf(regexp.MustCompile(`is label \d+ there`).FindString(words), "is label %d", &label)
 	switch {
-	case strings.Contains(words, "how many labels") && strings.Contains(words, "Count all of this job"):
+	case strings.Contains(words, "how many labels") && strings.Contains(words, "count all of this job"):
 		b.retype("[name=count]", fmt.Sprint(there))
 		b.sees(".answer")
 		if strings.Contains(b.text(), "print only as one batch") {

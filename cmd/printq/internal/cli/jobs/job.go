@@ -56,6 +56,9 @@ func PostJob(ctx context.Context, a *cli.App, c *client.Client, r client.Request
 	if err := c.Call(ctx, &r, body, &job); err != nil {
 		return err
 	}
+	if m, ok := body.(api.Reprint); ok {
+		defer warnLeftOut(a, &job, m.From)
+	}
 	defer reportParts(ctx, a, c, job)
 	defer warnStopping(a, job)
 	return PrintJobs(a, job)

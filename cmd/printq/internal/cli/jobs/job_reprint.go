@@ -21,7 +21,7 @@ func newJobReprintCmd(a *cli.App) *cobra.Command {
 			return explainEnded(ctx, c, id, err)
 		}),
 	}
-	c.Flags().Uint32Var(&body.From, "from", 1, "start at page `N`")
+	c.Flags().Uint32Var(&body.From, "from", 1, "start at page or sheet `N`; in ZPL, at format N with all its labels")
 	c.Flags().StringVarP(&body.Printer, "printer", "p", "", "print on `PRINTER` instead of the job's own printer")
 	cli.KeyFlag(c, &key)
 	a.CauseFlags(c, &body.Cause)

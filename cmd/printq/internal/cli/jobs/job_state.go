@@ -30,6 +30,13 @@ func warnForced(a *cli.App, jobs ...api.Job) {
 	}
 }
 
+// warnLeftOut says where a reprint begins, if that is not at the label with the number that was given.
+func warnLeftOut(a *cli.App, j *api.Job, from uint32) {
+	if g := progressOf(j); g.Unit == "label" && from > 1 && g.LeftOut >= from && !j.Reordered {
+		fmt.Fprintf(a.Stderr, "printq: --from counts label formats, so job %d begins at label %d\n", j.ID, g.LeftOut+1)
+	}
+}
+
 // progress returns how much of a job is printed and how much there is, over all copies, and what they count. A PDF is
 // one unit until its printer answers, or for good, so its pages are given if they are known.
 func progress(j *api.Job) (printed, all uint64, what string) {
