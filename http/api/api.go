@@ -188,8 +188,9 @@ type Doubt struct {
 	Unit    string `json:"unit,omitempty"`
 	AtLeast uint32 `json:"at_least"`
 	AtMost  uint32 `json:"at_most"`
-	// Indivisible lists the first 64 batches in doubt that cannot be continued in the middle.
-	Indivisible []Indivisible `json:"indivisible,omitempty"`
+	// Indivisible lists the first 64 batches in doubt that cannot be continued in the middle. It is nil if there are none, and a
+	// pointer so that a Doubt stays comparable.
+	Indivisible *[]Indivisible `json:"indivisible,omitempty"`
 }
 
 // An Indivisible is a batch of labels or receipts that prints only as a whole. A count from First up to Last-1 needs

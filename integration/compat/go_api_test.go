@@ -36,6 +36,7 @@ var decided = []string{
 	"./node/consensus.JobStatus.Skipped",
 	"./node/consensus.JobStatus.StartPiece",
 	"./node/consensus.JobStatus.Stock",
+	"./node/consensus.JobStatus.Uncertain",
 	"./printer/device.Closing.Discard",
 	"./printer/device.Job.Limited",
 	"./printer/device.Job.Torn",

@@ -95,8 +95,12 @@ func doubtOf(j *queue.Job) *api.Doubt {
 		Copy: d.Copy, From: d.From, To: d.To, Last: cmp.Or(d.Last, j.Units*j.Copies), Why: queue.Sentence(d.Why, d.Values), Code: d.Why, ID: d.Id,
 		Unit: g.Unit, AtLeast: g.AtLeast, AtMost: g.AtMost,
 	}
+	var batches []api.Indivisible
 	for _, x := range g.Indivisible {
-		doubt.Indivisible = append(doubt.Indivisible, api.Indivisible{First: x.First, Last: x.Last, Code: x.Code, Why: queue.Sentence(x.Code, nil)})
+		batches = append(batches, api.Indivisible{First: x.First, Last: x.Last, Code: x.Code, Why: queue.Sentence(x.Code, nil)})
+	}
+	if batches != nil {
+		doubt.Indivisible = &batches
 	}
 	return doubt
 }
