@@ -1,11 +1,18 @@
 package ipp
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/OpenPrinting/goipp"
+)
 
 // A CUPS server is no printer. Its impressions are the pages that its filters have made. Where no filter runs, as in a raw queue, its
 // backend reports one for each copy of the file. Only the backend for IPP waits for the printer, and passes its count on.
 
-func (c *capabilities) isCUPS() bool { return c.text("cups-version") != "" }
+// isCUPS also goes by an operation, since cupsd does not count its version among the printer-description attributes.
+func (c *capabilities) isCUPS() bool {
+	return c.text("cups-version") != "" || c.supports(goipp.OpCupsAddModifyClass)
+}
 
 // isRaw reports whether a CUPS queue has no driver.
 func (c *capabilities) isRaw() bool {
