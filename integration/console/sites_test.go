@@ -123,5 +123,6 @@ func (b *browser) addsAtSiteThatIsOut(ctx context.Context, h *hospital) {
 	b.run(chromedp.KeyEvent("Receipt"))
 	b.choose("Add it")
 	b.reads("shop-5 has not joined yet")
+	b.sees("body:not(:has(dialog[open]))") // the dialog says so, too
 	h.hasDevices(ctx, "scales", noPrinter+"?speaks=escpos&site=shop-5")
 }
