@@ -12,6 +12,7 @@ type Scanner struct {
 	unknown bool
 	cuts    int  // that had content before them
 	inked   bool // since the last cut
+	lines   int
 	inLine  bool // text waits for the end of its line
 }
 
@@ -27,6 +28,9 @@ func (s *Scanner) Write(p []byte) (int, error) {
 			n := min(s.skip, int64(len(p)))
 			s.skip, p = s.skip-n, p[n:]
 		case p[0] >= ' ' || strings.IndexByte(Prefixes, p[0]) < 0:
+			if p[0] == '\n' {
+				s.lines++
+			}
 			s.inLine = p[0] > ' ' || s.inLine && p[0] != '\n' && p[0] != '\f'
 			s.inked, p = s.inked || p[0] > ' ', p[1:]
 		case s.begin(p):
@@ -66,7 +70,7 @@ func (s *Scanner) begin(p []byte) bool {
 		}
 		s.inked, s.inLine = false, false
 	case "\x1bd", "\x1be", "\x1bJ", "\x1bK", "\x1b\f", "\x1b@":
-		s.inLine = false
+		s.inLine, s.lines = false, s.lines+1
 	case "\x1d:", "\x1d^": // a macro may print and cut any number of times
 		s.unknown = true
 	default:
@@ -95,6 +99,9 @@ func (s *Scanner) Receipts() int {
 	}
 	return s.cuts
 }
+
+// Lines returns about how many lines the document prints.
+func (s *Scanner) Lines() int { return s.lines }
 
 // Missing returns how many zeros would complete the last command.
 func (s *Scanner) Missing() int64 {

@@ -22,7 +22,8 @@ type fakePrinter struct {
 	mu     sync.Mutex
 	paper  []string
 	counts bool
-	sides  int // of each unit; 0: 1
+	empty  bool // like a receipt printer without paper
+	sides  int  // of each unit; 0: 1
 	at     func(step string) error
 
 	drawing device.Drawing
@@ -43,6 +44,9 @@ func (p *fakePrinter) out() []string {
 }
 
 func (p *fakePrinter) Open(_ context.Context, o device.Opening) (device.State, error) {
+	if p.empty && o.InFlight {
+		return device.State{}, &device.Trouble{Reason: "media-empty"}
+	}
 	class := queue.Blind
 	if p.counts {
 		class = queue.Counted

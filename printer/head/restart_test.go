@@ -65,3 +65,17 @@ func TestLaggingCounterDisprovesNothing(t *testing.T) {
 		t.Errorf("the mark is %+v: %v", s.Mark, err)
 	}
 }
+
+// A receipt in an empty printer still comes out, so it is too early to ask anybody.
+func TestNoDoubtWhileThePrinterIsEmpty(t *testing.T) {
+	_, d := start(t, t.TempDir(), &fakePrinter{empty: true, at: func(step string) error {
+		return map[string]error{"before": device.ErrUnclear}[step]
+	}})
+	s, err := d.Open(t.Context(), opening(5))
+	if err != nil || d.Print(t.Context(), page(s, 5, 7, 1, "one")) == nil {
+		t.Fatal("the unit has not failed: ", err)
+	}
+	if s, err = d.Open(t.Context(), opening(6)); err == nil {
+		t.Errorf("the head answers with %+v", s.Mark)
+	}
+}

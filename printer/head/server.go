@@ -375,8 +375,9 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	s.mu.Lock()
 	b := s.store.record.Begun
 	s.mu.Unlock()
+	opening.InFlight = b != nil // a receipt may still come out when the printer is refilled
 	if b != nil && b.Counts {
-		opening.InFlight, opening.Since = true, b.since(s.boot)
+		opening.Since = b.since(s.boot)
 		if b.Labels {
 			opening.Batch = &queue.Batch{Counter: b.Counter, BootID: b.BootID}
 		}

@@ -22,8 +22,8 @@ import (
 // maxConfirmTime. It has received the unit, so this is the time to print what its buffer holds.
 const confirmTime, maxConfirmTime = 30 * time.Second, 2 * time.Minute
 
-// receiptTime is how much longer the confirmation may take for each further receipt of a unit.
-const receiptTime = 5 * time.Second
+// A long text gets lineTime for each line and cutTime for each receipt, if that is more. An impact printer makes a few lines a second.
+const lineTime, cutTime = time.Second / 2, 3 * time.Second
 
 // A receiptPrinter is the monitor of status=escpos.
 type receiptPrinter struct {
@@ -131,7 +131,7 @@ func (p *receiptPrinter) afterUnit(s *sending, number int) error {
 		p.id, p.unit = escpos.NewID(), number
 		p.limit = min(confirmTime+time.Duration((p.c.written-p.unitStart)>>10)*time.Second, maxConfirmTime)
 		if r := s.ending.receipt; r != nil {
-			p.limit += time.Duration(max(r.Receipts()-1, 0)) * receiptTime
+			p.limit = max(p.limit, time.Duration(r.Lines())*lineTime+time.Duration(r.Receipts())*cutTime)
 		}
 		p.asked, p.wellSince, p.wellFor = time.Now(), time.Time{}, 0 // most receipts are out before the next question
 		var zeros []byte
