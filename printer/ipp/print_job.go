@@ -55,6 +55,9 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 	}
 	_, units := remaining(job)
 	body, err := joinUnits(ctx, w, units)
+	if err == nil {
+		err = body.endCommands(job.Format)
+	}
 	if err != nil {
 		return sent, fmt.Errorf("document of job %d: %w", w.Job.ID, err)
 	}

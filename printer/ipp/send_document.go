@@ -25,13 +25,17 @@ type transfer struct {
 func (m *monitor) sendDocument(ctx context.Context) error {
 	if m.document == nil {
 		piece, n, err := m.remote.Document(ctx)
+		body := &documentBody{Reader: piece.Body, size: piece.Size}
+		if err == nil {
+			err = body.endCommands(m.remote.Job.Format)
+		}
 		if err != nil {
 			return fmt.Errorf("document of job %d: %w", m.remote.Job.ID, err)
 		}
 		if copies, _ := remaining(m.remote.Job); n != copies {
 			return fmt.Errorf("document of job %d: %d copies are left, but the printer was asked for %d", m.remote.Job.ID, n, copies)
 		}
-		m.document = &documentBody{Reader: piece.Body, size: piece.Size}
+		m.document = body
 	}
 	operation := goipp.Attributes{integer("job-id", m.id), requestingUser()}
 	operation = append(operation, m.capabilities.documentAttributes(m.remote.Job)...)

@@ -462,6 +462,7 @@ func TestLongReceiptGetsItsTime(t *testing.T) {
 	p := new(fakeReceiptPrinter)
 	withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
 		w, _ := receipts(t, d, 1, strings.Repeat("tea\n", 200)+escpos.Cut)
+		w.Job.Format = document.ESCPOS
 		p.set(func() { p.old = true }) // it never confirms
 		begun := time.Now()
 		if _, err := d.Send(t.Context(), w); err == nil || time.Since(begun) < 100*time.Second {
