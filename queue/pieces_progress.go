@@ -154,7 +154,7 @@ func (j *job) question(whose string) string {
 		b.WriteString(", in the job's order and without surplus ones")
 	}
 	if g.Uncertain > 0 {
-		fmt.Fprintf(&b, ", with the %d that in_doubt=skip has passed over, even if they are missing", g.Uncertain)
+		fmt.Fprintf(&b, ", taking the first %d as there, since in_doubt=skip has passed over %d of them", g.Out, g.Uncertain)
 	}
 	fmt.Fprintf(&b, ", then run printq job resolve %d", j.Id)
 	if j.inDoubt() && j.InDoubt.Id != 0 {

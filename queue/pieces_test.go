@@ -221,7 +221,7 @@ func TestCountAfterSkipDoublesNothing(t *testing.T) {
 	w.reaches(2, 0)
 	w.must(holdJob(1))
 	w.stopsBetween(1, 2)
-	w.waitsSays(1, "with the 6 that in_doubt=skip has passed over")
+	w.waitsSays(1, "taking the first 21 as there, since in_doubt=skip has passed over 6")
 	w.turnsDown(cameOut(15, ""), "first 21")
 	w.must(cameOut(21, ""))
 	w.stands("processing 21/30, from format 3 without 1")
