@@ -216,6 +216,10 @@ func TestTSPLBatchVanishes(t *testing.T) {
 			t.Errorf("%+v: lost is %v", c, p.lost)
 		}
 	}
+	p.c.tracker.LineLabels, p.began = 50000, time.Now().Add(-3*time.Second)
+	if p.receive(tspl.Status{}); !p.lost {
+		t.Error("50,000 labels are taken to print in three seconds")
+	}
 }
 
 func TestTSPLBatchIsSeenToEnd(t *testing.T) {

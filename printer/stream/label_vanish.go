@@ -78,13 +78,18 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 	return gone > pace*int(1+elapsed/maxInterval)
 }
 
-// vanished reports whether a TSPL printer has become idle without being seen to print: after a silence, or straight from a stop
-// within a batch.
+// vanished reports whether a TSPL printer has become idle without being seen to print: after a silence, straight from a stop
+// within a batch, or sooner than any printer could.
 func (p *tsplPrinter) vanished(now tspl.Status) bool {
 	before, away := p.status, !p.answered() && time.Since(p.silentSince) >= stallTime
 	if now.Busy || now.Stopped() || before.Waiting {
 		return false
 	}
-	batch := p.c.tracker != nil && p.c.tracker.LineLabels-p.labelsBefore > 1
-	return away && (before.Busy || before.Stopped()) || before.Stopped() && batch
+	var labels int64
+	if p.c.tracker != nil {
+		labels = p.c.tracker.LineLabels - p.labelsBefore
+	}
+	took := time.Since(p.began)
+	early := before.Busy && took >= showTime && labels > topPace*int64(1+took/maxInterval)
+	return away && (before.Busy || before.Stopped()) || before.Stopped() && labels > 1 || early
 }

@@ -20,8 +20,9 @@ type tsplPrinter struct {
 	idle      idleness
 	calledOff time.Time // when Window.Discard was seen closed; zero: it was not
 
-	labelsBefore int64 // that were sent before the window
-	lost         bool  // its labels have vanished
+	began        time.Time // the window
+	labelsBefore int64     // that were sent before the window
+	lost         bool      // its labels have vanished
 }
 
 // labelTime is for how long a printer that says it prints is believed, for each label that it was sent.
@@ -73,7 +74,7 @@ func (p *tsplPrinter) awaitReady(s *sending) error {
 	for {
 		if err := p.stateQuery.awaitReady(s); err != nil || !p.status.Busy {
 			if p.idle, p.lost = (idleness{}), false; s.tracker != nil {
-				p.labelsBefore = s.tracker.LineLabels
+				p.began, p.labelsBefore = time.Now(), s.tracker.LineLabels
 			}
 			return err
 		}
@@ -120,7 +121,8 @@ func (p *tsplPrinter) poll(s *sending) error {
 		return errStopped
 	case p.lost && p.idle.answers > 0:
 		return errVanished
-	case p.due(), p.answered() && time.Since(p.asked) >= maxInterval, p.answered() && !p.status.Stopped() && time.Since(p.asked) >= idleInterval:
+	// Even a printer that has stopped is asked often, so that its last label is seen to print.
+	case p.due(), p.answered() && time.Since(p.asked) >= 2*idleInterval, p.answered() && !p.status.Stopped() && time.Since(p.asked) >= idleInterval:
 		return s.writeCommands(p.ask())
 	}
 	return nil
