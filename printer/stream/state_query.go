@@ -176,10 +176,6 @@ func (q *stateQuery) afterUnit(s *sending, number int) error {
 	return q.awaitReady(s)
 }
 
-func (q *stateQuery) poll(*sending) error { return nil }
-
-func (q *stateQuery) out(s *sending) int { return s.acknowledged }
-
 func (q *stateQuery) confirms() bool { return false }
 
 func (q *stateQuery) waitingFor() (reason, detail string) {
