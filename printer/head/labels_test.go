@@ -12,13 +12,14 @@ import (
 type labelPrinter struct {
 	fakePrinter
 	asked chan queue.Batch
+	late  uint64 // labels that come out after that
 }
 
 func (p *labelPrinter) Open(_ context.Context, o device.Opening) (device.State, error) {
 	if o.Batch != nil {
 		p.asked <- *o.Batch
 	}
-	return device.State{Class: queue.Counted, Counts: true, Counter: 103}, nil
+	return device.State{Class: queue.Counted, Counts: true, Counter: 103 + p.late}, nil
 }
 
 func (p *labelPrinter) Ready(context.Context, device.Job) (device.Readiness, error) {
@@ -47,5 +48,18 @@ func TestLabelCountIsRenewedForEachUnit(t *testing.T) {
 	}
 	if got := <-p.asked; got != (queue.Batch{Counter: 103, BootID: "b"}) {
 		t.Errorf("the printer was asked about %+v", got)
+	}
+}
+
+func TestLabelCountShowsThatAUnitIsOut(t *testing.T) {
+	for late, want := range map[uint64]int{29: 1, 30: 2, 31: 1} {
+		_, d := start(t, t.TempDir(), &labelPrinter{asked: make(chan queue.Batch, 8), late: late})
+		s, err := d.Open(t.Context(), opening(5))
+		if err != nil || d.Print(t.Context(), page(s, 5, 7, 1, "one")) != nil || d.Print(t.Context(), page(s, 5, 7, 2, "^XA^FDa^PQ30^XZ")) == nil {
+			t.Fatal("the second unit must be the one that fails: ", err)
+		}
+		if s, err = d.Open(t.Context(), opening(6)); err != nil || s.Mark.Page != want || s.Mark.Unclear != (want == 1) {
+			t.Errorf("after %d of 30 labels the mark is %+v: %v", late, s.Mark, err)
+		}
 	}
 }

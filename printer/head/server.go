@@ -358,7 +358,7 @@ func (s *Server) idle(ctx context.Context, token Token, attempt uint64, unwanted
 }
 
 // settle opens the printer. If a unit was begun and did not end, the printer's page counter may show that it did
-// not come out.
+// not come out, and a label count also that it did.
 func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	s.endPoll()
 	if !s.printing.TryLock() {
@@ -395,7 +395,12 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.store.record
-	if s.task != nil || b == nil || r.Begun != b || r.Traits&queue.CountsShort != 0 || !b.disproved(s.about, time.Now()) {
+	switch now := time.Now(); {
+	case s.task != nil, b == nil, r.Begun != b, r.Traits&queue.CountsShort != 0:
+		return nil
+	case b.proved(s.about, now) && r.Traits&queue.NoReprint == 0:
+		r.Mark = b.After
+	case !b.disproved(s.about, now):
 		return nil
 	}
 	r.Begun = nil

@@ -115,7 +115,7 @@ func (s *Server) await(ctx context.Context, t *task) error {
 // run prints the task's unit. The argument after is the mark when the unit is out.
 func (s *Server) run(t *task, after device.Mark, spooled *os.File) {
 	defer discard(spooled)
-	err := s.send(t, spooled)
+	err := s.send(t, after, spooled)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reason, s.detail = "", ""
@@ -145,7 +145,7 @@ func (s *Server) run(t *task, after device.Mark, spooled *os.File) {
 }
 
 // send saves that the unit is begun, and sends it to the printer.
-func (s *Server) send(t *task, spooled *os.File) error {
+func (s *Server) send(t *task, after device.Mark, spooled *os.File) error {
 	s.endPoll()
 	s.printing.Lock()
 	defer s.printing.Unlock()
@@ -154,6 +154,9 @@ func (s *Server) send(t *task, spooled *os.File) error {
 	begun, err := s.prepare(u, job, to)
 	if err != nil {
 		return err
+	}
+	if begun.Labels {
+		begun.Due, begun.After = labelsIn(io.NewSectionReader(spooled, 0, u.Size)), markOf(after)
 	}
 	s.mu.Lock()
 	r := s.store.record
