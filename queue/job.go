@@ -55,7 +55,7 @@ const (
 	reasonStopping  = "processing-to-stop-point"
 	reasonStopped   = "printer-stopped"
 	reasonCompleted = "job-completed-successfully"
-	reasonWarnings  = "job-completed-with-warnings" // some pages were in doubt
+	reasonWarnings  = "job-completed-with-warnings" // some pages were in doubt, or may be missing
 	reasonCanceled  = "job-canceled-by-user"
 
 	reasonInDoubt    = "in-doubt"

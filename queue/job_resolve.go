@@ -2,6 +2,7 @@ package queue
 
 import (
 	"cmp"
+	"slices"
 
 	"printq/queue/queuepb"
 )
@@ -73,7 +74,7 @@ func (t *transition) takeAnswer(j *job, m *queuepb.Resolve, out, next uint32) {
 	j.keepProgress()
 	j.InDoubt, j.Skipped = nil, j.Skipped || next > out
 	if j.Printed == j.total() {
-		t.to(j, Completed, j.completedAs())
+		t.to(j, Completed, t.completedAs(j))
 	} else {
 		t.to(j, Pending, "")
 	}
@@ -97,8 +98,8 @@ func (t *transition) takeAnswer(j *job, m *queuepb.Resolve, out, next uint32) {
 }
 
 // completedAs returns the reason of a job that is completed.
-func (j *job) completedAs() string {
-	if j.InDoubt != nil || j.Skipped {
+func (s *State) completedAs(j *job) string {
+	if j.InDoubt != nil || j.Skipped || s.version >= PaperVersion && slices.ContainsFunc(j.Warnings, unfinished) {
 		return reasonWarnings
 	}
 	return reasonCompleted

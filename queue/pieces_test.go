@@ -227,6 +227,17 @@ func TestCountAfterSkipDoublesNothing(t *testing.T) {
 	w.stands("processing 21/30, from format 3 without 1")
 }
 
+func TestUnfinishedLabelIsNoSuccess(t *testing.T) {
+	w := labelWorld(t, "wait", 1, formats(1, 2, ""))
+	w.finish(1)
+	w.is(1, Completed, reasonCompleted)
+	c := document(zpl, 1, 1, 0)
+	c.GetSubmit().Intake.Warnings = []*queuepb.Warning{{Code: "document-unfinished", Message: "m"}}
+	w.send(c)
+	w.finish(1)
+	w.is(2, Completed, reasonWarnings)
+}
+
 // The model is a list with the place before each piece.
 func TestPiecesAgainstList(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

@@ -139,7 +139,7 @@ func (t *transition) writeDone(d *device, j *job, attempt uint64, printer string
 func (t *transition) complete(d *device) {
 	j := d.job
 	t.unbind(d, "completed")
-	t.to(j, Completed, j.completedAs())
+	t.to(j, Completed, t.completedAs(j))
 }
 
 // closed records that the device has closed the attempt that it had to close or cancel.
