@@ -167,7 +167,8 @@ func (l *listener) pass(a accepted) {
 
 // greet reads a proxy's header, and passes the connection on as its client's.
 func (l *listener) greet(tcp *net.TCPConn) {
-	defer context.AfterFunc(l.closed, func() { reset(tcp) })()
+	keep := context.AfterFunc(l.closed, func() { reset(tcp) })
+	defer keep()
 	r := bufio.NewReaderSize(tcp, headerBuffer)
 	if !l.awaitFirstByte(tcp, r) {
 		reset(tcp)
@@ -180,7 +181,9 @@ func (l *listener) greet(tcp *net.TCPConn) {
 		l.warn("refused a connection from a --proxy address that did not begin with a PROXY protocol header", tcp, err)
 		return
 	}
-	l.pass(accepted{conn: newConn(tcp, header, r)})
+	if keep() { // once it is accepted, Close must leave it alone
+		l.pass(accepted{conn: newConn(tcp, header, r)})
+	}
 }
 
 // awaitFirstByte reports false if the connection ends first, as a health check does, or has to be given up.
