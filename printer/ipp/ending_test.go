@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"printq/internal/escpos"
 	"printq/printer/document"
 )
 
@@ -13,6 +14,9 @@ func TestOpenCommandsAreEnded(t *testing.T) {
 		{document.ZPL, "^XA^FDa^FS^XZ", ""},
 		{document.ZPL, "^XA^FDa^FS^PQ5", "~JX\r\n"},
 		{document.ESCPOS, "a\n\x1dV\x00\x1bp\x00", "\x00\x00"},
+		{document.OctetStream, "^XA^FDa^FS^PQ5", "~JX\r\n"},
+		{document.OctetStream, "\x1b@a\n\x1dv0\x00\x01\x00\x02\x00x", "\x00\n" + escpos.Cut},
+		{document.OctetStream, strings.Repeat("\x01\xff", 5000), ""},
 		{document.Text, "^XA", ""},
 	} {
 		b := &documentBody{Reader: strings.NewReader(c.doc), size: int64(len(c.doc))}
