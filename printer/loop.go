@@ -125,6 +125,7 @@ func (l *loop) step(w *worker) {
 	}
 	if op := w.core.op; op != nil {
 		w.core.watchdog.move(op.ID, w.motions.Load())
+		w.holding.Store(w.core.drive.Work != nil && w.core.drive.Work.Holding)
 	}
 	todo := w.core.Step(time.Now())
 	for _, command := range todo.Decisions {

@@ -23,6 +23,7 @@ type worker struct {
 	warned    string // the last error, empty after a success
 	waited    waited
 	motions   atomic.Int64 // of the operation under way
+	holding   atomic.Bool  // queue.Work.Holding, for that operation
 	polling   polling
 	poll      *poll // under way; nil: none
 
@@ -130,7 +131,7 @@ func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job de
 		r.Sent, r.Err = stream.Send(ctx, device.Window{
 			Document: w.document.joined(d, op),
 			Token:    op.Token, Job: job, From: op.From, To: op.To, Pages: op.Pages, Dir: d.options.Dir,
-			Progress: op.progress, Waits: op.waits, Stop: op.stop, Discard: op.discard,
+			Progress: op.progress, Waits: op.waits, Stop: op.stop, Discard: op.discard, Holding: w.holding.Load,
 			Next: func(ctx context.Context) (device.Piece, error) {
 				next++
 				piece, err := w.document.piece(ctx, d, op, next)

@@ -107,6 +107,8 @@ type Work struct {
 	Stopping bool
 	// Withdrawn, with Stopping, reports that nobody has called the job off: what has begun to print is still wanted.
 	Withdrawn bool
+	// Holding, with Stopping, reports that the job is to be held, and will continue after what came out.
+	Holding bool
 
 	// On a device without a fence: units that were announced and that the device has taken completely, over all copies,
 	// pages of the unit after Printed that are out, and the device's own id of the job.
@@ -173,7 +175,7 @@ func (s *State) Drive(id uint64) Drive {
 		w := j.work()
 		w.Attempt, w.Stopping, w.Start = d.Attempt, j.Stopping != notStopping || d.Withdrawn, int(j.attempt().From)
 		w.Intended, w.Sent, w.PagesOut, w.Remote = int(d.Intended), int(d.Sent), int(d.Pages), d.Remote
-		w.Withdrawn = d.Withdrawn && j.Stopping == notStopping
+		w.Withdrawn, w.Holding = d.Withdrawn && j.Stopping == notStopping, j.Stopping == stopHold
 		w.Watcher, w.RemoteLast = d.watcher(), int(d.RemoteLast)
 		if b := d.Batch; b != nil {
 			w.Batch = &Batch{Counter: d.Counter, Labels: int(b.Labels), BootID: b.BootId}

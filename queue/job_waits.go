@@ -19,7 +19,7 @@ func (s *State) Waits(id uint64) string {
 		return s.checkWaits(j)
 	case j.inDoubt():
 		why := bracketed(Sentence(j.InDoubt.Why, j.InDoubt.Values))
-		return fmt.Sprintf("in doubt, %s%s: %sonce the printer has stopped, %s", ProgressOf(&j.Job).InDoubt(), why, j.gaveUp(), j.question("this job's"))
+		return fmt.Sprintf("in doubt, %s%s: %sonce the printer has paper and is idle, %s", ProgressOf(&j.Job).InDoubt(), why, j.gaveUp(), j.question("this job's"))
 	case j.incoming():
 		return "waiting for its document"
 	case j.state() == Held && j.Reason == reasonDuplicate:

@@ -58,6 +58,9 @@ type Window struct {
 	Stop <-chan struct{}
 	// Discard is closed when somebody has called the job off. A label printer then drops what it has not printed.
 	Discard <-chan struct{}
+	// Holding reports whether the job stops for a hold; nil: never. A printer that is empty or open is then waited for, since it is
+	// too early to count what it still has.
+	Holding func() bool
 	// Dir is a folder for temporary files. It may not exist yet. Empty means the system's.
 	Dir string
 }

@@ -470,3 +470,20 @@ func TestLongReceiptGetsItsTime(t *testing.T) {
 		}
 	})
 }
+
+// Whoever counts at an empty printer misses what it still has.
+func TestHoldWaitsForTheRefill(t *testing.T) {
+	for _, holding := range []bool{true, false} {
+		p := &fakeReceiptPrinter{runsOut: true}
+		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
+			w, _ := receipts(t, d, 1, imageReceipt)
+			stop := make(chan struct{})
+			w.Stop, w.Holding = stop, func() bool { return holding }
+			time.AfterFunc(5*time.Second, func() { close(stop) })
+			p.refillAfter(time.Minute)
+			if sent, err := d.Send(t.Context(), w); err != nil || sent.Unclear == holding || (sent.Out == 1) != holding {
+				t.Errorf("holding %v: %+v, %v", holding, sent, err)
+			}
+		})
+	}
+}

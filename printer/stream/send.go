@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/queue"
 )
 
 const (
@@ -160,10 +161,18 @@ func (s *sending) check() error {
 		return writeErr
 	case readErr != nil && (s.answers || s.monitor != nil || !errors.Is(readErr, io.EOF)):
 		return readErr
+	case s.stopping() && s.awaitsRefill():
+		s.stopped = time.Now()
 	case s.stopping() && time.Since(s.stopped) > stopTimeout && time.Since(s.progress.advanced) > stopTimeout:
 		return errStopped
 	}
 	return s.ctx.Err()
+}
+
+// awaitsRefill reports whether a hold has to wait for units that the printer puts out once somebody has seen to it.
+func (s *sending) awaitsRefill() bool {
+	reason := s.progress.reason
+	return s.w.Holding != nil && s.w.Holding() && s.begun > s.sent.Out && queue.Blocking(reason) && reason != timedOut
 }
 
 func (s *sending) receiveAll() {

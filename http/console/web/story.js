@@ -142,7 +142,8 @@ function* finish(job, events, began, out, all) {
 function completion(job, events) {
   if (job.unseen) return "It has ended. The log does not say whether the rest came out";
   if (events.some((event) => event.gap)) return "It is printed, except for what was left out";
-  return job.in_doubt || job.reason === "job-completed-with-warnings" ? "It has ended. What was in doubt may be missing, or there twice" : "All of it is printed";
+  if (!job.in_doubt && job.reason === "job-completed-with-warnings") return "It has ended. Some of it may be missing";
+  return job.in_doubt ? "It has ended. What was in doubt may be missing, or there twice" : "All of it is printed";
 }
 
 /** The part of an event that says what is wrong with the printer, and what to do. */
