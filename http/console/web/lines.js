@@ -65,7 +65,9 @@ const sentences = {
   "parts-set": (_, { who, ofJob }) => html`${who} changed what happens to further documents${ofJob}`,
   hold: (line, { who, job }) => html`${who} ${did(line)} ${job}`,
   release: (line, { who, job, ofJob }) =>
-    (line.hold_until || line.duplicate_of) && !line.via ? html`The hold${ofJob} ended by itself` : html`${who} released ${job}${line.start_over && ", to start over"}`,
+    (line.hold_until || line.duplicate_of) && !line.via
+      ? html`The hold${ofJob} ended by itself`
+      : html`${who} released ${job}${line.start_over && ", to start over"}`,
   cancel: (line, { who, job }) => html`${who} ${did(line)} ${job}${line.force && " without the printer"}`,
   move: (line, { who, job }) => html`${who} ${did(line)} ${job} to ${titleOf(line.to)}${line.force && ", without waiting"}`,
   "job-set": (line, { who, job, ofJob }) => (line.priority ? html`${who} changed the turn${ofJob}` : html`${who} changed ${job}`),

@@ -281,7 +281,8 @@ export default {
     receipt: "Sehen Sie nach: <mark>Wie viele Belege</mark> sind vollständig gedruckt?",
     document: "Sehen Sie nach: <mark>Wie viele Exemplare</mark> sind vollständig gedruckt?",
   },
-  "doubt.countWhat": "Wenn der Drucker steht, zählen Sie den ganzen Auftrag, auch was schon entnommen oder anderswo gedruckt wurde. Halb Gedrucktes zählt nicht.",
+  "doubt.countWhat":
+    "Wenn der Drucker steht, zählen Sie den ganzen Auftrag, auch was schon entnommen oder anderswo gedruckt wurde. Halb Gedrucktes zählt nicht.",
   "doubt.countBefore": "Was vor der Störung kam ({n}), zählt mit.",
   "doubt.countOnce": "Zählen Sie in der Reihenfolge des Auftrags bis zur ersten Lücke. Überzähliges zählt nicht.",
   "doubt.between": "Erwartet: {from} bis {to}",

@@ -157,7 +157,8 @@ export default {
     receipt: "Look at the paper: <mark>how many receipts</mark> came out complete?",
     document: "Look at the paper: <mark>how many copies</mark> came out complete?",
   },
-  "doubt.countWhat": "Once the printer has stopped, count all of this job, also those already taken away or printed elsewhere. Leave out any that is half printed.",
+  "doubt.countWhat":
+    "Once the printer has stopped, count all of this job, also those already taken away or printed elsewhere. Leave out any that is half printed.",
   "doubt.countBefore": "Include the {n} from before the trouble.",
   "doubt.countOnce": "Count in the job’s order, up to the first that is missing, and leave out surplus ones.",
   "doubt.between": "Expect {from} to {to}",

@@ -284,7 +284,8 @@ export default {
     receipt: "Vérifiez : <mark>combien de tickets</mark> sont sortis en entier ?",
     document: "Vérifiez : <mark>combien d’exemplaires</mark> sont sortis en entier ?",
   },
-  "doubt.countWhat": "Une fois l’imprimante arrêtée, comptez toute cette tâche, y compris ce qui a déjà été pris ou imprimé ailleurs. Ce qui est à moitié imprimé ne compte pas.",
+  "doubt.countWhat":
+    "Une fois l’imprimante arrêtée, comptez toute cette tâche, y compris ce qui a déjà été pris ou imprimé ailleurs. Ce qui est à moitié imprimé ne compte pas.",
   "doubt.countBefore": "Incluez ce qui est sorti avant l’incident ({n}).",
   "doubt.countOnce": "Comptez dans l’ordre de la tâche jusqu’au premier manque. Ce qui est en trop ne compte pas.",
   "doubt.between": "Attendu : de {from} à {to}",
