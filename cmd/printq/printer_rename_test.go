@@ -3,6 +3,7 @@ package main
 import (
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -41,6 +42,7 @@ func TestRenameAfterInterruption(t *testing.T) {
 		}
 		s.must("printer rename old new", "")
 		got := s.must("printers export", "") + s.must("group list", "") + s.must("jobs", "") + strings.Join(s.node.Access().Tokens()[0].Roles, " ")
+		got = regexp.MustCompile(`\d{4}-\S+T\S+`).ReplaceAllString(got, "TIME") // a new minute may begin between rounds
 		if want == "" {
 			want = got
 		}
