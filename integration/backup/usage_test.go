@@ -84,7 +84,11 @@ func TestUsageEqualsPaper(t *testing.T) {
 	want := map[string]api.UsageAmounts{}
 	for _, p := range all {
 		harness.Until(ctx, t, p.Name+" is at rest", p.Rests)
-		want[p.Name] = paperOf(p, p == labels)
+		paper := paperOf(p, p == labels)
+		if paper.Sent = uint64(p.Vouched); p == blind || p == labels {
+			paper.Sent = paper.Sides + paper.Labels
+		}
+		want[p.Name] = paper
 	}
 	if d := want["duplex"]; d.Sides != 36 || d.Sheets != 24 || want["simplex"].Sheets != 5 || want["labels"].Labels != 207 || counted.Doubts == 0 {
 		t.Fatalf("the printers have put out %+v, with %d doubts", want, counted.Doubts)
@@ -141,8 +145,8 @@ func (m *month) compare(member *harness.Member, paper map[string]api.UsageAmount
 		}
 	}
 	for _, row := range all.Rows {
-		got := api.UsageAmounts{Sides: row.Sides, Labels: row.Labels, Sheets: row.Sheets, Unknown: row.Unknown}
-		if got != paper[row.Key] || row.Confirmed+row.Sent != row.Sides+row.Labels || (row.Sent > 0) != (row.Key == "blind" || row.Key == "labels") {
+		got := api.UsageAmounts{Sides: row.Sides, Labels: row.Labels, Sheets: row.Sheets, Sent: row.Sent, Unknown: row.Unknown}
+		if got != paper[row.Key] || row.Confirmed+row.Sent != row.Sides+row.Labels {
 			m.T.Errorf("%s reports %+v for %s, which has put out %+v", member.Addr, row.UsageAmounts, row.Key, paper[row.Key])
 		}
 	}

@@ -30,6 +30,7 @@ type Press struct {
 	codes     bool // its documents are PDFs with a code on each page
 	// Jobs that were in doubt, and units; of those that are pages, which.
 	Doubts, inDoubt int
+	Vouched         int // units that are out only by a person's answer
 	doubted         []paper.Unit
 	whys            map[string]int
 }
@@ -116,6 +117,7 @@ func (p *Press) Resolve(ctx context.Context, c *harness.Cluster, held []*api.Job
 			continue
 		}
 		p.Doubts++
+		p.Vouched += out - int(j.Printed)
 		p.inDoubt += int(lastDoubt(j) - j.Printed)
 		p.doubt(j)
 		printed := uint32(out)
