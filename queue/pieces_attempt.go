@@ -90,16 +90,12 @@ func (t *transition) endUnclear(d *device, m *queuepb.Done) {
 	}
 }
 
-// sawBatchEnd reports whether a new claim has seen the unit in flight print to its end, so that in_doubt=reprint need not double it.
-// It could have been another host's batch, so the other policies still doubt it.
-func (t *transition) sawBatchEnd(d *device, m *queuepb.Resume) bool {
-	j := d.job
-	at := j.pieces().after(j.piecesOut())
-	const onePacket = 1400 // a longer unit may have arrived in part, but a single format prints only when it is whole
-	arrived := j.Bytes <= onePacket || j.Format == "application/vnd.zebra-zpl" && at.obstacle != "one-document"
-	return j.countsLabels() && m.Drained > 0 && m.Drained <= at.of-at.part && d.Intended == j.Printed+1 && d.class() == Blind &&
-		j.Stopping == notStopping && arrived && j.printer.Settings.GetInDoubt() == "reprint"
-}
+// The languages of label printers.
+const (
+	formatZPL  = "application/vnd.zebra-zpl"
+	formatEPL  = "application/vnd.eltron-epl"
+	formatTSPL = "application/vnd.tsc-tspl"
+)
 
 // countsLabels reports whether the log knows how many labels each unit makes.
 func (j *job) countsLabels() bool { return isLabelFormat(j.Format) && unitOf(&j.Job) == unitLabel }

@@ -26,7 +26,7 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 	case d.class() != Fenced:
 		outcome = t.recoverUnfenced(d, m, amnesia, before)
 	default:
-		outcome = t.recoverFenced(d, mark, amnesia)
+		outcome = t.recoverFenced(d, mark, m.Drain, amnesia)
 	}
 	if amnesia || d.isBehind(mark) { // the device goes on from what it has now
 		d.Reached = nil
@@ -39,7 +39,7 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 
 // recoverFenced goes on with the job of a fenced device: after the mark if it is of this attempt, or from the beginning
 // if it is of an earlier one. Where the mark contradicts the log, the rest of the job is in doubt.
-func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, amnesia bool) (outcome string) {
+func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, seen *queuepb.Drain, amnesia bool) (outcome string) {
 	j, a := d.job, d.job.attempt()
 	same := mark.GetAttempt() == d.Attempt
 	units, mapped := j.unit(mark)
@@ -66,7 +66,10 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, amnesia bool) 
 	j.Printed = units
 	switch {
 	case mark.GetUnclear() && units < j.total(), mark.GetClosed() && j.insideUnit():
-		t.inDoubt(d, units+1, "cut-off")
+		if !t.doubtUnits(d, seen, evidence{doubt: units + 1, why: "cut-off"}) { // the mark cannot go on, so a new attempt does
+			t.recordDoubt(j, units+1, "cut-off")
+			t.continueAfter(d, units+1)
+		}
 		return reasonInDoubt
 	case units >= j.total():
 		t.complete(d)

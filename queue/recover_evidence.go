@@ -30,9 +30,6 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		e = evidence{out: e.out, doubt: d.Intended, why: "counter-short"}
 	}
 	e = t.doubtRestart(d, m, e)
-	if !replaced && t.sawBatchEnd(d, m) {
-		e = evidence{out: d.Intended}
-	}
 	if d.has(CountsShort) && max(e.out, e.doubt) < d.Intended {
 		e = evidence{out: e.out, doubt: d.Intended, why: "counter-lags"}
 	}
@@ -40,10 +37,17 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 	if e.doubt == 0 && j.insideUnit() { // the unit must not be sent again
 		e.doubt, e.why = d.lastInFlight(), "counter-behind"
 	}
+	if e.doubt != 0 {
+		seen := m.Drain
+		if replaced {
+			seen = nil
+		}
+		if t.doubtUnits(d, seen, e) {
+			return reasonInDoubt
+		}
+		j.Printed = e.doubt
+	}
 	switch {
-	case e.doubt != 0:
-		t.inDoubt(d, e.doubt, e.why, e.values...)
-		return reasonInDoubt
 	case j.Printed >= j.total():
 		t.complete(d)
 		return "completed"

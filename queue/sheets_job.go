@@ -54,7 +54,7 @@ func (r recipe) unplanned(format string, pages, units int, selects bool) Sheets 
 // PagesAreSheets reports whether a printer that reads a format itself gives each page a sheet of its own. Only then can the
 // sheets be reordered without a plan.
 func PagesAreSheets(format string, option func(name string) string) bool {
-	return format == "application/vnd.zebra-zpl" || !isTwoSided(option) && numberUp(option) == 1
+	return format == formatZPL || !isTwoSided(option) && numberUp(option) == 1
 }
 
 // SheetsOf returns the sheets of a job. A job that is not planned has its units as sheets: a page each, or all pages.

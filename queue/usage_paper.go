@@ -119,7 +119,7 @@ func (m measure) ofPages(pages uint32) paper {
 }
 
 func isLabelFormat(format string) bool {
-	return format == "application/vnd.zebra-zpl" || format == "application/vnd.eltron-epl" || format == "application/vnd.tsc-tspl"
+	return format == formatZPL || format == formatEPL || format == formatTSPL
 }
 
 // printsLabels reports whether a device reads a language for labels, and none for office paper.

@@ -151,7 +151,7 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Seen.submitted": PaperVersion,
 
 	"printq.queue.v1.Intake.quantities": PaperVersion,
-	"printq.queue.v1.Resume.drained":    PaperVersion,
+	"printq.queue.v1.Resume.drain":      PaperVersion,
 	"printq.queue.v1.Printed.part":      PaperVersion,
 	"printq.queue.v1.Done.part":         PaperVersion,
 	"printq.queue.v1.Done.part_at_most": PaperVersion,

@@ -56,6 +56,12 @@ var tsplLines = &lineSyntax{
 
 var anyPrint = regexp.MustCompile(`^(?:P *\d[\d ,]*\s*$|(?i:PRINT)\b)`)
 
+// tsplSize is TSPL's SIZE. Its groups are the length and its unit.
+var tsplSize = regexp.MustCompile(`(?i)^SIZE +[^,]+, *([\d.]{1,9}) *(mm|dot|)\s*$`)
+
+// perInch has the units of SIZE. A dot is that of the finest printers.
+var perInch = map[string]float64{"": 1, "mm": 25.4, "dot": 600}
+
 // linePrefix is what may precede a command: blanks, and the markup of Seagull's Windows drivers.
 var linePrefix = regexp.MustCompile(`^(?:[\s\x00]|<xpml>.*?</xpml>)*`)
 
@@ -73,6 +79,8 @@ type lineCounter struct {
 	line     []byte
 	from, at int64 // where the line begins, and the bytes read
 	skip     int64
+
+	length, inches float64 // of one label, and of all; 0: not known
 
 	labels   int64
 	prints   int
@@ -147,6 +155,10 @@ func (c *lineCounter) endLine() {
 	c.line, c.from = c.line[:0], c.at
 	c.storing = c.store.Match(line) || c.storing && !bytes.EqualFold(bytes.TrimSpace(line), []byte(c.endStore))
 	c.anyPrint = c.anyPrint || anyPrint.Match(line)
+	if m := tsplSize.FindSubmatch(line); m != nil {
+		length, _ := strconv.ParseFloat(string(m[1]), 64) // 0 if it is no number
+		c.length = length / perInch[string(bytes.ToLower(m[2]))]
+	}
 	switch m := c.print.FindSubmatch(line); {
 	case len(line) == 0:
 	case m != nil:
@@ -173,7 +185,7 @@ func (c *lineCounter) count(labels int64, command, numbers Section) {
 	if c.printed != nil {
 		c.printed(labels, command, numbers)
 	}
-	c.labels, c.stale = c.labels+labels, true
+	c.labels, c.inches, c.stale = c.labels+labels, c.inches+c.length*float64(labels), true
 	c.unknown = c.unknown || labels == 0 || c.labels > math.MaxInt32
 }
 

@@ -14,6 +14,8 @@ type LabelTracker struct {
 	Foreign bool
 	// LineLabels, after Close, is the sum of the quantities in EPL or TSPL.
 	LineLabels int64
+	// LineInches, after Close, is the length of those of them whose size is given in TSPL.
+	LineInches float64
 	// NoReprint is the printer's setting, as in Quantity. It outlasts a job, so the caller may set it first.
 	NoReprint bool
 
@@ -73,7 +75,7 @@ func (t *LabelTracker) Close() (end []byte) {
 	default:
 		t.lines.endLine()
 	}
-	t.Foreign, t.LineLabels = t.lines.anyPrint, t.lines.labels
+	t.Foreign, t.LineLabels, t.LineInches = t.lines.anyPrint, t.lines.labels, t.lines.inches
 	return end
 }
 

@@ -135,7 +135,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		state.Identity, state.About = identityPrefix+d.reached(), "a print head: "+s.About
 	}
 	state.Class, state.Mark, state.Epoch, state.Cluster, state.High = queue.Fenced, s.Mark.device(), s.Epoch, s.Cluster, s.Token.queue()
-	state.Relays, state.Confirms = s.Confirms != nil, s.Confirms != nil && *s.Confirms
+	state.Relays, state.Confirms, state.Drain = s.Confirms != nil, s.Confirms != nil && *s.Confirms, s.Drain
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.confirms = state.Confirms

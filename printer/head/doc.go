@@ -126,6 +126,8 @@ type State struct {
 	Confirms *bool `json:"confirms,omitempty"`
 	// Learned is device.State.Learned of the printer.
 	Learned string `json:"learned,omitempty"`
+	// Drain is what the printer has shown of the unit after an unclear mark. Older heads leave it out.
+	Drain device.Drain `json:"drain,omitzero"`
 }
 
 // Status is the response of /v1/status.

@@ -395,6 +395,9 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.store.record
+	if b != nil && b.Labels && (b.Due == 0 || r.Traits&queue.NoReprint != 0) { // labels may be missing between the others
+		s.about.Drain.First = 0
+	}
 	switch now := time.Now(); {
 	case s.task != nil, b == nil, r.Begun != b, r.Traits&queue.CountsShort != 0:
 		return nil
@@ -445,7 +448,7 @@ func (s *Server) state() *State {
 	return &State{
 		Mark: markOf(f.Mark), Epoch: f.Epoch, Cluster: f.Cluster, Token: s.store.record.High, About: s.about.About,
 		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, PJL: s.about.Options.PJL,
-		Confirms: new(confirms(s.about)), Learned: s.about.Learned,
+		Confirms: new(confirms(s.about)), Learned: s.about.Learned, Drain: s.about.Drain,
 	}
 }
 

@@ -83,6 +83,7 @@ type Device struct {
 	traits   queue.Traits
 	watch    device.Watch
 	settled  labelReading // the last label count that was final
+	drain    drain        // since the last Ready in this term
 
 	cut       bool      // a torn receipt was cut off in this term, and no unit was sent since
 	term      uint64    // of the last Open
@@ -114,7 +115,9 @@ const (
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
 	_ = d.Release() // it never fails
 	d.answers, d.traits = o.Learned == answersPJL, o.Traits
-	d.cut, d.term = d.cut && d.term == o.Token.Term, o.Token.Term
+	if d.term != o.Token.Term {
+		d.term, d.cut, d.drain = o.Token.Term, false, drain{}
+	}
 	c, err := d.connect(ctx, d.o.PJL == On || d.o.PJL == Auto && o.Learned != silent)
 	if err != nil {
 		return device.State{}, err
@@ -254,7 +257,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		return device.Readiness{}, err
 	}
 	c.job = pjlJob{attempt: j.Attempt, framed: d.printer().PJL}
-	d.conn, d.counting.withheld = c, false
+	d.conn, d.counting.withheld, d.drain = c, false, drain{}
 	ready := device.Readiness{Counts: d.counts, Single: !d.counts && c.job.single(j)}
 	if d.counts {
 		ready.Counter, err = d.readCounter(ctx, c)

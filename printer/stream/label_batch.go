@@ -62,6 +62,7 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 	if !ok || discard == nil {
 		return nil
 	}
+	d.drain.running = false
 	for begun, canceled := time.Now(), false; ; {
 		left, err := p.backlog(ctx)
 		if err == nil && d.socket {
@@ -76,7 +77,7 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 			if _, err := c.writeAll(ctx, d.o.Probe, []byte(p.cancelCommand())); err != nil {
 				return d.unreachable(err)
 			}
-			canceled = true
+			canceled, d.drain.running = true, false
 		case canceled && errors.As(err, new(*device.Trouble)):
 			return nil
 		case err != nil, left == noLabels:
@@ -90,25 +91,39 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 	}
 }
 
-// A drain follows the batch of an earlier claim.
+// A drain follows the labels of an earlier claim. It outlasts connections, since Open fails while the printer has stopped.
 type drain struct {
-	first, last int  // labels that were left when it was first and last seen
-	mixed       bool // there were several
-	moved       bool // since the answer before
+	first   int        // labels that the batch had left when it was first seen
+	last    zpl.Status // the last answer that was midway
+	mixed   bool       // there were several batches
+	running bool       // the printer ran at that answer, which came on the present connection
+	moved   bool       // since the answer before
+	gone    int        // labels, at least
+	pace    int        // the most labels that have gone between two answers
 }
 
 func (d *drain) note(s zpl.Status) {
-	d.moved = s.Labels > 0 && s.Labels < d.last
-	d.mixed = d.mixed || s.Formats > 1 || d.first > 0 && s.Labels > d.last
-	d.first, d.last = cmp.Or(d.first, s.Labels), cmp.Or(s.Labels, d.last)
+	if d.moved = false; !midway(s) {
+		return
+	}
+	step := max(0, d.last.Labels-s.Labels, d.last.Formats-s.Formats)
+	if d.moved, d.gone = step > 0, d.gone+step; d.running {
+		d.pace = max(d.pace, step)
+	}
+	d.mixed = d.mixed || s.Formats > 1 || d.first > 0 && (s.Labels > d.last.Labels || s.Labels == 0 && d.last.Labels > fewLabels)
+	d.first, d.last, d.running = cmp.Or(d.first, s.Labels), s, !s.Stopped()
 }
 
-// labels returns device.State.Drained, once the printer is idle.
-func (d *drain) labels() int {
-	if d.mixed || d.last > fewLabels || d.first == d.last {
-		return 0
+// result returns what was seen, once the printer is idle. If it counts labels, only the count shows that the last ones are out.
+func (d *drain) result(counts bool) device.Drain {
+	r := device.Drain{Gone: uint32(d.gone)}
+	if d.mixed || d.first == 0 {
+		return r
 	}
-	return d.first
+	if r.First = uint32(d.first); counts || !d.running || d.last.Labels > 1+max(d.pace, 1) {
+		r.Last = uint32(max(d.last.Labels, 1))
+	}
+	return r
 }
 
 // cutShort gives up a long document of which a part was sent. A label printer would print all that it has received.

@@ -18,11 +18,11 @@ const (
 
 func (l *labelPrinter) cancelCommand() string { return cancelAll }
 
-func (l *labelPrinter) moves() bool { return l.drained.moved }
+func (l *labelPrinter) moves() bool { return l.d.drain.moved }
 
 func (l *labelPrinter) backlog(ctx context.Context) (backlog, error) {
 	s, err := l.probe(ctx)
-	l.drained.note(s)
+	l.d.drain.note(s)
 	switch {
 	case s.ErrorsOnly && s.Stopped():
 		return manyLabels, err

@@ -226,9 +226,9 @@ func TestTSPLBatchIsSeenToEnd(t *testing.T) {
 	withLabelRig(t, "status=tspl", func(x *labelRig) {
 		x.DuringPage(5, x.Reset)
 		x.print(document.TSPL, "PRINT 20\r\n")
-		for _, want := range []int{1, 0} {
-			if state, err := x.d.Open(x.t.Context(), device.Opening{Discard: x.calledOff}); err != nil || state.Drained != want {
-				t.Errorf("drained %d, %v, want %d", state.Drained, err, want)
+		for _, want := range []device.Drain{{First: 1}, {First: 1, Last: 1}} {
+			if state, err := x.d.Open(x.t.Context(), device.Opening{Discard: x.calledOff}); err != nil || state.Drain != want {
+				t.Errorf("drained %+v, %v, want %+v", state.Drain, err, want)
 			}
 		}
 	})

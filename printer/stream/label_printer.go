@@ -51,7 +51,6 @@ type labelPrinter struct {
 	interval        time.Duration // until the next question
 	status          zpl.Status
 	idle            idleness
-	drained         drain
 	bounds          labelBounds
 	partial         partialFormat
 	sighted         sighting
@@ -86,7 +85,7 @@ func (l *labelPrinter) identify(ctx context.Context, state *device.State) error 
 	if _, err := l.probe(ctx); err != nil {
 		return err
 	}
-	state.Drained = l.drained.labels()
+	state.Drain = l.d.drain.result(l.d.o.CountLabels)
 	state.About = "a label printer that answers ~HS: a label is out when the printer has nothing left to print"
 	return nil
 }

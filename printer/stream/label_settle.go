@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"printq/printer/device"
@@ -31,6 +32,9 @@ func (l *labelCounter) open(ctx context.Context, o device.Opening, state *device
 		return l.explain(err)
 	}
 	state.Counts, state.Counter = !l.d.counting.withheld, r.count
+	if r.count > o.Batch.Counter {
+		state.Drain.Counted = uint32(min(r.count-o.Batch.Counter, math.MaxInt32))
+	}
 	if o.Batch.BootID != "" {
 		state.MayHaveRestarted = r.bootID != o.Batch.BootID
 	} else if !l.d.watch.OnSince(o.Since) {

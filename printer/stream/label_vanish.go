@@ -18,6 +18,8 @@ const errVanished = device.Lost("the printer no longer has the labels, but was n
 const (
 	// topPace is the most labels that any printer makes in maxInterval: a quarter of an inch at 14 inches a second takes 18 ms.
 	topPace = 12
+	// topSpeed is more inches a second than any label printer makes.
+	topSpeed = 20
 	// paceMargin is how many times as fast as it was ever seen a printer is believed to be.
 	paceMargin = 4
 	// longestLabel is how long a printer may take to pause: six inches at two inches a second.
@@ -86,10 +88,12 @@ func (p *tsplPrinter) vanished(now tspl.Status) bool {
 		return false
 	}
 	var labels int64
+	var inches float64
 	if p.c.tracker != nil {
-		labels = p.c.tracker.LineLabels - p.labelsBefore
+		labels, inches = p.c.tracker.LineLabels-p.labelsBefore, p.c.tracker.LineInches-p.inchesBefore
 	}
 	took := time.Since(p.began)
-	early := before.Busy && took >= showTime && labels > topPace*int64(1+took/maxInterval)
+	ran := (took - p.stood).Seconds() + showTime.Seconds() // it may finish a label while it says that it has stopped
+	early := before.Busy && took >= showTime && (labels > topPace*int64(1+took/maxInterval) || labels > 1 && inches > topSpeed*ran)
 	return away && (before.Busy || before.Stopped()) || before.Stopped() && labels > 1 || early
 }

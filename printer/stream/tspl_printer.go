@@ -20,9 +20,12 @@ type tsplPrinter struct {
 	idle      idleness
 	calledOff time.Time // when Window.Discard was seen closed; zero: it was not
 
-	began        time.Time // the window
-	labelsBefore int64     // that were sent before the window
-	lost         bool      // its labels have vanished
+	began        time.Time     // the window
+	stood        time.Duration // since then, by its answers
+	heard        time.Time     // its last answer
+	labelsBefore int64         // that were sent before the window
+	inchesBefore float64       // their length
+	lost         bool          // its labels have vanished
 }
 
 // labelTime is for how long a printer that says it prints is believed, for each label that it was sent.
@@ -49,8 +52,8 @@ func (p *tsplPrinter) read() error {
 
 func (p *tsplPrinter) identify(ctx context.Context, state *device.State) error {
 	state.About = "a label printer that tells its state in TSPL: a label is sent when it is ready, but not confirmed"
-	if p.idle.busy && !p.lost { // it does not say how many
-		state.Drained = 1
+	if state.Drain.First = uint32(p.d.drain.first); !p.idle.busy || p.lost {
+		state.Drain.Last = state.Drain.First
 	}
 	return p.probe(ctx)
 }
@@ -64,8 +67,11 @@ func (p *tsplPrinter) checkPrintable(ctx context.Context) error {
 
 func (p *tsplPrinter) receive(s tspl.Status) {
 	p.lost = p.lost || p.vanished(s)
+	if gap := time.Since(p.heard); s.Stopped() && !s.Waiting && p.status == s && gap < maxInterval {
+		p.stood += gap
+	}
 	p.answer(s)
-	p.status = s
+	p.status, p.heard = s, time.Now()
 	p.idle.note(!s.Busy && !s.Stopped(), s.Busy)
 }
 
@@ -73,8 +79,8 @@ func (p *tsplPrinter) receive(s tspl.Status) {
 func (p *tsplPrinter) awaitReady(s *sending) error {
 	for {
 		if err := p.stateQuery.awaitReady(s); err != nil || !p.status.Busy {
-			if p.idle, p.lost = (idleness{}), false; s.tracker != nil {
-				p.began, p.labelsBefore = time.Now(), s.tracker.LineLabels
+			if p.idle, p.lost, p.stood = (idleness{}), false, 0; s.tracker != nil {
+				p.began, p.labelsBefore, p.inchesBefore = time.Now(), s.tracker.LineLabels, s.tracker.LineInches
 			}
 			return err
 		}
@@ -135,6 +141,9 @@ func (p *tsplPrinter) moves() bool { return false }
 func (p *tsplPrinter) backlog(ctx context.Context) (backlog, error) {
 	if err := p.probe(ctx); err != nil || !p.status.Busy && !p.status.Stopped() {
 		return noLabels, err
+	}
+	if p.status.Busy { // it does not say how many it has left
+		p.d.drain.first = 1
 	}
 	return manyLabels, p.trouble()
 }

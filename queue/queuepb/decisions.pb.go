@@ -308,9 +308,8 @@ type Resume struct {
 	MayHaveRestarted bool   `protobuf:"varint,25,opt,name=may_have_restarted,json=mayHaveRestarted,proto3" json:"may_have_restarted,omitempty"`
 	UptimeSeconds    uint32 `protobuf:"varint,26,opt,name=uptime_seconds,json=uptimeSeconds,proto3" json:"uptime_seconds,omitempty"`
 	// A queue.Feedback, from a blind device or a print head.
-	Feedback uint32 `protobuf:"varint,40,opt,name=feedback,proto3" json:"feedback,omitempty"`
-	// The printer still had at least so many labels of one batch, and was seen to print them.
-	Drained       uint32 `protobuf:"varint,41,opt,name=drained,proto3" json:"drained,omitempty"`
+	Feedback      uint32 `protobuf:"varint,40,opt,name=feedback,proto3" json:"feedback,omitempty"`
+	Drain         *Drain `protobuf:"bytes,41,opt,name=drain,proto3" json:"drain,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -506,9 +505,78 @@ func (x *Resume) GetFeedback() uint32 {
 	return 0
 }
 
-func (x *Resume) GetDrained() uint32 {
+func (x *Resume) GetDrain() *Drain {
 	if x != nil {
-		return x.Drained
+		return x.Drain
+	}
+	return nil
+}
+
+// Drain is what a new claim has seen of the batch that a label printer was printing, as in device.Drain.
+type Drain struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	First         uint32                 `protobuf:"varint,1,opt,name=first,proto3" json:"first,omitempty"`
+	Last          uint32                 `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
+	Gone          uint32                 `protobuf:"varint,3,opt,name=gone,proto3" json:"gone,omitempty"`
+	Counted       uint32                 `protobuf:"varint,4,opt,name=counted,proto3" json:"counted,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Drain) Reset() {
+	*x = Drain{}
+	mi := &file_decisions_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Drain) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Drain) ProtoMessage() {}
+
+func (x *Drain) ProtoReflect() protoreflect.Message {
+	mi := &file_decisions_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Drain.ProtoReflect.Descriptor instead.
+func (*Drain) Descriptor() ([]byte, []int) {
+	return file_decisions_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Drain) GetFirst() uint32 {
+	if x != nil {
+		return x.First
+	}
+	return 0
+}
+
+func (x *Drain) GetLast() uint32 {
+	if x != nil {
+		return x.Last
+	}
+	return 0
+}
+
+func (x *Drain) GetGone() uint32 {
+	if x != nil {
+		return x.Gone
+	}
+	return 0
+}
+
+func (x *Drain) GetCounted() uint32 {
+	if x != nil {
+		return x.Counted
 	}
 	return 0
 }
@@ -531,7 +599,7 @@ type Trace struct {
 
 func (x *Trace) Reset() {
 	*x = Trace{}
-	mi := &file_decisions_proto_msgTypes[5]
+	mi := &file_decisions_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -543,7 +611,7 @@ func (x *Trace) String() string {
 func (*Trace) ProtoMessage() {}
 
 func (x *Trace) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[5]
+	mi := &file_decisions_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -556,7 +624,7 @@ func (x *Trace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trace.ProtoReflect.Descriptor instead.
 func (*Trace) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{5}
+	return file_decisions_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Trace) GetJob() uint64 {
@@ -618,7 +686,7 @@ type Plan struct {
 
 func (x *Plan) Reset() {
 	*x = Plan{}
-	mi := &file_decisions_proto_msgTypes[6]
+	mi := &file_decisions_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -630,7 +698,7 @@ func (x *Plan) String() string {
 func (*Plan) ProtoMessage() {}
 
 func (x *Plan) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[6]
+	mi := &file_decisions_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -643,7 +711,7 @@ func (x *Plan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Plan.ProtoReflect.Descriptor instead.
 func (*Plan) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{6}
+	return file_decisions_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Plan) GetDevice() uint64 {
@@ -694,7 +762,7 @@ type Warn struct {
 
 func (x *Warn) Reset() {
 	*x = Warn{}
-	mi := &file_decisions_proto_msgTypes[7]
+	mi := &file_decisions_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -706,7 +774,7 @@ func (x *Warn) String() string {
 func (*Warn) ProtoMessage() {}
 
 func (x *Warn) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[7]
+	mi := &file_decisions_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -719,7 +787,7 @@ func (x *Warn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Warn.ProtoReflect.Descriptor instead.
 func (*Warn) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{7}
+	return file_decisions_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Warn) GetDevice() uint64 {
@@ -767,7 +835,7 @@ type Printed struct {
 
 func (x *Printed) Reset() {
 	*x = Printed{}
-	mi := &file_decisions_proto_msgTypes[8]
+	mi := &file_decisions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -779,7 +847,7 @@ func (x *Printed) String() string {
 func (*Printed) ProtoMessage() {}
 
 func (x *Printed) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[8]
+	mi := &file_decisions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -792,7 +860,7 @@ func (x *Printed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Printed.ProtoReflect.Descriptor instead.
 func (*Printed) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{8}
+	return file_decisions_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Printed) GetDevice() uint64 {
@@ -864,7 +932,7 @@ type Done struct {
 
 func (x *Done) Reset() {
 	*x = Done{}
-	mi := &file_decisions_proto_msgTypes[9]
+	mi := &file_decisions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -876,7 +944,7 @@ func (x *Done) String() string {
 func (*Done) ProtoMessage() {}
 
 func (x *Done) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[9]
+	mi := &file_decisions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -889,7 +957,7 @@ func (x *Done) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Done.ProtoReflect.Descriptor instead.
 func (*Done) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{9}
+	return file_decisions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Done) GetDevice() uint64 {
@@ -991,7 +1059,7 @@ type Intent struct {
 
 func (x *Intent) Reset() {
 	*x = Intent{}
-	mi := &file_decisions_proto_msgTypes[10]
+	mi := &file_decisions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1003,7 +1071,7 @@ func (x *Intent) String() string {
 func (*Intent) ProtoMessage() {}
 
 func (x *Intent) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[10]
+	mi := &file_decisions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1016,7 +1084,7 @@ func (x *Intent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Intent.ProtoReflect.Descriptor instead.
 func (*Intent) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{10}
+	return file_decisions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Intent) GetDevice() uint64 {
@@ -1095,7 +1163,7 @@ type LabelBatch struct {
 
 func (x *LabelBatch) Reset() {
 	*x = LabelBatch{}
-	mi := &file_decisions_proto_msgTypes[11]
+	mi := &file_decisions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1107,7 +1175,7 @@ func (x *LabelBatch) String() string {
 func (*LabelBatch) ProtoMessage() {}
 
 func (x *LabelBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[11]
+	mi := &file_decisions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1120,7 +1188,7 @@ func (x *LabelBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LabelBatch.ProtoReflect.Descriptor instead.
 func (*LabelBatch) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{11}
+	return file_decisions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *LabelBatch) GetLabels() uint32 {
@@ -1152,7 +1220,7 @@ type Remote struct {
 
 func (x *Remote) Reset() {
 	*x = Remote{}
-	mi := &file_decisions_proto_msgTypes[12]
+	mi := &file_decisions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1164,7 +1232,7 @@ func (x *Remote) String() string {
 func (*Remote) ProtoMessage() {}
 
 func (x *Remote) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[12]
+	mi := &file_decisions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1177,7 +1245,7 @@ func (x *Remote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Remote.ProtoReflect.Descriptor instead.
 func (*Remote) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{12}
+	return file_decisions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Remote) GetDevice() uint64 {
@@ -1229,7 +1297,7 @@ type Doubtful struct {
 
 func (x *Doubtful) Reset() {
 	*x = Doubtful{}
-	mi := &file_decisions_proto_msgTypes[13]
+	mi := &file_decisions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1241,7 +1309,7 @@ func (x *Doubtful) String() string {
 func (*Doubtful) ProtoMessage() {}
 
 func (x *Doubtful) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[13]
+	mi := &file_decisions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1254,7 +1322,7 @@ func (x *Doubtful) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Doubtful.ProtoReflect.Descriptor instead.
 func (*Doubtful) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{13}
+	return file_decisions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Doubtful) GetDevice() uint64 {
@@ -1306,7 +1374,7 @@ type Yield struct {
 
 func (x *Yield) Reset() {
 	*x = Yield{}
-	mi := &file_decisions_proto_msgTypes[14]
+	mi := &file_decisions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1318,7 +1386,7 @@ func (x *Yield) String() string {
 func (*Yield) ProtoMessage() {}
 
 func (x *Yield) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[14]
+	mi := &file_decisions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1331,7 +1399,7 @@ func (x *Yield) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Yield.ProtoReflect.Descriptor instead.
 func (*Yield) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{14}
+	return file_decisions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Yield) GetDevice() uint64 {
@@ -1380,7 +1448,7 @@ type Closed struct {
 
 func (x *Closed) Reset() {
 	*x = Closed{}
-	mi := &file_decisions_proto_msgTypes[15]
+	mi := &file_decisions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1392,7 +1460,7 @@ func (x *Closed) String() string {
 func (*Closed) ProtoMessage() {}
 
 func (x *Closed) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[15]
+	mi := &file_decisions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1405,7 +1473,7 @@ func (x *Closed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Closed.ProtoReflect.Descriptor instead.
 func (*Closed) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{15}
+	return file_decisions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Closed) GetDevice() uint64 {
@@ -1448,7 +1516,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_decisions_proto_msgTypes[16]
+	mi := &file_decisions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1460,7 +1528,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[16]
+	mi := &file_decisions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1473,7 +1541,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{16}
+	return file_decisions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Report) GetDevice() uint64 {
@@ -1552,7 +1620,7 @@ type Expire struct {
 
 func (x *Expire) Reset() {
 	*x = Expire{}
-	mi := &file_decisions_proto_msgTypes[17]
+	mi := &file_decisions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1564,7 +1632,7 @@ func (x *Expire) String() string {
 func (*Expire) ProtoMessage() {}
 
 func (x *Expire) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[17]
+	mi := &file_decisions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1577,7 +1645,7 @@ func (x *Expire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expire.ProtoReflect.Descriptor instead.
 func (*Expire) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{17}
+	return file_decisions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Expire) GetTtl() []uint64 {
@@ -1680,7 +1748,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_decisions_proto_msgTypes[18]
+	mi := &file_decisions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1692,7 +1760,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[18]
+	mi := &file_decisions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1705,7 +1773,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{18}
+	return file_decisions_proto_rawDescGZIP(), []int{19}
 }
 
 type RaiseVersion struct {
@@ -1717,7 +1785,7 @@ type RaiseVersion struct {
 
 func (x *RaiseVersion) Reset() {
 	*x = RaiseVersion{}
-	mi := &file_decisions_proto_msgTypes[19]
+	mi := &file_decisions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1729,7 +1797,7 @@ func (x *RaiseVersion) String() string {
 func (*RaiseVersion) ProtoMessage() {}
 
 func (x *RaiseVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[19]
+	mi := &file_decisions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1742,7 +1810,7 @@ func (x *RaiseVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseVersion.ProtoReflect.Descriptor instead.
 func (*RaiseVersion) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{19}
+	return file_decisions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *RaiseVersion) GetVersion() uint32 {
@@ -1763,7 +1831,7 @@ type PromoteMembers struct {
 
 func (x *PromoteMembers) Reset() {
 	*x = PromoteMembers{}
-	mi := &file_decisions_proto_msgTypes[20]
+	mi := &file_decisions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1775,7 +1843,7 @@ func (x *PromoteMembers) String() string {
 func (*PromoteMembers) ProtoMessage() {}
 
 func (x *PromoteMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[20]
+	mi := &file_decisions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1788,7 +1856,7 @@ func (x *PromoteMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteMembers.ProtoReflect.Descriptor instead.
 func (*PromoteMembers) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{20}
+	return file_decisions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *PromoteMembers) GetMembers() []uint64 {
@@ -1808,7 +1876,7 @@ type DismissMember struct {
 
 func (x *DismissMember) Reset() {
 	*x = DismissMember{}
-	mi := &file_decisions_proto_msgTypes[21]
+	mi := &file_decisions_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1820,7 +1888,7 @@ func (x *DismissMember) String() string {
 func (*DismissMember) ProtoMessage() {}
 
 func (x *DismissMember) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[21]
+	mi := &file_decisions_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1833,7 +1901,7 @@ func (x *DismissMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DismissMember.ProtoReflect.Descriptor instead.
 func (*DismissMember) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{21}
+	return file_decisions_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *DismissMember) GetMember() uint64 {
@@ -1854,7 +1922,7 @@ type UseSpare struct {
 
 func (x *UseSpare) Reset() {
 	*x = UseSpare{}
-	mi := &file_decisions_proto_msgTypes[22]
+	mi := &file_decisions_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1866,7 +1934,7 @@ func (x *UseSpare) String() string {
 func (*UseSpare) ProtoMessage() {}
 
 func (x *UseSpare) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[22]
+	mi := &file_decisions_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1879,7 +1947,7 @@ func (x *UseSpare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UseSpare.ProtoReflect.Descriptor instead.
 func (*UseSpare) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{22}
+	return file_decisions_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *UseSpare) GetSpare() uint64 {
@@ -1917,7 +1985,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x04copy\x18\x02 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\rR\x04page\x12\x16\n" +
 	"\x06closed\x18\x04 \x01(\bR\x06closed\x12\x18\n" +
-	"\aunclear\x18\x05 \x01(\bR\aunclear\"\xdb\x05\n" +
+	"\aunclear\x18\x05 \x01(\bR\aunclear\"\xef\x05\n" +
 	"\x06Resume\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12)\n" +
@@ -1943,8 +2011,13 @@ const file_decisions_proto_rawDesc = "" +
 	"all_traces\x18\x14 \x01(\bR\tallTraces\x12,\n" +
 	"\x12may_have_restarted\x18\x19 \x01(\bR\x10mayHaveRestarted\x12%\n" +
 	"\x0euptime_seconds\x18\x1a \x01(\rR\ruptimeSeconds\x12\x1a\n" +
-	"\bfeedback\x18( \x01(\rR\bfeedback\x12\x18\n" +
-	"\adrained\x18) \x01(\rR\adrained\"\x87\x01\n" +
+	"\bfeedback\x18( \x01(\rR\bfeedback\x12,\n" +
+	"\x05drain\x18) \x01(\v2\x16.printq.queue.v1.DrainR\x05drain\"_\n" +
+	"\x05Drain\x12\x14\n" +
+	"\x05first\x18\x01 \x01(\rR\x05first\x12\x12\n" +
+	"\x04last\x18\x02 \x01(\rR\x04last\x12\x12\n" +
+	"\x04gone\x18\x03 \x01(\rR\x04gone\x12\x18\n" +
+	"\acounted\x18\x04 \x01(\rR\acounted\"\x87\x01\n" +
 	"\x05Trace\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x12\n" +
@@ -2070,32 +2143,33 @@ func file_decisions_proto_rawDescGZIP() []byte {
 	return file_decisions_proto_rawDescData
 }
 
-var file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_decisions_proto_goTypes = []any{
 	(*Token)(nil),          // 0: printq.queue.v1.Token
 	(*Claim)(nil),          // 1: printq.queue.v1.Claim
 	(*StaleClaim)(nil),     // 2: printq.queue.v1.StaleClaim
 	(*Mark)(nil),           // 3: printq.queue.v1.Mark
 	(*Resume)(nil),         // 4: printq.queue.v1.Resume
-	(*Trace)(nil),          // 5: printq.queue.v1.Trace
-	(*Plan)(nil),           // 6: printq.queue.v1.Plan
-	(*Warn)(nil),           // 7: printq.queue.v1.Warn
-	(*Printed)(nil),        // 8: printq.queue.v1.Printed
-	(*Done)(nil),           // 9: printq.queue.v1.Done
-	(*Intent)(nil),         // 10: printq.queue.v1.Intent
-	(*LabelBatch)(nil),     // 11: printq.queue.v1.LabelBatch
-	(*Remote)(nil),         // 12: printq.queue.v1.Remote
-	(*Doubtful)(nil),       // 13: printq.queue.v1.Doubtful
-	(*Yield)(nil),          // 14: printq.queue.v1.Yield
-	(*Closed)(nil),         // 15: printq.queue.v1.Closed
-	(*Report)(nil),         // 16: printq.queue.v1.Report
-	(*Expire)(nil),         // 17: printq.queue.v1.Expire
-	(*Checkpoint)(nil),     // 18: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),   // 19: printq.queue.v1.RaiseVersion
-	(*PromoteMembers)(nil), // 20: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),  // 21: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),       // 22: printq.queue.v1.UseSpare
-	(*Warning)(nil),        // 23: printq.queue.v1.Warning
+	(*Drain)(nil),          // 5: printq.queue.v1.Drain
+	(*Trace)(nil),          // 6: printq.queue.v1.Trace
+	(*Plan)(nil),           // 7: printq.queue.v1.Plan
+	(*Warn)(nil),           // 8: printq.queue.v1.Warn
+	(*Printed)(nil),        // 9: printq.queue.v1.Printed
+	(*Done)(nil),           // 10: printq.queue.v1.Done
+	(*Intent)(nil),         // 11: printq.queue.v1.Intent
+	(*LabelBatch)(nil),     // 12: printq.queue.v1.LabelBatch
+	(*Remote)(nil),         // 13: printq.queue.v1.Remote
+	(*Doubtful)(nil),       // 14: printq.queue.v1.Doubtful
+	(*Yield)(nil),          // 15: printq.queue.v1.Yield
+	(*Closed)(nil),         // 16: printq.queue.v1.Closed
+	(*Report)(nil),         // 17: printq.queue.v1.Report
+	(*Expire)(nil),         // 18: printq.queue.v1.Expire
+	(*Checkpoint)(nil),     // 19: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),   // 20: printq.queue.v1.RaiseVersion
+	(*PromoteMembers)(nil), // 21: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),  // 22: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),       // 23: printq.queue.v1.UseSpare
+	(*Warning)(nil),        // 24: printq.queue.v1.Warning
 }
 var file_decisions_proto_depIdxs = []int32{
 	2,  // 0: printq.queue.v1.Claim.stale:type_name -> printq.queue.v1.StaleClaim
@@ -2104,24 +2178,25 @@ var file_decisions_proto_depIdxs = []int32{
 	0,  // 3: printq.queue.v1.Resume.token:type_name -> printq.queue.v1.Token
 	3,  // 4: printq.queue.v1.Resume.mark:type_name -> printq.queue.v1.Mark
 	0,  // 5: printq.queue.v1.Resume.before:type_name -> printq.queue.v1.Token
-	5,  // 6: printq.queue.v1.Resume.traces:type_name -> printq.queue.v1.Trace
-	0,  // 7: printq.queue.v1.Plan.token:type_name -> printq.queue.v1.Token
-	0,  // 8: printq.queue.v1.Warn.token:type_name -> printq.queue.v1.Token
-	23, // 9: printq.queue.v1.Warn.warnings:type_name -> printq.queue.v1.Warning
-	0,  // 10: printq.queue.v1.Printed.token:type_name -> printq.queue.v1.Token
-	0,  // 11: printq.queue.v1.Done.token:type_name -> printq.queue.v1.Token
-	0,  // 12: printq.queue.v1.Intent.token:type_name -> printq.queue.v1.Token
-	11, // 13: printq.queue.v1.Intent.batch:type_name -> printq.queue.v1.LabelBatch
-	0,  // 14: printq.queue.v1.Remote.token:type_name -> printq.queue.v1.Token
-	0,  // 15: printq.queue.v1.Doubtful.token:type_name -> printq.queue.v1.Token
-	0,  // 16: printq.queue.v1.Yield.token:type_name -> printq.queue.v1.Token
-	0,  // 17: printq.queue.v1.Closed.token:type_name -> printq.queue.v1.Token
-	0,  // 18: printq.queue.v1.Report.token:type_name -> printq.queue.v1.Token
-	19, // [19:19] is the sub-list for method output_type
-	19, // [19:19] is the sub-list for method input_type
-	19, // [19:19] is the sub-list for extension type_name
-	19, // [19:19] is the sub-list for extension extendee
-	0,  // [0:19] is the sub-list for field type_name
+	6,  // 6: printq.queue.v1.Resume.traces:type_name -> printq.queue.v1.Trace
+	5,  // 7: printq.queue.v1.Resume.drain:type_name -> printq.queue.v1.Drain
+	0,  // 8: printq.queue.v1.Plan.token:type_name -> printq.queue.v1.Token
+	0,  // 9: printq.queue.v1.Warn.token:type_name -> printq.queue.v1.Token
+	24, // 10: printq.queue.v1.Warn.warnings:type_name -> printq.queue.v1.Warning
+	0,  // 11: printq.queue.v1.Printed.token:type_name -> printq.queue.v1.Token
+	0,  // 12: printq.queue.v1.Done.token:type_name -> printq.queue.v1.Token
+	0,  // 13: printq.queue.v1.Intent.token:type_name -> printq.queue.v1.Token
+	12, // 14: printq.queue.v1.Intent.batch:type_name -> printq.queue.v1.LabelBatch
+	0,  // 15: printq.queue.v1.Remote.token:type_name -> printq.queue.v1.Token
+	0,  // 16: printq.queue.v1.Doubtful.token:type_name -> printq.queue.v1.Token
+	0,  // 17: printq.queue.v1.Yield.token:type_name -> printq.queue.v1.Token
+	0,  // 18: printq.queue.v1.Closed.token:type_name -> printq.queue.v1.Token
+	0,  // 19: printq.queue.v1.Report.token:type_name -> printq.queue.v1.Token
+	20, // [20:20] is the sub-list for method output_type
+	20, // [20:20] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_decisions_proto_init() }
@@ -2130,15 +2205,15 @@ func file_decisions_proto_init() {
 		return
 	}
 	file_facts_proto_init()
-	file_decisions_proto_msgTypes[9].OneofWrappers = []any{}
-	file_decisions_proto_msgTypes[16].OneofWrappers = []any{}
+	file_decisions_proto_msgTypes[10].OneofWrappers = []any{}
+	file_decisions_proto_msgTypes[17].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_decisions_proto_rawDesc), len(file_decisions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   23,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,0 +1,13 @@
+package device
+
+// A Drain is what a label printer has shown of a batch that it went on printing after the claim that sent it had ended.
+type Drain struct {
+	// First is how many labels were left at least when the batch was first seen; 0: none was, or several were.
+	First uint32 `json:"first,omitempty"`
+	// Last is how many were left when it was last seen, perhaps without the one that was printing; 0: it printed to its end.
+	Last uint32 `json:"last,omitempty"`
+	// Gone is how many labels were seen to go at least, of any batch.
+	Gone uint32 `json:"gone,omitempty"`
+	// Counted is by how much the label count has risen since the batch was announced. It may include spoiled labels.
+	Counted uint32 `json:"counted,omitempty"`
+}

@@ -1,0 +1,53 @@
+package queue
+
+import "printq/queue/queuepb"
+
+// A label printer goes on with its batch when the leader dies or the connection breaks. The next claim watches it drain, and
+// this file takes what that has seen (R25).
+
+const (
+	// onePacket is the size up to which a document arrives whole or not at all.
+	onePacket = 1400
+	// maxSeenAgain is how many labels in_doubt=reprint may repeat although the printer has shown them to go. That alone is no
+	// progress: they may be spoiled ones, or of another batch.
+	maxSeenAgain = 5
+)
+
+// doubtUnits ends the attempt in doubt as the evidence says, less the labels that were seen to print. It does nothing, and
+// reports false, if those are all.
+func (t *transition) doubtUnits(d *device, seen *queuepb.Drain, e evidence) bool {
+	j := d.job
+	if seen == nil || !j.countsLabels() {
+		t.inDoubt(d, e.doubt, e.why, e.values...)
+		return true
+	}
+	reprints := j.Stopping == notStopping && j.printer.Settings.GetInDoubt() == "reprint"
+	from, end := j.piecesOut(), j.pieces().in(e.doubt)
+	left := end - from
+	likely := min(max(from+min(seen.Gone, left), j.beyond(j.Printed, seen.Counted)), end)
+	uncounted := j.Format == formatTSPL && seen.First > 0 && left > 1 // its printer only says that it prints
+	switch {
+	case uncounted, seen.First == 0, seen.First > left, e.doubt != j.Printed+1, !d.batchIsWhole():
+	case seen.Last == 0 && reprints: // the other policies allow for a batch of another host
+		return false
+	case seen.Last < left-1 && (reprints || j.insideUnit()):
+		j.PrintedPiece = end - seen.Last - 1 // Last may leave out the label that was printing
+	}
+	if reprints && (uncounted || likely > j.piecesOut()+maxSeenAgain) {
+		t.recordDoubt(j, e.doubt, e.why, e.values...)
+		t.holdInDoubt(d)
+	} else {
+		t.inDoubt(d, e.doubt, e.why, e.values...)
+	}
+	return true
+}
+
+// batchIsWhole reports whether the unit in flight lacks no label if it prints at all. A long one may have arrived in part, but a
+// single format prints only when it is complete.
+func (d *device) batchIsWhole() bool {
+	j := d.job
+	if d.Batch != nil && (d.Batch.Labels == 0 || d.has(NoReprint)) {
+		return false
+	}
+	return j.Bytes <= onePacket || j.Format == formatZPL && j.pieces().after(j.piecesOut()).obstacle != "one-document"
+}

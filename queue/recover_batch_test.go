@@ -1,0 +1,45 @@
+package queue
+
+import (
+	"testing"
+
+	"printq/queue/queuepb"
+)
+
+func TestBatchThatDrainsAfterAFailover(t *testing.T) {
+	for name, c := range map[string]struct {
+		policy   string
+		recorded uint32
+		seen     *queuepb.Drain
+		want     string
+	}{
+		"to its end":               {"reprint", 4, &queuepb.Drain{First: 30}, "completed 40/40"},
+		"to its end, for a person": {"wait", 4, &queuepb.Drain{First: 30}, "held 39/40, 39 to 40 are out"},
+		"in part":                  {"reprint", 4, &queuepb.Drain{First: 30, Last: 24}, "processing 15/40, 15 to 40 are out, from format 1 without 15"},
+		"in part, for a person":    {"wait", 4, &queuepb.Drain{First: 30, Last: 24}, "held 15/40, 15 to 40 are out"},
+		"not known to have begun":  {"wait", 0, &queuepb.Drain{First: 30}, "held 0/40, 0 to 40 are out"},
+		"too large to be ours":     {"wait", 4, &queuepb.Drain{First: 37}, "held 4/40, 4 to 40 are out"},
+		"counted, but not seen":    {"reprint", 4, &queuepb.Drain{Counted: 16}, "held 4/40, 4 to 40 are out"},
+		"among other batches":      {"reprint", 4, &queuepb.Drain{Gone: 6}, "held 4/40, 4 to 40 are out"},
+		"counted as recorded":      {"reprint", 4, &queuepb.Drain{Counted: 5}, "processing 4/40, 4 to 40 are out, from format 1 without 4"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := labelWorld(t, c.policy, 1, formats(1, 40, ""))
+			w.reaches(0, c.recorded)
+			w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: c.seen})
+			w.stands(c.want)
+		})
+	}
+}
+
+func TestRunningTSPLBatchIsNeitherRepeatedNorCompleted(t *testing.T) {
+	w := newWorld(t)
+	w.raise(PaperVersion)
+	w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
+	c := document(formatTSPL, 1, 1, 0)
+	c.GetSubmit().Intake.Quantities = []*queuepb.Quantity{formats(1, 40, "")}
+	w.send(c)
+	must(t, w.intends(1, &queuepb.Intent{Units: 1}))
+	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: &queuepb.Drain{First: 1}})
+	w.stands("held 0/40, 0 to 40 are out")
+}
