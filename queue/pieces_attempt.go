@@ -107,5 +107,7 @@ func (t *transition) writeOut(j *job, units, piece uint32) {
 	}
 }
 
-// counted returns how many pieces lie on the table when a job has come as far as a position.
-func (j *job) counted(position uint32) uint32 { return position - min(position, j.LeftOut) }
+// countedOf returns how many pieces lie on the table when a job has come as far as a position.
+func countedOf(j *Job, position uint32) uint32 { return position - min(position, j.LeftOut) }
+
+func (j *job) counted(position uint32) uint32 { return countedOf(&j.Job, position) }

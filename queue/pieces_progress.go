@@ -48,17 +48,16 @@ type Indivisible struct {
 // ProgressOf returns the progress of a job.
 func ProgressOf(j *Job) Progress {
 	p := piecesOf(j)
-	counted := func(n uint32) uint32 { return n - min(n, j.LeftOut) }
-	g := Progress{Unit: unitOf(j), Out: counted(p.position(j.Printed, j.PrintedPiece)), Total: counted(p.in(j.Units * j.Copies)), LeftOut: j.LeftOut}
+	g := Progress{Unit: unitOf(j), Out: countedOf(j, p.position(j.Printed, j.PrintedPiece)), Total: countedOf(j, p.in(j.Units * j.Copies)), LeftOut: j.LeftOut}
 	g.Uncertain = min(j.Uncertain, g.Out)
 	d := j.InDoubt
 	if d == nil {
 		return g
 	}
 	least, most := p.position((d.Copy-1)*j.Units+d.From-1, d.AfterPiece), cmp.Or(d.LastPiece, p.in(cmp.Or(d.Last, j.Units*j.Copies)))
-	g.AtLeast, g.AtMost = counted(least), counted(most)
+	g.AtLeast, g.AtMost = countedOf(j, least), countedOf(j, most)
 	for first, q := range p.indivisible(least-p.after(least).part, most) {
-		if g.Indivisible = append(g.Indivisible, Indivisible{counted(first), counted(first - 1 + q.Pieces), q.Obstacle}); len(g.Indivisible) == maxIndivisible {
+		if g.Indivisible = append(g.Indivisible, Indivisible{countedOf(j, first), countedOf(j, first - 1 + q.Pieces), q.Obstacle}); len(g.Indivisible) == maxIndivisible {
 			break
 		}
 	}

@@ -25,13 +25,13 @@ func (p paper) less(q paper) paper {
 	return paper{p.sides - min(p.sides, q.sides), p.sheets - min(p.sheets, q.sheets)}
 }
 
-// A measure says how much paper the units of a job take at a device. A unit is a sheet, a page, or neither. If the job
-// has quantities, its pieces take the place of its units.
+// A measure converts a range of a job's units into the paper that it takes at a device. A unit counts as one page, unless bySheet
+// or byCopy is set. For a job with quantities, the ranges are in pieces.
 type measure struct {
 	units, pages uint32 // of one copy
-	sheets       Sheets // if each unit is one
-	bySheet      bool
-	byCopy       bool // only whole copies can be counted
+	sheets       Sheets // the job's plan, if it has one
+	bySheet      bool   // each unit is a sheet of that plan
+	byCopy       bool   // the pages of a unit are unknown, so only whole copies count
 
 	perSide          uint32
 	twoSided, labels bool

@@ -227,12 +227,13 @@ type Reprint struct {
 	Cause
 }
 
-// Resolve is the body of POST /v1/jobs/{id}/resolve. Exactly one of Printed, ReprintFrom and Done must be set. Units
+// Resolve is the body of POST /v1/jobs/{id}/resolve. Exactly one of CameOut, Printed, ReprintFrom and Done must be set. Units
 // are counted over all copies, from 1.
 type Resolve struct {
 	// CameOut is how many came out complete, in the unit of the job's Progress and over all copies. The rest is printed.
 	CameOut *uint32 `json:"came_out,omitempty"`
-	// Partial says what to do if that ends inside an Indivisible: reprint all of it, or skip its rest.
+	// Partial is required if CameOut ends inside a batch that prints only as a whole ([Indivisible]). "reprint" prints the whole
+	// batch again, and "skip" leaves out its missing labels.
 	Partial string `json:"partial,omitempty"`
 	// Printed is the number of units that are printed.
 	Printed *uint32 `json:"printed,omitempty"`

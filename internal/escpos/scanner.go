@@ -43,7 +43,8 @@ func (s *Scanner) Write(p []byte) (int, error) {
 	return size, nil
 }
 
-// measure returns the length of the command with which p begins. If p is too short to tell, it is taken to go on with zeros.
+// measure returns the length of the command with which p begins, and whether that is a known one. short reports that the length
+// depends on bytes beyond p. They are then read as zeros.
 func measure(p []byte) (n int64, known, short bool) {
 	n, known = Length(func(at int64) int64 {
 		if at < int64(len(p)) {

@@ -69,7 +69,7 @@ const (
 	// maxLine is how much of a line is looked at, and maxDataCommand how far into it binary data may begin.
 	maxLine        = 2048
 	maxDataCommand = 64
-	// maxSets is the largest first number of a print command in EPL.
+	// maxSets is the most label sets that EPL's P command takes. The rest of a larger quantity may not fit into one command.
 	maxSets = 65535
 )
 

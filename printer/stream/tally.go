@@ -197,7 +197,8 @@ func (p *progress) addsUp() bool {
 	return p.bySheet() && p.pagesReported() == 0 // PJL defines that statuses count sides
 }
 
-// bySheet reports whether pages are missing unless the printer counts sheets, and it may do so.
+// bySheet reports whether the printer seems to count sheets instead of sides: its count is too low for the pages that were sent,
+// but equals their sheets, and it has never been seen to count sides.
 func (p *progress) bySheet() bool {
 	out := p.pagesOut()
 	return out < p.pagesSent()-p.blanks.trailing && out == p.sheetsSent() && p.s.d.traits&queue.CountsSides == 0

@@ -121,7 +121,8 @@ func (s *sweep) call(ctx context.Context, id uint64, after *api.Job) error {
 	return s.c.Call(ctx, s.request(id, s.key), s.body(), after)
 }
 
-// stays reports whether a move leaves a job alone, and notes why. Its pages would lie at two printers.
+// stays reports whether move --all leaves a job at its printer, and notes why. A job that has begun stays, so that its pages
+// do not end up at two printers.
 func (s *sweep) stays(j *api.Job) bool {
 	switch {
 	case s.to == "":
