@@ -177,6 +177,11 @@ func (m *member) holdsIndex(i uint64) bool {
 
 // canLose reports whether the cluster can do without a member for good.
 func (w *World) canLose(m *member) bool {
+	for _, r := range w.committed.state.Members() { // a leader votes beside its replacement until it has handed over
+		if r.Replaces == m.id && w.members[r.Id-1].corrupted || r.Id == m.id && r.Replaces != 0 && w.members[r.Replaces-1].corrupted {
+			return false
+		}
+	}
 	return w.committed.members.conf.agreed(func(id uint64) bool { return id != m.id && !w.members[id-1].lost() }) &&
 		w.survives(m.id, 0)
 }
