@@ -43,6 +43,9 @@ func actionOf(c *queuepb.Command) action {
 		}
 		return action{kind: "release", job: b.Release.Job}
 	case *queuepb.Command_Move:
+		if b.Move.StartOver {
+			return action{kind: "move", job: b.Move.Job, arguments: []any{b.Move.Printer, b.Move.Force, true}}
+		}
 		return action{kind: "move", job: b.Move.Job, arguments: []any{b.Move.Printer, b.Move.Force}}
 	case *queuepb.Command_SetJob: // only a change of priority comes with a key
 		return action{kind: "priority", job: b.SetJob.Job, arguments: []any{b.SetJob.GetPriority()}}

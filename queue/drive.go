@@ -193,7 +193,7 @@ func (j *job) work() *Work {
 	w := &Work{
 		Job: j.Id, Units: int(j.Units), Copies: int(j.Copies), Printed: int(j.Printed), Start: int(j.Start), Pages: int(j.Pages),
 		Name: j.Name, User: j.User, Format: j.Format, Options: byName(j.Options), Bytes: int64(j.Bytes), Document: extentsOf(j.Document),
-		Edition: j.Edition, Selects: j.Selects, Warnings: WarningsOf(j.documentWarnings()), Further: j.PartOf != 0, Check: j.isCheck(),
+		Edition: j.Edition, Selects: j.Selects, Warnings: WarningsOf(j.Warnings), Further: j.PartOf != 0, Check: j.isCheck(),
 	}
 	copy(w.SHA256[:], j.Sha256)
 	if j.Planned {

@@ -228,6 +228,9 @@ func (t *transition) retire(j *job) {
 
 // transfer moves a job to another printer.
 func (t *transition) transfer(j *job, to *printer, state JobState, reason string) {
+	if j.inDoubt() { // to cannot see that once the job is withdrawn
+		t.doubts--
+	}
 	t.withdraw(j)
 	t.unreserve(j)
 	j.Printer, j.printer, j.PrintsAt = to.Name, to, ""

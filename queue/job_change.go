@@ -75,6 +75,8 @@ func (t *transition) checkChange(j *job, m *queuepb.SetJob) error {
 		return refuse("copies-fixed", j.Id)
 	case m.Hold != nil && !*m.Hold && j.inDoubt():
 		return unresolved(j)
+	case m.Hold != nil && !*m.Hold && t.needsCount(j):
+		return uncounted(j)
 	case m.Hold != nil && !*m.Hold && j.Reason == HeldForRelease:
 		return refuse("held-for-release", j.Id)
 	}

@@ -1,13 +1,9 @@
 package queue
 
-import (
-	"slices"
+import "printq/queue/queuepb"
 
-	"printq/queue/queuepb"
-)
-
-// This file is rule R29: it says where a job's next attempt begins. A release continues after what is out. A job goes back only
-// if a person asks for that or moves it.
+// This file is rule R29: it says where a job's next attempt begins. A release or move continues after what is out. A job goes back
+// only if a person asks for that.
 
 // rewind sets the job's progress to where its next attempt begins.
 func (j *job) rewind() {
@@ -18,24 +14,34 @@ func (j *job) rewind() {
 // keepProgress lets the next attempt begin after what is out.
 func (j *job) keepProgress() { j.Start, j.StartPiece = j.Printed, j.PrintedPiece }
 
-// startOver sets a held job back to its beginning. That of a reprint may lie inside the document.
+// startOver sets a job without a device back to its beginning. That of a reprint may lie inside the document.
 func (j *job) startOver() {
+	begin := j.pieces().position(j.Start, j.StartPiece)
 	for _, a := range j.Attempts {
-		j.Start = min(j.Start, a.From)
+		from, _ := j.span(a)
+		begin = min(begin, from)
 	}
-	if j.Of == 0 || len(j.Attempts) == MaxAttempts || j.Start == j.total() {
-		j.Start = 0
+	if j.Of == 0 || len(j.Attempts) == MaxAttempts || begin == j.pieces().in(j.total()) {
+		begin = 0
 	}
-	j.StartPiece, j.LeftOut, j.Skipped, j.Restored = 0, j.pieces().in(j.Start), false, nil
-	j.rewind()
+	j.seek(begin)
+	j.keepProgress()
+	j.LeftOut, j.Uncertain, j.Skipped, j.Restored = begin, 0, false, nil
+}
+
+// needsCount reports whether some of a restored job is out, and the log cannot tell where its rest begins.
+func (s *State) needsCount(j *job) bool {
+	return s.version >= PaperVersion && Finding(j.Restored.GetFinding()) == PartlyPrinted
+}
+
+// uncounted refuses to release such a job.
+func uncounted(j *job) error {
+	return refuse("partly-printed", j.Id, ProgressOf(&j.Job).Units())
 }
 
 // releaseHeld carries out the release of a held job.
 func (t *transition) releaseHeld(j *job, m *queuepb.Release) {
 	if !m.StartOver {
-		if t.version >= PaperVersion && Finding(j.Restored.GetFinding()) == PartlyPrinted { // the log cannot tell where it continues
-			j.warnOfRepeat("the job was partly printed before a restore and released without a count, so some of it may come out twice")
-		}
 		t.endHold(j)
 		t.writeAction("release", j, m.Cause)
 		return
@@ -75,32 +81,4 @@ func (t *transition) holdInsideUnit(d *device) bool {
 	}
 	t.inDoubt(d, d.job.Printed+1, "device-cannot-skip")
 	return true
-}
-
-// warnRepeat is the code of the only warning that is about a job's history. It comes last, and drivers do not see it.
-const warnRepeat = "printed-again"
-
-// rewindMoved lets a moved job print again what it has printed since it was last continued, and says so. The old printer may have
-// spoiled those pages, or may never put them out. If only the rest was moved, the job continues.
-func (t *transition) rewindMoved(j *job, rest bool) {
-	if rest {
-		j.keepProgress()
-		return
-	}
-	if a := j.attempt(); t.version >= PaperVersion && (j.Printed > j.Start || a != nil && leftPaper(a)) {
-		j.warnOfRepeat("the job was moved after it had begun to print, so some of it may have come out at both printers")
-	}
-	j.rewind()
-}
-
-func (j *job) warnOfRepeat(message string) {
-	j.Warnings = append(slices.Clone(j.documentWarnings()), &queuepb.Warning{Code: warnRepeat, Message: message})
-}
-
-// documentWarnings returns the job's warnings about its document and options.
-func (j *job) documentWarnings() []*queuepb.Warning {
-	if n := len(j.Warnings); n > 0 && j.Warnings[n-1].GetCode() == warnRepeat {
-		return j.Warnings[:n-1]
-	}
-	return j.Warnings
 }

@@ -87,24 +87,6 @@ func TestHoldInsideADocumentAsks(t *testing.T) {
 	}
 }
 
-func TestMoveSaysThatItPrintsAgain(t *testing.T) {
-	for out := range 2 {
-		w := worldOf(t, Fenced, "")
-		w.addBlind("q", 2)
-		id := w.submit("p", 10, 1)
-		w.must(moveJob(id, "q", false))
-		w.done(1, uint32(out), true, "")
-		w.beginsAfter(2, 0)
-		d := w.Drive(2)
-		w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Warn{Warn: &queuepb.Warn{
-			Device: 2, Token: d.Token.message(), Attempt: d.Work.Attempt, Warnings: []*queuepb.Warning{{Code: "other"}},
-		}}}))
-		if all, own := w.job(id).Warnings, w.Drive(2).Work.Warnings; len(all) != 1+out || len(own) != 1 {
-			t.Errorf("after %d pages the job has the warnings %v, and its driver sees %v", out, all, own)
-		}
-	}
-}
-
 func TestAnsweredRestFollowsARedirect(t *testing.T) {
 	for _, redirectFirst := range []bool{true, false} {
 		w := worldOf(t, Blind, "wait")
@@ -122,39 +104,50 @@ func TestAnsweredRestFollowsARedirect(t *testing.T) {
 	}
 }
 
-func TestMoveOfTheRest(t *testing.T) {
-	rest := func() *queuepb.Command {
-		c := moveJob(1, "q", false)
-		c.GetMove().Rest = true
-		return c
+func TestReleaseOfAPartlyPrintedJobIsRefused(t *testing.T) {
+	for printed, remedy := range []*queuepb.Command{startOverJob(1), resolveJob(1, 1, 0)} {
+		w := trays(t)
+		w.submit("p", 3, 1)
+		attempt := w.Drive(1).Work.Attempt
+		w.restore("c2")
+		w.recalls(1, marked(&queuepb.Mark{Attempt: attempt, Copy: 1, Page: 1}))
+		w.refusesWith("partly-printed", releaseJob(1))
+		w.refusesWith("partly-printed", &queuepb.Command{Body: &queuepb.Command_SetJob{SetJob: &queuepb.SetJob{Job: 1, Hold: new(false)}}})
+		w.must(remedy)
+		if w.is(1, Pending, ""); int(w.job(1).Start) != printed {
+			t.Errorf("the job continues after page %d, want %d", w.job(1).Start, printed)
+		}
 	}
-	w := worldOf(t, Fenced, "")
-	w.addBlind("q", 2)
-	w.submit("p", 10, 1)
-	w.must(rest())
-	w.done(1, 2, true, "")
-	w.beginsAfter(2, 2)
-
-	w = worldOf(t, Blind, "")
-	w.addBlind("q", 2)
-	w.submit("p", 10, 1)
-	w.sends(1, 3)
-	w.must(rest())
-	w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
-	w.is(1, Held, reasonInDoubt)
-	check(w, w.State)
-	w.must(resolveJob(1, 3, 0))
-	w.beginsAfter(2, 3)
 }
 
-func TestReleaseOfAPartlyPrintedJobWarns(t *testing.T) {
-	w := trays(t)
-	w.submit("p", 3, 1)
-	attempt := w.Drive(1).Work.Attempt
-	w.restore("c2")
-	w.recalls(1, marked(&queuepb.Mark{Attempt: attempt, Copy: 1, Page: 1}))
-	w.must(releaseJob(1))
-	if got := w.job(1).Warnings; len(got) != 1 || got[0].Code != "printed-again" {
-		t.Errorf("the job has the warnings %v", got)
+func TestReprintFromALabel(t *testing.T) {
+	from := func(job uint64, label uint32) *queuepb.Command {
+		c := reprintJob(job, 0)
+		c.GetReprint().FromLabel = label
+		return c
 	}
+	w := labelWorld(t, "wait", 1, formats(2, 20, ""), formats(1, 5, "serial-numbers"))
+	begins := func(formats, labels int) {
+		t.Helper()
+		if w.beginsAfter(1, formats); w.Drive(1).Work.Omit != labels {
+			t.Errorf("%d labels are left out, want %d", w.Drive(1).Work.Omit, labels)
+		}
+	}
+	w.finish(1)
+	w.turnsDown(from(1, 46), "from label 1 to 45")
+	w.turnsDown(from(1, 43), "labels 41 to 45 of job 1 print only together")
+	id := w.must(from(1, 28))
+	begins(1, 7)
+	w.reaches(1, 2)
+	w.must(holdJob(id))
+	w.stopsBetween(2, 2)
+	w.must(startOverJob(id))
+	begins(1, 7)
+	w.finish(1)
+	w.must(from(id, 3)) // its own third label
+	begins(1, 9)
+
+	w = labelWorld(t, "wait", 1, formats(3, 1, obstacleStored))
+	w.finish(1)
+	w.turnsDown(from(1, 2), "does not know the number of labels")
 }

@@ -200,7 +200,7 @@ func (t *transition) moveAll(m *queuepb.Move) error {
 	if first := t.stillOpen(w.named); len(away) == 0 && (first == nil || first.Joined.Coming.Printer == p.Name) {
 		return refuse("job-at-printer", m.Job, p.Name)
 	}
-	if err := p.checkArrivals(away...); err != nil {
+	if err := t.checkDestination(p, away...); err != nil {
 		return err
 	}
 	one := proto.CloneOf(m)

@@ -229,7 +229,6 @@ func TestRefusedActionChangesNoDocument(t *testing.T) {
 	w.refusesWith("job-stopping", moveJob(c, "q", false))
 	w.losesTrack(1)
 	w.refusesWith("job-in-doubt", releaseJob(c))
-	w.refusesWith("job-in-doubt", moveJob(c, "q", false))
 	w.allAre(Held, reasonHold, b, c)
 	if j := w.job(c); j.Printer != "p" || j.Priority != DefaultPriority {
 		t.Errorf("the last document has changed: %v", j)
@@ -246,6 +245,8 @@ func TestForceReachesEveryDocument(t *testing.T) {
 		},
 		"move": func(w *world, a, b, c uint64) {
 			w.must(moveJob(c, "q", true))
+			w.prints(0, 0)
+			w.must(resolveJob(a, 1, 0))
 			w.output(2, a, b, c)
 		},
 		"hold": func(w *world, a, b, c uint64) {

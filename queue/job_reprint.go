@@ -2,6 +2,7 @@ package queue
 
 import (
 	"cmp"
+	"slices"
 
 	"printq/queue/queuepb"
 )
@@ -16,10 +17,17 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 		Printer: cmp.Or(m.Printer, old.Printer), Key: m.Key, Name: old.Name, User: old.User, Format: old.Format, Sha256: old.Sha256,
 		Bytes: old.Bytes, Pages: old.Pages, Units: old.Units, Copies: old.Copies, Priority: old.Priority, Options: old.Options, Planned: old.Planned, Layout: old.Layout,
 		Document: old.Document, Of: old.Id, Start: max(m.From, 1) - 1, Owner: old.Owner, Quantities: old.Quantities,
-		Unplanned: old.Unplanned, Edition: old.Edition, Selects: old.Selects, Warnings: old.documentWarnings(), HoldForRelease: old.HoldForRelease, Moot: old.Moot,
+		Unplanned: old.Unplanned, Edition: old.Edition, Selects: old.Selects, Warnings: old.Warnings, HoldForRelease: old.HoldForRelease, Moot: old.Moot,
 	}}
 	if SheetsOf(&j.Job).Uncollated() { // all copies of the sheets before are left out
 		j.Start = min(j.Start, j.Units) * j.Copies
+	}
+	if m.FromLabel != 0 {
+		if err := old.checkFirstLabel(m.FromLabel); err != nil {
+			return 0, false, err
+		}
+		j.seek(old.LeftOut + m.FromLabel - 1)
+		j.keepProgress()
 	}
 	if len(j.Key) > MaxKey {
 		return 0, false, refuse("too-long", "key", MaxKey, len(j.Key))
@@ -44,7 +52,7 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 		return 0, false, err
 	}
 	if t.version >= PaperVersion {
-		j.LeftOut = j.pieces().in(j.Start)
+		j.LeftOut = j.pieces().position(j.Start, j.StartPiece)
 	}
 	t.result.Retain = append(t.result.Retain, extentsOf(j.Document)...)
 	j.Ttl = cmp.Or(j.Ttl, p.Settings.GetTtl())
@@ -53,4 +61,23 @@ func (t *transition) reprint(m *queuepb.Reprint) (id uint64, repeated bool, err 
 	t.enqueue(j)
 	t.writeSubmit("reprint", j, m.Cause.GetFor(), m.Cause.GetWhy())
 	return j.Id, false, nil
+}
+
+// checkFirstLabel checks that a reprint of the job can begin at a label, as its [Progress] numbers them.
+func (j *job) checkFirstLabel(label uint32) error {
+	g, p, least := ProgressOf(&j.Job), j.pieces(), uint32(1)
+	if j.Skipped { // the log does not know which of the earlier labels were skipped
+		least += j.counted(p.position(j.Start, j.StartPiece))
+	}
+	mayBeSet := func(q *queuepb.Quantity) bool { return q.Obstacle == obstacleStored && q.Pieces == 1 }
+	switch {
+	case g.Unit != unitLabel, slices.ContainsFunc(p.runs, mayBeSet), least > g.Total:
+		return refuse("reprint-unit", j.Id)
+	case label < least || label > g.Total:
+		return refuse("reprint-label", j.Id, least, g.Total, label)
+	}
+	if at := p.after(j.LeftOut + label - 1); at.stuck() {
+		return refuse("reprint-in-batch", j.Id, label-at.part, label-at.part+at.of-1, at.obstacle)
+	}
+	return nil
 }

@@ -1,10 +1,6 @@
 package queue
 
-import (
-	"cmp"
-
-	"printq/queue/queuepb"
-)
+import "printq/queue/queuepb"
 
 // What becomes of a job once its attempt has stopped (Job.stopping, R9).
 const (
@@ -97,64 +93,11 @@ func (t *transition) release(m *queuepb.Release) error {
 		return refuse("job-stopping", j.Id, j.stopping())
 	case j.state() != Held:
 		return nil
+	case t.needsCount(j) && !m.StartOver:
+		return uncounted(j)
 	}
 	t.releaseHeld(j, m)
 	return nil
-}
-
-func (t *transition) move(m *queuepb.Move) error {
-	j, err := t.changeableJob(m.Job)
-	if err != nil {
-		return err
-	}
-	p, from := t.printers[m.Printer], j.printer.Name
-	switch {
-	case p == nil:
-		return refuse("no-printer", m.Printer)
-	case p == j.printer:
-		return refuse("job-at-printer", j.Id, p.Name)
-	case p.checkOwner(j.Owner) != nil:
-		return p.checkOwner(j.Owner)
-	case j.incoming():
-		return refuse("job-incoming", j.Id)
-	case j.inDoubt():
-		return unresolved(j)
-	case p.checkArrivals(j) != nil:
-		return p.checkArrivals(j)
-	case j.device != nil && m.Force:
-		if err := t.checkNotCanceled(j); err != nil {
-			return err
-		}
-		t.cutOff(j, stopMove)
-		t.rewindMoved(j, false)
-		t.transfer(j, p, Pending, "")
-	case j.device != nil:
-		if j.Stopping == notStopping {
-			j.MovesRest = m.Rest
-		}
-		if err := t.stop(j, stopMove, p.Name); err != nil {
-			return err
-		}
-	case j.state() == Held && (j.Reason == reasonHold || j.Reason == reasonDuplicate || j.Reason == Restored):
-		t.transfer(j, p, Held, j.Reason)
-	default:
-		if t.version >= PaperVersion && j.ReleaseBy == 0 && j.state() == Held { // the move ends its hold
-			t.rewindMoved(j, m.Rest)
-		}
-		t.transfer(j, p, Pending, "")
-	}
-	t.writeMove(m, j, from)
-	return nil
-}
-
-func (t *transition) writeMove(m *queuepb.Move, j *job, from string) {
-	t.begin("move", from, j.Id)
-	t.str("to", m.Printer)
-	t.str("state", j.state().String())
-	t.str("stopping", j.stopping())
-	t.writeForce(j, m.Force)
-	t.cause(m.Cause)
-	t.end()
 }
 
 // stop asks a job that is bound to a device to stop. Only a cancel overrides an earlier request (R9). If nothing was sent,
@@ -188,7 +131,7 @@ func (t *transition) writeStop(kind string, j *job, force bool, c *queuepb.Cause
 // endStopped ends the attempt of a stopping job when it is known what came out (R9).
 func (t *transition) endStopped(d *device) {
 	j := d.job
-	if (j.Stopping == stopHold || j.Stopping == stopMove && j.MovesRest) && t.holdInsideUnit(d) {
+	if (j.Stopping == stopHold || j.Stopping == stopMove && !j.StartsOver) && t.holdInsideUnit(d) {
 		return
 	}
 	t.unbind(d, stoppedAs[j.Stopping])
@@ -203,18 +146,7 @@ func (t *transition) finishStopping(j *job) {
 	case stopCancel:
 		t.to(j, Canceled, reasonCanceled)
 	case stopMove:
-		to := t.printers[j.MoveTo]
-		j.MoveTo = ""
-		if j.MovesRest && j.attempt().Outcome == reasonInDoubt { // a person has to say where the rest begins
-			t.transfer(j, cmp.Or(to, j.printer), Held, reasonInDoubt)
-			return
-		}
-		if to == nil {
-			t.to(j, Held, reasonNoPrinter)
-			return
-		}
-		t.rewindMoved(j, j.MovesRest)
-		t.transfer(j, to, Pending, "")
+		t.finishMove(j)
 	default:
 		t.to(j, Held, reasonHold)
 	}

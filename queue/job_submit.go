@@ -144,6 +144,9 @@ func (t *transition) writeSubmit(kind string, j *job, claimed, why string) {
 	if j.Of != 0 {
 		t.num("of", j.Of)
 		t.num("from_page", uint64(j.Start)+1)
+		if j.pieces().runs != nil {
+			t.opt("left_out", uint64(j.LeftOut))
+		}
 	}
 	t.str("for", claimed)
 	t.str("why", why)

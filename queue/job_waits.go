@@ -18,8 +18,11 @@ func (s *State) Waits(id uint64) string {
 	case j.isCheck() && j.device == nil:
 		return s.checkWaits(j)
 	case j.inDoubt():
-		why := bracketed(Sentence(j.InDoubt.Why, j.InDoubt.Values))
-		return fmt.Sprintf("in doubt, %s%s: %sonce the printer has paper and is idle, %s", ProgressOf(&j.Job).InDoubt(), why, j.gaveUp(), j.question("this job's"))
+		why, at := bracketed(Sentence(j.InDoubt.Why, j.InDoubt.Values)), "the printer"
+		if j.PrintsAt != "" {
+			at = "printer " + j.PrintsAt
+		}
+		return fmt.Sprintf("in doubt, %s%s: %sonce %s has paper and is idle, %s", ProgressOf(&j.Job).InDoubt(), why, j.gaveUp(), at, j.question("this job's"))
 	case j.incoming():
 		return "waiting for its document"
 	case j.state() == Held && j.Reason == reasonDuplicate:
@@ -77,6 +80,9 @@ func (d *device) silent() bool { return d.Reason == Offline || d.Reason == Waits
 
 // forceCommand returns the command that does what was asked of a stopping job without its device.
 func (j *job) forceCommand() string {
+	if j.Stopping == stopMove && j.StartsOver {
+		return fmt.Sprintf("printq job move %d --to %s --force --start-over", j.Id, j.MoveTo)
+	}
 	if j.Stopping == stopMove {
 		return fmt.Sprintf("printq job move %d --to %s --force", j.Id, j.MoveTo)
 	}

@@ -41,10 +41,10 @@ func (t *transition) warn(m *queuepb.Warn) error {
 		return err
 	}
 	j := d.job
-	if err := checkWarnings(m.Warnings); err != nil || slices.Equal(WarningsOf(m.Warnings), WarningsOf(j.documentWarnings())) {
+	if err := checkWarnings(m.Warnings); err != nil || slices.Equal(WarningsOf(m.Warnings), WarningsOf(j.Warnings)) {
 		return err
 	}
-	j.Warnings = slices.Concat(m.Warnings, j.Warnings[len(j.documentWarnings()):])
+	j.Warnings = m.Warnings
 	t.deviceChanged(d)
 	t.jobChanged(j)
 	t.beginAttemptLine("warn", d)

@@ -35,6 +35,8 @@ type Progress struct {
 	Uncertain uint32
 	// AtLeast and AtMost are the bounds of the job's doubt, if it has one.
 	AtLeast, AtMost uint32
+	// GaveUpAfter is the number of tries after which in_doubt=reprint has given up; 0: it has not.
+	GaveUpAfter uint32
 	// Indivisible lists the first batches in doubt that print only as a whole.
 	Indivisible []Indivisible
 }
@@ -48,7 +50,7 @@ type Indivisible struct {
 // ProgressOf returns the progress of a job.
 func ProgressOf(j *Job) Progress {
 	p := piecesOf(j)
-	g := Progress{Unit: unitOf(j), Out: countedOf(j, p.position(j.Printed, j.PrintedPiece)), Total: countedOf(j, p.in(j.Units * j.Copies)), LeftOut: j.LeftOut}
+	g := Progress{Unit: unitOf(j), Out: countedOf(j, p.position(j.Printed, j.PrintedPiece)), Total: countedOf(j, p.in(j.Units*j.Copies)), LeftOut: j.LeftOut}
 	g.Uncertain = min(j.Uncertain, g.Out)
 	d := j.InDoubt
 	if d == nil {
@@ -56,8 +58,11 @@ func ProgressOf(j *Job) Progress {
 	}
 	least, most := p.position((d.Copy-1)*j.Units+d.From-1, d.AfterPiece), cmp.Or(d.LastPiece, p.in(cmp.Or(d.Last, j.Units*j.Copies)))
 	g.AtLeast, g.AtMost = countedOf(j, least), countedOf(j, most)
+	if d.Tries >= maxTries {
+		g.GaveUpAfter = d.Tries
+	}
 	for first, q := range p.indivisible(least-p.after(least).part, most) {
-		if g.Indivisible = append(g.Indivisible, Indivisible{countedOf(j, first), countedOf(j, first - 1 + q.Pieces), q.Obstacle}); len(g.Indivisible) == maxIndivisible {
+		if g.Indivisible = append(g.Indivisible, Indivisible{countedOf(j, first), countedOf(j, first-1+q.Pieces), q.Obstacle}); len(g.Indivisible) == maxIndivisible {
 			break
 		}
 	}

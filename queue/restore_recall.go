@@ -226,6 +226,9 @@ func (s *State) restoredSentence(j *job) string {
 		}
 		return fmt.Sprintf("restored%s: its printer cannot say whether it has printed %s; %s or cancel it", from, pages, remedy)
 	case PartlyPrinted:
+		if s.needsCount(j) {
+			release += " --start-over"
+		}
 		remedy := j.question("its")
 		if unitOf(&j.Job) == unitCopy { // an answer would count copies, and be taken for sheets
 			remedy = "look at the paper, then cancel it, or print it again with " + release

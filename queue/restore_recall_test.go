@@ -245,7 +245,8 @@ func TestDecisionsAboutRestoredJobs(t *testing.T) {
 		{true, releaseJob(1), Completed, reasonCompleted, 3},
 		{true, release, Completed, reasonCompleted, 3},
 		{true, resolveJob(1, 1, 0), Pending, "", 1},
-		{false, releaseJob(1), Pending, "", 0},
+		{false, startOverJob(1), Pending, "", 0},
+		{false, moveAnew(1, "q", false), Held, reasonHold, 0},
 		{false, resolveJob(1, 2, 0), Pending, "", 2},
 		{false, holdJob(1), Held, Restored, 0},
 		{false, moveJob(1, "q", false), Held, Restored, 0},
@@ -318,7 +319,7 @@ func TestSentenceWithoutThePlan(t *testing.T) {
 	w.submit("p", 1, 1)
 	w.restore("c2")
 	w.recalls(1, listing(&queuepb.Trace{Job: 1, Attempt: 20, Copy: 1, Page: 1}))
-	if got := w.Waits(1); !strings.HasSuffix(got, "then cancel it, or print it again with printq job release 1") {
+	if got := w.Waits(1); !strings.HasSuffix(got, "then cancel it, or print it again with printq job release 1 --start-over") {
 		t.Error(got)
 	}
 }

@@ -124,26 +124,13 @@ func TestForIsNoSelection(t *testing.T) {
 	wantSaid(t, s.must("job cancel --all -p q --for nightly", ""), "warning: --for is only a note", "2 of 2 jobs canceled.")
 }
 
-// The job begins after the command has read it. An older member does not know how to move only the rest.
-func TestMoveAllOfAJobThatJustBegins(t *testing.T) {
-	for _, older := range []bool{false, true} {
-		n := nodetest.New("p", "q")
-		n.AddJobs("p", "ann", queue.Processing)
-		s := newSiteOf(t, n, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
-			if strings.HasSuffix(r.URL.Path, "/jobs/1") {
-				w.Header().Set("Content-Type", "application/json")
-				_, _ = io.WriteString(w, `{"id":1,"printer":"p","state":"pending"}`)
-				return
-			}
-			if older {
-				body, _ := io.ReadAll(r.Body)
-				r.Body = io.NopCloser(strings.NewReader(strings.Replace(string(body), `"rest"`, `"what"`, 1)))
-			}
-			next.ServeHTTP(w, r)
-		})
-		s.must("job move --all -p p --to q", "")
-		if j, err := n.Job(1); err != nil || j.MoveTo != "q" || j.MovesRest == older {
-			t.Errorf("older member %t: %v, %v", older, j, err)
-		}
+func TestMoveAsksOrStartsOver(t *testing.T) {
+	s := newSiteOf(t, nodetest.New("p", "q"), nil)
+	s.node.AddJobs("p", "ann", queue.Processing)
+	wantSaid(t, s.must("job move 1 --to q --force", ""), "job 1 goes on once you have said what came out")
+	wantSaid(t, s.must("job show 1", ""), "once printer p has paper")
+	s.must("job move 1 --to p --start-over", "")
+	if j, err := s.node.Job(1); err != nil || j.Printer != "p" || queue.JobState(j.State) == queue.Held {
+		t.Errorf("the job is %v, %v", j, err)
 	}
 }

@@ -207,8 +207,8 @@ type Move struct {
 	// Force moves the job without waiting for its device, which may be dead. What the device may have printed is in
 	// doubt.
 	Force bool `json:"force,omitempty"`
-	// Rest lets a job that has begun continue after what is out. It excludes Force.
-	Rest bool `json:"rest,omitempty"`
+	// StartOver prints the job from its beginning. Without it, the job continues after what is out, or is held in doubt.
+	StartOver bool `json:"start_over,omitempty"`
 	Cause
 }
 
@@ -222,6 +222,8 @@ type Priority struct {
 type Reprint struct {
 	// From is the first unit to print: a page, a sheet, or a ZPL format with all its labels. Default: 1.
 	From uint32 `json:"from,omitempty"`
+	// FromLabel is the first label to print, as the job's Progress counts them. It excludes From.
+	FromLabel uint32 `json:"from_label,omitempty"`
 	// Printer is the printer for the new job. Default: that of the old one.
 	Printer string `json:"printer,omitempty"`
 	Cause

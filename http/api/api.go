@@ -184,6 +184,8 @@ type Doubt struct {
 	Code string `json:"code,omitempty"`
 	// ID tells the doubts of a job apart. It is 0 before cluster version 2.
 	ID uint64 `json:"id,omitempty"`
+	// GaveUpAfter is the number of tries after which in_doubt=reprint has given up; 0: it has not.
+	GaveUpAfter uint32 `json:"gave_up_after,omitempty"`
 	// Unit is that of the job's Progress. AtLeast so many of them came out, and AtMost so many, over all copies.
 	Unit    string `json:"unit,omitempty"`
 	AtLeast uint32 `json:"at_least"`

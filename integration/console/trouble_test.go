@@ -69,7 +69,7 @@ func TestConsoleMoveSeveral(t *testing.T) {
 	}
 	b.reads("2 selected")
 	b.run(chromedp.KeyEvent("m"))
-	b.reads("Those that have begun print from their first page again")
+	b.reads("Start over: what is out prints a second time")
 	b.pickPrinter("Kitchen")
 	b.choose("Move them")
 	b.reads("One job is moved. Cheques is not moved yet. It waits until Laser has said what came out.")
@@ -89,7 +89,8 @@ func TestConsoleDeadPrinter(t *testing.T) {
 	b.choose("Move it")
 	b.reads("Cheques moves to Kitchen when Laser has said what came out")
 	b.choose("Do not wait")
-	b.reads("Pages may come out twice")
+	b.reads("the rest prints on Kitchen")
+	b.run(chromedp.Click(`dialog[open] [name=start_over]`, chromedp.ByQuery))
 	b.choose("Move it now")
 	b.reads("Cheques prints on Kitchen")
 	b.reads("It waits for the printer. Kitchen: paused.")

@@ -157,8 +157,6 @@ func (m *model) decides(s *state, before *node, c *queuepb.Command) {
 		case c.GetResolve().GetJob():
 			e.released, e.decided = true, true
 			e.missing |= 1<<(answered(c.GetResolve(), j)*j.Pages/j.Units) - 1
-		case c.GetMove().GetJob(): // a job that has begun begins again
-			e.decided = e.decided || j.Device != 0 || j.Printed > j.Start
 		}
 	}
 }

@@ -108,7 +108,7 @@ func doubtful(j *queue.Job) uint32 {
 
 // asks lets units come out once more, if they follow those that a person or the policy considers out.
 func (m *model) asks(s *state, was, j *queue.Job, c *queuepb.Command, policy bool) {
-	after := was.GetStart()
+	var after uint32
 	switch {
 	case policy && m.skips(j.Printer):
 		s.entitled(j.Id).missing |= 1<<lastDoubtful(j) - 1<<(doubtful(j)-1)
@@ -124,7 +124,7 @@ func (m *model) asks(s *state, was, j *queue.Job, c *queuepb.Command, policy boo
 		s.checkAnswer(was, j)
 	case c.GetRelease().GetJob() == j.Id && c.GetRelease().StartOver:
 		after = 0
-	case c.GetMove().GetJob() != j.Id:
+	default:
 		return
 	}
 	e := s.entitled(j.Id)

@@ -129,7 +129,7 @@ func spontaneous(p phase, ttl bool) phase {
 	case holding:
 		return held | inDoubt | completed
 	case moving:
-		return pending | held | completed
+		return pending | held | inDoubt | completed
 	}
 	return 0
 }
@@ -199,11 +199,13 @@ func movedFrom(v verb, p phase) phase {
 	case p == pending:
 		return pending
 	case p == held:
-		return held | pending
+		return held | pending | completed
+	case p == inDoubt:
+		return inDoubt | pending
 	case p == printing && v == doMove:
 		return moving
 	case v == doForceMove && p&(printing|holding|moving) != 0:
-		return pending
+		return pending | inDoubt | completed
 	}
 	return 0
 }

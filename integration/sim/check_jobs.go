@@ -244,7 +244,7 @@ func (h *committedLog) observeLine(l line) {
 			a.forcedCancel = l.Force
 		}
 	case "release", "move":
-		j.mayStart, j.fromStart = true, j.fromStart || l.Type == "move" || l.StartOver || !h.paperRules
+		j.mayStart, j.fromStart = true, j.fromStart || l.StartOver || !h.paperRules
 	case "resolve", "yield":
 		j.mayStart = true
 	case "plan":

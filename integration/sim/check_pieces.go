@@ -105,6 +105,8 @@ func (h *committedLog) observeLabels(x line, j *jobHistory) {
 		}
 	case x.StartOver:
 		l.leftOut = l.start
+	case x.Type == "move" && a.doubted && x.State == "held":
+		h.w.counts.add("labels: job in doubt moved")
 	case x.Partial != "":
 		out := x.CameOut + l.leftOut
 		to := out

@@ -7,7 +7,6 @@ import (
 
 	"printq/printer/document"
 	"printq/queue"
-	"printq/queue/queuepb"
 )
 
 // The invariants of the rules R25 and R27 to R30. They hold from queue.PaperVersion on.
@@ -20,7 +19,7 @@ const (
 )
 
 // wishes are what people have asked of a job since its latest attempt began.
-type wishes struct{ answered, moved, startOver bool }
+type wishes struct{ answered, startOver bool }
 
 // observePolicies follows the lines of a job for these rules.
 func (h *committedLog) observePolicies(l line, j *jobHistory) {
@@ -28,9 +27,7 @@ func (h *committedLog) observePolicies(l line, j *jobHistory) {
 	case "resolve":
 		j.wishes.answered = true
 		h.checkCount(l, j)
-	case "move":
-		j.wishes.moved = true
-	case "release":
+	case "release", "move":
 		j.wishes.startOver = j.wishes.startOver || l.StartOver
 	case "start", "intent", "remote":
 		if j.unsent() {
@@ -68,12 +65,11 @@ func (h *committedLog) checkInTime(l line) {
 // checkContinuation checks where a new attempt begins. It is called before that is among the job's facts.
 func (h *committedLog) checkContinuation(id uint64, j *jobHistory, a *attemptFacts) {
 	job, asked := h.job(id), j.wishes
-	j.wishes, a.paperRules = wishes{moved: job.MoveTo != ""}, h.paperRules
+	j.wishes, a.paperRules = wishes{}, h.paperRules
 	if len(j.facts) == 0 || !j.facts[len(j.facts)-1].paperRules {
 		return
 	}
 	before := job.Attempts[len(job.Attempts)-2]
-	warned := slices.ContainsFunc(job.Warnings, func(w *queuepb.Warning) bool { return w.Code == "printed-again" })
 	switch out := int(before.Printed); {
 	case before.Outcome == "in-doubt" && !j.attempts[a.number]: // it has no start line
 		h.checkPolicy(job, j.facts[len(j.facts)-1], a, out)
@@ -81,10 +77,6 @@ func (h *committedLog) checkContinuation(id uint64, j *jobHistory, a *attemptFac
 	case asked.startOver:
 		if h.w.counts.add("job starts over"); a.from != 0 && job.Of == 0 {
 			h.w.violated(continueInvariant, "job %d starts over after unit %d", id, a.from)
-		}
-	case asked.moved && a.from < out:
-		if !warned {
-			h.w.violated(continueInvariant, "job %d was moved, and prints units %d to %d again without a warning", id, a.from+1, out)
 		}
 	case a.from != out:
 		h.w.violated(continueInvariant, "job %d continues after unit %d, but %d are out", id, a.from, out)

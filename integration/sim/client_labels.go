@@ -74,6 +74,9 @@ func (c *clients) countLabels(j *queue.Job, l *labelJob) *queuepb.Command {
 	if w.oneIn(3) {
 		c.overcount(j, l)
 	}
+	if doubt%5 == 0 {
+		c.act(Move, j.Id, printerName(0))
+	}
 	a.labels.counted = true
 	out := a.labels.last()
 	units, f := l.after(out)

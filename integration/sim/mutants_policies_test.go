@@ -111,17 +111,17 @@ var policyBugs = []sourceBug{
 	},
 	{
 		name:  "start-over-continues",
-		old:   "	j.startOver()\n",
-		new:   "	if !PLANTED {\n		j.startOver()\n	}\n",
+		old:   "	j.startOver()\n	t.endHold(j)",
+		new:   "	if !PLANTED {\n		j.startOver()\n	}\n	t.endHold(j)",
 		focus: []Kind{Hold},
 		text:  "starts over after",
 	},
 	{
-		name:  "move-repeats-in-silence",
-		old:   "func (t *transition) rewindMoved(j *job, rest bool) {",
-		new:   "func (t *transition) rewindMoved(j *job, rest bool) {\n	if PLANTED {\n		j.rewind()\n		return\n	}",
+		name:  "move-starts-over",
+		old:   "	case startOver:",
+		new:   "	case startOver || PLANTED:",
 		focus: []Kind{Move},
-		text:  "without a warning",
+		text:  "continues after unit",
 	},
 	{
 		name: "pool-ignores-formats",

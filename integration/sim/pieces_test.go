@@ -31,6 +31,7 @@ func TestPieces(t *testing.T) {
 	for _, what := range []string{
 		"attempt begins inside a unit, counted", "attempt begins inside a unit, blind", "attempt begins inside a unit, head",
 		"attempt ends inside a unit, held", "attempt ends inside a unit, canceled", "attempt ends inside a unit, in-doubt",
+		"attempt ends inside a unit, moved", "job in doubt moved",
 		"discarded, counted", "discarded, blind", "discarded, head", "discarded under a later claim",
 		"in_doubt=reprint", "in_doubt=skip", "partial=reprint", "partial=skip", "answer beyond what was sent",
 	} {
@@ -49,6 +50,8 @@ var pieceBugs = []sourceBug{
 	pieceBug("omit-ignored", "return int(j.pieces().after(j.attempt().FromPiece).part)", "return 0", "repeats label"),
 	pieceBug("quantity-lowered-too-little", "edits, err := find(unit, labels)", "labels = max(1, labels-1)", "repeats label"),
 	pieceBug("release-forgets-the-part", "j.Start, j.StartPiece = j.Printed, j.PrintedPiece", "j.PrintedPiece = 0", "repeats label"),
+	pieceBug("move-forgets-the-part", "j.keepProgress() // only now", "j.PrintedPiece = 0", "repeats label"),
+	pieceBug("move-asks-nobody", "t.moveDoubt(j, p)", "break", "repeats label"),
 	pieceBug("answer-rounded-up", "j.seek(next)", "if at := j.pieces().after(next); at.part > 0 { next += at.of - at.part }", "without label"),
 	pieceBug("unsent-answer-accepted", `return 0, refuse("answer-unsent",`, "return out, nil", "without label"),
 	pieceBug("unsent-count-accepted", `return 0, refuse("came-out-unsent",`, "return a.CameOut + j.LeftOut, nil", "without label"),

@@ -2291,8 +2291,8 @@ type Move struct {
 	// Move away from a dead device: the attempt ends in doubt without asking the device.
 	Force bool   `protobuf:"varint,3,opt,name=force,proto3" json:"force,omitempty"`
 	Cause *Cause `protobuf:"bytes,4,opt,name=cause,proto3" json:"cause,omitempty"`
-	// Print only what is not out yet. It has no effect with force.
-	Rest          bool `protobuf:"varint,5,opt,name=rest,proto3" json:"rest,omitempty"`
+	// Print the job from its beginning, even if pages are out or in doubt.
+	StartOver     bool `protobuf:"varint,5,opt,name=start_over,json=startOver,proto3" json:"start_over,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2355,9 +2355,9 @@ func (x *Move) GetCause() *Cause {
 	return nil
 }
 
-func (x *Move) GetRest() bool {
+func (x *Move) GetStartOver() bool {
 	if x != nil {
-		return x.Rest
+		return x.StartOver
 	}
 	return false
 }
@@ -2369,9 +2369,11 @@ type Reprint struct {
 	// The first page to print, from 1; 0 means 1. Only if each page can be printed on its own.
 	From uint32 `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"`
 	// Empty: the same printer.
-	Printer       string `protobuf:"bytes,3,opt,name=printer,proto3" json:"printer,omitempty"`
-	Key           string `protobuf:"bytes,4,opt,name=key,proto3" json:"key,omitempty"`
-	Cause         *Cause `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
+	Printer string `protobuf:"bytes,3,opt,name=printer,proto3" json:"printer,omitempty"`
+	Key     string `protobuf:"bytes,4,opt,name=key,proto3" json:"key,omitempty"`
+	Cause   *Cause `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
+	// The first label to print, as the job's progress counts them. It replaces from; 0: none.
+	FromLabel     uint32 `protobuf:"varint,6,opt,name=from_label,json=fromLabel,proto3" json:"from_label,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2439,6 +2441,13 @@ func (x *Reprint) GetCause() *Cause {
 		return x.Cause
 	}
 	return nil
+}
+
+func (x *Reprint) GetFromLabel() uint32 {
+	if x != nil {
+		return x.FromLabel
+	}
+	return 0
 }
 
 // Resolve says what came out of a job in doubt.
@@ -3872,19 +3881,22 @@ const file_facts_proto_rawDesc = "" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\tR\x02at\x12\x1d\n" +
 	"\n" +
-	"start_over\x18\x04 \x01(\bR\tstartOver\"\x8a\x01\n" +
+	"start_over\x18\x04 \x01(\bR\tstartOver\"\x95\x01\n" +
 	"\x04Move\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
 	"\x05force\x18\x03 \x01(\bR\x05force\x12,\n" +
-	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x12\n" +
-	"\x04rest\x18\x05 \x01(\bR\x04rest\"\x89\x01\n" +
+	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x1d\n" +
+	"\n" +
+	"start_over\x18\x05 \x01(\bR\tstartOver\"\xa8\x01\n" +
 	"\aReprint\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x18\n" +
 	"\aprinter\x18\x03 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03key\x18\x04 \x01(\tR\x03key\x12,\n" +
-	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\xf7\x01\n" +
+	"\x05cause\x18\x05 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x1d\n" +
+	"\n" +
+	"from_label\x18\x06 \x01(\rR\tfromLabel\"\xf7\x01\n" +
 	"\aResolve\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x1a\n" +
 	"\aprinted\x18\x02 \x01(\rH\x00R\aprinted\x12#\n" +

@@ -595,8 +595,8 @@ type Job struct {
 	Stock string `protobuf:"bytes,165,opt,name=stock,proto3" json:"stock,omitempty"`
 	// Its LPD client has received the acknowledgement, so the same request again is no retry.
 	Acknowledged bool `protobuf:"varint,190,opt,name=acknowledged,proto3" json:"acknowledged,omitempty"`
-	// Move.rest. It counts only while the job is stopping for a move.
-	MovesRest     bool `protobuf:"varint,195,opt,name=moves_rest,json=movesRest,proto3" json:"moves_rest,omitempty"`
+	// Move.start_over. It counts only while the job is stopping for a move.
+	StartsOver    bool `protobuf:"varint,195,opt,name=starts_over,json=startsOver,proto3" json:"starts_over,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1198,9 +1198,9 @@ func (x *Job) GetAcknowledged() bool {
 	return false
 }
 
-func (x *Job) GetMovesRest() bool {
+func (x *Job) GetStartsOver() bool {
 	if x != nil {
-		return x.MovesRest
+		return x.StartsOver
 	}
 	return false
 }
@@ -3801,7 +3801,7 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"from_piece\x18\n" +
 	" \x01(\rR\tfromPiece\x12#\n" +
-	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\x9f\x14\n" +
+	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\xa1\x14\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3895,9 +3895,9 @@ const file_records_proto_rawDesc = "" +
 	"\askipped\x18\xb0\x01 \x01(\bR\askipped\x12\x1d\n" +
 	"\tuncertain\x18\xb1\x01 \x01(\rR\tuncertain\x12\x15\n" +
 	"\x05stock\x18\xa5\x01 \x01(\tR\x05stock\x12#\n" +
-	"\facknowledged\x18\xbe\x01 \x01(\bR\facknowledged\x12\x1e\n" +
-	"\n" +
-	"moves_rest\x18\xc3\x01 \x01(\bR\tmovesRestB\f\n" +
+	"\facknowledged\x18\xbe\x01 \x01(\bR\facknowledged\x12 \n" +
+	"\vstarts_over\x18\xc3\x01 \x01(\bR\n" +
+	"startsOverB\f\n" +
 	"\n" +
 	"_key_owner\"@\n" +
 	"\x06Sender\x12\x18\n" +

@@ -2,7 +2,7 @@
 
 import { attempt, confirmed, say } from "./dialog.js";
 import { html } from "./html.js";
-import { aboutUnits, continues, findingOf, holdUp, restart, resumption, stoppedAs, waitsForOwner } from "./job-words.js";
+import { aboutUnits, continues, findingOf, holdUp, needsCount, restart, resumption, stoppedAs, waitsForOwner } from "./job-words.js";
 import { t } from "./messages.js";
 import { askPrinter } from "./printer-picker.js";
 import { destinationOf, isRedirected } from "./redirect.js";
@@ -26,11 +26,12 @@ export function obstacle(job, verb) {
   if (ended(job)) return "It has ended";
   if (verb === "move" ? !operates : !operates && !owns(job)) return "It belongs to somebody else";
   if (job.stopping === "cancel" || job.stopping && verb === "hold") return `It waits to be ${stoppedAs[job.stopping]}`;
-  if (verb === "release" && waitsForOwner(job)) return "Its owner releases it at the printer";
-  if (verb === "release") return doubt ? "Look at the paper first" : job.state === "held" ? "" : "It is not held";
+  if ((verb === "release" || verb === "start-over") && waitsForOwner(job)) return "Its owner releases it at the printer";
+  if (verb === "release" && needsCount(job)) return "Some of it is out, and it is not known how much";
+  if (verb === "release" || verb === "start-over") return doubt ? "Look at the paper first" : job.state === "held" ? "" : "It is not held";
   if (verb === "hold") return job.state === "held" && !job.hold_until ? "It is held" : "";
   if (verb === "priority") return begun(job) || doubt ? "It has begun" : job.priority === urgent ? "It is urgent already" : "";
-  if (verb === "move") return doubt ? "Look at the paper first" : printers.value.size < 2 ? "There is no other printer" : "";
+  if (verb === "move") return doubt && !continues() ? "Look at the paper first" : printers.value.size < 2 ? "There is no other printer" : "";
   return "";
 }
 
@@ -74,11 +75,11 @@ function outlook(job) {
 }
 
 /** Whether starting over is another thing than a release. */
-export const mayStartOver = (job) => continues() && outOf(job) > 0 && !obstacle(job, "release");
+export const mayStartOver = (job) => continues() && (outOf(job) > 0 || needsCount(job)) && !obstacle(job, "start-over");
 
 export async function startOver(job) {
   if (await confirmed({
-    title: `Print ${jobName(job)} from its beginning?`, text: `${t("units.out", aboutUnits(job, 1, outOf(job)))} That much comes out a second time.`, yes: "Print all of it", no: "Keep it held",
+    title: `Print ${jobName(job)} from its beginning?`, text: `${needsCount(job) ? "Some or all of it is out." : t("units.out", aboutUnits(job, 1, outOf(job)))} That much comes out a second time.`, yes: "Print all of it", no: "Keep it held",
   })) await attempt("released", () => act(job, "release", { start_over: true }), { again: "Start over", text: `${jobName(job)} is released, and starts over.` });
 }
 
@@ -115,21 +116,26 @@ export async function cancelNow(job) {
 /** The printers that take new jobs, and for which the user has a role. */
 const usable = (role) => [...printers.value.values()].filter((p) => p.accepting && may(role, p.name));
 
-/** Asks where jobs are to move, and returns the printer's name, or undefined. asked is as for confirmed. */
+const hasPaper = (job) => begun(job) || outOf(job) > 0 || job.reason === "in-doubt";
+const startOverField = (checked) => continues() && html`<label class="check"><input name="start_over" type="checkbox" defaultChecked=${checked}/>Start over: what is out prints a second time</label>`;
+const moveOf = (printer, form) => ({ printer, start_over: form.has("start_over") || undefined });
+
+/** Asks where jobs are to move, and returns the body of the request, or null. asked is as for confirmed. */
 export async function askMove(jobs, asked) {
   const others = usable("operate").filter((p) => jobs.some((job) => job.printer !== p.name));
-  return (await askPrinter({ ...asked, printers: others, near: jobs[0].printer }))?.get("printer");
+  const form = await askPrinter({ ...asked, printers: others, near: jobs[0].printer, fields: jobs.some(hasPaper) && startOverField() });
+  return form && moveOf(form.get("printer"), form);
 }
 
 export async function move(job) {
-  if (job.stopping === "move") return moveNow(job);
-  const to = await askMove([job], {
-    title: `Move ${jobName(job)} to another printer`, text: begun(job) || job.failure && outOf(job) > 0 ? `It has begun. There it prints from ${restart(job)} again.` : "", yes: "Move it",
-  });
-  if (to && job.stopping) return moveNow({ ...job, move_to: to }); // it waits to be held, and only force ends that
-  if (!to || !await attempt("moved", async () => { job = await act(job, "move", { printer: to }); })) return;
+  if (job.stopping === "move") return moveNow(job, { printer: job.move_to });
+  const text = continues() ? hasPaper(job) && "It has begun. There it goes on where it stopped."
+    : (begun(job) || job.failure && outOf(job) > 0) && `It has begun. There it prints from ${restart(job)} again.`;
+  const to = await askMove([job], { title: `Move ${jobName(job)} to another printer`, text: text || "", yes: "Move it" });
+  if (to && job.stopping) return moveNow(job, to); // it waits to be held, and only force ends that
+  if (!to || !await attempt("moved", async () => { job = await act(job, "move", to); })) return;
   if (!job.stopping) say(moved(job));
-  else say(`${jobName(job)} moves to ${destination(to)} when ${titleOf(job.printer)} has said what came out.`, job.state === "stopped" && ["Do not wait", () => moveNow(job)]);
+  else say(`${jobName(job)} moves to ${destination(to.printer)} when ${titleOf(job.printer)} has said what came out.`, job.state === "stopped" && ["Do not wait", () => moveNow(job, to)]);
 }
 
 /** "Office", or where its pages come out while it is redirected. */
@@ -143,6 +149,7 @@ function moved(job) {
   const name = jobName(job), there = destination(job.printer), trouble = holdUp(printers.value.get(job.printer));
   if (waitsForOwner(job)) return forOwner(job);
   if (ended(job)) return `${name} has ended.`;
+  if (job.reason === "in-doubt") return `${name} is moved. Say what came out, and the rest prints on ${there}.`;
   if (job.failure) return `${name} is moved, but cannot be printed on ${there}.`;
   if (job.state === "held") return `${name} is moved, and stays held until ${job.hold_until ? clock(job.hold_until) : "somebody releases it"}. Then it prints on ${there}.`;
   return `${name} prints on ${there}${trouble ? `, but has to wait: ${lower(trouble[0])}` : ""}.`;
@@ -155,11 +162,14 @@ export function afterMove(jobs, to) {
 }
 
 /** Ends a move that waits for the old printer, which may never answer. */
-async function moveNow(job) {
-  if (await confirmed({
-    title: `Move ${jobName(job)} without waiting?`, yes: "Move it now", no: "Wait",
-    text: `${titleOf(job.printer)} has not said what came out. All of it prints on ${destination(job.move_to)}. Pages may come out twice, also later.`,
-  })) await attempt("moved", async () => say(moved(await act(job, "move", { printer: job.move_to, force: true }))));
+async function moveNow(job, { printer, start_over }) {
+  const then = continues() ? `Once you have said that, the rest prints on ${destination(printer)}. Switch the old printer off and on first: it may still have pages.`
+    : `All of it prints on ${destination(printer)}. Pages may come out twice, also later.`;
+  const form = await confirmed({
+    title: `Move ${jobName(job)} without waiting?`, yes: "Move it now", no: "Wait", fields: startOverField(start_over),
+    text: `${titleOf(job.printer)} has not said what came out. ${then}`,
+  });
+  if (form) await attempt("moved", async () => say(moved(await act(job, "move", { ...moveOf(printer, form), force: true }))));
 }
 
 const askReason = {

@@ -115,6 +115,12 @@ export function holdUp(p) {
 }
 
 /**
+ * Whether a restored job cannot be released, because nobody knows where its rest begins.
+ * @param {Job} job
+ */
+export const needsCount = (job) => continues() && job.restored?.finding === "partly-printed";
+
+/**
  * What the printer knows about a job that is held after a restore, as [in a list, in full]. Only the first is translated.
  * @param {Job} job
  */
@@ -122,7 +128,9 @@ export const findingOf = (job) => [
   t("state.finding", { kind: job.restored.finding }),
   {
     "not-printed": `The printer says that ${job.start ? "the rest" : "it"} has not come out. Release prints it from ${resumption(job)}.`,
-    "partly-printed": `The printer has printed some or all of it. Release prints it from ${resumption(job)}, so some may come out twice.`,
+    "partly-printed": needsCount(job)
+      ? `The printer has printed some or all of it. Start over prints all of it again. To print only the rest, answer the question of printq job show ${job.id}.`
+      : `The printer has printed some or all of it. Release prints it from ${resumption(job)}, so some may come out twice.`,
     printed: "The printer has printed all of it. Release ends the job, and prints nothing.",
   }[String(job.restored.finding)] ?? "The printer cannot say whether it has printed this job. Look for it before you release it.",
 ];

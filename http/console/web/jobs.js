@@ -138,7 +138,7 @@ async function actOn(jobs, act) {
   const [title, verb] = jobActions.find(([, , does]) => does === act), able = jobs.filter((job) => !obstacle(job, verb));
   if (!able.length && jobs.length) return say(`${obstacle(jobs[0], verb)}.`);
   if (able.length < 2) return able.length && act(able[0]);
-  const again = (verb === "move" || verb === "hold" && !continues()) && able.some(begun) ? "Those that have begun print from their first page again." : "";
+  const again = (verb === "move" || verb === "hold") && !continues() && able.some(begun) ? "Those that have begun print from their first page again." : "";
   const twice = verb === "release" && able.some(mayPrintTwice) ? "Some may be printed already, and would come out twice." : "";
   const text = verb === "cancel" ? "What is not on paper yet will not print." : again || twice;
   let to;
@@ -148,10 +148,10 @@ async function actOn(jobs, act) {
   } else if (text && !await confirmed({ title: `${title} ${able.length} jobs?`, text, yes: title })) return;
   const done = { hold: "held", release: "released", move: "moved", cancel: "canceled" }[verb];
   await attempt(done, async () => {
-    const results = await Promise.allSettled(able.map((job) => post(`/v1/jobs/${job.id}/${verb}`, to ? { printer: to } : {})));
+    const results = await Promise.allSettled(able.map((job) => post(`/v1/jobs/${job.id}/${verb}`, to ?? {})));
     const changed = results.flatMap((result) => result.value ?? []), problems = results.flatMap((result) => result.reason ?? []);
     if (!changed.length) throw problems[0];
-    say(report(done, changed, problems) + (to ? afterMove(changed, to) : ""));
+    say(report(done, changed, problems) + (to ? afterMove(changed, to.printer) : ""));
   });
 }
 

@@ -69,7 +69,8 @@ const sentences = {
       ? html`The hold${ofJob} ended by itself`
       : html`${who} released ${job}${line.start_over && ", to start over"}`,
   cancel: (line, { who, job }) => html`${who} ${did(line)} ${job}${line.force && " without the printer"}`,
-  move: (line, { who, job }) => html`${who} ${did(line)} ${job} to ${titleOf(line.to)}${line.force && ", without waiting"}`,
+  move: (line, { who, job }) =>
+    html`${who} ${did(line)} ${job} to ${titleOf(line.to)}${line.force && ", without waiting"}${line.start_over && ", to start over"}`,
   "job-set": (line, { who, job, ofJob }) => (line.priority ? html`${who} changed the turn${ofJob}` : html`${who} changed ${job}`),
   "job-reordered": (_, { who, ofJob }) => html`${who} changed the turn${ofJob}`,
   resolve: (line, { who, job, here }) => (here ? `${who} answered` : html`${who} answered for ${job}: ${answerIn(line)}`), // the story knows more

@@ -105,7 +105,6 @@ export default {
     letters: "Einige Zeichen können falsch sein",
     "content-lines-wrapped": "Lange Zeilen werden umbrochen",
     "content-page-overflow": "Seiten passen nicht auf ein Blatt",
-    "printed-again": "Ein Teil kann doppelt gedruckt sein",
     other: "Der Ausdruck kann anders aussehen",
   },
 
@@ -285,6 +284,7 @@ export default {
     "Wenn der Drucker steht, zählen Sie den ganzen Auftrag, auch was schon entnommen oder anderswo gedruckt wurde. Halb Gedrucktes zählt nicht.",
   "doubt.countBefore": "Was vor der Störung kam ({n}), zählt mit.",
   "doubt.countOnce": "Zählen Sie in der Reihenfolge des Auftrags bis zur ersten Lücke. Überzähliges zählt nicht.",
+  "doubt.gaveUp": "Der automatische Nachdruck wurde nach {tries} Versuchen aufgegeben. Manches kann mehrfach da sein.",
   "doubt.between": "Erwartet: {from} bis {to}",
   "doubt.digits": "Geben Sie nur Ziffern ein.",
   "doubt.tooMany": "Mehr als {n} können es nicht sein. Zählen Sie noch einmal, ohne andere Aufträge und ohne Doppelte.",

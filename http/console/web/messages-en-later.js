@@ -161,6 +161,7 @@ export default {
     "Once the printer has stopped, count all of this job, also those already taken away or printed elsewhere. Leave out any that is half printed.",
   "doubt.countBefore": "Include the {n} from before the trouble.",
   "doubt.countOnce": "Count in the job’s order, up to the first that is missing, and leave out surplus ones.",
+  "doubt.gaveUp": "Automatic reprinting gave up after {tries} tries. Some of it may be there more than once.",
   "doubt.between": "Expect {from} to {to}",
   "doubt.digits": "Type digits only.",
   "doubt.tooMany": "At most {n} can have come out. Count again, without other jobs and without doubles.",

@@ -192,7 +192,6 @@ export default {
     letters: "Some letters may be wrong",
     "content-lines-wrapped": "Long lines are broken",
     "content-page-overflow": "Pages run over",
-    "printed-again": "Some of it may be printed twice",
     other: "It may not look as meant",
   },
 

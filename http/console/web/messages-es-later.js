@@ -106,7 +106,6 @@ export default {
     letters: "Algunos caracteres pueden salir mal",
     "content-lines-wrapped": "Las líneas largas se dividen",
     "content-page-overflow": "Hay páginas que no caben en una hoja",
-    "printed-again": "Una parte puede salir dos veces",
     other: "Puede que no salga como se espera",
   },
 
@@ -281,6 +280,7 @@ export default {
   "doubt.countWhat": "Cuando la impresora se detenga, cuente todo este trabajo, también lo ya retirado o impreso en otra. Lo impreso a medias no cuenta.",
   "doubt.countBefore": "Incluya lo que salió antes del fallo ({n}).",
   "doubt.countOnce": "Cuente en el orden del trabajo hasta lo primero que falte. Lo que sobra no cuenta.",
+  "doubt.gaveUp": "La reimpresión automática se detuvo tras {tries} intentos. Una parte puede estar repetida.",
   "doubt.between": "Se esperan de {from} a {to}",
   "doubt.digits": "Escriba solo cifras.",
   "doubt.tooMany": "No pueden ser más de {n}. Vuelva a contar, sin otros trabajos ni duplicados.",

@@ -107,7 +107,6 @@ export default {
     letters: "Certains caractères sont peut-être faux",
     "content-lines-wrapped": "Les lignes longues passent à la ligne",
     "content-page-overflow": "Des pages débordent",
-    "printed-again": "Une partie est peut-être sortie deux fois",
     other: "Le résultat peut être différent",
   },
 
@@ -288,6 +287,7 @@ export default {
     "Une fois l’imprimante arrêtée, comptez toute cette tâche, y compris ce qui a déjà été pris ou imprimé ailleurs. Ce qui est à moitié imprimé ne compte pas.",
   "doubt.countBefore": "Incluez ce qui est sorti avant l’incident ({n}).",
   "doubt.countOnce": "Comptez dans l’ordre de la tâche jusqu’au premier manque. Ce qui est en trop ne compte pas.",
+  "doubt.gaveUp": "La réimpression automatique a cessé après {tries} essais. Une partie est peut-être sortie plusieurs fois.",
   "doubt.between": "Attendu : de {from} à {to}",
   "doubt.digits": "Saisissez uniquement des chiffres.",
   "doubt.tooMany": "Il ne peut pas y en avoir plus de {n}. Recomptez, sans les autres tâches ni les doublons.",

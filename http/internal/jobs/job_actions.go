@@ -84,11 +84,8 @@ func (h *Handler) move(w *call.Response, r *nethttp.Request) error {
 		if body.Printer == "" {
 			return nil, call.Invalid(`the printer to move the job to is missing: {"printer":"NAME"}`)
 		}
-		if body.Rest && body.Force {
-			return nil, call.Invalid("rest and force exclude each other: only the printer can say what is out")
-		}
 		return &queuepb.Command{Body: &queuepb.Command_Move{
-			Move: &queuepb.Move{Job: id, Printer: h.PrinterNamed(body.Printer), Force: body.Force, Rest: body.Rest, Cause: c},
+			Move: &queuepb.Move{Job: id, Printer: h.PrinterNamed(body.Printer), Force: body.Force, StartOver: body.StartOver, Cause: c},
 		}}, call.CheckText("printer", body.Printer)
 	})
 }
@@ -98,8 +95,11 @@ func (h *Handler) reprint(w *call.Response, r *nethttp.Request) error {
 	var body api.Reprint
 	key := r.Header.Get(api.HeaderKey)
 	answer, err := h.proposeForJob(w, r, &body, &body.Cause, func(id uint64, c *queuepb.Cause) (*queuepb.Command, error) {
+		if body.From > 1 && body.FromLabel != 0 {
+			return nil, call.Invalid("from and from_label exclude each other")
+		}
 		return &queuepb.Command{Body: &queuepb.Command_Reprint{
-			Reprint: &queuepb.Reprint{Job: id, From: body.From, Printer: h.PrinterNamed(body.Printer), Key: key, Cause: c},
+			Reprint: &queuepb.Reprint{Job: id, From: body.From, FromLabel: body.FromLabel, Printer: h.PrinterNamed(body.Printer), Key: key, Cause: c},
 		}}, call.CheckText("printer", body.Printer)
 	})
 	if err != nil {

@@ -23,7 +23,7 @@ type jobAction struct {
 	cause api.Cause
 	key   string
 	at    string // only of a release
-	over  bool   // only of a release: start over
+	over  bool   // of a release or move: start over
 	to    string // only of a move
 	force bool   // not of a release
 	only  bool   // only of a cancel
@@ -87,7 +87,8 @@ func newJobReleaseCmd(a *cli.App) *cobra.Command {
 	c := newJobActionCmd(a, action, "Release held jobs")
 	c.Long = `Release held jobs.
 
-A partly printed job continues after the pages that are out. With --start-over, it prints them again.
+A partly printed job continues after the pages that are out. With --start-over, it prints them again. One that a restore
+finds partly printed needs --start-over, or a count with printq job resolve.
 
 A job that waits for its owner at a printer needs --at, which says where it is to come out. Its owner may name any printer
 at which they may print. An operator names the job's own printer, and moves it first if necessary.
@@ -117,7 +118,7 @@ func (x *jobAction) request(id uint64, key string) *client.Request {
 // body returns the body of the request.
 func (x *jobAction) body() any {
 	if x.to != "" {
-		return api.Move{Printer: x.to, Force: x.force, Cause: x.cause}
+		return api.Move{Printer: x.to, Force: x.force, StartOver: x.over, Cause: x.cause}
 	}
 	if x.force || x.only {
 		return api.Cancel{Only: x.only, Stop: api.Stop{Force: x.force, Cause: x.cause}}
@@ -195,24 +196,10 @@ func act(ctx context.Context, a *cli.App, c *client.Client, x *jobAction, ids []
 	if x.to != "" {
 		defer warnMoved(a, jobs...)
 	}
-	if x.name == "release" {
-		defer warnRepeated(a, jobs...)
-	}
 	if x.force {
 		defer warnForced(a, jobs...)
 	}
 	return cmp.Or(PrintJobs(a, jobs...), err)
-}
-
-// warnRepeated names the released jobs that may print pages twice.
-func warnRepeated(a *cli.App, jobs ...api.Job) {
-	for _, j := range jobs {
-		for _, w := range j.Warnings {
-			if w.Code == "printed-again" {
-				fmt.Fprintf(a.Stderr, "printq: job %d: %s\n", j.ID, cli.Printable(w.Message))
-			}
-		}
-	}
 }
 
 // restoredJobs returns the restored jobs that an action selects, oldest first.

@@ -95,7 +95,7 @@ func (s *sweep) take(ctx context.Context, listed *api.Job) error {
 		return nil
 	default:
 		var after api.Job
-		if err := s.call(ctx, j.ID, &after); err != nil {
+		if err := s.c.Call(ctx, s.request(j.ID, s.key), s.body(), &after); err != nil {
 			return s.refused(&j, err)
 		}
 		j = after
@@ -109,18 +109,6 @@ func (s *sweep) take(ctx context.Context, listed *api.Job) error {
 	return nil
 }
 
-// call sends the request for one job. A move asks for only the rest, because the job may have begun since it was read.
-func (s *sweep) call(ctx context.Context, id uint64, after *api.Job) error {
-	if s.to != "" && !s.force {
-		err := s.c.Call(ctx, s.request(id, s.key), api.Move{Printer: s.to, Rest: true, Cause: s.cause}, after)
-		// An older member or cluster version refuses the field before the queue sees it, so without a code.
-		if p, ok := errors.AsType[*api.Problem](err); !ok || p.Code != "" || p.Type != api.ProblemInvalid && p.Type != api.ProblemState {
-			return err
-		}
-	}
-	return s.c.Call(ctx, s.request(id, s.key), s.body(), after)
-}
-
 // stays reports whether move --all leaves a job at its printer, and notes why. A job that has begun stays, so that its pages
 // do not end up at two printers.
 func (s *sweep) stays(j *api.Job) bool {
@@ -130,9 +118,9 @@ func (s *sweep) stays(j *api.Job) bool {
 	case s.staying[j.PartOf]: // a move takes all documents of a job
 		s.note(j, "part", "not moved, because an earlier document of the same job is not")
 	case j.InDoubt != nil && j.State == "held":
-		s.note(j, "in-doubt", "not moved, because pages are in doubt: answer with printq job resolve")
+		s.note(j, "in-doubt", "not moved, because pages are in doubt: answer with printq job resolve, or name the job")
 	case !s.force && (j.State == "processing" || j.Printed > j.Start):
-		s.note(j, "begun", "not moved, because printing has begun: to print from page 1 at "+s.to+", name the job, or add --force")
+		s.note(j, "begun", "not moved, because printing has begun: to move it anyway, name the job, or add --force")
 	default:
 		return false
 	}

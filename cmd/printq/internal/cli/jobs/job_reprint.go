@@ -15,15 +15,36 @@ func newJobReprintCmd(a *cli.App) *cobra.Command {
 	var key string
 	c := &cobra.Command{
 		Use: "reprint ID", Short: "Print a job's document again, as a new job",
-		Example: "  printq job reprint 17 --from 5 -p backup", Args: cobra.ExactArgs(1),
+		Example: "  printq job reprint 17 --from 5 -p backup\n  printq job reprint 18 --from-label 8", Args: cobra.ExactArgs(1),
 		RunE: onJob(a, func(ctx context.Context, c *client.Client, id uint64) error {
+			if err := checkFrom(ctx, a, c, id, body.From); err != nil {
+				return err
+			}
 			err := PostJob(ctx, a, c, client.Request{Path: client.JobPath(id) + "/reprint", Key: key, Repeatable: true}, body)
 			return explainEnded(ctx, c, id, err)
 		}),
 	}
 	c.Flags().Uint32Var(&body.From, "from", 1, "start at page or sheet `N`; in ZPL, at format N with all its labels")
+	c.Flags().Uint32Var(&body.FromLabel, "from-label", 0, "start at the job's label `N`, counted over all quantities and copies")
+	c.MarkFlagsMutuallyExclusive("from", "from-label")
 	c.Flags().StringVarP(&body.Printer, "printer", "p", "", "print on `PRINTER` instead of the job's own printer")
 	cli.KeyFlag(c, &key)
 	a.CauseFlags(c, &body.Cause)
 	return c
+}
+
+// checkFrom keeps a person at a terminal from giving --from the number of a label, where it counts formats with quantities.
+// Programs rely on that meaning, so it stays everywhere else.
+func checkFrom(ctx context.Context, a *cli.App, c *client.Client, id uint64, from uint32) error {
+	var j api.Job
+	if from <= 1 || !a.Terminal {
+		return nil
+	}
+	if err := c.Get(ctx, client.JobPath(id), nil, &j); err != nil {
+		return err
+	}
+	if g := progressOf(&j); g.Unit == "label" && g.LeftOut == 0 && uint64(g.Total) != units(&j) {
+		return cli.Usage("job %d has quantities, and --from would count its formats: name the first of its %d labels to print with --from-label", id, g.Total)
+	}
+	return nil
 }

@@ -1,7 +1,9 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -60,16 +62,33 @@ If the job has another doubt by the time the answer arrives, nothing is changed.
 		if c.Flags().Changed("reprint-from") {
 			body.ReprintFrom = &from
 		}
-		if body.Doubt == 0 {
-			var job api.Job
-			if err := cl.Get(ctx, client.JobPath(id), nil, &job); err != nil {
-				return err
-			}
-			body.Doubt = openDoubt(&job)
-		}
-		return PostJob(ctx, a, cl, client.Request{Path: client.JobPath(id) + "/resolve", Key: key, Repeatable: body.Doubt != 0}, body)
+		return resolve(ctx, a, cl, id, key, body)
 	})
 	return c
+}
+
+// resolve sends an answer. One that names no doubt is for the job's present one.
+func resolve(ctx context.Context, a *cli.App, c *client.Client, id uint64, key string, body api.Resolve) error {
+	var job api.Job
+	if body.Doubt == 0 || body.CameOut != nil {
+		if err := c.Get(ctx, client.JobPath(id), nil, &job); err != nil {
+			return err
+		}
+	}
+	body.Doubt = cmp.Or(body.Doubt, openDoubt(&job))
+	err := PostJob(ctx, a, c, client.Request{Path: client.JobPath(id) + "/resolve", Key: key, Repeatable: body.Doubt != 0}, body)
+	if err == nil && body.CameOut != nil && job.State == "held" && body.Doubt == openDoubt(&job) { // otherwise it was a retry
+		warnRepeated(a, &job, *body.CameOut)
+	}
+	return err
+}
+
+// warnRepeated says what prints again if a count is below the job's recorded progress.
+func warnRepeated(a *cli.App, before *api.Job, cameOut uint32) {
+	if g := progressOf(before); cameOut < g.Out {
+		g.AtLeast, g.AtMost = cameOut, g.Out
+		fmt.Fprintf(a.Stderr, "printq: job %d had %d recorded as out, so it prints %s again\n", before.ID, g.Out, g.InDoubt())
+	}
 }
 
 // openDoubt returns the id of the doubt that waits for an answer; 0 if there is none, or the cluster gives no ids.

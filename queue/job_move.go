@@ -1,0 +1,138 @@
+package queue
+
+import (
+	"cmp"
+	"strings"
+
+	"printq/queue/queuepb"
+)
+
+// This file moves a job to another printer, where it continues after what is out (R29).
+
+// optionRaw sends a document as it is, whatever its device says that it reads.
+const optionRaw = "raw"
+
+func (t *transition) move(m *queuepb.Move) error {
+	j, err := t.changeableJob(m.Job)
+	if err != nil {
+		return err
+	}
+	if err := t.checkMove(j, m); err != nil {
+		return err
+	}
+	p, from := t.printers[m.Printer], j.printer.Name
+	switch {
+	case j.device != nil && m.Force:
+		t.goOnAt(j, p, m.StartOver, t.cutOff(j, stopMove))
+	case j.device != nil:
+		if j.Stopping == notStopping {
+			j.StartsOver = m.StartOver
+		}
+		if err := t.stop(j, stopMove, p.Name); err != nil {
+			return err
+		}
+	case j.state() == Held && (j.Reason == reasonHold || j.Reason == reasonDuplicate || j.Reason == Restored):
+		t.moveHeld(j, p, m.StartOver)
+	case t.version < PaperVersion:
+		t.transfer(j, p, Pending, "")
+	default:
+		t.goOnAt(j, p, m.StartOver, j.inDoubt())
+	}
+	t.writeMove(m, j, from)
+	return nil
+}
+
+func (t *transition) checkMove(j *job, m *queuepb.Move) error {
+	p := t.printers[m.Printer]
+	switch {
+	case p == nil:
+		return refuse("no-printer", m.Printer)
+	case p == j.printer:
+		return refuse("job-at-printer", j.Id, p.Name)
+	case p.checkOwner(j.Owner) != nil:
+		return p.checkOwner(j.Owner)
+	case j.incoming():
+		return refuse("job-incoming", j.Id)
+	case j.inDoubt() && t.version < PaperVersion:
+		return unresolved(j)
+	}
+	if err := t.checkDestination(p, j); err != nil || !m.Force {
+		return err
+	}
+	return t.checkNotCanceled(j)
+}
+
+// checkDestination checks that a printer reads the jobs, as far as its devices have said, and that they are within its limits.
+func (t *transition) checkDestination(p *printer, jobs ...*job) error {
+	for _, j := range jobs {
+		formats, takes := t.takes(p.Name, j.Format, true)
+		if !takes && t.version >= PaperVersion && OptionValue(j.Options, optionRaw) != "true" {
+			return refuse("move-format", p.Name, j.Id, j.Format, strings.Join(formats, ", "))
+		}
+	}
+	return p.checkArrivals(jobs...)
+}
+
+// moveHeld moves a job that stays held.
+func (t *transition) moveHeld(j *job, p *printer, startOver bool) {
+	reason := j.Reason
+	if startOver {
+		if j.startOver(); reason == Restored { // what its devices have printed no longer matters
+			reason = reasonHold
+		}
+	}
+	t.transfer(j, p, Held, reason)
+}
+
+// finishMove moves a job whose attempt has stopped. If its destination was removed meanwhile, it is held where it is.
+func (t *transition) finishMove(j *job) {
+	to, doubt := t.printers[j.MoveTo], t.version >= PaperVersion && j.attempt().Outcome == reasonInDoubt
+	j.MoveTo = ""
+	switch {
+	case to != nil:
+		t.goOnAt(j, to, j.StartsOver, doubt)
+	case doubt:
+		t.moveDoubt(j, j.printer)
+	default:
+		t.to(j, Held, reasonNoPrinter)
+	}
+}
+
+// goOnAt lets a job that has no device print at p. With doubt, the log does not know where its rest begins.
+func (t *transition) goOnAt(j *job, p *printer, startOver, doubt bool) {
+	switch {
+	case t.version < PaperVersion:
+		j.rewind()
+	case startOver:
+		j.startOver()
+	case doubt:
+		t.moveDoubt(j, p)
+		return
+	case j.Printed == j.total(): // it was stopped by force after its last unit
+		t.transfer(j, p, Completed, t.completedAs(j))
+		return
+	}
+	t.transfer(j, p, Pending, "")
+	j.keepProgress() // only now, so that the job gets the options that checkArrivals has seen
+}
+
+// moveDoubt holds a job in doubt at p. Its question stays about the printer at which the paper lies.
+func (t *transition) moveDoubt(j *job, p *printer) {
+	paperAt := cmp.Or(j.PrintsAt, j.Printer)
+	if t.transfer(j, p, Held, reasonInDoubt); paperAt != p.Name {
+		j.PrintsAt = paperAt
+	}
+}
+
+func (t *transition) writeMove(m *queuepb.Move, j *job, from string) {
+	t.begin("move", from, j.Id)
+	t.str("to", m.Printer)
+	t.str("state", j.state().String())
+	t.str("stopping", j.stopping())
+	if m.StartOver {
+		t.flag("start_over", true)
+	}
+	t.writeForce(j, m.Force)
+	t.cause(m.Cause)
+	t.end()
+}
