@@ -10,19 +10,24 @@ import (
 	"printq/queue"
 )
 
-// One unit may keep a label printer busy for an hour. So after a cancel, hold or move, whichever operation has the device tells
-// the printer to discard its labels. A change of leader alone never does.
+// One unit may keep a printer busy for an hour. So after a cancel, hold or move, whichever operation has the device tells
+// a label printer to discard its labels, and a print head to stop its unit. A change of leader alone never does.
 
 // unwanted reports whether somebody has called off what the printer may still have.
 func (c *Core) unwanted() bool {
 	w := c.drive.Work
-	return c.forced || w != nil && w.Stopping && !w.Withdrawn
+	return c.endedByForce() || w != nil && w.Stopping && !w.Withdrawn
+}
+
+// endedByForce reports whether the printer may still have units of an attempt that the log has ended.
+func (c *Core) endedByForce() bool {
+	return c.forced || c.drive.Class == queue.Fenced && c.drive.CalledOff
 }
 
 // atPrinter reports whether the printer may have units that are not out.
 func (c *Core) atPrinter() bool {
 	w := c.drive.Work
-	return c.forced || w != nil && (c.drive.Class == queue.Fenced || w.Intended > w.Printed)
+	return c.endedByForce() || w != nil && (c.drive.Class == queue.Fenced || w.Intended > w.Printed)
 }
 
 // noteForced looks at a change of the device's state for an attempt that ends by force before the device is open.
@@ -35,23 +40,38 @@ func (c *Core) noteForced(next queue.Drive) {
 
 // checkUnwanted passes the news on to the operation under way.
 func (p *planner) checkUnwanted() {
-	if p.op == nil || p.op.discards || !p.leads || !p.unwanted() {
+	if p.op == nil || p.op.discards || !p.leads {
 		return
 	}
-	if p.op.Kind == SendWindow && p.op.stopped || p.op.Kind == PrintUnit || p.op.inherits {
+	outdated := p.op.Kind == CloseAttempt && p.op.Closing != p.closing(p.op.Closing.Attempt)
+	if outdated || p.unwanted() && (p.op.Kind == SendWindow && p.op.stopped || p.op.Kind == PrintUnit || p.op.inherits) {
 		op := *p.op // the goroutine that runs the operation reads the old one
 		op.discards = true
 		p.op, p.todo.discard = &op, op.ID
 	}
 }
 
-// untilUnwanted returns the context of a request that may wait for labels at a print head. It ends when they are called off,
+// untilUnwanted returns the context of a request that may wait for a unit at a print head. It ends when that is called off,
 // so that the next request can tell the head.
 func (w *worker) untilUnwanted(ctx context.Context, op *Operation) (context.Context, func()) {
 	if _, ok := w.device.(*head.Device); !ok || op.discards {
 		return ctx, func() {}
 	}
 	return device.UntilStopped(ctx, op.discard, headGrace)
+}
+
+// stopRemoved tries once to stop the unit at a print head whose device was removed. The log will not ask for that any more.
+func (l *loop) stopRemoved(w *worker) {
+	h, ok := w.device.(*head.Device)
+	if !ok || w.unended == nil || !w.core.leads {
+		return
+	}
+	ctx, cancel := context.WithTimeout(l.ctx, silence)
+	l.running.Go(func() {
+		defer cancel()
+		_, _ = h.Close(ctx, *w.unended) // the job is in doubt either way
+		_ = h.Release()
+	})
 }
 
 // headGrace lets a request that is about to succeed keep its connection.

@@ -1,6 +1,8 @@
 package printer
 
 import (
+	"time"
+
 	"printq/printer/device"
 	"printq/printer/internal/setting"
 	"printq/queue"
@@ -11,6 +13,8 @@ func (p *planner) fenced(w *queue.Work) {
 	switch {
 	case !p.stops(w) && p.allOut():
 		p.complete(w)
+	case !p.stops(w) && p.session.expired == w.Attempt && !w.Expires.IsZero():
+		p.yield(w) // the log withdraws the attempt (R28)
 	case !p.stops(w):
 		p.recordProgress(w)
 		p.printUnit(w, p.unitsOut())
@@ -31,16 +35,27 @@ func (p *planner) printUnit(w *queue.Work, n int) {
 	if p.drawing(w) == nil { // rendered pages contain their commands
 		options = setting.Encode(w.Format, w.Options)
 	}
+	var expires time.Time
+	if n == w.Start {
+		expires = w.Expires
+	}
 	p.begin(&Operation{Kind: PrintUnit, Work: w, Number: page, Unit: device.Unit{
 		Token: p.drive.Token, Epoch: p.drive.Epoch, Attempt: w.Attempt, Job: w.Job,
 		Copy: n/w.Units + 1, Page: page, PerCopy: w.Units, Torn: w.Torn && n == w.Start, Limited: w.Watched,
-		First: n == w.Start, Last: n+1 == w.Units*w.Copies, Sides: sides, Options: options,
+		First: n == w.Start, Last: n+1 == w.Units*w.Copies, Sides: sides, Options: options, Expires: expires,
 	}})
 }
 
 // closeAttempt closes an attempt at the device. w is its job if the device is still bound to it.
 func (p *planner) closeAttempt(attempt uint64, w *queue.Work) {
-	p.begin(&Operation{Kind: CloseAttempt, Work: w, Closing: device.Closing{
-		Token: p.drive.Token, Epoch: p.drive.Epoch, Attempt: attempt, Discard: w == nil || p.unwanted(),
-	}})
+	p.begin(&Operation{Kind: CloseAttempt, Work: w, Closing: p.closing(attempt)})
+}
+
+// closing returns the request to close an attempt. Of one that the log has ended, no further byte may be sent (R15).
+func (c *Core) closing(attempt uint64) device.Closing {
+	w := c.drive.Work
+	ended := w == nil || w.Attempt != attempt
+	return device.Closing{
+		Token: c.drive.Token, Epoch: c.drive.Epoch, Attempt: attempt, Discard: ended || c.unwanted(), Force: ended, Hold: !ended && w.Holding,
+	}
 }

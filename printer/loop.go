@@ -250,6 +250,7 @@ func (l *loop) releaseIdle(w *worker) {
 		w.disconnect() // others may want to print there
 	}
 	if drive.Removed {
+		l.stopRemoved(w)
 		w.close()
 		delete(l.workers, drive.Device)
 		l.dropStats(drive.Device)

@@ -3,7 +3,6 @@ package printer
 import (
 	"context"
 	"errors"
-	"time"
 
 	"printq/internal/ticket"
 	"printq/printer/device"
@@ -89,11 +88,10 @@ type Operation struct {
 	discard  chan struct{}
 	abort    context.CancelCauseFunc
 
-	inherits   bool // OpenDevice: the printer may have units of an earlier claim
-	discards   bool // discard is closed, or Todo.discard was returned
-	stopped    bool // Todo.Stop was returned
-	aborted    bool // Todo.Abort was returned
-	started    time.Time
+	inherits   bool   // OpenDevice: the printer may have units of an earlier claim
+	discards   bool   // discard is closed, or Todo.discard was returned
+	stopped    bool   // Todo.Stop was returned
+	aborted    bool   // Todo.Abort was returned
 	leadership uint64 // the Core's when the operation started
 }
 

@@ -61,7 +61,8 @@ func (p *planner) propose(d decision, command *queuepb.Command) {
 
 // report proposes to record what the device waits for, if that has changed.
 func (p *planner) report() {
-	if p.trouble == (trouble{}) && (!reportedByCore(p.drive.Reason) || !p.healthy()) {
+	p.outdated = p.outdated && p.trouble == trouble{} && p.drive.Reason != ""
+	if p.trouble == (trouble{}) && (!reportedByCore(p.drive.Reason) || !p.healthy() && !p.outdated) {
 		return // nothing to report, or the reason in the log may still hold
 	}
 	sameReason := p.trouble.reason == p.drive.Reason

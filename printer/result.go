@@ -85,8 +85,12 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		op.Kind == SendWindow && (fault == "" || !untouched(r.Err)):
 		c.interrupt(now, op, r)
 	case errors.As(r.Err, new(motion.Underway)):
-		c.retry, c.trouble = backoff{until: now.Add(firstRetry)}, trouble{}
+		c.retry, c.trouble, c.outdated = backoff{until: now.Add(firstRetry)}, trouble{}, true
 		c.watchdog.rewind()
+	case errors.Is(r.Err, device.ErrExpired) && !op.Unit.Expires.IsZero():
+		if c.delay(&c.retry, now); !now.Before(op.Unit.Expires) { // a head errs on the early side
+			c.session.expired = op.Unit.Attempt
+		}
 	case op.Kind == CloseAttempt && c.closeUnsent(op.Closing.Attempt, r.Err):
 	case errors.Is(r.Err, device.ErrStale), errors.Is(r.Err, device.ErrRefused), errors.Is(r.Err, errClass):
 		c.breakSession(now, op)

@@ -90,7 +90,7 @@ func (d *Driver) SiteArrived(site string) {
 func (c *Core) Wake() {
 	c.retry, c.reclaim = backoff{count: min(c.retry.count, 1)}, backoff{}
 	if c.trouble.reason == queue.WaitsForSite {
-		c.trouble = trouble{}
+		c.trouble, c.outdated = trouble{}, c.drive.Work != nil // opening may have to wait for its labels
 	}
 }
 

@@ -48,6 +48,12 @@ func (d distantDevice) Close(ctx context.Context, c device.Closing) (device.Mark
 	return d.polledDevice.Close(ctx, c)
 }
 
+func (l *fakeLog) joinShop() {
+	code := make([]byte, sha256.Size)
+	l.fact(&queuepb.Command{Body: &queuepb.Command_InviteSite{InviteSite: &queuepb.InviteSite{Name: "shop", Sha256: code, Expires: 1 << 62}}})
+	l.fact(&queuepb.Command{Body: &queuepb.Command_JoinSite{JoinSite: &queuepb.JoinSite{Sha256: code, Key: code}}})
+}
+
 // driveAtSite runs a test with the printer till at the site shop.
 func driveAtSite(t *testing.T, test func(*fakeLog, *fakeSites, *fakeDevice, *panel)) {
 	sites, p := new(fakeSites), &panel{level: 80}
@@ -58,9 +64,7 @@ func driveAtSite(t *testing.T, test func(*fakeLog, *fakeSites, *fakeDevice, *pan
 	}, func(l *fakeLog, _ []*fakeDevice) {
 		l.Decide(1, &queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
 		settle()
-		code := make([]byte, sha256.Size)
-		l.fact(&queuepb.Command{Body: &queuepb.Command_InviteSite{InviteSite: &queuepb.InviteSite{Name: "shop", Sha256: code, Expires: 1 << 62}}})
-		l.fact(&queuepb.Command{Body: &queuepb.Command_JoinSite{JoinSite: &queuepb.JoinSite{Sha256: code, Key: code}}})
+		l.joinShop()
 		l.printer("till", "socket://192.0.2.1?site=shop")
 		settle()
 		test(l, sites, d, p)

@@ -14,8 +14,8 @@ import (
 // errClass means that a device lacks the methods of the class it reported.
 var errClass = errors.New("device does not support the operations of its class")
 
-// A worker runs the operations of one device, one at a time. While one runs, its goroutine owns device, uri, used
-// and document; at other times the loop does.
+// A worker runs the operations of one device, one at a time. While one runs, its goroutine owns device, uri, used,
+// document and unended; at other times the loop does.
 type worker struct {
 	core      *Core
 	timer     *time.Timer
@@ -31,6 +31,7 @@ type worker struct {
 	uri      string        // of device
 	used     bool          // it may hold connections
 	document documentReader
+	unended  *device.Closing // stops the unit that a print head may still be sending; nil: none
 }
 
 // run runs one operation to its end.
@@ -108,6 +109,11 @@ func (w *worker) runFenced(ctx context.Context, op *Operation, unit device.Unit,
 		r.Unsent = errors.Is(r.Err, tunnel.ErrNotConnected)
 	case op.Kind == CloseAttempt:
 		r.Mark, r.Err = fenced.Close(ctx, op.Closing)
+	}
+	if r.Err == nil {
+		w.unended = nil
+	} else if op.Kind == PrintUnit {
+		w.unended = &device.Closing{Token: unit.Token, Epoch: unit.Epoch, Attempt: unit.Attempt, Discard: true, Force: true}
 	}
 	if h, ok := w.device.(*head.Device); ok && op.Work != nil {
 		r.Sent = h.Labels(op.Work.Attempt)

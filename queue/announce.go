@@ -105,6 +105,9 @@ func (t *transition) yield(m *queuepb.Yield) error {
 	}
 	j, a := d.job, d.job.attempt()
 	switch {
+	case d.class() == Fenced && t.pastTTL(j): // its print head no longer takes the first unit
+		t.expireResumed(d)
+		return nil
 	case d.class() == Fenced:
 		return refuse("no-yield-in-class", d.class())
 	case j.Stopping != notStopping:

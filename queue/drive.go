@@ -30,7 +30,7 @@ type Drive struct {
 	Recall *Recall
 	// Closing is an attempt to close at the device before anything else is printed; 0: none.
 	Closing uint64
-	// CalledOff reports that the printer may still be making the labels of an attempt that was ended by force.
+	// CalledOff reports that the printer may still be making the labels, or a print head sending a unit, of an attempt that was ended by force.
 	CalledOff bool
 	// Abandoned is an attempt to cancel at a whole-job device before anything else is printed; nil: none. It has no document.
 	Abandoned *Work
@@ -109,6 +109,8 @@ type Work struct {
 	Withdrawn bool
 	// Holding, with Stopping, reports that the job is to be held, and will continue after what came out.
 	Holding bool
+	// Expires is when it is too late for a fenced device to begin the attempt (R28); zero: never.
+	Expires time.Time
 
 	// On a device without a fence: units that were announced and that the device has taken completely, over all copies,
 	// pages of the unit after Printed that are out, and the device's own id of the job.
@@ -184,6 +186,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil
 		w.Watched, w.Torn = s.version >= PaperVersion && !w.Check, d.Torn
+		w.Expires = s.beginBy(d)
 		drive.Work = w
 	}
 	return drive

@@ -1,5 +1,7 @@
 package queue
 
+import "time"
+
 // This file is rule R28: a time to live is a condition of every entry that would let a job's first paper out. The leader's
 // sweep (expire.go) may come later than such an entry, as after a power cut.
 
@@ -36,6 +38,15 @@ func (t *transition) tooLate(d *device) bool {
 		t.markOverdue(d)
 	}
 	return d.causeToLeave() == causeExpired
+}
+
+// beginBy returns Work.Expires for the device's job.
+func (s *State) beginBy(d *device) time.Time {
+	j := d.job
+	if s.version < PaperVersion || d.class() != Fenced || !hasTTL(&j.Job) || j.Reserved != 0 || j.isCheck() || j.begunAtDevice() {
+		return time.Time{}
+	}
+	return time.Unix(0, j.Submitted.GetTime()).Add(time.Duration(j.Ttl))
 }
 
 // expireUnsent aborts the device's job if it is too late to send its first unit, and reports whether it did.

@@ -82,18 +82,18 @@ func (d *ident) exact() string {
 // unnamed are fields that are not part of an ident: they change only waiting times, counters and texts. In the search
 // every wait is over at once, and operations are compared by their content.
 var unnamed = []string{
-	"random", "retry", "reclaim", "trouble", "stats", "sequence", "leadership", "started", "ID", "tries", "again",
+	"random", "retry", "reclaim", "trouble", "stats", "sequence", "leadership", "flow", "outdated", "ID", "tries", "again",
 	"URI", "Printer", "Cluster", "Identity", "Reason", "values", "Detail", "Name", "User", "Format", "Bytes",
 	"SHA256", "Document", "Ext", "Size", "Body", "About", "Formats", "Capabilities", "Options", "progress", "waits", "draws", "stop", "abort",
 	"Drawing", "Layout", "layout", "ranges", "Warnings", "content", "inspection", "takeover", "Watcher", "Unwatched", "Uptime",
 	// The search has no watchdog, and its devices neither cut receipts nor discard labels.
-	"watchdog", "Torn", "forced", "inherits", "discards", "discard", "Discard", "Holding",
+	"watchdog", "Torn", "forced", "inherits", "discards", "discard", "Discard", "Holding", "Force", "Hold", "CalledOff",
 }
 
 // The core uses only the constant fields of an operation's Work.
 var operationType = reflect.TypeFor[printer.Operation]()
 
-var ordinals = []string{"Attempt", "attempt", "Closing", "unclear"}
+var ordinals = []string{"Attempt", "attempt", "Closing", "unclear", "expired"}
 
 type field struct {
 	number  int

@@ -10,7 +10,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"strings"
@@ -38,6 +37,8 @@ type Device struct {
 	waiting  string      // the header of the last unit if the head has said that it waits, so that it may have its bytes
 	labels   labelReport // of the last response
 	answered time.Time   // when the last unit was acknowledged
+	reading  reading     // of the head's stopwatch
+	readAt   time.Time   // when that arrived; zero: never
 }
 
 var _ device.Fenced = (*Device)(nil)
@@ -112,7 +113,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	request := Open{Token: tokenOf(o.Token), Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew, Printable: o.Printable}
 	select {
 	case <-o.Discard:
-		request.Discard = true
+		request.Discard, request.Force, request.Hold = true, o.Force, o.Hold
 	default:
 	}
 	err := d.call(ctx, "/v1/open", request, &s)
@@ -145,7 +146,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 // Close implements device.Fenced.
 func (d *Device) Close(ctx context.Context, c device.Closing) (device.Mark, error) {
 	var s State
-	err := d.call(ctx, "/v1/close", Close{tokenOf(c.Token), c.Epoch, c.Attempt, c.Discard}, &s)
+	err := d.call(ctx, "/v1/close", Close{tokenOf(c.Token), c.Epoch, c.Attempt, c.Discard, c.Force, c.Hold}, &s)
 	return s.Mark.device(), err
 }
 
@@ -161,13 +162,20 @@ func (d *Device) Print(ctx context.Context, u device.Unit) error {
 	if err != nil {
 		return fmt.Errorf("encode the unit: %w", err)
 	}
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.base+"/v1/print", io.LimitReader(u.Body, u.Size))
+	reads, cancel := context.WithCancel(ctx)
+	body := d.newTransfer(reads, u)
+	defer body.end()
+	defer cancel()
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.base+"/v1/print", body)
 	if err != nil {
 		return fmt.Errorf("print at the head: %w", err)
 	}
 	r.ContentLength = u.Size
 	r.Header.Set("Printq-Unit", string(header))
-	if waiting == string(header) {
+	if err := d.putDeadline(ctx, r.Header, u.Expires); err != nil {
+		return err
+	}
+	if waiting == string(header) || body.expired() {
 		r.Header.Set("Expect", "100-continue") // the head does not ask for the bytes of a unit that it is printing
 	}
 	err = d.do(r, nil)
@@ -223,6 +231,7 @@ func (d *Device) do(r *http.Request, answer any) error {
 	}
 	defer resp.Body.Close()
 	d.readLabels(resp.Header)
+	d.readStopwatch(resp.Header)
 	switch status := resp.StatusCode; {
 	case status == http.StatusNoContent && answer == nil:
 		return nil

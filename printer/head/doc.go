@@ -13,7 +13,7 @@
 //	POST /v1/print   Unit in the header Printq-Unit, its bytes in the body → 204
 //	POST /v1/close   Close   → State        closes an attempt
 //	POST /v1/poll    → the printer's condition, if it is idle
-//	POST /v1/ping    → 204                  before the first unit at a site
+//	POST /v1/ping    → 204                  shows that the line works
 //	GET  /v1/status  → Status               for people and scripts
 //
 // Each request has the head's secret in the header Authorization: Bearer. The answer to a failed request is a
@@ -21,6 +21,7 @@
 // connection tears no page. If a unit takes longer than [Patience], the request fails and the unit goes on; the
 // same request waits for it again. But a unit of which the printer has no byte yet is dropped if the printer has stopped,
 // the request is given up, or the head is opened or closed: it must not print after its job was called off.
+// It is also dropped at the time in its header Printq-Deadline, which refers to the header Printq-Stopwatch of the responses.
 //
 // The head's certificate is self-signed. Its identity is the SHA-256 of its public key. The log records it when the
 // head is opened first; if it changes, the printer stops until the head is adopted.
@@ -64,8 +65,10 @@ type Open struct {
 	Renew   string `json:"renew,omitempty"`
 	// Printable is device.Opening.Printable.
 	Printable bool `json:"printable,omitempty"`
-	// Discard is as in Close, for a unit of an older token.
+	// Discard, Force and Hold are as in Close, for a unit of an older token.
 	Discard bool `json:"discard,omitempty"`
+	Force   bool `json:"force,omitempty"`
+	Hold    bool `json:"hold,omitempty"`
 }
 
 // Close is the request body of /v1/close.
@@ -73,8 +76,10 @@ type Close struct {
 	Token   Token  `json:"token"`
 	Epoch   string `json:"epoch"`
 	Attempt uint64 `json:"attempt"`
-	// Discard makes a label printer drop the rest of the unit under way, which is then unclear. Older heads let it finish.
+	// Discard, Force and Hold are as in device.Closing. A unit that is cut off is unclear. Older heads let it finish.
 	Discard bool `json:"discard,omitempty"`
+	Force   bool `json:"force,omitempty"`
+	Hold    bool `json:"hold,omitempty"`
 }
 
 // Unit is the value of the header Printq-Unit of /v1/print, as JSON. See [device.Unit].
@@ -141,7 +146,7 @@ type Status struct {
 	Detail string `json:"detail,omitempty"`
 }
 
-// A Problem is the response to a failed request. Kind is stale, refused, waits, format, language or failed.
+// A Problem is the response to a failed request. Kind is stale, refused, expired, waits, format, language or failed.
 type Problem struct {
 	Kind   string `json:"kind"`
 	Reason string `json:"reason,omitempty"` // of kind waits: a printer-state-reasons keyword
@@ -158,6 +163,7 @@ var kinds = []struct {
 }{
 	{device.ErrStale, "stale", 409},
 	{device.ErrRefused, "refused", 409},
+	{device.ErrExpired, "expired", 409},
 	{device.ErrFormat, "format", 415},
 	{device.ErrLanguage, "language", 415},
 }

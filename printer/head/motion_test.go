@@ -37,7 +37,7 @@ func TestHeadSaysWhetherItsUnitMoves(t *testing.T) {
 			t.Fatalf("%#v, want it to move: %v", err, moves)
 		}
 		s.mu.Lock()
-		s.task.moved = s.task.moved.Add(-stillTime)
+		s.task.worksUntil = s.task.worksUntil.Add(-stillTime)
 		s.mu.Unlock()
 	}
 }

@@ -16,10 +16,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"printq/internal/typed"
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 	"printq/queue"
 )
 
@@ -45,14 +47,15 @@ type Options struct {
 
 // A Server is a print head. At most one unit prints at a time.
 type Server struct {
-	options  Options
-	printer  device.Stream
-	identity string
-	boot     string // hostBoot
-	after    func(time.Duration) (<-chan time.Time, func())
-	ctx      context.Context // of the tasks; ends when the server is closed or cannot go on
-	stop     context.CancelCauseFunc
-	running  sync.WaitGroup
+	options   Options
+	printer   device.Stream
+	identity  string
+	boot      string // hostBoot
+	stopwatch stopwatch
+	after     func(time.Duration) (<-chan time.Time, func())
+	ctx       context.Context // of the tasks; ends when the server is closed or cannot go on
+	stop      context.CancelCauseFunc
+	running   sync.WaitGroup
 
 	printing sync.Mutex // guards the printer, opened and ready; locked before mu
 	opened   bool       // the printer has answered Open since the head started, and the last time
@@ -64,6 +67,8 @@ type Server struct {
 	uri            string       // of printer; who changes the two also holds printing
 	poll           *poll        // the last one, or nil
 	task           *task        // under way, or nil
+	last           *task        // the last unit that has ended, or nil
+	forced         bool         // it was cut off by force, and the printer has not been opened since
 	loan           *loan        // of the task if that is a check
 	reason, detail string       // what the printer waits for
 	labels         labelReport  // of the latest unit
@@ -86,6 +91,7 @@ func NewServer(identity string, o Options) (*Server, error) {
 	}
 	EraseUnits(o.Dir)
 	s := &Server{options: o, printer: o.Printer, uri: o.URI, identity: identity, boot: hostBoot(), store: st, after: o.After}
+	s.stopwatch = stopwatch{rand.Text(), time.Now()}
 	if s.after == nil {
 		s.after = func(d time.Duration) (<-chan time.Time, func()) {
 			t := time.NewTimer(d)
@@ -144,6 +150,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	answer, err := s.serve(r)
 	if !errors.Is(err, errForbidden) {
 		s.reportLabels(w.Header())
+		s.stopwatch.read().put(w.Header(), stopwatchHeader)
 	}
 	respond(w, answer, err)
 }
@@ -235,6 +242,10 @@ func (s *Server) receive(r *http.Request) error {
 	case done, err != nil:
 		return err
 	}
+	deadline := readingIn(r.Header, deadlineHeader)
+	if s.stopwatch.until(deadline) <= 0 {
+		return device.ErrExpired
+	}
 	f, err := os.CreateTemp(s.options.Dir, "unit-")
 	if err != nil {
 		return &device.Trouble{Reason: "spool-area-full", Detail: err.Error()}
@@ -247,7 +258,7 @@ func (s *Server) receive(r *http.Request) error {
 		discard(f)
 		return &device.Trouble{Reason: "connecting-to-device", Detail: err.Error()}
 	}
-	return s.print(r.Context(), u, f)
+	return s.print(r.Context(), u, deadline, f)
 }
 
 // decided returns the task that prints a unit already, or reports whether it is out, or returns why it is refused.
@@ -264,6 +275,9 @@ func (s *Server) decided(u Unit, uri string) (t *task, done bool, err error) {
 	if uri != s.uri {
 		return nil, false, fmt.Errorf("%w: the printer was opened with other options", device.ErrRefused)
 	}
+	if t := s.last; t != nil && t.unit == u && t.saidToWork && t.dropped == nil { // it has ended between two requests
+		return t, false, nil
+	}
 	verdict, err := f.Print(u.page())
 	return nil, verdict == device.Repeats, err
 }
@@ -274,7 +288,7 @@ func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
 		return state, err
 	}
 	o.Discard = o.Discard && o.Cluster == s.status().Cluster
-	if err := s.idle(ctx, o.Token, math.MaxUint64, o.Discard); err != nil {
+	if err := s.idle(ctx, Close{Token: o.Token, Attempt: math.MaxUint64, Discard: o.Discard, Force: o.Force, Hold: o.Hold}); err != nil {
 		return nil, err
 	}
 	if err := s.settle(ctx, o, uri); err != nil {
@@ -330,15 +344,12 @@ func (s *Server) refuseStale(o Open) (*State, error) {
 	return s.state(), f.Open(o.Token.queue())
 }
 
-// idle waits for the task under way, for at most Patience. It drops a unit that has not begun, unless that is of a later token
-// or attempt. If such a unit has begun and is unwanted, a label printer discards its rest.
-func (s *Server) idle(ctx context.Context, token Token, attempt uint64, unwanted bool) error {
+// idle waits for the task under way, for at most Patience. It calls it off first, unless it is of a later token or attempt.
+func (s *Server) idle(ctx context.Context, c Close) error {
 	s.mu.Lock()
 	t := s.task
-	if t != nil && !token.queue().Less(t.unit.Token.queue()) && attempt >= t.unit.Attempt {
-		if t.drop(); unwanted {
-			t.callOff()
-		}
+	if t != nil && !c.Token.queue().Less(t.unit.Token.queue()) && c.Attempt >= t.unit.Attempt {
+		t.callOff(c)
 	}
 	s.mu.Unlock()
 	if t == nil {
@@ -354,7 +365,7 @@ func (s *Server) idle(ctx context.Context, token Token, attempt uint64, unwanted
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.waitsFor("a unit is printing")
+	return s.busyWith(t, "a unit is printing")
 }
 
 // settle opens the printer. If a unit was begun and did not end, the printer's page counter may show that it did
@@ -365,8 +376,14 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		return &device.Trouble{Reason: "connecting-to-device", Detail: "the printer is busy with another request"}
 	}
 	defer s.printing.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	var motions atomic.Int64
+	ctx, cancel := context.WithTimeout(motion.Count(ctx, &motions), 30*time.Second)
 	defer cancel()
+	defer time.AfterFunc(readyTime, func() {
+		if motions.Load() > 0 { // say so before the driver takes the head for silent
+			cancel()
+		}
+	}).Stop()
 	s.ready = readiness{}
 	if err := s.use(uri); err != nil {
 		return err
@@ -374,6 +391,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	opening := device.Opening{Printable: o.Printable}
 	s.mu.Lock()
 	b := s.store.record.Begun
+	o.Discard = o.Discard || s.forced
 	s.mu.Unlock()
 	opening.InFlight = b != nil // a receipt may still come out when the printer is refilled
 	if b != nil && b.Counts {
@@ -390,10 +408,14 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	}
 	opening.Adopt = o.Adopt
 	if err := s.openPrinter(ctx, opening); err != nil {
+		if ctx.Err() != nil && motions.Load() > 0 { // the unit's labels are still coming out
+			return motion.Underway{Err: err}
+		}
 		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.forced = false
 	r := s.store.record
 	if b != nil && b.Labels && (b.Due == 0 || r.Traits&queue.NoReprint != 0) { // labels may be missing between the others
 		s.about.Drain.First = 0
@@ -412,7 +434,11 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 
 // close closes an attempt after its unit under way has ended.
 func (s *Server) close(ctx context.Context, c Close) (*State, error) {
-	if err := s.idle(ctx, c.Token, c.Attempt, c.Discard && c.Epoch == s.status().Epoch); err != nil {
+	c.Discard = c.Discard && c.Epoch == s.status().Epoch
+	if err := s.idle(ctx, c); err != nil {
+		return nil, err
+	}
+	if err := s.discardRest(ctx); err != nil {
 		return nil, err
 	}
 	s.mu.Lock()

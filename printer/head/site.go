@@ -46,8 +46,10 @@ func (d *Device) Ping(ctx context.Context) error {
 	if d.site == nil || fresh {
 		return nil
 	}
-	return d.call(ctx, "/v1/ping", struct{}{}, nil)
+	return d.ping(ctx)
 }
+
+func (d *Device) ping(ctx context.Context) error { return d.call(ctx, "/v1/ping", struct{}{}, nil) }
 
 // ping fails if the agent has restarted and its printer is off. The driver then keeps its claim, under which it can end a job that it has
 // not sent. A new claim would tie the job to the printer until that answers.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -18,38 +17,35 @@ import (
 
 // A task prints one unit. It belongs to the server: once the printer gets the unit, it goes on if the request ends.
 type task struct {
-	unit Unit
-	done chan struct{}
-	err  error // valid when done is closed
+	unit     Unit
+	deadline reading // for its first byte
+	done     chan struct{}
+	err      error // valid when done is closed
 
-	// Server.mu guards these. A task is never both begun and dropped.
-	begun, dropped bool
-	stop           chan struct{} // closed when it is dropped
+	abort   context.CancelCauseFunc
+	motions atomic.Int64
+	holding atomic.Bool // device.Window.Holding
 
-	motions atomic.Int64 // since moved
-	moved   time.Time    // when any were last seen; Server.mu guards it
-
-	unwanted chan struct{} // device.Window.Discard
-	callOff  func()        // closes it
+	// Server.mu guards the rest. A task is never both begun and dropped.
+	begun, forced  bool
+	dropped        error         // why; nil: it was not
+	stop, unwanted chan struct{} // device.Window.Stop and Discard
+	seen           int64         // motions
+	worksUntil     time.Time     // unless there are more
+	saidToWork     bool          // in the last answer about it
 }
 
-// stillTime is how long a unit counts as printing after its last motion.
-const stillTime = time.Minute
-
-var errDropped = &device.Trouble{Reason: "connecting-to-device", Detail: "the printer was not ready for the page"}
-
-// drop keeps the unit from printing, unless it has begun. The caller holds Server.mu.
-func (t *task) drop() {
-	if !t.begun && !t.dropped {
-		t.dropped = true
-		close(t.stop)
-	}
-}
+const (
+	// stillTime is how long a unit counts as printing after its last motion.
+	stillTime = time.Minute
+	// readyTime is how long a printer may take to get ready. It is less than the driver waits for an answer.
+	readyTime = 25 * time.Second
+)
 
 // print prints the unit whose bytes are in spooled, and removes that file when it is no longer needed. It returns
 // when the unit is out or refused, or after Patience.
-func (s *Server) print(ctx context.Context, u Unit, spooled *os.File) error {
-	t, err := s.begin(u, spooled)
+func (s *Server) print(ctx context.Context, u Unit, deadline reading, spooled *os.File) error {
+	t, err := s.begin(u, deadline, spooled)
 	if t == nil {
 		discard(spooled)
 		return err
@@ -59,7 +55,7 @@ func (s *Server) print(ctx context.Context, u Unit, spooled *os.File) error {
 
 // begin starts a task for the unit, or returns the one that prints it already. A nil task with a nil error means
 // that the unit is out.
-func (s *Server) begin(u Unit, spooled *os.File) (*task, error) {
+func (s *Server) begin(u Unit, deadline reading, spooled *os.File) (*task, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.failed != nil {
@@ -80,10 +76,13 @@ func (s *Server) begin(u Unit, spooled *os.File) (*task, error) {
 	if err != nil || verdict != device.Prints {
 		return nil, err
 	}
-	t := &task{unit: u, done: make(chan struct{}), stop: make(chan struct{}), unwanted: make(chan struct{})}
-	t.callOff = sync.OnceFunc(func() { close(t.unwanted) })
+	ctx, abort := context.WithCancelCause(s.ctx)
+	t := &task{unit: u, deadline: deadline, abort: abort, done: make(chan struct{}), stop: make(chan struct{}), unwanted: make(chan struct{})}
+	if s.last == nil || s.last.err == nil || s.last.unit != u { // else a printer that is off would seem to work at each try
+		t.worksUntil = time.Now().Add(readyTime)
+	}
 	s.task = t
-	s.running.Go(func() { s.run(t, f.Mark, spooled) })
+	s.running.Go(func() { s.run(ctx, t, f.Mark, spooled) })
 	return t, nil
 }
 
@@ -93,45 +92,55 @@ func (s *Server) await(ctx context.Context, t *task) error {
 	defer stop()
 	select {
 	case <-t.done:
-		return t.err
 	case <-timer:
 	case <-ctx.Done():
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.task != t {
+		t.saidToWork = false
+		return t.err
+	}
 	if ctx.Err() != nil || s.reason != "" {
-		t.drop()
+		t.drop(errDropped)
 	}
-	if t.motions.Swap(0) > 0 {
-		t.moved = time.Now()
+	return s.busyWith(t, "the printer has not finished the page yet")
+}
+
+// busyWith is waitsFor for a task, and also says whether the printer is at work. The caller holds mu.
+func (s *Server) busyWith(t *task, detail string) error {
+	if n := t.motions.Load(); n != t.seen {
+		t.seen, t.worksUntil = n, time.Now().Add(stillTime)
 	}
-	err := s.waitsFor("the printer has not finished the page yet")
-	if s.reason == "" && time.Since(t.moved) < stillTime {
-		return motion.Underway{Err: err}
+	if t.saidToWork = s.reason == "" && time.Now().Before(t.worksUntil); t.saidToWork {
+		return motion.Underway{Err: s.waitsFor(detail)}
 	}
-	return err
+	return s.waitsFor(detail)
 }
 
 // run prints the task's unit. The argument after is the mark when the unit is out.
-func (s *Server) run(t *task, after device.Mark, spooled *os.File) {
+func (s *Server) run(ctx context.Context, t *task, after device.Mark, spooled *os.File) {
 	defer discard(spooled)
-	err := s.send(t, after, spooled)
+	defer t.abort(nil)
+	defer time.AfterFunc(s.stopwatch.until(t.deadline), func() { s.expire(t) }).Stop()
+	err := s.send(ctx, t, after, spooled)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reason, s.detail = "", ""
 	r := s.store.record
-	if t.dropped {
-		err = errDropped
+	if t.dropped != nil {
+		err = t.dropped
 	}
 	switch {
 	case err == nil:
 		r.Mark, r.Begun = markOf(after), nil
 		err = s.save(r)
 	case r.Begun == nil: // the unit was not begun
-	case errors.Is(err, device.ErrUnreachable): // nothing of the unit reached the printer
+	case errors.Is(err, device.ErrUnreachable), errors.Is(err, device.ErrExpired): // nothing of the unit reached the printer
 		r.Begun = nil
 		err = errors.Join(err, s.save(r))
 	default:
+		s.forced = t.forced
 		if s.ctx.Err() == nil { // else the head itself has ended the connection
 			b := *r.Begun
 			b.Broken, r.Begun = true, &b
@@ -140,18 +149,18 @@ func (s *Server) run(t *task, after device.Mark, spooled *os.File) {
 		err = fmt.Errorf("%w: %w", device.ErrRefused, err) // the driver must open the head again to learn the mark
 	}
 	t.err = err
-	s.task = nil
+	s.task, s.last = nil, t
 	close(t.done)
 }
 
 // send saves that the unit is begun, and sends it to the printer.
-func (s *Server) send(t *task, after device.Mark, spooled *os.File) error {
+func (s *Server) send(ctx context.Context, t *task, after device.Mark, spooled *os.File) error {
 	s.endPoll()
 	s.printing.Lock()
 	defer s.printing.Unlock()
 	u := t.unit
 	job, to := u.job(), (u.Copy-1)*u.PerCopy+u.Page
-	begun, err := s.prepare(u, job, to)
+	begun, err := s.prepare(ctx, u, job, to)
 	if err != nil {
 		return err
 	}
@@ -166,7 +175,7 @@ func (s *Server) send(t *task, after device.Mark, spooled *os.File) error {
 	if err != nil {
 		return err
 	}
-	sent, err := s.printer.Send(motion.Count(s.ctx, &t.motions), device.Window{
+	sent, err := s.printer.Send(motion.Count(ctx, &t.motions), device.Window{
 		Token: u.Token.queue(), Job: job, From: to - 1, To: to,
 		Next: func(context.Context) (device.Piece, error) {
 			if !s.startSending(t) {
@@ -175,14 +184,20 @@ func (s *Server) send(t *task, after device.Mark, spooled *os.File) error {
 			_, err := spooled.Seek(0, io.SeekStart)
 			return device.Piece{Size: u.Size, Body: io.LimitReader(spooled, u.Size)}, err
 		},
-		Progress: func(sent device.Sent) { s.noteLabels(u.Attempt, sent) }, Waits: s.waits, Stop: t.stop, Discard: t.unwanted,
+		Progress: func(sent device.Sent) { s.noteLabels(u.Attempt, sent) }, Waits: s.waits, Stop: t.stop, Discard: t.unwanted, Holding: t.holding.Load,
 	})
 	s.noteLabels(u.Attempt, sent)
 	s.saveTraits()
-	if err == nil && sent.Out < to {
+	switch aborted := errors.Is(context.Cause(ctx), device.ErrCalledOff); {
+	case err != nil && (!aborted || errors.Is(err, device.ErrUnclear)):
+	case sent.Out >= to:
+		err = nil
+	case sent.Unclear || t.motions.Load() > 0:
 		err = fmt.Errorf("%w: the printer stopped", device.ErrUnclear)
+	default:
+		err = errDropped
 	}
-	if err != nil {
+	if s.ready.used = time.Now(); err != nil {
 		s.ready = readiness{}
 	} else if s.ready.Labels {
 		s.ready.base, s.ready.Counter = to, sent.Counter
@@ -194,34 +209,45 @@ func (s *Server) send(t *task, after device.Mark, spooled *os.File) error {
 func (s *Server) startSending(t *task) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	t.begun = !t.dropped
+	if s.stopwatch.until(t.deadline) <= 0 {
+		t.drop(device.ErrExpired)
+	}
+	t.begun = t.dropped == nil
 	return t.begun
 }
 
 // A readiness is what the printer answered before the first unit on its current connection.
 type readiness struct {
 	attempt uint64
-	base    int // units out at that time
+	base    int       // units out at that time
+	used    time.Time // when the last unit ended
 	device.Readiness
+}
+
+// hungUp reports whether the printer has closed its connection while the next unit was awaited, as many do when they are idle. Some
+// close their side at once and still read, so units that follow each other keep the connection. The caller holds printing.
+func (s *Server) hungUp() bool {
+	p, ok := s.printer.(interface{ HungUp() bool })
+	return ok && time.Since(s.ready.used) > time.Second && p.HungUp()
 }
 
 // prepare makes the printer ready, once per attempt as long as nothing fails. It returns the unit with the
 // printer's page counter before it. The counter is known if each unit is a page, or for the first unit.
-func (s *Server) prepare(u Unit, job device.Job, to int) (*begun, error) {
+func (s *Server) prepare(ctx context.Context, u Unit, job device.Job, to int) (*begun, error) {
 	if !s.opened { // a claim outlasts a restart of the head; what the head knew of its printer does not
-		if err := s.openPrinter(s.ctx, device.Opening{}); err != nil {
+		if err := s.openPrinter(ctx, device.Opening{}); err != nil {
 			return nil, err
 		}
 	}
 	if u.Confirmed && !confirms(s.about) { // a new claim tells the log
 		return nil, fmt.Errorf("%w: the printer no longer confirms its pages", device.ErrRefused)
 	}
-	if s.ready.attempt != u.Attempt || s.ready.Single {
-		ready, err := s.printer.Ready(s.ctx, job)
+	if s.ready.attempt != u.Attempt || s.ready.Single || s.hungUp() {
+		ready, err := s.printer.Ready(ctx, job)
 		if err != nil {
 			return nil, asTrouble(err)
 		}
-		s.ready = readiness{u.Attempt, to - 1, ready}
+		s.ready = readiness{attempt: u.Attempt, base: to - 1, Readiness: ready}
 	}
 	since := to - 1 - s.ready.base
 	pages := since * max(u.Sides, 1)

@@ -290,6 +290,9 @@ func (d *Device) Release() error {
 	return nil
 }
 
+// HungUp reports whether the printer has closed its side of the socket that Ready made.
+func (d *Device) HungUp() bool { return d.socket && d.conn != nil && d.conn.readError() != nil }
+
 // finishJob ends the PJL job and closes the connection so that the printer keeps what it has received.
 func (d *Device) finishJob(ctx context.Context) {
 	c := d.conn

@@ -2356,7 +2356,7 @@ type Device struct {
 	Abandoned *AbandonedJob `protobuf:"bytes,180,opt,name=abandoned,proto3" json:"abandoned,omitempty"`
 	// A queue.Traits, until the URI changes.
 	Traits uint32 `protobuf:"varint,181,opt,name=traits,proto3" json:"traits,omitempty"`
-	// An attempt was ended by force, and the printer may still be making its labels.
+	// An attempt was ended by force, and the printer may still be making its labels, or a print head sending its unit.
 	CalledOff     bool `protobuf:"varint,182,opt,name=called_off,json=calledOff,proto3" json:"called_off,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

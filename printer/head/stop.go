@@ -1,0 +1,62 @@
+package head
+
+import (
+	"context"
+
+	"printq/printer/device"
+)
+
+// This file ends a task early, by the same means as the driver uses for a printer of its own.
+
+var errDropped = &device.Trouble{Reason: "connecting-to-device", Detail: "the printer was not ready for the page"}
+
+// drop keeps the unit from printing, unless it has begun. The caller holds Server.mu.
+func (t *task) drop(why error) {
+	if !t.begun && t.dropped == nil {
+		t.dropped = why
+		closeOnce(t.stop)
+	}
+}
+
+// callOff drops the unit, or stops it if it has begun and is unwanted. The caller holds Server.mu.
+func (t *task) callOff(c Close) {
+	if t.drop(errDropped); !t.begun || !c.Discard {
+		return
+	}
+	t.holding.Store(c.Hold)
+	if c.Force {
+		t.forced = true
+		t.abort(device.ErrCalledOff)
+		return
+	}
+	closeOnce(t.unwanted) // first: a label printer that is only stopped prints what it has
+	closeOnce(t.stop)
+}
+
+// expire ends a task at its deadline, unless the printer has taken a byte.
+func (s *Server) expire(t *task) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if t.drop(device.ErrExpired); t.motions.Load() == 0 {
+		t.abort(device.ErrCalledOff)
+	}
+}
+
+// discardRest makes a label printer drop what it has of a unit whose connection was reset by force.
+func (s *Server) discardRest(ctx context.Context) error {
+	s.mu.Lock()
+	due, uri := s.forced && s.task == nil, s.uri
+	s.mu.Unlock()
+	if !due {
+		return nil
+	}
+	return s.settle(ctx, Open{}, uri)
+}
+
+func closeOnce(c chan struct{}) {
+	select {
+	case <-c:
+	default:
+		close(c)
+	}
+}
