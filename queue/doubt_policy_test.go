@@ -65,6 +65,9 @@ func TestReprintGivesUp(t *testing.T) {
 			}
 			w.prints(next)
 			w.waitsWith(id, "gave up reprinting after 3 tries")
+			if got := ProgressOf(w.job(id)).GaveUpAfter; got != 3 {
+				t.Errorf("the progress says that it gave up after %d tries", got)
+			}
 			if told := w.DoubtfulJobs(); w.Need(id) != NeedInDoubt || !strings.Contains(told[0].Remedy, "gave up") {
 				t.Errorf("%v: the job needs %q, and the alarm is %+v", class, w.Need(id), told)
 			}

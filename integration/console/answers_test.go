@@ -168,6 +168,7 @@ func TestConsoleAnswers(t *testing.T) {
 	b.keepsQuestion(ctx, h)
 	b.saysWhereTheRestIs(ctx, h)
 	b.startsOver(ctx, h)
+	b.movesQuestion(ctx, h)
 	b.asksOlderMember(ctx, h)
 	b.clean("all answers")
 }
@@ -224,6 +225,25 @@ func (b *browser) saysWhereTheRestIs(ctx context.Context, h *hospital) {
 	b.reads("Tubes has ended")
 	if got := spare.beds(); got != "bcdef" {
 		b.t.Errorf("the spare has printed %s", got)
+	}
+}
+
+func (b *browser) movesQuestion(ctx context.Context, h *hospital) {
+	other := h.addRoll(ctx, "other")
+	broken, id := h.tear(ctx, b, "broken", formats("a", "^PQ20"), 1, 8)
+	b.open(fmt.Sprint("#/jobs/", id))
+	b.reads("Labels broken")
+	b.press("Move")
+	b.reads("There it goes on where it stopped")
+	b.pickPrinter("Labels other")
+	b.confirm()
+	b.reads("Say what came out, and the rest prints on Labels other")
+	b.open(fmt.Sprint("#/doubt/", id))
+	b.reads("Go to Labels broken")
+	b.answerTruthfully(broken, "")
+	b.reads("Tubes has ended")
+	if first, rest := len(broken.beds()), len(other.beds()); first != 7 || rest != 13 {
+		b.t.Errorf("the printers have made %d and %d labels, want 7 and 13", first, rest)
 	}
 }
 

@@ -90,7 +90,7 @@ func TestConsoleDeadPrinter(t *testing.T) {
 	b.reads("Cheques moves to Kitchen when Laser has said what came out")
 	b.choose("Do not wait")
 	b.reads("the rest prints on Kitchen")
-	b.run(chromedp.Click(`dialog[open] [name=start_over]`, chromedp.ByQuery))
+	b.run(chromedp.Click(chromedp.CSS("dialog [name=start_over]")))
 	b.choose("Move it now")
 	b.reads("Cheques prints on Kitchen")
 	b.reads("It waits for the printer. Kitchen: paused.")

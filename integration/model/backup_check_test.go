@@ -157,6 +157,8 @@ func (m *model) decides(s *state, before *node, c *queuepb.Command) {
 		case c.GetResolve().GetJob():
 			e.released, e.decided = true, true
 			e.missing |= 1<<(answered(c.GetResolve(), j)*j.Pages/j.Units) - 1
+		case c.GetMove().GetJob():
+			e.decided = e.decided || c.GetMove().StartOver
 		}
 	}
 }

@@ -147,6 +147,8 @@ func (m *model) recovers(s *state, emit emit) {
 		case queue.JobState(j.State) != queue.Held:
 		case j.Reason == "in-doubt":
 			list = append(list, resolvePrinted(j.Id, j.Printed))
+		case queue.Finding(j.Restored.GetFinding()) == queue.PartlyPrinted:
+			list = append(list, startOver(j.Id))
 		case j.Restored == nil || queue.FindingOf(j.Restored) != queue.Unanswered || m.impatient:
 			list = append(list, release(j.Id))
 		}

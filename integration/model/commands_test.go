@@ -98,8 +98,9 @@ func move(job uint64, printer string) *queuepb.Command {
 	return &queuepb.Command{Body: &queuepb.Command_Move{Move: &queuepb.Move{Job: job, Printer: printer}}}
 }
 
+// force starts over, so that the new device prints while the old one may still do so.
 func force(job uint64, printer string) *queuepb.Command {
-	return &queuepb.Command{Body: &queuepb.Command_Move{Move: &queuepb.Move{Job: job, Printer: printer, Force: true}}}
+	return &queuepb.Command{Body: &queuepb.Command_Move{Move: &queuepb.Move{Job: job, Printer: printer, Force: true, StartOver: true}}}
 }
 
 func pause(printer string) *queuepb.Command {

@@ -122,7 +122,7 @@ func (m *model) asks(s *state, was, j *queue.Job, c *queuepb.Command, policy boo
 	case c.GetResolve().GetJob() == j.Id:
 		after = answered(c.GetResolve(), j)
 		s.checkAnswer(was, j)
-	case c.GetRelease().GetJob() == j.Id && c.GetRelease().StartOver:
+	case c.GetRelease().GetJob() == j.Id && c.GetRelease().StartOver, c.GetMove().GetJob() == j.Id && c.GetMove().StartOver:
 		after = 0
 	default:
 		return
