@@ -20,6 +20,7 @@ type session struct {
 	// idle is told when the session begins and ceases to wait between jobs.
 	idle func(bool)
 
+	memory   document.LabelMemory
 	jobs     int
 	answered bool
 	writeErr error
@@ -44,7 +45,12 @@ func (s *session) nextJob() (body io.Reader, name string, err error) {
 		return nil, "", io.EOF
 	}
 	s.jobs++
-	return io.MultiReader(bytes.NewReader(append(kept, p.kept...)), s.newJobReader(p.kept)), p.name, nil
+	j := s.newJobReader(p.kept)
+	body = io.MultiReader(bytes.NewReader(append(kept, p.kept...)), j)
+	if s.end == EndAtLabel && s.status().pool {
+		body = &poolReader{job: j, body: body}
+	}
+	return body, p.name, nil
 }
 
 // awaitJob reads questions and fillers, and returns the fillers that belong to the next job.

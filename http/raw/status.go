@@ -18,12 +18,13 @@ type status struct {
 	noPaper, noRibbon, coverOpen bool
 	waiting                      int      // jobs
 	formats                      []string // that its devices accept; nil: not known
+	pool                         bool     // it has several devices
 }
 
 // statusOf returns the status of a printer, which has stopped only if all its devices have. One that only holds jobs for
 // release needs none.
 func statusOf(p *node.PrinterStatus) status {
-	s := status{stopped: p.PausedBy() != "", waiting: p.Pending + p.Processing + p.Stopped}
+	s := status{stopped: p.PausedBy() != "", waiting: p.Pending + p.Processing + p.Stopped, pool: len(p.Devices) > 1}
 	var reasons []string
 	for _, d := range p.Devices {
 		s.formats = append(s.formats, d.Formats...)

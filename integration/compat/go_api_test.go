@@ -68,6 +68,7 @@ var decided = []string{
 	"./printer/device.Window.Discard",
 	"./printer/device.Window.Holding",
 	"./printer/document.Found.Runs",
+	"./printer/document.LabelMemory",
 	"./printer/document.LabelTracker",
 	"./printer/document.NewLabelTracker",
 	"./printer/document.Omit",

@@ -137,6 +137,7 @@ func (s zplSyntax) spell(commands string) string {
 
 // An effect is a command, or a format, that matters to later labels.
 type effect struct {
+	key         string // in effectScanner.latest
 	from, to    int64  // to is 0 until the next command begins
 	suffix      string // is sent after it
 	syntax      zplSyntax
@@ -171,7 +172,7 @@ func newEffectScanner() *effectScanner {
 func (s *effectScanner) Write(p []byte) (int, error) {
 	s.write(p, func(Span) {
 		if format := s.format; s.stored != "" {
-			format.to = s.at
+			format.key, format.to = s.stored, s.at
 			s.latest[s.stored], s.stored = &format, ""
 		}
 	})
@@ -219,7 +220,8 @@ func (s *effectScanner) inLabel(name string) {
 		s.fix()
 		image := s.format
 		image.to, image.suffix = s.from, s.spell("^IS"+s.parameters()[0]+",N^FS^XZ\n")
-		s.latest[s.object(".GRF")] = &image
+		image.key = s.object(".GRF")
+		s.latest[image.key] = &image
 	case "TO": // copies an object
 		s.add(name).download = true
 		s.fix()
@@ -242,7 +244,7 @@ func (s *effectScanner) inLabel(name string) {
 
 // add makes the current command the effect with that key.
 func (s *effectScanner) add(key string) *effect {
-	s.open = &effect{from: s.from, syntax: s.zplSyntax, needsFormat: s.command[0] == s.caret}
+	s.open = &effect{key: key, from: s.from, syntax: s.zplSyntax, needsFormat: s.command[0] == s.caret}
 	s.latest[key] = s.open
 	return s.open
 }

@@ -1,0 +1,55 @@
+package raw
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestLabelsAtAPoolStandAlone(t *testing.T) {
+	const (
+		logo    = "~DGR:LOGO.GRF,1,1,FF"
+		newLogo = "~DGR:LOGO.GRF,1,1,0F"
+		useLogo = "^XA^XGlogo,1,1^FS^XZ"
+		form    = "^XA^DFR:FORM.ZPL^FS^XGR:LOGO.GRF^FS^FN1^FS^XZ"
+		useForm = "^XA^XFR:FORM.ZPL^FN1^FDa^FS^XZ"
+		font    = "~DYE:F,B,T,3,,^XZ"
+	)
+	for name, c := range map[string]struct{ before, last, setup string }{
+		"plain":             {label, label, ""},
+		"unused objects":    {logo + form, label, ""},
+		"format with image": {logo + form + useForm, useForm, logo + form},
+		"replaced image":    {logo + form + newLogo + label, useForm, form + newLogo},
+		"own image":         {logo + useLogo, newLogo + useLogo, ""},
+		"deleted image":     {logo + label + "^XA^IDR:*.*^XZ", useLogo, ""},
+		"saved image":       {"^XA^FDa^FS^ISR:LOGO.GRF,Y^XZ", useLogo, "^XA^FDa^FS^ISR:LOGO.GRF,N^FS^XZ\n"},
+		"copied image":      {logo + "^XA^TOR:LOGO.GRF,E:B.GRF^XZ", "^XA^XGE:B.GRF^XZ", logo + "^XA^TOR:LOGO.GRF,E:B.GRF^XZ\n"},
+		"font":              {font + "^XA^CWQ,E:F.TTF^XZ", label, font + "^XA^CWQ,E:F.TTF^XZ\n"},
+		"settings":          {"~SD20^XA^PW400^CI28^XZ^XA^PW800^FDa^FS^PQ3^XZ", label, "~SD20^XA^CI28^PW800^XZ\n"},
+		"another format":    {"^XA^CI28^XZ", "%PDF-1.4\n", ""},
+	} {
+		alone, _ := converse(strings.NewReader(c.before+c.last), EndAtLabel, status{})
+		if strings.Join(alone, "") != c.before+c.last {
+			t.Errorf("%s: a single device gets %q", name, alone)
+		}
+		jobs, _ := converse(strings.NewReader(c.before+c.last), EndAtLabel, status{pool: true})
+		if len(jobs) != len(alone) || jobs[len(jobs)-1] != c.setup+c.last {
+			t.Errorf("%s: a pool gets %q, want the last to be %q", name, jobs, c.setup+c.last)
+		}
+	}
+}
+
+func TestForgottenImageIsRefused(t *testing.T) {
+	var many []string
+	for i := range 1100 {
+		many = append(many, fmt.Sprintf("~DGR:I%d.GRF,1,1,FF^XA^XGR:I%[1]d.GRF^FS^XZ", i))
+	}
+	large := []string{"~DGR:I0.GRF,4194304,64," + strings.Repeat("F", 8<<20) + label, label}
+	for _, want := range [][]string{many, large} {
+		jobs, _ := converse(strings.NewReader(strings.Join(want, "")+"^XA^XGR:I0.GRF^FS^XZ"), EndAtLabel, status{pool: true})
+		if !slices.Equal(jobs, want) {
+			t.Errorf("got %d jobs, want the first %d unchanged", len(jobs), len(want))
+		}
+	}
+}
