@@ -77,8 +77,8 @@ func (t *transition) attach(m *queuepb.AttachDocument) (repeated bool, err error
 		return false, refuse("no-job", m.Job)
 	case !j.Created:
 		return false, refuse("made-with-document", j.Id)
-	case m.UnseenFor < 0 || m.UnseenFor > int64(MaxUnseenFor):
-		return false, refuse("unseen-for", MaxUnseenFor)
+	case checkUnseenFor(m.UnseenFor) != nil:
+		return false, checkUnseenFor(m.UnseenFor)
 	case j.Bytes != 0:
 		t.closing(j, func() { repeated, err = t.attachPart(j, m) })
 		return repeated, err

@@ -30,10 +30,14 @@ type unseens struct {
 	byPrint map[string]*unseen
 	byJob   map[uint64]*unseen
 	byAge   fifo[*unseen]
+	// Answers to Submit are here instead of in byPrint: all with a fingerprint, oldest first.
+	submits map[string][]*unseen
 }
 
 func (x *unseens) add(u *unseen) {
-	if x.byJob[u.Job] = u; u.Waiter == 0 {
+	if x.byJob[u.Job] = u; u.Streak != 0 {
+		x.submits[string(u.Print)] = append(x.submits[string(u.Print)], u)
+	} else if u.Waiter == 0 {
 		x.byPrint[string(u.Print)] = u
 	}
 	x.byAge.push(u)
@@ -45,6 +49,13 @@ func (j *job) likeness() []byte {
 		Printer: j.Printer, User: j.User, Name: j.Name, Sha256: j.Sha256, Bytes: j.Bytes, Copies: j.Copies, Options: j.Options, Owner: j.Owner,
 	}))
 	return sum[:]
+}
+
+func checkUnseenFor(lasts int64) error {
+	if lasts < 0 || lasts > int64(MaxUnseenFor) {
+		return refuse("unseen-for", MaxUnseenFor)
+	}
+	return nil
 }
 
 // awaitSeen records that the answer about a job is on its way. It returns the job that this one may duplicate; 0: none.
@@ -115,6 +126,7 @@ func (t *transition) dropUnseen(u *unseen) {
 	if t.unseen.byPrint[string(u.Print)] == u {
 		delete(t.unseen.byPrint, string(u.Print))
 	}
+	t.unseen.removeSubmit(u)
 	delete(t.unseen.byJob, u.Job)
 	t.unseen.byAge.remove(u.Job)
 	t.erase(u)
@@ -122,26 +134,32 @@ func (t *transition) dropUnseen(u *unseen) {
 
 // seen records which answers have reached their clients.
 func (t *transition) seen(m *queuepb.Seen) error {
-	if len(m.Jobs) > MaxSeen {
-		return refuse("too-many", "jobs", MaxSeen, len(m.Jobs))
+	if n := len(m.Jobs) + len(m.Documents); n > MaxSeen {
+		return refuse("too-many", "jobs", MaxSeen, n)
 	}
 	var jobs []uint64
 	var awaited []*unseen
 	oldestIncoming := t.oldestIncoming()
 	for _, id := range m.Jobs {
-		switch u := t.unseen.byJob[id]; {
+		u := t.unseen.byJob[id]
+		switch {
 		case u == nil || u.Arrived:
 			continue
 		case u.Waiter != 0:
 			awaited = append(awaited, u)
 			t.dropUnseen(u)
-		case t.version >= PaperVersion && oldestIncoming < id:
+		case t.version >= PaperVersion && u.Streak == 0 && oldestIncoming < id:
 			u.Arrived = true
 			t.touch(u)
 		default:
 			t.dropUnseen(u)
 		}
-		jobs = append(jobs, id)
+		if u.Streak == 0 { // a line for every submit would only fill the audit log
+			jobs = append(jobs, id)
+		}
+	}
+	for _, id := range m.Documents {
+		t.acknowledge(id)
 	}
 	if m.Submitted != 0 && t.acknowledge(m.Submitted) {
 		jobs = append(jobs, m.Submitted)
@@ -166,7 +184,7 @@ func (t *transition) oldestIncoming() uint64 {
 	return id
 }
 
-// acknowledge records that the client of a submit has its answer. It reports whether that is news.
+// acknowledge records that the client of a document has its answer. It reports whether that is news.
 func (t *transition) acknowledge(id uint64) bool {
 	j := t.find(id)
 	if j == nil || j.Acknowledged {
@@ -180,7 +198,7 @@ func (t *transition) acknowledge(id uint64) bool {
 // releaseWaiter lets a job that has turned out to be no retry go on as it was asked for.
 func (t *transition) releaseWaiter(u *unseen) {
 	j := t.jobs[u.Waiter]
-	if j == nil || j.Reason != reasonDuplicate {
+	if j == nil || j.Reason != reasonDuplicate || t.awaitAnother(j, u) {
 		return
 	}
 	of, origin := j.DuplicateOf, t.origin

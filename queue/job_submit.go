@@ -15,7 +15,7 @@ func (t *transition) submit(m *queuepb.Submit) (id uint64, repeated bool, err er
 		Units: max(m.Units, 1), Copies: max(m.Copies, 1), Priority: cmp.Or(m.Priority, DefaultPriority), Hold: m.Hold, Ttl: m.Ttl, Options: m.Options,
 		Owner: t.origin.By, HoldUntil: holdUntil(m.Hold, m.HoldUntil),
 	}}
-	if err := cmp.Or(j.checkDocument(), j.checkTicket()); err != nil {
+	if err := cmp.Or(j.checkDocument(), j.checkTicket(), checkUnseenFor(m.UnseenFor)); err != nil {
 		return 0, false, err
 	}
 	if id, err := t.madeBefore(j); id != 0 || err != nil {
@@ -37,6 +37,7 @@ func (t *transition) submit(m *queuepb.Submit) (id uint64, repeated bool, err er
 	}
 	t.add(j, p)
 	j.Sender = t.sender()
+	t.awaitDelivery(j, m)
 	t.enqueue(j)
 	t.writeSubmit("submit", j, j.User, "")
 	return j.Id, false, nil
@@ -140,6 +141,7 @@ func (t *transition) writeSubmit(kind string, j *job, claimed, why string) {
 	t.naming("key", j.Key)
 	t.options("options", j.Options)
 	t.writeWarnings(j)
+	t.opt("duplicate_of", j.DuplicateOf)
 	t.opt("part_of", j.PartOf)
 	if j.Of != 0 {
 		t.num("of", j.Of)

@@ -166,6 +166,7 @@ var sentences = map[string]sentence{
 	"version-held":           {ErrVoid, "the cluster version is held"},
 	"unknown-command":        {ErrVoid, "cluster version %s does not know the command"},
 	"answered-before":        {ErrVoid, "request %s was answered before"},
+	"request-too-old":        {ErrBusy, "the member was far behind the others when it took the request: retry"},
 	"session-full":           {ErrVoid, "%s answers of the session are still kept"},
 	"claim-not-alone":        {ErrVoid, "a claim must be the only command of its entry"},
 	"claim-resumed":          {ErrVoid, "claim %s is resumed already"},

@@ -27,8 +27,8 @@ func (s *session) find(seq uint64) (i int, found bool) {
 func (t *transition) session(c *queuepb.Command) *session {
 	s := t.sessions[c.Session]
 	if s == nil {
-		t.evictSessions(c.Member)
-		s = &session{Session: queuepb.Session{Id: c.Session, Member: c.Member, Created: t.entry.Index}}
+		forgotten := t.evictSessions(c.Member)
+		s = &session{Session: queuepb.Session{Id: c.Session, Member: c.Member, Created: t.entry.Index, Forgotten: forgotten}}
 		t.sessions[s.Id] = s
 	}
 	if c.Floor > s.Floor {
@@ -37,25 +37,31 @@ func (t *transition) session(c *queuepb.Command) *session {
 		s.Answers = s.Answers[known:]
 		s.Floor = c.Floor
 	}
+	if c.Earliest != 0 {
+		s.Last = t.entry.Index
+	}
 	s.Touched = t.time
 	t.touch(s)
 	return s
 }
 
-// evictSessions drops the oldest sessions of a member, to make room for a new one.
-func (t *transition) evictSessions(member uint64) {
+// evictSessions drops the oldest sessions of a member, to make room for a new one. It returns the last entry that may hold a
+// request of any that was evicted so far.
+func (t *transition) evictSessions(member uint64) (forgotten uint64) {
 	var own []*session
 	for _, s := range t.sessions {
 		if s.Member == member {
-			own = append(own, s)
+			own, forgotten = append(own, s), max(forgotten, s.Forgotten)
 		}
 	}
 	slices.SortFunc(own, func(a, b *session) int {
 		return cmp.Or(cmp.Compare(b.Created, a.Created), cmp.Compare(b.Id, a.Id))
 	})
 	for _, s := range own[min(len(own), MaxSessions-1):] {
+		forgotten = max(forgotten, s.Last)
 		t.dropSession(s)
 	}
+	return forgotten
 }
 
 func (t *transition) dropSession(s *session) {

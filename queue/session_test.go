@@ -51,3 +51,26 @@ func TestSessions(t *testing.T) {
 	}
 	w.drain()
 }
+
+func TestRequestDelayedOverRestarts(t *testing.T) {
+	for restarts := range uint64(3 * MaxSessions) {
+		w := traysAt(t, Version)
+		request := func(session, earliest uint64) Outcome {
+			c := submit("p", 1, 1)
+			c.Session, c.Seq, c.Member, c.Earliest = session, 1, 2, earliest
+			defer w.drain()
+			return w.packed([]byte("x"), c).Outcomes[0]
+		}
+		made := w.State.index + 1
+		for s := range restarts + 1 {
+			if o := request(1+s, w.State.index+1); o.Err != nil {
+				t.Fatal(o.Err)
+			}
+		}
+		for range 2 {
+			if o := request(1, made); !o.Repeated && !errors.Is(o.Err, ErrBusy) {
+				t.Errorf("after %d restarts: %+v", restarts, o)
+			}
+		}
+	}
+}

@@ -148,7 +148,11 @@ var since = map[protoreflect.FullName]uint32{
 
 	"printq.queue.v1.Report.stalled_job": PaperVersion,
 
-	"printq.queue.v1.Seen.submitted": PaperVersion,
+	"printq.queue.v1.Seen.submitted":    PaperVersion,
+	"printq.queue.v1.Seen.documents":    PaperVersion,
+	"printq.queue.v1.Submit.unseen_for": PaperVersion,
+	"printq.queue.v1.Submit.streak":     PaperVersion,
+	"printq.queue.v1.Command.earliest":  PaperVersion,
 
 	"printq.queue.v1.Intake.quantities": PaperVersion,
 	"printq.queue.v1.Resume.drain":      PaperVersion,

@@ -63,7 +63,7 @@ type Options struct {
 	Fetch *fetch.Fetcher
 	// How long to wait for a command to be committed; after that its outcome is unknown. 0: 30 s.
 	CommitTimeout time.Duration
-	// How long after a Send-Document an equal document in another job is held as a possible duplicate, unless the client is
+	// How long after a Print-Job or Send-Document an equal document in another job is held as a possible duplicate, unless the client is
 	// known to have received the first response. 0: 10 min; negative: never.
 	DuplicateWindow time.Duration
 	// How long a read waits for its barrier. 0: 10 s.
@@ -116,6 +116,7 @@ func New(o Options) (*Handler, error) {
 		return nil, err
 	}
 	h := &Handler{options: o, node: guardedNode{o.Access.Guard(o.Node), unguarded{o.Node}}, seen: seen{ready: make(chan struct{}, 1)}}
+	h.seen.endStreak()
 	h.operations = h.supportedOperations()
 	for _, op := range slices.Sorted(maps.Keys(h.operations)) {
 		if _, ok := access.Operation(op); !ok {
@@ -143,6 +144,11 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 	if w, ok := w.(interface{ WhenSeen(func()) }); ok {
 		q.whenSeen = w.WhenSeen
 	}
+	if w, ok := w.(interface {
+		InTransit() func() (yes, broken bool)
+	}); ok && q.whenSeen != nil {
+		q.inTransit = w.InTransit()
+	}
 	if w, ok := w.(interface{ Connection() *sync.Map }); ok {
 		q.connection = w.Connection()
 	}
@@ -160,6 +166,10 @@ func (h *Handler) ServeHTTP(w nethttp.ResponseWriter, r *nethttp.Request) {
 			h.options.Logger.Error("IPP request failed", "operation", q.op, "error", err)
 		}
 		q.skipDocument()
+	}
+	if q.receipt.job != 0 {
+		h.deliver(r.Context(), w, q, a)
+		return
 	}
 	h.write(w, q, a)
 }

@@ -31,9 +31,19 @@ func (h *Handler) printJob(ctx context.Context, q *request, t target) (*response
 	}
 	m := decided.Submit()
 	m.Name, m.User, m.Priority, m.Hold, m.HoldUntil = job.name, job.user, job.priority, job.hold.held, job.hold.until
-	a, err := h.propose(ctx, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, doc.Inline)
+	if q.followsDelivery(c) && h.options.DuplicateWindow > 0 {
+		m.UnseenFor, m.Streak = int64(h.options.DuplicateWindow), h.seen.streak.Load()
+	}
+	a, err := h.commitDocument(ctx, &queuepb.Command{Body: &queuepb.Command_Submit{Submit: m}}, doc.Inline)
 	if err != nil {
+		h.seen.endStreak() // the job may exist all the same
 		return nil, err
+	}
+	if m.Streak != 0 {
+		q.receipt.job = a.Job
+	}
+	if a.Status != nil && a.Status.DuplicateOf != 0 && !h.answerWaits(a.Status.DuplicateOf) {
+		h.awaitNoDuplicate(ctx, a.Job)
 	}
 	return h.newJobResponse(ctx, q, t, a.Job, append(job.unsupported, unmet...)), nil
 }

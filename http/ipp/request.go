@@ -27,6 +27,10 @@ type request struct {
 	body *bufio.Reader
 	// Calls its argument once the client is known to have read the response. nil if that cannot be known.
 	whenSeen func(func())
+	// inTransit reports whether the response has yet to reach the client's host; nil: deliveries are not followed.
+	inTransit func() (yes, broken bool)
+	// receipt is recorded once it has; zero: nothing is.
+	receipt receipt
 	// What is remembered between the requests of one connection, such as lastDocument. nil if nothing is.
 	connection *sync.Map
 	// How the client reached this server.

@@ -3,6 +3,7 @@ package ipp
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"printq/http/internal/intake"
@@ -14,9 +15,17 @@ import (
 // seen collects the jobs whose clients have read the response to their document, until the log records it. Meanwhile, the same
 // document in another job is held as a possible duplicate.
 type seen struct {
-	mu    sync.Mutex // guards jobs
-	jobs  []uint64
-	ready chan struct{} // has an element when there may be jobs
+	mu         sync.Mutex // guards jobs and deliveries
+	jobs       []receipt
+	deliveries []*delivery
+	streak     atomic.Uint64 // for Submit.streak
+	ready      chan struct{} // has an element when there may be jobs
+}
+
+// A receipt says that the response about a job has arrived, or only that about one document of an open job.
+type receipt struct {
+	job      uint64
+	document bool
 }
 
 const (
@@ -29,11 +38,15 @@ const (
 	duplicateWait = 2 * time.Second
 )
 
-func (s *seen) add(jobs ...uint64) {
+func (s *seen) add(jobs ...receipt) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.jobs = append(s.jobs, jobs...)
 	s.jobs = s.jobs[max(0, len(s.jobs)-maxSeen):]
+	s.wake()
+}
+
+func (s *seen) wake() {
 	select {
 	case s.ready <- struct{}{}:
 	default:
@@ -41,7 +54,7 @@ func (s *seen) add(jobs ...uint64) {
 }
 
 // take removes and returns up to n jobs.
-func (s *seen) take(n int) []uint64 {
+func (s *seen) take(n int) []receipt {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	n = min(n, len(s.jobs))
@@ -53,7 +66,7 @@ func (s *seen) take(n int) []uint64 {
 // reportWhenSeen records the job once its client is known to have read the response to this request.
 func (h *Handler) reportWhenSeen(q *request, job uint64) {
 	if q.whenSeen != nil && h.options.DuplicateWindow > 0 {
-		q.whenSeen(func() { h.seen.add(job) })
+		q.whenSeen(func() { h.seen.add(receipt{job: job}) })
 	}
 }
 
@@ -65,13 +78,33 @@ func (h *Handler) awaitNoDuplicate(ctx context.Context, id uint64) {
 	})
 }
 
-func seenCommand(jobs []uint64) *queuepb.Command {
-	return &queuepb.Command{Body: &queuepb.Command_Seen{Seen: &queuepb.Seen{Jobs: jobs}}}
+// answerWaits reports whether a job is a possible duplicate itself. Waiting for its response would make clients that send equal jobs
+// at the same time take turns.
+func (h *Handler) answerWaits(id uint64) bool {
+	j, err := h.node.Job(id)
+	return err == nil && j.DuplicateOf != 0 && queue.JobState(j.State) == queue.Held
+}
+
+func seenCommand(receipts []receipt) *queuepb.Command {
+	m := new(queuepb.Seen)
+	for _, r := range receipts {
+		if r.document {
+			m.Documents = append(m.Documents, r.job)
+		} else {
+			m.Jobs = append(m.Jobs, r.job)
+		}
+	}
+	return &queuepb.Command{Body: &queuepb.Command_Seen{Seen: m}}
 }
 
 // Run records in the log which responses to documents their clients have read, until ctx ends. Without it, equal documents are
 // held as possible duplicates although the client meant to print them again.
 func (h *Handler) Run(ctx context.Context) error {
+	defer func() { // a member that stops in order leaves no response in question
+		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), seenRetry)
+		defer cancel()
+		h.recordSeen(last)
+	}()
 	for delay := seenDelay; ; {
 		select {
 		case <-ctx.Done():
@@ -91,6 +124,7 @@ func (h *Handler) Run(ctx context.Context) error {
 
 // recordSeen commits the collected jobs, and reports whether it could. If not, they are kept for the next time.
 func (h *Handler) recordSeen(ctx context.Context) bool {
+	h.seen.checkDeliveries()
 	for {
 		jobs := h.seen.take(queue.MaxSeen)
 		if len(jobs) == 0 {
@@ -100,6 +134,9 @@ func (h *Handler) recordSeen(ctx context.Context) bool {
 			h.options.Logger.Debug("cannot record yet which responses were read", "jobs", len(jobs), "error", err)
 			h.seen.add(jobs...)
 			return false
+		}
+		if len(jobs) < queue.MaxSeen { // those that came meanwhile can go with the next document
+			return true
 		}
 	}
 }

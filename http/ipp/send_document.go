@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 
 	"github.com/OpenPrinting/goipp"
 
@@ -63,7 +64,11 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 	m := decided.Attach(j.Job)
 	m.UnseenFor, m.Last, m.Number = int64(max(h.options.DuplicateWindow, 0)), bool(last), q.documentNumber(j.Id)
 	m.Gather = !m.Last && c.printer.Edition >= queue.Edition(queue.ClientVersion)
-	err = h.attach(ctx, m, doc.Inline)
+	follows := !m.Last && q.followsDelivery(c)
+	if follows && m.Number == 0 && h.wantedAgain(ctx, j, m.Sha256) {
+		m.Number = uint32(len(j.Parts) + 2)
+	}
+	attached, err := h.commitDocument(ctx, &queuepb.Command{Body: &queuepb.Command_AttachDocument{AttachDocument: m}}, doc.Inline)
 	if errors.Is(err, node.ErrUnknown) {
 		// After an internal error CUPS stops its queue. After this one it asks for the job, and repeats it if the document is missing.
 		return nil, fail(goipp.StatusErrorTemporary, "the document was not committed in time, but may still be: send it again for job %d", j.Id)
@@ -74,6 +79,9 @@ func (h *Handler) sendDocument(ctx context.Context, q *request, t target) (*resp
 	if last {
 		h.awaitNoDuplicate(ctx, j.Id)
 		h.reportWhenSeen(q, j.Id)
+	}
+	if follows && attached.Status != nil {
+		q.receipt = receipt{job: h.latestEqual(attached.Status, m.Sha256), document: true}
 	}
 	h.countDocuments(q, j.Id, bool(last))
 	a := h.jobResponse(q, j.Id, c.unmet(decided))
@@ -123,22 +131,39 @@ func (h *Handler) resendDocument(ctx context.Context, q *request, j *node.JobSta
 	return nil, fail(goipp.StatusErrorNotPossible, "job %d is closed and takes no further document: print it as a new job", j.Id)
 }
 
-// attach commits a document, after the responses that are known to be seen by now. If the client got its response and prints
+// wantedAgain reports whether the job has such a document already, and its client got the response: then this is no retry.
+func (h *Handler) wantedAgain(ctx context.Context, j *node.JobStatus, sha256 []byte) bool {
+	id := h.latestEqual(j, sha256)
+	return id != 0 && intake.AwaitJob(ctx, h.node.Job, id, duplicateWait, (*node.JobStatus).GetAcknowledged)
+}
+
+// latestEqual returns the job that prints the last of the documents of j with that hash; 0: none.
+func (h *Handler) latestEqual(j *node.JobStatus, sha256 []byte) uint64 {
+	for _, id := range slices.Backward(j.Parts) {
+		if part, err := h.node.Job(id); err == nil && bytes.Equal(part.Sha256, sha256) {
+			return id
+		}
+	}
+	if bytes.Equal(j.Sha256, sha256) {
+		return j.Id
+	}
+	return 0
+}
+
+// commitDocument commits a document, after the responses that are known to be seen by now. If the client got its response and prints
 // the same document again at once, the queue must not take the new job for a duplicate.
-func (h *Handler) attach(ctx context.Context, doc *queuepb.AttachDocument, payload []byte) error {
-	command := &queuepb.Command{Body: &queuepb.Command_AttachDocument{AttachDocument: doc}}
+func (h *Handler) commitDocument(ctx context.Context, command *queuepb.Command, payload []byte) (node.Answer, error) {
 	jobs := h.seen.take(queue.MaxSeen)
 	if len(jobs) == 0 {
-		_, err := h.propose(ctx, command, payload)
-		return err
+		return h.propose(ctx, command, payload)
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.options.CommitTimeout)
 	defer cancel()
-	_, errs := h.node.ProposeAll(ctx, []*queuepb.Command{seenCommand(jobs), command}, [][]byte{nil, payload})
+	answers, errs := h.node.ProposeAll(ctx, []*queuepb.Command{seenCommand(jobs), command}, [][]byte{nil, payload})
 	if errs[0] != nil {
 		h.seen.add(jobs...)
 	}
-	return commitError(errs[1])
+	return answers[1], commitError(errs[1])
 }
 
 // closeJob says that no further document follows. A job without any is aborted. Closing it again is successful.

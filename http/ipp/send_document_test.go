@@ -102,7 +102,7 @@ func TestEqualDocumentsOnOneConnection(t *testing.T) {
 		t.Fatalf("%d responses are watched, want only the last one", len(c.seen))
 	}
 	c.seen[0]()
-	if jobs := h.seen.take(9); !slices.Equal(jobs, []uint64{1}) {
+	if jobs := h.seen.take(9); !slices.Equal(jobs, []receipt{{job: 1}}) {
 		t.Errorf("seen jobs are %v, want [1]", jobs)
 	}
 }

@@ -82,6 +82,9 @@ func (c *Core) Propose(cmd *queuepb.Command, payload []byte, done func(Answer, e
 	q := &c.requests
 	r.seq, r.patience = q.next, resendTicks
 	cmd.Session, cmd.Seq, cmd.Floor, cmd.Member, cmd.Payload = c.session, r.seq, q.floor, c.id, uint32(len(payload))
+	if c.queue.Version() >= queue.PaperVersion {
+		cmd.Earliest = c.applied.Index + 1
+	}
 	r.command = queue.Encode(cmd)
 	q.next++
 	q.pending[r.seq] = r

@@ -93,6 +93,8 @@ type Command struct {
 	Session uint64 `protobuf:"fixed64,1,opt,name=session,proto3" json:"session,omitempty"`
 	Seq     uint64 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"`
 	Floor   uint64 `protobuf:"varint,3,opt,name=floor,proto3" json:"floor,omitempty"`
+	// The first entry that can hold the request: its member had applied all before it. 0: unknown.
+	Earliest uint64 `protobuf:"varint,130,opt,name=earliest,proto3" json:"earliest,omitempty"`
 	// The member that made the request.
 	Member uint64 `protobuf:"varint,4,opt,name=member,proto3" json:"member,omitempty"`
 	// The term in which a decision was made (rule R1). Zero on facts.
@@ -246,6 +248,13 @@ func (x *Command) GetSeq() uint64 {
 func (x *Command) GetFloor() uint64 {
 	if x != nil {
 		return x.Floor
+	}
+	return 0
+}
+
+func (x *Command) GetEarliest() uint64 {
+	if x != nil {
+		return x.Earliest
 	}
 	return 0
 }
@@ -1496,11 +1505,12 @@ const file_command_proto_rawDesc = "" +
 	"site.proto\x1a\ftarget.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\x87'\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xa4'\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
-	"\x05floor\x18\x03 \x01(\x04R\x05floor\x12\x16\n" +
+	"\x05floor\x18\x03 \x01(\x04R\x05floor\x12\x1b\n" +
+	"\bearliest\x18\x82\x01 \x01(\x04R\bearliest\x12\x16\n" +
 	"\x06member\x18\x04 \x01(\x04R\x06member\x12\x12\n" +
 	"\x04term\x18\x05 \x01(\x04R\x04term\x12\x18\n" +
 	"\apayload\x18\x06 \x01(\rR\apayload\x12\x0e\n" +

@@ -106,7 +106,11 @@ type Submit struct {
 	Durability string  `protobuf:"bytes,17,opt,name=durability,proto3" json:"durability,omitempty"`
 	Intake     *Intake `protobuf:"bytes,18,opt,name=intake,proto3" json:"intake,omitempty"`
 	// With hold: when the hold ends by itself, Unix nanoseconds; 0: never.
-	HoldUntil     int64 `protobuf:"varint,100,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
+	HoldUntil int64 `protobuf:"varint,100,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
+	// As in AttachDocument. It needs a streak.
+	UnseenFor int64 `protobuf:"varint,19,opt,name=unseen_for,json=unseenFor,proto3" json:"unseen_for,omitempty"`
+	// A random number that the member replaces whenever an answer may be lost. So no job is the retry of one with the same streak.
+	Streak        uint64 `protobuf:"fixed64,20,opt,name=streak,proto3" json:"streak,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -270,6 +274,20 @@ func (x *Submit) GetIntake() *Intake {
 func (x *Submit) GetHoldUntil() int64 {
 	if x != nil {
 		return x.HoldUntil
+	}
+	return 0
+}
+
+func (x *Submit) GetUnseenFor() int64 {
+	if x != nil {
+		return x.UnseenFor
+	}
+	return 0
+}
+
+func (x *Submit) GetStreak() uint64 {
+	if x != nil {
+		return x.Streak
 	}
 	return 0
 }
@@ -1424,12 +1442,14 @@ func (x *Reorder) GetCause() *Cause {
 	return nil
 }
 
-// Seen lists jobs whose clients have received the answer to AttachDocument.
+// Seen lists jobs whose clients have received the answer to AttachDocument or Submit.
 type Seen struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Jobs  []uint64               `protobuf:"varint,1,rep,packed,name=jobs,proto3" json:"jobs,omitempty"`
 	// A job whose client has received the answer to its Submit; 0: none.
-	Submitted     uint64 `protobuf:"varint,2,opt,name=submitted,proto3" json:"submitted,omitempty"`
+	Submitted uint64 `protobuf:"varint,2,opt,name=submitted,proto3" json:"submitted,omitempty"`
+	// Documents of open jobs, each as the job that prints it, whose answers were delivered.
+	Documents     []uint64 `protobuf:"varint,3,rep,packed,name=documents,proto3" json:"documents,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1476,6 +1496,13 @@ func (x *Seen) GetSubmitted() uint64 {
 		return x.Submitted
 	}
 	return 0
+}
+
+func (x *Seen) GetDocuments() []uint64 {
+	if x != nil {
+		return x.Documents
+	}
+	return nil
 }
 
 // Subscribe asks for the events of a printer or a job, or, if neither is set, for all events.
@@ -3686,7 +3713,7 @@ const file_facts_proto_rawDesc = "" +
 	"\vfacts.proto\x12\x0fprintq.queue.v1\"+\n" +
 	"\x05Cause\x12\x10\n" +
 	"\x03for\x18\x01 \x01(\tR\x03for\x12\x10\n" +
-	"\x03why\x18\x02 \x01(\tR\x03why\"\xfb\x03\n" +
+	"\x03why\x18\x02 \x01(\tR\x03why\"\xb2\x04\n" +
 	"\x06Submit\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x16\n" +
@@ -3710,7 +3737,10 @@ const file_facts_proto_rawDesc = "" +
 	"durability\x12/\n" +
 	"\x06intake\x18\x12 \x01(\v2\x17.printq.queue.v1.IntakeR\x06intake\x12\x1d\n" +
 	"\n" +
-	"hold_until\x18d \x01(\x03R\tholdUntil\"\xbd\x02\n" +
+	"hold_until\x18d \x01(\x03R\tholdUntil\x12\x1d\n" +
+	"\n" +
+	"unseen_for\x18\x13 \x01(\x03R\tunseenFor\x12\x16\n" +
+	"\x06streak\x18\x14 \x01(\x06R\x06streak\"\xbd\x02\n" +
 	"\x06Intake\x12\x18\n" +
 	"\aedition\x18\x01 \x01(\rR\aedition\x12\x16\n" +
 	"\x06format\x18\x02 \x01(\tR\x06format\x12\x16\n" +
@@ -3820,10 +3850,11 @@ const file_facts_proto_rawDesc = "" +
 	"\aReorder\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x04R\x05after\x12,\n" +
-	"\x05cause\x18\x03 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"8\n" +
+	"\x05cause\x18\x03 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"V\n" +
 	"\x04Seen\x12\x12\n" +
 	"\x04jobs\x18\x01 \x03(\x04R\x04jobs\x12\x1c\n" +
-	"\tsubmitted\x18\x02 \x01(\x04R\tsubmitted\"\xce\x01\n" +
+	"\tsubmitted\x18\x02 \x01(\x04R\tsubmitted\x12\x1c\n" +
+	"\tdocuments\x18\x03 \x03(\x04R\tdocuments\"\xce\x01\n" +
 	"\tSubscribe\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03job\x18\x02 \x01(\x04R\x03job\x12\x12\n" +

@@ -593,7 +593,7 @@ type Job struct {
 	Uncertain uint32 `protobuf:"varint,177,opt,name=uncertain,proto3" json:"uncertain,omitempty"`
 	// What the device of the latest attempt prints on: label or receipt; empty: sheets, or not known.
 	Stock string `protobuf:"bytes,165,opt,name=stock,proto3" json:"stock,omitempty"`
-	// Its LPD client has received the acknowledgement, so the same request again is no retry.
+	// Its client has received the answer to its document (LPD, or an open IPP job), so the same request again is no retry.
 	Acknowledged bool `protobuf:"varint,190,opt,name=acknowledged,proto3" json:"acknowledged,omitempty"`
 	// Move.start_over. It counts only while the job is stopping for a move.
 	StartsOver    bool `protobuf:"varint,195,opt,name=starts_over,json=startsOver,proto3" json:"starts_over,omitempty"`
@@ -1914,7 +1914,7 @@ func (x *PrinterTimes) GetConfig() int64 {
 	return 0
 }
 
-// Unseen is an answer to AttachDocument that the client may not have received.
+// Unseen is an answer to AttachDocument or Submit that the client may not have received.
 type Unseen struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Job   uint64                 `protobuf:"varint,1,opt,name=job,proto3" json:"job,omitempty"`
@@ -1931,7 +1931,9 @@ type Unseen struct {
 	HoldUntil int64 `protobuf:"varint,7,opt,name=hold_until,json=holdUntil,proto3" json:"hold_until,omitempty"`
 	Gathers   bool  `protobuf:"varint,8,opt,name=gathers,proto3" json:"gathers,omitempty"`
 	// The answer has arrived. The record stays because an older job may still get an equal document.
-	Arrived       bool `protobuf:"varint,9,opt,name=arrived,proto3" json:"arrived,omitempty"`
+	Arrived bool `protobuf:"varint,9,opt,name=arrived,proto3" json:"arrived,omitempty"`
+	// As in Submit; 0: the answer is to AttachDocument.
+	Streak        uint64 `protobuf:"fixed64,10,opt,name=streak,proto3" json:"streak,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2027,6 +2029,13 @@ func (x *Unseen) GetArrived() bool {
 		return x.Arrived
 	}
 	return false
+}
+
+func (x *Unseen) GetStreak() uint64 {
+	if x != nil {
+		return x.Streak
+	}
+	return 0
 }
 
 type Subscription struct {
@@ -3114,7 +3123,11 @@ type Session struct {
 	Answers []*SessionAnswer       `protobuf:"bytes,4,rep,name=answers,proto3" json:"answers,omitempty"`
 	Touched int64                  `protobuf:"varint,5,opt,name=touched,proto3" json:"touched,omitempty"`
 	// The entry that opened the session.
-	Created       uint64 `protobuf:"varint,6,opt,name=created,proto3" json:"created,omitempty"`
+	Created uint64 `protobuf:"varint,6,opt,name=created,proto3" json:"created,omitempty"`
+	// The last entry with a request of the session that has Command.earliest.
+	Last uint64 `protobuf:"varint,7,opt,name=last,proto3" json:"last,omitempty"`
+	// The highest such entry of the member's sessions that were evicted before this one opened.
+	Forgotten     uint64 `protobuf:"varint,8,opt,name=forgotten,proto3" json:"forgotten,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3187,6 +3200,20 @@ func (x *Session) GetTouched() int64 {
 func (x *Session) GetCreated() uint64 {
 	if x != nil {
 		return x.Created
+	}
+	return 0
+}
+
+func (x *Session) GetLast() uint64 {
+	if x != nil {
+		return x.Last
+	}
+	return 0
+}
+
+func (x *Session) GetForgotten() uint64 {
+	if x != nil {
+		return x.Forgotten
 	}
 	return 0
 }
@@ -3961,7 +3988,7 @@ const file_records_proto_rawDesc = "" +
 	"\amessage\x18\a \x01(\tR\amessage\"<\n" +
 	"\fPrinterTimes\x12\x14\n" +
 	"\x05state\x18\x01 \x01(\x03R\x05state\x12\x16\n" +
-	"\x06config\x18\x02 \x01(\x03R\x06config\"\xdb\x01\n" +
+	"\x06config\x18\x02 \x01(\x03R\x06config\"\xf3\x01\n" +
 	"\x06Unseen\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x14\n" +
 	"\x05print\x18\x02 \x01(\fR\x05print\x12\x14\n" +
@@ -3972,7 +3999,9 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"hold_until\x18\a \x01(\x03R\tholdUntil\x12\x18\n" +
 	"\agathers\x18\b \x01(\bR\agathers\x12\x18\n" +
-	"\aarrived\x18\t \x01(\bR\aarrived\"\xb3\x02\n" +
+	"\aarrived\x18\t \x01(\bR\aarrived\x12\x16\n" +
+	"\x06streak\x18\n" +
+	" \x01(\x06R\x06streak\"\xb3\x02\n" +
 	"\fSubscription\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x10\n" +
@@ -4082,14 +4111,16 @@ const file_records_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12/\n" +
 	"\x06chunks\x18\x02 \x03(\v2\x17.printq.queue.v1.ExtentR\x06chunks\x12\x14\n" +
 	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\x12\x18\n" +
-	"\atouched\x18\x04 \x01(\x03R\atouched\"\xb5\x01\n" +
+	"\atouched\x18\x04 \x01(\x03R\atouched\"\xe7\x01\n" +
 	"\aSession\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\x04R\x06member\x12\x14\n" +
 	"\x05floor\x18\x03 \x01(\x04R\x05floor\x128\n" +
 	"\aanswers\x18\x04 \x03(\v2\x1e.printq.queue.v1.SessionAnswerR\aanswers\x12\x18\n" +
 	"\atouched\x18\x05 \x01(\x03R\atouched\x12\x18\n" +
-	"\acreated\x18\x06 \x01(\x04R\acreated\"\x9b\x01\n" +
+	"\acreated\x18\x06 \x01(\x04R\acreated\x12\x12\n" +
+	"\x04last\x18\a \x01(\x04R\x04last\x12\x1c\n" +
+	"\tforgotten\x18\b \x01(\x04R\tforgotten\"\x9b\x01\n" +
 	"\rSessionAnswer\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x10\n" +
 	"\x03job\x18\x02 \x01(\x04R\x03job\x12\x12\n" +

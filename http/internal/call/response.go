@@ -157,6 +157,15 @@ func (w *Response) WhenSeen(f func()) {
 	}
 }
 
+// InTransit returns a function that reports whether what was flushed is known not to have reached the client's host yet. It may be
+// called after the request has ended. It is nil if the connection is not known.
+func (w *Response) InTransit() func() (yes, broken bool) {
+	if w.conn == nil {
+		return nil
+	}
+	return w.conn.InTransit
+}
+
 // Connection returns the values that the requests of one connection share, or nil if the connection is not known.
 func (w *Response) Connection() *sync.Map {
 	if w.conn == nil {

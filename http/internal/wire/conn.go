@@ -38,6 +38,8 @@ type Conn struct {
 	// client's close is never acknowledged.
 	eof    bool
 	broken bool
+	// The server closed the connection while a response was in transit.
+	stranded bool
 	// With TLS: something was written since the last request began, and something was received after that.
 	wrote, received bool
 	// Called once the client has read all responses so far.
@@ -216,6 +218,10 @@ func (c *Conn) Close() error {
 	call(callbacks)
 	if last && c.CloseWrite() == nil {
 		c.awaitClose()
+		stranded, _ := c.InTransit()
+		c.mu.Lock()
+		c.stranded = stranded
+		c.mu.Unlock()
 	}
 	defer c.guest.Leave()
 	return c.Conn.Close()
@@ -228,4 +234,12 @@ func (c *Conn) WhenSeen(f func()) {
 	if !c.broken {
 		c.onRead = append(c.onRead, f)
 	}
+}
+
+// InTransit reports whether the client's host is known not to have acknowledged all that was written. If the connection has
+// broken, that is not known: some clients and proxies end every connection with a reset.
+func (c *Conn) InTransit() (yes, broken bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.stranded || !c.broken && queued(c.Conn), c.broken
 }

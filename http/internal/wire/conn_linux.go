@@ -10,6 +10,23 @@ import (
 // Acknowledged reports whether the peer has acknowledged everything written to c: the send queue is empty (tcp(7),
 // SIOCOUTQ), and not because of a reset.
 func Acknowledged(c net.Conn) bool {
+	return askSocket(c, func(fd int) bool {
+		left, errQueue := unix.IoctlGetInt(fd, unix.SIOCOUTQ)
+		reset, errSocket := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_ERROR)
+		return left == 0 && reset == 0 && errQueue == nil && errSocket == nil
+	})
+}
+
+// queued reports whether the send queue of c is known to hold data.
+func queued(c net.Conn) bool {
+	return askSocket(c, func(fd int) bool {
+		left, err := unix.IoctlGetInt(fd, unix.SIOCOUTQ)
+		return left > 1 && err == nil // a FIN counts as a byte
+	})
+}
+
+// askSocket returns what ask says of the socket of c, or false if there is none.
+func askSocket(c net.Conn, ask func(fd int) bool) (yes bool) {
 	raw, ok := c.(syscall.Conn)
 	if !ok {
 		return false
@@ -18,11 +35,6 @@ func Acknowledged(c net.Conn) bool {
 	if err != nil {
 		return false
 	}
-	read := false
-	err = control.Control(func(fd uintptr) {
-		left, errQueue := unix.IoctlGetInt(int(fd), unix.SIOCOUTQ)
-		reset, errSocket := unix.GetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_ERROR)
-		read = left == 0 && reset == 0 && errQueue == nil && errSocket == nil
-	})
-	return read && err == nil
+	err = control.Control(func(fd uintptr) { yes = ask(int(fd)) })
+	return yes && err == nil
 }

@@ -6,3 +6,5 @@ import "net"
 
 // Acknowledged always returns false: this system does not report it.
 func Acknowledged(net.Conn) bool { return false }
+
+func queued(net.Conn) bool { return false }

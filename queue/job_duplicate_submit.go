@@ -1,0 +1,56 @@
+package queue
+
+import (
+	"slices"
+
+	"printq/queue/queuepb"
+)
+
+// This file finds possible duplicates among jobs that come with their documents (IPP's Print-Job). Programs send many equal ones
+// at once, so a job does not wait for answers that its own member vouches for: those of the same streak.
+
+// awaitDelivery records that the answer to a submit is on its way, and marks the job if it may be a retry.
+func (t *transition) awaitDelivery(j *job, m *queuepb.Submit) {
+	if m.UnseenFor == 0 || m.Streak == 0 {
+		return
+	}
+	t.pruneUnseen()
+	u := &unseen{Unseen: queuepb.Unseen{Job: j.Id, Print: j.likeness(), Until: t.time + m.UnseenFor, Index: t.entry.Index, Streak: m.Streak}}
+	if old := t.originalOf(j, u.Print, m.Streak); old != nil {
+		j.DuplicateOf = old.Job
+		old.setWaiter(j)
+		t.touch(old)
+	}
+	t.unseen.add(u)
+	t.touch(u)
+}
+
+// originalOf returns the newest answer outside a streak whose loss may have caused the job, and that no job waits for; nil: none.
+func (t *transition) originalOf(j *job, print []byte, streak uint64) *unseen {
+	for _, u := range slices.Backward(t.unseen.submits[string(print)]) {
+		if u.Streak != streak && u.Waiter == 0 && u.Job < j.Id && u.Until > t.time && t.mayHavePrinted(u.Job) {
+			return u
+		}
+	}
+	return nil
+}
+
+// awaitAnother lets the waiter of an answer that has arrived wait for the next that may be lost. It reports whether there is one.
+func (t *transition) awaitAnother(j *job, arrived *unseen) bool {
+	u := t.originalOf(j, arrived.Print, 0)
+	if u == nil || arrived.Streak == 0 {
+		return false
+	}
+	j.DuplicateOf, u.Waiter, u.Hold, u.HoldUntil = u.Job, j.Id, arrived.Hold, arrived.HoldUntil
+	t.jobChanged(j)
+	t.touch(u)
+	return true
+}
+
+func (x *unseens) removeSubmit(u *unseen) {
+	if rest := slices.DeleteFunc(x.submits[string(u.Print)], func(o *unseen) bool { return o == u }); len(rest) > 0 {
+		x.submits[string(u.Print)] = rest
+	} else {
+		delete(x.submits, string(u.Print))
+	}
+}
