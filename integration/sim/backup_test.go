@@ -86,7 +86,11 @@ var backupBugs = []sourceBug{
 	},
 	{name: "other-trays-not-awaited", old: `last := len(t.silentTrays()) == 0`, new: `last := len(t.silentTrays()) == 0 || PLANTED`},
 	{name: "recalled-job-reserves-nothing", old: "		t.reserveForTraces(d, traces)\n", new: "		if !PLANTED {\n			t.reserveForTraces(d, traces)\n		}\n", text: "inside"},
-	{name: "held-job-counts-as-not-printed", old: `case j.Printed > j.Start: //`, new: `case j.Printed > j.Start && !PLANTED: //`},
+	{
+		name: "held-job-counts-as-not-printed",
+		old:  "restoreJob(j *job, trays []*device) {",
+		new:  "restoreJob(j *job, trays []*device) {\n	if PLANTED && j.state() == Held && !j.inDoubt() {\n		j.rewind()\n	}",
+	},
 }
 
 // searchBackupBug looks for a seed that finds the active bug, if it is one of backupBugs.
