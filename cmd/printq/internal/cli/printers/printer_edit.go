@@ -15,11 +15,13 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/printersetting"
+	"printq/queue"
 )
 
 func newPrinterEditCmd(a *cli.App) *cobra.Command {
 	var cause api.Cause
 	var etag string
+	var leaveSite bool
 	c := &cobra.Command{
 		Use: "edit NAME", Short: "Change some settings of a printer, and keep the others",
 		Long: `Change some settings of a printer, and keep the others. An empty value resets a setting to its default.
@@ -59,11 +61,10 @@ list. All four can be repeated.`,
 				return err
 			}
 		}
-		if err := changePrinter(ctx, a, cl, r, withCause(patch, cause), settings...); err != nil {
-			return err
+		if !leaveSite && fleet.LeavesSite(old.Devices, devices) {
+			return cli.Usage("printer %s is at the site %s: add --site %[2]s, or --leave-site if the device is on the members' own network", old.Name, queue.SiteOf(old.Device))
 		}
-		warnLeftSite(a, &old, devices)
-		return nil
+		return changePrinter(ctx, a, cl, r, withCause(patch, cause), settings...)
 	})
 	for _, s := range printersetting.Table {
 		if s.Kind != printersetting.State {
@@ -72,6 +73,7 @@ list. All four can be repeated.`,
 	}
 	c.Flags().StringVar(&etag, "if-match", "", "change nothing unless the printer still has this `ETAG`, which printq printer show displays")
 	c.Flags().String("site", "", "each --device is at the site `NAME`")
+	c.Flags().BoolVar(&leaveSite, "leave-site", false, "let --device move a printer from its site to the members' own network")
 	a.CauseFlags(c, &cause)
 	return c
 }
