@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -103,7 +104,7 @@ func (b slowBody) Read(p []byte) (int, error) {
 func (x *route) connect(ctx context.Context) (stream.Conn, error) {
 	c, err := x.dial(ctx)
 	if x.hangsUp.Load() {
-		return idleConn{c, time.AfterFunc(15*time.Second, func() { c.Close() })}, err
+		return idleConn{c.(net.Conn), time.AfterFunc(15*time.Second, func() { c.Close() })}, err
 	}
 	return c, err
 }
@@ -322,7 +323,7 @@ func TestUnitOnItsWay(t *testing.T) {
 
 // An idleConn is closed by its printer after 15 seconds without data. As with TCP, writing still succeeds then.
 type idleConn struct {
-	stream.Conn
+	net.Conn
 	timer *time.Timer
 }
 
@@ -339,6 +340,8 @@ func (c idleConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
+func (idleConn) SetWriteDeadline(time.Time) error { return nil }
+
 func TestPrinterHangsUpWhileTheLineIsCut(t *testing.T) {
 	t.Parallel()
 	onRoute(t, true, emulator.Options{}, withoutPJL, func(x *route) {
@@ -346,6 +349,9 @@ func TestPrinterHangsUpWhileTheLineIsCut(t *testing.T) {
 		x.zebra.DuringPage(2, func() { x.cut.Store(true) })
 		x.submit("p", "a\fb\fc\f")
 		time.Sleep(time.Minute)
+		if n := len(x.zebra.Pages()); n != 2 {
+			x.t.Errorf("%d pages before the line is back", n)
+		}
 		x.cut.Store(false)
 		x.want(6, "completed")
 	})

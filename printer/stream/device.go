@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"sync/atomic"
 	"time"
 
@@ -291,7 +292,13 @@ func (d *Device) Release() error {
 }
 
 // HungUp reports whether the printer has closed its side of the socket that Ready made.
-func (d *Device) HungUp() bool { return d.socket && d.conn != nil && d.conn.readError() != nil }
+func (d *Device) HungUp() bool {
+	if d.conn == nil {
+		return false
+	}
+	_, socket := d.conn.conn.(net.Conn)
+	return socket && d.conn.readError() != nil
+}
 
 // finishJob ends the PJL job and closes the connection so that the printer keeps what it has received.
 func (d *Device) finishJob(ctx context.Context) {
