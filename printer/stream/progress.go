@@ -194,7 +194,7 @@ func (p *progress) out() int {
 	case s.monitor != nil:
 		return s.monitor.out(s)
 	case s.d.counts:
-		return p.unitsCounted()
+		return min(p.unitsCounted(), s.mayHaveArrived()) // a torn page is reported like any other
 	case s.job.canceled:
 		return s.sent.Out
 	}

@@ -113,9 +113,13 @@ var fakeCommands = map[string]int{"\x1b@": 2, "\x1b!S": 3, "\x10\x04": 3, "\x1da
 // print obeys the buffer. On the paper, an image is # and a cut is |.
 func (p *fakeReceiptPrinter) print() {
 	for p.buffer != "" && !p.status.Stopped() {
+		if p.image > 0 || p.buffer[0] == 0 {
+			p.buffer, p.image = p.buffer[1:], max(p.image-1, 0)
+			continue
+		}
 		name, size := "", 1
 		for begin, n := range fakeCommands {
-			if p.image == 0 && (strings.HasPrefix(p.buffer, begin) || strings.HasPrefix(begin, p.buffer)) {
+			if strings.HasPrefix(p.buffer, begin) || strings.HasPrefix(begin, p.buffer) {
 				name, size = begin, n
 			}
 		}
@@ -124,8 +128,6 @@ func (p *fakeReceiptPrinter) print() {
 		}
 		c := p.buffer[:size]
 		switch p.buffer = p.buffer[size:]; {
-		case p.image > 0:
-			p.image--
 		case name == "\x1b@", name == "\x1da":
 			p.automatic = c == escpos.AutomaticOn
 		case name == "\x1dr":
@@ -143,7 +145,7 @@ func (p *fakeReceiptPrinter) print() {
 			if p.ids = append(p.ids, c[7:]); !p.old {
 				p.answers <- "7\"" + c[7:] + "\x00"
 			}
-		case name == "" && c != "\x00":
+		case name == "":
 			p.paper += c
 		}
 	}

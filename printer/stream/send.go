@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,6 +43,7 @@ type sending struct {
 	begun        int       // units of which at least one byte was sent
 	acknowledged int       // units that arrived at the other side whole
 	ends         []int64   // where the units after these end, in bytes written
+	unseen       bool      // the system does not tell what was acknowledged
 	blocked      bool      // data waits to be written
 	partial      bool      // the system was given only a part of a unit
 	ending       ending    // of the unit that is being written
@@ -172,7 +174,27 @@ func (s *sending) check() error {
 // awaitsRefill reports whether a hold has to wait for units that the printer puts out once somebody has seen to it.
 func (s *sending) awaitsRefill() bool {
 	reason := s.progress.reason
-	return s.w.Holding != nil && s.w.Holding() && s.begun > s.sent.Out && queue.Blocking(reason) && reason != timedOut
+	full := !s.dropsLabels() && (s.blocked || s.progress.inFlight > 0) // the only sign that many an empty printer gives
+	return s.holding() && s.begun > s.sent.Out && queue.Blocking(reason) && (reason != timedOut || full)
+}
+
+func (s *sending) holding() bool { return s.w.Holding != nil && s.w.Holding() }
+
+// dropsLabels reports whether the printer can be told to drop what it has.
+func (s *sending) dropsLabels() bool {
+	_, ok := s.monitor.(batchPrinter)
+	return ok
+}
+
+// stopInside ends a long document of which a part was written. A hold lets the printer put out what it has, since somebody is
+// going to count it.
+func (s *sending) stopInside() error {
+	for s.holding() && !s.dropsLabels() {
+		if err := cmp.Or(s.check(), sleep(s.ctx, writeSlice)); err != nil {
+			return err
+		}
+	}
+	return s.cutShort()
 }
 
 func (s *sending) receiveAll() {
@@ -190,7 +212,7 @@ func (s *sending) updateAcknowledged() error {
 	if err != nil {
 		return err
 	}
-	if !known && time.Since(s.lastWrite) < settleTime {
+	if s.unseen = !known; s.unseen && time.Since(s.lastWrite) < settleTime {
 		return nil
 	}
 	for len(s.ends) > 0 && s.ends[0] <= s.written-int64(unacknowledged) {
@@ -199,6 +221,14 @@ func (s *sending) updateAcknowledged() error {
 	}
 	s.progress.setInFlight(unacknowledged)
 	return nil
+}
+
+// mayHaveArrived returns how many units the printer may have whole.
+func (s *sending) mayHaveArrived() int {
+	if s.unseen {
+		return s.acknowledged + len(s.ends)
+	}
+	return s.acknowledged
 }
 
 // report tells the caller how far the printer is, if that has changed.

@@ -98,7 +98,7 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 				return err
 			}
 			if s.w.Job.Units == 1 && size < piece.Size && s.stopping() {
-				return s.cutShort()
+				return s.stopInside()
 			}
 		}
 		if errors.Is(err, io.EOF) {
