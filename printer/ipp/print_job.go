@@ -9,6 +9,7 @@ import (
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/collate"
+	"printq/printer/internal/ending"
 	"printq/printer/internal/motion"
 )
 
@@ -56,7 +57,7 @@ func (p *Printer) Send(ctx context.Context, w device.Window) (device.Sent, error
 	_, units := remaining(job)
 	body, err := joinUnits(ctx, w, units)
 	if err == nil {
-		err = body.endCommands(job.Format)
+		body.Reader, body.size, err = ending.Document(body.Reader, body.size, job.Format)
 	}
 	if err != nil {
 		return sent, fmt.Errorf("document of job %d: %w", w.Job.ID, err)

@@ -11,6 +11,7 @@ import (
 
 	"printq/internal/clip"
 	"printq/printer/device"
+	"printq/printer/internal/ending"
 )
 
 // A transfer is a Send-Document request under way. The monitor that started it waits until done is closed.
@@ -27,7 +28,7 @@ func (m *monitor) sendDocument(ctx context.Context) error {
 		piece, n, err := m.remote.Document(ctx)
 		body := &documentBody{Reader: piece.Body, size: piece.Size}
 		if err == nil {
-			err = body.endCommands(m.remote.Job.Format)
+			body.Reader, body.size, err = ending.Document(body.Reader, body.size, m.remote.Job.Format)
 		}
 		if err != nil {
 			return fmt.Errorf("document of job %d: %w", m.remote.Job.ID, err)

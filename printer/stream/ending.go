@@ -3,44 +3,27 @@ package stream
 import (
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 
 	"printq/internal/escpos"
 	"printq/printer/device"
 	"printq/printer/document"
+	"printq/printer/internal/ending"
+	"printq/queue"
 )
 
-// A printer takes what a command lacks from whatever comes next: our own questions, or the next job. So a unit that ends inside
-// a command is filled up with zeros, which are white in an image.
-
-const (
-	// maxFill is the most zeros that follow a unit. As an image, they are almost 2 m of a receipt.
-	maxFill = 1 << 20
-	// maxParameters is the most that follow ESC/POS with unknown commands, where a length may have been misread.
-	maxParameters = 8
-)
+// This file keeps what a unit leaves open from harming our own questions, or the next job.
 
 var errEndless = errors.New("the document ends inside a command that lacks more than 1 MiB")
 
-// An ending follows the commands of a unit.
-type ending struct {
-	commands io.Writer
-	missing  func() int64
-	receipt  *escpos.Scanner // nil: the unit is in another language
-}
-
-func (s *sending) newEnding() (e ending) {
+func (s *sending) newEnding() ending.Unit {
 	switch {
 	case s.sendsReceipts():
-		r := new(escpos.Scanner)
-		return ending{r, r.Missing, r}
-	case s.w.Job.Frame == nil:
-		e.commands, e.missing = document.OpenPayload(s.w.Job.Format)
-	default: // rendered pages are whole, and cannot be read without their frame
-		e.commands, e.missing = document.OpenPayload("")
+		return ending.New(document.ESCPOS)
+	case s.w.Job.Frame != nil: // rendered pages are whole, and cannot be read without their frame
+		return ending.New("")
 	}
-	return e
+	return ending.New(s.w.Job.Format)
 }
 
 func (s *sending) sendsReceipts() bool {
@@ -50,9 +33,9 @@ func (s *sending) sendsReceipts() bool {
 
 // follow takes the next bytes of a unit, of which left more are to come. It returns an error if they must not be sent.
 func (s *sending) follow(number int, p []byte, left int64) error {
-	_, _ = s.ending.commands.Write(p) // it never fails
-	switch r := s.ending.receipt; {
-	case r == nil || !r.Known() || r.Missing() <= left+maxFill:
+	_, _ = s.ending.Write(p) // it never fails
+	switch {
+	case !s.ending.Endless(left):
 		return nil
 	case s.begun < number:
 		return documentError{fmt.Errorf("%w: %w", device.ErrFormat, errEndless)}
@@ -62,17 +45,9 @@ func (s *sending) follow(number int, p []byte, left int64) error {
 
 // fill returns what completes the unit's last command. A unit that has lost a part of its page, or has none, is not confirmed.
 func (s *sending) fill() []byte {
-	switch r, n := s.ending.receipt, s.ending.missing(); {
-	case n > maxFill, r != nil && !r.Known() && n > maxParameters:
-		return nil
-	case r == nil:
-		s.noPaper = s.noPaper || n > 0
-		return make([]byte, n)
-	default:
-		rest, torn := r.Finish()
-		s.noPaper = s.noPaper || torn || r.Receipts() == 0
-		return rest
-	}
+	rest, spoiled := s.ending.Fill()
+	s.noPaper = s.noPaper || spoiled
+	return rest
 }
 
 // cutTorn returns the commands that cut off what an earlier attempt has left on the roll. They are part of the first unit, so they
@@ -87,4 +62,54 @@ func (s *sending) cutTorn(number int) []byte {
 		zeros = make([]byte, blindPadding)
 	}
 	return append(zeros, escpos.Reset+escpos.Cut...)
+}
+
+// newTracker returns what follows the units of a job for a label printer, or nil.
+func (d *Device) newTracker(format string) *document.LabelTracker {
+	if d.o.HostStatus || ending.IsLabel(format) {
+		t := document.NewLabelTracker(format)
+		t.NoReprint = d.traits&queue.NoReprint != 0
+		return t
+	}
+	return nil
+}
+
+// track notes that p is going to be sent, and returns it.
+func (c *connection) track(p []byte) []byte {
+	if c.tracker != nil {
+		_, _ = c.tracker.Write(p) // it never fails
+	}
+	return p
+}
+
+// beginLabel returns the commands that go right before a unit.
+func (c *connection) beginLabel() []byte {
+	if c.tracker == nil {
+		return nil
+	}
+	return c.tracker.Resume()
+}
+
+// endLabel returns the commands after a unit that let the printer read the next question or job. Mostly there are none.
+func (s *sending) endLabel(number int) []byte {
+	if s.tracker == nil {
+		return nil
+	}
+	end := s.tracker.Close()
+	if number%s.w.Job.Units == 0 {
+		end = append(end, s.tracker.Restore()...)
+	}
+	if s.d.o.HostStatus {
+		end = append(end, s.tracker.Suspend()...)
+	}
+	return end
+}
+
+// endLabels returns the same for an attempt that ends in the middle of a copy. Only with a socket or a port does the end of
+// the connection show that.
+func (d *Device) endLabels(c *connection) []byte {
+	if c.tracker == nil || !d.socket && d.port == nil {
+		return nil
+	}
+	return c.tracker.Restore()
 }

@@ -9,6 +9,7 @@ import (
 
 	"printq/internal/escpos"
 	"printq/printer/device"
+	"printq/printer/internal/ending"
 	"printq/queue"
 )
 
@@ -130,13 +131,13 @@ func (p *receiptPrinter) afterUnit(s *sending, number int) error {
 	if p.confirms() {
 		p.id, p.unit = escpos.NewID(), number
 		p.limit = min(confirmTime+time.Duration((p.c.written-p.unitStart)>>10)*time.Second, maxConfirmTime)
-		if r := s.ending.receipt; r != nil {
+		if r := s.ending.Receipt; r != nil {
 			p.limit = max(p.limit, time.Duration(r.Lines())*lineTime+time.Duration(r.Receipts())*cutTime)
 		}
 		p.asked, p.wellSince, p.wellFor = time.Now(), time.Time{}, 0 // most receipts are out before the next question
 		var zeros []byte
-		if r := s.ending.receipt; r != nil && !r.Known() { // its last command may lack parameters
-			zeros = make([]byte, maxParameters)
+		if r := s.ending.Receipt; r != nil && !r.Known() { // its last command may lack parameters
+			zeros = make([]byte, ending.MaxParameters)
 		}
 		if err := s.writeCommands(append(zeros, escpos.AskProcessed(p.id)+escpos.AutomaticOff...)); err != nil {
 			return err

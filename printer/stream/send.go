@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/internal/ending"
 	"printq/queue"
 )
 
@@ -40,18 +41,18 @@ type sending struct {
 	w   *device.Window
 
 	sent         device.Sent
-	begun        int       // units of which at least one byte was sent
-	acknowledged int       // units that arrived at the other side whole
-	ends         []int64   // where the units after these end, in bytes written
-	unseen       bool      // the system does not tell what was acknowledged
-	blocked      bool      // data waits to be written
-	partial      bool      // the system was given only a part of a unit
-	ending       ending    // of the unit that is being written
-	part         int       // a monitor sets it for Sent.Part
-	reported     time.Time // when Progress was last called
-	discarded    bool      // the printer was told to drop its labels
-	noPaper      bool      // a monitor sets it for Sent.NoPaper
-	stopped      time.Time // when Stop was seen closed; zero: it was not
+	begun        int         // units of which at least one byte was sent
+	acknowledged int         // units that arrived at the other side whole
+	ends         []int64     // where the units after these end, in bytes written
+	unseen       bool        // the system does not tell what was acknowledged
+	blocked      bool        // data waits to be written
+	partial      bool        // the system was given only a part of a unit
+	ending       ending.Unit // of the unit that is being written
+	part         int         // a monitor sets it for Sent.Part
+	reported     time.Time   // when Progress was last called
+	discarded    bool        // the printer was told to drop its labels
+	noPaper      bool        // a monitor sets it for Sent.NoPaper
+	stopped      time.Time   // when Stop was seen closed; zero: it was not
 
 	progress progress
 }

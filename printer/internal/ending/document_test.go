@@ -1,4 +1,4 @@
-package ipp
+package ending
 
 import (
 	"io"
@@ -19,10 +19,9 @@ func TestOpenCommandsAreEnded(t *testing.T) {
 		{document.OctetStream, strings.Repeat("\x01\xff", 5000), ""},
 		{document.Text, "^XA", ""},
 	} {
-		b := &documentBody{Reader: strings.NewReader(c.doc), size: int64(len(c.doc))}
-		err := b.endCommands(c.format)
-		if got, _ := io.ReadAll(b.Reader); err != nil || string(got) != c.doc+c.end || b.size != int64(len(got)) {
-			t.Errorf("%q became %q of %d bytes, %v", c.doc, got, b.size, err)
+		r, size, err := Document(strings.NewReader(c.doc), int64(len(c.doc)), c.format)
+		if got, _ := io.ReadAll(r); err != nil || string(got) != c.doc+c.end || size != int64(len(got)) {
+			t.Errorf("%q became %q of %d bytes, %v", c.doc, got, size, err)
 		}
 	}
 }

@@ -1,0 +1,58 @@
+// Package ending completes data that ends inside a command. A printer takes what a command lacks from whatever comes next: our own
+// questions, or the next job. So the command is filled up with zeros, which are white in an image. Complete data gets nothing.
+package ending
+
+import (
+	"io"
+	"slices"
+
+	"printq/internal/escpos"
+	"printq/printer/document"
+)
+
+const (
+	// MaxFill is the most zeros that follow a unit. As an image, they are almost 2 m of a receipt.
+	MaxFill = 1 << 20
+	// MaxParameters is the most that follow ESC/POS with unknown commands, where a length may have been misread.
+	MaxParameters = 8
+)
+
+// A Unit follows the commands that are written to it. Write never fails.
+type Unit struct {
+	io.Writer
+	Receipt *escpos.Scanner // nil: the unit is in another language
+	missing func() int64
+}
+
+// New returns a Unit for a format. Only ESC/POS, PCL 5 and PCL XL are followed.
+func New(format string) (u Unit) {
+	if document.Canonical(format) == document.ESCPOS {
+		r := new(escpos.Scanner)
+		return Unit{r, r, r.Missing}
+	}
+	u.Writer, u.missing = document.OpenPayload(format)
+	return u
+}
+
+// Endless reports whether a receipt surely lacks more than MaxFill, even after left more bytes.
+func (u Unit) Endless(left int64) bool {
+	return u.Receipt != nil && u.Receipt.Known() && u.missing() > left+MaxFill
+}
+
+// Fill returns what completes the last command, and whether the unit has lost a part of its page, or has none.
+func (u Unit) Fill() (rest []byte, spoiled bool) {
+	switch r, n := u.Receipt, u.missing(); {
+	case n > MaxFill, r != nil && !r.Known() && n > MaxParameters:
+		return nil, false
+	case r == nil:
+		return make([]byte, n), n > 0
+	default:
+		rest, torn := r.Finish()
+		return rest, torn || r.Receipts() == 0
+	}
+}
+
+// IsLabel reports whether a format is ended by a document.LabelTracker, whose state outlasts a unit.
+func IsLabel(format string) bool {
+	return slices.Contains([]string{document.ZPL, document.EPL, document.TSPL}, document.Canonical(format))
+}
