@@ -21,7 +21,11 @@ func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 	case t.version < PaperVersion:
 	case a.Outcome == reasonInDoubt:
 		d.Torn = true
+		if j := d.job; j.Format == formatReceipt || j.Format == "application/octet-stream" {
+			d.TornBytes = max(d.TornBytes, uint64(j.Bytes))
+		}
 	case a.Printed > a.From:
 		d.Torn = a.Printed%d.job.Units != 0 && a.Outcome != outcomeContinued
+		d.TornBytes = 0
 	}
 }

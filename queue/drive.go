@@ -101,6 +101,8 @@ type Work struct {
 	Watched bool
 	// Torn reports that an earlier attempt may have left a part of a receipt on the roll.
 	Torn bool
+	// TornBytes, with Torn, is the most that an image in that receipt may lack, unless printq has rendered it.
+	TornBytes int64
 	// Check reports that the job has no document, and holds the device for a check (R22).
 	Check bool
 	// Stopping asks the driver to close the attempt at the device and to propose Done with stopped set (R9).
@@ -186,6 +188,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil
 		w.Watched, w.Torn = s.version >= PaperVersion && !w.Check, d.Torn
+		w.TornBytes = int64(d.TornBytes)
 		w.Expires = s.beginBy(d)
 		drive.Work = w
 	}

@@ -99,3 +99,20 @@ func TestWatcher(t *testing.T) {
 	must(t, w.intends(1, &queuepb.Intent{Units: 4, Counts: true, Counter: 100}))
 	want(w.Drive(1).Token.Term, "after the next intent")
 }
+
+func TestNextJobKnowsTheSizeOfATornReceipt(t *testing.T) {
+	w := newWorld(t)
+	w.raise(Version)
+	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}, InDoubt: "skip"}))
+	w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
+	receipt := submitPages("p", 1, 1, 1)
+	receipt.GetSubmit().Format = "application/octet-stream"
+	size := int64(w.job(w.send(receipt)).Bytes)
+	w.send(submitPages("p", 1, 1, 1))
+	must(t, w.intends(1, &queuepb.Intent{Units: 1}))
+	w.epoch++
+	w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
+	if next := w.Drive(1).Work; size == 0 || !next.Torn || next.TornBytes != size {
+		t.Errorf("%+v, want %d torn bytes", next, size)
+	}
+}

@@ -22,7 +22,7 @@ var fields = []struct {
 		&queue.Device{},
 		"id token last resumed known recovering stopped adopt epoch closing attempt job class intended sent counts counter base base_pages " +
 			"pages remote remote_last used out_of_order announced reason last_attempt renew output recall overdue withdrawn abandoned",
-		"uri printer identity progress detail skips about formats capabilities reason_values learned waits_for condition interrupted next_part awaits_part awaits_since feedback batch reached traits stalled torn called_off",
+		"uri printer identity progress detail skips about formats capabilities reason_values learned waits_for condition interrupted next_part awaits_part awaits_since feedback batch reached traits stalled torn torn_bytes called_off",
 	},
 	{
 		&queue.Job{},

@@ -87,7 +87,7 @@ var unnamed = []string{
 	"SHA256", "Document", "Ext", "Size", "Body", "About", "Formats", "Capabilities", "Options", "progress", "waits", "draws", "stop", "abort",
 	"Drawing", "Layout", "layout", "ranges", "Warnings", "content", "inspection", "takeover", "Watcher", "Unwatched", "Uptime",
 	// The search has no watchdog, and its devices neither cut receipts nor discard labels.
-	"watchdog", "Torn", "forced", "inherits", "discards", "discard", "Discard", "Holding", "Force", "Hold", "CalledOff",
+	"watchdog", "Torn", "TornBytes", "forced", "inherits", "discards", "discard", "Discard", "Holding", "Force", "Hold", "CalledOff",
 }
 
 // The core uses only the constant fields of an operation's Work.

@@ -87,13 +87,14 @@ func TestReceiptIsInDoubtAfterAPowerCut(t *testing.T) {
 func TestReceiptAfterATornImage(t *testing.T) {
 	t.Parallel()
 	j := newTill(t, emulator.EpsonTMT88V, "probe=1s")
-	j.text = func(n int) string { return "\x1b\x00" + receiptOf(n)[:12<<10] } // after an unknown command, it is not filled up
+	j.text = func(n int) string { return receiptOf(n)[:12<<10] }
 	if _, err := j.device.Ready(t.Context(), receiptJob(1, 1)); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	w := j.window(receiptJob(1, 1), 0, 1)
+	w.Job.Format = "application/x-other"        // so that it is not filled up
 	w.Progress = func(device.Sent) { cancel() } // the printer has all of it
 	if sent, err := j.device.Send(ctx, w); !errors.Is(err, device.ErrUnclear) || sent.Out != 0 {
 		t.Fatalf("%+v, %v", sent, err)

@@ -10,6 +10,7 @@ type Scanner struct {
 	pending []byte // the beginning of a command whose length or effect is not known yet
 	skip    int64  // bytes of the current command that are still to come
 	unknown bool
+	image   bool // the current command is a raster image
 	cuts    int  // that had content before them
 	inked   bool // since the last cut
 	lines   int
@@ -64,7 +65,9 @@ func (s *Scanner) begin(p []byte) bool {
 		return false
 	}
 	s.skip, s.unknown = n, s.unknown || !known
-	switch c := string(p[:min(n, header)]); c[:2] {
+	c := string(p[:min(n, header)])
+	s.image = isRaster(c)
+	switch c[:2] {
 	case "\x1dV", "\x1bi", "\x1bm":
 		if s.inked {
 			s.cuts++
@@ -89,6 +92,17 @@ func prints(c string) bool {
 	return is("\x1d", 1, "vQk/c") || is("\x1b", 1, "*") || is("\x1c", 1, "p") || is("\x1d(", 2, "AQ") ||
 		is("\x1d(k", 6, "Q") || is("\x1d(L", 6, graphics) || is("\x1d8L", 8, graphics)
 }
+
+// isRaster reports whether c begins GS v 0, or the function of GS ( L or GS 8 L that takes a raster image.
+func isRaster(c string) bool {
+	is := func(name string, at int) bool {
+		return strings.HasPrefix(c, name) && at < len(c) && strings.HasPrefix(c[at:], "0p")
+	}
+	return is("\x1d(L", 5) || is("\x1d8L", 7) || len(c) > 3 && c[:3] == "\x1dv0" && c[3]&^'3' == 0
+}
+
+// InImage reports whether the data ends inside a raster image. Its header is too long to be a misread unknown command.
+func (s *Scanner) InImage() bool { return s.image && s.skip > 0 }
 
 // Known reports whether all commands were understood. If not, the other results are guesses.
 func (s *Scanner) Known() bool { return !s.unknown }

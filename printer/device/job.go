@@ -23,6 +23,8 @@ type Job struct {
 	Continues bool
 	// Torn means that an earlier attempt may have left a part of a receipt on the roll, which has to be cut off first.
 	Torn bool
+	// TornBytes, with Torn, is the most that an image in that receipt may lack, unless printq has rendered it.
+	TornBytes int64
 	// Limited means that the log limits the tries of a job in doubt (rule R27), so the device need not fail it for that.
 	Limited bool
 	// Sides is how many printed sides each unit has, if it is a sheet, else 0.

@@ -156,7 +156,7 @@ func (d *Device) Print(ctx context.Context, u device.Unit) error {
 	confirmed, waiting := d.confirms, d.waiting
 	d.mu.Unlock()
 	header, err := json.Marshal(Unit{
-		Token: tokenOf(u.Token), Epoch: u.Epoch, Attempt: u.Attempt, Job: u.Job, Copy: u.Copy, Page: u.Page, PerCopy: u.PerCopy, Torn: u.Torn, Limited: u.Limited,
+		Token: tokenOf(u.Token), Epoch: u.Epoch, Attempt: u.Attempt, Job: u.Job, Copy: u.Copy, Page: u.Page, PerCopy: u.PerCopy, Torn: u.Torn, TornBytes: u.TornBytes, Limited: u.Limited,
 		First: u.First, Last: u.Last, Sides: u.Sides, Format: u.Format, Size: u.Size, Options: u.Options, Confirmed: confirmed,
 	})
 	if err != nil {

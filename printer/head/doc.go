@@ -99,9 +99,10 @@ type Unit struct {
 	Options string `json:"options,omitempty"`
 	// Confirmed says that the unit will count as confirmed. It is refused if the printer no longer confirms.
 	Confirmed bool `json:"confirmed,omitempty"`
-	// Torn and Limited are as in device.Unit. Older heads ignore them.
-	Torn    bool `json:"torn,omitempty"`
-	Limited bool `json:"limited,omitempty"`
+	// Torn, TornBytes and Limited are as in device.Unit. Older heads ignore them.
+	Torn      bool  `json:"torn,omitempty"`
+	TornBytes int64 `json:"torn_bytes,omitempty"`
+	Limited   bool  `json:"limited,omitempty"`
 }
 
 // Mark is the last unit that came out. See [device.Mark].

@@ -36,6 +36,7 @@ func TestReceiptThatEndsInsideACommand(t *testing.T) {
 		{receipt + "\x1bp\x00", "tea|", false},
 		{"tea\x1dVA", "tea|", false},
 		{imageStart + "\xff", "#\n|", true},
+		{"\x1b~\x1dv0\x00\x48\x00\x00\x02\xff", "\x1b~#\n|", true}, // after an unknown command
 		{"\x10\x04\x01", "", true},
 	} {
 		withEachTill(t, func(t *testing.T, p *fakeReceiptPrinter, d *Device) {
@@ -63,11 +64,13 @@ func TestEndlessCommandIsNotSent(t *testing.T) {
 }
 
 func TestTornReceiptIsCutOffOnce(t *testing.T) {
-	for _, missing := range []int{0, imageSize} {
+	for _, missing := range []int{0, imageSize, 2 * imageSize} {
 		withEachTill(t, func(t *testing.T, p *fakeReceiptPrinter, d *Device) {
 			p.set(func() { p.paper, p.image = "cof", missing })
 			w, _ := receipts(t, d, 2, receipt)
-			w.Job.Torn = true
+			if w.Job.Torn = true; missing > blindPadding {
+				w.Job.TornBytes = int64(missing)
+			}
 			wantOut(t, d, w)
 			p.wantPaper(t, "cof|tea|tea|")
 		})

@@ -2361,6 +2361,8 @@ type Device struct {
 	Stalled bool `protobuf:"varint,175,opt,name=stalled,proto3" json:"stalled,omitempty"`
 	// The last attempt that may have left paper ended in doubt, or in the middle of a copy.
 	Torn bool `protobuf:"varint,176,opt,name=torn,proto3" json:"torn,omitempty"`
+	// With torn: the size of the largest document that may have been cut off inside an image of its own.
+	TornBytes uint64 `protobuf:"varint,189,opt,name=torn_bytes,json=tornBytes,proto3" json:"torn_bytes,omitempty"`
 	// Set until the device was asked to cancel that job (rule R15).
 	Abandoned *AbandonedJob `protobuf:"bytes,180,opt,name=abandoned,proto3" json:"abandoned,omitempty"`
 	// A queue.Traits, until the URI changes.
@@ -2777,6 +2779,13 @@ func (x *Device) GetTorn() bool {
 		return x.Torn
 	}
 	return false
+}
+
+func (x *Device) GetTornBytes() uint64 {
+	if x != nil {
+		return x.TornBytes
+	}
+	return 0
 }
 
 func (x *Device) GetAbandoned() *AbandonedJob {
@@ -4024,7 +4033,7 @@ const file_records_proto_rawDesc = "" +
 	"\x05roles\x18\x04 \x03(\tR\x05roles\x12\x18\n" +
 	"\aexpires\x18\x05 \x01(\x03R\aexpires\x12\x0e\n" +
 	"\x02by\x18\x06 \x01(\tR\x02by\x12\x12\n" +
-	"\x04made\x18\a \x01(\x03R\x04made\"\xaf\r\n" +
+	"\x04made\x18\a \x01(\x03R\x04made\"\xcf\r\n" +
 	"\x06Device\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x10\n" +
 	"\x03uri\x18\x02 \x01(\tR\x03uri\x12\x18\n" +
@@ -4086,7 +4095,9 @@ const file_records_proto_rawDesc = "" +
 	"\fawaits_since\x18p \x01(\x03R\vawaitsSince\x120\n" +
 	"\areached\x18\xa0\x01 \x01(\v2\x15.printq.queue.v1.MarkR\areached\x12\x19\n" +
 	"\astalled\x18\xaf\x01 \x01(\bR\astalled\x12\x13\n" +
-	"\x04torn\x18\xb0\x01 \x01(\bR\x04torn\x12<\n" +
+	"\x04torn\x18\xb0\x01 \x01(\bR\x04torn\x12\x1e\n" +
+	"\n" +
+	"torn_bytes\x18\xbd\x01 \x01(\x04R\ttornBytes\x12<\n" +
 	"\tabandoned\x18\xb4\x01 \x01(\v2\x1d.printq.queue.v1.AbandonedJobR\tabandoned\x12\x17\n" +
 	"\x06traits\x18\xb5\x01 \x01(\rR\x06traits\x12\x1e\n" +
 	"\n" +

@@ -27,7 +27,7 @@ func Document(r io.Reader, size int64, format string) (_ io.Reader, _ int64, err
 		r = io.MultiReader(io.TeeReader(r, t), &lateReader{content: t.Close})
 	case u.Receipt != nil:
 		r = io.MultiReader(io.TeeReader(r, u), &lateReader{content: func() (rest []byte) {
-			if u.Receipt.Known() {
+			if u.sure() {
 				rest, _ = u.Fill()
 			}
 			return rest

@@ -34,15 +34,18 @@ func New(format string) (u Unit) {
 	return u
 }
 
+// sure reports whether the length of a receipt's last command can be trusted.
+func (u Unit) sure() bool { return u.Receipt.Known() || u.Receipt.InImage() }
+
 // Endless reports whether a receipt surely lacks more than MaxFill, even after left more bytes.
 func (u Unit) Endless(left int64) bool {
-	return u.Receipt != nil && u.Receipt.Known() && u.missing() > left+MaxFill
+	return u.Receipt != nil && u.sure() && u.missing() > left+MaxFill
 }
 
 // Fill returns what completes the last command, and whether the unit has lost a part of its page, or has none.
 func (u Unit) Fill() (rest []byte, spoiled bool) {
 	switch r, n := u.Receipt, u.missing(); {
-	case n > MaxFill, r != nil && !r.Known() && n > MaxParameters:
+	case n > MaxFill, r != nil && !u.sure() && n > MaxParameters:
 		return nil, false
 	case r == nil:
 		return make([]byte, n), n > 0
