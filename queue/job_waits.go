@@ -22,7 +22,7 @@ func (s *State) Waits(id uint64) string {
 		if j.PrintsAt != "" {
 			at = "printer " + j.PrintsAt
 		}
-		return fmt.Sprintf("in doubt, %s%s: %sonce %s has paper and is idle, %s", ProgressOf(&j.Job).InDoubt(), why, j.gaveUp(), at, j.question("this job's"))
+		return fmt.Sprintf("in doubt, %s%s: %sonce %s has paper and is idle, %s", ProgressOf(&j.Job).InDoubt(), why, j.gaveUp()+j.tornAdvice(), at, j.question("this job's"))
 	case j.incoming():
 		return "waiting for its document"
 	case j.state() == Held && j.Reason == reasonDuplicate:
@@ -288,4 +288,12 @@ func (j *job) blocking() (cause, remedy string) {
 		state, remedy = "may be partly printed", j.question("its")
 	}
 	return fmt.Sprintf("waiting for job %d, which %s", j.Id, state), fmt.Sprintf("%s, or let the others go first with printq job step-aside %d", remedy, j.Id)
+}
+
+// tornAdvice begins the remedy for a doubt about a page that the printer may have ejected unfinished. It is empty for any other.
+func (j *job) tornAdvice() string {
+	if why := j.InDoubt.Why; why != "page-torn" && why != "counter-short" || j.countsLabels() {
+		return ""
+	}
+	return "a torn page can look whole, so take the last one for missing unless it matches the document; "
 }

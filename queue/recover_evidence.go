@@ -28,6 +28,9 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		// The device has taken units that its counter does not show. It may have dropped them, or its counter may lag, or
 		// count sheets.
 		e = evidence{out: e.out, doubt: d.Intended, why: "counter-short"}
+		if t.version >= PaperVersion && e.out > j.Printed && !d.has(CountsShort) {
+			e.out-- // what it dropped may begin inside the last page that it counted
+		}
 	}
 	e = t.doubtRestart(d, m, e)
 	if d.has(CountsShort) && max(e.out, e.doubt) < d.Intended {

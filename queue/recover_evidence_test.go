@@ -241,9 +241,9 @@ func TestCutOffIsInDoubt(t *testing.T) {
 // After a takeover, a counter that lags or counts sheets looks as if pages had not come out. They must not print again unasked.
 func TestCounterShowsLessThanWasTaken(t *testing.T) {
 	for _, c := range []struct {
-		version, counted uint32
-		want             JobState
-	}{{Version, 0, Held}, {Version, 2, Held}, {Version, 4, Processing}, {firstVersion, 2, Processing}} {
+		version, counted, out uint32
+		want                  JobState
+	}{{Version, 0, 0, Held}, {Version, 2, 1, Held}, {Version, 4, 4, Processing}, {firstVersion, 2, 2, Processing}} {
 		w := newWorld(t)
 		w.raise(c.version)
 		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}}))
@@ -252,7 +252,7 @@ func TestCounterShowsLessThanWasTaken(t *testing.T) {
 		must(t, errors.Join(w.intends(1, &queuepb.Intent{Units: 6, Counts: true, Counter: 100}), w.sent(1, 0, 4)))
 		w.epoch++
 		w.answers(1, &queuepb.Resume{Class: uint32(Counted), Counts: true, Counter: 100 + uint64(c.counted)})
-		if j := w.job(id); JobState(j.State) != c.want || j.Printed != c.counted || c.want == Held && j.InDoubt.Last != 6 {
+		if j := w.job(id); JobState(j.State) != c.want || j.Printed != c.out || c.want == Held && j.InDoubt.Last != 6 {
 			t.Errorf("%+v: %v", c, j)
 		}
 	}

@@ -22,6 +22,8 @@ func TestCounterAfterRestart(t *testing.T) {
 		{"all that was announced is counted", Version, 4, 4, 0, 4, 0, ""},
 		{"on for a day", Version, 2, 2, day, 2, 0, ""},
 		{"on for a day, and a page may be torn", Version, 1, 2, day, 1, 2, "page-torn"},
+		{"data was dropped, perhaps inside a page", Version, 4, 2, day, 1, 4, "counter-short"},
+		{"older members take that page for whole", PaperVersion - 1, 4, 2, day, 2, 4, "counter-short"},
 		{"on for less than clocks may be wrong", Version, 0, 0, 300, 0, 4, "counter-restarted"},
 		{"older members apply the old rule", OutageVersion - 1, 0, 0, 0, 0, 0, ""},
 	} {

@@ -130,7 +130,7 @@ export default {
     "cut-off": "The printer was cut off while {unit} was printing.",
     "canceled-restored": "The servers were set up again from a copy, in which {unit} was next. More may have printed since.",
     "doubt-restored": "The servers were set up again from a copy, in which {unit} was in doubt. More may have printed since.",
-    "page-torn": "The connection broke while {unit} was printing.",
+    "page-torn": "The connection broke while {unit} was printing. It can look whole and still lack parts: if you are not sure, print it again.",
     "labels-beyond": "The printer counted too many labels. Some may have come out twice, from {unit} on.",
     "labels-restarted": "The printer may have restarted while {unit} was printing.",
     somewhere: "The printer cannot say how far it got.",

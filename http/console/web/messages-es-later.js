@@ -31,7 +31,7 @@ export default {
   },
   "unit.state": { printed: "{unit}, ya ha salido", printing: "{unit}, imprimiéndose", doubt: "{unit}, en duda", other: "{unit}, en espera" },
   accident: {
-    "device-cannot-tell": "Se perdió la conexión mientras se imprimía {unit}.",
+    "device-cannot-tell": "Se perdió la conexión mientras se imprimía {unit}. La impresión puede parecer completa aunque falten partes: en caso de duda, conviene repetirla.",
     "stopped-unclear": "El trabajo se detuvo mientras se imprimía {unit}.",
     "moved-by-force": "El trabajo se movió mientras se imprimía {unit}.",
     "canceled-by-force": "El trabajo se canceló sin respuesta de la impresora mientras se imprimía {unit}.",

@@ -40,7 +40,7 @@ export default {
     "cut-off": "L’imprimante a été déconnectée pendant que {unit} s’imprimait.",
     "canceled-restored": "Les serveurs ont été restaurés depuis une sauvegarde où {unit} allait s’imprimer. L’impression a pu continuer depuis.",
     "doubt-restored": "Les serveurs ont été restaurés depuis une sauvegarde où {unit} était à vérifier. L’impression a pu continuer depuis.",
-    "page-torn": "La connexion a été coupée pendant que {unit} s’imprimait.",
+    "page-torn": "La connexion a été coupée pendant que {unit} s’imprimait. L’impression peut sembler complète sans l’être. En cas de doute, réimprimez.",
     "labels-beyond": "L’imprimante a compté trop d’étiquettes. Elle a peut-être imprimé deux fois {unit} ou une des suivantes.",
     "labels-restarted": "L’imprimante a peut-être redémarré pendant que {unit} s’imprimait.",
     somewhere: "L’imprimante ne peut pas dire où elle s’est arrêtée.",
