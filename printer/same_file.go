@@ -42,7 +42,7 @@ func checkOwnFile(uri string, others []queue.Drive) error {
 		return nil // the device reports it
 	}
 	for _, d := range others {
-		if other, err := os.Stat(filePath(d.URI)); err == nil && os.SameFile(own, other) {
+		if other, err := os.Stat(filePath(d.URI)); err == nil && (os.SameFile(own, other) || samePort(own, other)) {
 			return &device.Trouble{Reason: reasonOther, Detail: fmt.Sprintf(
 				"it is the same device as %s of printer %s: remove one of them, or make this printer an alias of that one", d.URI, d.Printer)}
 		}

@@ -89,6 +89,7 @@ var decided = []string{
 	"./printer/head.Unit.TornBytes",
 	"./printer/stream.(*Device).HungUp",
 	"./printer/stream.(*Device).Traits",
+	"./printer/reach.Policy.TakeTurn",
 	"./queue.CountsShort",
 	"./queue.CountsSides",
 	"./queue.Drive.Abandoned",

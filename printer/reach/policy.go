@@ -55,6 +55,7 @@ type Policy struct {
 	nets      []network
 	unlimited bool
 	own       ownAddresses
+	turns     turns
 
 	site    string  // of a policy that At has made; else empty
 	forward Forward // with site

@@ -35,6 +35,9 @@ func (d *Device) close(c *connection) {
 		c.end()
 		return
 	}
+	if !c.unsent() {
+		c.endTurn()
+	}
 	select {
 	case d.lingering <- struct{}{}:
 		d.draining.Store(!ok)
@@ -84,4 +87,5 @@ func (c *connection) end() {
 	close(c.quit)
 	_ = c.conn.Close() // whatever matters was acknowledged before
 	c.reading.Wait()
+	c.endTurn()
 }

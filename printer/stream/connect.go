@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"syscall"
 	"time"
 
@@ -20,7 +21,7 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 		return nil, fmt.Errorf("%w: %s has not yet taken the end of the last job: check that it has paper and is on line", device.ErrUsed, d.name)
 	}
 	limited, cancel := context.WithTimeout(ctx, d.o.Connect)
-	conn, err := d.dial(limited)
+	conn, endTurn, err := d.dialInTurn(limited)
 	cancel()
 	if d.socket && (err == nil || isReset(err)) { // a port opens whether or not its printer is on
 		d.watch.Seen(time.Now())
@@ -31,6 +32,7 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 		return nil, d.unreachable(err)
 	}
 	c := d.newConnection(conn)
+	c.endTurn = endTurn
 	if !ask {
 		return c, nil
 	}
@@ -43,6 +45,27 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 		d.watch.Seen(time.Now())
 	}
 	return c, nil
+}
+
+// dialInTurn connects when no other name of the printer's address has a connection, so that their pages cannot mix.
+func (d *Device) dialInTurn(ctx context.Context) (_ Conn, endTurn func(), _ error) {
+	for {
+		conn, err := d.dial(ctx)
+		socket, ok := conn.(net.Conn)
+		if err != nil || !ok || d.policy == nil {
+			return conn, func() {}, err
+		}
+		release, holder, over := d.policy.TakeTurn(socket.RemoteAddr().String(), d.name)
+		if release != nil {
+			return conn, release, nil
+		}
+		_ = conn.Close() // or the printer might serve it first
+		select {
+		case <-over:
+		case <-ctx.Done():
+			return nil, nil, fmt.Errorf("%w: %s is the same printer as %s, which has a job", device.ErrUsed, d.name, holder)
+		}
+	}
 }
 
 // probe finds out whether the printer answers PJL. No answer is an error only if the printer has answered before, or if

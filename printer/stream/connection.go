@@ -24,8 +24,9 @@ var errNoAnswer = errors.New("no answer")
 // A connection is one connection to a printer. A goroutine reads from it until end, which waits for that goroutine.
 type connection struct {
 	conn      Conn
-	answers   bool // the printer answers PJL
-	writeOnly bool // nothing can be read
+	endTurn   func() // lets another name of the printer connect
+	answers   bool   // the printer answers PJL
+	writeOnly bool   // nothing can be read
 
 	messages chan pjl.Message
 	notPJL   chan struct{} // closed when the printer has sent much data without any PJL
@@ -51,7 +52,7 @@ type connection struct {
 func (d *Device) newConnection(conn Conn) *connection {
 	c := &connection{
 		conn: conn, messages: make(chan pjl.Message, 16), notPJL: make(chan struct{}), news: make(chan struct{}, 1),
-		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(),
+		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(), endTurn: func() {},
 	}
 	if dialect := d.o.dialect(); dialect != nil {
 		c.monitor = dialect.monitor(d, c)

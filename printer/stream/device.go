@@ -14,6 +14,7 @@ import (
 	"printq/printer/device"
 	"printq/printer/internal/setting"
 	"printq/printer/pjl"
+	"printq/printer/reach"
 	"printq/queue"
 )
 
@@ -69,9 +70,10 @@ type Device struct {
 	o    Options
 	conn *connection // made by Ready, used by Send; nil: none
 
-	socket bool        // dial returns a *net.TCPConn
-	port   *port       // of a file: URI; else nil
-	agent  *snmp.Agent // of a socket's host; nil: none
+	socket bool          // dial returns a *net.TCPConn
+	port   *port         // of a file: URI; else nil
+	policy *reach.Policy // of a socket; else nil
+	agent  *snmp.Agent   // of a socket's host; nil: none
 
 	lingering chan struct{} // has an element for each connection that is closing in the background
 	draining  atomic.Bool   // one of them is to a port, which two connections cannot share

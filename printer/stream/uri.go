@@ -57,7 +57,7 @@ func Socket(address string, options url.Values, policy *reach.Policy) (*Device, 
 		return conn.(*net.TCPConn), nil
 	}
 	d := New("socket://"+hostPort, dial, o)
-	d.socket, d.agent = true, agent
+	d.socket, d.agent, d.policy = true, agent, policy
 	return d, nil
 }
 
