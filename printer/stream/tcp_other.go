@@ -1,8 +1,8 @@
-//go:build !linux
+//go:build !linux && !darwin
 
 package stream
 
-// unacknowledged is only known on Linux.
+// unacknowledged is only known on Linux and macOS.
 func unacknowledged(Conn) (n int, known bool, err error) { return 0, false, nil }
 
 // buffersOf is only implemented on Linux.

@@ -1,0 +1,34 @@
+package stream
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+
+	"golang.org/x/sys/unix"
+)
+
+// unacknowledged returns how many bytes the other side has not acknowledged, if the system can tell. SO_NWRITE is what the send
+// buffer holds, and TCP keeps data there until then. It returns an error if the connection is lost, which may empty the buffer.
+func unacknowledged(conn Conn) (n int, known bool, err error) {
+	tcp, ok := conn.(*net.TCPConn)
+	if !ok {
+		return 0, false, nil
+	}
+	raw, err := tcp.SyscallConn()
+	if err != nil {
+		return 0, false, err
+	}
+	control := raw.Control(func(fd uintptr) {
+		if queued, err := unix.GetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_NWRITE); err == nil {
+			n, known = queued, true
+		}
+		if _, lost := unix.Getpeername(int(fd)); lost != nil { // afterwards: a connection that is open now was open then
+			err = fmt.Errorf("the connection is lost: %w", unix.ECONNRESET)
+		}
+	})
+	return n, known, cmp.Or(control, err)
+}
+
+// buffersOf is only implemented on Linux.
+func buffersOf(Conn) (b buffers, known bool) { return buffers{}, false }
