@@ -95,7 +95,9 @@ func (d *pdf) fillFields(numbers []int) error {
 
 // repeat returns a new document of the pages with these indexes, of which some occur more than once.
 func (d *pdf) repeat(indexes []int) (references.FPDF_DOCUMENT, error) {
-	if layered := d.repeatWithLayers(indexes); layered != nil {
+	if layered, err := d.repeatWithLayers(indexes); err != nil {
+		return "", err
+	} else if layered != nil {
 		layered.content.Close()
 		return layered.document, nil
 	}

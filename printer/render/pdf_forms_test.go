@@ -2,13 +2,16 @@ package render_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"image"
+	"io"
 	"strings"
 	"testing"
 
 	"printq/integration/field"
 	"printq/printer/render"
+	"printq/printer/render/failure"
 	"printq/printer/render/rendertest"
 )
 
@@ -43,6 +46,8 @@ func TestPDFForms(t *testing.T) {
 	r := rendertest.New(t, render.Options{Children: 1})
 	t.Run("PrintFlags", func(t *testing.T) { testPrintFlags(t, r) })
 	t.Run("Layers", func(t *testing.T) { testLayers(t, r) })
+	t.Run("AnnotationLayers", func(t *testing.T) { testAnnotationLayers(t, r) })
+	t.Run("LayersInLargeCopies", func(t *testing.T) { testLayersInLargeCopies(t, r) })
 	t.Run("AnnotationsWithoutAppearance", func(t *testing.T) { testAnnotationsWithoutAppearance(t, r) })
 	t.Run("FieldInBands", func(t *testing.T) { testFieldInBands(t, r) })
 	t.Run("FormValues", func(t *testing.T) { testFormValues(t, r) })
@@ -76,6 +81,33 @@ func testLayers(t *testing.T, r *render.Renderer) {
 	for _, data := range [][]byte{data, extracted(t, open(r, data), 1, 0)} {
 		if found := marks(grayPage(t, open(r, data), gray144)); len(found) != 1 || found[0].Min.X != 100 {
 			t.Errorf("marks at %v", found)
+		}
+	}
+}
+
+func testAnnotationLayers(t *testing.T, r *render.Renderer) {
+	for layer, want := range map[string]int{
+		"6 0 R": 1, "8 0 R": 2, "<< /Type /OCMD /OCGs [6 0 R] >>": 1, "<< /Type /OCMD /OCGs [6 0 R] /P /AllOff >>": 2, "5": 2,
+	} {
+		for _, kind := range []string{"/Stamp /AP << /N 7 0 R >>", "/FreeText /DA (/F 20 Tf) /Contents (a)"} {
+			data := sample{
+				content: "150 9 9 9 re f", page: "/Annots [<< /F 4 /Rect [10 10 90 90] /Subtype " + kind + " /OC " + layer + " >>]",
+				objects: []string{pdfStream("/Subtype /Form /BBox [0 0 80 80]", "9 9 20 20 re f"), "<< /Type /OCG /Name (on) >>"},
+			}.pdf()
+			if found := marks(grayPage(t, open(r, data), gray144)); len(found) != want {
+				t.Errorf("%s in the layer %s: marks at %v", kind, layer, found)
+			}
+		}
+	}
+}
+
+func testLayersInLargeCopies(t *testing.T, r *render.Renderer) {
+	notRacing(t)
+	large := []string{pdfStream("/Subtype /Image /Filter /DCTDecode", string(make([]byte, 33<<20)))}
+	for off, want := range map[string]error{"6 0 R": failure.TooLarge, "": nil} {
+		data := sample{objects: large, catalog: "/OCProperties << /OCGs [6 0 R] /D << /OFF [" + off + "] >> >>"}.pdf()
+		if err := open(r, data).Extract(t.Context(), []int{1, 1}, io.Discard); !errors.Is(err, want) {
+			t.Errorf("with %q off: %v, want %v", off, err, want)
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+
+	"printq/printer/render/failure"
 )
 
 // PDFium can repeat a page only by copying all that it refers to, and the copy of a layer is never off. So a document with
@@ -19,32 +21,59 @@ var (
 	rootEntry  = regexp.MustCompile(`/Root (\d+) 0 R`)
 	pagesEntry = regexp.MustCompile(`/Pages (\d+) 0 R`)
 	kidsEntry  = regexp.MustCompile(`/Kids(?:\[[^\]]*\]| (\d+) 0 R)`)
+	offEntry   = regexp.MustCompile(`/OFF\[? \d+ 0 R`)
 	reference  = regexp.MustCompile(`(\d+) 0 R`)
 )
 
-// repeatWithLayers returns a document of the pages with these indexes. It returns nil if there are no layers, or if the
-// document is too large or its page tree is damaged.
-func (d *pdf) repeatWithLayers(indexes []int) *pdf {
-	var b limitedBuffer
-	if d.save(d.document, &b) != nil || !bytes.Contains(b.Bytes(), []byte("/OCProperties")) {
-		return nil
+// repeatWithLayers returns a document of the pages with these indexes, or nil if copies of them will do. It fails if a layer is
+// off, and the document is too large or its page tree is damaged.
+func (d *pdf) repeatWithLayers(indexes []int) (repeated *pdf, err error) {
+	var f layerFinder
+	if err = d.save(d.document, &f); err != nil || !f.layers {
+		return nil, err
 	}
-	s := readSaved(b.Bytes())
+	if err = failure.TooLarge; !f.tooLarge {
+		repeated, err = d.withNewTree(readSaved(f.saved.Bytes()), indexes)
+	}
+	if !f.off {
+		return repeated, nil
+	}
+	return repeated, err
+}
+
+// A layerFinder looks for layers in a saved PDF of any size, and keeps one that is not too large.
+type layerFinder struct {
+	saved                 limitedBuffer
+	recent                []byte
+	layers, off, tooLarge bool
+}
+
+func (f *layerFinder) Write(p []byte) (int, error) {
+	const overlap = 32 // more than a match
+	f.recent = append(append(f.recent[:0], f.recent[max(0, len(f.recent)-overlap):]...), p...)
+	f.layers = f.layers || bytes.Contains(f.recent, []byte("/OCProperties"))
+	f.off = f.off || bytes.Contains(f.recent, []byte("State/OFF")) || offEntry.Match(f.recent)
+	if _, err := f.saved.Write(p); err != nil {
+		f.tooLarge = true
+	}
+	return len(p), nil
+}
+
+func (d *pdf) withNewTree(s *savedPDF, indexes []int) (*pdf, error) {
 	tree := referenceIn(s.take(s.root), pagesEntry)
 	paths := s.paths(tree, nil)
 	if len(paths) != slices.Max(indexes)+1 {
-		return nil
+		return nil, failure.Damaged
 	}
 	var kids []byte
 	for _, i := range indexes {
 		kids = fmt.Appendf(kids, "%d 0 R ", s.size)
 		if s.addPath(tree, paths[i]); len(s.data) > 2*partSize {
-			return nil
+			return nil, failure.TooLarge
 		}
 	}
 	s.put(tree, fmt.Sprintf("<</Type/Pages/Count %d/Kids[%s]>>", len(indexes), kids))
-	repeated, _ := openPDF(d.pdfium, bytes.NewReader(s.updated())) // nil after an error
-	return repeated
+	return openPDF(d.pdfium, bytes.NewReader(s.updated()))
 }
 
 // A savedPDF is a file as PDFium writes it: with one cross-reference table, and without object streams.

@@ -23,6 +23,7 @@ func (d *Document) FillFields() (missing rune, err error) {
 
 func (d *Document) fillFields() {
 	d.restoreShared()
+	d.hideLayered()
 	before := map[handle]uint32{}
 	for i, a := range d.annotations() {
 		if d.call("FPDFAnnot_GetSubtype", a) != widget {

@@ -59,3 +59,24 @@ func (l *library) solid(object, paint handle) (rgb [3]byte, ok bool) {
 	return rgb, byte(l.peek(l.peek(object+colorsAt)+paint)) < patternColor && (state == 0 || l.peek(state+transferAt) == 0) &&
 		rgb != [3]byte{0xff, 0xff, 0xff} // an invalid color is reported as white, and paints nothing
 }
+
+// The API cannot name a layer either. TestPDFForms fails if one of these offsets has moved.
+const (
+	dictionaryAt = 4 // in CPDF_AnnotContext
+	// In CPDF_ContentMarkItem, four words: the kind of its parameter, its name, the parameter's key, and the dictionary with that key.
+	markAt = 8
+
+	namedProperty = 1
+)
+
+// putInLayerOf marks an object with the entry OC of an annotation. The mark only borrows it, so the caller must call restore.
+func (l *library) putInLayerOf(annotation, object handle) (restore func()) {
+	mark := l.call("FPDFPageObj_AddMark", object, l.key("OC"))
+	if mark == 0 {
+		return func() {}
+	}
+	name := l.peek(mark + markAt + 4)
+	set := func(words ...handle) { _, _ = binary.Encode(l.bytes(mark+markAt, 16), binary.LittleEndian, words) } // they fit
+	set(namedProperty, name, name, l.peek(annotation+dictionaryAt))
+	return func() { set(0, name, 0, 0) }
+}
