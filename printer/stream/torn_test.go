@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net"
 	"testing"
 	"time"
 
@@ -34,6 +35,41 @@ func TestReportedPageMustHaveArrived(t *testing.T) {
 		})
 		if sent, err := d.Send(t.Context(), window(job, 0, 1, page)); !errors.Is(err, device.ErrUnclear) || sent.Out != 0 {
 			t.Errorf("%+v, %v", sent, err)
+		}
+	})
+}
+
+// A gentleConn notes that it was closed without a reset.
+type gentleConn struct {
+	net.Conn
+	closed bool
+}
+
+func (c *gentleConn) CloseWrite() error {
+	c.closed = true
+	return c.Close()
+}
+
+func TestLostLeadershipDuringAWriteTearsNothing(t *testing.T) {
+	p, job := new(fakePrinter), textJob(2)
+	withPrinter(t, p, Options{PJL: Off}, job, func(t *testing.T, d *Device) {
+		var conn gentleConn
+		d.dial = func(ctx context.Context) (Conn, error) {
+			c, err := p.dial(ctx)
+			conn.Conn = c.(net.Conn)
+			return &conn, err
+		}
+		ctx, lose := context.WithCancel(t.Context())
+		defer lose()
+		if _, err := d.Ready(ctx, job); err != nil {
+			t.Fatal(err)
+		}
+		_, err := d.Send(ctx, window(job, 0, 2, func(n int) (device.Piece, error) {
+			lose()
+			return page(n)
+		}))
+		if !errors.Is(err, device.ErrUnclear) || !conn.closed {
+			t.Errorf("closed gently: %v, %v", conn.closed, err)
 		}
 	})
 }

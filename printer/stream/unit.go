@@ -65,11 +65,10 @@ func (s *sending) sendWhole(number int, piece device.Piece) error {
 	header, used := s.header(number, body)
 	whole := slices.Concat(header, s.track(body[used:]), s.trailer(number))
 	s.partial = true
-	if err := s.writeData(number, whole); err != nil {
-		return err
-	}
-	s.partial = false
-	return nil
+	end := s.written + int64(len(whole))
+	err = s.writeData(number, whole)
+	s.partial = s.written < end // an error may come after the last byte
+	return err
 }
 
 // sendChunks writes a large unit as it is read.
