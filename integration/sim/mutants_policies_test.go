@@ -97,8 +97,8 @@ var policyBugs = []sourceBug{
 	},
 	{
 		name: "expired-job-is-resumed",
-		old:  `	t.expireResumed(d)`,
-		new:  "	if !PLANTED {\n		t.expireResumed(d)\n	}",
+		old:  "expireResumed(d *device) {",
+		new:  "expireResumed(d *device) {\n	if PLANTED {\n		return\n	}",
 		plan: powerCutPlan,
 		text: "line resume after its time",
 	},

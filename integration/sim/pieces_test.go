@@ -62,5 +62,5 @@ var pieceBugs = []sourceBug{
 	pieceBug("doubt-ends-too-early", "j.InDoubt.LastPiece = most", "most = j.piecesOut()", "the log says"),
 	pieceBug("hold-inside-serial-numbers", `t.inDoubt(d, last, "stopped-in-batch")`, "t.endStopped(d); return", "repeats label"),
 	pieceBug("answer-confirms-labels", "o.at = cmp.Or(a.GetAt(), j.PrintsAt, j.Printer)", "o.count = countConfirmed", "has a usage"),
-	pieceBug("new-claim-discards", "return c.forced || w != nil && w.Stopping && !w.Withdrawn", "return c.forced || w != nil && (w.Stopping || !c.drive.Resumed)", "nobody has called off"),
+	pieceBug("new-claim-discards", "return c.endedByForce() || w != nil && w.Stopping && !w.Withdrawn", "return c.endedByForce() || w != nil && (w.Stopping || !c.drive.Resumed)", "nobody has called off"),
 }
