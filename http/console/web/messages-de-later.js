@@ -38,7 +38,8 @@ export default {
     "cut-off": "Der Drucker wurde getrennt, während {unit} gedruckt wurde.",
     "canceled-restored": "Die Server wurden aus einer Sicherung wiederhergestellt, in der {unit} an der Reihe war. Seitdem wurde vielleicht mehr gedruckt.",
     "doubt-restored": "Die Server wurden aus einer Sicherung wiederhergestellt, in der {unit} unklar war. Seitdem wurde vielleicht mehr gedruckt.",
-    "page-torn": "Die Verbindung brach ab, während {unit} gedruckt wurde. Der Ausdruck kann vollständig wirken, obwohl Teile fehlen: im Zweifel erneut drucken.",
+    "page-torn":
+      "Die Verbindung brach ab, während {unit} gedruckt wurde. Der Ausdruck kann vollständig wirken, obwohl Teile fehlen: im Zweifel erneut drucken.",
     "labels-beyond": "Der Drucker hat zu viele Etiketten gezählt. Vielleicht wurde {unit} oder ein späteres doppelt gedruckt.",
     "labels-restarted": "Der Drucker wurde vielleicht neu gestartet, während {unit} gedruckt wurde.",
     somewhere: "Der Drucker kann nicht melden, wie weit er gekommen ist.",

@@ -31,7 +31,7 @@ export default {
   },
   "unit.state": { printed: "{unit}, ya ha salido", printing: "{unit}, imprimiéndose", doubt: "{unit}, en duda", other: "{unit}, en espera" },
   accident: {
-    "device-cannot-tell": "Se perdió la conexión mientras se imprimía {unit}. La impresión puede parecer completa aunque falten partes: en caso de duda, conviene repetirla.",
+    "device-cannot-tell": "Se perdió la conexión mientras se imprimía {unit}.",
     "stopped-unclear": "El trabajo se detuvo mientras se imprimía {unit}.",
     "moved-by-force": "El trabajo se movió mientras se imprimía {unit}.",
     "canceled-by-force": "El trabajo se canceló sin respuesta de la impresora mientras se imprimía {unit}.",
@@ -39,7 +39,7 @@ export default {
     "cut-off": "La impresora se desconectó mientras se imprimía {unit}.",
     "canceled-restored": "Los servidores se restauraron desde una copia de seguridad en la que iba a imprimirse {unit}. Puede que después se imprimiera más.",
     "doubt-restored": "Los servidores se restauraron desde una copia de seguridad en la que {unit} estaba en duda. Puede que después se imprimiera más.",
-    "page-torn": "Se cortó la conexión mientras se imprimía {unit}.",
+    "page-torn": "Se cortó la conexión mientras se imprimía {unit}. La impresión puede parecer completa sin estarlo: ante la duda, conviene repetirla.",
     "labels-beyond": "La impresora ha contado demasiadas etiquetas. Puede que {unit} o una posterior haya salido dos veces.",
     "labels-restarted": "Puede que la impresora se reiniciara mientras se imprimía {unit}.",
     somewhere: "La impresora no puede indicar hasta dónde llegó.",
