@@ -47,6 +47,7 @@ func TestEveryChangeIsCarriedOutOnce(t *testing.T) {
 		{request: "POST /v1/members", done: true},
 		{request: "DELETE /v1/members/3"},
 		{request: "POST /v1/leader/pin", body: `{"lasts":"1h"}`},
+		{request: "POST /v1/clock/confirm"},
 		{request: "POST /v1/version/hold"},
 		{request: "POST /v1/version/release"},
 		{request: "POST /v1/log/settings", body: `{"keep":"48h"}`},

@@ -81,6 +81,7 @@ func (n *Node) loop(ctx context.Context, c *consensus.Core, quarantined func() e
 		if more {
 			n.inbox.poke()
 		}
+		n.clockOffset.Store(int64(c.ClockOffset()))
 		if at := c.Applied(); *n.applied.Load() != at {
 			n.applied.Store(&at)
 			n.logTime.Store(c.State().Time().UnixMilli())

@@ -32,6 +32,7 @@ func tokenOf(m *queuepb.Token) Token { return Token{m.GetTerm(), m.GetIndex()} }
 // recovered (R2).
 func (t *transition) beginTerm() {
 	t.term = t.entry.Term
+	t.clockDoubt = clockDoubt{}
 	revoked, recovering := uint64(0), []uint64(nil)
 	for _, id := range slices.Sorted(maps.Keys(t.devices)) {
 		d := t.devices[id]

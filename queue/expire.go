@@ -13,15 +13,22 @@ import (
 // Due returns what the leader should propose to expire at the given time, at most limit items of each kind; nil if
 // there is nothing.
 func (s *State) Due(now time.Time, limit int) *queuepb.Expire {
-	at := now.UnixNano()
-	over := func(start, lasts int64) bool { return at-start >= lasts }
+	return s.DueAfterJump(now, now, 0, limit)
+}
+
+// DueAfterJump is Due for a time that has jumped, and has since run evenly for calm (R31). Without the jump it would be
+// settled. Times to live and holds end by now, but nothing is deleted that only the jump has made old.
+func (s *State) DueAfterJump(now, settled time.Time, calm time.Duration, limit int) *queuepb.Expire {
+	at, sure := now.UnixNano(), settled.UnixNano()
+	over := func(start, lasts int64) bool { return sure-start >= lasts || min(at-start, int64(calm)) >= lasts }
 	m := &queuepb.Expire{}
 	due := func(j *job) bool { // the log's time may be ahead of now, and devices wait behind jobs that have expired by it (R28)
 		left, _, _ := lifetime(&j.Job)
-		return over(j.Submitted.GetTime(), left) || s.version >= PaperVersion && s.elapsed(j.Submitted.GetTime(), left)
+		return len(m.Ttl) < limit && (at-j.Submitted.GetTime() >= left || s.version >= PaperVersion && s.elapsed(j.Submitted.GetTime(), left))
 	}
-	s.deadlines.walk(limit, due, func(j *job) {
-		if j.deadline() <= at || s.pastTTL(j) {
+	s.deadlines.walk(len(s.deadlines.list), due, func(j *job) {
+		left, _, reason := lifetime(&j.Job)
+		if reason == reasonTTL || over(j.Submitted.GetTime(), left) {
 			m.Ttl = append(m.Ttl, j.Id)
 		}
 	})
@@ -53,8 +60,8 @@ func (s *State) Due(now time.Time, limit int) *queuepb.Expire {
 	}
 	s.incoming.walk(limit, func(j *job) bool { return over(j.Open, int64(OpenIdle)) }, func(j *job) { m.Open = append(m.Open, j.Id) })
 	slices.Sort(m.Open)
-	m.Subscriptions, m.Tokens, m.People = s.dueSubscriptions(at), s.dueTokens(at, limit), s.duePeople(at, limit)
-	m.Devices, m.Holds, m.SignOuts = s.dueDevices(at), s.dueHolds(at, limit), s.dueSignOuts(at, limit)
+	m.Subscriptions, m.Tokens, m.People = s.dueSubscriptions(sure), s.dueTokens(sure, limit), s.duePeople(sure, limit)
+	m.Devices, m.Holds, m.SignOuts = s.dueDevices(at), s.dueHolds(at, limit), s.dueSignOuts(sure, limit)
 	if len(m.SignOuts)+len(m.Holds)+len(m.Devices)+len(m.Open)+len(m.Subscriptions)+len(m.Tokens)+len(m.People)+len(m.Ttl)+len(m.Uploads)+len(m.Documents)+len(m.Finished)+len(m.Keys)+len(m.Sessions) == 0 {
 		return nil
 	}

@@ -200,7 +200,7 @@ func (t *transition) withdraw(j *job) {
 	if j.State == 0 {
 		return
 	}
-	if j.state() == Pending && t.pastTTL(j) { // a device may be idle behind it (R28)
+	if j.state() == Pending && t.mayBePastTTL(j) { // a device may be idle behind it (R28)
 		t.reconsider(j.printer)
 	}
 	j.leaveQueue()

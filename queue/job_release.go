@@ -126,6 +126,8 @@ func (t *transition) releaseAt(j *job, m *queuepb.Release) error {
 		return nil // a repeat
 	case j.ReleaseBy == 0 || j.Reason == Restored:
 		return refuse("not-held-for-release", j.Id, j.state(), from.Name)
+	case t.version >= PaperVersion && j.ReleaseBy <= t.time: // the sweep spares it after a jump of the clocks (R31)
+		return refuse("release-late", j.Id, stamp(j.ReleaseBy))
 	case len(p.host().devices) == 0:
 		return refuse("release-no-device", p.Name)
 	}

@@ -14,6 +14,11 @@ func (s *State) pastTTL(j *job) bool {
 	return s.version >= PaperVersion && j != nil && hasTTL(&j.Job) && s.elapsed(j.Submitted.GetTime(), j.Ttl)
 }
 
+// mayBePastTTL is pastTTL by the latest time that it may be (R31).
+func (s *State) mayBePastTTL(j *job) bool {
+	return s.version >= PaperVersion && j != nil && hasTTL(&j.Job) && s.elapsed(j.Submitted.GetTime(), j.Ttl-s.clockDoubt.of(j))
+}
+
 // nextInTime returns the job that an idle device begins, and aborts the expired ones before it. If they are too many, it
 // returns nil: the sweep goes on, and each expired job that leaves the queue makes choose look again.
 func (t *transition) nextInTime(d *device) *job {
@@ -26,12 +31,15 @@ func (t *transition) nextInTime(d *device) *job {
 		t.giveUp(j, Aborted, reasonTTL)
 		t.writeUsage()
 	}
+	if t.mayBePastTTL(j) {
+		return nil
+	}
 	return j
 }
 
 // tooLate reports whether the device's job has to expire unless something of it has come out.
 func (t *transition) tooLate(d *device) bool {
-	if !t.pastTTL(d.job) {
+	if !t.mayBePastTTL(d.job) {
 		return false
 	}
 	if !d.Overdue {

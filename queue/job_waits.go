@@ -119,6 +119,8 @@ func (s *State) waitsInQueue(j *job) string {
 		return fmt.Sprintf("printer %s is stopped: %s", o.toAdopt.Name, why)
 	case o.paused != nil:
 		return fmt.Sprintf("printer %s is paused: run printq printer resume %[1]s", o.paused.Name)
+	case s.mayBePastTTL(j) && !s.pastTTL(j):
+		return "its time to live may be over, but the time is unknown: set the members' clocks"
 	case s.waitsInJob(j) != "":
 		return s.waitsInJob(j)
 	case j.Reserved != 0:

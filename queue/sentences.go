@@ -127,6 +127,7 @@ var sentences = map[string]sentence{
 	"held-for-release":     {ErrState, "job %[1]s waits for its owner at the printer: scan the sign there, or run printq job release %[1]s --at PRINTER"},
 	"not-held-for-release": {ErrState, "job %[1]s does not wait to be released at a printer: it is %[2]s at %[3]s; see printq job show %[1]s"},
 	"release-no-device":    {ErrState, "printer %s has no device: name the printer at which the job is to come out"},
+	"release-late":         {ErrState, "job %s had to be released by %s: print it again"},
 	"release-not-owner":    {ErrState, "only its owner can release job %[1]s at another printer: first run printq job move %[1]s --to %[2]s, which keeps it held"},
 	"release-format":       {ErrState, "printer %s cannot print job %s, which is %s: it accepts %s"},
 

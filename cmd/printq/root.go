@@ -49,7 +49,7 @@ Exit codes:
 	addGroup(root, "Printers:", printers.PrintersCmd(a), printers.PrinterCmd(a), site)
 	addGroup(root, "People and programs:", people.TokenCmd(a), people.GrantCmd(a), people.GroupCmd(a), people.PersonCmd(a), people.SignInCmd(a),
 		people.LoginCmd(a), people.LogoutCmd(a), people.WhoAmICmd(a), people.CACmd(a), cluster.NotifyCmd(a))
-	addGroup(root, "Cluster:", cluster.StatusCmd(a), cluster.MemberCmd(a), cluster.LogCmd(a), cluster.LeaderCmd(a), cluster.BenchCmd(a))
+	addGroup(root, "Cluster:", cluster.StatusCmd(a), cluster.MemberCmd(a), cluster.LogCmd(a), cluster.LeaderCmd(a), cluster.ClockCmd(a), cluster.BenchCmd(a))
 	addGroup(root, "Backups:", cluster.BackupCmd(a), cluster.RestoreCmd(a), cluster.RecoverCmd(a))
 	setup, configuration := host.SetupCmd(a), host.ConfigCmd(a)
 	addGroup(root, "Servers:", setup, configuration, serve, secret, head, demo)

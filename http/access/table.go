@@ -151,7 +151,7 @@ var table = []struct {
 			"GET /v1/groups", "POST /v1/groups/roles", "GET /v1/directory/groups", "POST /v1/sign-in/check",
 			"GET /v1/targets", "POST /v1/targets", "DELETE /v1/targets/{target}", "POST /v1/targets/{target}/test",
 			"POST /v1/members", "DELETE /v1/members/{member}", "POST /v1/authority", "POST /v1/backup", "POST /v1/backup/saved",
-			"POST /v1/leader/transfer", "POST /v1/leader/pin", "POST /v1/version/hold", "POST /v1/version/release",
+			"POST /v1/leader/transfer", "POST /v1/leader/pin", "POST /v1/version/hold", "POST /v1/version/release", "POST /v1/clock/confirm",
 			"POST /v1/sites", "POST /v1/sites/{site}/renew", "DELETE /v1/sites/{site}",
 			"POST /v1/log/settings",
 		},
@@ -163,7 +163,7 @@ var table = []struct {
 			(*queuepb.InviteMember)(nil), (*queuepb.RemoveMember)(nil), (*queuepb.HoldVersion)(nil), (*queuepb.PinLeader)(nil), (*queuepb.RenewAuthority)(nil),
 			(*queuepb.RecordBackup)(nil), (*queuepb.AddTarget)(nil), (*queuepb.RemoveTarget)(nil), (*queuepb.ResumeTarget)(nil),
 			(*queuepb.BlockPerson)(nil), (*queuepb.SignOutPerson)(nil), (*queuepb.ChangeGroupRole)(nil),
-			(*queuepb.InviteSite)(nil), (*queuepb.RemoveSite)(nil),
+			(*queuepb.InviteSite)(nil), (*queuepb.RemoveSite)(nil), (*queuepb.ConfirmClock)(nil),
 		},
 	},
 	{
@@ -178,6 +178,7 @@ var table = []struct {
 			(*queuepb.RaiseVersion)(nil), (*queuepb.Intent)(nil), (*queuepb.Remote)(nil), (*queuepb.Doubtful)(nil), (*queuepb.Yield)(nil), (*queuepb.UseSpare)(nil), (*queuepb.Plan)(nil),
 			(*queuepb.PromoteMembers)(nil), (*queuepb.DismissMember)(nil), (*queuepb.Warn)(nil), (*queuepb.Notified)(nil), (*queuepb.Observe)(nil),
 			(*queuepb.SetPerson)(nil), (*queuepb.SignOut)(nil), (*queuepb.JoinSite)(nil), (*queuepb.StopSite)(nil), (*queuepb.ObserveSites)(nil),
+			(*queuepb.DoubtClock)(nil), (*queuepb.SetClockBack)(nil),
 		},
 	},
 }

@@ -67,6 +67,7 @@ func (c *Core) applyEntry(e *raftpb.Entry) (queue.Result, error) {
 		return res, err
 	}
 	c.applied = Position{Index: entry.Index, Term: entry.Term}
+	c.noteLogTime(&res)
 	c.batch.add(res, len(e.GetData()), c.ticks)
 	if entry.Term == c.term {
 		c.proposals.applied(len(e.GetData()))

@@ -1,35 +1,11 @@
 package consensus
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	"printq/node/nodepb"
 )
-
-func TestSkewedLeaderExpiresNothing(t *testing.T) {
-	w := newWorld(t, 3)
-	w.leader().must(setPrinter("p", "tray:/a"), nil)
-	leader := w.leader()
-	w.run(3 * statusTicks)
-	for id, m := range w.members {
-		if m != leader {
-			leader.core.peer(id).clockOffset = -time.Minute
-		}
-	}
-	leader.core.expire()
-	if !leader.core.alarms.clock {
-		t.Error("a leader a minute off the others does not notice")
-	}
-	if texts := strings.Join(leader.core.Alarms(), " "); !strings.Contains(texts, "clock") {
-		t.Errorf("alarms: %q", texts)
-	}
-	leader.core.endLeadership()
-	if texts := leader.core.Alarms(); len(texts) > 0 {
-		t.Errorf("alarms of a member that no longer leads: %q", texts)
-	}
-}
 
 // set is the moment where somebody has set the clock.
 func set(at Instant, by time.Duration) Instant {
@@ -42,15 +18,15 @@ func TestJumpedClockExpiresNothing(t *testing.T) {
 	leader := w.leader()
 	leader.must(setPrinter("p", "tray:/a"), nil)
 	w.run(3 * statusTicks)
-	if leader.core.clockSkewed() {
+	if !leader.core.clock.agreed {
 		t.Fatal("members that agree are called skewed")
 	}
 	leader.core.Tick(set(w.now, time.Minute))
-	if !leader.core.clockSkewed() {
+	if leader.core.clock.agreed {
 		t.Error("a minute's jump of the leader's own clock is not noticed at once")
 	}
 	w.run(3 * statusTicks)
-	if leader.core.clockSkewed() {
+	if !leader.core.clock.agreed {
 		t.Error("after all clocks agree again the leader still expires nothing")
 	}
 }
@@ -125,13 +101,13 @@ func TestStandingStillIsNoJump(t *testing.T) {
 	w.now = w.now.Add(50 * time.Millisecond)
 	leader.core.Tick(w.now)
 	check("hears what was said then")
-	if !leader.core.clockSkewed() {
-		t.Error("it expires what it may not know of")
+	if leader.core.clock.agreed {
+		t.Error("it counts clocks that it does not know")
 	}
 	w.run(3 * statusTicks)
 	check("has heard the others")
-	if leader.core.clockSkewed() {
-		t.Error("it expires nothing any more")
+	if !leader.core.clock.agreed {
+		t.Error("the clocks never agree again")
 	}
 }
 
@@ -180,7 +156,7 @@ func TestSilentClocksAreForgotten(t *testing.T) {
 	if off := time.Duration(leader.core.timestamp() - w.now.Wall.UnixNano()); off != 0 {
 		t.Errorf("stamps are %v off", off)
 	}
-	if !leader.core.clockSkewed() {
-		t.Error("it expires what it may not know of")
+	if leader.core.clock.agreed {
+		t.Error("it counts clocks that it does not know")
 	}
 }

@@ -177,6 +177,7 @@ func (c *Core) load() error {
 	}
 	c.queue, c.applied, c.conf, c.confAt = state, head.Applied, head.Conf, head.Applied.Index
 	c.batch = newBatcher(head)
+	c.clock.stored, c.clock.log = state.Time(), Instant{}
 	for e := range state.Documents() {
 		c.retain(e)
 	}
@@ -196,7 +197,6 @@ func (c *Core) publishAccess() {
 // Tick lets one tick of time pass.
 func (c *Core) Tick(now Instant) error {
 	c.noteClock(now)
-	c.now = now
 	c.ticks++
 	if c.quarantine != "" {
 		if c.ticks%statusTicks == 0 {
@@ -215,6 +215,7 @@ func (c *Core) Tick(now Instant) error {
 	c.retryReads()
 	c.reportSnapshots()
 	c.tickTransfer()
+	c.keepTime()
 	c.relieve()
 	if c.ticks%statusTicks == 0 {
 		c.sendStatus()

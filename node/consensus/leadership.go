@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"context"
+	"time"
 
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -19,6 +20,7 @@ type leadership struct {
 	expiring uint64
 	// More had expired than one command may name.
 	expireAgain bool
+	time        timekeeping
 	// The member that leadership is to go to, 0: none; and the tick at which this member gives up and leads on.
 	transferTo, transferUntil uint64
 
@@ -44,7 +46,7 @@ func (c *Core) endLeadership() {
 	if c.lead.active {
 		c.lead.cancel()
 	}
-	c.lead, c.alarms.clock, c.alarms.members = leadership{}, false, ""
+	c.lead, c.alarms.members = leadership{}, ""
 }
 
 // Decide proposes a decision, which is effective only in the term that it names (R1). It is dropped if this member no
@@ -88,16 +90,12 @@ func (c *Core) raiseVersion() {
 // expireLimit bounds the ids of each kind that one command names, since applying it holds up everything else.
 const expireLimit = 500
 
-// expire proposes to let go of what has expired. A leader that cannot trust its clock expires nothing.
+// expire proposes to let go of what has expired.
 func (c *Core) expire() {
-	if !c.decides() {
+	if !c.decides() || !c.clock.current || c.lead.time.settingBack || c.lead.expiring > c.applied.Index {
 		return
 	}
-	c.alarms.clock = c.clockSkewed()
-	if c.alarms.clock || c.lead.expiring > c.applied.Index {
-		return
-	}
-	due := c.queue.Due(c.now.Wall, expireLimit)
+	due := c.queue.DueAfterJump(time.Unix(0, c.timestamp()), c.settledTime(), c.now.Steady-c.clock.jumpedAt, expireLimit)
 	c.lead.expireAgain = max(len(due.GetTtl()), len(due.GetFinished()), len(due.GetDocuments()), len(due.GetKeys())) >= expireLimit
 	if due != nil {
 		c.lead.expiring = c.applied.Index + 1

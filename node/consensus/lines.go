@@ -6,11 +6,11 @@ import (
 )
 
 // LineLimits returns which log lines are no longer kept: those below a seq, and those before a time. The time is zero while
-// this member cannot trust its clock, or may not know the newest settings: no deleted line comes back.
+// no majority of clocks agrees, or this member may not know the newest settings: no deleted line comes back.
 func (c *Core) LineLimits() (seq uint64, before time.Time) {
 	current := c.lead.active || c.leader != 0 && c.leader != c.id && c.hears(c.leader) && c.applied.Index >= c.peer(c.leader).applied
-	if current && !c.clockSkewed() {
-		before = time.Unix(0, c.timestamp()).Add(-c.queue.LogSettings().Keep)
+	if current && c.clock.agreed {
+		before = c.settledTime().Add(-c.queue.LogSettings().Keep)
 	}
 	return c.oldestByNumber(), before
 }

@@ -36,7 +36,6 @@ type checkpoint struct {
 type alarms struct {
 	lowDisk  bool
 	overfull bool
-	clock    bool
 	members  string
 	damaged  string
 }
@@ -197,9 +196,7 @@ func (c *Core) Alarms() (texts []string) {
 	if c.lead.active && c.shortage() != nodepb.Health_NONE && len(c.Others()) > 0 && len(c.heirs()) == 0 {
 		texts = append(texts, c.whyNoHeir())
 	}
-	if a.clock {
-		texts = append(texts, "this leader's clock is more than 10 s off the other members': nothing expires until the clock is set")
-	}
+	texts = append(texts, c.clockAlarms()...)
 	for _, text := range []string{a.members, a.damaged} {
 		if text != "" {
 			texts = append(texts, text)

@@ -50,7 +50,7 @@ func (q *proposals) applied(size int) { q.unapplied = max(0, q.unapplied-size) }
 func (c *Core) propose() {
 	q := &c.proposals
 	gathering := q.unapplied > 0 && q.bytes < packBytes
-	if len(q.waiting) == 0 || c.leader != c.id || q.unapplied >= maxUnapplied || gathering {
+	if len(q.waiting) == 0 || c.leader != c.id || q.unapplied >= maxUnapplied || gathering || !c.mayStamp() {
 		return
 	}
 	now, later := q.choose()
@@ -100,7 +100,7 @@ func (q *proposals) choose() (now, later []proposal) {
 	return now, later
 }
 
-// pack makes entries of proposals, all with the same time. State time never goes back.
+// pack makes entries of proposals, all with the same time.
 func (c *Core) pack(proposals []proposal) (entries []*raftpb.Entry, size int) {
 	now := max(c.timestamp(), c.queue.Time().UnixNano())
 	var group []queue.Packed

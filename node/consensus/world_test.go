@@ -56,6 +56,7 @@ type member struct {
 	fresh  *logtest.Disk
 	// stalled keeps batches from being written.
 	stalled bool
+	wrong   time.Duration // its clock minus the true time
 }
 
 func newWorld(t *testing.T, size int) *world {
@@ -148,7 +149,7 @@ func (m *member) receive(p packet) error {
 	if err != nil {
 		return err
 	}
-	return m.core.Receive(m.w.now, p.from, message)
+	return m.core.Receive(set(m.w.now, m.wrong), p.from, message)
 }
 
 // step lets the core do all there is to do.
@@ -216,7 +217,7 @@ func (w *world) work() {
 			if m.core == nil {
 				continue
 			}
-			if err := m.step(w.now); err != nil {
+			if err := m.step(set(w.now, m.wrong)); err != nil {
 				w.t.Fatalf("member %d: %v", id, err)
 			}
 			if m.write != nil && !m.stalled {
@@ -269,7 +270,7 @@ func (w *world) run(ticks int) {
 				for other, o := range w.members {
 					m.core.peer(other).connected = o.core != nil && !w.cut(other, id)
 				}
-				if err := m.core.Tick(w.now); err != nil {
+				if err := m.core.Tick(set(w.now, m.wrong)); err != nil {
 					w.t.Fatal(err)
 				}
 			}

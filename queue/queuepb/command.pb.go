@@ -175,6 +175,7 @@ type Command struct {
 	//	*Command_JoinSite
 	//	*Command_RemoveSite
 	//	*Command_StopSite
+	//	*Command_ConfirmClock
 	//	*Command_Claim
 	//	*Command_Resume
 	//	*Command_Printed
@@ -196,6 +197,8 @@ type Command struct {
 	//	*Command_Observe
 	//	*Command_Notified
 	//	*Command_ObserveSites
+	//	*Command_DoubtClock
+	//	*Command_SetClockBack
 	Body          isCommand_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -840,6 +843,15 @@ func (x *Command) GetStopSite() *StopSite {
 	return nil
 }
 
+func (x *Command) GetConfirmClock() *ConfirmClock {
+	if x != nil {
+		if x, ok := x.Body.(*Command_ConfirmClock); ok {
+			return x.ConfirmClock
+		}
+	}
+	return nil
+}
+
 func (x *Command) GetClaim() *Claim {
 	if x != nil {
 		if x, ok := x.Body.(*Command_Claim); ok {
@@ -1024,6 +1036,24 @@ func (x *Command) GetObserveSites() *ObserveSites {
 	if x != nil {
 		if x, ok := x.Body.(*Command_ObserveSites); ok {
 			return x.ObserveSites
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetDoubtClock() *DoubtClock {
+	if x != nil {
+		if x, ok := x.Body.(*Command_DoubtClock); ok {
+			return x.DoubtClock
+		}
+	}
+	return nil
+}
+
+func (x *Command) GetSetClockBack() *SetClockBack {
+	if x != nil {
+		if x, ok := x.Body.(*Command_SetClockBack); ok {
+			return x.SetClockBack
 		}
 	}
 	return nil
@@ -1258,6 +1288,10 @@ type Command_StopSite struct {
 	StopSite *StopSite `protobuf:"bytes,104,opt,name=stop_site,json=stopSite,proto3,oneof"`
 }
 
+type Command_ConfirmClock struct {
+	ConfirmClock *ConfirmClock `protobuf:"bytes,120,opt,name=confirm_clock,json=confirmClock,proto3,oneof"`
+}
+
 type Command_Claim struct {
 	// Decisions.
 	Claim *Claim `protobuf:"bytes,48,opt,name=claim,proto3,oneof"`
@@ -1341,6 +1375,14 @@ type Command_Notified struct {
 
 type Command_ObserveSites struct {
 	ObserveSites *ObserveSites `protobuf:"bytes,105,opt,name=observe_sites,json=observeSites,proto3,oneof"`
+}
+
+type Command_DoubtClock struct {
+	DoubtClock *DoubtClock `protobuf:"bytes,121,opt,name=doubt_clock,json=doubtClock,proto3,oneof"`
+}
+
+type Command_SetClockBack struct {
+	SetClockBack *SetClockBack `protobuf:"bytes,122,opt,name=set_clock_back,json=setClockBack,proto3,oneof"`
 }
 
 func (*Command_Submit) isCommand_Body() {}
@@ -1455,6 +1497,8 @@ func (*Command_RemoveSite) isCommand_Body() {}
 
 func (*Command_StopSite) isCommand_Body() {}
 
+func (*Command_ConfirmClock) isCommand_Body() {}
+
 func (*Command_Claim) isCommand_Body() {}
 
 func (*Command_Resume) isCommand_Body() {}
@@ -1497,15 +1541,19 @@ func (*Command_Notified) isCommand_Body() {}
 
 func (*Command_ObserveSites) isCommand_Body() {}
 
+func (*Command_DoubtClock) isCommand_Body() {}
+
+func (*Command_SetClockBack) isCommand_Body() {}
+
 var File_command_proto protoreflect.FileDescriptor
 
 const file_command_proto_rawDesc = "" +
 	"\n" +
-	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\vcheck.proto\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\fpeople.proto\x1a\x0eredirect.proto\x1a\x0esign_out.proto\x1a\n" +
+	"\rcommand.proto\x12\x0fprintq.queue.v1\x1a\vcheck.proto\x1a\vclock.proto\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\x1a\tlog.proto\x1a\fpeople.proto\x1a\x0eredirect.proto\x1a\x0esign_out.proto\x1a\n" +
 	"site.proto\x1a\ftarget.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xa4'\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xf1(\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1589,7 +1637,8 @@ const file_command_proto_rawDesc = "" +
 	"\tjoin_site\x18f \x01(\v2\x19.printq.queue.v1.JoinSiteH\x00R\bjoinSite\x12>\n" +
 	"\vremove_site\x18g \x01(\v2\x1b.printq.queue.v1.RemoveSiteH\x00R\n" +
 	"removeSite\x128\n" +
-	"\tstop_site\x18h \x01(\v2\x19.printq.queue.v1.StopSiteH\x00R\bstopSite\x12.\n" +
+	"\tstop_site\x18h \x01(\v2\x19.printq.queue.v1.StopSiteH\x00R\bstopSite\x12D\n" +
+	"\rconfirm_clock\x18x \x01(\v2\x1d.printq.queue.v1.ConfirmClockH\x00R\fconfirmClock\x12.\n" +
 	"\x05claim\x180 \x01(\v2\x16.printq.queue.v1.ClaimH\x00R\x05claim\x121\n" +
 	"\x06resume\x181 \x01(\v2\x17.printq.queue.v1.ResumeH\x00R\x06resume\x124\n" +
 	"\aprinted\x182 \x01(\v2\x18.printq.queue.v1.PrintedH\x00R\aprinted\x12+\n" +
@@ -1612,7 +1661,10 @@ const file_command_proto_rawDesc = "" +
 	"\x04warn\x18L \x01(\v2\x15.printq.queue.v1.WarnH\x00R\x04warn\x124\n" +
 	"\aobserve\x18U \x01(\v2\x18.printq.queue.v1.ObserveH\x00R\aobserve\x127\n" +
 	"\bnotified\x18R \x01(\v2\x19.printq.queue.v1.NotifiedH\x00R\bnotified\x12D\n" +
-	"\robserve_sites\x18i \x01(\v2\x1d.printq.queue.v1.ObserveSitesH\x00R\fobserveSitesB\x06\n" +
+	"\robserve_sites\x18i \x01(\v2\x1d.printq.queue.v1.ObserveSitesH\x00R\fobserveSites\x12>\n" +
+	"\vdoubt_clock\x18y \x01(\v2\x1b.printq.queue.v1.DoubtClockH\x00R\n" +
+	"doubtClock\x12E\n" +
+	"\x0eset_clock_back\x18z \x01(\v2\x1d.printq.queue.v1.SetClockBackH\x00R\fsetClockBackB\x06\n" +
 	"\x04bodyB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
 var (
@@ -1687,27 +1739,30 @@ var file_command_proto_goTypes = []any{
 	(*JoinSite)(nil),        // 55: printq.queue.v1.JoinSite
 	(*RemoveSite)(nil),      // 56: printq.queue.v1.RemoveSite
 	(*StopSite)(nil),        // 57: printq.queue.v1.StopSite
-	(*Claim)(nil),           // 58: printq.queue.v1.Claim
-	(*Resume)(nil),          // 59: printq.queue.v1.Resume
-	(*Printed)(nil),         // 60: printq.queue.v1.Printed
-	(*Done)(nil),            // 61: printq.queue.v1.Done
-	(*Closed)(nil),          // 62: printq.queue.v1.Closed
-	(*Report)(nil),          // 63: printq.queue.v1.Report
-	(*Expire)(nil),          // 64: printq.queue.v1.Expire
-	(*Checkpoint)(nil),      // 65: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),    // 66: printq.queue.v1.RaiseVersion
-	(*Intent)(nil),          // 67: printq.queue.v1.Intent
-	(*Remote)(nil),          // 68: printq.queue.v1.Remote
-	(*Doubtful)(nil),        // 69: printq.queue.v1.Doubtful
-	(*Yield)(nil),           // 70: printq.queue.v1.Yield
-	(*PromoteMembers)(nil),  // 71: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),   // 72: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),        // 73: printq.queue.v1.UseSpare
-	(*Plan)(nil),            // 74: printq.queue.v1.Plan
-	(*Warn)(nil),            // 75: printq.queue.v1.Warn
-	(*Observe)(nil),         // 76: printq.queue.v1.Observe
-	(*Notified)(nil),        // 77: printq.queue.v1.Notified
-	(*ObserveSites)(nil),    // 78: printq.queue.v1.ObserveSites
+	(*ConfirmClock)(nil),    // 58: printq.queue.v1.ConfirmClock
+	(*Claim)(nil),           // 59: printq.queue.v1.Claim
+	(*Resume)(nil),          // 60: printq.queue.v1.Resume
+	(*Printed)(nil),         // 61: printq.queue.v1.Printed
+	(*Done)(nil),            // 62: printq.queue.v1.Done
+	(*Closed)(nil),          // 63: printq.queue.v1.Closed
+	(*Report)(nil),          // 64: printq.queue.v1.Report
+	(*Expire)(nil),          // 65: printq.queue.v1.Expire
+	(*Checkpoint)(nil),      // 66: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),    // 67: printq.queue.v1.RaiseVersion
+	(*Intent)(nil),          // 68: printq.queue.v1.Intent
+	(*Remote)(nil),          // 69: printq.queue.v1.Remote
+	(*Doubtful)(nil),        // 70: printq.queue.v1.Doubtful
+	(*Yield)(nil),           // 71: printq.queue.v1.Yield
+	(*PromoteMembers)(nil),  // 72: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),   // 73: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),        // 74: printq.queue.v1.UseSpare
+	(*Plan)(nil),            // 75: printq.queue.v1.Plan
+	(*Warn)(nil),            // 76: printq.queue.v1.Warn
+	(*Observe)(nil),         // 77: printq.queue.v1.Observe
+	(*Notified)(nil),        // 78: printq.queue.v1.Notified
+	(*ObserveSites)(nil),    // 79: printq.queue.v1.ObserveSites
+	(*DoubtClock)(nil),      // 80: printq.queue.v1.DoubtClock
+	(*SetClockBack)(nil),    // 81: printq.queue.v1.SetClockBack
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1767,32 +1822,35 @@ var file_command_proto_depIdxs = []int32{
 	55, // 54: printq.queue.v1.Command.join_site:type_name -> printq.queue.v1.JoinSite
 	56, // 55: printq.queue.v1.Command.remove_site:type_name -> printq.queue.v1.RemoveSite
 	57, // 56: printq.queue.v1.Command.stop_site:type_name -> printq.queue.v1.StopSite
-	58, // 57: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
-	59, // 58: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
-	60, // 59: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
-	61, // 60: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
-	62, // 61: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
-	63, // 62: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
-	64, // 63: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
-	65, // 64: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
-	66, // 65: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
-	67, // 66: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
-	68, // 67: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
-	69, // 68: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
-	70, // 69: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
-	71, // 70: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
-	72, // 71: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
-	73, // 72: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
-	74, // 73: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
-	75, // 74: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
-	76, // 75: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
-	77, // 76: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
-	78, // 77: printq.queue.v1.Command.observe_sites:type_name -> printq.queue.v1.ObserveSites
-	78, // [78:78] is the sub-list for method output_type
-	78, // [78:78] is the sub-list for method input_type
-	78, // [78:78] is the sub-list for extension type_name
-	78, // [78:78] is the sub-list for extension extendee
-	0,  // [0:78] is the sub-list for field type_name
+	58, // 57: printq.queue.v1.Command.confirm_clock:type_name -> printq.queue.v1.ConfirmClock
+	59, // 58: printq.queue.v1.Command.claim:type_name -> printq.queue.v1.Claim
+	60, // 59: printq.queue.v1.Command.resume:type_name -> printq.queue.v1.Resume
+	61, // 60: printq.queue.v1.Command.printed:type_name -> printq.queue.v1.Printed
+	62, // 61: printq.queue.v1.Command.done:type_name -> printq.queue.v1.Done
+	63, // 62: printq.queue.v1.Command.closed:type_name -> printq.queue.v1.Closed
+	64, // 63: printq.queue.v1.Command.report:type_name -> printq.queue.v1.Report
+	65, // 64: printq.queue.v1.Command.expire:type_name -> printq.queue.v1.Expire
+	66, // 65: printq.queue.v1.Command.checkpoint:type_name -> printq.queue.v1.Checkpoint
+	67, // 66: printq.queue.v1.Command.raise_version:type_name -> printq.queue.v1.RaiseVersion
+	68, // 67: printq.queue.v1.Command.intent:type_name -> printq.queue.v1.Intent
+	69, // 68: printq.queue.v1.Command.remote:type_name -> printq.queue.v1.Remote
+	70, // 69: printq.queue.v1.Command.doubtful:type_name -> printq.queue.v1.Doubtful
+	71, // 70: printq.queue.v1.Command.yield:type_name -> printq.queue.v1.Yield
+	72, // 71: printq.queue.v1.Command.promote_members:type_name -> printq.queue.v1.PromoteMembers
+	73, // 72: printq.queue.v1.Command.dismiss_member:type_name -> printq.queue.v1.DismissMember
+	74, // 73: printq.queue.v1.Command.use_spare:type_name -> printq.queue.v1.UseSpare
+	75, // 74: printq.queue.v1.Command.plan:type_name -> printq.queue.v1.Plan
+	76, // 75: printq.queue.v1.Command.warn:type_name -> printq.queue.v1.Warn
+	77, // 76: printq.queue.v1.Command.observe:type_name -> printq.queue.v1.Observe
+	78, // 77: printq.queue.v1.Command.notified:type_name -> printq.queue.v1.Notified
+	79, // 78: printq.queue.v1.Command.observe_sites:type_name -> printq.queue.v1.ObserveSites
+	80, // 79: printq.queue.v1.Command.doubt_clock:type_name -> printq.queue.v1.DoubtClock
+	81, // 80: printq.queue.v1.Command.set_clock_back:type_name -> printq.queue.v1.SetClockBack
+	81, // [81:81] is the sub-list for method output_type
+	81, // [81:81] is the sub-list for method input_type
+	81, // [81:81] is the sub-list for extension type_name
+	81, // [81:81] is the sub-list for extension extendee
+	0,  // [0:81] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1801,6 +1859,7 @@ func file_command_proto_init() {
 		return
 	}
 	file_check_proto_init()
+	file_clock_proto_init()
 	file_condition_proto_init()
 	file_decisions_proto_init()
 	file_facts_proto_init()
@@ -1867,6 +1926,7 @@ func file_command_proto_init() {
 		(*Command_JoinSite)(nil),
 		(*Command_RemoveSite)(nil),
 		(*Command_StopSite)(nil),
+		(*Command_ConfirmClock)(nil),
 		(*Command_Claim)(nil),
 		(*Command_Resume)(nil),
 		(*Command_Printed)(nil),
@@ -1888,6 +1948,8 @@ func file_command_proto_init() {
 		(*Command_Observe)(nil),
 		(*Command_Notified)(nil),
 		(*Command_ObserveSites)(nil),
+		(*Command_DoubtClock)(nil),
+		(*Command_SetClockBack)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

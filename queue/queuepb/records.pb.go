@@ -3541,8 +3541,11 @@ type Meta struct {
 	LogHidesNames bool   `protobuf:"varint,26,opt,name=log_hides_names,json=logHidesNames,proto3" json:"log_hides_names,omitempty"`
 	// The latest end of any session whose sign-out is no longer kept, in Unix nanoseconds.
 	SignOutsForgotten int64 `protobuf:"varint,27,opt,name=sign_outs_forgotten,json=signOutsForgotten,proto3" json:"sign_outs_forgotten,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// DoubtClock.by while it is in force, and the index of its entry.
+	ClockDoubt       int64  `protobuf:"varint,31,opt,name=clock_doubt,json=clockDoubt,proto3" json:"clock_doubt,omitempty"`
+	ClockDoubtBefore uint64 `protobuf:"varint,32,opt,name=clock_doubt_before,json=clockDoubtBefore,proto3" json:"clock_doubt_before,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Meta) Reset() {
@@ -3746,6 +3749,20 @@ func (x *Meta) GetLogHidesNames() bool {
 func (x *Meta) GetSignOutsForgotten() int64 {
 	if x != nil {
 		return x.SignOutsForgotten
+	}
+	return 0
+}
+
+func (x *Meta) GetClockDoubt() int64 {
+	if x != nil {
+		return x.ClockDoubt
+	}
+	return 0
+}
+
+func (x *Meta) GetClockDoubtBefore() uint64 {
+	if x != nil {
+		return x.ClockDoubtBefore
 	}
 	return 0
 }
@@ -4157,7 +4174,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04left\x18\t \x01(\x03R\x04left\x12\x12\n" +
 	"\x04zone\x18\n" +
 	" \x01(\tR\x04zone\x12\x14\n" +
-	"\x05spare\x18\v \x01(\bR\x05spare\"\xf5\x05\n" +
+	"\x05spare\x18\v \x01(\bR\x05spare\"\xc4\x06\n" +
 	"\x04Meta\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04time\x12\x14\n" +
@@ -4187,7 +4204,10 @@ const file_records_proto_rawDesc = "" +
 	"\blog_keep\x18\x18 \x01(\x03R\alogKeep\x12\x1b\n" +
 	"\tlog_lines\x18\x19 \x01(\x04R\blogLines\x12&\n" +
 	"\x0flog_hides_names\x18\x1a \x01(\bR\rlogHidesNames\x12.\n" +
-	"\x13sign_outs_forgotten\x18\x1b \x01(\x03R\x11signOutsForgotten\"\"\n" +
+	"\x13sign_outs_forgotten\x18\x1b \x01(\x03R\x11signOutsForgotten\x12\x1f\n" +
+	"\vclock_doubt\x18\x1f \x01(\x03R\n" +
+	"clockDoubt\x12,\n" +
+	"\x12clock_doubt_before\x18  \x01(\x04R\x10clockDoubtBefore\"\"\n" +
 	"\bRequests\x12\x16\n" +
 	"\x06hashes\x18\x01 \x03(\fR\x06hashesB\x16Z\x14printq/queue/queuepbb\x06proto3"
 

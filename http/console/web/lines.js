@@ -135,6 +135,7 @@ const sentences = {
   "member-left": (line) => `Server ${line.member} has left`,
   "spare-used": (line) => `Server ${line.member} stands in for server ${line.replaces}`,
   "leader-pinned": (line, { who }) => `${who} made the servers keep their parts until ${clock(line.until)}`,
+  "clock-confirmed": (_, { who }) => `${who} confirmed that the servers' clocks are right`,
   "leader-unpinned": (_, { who }) => `${who} let the servers decide who leads`,
   version: () => "The features of the new program have started",
   "version-held": (_, { who }) => `${who} let new features wait`,

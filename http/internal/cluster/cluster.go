@@ -73,6 +73,21 @@ func (h *Handler) pinLeader(w *call.Response, r *nethttp.Request) error {
 	return w.JSON(nethttp.StatusOK, h.describeCluster())
 }
 
+// confirmClock says that the members' clocks are right (R31).
+func (h *Handler) confirmClock(w *call.Response, r *nethttp.Request) error {
+	var body api.Cause
+	cause, err := h.ReadCause(w, r, &body, &body)
+	if err != nil {
+		return err
+	}
+	answer, err := h.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_ConfirmClock{ConfirmClock: &queuepb.ConfirmClock{Cause: cause}}}, nil)
+	if err != nil {
+		return err
+	}
+	w.At = answer.Position
+	return w.JSON(nethttp.StatusOK, h.describeCluster())
+}
+
 // holdVersion keeps the cluster version where it is, or lets the leader raise it again.
 func (h *Handler) holdVersion(hold bool) func(*call.Response, *nethttp.Request) error {
 	return func(w *call.Response, r *nethttp.Request) error {

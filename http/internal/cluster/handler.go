@@ -56,6 +56,7 @@ func (h *Handler) Routes() []call.Route {
 		{Methods: "GET HEAD", Path: "/v1/cluster", Handle: h.cluster},
 		{Methods: "POST", Path: "/v1/leader/transfer", Handle: h.transfer},
 		{Methods: "POST", Path: "/v1/leader/pin", Handle: h.pinLeader},
+		{Methods: "POST", Path: "/v1/clock/confirm", Handle: h.confirmClock},
 		{Methods: "POST", Path: "/v1/version/hold", Handle: h.holdVersion(true)},
 		{Methods: "POST", Path: "/v1/version/release", Handle: h.holdVersion(false)},
 	}

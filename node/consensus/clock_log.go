@@ -1,0 +1,133 @@
+package consensus
+
+import (
+	"math"
+	"time"
+
+	"go.etcd.io/raft/v3/raftpb"
+
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// This file keeps the log's time in step with the members' time (R31).
+
+// timekeeping is what a leader has found out about the clocks, and told the log.
+type timekeeping struct {
+	doubted     bool   // the log was told that the time is unknown
+	settingBack bool   // an entry that sets the time back is not applied yet
+	confirmed   bool   // an administrator has just confirmed the clocks
+	aheadFor    uint64 // ticks for which the log has been ahead of agreeing clocks
+	skew        string // which clocks differ, and since which tick
+	skewSince   uint64
+}
+
+// noteLogTime follows an applied entry.
+func (c *Core) noteLogTime(res *queue.Result) {
+	if res.ClockConfirmed {
+		c.clock.jump, c.lead.time.confirmed = jump{}, true
+	}
+	if res.ClockSetBack {
+		c.clock.log, c.lead.time.settingBack, c.lead.time.aheadFor = Instant{}, false, 0
+	}
+	if at := c.queue.Time(); !c.now.Wall.IsZero() && at.After(c.logTime()) {
+		c.clock.log = Instant{at, c.now.Steady}
+	}
+}
+
+// logTime returns the latest time of any entry, plus the monotonic time since.
+func (c *Core) logTime() time.Time { return c.clock.log.continued(c.now) }
+
+func (c *Core) logAhead() bool { return c.logTime().Sub(c.membersTime()) > skewLimit }
+
+// timestamp returns the time for new entries in Unix nanoseconds. A log that is ahead goes on by monotonic time: if it
+// stood still, no time to live would end.
+func (c *Core) timestamp() int64 {
+	if c.logAhead() {
+		return c.logTime().UnixNano()
+	}
+	return c.membersTime().UnixNano()
+}
+
+// ClockOffset returns how far the time of new entries is ahead of this member's wall clock.
+func (c *Core) ClockOffset() time.Duration {
+	if !c.clock.judged {
+		return 0
+	}
+	return time.Unix(0, c.timestamp()).Sub(c.now.Wall)
+}
+
+// mayStamp reports whether this leader can give entries a time. If not, they wait for the next status frames or the next
+// commit. It first tells the log if the time has become unknown, or known.
+func (c *Core) mayStamp() bool {
+	k, t := &c.clock, &c.lead.time
+	if _, set := k.sinceTick(c.now); set > skewLimit/2 {
+		return false
+	}
+	if !k.current {
+		c.judgeClocks()
+	}
+	doubt := c.timeDoubt()
+	doubts := doubt > 0 && c.queue.Version() >= queue.PaperVersion
+	switch {
+	case !k.current, t.settingBack:
+		return false
+	case !c.lead.active: // an earlier leader may have set the time back
+		return !doubts && !c.logAhead()
+	case doubts != t.doubted && c.decideFirst(&queuepb.Command{Body: &queuepb.Command_DoubtClock{DoubtClock: &queuepb.DoubtClock{By: int64(doubt)}}}):
+		t.doubted = doubts
+	}
+	return doubts == t.doubted
+}
+
+// timeDoubt returns how much more time may have passed than the log shows. Clocks that are far behind the log at a start
+// do not tell how long the members were off.
+func (c *Core) timeDoubt() time.Duration {
+	if k := &c.clock; k.doubt == 0 && k.beganBehind {
+		return math.MaxInt64
+	}
+	return c.clock.doubt
+}
+
+// decideFirst proposes a decision ahead of all that waits, and reports whether raft took it.
+func (c *Core) decideFirst(cmd *queuepb.Command) bool {
+	cmd.Term = c.term
+	entries, size := c.pack([]proposal{{command: queue.Encode(cmd)}})
+	if c.raft.Step(&raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(c.id), Entries: entries}) != nil {
+		return false
+	}
+	c.proposals.unapplied += size
+	return true
+}
+
+// keepTime is a leader's work on the clocks at each tick.
+func (c *Core) keepTime() {
+	if !c.decides() || !c.mayStamp() {
+		return
+	}
+	t := &c.lead.time
+	if skew := c.describeSkew(); skew != t.skew {
+		t.skew, t.skewSince = skew, c.ticks
+	}
+	if !c.clock.agreed || !c.logAhead() {
+		t.aheadFor, t.confirmed = 0, false
+		return
+	}
+	if t.aheadFor++; t.aheadFor > lastingTicks || t.confirmed {
+		c.setLogBack()
+	}
+}
+
+// setLogBack sets back a log that is ahead of agreeing clocks. A long way takes an administrator, unless this member has
+// seen the clocks leave and return: otherwise they may be what is wrong, as on hosts that start in 1970.
+func (c *Core) setLogBack() {
+	now, from := c.membersTime(), c.clock.jump.from
+	m := &queuepb.SetClockBack{By: int64(c.logTime().Sub(now))}
+	returned := !from.Wall.IsZero() && from.continued(c.now).Sub(now) <= skewLimit
+	if returned {
+		m.Since = from.Wall.UnixNano()
+	}
+	if c.queue.Version() >= queue.PaperVersion && (returned || c.lead.time.confirmed || m.By < int64(largeJump)) {
+		c.lead.time.settingBack = c.decideFirst(&queuepb.Command{Body: &queuepb.Command_SetClockBack{SetClockBack: m}})
+	}
+}
