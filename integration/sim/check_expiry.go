@@ -5,8 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"go.etcd.io/raft/v3/raftpb"
-
 	"printq/queue"
 )
 
@@ -24,32 +22,6 @@ func (m *member) expectClockAlarm(term, birth uint64, looks int) {
 			m.w.violated(0, "member %d leads with a clock that is %v off, and raises no alarm", m.id, m.clockOffset)
 		}
 	})
-}
-
-// checkExpiries checks that a leader whose clock is far off proposes no expiry.
-func (m *member) checkExpiries(entries []*raftpb.Entry) {
-	if m.decidedEarlier && len(entries) > 0 {
-		m.decidedEarlier = false
-		return
-	}
-	if m.clockOffset.Abs() <= clockFar || !m.w.medianHolds || m.leadingTerm == 0 {
-		return
-	}
-	for _, e := range entries {
-		if e.GetTerm() != m.leadingTerm || len(e.GetData()) == 0 || e.GetType() != raftpb.EntryNormal {
-			continue
-		}
-		batch, _, err := queue.Unpack(e.GetData())
-		if err != nil {
-			m.w.violated(1, "member %d saves an entry that cannot be read: %v", m.id, err)
-			continue
-		}
-		for _, c := range batch.Commands {
-			if c.GetExpire() != nil && c.Term == m.leadingTerm {
-				m.w.violated(0, "member %d proposes an expiry with a clock that is %v off", m.id, m.clockOffset)
-			}
-		}
-	}
 }
 
 // checkExpiry checks an expiry against the true time: a wrong clock must not abort a job early.

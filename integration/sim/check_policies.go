@@ -57,6 +57,7 @@ func (h *committedLog) checkInTime(l line) {
 	if !h.paperRules || j.GetTtl() == 0 || l.Type != "start" && (j.Reserved != 0 || !j.TtlRuns) {
 		return
 	}
+	h.checkTrueAge(j.Id, time.Duration(j.Ttl))
 	if late := h.state.Time().Sub(time.Unix(0, j.Submitted.Time+j.Ttl)); late >= 0 {
 		h.w.violated(inTimeInvariant, "job %d has a line %s after its time to live, by %v", j.Id, l.Type, late)
 	}

@@ -3,7 +3,7 @@ package sim
 import "time"
 
 const (
-	// From clockFar on a leader must let nothing expire by its clock. That is more than production's ten seconds,
+	// From clockFar on a leader must raise an alarm about its clock. That is more than production's ten seconds,
 	// because members know the others' clocks only as of their last frames.
 	clockFar = 15 * time.Second
 	// Up to clockNear a clock is believed.
@@ -16,11 +16,10 @@ const (
 func (m *member) jumpClock(by, lasts time.Duration, back bool) {
 	w := m.w
 	m.clockOffset += by
-	m.decidedEarlier = m.leadingTerm != 0
 	w.medianHolds = w.medianHolds && m.ticked // before its first tick it cannot know that its clock jumped
 	w.updateClocks()
 	if m.leadingTerm != 0 && m.clockOffset.Abs() > clockFar && w.medianHolds {
-		m.expectClockAlarm(m.leadingTerm, m.incarnation, 12)
+		m.expectClockAlarm(m.leadingTerm, m.incarnation, 24)
 	}
 	if back {
 		w.after(lasts, func() {

@@ -83,6 +83,10 @@ func (w *World) injectMember(s Step, m *member) bool {
 	case Pause:
 		return m.pause(s.For)
 	case Clock:
+		if s.B < 0 {
+			w.misleadClocks(s)
+			break
+		}
 		m.jumpClock(time.Duration(s.B%120_000-60_000)*time.Millisecond, s.For, s.C/3%2 == 0)
 	case Flip:
 		return m.flipBit()

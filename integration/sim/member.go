@@ -54,7 +54,6 @@ type member struct {
 	stalledUntil   time.Duration // no sync returns before then
 	clockOffset    time.Duration // its clock minus the true time
 	clockBack      time.Duration // when its clock was last set right
-	decidedEarlier bool          // its next entries may hold what waited for a commit or a transfer when its clock jumped
 	slowScheduling bool          // its driver's goroutines are scheduled late
 	diskFault      string        // the disk fault that may end the process; empty if there is none
 	corrupted      bool          // a bit on its disk was flipped

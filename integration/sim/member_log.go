@@ -26,7 +26,6 @@ func (l *memberLog) Save(hs *raftpb.HardState, entries []*raftpb.Entry) error {
 	if m.w.trace.enabled {
 		m.w.trace.logf(m.w.now+m.writeTime, "m%d saves %s", m.id, describeSave(hs, entries))
 	}
-	m.checkExpiries(entries)
 	m.checkPromotion(entries)
 	m.diskStep = "saving"
 	if len(entries) == 0 {

@@ -36,7 +36,7 @@ type sourceBug struct {
 	decide func(*simDriver, *queuepb.Command) []*queuepb.Command
 }
 
-var sourceBugs = slices.Concat(clusterBugs, outageBugs, usageBugs, renameBugs, siteBugs, policyBugs, pieceBugs)
+var sourceBugs = slices.Concat(clusterBugs, clockBugs, outageBugs, usageBugs, renameBugs, siteBugs, policyBugs, pieceBugs)
 
 var clusterBugs = []sourceBug{
 	{
@@ -138,12 +138,6 @@ var clusterBugs = []sourceBug{
 		old:   `if err := o.rewrite(a); err != nil {`,
 		new:   `if err := map[bool]func(*segment) error{false: o.rewrite, true: func(a *segment) error { return o.syncFile(a.file) }}[PLANTED](a); err != nil {`,
 		focus: []Kind{FailSync, Power},
-	},
-	{
-		name:  "expires-by-a-clock-that-jumped",
-		old:   `if c.alarms.clock || c.lead.expiring`,
-		new:   `if c.alarms.clock && !PLANTED || c.lead.expiring`,
-		focus: []Kind{Clock, Clock, Submit, Submit},
 	},
 	{
 		name: "stamps-by-a-clock-that-jumped",

@@ -29,6 +29,7 @@ type World struct {
 	counts           Counts
 	healed           bool
 	medianHolds      bool               // at most one clock was ever wrong, and no member started with a wrong one: the median of the clocks is the true time
+	misled           bool               // misleadClocks has struck
 	maxBehind        time.Duration      // the most that a believed clock was behind
 	maxAhead         time.Duration      // the most that a believed clock was ahead
 	clocksAgree      bool               // no clock is far off
