@@ -158,8 +158,6 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.doubt_clock":    PaperVersion,
 	"printq.queue.v1.Command.set_clock_back": PaperVersion,
 
-	"printq.queue.v1.Seen.submitted": PaperVersion,
-
 	"printq.queue.v1.Intake.quantities": PaperVersion,
 	"printq.queue.v1.Resume.drain":      PaperVersion,
 	"printq.queue.v1.Printed.part":      PaperVersion,

@@ -61,7 +61,7 @@ func (h *committedLog) checkUnsent(j *queue.Job, jobs []*queue.Job) {
 		h.w.violated(unsentInvariant, "job %d does not follow its route to %s, although nothing of it is out at %s", j.Id, host, d.URI)
 	case d != nil && !h.down(d), d == nil && tied(j), h.halted(j.Printer):
 	default:
-		if ready := h.readyDevice(host, j, jobs); ready != nil {
+		if ready := h.readyDevice(host, j, jobs); ready != nil && !h.waitsForTime(host, jobs) {
 			h.w.violated(unsentInvariant, "job %d is %v, and waits beside %s", j.Id, queue.JobState(j.State), describe(*ready))
 		}
 	}

@@ -1,6 +1,12 @@
 package sim
 
-import "time"
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"printq/queue"
+)
 
 // clockInvariant is that of R31.
 const clockInvariant = 41
@@ -44,4 +50,11 @@ func (h *committedLog) checkTrueAge(id uint64, ttl time.Duration) {
 	if j := h.jobs[id]; h.w.misled && h.w.now-j.submittedAt > ttl+2*time.Second {
 		h.w.violated(clockInvariant, "job %d begins after %v, but its time to live is %v", id, h.w.now-j.submittedAt, ttl)
 	}
+}
+
+// waitsForTime reports whether a printer may stand still behind a job of which nobody knows whether it has expired.
+func (h *committedLog) waitsForTime(printer string, jobs []*queue.Job) bool {
+	return !h.w.medianHolds && slices.ContainsFunc(jobs, func(j *queue.Job) bool {
+		return h.routes.host(j.Printer) == printer && strings.Contains(h.state.Waits(j.Id), "the time is unknown")
+	})
 }

@@ -35,7 +35,7 @@ func (c *Core) apply(entries []*raftpb.Entry) error {
 		for _, id := range slices.Sorted(maps.Keys(devices)) {
 			drives = append(drives, c.queue.Drive(id))
 		}
-		c.driver.Changed(drives)
+		c.driver.Changed(c.byOwnClock(drives))
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
@@ -20,6 +21,7 @@ type timekeeping struct {
 	aheadFor    uint64 // ticks for which the log has been ahead of agreeing clocks
 	skew        string // which clocks differ, and since which tick
 	skewSince   uint64
+	offset      time.Duration // ClockOffset when the driver was last told all deadlines
 }
 
 // noteLogTime follows an applied entry.
@@ -55,6 +57,28 @@ func (c *Core) ClockOffset() time.Duration {
 		return 0
 	}
 	return time.Unix(0, c.timestamp()).Sub(c.now.Wall)
+}
+
+// byOwnClock converts the deadlines in drives for the driver, which compares them with this member's wall clock.
+func (c *Core) byOwnClock(drives []queue.Drive) []queue.Drive {
+	for _, d := range drives {
+		if !timeless(d) {
+			d.Work.Expires = d.Work.Expires.Add(-c.ClockOffset())
+		}
+	}
+	return drives
+}
+
+func timeless(d queue.Drive) bool { return d.Work == nil || d.Work.Expires.IsZero() }
+
+// renewDeadlines tells the driver its deadlines again after a clock was set.
+func (c *Core) renewDeadlines() {
+	if offset := c.ClockOffset(); c.lead.active && (offset-c.lead.time.offset).Abs() > time.Second {
+		c.lead.time.offset = offset
+		if drives := slices.DeleteFunc(c.queue.Drives(), timeless); len(drives) > 0 {
+			c.driver.Changed(c.byOwnClock(drives))
+		}
+	}
 }
 
 // mayStamp reports whether this leader can give entries a time. If not, they wait for the next status frames or the next
@@ -102,6 +126,7 @@ func (c *Core) decideFirst(cmd *queuepb.Command) bool {
 
 // keepTime is a leader's work on the clocks at each tick.
 func (c *Core) keepTime() {
+	c.renewDeadlines()
 	if !c.decides() || !c.mayStamp() {
 		return
 	}

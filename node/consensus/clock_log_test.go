@@ -246,3 +246,29 @@ func TestLateFramesAreNoWrongClock(t *testing.T) {
 	}
 	w.resumePrints(good)
 }
+
+// deadlineDriver prints nothing, and keeps the last deadline that it was told.
+type deadlineDriver struct {
+	*testDriver
+	expires time.Time
+}
+
+func (d *deadlineDriver) Changed(drives []queue.Drive) {
+	for _, x := range slices.DeleteFunc(drives, timeless) {
+		d.expires = x.Work.Expires
+	}
+}
+
+func TestDriverGetsDeadlinesByItsOwnClock(t *testing.T) {
+	w := clockWorld(t, 3)
+	l := w.leader()
+	d := &deadlineDriver{testDriver: l.driver}
+	l.core.driver, l.wrong = d, day
+	w.label("q", "", time.Minute)
+	end := w.now.Wall.Add(time.Minute)
+	for _, l.wrong = range []time.Duration{day, -day, 0} {
+		if w.seconds(2); d.expires.Sub(end.Add(l.wrong)).Abs() > time.Second {
+			t.Errorf("by a clock that is %v off, the deadline %v is %v", l.wrong, end, d.expires)
+		}
+	}
+}

@@ -39,7 +39,8 @@ func (c *Core) beginLeadership() {
 		active: true, since: c.ticks, cancel: cancel, checkpoint: c.applied.Index, committed: c.applied.Index,
 		keepsUp: map[uint64]uint64{},
 	}
-	c.driver.Lead(ctx, c.term, c.drivesToLead())
+	c.lead.time.offset = c.ClockOffset()
+	c.driver.Lead(ctx, c.term, c.byOwnClock(c.drivesToLead()))
 }
 
 func (c *Core) endLeadership() {
