@@ -63,7 +63,7 @@ func (g *watchdog) move(operation uint64, motions int64) {
 
 func (g *watchdog) rewind() { g.still, g.since = 0, time.Time{} }
 
-// run brings the time up to now, and says whether it counts from here on.
+// run adds the time since its last call to still. If counts is false, the time until the next call is left out.
 func (g *watchdog) run(now time.Time, counts bool) {
 	if !g.since.IsZero() {
 		g.still += now.Sub(g.since)

@@ -97,7 +97,7 @@ type Work struct {
 	Foreign bool
 	// Further reports that this is a further document of a job, not its first.
 	Further bool
-	// Watched reports that the log takes a report that the job is stalled.
+	// Watched reports that the log keeps the job from going nowhere: it records a stall (R26), and limits the tries (R27).
 	Watched bool
 	// Torn reports that an earlier attempt may have left a part of a receipt on the roll.
 	Torn bool

@@ -60,6 +60,7 @@ func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r requ
 	}
 	p.dialed(h, s.m)
 	h.link = s.connect(h, p, func(l *link) {
+		drained := p.watchDrain(op.Opening)
 		answer := func() {
 			if l.closedByPrinter || p.booting() {
 				return
@@ -68,6 +69,7 @@ func (s *simDriver) dial(h *deviceHandler, x *execution, p *plainPrinter, r requ
 			result := printer.Result{ID: op.ID}
 			if op.Kind == printer.OpenDevice {
 				result.State = p.state()
+				result.State.Drain = drained()
 				p.tellRestart(h, op.Opening, &result.State)
 			} else {
 				result.Ready = device.Readiness{Counts: p.class == queue.Counted, Counter: p.counter}

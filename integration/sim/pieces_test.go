@@ -32,7 +32,7 @@ func TestPieces(t *testing.T) {
 		"attempt begins inside a unit, counted", "attempt begins inside a unit, blind", "attempt begins inside a unit, head",
 		"attempt ends inside a unit, held", "attempt ends inside a unit, canceled", "attempt ends inside a unit, in-doubt",
 		"attempt ends inside a unit, moved", "job in doubt moved",
-		"discarded, counted", "discarded, blind", "discarded, head", "discarded under a later claim",
+		"discarded, counted", "discarded, blind", "discarded, head", "discarded under a later claim", "seen to drain",
 		"in_doubt=reprint", "in_doubt=skip", "partial=reprint", "partial=skip", "answer beyond what was sent",
 	} {
 		required = append(required, "labels: "+what)
@@ -62,5 +62,6 @@ var pieceBugs = []sourceBug{
 	pieceBug("doubt-ends-too-early", "j.InDoubt.LastPiece = most", "most = j.piecesOut()", "the log says"),
 	pieceBug("hold-inside-serial-numbers", `t.inDoubt(d, last, "stopped-in-batch")`, "t.endStopped(d); return", "repeats label"),
 	pieceBug("answer-confirms-labels", "o.at = cmp.Or(a.GetAt(), j.PrintsAt, j.Printer)", "o.count = countConfirmed", "has a usage"),
+	pieceBug("drain-taken-as-complete", "from, end := j.piecesOut(), j.pieces().in(e.doubt)", "return false", ""),
 	pieceBug("new-claim-discards", "return c.endedByForce() || w != nil && w.Stopping && !w.Withdrawn", "return c.endedByForce() || w != nil && (w.Stopping || !c.drive.Resumed)", "nobody has called off"),
 }
