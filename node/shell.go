@@ -118,6 +118,11 @@ func (n *Node) Receive(from uint64, kind byte, body []byte) {
 	})
 }
 
+// Arriving tells that bytes of a member's bulk frames arrive, although no frame may be complete yet.
+func (n *Node) Arriving(from uint64) {
+	n.post(func(c *consensus.Core) error { c.Arriving(from); return nil })
+}
+
 // Connected tells that a member's messages reach this one.
 func (n *Node) Connected(id uint64) {
 	n.post(func(c *consensus.Core) error { c.Connected(id); return nil })

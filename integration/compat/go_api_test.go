@@ -29,6 +29,8 @@ var decided = []string{
 	"./integration/emulator.Thermal.ParseTime",
 	"./integration/sim.Plan.Quantities",
 	"./node/consensus.Core.ClockOffset",
+	"./node.(*Node).Arriving",
+	"./node/consensus.(*Core).Arriving",
 	"./node/consensus.JobStatus.Acknowledged",
 	"./node/consensus.JobStatus.LeftOut",
 	"./node/consensus.JobStatus.PrintedPiece",

@@ -22,6 +22,7 @@ type network struct {
 	sent, newestArrived [maxMembers][maxMembers]uint64
 	// How often the connections between two members were reset. Frames that were under way at a reset are lost.
 	resets [maxMembers][maxMembers]int
+	narrow *member // whose links drop large packets; nil: nobody's
 }
 
 func (n *network) init(w *World) { n.w = w }
@@ -45,6 +46,9 @@ func (n *network) send(from, to *member, kind byte, body []byte, wait time.Durat
 	}
 	if !to.up || from.trusted[to.id] != to.key {
 		return false
+	}
+	if n.tooLarge(from, to, kind, body) {
+		return true
 	}
 	copies := 1
 	if w.random.IntN(1000) < n.duplicate {

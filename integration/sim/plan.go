@@ -55,6 +55,8 @@ type Plan struct {
 	// Transcript asks for the text of the run.
 	Transcript bool
 
+	narrowAt time.Duration // see startNarrowing; 0: never
+
 	careless bool // some answers count more than was sent
 	mixed    bool // the first tray reads only text
 }

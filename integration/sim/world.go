@@ -202,6 +202,7 @@ func (w *World) run() {
 	w.after(time.Second, w.watchStalls)
 	w.after(time.Second, w.watchLearners)
 	w.startSites()
+	w.startNarrowing()
 	w.runUntil(w.plan.Length)
 	if w.rollback != nil {
 		w.finishRollback()

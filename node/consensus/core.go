@@ -111,6 +111,7 @@ type Core struct {
 	batch     batcher
 	lead      leadership
 	failover  failover
+	stall     stall
 	ledUntil  map[uint64]Instant // by term, when its leader was last heard
 	clock     clock
 	peers     map[uint64]*peer
@@ -141,6 +142,7 @@ func New(cfg Config, log Log, store Store, shell Shell, driver Driver) (*Core, e
 		shell: shell, driver: driver, log: log, store: store, requests: newRequests(), reads: newReads(),
 		watchers: map[uint64][]*JobWatch{}, asked: map[uint64]uint64{}, peers: map[uint64]*peer{},
 		snapshots: snapshots{sent: map[uint64]uint64{}}, promises: map[uint64]promise{}, quarantine: cfg.Quarantine,
+		stall: stall{dry: map[uint64]int{}, echoed: map[uint64]bool{}},
 	}
 	if err := c.load(); err != nil {
 		return nil, err
@@ -216,6 +218,7 @@ func (c *Core) Tick(now Instant) error {
 	c.reportSnapshots()
 	c.tickTransfer()
 	c.keepTime()
+	c.watchEntries()
 	c.relieve()
 	if c.ticks%statusTicks == 0 {
 		c.sendStatus()

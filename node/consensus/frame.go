@@ -27,6 +27,7 @@ const (
 	frameTransfer       = 5
 	frameSnapshotResult = 6
 	frameAskStatus      = 7
+	frameEcho           = 8
 )
 
 func newMessage(kind byte) proto.Message {
@@ -45,6 +46,8 @@ func newMessage(kind byte) proto.Message {
 		return new(nodepb.SnapshotResult)
 	case frameAskStatus:
 		return new(nodepb.AskStatus)
+	case frameEcho:
+		return new(nodepb.Echo)
 	}
 	return nil
 }
@@ -53,9 +56,10 @@ func newMessage(kind byte) proto.Message {
 const bulkBytes = 32 << 10
 
 // raftFrame returns a frame with one of raft's messages. Those with entries travel apart from the urgent ones, since
-// raft does not rely on their order.
+// raft does not rely on their order. An empty append stays behind them: if it overtook, it would be rejected, and raft would
+// send the entries again at every heartbeat until they have arrived, which chokes a slow link.
 func raftFrame(m *raftpb.Message) Frame {
-	return Frame{Kind: frameRaft, Urgent: len(m.GetEntries()) == 0, Message: m}
+	return Frame{Kind: frameRaft, Urgent: len(m.GetEntries()) == 0 && m.GetType() != raftpb.MsgApp, Message: m}
 }
 
 // Decode returns the message of a frame, or nil for a kind that only newer members know. It keeps no part of body.
@@ -89,6 +93,8 @@ func (c *Core) Receive(now Instant, from uint64, m proto.Message) error {
 		return c.stepRaft(from, m)
 	case *nodepb.Forward:
 		c.takeForwarded(from, m)
+	case *nodepb.Echo:
+		c.echo(from, m)
 	case *nodepb.Refused:
 		c.refused(m)
 	case *nodepb.Transfer:

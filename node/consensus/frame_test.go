@@ -21,6 +21,7 @@ func FuzzReceive(f *testing.F) {
 		{Kind: frameTransfer, Urgent: true, Message: &nodepb.Transfer{To: 3}},
 		{Kind: frameSnapshotResult, Urgent: true, Message: &nodepb.SnapshotResult{Installed: true}},
 		{Kind: frameAskStatus, Urgent: true, Message: &nodepb.AskStatus{Applied: 9}},
+		{Kind: frameEcho, Message: &nodepb.Echo{Number: 9, Padding: []byte{0}}},
 	} {
 		f.Add(frame.Kind, encode(frame), false)
 		f.Add(frame.Kind, encode(frame), true)
@@ -45,7 +46,7 @@ func FuzzReceive(f *testing.F) {
 
 // Frames that are not what their kind says are refused.
 func TestMalformedFrames(t *testing.T) {
-	for kind := byte(frameRaft); kind <= frameAskStatus; kind++ {
+	for kind := byte(frameRaft); kind <= frameEcho; kind++ {
 		if _, err := Decode(kind, []byte{0xff}); !errors.Is(err, errFrame) {
 			t.Errorf("kind %d: %v", kind, err)
 		}

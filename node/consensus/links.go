@@ -26,7 +26,7 @@ func (c *Core) Health() *nodepb.Health {
 	if c.replaying() {
 		return nil
 	}
-	return &nodepb.Health{Receives: filter(c.Others(), c.receives), Leader: c.leader, Shortage: c.shortage()}
+	return &nodepb.Health{Receives: filter(c.Others(), c.receives), Leader: c.leader, Shortage: c.shortage(), Arrivals: new(c.stall.arrivals)}
 }
 
 // Silent returns the members whose messages do not arrive. A shell that can dial them asks for their Health, and passes
@@ -38,6 +38,7 @@ func (c *Core) Silent() []uint64 {
 // NoteHealth takes what a member says about itself; nil: it does not say.
 func (c *Core) NoteHealth(id uint64, h *nodepb.Health) {
 	p := c.peer(id)
+	c.countDryReport(id, h)
 	p.health, p.reportedAt = h, c.ticks
 	if h.GetShortage() != nodepb.Health_NONE {
 		p.fitAt = c.ticks + recoveryTicks

@@ -36,6 +36,8 @@ type checkpoint struct {
 type alarms struct {
 	lowDisk  bool
 	overfull bool
+	stalled  bool // see stall.go
+	starved  bool
 	members  string
 	damaged  string
 }
@@ -193,7 +195,8 @@ func (c *Core) Alarms() (texts []string) {
 	if a.overfull {
 		texts = append(texts, "too many files are open: this member refuses new documents until fewer are, or its limit is raised (LimitNOFILE, ulimit -n)")
 	}
-	if c.lead.active && c.shortage() != nodepb.Health_NONE && len(c.Others()) > 0 && len(c.heirs()) == 0 {
+	texts = append(texts, c.unfitAlarms()...)
+	if c.lead.active && refusesDocuments(c.shortage()) && len(c.Others()) > 0 && len(c.heirs()) == 0 {
 		texts = append(texts, c.whyNoHeir())
 	}
 	texts = append(texts, c.clockAlarms()...)

@@ -82,7 +82,7 @@ func (c *Core) send(messages []*raftpb.Message) {
 		return
 	}
 	for _, m := range messages {
-		if m.GetTo() == c.id || c.postpone(m) {
+		if m.GetTo() == c.id || c.withholds(m) || c.postpone(m) {
 			continue
 		}
 		ok := listsReceiver(m) && c.shell.Send(m.GetTo(), raftFrame(m))
@@ -125,6 +125,9 @@ func (c *Core) stepRaft(from uint64, m *raftpb.Message) error {
 	forwarded := m.GetType() == raftpb.MsgReadIndex
 	if m.GetFrom() != from && !forwarded || m.GetTo() != c.id || raft.IsLocalMsg(m.GetType()) {
 		return fmt.Errorf("%w: %v from %d to %d", errFrame, m.GetType(), m.GetFrom(), m.GetTo())
+	}
+	if m.GetType() == raftpb.MsgApp && len(m.GetEntries()) > 0 {
+		c.Arriving(from)
 	}
 	c.notePromiseIn(from, m)
 	if c.hold(from, m) {

@@ -7,8 +7,9 @@ import (
 	"printq/queue"
 )
 
-// A member that is short of disk space or of open files refuses documents. If it leads, no member can accept any, so it
-// hands leadership to a voter that has no shortage. Nothing moves leadership back: if all are short, it stays where it is.
+// A shortage is whatever makes a running member unfit to lead (R32): it lacks disk space or open files, and so refuses
+// documents, or entries do not pass its links (stall.go). It has an alarm, and the member is not ready. If it leads, it hands
+// leadership to a voter that has no shortage. Nothing moves leadership back: if all are short, it stays where it is.
 
 // recoveryTicks is how long a member must be free of shortages before it is fit to lead. It keeps leadership from
 // bouncing between disks that hover around the limit.
@@ -16,6 +17,10 @@ const recoveryTicks = 10 * statusTicks
 
 func (c *Core) shortage() nodepb.Health_Shortage {
 	switch {
+	case c.alarms.stalled:
+		return nodepb.Health_STALLED
+	case c.alarms.starved:
+		return nodepb.Health_STARVED
 	case c.alarms.lowDisk:
 		return nodepb.Health_DISK
 	case c.alarms.overfull:
@@ -46,7 +51,11 @@ func (c *Core) relieve() {
 		return
 	}
 	if heirs := c.heirs(); len(heirs) > 0 {
-		c.logger.Warn("handing leadership over, because this member refuses documents", "reason", shortageError(c.shortage()))
+		if s := c.shortage(); refusesDocuments(s) {
+			c.logger.Warn("handing leadership over, because this member refuses documents", "reason", shortageError(s))
+		} else {
+			c.logger.Warn("handing leadership over, because this member is unfit to lead", "reason", c.whyUnfit(c.id))
+		}
 		c.stepAside(heirs)
 	}
 }
@@ -54,7 +63,7 @@ func (c *Core) relieve() {
 // heirs returns the voters to which this leader would hand over because of its shortage. Members that are to lose their
 // vote are left out, since they would pass leadership on.
 func (c *Core) heirs() (heirs []uint64) {
-	if c.shortage() == nodepb.Health_NONE || !c.lead.active || c.now.Wall.Before(c.queue.Pinned()) {
+	if c.shortage() == nodepb.Health_NONE || !c.lead.active || c.stuck() || c.now.Wall.Before(c.queue.Pinned()) {
 		return nil
 	}
 	progress := c.raft.Status().Progress
@@ -87,7 +96,7 @@ func (c *Core) WouldHandBack(id uint64) bool {
 }
 
 // Hindrance returns why this member cannot get a document committed, although there is a leader; nil: it can, or there is
-// none. The error is ErrNoQuorum if the member is cut off, and otherwise ErrDiskFull or ErrOpenFiles.
+// none. The error is ErrNoQuorum if the member is cut off or entries do not pass, and otherwise ErrDiskFull or ErrOpenFiles.
 func (c *Core) Hindrance() error {
 	switch {
 	case c.othersLeader() != 0:
@@ -96,12 +105,42 @@ func (c *Core) Hindrance() error {
 		return nil
 	case c.leader != c.id && !c.arrives(c.id, c.leader):
 		return fmt.Errorf("%w: this member is cut off: its messages do not arrive at the leader", ErrNoQuorum)
-	case c.shortageOf(c.leader) != nodepb.Health_NONE:
+	case c.alarms.stalled || c.alarms.starved:
+		return fmt.Errorf("%w: %s", ErrNoQuorum, c.whyUnfit(c.id))
+	case c.shortageOf(c.leader) == nodepb.Health_STALLED:
+		return fmt.Errorf("%w: %s", ErrNoQuorum, c.whyUnfit(c.leader))
+	case refusesDocuments(c.shortageOf(c.leader)):
 		return fmt.Errorf("%w: %w on the leader", ErrLeaderRefuses, shortageError(c.shortageOf(c.leader)))
-	case c.shortage() != nodepb.Health_NONE:
+	case refusesDocuments(c.shortage()):
 		return fmt.Errorf("%w: this member refuses documents, and others accept them", shortageError(c.shortage()))
 	}
 	return nil
+}
+
+// whyUnfit describes a member's shortage, unless that is one for which it refuses documents.
+func (c *Core) whyUnfit(id uint64) string {
+	const remedy = "although heartbeats do: check its network for an MTU mismatch, or a firewall that drops large packets"
+	switch c.shortageOf(id) {
+	case nodepb.Health_STALLED:
+		return fmt.Sprintf("member %d is unfit to lead: its log entries do not reach a majority, %s", id, remedy)
+	case nodepb.Health_STARVED:
+		return fmt.Sprintf("member %d is unfit to lead: the leader's log entries do not reach it, %s", id, remedy)
+	}
+	return ""
+}
+
+// unfitAlarms names the other members, too: a load balancer sends nobody to a member that is not ready.
+func (c *Core) unfitAlarms() (texts []string) {
+	for _, id := range append(c.Others(), c.id) {
+		if text := c.whyUnfit(id); text != "" {
+			texts = append(texts, text)
+		}
+	}
+	return texts
+}
+
+func refusesDocuments(s nodepb.Health_Shortage) bool {
+	return s == nodepb.Health_DISK || s == nodepb.Health_OPEN_FILES
 }
 
 func shortageError(s nodepb.Health_Shortage) error {

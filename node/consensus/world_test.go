@@ -30,6 +30,8 @@ type world struct {
 	cfg  func(*Config)
 	// seen is told of each packet that arrives; nil: nobody.
 	seen func(packet)
+	// lost reports that a packet does not arrive; nil: all do.
+	lost func(packet) bool
 }
 
 type packet struct {
@@ -243,7 +245,7 @@ func (w *world) work() {
 		for _, p := range packets {
 			busy = true
 			to := w.members[p.to]
-			if to.core == nil || w.cut(p.from, p.to) {
+			if to.core == nil || w.cut(p.from, p.to) || w.lost != nil && w.lost(p) {
 				continue
 			}
 			if w.seen != nil {

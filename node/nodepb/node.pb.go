@@ -73,13 +73,16 @@ func (Refused_Reason) EnumDescriptor() ([]byte, []int) {
 	return file_node_proto_rawDescGZIP(), []int{2, 0}
 }
 
-// Why the sender refuses documents.
+// Why the sender is unfit to lead.
 type Health_Shortage int32
 
 const (
 	Health_NONE       Health_Shortage = 0
 	Health_DISK       Health_Shortage = 1
 	Health_OPEN_FILES Health_Shortage = 2
+	Health_STALLED    Health_Shortage = 3 // its entries do not reach a majority
+	Health_STARVED    Health_Shortage = 4 // the leader's entries do not reach it
+	Health_PAGES      Health_Shortage = 5 // it cannot store rendered pages
 )
 
 // Enum value maps for Health_Shortage.
@@ -88,11 +91,17 @@ var (
 		0: "NONE",
 		1: "DISK",
 		2: "OPEN_FILES",
+		3: "STALLED",
+		4: "STARVED",
+		5: "PAGES",
 	}
 	Health_Shortage_value = map[string]int32{
 		"NONE":       0,
 		"DISK":       1,
 		"OPEN_FILES": 2,
+		"STALLED":    3,
+		"STARVED":    4,
+		"PAGES":      5,
 	}
 )
 
@@ -169,7 +178,7 @@ func (x History_Standing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use History_Standing.Descriptor instead.
 func (History_Standing) EnumDescriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{5, 0}
+	return file_node_proto_rawDescGZIP(), []int{6, 0}
 }
 
 // Forward carries requests of a member's clients to the leader.
@@ -454,8 +463,10 @@ type Health struct {
 	// The members whose messages arrive at the sender.
 	Receives []uint64 `protobuf:"varint,1,rep,packed,name=receives,proto3" json:"receives,omitempty"`
 	// Whom the sender follows; 0: nobody.
-	Leader        uint64          `protobuf:"varint,2,opt,name=leader,proto3" json:"leader,omitempty"`
-	Shortage      Health_Shortage `protobuf:"varint,3,opt,name=shortage,proto3,enum=printq.node.v1.Health_Shortage" json:"shortage,omitempty"`
+	Leader   uint64          `protobuf:"varint,2,opt,name=leader,proto3" json:"leader,omitempty"`
+	Shortage Health_Shortage `protobuf:"varint,3,opt,name=shortage,proto3,enum=printq.node.v1.Health_Shortage" json:"shortage,omitempty"`
+	// Grows while the leader's entries, or parts of them, arrive at the sender. Missing if its program is too old to tell.
+	Arrivals      *uint64 `protobuf:"varint,8,opt,name=arrivals,proto3,oneof" json:"arrivals,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -511,6 +522,66 @@ func (x *Health) GetShortage() Health_Shortage {
 	return Health_NONE
 }
 
+func (x *Health) GetArrivals() uint64 {
+	if x != nil && x.Arrivals != nil {
+		return *x.Arrivals
+	}
+	return 0
+}
+
+// Echo finds out whether large messages arrive. One with padding is returned without.
+type Echo struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Padding       []byte                 `protobuf:"bytes,2,opt,name=padding,proto3" json:"padding,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Echo) Reset() {
+	*x = Echo{}
+	mi := &file_node_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Echo) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Echo) ProtoMessage() {}
+
+func (x *Echo) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Echo.ProtoReflect.Descriptor instead.
+func (*Echo) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Echo) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *Echo) GetPadding() []byte {
+	if x != nil {
+		return x.Padding
+	}
+	return nil
+}
+
 // History lets two members find out whether they have applied the same entries (R14). The one that has applied more
 // compares.
 type History struct {
@@ -538,7 +609,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_node_proto_msgTypes[5]
+	mi := &file_node_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -550,7 +621,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[5]
+	mi := &file_node_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -563,7 +634,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{5}
+	return file_node_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *History) GetSession() uint64 {
@@ -657,7 +728,7 @@ type Promise struct {
 
 func (x *Promise) Reset() {
 	*x = Promise{}
-	mi := &file_node_proto_msgTypes[6]
+	mi := &file_node_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -669,7 +740,7 @@ func (x *Promise) String() string {
 func (*Promise) ProtoMessage() {}
 
 func (x *Promise) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[6]
+	mi := &file_node_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -682,7 +753,7 @@ func (x *Promise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promise.ProtoReflect.Descriptor instead.
 func (*Promise) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{6}
+	return file_node_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Promise) GetMember() uint64 {
@@ -724,7 +795,7 @@ type Promises struct {
 
 func (x *Promises) Reset() {
 	*x = Promises{}
-	mi := &file_node_proto_msgTypes[7]
+	mi := &file_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -736,7 +807,7 @@ func (x *Promises) String() string {
 func (*Promises) ProtoMessage() {}
 
 func (x *Promises) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[7]
+	mi := &file_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -749,7 +820,7 @@ func (x *Promises) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promises.ProtoReflect.Descriptor instead.
 func (*Promises) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{7}
+	return file_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Promises) GetCluster() string {
@@ -778,7 +849,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_node_proto_msgTypes[8]
+	mi := &file_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -790,7 +861,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[8]
+	mi := &file_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -803,7 +874,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{8}
+	return file_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Checkpoint) GetIndex() uint64 {
@@ -837,7 +908,7 @@ type AskStatus struct {
 
 func (x *AskStatus) Reset() {
 	*x = AskStatus{}
-	mi := &file_node_proto_msgTypes[9]
+	mi := &file_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -849,7 +920,7 @@ func (x *AskStatus) String() string {
 func (*AskStatus) ProtoMessage() {}
 
 func (x *AskStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[9]
+	mi := &file_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -862,7 +933,7 @@ func (x *AskStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskStatus.ProtoReflect.Descriptor instead.
 func (*AskStatus) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{9}
+	return file_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *AskStatus) GetApplied() uint64 {
@@ -882,7 +953,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_node_proto_msgTypes[10]
+	mi := &file_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -894,7 +965,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[10]
+	mi := &file_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -907,7 +978,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{10}
+	return file_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Transfer) GetTo() uint64 {
@@ -927,7 +998,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_node_proto_msgTypes[11]
+	mi := &file_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -939,7 +1010,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[11]
+	mi := &file_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -952,7 +1023,7 @@ func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotResult.ProtoReflect.Descriptor instead.
 func (*SnapshotResult) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{11}
+	return file_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *SnapshotResult) GetInstalled() bool {
@@ -977,7 +1048,7 @@ type SnapshotHeader struct {
 
 func (x *SnapshotHeader) Reset() {
 	*x = SnapshotHeader{}
-	mi := &file_node_proto_msgTypes[12]
+	mi := &file_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -989,7 +1060,7 @@ func (x *SnapshotHeader) String() string {
 func (*SnapshotHeader) ProtoMessage() {}
 
 func (x *SnapshotHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[12]
+	mi := &file_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1002,7 +1073,7 @@ func (x *SnapshotHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotHeader.ProtoReflect.Descriptor instead.
 func (*SnapshotHeader) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{12}
+	return file_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SnapshotHeader) GetIndex() uint64 {
@@ -1057,7 +1128,7 @@ type DocumentRequest struct {
 
 func (x *DocumentRequest) Reset() {
 	*x = DocumentRequest{}
-	mi := &file_node_proto_msgTypes[13]
+	mi := &file_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1069,7 +1140,7 @@ func (x *DocumentRequest) String() string {
 func (*DocumentRequest) ProtoMessage() {}
 
 func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[13]
+	mi := &file_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1082,7 +1153,7 @@ func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentRequest.ProtoReflect.Descriptor instead.
 func (*DocumentRequest) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{13}
+	return file_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *DocumentRequest) GetExtents() []*Extent {
@@ -1104,7 +1175,7 @@ type Extent struct {
 
 func (x *Extent) Reset() {
 	*x = Extent{}
-	mi := &file_node_proto_msgTypes[14]
+	mi := &file_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1116,7 +1187,7 @@ func (x *Extent) String() string {
 func (*Extent) ProtoMessage() {}
 
 func (x *Extent) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[14]
+	mi := &file_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1129,7 +1200,7 @@ func (x *Extent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Extent.ProtoReflect.Descriptor instead.
 func (*Extent) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{14}
+	return file_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Extent) GetIndex() uint64 {
@@ -1163,7 +1234,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_node_proto_msgTypes[15]
+	mi := &file_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1175,7 +1246,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[15]
+	mi := &file_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1188,7 +1259,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{15}
+	return file_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Lines) GetLines() []*Line {
@@ -1212,7 +1283,7 @@ type Line struct {
 
 func (x *Line) Reset() {
 	*x = Line{}
-	mi := &file_node_proto_msgTypes[16]
+	mi := &file_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1224,7 +1295,7 @@ func (x *Line) String() string {
 func (*Line) ProtoMessage() {}
 
 func (x *Line) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[16]
+	mi := &file_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1237,7 +1308,7 @@ func (x *Line) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Line.ProtoReflect.Descriptor instead.
 func (*Line) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{16}
+	return file_node_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Line) GetSeq() uint64 {
@@ -1298,16 +1369,24 @@ const file_node_proto_rawDesc = "" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
 	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
 	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\x12\x1a\n" +
-	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xa9\x01\n" +
+	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xfc\x01\n" +
 	"\x06Health\x12\x1a\n" +
 	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +
-	"\bshortage\x18\x03 \x01(\x0e2\x1f.printq.node.v1.Health.ShortageR\bshortage\".\n" +
+	"\bshortage\x18\x03 \x01(\x0e2\x1f.printq.node.v1.Health.ShortageR\bshortage\x12\x1f\n" +
+	"\barrivals\x18\b \x01(\x04H\x00R\barrivals\x88\x01\x01\"S\n" +
 	"\bShortage\x12\b\n" +
 	"\x04NONE\x10\x00\x12\b\n" +
 	"\x04DISK\x10\x01\x12\x0e\n" +
 	"\n" +
-	"OPEN_FILES\x10\x02\"\x91\x03\n" +
+	"OPEN_FILES\x10\x02\x12\v\n" +
+	"\aSTALLED\x10\x03\x12\v\n" +
+	"\aSTARVED\x10\x04\x12\t\n" +
+	"\x05PAGES\x10\x05B\v\n" +
+	"\t_arrivals\"8\n" +
+	"\x04Echo\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +
+	"\apadding\x18\x02 \x01(\fR\apadding\"\x91\x03\n" +
 	"\aHistory\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1379,7 +1458,7 @@ func file_node_proto_rawDescGZIP() []byte {
 }
 
 var file_node_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_node_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
+var file_node_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
 var file_node_proto_goTypes = []any{
 	(Refused_Reason)(0),     // 0: printq.node.v1.Refused.Reason
 	(Health_Shortage)(0),    // 1: printq.node.v1.Health.Shortage
@@ -1389,31 +1468,32 @@ var file_node_proto_goTypes = []any{
 	(*Refused)(nil),         // 5: printq.node.v1.Refused
 	(*Status)(nil),          // 6: printq.node.v1.Status
 	(*Health)(nil),          // 7: printq.node.v1.Health
-	(*History)(nil),         // 8: printq.node.v1.History
-	(*Promise)(nil),         // 9: printq.node.v1.Promise
-	(*Promises)(nil),        // 10: printq.node.v1.Promises
-	(*Checkpoint)(nil),      // 11: printq.node.v1.Checkpoint
-	(*AskStatus)(nil),       // 12: printq.node.v1.AskStatus
-	(*Transfer)(nil),        // 13: printq.node.v1.Transfer
-	(*SnapshotResult)(nil),  // 14: printq.node.v1.SnapshotResult
-	(*SnapshotHeader)(nil),  // 15: printq.node.v1.SnapshotHeader
-	(*DocumentRequest)(nil), // 16: printq.node.v1.DocumentRequest
-	(*Extent)(nil),          // 17: printq.node.v1.Extent
-	(*Lines)(nil),           // 18: printq.node.v1.Lines
-	(*Line)(nil),            // 19: printq.node.v1.Line
+	(*Echo)(nil),            // 8: printq.node.v1.Echo
+	(*History)(nil),         // 9: printq.node.v1.History
+	(*Promise)(nil),         // 10: printq.node.v1.Promise
+	(*Promises)(nil),        // 11: printq.node.v1.Promises
+	(*Checkpoint)(nil),      // 12: printq.node.v1.Checkpoint
+	(*AskStatus)(nil),       // 13: printq.node.v1.AskStatus
+	(*Transfer)(nil),        // 14: printq.node.v1.Transfer
+	(*SnapshotResult)(nil),  // 15: printq.node.v1.SnapshotResult
+	(*SnapshotHeader)(nil),  // 16: printq.node.v1.SnapshotHeader
+	(*DocumentRequest)(nil), // 17: printq.node.v1.DocumentRequest
+	(*Extent)(nil),          // 18: printq.node.v1.Extent
+	(*Lines)(nil),           // 19: printq.node.v1.Lines
+	(*Line)(nil),            // 20: printq.node.v1.Line
 }
 var file_node_proto_depIdxs = []int32{
 	4,  // 0: printq.node.v1.Forward.requests:type_name -> printq.node.v1.Request
 	0,  // 1: printq.node.v1.Refused.reason:type_name -> printq.node.v1.Refused.Reason
-	11, // 2: printq.node.v1.Status.checkpoint:type_name -> printq.node.v1.Checkpoint
-	8,  // 3: printq.node.v1.Status.history:type_name -> printq.node.v1.History
+	12, // 2: printq.node.v1.Status.checkpoint:type_name -> printq.node.v1.Checkpoint
+	9,  // 3: printq.node.v1.Status.history:type_name -> printq.node.v1.History
 	7,  // 4: printq.node.v1.Status.health:type_name -> printq.node.v1.Health
 	1,  // 5: printq.node.v1.Health.shortage:type_name -> printq.node.v1.Health.Shortage
 	2,  // 6: printq.node.v1.History.standing:type_name -> printq.node.v1.History.Standing
-	9,  // 7: printq.node.v1.History.promises:type_name -> printq.node.v1.Promise
-	9,  // 8: printq.node.v1.Promises.promises:type_name -> printq.node.v1.Promise
-	17, // 9: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
-	19, // 10: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
+	10, // 7: printq.node.v1.History.promises:type_name -> printq.node.v1.Promise
+	10, // 8: printq.node.v1.Promises.promises:type_name -> printq.node.v1.Promise
+	18, // 9: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
+	20, // 10: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
 	11, // [11:11] is the sub-list for method output_type
 	11, // [11:11] is the sub-list for method input_type
 	11, // [11:11] is the sub-list for extension type_name
@@ -1426,13 +1506,14 @@ func file_node_proto_init() {
 	if File_node_proto != nil {
 		return
 	}
+	file_node_proto_msgTypes[4].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_node_proto_rawDesc), len(file_node_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   17,
+			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

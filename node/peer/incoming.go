@@ -226,7 +226,7 @@ func (t *Transport) serveMessages(conn *secureConn, p *peer, h hello) {
 	t.connectBack(p, h)
 	err := t.welcome(conn)
 	if err == nil {
-		err = t.receive(conn, p.id)
+		err = t.receive(t.watched(conn, p.id, h.purpose), p.id)
 	}
 	p.detach(in, err)
 	if errors.Is(err, errFrame) {
@@ -260,7 +260,7 @@ func (t *Transport) connectBack(p *peer, h hello) {
 	}
 }
 
-func (t *Transport) receive(conn net.Conn, from uint64) error {
+func (t *Transport) receive(conn io.Reader, from uint64) error {
 	frames := newFrameReader(conn, t.opts.MaxFrame)
 	for {
 		kind, body, err := frames.next()

@@ -43,6 +43,7 @@ var ErrStopped = errors.New("peer transport is stopped")
 var ErrNoAddress = errors.New("no address for member")
 
 // Handler takes what other members send. The methods are called from the transport's goroutines.
+// If it also has a method Arriving(from uint64), that is called a few times a second while bytes of bulk frames arrive.
 type Handler interface {
 	// Receive takes a frame. The body is valid only during the call. If the member is behind, Receive blocks, and with it
 	// the connection that the frame came by.

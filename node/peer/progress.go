@@ -1,6 +1,7 @@
 package peer
 
 import (
+	"io"
 	"net"
 	"sync"
 	"time"
@@ -46,4 +47,31 @@ func (c *progressConn) endWithin(d time.Duration) {
 	defer c.mu.Unlock()
 	c.ends = time.Now().Add(d)
 	_ = c.SetWriteDeadline(c.ends)
+}
+
+// arrivalInterval is the least time between two calls of a handler's Arriving for one connection.
+const arrivalInterval = 250 * time.Millisecond
+
+// watched returns a reader that tells the handler when bytes arrive on a bulk connection. On a slow link a frame may take
+// minutes, and only this tells it from a link that drops large packets.
+func (t *Transport) watched(conn io.Reader, from uint64, p purpose) io.Reader {
+	if h, ok := t.handler.(interface{ Arriving(from uint64) }); ok && p == bulk {
+		return &arrivalReader{Reader: conn, tell: func() { h.Arriving(from) }}
+	}
+	return conn
+}
+
+type arrivalReader struct {
+	io.Reader
+	tell func()
+	told time.Time
+}
+
+func (r *arrivalReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	if n > 0 && time.Since(r.told) >= arrivalInterval {
+		r.told = time.Now()
+		r.tell()
+	}
+	return n, err
 }
