@@ -66,6 +66,11 @@ func (s *State) write(changes []Change, k kept) []Change {
 			delete(s.jobs, k.Id)
 		}
 	case *usedKey:
+		if r.gone {
+			delete(s.keySums, k.name)
+		} else {
+			s.keySums[k.name] = r.sum
+		}
 		if s.usedKeys[k.name] == k {
 			delete(s.usedKeys, k.name)
 		}

@@ -2,6 +2,7 @@ package queue
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"strings"
@@ -123,11 +124,16 @@ func (t *transition) usedKey(key string) *usedKey {
 		}
 		return k
 	}
-	raw := t.get(Keys, []byte(key))
-	if raw == nil {
+	sum, stored := t.keySums[key]
+	if !stored || t.view == nil {
 		return nil
 	}
-	k := &usedKey{name: key, record: record{stored: Keys, sum: recordSum(Keys, []byte(key), raw)}}
+	raw := t.get(Keys, []byte(key))
+	if recordSum(Keys, []byte(key), raw) != sum { // to go on could print the job again
+		t.broken = cmp.Or(t.broken, fmt.Errorf("state.db is damaged: the record of key %q is missing or has changed; check the disk, and replace this member", key))
+		return nil
+	}
+	k := &usedKey{name: key, record: record{stored: Keys, sum: sum}}
 	if err := proto.Unmarshal(raw, k); err != nil {
 		t.broken = fmt.Errorf("record of key %q: %w", key, err)
 		return nil

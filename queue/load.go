@@ -228,8 +228,9 @@ func (l *loader) key(key, value []byte) error {
 	if err := l.decode(&m, key, value); err != nil {
 		return err
 	}
-	l.count(key, value)
-	l.keys = append(l.keys, keyEnd{string(key), m.Job, m.Ended})
+	name := string(key)
+	l.keySums[name] = l.count(key, value)
+	l.keys = append(l.keys, keyEnd{name, m.Job, m.Ended})
 	return nil
 }
 
