@@ -95,3 +95,6 @@ func Believe(said []byte, l Look) image.Image {
 	}
 	return picture
 }
+
+// MoveProgram acts as if the program's file were no longer at its path.
+func (r *Renderer) MoveProgram() { r.pool.options.Command[0] += ".moved" }

@@ -2,7 +2,11 @@ package render
 
 import (
 	"context"
+	"fmt"
 	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"runtime/debug"
 	"time"
 
@@ -14,12 +18,27 @@ import (
 	"printq/printer/render/text"
 )
 
-// newEngine starts PDFium. Its compiled code is kept in the folder cache, where the next start finds it.
+// newEngine starts PDFium. Its compiled code is kept in the folder cache, where the next start finds it. If the cache
+// is damaged or cannot be written, this start does without it, and the next one tries to fill it again.
 func newEngine(cache string) (*engine, error) {
-	compiled, err := wazero.NewCompilationCacheWithDir(cache)
-	if err != nil {
-		return nil, err
+	if compiled, err := wazero.NewCompilationCacheWithDir(cache); err == nil {
+		if e, err := startEngine(compiled); err == nil {
+			return e, nil
+		}
 	}
+	files, _ := fs.Glob(os.DirFS(cache), "wazero-*/*")
+	for _, name := range files {
+		_ = os.Remove(filepath.Join(cache, name)) // otherwise the next start does without it, too
+	}
+	return startEngine(wazero.NewCompilationCache())
+}
+
+func startEngine(compiled wazero.CompilationCache) (_ *engine, err error) {
+	defer func() {
+		if p := recover(); p != nil { // wazero trusts the lengths in a cached file
+			err = fmt.Errorf("start PDFium: %v", p)
+		}
+	}()
 	pool, err := webassembly.Init(webassembly.Config{
 		Context: experimental.WithMemoryAllocator(context.Background(), experimental.MemoryAllocatorFunc(allocate)),
 		RuntimeConfig: wazero.NewRuntimeConfig().WithCompilationCache(compiled).

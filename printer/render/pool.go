@@ -2,6 +2,9 @@ package render
 
 import (
 	"context"
+	"errors"
+	"os"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -22,6 +25,7 @@ const (
 // time, because the first one compiles PDFium for the others.
 type pool struct {
 	options Options
+	self    bool            // the children run this same program
 	life    context.Context // of all children
 	end     context.CancelFunc
 	active  sync.WaitGroup // children that are taken or starting
@@ -33,7 +37,8 @@ type pool struct {
 }
 
 func newPool(o Options) *pool {
-	p := &pool{options: o}
+	exe, _ := os.Executable()
+	p := &pool{options: o, self: o.Command[0] == exe}
 	p.life, p.end = context.WithCancel(context.Background())
 	return p
 }
@@ -219,12 +224,21 @@ func (p *pool) refuse() {
 	p.waiting = p.waiting[1:]
 }
 
+// startChild starts a child. On Linux that works even if this program's file has been moved or deleted.
+func (p *pool) startChild() (*child, error) {
+	c, err := start(p.life, p.options.Command)
+	if p.self && runtime.GOOS == "linux" && errors.Is(err, os.ErrNotExist) {
+		return start(p.life, append([]string{"/proc/self/exe"}, p.options.Command[1:]...))
+	}
+	return c, err
+}
+
 // add starts a child, without mu. After a failure there is one more try for each who waits, and none for the spare.
 func (p *pool) add() {
-	c, err := start(p.life, p.options.Command)
+	c, err := p.startChild()
 	if err == nil && c.compiled { // the heap that this took counts for its memory limit
 		c.kill()
-		c, err = start(p.life, p.options.Command)
+		c, err = p.startChild()
 	}
 	if err != nil && p.life.Err() == nil {
 		p.options.Logger.Warn("cannot start a renderer", "error", err)
