@@ -22,13 +22,26 @@ type VerifiedDocument interface {
 }
 
 // Document opens the document of a job that is to be printed, after it has checked every byte against the document's
-// SHA-256. If this member's copy is damaged, the document is fetched from another member. ErrDamaged: no member has a
-// sound copy.
+// SHA-256. If this member's copy is damaged or its disk hangs, the document is fetched from another member. ErrDamaged: no
+// member has a sound copy.
 func (n *Node) Document(ctx context.Context, w *queue.Work) (VerifiedDocument, error) {
-	own := newDocumentReader(n.currentLog(), w.Document)
-	err := verify(own, w.SHA256)
+	return n.documentFrom(ctx, newDocumentReader(n.currentLog(), w.Document), w)
+}
+
+func (n *Node) documentFrom(ctx context.Context, own VerifiedDocument, w *queue.Work) (VerifiedDocument, error) {
+	err := n.ownReads.verify(ctx, own, w.SHA256)
 	if err == nil {
 		return own, nil
+	}
+	if errors.Is(err, errReadHangs) {
+		n.logger.Warn("a read from this member's disk hangs; fetching the document from another member", "job", w.Job)
+		if d, err := n.fetchDocument(ctx, w); err == nil {
+			return d, nil
+		}
+		// Nothing says that the own copy is damaged, so the job must not fail.
+		if err = verify(own, w.SHA256); err == nil {
+			return own, nil
+		}
 	}
 	if ctx.Err() != nil {
 		return nil, ctx.Err()

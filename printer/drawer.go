@@ -2,6 +2,7 @@ package printer
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"io"
 	"os"
@@ -62,7 +63,9 @@ func (d *drawer) unit(ctx context.Context, number int) (device.Piece, error) {
 		return device.Piece{}, ctx.Err()
 	}
 	if u.err != nil {
-		d.drop(number, u) // the next attempt makes it again
+		for n, u := range d.units { // the next try makes them again: those ahead may have failed, too
+			d.drop(n, u)
+		}
 		return device.Piece{}, u.err
 	}
 	d.beginAfter(number, late && number > 1)
@@ -114,20 +117,29 @@ func (d *drawer) begin(number int) *drawnUnit {
 // fill writes the unit to a new file.
 func (u *drawnUnit) fill(dir string, write func(io.Writer) error) (err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return err
+		return storeError{error: err}
 	}
 	if u.file, err = os.CreateTemp(dir, "page-*"); err != nil {
-		return err
+		return storeError{error: err}
 	}
-	b := bufio.NewWriterSize(u.file, 64<<10)
-	if err := write(b); err != nil {
-		return err
+	b := bufio.NewWriterSize(u, 64<<10)
+	err = write(b)
+	return cmp.Or(b.Flush(), err) // Flush repeats the error of an earlier write, whatever the renderer has made of it
+}
+
+func (u *drawnUnit) Write(p []byte) (int, error) {
+	n, err := u.file.Write(p)
+	if u.size += int64(n); err != nil {
+		return n, storeError{err, u.size}
 	}
-	if err := b.Flush(); err != nil {
-		return err
+	return n, nil
+}
+
+func (u *drawnUnit) remove() {
+	if u.file != nil {
+		_ = u.file.Close()           // it was only read
+		_ = os.Remove(u.file.Name()) // otherwise the member's next start deletes it
 	}
-	u.size, err = u.file.Seek(0, io.SeekCurrent)
-	return err
 }
 
 // drop forgets a unit, and deletes its file once it is made.
@@ -135,10 +147,7 @@ func (d *drawer) drop(number int, u *drawnUnit) {
 	delete(d.units, number)
 	d.running.Go(func() {
 		<-u.done
-		if u.file != nil {
-			_ = u.file.Close()           // it was only read
-			_ = os.Remove(u.file.Name()) // otherwise the member's next start deletes it
-		}
+		u.remove()
 	})
 }
 

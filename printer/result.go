@@ -166,10 +166,20 @@ func untouched(err error) bool {
 		!errors.Is(err, device.ErrUnclear) && (documentFault(err) != "" || errors.As(err, new(unitError)))
 }
 
+// unmade reports whether this member could not store or render a unit of a sound document.
+func unmade(err error) bool { return errors.As(err, new(storeError)) || errors.Is(err, failure.Broken) }
+
+// owesResume reports whether the log has yet to learn that an announced unit was never made. Only this leader knows, so it
+// claims the device again even while draining.
+func (c *Core) owesResume() bool {
+	i, d := c.interruption, &c.drive
+	return i != nil && i.unmade && !d.Stopped && d.Work != nil && d.Work.Attempt == i.attempt && (d.Token == i.token || !d.Resumed)
+}
+
 // interrupt ends the session in the middle of a window. The log permitted this window for the connection that the
 // session made, so the rest must wait for a new claim.
 func (c *Core) interrupt(now time.Time, op *Operation, r Result) {
-	i := &interruption{token: op.Token, attempt: op.Work.Attempt, clear: untouched(r.Err)}
+	i := &interruption{token: op.Token, attempt: op.Work.Attempt, clear: untouched(r.Err), unmade: unmade(r.Err)}
 	if w := c.drive.Work; w != nil && w.Attempt == i.attempt {
 		i.units, i.sent = c.unitsOut(), c.session.accepted.units
 		if r.Sent.Broken {
@@ -195,7 +205,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 	switch {
 	case r.Outcome.End == device.Untouched: // the job will begin again, and may end like this again
 		c.delay(&c.reclaim, now)
-	case op.Kind != OpenDevice && op.Kind != ReadyDevice && op.Kind != CreateJob && op.Kind != CloseAttempt:
+	case op.Kind != OpenDevice && op.Kind != ReadyDevice && op.Kind != CreateJob && op.Kind != CloseAttempt && op.Kind != CountPages:
 		c.reclaim = backoff{}
 	}
 	switch op.Kind {

@@ -91,6 +91,7 @@ type interruption struct {
 	units   int  // known to be out
 	sent    int  // accepted completely by the device, and not lost since
 	clear   bool // no unit after units was begun
+	unmade  bool // this member could not make the next unit
 	lost    bool // a blind device has ended a connection over which it had taken units
 }
 

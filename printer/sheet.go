@@ -134,7 +134,7 @@ func (r *documentReader) makeUnit(ctx context.Context, d *Driver, op *Operation,
 		}
 	}
 	defer op.tellIfSlow()()
-	return r.drawer.unit(ctx, number)
+	return d.stored(r.drawer.unit(ctx, number))
 }
 
 func valueOf(d *device.Drawing) device.Drawing {
@@ -210,7 +210,7 @@ func (r *documentReader) extractRest(ctx context.Context, d *Driver, op *Operati
 		return r.drawn.Extract(ctx, pages, to)
 	})
 	defer op.tellIfSlow()()
-	return r.extract.unit(ctx, 1)
+	return d.stored(r.extract.unit(ctx, 1))
 }
 
 // drawRest returns the units from Start to last as one document, which is drawn while it is read.
@@ -220,6 +220,9 @@ func (r *documentReader) drawRest(ctx context.Context, d *Driver, op *Operation,
 		return device.Piece{}, err
 	}
 	number := op.Work.Start
+	if _, err := r.makeUnit(ctx, d, op, number+1); err != nil { // once the header is sent, a failure may leave a doubt
+		return device.Piece{}, err
+	}
 	units := device.Join(ctx, last-number, func(ctx context.Context) (device.Piece, error) {
 		number++
 		return r.makeUnit(ctx, d, op, number)

@@ -15,7 +15,7 @@ import (
 var errClass = errors.New("device does not support the operations of its class")
 
 // A worker runs the operations of one device, one at a time. While one runs, its goroutine owns device, uri, used,
-// document and unended; at other times the loop does.
+// unmade, document and unended; at other times the loop does.
 type worker struct {
 	core      *Core
 	timer     *time.Timer
@@ -30,6 +30,7 @@ type worker struct {
 	device   device.Device // nil: none yet
 	uri      string        // of device
 	used     bool          // it may hold connections
+	unmade   bool          // the last window has failed because this member could not make a unit
 	document documentReader
 	unended  *device.Closing // stops the unit that a print head may still be sending; nil: none
 }
@@ -128,6 +129,11 @@ func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job de
 	}
 	switch op.Kind {
 	case ReadyDevice:
+		if w.unmade && op.makesUnits() { // to fail before the window is announced writes nothing to the log, and leaves no doubt
+			if _, r.Err = w.document.piece(ctx, d, op, op.From+1); r.Err != nil {
+				return
+			}
+		}
 		r.Ready, r.Err = stream.Ready(ctx, job)
 		if r.Err == nil && r.Ready.Labels {
 			r.Quantity, r.Err = w.document.quantities(ctx, d, op)
@@ -147,6 +153,7 @@ func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job de
 				return piece, err
 			},
 		})
+		w.unmade = unmade(r.Err)
 	}
 	r.traits = new(device.TraitsOf(stream))
 }

@@ -1,6 +1,7 @@
 package failover
 
 import (
+	"context"
 	"os"
 	"strings"
 	"testing"
@@ -10,7 +11,7 @@ import (
 	"printq/integration/link"
 )
 
-// One entry takes eight seconds to reach the followers. Nothing commits meanwhile, but nobody is unfit.
+// One entry would take ten seconds to reach the followers. Nothing commits meanwhile, but nobody is unfit.
 func TestSlowLinksAreNoStall(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 60*time.Second)
@@ -22,11 +23,15 @@ func TestSlowLinksAreNoStall(t *testing.T) {
 			c.Network.Link(uint64(leader.ID), uint64(m.ID)).Set(f)
 		}
 	}
-	set(link.Fault{Kind: link.Slow, Delay: time.Millisecond, Bandwidth: 32 << 10})
-	began := time.Now()
-	c.MustSubmit(ctx, leader.Client, harness.Label("office", 1, 250<<10))
-	t.Log("committed after", harness.Since(began))
+	set(link.Fault{Kind: link.Slow, Delay: time.Millisecond, Bandwidth: 24 << 10})
+	label := harness.Label("office", 1, 250<<10)
+	slow, cancel := context.WithTimeout(ctx, 8*time.Second)
+	defer cancel()
+	if _, err := label.Send(slow, leader.Client); err == nil {
+		t.Log("the entry has passed, since leadership has moved")
+	}
 	set(link.Fault{})
+	c.MustSubmit(ctx, leader.Client, label)
 	c.Audit(ctx)
 	if said, err := os.ReadFile(leader.Output); err != nil || strings.Contains(string(said), "unfit") {
 		t.Errorf("the leader's log: %v\n%s", err, said)

@@ -37,6 +37,8 @@ type alarms struct {
 	lowDisk  bool
 	overfull bool
 	stalled  bool // see stall.go
+	pages    bool
+	reads    bool
 	starved  bool
 	members  string
 	damaged  string

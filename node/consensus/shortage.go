@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"errors"
 	"fmt"
 
 	"printq/node/nodepb"
@@ -8,7 +9,8 @@ import (
 )
 
 // A shortage is whatever makes a running member unfit to lead (R32): it lacks disk space or open files, and so refuses
-// documents, or entries do not pass its links (stall.go). It has an alarm, and the member is not ready. If it leads, it hands
+// documents; entries do not pass its links (stall.go); or its disk does not serve the printers.
+// It has an alarm, and the member is not ready. If it leads, it hands
 // leadership to a voter that has no shortage. Nothing moves leadership back: if all are short, it stays where it is.
 
 // recoveryTicks is how long a member must be free of shortages before it is fit to lead. It keeps leadership from
@@ -25,6 +27,10 @@ func (c *Core) shortage() nodepb.Health_Shortage {
 		return nodepb.Health_DISK
 	case c.alarms.overfull:
 		return nodepb.Health_OPEN_FILES
+	case c.alarms.pages:
+		return nodepb.Health_PAGES
+	case c.alarms.reads:
+		return nodepb.Health_READS
 	}
 	return nodepb.Health_NONE
 }
@@ -37,6 +43,12 @@ func (c *Core) setShortage(alarm *bool, on bool) {
 		c.sendStatus()
 	}
 }
+
+// SetPagesUnwritable tells whether rendered pages cannot be stored.
+func (c *Core) SetPagesUnwritable(on bool) { c.setShortage(&c.alarms.pages, on) }
+
+// SetReadHangs tells whether the read of a document hangs.
+func (c *Core) SetReadHangs(on bool) { c.setShortage(&c.alarms.reads, on) }
 
 func (c *Core) shortageOf(id uint64) nodepb.Health_Shortage {
 	if id == c.id {
@@ -96,7 +108,8 @@ func (c *Core) WouldHandBack(id uint64) bool {
 }
 
 // Hindrance returns why this member cannot get a document committed, although there is a leader; nil: it can, or there is
-// none. The error is ErrNoQuorum if the member is cut off or entries do not pass, and otherwise ErrDiskFull or ErrOpenFiles.
+// none. The error is ErrNoQuorum if the member is cut off or entries do not pass, and ErrDiskFull or ErrOpenFiles if
+// documents are refused. A member that is otherwise unfit has a hindrance while a fit one leads.
 func (c *Core) Hindrance() error {
 	switch {
 	case c.othersLeader() != 0:
@@ -113,6 +126,8 @@ func (c *Core) Hindrance() error {
 		return fmt.Errorf("%w: %w on the leader", ErrLeaderRefuses, shortageError(c.shortageOf(c.leader)))
 	case refusesDocuments(c.shortage()):
 		return fmt.Errorf("%w: this member refuses documents, and others accept them", shortageError(c.shortage()))
+	case c.WouldHandBack(c.id): // otherwise the others may be no better off, and some jobs still print
+		return errors.New(c.whyUnfit(c.id))
 	}
 	return nil
 }
@@ -125,6 +140,10 @@ func (c *Core) whyUnfit(id uint64) string {
 		return fmt.Sprintf("member %d is unfit to lead: its log entries do not reach a majority, %s", id, remedy)
 	case nodepb.Health_STARVED:
 		return fmt.Sprintf("member %d is unfit to lead: the leader's log entries do not reach it, %s", id, remedy)
+	case nodepb.Health_PAGES:
+		return fmt.Sprintf("member %d is unfit to lead: it cannot write to pages/ in its data directory: check space, inodes and permissions", id)
+	case nodepb.Health_READS:
+		return fmt.Sprintf("member %d is unfit to lead: a read from its disk hangs: check the disk", id)
 	}
 	return ""
 }

@@ -131,3 +131,22 @@ func TestSuccessorHasNoShortage(t *testing.T) {
 		t.Errorf("the successor is member %d, want %d", got, b.id)
 	}
 }
+
+func TestLeaderWithAFailingDiskHandsOver(t *testing.T) {
+	for _, set := range []func(*Core, bool){(*Core).SetPagesUnwritable, (*Core).SetReadHangs} {
+		w, old, a, b := three(t)
+		set(a.core, true)
+		w.run(1)
+		set(old.core, true)
+		w.run(statusTicks)
+		w.staysLeader(b)
+		w.wantUnfit(old, a)
+		set(b.core, true)
+		w.staysLeader(b)
+		for _, m := range w.members {
+			if err, alarms := m.core.Hindrance(), m.core.Alarms(); err != nil || len(alarms) != 3 {
+				t.Errorf("all are unfit, and member %d has the hindrance %v and the alarms %q", m.id, err, alarms)
+			}
+		}
+	}
+}

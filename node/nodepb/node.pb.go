@@ -83,6 +83,7 @@ const (
 	Health_STALLED    Health_Shortage = 3 // its entries do not reach a majority
 	Health_STARVED    Health_Shortage = 4 // the leader's entries do not reach it
 	Health_PAGES      Health_Shortage = 5 // it cannot store rendered pages
+	Health_READS      Health_Shortage = 6 // a read from its disk hangs
 )
 
 // Enum value maps for Health_Shortage.
@@ -94,6 +95,7 @@ var (
 		3: "STALLED",
 		4: "STARVED",
 		5: "PAGES",
+		6: "READS",
 	}
 	Health_Shortage_value = map[string]int32{
 		"NONE":       0,
@@ -102,6 +104,7 @@ var (
 		"STALLED":    3,
 		"STARVED":    4,
 		"PAGES":      5,
+		"READS":      6,
 	}
 )
 
@@ -1369,12 +1372,12 @@ const file_node_proto_rawDesc = "" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
 	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
 	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\x12\x1a\n" +
-	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xfc\x01\n" +
+	"\bsoftware\x18\t \x01(\tR\bsoftware\"\x87\x02\n" +
 	"\x06Health\x12\x1a\n" +
 	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +
 	"\bshortage\x18\x03 \x01(\x0e2\x1f.printq.node.v1.Health.ShortageR\bshortage\x12\x1f\n" +
-	"\barrivals\x18\b \x01(\x04H\x00R\barrivals\x88\x01\x01\"S\n" +
+	"\barrivals\x18\b \x01(\x04H\x00R\barrivals\x88\x01\x01\"^\n" +
 	"\bShortage\x12\b\n" +
 	"\x04NONE\x10\x00\x12\b\n" +
 	"\x04DISK\x10\x01\x12\x0e\n" +
@@ -1382,7 +1385,8 @@ const file_node_proto_rawDesc = "" +
 	"OPEN_FILES\x10\x02\x12\v\n" +
 	"\aSTALLED\x10\x03\x12\v\n" +
 	"\aSTARVED\x10\x04\x12\t\n" +
-	"\x05PAGES\x10\x05B\v\n" +
+	"\x05PAGES\x10\x05\x12\t\n" +
+	"\x05READS\x10\x06B\v\n" +
 	"\t_arrivals\"8\n" +
 	"\x04Echo\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +

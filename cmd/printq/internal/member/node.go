@@ -57,7 +57,7 @@ func (m *Member) newDriver() error {
 	checks := checksession.NewLeader()
 	m.node.Answer(checksession.Subject, checks.Answer)
 	m.driver = printer.New(driverLog{m.node}, printer.Options{
-		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Logger: m.logger,
+		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Unwritable: m.node.SetPagesUnwritable, Logger: m.logger,
 		Poll: m.Poll, Version: func() uint32 { return m.node.Cluster().Version }, Check: checks.Run, Sites: m.sites,
 	})
 	return nil
