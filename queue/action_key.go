@@ -43,8 +43,8 @@ func actionOf(c *queuepb.Command) action {
 		}
 		return action{kind: "release", job: b.Release.Job}
 	case *queuepb.Command_Move:
-		if b.Move.StartOver {
-			return action{kind: "move", job: b.Move.Job, arguments: []any{b.Move.Printer, b.Move.Force, true}}
+		if b.Move.StartOver || b.Move.Rest {
+			return action{kind: "move", job: b.Move.Job, arguments: []any{b.Move.Printer, b.Move.Force, b.Move.StartOver}}
 		}
 		return action{kind: "move", job: b.Move.Job, arguments: []any{b.Move.Printer, b.Move.Force}}
 	case *queuepb.Command_SetJob: // only a change of priority comes with a key

@@ -245,8 +245,6 @@ func TestForceReachesEveryDocument(t *testing.T) {
 		},
 		"move": func(w *world, a, b, c uint64) {
 			w.must(moveJob(c, "q", true))
-			w.prints(0, 0)
-			w.must(resolveJob(a, 1, 0))
 			w.output(2, a, b, c)
 		},
 		"hold": func(w *world, a, b, c uint64) {

@@ -22,6 +22,10 @@ func (t *transition) move(m *queuepb.Move) error {
 	}
 	p, from := t.printers[m.Printer], j.printer.Name
 	switch {
+	case j.device != nil && m.Force && !m.Rest && !m.StartOver: // the old printer is given up with its paper, and nobody is asked
+		t.cutOff(j, stopMove)
+		j.rewind()
+		t.transfer(j, p, Pending, "")
 	case j.device != nil && m.Force:
 		t.goOnAt(j, p, m.StartOver, t.cutOff(j, stopMove))
 	case j.device != nil:
@@ -131,6 +135,9 @@ func (t *transition) writeMove(m *queuepb.Move, j *job, from string) {
 	t.str("stopping", j.stopping())
 	if m.StartOver {
 		t.flag("start_over", true)
+	}
+	if m.Rest {
+		t.flag("rest", true)
 	}
 	t.writeForce(j, m.Force)
 	t.cause(m.Cause)

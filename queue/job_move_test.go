@@ -41,7 +41,10 @@ func TestMoveKeepsTheQuestion(t *testing.T) {
 	for name, steps := range map[string]func(*world, *queuepb.Command){
 		"stops in doubt": func(w *world, move *queuepb.Command) { w.must(move); breaks(w) },
 		"is in doubt":    func(w *world, move *queuepb.Command) { breaks(w); w.must(move) },
-		"forced":         func(w *world, move *queuepb.Command) { move.GetMove().Force = true; w.must(move) },
+		"forced": func(w *world, move *queuepb.Command) {
+			move.GetMove().Force, move.GetMove().Rest = true, true
+			w.must(move)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			moved := func(move *queuepb.Command) *world {
@@ -64,6 +67,16 @@ func TestMoveKeepsTheQuestion(t *testing.T) {
 			w.beginsAfter(2, 3)
 		})
 	}
+}
+
+// Programs move jobs away from a dead printer by force, and nobody is there to answer.
+func TestForcedMoveNeedsNoAnswer(t *testing.T) {
+	w := worldOf(t, Blind, "wait")
+	w.addBlind("q", 2)
+	w.submit("p", 10, 1)
+	w.sends(1, 3)
+	w.must(moveJob(1, "q", true))
+	w.beginsAfter(2, 0)
 }
 
 func TestMoveToAnotherLanguageIsRefused(t *testing.T) {

@@ -84,7 +84,7 @@ func (j *job) forceCommand() string {
 		return fmt.Sprintf("printq job move %d --to %s --force --start-over", j.Id, j.MoveTo)
 	}
 	if j.Stopping == stopMove {
-		return fmt.Sprintf("printq job move %d --to %s --force", j.Id, j.MoveTo)
+		return fmt.Sprintf("printq job move %d --to %s --force --rest, or without --rest to print it again", j.Id, j.MoveTo)
 	}
 	return fmt.Sprintf("printq job %s %d --force", j.stopping(), j.Id)
 }

@@ -167,6 +167,7 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Resolve.partial":   PaperVersion,
 
 	"printq.queue.v1.Release.start_over": PaperVersion,
+	"printq.queue.v1.Move.rest":          PaperVersion,
 	"printq.queue.v1.Move.start_over":    PaperVersion,
 	"printq.queue.v1.Reprint.from_label": PaperVersion,
 	"printq.queue.v1.Report.traits":      PaperVersion,

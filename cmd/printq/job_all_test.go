@@ -127,7 +127,7 @@ func TestForIsNoSelection(t *testing.T) {
 func TestMoveAsksOrStartsOver(t *testing.T) {
 	s := newSiteOf(t, nodetest.New("p", "q"), nil)
 	s.node.AddJobs("p", "ann", queue.Processing)
-	wantSaid(t, s.must("job move 1 --to q --force", ""), "job 1 goes on once you have said what came out")
+	wantSaid(t, s.must("job move 1 --to q --force --rest", ""), "job 1 goes on once you have said what came out")
 	wantSaid(t, s.must("job show 1", ""), "once printer p has paper")
 	s.must("job move 1 --to p --start-over", "")
 	if j, err := s.node.Job(1); err != nil || j.Printer != "p" || queue.JobState(j.State) == queue.Held {

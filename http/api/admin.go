@@ -205,8 +205,10 @@ type Stop struct {
 type Move struct {
 	Printer string `json:"printer"`
 	// Force moves the job without waiting for its device, which may be dead. What the device may have printed is in
-	// doubt.
+	// doubt, and the job prints again from where it was last continued.
 	Force bool `json:"force,omitempty"`
+	// Rest lets a forced move continue like any other.
+	Rest bool `json:"rest,omitempty"`
 	// StartOver prints the job from its beginning. Without it, the job continues after what is out, or is held in doubt.
 	StartOver bool `json:"start_over,omitempty"`
 	Cause

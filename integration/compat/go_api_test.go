@@ -17,6 +17,7 @@ var decided = []string{
 	"./http/api.Doubt.Unit",
 	"./http/api.Indivisible",
 	"./http/api.Job.Progress",
+	"./http/api.Move.Rest",
 	"./http/api.Move.StartOver",
 	"./http/api.Progress",
 	"./http/api.Release.StartOver",

@@ -83,6 +83,7 @@ type line struct {
 	Labels    int       `json:"labels"`
 	CameOut   int       `json:"came_out"`
 	Partial   string    `json:"partial"`
+	Rest      bool      `json:"rest"`
 	StartOver bool      `json:"start_over"`
 	HoldUntil time.Time `json:"hold_until"`
 }
@@ -244,7 +245,7 @@ func (h *committedLog) observeLine(l line) {
 			a.forcedCancel = l.Force
 		}
 	case "release", "move":
-		j.mayStart, j.fromStart = true, j.fromStart || l.StartOver || !h.paperRules
+		j.mayStart, j.fromStart = true, j.fromStart || l.StartOver || l.Force && !l.Rest || !h.paperRules
 	case "resolve", "yield":
 		j.mayStart = true
 	case "plan":

@@ -19,7 +19,7 @@ const (
 )
 
 // wishes are what people have asked of a job since its latest attempt began.
-type wishes struct{ answered, startOver bool }
+type wishes struct{ answered, forced, startOver bool }
 
 // observePolicies follows the lines of a job for these rules.
 func (h *committedLog) observePolicies(l line, j *jobHistory) {
@@ -29,6 +29,7 @@ func (h *committedLog) observePolicies(l line, j *jobHistory) {
 		h.checkCount(l, j)
 	case "release", "move":
 		j.wishes.startOver = j.wishes.startOver || l.StartOver
+		j.wishes.forced = j.wishes.forced || l.Force && !l.Rest
 	case "start", "intent", "remote":
 		if j.unsent() {
 			h.checkInTime(l)
@@ -79,6 +80,7 @@ func (h *committedLog) checkContinuation(id uint64, j *jobHistory, a *attemptFac
 		if h.w.counts.add("job starts over"); a.from != 0 && job.Of == 0 {
 			h.w.violated(continueInvariant, "job %d starts over after unit %d", id, a.from)
 		}
+	case asked.forced && a.from < out:
 	case a.from != out:
 		h.w.violated(continueInvariant, "job %d continues after unit %d, but %d are out", id, a.from, out)
 	case out > 0 && before.Outcome == "held":

@@ -109,6 +109,9 @@ func (c *clients) act(k Kind, job uint64, printer string) {
 	if m == nil || k.needsOutages() && !c.w.committed.modern() {
 		return
 	}
+	if k == ForceMove {
+		cmd.GetMove().Rest = c.w.committed.paperRules && job%3 > 0
+	}
 	m.propose(cmd, nil, func(_ node.Answer, err error) {
 		c.checkError(cmd, err)
 		if k == ForceCancel && (err == nil || errors.Is(err, queue.ErrState)) {

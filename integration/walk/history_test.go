@@ -71,6 +71,7 @@ type line struct {
 	Count, Partial                         string
 	Time                                   time.Time
 	Printed, Out, Labels, Sheets           int
+	Force                                  bool
 	StartOver                              bool `json:"start_over"`
 	From                                   any  // in a client's request, its address
 	Inside                                 []uint64
@@ -211,7 +212,7 @@ func (j *job) decide(l *line) {
 		j.accounted, j.kept = j.answer, j.answer
 	case l.StartOver:
 		j.answer, j.leftOut, j.rewinds = 0, 0, true
-	case l.Type == "move":
+	case l.Type == "move" && l.Force:
 		j.rewinds = true
 	}
 }

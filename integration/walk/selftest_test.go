@@ -33,7 +33,7 @@ func TestCheck(t *testing.T) {
 		again   = `"job":1,"type":"start","device":1,"attempt":20,"from":`
 		goesOn  = start + `"job":1,"index":20,"type":"done","attempt":10,"printed":1,"state":"processing",` + doubt + end
 		anew    = `"job":1,"type":"release","state":"pending","start_over":true;`
-		move    = `"job":1,"type":"move","state":"pending";`
+		move    = `"job":1,"type":"move","force":true,"state":"pending";`
 	)
 	for _, c := range []struct {
 		name, log, paper string

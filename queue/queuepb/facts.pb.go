@@ -2319,7 +2319,9 @@ type Move struct {
 	Force bool   `protobuf:"varint,3,opt,name=force,proto3" json:"force,omitempty"`
 	Cause *Cause `protobuf:"bytes,4,opt,name=cause,proto3" json:"cause,omitempty"`
 	// Print the job from its beginning, even if pages are out or in doubt.
-	StartOver     bool `protobuf:"varint,5,opt,name=start_over,json=startOver,proto3" json:"start_over,omitempty"`
+	StartOver bool `protobuf:"varint,5,opt,name=start_over,json=startOver,proto3" json:"start_over,omitempty"`
+	// With force: print only the rest, as without force. Otherwise the job goes back to where it was last continued.
+	Rest          bool `protobuf:"varint,6,opt,name=rest,proto3" json:"rest,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2385,6 +2387,13 @@ func (x *Move) GetCause() *Cause {
 func (x *Move) GetStartOver() bool {
 	if x != nil {
 		return x.StartOver
+	}
+	return false
+}
+
+func (x *Move) GetRest() bool {
+	if x != nil {
+		return x.Rest
 	}
 	return false
 }
@@ -3912,14 +3921,15 @@ const file_facts_proto_rawDesc = "" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x0e\n" +
 	"\x02at\x18\x03 \x01(\tR\x02at\x12\x1d\n" +
 	"\n" +
-	"start_over\x18\x04 \x01(\bR\tstartOver\"\x95\x01\n" +
+	"start_over\x18\x04 \x01(\bR\tstartOver\"\xa9\x01\n" +
 	"\x04Move\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
 	"\x05force\x18\x03 \x01(\bR\x05force\x12,\n" +
 	"\x05cause\x18\x04 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x1d\n" +
 	"\n" +
-	"start_over\x18\x05 \x01(\bR\tstartOver\"\xa8\x01\n" +
+	"start_over\x18\x05 \x01(\bR\tstartOver\x12\x12\n" +
+	"\x04rest\x18\x06 \x01(\bR\x04rest\"\xa8\x01\n" +
 	"\aReprint\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\rR\x04from\x12\x18\n" +

@@ -169,7 +169,7 @@ async function moveNow(job, { printer, start_over }) {
     title: `Move ${jobName(job)} without waiting?`, yes: "Move it now", no: "Wait", fields: startOverField(start_over),
     text: `${titleOf(job.printer)} has not said what came out. ${then}`,
   });
-  if (form) await attempt("moved", async () => say(moved(await act(job, "move", { ...moveOf(printer, form), force: true }))));
+  if (form) await attempt("moved", async () => say(moved(await act(job, "move", { ...moveOf(printer, form), force: true, rest: continues() && !form.has("start_over") || undefined }))));
 }
 
 const askReason = {

@@ -84,8 +84,11 @@ func (h *Handler) move(w *call.Response, r *nethttp.Request) error {
 		if body.Printer == "" {
 			return nil, call.Invalid(`the printer to move the job to is missing: {"printer":"NAME"}`)
 		}
+		if body.Rest && body.StartOver {
+			return nil, call.Invalid("rest and start_over exclude each other")
+		}
 		return &queuepb.Command{Body: &queuepb.Command_Move{
-			Move: &queuepb.Move{Job: id, Printer: h.PrinterNamed(body.Printer), Force: body.Force, StartOver: body.StartOver, Cause: c},
+			Move: &queuepb.Move{Job: id, Printer: h.PrinterNamed(body.Printer), Force: body.Force, StartOver: body.StartOver, Rest: body.Rest, Cause: c},
 		}}, call.CheckText("printer", body.Printer)
 	})
 }

@@ -25,6 +25,7 @@ type jobAction struct {
 	at    string // only of a release
 	over  bool   // of a release or move: start over
 	to    string // only of a move
+	rest  bool   // only of a forced move
 	force bool   // not of a release
 	only  bool   // only of a cancel
 	// With all, the jobs are those of the printer. With restored, they are those of the printer, or of all printers, that a
@@ -118,7 +119,7 @@ func (x *jobAction) request(id uint64, key string) *client.Request {
 // body returns the body of the request.
 func (x *jobAction) body() any {
 	if x.to != "" {
-		return api.Move{Printer: x.to, Force: x.force, StartOver: x.over, Cause: x.cause}
+		return api.Move{Printer: x.to, Force: x.force, StartOver: x.over, Rest: x.rest, Cause: x.cause}
 	}
 	if x.force || x.only {
 		return api.Cancel{Only: x.only, Stop: api.Stop{Force: x.force, Cause: x.cause}}

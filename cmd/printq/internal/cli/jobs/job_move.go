@@ -21,11 +21,14 @@ sent. If pages are in doubt, the job waits at the new printer for printq job res
 With --all, the jobs are those that the printer has now. Jobs in doubt stay, and without --force so do those that have begun
 to print. The command names them, and exits with 5. To let another printer stand in for a while, see printq printer redirect.
 
-Use --force if the old printer does not answer. Pages that it may have printed are then recorded as in doubt.`
+Use --force if the old printer does not answer. The job then prints again from its beginning, or from where it was last
+continued. If you keep the paper that is out, add --rest.`
 	c.Example = "  printq job move 17 18 --to backup --why 'out of toner'\n  printq job move --all -p ward3 --to ward4"
 	c.Flags().StringVar(&action.to, "to", "", "move the jobs to `PRINTER`")
-	c.Flags().BoolVar(&action.force, "force", false, "do not wait for the old printer")
+	c.Flags().BoolVar(&action.force, "force", false, "do not wait for the old printer, and print the job again")
 	c.Flags().BoolVar(&action.over, "start-over", false, "print from the beginning, even if pages are out")
+	c.Flags().BoolVar(&action.rest, "rest", false, "with --force: print only the rest, and ask what came out")
+	c.MarkFlagsMutuallyExclusive("rest", "start-over")
 	c.Flags().BoolVar(&action.all, "all", false, "move all jobs of --printer")
 	c.Flags().StringVarP(&action.printer, "printer", "p", "", "with --all: the `PRINTER` that has the jobs")
 	action.whose.register(c, "--all")

@@ -16,7 +16,11 @@ var stoppedAs = map[string]string{"cancel": "canceled", "hold": "held", "move": 
 func warnStopping(a *cli.App, jobs ...api.Job) {
 	for _, j := range jobs {
 		if done := stoppedAs[j.Stopping]; done != "" {
-			fmt.Fprintf(a.Stderr, "printq: job %d is not %s yet: it waits until its printer has said what came out; if the printer is gone, add --force\n", j.ID, done)
+			force := "--force"
+			if j.Stopping == "move" {
+				force = "--force to print the job again, or --force --rest"
+			}
+			fmt.Fprintf(a.Stderr, "printq: job %d is not %s yet: it waits until its printer has said what came out; if the printer is gone, add %s\n", j.ID, done, force)
 		}
 	}
 }
