@@ -34,8 +34,8 @@ func TestFailoverIsNoRestart(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var counts Counts
-			for seed := uint64(12); seed < 18; seed++ {
-				c.fault.At = time.Duration(seed-10) * 15 * time.Millisecond
+			for seed := uint64(12); seed < 24; seed++ {
+				c.fault.At = time.Duration(2+seed%6) * 15 * time.Millisecond
 				p := restartPlan(seed, c.members, c.fault)
 				p.Transcript = true
 				r := run(t, p, Mutant{})

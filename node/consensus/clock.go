@@ -19,8 +19,10 @@ const (
 	// A jump of the members' time by largeJump or more deletes nothing until it has lasted for probation.
 	largeJump = 10 * time.Minute
 	probation = time.Hour
-	// longRest is how old the log's time may be at a start without an alarm. An idle cluster writes no entries.
-	longRest = 30 * 24 * time.Hour
+	// An idle cluster writes no entries. So at a start, the log's age counts as a jump only from shortRest on, and raises
+	// an alarm only from longRest on.
+	shortRest = time.Hour
+	longRest  = 30 * 24 * time.Hour
 )
 
 // An Instant is a moment as read from two clocks: the wall clock, which people and NTP set, and one that only goes
@@ -133,10 +135,10 @@ func (c *Core) judgeClocks() {
 		k.doubt = max(offsets[n-1]-time.Unix(0, c.timestamp()).Sub(c.now.Wall), 1)
 	}
 	if k.judged {
-		c.noteJump(before, largeJump)
+		c.noteJump(before, largeJump, largeJump)
 	} else {
 		k.jumpedAt, k.beganBehind = c.now.Steady, k.stored.Sub(c.membersTime()) > largeJump
-		c.noteJump(k.stored, longRest)
+		c.noteJump(k.stored, shortRest, longRest)
 	}
 	k.judged, k.current, k.beganBehind = true, true, k.beganBehind && c.logAhead()
 }
@@ -150,9 +152,9 @@ func countNear(offsets []time.Duration, to time.Duration) (n int) {
 	return n
 }
 
-// noteJump begins a probation if the members' time is far from what it was.
-func (c *Core) noteJump(before time.Time, usual time.Duration) {
-	if c.membersTime().Sub(before).Abs() < largeJump {
+// noteJump begins a probation if the members' time differs by least or more from what it was.
+func (c *Core) noteJump(before time.Time, least, usual time.Duration) {
+	if c.membersTime().Sub(before).Abs() < least {
 		return
 	}
 	j := &c.clock.jump

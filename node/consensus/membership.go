@@ -55,7 +55,7 @@ func (c *Core) changeMembers() {
 			return
 		}
 	}
-	if c.now.Wall.Before(c.queue.Pinned()) {
+	if c.membersTime().Before(c.queue.Pinned()) {
 		return
 	}
 	c.useSpare(members)

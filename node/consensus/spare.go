@@ -21,7 +21,7 @@ func (c *Core) useSpare(members []*queue.Member) {
 	if len(silent) != 1 || c.ticks-max(c.peer(silent[0]).activeAt, c.lead.since) < silenceTicks {
 		return
 	}
-	if used := c.queue.SpareUsed(); !used.IsZero() && c.now.Wall.Before(used.Add(queue.SpareInterval)) {
+	if used := c.queue.SpareUsed(); !used.IsZero() && c.membersTime().Before(used.Add(queue.SpareInterval)) {
 		return
 	}
 	i := slices.IndexFunc(members, func(m *queue.Member) bool { return queue.Stays(m) && m.GetSpare() && c.caughtUp(m.GetId()) })
