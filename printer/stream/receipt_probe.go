@@ -19,6 +19,8 @@ const (
 	minPadding, maxPadding = 8 << 10, 128 << 10
 	// blindPadding is the one block for a printer that cannot show when it has had enough. It fills any image that printq renders.
 	blindPadding = 32 << 10
+	// maxImage is the size of the tallest image that a command can announce, 65,535 rows, at 1,024 dots. A roll of 112 mm has 832.
+	maxImage = 8 << 20
 	// retestTime is how long a printer that has ignored GS ( H is not asked again. It may print the question.
 	retestTime = time.Hour
 )
