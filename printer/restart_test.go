@@ -38,7 +38,7 @@ func TestReceiptInFlightIsNamedAtOpening(t *testing.T) {
 		confirms bool
 		intended int
 		want     bool
-	}{{true, 1, true}, {true, 0, false}, {false, 1, false}} {
+	}{{true, 1, true}, {true, 0, false}, {false, 1, true}} {
 		core := NewCore(1, 7)
 		core.Lead(3, queue.Drive{
 			Device: 1, URI: "socket://a", Class: queue.Blind, Confirms: c.confirms, Token: queue.Token{Term: 3, Index: 9},

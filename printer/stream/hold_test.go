@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/printer/document"
 )
 
 // heldReader closes stop when a document is first read.
@@ -57,4 +58,17 @@ func TestHoldInsideALongDocumentWaits(t *testing.T) {
 		}
 		wantHoldAfter(t, d, textJob(1), strings.Repeat("a line\n", maxWholeUnit/4), time.Minute)
 	})
+}
+
+func TestHoldAsksAPrinterWithoutAutomaticStatus(t *testing.T) {
+	for _, query := range []string{"status=escpos", "status=escpos&confirm=off"} {
+		p := &fakeReceiptPrinter{runsOut: true}
+		withReceiptPrinter(t, p, query, func(t *testing.T, d *Device) {
+			w, _ := receipts(t, d, 1, "")
+			w.Job.Format = document.ESCPOS
+			p.refillAfter(time.Minute)
+			wantHoldAfter(t, d, w.Job, string(make([]byte, chunkSize-imageSize+3))+strings.Repeat(imageReceipt, 20), time.Minute)
+			p.wantPaper(t, "#") // and no part of a question
+		})
+	}
 }

@@ -2,6 +2,7 @@ package stream
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -159,6 +160,21 @@ func (p *receiptPrinter) poll(s *sending) error {
 		return s.writeCommands(p.ask())
 	}
 	return nil
+}
+
+// holdInside is stopInside for a printer whose automatic status may be off. The open command is filled up first, or it would
+// take the questions for its data.
+func (p *receiptPrinter) holdInside(s *sending) error {
+	rest, _ := s.ending.Fill()
+	err := s.writeCommands(bytes.TrimSuffix(rest, []byte("\n"+escpos.Cut))) // the next receipt cuts it off
+	s.partial = false                                                       // the questions are no progress of the unit
+	for err == nil && s.holding() {
+		if err = cmp.Or(sleep(s.ctx, writeSlice), s.check()); err == nil && p.due() {
+			err = s.writeCommands(p.ask())
+		}
+	}
+	s.partial = true
+	return cmp.Or(err, errStopped)
 }
 
 func (p *receiptPrinter) out(s *sending) int {

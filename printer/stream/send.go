@@ -190,6 +190,9 @@ func (s *sending) dropsLabels() bool {
 // stopInside ends a long document of which a part was written. A hold lets the printer put out what it has, since somebody is
 // going to count it.
 func (s *sending) stopInside() error {
+	if p, ok := s.monitor.(*receiptPrinter); ok && s.holding() {
+		return p.holdInside(s)
+	}
 	for s.holding() && !s.dropsLabels() {
 		if err := cmp.Or(s.check(), sleep(s.ctx, writeSlice)); err != nil {
 			return err
