@@ -114,6 +114,7 @@ func addPrinter(ctx context.Context, a *cli.App, name, address string, patch api
 		return withValidName(err, name)
 	}
 	a.Warn("printer "+name, added.Warnings)
+	warnSameHost(ctx, a, c, name, []string{uri})
 	if warning := cmp.Or(check.QueryWarning(uri), webAddressWarning(uri)); warning != "" && (added.Detection == nil || asksPerson(added.Detection)) {
 		a.Warn("printer "+name, []api.Warning{{Message: warning}})
 	}
