@@ -35,6 +35,9 @@ func (r *poolReader) complete() (io.Reader, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := r.job.memory.CheckSyntax(head); err != nil {
+		return nil, err
+	}
 	if r.job.format == "" && len(head) == maxUndetected {
 		r.job.detect(nil)
 	}

@@ -53,3 +53,20 @@ func TestForgottenImageIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestLabelsThatNeedOneDeviceAreRefused(t *testing.T) {
+	const plus, semicolon = "^XA^FDa^FS^CC++XZ", "^XA^CD;^FO1;1^FDa^FS^XZ"
+	for _, c := range []struct{ taken, refused string }{
+		{label, "^XA^MCN^FDa^FS^XZ" + label},
+		{label, "^XA^CD;^XZ"},
+		{plus, "+XA+FDb+FS+XZ"},
+		{semicolon + label, "^XA^FO1;1^FDb^FS^XZ"},
+		{"^XA^CT#^FDa^FS^XZ", "#SD20" + label},
+		{plus + plus + label, ""},
+		{semicolon + semicolon + "^XA^CD,^MCY^FD;^FS^XZ^XA^FD;^FS^XZ", ""},
+	} {
+		if jobs, _ := converse(strings.NewReader(c.taken+c.refused), EndAtLabel, status{pool: true}); strings.Join(jobs, "") != c.taken {
+			t.Errorf("a pool gets %q, want %q", jobs, c.taken)
+		}
+	}
+}

@@ -73,6 +73,7 @@ var decided = []string{
 	"./printer/device.Unit.TornBytes",
 	"./printer/device.Window.Discard",
 	"./printer/device.Window.Holding",
+	"./printer/document.Found.OnlyStores",
 	"./printer/document.Found.Runs",
 	"./printer/document.LabelMemory",
 	"./printer/document.LabelTracker",

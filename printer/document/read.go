@@ -60,6 +60,8 @@ type Found struct {
 	// Runs, from edition 4 on, has the labels or receipts of all units. It is nil if they are not known, and for ZPL with one
 	// label in each format.
 	Runs []Run
+	// OnlyStores, from edition 4 on, is set for ZPL that stores formats, images or fonts, and prints no label.
+	OnlyStores bool
 }
 
 // Read is like [Receive], but also uses what the sender declared and what the device speaks. store gets the bytes of body
@@ -104,6 +106,9 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 		if h.Edition >= 2 {
 			found.Label = labelSize(found.Format, payload.to.scan, head)
 			found.Markup = found.Format == Text && d.declared != Text && markupOf(head) != noMarkup
+		}
+		if l, ok := payload.to.scan.(*labelScanner); ok && h.Edition >= piecesEdition {
+			found.OnlyStores = l.count == 0 && (l.loads || len(l.command) > 2 && l.command[1] == 'D') // the last command has no end
 		}
 		if h.Edition >= piecesEdition && !pjl.asksForCopies() {
 			found.Runs = runsOf(found.Info, payload.to.scan)

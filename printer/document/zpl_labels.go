@@ -15,6 +15,7 @@ type labelScanner struct {
 	last   Span // the latest label, which is not reported until another follows
 	count  int
 	unsure bool // a stored format has a quantity of its own
+	loads  bool // the document stores a format, an image or a font
 	size   zplSize
 
 	obstacle string // why this format cannot be continued in the middle
@@ -35,6 +36,10 @@ func newLabelScanner() *labelScanner {
 }
 
 func (l *labelScanner) note(name string, parameters []byte) {
+	switch name {
+	case "DB", "DF", "DG", "DS", "DT", "DU", "DY", "IS":
+		l.loads = true
+	}
 	if !l.inFormat || l.command[0] != l.caret {
 		return
 	}

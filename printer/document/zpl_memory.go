@@ -22,6 +22,7 @@ const (
 type LabelMemory struct {
 	entries []remembered // oldest first
 	forgot  bool         // an object did not fit
+	single  *zplScanner  // has the syntax that one printer would have now
 }
 
 // A remembered is an effect that stands by itself.
@@ -33,10 +34,13 @@ type remembered struct {
 }
 
 // Complete returns the next document, preceded by the settings in force and by the stored objects that it uses. It returns
-// ErrUnreadable if one of those may have been too much to keep.
+// ErrUnreadable if one of those may have been too much to keep, or if the document would make one printer misprint later labels.
 func (m *LabelMemory) Complete(next io.Reader) (io.Reader, error) {
 	doc, err := io.ReadAll(io.LimitReader(next, maxMemoryBytes))
 	if err != nil {
+		return nil, err
+	}
+	if err := m.follow(doc); err != nil {
 		return nil, err
 	}
 	found, err := scanEffects(doc)
@@ -58,6 +62,38 @@ func (m *LabelMemory) Complete(next io.Reader) (io.Reader, error) {
 		}
 	}
 	return bytes.NewReader(append(setup, doc...)), nil
+}
+
+// follow notes a document's changes to the syntax, and refuses what would outlast it in the printer that gets it.
+func (m *LabelMemory) follow(doc []byte) error {
+	l := newLabelScanner()
+	usual := l.zplSyntax
+	switch l.write(doc, func(Span) {}); {
+	case l.keeps:
+		return unreadable("it keeps its image for the next label (^MCN): use a printer with one device")
+	case l.count == 0 && l.zplSyntax != usual: // see LabelTracker.Restore
+		return unreadable("it changes a prefix or the delimiter for later labels: use a printer with one device")
+	case m.single == nil:
+		m.single = newZPLScanner()
+	}
+	m.single.write(doc, func(Span) {})
+	return nil
+}
+
+// CheckSyntax returns ErrUnreadable if a document uses a prefix or delimiter that only an earlier one has set. Such a document
+// may not look like ZPL.
+func (m *LabelMemory) CheckSyntax(doc []byte) error {
+	if m.single == nil {
+		return nil
+	}
+	for change := range slices.Chunk(newZPLScanner().changeTo(m.single.zplSyntax), len("~CC+")) {
+		before, _, uses := bytes.Cut(doc, change[3:])
+		text, name := strings.ToUpper(string(before)), string(change[1:3])
+		if uses && !strings.Contains(text, "^"+name) && !strings.Contains(text, "~"+name) {
+			return unreadable("it relies on ^%s of an earlier label: use a printer with one device", name)
+		}
+	}
+	return nil
 }
 
 // setup returns the settings, and the objects that they or the stems name, directly or not.

@@ -8,8 +8,13 @@ import (
 	"printq/printer/document"
 )
 
-// labelWarnings compares a label in a printer's language with the media of each device that may print it.
+// labelWarnings compares a label in a printer's language with the media of each device that may print it, and warns of a
+// download that only one of them gets.
 func (p *Printer) labelWarnings(r *Request, found document.Found) (warnings []ticket.Warning) {
+	if found.OnlyStores && len(p.Devices) > 1 {
+		return []ticket.Warning{{Code: ticket.Flaw + "stored-once", Message: "only one device of the pool gets the formats, images or fonts " +
+			"that this job stores: send them in the same job or raw connection as the labels, or load them into each device"}}
+	}
 	if found.Label == (document.Dots{}) {
 		return nil
 	}

@@ -1,0 +1,29 @@
+package intake
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"printq/node"
+	"printq/queue"
+)
+
+func TestDownloadToAPoolWarns(t *testing.T) {
+	const logo = "~DGR:LOGO.GRF,1,1,FF"
+	for text, stores := range map[string]bool{logo: true, "^XA^DFR:F.ZPL^FDa^FS^XZ": true, logo + "^XA^XGLOGO^FS^XZ": false, "^XA^MCY^XZ": false} {
+		for devices := 1; devices <= 2; devices++ {
+			p, r := &Printer{Edition: queue.Edition(queue.PaperVersion), Devices: make([]Device, devices)}, new(Request)
+			d, err := p.Receive(r, strings.NewReader(text+"^XA^XZ"), func(body io.Reader) (*node.Document, error) {
+				_, err := io.Copy(io.Discard, body)
+				return new(node.Document), err
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			if j, err := p.Decide(r, d); err != nil || (len(j.Warnings) == 1) != (stores && devices > 1) {
+				t.Errorf("%q at %d devices: %+v, %v", text, devices, j, err)
+			}
+		}
+	}
+}
