@@ -176,6 +176,9 @@ func (t *transition) releaseAllAt(w *whole, m *queuepb.Release) error {
 		return t.release(one) // a repeat, or refused
 	}
 	for _, j := range waiting {
+		if t.lateForRelease(j) {
+			return refuse("release-late", j.Id, stamp(j.ReleaseBy))
+		}
 		if j.printer != p && len(p.host().devices) > 0 {
 			if err := t.checkReleaseElsewhere(j, p); err != nil {
 				return err

@@ -126,7 +126,7 @@ func (t *transition) releaseAt(j *job, m *queuepb.Release) error {
 		return nil // a repeat
 	case j.ReleaseBy == 0 || j.Reason == Restored:
 		return refuse("not-held-for-release", j.Id, j.state(), from.Name)
-	case t.version >= PaperVersion && j.ReleaseBy <= t.time: // the sweep spares it after a jump of the clocks (R31)
+	case t.lateForRelease(j):
 		return refuse("release-late", j.Id, stamp(j.ReleaseBy))
 	case len(p.host().devices) == 0:
 		return refuse("release-no-device", p.Name)
@@ -142,6 +142,11 @@ func (t *transition) releaseAt(j *job, m *queuepb.Release) error {
 	j.Released = max(t.time, 1)
 	t.releaseHeld(j, m)
 	return nil
+}
+
+// lateForRelease reports whether a job's wait for its owner is over. The sweep spares it after a jump of the clocks (R31).
+func (s *State) lateForRelease(j *job) bool {
+	return s.version >= PaperVersion && j.ReleaseBy <= s.time
 }
 
 // checkReleaseElsewhere checks that the owner asks, and that the printer would take the job if she sent it there. Others need
