@@ -29,7 +29,7 @@ var decided = []string{
 	"./integration/emulator.Thermal.NoCancel",
 	"./integration/emulator.Thermal.ParseTime",
 	"./integration/sim.Plan.Quantities",
-	"./node/consensus.Core.ClockOffset",
+	"./node/consensus.(*Core).ClockOffset",
 	"./node.(*Node).Arriving",
 	"./node.(*Node).SetPagesUnwritable",
 	"./node/consensus.(*Core).Arriving",

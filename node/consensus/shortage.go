@@ -150,6 +150,9 @@ func (c *Core) whyUnfit(id uint64) string {
 
 // unfitAlarms names the other members, too: a load balancer sends nobody to a member that is not ready.
 func (c *Core) unfitAlarms() (texts []string) {
+	if c.overdue() {
+		texts = append(texts, fmt.Sprintf("member %d leads, but has committed nothing for two minutes: check the members' disks and the links between them", c.id))
+	}
 	for _, id := range append(c.Others(), c.id) {
 		if text := c.whyUnfit(id); text != "" {
 			texts = append(texts, text)

@@ -21,6 +21,8 @@ const (
 	stallTicks = dryReports * statusTicks
 	// abstainTicks is for how long a stalled member leaves an election to the others. Its log may be the only one that can win.
 	abstainTicks = 10 * electionTicks
+	// overdueTicks is how long entries may wait for their commit without an alarm, whatever the cause.
+	overdueTicks = 120 * statusTicks
 	// echoBytes is more than a jumbo frame holds.
 	echoBytes = 16 << 10
 )
@@ -106,6 +108,11 @@ func (c *Core) stuck() bool {
 	return c.majority(linked) && !c.majority(func(id uint64) bool {
 		return linked(id) && (!c.dry(id) || progress[id].Match > c.stall.at.Index || progress[id].State == tracker.StateSnapshot)
 	})
+}
+
+// overdue reports whether this member leads, and has committed nothing for long although no link is dry. Another leader may do no better.
+func (c *Core) overdue() bool {
+	return c.leader == c.id && !c.alarms.stalled && c.ticks-c.stall.since >= overdueTicks
 }
 
 // majority reports whether a majority of the voters meets a condition, both before and after a change that is under way.

@@ -155,3 +155,20 @@ func TestSlowFollowersAreNoStall(t *testing.T) {
 		}
 	}
 }
+
+func TestCommitThatNeverComesRaisesAnAlarm(t *testing.T) {
+	w, leader, a, b := three(t)
+	w.narrow(leader)
+	leader.submitLarge()
+	for range overdueTicks/statusTicks + 2 {
+		a.core.Arriving(leader.id)
+		b.core.Arriving(leader.id)
+		w.run(statusTicks)
+	}
+	if alarms := leader.core.Alarms(); len(alarms) != 1 || !strings.Contains(alarms[0], "committed nothing") {
+		t.Errorf("the alarms are %q", alarms)
+	}
+	w.narrow()
+	w.run(3 * statusTicks)
+	w.wantUnfit()
+}
