@@ -65,7 +65,10 @@ func (c *Core) mostComplete(among []uint64) (best uint64) {
 // LeadAgain gives the driver a new context after a transfer in the term that nobody took up.
 func (c *Core) LeadAgain(term uint64) {
 	if c.lead.active && c.term == term {
+		told := c.lead.time // what the log was told about the time holds for the term
 		c.endLeadership()
 		c.beginLeadership()
+		told.offset = c.lead.time.offset
+		c.lead.time = told
 	}
 }
