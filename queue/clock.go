@@ -42,8 +42,12 @@ func (t *transition) reconsiderAll() {
 	}
 }
 
+// ClockJump returns the last jump of the clocks, which may have lasted by now; nil if there was none, or it was confirmed.
+// The caller must not change it.
+func (s *State) ClockJump() *queuepb.ClockJump { return s.clockJump }
+
 func (t *transition) confirmClock(m *queuepb.ConfirmClock) error {
-	t.result.ClockConfirmed = true
+	t.result.ClockConfirmed, t.clockJump = true, nil
 	t.begin("clock-confirmed", "", 0)
 	t.cause(m.Cause)
 	t.end()
@@ -89,6 +93,11 @@ func (t *transition) setJobBack(j *job, by, since int64) {
 	heap.remove(j)
 	if at := &j.Submitted.Time; *at > t.time || *at > since && hasTTL(&j.Job) {
 		*at = min(max(*at-by, since), t.time)
+		t.jobChanged(j)
+	}
+	// The clocks can no longer tell for how long the members were off, so a job that may have expired has.
+	if t.mayBePastTTL(j) && j.Ttl < t.time {
+		j.Submitted.Time = min(j.Submitted.Time, t.time-j.Ttl)
 		t.jobChanged(j)
 	}
 	t.capTimes(j, 0, &j.Open, &j.Began, &j.Released)
@@ -145,6 +154,9 @@ func (t *transition) setHistoryBack() {
 // setRecordsBack treats all that is not a job. The order of maps does not matter, since Drain sorts.
 func (t *transition) setRecordsBack(by int64) {
 	t.backup, t.spareUsed = min(t.backup, t.time), min(t.spareUsed, t.time)
+	if j := t.clockJump; j != nil {
+		t.clockJump = &queuepb.ClockJump{By: j.By - by, Usual: j.Usual, Since: j.Since, Until: j.Until - by}
+	}
 	if t.pinned > t.time+int64(MaxPin) {
 		t.pinned -= by
 	}

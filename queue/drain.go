@@ -134,7 +134,7 @@ func (s *State) meta() []byte {
 		NextJob: s.nextJob, NextDevice: s.nextDevice, NextSubscription: s.nextSubscription, NextAccessToken: s.nextAccessToken,
 		NextMember: s.nextMember, Pinned: s.pinned, SpareUsed: s.spareUsed, DroppedAttempt: s.droppedAttempt,
 		Backup: s.backup, Gaps: s.gaps, SignOutsForgotten: s.signOutsForgotten,
-		ClockDoubt: s.clockDoubt.by, ClockDoubtBefore: s.clockDoubt.before,
+		ClockDoubt: s.clockDoubt.by, ClockDoubtBefore: s.clockDoubt.before, ClockJump: s.clockJump,
 		LogKeep: s.log.keep, LogLines: s.log.lines, LogHidesNames: s.log.hideNames,
 	})
 }

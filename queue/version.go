@@ -155,6 +155,7 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.earliest":  PaperVersion,
 
 	"printq.queue.v1.Command.confirm_clock":  PaperVersion,
+	"printq.queue.v1.Command.clock_jump":     PaperVersion,
 	"printq.queue.v1.Command.doubt_clock":    PaperVersion,
 	"printq.queue.v1.Command.set_clock_back": PaperVersion,
 

@@ -178,7 +178,7 @@ var table = []struct {
 			(*queuepb.RaiseVersion)(nil), (*queuepb.Intent)(nil), (*queuepb.Remote)(nil), (*queuepb.Doubtful)(nil), (*queuepb.Yield)(nil), (*queuepb.UseSpare)(nil), (*queuepb.Plan)(nil),
 			(*queuepb.PromoteMembers)(nil), (*queuepb.DismissMember)(nil), (*queuepb.Warn)(nil), (*queuepb.Notified)(nil), (*queuepb.Observe)(nil),
 			(*queuepb.SetPerson)(nil), (*queuepb.SignOut)(nil), (*queuepb.JoinSite)(nil), (*queuepb.StopSite)(nil), (*queuepb.ObserveSites)(nil),
-			(*queuepb.DoubtClock)(nil), (*queuepb.SetClockBack)(nil),
+			(*queuepb.DoubtClock)(nil), (*queuepb.SetClockBack)(nil), (*queuepb.ClockJump)(nil),
 		},
 	},
 }

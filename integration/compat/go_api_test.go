@@ -110,6 +110,7 @@ var decided = []string{
 	"./queue.ProgressOf",
 	"./queue.Result.ClockConfirmed",
 	"./queue.Result.ClockSetBack",
+	"./queue.State.ClockJump",
 	"./queue.State.DueAfterJump",
 	"./queue.Traits",
 	"./queue.UnitWith",

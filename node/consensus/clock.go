@@ -58,7 +58,7 @@ type clock struct {
 	jump            jump
 	jumpedAt        time.Duration // when the members' time was first known or last jumped, by the steady clock
 	stored          time.Time     // the log's time at the start
-	beganBehind     bool          // the members' time was far behind that, and is still behind the log
+	beganBehind     bool          // the members' time was far behind that, and is still far behind the log
 	log             Instant       // see logTime
 }
 
@@ -140,7 +140,8 @@ func (c *Core) judgeClocks() {
 		k.jumpedAt, k.beganBehind = c.now.Steady, k.stored.Sub(c.membersTime()) > largeJump
 		c.noteJump(k.stored, shortRest, longRest)
 	}
-	k.judged, k.current, k.beganBehind = true, true, k.beganBehind && c.logAhead()
+	k.judged, k.current, k.beganBehind = true, true, k.beganBehind && c.logFarAhead()
+	c.recallJump()
 }
 
 func countNear(offsets []time.Duration, to time.Duration) (n int) {

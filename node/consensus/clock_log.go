@@ -22,6 +22,7 @@ type timekeeping struct {
 	skew        string // which clocks differ, and since which tick
 	skewSince   uint64
 	offset      time.Duration // ClockOffset when the driver was last told all deadlines
+	jumpEnds    time.Duration // when the jump that the log was last told will have lasted, by the steady clock
 }
 
 // noteLogTime follows an applied entry.
@@ -35,12 +36,15 @@ func (c *Core) noteLogTime(res *queue.Result) {
 	if at := c.queue.Time(); !c.now.Wall.IsZero() && at.After(c.logTime()) {
 		c.clock.log = Instant{at, c.now.Steady}
 	}
+	c.recallJump()
 }
 
 // logTime returns the latest time of any entry, plus the monotonic time since.
 func (c *Core) logTime() time.Time { return c.clock.log.continued(c.now) }
 
 func (c *Core) logAhead() bool { return c.logTime().Sub(c.membersTime()) > skewLimit }
+
+func (c *Core) logFarAhead() bool { return c.logTime().Sub(c.membersTime()) > largeJump }
 
 // timestamp returns the time for new entries in Unix nanoseconds. A log that is ahead goes on by monotonic time: if it
 // stood still, no time to live would end.
@@ -82,7 +86,7 @@ func (c *Core) renewDeadlines() {
 }
 
 // mayStamp reports whether this leader can give entries a time. If not, they wait for the next status frames or the next
-// commit. It first tells the log if the time has become unknown, or known.
+// commit. It first tells the log if the time has jumped, or has become unknown or known.
 func (c *Core) mayStamp() bool {
 	k, t := &c.clock, &c.lead.time
 	if _, set := k.sinceTick(c.now); set > skewLimit/2 {
@@ -97,7 +101,9 @@ func (c *Core) mayStamp() bool {
 	case !k.current, t.settingBack:
 		return false
 	case !c.lead.active: // an earlier leader may have set the time back
-		return !doubts && !c.logAhead()
+		return !doubts && !c.logAhead() && !c.jumpUntold()
+	case c.jumpUntold() && !c.tellJump():
+		return false
 	case doubts != t.doubted && c.decideFirst(&queuepb.Command{Body: &queuepb.Command_DoubtClock{DoubtClock: &queuepb.DoubtClock{By: int64(doubt)}}}):
 		t.doubted = doubts
 	}
@@ -148,7 +154,7 @@ func (c *Core) keepTime() {
 func (c *Core) setLogBack() {
 	now, from := c.membersTime(), c.clock.jump.from
 	m := &queuepb.SetClockBack{By: int64(c.logTime().Sub(now))}
-	returned := !from.Wall.IsZero() && from.continued(c.now).Sub(now) <= skewLimit
+	returned := !c.clock.beganBehind && !from.Wall.IsZero() && from.continued(c.now).Sub(now) <= skewLimit
 	if returned {
 		m.Since = from.Wall.UnixNano()
 	}

@@ -272,3 +272,84 @@ func TestDriverGetsDeadlinesByItsOwnClock(t *testing.T) {
 		}
 	}
 }
+
+func (w *world) restartAll(off time.Duration) {
+	w.switchOff(off)
+	for _, m := range w.members {
+		m.start()
+	}
+	w.seconds(5)
+}
+
+func TestJumpOutlastsRestarts(t *testing.T) {
+	for _, size := range []int{1, 3} {
+		for _, end := range []string{"set", "confirmed", "lasted"} {
+			w := clockWorld(t, size)
+			first := w.label("q", "key", 0)
+			w.seconds(1)
+			w.setClocks(decade)
+			for range 2 {
+				w.label("q", "", 0)
+				w.seconds(5)
+				w.restartAll(20 * time.Minute)
+				if again := w.label("q", "key", 0); again != first {
+					t.Fatalf("%d members: the retry of job %d is job %d", size, first, again)
+				}
+				w.clockAlarm("jumped ahead")
+			}
+			switch end {
+			case "set":
+				w.setClocks(0)
+				w.seconds(10)
+				w.logIsOnTime()
+			case "confirmed":
+				w.confirmClocks()
+			case "lasted":
+				w.now = w.now.Add(20 * time.Minute)
+			}
+			for range 2 {
+				w.seconds(5)
+				w.clockAlarm("")
+				if kept := w.leader().core.queue.HasJob(first); kept != (end == "set") {
+					t.Errorf("%d members, %s: the job is kept: %v", size, end, kept)
+				}
+				w.restartAll(0)
+			}
+			w.converged()
+		}
+	}
+}
+
+func TestConfirmationPrintsNoJobOfUnknownAge(t *testing.T) {
+	for _, size := range []int{1, 3} {
+		w := clockWorld(t, size)
+		w.setClocks(decade)
+		w.label("p", "", time.Hour)
+		timeless := w.label("p", "", 0)
+		w.switchOff(day)
+		w.setClocks(0)
+		for _, m := range w.members {
+			m.start()
+		}
+		fresh := w.label("p", "", time.Hour)
+		w.seconds(10)
+		w.confirmClocks()
+		w.seconds(1)
+		w.resumePrints(timeless, fresh)
+		w.logIsOnTime()
+	}
+}
+
+func TestDoubtEndsAfterAFailedHandover(t *testing.T) {
+	w := clockWorld(t, 1)
+	good := w.label("p", "", day)
+	w.switchOff(time.Minute)
+	w.setClocks(-decade)
+	w.members[1].start()
+	w.seconds(5)
+	c := w.leader().core
+	w.setClocks(0)
+	c.noteClock(w.now)
+	c.LeadAgain(c.term)
+	w.resumePrints(good)
+}

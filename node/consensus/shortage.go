@@ -75,7 +75,7 @@ func (c *Core) relieve() {
 // heirs returns the voters to which this leader would hand over because of its shortage. Members that are to lose their
 // vote are left out, since they would pass leadership on.
 func (c *Core) heirs() (heirs []uint64) {
-	if c.shortage() == nodepb.Health_NONE || !c.lead.active || c.stuck() || c.now.Wall.Before(c.queue.Pinned()) {
+	if c.shortage() == nodepb.Health_NONE || !c.lead.active || c.stuck() || c.membersTime().Before(c.queue.Pinned()) {
 		return nil
 	}
 	progress := c.raft.Status().Progress
@@ -96,7 +96,7 @@ func (c *Core) fitToLead(id uint64) bool {
 }
 
 func (c *Core) whyNoHeir() string {
-	if c.now.Wall.Before(c.queue.Pinned()) {
+	if c.membersTime().Before(c.queue.Pinned()) {
 		return "no member accepts documents while this one leads, and leadership is pinned: printq leader unpin"
 	}
 	return "no member accepts documents while this one leads, and no other is fit to take over"

@@ -111,6 +111,77 @@ func (x *DoubtClock) GetBy() int64 {
 	return 0
 }
 
+// ClockJump says that the log follows a jump of the clocks that has not lasted yet. It precedes all else that has the new time.
+type ClockJump struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// How far the log's time is ahead of the time without the jump, and how far it may be without an alarm, in nanoseconds.
+	By    int64 `protobuf:"varint,1,opt,name=by,proto3" json:"by,omitempty"`
+	Usual int64 `protobuf:"varint,2,opt,name=usual,proto3" json:"usual,omitempty"`
+	// The last time before the jump, and the log's time at which it will have lasted, in Unix nanoseconds.
+	Since         int64 `protobuf:"varint,3,opt,name=since,proto3" json:"since,omitempty"`
+	Until         int64 `protobuf:"varint,4,opt,name=until,proto3" json:"until,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ClockJump) Reset() {
+	*x = ClockJump{}
+	mi := &file_clock_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ClockJump) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ClockJump) ProtoMessage() {}
+
+func (x *ClockJump) ProtoReflect() protoreflect.Message {
+	mi := &file_clock_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ClockJump.ProtoReflect.Descriptor instead.
+func (*ClockJump) Descriptor() ([]byte, []int) {
+	return file_clock_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *ClockJump) GetBy() int64 {
+	if x != nil {
+		return x.By
+	}
+	return 0
+}
+
+func (x *ClockJump) GetUsual() int64 {
+	if x != nil {
+		return x.Usual
+	}
+	return 0
+}
+
+func (x *ClockJump) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+func (x *ClockJump) GetUntil() int64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
 // SetClockBack sets the log's time back.
 type SetClockBack struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -124,7 +195,7 @@ type SetClockBack struct {
 
 func (x *SetClockBack) Reset() {
 	*x = SetClockBack{}
-	mi := &file_clock_proto_msgTypes[2]
+	mi := &file_clock_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -136,7 +207,7 @@ func (x *SetClockBack) String() string {
 func (*SetClockBack) ProtoMessage() {}
 
 func (x *SetClockBack) ProtoReflect() protoreflect.Message {
-	mi := &file_clock_proto_msgTypes[2]
+	mi := &file_clock_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -149,7 +220,7 @@ func (x *SetClockBack) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetClockBack.ProtoReflect.Descriptor instead.
 func (*SetClockBack) Descriptor() ([]byte, []int) {
-	return file_clock_proto_rawDescGZIP(), []int{2}
+	return file_clock_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *SetClockBack) GetBy() int64 {
@@ -175,7 +246,12 @@ const file_clock_proto_rawDesc = "" +
 	"\x05cause\x18\x01 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"\x1c\n" +
 	"\n" +
 	"DoubtClock\x12\x0e\n" +
-	"\x02by\x18\x01 \x01(\x03R\x02by\"4\n" +
+	"\x02by\x18\x01 \x01(\x03R\x02by\"]\n" +
+	"\tClockJump\x12\x0e\n" +
+	"\x02by\x18\x01 \x01(\x03R\x02by\x12\x14\n" +
+	"\x05usual\x18\x02 \x01(\x03R\x05usual\x12\x14\n" +
+	"\x05since\x18\x03 \x01(\x03R\x05since\x12\x14\n" +
+	"\x05until\x18\x04 \x01(\x03R\x05until\"4\n" +
 	"\fSetClockBack\x12\x0e\n" +
 	"\x02by\x18\x01 \x01(\x03R\x02by\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x03R\x05sinceB\x16Z\x14printq/queue/queuepbb\x06proto3"
@@ -192,15 +268,16 @@ func file_clock_proto_rawDescGZIP() []byte {
 	return file_clock_proto_rawDescData
 }
 
-var file_clock_proto_msgTypes = make([]protoimpl.MessageInfo, 3)
+var file_clock_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_clock_proto_goTypes = []any{
 	(*ConfirmClock)(nil), // 0: printq.queue.v1.ConfirmClock
 	(*DoubtClock)(nil),   // 1: printq.queue.v1.DoubtClock
-	(*SetClockBack)(nil), // 2: printq.queue.v1.SetClockBack
-	(*Cause)(nil),        // 3: printq.queue.v1.Cause
+	(*ClockJump)(nil),    // 2: printq.queue.v1.ClockJump
+	(*SetClockBack)(nil), // 3: printq.queue.v1.SetClockBack
+	(*Cause)(nil),        // 4: printq.queue.v1.Cause
 }
 var file_clock_proto_depIdxs = []int32{
-	3, // 0: printq.queue.v1.ConfirmClock.cause:type_name -> printq.queue.v1.Cause
+	4, // 0: printq.queue.v1.ConfirmClock.cause:type_name -> printq.queue.v1.Cause
 	1, // [1:1] is the sub-list for method output_type
 	1, // [1:1] is the sub-list for method input_type
 	1, // [1:1] is the sub-list for extension type_name
@@ -220,7 +297,7 @@ func file_clock_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_clock_proto_rawDesc), len(file_clock_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   3,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

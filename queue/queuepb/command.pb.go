@@ -199,6 +199,7 @@ type Command struct {
 	//	*Command_ObserveSites
 	//	*Command_DoubtClock
 	//	*Command_SetClockBack
+	//	*Command_ClockJump
 	Body          isCommand_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1059,6 +1060,15 @@ func (x *Command) GetSetClockBack() *SetClockBack {
 	return nil
 }
 
+func (x *Command) GetClockJump() *ClockJump {
+	if x != nil {
+		if x, ok := x.Body.(*Command_ClockJump); ok {
+			return x.ClockJump
+		}
+	}
+	return nil
+}
+
 type isCommand_Body interface {
 	isCommand_Body()
 }
@@ -1385,6 +1395,10 @@ type Command_SetClockBack struct {
 	SetClockBack *SetClockBack `protobuf:"bytes,122,opt,name=set_clock_back,json=setClockBack,proto3,oneof"`
 }
 
+type Command_ClockJump struct {
+	ClockJump *ClockJump `protobuf:"bytes,123,opt,name=clock_jump,json=clockJump,proto3,oneof"`
+}
+
 func (*Command_Submit) isCommand_Body() {}
 
 func (*Command_Chunk) isCommand_Body() {}
@@ -1545,6 +1559,8 @@ func (*Command_DoubtClock) isCommand_Body() {}
 
 func (*Command_SetClockBack) isCommand_Body() {}
 
+func (*Command_ClockJump) isCommand_Body() {}
+
 var File_command_proto protoreflect.FileDescriptor
 
 const file_command_proto_rawDesc = "" +
@@ -1553,7 +1569,7 @@ const file_command_proto_rawDesc = "" +
 	"site.proto\x1a\ftarget.proto\"Q\n" +
 	"\x05Batch\x12\x12\n" +
 	"\x04time\x18\x01 \x01(\x03R\x04time\x124\n" +
-	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xf1(\n" +
+	"\bcommands\x18\x02 \x03(\v2\x18.printq.queue.v1.CommandR\bcommands\"\xae)\n" +
 	"\aCommand\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x06R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\x14\n" +
@@ -1664,7 +1680,9 @@ const file_command_proto_rawDesc = "" +
 	"\robserve_sites\x18i \x01(\v2\x1d.printq.queue.v1.ObserveSitesH\x00R\fobserveSites\x12>\n" +
 	"\vdoubt_clock\x18y \x01(\v2\x1b.printq.queue.v1.DoubtClockH\x00R\n" +
 	"doubtClock\x12E\n" +
-	"\x0eset_clock_back\x18z \x01(\v2\x1d.printq.queue.v1.SetClockBackH\x00R\fsetClockBackB\x06\n" +
+	"\x0eset_clock_back\x18z \x01(\v2\x1d.printq.queue.v1.SetClockBackH\x00R\fsetClockBack\x12;\n" +
+	"\n" +
+	"clock_jump\x18{ \x01(\v2\x1a.printq.queue.v1.ClockJumpH\x00R\tclockJumpB\x06\n" +
 	"\x04bodyB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
 var (
@@ -1763,6 +1781,7 @@ var file_command_proto_goTypes = []any{
 	(*ObserveSites)(nil),    // 79: printq.queue.v1.ObserveSites
 	(*DoubtClock)(nil),      // 80: printq.queue.v1.DoubtClock
 	(*SetClockBack)(nil),    // 81: printq.queue.v1.SetClockBack
+	(*ClockJump)(nil),       // 82: printq.queue.v1.ClockJump
 }
 var file_command_proto_depIdxs = []int32{
 	1,  // 0: printq.queue.v1.Batch.commands:type_name -> printq.queue.v1.Command
@@ -1846,11 +1865,12 @@ var file_command_proto_depIdxs = []int32{
 	79, // 78: printq.queue.v1.Command.observe_sites:type_name -> printq.queue.v1.ObserveSites
 	80, // 79: printq.queue.v1.Command.doubt_clock:type_name -> printq.queue.v1.DoubtClock
 	81, // 80: printq.queue.v1.Command.set_clock_back:type_name -> printq.queue.v1.SetClockBack
-	81, // [81:81] is the sub-list for method output_type
-	81, // [81:81] is the sub-list for method input_type
-	81, // [81:81] is the sub-list for extension type_name
-	81, // [81:81] is the sub-list for extension extendee
-	0,  // [0:81] is the sub-list for field type_name
+	82, // 81: printq.queue.v1.Command.clock_jump:type_name -> printq.queue.v1.ClockJump
+	82, // [82:82] is the sub-list for method output_type
+	82, // [82:82] is the sub-list for method input_type
+	82, // [82:82] is the sub-list for extension type_name
+	82, // [82:82] is the sub-list for extension extendee
+	0,  // [0:82] is the sub-list for field type_name
 }
 
 func init() { file_command_proto_init() }
@@ -1950,6 +1970,7 @@ func file_command_proto_init() {
 		(*Command_ObserveSites)(nil),
 		(*Command_DoubtClock)(nil),
 		(*Command_SetClockBack)(nil),
+		(*Command_ClockJump)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

@@ -3544,8 +3544,10 @@ type Meta struct {
 	// DoubtClock.by while it is in force, and the index of its entry.
 	ClockDoubt       int64  `protobuf:"varint,31,opt,name=clock_doubt,json=clockDoubt,proto3" json:"clock_doubt,omitempty"`
 	ClockDoubtBefore uint64 `protobuf:"varint,32,opt,name=clock_doubt_before,json=clockDoubtBefore,proto3" json:"clock_doubt_before,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// The last jump, unless it was confirmed.
+	ClockJump     *ClockJump `protobuf:"bytes,33,opt,name=clock_jump,json=clockJump,proto3" json:"clock_jump,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Meta) Reset() {
@@ -3767,6 +3769,13 @@ func (x *Meta) GetClockDoubtBefore() uint64 {
 	return 0
 }
 
+func (x *Meta) GetClockJump() *ClockJump {
+	if x != nil {
+		return x.ClockJump
+	}
+	return nil
+}
+
 // Requests is the record of the last values of Command.request that were carried out, oldest first.
 type Requests struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3816,7 +3825,7 @@ var File_records_proto protoreflect.FileDescriptor
 
 const file_records_proto_rawDesc = "" +
 	"\n" +
-	"\rrecords.proto\x12\x0fprintq.queue.v1\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\"N\n" +
+	"\rrecords.proto\x12\x0fprintq.queue.v1\x1a\vclock.proto\x1a\x0fcondition.proto\x1a\x0fdecisions.proto\x1a\vfacts.proto\"N\n" +
 	"\x06Extent\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\rR\x06offset\x12\x16\n" +
@@ -4174,7 +4183,7 @@ const file_records_proto_rawDesc = "" +
 	"\x04left\x18\t \x01(\x03R\x04left\x12\x12\n" +
 	"\x04zone\x18\n" +
 	" \x01(\tR\x04zone\x12\x14\n" +
-	"\x05spare\x18\v \x01(\bR\x05spare\"\xc4\x06\n" +
+	"\x05spare\x18\v \x01(\bR\x05spare\"\xff\x06\n" +
 	"\x04Meta\x12\x12\n" +
 	"\x04term\x18\x01 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04time\x18\x02 \x01(\x03R\x04time\x12\x14\n" +
@@ -4207,7 +4216,9 @@ const file_records_proto_rawDesc = "" +
 	"\x13sign_outs_forgotten\x18\x1b \x01(\x03R\x11signOutsForgotten\x12\x1f\n" +
 	"\vclock_doubt\x18\x1f \x01(\x03R\n" +
 	"clockDoubt\x12,\n" +
-	"\x12clock_doubt_before\x18  \x01(\x04R\x10clockDoubtBefore\"\"\n" +
+	"\x12clock_doubt_before\x18  \x01(\x04R\x10clockDoubtBefore\x129\n" +
+	"\n" +
+	"clock_jump\x18! \x01(\v2\x1a.printq.queue.v1.ClockJumpR\tclockJump\"\"\n" +
 	"\bRequests\x12\x16\n" +
 	"\x06hashes\x18\x01 \x03(\fR\x06hashesB\x16Z\x14printq/queue/queuepbb\x06proto3"
 
@@ -4263,6 +4274,7 @@ var file_records_proto_goTypes = []any{
 	(*Condition)(nil),          // 35: printq.queue.v1.Condition
 	(*LabelBatch)(nil),         // 36: printq.queue.v1.LabelBatch
 	(*Mark)(nil),               // 37: printq.queue.v1.Mark
+	(*ClockJump)(nil),          // 38: printq.queue.v1.ClockJump
 }
 var file_records_proto_depIdxs = []int32{
 	29, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
@@ -4295,11 +4307,12 @@ var file_records_proto_depIdxs = []int32{
 	0,  // 27: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
 	24, // 28: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
 	20, // 29: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	30, // [30:30] is the sub-list for method output_type
-	30, // [30:30] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	38, // 30: printq.queue.v1.Meta.clock_jump:type_name -> printq.queue.v1.ClockJump
+	31, // [31:31] is the sub-list for method output_type
+	31, // [31:31] is the sub-list for method input_type
+	31, // [31:31] is the sub-list for extension type_name
+	31, // [31:31] is the sub-list for extension extendee
+	0,  // [0:31] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }
@@ -4307,6 +4320,7 @@ func file_records_proto_init() {
 	if File_records_proto != nil {
 		return
 	}
+	file_clock_proto_init()
 	file_condition_proto_init()
 	file_decisions_proto_init()
 	file_facts_proto_init()
