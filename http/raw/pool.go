@@ -10,8 +10,8 @@ import (
 // maxUndetected is how much of a job is read to see whether it is a label. That shows only at the label's end.
 const maxUndetected = 8 << 20
 
-// A poolReader reads a job that any device of a pool may get. If it is a label, it begins with what it needs of the connection's
-// earlier ones, which may have gone to other devices.
+// A poolReader reads a job of a connection with end=label. Once earlier labels may have gone to other devices, a label begins with
+// what it needs of them.
 type poolReader struct {
 	job   *jobReader
 	body  io.Reader
@@ -35,7 +35,7 @@ func (r *poolReader) complete() (io.Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := r.job.memory.CheckSyntax(head); err != nil {
+	if err := r.job.memory.CheckSyntax(head); err != nil && r.job.spread {
 		return nil, err
 	}
 	if r.job.format == "" && len(head) == maxUndetected {
@@ -43,6 +43,10 @@ func (r *poolReader) complete() (io.Reader, error) {
 	}
 	whole := io.MultiReader(bytes.NewReader(head), r.body)
 	if r.job.format != document.ZPL {
+		return whole, nil
+	}
+	if !r.job.spread {
+		_, _ = r.job.memory.Complete(bytes.NewReader(head)) // only to remember it: a single device takes any label as it is
 		return whole, nil
 	}
 	return r.job.memory.Complete(whole)

@@ -1,7 +1,9 @@
 package raw
 
 import (
+	"bufio"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -36,6 +38,22 @@ func TestLabelsAtAPoolStandAlone(t *testing.T) {
 		jobs, _ := converse(strings.NewReader(c.before+c.last), EndAtLabel, status{pool: true})
 		if len(jobs) != len(alone) || jobs[len(jobs)-1] != c.setup+c.last {
 			t.Errorf("%s: a pool gets %q, want the last to be %q", name, jobs, c.setup+c.last)
+		}
+	}
+}
+
+func TestStoredFormatFollowsARedirect(t *testing.T) {
+	const form, use = "^XA^DFR:FORM.ZPL^FS^FN1^FS^XZ", "^XA^XFR:FORM.ZPL^FN1^FDa^FS^XZ"
+	now := status{device: "a"}
+	n := &session{r: bufio.NewReader(strings.NewReader(form + use + use + use)), w: io.Discard, end: EndAtLabel, known: now, status: func() status { return now }, idle: func(bool) {}}
+	for i, want := range []string{form, use, form + use, form + use} {
+		now.device = "aaba"[i : i+1]
+		body, _, err := n.nextJob()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := io.ReadAll(body); string(got) != want {
+			t.Errorf("job %d is %q, want %q", i+1, got, want)
 		}
 	}
 }

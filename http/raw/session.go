@@ -21,6 +21,7 @@ type session struct {
 	idle func(bool)
 
 	memory   document.LabelMemory
+	spread   bool // its jobs may have gone to several devices: of a pool, or after a redirect or an edit
 	jobs     int
 	answered bool
 	writeErr error
@@ -47,7 +48,9 @@ func (s *session) nextJob() (body io.Reader, name string, err error) {
 	s.jobs++
 	j := s.newJobReader(p.kept)
 	body = io.MultiReader(bytes.NewReader(append(kept, p.kept...)), j)
-	if s.end == EndAtLabel && s.status().pool {
+	if s.end == EndAtLabel {
+		now := s.status()
+		s.spread = s.spread || now.pool || now.device != s.known.device
 		body = &poolReader{job: j, body: body}
 	}
 	return body, p.name, nil
