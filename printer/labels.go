@@ -36,6 +36,18 @@ func (c *Core) batch(w *queue.Work, unit int) *queuepb.LabelBatch {
 	return b
 }
 
+// drained returns Resume.Drain, or nil if there is nothing to tell.
+func (c *Core) drained() *queuepb.Drain {
+	d, w := c.session.state.Drain, c.drive.Work
+	if w != nil && w.CountsLabels && w.Intended > w.Printed && c.session.state.Class == queue.Blind {
+		d.Orphaned = c.interruption == nil || c.interruption.attempt != w.Attempt
+	}
+	if d == (device.Drain{}) {
+		return nil
+	}
+	return &queuepb.Drain{Part: d.Part, Orphaned: d.Orphaned, First: d.First, Last: d.Last, Gone: d.Gone, Counted: d.Counted}
+}
+
 // renew takes the label count after a window as the base of the next one.
 func (r *readiness) renew(s device.Sent) {
 	if r.Labels && s.Out > r.base {

@@ -149,5 +149,5 @@ func TestReprintFromALabel(t *testing.T) {
 
 	w = labelWorld(t, "wait", 1, formats(3, 1, obstacleStored))
 	w.finish(1)
-	w.turnsDown(from(1, 2), "does not know the number of labels")
+	w.refusesWith("reprint-unit", from(1, 2))
 }

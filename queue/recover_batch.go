@@ -8,8 +8,8 @@ import "printq/queue/queuepb"
 const (
 	// onePacket is the size up to which a document arrives whole or not at all.
 	onePacket = 1400
-	// maxSeenAgain is how many labels in_doubt=reprint may repeat although the printer has shown them to go. That alone is no
-	// progress: they may be spoiled ones, or of another batch.
+	// maxSeenAgain is how many labels in_doubt=reprint may repeat although they are likely to be out. That alone is no
+	// progress: what the printer has shown may be spoiled labels, or those of another batch.
 	maxSeenAgain = 5
 )
 
@@ -21,10 +21,14 @@ func (t *transition) doubtUnits(d *device, seen *queuepb.Drain, e evidence) bool
 		t.inDoubt(d, e.doubt, e.why, e.values...)
 		return true
 	}
+	d.notePart(j.Printed, seen.Part)
 	reprints := j.Stopping == notStopping && j.printer.Settings.GetInDoubt() == "reprint"
 	from, end := j.piecesOut(), j.pieces().in(e.doubt)
 	left := end - from
 	likely := min(max(from+min(seen.Gone, left), j.beyond(j.Printed, seen.Counted)), end)
+	if seen.Orphaned && seen.First == 0 && left > e.doubt-j.Printed { // nothing has kept the printer from finishing its quantity
+		likely = end
+	}
 	uncounted := j.Format == formatTSPL && seen.First > 0 && left > 1 // its printer only says that it prints
 	switch {
 	case uncounted, seen.First == 0, seen.First > left, e.doubt != j.Printed+1, !d.batchIsWhole():

@@ -21,6 +21,8 @@ func TestBatchThatDrainsAfterAFailover(t *testing.T) {
 		"too large to be ours":     {"wait", 4, &queuepb.Drain{First: 37}, "held 4/40, 4 to 40 are out"},
 		"counted, but not seen":    {"reprint", 4, &queuepb.Drain{Counted: 16}, "held 4/40, 4 to 40 are out"},
 		"among other batches":      {"reprint", 4, &queuepb.Drain{Gone: 6}, "held 4/40, 4 to 40 are out"},
+		"while nobody watched":     {"reprint", 4, &queuepb.Drain{Orphaned: true}, "held 4/40, 4 to 40 are out"},
+		"as far as a head saw":     {"reprint", 4, &queuepb.Drain{Part: 9}, "processing 9/40, 9 to 40 are out, from format 1 without 9"},
 		"counted as recorded":      {"reprint", 4, &queuepb.Drain{Counted: 5}, "processing 4/40, 4 to 40 are out, from format 1 without 4"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -241,7 +241,7 @@ var sentences = map[string]sentence{
 	// Continuing a job.
 	"move-format":      {ErrState, "printer %s cannot print job %s, which is %s: it accepts %s"},
 	"partly-printed":   {ErrState, "job %[1]s was partly printed before the restore: count its complete %[2]s and run printq job resolve %[1]s --came-out N, or print all of it again with printq job release %[1]s --start-over"},
-	"reprint-unit":     {ErrInvalid, "printq does not know the number of labels in job %s: use --from, which counts pages, sheets or ZPL formats"},
+	"reprint-unit":     {ErrState, "printq does not know the number of labels in job %s: use --from, which counts pages, sheets or ZPL formats"},
 	"reprint-label":    {ErrInvalid, "job %s can be printed again from label %s to %s, got %s"},
 	"reprint-in-batch": {ErrInvalid, "labels %[2]s to %[3]s of job %[1]s print only together (%[4]s): begin at label %[2]s, or after label %[3]s"},
 

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"printq/printer/device"
+	"printq/queue"
 )
 
 // labelsHeader has a labelReport in a response, if there is anything to report. Older heads leave it out.
@@ -25,6 +26,18 @@ func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.labels = labelReport{attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper}
+}
+
+// completeDrain adds what only the head knows to the printer's answer about a unit that did not end. The caller holds mu.
+func (s *Server) completeDrain(b *begun) {
+	d, u := &s.about.Drain, b.Unit
+	d.Orphaned = !b.Broken && !b.Counts
+	if s.labels.Attempt == u.Attempt && s.labels.Out == (u.Copy-1)*u.PerCopy+u.Page-1 {
+		d.Part = uint32(s.labels.Part)
+	}
+	if b.Labels && (b.Due == 0 || s.store.record.Traits&queue.NoReprint != 0) { // labels may be missing between the others
+		d.First = 0
+	}
 }
 
 func (s *Server) reportLabels(h http.Header) {

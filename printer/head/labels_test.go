@@ -28,7 +28,7 @@ func (p *labelPrinter) Ready(context.Context, device.Job) (device.Readiness, err
 
 func (p *labelPrinter) Send(_ context.Context, w device.Window) (device.Sent, error) {
 	if w.To > 1 {
-		return device.Sent{Whole: 1, Out: 1, Unclear: true}, device.ErrUnclear
+		return device.Sent{Whole: 1, Out: 1, Part: 2, Unclear: true}, device.ErrUnclear
 	}
 	return device.Sent{Whole: 1, Out: 1, Counter: 103}, nil
 }
@@ -58,8 +58,8 @@ func TestLabelCountShowsThatAUnitIsOut(t *testing.T) {
 		if err != nil || d.Print(t.Context(), page(s, 5, 7, 1, "one")) != nil || d.Print(t.Context(), page(s, 5, 7, 2, "^XA^FDa^PQ30^XZ")) == nil {
 			t.Fatal("the second unit must be the one that fails: ", err)
 		}
-		if s, err = d.Open(t.Context(), opening(6)); err != nil || s.Mark.Page != want || s.Mark.Unclear != (want == 1) {
-			t.Errorf("after %d of 30 labels the mark is %+v: %v", late, s.Mark, err)
+		if s, err = d.Open(t.Context(), opening(6)); err != nil || s.Mark.Page != want || s.Mark.Unclear != (want == 1) || s.Drain != (device.Drain{Part: 2}) {
+			t.Errorf("after %d of 30 labels the mark is %+v, with %+v: %v", late, s.Mark, s.Drain, err)
 		}
 	}
 }

@@ -417,8 +417,8 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	defer s.mu.Unlock()
 	s.forced = false
 	r := s.store.record
-	if b != nil && b.Labels && (b.Due == 0 || r.Traits&queue.NoReprint != 0) { // labels may be missing between the others
-		s.about.Drain.First = 0
+	if b != nil {
+		s.completeDrain(b)
 	}
 	switch now := time.Now(); {
 	case s.task != nil, b == nil, r.Begun != b, r.Traits&queue.CountsShort != 0:

@@ -519,6 +519,8 @@ type Drain struct {
 	Last          uint32                 `protobuf:"varint,2,opt,name=last,proto3" json:"last,omitempty"`
 	Gone          uint32                 `protobuf:"varint,3,opt,name=gone,proto3" json:"gone,omitempty"`
 	Counted       uint32                 `protobuf:"varint,4,opt,name=counted,proto3" json:"counted,omitempty"`
+	Part          uint32                 `protobuf:"varint,5,opt,name=part,proto3" json:"part,omitempty"`
+	Orphaned      bool                   `protobuf:"varint,6,opt,name=orphaned,proto3" json:"orphaned,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -579,6 +581,20 @@ func (x *Drain) GetCounted() uint32 {
 		return x.Counted
 	}
 	return 0
+}
+
+func (x *Drain) GetPart() uint32 {
+	if x != nil {
+		return x.Part
+	}
+	return 0
+}
+
+func (x *Drain) GetOrphaned() bool {
+	if x != nil {
+		return x.Orphaned
+	}
+	return false
 }
 
 // Trace is what a device has of a job that it printed for a log that is gone.
@@ -2012,12 +2028,14 @@ const file_decisions_proto_rawDesc = "" +
 	"\x12may_have_restarted\x18\x19 \x01(\bR\x10mayHaveRestarted\x12%\n" +
 	"\x0euptime_seconds\x18\x1a \x01(\rR\ruptimeSeconds\x12\x1a\n" +
 	"\bfeedback\x18( \x01(\rR\bfeedback\x12,\n" +
-	"\x05drain\x18) \x01(\v2\x16.printq.queue.v1.DrainR\x05drain\"_\n" +
+	"\x05drain\x18) \x01(\v2\x16.printq.queue.v1.DrainR\x05drain\"\x8f\x01\n" +
 	"\x05Drain\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\rR\x05first\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\rR\x04last\x12\x12\n" +
 	"\x04gone\x18\x03 \x01(\rR\x04gone\x12\x18\n" +
-	"\acounted\x18\x04 \x01(\rR\acounted\"\x87\x01\n" +
+	"\acounted\x18\x04 \x01(\rR\acounted\x12\x12\n" +
+	"\x04part\x18\x05 \x01(\rR\x04part\x12\x1a\n" +
+	"\borphaned\x18\x06 \x01(\bR\borphaned\"\x87\x01\n" +
 	"\x05Trace\x12\x10\n" +
 	"\x03job\x18\x01 \x01(\x04R\x03job\x12\x18\n" +
 	"\aattempt\x18\x02 \x01(\x04R\aattempt\x12\x12\n" +
