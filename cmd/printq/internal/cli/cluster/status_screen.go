@@ -195,6 +195,9 @@ func stoppedByCause(printers []api.Printer) []string {
 func (g *group) cause() string {
 	gist := func(p *api.Printer) string {
 		why := printers.StoppedWhy(p)
+		if place, rest, _ := strings.Cut(why, ": "); strings.HasPrefix(place, "at site ") {
+			why = rest
+		}
 		return why[:strings.IndexAny(why+":", ":;")]
 	}
 	first := g.printers[0]
