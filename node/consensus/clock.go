@@ -3,6 +3,8 @@ package consensus
 import (
 	"slices"
 	"time"
+
+	"printq/queue"
 )
 
 // This file finds the time that the members agree on (R31).
@@ -137,7 +139,8 @@ func (c *Core) judgeClocks() {
 	if k.judged {
 		c.noteJump(before, largeJump, largeJump)
 	} else {
-		k.jumpedAt, k.beganBehind = c.now.Steady, k.stored.Sub(c.membersTime()) > largeJump
+		// An older log stayed ahead after any wrong clock, so it says nothing against the present ones.
+		k.jumpedAt, k.beganBehind = c.now.Steady, k.stored.Sub(c.membersTime()) > largeJump && c.queue.Version() >= queue.PaperVersion
 		c.noteJump(k.stored, shortRest, longRest)
 	}
 	k.judged, k.current, k.beganBehind = true, true, k.beganBehind && c.logFarAhead()
