@@ -30,6 +30,11 @@ func (c *Core) atPrinter() bool {
 	return c.endedByForce() || w != nil && (c.drive.Class == queue.Fenced || w.Intended > w.Printed)
 }
 
+// batchRunsOn reports whether labels that were called off may come out until the printer is reached again.
+func (c *Core) batchRunsOn() bool {
+	return c.drive.Work != nil && c.drive.Work.CountsLabels && c.unwanted() && c.atPrinter()
+}
+
 // noteForced looks at a change of the device's state for an attempt that ends by force before the device is open.
 func (c *Core) noteForced(next queue.Drive) {
 	open := c.session.token == c.drive.Token && c.session.token != queue.Token{} && !c.session.broken

@@ -111,7 +111,7 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 			c.retry.count = min(c.retry.count, watchRetries)
 		}
 		c.delay(&c.retry, now)
-		if soon := now.Add(attendedRetry); needsAttention(r.Err) && soon.Before(c.retry.until) {
+		if soon := now.Add(attendedRetry); (needsAttention(r.Err) || c.batchRunsOn()) && soon.Before(c.retry.until) {
 			c.retry.until = soon
 		}
 		c.setTrouble(reasonOf(r.Err), c.blame(r.Err)+r.Err.Error())
