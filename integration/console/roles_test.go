@@ -21,7 +21,7 @@ submit: Printers, Jobs, In doubt, Usage, Find a job, Print a file
   #/print: Choose a file, Choose a file to print
 operate: Printers, Jobs, In doubt, Usage, Servers, Find a job
   #/: Answer
-  #/jobs/1: Cancel, Let the others go first, Answer
+  #/jobs/1: Move, Cancel, Let the others go first, Answer
   #/doubt: Yes, it is complete, No, missing or half printed, An earlier page is missing, too, Do not print the rest, Let the others go first
   #/printers/kitchen: Let it print, Redirect, Takes new jobs, Open: Sign for the printer
 admin: Printers, Jobs, In doubt, Usage, Servers, People, Find a job
