@@ -134,6 +134,19 @@ func (g Progress) InDoubt() string {
 	return fmt.Sprintf("%s %d of %d", g.Unit, g.AtMost, g.Total)
 }
 
+// beganAnew reports whether one of these attempts went back to the beginning, although paper was out.
+func (j *job) beganAnew(attempts []*queuepb.Attempt) bool {
+	var reached uint32
+	for _, a := range attempts {
+		from, to := j.span(a)
+		if j.counted(from) == 0 && reached > from {
+			return true
+		}
+		reached = max(reached, to)
+	}
+	return false
+}
+
 // question tells a person what to count, and the command that takes the answer. That is for the present doubt, and no later one.
 func (j *job) question(whose string) string {
 	g := ProgressOf(&j.Job)
@@ -156,6 +169,9 @@ func (j *job) question(whose string) string {
 	}
 	if len(paper) > 1 {
 		b.WriteString(", in the job's order and without surplus ones")
+	}
+	if j.beganAnew(paper) {
+		b.WriteString(" (it has started over: count only what came out since it last did)")
 	}
 	if g.Uncertain > 0 {
 		fmt.Fprintf(&b, ", taking the first %d as there, since in_doubt=skip has passed over %d of them", g.Out, g.Uncertain)

@@ -273,3 +273,19 @@ func TestPiecesAgainstList(t *testing.T) {
 		}
 	})
 }
+
+func TestQuestionAfterStartingOver(t *testing.T) {
+	for _, over := range []bool{false, true} {
+		w := labelWorld(t, "wait", 1, formats(1, 30, ""))
+		w.must(holdJob(1))
+		w.stopsBetween(8, 8)
+		release := releaseJob(1)
+		release.GetRelease().StartOver = over
+		w.must(release)
+		w.reaches(0, 12)
+		w.losesPower()
+		if got := w.Waits(1); strings.Contains(got, "count only what came out since") != over {
+			t.Errorf("start_over=%v: %s", over, got)
+		}
+	}
+}

@@ -284,7 +284,8 @@ export default {
   "doubt.countWhat":
     "Wenn der Drucker steht, zählen Sie den ganzen Auftrag, auch was schon entnommen oder anderswo gedruckt wurde. Halb Gedrucktes zählt nicht.",
   "doubt.countBefore": "Was vor der Störung kam ({n}), zählt mit.",
-  "doubt.countOnce": "Zählen Sie in der Reihenfolge des Auftrags bis zur ersten Lücke. Überzähliges zählt nicht.",
+  "doubt.countOnce":
+    "Zählen Sie in der Reihenfolge des Auftrags bis zur ersten Lücke. Überzähliges zählt nicht. Wurde der Auftrag neu begonnen, zählen Sie erst ab dort.",
   "doubt.gaveUp": "Der automatische Nachdruck wurde nach {tries} Versuchen aufgegeben. Manches kann mehrfach da sein.",
   "doubt.between": "Erwartet: {from} bis {to}",
   "doubt.digits": "Geben Sie nur Ziffern ein.",

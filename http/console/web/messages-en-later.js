@@ -160,7 +160,8 @@ export default {
   "doubt.countWhat":
     "Once the printer has stopped, count all of this job, also those already taken away or printed elsewhere. Leave out any that is half printed.",
   "doubt.countBefore": "Include the {n} from before the trouble.",
-  "doubt.countOnce": "Count in the job’s order, up to the first that is missing, and leave out surplus ones.",
+  "doubt.countOnce":
+    "Count in the job’s order, up to the first that is missing, and leave out surplus ones. If the job was started over, count only from there.",
   "doubt.gaveUp": "Automatic reprinting gave up after {tries} tries. Some of it may be there more than once.",
   "doubt.between": "Expect {from} to {to}",
   "doubt.digits": "Type digits only.",

@@ -279,7 +279,7 @@ export default {
   },
   "doubt.countWhat": "Cuando la impresora se detenga, cuente todo este trabajo, también lo ya retirado o impreso en otra. Lo impreso a medias no cuenta.",
   "doubt.countBefore": "Incluya lo que salió antes del fallo ({n}).",
-  "doubt.countOnce": "Cuente en el orden del trabajo hasta lo primero que falte. Lo que sobra no cuenta.",
+  "doubt.countOnce": "Cuente en el orden del trabajo hasta lo primero que falte. Lo que sobra no cuenta. Si el trabajo empezó de nuevo, cuente solo desde ahí.",
   "doubt.gaveUp": "La reimpresión automática se detuvo tras {tries} intentos. Una parte puede estar repetida.",
   "doubt.between": "Se esperan de {from} a {to}",
   "doubt.digits": "Escriba solo cifras.",

@@ -286,7 +286,8 @@ export default {
   "doubt.countWhat":
     "Une fois l’imprimante arrêtée, comptez toute cette tâche, y compris ce qui a déjà été pris ou imprimé ailleurs. Ce qui est à moitié imprimé ne compte pas.",
   "doubt.countBefore": "Incluez ce qui est sorti avant l’incident ({n}).",
-  "doubt.countOnce": "Comptez dans l’ordre de la tâche jusqu’au premier manque. Ce qui est en trop ne compte pas.",
+  "doubt.countOnce":
+    "Comptez dans l’ordre de la tâche jusqu’au premier manque. Ce qui est en trop ne compte pas. Si l’impression a été recommencée, ne comptez qu’à partir de là.",
   "doubt.gaveUp": "La réimpression automatique a cessé après {tries} essais. Une partie est peut-être sortie plusieurs fois.",
   "doubt.between": "Attendu : de {from} à {to}",
   "doubt.digits": "Saisissez uniquement des chiffres.",

@@ -22,7 +22,7 @@ With --all, the jobs are those that the printer has now. Jobs in doubt stay, and
 to print. The command names them, and exits with 5. To let another printer stand in for a while, see printq printer redirect.
 
 Use --force if the old printer does not answer. The job then prints again from its beginning, or from where it was last
-continued. If you keep the paper that is out, add --rest.`
+continued. If you keep the paper that is out, add --rest. A job that is in doubt already keeps its question.`
 	c.Example = "  printq job move 17 18 --to backup --why 'out of toner'\n  printq job move --all -p ward3 --to ward4"
 	c.Flags().StringVar(&action.to, "to", "", "move the jobs to `PRINTER`")
 	c.Flags().BoolVar(&action.force, "force", false, "do not wait for the old printer, and print the job again")
