@@ -1,8 +1,10 @@
 package call
 
 import (
+	"context"
 	nethttp "net/http"
 	"slices"
+	"time"
 
 	"printq/internal/sitehub"
 	"printq/queue"
@@ -32,7 +34,23 @@ func (m *Member) ClientAddresses() (addrs []string) {
 }
 
 // JoinAddresses returns where a new member or the agent of a site can ask to be let in: at this member first, since it works.
-func (m *Member) JoinAddresses(except uint64) (addrs []string) {
+// It waits briefly if there is none: the members of a new cluster record their addresses within a second or so.
+func (m *Member) JoinAddresses(ctx context.Context, except uint64) []string {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	for {
+		if addrs := m.recordedAddresses(except); len(addrs) > 0 {
+			return addrs
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+}
+
+func (m *Member) recordedAddresses(except uint64) (addrs []string) {
 	for _, other := range m.Node.Members() {
 		if !queue.Stays(other) || other.Id == except && other.Id != m.ID { // the one to replace is probably down, unless it answers
 			continue

@@ -60,7 +60,7 @@ func (h *Handler) invite(w *call.Response, r *nethttp.Request, body *api.SiteCod
 	}
 	code := tunnel.NewCode(m.Name, authority.Hash(), m.Addresses, len(m.Addresses) == 0)
 	if code.Follow {
-		code.Addresses = h.JoinAddresses(0)
+		code.Addresses = h.JoinAddresses(r.Context(), 0)
 	}
 	hash, expires := code.Hash(), h.Now().Add(lifetime)
 	m.Sha256, m.Expires = hash[:], expires.UnixNano()
