@@ -61,8 +61,8 @@ func TestHoldInsideALongDocumentWaits(t *testing.T) {
 }
 
 func TestHoldAsksAPrinterWithoutAutomaticStatus(t *testing.T) {
-	for _, query := range []string{"status=escpos", "status=escpos&confirm=off"} {
-		p := &fakeReceiptPrinter{runsOut: true}
+	for query, deaf := range map[string]bool{"status=escpos": false, "status=escpos&confirm=off": false, "confirm=off&status=escpos": true} {
+		p := &fakeReceiptPrinter{runsOut: true, deaf: deaf}
 		withReceiptPrinter(t, p, query, func(t *testing.T, d *Device) {
 			w, _ := receipts(t, d, 1, "")
 			w.Job.Format = document.ESCPOS

@@ -176,6 +176,9 @@ func (s *sending) check() error {
 func (s *sending) awaitsRefill() bool {
 	reason := s.progress.reason
 	full := !s.dropsLabels() && (s.blocked || s.progress.inFlight > 0) // the only sign that many an empty printer gives
+	if p, ok := s.monitor.(*receiptPrinter); ok && !p.answered() && time.Since(p.silentSince) > stallTime {
+		full = true // one that has stopped inside an image may ignore questions
+	}
 	return s.holding() && s.begun > s.sent.Out && queue.Blocking(reason) && (reason != timedOut || full)
 }
 
