@@ -84,7 +84,7 @@ var policyBugs = []sourceBug{
 	{
 		name:  "expired-job-begins",
 		old:   `for ; t.pastTTL(j); j = d.next() {`,
-		new:   `for ; t.pastTTL(j) && !PLANTED; j = d.next() {`,
+		new:   `if PLANTED { return j }; for ; t.pastTTL(j); j = d.next() {`,
 		focus: []Kind{Power, SwitchOff},
 		text:  "line start after its time",
 	},
