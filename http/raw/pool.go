@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"io"
 
+	"printq/node"
 	"printq/printer/document"
+	"printq/queue"
 )
 
 // maxUndetected is how much of a job is read to see whether it is a label. That shows only at the label's end.
@@ -50,4 +52,36 @@ func (r *poolReader) complete() (io.Reader, error) {
 		return whole, nil
 	}
 	return r.job.memory.Complete(whole)
+}
+
+type jobFinder interface {
+	Job(id uint64) (*node.JobStatus, error)
+}
+
+// maxStoring is how many waiting jobs with stored objects a connection follows.
+const maxStoring = 1024
+
+// submitted takes the id of the job that was read last.
+func (s *session) submitted(id uint64) {
+	if s.memory.Stored && !s.spread && s.finder != nil {
+		s.storing = append(s.storing[max(0, len(s.storing)+1-maxStoring):], id)
+	}
+	s.memory.Stored = false
+}
+
+// storedElsewhere reports whether a job that stores an object has missed the device: it was redirected, moved or called off.
+func (s *session) storedElsewhere() bool {
+	for ; len(s.storing) > 0; s.storing = s.storing[1:] {
+		j, err := s.finder.Job(s.storing[0])
+		if err != nil { // it has ended long ago
+			continue
+		}
+		switch state, n := queue.JobState(j.State), len(j.Attempts); {
+		case n > 0 && j.Attempts[n-1].Device != s.known.deviceID, state == queue.Canceled, state == queue.Aborted:
+			return true
+		case state != queue.Completed:
+			return false
+		}
+	}
+	return false
 }

@@ -7,6 +7,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"printq/node"
+	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 func TestLabelsAtAPoolStandAlone(t *testing.T) {
@@ -54,6 +58,32 @@ func TestStoredFormatFollowsARedirect(t *testing.T) {
 		}
 		if got, _ := io.ReadAll(body); string(got) != want {
 			t.Errorf("job %d is %q, want %q", i+1, got, want)
+		}
+	}
+}
+
+type oneJob struct{ job *queue.Job }
+
+func (j oneJob) Job(uint64) (*node.JobStatus, error) { return &node.JobStatus{Job: j.job}, nil }
+
+func TestFormatThatMissedTheDeviceIsRepeated(t *testing.T) {
+	const form, use = "^XA^DFR:FORM.ZPL^FS^FN1^FS^XZ", "^XA^XFR:FORM.ZPL^FN1^FDa^FS^XZ"
+	for fate, want := range map[*queue.Job]string{
+		{State: uint32(queue.Pending)}:                                              use,
+		{State: uint32(queue.Canceled)}:                                             form + use,
+		{State: uint32(queue.Completed), Attempts: []*queuepb.Attempt{{Device: 1}}}: use,
+		{State: uint32(queue.Completed), Attempts: []*queuepb.Attempt{{Device: 2}}}: form + use,
+	} {
+		home := status{deviceID: 1}
+		n := &session{r: bufio.NewReader(strings.NewReader(form + use)), end: EndAtLabel, known: home, status: func() status { return home }, idle: func(bool) {}, finder: oneJob{fate}}
+		var got []byte
+		for id := range uint64(2) {
+			body, _, _ := n.nextJob()
+			got, _ = io.ReadAll(body)
+			n.submitted(id + 1)
+		}
+		if string(got) != want {
+			t.Errorf("after %v the label is %q, want %q", fate, got, want)
 		}
 	}
 }

@@ -17,15 +17,17 @@ import (
 // A Server takes the jobs of one printer.
 type Server struct {
 	options  Options
+	finder   jobFinder
 	refusals refusals
 }
 
 // New returns a server that is not serving yet.
 func New(o Options) (*Server, error) {
+	finder, _ := o.Node.(jobFinder) // before the node is guarded
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	return &Server{options: o}, nil
+	return &Server{options: o, finder: finder}, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Idle connections are then reset. Jobs in progress have
@@ -58,7 +60,7 @@ func (s *Server) serve(ctx context.Context, c *tcpserver.Conn) {
 func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
 	o := &s.options
 	printer := o.Access.PrinterNamed(o.Printer)
-	n := &session{r: bufio.NewReaderSize(c, maxLine), w: c, end: o.End, status: func() status { return s.status(printer) }}
+	n := &session{r: bufio.NewReaderSize(c, maxLine), w: c, end: o.End, finder: s.finder, status: func() status { return s.status(printer) }}
 	ctx, denied := tcpserver.Admit(ctx, o.Access, c, queue.ViaRaw, access.Print, printer)
 	denied = cmp.Or(c.Refused(), denied)
 	n.idle = func(idle bool) {
@@ -89,22 +91,24 @@ func (s *Server) receive(ctx context.Context, c *tcpserver.Conn) error {
 		if err != nil {
 			return ignoreEOF(err)
 		}
-		if err := s.submit(ctx, tcpserver.Job{Printer: printer, Name: cmp.Or(name, "raw from "+c.Host()), User: c.Host()}, body); err != nil {
+		id, err := s.submit(ctx, tcpserver.Job{Printer: printer, Name: cmp.Or(name, "raw from "+c.Host()), User: c.Host()}, body)
+		if err != nil {
 			return s.refusals.add(c, err)
 		}
+		n.submitted(id)
 	}
 }
 
-func (s *Server) submit(ctx context.Context, j tcpserver.Job, body io.Reader) error {
+func (s *Server) submit(ctx context.Context, j tcpserver.Job, body io.Reader) (id uint64, err error) {
 	doc, err := tcpserver.ReceiveFor(ctx, s.options.Node, j.Printer, body, s.options.MaxDocument)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	a, err := tcpserver.Submit(ctx, s.options.Node, j, doc, s.options.CommitTimeout)
 	if err == nil {
 		s.options.Logger.Debug("submitted a job over raw TCP", "printer", j.Printer, "host", j.User, "job", a.Job)
 	}
-	return err
+	return a.Job, err
 }
 
 func (s *Server) status(printer string) status {

@@ -19,9 +19,12 @@ type session struct {
 	known  status        // when the session began
 	// idle is told when the session begins and ceases to wait between jobs.
 	idle func(bool)
+	// finder is nil if the node cannot look jobs up.
+	finder jobFinder
 
 	memory   document.LabelMemory
-	spread   bool // its jobs may have gone to several devices: of a pool, or after a redirect or an edit
+	spread   bool     // its jobs may have gone to several devices: of a pool, or after a redirect or an edit
+	storing  []uint64 // its jobs that store objects, until they are known to have reached the device
 	jobs     int
 	answered bool
 	writeErr error
@@ -50,7 +53,7 @@ func (s *session) nextJob() (body io.Reader, name string, err error) {
 	body = io.MultiReader(bytes.NewReader(append(kept, p.kept...)), j)
 	if s.end == EndAtLabel {
 		now := s.status()
-		s.spread = s.spread || now.pool || now.device != s.known.device
+		s.spread = s.spread || now.pool || now.device != s.known.device || s.storedElsewhere()
 		body = &poolReader{job: j, body: body}
 	}
 	return body, p.name, nil

@@ -20,6 +20,7 @@ type status struct {
 	formats                      []string // that its devices accept; nil: not known
 	pool                         bool     // it has several devices
 	device                       string   // the URI of one of them
+	deviceID                     uint64
 }
 
 // statusOf returns the status of a printer, which has stopped only if all its devices have. One that only holds jobs for
@@ -28,7 +29,7 @@ func statusOf(p *node.PrinterStatus) status {
 	s := status{stopped: p.PausedBy() != "", waiting: p.Pending + p.Processing + p.Stopped, pool: len(p.Devices) > 1}
 	var reasons []string
 	for _, d := range p.Devices {
-		s.formats, s.device = append(s.formats, d.Formats...), d.Uri
+		s.formats, s.device, s.deviceID = append(s.formats, d.Formats...), d.Uri, d.Id
 		if queue.Blocking(d.Reason) {
 			reasons = append(reasons, strings.TrimSuffix(d.Reason, "-error"))
 		}

@@ -20,6 +20,9 @@ const (
 // A LabelMemory keeps the settings and stored objects that a series of ZPL documents would leave in one printer, so that each
 // document can go to another. It keeps the newest 1,024, up to 8 MiB. The zero value is empty.
 type LabelMemory struct {
+	// Stored is set when a document stores an object. The caller may reset it.
+	Stored bool
+
 	entries []remembered // oldest first
 	forgot  bool         // an object did not fit
 	single  *zplScanner  // has the syntax that one printer would have now
@@ -159,6 +162,7 @@ func (m *LabelMemory) keep(e *effect, in *scanned) error {
 	out.enter(usual, false)
 	r.text, _ = io.ReadAll(io.MultiReader(out.readers...)) // all are in memory
 	m.entries = append(slices.DeleteFunc(m.entries, func(old remembered) bool { return old.key == r.key }), r)
+	m.Stored = m.Stored || r.download
 	m.trim()
 	return nil
 }
