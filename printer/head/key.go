@@ -28,8 +28,8 @@ func NewSecret(identity string) string { return identity + "." + rand.Text() }
 
 // identityIn returns the identity that a secret begins with, or "" if an administrator has chosen the secret.
 func identityIn(secret string) string {
-	identity, _, _ := strings.Cut(secret, ".")
-	if !isIdentity(identity) {
+	identity, _, found := strings.Cut(secret, ".")
+	if !found || !isIdentity(identity) {
 		return ""
 	}
 	return identity

@@ -98,3 +98,10 @@ func TestSecretWithByteOrderMark(t *testing.T) {
 		}
 	}
 }
+
+func TestChosenSecretIsNoIdentity(t *testing.T) {
+	const hex = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
+	if chosen, made := identityIn(hex), identityIn(hex+".x"); chosen != "" || made != hex {
+		t.Errorf("the identities are %q and %q", chosen, made)
+	}
+}
