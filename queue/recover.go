@@ -67,6 +67,7 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, seen *queuepb.
 	switch {
 	case mark.GetUnclear() && units < j.total(), mark.GetClosed() && j.insideUnit():
 		if !t.doubtUnits(d, seen, evidence{doubt: units + 1, why: "cut-off"}) { // the mark cannot go on, so a new attempt does
+			d.notePart(units, math.MaxInt32) // all but the last label
 			t.recordDoubt(j, units+1, "cut-off")
 			t.continueAfter(d, units+1)
 		}

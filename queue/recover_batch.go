@@ -1,6 +1,10 @@
 package queue
 
-import "printq/queue/queuepb"
+import (
+	"math"
+
+	"printq/queue/queuepb"
+)
 
 // A label printer goes on with its batch when the leader dies or the connection breaks. The next claim watches it drain, and
 // this file takes what that has seen (R25).
@@ -11,33 +15,30 @@ const (
 	// maxSeenAgain is how many labels in_doubt=reprint may repeat although they are likely to be out. That alone is no
 	// progress: what the printer has shown may be spoiled labels, or those of another batch.
 	maxSeenAgain = 5
+	// unknownLabels is the position of a batch that has printed for a while, with no sign of how far.
+	unknownLabels = math.MaxUint32
 )
 
 // doubtUnits ends the attempt in doubt as the evidence says, less the labels that were seen to print. It does nothing, and
 // reports false, if those are all.
 func (t *transition) doubtUnits(d *device, seen *queuepb.Drain, e evidence) bool {
 	j := d.job
-	if seen == nil || !j.countsLabels() {
+	if seen == nil || !isLabelFormat(j.Format) {
 		t.inDoubt(d, e.doubt, e.why, e.values...)
 		return true
 	}
 	d.notePart(j.Printed, seen.Part)
 	reprints := j.Stopping == notStopping && j.printer.Settings.GetInDoubt() == "reprint"
 	from, end := j.piecesOut(), j.pieces().in(e.doubt)
-	left := end - from
-	likely := min(max(from+min(seen.Gone, left), j.beyond(j.Printed, seen.Counted)), end)
-	if seen.Orphaned && seen.First == 0 && left > e.doubt-j.Printed { // nothing has kept the printer from finishing its quantity
-		likely = end
-	}
-	uncounted := j.Format == formatTSPL && seen.First > 0 && left > 1 // its printer only says that it prints
+	left, likely := end-from, j.likelyOut(seen, e.doubt)
 	switch {
-	case uncounted, seen.First == 0, seen.First > left, e.doubt != j.Printed+1, !d.batchIsWhole():
+	case likely == unknownLabels, seen.First == 0, seen.First > left, e.doubt != j.Printed+1, !d.batchIsWhole():
 	case seen.Last == 0 && reprints: // the other policies allow for a batch of another host
 		return false
 	case seen.Last < left-1 && (reprints || j.insideUnit()):
 		j.PrintedPiece = end - seen.Last - 1 // Last may leave out the label that was printing
 	}
-	if reprints && (uncounted || likely > j.piecesOut()+maxSeenAgain) {
+	if reprints && likely > j.piecesOut()+maxSeenAgain {
 		t.recordDoubt(j, e.doubt, e.why, e.values...)
 		t.holdInDoubt(d)
 	} else {
@@ -46,11 +47,25 @@ func (t *transition) doubtUnits(d *device, seen *queuepb.Drain, e evidence) bool
 	return true
 }
 
+// likelyOut returns the position that the paper has probably reached, with the units up to last in flight. It can lie beyond them,
+// since a stored format may have a quantity of its own.
+func (j *job) likelyOut(seen *queuepb.Drain, last uint32) uint32 {
+	from, end := j.piecesOut(), j.pieces().in(last)
+	likely := max(from+min(seen.Gone, math.MaxInt32), j.beyond(j.Printed, max(seen.Counted, seen.Part)))
+	switch {
+	case j.Format == formatTSPL && seen.First > 0 && (end-from > 1 || !j.countsLabels()): // its printer only says that it prints
+		return unknownLabels
+	case seen.Orphaned && seen.First == 0 && end-from > last-j.Printed: // nothing has kept the printer from finishing its quantity
+		return max(likely, end)
+	}
+	return likely
+}
+
 // batchIsWhole reports whether the unit in flight lacks no label if it prints at all. A long one may have arrived in part, but a
 // single format prints only when it is complete.
 func (d *device) batchIsWhole() bool {
 	j := d.job
-	if d.Batch != nil && (d.Batch.Labels == 0 || d.has(NoReprint)) {
+	if !j.countsLabels() || d.Batch != nil && (d.Batch.Labels == 0 || d.has(NoReprint)) {
 		return false
 	}
 	return j.Bytes <= onePacket || j.Format == formatZPL && j.pieces().after(j.piecesOut()).obstacle != "one-document"

@@ -45,3 +45,9 @@ func TestRunningTSPLBatchIsNeitherRepeatedNorCompleted(t *testing.T) {
 	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: &queuepb.Drain{First: 1}})
 	w.stands("held 0/40, 0 to 40 are out")
 }
+
+func TestQuantityOfAStoredFormatIsNotRepeated(t *testing.T) {
+	w := labelWorld(t, "reprint", 1, formats(1, 1, obstacleStored))
+	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: &queuepb.Drain{First: 30, Gone: 28}})
+	w.is(1, Held, reasonInDoubt)
+}
