@@ -74,6 +74,9 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 		return false
 	}
 	pace := paceMargin * before.pace
+	if before.stopped.Sub(l.firstAnswer) >= showTime { // its speed was seen for long enough, and it is no faster after a stop
+		pace = before.pace
+	}
 	if pace == 0 || len(b.batches) > 1 { // formats differ in length
 		pace = max(pace, topPace)
 	}

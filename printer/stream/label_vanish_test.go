@@ -42,3 +42,16 @@ func TestSpoiledLabelStandsInForNoCanceledOne(t *testing.T) {
 		t.Errorf("out is %v, %v", out, err)
 	}
 }
+
+func TestFewLabelsVanishAtARefill(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for left, want := range map[int]bool{6: true, 2: false} {
+			l, now := &labelPrinter{firstAnswer: time.Now().Add(-time.Minute)}, time.Now()
+			l.bounds.Labels, l.bounds.batches = 14, []int{0}
+			l.sighted = sighting{Status: zpl.Status{NoLabels: true, Labels: left}, pace: 1, asked: now.Add(-260 * time.Millisecond), stopped: now.Add(-9 * time.Second)}
+			if l.vanished(zpl.Status{}) != want {
+				t.Errorf("%d labels have gone in a quarter of a second: vanished is %v", left, !want)
+			}
+		}
+	})
+}
