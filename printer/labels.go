@@ -39,7 +39,7 @@ func (c *Core) batch(w *queue.Work, unit int) *queuepb.LabelBatch {
 // drained returns Resume.Drain, or nil if there is nothing to tell.
 func (c *Core) drained() *queuepb.Drain {
 	d, w := c.session.state.Drain, c.drive.Work
-	if w != nil && w.CountsLabels && w.Intended > w.Printed && c.session.state.Class == queue.Blind {
+	if w != nil && (w.CountsLabels || w.Format == document.ZPL) && w.Intended > w.Printed && c.session.state.Class == queue.Blind {
 		d.Orphaned = c.interruption == nil || c.interruption.attempt != w.Attempt
 	}
 	if d == (device.Drain{}) {
