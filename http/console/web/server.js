@@ -166,7 +166,8 @@ async function tryOnce(request, left) {
     const answer = await ask(path, { method, body, headers, keepalive, credentials, pass, deadline, signal, onUpload, onDownload });
     arriving = true;
     if (answer.ok) return { result: await request.read(answer) };
-    const details = await answer.text().then(parse).catch(() => ({}));
+    const text = await answer.text(); // a refusal that is cut off is no answer: its reason decides what follows
+    const details = await Promise.resolve(text).then(parse).catch(() => ({}));
     return { problem: Object.assign(new Problem({ status: answer.status, ...details }), { details }) };
   } catch {
     return { restarted };
