@@ -3,6 +3,7 @@ package raw
 import (
 	"bytes"
 	"io"
+	"slices"
 
 	"printq/node"
 	"printq/printer/document"
@@ -47,11 +48,14 @@ func (r *poolReader) complete() (io.Reader, error) {
 	if r.job.format != document.ZPL {
 		return whole, nil
 	}
-	if !r.job.spread {
-		_, _ = r.job.memory.Complete(bytes.NewReader(head)) // only to remember it: a single device takes any label as it is
-		return whole, nil
+	if r.job.spread {
+		return r.job.memory.Complete(whole)
 	}
-	return r.job.memory.Complete(whole)
+	alone, err := r.job.memory.Complete(bytes.NewReader(head))
+	if err == nil && r.job.memory.Recalled && r.job.storingAtRisk() {
+		return io.MultiReader(alone, r.body), nil
+	}
+	return whole, nil // a single device takes any label as it is
 }
 
 type jobFinder interface {
@@ -66,7 +70,7 @@ func (s *session) submitted(id uint64) {
 	if s.memory.Stored && !s.spread && s.finder != nil {
 		s.storing = append(s.storing[max(0, len(s.storing)+1-maxStoring):], id)
 	}
-	s.memory.Stored = false
+	s.memory.Stored, s.memory.Recalled = false, false
 }
 
 // storedElsewhere reports whether a job that stores an object has missed the device: it was redirected, moved or called off.
@@ -84,4 +88,16 @@ func (s *session) storedElsewhere() bool {
 		}
 	}
 	return false
+}
+
+// storingAtRisk reports whether a job that stores an object may yet miss the device: it is held up, or can expire.
+func (s *session) storingAtRisk() bool {
+	stopped := s.status().stopped
+	return slices.ContainsFunc(s.storing, func(id uint64) bool {
+		j, err := s.finder.Job(id)
+		if err != nil || queue.JobState(j.State) == queue.Completed {
+			return false
+		}
+		return stopped || j.Ttl != 0 || queue.JobState(j.State) != queue.Pending && queue.JobState(j.State) != queue.Processing
+	})
 }

@@ -70,6 +70,8 @@ func TestFormatThatMissedTheDeviceIsRepeated(t *testing.T) {
 	const form, use = "^XA^DFR:FORM.ZPL^FS^FN1^FS^XZ", "^XA^XFR:FORM.ZPL^FN1^FDa^FS^XZ"
 	for fate, want := range map[*queue.Job]string{
 		{State: uint32(queue.Pending)}:                                              use,
+		{State: uint32(queue.Pending), Ttl: 1}:                                      form + use,
+		{State: uint32(queue.Held)}:                                                 form + use,
 		{State: uint32(queue.Canceled)}:                                             form + use,
 		{State: uint32(queue.Completed), Attempts: []*queuepb.Attempt{{Device: 1}}}: use,
 		{State: uint32(queue.Completed), Attempts: []*queuepb.Attempt{{Device: 2}}}: form + use,

@@ -20,8 +20,8 @@ const (
 // A LabelMemory keeps the settings and stored objects that a series of ZPL documents would leave in one printer, so that each
 // document can go to another. It keeps the newest 1,024, up to 8 MiB. The zero value is empty.
 type LabelMemory struct {
-	// Stored is set when a document stores an object. The caller may reset it.
-	Stored bool
+	// Stored is set when a document stores an object, and Recalled when it needs an earlier one's. The caller may reset them.
+	Stored, Recalled bool
 
 	entries []remembered // oldest first
 	forgot  bool         // an object did not fit
@@ -127,6 +127,7 @@ func (m *LabelMemory) setup(stems []string) ([]byte, error) {
 		if e.download && !needed[stem(e.key)] {
 			continue
 		}
+		m.Recalled = m.Recalled || e.download
 		text, setting := e.text, !e.download && bytes.HasPrefix(e.text, []byte("^XA"))
 		if joins && setting {
 			out, text = out[:len(out)-len("^XZ\n")], text[len("^XA"):]
