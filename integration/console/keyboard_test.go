@@ -128,7 +128,7 @@ func (b *browser) shortcuts() {
 		return strings.Contains(b.text(), "Annual report")
 	})
 	b.run(chromedp.KeyEvent("/"), chromedp.KeyEvent(kb.Backspace), chromedp.KeyEvent("Handover, night")) // unlike a keyboard, KeyEvent also types the /
-	harness.Until(b.ctx, b.t, "one job is found", func() bool { // its first letters find others, too
+	harness.Until(b.ctx, b.t, "one job is found", func() bool {                                          // its first letters find others, too
 		return evaluate[int](b, `document.querySelectorAll("tr[id^=job-]").length`) == 1 && strings.Contains(b.text(), "Handover, night")
 	})
 	b.run(chromedp.KeyEvent(kb.Tab), chromedp.KeyEvent("j"))
