@@ -52,7 +52,7 @@ func (r *poolReader) complete() (io.Reader, error) {
 		return r.job.memory.Complete(whole)
 	}
 	alone, err := r.job.memory.Complete(bytes.NewReader(head))
-	if err == nil && r.job.memory.Recalled && r.job.storingAtRisk() {
+	if m := &r.job.memory; err == nil && m.Recalled && (!m.Costly || r.job.storingAtRisk()) { // a restart empties the drive R:
 		return io.MultiReader(alone, r.body), nil
 	}
 	return whole, nil // a single device takes any label as it is
@@ -70,7 +70,7 @@ func (s *session) submitted(id uint64) {
 	if s.memory.Stored && !s.spread && s.finder != nil {
 		s.storing = append(s.storing[max(0, len(s.storing)+1-maxStoring):], id)
 	}
-	s.memory.Stored, s.memory.Recalled = false, false
+	s.memory.Stored, s.memory.Recalled, s.memory.Costly = false, false, false
 }
 
 // storedElsewhere reports whether a job that stores an object has missed the device: it was redirected, moved or called off.

@@ -36,7 +36,11 @@ func TestLabelsAtAPoolStandAlone(t *testing.T) {
 		"another format":    {"^XA^CI28^XZ", "%PDF-1.4\n", ""},
 	} {
 		alone, _ := converse(strings.NewReader(c.before+c.last), EndAtLabel, status{})
-		if strings.Join(alone, "") != c.before+c.last {
+		want := c.last
+		if strings.Contains(c.setup, "R:") && !strings.Contains(c.setup, "E:") { // a restart would lose it
+			want = c.setup + c.last
+		}
+		if alone[len(alone)-1] != want {
 			t.Errorf("%s: a single device gets %q", name, alone)
 		}
 		jobs, _ := converse(strings.NewReader(c.before+c.last), EndAtLabel, status{pool: true})
@@ -47,7 +51,7 @@ func TestLabelsAtAPoolStandAlone(t *testing.T) {
 }
 
 func TestStoredFormatFollowsARedirect(t *testing.T) {
-	const form, use = "^XA^DFR:FORM.ZPL^FS^FN1^FS^XZ", "^XA^XFR:FORM.ZPL^FN1^FDa^FS^XZ"
+	const form, use = "^XA^DFE:FORM.ZPL^FS^FN1^FS^XZ", "^XA^XFE:FORM.ZPL^FN1^FDa^FS^XZ"
 	now := status{device: "a"}
 	n := &session{r: bufio.NewReader(strings.NewReader(form + use + use + use)), w: io.Discard, end: EndAtLabel, known: now, status: func() status { return now }, idle: func(bool) {}}
 	for i, want := range []string{form, use, form + use, form + use} {
@@ -67,7 +71,7 @@ type oneJob struct{ job *queue.Job }
 func (j oneJob) Job(uint64) (*node.JobStatus, error) { return &node.JobStatus{Job: j.job}, nil }
 
 func TestFormatThatMissedTheDeviceIsRepeated(t *testing.T) {
-	const form, use = "^XA^DFR:FORM.ZPL^FS^FN1^FS^XZ", "^XA^XFR:FORM.ZPL^FN1^FDa^FS^XZ"
+	const form, use = "^XA^DFE:FORM.ZPL^FS^FN1^FS^XZ", "^XA^XFE:FORM.ZPL^FN1^FDa^FS^XZ"
 	for fate, want := range map[*queue.Job]string{
 		{State: uint32(queue.Pending)}:                                              use,
 		{State: uint32(queue.Pending), Ttl: 1}:                                      form + use,

@@ -29,6 +29,7 @@ func converse(client io.Reader, end End, s status) (jobs []string, answers strin
 			return jobs, w.String()
 		}
 		jobs = append(jobs, string(job))
+		n.submitted(uint64(len(jobs)))
 	}
 }
 

@@ -22,6 +22,8 @@ const (
 type LabelMemory struct {
 	// Stored is set when a document stores an object, and Recalled when it needs an earlier one's. The caller may reset them.
 	Stored, Recalled bool
+	// Costly is set with Recalled if repeating the objects writes to flash memory, or takes more than 64 KiB.
+	Costly bool
 
 	entries []remembered // oldest first
 	forgot  bool         // an object did not fit
@@ -128,6 +130,7 @@ func (m *LabelMemory) setup(stems []string) ([]byte, error) {
 			continue
 		}
 		m.Recalled = m.Recalled || e.download
+		m.Costly = m.Costly || e.download && (!strings.HasPrefix(e.key, "R:") || len(out)+len(e.text) > 64<<10)
 		text, setting := e.text, !e.download && bytes.HasPrefix(e.text, []byte("^XA"))
 		if joins && setting {
 			out, text = out[:len(out)-len("^XZ\n")], text[len("^XA"):]
