@@ -125,7 +125,7 @@ func (l *labelCounter) judge(r labelReading, still time.Duration) (bool, error) 
 		return false, device.Lost("the printer has counted no label: the document is not in ZPL, and the printer may not read its language")
 	case counted < due:
 		return false, device.Lost(fmt.Sprintf("the printer is idle and has counted %d of %d labels", counted, due))
-	case l.lost && counted < due+int64(l.interruptions): // a spoiled label may stand in for one that was canceled
+	case l.lost && (l.bounds.Recalls || counted < due+int64(l.interruptions)): // a spoiled label may stand in for one that was canceled
 		return false, errVanished
 	case counted == due && due > 0 && l.interruptions == 0:
 		return true, nil

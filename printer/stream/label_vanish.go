@@ -54,7 +54,10 @@ func (l *labelPrinter) sight(s zpl.Status) {
 
 // vanished reports whether an answer lacks labels that cannot have printed since the one before, or may have gone with the power.
 func (l *labelPrinter) vanished(now zpl.Status) bool {
-	before, b := l.sighted, &l.bounds
+	before, b := l.sighted, l.bounds
+	if b.Recalls && len(b.batches) == 1 && before.Labels > b.Labels { // the stored format has a quantity of its own
+		b.Labels = before.Labels
+	}
 	elapsed, empty, begun := time.Since(before.asked), !hasLabels(now), b.Labels
 	if !empty {
 		begun = b.begun(now)

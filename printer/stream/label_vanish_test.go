@@ -55,3 +55,14 @@ func TestFewLabelsVanishAtARefill(t *testing.T) {
 		}
 	})
 }
+
+func TestQuantityOfAStoredFormatVanishes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := &labelPrinter{firstAnswer: time.Now().Add(-time.Minute)}
+		l.bounds.Labels, l.bounds.Recalls, l.bounds.batches = 1, true, []int{0}
+		l.sighted = sighting{Status: zpl.Status{Labels: 22}, pace: 1, asked: time.Now().Add(-maxInterval)}
+		if prints, canceled := l.vanished(zpl.Status{Labels: 21}), l.vanished(zpl.Status{}); prints || !canceled {
+			t.Errorf("vanished is %v while it prints, and %v after a cancel", prints, canceled)
+		}
+	})
+}
