@@ -39,6 +39,8 @@ func (t *transition) inDoubt(d *device, last uint32, why string, values ...any) 
 			t.awaitRelease(j) // once the doubt is answered
 		}
 		t.holdInDoubt(d)
+	case policy == "reprint" && t.version >= PaperVersion && j.repeatsBatch():
+		t.holdInDoubt(d)
 	case policy == "reprint":
 		if t.version >= PaperVersion {
 			j.InDoubt.Tries = tries
@@ -64,6 +66,12 @@ const (
 	// cleanRun is how many pieces beyond a doubt show that the device works again.
 	cleanRun = 20
 )
+
+// repeatsBatch reports whether continuing the job could repeat many labels that are out, because their batch prints only whole.
+func (j *job) repeatsBatch() bool {
+	at := j.pieces().after(j.piecesOut())
+	return at.stuck() && at.part > maxSeenAgain || unitOf(&j.Job) == unitFormat && j.Edition >= Edition(PaperVersion)
+}
 
 // failedTries returns how many tries before the current attempt count against a job. None does once the job has left its last
 // doubt well behind. A failover is not the device's fault, so then it is enough that the pieces of that doubt are out.

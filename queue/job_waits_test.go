@@ -63,7 +63,7 @@ func TestDoubtSaysWhatToCount(t *testing.T) {
 		"label 1 of 2: labels":                      {Job: Job{Format: zpl, Pages: 2, Units: 2, Copies: 1}},
 		"label 1 of 3: labels":                      {Job: Job{Format: pdf, Pages: 3, Units: 3, Copies: 1, Planned: true, Stock: unitLabel}},
 
-		"label format 1 of 2: label formats (^XA to ^XZ; one is complete if all its labels are out)": {Job: Job{Format: zpl, Pages: 5, Units: 2, Copies: 1}},
+		"label format 1 of 2: label formats (^XA to ^XZ; one that lacks a label prints again, so throw its labels away)": {Job: Job{Format: zpl, Pages: 5, Units: 2, Copies: 1}},
 	} {
 		j.Id, j.State, j.Reason, j.InDoubt = 7, uint32(Held), reasonInDoubt, &queuepb.Doubt{Id: 3, Copy: 1, From: 1, To: 1, Last: 1}
 		if j.total() > 2 {

@@ -154,7 +154,7 @@ func (j *job) question(whose string) string {
 	fmt.Fprintf(&b, "count %s complete %s", whose, g.Units())
 	switch {
 	case g.Unit == unitFormat:
-		b.WriteString(" (^XA to ^XZ; one is complete if all its labels are out)")
+		b.WriteString(" (^XA to ^XZ; one that lacks a label prints again, so throw its labels away)")
 	case g.Unit == unitCopy:
 		b.WriteString(" of the whole document")
 	case j.Copies > 1:

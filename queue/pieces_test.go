@@ -205,7 +205,7 @@ func TestStopInsideQuantity(t *testing.T) {
 func TestReprintPolicyInsideQuantity(t *testing.T) {
 	for obstacle, want := range map[string]string{
 		"":               "processing 50/500, 50 to 500 are out, from format 1 without 50",
-		"serial-numbers": "processing 0/500, 50 to 500 are out, from format 1 without 0",
+		"serial-numbers": "held 50/500, 50 to 500 are out",
 	} {
 		w := labelWorld(t, "reprint", 1, formats(1, 500, obstacle))
 		w.reaches(0, 50)

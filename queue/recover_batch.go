@@ -55,7 +55,7 @@ func (j *job) likelyOut(seen *queuepb.Drain, last uint32) uint32 {
 	switch {
 	case j.Format == formatTSPL && seen.First > 0 && (end-from > 1 || !j.countsLabels()): // its printer only says that it prints
 		return unknownLabels
-	case seen.Orphaned && unitOf(&j.Job) == unitFormat: // it has quantities that the log does not know
+	case seen.Orphaned && (!j.countsLabels() || end-from == 1 && j.pieces().after(from).obstacle == obstacleStored): // it may make any number
 		return unknownLabels
 	case seen.Orphaned && seen.First == 0 && end-from > last-j.Printed: // nothing has kept the printer from finishing its quantity
 		return max(likely, end)

@@ -51,3 +51,14 @@ func TestQuantityOfAStoredFormatIsNotRepeated(t *testing.T) {
 	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: &queuepb.Drain{First: 30, Gone: 28}})
 	w.is(1, Held, reasonInDoubt)
 }
+
+func TestReprintAsksBeforeRepeatingAWholeBatch(t *testing.T) {
+	w := labelWorld(t, "reprint", 1, formats(1, 10, obstacleStored))
+	w.reaches(0, 7)
+	w.losesPower()
+	w.stands("held 7/10, 7 to 10 are out")
+
+	w = labelWorld(t, "reprint", 1, formats(1, 1, obstacleStored))
+	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: &queuepb.Drain{Orphaned: true}})
+	w.is(1, Held, reasonInDoubt)
+}
