@@ -27,6 +27,7 @@ func (n *Node) run(ctx context.Context, c *consensus.Core) error {
 	n.work.Go(func() { n.writeBatches(background) })
 	n.work.Go(func() { n.watchDisk(background) })
 	n.work.Go(func() { n.watchReads(background) })
+	n.work.Go(func() { n.watchSyncs(background) })
 	n.work.Go(func() { n.pollSilent(background) })
 	n.work.Go(func() { n.keepAuthority(background) })
 	close(n.started)

@@ -31,6 +31,7 @@ type leadership struct {
 	committedBefore uint64
 	// Leadership is not offered to another member again before this tick.
 	asideUntil uint64
+	survey     survey
 }
 
 func (c *Core) beginLeadership() {

@@ -40,6 +40,9 @@ type alarms struct {
 	pages    bool
 	reads    bool
 	starved  bool
+	renderer bool
+	slow     bool // see pace.go
+	printers bool // see reach.go
 	members  string
 	damaged  string
 }
@@ -72,6 +75,9 @@ func (c *Core) sendStatusTo(id uint64) {
 	s := c.status()
 	s.History = c.historyFor(id)
 	c.introduceMembers(id, s)
+	if c.leader == c.id && c.peer(id).version < queue.PaperVersion && s.Health.Shortage >= nodepb.Health_PAGES {
+		s.Health.Shortage = nodepb.Health_NONE // an older program would take it for a full disk, and refuse documents
+	}
 	c.shell.Send(id, Frame{Kind: frameStatus, Urgent: true, Message: s})
 }
 

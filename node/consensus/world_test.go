@@ -59,6 +59,7 @@ type member struct {
 	// stalled keeps batches from being written.
 	stalled bool
 	wrong   time.Duration // its clock minus the true time
+	probing
 }
 
 func newWorld(t *testing.T, size int) *world {
@@ -91,7 +92,7 @@ func (m *member) start() {
 		m.w.cfg(&cfg)
 	}
 	m.log, m.driver = lg, &testDriver{m: m}
-	m.lines = m.lines[:0]
+	m.lines, m.probes = m.lines[:0], nil
 	if m.core, err = New(cfg, lg, m.store, m, m.driver); err != nil {
 		m.w.t.Fatal(err)
 	}
@@ -233,6 +234,7 @@ func (w *world) work() {
 				}
 				busy = true
 			}
+			busy = m.endProbes() || busy
 			if m.fetch != nil {
 				busy = true
 				if err := m.takeSnapshot(); err != nil {

@@ -84,6 +84,9 @@ const (
 	Health_STARVED    Health_Shortage = 4 // the leader's entries do not reach it
 	Health_PAGES      Health_Shortage = 5 // it cannot store rendered pages
 	Health_READS      Health_Shortage = 6 // a read from its disk hangs
+	Health_RENDERER   Health_Shortage = 7 // it cannot start a renderer
+	Health_SLOW       Health_Shortage = 8 // its syncs take much longer than a majority's
+	Health_PRINTERS   Health_Shortage = 9 // it misses devices that others reach
 )
 
 // Enum value maps for Health_Shortage.
@@ -96,6 +99,9 @@ var (
 		4: "STARVED",
 		5: "PAGES",
 		6: "READS",
+		7: "RENDERER",
+		8: "SLOW",
+		9: "PRINTERS",
 	}
 	Health_Shortage_value = map[string]int32{
 		"NONE":       0,
@@ -105,6 +111,9 @@ var (
 		"STARVED":    4,
 		"PAGES":      5,
 		"READS":      6,
+		"RENDERER":   7,
+		"SLOW":       8,
+		"PRINTERS":   9,
 	}
 )
 
@@ -133,6 +142,58 @@ func (x Health_Shortage) Number() protoreflect.EnumNumber {
 // Deprecated: Use Health_Shortage.Descriptor instead.
 func (Health_Shortage) EnumDescriptor() ([]byte, []int) {
 	return file_node_proto_rawDescGZIP(), []int{4, 0}
+}
+
+type Finding_Result int32
+
+const (
+	Finding_MISSED  Finding_Result = 0
+	Finding_REFUSED Finding_Result = 1 // something has answered that it takes no connection
+	Finding_OPEN    Finding_Result = 2
+	Finding_UNTRIED Finding_Result = 3 // a probe could have disturbed a job
+)
+
+// Enum value maps for Finding_Result.
+var (
+	Finding_Result_name = map[int32]string{
+		0: "MISSED",
+		1: "REFUSED",
+		2: "OPEN",
+		3: "UNTRIED",
+	}
+	Finding_Result_value = map[string]int32{
+		"MISSED":  0,
+		"REFUSED": 1,
+		"OPEN":    2,
+		"UNTRIED": 3,
+	}
+)
+
+func (x Finding_Result) Enum() *Finding_Result {
+	p := new(Finding_Result)
+	*p = x
+	return p
+}
+
+func (x Finding_Result) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Finding_Result) Descriptor() protoreflect.EnumDescriptor {
+	return file_node_proto_enumTypes[2].Descriptor()
+}
+
+func (Finding_Result) Type() protoreflect.EnumType {
+	return &file_node_proto_enumTypes[2]
+}
+
+func (x Finding_Result) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Finding_Result.Descriptor instead.
+func (Finding_Result) EnumDescriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{7, 0}
 }
 
 type History_Standing int32
@@ -168,11 +229,11 @@ func (x History_Standing) String() string {
 }
 
 func (History_Standing) Descriptor() protoreflect.EnumDescriptor {
-	return file_node_proto_enumTypes[2].Descriptor()
+	return file_node_proto_enumTypes[3].Descriptor()
 }
 
 func (History_Standing) Type() protoreflect.EnumType {
-	return &file_node_proto_enumTypes[2]
+	return &file_node_proto_enumTypes[3]
 }
 
 func (x History_Standing) Number() protoreflect.EnumNumber {
@@ -181,7 +242,7 @@ func (x History_Standing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use History_Standing.Descriptor instead.
 func (History_Standing) EnumDescriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{6, 0}
+	return file_node_proto_rawDescGZIP(), []int{9, 0}
 }
 
 // Forward carries requests of a member's clients to the leader.
@@ -469,7 +530,13 @@ type Health struct {
 	Leader   uint64          `protobuf:"varint,2,opt,name=leader,proto3" json:"leader,omitempty"`
 	Shortage Health_Shortage `protobuf:"varint,3,opt,name=shortage,proto3,enum=printq.node.v1.Health_Shortage" json:"shortage,omitempty"`
 	// Grows while the leader's entries, or parts of them, arrive at the sender. Missing if its program is too old to tell.
-	Arrivals      *uint64 `protobuf:"varint,8,opt,name=arrivals,proto3,oneof" json:"arrivals,omitempty"`
+	Arrivals *uint64 `protobuf:"varint,8,opt,name=arrivals,proto3,oneof" json:"arrivals,omitempty"`
+	// With PRINTERS: one of them, and the error.
+	Unreached string `protobuf:"bytes,20,opt,name=unreached,proto3" json:"unreached,omitempty"`
+	// How long its syncs have taken lately; 0: not known.
+	SyncNanos int64 `protobuf:"varint,21,opt,name=sync_nanos,json=syncNanos,proto3" json:"sync_nanos,omitempty"`
+	// It has yet to show that it can render and store pages, which it does when the leader cannot.
+	Untested      bool `protobuf:"varint,22,opt,name=untested,proto3" json:"untested,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -532,6 +599,192 @@ func (x *Health) GetArrivals() uint64 {
 	return 0
 }
 
+func (x *Health) GetUnreached() string {
+	if x != nil {
+		return x.Unreached
+	}
+	return ""
+}
+
+func (x *Health) GetSyncNanos() int64 {
+	if x != nil {
+		return x.SyncNanos
+	}
+	return 0
+}
+
+func (x *Health) GetUntested() bool {
+	if x != nil {
+		return x.Untested
+	}
+	return false
+}
+
+// Survey asks a member to probe devices. It answers with Findings of the same number.
+type Survey struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Devices       []uint64               `protobuf:"varint,2,rep,packed,name=devices,proto3" json:"devices,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Survey) Reset() {
+	*x = Survey{}
+	mi := &file_node_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Survey) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Survey) ProtoMessage() {}
+
+func (x *Survey) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Survey.ProtoReflect.Descriptor instead.
+func (*Survey) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Survey) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *Survey) GetDevices() []uint64 {
+	if x != nil {
+		return x.Devices
+	}
+	return nil
+}
+
+type Findings struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Findings      []*Finding             `protobuf:"bytes,2,rep,name=findings,proto3" json:"findings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Findings) Reset() {
+	*x = Findings{}
+	mi := &file_node_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Findings) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Findings) ProtoMessage() {}
+
+func (x *Findings) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Findings.ProtoReflect.Descriptor instead.
+func (*Findings) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Findings) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *Findings) GetFindings() []*Finding {
+	if x != nil {
+		return x.Findings
+	}
+	return nil
+}
+
+type Finding struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
+	Result        Finding_Result         `protobuf:"varint,2,opt,name=result,proto3,enum=printq.node.v1.Finding_Result" json:"result,omitempty"`
+	Error         string                 `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Finding) Reset() {
+	*x = Finding{}
+	mi := &file_node_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Finding) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Finding) ProtoMessage() {}
+
+func (x *Finding) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Finding.ProtoReflect.Descriptor instead.
+func (*Finding) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Finding) GetDevice() uint64 {
+	if x != nil {
+		return x.Device
+	}
+	return 0
+}
+
+func (x *Finding) GetResult() Finding_Result {
+	if x != nil {
+		return x.Result
+	}
+	return Finding_MISSED
+}
+
+func (x *Finding) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
 // Echo finds out whether large messages arrive. One with padding is returned without.
 type Echo struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -543,7 +796,7 @@ type Echo struct {
 
 func (x *Echo) Reset() {
 	*x = Echo{}
-	mi := &file_node_proto_msgTypes[5]
+	mi := &file_node_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -555,7 +808,7 @@ func (x *Echo) String() string {
 func (*Echo) ProtoMessage() {}
 
 func (x *Echo) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[5]
+	mi := &file_node_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -568,7 +821,7 @@ func (x *Echo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Echo.ProtoReflect.Descriptor instead.
 func (*Echo) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{5}
+	return file_node_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Echo) GetNumber() uint64 {
@@ -612,7 +865,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_node_proto_msgTypes[6]
+	mi := &file_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -624,7 +877,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[6]
+	mi := &file_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -637,7 +890,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{6}
+	return file_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *History) GetSession() uint64 {
@@ -731,7 +984,7 @@ type Promise struct {
 
 func (x *Promise) Reset() {
 	*x = Promise{}
-	mi := &file_node_proto_msgTypes[7]
+	mi := &file_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -743,7 +996,7 @@ func (x *Promise) String() string {
 func (*Promise) ProtoMessage() {}
 
 func (x *Promise) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[7]
+	mi := &file_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -756,7 +1009,7 @@ func (x *Promise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promise.ProtoReflect.Descriptor instead.
 func (*Promise) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{7}
+	return file_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Promise) GetMember() uint64 {
@@ -798,7 +1051,7 @@ type Promises struct {
 
 func (x *Promises) Reset() {
 	*x = Promises{}
-	mi := &file_node_proto_msgTypes[8]
+	mi := &file_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -810,7 +1063,7 @@ func (x *Promises) String() string {
 func (*Promises) ProtoMessage() {}
 
 func (x *Promises) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[8]
+	mi := &file_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -823,7 +1076,7 @@ func (x *Promises) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promises.ProtoReflect.Descriptor instead.
 func (*Promises) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{8}
+	return file_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Promises) GetCluster() string {
@@ -852,7 +1105,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_node_proto_msgTypes[9]
+	mi := &file_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -864,7 +1117,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[9]
+	mi := &file_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -877,7 +1130,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{9}
+	return file_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Checkpoint) GetIndex() uint64 {
@@ -911,7 +1164,7 @@ type AskStatus struct {
 
 func (x *AskStatus) Reset() {
 	*x = AskStatus{}
-	mi := &file_node_proto_msgTypes[10]
+	mi := &file_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -923,7 +1176,7 @@ func (x *AskStatus) String() string {
 func (*AskStatus) ProtoMessage() {}
 
 func (x *AskStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[10]
+	mi := &file_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -936,7 +1189,7 @@ func (x *AskStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskStatus.ProtoReflect.Descriptor instead.
 func (*AskStatus) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{10}
+	return file_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *AskStatus) GetApplied() uint64 {
@@ -956,7 +1209,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_node_proto_msgTypes[11]
+	mi := &file_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -968,7 +1221,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[11]
+	mi := &file_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -981,7 +1234,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{11}
+	return file_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Transfer) GetTo() uint64 {
@@ -1001,7 +1254,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_node_proto_msgTypes[12]
+	mi := &file_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1013,7 +1266,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[12]
+	mi := &file_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1026,7 +1279,7 @@ func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotResult.ProtoReflect.Descriptor instead.
 func (*SnapshotResult) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{12}
+	return file_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *SnapshotResult) GetInstalled() bool {
@@ -1051,7 +1304,7 @@ type SnapshotHeader struct {
 
 func (x *SnapshotHeader) Reset() {
 	*x = SnapshotHeader{}
-	mi := &file_node_proto_msgTypes[13]
+	mi := &file_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1063,7 +1316,7 @@ func (x *SnapshotHeader) String() string {
 func (*SnapshotHeader) ProtoMessage() {}
 
 func (x *SnapshotHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[13]
+	mi := &file_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1076,7 +1329,7 @@ func (x *SnapshotHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotHeader.ProtoReflect.Descriptor instead.
 func (*SnapshotHeader) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{13}
+	return file_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SnapshotHeader) GetIndex() uint64 {
@@ -1131,7 +1384,7 @@ type DocumentRequest struct {
 
 func (x *DocumentRequest) Reset() {
 	*x = DocumentRequest{}
-	mi := &file_node_proto_msgTypes[14]
+	mi := &file_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1143,7 +1396,7 @@ func (x *DocumentRequest) String() string {
 func (*DocumentRequest) ProtoMessage() {}
 
 func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[14]
+	mi := &file_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1156,7 +1409,7 @@ func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentRequest.ProtoReflect.Descriptor instead.
 func (*DocumentRequest) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{14}
+	return file_node_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *DocumentRequest) GetExtents() []*Extent {
@@ -1178,7 +1431,7 @@ type Extent struct {
 
 func (x *Extent) Reset() {
 	*x = Extent{}
-	mi := &file_node_proto_msgTypes[15]
+	mi := &file_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1190,7 +1443,7 @@ func (x *Extent) String() string {
 func (*Extent) ProtoMessage() {}
 
 func (x *Extent) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[15]
+	mi := &file_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1203,7 +1456,7 @@ func (x *Extent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Extent.ProtoReflect.Descriptor instead.
 func (*Extent) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{15}
+	return file_node_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Extent) GetIndex() uint64 {
@@ -1237,7 +1490,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_node_proto_msgTypes[16]
+	mi := &file_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1249,7 +1502,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[16]
+	mi := &file_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1262,7 +1515,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{16}
+	return file_node_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Lines) GetLines() []*Line {
@@ -1286,7 +1539,7 @@ type Line struct {
 
 func (x *Line) Reset() {
 	*x = Line{}
-	mi := &file_node_proto_msgTypes[17]
+	mi := &file_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1298,7 +1551,7 @@ func (x *Line) String() string {
 func (*Line) ProtoMessage() {}
 
 func (x *Line) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[17]
+	mi := &file_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1311,7 +1564,7 @@ func (x *Line) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Line.ProtoReflect.Descriptor instead.
 func (*Line) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{17}
+	return file_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Line) GetSeq() uint64 {
@@ -1372,12 +1625,16 @@ const file_node_proto_rawDesc = "" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
 	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
 	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\x12\x1a\n" +
-	"\bsoftware\x18\t \x01(\tR\bsoftware\"\x87\x02\n" +
+	"\bsoftware\x18\t \x01(\tR\bsoftware\"\x87\x03\n" +
 	"\x06Health\x12\x1a\n" +
 	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +
 	"\bshortage\x18\x03 \x01(\x0e2\x1f.printq.node.v1.Health.ShortageR\bshortage\x12\x1f\n" +
-	"\barrivals\x18\b \x01(\x04H\x00R\barrivals\x88\x01\x01\"^\n" +
+	"\barrivals\x18\b \x01(\x04H\x00R\barrivals\x88\x01\x01\x12\x1c\n" +
+	"\tunreached\x18\x14 \x01(\tR\tunreached\x12\x1d\n" +
+	"\n" +
+	"sync_nanos\x18\x15 \x01(\x03R\tsyncNanos\x12\x1a\n" +
+	"\buntested\x18\x16 \x01(\bR\buntested\"\x84\x01\n" +
 	"\bShortage\x12\b\n" +
 	"\x04NONE\x10\x00\x12\b\n" +
 	"\x04DISK\x10\x01\x12\x0e\n" +
@@ -1386,8 +1643,27 @@ const file_node_proto_rawDesc = "" +
 	"\aSTALLED\x10\x03\x12\v\n" +
 	"\aSTARVED\x10\x04\x12\t\n" +
 	"\x05PAGES\x10\x05\x12\t\n" +
-	"\x05READS\x10\x06B\v\n" +
-	"\t_arrivals\"8\n" +
+	"\x05READS\x10\x06\x12\f\n" +
+	"\bRENDERER\x10\a\x12\b\n" +
+	"\x04SLOW\x10\b\x12\f\n" +
+	"\bPRINTERS\x10\tB\v\n" +
+	"\t_arrivals\":\n" +
+	"\x06Survey\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +
+	"\adevices\x18\x02 \x03(\x04R\adevices\"W\n" +
+	"\bFindings\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x123\n" +
+	"\bfindings\x18\x02 \x03(\v2\x17.printq.node.v1.FindingR\bfindings\"\xa9\x01\n" +
+	"\aFinding\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\x04R\x06device\x126\n" +
+	"\x06result\x18\x02 \x01(\x0e2\x1e.printq.node.v1.Finding.ResultR\x06result\x12\x14\n" +
+	"\x05error\x18\x03 \x01(\tR\x05error\"8\n" +
+	"\x06Result\x12\n" +
+	"\n" +
+	"\x06MISSED\x10\x00\x12\v\n" +
+	"\aREFUSED\x10\x01\x12\b\n" +
+	"\x04OPEN\x10\x02\x12\v\n" +
+	"\aUNTRIED\x10\x03\"8\n" +
 	"\x04Echo\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +
 	"\apadding\x18\x02 \x01(\fR\apadding\"\x91\x03\n" +
@@ -1461,48 +1737,54 @@ func file_node_proto_rawDescGZIP() []byte {
 	return file_node_proto_rawDescData
 }
 
-var file_node_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_node_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
+var file_node_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
+var file_node_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_node_proto_goTypes = []any{
 	(Refused_Reason)(0),     // 0: printq.node.v1.Refused.Reason
 	(Health_Shortage)(0),    // 1: printq.node.v1.Health.Shortage
-	(History_Standing)(0),   // 2: printq.node.v1.History.Standing
-	(*Forward)(nil),         // 3: printq.node.v1.Forward
-	(*Request)(nil),         // 4: printq.node.v1.Request
-	(*Refused)(nil),         // 5: printq.node.v1.Refused
-	(*Status)(nil),          // 6: printq.node.v1.Status
-	(*Health)(nil),          // 7: printq.node.v1.Health
-	(*Echo)(nil),            // 8: printq.node.v1.Echo
-	(*History)(nil),         // 9: printq.node.v1.History
-	(*Promise)(nil),         // 10: printq.node.v1.Promise
-	(*Promises)(nil),        // 11: printq.node.v1.Promises
-	(*Checkpoint)(nil),      // 12: printq.node.v1.Checkpoint
-	(*AskStatus)(nil),       // 13: printq.node.v1.AskStatus
-	(*Transfer)(nil),        // 14: printq.node.v1.Transfer
-	(*SnapshotResult)(nil),  // 15: printq.node.v1.SnapshotResult
-	(*SnapshotHeader)(nil),  // 16: printq.node.v1.SnapshotHeader
-	(*DocumentRequest)(nil), // 17: printq.node.v1.DocumentRequest
-	(*Extent)(nil),          // 18: printq.node.v1.Extent
-	(*Lines)(nil),           // 19: printq.node.v1.Lines
-	(*Line)(nil),            // 20: printq.node.v1.Line
+	(Finding_Result)(0),     // 2: printq.node.v1.Finding.Result
+	(History_Standing)(0),   // 3: printq.node.v1.History.Standing
+	(*Forward)(nil),         // 4: printq.node.v1.Forward
+	(*Request)(nil),         // 5: printq.node.v1.Request
+	(*Refused)(nil),         // 6: printq.node.v1.Refused
+	(*Status)(nil),          // 7: printq.node.v1.Status
+	(*Health)(nil),          // 8: printq.node.v1.Health
+	(*Survey)(nil),          // 9: printq.node.v1.Survey
+	(*Findings)(nil),        // 10: printq.node.v1.Findings
+	(*Finding)(nil),         // 11: printq.node.v1.Finding
+	(*Echo)(nil),            // 12: printq.node.v1.Echo
+	(*History)(nil),         // 13: printq.node.v1.History
+	(*Promise)(nil),         // 14: printq.node.v1.Promise
+	(*Promises)(nil),        // 15: printq.node.v1.Promises
+	(*Checkpoint)(nil),      // 16: printq.node.v1.Checkpoint
+	(*AskStatus)(nil),       // 17: printq.node.v1.AskStatus
+	(*Transfer)(nil),        // 18: printq.node.v1.Transfer
+	(*SnapshotResult)(nil),  // 19: printq.node.v1.SnapshotResult
+	(*SnapshotHeader)(nil),  // 20: printq.node.v1.SnapshotHeader
+	(*DocumentRequest)(nil), // 21: printq.node.v1.DocumentRequest
+	(*Extent)(nil),          // 22: printq.node.v1.Extent
+	(*Lines)(nil),           // 23: printq.node.v1.Lines
+	(*Line)(nil),            // 24: printq.node.v1.Line
 }
 var file_node_proto_depIdxs = []int32{
-	4,  // 0: printq.node.v1.Forward.requests:type_name -> printq.node.v1.Request
+	5,  // 0: printq.node.v1.Forward.requests:type_name -> printq.node.v1.Request
 	0,  // 1: printq.node.v1.Refused.reason:type_name -> printq.node.v1.Refused.Reason
-	12, // 2: printq.node.v1.Status.checkpoint:type_name -> printq.node.v1.Checkpoint
-	9,  // 3: printq.node.v1.Status.history:type_name -> printq.node.v1.History
-	7,  // 4: printq.node.v1.Status.health:type_name -> printq.node.v1.Health
+	16, // 2: printq.node.v1.Status.checkpoint:type_name -> printq.node.v1.Checkpoint
+	13, // 3: printq.node.v1.Status.history:type_name -> printq.node.v1.History
+	8,  // 4: printq.node.v1.Status.health:type_name -> printq.node.v1.Health
 	1,  // 5: printq.node.v1.Health.shortage:type_name -> printq.node.v1.Health.Shortage
-	2,  // 6: printq.node.v1.History.standing:type_name -> printq.node.v1.History.Standing
-	10, // 7: printq.node.v1.History.promises:type_name -> printq.node.v1.Promise
-	10, // 8: printq.node.v1.Promises.promises:type_name -> printq.node.v1.Promise
-	18, // 9: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
-	20, // 10: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
-	11, // [11:11] is the sub-list for method output_type
-	11, // [11:11] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	11, // 6: printq.node.v1.Findings.findings:type_name -> printq.node.v1.Finding
+	2,  // 7: printq.node.v1.Finding.result:type_name -> printq.node.v1.Finding.Result
+	3,  // 8: printq.node.v1.History.standing:type_name -> printq.node.v1.History.Standing
+	14, // 9: printq.node.v1.History.promises:type_name -> printq.node.v1.Promise
+	14, // 10: printq.node.v1.Promises.promises:type_name -> printq.node.v1.Promise
+	22, // 11: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
+	24, // 12: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
+	13, // [13:13] is the sub-list for method output_type
+	13, // [13:13] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_node_proto_init() }
@@ -1516,8 +1798,8 @@ func file_node_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_node_proto_rawDesc), len(file_node_proto_rawDesc)),
-			NumEnums:      3,
-			NumMessages:   18,
+			NumEnums:      4,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

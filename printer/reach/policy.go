@@ -19,6 +19,7 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // ErrForbidden means that the flags of this member do not let it use a device. The wrapping error says which flag would.
@@ -56,6 +57,7 @@ type Policy struct {
 	unlimited bool
 	own       ownAddresses
 	turns     turns
+	stats     sync.Map // of paths, each with its pendingStat
 
 	site    string  // of a policy that At has made; else empty
 	forward Forward // with site
