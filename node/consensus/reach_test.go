@@ -153,7 +153,7 @@ func TestFaultThatFollowsTheLeader(t *testing.T) {
 	}
 	term := leader.core.term
 	w.run(1200 * statusTicks)
-	if n := w.leader().core.term - term; n > 18 {
+	if n := w.leader().core.term - term; n > 12 {
 		t.Errorf("%d handovers in 20 minutes", n)
 	}
 }

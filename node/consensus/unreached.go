@@ -13,8 +13,9 @@ import (
 const (
 	// recheckTicks is the time between two tries of what has made a member unfit.
 	recheckTicks = 5 * statusTicks
-	// The time for which a member does not hand over for printers again doubles from firstHold to maxHold.
+	// The time for which a member does not hand over for printers again grows by holdFactor from firstHold to maxHold.
 	firstHold, maxHold = 10 * statusTicks, 3600 * statusTicks
+	holdFactor         = 8
 )
 
 // unreached is the shortage of a member that has missed devices which others reach. It outlasts the member's leadership.
@@ -27,12 +28,13 @@ type unreached struct {
 	hold, heldUntil uint64 // ticks
 }
 
-// holdDown slows down the handovers that a fault would cause if it followed the leader around.
+// holdDown slows down the handovers that a fault would cause if it followed the leader around. One that stays with this
+// member ends the hold.
 func (u *unreached) holdDown(now uint64) {
-	if now > u.heldUntil+6*u.hold {
+	if now > u.heldUntil+maxHold {
 		u.hold = 0
 	}
-	u.hold = min(max(2*u.hold, firstHold), maxHold)
+	u.hold = min(max(holdFactor*u.hold, firstHold), maxHold)
 	u.heldUntil = now + u.hold
 }
 
@@ -59,6 +61,7 @@ func (c *Core) recheckUnreached() {
 		return
 	}
 	asked := slices.Sorted(maps.Keys(u.devices))
+	follows := c.leader != c.id
 	c.probe(&u.probing, asked, func(found []*nodepb.Finding) {
 		found = slices.DeleteFunc(found, func(f *nodepb.Finding) bool { return f.GetResult() == nodepb.Finding_OPEN || c.isOff(f.GetDevice()) })
 		for _, d := range asked {
@@ -69,6 +72,9 @@ func (c *Core) recheckUnreached() {
 		for _, f := range found {
 			c.noteUnreached(f)
 		}
+		if follows && len(found) > 0 {
+			u.hold, u.heldUntil = 0, 0
+		}
 		c.setShortage(&c.alarms.printers, len(u.devices) > 0)
 	})
 }
@@ -76,6 +82,6 @@ func (c *Core) recheckUnreached() {
 // isOff reports whether a device has answered another leader, and no longer does.
 func (c *Core) isOff(device uint64) bool {
 	d := c.queue.Drive(device)
-	return c.leader != c.id && d.Resumed && d.Token.Term == c.term && c.ticks > c.unreached.heldUntil &&
+	return c.leader != c.id && d.Resumed && d.Token.Term == c.term &&
 		(d.Reason == queue.Offline || slices.Contains(d.Condition.GetReasons(), queue.Offline))
 }
