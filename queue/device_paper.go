@@ -1,6 +1,10 @@
 package queue
 
-import "printq/queue/queuepb"
+import (
+	"slices"
+
+	"printq/queue/queuepb"
+)
 
 // This file remembers what has happened to the paper in a device, for a later attempt or leader.
 
@@ -15,13 +19,19 @@ func (t *transition) noteJam(d *device) {
 	}
 }
 
+// maxFill is the most that a driver adds to a document that ends inside an image.
+const maxFill = 1 << 20
+
 // noteTorn records whether the attempt that ends now may leave a part of a receipt on the roll.
 func (t *transition) noteTorn(d *device, a *queuepb.Attempt) {
 	switch {
 	case t.version < PaperVersion:
 	case a.Outcome == reasonInDoubt:
 		d.Torn = true
-		if j := d.job; j.Format == formatReceipt || j.Format == "application/octet-stream" {
+		switch j := d.job; {
+		case j.Format == "application/octet-stream", j.Format == formatReceipt && slices.ContainsFunc(j.Warnings, unfinished):
+			d.TornBytes = max(d.TornBytes, uint64(j.Bytes)+maxFill)
+		case j.Format == formatReceipt:
 			d.TornBytes = max(d.TornBytes, uint64(j.Bytes))
 		}
 	case a.Printed > a.From:

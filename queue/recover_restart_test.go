@@ -103,18 +103,24 @@ func TestWatcher(t *testing.T) {
 }
 
 func TestNextJobKnowsTheSizeOfATornReceipt(t *testing.T) {
-	w := newWorld(t)
-	w.raise(Version)
-	w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}, InDoubt: "skip"}))
-	w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
-	receipt := submitPages("p", 1, 1, 1)
-	receipt.GetSubmit().Format = "application/octet-stream"
-	size := int64(w.job(w.send(receipt)).Bytes)
-	w.send(submitPages("p", 1, 1, 1))
-	must(t, w.intends(1, &queuepb.Intent{Units: 1}))
-	w.epoch++
-	w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
-	if next := w.Drive(1).Work; size == 0 || !next.Torn || next.TornBytes != size {
-		t.Errorf("%+v, want %d torn bytes", next, size)
+	for _, c := range []struct {
+		format, warning string
+		fill            int64
+	}{{formatReceipt, "other", 0}, {formatReceipt, "document-unfinished", 1 << 20}, {"application/octet-stream", "other", 1 << 20}} {
+		w := newWorld(t)
+		w.raise(Version)
+		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}, InDoubt: "skip"}))
+		w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
+		receipt := submitPages("p", 1, 1, 1)
+		receipt.GetSubmit().Format = c.format
+		receipt.GetSubmit().Intake = &queuepb.Intake{Edition: 4, Warnings: []*queuepb.Warning{{Code: c.warning, Message: "m"}}}
+		size := int64(w.job(w.send(receipt)).Bytes)
+		w.send(submitPages("p", 1, 1, 1))
+		must(t, w.intends(1, &queuepb.Intent{Units: 1}))
+		w.epoch++
+		w.answers(1, &queuepb.Resume{Class: uint32(Blind)})
+		if next := w.Drive(1).Work; size == 0 || !next.Torn || next.TornBytes != size+c.fill {
+			t.Errorf("%v: %d torn bytes, want %d", c, next.TornBytes, size+c.fill)
+		}
 	}
 }

@@ -42,7 +42,7 @@ type Found struct {
 	Separable bool
 	// Portfolio is set for a PDF whose pages are only a cover for embedded files.
 	Portfolio bool
-	// Unfinished is set if the last label, or an EPS figure, lacks the end that makes the printer print it.
+	// Unfinished is set if the last label, or an EPS figure, lacks the end that makes the printer print it, or a receipt ends inside an image.
 	Unfinished bool
 	// Unconfirmed is set if the document is in none of the device's known languages, but may print all the same. It completes
 	// the sentence "it is …". The format is then OctetStream, so the device gets the bytes unchanged.
@@ -167,6 +167,11 @@ func (f *Found) noteFlaws(s scanner, head, tail []byte) {
 		f.Portfolio = s.(*whole).count.(*pdfCounter).portfolio
 	case ZPL:
 		f.Unfinished = s.(*labelScanner).unfinished()
+	case ESCPOS:
+		if w, ok := s.(*whole); ok {
+			c, ok := w.count.(*receiptCounter)
+			f.Unfinished = ok && c.InImage()
+		}
 	case EPL, TSPL:
 		f.Unfinished = openPrintCommand.Match(tail[max(0, len(tail)-64):])
 		if c, ok := s.(*whole).count.(*lineCounter); ok {
