@@ -34,6 +34,7 @@ var decided = []string{
 	"./node.(*Node).SetPagesUnwritable",
 	"./node/consensus.(*Core).Arriving",
 	"./node/consensus.(*Core).SetPagesUnwritable",
+	"./node/consensus.ClusterStatus.ClockCorrection",
 	"./node/consensus.(*Core).SetReadHangs",
 	"./node/consensus.JobStatus.Acknowledged",
 	"./node/consensus.JobStatus.LeftOut",

@@ -142,7 +142,7 @@ func (c *cluster) keepsDeadlines(p *press.Press) {
 	c.prints(p)
 }
 
-// hasTrueTime checks that a new job has the true time, and that invitations and short-lived tokens can be made.
+// hasTrueTime checks that a new job has the true time, and that invitations, pins and short-lived tokens can be made.
 func (c *cluster) hasTrueTime(p *press.Press) {
 	c.T.Helper()
 	const skew = 10 * time.Second
@@ -151,8 +151,25 @@ func (c *cluster) hasTrueTime(p *press.Press) {
 		c.T.Errorf("a job that was submitted at %v has the time %v", before, at)
 	}
 	c.prints(p)
-	c.post("/v1/members", api.Invite{})
+	var invitation api.Invitation
+	must(c.T, c.first.Call(c.ctx, http.MethodPost, "/v1/members", api.Invite{}, &invitation))
+	if left := time.Until(invitation.Expires); left < 0 || left > 2*day {
+		c.T.Errorf("an invitation expires in %v", left)
+	}
+	c.pins()
 	c.post("/v1/tokens", api.NewToken{Name: "shift", Roles: []string{"admin"}, Expires: time.Now().Add(12 * time.Hour)})
+}
+
+// pins checks that the first host pins and unpins leadership, whatever its own clock says.
+func (c *cluster) pins() {
+	c.T.Helper()
+	for _, lasts := range []string{"1h", "0s"} {
+		var v api.Cluster
+		must(c.T, c.first.Call(c.ctx, http.MethodPost, "/v1/leader/pin", api.Pin{Lasts: lasts}, &v))
+		if v.Pinned.IsZero() != (lasts == "0s") {
+			c.T.Errorf("a pin for %s lasts until %v", lasts, v.Pinned)
+		}
+	}
 }
 
 // awaitSetBack reads the audit log from its first line, which must still be there.
