@@ -55,6 +55,8 @@ type Plan struct {
 	// Transcript asks for the text of the run.
 	Transcript bool
 
+	script func(*World) // a test's own faults and checks; nil: none
+
 	narrowAt time.Duration // see startNarrowing; 0: never
 
 	careless bool // some answers count more than was sent

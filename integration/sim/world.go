@@ -203,6 +203,9 @@ func (w *World) run() {
 	w.after(time.Second, w.watchLearners)
 	w.startSites()
 	w.startNarrowing()
+	if w.plan.script != nil {
+		w.plan.script(w)
+	}
 	w.runUntil(w.plan.Length)
 	if w.rollback != nil {
 		w.finishRollback()

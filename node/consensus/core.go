@@ -119,6 +119,7 @@ type Core struct {
 	answering bool               // it probes for a survey
 	ledUntil  map[uint64]Instant // by term, when its leader was last heard
 	clock     clock
+	contact   contact
 	peers     map[uint64]*peer
 	greetedAt uint64 // the tick at which a member last connected
 	alarms    alarms
@@ -152,7 +153,10 @@ func New(cfg Config, log Log, store Store, shell Shell, driver Driver) (*Core, e
 	if err := c.load(); err != nil {
 		return nil, err
 	}
-	var err error
+	err := c.checkLogEnd()
+	if err != nil {
+		return nil, err
+	}
 	c.raft, err = raft.NewRawNode(&raft.Config{
 		ID: c.id, ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks,
 		Storage: storage{c}, Applied: c.applied.Index,
@@ -220,6 +224,7 @@ func (c *Core) Tick(now Instant) error {
 	}
 	c.resend()
 	c.retryReads()
+	c.noteContact()
 	c.reportSnapshots()
 	c.tickTransfer()
 	c.keepTime()
