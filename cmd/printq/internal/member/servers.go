@@ -55,7 +55,7 @@ func (m *Member) newHTTPServer() error {
 		MaxDocument: m.MaxDocument, AllowedHosts: m.hostNames(), AllowedOrigins: m.Origins, TLS: m.clientTLS(),
 		Detect: detection.Detect, DetectAtSite: detection.DetectAtSite, SiteConnections: m.sites.Connections,
 		SessionEndsWithBrowser: m.SessionEndsWithBrowser,
-		Insecure:               m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, conditionMetrics{m.node.Conditions}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}, tunnelMetric(m.sites)},
+		Insecure:               m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, conditionMetrics{m.node.Conditions}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}, tunnelMetric(m.sites), &m.expiries},
 		Tunnels: m.sites, Notifier: m.notifier, OpenID: openID, Version: m.Version, Logger: m.logger,
 	})
 	return err
@@ -70,13 +70,14 @@ type servedNode struct {
 // Ready is node.Node's, but waits for the failover ports.
 func (n servedNode) Ready() error { return cmp.Or(n.watchedNode.Ready(), n.member.failover.ready()) }
 
-// Cluster is node.Node's, with alarms about ports that cannot be opened, refused raw jobs, the directory and failing notifications.
+// Cluster is node.Node's, with alarms about ports that cannot be opened, refused raw jobs, the directory, failing notifications and expiry.
 func (n servedNode) Cluster() node.ClusterStatus {
 	s := n.watchedNode.Cluster()
 	s.Alarms = append(s.Alarms, n.member.failover.alarms()...)
 	s.Alarms = append(s.Alarms, rawAlarms(n.member.rawRefusals(), time.Now())...)
 	s.Alarms = append(s.Alarms, n.member.access.Alarms()...)
 	s.Alarms = append(s.Alarms, n.member.notifier.Alarms()...)
+	s.Alarms = append(s.Alarms, n.member.expiries.alarms()...)
 	return s
 }
 
@@ -154,6 +155,7 @@ func (m *Member) serveClients(ctx context.Context) error {
 	group.Go(func() error { m.certificate.watch(ctx); return nil })
 	group.Go(func() error { return m.serveAdministrator(ctx) })
 	group.Go(func() error { m.access.WatchDirectory(ctx); return nil })
+	group.Go(func() error { m.watchExpiries(ctx); return nil })
 	group.Go(func() error { m.advertise(ctx); return nil })
 	err := group.Wait()
 	stopRecording()
