@@ -73,6 +73,7 @@ func (c *cluster) setUp(t *testing.T, binary string) {
 	c.bridge = fmt.Sprint("lan", c.subnet)
 	// Without an address of its own, a bridge changes it as ports are added.
 	must(t, shell("ip link add %s address 02:00:00:00:00:01 type bridge; ip addr add %s/24 dev %[1]s; ip link set %[1]s up", c.bridge, c.ip(gateway)))
+	t.Cleanup(func() { must(t, shell("ip link del %s", c.bridge)) })
 	for _, m := range c.Members {
 		c.hosts = append(c.hosts, c.newHost(m, binary))
 	}

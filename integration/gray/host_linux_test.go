@@ -65,10 +65,11 @@ func (h *host) path(elem ...string) string {
 
 func (h *host) pid() int { return h.Process.Cmd.Process.Pid }
 
-// firewall adds a rule for the packets that the host sends.
+// firewall adds a rule for the connections that the host opens from now on. One that was cut would occupy its emulated printer,
+// which has no idle timeout.
 func (h *host) firewall(rule string) {
 	h.t.Helper()
-	h.run("nft 'add table ip f; add chain ip f out { type filter hook output priority 0; }; add rule ip f out %s'", rule)
+	h.run("nft 'add table ip f; add chain ip f out { type filter hook output priority 0; }; add rule ip f out tcp flags syn %s'", rule)
 }
 
 // overwrite changes a file in place.
