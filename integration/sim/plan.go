@@ -58,6 +58,7 @@ type Plan struct {
 	script func(*World) // a test's own faults and checks; nil: none
 
 	narrowAt time.Duration // see startNarrowing; 0: never
+	floodAt  time.Duration // see flood; 0: never
 
 	careless bool // some answers count more than was sent
 	mixed    bool // the first tray reads only text

@@ -202,6 +202,7 @@ func (w *World) run() {
 	w.after(time.Second, w.watchStalls)
 	w.after(time.Second, w.watchLearners)
 	w.startSites()
+	w.startFlood()
 	w.startNarrowing()
 	if w.plan.script != nil {
 		w.plan.script(w)

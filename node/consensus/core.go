@@ -113,6 +113,8 @@ type Core struct {
 	failover  failover
 	stall     stall
 	pace      pace
+	space     space
+	linesCut  bool // see SetLinesCut
 	selfTest  selfTest
 	unreached unreached
 	surveys   uint64             // steps that this member has begun
@@ -230,6 +232,9 @@ func (c *Core) Tick(now Instant) error {
 	c.keepTime()
 	c.watchEntries()
 	c.testSelf()
+	if err := c.watchSpace(); err != nil {
+		return err
+	}
 	c.relieve()
 	if c.ticks%statusTicks == 0 {
 		c.sendStatus()

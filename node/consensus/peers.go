@@ -197,14 +197,12 @@ func (c *Core) SetDamaged(what string) { c.alarms.damaged = what }
 func (c *Core) Alarms() (texts []string) {
 	a := c.alarms
 	texts = c.historyAlarms()
-	if a.lowDisk {
-		texts = append(texts, "disk space is low: this member refuses new documents until some is freed")
-	}
+	texts = slices.Concat(texts, c.spaceAlarms(), c.lineAlarms())
 	if a.overfull {
 		texts = append(texts, "too many files are open: this member refuses new documents until fewer are, or its limit is raised (LimitNOFILE, ulimit -n)")
 	}
 	texts = append(texts, c.unfitAlarms()...)
-	if c.lead.active && refusesDocuments(c.shortage()) && len(c.Others()) > 0 && len(c.heirs()) == 0 {
+	if c.lead.active && refusesDocuments(c.shortage()) && (c.spaceHindrance() == nil || c.pinned()) && len(c.Others()) > 0 && len(c.heirs()) == 0 {
 		texts = append(texts, c.whyNoHeir())
 	}
 	texts = append(texts, c.clockAlarms()...)

@@ -94,6 +94,9 @@ func (c *Core) heirs() []uint64 {
 		return nil
 	}
 	return filter(c.eligible(), func(id uint64) bool {
+		if own == nodepb.Health_DISK && c.roomToAccept(id).any < 0 { // it has yet to get what is on its way
+			return false
+		}
 		if showsOnlyAtWork(own) && c.healthOf(id).GetUntested() {
 			return false
 		}
@@ -128,6 +131,9 @@ func (c *Core) electable(id uint64) bool {
 func (c *Core) fitToLead(id uint64) bool { return c.ticks >= c.peer(id).fitAt && c.electable(id) }
 
 func (c *Core) whyNoHeir() string {
+	if c.spaceHindrance() != nil {
+		return "this member leads although its disk space is low, because leadership is pinned: printq leader unpin"
+	}
 	if c.pinned() {
 		return "no member accepts documents while this one leads, and leadership is pinned: printq leader unpin"
 	}
@@ -143,7 +149,7 @@ func (c *Core) WouldHandBack(id uint64) bool {
 // none. The error is ErrNoQuorum if the member is cut off or entries do not pass, and ErrDiskFull or ErrOpenFiles if
 // documents are refused. A member that is otherwise unfit has a hindrance while a fit one leads.
 func (c *Core) Hindrance() error {
-	switch {
+	switch short := c.spaceHindrance(); {
 	case c.othersLeader() != 0:
 		return fmt.Errorf("%w: this member is cut off: the others have a leader, whose messages do not arrive here", ErrNoQuorum)
 	case c.leader == 0:
@@ -154,6 +160,8 @@ func (c *Core) Hindrance() error {
 		return fmt.Errorf("%w: %s", ErrNoQuorum, c.whyUnfit(c.id))
 	case c.shortageOf(c.leader) == nodepb.Health_STALLED:
 		return fmt.Errorf("%w: %s", ErrNoQuorum, c.whyUnfit(c.leader))
+	case short != nil:
+		return short
 	case refusesDocuments(c.shortageOf(c.leader)):
 		return fmt.Errorf("%w: %w on the leader", ErrLeaderRefuses, shortageError(c.shortageOf(c.leader)))
 	case refusesDocuments(c.shortage()):

@@ -110,11 +110,11 @@ const proxySilence = time.Minute
 // newFailoverPorts gives the ports of print protocols their servers.
 func (m *Member) newFailoverPorts() error {
 	m.failover = &failoverPorts{probe: m.probe, logger: m.logger}
-	add := func(addr net.Addr, protocol string, mute bool, silence time.Duration, serve func(context.Context, net.Listener) error) {
+	add := func(addr net.Addr, protocol, rawPrinter string, silence time.Duration, serve func(context.Context, net.Listener) error) {
 		if addr == nil {
 			return
 		}
-		m.failover.add(&failoverPort{protocol: protocol, mute: mute, serve: serve, listen: func() (net.Listener, error) {
+		m.failover.add(&failoverPort{protocol: protocol, mute: rawPrinter != "", printer: rawPrinter, serve: serve, listen: func() (net.Listener, error) {
 			l, err := net.Listen("tcp", addr.String())
 			if err != nil {
 				return nil, err
@@ -122,15 +122,15 @@ func (m *Member) newFailoverPorts() error {
 			return proxy.Listen(l, m.proxies, silence, m.logger), nil
 		}})
 	}
-	add(m.ports.ipp, "ipp", false, proxySilence, m.http.Serve)
-	add(m.ports.ipps, "ipps", false, proxySilence, m.http.Serve)
-	add(m.ports.lpd, "lpd", false, proxySilence, m.lpd.Serve)
+	add(m.ports.ipp, "ipp", "", proxySilence, m.http.Serve)
+	add(m.ports.ipps, "ipps", "", proxySilence, m.http.Serve)
+	add(m.ports.lpd, "lpd", "", proxySilence, m.lpd.Serve)
 	for i, addr := range m.ports.raw {
 		silence := proxySilence
 		if m.Raw[i].End != "" {
 			silence = raw.BetweenJobs
 		}
-		add(addr, "raw documents for "+m.Raw[i].Printer, true, silence, m.raw[i].Serve)
+		add(addr, "raw documents for "+m.Raw[i].Printer, m.Raw[i].Printer, silence, m.raw[i].Serve)
 	}
 	return nil
 }
