@@ -57,7 +57,9 @@ func (w *World) watchReaders(faulty *member, seq uint64, since time.Duration) {
 
 func cutOffForGood(w *World, m *member) { w.network.isolate(m, w.plan.Length-w.now) }
 
-func starveForGood(w *World, m *member) { w.network.narrow = m }
+func starveForGood(w *World, m *member) {
+	w.defect = defect{Defect: Defect{Kind: NarrowLinks}, member: m}
+}
 
 // flipLines flips a bit in each stored line in turn (R35).
 func flipLines(w *World, m *member) {
