@@ -26,7 +26,7 @@ func (c *Core) Health() *nodepb.Health {
 	if c.replaying() {
 		return nil
 	}
-	h := &nodepb.Health{Receives: filter(c.Others(), c.receives), Leader: c.leader, Shortage: c.shortage(), Arrivals: new(c.stall.arrivals)}
+	h := &nodepb.Health{Receives: filter(c.contacts(), c.receives), Leader: c.leader, Shortage: c.shortage(), Arrivals: new(c.stall.arrivals)}
 	h.SyncNanos, h.Untested = int64(c.pace.typical()), !c.selfTest.passed
 	h.Disk, h.Tight = c.space.disk, c.space.tightUntil != 0
 	if c.alarms.printers {

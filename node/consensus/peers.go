@@ -62,9 +62,18 @@ func (c *Core) Others() []uint64 {
 	return slices.DeleteFunc(slices.Concat(c.conf.GetVoters(), outgoing, c.conf.GetLearners()), func(id uint64) bool { return id == c.id })
 }
 
+// contacts returns the others and the leader. A member that gets no entries may follow one that its configuration lacks.
+func (c *Core) contacts() []uint64 {
+	ids := c.Others()
+	if c.leader != 0 && c.leader != c.id && !slices.Contains(ids, c.leader) {
+		ids = append(ids, c.leader)
+	}
+	return ids
+}
+
 // sendStatus tells all other members how far this one is.
 func (c *Core) sendStatus() {
-	for _, id := range c.Others() {
+	for _, id := range c.contacts() {
 		c.sendStatusTo(id)
 	}
 }
