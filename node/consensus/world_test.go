@@ -52,11 +52,12 @@ type member struct {
 	lead   uint64
 	known  []*queue.Member // as the core told last
 	// What the core asked for and the world has not done yet.
-	write      *Batch
-	fetch      *raftpb.Message
-	fetchHangs bool
-	staged     *memStore
-	fresh      *logtest.Disk
+	write        *Batch
+	fetch        *raftpb.Message
+	fetchHangs   bool
+	fetchAborted bool
+	staged       *memStore
+	fresh        *logtest.Disk
 	// stalled keeps batches from being written.
 	stalled bool
 	wrong   time.Duration // its clock minus the true time
