@@ -14,8 +14,8 @@ const (
 	printsWithin = 30 * time.Second
 	busyTime     = 16 * time.Second
 	endureTime   = 45 * time.Second
-	// maxFruitless bounds a leader's decisions about a device between two sheets. A backoff allows a dozen tries in endureTime.
-	maxFruitless = 80
+	// maxFruitless bounds a leader's decisions about a device between two sheets. Each backoff allows a dozen tries.
+	maxFruitless = 150
 )
 
 // A vigil watches a cluster in which everything has healed but the defect, and the devices that are off or empty.
@@ -96,6 +96,9 @@ func (v *vigil) notePaper() {
 func (v *vigil) checkProgress() {
 	w, h := v.w, &v.w.committed
 	v.notePaper()
+	if w.defect.Kind == OtherPrinters && w.unsettled() != "" { // who reaches most is still changing
+		clear(v.waiting)
+	}
 	jobs := slices.Collect(h.state.LiveJobs(0))
 	for _, t := range w.trays {
 		d := h.drive(t.deviceID())

@@ -61,6 +61,12 @@ func (m *member) reachesAllOf(other *member) bool {
 
 // checkElection checks that leadership does not go round in circles: while the voters stay the same, there are no more elections than voters.
 func (w *World) checkElection() {
+	if v := w.vigil; v != nil {
+		clear(v.fruitless)                  // a new leader's backoff begins anew
+		if w.defect.Kind == OtherPrinters { // no member is healthy, and each step to a better one takes its time
+			clear(v.waiting)
+		}
+	}
 	if !w.calm() {
 		return
 	}

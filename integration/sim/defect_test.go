@@ -48,7 +48,7 @@ func pooled(d Defect) func(seed uint64) Plan {
 
 func TestPoolWithoutPagesBacksOff(t *testing.T) {
 	for seed := range uint64(4) {
-		if v := run(t, pooled(Defect{Kind: NoPages, Shared: true})(seed), Mutant{}).Violation; v != nil {
+		if v := run(t, pooled(Defect{Kind: []DefectKind{NoPages, NoRenderer}[seed%2], Shared: true})(seed), Mutant{}).Violation; v != nil {
 			t.Errorf("seed %d: %v", seed, v)
 		}
 	}

@@ -97,6 +97,8 @@ func (h *committedLog) checkTrueAge(id uint64, ttl time.Duration) {
 // waitsForTime reports whether a printer may stand still behind a job of which nobody knows whether it has expired.
 func (h *committedLog) waitsForTime(printer string, jobs []*queue.Job) bool {
 	return !h.w.medianHolds && slices.ContainsFunc(jobs, func(j *queue.Job) bool {
-		return h.routes.host(j.Printer) == printer && strings.Contains(h.state.Waits(j.Id), "the time is unknown")
+		over := h.state.Time().Sub(time.Unix(0, j.Submitted.GetTime()+j.Ttl))
+		awaitsSweep := j.Ttl > 0 && over >= 0 && over <= time.Second
+		return h.routes.host(j.Printer) == printer && (awaitsSweep || strings.Contains(h.state.Waits(j.Id), "the time is unknown"))
 	})
 }

@@ -5,6 +5,8 @@ import (
 	"syscall"
 	"time"
 
+	"go.etcd.io/raft/v3/raftpb"
+
 	"printq/node/consensus"
 	"printq/node/nodepb"
 	"printq/printer"
@@ -24,8 +26,9 @@ const (
 
 // symptoms are what a process has noticed.
 type symptoms struct {
-	unmade    bool          // it could not render or store a page
-	hungAt    time.Duration // when a read began that hangs; 0: none does
+	unmade    bool            // it could not render or store a page
+	hungAt    time.Duration   // when a read began that hangs; 0: none does
+	hungFetch *raftpb.Message // announced the snapshot of which nothing arrives
 	shortDisk bool
 	syncs     int // since the last look
 	syncTotal time.Duration

@@ -76,7 +76,12 @@ func (m *member) Fetch(msg *raftpb.Message) {
 			return
 		}
 		if narrow(m, leader) {
-			m.after(streamTimeout, m.fetchFailed)
+			m.symptoms.hungFetch = msg
+			m.after(streamTimeout, func() {
+				if m.symptoms.hungFetch == msg {
+					m.AbortFetch()
+				}
+			})
 			return
 		}
 		m.w.counts.add("snapshot begun")
@@ -100,6 +105,14 @@ func (m *member) Fetch(msg *raftpb.Message) {
 			}
 		})
 	})
+}
+
+// AbortFetch ends a fetch that hangs. Any other is about to end anyway.
+func (m *member) AbortFetch() {
+	if m.symptoms.hungFetch != nil {
+		m.symptoms.hungFetch = nil
+		m.fetchFailed()
+	}
 }
 
 func (m *member) fetchFailed() {
