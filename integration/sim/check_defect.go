@@ -85,6 +85,12 @@ func (w *World) healthyMajority() bool {
 	return w.committed.members.conf.agreed(func(id uint64) bool { return !w.members[id-1].lost() && !w.members[id-1].defective() })
 }
 
+// restart begins all deadlines anew.
+func (v *vigil) restart() {
+	clear(v.waiting)
+	v.unnamed = 0
+}
+
 func (v *vigil) notePaper() {
 	for _, s := range v.w.paper.sheets[v.sheets:] {
 		v.waiting[s.tray], v.fruitless[s.tray] = 0, 0
@@ -97,7 +103,7 @@ func (v *vigil) checkProgress() {
 	w, h := v.w, &v.w.committed
 	v.notePaper()
 	if w.defect.Kind == OtherPrinters && w.unsettled() != "" { // who reaches most is still changing
-		clear(v.waiting)
+		v.restart()
 	}
 	jobs := slices.Collect(h.state.LiveJobs(0))
 	for _, t := range w.trays {

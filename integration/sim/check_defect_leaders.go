@@ -41,7 +41,8 @@ func (m *member) whyStay(heir *member) string {
 	case m.w.defect.Pinned:
 		return "it is pinned"
 	case m.has(NoPrinters) || m.has(OtherPrinters):
-		if !heir.reachesAllOf(m) || m.reachesAllOf(heir) {
+		booted := func(t *tray) bool { return t.plain != nil && t.plain.restarts.bootedAt > max(0, m.w.now-aftermath) } // nobody reached it
+		if !heir.reachesAllOf(m) && !slices.ContainsFunc(m.w.trays, booted) || m.reachesAllOf(heir) {
 			return "that does not reach all of its printers and more"
 		}
 	case heir.has(HangingReads) && heir.symptoms.hungAt == 0: // nobody can know before it has led
@@ -64,7 +65,7 @@ func (w *World) checkElection() {
 	if v := w.vigil; v != nil {
 		clear(v.fruitless)                  // a new leader's backoff begins anew
 		if w.defect.Kind == OtherPrinters { // no member is healthy, and each step to a better one takes its time
-			clear(v.waiting)
+			v.restart()
 		}
 	}
 	if !w.calm() {
