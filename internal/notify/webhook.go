@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
-	"crypto/tls"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -17,7 +16,6 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/expiry"
 	"printq/internal/retry"
 	"printq/queue/queuepb"
 )
@@ -41,8 +39,7 @@ type webhook struct {
 
 func (n *Notifier) newWebhook(s *queuepb.TargetSettings) *webhook {
 	return &webhook{s, n.link(s), &http.Transport{
-		TLSClientConfig: &tls.Config{VerifyConnection: n.Policy.Certificates().Observer(expiry.Target, "")},
-		DialContext:     n.dial, TLSHandshakeTimeout: connectTimeout, IdleConnTimeout: time.Minute,
+		DialContext: n.dial, TLSHandshakeTimeout: connectTimeout, IdleConnTimeout: time.Minute,
 		MaxResponseHeaderBytes: maxResponse, DisableCompression: true,
 	}}
 }

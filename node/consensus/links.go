@@ -26,13 +26,7 @@ func (c *Core) Health() *nodepb.Health {
 	if c.replaying() {
 		return nil
 	}
-	h := &nodepb.Health{Receives: filter(c.contacts(), c.receives), Leader: c.leader, Shortage: c.shortage(), Arrivals: new(c.stall.arrivals)}
-	h.SyncNanos, h.Untested = int64(c.pace.typical()), !c.selfTest.passed
-	h.Disk, h.Tight = c.space.disk, c.space.tightUntil != 0
-	if c.alarms.printers {
-		h.Unreached = c.unreached.detail
-	}
-	return h
+	return &nodepb.Health{Receives: filter(c.Others(), c.receives), Leader: c.leader, Shortage: c.shortage(), Arrivals: new(c.stall.arrivals)}
 }
 
 // Silent returns the members whose messages do not arrive. A shell that can dial them asks for their Health, and passes
@@ -92,10 +86,9 @@ func (c *Core) linked(a, b uint64) bool {
 }
 
 // spareVotes returns how many more votes than a majority a member could get. It is negative if it could not be elected.
-// A voter that gets no entries does not count, since it helps to commit nothing.
 func (c *Core) spareVotes(id uint64) int {
 	voters := filter(c.conf.GetVoters(), c.votesThroughout)
-	return len(filter(voters, func(voter uint64) bool { return c.linked(id, voter) && c.replicates(voter) })) - (len(voters)/2 + 1)
+	return len(filter(voters, func(voter uint64) bool { return c.linked(id, voter) })) - (len(voters)/2 + 1)
 }
 
 // tolerates returns how many voters may fail, whichever they are. If k+1 voters have k votes to spare, one of them is

@@ -55,7 +55,7 @@ func (c *Core) changeMembers() {
 			return
 		}
 	}
-	if c.pinned() || c.stepsAside() {
+	if c.membersTime().Before(c.queue.Pinned()) {
 		return
 	}
 	c.useSpare(members)
@@ -119,8 +119,7 @@ func (c *Core) changeVoters(members []*queue.Member) {
 	}
 	stay := slices.DeleteFunc(slices.Clone(old), func(id uint64) bool { return slices.Contains(drop, id) })
 	if i := slices.Index(drop, c.id); i >= 0 {
-		// An unfit voter would hand leadership back, so new voters come first.
-		if c.stepAside(filter(stay, func(id uint64) bool { return len(add) == 0 || !c.WouldHandBack(id) })) {
+		if c.stepAside(stay) {
 			return
 		}
 		drop, stay = slices.Delete(drop, i, i+1), append(stay, c.id)
@@ -129,7 +128,7 @@ func (c *Core) changeVoters(members []*queue.Member) {
 		return
 	}
 	next := append(stay, add...)
-	if up := filter(next, func(id uint64) bool { return c.hears(id) && c.replicates(id) }); len(up) <= len(next)/2 {
+	if up := slices.DeleteFunc(slices.Clone(next), func(id uint64) bool { return !c.hears(id) }); len(up) <= len(next)/2 {
 		c.alarms.members = "a member cannot leave yet, since too few of the others are up: start them, or replace them first"
 		return
 	}
@@ -200,10 +199,6 @@ func (c *Core) stepAside(members []uint64) bool {
 	}
 	return to != 0
 }
-
-// stepsAside reports whether a handover has just begun, so that the heir must keep its vote. The last seconds before the next try
-// do not count: handovers that keep failing must not hold up changes for good.
-func (c *Core) stepsAside() bool { return c.ticks+3*statusTicks < c.lead.asideUntil }
 
 // confIsStored reports whether a majority of the voters, and each one that is connected, would start with the current
 // configuration. Any one of them may then fail, and the others need nobody else's vote.

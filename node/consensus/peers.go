@@ -40,9 +40,6 @@ type alarms struct {
 	pages    bool
 	reads    bool
 	starved  bool
-	renderer bool
-	slow     bool // see pace.go
-	printers bool // see reach.go
 	members  string
 	damaged  string
 }
@@ -56,24 +53,14 @@ func (c *Core) peer(id uint64) *peer {
 	return p
 }
 
-// Others returns the ids of all other members, voters first. One whose vote is ending counts: a majority may still need it.
+// Others returns the ids of all other members, voters first.
 func (c *Core) Others() []uint64 {
-	outgoing := filter(c.conf.GetVotersOutgoing(), func(id uint64) bool { return !c.IsVoter(id) })
-	return slices.DeleteFunc(slices.Concat(c.conf.GetVoters(), outgoing, c.conf.GetLearners()), func(id uint64) bool { return id == c.id })
-}
-
-// contacts returns the others and the leader. A member that gets no entries may follow one that its configuration lacks.
-func (c *Core) contacts() []uint64 {
-	ids := c.Others()
-	if c.leader != 0 && c.leader != c.id && !slices.Contains(ids, c.leader) {
-		ids = append(ids, c.leader)
-	}
-	return ids
+	return slices.DeleteFunc(slices.Concat(c.conf.GetVoters(), c.conf.GetLearners()), func(id uint64) bool { return id == c.id })
 }
 
 // sendStatus tells all other members how far this one is.
 func (c *Core) sendStatus() {
-	for _, id := range c.contacts() {
+	for _, id := range c.Others() {
 		c.sendStatusTo(id)
 	}
 }
@@ -85,9 +72,6 @@ func (c *Core) sendStatusTo(id uint64) {
 	s := c.status()
 	s.History = c.historyFor(id)
 	c.introduceMembers(id, s)
-	if c.leader == c.id && c.peer(id).version < queue.PaperVersion && s.Health.Shortage >= nodepb.Health_PAGES {
-		s.Health.Shortage = nodepb.Health_NONE // an older program would take it for a full disk, and refuse documents
-	}
 	c.shell.Send(id, Frame{Kind: frameStatus, Urgent: true, Message: s})
 }
 
@@ -207,12 +191,14 @@ func (c *Core) SetDamaged(what string) { c.alarms.damaged = what }
 func (c *Core) Alarms() (texts []string) {
 	a := c.alarms
 	texts = c.historyAlarms()
-	texts = slices.Concat(texts, c.spaceAlarms(), c.lineAlarms())
+	if a.lowDisk {
+		texts = append(texts, "disk space is low: this member refuses new documents until some is freed")
+	}
 	if a.overfull {
 		texts = append(texts, "too many files are open: this member refuses new documents until fewer are, or its limit is raised (LimitNOFILE, ulimit -n)")
 	}
 	texts = append(texts, c.unfitAlarms()...)
-	if c.lead.active && refusesDocuments(c.shortage()) && (c.spaceHindrance() == nil || c.pinned()) && len(c.Others()) > 0 && len(c.heirs()) == 0 {
+	if c.lead.active && refusesDocuments(c.shortage()) && len(c.Others()) > 0 && len(c.heirs()) == 0 {
 		texts = append(texts, c.whyNoHeir())
 	}
 	texts = append(texts, c.clockAlarms()...)

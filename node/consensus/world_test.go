@@ -52,16 +52,13 @@ type member struct {
 	lead   uint64
 	known  []*queue.Member // as the core told last
 	// What the core asked for and the world has not done yet.
-	write        *Batch
-	fetch        *raftpb.Message
-	fetchHangs   bool
-	fetchAborted bool
-	staged       *memStore
-	fresh        *logtest.Disk
+	write  *Batch
+	fetch  *raftpb.Message
+	staged *memStore
+	fresh  *logtest.Disk
 	// stalled keeps batches from being written.
 	stalled bool
 	wrong   time.Duration // its clock minus the true time
-	probing
 }
 
 func newWorld(t *testing.T, size int) *world {
@@ -94,7 +91,7 @@ func (m *member) start() {
 		m.w.cfg(&cfg)
 	}
 	m.log, m.driver = lg, &testDriver{m: m}
-	m.lines, m.probes = m.lines[:0], nil
+	m.lines = m.lines[:0]
 	if m.core, err = New(cfg, lg, m.store, m, m.driver); err != nil {
 		m.w.t.Fatal(err)
 	}
@@ -236,8 +233,7 @@ func (w *world) work() {
 				}
 				busy = true
 			}
-			busy = m.endProbes() || busy
-			if m.fetch != nil && !m.fetchHangs {
+			if m.fetch != nil {
 				busy = true
 				if err := m.takeSnapshot(); err != nil {
 					w.t.Fatal(err)

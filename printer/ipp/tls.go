@@ -12,7 +12,6 @@ import (
 	"net"
 	"time"
 
-	"printq/internal/expiry"
 	"printq/internal/typed"
 	"printq/printer/reach"
 )
@@ -61,7 +60,7 @@ const maxCA = 4 << 20
 // tlsConfig returns how the printer is authenticated.
 func (a *Address) tlsConfig(policy *reach.Policy) (*tls.Config, error) {
 	host, _, _ := net.SplitHostPort(a.Host)
-	config := &tls.Config{ServerName: host, VerifyConnection: policy.Certificates().Observer(expiry.Printer, a.Host)}
+	config := &tls.Config{ServerName: host}
 	if a.CA != "" {
 		file, err := policy.ReadFile(a.CA, maxCA)
 		if err != nil {

@@ -22,7 +22,6 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/boltfile"
 	"printq/log"
 	"printq/node/consensus"
 	"printq/queue"
@@ -30,7 +29,7 @@ import (
 
 // Data is the state and the log of one member of da0f913.
 type Data struct {
-	db      *boltfile.DB
+	db      *bbolt.DB
 	log     *log.Log
 	applied consensus.Position // how far db goes
 	end     consensus.Position
@@ -39,7 +38,7 @@ type Data struct {
 
 // Open opens a state file and the log that belongs to it.
 func Open(statePath string, logs log.FS) (*Data, error) {
-	db, err := boltfile.Open(statePath, bbolt.Options{ReadOnly: true, Timeout: time.Second})
+	db, err := bbolt.Open(statePath, 0o600, &bbolt.Options{ReadOnly: true, Timeout: time.Second})
 	if err != nil {
 		return nil, fmt.Errorf("open state %q: %w", statePath, err)
 	}

@@ -13,9 +13,7 @@ func (c *Config) newDirectory() (directory.Directory, error) {
 	if reflect.ValueOf(c.LDAP).IsZero() {
 		return nil, nil
 	}
-	config := c.LDAP
-	config.Certificates = c.certificates
-	d, err := ldap.New(config)
+	d, err := ldap.New(c.LDAP)
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,0 @@
-//go:build !linux
-
-package reach
-
-const halfOpen = false
-
-func withholdAck(uintptr) {}
