@@ -21,6 +21,7 @@ import (
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
+	"printq/internal/boltfile"
 	"printq/internal/durable"
 	"printq/internal/tunnel"
 )
@@ -189,9 +190,11 @@ var ErrUnreachable = errors.New("the cluster cannot be reached")
 
 // lockDir keeps a second agent out of a directory, which the cluster would take for a clone. bbolt has the lock for every system.
 func lockDir(dir string) (io.Closer, error) {
-	lock, err := bbolt.Open(filepath.Join(dir, "lock.db"), 0o600, &bbolt.Options{Timeout: time.Second})
+	lock, err := boltfile.Open(filepath.Join(dir, "lock.db"), bbolt.Options{Timeout: time.Second})
 	if errors.Is(err, berrors.ErrTimeout) {
 		return nil, fmt.Errorf("%s is in use: another agent runs there", dir)
+	} else if errors.Is(err, boltfile.ErrDamaged) {
+		return nil, fmt.Errorf("%w; delete it, since it holds no data", err)
 	} else if err != nil {
 		return nil, fmt.Errorf("lock %s: %w", dir, err)
 	}

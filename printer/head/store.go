@@ -1,16 +1,19 @@
 package head
 
 import (
+	"bytes"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"path/filepath"
 	"time"
 
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
+	"printq/internal/boltfile"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -18,7 +21,7 @@ import (
 // A store keeps what a head remembers: one record, replaced as a whole and synced before save returns. Only one
 // process can open it.
 type store struct {
-	db     *bbolt.DB
+	db     *boltfile.DB
 	record record
 }
 
@@ -62,9 +65,14 @@ var (
 )
 
 // openStore opens DIR/head.db, and creates it with a new epoch if it does not exist.
-func openStore(dir string) (*store, error) {
+func openStore(dir string) (_ *store, err error) {
+	defer func() {
+		if errors.Is(err, boltfile.ErrDamaged) {
+			err = fmt.Errorf("%w; check the disk, move the file away and start again: a job that was printing is then in doubt", err)
+		}
+	}()
 	path := filepath.Join(dir, "head.db")
-	db, err := bbolt.Open(path, 0o600, &bbolt.Options{Timeout: time.Second, NoFreelistSync: true})
+	db, err := boltfile.Open(path, bbolt.Options{Timeout: time.Second, NoFreelistSync: true})
 	if errors.Is(err, berrors.ErrTimeout) {
 		return nil, fmt.Errorf("%s is in use: another head uses this directory", path)
 	} else if err != nil {
@@ -78,10 +86,16 @@ func openStore(dir string) (*store, error) {
 }
 
 func (s *store) load() error {
+	if err := s.db.CheckNewest(); err != nil {
+		return err
+	}
 	var raw []byte
 	err := s.db.View(func(tx *bbolt.Tx) error {
 		if b := tx.Bucket(bucket); b != nil {
 			raw = append(raw, b.Get(key)...)
+		}
+		if raw == nil && tx.ID() > 1 { // a new file begins with transaction 1
+			return boltfile.Damaged(s.db.Path(), errors.New("its record is missing"))
 		}
 		return nil
 	})
@@ -91,10 +105,25 @@ func (s *store) load() error {
 	case raw == nil:
 		return s.save(record{Epoch: rand.Text(), Mark: Mark{Closed: true}})
 	}
-	if err := json.Unmarshal(raw, &s.record); err != nil {
-		return fmt.Errorf("read the head's record: %w", err)
+	if err := s.record.decode(raw); err != nil {
+		return boltfile.Damaged(s.db.Path(), err)
 	}
 	return s.renew()
+}
+
+// checksumField ends a record. Older heads ignore it, and write none.
+const checksumField = `,"crc32":`
+
+// withChecksum completes a record that lacks its closing brace.
+func withChecksum(fields []byte) []byte {
+	return fmt.Appendf(nil, "%s%s%d}", fields, checksumField, crc32.ChecksumIEEE(fields))
+}
+
+func (r *record) decode(raw []byte) error {
+	if fields, _, ok := bytes.Cut(raw, []byte(checksumField)); ok && !bytes.Equal(raw, withChecksum(fields)) {
+		return errors.New("its record has a wrong checksum")
+	}
+	return json.Unmarshal(raw, r)
 }
 
 // renew makes durable what was read. After a failed sync, the kernel may show data that is not on the disk. An
@@ -119,7 +148,7 @@ func (s *store) save(r record) error {
 		if err != nil {
 			return err
 		}
-		return b.Put(key, raw)
+		return b.Put(key, withChecksum(raw[:len(raw)-1]))
 	})
 	if err != nil {
 		return fmt.Errorf("save the head's record: %w", err)

@@ -22,6 +22,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"printq/internal/boltfile"
 	"printq/log"
 	"printq/node/consensus"
 	"printq/queue"
@@ -29,7 +30,7 @@ import (
 
 // Data is the state and the log of one member of da0f913.
 type Data struct {
-	db      *bbolt.DB
+	db      *boltfile.DB
 	log     *log.Log
 	applied consensus.Position // how far db goes
 	end     consensus.Position
@@ -38,7 +39,7 @@ type Data struct {
 
 // Open opens a state file and the log that belongs to it.
 func Open(statePath string, logs log.FS) (*Data, error) {
-	db, err := bbolt.Open(statePath, 0o600, &bbolt.Options{ReadOnly: true, Timeout: time.Second})
+	db, err := boltfile.Open(statePath, bbolt.Options{ReadOnly: true, Timeout: time.Second})
 	if err != nil {
 		return nil, fmt.Errorf("open state %q: %w", statePath, err)
 	}
