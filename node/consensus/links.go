@@ -86,9 +86,10 @@ func (c *Core) linked(a, b uint64) bool {
 }
 
 // spareVotes returns how many more votes than a majority a member could get. It is negative if it could not be elected.
+// A voter that gets no entries does not count, since it helps to commit nothing.
 func (c *Core) spareVotes(id uint64) int {
 	voters := filter(c.conf.GetVoters(), c.votesThroughout)
-	return len(filter(voters, func(voter uint64) bool { return c.linked(id, voter) })) - (len(voters)/2 + 1)
+	return len(filter(voters, func(voter uint64) bool { return c.linked(id, voter) && c.replicates(voter) })) - (len(voters)/2 + 1)
 }
 
 // tolerates returns how many voters may fail, whichever they are. If k+1 voters have k votes to spare, one of them is

@@ -119,7 +119,8 @@ func (c *Core) changeVoters(members []*queue.Member) {
 	}
 	stay := slices.DeleteFunc(slices.Clone(old), func(id uint64) bool { return slices.Contains(drop, id) })
 	if i := slices.Index(drop, c.id); i >= 0 {
-		if c.stepAside(stay) {
+		// An unfit voter would hand leadership back, so new voters come first.
+		if c.stepAside(filter(stay, func(id uint64) bool { return len(add) == 0 || !c.WouldHandBack(id) })) {
 			return
 		}
 		drop, stay = slices.Delete(drop, i, i+1), append(stay, c.id)
@@ -128,7 +129,7 @@ func (c *Core) changeVoters(members []*queue.Member) {
 		return
 	}
 	next := append(stay, add...)
-	if up := slices.DeleteFunc(slices.Clone(next), func(id uint64) bool { return !c.hears(id) }); len(up) <= len(next)/2 {
+	if up := filter(next, func(id uint64) bool { return c.hears(id) && c.replicates(id) }); len(up) <= len(next)/2 {
 		c.alarms.members = "a member cannot leave yet, since too few of the others are up: start them, or replace them first"
 		return
 	}

@@ -229,3 +229,15 @@ func TestRemovedMemberTellsCandidates(t *testing.T) {
 		}
 	}
 }
+
+// The other voter would hand leadership back at once.
+func TestLeaderIsReplacedBesideUnfitVoters(t *testing.T) {
+	w, old, a, b := three(t)
+	a.core.SetPagesUnwritable(true)
+	b.core.SetPagesUnwritable(true)
+	term, fresh := old.core.term, w.add(old.id)
+	w.untilLeft(old.id)
+	if l := w.leader(); l != fresh || l.core.term != term+1 {
+		t.Errorf("member %d leads after %d elections, want member %d after one", l.id, l.core.term-term, fresh.id)
+	}
+}

@@ -53,9 +53,10 @@ func (c *Core) peer(id uint64) *peer {
 	return p
 }
 
-// Others returns the ids of all other members, voters first.
+// Others returns the ids of all other members, voters first. One whose vote is ending counts: a majority may still need it.
 func (c *Core) Others() []uint64 {
-	return slices.DeleteFunc(slices.Concat(c.conf.GetVoters(), c.conf.GetLearners()), func(id uint64) bool { return id == c.id })
+	outgoing := filter(c.conf.GetVotersOutgoing(), func(id uint64) bool { return !c.IsVoter(id) })
+	return slices.DeleteFunc(slices.Concat(c.conf.GetVoters(), outgoing, c.conf.GetLearners()), func(id uint64) bool { return id == c.id })
 }
 
 // sendStatus tells all other members how far this one is.

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"go.etcd.io/raft/v3/raftpb"
-	"go.etcd.io/raft/v3/tracker"
 
 	"printq/node/nodepb"
 )
@@ -29,7 +28,8 @@ const (
 
 // stall is what a member knows about entries that do not pass.
 type stall struct {
-	arrivals uint64 // see nodepb.Health
+	arrivals uint64   // see nodepb.Health
+	behind   []uint64 // see echoBesideSnapshots
 
 	// The commit index and term at which this member has waited for entries since a tick, and how many reports of each member
 	// in a row have shown a dry link since.
@@ -82,6 +82,9 @@ func (c *Core) watchEntries() {
 	if c.alarms.stalled && c.ticks%statusTicks == 0 {
 		c.sendEchoes()
 	}
+	if c.leader == c.id && c.ticks%statusTicks == 0 {
+		c.echoBesideSnapshots()
+	}
 }
 
 // awaitsEntries reports whether there are entries after the commit index that have to pass this member's links.
@@ -90,12 +93,18 @@ func (c *Core) awaitsEntries(commit uint64) bool {
 		last, err := c.log.LastIndex()
 		return err == nil && last > commit
 	}
-	return c.leader != 0 && c.peer(c.leader).applied > commit && c.snapshots.fetching == nil
+	return c.leader != 0 && c.peer(c.leader).applied > commit
 }
 
 // dry reports whether the link with a member passes everything but entries.
 func (c *Core) dry(id uint64) bool {
 	return c.ticks-c.stall.since >= stallTicks && c.stall.dry[id] >= dryReports && c.linked(c.id, id)
+}
+
+// replicates reports whether entries pass a member's links, as far as it has said.
+func (c *Core) replicates(id uint64) bool {
+	s := c.shortageOf(id)
+	return s != nodepb.Health_STALLED && s != nodepb.Health_STARVED
 }
 
 // stuck reports whether this member leads, and cannot commit because of dry links.
@@ -106,7 +115,7 @@ func (c *Core) stuck() bool {
 	progress := c.raft.Status().Progress
 	linked := func(id uint64) bool { return c.linked(c.id, id) }
 	return c.majority(linked) && !c.majority(func(id uint64) bool {
-		return linked(id) && (!c.dry(id) || progress[id].Match > c.stall.at.Index || progress[id].State == tracker.StateSnapshot)
+		return linked(id) && (!c.dry(id) || progress[id].Match > c.stall.at.Index)
 	})
 }
 
@@ -160,16 +169,37 @@ func (c *Core) recovered() bool {
 }
 
 func (c *Core) sendEchoes() {
-	m := &nodepb.Echo{Number: c.stall.stalledAt.Index, Padding: make([]byte, echoBytes)}
 	for _, id := range c.Others() {
 		if !c.stall.echoed[id] {
-			c.shell.Send(id, Frame{Kind: frameEcho, Message: m})
+			c.sendEcho(id)
 		}
 	}
 }
 
+// echoBesideSnapshots sends an echo at every second call to the members that need a snapshot. They get no entries, and a
+// snapshot may be long in the making, so nothing else shows that their links are not dry.
+func (c *Core) echoBesideSnapshots() {
+	first, err := c.log.FirstIndex()
+	progress, due := c.raft.Status().Progress, c.stall.behind
+	c.stall.behind = nil
+	for _, id := range c.Others() {
+		switch h := c.healthOf(id); {
+		case err != nil || h == nil || h.Arrivals == nil || progress[id].Next >= first && progress[id].PendingSnapshot == 0:
+		case slices.Contains(due, id):
+			c.sendEcho(id)
+		default:
+			c.stall.behind = append(c.stall.behind, id)
+		}
+	}
+}
+
+func (c *Core) sendEcho(to uint64) {
+	c.shell.Send(to, Frame{Kind: frameEcho, Message: &nodepb.Echo{Number: c.stall.stalledAt.Index, Padding: make([]byte, echoBytes)}})
+}
+
 func (c *Core) echo(from uint64, m *nodepb.Echo) {
 	if len(m.GetPadding()) > 0 {
+		c.Arriving(from)
 		c.shell.Send(from, Frame{Kind: frameEcho, Urgent: true, Message: &nodepb.Echo{Number: m.GetNumber()}})
 	} else if m.GetNumber() == c.stall.stalledAt.Index {
 		c.stall.echoed[from] = true

@@ -172,3 +172,47 @@ func TestCommitThatNeverComesRaisesAnAlarm(t *testing.T) {
 	w.run(3 * statusTicks)
 	w.wantUnfit()
 }
+
+func TestStarvedVoterIsNoReserve(t *testing.T) {
+	w, leader, starved, healthy := three(t)
+	w.narrow(starved)
+	leader.submitLarge()
+	w.staysLeader(leader)
+	if n := leader.core.Cluster().Tolerates; n != 0 {
+		t.Errorf("%d more may fail, want 0", n)
+	}
+	w.remove(healthy.id)
+	w.run(5 * statusTicks)
+	call := leader.submitLarge()
+	if w.run(statusTicks); !call.ended || call.err != nil {
+		t.Fatalf("a submit while the healthy follower is to leave: %+v", call)
+	}
+	w.narrow()
+	w.untilLeft(healthy.id)
+}
+
+// A snapshot may take minutes, and meanwhile no entries are sent.
+func TestSnapshotHidesNoDryLink(t *testing.T) {
+	w := newWorld(t, 3)
+	w.cfg = func(c *Config) { c.RetainEntries = 20 }
+	for _, m := range w.members {
+		m.start()
+	}
+	leader, behind := w.leader(), w.follower()
+	leader.must(setPrinter("p", "tray:/a"), nil)
+	behind.fetchHangs = true
+	w.cut = func(from, to uint64) bool { return from == behind.id || to == behind.id }
+	for range 300 {
+		leader.must(submit("p", "", []byte("x")), []byte("x"))
+	}
+	w.run(statusTicks)
+	w.cut = func(_, _ uint64) bool { return false }
+	w.until("it fetches a snapshot", func() bool { return behind.fetch != nil })
+	for range 20 {
+		w.run(statusTicks)
+		w.wantUnfit()
+	}
+	w.narrow(behind)
+	w.run(10 * statusTicks)
+	w.wantUnfit(behind)
+}

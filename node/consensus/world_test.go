@@ -52,10 +52,11 @@ type member struct {
 	lead   uint64
 	known  []*queue.Member // as the core told last
 	// What the core asked for and the world has not done yet.
-	write  *Batch
-	fetch  *raftpb.Message
-	staged *memStore
-	fresh  *logtest.Disk
+	write      *Batch
+	fetch      *raftpb.Message
+	fetchHangs bool
+	staged     *memStore
+	fresh      *logtest.Disk
 	// stalled keeps batches from being written.
 	stalled bool
 	wrong   time.Duration // its clock minus the true time
@@ -233,7 +234,7 @@ func (w *world) work() {
 				}
 				busy = true
 			}
-			if m.fetch != nil {
+			if m.fetch != nil && !m.fetchHangs {
 				busy = true
 				if err := m.takeSnapshot(); err != nil {
 					w.t.Fatal(err)
