@@ -162,7 +162,9 @@ func (c *Core) noteJump(before time.Time, least, usual time.Duration) {
 		return
 	}
 	j := &c.clock.jump
-	if j.from.Wall.IsZero() {
+	// A log that began after a step back has never had the time before that step.
+	followedBack := j.from.continued(c.now).Sub(before) >= largeJump && c.clock.log.continued(c.now).Sub(before) < largeJump
+	if j.from.Wall.IsZero() || followedBack {
 		j.from = Instant{before, c.now.Steady}
 	}
 	c.clock.jumpedAt, j.usual = c.now.Steady, usual

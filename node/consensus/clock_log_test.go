@@ -353,3 +353,18 @@ func TestDoubtEndsAfterAFailedHandover(t *testing.T) {
 	c.LeadAgain(c.term)
 	w.resumePrints(good)
 }
+
+func TestClockThatWasBehindAtTheFirstEntry(t *testing.T) {
+	w := newWorld(t, 1)
+	w.run(1)
+	w.setClocks(-2 * day)
+	w.seconds(3)
+	w.leader().must(setPrinter("q", "tray:/q"), nil)
+	first := w.label("q", "key", 0)
+	w.seconds(2)
+	w.setClocks(0)
+	w.seconds(30)
+	if again := w.label("q", "key", 0); again != first {
+		t.Errorf("the retry of job %d has made job %d", first, again)
+	}
+}
