@@ -19,7 +19,7 @@ func (t *transition) noteJam(d *device) {
 	}
 }
 
-// maxFill is the most that a driver adds to a document that ends inside an image.
+// maxFill is the most that a driver adds to a document that ends inside an image. It must cover ending.MaxFill.
 const maxFill = 1 << 20
 
 // noteTorn records whether the attempt that ends now may leave a part of a receipt on the roll.

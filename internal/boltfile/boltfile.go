@@ -85,7 +85,7 @@ func (db *DB) View(fn func(*bbolt.Tx) error) error { return db.transact(false, f
 // Update calls fn in a transaction, and commits that unless fn fails.
 func (db *DB) Update(fn func(*bbolt.Tx) error) error { return db.transact(true, fn) }
 
-// transact does without bbolt's Update, which walks the whole file after a panic.
+// transact avoids bbolt's Update, which walks the whole file after a panic.
 func (db *DB) transact(write bool, fn func(*bbolt.Tx) error) error {
 	// Begin reads the meta pages under a lock that a panic would never release.
 	if valid, err := db.validMetas(); err == nil && valid == 0 {

@@ -11,8 +11,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// Version 2 of bbolt's format, in the machine's byte order. The numbers are bytes. A key's offset counts from its element, and
-// its value follows it.
+// This is version 2 of bbolt's format, with field sizes in bytes. It uses the machine's byte order. A key's offset is relative to
+// its element, and its value follows it.
 //
 //	page     id 8 | kind 2 | elements 2 | further pages 4 | element …
 //	branch   key offset 4 | key length 4 | child page 8
@@ -75,7 +75,7 @@ type walk struct {
 	used []bool // by page
 }
 
-// page checks a page and all below it. Its keys must be from low on and below high; nil: no limit.
+// page checks a page and its descendants. Their keys must lie in [low, high). A nil bound is no limit.
 func (w walk) page(id uint64, low, high []byte) error {
 	var header [headerBytes]byte
 	if id < 2 || id >= uint64(len(w.used)) {
@@ -135,7 +135,7 @@ type element struct {
 	child          uint64 // the page below a branch or a bucket
 }
 
-// elements decodes a page. ok is false if something lies outside it.
+// elements decodes a page. ok is false if the page is malformed.
 func elements(page []byte) (list []element, ok bool) {
 	if len(page) < headerBytes {
 		return nil, false

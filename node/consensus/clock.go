@@ -162,7 +162,7 @@ func (c *Core) noteJump(before time.Time, least, usual time.Duration) {
 		return
 	}
 	j := &c.clock.jump
-	// A log that began after a step back has never had the time before that step.
+	// If the log began after the clock was set back, its entries have the earlier time. Measure this jump from that time.
 	followedBack := j.from.continued(c.now).Sub(before) >= largeJump && c.clock.log.continued(c.now).Sub(before) < largeJump
 	if j.from.Wall.IsZero() || followedBack {
 		j.from = Instant{before, c.now.Steady}

@@ -119,7 +119,7 @@ func (c *Core) changeVoters(members []*queue.Member) {
 	}
 	stay := slices.DeleteFunc(slices.Clone(old), func(id uint64) bool { return slices.Contains(drop, id) })
 	if i := slices.Index(drop, c.id); i >= 0 {
-		// An unfit voter would hand leadership back, so new voters come first.
+		// An unfit voter would hand leadership back, so add the new voters before handing over.
 		if c.stepAside(filter(stay, func(id uint64) bool { return len(add) == 0 || !c.WouldHandBack(id) })) {
 			return
 		}

@@ -53,7 +53,7 @@ func (c *Core) peer(id uint64) *peer {
 	return p
 }
 
-// Others returns the ids of all other members, voters first. One whose vote is ending counts: a majority may still need it.
+// Others returns the ids of all other members, voters first. It includes outgoing voters, which a majority may still need.
 func (c *Core) Others() []uint64 {
 	outgoing := filter(c.conf.GetVotersOutgoing(), func(id uint64) bool { return !c.IsVoter(id) })
 	return slices.DeleteFunc(slices.Concat(c.conf.GetVoters(), outgoing, c.conf.GetLearners()), func(id uint64) bool { return id == c.id })

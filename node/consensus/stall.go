@@ -101,7 +101,7 @@ func (c *Core) dry(id uint64) bool {
 	return c.ticks-c.stall.since >= stallTicks && c.stall.dry[id] >= dryReports && c.linked(c.id, id)
 }
 
-// replicates reports whether entries pass a member's links, as far as it has said.
+// replicates reports whether a member is neither stalled nor starved, according to its last status.
 func (c *Core) replicates(id uint64) bool {
 	s := c.shortageOf(id)
 	return s != nodepb.Health_STALLED && s != nodepb.Health_STARVED
@@ -176,8 +176,8 @@ func (c *Core) sendEchoes() {
 	}
 }
 
-// echoBesideSnapshots sends an echo at every second call to the members that need a snapshot. They get no entries, and a
-// snapshot may be long in the making, so nothing else shows that their links are not dry.
+// echoBesideSnapshots sends an echo, at every other call, to each member that needs a snapshot. Such a member gets no entries while
+// it waits, so without the echo its link would count as dry.
 func (c *Core) echoBesideSnapshots() {
 	first, err := c.log.FirstIndex()
 	progress, due := c.raft.Status().Progress, c.stall.behind

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// A head never goes on with another record than the one that it saved last.
+// A head either reads the record that it saved last, or refuses to start.
 func TestDamagedStore(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "head.db")
