@@ -240,6 +240,7 @@ func TestResponsesAreAsDocumented(t *testing.T) {
 		{"POST", "/v1/jobs/{id}/resolve", "/v1/jobs/1/resolve", `{"done":true}`, ""},
 		{"POST", "/v1/jobs/{id}/cancel", "/v1/jobs/2/cancel", `{"for":"eve"}`, ""},
 		{"POST", "/v1/jobs/{id}/cancel", "/v1/jobs/2/cancel", ``, ""},
+		{"POST", "/v1/jobs:cancel", "/v1/jobs:cancel", `{"printer":"p","jobs":[2,999]}`, ""},
 		{"POST", "/v1/jobs/{id}/reprint", "/v1/jobs/2/reprint", ``, ""},
 		{"GET", "/v1/printers", "/v1/printers", "", ""},
 		{"GET", "/v1/printers/{printer}", "/v1/printers/p", "", ""},

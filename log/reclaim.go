@@ -206,3 +206,13 @@ func (l *Log) recyclable(s *segment) bool {
 	defer l.mu.RUnlock()
 	return len(l.free) < l.opts.FreeFiles && s.size >= l.opts.SegmentBytes*3/4 && s.size <= l.opts.SegmentBytes*5/4
 }
+
+// DropFree removes the files that Reclaim has kept to be written again. The goroutine that calls Reclaim calls it.
+func (l *Log) DropFree() error {
+	l.work.Lock()
+	defer l.work.Unlock()
+	if err := l.failure(); err != nil {
+		return err
+	}
+	return l.removeFree()
+}

@@ -11,6 +11,7 @@ import (
 	"go.etcd.io/bbolt"
 	"google.golang.org/protobuf/proto"
 
+	"printq/internal/boltfile"
 	"printq/queue"
 )
 
@@ -58,7 +59,7 @@ func Announced(path string) (http, peer, founded string) {
 		return "", "", ""
 	}
 	founded = m.Birth.Members[m.Member]
-	db, err := bbolt.Open(d.state(m.Generation), 0o600, &bbolt.Options{ReadOnly: true, Timeout: time.Second})
+	db, err := boltfile.Open(d.state(m.Generation), bbolt.Options{ReadOnly: true, Timeout: time.Second})
 	if err != nil {
 		return "", "", founded
 	}

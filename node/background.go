@@ -42,6 +42,7 @@ func (n *Node) reclaimLog(ctx context.Context) {
 			last = n.erase(ctx, last)
 		}
 		n.reclaim(ctx)
+		n.dropRecycled(ctx)
 	}
 	<-n.started
 	tidy()
@@ -72,6 +73,17 @@ func (n *Node) reclaim(ctx context.Context) {
 	}
 }
 
+// dropRecycled gives the files that the log would write again back to a disk that needs the space.
+func (n *Node) dropRecycled(ctx context.Context) {
+	var wanted bool
+	if n.ask(ctx, func(c *consensus.Core) { wanted = c.WantsSpace() }) != nil || !wanted {
+		return
+	}
+	if err := n.reclaimable.Load().DropFree(); err != nil && !errors.Is(err, log.ErrClosed) {
+		n.logger.Warn("cannot free space in the log now", "error", err)
+	}
+}
+
 // alarmDamage raises an alarm about damage on this member's disk.
 func (n *Node) alarmDamage(what string) {
 	n.post(func(c *consensus.Core) error {
@@ -85,9 +97,13 @@ func (n *Node) watchDisk(ctx context.Context) {
 	look := func() {
 		overfull := n.currentLog().Overfull()
 		n.post(func(c *consensus.Core) error { c.SetOverfull(overfull); return nil })
+		var applied uint64
+		if at := n.applied.Load(); at != nil {
+			applied = at.Index
+		}
 		if free, err := diskFree(n.cfg.Dir); err == nil {
 			n.free.Store(free)
-			n.post(func(c *consensus.Core) error { c.SetLowDisk(free < n.cfg.LowDisk); return nil })
+			n.post(func(c *consensus.Core) error { c.SetDisk(free, n.cfg.LowDisk, applied); return nil })
 		}
 	}
 	look()
@@ -107,6 +123,10 @@ func (n *Node) trimLines(ctx context.Context) {
 		young, err := n.tail.firstSince(before)
 		if err != nil && !errors.Is(err, ErrTrimmed) { // a batch has deleted lines during the search
 			n.logger.Warn("cannot delete old log lines", "error", err)
+		}
+		if err == nil && !before.IsZero() {
+			cut := seq > 1 && young != 0 && young <= seq
+			n.post(func(c *consensus.Core) error { c.SetLinesCut(cut); return nil })
 		}
 		if seq = max(seq, young); store.canTrim(seq) {
 			n.post(func(c *consensus.Core) error { c.TrimLines(seq); return nil })

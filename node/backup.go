@@ -28,7 +28,9 @@ func (n *Node) Backup(ctx context.Context, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	return n.serveSnapshot(ctx, w)
+	return n.serveChecked(ctx, w, func(copied *boltStore, state *queue.State) error {
+		return n.currentStore().noteDamage(copied.checkChainTo(ctx, state))
+	})
 }
 
 // BackupBytes returns about how many bytes Backup writes.
@@ -68,7 +70,7 @@ func contentsOf(s *queue.State) Contents {
 }
 
 // Verify reads what Backup has written as Restore would, and keeps nothing. It needs temporary space for the state, but
-// not for the documents.
+// not for the documents. It also checks the hash chain, which Restore does not: a damaged line must not cost the only backup.
 func Verify(backup io.Reader) (Contents, error) {
 	temp, err := os.MkdirTemp("", "printq-verify-")
 	if err != nil {
@@ -79,7 +81,12 @@ func Verify(backup io.Reader) (Contents, error) {
 	if err != nil {
 		return Contents{}, err
 	}
-	return contentsOf(s.state), errors.Join(s.documents(func(*raftpb.Entry) error { return nil }), s.store.Close())
+	if err = s.documents(func(*raftpb.Entry) error { return nil }); err == nil {
+		if err = s.store.checkChainTo(context.Background(), s.state); err != nil {
+			err = fmt.Errorf("%w; make a backup at another member: this one restores, but with that damage", err)
+		}
+	}
+	return contentsOf(s.state), errors.Join(err, s.store.Close())
 }
 
 // receiveBackup is receiveSnapshot, and also checks that no document is missing: no other member could supply it.

@@ -27,8 +27,10 @@ func (n *Node) run(ctx context.Context, c *consensus.Core) error {
 	n.work.Go(func() { n.writeBatches(background) })
 	n.work.Go(func() { n.watchDisk(background) })
 	n.work.Go(func() { n.watchReads(background) })
+	n.work.Go(func() { n.watchSyncs(background) })
 	n.work.Go(func() { n.pollSilent(background) })
 	n.work.Go(func() { n.keepAuthority(background) })
+	n.work.Go(func() { n.scrub(background) })
 	close(n.started)
 	n.setWaiting("")
 
@@ -49,7 +51,8 @@ func (n *Node) run(ctx context.Context, c *consensus.Core) error {
 
 // loop is the one goroutine that calls the core. After each event it lets the core do what there is to do, and takes
 // new events between two steps. Once the core is quarantined, it calls quarantined after each step.
-func (n *Node) loop(ctx context.Context, c *consensus.Core, quarantined func() error) error {
+func (n *Node) loop(ctx context.Context, c *consensus.Core, quarantined func() error) (err error) {
+	defer recoverDamage(&err)
 	tick := time.NewTicker(n.cfg.Tick)
 	defer tick.Stop()
 	stopping := ctx.Done()
@@ -66,6 +69,7 @@ func (n *Node) loop(ctx context.Context, c *consensus.Core, quarantined func() e
 				return err
 			}
 			n.noteHindrance(c.Hindrance())
+			n.contact.Store(&contact{time.Now(), c.LeftBehind()})
 		case <-n.inbox.wake:
 			runtime.Gosched() // goroutines that are ready to run may add events, which then share an entry and its sync
 			if err := n.handleEvents(c); err != nil {

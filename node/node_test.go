@@ -226,7 +226,7 @@ func TestDamagedDocumentComesFromAnotherMember(t *testing.T) {
 		}
 		// A member that gets a snapshot from this one gets it, too.
 		other := c.h.nodes[2]
-		if _, err := other.fetchSnapshot(1); err != nil {
+		if _, err := other.fetchSnapshot(t.Context(), 1); err != nil {
 			t.Fatal(err)
 		}
 		other.staging.log.Retain(e.GetIndex(), 1)

@@ -30,6 +30,11 @@ func (n *Node) SetPagesUnwritable(on bool) {
 	n.post(func(c *consensus.Core) error { c.SetPagesUnwritable(on); return nil })
 }
 
+// SetNoRenderer tells whether the driver cannot start a renderer, which makes this member unfit to lead.
+func (n *Node) SetNoRenderer(on bool) {
+	n.post(func(c *consensus.Core) error { c.SetNoRenderer(on); return nil })
+}
+
 // pollSilent dials the members whose messages do not arrive, and asks for their health. One that answers is not down: its
 // connections to this member are blocked.
 func (n *Node) pollSilent(ctx context.Context) {

@@ -34,7 +34,7 @@ func TestSnapshotKeepsItsDocuments(t *testing.T) {
 		id := leader.cfg.ID%3 + 1
 		n, done := c.h.nodes[id], errors.New("done")
 		n.post(func(*consensus.Core) error {
-			meta, err := n.fetchSnapshot(leader.cfg.ID)
+			meta, err := n.fetchSnapshot(t.Context(), leader.cfg.ID)
 			if err == nil {
 				err = n.install(meta, &raftpb.HardState{Term: meta.Term, Commit: meta.Index})
 			}

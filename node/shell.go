@@ -76,8 +76,11 @@ func (n *Node) relocate(members []*queue.Member) []*queue.Member {
 
 func (s shell) Fetch(m *raftpb.Message) {
 	n := s.n
+	ctx, cancel := context.WithCancel(n.background)
+	n.abortFetch = cancel
 	n.work.Go(func() {
-		meta, err := n.fetchSnapshot(m.GetFrom())
+		defer cancel()
+		meta, err := n.fetchSnapshot(ctx, m.GetFrom())
 		if err != nil {
 			n.logger.Warn("cannot fetch a snapshot; the leader will offer another", "from", m.GetFrom(), "error", err)
 			n.post(func(c *consensus.Core) error { c.FetchFailed(); return nil })
@@ -86,6 +89,8 @@ func (s shell) Fetch(m *raftpb.Message) {
 		n.post(func(c *consensus.Core) error { return c.Fetched(meta) })
 	})
 }
+
+func (s shell) AbortFetch() { s.n.abortFetch() }
 
 func (s shell) Install(meta *raftpb.SnapshotMetadata, hs *raftpb.HardState) (consensus.Log, consensus.Store, error) {
 	if err := s.n.install(meta, hs); err != nil {

@@ -33,6 +33,12 @@ import (
 // is copied first, so that no transaction stays open for as long as the receiver takes. A pin does not outlast
 // Options.EraseWithin: the stream fails if it comes to a document that was erased.
 func (n *Node) serveSnapshot(ctx context.Context, w io.Writer) error {
+	// Damaged lines must not keep a member from catching up. It finds them by itself.
+	return n.serveChecked(ctx, w, func(*boltStore, *queue.State) error { return nil })
+}
+
+// serveChecked is serveSnapshot with a check of the copy.
+func (n *Node) serveChecked(ctx context.Context, w io.Writer, check func(*boltStore, *queue.State) error) error {
 	if err := n.ask(context.WithoutCancel(ctx), (*consensus.Core).Pin); err != nil { // or the pin could come without its Unpin
 		return err
 	}
@@ -49,6 +55,9 @@ func (n *Node) serveSnapshot(ctx context.Context, w io.Writer) error {
 	defer store.Close()
 	state, err := queue.Load(store.Each)
 	if err != nil {
+		return err
+	}
+	if err := check(store, state); err != nil {
 		return err
 	}
 	f, err := os.Open(path)

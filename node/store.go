@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync/atomic"
 	"time"
 
 	"go.etcd.io/bbolt"
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"printq/internal/boltfile"
 	"printq/log"
 	"printq/node/consensus"
 	"printq/queue"
@@ -19,10 +21,12 @@ import (
 
 // boltStore is state.db. It has a bbolt bucket for each of the queue's, and one named "raft" for the head, and the summary of usage.
 type boltStore struct {
-	db   *bbolt.DB
+	db   *boltfile.DB
+	path string
 	head consensus.Head
 
-	summarized bool // the summary of usage has seen all stored lines
+	summarized bool                  // the summary of usage has seen all stored lines
+	damage     atomic.Pointer[error] // the first that was found in the lines
 }
 
 var (
@@ -34,18 +38,20 @@ var (
 
 // openStore opens state.db, or creates it. A new store has no head before its first Commit.
 func openStore(path string) (*boltStore, error) {
-	db, err := bbolt.Open(path, 0o600, &bbolt.Options{
+	db, err := boltfile.Open(path, bbolt.Options{
 		Timeout:        time.Second,
 		NoFreelistSync: true,
 		FreelistType:   bbolt.FreelistMapType,
 	})
-	if err != nil {
+	if errors.Is(err, boltfile.ErrDamaged) {
+		return nil, err
+	} else if err != nil {
 		return nil, fmt.Errorf("open state %q: %w", path, err)
 	}
-	s := &boltStore{db: db}
+	s := &boltStore{db: db, path: path}
 	if err := db.View(s.readHead); err != nil {
 		_ = db.Close()
-		return nil, fmt.Errorf("read state %q: %w", path, err)
+		return nil, boltfile.Damaged(path, err)
 	}
 	return s, nil
 }
@@ -154,6 +160,11 @@ func putChanges(tx *bbolt.Tx, changes []queue.Change) error {
 			return err
 		}
 		b.FillPercent = 0.9 // most keys are ids, which grow: pages can be filled
+		if c.Value == nil && c.Bucket == queue.AccessTokens {
+			if err := keepFormerToken(tx, b.Get(c.Key)); err != nil {
+				return err
+			}
+		}
 		if c.Value == nil {
 			err = b.Delete(c.Key)
 		} else {

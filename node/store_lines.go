@@ -4,10 +4,13 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc32"
 
 	"go.etcd.io/bbolt"
+	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
+	"printq/node/consensus"
 	"printq/node/nodepb"
 	"printq/queue"
 )
@@ -91,10 +94,44 @@ func encodeLines(lines []queue.Line) ([]byte, error) {
 	for i, l := range lines {
 		m.Lines[i] = &nodepb.Line{Seq: l.Seq, Job: l.Job, Printer: l.Printer, Json: l.JSON}
 	}
-	return proto.Marshal(m)
+	record, err := proto.Marshal(m)
+	return binary.LittleEndian.AppendUint32(append(record, checksumTag), crc32.ChecksumIEEE(record)), err
+}
+
+// checksumTag begins the last five bytes of a group: a CRC-32 of the rest, as protobuf field 15, which older programs skip. It is
+// cheaper to check than the hash chain, and also covers what filters go by. Older groups have a digit of a hash in that place.
+const checksumTag = 15<<3 | byte(protowire.Fixed32Type)
+
+// cutChecksum splits a group. sum is nil if it has none.
+func cutChecksum(record []byte) (rest, sum []byte) {
+	if at := len(record) - 5; at >= 0 && record[at] == checksumTag {
+		return record[:at], record[at+1:]
+	}
+	return record, nil
+}
+
+// readGroup returns the lines of a group, or consensus.ErrDamagedLine.
+func readGroup(b *bbolt.Bucket, key, record []byte) ([]queue.Line, error) {
+	lines, err := decodeLines(record)
+	if err != nil || len(lines) == 0 || lines[0].Seq != lineSeq(key) {
+		return nil, fmt.Errorf("%w: the group that begins with line %d is corrupt", consensus.ErrDamagedLine, lineSeq(key))
+	}
+	if _, sum := cutChecksum(record); sum != nil {
+		return lines, nil
+	}
+	var previous queue.Line
+	_, record = seekBelow(b.Cursor(), lineSeq(key))
+	if before, _ := decodeLines(record); len(before) > 0 {
+		previous = before[len(before)-1]
+	}
+	return lines, consensus.CheckLines(previous, lines)
 }
 
 func decodeLines(record []byte) ([]queue.Line, error) {
+	record, sum := cutChecksum(record)
+	if sum != nil && binary.LittleEndian.Uint32(sum) != crc32.ChecksumIEEE(record) {
+		return nil, errors.New("read stored lines: wrong checksum")
+	}
 	m := new(nodepb.Lines)
 	if err := proto.Unmarshal(record, m); err != nil {
 		return nil, fmt.Errorf("read stored lines: %w", err)
@@ -110,7 +147,7 @@ func lineKey(seq uint64) []byte { return binary.BigEndian.AppendUint64(nil, seq)
 
 func lineSeq(key []byte) uint64 { return binary.BigEndian.Uint64(key) }
 
-// Lines returns up to limit lines, from seq on.
+// Lines returns up to limit lines, from seq on. Damage among them is a consensus.ErrDamagedLine.
 func (s *boltStore) Lines(seq uint64, limit int) (lines []queue.Line, err error) {
 	err = s.db.View(func(tx *bbolt.Tx) error {
 		b := tx.Bucket([]byte(queue.Lines))
@@ -119,7 +156,7 @@ func (s *boltStore) Lines(seq uint64, limit int) (lines []queue.Line, err error)
 		}
 		c := b.Cursor()
 		for k, v := seekGroup(c, seq); k != nil && len(lines) < limit; k, v = c.Next() {
-			group, err := decodeLines(v)
+			group, err := readGroup(b, k, v)
 			if err != nil {
 				return err
 			}
@@ -131,7 +168,7 @@ func (s *boltStore) Lines(seq uint64, limit int) (lines []queue.Line, err error)
 		}
 		return nil
 	})
-	return lines, err
+	return lines, s.noteDamage(err)
 }
 
 // seekGroup moves to the group that holds the line, or else to the first one after it.

@@ -8,6 +8,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/internal/motion"
+	"printq/printer/render/failure"
 	"printq/queue"
 )
 
@@ -193,6 +194,9 @@ func (l *loop) ended(w *worker, op *Operation, r Result) {
 	aborted := w.core.op.aborted || w.core.op.gaveWay(r.Err)
 	if aborted {
 		w.document.close() // it may have been cut off in the middle of a page
+	}
+	if errors.Is(r.Err, failure.Broken) {
+		l.suspectRenderer()
 	}
 	r.Err = l.blameSite(w, r.Err)
 	w.core.Result(time.Now(), r)

@@ -26,13 +26,17 @@ const (
 
 // stored passes on what a drawer returns, and notes a storeError.
 func (d *Driver) stored(piece device.Piece, err error) (device.Piece, error) {
+	d.noteUnstored(err)
+	return piece, err
+}
+
+func (d *Driver) noteUnstored(err error) {
 	if e, is := errors.AsType[storeError](err); is {
 		select {
 		case d.unstored <- e:
 		default:
 		}
 	}
-	return piece, err
 }
 
 // watchPages reports the folder as unwritable from a failure until a try succeeds. It tries by itself, since a member that no
@@ -51,7 +55,7 @@ func (d *Driver) watchPages(ctx context.Context) {
 			}
 			size, retry = min(e.written+probeMargin, maxProbe), time.After(pagesRetry)
 		case <-retry:
-			if retry = time.After(pagesRetry); canStore(d.options.Dir, size) {
+			if retry = time.After(pagesRetry); tryStore(d.options.Dir, size) == nil {
 				retry = nil
 				d.options.Unwritable(false)
 			}
@@ -59,11 +63,11 @@ func (d *Driver) watchPages(ctx context.Context) {
 	}
 }
 
-func canStore(dir string, size int64) bool {
+func tryStore(dir string, size int64) error {
 	var u drawnUnit
 	defer u.remove()
 	return u.fill(dir, func(w io.Writer) error {
 		_, err := io.CopyN(w, rand.Reader, size) // a file system may compress zeros
 		return err
-	}) == nil
+	})
 }

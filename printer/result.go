@@ -107,6 +107,7 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 	default:
 		c.session.ready = readiness{}
 		c.keepWatching(op, r.Err)
+		c.noteReturn(now, op, r.Err)
 		if op.Closing.Discard && errors.As(r.Err, new(*device.Trouble)) { // a long batch has used up the short pauses
 			c.retry.count = min(c.retry.count, watchRetries)
 		}
@@ -214,6 +215,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 		c.forced, c.traits = false, op.Opening.Traits
 		c.awaitLabel(op.Opening)
 	case PrintUnit:
+		c.returns = returns{}
 		c.session.printed = progress{op.Unit.Attempt, (op.Unit.Copy-1)*op.Work.Units + op.Unit.Page}
 	case CloseAttempt:
 		c.attemptClosed(op, r.Mark)

@@ -107,8 +107,8 @@ func (t *transition) expire(m *queuepb.Expire) error {
 	t.expireHolds(m.Holds)
 	t.expireDevices(m.Devices)
 	t.expireSignOuts(m.SignOuts)
-	uploads := t.expireUploads(m.Uploads)
-	documents := t.expireDocuments(m.Documents)
+	uploads := t.expireUploads(m.Uploads, m.ForSpace)
+	documents := t.expireDocuments(m.Documents, m.ForSpace)
 	jobs := t.expireFinished(m.Finished)
 	keys := t.expireKeys(m.Keys)
 	sessions := t.expireSessions(m.Sessions)
@@ -146,9 +146,13 @@ func (t *transition) expireOpen(ids []uint64) {
 	}
 }
 
-func (t *transition) expireUploads(ids [][]byte) (n uint64) {
+func (t *transition) expireUploads(ids [][]byte, forSpace bool) (n uint64) {
+	idle := UploadIdle
+	if forSpace {
+		idle = abandonedAfter
+	}
 	for _, id := range ids {
-		if u := t.uploads[string(id)]; u != nil && t.elapsed(u.Touched, int64(UploadIdle)) {
+		if u := t.uploads[string(id)]; u != nil && t.elapsed(u.Touched, int64(idle)) {
 			t.discardUpload(id)
 			n++
 		}
@@ -157,10 +161,10 @@ func (t *transition) expireUploads(ids [][]byte) (n uint64) {
 }
 
 // expireDocuments releases documents that were kept for reprints.
-func (t *transition) expireDocuments(ids []uint64) (done []uint64) {
+func (t *transition) expireDocuments(ids []uint64, forSpace bool) (done []uint64) {
 	for _, id := range ids {
 		f := t.ended.byID[id]
-		if f == nil || f.document == nil || !t.elapsed(f.ended, t.keep(f.printer)) {
+		if f == nil || f.document == nil || !t.elapsed(f.ended, t.keep(f.printer)) && (!forSpace || !f.canceled) {
 			continue
 		}
 		j := t.endedJob(id)

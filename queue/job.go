@@ -158,6 +158,7 @@ func (t *transition) to(j *job, state JobState, reason string, values ...string)
 		t.withdraw(j)
 		j.State = uint32(state)
 		p.counts[state]++
+		p.bytes += ownBytes(&j.Job)
 		t.counts[state]++
 		t.countWaiting(j, +1)
 		j.lineUp()
@@ -205,6 +206,7 @@ func (t *transition) withdraw(j *job) {
 	}
 	j.leaveQueue()
 	j.printer.counts[j.State]--
+	j.printer.bytes -= ownBytes(&j.Job)
 	t.counts[j.State]--
 	t.countWaiting(j, -1)
 	j.State = 0
@@ -218,10 +220,11 @@ func (t *transition) retire(j *job) {
 	t.stopWaiting(j)
 	t.deadlines.remove(j)
 	t.live--
+	j.printer.bytes -= ownBytes(&j.Job)
 	if j.isCheck() {
 		t.devices[j.ChecksDevice].check = nil
 	}
-	t.ended.add(&finished{id: j.Id, ended: t.time, printer: j.Printer, document: extentsOf(j.Document)})
+	t.ended.add(&finished{id: j.Id, ended: t.time, printer: j.Printer, document: extentsOf(j.Document), bytes: ownBytes(&j.Job), canceled: j.state() == Canceled})
 	t.endKey(j)
 	t.countEnd(j)
 }

@@ -110,6 +110,9 @@ func (t *transition) attach(m *queuepb.AttachDocument) (repeated bool, err error
 }
 
 func (t *transition) setDocument(j, doc *job, unseenFor int64) {
+	if j.State != 0 {
+		j.printer.bytes += int64(doc.Bytes) - int64(j.Bytes)
+	}
 	j.Sha256, j.Bytes, j.Format, j.Pages, j.Units = doc.Sha256, doc.Bytes, doc.Format, doc.Pages, doc.Units
 	changed := !equalOptions(j.Options, doc.Options)
 	copies := j.Copies

@@ -13,6 +13,8 @@ type finished struct {
 	printer  string   // a name, as the printer may have been removed
 	document []Extent // nil once it is released
 	sum      uint64   // what its record adds to the digest
+	bytes    int64    // see ownBytes
+	canceled bool
 }
 
 func (f *finished) number() uint64 { return f.id }
@@ -21,6 +23,7 @@ func (f *finished) number() uint64 { return f.id }
 type history struct {
 	byID      map[uint64]*finished
 	byAge     fifo[*finished]
+	canceled  fifo[*finished]   // whose documents are kept
 	byPrinter []*printerHistory // by name
 }
 
@@ -29,10 +32,16 @@ type printerHistory struct {
 	printer   string
 	jobs      fifo[*finished]
 	documents fifo[*finished] // whose documents are kept
+	// The number and the bytes of those.
+	kept, keptBytes int64
+}
+
+func (h *history) find(printer string) (int, bool) {
+	return slices.BinarySearchFunc(h.byPrinter, printer, func(p *printerHistory, name string) int { return cmp.Compare(p.printer, name) })
 }
 
 func (h *history) of(printer string) *printerHistory {
-	i, found := slices.BinarySearchFunc(h.byPrinter, printer, func(p *printerHistory, name string) int { return cmp.Compare(p.printer, name) })
+	i, found := h.find(printer)
 	if !found {
 		h.byPrinter = slices.Insert(h.byPrinter, i, &printerHistory{printer: printer})
 	}
@@ -46,6 +55,10 @@ func (h *history) add(f *finished) {
 	p.jobs.push(f)
 	if f.document != nil {
 		p.documents.push(f)
+		p.kept, p.keptBytes = p.kept+1, p.keptBytes+f.bytes
+		if f.canceled {
+			h.canceled.push(f)
+		}
 	}
 }
 
@@ -54,7 +67,12 @@ func (h *history) releaseDocument(f *finished) []Extent {
 	document := f.document
 	if document != nil {
 		f.document = nil
-		h.of(f.printer).documents.remove(f.id)
+		p := h.of(f.printer)
+		p.documents.remove(f.id)
+		p.kept, p.keptBytes = p.kept-1, p.keptBytes-f.bytes
+		if f.canceled {
+			h.canceled.remove(f.id)
+		}
 	}
 	return document
 }

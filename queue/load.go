@@ -182,6 +182,7 @@ func (l *loader) job(key, value []byte) error {
 	}
 	l.admit(j)
 	j.printer.counts[j.State]++
+	j.printer.bytes += ownBytes(&j.Job)
 	l.counts[j.State]++
 	l.countWaiting(j, +1)
 	if j.inDoubt() {
@@ -215,7 +216,7 @@ func (l *loader) finished(key, value []byte) error {
 	if err := l.checkID(m.Id); err != nil {
 		return err
 	}
-	f := &finished{id: m.Id, ended: m.Ended, printer: m.Printer, sum: l.count(key, value)}
+	f := &finished{id: m.Id, ended: m.Ended, printer: m.Printer, sum: l.count(key, value), bytes: ownBytes(&m), canceled: JobState(m.State) == Canceled}
 	if !m.DocumentGone {
 		f.document = extentsOf(m.Document)
 	}

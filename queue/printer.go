@@ -25,6 +25,7 @@ type printer struct {
 	lanes        map[demand]*lane // the same jobs
 	shelved      [shelves]jobHeap
 	counts       [Completed + 1]int // of live jobs, by state
+	bytes        int64              // of their documents; see ownBytes
 	considered   bool               // in transition.consider
 }
 

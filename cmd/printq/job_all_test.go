@@ -34,7 +34,7 @@ func TestCancelAllOfMany(t *testing.T) {
 		if r.URL.Query().Has("cursor") {
 			n.AddJobs("p", "bob", queue.Pending)
 		}
-		if r.Method == http.MethodPost && requests.Add(1)%500 == 0 {
+		if r.Method == http.MethodPost && requests.Add(1)%2 == 1 {
 			n.AddJobs("p", "bob", queue.Pending)
 			next.ServeHTTP(httptest.NewRecorder(), r)
 			panic(http.ErrAbortHandler)
@@ -133,4 +133,19 @@ func TestMoveAsksOrStartsOver(t *testing.T) {
 	if j, err := s.node.Job(1); err != nil || j.Printer != "p" || queue.JobState(j.State) == queue.Held {
 		t.Errorf("the job is %v, %v", j, err)
 	}
+}
+
+func TestCancelAllAtAnOlderServer(t *testing.T) {
+	f := newFakeServer("a")
+	defer f.http.Close()
+	const job = `{"id":7,"printer":"p","state":"pending"}`
+	f.answer("GET /v1/printers/p", fakeAnswer{200, "", `{"name":"p"}`})
+	f.answer("GET /v1/jobs", fakeAnswer{200, "", `{"jobs":[` + job + `]}`})
+	f.answer("POST /v1/jobs:cancel", fakeAnswer{404, "", `{"status":404,"detail":"no such route"}`})
+	f.answer("GET /v1/jobs/7", fakeAnswer{200, "", job})
+	f.answer("POST /v1/jobs/7/cancel", fakeAnswer{200, "", `{"id":7,"printer":"p","state":"canceled"}`})
+	var out strings.Builder
+	a := &cli.App{Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out, Getenv: func(string) string { return "" }}
+	run(t.Context(), a, split("job cancel --all -p p --server "+f.http.Listener.Addr().String()))
+	wantSaid(t, out.String(), "1 of 1 job canceled.")
 }

@@ -46,6 +46,13 @@ func (f *failures) add(c *Caller, reason string, err error) error {
 	return err
 }
 
+// expired records the use of a token that has expired, and returns the refusal. Other failures do not keep its name out of the log.
+func (f *failures) expired(c *Caller, token string) error {
+	f.count.WithLabelValues("expired").Inc()
+	f.logAs("token "+token, "sign-in failed", "reason", "expired", "from", c.Addr, "via", c.Via, "token", token)
+	return refuse(ErrSignIn, "the access token of %s has expired: an administrator makes a new one with printq token new %[1]s", token)
+}
+
 // ProviderFailed counts a sign-in at an OpenID provider that has failed, and logs some of them with the attributes.
 func (g *Gate) ProviderFailed(c *Caller, reason string, attrs ...any) {
 	g.failures.count.WithLabelValues(reason).Inc()
@@ -53,17 +60,20 @@ func (g *Gate) ProviderFailed(c *Caller, reason string, attrs ...any) {
 }
 
 // log writes a warning, unless there has been one with this message just now. The message must be a constant.
-func (f *failures) log(message string, attrs ...any) {
+func (f *failures) log(message string, attrs ...any) { f.logAs(message, message, attrs...) }
+
+// logAs is log for warnings that are told apart by a key, which strangers must not be able to choose.
+func (f *failures) logAs(key, message string, attrs ...any) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	last := f.warnings[message]
+	last := f.warnings[key]
 	if now := time.Now(); now.Sub(last.logged) >= logEvery {
 		f.logger.Warn(message, append(attrs, "more_since_last", last.silent)...)
 		last = warning{logged: now}
 	} else {
 		last.silent++
 	}
-	f.warnings[message] = last
+	f.warnings[key] = last
 }
 
 // failed counts and logs the error of a person's sign-in, and returns it. It does nothing if err is nil. The user name is not logged,

@@ -207,14 +207,27 @@ func (g *Gate) signIn(r *nethttp.Request, c *Caller, text string) error {
 		c.rules = g.node.Access()
 		known = c.rules.Token(hash)
 	}
-	switch {
-	case known == nil:
+	if name := g.expiredToken(hash, known); name != "" {
+		return g.failures.expired(c, name)
+	}
+	if known == nil {
 		return g.failures.add(c, "unknown", refuse(ErrSignIn, "the access token is not known here: it was revoked, has expired or belongs to another cluster"))
-	case known.Expires != 0 && known.Expires <= time.Now().UnixNano():
-		return g.failures.add(c, "expired", refuse(ErrSignIn, "the access token of %s has expired: an administrator makes a new one with printq token new %[1]s", known.Name))
 	}
 	c.Name, c.roles, c.session = known.Name, known.Roles, shown
 	return nil
+}
+
+// expiredToken returns the name of a token if it has expired. known is nil if the queue does not have it, or no longer.
+func (g *Gate) expiredToken(hash [32]byte, known *queue.AccessToken) string {
+	if n, ok := g.node.(interface {
+		FormerToken([32]byte) *queue.AccessToken
+	}); ok && known == nil {
+		known = n.FormerToken(hash)
+	}
+	if known.GetExpires() == 0 || known.GetExpires() > time.Now().UnixNano() {
+		return ""
+	}
+	return known.Name
 }
 
 // catchUp waits until this member has applied all that is committed.

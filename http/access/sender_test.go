@@ -98,6 +98,13 @@ func TestWhoIsTheSender(t *testing.T) {
 				}
 				return got == "n"
 			},
+			"HTTP, many at once": func(w *world) bool {
+				elsewhere := w.ask(c.asks, "POST", "/v1/jobs:cancel", `{"printer":"q","jobs":[3],"for":"`+c.user+`"}`, "").Body.String()
+				if w.ended(t, sent) || strings.Contains(elsewhere, "is not at q") != c.want {
+					t.Errorf("%s names another printer: %s", name, elsewhere)
+				}
+				return strings.Contains(w.ask(c.asks, "POST", "/v1/jobs:cancel", `{"printer":"p","jobs":[3],"for":"`+c.user+`"}`, "").Body.String(), `"canceled"`)
+			},
 			"HTTP": func(w *world) bool {
 				list := w.ask(c.asks, "GET", "/v1/jobs?user="+c.user, "", "").Body.String()
 				if strings.Contains(list, "sha256\":\""+fmt.Sprintf("%x", w.job(t, sent).Sha256)) || strings.Contains(list, "10.1.2.3") {

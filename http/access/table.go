@@ -99,7 +99,7 @@ var table = []struct {
 	},
 	{
 		right:  Sent,
-		routes: []string{"POST /v1/jobs/{id}/cancel", "POST /v1/jobs/{id}/hold", "POST /v1/jobs/{id}/release", "POST /v1/jobs/{id}/priority"},
+		routes: []string{"POST /v1/jobs/{id}/cancel", "POST /v1/jobs:cancel", "POST /v1/jobs/{id}/hold", "POST /v1/jobs/{id}/release", "POST /v1/jobs/{id}/priority"},
 		operations: []goipp.Op{
 			goipp.OpHoldJob, goipp.OpReleaseJob, goipp.OpSetJobAttributes, goipp.OpSetDocumentAttributes,
 			goipp.OpCancelJob, goipp.OpCancelCurrentJob, goipp.OpCancelJobs, goipp.OpCancelMyJobs, goipp.OpPurgeJobs, goipp.OpCancelDocument,

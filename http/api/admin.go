@@ -352,7 +352,7 @@ type Link struct {
 
 // Health is the body of /livez and /readyz.
 type Health struct {
-	// Status is "ok", "not ready", or "degraded" if no member accepts documents but all else works.
+	// Status is "ok", "not ready", or "degraded" if all members refuse some or all documents but all else works.
 	Status  string    `json:"status"`
 	Reasons []string  `json:"reasons,omitempty"`
 	Member  uint64    `json:"member"`

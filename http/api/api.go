@@ -248,7 +248,8 @@ type Jobs struct {
 	KnownSince time.Time `json:"known_since,omitzero"`
 }
 
-// A BatchItem is the result for one document of a batch. Job is set if Status is 201, and Problem otherwise.
+// A BatchItem is the result for one document of a batch, or one job of POST /v1/jobs:cancel. Job is set if Status is 201 or 200,
+// and Problem otherwise.
 type BatchItem struct {
 	Status  int      `json:"status"`
 	Job     *Job     `json:"job,omitempty"`

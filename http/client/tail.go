@@ -3,6 +3,7 @@ package client
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,6 +16,7 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/internal/connect"
 )
 
 // maxLine is the length of the longest line, in bytes.
@@ -23,8 +25,11 @@ const maxLine = 16 << 20
 // retryAfter is the pause after a connection that brought no line.
 const retryAfter = 200 * time.Millisecond
 
-// maxSilence is how long a server may send nothing. It sends a bookmark every 15 seconds.
-const maxSilence = 45 * time.Second
+// How long a server may send nothing. It sends a bookmark every 15 seconds, but a search may have to wait for its turn.
+const (
+	maxSilence       = 45 * time.Second
+	maxFollowSilence = 20 * time.Second
+)
 
 // TailOptions select lines of the audit log. To resume after a line, set From to its Seq plus 1 and Hash to its Hash.
 type TailOptions struct {
@@ -87,23 +92,29 @@ type Line struct {
 	JSON []byte `json:"-"`
 }
 
-// errEnd means that a log that is not followed was read to its end.
-var errEnd = errors.New("end of the log")
+// errInterrupted means that a server has stopped sending before the end.
+var errInterrupted = errors.New("stopped sending")
 
 // Tail calls each for every line of the audit log, once and in order. It returns when each returns an error, ctx ends, no
-// server answers within the client's timeout or, without Follow, the log ends. If a connection breaks, Tail resumes at any
-// server that answers. It needs the role audit. See [ErrTrimmed] and [ErrOtherHistory] for a position that the log lacks.
+// server answers within the client's timeout or, without Follow, the log ends. If a server fails, hangs, is cut off or has a
+// damaged line, Tail resumes at another. Once it follows the log, it outlasts a lost quorum. It needs the role audit. See
+// [ErrTrimmed] and [ErrOtherHistory] for a position that the log lacks.
 func (c *Client) Tail(ctx context.Context, o TailOptions, each func(Line) error) error {
+	t := &tail{Client: c, o: o, reader: connect.LogReaderOf(ctx)}
 	for {
-		before := o.From
-		err := c.tailOnce(ctx, &o, each)
-		switch {
-		case errors.Is(err, errEnd):
-			return nil
-		case err != nil:
-			return err
+		before := t.o.From
+		err := t.once(ctx, func(l Line) error { t.failed = each(l); return t.failed })
+		if t.o.From != before {
+			t.damaged = 0
 		}
-		if o.From == before {
+		if err == nil || t.failed != nil || !t.outlasts(err) {
+			return cmp.Or(t.failed, err)
+		}
+		if o.Follow && t.reader.Interrupted != nil {
+			t.reader.Interrupted(err)
+		}
+		c.current.Add(1)
+		if t.o.From == before {
 			select {
 			case <-time.After(retryAfter):
 			case <-ctx.Done():
@@ -113,19 +124,67 @@ func (c *Client) Tail(ctx context.Context, o TailOptions, each func(Line) error)
 	}
 }
 
-// tailOnce makes one request. It returns nil if the connection broke.
-func (c *Client) tailOnce(ctx context.Context, o *TailOptions, each func(Line) error) error {
-	r := &Request{Method: http.MethodGet, Path: "/v1/log", Query: o.query()}
-	resp, err := c.Do(ctx, r)
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Type == api.ProblemInvalid && o.Hash != "" {
+// A tail is one call of Tail.
+type tail struct {
+	*Client
+	o       TailOptions
+	reader  connect.LogReader
+	body    io.Reader // of the latest response; nil: no server has sent the log yet
+	damaged int       // how many servers have damage at o.From
+	failed  error     // of a callback
+}
+
+// outlasts reports whether to go on after an error.
+func (t *tail) outlasts(err error) bool {
+	p, answered := errors.AsType[*api.Problem](err)
+	switch {
+	case errors.Is(err, errInterrupted):
+		return true
+	case answered && p.Type == api.ProblemDamaged:
+		t.damaged++
+		return t.damaged < len(t.servers)
+	case !t.o.Follow || t.body == nil:
+		return false
+	case t.reader.Interrupted == nil:
+		return answered && p.Type == api.ProblemNoQuorum
+	}
+	return errors.Is(err, ErrNoServer) || answered && p.Status >= http.StatusBadGateway
+}
+
+// once makes one request. It returns nil at the end of a log that is not followed.
+func (t *tail) once(ctx context.Context, each func(Line) error) error {
+	r := &Request{Method: http.MethodGet, Path: "/v1/log", Query: t.o.query()}
+	resp, err := t.Do(ctx, r)
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Type == api.ProblemInvalid && t.o.Hash != "" {
 		r.Query.Del("hash") // a member of an older release does not know it
-		resp, err = c.Do(ctx, r)
+		resp, err = t.Do(ctx, r)
 	}
 	if err != nil {
 		return err
 	}
 	defer resp.Body.Close()
-	return readLines(ctx, watched{resp.Body, maxSilence}, resp.Request.URL.Host, o, each)
+	if t.reader.Connected != nil {
+		t.reader.Connected(resp.Request.URL.Host)
+	}
+	if t.body = (watched{resp.Body, maxSilence}); t.o.Follow {
+		t.body = watched{resp.Body, maxFollowSilence}
+	}
+	defer t.tellPosition()
+	return readLines(ctx, t, resp.Request.URL.Host, &t.o, each)
+}
+
+// Read reads the response. All whole lines that it has returned before are handled by now.
+func (t *tail) Read(p []byte) (int, error) {
+	if t.tellPosition(); t.failed != nil {
+		return 0, t.failed
+	}
+	return t.body.Read(p)
+}
+
+func (t *tail) tellPosition() {
+	if t.failed == nil && t.reader.Reached != nil {
+		t.failed = t.reader.Reached(t.o.From, t.o.Hash)
+	}
 }
 
 // readLines reads the lines in the body of an answer, and moves o.From and o.Hash past them.
@@ -144,7 +203,7 @@ func readLines(ctx context.Context, body io.Reader, server string, o *TailOption
 		}
 		switch {
 		case head.Problem != nil && head.Problem.Status == http.StatusServiceUnavailable:
-			return nil
+			return fmt.Errorf("%s %w: %w", server, errInterrupted, head.Problem)
 		case head.Problem != nil:
 			return &refusal{Problem: head.Problem}
 		case head.Bookmark != nil:
@@ -168,9 +227,9 @@ func readLines(ctx context.Context, body io.Reader, server string, o *TailOption
 		return err
 	}
 	if !o.Follow && lines.Err() == nil {
-		return errEnd // a broken connection would have left an error
+		return nil // a broken connection would have left an error
 	}
-	return nil
+	return fmt.Errorf("%s %w", server, errInterrupted)
 }
 
 // wholeLines is a bufio.SplitFunc that drops an unfinished last line, which a broken connection leaves.

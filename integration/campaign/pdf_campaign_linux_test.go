@@ -3,9 +3,6 @@ package campaign
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -156,7 +153,7 @@ func (g *pdfCampaign) killRenderers(ctx context.Context) {
 	g.goOn(ctx)
 	for range 5 {
 		for _, m := range g.Members {
-			for _, pid := range childrenOf(m.Process.Cmd.Process.Pid) {
+			for _, pid := range m.Process.Children() {
 				_ = syscall.Kill(pid, syscall.SIGKILL) // it may have ended
 				g.happened["renderers killed"]++
 			}
@@ -177,25 +174,4 @@ func (g *pdfCampaign) breakPrinters(ctx context.Context) {
 		}
 	}
 	g.goOn(ctx)
-}
-
-// childrenOf returns the processes that a process has started.
-func childrenOf(parent int) (pids []int) {
-	files, _ := filepath.Glob("/proc/[0-9]*/stat")
-	for _, file := range files {
-		b, err := os.ReadFile(file)
-		if err != nil {
-			continue // it has ended
-		}
-		var pid, of int
-		var state string
-		_, fields, _ := strings.Cut(string(b), ") ")
-		if _, err := fmt.Sscan(fields, &state, &of); err != nil || of != parent {
-			continue
-		}
-		if _, err := fmt.Sscan(string(b), &pid); err == nil {
-			pids = append(pids, pid)
-		}
-	}
-	return pids
 }

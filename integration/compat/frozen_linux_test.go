@@ -55,6 +55,7 @@ func TestFrozenBackups(t *testing.T) {
 		t.Run(release.name, func(t *testing.T) {
 			dir := unzip(t, readFile(t, "testdata", release.name+".zip"))
 			check(t, os.RemoveAll(filepath.Join(dir, "data")))
+			mustRun(t, dir, harness.Program(), "backup", "verify", backupFile)
 			mustRun(t, dir, harness.Program(), "restore", backupFile, "--data", "data")
 			s := startSite(t, harness.Program(), dir)
 			var r record

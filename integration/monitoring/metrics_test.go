@@ -52,6 +52,9 @@ func startBusyCluster(ctx context.Context, t *testing.T) (c *harness.Cluster, le
 	leader = c.Leader(ctx)
 	c.MustSubmit(ctx, leader.Client, harness.Label("office", 0, 100))
 	c.Settle(ctx, c.Acknowledged())
+	if err := leader.Call(ctx, http.MethodPost, "/v1/tokens", map[string]any{"name": "yearly", "roles": []string{"audit"}, "expires": time.Now().AddDate(1, 0, 0)}, nil); err != nil {
+		t.Fatal(err)
+	}
 	target := map[string]string{"name": "hook", "url": "http://" + harness.FreeAddrs(t, 1)[0]}
 	if err := leader.Call(ctx, http.MethodPost, "/v1/targets", target, nil); err != nil {
 		t.Fatal(err)

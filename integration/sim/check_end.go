@@ -13,7 +13,7 @@ import (
 // drainTime is how long a healed world may take to finish everything.
 const drainTime = 150 * time.Second
 
-// heal ends all faults, and removes members with damaged disks, as an operator would.
+// heal ends all faults but the defect, and removes members with damaged disks, as an operator would.
 func (w *World) heal() {
 	w.trace.logf(w.now, "HEAL")
 	w.healed = true
@@ -35,7 +35,7 @@ func (w *World) heal() {
 		m.disk.SetCapacity(0)
 		m.disk.FailSync(0)
 		m.disk.PowerOffAt(0)
-		m.diskFault, m.stalledUntil, m.slowScheduling, m.clockOffset = "", 0, false, 0
+		m.diskFault, m.stalledUntil, m.slowScheduling, m.clockOffset = "", 0, false, m.clockError()
 		if m.paused {
 			m.resume()
 		}
@@ -98,6 +98,10 @@ func (w *World) drain() {
 	end := w.now + drainTime
 	for w.now < end {
 		w.runUntil(w.now + time.Second)
+		if w.defect.member != nil && w.unprinted() == "" { // the member has yet to show that it catches up
+			w.counts.add("defect outlasts all jobs")
+			w.repairDefect()
+		}
 		if w.unfinished() == "" {
 			w.runUntil(w.now + 3*time.Second) // so that the slowest store has written it, too
 			return
@@ -106,8 +110,8 @@ func (w *World) drain() {
 	w.violated(14, "the healed cluster does not finish: %s", w.unfinished())
 }
 
-// unfinished describes something that has not finished, or returns "".
-func (w *World) unfinished() string {
+// unprinted describes a job that has not ended, or returns "".
+func (w *World) unprinted() string {
 	if text := w.clients.unanswered(); text != "" {
 		return text
 	}
@@ -122,6 +126,14 @@ func (w *World) unfinished() string {
 			state += "; " + describe(d)
 		}
 		return state
+	}
+	return ""
+}
+
+// unfinished describes something that has not finished, or returns "".
+func (w *World) unfinished() string {
+	if text := w.unprinted(); text != "" {
+		return text
 	}
 	for _, d := range w.committed.drives {
 		if w.trayAt(d.URI).dead {

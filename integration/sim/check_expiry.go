@@ -67,6 +67,9 @@ func (w *World) overdue() *queue.Job {
 	if l == nil || !w.clocksAgree || w.now-w.agreementChanged < 5*time.Second || w.now-l.leadingSince < 5*time.Second || l.paused || w.now < l.busyUntil || !w.medianHolds {
 		return nil
 	}
+	if w.defectHoldsUpCommits() {
+		return nil
+	}
 	for j := range w.committed.state.LiveJobs(0) {
 		h := w.committed.jobs[j.Id]
 		if w.forgotten(j) {

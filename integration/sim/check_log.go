@@ -70,6 +70,7 @@ func (h *committedLog) checkLeader(m *member, term uint64) {
 		h.w.violated(1, "members %d and %d lead in term %d", l.member.id, m.id, term)
 	} else if !ok {
 		h.w.counts.add("leader elected")
+		h.w.checkElection()
 	}
 	h.leaders[term] = leader{m, m.incarnation}
 	h.w.countOldGoroutines(m, term)

@@ -177,6 +177,9 @@ func (m *member) holdsIndex(i uint64) bool {
 
 // canLose reports whether the cluster can do without a member for good.
 func (w *World) canLose(m *member) bool {
+	if d := w.plan.Defect; d != nil && d.Kind.ofLinks() && slices.ContainsFunc(w.plan.Steps, Step.changesMembers) {
+		return false // it may be the only one that could tell the defective member who has joined
+	}
 	for _, r := range w.committed.state.Members() { // a leader votes beside its replacement until it has handed over
 		if r.Replaces == m.id && w.members[r.Id-1].corrupted || r.Id == m.id && r.Replaces != 0 && w.members[r.Replaces-1].corrupted {
 			return false

@@ -219,6 +219,9 @@ func (s *simDriver) checkWake(h *deviceHandler, asleep, waited bool) {
 
 // unsettledSite describes a site of which the log says something else than the truth, or returns "".
 func (w *World) unsettledSite() string {
+	if l := w.leader(); l != nil && slices.ContainsFunc(w.sites, l.missesSite) { // only a job that waits there moves leadership
+		return ""
+	}
 	for _, s := range w.sites {
 		switch r := w.committed.state.Sites().ByName(s.name); {
 		case r.GetJoined() == 0:

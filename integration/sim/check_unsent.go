@@ -92,9 +92,7 @@ func reserved(d *queue.Drive, jobs []*queue.Job) bool {
 // it goes by the devices themselves, so the drivers have to find out which of them work.
 func (h *committedLog) stranded(jobs []*queue.Job) string {
 	for _, j := range jobs {
-		d := h.drive(j.Device)
-		free := queue.JobState(j.State) == queue.Pending || d != nil && h.unsentAt(d)
-		if !free || j.Reserved != 0 || j.ChecksDevice != 0 || h.followsPart(j) || h.halted(j.Printer) {
+		if !h.free(j) {
 			continue
 		}
 		for _, x := range h.drives {
@@ -104,6 +102,13 @@ func (h *committedLog) stranded(jobs []*queue.Job) string {
 		}
 	}
 	return ""
+}
+
+// free reports whether a job may go to any device of its printer.
+func (h *committedLog) free(j *queue.Job) bool {
+	d := h.drive(j.Device)
+	waits := queue.JobState(j.State) == queue.Pending || d != nil && h.unsentAt(d)
+	return waits && j.Reserved == 0 && j.ChecksDevice == 0 && !h.followsPart(j) && !h.halted(j.Printer)
 }
 
 func (h *committedLog) works(d queue.Drive) bool { return !d.Stopped && !h.w.trayAt(d.URI).broken() }

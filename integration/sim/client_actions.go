@@ -89,7 +89,7 @@ func (c *clients) command(cmd *queuepb.Command) {
 func (c *clients) checkError(cmd *queuepb.Command, err error) {
 	for _, known := range []error{
 		nil, errDied, node.ErrNoQuorum, node.ErrUnknown, node.ErrFull, queue.ErrState, queue.ErrNoJob, queue.ErrNoPrinter, queue.ErrInvalid,
-		queue.ErrVoid, queue.ErrDocumentGone, queue.ErrCondition, queue.ErrNoSite,
+		queue.ErrVoid, queue.ErrDocumentGone, queue.ErrCondition, queue.ErrNoSite, queue.ErrBusy,
 	} {
 		if errors.Is(err, known) {
 			return

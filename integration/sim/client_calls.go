@@ -102,9 +102,14 @@ func (w *World) retryUntil(ask func(m *member, done func(bool))) {
 func (w *World) anyMember() *member {
 	first := w.random.IntN(len(w.members))
 	for i := range w.members {
-		if m := w.members[(first+i)%len(w.members)]; m.up && !m.paused {
+		if m := w.members[(first+i)%len(w.members)]; m.up && !m.paused && !m.shunned() {
 			return m
 		}
 	}
 	return nil
+}
+
+// shunned reports whether clients avoid a member, as a load balancer does, so that no wait that is measured is their own bad luck.
+func (m *member) shunned() bool {
+	return m.w.vigil != nil && m.defective() && m.w.healthyMajority() && (m.core.Hindrance() != nil || m.core.Health().GetLeader() == 0)
 }

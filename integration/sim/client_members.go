@@ -47,8 +47,17 @@ func (c *clients) changeMembers(s Step) bool {
 
 // replaceLost replaces all members whose disks are lost, as an administrator would in the end.
 func (c *clients) replaceLost() {
+	if c.w.invitationsPileUp() {
+		return
+	}
 	for _, id := range c.w.wanted(0) {
-		if m := c.w.members[id-1]; m.lost() && c.w.now-m.replaced > 20*time.Second {
+		m := c.w.members[id-1]
+		if m.defective() && m.orphaned() {
+			c.w.counts.add("defect outlasts all members that its member knows")
+			m.stop(true)
+			m.gone = true
+		}
+		if m.lost() && c.w.now-m.replaced > 20*time.Second {
 			c.replace(m)
 		}
 	}
@@ -73,6 +82,9 @@ func (c *clients) remove(m *member) {
 	})
 }
 
+// invitationsPileUp reports whether invitations would wait for a repair, and then use up maxMembers by withdrawing each other.
+func (w *World) invitationsPileUp() bool { return w.defect.Kind.ofLinks() && !w.healthyMajority() }
+
 // invite gets an invitation. If the answer is lost, it asks for the same one again.
 func (c *clients) invite(replaces uint64) {
 	c.invitations++
@@ -80,6 +92,10 @@ func (c *clients) invite(replaces uint64) {
 	key := fmt.Sprintf("%-32s", fmt.Sprint("key of host ", c.invitations))
 	expires := epoch.Add(c.w.now + time.Hour).UnixNano()
 	c.w.retryUntil(func(m *member, done func(bool)) {
+		if c.w.invitationsPileUp() {
+			done(false)
+			return
+		}
 		cmd := &queuepb.Command{Body: &queuepb.Command_InviteMember{InviteMember: &queuepb.InviteMember{
 			Sha256: secret[:], Expires: expires, Replaces: replaces,
 		}}}

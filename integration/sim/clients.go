@@ -235,6 +235,7 @@ func (c *clients) answered(sub *submission, a node.Answer, err error) {
 func retryable(err error) bool {
 	return slices.ContainsFunc([]error{
 		queue.ErrNoPrinter, node.ErrNoQuorum, node.ErrFull, node.ErrDiskFull, node.ErrUnknown, errDied, node.ErrStopping, queue.ErrVoid,
+		queue.ErrBusy,
 	}, func(known error) bool { return errors.Is(err, known) })
 }
 

@@ -28,7 +28,7 @@ func TestCorpus(t *testing.T) {
 // TestDeterministic checks that the same plan gives the same run.
 func TestDeterministic(t *testing.T) {
 	for seed := uint64(1); seed <= 5; seed++ {
-		p := PlanOf(seed)
+		p := PlanOf(seed).WithDefect()
 		a := run(t, p, Mutant{})
 		p.Transcript = true
 		b, c := run(t, p, Mutant{}), run(t, p, Mutant{})

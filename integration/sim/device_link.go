@@ -96,7 +96,7 @@ func (l *link) arriveNext() {
 	l.delayed = append(l.delayed, rest...)
 }
 
-func (l *link) isCut() bool { return l.p.w.network.deviceCut[l.member.id][l.p.tray.number] > 0 }
+func (l *link) isCut() bool { return l.member.cutFrom(l.p.tray) }
 
 // sendBack delivers something from the printer to the process that made the connection.
 func (l *link) sendBack(do func()) {

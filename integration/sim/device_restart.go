@@ -55,7 +55,7 @@ func (p *plainPrinter) watchOf(h *deviceHandler) *device.Watch {
 
 // dialed notes the sign of life that an accepted connection is, even if it has to wait for its turn.
 func (p *plainPrinter) dialed(h *deviceHandler, m *member) {
-	if p.class == queue.Counted && !p.tray.down && p.w.network.deviceCut[m.id][p.tray.number] <= 0 {
+	if p.class == queue.Counted && !p.tray.down && !m.cutFrom(p.tray) {
 		p.watchOf(h).Seen(epoch.Add(p.w.now))
 	}
 }

@@ -24,8 +24,10 @@
 //  1. Clients and faults follow the plan. Every second plan has outages: devices die, or are off or empty for a long
 //     time, while people use aliases, redirects, release at the printer and jobs of several documents, stop jobs by force,
 //     replace and remove devices, rename printers and set limits on them.
-//  2. Members and network are healed. In a plan with outages, the broken devices stay so and nobody helps, until the
-//     working devices have printed all that they can. Each job that is left must wait by somebody's choice, or have an alarm.
+//  2. Members and network are healed, apart from a Defect, which every third seed has. New jobs must print beside it within
+//     30 seconds. It stays until all jobs have ended, unless there is no healthy majority. In a plan with outages, the broken
+//     devices stay so and nobody helps, until the working devices have printed all that they can.
+//     Each job that is left must wait by somebody's choice, or have an alarm.
 //  3. The devices are repaired, apart from the dead ones. An administrator takes the jobs from those and replaces them,
 //     resolves doubts and releases what is held. Every job must end.
 //

@@ -177,6 +177,7 @@ func (s *simDriver) revoke() {
 func (s *simDriver) step(h *deviceHandler) {
 	todo := h.core.Step(epoch.Add(s.w.now))
 	term := s.term
+	s.w.vigil.noteDecisions(h.tray, len(todo.Decisions))
 	h.proposes = len(todo.Decisions) > 0
 	h.asleep = todo.Wake.IsZero() && h.current == nil
 	for _, c := range todo.Decisions {

@@ -40,7 +40,7 @@ func (s *simDriver) beginOperation(h *deviceHandler, op *printer.Operation) {
 	if s.w.plan.Outages && (op.Kind == printer.SendWindow || op.Kind == printer.FollowJob) {
 		s.reportEmpty(h, x)
 	}
-	s.m.after(s.schedulingDelay(), func() {
+	s.m.after(s.schedulingDelay()+s.m.readDelay(op), func() {
 		if op.Kind == printer.RunCheck {
 			s.runCheck(h, x)
 			return
@@ -108,6 +108,9 @@ func (s *simDriver) countPages(h *deviceHandler, x *execution) {
 		s.w.counts.add("renderer died")
 		r.Err = failure.Broken
 	}
+	if s.m.has(NoRenderer) {
+		s.m.symptoms.unmade, r.Err = true, failure.Broken
+	}
 	s.m.after(s.w.between(time.Millisecond, 300*time.Millisecond), func() { s.finish(h, x, r) })
 }
 
@@ -119,7 +122,7 @@ func (s *simDriver) sendToTray(h *deviceHandler, x *execution, r request) {
 	s.m.after(timeout, func() {
 		s.finish(h, x, printer.Result{ID: x.op.ID, Err: fmt.Errorf("%w: no answer", device.ErrUnreachable)})
 	})
-	if w.network.deviceCut[s.m.id][t.number] > 0 {
+	if s.m.cutFrom(t) {
 		w.counts.add("request to a device lost in a partition")
 		return
 	}
@@ -146,7 +149,7 @@ func (s *simDriver) receiveReply(h *deviceHandler, x *execution, r printer.Resul
 		w.counts.add("device's reply lost")
 		return
 	}
-	if w.network.deviceCut[s.m.id][h.tray.number] > 0 {
+	if s.m.cutFrom(h.tray) {
 		w.counts.add("device's reply lost in a partition")
 		return
 	}

@@ -21,7 +21,7 @@ func (s *simDriver) roundTrip(h *deviceHandler, x *execution, p *plainPrinter, a
 			s.finish(h, x, printer.Result{ID: x.op.ID, Err: errSilent})
 		}
 	})
-	cut := func() bool { return w.network.deviceCut[s.m.id][p.tray.number] > 0 }
+	cut := func() bool { return s.m.cutFrom(p.tray) }
 	home := func(do func()) {
 		if cut() || w.random.IntN(1000) < w.network.loss*3 {
 			w.counts.add("device's reply lost")
@@ -120,6 +120,9 @@ func (s *simDriver) followJob(h *deviceHandler, x *execution, p *plainPrinter, r
 func (s *simDriver) sendDocument(h *deviceHandler, x *execution, p *plainPrinter, r request) {
 	op := x.op
 	_, err := s.m.readDocument(op.Work)
+	if err == nil {
+		err = s.m.render(op.Work)
+	}
 	if err == nil {
 		err = s.maySend(x, true)
 	}

@@ -15,6 +15,9 @@ const (
 // jumpClock sets a member's clock wrong, for good or for a while.
 func (m *member) jumpClock(by, lasts time.Duration, back bool) {
 	w := m.w
+	if m.clockOffset.Abs() > clockFar && by.Abs() <= clockNear/2 { // too small a step to notice: the old correction stays
+		w.maxAhead += by.Abs()
+	}
 	m.clockOffset += by
 	w.medianHolds = w.medianHolds && m.ticked // before its first tick it cannot know that its clock jumped
 	w.updateClocks()

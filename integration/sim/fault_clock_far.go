@@ -6,12 +6,54 @@ import (
 	"time"
 
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // clockInvariant is that of R31.
 const clockInvariant = 41
 
-// misleadClocks is the fault Clock with a negative B: clocks are that many days ahead for a while. If C is even, all jump,
+// The fault Clock with a negative B is about days. Its A chooses one of these, or else misleadClocks.
+const (
+	leaveAhead = 1 + iota
+	restAll
+)
+
+func (w *World) injectFarClocks(s Step) {
+	switch s.A {
+	case leaveAhead:
+		w.leaveLogAhead(s)
+	case restAll: // the clocks are right, and only seem to have jumped
+		w.misled = true
+		w.restartAll(s.For)
+	default:
+		w.misleadClocks(s)
+	}
+}
+
+func (w *World) restartAll(after time.Duration) {
+	for _, m := range w.members {
+		m.stop(false)
+		m.startAfter(after)
+	}
+}
+
+// leaveLogAhead sets all clocks ahead, and right again while the members are off. An administrator heeds the alarm.
+func (w *World) leaveLogAhead(s Step) {
+	w.medianHolds = false
+	for _, m := range w.members {
+		m.jumpClock(time.Duration(-s.B)*24*time.Hour, s.For, true)
+	}
+	w.after(s.For, func() { w.restartAll(time.Second) })
+	w.after(s.For+clockMemory, func() {
+		if l := w.leader(); l == nil || !l.alarms("ahead of the clocks") {
+			w.violated(clockInvariant, "the log is ahead, and there is no alarm")
+		}
+		w.clients.command(&queuepb.Command{Body: &queuepb.Command_ConfirmClock{ConfirmClock: &queuepb.ConfirmClock{}}})
+		w.after(3*time.Second, w.checkLogTime)
+	})
+}
+
+// misleadClocks sets clocks -B days ahead for a while. If C is even, all jump,
 // as with a bad time server. Otherwise all members stop, and only two start again at first, one with a wrong clock.
 func (w *World) misleadClocks(s Step) {
 	by, all := time.Duration(-s.B)*24*time.Hour, s.C%2 == 0
@@ -55,6 +97,8 @@ func (h *committedLog) checkTrueAge(id uint64, ttl time.Duration) {
 // waitsForTime reports whether a printer may stand still behind a job of which nobody knows whether it has expired.
 func (h *committedLog) waitsForTime(printer string, jobs []*queue.Job) bool {
 	return !h.w.medianHolds && slices.ContainsFunc(jobs, func(j *queue.Job) bool {
-		return h.routes.host(j.Printer) == printer && strings.Contains(h.state.Waits(j.Id), "the time is unknown")
+		over := h.state.Time().Sub(time.Unix(0, j.Submitted.GetTime()+j.Ttl))
+		awaitsSweep := j.Ttl > 0 && over >= 0 && over <= time.Second
+		return h.routes.host(j.Printer) == printer && (awaitsSweep || strings.Contains(h.state.Waits(j.Id), "the time is unknown"))
 	})
 }

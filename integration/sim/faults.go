@@ -84,7 +84,7 @@ func (w *World) injectMember(s Step, m *member) bool {
 		return m.pause(s.For)
 	case Clock:
 		if s.B < 0 {
-			w.misleadClocks(s)
+			w.injectFarClocks(s)
 			break
 		}
 		m.jumpClock(time.Duration(s.B%120_000-60_000)*time.Millisecond, s.For, s.C/3%2 == 0)

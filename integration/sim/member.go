@@ -39,6 +39,7 @@ type member struct {
 	witnessed    map[uint64]consensus.Position // the most that each member has acknowledged to it
 	following    following
 	applied      uint64
+	symptoms     symptoms
 	ticked       bool
 	writing      bool   // a batch is being written to the store
 	diskStep     string // the last disk operation, for the counts
@@ -48,19 +49,20 @@ type member struct {
 
 	// Current faults.
 	paused         bool
-	deferred       []func()      // events that arrived while it was paused
-	busyUntil      time.Duration // the loop is blocked in a write until then
-	writeTime      time.Duration // the time that writes took in the current iteration
-	stalledUntil   time.Duration // no sync returns before then
-	clockOffset    time.Duration // its clock minus the true time
-	clockBack      time.Duration // when its clock was last set right
-	slowScheduling bool          // its driver's goroutines are scheduled late
-	diskFault      string        // the disk fault that may end the process; empty if there is none
-	corrupted      bool          // a bit on its disk was flipped
-	gone           bool          // its disk is lost or damaged; it does not come back
-	startPending   bool          // it is down, and a start is scheduled
-	wipes          int           // how often its disk was replaced by an empty one
-	newborn        *node.Newborn // non-nil while it bootstraps on an empty disk
+	deferred       []func()       // events that arrived while it was paused
+	busyUntil      time.Duration  // the loop is blocked in a write until then
+	inbox          []func() error // see collect
+	writeTime      time.Duration  // the time that writes took in the current iteration
+	stalledUntil   time.Duration  // no sync returns before then
+	clockOffset    time.Duration  // its clock minus the true time
+	clockBack      time.Duration  // when its clock was last set right
+	slowScheduling bool           // its driver's goroutines are scheduled late
+	diskFault      string         // the disk fault that may end the process; empty if there is none
+	corrupted      bool           // a bit on its disk was flipped
+	gone           bool           // its disk is lost or damaged; it does not come back
+	startPending   bool           // it is down, and a start is scheduled
+	wipes          int            // how often its disk was replaced by an empty one
+	newborn        *node.Newborn  // non-nil while it bootstraps on an empty disk
 
 	trusted   map[uint64]string // the keys that its transport accepts, by member
 	joined    bool              // by an invitation
@@ -122,9 +124,30 @@ func (m *member) inLoop(d time.Duration, do func() error) {
 		case !m.up:
 		case m.w.now < m.busyUntil:
 			m.inLoop(m.busyUntil-m.w.now, do)
+		case m.has(SlowSyncs):
+			m.collect(do)
 		default:
 			m.iterate(do)
 		}
+	})
+}
+
+// collect lets the events that have waited for a write share the next iteration and its sync, as node's inbox does.
+func (m *member) collect(do func() error) {
+	if m.inbox = append(m.inbox, do); len(m.inbox) > 1 {
+		return
+	}
+	m.after(0, func() {
+		events := m.inbox
+		m.inbox = nil
+		m.iterate(func() error {
+			for _, e := range events {
+				if err := e(); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
 	})
 }
 

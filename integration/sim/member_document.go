@@ -17,6 +17,9 @@ import (
 // copy is damaged.
 func (m *member) readUnit(w *queue.Work, number int) ([]byte, error) {
 	doc, err := m.readDocument(w)
+	if err == nil {
+		err = m.render(w)
+	}
 	if err != nil {
 		return nil, err
 	}

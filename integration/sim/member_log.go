@@ -77,10 +77,12 @@ func (l *memberLog) RetainPart(index uint64, p log.Part) {
 }
 
 func (m *member) syncTime() time.Duration {
-	d := m.w.between(300*time.Microsecond, 4*time.Millisecond)
+	d := m.w.between(300*time.Microsecond, 4*time.Millisecond) + m.syncDelay()
 	if at := m.w.now + m.writeTime; at < m.stalledUntil {
 		m.w.counts.add("sync on a stalled disk")
 		d += m.stalledUntil - at
 	}
+	m.symptoms.syncs++
+	m.symptoms.syncTotal += d
 	return d
 }

@@ -51,6 +51,7 @@ func (m *member) stop(power bool) {
 	}
 	m.incarnation++
 	m.core, m.stagedStore, m.stagedDisk, m.deferred, m.paused, m.busyUntil = nil, nil, nil, nil, false, 0
+	m.inbox = nil
 	m.calls = nil // the clients' timeouts answer them
 	m.store.unwritten = nil
 	switch {
@@ -134,7 +135,7 @@ func (m *member) start() {
 		m.core, err = consensus.New(consensus.Config{
 			ID: m.id, Seed: m.w.coreSeed, RetainEntries: retainEntries, CheckpointEvery: 100, BatchTicks: 4,
 			Quarantine: m.w.mutant.quarantine(m),
-		}, m.log, m.store, m, m.driver)
+		}, m.log, m.store, m.shell(), m.driver)
 		return err
 	})
 	if err != nil {
@@ -144,12 +145,13 @@ func (m *member) start() {
 	m.w.trace.mix(2, m.id, uint64(m.w.now), m.applied)
 	m.w.trace.logf(m.w.now, "m%d is up, applied %d", m.id, m.applied)
 	m.w.network.memberStarted(m)
-	m.following, m.ticked = following{}, false
+	m.following, m.symptoms, m.ticked = following{}, symptoms{}, false
 	m.recallPromises()
 	m.keepPromises()
 	m.tick()
 	m.reclaim()
 	m.erase(0)
+	m.watchFitness()
 	if m.w.mutant.ReplayDrives {
 		m.replayDrives()
 	}

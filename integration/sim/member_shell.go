@@ -20,7 +20,7 @@ func (m *member) Send(to uint64, f consensus.Frame) bool {
 	if message, ok := f.Message.(*raftpb.Message); ok {
 		m.checkTakesPart(m.w.members[to-1], message)
 	}
-	return m.w.network.send(m, m.w.members[to-1], f.Kind, encode(m.w.asOld(m.id, to, f)), m.writeTime)
+	return m.w.network.send(m, m.w.members[to-1], m.w.asOld(m.id, to, f), m.writeTime)
 }
 
 // Write implements consensus.Shell. Production writes state.db in a goroutine beside the loop.
@@ -69,6 +69,8 @@ func (m *member) Publish(lines []queue.Line) {
 
 // HandOver implements consensus.Shell.
 func (m *member) HandOver(to uint64) {
+	m.w.trace.logf(m.w.now, "m%d hands over to m%d", m.id, to)
+	m.checkHandOver(to)
 	m.inLoop(0, func() error { m.driver.transfer(to); return nil })
 }
 

@@ -64,12 +64,24 @@ func carry(from *member, to *log.Log, indexes []uint64) error {
 	return w.Commit()
 }
 
+// streamTimeout is how long a member waits for a snapshot of which nothing arrives.
+const streamTimeout = 30 * time.Second
+
 // Fetch implements consensus.Shell.
 func (m *member) Fetch(msg *raftpb.Message) {
 	leader := m.w.members[msg.GetFrom()-1]
 	m.after(m.writeTime+m.w.between(time.Millisecond, 20*time.Millisecond), func() {
 		if !leader.up || leader.paused || m.w.network.disconnected(m, leader) {
 			m.fetchFailed()
+			return
+		}
+		if narrow(m, leader) {
+			m.symptoms.hungFetch = msg
+			m.after(streamTimeout, func() {
+				if m.symptoms.hungFetch == msg {
+					m.AbortFetch()
+				}
+			})
 			return
 		}
 		m.w.counts.add("snapshot begun")
@@ -93,6 +105,14 @@ func (m *member) Fetch(msg *raftpb.Message) {
 			}
 		})
 	})
+}
+
+// AbortFetch ends a fetch that hangs. Any other is about to end anyway.
+func (m *member) AbortFetch() {
+	if m.symptoms.hungFetch != nil {
+		m.symptoms.hungFetch = nil
+		m.fetchFailed()
+	}
 }
 
 func (m *member) fetchFailed() {

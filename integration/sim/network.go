@@ -22,14 +22,13 @@ type network struct {
 	sent, newestArrived [maxMembers][maxMembers]uint64
 	// How often the connections between two members were reset. Frames that were under way at a reset are lost.
 	resets [maxMembers][maxMembers]int
-	narrow *member // whose links drop large packets; nil: nobody's
 }
 
 func (n *network) init(w *World) { n.w = w }
 
 // cutOff reports whether one of the two does not hear the other.
 func (n *network) cutOff(a, b *member) bool {
-	return n.cut[a.id][b.id] > 0 || n.cut[b.id][a.id] > 0
+	return n.blocked(a, b) || n.blocked(b, a)
 }
 
 // disconnected reports whether there is no connection, because it is cut or because one of the two refuses the other.
@@ -38,8 +37,8 @@ func (n *network) disconnected(a, b *member) bool {
 }
 
 // send sends a frame after wait. It may arrive late, out of order, twice, or not at all.
-func (n *network) send(from, to *member, kind byte, body []byte, wait time.Duration) bool {
-	w := n.w
+func (n *network) send(from, to *member, f consensus.Frame, wait time.Duration) bool {
+	w, kind, body := n.w, f.Kind, encode(f)
 	w.trace.mix(7, from.id, to.id, uint64(kind), uint64(len(body)))
 	if w.trace.enabled {
 		w.trace.logf(w.now+wait, "m%d → m%d %s", from.id, to.id, describeFrame(kind, body))
@@ -47,7 +46,7 @@ func (n *network) send(from, to *member, kind byte, body []byte, wait time.Durat
 	if !to.up || from.trusted[to.id] != to.key {
 		return false
 	}
-	if n.tooLarge(from, to, kind, body) {
+	if narrow(from, to) && tooLarge(f, body) {
 		return true
 	}
 	copies := 1
@@ -82,7 +81,7 @@ func (n *network) deliver(from, to *member, kind byte, body []byte, wait, delay 
 	number, resets := n.sent[from.id][to.id], n.resets[from.id][to.id]
 	arrive := func() {
 		switch {
-		case n.cut[from.id][to.id] > 0:
+		case n.blocked(from, to):
 			w.counts.add("frame lost in a partition")
 			return
 		case to.trusted[from.id] != from.key:

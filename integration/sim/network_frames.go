@@ -49,7 +49,7 @@ func acknowledgesSave(f consensus.Frame) bool {
 // describeFrame describes a frame for the transcript.
 func describeFrame(kind byte, body []byte) string {
 	if kind != frameRaft {
-		return [...]string{"", "", "forward", "refused", "status", "transfer", "snapshot result", "ask status", "echo"}[kind%9]
+		return [...]string{"", "", "forward", "refused", "status", "transfer", "snapshot result", "ask status", "echo", "survey", "findings"}[kind%11]
 	}
 	m := decodeRaft(body)
 	var b strings.Builder

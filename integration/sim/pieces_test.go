@@ -37,7 +37,7 @@ func TestPieces(t *testing.T) {
 	} {
 		required = append(required, "labels: "+what)
 	}
-	runPlans(t, plansBy(t, pieceSeeds, piecesPlan), pieceSeeds, required)
+	runPlans(t, plansBy(t, pieceSeeds, func(seed uint64) Plan { return piecesPlan(seed).WithDefect() }), pieceSeeds, required)
 }
 
 // pieceBug is a bug that runs a statement just before a piece of production code.

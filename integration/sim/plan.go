@@ -42,6 +42,8 @@ type Plan struct {
 	Places []int `json:",omitempty"`
 	// AbsentAfter is how long the leader misses a site before it says so. Most plans shorten it, so that absences meet other faults.
 	AbsentAfter time.Duration `json:",omitempty"`
+	// Defect is a fault that does not heal; nil: none.
+	Defect *Defect `json:",omitempty"`
 	// InDoubt is the printers' in-doubt policy; empty means the default.
 	InDoubt string
 	// Version is the cluster version at the start; 0 means the first, which the leader soon raises.
@@ -55,7 +57,9 @@ type Plan struct {
 	// Transcript asks for the text of the run.
 	Transcript bool
 
-	narrowAt time.Duration // see startNarrowing; 0: never
+	script func(*World) // a test's own faults and checks; nil: none
+
+	floodAt time.Duration // see flood; 0: never
 
 	careless bool // some answers count more than was sent
 	mixed    bool // the first tray reads only text
@@ -68,6 +72,8 @@ type Step struct {
 	Kind    Kind
 	A, B, C int
 }
+
+func (s Step) changesMembers() bool { return s.Kind >= AddMember && s.Kind <= RemoveMember }
 
 // A Kind says what a step does.
 type Kind uint8

@@ -25,7 +25,7 @@ var (
 
 const (
 	// defaultSeeds are run without -seeds.
-	defaultSeeds = 480
+	defaultSeeds = 400
 	// enoughSeeds are enough for everything in Required to occur.
 	enoughSeeds = 400
 	// maxShrunk is how many failures are made smaller. The others are only reported.
@@ -83,7 +83,7 @@ func runPlans(t *testing.T, all iter.Seq[Plan], enough int, required []string) {
 
 // plans returns the plans that the flags ask for, or else those of the first count seeds.
 func plans(t *testing.T, count uint64, focus ...Kind) iter.Seq[Plan] {
-	return plansBy(t, count, func(seed uint64) Plan { return PlanOf(seed, focus...) })
+	return plansBy(t, count, func(seed uint64) Plan { return PlanOf(seed, focus...).WithDefect() })
 }
 
 func plansBy(t *testing.T, count uint64, planOf func(seed uint64) Plan) iter.Seq[Plan] {

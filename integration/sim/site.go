@@ -93,7 +93,9 @@ func (s *site) run() {
 }
 
 // lineTo reports whether packets get through between the site and a member.
-func (s *site) lineTo(m *member) bool { return !s.offline && (s.cut[m.id] <= 0 || s.w.healed) }
+func (s *site) lineTo(m *member) bool {
+	return !s.offline && (s.cut[m.id] <= 0 || s.w.healed) && !m.missesSite(s)
+}
 
 func (s *site) reaches(m *member) bool { return m.up && !m.paused && s.lineTo(m) }
 

@@ -40,9 +40,11 @@ type World struct {
 	backup           *backup                  // of all disks; nil: none
 	successor        *successor               // nil unless the cluster was made of a backup
 	rollback         *rollback                // of one disk; nil: none
-	unattended       bool                     // there is no administrator
-	neglected        bool                     // the administrator looks only after the members
-	coreSeed         uint64                   // seeds the cores; each start of a member gets its own
+	defect           defect
+	vigil            *vigil // non-nil during endure
+	unattended       bool   // there is no administrator
+	neglected        bool   // the administrator looks only after the members
+	coreSeed         uint64 // seeds the cores; each start of a member gets its own
 }
 
 // epoch is the wall-clock time at which a run starts.
@@ -202,13 +204,18 @@ func (w *World) run() {
 	w.after(time.Second, w.watchStalls)
 	w.after(time.Second, w.watchLearners)
 	w.startSites()
-	w.startNarrowing()
+	w.startFlood()
+	if w.plan.script != nil {
+		w.plan.script(w)
+	}
+	w.startDefect()
 	w.runUntil(w.plan.Length)
 	if w.rollback != nil {
 		w.finishRollback()
 		return
 	}
 	w.heal()
+	w.endure()
 	w.outlast()
 	w.drain()
 	w.finalReads()

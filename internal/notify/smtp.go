@@ -16,6 +16,7 @@ import (
 	"github.com/wneessen/go-mail"
 	"github.com/wneessen/go-mail/smtp"
 
+	"printq/internal/expiry"
 	"printq/internal/retry"
 	"printq/queue/queuepb"
 )
@@ -55,13 +56,14 @@ func (n *Notifier) openSession(ctx context.Context, target *queuepb.TargetSettin
 	}
 	s := &session{settings: target.Mail, ctx: ctx, stop: context.AfterFunc(ctx, func() { conn.Close() })}
 	s.conn = &sessionConn{Conn: conn, limited: io.LimitReader(conn, 2*maxResponse), timeout: commandTimeout}
+	secure := &tls.Config{ServerName: to.Hostname(), VerifyConnection: n.Policy.Certificates().Observer(expiry.Target, to.address)}
 	dial := func(context.Context, string, string) (net.Conn, error) {
 		if to.Scheme == "smtps" {
-			return tls.Client(s.conn, &tls.Config{ServerName: to.Hostname()}), nil
+			return tls.Client(s.conn, secure), nil
 		}
 		return s.conn, nil
 	}
-	client, err := mail.NewClient(to.Hostname(), append(to.options,
+	client, err := mail.NewClient(to.Hostname(), append(to.options, mail.WithTLSConfig(secure),
 		mail.WithDialContextFunc(dial), mail.WithTimeout(commandTimeout), mail.WithHELO(helloName(n.Names, conn.LocalAddr())))...)
 	if err == nil {
 		s.client, err = client.DialToSMTPClientWithContext(ctx)

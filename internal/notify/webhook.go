@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
+	"crypto/tls"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -16,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"printq/internal/expiry"
 	"printq/internal/retry"
 	"printq/queue/queuepb"
 )
@@ -39,7 +41,8 @@ type webhook struct {
 
 func (n *Notifier) newWebhook(s *queuepb.TargetSettings) *webhook {
 	return &webhook{s, n.link(s), &http.Transport{
-		DialContext: n.dial, TLSHandshakeTimeout: connectTimeout, IdleConnTimeout: time.Minute,
+		TLSClientConfig: &tls.Config{VerifyConnection: n.Policy.Certificates().Observer(expiry.Target, "")},
+		DialContext:     n.dial, TLSHandshakeTimeout: connectTimeout, IdleConnTimeout: time.Minute,
 		MaxResponseHeaderBytes: maxResponse, DisableCompression: true,
 	}}
 }

@@ -68,6 +68,7 @@ func (c *Core) applyEntry(e *raftpb.Entry) (queue.Result, error) {
 	}
 	c.applied = Position{Index: entry.Index, Term: entry.Term}
 	c.noteLogTime(&res)
+	c.noteGrowth(&res, len(e.GetData()))
 	c.batch.add(res, len(e.GetData()), c.ticks)
 	if entry.Term == c.term {
 		c.proposals.applied(len(e.GetData()))

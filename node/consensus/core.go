@@ -112,8 +112,16 @@ type Core struct {
 	lead      leadership
 	failover  failover
 	stall     stall
+	pace      pace
+	space     space
+	linesCut  bool // see SetLinesCut
+	selfTest  selfTest
+	unreached unreached
+	surveys   uint64             // steps that this member has begun
+	answering bool               // it probes for a survey
 	ledUntil  map[uint64]Instant // by term, when its leader was last heard
 	clock     clock
+	contact   contact
 	peers     map[uint64]*peer
 	greetedAt uint64 // the tick at which a member last connected
 	alarms    alarms
@@ -142,12 +150,15 @@ func New(cfg Config, log Log, store Store, shell Shell, driver Driver) (*Core, e
 		shell: shell, driver: driver, log: log, store: store, requests: newRequests(), reads: newReads(),
 		watchers: map[uint64][]*JobWatch{}, asked: map[uint64]uint64{}, peers: map[uint64]*peer{},
 		snapshots: snapshots{sent: map[uint64]uint64{}}, promises: map[uint64]promise{}, quarantine: cfg.Quarantine,
-		stall: stall{dry: map[uint64]int{}, echoed: map[uint64]bool{}},
+		stall: stall{dry: map[uint64]int{}, echoed: map[uint64]bool{}}, unreached: unreached{devices: map[uint64]bool{}},
 	}
 	if err := c.load(); err != nil {
 		return nil, err
 	}
-	var err error
+	err := c.checkLogEnd()
+	if err != nil {
+		return nil, err
+	}
 	c.raft, err = raft.NewRawNode(&raft.Config{
 		ID: c.id, ElectionTick: electionTicks, HeartbeatTick: heartbeatTicks,
 		Storage: storage{c}, Applied: c.applied.Index,
@@ -215,10 +226,15 @@ func (c *Core) Tick(now Instant) error {
 	}
 	c.resend()
 	c.retryReads()
+	c.noteContact()
 	c.reportSnapshots()
 	c.tickTransfer()
 	c.keepTime()
 	c.watchEntries()
+	c.testSelf()
+	if err := c.watchSpace(); err != nil {
+		return err
+	}
 	c.relieve()
 	if c.ticks%statusTicks == 0 {
 		c.sendStatus()
@@ -228,6 +244,8 @@ func (c *Core) Tick(now Instant) error {
 		c.checkpoint()
 		c.raiseVersion()
 		c.changeMembers()
+		c.judgePace()
+		c.watchDevices()
 	} else if c.lead.expireAgain {
 		c.expire()
 	}

@@ -22,6 +22,7 @@ func (c *Core) retain(x queue.Extent) {
 }
 
 func (c *Core) release(x queue.Extent) {
+	c.space.released += int64(x.Length)
 	if l, ok := c.log.(partLog); ok {
 		l.ReleasePart(x.Index, log.Part{Offset: x.Offset, Length: x.Length})
 	} else {

@@ -14,7 +14,7 @@ var (
 	ErrDiskFull = errors.New("disk space is low")
 	// ErrOpenFiles: documents are refused until fewer files are open. Printing goes on.
 	ErrOpenFiles = errors.New("too many files are open")
-	// ErrLeaderRefuses: no member accepts documents, because the leader does not. It comes together with ErrDiskFull or
+	// ErrLeaderRefuses: the leader refuses some or all documents, so every member does. It comes together with ErrDiskFull or
 	// ErrOpenFiles.
 	ErrLeaderRefuses = errors.New("no member accepts documents")
 	// ErrTooLarge: the document is larger than the limit.

@@ -50,9 +50,10 @@ func (c *Core) takeForwarded(from uint64, m *nodepb.Forward) {
 	if c.leader != c.id {
 		return
 	}
+	c.judgeDisk()
 	leaving := len(c.heirs()) > 0
 	for _, r := range m.GetRequests() {
-		reason := nodepb.Refused_UNKNOWN
+		reason, detail := nodepb.Refused_DISK_FULL, ""
 		switch {
 		case leaving && len(r.GetPayload()) > 0:
 			continue
@@ -60,14 +61,16 @@ func (c *Core) takeForwarded(from uint64, m *nodepb.Forward) {
 			reason = nodepb.Refused_BUSY
 		case c.alarms.overfull && len(r.GetPayload()) > 0:
 			reason = nodepb.Refused_BUSY
-		case c.alarms.lowDisk && len(r.GetPayload()) > 0:
-			reason = nodepb.Refused_DISK_FULL
+		case c.alarms.lowDisk && c.space.disk == nil && len(r.GetPayload()) > 0: // no reserve is known
 		default:
+			if detail = c.grantEncoded(r.GetCommand(), len(r.GetPayload())); detail != "" {
+				break
+			}
 			c.proposals.push(proposal{command: r.GetCommand(), payload: r.GetPayload()})
 			continue
 		}
 		c.counts.Refused++
-		c.shell.Send(from, Frame{Kind: frameRefused, Urgent: true, Message: &nodepb.Refused{Seq: r.GetSeq(), Reason: reason}})
+		c.shell.Send(from, Frame{Kind: frameRefused, Urgent: true, Message: &nodepb.Refused{Seq: r.GetSeq(), Reason: reason, Detail: detail}})
 	}
 }
 
@@ -80,6 +83,8 @@ func (c *Core) refused(m *nodepb.Refused) {
 	c.counts.Refused++
 	err := fmt.Errorf("%w on the leader: retry in a second", ErrFull)
 	switch {
+	case m.GetDetail() != "":
+		err = noRoom(r, m.GetDetail(), r.sends > 1)
 	case r.sends > 1: // an earlier copy may still be on its way
 		err = fmt.Errorf("%w: the leader is busy; retry with the same idempotency key", ErrUnknown)
 	case m.GetReason() == nodepb.Refused_DISK_FULL:

@@ -28,6 +28,8 @@ const (
 	frameSnapshotResult = 6
 	frameAskStatus      = 7
 	frameEcho           = 8
+	frameSurvey         = 9
+	frameFindings       = 10
 )
 
 func newMessage(kind byte) proto.Message {
@@ -48,6 +50,10 @@ func newMessage(kind byte) proto.Message {
 		return new(nodepb.AskStatus)
 	case frameEcho:
 		return new(nodepb.Echo)
+	case frameSurvey:
+		return new(nodepb.Survey)
+	case frameFindings:
+		return new(nodepb.Findings)
 	}
 	return nil
 }
@@ -95,6 +101,10 @@ func (c *Core) Receive(now Instant, from uint64, m proto.Message) error {
 		c.takeForwarded(from, m)
 	case *nodepb.Echo:
 		c.echo(from, m)
+	case *nodepb.Survey:
+		c.answerSurvey(from, m)
+	case *nodepb.Findings:
+		c.noteFindings(from, m)
 	case *nodepb.Refused:
 		c.refused(m)
 	case *nodepb.Transfer:

@@ -31,6 +31,7 @@ type leadership struct {
 	committedBefore uint64
 	// Leadership is not offered to another member again before this tick.
 	asideUntil uint64
+	survey     survey
 }
 
 func (c *Core) beginLeadership() {
@@ -98,6 +99,12 @@ func (c *Core) expire() {
 	}
 	due := c.queue.DueAfterJump(time.Unix(0, c.timestamp()), c.settledTime(), c.now.Steady-c.clock.jumpedAt, expireLimit)
 	c.lead.expireAgain = max(len(due.GetTtl()), len(due.GetFinished()), len(due.GetDocuments()), len(due.GetKeys())) >= expireLimit
+	if c.WantsSpace() {
+		if early := c.queue.Dispensable(c.settledTime(), expireLimit); early != nil {
+			c.lead.expiring, c.lead.expireAgain = c.applied.Index+1, c.lead.expireAgain || len(early.Documents) >= expireLimit
+			c.Decide(&queuepb.Command{Term: c.term, Body: &queuepb.Command_Expire{Expire: early}})
+		}
+	}
 	if due != nil {
 		c.lead.expiring = c.applied.Index + 1
 		c.Decide(&queuepb.Command{Term: c.term, Body: &queuepb.Command_Expire{Expire: due}})

@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"cmp"
+	"fmt"
 	"time"
 )
 
@@ -24,4 +25,15 @@ func (c *Core) oldestByNumber() uint64 {
 func (c *Core) TrimLines(seq uint64) {
 	c.batch.trimLines = max(c.batch.trimLines, seq)
 	c.batch.touch(c.ticks)
+}
+
+// SetLinesCut tells whether the limit on their number deletes lines that their age would keep.
+func (c *Core) SetLinesCut(cut bool) { c.linesCut = cut }
+
+func (c *Core) lineAlarms() []string {
+	if !c.linesCut || c.cfg.MaxLines != 0 || c.oldestByNumber() <= 1 {
+		return nil
+	}
+	return []string{fmt.Sprintf("the audit log is at its limit of %d lines, so events and usage are deleted sooner than --keep says: "+
+		"raise --lines or lower --keep with printq log settings", c.queue.LogSettings().Lines)}
 }

@@ -26,7 +26,13 @@ func (c *Core) Health() *nodepb.Health {
 	if c.replaying() {
 		return nil
 	}
-	return &nodepb.Health{Receives: filter(c.Others(), c.receives), Leader: c.leader, Shortage: c.shortage(), Arrivals: new(c.stall.arrivals)}
+	h := &nodepb.Health{Receives: filter(c.contacts(), c.receives), Leader: c.leader, Shortage: c.shortage(), Arrivals: new(c.stall.arrivals)}
+	h.SyncNanos, h.Untested = int64(c.pace.typical()), !c.selfTest.passed
+	h.Disk, h.Tight = c.space.disk, c.space.tightUntil != 0
+	if c.alarms.printers {
+		h.Unreached = c.unreached.detail
+	}
+	return h
 }
 
 // Silent returns the members whose messages do not arrive. A shell that can dial them asks for their Health, and passes

@@ -55,7 +55,7 @@ func (c *Core) changeMembers() {
 			return
 		}
 	}
-	if c.membersTime().Before(c.queue.Pinned()) {
+	if c.pinned() || c.stepsAside() {
 		return
 	}
 	c.useSpare(members)
@@ -200,6 +200,10 @@ func (c *Core) stepAside(members []uint64) bool {
 	}
 	return to != 0
 }
+
+// stepsAside reports whether a handover has just begun, so that the heir must keep its vote. The last seconds before the next try
+// do not count: handovers that keep failing must not hold up changes for good.
+func (c *Core) stepsAside() bool { return c.ticks+3*statusTicks < c.lead.asideUntil }
 
 // confIsStored reports whether a majority of the voters, and each one that is connected, would start with the current
 // configuration. Any one of them may then fail, and the others need nobody else's vote.

@@ -40,6 +40,9 @@ type alarms struct {
 	pages    bool
 	reads    bool
 	starved  bool
+	renderer bool
+	slow     bool // see pace.go
+	printers bool // see reach.go
 	members  string
 	damaged  string
 }
@@ -59,9 +62,18 @@ func (c *Core) Others() []uint64 {
 	return slices.DeleteFunc(slices.Concat(c.conf.GetVoters(), outgoing, c.conf.GetLearners()), func(id uint64) bool { return id == c.id })
 }
 
+// contacts returns the others and the leader. A member that gets no entries may follow one that its configuration lacks.
+func (c *Core) contacts() []uint64 {
+	ids := c.Others()
+	if c.leader != 0 && c.leader != c.id && !slices.Contains(ids, c.leader) {
+		ids = append(ids, c.leader)
+	}
+	return ids
+}
+
 // sendStatus tells all other members how far this one is.
 func (c *Core) sendStatus() {
-	for _, id := range c.Others() {
+	for _, id := range c.contacts() {
 		c.sendStatusTo(id)
 	}
 }
@@ -73,6 +85,9 @@ func (c *Core) sendStatusTo(id uint64) {
 	s := c.status()
 	s.History = c.historyFor(id)
 	c.introduceMembers(id, s)
+	if c.leader == c.id && c.peer(id).version < queue.PaperVersion && s.Health.Shortage >= nodepb.Health_PAGES {
+		s.Health.Shortage = nodepb.Health_NONE // an older program would take it for a full disk, and refuse documents
+	}
 	c.shell.Send(id, Frame{Kind: frameStatus, Urgent: true, Message: s})
 }
 
@@ -192,14 +207,12 @@ func (c *Core) SetDamaged(what string) { c.alarms.damaged = what }
 func (c *Core) Alarms() (texts []string) {
 	a := c.alarms
 	texts = c.historyAlarms()
-	if a.lowDisk {
-		texts = append(texts, "disk space is low: this member refuses new documents until some is freed")
-	}
+	texts = slices.Concat(texts, c.spaceAlarms(), c.lineAlarms())
 	if a.overfull {
 		texts = append(texts, "too many files are open: this member refuses new documents until fewer are, or its limit is raised (LimitNOFILE, ulimit -n)")
 	}
 	texts = append(texts, c.unfitAlarms()...)
-	if c.lead.active && refusesDocuments(c.shortage()) && len(c.Others()) > 0 && len(c.heirs()) == 0 {
+	if c.lead.active && refusesDocuments(c.shortage()) && (c.spaceHindrance() == nil || c.pinned()) && len(c.Others()) > 0 && len(c.heirs()) == 0 {
 		texts = append(texts, c.whyNoHeir())
 	}
 	texts = append(texts, c.clockAlarms()...)

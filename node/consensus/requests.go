@@ -35,6 +35,7 @@ type Answer struct {
 // A Request is a command of one of this member's clients, until it is answered.
 type Request struct {
 	command []byte // as queue.Encode made it
+	decoded *queuepb.Command
 	payload []byte
 	done    func(Answer, error)
 	// That the client asked for; the printer may ask for more.
@@ -74,7 +75,7 @@ const resendTicks = 20
 // Propose puts a client's command into the log, or refuses it at once. done is called exactly once, by one of the
 // core's methods, possibly this one. Neither the command nor the payload may change any more.
 func (c *Core) Propose(cmd *queuepb.Command, payload []byte, done func(Answer, error)) *Request {
-	r := &Request{payload: payload, done: done, durability: queue.Durability(cmd.GetSubmit().GetDurability())}
+	r := &Request{decoded: cmd, payload: payload, done: done, durability: queue.Durability(cmd.GetSubmit().GetDurability())}
 	if err := c.admit(cmd, payload); err != nil {
 		done(Answer{}, err)
 		return r
@@ -106,12 +107,12 @@ func (c *Core) admit(cmd *queuepb.Command, payload []byte) error {
 	case len(q.pending) >= c.cfg.MaxPending || q.bytes+proto.Size(cmd)+len(payload) > c.cfg.MaxPendingBytes:
 		c.counts.Refused++
 		return fmt.Errorf("%w on this member: retry in a second, or ask another one", ErrFull)
-	case c.alarms.lowDisk && bringsDocument(cmd):
-		c.counts.Refused++
-		return fmt.Errorf("%w on member %d: free some, or ask another member", ErrDiskFull, c.id)
 	case c.alarms.overfull && bringsDocument(cmd):
 		c.counts.Refused++
 		return fmt.Errorf("%w on member %d: retry in a second, or ask another member", ErrOpenFiles, c.id)
+	}
+	if err := c.checkOwnRoom(cmd, len(payload)); err != nil {
+		return err
 	}
 	if s := cmd.GetSubmit(); s != nil {
 		if err := c.Accepts(s.GetPrinter(), cmp.Or(s.GetIntake().GetFormat(), s.GetFormat())); err != nil && !c.usedKey(cmd.GetBy(), s.GetKey()) {
@@ -202,6 +203,11 @@ func (c *Core) sendRequest(r *Request) {
 	switch c.leader {
 	case raft.None:
 	case c.id:
+		if refusal := c.grant(r.decoded, len(r.payload)); refusal != "" {
+			c.counts.Refused++
+			c.finish(r, Answer{}, noRoom(r, refusal, r.sends > 0))
+			return
+		}
 		c.proposals.push(proposal{command: r.command, payload: r.payload})
 		c.noteSent(r)
 	default:

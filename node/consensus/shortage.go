@@ -9,9 +9,9 @@ import (
 )
 
 // A shortage is whatever makes a running member unfit to lead (R32): it lacks disk space or open files, and so refuses
-// documents; entries do not pass its links (stall.go); or its disk does not serve the printers.
-// It has an alarm, and the member is not ready. If it leads, it hands
-// leadership to a voter that has no shortage. Nothing moves leadership back: if all are short, it stays where it is.
+// documents; entries do not pass its links (stall.go); it cannot read, render or store pages; its disk is slow (pace.go); or it
+// misses printers (reach.go). It has an alarm, and the member is not ready. If it leads, it hands leadership to a voter that has
+// no shortage. Nothing moves leadership back: if all are short, it stays where it is.
 
 // recoveryTicks is how long a member must be free of shortages before it is fit to lead. It keeps leadership from
 // bouncing between disks that hover around the limit.
@@ -31,8 +31,19 @@ func (c *Core) shortage() nodepb.Health_Shortage {
 		return nodepb.Health_PAGES
 	case c.alarms.reads:
 		return nodepb.Health_READS
+	case c.alarms.renderer:
+		return nodepb.Health_RENDERER
+	case c.alarms.printers:
+		return nodepb.Health_PRINTERS
+	case c.alarms.slow:
+		return nodepb.Health_SLOW
 	}
 	return nodepb.Health_NONE
+}
+
+// relative reports whether a member with a shortage only does worse than others.
+func relative(s nodepb.Health_Shortage) bool {
+	return s == nodepb.Health_PRINTERS || s == nodepb.Health_SLOW
 }
 
 // setShortage sets an alarm, and tells the others of a change at once. Before the first tick there is no time for a status.
@@ -46,6 +57,9 @@ func (c *Core) setShortage(alarm *bool, on bool) {
 
 // SetPagesUnwritable tells whether rendered pages cannot be stored.
 func (c *Core) SetPagesUnwritable(on bool) { c.setShortage(&c.alarms.pages, on) }
+
+// SetNoRenderer tells whether no renderer can be started.
+func (c *Core) SetNoRenderer(on bool) { c.setShortage(&c.alarms.renderer, on) }
 
 // SetReadHangs tells whether the read of a document hangs.
 func (c *Core) SetReadHangs(on bool) { c.setShortage(&c.alarms.reads, on) }
@@ -72,31 +86,55 @@ func (c *Core) relieve() {
 	}
 }
 
-// heirs returns the voters to which this leader would hand over because of its shortage. Members that are to lose their
-// vote are left out, since they would pass leadership on.
-func (c *Core) heirs() (heirs []uint64) {
-	if c.shortage() == nodepb.Health_NONE || !c.lead.active || c.stuck() || c.membersTime().Before(c.queue.Pinned()) {
+// heirs returns the voters to which this leader would hand over because of its shortage. For printers, only a survey can tell.
+// A slow leader keeps the devices that no other member drives.
+func (c *Core) heirs() []uint64 {
+	own := c.shortage()
+	if own == nodepb.Health_NONE || own == nodepb.Health_PRINTERS || own == nodepb.Health_SLOW && c.queue.DrivesAlone(c.id) {
+		return nil
+	}
+	return filter(c.eligible(), func(id uint64) bool {
+		if own == nodepb.Health_DISK && c.roomToAccept(id).any < 0 { // it has yet to get what is on its way
+			return false
+		}
+		if showsOnlyAtWork(own) && c.healthOf(id).GetUntested() {
+			return false
+		}
+		return c.fitToLead(id) || !relative(own) && c.shortageOf(id) == nodepb.Health_SLOW
+	})
+}
+
+// eligible returns the voters to which this leader could hand over. Members that are to lose their vote are left out, since
+// they would pass leadership on.
+func (c *Core) eligible() (ids []uint64) {
+	if !c.lead.active || c.stuck() || c.pinned() {
 		return nil
 	}
 	progress := c.raft.Status().Progress
 	for _, m := range c.queue.Members() {
 		id := m.GetId()
 		keepsVote := c.IsVoter(id) && queue.Stays(m) && !m.GetSpare()
-		if id != c.id && keepsVote && c.fitToLead(id) && progress[id].Match >= c.lead.committedBefore {
-			heirs = append(heirs, id)
+		if id != c.id && keepsVote && c.electable(id) && progress[id].Match >= c.lead.committedBefore {
+			ids = append(ids, id)
 		}
 	}
-	return heirs
+	return ids
 }
 
-// fitToLead reports whether another member could be elected and would accept documents.
-func (c *Core) fitToLead(id uint64) bool {
-	p := c.peer(id)
-	return p.heardAt > 0 && c.ticks >= p.fitAt && c.linked(c.id, id) && c.spareVotes(id) >= 0
+func (c *Core) pinned() bool { return c.membersTime().Before(c.queue.Pinned()) }
+
+func (c *Core) electable(id uint64) bool {
+	return c.peer(id).heardAt > 0 && c.linked(c.id, id) && c.spareVotes(id) >= 0
 }
+
+// fitToLead reports whether another member could be elected, and has had no shortage lately.
+func (c *Core) fitToLead(id uint64) bool { return c.ticks >= c.peer(id).fitAt && c.electable(id) }
 
 func (c *Core) whyNoHeir() string {
-	if c.membersTime().Before(c.queue.Pinned()) {
+	if c.spaceHindrance() != nil {
+		return "this member leads although its disk space is low, because leadership is pinned: printq leader unpin"
+	}
+	if c.pinned() {
 		return "no member accepts documents while this one leads, and leadership is pinned: printq leader unpin"
 	}
 	return "no member accepts documents while this one leads, and no other is fit to take over"
@@ -111,7 +149,7 @@ func (c *Core) WouldHandBack(id uint64) bool {
 // none. The error is ErrNoQuorum if the member is cut off or entries do not pass, and ErrDiskFull or ErrOpenFiles if
 // documents are refused. A member that is otherwise unfit has a hindrance while a fit one leads.
 func (c *Core) Hindrance() error {
-	switch {
+	switch short := c.spaceHindrance(); {
 	case c.othersLeader() != 0:
 		return fmt.Errorf("%w: this member is cut off: the others have a leader, whose messages do not arrive here", ErrNoQuorum)
 	case c.leader == 0:
@@ -122,6 +160,8 @@ func (c *Core) Hindrance() error {
 		return fmt.Errorf("%w: %s", ErrNoQuorum, c.whyUnfit(c.id))
 	case c.shortageOf(c.leader) == nodepb.Health_STALLED:
 		return fmt.Errorf("%w: %s", ErrNoQuorum, c.whyUnfit(c.leader))
+	case short != nil:
+		return short
 	case refusesDocuments(c.shortageOf(c.leader)):
 		return fmt.Errorf("%w: %w on the leader", ErrLeaderRefuses, shortageError(c.shortageOf(c.leader)))
 	case refusesDocuments(c.shortage()):
@@ -144,6 +184,16 @@ func (c *Core) whyUnfit(id uint64) string {
 		return fmt.Sprintf("member %d is unfit to lead: it cannot write to pages/ in its data directory: check space, inodes and permissions", id)
 	case nodepb.Health_READS:
 		return fmt.Sprintf("member %d is unfit to lead: a read from its disk hangs: check the disk", id)
+	case nodepb.Health_RENDERER:
+		return fmt.Sprintf("member %d is unfit to lead: it cannot start a renderer: its own log says why", id)
+	case nodepb.Health_SLOW:
+		return fmt.Sprintf("member %d is unfit to lead: its disk syncs far more slowly than the others': check the disk", id)
+	case nodepb.Health_PRINTERS:
+		example := c.unreached.detail
+		if id != c.id {
+			example = c.healthOf(id).GetUnreached()
+		}
+		return fmt.Sprintf("member %d is unfit to lead: it cannot reach printers that other members reach, such as %s: check its firewall, DNS and limit of open files", id, example)
 	}
 	return ""
 }
@@ -158,7 +208,23 @@ func (c *Core) unfitAlarms() (texts []string) {
 			texts = append(texts, text)
 		}
 	}
+	if text := c.whyStays(); text != "" {
+		texts = append(texts, text)
+	}
 	return texts
+}
+
+// whyStays says what keeps this unfit leader from handing over, if somebody can change that.
+func (c *Core) whyStays() string {
+	switch obstacles := c.lead.survey.obstacles; {
+	case !c.lead.active || c.whyUnfit(c.id) == "" || c.alarms.stalled:
+	case c.pinned():
+		return fmt.Sprintf("member %d stays leader, because leadership is pinned: printq leader unpin", c.id)
+	case c.alarms.printers && len(obstacles) > 0:
+		return fmt.Sprintf("member %d stays leader, because others lack printers that it reaches, such as %s: to move anyway, run printq leader transfer",
+			c.id, c.queue.Drive(obstacles[0]).Printer)
+	}
+	return ""
 }
 
 func refusesDocuments(s nodepb.Health_Shortage) bool {

@@ -28,6 +28,9 @@ type snapshots struct {
 // snapshotTicks is how long a leader waits to hear how a snapshot ended: ten minutes.
 const snapshotTicks = 12_000
 
+// A fetchAborter is a Shell that can make the fetch under way fail early.
+type fetchAborter interface{ AbortFetch() }
+
 // snapshotAnnounced begins to fetch a snapshot. While one is being fetched, the announcement of another leader is
 // answered as failed, so that it announces one again later. So is that of a leader that has not compared histories yet.
 func (c *Core) snapshotAnnounced(m *raftpb.Message) {
@@ -39,6 +42,9 @@ func (c *Core) snapshotAnnounced(m *raftpb.Message) {
 		c.snapshots.fetching = m
 		c.shell.Fetch(m)
 	case c.snapshots.fetching.GetFrom() != m.GetFrom():
+		if s, ok := c.shell.(fetchAborter); ok && m.GetTerm() > c.snapshots.fetching.GetTerm() {
+			s.AbortFetch() // raft would ignore the old leader's snapshot, and that leader may be unable to send it
+		}
 		c.reportSnapshot(m.GetFrom(), false)
 	}
 }

@@ -215,4 +215,10 @@ func TestSnapshotHidesNoDryLink(t *testing.T) {
 	w.narrow(behind)
 	w.run(10 * statusTicks)
 	w.wantUnfit(behind)
+
+	w.narrow()
+	leader.core.Transfer(0)
+	w.until("it gives up the old leader's snapshot", func() bool { return behind.fetchAborted })
 }
+
+func (m *member) AbortFetch() { m.fetchAborted = true }

@@ -39,6 +39,8 @@ type ClusterStatus struct {
 	Alarms []string
 	// How far back the idempotency keys of finished jobs reach; 0: as far as they should.
 	KeyReach time.Duration
+	// ClockCorrection is added to this member's wall clock to get the time that the members agree on.
+	ClockCorrection time.Duration
 }
 
 // A MemberStatus is what a member knows about another one, or about itself.
@@ -75,7 +77,7 @@ func (c *Core) Cluster() ClusterStatus {
 		Version: c.queue.Version(), VersionHeld: c.queue.VersionHeld(), Pinned: c.queue.Pinned(), Backup: c.queue.LastBackup(),
 		Seq: c.queue.Seq(), Chain: hex.EncodeToString(chain[:]), Alarms: c.Alarms(), KeyReach: c.queue.Stats().KeyReach,
 		Log: c.queue.LogSettings(), OthersLeader: c.othersLeader(), Tolerates: c.tolerates(), BrokenLinks: c.brokenLinks(),
-		OldestWaiting: c.queue.OldestWaiting(),
+		OldestWaiting: c.queue.OldestWaiting(), ClockCorrection: c.clock.correction,
 	}
 	for _, m := range c.queue.Members() {
 		if id := m.GetId(); queue.Belongs(m) {

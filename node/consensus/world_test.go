@@ -52,14 +52,16 @@ type member struct {
 	lead   uint64
 	known  []*queue.Member // as the core told last
 	// What the core asked for and the world has not done yet.
-	write      *Batch
-	fetch      *raftpb.Message
-	fetchHangs bool
-	staged     *memStore
-	fresh      *logtest.Disk
+	write        *Batch
+	fetch        *raftpb.Message
+	fetchHangs   bool
+	fetchAborted bool
+	staged       *memStore
+	fresh        *logtest.Disk
 	// stalled keeps batches from being written.
 	stalled bool
 	wrong   time.Duration // its clock minus the true time
+	probing
 }
 
 func newWorld(t *testing.T, size int) *world {
@@ -92,7 +94,7 @@ func (m *member) start() {
 		m.w.cfg(&cfg)
 	}
 	m.log, m.driver = lg, &testDriver{m: m}
-	m.lines = m.lines[:0]
+	m.lines, m.probes = m.lines[:0], nil
 	if m.core, err = New(cfg, lg, m.store, m, m.driver); err != nil {
 		m.w.t.Fatal(err)
 	}
@@ -234,6 +236,7 @@ func (w *world) work() {
 				}
 				busy = true
 			}
+			busy = m.endProbes() || busy
 			if m.fetch != nil && !m.fetchHangs {
 				busy = true
 				if err := m.takeSnapshot(); err != nil {

@@ -84,6 +84,9 @@ const (
 	Health_STARVED    Health_Shortage = 4 // the leader's entries do not reach it
 	Health_PAGES      Health_Shortage = 5 // it cannot store rendered pages
 	Health_READS      Health_Shortage = 6 // a read from its disk hangs
+	Health_RENDERER   Health_Shortage = 7 // it cannot start a renderer
+	Health_SLOW       Health_Shortage = 8 // its syncs take much longer than a majority's
+	Health_PRINTERS   Health_Shortage = 9 // it misses devices that others reach
 )
 
 // Enum value maps for Health_Shortage.
@@ -96,6 +99,9 @@ var (
 		4: "STARVED",
 		5: "PAGES",
 		6: "READS",
+		7: "RENDERER",
+		8: "SLOW",
+		9: "PRINTERS",
 	}
 	Health_Shortage_value = map[string]int32{
 		"NONE":       0,
@@ -105,6 +111,9 @@ var (
 		"STARVED":    4,
 		"PAGES":      5,
 		"READS":      6,
+		"RENDERER":   7,
+		"SLOW":       8,
+		"PRINTERS":   9,
 	}
 )
 
@@ -133,6 +142,58 @@ func (x Health_Shortage) Number() protoreflect.EnumNumber {
 // Deprecated: Use Health_Shortage.Descriptor instead.
 func (Health_Shortage) EnumDescriptor() ([]byte, []int) {
 	return file_node_proto_rawDescGZIP(), []int{4, 0}
+}
+
+type Finding_Result int32
+
+const (
+	Finding_MISSED  Finding_Result = 0
+	Finding_REFUSED Finding_Result = 1 // something has answered that it takes no connection
+	Finding_OPEN    Finding_Result = 2
+	Finding_UNTRIED Finding_Result = 3 // a probe could have disturbed a job
+)
+
+// Enum value maps for Finding_Result.
+var (
+	Finding_Result_name = map[int32]string{
+		0: "MISSED",
+		1: "REFUSED",
+		2: "OPEN",
+		3: "UNTRIED",
+	}
+	Finding_Result_value = map[string]int32{
+		"MISSED":  0,
+		"REFUSED": 1,
+		"OPEN":    2,
+		"UNTRIED": 3,
+	}
+)
+
+func (x Finding_Result) Enum() *Finding_Result {
+	p := new(Finding_Result)
+	*p = x
+	return p
+}
+
+func (x Finding_Result) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Finding_Result) Descriptor() protoreflect.EnumDescriptor {
+	return file_node_proto_enumTypes[2].Descriptor()
+}
+
+func (Finding_Result) Type() protoreflect.EnumType {
+	return &file_node_proto_enumTypes[2]
+}
+
+func (x Finding_Result) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Finding_Result.Descriptor instead.
+func (Finding_Result) EnumDescriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{8, 0}
 }
 
 type History_Standing int32
@@ -168,11 +229,11 @@ func (x History_Standing) String() string {
 }
 
 func (History_Standing) Descriptor() protoreflect.EnumDescriptor {
-	return file_node_proto_enumTypes[2].Descriptor()
+	return file_node_proto_enumTypes[3].Descriptor()
 }
 
 func (History_Standing) Type() protoreflect.EnumType {
-	return &file_node_proto_enumTypes[2]
+	return &file_node_proto_enumTypes[3]
 }
 
 func (x History_Standing) Number() protoreflect.EnumNumber {
@@ -181,7 +242,7 @@ func (x History_Standing) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use History_Standing.Descriptor instead.
 func (History_Standing) EnumDescriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{6, 0}
+	return file_node_proto_rawDescGZIP(), []int{10, 0}
 }
 
 // Forward carries requests of a member's clients to the leader.
@@ -293,9 +354,11 @@ func (x *Request) GetPayload() []byte {
 
 // Refused answers a request that the leader did not propose, and never will.
 type Refused struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Seq           uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"`
-	Reason        Refused_Reason         `protobuf:"varint,2,opt,name=reason,proto3,enum=printq.node.v1.Refused_Reason" json:"reason,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Seq    uint64                 `protobuf:"varint,1,opt,name=seq,proto3" json:"seq,omitempty"`
+	Reason Refused_Reason         `protobuf:"varint,2,opt,name=reason,proto3,enum=printq.node.v1.Refused_Reason" json:"reason,omitempty"`
+	// With DISK_FULL: where space is low, and what to do. Empty if the sender's program is too old to tell.
+	Detail        string `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -342,6 +405,13 @@ func (x *Refused) GetReason() Refused_Reason {
 		return x.Reason
 	}
 	return Refused_UNKNOWN
+}
+
+func (x *Refused) GetDetail() string {
+	if x != nil {
+		return x.Detail
+	}
+	return ""
 }
 
 // Status is what a member says about itself once a second.
@@ -469,7 +539,17 @@ type Health struct {
 	Leader   uint64          `protobuf:"varint,2,opt,name=leader,proto3" json:"leader,omitempty"`
 	Shortage Health_Shortage `protobuf:"varint,3,opt,name=shortage,proto3,enum=printq.node.v1.Health_Shortage" json:"shortage,omitempty"`
 	// Grows while the leader's entries, or parts of them, arrive at the sender. Missing if its program is too old to tell.
-	Arrivals      *uint64 `protobuf:"varint,8,opt,name=arrivals,proto3,oneof" json:"arrivals,omitempty"`
+	Arrivals *uint64 `protobuf:"varint,8,opt,name=arrivals,proto3,oneof" json:"arrivals,omitempty"`
+	// With PRINTERS: one of them, and the error.
+	Unreached string `protobuf:"bytes,20,opt,name=unreached,proto3" json:"unreached,omitempty"`
+	// How long its syncs have taken lately; 0: not known.
+	SyncNanos int64 `protobuf:"varint,21,opt,name=sync_nanos,json=syncNanos,proto3" json:"sync_nanos,omitempty"`
+	// It has yet to show that it can render and store pages, which it does when the leader cannot.
+	Untested bool `protobuf:"varint,22,opt,name=untested,proto3" json:"untested,omitempty"`
+	// Missing if it was not measured, or its program is too old to tell.
+	Disk *Disk `protobuf:"bytes,30,opt,name=disk,proto3" json:"disk,omitempty"`
+	// It has found space short lately, and the disks are still near their limit.
+	Tight         bool `protobuf:"varint,31,opt,name=tight,proto3" json:"tight,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -532,6 +612,267 @@ func (x *Health) GetArrivals() uint64 {
 	return 0
 }
 
+func (x *Health) GetUnreached() string {
+	if x != nil {
+		return x.Unreached
+	}
+	return ""
+}
+
+func (x *Health) GetSyncNanos() int64 {
+	if x != nil {
+		return x.SyncNanos
+	}
+	return 0
+}
+
+func (x *Health) GetUntested() bool {
+	if x != nil {
+		return x.Untested
+	}
+	return false
+}
+
+func (x *Health) GetDisk() *Disk {
+	if x != nil {
+		return x.Disk
+	}
+	return nil
+}
+
+func (x *Health) GetTight() bool {
+	if x != nil {
+		return x.Tight
+	}
+	return false
+}
+
+// Disk says how many bytes were free after an entry was applied, and below how many space is low.
+type Disk struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Free          int64                  `protobuf:"varint,1,opt,name=free,proto3" json:"free,omitempty"`
+	Low           int64                  `protobuf:"varint,2,opt,name=low,proto3" json:"low,omitempty"`
+	Applied       uint64                 `protobuf:"varint,3,opt,name=applied,proto3" json:"applied,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Disk) Reset() {
+	*x = Disk{}
+	mi := &file_node_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Disk) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Disk) ProtoMessage() {}
+
+func (x *Disk) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Disk.ProtoReflect.Descriptor instead.
+func (*Disk) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Disk) GetFree() int64 {
+	if x != nil {
+		return x.Free
+	}
+	return 0
+}
+
+func (x *Disk) GetLow() int64 {
+	if x != nil {
+		return x.Low
+	}
+	return 0
+}
+
+func (x *Disk) GetApplied() uint64 {
+	if x != nil {
+		return x.Applied
+	}
+	return 0
+}
+
+// Survey asks a member to probe devices. It answers with Findings of the same number.
+type Survey struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Devices       []uint64               `protobuf:"varint,2,rep,packed,name=devices,proto3" json:"devices,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Survey) Reset() {
+	*x = Survey{}
+	mi := &file_node_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Survey) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Survey) ProtoMessage() {}
+
+func (x *Survey) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Survey.ProtoReflect.Descriptor instead.
+func (*Survey) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *Survey) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *Survey) GetDevices() []uint64 {
+	if x != nil {
+		return x.Devices
+	}
+	return nil
+}
+
+type Findings struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
+	Findings      []*Finding             `protobuf:"bytes,2,rep,name=findings,proto3" json:"findings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Findings) Reset() {
+	*x = Findings{}
+	mi := &file_node_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Findings) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Findings) ProtoMessage() {}
+
+func (x *Findings) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Findings.ProtoReflect.Descriptor instead.
+func (*Findings) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *Findings) GetNumber() uint64 {
+	if x != nil {
+		return x.Number
+	}
+	return 0
+}
+
+func (x *Findings) GetFindings() []*Finding {
+	if x != nil {
+		return x.Findings
+	}
+	return nil
+}
+
+type Finding struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Device        uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
+	Result        Finding_Result         `protobuf:"varint,2,opt,name=result,proto3,enum=printq.node.v1.Finding_Result" json:"result,omitempty"`
+	Error         string                 `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Finding) Reset() {
+	*x = Finding{}
+	mi := &file_node_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Finding) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Finding) ProtoMessage() {}
+
+func (x *Finding) ProtoReflect() protoreflect.Message {
+	mi := &file_node_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Finding.ProtoReflect.Descriptor instead.
+func (*Finding) Descriptor() ([]byte, []int) {
+	return file_node_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *Finding) GetDevice() uint64 {
+	if x != nil {
+		return x.Device
+	}
+	return 0
+}
+
+func (x *Finding) GetResult() Finding_Result {
+	if x != nil {
+		return x.Result
+	}
+	return Finding_MISSED
+}
+
+func (x *Finding) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
 // Echo finds out whether large messages arrive. One with padding is returned without.
 type Echo struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -543,7 +884,7 @@ type Echo struct {
 
 func (x *Echo) Reset() {
 	*x = Echo{}
-	mi := &file_node_proto_msgTypes[5]
+	mi := &file_node_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -555,7 +896,7 @@ func (x *Echo) String() string {
 func (*Echo) ProtoMessage() {}
 
 func (x *Echo) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[5]
+	mi := &file_node_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -568,7 +909,7 @@ func (x *Echo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Echo.ProtoReflect.Descriptor instead.
 func (*Echo) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{5}
+	return file_node_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Echo) GetNumber() uint64 {
@@ -612,7 +953,7 @@ type History struct {
 
 func (x *History) Reset() {
 	*x = History{}
-	mi := &file_node_proto_msgTypes[6]
+	mi := &file_node_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -624,7 +965,7 @@ func (x *History) String() string {
 func (*History) ProtoMessage() {}
 
 func (x *History) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[6]
+	mi := &file_node_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -637,7 +978,7 @@ func (x *History) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use History.ProtoReflect.Descriptor instead.
 func (*History) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{6}
+	return file_node_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *History) GetSession() uint64 {
@@ -731,7 +1072,7 @@ type Promise struct {
 
 func (x *Promise) Reset() {
 	*x = Promise{}
-	mi := &file_node_proto_msgTypes[7]
+	mi := &file_node_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -743,7 +1084,7 @@ func (x *Promise) String() string {
 func (*Promise) ProtoMessage() {}
 
 func (x *Promise) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[7]
+	mi := &file_node_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -756,7 +1097,7 @@ func (x *Promise) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promise.ProtoReflect.Descriptor instead.
 func (*Promise) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{7}
+	return file_node_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Promise) GetMember() uint64 {
@@ -798,7 +1139,7 @@ type Promises struct {
 
 func (x *Promises) Reset() {
 	*x = Promises{}
-	mi := &file_node_proto_msgTypes[8]
+	mi := &file_node_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -810,7 +1151,7 @@ func (x *Promises) String() string {
 func (*Promises) ProtoMessage() {}
 
 func (x *Promises) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[8]
+	mi := &file_node_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -823,7 +1164,7 @@ func (x *Promises) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Promises.ProtoReflect.Descriptor instead.
 func (*Promises) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{8}
+	return file_node_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Promises) GetCluster() string {
@@ -852,7 +1193,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_node_proto_msgTypes[9]
+	mi := &file_node_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -864,7 +1205,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[9]
+	mi := &file_node_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -877,7 +1218,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{9}
+	return file_node_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Checkpoint) GetIndex() uint64 {
@@ -911,7 +1252,7 @@ type AskStatus struct {
 
 func (x *AskStatus) Reset() {
 	*x = AskStatus{}
-	mi := &file_node_proto_msgTypes[10]
+	mi := &file_node_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -923,7 +1264,7 @@ func (x *AskStatus) String() string {
 func (*AskStatus) ProtoMessage() {}
 
 func (x *AskStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[10]
+	mi := &file_node_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -936,7 +1277,7 @@ func (x *AskStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskStatus.ProtoReflect.Descriptor instead.
 func (*AskStatus) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{10}
+	return file_node_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *AskStatus) GetApplied() uint64 {
@@ -956,7 +1297,7 @@ type Transfer struct {
 
 func (x *Transfer) Reset() {
 	*x = Transfer{}
-	mi := &file_node_proto_msgTypes[11]
+	mi := &file_node_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -968,7 +1309,7 @@ func (x *Transfer) String() string {
 func (*Transfer) ProtoMessage() {}
 
 func (x *Transfer) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[11]
+	mi := &file_node_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -981,7 +1322,7 @@ func (x *Transfer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Transfer.ProtoReflect.Descriptor instead.
 func (*Transfer) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{11}
+	return file_node_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Transfer) GetTo() uint64 {
@@ -1001,7 +1342,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_node_proto_msgTypes[12]
+	mi := &file_node_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1013,7 +1354,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[12]
+	mi := &file_node_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1026,7 +1367,7 @@ func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotResult.ProtoReflect.Descriptor instead.
 func (*SnapshotResult) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{12}
+	return file_node_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *SnapshotResult) GetInstalled() bool {
@@ -1051,7 +1392,7 @@ type SnapshotHeader struct {
 
 func (x *SnapshotHeader) Reset() {
 	*x = SnapshotHeader{}
-	mi := &file_node_proto_msgTypes[13]
+	mi := &file_node_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1063,7 +1404,7 @@ func (x *SnapshotHeader) String() string {
 func (*SnapshotHeader) ProtoMessage() {}
 
 func (x *SnapshotHeader) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[13]
+	mi := &file_node_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1076,7 +1417,7 @@ func (x *SnapshotHeader) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SnapshotHeader.ProtoReflect.Descriptor instead.
 func (*SnapshotHeader) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{13}
+	return file_node_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *SnapshotHeader) GetIndex() uint64 {
@@ -1131,7 +1472,7 @@ type DocumentRequest struct {
 
 func (x *DocumentRequest) Reset() {
 	*x = DocumentRequest{}
-	mi := &file_node_proto_msgTypes[14]
+	mi := &file_node_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1143,7 +1484,7 @@ func (x *DocumentRequest) String() string {
 func (*DocumentRequest) ProtoMessage() {}
 
 func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[14]
+	mi := &file_node_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1156,7 +1497,7 @@ func (x *DocumentRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DocumentRequest.ProtoReflect.Descriptor instead.
 func (*DocumentRequest) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{14}
+	return file_node_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *DocumentRequest) GetExtents() []*Extent {
@@ -1178,7 +1519,7 @@ type Extent struct {
 
 func (x *Extent) Reset() {
 	*x = Extent{}
-	mi := &file_node_proto_msgTypes[15]
+	mi := &file_node_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1190,7 +1531,7 @@ func (x *Extent) String() string {
 func (*Extent) ProtoMessage() {}
 
 func (x *Extent) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[15]
+	mi := &file_node_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1203,7 +1544,7 @@ func (x *Extent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Extent.ProtoReflect.Descriptor instead.
 func (*Extent) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{15}
+	return file_node_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Extent) GetIndex() uint64 {
@@ -1237,7 +1578,7 @@ type Lines struct {
 
 func (x *Lines) Reset() {
 	*x = Lines{}
-	mi := &file_node_proto_msgTypes[16]
+	mi := &file_node_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1249,7 +1590,7 @@ func (x *Lines) String() string {
 func (*Lines) ProtoMessage() {}
 
 func (x *Lines) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[16]
+	mi := &file_node_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1262,7 +1603,7 @@ func (x *Lines) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lines.ProtoReflect.Descriptor instead.
 func (*Lines) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{16}
+	return file_node_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Lines) GetLines() []*Line {
@@ -1286,7 +1627,7 @@ type Line struct {
 
 func (x *Line) Reset() {
 	*x = Line{}
-	mi := &file_node_proto_msgTypes[17]
+	mi := &file_node_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1298,7 +1639,7 @@ func (x *Line) String() string {
 func (*Line) ProtoMessage() {}
 
 func (x *Line) ProtoReflect() protoreflect.Message {
-	mi := &file_node_proto_msgTypes[17]
+	mi := &file_node_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1311,7 +1652,7 @@ func (x *Line) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Line.ProtoReflect.Descriptor instead.
 func (*Line) Descriptor() ([]byte, []int) {
-	return file_node_proto_rawDescGZIP(), []int{17}
+	return file_node_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Line) GetSeq() uint64 {
@@ -1353,10 +1694,11 @@ const file_node_proto_rawDesc = "" +
 	"\aRequest\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x18\n" +
 	"\acommand\x18\x02 \x01(\fR\acommand\x12\x18\n" +
-	"\apayload\x18\x03 \x01(\fR\apayload\"\x83\x01\n" +
+	"\apayload\x18\x03 \x01(\fR\apayload\"\x9b\x01\n" +
 	"\aRefused\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x126\n" +
-	"\x06reason\x18\x02 \x01(\x0e2\x1e.printq.node.v1.Refused.ReasonR\x06reason\".\n" +
+	"\x06reason\x18\x02 \x01(\x0e2\x1e.printq.node.v1.Refused.ReasonR\x06reason\x12\x16\n" +
+	"\x06detail\x18\x03 \x01(\tR\x06detail\".\n" +
 	"\x06Reason\x12\v\n" +
 	"\aUNKNOWN\x10\x00\x12\b\n" +
 	"\x04BUSY\x10\x01\x12\r\n" +
@@ -1372,12 +1714,18 @@ const file_node_proto_rawDesc = "" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
 	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
 	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\x12\x1a\n" +
-	"\bsoftware\x18\t \x01(\tR\bsoftware\"\x87\x02\n" +
+	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xc7\x03\n" +
 	"\x06Health\x12\x1a\n" +
 	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +
 	"\bshortage\x18\x03 \x01(\x0e2\x1f.printq.node.v1.Health.ShortageR\bshortage\x12\x1f\n" +
-	"\barrivals\x18\b \x01(\x04H\x00R\barrivals\x88\x01\x01\"^\n" +
+	"\barrivals\x18\b \x01(\x04H\x00R\barrivals\x88\x01\x01\x12\x1c\n" +
+	"\tunreached\x18\x14 \x01(\tR\tunreached\x12\x1d\n" +
+	"\n" +
+	"sync_nanos\x18\x15 \x01(\x03R\tsyncNanos\x12\x1a\n" +
+	"\buntested\x18\x16 \x01(\bR\buntested\x12(\n" +
+	"\x04disk\x18\x1e \x01(\v2\x14.printq.node.v1.DiskR\x04disk\x12\x14\n" +
+	"\x05tight\x18\x1f \x01(\bR\x05tight\"\x84\x01\n" +
 	"\bShortage\x12\b\n" +
 	"\x04NONE\x10\x00\x12\b\n" +
 	"\x04DISK\x10\x01\x12\x0e\n" +
@@ -1386,8 +1734,31 @@ const file_node_proto_rawDesc = "" +
 	"\aSTALLED\x10\x03\x12\v\n" +
 	"\aSTARVED\x10\x04\x12\t\n" +
 	"\x05PAGES\x10\x05\x12\t\n" +
-	"\x05READS\x10\x06B\v\n" +
-	"\t_arrivals\"8\n" +
+	"\x05READS\x10\x06\x12\f\n" +
+	"\bRENDERER\x10\a\x12\b\n" +
+	"\x04SLOW\x10\b\x12\f\n" +
+	"\bPRINTERS\x10\tB\v\n" +
+	"\t_arrivals\"F\n" +
+	"\x04Disk\x12\x12\n" +
+	"\x04free\x18\x01 \x01(\x03R\x04free\x12\x10\n" +
+	"\x03low\x18\x02 \x01(\x03R\x03low\x12\x18\n" +
+	"\aapplied\x18\x03 \x01(\x04R\aapplied\":\n" +
+	"\x06Survey\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +
+	"\adevices\x18\x02 \x03(\x04R\adevices\"W\n" +
+	"\bFindings\x12\x16\n" +
+	"\x06number\x18\x01 \x01(\x04R\x06number\x123\n" +
+	"\bfindings\x18\x02 \x03(\v2\x17.printq.node.v1.FindingR\bfindings\"\xa9\x01\n" +
+	"\aFinding\x12\x16\n" +
+	"\x06device\x18\x01 \x01(\x04R\x06device\x126\n" +
+	"\x06result\x18\x02 \x01(\x0e2\x1e.printq.node.v1.Finding.ResultR\x06result\x12\x14\n" +
+	"\x05error\x18\x03 \x01(\tR\x05error\"8\n" +
+	"\x06Result\x12\n" +
+	"\n" +
+	"\x06MISSED\x10\x00\x12\v\n" +
+	"\aREFUSED\x10\x01\x12\b\n" +
+	"\x04OPEN\x10\x02\x12\v\n" +
+	"\aUNTRIED\x10\x03\"8\n" +
 	"\x04Echo\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +
 	"\apadding\x18\x02 \x01(\fR\apadding\"\x91\x03\n" +
@@ -1461,48 +1832,56 @@ func file_node_proto_rawDescGZIP() []byte {
 	return file_node_proto_rawDescData
 }
 
-var file_node_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_node_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
+var file_node_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
+var file_node_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
 var file_node_proto_goTypes = []any{
 	(Refused_Reason)(0),     // 0: printq.node.v1.Refused.Reason
 	(Health_Shortage)(0),    // 1: printq.node.v1.Health.Shortage
-	(History_Standing)(0),   // 2: printq.node.v1.History.Standing
-	(*Forward)(nil),         // 3: printq.node.v1.Forward
-	(*Request)(nil),         // 4: printq.node.v1.Request
-	(*Refused)(nil),         // 5: printq.node.v1.Refused
-	(*Status)(nil),          // 6: printq.node.v1.Status
-	(*Health)(nil),          // 7: printq.node.v1.Health
-	(*Echo)(nil),            // 8: printq.node.v1.Echo
-	(*History)(nil),         // 9: printq.node.v1.History
-	(*Promise)(nil),         // 10: printq.node.v1.Promise
-	(*Promises)(nil),        // 11: printq.node.v1.Promises
-	(*Checkpoint)(nil),      // 12: printq.node.v1.Checkpoint
-	(*AskStatus)(nil),       // 13: printq.node.v1.AskStatus
-	(*Transfer)(nil),        // 14: printq.node.v1.Transfer
-	(*SnapshotResult)(nil),  // 15: printq.node.v1.SnapshotResult
-	(*SnapshotHeader)(nil),  // 16: printq.node.v1.SnapshotHeader
-	(*DocumentRequest)(nil), // 17: printq.node.v1.DocumentRequest
-	(*Extent)(nil),          // 18: printq.node.v1.Extent
-	(*Lines)(nil),           // 19: printq.node.v1.Lines
-	(*Line)(nil),            // 20: printq.node.v1.Line
+	(Finding_Result)(0),     // 2: printq.node.v1.Finding.Result
+	(History_Standing)(0),   // 3: printq.node.v1.History.Standing
+	(*Forward)(nil),         // 4: printq.node.v1.Forward
+	(*Request)(nil),         // 5: printq.node.v1.Request
+	(*Refused)(nil),         // 6: printq.node.v1.Refused
+	(*Status)(nil),          // 7: printq.node.v1.Status
+	(*Health)(nil),          // 8: printq.node.v1.Health
+	(*Disk)(nil),            // 9: printq.node.v1.Disk
+	(*Survey)(nil),          // 10: printq.node.v1.Survey
+	(*Findings)(nil),        // 11: printq.node.v1.Findings
+	(*Finding)(nil),         // 12: printq.node.v1.Finding
+	(*Echo)(nil),            // 13: printq.node.v1.Echo
+	(*History)(nil),         // 14: printq.node.v1.History
+	(*Promise)(nil),         // 15: printq.node.v1.Promise
+	(*Promises)(nil),        // 16: printq.node.v1.Promises
+	(*Checkpoint)(nil),      // 17: printq.node.v1.Checkpoint
+	(*AskStatus)(nil),       // 18: printq.node.v1.AskStatus
+	(*Transfer)(nil),        // 19: printq.node.v1.Transfer
+	(*SnapshotResult)(nil),  // 20: printq.node.v1.SnapshotResult
+	(*SnapshotHeader)(nil),  // 21: printq.node.v1.SnapshotHeader
+	(*DocumentRequest)(nil), // 22: printq.node.v1.DocumentRequest
+	(*Extent)(nil),          // 23: printq.node.v1.Extent
+	(*Lines)(nil),           // 24: printq.node.v1.Lines
+	(*Line)(nil),            // 25: printq.node.v1.Line
 }
 var file_node_proto_depIdxs = []int32{
-	4,  // 0: printq.node.v1.Forward.requests:type_name -> printq.node.v1.Request
+	5,  // 0: printq.node.v1.Forward.requests:type_name -> printq.node.v1.Request
 	0,  // 1: printq.node.v1.Refused.reason:type_name -> printq.node.v1.Refused.Reason
-	12, // 2: printq.node.v1.Status.checkpoint:type_name -> printq.node.v1.Checkpoint
-	9,  // 3: printq.node.v1.Status.history:type_name -> printq.node.v1.History
-	7,  // 4: printq.node.v1.Status.health:type_name -> printq.node.v1.Health
+	17, // 2: printq.node.v1.Status.checkpoint:type_name -> printq.node.v1.Checkpoint
+	14, // 3: printq.node.v1.Status.history:type_name -> printq.node.v1.History
+	8,  // 4: printq.node.v1.Status.health:type_name -> printq.node.v1.Health
 	1,  // 5: printq.node.v1.Health.shortage:type_name -> printq.node.v1.Health.Shortage
-	2,  // 6: printq.node.v1.History.standing:type_name -> printq.node.v1.History.Standing
-	10, // 7: printq.node.v1.History.promises:type_name -> printq.node.v1.Promise
-	10, // 8: printq.node.v1.Promises.promises:type_name -> printq.node.v1.Promise
-	18, // 9: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
-	20, // 10: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
-	11, // [11:11] is the sub-list for method output_type
-	11, // [11:11] is the sub-list for method input_type
-	11, // [11:11] is the sub-list for extension type_name
-	11, // [11:11] is the sub-list for extension extendee
-	0,  // [0:11] is the sub-list for field type_name
+	9,  // 6: printq.node.v1.Health.disk:type_name -> printq.node.v1.Disk
+	12, // 7: printq.node.v1.Findings.findings:type_name -> printq.node.v1.Finding
+	2,  // 8: printq.node.v1.Finding.result:type_name -> printq.node.v1.Finding.Result
+	3,  // 9: printq.node.v1.History.standing:type_name -> printq.node.v1.History.Standing
+	15, // 10: printq.node.v1.History.promises:type_name -> printq.node.v1.Promise
+	15, // 11: printq.node.v1.Promises.promises:type_name -> printq.node.v1.Promise
+	23, // 12: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
+	25, // 13: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
+	14, // [14:14] is the sub-list for method output_type
+	14, // [14:14] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_node_proto_init() }
@@ -1516,8 +1895,8 @@ func file_node_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_node_proto_rawDesc), len(file_node_proto_rawDesc)),
-			NumEnums:      3,
-			NumMessages:   18,
+			NumEnums:      4,
+			NumMessages:   22,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

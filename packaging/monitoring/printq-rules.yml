@@ -157,3 +157,11 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} has damaged a document
           description: Nothing is lost, since the other members have it. Check the disk.
+
+      - alert: PrintqExpiring
+        expr: max by (job, kind, name) (printq_expiry_timestamp_seconds and printq_expiring == 1)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A certificate or token expires at {{ $value | humanizeTimestamp }}: {{ $labels.kind }} {{ $labels.name }}"
+          description: Renew it. printq status says how.

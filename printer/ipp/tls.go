@@ -12,6 +12,7 @@ import (
 	"net"
 	"time"
 
+	"printq/internal/expiry"
 	"printq/internal/typed"
 	"printq/printer/reach"
 )
@@ -60,7 +61,7 @@ const maxCA = 4 << 20
 // tlsConfig returns how the printer is authenticated.
 func (a *Address) tlsConfig(policy *reach.Policy) (*tls.Config, error) {
 	host, _, _ := net.SplitHostPort(a.Host)
-	config := &tls.Config{ServerName: host}
+	config := &tls.Config{ServerName: host, VerifyConnection: policy.Certificates().Observer(expiry.Printer, a.Host)}
 	if a.CA != "" {
 		file, err := policy.ReadFile(a.CA, maxCA)
 		if err != nil {

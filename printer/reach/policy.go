@@ -19,6 +19,9 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+	"sync"
+
+	"printq/internal/expiry"
 )
 
 // ErrForbidden means that the flags of this member do not let it use a device. The wrapping error says which flag would.
@@ -44,6 +47,8 @@ type Options struct {
 
 	// Secrets are the passwords of devices, as ReadSecrets returns them.
 	Secrets map[string]string
+	// Certificates notes when the certificates of servers expire. It may be nil.
+	Certificates *expiry.Servers
 
 	// Agent says that the options are those of a site's agent, so that errors name its command.
 	Agent bool
@@ -56,6 +61,7 @@ type Policy struct {
 	unlimited bool
 	own       ownAddresses
 	turns     turns
+	stats     sync.Map // of paths, each with its pendingStat
 
 	site    string  // of a policy that At has made; else empty
 	forward Forward // with site
@@ -102,3 +108,11 @@ func parseNetwork(text string) (network, error) {
 }
 
 func single(ip netip.Addr) netip.Prefix { return netip.PrefixFrom(ip.WithZone(""), ip.BitLen()) }
+
+// Certificates returns Options.Certificates, or nil if p is nil.
+func (p *Policy) Certificates() *expiry.Servers {
+	if p == nil {
+		return nil
+	}
+	return p.o.Certificates
+}

@@ -1629,7 +1629,9 @@ type Expire struct {
 	// Jobs that were held until a time that has come.
 	Holds []uint64 `protobuf:"varint,12,rep,packed,name=holds,proto3" json:"holds,omitempty"`
 	// Users whose ended sessions would all be over by now.
-	SignOuts      []string `protobuf:"bytes,13,rep,name=sign_outs,json=signOuts,proto3" json:"sign_outs,omitempty"`
+	SignOuts []string `protobuf:"bytes,13,rep,name=sign_outs,json=signOuts,proto3" json:"sign_outs,omitempty"`
+	// Disk space is short: the documents of canceled jobs, and abandoned uploads, go before their time.
+	ForSpace      bool `protobuf:"varint,30,opt,name=for_space,json=forSpace,proto3" json:"for_space,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1753,6 +1755,13 @@ func (x *Expire) GetSignOuts() []string {
 		return x.SignOuts
 	}
 	return nil
+}
+
+func (x *Expire) GetForSpace() bool {
+	if x != nil {
+		return x.ForSpace
+	}
+	return false
 }
 
 // Checkpoint makes every member record its chain hash and state digest at this index, to compare them.
@@ -2121,7 +2130,7 @@ const file_decisions_proto_rawDesc = "" +
 	"stalledJob\x88\x01\x01\x12\x1c\n" +
 	"\x06traits\x18\xb4\x01 \x01(\rH\x01R\x06traits\x88\x01\x01B\x0e\n" +
 	"\f_stalled_jobB\t\n" +
-	"\a_traits\"\xe1\x02\n" +
+	"\a_traits\"\xfe\x02\n" +
 	"\x06Expire\x12\x10\n" +
 	"\x03ttl\x18\x01 \x03(\x04R\x03ttl\x12\x18\n" +
 	"\auploads\x18\x02 \x03(\fR\auploads\x12\x1c\n" +
@@ -2136,7 +2145,8 @@ const file_decisions_proto_rawDesc = "" +
 	" \x03(\tR\x06people\x12\x18\n" +
 	"\adevices\x18\v \x03(\x04R\adevices\x12\x14\n" +
 	"\x05holds\x18\f \x03(\x04R\x05holds\x12\x1b\n" +
-	"\tsign_outs\x18\r \x03(\tR\bsignOutsJ\x04\b\x14\x10\x15J\x04\b\x15\x10\x16\"\f\n" +
+	"\tsign_outs\x18\r \x03(\tR\bsignOuts\x12\x1b\n" +
+	"\tfor_space\x18\x1e \x01(\bR\bforSpaceJ\x04\b\x14\x10\x15J\x04\b\x15\x10\x16\"\f\n" +
 	"\n" +
 	"Checkpoint\"(\n" +
 	"\fRaiseVersion\x12\x18\n" +

@@ -25,6 +25,9 @@ type Node interface {
 	Members() []*queue.Member
 }
 
+// ContactEvery is how often a request that waits checks that the member is not left behind (R34).
+const ContactEvery = time.Second
+
 // A Member is the cluster member that answers requests. All fields are required, and none changes.
 type Member struct {
 	ID uint64
@@ -36,6 +39,8 @@ type Member struct {
 	BodyTimeout, WriteTimeout, CommitTimeout, ReadTimeout time.Duration
 	// Stopping ends when the server begins to shut down.
 	Stopping context.Context
+	// LeftBehind is that of node.Node. Requests that wait for news ask it every ContactEvery.
+	LeftBehind func() error
 	// Now returns the time by which clients set their deadlines.
 	Now func() time.Time
 	// Observe records a request that has ended, and StreamCut a stream whose client left or stopped reading.

@@ -11,6 +11,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/node"
+	"printq/node/consensus"
 	"printq/printer/render/failure"
 	"printq/queue"
 )
@@ -110,6 +111,7 @@ var kinds = []kind{
 	{node.ErrTrimmed, 410, api.ProblemTrimmed, "Log lines are no longer kept", ""},
 	{errHistory, 409, api.ProblemOtherHistory, "The log has another history", ""},
 	{node.ErrDamaged, 500, api.ProblemDamaged, "The document is damaged", ""},
+	{consensus.ErrDamagedLine, 500, api.ProblemDamaged, "The audit log is damaged", none},
 	{failure.NoPage, 404, api.ProblemNoPage, "No such page", none},
 	{failure.Broken, 503, api.ProblemFull, "The renderer failed", none},
 	{ErrNoPicture, 422, api.ProblemNoPicture, "The page cannot be drawn", none},

@@ -41,6 +41,9 @@ func (h *Handler) backup(w *call.Response, r *nethttp.Request) error {
 		return fmt.Errorf("%w: this member is already sending a backup", node.ErrFull)
 	}
 	defer h.backingUp.Store(false)
+	if err := h.checkLines(r.Context()); err != nil {
+		return err
+	}
 	header := backup.Header{Begun: time.Now().UTC(), Software: h.version}
 	if err := h.recordBackup(w, r, &queuepb.RecordBackup{Encrypted: len(recipients) > 0, Cause: cause}); err != nil {
 		return err
@@ -57,6 +60,17 @@ func (h *Handler) backup(w *call.Response, r *nethttp.Request) error {
 		return err
 	}
 	return backup.Write(backupWriter{w}, header, recipients, func(w io.Writer) error { return h.backups.Backup(r.Context(), w) })
+}
+
+// checkLines looks for damage while the response can still tell of it. What Backup finds later breaks the connection.
+func (h *Handler) checkLines(ctx context.Context) error {
+	n, ok := h.backups.(interface{ CheckLines(context.Context) error })
+	if !ok {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
+	defer cancel()
+	return n.CheckLines(ctx)
 }
 
 // A backupWriter gives the client the whole WriteTimeout for each write, however long the member took to prepare it.

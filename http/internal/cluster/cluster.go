@@ -31,7 +31,7 @@ func (h *Handler) transfer(w *call.Response, r *nethttp.Request) error {
 	if err := h.ReadJSON(w, r, &body); err != nil {
 		return err
 	}
-	if until := h.node.Cluster().Pinned; until.After(time.Now()) {
+	if until := h.node.Cluster().Pinned; until.After(h.membersTime()) {
 		return &queue.Refusal{Code: "leader-pinned", Values: []string{until.Format(time.RFC3339)}}
 	}
 	if err := call.CheckDeadline(r); err != nil {
@@ -45,9 +45,13 @@ func (h *Handler) transfer(w *call.Response, r *nethttp.Request) error {
 	return w.JSON(nethttp.StatusOK, h.describeCluster())
 }
 
+// membersTime returns the time by a majority of the clocks. Unlike Now, it does not follow a log that is ahead and may be set back.
+func (h *Handler) membersTime() time.Time { return time.Now().Add(h.node.Cluster().ClockCorrection) }
+
 func (h *Handler) describeCluster() api.Cluster {
-	c := view.ClusterOf(h.node.Cluster(), h.version)
-	c.Invitations = invitationsOf(h.node.Members(), time.Now())
+	s := h.node.Cluster()
+	c := view.ClusterOf(s, h.version)
+	c.Invitations = invitationsOf(h.node.Members(), time.Now().Add(s.ClockCorrection))
 	return c
 }
 
@@ -64,7 +68,7 @@ func (h *Handler) pinLeader(w *call.Response, r *nethttp.Request) error {
 			return err
 		}
 	}
-	c := &queuepb.Command{Body: &queuepb.Command_PinLeader{PinLeader: &queuepb.PinLeader{Until: time.Now().Add(lasts).UnixNano(), Cause: cause}}}
+	c := &queuepb.Command{Body: &queuepb.Command_PinLeader{PinLeader: &queuepb.PinLeader{Until: h.membersTime().Add(lasts).UnixNano(), Cause: cause}}}
 	answer, err := h.Propose(r.Context(), c, nil)
 	if err != nil {
 		return err

@@ -35,7 +35,7 @@ func (h *Handler) inviteMember(w *call.Response, r *nethttp.Request) error {
 		return err
 	}
 	i := access.Invitation{Secret: access.NewToken(), Authority: authority.Hash(), Servers: h.JoinAddresses(r.Context(), body.Replaces)}
-	hash, expires := i.Secret.Hash(), time.Now().Add(invitationLifetime).Truncate(time.Second)
+	hash, expires := i.Secret.Hash(), h.membersTime().Add(invitationLifetime).Truncate(time.Second)
 	answer, err := h.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_InviteMember{
 		InviteMember: &queuepb.InviteMember{Sha256: hash[:], Expires: expires.UnixNano(), Replaces: body.Replaces, Cause: cause},
 	}}, nil)

@@ -11,6 +11,7 @@ import (
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // A Node is what this package uses of the guarded node. Package http describes the methods.
@@ -21,6 +22,7 @@ type Node interface {
 	WaitJob(ctx context.Context, id, index uint64) (*node.JobStatus, error)
 	OpenDocument(ctx context.Context, job *queue.Job) (io.ReadSeekCloser, error)
 	Ready() error
+	ProposeAll(ctx context.Context, cmds []*queuepb.Command, payloads [][]byte) ([]node.Answer, []error)
 }
 
 // Pictures draws pages of documents, as a picture.Album does.
@@ -51,6 +53,7 @@ func (h *Handler) Routes() []call.Route {
 		{Methods: "GET HEAD", Path: "/v1/jobs/{id}/pages/{page}", Handle: h.picture},
 		{Methods: "GET HEAD", Path: "/v1/jobs/{id}/pages/{page}/fields", Handle: h.labelFields},
 		{Methods: "POST", Path: "/v1/jobs/{id}/cancel", Handle: h.cancel},
+		{Methods: "POST", Path: "/v1/jobs:cancel", Handle: h.cancelMany},
 		{Methods: "POST", Path: "/v1/jobs/{id}/hold", Handle: h.hold},
 		{Methods: "POST", Path: "/v1/jobs/{id}/release", Handle: h.release},
 		{Methods: "POST", Path: "/v1/jobs/{id}/priority", Handle: h.setPriority},

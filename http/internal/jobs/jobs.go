@@ -73,6 +73,7 @@ func (h *Handler) job(w *call.Response, r *nethttp.Request) error {
 		index = w.At.Index
 	}
 	id := job.Id
+	wait.stale = q.Stale()
 	if wait.Until != nil {
 		job, err = h.waitUntil(w, r, job, wait)
 	} else if wait.Longest > 0 && !fromLog(job) {

@@ -15,6 +15,7 @@ import (
 type Wait struct {
 	Longest time.Duration
 	Until   func(*node.JobStatus) bool // nil: the route's default
+	stale   bool                       // go on even if the member is left behind
 }
 
 func ParseUntil(value string) (func(*node.JobStatus) bool, error) {
@@ -46,15 +47,27 @@ func (h *Handler) waitUntil(w *call.Response, r *nethttp.Request, job *node.JobS
 }
 
 // waitJob is the long poll. It returns the job once an entry after index has changed it, and wait.until, if it is set, holds.
-// When the wait is over or the server stops, it returns the job as it is.
+// When the wait is over or the server stops, it returns the job as it is. If the member is left behind, a read fails. A
+// command has been carried out by then, so it gets the job as it is.
 func (h *Handler) waitJob(w *call.Response, r *nethttp.Request, id, index uint64, wait Wait) (*node.JobStatus, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), wait.Longest)
 	defer cancel()
 	defer context.AfterFunc(h.Stopping, cancel)()
 	for ctx.Err() == nil {
-		job, err := h.node.WaitJob(ctx, id, index)
+		turn, endTurn := context.WithTimeout(ctx, call.ContactEvery)
+		job, err := h.node.WaitJob(turn, id, index)
+		quiet := turn.Err() != nil
+		endTurn()
 		if err != nil {
 			return nil, err
+		}
+		if quiet && job.Changed <= index {
+			if err := h.LeftBehind(); err == nil || wait.stale {
+				continue
+			} else if r.Method != nethttp.MethodPost {
+				return nil, err
+			}
+			break
 		}
 		if wait.Until == nil || wait.Until(job) {
 			break

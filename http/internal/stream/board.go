@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -12,12 +14,14 @@ import (
 	"printq/http/internal/view"
 	"printq/internal/ticket"
 	"printq/node"
+	"printq/node/consensus"
 	"printq/queue"
 )
 
 // A board computes what watch streams show: once for all of them, however many there are.
 type board struct {
-	node Node
+	node       Node
+	leftBehind func() error
 
 	mu   sync.Mutex // guards last, and is held while the next snapshot is taken: all streams wait for the same
 	last *snapshot
@@ -75,7 +79,7 @@ func (b *board) take(last *snapshot) (*snapshot, error) {
 	v := &snapshot{taken: time.Now(), index: b.node.Applied().Index, inDoubt: b.node.Stats().InDoubt, cluster: last.cluster, asked: last.asked}
 	sites := b.node.Access().Sites()
 	if v.taken.Sub(v.asked) >= clusterEvery {
-		v.cluster, v.asked = shownCluster(b.node.Cluster(), len(sites.All())).or(last.cluster), v.taken
+		v.cluster, v.asked = shownCluster(b.cluster(), len(sites.All())).or(last.cluster), v.taken
 	}
 	if last.index == v.index {
 		v.printers, v.jobs = last.printers, last.jobs
@@ -103,6 +107,18 @@ func (b *board) take(last *snapshot) (*snapshot, error) {
 		v.jobs[job.Id] = shownJob(job)
 	}
 	return v, err
+}
+
+// cluster also calls this member cut off if it gets no entries from its leader or is quarantined, so that a page goes on at another.
+func (b *board) cluster() node.ClusterStatus {
+	s := b.node.Cluster()
+	if err := b.leftBehind(); err != nil && (s.Leader != 0 || errors.Is(err, consensus.ErrDiverged)) {
+		s.Members = slices.Clone(s.Members)
+		for i, m := range s.Members {
+			s.Members[i].CutOff = m.CutOff || m.ID == s.ID
+		}
+	}
+	return s
 }
 
 func watchedPrinter(s *node.PrinterStatus) api.WatchedPrinter {

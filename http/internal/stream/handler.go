@@ -37,7 +37,7 @@ type Handler struct {
 
 // New returns a Handler whose log streams send a bookmark after bookmarkEvery of silence.
 func New(m *call.Member, n Node, j *jobs.Handler, log *history.Log, bookmarkEvery time.Duration) *Handler {
-	return &Handler{Member: m, node: n, jobs: j, history: log, bookmarkEvery: bookmarkEvery, feed: feed{node: n}, board: board{node: n}}
+	return &Handler{Member: m, node: n, jobs: j, history: log, bookmarkEvery: bookmarkEvery, feed: feed{node: n}, board: board{node: n, leftBehind: m.LeftBehind}}
 }
 
 // Routes returns the routes of this package.

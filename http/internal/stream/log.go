@@ -31,6 +31,7 @@ func (h *Handler) log(w *call.Response, r *nethttp.Request) error {
 	if err := h.Read(w, r, q); err != nil {
 		return err
 	}
+	t.stale = q.Stale()
 	t.log = h.history.Reader(r.Context())
 	defer t.log.Rest()
 	if user != "" {
@@ -56,7 +57,7 @@ func (h *Handler) log(w *call.Response, r *nethttp.Request) error {
 	if !given && t.follow && t.period.IsZero() {
 		t.next = end
 	}
-	if err := t.checkStart(!q.Stale()); err != nil {
+	if err := t.checkStart(!t.stale); err != nil {
 		return err
 	}
 	if t.searches && t.next < first && t.claimed == "" {

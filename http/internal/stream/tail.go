@@ -3,6 +3,7 @@ package stream
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	nethttp "net/http"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"printq/http/internal/history"
 	"printq/internal/logline"
 	"printq/internal/spreadsheet"
+	"printq/node/consensus"
 	"printq/queue"
 )
 
@@ -24,6 +26,7 @@ type tail struct {
 	w       *call.Response
 	// Wait for new lines after the last one.
 	follow    bool
+	stale     bool // go on even if the member is left behind
 	mediaType string
 	filter
 	// The request has filters that may pass over millions of lines, so it takes turns with other searches.
@@ -93,7 +96,10 @@ func (t *tail) run(r *nethttp.Request) (err error) {
 			t.log.Rest()
 			select {
 			case <-more:
-			case <-time.After(t.untilBookmark()):
+			case <-time.After(min(t.untilBookmark(), call.ContactEvery)):
+				if err := t.handler.LeftBehind(); err != nil && !t.stale {
+					return t.sendReason(err)
+				}
 			case <-t.handler.Stopping.Done():
 			case <-r.Context().Done():
 				return call.ErrClientGone
@@ -133,6 +139,11 @@ func (t *tail) read() (lines []queue.Line, more <-chan struct{}, err error) {
 	}
 	if err == nil && len(lines) == 0 {
 		lines, err = t.handler.node.Lines(t.next, linesAtOnce)
+	}
+	if errors.Is(err, consensus.ErrDamagedLine) { // the client gets all lines before the damage
+		if one, errOne := t.handler.node.Lines(t.next, 1); len(one) > 0 {
+			lines, err = one, errOne
+		}
 	}
 	if err == nil && len(lines) > 0 {
 		err = t.checkNext(lines[0])

@@ -219,7 +219,7 @@ func ClusterOf(s node.ClusterStatus, version string) api.Cluster {
 		OthersLeader: s.OthersLeader, Tolerates: s.Tolerates, OldestWaiting: s.OldestWaiting,
 		Seq: s.Seq, Chain: s.Chain, Log: logSettingsOf(s.Log), Alarms: s.Alarms, Backup: s.Backup,
 	}
-	if s.Pinned.After(time.Now()) {
+	if s.Pinned.After(time.Now().Add(s.ClockCorrection)) {
 		c.Pinned = s.Pinned
 	}
 	if s.KeyReach > 0 {

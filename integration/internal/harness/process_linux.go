@@ -2,7 +2,10 @@ package harness
 
 import (
 	"fmt"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"strings"
 	"syscall"
 )
 
@@ -29,4 +32,26 @@ func (n Launcher) Do(fn func() error) error {
 	done := make(chan error, 1)
 	n <- func() { done <- fn() }
 	return <-done
+}
+
+// Children returns the processes that this one has started.
+func (p *Process) Children() (pids []int) {
+	parent := p.Cmd.Process.Pid
+	files, _ := filepath.Glob("/proc/[0-9]*/stat")
+	for _, file := range files {
+		b, err := os.ReadFile(file)
+		if err != nil {
+			continue // it has ended
+		}
+		var pid, of int
+		var state string
+		_, fields, _ := strings.Cut(string(b), ") ")
+		if _, err := fmt.Sscan(fields, &state, &of); err != nil || of != parent {
+			continue
+		}
+		if _, err := fmt.Sscan(string(b), &pid); err == nil {
+			pids = append(pids, pid)
+		}
+	}
+	return pids
 }

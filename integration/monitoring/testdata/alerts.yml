@@ -221,3 +221,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="PrintqSiteAbsent", site="gone"}', value: 1}
           - {labels: '{alertname="PrintqSiteCloned", site="twin"}', value: 1}
+
+  - name: one of two tokens is about to expire, as two members say
+    interval: 1m
+    input_series:
+      - {series: 'printq_expiring{job="printq", instance="a", kind="token", name="old"}', values: 1x20}
+      - {series: 'printq_expiring{job="printq", instance="b", kind="token", name="old"}', values: 1x20}
+      - {series: 'printq_expiring{job="printq", instance="a", kind="token", name="new"}', values: 0x20}
+      - {series: 'printq_expiry_timestamp_seconds{job="printq", instance="a", kind="token", name="old"}', values: 86400x20}
+      - {series: 'printq_expiry_timestamp_seconds{job="printq", instance="b", kind="token", name="old"}', values: 86400x20}
+      - {series: 'printq_expiry_timestamp_seconds{job="printq", instance="a", kind="token", name="new"}', values: 8640000x20}
+    promql_expr_test:
+      - expr: sum by (alertname, name) (ALERTS{alertstate="firing", kind="token"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="PrintqExpiring", name="old"}', value: 1}

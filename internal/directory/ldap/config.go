@@ -15,6 +15,7 @@ import (
 	goldap "github.com/go-ldap/ldap/v3"
 
 	"printq/internal/directory"
+	"printq/internal/expiry"
 	"printq/internal/typed"
 )
 
@@ -33,6 +34,8 @@ type Config struct {
 	User, PasswordFile string
 	// CAFile holds the only authorities that are trusted, in PEM or DER. Empty: those of the system.
 	CAFile string
+	// Certificates notes when the certificates of servers expire. It may be nil.
+	Certificates *expiry.Servers
 	// Filter is a search filter (RFC 4515) that an account must match. Empty: all may sign in.
 	Filter string
 	// LoginAttribute holds the user name. Empty: uid, or in Active Directory the names that Windows accepts.

@@ -13,6 +13,7 @@ import (
 	goldap "github.com/go-ldap/ldap/v3"
 
 	"printq/internal/directory"
+	"printq/internal/expiry"
 )
 
 // The bytes that a server may send on one connection, before and after it has proved who it is.
@@ -53,7 +54,7 @@ func (d *Directory) connect(ctx context.Context, at server) (*session, error) {
 		tcp.Close()
 	}
 	limited := &limitedConn{Conn: tcp, left: maxGreeting}
-	encrypted := tls.Client(limited, &tls.Config{ServerName: at.host, RootCAs: roots})
+	encrypted := tls.Client(limited, &tls.Config{ServerName: at.host, RootCAs: roots, VerifyConnection: d.config.Certificates.Observer(expiry.Directory, at.addr())})
 	if at.startTLS {
 		err = s.startTLS(limited)
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"printq/internal/directory"
+	"printq/internal/expiry"
 )
 
 const (
@@ -32,8 +33,9 @@ func newClient(c Config) *http.Client {
 	next := c.Transport
 	if next == nil {
 		next = &http.Transport{
-			Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{RootCAs: c.Roots}, TLSHandshakeTimeout: requestTimeout,
-			DialContext: (&net.Dialer{Timeout: requestTimeout}).DialContext, IdleConnTimeout: time.Minute,
+			Proxy: http.ProxyFromEnvironment, TLSHandshakeTimeout: requestTimeout,
+			TLSClientConfig: &tls.Config{RootCAs: c.Roots, VerifyConnection: c.Certificates.Observer(expiry.Provider, "")},
+			DialContext:     (&net.Dialer{Timeout: requestTimeout}).DialContext, IdleConnTimeout: time.Minute,
 			MaxConnsPerHost: maxConnections, MaxResponseHeaderBytes: maxResponse,
 		}
 	}

@@ -19,6 +19,8 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+
+	"printq/internal/expiry"
 )
 
 // The reasons for which a sign-in fails while the provider works.
@@ -49,6 +51,8 @@ type Config struct {
 	Secret string
 	// Roots are the authorities that may sign the provider's certificate. nil: those of the system.
 	Roots *x509.CertPool
+	// Certificates notes when the certificates of servers expire. It may be nil.
+	Certificates *expiry.Servers
 	// Scopes are requested in addition to openid, profile and email.
 	Scopes []string
 	// GroupsClaim is the claim that lists a person's groups. Dots lead into objects, as in realm_access.roles. Empty: nobody

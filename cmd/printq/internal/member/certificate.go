@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/internal/expiry"
 	"printq/node/authority"
 )
 
@@ -21,6 +22,8 @@ type certificate interface {
 	get(*tls.ClientHelloInfo) (*tls.Certificate, error)
 	// watch keeps the certificate up to date until ctx ends.
 	watch(ctx context.Context)
+	// expiring returns when it ends, or nothing if there is none yet.
+	expiring() []expiry.Item
 }
 
 // newCertificate opens the administrator's certificate, or else prepares one that the cluster's authority signs.
@@ -139,11 +142,11 @@ func (c *signedCertificate) renewShared(a *authority.Authority, now time.Time) (
 }
 
 // renew replaces the member's own certificate if it is time to. A month before the end is early enough for somebody to notice that it
-// does not work.
+// does not work, and an hour more keeps the alarm off if it does.
 func (c *signedCertificate) renew(a *authority.Authority, now time.Time) error {
 	names := c.names()
 	if old := c.current.Load(); old != nil && slices.Equal(names, c.signedFor) && a.Hash() == c.signedBy &&
-		!now.Before(old.Leaf.NotBefore) && now.Before(old.Leaf.NotAfter.Add(-authority.Lifetime/3)) {
+		!now.Before(old.Leaf.NotBefore) && now.Before(old.Leaf.NotAfter.Add(-authority.Lifetime/3-time.Hour)) {
 		return nil
 	}
 	signed, err := a.Sign(now, names...)

@@ -12,6 +12,7 @@ import (
 	"printq/http/fetch"
 	"printq/http/raw"
 	"printq/internal/directory/ldap"
+	"printq/internal/expiry"
 	"printq/node"
 )
 
@@ -98,6 +99,8 @@ type Config struct {
 
 	// Version is what this program calls itself.
 	Version string
+
+	certificates *expiry.Servers // of those that the member connects to; set by New
 }
 
 // A RawPort takes documents for one printer.

@@ -56,7 +56,7 @@ func (m *Member) newOpener() error {
 	if err != nil {
 		return err
 	}
-	o.Ports, o.Members = m.ports.numbers, m.memberAddresses
+	o.Ports, o.Members, o.Certificates = m.ports.numbers, m.memberAddresses, m.certificates
 	policy, err := reach.New(o)
 	m.opener = printer.Opener{Member: m.ID, Policy: policy, Sites: m.sites}
 	return err

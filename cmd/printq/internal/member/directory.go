@@ -13,7 +13,9 @@ func (c *Config) newDirectory() (directory.Directory, error) {
 	if reflect.ValueOf(c.LDAP).IsZero() {
 		return nil, nil
 	}
-	d, err := ldap.New(c.LDAP)
+	config := c.LDAP
+	config.Certificates = c.certificates
+	d, err := ldap.New(config)
 	if err != nil {
 		return nil, err
 	}

@@ -55,12 +55,27 @@ type failoverPorts struct {
 type failoverPort struct {
 	protocol string
 	// mute says that the protocol cannot tell a client of a refusal. Other ports stay open if no member would do better.
-	mute   bool
-	listen func() (net.Listener, error)
+	mute    bool
+	printer string // of a mute port
+	listen  func() (net.Listener, error)
 	// serve returns net.ErrClosed when the listener was closed.
 	serve    func(context.Context, net.Listener) error
 	listener net.Listener // nil while the port is closed
 	blocked  bool         // the last attempt to open it failed
+}
+
+// A rationing is a shortage of disk space that leaves room for the small jobs of most printers.
+type rationing interface {
+	error
+	Spares(printer string) bool
+}
+
+// outlasts reports whether the port stays open in spite of a hindrance.
+func (p *failoverPort) outlasts(cause error) bool {
+	if r, ok := errors.AsType[rationing](cause); ok && r.Spares(p.printer) {
+		return true
+	}
+	return !p.mute && errors.Is(cause, node.ErrLeaderRefuses)
 }
 
 func (f *failoverPorts) add(p *failoverPort) {
@@ -99,7 +114,7 @@ func (f *failoverPorts) run(ctx context.Context) error {
 		var closed error
 		var blocked []string
 		for _, p := range f.ports {
-			if cause != nil && (p.mute || !errors.Is(cause, node.ErrLeaderRefuses)) {
+			if cause != nil && !p.outlasts(cause) {
 				closed = cause
 				f.close(p, cause)
 			} else if err := f.open(ctx, group, p); err != nil {

@@ -17,6 +17,7 @@ import (
 	"printq/http/ipp"
 	"printq/http/lpd"
 	"printq/http/raw"
+	"printq/internal/expiry"
 	"printq/internal/notify"
 	"printq/internal/sitehub"
 	"printq/node"
@@ -47,6 +48,7 @@ type Member struct {
 	limiter *admission.Limiter // limits the connections of all servers
 
 	certificate certificate // what clients see
+	expiries    expiries
 
 	http *http.Server
 	ipp  *ipp.Handler  // serves IPP on the HTTP ports
@@ -62,6 +64,7 @@ type Member struct {
 // New makes a member from a checked Config. If that is to join a cluster, New waits until it has, or until ctx ends.
 func New(ctx context.Context, c Config, logger *slog.Logger) (*Member, error) {
 	m := &Member{Config: c, logger: logger, limiter: admission.NewLimiter(0)}
+	m.certificates, m.expiries.look = new(expiry.Servers), m.expiring
 	for _, step := range []func() error{
 		m.listen,
 		func() error { return m.join(ctx) },

@@ -57,10 +57,17 @@ func (m *Member) newDriver() error {
 	checks := checksession.NewLeader()
 	m.node.Answer(checksession.Subject, checks.Answer)
 	m.driver = printer.New(driverLog{m.node}, printer.Options{
-		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Unwritable: m.node.SetPagesUnwritable, Logger: m.logger,
+		Member: m.ID, Open: deviceOpener(m.opener), Renderer: m.renderer, Dir: pages, Logger: m.logger,
+		Unwritable: m.node.SetPagesUnwritable, NoRenderer: m.node.SetNoRenderer,
 		Poll: m.Poll, Version: func() uint32 { return m.node.Cluster().Version }, Check: checks.Run, Sites: m.sites,
 	})
 	return nil
+}
+
+// A probingDriver lets the node find out which devices this member reaches.
+type probingDriver struct {
+	*printer.Driver
+	printer.Opener
 }
 
 // driverLog makes a node the printer.Log of a driver: the two packages do not know each other.

@@ -54,7 +54,7 @@ func (c *Config) newOpenID(people directory.Directory, logger *slog.Logger) (*ht
 	if err != nil {
 		return nil, err
 	}
-	config.Logger = logger
+	config.Logger, config.Certificates = logger, c.certificates
 	openID := &http.OpenID{Name: o.Name}
 	if openID.Origin, err = c.ownOrigin(o.Origin); err != nil {
 		return nil, fmt.Errorf("--oidc-origin: %w", err)

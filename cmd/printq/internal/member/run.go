@@ -33,7 +33,7 @@ func (m *Member) Run(ctx context.Context) error {
 		defer stopNode()
 		return m.serveClients(serverCtx)
 	})
-	err := m.node.Run(nodeCtx, m.transport, m.driver)
+	err := m.node.Run(nodeCtx, m.transport, probingDriver{m.driver, m.opener})
 	stopServers()
 	err = errors.Join(err, <-servers, <-service, <-addresses)
 	stopSupport()

@@ -55,7 +55,7 @@ func (m *Member) newHTTPServer() error {
 		MaxDocument: m.MaxDocument, AllowedHosts: m.hostNames(), AllowedOrigins: m.Origins, TLS: m.clientTLS(),
 		Detect: detection.Detect, DetectAtSite: detection.DetectAtSite, SiteConnections: m.sites.Connections,
 		SessionEndsWithBrowser: m.SessionEndsWithBrowser,
-		Insecure:               m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, conditionMetrics{m.node.Conditions}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}, tunnelMetric(m.sites)},
+		Insecure:               m.Insecure, Collectors: []prometheus.Collector{driverMetrics{m.driver}, conditionMetrics{m.node.Conditions}, rawMetrics{m.rawRefusals}, targetMetrics{m.notifier}, tunnelMetric(m.sites), &m.expiries},
 		Tunnels: m.sites, Notifier: m.notifier, OpenID: openID, Version: m.Version, Logger: m.logger,
 	})
 	return err
@@ -70,13 +70,14 @@ type servedNode struct {
 // Ready is node.Node's, but waits for the failover ports.
 func (n servedNode) Ready() error { return cmp.Or(n.watchedNode.Ready(), n.member.failover.ready()) }
 
-// Cluster is node.Node's, with alarms about ports that cannot be opened, refused raw jobs, the directory and failing notifications.
+// Cluster is node.Node's, with alarms about ports that cannot be opened, refused raw jobs, the directory, failing notifications and expiry.
 func (n servedNode) Cluster() node.ClusterStatus {
 	s := n.watchedNode.Cluster()
 	s.Alarms = append(s.Alarms, n.member.failover.alarms()...)
 	s.Alarms = append(s.Alarms, rawAlarms(n.member.rawRefusals(), time.Now())...)
 	s.Alarms = append(s.Alarms, n.member.access.Alarms()...)
 	s.Alarms = append(s.Alarms, n.member.notifier.Alarms()...)
+	s.Alarms = append(s.Alarms, n.member.expiries.alarms()...)
 	return s
 }
 
@@ -109,11 +110,11 @@ const proxySilence = time.Minute
 // newFailoverPorts gives the ports of print protocols their servers.
 func (m *Member) newFailoverPorts() error {
 	m.failover = &failoverPorts{probe: m.probe, logger: m.logger}
-	add := func(addr net.Addr, protocol string, mute bool, silence time.Duration, serve func(context.Context, net.Listener) error) {
+	add := func(addr net.Addr, protocol, rawPrinter string, silence time.Duration, serve func(context.Context, net.Listener) error) {
 		if addr == nil {
 			return
 		}
-		m.failover.add(&failoverPort{protocol: protocol, mute: mute, serve: serve, listen: func() (net.Listener, error) {
+		m.failover.add(&failoverPort{protocol: protocol, mute: rawPrinter != "", printer: rawPrinter, serve: serve, listen: func() (net.Listener, error) {
 			l, err := net.Listen("tcp", addr.String())
 			if err != nil {
 				return nil, err
@@ -121,15 +122,15 @@ func (m *Member) newFailoverPorts() error {
 			return proxy.Listen(l, m.proxies, silence, m.logger), nil
 		}})
 	}
-	add(m.ports.ipp, "ipp", false, proxySilence, m.http.Serve)
-	add(m.ports.ipps, "ipps", false, proxySilence, m.http.Serve)
-	add(m.ports.lpd, "lpd", false, proxySilence, m.lpd.Serve)
+	add(m.ports.ipp, "ipp", "", proxySilence, m.http.Serve)
+	add(m.ports.ipps, "ipps", "", proxySilence, m.http.Serve)
+	add(m.ports.lpd, "lpd", "", proxySilence, m.lpd.Serve)
 	for i, addr := range m.ports.raw {
 		silence := proxySilence
 		if m.Raw[i].End != "" {
 			silence = raw.BetweenJobs
 		}
-		add(addr, "raw documents for "+m.Raw[i].Printer, true, silence, m.raw[i].Serve)
+		add(addr, "raw documents for "+m.Raw[i].Printer, m.Raw[i].Printer, silence, m.raw[i].Serve)
 	}
 	return nil
 }
@@ -154,6 +155,7 @@ func (m *Member) serveClients(ctx context.Context) error {
 	group.Go(func() error { m.certificate.watch(ctx); return nil })
 	group.Go(func() error { return m.serveAdministrator(ctx) })
 	group.Go(func() error { m.access.WatchDirectory(ctx); return nil })
+	group.Go(func() error { m.watchExpiries(ctx); return nil })
 	group.Go(func() error { m.advertise(ctx); return nil })
 	err := group.Wait()
 	stopRecording()

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -19,6 +20,7 @@ import (
 	"printq/cmd/printq/internal/tail"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/connect"
 	"printq/internal/logline"
 	"printq/internal/spreadsheet"
 )
@@ -26,6 +28,7 @@ import (
 // logFlags are the flags of printq log.
 type logFlags struct {
 	from, hash  string
+	position    string
 	printer     string
 	job         uint64
 	user, types string
@@ -47,9 +50,16 @@ With --verify, recompute the chain of hashes and compare all servers in --server
 has. The number of lines and the last hash go to standard error. The first difference ends the command with exit code 1.
 
 To resume, give the seq of your last line plus 1 in --from, and its hash in --hash. If the cluster was rolled back or restored
-and lacks that line, the command ends with exit code 5 and says where to go on. It checks the same when it reconnects.`,
+and lacks that line, the command ends with exit code 5 and says where to go on. It checks the same when it reconnects.
+
+With --position, the command keeps both in a file, and resumes from there: --from counts only while the file does not exist.
+After a crash it may print the last lines again, but skips none.
+
+With --follow, it moves on from a server that fails or is cut off. Once it has begun, it outlasts any outage, and reports
+that on standard error.`,
 		Example: `  printq log --from 1200
   printq log --follow --printer office
+  printq log --follow --from beginning --position audit.position >> audit.ndjson
   printq log --job 17 --type document-read,reprint
   printq log --user ana --people --since yesterday --until today -o csv
   printq log --verify --server a:8631,b:8631,c:8631 > audit.ndjson`,
@@ -59,6 +69,7 @@ and lacks that line, the command ends with exit code 5 and says where to go on. 
 	p := c.Flags()
 	p.StringVar(&f.from, "from", "", "start at line `SEQ`, or at the beginning (default beginning; with --follow, the end)")
 	p.StringVar(&f.hash, "hash", "", "fail unless the line before --from has this `HASH`")
+	p.StringVar(&f.position, "position", "", "keep the position in `FILE`, and resume from there")
 	p.BoolVarP(&f.follow, "follow", "f", false, "print new lines as they are committed")
 	p.BoolVar(&f.verify, "verify", false, "check the chain of hashes, and that all servers agree")
 	p.StringVarP(&f.printer, "printer", "p", "", "print only lines about `PRINTER`, or about a pattern such as ward4-*")
@@ -77,6 +88,9 @@ func printLog(ctx context.Context, a *cli.App, f logFlags) error {
 	}
 	if f.verify && (f.user+f.types != "" || f.people || f.period != jobs.PeriodFlags{}) {
 		return cli.Usage("--verify needs all lines: leave out --user, --people, --type, --since and --until")
+	}
+	if err := f.resume(); err != nil {
+		return err
 	}
 	csv := a.Flags.TakeCSV()
 	c, err := a.Client()
@@ -101,7 +115,7 @@ func printLog(ctx context.Context, a *cli.App, f logFlags) error {
 		servers = len(c.Servers())
 		chain, err = tail.Compare(ctx, c, o.From, o.Hash, a.Flags.Timeout, write)
 	} else {
-		err = c.Tail(ctx, o, func(l client.Line) error {
+		err = c.Tail(connect.WithLogReader(ctx, f.reader(a, out)), o, func(l client.Line) error {
 			if f.verify {
 				if err := chain.Add(l); err != nil {
 					return err
@@ -112,6 +126,9 @@ func printLog(ctx context.Context, a *cli.App, f logFlags) error {
 	}
 	if f.follow && ctx.Err() != nil {
 		err = nil // following ends with Ctrl-C
+	}
+	if f.position != "" && (errors.Is(err, client.ErrTrimmed) || errors.Is(err, client.ErrOtherHistory)) {
+		return fmt.Errorf("%w; --from counts once you have deleted %s", err, f.position)
 	}
 	if f.verify && err == nil {
 		reportChain(a, chain, servers)

@@ -98,7 +98,7 @@ func (f *serveFlags) register(c *cobra.Command) {
 	p.StringArrayVar(&f.FetchFrom, "fetch-from", nil, "let IPP clients print documents from below `URI`, such as http://HOST/FOLDER/; repeatable")
 
 	p.Int64Var(&f.MaxDocument, "max-document", 0, "refuse documents larger than `BYTES` (default 4 GiB - 1)")
-	p.Uint64Var(&f.LowDisk, "low-disk", 1<<30, "refuse documents while less than `BYTES` of disk space are free")
+	p.Uint64Var(&f.LowDisk, "low-disk", 1<<30, "refuse large documents and floods while less than `BYTES` of disk space are free")
 	p.Uint64Var(&f.RetainEntries, "log-retain", 10_000, "keep `N` log entries for members that are behind; others get a snapshot")
 	p.DurationVar(&f.EraseWithin, "erase-within", time.Hour, "erase a document from all files within `TIME` after it is no longer kept; a member that is away for a third of it may need a snapshot")
 	p.DurationVar(&f.RequestTimeout, "request-timeout", 30*time.Second, "wait at most `TIME` for a request to be committed")

@@ -14,13 +14,15 @@ import (
 	"printq/http/client"
 )
 
-// A sweep cancels or moves the jobs that a printer has when it begins. It has one request for each job, with the same key, so
-// that a failover repeats none.
+// A sweep cancels or moves the jobs that a printer has when it begins. All its requests have the same key, so that a failover
+// repeats nothing.
 type sweep struct {
 	*jobAction
 	a   *cli.App
 	c   *client.Client
 	key string
+	// The server cannot cancel many jobs at once, or that is not what is asked.
+	oneByOne bool
 
 	done     []api.Job
 	outcomes []*outcome      // in the order in which they first occurred
@@ -38,14 +40,23 @@ type outcome struct {
 var errStays = &api.Problem{Status: http.StatusConflict, Detail: "jobs are left"}
 
 func actOnAll(ctx context.Context, a *cli.App, c *client.Client, x *jobAction, key string) error {
-	s := &sweep{jobAction: x, a: a, c: c, key: key, staying: map[uint64]bool{}}
+	s := &sweep{jobAction: x, a: a, c: c, key: key, oneByOne: x.to != "" || x.only, staying: map[uint64]bool{}}
 	p, jobs, err := s.list(ctx)
 	if err != nil {
 		return err
 	}
 	bar := a.NewBar("jobs", int64(len(jobs)))
+	var canceled []api.BatchItem
 	for i := 0; i < len(jobs) && err == nil; i++ {
-		if err = s.take(ctx, &jobs[i]); err != nil {
+		if i%cancelsAtOnce == 0 {
+			canceled, err = s.cancelMany(ctx, p.Name, jobs[i:min(i+cancelsAtOnce, len(jobs))])
+		}
+		if n := i % cancelsAtOnce; n < len(canceled) && canceled[n].Job != nil {
+			s.succeeded(*canceled[n].Job)
+		} else if err == nil {
+			err = s.take(ctx, &jobs[i])
+		}
+		if err != nil {
 			err = fmt.Errorf("stopped at job %d, with %d more to do; run the command again to go on: %w", jobs[i].ID, len(jobs)-i-1, err)
 		}
 		bar.Set(int64(i+1), "")
@@ -79,6 +90,31 @@ func (s *sweep) list(ctx context.Context) (p *api.Printer, jobs []api.Job, err e
 	return p, jobs, err
 }
 
+const cancelsAtOnce = 1000
+
+// cancelMany cancels jobs with one request, if it can. Those for which it returns no job are left to take, which finds out why.
+func (s *sweep) cancelMany(ctx context.Context, printer string, jobs []api.Job) (results []api.BatchItem, err error) {
+	if s.oneByOne {
+		return nil, nil
+	}
+	body := struct {
+		Printer string   `json:"printer"`
+		Jobs    []uint64 `json:"jobs"`
+		api.Stop
+	}{Printer: printer, Stop: api.Stop{Force: s.force, Cause: s.cause}}
+	for i := range jobs {
+		body.Jobs = append(body.Jobs, jobs[i].ID)
+	}
+	err = s.c.Call(ctx, &client.Request{Method: http.MethodPost, Path: "/v1/jobs:cancel", Key: s.key, Repeatable: true}, body, &results)
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status < 500 { // as from an older server
+		s.oneByOne = true
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return results, nil
+}
+
 // take acts on a job of the list, as it is by now. It returns only errors after which the other jobs would fail, too.
 func (s *sweep) take(ctx context.Context, listed *api.Job) error {
 	var j api.Job
@@ -100,13 +136,17 @@ func (s *sweep) take(ctx context.Context, listed *api.Job) error {
 		}
 		j = after
 	}
+	s.succeeded(j)
+	return nil
+}
+
+func (s *sweep) succeeded(j api.Job) {
 	s.done = append(s.done, j)
 	if j.Stopping != "" {
 		s.note(&j, "stopping", "not "+stoppedAs[s.name]+" until the printer has said what came out; if it is gone, add --force")
 	} else if j.InDoubt != nil {
 		s.note(&j, "doubt", "pages are in doubt: look at the paper, and switch the printer off and on before you refill it")
 	}
-	return nil
 }
 
 // stays reports whether move --all leaves a job at its printer, and notes why. A job that has begun stays, so that its pages

@@ -1,0 +1,136 @@
+package gray
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+	"time"
+
+	"printq/integration/internal/harness"
+)
+
+// mountPages puts a file system with these options at pages/, and fills it.
+func (h *host) mountPages(options string) {
+	h.t.Helper()
+	h.run("mkdir -p %q; mount -t tmpfs -o %s printq %[1]q; echo >%[1]q/filler || true", filepath.Join(h.Dir, "pages"), options)
+}
+
+func TestPagesUnwritable(t *testing.T) {
+	t.Parallel()
+	for name, options := range map[string]string{"full": "nr_blocks=1", "read-only": "ro", "no inodes": "nr_inodes=2"} {
+		t.Run(name, func(t *testing.T) {
+			scenario(t, func(c *cluster) {
+				p := c.pdfPrinter()
+				c.first.mountPages(options)
+				p.Submit(c.ctx, c.Cluster, 2)
+				c.prints(p)
+				c.handedOver("cannot write to pages/")
+			})
+		})
+	}
+}
+
+// delay makes a system call of the first member take longer: on the given files, or else on all.
+func (c *cluster) delay(call string, by time.Duration, files ...string) {
+	c.T.Helper()
+	need(c.T, "strace")
+	args := []string{"-f", "-p", fmt.Sprint(c.first.pid()), "-o", os.DevNull, "-e", call, "-e", fmt.Sprintf("inject=%s:delay_enter=%dms", call, by.Milliseconds())}
+	for _, file := range files {
+		args = append(args, "-P", file)
+	}
+	output := filepath.Join(c.Dir, "strace")
+	p, err := c.first.launcher.Start("strace", output, args...)
+	must(c.T, err)
+	c.T.Cleanup(p.Kill)
+	harness.Until(c.ctx, c.T, "strace has attached", func() bool {
+		if !p.Running() {
+			harness.Missing(c.T, "PRINTQ_NETWORK", harness.TailOf(output, 3))
+		}
+		b, _ := os.ReadFile(output) // Start has made it
+		return bytes.Contains(b, []byte("attached"))
+	})
+	c.began = time.Now()
+}
+
+// files returns the files in the data directory that match a pattern, by the host's names for them.
+func (h *host) files(pattern string) (names []string) {
+	h.t.Helper()
+	must(h.t, h.launcher.Do(func() (err error) { names, err = filepath.Glob(filepath.Join(h.Dir, pattern)); return err }))
+	if len(names) == 0 {
+		h.t.Fatalf("member %d has no %s", h.ID, pattern)
+	}
+	return names
+}
+
+// restartLeader empties the first member's caches.
+func (c *cluster) restartLeader() {
+	c.T.Helper()
+	c.stop(c.first)
+	c.start(c.first)
+	c.lead()
+}
+
+func TestReadsHang(t *testing.T) {
+	scenario(t, func(c *cluster) {
+		p := c.labelPrinter()
+		c.post("/v1/printers/"+p.Name+"/pause", nil)
+		p.Submit(c.ctx, c.Cluster, 2)
+		c.restartLeader()
+		c.delay("pread64", time.Hour, c.first.files("log-*/*")...)
+		c.post("/v1/printers/"+p.Name+"/resume", nil)
+		c.prints(p)
+		c.handedOver("a read from its disk hangs")
+	})
+}
+
+func TestSlowSyncs(t *testing.T) {
+	scenario(t, func(c *cluster) {
+		p := c.labelPrinter()
+		c.delay("fdatasync", 400*time.Millisecond)
+		c.until("the leader hands over", func() bool {
+			c.wanted(p, "")
+			return handovers(c.T, c.first.Member) > 0
+		})
+		c.prints(p)
+		c.handedOver("its disk syncs")
+	})
+}
+
+func TestDamagedKey(t *testing.T) {
+	scenario(t, func(c *cluster) {
+		p := c.labelPrinter()
+		l := c.wanted(p, "")
+		c.prints(p)
+		c.term, c.first.ExitExpected = 0, true
+		// The key reaches the file some time later, and a transaction that is under way may write it again.
+		c.until("member 1 has exited", func() bool {
+			c.first.damageKey(l.request.Key)
+			if again := c.send(l.request); again != l.job {
+				c.T.Fatalf("the repeated request for job %d made job %d", l.job, again)
+			}
+			return !c.first.Process.Running()
+		})
+		if said(c.T, "state.db is damaged", c.first.Member) == 0 {
+			c.T.Error("member 1 does not say why")
+		}
+		c.wanted(p, "")
+		c.prints(p)
+		c.until("the status says that no more members may fail", func() bool { v := c.status(c.hosts[1]); return v.Leader > 1 && v.Tolerates == 0 })
+		c.Ready(c.ctx, c.Members[1:]...)
+	})
+}
+
+// damageKey flips a bit wherever the state has an idempotency key as the name of a record.
+func (h *host) damageKey(key string) {
+	h.Process.Pause(h.t)
+	defer h.Process.Wake()
+	file := h.path(h.files("state-*.db")[0])
+	b, err := os.ReadFile(file)
+	must(h.t, err)
+	for _, at := range regexp.MustCompile(`\x00`+key).FindAllIndex(b, -1) {
+		overwrite(h.t, file, at[0]+1, []byte{key[0] ^ 1})
+	}
+}

@@ -1,0 +1,17 @@
+package gray
+
+import "testing"
+
+// The switch's port takes smaller frames than the hosts send, and a switch sends no ICMP.
+func TestMTUMismatch(t *testing.T) {
+	scenario(t, func(c *cluster) {
+		p := c.labelPrinter()
+		p.Size = 4000
+		must(c.T, shell("ip link set %s mtu 1400", c.first.port)) // the bridge follows, so the test's new connections still work
+		c.first.HTTP.CloseIdleConnections()
+		c.Client = c.ClientOf(c.Members...)
+		p.Submit(c.ctx, c.Cluster, 1)
+		c.prints(p)
+		c.handedOver("(MTU mismatch|cut off)")
+	})
+}

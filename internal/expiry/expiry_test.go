@@ -1,0 +1,42 @@
+package expiry
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestDue(t *testing.T) {
+	end := time.Now()
+	for _, row := range []struct {
+		kind        Kind
+		life, ahead time.Duration
+	}{{Token, 365 * day, 30 * day}, {Token, 12 * time.Hour, 4 * time.Hour}, {Member, 365 * day, 30 * day}, {Printer, 47 * day, 30 * day}, {Member, day, 6 * time.Hour}} {
+		i := Item{Kind: row.kind, From: end.Add(-row.life), Until: end}
+		if i.Due(end.Add(-row.ahead-time.Second)) || !i.Due(end.Add(-row.ahead)) || !i.Due(end.Add(day)) {
+			t.Errorf("a %s for %v is not due from %v ahead", row.kind, row.life, row.ahead)
+		}
+	}
+}
+
+func TestServers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cert := func(name string, days time.Duration) *x509.Certificate {
+			return &x509.Certificate{Subject: pkix.Name{CommonName: name}, NotAfter: time.Now().Add(days * day)}
+		}
+		var s Servers
+		leaf := cert("leaf", 300)
+		err := s.Observer(Directory, "dc")(tls.ConnectionState{
+			PeerCertificates: []*x509.Certificate{leaf}, VerifiedChains: [][]*x509.Certificate{{leaf, cert("old", 5)}, {leaf, cert("new", 20)}},
+		})
+		if items := s.Items(); err != nil || len(items) != 1 || items[0].Issuer != "CN=new" || time.Until(items[0].Until) != 20*day {
+			t.Errorf("got %v, %v", items, err)
+		}
+		if time.Sleep(day + time.Second); len(s.Items()) != 0 {
+			t.Error("a server that is no longer used is remembered")
+		}
+	})
+}

@@ -1,0 +1,222 @@
+package consensus
+
+import (
+	"maps"
+	"slices"
+
+	"printq/node/nodepb"
+	"printq/queue"
+)
+
+// A leader alone cannot tell a printer that is off from its own firewall. So when a device stands still, it makes a
+// survey (R32). Each step runs only if the one before leaves a reason:
+//
+//  1. The leader probes the devices that stand still.
+//  2. The other voters probe those that it has missed.
+//  3. Possible heirs that reach one of them probe all other devices.
+//  4. The leader probes again wherever they differ, since a printer may just have been switched on.
+//
+// It hands over only to a member that reaches all that it reaches, and more. That order has no circles.
+
+const (
+	// surveyPause is the least time between two surveys.
+	surveyPause = 2 * statusTicks
+	// maxSuspects is how many devices a survey begins with. A step may take stepTicks for each so many.
+	maxSuspects = 256
+	stepTicks   = 5 * statusTicks
+)
+
+// A survey is what a leader knows about who reaches which device.
+type survey struct {
+	standing standing
+	next     uint64 // the tick of the next survey
+	// The devices that have kept members from being heirs. They are probed in step 2, which saves step 3 while nothing changes.
+	obstacles []uint64
+
+	suspects []queue.DueDevice
+	found    map[uint64]map[uint64]*nodepb.Finding // by member and device
+	// The step under way, if then is set: who has yet to answer, and until which tick.
+	number  uint64
+	awaited []uint64
+	until   uint64
+	then    func()
+}
+
+// watchDevices is called once a second.
+func (c *Core) watchDevices() {
+	c.recheckUnreached()
+	if _, probes := c.shell.(Prober); !probes || !c.decides() || len(c.conf.GetVoters()) < 2 {
+		return
+	}
+	s := &c.lead.survey
+	s.standing.update(c.queue.DueDevices(), c.ticks)
+	switch {
+	case s.then != nil && c.ticks >= s.until:
+		c.endStep()
+	case s.then == nil && c.ticks >= s.next:
+		s.suspects, s.found = s.standing.takeDue(c.ticks), map[uint64]map[uint64]*nodepb.Finding{}
+		if len(s.suspects) > 0 {
+			c.beginStep([]uint64{c.id}, append(c.missed(), s.obstacles...), c.askOthers)
+		}
+	}
+}
+
+func (c *Core) beginStep(members, devices []uint64, then func()) {
+	s := &c.lead.survey
+	c.surveys++
+	devices = slices.Compact(slices.Sorted(slices.Values(devices)))
+	s.number, s.awaited, s.then = c.session+c.surveys, slices.Clone(members), then
+	s.until = c.ticks + stepTicks*uint64(1+len(devices)/maxSuspects)
+	m := &nodepb.Survey{Number: s.number, Devices: devices}
+	for _, id := range members {
+		if id == c.id {
+			c.answerSurvey(id, m)
+		} else {
+			c.shell.Send(id, Frame{Kind: frameSurvey, Message: m})
+		}
+	}
+	if len(members) == 0 {
+		c.endStep()
+	}
+}
+
+func (c *Core) noteFindings(from uint64, m *nodepb.Findings) {
+	s := &c.lead.survey
+	i := slices.Index(s.awaited, from)
+	if i < 0 || m.GetNumber() != s.number {
+		return
+	}
+	if s.found[from] == nil {
+		s.found[from] = map[uint64]*nodepb.Finding{}
+	}
+	for _, f := range m.GetFindings() {
+		s.found[from][f.GetDevice()] = f
+	}
+	if s.awaited = slices.Delete(s.awaited, i, i+1); len(s.awaited) == 0 {
+		c.endStep()
+	}
+}
+
+// endStep goes on without the members that have not answered. If that is the leader, the survey ends.
+func (c *Core) endStep() {
+	s := &c.lead.survey
+	for _, id := range s.awaited {
+		delete(s.found, id)
+	}
+	then := s.then
+	s.then, s.awaited, s.next = nil, nil, c.ticks+surveyPause
+	if s.found[c.id] != nil {
+		then()
+	}
+}
+
+// askOthers is step 2.
+func (c *Core) askOthers() {
+	if missed := c.missed(); len(missed) > 0 {
+		voters := filter(c.conf.GetVoters(), func(id uint64) bool {
+			return id != c.id && c.linked(c.id, id) && c.peer(id).version >= queue.PaperVersion
+		})
+		c.beginStep(voters, append(missed, c.lead.survey.obstacles...), c.askHeirs)
+	}
+}
+
+// askHeirs is step 3.
+func (c *Core) askHeirs() {
+	if len(c.gains(c.Others()...)) == 0 {
+		return
+	}
+	heirs := c.reachMore(c.Others(), c.lead.survey.obstacles)
+	var rest []uint64
+	if len(heirs) > 0 {
+		rest = filter(c.devices(), func(d uint64) bool { return c.lead.survey.found[heirs[0]][d] == nil })
+	}
+	c.beginStep(heirs, rest, func() { c.confirm(heirs, rest) })
+}
+
+// confirm is step 4.
+func (c *Core) confirm(heirs, rest []uint64) {
+	s := &c.lead.survey
+	heirs = filter(heirs, func(id uint64) bool { return s.found[id] != nil })
+	lacking := filter(rest, func(d uint64) bool {
+		return slices.ContainsFunc(heirs, func(id uint64) bool { return !s.open(id, d) })
+	})
+	c.beginStep([]uint64{c.id}, append(lacking, c.gains(c.Others()...)...), func() { c.conclude(heirs) })
+}
+
+func (c *Core) conclude(heirs []uint64) {
+	s := &c.lead.survey
+	s.standing.update(c.queue.DueDevices(), c.ticks)
+	s.obstacles = nil
+	for _, id := range c.Others() {
+		lacks := c.lacks(id, slices.Sorted(maps.Keys(s.found[id])))
+		s.obstacles = append(s.obstacles, lacks[:min(1, len(lacks))]...)
+	}
+	for _, d := range c.gains(c.Others()...) {
+		c.noteUnreached(s.found[c.id][d])
+	}
+	heirs = c.reachMore(heirs, c.devices())
+	most := 0
+	for _, id := range heirs {
+		most = max(most, len(c.gains(id)))
+	}
+	if most > 0 && c.decides() && c.ticks >= c.lead.asideUntil {
+		c.logger.Warn("handing leadership over, because another member reaches more printers", "devices", most)
+		c.unreached.holdDown(c.ticks)
+		c.stepAside(filter(heirs, func(id uint64) bool { return len(c.gains(id)) == most }))
+	}
+}
+
+func (c *Core) devices() (ids []uint64) {
+	for _, d := range c.queue.Drives() {
+		ids = append(ids, d.Device)
+	}
+	return ids
+}
+
+func (s *survey) open(member, device uint64) bool {
+	return s.found[member][device].GetResult() == nodepb.Finding_OPEN
+}
+
+func reached(f *nodepb.Finding) bool {
+	return f.GetResult() == nodepb.Finding_OPEN || f.GetResult() == nodepb.Finding_UNTRIED
+}
+
+// missed returns the suspects that still stand, and that the leader has not reached.
+func (c *Core) missed() (devices []uint64) {
+	s := &c.lead.survey
+	for _, w := range s.suspects {
+		if now, due := s.standing[w.Device]; due && now.Paper == w.Paper && !reached(s.found[c.id][w.Device]) {
+			devices = append(devices, w.Device)
+		}
+	}
+	return devices
+}
+
+// gains returns those of the missed devices that one of the members reaches.
+func (c *Core) gains(members ...uint64) []uint64 {
+	return filter(c.missed(), func(d uint64) bool {
+		return slices.ContainsFunc(members, func(id uint64) bool { return c.lead.survey.open(id, d) })
+	})
+}
+
+// lacks returns those of the devices that the leader may reach, and a member does not. A printer may refuse everybody while it
+// has a job: then a refusal is the best that a member can get.
+func (c *Core) lacks(member uint64, devices []uint64) []uint64 {
+	s := &c.lead.survey
+	return filter(devices, func(d uint64) bool {
+		own, theirs := s.found[c.id][d], s.found[member][d].GetResult()
+		if theirs == nodepb.Finding_OPEN || c.queue.Device(d) == nil {
+			return false
+		}
+		return own == nil || reached(own) || own.GetResult() == nodepb.Finding_REFUSED && theirs != nodepb.Finding_REFUSED && busy(c.queue.Drive(d))
+	})
+}
+
+// reachMore returns those of the members that may take over, reach a missed device, and lack none of the given ones.
+func (c *Core) reachMore(members, devices []uint64) []uint64 {
+	return filter(c.eligible(), func(id uint64) bool {
+		theirs := c.shortageOf(id)
+		noWorse := theirs == nodepb.Health_NONE || relative(theirs) || theirs == c.shortage()
+		return c.ticks >= c.unreached.heldUntil && noWorse && slices.Contains(members, id) && len(c.gains(id)) > 0 && len(c.lacks(id, devices)) == 0
+	})
+}

@@ -1,0 +1,216 @@
+package consensus
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/node/nodepb"
+)
+
+// probing makes a member a Prober.
+type probing struct {
+	misses   func(uri string) bool // nil: none
+	failTest func()                // what a self-test does instead of passing
+	probes   []probeUnderWay
+	probed   int
+}
+
+type probeUnderWay struct {
+	until time.Duration
+	done  func()
+}
+
+func (m *member) Probe(targets []Target, done func([]*nodepb.Finding)) {
+	var found []*nodepb.Finding
+	until := m.w.now.Steady
+	for _, t := range targets {
+		f := &nodepb.Finding{Device: t.Device, Result: nodepb.Finding_OPEN}
+		if m.misses != nil && m.misses(t.URI) {
+			f.Result, f.Error, until = nodepb.Finding_MISSED, "i/o timeout", m.w.now.Steady+2500*time.Millisecond
+		}
+		found = append(found, f)
+	}
+	m.probed += len(targets)
+	m.probes = append(m.probes, probeUnderWay{until, func() { done(found) }})
+}
+
+func (m *member) SelfTest(done func(bool)) {
+	m.probes = append(m.probes, probeUnderWay{m.w.now.Steady, func() {
+		if m.failTest != nil {
+			m.failTest()
+		}
+		done(m.failTest == nil)
+	}})
+}
+
+func (m *member) endProbes() bool {
+	i := slices.IndexFunc(m.probes, func(p probeUnderWay) bool { return p.until <= m.w.now.Steady })
+	if i >= 0 {
+		done := m.probes[i].done
+		m.probes = slices.Delete(m.probes, i, i+1)
+		done()
+	}
+	return i >= 0
+}
+
+func (m *member) miss(hosts ...string) {
+	m.misses = func(uri string) bool { return slices.Contains(hosts, strings.TrimPrefix(uri, "socket://")) }
+}
+
+func (m *member) alarmed(text string) bool {
+	return strings.Contains(strings.Join(m.core.Alarms(), "\n"), text)
+}
+
+// ward returns a cluster with the printers x, y and z, where a job waits for x.
+func ward(t *testing.T) (w *world, leader, a, b *member) {
+	w, leader, a, b = three(t)
+	for _, m := range w.members {
+		m.driver.idle = true
+	}
+	for _, name := range []string{"x", "y", "z"} {
+		leader.must(setPrinter(name, "socket://"+name), nil)
+	}
+	leader.must(submit("x", "", []byte("d")), []byte("d"))
+	return w, leader, a, b
+}
+
+func (w *world) movesTo(m *member, seconds int) {
+	w.t.Helper()
+	if w.run(seconds * statusTicks); w.leader() != m {
+		w.t.Fatalf("after %d s member %d leads, want %d", seconds, w.leader().id, m.id)
+	}
+	w.staysLeader(m)
+}
+
+func TestLeadershipGoesToWhoReachesMore(t *testing.T) {
+	w, old, a, b := ward(t)
+	old.miss("x", "z")
+	a.miss("y", "z")
+	b.miss("z")
+	w.movesTo(b, 15)
+	want := fmt.Sprintf("member %d is unfit to lead: it cannot reach printers that other members reach, such as x (i/o timeout)", old.id)
+	if !b.alarmed(want) || old.core.Hindrance() == nil {
+		t.Errorf("alarms %q, hindrance %v", b.core.Alarms(), old.core.Hindrance())
+	}
+	old.miss("z")
+	if w.staysLeader(b); b.alarmed("unfit") || old.core.Hindrance() != nil {
+		t.Errorf("after the repair: alarms %q, hindrance %v", b.core.Alarms(), old.core.Hindrance())
+	}
+}
+
+func TestPrinterThatIsOffMovesNothing(t *testing.T) {
+	for on := range 24 { // whenever it is switched on again
+		w, leader, _, _ := ward(t)
+		at := w.now.Steady + time.Duration(on)*700*time.Millisecond
+		for _, m := range w.members {
+			m.misses = func(string) bool { return w.now.Steady < at }
+		}
+		for range 25 {
+			if w.run(statusTicks); w.leader() != leader || leader.alarmed("unfit") {
+				t.Fatalf("case %d: member %d leads, alarms %q", on, w.leader().id, leader.core.Alarms())
+			}
+		}
+	}
+}
+
+func TestNoPrinterIsTradedForAnother(t *testing.T) {
+	w, leader, a, b := ward(t)
+	for i := range 300 {
+		leader.must(setPrinter(fmt.Sprint("p", i), fmt.Sprint("socket://p", i)), nil)
+	}
+	leader.miss("x")
+	a.miss("y")
+	b.miss("z")
+	if w.staysLeader(leader); !leader.alarmed("such as x") || !leader.alarmed("others lack printers that it reaches") {
+		t.Errorf("alarms: %q", leader.core.Alarms())
+	}
+	if a.probed > 400 {
+		t.Errorf("%d probes: the whole fleet is probed again and again", a.probed)
+	}
+	a.miss()
+	w.movesTo(a, 20)
+}
+
+func TestPinnedLeaderWithoutPrintersAlarms(t *testing.T) {
+	w, leader, a, b := ward(t)
+	w.pin(time.Hour)
+	leader.miss("x")
+	b.miss("x")
+	if w.staysLeader(leader); !a.alarmed("such as x") || !leader.alarmed("printq leader unpin") {
+		t.Errorf("alarms: %q and %q", a.core.Alarms(), leader.core.Alarms())
+	}
+	w.pin(time.Millisecond)
+	w.movesTo(a, 20)
+}
+
+func TestFaultThatFollowsTheLeader(t *testing.T) {
+	w, leader, _, _ := ward(t)
+	for _, m := range w.members {
+		m.misses = func(string) bool { return m.core.leader == m.id }
+	}
+	term := leader.core.term
+	w.run(1200 * statusTicks)
+	if n := w.leader().core.term - term; n > 12 {
+		t.Errorf("%d handovers in 20 minutes", n)
+	}
+}
+
+func TestSharedShortageMovesNothing(t *testing.T) {
+	for _, set := range []func(*Core, bool){(*Core).SetPagesUnwritable, (*Core).SetNoRenderer} {
+		w, leader, a, b := three(t)
+		a.failTest, b.failTest = func() { set(a.core, true) }, func() { set(b.core, true) }
+		set(leader.core, true)
+		w.staysLeader(leader)
+		a.failTest = nil
+		set(a.core, false)
+		w.movesTo(a, 12)
+	}
+}
+
+func TestDeviceOfOneMember(t *testing.T) {
+	w, old, a, b := ward(t)
+	host := fmt.Sprint("x?member=", a.id)
+	old.must(setPrinter("x", "socket://"+host), nil)
+	old.miss(host)
+	b.miss(host)
+	if w.movesTo(a, 15); a.alarmed("unfit") {
+		t.Errorf("alarms: %q", a.core.Alarms())
+	}
+	for range paceSamples {
+		old.core.NoteSyncs(time.Millisecond)
+		b.core.NoteSyncs(time.Millisecond)
+		a.core.NoteSyncs(time.Second)
+	}
+	if w.staysLeader(a); !a.alarmed("its disk syncs") {
+		t.Errorf("alarms: %q", a.core.Alarms())
+	}
+}
+
+func TestSlowDisk(t *testing.T) {
+	const ms = time.Millisecond
+	for _, c := range []struct {
+		leader []time.Duration
+		a, b   time.Duration
+		moves  bool
+	}{
+		{[]time.Duration{400 * ms}, ms, 20 * ms, true},
+		{[]time.Duration{400 * ms}, 300 * ms, 100 * ms, false},
+		{[]time.Duration{400 * ms}, ms, 400 * ms, false},
+		{[]time.Duration{100 * ms}, ms, ms, false},
+		{[]time.Duration{900 * ms, 900 * ms, 900 * ms, ms}, ms, ms, false},
+	} {
+		w, leader, a, b := three(t)
+		for i := range 12 {
+			leader.core.NoteSyncs(c.leader[i%len(c.leader)])
+			a.core.NoteSyncs(c.a)
+			b.core.NoteSyncs(c.b)
+			w.run(statusTicks)
+		}
+		if moved := w.leader() != leader; moved != c.moves || a.alarmed("its disk syncs") != c.moves {
+			t.Errorf("%v: moved %v, alarms %q", c, moved, a.core.Alarms())
+		}
+	}
+}

@@ -1,0 +1,40 @@
+package consensus
+
+import "fmt"
+
+// behindTicks is for how long a member may be out of touch before it sends its readers away: time for three rounds of an election.
+const behindTicks = 6 * electionTicks
+
+// contact is when a member last had reason to believe that it gets what is committed, and what it had applied then.
+type contact struct{ tick, applied uint64 }
+
+// noteContact is called at every tick.
+func (c *Core) noteContact() {
+	if c.applied.Index > c.contact.applied || c.leader == c.id || c.keepsUp() {
+		c.contact = contact{c.ticks, c.applied.Index}
+	}
+}
+
+// keepsUp reports whether this member has all that a working leader has applied. That raft names a leader is not enough: a member
+// without a vote never gives up on its last one.
+func (c *Core) keepsUp() bool {
+	if c.leader == 0 || !c.receives(c.leader) {
+		return false
+	}
+	if h := c.healthOf(c.leader); h != nil && h.GetLeader() != c.leader {
+		return false
+	}
+	return c.peer(c.leader).applied <= c.applied.Index
+}
+
+// LeftBehind returns an ErrNoQuorum if the cluster may be going on without this member. Whoever waits here for new lines or for a
+// job must then be told (R34).
+func (c *Core) LeftBehind() error {
+	switch {
+	case c.quarantine != "":
+		return errQuarantined()
+	case c.ticks-c.contact.tick < behindTicks:
+		return nil
+	}
+	return fmt.Errorf("%w: member %d gets no log entries from a leader; ask another member, or read with consistency=stale", ErrNoQuorum, c.id)
+}

@@ -1,0 +1,206 @@
+package consensus
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"printq/node/nodepb"
+	"printq/queue"
+)
+
+// How much room the disks have (R33). Each member measures its own once a second, and tells the others. A flood can write hundreds of
+// megabytes in that time, so what the log has grown by since, and what is on its way there, is deducted.
+
+const (
+	// jobBytes is about what a job takes in the log and the store beside its document, and cancelBytes what its cancel adds.
+	jobBytes    = 3 << 10
+	cancelBytes = 1 << 10
+	// storedPerLineByte estimates the store's growth from the lines, which come with records and half-filled pages.
+	storedPerLineByte = 3
+	// ampleBytes is enough for any member to go on storing what others accept, whatever its own limit.
+	ampleBytes = 1 << 30
+	// tightTicks is how long a shortage is remembered while the disks stay near their limit: ten minutes.
+	tightTicks = 600 * statusTicks
+	unlimited  = math.MaxInt64 / 2
+)
+
+// space is what a member knows about the use of the disks.
+type space struct {
+	disk   *nodepb.Disk // this member's; nil: it was not measured
+	growth growth
+	// The shortage lasts at most until this tick; 0: there is none.
+	tightUntil uint64
+	rations
+	reclaiming
+}
+
+// growth estimates the bytes that applied entries have added to a disk.
+type growth struct {
+	total int64
+	marks []growthMark // oldest first
+}
+
+// A growthMark has the total before an entry.
+type growthMark struct {
+	index uint64
+	total int64
+}
+
+const (
+	markBytes = 16 << 10
+	maxMarks  = 16 << 10
+)
+
+func (g *growth) add(index uint64, bytes int64) {
+	if len(g.marks) == maxMarks {
+		g.marks = slices.Delete(g.marks, 0, maxMarks/4)
+	}
+	if n := len(g.marks); n == 0 || g.total+bytes-g.marks[n-1].total >= markBytes {
+		g.marks = append(g.marks, growthMark{index, g.total})
+	}
+	g.total += bytes
+}
+
+// after returns what the entries after an index have added. It may miss markBytes.
+func (g *growth) after(index uint64) int64 {
+	i, _ := slices.BinarySearchFunc(g.marks, index+1, func(m growthMark, index uint64) int { return cmp.Compare(m.index, index) })
+	if i == len(g.marks) {
+		return 0
+	}
+	return g.total - g.marks[i].total
+}
+
+// noteGrowth accounts for the entry that was just applied.
+func (c *Core) noteGrowth(res *queue.Result, size int) {
+	for _, l := range res.Lines {
+		size += storedPerLineByte * len(l.JSON)
+	}
+	c.space.growth.add(c.applied.Index, int64(size))
+	for _, o := range res.Outcomes {
+		c.space.granted.remove(requestID{o.Session, o.Seq})
+	}
+}
+
+// SetDisk tells how many bytes were free after an entry was applied, and below how many space is low. It takes the place of
+// SetLowDisk, which leaves no reserve for small jobs.
+func (c *Core) SetDisk(free, low, applied uint64) {
+	unwritten := c.batch.lineBytes
+	if w := c.batch.writing; w != nil {
+		for _, l := range w.Lines {
+			unwritten += len(l.JSON)
+		}
+	}
+	c.space.disk = &nodepb.Disk{Free: int64(min(free, unlimited)) - storedPerLineByte*int64(unwritten), Low: int64(min(low, unlimited)), Applied: applied}
+	c.judgeDisk()
+}
+
+func (c *Core) judgeDisk() {
+	if c.space.disk != nil {
+		c.SetLowDisk(c.ownRoom().any < 0)
+	}
+}
+
+// A room says how many more bytes may be stored: of any job, and of small ones. Below that there is only space to print and cancel.
+// easy is negative while the limit for any job is near.
+type room struct{ easy, any, small int64 }
+
+func (r room) within(o room) room {
+	return room{min(r.easy, o.easy), min(r.any, o.any), min(r.small, o.small)}
+}
+
+// roomOn returns the room on a disk. A third of its limit, or of atMost, is the reserve for small jobs.
+func (c *Core) roomOn(d *nodepb.Disk, atMost int64) room {
+	free := d.Free - c.space.growth.after(d.Applied) - c.space.granted.bytes - cancelBytes*int64(c.queue.Live())
+	return room{free - d.Low - min(d.Low, ampleBytes)/4, free - d.Low, free - min(d.Low, atMost)/3*2}
+}
+
+func (c *Core) diskOf(id uint64) *nodepb.Disk {
+	if id == c.id {
+		return c.space.disk
+	}
+	return c.healthOf(id).GetDisk()
+}
+
+// roomToAccept returns a member's room for documents that it receives, or that come while it leads.
+func (c *Core) roomToAccept(id uint64) room {
+	switch d := c.diskOf(id); {
+	case d != nil:
+		return c.roomOn(d, unlimited)
+	case id == c.id && c.alarms.lowDisk, c.shortageOf(id) == nodepb.Health_DISK:
+		return room{-1, -1, -1}
+	}
+	return room{unlimited, unlimited, unlimited}
+}
+
+func (c *Core) ownRoom() room { return c.roomToAccept(c.id) }
+
+// roomToStore returns a member's room for what others accept. An older program says only whether it is low.
+func (c *Core) roomToStore(id uint64) room {
+	if d := c.diskOf(id); d != nil {
+		return c.roomOn(d, ampleBytes)
+	}
+	r := c.roomToAccept(id)
+	r.small = unlimited
+	return r
+}
+
+// majorityRoom returns the room that a majority of the voters has. Those that store nothing now do not count.
+func (c *Core) majorityRoom() room {
+	var buffers [3][7]int64 // this runs for each job
+	easy, all, small := buffers[0][:0], buffers[1][:0], buffers[2][:0]
+	voters := c.conf.GetVoters()
+	for _, id := range voters {
+		if id == c.id || c.stores(id) {
+			r := c.roomToStore(id)
+			easy, all, small = append(easy, r.easy), append(all, r.any), append(small, r.small)
+		}
+	}
+	ofMajority := func(bytes []int64) int64 {
+		if len(bytes) == 0 {
+			return unlimited
+		}
+		slices.Sort(bytes)
+		return bytes[max(0, len(bytes)-len(voters)/2-1)]
+	}
+	return room{ofMajority(easy), ofMajority(all), ofMajority(small)}
+}
+
+// stores reports whether another member takes entries, and has said of its disk what its program can.
+func (c *Core) stores(id uint64) bool {
+	told := c.diskOf(id) != nil || c.healthOf(id) != nil && c.peer(id).version < queue.PaperVersion
+	return told && c.receives(id) && !c.apart(id) && c.shortageOf(id) != nodepb.Health_STARVED
+}
+
+// clusterRoom returns the room by which the leader accepts documents.
+func (c *Core) clusterRoom() room {
+	return c.majorityRoom().within(c.roomToAccept(cmp.Or(c.leader, c.id)))
+}
+
+// watchSpace begins and ends a shortage. A sender that was refused may leave the disks just above their limit, which does not end it.
+func (c *Core) watchSpace() error {
+	s := &c.space
+	if s.disk == nil {
+		return nil
+	}
+	c.forgetGrants()
+	c.judgeDisk()
+	switch r := c.clusterRoom().within(c.ownRoom()); {
+	case r.any < 0:
+		c.tighten()
+	case r.easy >= 0 || c.ticks >= s.tightUntil:
+		s.tightUntil, s.before, s.largest = 0, nil, nil
+	}
+	if s.tightUntil != 0 && c.ticks%(statusTicks/4) == 0 {
+		c.rankConsumers()
+	}
+	return c.reclaimSpace()
+}
+
+func (c *Core) tighten() {
+	if c.space.tightUntil == 0 {
+		c.space.before = c.queue.Footprints()
+		c.rankConsumers()
+	}
+	c.space.tightUntil = c.ticks + tightTicks
+}

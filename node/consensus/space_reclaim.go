@@ -1,0 +1,52 @@
+package consensus
+
+import (
+	"fmt"
+	"slices"
+
+	"printq/log"
+)
+
+// How the disks get space back (R33). A dropped document stays in the log while its entry is kept for slow members, or lies in the
+// last segment. So while any member is short, all give up both early.
+
+type reclaiming struct {
+	wantedUntil uint64 // tick
+	released    int64  // bytes of documents, since the last segment was sealed for them
+	sealed      uint64 // the last entry at that time
+}
+
+// A sealer is a Log that frees space by segments, as package log does.
+type sealer interface{ Seal() error }
+
+var _ sealer = (*log.Log)(nil)
+
+// WantsSpace reports whether any member has been short of disk space lately.
+func (c *Core) WantsSpace() bool { return c.ticks < c.space.wantedUntil }
+
+func (c *Core) reclaimSpace() error {
+	s := &c.space
+	if c.ticks%(statusTicks/4) != 0 {
+		return nil
+	}
+	if s.tightUntil != 0 || slices.ContainsFunc(c.Others(), func(id uint64) bool { return c.healthOf(id).GetTight() || c.roomToStore(id).any < 0 }) {
+		s.wantedUntil = c.ticks + recoveryTicks
+	}
+	if l, ok := c.log.(sealer); ok && c.WantsSpace() && s.released > min(s.disk.Low, ampleBytes)/64 {
+		if err := l.Seal(); log.NoDescriptors(err) {
+			return nil
+		} else if err != nil {
+			return fmt.Errorf("write to the log: %w", err)
+		}
+		s.released = 0
+		s.sealed, _ = c.log.LastIndex()
+	}
+	if s.sealed > c.batch.durable.Base.Index && c.batch.pins == 0 {
+		index := s.sealed
+		for _, id := range filter(c.Others(), c.stores) { // a snapshot would need space beside their files
+			index = min(index, c.peer(id).applied)
+		}
+		c.Compact(index)
+	}
+	return nil
+}

@@ -1,0 +1,149 @@
+package node
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"printq/internal/boltfile"
+	"printq/log"
+	"printq/node/consensus"
+	"printq/queue"
+)
+
+// How a member finds and announces damage to its files (R35).
+
+const (
+	// scrubEvery is the time between two checks of all stored lines.
+	scrubEvery = time.Hour
+	// scrubLines are read in one transaction. In the background, scrubPause follows.
+	scrubLines = 1000
+	scrubPause = 50 * time.Millisecond
+)
+
+// wayOut says what to do about a damaged file.
+func (n *Node) wayOut() string {
+	return fmt.Sprintf("check the disk, then run `printq member replace %d` at another member, or `printq restore` with a backup if there is none", n.cfg.ID)
+}
+
+// explainDamage adds the file and the way out to an error that ends the member, if damage has caused it.
+func (n *Node) explainDamage(err error, generation uint64) error {
+	logs := n.dir.logs(generation)
+	switch _, segment := errors.AsType[*log.DamageError](err); {
+	case segment:
+		return fmt.Errorf("in %s: %w; %s", logs, err, n.wayOut())
+	case errors.Is(err, consensus.ErrShortLog), errors.Is(err, log.ErrBase):
+		return fmt.Errorf("the log up to %s does not fit %s, so a file is damaged or missing: %w; %s", lastSegment(logs), n.dir.state(generation), err, n.wayOut())
+	case errors.Is(err, boltfile.ErrDamaged):
+		return fmt.Errorf("%w; %s", err, n.wayOut())
+	}
+	return err
+}
+
+// lastSegment returns the newest segment in a directory, or else the directory.
+func lastSegment(dir string) string {
+	last := dir
+	files, _ := os.ReadDir(dir)
+	for _, f := range files {
+		if filepath.Ext(f.Name()) == ".seg" {
+			last = filepath.Join(dir, f.Name())
+		}
+	}
+	return last
+}
+
+// recoverDamage is deferred around raft, which panics with the error of an entry that it cannot read.
+func recoverDamage(err *error) {
+	x := recover()
+	if cause, ok := x.(error); ok && errors.As(cause, new(*log.DamageError)) {
+		*err = cause
+	} else if x != nil {
+		panic(x)
+	}
+}
+
+// checkChain checks the hash chain of all stored lines, and returns the last one.
+func (s *boltStore) checkChain(ctx context.Context, pause time.Duration) (last queue.Line, err error) {
+	for {
+		lines, err := s.Lines(last.Seq+1, scrubLines)
+		if err != nil || len(lines) == 0 {
+			return last, err
+		}
+		if s.oldestLine() > last.Seq { // the lines in between may have been deleted
+			last = queue.Line{}
+		}
+		if err := consensus.CheckLines(last, lines); err != nil {
+			return last, s.noteDamage(err)
+		}
+		last = lines[len(lines)-1]
+		select {
+		case <-ctx.Done():
+			return last, ctx.Err()
+		case <-time.After(pause):
+		}
+	}
+}
+
+// checkChainTo is checkChain for a store that nobody writes to, whose lines must end where its state says.
+func (s *boltStore) checkChainTo(ctx context.Context, state *queue.State) error {
+	last, err := s.checkChain(ctx, 0)
+	if err == nil && state.Seq() > 0 && !bytes.HasSuffix(last.JSON, fmt.Appendf(nil, `%x"}`, state.Chain())) {
+		return fmt.Errorf("%w: it does not end with the hash of line %d", consensus.ErrDamagedLine, state.Seq())
+	}
+	return err
+}
+
+// noteDamage returns err, and keeps it for the alarm if it tells of damage.
+func (s *boltStore) noteDamage(err error) error {
+	if errors.Is(err, boltfile.ErrDamaged) && !errors.Is(err, consensus.ErrDamagedLine) {
+		err = fmt.Errorf("%w: %w", consensus.ErrDamagedLine, err)
+	}
+	if errors.Is(err, consensus.ErrDamagedLine) {
+		s.damage.CompareAndSwap(nil, new(err))
+	}
+	return err
+}
+
+// scrub checks the stored lines after a start or a snapshot, and then now and again. The alarm ends once the damaged lines are
+// no longer kept.
+func (n *Node) scrub(ctx context.Context) {
+	var checked *boltStore
+	var at time.Time
+	var logged bool
+	every(ctx, time.Second, func() {
+		if store := n.currentStore(); store != checked || time.Since(at) >= scrubEvery {
+			known := store.damage.Load()
+			if _, err := store.checkChain(ctx, scrubPause); err == nil {
+				store.damage.CompareAndSwap(known, nil)
+			}
+			checked, at = store, time.Now()
+		}
+		err := n.lineDamage()
+		if err != nil && !logged {
+			n.logger.Error("the audit log on this member's disk is damaged", "error", err)
+		}
+		logged = err != nil
+	})
+}
+
+// lineDamage returns what is known to be wrong with the stored lines, with the way out.
+func (n *Node) lineDamage() error {
+	if store := n.currentStore(); store != nil {
+		if err := store.damage.Load(); err != nil {
+			return fmt.Errorf("%w, in %s of member %d, which makes no backups now: if it leads, run `printq leader transfer`; %s", *err, store.path, n.cfg.ID, n.wayOut())
+		}
+	}
+	return nil
+}
+
+// CheckLines looks for damage in this member's audit log until ctx ends. It returns consensus.ErrDamagedLine if any is known by then.
+func (n *Node) CheckLines(ctx context.Context) error {
+	if store := n.currentStore(); store != nil {
+		_, _ = store.checkChain(ctx, 0) // the store notes what it finds
+	}
+	return n.lineDamage()
+}

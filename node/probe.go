@@ -1,0 +1,86 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"syscall"
+	"time"
+
+	"printq/node/consensus"
+	"printq/node/nodepb"
+)
+
+const (
+	probeTimeout = 2500 * time.Millisecond // enough for TCP to repeat a lost SYN
+	maxProbes    = 512                     // at a time
+)
+
+// A prober is a Driver that can say what this member could print if it led. With any other, leadership does not follow the printers.
+type prober interface {
+	// Probe returns nil if the device can be reached, and errors.ErrUnsupported if it cannot tell without disturbing a job.
+	Probe(ctx context.Context, uri string, busy bool) error
+	// SelfTest reports whether pages can be rendered and stored.
+	SelfTest(ctx context.Context) bool
+}
+
+var _ consensus.Prober = shell{}
+
+func (s shell) Probe(targets []consensus.Target, done func([]*nodepb.Finding)) {
+	n := s.n
+	n.work.Go(func() {
+		found := make([]*nodepb.Finding, len(targets))
+		slots := make(chan struct{}, maxProbes)
+		var probes sync.WaitGroup
+		for i, t := range targets {
+			slots <- struct{}{}
+			probes.Go(func() {
+				found[i] = n.probeDevice(t)
+				<-slots
+			})
+		}
+		probes.Wait()
+		n.post(func(*consensus.Core) error { done(found); return nil })
+	})
+}
+
+func (n *Node) probeDevice(t consensus.Target) *nodepb.Finding {
+	ctx, cancel := context.WithTimeout(n.background, probeTimeout)
+	defer cancel()
+	err := errors.ErrUnsupported
+	if p, ok := n.driver.(prober); ok {
+		err = p.Probe(ctx, t.URI, t.Busy)
+	}
+	if err == nil {
+		return &nodepb.Finding{Device: t.Device, Result: nodepb.Finding_OPEN}
+	}
+	f := &nodepb.Finding{Device: t.Device, Error: err.Error()}
+	if errors.Is(err, errors.ErrUnsupported) {
+		f.Result = nodepb.Finding_UNTRIED
+	} else if errors.Is(err, syscall.ECONNREFUSED) {
+		f.Result = nodepb.Finding_REFUSED
+	}
+	return f
+}
+
+func (s shell) SelfTest(done func(passed bool)) {
+	n := s.n
+	n.work.Go(func() {
+		p, ok := n.driver.(prober)
+		passed := !ok || p.SelfTest(n.background)
+		n.post(func(*consensus.Core) error { done(passed); return nil })
+	})
+}
+
+// watchSyncs tells the core how long the log's syncs take.
+func (n *Node) watchSyncs(ctx context.Context) {
+	last := n.currentLog().Stats()
+	every(ctx, time.Second, func() {
+		now := n.currentLog().Stats()
+		if now.Syncs > last.Syncs && now.SyncTotal >= last.SyncTotal { // a snapshot replaces the log
+			mean := (now.SyncTotal - last.SyncTotal) / time.Duration(now.Syncs-last.Syncs)
+			n.post(func(c *consensus.Core) error { c.NoteSyncs(mean); return nil })
+		}
+		last = now
+	})
+}

@@ -1,0 +1,57 @@
+package printer
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"printq/printer/render/failure"
+)
+
+// maxRendererRetry is the longest time between two starts of a renderer that fails. Each may compile PDFium.
+const maxRendererRetry = time.Minute
+
+// SelfTest reports whether this member can render and store pages, which otherwise shows only while it leads. Options.Unwritable and
+// Options.NoRenderer hear of a failure, too.
+func (d *Driver) SelfTest(ctx context.Context) bool {
+	if err := tryStore(d.options.Dir, probeMargin); err != nil {
+		d.noteUnstored(err)
+		return false
+	}
+	if !d.rendererStarts(ctx) {
+		d.suspectRenderer()
+		return false
+	}
+	return true
+}
+
+func (d *Driver) rendererStarts(ctx context.Context) bool {
+	return d.options.Renderer == nil || !errors.Is(d.options.Renderer.Prepare(ctx), failure.Broken)
+}
+
+func (d *Driver) suspectRenderer() {
+	select {
+	case d.unrendered <- struct{}{}:
+	default:
+	}
+}
+
+// watchRenderer starts a renderer without a document whenever one has failed. Only if that fails, too, is the member to blame.
+func (d *Driver) watchRenderer(ctx context.Context) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-d.unrendered:
+		}
+		for pause := pagesRetry; !d.rendererStarts(ctx); pause = min(2*pause, maxRendererRetry) {
+			d.options.NoRenderer(true)
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(pause):
+			}
+		}
+		d.options.NoRenderer(false)
+	}
+}

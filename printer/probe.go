@@ -1,0 +1,42 @@
+package printer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"strings"
+
+	"printq/queue"
+)
+
+// Probe returns nil if this member could reach the device. It sends no byte and changes nothing, so any member may call it. If a job
+// may be on its way (busy) and this system cannot probe without connecting, the error is errors.ErrUnsupported.
+func (x Opener) Probe(ctx context.Context, uri string, busy bool) error {
+	_, o, err := x.parse(uri)
+	switch {
+	case err != nil:
+		return err
+	case o.member != 0 && o.member != x.Member:
+		return fmt.Errorf("only member %d drives it", o.member)
+	case o.site != "" && (x.Sites == nil || !x.Sites.Reaches(o.site)):
+		return errors.New(o.notConnected())
+	case o.site != "":
+		return nil
+	}
+	u, err := url.Parse(uri)
+	if err != nil {
+		return err
+	}
+	if u.Host == "" {
+		return x.Policy.ProbePath(ctx, u.Path)
+	}
+	endpoint, _, err := queue.DeviceEndpoint(uri) // for the default port
+	if err != nil {
+		return err
+	}
+	host := strings.Split(endpoint, "/")[2]
+	port := host[strings.LastIndexByte(host, ':')+1:]
+	return x.Policy.Probe(ctx, net.JoinHostPort(u.Hostname(), port), busy && u.Scheme == "socket")
+}

@@ -1,0 +1,7 @@
+//go:build !linux
+
+package reach
+
+const halfOpen = false
+
+func withholdAck(uintptr) {}

@@ -1,0 +1,69 @@
+package queue
+
+import (
+	"time"
+
+	"printq/queue/queuepb"
+)
+
+// What takes up disk space, and what can go early when that is short (R33).
+
+// A Footprint is what the jobs of one printer keep on each member's disk.
+type Footprint struct {
+	// Jobs that have not ended, and the bytes of their documents. Those of a reprint count for the original.
+	Jobs, Bytes int64
+	// The same for ended jobs whose documents are kept.
+	KeptJobs, KeptBytes int64
+}
+
+// Footprint returns that of a printer, which may have been removed.
+func (s *State) Footprint(printer string) (f Footprint) {
+	if p := s.printers[printer]; p != nil {
+		f.Jobs, f.Bytes = int64(p.live()), p.bytes
+	}
+	if i, found := s.ended.find(printer); found {
+		f.KeptJobs, f.KeptBytes = s.ended.byPrinter[i].kept, s.ended.byPrinter[i].keptBytes
+	}
+	return f
+}
+
+// Footprints returns those of all present printers that have one, by name.
+func (s *State) Footprints() map[string]Footprint {
+	all := map[string]Footprint{}
+	for name := range s.printers {
+		if f := s.Footprint(name); f != (Footprint{}) {
+			all[name] = f
+		}
+	}
+	return all
+}
+
+// Live returns the number of jobs that have not ended.
+func (s *State) Live() int { return s.live }
+
+// ownBytes returns the size of a job's document, unless it shares that of an earlier job.
+func ownBytes(j *Job) int64 {
+	if j.Of != 0 {
+		return 0
+	}
+	return int64(j.Bytes)
+}
+
+// abandonedAfter replaces UploadIdle while space is short: each upload that is refused halfway leaves its chunks behind.
+const abandonedAfter = time.Minute
+
+// Dispensable returns what the leader should propose to drop if space is short: the documents of at most limit canceled jobs, and
+// abandoned uploads. It returns nil if there is nothing.
+func (s *State) Dispensable(now time.Time, limit int) *queuepb.Expire {
+	if s.version < PaperVersion {
+		return nil
+	}
+	m := &queuepb.Expire{ForSpace: true, Documents: appendDue(nil, &s.ended.canceled, limit, func(*finished) bool { return true })}
+	for _, u := range s.idleUploads(func(start, _ int64) bool { return now.UnixNano()-start >= int64(abandonedAfter) }) {
+		m.Uploads = append(m.Uploads, u.Id)
+	}
+	if len(m.Documents)+len(m.Uploads) == 0 {
+		return nil
+	}
+	return m
+}
