@@ -138,7 +138,8 @@ func (c *connection) dropMessages() {
 	}
 }
 
-// unacknowledged returns how many bytes the other side has not acknowledged, if that is known.
+// unacknowledged returns how many bytes the other side has not acknowledged. If that is not known, a positive
+// number means that some may be missing.
 func (c *connection) unacknowledged() (n int, known bool, err error) {
 	if conn, ok := c.conn.(interface{ Unacknowledged() (int, error) }); ok {
 		n, err = conn.Unacknowledged()

@@ -219,7 +219,7 @@ func (s *sending) updateAcknowledged() error {
 	if err != nil {
 		return err
 	}
-	if s.unseen = !known; s.unseen && time.Since(s.lastWrite) < settleTime {
+	if s.unseen = !known; s.unseen && (unacknowledged > 0 || time.Since(s.lastWrite) < settleTime) {
 		return nil
 	}
 	for len(s.ends) > 0 && s.ends[0] <= s.written-int64(unacknowledged) {

@@ -1,8 +1,8 @@
-//go:build !linux && !darwin
+//go:build !linux && !darwin && !windows
 
 package stream
 
-// unacknowledged is only known on Linux and macOS.
+// unacknowledged is not known on this system.
 func unacknowledged(Conn) (n int, known bool, err error) { return 0, false, nil }
 
 // buffersOf is only implemented on Linux.
