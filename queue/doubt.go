@@ -67,10 +67,19 @@ const (
 	cleanRun = 20
 )
 
-// repeatsBatch reports whether continuing the job could repeat many labels that are out, because their batch prints only whole.
+// repeatsBatch reports whether continuing the job could repeat many labels that are out: their batch prints only whole, or its
+// printer cannot say how far it has come.
 func (j *job) repeatsBatch() bool {
 	at := j.pieces().after(j.piecesOut())
-	return at.stuck() && at.part > maxSeenAgain || unitOf(&j.Job) == unitFormat && j.Edition >= Edition(PaperVersion)
+	switch {
+	case at.stuck() && at.part > maxSeenAgain, at.obstacle == obstacleStored && j.RecallsBatch:
+		return true
+	case j.Edition < Edition(PaperVersion): // its quantities were not read
+		return false
+	case (j.Format == formatTSPL || j.Format == formatEPL) && !j.Planned:
+		return !j.countsLabels() || at.of-at.part > maxSeenAgain
+	}
+	return unitOf(&j.Job) == unitFormat
 }
 
 // failedTries returns how many tries before the current attempt count against a job. None does once the job has left its last

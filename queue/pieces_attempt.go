@@ -45,6 +45,10 @@ func (d *device) notePart(units, part uint32) bool {
 	if part == 0 || units != j.Printed || d.checkUnits(units+1, 0) != nil {
 		return false
 	}
+	if at := j.pieces().after(j.piecesOut()); at.obstacle == obstacleStored && part > max(at.of, maxSeenAgain) && !j.RecallsBatch {
+		j.RecallsBatch = true
+		return true
+	}
 	n := min(j.beyond(units, part), j.pieces().in(units+1)-1)
 	if n <= j.piecesOut() {
 		return false

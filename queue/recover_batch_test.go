@@ -62,3 +62,32 @@ func TestReprintAsksBeforeRepeatingAWholeBatch(t *testing.T) {
 	w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: &queuepb.Drain{Orphaned: true}})
 	w.is(1, Held, reasonInDoubt)
 }
+
+func TestReprintAsksAboutABatchWithoutProgress(t *testing.T) {
+	for _, format := range []string{formatTSPL, formatEPL} {
+		for labels, want := range map[uint32]JobState{1: Processing, maxSeenAgain: Processing, maxSeenAgain + 1: Held, 0: Held} {
+			w := newWorld(t)
+			w.raise(PaperVersion)
+			w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
+			c := document(format, 1, 1, 0)
+			if c.GetSubmit().Intake.Edition = Edition(PaperVersion); labels > 0 {
+				c.GetSubmit().Intake.Quantities = []*queuepb.Quantity{formats(1, labels, "")}
+			}
+			w.send(c)
+			must(t, w.intends(1, &queuepb.Intent{Units: 1}))
+			if w.losesPower(); w.jobs[1].state() != want {
+				t.Errorf("%d labels of %s: the job is %v, want %v", labels, format, w.jobs[1].state(), want)
+			}
+		}
+	}
+}
+
+func TestReprintAsksOnceAStoredFormatHasShownItsQuantity(t *testing.T) {
+	for seen, want := range map[uint32]JobState{0: Processing, maxSeenAgain: Processing, maxSeenAgain + 1: Held} {
+		w := labelWorld(t, "reprint", 1, formats(1, 1, obstacleStored))
+		w.reaches(0, seen)
+		if w.losesPower(); w.jobs[1].state() != want {
+			t.Errorf("after %d labels the job is %v, want %v", seen, w.jobs[1].state(), want)
+		}
+	}
+}

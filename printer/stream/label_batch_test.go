@@ -76,3 +76,17 @@ func TestTSPLBatchEndsTooSoonForItsLength(t *testing.T) {
 		})
 	}
 }
+
+func TestQuantityOfAStoredFormatIsReported(t *testing.T) {
+	for recalls, want := range map[bool]int{true: 11, false: 0} {
+		var l labelPrinter
+		l.bounds.addUnit(&document.LabelTracker{Batches: []document.Quantity{{Labels: 1, Recalls: recalls}}})
+		for _, left := range []int{40, 35, 28, 1, 0} { // it is canceled at the panel
+			l.status = zpl.Status{Labels: left}
+			l.noteProgress()
+		}
+		if units, part := l.bounds.split(); units != 0 || part != want {
+			t.Errorf("recalls=%v: %d units and %d labels are out, want 0 and %d", recalls, units, part, want)
+		}
+	}
+}

@@ -15,6 +15,8 @@ type labelBounds struct {
 	units             []int // for each unit: the labels up to its end
 	others            int   // formats that print nothing
 	least             int   // labels known to be out
+	// A stored format may have a quantity of its own: the most labels that were left of it, and how many are out.
+	recalled, recalledOut int
 }
 
 // addUnit takes what the tracker has found since the last call.
@@ -47,6 +49,14 @@ func (b *labelBounds) begun(s zpl.Status) int {
 	return max(0, b.before(s.Formats)-s.Labels)
 }
 
+// noteRecalled follows the quantity of a stored format in a window of single labels.
+func (b *labelBounds) noteRecalled(s zpl.Status) {
+	if b.Recalls && b.Labels == len(b.batches) && s.Labels > 1 {
+		b.recalled = max(b.recalled, s.Labels)
+		b.recalledOut = max(b.recalledOut, b.recalled-s.Labels-1)
+	}
+}
+
 // most returns how many labels come out at most if the printer cancels right after this answer. It finishes the current one,
 // and may just have begun another.
 func (b *labelBounds) most(s zpl.Status) int {
@@ -59,11 +69,11 @@ func (b *labelBounds) most(s zpl.Status) int {
 
 // split divides the labels known to be out into whole units and a rest.
 func (b *labelBounds) split() (units, part int) {
-	if b.least == 0 {
-		return 0, 0
+	if b.least > 0 {
+		units, _ = slices.BinarySearch(b.units, b.least+1)
 	}
-	if units, _ = slices.BinarySearch(b.units, b.least+1); units == 0 {
-		return 0, b.least
+	if part = b.least; units > 0 {
+		part -= b.units[units-1]
 	}
-	return units, b.least - b.units[units-1]
+	return units, max(part, b.recalledOut)
 }

@@ -130,6 +130,7 @@ func (l *labelPrinter) noteProgress() (begun int) {
 		begun = b.begun(s)
 	}
 	b.least = max(b.least, begun-1)
+	b.noteRecalled(s)
 	return begun
 }
 

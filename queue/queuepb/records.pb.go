@@ -596,7 +596,9 @@ type Job struct {
 	// Its client has received the answer to its document (LPD, or an open IPP job), so the same request again is no retry.
 	Acknowledged bool `protobuf:"varint,190,opt,name=acknowledged,proto3" json:"acknowledged,omitempty"`
 	// Move.start_over. It counts only while the job is stopping for a move.
-	StartsOver    bool `protobuf:"varint,195,opt,name=starts_over,json=startsOver,proto3" json:"starts_over,omitempty"`
+	StartsOver bool `protobuf:"varint,195,opt,name=starts_over,json=startsOver,proto3" json:"starts_over,omitempty"`
+	// A stored format that the job recalls was seen to print a batch, although the document asks for one label.
+	RecallsBatch  bool `protobuf:"varint,196,opt,name=recalls_batch,json=recallsBatch,proto3" json:"recalls_batch,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1201,6 +1203,13 @@ func (x *Job) GetAcknowledged() bool {
 func (x *Job) GetStartsOver() bool {
 	if x != nil {
 		return x.StartsOver
+	}
+	return false
+}
+
+func (x *Job) GetRecallsBatch() bool {
+	if x != nil {
+		return x.RecallsBatch
 	}
 	return false
 }
@@ -3863,7 +3872,7 @@ const file_records_proto_rawDesc = "" +
 	"\n" +
 	"from_piece\x18\n" +
 	" \x01(\rR\tfromPiece\x12#\n" +
-	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\xa1\x14\n" +
+	"\rprinted_piece\x18\v \x01(\rR\fprintedPiece\"\xc7\x14\n" +
 	"\x03Job\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
 	"\aprinter\x18\x02 \x01(\tR\aprinter\x12\x14\n" +
@@ -3959,7 +3968,8 @@ const file_records_proto_rawDesc = "" +
 	"\x05stock\x18\xa5\x01 \x01(\tR\x05stock\x12#\n" +
 	"\facknowledged\x18\xbe\x01 \x01(\bR\facknowledged\x12 \n" +
 	"\vstarts_over\x18\xc3\x01 \x01(\bR\n" +
-	"startsOverB\f\n" +
+	"startsOver\x12$\n" +
+	"\rrecalls_batch\x18\xc4\x01 \x01(\bR\frecallsBatchB\f\n" +
 	"\n" +
 	"_key_owner\"@\n" +
 	"\x06Sender\x12\x18\n" +

@@ -160,7 +160,7 @@ func (s *sweep) stays(j *api.Job) bool {
 	case j.InDoubt != nil && j.State == "held":
 		s.note(j, "in-doubt", "not moved, because pages are in doubt: answer with printq job resolve, or name the job")
 	case !s.force && (j.State == "processing" || j.Printed > j.Start):
-		s.note(j, "begun", "not moved, because printing has begun: to move it anyway, name the job, or add --force")
+		s.note(j, "begun", "not moved, because printing has begun: to move it anyway, name the job, or add --force --rest")
 	default:
 		return false
 	}
