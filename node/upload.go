@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"time"
 
+	"printq/internal/ration"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -21,7 +23,7 @@ func (n *Node) Upload(ctx context.Context, r io.Reader, limit int64) (*Document,
 // UploadFor is Upload for a job that waits for its document. Each chunk extends the time for which the job waits.
 func (n *Node) UploadFor(ctx context.Context, job uint64, r io.Reader, limit int64) (*Document, error) {
 	ctx, cancel := context.WithCancel(ctx)
-	u := &upload{n: n, job: job, r: r, hash: sha256.New(), limit: limit, id: randomBytes(16)}
+	u := &upload{n: n, job: job, claim: ration.From(ctx), r: r, hash: sha256.New(), limit: limit, id: randomBytes(16)}
 	defer func() {
 		cancel()
 		for len(u.window) > 0 { // after an error: nobody waits for these any more
@@ -48,15 +50,24 @@ func (n *Node) UploadFor(ctx context.Context, job uint64, r io.Reader, limit int
 const uploadWindow = 4
 
 type upload struct {
-	n      *Node
-	job    uint64 // 0: none yet
-	r      io.Reader
-	hash   hash.Hash
-	limit  int64
-	id     []byte
-	bytes  int64
-	chunks uint32
-	window []*proposal // chunks under way, oldest first
+	n         *Node
+	job       uint64 // 0: none yet
+	claim     ration.Claim
+	r         io.Reader
+	hash      hash.Hash
+	limit     int64
+	id        []byte
+	bytes     int64
+	chunks    uint32
+	window    []sentChunk // oldest first
+	keptAlive time.Time
+}
+
+// A sentChunk is under way.
+type sentChunk struct {
+	proposal *proposal
+	number   uint32
+	data     []byte
 }
 
 // read returns the next chunk. A short one is the last.
@@ -132,18 +143,48 @@ func (u *upload) send(ctx context.Context, data []byte) error {
 			return err
 		}
 	}
-	p, err := u.n.propose(&queuepb.Command{Body: &queuepb.Command_Chunk{Chunk: &queuepb.Chunk{Upload: u.id, N: u.chunks, Job: u.job}}}, data)
+	p, err := u.n.propose(u.command(u.chunks), data)
 	if err != nil {
 		return err
 	}
+	u.window = append(u.window, sentChunk{p, u.chunks, data})
 	u.chunks++
-	u.window = append(u.window, p)
 	return nil
 }
 
+func (u *upload) command(number uint32) *queuepb.Command {
+	chunk := &queuepb.Chunk{Upload: u.id, N: number, Job: u.job, Printer: u.claim.Printer}
+	return &queuepb.Command{Via: uint32(u.claim.Via), Body: &queuepb.Command_Chunk{Chunk: chunk}}
+}
+
+// awaitOldest waits for a chunk. That of a raw sender, who would miss a refusal, also waits for disk space.
 func (u *upload) awaitOldest(ctx context.Context) error {
 	oldest := u.window[0]
 	u.window = u.window[1:]
-	_, err := oldest.wait(ctx)
-	return err
+	_, err := oldest.proposal.wait(ctx)
+	if u.claim.Via != queue.ViaRaw {
+		return err
+	}
+	return ration.Await(ctx, err, func() error {
+		u.keepAlive(ctx)
+		p, err := u.n.propose(u.command(oldest.number), oldest.data)
+		if err == nil {
+			_, err = p.wait(ctx)
+		}
+		return err
+	})
+}
+
+// keepAliveInterval is well below the minute after which a shortage drops an idle upload.
+const keepAliveInterval = 15 * time.Second
+
+// keepAlive keeps the committed chunks from expiring. If they do expire, the submit fails.
+func (u *upload) keepAlive(ctx context.Context) {
+	if time.Since(u.keptAlive) < keepAliveInterval {
+		return
+	}
+	u.keptAlive = time.Now()
+	cmd := u.command(0)
+	cmd.GetChunk().KeepAlive = true
+	_, _ = u.n.Propose(ctx, cmd, nil)
 }

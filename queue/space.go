@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"maps"
 	"time"
 
 	"printq/queue/queuepb"
@@ -10,16 +11,30 @@ import (
 
 // A Footprint is what the jobs of one printer keep on each member's disk.
 type Footprint struct {
-	// Jobs that have not ended, and the bytes of their documents. Those of a reprint count for the original.
+	// Jobs that have not ended, and the bytes of their documents and of open uploads. Those of a reprint count for the original.
 	Jobs, Bytes int64
 	// The same for ended jobs whose documents are kept.
 	KeptJobs, KeptBytes int64
+	// Removed is set if the printer no longer exists.
+	Removed bool
 }
 
 // Footprint returns that of a printer, which may have been removed.
-func (s *State) Footprint(printer string) (f Footprint) {
+func (s *State) Footprint(printer string) Footprint {
+	f := s.footprintOfJobs(printer)
+	for _, u := range s.uploads {
+		if u.Printer == printer {
+			f.Bytes += int64(u.Bytes)
+		}
+	}
+	return f
+}
+
+func (s *State) footprintOfJobs(printer string) (f Footprint) {
 	if p := s.printers[printer]; p != nil {
 		f.Jobs, f.Bytes = int64(p.live()), p.bytes
+	} else {
+		f.Removed = true
 	}
 	if i, found := s.ended.find(printer); found {
 		f.KeptJobs, f.KeptBytes = s.ended.byPrinter[i].kept, s.ended.byPrinter[i].keptBytes
@@ -27,14 +42,22 @@ func (s *State) Footprint(printer string) (f Footprint) {
 	return f
 }
 
-// Footprints returns those of all present printers that have one, by name.
+// Footprints returns those of all printers that have one, by name.
 func (s *State) Footprints() map[string]Footprint {
 	all := map[string]Footprint{}
 	for name := range s.printers {
-		if f := s.Footprint(name); f != (Footprint{}) {
-			all[name] = f
+		all[name] = s.footprintOfJobs(name)
+	}
+	for _, p := range s.ended.byPrinter {
+		all[p.printer] = s.footprintOfJobs(p.printer)
+	}
+	for _, u := range s.uploads {
+		if f, ok := all[u.Printer]; ok {
+			f.Bytes += int64(u.Bytes)
+			all[u.Printer] = f
 		}
 	}
+	maps.DeleteFunc(all, func(_ string, f Footprint) bool { return f.Jobs+f.Bytes+f.KeptJobs == 0 })
 	return all
 }
 

@@ -17,12 +17,19 @@ func (u *upload) key() []byte { return u.Id }
 func (t *transition) chunk(m *queuepb.Chunk) (repeated bool, err error) {
 	u := t.uploads[string(m.Upload)]
 	switch {
+	case m.KeepAlive && u != nil:
+		u.Touched = t.time
+		t.touch(u)
+		return false, nil
 	case len(m.Upload) == 0 || len(m.Upload) > MaxUploadID || m.N >= MaxChunks || t.payload.Length == 0 || t.payload.Length > MaxInline:
 		return false, refuse("chunk", m.N, t.payload.Length, MaxChunks, MaxInline)
 	case u == nil && len(t.uploads) >= MaxUploads:
 		return false, refuse("too-many-uploads", len(t.uploads))
 	case u == nil:
 		u = &upload{Upload: queuepb.Upload{Id: m.Upload}}
+		if t.printers[m.Printer] != nil {
+			u.Printer = m.Printer
+		}
 		t.uploads[string(u.Id)] = u
 	case int(m.N) < len(u.Chunks) && u.Chunks[m.N].Length != 0:
 		return true, nil

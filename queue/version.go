@@ -147,6 +147,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.observe_sites": SiteVersion,
 
 	"printq.queue.v1.Report.stalled_job": PaperVersion,
+	"printq.queue.v1.Chunk.printer":      PaperVersion,
+	"printq.queue.v1.Chunk.keep_alive":   PaperVersion,
 	"printq.queue.v1.Expire.for_space":   PaperVersion,
 
 	"printq.queue.v1.Seen.submitted":    PaperVersion,

@@ -10,6 +10,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
+	"printq/internal/ration"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"
@@ -63,7 +64,7 @@ func (h *Handler) receive(ctx context.Context, q *request, c *capabilities, stor
 		body = cutPages(body, r)
 	}
 	d, err = c.printer.Receive(r, body, func(r io.Reader) (*node.Document, error) {
-		return store(ctx, r, h.options.MaxDocument)
+		return store(ration.With(ctx, ration.Claim{Printer: c.printer.Name}), r, h.options.MaxDocument)
 	})
 	if err != nil {
 		return nil, receiveError(err)

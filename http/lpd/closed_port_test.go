@@ -34,3 +34,15 @@ func TestClosedPortRefusesJobs(t *testing.T) {
 	}
 	wait()
 }
+
+// A client that does not wait for the last acknowledgement still learns of a shortage.
+func TestShortageRefusesBeforeTheData(t *testing.T) {
+	n := tcpservertest.New("labels")
+	n.Fail("Ready", node.ErrDiskFull)
+	addr, _ := serve(t, n, nil)
+	c := dial(t, addr)
+	c.begin("labels")
+	if octet := c.file(2, "cfA001host", labelControl(1)); octet != 1 {
+		t.Errorf("the control file is answered with %d", octet)
+	}
+}

@@ -1,12 +1,15 @@
 package lpd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 
 	"printq/http/internal/wire"
 	"printq/http/tcpserver"
+	"printq/internal/ration"
+	"printq/node"
 	"printq/printer/document"
 )
 
@@ -95,8 +98,15 @@ func (n *session) receiveJob(ctx context.Context) (*committed, error) {
 
 // receiveFile takes a file. The caller acknowledges it.
 func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
+	var noSpace error
+	if j.empty() {
+		noSpace = n.checkSpace()
+	}
 	if f.code == subControl {
-		return n.receiveControl(j, f)
+		return cmp.Or(n.receiveControl(j, f), noSpace)
+	}
+	if noSpace != nil {
+		return noSpace
 	}
 	if f.size > n.options.MaxDocument {
 		return refuse("data file %s has %d bytes: it may have %d", f.name, f.size, n.options.MaxDocument)
@@ -127,6 +137,20 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 		}
 	}
 	return n.keep(j, f, doc)
+}
+
+// A readyNode says whether the cluster is short of disk space.
+type readyNode interface{ Ready() error }
+
+// checkSpace refuses a job before its data, because some clients do not wait for the last acknowledgement.
+func (n *session) checkSpace() error {
+	if n.ready == nil {
+		return nil
+	}
+	if err := n.ready.Ready(); errors.Is(err, node.ErrDiskFull) && !ration.Spares(err, n.printer) {
+		return refuse("%w", err)
+	}
+	return nil
 }
 
 // endFile reads the octet that marks a file as complete. A client that does not wait for acknowledgements (CUPS with

@@ -15,16 +15,18 @@ import (
 // A Server takes jobs for all printers.
 type Server struct {
 	options Options
+	ready   readyNode    // nil if the node cannot tell
 	waiting atomic.Int64 // bytes of documents in memory that wait for the rest of their jobs
 	sent    acknowledged
 }
 
 // New returns a server that is not serving yet.
 func New(o Options) (*Server, error) {
+	ready, _ := o.Node.(readyNode) // before the node is guarded
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	return &Server{options: o}, nil
+	return &Server{options: o, ready: ready}, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Jobs in progress then have Options.DrainTimeout to finish. If the

@@ -7,7 +7,7 @@
 //     close. The server ends its side only after the job is committed, when no minority of members can lose it. So a
 //     client that waits for the server's end knows that the job is safe.
 //  2. In any other case the connection is reset: an address that may not print there, an unknown printer, no majority, a
-//     full disk, a document that is too large, a minute without data, too many connections, a stopping member. A reset
+//     day without disk space, a document that is too large, a minute without data, too many connections, a stopping member. A reset
 //     before the client's end means that nothing will be printed. After it, the job may have been committed nevertheless,
 //     and sending it again may print it twice: raw TCP has no name for a job by which a repeat could be recognised.
 //  3. A connection that breaks or stalls before its end makes no job: half a document is not printed. But a client that

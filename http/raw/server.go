@@ -11,6 +11,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/tcpserver"
+	"printq/internal/ration"
 	"printq/queue"
 )
 
@@ -104,11 +105,15 @@ func (s *Server) submit(ctx context.Context, j tcpserver.Job, body io.Reader) (i
 	if err != nil {
 		return 0, err
 	}
-	a, err := tcpserver.Submit(ctx, s.options.Node, j, doc, s.options.CommitTimeout)
-	if err == nil {
-		s.options.Logger.Debug("submitted a job over raw TCP", "printer", j.Printer, "host", j.User, "job", a.Job)
+	try := func() error {
+		a, err := tcpserver.Submit(ctx, s.options.Node, j, doc, s.options.CommitTimeout)
+		id = a.Job
+		return err
 	}
-	return a.Job, err
+	if err = ration.Await(ctx, try(), try); err == nil {
+		s.options.Logger.Debug("submitted a job over raw TCP", "printer", j.Printer, "host", j.User, "job", id)
+	}
+	return id, err
 }
 
 func (s *Server) status(printer string) status {

@@ -174,7 +174,6 @@ func TestRefused(t *testing.T) {
 	}{
 		{name: "no quorum", err: node.ErrNoQuorum},
 		{name: "full", err: node.ErrFull},
-		{name: "disk full", err: node.ErrDiskFull},
 		{name: "outcome unknown", err: node.ErrUnknown, commit: true},
 		{name: "no such printer", change: func(o *raw.Options) { o.Printer = "lables" }},
 		{name: "too large", change: func(o *raw.Options) { o.MaxDocument = 10 }},
@@ -197,6 +196,37 @@ func TestRefused(t *testing.T) {
 				t.Errorf("%d jobs", n.Count())
 			}
 		})
+	}
+}
+
+// A job waits for disk space. The port closes meanwhile, and the next job of the connection is not lost either.
+func TestJobsWaitForSpace(t *testing.T) {
+	n := tcpservertest.New("labels")
+	refusing, closed := make(chan bool), make(chan bool)
+	first := true
+	n.OnPropose = func(_ context.Context, _ *queuepb.Command, commit func() (node.Answer, error)) (node.Answer, error) {
+		if !first {
+			return commit()
+		}
+		first = false
+		close(refusing)
+		<-closed
+		return node.Answer{}, node.ErrDiskFull
+	}
+	s, err := raw.New(raw.Options{Node: n, Access: nodetest.Open(n), Printer: "labels", End: raw.EndAtLabel})
+	if err != nil {
+		t.Fatal(err)
+	}
+	l, wait := tcpservertest.ServeListener(t, s.Serve)
+	c := dial(t, l.Addr().String())
+	io.WriteString(c, "^XA^FD1^FS^XZ")
+	<-refusing
+	io.WriteString(c, "^XA^FD2^FS^XZ")
+	c.Close()
+	l.Close()
+	close(closed)
+	if wait(); n.Count() != 2 {
+		t.Errorf("%d of 2 jobs were accepted", n.Count())
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"printq/http/access"
+	"printq/internal/ration"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -13,6 +14,7 @@ import (
 // counts.
 func Admit(ctx context.Context, g *access.Gate, c *Conn, via queue.Via, right access.Right, printer string) (context.Context, error) {
 	caller := g.At(c.RemoteAddr(), via)
+	ctx = ration.With(ctx, ration.Claim{Printer: printer, Via: via})
 	return access.With(ctx, caller), g.Enter(caller, right, printer)
 }
 

@@ -24,7 +24,8 @@ type Conn struct {
 	readErr error
 
 	mu             sync.Mutex
-	busy, stopping bool // guarded by mu
+	busy, stopping bool          // guarded by mu
+	silence        time.Duration // see stopAfter; guarded by mu
 }
 
 func (c *Conn) Read(p []byte) (int, error) {
@@ -64,12 +65,12 @@ func (c *Conn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// extendRead sets the next read deadline. It must not replace the one that stop has set.
+// extendRead sets the next read deadline.
 func (c *Conn) extendRead() error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.stopping && !c.busy {
-		return ErrStopping
+		return c.SetReadDeadline(time.Now().Add(c.silence))
 	}
 	return c.SetReadDeadline(time.Now().Add(c.idle))
 }
@@ -87,12 +88,12 @@ func (c *Conn) stopped() bool {
 	return c.stopping && !c.busy
 }
 
-// stop wakes up a read on an idle connection.
-func (c *Conn) stop() {
+// stopAfter makes reads between jobs fail once the client has been silent for a time.
+func (c *Conn) stopAfter(silence time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.stopping = true; !c.busy {
-		_ = c.SetReadDeadline(time.Unix(1, 0))
+	if c.stopping, c.silence = true, silence; !c.busy {
+		_ = c.SetReadDeadline(time.Now().Add(silence))
 	}
 }
 

@@ -45,9 +45,17 @@ func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.C
 	if err != nil && !o.Persist {
 		cancel()
 	}
+	if err != nil && o.Persist {
+		s.each(func(c *Conn) { c.stopAfter(lastCall) })
+	} else {
+		s.each(func(c *Conn) { c.stopAfter(0) })
+	}
 	s.drain(ctx, cancel)
 	return err
 }
+
+// lastCall is how long a connection must be silent to count as idle, with Options.Persist. A job may be on its way, or unread.
+const lastCall = 250 * time.Millisecond
 
 type server struct {
 	options Options
@@ -108,7 +116,6 @@ func (s *server) start(work context.Context, c *Conn) {
 
 // drain waits until all connections have ended. It resets those that remain Options.Drain after ctx has ended.
 func (s *server) drain(ctx context.Context, cancel context.CancelFunc) {
-	s.each((*Conn).stop)
 	ended := make(chan struct{})
 	go func() {
 		s.open.Wait()

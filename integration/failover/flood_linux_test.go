@@ -12,6 +12,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -168,7 +169,7 @@ func TestFloodHurtsOnlyItsPrinter(t *testing.T) {
 	c := startFlooded(ctx, t, floodDisk)
 	c.flood(ctx, 1<<20, c.Members, "reports", "reports", "reports")
 	for _, m := range c.Members { // well below the limit, whatever the estimates were
-		(&smallDisk{t, c.Launcher, filepath.Dir(m.Dir)}).fill(uint64(min(c.free(m)-1<<20, floodLimit-1<<20)))
+		c.disk(m).fill(uint64(min(c.free(m)-1<<20, floodLimit-1<<20)))
 	}
 	awaitStatus(ctx, t, c.Members, "members 1, 2 and 3: disk space is low: this member accepts only small jobs")
 	for _, m := range c.Members {
@@ -176,19 +177,96 @@ func TestFloodHurtsOnlyItsPrinter(t *testing.T) {
 			return errors.Is(sendTCP(c.ports[m][1], ""), syscall.ECONNREFUSED) && m.Health(ctx) == http.StatusOK &&
 				sendTCP(c.ports[m][0], "") == nil && !errors.Is(sendTCP(c.ports[m][2], ""), syscall.ECONNREFUSED)
 		})
-		for _, d := range []*harness.Document{harness.Label("reports", 888_888, 500), harness.Label("bands", 888_888, 300<<10)} {
+		for _, d := range []*harness.Document{harness.Label("reports", 888_888, 500), harness.Label("reports", 888_888, 300<<10)} {
 			if _, _, err := m.Try(ctx, m.Addr, d.Request()); !diskFull(err) || !strings.Contains(err.Error(), floodHelp) {
 				t.Errorf("member %d: %v", m.ID, err)
 			}
 		}
 		c.sendBands(ctx, m)
 	}
-	harness.Until(ctx, t, "all bands are printed", func() bool {
-		var list api.Jobs
-		_, b, err := c.Do(ctx, &harness.Request{Method: http.MethodGet, Path: "/v1/jobs", Query: url.Values{"printer": {"bands"}, "state": {"completed"}}})
-		return err == nil && json.Unmarshal(b, &list) == nil && len(list.Jobs) == 5*len(c.Members)
-	})
+	c.awaitJobs(ctx, "bands", "completed", 5*len(c.Members))
+	c.Printer(ctx, "letters", "")
+	c.MustSubmit(ctx, c.Members[1].Client, harness.Label("letters", 0, 257<<10))
 	c.cancelFlood(ctx, c.Members...)
+}
+
+func (c floodedCluster) awaitJobs(ctx context.Context, printer, state string, n int) {
+	c.T.Helper()
+	harness.Until(ctx, c.T, fmt.Sprintf("%d jobs of %s are %s", n, printer, state), func() bool {
+		var list api.Jobs
+		query := url.Values{"printer": {printer}, "state": {state}, "limit": {"1000"}}
+		_, b, err := c.Do(ctx, &harness.Request{Method: http.MethodGet, Path: "/v1/jobs", Query: query})
+		return err == nil && json.Unmarshal(b, &list) == nil && len(list.Jobs) == n
+	})
+}
+
+func (c floodedCluster) disk(m *harness.Member) *smallDisk {
+	return &smallDisk{c.T, c.Launcher, filepath.Dir(m.Dir)}
+}
+
+// Each raw sender that could connect gets its job: beyond its printer's share, beyond the reserve, and while the port closes.
+func TestShortageLosesNoRawJob(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 90*time.Second)
+	c := startFlooded(ctx, t, floodDisk)
+	for _, m := range c.Members {
+		c.disk(m).fill(floodLimit - 1<<20)
+	}
+	awaitStatus(ctx, t, c.Members, "members 1, 2 and 3: disk space is low")
+	ports := c.ports[c.Others(c.Leader(ctx))[0]]
+	harness.Until(ctx, t, "the raw ports are open", func() bool { return sendTCP(ports[0], "") == nil && sendTCP(ports[1], "") == nil })
+	label := func(size int) string { return "^XA^FD" + strings.Repeat("x", size) + "^FS^XZ" }
+	var senders errgroup.Group
+	var sent atomic.Int64
+	var freed atomic.Bool
+	for range 4 {
+		senders.Go(func() error {
+			for n := 0; n < 250 && !freed.Load(); n++ {
+				if err := sendTCP(ports[1], label(10<<10)); errors.Is(err, syscall.ECONNREFUSED) {
+					return nil
+				} else if err != nil {
+					return err
+				}
+				sent.Add(1)
+			}
+			return nil
+		})
+	}
+	harness.Until(ctx, t, "the flooded port is closed", func() bool { return errors.Is(sendTCP(ports[1], ""), syscall.ECONNREFUSED) })
+	var large errgroup.Group
+	large.Go(func() error { return sendTCP(ports[0], label(8<<20)) })
+	awaitStatus(ctx, t, c.Members, "raw jobs wait")
+	c.Printer(ctx, "letters", "")
+	c.MustSubmit(ctx, c.Client, harness.Label("letters", 0, 500))
+	freed.Store(true)
+	for _, m := range c.Members {
+		c.disk(m).free()
+	}
+	if err := errors.Join(senders.Wait(), large.Wait()); err != nil {
+		t.Fatal(err)
+	}
+	c.awaitJobs(ctx, "reports", "pending", int(sent.Load()))
+	c.awaitJobs(ctx, "bands", "completed", 1)
+}
+
+// A follower that the majority does not need warns before it is full, and returns when it has room.
+func TestFloodFillsASpareFollower(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 90*time.Second)
+	c := startFlooded(ctx, t, floodDisk)
+	m := c.Members[2]
+	c.disk(m).fill(floodLimit / 2)
+	awaitStatus(ctx, t, c.Members, "exits when its disk is full")
+	m.ExitExpected = true
+	c.flood(ctx, 1<<20, c.Members[:1], "reports")
+	harness.Until(ctx, t, "the follower has exited", func() bool { return !m.Process.Running() })
+	c.MustSubmit(ctx, c.Members[0].Client, harness.Label("bands", 0, 500))
+	c.cancelFlood(ctx, c.Members[:2]...)
+	c.disk(m).free()
+	c.Start(m)
+	c.Ready(ctx, m)
+	c.CompareLogs(ctx)
+	harness.Until(ctx, t, "it has dropped the flood", func() bool { return c.free(m) > floodDisk*3/4 })
 }
 
 func TestFloodLeavesAMajority(t *testing.T) {

@@ -101,18 +101,29 @@ func (c *Core) judgeDisk() {
 	}
 }
 
-// A room says how many more bytes may be stored: of any job, and of small ones. Below that there is only space to print and cancel.
-// easy is negative while the limit for any job is near.
-type room struct{ easy, any, small int64 }
-
-func (r room) within(o room) room {
-	return room{min(r.easy, o.easy), min(r.any, o.any), min(r.small, o.small)}
+// A room says how many more bytes may be stored before each threshold. Past the last, there is only space to print and cancel.
+type room struct {
+	easy     int64 // until the limit is near
+	any      int64 // until the limit, where the reserve begins
+	admitted int64 // until half of the reserve is left
+	shared   int64 // until none is left
 }
 
-// roomOn returns the room on a disk. A third of its limit, or of atMost, is the reserve for small jobs.
+var boundless = room{unlimited, unlimited, unlimited, unlimited}
+
+func (r room) within(o room) room {
+	return room{min(r.easy, o.easy), min(r.any, o.any), min(r.admitted, o.admitted), min(r.shared, o.shared)}
+}
+
+func (r room) less(bytes int64) room {
+	return room{r.easy - bytes, r.any - bytes, r.admitted - bytes, r.shared - bytes}
+}
+
+// roomOn returns the room on a disk. The reserve ends at two thirds of its limit, or of atMost.
 func (c *Core) roomOn(d *nodepb.Disk, atMost int64) room {
 	free := d.Free - c.space.growth.after(d.Applied) - c.space.granted.bytes - cancelBytes*int64(c.queue.Live())
-	return room{free - d.Low - min(d.Low, ampleBytes)/4, free - d.Low, free - min(d.Low, atMost)/3*2}
+	low := min(d.Low, atMost)
+	return room{free - d.Low - min(d.Low, ampleBytes)/4, free - d.Low, free - low/6*5, free - low/3*2}
 }
 
 func (c *Core) diskOf(id uint64) *nodepb.Disk {
@@ -128,9 +139,9 @@ func (c *Core) roomToAccept(id uint64) room {
 	case d != nil:
 		return c.roomOn(d, unlimited)
 	case id == c.id && c.alarms.lowDisk, c.shortageOf(id) == nodepb.Health_DISK:
-		return room{-1, -1, -1}
+		return room{-1, -1, -1, -1}
 	}
-	return room{unlimited, unlimited, unlimited}
+	return boundless
 }
 
 func (c *Core) ownRoom() room { return c.roomToAccept(c.id) }
@@ -141,19 +152,20 @@ func (c *Core) roomToStore(id uint64) room {
 		return c.roomOn(d, ampleBytes)
 	}
 	r := c.roomToAccept(id)
-	r.small = unlimited
+	r.shared = unlimited
 	return r
 }
 
 // majorityRoom returns the room that a majority of the voters has. Those that store nothing now do not count.
 func (c *Core) majorityRoom() room {
-	var buffers [3][7]int64 // this runs for each job
-	easy, all, small := buffers[0][:0], buffers[1][:0], buffers[2][:0]
+	var buffers [4][7]int64 // this runs for each job
+	easy, all, admitted, shared := buffers[0][:0], buffers[1][:0], buffers[2][:0], buffers[3][:0]
 	voters := c.conf.GetVoters()
 	for _, id := range voters {
 		if id == c.id || c.stores(id) {
 			r := c.roomToStore(id)
-			easy, all, small = append(easy, r.easy), append(all, r.any), append(small, r.small)
+			easy, all = append(easy, r.easy), append(all, r.any)
+			admitted, shared = append(admitted, r.admitted), append(shared, r.shared)
 		}
 	}
 	ofMajority := func(bytes []int64) int64 {
@@ -163,7 +175,7 @@ func (c *Core) majorityRoom() room {
 		slices.Sort(bytes)
 		return bytes[max(0, len(bytes)-len(voters)/2-1)]
 	}
-	return room{ofMajority(easy), ofMajority(all), ofMajority(small)}
+	return room{ofMajority(easy), ofMajority(all), ofMajority(admitted), ofMajority(shared)}
 }
 
 // stores reports whether another member takes entries, and has said of its disk what its program can.

@@ -12,6 +12,9 @@ import (
 
 // String names the printer with the command that frees most of its space.
 func (x consumer) String() string {
+	if x.Removed {
+		return fmt.Sprintf("the removed printer %s keeps %s for ended jobs (add it again with --keep none)", x.printer, mebibytes(weight(x.Footprint)))
+	}
 	if x.KeptBytes+jobBytes*x.KeptJobs > x.Bytes+jobBytes*x.Jobs {
 		return fmt.Sprintf("printer %s keeps %s for ended jobs (printq printer edit %[1]s --keep none)", x.printer, mebibytes(x.KeptBytes+jobBytes*x.KeptJobs))
 	}
@@ -49,15 +52,21 @@ func (c *Core) whereShort() string {
 
 func (c *Core) spaceAlarms() (texts []string) {
 	switch {
-	case c.ownRoom().small < 0:
+	case c.ownRoom().shared < 0:
 		texts = append(texts, "disk space is low: this member refuses new documents until some is freed")
 	case c.alarms.lowDisk:
 		texts = append(texts, "disk space is low: this member accepts only small jobs, and none for the printers that use the most")
 	case c.space.tightUntil == 0:
-	case c.majorityRoom().small < 0:
+	case c.majorityRoom().shared < 0:
 		texts = append(texts, "disk space is low on members that a majority needs: new documents are refused until some is freed")
 	case c.majorityRoom().any < 0:
 		texts = append(texts, "disk space is low on members that a majority needs: only small jobs are accepted, and none for the printers that use the most")
+	}
+	if c.space.disk != nil && c.ownRoom().shared < 0 && c.clusterRoom().any >= 0 {
+		texts = append(texts, "disk space is low, but the others have room: this member stores what they accept, and exits when its disk is full")
+	}
+	if c.ticks < c.space.rawWaitsUntil {
+		texts = append(texts, "raw jobs wait in this member's memory for disk space: free some, and do not restart it before")
 	}
 	if names := c.culprits(); names != "" {
 		texts = append(texts, "disk space is low, and "+names)
@@ -72,7 +81,7 @@ type rationed struct {
 }
 
 func (e *rationed) Error() string {
-	return fmt.Sprintf("%v %s: only small jobs are accepted", ErrDiskFull, e.where)
+	return fmt.Sprintf("%v %s: only small jobs are accepted, and none for the printers that use the most", ErrDiskFull, e.where)
 }
 
 func (*rationed) Unwrap() []error { return []error{ErrLeaderRefuses, ErrDiskFull} }
@@ -89,17 +98,17 @@ func (c *Core) spaceHindrance() error {
 	}
 	r := c.clusterRoom()
 	switch {
-	case r.any >= 0 && c.shortageOf(c.leader) != nodepb.Health_DISK, c.roomToAccept(c.leader).small < jobBytes:
+	case r.any >= 0 && c.shortageOf(c.leader) != nodepb.Health_DISK, c.roomToAccept(c.leader).shared < jobBytes:
 		return nil
-	case r.small < jobBytes:
+	case r.shared < jobBytes:
 		return fmt.Errorf("%w: %w %s", ErrLeaderRefuses, ErrDiskFull, c.whereShort())
-	case c.ownRoom().small < jobBytes:
+	case c.ownRoom().shared < jobBytes:
 		return nil
 	}
 	e := &rationed{where: c.whereShort()}
 	r = r.within(c.ownRoom())
 	for _, x := range c.space.largest {
-		if c.overShare(x.printer, r) {
+		if c.overShare(x, r.share()) {
 			e.refused = append(e.refused, x.printer)
 		}
 	}

@@ -11,9 +11,10 @@ import (
 	"printq/queue/queuepb"
 )
 
-// Who gets the reserve while space is short (R33): documents that fit into one command, unless their printer is among the largest
-// consumers or has used up its share. The share is a part of what is left. So it shrinks as a flood spreads over more printers,
-// and something remains for a printer that has taken nothing.
+// Who gets the reserve while space is short (R33): every printer, unless it is among the largest consumers or has used up its share.
+// The share is a part of what is left. So it shrinks as a flood spreads over more printers, and something remains for a printer that
+// has taken nothing. LPD and raw senders may miss a late refusal. They are turned away before they send, and those that were
+// admitted get the first half of the reserve without a share.
 
 const (
 	sharesOfReserve = 16
@@ -26,6 +27,8 @@ type rations struct {
 	before  map[string]queue.Footprint // when the shortage began
 	largest []consumer                 // all printers with a footprint, the largest first
 	granted grants
+	// Until this tick, a raw job is taken to wait for space.
+	rawWaitsUntil uint64
 }
 
 type consumer struct {
@@ -46,13 +49,14 @@ func (c *Core) rankConsumers() {
 	c.space.largest = list
 }
 
+func (r room) share() int64 { return min(r.shared/sharesOfReserve, maxShare) }
+
 // overShare reports whether a printer gets no more of the reserve.
-func (c *Core) overShare(printer string, r room) bool {
+func (c *Core) overShare(x consumer, share int64) bool {
 	s := &c.space
-	share := min(r.small/sharesOfReserve, maxShare)
-	has := weight(c.queue.Footprint(printer)) + s.granted.byPrinter[printer]
+	has := weight(x.Footprint) + s.granted.byPrinter[x.printer]
 	amongLargest := len(s.largest) > 0 && has >= weight(s.largest[0].Footprint)/partOfLargest
-	return has > share && amongLargest || has-weight(s.before[printer]) > share
+	return has > share && amongLargest || has-weight(s.before[x.printer]) > share
 }
 
 // A demand is the space that a command asks for.
@@ -71,7 +75,12 @@ func (c *Core) demandOf(cmd *queuepb.Command, payload int) demand {
 	case *queuepb.Command_AttachDocument:
 		j, _ := c.queue.Job(b.AttachDocument.GetJob(), c.View()) // without the job, the command is refused later
 		d.printer = j.GetPrinter()
-	case *queuepb.Command_Chunk, *queuepb.Command_Reprint:
+	case *queuepb.Command_Chunk:
+		if b.Chunk.GetKeepAlive() {
+			return demand{}
+		}
+		d.printer = b.Chunk.GetPrinter()
+	case *queuepb.Command_Reprint:
 	default:
 		return demand{}
 	}
@@ -86,21 +95,46 @@ func (c *Core) ration(cmd *queuepb.Command, d demand, r room) string {
 	if c.space.disk != nil {
 		c.tighten()
 	}
+	x := consumer{d.printer, c.queue.Footprint(d.printer)}
+	admitted := isRaw(cmd) || queue.Via(cmd.GetVia()) == queue.ViaLPD
+	uploaded := cmd.GetSubmit().GetChunks()+cmd.GetAttachDocument().GetChunks() > 0
 	switch {
-	case cmd.GetReprint() != nil && c.majorityRoom().small >= d.bytes: // it brings no document
-	case r.small < d.bytes:
+	case cmd.GetReprint() != nil && c.majorityRoom().shared >= d.bytes: // it brings no document
+	case admitted && (uploaded || r.admitted >= d.bytes):
+	case r.shared < d.bytes:
 		return "no document is accepted; " + c.remedy()
-	case cmd.GetChunk() != nil:
+	case uploaded: // the document is on the disks already
+	case cmd.GetChunk() != nil && (d.printer == "" || c.queue.Version() < queue.PaperVersion): // it would count for no printer
 		return fmt.Sprintf("only documents below %d KiB are accepted; %s", queue.MaxInline>>10, c.remedy())
-	case cmd.GetSubmit().GetChunks()+cmd.GetAttachDocument().GetChunks() > 0: // the document is on the disks already
-	case c.overShare(d.printer, r) && !c.usedKey(cmd.GetBy(), cmd.GetSubmit().GetKey()+cmd.GetCreateJob().GetKey()):
-		return "this printer has used up its share; " + consumer{d.printer, c.queue.Footprint(d.printer)}.String()
+	case c.overShare(x, r.share()) && !c.usedKey(cmd.GetBy(), cmd.GetSubmit().GetKey()+cmd.GetCreateJob().GetKey()):
+		return "this printer has used up its share; " + x.String()
+	case cmd.GetChunk() != nil && c.overShare(x, r.share()/4*3-d.bytes): // the rest is for its labels
+		return "the document is too large for this printer's share; " + c.remedy()
 	}
 	return ""
 }
 
+func isRaw(cmd *queuepb.Command) bool { return queue.Via(cmd.GetVia()) == queue.ViaRaw }
+
+// checkRawRoom decides on a raw job in the leader's place. The job has no idempotency key, so it can be tried again only if it has
+// never left this member. This member's own disk does not count: the sender cannot turn to another.
+func (c *Core) checkRawRoom(cmd *queuepb.Command, payload int) error {
+	r := c.clusterRoom()
+	if c.leader != c.id { // the leader has deducted its grants
+		r = r.less(int64(c.requests.bytes))
+	}
+	if why := c.ration(cmd, c.demandOf(cmd, payload), r); why != "" {
+		c.space.rawWaitsUntil = c.ticks + 3*statusTicks
+		return fmt.Errorf("%w %s: %s", ErrDiskFull, c.whereShort(), why)
+	}
+	return nil
+}
+
 // checkOwnRoom refuses a client's document for which this member's disk is too full.
 func (c *Core) checkOwnRoom(cmd *queuepb.Command, payload int) error {
+	if isRaw(cmd) {
+		return c.checkRawRoom(cmd, payload)
+	}
 	if !c.alarms.lowDisk || !bringsDocument(cmd) {
 		return nil
 	}
@@ -121,7 +155,8 @@ func (c *Core) grant(cmd *queuepb.Command, payload int) (refusal string) {
 	if _, again := c.space.granted.requests[id]; again || d.bytes == 0 {
 		return ""
 	}
-	if why := c.ration(cmd, d, c.clusterRoom()); why != "" {
+	checked := isRaw(cmd) && c.queue.Version() >= queue.PaperVersion // by checkRawRoom, which older programs lack
+	if why := c.ration(cmd, d, c.clusterRoom()); why != "" && !checked {
 		return c.whereShort() + ": " + why
 	}
 	c.space.granted.add(id, d)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strings"
 	"testing"
 
 	"printq/queue"
@@ -93,5 +94,63 @@ func TestCanceledDocumentsGoOnlyForSpace(t *testing.T) {
 			t.Errorf("footprints %v, and %v when loaded; want %v", got, loaded.Footprints(), want)
 		}
 		m.measure(testLimit - 1)
+	}
+}
+
+// chunks sends those of a new upload until one is refused, and returns how many were accepted.
+func (w *world) chunks(m *member, id, printer string, via queue.Via) (n uint32) {
+	w.t.Helper()
+	for ; n < 100; n++ {
+		chunk := &queuepb.Chunk{Upload: []byte(id), N: n, Printer: printer}
+		c := m.propose(&queuepb.Command{Via: uint32(via), Body: &queuepb.Command_Chunk{Chunk: chunk}}, make([]byte, 10<<10))
+		if w.until("it is answered", func() bool { return c.ended }); errors.Is(c.err, ErrDiskFull) {
+			break
+		} else if c.err != nil {
+			w.t.Fatal(c.err)
+		}
+	}
+	return n
+}
+
+func TestUploadsTakeTheirPrintersShare(t *testing.T) {
+	w := newWorld(t, 1)
+	m := w.leader()
+	m.must(setPrinter("p", "tray:/a"), nil)
+	m.must(setPrinter("q", "tray:/b"), nil)
+	w.run(4 * statusTicks)
+	m.measure(testLimit - 1)
+	if first, second := w.chunks(m, "a", "p", 0), w.chunks(m, "b", "p", 0); first != 4 || second != 0 {
+		t.Errorf("two uploads get %d and %d chunks of 10 KiB, with a share of 64 KiB", first, second)
+	}
+	if w.burst(m, "p", 1, 100) != 1 {
+		t.Error("a refused upload keeps out its printer's labels")
+	}
+	if n := w.chunks(m, "c", "p", queue.ViaRaw); n < 40 || n > 50 {
+		t.Errorf("a raw sender gets %d chunks of 10 KiB, with a reserve of 1 MiB", n)
+	}
+	if w.burst(m, "q", 1, 100) != 1 {
+		t.Error("a raw sender leaves nothing for other printers")
+	}
+	for range 3 {
+		m.must(&queuepb.Command{Body: &queuepb.Command_Chunk{Chunk: &queuepb.Chunk{Upload: []byte("a"), KeepAlive: true}}}, nil)
+		w.run(30 * statusTicks)
+	}
+	if got := m.core.queue.Footprint("p").Bytes; got != 40<<10 {
+		t.Errorf("%d bytes are left, want the upload that was kept alive", got)
+	}
+}
+
+func TestRemovedPrinterIsNamed(t *testing.T) {
+	w := newWorld(t, 1)
+	m := w.leader()
+	m.must(setPrinter("p", "tray:/a"), nil)
+	m.must(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: "p"}}}, nil)
+	w.burst(m, "p", 1, 200<<10)
+	m.must(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 1}}}, nil)
+	m.must(&queuepb.Command{Body: &queuepb.Command_RemovePrinter{RemovePrinter: &queuepb.RemovePrinter{Name: "p"}}}, nil)
+	m.measure(testLimit - 1)
+	w.run(1)
+	if alarms := fmt.Sprint(m.core.Alarms()); !strings.Contains(alarms, "the removed printer p keeps 0.2 MiB") {
+		t.Errorf("alarms: %s", alarms)
 	}
 }

@@ -584,7 +584,11 @@ type Chunk struct {
 	Upload []byte                 `protobuf:"bytes,1,opt,name=upload,proto3" json:"upload,omitempty"`
 	N      uint32                 `protobuf:"varint,2,opt,name=n,proto3" json:"n,omitempty"`
 	// The created job that the upload is for. Each chunk restarts the time that the job may wait. 0: none.
-	Job           uint64 `protobuf:"varint,3,opt,name=job,proto3" json:"job,omitempty"`
+	Job uint64 `protobuf:"varint,3,opt,name=job,proto3" json:"job,omitempty"`
+	// The printer whose share of the disk space the upload takes; empty: not known.
+	Printer string `protobuf:"bytes,4,opt,name=printer,proto3" json:"printer,omitempty"`
+	// Instead of bringing a piece, the command keeps an upload that waits for disk space from expiring.
+	KeepAlive     bool `protobuf:"varint,5,opt,name=keep_alive,json=keepAlive,proto3" json:"keep_alive,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -638,6 +642,20 @@ func (x *Chunk) GetJob() uint64 {
 		return x.Job
 	}
 	return 0
+}
+
+func (x *Chunk) GetPrinter() string {
+	if x != nil {
+		return x.Printer
+	}
+	return ""
+}
+
+func (x *Chunk) GetKeepAlive() bool {
+	if x != nil {
+		return x.KeepAlive
+	}
+	return false
 }
 
 // CreateJob makes a job whose document follows. The job is held until then.
@@ -3771,11 +3789,14 @@ const file_facts_proto_rawDesc = "" +
 	"\amessage\x18\x03 \x01(\tR\amessage\"2\n" +
 	"\x06Option\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value\"?\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"x\n" +
 	"\x05Chunk\x12\x16\n" +
 	"\x06upload\x18\x01 \x01(\fR\x06upload\x12\f\n" +
 	"\x01n\x18\x02 \x01(\rR\x01n\x12\x10\n" +
-	"\x03job\x18\x03 \x01(\x04R\x03job\"\xe2\x02\n" +
+	"\x03job\x18\x03 \x01(\x04R\x03job\x12\x18\n" +
+	"\aprinter\x18\x04 \x01(\tR\aprinter\x12\x1d\n" +
+	"\n" +
+	"keep_alive\x18\x05 \x01(\bR\tkeepAlive\"\xe2\x02\n" +
 	"\tCreateJob\x12\x18\n" +
 	"\aprinter\x18\x01 \x01(\tR\aprinter\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x16\n" +

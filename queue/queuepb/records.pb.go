@@ -3068,9 +3068,11 @@ type Upload struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// One for each chunk; length 0: not received yet.
-	Chunks        []*Extent `protobuf:"bytes,2,rep,name=chunks,proto3" json:"chunks,omitempty"`
-	Bytes         uint64    `protobuf:"varint,3,opt,name=bytes,proto3" json:"bytes,omitempty"`
-	Touched       int64     `protobuf:"varint,4,opt,name=touched,proto3" json:"touched,omitempty"`
+	Chunks  []*Extent `protobuf:"bytes,2,rep,name=chunks,proto3" json:"chunks,omitempty"`
+	Bytes   uint64    `protobuf:"varint,3,opt,name=bytes,proto3" json:"bytes,omitempty"`
+	Touched int64     `protobuf:"varint,4,opt,name=touched,proto3" json:"touched,omitempty"`
+	// See Chunk.printer.
+	Printer       string `protobuf:"bytes,5,opt,name=printer,proto3" json:"printer,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3131,6 +3133,13 @@ func (x *Upload) GetTouched() int64 {
 		return x.Touched
 	}
 	return 0
+}
+
+func (x *Upload) GetPrinter() string {
+	if x != nil {
+		return x.Printer
+	}
+	return ""
 }
 
 type Session struct {
@@ -4153,12 +4162,13 @@ const file_records_proto_rawDesc = "" +
 	"\bnext_seq\x18\x04 \x01(\x04R\anextSeq\"E\n" +
 	"\rRemovedDevice\x12\x1a\n" +
 	"\bidentity\x18\x01 \x01(\tR\bidentity\x12\x18\n" +
-	"\aattempt\x18\x02 \x01(\x04R\aattempt\"y\n" +
+	"\aattempt\x18\x02 \x01(\x04R\aattempt\"\x93\x01\n" +
 	"\x06Upload\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12/\n" +
 	"\x06chunks\x18\x02 \x03(\v2\x17.printq.queue.v1.ExtentR\x06chunks\x12\x14\n" +
 	"\x05bytes\x18\x03 \x01(\x04R\x05bytes\x12\x18\n" +
-	"\atouched\x18\x04 \x01(\x03R\atouched\"\xe7\x01\n" +
+	"\atouched\x18\x04 \x01(\x03R\atouched\x12\x18\n" +
+	"\aprinter\x18\x05 \x01(\tR\aprinter\"\xe7\x01\n" +
 	"\aSession\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x06R\x02id\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\x04R\x06member\x12\x14\n" +

@@ -10,6 +10,7 @@ import (
 
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
+	"printq/internal/ration"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
@@ -28,7 +29,7 @@ func (h *Handler) receive(ctx context.Context, body io.Reader, size int64, t *su
 			return intake.Digest(r, h.maxDocument)
 		}
 		if size < 0 || size > queue.MaxInline {
-			return h.node.Upload(ctx, r, h.maxDocument)
+			return h.node.Upload(ration.With(ctx, ration.Claim{Printer: t.to.Name}), r, h.maxDocument)
 		}
 		small, err := node.ReadFull(r, int(size))
 		if err != nil {

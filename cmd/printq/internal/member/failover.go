@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"printq/internal/ration"
 	"printq/node"
 )
 
@@ -56,23 +57,19 @@ type failoverPort struct {
 	protocol string
 	// mute says that the protocol cannot tell a client of a refusal. Other ports stay open if no member would do better.
 	mute    bool
-	printer string // of a mute port
+	printer func() string // the present name of a mute port's printer
 	listen  func() (net.Listener, error)
 	// serve returns net.ErrClosed when the listener was closed.
 	serve    func(context.Context, net.Listener) error
-	listener net.Listener // nil while the port is closed
-	blocked  bool         // the last attempt to open it failed
-}
-
-// A rationing is a shortage of disk space that leaves room for the small jobs of most printers.
-type rationing interface {
-	error
-	Spares(printer string) bool
+	listener net.Listener     // nil while the port is closed
+	socket   *net.TCPListener // under the listener; may be nil
+	draining bool             // the socket takes no more connections
+	blocked  bool             // the last attempt to open it failed
 }
 
 // outlasts reports whether the port stays open in spite of a hindrance.
 func (p *failoverPort) outlasts(cause error) bool {
-	if r, ok := errors.AsType[rationing](cause); ok && r.Spares(p.printer) {
+	if p.printer != nil && ration.Spares(cause, p.printer()) {
 		return true
 	}
 	return !p.mute && errors.Is(cause, node.ErrLeaderRefuses)
@@ -108,13 +105,16 @@ func (f *failoverPorts) run(ctx context.Context) error {
 	group, ctx := errgroup.WithContext(ctx)
 	every(ctx, probeInterval, func() {
 		cause := f.probe(ctx)
+		if errors.Is(cause, node.ErrDiskFull) {
+			f.drainBacklogs(ctx, cause)
+		}
 		if ctx.Err() != nil {
 			return // the servers shut down gracefully
 		}
 		var closed error
 		var blocked []string
 		for _, p := range f.ports {
-			if cause != nil && !p.outlasts(cause) {
+			if p.draining || cause != nil && !p.outlasts(cause) {
 				closed = cause
 				f.close(p, cause)
 			} else if err := f.open(ctx, group, p); err != nil {
@@ -127,6 +127,23 @@ func (f *failoverPorts) run(ctx context.Context) error {
 		f.closed, f.blocked = closed, blocked
 	})
 	return group.Wait()
+}
+
+// drainBacklogs lets the mute ports that are about to close accept what has connected. Closing resets the connections in the
+// backlog, whose senders may have written their jobs and left.
+func (f *failoverPorts) drainBacklogs(ctx context.Context, cause error) {
+	draining := false
+	for _, p := range f.ports {
+		if p.mute && p.listener != nil && p.socket != nil && !p.outlasts(cause) && ignoreHandshakes(p.socket) == nil {
+			p.draining, draining = true, true
+		}
+	}
+	if draining {
+		select {
+		case <-ctx.Done():
+		case <-time.After(probeInterval):
+		}
+	}
 }
 
 // open opens a port if it is closed, and serves it in group.
@@ -156,6 +173,6 @@ func (f *failoverPorts) close(p *failoverPort, cause error) {
 	if p.listener != nil {
 		f.logger.Warn("not listening until this member can commit jobs again", "for", p.protocol, "on", p.listener.Addr(), "error", cause)
 		_ = p.listener.Close()
-		p.listener = nil
+		p.listener, p.draining = nil, false
 	}
 }

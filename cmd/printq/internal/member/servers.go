@@ -114,13 +114,21 @@ func (m *Member) newFailoverPorts() error {
 		if addr == nil {
 			return
 		}
-		m.failover.add(&failoverPort{protocol: protocol, mute: rawPrinter != "", printer: rawPrinter, serve: serve, listen: func() (net.Listener, error) {
-			l, err := net.Listen("tcp", addr.String())
+		p := &failoverPort{protocol: protocol, mute: rawPrinter != "", serve: serve}
+		var config net.ListenConfig
+		if p.mute {
+			p.printer = func() string { return m.access.PrinterNamed(rawPrinter) }
+			config.SetMultipathTCP(false) // such a socket takes no filter
+		}
+		p.listen = func() (net.Listener, error) {
+			l, err := config.Listen(context.Background(), "tcp", addr.String())
 			if err != nil {
 				return nil, err
 			}
+			p.socket = l.(*net.TCPListener)
 			return proxy.Listen(l, m.proxies, silence, m.logger), nil
-		}})
+		}
+		m.failover.add(p)
 	}
 	add(m.ports.ipp, "ipp", "", proxySilence, m.http.Serve)
 	add(m.ports.ipps, "ipps", "", proxySilence, m.http.Serve)

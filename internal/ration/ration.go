@@ -1,0 +1,63 @@
+// Package ration has what the protocols and the node share about a shortage of disk space (R33): who a document is for, and how
+// a sender that cannot be refused waits.
+package ration
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"printq/node/consensus"
+	"printq/queue"
+)
+
+// A Claim says whose share of the space a document takes.
+type Claim struct {
+	Printer string
+	// Via is needed only for LPD and raw TCP.
+	Via queue.Via
+}
+
+type claimKey struct{}
+
+// With returns a context for the upload of a document.
+func With(ctx context.Context, c Claim) context.Context { return context.WithValue(ctx, claimKey{}, c) }
+
+// From returns the claim of a context, or the zero Claim, which gets no share.
+func From(ctx context.Context) Claim {
+	c, _ := ctx.Value(claimKey{}).(Claim)
+	return c
+}
+
+// Spares reports whether a member's hindrance is a shortage in which jobs for a printer are still accepted.
+func Spares(hindrance error, printer string) bool {
+	r, ok := errors.AsType[interface {
+		error
+		Spares(printer string) bool
+	}](hindrance)
+	return ok && r.Spares(printer)
+}
+
+// maxWait ends the wait of a document that may be larger than the disks.
+const maxWait = 24 * time.Hour
+
+// Await calls retry once a second while err is a refusal for lack of space, and returns the last result. It gives up after a day,
+// or when ctx ends.
+func Await(ctx context.Context, err error, retry func() error) error {
+	if !errors.Is(err, consensus.ErrDiskFull) {
+		return err
+	}
+	for began := time.Now(); storedNothing(err) && time.Since(began) < maxWait; err = retry() {
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(time.Second):
+		}
+	}
+	return err
+}
+
+// storedNothing includes what a retry meets when all waiting senders go on at once, or members restart with larger disks.
+func storedNothing(err error) bool {
+	return errors.Is(err, consensus.ErrDiskFull) || errors.Is(err, consensus.ErrFull) || errors.Is(err, consensus.ErrNoQuorum)
+}
