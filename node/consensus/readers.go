@@ -16,9 +16,9 @@ func (c *Core) noteContact() {
 }
 
 // keepsUp reports whether this member has all that a working leader has applied. That raft names a leader is not enough: a member
-// without a vote never gives up on its last one.
+// without a vote never gives up on its last one. Nor are other frames than a status: a leader still answers the reads of a removed member.
 func (c *Core) keepsUp() bool {
-	if c.leader == 0 || !c.receives(c.leader) {
+	if c.leader == 0 || !c.receives(c.leader) || c.ticks-c.peer(c.leader).heardAt > linkTicks {
 		return false
 	}
 	if h := c.healthOf(c.leader); h != nil && h.GetLeader() != c.leader {
