@@ -124,10 +124,13 @@ func (t *transition) find(id uint64) *job {
 		return j
 	}
 	raw := t.get(Finished, number(id))
-	if raw == nil {
+	if t.view == nil || t.broken != nil {
 		return nil
 	}
-	j := &job{record: record{stored: Finished, sum: recordSum(Finished, number(id), raw)}}
+	j := &job{record: record{stored: Finished}}
+	if j.sum, t.broken = t.checkEnded(id, raw); t.broken != nil || raw == nil {
+		return nil
+	}
 	if err := proto.Unmarshal(raw, &j.Job); err != nil {
 		t.broken = fmt.Errorf("record of job %d: %w", id, err)
 		return nil
@@ -136,6 +139,15 @@ func (t *transition) find(id uint64) *job {
 		j.printer = &printer{Printer: Printer{Name: j.Printer}} // it was removed
 	}
 	return j
+}
+
+// checkEnded returns the sum of an ended job's stored record, or an error if that is not the record that was written.
+func (s *State) checkEnded(id uint64, raw []byte) (sum uint64, err error) {
+	sum = recordSum(Finished, number(id), raw)
+	if f := s.ended.byID[id]; f != nil && f.sum != sum {
+		return 0, fmt.Errorf("state.db is damaged: the record of job %d is missing or has changed; check the disk, and replace this member", id)
+	}
+	return sum, nil
 }
 
 // liveJob returns a job that has not ended.
