@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -27,6 +28,9 @@ type boltStore struct {
 
 	summarized bool                  // the summary of usage has seen all stored lines
 	damage     atomic.Pointer[error] // the first that was found in the lines
+
+	writing sync.Mutex // guards failed
+	failed  error      // of the last update
 }
 
 var (
@@ -59,6 +63,7 @@ func openStore(path string) (*boltStore, error) {
 // renew makes durable what was read at open, before anything is built on it. If the last process ended because a sync
 // failed, the kernel may show a meta page that it will never write. The next commit would then reuse pages that the
 // meta page on the disk still points to. An empty commit writes the meta page again, in the other of its two places.
+// It must write no other page, so the checksum is out of date until summarize, which follows it.
 func (s *boltStore) renew() error {
 	if err := s.db.Update(func(*bbolt.Tx) error { return nil }); err != nil {
 		return fmt.Errorf("make state %q durable: %w", s.db.Path(), err)
@@ -70,6 +75,9 @@ func (s *boltStore) readHead(tx *bbolt.Tx) error {
 	b := tx.Bucket(raftBucket)
 	if b == nil {
 		return nil
+	}
+	if err := checkHead(tx, tx.ID()); err != nil {
+		return err
 	}
 	h := consensus.Head{Conf: new(raftpb.ConfState)}
 	base, err := decodePosition(b.Get(keyBase))
@@ -104,12 +112,17 @@ func (s *boltStore) Head() consensus.Head { return s.head }
 // Get returns the value of a key, or nil if there is none.
 func (s *boltStore) Get(bucket queue.Bucket, key []byte) (value []byte, err error) {
 	err = s.db.View(func(tx *bbolt.Tx) error {
-		if b := tx.Bucket([]byte(bucket)); b != nil {
-			value = bytes.Clone(b.Get(key))
-		}
+		value = bytes.Clone(valueOf(tx, []byte(bucket), key))
 		return nil
 	})
 	return value, err
+}
+
+func valueOf(tx *bbolt.Tx, bucket, key []byte) []byte {
+	if b := tx.Bucket(bucket); b != nil {
+		return b.Get(key)
+	}
+	return nil
 }
 
 // Each calls fn for every record of a bucket, in the order of the keys.
@@ -127,7 +140,7 @@ func (s *boltStore) Commit(b *consensus.Batch) error {
 	if err := s.summarize(); err != nil {
 		return err
 	}
-	err := s.db.Update(func(tx *bbolt.Tx) error {
+	err := s.update(func(tx *bbolt.Tx) error {
 		return errors.Join(putHead(tx, b.Head), putChanges(tx, b.Changes), putLines(tx, b.Lines, b.TrimLines))
 	})
 	if err != nil {

@@ -131,11 +131,14 @@ func TestStateIsDurableBeforeItIsBuiltOn(t *testing.T) {
 	if head, err := x.powerOff(); err != nil || head.Applied != x.head.Applied {
 		t.Errorf("power off after open: %v, %v; open had answered %v", head.Applied, err, x.head.Applied)
 	}
-	if err := s.Commit(bigBatch(5)); err != nil {
-		t.Fatal(err)
-	}
-	x.written(false)
-	if head, err := x.powerOff(); err != nil || head.Applied != x.head.Applied {
-		t.Errorf("power off in the next commit: %v, %v; open had answered %v", head.Applied, err, x.head.Applied)
+	for i, commit := range []func() error{s.summarize, func() error { return s.Commit(bigBatch(5)) }} {
+		if err := commit(); err != nil {
+			t.Fatal(err)
+		}
+		x.written(false)
+		if head, err := x.powerOff(); err != nil || head.Applied != x.head.Applied {
+			t.Errorf("power off in commit %d after open: %v, %v; open had answered %v", i+1, head.Applied, err, x.head.Applied)
+		}
+		x.disk = x.read() // the commit has ended
 	}
 }

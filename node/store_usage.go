@@ -83,7 +83,7 @@ const summarizeGroups = 16 << 10
 func (s *boltStore) summarize() error {
 	for !s.summarized {
 		var done bool
-		if err := s.db.Update(func(tx *bbolt.Tx) (err error) { done, err = summarizeSome(tx); return err }); err != nil {
+		if err := s.update(func(tx *bbolt.Tx) (err error) { done, err = summarizeSome(tx); return err }); err != nil {
 			return fmt.Errorf("summarize usage in %q: %w", s.db.Path(), err)
 		}
 		s.summarized = done
