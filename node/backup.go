@@ -17,19 +17,32 @@ import (
 )
 
 // Backup writes a snapshot that has everything which this member had applied before the call. [Restore] reads it.
+// It fails if the audit log is damaged, so that a sound backup is not replaced unnoticed.
 func (n *Node) Backup(ctx context.Context, w io.Writer) error {
-	var applied uint64
-	err := n.askUntil(ctx, func(c *consensus.Core) bool {
-		if applied == 0 {
-			applied = c.Applied().Index
-		}
-		return c.Stored().Index >= applied
-	})
-	if err != nil {
+	if err := n.awaitStored(ctx); err != nil {
 		return err
 	}
 	return n.serveChecked(ctx, w, func(copied *boltStore, state *queue.State) error {
 		return n.currentStore().noteDamage(copied.checkChainTo(ctx, state))
+	})
+}
+
+// BackupWithDamagedLog is Backup without the check of the audit log. Jobs and documents are still checked.
+func (n *Node) BackupWithDamagedLog(ctx context.Context, w io.Writer) error {
+	if err := n.awaitStored(ctx); err != nil {
+		return err
+	}
+	return n.serveSnapshot(ctx, w)
+}
+
+// awaitStored waits until the store has all that is applied now.
+func (n *Node) awaitStored(ctx context.Context) error {
+	var applied uint64
+	return n.askUntil(ctx, func(c *consensus.Core) bool {
+		if applied == 0 {
+			applied = c.Applied().Index
+		}
+		return c.Stored().Index >= applied
 	})
 }
 
@@ -83,7 +96,7 @@ func Verify(backup io.Reader) (Contents, error) {
 	}
 	if err = s.documents(func(*raftpb.Entry) error { return nil }); err == nil {
 		if err = s.store.checkChainTo(context.Background(), s.state); err != nil {
-			err = fmt.Errorf("%w; make a backup at another member: this one restores, but with that damage", err)
+			err = fmt.Errorf("%w; this backup restores all jobs, but keeps that damage: make one at another member if there is any", err)
 		}
 	}
 	return contentsOf(s.state), errors.Join(err, s.store.Close())

@@ -20,6 +20,8 @@ import (
 const (
 	// scrubEvery is the time between two checks of all stored lines.
 	scrubEvery = time.Hour
+	// repairEvery is the time between two attempts to repair damaged lines.
+	repairEvery = 10 * time.Second
 	// scrubLines are read in one transaction. In the background, scrubPause follows.
 	scrubLines = 1000
 	scrubPause = 50 * time.Millisecond
@@ -109,24 +111,28 @@ func (s *boltStore) noteDamage(err error) error {
 }
 
 // scrub checks the stored lines after a start or a snapshot, and then now and again. The alarm ends once the damaged lines are
-// no longer kept.
+// repaired or no longer kept.
 func (n *Node) scrub(ctx context.Context) {
 	var checked *boltStore
-	var at time.Time
-	var logged bool
+	var due time.Time
+	var logged *error
 	every(ctx, time.Second, func() {
-		if store := n.currentStore(); store != checked || time.Since(at) >= scrubEvery {
-			known := store.damage.Load()
-			if _, err := store.checkChain(ctx, scrubPause); err == nil {
-				store.damage.CompareAndSwap(known, nil)
-			}
-			checked, at = store, time.Now()
+		store := n.currentStore()
+		known := store.damage.Load()
+		if known != nil && known != logged {
+			n.logger.Error("the audit log on this member's disk is damaged", "error", n.lineDamage())
+		} else if store == checked && time.Now().Before(due) {
+			return
 		}
-		err := n.lineDamage()
-		if err != nil && !logged {
-			n.logger.Error("the audit log on this member's disk is damaged", "error", err)
+		if known != nil {
+			_ = n.repairLines(ctx, store, scrubPause) // the next batch reports a failed write
 		}
-		logged = err != nil
+		wait := repairEvery
+		if _, err := store.checkChain(ctx, scrubPause); err == nil {
+			store.damage.CompareAndSwap(known, nil)
+			wait = scrubEvery
+		}
+		checked, logged, due = store, known, time.Now().Add(wait)
 	})
 }
 
@@ -134,7 +140,8 @@ func (n *Node) scrub(ctx context.Context) {
 func (n *Node) lineDamage() error {
 	if store := n.currentStore(); store != nil {
 		if err := store.damage.Load(); err != nil {
-			return fmt.Errorf("%w, in %s of member %d, which makes no backups now: if it leads, run `printq leader transfer`; %s", *err, store.path, n.cfg.ID, n.wayOut())
+			return fmt.Errorf("%w, in %s of member %d: check the disk; until another member supplies a sound copy of those lines, "+
+				"a backup here needs `printq backup --allow-damaged-log`", *err, store.path, n.cfg.ID)
 		}
 	}
 	return nil

@@ -12,10 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"go.etcd.io/bbolt"
-
 	"printq/node/consensus"
-	"printq/queue"
 )
 
 func noError(t *testing.T, err error) {
@@ -36,18 +33,10 @@ func TestDamagedLineOfAnOlderRelease(t *testing.T) {
 		noError(t, err)
 		time.Sleep(2 * time.Second)
 		rewrite := func(old, text string) *bytes.Buffer {
-			noError(t, n.currentStore().db.Update(func(tx *bbolt.Tx) (err error) {
-				b, groups := tx.Bucket([]byte(queue.Lines)), map[uint64][]byte{}
-				err = b.ForEach(func(key, record []byte) error {
-					record, _ = cutChecksum(record)
-					groups[lineSeq(key)] = bytes.ReplaceAll(record, []byte(old), []byte(text))
-					return nil
-				})
-				for seq, record := range groups {
-					err = errors.Join(err, b.Put(lineKey(seq), record))
-				}
-				return err
-			}))
+			rewriteGroups(t, n.currentStore(), func(_ int, _, record []byte) []byte {
+				record, _ = cutChecksum(record)
+				return bytes.ReplaceAll(record, []byte(old), []byte(text))
+			})
 			backup := new(bytes.Buffer)
 			noError(t, n.serveSnapshot(t.Context(), backup))
 			return backup

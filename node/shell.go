@@ -171,11 +171,12 @@ const (
 	streamDocument  = 'd'
 	streamEntry     = 'e'
 	streamHealth    = 'h'
+	streamLines     = 'l'
 	streamQuestion  = '?' // package peer serves these apart from the others
 	streamSnapshot  = 's'
 )
 
-// ServeStream writes a snapshot, the bytes of a document, the certificate authority, this member's health or the answer to
+// ServeStream writes a snapshot, a document, lines, the certificate authority, this member's health or the answer to
 // a question. Only members get here.
 func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Writer) error {
 	select {
@@ -194,6 +195,8 @@ func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Wr
 		return n.serveDocument(header[1:], w)
 	case len(header) > 0 && header[0] == streamEntry:
 		return n.serveEntry(header[1:], w)
+	case len(header) > 0 && header[0] == streamLines:
+		return n.serveLines(header[1:], w)
 	case len(header) > 0 && header[0] == streamQuestion:
 		_, err := w.Write(n.answer(ctx, header[1:]))
 		return err

@@ -33,7 +33,7 @@ import (
 // is copied first, so that no transaction stays open for as long as the receiver takes. A pin does not outlast
 // Options.EraseWithin: the stream fails if it comes to a document that was erased.
 func (n *Node) serveSnapshot(ctx context.Context, w io.Writer) error {
-	// Damaged lines must not keep a member from catching up. It finds them by itself.
+	// Damaged lines must not keep a member from catching up. It repairs them by itself.
 	return n.serveChecked(ctx, w, func(*boltStore, *queue.State) error { return nil })
 }
 

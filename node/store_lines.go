@@ -119,12 +119,16 @@ func readGroup(b *bbolt.Bucket, key, record []byte) ([]queue.Line, error) {
 	if _, sum := cutChecksum(record); sum != nil {
 		return lines, nil
 	}
-	var previous queue.Line
-	_, record = seekBelow(b.Cursor(), lineSeq(key))
-	if before, _ := decodeLines(record); len(before) > 0 {
-		previous = before[len(before)-1]
+	return lines, consensus.CheckLines(lineBefore(b, lineSeq(key)), lines)
+}
+
+// lineBefore returns the last line of the group before a key. It is zero if there is none that can be read.
+func lineBefore(b *bbolt.Bucket, key uint64) queue.Line {
+	_, record := seekBelow(b.Cursor(), key)
+	if lines, _ := decodeLines(record); len(lines) > 0 {
+		return lines[len(lines)-1]
 	}
-	return lines, consensus.CheckLines(previous, lines)
+	return queue.Line{}
 }
 
 func decodeLines(record []byte) ([]queue.Line, error) {

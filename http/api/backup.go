@@ -14,6 +14,8 @@ const (
 type Backup struct {
 	// Recipients are the age public keys to encrypt the backup to. Empty: it is not encrypted.
 	Recipients []string `json:"recipients,omitempty"`
+	// AllowDamagedLog asks for a backup even if lines of the audit log are corrupt.
+	AllowDamagedLog bool `json:"allow_damaged_log,omitempty"`
 	Cause
 }
 

@@ -34,18 +34,61 @@ func TestDamagedFiles(t *testing.T) {
 		}
 	}
 
-	must(t, os.WriteFile(states[0], []byte(strings.ReplaceAll(read(t, states[0]), `"printer":"office"`, `"printer":"offica"`)), 0o600))
+	damageLines(t, m, "office")
 	c.Start(m)
 	c.Ready(ctx, m)
-	awaitAlarm(ctx, t, m, states[0])
+	if log := succeed(ctx, t, "log", "--server", firstAt(c, m)); !strings.Contains(log, `"printer":"office"`) || strings.Contains(log, "OFFICE") {
+		t.Errorf("the log from all members: %s", log)
+	}
 	awaitText(ctx, t, m.Output, "the audit log is damaged")
-	for _, args := range [][]string{{"log"}, {"backup", backup + "2"}} {
-		out := harness.Command(ctx, t, append(args, "--server", m.Dir)...)
-		if out.Code != 1 || !strings.Contains(out.Stderr, "the audit log is damaged") || strings.Contains(out.Stdout, "offica") {
-			t.Errorf("%s at the damaged member: %+v", args, out)
+	awaitText(ctx, t, m.Output, "replaced damaged lines")
+	harness.Until(ctx, t, "the alarm ends", func() bool { return !strings.Contains(alarms(ctx, m), "damaged") })
+	succeed(ctx, t, "backup", backup, "--server", m.Dir)
+	succeed(ctx, t, "backup", "verify", backup)
+}
+
+// damageLines changes the lines about a printer at a member that is down, and returns the file.
+func damageLines(t *testing.T, m *harness.Member, printer string) string {
+	states, _ := filepath.Glob(filepath.Join(m.Dir, "state-*.db"))
+	const field = `"printer":"`
+	must(t, os.WriteFile(states[0], []byte(strings.ReplaceAll(read(t, states[0]), field+printer, field+strings.ToUpper(printer))), 0o600))
+	return states[0]
+}
+
+func TestOnlyMemberSavesItsJobs(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 2*time.Minute)
+	c := harness.NewCluster(t)
+	c.Members = c.Members[:1]
+	m, backup, document := c.Members[0], filepath.Join(c.Dir, "backup"), filepath.Join(c.Dir, "chart.txt")
+	c.Start(m)
+	c.Ready(ctx, m)
+	c.Printer(ctx, "office", "")
+	must(t, os.WriteFile(document, []byte("text"), 0o600))
+	succeed(ctx, t, "submit", "--printer", "office", "--hold", document, "--server", m.Dir)
+	succeed(ctx, t, "backup", backup, "--server", m.Dir) // so the lines are in state.db
+	c.Kill(m)
+	state := damageLines(t, m, "office")
+	c.Start(m)
+	c.Ready(ctx, m)
+	awaitAlarm(ctx, t, m, state)
+	fails := func(text string, args ...string) {
+		t.Helper()
+		if out := harness.Command(ctx, t, args...); out.Code != 1 || !strings.Contains(out.Stderr, text) || strings.Contains(out.Stdout, "OFFICE") {
+			t.Errorf("%s: %+v", args, out)
 		}
 	}
-	if log := succeed(ctx, t, "log", "--server", firstAt(c, m)); !strings.Contains(log, `"printer":"office"`) || strings.Contains(log, "offica") {
-		t.Errorf("the log from all members: %s", log)
+	fails("the audit log is damaged", "log", "--server", m.Dir)
+	fails("--allow-damaged-log", "backup", backup, "--server", m.Dir)
+	succeed(ctx, t, "backup", backup, "--allow-damaged-log", "--server", m.Dir)
+	fails("restores all jobs", "backup", "verify", backup)
+
+	c.Kill(m)
+	must(t, os.RemoveAll(m.Dir))
+	succeed(ctx, t, "restore", backup, "--data", m.Dir)
+	c.Start(m)
+	c.Ready(ctx, m)
+	if jobs := succeed(ctx, t, "jobs", "--server", m.Dir); !strings.Contains(jobs, "chart.txt") {
+		t.Errorf("jobs after the restore: %s", jobs)
 	}
 }

@@ -33,6 +33,8 @@ var decided = []string{
 	"./integration/sim.Plan.Quantities",
 	"./node/consensus.(*Core).ClockOffset",
 	"./node.(*Node).Arriving",
+	"./http/api.Backup.AllowDamagedLog",
+	"./node.(*Node).BackupWithDamagedLog",
 	"./node.(*Node).CheckLines",
 	"./node.(*Node).FormerToken",
 	"./node.(*Node).LeftBehind",

@@ -41,7 +41,8 @@ func (h *Handler) backup(w *call.Response, r *nethttp.Request) error {
 		return fmt.Errorf("%w: this member is already sending a backup", node.ErrFull)
 	}
 	defer h.backingUp.Store(false)
-	if err := h.checkLines(r.Context()); err != nil {
+	write, err := h.backupSource(r.Context(), body.AllowDamagedLog)
+	if err != nil {
 		return err
 	}
 	header := backup.Header{Begun: time.Now().UTC(), Software: h.version}
@@ -59,18 +60,25 @@ func (h *Handler) backup(w *call.Response, r *nethttp.Request) error {
 	if err := w.Push(nil); err != nil { // copying the state may take longer than a client waits for the header
 		return err
 	}
-	return backup.Write(backupWriter{w}, header, recipients, func(w io.Writer) error { return h.backups.Backup(r.Context(), w) })
+	return backup.Write(backupWriter{w}, header, recipients, func(w io.Writer) error { return write(r.Context(), w) })
 }
 
-// checkLines looks for damage while the response can still tell of it. What Backup finds later breaks the connection.
-func (h *Handler) checkLines(ctx context.Context) error {
-	n, ok := h.backups.(interface{ CheckLines(context.Context) error })
-	if !ok {
-		return nil
+// backupSource returns the function that writes the snapshot. It looks for damage while the response can still tell of it. What
+// Backup finds later breaks the connection.
+func (h *Handler) backupSource(ctx context.Context, allowDamage bool) (func(context.Context, io.Writer) error, error) {
+	n, ok := h.backups.(interface {
+		CheckLines(context.Context) error
+		BackupWithDamagedLog(context.Context, io.Writer) error
+	})
+	switch {
+	case !ok:
+		return h.backups.Backup, nil
+	case allowDamage:
+		return n.BackupWithDamagedLog, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, 500*time.Millisecond)
 	defer cancel()
-	return n.CheckLines(ctx)
+	return h.backups.Backup, n.CheckLines(ctx)
 }
 
 // A backupWriter gives the client the whole WriteTimeout for each write, however long the member took to prepare it.

@@ -47,6 +47,7 @@ clients have to sign in anew after a restore.`,
 	}
 	c.Flags().StringArrayVarP(&request.Recipients, "recipient", "r", nil, "encrypt to the age public `KEY`; may be repeated")
 	c.Flags().StringArrayVarP(&keyFiles, "recipients-file", "R", nil, "encrypt to the age public keys in `FILE`, one on each line")
+	c.Flags().BoolVar(&request.AllowDamagedLog, "allow-damaged-log", false, "save the jobs even if lines of the audit log are corrupt")
 	a.CauseFlags(c, &request.Cause)
 	c.AddCommand(newBackupVerifyCmd(a))
 	return c
