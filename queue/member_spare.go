@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"time"
 
 	"printq/queue/queuepb"
@@ -38,11 +39,12 @@ func (t *transition) pinLeader(m *queuepb.PinLeader) error {
 	if m.Until > t.time+int64(MaxPin+time.Minute) { // the client's clock is not this one
 		return refuse("pin-too-long", MaxPin)
 	}
-	if m.Until <= t.time && t.pinned <= t.time {
+	now := cmp.Or(m.Now, t.time)
+	if m.Until <= now && t.pinned <= now {
 		return nil
 	}
 	t.pinned = m.Until
-	if m.Until <= t.time {
+	if m.Until <= now {
 		t.begin("leader-unpinned", "", 0)
 	} else {
 		t.begin("leader-pinned", "", 0)

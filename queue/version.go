@@ -146,6 +146,8 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Command.stop_site":     SiteVersion,
 	"printq.queue.v1.Command.observe_sites": SiteVersion,
 
+	"printq.queue.v1.PinLeader.now": PaperVersion,
+
 	"printq.queue.v1.Report.stalled_job": PaperVersion,
 	"printq.queue.v1.Chunk.printer":      PaperVersion,
 	"printq.queue.v1.Chunk.keep_alive":   PaperVersion,

@@ -3629,9 +3629,11 @@ func (x *RenewAuthority) GetCause() *Cause {
 
 // PinLeader keeps the members' roles as they are until a time, in Unix nanoseconds. A leader that dies is still succeeded.
 type PinLeader struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Until         int64                  `protobuf:"varint,1,opt,name=until,proto3" json:"until,omitempty"`
-	Cause         *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Until int64                  `protobuf:"varint,1,opt,name=until,proto3" json:"until,omitempty"`
+	Cause *Cause                 `protobuf:"bytes,2,opt,name=cause,proto3" json:"cause,omitempty"`
+	// The time that until was counted from; 0: the log's time, which may be ahead of the clocks.
+	Now           int64 `protobuf:"varint,3,opt,name=now,proto3" json:"now,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3678,6 +3680,13 @@ func (x *PinLeader) GetCause() *Cause {
 		return x.Cause
 	}
 	return nil
+}
+
+func (x *PinLeader) GetNow() int64 {
+	if x != nil {
+		return x.Now
+	}
+	return 0
 }
 
 // HoldVersion says whether the cluster version may be raised.
@@ -4044,10 +4053,11 @@ const file_facts_proto_rawDesc = "" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"V\n" +
 	"\x0eRenewAuthority\x12\x16\n" +
 	"\x06sha256\x18\x01 \x01(\fR\x06sha256\x12,\n" +
-	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"O\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"a\n" +
 	"\tPinLeader\x12\x14\n" +
 	"\x05until\x18\x01 \x01(\x03R\x05until\x12,\n" +
-	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\"O\n" +
+	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05cause\x12\x10\n" +
+	"\x03now\x18\x03 \x01(\x03R\x03now\"O\n" +
 	"\vHoldVersion\x12\x12\n" +
 	"\x04hold\x18\x01 \x01(\bR\x04hold\x12,\n" +
 	"\x05cause\x18\x02 \x01(\v2\x16.printq.queue.v1.CauseR\x05causeB\x16Z\x14printq/queue/queuepbb\x06proto3"

@@ -68,7 +68,12 @@ func (h *Handler) pinLeader(w *call.Response, r *nethttp.Request) error {
 			return err
 		}
 	}
-	c := &queuepb.Command{Body: &queuepb.Command_PinLeader{PinLeader: &queuepb.PinLeader{Until: h.membersTime().Add(lasts).UnixNano(), Cause: cause}}}
+	now := h.membersTime()
+	pin := &queuepb.PinLeader{Until: now.Add(lasts).UnixNano(), Cause: cause}
+	if h.node.Cluster().Version >= queue.PaperVersion {
+		pin.Now = now.UnixNano()
+	}
+	c := &queuepb.Command{Body: &queuepb.Command_PinLeader{PinLeader: pin}}
 	answer, err := h.Propose(r.Context(), c, nil)
 	if err != nil {
 		return err
