@@ -3,9 +3,11 @@ package printer
 import (
 	"context"
 	"errors"
+	"strings"
 	"syscall"
 	"time"
 
+	"printq/internal/clip"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/render/failure"
@@ -115,19 +117,27 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		if soon := now.Add(attendedRetry); (needsAttention(r.Err) || c.batchRunsOn()) && soon.Before(c.retry.until) {
 			c.retry.until = soon
 		}
-		c.setTrouble(reasonOf(r.Err), c.blame(r.Err)+r.Err.Error())
+		c.noteTrouble(r.Err)
 	}
 }
 
-// blame returns the words before an error whose cause may not be the device. A leader that hangs keeps its connection.
-func (c *Core) blame(err error) string {
-	if errors.Is(err, device.ErrUsed) && c.drive.Work != nil && c.session.token == (queue.Token{}) {
-		return "the previous leader may still be connected to it: if printq status names a member that hangs, restart that. Otherwise: "
+// deadConnection is the advice for a printer that serves one connection at a time. If a leader hangs or was cut off, its
+// connection stays open there, and no other host can end it.
+const deadConnection = ". If it is idle and shows no fault, it may be holding an old connection, such as the previous leader's: " +
+	"restart a member that hangs, if printq status names one, or else switch the printer off and on"
+
+// noteTrouble explains an error whose cause may not be the device.
+func (c *Core) noteTrouble(err error) {
+	reason, detail := reasonOf(err), err.Error()
+	if reason == reasonConnecting {
+		detail = c.options.place() + detail
 	}
-	if reasonOf(err) == reasonConnecting {
-		return c.options.place()
+	c.setTrouble(reason, detail)
+	occupied := errors.Is(err, device.ErrUsed) || errors.Is(err, syscall.ECONNREFUSED) && c.drive.Class != queue.Fenced && c.atPrinter()
+	if occupied && c.drive.Work != nil && strings.HasPrefix(c.drive.URI, "socket:") && !strings.HasSuffix(c.trouble.detail, deadConnection) {
+		// This replaces the detail about the broken connection, which has the same reason.
+		c.trouble.detail, c.renewed = clip.UTF8(detail, queue.MaxText-len(deadConnection))+deadConnection, true
 	}
-	return ""
 }
 
 // needsAttention reports whether the device itself says what it lacks, such as paper.
