@@ -22,7 +22,9 @@ func (n *Node) run(ctx context.Context, c *consensus.Core) error {
 		n.work.Go(func() { n.trimLines(serving) })
 	}
 	cluster := n.manifest.Cluster
-	c.Remember(n.dir.promises(cluster))
+	kept := n.dir.promises(cluster)
+	c.Remember(kept.GetPromises())
+	c.LearnMembers(kept.GetIntroduction())
 	n.work.Go(func() { n.keepPromises(background, cluster) })
 	n.work.Go(func() { n.writeBatches(background) })
 	n.work.Go(func() { n.watchDisk(background) })
@@ -45,7 +47,7 @@ func (n *Node) run(ctx context.Context, c *consensus.Core) error {
 	c.Close()
 	stop()
 	n.work.Wait()
-	n.writePromises(encodePromises(cluster, c.Promises()))
+	n.writePromises(encodePromises(cluster, c.Promises(), c.Introduction()))
 	return err
 }
 

@@ -3,17 +3,20 @@ package node
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
 
 	"printq/node/consensus"
 	"printq/node/nodepb"
+	"printq/queue"
 )
 
 const (
 	probeTimeout = 2500 * time.Millisecond // enough for TCP to repeat a lost SYN
 	maxProbes    = 512                     // at a time
+	maxTestReads = 16                      // documents in a self-test
 )
 
 // A prober is a Driver that can say what this member could print if it led. With any other, leadership does not follow the printers.
@@ -67,9 +70,23 @@ func (s shell) SelfTest(done func(passed bool)) {
 	n := s.n
 	n.work.Go(func() {
 		p, ok := n.driver.(prober)
-		passed := !ok || p.SelfTest(n.background)
+		passed := n.readsDocuments() && (!ok || p.SelfTest(n.background))
 		n.post(func(*consensus.Core) error { done(passed); return nil })
 	})
+}
+
+// readsDocuments reads documents that are being printed, and reports whether no read hangs. A damaged copy passes, since a
+// leader would fetch another.
+func (n *Node) readsDocuments() bool {
+	drives, err := read(n, func(c *consensus.Core) ([]queue.Drive, error) { return c.State().Drives(), nil })
+	drives = slices.DeleteFunc(drives, func(d queue.Drive) bool { return d.Work == nil })
+	for _, d := range drives[:min(len(drives), maxTestReads)] {
+		own := newDocumentReader(n.currentLog(), d.Work.Document)
+		if errors.Is(n.ownReads.verify(n.background, own, d.Work.SHA256), errReadHangs) {
+			return false
+		}
+	}
+	return err == nil
 }
 
 // watchSyncs tells the core how long the log's syncs take.

@@ -60,7 +60,7 @@ func (n *Node) quarantined() error {
 }
 
 // The file PROMISES holds a nodepb.Promises behind its CRC-32. It is not synced: without it a member notices fewer
-// rollbacks, and nothing else changes. A wrong promise would end a sound member, hence the checksum.
+// rollbacks, and must be introduced to new members again. A wrong promise would end a sound member, hence the checksum.
 const promisesFile = "PROMISES"
 
 // keepPromises writes what the others have promised: every second, and at once when one of them is gone, since that one
@@ -76,8 +76,10 @@ func (n *Node) keepPromises(ctx context.Context, cluster string) {
 		case <-tick.C:
 		case <-n.memberGone:
 		}
-		promises, err := read(n, func(c *consensus.Core) ([]*nodepb.Promise, error) { return c.Promises(), nil })
-		if b := encodePromises(cluster, promises); err == nil && !bytes.Equal(b, written) {
+		b, err := read(n, func(c *consensus.Core) ([]byte, error) {
+			return encodePromises(cluster, c.Promises(), c.Introduction()), nil
+		})
+		if err == nil && !bytes.Equal(b, written) {
 			n.writePromises(b)
 			written = b
 		}
@@ -95,13 +97,13 @@ func (n *Node) writePromises(b []byte) {
 	}
 }
 
-func encodePromises(cluster string, promises []*nodepb.Promise) []byte {
-	b, _ := proto.Marshal(&nodepb.Promises{Cluster: cluster, Promises: promises}) // the cluster's id is valid UTF-8
+func encodePromises(cluster string, promises []*nodepb.Promise, introduction *nodepb.Status) []byte {
+	b, _ := proto.Marshal(&nodepb.Promises{Cluster: cluster, Promises: promises, Introduction: introduction}) // the cluster's id is valid UTF-8
 	return append(binary.BigEndian.AppendUint32(nil, crc32.ChecksumIEEE(b)), b...)
 }
 
 // promises returns what the file holds, or nothing if it is missing, damaged or of another cluster.
-func (d *dir) promises(cluster string) []*nodepb.Promise {
+func (d *dir) promises(cluster string) *nodepb.Promises {
 	b, err := os.ReadFile(d.file(promisesFile))
 	if err != nil || len(b) < 4 || binary.BigEndian.Uint32(b) != crc32.ChecksumIEEE(b[4:]) {
 		return nil
@@ -110,5 +112,5 @@ func (d *dir) promises(cluster string) []*nodepb.Promise {
 	if proto.Unmarshal(b[4:], m) != nil || m.GetCluster() != cluster {
 		return nil
 	}
-	return m.GetPromises()
+	return m
 }

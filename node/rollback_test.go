@@ -14,9 +14,9 @@ func TestDamagedPromisesAreIgnored(t *testing.T) {
 		if err := os.WriteFile(d.file(promisesFile), content, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		return d.promises(cluster)
+		return d.promises(cluster).GetPromises()
 	}
-	b := encodePromises("c1", []*nodepb.Promise{{Member: 2, Term: 3, Index: 40}})
+	b := encodePromises("c1", []*nodepb.Promise{{Member: 2, Term: 3, Index: 40}}, nil)
 	if got := read(b, "c1"); len(got) != 1 || got[0].GetIndex() != 40 {
 		t.Fatalf("a sound file gives %v", got)
 	}

@@ -44,5 +44,22 @@ func (s *State) DrivesAlone(member uint64) bool {
 	return false
 }
 
+// longBatch is from how many labels on a batch may outlast the time that a handover waits for it.
+const longBatch = 10
+
+// RunsUncountedBatch reports whether a printer without a counter is printing a long batch, which a new leader would have to doubt.
+func (s *State) RunsUncountedBatch() bool {
+	for _, d := range s.devices {
+		if j := d.job; j != nil && j.countsLabels() {
+			drive := s.Drive(d.Id)
+			runs := drive.Work != nil && !drive.Stalled && !Blocking(drive.Reason)
+			if runs && drive.Class == Blind && j.pieces().in(uint32(drive.Work.Intended)) >= j.pieces().in(j.Printed)+longBatch {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // silentReasons are the other reasons that a leader gives a device without having heard from it.
 var silentReasons = []string{WaitsForSite, "timed-out", "waiting-for-member", "other"}

@@ -336,6 +336,8 @@ type Member struct {
 	Running bool `json:"running,omitempty"`
 	// CutOff says that the member runs, but cannot exchange messages with the leader.
 	CutOff bool `json:"cut_off,omitempty"`
+	// Unfit says that an alarm calls the member unfit to lead.
+	Unfit bool `json:"unfit,omitempty"`
 	// Lag is the number of log entries that the member is behind the leader, or -1 if that is not known.
 	Lag int64 `json:"lag"`
 	// Software is the version of the member's program, and KnowsVersion the newest cluster version that it knows. Both are what

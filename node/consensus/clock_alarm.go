@@ -19,7 +19,7 @@ func (c *Core) describeSkew() string {
 	case c.clock.doubt > 0:
 		return "the members' clocks disagree, and no majority says which is right: jobs whose time to live may be over wait until the clocks are set"
 	case !near(0, c.clock.correction):
-		return "this leader's clock is more than 10 s off the other members': set it"
+		return fmt.Sprintf("member %d has the wrong time: this leader's clock is more than 10 s off the other members': set it", c.id)
 	case len(off) > 0:
 		return fmt.Sprintf("the clock of member %s is more than 10 s off: set it", strings.Join(off, " and of member "))
 	}

@@ -80,6 +80,44 @@ func (w *world) confirmClocks() {
 	w.leader().must(&queuepb.Command{Body: &queuepb.Command_ConfirmClock{ConfirmClock: &queuepb.ConfirmClock{}}}, nil)
 }
 
+func TestClockAlarmsShowAtEveryMember(t *testing.T) {
+	w := clockWorld(t, 3)
+	w.setClocks(day)
+	w.seconds(10)
+	for _, m := range w.members {
+		if !m.alarmed("the clocks have jumped") {
+			t.Errorf("alarms of member %d: %q", m.id, m.core.Alarms())
+		}
+	}
+}
+
+func TestPinWhileTheLogIsAhead(t *testing.T) {
+	w := clockWorld(t, 3)
+	want := func(pinned bool, when string) {
+		t.Helper()
+		if w.leader().core.pinned() != pinned {
+			t.Errorf("%s: pinned is %v", when, !pinned)
+		}
+	}
+	w.pin(time.Hour)
+	w.setClocks(decade)
+	w.seconds(10)
+	w.confirmClocks()
+	w.setClocks(0)
+	w.seconds(20)
+	w.clockAlarm("ahead of the clocks")
+	w.pin(0)
+	want(false, "after unpinning")
+	w.pin(time.Minute)
+	want(true, "after pinning")
+	w.confirmClocks()
+	w.seconds(10)
+	w.logIsOnTime()
+	want(true, "after the log was set back")
+	w.seconds(50)
+	want(false, "after a minute")
+}
+
 func TestOneWrongClockPrintsNothingExpired(t *testing.T) {
 	for _, wrong := range []time.Duration{15 * time.Second, -15 * time.Second, day, -day, decade} {
 		for _, c := range []struct{ leads, thirdDown bool }{{true, false}, {true, true}, {false, false}, {false, true}} {

@@ -29,6 +29,7 @@ func (c *Core) Health() *nodepb.Health {
 	h := &nodepb.Health{Receives: filter(c.contacts(), c.receives), Leader: c.leader, Shortage: c.shortage(), Arrivals: new(c.stall.arrivals)}
 	h.SyncNanos, h.Untested = int64(c.pace.typical()), !c.selfTest.passed
 	h.Disk, h.Tight = c.space.disk, c.space.tightUntil != 0
+	h.LeaderAlarms = c.leaderAlarms()
 	if c.alarms.printers {
 		h.Unreached = c.unreached.detail
 	}

@@ -3,6 +3,7 @@ package consensus
 import (
 	"crypto/sha256"
 	"fmt"
+	"math/rand/v2"
 	"reflect"
 	"slices"
 	"testing"
@@ -186,6 +187,24 @@ func TestLeaderIsIntroduced(t *testing.T) {
 		return from == newcomer.id && to == away.id && !away.knows(from) || from == away.id && to == newcomer.id && !away.knows(to)
 	}
 	w.until("the member has caught up", func() bool { return away.core.applied.Index >= newcomer.core.applied.Index })
+}
+
+// A member that gets no entries hears of a newcomer, and restarts when nobody is left to tell it again.
+func TestIntroductionOutlastsARestart(t *testing.T) {
+	w, leader, starved, other := three(t)
+	w.lost = func(p packet) bool { return p.to == starved.id && p.kind != frameStatus }
+	newcomer := w.add(other.id)
+	w.until("it is introduced", func() bool { return starved.knows(newcomer.id) })
+	kept := starved.core.Introduction()
+	starved.kill(rand.New(rand.NewPCG(1, 1)))
+	if starved.start(); starved.knows(newcomer.id) {
+		t.Fatal("the member has stored the join")
+	}
+	if starved.core.LearnMembers(kept); !starved.knows(newcomer.id) || !starved.knows(leader.id) {
+		t.Fatalf("after the restart it knows %v", starved.known)
+	}
+	w.lost = nil
+	w.until("its own state lists the newcomer", func() bool { return starved.core.Introduction() == nil })
 }
 
 // A candidate may have the entry that removed a member, and not know that it is committed. The removed member tells it.

@@ -118,7 +118,7 @@ func (c *Core) noteStatus(from uint64, s *nodepb.Status) error {
 	if c.apart(from) {
 		return nil
 	}
-	c.learnMembers(s)
+	c.LearnMembers(s)
 	if p.answered && s.GetHistory().GetAnswers() == p.question {
 		if err := c.checkPromises(from, s.GetHistory().GetPromises()); err != nil {
 			return err
@@ -131,14 +131,14 @@ func (c *Core) noteStatus(from uint64, s *nodepb.Status) error {
 // told. A member that was away could not let a leader in that joined meanwhile, and without the leader it would never
 // apply the entry that lists it.
 type knownMembers struct {
-	changedAt uint64 // the entry that last changed the own records
-	toldAt    uint64 // what the other member had applied; 0: none has told any
+	changedAt uint64         // the entry that last changed the own records
+	told      *nodepb.Status // the other member's list, and what it had applied; nil: none has told any
 }
 
 // publishMembers tells the shell after the own records have changed.
 func (c *Core) publishMembers() {
 	c.known.changedAt = c.applied.Index
-	if c.applied.Index >= c.known.toldAt {
+	if c.applied.Index >= c.known.told.GetApplied() {
 		c.shell.Members(c.queue.Members())
 	}
 }
@@ -157,8 +157,18 @@ func (c *Core) introduceMembers(to uint64, s *nodepb.Status) {
 	}
 }
 
-func (c *Core) learnMembers(s *nodepb.Status) {
-	if len(s.GetMembers()) == 0 || s.GetApplied() <= max(c.applied.Index, c.known.toldAt) {
+// Introduction returns the list of members that this one was told and has not stored, or nil. The shell keeps it, and passes it to
+// LearnMembers after a restart: by then, the member that told it may be gone.
+func (c *Core) Introduction() *nodepb.Status {
+	if c.known.told.GetApplied() <= c.Stored().Index {
+		return nil
+	}
+	return c.known.told
+}
+
+// LearnMembers takes the list of members in a status, if it is newer than the known one.
+func (c *Core) LearnMembers(s *nodepb.Status) {
+	if len(s.GetMembers()) == 0 || s.GetApplied() <= max(c.applied.Index, c.known.told.GetApplied()) {
 		return
 	}
 	var told []*queue.Member
@@ -169,7 +179,7 @@ func (c *Core) learnMembers(s *nodepb.Status) {
 		}
 		told = append(told, m)
 	}
-	c.known.toldAt = s.GetApplied()
+	c.known.told = &nodepb.Status{Applied: s.GetApplied(), Members: s.GetMembers()}
 	c.shell.Members(told)
 }
 
@@ -215,7 +225,6 @@ func (c *Core) Alarms() (texts []string) {
 	if c.lead.active && refusesDocuments(c.shortage()) && (c.spaceHindrance() == nil || c.pinned()) && len(c.Others()) > 0 && len(c.heirs()) == 0 {
 		texts = append(texts, c.whyNoHeir())
 	}
-	texts = append(texts, c.clockAlarms()...)
 	for _, text := range []string{a.members, a.damaged} {
 		if text != "" {
 			texts = append(texts, text)

@@ -10,7 +10,7 @@ import (
 type Prober interface {
 	// Probe finds out whether devices can be reached from here, without using them.
 	Probe(targets []Target, done func([]*nodepb.Finding))
-	// SelfTest finds out whether pages can be rendered and stored. The shell reports a failure as a shortage, too.
+	// SelfTest finds out whether documents can be read, and pages rendered and stored. The shell reports a failure as a shortage, too.
 	SelfTest(done func(passed bool))
 }
 
@@ -69,7 +69,7 @@ type selfTest struct {
 }
 
 func showsOnlyAtWork(s nodepb.Health_Shortage) bool {
-	return s == nodepb.Health_PAGES || s == nodepb.Health_RENDERER
+	return s == nodepb.Health_PAGES || s == nodepb.Health_RENDERER || s == nodepb.Health_READS
 }
 
 // testSelf is called at every tick.

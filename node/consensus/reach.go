@@ -155,6 +155,10 @@ func (c *Core) conclude(heirs []uint64) {
 		c.noteUnreached(s.found[c.id][d])
 	}
 	heirs = c.reachMore(heirs, c.devices())
+	jobWaits := slices.ContainsFunc(c.gains(heirs...), func(d uint64) bool { return !s.standing[d].Idle })
+	if !jobWaits && c.queue.RunsUncountedBatch() {
+		return
+	}
 	most := 0
 	for _, id := range heirs {
 		most = max(most, len(c.gains(id)))

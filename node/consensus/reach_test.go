@@ -124,7 +124,7 @@ func TestNoPrinterIsTradedForAnother(t *testing.T) {
 	leader.miss("x")
 	a.miss("y")
 	b.miss("z")
-	if w.staysLeader(leader); !leader.alarmed("such as x") || !leader.alarmed("others lack printers that it reaches") {
+	if w.staysLeader(leader); !leader.alarmed("such as x") || !a.alarmed("others lack printers that it reaches") {
 		t.Errorf("alarms: %q", leader.core.Alarms())
 	}
 	if a.probed > 400 {
@@ -139,8 +139,11 @@ func TestPinnedLeaderWithoutPrintersAlarms(t *testing.T) {
 	w.pin(time.Hour)
 	leader.miss("x")
 	b.miss("x")
-	if w.staysLeader(leader); !a.alarmed("such as x") || !leader.alarmed("printq leader unpin") {
+	if w.staysLeader(leader); !a.alarmed("such as x") || !leader.alarmed("printq leader unpin") || !a.alarmed("printq leader unpin") {
 		t.Errorf("alarms: %q and %q", a.core.Alarms(), leader.core.Alarms())
+	}
+	if leader.core.Hindrance() == nil || a.core.Hindrance() != nil {
+		t.Errorf("hindrance of the leader: %v; of a fit member: %v", leader.core.Hindrance(), a.core.Hindrance())
 	}
 	w.pin(time.Millisecond)
 	w.movesTo(a, 20)
@@ -159,11 +162,16 @@ func TestFaultThatFollowsTheLeader(t *testing.T) {
 }
 
 func TestSharedShortageMovesNothing(t *testing.T) {
-	for _, set := range []func(*Core, bool){(*Core).SetPagesUnwritable, (*Core).SetNoRenderer} {
+	for _, set := range []func(*Core, bool){(*Core).SetPagesUnwritable, (*Core).SetNoRenderer, (*Core).SetReadHangs} {
 		w, leader, a, b := three(t)
 		a.failTest, b.failTest = func() { set(a.core, true) }, func() { set(b.core, true) }
 		set(leader.core, true)
 		w.staysLeader(leader)
+		for _, m := range w.members {
+			if err := m.core.Hindrance(); err != nil || !m.alarmed("no other member is fit") {
+				t.Errorf("member %d has the hindrance %v and the alarms %q", m.id, err, m.core.Alarms())
+			}
+		}
 		a.failTest = nil
 		set(a.core, false)
 		w.movesTo(a, 12)
@@ -184,7 +192,7 @@ func TestDeviceOfOneMember(t *testing.T) {
 		b.core.NoteSyncs(time.Millisecond)
 		a.core.NoteSyncs(time.Second)
 	}
-	if w.staysLeader(a); !a.alarmed("its disk syncs") {
+	if w.staysLeader(a); !a.alarmed("its disk syncs") || !b.alarmed("no other member drives") {
 		t.Errorf("alarms: %q", a.core.Alarms())
 	}
 }

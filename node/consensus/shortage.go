@@ -3,6 +3,7 @@ package consensus
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"printq/node/nodepb"
 	"printq/queue"
@@ -87,17 +88,17 @@ func (c *Core) relieve() {
 }
 
 // heirs returns the voters to which this leader would hand over because of its shortage. For printers, only a survey can tell.
-// A slow leader keeps the devices that no other member drives.
+// A slow leader still prints, so it keeps the devices that no other member drives, and lets batches end.
 func (c *Core) heirs() []uint64 {
 	own := c.shortage()
-	if own == nodepb.Health_NONE || own == nodepb.Health_PRINTERS || own == nodepb.Health_SLOW && c.queue.DrivesAlone(c.id) {
+	if own == nodepb.Health_NONE || own == nodepb.Health_PRINTERS || own == nodepb.Health_SLOW && (c.queue.DrivesAlone(c.id) || c.queue.RunsUncountedBatch()) {
 		return nil
 	}
 	return filter(c.eligible(), func(id uint64) bool {
 		if own == nodepb.Health_DISK && c.roomToAccept(id).any < 0 { // it has yet to get what is on its way
 			return false
 		}
-		if showsOnlyAtWork(own) && c.healthOf(id).GetUntested() {
+		if c.untested(id) {
 			return false
 		}
 		return c.fitToLead(id) || !relative(own) && c.shortageOf(id) == nodepb.Health_SLOW
@@ -147,7 +148,7 @@ func (c *Core) WouldHandBack(id uint64) bool {
 
 // Hindrance returns why this member cannot get a document committed, although there is a leader; nil: it can, or there is
 // none. The error is ErrNoQuorum if the member is cut off or entries do not pass, and ErrDiskFull or ErrOpenFiles if
-// documents are refused. A member that is otherwise unfit has a hindrance while a fit one leads.
+// documents are refused. A member that is otherwise unfit has a hindrance only while a fit one can take its clients.
 func (c *Core) Hindrance() error {
 	switch short := c.spaceHindrance(); {
 	case c.othersLeader() != 0:
@@ -166,65 +167,25 @@ func (c *Core) Hindrance() error {
 		return fmt.Errorf("%w: %w on the leader", ErrLeaderRefuses, shortageError(c.shortageOf(c.leader)))
 	case refusesDocuments(c.shortage()):
 		return fmt.Errorf("%w: this member refuses documents, and others accept them", shortageError(c.shortage()))
-	case c.WouldHandBack(c.id): // otherwise the others may be no better off, and some jobs still print
+	case c.WouldHandBack(c.id):
+		return errors.New(c.whyUnfit(c.id))
+	case c.shortage() != nodepb.Health_NONE && c.shortageOf(c.leader) != nodepb.Health_NONE && c.hasFitFollower():
 		return errors.New(c.whyUnfit(c.id))
 	}
 	return nil
 }
 
-// whyUnfit describes a member's shortage, unless that is one for which it refuses documents.
-func (c *Core) whyUnfit(id uint64) string {
-	const remedy = "although heartbeats do: check its network for an MTU mismatch, or a firewall that drops large packets"
-	switch c.shortageOf(id) {
-	case nodepb.Health_STALLED:
-		return fmt.Sprintf("member %d is unfit to lead: its log entries do not reach a majority, %s", id, remedy)
-	case nodepb.Health_STARVED:
-		return fmt.Sprintf("member %d is unfit to lead: the leader's log entries do not reach it, %s", id, remedy)
-	case nodepb.Health_PAGES:
-		return fmt.Sprintf("member %d is unfit to lead: it cannot write to pages/ in its data directory: check space, inodes and permissions", id)
-	case nodepb.Health_READS:
-		return fmt.Sprintf("member %d is unfit to lead: a read from its disk hangs: check the disk", id)
-	case nodepb.Health_RENDERER:
-		return fmt.Sprintf("member %d is unfit to lead: it cannot start a renderer: its own log says why", id)
-	case nodepb.Health_SLOW:
-		return fmt.Sprintf("member %d is unfit to lead: its disk syncs far more slowly than the others': check the disk", id)
-	case nodepb.Health_PRINTERS:
-		example := c.unreached.detail
-		if id != c.id {
-			example = c.healthOf(id).GetUnreached()
-		}
-		return fmt.Sprintf("member %d is unfit to lead: it cannot reach printers that other members reach, such as %s: check its firewall, DNS and limit of open files", id, example)
-	}
-	return ""
+// hasFitFollower reports whether another voter works with the leader, and is known to have no shortage.
+func (c *Core) hasFitFollower() bool {
+	return slices.ContainsFunc(c.conf.GetVoters(), func(id uint64) bool {
+		return id != c.id && id != c.leader && c.healthOf(id).GetLeader() == c.leader && c.linked(id, c.leader) &&
+			c.shortageOf(id) == nodepb.Health_NONE && !c.untested(id)
+	})
 }
 
-// unfitAlarms names the other members, too: a load balancer sends nobody to a member that is not ready.
-func (c *Core) unfitAlarms() (texts []string) {
-	if c.overdue() {
-		texts = append(texts, fmt.Sprintf("member %d leads, but has committed nothing for two minutes: check the members' disks and the links between them", c.id))
-	}
-	for _, id := range append(c.Others(), c.id) {
-		if text := c.whyUnfit(id); text != "" {
-			texts = append(texts, text)
-		}
-	}
-	if text := c.whyStays(); text != "" {
-		texts = append(texts, text)
-	}
-	return texts
-}
-
-// whyStays says what keeps this unfit leader from handing over, if somebody can change that.
-func (c *Core) whyStays() string {
-	switch obstacles := c.lead.survey.obstacles; {
-	case !c.lead.active || c.whyUnfit(c.id) == "" || c.alarms.stalled:
-	case c.pinned():
-		return fmt.Sprintf("member %d stays leader, because leadership is pinned: printq leader unpin", c.id)
-	case c.alarms.printers && len(obstacles) > 0:
-		return fmt.Sprintf("member %d stays leader, because others lack printers that it reaches, such as %s: to move anyway, run printq leader transfer",
-			c.id, c.queue.Drive(obstacles[0]).Printer)
-	}
-	return ""
+// untested reports whether a follower may share the leader's shortage without knowing it.
+func (c *Core) untested(id uint64) bool {
+	return showsOnlyAtWork(c.shortageOf(c.leader)) && c.healthOf(id).GetUntested()
 }
 
 func refusesDocuments(s nodepb.Health_Shortage) bool {

@@ -10,7 +10,8 @@ import (
 )
 
 func (w *world) pin(lasts time.Duration) {
-	w.leader().must(&queuepb.Command{Body: &queuepb.Command_PinLeader{PinLeader: &queuepb.PinLeader{Until: w.now.Wall.Add(lasts).UnixNano()}}}, nil)
+	pin := &queuepb.PinLeader{Until: w.now.Wall.Add(lasts).UnixNano(), Now: w.now.Wall.UnixNano()}
+	w.leader().must(&queuepb.Command{Body: &queuepb.Command_PinLeader{PinLeader: pin}}, nil)
 }
 
 // three returns the members of a cluster of three that has a printer and has settled.
@@ -144,7 +145,7 @@ func TestLeaderWithAFailingDiskHandsOver(t *testing.T) {
 		set(b.core, true)
 		w.staysLeader(b)
 		for _, m := range w.members {
-			if err, alarms := m.core.Hindrance(), m.core.Alarms(); err != nil || len(alarms) != 3 {
+			if err, alarms := m.core.Hindrance(), m.core.Alarms(); err != nil || len(alarms) != 4 {
 				t.Errorf("all are unfit, and member %d has the hindrance %v and the alarms %q", m.id, err, alarms)
 			}
 		}

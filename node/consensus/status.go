@@ -54,6 +54,8 @@ type MemberStatus struct {
 	Running bool
 	// It runs, but cannot exchange messages with the leader.
 	CutOff bool
+	// An alarm calls it unfit to lead.
+	Unfit bool
 	// It and this member do not work together, although they may be connected: see rule R14.
 	Apart bool
 	// It has been asked to leave, and still belongs to the cluster.
@@ -86,6 +88,7 @@ func (c *Core) Cluster() ClusterStatus {
 				ID: id, HTTP: m.GetHttp(), Peer: m.GetPeer(), Zone: m.GetZone(), Voter: c.votesThroughout(id),
 				Connected: id == c.id || c.responds(id), Leaving: m.GetLeaving(), Spare: m.GetSpare(), Replaces: m.GetReplaces(),
 				Apart: c.apart(id), Lag: c.lag(id, commit), Running: c.running(id), CutOff: c.cutOff(id), Software: software, KnowsVersion: knows,
+				Unfit: c.whyUnfit(id) != "",
 			})
 		}
 	}

@@ -544,8 +544,10 @@ type Health struct {
 	Unreached string `protobuf:"bytes,20,opt,name=unreached,proto3" json:"unreached,omitempty"`
 	// How long its syncs have taken lately; 0: not known.
 	SyncNanos int64 `protobuf:"varint,21,opt,name=sync_nanos,json=syncNanos,proto3" json:"sync_nanos,omitempty"`
-	// It has yet to show that it can render and store pages, which it does when the leader cannot.
+	// It has yet to show that it can read, render and store pages, which it does when the leader cannot.
 	Untested bool `protobuf:"varint,22,opt,name=untested,proto3" json:"untested,omitempty"`
+	// The alarms that only a leader can raise. Its followers repeat them.
+	LeaderAlarms []string `protobuf:"bytes,23,rep,name=leader_alarms,json=leaderAlarms,proto3" json:"leader_alarms,omitempty"`
 	// Missing if it was not measured, or its program is too old to tell.
 	Disk *Disk `protobuf:"bytes,30,opt,name=disk,proto3" json:"disk,omitempty"`
 	// It has found space short lately, and the disks are still near their limit.
@@ -631,6 +633,13 @@ func (x *Health) GetUntested() bool {
 		return x.Untested
 	}
 	return false
+}
+
+func (x *Health) GetLeaderAlarms() []string {
+	if x != nil {
+		return x.LeaderAlarms
+	}
+	return nil
 }
 
 func (x *Health) GetDisk() *Disk {
@@ -1130,9 +1139,11 @@ func (x *Promise) GetIndex() uint64 {
 
 // Promises are what a member keeps in its file PROMISES.
 type Promises struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Cluster       string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"`
-	Promises      []*Promise             `protobuf:"bytes,2,rep,name=promises,proto3" json:"promises,omitempty"`
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Cluster  string                 `protobuf:"bytes,1,opt,name=cluster,proto3" json:"cluster,omitempty"`
+	Promises []*Promise             `protobuf:"bytes,2,rep,name=promises,proto3" json:"promises,omitempty"`
+	// The members as another one has listed them, if that is newer than the own state. Only applied and members are set.
+	Introduction  *Status `protobuf:"bytes,3,opt,name=introduction,proto3" json:"introduction,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1177,6 +1188,13 @@ func (x *Promises) GetCluster() string {
 func (x *Promises) GetPromises() []*Promise {
 	if x != nil {
 		return x.Promises
+	}
+	return nil
+}
+
+func (x *Promises) GetIntroduction() *Status {
+	if x != nil {
+		return x.Introduction
 	}
 	return nil
 }
@@ -1714,7 +1732,7 @@ const file_node_proto_rawDesc = "" +
 	"\amembers\x18\x06 \x03(\fR\amembers\x121\n" +
 	"\ahistory\x18\a \x01(\v2\x17.printq.node.v1.HistoryR\ahistory\x12.\n" +
 	"\x06health\x18\b \x01(\v2\x16.printq.node.v1.HealthR\x06health\x12\x1a\n" +
-	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xc7\x03\n" +
+	"\bsoftware\x18\t \x01(\tR\bsoftware\"\xec\x03\n" +
 	"\x06Health\x12\x1a\n" +
 	"\breceives\x18\x01 \x03(\x04R\breceives\x12\x16\n" +
 	"\x06leader\x18\x02 \x01(\x04R\x06leader\x12;\n" +
@@ -1723,7 +1741,8 @@ const file_node_proto_rawDesc = "" +
 	"\tunreached\x18\x14 \x01(\tR\tunreached\x12\x1d\n" +
 	"\n" +
 	"sync_nanos\x18\x15 \x01(\x03R\tsyncNanos\x12\x1a\n" +
-	"\buntested\x18\x16 \x01(\bR\buntested\x12(\n" +
+	"\buntested\x18\x16 \x01(\bR\buntested\x12#\n" +
+	"\rleader_alarms\x18\x17 \x03(\tR\fleaderAlarms\x12(\n" +
 	"\x04disk\x18\x1e \x01(\v2\x14.printq.node.v1.DiskR\x04disk\x12\x14\n" +
 	"\x05tight\x18\x1f \x01(\bR\x05tight\"\x84\x01\n" +
 	"\bShortage\x12\b\n" +
@@ -1783,10 +1802,11 @@ const file_node_proto_rawDesc = "" +
 	"\x06member\x18\x01 \x01(\x04R\x06member\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\x04R\x04term\x12\x12\n" +
 	"\x04vote\x18\x03 \x01(\x04R\x04vote\x12\x14\n" +
-	"\x05index\x18\x04 \x01(\x04R\x05index\"Y\n" +
+	"\x05index\x18\x04 \x01(\x04R\x05index\"\x95\x01\n" +
 	"\bPromises\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x123\n" +
-	"\bpromises\x18\x02 \x03(\v2\x17.printq.node.v1.PromiseR\bpromises\"P\n" +
+	"\bpromises\x18\x02 \x03(\v2\x17.printq.node.v1.PromiseR\bpromises\x12:\n" +
+	"\fintroduction\x18\x03 \x01(\v2\x16.printq.node.v1.StatusR\fintroduction\"P\n" +
 	"\n" +
 	"Checkpoint\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\x04R\x05index\x12\x14\n" +
@@ -1875,13 +1895,14 @@ var file_node_proto_depIdxs = []int32{
 	3,  // 9: printq.node.v1.History.standing:type_name -> printq.node.v1.History.Standing
 	15, // 10: printq.node.v1.History.promises:type_name -> printq.node.v1.Promise
 	15, // 11: printq.node.v1.Promises.promises:type_name -> printq.node.v1.Promise
-	23, // 12: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
-	25, // 13: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
-	14, // [14:14] is the sub-list for method output_type
-	14, // [14:14] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	7,  // 12: printq.node.v1.Promises.introduction:type_name -> printq.node.v1.Status
+	23, // 13: printq.node.v1.DocumentRequest.extents:type_name -> printq.node.v1.Extent
+	25, // 14: printq.node.v1.Lines.lines:type_name -> printq.node.v1.Line
+	15, // [15:15] is the sub-list for method output_type
+	15, // [15:15] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_node_proto_init() }

@@ -160,7 +160,7 @@ const (
 	errUnborn errRefusal = "the member that is dialed is not part of a cluster yet"
 	// errStranger also stands for a member that was removed so long ago that its record is gone.
 	errStranger errRefusal = "the member that is dialed does not know the key of the one that dials: " +
-		"that one belongs to another cluster, or its data directory was emptied"
+		"that one belongs to another cluster, or its data directory was emptied, or it joined while the dialed one was away"
 )
 
 // examine returns who has said hello; nil: it probes. An errRefusal says why it is refused.

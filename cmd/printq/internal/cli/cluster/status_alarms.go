@@ -3,6 +3,7 @@ package cluster
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"printq/cmd/printq/internal/cli"
@@ -83,6 +84,9 @@ func (s *status) serverAlarms() (list []string) {
 	return list
 }
 
+// namesItsSubject matches the alarms that all members repeat about one of them. Naming those, too, would seem to blame them.
+var namesItsSubject = regexp.MustCompile(`^(member \d+ (is unfit|stays leader|leads,|has the wrong time)|the clock of member)`)
+
 // ownAlarms returns what the members say about themselves. They take turns, so that one with many alarms hides no other.
 func (s *status) ownAlarms(merge bool) (list []string) {
 	var texts []string
@@ -103,6 +107,10 @@ func (s *status) ownAlarms(merge bool) (list []string) {
 		}
 	}
 	for _, text := range texts {
+		if merge && namesItsSubject.MatchString(text) {
+			list = append(list, text)
+			continue
+		}
 		if merge {
 			list = append(list, membersNamed(owners[text])+": "+text)
 			continue

@@ -113,9 +113,13 @@ func (s *status) reserve() string {
 	v := s.Cluster
 	var voters int
 	var unheard []string
+	var unfit []uint64
 	for _, m := range v.Members {
 		if m.Voter {
 			voters++
+		}
+		if m.Voter && m.Unfit {
+			unfit = append(unfit, m.ID)
 		}
 		if m.Voter && isDown(v, m) {
 			unheard = append(unheard, m.HTTP)
@@ -130,6 +134,8 @@ func (s *status) reserve() string {
 		return fmt.Sprintf("too few members are up and connected: nothing prints without %d more", -v.Tolerates)
 	case v.Tolerates == 0:
 		return "none: if another member fails, nothing prints"
+	case len(unfit) > 0:
+		return fmt.Sprintf("%d more may fail without losing the quorum, but %s may be unable to print", v.Tolerates, membersNamed(unfit))
 	}
 	return fmt.Sprintf("%d more may fail, and printing goes on", v.Tolerates)
 }

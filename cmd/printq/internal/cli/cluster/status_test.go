@@ -79,3 +79,17 @@ func TestStatusFitsOnAScreen(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusBlamesOnlyTheUnfitMember(t *testing.T) {
+	s := &status{Cluster: &api.Cluster{ID: 2, Leader: 1, Tolerates: 1}}
+	for id := uint64(1); id <= 3; id++ {
+		s.Cluster.Members = append(s.Cluster.Members, api.Member{ID: id, Voter: true, Connected: true, Unfit: id == 1})
+		s.views = append(s.views, view{Cluster: &api.Cluster{ID: id, Alarms: []string{"member 1 is unfit to lead", "disk space is low"}}})
+	}
+	screen := s.render(screenRows)
+	for _, want := range []string{"ALARM    member 1 is unfit", "members 1, 2 and 3: disk space", "but member 1 may be unable to print"} {
+		if strings.Count(screen, want) != 1 {
+			t.Errorf("want %q once in\n%s", want, screen)
+		}
+	}
+}

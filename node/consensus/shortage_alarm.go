@@ -1,0 +1,79 @@
+package consensus
+
+import (
+	"fmt"
+
+	"printq/node/nodepb"
+)
+
+// whyUnfit describes a member's shortage, unless that is one for which it refuses documents.
+func (c *Core) whyUnfit(id uint64) string {
+	const remedy = "although heartbeats do: check its network for an MTU mismatch, or a firewall that drops large packets"
+	switch c.shortageOf(id) {
+	case nodepb.Health_STALLED:
+		return fmt.Sprintf("member %d is unfit to lead: its log entries do not reach a majority, %s", id, remedy)
+	case nodepb.Health_STARVED:
+		return fmt.Sprintf("member %d is unfit to lead: the leader's log entries do not reach it, %s", id, remedy)
+	case nodepb.Health_PAGES:
+		return fmt.Sprintf("member %d is unfit to lead: it cannot write to pages/ in its data directory: check space, inodes and permissions", id)
+	case nodepb.Health_READS:
+		return fmt.Sprintf("member %d is unfit to lead: a read from its disk hangs: check the disk", id)
+	case nodepb.Health_RENDERER:
+		return fmt.Sprintf("member %d is unfit to lead: it cannot start a renderer: its own log says why", id)
+	case nodepb.Health_SLOW:
+		return fmt.Sprintf("member %d is unfit to lead: its disk syncs far more slowly than the others': check the disk", id)
+	case nodepb.Health_PRINTERS:
+		example := c.unreached.detail
+		if id != c.id {
+			example = c.healthOf(id).GetUnreached()
+		}
+		return fmt.Sprintf("member %d is unfit to lead: it cannot reach printers that other members reach, such as %s: check its firewall, DNS and limit of open files", id, example)
+	}
+	return ""
+}
+
+// unfitAlarms are the same at all members: a load balancer sends nobody to a member that is not ready.
+func (c *Core) unfitAlarms() (texts []string) {
+	for _, id := range append(c.Others(), c.id) {
+		if text := c.whyUnfit(id); text != "" {
+			texts = append(texts, text)
+		}
+	}
+	if c.leader != 0 && c.leader != c.id {
+		return append(texts, c.healthOf(c.leader).GetLeaderAlarms()...)
+	}
+	return append(texts, c.leaderAlarms()...)
+}
+
+// leaderAlarms returns what this member knows only because it leads.
+func (c *Core) leaderAlarms() (texts []string) {
+	if c.overdue() {
+		texts = append(texts, fmt.Sprintf("member %d leads, but has committed nothing for two minutes: check the members' disks and the links between them", c.id))
+	}
+	if why := c.whyStays(); why != "" {
+		texts = append(texts, fmt.Sprintf("member %d stays leader, because %s", c.id, why))
+	}
+	return append(texts, c.clockAlarms()...)
+}
+
+// whyStays says what keeps this unfit leader from handing over.
+func (c *Core) whyStays() string {
+	const anyway = ": to move anyway, run printq leader transfer"
+	switch own, obstacles := c.shortage(), c.lead.survey.obstacles; {
+	case !c.lead.active || c.whyUnfit(c.id) == "" || c.alarms.stalled || len(c.Others()) == 0:
+	case c.pinned():
+		return "leadership is pinned: printq leader unpin"
+	case c.ticks < c.lead.asideUntil: // it is handing over
+	case own == nodepb.Health_PRINTERS && len(obstacles) > 0:
+		return "others lack printers that it reaches, such as " + c.queue.Drive(obstacles[0]).Printer + anyway
+	case own == nodepb.Health_PRINTERS && c.ticks < c.unreached.heldUntil:
+		return "its last handover did not help" + anyway
+	case own == nodepb.Health_SLOW && c.queue.DrivesAlone(c.id):
+		return "it has devices that no other member drives" + anyway
+	case relative(own) && c.queue.RunsUncountedBatch():
+		return "a handover would leave a running batch of labels in doubt"
+	case !c.hasFitFollower():
+		return "no other member is fit to take over"
+	}
+	return ""
+}
