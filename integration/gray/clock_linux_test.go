@@ -122,6 +122,8 @@ func TestWayBack(t *testing.T) {
 		}
 		c.keepsDeadlines(p)
 		c.alarm(c.first, "the log's time is 7 days ahead")
+		c.first.admin("leader pin | grep 'pinned until'")
+		c.first.admin("leader unpin | grep -v 'pinned until'")
 		c.began = time.Now()
 		c.first.admin("clock confirm")
 		c.awaitSetBack()

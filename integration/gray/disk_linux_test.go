@@ -33,16 +33,16 @@ func TestPagesUnwritable(t *testing.T) {
 	}
 }
 
-// delay makes a system call of the first member take longer: on the given files, or else on all.
-func (c *cluster) delay(call string, by time.Duration, files ...string) {
+// delay makes a system call of a member take longer: on the given files, or else on all.
+func (c *cluster) delay(h *host, call string, by time.Duration, files ...string) {
 	c.T.Helper()
 	need(c.T, "strace")
-	args := []string{"-f", "-p", fmt.Sprint(c.first.pid()), "-o", os.DevNull, "-e", call, "-e", fmt.Sprintf("inject=%s:delay_enter=%dms", call, by.Milliseconds())}
+	args := []string{"-f", "-p", fmt.Sprint(h.pid()), "-o", os.DevNull, "-e", call, "-e", fmt.Sprintf("inject=%s:delay_enter=%dms", call, by.Milliseconds())}
 	for _, file := range files {
 		args = append(args, "-P", file)
 	}
-	output := filepath.Join(c.Dir, "strace")
-	p, err := c.first.launcher.Start("strace", output, args...)
+	output := filepath.Join(c.Dir, fmt.Sprint("strace-", h.ID))
+	p, err := h.launcher.Start("strace", output, args...)
 	must(c.T, err)
 	c.T.Cleanup(p.Kill)
 	harness.Until(c.ctx, c.T, "strace has attached", func() bool {
@@ -79,17 +79,38 @@ func TestReadsHang(t *testing.T) {
 		c.post("/v1/printers/"+p.Name+"/pause", nil)
 		p.Submit(c.ctx, c.Cluster, 2)
 		c.restartLeader()
-		c.delay("pread64", time.Hour, c.first.files("log-*/*")...)
+		c.delay(c.first, "pread64", time.Hour, c.first.files("log-*/*")...)
 		c.post("/v1/printers/"+p.Name+"/resume", nil)
 		c.prints(p)
 		c.handedOver("a read from its disk hangs")
 	})
 }
 
+func TestReadsHangEverywhere(t *testing.T) {
+	scenario(t, func(c *cluster) {
+		c.ctx = harness.Within(c.T, 2*time.Minute)
+		p := c.labelPrinter()
+		c.post("/v1/printers/"+p.Name+"/pause", nil)
+		p.Submit(c.ctx, c.Cluster, 2)
+		applied := c.status(c.first).Commit
+		c.until("all have the job", func() bool { return min(c.status(c.hosts[1]).Applied, c.status(c.hosts[2]).Applied) >= applied })
+		c.stop(c.hosts...)
+		c.start(c.hosts...)
+		c.lead()
+		for _, h := range c.hosts {
+			c.delay(h, "pread64", time.Hour, h.files("log-*/*")...)
+		}
+		c.strayed.Store(0) // another member may have led after the start
+		c.post("/v1/printers/"+p.Name+"/resume", nil)
+		c.alarm(c.hosts[1], "member 1 stays leader, because no other member is fit")
+		c.stays(patience)
+	})
+}
+
 func TestSlowSyncs(t *testing.T) {
 	scenario(t, func(c *cluster) {
 		p := c.labelPrinter()
-		c.delay("fdatasync", 400*time.Millisecond)
+		c.delay(c.first, "fdatasync", 400*time.Millisecond)
 		c.until("the leader hands over", func() bool {
 			c.wanted(p, "")
 			return handovers(c.T, c.first.Member) > 0

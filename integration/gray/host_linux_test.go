@@ -21,6 +21,7 @@ type host struct {
 	ip       string
 	port     string // of the bridge
 	deaf     bool   // it accepts no new connection
+	unready  bool   // it leads, and rightly is not ready
 }
 
 // newHost connects a host to the cluster's bridge. Its data is in memory, so that other tests' syncs cause no election, and its

@@ -114,7 +114,7 @@ func TestMembersReachDifferentPrinters(t *testing.T) {
 			p.Submit(c.ctx, c.Cluster, 5)
 		}
 		c.alarm(c.first, "member 1 .*"+unreached)
-		c.alarm(c.first, "member 1 stays leader.*"+own[0].Name)
+		c.staysUnfit(own[0].Name)
 		shared.Printer.PaperIn()
 		c.prints(own[0], shared)
 		c.stays(patience / 2)
@@ -128,7 +128,7 @@ func TestPinnedLeader(t *testing.T) {
 		c.first.firewall("tcp dport 9100 reject with tcp reset")
 		p.Submit(c.ctx, c.Cluster, 2)
 		c.alarm(c.hosts[1], "member 1 .*"+unreached) // so the followers have probed
-		c.alarm(c.first, "member 1 stays leader.*pinned")
+		c.staysUnfit("pinned")
 		c.stays(patience / 2)
 		c.began = time.Now()
 		c.post("/v1/leader/pin", api.Pin{Lasts: "0s"})

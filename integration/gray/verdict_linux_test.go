@@ -77,6 +77,18 @@ func (c *cluster) handedOver(why string) {
 	}
 }
 
+// staysUnfit checks that all members say why the first host still leads, and that it is not ready.
+func (c *cluster) staysUnfit(why string) {
+	c.T.Helper()
+	for _, h := range c.hosts {
+		c.alarm(h, "member 1 stays leader.*"+why)
+	}
+	c.until("member 1 is not ready", func() bool { return c.first.Health(c.ctx) == http.StatusServiceUnavailable })
+	c.first.unready = true
+	c.hosts[1].admin("status --all | grep 'ALARM  *member 1 stays leader'")
+	c.hosts[1].admin("status | grep 'but member 1 may be unable to print'")
+}
+
 // stays checks that the first host still leads after some time, and that the others have sent no byte to a printer.
 func (c *cluster) stays(d time.Duration) {
 	c.T.Helper()
@@ -85,7 +97,9 @@ func (c *cluster) stays(d time.Duration) {
 		c.T.Fatalf("%d handovers, want none", n)
 	}
 	strayed := c.strayed.Load()
-	c.Ready(c.ctx, c.Members...)
+	if c.Ready(c.ctx, c.Members[1:]...); !c.first.unready {
+		c.Ready(c.ctx, c.first.Member)
+	}
 	c.checkUndisturbed()
 	if strayed > 0 {
 		c.T.Errorf("followers sent %d bytes to printers", strayed)
