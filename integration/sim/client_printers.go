@@ -39,7 +39,7 @@ func (c *clients) settings(i int, name string) *queuepb.Command {
 	case name == aliasName:
 		s.AliasOf = c.current(0)
 	}
-	if p.floodAt != 0 && i == 0 { // only the shortage may drop these documents
+	if p.FloodAt != 0 && i == 0 { // only the shortage may drop these documents
 		s.Keep = int64(time.Hour)
 	}
 	if name == followMe || name == p.Secure {

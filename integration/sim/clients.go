@@ -175,7 +175,11 @@ func (c *clients) upload(m *member, sub *submission) {
 		return
 	}
 	n := sub.missingChunks[0]
-	m.propose(&queuepb.Command{Body: &queuepb.Command_Chunk{Chunk: &queuepb.Chunk{Upload: sub.upload, N: n}}}, sub.chunk(n),
+	chunk := &queuepb.Chunk{Upload: sub.upload, N: n}
+	if c.w.flood != nil { // other plans send what older programs do
+		chunk.Printer = sub.printer
+	}
+	m.propose(&queuepb.Command{Body: &queuepb.Command_Chunk{Chunk: chunk}}, sub.chunk(n),
 		func(_ node.Answer, err error) {
 			if err != nil {
 				c.retry(sub)
@@ -218,6 +222,7 @@ func (c *clients) retry(sub *submission) {
 
 func (c *clients) answered(sub *submission, a node.Answer, err error) {
 	w := c.w
+	w.flood.checkAnswer(sub, err)
 	switch {
 	case err == nil:
 		c.acknowledged(sub, a)

@@ -108,7 +108,7 @@ func (w *World) countLateUnits(t *tray, r request, i printedUnit) {
 // Required returns everything that must occur in a long range of seeds: every kind of fault, every race and every
 // recovery. Rarer things are counted and shown only.
 func Required() []string {
-	all := slices.Concat(Races, defectsRequired())
+	all := slices.Concat(Races, defectsRequired(), []string{floodRefused, floodSpares, readerSentAway})
 	for k := firstFault + 1; k < lastFault; k++ {
 		all = append(all, "fault: "+k.String())
 	}

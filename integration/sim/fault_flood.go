@@ -5,49 +5,68 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
 	"time"
 
 	"printq/node"
 	"printq/queue/queuepb"
 )
 
-// A flood checks rule R33. Held jobs for the first printer come far faster than the disks are measured, and are then canceled. The plan's
-// own jobs are for other printers. With an odd seed, the first leader has more room than the others.
+// A flood checks rule R33. Held jobs for the first printer come far faster than the disks are measured, and are then canceled.
+// With an odd seed, the first leader has more room than the others.
 type flood struct {
 	w             *World
 	roomy         *member
 	jobs          []*submission
 	sent, refused int
+	hadRoom       []uint64 // the voters, when a majority of them last had room
 }
 
 const (
 	floodDisk  = 4 << 20
 	floodLimit = 2 << 20
 	floodLasts = 15 * time.Second
+
+	floodRefused = "flood refused"
+	floodSpares  = "job accepted beside a refused flood"
 )
 
+// WithFlood gives every fifth plan a flood, unless its defect already decides how full the disks are.
+func (p Plan) WithFlood() Plan {
+	if p.Seed%5 == 0 && (p.Defect == nil || p.Defect.Kind != ShortDisk) {
+		r := rand.New(rand.NewPCG(p.Seed, 0xf100d))
+		p.FloodAt = 4*time.Second + time.Duration(r.Int64N(int64(p.Length/3)))
+	}
+	return p
+}
+
 func (w *World) startFlood() {
-	if w.plan.floodAt == 0 {
+	if w.plan.FloodAt == 0 {
 		return
 	}
 	f := &flood{w: w}
-	w.after(w.plan.floodAt-2*time.Second, func() {
+	w.flood = f
+	w.after(w.plan.FloodAt-2*time.Second, func() {
 		if w.plan.Seed%2 == 1 {
 			f.roomy = w.leader()
 		}
 		f.measure()
 	})
 	for range 4 {
-		w.after(w.plan.floodAt, f.send)
+		w.after(w.plan.FloodAt, f.send)
 	}
-	w.after(w.plan.floodAt+floodLasts, f.checkOthers)
-	w.after(w.plan.floodAt+floodLasts+2*time.Second, f.cancel)
-	w.after(w.plan.Length-time.Second, f.checkFreed)
+	w.after(w.plan.FloodAt+floodLasts+2*time.Second, f.cancel)
+	if w.plan.floodAlone {
+		w.after(w.plan.FloodAt+floodLasts, f.checkOthers)
+		w.after(w.plan.Length-time.Second, f.checkFreed)
+	}
 }
 
 func (f *flood) free(m *member) int {
 	free := floodDisk
-	if m == f.roomy {
+	if m == f.roomy || f.w.healed {
 		free *= 4
 	}
 	for _, b := range m.disk.Files() {
@@ -58,21 +77,50 @@ func (f *flood) free(m *member) int {
 
 func (f *flood) measure() {
 	f.w.after(time.Second, f.measure)
+	hasRoom := func(id uint64) bool { return f.free(f.w.members[id-1]) >= floodLimit/2 }
+	if conf := f.w.committed.members.conf; conf.agreed(hasRoom) {
+		f.hadRoom = slices.Clone(conf.voters)
+	} else if len(f.jobs) > 0 && slices.Equal(conf.voters, f.hadRoom) { // new voters may have been full before
+		f.w.violated(14, "a flood fills the disks of a majority")
+	}
 	for _, m := range f.w.members {
 		if !m.up {
 			continue
 		}
-		free, applied := f.free(m), m.applied
-		if free < floodLimit/2 {
+		if f.w.plan.floodAlone && f.free(m) < floodLimit/2 {
 			f.w.violated(14, "a flood fills the disk of member %d", m.id)
 		}
+		f.report(m)
+	}
+}
+
+// report tells a member of its free space. As in production, it also learns of it when it starts.
+func (f *flood) report(m *member) {
+	if f != nil {
+		free, applied := max(0, f.free(m)), m.applied
 		m.inLoop(0, func() error { m.core.SetDisk(uint64(free), floodLimit, applied); return nil })
 	}
 }
 
+// checkAnswer checks that a printer with next to no jobs is not taken for a large consumer.
+func (f *flood) checkAnswer(sub *submission, err error) {
+	switch {
+	case f == nil || f.refused == 0 || f.w.now > f.w.plan.FloodAt+floodLasts:
+	case err == nil:
+		f.w.counts.add(floodSpares)
+	case strings.Contains(err.Error(), "used up its share") && f.usesLittle(sub.printer):
+		f.w.violated(14, "%s is refused because of another printer's flood: %v", sub.key, err)
+	}
+}
+
+func (f *flood) usesLittle(printer string) bool {
+	has := f.w.committed.state.Footprint(printer)
+	return has.Jobs+has.KeptJobs < 3 && has.Bytes+has.KeptBytes < 4<<10
+}
+
 func (f *flood) send() {
 	w, c := f.w, &f.w.clients
-	if w.now > w.plan.floodAt+floodLasts {
+	if w.now > w.plan.FloodAt+floodLasts {
 		return
 	}
 	f.sent++
@@ -91,6 +139,7 @@ func (f *flood) send() {
 				f.send()
 			case errors.Is(err, node.ErrDiskFull):
 				f.refused++
+				w.counts.add(floodRefused)
 				done(false)
 			default:
 				done(false)

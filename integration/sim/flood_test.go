@@ -9,12 +9,12 @@ import (
 
 // floodPlan has a flood at one printer, and plain jobs for another. In two of three plans, leadership moves or a member restarts meanwhile.
 func floodPlan(seed uint64) Plan {
-	p := Plan{Seed: seed, Members: 3 + 2*int(seed/6%2), Printers: 2, Version: queue.Version, Length: 36 * time.Second, floodAt: 8 * time.Second}
+	p := Plan{Seed: seed, Members: 3 + 2*int(seed/6%2), Printers: 2, Version: queue.Version, Length: 36 * time.Second, FloodAt: 8 * time.Second, floodAlone: true}
 	for i := range 20 {
 		p.Steps = append(p.Steps, Step{At: time.Duration(4+i) * time.Second, Kind: Submit, A: 1, B: 7 * i, C: 2})
 	}
 	if seed%3 != 0 {
-		p.Steps = append(p.Steps, Step{At: p.floodAt + 50*time.Millisecond, For: 8 * time.Second, Kind: []Kind{Kill, Transfer}[seed%3-1], A: int(seed / 3), C: 1})
+		p.Steps = append(p.Steps, Step{At: p.FloodAt + 50*time.Millisecond, For: 8 * time.Second, Kind: []Kind{Kill, Transfer}[seed%3-1], A: int(seed / 3), C: 1})
 	}
 	return p
 }

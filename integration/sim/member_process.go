@@ -152,6 +152,7 @@ func (m *member) start() {
 	m.reclaim()
 	m.erase(0)
 	m.watchFitness()
+	m.w.flood.report(m)
 	if m.w.mutant.ReplayDrives {
 		m.replayDrives()
 	}

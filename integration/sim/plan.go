@@ -44,6 +44,8 @@ type Plan struct {
 	AbsentAfter time.Duration `json:",omitempty"`
 	// Defect is a fault that does not heal; nil: none.
 	Defect *Defect `json:",omitempty"`
+	// FloodAt is when a flood of the first printer begins; 0: never.
+	FloodAt time.Duration `json:",omitempty"`
 	// InDoubt is the printers' in-doubt policy; empty means the default.
 	InDoubt string
 	// Version is the cluster version at the start; 0 means the first, which the leader soon raises.
@@ -59,7 +61,7 @@ type Plan struct {
 
 	script func(*World) // a test's own faults and checks; nil: none
 
-	floodAt time.Duration // see flood; 0: never
+	floodAlone bool // no fault is severe enough to excuse a refusal or a delay
 
 	careless bool // some answers count more than was sent
 	mixed    bool // the first tray reads only text

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"math/rand/v2"
-	"slices"
 	"time"
 )
 
@@ -64,9 +63,6 @@ func (p Plan) WithDefect() Plan {
 	}
 	if r.IntN(3) == 0 && !d.Shared { // so that no other fault deposes the leader, and all of the wait counts
 		d.At = p.Length + time.Duration(r.Int64N(int64(3*time.Second)))
-	}
-	if d.Kind == WrongClock && (p.Members < 3 || slices.ContainsFunc(p.Steps, func(s Step) bool { return s.Kind == RemoveMember })) {
-		d.Variant %= 2 // seconds, since the clock may be a majority by itself; fault_clock_far.go has that with days
 	}
 	p.Defect = d
 	return p

@@ -83,7 +83,7 @@ func runPlans(t *testing.T, all iter.Seq[Plan], enough int, required []string) {
 
 // plans returns the plans that the flags ask for, or else those of the first count seeds.
 func plans(t *testing.T, count uint64, focus ...Kind) iter.Seq[Plan] {
-	return plansBy(t, count, func(seed uint64) Plan { return PlanOf(seed, focus...).WithDefect() })
+	return plansBy(t, count, func(seed uint64) Plan { return PlanOf(seed, focus...).WithDefect().WithFlood() })
 }
 
 func plansBy(t *testing.T, count uint64, planOf func(seed uint64) Plan) iter.Seq[Plan] {

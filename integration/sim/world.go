@@ -41,6 +41,7 @@ type World struct {
 	successor        *successor               // nil unless the cluster was made of a backup
 	rollback         *rollback                // of one disk; nil: none
 	defect           defect
+	flood            *flood // nil: none
 	vigil            *vigil // non-nil during endure
 	unattended       bool   // there is no administrator
 	neglected        bool   // the administrator looks only after the members
@@ -205,6 +206,7 @@ func (w *World) run() {
 	w.after(time.Second, w.watchLearners)
 	w.startSites()
 	w.startFlood()
+	w.watchReaders(map[uint64]reader{})
 	if w.plan.script != nil {
 		w.plan.script(w)
 	}
