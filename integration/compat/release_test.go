@@ -70,6 +70,7 @@ func TestReleases(t *testing.T) {
 			t.Run("upgrade", func(t *testing.T) { testUpgrade(t, old) })
 			if r == releases[len(releases)-1] {
 				t.Run("results", func(t *testing.T) { testResults(t, old, current) })
+				t.Run("flood", func(t *testing.T) { testFlood(t, old) })
 			}
 			if r.version == 7 { // the last one that sends each page as one image
 				t.Run("half printed", func(t *testing.T) { testHalfPrinted(t, old) })
