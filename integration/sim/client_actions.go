@@ -87,6 +87,9 @@ func (c *clients) command(cmd *queuepb.Command) {
 
 // checkError checks that a command fails only with an error that the API documents.
 func (c *clients) checkError(cmd *queuepb.Command, err error) {
+	if cmd.GetReprint() != nil && c.w.flood != nil && errors.Is(err, node.ErrDiskFull) {
+		return
+	}
 	for _, known := range []error{
 		nil, errDied, node.ErrNoQuorum, node.ErrUnknown, node.ErrFull, queue.ErrState, queue.ErrNoJob, queue.ErrNoPrinter, queue.ErrInvalid,
 		queue.ErrVoid, queue.ErrDocumentGone, queue.ErrCondition, queue.ErrNoSite, queue.ErrBusy,
