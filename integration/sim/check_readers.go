@@ -14,6 +14,8 @@ type reader struct {
 	seq    uint64        // of its last line
 	waited time.Duration // since the next one was committed
 	away   bool
+	// A restart of the member ends the stream.
+	incarnation uint64
 }
 
 // watchReaders checks rule R34 with a reader at each member. A loop that stands still is noticed outside the core, so that time
@@ -23,11 +25,11 @@ func (w *World) watchReaders(readers map[uint64]reader) {
 	for _, m := range w.members {
 		r := readers[m.id]
 		switch away := m.up && m.core.LeftBehind() != nil; {
-		case away || !m.up || m.publishedSeq != r.seq || r.seq >= uint64(len(w.committed.lines)):
+		case away || !m.up || m.incarnation != r.incarnation || m.publishedSeq != r.seq || r.seq >= uint64(len(w.committed.lines)):
 			if away && !r.away {
 				w.counts.add(readerSentAway)
 			}
-			r = reader{seq: m.publishedSeq, away: away}
+			r = reader{seq: m.publishedSeq, incarnation: m.incarnation, away: away}
 		case !m.paused && w.now >= m.stalledUntil:
 			r.waited += readerInterval
 		}
