@@ -63,7 +63,10 @@ func (c *Core) takeForwarded(from uint64, m *nodepb.Forward) {
 			reason = nodepb.Refused_BUSY
 		case c.alarms.lowDisk && c.space.disk == nil && len(r.GetPayload()) > 0: // no reserve is known
 		default:
-			if detail = c.grantEncoded(r.GetCommand(), len(r.GetPayload())); detail != "" {
+			var redundant bool
+			if detail, redundant = c.grantEncoded(r.GetCommand(), len(r.GetPayload())); redundant {
+				continue
+			} else if detail != "" {
 				break
 			}
 			c.proposals.push(proposal{command: r.GetCommand(), payload: r.GetPayload()})

@@ -63,10 +63,11 @@ func (c *Core) overShare(x consumer, share int64) bool {
 type demand struct {
 	printer string // empty: not known
 	bytes   int64  // 0: the command is never refused for space
+	tick    uint64 // when a copy of the request was last let through
 }
 
 func (c *Core) demandOf(cmd *queuepb.Command, payload int) demand {
-	d := demand{bytes: int64(payload) + jobBytes}
+	d := demand{bytes: int64(payload) + jobBytes, tick: c.ticks}
 	switch b := cmd.GetBody().(type) {
 	case *queuepb.Command_Submit:
 		d.printer = b.Submit.GetPrinter()
@@ -163,13 +164,24 @@ func (c *Core) grant(cmd *queuepb.Command, payload int) (refusal string) {
 	return ""
 }
 
-// grantEncoded is grant for a command as queue.Encode made it.
-func (c *Core) grantEncoded(command []byte, payload int) (refusal string) {
+// grantEncoded is grant for a command as queue.Encode made it. A copy that closely follows another is redundant: a burst of them
+// would be stored under one grant.
+func (c *Core) grantEncoded(command []byte, payload int) (refusal string, redundant bool) {
 	var batch queuepb.Batch
 	if c.space.disk == nil || proto.Unmarshal(command, &batch) != nil || len(batch.Commands) != 1 {
-		return ""
+		return "", false
 	}
-	return c.grant(batch.Commands[0], payload)
+	c.forgetGrants()
+	cmd := batch.Commands[0]
+	id := requestID{cmd.GetSession(), cmd.GetSeq()}
+	if d, ok := c.space.granted.requests[id]; ok {
+		if c.ticks-d.tick < resendTicks/2 {
+			return "", true
+		}
+		d.tick = c.ticks
+		c.space.granted.requests[id] = d
+	}
+	return c.grant(cmd, payload), false
 }
 
 // noRoom returns the error for a request that the leader has refused. If it was sent before, that copy may still take effect.
