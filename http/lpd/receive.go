@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"printq/http/internal/wire"
 	"printq/http/tcpserver"
@@ -18,6 +19,7 @@ type job struct {
 	control  *control // nil if it has not arrived
 	files    map[string]*tcpserver.Document
 	inMemory int64 // bytes of files
+	firstTry time.Time
 }
 
 func (j *job) empty() bool { return j.control == nil && len(j.files) == 0 }
@@ -101,6 +103,7 @@ func (n *session) receiveFile(ctx context.Context, j *job, f file) error {
 	var noSpace error
 	if j.empty() {
 		noSpace = n.checkSpace()
+		j.firstTry = n.refused.firstTry(refusedJob{n.Host(), n.printer, f.name}, noSpace != nil, n.options.RepeatWindow)
 	}
 	if f.code == subControl {
 		return cmp.Or(n.receiveControl(j, f), noSpace)

@@ -182,3 +182,30 @@ func TestGivenUpAndSentToAnotherMember(t *testing.T) {
 		t.Errorf("%d jobs, want 1", n.Count())
 	}
 }
+
+func TestSentAgainAfterAShortage(t *testing.T) {
+	n := tcpservertest.New("labels")
+	addr, _ := serve(t, n, nil)
+	c := dial(t, addr)
+	c.label(7, "x")
+	c.vanish()
+
+	n.Fail("Ready", node.ErrDiskFull)
+	c = dial(t, addr)
+	c.begin("labels")
+	if octet := c.file(2, "cfA007host", labelControl(7)); octet != 1 {
+		t.Fatalf("the control file is answered with %d", octet)
+	}
+	j, err := n.Job(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.Age(1, 10*time.Minute-time.Since(time.Unix(0, j.Submitted.Time))) // its window ends now
+	n.Fail("Ready", nil)
+
+	c = dial(t, addr)
+	c.label(7, "x")
+	if c.end(); n.Count() != 1 {
+		t.Errorf("%d jobs", n.Count())
+	}
+}

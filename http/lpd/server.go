@@ -18,6 +18,7 @@ type Server struct {
 	ready   readyNode    // nil if the node cannot tell
 	waiting atomic.Int64 // bytes of documents in memory that wait for the rest of their jobs
 	sent    acknowledged
+	refused refusals
 }
 
 // New returns a server that is not serving yet.
@@ -26,7 +27,7 @@ func New(o Options) (*Server, error) {
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	return &Server{options: o, ready: ready}, nil
+	return &Server{options: o, ready: ready, refused: refusals{jobs: map[refusedJob]refusedTimes{}}}, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Jobs in progress then have Options.DrainTimeout to finish. If the

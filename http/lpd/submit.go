@@ -33,6 +33,7 @@ type committed struct {
 func (n *session) submit(ctx context.Context, j *job) (*committed, error) {
 	id := identify(n.Host(), n.printer, j)
 	r := n.sent.next(id, n.options.RepeatWindow)
+	r.firstTry = j.firstTry
 	var first uint64
 	var refused error // one unreadable file keeps all from printing
 	for _, p := range j.control.prints {
@@ -57,6 +58,8 @@ func (n *session) submit(ctx context.Context, j *job) (*committed, error) {
 type round struct {
 	number int
 	fixed  bool // the number is certain, because a file of the job has been submitted
+	// When the client began to send the job this time.
+	firstTry time.Time
 }
 
 // submitFile submits a file, and finds the round of the job unless it is fixed already. If the job of a round is older
@@ -68,7 +71,7 @@ func (n *session) submitFile(ctx context.Context, of tcpserver.Job, doc *tcpserv
 		}
 		of.Request.Excuse = func(refusal error) error { return n.ifUsed(ctx, of.Key, refusal) }
 		a, err := tcpserver.Submit(ctx, n.options.Node, of, doc, n.options.CommitTimeout)
-		if err == nil && a.Repeated && !r.fixed && !n.mayBeRetried(ctx, a.Job) {
+		if err == nil && a.Repeated && !r.fixed && !n.mayBeRetried(ctx, a.Job, r.firstTry) {
 			continue
 		}
 		r.fixed = r.fixed || err == nil
@@ -86,10 +89,10 @@ func (n *session) ifUsed(ctx context.Context, key string, refusal error) error {
 	return intake.IfUsed(n.options.Node, access.From(ctx).Name, key, refusal)
 }
 
-// mayBeRetried reports whether the job was submitted within the repeat window, and its client may lack the acknowledgement.
-func (n *session) mayBeRetried(ctx context.Context, id uint64) bool {
+// mayBeRetried reports whether the job was submitted within the repeat window before a try, and its client may lack the acknowledgement.
+func (n *session) mayBeRetried(ctx context.Context, id uint64, try time.Time) bool {
 	j, err := n.options.Node.Job(id)
-	if err != nil || time.Since(time.Unix(0, j.GetSubmitted().GetTime())) >= n.options.RepeatWindow {
+	if err != nil || try.Sub(time.Unix(0, j.GetSubmitted().GetTime())) >= n.options.RepeatWindow {
 		return false
 	}
 	return !recordsReceipt(j) || !intake.AwaitJob(ctx, n.options.Node.Job, id, receiptWait, (*node.JobStatus).GetAcknowledged)
