@@ -45,7 +45,6 @@ func (m *member) whyStay(heir *member) string {
 		if !heir.reachesAllOf(m) && !slices.ContainsFunc(m.w.trays, booted) || m.reachesAllOf(heir) {
 			return "that does not reach all of its printers and more"
 		}
-	case heir.has(HangingReads) && heir.symptoms.hungAt == 0: // nobody can know before it has led
 	case heir.defective():
 		return "that is just as unfit"
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"time"
 
@@ -21,7 +20,6 @@ type flood struct {
 	roomy         *member
 	jobs          []*submission
 	sent, refused int
-	hadRoom       []uint64 // the voters, when a majority of them last had room
 }
 
 const (
@@ -78,9 +76,7 @@ func (f *flood) free(m *member) int {
 func (f *flood) measure() {
 	f.w.after(time.Second, f.measure)
 	hasRoom := func(id uint64) bool { return f.free(f.w.members[id-1]) >= floodLimit/2 }
-	if conf := f.w.committed.members.conf; conf.agreed(hasRoom) {
-		f.hadRoom = slices.Clone(conf.voters)
-	} else if len(f.jobs) > 0 && slices.Equal(conf.voters, f.hadRoom) { // new voters may have been full before
+	if len(f.jobs) > 0 && !f.w.committed.members.conf.agreed(hasRoom) {
 		f.w.violated(14, "a flood fills the disks of a majority")
 	}
 	for _, m := range f.w.members {

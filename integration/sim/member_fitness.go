@@ -75,7 +75,7 @@ func (p prober) Probe(targets []consensus.Target, done func([]*nodepb.Finding)) 
 func (p prober) SelfTest(done func(passed bool)) {
 	p.inLoop(p.w.between(10*time.Millisecond, 3*time.Second), func() error {
 		p.symptoms.unmade = p.has(NoPages) || p.has(NoRenderer)
-		done(!p.symptoms.unmade)
+		done(!p.symptoms.unmade && !p.has(HangingReads))
 		return nil
 	})
 }

@@ -75,10 +75,10 @@ func (c *Core) watchLearners() {
 	l.committedBefore, l.committed = l.committed, c.raft.BasicStatus().GetCommit()
 }
 
-// caughtUp reports whether a learner is ready to vote.
+// caughtUp reports whether a learner is ready to vote. One whose disk is nearly full would soon exit, and be missed.
 func (c *Core) caughtUp(id uint64) bool {
 	since, keepsUp := c.lead.keepsUp[id]
-	return keepsUp && c.ticks-since >= keepUpTicks
+	return keepsUp && c.ticks-since >= keepUpTicks && c.roomToStore(id).shared >= 0
 }
 
 // hears reports whether a member is up. It answers a leader's heartbeats, and so is never silent for long.

@@ -92,6 +92,10 @@ func (c *Core) SetDisk(free, low, applied uint64) {
 		}
 	}
 	c.space.disk = &nodepb.Disk{Free: int64(min(free, unlimited)) - storedPerLineByte*int64(unwritten), Low: int64(min(low, unlimited)), Applied: applied}
+	for _, f := range c.queue.Footprints() {
+		c.space.disk.Used += weight(f)
+	}
+	c.space.disk.Used -= c.space.growth.after(applied)
 	c.judgeDisk()
 }
 
@@ -121,9 +125,19 @@ func (r room) less(bytes int64) room {
 
 // roomOn returns the room on a disk. The reserve ends at two thirds of its limit, or of atMost.
 func (c *Core) roomOn(d *nodepb.Disk, atMost int64) room {
-	free := d.Free - c.space.growth.after(d.Applied) - c.space.granted.bytes - cancelBytes*int64(c.queue.Live())
+	free := d.Free - c.grownSince(d) - c.space.granted.bytes - cancelBytes*int64(c.queue.Live())
 	low := min(d.Low, atMost)
 	return room{free - d.Low - min(d.Low, ampleBytes)/4, free - d.Low, free - low/6*5, free - low/3*2}
+}
+
+// grownSince returns what a disk has to store beyond its report. The growth misses what came before a restart or in a snapshot,
+// so a member that lags also lacks what its jobs take less than this member's.
+func (c *Core) grownSince(d *nodepb.Disk) int64 {
+	grown := c.space.growth.after(d.Applied)
+	if own := c.space.disk; d.Applied < own.GetApplied() {
+		return max(grown, own.Used-d.Used+c.space.growth.after(own.Applied))
+	}
+	return grown
 }
 
 func (c *Core) diskOf(id uint64) *nodepb.Disk {
@@ -156,16 +170,26 @@ func (c *Core) roomToStore(id uint64) room {
 	return r
 }
 
-// majorityRoom returns the room that a majority of the voters has. Those that store nothing now do not count.
+// majorityRoom returns the room that a majority of the voters has. Those that store nothing now count only if the
+// majority needs them, with the room that they last reported: they will have to store what is accepted meanwhile.
 func (c *Core) majorityRoom() room {
 	var buffers [4][7]int64 // this runs for each job
 	easy, all, admitted, shared := buffers[0][:0], buffers[1][:0], buffers[2][:0], buffers[3][:0]
 	voters := c.conf.GetVoters()
+	add := func(r room) {
+		easy, all = append(easy, r.easy), append(all, r.any)
+		admitted, shared = append(admitted, r.admitted), append(shared, r.shared)
+	}
 	for _, id := range voters {
 		if id == c.id || c.stores(id) {
-			r := c.roomToStore(id)
-			easy, all = append(easy, r.easy), append(all, r.any)
-			admitted, shared = append(admitted, r.admitted), append(shared, r.shared)
+			add(c.roomToStore(id))
+		}
+	}
+	if len(all) <= len(voters)/2 {
+		for _, id := range voters {
+			if id != c.id && !c.stores(id) && c.peer(id).health.GetDisk() != nil {
+				add(c.roomOn(c.peer(id).health.GetDisk(), ampleBytes))
+			}
 		}
 	}
 	ofMajority := func(bytes []int64) int64 {

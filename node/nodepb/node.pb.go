@@ -658,10 +658,12 @@ func (x *Health) GetTight() bool {
 
 // Disk says how many bytes were free after an entry was applied, and below how many space is low.
 type Disk struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Free          int64                  `protobuf:"varint,1,opt,name=free,proto3" json:"free,omitempty"`
-	Low           int64                  `protobuf:"varint,2,opt,name=low,proto3" json:"low,omitempty"`
-	Applied       uint64                 `protobuf:"varint,3,opt,name=applied,proto3" json:"applied,omitempty"`
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Free    int64                  `protobuf:"varint,1,opt,name=free,proto3" json:"free,omitempty"`
+	Low     int64                  `protobuf:"varint,2,opt,name=low,proto3" json:"low,omitempty"`
+	Applied uint64                 `protobuf:"varint,3,opt,name=applied,proto3" json:"applied,omitempty"`
+	// The bytes that the member's jobs took then, with their documents.
+	Used          int64 `protobuf:"varint,4,opt,name=used,proto3" json:"used,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -713,6 +715,13 @@ func (x *Disk) GetLow() int64 {
 func (x *Disk) GetApplied() uint64 {
 	if x != nil {
 		return x.Applied
+	}
+	return 0
+}
+
+func (x *Disk) GetUsed() int64 {
+	if x != nil {
+		return x.Used
 	}
 	return 0
 }
@@ -1757,11 +1766,12 @@ const file_node_proto_rawDesc = "" +
 	"\bRENDERER\x10\a\x12\b\n" +
 	"\x04SLOW\x10\b\x12\f\n" +
 	"\bPRINTERS\x10\tB\v\n" +
-	"\t_arrivals\"F\n" +
+	"\t_arrivals\"Z\n" +
 	"\x04Disk\x12\x12\n" +
 	"\x04free\x18\x01 \x01(\x03R\x04free\x12\x10\n" +
 	"\x03low\x18\x02 \x01(\x03R\x03low\x12\x18\n" +
-	"\aapplied\x18\x03 \x01(\x04R\aapplied\":\n" +
+	"\aapplied\x18\x03 \x01(\x04R\aapplied\x12\x12\n" +
+	"\x04used\x18\x04 \x01(\x03R\x04used\":\n" +
 	"\x06Survey\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x18\n" +
 	"\adevices\x18\x02 \x03(\x04R\adevices\"W\n" +
