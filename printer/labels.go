@@ -40,7 +40,10 @@ func (c *Core) batch(w *queue.Work, unit int) *queuepb.LabelBatch {
 func (c *Core) drained() *queuepb.Drain {
 	d, w := c.session.state.Drain, c.drive.Work
 	if w != nil && (w.CountsLabels || w.Format == document.ZPL) && w.Intended > w.Printed && c.session.state.Class == queue.Blind {
-		d.Orphaned = c.interruption == nil || c.interruption.attempt != w.Attempt
+		d.Orphaned = d.Orphaned || c.interruption == nil || c.interruption.attempt != w.Attempt
+	}
+	if i := c.interruption; i != nil && w != nil && i.attempt == w.Attempt && i.units == w.Printed {
+		d.Part = uint32(i.part) // the log is up to a second behind
 	}
 	if d == (device.Drain{}) {
 		return nil

@@ -193,6 +193,7 @@ func (c *Core) interrupt(now time.Time, op *Operation, r Result) {
 	i := &interruption{token: op.Token, attempt: op.Work.Attempt, clear: untouched(r.Err), unmade: unmade(r.Err)}
 	if w := c.drive.Work; w != nil && w.Attempt == i.attempt {
 		i.units, i.sent = c.unitsOut(), c.session.accepted.units
+		i.part = c.session.labels.beyond(i.attempt, i.units).Part
 		if r.Sent.Broken {
 			i.sent = i.units
 		}

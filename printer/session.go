@@ -89,6 +89,7 @@ type interruption struct {
 	token   queue.Token
 	attempt uint64
 	units   int  // known to be out
+	part    int  // labels known to be out beyond them
 	sent    int  // accepted completely by the device, and not lost since
 	clear   bool // no unit after units was begun
 	unmade  bool // this member could not make the next unit

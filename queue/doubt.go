@@ -72,8 +72,10 @@ const (
 func (j *job) repeatsBatch() bool {
 	at := j.pieces().after(j.piecesOut())
 	switch {
-	case at.stuck() && at.part > maxSeenAgain, at.obstacle == obstacleStored && j.RecallsBatch:
+	case at.stuck() && at.part > maxSeenAgain, j.RecallsBatch:
 		return true
+	case j.InDoubt.Why == "reported" && (at.of-at.part > maxSeenAgain || at.obstacle == obstacleStored):
+		return true // the printer stayed connected: it may have printed in silence, or somebody has canceled the batch
 	case j.Edition < Edition(PaperVersion): // its quantities were not read
 		return false
 	case (j.Format == formatTSPL || j.Format == formatEPL) && !j.Planned:

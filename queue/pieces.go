@@ -31,7 +31,7 @@ func piecesOf(j *Job) pieces {
 	for _, q := range j.Quantities {
 		units, perCopy = units+uint64(q.Units), min(perCopy+uint64(q.Units)*uint64(q.Pieces), math.MaxUint32)
 	}
-	if units != uint64(j.Units) || units == 0 || j.Planned || perCopy*uint64(j.Copies) > math.MaxInt32 {
+	if units != uint64(j.Units) || units == 0 || j.Planned || j.RecallsBatch || perCopy*uint64(j.Copies) > math.MaxInt32 {
 		return pieces{}
 	}
 	return pieces{j.Quantities, j.Units, uint32(perCopy)}

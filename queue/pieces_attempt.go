@@ -45,7 +45,7 @@ func (d *device) notePart(units, part uint32) bool {
 	if part == 0 || units != j.Printed || d.checkUnits(units+1, 0) != nil {
 		return false
 	}
-	if at := j.pieces().after(j.piecesOut()); at.obstacle == obstacleStored && part > max(at.of, maxSeenAgain) && !j.RecallsBatch {
+	if p := j.pieces(); p.perCopy == p.units && p.after(j.piecesOut()).obstacle == obstacleStored {
 		j.RecallsBatch = true
 		return true
 	}

@@ -78,6 +78,8 @@ func unitOf(j *Job) string {
 		return unitReceipt
 	case known:
 		return unitLabel
+	case j.RecallsBatch:
+		return unitFormat
 	case inCopies(j):
 		return unitCopy
 	case isLabelFormat(j.Format) && !j.Planned && j.Pages != j.Units:

@@ -83,11 +83,28 @@ func TestReprintAsksAboutABatchWithoutProgress(t *testing.T) {
 }
 
 func TestReprintAsksOnceAStoredFormatHasShownItsQuantity(t *testing.T) {
-	for seen, want := range map[uint32]JobState{0: Processing, maxSeenAgain: Processing, maxSeenAgain + 1: Held} {
+	for seen, want := range map[uint32]JobState{0: Processing, 1: Held} {
 		w := labelWorld(t, "reprint", 1, formats(1, 1, obstacleStored))
 		w.reaches(0, seen)
 		if w.losesPower(); w.jobs[1].state() != want {
 			t.Errorf("after %d labels the job is %v, want %v", seen, w.jobs[1].state(), want)
+		}
+		if unit := ProgressOf(&w.jobs[1].Job).Unit; (unit == unitFormat) != (seen > 0) {
+			t.Errorf("after %d labels the job counts in %q", seen, unit)
+		}
+	}
+}
+
+func TestReprintAsksAboutABatchThatVanished(t *testing.T) {
+	for out, want := range map[uint32]JobState{10: Held, 40 - maxSeenAgain: Processing} {
+		w := labelWorld(t, "reprint", 1, formats(1, 40, ""))
+		w.reaches(0, out)
+		d := w.Drive(1)
+		w.entry(w.tag(&queuepb.Command{Body: &queuepb.Command_Done{Done: &queuepb.Done{
+			Device: 1, Token: d.Token.message(), Attempt: d.Work.Attempt, Stopped: true, Unclear: true, Failure: "the labels are gone",
+		}}}))
+		if got := w.jobs[1].state(); got != want {
+			t.Errorf("after %d labels the job is %v, want %v", out, got, want)
 		}
 	}
 }

@@ -82,6 +82,9 @@ func (j *job) chargedPages() uint32 {
 	if p := j.pieces(); p.runs != nil && isLabelFormat(j.Format) {
 		return p.perCopy
 	}
+	if j.RecallsBatch {
+		return 0
+	}
 	if j.Pages == 0 && j.Format == "text/plain" && (j.Selects || j.Bytes <= uint64(j.Units)*fullPage) {
 		return j.Units
 	}

@@ -2,9 +2,9 @@ package device
 
 // A Drain is what a label printer has shown of a batch that it went on printing after the claim that sent it had ended.
 type Drain struct {
-	// Part is how many labels a print head had seen come out before that, as in Sent.
+	// Part is how many labels their sender had seen come out before that, as in Sent.
 	Part uint32 `json:"part,omitempty"`
-	// Orphaned means that the sender has ended, not the printer's connection, and that no label count shows what followed.
+	// Orphaned means that the batch may have printed to its end while nobody watched, and that no label count shows it.
 	Orphaned bool `json:"orphaned,omitempty"`
 	// First is how many labels were left at least when the batch was first seen; 0: none was, or several were.
 	First uint32 `json:"first,omitempty"`

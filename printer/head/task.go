@@ -141,7 +141,8 @@ func (s *Server) run(ctx context.Context, t *task, after device.Mark, spooled *o
 		err = errors.Join(err, s.save(r))
 	default:
 		s.forced = t.forced
-		if s.ctx.Err() == nil { // else the head itself has ended the connection
+		vanished := errors.As(err, new(device.Lost)) && !r.Begun.Counts
+		if s.ctx.Err() == nil && !vanished { // else the head itself has ended the connection
 			b := *r.Begun
 			b.Broken, r.Begun = true, &b
 			err = errors.Join(err, s.save(r))

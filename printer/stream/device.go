@@ -96,6 +96,8 @@ type Device struct {
 	warning      pjl.Status // the last warning, until the printer reports that all is well
 	warned       bool       // the reason that the caller was given last is a warning
 	stopReported bool       // the caller knows that the printer stopped before it was idle
+
+	showsOneLabel bool // ~HS has shown a single label while it printed
 }
 
 var _ device.Stream = (*Device)(nil)

@@ -100,6 +100,8 @@ type drain struct {
 	moved   bool       // since the answer before
 	gone    int        // labels, at least
 	pace    int        // the most labels that have gone between two answers
+	// The earliest time at which the batch that this device was last seen to print can have ended; zero: there was none.
+	ends time.Time
 }
 
 func (d *drain) note(s zpl.Status) {
@@ -114,9 +116,18 @@ func (d *drain) note(s zpl.Status) {
 	d.first, d.last, d.running = cmp.Or(d.first, s.Labels), s, !s.Stopped()
 }
 
+// expectEnd notes when the batch may end, in case the connection breaks. It allows for twice the speed so far.
+func (l *labelPrinter) expectEnd() {
+	b := &l.bounds
+	if l.d.drain.ends = (time.Time{}); b.Labels > len(b.batches) && b.Labels-b.least > fewLabels && !l.idle.done() {
+		each := l.sighted.ran / time.Duration(2*(b.least+fewLabels))
+		l.d.drain.ends = time.Now().Add(each * time.Duration(b.Labels-b.least))
+	}
+}
+
 // result returns what was seen, once the printer is idle. If it counts labels, only the count shows that the last ones are out.
 func (d *drain) result(counts bool) device.Drain {
-	r := device.Drain{Gone: uint32(d.gone)}
+	r := device.Drain{Gone: uint32(d.gone), Orphaned: !counts && d.first == 0 && !d.ends.IsZero() && time.Now().After(d.ends)}
 	if d.mixed || d.first == 0 {
 		return r
 	}

@@ -90,3 +90,15 @@ func TestQuantityOfAStoredFormatIsReported(t *testing.T) {
 		}
 	}
 }
+
+func TestBatchMayHaveEndedDuringAnOutage(t *testing.T) {
+	for outage, want := range map[time.Duration]bool{2 * time.Second: false, time.Minute: true} {
+		withLabelRig(t, "status=zpl", func(x *labelRig) {
+			x.DuringPage(10, x.Reset)
+			x.print(document.ZPL, "^XA^FDa^FS^PQ100^XZ")
+			if time.Sleep(outage); x.d.drain.result(false).Orphaned != want {
+				t.Errorf("after %v, orphaned is %v", outage, !want)
+			}
+		})
+	}
+}

@@ -100,6 +100,7 @@ func (l *labelPrinter) checkPrintable(ctx context.Context) error {
 
 func (l *labelPrinter) afterUnit(s *sending, _ int) error {
 	l.bounds.addUnit(s.tracker)
+	l.expectEnd()
 	return nil
 }
 
@@ -176,6 +177,8 @@ func (l *labelPrinter) receive(s zpl.Status) {
 	if ours {
 		l.noteProgress()
 		l.idle.note(s.Idle(), hasLabels(s))
+		l.lost = l.lost || l.lacksFormat()
+		l.expectEnd()
 	}
 	if s.Idle() {
 		l.interval = idleInterval
@@ -334,6 +337,9 @@ func (l *labelPrinter) poll(s *sending) error {
 	if l.mustDiscard(s) {
 		most, known := l.discard(s)
 		return l.endDiscarded(s, most, known)
+	}
+	if l.lacksFormat() {
+		return errNoFormat
 	}
 	if l.lost && !l.d.o.CountLabels {
 		if hasLabels(l.status) { // they would follow a gap, which a count does not show

@@ -15,6 +15,8 @@ import (
 
 const errVanished = device.Lost("the printer no longer has the labels, but was not seen to print them: it may have restarted, or somebody has pressed Cancel")
 
+const errNoFormat = device.Lost("the printer has shown no label: it may lack the stored format that the job recalls (^XF), so send that again first")
+
 const (
 	// topPace is the most labels that any printer makes in maxInterval: a quarter of an inch at 14 inches a second takes 18 ms.
 	topPace = 12
@@ -24,6 +26,8 @@ const (
 	paceMargin = 4
 	// longestLabel is how long a printer may take to pause: six inches at two inches a second.
 	longestLabel = 3 * time.Second
+	// shortestLabel is the least time in which a printer starts, makes one label and stops.
+	shortestLabel = 150 * time.Millisecond
 )
 
 // A sighting is what is known of a window from the answers so far.
@@ -35,14 +39,24 @@ type sighting struct {
 	heard   time.Time // the last answer of any kind
 	stopped time.Time // the first answer of the present stop; zero: the printer runs
 	away    bool      // since the last answer to ~HS, it was silent for long enough to restart
+
+	ran      time.Duration // for which it has printed
+	finished bool          // a label has gone during the present pause
+	blinked  bool          // a label could have printed between two answers
 }
 
 // sight takes an answer to a question about the window.
 func (l *labelPrinter) sight(s zpl.Status) {
 	x, now := &l.sighted, time.Now()
 	x.away = x.away || min(now.Sub(x.heard), now.Sub(cmp.Or(l.silentSince, now))) > stallTime
+	if hasLabels(x.Status) && x.stopped.IsZero() && !s.Stopped() && !x.away {
+		x.ran += now.Sub(x.heard)
+	}
+	x.blinked = x.blinked || now.Sub(cmp.Or(x.heard, l.lastAsked)) > shortestLabel
 	if !s.ErrorsOnly {
 		l.lost = l.lost || l.vanished(s)
+		l.d.showsOneLabel = l.d.showsOneLabel || l.bounds.Labels == 1 && s.Labels == 1 && x.Labels == 0
+		x.finished = x.Paused && s.Paused && (x.finished || s.Labels < x.Labels || s.Formats < x.Formats && x.Labels > 0)
 		x.Status, x.asked, x.pace, x.away = s, cmp.Or(l.silentSince, l.lastAsked), max(x.pace, x.Labels-s.Labels), false
 	} else if spoils(s) && spoils(l.status) {
 		x.asked = x.asked.Add(now.Sub(x.heard))
@@ -72,7 +86,7 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 		return begun > b.begun(before.Status)
 	case before.Paused && now.Paused && !spoils(now) && elapsed < showTime:
 		fewer := begun - b.begun(before.Status)
-		return fewer > 1 || fewer == 1 && stood >= longestLabel // it finishes one label
+		return fewer > 1 || fewer == 1 && (before.finished || stood >= longestLabel) // it finishes one label
 	case before.asked.Sub(l.firstAnswer) < showTime, before.pace == 0 && spoils(before.Status): // a virtual printer takes no time
 		return false
 	}
@@ -86,8 +100,17 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 	return gone > pace*int(1+elapsed/maxInterval)
 }
 
-// vanished reports whether a TSPL printer has become idle without being seen to print: after a silence, straight from a stop
-// within a batch, or sooner than any printer could.
+// lacksFormat reports whether the printer has stayed idle after the recall of a stored format, whose labels it would have shown.
+// A power failure erases the formats in R:. With count=on, the count decides.
+func (l *labelPrinter) lacksFormat() bool {
+	if !l.bounds.Recalls || l.idle.busy || !l.idle.done() || l.d.o.CountLabels {
+		return false
+	}
+	return l.bounds.Labels > fewLabels || l.d.showsOneLabel && !l.sighted.blinked
+}
+
+// vanished reports whether a TSPL printer has become idle without being seen to print: after a silence, straight from a stop,
+// or sooner than any printer could.
 func (p *tsplPrinter) vanished(now tspl.Status) bool {
 	before, away := p.status, !p.answered() && time.Since(p.silentSince) >= stallTime
 	if now.Busy || now.Stopped() || before.Waiting {
@@ -101,5 +124,6 @@ func (p *tsplPrinter) vanished(now tspl.Status) bool {
 	took := time.Since(p.began)
 	ran := (took - p.stood).Seconds() + showTime.Seconds() // it may finish a label while it says that it has stopped
 	early := before.Busy && took >= showTime && (labels > topPace*int64(1+took/maxInterval) || labels > 1 && inches > topSpeed*ran)
-	return away && (before.Busy || before.Stopped()) || before.Stopped() && labels > 1 || early
+	unfinished := labels > 1 || labels == 1 && (before.Fault || !p.idle.busy) // a pause lets the current label finish
+	return away && (before.Busy || before.Stopped()) || before.Stopped() && unfinished || early
 }

@@ -5,6 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"printq/internal/tspl"
 	"printq/printer/document"
 	"printq/printer/zpl"
 )
@@ -65,4 +66,61 @@ func TestQuantityOfAStoredFormatVanishes(t *testing.T) {
 			t.Errorf("vanished is %v while it prints, and %v after a cancel", prints, canceled)
 		}
 	})
+}
+
+// hears gives the answers to a window, with a pause before each.
+func (l *labelPrinter) hears(labels document.Quantity, pause time.Duration, answers ...zpl.Status) {
+	l.bounds.addUnit(&document.LabelTracker{Batches: []document.Quantity{labels}})
+	for _, s := range answers {
+		l.asked, l.lastAsked = l.asked+1, time.Now()
+		time.Sleep(pause)
+		l.receive(s)
+	}
+}
+
+func TestPausedPrinterFinishesOnlyOneLabel(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		answers := []zpl.Status{{Labels: 2}, {Paused: true, Labels: 2}, {Paused: true, Labels: 1}, {Paused: true, Labels: 1}, {Paused: true}}
+		for n, want := range map[int]bool{4: false, 5: true} {
+			l := &labelPrinter{d: new(Device)}
+			if l.hears(document.Quantity{Labels: 5}, maxInterval, answers[:n]...); l.lost != want {
+				t.Errorf("after %d answers, lost is %v", n, l.lost)
+			}
+		}
+	})
+}
+
+func TestStoredFormatIsMissing(t *testing.T) {
+	for name, c := range map[string]struct {
+		document.Quantity
+		shown bool // an earlier label
+		pause time.Duration
+		want  bool
+	}{
+		"a batch":                     {document.Quantity{Labels: 500, Recalls: true}, false, idleInterval, true},
+		"one label":                   {document.Quantity{Labels: 1, Recalls: true}, true, idleInterval, true},
+		"the printer never shows one": {document.Quantity{Labels: 1, Recalls: true}, false, idleInterval, false},
+		"between two slow answers":    {document.Quantity{Labels: 1, Recalls: true}, true, time.Second, false},
+		"at a virtual printer":        {document.Quantity{Labels: 500}, false, idleInterval, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			d := new(Device)
+			if c.shown {
+				(&labelPrinter{d: d}).hears(document.Quantity{Labels: 1}, idleInterval, zpl.Status{Labels: 1})
+			}
+			l := &labelPrinter{d: d}
+			if l.hears(c.Quantity, c.pause, make([]zpl.Status, 50)...); l.lost != c.want {
+				t.Errorf("%s: lost is %v", name, l.lost)
+			}
+		})
+	}
+}
+
+func TestSingleTSPLLabelVanishes(t *testing.T) {
+	for before, want := range map[tspl.Status]bool{{Fault: true, NoPaper: true}: true, {Paused: true}: false, {Waiting: true}: false} {
+		p := newTSPLPrinter(new(Device), &connection{tracker: &document.LabelTracker{LineLabels: 1}}).(*tsplPrinter)
+		if p.status, p.idle.busy = before, true; p.vanished(tspl.Status{}) != want {
+			t.Errorf("idle after %v: vanished is %v", before, !want)
+		}
+	}
 }

@@ -598,6 +598,7 @@ type Job struct {
 	// Move.start_over. It counts only while the job is stopping for a move.
 	StartsOver bool `protobuf:"varint,195,opt,name=starts_over,json=startsOver,proto3" json:"starts_over,omitempty"`
 	// A stored format that the job recalls was seen to print a batch, although the document asks for one label.
+	// Its quantities then count for nothing.
 	RecallsBatch  bool `protobuf:"varint,196,opt,name=recalls_batch,json=recallsBatch,proto3" json:"recalls_batch,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

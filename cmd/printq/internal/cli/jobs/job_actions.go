@@ -39,7 +39,7 @@ type jobAction struct {
 func newJobHoldCmd(a *cli.App) *cobra.Command {
 	action := &jobAction{name: "hold"}
 	c := newJobActionCmd(a, action, "Hold jobs until they are released")
-	c.Long = `Hold jobs until they are released. A job that is printing stops after the current page.
+	c.Long = `Hold jobs until they are released. A job that is printing stops after the pages that its printer has.
 
 printq job release then prints the rest.
 
@@ -51,8 +51,8 @@ the rest prints at any device that works.`
 
 func newJobCancelCmd(a *cli.App) *cobra.Command {
 	action := &jobAction{name: "cancel", selects: func(*api.Job) bool { return true }}
-	c := newJobActionCmd(a, action, "Cancel jobs; one that is printing stops after the current page")
-	c.Long = `Cancel jobs. A job that is printing stops after the current page.
+	c := newJobActionCmd(a, action, "Cancel jobs; one that is printing stops after the pages that its printer has")
+	c.Long = `Cancel jobs. A job that is printing stops after the pages that its printer has.
 
 With --all, the jobs are those that the printer has now, including those in doubt. Jobs that arrive later are left alone:
 printq printer reject refuses them.
