@@ -110,7 +110,7 @@ func (l *labelCounter) stillFor(r labelReading) time.Duration {
 
 // judge reports whether a reading shows that the current unit is out. It returns a device.Lost if none will.
 func (l *labelCounter) judge(r labelReading, still time.Duration) (bool, error) {
-	counted, due := int64(r.count)-int64(l.base.count), int64(l.bounds.Labels)
+	counted, due := int64(r.count)-int64(l.base.count), int64(max(l.bounds.Labels, l.bounds.recalled))
 	ignored := counted == 0 && due == 0 && l.c.tracker.Foreign
 	switch {
 	case r.restartedSince(l.base): // a serial or USB port does not show that

@@ -35,6 +35,7 @@ type sighting struct {
 	zpl.Status           // the last answer to ~HS
 	asked      time.Time // its question, plus the time for which the printer has said since that it has stopped
 	pace       int       // the most labels of a batch that have gone between two answers
+	batch      batchPace
 
 	heard   time.Time // the last answer of any kind
 	stopped time.Time // the first answer of the present stop; zero: the printer runs
@@ -43,6 +44,33 @@ type sighting struct {
 	ran      time.Duration // for which it has printed
 	finished bool          // a label has gone during the present pause
 	blinked  bool          // a label could have printed between two answers
+}
+
+// A batchPace is the speed of the current batch. Its labels are alike, so the rest prints no faster.
+type batchPace struct {
+	pace  int           // as in a sighting
+	began time.Duration // the sighting's ran when its first label went
+}
+
+// goneOfBatch returns how many labels of the current batch have gone at least between two answers.
+func goneOfBatch(before, now zpl.Status) int {
+	if now.Labels > before.Labels && now.Formats < before.Formats {
+		return before.Labels
+	}
+	return max(0, before.Labels-now.Labels)
+}
+
+// notePace takes the next answer to ~HS.
+func (x *sighting) notePace(s zpl.Status) {
+	step := x.Labels - s.Labels
+	switch x.pace = max(x.pace, step); {
+	case step < 0 || s.Formats != x.Formats:
+		x.batch = batchPace{}
+	case x.batch.pace == 0:
+		x.batch = batchPace{step, x.ran}
+	default:
+		x.batch.pace = max(x.batch.pace, step)
+	}
 }
 
 // sight takes an answer to a question about the window.
@@ -57,7 +85,8 @@ func (l *labelPrinter) sight(s zpl.Status) {
 		l.lost = l.lost || l.vanished(s)
 		l.d.showsOneLabel = l.d.showsOneLabel || l.bounds.Labels == 1 && s.Labels == 1 && x.Labels == 0
 		x.finished = x.Paused && s.Paused && (x.finished || s.Labels < x.Labels || s.Formats < x.Formats && x.Labels > 0)
-		x.Status, x.asked, x.pace, x.away = s, cmp.Or(l.silentSince, l.lastAsked), max(x.pace, x.Labels-s.Labels), false
+		x.notePace(s)
+		x.Status, x.asked, x.away = s, cmp.Or(l.silentSince, l.lastAsked), false
 	} else if spoils(s) && spoils(l.status) {
 		x.asked = x.asked.Add(now.Sub(x.heard))
 	}
@@ -69,26 +98,26 @@ func (l *labelPrinter) sight(s zpl.Status) {
 // vanished reports whether an answer lacks labels that cannot have printed since the one before, or may have gone with the power.
 func (l *labelPrinter) vanished(now zpl.Status) bool {
 	before, b := l.sighted, l.bounds
-	if b.Recalls && len(b.batches) == 1 && before.Labels > b.Labels { // the stored format has a quantity of its own
-		b.Labels = before.Labels
-	}
 	elapsed, empty, begun := time.Since(before.asked), !hasLabels(now), b.Labels
 	if !empty {
 		begun = b.begun(now)
 	}
-	gone, stood := begun-b.most(before.Status), before.asked.Sub(before.stopped)
+	ofBatch := goneOfBatch(before.Status, now) // the bounds lack the quantity of a stored format
+	gone, fewer := max(begun-b.most(before.Status), ofBatch-fewLabels), max(begun-b.begun(before.Status), ofBatch)
+	stood := before.asked.Sub(before.stopped)
 	switch {
 	case !hasLabels(before.Status):
 		return false
 	case before.away:
 		return empty && (midway(before.Status) || !before.stopped.IsZero())
 	case spoils(before.Status) && spoils(now) && elapsed < showTime && stood >= showTime:
-		return begun > b.begun(before.Status)
+		return fewer > 0
 	case before.Paused && now.Paused && !spoils(now) && elapsed < showTime:
-		fewer := begun - b.begun(before.Status)
 		return fewer > 1 || fewer == 1 && (before.finished || stood >= longestLabel) // it finishes one label
 	case before.asked.Sub(l.firstAnswer) < showTime, before.pace == 0 && spoils(before.Status): // a virtual printer takes no time
 		return false
+	case before.batch.pace > 0 && before.ran-before.batch.began >= showTime && ofBatch > before.batch.pace*int(2+elapsed/maxInterval):
+		return true
 	}
 	pace := paceMargin * before.pace
 	if before.stopped.Sub(l.firstAnswer) >= showTime { // its speed was seen for long enough, and it is no faster after a stop

@@ -124,3 +124,31 @@ func TestSingleTSPLLabelVanishes(t *testing.T) {
 		}
 	}
 }
+
+func TestBatchVanishesFasterThanItHasPrinted(t *testing.T) {
+	for _, format := range []document.Quantity{{Labels: 12}, {Labels: 1, Recalls: true}} {
+		for left, want := range map[int]bool{1: false, 3: false, 4: true} {
+			synctest.Test(t, func(t *testing.T) {
+				l := &labelPrinter{d: new(Device)}
+				l.hears(format, 0)
+				var answers []zpl.Status
+				for n := 12; n >= left; n-- {
+					answers = append(answers, zpl.Status{Formats: 1, Labels: n}, zpl.Status{Formats: 1, Labels: n})
+				}
+				if l.hears(format, maxInterval*3/4, append(answers, zpl.Status{Labels: 12})...); l.lost != want {
+					t.Errorf("%+v ends with %d left: lost is %v", format, left, l.lost)
+				}
+			})
+		}
+	}
+}
+
+func TestCountMustReachWhatAStoredFormatHasShown(t *testing.T) {
+	l := &labelCounter{labelPrinter: &labelPrinter{d: new(Device)}}
+	l.hears(document.Quantity{Labels: 1, Recalls: true}, 0, zpl.Status{Labels: 12})
+	for count, want := range map[uint64]bool{11: false, 12: true, 13: true} {
+		if out, err := l.judge(labelReading{count: count}, time.Minute); out != want || (err == nil) != want {
+			t.Errorf("%d counted: out is %v, %v", count, out, err)
+		}
+	}
+}
