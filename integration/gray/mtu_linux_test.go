@@ -1,6 +1,7 @@
 package gray
 
 import (
+	"strings"
 	"testing"
 
 	"printq/integration/internal/harness"
@@ -22,5 +23,15 @@ func TestMTUMismatch(t *testing.T) {
 			c.Ready(c.ctx, c.first.Member)
 			c.prints(p)
 		}
+	})
+}
+
+func TestLargePacketsMissThePrinter(t *testing.T) {
+	scenario(t, func(c *cluster) {
+		p := c.labelPrinter()
+		must(c.T, shell("nft 'add table ip big%d; add chain ip big%[1]d in {type filter hook input priority 0;}; "+
+			"add rule ip big%[1]d in ip daddr %s tcp dport 9100-9199 meta length > 1300 drop'", c.subnet, c.ip(gateway)))
+		id := c.send(submission(p, []byte("^XA^FD"+strings.Repeat("x", 3000)+"^FS^XZ")))
+		c.until("the job names the network", func() bool { return strings.Contains(c.job(id).Waits, "printq leader transfer") })
 	})
 }

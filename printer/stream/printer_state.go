@@ -14,6 +14,11 @@ const timedOut = "timed-out"
 // reportWaiting tells the caller what the printer waits for, if that has changed.
 func (p *progress) reportWaiting() {
 	reason, detail := p.waitingFor()
+	if reason == timedOut {
+		if b, _ := buffersOf(p.s.conn); b.window > 0 && b.retransmits > 2 {
+			detail = packetsLost
+		}
+	}
 	warningIsOver := reason == "" && p.s.d.warned // it may be from an earlier window
 	unchanged := reason == p.reason && (detail == p.detail || reason == timedOut)
 	if unchanged && !warningIsOver || p.s.w.Waits == nil {
@@ -23,6 +28,10 @@ func (p *progress) reportWaiting() {
 	p.s.d.warned = reason != "" && !queue.Blocking(reason)
 	p.s.w.Waits(reason, detail)
 }
+
+// packetsLost is the detail for a printer that has room for data, but acknowledges none.
+const packetsLost = "data does not reach the printer: if it is on and plugged in, the network drops packets, as with an MTU mismatch. " +
+	"Try printq leader transfer, which sends them from another member"
 
 // waitingFor returns what the printer waits for, as a printer-state-reasons keyword and a sentence. Both are empty if
 // it waits for nothing.

@@ -54,7 +54,7 @@ func buffersOf(conn Conn) (b buffers, known bool) {
 		info, err3 := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
 		if known = err == nil && err2 == nil && err3 == nil; known {
 			// Half of SO_SNDBUF is for the kernel's own bookkeeping (socket(7)). Before Linux 5.4 the window is 0.
-			b = buffers{unacknowledged: unacknowledged, send: send / 2, window: int(info.Snd_wnd)}
+			b = buffers{unacknowledged: unacknowledged, send: send / 2, window: int(info.Snd_wnd), retransmits: int(info.Retransmits)}
 		}
 	})
 	return b, known && err == nil

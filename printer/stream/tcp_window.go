@@ -75,4 +75,5 @@ type buffers struct {
 	unacknowledged int // sent or waiting to be sent
 	send           int // what the system surely takes before a write blocks
 	window         int // what the other side takes after the bytes that it has acknowledged
+	retransmits    int // timeouts in a row for the oldest unacknowledged data
 }
