@@ -220,7 +220,7 @@ func (c *Core) lacks(member uint64, devices []uint64) []uint64 {
 func (c *Core) reachMore(members, devices []uint64) []uint64 {
 	return filter(c.eligible(), func(id uint64) bool {
 		theirs := c.shortageOf(id)
-		noWorse := theirs == nodepb.Health_NONE || relative(theirs) || theirs == c.shortage()
+		noWorse := theirs == nodepb.Health_NONE || relative(theirs) || theirs == c.shortage() || c.onlyRations(id)
 		return c.ticks >= c.unreached.heldUntil && noWorse && slices.Contains(members, id) && len(c.gains(id)) > 0 && len(c.lacks(id, devices)) == 0
 	})
 }

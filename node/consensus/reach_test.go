@@ -222,3 +222,27 @@ func TestSlowDisk(t *testing.T) {
 		}
 	}
 }
+
+func TestFloodHidesNoOtherShortage(t *testing.T) {
+	for _, fault := range []func(*member){func(m *member) { m.miss("x") }, func(m *member) { m.core.SetPagesUnwritable(true) }} {
+		w, leader, a, b := ward(t)
+		a.measure(testLimit - 1)
+		b.measure(1)
+		w.run(statusTicks)
+		leader.measure(testLimit - 1)
+		fault(leader)
+		w.movesTo(a, 20)
+		if w.staysLeader(a); !a.alarmed("is unfit to lead") {
+			t.Errorf("alarms: %q", a.core.Alarms())
+		}
+	}
+}
+
+func TestLowDiskIsBetterThanNoPrinter(t *testing.T) {
+	w, leader, a, b := ward(t)
+	a.miss("x")
+	b.miss("x")
+	leader.measure(testLimit - 1)
+	w.run(60 * statusTicks)
+	w.staysLeader(leader)
+}

@@ -18,13 +18,14 @@ import (
 // bouncing between disks that hover around the limit.
 const recoveryTicks = 10 * statusTicks
 
+// shortage returns the worst of this member's shortages.
 func (c *Core) shortage() nodepb.Health_Shortage {
 	switch {
 	case c.alarms.stalled:
 		return nodepb.Health_STALLED
 	case c.alarms.starved:
 		return nodepb.Health_STARVED
-	case c.alarms.lowDisk:
+	case c.alarms.lowDisk && !c.takesSmallJobs(c.id):
 		return nodepb.Health_DISK
 	case c.alarms.overfull:
 		return nodepb.Health_OPEN_FILES
@@ -36,6 +37,8 @@ func (c *Core) shortage() nodepb.Health_Shortage {
 		return nodepb.Health_RENDERER
 	case c.alarms.printers:
 		return nodepb.Health_PRINTERS
+	case c.alarms.lowDisk:
+		return nodepb.Health_DISK
 	case c.alarms.slow:
 		return nodepb.Health_SLOW
 	}
@@ -45,6 +48,16 @@ func (c *Core) shortage() nodepb.Health_Shortage {
 // relative reports whether a member with a shortage only does worse than others.
 func relative(s nodepb.Health_Shortage) bool {
 	return s == nodepb.Health_PRINTERS || s == nodepb.Health_SLOW
+}
+
+func (c *Core) takesSmallJobs(id uint64) bool {
+	return c.diskOf(id) != nil && c.roomToAccept(id).shared >= jobBytes
+}
+
+// onlyRations reports whether a member's worst shortage is a low disk that still has a reserve. It would print everything, so it is a
+// better leader than one that cannot.
+func (c *Core) onlyRations(id uint64) bool {
+	return c.shortageOf(id) == nodepb.Health_DISK && c.takesSmallJobs(id)
 }
 
 // setShortage sets an alarm, and tells the others of a change at once. Before the first tick there is no time for a status.
@@ -101,7 +114,7 @@ func (c *Core) heirs() []uint64 {
 		if c.untested(id) {
 			return false
 		}
-		return c.fitToLead(id) || !relative(own) && c.shortageOf(id) == nodepb.Health_SLOW
+		return c.fitToLead(id) || !relative(own) && c.shortageOf(id) == nodepb.Health_SLOW || showsOnlyAtWork(own) && c.onlyRations(id)
 	})
 }
 
