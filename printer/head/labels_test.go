@@ -2,9 +2,11 @@ package head
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
 
 	"printq/printer/device"
+	"printq/printer/document"
 	"printq/queue"
 )
 
@@ -61,5 +63,34 @@ func TestLabelCountShowsThatAUnitIsOut(t *testing.T) {
 		if s, err = d.Open(t.Context(), opening(6)); err != nil || s.Mark.Page != want || s.Mark.Unclear != (want == 1) || s.Drain != (device.Drain{Part: 2}) {
 			t.Errorf("after %d of 30 labels the mark is %+v, with %+v: %v", late, s.Mark, s.Drain, err)
 		}
+	}
+}
+
+type discardingPrinter struct {
+	labelPrinter
+	discarded atomic.Bool
+}
+
+func (p *discardingPrinter) Open(_ context.Context, o device.Opening) (device.State, error) {
+	select {
+	case <-o.Discard:
+		p.discarded.Store(true)
+	default:
+	}
+	return device.State{Class: queue.Blind}, nil
+}
+
+func TestCancelReachesABatchAfterARestart(t *testing.T) {
+	dir, p := t.TempDir(), new(discardingPrinter)
+	server, d := start(t, dir, p)
+	s, err := d.Open(t.Context(), opening(5))
+	batch := page(s, 5, 7, 2, "^XA^FDa^PQ30^XZ")
+	batch.Format = document.ZPL
+	if err != nil || d.Print(t.Context(), page(s, 5, 7, 1, "one")) != nil || d.Print(t.Context(), batch) == nil || server.Close() != nil {
+		t.Fatal("the batch must be the only thing that fails: ", err)
+	}
+	_, d = start(t, dir, p)
+	if _, err := d.Close(t.Context(), device.Closing{Token: batch.Token, Epoch: s.Epoch, Attempt: 7, Discard: true}); err != nil || !p.discarded.Load() {
+		t.Errorf("discarded is %v, %v", p.discarded.Load(), err)
 	}
 }

@@ -438,7 +438,7 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 	if err := s.idle(ctx, c); err != nil {
 		return nil, err
 	}
-	if err := s.discardRest(ctx); err != nil {
+	if err := s.discardRest(ctx, c); err != nil {
 		return nil, err
 	}
 	s.mu.Lock()

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"printq/printer/device"
+	"printq/printer/document"
 )
 
 // This file ends a task early, by the same means as the driver uses for a printer of its own.
@@ -42,9 +43,13 @@ func (s *Server) expire(t *task) {
 	}
 }
 
-// discardRest makes a label printer drop what it has of a unit whose connection was reset by force.
-func (s *Server) discardRest(ctx context.Context) error {
+// discardRest makes a label printer drop what it has of a unit whose connection was reset by force, or by a restart of
+// the head. At a site, a restart leads to a new claim, which does that.
+func (s *Server) discardRest(ctx context.Context, c Close) error {
 	s.mu.Lock()
+	if b := s.store.record.Begun; c.Discard && b != nil && b.Unit.Attempt == c.Attempt && !s.claimed && s.options.Open == nil {
+		s.forced = s.forced || b.Unit.Format == document.ZPL || b.Unit.Format == document.TSPL
+	}
 	due, uri := s.forced && s.task == nil, s.uri
 	s.mu.Unlock()
 	if !due {
