@@ -48,6 +48,9 @@ func (p *planner) window(w *queue.Work) {
 	if n := p.session.state.Window; n > 0 {
 		to = min(to, from+n)
 	}
+	if w.WindowEnd > from && p.session.state.Reports {
+		to = min(to, w.WindowEnd)
+	}
 	if p.copyByCopy(w) {
 		to = endOfCopy(w, from)
 	} else if p.session.ready.Single {

@@ -81,6 +81,9 @@ type Work struct {
 	Omit int
 	// CountsLabels reports that the log knows how many labels each unit makes, and takes progress inside a unit.
 	CountsLabels bool
+	// WindowEnd is the last unit that may share a window with the next one; 0: any. The labels of other formats would hide that
+	// the printer lacks a stored one.
+	WindowEnd int
 	// Pages of one copy; 0: unknown.
 	Pages int
 	// Sheets is set if each unit is a sheet, and Layout is how its pages were found (queuepb.Plan). CanPlan reports that a Plan
@@ -185,6 +188,7 @@ func (s *State) Drive(id uint64) Drive {
 			w.Batch = &Batch{Counter: d.Counter, Labels: int(b.Labels), BootID: b.BootId}
 		}
 		w.Omit, w.CountsLabels = j.omitted(), s.version >= PaperVersion && j.countsLabels()
+		w.WindowEnd = int(j.pieces().windowEnd(j.Printed))
 		w.CanPlan, w.Foreign = j.canPlan(d), j.foreignTo(d)
 		drive.Others = (len(d.printer.devicesFor(j)) > 1 || !d.mayGet(j) || j.printer.host() != d.printer) && d.reserved == nil
 		w.Watched, w.Torn = s.version >= PaperVersion && !w.Check, d.Torn

@@ -107,6 +107,18 @@ func (p pieces) indivisible(after, last uint32) iter.Seq2[uint32, *queuepb.Quant
 	}
 }
 
+// windowEnd returns Work.WindowEnd after some units.
+func (p pieces) windowEnd(units uint32) uint32 {
+	if len(p.runs) < 2 || !slices.ContainsFunc(p.runs, func(q *queuepb.Quantity) bool { return q.Obstacle == obstacleStored }) {
+		return 0
+	}
+	end := units - units%p.units
+	for runs := p.runs; end <= units; runs = runs[1:] {
+		end += runs[0].Units
+	}
+	return end
+}
+
 // stuck reports whether printing cannot go on from the place.
 func (at place) stuck() bool { return at.part > 0 && at.obstacle != "" }
 

@@ -108,3 +108,15 @@ func TestReprintAsksAboutABatchThatVanished(t *testing.T) {
 		}
 	}
 }
+
+func TestStoredFormatsShareNoWindowWithOthers(t *testing.T) {
+	mixed := pieces{[]*queuepb.Quantity{formats(2, 1, ""), formats(3, 30, obstacleStored)}, 5, 92}
+	for printed, want := range []uint32{2, 2, 5, 5, 5, 7} {
+		if got := mixed.windowEnd(uint32(printed)); got != want {
+			t.Errorf("after %d units, the window ends at %d, want %d", printed, got, want)
+		}
+	}
+	if got := (pieces{mixed.runs[1:], 3, 90}).windowEnd(0); got != 0 {
+		t.Errorf("a window of like formats ends at %d", got)
+	}
+}
