@@ -35,3 +35,21 @@ func TestLargePacketsMissThePrinter(t *testing.T) {
 		c.until("the job names the network", func() bool { return strings.Contains(c.job(id).Waits, "printq leader transfer") })
 	})
 }
+
+// The release of a stored job takes only small entries, but its label is too large for the leader's port.
+func TestMTUMismatchWithSmallEntries(t *testing.T) {
+	scenario(t, func(c *cluster) {
+		p := c.labelPrinter()
+		p.Size = 4000
+		c.post("/v1/printers/"+p.Name+"/pause", nil)
+		p.Submit(c.ctx, c.Cluster, 1)
+		c.first.run("nft 'add table ip f; add chain ip f out { type filter hook output priority 0; }; "+
+			"add rule ip f out ip daddr != %s meta length > 1300 counter drop; add rule ip f out tcp dport 9100-9199 meta length > 1300 drop'", c.ip(gateway))
+		c.until("a large packet is dropped", func() bool {
+			return shell("nsenter -t %d -n nft list ruleset | grep -q 'counter packets [1-9]'", c.first.pid()) == nil
+		})
+		c.post("/v1/printers/"+p.Name+"/resume", nil)
+		c.prints(p)
+		c.handedOver("(MTU mismatch|cut off)")
+	})
+}

@@ -18,6 +18,9 @@ func (x consumer) String() string {
 	if x.KeptBytes+jobBytes*x.KeptJobs > x.Bytes+jobBytes*x.Jobs {
 		return fmt.Sprintf("printer %s keeps %s for ended jobs (printq printer edit %[1]s --keep none)", x.printer, mebibytes(x.KeptBytes+jobBytes*x.KeptJobs))
 	}
+	if x.Jobs == 0 {
+		return fmt.Sprintf("printer %s has %s of unfinished uploads (they are dropped after a minute without data)", x.printer, mebibytes(x.Bytes))
+	}
 	return fmt.Sprintf("printer %s has %s of waiting jobs (printq job cancel --all --printer %[1]s)", x.printer, mebibytes(x.Bytes+jobBytes*x.Jobs))
 }
 

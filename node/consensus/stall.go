@@ -85,6 +85,9 @@ func (c *Core) watchEntries() {
 	if c.leader == c.id && c.ticks%statusTicks == 0 {
 		c.echoBesideSnapshots()
 	}
+	if c.leader == c.id && c.ticks%stallTicks == 0 {
+		c.testLinks()
+	}
 }
 
 // awaitsEntries reports whether there are entries after the commit index that have to pass this member's links.
@@ -171,6 +174,16 @@ func (c *Core) recovered() bool {
 func (c *Core) sendEchoes() {
 	for _, id := range c.Others() {
 		if !c.stall.echoed[id] {
+			c.sendEcho(id)
+		}
+	}
+}
+
+// testLinks sends an echo to each follower. A leader whose host drops large packets would commit small entries, and then send
+// pages that never arrive. The echo holds up those entries, so the leader resigns before it sends a page.
+func (c *Core) testLinks() {
+	for _, id := range c.Others() {
+		if h := c.healthOf(id); h != nil && h.Arrivals != nil && c.replicates(id) {
 			c.sendEcho(id)
 		}
 	}
