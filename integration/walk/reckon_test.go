@@ -64,6 +64,12 @@ func (w *walk) unattended() []api.Job {
 		case j.Reason == "in-doubt" && alarmed(j, printers) && w.countable(j) && w.count(j):
 		case j.TTL != "" && w.unsent(j):
 		case bound(j.State) && w.device(w.history.devices[j.Attempts[len(j.Attempts)-1].Device]).state != dead:
+		case j.State == "pending" && j.PartOf != 0 && !alarmed(j, printers):
+			// It shares the alarm of an earlier document (R18), which may not have followed its move yet.
+			return !slices.ContainsFunc(jobs, func(first api.Job) bool {
+				same := w.history.jobs[first.ID].first == w.history.jobs[j.ID].first
+				return same && first.ID < j.ID && first.MoveTo == j.Printer && first.NeedsPerson == j.NeedsPerson && alarmed(first, printers)
+			})
 		default:
 			return !alarmed(j, printers)
 		}
