@@ -18,6 +18,7 @@ import (
 
 const (
 	sharesOfReserve = 16
+	minShare        = 16 << 10 // a few labels
 	maxShare        = 16 << 20
 	// A printer with more than a share, and this part of the largest footprint, is among the largest consumers.
 	partOfLargest = 4
@@ -49,7 +50,7 @@ func (c *Core) rankConsumers() {
 	c.space.largest = list
 }
 
-func (r room) share() int64 { return min(r.shared/sharesOfReserve, maxShare) }
+func (r room) share() int64 { return min(max(r.shared/sharesOfReserve, minShare), maxShare) }
 
 // overShare reports whether a printer gets no more of the reserve.
 func (c *Core) overShare(x consumer, share int64) bool {
