@@ -32,7 +32,7 @@ func (c *Core) atPrinter() bool {
 
 // batchRunsOn reports whether labels that were called off may come out until the printer is reached again.
 func (c *Core) batchRunsOn() bool {
-	return c.drive.Work != nil && c.drive.Work.CountsLabels && c.unwanted() && c.atPrinter()
+	return c.drive.CalledOff && c.endedByForce() || c.drive.Work != nil && c.drive.Work.CountsLabels && c.unwanted() && c.atPrinter()
 }
 
 // noteForced looks at a change of the device's state for an attempt that ends by force before the device is open.

@@ -72,7 +72,7 @@ const (
 func (j *job) repeatsBatch() bool {
 	at := j.pieces().after(j.piecesOut())
 	switch {
-	case at.stuck() && at.part > maxSeenAgain, j.RecallsBatch:
+	case at.stuck() && at.part+unreported > maxSeenAgain, j.RecallsBatch:
 		return true
 	case j.InDoubt.Why == "reported" && (at.of-at.part > maxSeenAgain || at.obstacle == obstacleStored):
 		return true // the printer stayed connected: it may have printed in silence, or somebody has canceled the batch

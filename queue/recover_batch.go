@@ -15,6 +15,8 @@ const (
 	// maxSeenAgain is how many labels in_doubt=reprint may repeat although they are likely to be out. That alone is no
 	// progress: what the printer has shown may be spoiled labels, or those of another batch.
 	maxSeenAgain = 5
+	// unreported is how many labels may be out beyond those that a printer has shown.
+	unreported = 2
 	// unknownLabels is the position of a batch that has printed for a while, with no sign of how far.
 	unknownLabels = math.MaxUint32
 )

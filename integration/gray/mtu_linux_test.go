@@ -33,6 +33,9 @@ func TestLargePacketsMissThePrinter(t *testing.T) {
 			"add rule ip big%[1]d in ip daddr %s tcp dport 9100-9199 meta length > 1300 drop'", c.subnet, c.ip(gateway)))
 		id := c.send(submission(p, []byte("^XA^FD"+strings.Repeat("x", 3000)+"^FS^XZ")))
 		c.until("the job names the network", func() bool { return strings.Contains(c.job(id).Waits, "printq leader transfer") })
+		c.term = 0 // this election is wanted
+		c.Transfer(c.ctx, c.hosts[1].Member)
+		c.until("the next leader has the printer", func() bool { return c.job(id).Reason == "in-doubt" })
 	})
 }
 

@@ -198,7 +198,7 @@ func (l *labelPrinter) waitingFor() (reason, detail string) {
 	explained := l.status.ErrorsOnly && l.status.Stopped()
 	switch silent := time.Since(l.silentSince); {
 	case !l.silentSince.IsZero() && silent > stallTime && !explained:
-		return timedOut, fmt.Sprintf("the printer has not answered for %v: %s", silent.Round(time.Second), silenceCauses)
+		return timedOut, fmt.Sprintf("the printer has not answered for at least %v: %s", silent.Round(time.Second), silenceCauses)
 	case l.status.Stopped():
 		return l.status.Reason(), fmt.Sprintf("the printer reports: %v", l.status)
 	}

@@ -14,10 +14,8 @@ const timedOut = "timed-out"
 // reportWaiting tells the caller what the printer waits for, if that has changed.
 func (p *progress) reportWaiting() {
 	reason, detail := p.waitingFor()
-	if reason == timedOut {
-		if b, _ := buffersOf(p.s.conn); b.window > 0 && b.retransmits > 2 {
-			detail = packetsLost
-		}
+	if reason == timedOut && p.s.losesPackets() {
+		detail = packetsLost
 	}
 	warningIsOver := reason == "" && p.s.d.warned // it may be from an earlier window
 	unchanged := reason == p.reason && (detail == p.detail || reason == timedOut)
@@ -29,7 +27,7 @@ func (p *progress) reportWaiting() {
 	p.s.w.Waits(reason, detail)
 }
 
-// packetsLost is the detail for a printer that has room for data, but acknowledges none.
+// packetsLost is the detail for a connection that loses packets.
 const packetsLost = "data does not reach the printer: if it is on and plugged in, the network drops packets, as with an MTU mismatch. " +
 	"Try printq leader transfer, which sends them from another member"
 
@@ -57,9 +55,9 @@ func (p *progress) waitingFor() (reason, detail string) {
 	}
 	switch {
 	case s.blocked || p.inFlight > 0:
-		return timedOut, fmt.Sprintf("the printer has taken no data for %v", p.inactive().Round(time.Second))
+		return timedOut, fmt.Sprintf("the printer has taken no data for at least %v", p.inactive().Round(time.Second))
 	case p.echo != "" && time.Since(p.polled) > stallTime:
-		return timedOut, fmt.Sprintf("the printer has not answered for %v", time.Since(p.polled).Round(time.Second))
+		return timedOut, fmt.Sprintf("the printer has not answered for at least %v", time.Since(p.polled).Round(time.Second))
 	}
 	return p.warning()
 }

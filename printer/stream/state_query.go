@@ -181,7 +181,7 @@ func (q *stateQuery) confirms() bool { return false }
 func (q *stateQuery) waitingFor() (reason, detail string) {
 	switch silent := time.Since(q.silentSince); {
 	case !q.state.Stopped() && !q.answered() && silent > stallTime:
-		return timedOut, fmt.Sprintf("the printer has not answered for %v: it may be out of paper, or open", silent.Round(time.Second))
+		return timedOut, fmt.Sprintf("the printer has not answered for at least %v: it may be out of paper, or open", silent.Round(time.Second))
 	case q.state.Reason() != "":
 		return q.state.Reason(), reported(q.state)
 	}
