@@ -98,6 +98,7 @@ type Device struct {
 	stopReported bool       // the caller knows that the printer stopped before it was idle
 
 	showsOneLabel bool // ~HS has shown a single label while it printed
+	omitsCurrent  bool // ~HS does not count the format that is printing among the buffered ones
 }
 
 var _ device.Stream = (*Device)(nil)

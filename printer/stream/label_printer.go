@@ -274,7 +274,7 @@ func (l *labelPrinter) awaitReady(s *sending) error {
 		switch {
 		case running && status.Idle():
 			l.idle, l.firstAnswer, l.interruptions = idleness{}, time.Time{}, 0
-			l.sighted, l.lost = sighting{}, false
+			l.sighted, l.lost = sighting{asked: time.Now()}, false
 			l.interval = 0 // ask again right after the label
 			s.progress.start()
 			return nil

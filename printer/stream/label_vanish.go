@@ -36,6 +36,7 @@ type sighting struct {
 	asked      time.Time // its question, plus the time for which the printer has said since that it has stopped
 	pace       int       // the most labels of a batch that have gone between two answers
 	batch      batchPace
+	most       int64 // labels that can have gone so far
 
 	heard   time.Time // the last answer of any kind
 	stopped time.Time // the first answer of the present stop; zero: the printer runs
@@ -63,6 +64,11 @@ func goneOfBatch(before, now zpl.Status) int {
 // notePace takes the next answer to ~HS.
 func (x *sighting) notePace(s zpl.Status) {
 	step := x.Labels - s.Labels
+	if s.Formats == x.Formats && s.Labels > 0 && step >= 0 {
+		x.most += int64(step)
+	} else {
+		x.most += int64(max(x.pace, topPace)) * int64(1+time.Since(x.asked)/maxInterval)
+	}
 	switch x.pace = max(x.pace, step); {
 	case step < 0 || s.Formats != x.Formats:
 		x.batch = batchPace{}
@@ -84,6 +90,7 @@ func (l *labelPrinter) sight(s zpl.Status) {
 	if !s.ErrorsOnly {
 		l.lost = l.lost || l.vanished(s)
 		l.d.showsOneLabel = l.d.showsOneLabel || l.bounds.Labels == 1 && s.Labels == 1 && x.Labels == 0
+		l.d.omitsCurrent = l.d.omitsCurrent || s.Formats == 0 && s.Labels > fewLabels
 		x.finished = x.Paused && s.Paused && (x.finished || s.Labels < x.Labels || s.Formats < x.Formats && x.Labels > 0)
 		x.notePace(s)
 		x.Status, x.asked, x.away = s, cmp.Or(l.silentSince, l.lastAsked), false
@@ -103,7 +110,7 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 		begun = b.begun(now)
 	}
 	ofBatch := goneOfBatch(before.Status, now) // the bounds lack the quantity of a stored format
-	gone, fewer := max(begun-b.most(before.Status), ofBatch-fewLabels), max(begun-b.begun(before.Status), ofBatch)
+	gone, fewer := max(begun-l.mostOut(), ofBatch-fewLabels), max(begun-b.begun(before.Status), ofBatch)
 	stood := before.asked.Sub(before.stopped)
 	switch {
 	case !hasLabels(before.Status):
@@ -127,6 +134,17 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 		pace = max(pace, topPace)
 	}
 	return gone > pace*int(1+elapsed/maxInterval)
+}
+
+// mostOut returns how many labels were out at most at the last answer. The bounds allow for a printer that counts the current
+// format as buffered, which would hide the loss of a whole batch. So that is ruled out where the answers contradict it.
+func (l *labelPrinter) mostOut() int {
+	x, b := &l.sighted, &l.bounds
+	most := b.most(x.Status)
+	if x.Labels > 0 && b.others == 0 && (l.d.omitsCurrent || int64(most-fewLabels) > x.most) {
+		return min(most, b.begun(x.Status)+fewLabels)
+	}
+	return most
 }
 
 // lacksFormat reports whether the printer has stayed idle after the recall of a stored format, whose labels it would have shown.

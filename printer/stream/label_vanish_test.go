@@ -27,7 +27,7 @@ func TestLabelsVanishFromAStoppedPrinter(t *testing.T) {
 		{zpl.Status{NoLabels: true, Labels: 1}, zpl.Status{NoLabels: true}, time.Minute, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			l := &labelPrinter{sighted: sighting{Status: c.before, asked: time.Now(), stopped: time.Now().Add(-c.stood)}}
+			l := &labelPrinter{d: new(Device), sighted: sighting{Status: c.before, asked: time.Now(), stopped: time.Now().Add(-c.stood)}}
 			l.bounds.addUnit(&document.LabelTracker{Batches: []document.Quantity{{Labels: 10}, {Labels: 5}, {Labels: 5}}})
 			if got := l.vanished(c.now); got != c.want {
 				t.Errorf("%#v: got %v", c, got)
@@ -47,7 +47,7 @@ func TestSpoiledLabelStandsInForNoCanceledOne(t *testing.T) {
 func TestFewLabelsVanishAtARefill(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for left, want := range map[int]bool{6: true, 2: false} {
-			l, now := &labelPrinter{firstAnswer: time.Now().Add(-time.Minute)}, time.Now()
+			l, now := &labelPrinter{d: new(Device), firstAnswer: time.Now().Add(-time.Minute)}, time.Now()
 			l.bounds.Labels, l.bounds.batches = 14, []int{0}
 			l.sighted = sighting{Status: zpl.Status{NoLabels: true, Labels: left}, pace: 1, asked: now.Add(-260 * time.Millisecond), stopped: now.Add(-9 * time.Second)}
 			if l.vanished(zpl.Status{}) != want {
@@ -59,7 +59,7 @@ func TestFewLabelsVanishAtARefill(t *testing.T) {
 
 func TestQuantityOfAStoredFormatVanishes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := &labelPrinter{firstAnswer: time.Now().Add(-time.Minute)}
+		l := &labelPrinter{d: new(Device), firstAnswer: time.Now().Add(-time.Minute)}
 		l.bounds.Labels, l.bounds.Recalls, l.bounds.batches = 1, true, []int{0}
 		l.sighted = sighting{Status: zpl.Status{Labels: 22}, pace: 1, asked: time.Now().Add(-maxInterval)}
 		if prints, canceled := l.vanished(zpl.Status{Labels: 21}), l.vanished(zpl.Status{}); prints || !canceled {
@@ -150,5 +150,29 @@ func TestCountMustReachWhatAStoredFormatHasShown(t *testing.T) {
 		if out, err := l.judge(labelReading{count: count}, time.Minute); out != want || (err == nil) != want {
 			t.Errorf("%d counted: out is %v, %v", count, out, err)
 		}
+	}
+}
+
+// Two batches were sent, and the printer is idle after the first. A printer may count the current format as buffered.
+func TestBufferedBatchVanishes(t *testing.T) {
+	for _, c := range []struct {
+		labels  int
+		formats []int // during each batch
+		known   bool
+		want    bool
+	}{{60, []int{1}, false, true}, {30, []int{1}, true, true}, {60, []int{1, 0}, true, false}, {60, []int{2, 1}, false, false}} {
+		synctest.Test(t, func(t *testing.T) {
+			l := &labelPrinter{d: &Device{omitsCurrent: c.known}, sighted: sighting{asked: time.Now()}}
+			var answers []zpl.Status
+			for _, formats := range c.formats {
+				for n := c.labels; n > 0; n-- {
+					answers = append(answers, zpl.Status{Formats: formats, Labels: n})
+				}
+			}
+			l.hears(document.Quantity{Labels: c.labels}, 0)
+			if l.hears(document.Quantity{Labels: c.labels}, maxInterval*3/4, append(answers, zpl.Status{})...); l.lost != c.want {
+				t.Errorf("%+v: lost is %v", c, l.lost)
+			}
+		})
 	}
 }

@@ -39,7 +39,7 @@ type fakeReceiptPrinter struct {
 }
 
 func (p *fakeReceiptPrinter) dial(context.Context) (Conn, error) {
-	time.Sleep(time.Nanosecond) // virtual time moves only once the last connection's data is printed
+	synctest.Wait() // until the last connection's data is printed
 	here, there := net.Pipe()
 	p.serve(there)
 	return pipeConn{here}, nil
