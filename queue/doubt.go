@@ -71,17 +71,16 @@ const (
 // printer cannot say how far it has come.
 func (j *job) repeatsBatch() bool {
 	at := j.pieces().after(j.piecesOut())
+	many := j.pieces().in(cmp.Or(j.InDoubt.Last, j.total())) > j.piecesOut()+maxSeenAgain
 	switch {
 	case at.stuck() && at.part+unreported > maxSeenAgain, j.RecallsBatch:
 		return true
-	case j.InDoubt.Why == "reported" && (at.of-at.part > maxSeenAgain || at.obstacle == obstacleStored):
+	case j.InDoubt.Why == "reported" && (many && j.countsLabels() || at.obstacle == obstacleStored):
 		return true // the printer stayed connected: it may have printed in silence, or somebody has canceled the batch
-	case j.Edition < Edition(PaperVersion): // its quantities were not read
+	case j.Edition < Edition(PaperVersion), j.Planned, !isLabelFormat(j.Format): // no quantities were read
 		return false
-	case (j.Format == formatTSPL || j.Format == formatEPL) && !j.Planned:
-		return !j.countsLabels() || at.of-at.part > maxSeenAgain
 	}
-	return unitOf(&j.Job) == unitFormat
+	return !j.countsLabels() || many && j.Format != formatZPL
 }
 
 // failedTries returns how many tries before the current attempt count against a job. None does once the job has left its last

@@ -59,7 +59,7 @@ func (j *job) likelyOut(seen *queuepb.Drain, last uint32) uint32 {
 		return unknownLabels
 	case seen.Orphaned && (!j.countsLabels() || end-from == 1 && j.pieces().after(from).obstacle == obstacleStored): // it may make any number
 		return unknownLabels
-	case seen.Orphaned && seen.First == 0 && end-from > last-j.Printed: // nothing has kept the printer from finishing its quantity
+	case seen.Orphaned && seen.First == 0: // nothing has kept the printer from finishing
 		return max(likely, end)
 	}
 	return likely

@@ -64,7 +64,7 @@ func TestReprintAsksBeforeRepeatingAWholeBatch(t *testing.T) {
 }
 
 func TestReprintAsksAboutABatchWithoutProgress(t *testing.T) {
-	for _, format := range []string{formatTSPL, formatEPL} {
+	for _, format := range []string{formatTSPL, formatEPL, formatZPL} {
 		for labels, want := range map[uint32]JobState{1: Processing, maxSeenAgain: Processing, maxSeenAgain + 1: Held, 0: Held} {
 			w := newWorld(t)
 			w.raise(PaperVersion)
@@ -118,5 +118,23 @@ func TestStoredFormatsShareNoWindowWithOthers(t *testing.T) {
 	}
 	if got := (pieces{mixed.runs[1:], 3, 90}).windowEnd(0); got != 0 {
 		t.Errorf("a window of like formats ends at %d", got)
+	}
+}
+
+func TestReprintAsksAboutAWindowOfSingleLabels(t *testing.T) {
+	for format, seen := range map[string]*queuepb.Drain{formatTSPL: nil, formatZPL: {Orphaned: true}} {
+		for window, want := range map[uint32]JobState{maxSeenAgain: Processing, 20: Held} {
+			w := newWorld(t)
+			w.raise(PaperVersion)
+			w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
+			c := document(format, 1, 1, 0)
+			s := c.GetSubmit()
+			s.Copies, s.Intake.Edition, s.Intake.Quantities = 24, Edition(PaperVersion), []*queuepb.Quantity{formats(1, 1, "")}
+			w.send(c)
+			must(t, w.intends(1, &queuepb.Intent{Units: window}))
+			if w.answers(1, &queuepb.Resume{Class: uint32(Blind), Drain: seen}); w.jobs[1].state() != want {
+				t.Errorf("a window of %d in %s: the job is %v, want %v", window, format, w.jobs[1].state(), want)
+			}
+		}
 	}
 }

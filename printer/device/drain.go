@@ -4,7 +4,7 @@ package device
 type Drain struct {
 	// Part is how many labels their sender had seen come out before that, as in Sent.
 	Part uint32 `json:"part,omitempty"`
-	// Orphaned means that the batch may have printed to its end while nobody watched, and that no label count shows it.
+	// Orphaned means that the batch may have printed to its end while nobody watched, or was canceled at the printer.
 	Orphaned bool `json:"orphaned,omitempty"`
 	// First is how many labels were left at least when the batch was first seen; 0: none was, or several were.
 	First uint32 `json:"first,omitempty"`

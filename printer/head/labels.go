@@ -31,7 +31,7 @@ func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
 // completeDrain adds what only the head knows to the printer's answer about a unit that did not end. The caller holds mu.
 func (s *Server) completeDrain(b *begun) {
 	d, u := &s.about.Drain, b.Unit
-	d.Orphaned = d.Orphaned || !b.Broken && !b.Counts
+	d.Orphaned = d.Orphaned || b.Lost || !b.Broken && !b.Counts
 	if s.labels.Attempt == u.Attempt && s.labels.Out == (u.Copy-1)*u.PerCopy+u.Page-1 {
 		d.Part = uint32(s.labels.Part)
 	}

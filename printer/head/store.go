@@ -51,6 +51,8 @@ type begun struct {
 	Boot string    `json:"boot,omitempty"`
 	// Broken means that the connection to the printer broke during the unit.
 	Broken bool `json:"broken,omitempty"`
+	// Lost means that the printer stayed connected, and no longer had the unit.
+	Lost bool `json:"lost,omitempty"`
 	// Labels and BootID are as in device.Readiness.
 	Labels bool   `json:"labels,omitempty"`
 	BootID string `json:"boot_id,omitempty"`

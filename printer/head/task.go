@@ -141,10 +141,9 @@ func (s *Server) run(ctx context.Context, t *task, after device.Mark, spooled *o
 		err = errors.Join(err, s.save(r))
 	default:
 		s.forced = t.forced
-		vanished := errors.As(err, new(device.Lost)) && !r.Begun.Counts
-		if s.ctx.Err() == nil && !vanished { // else the head itself has ended the connection
+		if s.ctx.Err() == nil { // else the head itself has ended the connection
 			b := *r.Begun
-			b.Broken, r.Begun = true, &b
+			b.Broken, b.Lost, r.Begun = true, errors.As(err, new(device.Lost)), &b
 			err = errors.Join(err, s.save(r))
 		}
 		err = fmt.Errorf("%w: %w", device.ErrRefused, err) // the driver must open the head again to learn the mark

@@ -119,7 +119,7 @@ func (d *drain) note(s zpl.Status) {
 // expectEnd notes when the batch may end, in case the connection breaks. It allows for twice the speed so far.
 func (l *labelPrinter) expectEnd() {
 	b := &l.bounds
-	if l.d.drain.ends = (time.Time{}); b.Labels > len(b.batches) && b.Labels-b.least > fewLabels && !l.idle.done() {
+	if l.d.drain.ends = (time.Time{}); b.Labels-b.least > fewLabels && !l.idle.done() {
 		each := l.sighted.ran / time.Duration(2*(b.least+fewLabels))
 		l.d.drain.ends = time.Now().Add(each * time.Duration(b.Labels-b.least))
 	}
@@ -127,7 +127,7 @@ func (l *labelPrinter) expectEnd() {
 
 // result returns what was seen, once the printer is idle. If it counts labels, only the count shows that the last ones are out.
 func (d *drain) result(counts bool) device.Drain {
-	r := device.Drain{Gone: uint32(d.gone), Orphaned: !counts && d.first == 0 && !d.ends.IsZero() && time.Now().After(d.ends)}
+	r := device.Drain{Gone: uint32(d.gone), Orphaned: !counts && !d.ends.IsZero() && (d.mixed || d.first == 0 && time.Now().After(d.ends))}
 	if d.mixed || d.first == 0 {
 		return r
 	}

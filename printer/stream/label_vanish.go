@@ -121,10 +121,10 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 		return fewer > 0
 	case before.Paused && now.Paused && !spoils(now) && elapsed < showTime:
 		return fewer > 1 || fewer == 1 && (before.finished || stood >= longestLabel) // it finishes one label
+	case before.batch.pace > 0 && before.ran-before.batch.began >= 2*maxInterval && ofBatch > before.batch.pace*int(2+elapsed/maxInterval):
+		return true
 	case before.asked.Sub(l.firstAnswer) < showTime, before.pace == 0 && spoils(before.Status): // a virtual printer takes no time
 		return false
-	case before.batch.pace > 0 && before.ran-before.batch.began >= showTime && ofBatch > before.batch.pace*int(2+elapsed/maxInterval):
-		return true
 	}
 	pace := paceMargin * before.pace
 	if before.stopped.Sub(l.firstAnswer) >= showTime { // its speed was seen for long enough, and it is no faster after a stop

@@ -176,3 +176,12 @@ func TestBufferedBatchVanishes(t *testing.T) {
 		})
 	}
 }
+
+func TestBatchVanishesAfterItsFirstLabels(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := &labelPrinter{d: new(Device)}
+		if l.hears(document.Quantity{Labels: 12}, maxInterval, []zpl.Status{{Labels: 12}, {Labels: 11}, {Labels: 11}, {Labels: 10}, {Labels: 1}}...); !l.lost {
+			t.Error("nine labels have gone unnoticed")
+		}
+	})
+}
