@@ -66,6 +66,9 @@ func TestReprintAsksBeforeRepeatingAWholeBatch(t *testing.T) {
 func TestReprintAsksAboutABatchWithoutProgress(t *testing.T) {
 	for _, format := range []string{formatTSPL, formatEPL, formatZPL} {
 		for labels, want := range map[uint32]JobState{1: Processing, maxSeenAgain: Processing, maxSeenAgain + 1: Held, 0: Held} {
+			if format == formatZPL && labels > 0 { // its printer shows the progress
+				want = Processing
+			}
 			w := newWorld(t)
 			w.raise(PaperVersion)
 			w.blindPrinter(&queuepb.PrinterSettings{InDoubt: "reprint"}, 1)
