@@ -13,7 +13,7 @@ import (
 // queue's state, and only gives a name to a client that is refused.
 const (
 	formerTokens    queue.Bucket = "former-tokens"
-	maxFormerTokens              = 1000
+	maxFormerTokens uint64       = 1000
 )
 
 // keepFormerToken takes the record of a token that is about to be deleted.
