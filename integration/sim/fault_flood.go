@@ -20,6 +20,7 @@ type flood struct {
 	roomy         *member
 	jobs          []*submission
 	sent, refused int
+	largeAt       map[string]time.Duration // when each printer last used more than a little
 }
 
 const (
@@ -44,7 +45,7 @@ func (w *World) startFlood() {
 	if w.plan.FloodAt == 0 {
 		return
 	}
-	f := &flood{w: w}
+	f := &flood{w: w, largeAt: map[string]time.Duration{}}
 	w.flood = f
 	w.after(w.plan.FloodAt-2*time.Second, func() {
 		if w.plan.Seed%2 == 1 {
@@ -75,6 +76,11 @@ func (f *flood) free(m *member) int {
 
 func (f *flood) measure() {
 	f.w.after(time.Second, f.measure)
+	for printer := range f.w.committed.state.Footprints() {
+		if !f.usesLittle(printer) {
+			f.largeAt[printer] = f.w.now
+		}
+	}
 	hasRoom := func(id uint64) bool { return f.free(f.w.members[id-1]) >= floodLimit/2 }
 	if len(f.jobs) > 0 && !f.w.committed.members.conf.agreed(hasRoom) {
 		f.w.violated(14, "a flood fills the disks of a majority")
@@ -104,6 +110,7 @@ func (f *flood) checkAnswer(sub *submission, err error) {
 	case f == nil || f.refused == 0 || f.w.now > f.w.plan.FloodAt+floodLasts:
 	case err == nil:
 		f.w.counts.add(floodSpares)
+	case f.w.now-f.largeAt[sub.printer] < 2*time.Second: // the refusal may be from before its documents were dropped
 	case strings.Contains(err.Error(), "used up its share") && f.usesLittle(sub.printer):
 		f.w.violated(14, "%s is refused because of another printer's flood: %v", sub.key, err)
 	}
