@@ -44,8 +44,8 @@ func (c *Core) changeMembers() {
 	if len(c.conf.GetVotersOutgoing()) > 0 {
 		if c.IsVoter(c.id) {
 			c.changeConf(&raftpb.ConfChangeV2{}) // leave the joint configuration
-		} else {
-			c.stepAside(c.conf.GetVoters())
+		} else if !c.stepAside(c.conf.GetVoters()) {
+			c.alarms.members = "the leader cannot leave yet, since none of the others could be elected: check the links between them"
 		}
 		return
 	}
@@ -193,7 +193,9 @@ func changes(kind raftpb.ConfChangeType, members ...uint64) (list []*raftpb.Conf
 
 // stepAside hands leadership to one of these members. It reports whether there is one that can take it.
 func (c *Core) stepAside(members []uint64) bool {
-	to := c.successor(members)
+	to := c.successor(filter(members, func(heir uint64) bool {
+		return c.majority(func(id uint64) bool { return c.linked(heir, id) })
+	}))
 	if to != 0 && c.ticks >= c.lead.asideUntil {
 		c.lead.asideUntil = c.ticks + keepUpTicks // the driver may finish its pages first
 		c.shell.HandOver(to)
