@@ -107,7 +107,7 @@ func (p pieces) indivisible(after, last uint32) iter.Seq2[uint32, *queuepb.Quant
 	}
 }
 
-// windowEnd returns Work.WindowEnd after some units.
+// windowEnd returns the last unit that may share a window with unit number units+1, or 0 if any may.
 func (p pieces) windowEnd(units uint32) uint32 {
 	if len(p.runs) < 2 || !slices.ContainsFunc(p.runs, func(q *queuepb.Quantity) bool { return q.Obstacle == obstacleStored }) {
 		return 0

@@ -68,7 +68,7 @@ func TestQuantityOfAStoredFormatVanishes(t *testing.T) {
 	})
 }
 
-// hears gives the answers to a window, with a pause before each.
+// hears adds a format to the window, and feeds the monitor these ~HS answers, each after a pause.
 func (l *labelPrinter) hears(labels document.Quantity, pause time.Duration, answers ...zpl.Status) {
 	l.bounds.addUnit(&document.LabelTracker{Batches: []document.Quantity{labels}})
 	for _, s := range answers {
