@@ -17,7 +17,7 @@ import (
 	"printq/http/api"
 	"printq/internal/directory/oidc"
 	"printq/internal/preview"
-	"printq/internal/sitehub"
+	"printq/internal/site/sitehub"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"

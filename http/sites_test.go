@@ -13,8 +13,8 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/sitehub"
-	"printq/internal/tunnel"
+	"printq/internal/site/sitehub"
+	"printq/internal/site/tunnel"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

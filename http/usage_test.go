@@ -14,7 +14,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/usage"
+	"printq/internal/audit/usage"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

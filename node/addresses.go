@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/bbolt"
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/boltfile"
+	"printq/internal/disk/boltfile"
 	"printq/queue"
 )
 

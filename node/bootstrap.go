@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/durable"
+	"printq/internal/disk/durable"
 	"printq/node/consensus"
 	"printq/queue"
 )

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"printq/internal/boltfile"
+	"printq/internal/disk/boltfile"
 	"printq/log"
 	"printq/node/consensus"
 	"printq/queue"

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"printq/internal/durable"
+	"printq/internal/disk/durable"
 	"printq/queue"
 )
 

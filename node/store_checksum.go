@@ -8,7 +8,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"printq/internal/boltfile"
+	"printq/internal/disk/boltfile"
 	"printq/queue"
 )
 

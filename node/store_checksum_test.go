@@ -11,7 +11,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/boltfile"
+	"printq/internal/disk/boltfile"
 	"printq/log"
 	"printq/node/consensus"
 	"printq/queue"

@@ -9,7 +9,7 @@ import (
 	"io"
 	"time"
 
-	"printq/internal/ration"
+	"printq/internal/disk/ration"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

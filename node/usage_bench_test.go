@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/usage"
+	"printq/internal/audit/usage"
 	"printq/queue"
 )
 

@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"printq/internal/check"
+	"printq/internal/device/check"
 	"printq/printer/head"
 	"printq/printer/internal/unsent"
 	"printq/printer/stream"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"printq/internal/profile"
+	"printq/internal/device/profile"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/printer/device"
 	"printq/queue"
 )

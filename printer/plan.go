@@ -3,7 +3,7 @@ package printer
 import (
 	"slices"
 
-	"printq/internal/profile"
+	"printq/internal/device/profile"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"

@@ -12,8 +12,8 @@ import (
 	"math"
 	"slices"
 
+	"printq/internal/device/profile"
 	"printq/internal/preview"
-	"printq/internal/profile"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"

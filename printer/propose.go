@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

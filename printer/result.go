@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/render/failure"

@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"time"
 
-	"printq/internal/tunnel"
+	"printq/internal/site/tunnel"
 	"printq/printer/device"
 	"printq/printer/head"
 	"printq/printer/lpd"

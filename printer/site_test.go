@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/tunnel"
+	"printq/internal/site/tunnel"
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/queue"

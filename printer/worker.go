@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/tunnel"
+	"printq/internal/site/tunnel"
 	"printq/printer/device"
 	"printq/printer/head"
 )

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"printq/internal/directory"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 	"printq/node"
 	"printq/node/authority"
 	"printq/queue"

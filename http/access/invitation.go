@@ -4,7 +4,7 @@ import (
 	"errors"
 	"strings"
 
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // An Invitation is what a new member needs to join a cluster. Its text is one word without punctuation: pqjoin1 and, in

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"printq/internal/directory"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 	"printq/queue"
 )
 

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/clip"
 	"printq/internal/directory"
+	"printq/internal/text/clip"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

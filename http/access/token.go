@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"printq/internal/connect"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // A Token is the secret with which a client identifies itself: 256 random bits. Its text is

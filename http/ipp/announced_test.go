@@ -8,7 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/profile"
+	"printq/internal/device/profile"
 	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/queue"

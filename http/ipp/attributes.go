@@ -8,7 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 )
 
 // These and the functions that follow make attributes, one for each syntax (RFC 8011 §5.1).

@@ -6,7 +6,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"

@@ -10,7 +10,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
-	"printq/internal/ration"
+	"printq/internal/disk/ration"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/document"

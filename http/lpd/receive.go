@@ -9,7 +9,7 @@ import (
 
 	"printq/http/internal/wire"
 	"printq/http/tcpserver"
-	"printq/internal/ration"
+	"printq/internal/disk/ration"
 	"printq/node"
 	"printq/printer/document"
 )

@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"strings"
 
-	"printq/internal/escpos"
+	"printq/internal/device/escpos"
 	"printq/printer/document"
 )
 

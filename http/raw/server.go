@@ -11,7 +11,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/tcpserver"
-	"printq/internal/ration"
+	"printq/internal/disk/ration"
 	"printq/queue"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"printq/http/access"
-	"printq/internal/ration"
+	"printq/internal/disk/ration"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/queue"
 )
 

@@ -15,8 +15,8 @@ import (
 	"printq/http/api"
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
-	"printq/internal/agent"
-	"printq/internal/tunnel"
+	"printq/internal/site/agent"
+	"printq/internal/site/tunnel"
 	"printq/printer/reach"
 )
 

@@ -17,8 +17,8 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/internal/press"
-	"printq/internal/agent"
-	"printq/internal/tunnel"
+	"printq/internal/site/agent"
+	"printq/internal/site/tunnel"
 	"printq/printer/reach"
 )
 

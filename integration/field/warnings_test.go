@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/pjlline"
+	"printq/internal/device/pjlline"
 	"printq/printer/render/rendertest"
 )
 

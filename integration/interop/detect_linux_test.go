@@ -15,7 +15,7 @@ import (
 	"printq/integration/emulator"
 	"printq/integration/internal/harness"
 	"printq/integration/outside"
-	"printq/internal/detect"
+	"printq/internal/device/detect"
 	"printq/printer/reach"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"filippo.io/age"
 
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // maxRecipients bounds the work that one request can ask for.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // ReadRoots returns the certificate authorities in a file. For an empty path it returns nil, which stands for those of the system.

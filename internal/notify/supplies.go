@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/supply"
+	"printq/internal/device/supply"
 	"printq/printer/device"
 	"printq/queue"
 	"printq/queue/queuepb"

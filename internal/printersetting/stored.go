@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"printq/internal/text/typed"
 	"printq/internal/ticket"
-	"printq/internal/typed"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"unicode"
 
+	"printq/internal/text/typed"
 	"printq/internal/ticket"
-	"printq/internal/typed"
 )
 
 // Read returns the text of a cell as the value of an api.PrinterPatch. Empty text is nil, which resets the setting, and so is

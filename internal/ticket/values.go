@@ -9,7 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"printq/internal/charset"
+	"printq/internal/text/charset"
 )
 
 // The functions in this file are those of Option.parse.

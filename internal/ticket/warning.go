@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

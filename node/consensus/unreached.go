@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/node/nodepb"
 	"printq/queue"
 )

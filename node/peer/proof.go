@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // Before there is a cluster no member knows another one's key. Whoever probes, and whoever answers, therefore proves

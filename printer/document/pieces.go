@@ -6,7 +6,7 @@ import (
 	"io"
 	"math"
 
-	"printq/internal/escpos"
+	"printq/internal/device/escpos"
 )
 
 // A Run is consecutive units that each make the same number of pieces. A piece is what a person counts: a label or a receipt.

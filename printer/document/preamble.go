@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"slices"
 
-	"printq/internal/pjlline"
+	"printq/internal/device/pjlline"
 )
 
 // A preamble is what some drivers put before their PJL, for the printers of one maker. Any other printer takes it for text, and so

@@ -15,7 +15,7 @@ import (
 	"testing/iotest"
 
 	"printq/integration/field"
-	"printq/internal/pjlline"
+	"printq/internal/device/pjlline"
 )
 
 const aLabel = "^XA^FO9,9^FDa^FS^XZ"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/pjlline"
+	"printq/internal/device/pjlline"
 )
 
 const (

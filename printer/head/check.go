@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"printq/internal/check"
-	"printq/internal/tunnel"
+	"printq/internal/device/check"
+	"printq/internal/site/tunnel"
 	"printq/queue"
 )
 

@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"printq/internal/tunnel"
+	"printq/internal/site/tunnel"
 	"printq/printer/internal/unsent"
 )
 

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/check"
+	"printq/internal/device/check"
 	"printq/printer/device"
 )
 

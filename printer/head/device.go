@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/queue"

@@ -35,7 +35,7 @@ import (
 	"fmt"
 	"time"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/queue"

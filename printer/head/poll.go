@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/printer/device"
 	"printq/queue"
 )

@@ -19,7 +19,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/queue"

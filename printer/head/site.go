@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"time"
 
-	"printq/internal/clip"
-	"printq/internal/tunnel"
+	"printq/internal/site/tunnel"
+	"printq/internal/text/clip"
 	"printq/printer/device"
 	"printq/queue"
 )

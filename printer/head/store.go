@@ -13,7 +13,7 @@ import (
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 
-	"printq/internal/boltfile"
+	"printq/internal/disk/boltfile"
 	"printq/printer/device"
 	"printq/queue"
 )

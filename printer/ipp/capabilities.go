@@ -11,7 +11,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/queue"

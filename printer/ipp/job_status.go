@@ -7,7 +7,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 )
 
 // A jobState is a value of job-state (RFC 8011 §5.3.7).

@@ -6,7 +6,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/internal/ticket"
 )
 

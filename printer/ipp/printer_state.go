@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/printer/device"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 )
 
 // Limits of the printer attributes that printq passes on to its own clients, in encoded bytes: all together, and each.

@@ -3,7 +3,7 @@ package ipp
 import (
 	"github.com/OpenPrinting/goipp"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 )
 
 // A request is an operation with its attributes, except for those that every request has.

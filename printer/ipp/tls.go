@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"printq/internal/expiry"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 	"printq/printer/reach"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 	"printq/printer/device"
 )
 

@@ -23,7 +23,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/snmp"
+	"printq/internal/device/snmp"
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/printer/stream"

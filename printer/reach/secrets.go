@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strings"
 
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // ports are the default ports of the devices and mail servers that have passwords.

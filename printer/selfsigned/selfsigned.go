@@ -17,7 +17,7 @@ import (
 	"os"
 	"time"
 
-	"printq/internal/durable"
+	"printq/internal/disk/durable"
 )
 
 // Load reads a key and its certificate from a PEM file. If the file does not exist, Load creates it and its

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/snmp"
+	"printq/internal/device/snmp"
 	"printq/printer/device"
 	"printq/printer/internal/setting"
 	"printq/printer/pjl"

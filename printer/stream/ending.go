@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"printq/internal/escpos"
+	"printq/internal/device/escpos"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/ending"

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/escpos"
+	"printq/internal/device/escpos"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/pjl"

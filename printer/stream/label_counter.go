@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"printq/internal/sgd"
+	"printq/internal/device/sgd"
 	"printq/printer/device"
 	"printq/queue"
 )

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/tspl"
+	"printq/internal/device/tspl"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/motion"

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"printq/internal/tspl"
+	"printq/internal/device/tspl"
 	"printq/printer/device"
 	"printq/printer/zpl"
 )

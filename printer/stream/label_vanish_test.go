@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/tspl"
+	"printq/internal/device/tspl"
 	"printq/printer/document"
 	"printq/printer/zpl"
 )

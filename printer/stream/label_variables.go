@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"printq/internal/sgd"
+	"printq/internal/device/sgd"
 	"printq/printer/device"
 )
 

@@ -8,7 +8,7 @@ import (
 	"net"
 	"time"
 
-	"printq/internal/escpos"
+	"printq/internal/device/escpos"
 	"printq/printer/device"
 	"printq/printer/internal/ending"
 	"printq/queue"

@@ -13,8 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/escpos"
-	"printq/internal/tspl"
+	"printq/internal/device/escpos"
+	"printq/internal/device/tspl"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/queue"

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"printq/internal/escpos"
+	"printq/internal/device/escpos"
 	"printq/printer/device"
 )
 

@@ -6,7 +6,7 @@ import (
 	"net"
 	"time"
 
-	"printq/internal/tspl"
+	"printq/internal/device/tspl"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/queue"

@@ -14,9 +14,9 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/snmp"
+	"printq/internal/device/snmp"
+	"printq/internal/text/typed"
 	"printq/internal/ticket"
-	"printq/internal/typed"
 	"printq/printer/reach"
 )
 

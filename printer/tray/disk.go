@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 
-	"printq/internal/durable"
+	"printq/internal/disk/durable"
 )
 
 // A disk makes durable what was written. Tests replace it to cut the power.

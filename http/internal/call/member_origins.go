@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/sitehub"
+	"printq/internal/site/sitehub"
 	"printq/queue"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/period"
-	"printq/internal/typed"
+	"printq/internal/audit/period"
+	"printq/internal/text/typed"
 	"printq/queue"
 )
 

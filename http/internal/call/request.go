@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 	"printq/queue/queuepb"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/check"
+	"printq/internal/device/check"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

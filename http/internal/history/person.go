@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/logline"
-	"printq/internal/search"
+	"printq/internal/audit/logline"
+	"printq/internal/audit/search"
 	"printq/queue"
 )
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/internal/logline"
+	"printq/internal/audit/logline"
 	"printq/node"
 	"printq/queue"
 )

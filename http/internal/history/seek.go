@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/logline"
-	"printq/internal/period"
+	"printq/internal/audit/logline"
+	"printq/internal/audit/period"
 	"printq/queue"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/profile"
+	"printq/internal/device/profile"
 	"printq/internal/ticket"
 	"printq/node"
 	"printq/printer/device"

@@ -11,8 +11,8 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/history"
 	"printq/http/internal/view"
-	"printq/internal/period"
-	"printq/internal/search"
+	"printq/internal/audit/period"
+	"printq/internal/audit/search"
 	"printq/queue"
 )
 

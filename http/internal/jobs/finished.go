@@ -9,7 +9,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/view"
-	"printq/internal/usage"
+	"printq/internal/audit/usage"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

@@ -7,7 +7,7 @@ import (
 
 	"printq/http/internal/call"
 	"printq/http/internal/history"
-	"printq/internal/usage"
+	"printq/internal/audit/usage"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"

@@ -11,7 +11,7 @@ import (
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/internal/directory"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 	"printq/queue"
 )
 

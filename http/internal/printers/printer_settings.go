@@ -10,7 +10,7 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
 	"printq/http/ipp"
-	"printq/internal/hostaddr"
+	"printq/internal/device/hostaddr"
 	"printq/internal/printersetting"
 	"printq/internal/ticket"
 	"printq/queue"

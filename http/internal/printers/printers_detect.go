@@ -10,7 +10,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/hostaddr"
+	"printq/internal/device/hostaddr"
 	"printq/queue"
 )
 

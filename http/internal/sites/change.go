@@ -7,7 +7,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/tunnel"
+	"printq/internal/site/tunnel"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

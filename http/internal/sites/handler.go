@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"printq/http/internal/call"
-	"printq/internal/sitehub"
+	"printq/internal/site/sitehub"
 	"printq/node"
 )
 

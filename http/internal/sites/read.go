@@ -9,7 +9,7 @@ import (
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/http/internal/view"
-	"printq/internal/sitehub"
+	"printq/internal/site/sitehub"
 	"printq/queue"
 )
 

@@ -9,8 +9,8 @@ import (
 	"printq/http/access"
 	"printq/http/internal/call"
 	"printq/http/internal/history"
-	"printq/internal/logline"
-	"printq/internal/period"
+	"printq/internal/audit/logline"
+	"printq/internal/audit/period"
 	"printq/queue"
 )
 

@@ -11,8 +11,8 @@ import (
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/http/internal/history"
-	"printq/internal/logline"
-	"printq/internal/spreadsheet"
+	"printq/internal/audit/logline"
+	"printq/internal/text/spreadsheet"
 	"printq/node/consensus"
 	"printq/queue"
 )

@@ -10,7 +10,7 @@ import (
 
 	"printq/http/internal/call"
 	"printq/http/internal/intake"
-	"printq/internal/ration"
+	"printq/internal/disk/ration"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"

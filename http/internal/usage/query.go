@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"printq/http/internal/call"
-	"printq/internal/period"
-	"printq/internal/usage"
+	"printq/internal/audit/period"
+	"printq/internal/audit/usage"
 )
 
 // parse reads what a report is to be about. By default, the period ends with today, and begins with the month in which it ends.

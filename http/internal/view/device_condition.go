@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/internal/supply"
+	"printq/internal/device/supply"
 	"printq/node"
 	"printq/printer/device"
 	"printq/queue"

@@ -10,8 +10,8 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
+	"printq/internal/device/promise"
 	"printq/internal/printersetting"
-	"printq/internal/promise"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

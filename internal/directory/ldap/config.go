@@ -16,7 +16,7 @@ import (
 
 	"printq/internal/directory"
 	"printq/internal/expiry"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // maxServers keeps each server's share of the timeout above a second.

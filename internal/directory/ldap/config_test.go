@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"printq/internal/directory/ldap/ldaptest"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 func TestConfig(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	goldap "github.com/go-ldap/ldap/v3"
 
 	"printq/internal/directory"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 const (

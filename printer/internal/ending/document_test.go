@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"printq/internal/escpos"
+	"printq/internal/device/escpos"
 	"printq/printer/document"
 )
 

@@ -6,7 +6,7 @@ import (
 	"io"
 	"slices"
 
-	"printq/internal/escpos"
+	"printq/internal/device/escpos"
 	"printq/printer/document"
 )
 

@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"printq/internal/charset"
+	"printq/internal/text/charset"
 )
 
 // printed returns the output with *bold*, <underlined> and (overprinted|x) parts.

@@ -7,9 +7,9 @@ import (
 
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/agent"
 	"printq/internal/connect"
-	"printq/internal/tunnel"
+	"printq/internal/site/agent"
+	"printq/internal/site/tunnel"
 	"printq/node"
 )
 

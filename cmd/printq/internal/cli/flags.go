@@ -9,7 +9,7 @@ import (
 
 	"printq/http/api"
 	"printq/internal/connect"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // GlobalFlags are the flags of every command that talks to a server.

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/term"
 
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // Keyboard returns standard input if it is a terminal, or else nil.

@@ -15,7 +15,7 @@ import (
 	"github.com/pelletier/go-toml/v2/unstable"
 	"github.com/spf13/pflag"
 
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // maxBytes bounds the size of a file.

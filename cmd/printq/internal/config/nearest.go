@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // nearest returns the name of the setting that a wrong key most likely means.

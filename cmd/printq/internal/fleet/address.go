@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"printq/http/api"
-	"printq/internal/hostaddr"
+	"printq/internal/device/hostaddr"
 	"printq/internal/printersetting"
 	"printq/queue"
 )

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/spreadsheet"
+	"printq/internal/text/spreadsheet"
 )
 
 // maxTitle is how many lines may come before the header.

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"printq/internal/text/typed"
 	"printq/internal/ticket"
-	"printq/internal/typed"
 )
 
 // A ppd is what a PPD file says about a queue. lpadmin writes a default over the driver's own, so the file does not tell which

@@ -5,7 +5,7 @@ import (
 
 	"printq/http/api"
 	"printq/internal/printersetting"
-	"printq/internal/spreadsheet"
+	"printq/internal/text/spreadsheet"
 )
 
 // Export writes printers as CSV that [List.Read] reads back.

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // maxFile is the size of the largest file, in bytes. CUPS takes about 1 KiB for each queue.

@@ -10,7 +10,7 @@ import (
 
 	"printq/http/api"
 	"printq/internal/printersetting"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 	"printq/queue"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"printq/internal/clip"
+	"printq/internal/text/clip"
 )
 
 // This file reads what Get-Printer | Export-Csv writes on a Windows print server. It is CSV with the column PortName.

@@ -26,8 +26,8 @@ import (
 	"printq/http"
 	"printq/http/access"
 	"printq/internal/connect"
-	"printq/internal/durable"
-	"printq/internal/typed"
+	"printq/internal/disk/durable"
+	"printq/internal/text/typed"
 )
 
 // Env is the environment variable that may hold a token.

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"printq/internal/ration"
+	"printq/internal/disk/ration"
 	"printq/node"
 )
 

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // reloadInterval is how often the files of a certificate are checked for a new one.

@@ -19,7 +19,7 @@ import (
 	"printq/http/raw"
 	"printq/internal/expiry"
 	"printq/internal/notify"
-	"printq/internal/sitehub"
+	"printq/internal/site/sitehub"
 	"printq/node"
 	"printq/node/peer"
 	"printq/printer"

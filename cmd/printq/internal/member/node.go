@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 
 	"printq/cmd/printq/internal/proxy"
-	"printq/internal/checksession"
-	"printq/internal/sitehub"
+	"printq/internal/device/checksession"
+	"printq/internal/site/sitehub"
 	"printq/node"
 	"printq/node/peer"
 	"printq/printer"

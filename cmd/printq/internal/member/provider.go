@@ -16,7 +16,7 @@ import (
 	"printq/internal/directory"
 	"printq/internal/directory/ldap"
 	"printq/internal/directory/oidc"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // GroupsClaim is the default of --oidc-groups.

@@ -17,7 +17,7 @@ import (
 	"printq/http/ipp"
 	"printq/http/lpd"
 	"printq/http/raw"
-	"printq/internal/detect"
+	"printq/internal/device/detect"
 	"printq/node"
 )
 

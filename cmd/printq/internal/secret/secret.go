@@ -14,8 +14,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"printq/internal/durable"
-	"printq/internal/typed"
+	"printq/internal/disk/durable"
+	"printq/internal/text/typed"
 )
 
 // Env is the environment variable that may hold the secret.

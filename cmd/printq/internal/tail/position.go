@@ -10,8 +10,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"printq/internal/durable"
-	"printq/internal/typed"
+	"printq/internal/disk/durable"
+	"printq/internal/text/typed"
 )
 
 // A Position is the last line that a reader has handled. Its file holds these fields as the line itself does.

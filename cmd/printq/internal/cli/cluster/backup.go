@@ -19,7 +19,7 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/backup"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 func BackupCmd(a *cli.App) *cobra.Command {

@@ -14,7 +14,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/internal/backup"
-	"printq/internal/durable"
+	"printq/internal/disk/durable"
 )
 
 // replaceBackup puts what write writes in the place of a file, by one rename after a sync.

@@ -20,9 +20,9 @@ import (
 	"printq/cmd/printq/internal/tail"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/audit/logline"
 	"printq/internal/connect"
-	"printq/internal/logline"
-	"printq/internal/spreadsheet"
+	"printq/internal/text/spreadsheet"
 )
 
 // logFlags are the flags of printq log.

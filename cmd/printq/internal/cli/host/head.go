@@ -18,7 +18,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/member"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 	"printq/printer"
 	"printq/printer/device"
 	"printq/printer/head"

@@ -19,9 +19,9 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/config"
-	"printq/internal/agent"
-	"printq/internal/tunnel"
-	"printq/internal/typed"
+	"printq/internal/site/agent"
+	"printq/internal/site/tunnel"
+	"printq/internal/text/typed"
 )
 
 // A siteJoin makes this host the agent of a site. A code works once, so it makes every check that it can before it uses the code.

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/agent"
+	"printq/internal/site/agent"
 	"printq/printer/reach"
 )
 

@@ -13,7 +13,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/period"
+	"printq/internal/audit/period"
 	"printq/queue"
 )
 

@@ -13,7 +13,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/period"
+	"printq/internal/audit/period"
 )
 
 // PeriodFlags are --since and --until of the commands that search jobs and the log.

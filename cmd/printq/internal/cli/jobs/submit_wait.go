@@ -9,7 +9,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // A waitTime is the value of --wait: a duration, or forever.

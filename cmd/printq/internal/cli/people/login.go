@@ -17,7 +17,7 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/connect"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 func LoginCmd(a *cli.App) *cobra.Command {

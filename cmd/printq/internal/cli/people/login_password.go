@@ -11,7 +11,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/login"
 	"printq/internal/connect"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 // loginWithPassword exchanges a directory password for a session, and keeps that. It asks for the password, and for the user name

@@ -14,7 +14,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/typed"
+	"printq/internal/text/typed"
 )
 
 func TokenCmd(a *cli.App) *cobra.Command {

@@ -15,7 +15,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/check"
+	"printq/internal/device/check"
 	"printq/queue"
 )
 

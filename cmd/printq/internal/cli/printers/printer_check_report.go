@@ -13,7 +13,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	"printq/internal/check"
+	"printq/internal/device/check"
 )
 
 // A checkReport is the result of printer check.

@@ -14,8 +14,8 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/checksession"
-	"printq/internal/typed"
+	"printq/internal/device/checksession"
+	"printq/internal/text/typed"
 )
 
 const (

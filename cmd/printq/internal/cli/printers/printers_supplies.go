@@ -7,7 +7,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	"printq/internal/supply"
+	"printq/internal/device/supply"
 	"printq/queue"
 )
 

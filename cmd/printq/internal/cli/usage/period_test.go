@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/period"
+	"printq/internal/audit/period"
 )
 
 func TestMonths(t *testing.T) {

@@ -1,0 +1,125 @@
+package detect
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"printq/http/api"
+	"printq/internal/device/promise"
+	"printq/queue"
+)
+
+// askLanguage is the one value of api.Detection.Ask.
+const askLanguage = "language"
+
+func (s *survey) result(found bool, summary string) api.Detection {
+	return api.Detection{
+		Address: s.address, Found: found, Summary: summary, Model: s.model,
+		Languages: []string{}, Candidates: []api.Candidate{}, Tried: append([]api.Probe{}, s.tried...),
+	}
+}
+
+// candidates returns the ways to reach the printer: first those that print PDFs, and among them the strongest promise.
+func (s *survey) candidates() (all []candidate) {
+	for _, q := range s.queues {
+		all = append(all, ippCandidate(q))
+	}
+	if s.raw && !s.isServer() { // its raw port leads to one of its queues, or to none
+		all = append(all, s.rawCandidates()...)
+	}
+	if s.lpd && !s.isServer() {
+		all = append(all, s.lpdCandidate())
+	}
+	if len(s.queues) > 0 && s.speaks().languages() == nil { // IPP is known, and the other ports are not
+		all = all[:len(s.queues)]
+	}
+	slices.SortStableFunc(all, func(a, b candidate) int {
+		return cmp.Or(min(len(b.languages), 1)-min(len(a.languages), 1), promise.Compare(a.promise(), b.promise()))
+	})
+	return all
+}
+
+func (c candidate) promise() promise.Promise {
+	own := promise.Of(c.class, c.confirms, c.reports)
+	if c.behindHead {
+		return own.BehindHead()
+	}
+	return own
+}
+
+// deviceClass returns the class that the cluster will see.
+func (c candidate) deviceClass() queue.Class {
+	if c.behindHead {
+		return queue.Fenced
+	}
+	return c.class
+}
+
+func (s *survey) isServer() bool { return len(s.queues) > 0 && s.queues[0].Queue }
+
+func (s *survey) conclude() api.Detection {
+	all := s.candidates()
+	if len(all) == 0 {
+		return s.result(false, s.whyNothing())
+	}
+	d := s.result(true, "")
+	if !s.isServer() {
+		d.Model = cmp.Or(d.Model, s.system)
+	}
+	for _, c := range all {
+		if len(c.languages) == 0 {
+			c.note("With this URI, PDFs are not printed.")
+		}
+		d.Candidates = append(d.Candidates, api.Candidate{
+			Device: c.uri, Class: c.deviceClass().String(), Promise: string(c.promise()),
+			Note: strings.Join(append([]string{c.promise().Sentence()}, c.notes...), " "),
+		})
+	}
+	switch best, listed := all[0], s.speaks(); {
+	case s.isServer() && len(all) > 1:
+		d.Summary = fmt.Sprintf("%s is %s with several queues: choose the URI of one.", s.address, s.serverKind())
+	case len(best.languages) > 0:
+		d.Device, d.Promise, d.Languages, d.DPI, d.Media = best.uri, d.Candidates[0].Promise, best.languages, best.dpi, best.media
+		d.Summary = fmt.Sprintf("%s is %s.", s.address, cmp.Or(d.Model, "a printer"))
+		if s.isServer() {
+			d.Model, d.Summary = clean(s.queues[0].Model, maxText), fmt.Sprintf("%s is %s with one queue.", s.address, s.serverKind())
+		}
+	case len(s.queues) > 0:
+		d.Summary = "The printer lists no format that printq can render. It can only be sent documents that are in its own language."
+	case slices.ContainsFunc(listed.commands, func(c string) bool { return c != "PJL" }):
+		d.Summary = fmt.Sprintf("The printer speaks %s, which printq cannot render. It can only be sent documents that are in its own language. "+
+			"If it has AirPrint or IPP, turn that on.", strings.Join(listed.commands, ", "))
+	default:
+		d.Ask, d.Summary = askLanguage, fmt.Sprintf("%s accepts connections, but does not say which language it speaks: its data sheet does.", s.address)
+		switch {
+		case !s.named || s.ports.SNMP != 0:
+		case s.atSite:
+			d.Summary += fmt.Sprintf(" If it is no printer's raw port, write the URI, such as ipp://%s/ipp/print for IPP.", s.at(s.ports.Raw))
+		default:
+			d.Summary += fmt.Sprintf(" If it is no printer's raw port, write the URI: ipp://%s/ipp/print for IPP or another printq, head://%[1]s for a print agent.",
+				s.at(s.ports.Raw))
+		}
+	}
+	return d
+}
+
+func (s *survey) serverKind() string {
+	if s.queues[0].Model == "printq" {
+		return "another printq"
+	}
+	return "a print server"
+}
+
+func (s *survey) whyNothing() string {
+	switch {
+	case s.ippError != "":
+		return fmt.Sprintf("%s has a server on port %d, but no printer was found there: %s.", s.host, s.ports.IPP, strings.TrimSuffix(s.ippError, "."))
+	case s.model != "":
+		return fmt.Sprintf("%s is %s, but accepts no connection for printing: it may be busy, or have IPP and port 9100 turned off.", s.address, s.model)
+	case s.alive:
+		return fmt.Sprintf("%s is on, but accepts no connection for printing: check the address, and that the printer has IPP or port 9100 turned on.", s.address)
+	}
+	return fmt.Sprintf("Nothing answers at %s: check that the printer is on and connected, and that this is its address.", s.address)
+}

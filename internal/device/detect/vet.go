@@ -1,0 +1,76 @@
+package detect
+
+import (
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"printq/http/api"
+	"printq/internal/device/hostaddr"
+	"printq/internal/device/promise"
+	"printq/queue"
+)
+
+// An agent is a computer in a shop, and what it proposes becomes a device of the cluster. So the leader passes on only plain text of
+// limited length, and URIs that lead to the address that was asked about, at that site.
+
+const (
+	// maxItems limits each list, and maxSentences each text that has sentences, in bytes.
+	maxItems, maxSentences = 32, 1200
+	maxDPI                 = 9600
+)
+
+// kinds lists the promises that each class can give, for the schemes that detection proposes.
+var (
+	behindHead = map[queue.Class][]promise.Promise{queue.Fenced: {promise.Exact, promise.Relayed}}
+	forwarded  = map[queue.Class][]promise.Promise{queue.WholeJob: {promise.WholeJob}, queue.Blind: {promise.Sent}}
+	kinds      = map[string]map[queue.Class][]promise.Promise{"socket": behindHead, "ipp": forwarded, "ipps": forwarded, "lpd": forwarded}
+)
+
+// vet returns what may be used of an agent's detection, with the site in each URI. hosts are the devices that the agent was told of.
+func (s *Service) vet(said api.Detection, at siteAddress, hosts map[string]string) (api.Detection, error) {
+	d := api.Detection{
+		Address: at.Address, Found: said.Found, Summary: clean(said.Summary, maxSentences), Model: clean(said.Model, maxText),
+		DPI: min(max(said.DPI, 0), maxDPI), Media: clean(said.Media, maxText), InUse: said.InUse, UsedBy: hosts[said.UsedBy],
+		Languages: []string{}, Candidates: []api.Candidate{}, Tried: []api.Probe{},
+	}
+	for _, language := range firstOf(said.Languages) {
+		d.Languages = append(d.Languages, clean(language, maxText))
+	}
+	for _, p := range firstOf(said.Tried) {
+		d.Tried = append(d.Tried, api.Probe{What: clean(p.What, maxText), Result: clean(p.Result, maxSentences)})
+	}
+	for _, c := range firstOf(said.Candidates) {
+		uri := withOption(c.Device, "site", at.Site)
+		if !fits(c, at.Address) || queue.SiteOf(uri) != at.Site || s.checkDevice(uri) != nil {
+			return api.Detection{}, fmt.Errorf("its agent proposes %.100q, which is no valid device at that address: give the device's URI", c.Device)
+		}
+		if c.Device == said.Device {
+			d.Device, d.Promise = uri, c.Promise
+		}
+		d.Candidates = append(d.Candidates, api.Candidate{Device: uri, Class: c.Class, Promise: c.Promise, Note: clean(c.Note, maxSentences)})
+	}
+	if said.Ask == askLanguage && len(d.Candidates) > 0 {
+		d.Ask = askLanguage
+	}
+	return d, nil
+}
+
+func firstOf[T any](list []T) []T { return list[:min(len(list), maxItems)] }
+
+// fits reports whether a candidate is at the host of an address, names no user and no place, and promises what its kind can.
+func fits(c api.Candidate, address string) bool {
+	host, _, _ := hostaddr.Parse(address) // the agent has refused a bad one
+	u, err := url.Parse(c.Device)
+	if err != nil || clean(c.Device, queue.MaxText) != c.Device || strings.ContainsAny(c.Device, "# ") || u.User != nil ||
+		canonical(u.Hostname()) != canonical(host) || u.Query().Has("site") || u.Query().Has("member") {
+		return false
+	}
+	for class, promises := range kinds[u.Scheme] {
+		if class.String() == c.Class {
+			return slices.Contains(promises, promise.Promise(c.Promise))
+		}
+	}
+	return false
+}

@@ -1,0 +1,118 @@
+package tunnel
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"printq/internal/text/clip"
+)
+
+const (
+	// fromHeader has the agent's address in a request that a member has passed on.
+	fromHeader = "Printq-From"
+	// problemHeader says why a member opens no tunnel. It tells a member's answer from a proxy's.
+	problemHeader = "Printq-Problem"
+	maxProblem    = 1000 // bytes
+	relayTimeout  = 3 * time.Second
+	relayBuffer   = 8 << 10 // bytes in each direction
+)
+
+// A Request is what an agent asks for before the tunnel begins.
+type Request struct {
+	// Member is the one that the agent wants; 0: any.
+	Member uint64
+	// From is the agent's IP address, as far as it is known. It is for people: the agent could forge it.
+	From string
+	// Relayed reports that another member has passed the request on. It must not be passed on again.
+	Relayed bool
+}
+
+// ParseRequest checks a request to Path.
+func ParseRequest(r *http.Request) (q Request, err error) {
+	if r.Method != http.MethodGet || r.ContentLength != 0 || !strings.EqualFold(r.Header.Get("Upgrade"), "websocket") {
+		return q, errors.New("this is where the agents of sites open a WebSocket: a proxy in between must pass on the headers Upgrade and Connection")
+	}
+	if q.Member, err = strconv.ParseUint(r.URL.Query().Get("member"), 10, 64); err != nil {
+		return q, errors.New("member must be a member's ID, or 0 for any")
+	}
+	from := r.RemoteAddr
+	if q.Relayed = r.Header.Get(fromHeader) != ""; q.Relayed {
+		from = r.Header.Get(fromHeader)
+	}
+	if at, err := netip.ParseAddrPort(from); err == nil {
+		q.From = at.Addr().Unmap().WithZone("").String()
+	}
+	return q, nil
+}
+
+// Decline answers a request for a tunnel that cannot be opened now.
+func Decline(w http.ResponseWriter, status int, why error) {
+	w.Header().Set(problemHeader, clip.Line(why.Error(), maxProblem))
+	w.Header().Set("Connection", "close")
+	http.Error(w, why.Error(), status)
+}
+
+// Relay passes a request for a tunnel on to the client port at HOST:PORT, and then the bytes in both directions, until one side or ctx
+// ends. It adds no TLS: the tunnel has its own. proxies are the addresses from which members want a header of the PROXY protocol; this host
+// has one of them if a load balancer runs on it.
+func Relay(ctx context.Context, w http.ResponseWriter, r *http.Request, member uint64, address string, proxies []netip.Prefix) {
+	back, err := (&net.Dialer{Timeout: relayTimeout}).DialContext(ctx, "tcp", address)
+	if err != nil {
+		Decline(w, http.StatusBadGateway, fmt.Errorf("member %d cannot be reached", member))
+		return
+	}
+	defer back.Close()
+	front, buffered, err := http.NewResponseController(w).Hijack()
+	if err != nil {
+		Decline(w, http.StatusInternalServerError, err)
+		return
+	}
+	end := func() { _, _ = back.Close(), front.Close() }
+	defer end()
+	defer context.AfterFunc(ctx, end)()
+	own := back.LocalAddr().(*net.TCPAddr).AddrPort().Addr().Unmap().WithZone("")
+	if slices.ContainsFunc(proxies, func(p netip.Prefix) bool { return p.Contains(own) }) {
+		_, _ = io.WriteString(back, "PROXY UNKNOWN\r\n") // if it fails, so does the request
+	}
+	if passOn(r, member, address).Write(back) != nil {
+		return
+	}
+	var copying sync.WaitGroup
+	defer copying.Wait()
+	copying.Go(func() { defer end(); pump(back, buffered, front) })
+	defer end()
+	pump(front, back, back)
+}
+
+// passOn returns the request for the other member. It has only the headers of the WebSocket handshake.
+func passOn(r *http.Request, member uint64, address string) *http.Request {
+	next := &http.Request{Method: http.MethodGet, Host: address, Header: http.Header{fromHeader: {r.RemoteAddr}}, URL: new(*r.URL)}
+	next.URL.Path, next.URL.RawPath, next.URL.RawQuery = Path, "", "member="+strconv.FormatUint(member, 10)
+	for _, name := range []string{"Connection", "Upgrade", "Origin", "Sec-Websocket-Key", "Sec-Websocket-Version"} {
+		next.Header[name] = r.Header[name]
+	}
+	return next
+}
+
+// pump copies until an error, or until the connection that it reads from has been silent for longer than a live tunnel can be.
+func pump(to net.Conn, from io.Reader, source net.Conn) {
+	buffer := make([]byte, relayBuffer)
+	for {
+		deadline := time.Now().Add(2 * (pingAfter + pingTimeout))
+		_, _ = source.SetReadDeadline(deadline), to.SetWriteDeadline(deadline) // if one is closed, its next use fails
+		n, err := from.Read(buffer)
+		if _, failed := to.Write(buffer[:n]); err != nil || failed != nil {
+			return
+		}
+	}
+}

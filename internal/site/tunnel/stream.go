@@ -1,0 +1,140 @@
+package tunnel
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"sync"
+	"time"
+
+	"printq/internal/text/clip"
+)
+
+// A stream is a request whose body and response are the two directions of a connection that the agent has made. The end of either is an
+// orderly close of that direction. Anything else, such as a tunnel that breaks, resets the agent's connection.
+
+// Stream asks an agent for a connection. ctx limits only the wait for it. If the agent does not answer with [Splice], the error is the text
+// of its answer. The connection has the method CloseWrite.
+func Stream(ctx context.Context, agent http.RoundTripper, path string, header http.Header) (net.Conn, error) {
+	lifetime, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	out, body := net.Pipe()
+	r, err := http.NewRequestWithContext(lifetime, http.MethodPost, "http://"+Host+path, body)
+	var response *http.Response
+	if err == nil {
+		if header != nil {
+			r.Header = header
+		}
+		stop := context.AfterFunc(ctx, cancel)
+		if response, err = agent.RoundTrip(r); err == nil && response.StatusCode != http.StatusOK {
+			err = ResponseError(response)
+		}
+		if !stop() {
+			err = ctx.Err()
+		}
+	}
+	if err != nil {
+		cancel()
+		_ = out.Close()
+		return nil, err
+	}
+	in, feed := net.Pipe()
+	s := &stream{Conn: in, out: out, cancel: cancel, response: response.Body, fed: make(chan struct{})}
+	go func() {
+		defer feed.Close()
+		defer close(s.fed)
+		_, s.broken = io.Copy(feed, response.Body)
+	}()
+	return s, nil
+}
+
+// ResponseError closes the body of an agent's answer, and returns its text as an error.
+func ResponseError(r *http.Response) error {
+	defer r.Body.Close()
+	text, _ := io.ReadAll(io.LimitReader(r.Body, maxProblem)) // a part is better than nothing
+	if said := clip.Line(string(text), maxProblem); said != "" {
+		return errors.New(said)
+	}
+	return errors.New("the agent answers " + http.StatusText(r.StatusCode))
+}
+
+// A stream uses a pipe for each direction, because pipes have deadlines.
+type stream struct {
+	net.Conn // for reading
+	out      net.Conn
+	cancel   context.CancelFunc
+	response io.Closer
+	fed      chan struct{} // closed when the response has ended
+	broken   error         // why it has; nil: in order
+}
+
+func (s *stream) Read(p []byte) (int, error) {
+	n, err := s.Conn.Read(p)
+	if errors.Is(err, io.EOF) && s.broken != nil {
+		err = s.broken
+	}
+	return n, err
+}
+
+func (s *stream) Write(p []byte) (int, error)        { return s.out.Write(p) }
+func (s *stream) SetWriteDeadline(t time.Time) error { return s.out.SetWriteDeadline(t) }
+
+func (s *stream) SetDeadline(t time.Time) error {
+	return errors.Join(s.SetReadDeadline(t), s.SetWriteDeadline(t))
+}
+
+// CloseWrite closes the sending side of the agent's connection after all that was written.
+func (s *stream) CloseWrite() error { return s.out.Close() }
+
+// Close drops what the agent has not passed on yet.
+func (s *stream) Close() error {
+	s.cancel()
+	_, _ = s.Conn.Close(), s.response.Close() // this resets the request before the end of its body could pass for CloseWrite
+	<-s.fed
+	return s.out.Close()
+}
+
+// Splice answers a request of Stream with a connection, which it closes. It may end the handler with the panic http.ErrAbortHandler.
+func Splice(w http.ResponseWriter, r *http.Request, c io.ReadWriteCloser) {
+	ctx, cancel := context.WithCancelCause(r.Context())
+	defer cancel(nil)
+	var running sync.WaitGroup
+	running.Go(func() {
+		<-ctx.Done()
+		if tcp, ok := c.(interface{ SetLinger(int) error }); ok && context.Cause(ctx) != io.EOF {
+			_ = tcp.SetLinger(0) // it fails only if the connection is closed
+		}
+		_, _ = c.Close(), r.Body.Close()
+	})
+	running.Go(func() {
+		// If the other end stops reading, its answer is still passed on.
+		if _, err := io.Copy(struct{ io.Writer }{c}, r.Body); err == nil {
+			if half, ok := c.(interface{ CloseWrite() error }); ok {
+				_ = half.CloseWrite() // a read reports what is wrong
+			}
+		}
+	})
+	answer := flushed{w}
+	_, err := answer.Write(nil)
+	if err == nil {
+		_, err = io.Copy(answer, c)
+	}
+	cancel(cmp.Or(err, io.EOF))
+	running.Wait()
+	if err != nil {
+		panic(http.ErrAbortHandler) // the only way to end a response that has begun with an error
+	}
+}
+
+// flushed sends each write at once.
+type flushed struct{ w http.ResponseWriter }
+
+func (f flushed) Write(p []byte) (int, error) {
+	n, err := f.w.Write(p)
+	if err == nil {
+		err = http.NewResponseController(f.w).Flush()
+	}
+	return n, err
+}
