@@ -1,0 +1,113 @@
+// Package language describes the languages that pages are written in, one row each. It holds only data: encoders are in
+// printer/render/encode, sniffers in printer/document, and queries in package dialect.
+//
+// A lookup that finds nothing returns the zero Language.
+package language
+
+import (
+	"slices"
+	"strings"
+)
+
+// Paper is what the printers of a language print on.
+type Paper string
+
+// The kinds of paper.
+const (
+	Sheets   Paper = "sheets"
+	Labels   Paper = "labels"
+	Receipts Paper = "receipts"
+)
+
+// A Language is one that a printer may speak.
+type Language struct {
+	Keyword    string   // the value of the URI option speaks
+	Typed      []string // what data sheets call it, in lower case and without punctuation
+	Title      string
+	Hint       string   // helps a person to choose it
+	Format     string   // its media type
+	Extension  string   // of its files, without a dot
+	AlsoReads  []string // other formats that its printers get unchanged
+	RenderedAs string   // the format of rendered pages; "": Format
+	Commands   []string // its names in IEEE 1284 device IDs, in upper case and without punctuation; the first is the one in PJL
+	Rank       int      // of the languages that a printer lists, the one with the lowest rank is used
+	Paper      Paper
+	DPI        int    // the default resolution
+	Margin     int    // of a sheet, in hundredths of a millimeter
+	Width      int    // of a roll by default, in hundredths of a millimeter
+	Dialect    string // in which its printers are questioned; "": none
+}
+
+// Roll reports whether it is a language of label or receipt printers.
+func (l Language) Roll() bool { return l.Paper == Labels || l.Paper == Receipts }
+
+// A Kind is what a person can say about a printer that does not tell its language.
+type Kind struct {
+	Name         string // the value of --kind
+	Title, Words string // for a menu, and for a sentence
+	Language     string // a keyword
+	Asked        bool   // all such printers answer status queries
+	Quiet        string // the URI option that is set to off, so that a socket gets no query that it might print
+}
+
+// Options returns the URI options of such a printer, as NAME=VALUE. The first names its language.
+func (k Kind) Options(scheme string) []string {
+	switch {
+	case k.Asked && scheme != "lpd": // which cannot ask for the status
+		return []string{"status=" + k.Language}
+	case k.Quiet != "" && scheme == "socket":
+		return []string{"speaks=" + k.Language, k.Quiet + "=off"}
+	}
+	return []string{"speaks=" + k.Language}
+}
+
+var punctuation = strings.NewReplacer(" ", "", "-", "", "_", "", "/", "")
+
+// Named returns the language with a keyword, or with a name that people type, such as "ZPL II".
+func Named(name string) Language {
+	name = punctuation.Replace(strings.ToLower(name))
+	for _, l := range Table {
+		if l.Keyword == name || slices.Contains(l.Typed, name) {
+			return l
+		}
+	}
+	return Language{}
+}
+
+// Of returns the language with a canonical media type.
+func Of(format string) Language {
+	for i := range Table {
+		if Table[i].Format == format {
+			return Table[i]
+		}
+	}
+	return Language{}
+}
+
+// Keywords returns those of all languages.
+func Keywords() (keywords []string) {
+	for _, l := range Table {
+		keywords = append(keywords, l.Keyword)
+	}
+	return keywords
+}
+
+// Formats returns the media types of the languages for some kinds of paper.
+func Formats(papers ...Paper) (formats []string) {
+	for _, l := range Table {
+		if slices.Contains(papers, l.Paper) {
+			formats = append(formats, l.Format)
+		}
+	}
+	return formats
+}
+
+// Listed returns the keywords of the languages among a printer's Commands, the best first.
+func Listed(commands []string) (keywords []string) {
+	for _, l := range slices.SortedStableFunc(slices.Values(Table), func(a, b Language) int { return a.Rank - b.Rank }) {
+		if slices.ContainsFunc(l.Commands, func(c string) bool { return slices.Contains(commands, c) }) {
+			keywords = append(keywords, l.Keyword)
+		}
+	}
+	return keywords
+}

@@ -1,0 +1,76 @@
+package language
+
+// The media types of the languages.
+const (
+	PCL        = "application/vnd.hp-pcl"
+	PCLXL      = "application/vnd.hp-pclxl"
+	PostScript = "application/postscript"
+	PDF        = "application/pdf"
+	ZPL        = "application/vnd.zebra-zpl"  // the name that LPrint and PAPPL use
+	EPL        = "application/vnd.eltron-epl" // LPrint's name
+	TSPL       = "application/vnd.tsc-tspl"   // LPrint's name
+	ESCPOS     = "application/vnd.escpos"     // no standard name
+)
+
+const (
+	sixthInch   = 423
+	quarterInch = 635 // PCL 5 cuts off what is left or right of its logical page
+	labelRoll   = 10400
+	paperRoll   = 7200 // what a receipt printer prints on a roll of 80 mm
+)
+
+// Table has all languages, in the order in which people see them.
+var Table = []Language{
+	{
+		Keyword: "pcl", Title: "PCL", Hint: "most office printers", Format: PCL, Extension: "pcl", Typed: []string{"pcl5", "pcl5c", "pcl5e"},
+		Rank: 2, Commands: []string{"PCL", "PCL5", "PCL5E", "PCL5C", "PCL5EMULATION", "PCL6EMULATION", "PCLEMULATION"},
+		Paper: Sheets, DPI: 300, Margin: quarterInch, Dialect: "pjl", AlsoReads: []string{"text/plain"},
+	},
+	{
+		Keyword: "pclxl", Title: "PCL XL", Hint: "also called PCL 6", Format: PCLXL, Extension: "pxl", Typed: []string{"pcl6", "pxl"},
+		Rank: 1, Commands: []string{"PCLXL", "PXL", "PCL6", "PCL6EMULATION", "PCLXLEMULATION"},
+		Paper: Sheets, DPI: 600, Margin: sixthInch, Dialect: "pjl", AlsoReads: []string{PCL, "text/plain"},
+	},
+	{
+		Keyword: "ps", Title: "PostScript", Format: PostScript, Extension: "ps", Typed: []string{"postscript", "postscript3", "ps3"},
+		Rank: 3, Commands: []string{
+			"POSTSCRIPT", "POSTSCRIPT2", "POSTSCRIPT3", "PS", "PS2", "PS3", "BRSCRIPT", "BRSCRIPT3", "KPDL", "POSTSCRIPTEMULATION",
+			"POSTSCRIPTLEVEL2EMULATION", "POSTSCRIPTLEVEL3EMULATION",
+		},
+		Paper: Sheets, DPI: 300, Margin: sixthInch, Dialect: "pjl",
+	},
+	{ // It has no Commands, so it has to be asked for: many printers read PDF slowly, or only simple documents.
+		Keyword: "pdf", Title: "PDF", Format: PDF, Extension: "pdf", RenderedAs: PostScript,
+		Paper: Sheets, DPI: 300, Margin: sixthInch, Dialect: "pjl", AlsoReads: []string{PostScript, PCL, PCLXL, "text/plain"},
+	},
+	{
+		Keyword: "zpl", Title: "ZPL", Hint: "Zebra label printers", Format: ZPL, Extension: "zpl", Typed: []string{"zpl2", "zplii"},
+		Rank: 5, Commands: []string{"ZPL", "ZPL2", "ZPLII"},
+		Paper: Labels, DPI: 203, Width: labelRoll, Dialect: "zpl",
+	},
+	{
+		Keyword: "epl", Title: "EPL", Hint: "older Zebra and Eltron label printers", Format: EPL, Extension: "epl", Typed: []string{"epl2"},
+		Rank: 6, Commands: []string{"EPL", "EPL2"},
+		Paper: Labels, DPI: 203, Width: labelRoll,
+	},
+	{
+		Keyword: "tspl", Title: "TSPL", Hint: "TSC label printers", Format: TSPL, Extension: "tspl", Typed: []string{"tspl2"},
+		Rank: 4, Commands: []string{"TSPL", "TSPL2"}, // before the languages that such printers emulate
+		Paper: Labels, DPI: 203, Width: labelRoll, Dialect: "tspl",
+	},
+	{
+		Keyword: "escpos", Title: "ESC/POS", Hint: "receipt printers", Format: ESCPOS, Extension: "escpos",
+		Rank: 7, Commands: []string{"ESCPOS"},
+		Paper: Receipts, DPI: 203, Width: paperRoll, Dialect: "escpos",
+	},
+}
+
+// Kinds are offered to people in this order.
+var Kinds = []Kind{
+	{Name: "office", Language: "pcl", Quiet: "pjl", Title: "Office printer (PCL)", Words: "an office printer (PCL)"},
+	{Name: "zebra", Language: "zpl", Asked: true, Title: "Zebra label printer (ZPL)", Words: "a Zebra label printer (ZPL)"},
+	{Name: "tspl", Language: "tspl", Title: "Other label printer, with TSPL", Words: "another label printer, with TSPL, such as a TSC"},
+	{Name: "zpl", Language: "zpl", Quiet: "poll", Title: "Other label printer, with ZPL", Words: "another label printer, with ZPL"},
+	{Name: "epl", Language: "epl", Title: "Older label printer (EPL)", Words: "an older Zebra or Eltron label printer (EPL)"},
+	{Name: "receipt", Language: "escpos", Title: "Receipt printer (ESC/POS)", Words: "a receipt printer (ESC/POS)"},
+}
