@@ -354,3 +354,22 @@ func TestCancelFigures(t *testing.T) {
 	ctx := harness.Within(t, 10*time.Minute)
 	t.Logf("50,000 cancels took %d entries", submitAndCancel(ctx, harness.StartCluster(ctx, t), 50))
 }
+
+func TestKilledMemberNamesItsWaitingRawJobs(t *testing.T) {
+	t.Parallel()
+	ctx := harness.Within(t, 90*time.Second)
+	c := startFlooded(ctx, t, floodDisk)
+	m := c.Members[1]
+	harness.Until(ctx, t, "the raw port is open", func() bool { return sendTCP(c.ports[m][0], "") == nil })
+	var sender errgroup.Group
+	sender.Go(func() error { return sendTCP(c.ports[m][0], "^XA^FD"+strings.Repeat("x", floodDisk)) })
+	harness.Until(ctx, t, "the wait is recorded", func() bool {
+		return c.Launcher.Do(func() error { return syscall.Access(filepath.Join(m.Dir, "RAW-WAITS"), 0) }) == nil
+	})
+	c.Kill(m)
+	if sender.Wait() == nil {
+		t.Error("the job was acknowledged")
+	}
+	c.Start(m)
+	awaitStatus(ctx, t, c.Members, "check the jobs from 127.0.0.1 for bands")
+}

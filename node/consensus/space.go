@@ -111,23 +111,24 @@ type room struct {
 	any      int64 // until the limit, where the reserve begins
 	admitted int64 // until half of the reserve is left
 	shared   int64 // until none is left
+	grace    int64 // until half of the limit is left
 }
 
-var boundless = room{unlimited, unlimited, unlimited, unlimited}
+var boundless = room{unlimited, unlimited, unlimited, unlimited, unlimited}
 
 func (r room) within(o room) room {
-	return room{min(r.easy, o.easy), min(r.any, o.any), min(r.admitted, o.admitted), min(r.shared, o.shared)}
+	return room{min(r.easy, o.easy), min(r.any, o.any), min(r.admitted, o.admitted), min(r.shared, o.shared), min(r.grace, o.grace)}
 }
 
 func (r room) less(bytes int64) room {
-	return room{r.easy - bytes, r.any - bytes, r.admitted - bytes, r.shared - bytes}
+	return room{r.easy - bytes, r.any - bytes, r.admitted - bytes, r.shared - bytes, r.grace - bytes}
 }
 
 // roomOn returns the room on a disk. The reserve ends at two thirds of its limit, or of atMost.
 func (c *Core) roomOn(d *nodepb.Disk, atMost int64) room {
 	free := d.Free - c.grownSince(d) - c.space.granted.bytes - cancelBytes*int64(c.queue.Live())
 	low := min(d.Low, atMost)
-	return room{free - d.Low - min(d.Low, ampleBytes)/4, free - d.Low, free - low/6*5, free - low/3*2}
+	return room{free - d.Low - min(d.Low, ampleBytes)/4, free - d.Low, free - low/6*5, free - low/3*2, free - low/2}
 }
 
 // grownSince returns what a disk has to store beyond its report. The growth misses what came before a restart or in a snapshot,
@@ -153,7 +154,7 @@ func (c *Core) roomToAccept(id uint64) room {
 	case d != nil:
 		return c.roomOn(d, unlimited)
 	case id == c.id && c.alarms.lowDisk, c.shortageOf(id) == nodepb.Health_DISK:
-		return room{-1, -1, -1, -1}
+		return room{-1, -1, -1, -1, -1}
 	}
 	return boundless
 }
@@ -166,19 +167,19 @@ func (c *Core) roomToStore(id uint64) room {
 		return c.roomOn(d, ampleBytes)
 	}
 	r := c.roomToAccept(id)
-	r.shared = unlimited
+	r.shared, r.grace = unlimited, unlimited
 	return r
 }
 
 // majorityRoom returns the room that a majority of the voters has. Those that store nothing now count only if the
 // majority needs them, with the room that they last reported: they will have to store what is accepted meanwhile.
 func (c *Core) majorityRoom() room {
-	var buffers [4][7]int64 // this runs for each job
-	easy, all, admitted, shared := buffers[0][:0], buffers[1][:0], buffers[2][:0], buffers[3][:0]
+	var buffers [5][7]int64 // this runs for each job
+	easy, all, admitted, shared, grace := buffers[0][:0], buffers[1][:0], buffers[2][:0], buffers[3][:0], buffers[4][:0]
 	voters := c.conf.GetVoters()
 	add := func(r room) {
 		easy, all = append(easy, r.easy), append(all, r.any)
-		admitted, shared = append(admitted, r.admitted), append(shared, r.shared)
+		admitted, shared, grace = append(admitted, r.admitted), append(shared, r.shared), append(grace, r.grace)
 	}
 	for _, id := range voters {
 		if id == c.id || c.stores(id) {
@@ -199,7 +200,7 @@ func (c *Core) majorityRoom() room {
 		slices.Sort(bytes)
 		return bytes[max(0, len(bytes)-len(voters)/2-1)]
 	}
-	return room{ofMajority(easy), ofMajority(all), ofMajority(admitted), ofMajority(shared)}
+	return room{ofMajority(easy), ofMajority(all), ofMajority(admitted), ofMajority(shared), ofMajority(grace)}
 }
 
 // stores reports whether another member takes entries, and has said of its disk what its program can.
@@ -225,7 +226,7 @@ func (c *Core) watchSpace() error {
 	case r.any < 0:
 		c.tighten()
 	case r.easy >= 0 || c.ticks >= s.tightUntil:
-		s.tightUntil, s.before, s.largest = 0, nil, nil
+		s.tightUntil, s.before, s.largest, s.graced = 0, nil, nil, nil
 	}
 	if s.tightUntil != 0 && c.ticks%(statusTicks/4) == 0 {
 		c.rankConsumers()
@@ -235,7 +236,7 @@ func (c *Core) watchSpace() error {
 
 func (c *Core) tighten() {
 	if c.space.tightUntil == 0 {
-		c.space.before = c.queue.Footprints()
+		c.space.before, c.space.graced = c.queue.Footprints(), map[string]int64{}
 		c.rankConsumers()
 	}
 	c.space.tightUntil = c.ticks + tightTicks

@@ -22,12 +22,15 @@ const (
 	maxShare        = 16 << 20
 	// A printer with more than a share, and this part of the largest footprint, is among the largest consumers.
 	partOfLargest = 4
+	// Raw jobs arrive until a refused printer's port has closed. They get this part of the limit before they have to wait.
+	gracesOfLimit = 256
 )
 
 type rations struct {
 	before  map[string]queue.Footprint // when the shortage began
 	largest []consumer                 // all printers with a footprint, the largest first
 	granted grants
+	graced  map[string]int64 // bytes of raw jobs that this member has accepted for each printer since it was refused
 	// Until this tick, a raw job is taken to wait for space.
 	rawWaitsUntil uint64
 }
@@ -125,7 +128,15 @@ func (c *Core) checkRawRoom(cmd *queuepb.Command, payload int) error {
 	if c.leader != c.id { // the leader has deducted its grants
 		r = r.less(int64(c.requests.bytes))
 	}
-	if why := c.ration(cmd, c.demandOf(cmd, payload), r); why != "" {
+	d := c.demandOf(cmd, payload)
+	switch why := c.ration(cmd, d, r); {
+	case why == "":
+		if payload > 0 {
+			delete(c.space.graced, d.printer)
+		}
+	case r.grace >= d.bytes && c.space.graced[d.printer] < c.space.disk.GetLow()/gracesOfLimit:
+		c.space.graced[d.printer] += d.bytes
+	default:
 		c.space.rawWaitsUntil = c.ticks + 3*statusTicks
 		return fmt.Errorf("%w %s: %s", ErrDiskFull, c.whereShort(), why)
 	}

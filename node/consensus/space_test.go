@@ -154,3 +154,20 @@ func TestRemovedPrinterIsNamed(t *testing.T) {
 		t.Errorf("alarms: %s", alarms)
 	}
 }
+
+// A port closes a moment after its printer is refused. What arrives in between is stored, unless the disk is nearly full.
+func TestRawJobsAtAClosingPortAreStored(t *testing.T) {
+	for free, want := range map[uint64]uint32{testLimit * 6 / 10: 1, testLimit * 4 / 10: 0} {
+		w := newWorld(t, 1)
+		m := w.leader()
+		m.must(setPrinter("p", "tray:/a"), nil)
+		m.must(setPrinter("q", "tray:/b"), nil)
+		w.run(4 * statusTicks)
+		m.measure(free)
+		for _, printer := range []string{"p", "q"} {
+			if got := w.chunks(m, printer, printer, queue.ViaRaw); got != want {
+				t.Errorf("%d bytes free: %s gets %d chunks, want %d", free, printer, got, want)
+			}
+		}
+	}
+}

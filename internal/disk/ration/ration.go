@@ -14,8 +14,9 @@ import (
 // A Claim says whose share of the space a document takes.
 type Claim struct {
 	Printer string
-	// Via is needed only for LPD and raw TCP.
-	Via queue.Via
+	// Via and the sender's Host are needed only for LPD and raw TCP.
+	Via  queue.Via
+	Host string
 }
 
 type claimKey struct{}
@@ -47,6 +48,13 @@ func Await(ctx context.Context, err error, retry func() error) error {
 	if !errors.Is(err, consensus.ErrDiskFull) {
 		return err
 	}
+	waits, _ := ctx.Value(waitsKey{}).(*Waits)
+	waits.add(From(ctx), 1)
+	defer func() {
+		if err == nil || ctx.Err() == nil { // otherwise the member stops, and only its next run can raise an alarm
+			waits.add(From(ctx), -1)
+		}
+	}()
 	for began := time.Now(); storedNothing(err) && time.Since(began) < maxWait; err = retry() {
 		select {
 		case <-ctx.Done():

@@ -49,8 +49,8 @@ type failoverPorts struct {
 
 	mu     sync.Mutex
 	closed error // why a port is closed; nil: all are open. Guarded by mu.
-	// blocked has an alarm for each port that should be open, and cannot be opened. Guarded by mu.
-	blocked []string
+	// raised is what alarms returns. Guarded by mu.
+	raised []string
 }
 
 type failoverPort struct {
@@ -65,6 +65,7 @@ type failoverPort struct {
 	socket   *net.TCPListener // under the listener; may be nil
 	draining bool             // the socket takes no more connections
 	blocked  bool             // the last attempt to open it failed
+	reset    time.Time        // when it last closed with a backlog that could not be drained
 }
 
 // outlasts reports whether the port stays open in spite of a hindrance.
@@ -90,11 +91,11 @@ func (f *failoverPorts) ready() error {
 	return nil
 }
 
-// alarms names the ports that cannot be opened, although this member could serve them.
+// alarms names the ports that cannot be opened, although this member could serve them, and those that may have reset a sender.
 func (f *failoverPorts) alarms() []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.blocked
+	return f.raised
 }
 
 // run opens and closes the ports until ctx ends or a server fails. It returns when all their connections have ended.
@@ -112,19 +113,22 @@ func (f *failoverPorts) run(ctx context.Context) error {
 			return // the servers shut down gracefully
 		}
 		var closed error
-		var blocked []string
+		var alarms []string
 		for _, p := range f.ports {
 			if p.draining || cause != nil && !p.outlasts(cause) {
 				closed = cause
 				f.close(p, cause)
 			} else if err := f.open(ctx, group, p); err != nil {
 				closed = cmp.Or(closed, err)
-				blocked = append(blocked, fmt.Sprintf("cannot listen for %s (%v): if another program has the port, senders reach that one: stop it", p.protocol, err))
+				alarms = append(alarms, fmt.Sprintf("cannot listen for %s (%v): if another program has the port, senders reach that one: stop it", p.protocol, err))
+			}
+			if time.Since(p.reset) < rawAlarmTime {
+				alarms = append(alarms, fmt.Sprintf("the port for %s closed at %s: a job that was connecting then was refused, and its sender may not know", p.protocol, p.reset.UTC().Format("15:04:05 UTC")))
 			}
 		}
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		f.closed, f.blocked = closed, blocked
+		f.closed, f.raised = closed, alarms
 	})
 	return group.Wait()
 }
@@ -134,8 +138,12 @@ func (f *failoverPorts) run(ctx context.Context) error {
 func (f *failoverPorts) drainBacklogs(ctx context.Context, cause error) {
 	draining := false
 	for _, p := range f.ports {
-		if p.mute && p.listener != nil && p.socket != nil && !p.outlasts(cause) && ignoreHandshakes(p.socket) == nil {
+		switch {
+		case !p.mute || p.listener == nil || p.socket == nil || p.outlasts(cause):
+		case ignoreHandshakes(p.socket) == nil:
 			p.draining, draining = true, true
+		default:
+			p.reset = time.Now()
 		}
 	}
 	if draining {

@@ -87,6 +87,23 @@ func TestFailoverPorts(t *testing.T) {
 	})
 }
 
+func TestUndrainedPortRaisesAnAlarm(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := &failoverPorts{logger: slog.New(slog.DiscardHandler), probe: func(context.Context) error { return node.ErrDiskFull }}
+		// This socket takes no filter, like those of other systems than Linux.
+		f.add(&failoverPort{protocol: "raw", mute: true, listener: closingListener{closed: make(chan struct{})}, socket: &net.TCPListener{}})
+		start(func() error { return f.run(t.Context()) })
+		time.Sleep(time.Second)
+		if got := f.alarms(); len(got) != 1 || !strings.Contains(got[0], "the port for raw closed at") {
+			t.Errorf("alarms %q", got)
+		}
+		time.Sleep(rawAlarmTime)
+		if got := f.alarms(); len(got) != 0 {
+			t.Errorf("an hour later: %q", got)
+		}
+	})
+}
+
 func TestRawAlarms(t *testing.T) {
 	now := time.Date(2030, 1, 1, 3, 0, 0, 0, time.UTC)
 	got := rawAlarms(map[string]raw.Refusals{

@@ -17,6 +17,7 @@ import (
 	"printq/http/ipp"
 	"printq/http/lpd"
 	"printq/http/raw"
+	"printq/internal/disk/ration"
 	"printq/internal/expiry"
 	"printq/internal/notify"
 	"printq/internal/site/sitehub"
@@ -54,6 +55,8 @@ type Member struct {
 	ipp  *ipp.Handler  // serves IPP on the HTTP ports
 	lpd  *lpd.Server   // nil without Config.LPD
 	raw  []*raw.Server // one for each of Config.Raw
+
+	rawWaits *ration.Waits
 
 	failover *failoverPorts // all ports for clients but that of Config.HTTP
 	proxies  []netip.Prefix // Config.Proxies

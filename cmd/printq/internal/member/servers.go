@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"path/filepath"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -18,6 +19,7 @@ import (
 	"printq/http/lpd"
 	"printq/http/raw"
 	"printq/internal/device/detect"
+	"printq/internal/disk/ration"
 	"printq/node"
 )
 
@@ -75,6 +77,7 @@ func (n servedNode) Cluster() node.ClusterStatus {
 	s := n.watchedNode.Cluster()
 	s.Alarms = append(s.Alarms, n.member.failover.alarms()...)
 	s.Alarms = append(s.Alarms, rawAlarms(n.member.rawRefusals(), time.Now())...)
+	s.Alarms = append(s.Alarms, n.member.rawWaits.Alarms()...)
 	s.Alarms = append(s.Alarms, n.member.access.Alarms()...)
 	s.Alarms = append(s.Alarms, n.member.notifier.Alarms()...)
 	s.Alarms = append(s.Alarms, n.member.expiries.alarms()...)
@@ -91,6 +94,7 @@ func (m *Member) newLegacyServers() (err error) {
 			return err
 		}
 	}
+	m.rawWaits = ration.OpenWaits(filepath.Join(m.Dir, "RAW-WAITS"), m.logger)
 	for _, r := range m.Raw {
 		s, err := raw.New(raw.Options{
 			Node: m.node, Access: m.access, Limiter: m.limiter, Printer: r.Printer, MaxDocument: m.MaxDocument, CommitTimeout: m.RequestTimeout,
@@ -159,7 +163,7 @@ func (m *Member) serveClients(ctx context.Context) error {
 	}
 	serve(proxy.Listen(m.ports.http, m.proxies, proxySilence, m.logger), "http", m.http.Serve)
 	serve(m.ports.pprof, "pprof", servePprof)
-	group.Go(func() error { return m.failover.run(ctx) })
+	group.Go(func() error { return m.failover.run(m.rawWaits.Context(ctx)) })
 	group.Go(func() error { m.certificate.watch(ctx); return nil })
 	group.Go(func() error { return m.serveAdministrator(ctx) })
 	group.Go(func() error { m.access.WatchDirectory(ctx); return nil })

@@ -1,0 +1,39 @@
+package ration
+
+import (
+	"context"
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"printq/node/consensus"
+)
+
+func TestWaitsOutlastTheMember(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		path := filepath.Join(t.TempDir(), "waits")
+		open := func() *Waits { return OpenWaits(path, slog.New(slog.DiscardHandler)) }
+		check := func(when string, w *Waits, want bool) {
+			t.Helper()
+			got := strings.Join(w.Alarms(), "")
+			if (got != "") != want || want && !strings.HasSuffix(got, "jobs from ward for bands") {
+				t.Errorf("%s: alarms %q", when, got)
+			}
+		}
+		ctx, stop := context.WithCancel(With(open().Context(t.Context()), Claim{Printer: "bands", Host: "ward"}))
+		_ = Await(ctx, consensus.ErrDiskFull, func() error { check("killed during a wait", open(), true); return nil })
+		check("stopped after the job was stored", open(), false)
+
+		_ = Await(ctx, consensus.ErrDiskFull, func() error { stop(); return consensus.ErrDiskFull })
+		w := open()
+		time.Sleep(2 * alarmTime)
+		check("stopped during a wait", w, true)
+		check("restarted twice", open(), true)
+		time.Sleep(alarmTime)
+		check("an hour after it was read", w, false)
+		check("restarted after that", open(), false)
+	})
+}
