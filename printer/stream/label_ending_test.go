@@ -47,11 +47,15 @@ func (p labelPort) Close() error   { p.close(); return nil }
 func (p labelPort) Addr() net.Addr { return nil }
 
 func withLabelRig(t *testing.T, query string, test func(x *labelRig)) {
+	model := emulator.ZebraZT410
+	if strings.Contains(query, "tspl") {
+		model = emulator.TSCTE210
+	}
+	withEmulator(t, model, query, test)
+}
+
+func withEmulator(t *testing.T, model emulator.Options, query string, test func(x *labelRig)) {
 	synctest.Test(t, func(t *testing.T) {
-		model := emulator.ZebraZT410
-		if strings.Contains(query, "tspl") {
-			model = emulator.TSCTE210
-		}
 		model.PageTime = 300 * time.Millisecond
 		x, port := &labelRig{JetDirect: emulator.NewJetDirect(model), t: t, calledOff: make(chan struct{})}, labelPort{conns: make(chan net.Conn, 8)}
 		port.closed, port.close = context.WithCancel(t.Context())
