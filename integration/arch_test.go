@@ -34,6 +34,7 @@ var walls = []wall{
 		allowed: []string{"printq/node/consensus", "printq/node/nodepb", "net/url", "net/netip"}, // these two only parse
 	},
 	{of: "printq/printer/render/encode", never: []string{"printq", "net"}, allowed: []string{"printq/printer/render/encode", "printq/printer/render/raster", "printq/printer/document", "printq/internal/device/pjlline", "printq/internal/device/escpos"}},
+	{of: "printq/internal/device/dialect", never: []string{"printq/printer/stream", "printq/internal/device/check", "printq/internal/device/detect"}},
 	{of: "printq/node/peer", never: []string{"printq/node", "printq/queue"}, allowed: []string{"printq/node/peer", "printq/node/consensus", "printq/node/nodepb", "printq/queue"}},
 	{of: "printq/http/client", never: []string{"printq"}, allowed: []string{"printq/http/api", "printq/internal/connect"}},
 	{of: "printq/internal/printersetting", never: []string{"printq/http", "printq/node", "printq/cmd"}},

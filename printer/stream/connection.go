@@ -54,9 +54,7 @@ func (d *Device) newConnection(conn Conn) *connection {
 		conn: conn, messages: make(chan pjl.Message, 16), notPJL: make(chan struct{}), news: make(chan struct{}, 1),
 		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(), endTurn: func() {},
 	}
-	if dialect := d.o.dialect(); dialect != nil {
-		c.monitor = dialect.monitor(d, c)
-	}
+	c.monitor = d.newMonitor(c)
 	if w, ok := conn.(interface{ WriteOnly() bool }); ok && w.WriteOnly() {
 		c.writeOnly = true
 		return c

@@ -49,7 +49,7 @@ type Options struct {
 	Connect     time.Duration // timeout; 0: 5 s
 	Probe       time.Duration // 0: 3 s
 
-	status    string // status=escpos or status=tspl
+	status    string // any other value of status
 	noConfirm bool   // confirm=off, with status=escpos
 }
 

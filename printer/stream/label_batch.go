@@ -41,10 +41,14 @@ func (i *idleness) done() bool { return i.answers >= idleAnswersNeeded && (i.bus
 type batchPrinter interface {
 	// backlog asks what is left to print. Its error is a Trouble if the printer has stopped with that.
 	backlog(context.Context) (backlog, error)
-	// moves reports whether the last answer shows that it has printed since the one before.
-	moves() bool
-	// cancelCommand makes the printer drop it.
-	cancelCommand() string
+}
+
+// cancelCommand returns the command that makes the printer drop what it has left to print, if there is one.
+func (o *Options) cancelCommand() string {
+	if d := o.dialect(); d != nil {
+		return d.Cancel
+	}
+	return ""
 }
 
 type backlog int
@@ -59,7 +63,7 @@ const (
 // then it is too early for anybody to count them.
 func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan struct{}) error {
 	p, ok := c.monitor.(batchPrinter)
-	if !ok || discard == nil {
+	if !ok || d.o.cancelCommand() == "" || discard == nil {
 		return nil
 	}
 	d.drain.running = false
@@ -68,13 +72,13 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 		if err == nil && d.socket {
 			d.watch.Seen(time.Now())
 		}
-		if err == nil && p.moves() {
+		if err == nil && d.drain.moved {
 			begun = time.Now()
 			motion.Note(ctx)
 		}
 		switch {
 		case left == manyLabels && isClosed(discard) && !canceled && ctx.Err() == nil:
-			if _, err := c.writeAll(ctx, d.o.Probe, []byte(p.cancelCommand())); err != nil {
+			if _, err := c.writeAll(ctx, d.o.Probe, []byte(d.o.cancelCommand())); err != nil {
 				return d.unreachable(err)
 			}
 			canceled, d.drain.running = true, false
@@ -139,12 +143,11 @@ func (d *drain) result(counts bool) device.Drain {
 
 // cutShort gives up a long document of which a part was sent. A label printer would print all that it has received.
 func (s *sending) cutShort() error {
-	p, ok := s.monitor.(batchPrinter)
-	if !ok || !isClosed(s.w.Discard) {
+	if !s.dropsLabels() || !isClosed(s.w.Discard) {
 		return errStopped
 	}
 	s.discarded = true
-	err := s.writeCommands(append(s.endLabel(s.begun), p.cancelCommand()...))
+	err := s.writeCommands(append(s.endLabel(s.begun), s.d.o.cancelCommand()...))
 	for err == nil && s.unsent() {
 		err = cmp.Or(sleep(s.ctx, settleInterval), s.check())
 	}

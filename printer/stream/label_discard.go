@@ -5,20 +5,13 @@ import (
 	"fmt"
 	"time"
 
+	"printq/internal/device/dialect"
 	"printq/printer/device"
 	"printq/printer/zpl"
 )
 
-const (
-	// cancelAll drops all formats and the rest of the batch. The printer finishes its current label (ZPL II Programming Guide, ~JA).
-	cancelAll = "~JA\r\n"
-	// fewLabels is how many labels a running printer may finish after their job was called off.
-	fewLabels = 2
-)
-
-func (l *labelPrinter) cancelCommand() string { return cancelAll }
-
-func (l *labelPrinter) moves() bool { return l.d.drain.moved }
+// fewLabels is how many labels a running printer may finish after their job was called off.
+const fewLabels = 2
 
 func (l *labelPrinter) backlog(ctx context.Context) (backlog, error) {
 	s, err := l.probe(ctx)
@@ -71,7 +64,7 @@ func (l *labelPrinter) discard(s *sending) (most int, known bool) {
 	}
 	// ~JA may delete the question before it, or overtake it. So that answer counts only if the next one arrives too, and only
 	// for the upper bound.
-	status, ok := ask(zpl.HostStatus + cancelAll + zpl.HostStatus)
+	status, ok := ask(zpl.HostStatus + dialect.ZPL.Cancel + zpl.HostStatus)
 	most = l.bounds.most(status)
 	for question, until := "", time.Now().Add(stopTimeout); ok && inStep && time.Now().Before(until); question = zpl.HostStatus {
 		switch status, ok = ask(question); {

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"printq/integration/emulator"
-	"printq/internal/device/tspl"
+	"printq/internal/device/dialect"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/internal/motion"
@@ -204,16 +204,16 @@ func TestRunningBatchMoves(t *testing.T) {
 }
 
 func TestTSPLBatchVanishes(t *testing.T) {
-	p := &tsplPrinter{stateQuery: &stateQuery{c: &connection{tracker: &document.LabelTracker{LineLabels: 40}}}}
+	p := &stateWatcher{stateQuery: &stateQuery{c: &connection{tracker: &document.LabelTracker{LineLabels: 40}}}}
 	for _, c := range []struct {
-		before, now tspl.Status
+		before, now dialect.State
 		silent      time.Duration
 		want        bool
 	}{
-		{tspl.Status{Busy: true}, tspl.Status{}, 0, false},
-		{tspl.Status{Busy: true}, tspl.Status{}, time.Minute, true},
-		{tspl.Status{Paused: true}, tspl.Status{}, 0, true},
-		{tspl.Status{Paused: true}, tspl.Status{Busy: true}, time.Minute, false},
+		{dialect.State{Busy: true}, dialect.State{}, 0, false},
+		{dialect.State{Busy: true}, dialect.State{}, time.Minute, true},
+		{dialect.State{Paused: true}, dialect.State{}, 0, true},
+		{dialect.State{Paused: true}, dialect.State{Busy: true}, time.Minute, false},
 	} {
 		p.status, p.silentSince, p.lost = c.before, time.Now().Add(-c.silent), false
 		if p.receive(c.now); p.lost != c.want {
@@ -221,7 +221,7 @@ func TestTSPLBatchVanishes(t *testing.T) {
 		}
 	}
 	p.c.tracker.LineLabels, p.began = 50000, time.Now().Add(-3*time.Second)
-	if p.receive(tspl.Status{}); !p.lost {
+	if p.receive(dialect.State{}); !p.lost {
 		t.Error("50,000 labels are taken to print in three seconds")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"time"
 
+	"printq/internal/device/dialect"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/zpl"
@@ -70,15 +71,7 @@ func newLabelPrinter(d *Device, c *connection) monitor {
 func (l *labelPrinter) read() error { return l.readFrom(l.c) }
 
 func (l *labelPrinter) readFrom(from io.Reader) error {
-	for r := zpl.NewReader(from); ; {
-		s, err := r.Next()
-		if err != nil {
-			return err
-		}
-		if err := deliver(l.c, l.answers, s); err != nil {
-			return err
-		}
-	}
+	return dialect.Each(zpl.NewReader(from).Next, func(s zpl.Status) bool { return deliver(l.c, l.answers, s) })
 }
 
 func (l *labelPrinter) identify(ctx context.Context, state *device.State) error {

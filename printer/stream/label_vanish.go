@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"printq/internal/device/tspl"
+	"printq/internal/device/dialect"
 	"printq/printer/device"
 	"printq/printer/zpl"
 )
@@ -156,9 +156,9 @@ func (l *labelPrinter) lacksFormat() bool {
 	return l.bounds.Labels > fewLabels || l.d.showsOneLabel && !l.sighted.blinked
 }
 
-// vanished reports whether a TSPL printer has become idle without being seen to print: after a silence, straight from a stop,
+// vanished reports whether the printer has become idle without being seen to print: after a silence, straight from a stop,
 // or sooner than any printer could.
-func (p *tsplPrinter) vanished(now tspl.Status) bool {
+func (p *stateWatcher) vanished(now dialect.State) bool {
 	before, away := p.status, !p.answered() && time.Since(p.silentSince) >= stallTime
 	if now.Busy || now.Stopped() || before.Waiting {
 		return false
@@ -171,6 +171,6 @@ func (p *tsplPrinter) vanished(now tspl.Status) bool {
 	took := time.Since(p.began)
 	ran := (took - p.stood).Seconds() + showTime.Seconds() // it may finish a label while it says that it has stopped
 	early := before.Busy && took >= showTime && (labels > topPace*int64(1+took/maxInterval) || labels > 1 && inches > topSpeed*ran)
-	unfinished := labels > 1 || labels == 1 && (before.Fault || !p.idle.busy) // a pause lets the current label finish
+	unfinished := labels > 1 || labels == 1 && (before.Fault.Reason != "" || !p.idle.busy) // a pause lets the current label finish
 	return away && (before.Busy || before.Stopped()) || before.Stopped() && unfinished || early
 }

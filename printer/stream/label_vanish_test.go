@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/device/tspl"
+	"printq/internal/device/dialect"
 	"printq/printer/document"
 	"printq/printer/zpl"
 )
@@ -117,9 +117,9 @@ func TestStoredFormatIsMissing(t *testing.T) {
 }
 
 func TestSingleTSPLLabelVanishes(t *testing.T) {
-	for before, want := range map[tspl.Status]bool{{Fault: true, NoPaper: true}: true, {Paused: true}: false, {Waiting: true}: false} {
-		p := newTSPLPrinter(new(Device), &connection{tracker: &document.LabelTracker{LineLabels: 1}}).(*tsplPrinter)
-		if p.status, p.idle.busy = before, true; p.vanished(tspl.Status{}) != want {
+	for before, want := range map[dialect.State]bool{{Fault: dialect.Condition{Reason: "media-empty"}}: true, {Paused: true}: false, {Waiting: true}: false} {
+		p := newStateWatcher(new(Device), &connection{tracker: &document.LabelTracker{LineLabels: 1}}).(*stateWatcher)
+		if p.status, p.idle.busy = before, true; p.vanished(dialect.State{}) != want {
 			t.Errorf("idle after %v: vanished is %v", before, !want)
 		}
 	}

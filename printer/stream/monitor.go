@@ -3,35 +3,29 @@ package stream
 import (
 	"context"
 	"errors"
-	"net"
 
+	"printq/internal/device/dialect"
 	"printq/printer/device"
-	"printq/queue"
 )
 
-// A dialect is a value of the option status: a way to ask a printer for its state in its own language, not in PJL.
-type dialect struct {
-	// monitor returns the monitor of a new connection.
-	monitor func(*Device, *connection) monitor
-	// poll adds to the condition what an idle printer answers on a connection of its own.
-	poll func(*Device, net.Conn, *queue.Condition) error
+// newMonitor returns the monitor of a new connection, or nil if the URI has no option status.
+func (d *Device) newMonitor(c *connection) monitor {
+	switch d.o.dialect() {
+	case nil:
+		return nil
+	case dialect.ZPL:
+		if d.o.CountLabels {
+			return newLabelCounter(d, c)
+		}
+		return newLabelPrinter(d, c)
+	case dialect.ESCPOS:
+		return newReceiptPrinter(d, c)
+	}
+	return newStateWatcher(d, c)
 }
 
-// dialect returns how the printer is asked, or nil if the URI has no option status.
-func (o *Options) dialect() *dialect {
-	switch o.statusLanguage() {
-	case "zpl":
-		if o.CountLabels {
-			return &dialect{newLabelCounter, (*Device).askHostStatus}
-		}
-		return &dialect{newLabelPrinter, (*Device).askHostStatus}
-	case "escpos":
-		return &dialect{newReceiptPrinter, (*Device).askReceiptPrinter}
-	case "tspl":
-		return &dialect{newTSPLPrinter, (*Device).askTSPL}
-	}
-	return nil
-}
+// dialect returns that of the option status, or nil.
+func (o *Options) dialect() *dialect.Dialect { return dialect.Named(o.statusLanguage()) }
 
 // statusLanguage returns the value of the option status.
 func (o *Options) statusLanguage() string {
@@ -67,19 +61,19 @@ type monitor interface {
 	waitingFor() (reason, detail string)
 }
 
-// deliver queues an answer for a monitor and wakes whoever waits for the printer. It returns an error if the connection
+// deliver queues an answer for a monitor and wakes whoever waits for the printer. It returns false if the connection
 // is being closed.
-func deliver[T any](c *connection, answers chan<- T, answer T) error {
+func deliver[T any](c *connection, answers chan<- T, answer T) bool {
 	select {
 	case answers <- answer:
 	case <-c.quit:
-		return net.ErrClosed
+		return false
 	}
 	select {
 	case c.news <- struct{}{}:
 	default:
 	}
-	return nil
+	return true
 }
 
 // checkReadable returns an error if the printer cannot answer on this connection.

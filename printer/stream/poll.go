@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"time"
 
 	"printq/printer/device"
@@ -31,10 +32,10 @@ func (d *Device) Poll(ctx context.Context) (*queue.Condition, error) {
 
 // idleQuestion returns how an idle printer is asked in its own language, or nil.
 func (d *Device) idleQuestion() func(*Device, net.Conn, *queue.Condition) error {
-	if dialect := d.o.dialect(); dialect != nil {
-		return dialect.poll
+	if d.o.status != "" {
+		return (*Device).askState
 	}
-	if len(d.o.Speaks) == 1 && d.o.Speaks[0] == "zpl" {
+	if d.o.HostStatus || slices.Equal(d.o.Speaks, []string{"zpl"}) {
 		return (*Device).askHostStatus
 	}
 	return nil

@@ -5,13 +5,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net"
 	"time"
 
+	"printq/internal/device/dialect"
 	"printq/internal/device/escpos"
 	"printq/printer/device"
 	"printq/printer/internal/ending"
-	"printq/queue"
 )
 
 // With status=escpos each unit is followed by GS ( H with a new ID, and is out when the printer returns that ID. The
@@ -49,19 +48,11 @@ type receiptPrinter struct {
 }
 
 func newReceiptPrinter(d *Device, c *connection) monitor {
-	return &receiptPrinter{stateQuery: newStateQuery(d, c, escpos.AskStatus, "DLE EOT")}
+	return &receiptPrinter{stateQuery: newStateQuery(d, c)}
 }
 
 func (p *receiptPrinter) read() error {
-	for r := escpos.NewReader(p.c); ; {
-		a, err := r.Next()
-		if err != nil {
-			return err
-		}
-		if err := deliver(p.c, p.inbox, func() { p.receive(a) }); err != nil {
-			return err
-		}
-	}
+	return dialect.Each(escpos.NewReader(p.c).Next, func(a escpos.Answer) bool { return deliver(p.c, p.inbox, func() { p.receive(a) }) })
 }
 
 func (p *receiptPrinter) receive(a escpos.Answer) {
@@ -185,19 +176,4 @@ func (p *receiptPrinter) out(s *sending) int {
 		return max(p.unit, s.w.From)
 	}
 	return max(p.unit-1, s.w.From)
-}
-
-// askReceiptPrinter adds to c what an idle receipt printer answers.
-func (d *Device) askReceiptPrinter(conn net.Conn, c *queue.Condition) error {
-	return d.askIdle(conn, c, escpos.AskStatus, func() (printerState, error) {
-		var answers []byte
-		for r := escpos.NewReader(conn); len(answers) < 2; {
-			if a, err := r.Next(); err != nil {
-				return nil, err
-			} else if a.Kind == escpos.RealTime {
-				answers = append(answers, a.Byte)
-			}
-		}
-		return escpos.ParseStatus(answers[0], answers[1]), nil
-	})
 }

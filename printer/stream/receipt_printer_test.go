@@ -13,8 +13,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"printq/internal/device/dialect"
 	"printq/internal/device/escpos"
-	"printq/internal/device/tspl"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/queue"
@@ -101,7 +101,7 @@ func (p *fakeReceiptPrinter) take(data string) {
 			p.answers <- string(0x12 | bit(s.CoverOpen, 0x04) | bit(s.NoPaper, 0x20))
 		case p.recent == "\x10\x04\x04":
 			p.answers <- string(0x12 | bit(s.PaperLow, 0x0c) | bit(s.NoPaper, 0x60))
-		case p.recent == tspl.AskStatus:
+		case p.recent == dialect.TSPL.AskState:
 			p.answers <- "\x02@" + string('@'|bit(s.PaperLow, 1)) + "@" + string('@'|bit(s.NoPaper, 1)|bit(s.CoverOpen, 0x20)) + "\x03\r\n"
 		}
 		p.buffer += data[i : i+1]
@@ -244,7 +244,7 @@ func TestWhatEachURISends(t *testing.T) {
 		"speaks=escpos":             receipt + receipt,
 		"speaks=tspl":               receipt + receipt,
 		"status=escpos&confirm=off": strings.Repeat(escpos.AskStatus, 3) + receipt + escpos.AskStatus + receipt,
-		"status=tspl":               strings.Repeat(tspl.AskStatus, 3) + receipt + tspl.AskStatus + receipt + tspl.AskStatus,
+		"status=tspl":               strings.Repeat(dialect.TSPL.AskState, 3) + receipt + dialect.TSPL.AskState + receipt + dialect.TSPL.AskState,
 	} {
 		p := new(fakeReceiptPrinter)
 		withReceiptPrinter(t, p, query, func(t *testing.T, d *Device) {
@@ -254,8 +254,8 @@ func TestWhatEachURISends(t *testing.T) {
 			w, _ := receipts(t, d, 2, receipt)
 			wantOut(t, d, w)
 		})
-		for strings.HasSuffix(p.got, tspl.AskStatus+tspl.AskStatus) { // until it is idle
-			p.got = strings.TrimSuffix(p.got, tspl.AskStatus)
+		for strings.HasSuffix(p.got, dialect.TSPL.AskState+dialect.TSPL.AskState) { // until it is idle
+			p.got = strings.TrimSuffix(p.got, dialect.TSPL.AskState)
 		}
 		if p.got != want {
 			t.Errorf("%s: sent %q, want %q", query, p.got, want)

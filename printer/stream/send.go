@@ -185,10 +185,7 @@ func (s *sending) awaitsRefill() bool {
 func (s *sending) holding() bool { return s.w.Holding != nil && s.w.Holding() }
 
 // dropsLabels reports whether the printer can be told to drop what it has.
-func (s *sending) dropsLabels() bool {
-	_, ok := s.monitor.(batchPrinter)
-	return ok
-}
+func (s *sending) dropsLabels() bool { return s.d.o.cancelCommand() != "" }
 
 // stopInside ends a long document of which a part was written. A hold lets the printer put out what it has, since somebody is
 // going to count it.

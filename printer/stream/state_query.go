@@ -8,6 +8,7 @@ import (
 	"net"
 	"time"
 
+	"printq/internal/device/dialect"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -15,33 +16,25 @@ import (
 // stateInterval is the time between two questions to a printer that answers. A silent one is asked every stallTime.
 const stateInterval = 500 * time.Millisecond
 
-// A printerState is what a printer has said about itself.
-type printerState interface {
-	Stopped() bool
-	Reason() string
-	String() string
-}
-
-func reported(s printerState) string { return fmt.Sprintf("the printer reports: %v", s) }
+func reported(s dialect.Status) string { return fmt.Sprintf("the printer reports: %v", s) }
 
 // A stateQuery is the part of a monitor that asks for the printer's state before each unit. It cannot tell what was
 // printed: a unit is out when it has arrived.
 type stateQuery struct {
-	d        *Device
-	c        *connection
-	question string
-	name     string // of the question, for people
+	d       *Device
+	c       *connection
+	dialect *dialect.Dialect
 
 	inbox chan func() // each processes something that the printer has sent
 
-	state       printerState // nil before the first answer
-	begun       []byte       // what has arrived of an answer that comes in parts
-	asked       time.Time    // last
-	silentSince time.Time    // of the first question since the last answer; zero: there was none
+	state       dialect.Status // nil before the first answer
+	begun       []byte         // what has arrived of an answer that comes in parts
+	asked       time.Time      // last
+	silentSince time.Time      // of the first question since the last answer; zero: there was none
 }
 
-func newStateQuery(d *Device, c *connection, question, name string) *stateQuery {
-	return &stateQuery{d: d, c: c, question: question, name: name, inbox: make(chan func(), 256)}
+func newStateQuery(d *Device, c *connection) *stateQuery {
+	return &stateQuery{d: d, c: c, dialect: d.o.dialect(), inbox: make(chan func(), 256)}
 }
 
 func (q *stateQuery) receiveAll() {
@@ -51,7 +44,7 @@ func (q *stateQuery) receiveAll() {
 }
 
 // answer records the answer to the question.
-func (q *stateQuery) answer(s printerState) { q.state, q.silentSince = s, time.Time{} }
+func (q *stateQuery) answer(s dialect.Status) { q.state, q.silentSince = s, time.Time{} }
 
 func (q *stateQuery) answered() bool { return q.silentSince.IsZero() }
 
@@ -61,7 +54,7 @@ func (q *stateQuery) ask() []byte {
 	if q.begun, q.asked = nil, time.Now(); q.answered() {
 		q.silentSince = q.asked
 	}
-	return []byte(q.question)
+	return []byte(q.dialect.AskState)
 }
 
 // due reports whether it is time to ask again.
@@ -128,7 +121,7 @@ func (q *stateQuery) explain(err error) error {
 		return nil
 	case errors.Is(err, errNoAnswer):
 		return fmt.Errorf("%s does not answer %s within %v: it may be out of paper, or open; otherwise %w by another host, "+
-			"or does not know the question (then remove status=%s)", d.name, q.name, d.o.Probe, device.ErrUsed, d.o.status)
+			"or does not know the question (then remove status=%s)", d.name, q.dialect.Query, d.o.Probe, device.ErrUsed, d.o.status)
 	case errors.Is(err, io.EOF), isReset(err):
 		return d.closesAtOnce(readable(err))
 	}
@@ -188,13 +181,18 @@ func (q *stateQuery) waitingFor() (reason, detail string) {
 	return "", ""
 }
 
-// askIdle adds to c what an idle printer answers to a question. next reads the answer.
-func (d *Device) askIdle(conn net.Conn, c *queue.Condition, question string, next func() (printerState, error)) error {
+// askState adds to c what an idle printer answers.
+func (d *Device) askState(conn net.Conn, c *queue.Condition) error {
 	_ = conn.SetDeadline(time.Now().Add(d.o.Probe)) // if it is closed, the write fails
-	var state printerState
-	_, err := io.WriteString(conn, question)
+	var state *dialect.State
+	_, err := io.WriteString(conn, d.o.dialect().AskState)
 	if err == nil {
-		state, err = next()
+		err = d.o.dialect().Read(conn, func(r dialect.Report) bool {
+			if state = r.State; state != nil {
+				state.Waiting = false // a label that waits to be taken is normal
+			}
+			return state == nil
+		})
 	}
 	switch c.Source = d.o.status; {
 	case isTimeout(err):

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"printq/internal/device/dialect"
 	"printq/internal/device/snmp"
 	"printq/internal/text/typed"
 	"printq/internal/ticket"
@@ -140,7 +141,13 @@ func (o *Options) set(name, value string) (err error) {
 	case "lines":
 		o.RawLines, err = choose(value, map[string]bool{"auto": false, "raw": true})
 	case "status":
-		o.status, err = choose(value, map[string]string{"zpl": "", "escpos": "escpos", "tspl": "tspl"})
+		names := map[string]string{"zpl": ""}
+		for _, d := range dialect.Table {
+			if d != dialect.PJL && d != dialect.ZPL {
+				names[d.Name] = d.Name
+			}
+		}
+		o.status, err = choose(value, names)
 		o.HostStatus = err == nil && o.status == ""
 	case "confirm":
 		o.noConfirm, err = choose(value, map[string]bool{"on": false, "off": true})

@@ -7,10 +7,13 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
+
+	"printq/internal/device/dialect"
 )
 
 // MaxRecord is the most bytes of a record's file.
@@ -114,8 +117,8 @@ func (r Record) validate() error {
 	if err := oneOf("device", r.Device, "socket", "file"); err != nil {
 		return err
 	}
-	if dialects[r.Language] == nil && (r.Language != "" || r.Finished) {
-		return fmt.Errorf("language must be pjl, zpl, escpos or tspl, got %.40q", r.Language)
+	if dialect.Named(r.Language) == nil && (r.Language != "" || r.Finished) {
+		return fmt.Errorf("language must be one of %s, got %.40q", strings.Join(dialect.Names(), ", "), r.Language)
 	}
 	if r.Model != modelOf(r.Model, "") || r.Firmware != firmwareOf(r.Firmware) {
 		return errors.New("model or firmware has more than a model's name and a version number: shorten or remove it")
@@ -153,7 +156,7 @@ func (e Event) validate(after int64) error {
 	return errors.Join(
 		oneOf("question", e.Question, "", askLanguage, askStart, askTurnOn, askAttend, askSeen, askStray, askTimed, askOut, askBothSides, askFeed,
 			askPaperOut, askPaperIn, askOpen, askClose, askCameOut, askInterrupt, askUnplug, askPlugIn),
-		oneOf("answer", e.Answer, "", done, skip, yes, no, "pjl", "zpl", "escpos", "tspl"),
+		oneOf("answer", e.Answer, append(dialect.Names(), "", done, skip, yes, no)...),
 		oneOf("state", e.State, "", ready, busy, coverOpen, mediaEmpty, stopped, silent, disconnected),
 		oneOf("second", e.Second, "", secondRefused, secondWaits, secondReplaces, secondServed))
 }

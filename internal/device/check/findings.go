@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"printq/internal/device/language"
 )
 
 // The topics of findings.
@@ -37,7 +39,7 @@ func (j *judge) findAll() {
 	j.find(topicPaper, func() (string, string) { return j.stateIn(stepPaper, "Without {paper}") })
 	j.find(topicCover, func() (string, string) { return j.stateIn(stepCover, "With the cover open") })
 	j.find(topicReceipt, j.receipts)
-	if j.has(hasCount) || j.has(hasConfirmed) && j.dialect.count == "" {
+	if j.has(hasCount) || j.has(hasConfirmed) && j.dialect.AskCount == "" {
 		j.find(topicTiming, j.timing)
 		j.find(topicWithoutPaper, func() (string, string) { return j.whileStopped(stepPaper, "without {paper}") })
 		j.find(topicWithCoverOpen, func() (string, string) { return j.whileStopped(stepCover, "with the cover open") })
@@ -136,10 +138,10 @@ func (j *judge) stateIn(step, when string) (result, text string) {
 func (j *judge) receipts() (result, text string) {
 	optional := j.Language == "pjl" && j.has(hasCount)
 	switch {
-	case j.dialect.count != "" && !j.has(hasCount): // the driver has no use for it
+	case j.dialect.AskCount != "" && !j.has(hasCount): // the driver has no use for it
 		return "", ""
-	case j.Language == "tspl":
-		return note, "printq knows no way to ask a TSPL printer whether a label is out."
+	case j.dialect.Confirming == nil:
+		return note, "printq knows no way to ask a " + language.Named(j.Language).Title + " printer whether a {sheet} is out."
 	case !j.has(hasConfirmed) && optional:
 		return note, "The printer does not report single pages, so printq reads its counter."
 	case !j.has(hasConfirmed):
@@ -150,7 +152,7 @@ func (j *judge) receipts() (result, text string) {
 			return bad, fmt.Sprintf("The printer confirmed %s when %d came out (step %q).", amount(said, "{sheet}"), seen, s.Name)
 		}
 	}
-	if j.dialect.idleConfirms {
+	if j.dialect.IdleConfirms {
 		return good, "The printer says that it has finished when the {sheet}s have come out."
 	}
 	return good, "The printer confirms the {sheet}s that come out, and no others."
@@ -184,7 +186,7 @@ func (j *judge) timing() (result, text string) {
 	}
 	// The driver believes the first of two reports, but a ZPL printer only when it has made both.
 	said, ok := s.first(hasConfirmed)
-	if moved, counts := s.moved(); counts && (!ok || (moved.Ms < said.Ms) != j.dialect.idleConfirms) {
+	if moved, counts := s.moved(); counts && (!ok || (moved.Ms < said.Ms) != j.dialect.IdleConfirms) {
 		said, ok = moved, true
 	}
 	switch early := out.Ms - said.Ms; {
@@ -210,7 +212,7 @@ func (j *judge) whileStopped(step, when string) (result, text string) {
 }
 
 func (j *judge) repeats() (result, text string) {
-	if !j.dialect.repeats {
+	if !j.dialect.Repeats {
 		return "", ""
 	}
 	steps := j.compared(stepPaper, stepCover, stepInterrupt)

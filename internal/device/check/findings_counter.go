@@ -13,7 +13,7 @@ const (
 )
 
 func (j *judge) findCounter() {
-	if j.dialect.count == "" {
+	if j.dialect.AskCount == "" {
 		return
 	}
 	j.find(topicCounter, j.counter)
@@ -41,7 +41,7 @@ func (j *judge) counter() (result, text string) {
 	for _, s := range steps {
 		switch seen := distinct(s.seen()); {
 		case s.counted() == int64(seen):
-		case j.dialect.repeats && s.counted() == int64(len(s.seen())):
+		case j.dialect.Repeats && s.counted() == int64(len(s.seen())):
 			spoiled = true
 		default:
 			return bad, fmt.Sprintf("The counter is not exact: it moved by %d for %s (step %q).", s.counted(), amount(seen, "{sheet}"), s.Name)
@@ -62,7 +62,7 @@ func (j *judge) lag() (result, text string) {
 	if whyNot != "" {
 		return unknown, "When the counter moves was not checked: " + whyNot + "."
 	}
-	if said, ok := s.first(hasConfirmed); ok && (said.Ms < out.Ms || j.dialect.idleConfirms) {
+	if said, ok := s.first(hasConfirmed); ok && (said.Ms < out.Ms || j.dialect.IdleConfirms) {
 		out = said
 	}
 	moved, ok := s.moved()
@@ -71,11 +71,11 @@ func (j *judge) lag() (result, text string) {
 	switch {
 	case !ok:
 		return bad, "The counter had not moved a minute after the {sheet} was out."
-	case lag > latePageMs, lag > lateLabelMs && j.dialect.roll:
+	case lag > latePageMs, lag > lateLabelMs && j.dialect.Roll:
 		return bad, after + " printq would take a printed {sheet} for a lost one."
 	case lag > lagMs:
 		return note, after + " After a failover, printq may have to ask you."
-	case lag < -lagMs && j.dialect.idleConfirms:
+	case lag < -lagMs && j.dialect.IdleConfirms:
 		return note, "The counter moves before the {sheet} is out. printq reads it only when the printer has finished."
 	}
 	return good, "The counter has moved when the {sheet} is out."
@@ -91,7 +91,7 @@ func (j *judge) double() (result, text string) {
 		return note, "The counter counts sheets, not sides. After a failover in a two-sided job, printq may have to ask you."
 	case counted != int64(len(s.seen())):
 		return bad, fmt.Sprintf("The counter moved by %d for %s in one job.", counted, amount(len(s.seen()), "{sheet}"))
-	case j.dialect.roll && !slices.ContainsFunc(s.Events, func(e Event) bool { return hasCount(e) && *e.Count == *s.last(hasCount).Count-1 }):
+	case j.dialect.Roll && !slices.ContainsFunc(s.Events, func(e Event) bool { return hasCount(e) && *e.Count == *s.last(hasCount).Count-1 }):
 		return note, "The counter counts each copy of a {sheet}, but may wait for the last one. printq allows for that."
 	case bothSides:
 		return good, "The counter counts both sides of a sheet."
@@ -101,7 +101,7 @@ func (j *judge) double() (result, text string) {
 
 func (j *judge) feed() (result, text string) {
 	switch s := j.step(stepFeed); {
-	case !j.dialect.roll:
+	case !j.dialect.Roll:
 		return "", ""
 	case s.Skipped:
 		return unknown, "Whether the counter counts blank {sheet}s was not checked: that step was skipped."
@@ -152,7 +152,7 @@ func (j *judge) restart() (result, text string) {
 		return good, "printq can notice a restart, by a variable that vanishes with the power."
 	case had != nil && *had:
 		return unknown, "Whether printq can notice a restart is not known: the printer did not answer after it."
-	case j.uptimeRunsOn() && j.dialect.uptime == "":
+	case j.uptimeRunsOn() && j.dialect.AskUptime == "":
 		return note, "The uptime that SNMP reports ran on through the power cut, so printq must not ask for it."
 	case j.uptimeRunsOn():
 		return bad, "The printer's uptime ran on through the power cut, so printq cannot notice a restart."

@@ -1,8 +1,10 @@
 package check
 
 import (
+	"maps"
 	"slices"
 
+	"printq/internal/device/dialect"
 	"printq/internal/device/promise"
 )
 
@@ -36,13 +38,13 @@ const (
 // A judge collects the findings of a record.
 type judge struct {
 	Record
-	dialect  *dialect
+	dialect  *dialect.Dialect
 	findings []Finding
 }
 
 // Judge says what a record shows. It depends on nothing but the record.
 func Judge(r Record) Verdict {
-	j := &judge{Record: r, dialect: dialects[r.Language]}
+	j := &judge{Record: r, dialect: dialect.Named(r.Language)}
 	switch {
 	case !r.Finished || j.dialect == nil:
 		return j.noAdvice("The check was not finished, so it promises nothing.")
@@ -64,7 +66,7 @@ func Judge(r Record) Verdict {
 // find adds a finding, unless the topic does not apply to the printer.
 func (j *judge) find(topic string, f func() (result, text string)) {
 	if result, text := f(); result != "" {
-		j.findings = append(j.findings, Finding{topic, result, j.dialect.words(text)})
+		j.findings = append(j.findings, Finding{topic, result, j.dialect.Words(text)})
 	}
 }
 
@@ -89,19 +91,15 @@ func (j *judge) decide() Verdict {
 	}
 	// options has the printer asked in its own language.
 	options := map[string]string{"status": j.Language, "pjl": "off", "confirm": "", "count": ""}
-	support := bad
-	switch j.Language {
-	case "escpos":
-		if support = j.support(); support == good {
-			return j.advise(promise.Confirmed, options)
-		}
-		options["confirm"] = "off"
-	case "zpl":
-		if support = j.support(); support == good {
-			options["count"], options["window"], options["unit"] = "on", "", "" // the driver counts one unit at a time
+	support := j.support()
+	if support == good {
+		maps.Copy(options, j.dialect.Confirming)
+		if j.dialect.AskCount != "" {
 			return j.advise(promise.Counted, options)
 		}
+		return j.advise(promise.Confirmed, options)
 	}
+	maps.Copy(options, j.dialect.Watching)
 	v := j.advise(j.unconfirmed(), options)
 	if support == unknown {
 		v.Sentence += " This printer may be able to do more. " + runAgain
@@ -115,11 +113,11 @@ const runAgain = "A step was skipped or showed nothing: run the check again with
 func (j *judge) support() string {
 	topics := []string{topicPrinting, topicReceipt, topicTiming, topicWithoutPaper}
 	optional := []string{topicWithCoverOpen} // these may be skipped, because the step without paper shows the same
-	if j.dialect.count != "" {
+	if j.dialect.AskCount != "" {
 		topics = append(topics, topicCounter, topicLag, topicDouble, topicFeed, topicConnections, topicPower, topicRestart)
 		optional = append(optional, topicRepeat)
 	}
-	if j.worst(optional...) == bad {
+	if j.dialect.Confirming == nil || j.worst(optional...) == bad {
 		return bad
 	}
 	return j.worst(topics...)
@@ -176,7 +174,7 @@ func (j *judge) advise(p promise.Promise, options map[string]string) Verdict {
 
 func (j *judge) noAdvice(why string) Verdict {
 	if j.dialect != nil {
-		why = j.dialect.words(why)
+		why = j.dialect.Words(why)
 	}
 	return Verdict{Findings: append([]Finding{}, j.findings...), Sentence: why}
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"printq/internal/device/dialect"
 )
 
 // edited returns a record from testdata with texts replaced, each in one place.
@@ -136,7 +138,7 @@ func TestIdentity(t *testing.T) {
 		{"tspl", "TE210\r\n\x02@@@@\x03\r\n", "TE210", ""},
 		{"tspl", "\x02@@@@\x03\r\n", "", ""},
 	} {
-		model, firmware := dialects[c.language].identity(c.said)
+		model, firmware := dialect.Named(c.language).Identity(c.said)
 		if model, firmware = modelOf(model, "socket://ward.example"), firmwareOf(firmware); model != c.model || firmware != c.firmware {
 			t.Errorf("%q: got %q and %q", c.said, model, firmware)
 		}

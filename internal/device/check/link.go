@@ -5,6 +5,8 @@ import (
 	"io"
 	"sync"
 	"time"
+
+	"printq/internal/device/dialect"
 )
 
 const (
@@ -18,31 +20,32 @@ const (
 // A link is a connection to the printer. One goroutine reads it and one writes it, so a printer that hangs blocks nobody. close ends both.
 type link struct {
 	conn    io.ReadWriteCloser
-	reports chan report   // closed when the connection has ended
-	writes  chan []byte   // each is a whole job or query
-	written chan struct{} // closed when the writer has ended
+	reports chan dialect.Report // closed when the connection has ended
+	writes  chan []byte         // each is a whole job or query
+	written chan struct{}       // closed when the writer has ended
 	quit    chan struct{}
 
 	mu       sync.Mutex // guards greeting
 	greeting []byte
 }
 
-func dial(ctx context.Context, p Printer, d *dialect) (*link, error) {
+func dial(ctx context.Context, p Printer, d *dialect.Dialect) (*link, error) {
 	ctx, cancel := context.WithTimeout(ctx, dialTime)
 	defer cancel()
 	conn, err := p.Dial(ctx)
 	if err != nil {
 		return nil, err
 	}
-	l := &link{conn: conn, reports: make(chan report), writes: make(chan []byte, 8), written: make(chan struct{}), quit: make(chan struct{})}
+	l := &link{conn: conn, reports: make(chan dialect.Report), writes: make(chan []byte, 8), written: make(chan struct{}), quit: make(chan struct{})}
 	go l.write()
 	go func() {
 		defer close(l.reports)
-		d.read(l, func(r report) {
+		_ = d.Read(l, func(r dialect.Report) bool { // any error is a disconnection
 			select {
 			case l.reports <- r:
 			case <-l.quit:
 			}
+			return true
 		})
 	}()
 	return l, nil

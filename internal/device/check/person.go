@@ -87,7 +87,7 @@ func (c *checker) words(text string) string {
 	if c.dialect == nil {
 		return text
 	}
-	return c.dialect.words(text)
+	return c.dialect.Words(text)
 }
 
 func (c *checker) tell(text string) {

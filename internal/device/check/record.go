@@ -14,7 +14,7 @@ type Record struct {
 	Device string `json:"device"`
 	// AtSite says that the printer is behind the agent of a site.
 	AtSite bool `json:"at_site,omitempty"`
-	// Language is pjl, zpl, escpos or tspl. It is empty if the check ended before that was known.
+	// Language is the name of a dialect. It is empty if the check ended before that was known.
 	Language string `json:"language,omitempty"`
 	Model    string `json:"model,omitempty"`
 	Firmware string `json:"firmware,omitempty"`

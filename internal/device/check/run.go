@@ -5,7 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
+
+	"printq/internal/device/dialect"
 )
 
 const (
@@ -57,7 +60,7 @@ func (c *checker) run(speaks []string) {
 	}
 	if c.link != nil {
 		if c.tellsState {
-			c.link.send(c.dialect.farewell)
+			c.link.send(c.dialect.Farewell)
 		}
 		c.link.close()
 	}
@@ -67,22 +70,26 @@ func (c *checker) run(speaks []string) {
 func (c *checker) experiment() {
 	c.polling = true
 	c.settle(len(c.step().seen()), lateTime)
-	reports := c.count != nil || c.confirms && c.dialect.count == "" // where the language has a counter, the driver needs it
+	reports := c.count != nil || c.confirms && c.dialect.AskCount == "" // where the language has a counter, the driver needs it
 	if reports {
 		c.timed()
 	}
-	if reports && c.dialect.roll {
+	if reports && c.dialect.Roll {
 		c.batch()
 	}
 	if c.count != nil {
 		c.double()
 	}
-	if c.count != nil && c.dialect.roll {
+	if c.count != nil && c.dialect.Roll {
 		c.feed()
 	}
-	c.fault(stepPaper, askPaperOut, c.dialect.paperOut, askPaperIn, "Put the {paper} back, and close the printer.")
-	c.fault(stepCover, askOpen, c.dialect.openCover, askClose, "Close the cover.")
-	if c.dialect.repeats {
+	paperOut, supply := "Take the paper out of every tray, and push the empty trays back in.", "toner"
+	if c.dialect.Roll {
+		paperOut, supply = "Open the printer, take out the {paper}, and close it again.", "{paper}"
+	}
+	c.fault(stepPaper, askPaperOut, paperOut, askPaperIn, "Put the {paper} back, and close the printer.")
+	c.fault(stepCover, askOpen, "Open the cover, as if to change the "+supply+", and leave it open.", askClose, "Close the cover.")
+	if c.dialect.Repeats {
 		c.interrupt()
 	}
 	if c.record.Device == "socket" {
@@ -94,22 +101,21 @@ func (c *checker) experiment() {
 }
 
 // introduce makes sure of the language and of the person's consent. Nothing is sent before.
-func (c *checker) introduce(known *dialect) {
+func (c *checker) introduce(known *dialect.Dialect) {
 	c.tell("This check takes about five minutes and prints about ten numbered sheets. It changes no setting of the printer.\n" +
 		"Stay where you can reach the printer, and let nobody else print on it. To end the check, type stop at any question.")
 	if c.dialect = known; known == nil {
-		c.dialect = dialects[c.ask(Question{
-			ID: askLanguage, Hint: "pjl, zpl, tspl, escpos or stop", Choices: []string{"pjl", "zpl", "tspl", "escpos"},
-			Text: "What kind of printer is this? Its manual or its settings page names the language.\n" +
-				"  pjl     an office printer, such as a laser printer\n" +
-				"  zpl     a label printer by Zebra, or one that says ZPL\n" +
-				"  tspl    a label printer by TSC, or one that says TSPL\n" +
-				"  escpos  a receipt printer\n" +
-				"If the choice is wrong, the printer may print a line of stray text, or nothing.",
-		}).Answer]
+		text := "What kind of printer is this? Its manual or its settings page names the language.\n"
+		for _, d := range dialect.Table {
+			text += fmt.Sprintf("  %-7s %s\n", d.Name, d.Printers)
+		}
+		c.dialect = dialect.Named(c.ask(Question{
+			ID: askLanguage, Hint: strings.Join(dialect.Names(), ", ") + " or stop", Choices: dialect.Names(),
+			Text: text + "If the choice is wrong, the printer may print a line of stray text, or nothing.",
+		}).Answer)
 	}
 	if c.err == nil {
-		c.record.Language = c.dialect.name
+		c.record.Language = c.dialect.Name
 		c.do(askStart, "Turn the printer on, load {paper}, and take away anything that it has printed.\n"+
 			"The check begins with some questions to the printer. A printer that does not know one may print it as a line of stray text.")
 	}
@@ -133,9 +139,9 @@ func (c *checker) first(speaks []string) bool {
 		c.greet()
 	}
 	if c.link != nil {
-		c.postScript = needsPostScript(speaks, c.link.firstBytes())
+		c.postScript = dialect.NeedsPostScript(speaks, c.link.firstBytes())
 	}
-	c.print(job{sheets: c.numbers(1)})
+	c.print(dialect.Job{Sheets: c.numbers(1)})
 	seen := c.askSeen()
 	c.identify()
 	stray := c.yes(askStray, "Did anything else come out, such as a line of odd letters on the {sheet} or on an extra one?")
@@ -148,7 +154,7 @@ func (c *checker) first(speaks []string) bool {
 		if c.link != nil {
 			c.link.send(c.queries())
 		}
-		c.print(job{sheets: c.numbers(1)})
+		c.print(dialect.Job{Sheets: c.numbers(1)})
 		c.askSeen()
 		stray = c.yes(askStray, "Did odd letters come out again, with this last {sheet}?")
 	}
@@ -171,16 +177,16 @@ func (c *checker) greet() {
 		return
 	}
 	d := c.dialect
-	c.link.send(d.greeting + d.count + d.state + d.why)
+	c.link.send(d.Greeting + d.AskCount + d.AskState + d.AskWhy)
 	c.watch(greetTime, nil)
 }
 
 // identify records the model, and says so, because an owner may have renamed it.
 func (c *checker) identify() {
-	if c.link == nil {
+	if c.link == nil || c.dialect.Identity == nil {
 		return
 	}
-	model, firmware := c.dialect.identity(c.link.firstBytes())
+	model, firmware := c.dialect.Identity(c.link.firstBytes())
 	c.record.Model, c.record.Firmware = modelOf(model, c.printer.URI), firmwareOf(firmware)
 	if c.record.Model != "" {
 		c.tell(fmt.Sprintf("The record will name the model as %q.", c.record.Model))

@@ -5,6 +5,8 @@ import (
 	"crypto/rand"
 	"errors"
 	"time"
+
+	"printq/internal/device/dialect"
 )
 
 // power cuts the power right after a sheet, which is when a counter has most to forget.
@@ -17,10 +19,10 @@ func (c *checker) power() {
 	if *c.count%10 == 9 { // some printers save their counter at multiples of ten
 		n = 2
 	}
-	c.print(job{sheets: c.numbers(n)})
+	c.print(dialect.Job{Sheets: c.numbers(n)})
 	c.compare()
-	if c.dialect.createBootID != nil && c.link != nil && c.err == nil {
-		c.link.send(c.dialect.createBootID(rand.Text()))
+	if c.dialect.CreateBootID != nil && c.link != nil && c.err == nil {
+		c.link.send(c.dialect.CreateBootID(rand.Text()))
 	}
 	c.noteRestartSigns()
 	if !c.unplug() {
@@ -73,11 +75,11 @@ func (c *checker) reconnect(limit time.Duration) bool {
 // noteRestartSigns records what the driver would ask to notice a restart.
 func (c *checker) noteRestartSigns() {
 	switch {
-	case c.dialect.uptime != "":
-		if exists := c.get(c.dialect.bootID).bootID; exists != nil {
+	case c.dialect.AskUptime != "":
+		if exists := c.get(c.dialect.AskBootID).BootID; exists != nil {
 			c.note(Event{BootID: exists})
 		}
-		if uptime := c.get(c.dialect.uptime).uptime; uptime != nil {
+		if uptime := c.get(c.dialect.AskUptime).Uptime; uptime != nil {
 			c.note(Event{Uptime: uptime})
 		}
 	case c.printer.Uptime != nil && c.err == nil:
@@ -90,10 +92,10 @@ func (c *checker) noteRestartSigns() {
 }
 
 // get returns the answer to a query for a variable.
-func (c *checker) get(query string) report {
-	c.variable = report{}
+func (c *checker) get(query string) dialect.Report {
+	c.variable = dialect.Report{}
 	if c.err == nil && c.link != nil && c.link.send(query) {
-		c.watch(silentTime, func() bool { return c.variable != report{} })
+		c.watch(silentTime, func() bool { return c.variable != dialect.Report{} })
 	}
 	return c.variable
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"printq/internal/device/dialect"
 )
 
 func (c *checker) timed() {
@@ -12,7 +14,7 @@ func (c *checker) timed() {
 		return
 	}
 	c.line.longest.Store(0)
-	c.print(job{sheets: c.numbers(1)})
+	c.print(dialect.Job{Sheets: c.numbers(1)})
 	c.do(askOut, "Press Enter as soon as the {sheet} is out.")
 	c.settle(len(c.askSeen()), lateTime)
 	if ms := c.line.longest.Load(); ms > 0 {
@@ -23,20 +25,20 @@ func (c *checker) timed() {
 func (c *checker) batch() {
 	c.begin(stepBatch)
 	c.tell("Now two {sheet}s are printed.")
-	c.print(job{sheets: c.numbers(2)})
+	c.print(dialect.Job{Sheets: c.numbers(2)})
 	c.compare()
 }
 
 func (c *checker) double() {
 	c.begin(stepDouble)
-	if c.dialect.roll {
+	if c.dialect.Roll {
 		c.tell("Now one {sheet} is printed twice.")
-		c.print(job{sheets: slices.Repeat(c.numbers(1), 2), double: true})
+		c.print(dialect.Job{Sheets: slices.Repeat(c.numbers(1), 2), Double: true})
 		c.settle(len(c.askSeen()), settleTime)
 		return
 	}
 	c.tell("Now two pages are printed, on both sides of one {sheet} if the printer can do that. Look at the back, too.")
-	c.print(job{sheets: c.numbers(2), double: true})
+	c.print(dialect.Job{Sheets: c.numbers(2), Double: true})
 	seen := c.askSeen()
 	c.yes(askBothSides, "Are the two numbers on the front and the back of one {sheet}?")
 	c.settle(len(seen), settleTime)
@@ -58,7 +60,7 @@ func (c *checker) fault(step, cause, causeText, cure, cureText string) {
 	}
 	c.tell("A {sheet} is now sent that the printer cannot print. Leave the printer as it is for 20 seconds.")
 	c.watch(silentTime+quietTime, nil)
-	c.print(job{sheets: c.numbers(1)})
+	c.print(dialect.Job{Sheets: c.numbers(1)})
 	c.watch(holdTime, nil)
 	c.yes(askCameOut, fmt.Sprintf("Has {sheet} %d come out all the same?", c.sheets))
 	c.do(cure, cureText+resume)
@@ -74,7 +76,7 @@ func (c *checker) interrupt() {
 		return
 	}
 	c.watch(5*time.Second, nil)
-	c.print(job{sheets: c.numbers(3)})
+	c.print(dialect.Job{Sheets: c.numbers(3)})
 	c.do(askClose, "Open the cover now. Count to five, and close it."+resume)
 	c.compare()
 }
@@ -92,7 +94,7 @@ func (c *checker) connections() {
 		c.note(Event{Second: secondRefused})
 		return
 	}
-	second.send(c.dialect.state)
+	second.send(c.dialect.AskState)
 	result := secondWaits
 	c.polling = false // no third connection
 	c.watch(greetTime, func() bool {
@@ -100,7 +102,7 @@ func (c *checker) connections() {
 		case r, ok := <-second.reports:
 			if !ok {
 				result = secondRefused
-			} else if r.state != "" {
+			} else if r.State != nil {
 				result = secondServed
 			}
 		default:

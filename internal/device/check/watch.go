@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"printq/internal/device/dialect"
 )
 
 const (
@@ -24,7 +26,7 @@ type checker struct {
 	err     error
 	printer Printer
 	person  Person
-	dialect *dialect
+	dialect *dialect.Dialect
 	// postScript says that a PJL printer gets its sheets in PostScript.
 	postScript bool
 	began      time.Time
@@ -43,8 +45,8 @@ type checker struct {
 	tellsState, confirms bool
 	state                string
 	count                *uint64
-	variable             report // to the query for uptime or boot ID
-	answers              int    // to the state query, so far
+	variable             dialect.Report // to the query for uptime or boot ID
+	answers              int            // to the state query, so far
 }
 
 func (c *checker) fail(err error) {
@@ -94,7 +96,7 @@ func (c *checker) watch(limit time.Duration, done func() bool) bool {
 		if !time.Now().Before(deadline) {
 			break
 		}
-		var reports <-chan report
+		var reports <-chan dialect.Report
 		if c.link != nil {
 			reports = c.link.reports
 		}
@@ -138,7 +140,7 @@ func (c *checker) poll() {
 	interval, queries := pollInterval, c.queries()
 	switch {
 	case c.awaited:
-		interval, queries = silentTime, c.dialect.state+c.dialect.why
+		interval, queries = silentTime, c.dialect.AskState+c.dialect.AskWhy
 	case c.idleAnswers == 1:
 		interval = tick
 	}
@@ -158,35 +160,35 @@ func (c *checker) poll() {
 func (c *checker) queries() string {
 	var queries string
 	if c.count != nil {
-		queries = c.dialect.count
+		queries = c.dialect.AskCount
 	}
 	if c.tellsState {
-		queries += c.dialect.state
+		queries += c.dialect.AskState
 	}
 	return queries
 }
 
-func (c *checker) receive(r report) {
-	if r.count != nil && (c.count == nil || *r.count != *c.count) {
-		c.count = r.count
-		c.noteReport(Event{Count: r.count})
+func (c *checker) receive(r dialect.Report) {
+	if r.Count != nil && (c.count == nil || *r.Count != *c.count) {
+		c.count = r.Count
+		c.noteReport(Event{Count: r.Count})
 	}
-	if r.uptime != nil || r.bootID != nil {
+	if r.Uptime != nil || r.BootID != nil {
 		c.variable = r
 	}
-	if r.state != "" {
+	if r.State != nil {
 		c.tellsState, c.awaited = true, false
 		c.answers++
-		c.setState(r.state)
-		c.countIdle(r.state)
+		c.setState(stateOf(r.State))
+		c.countIdle(c.state)
 	}
-	if r.receipt != nil {
+	if r.Receipt != nil {
 		c.confirms = true
-		c.confirm(slices.Index(c.step().sent(), *r.receipt) + 1)
+		c.confirm(slices.Index(c.step().sent(), *r.Receipt) + 1)
 	}
-	if r.pages > 0 {
+	if r.Pages > 0 {
 		c.confirms = true
-		c.confirm(r.pages)
+		c.confirm(r.Pages)
 	}
 }
 
@@ -199,7 +201,7 @@ func (c *checker) setState(state string) {
 
 // countIdle takes two idle answers in a row for a receipt, where the driver does.
 func (c *checker) countIdle(state string) {
-	if !c.dialect.idleConfirms || !c.polling || state != ready {
+	if !c.dialect.IdleConfirms || !c.polling || state != ready {
 		c.idleAnswers = 0
 	} else if c.idleAnswers++; c.idleAnswers >= 2 {
 		c.confirms = true
@@ -223,7 +225,7 @@ func (c *checker) numbers(n int) (sheets []int) {
 }
 
 // print sends a job. It first waits for the answer to the last poll, which would otherwise seem to be about this job.
-func (c *checker) print(j job) {
+func (c *checker) print(j dialect.Job) {
 	if c.link == nil && !c.polling && c.err == nil {
 		_ = c.connect() // reported below
 	}
@@ -231,10 +233,10 @@ func (c *checker) print(j job) {
 	if c.err != nil {
 		return
 	}
-	j.receipts, j.postScript = c.confirms, c.postScript
-	if c.link == nil || !c.link.send(c.dialect.job(j)) {
+	j.Receipts, j.PostScript = c.confirms, c.postScript
+	if c.link == nil || !c.link.send(c.dialect.Job(j)) {
 		c.fail(errors.New("the printer no longer takes data: check its cables, turn it off and on, and run the check again"))
 	}
 	c.idleAnswers, c.polled = 0, time.Time{}
-	c.note(Event{Sent: j.sheets})
+	c.note(Event{Sent: j.Sheets})
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"printq/internal/device/dialect"
 	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/printer/ipp"
@@ -111,7 +112,7 @@ func (s *survey) rawCandidates() []candidate {
 		}
 		c.note("If its label counter is exact, " + gain + ": printq printer check finds that out.")
 		return []candidate{c}
-	case languages[0] == "escpos" && isEpsonTM(s.id), languages[0] == "tspl" && s.id.madeBy("TSC"):
+	case dialect.Named(languages[0]).SafeFor(s.id.maker, s.id.model):
 		plain := c
 		s.describePages(&plain, "")
 		s.describePages(&c, languages[0])

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"printq/internal/device/dialect"
 	"printq/internal/text/clip"
 )
 
@@ -74,7 +75,7 @@ func (id deviceID) lists(commands ...string) bool {
 func (id deviceID) madeBy(maker string) bool { return strings.Contains(keyword(id.maker), maker) }
 
 func (id deviceID) isZebraWithZPL() bool {
-	return id.madeBy("ZEBRA") && slices.Contains(id.languages(), "zpl")
+	return dialect.ZPL.SafeFor(id.maker, id.model) && slices.Contains(id.languages(), "zpl")
 }
 
 // spellings has the values of the URI option speaks, the best first, and what device IDs and PJL call them. PDF is left out as in

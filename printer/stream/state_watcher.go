@@ -3,20 +3,19 @@ package stream
 import (
 	"context"
 	"errors"
-	"net"
+	"strings"
 	"time"
 
-	"printq/internal/device/tspl"
+	"printq/internal/device/dialect"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
-	"printq/queue"
 )
 
-// A tsplPrinter is the monitor of status=tspl. A window is out when the printer is idle again. It does not say how many labels
-// it has left.
-type tsplPrinter struct {
+// A stateWatcher is the monitor of a dialect that only reports the state. A window is out when the printer is idle again.
+// It does not say how many labels it has left.
+type stateWatcher struct {
 	*stateQuery
-	status    tspl.Status
+	status    dialect.State
 	idle      idleness
 	calledOff time.Time // when Window.Discard was seen closed; zero: it was not
 
@@ -34,38 +33,33 @@ const labelTime = 4 * time.Second
 // finishTime is how long a running printer may take to finish after its job was called off. Cutting it short causes a doubt.
 const finishTime = time.Second
 
-func newTSPLPrinter(d *Device, c *connection) monitor {
-	return &tsplPrinter{stateQuery: newStateQuery(d, c, tspl.AskStatus, "<ESC>!S")}
+func newStateWatcher(d *Device, c *connection) monitor {
+	return &stateWatcher{stateQuery: newStateQuery(d, c)}
 }
 
-func (p *tsplPrinter) read() error {
-	for r := tspl.NewReader(p.c); ; {
-		s, err := r.Next()
-		if err != nil {
-			return err
-		}
-		if err := deliver(p.c, p.inbox, func() { p.receive(s) }); err != nil {
-			return err
-		}
-	}
+func (p *stateWatcher) read() error {
+	return p.dialect.Read(p.c, func(r dialect.Report) bool {
+		return r.State == nil || deliver(p.c, p.inbox, func() { p.receive(*r.State) })
+	})
 }
 
-func (p *tsplPrinter) identify(ctx context.Context, state *device.State) error {
-	state.About = "a label printer that tells its state in TSPL: a label is sent when it is ready, but not confirmed"
+func (p *stateWatcher) identify(ctx context.Context, state *device.State) error {
+	state.About = p.dialect.Words("a {sheet} printer that tells its state in " + strings.ToUpper(p.dialect.Name) +
+		": a {sheet} is sent when it is ready, but not confirmed")
 	if state.Drain.First = uint32(p.d.drain.first); !p.idle.busy || p.lost {
 		state.Drain.Last = state.Drain.First
 	}
 	return p.probe(ctx)
 }
 
-func (p *tsplPrinter) checkPrintable(ctx context.Context) error {
+func (p *stateWatcher) checkPrintable(ctx context.Context) error {
 	if err := p.probe(ctx); err != nil {
 		return err
 	}
 	return p.trouble()
 }
 
-func (p *tsplPrinter) receive(s tspl.Status) {
+func (p *stateWatcher) receive(s dialect.State) {
 	p.lost = p.lost || p.vanished(s)
 	if gap := time.Since(p.heard); s.Stopped() && !s.Waiting && p.status == s && gap < maxInterval {
 		p.stood += gap
@@ -76,7 +70,7 @@ func (p *tsplPrinter) receive(s tspl.Status) {
 }
 
 // awaitReady also waits for the labels of others, which a cancel would drop.
-func (p *tsplPrinter) awaitReady(s *sending) error {
+func (p *stateWatcher) awaitReady(s *sending) error {
 	for {
 		if err := p.stateQuery.awaitReady(s); err != nil || !p.status.Busy {
 			if p.idle, p.lost, p.stood = (idleness{}), false, 0; s.tracker != nil {
@@ -91,7 +85,7 @@ func (p *tsplPrinter) awaitReady(s *sending) error {
 }
 
 // afterUnit keeps the next unit of the window from a printer that has stopped.
-func (p *tsplPrinter) afterUnit(s *sending, number int) (err error) {
+func (p *stateWatcher) afterUnit(s *sending, number int) (err error) {
 	if number < s.w.To {
 		if err = p.stateQuery.awaitReady(s); errors.Is(err, errStopped) {
 			err = nil // poll deals with the units that were sent
@@ -104,23 +98,23 @@ func (p *tsplPrinter) afterUnit(s *sending, number int) (err error) {
 	return err
 }
 
-func (p *tsplPrinter) out(s *sending) int {
+func (p *stateWatcher) out(s *sending) int {
 	if p.idle.done() && !s.discarded && !s.partial && !p.lost {
 		return s.begun
 	}
 	return s.w.From
 }
 
-func (p *tsplPrinter) poll(s *sending) error {
+func (p *stateWatcher) poll(s *sending) error {
 	if p.status.Busy && p.answered() && s.tracker != nil && int64(time.Since(s.progress.advanced)/labelTime) < s.tracker.LineLabels {
 		motion.Note(s.ctx)
 	}
-	if p.calledOff.IsZero() && isClosed(s.w.Discard) {
+	if p.calledOff.IsZero() && isClosed(s.w.Discard) && s.dropsLabels() {
 		p.calledOff = time.Now()
 	}
 	switch {
 	case !p.calledOff.IsZero() && time.Since(p.calledOff) >= finishTime && p.idle.answers == 0:
-		_, err := p.c.writeAll(s.ctx, p.d.o.Probe, []byte(tspl.CancelAll))
+		_, err := p.c.writeAll(s.ctx, p.d.o.Probe, []byte(p.dialect.Cancel))
 		if s.discarded = err == nil; s.discarded {
 			_ = p.d.awaitBatch(s.ctx, p.c, make(chan struct{})) // the window is in doubt in any case
 		}
@@ -134,11 +128,7 @@ func (p *tsplPrinter) poll(s *sending) error {
 	return nil
 }
 
-func (p *tsplPrinter) cancelCommand() string { return tspl.CancelAll }
-
-func (p *tsplPrinter) moves() bool { return false }
-
-func (p *tsplPrinter) backlog(ctx context.Context) (backlog, error) {
+func (p *stateWatcher) backlog(ctx context.Context) (backlog, error) {
 	if err := p.probe(ctx); err != nil || !p.status.Busy && !p.status.Stopped() {
 		return noLabels, err
 	}
@@ -146,13 +136,4 @@ func (p *tsplPrinter) backlog(ctx context.Context) (backlog, error) {
 		p.d.drain.first = 1
 	}
 	return manyLabels, p.trouble()
-}
-
-// askTSPL adds to c what an idle label printer answers.
-func (d *Device) askTSPL(conn net.Conn, c *queue.Condition) error {
-	return d.askIdle(conn, c, tspl.AskStatus, func() (printerState, error) {
-		s, err := tspl.NewReader(conn).Next()
-		s.Waiting = false // a label that waits to be taken is normal
-		return s, err
-	})
 }

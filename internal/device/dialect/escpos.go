@@ -1,4 +1,4 @@
-package check
+package dialect
 
 import (
 	"fmt"
@@ -13,41 +13,41 @@ const escposIdentify = "\x1dIC\x1dIA"
 
 var escposText = regexp.MustCompile("_([ -~]*)\x00")
 
-var escposDialect = dialect{
-	name: "escpos", sheet: "receipt", paper: "paper", paperOut: rollOut, openCover: openRollCover,
-	greeting: escposIdentify + escposReceipt(0) + escpos.AskInOrder, state: escpos.AskStatus,
-	read: readESCPOS, identity: escposIdentity, job: escposJob, roll: true,
+// ESCPOS confirms each receipt, unless the model is old. All of Epson's receipt printers answer DLE EOT.
+var ESCPOS = &Dialect{
+	Name: "escpos", Printers: "a receipt printer", Paper: receipts, Maker: "EPSON", Series: "TM-",
+	AskState: escpos.AskStatus, Query: "DLE EOT", Read: readESCPOS, Job: escposJob,
+	Greeting: escposIdentify + escposReceipt(0) + escpos.AskInOrder, Identity: escposIdentity,
+	Confirming: map[string]string{"confirm": ""}, Watching: map[string]string{"confirm": "off"},
 }
 
 const escposID = "pq%02d"
 
 func escposReceipt(sheet int) string { return escpos.AskProcessed(fmt.Sprintf(escposID, sheet)) }
 
-func readESCPOS(from io.Reader, say func(report)) {
+func readESCPOS(from io.Reader, say func(Report) bool) error {
 	var status []byte
 	greeted := false // the driver needs both answers to the greeting
-	for r := escpos.NewReader(from); ; {
-		a, err := r.Next()
+	return Each(escpos.NewReader(from).Next, func(a escpos.Answer) bool {
 		var sheet int
 		switch {
-		case err != nil:
-			return
 		case a.Kind == escpos.RealTime:
 			if status = append(status, a.Byte); len(status) == 2 {
 				s := escpos.ParseStatus(status[0], status[1])
-				say(report{state: stateOf(s.Stopped(), false, s.Reason())})
 				status = nil
+				return say(Report{State: stateOf(s, false)})
 			}
 		case a.Kind == escpos.Processed:
 			if _, err := fmt.Sscanf(a.ID, escposID, &sheet); err == nil && sheet > 0 {
-				say(report{receipt: &sheet})
+				return say(Report{Receipt: &sheet})
 			} else if err == nil {
 				greeted = true
 			}
 		case a.Kind == escpos.InOrder && greeted:
-			say(report{receipt: new(0)})
+			return say(Report{Receipt: new(0)})
 		}
-	}
+		return true
+	})
 }
 
 func escposIdentity(said string) (model, firmware string) {
@@ -59,10 +59,10 @@ func escposIdentity(said string) (model, firmware string) {
 }
 
 // escposJob begins with a line feed, which prints what a printer has taken for text. ESC @ would hide that.
-func escposJob(j job) (data string) {
-	for _, n := range j.sheets {
+func escposJob(j Job) (data string) {
+	for _, n := range j.Sheets {
 		sheet := fmt.Sprintf("\n%s: number %d\n\n\n\n", sheetTitle, n) + escpos.Cut
-		if j.receipts {
+		if j.Receipts {
 			sheet = escpos.AutomaticOn + sheet + escposReceipt(n) + escpos.AutomaticOff
 		}
 		data += sheet

@@ -1,0 +1,93 @@
+package dialect
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"time"
+
+	"printq/internal/device/sgd"
+	"printq/printer/zpl"
+)
+
+// ZPL says how many labels are left, and may count them. After ~JA the printer still finishes its current label (ZPL II Programming Guide).
+var ZPL = &Dialect{
+	Name: "zpl", Printers: "a label printer by Zebra, or one that says ZPL", Paper: labels, Maker: "ZEBRA",
+	AskState: zpl.HostStatus, Query: "~HS", Read: readZPL, Job: zplJob,
+	Greeting: sgd.HostIdentification, Identity: zplIdentity, Survey: surveyZPL, AskWhy: zpl.ErrorStatus, Cancel: "~JA\r\n",
+	AskCount: sgd.Get(sgd.LabelCount), AskUptime: sgd.Get(sgd.Uptime), AskBootID: sgd.Get(sgd.BootID), CreateBootID: sgd.CreateBootID,
+	Confirming: map[string]string{"count": "on", "window": "", "unit": ""}, IdleConfirms: true, // one unit is counted at a time
+}
+
+// readZPL tells the variables apart by their form, because an answer does not name its variable.
+func readZPL(from io.Reader, say func(Report) bool) error {
+	variables := &sgd.Scanner{Found: func(value string) {
+		if count, ok := sgd.ParseCount(value); ok {
+			say(Report{Count: &count})
+		} else if uptime, ok := sgd.ParseUptime(value); ok {
+			say(Report{Uptime: new(int64(uptime / time.Second))})
+		} else {
+			say(Report{BootID: new(value != sgd.Unknown && value != "")})
+		}
+	}}
+	return Each(zpl.NewReader(io.TeeReader(from, variables)).Next, func(s zpl.Status) bool {
+		vague := s.ErrorsOnly && (!s.Stopped() || s.Fault) // ~HQES cannot say that the printer is idle, and a fault may not stop it
+		return vague || say(Report{State: stateOf(s, !s.Idle())})
+	})
+}
+
+func zplIdentity(said string) (model, firmware string) {
+	id, _ := sgd.FindIdentity(said)
+	return id.Model, id.Firmware
+}
+
+// zplJob has only commands that end with their format.
+func zplJob(j Job) (data string) {
+	sheets, quantity := j.Sheets, ""
+	if j.Double {
+		sheets, quantity = sheets[:1], "^PQ2"
+	}
+	for _, n := range sheets {
+		data += fmt.Sprintf("^XA^FO24,24^A0N,32,32^FD%s^FS^FO24,64^A0N,48,48^FDnumber %d^FS%s^XZ\r\n", sheetTitle, n, quantity)
+	}
+	return data
+}
+
+// surveyZPL reads the resolution and the size of the labels. Variables are asked for only once the printer has shown that it is in ZPL mode.
+func surveyZPL(to io.Writer, from io.Reader) (f Facts) {
+	if _, err := io.WriteString(to, sgd.HostIdentification); err != nil {
+		return f
+	}
+	answers := bufio.NewReader(from)
+	line, err := answers.ReadString('\x03')
+	id, ok := sgd.FindIdentity(line)
+	if f.Answers = err == nil && ok; !f.Answers || id.DPI == 0 {
+		return f
+	}
+	f.DPI = id.DPI
+	millimeters := func(variable string) float64 {
+		return float64(getNumber(to, answers, variable)) * 25.4 / float64(f.DPI)
+	}
+	if width := millimeters("ezpl.print_width"); 5 <= width && width <= 220 {
+		if length := millimeters("zpl.label_length"); 3 <= length && length <= 1000 {
+			f.Width, f.Length = width, length
+		}
+	}
+	return f
+}
+
+// getNumber returns a variable of a Zebra, or 0.
+func getNumber(to io.Writer, from io.Reader, variable string) (n int) {
+	answered := false
+	answers := &sgd.Scanner{Found: func(value string) {
+		n, _ = strconv.Atoi(strings.TrimSpace(value))
+		answered = true
+	}}
+	_, err := io.WriteString(to, sgd.Get(variable))
+	for err == nil && !answered {
+		_, err = io.CopyN(answers, from, 1) // what follows belongs to the next answer
+	}
+	return n
+}
