@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"printq/internal/device/language"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
@@ -41,7 +42,7 @@ func layoutOf(d device.Drawing, w *queue.Work) string {
 	}
 	d = d.For(w.Options)
 	width, height, landscape := textPage(d, w.Options)
-	if d.Format == document.ESCPOS && !landscape {
+	if language.Of(d.Format).Paper == language.Receipts && !landscape {
 		margin, receipt = 0, receiptColumns(d)
 	}
 	number := func(name string) float64 {

@@ -1,6 +1,7 @@
 package printer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,13 +9,13 @@ import (
 	"net/url"
 	"strings"
 
-	"printq/queue"
+	"printq/internal/device/uri"
 )
 
 // Probe returns nil if this member could reach the device. It sends no byte and changes nothing, so any member may call it. If a job
 // may be on its way (busy) and this system cannot probe without connecting, the error is errors.ErrUnsupported.
-func (x Opener) Probe(ctx context.Context, uri string, busy bool) error {
-	_, o, err := x.parse(uri)
+func (x Opener) Probe(ctx context.Context, device string, busy bool) error {
+	_, o, err := x.parse(device)
 	switch {
 	case err != nil:
 		return err
@@ -25,18 +26,13 @@ func (x Opener) Probe(ctx context.Context, uri string, busy bool) error {
 	case o.site != "":
 		return nil
 	}
-	u, err := url.Parse(uri)
+	u, err := url.Parse(device)
 	if err != nil {
 		return err
 	}
 	if u.Host == "" {
 		return x.Policy.ProbePath(ctx, u.Path)
 	}
-	endpoint, _, err := queue.DeviceEndpoint(uri) // for the default port
-	if err != nil {
-		return err
-	}
-	host := strings.Split(endpoint, "/")[2]
-	port := host[strings.LastIndexByte(host, ':')+1:]
+	port := cmp.Or(strings.TrimLeft(u.Port(), "0"), uri.DefaultPort(u.Scheme))
 	return x.Policy.Probe(ctx, net.JoinHostPort(u.Hostname(), port), busy && u.Scheme == "socket")
 }

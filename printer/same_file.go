@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"printq/internal/device/uri"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -51,13 +52,12 @@ func checkOwnFile(uri string, others []queue.Drive) error {
 }
 
 // filePath returns the path of a file: URI, or "" for any other and for one at a site.
-func filePath(uri string) string {
-	scheme, rest, _ := strings.Cut(uri, ":")
-	if !strings.EqualFold(scheme, "file") || queue.SiteOf(uri) != "" {
+func filePath(device string) string {
+	u, _ := uri.Parse(device)
+	if u.Scheme != "file" || u.Options.Get("site") != "" {
 		return ""
 	}
-	address, _, _ := strings.Cut(rest, "?")
-	path, err := url.PathUnescape(strings.TrimPrefix(address, "//"))
+	path, err := url.PathUnescape(strings.TrimPrefix(u.Address, "//"))
 	if err != nil {
 		return ""
 	}

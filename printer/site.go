@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"net/url"
 	"time"
 
+	"printq/internal/device/uri"
 	"printq/internal/site/tunnel"
 	"printq/printer/device"
 	"printq/printer/head"
@@ -40,23 +40,20 @@ func (a agent) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // openAt returns a device at a site. The agent decides whether its address or file is allowed.
-func (x Opener) openAt(site string, s scheme, address string, options url.Values) (device.Device, error) {
-	at := head.Site{Name: site, Agent: agent{x.Sites, site}, URI: s.name + ":" + address}
-	if len(options) > 0 {
-		at.URI += "?" + options.Encode()
-	}
+func (x Opener) openAt(site string, s scheme, u uri.URI) (device.Device, error) {
+	at := head.Site{Name: site, Agent: agent{x.Sites, site}, URI: u.String()}
 	switch s.name {
 	case "tray", "head":
 		return nil, fmt.Errorf("a %s cannot be at a site: use socket:, file:, IPP or LPD there", s.name)
 	case "socket", "file": // a stream reasons from its TCP connection, which must not be a tunnel
-		d, err := s.open(address, options, reach.Unlimited())
+		d, err := s.open(u.Address, u.Options, reach.Unlimited())
 		if err != nil {
 			return nil, err
 		}
 		at.Describe = d.(*stream.Device).Describe
 		return head.AtSite(at), nil
 	}
-	d, err := s.open(address, options, x.Policy.At(site, func(ctx context.Context, from reach.Ports, address string, timeout time.Duration) (net.Conn, error) {
+	d, err := s.open(u.Address, u.Options, x.Policy.At(site, func(ctx context.Context, from reach.Ports, address string, timeout time.Duration) (net.Conn, error) {
 		return tunnel.Forward(ctx, at.Agent, tunnel.Forwarding{Address: address, Timeout: timeout, FirstPort: from.First, Ports: from.Count})
 	}))
 	if q, ok := d.(*lpd.Queue); ok && err == nil {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"printq/internal/device/uri"
 	"printq/printer/device"
 	"printq/printer/head"
 	"printq/printer/ipp"
@@ -58,11 +59,7 @@ var schemes = []scheme{
 
 func openIPP(scheme string) func(string, url.Values, *reach.Policy) (device.Device, error) {
 	return func(address string, options url.Values, policy *reach.Policy) (device.Device, error) {
-		uri := scheme + ":" + address
-		if len(options) > 0 {
-			uri += "?" + options.Encode()
-		}
-		return ipp.Open(uri, policy)
+		return ipp.Open(uri.URI{Scheme: scheme, Address: address, Options: options}.String(), policy)
 	}
 }
 
@@ -115,28 +112,27 @@ func parse(uri string, policy *reach.Policy) (device.Device, common, error) {
 	return Opener{Policy: policy}.parse(uri)
 }
 
-func (x Opener) parse(uri string) (device.Device, common, error) {
-	if hasPassword(uri) {
+func (x Opener) parse(text string) (device.Device, common, error) {
+	if hasPassword(text) {
 		return nil, common{}, fmt.Errorf("%w %q: it contains a password: write only USER@, and the password into the file of "+
-			"printq serve --device-secrets (in a path, write @ as %%40)", ErrURI, redact(uri))
+			"printq serve --device-secrets (in a path, write @ as %%40)", ErrURI, uri.Redact(text))
 	}
-	name, rest, _ := strings.Cut(uri, ":")
 	var examples []string
 	for _, s := range schemes {
-		if !strings.EqualFold(name, s.name) {
+		if uri.Scheme(text) != s.name {
 			examples = append(examples, fmt.Sprintf("%s (%s)", s.name, s.example))
 			continue
 		}
-		d, o, err := s.parse(rest, x)
+		d, o, err := s.parse(text, x)
 		switch {
 		case errors.Is(err, reach.ErrForbidden):
-			return nil, common{}, fmt.Errorf("device %q: %w", uri, err) // it is valid, so it contains no password
+			return nil, common{}, fmt.Errorf("device %q: %w", text, err) // it is valid, so it contains no password
 		case err != nil:
-			return nil, common{}, fmt.Errorf("%w %q: %w", ErrURI, redact(uri), err)
+			return nil, common{}, fmt.Errorf("%w %q: %w", ErrURI, uri.Redact(text), err)
 		}
 		return d, o, nil
 	}
-	return nil, common{}, fmt.Errorf("%w %q: the schemes are: %s", ErrURI, redact(uri), strings.Join(examples, ", "))
+	return nil, common{}, fmt.Errorf("%w %q: the schemes are: %s", ErrURI, uri.Redact(text), strings.Join(examples, ", "))
 }
 
 // hasPassword reports whether a URI has a password, USER:PASSWORD@. It also finds those with a / or @ that should have
@@ -147,38 +143,20 @@ func hasPassword(uri string) bool {
 	return at >= 0 && strings.Contains(rest[:at], ":")
 }
 
-// redact returns what of a URI may be in a message. A user, or an option that does not exist, may be a password in the
-// wrong place.
-func redact(uri string) string {
-	if strings.Contains(uri, "@") {
-		scheme, _, _ := strings.Cut(uri, ":")
-		return scheme + ":…"
-	}
-	address, _, more := strings.Cut(uri, "?")
-	if more {
-		address += "?…"
-	}
-	return address
-}
-
-func (s scheme) parse(rest string, x Opener) (device.Device, common, error) {
-	address, query, _ := strings.Cut(rest, "?")
-	options, err := url.ParseQuery(query)
+func (s scheme) parse(text string, x Opener) (device.Device, common, error) {
+	u, err := uri.Parse(text)
 	if err != nil {
 		return nil, common{}, err
 	}
-	for name, values := range options {
-		options.Set(name, values[len(values)-1]) // the last one wins
-	}
-	o, err := takeCommon(options)
+	o, err := takeCommon(u.Options)
 	if err != nil {
 		return nil, common{}, err
 	}
 	var d device.Device
 	if o.site != "" {
-		d, err = x.openAt(o.site, s, address, options)
+		d, err = x.openAt(o.site, s, u)
 	} else {
-		d, err = s.open(address, options, x.Policy)
+		d, err = s.open(u.Address, u.Options, x.Policy)
 	}
 	if err != nil {
 		return nil, common{}, err // not d, which may be a nil pointer in a non-nil interface

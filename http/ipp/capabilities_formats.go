@@ -7,15 +7,26 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
+	"printq/internal/device/language"
 	"printq/internal/ticket"
 	"printq/printer/document"
 )
 
 // usualFormats are those of a printer whose language is not known. The ones that clients look for come first, because a
 // DNS-SD record has no room for all.
-var usualFormats = []string{
+var usualFormats = withFormats([]string{
 	document.OctetStream, document.PDF, document.PWG, document.URF, document.JPEG, document.PNG, document.PostScript, document.PCL, document.PCLXL, document.ZPL,
-	document.Text, cupsRaw, document.TIFF, document.GIF, document.EPL, document.TSPL, document.ESCPOS,
+	document.Text, cupsRaw, document.TIFF, document.GIF,
+}, language.Formats(language.Sheets, language.Labels, language.Receipts))
+
+// withFormats appends the media types that a list lacks.
+func withFormats(formats, more []string) []string {
+	for _, f := range more {
+		if !slices.Contains(formats, f) && strings.Contains(f, "/") {
+			formats = append(formats, f)
+		}
+	}
+	return formats
 }
 
 const (
@@ -27,11 +38,7 @@ const (
 func (c *capabilities) describeFormats() {
 	formats := slices.Clone(usualFormats)
 	for _, d := range c.devices.all {
-		for _, f := range d.Reads {
-			if !slices.Contains(formats, f) && strings.Contains(f, "/") {
-				formats = append(formats, f)
-			}
-		}
+		formats = withFormats(formats, d.Reads)
 	}
 	c.formats = slices.DeleteFunc(formats, func(f string) bool {
 		return slices.ContainsFunc(c.devices.all, func(d intake.Device) bool { return !prints(d, f) }) || !c.canBeMade(f)
@@ -56,7 +63,7 @@ func (ds devices) read(format string) bool {
 // read each other's languages, so such a document prints with a warning.
 func (c *capabilities) takes(format string) bool {
 	return slices.Contains(c.formats, format) || c.printer.MayPrint(format) ||
-		format == document.ZPL && (c.devices.read(document.EPL) || c.devices.read(document.TSPL))
+		format == document.ZPL && slices.ContainsFunc(language.Formats(language.Labels), func(f string) bool { return f != format && c.devices.read(f) })
 }
 
 // formatAttributes returns the Printer attributes that list the formats, and say what a client must know to make each.

@@ -6,6 +6,7 @@ import (
 	"github.com/OpenPrinting/goipp"
 
 	"printq/http/internal/intake"
+	"printq/internal/device/language"
 	"printq/internal/text/clip"
 	"printq/internal/ticket"
 	"printq/node"
@@ -49,7 +50,7 @@ func (c *capabilities) deviceID() string {
 // kind returns printer-kind, by which phones choose their dialog.
 func (c *capabilities) kind() goipp.Attribute {
 	kind := "document"
-	if c.devices.every(func(d intake.Device) bool { return d.Drawing.Format == document.ESCPOS }) {
+	if c.devices.every(func(d intake.Device) bool { return language.Of(d.Drawing.Format).Paper == language.Receipts }) {
 		kind = "receipt"
 	} else if c.devices.every(func(d intake.Device) bool { return d.Drawing.Roll() }) {
 		kind = "labels"

@@ -1,8 +1,8 @@
 package device
 
 import (
+	"printq/internal/device/language"
 	"printq/internal/ticket"
-	"printq/printer/document"
 )
 
 // Widths, in hundredths of a millimeter.
@@ -69,7 +69,7 @@ func (d Drawing) measure(media string) (width, height int, ok bool) {
 	if width, height, ok = MediaSize(media); !ok && d.Roll() {
 		width, ok = ticket.RollWidth(media)
 	}
-	if d.Format == document.ESCPOS {
+	if language.Of(d.Format).Paper == language.Receipts {
 		return receiptLine(width), 0, ok
 	}
 	return width, height, ok

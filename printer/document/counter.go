@@ -22,7 +22,10 @@ type scanner interface {
 }
 
 func newScanner(edition uint32, format string) scanner {
-	switch Canonical(format) {
+	if format = Canonical(format); lineSyntaxes[format] != nil && edition >= piecesEdition {
+		return &whole{count: newLineCounter(format)}
+	}
+	switch format {
 	case Text:
 		return &textScanner{trims: edition > 0}
 	case PWG:
@@ -46,10 +49,6 @@ func newScanner(edition uint32, format string) scanner {
 		}
 	case PCL:
 		return &whole{count: new(pclCounter)}
-	case EPL, TSPL:
-		if edition >= piecesEdition {
-			return &whole{count: newLineCounter(Canonical(format))}
-		}
 	case ESCPOS:
 		if edition >= piecesEdition {
 			return &whole{count: new(receiptCounter)}

@@ -7,15 +7,22 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"printq/internal/device/language"
 )
 
 // cpcl is the language of Zebra's mobile printers. It is recognized only so that it is not printed as text.
 const cpcl = "application/vnd.zebra-cpcl"
 
 // languages names the formats that only a printer can interpret.
-var languages = map[string]string{
-	PostScript: "PostScript", PCL: "PCL", PCLXL: "PCL XL", ZPL: "ZPL", EPL: "EPL", TSPL: "TSPL", ESCPOS: "ESC/POS", cpcl: "CPCL",
-}
+var languages = func() map[string]string {
+	titles := map[string]string{cpcl: "CPCL"}
+	for _, l := range language.Table {
+		titles[l.Format] = l.Title
+	}
+	delete(titles, PDF)
+	return titles
+}()
 
 // nameOf returns what people call a format.
 func nameOf(format string) string {
@@ -113,7 +120,7 @@ func (d detector) skipsPreamble(format string, pjl header) bool {
 }
 
 // labelLanguages are those of which many label printers read several: Zebra's also take EPL or CPCL, and other makers emulate ZPL.
-var labelLanguages = []string{ZPL, EPL, TSPL, cpcl}
+var labelLanguages = append(language.Formats(language.Labels), cpcl)
 
 // archives are how compressed files begin: gzip, xz, Zstandard, 7z and RAR.
 var archives = []string{"\x1f\x8b\x08", "\xfd7zXZ\x00", "\x28\xb5\x2f\xfd", "7z\xbc\xaf\x27\x1c", "Rar!\x1a\x07"}

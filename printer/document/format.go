@@ -3,20 +3,22 @@ package document
 import (
 	"cmp"
 	"strings"
+
+	"printq/internal/device/language"
 )
 
 // The formats that this package knows.
 const (
-	PDF         = "application/pdf"
-	PostScript  = "application/postscript"
-	PWG         = "image/pwg-raster"          // PWG 5102.4
-	URF         = "image/urf"                 // Apple raster
-	ZPL         = "application/vnd.zebra-zpl" // the name that LPrint and PAPPL use
-	PCL         = "application/vnd.hp-pcl"
-	PCLXL       = "application/vnd.hp-pclxl"   // also known as PCL 6
-	EPL         = "application/vnd.eltron-epl" // LPrint's name
-	TSPL        = "application/vnd.tsc-tspl"   // LPrint's name
-	ESCPOS      = "application/vnd.escpos"     // no standard name
+	PDF         = language.PDF        // application/pdf
+	PostScript  = language.PostScript // application/postscript
+	PWG         = "image/pwg-raster"  // PWG 5102.4
+	URF         = "image/urf"         // Apple raster
+	ZPL         = language.ZPL        // application/vnd.zebra-zpl
+	PCL         = language.PCL        // application/vnd.hp-pcl
+	PCLXL       = language.PCLXL      // application/vnd.hp-pclxl
+	EPL         = language.EPL        // application/vnd.eltron-epl
+	TSPL        = language.TSPL       // application/vnd.tsc-tspl
+	ESCPOS      = language.ESCPOS     // application/vnd.escpos
 	JPEG        = "image/jpeg"
 	PNG         = "image/png"
 	GIF         = "image/gif"
@@ -54,10 +56,10 @@ func Canonical(format string) string {
 	return name
 }
 
-var extensions = map[string]string{
-	PDF: "pdf", PostScript: "ps", PWG: "pwg", URF: "urf", ZPL: "zpl", PCL: "pcl", PCLXL: "pxl", EPL: "epl", TSPL: "tspl", ESCPOS: "escpos",
-	JPEG: "jpg", PNG: "png", GIF: "gif", TIFF: "tif", Text: "txt",
-}
+var extensions = map[string]string{PWG: "pwg", URF: "urf", JPEG: "jpg", PNG: "png", GIF: "gif", TIFF: "tif", Text: "txt"}
 
 // Ext returns the file name extension of a format, without a dot, or "bin" if the format is not known.
-func Ext(format string) string { return cmp.Or(extensions[Canonical(format)], "bin") }
+func Ext(format string) string {
+	format = Canonical(format)
+	return cmp.Or(extensions[format], language.Of(format).Extension, "bin")
+}

@@ -94,11 +94,11 @@ type lineCounter struct {
 	printed func(labels int64, command, numbers Section)
 }
 
+// lineSyntaxes has the label languages with one command on each line.
+var lineSyntaxes = map[string]*lineSyntax{EPL: eplLines, TSPL: tsplLines}
+
 func newLineCounter(format string) *lineCounter {
-	if format == EPL {
-		return &lineCounter{lineSyntax: eplLines}
-	}
-	return &lineCounter{lineSyntax: tsplLines}
+	return &lineCounter{lineSyntax: cmp.Or(lineSyntaxes[format], tsplLines)}
 }
 
 func (c *lineCounter) write(p []byte) {

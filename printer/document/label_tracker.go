@@ -1,5 +1,7 @@
 package document
 
+import "printq/internal/device/language"
+
 // maxPadding limits the zeros that complete binary data. Few label printers have more memory for a download.
 const maxPadding = 8 << 20
 
@@ -45,7 +47,7 @@ func NewLabelTracker(format string) *LabelTracker {
 
 // Write never fails.
 func (t *LabelTracker) Write(p []byte) (int, error) {
-	if t.format != EPL && t.format != TSPL {
+	if t.format == ZPL || language.Of(t.format).Paper != language.Labels {
 		t.zpl.write(p, func(Span) {})
 	}
 	if t.format != ZPL {
@@ -57,10 +59,10 @@ func (t *LabelTracker) Write(p []byte) (int, error) {
 // Close returns what ends the open command or format, and takes it as sent. That is nothing after a complete unit. An open
 // format of ZPL is discarded, since it may lack fields.
 func (t *LabelTracker) Close() (end []byte) {
-	switch z := t.zpl; t.format {
-	case EPL, TSPL:
+	switch z := t.zpl; {
+	case lineSyntaxes[t.format] != nil:
 		end = t.lines.close()
-	case ZPL:
+	case t.format == ZPL:
 		if !z.unfinished() {
 			z.skip, z.inFormat = 0, false
 		}

@@ -96,7 +96,7 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 		counted, skip = PCLXL, pjl.size
 	}
 	payload := &trimmer{to: &Counter{scan: newScanner(h.Edition, counted)}, skip: skip}
-	if unwraps(format) && pjl.size > 0 || format == Text && len(head) >= window || format == EPL || format == TSPL || isFigure(head) {
+	if unwraps(format) && pjl.size > 0 || format == Text && len(head) >= window || lineSyntaxes[format] != nil || isFigure(head) {
 		payload.hold = maxTrailer
 	}
 	stored, err := store(io.TeeReader(io.MultiReader(bytes.NewReader(head), source), payload))
@@ -172,7 +172,8 @@ func (f *Found) noteFlaws(s scanner, head, tail []byte) {
 			c, ok := w.count.(*receiptCounter)
 			f.Unfinished = ok && c.InImage()
 		}
-	case EPL, TSPL:
+	}
+	if lineSyntaxes[f.Format] != nil {
 		f.Unfinished = openPrintCommand.Match(tail[max(0, len(tail)-64):])
 		if c, ok := s.(*whole).count.(*lineCounter); ok {
 			inText := !c.unknown && bytes.Count(c.line, []byte{'"'})%2 == 1

@@ -14,6 +14,7 @@ import (
 
 	"github.com/OpenPrinting/goipp"
 
+	"printq/internal/device/uri"
 	"printq/printer/device"
 	"printq/printer/reach"
 )
@@ -108,7 +109,7 @@ func (f finder) describe(ctx context.Context, path string) (found Found, err err
 		Model: c.text("printer-make-and-model"), DeviceID: c.text("printer-device-id"), Media: c.text("media-default"),
 	}
 	if found.State.Class = p.class(c); found.Pinned {
-		found.URI += "?pin=" + hex.EncodeToString(f.at.Pin)
+		found.URI = uri.With(found.URI, "pin", hex.EncodeToString(f.at.Pin))
 	}
 	own := c.text("printer-uri-supported") // PAPPL does not list the operation, but names its queues so
 	found.Queue = c.supports(goipp.OpCupsGetPrinters) || strings.Contains(strings.TrimRight(own, "/"), "/ipp/print/")

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"printq/printer/reach"
+	"printq/internal/device/uri"
 )
 
 // An Address is a parsed device URI.
@@ -40,8 +40,8 @@ type Address struct {
 //	http://…, https://…             the same, but the default ports are 80 and 443
 //
 // The options are class=blind and images=plain, and with ipps also pin=SHA256 and ca=FILE.
-func Parse(uri string) (Address, error) {
-	u, err := url.Parse(uri)
+func Parse(device string) (Address, error) {
+	u, err := url.Parse(device)
 	if err != nil {
 		return Address{}, errors.New("not a valid URI: write ipp://HOST/ipp/print")
 	}
@@ -54,20 +54,20 @@ func Parse(uri string) (Address, error) {
 		return a, errors.New("no host: write ipp://HOST/ipp/print")
 	case u.Fragment != "":
 		return a, errors.New("a printer URI has no fragment (#…)")
-	case len(uri) > 1023:
+	case len(device) > 1023:
 		return a, errors.New("longer than 1023 bytes")
 	}
-	port := cmp.Or(u.Port(), reach.DefaultPort(scheme))
+	port := cmp.Or(u.Port(), uri.DefaultPort(scheme))
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
 		return a, fmt.Errorf("port must be 1 to 65535, got %s", port)
 	}
 	a.Host, a.Path = net.JoinHostPort(u.Hostname(), port), cmp.Or(a.Path, "/")
-	options, err := url.ParseQuery(u.RawQuery)
+	parts, err := uri.Parse(strings.TrimSuffix(device, "#"))
 	if err != nil {
 		return a, err
 	}
-	for name, values := range options {
-		if err := a.option(name, values[len(values)-1]); err != nil {
+	for name := range parts.Options {
+		if err := a.option(name, parts.Options.Get(name)); err != nil {
 			return a, err
 		}
 	}
@@ -115,7 +115,7 @@ func (a *Address) scheme() string {
 // printerURI returns the value of the printer-uri attribute. Printers compare it with their own URI, which leaves out
 // the default port.
 func (a *Address) printerURI() string {
-	return a.scheme() + "://" + strings.TrimSuffix(a.Host, ":"+reach.DefaultPort(a.scheme())) + a.Path
+	return a.scheme() + "://" + strings.TrimSuffix(a.Host, ":"+uri.DefaultPort(a.scheme())) + a.Path
 }
 
 // url returns the HTTP URL that requests are sent to.

@@ -24,6 +24,7 @@ import (
 	"time"
 
 	"printq/internal/device/snmp"
+	"printq/internal/device/uri"
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/printer/stream"
@@ -54,7 +55,7 @@ func Parse(address string, options url.Values, policy *reach.Policy) (*Queue, er
 	if err != nil || u.Hostname() == "" || u.User != nil || u.Fragment != "" {
 		return nil, errors.New("write lpd://HOST/QUEUE or lpd://HOST:515/QUEUE")
 	}
-	port := cmp.Or(u.Port(), "515")
+	port := cmp.Or(u.Port(), uri.DefaultPort("lpd"))
 	if n, err := strconv.ParseUint(port, 10, 16); err != nil || n == 0 {
 		return nil, fmt.Errorf("port must be 1 to 65535, got %s", port)
 	}

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"printq/printer/document"
+	"printq/internal/device/language"
 )
 
 func points(hundredths int) float64 { return float64(hundredths) * 72 / 2540 }
@@ -16,7 +16,7 @@ const millimeter = 72 / 25.4 // points
 // within reports whether a page's side fits that of the paper. Paper sizes are rounded: a band of 1 in is sold as 25 mm.
 func within(side, paper float64) bool { return side <= max(paper*1.01, paper+millimeter/2) }
 
-func (s Sheet) receipt() bool { return s.Format == document.ESCPOS }
+func (s Sheet) receipt() bool { return language.Of(s.Format).Paper == language.Receipts }
 
 // automatic reports whether the job leaves scaling to printq.
 func (s Sheet) automatic() bool { return s.Scaling == "" || s.Scaling == "auto" }

@@ -1,8 +1,7 @@
 package stream
 
 import (
-	"slices"
-
+	"printq/internal/device/language"
 	"printq/printer/device"
 	"printq/printer/internal/setting"
 )
@@ -13,11 +12,13 @@ import (
 func (d *Device) Describe(accepted []string, learned string) device.State {
 	known := Device{o: d.o, speaks: d.o.Speaks, answers: d.o.PJL == On || d.o.PJL == Auto && learned != silent}
 	if len(d.o.Speaks) == 0 {
-		for _, l := range listable {
-			if slices.Contains(accepted, languages[l.name].drawing.Format) {
-				known.speaks = append(known.speaks, l.name)
+		var listed []string
+		for _, format := range accepted {
+			if commands := language.Of(format).Commands; commands != nil {
+				listed = append(listed, commands[0])
 			}
 		}
+		known.speaks = languagesOf(listed)
 	}
 	var state device.State
 	known.describe(&state)

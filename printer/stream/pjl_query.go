@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"printq/internal/device/language"
 	"printq/printer/device"
 	"printq/printer/pjl"
 )
@@ -96,7 +97,7 @@ const unsupportedLanguage = 20004
 // tryLanguage returns an error if the printer does not know the language that its URI names. It would print every page as text,
 // on hundreds of sheets. Printers do not list all that they know, so only its own word counts.
 func (d *Device) tryLanguage(ctx context.Context, c *connection, listed []string) error {
-	language := languageOf(languages[d.speaks[0]].formats[0], nil)
+	language := languageOf(language.Named(d.speaks[0]).Format, nil)
 	if language == "" || len(listed) == 0 || slices.Contains(listed, language) {
 		return nil
 	}

@@ -4,83 +4,29 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"printq/internal/device/language"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/render/encode"
 )
 
-// A language is one that a printer may speak.
-type language struct {
-	// formats are the documents that such a printer gets as they are.
-	formats []string
-	// drawing says how it gets the pages of all others.
-	drawing device.Drawing
-	// noPJL says that such printers do not know PJL.
-	noPJL bool
-}
-
-const (
-	// Margins of office printers, in hundredths of a millimeter. PCL 5 cuts off what is left or right of its logical page.
-	sixthInch, quarterInch = 423, 635
-
-	labelRoll = 10400
-	paperRoll = 7200 // what a receipt printer prints on a roll of 80 mm
-)
-
-// languages are the values of the option speaks.
-var languages = map[string]language{
-	"pclxl":  {[]string{document.PCLXL, document.PCL, document.Text}, office(document.PCLXL, 600, sixthInch), false},
-	"pcl":    {[]string{document.PCL, document.Text}, office(document.PCL, 300, quarterInch), false},
-	"ps":     {[]string{document.PostScript}, office(document.PostScript, 300, sixthInch), false},
-	"pdf":    {[]string{document.PDF, document.PostScript, document.PCL, document.PCLXL, document.Text}, office(document.PostScript, 300, sixthInch), false},
-	"zpl":    {[]string{document.ZPL}, roll(document.ZPL, labelRoll), true},
-	"epl":    {[]string{document.EPL}, roll(document.EPL, labelRoll), true},
-	"tspl":   {[]string{document.TSPL}, roll(document.TSPL, labelRoll), true},
-	"escpos": {[]string{document.ESCPOS}, roll(document.ESCPOS, paperRoll), true},
-}
-
-func office(format string, dpi, margin int) device.Drawing {
-	return device.Drawing{Margin: margin, Setup: encode.Setup{
-		Format: format, DPI: dpi, Media: "iso_a4_210x297mm", Width: 21000, Height: 29700,
-	}}
-}
-
-func roll(format string, width int) device.Drawing {
-	return device.Drawing{Setup: encode.Setup{Format: format, DPI: 203, Width: width, Cut: format == document.ESCPOS}}
-}
-
-// listable are the languages that are used if a printer lists them, with their names in PJL.
-var listable = []struct{ name, listed string }{{"pclxl", "PCLXL"}, {"pcl", "PCL"}, {"ps", "POSTSCRIPT"}}
-
-// languagesOf returns the names of languages that a printer has listed, the best first. PDF is not among them: many
-// printers read it slowly, or only simple ones, so it has to be asked for (speaks=pdf).
-func languagesOf(listed []string) (names []string) {
-	for _, l := range listable {
-		if slices.Contains(listed, l.listed) {
-			names = append(names, l.name)
-		}
-	}
-	return names
-}
-
-// otherNames are what data sheets call the languages, in lower case and without punctuation.
-var otherNames = map[string]string{
-	"pcl5": "pcl", "pcl5c": "pcl", "pcl5e": "pcl", "pcl6": "pclxl", "pxl": "pclxl", "postscript": "ps", "postscript3": "ps", "ps3": "ps",
-	"zpl2": "zpl", "zplii": "zpl", "epl2": "epl", "tspl2": "tspl",
+// languagesOf returns the languages that a printer has listed in PJL, the best first.
+func languagesOf(listed []string) []string {
+	return slices.DeleteFunc(language.Listed(listed), func(name string) bool {
+		l := language.Named(name)
+		return l.Dialect != "pjl" || !slices.Contains(listed, l.Commands[0]) // ENTER LANGUAGE needs that name
+	})
 }
 
 func parseLanguages(value string) ([]string, error) {
 	names := strings.Split(value, ",")
 	for i, name := range names {
-		name = strings.NewReplacer(" ", "", "-", "", "_", "", "/", "").Replace(strings.ToLower(name))
-		names[i] = cmp.Or(otherNames[name], name)
-		if _, known := languages[names[i]]; !known {
-			return nil, fmt.Errorf("must be one or more of %s", strings.Join(slices.Sorted(maps.Keys(languages)), ","))
+		if names[i] = language.Named(name).Keyword; names[i] == "" {
+			return nil, fmt.Errorf("must be one or more of %s", strings.Join(slices.Sorted(slices.Values(language.Keywords())), ","))
 		}
 	}
 	return names, nil
@@ -91,8 +37,14 @@ func (o *Options) drawing(speaks []string) device.Drawing {
 	if len(speaks) == 0 {
 		return device.Drawing{}
 	}
-	drawing := languages[speaks[0]].drawing
-	drawing.Color, drawing.DPI = o.Color && encode.Color(drawing.Format), cmp.Or(o.DPI, drawing.DPI)
+	l := language.Named(speaks[0])
+	format := cmp.Or(l.RenderedAs, l.Format)
+	drawing := device.Drawing{Margin: l.Margin, Setup: encode.Setup{
+		Format: format, DPI: cmp.Or(o.DPI, l.DPI), Color: o.Color && encode.Color(format), Width: l.Width, Cut: l.Paper == language.Receipts,
+	}}
+	if l.Paper == language.Sheets {
+		drawing.Media, drawing.Width, drawing.Height = "iso_a4_210x297mm", 21000, 29700
+	}
 	drawing.Plain = o.Plain
 	drawing, _ = drawing.Loaded(o.Media)
 	return drawing
@@ -115,7 +67,8 @@ func (o *Options) checkDrawing(speaks []string) error {
 // formats returns what the printer gets as it is; none if that is not known.
 func (d *Device) formats() (formats []string) {
 	for _, name := range d.speaks {
-		formats = append(formats, languages[name].formats...)
+		l := language.Named(name)
+		formats = append(append(formats, l.Format), l.AlsoReads...)
 	}
 	if formats != nil {
 		formats = append(formats, document.OctetStream)

@@ -15,14 +15,13 @@ import (
 	"time"
 
 	"printq/internal/device/dialect"
+	"printq/internal/device/language"
 	"printq/internal/device/snmp"
+	"printq/internal/device/uri"
 	"printq/internal/text/typed"
 	"printq/internal/ticket"
 	"printq/printer/reach"
 )
-
-// defaultPort is the port of raw TCP printing.
-const defaultPort = "9100"
 
 // Socket returns the device of the URI "socket:" + address + "?" + options. Its errors say what to write instead.
 func Socket(address string, options url.Values, policy *reach.Policy) (*Device, error) {
@@ -30,7 +29,7 @@ func Socket(address string, options url.Values, policy *reach.Policy) (*Device, 
 	if err != nil {
 		return nil, errors.New("write socket://HOST or socket://HOST:9100")
 	}
-	host, port := u.Hostname(), cmp.Or(u.Port(), defaultPort)
+	host, port := u.Hostname(), cmp.Or(u.Port(), uri.DefaultPort("socket"))
 	if host == "" || u.User != nil || u.Path != "" && u.Path != "/" || u.Fragment != "" {
 		return nil, errors.New("write socket://HOST or socket://HOST:9100")
 	}
@@ -118,7 +117,7 @@ func parseOptions(options url.Values, pjl Mode) (o Options, err error) {
 		if o.Speaks == nil {
 			o.Speaks = []string{status}
 		}
-	case !options.Has("pjl") && len(o.Speaks) > 0 && languages[o.Speaks[0]].noPJL:
+	case !options.Has("pjl") && len(o.Speaks) > 0 && language.Named(o.Speaks[0]).Dialect != "pjl":
 		o.PJL = Off
 	}
 	if o.CountLabels && (o.Window > 1 || o.WholeJob) {

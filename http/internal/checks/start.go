@@ -8,6 +8,7 @@ import (
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/internal/device/check"
+	"printq/internal/device/uri"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -52,7 +53,7 @@ func (h *Handler) start(w *call.Response, r *nethttp.Request) error {
 }
 
 // deviceOf returns the device to check. Its URI may be given without the options.
-func deviceOf(p *node.PrinterStatus, uri string) (id uint64, err error) {
+func deviceOf(p *node.PrinterStatus, device string) (id uint64, err error) {
 	if base := p.Settings.AliasOf; base != "" {
 		return 0, &queue.Refusal{Code: "check-alias", Values: []string{p.Name, base}}
 	}
@@ -60,7 +61,7 @@ func deviceOf(p *node.PrinterStatus, uri string) (id uint64, err error) {
 	var found []*queue.Device
 	for _, d := range p.OwnDevices() {
 		all = append(all, d.Uri)
-		if address, _, _ := strings.Cut(d.Uri, "?"); uri == "" || uri == d.Uri || uri == address {
+		if device == "" || device == d.Uri || device == uri.Base(d.Uri) {
 			found = append(found, d)
 		}
 	}

@@ -1,8 +1,11 @@
 package printers
 
 import (
+	"strings"
+
 	"printq/http/api"
 	"printq/http/internal/intake"
+	"printq/internal/device/language"
 	"printq/node"
 )
 
@@ -12,7 +15,7 @@ func languageWarnings(p *node.PrinterStatus) (warnings []api.Warning) {
 		if d.LanguageUnknown() {
 			warnings = append(warnings, api.Warning{Code: "language-unknown", Message: "the language of " + p.Devices[i].Uri +
 				" is not known, so PDFs, images and text with accents will be held: add speaks=pcl to the printer's device URI, " +
-				"or pclxl, ps, pdf, zpl, epl, tspl, escpos"})
+				"or " + strings.Join(language.Keywords()[1:], ", ")})
 		}
 	}
 	return warnings

@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"printq/internal/device/dialect"
+	"printq/internal/device/language"
 	"printq/internal/text/clip"
 )
 
@@ -78,31 +79,9 @@ func (id deviceID) isZebraWithZPL() bool {
 	return dialect.ZPL.SafeFor(id.maker, id.model) && slices.Contains(id.languages(), "zpl")
 }
 
-// spellings has the values of the URI option speaks, the best first, and what device IDs and PJL call them. PDF is left out as in
-// package stream: many printers read it slowly, or only simple documents.
-var spellings = []struct {
-	language string
-	commands []string
-}{
-	{"pclxl", []string{"PCLXL", "PXL", "PCL6", "PCL6EMULATION", "PCLXLEMULATION"}},
-	{"pcl", []string{"PCL", "PCL5", "PCL5E", "PCL5C", "PCL5EMULATION", "PCL6EMULATION", "PCLEMULATION"}},
-	{"ps", []string{
-		"POSTSCRIPT", "POSTSCRIPT2", "POSTSCRIPT3", "PS", "PS2", "PS3", "BRSCRIPT", "BRSCRIPT3", "KPDL", "POSTSCRIPTEMULATION",
-		"POSTSCRIPTLEVEL2EMULATION", "POSTSCRIPTLEVEL3EMULATION",
-	}},
-	{"tspl", []string{"TSPL", "TSPL2"}}, // before the languages that such printers emulate
-	{"zpl", []string{"ZPL", "ZPL2", "ZPLII"}},
-	{"epl", []string{"EPL", "EPL2"}},
-	{"escpos", []string{"ESCPOS"}},
-}
-
 // languages returns those that printq can write for the printer, the best first.
-func (id deviceID) languages() (languages []string) {
-	for _, s := range spellings {
-		if id.lists(s.commands...) {
-			languages = append(languages, s.language)
-		}
-	}
+func (id deviceID) languages() []string {
+	languages := language.Listed(id.commands)
 	// Inkjets list PCL for PCL 3, which is another language.
 	if id.lists("PCL3", "PCL3GUI", "DWPCL", "DESKJET") && !id.lists("PCL5", "PCL5E", "PCL5C", "PCLXL") {
 		languages = slices.DeleteFunc(languages, func(l string) bool { return l == "pcl" })

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"printq/internal/device/hostaddr"
-	"printq/printer/reach"
+	"printq/internal/device/uri"
 )
 
 // owner returns the printer that has a device at a host, or "". With a port, a device at another port counts only if both usually lead to one
@@ -41,10 +41,9 @@ func (d *Detector) owner(ctx context.Context, devices map[string]string, host st
 
 func canonical(host string) string { return strings.ToLower(strings.TrimSuffix(host, ".")) }
 
-func portOf(uri string) uint16 {
-	_, port := hostaddr.HostOf(uri)
-	scheme, _, _ := strings.Cut(strings.ToLower(uri), ":")
-	n, _ := strconv.ParseUint(cmp.Or(port, reach.DefaultPort(scheme), map[string]string{"socket": "9100", "lpd": "515"}[scheme]), 10, 16)
+func portOf(device string) uint16 {
+	_, port := hostaddr.HostOf(device)
+	n, _ := strconv.ParseUint(cmp.Or(port, uri.DefaultPort(uri.Scheme(device))), 10, 16)
 	return uint16(n)
 }
 

@@ -9,6 +9,7 @@ import (
 	"printq/http/api"
 	"printq/internal/device/hostaddr"
 	"printq/internal/device/promise"
+	"printq/internal/device/uri"
 	"printq/queue"
 )
 
@@ -64,7 +65,7 @@ func fits(c api.Candidate, address string) bool {
 	host, _, _ := hostaddr.Parse(address) // the agent has refused a bad one
 	u, err := url.Parse(c.Device)
 	if err != nil || clean(c.Device, queue.MaxText) != c.Device || strings.ContainsAny(c.Device, "# ") || u.User != nil ||
-		canonical(u.Hostname()) != canonical(host) || u.Query().Has("site") || u.Query().Has("member") {
+		canonical(u.Hostname()) != canonical(host) || uri.Has(c.Device, "site") || uri.Has(c.Device, "member") {
 		return false
 	}
 	for class, promises := range kinds[u.Scheme] {

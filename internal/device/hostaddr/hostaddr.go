@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"printq/internal/device/uri"
 )
 
 const maxName, maxLabel = 253, 63 // RFC 1035 §2.3.4
@@ -47,9 +49,8 @@ func split(address string) (host string, port uint16, err error) {
 }
 
 // HostOf returns the host and port of a device's URI, or "" if it has none.
-func HostOf(uri string) (host, port string) {
-	address, _, _ := strings.Cut(uri, "?")
-	u, err := url.Parse(address)
+func HostOf(device string) (host, port string) {
+	u, err := url.Parse(uri.Base(device))
 	if err != nil || u.Scheme == "file" || u.Scheme == "tray" {
 		return "", ""
 	}

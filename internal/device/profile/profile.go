@@ -3,10 +3,9 @@
 package profile
 
 import (
-	"net/url"
 	"slices"
-	"strings"
 
+	"printq/internal/device/uri"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
@@ -21,56 +20,35 @@ import (
 // State returns the Formats, Drawing and Options that opening the device would give. They are empty as far as neither its URI
 // nor an earlier answer tells.
 func State(d *queue.Device) device.State {
-	scheme, rest := split(d.Uri)
-	switch scheme {
+	u, _ := uri.Parse(d.Uri) // it was checked when the printer was set
+	for _, name := range []string{"member", "site", "render", "poll", "snmp"} {
+		u.Options.Del(name)
+	}
+	switch u.Scheme {
 	case "ipp", "ipps", "http", "https":
 		return ipp.Describe(d.Capabilities)
 	case "lpd":
-		address, options := parts(rest)
-		if q, err := lpd.Parse(address, options, reach.Unlimited()); err == nil {
+		if q, err := lpd.Parse(u.Address, u.Options, reach.Unlimited()); err == nil {
 			return q.Describe()
 		}
 	case "head":
 		return head.Describe(d.Learned)
 	case "socket":
-		return streamState(d, rest, stream.Socket)
+		if s, err := stream.Socket(u.Address, u.Options, reach.Unlimited()); err == nil {
+			return s.Describe(d.Formats, d.Learned)
+		}
 	case "file":
-		return streamState(d, rest, stream.File)
+		if s, err := stream.File(u.Address, u.Options, reach.Unlimited()); err == nil {
+			return s.Describe(d.Formats, d.Learned)
+		}
 	}
 	return device.State{}
 }
 
-func split(uri string) (scheme, rest string) {
-	scheme, rest, _ = strings.Cut(uri, ":")
-	return strings.ToLower(scheme), rest
-}
-
-// parts returns the address of a URI without its scheme, and the options that are not the driver's.
-func parts(uri string) (address string, options url.Values) {
-	address, query, _ := strings.Cut(uri, "?")
-	options, _ = url.ParseQuery(query) // it was checked when the printer was set
-	for name, values := range options {
-		options.Set(name, values[len(values)-1])
-	}
-	for _, name := range []string{"member", "site", "render", "poll", "snmp"} {
-		options.Del(name)
-	}
-	return address, options
-}
-
-func streamState(d *queue.Device, uri string, parse func(string, url.Values, *reach.Policy) (*stream.Device, error)) device.State {
-	address, options := parts(uri)
-	s, err := parse(address, options, reach.Unlimited())
-	if err != nil {
-		return device.State{}
-	}
-	return s.Describe(d.Formats, d.Learned)
-}
-
 // Device returns a device's capabilities for ticket.Assign.
-func Device(uri string, s device.State) ticket.Device {
-	scheme, _ := split(uri)
-	d := ticket.Device{Renders: s.Drawing.Format != "", Spools: slices.Contains([]string{"ipp", "ipps", "http", "https"}, scheme), Stores: scheme == "tray"}
+func Device(deviceURI string, s device.State) ticket.Device {
+	scheme := uri.Scheme(deviceURI)
+	d := ticket.Device{Renders: s.Drawing.Format != "", Spools: uri.IsIPP(scheme), Stores: scheme == "tray"}
 	for _, format := range s.Formats {
 		d.Reads = append(d.Reads, document.Canonical(format))
 	}
@@ -84,7 +62,6 @@ func Device(uri string, s device.State) ticket.Device {
 
 // MayPrintColor reports whether a device that cannot be asked may print documents in color although printq renders in gray for it:
 // it reads PDF or PostScript itself, and its URI does not say whether it has color.
-func MayPrintColor(uri string, d ticket.Device) bool {
-	_, options := parts(uri)
-	return !d.Spools && !options.Has("color") && (slices.Contains(d.Reads, document.PDF) || slices.Contains(d.Reads, document.PostScript))
+func MayPrintColor(deviceURI string, d ticket.Device) bool {
+	return !d.Spools && !uri.Has(deviceURI, "color") && (slices.Contains(d.Reads, document.PDF) || slices.Contains(d.Reads, document.PostScript))
 }

@@ -11,6 +11,7 @@ import (
 	"io"
 	"strings"
 
+	"printq/internal/device/language"
 	"printq/internal/ticket"
 	"printq/printer/device"
 	"printq/printer/document"
@@ -19,11 +20,11 @@ import (
 
 // Needed reports whether the driver has to make the copies of a format. Except for rasters, they simply follow each other.
 func Needed(format string) bool {
-	switch document.Canonical(format) {
-	case document.ZPL, document.EPL, document.TSPL, document.ESCPOS, document.PCL, document.PCLXL, document.OctetStream:
+	switch format = document.Canonical(format); format {
+	case document.PCL, document.PCLXL, document.OctetStream:
 		return true
 	}
-	return IsRaster(format)
+	return language.Of(format).Roll() || IsRaster(format)
 }
 
 // IsRaster reports whether a format is PWG raster or Apple raster.

@@ -17,7 +17,7 @@ const maxInMemory = 1 << 20
 // Document returns labels or receipts with their ending, and any other document unchanged. A size of -1 is unknown.
 func Document(r io.Reader, size int64, format string) (_ io.Reader, _ int64, err error) {
 	if format == document.OctetStream { // which is all that a raw queue is known to read
-		if r, format, err = language(r); err != nil {
+		if r, format, err = languageOf(r); err != nil {
 			return r, size, err
 		}
 	}
@@ -42,8 +42,8 @@ func Document(r io.Reader, size int64, format string) (_ io.Reader, _ int64, err
 	return bytes.NewReader(all), int64(len(all)), err
 }
 
-// language returns the whole document, and the format that its beginning shows; empty: none.
-func language(r io.Reader) (io.Reader, string, error) {
+// languageOf returns the whole document, and the format that its beginning shows; empty: none.
+func languageOf(r io.Reader) (io.Reader, string, error) {
 	var head bytes.Buffer
 	hints := document.Hints{Edition: queue.Edition(queue.PaperVersion)}
 	_, found, err := document.Read(io.TeeReader(io.LimitReader(r, document.SniffLen), &head), hints, io.ReadAll)

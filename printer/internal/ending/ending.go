@@ -4,9 +4,9 @@ package ending
 
 import (
 	"io"
-	"slices"
 
 	"printq/internal/device/escpos"
+	"printq/internal/device/language"
 	"printq/printer/document"
 )
 
@@ -57,5 +57,5 @@ func (u Unit) Fill() (rest []byte, spoiled bool) {
 
 // IsLabel reports whether a format is ended by a document.LabelTracker, whose state outlasts a unit.
 func IsLabel(format string) bool {
-	return slices.Contains([]string{document.ZPL, document.EPL, document.TSPL}, document.Canonical(format))
+	return language.Of(document.Canonical(format)).Paper == language.Labels
 }

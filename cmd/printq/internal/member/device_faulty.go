@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"printq/internal/device/uri"
 	"printq/printer"
 	"printq/printer/device"
 	"printq/printer/tray"
@@ -18,8 +19,8 @@ import (
 // to notice.
 func deviceOpener(printer.Opener) func(uri string) (device.Device, error) { return openDevice }
 
-func openDevice(uri string) (device.Device, error) {
-	dir, _, _ := strings.Cut(strings.TrimPrefix(uri, "tray:"), "?")
+func openDevice(deviceURI string) (device.Device, error) {
+	dir := strings.TrimPrefix(uri.Base(deviceURI), "tray:")
 	if unfenced {
 		return &repeating{Fenced: tray.NewUnfenced(dir, tray.Options{})}, nil
 	}

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +15,7 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/device/check"
+	"printq/internal/device/uri"
 	"printq/queue"
 )
 
@@ -81,7 +81,7 @@ func checkPrinter(ctx context.Context, a *cli.App, c *client.Client, name string
 // device is the one that was chosen, or empty.
 func silentAdvice(p *api.Printer, device string) (advice string) {
 	for _, d := range p.Status {
-		address, _, _ := strings.Cut(d.URI, "?")
+		address := uri.Base(d.URI)
 		silent := !d.Resumed && (d.Class == "" || d.Reason == "connecting-to-device" || d.Reason == "timed-out")
 		if quiet := check.WithoutStatus(d.URI); silent && quiet != d.URI && slices.Contains([]string{"", address, d.URI}, device) {
 			advice += cli.Printable(address) + " has not answered the status queries of its URI yet, and the check cannot begin until it does.\n" +

@@ -8,6 +8,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
+	"printq/internal/device/language"
 )
 
 // conditionFacts prints what polling has found at a device.
@@ -15,7 +16,10 @@ func conditionFacts(w io.Writer, c *api.Condition) {
 	if c == nil {
 		return
 	}
-	how := map[string]string{"ipp": "by IPP", "zpl": "by ~HS", "escpos": "in ESC/POS", "tspl": "in TSPL", "snmp": "by SNMP", "connect": "by connecting only"}[c.Source]
+	how := map[string]string{"ipp": "by IPP", "zpl": "by ~HS", "snmp": "by SNMP", "connect": "by connecting only"}[c.Source]
+	if title := language.Named(c.Source).Title; how == "" && title != "" {
+		how = "in " + title
+	}
 	fine := "no problem"
 	if c.Source == "connect" {
 		fine = "switched on"

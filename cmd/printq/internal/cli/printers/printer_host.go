@@ -6,11 +6,11 @@ import (
 	"net"
 	"net/url"
 	"slices"
-	"strings"
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/device/uri"
 	"printq/queue"
 )
 
@@ -38,9 +38,8 @@ func warnSameHost(ctx context.Context, a *cli.App, c *client.Client, name string
 }
 
 // remoteHost returns the host and the protocol of a network printer. Both are empty for loopback, and for any other device.
-func remoteHost(uri string) (host, protocol string) {
-	uri, _, _ = strings.Cut(uri, "?")
-	endpoint, _, _ := queue.DeviceEndpoint(uri) // empty for a malformed URI
+func remoteHost(device string) (host, protocol string) {
+	endpoint, _, _ := queue.DeviceEndpoint(uri.Base(device)) // empty for a malformed URI
 	u, err := url.Parse(endpoint)
 	if err != nil || !slices.Contains([]string{"socket", "ipp", "lpd"}, u.Scheme) || u.Hostname() == "localhost" || net.ParseIP(u.Hostname()).IsLoopback() {
 		return "", ""
