@@ -1,18 +1,16 @@
 package check
 
 import (
-	"slices"
+	"cmp"
 
 	"printq/internal/device/dialect"
+	"printq/internal/device/language"
 )
 
 // dialectFor returns the dialect for the first language that has one, or nil. Office printers are asked in PJL, whatever they print.
 func dialectFor(speaks []string) *dialect.Dialect {
 	for _, name := range speaks {
-		if slices.Contains([]string{"pcl", "ps", "pdf"}, name) {
-			name = "pjl"
-		}
-		if d := dialect.Named(name); d != nil {
+		if d := dialect.Named(cmp.Or(language.Named(name).Dialect, name)); d != nil {
 			return d
 		}
 	}

@@ -1,31 +1,33 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/url"
 	"slices"
 	"strings"
+
+	"printq/internal/device/language"
+	"printq/internal/device/uri"
 )
 
 // parseURI returns the scheme and the options of a device that can be checked.
-func parseURI(uri string) (scheme string, options url.Values, err error) {
-	scheme, _, _ = strings.Cut(uri, ":")
-	if scheme = strings.ToLower(scheme); scheme != "socket" && scheme != "file" {
+func parseURI(device string) (scheme string, options url.Values, err error) {
+	u, err := uri.Parse(device)
+	if u.Scheme != "socket" && u.Scheme != "file" {
 		return "", nil, fmt.Errorf("%w: the check is for socket: and file: devices", ErrUnsupported)
 	}
-	_, query, _ := strings.Cut(uri, "?")
-	if options, err = url.ParseQuery(query); err != nil {
+	if err != nil {
 		return "", nil, fmt.Errorf("%w: its device has invalid options", ErrUnsupported)
 	}
-	if speaks := spoken(options, nil); slices.Equal(speaks, []string{"epl"}) {
-		return "", nil, fmt.Errorf("%w: printq has no queries for EPL (if the printer also knows ZPL, use speaks=zpl)", ErrUnsupported)
+	if speaks := spoken(u.Options, nil); len(speaks) == 1 {
+		if l := language.Named(speaks[0]); l.Roll() && l.Dialect == "" {
+			return "", nil, fmt.Errorf("%w: printq has no queries for %s (if the printer also knows ZPL, use speaks=zpl)", ErrUnsupported, l.Title)
+		}
 	}
-	return scheme, options, nil
+	return u.Scheme, u.Options, nil
 }
-
-// otherNames are beginnings of what the option speaks accepts, in the order in which they are tried.
-var otherNames = [][2]string{{"postscript", "ps"}, {"ps", "ps"}, {"pcl", "pcl"}, {"pxl", "pcl"}, {"zpl", "zpl"}, {"epl", "epl"}, {"tspl", "tspl"}, {"esc", "escpos"}}
 
 // spoken returns what is known of a printer's languages, the surest first.
 func spoken(options url.Values, known []string) (speaks []string) {
@@ -34,11 +36,7 @@ func spoken(options url.Values, known []string) (speaks []string) {
 		names = append(names, "pjl")
 	}
 	for _, name := range names {
-		name = strings.ToLower(strings.TrimSpace(name))
-		if i := slices.IndexFunc(otherNames, func(n [2]string) bool { return strings.HasPrefix(name, n[0]) }); i >= 0 {
-			name = otherNames[i][1]
-		}
-		if name != "" {
+		if name = cmp.Or(language.Named(name).Keyword, name); name != "" {
 			speaks = append(speaks, name)
 		}
 	}
@@ -53,7 +51,7 @@ func QueryWarning(uri string) string {
 	}
 	const risk = ", also without a job. A printer that does not know the query may print it: "
 	speaks, pjl := spoken(options, nil), strings.ToLower(options.Get("pjl"))
-	thermal := len(speaks) > 0 && slices.Contains([]string{"zpl", "epl", "tspl", "escpos"}, speaks[0])
+	thermal := len(speaks) > 0 && language.Named(speaks[0]).Roll()
 	switch {
 	case options.Has("status"):
 		return "printq asks this printer for its state" + risk + "to avoid that, use " + WithoutStatus(uri)
@@ -83,36 +81,21 @@ func (v Verdict) URI(current string) string {
 	if len(v.Options) == 0 {
 		return current
 	}
-	address, query, _ := strings.Cut(current, "?")
-	wanted := v.changes(address, query)
-	var options []string
-	for option := range strings.SplitSeq(query, "&") {
-		name, _, _ := strings.Cut(option, "=")
-		name, _ = url.QueryUnescape(name)
-		value, changed := wanted[name]
-		switch {
-		case !changed && option != "":
-			options = append(options, option)
-		case value != "":
-			options, wanted[name] = append(options, name+"="+value), ""
+	wanted := v.changes(current)
+	for _, name := range slices.Concat([]string{"status", "speaks", "pjl", "confirm", "count", "snmp", "poll"}, uri.Names(current)) {
+		if value, changed := wanted[name]; value != "" {
+			current = uri.With(current, name, value)
+		} else if changed {
+			current = uri.Without(current, name)
 		}
 	}
-	for _, name := range []string{"status", "speaks", "pjl", "confirm", "count", "snmp", "poll"} {
-		if wanted[name] != "" {
-			options = append(options, name+"="+wanted[name])
-		}
-	}
-	if len(options) == 0 {
-		return address
-	}
-	return address + "?" + strings.Join(options, "&")
+	return current
 }
 
 // changes returns the options of the verdict without those that a URI has in other words, or by default.
-func (v Verdict) changes(address, query string) map[string]string {
-	had, _ := url.ParseQuery(query)
-	wanted := maps.Clone(v.Options)
-	socket := strings.HasPrefix(strings.ToLower(address), "socket:")
+func (v Verdict) changes(current string) map[string]string {
+	u, _ := uri.Parse(current)
+	had, wanted, socket := u.Options, maps.Clone(v.Options), u.Scheme == "socket"
 	switch pjl := strings.ToLower(had.Get("pjl")); {
 	case wanted["pjl"] == pjl, wanted["pjl"] == "on" && socket && (pjl == "" || pjl == "auto"):
 		delete(wanted, "pjl")
