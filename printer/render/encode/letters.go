@@ -3,6 +3,7 @@ package encode
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"image"
 	"math/bits"
 	"slices"
@@ -223,4 +224,20 @@ func fontsOf(glyphs []glyph, letters []mark) (fonts []font) {
 		w.codes, w.advances, last[i] = append(w.codes, byte(firstCode+k.glyph%fontGlyphs)), append(w.advances, 0), k.Min.X
 	}
 	return fonts
+}
+
+// findChanges appends where the color of a line changes, first to black. Three more changes are at its end, so that there is always a
+// next one of each color.
+func findChanges(out []int, dots []byte, width int) []int {
+	var before uint32
+	for i := 0; i < len(dots); i += 4 {
+		word := binary.BigEndian.Uint32(dots[i:])
+		for changes := word ^ (word>>1 | before<<31); changes != 0; {
+			x := bits.LeadingZeros32(changes)
+			out = append(out, 8*i+x)
+			changes &^= 1 << 31 >> x
+		}
+		before = word
+	}
+	return append(out, width, width, width)
 }

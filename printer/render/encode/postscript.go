@@ -8,12 +8,13 @@ import (
 	"io"
 	"math"
 	"strconv"
-
-	"github.com/klauspost/compress/zlib"
 )
 
-// postScript writes PostScript. Printers need level 3, which they have had since 1997, because level 2 cannot decompress what
-// zlib does. The document conforms to the Document Structuring Conventions 3.0, so that spoolers find its pages.
+// postScript writes PostScript level 2, because some printers that claim level 3 fail on it. It avoids CCITTFaxDecode and bind for the
+// same reason: docs/reference/quirks.md has the sources.
+//
+// Comments of the Document Structuring Conventions let spoolers find the pages. They do not state how many there are, because sheets are
+// encoded separately and a document can end after any of them.
 type postScript struct {
 	Setup
 	pages int // so far
@@ -48,13 +49,11 @@ func (s Setup) pageDevice() (b []byte) {
 func (l *postScript) header() []byte {
 	width, height := dots(l.Width, 72), dots(l.Height, 72)
 	b := fmt.Appendf(nil, "%%!PS-Adobe-3.0\n%%%%BoundingBox: 0 0 %d %d\n", width, height)
-	b = append(b, "%%LanguageLevel: 3\n%%DocumentData: Clean7Bit\n%%Pages: (atend)\n%%EndComments\n%%BeginProlog\n%%EndProlog\n%%BeginSetup\n"...)
+	b = append(b, "%%LanguageLevel: 2\n%%DocumentData: Clean7Bit\n%%EndComments\n%%BeginProlog\n%%EndProlog\n%%BeginSetup\n"...)
 	return fmt.Appendf(b, "<<%s >> setpagedevice\n%%%%EndSetup\n", l.pageDevice())
 }
 
-func (l *postScript) footer() []byte {
-	return fmt.Appendf(nil, "%%%%Trailer\n%%%%Pages: %d\n%%%%EOF\n", l.pages)
-}
+func (*postScript) footer() []byte { return []byte("%%Trailer\n%%EOF\n") }
 
 func (l *postScript) page(w *bufio.Writer, p *picture, back bool) {
 	l.pages++
@@ -63,7 +62,7 @@ func (l *postScript) page(w *bufio.Writer, p *picture, back bool) {
 		_, _ = fmt.Fprintf(w, "%%%%BeginPageSetup\n<<%s >> setpagedevice\n%%%%EndPageSetup\n", l.pageDevice())
 	}
 	_, _ = fmt.Fprintf(w, "gsave 72 %d div dup scale\n", l.DPI) // the unit is a dot
-	images := psImages{w: w, mosaic: newMosaic(p, l.Setup, 8)}
+	images := psImages{w: w, plain: l.Plain, mosaic: newMosaic(p, l.Setup, 2)}
 	for _, a := range images.patches {
 		images.paint(a)
 	}
@@ -76,7 +75,7 @@ func (l *postScript) page(w *bufio.Writer, p *picture, back bool) {
 // psFont begins a Type 3 font whose unit is a dot. Each of its glyphs has a width, a height and bits, and hangs below its origin.
 const psFont = `save %.4g setgray /Letters << /FontType 3 /FontMatrix [1 0 0 1 0 0] /FontBBox [0 0 0 0] /Encoding [0 1 255 { 3 string cvs cvn } for]
 /BuildChar { exch /Glyphs get exch %d sub get aload pop 3 1 roll
-0 0 0 3 index neg 5 index 0 setcachedevice true [1 0 0 -1 0 0] 5 -1 roll imagemask } bind
+0 0 0 3 index neg 5 index 0 setcachedevice true [1 0 0 -1 0 0] 5 -1 roll imagemask }
 /Glyphs [
 `
 
@@ -101,70 +100,60 @@ func psText(w *bufio.Writer, f font, height int, ink byte) {
 	_, _ = w.WriteString("restore\n")
 }
 
-// psImages writes the patches of a page. It reuses its compressors, because a renderer collects no garbage within a sheet.
+// psImages writes the patches of a page. It reuses its compressor, because a renderer collects no garbage within a sheet.
 type psImages struct {
 	w *bufio.Writer
 	*mosaic
-	fax         fax
-	flate       *zlib.Writer
-	differences []byte
+	plain  bool
+	lzw    lzw
+	packed []byte
 }
 
 // paint writes a patch as an image. In the PostScript, the data follows exec, flushfile skips what the image leaves unread, and
 // restore frees the memory of the filters.
 func (s *psImages) paint(a patch) {
-	space, depth, decode, filter, operator := "Gray", 8, "0 1", "/FlateDecode", "image"
+	space, depth, decode, filter, operator := "Gray", 8, "0 1", "/LZWDecode", "image"
 	if a.color {
 		space, decode = "RGB", "0 1 0 1 0 1"
 	}
 	size, scale := a.size(), 1/float64(max(a.step, 1))
 	if a.step == 0 {
-		depth, operator = 1, fmt.Sprintf("%.4g setgray imagemask", psGray(s.ink)) // paints the zeros, as which the filter delivers black
-		filter = fmt.Sprintf("<< /K -1 /Columns %d /Rows %d >> /CCITTFaxDecode", size.X, size.Y)
-	} else if a.step > 1 {
-		filter = fmt.Sprintf("<< /Predictor 11 /Columns %d /Colors %d >> /FlateDecode", size.X, a.depth())
+		depth, decode, operator = 1, "1 0", fmt.Sprintf("%.4g setgray imagemask", psGray(s.ink)) // paints the ones
+	}
+	write := s.writeLZW
+	if a.step == 0 || s.plain {
+		filter, write = "/RunLengthDecode", s.writeRuns
 	}
 	_, _ = fmt.Fprintf(s.w, `save /Device%s setcolorspace /data currentfile /ASCII85Decode filter def
 { << /ImageType 1 /Width %d /Height %d /ImageMatrix [%g 0 0 %g %g %g] /BitsPerComponent %d /Decode [%s]
 /DataSource data %s filter >> %s data flushfile } exec
 `, space, size.X, size.Y, scale, -scale, float64(-a.Min.X)*scale, float64(s.height-a.Min.Y)*scale, depth, decode, filter, operator)
 	text := ascii85.NewEncoder(&wrapper{w: s.w})
-	if a.step == 0 {
-		s.writeBits(text, a)
-	} else {
-		s.writeShades(text, a)
-	}
+	write(text, a)
 	_ = text.Close()
 	_, _ = s.w.WriteString("~>\nrestore\n")
 }
 
-func (s *psImages) writeBits(w io.Writer, a patch) {
-	s.fax.begin(a.Dx())
-	for y := range a.Dy() {
-		s.fax.add(s.row(a, y))
-	}
-	_, _ = w.Write(s.fax.end())
-}
-
-func (s *psImages) writeShades(w io.Writer, a patch) {
-	if s.flate == nil {
-		s.flate, _ = zlib.NewWriterLevel(w, zlib.BestSpeed) // the level is valid
-	}
-	s.flate.Reset(w)
+func (s *psImages) writeRuns(w io.Writer, a patch) {
+	const endOfData = "\x80"
 	for y := range a.size().Y {
 		line := s.row(a, y)
-		if a.step > 1 { // smooth shades differ little from their left neighbors
-			const sub = 1 // PNG's name for this predictor
-			s.differences = append(append(s.differences[:0], sub), line...)
-			rest := s.differences[1+a.depth():]
-			for i := range rest {
-				rest[i] -= line[i]
-			}
-			line = s.differences
+		if a.step == 0 {
+			line = line[:(a.Dx()+7)/8]
 		}
-		_, _ = s.flate.Write(line)
+		s.packed = packBits.pack(s.packed[:0], line, 1)
+		_, _ = w.Write(s.packed)
 	}
-	_ = s.flate.Close()
+	_, _ = io.WriteString(w, endOfData)
+}
+
+func (s *psImages) writeLZW(w io.Writer, a patch) {
+	_, _ = w.Write(s.lzw.begin(s.packed[:0]))
+	for y := range a.size().Y {
+		s.packed = s.lzw.add(s.packed[:0], s.row(a, y))
+		_, _ = w.Write(s.packed)
+	}
+	_, _ = w.Write(s.lzw.end(s.packed[:0]))
 }
 
 // A wrapper breaks text into lines. Each begins with a space, because one that begins with %% would be taken for a comment.
