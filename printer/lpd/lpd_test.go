@@ -255,3 +255,17 @@ func TestMessagesNameTheCause(t *testing.T) {
 		}
 	}
 }
+
+func TestRenderedPCLXLIsFramed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const uel, header = "\x1b%-12345X", ") HP-PCL XL;1;1\n\xd1\x58\x02"
+		s, w := new(server), text("one ", "two ")
+		w.Job.Format, w.Job.Frame = "application/vnd.hp-pclxl", &device.Frame{Begin: []byte(header), End: []byte("end")}
+		if _, err := s.queue(t, "speaks=pclxl").Send(t.Context(), w); err != nil {
+			t.Fatal(err)
+		}
+		if want := uel + "@PJL\r\n@PJL SET RESOLUTION = 600\r\n@PJL ENTER LANGUAGE = PCLXL\r\n" + header + "one two end" + uel + "\x00"; s.got[4] != want {
+			t.Errorf("the server got\n%q, want\n%q", s.got[4], want)
+		}
+	})
+}

@@ -23,6 +23,7 @@ type pjlJob struct {
 	inLanguage bool   // ENTER LANGUAGE was sent, so data may follow
 	end        []byte // of the data in that language
 	dataSent   bool   // a unit was sent without PJL
+	inXL       bool   // PCL XL was entered without a PJL job
 
 	settingsSent bool // in the language of the document
 
@@ -72,6 +73,10 @@ const lineFeedEndsLine = "\x1b&k2G"
 // begin returns the PJL before a unit, which is counted over all copies. Its data begins with head. With rawLines, text
 // is sent unchanged; with report, the printer is asked to report progress.
 func (p *pjlJob) begin(w *device.Window, number int, head []byte, rawLines, report bool) []byte {
+	if enter := enterXL(w.Job, head); !p.framed && enter != nil {
+		p.inXL = true
+		return append(pjl.Begin(), enter...)
+	}
 	if !p.framed || p.inLanguage && joined(w.Job) && !jobPerUnit(w.Job) {
 		return nil
 	}
@@ -97,7 +102,14 @@ func (p *pjlJob) begin(w *device.Window, number int, head []byte, rawLines, repo
 		c, p.open = setOptions(c, w.Job), true
 	}
 	p.inLanguage = true
-	c = c.EnterLanguage(languageOf(w.Job.Format, head))
+	if w.Job.Frame != nil {
+		head = w.Job.Frame.Begin
+	}
+	if enter := enterXL(w.Job, head); enter != nil {
+		c = append(c, enter...)
+	} else {
+		c = c.EnterLanguage(languageOf(w.Job.Format, head))
+	}
 	if frame := w.Job.Frame; frame != nil {
 		p.end = frame.End
 		return append(c, frame.Begin...)
@@ -134,7 +146,7 @@ func (p *pjlJob) finish(answers bool) []byte {
 	if answers {
 		c = append(c, pjl.Begin().UnsolicitedStatusOff()...)
 	}
-	if len(c) == 0 {
+	if len(c) == 0 && !p.inXL {
 		return nil
 	}
 	return append(c, pjl.UEL...)

@@ -1,0 +1,27 @@
+package stream
+
+import (
+	"bytes"
+	"encoding/binary"
+	"strconv"
+
+	"printq/printer/device"
+	"printq/printer/internal/setting"
+	"printq/printer/pjl"
+)
+
+// renderedXL begins the PCL XL of package encode. The resolution follows. A print agent has no other sign that a unit was rendered.
+const renderedXL = ") HP-PCL XL;1;1\n\xd1"
+
+// enterXL returns the PJL that rendered PCL XL needs, or nil if data does not begin such a document. Not all printers recognize the
+// language by themselves, and bitmap fonts are made for one resolution.
+func enterXL(j device.Job, data []byte) (c pjl.Commands) {
+	rest, ok := bytes.CutPrefix(data, []byte(renderedXL))
+	if !ok || len(rest) < 2 || j.Frame == nil && setting.Raw(j.Options) {
+		return nil
+	}
+	if dpi := int(binary.LittleEndian.Uint16(rest)); dpi == 300 || dpi == 600 || dpi == 1200 { // those that PJL has
+		c = c.Set("RESOLUTION", strconv.Itoa(dpi))
+	}
+	return c.EnterLanguage("PCLXL")
+}
