@@ -93,6 +93,8 @@ func devicesVersion(uris []string) (version uint32) {
 		address, query, _ := strings.Cut(rest, "?")
 		options, _ := url.ParseQuery(query) // a malformed query is refused where devices are opened
 		switch {
+		case strings.EqualFold(lastOption(query, "images"), "columns"):
+			version = max(version, PaperVersion)
 		case options.Has("site"):
 			version = max(version, SiteVersion)
 		case options.Has("confirm"), options.Has("count"), slices.ContainsFunc(options["status"], isNewStatus):

@@ -32,6 +32,8 @@ var decided = []string{
 	"./integration/emulator.Thermal.NoCancel",
 	"./integration/emulator.Thermal.ParseTime",
 	"./integration/sim.Defect",
+	"./printer/head.State.ColumnDrawing",
+	"./printer/render/encode.Setup.Columns",
 	"./integration/sim.DefectKind",
 	"./integration/sim.HangingReads",
 	"./integration/sim.NarrowLinks",

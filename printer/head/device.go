@@ -2,6 +2,7 @@ package head
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/tls"
@@ -132,7 +133,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	if d.site != nil {
 		state = d.site.state(&s)
 	} else {
-		state = description{s.Formats, s.Drawing, s.Options, s.PJL}.state()
+		state = description{s.Formats, cmp.Or(s.ColumnDrawing, s.Drawing), s.Options, s.PJL}.state()
 		state.Identity, state.About = identityPrefix+d.reached(), "a print head: "+s.About
 	}
 	state.Class, state.Mark, state.Epoch, state.Cluster, state.High = queue.Fenced, s.Mark.device(), s.Epoch, s.Cluster, s.Token.queue()

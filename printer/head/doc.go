@@ -125,6 +125,9 @@ type State struct {
 	Formats []string `json:"formats,omitempty"`
 	// Drawing says how the printer gets the pages of documents in other formats.
 	Drawing device.Drawing `json:"drawing,omitzero"`
+	// ColumnDrawing replaces a Drawing that has Columns. An older member would ignore that field, and send images that print as junk.
+	// Without a Drawing, it holds the jobs that need rendering.
+	ColumnDrawing device.Drawing `json:"column_drawing,omitzero"`
 	// Options says that the head passes a unit's job options on to its printer, and PJL that the printer understands PJL.
 	Options bool `json:"options,omitempty"`
 	PJL     bool `json:"pjl,omitempty"`

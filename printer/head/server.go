@@ -471,11 +471,15 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 // state returns the record as a response. The caller holds mu.
 func (s *Server) state() *State {
 	f := s.store.record.fence()
-	return &State{
+	state := &State{
 		Mark: markOf(f.Mark), Epoch: f.Epoch, Cluster: f.Cluster, Token: s.store.record.High, About: s.about.About,
 		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, PJL: s.about.Options.PJL,
 		Confirms: new(confirms(s.about)), Learned: s.about.Learned, Drain: s.about.Drain,
 	}
+	if state.Drawing.Columns {
+		state.Drawing, state.ColumnDrawing = device.Drawing{}, state.Drawing
+	}
+	return state
 }
 
 // confirms reports whether a printer itself says when a unit is out.

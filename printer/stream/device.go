@@ -45,6 +45,7 @@ type Options struct {
 	DPI         int           // of drawn pages; 0: as usual for the language
 	Color       bool          // of drawn pages
 	Plain       bool          // as in encode.Setup
+	columns     bool          // as in encode.Setup
 	Media       string        // that drawn pages are for unless their job names another; empty: A4, or any label
 	Connect     time.Duration // timeout; 0: 5 s
 	Probe       time.Duration // 0: 3 s

@@ -17,6 +17,7 @@
 //	dpi=N       resolution of drawn pages
 //	color=on    draw pages in color
 //	images=plain  send each drawn page as one image, for a printer that fails on compact pages
+//	images=columns  send the images of ESC/POS with ESC *, for a printer that lacks GS v 0
 //	media=SIZE  paper of drawn pages whose jobs name none, such as 100x50mm or Letter, or a roll's width: 58mm
 //	unit=job    announce all units of an attempt at once: faster, but more is in doubt after an accident
 //	window=N    announce N units at once, 1 to 64; default 8 if the printer counts pages, else 1

@@ -3,6 +3,7 @@ package stream
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -45,7 +46,7 @@ func (o *Options) drawing(speaks []string) device.Drawing {
 	if l.Paper == language.Sheets {
 		drawing.Media, drawing.Width, drawing.Height = "iso_a4_210x297mm", 21000, 29700
 	}
-	drawing.Plain = o.Plain
+	drawing.Plain, drawing.Columns = o.Plain, o.columns
 	drawing, _ = drawing.Loaded(o.Media)
 	return drawing
 }
@@ -53,6 +54,9 @@ func (o *Options) drawing(speaks []string) device.Drawing {
 // checkDrawing returns an error if the first language does not have the resolution or the paper of the options.
 func (o *Options) checkDrawing(speaks []string) error {
 	drawing := o.drawing(speaks)
+	if o.columns && drawing.Format != document.ESCPOS {
+		return errors.New("images=columns needs speaks=escpos")
+	}
 	if drawing.Format == "" {
 		return nil
 	}

@@ -165,7 +165,8 @@ func (o *Options) set(name, value string) (err error) {
 	case "color":
 		o.Color, err = choose(value, map[string]bool{"off": false, "on": true})
 	case "images":
-		o.Plain, err = choose(value, map[string]bool{"compact": false, "plain": true})
+		o.Plain, err = choose(value, map[string]bool{"compact": false, "plain": true, "columns": false})
+		o.columns = strings.EqualFold(value, "columns")
 	case "media":
 		o.Media, err = parseMedia(value)
 	case "timeout":

@@ -39,6 +39,8 @@ type Setup struct {
 	// Plain sends each page of PostScript or PCL XL as one image with all its shades, and PCL 5 without delta rows. That takes many
 	// more bytes, but asks less of a printer's firmware.
 	Plain bool `json:",omitempty"`
+	// Columns sends the images of ESC/POS in column format (ESC *), for printers that lack the raster format (GS v 0).
+	Columns bool `json:",omitempty"`
 }
 
 // IPP's values of sides.

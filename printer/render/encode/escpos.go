@@ -27,6 +27,10 @@ const escPOSLines = 255
 
 func (l escPOS) page(w *bufio.Writer, p *picture, _ bool) {
 	row := (p.width + 7) / 8
+	if l.Columns {
+		l.writeColumns(w, l.bitmap(p), p.width)
+		return
+	}
 	for image := range slices.Chunk(l.bitmap(p), escPOSLines*row) {
 		n := len(image) / row
 		_, _ = w.Write([]byte{0x1d, 'v', '0', 0, byte(row), byte(row >> 8), byte(n), byte(n >> 8)})
@@ -34,10 +38,40 @@ func (l escPOS) page(w *bufio.Writer, p *picture, _ bool) {
 	}
 }
 
+// maxImpactDPI separates impact printers, whose heads print 8 dots at a time, from thermal ones, which take 24.
+const maxImpactDPI = 100
+
+// writeColumns writes a bitmap in bands, each of which is a line of text to the printer. An impact printer gets single density, because
+// it cannot print adjacent dots in double density.
+func (l escPOS) writeColumns(w *bufio.Writer, bits []byte, width int) {
+	mode, depth, row := byte(33), 3, (width+7)/8 // depth is the bytes of a column
+	if l.DPI <= maxImpactDPI {
+		mode, depth = 0, 1
+	}
+	// A line spacing of 16 is 8 dots on an impact printer. A thermal printer feeds at least the height of the band.
+	_, _ = w.WriteString("\x1b3\x10")
+	columns := make([]byte, width*depth)
+	for band := range slices.Chunk(bits, 8*depth*row) {
+		clear(columns)
+		for y := range len(band) / row {
+			for x := range width {
+				columns[x*depth+y/8] |= (band[y*row+x/8] << (x % 8) & 0x80) >> (y % 8)
+			}
+		}
+		_, _ = w.Write([]byte{0x1b, '*', mode, byte(width), byte(width >> 8)})
+		_, _ = w.Write(withoutCommands(columns))
+		_ = w.WriteByte('\n')
+	}
+	_, _ = w.WriteString("\x1b2") // the default spacing
+}
+
 // bitmap returns the lines up to the last black one, but at least one.
-func (escPOS) bitmap(p *picture) []byte {
+func (l escPOS) bitmap(p *picture) []byte {
 	bits, row := p.bitmap(0), (p.width+7)/8
 	lines := max(1, (len(bytes.TrimRight(bits, "\x00"))+row-1)/row)
+	if l.Columns { // the printer gets these dots in other bytes
+		return bits[:lines*row]
+	}
 	return withoutCommands(bits[:lines*row])
 }
 
