@@ -28,6 +28,7 @@ func (c *connection) abort() {
 // close ends a connection so that the printer keeps what it was sent. Nobody waits for the goroutine that it may leave:
 // the next job and a handover must not depend on a printer that never closes.
 func (d *Device) close(c *connection) {
+	close(c.closing)
 	half, ok := c.conn.(interface{ CloseWrite() error })
 	c.halfClosed = ok && half.CloseWrite() == nil
 	over := c.awaitEnd(linger) || c.unsent() && c.awaitEnd(lingerUnsent-linger)
@@ -66,9 +67,6 @@ func (c *connection) awaitEnd(limit time.Duration) bool {
 			return false
 		}
 		select {
-		case <-c.messages:
-		case <-c.news:
-			c.monitor.receiveAll()
 		case <-c.ended:
 			return true
 		case <-time.After(min(pause, left)):

@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"printq/printer/device"
-	"printq/printer/pjl"
-	"printq/queue"
 )
 
 // connect makes a connection. If ask is set, it also makes sure that the printer answers on it: then the printer serves
@@ -33,7 +31,11 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 	}
 	c := d.newConnection(conn)
 	c.endTurn = endTurn
-	if !ask {
+	if c.asked && c.writeOnly {
+		c.abort()
+		return nil, d.unreachable(errors.New("it cannot be read from: remove status=" + d.o.statusLanguage()))
+	}
+	if !ask || c.asked {
 		return c, nil
 	}
 	if err := d.probe(ctx, c); err != nil {
@@ -81,7 +83,7 @@ func (d *Device) probe(ctx context.Context, c *connection) error {
 	err := c.query(ctx, d.o.Probe, nil, nil)
 	switch {
 	case err == nil:
-		c.answers = true
+		c.asked, c.answers, c.monitor = true, true, &pjlPrinter{silence: c.listener}
 		return nil
 	case ctx.Err() != nil:
 		return d.unreachable(err)
@@ -103,78 +105,17 @@ func isReset(err error) bool {
 	return errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, windowsReset)
 }
 
+// broken explains the error of a query, if there is one.
+func (d *Device) broken(err error) error {
+	if errors.Is(err, io.EOF) || isReset(err) {
+		return d.closesAtOnce(readable(err))
+	}
+	return d.unreachable(err)
+}
+
 func (d *Device) closesAtOnce(err error) error {
 	return fmt.Errorf("%w: %s closes connections at once: it is serving another host, or does not allow this one to print (%w)",
 		device.ErrUsed, d.name, err)
-}
-
-// readCounter reads the printer's page counter and its status.
-func (d *Device) readCounter(ctx context.Context, c *connection) (counter uint64, err error) {
-	found := false
-	d.status = pjl.Status{}
-	err = c.query(ctx, d.answerTimeout(), pjl.Begin().Info("STATUS").Info("PAGECOUNT"), func(m pjl.Message) {
-		if s, ok := m.Status(); ok {
-			d.updateStatus(s)
-		}
-		if n, ok := m.PageCount(); ok {
-			counter, found = n, true
-		}
-	})
-	switch {
-	case err != nil:
-		return 0, d.unreachable(err)
-	case !found:
-		return 0, fmt.Errorf("%w: %s no longer reports its page count", device.ErrUnreachable, d.name)
-	}
-	d.watch.Seen(time.Now())
-	return counter, nil
-}
-
-const (
-	// The counter is final once it has not changed for this long, if the printer reports that it is idle, and if it
-	// reports no state.
-	settleIdle    = 500 * time.Millisecond
-	settleUnknown = 10 * time.Second
-	// awaitIdle gives up after idleLimit, so that the caller learns what it waits for. The first time that a printer
-	// has stopped it gives up after stoppedLimit.
-	idleLimit    = 30 * time.Second
-	stoppedLimit = 5 * time.Second
-)
-
-// awaitIdle waits until the printer has nothing left to print and returns its counter.
-func (d *Device) awaitIdle(ctx context.Context, c *connection) (uint64, error) {
-	begun := time.Now()
-	var last uint64
-	since := begun
-	for first := true; ; first = false {
-		counter, err := d.readCounter(ctx, c)
-		if err != nil {
-			return 0, err
-		}
-		d.counting.withheld = d.counting.withheld || d.status.Reason() == queue.Jammed
-		now := time.Now()
-		if first || counter != last || d.status.Busy() || d.status.Stopped() {
-			last, since = counter, now
-		}
-		if unchanged := now.Sub(since); unchanged >= settleUnknown || unchanged >= settleIdle && d.status.Idle() {
-			d.stopReported = false
-			return counter, nil
-		}
-		if waited := now.Sub(begun); waited > idleLimit || waited > stoppedLimit && d.status.Stopped() && !d.stopReported {
-			return 0, d.notIdle()
-		}
-		if err := sleep(ctx, settleIdle); err != nil {
-			return 0, d.unreachable(err)
-		}
-	}
-}
-
-func (d *Device) notIdle() error {
-	if d.stopReported = d.status.Stopped(); d.stopReported {
-		return &device.Trouble{Reason: d.status.Reason(), Detail: fmt.Sprintf(
-			"%s has stopped (%v) with pages left to print, so its counter is not final: attend to the printer", d.name, d.status)}
-	}
-	return fmt.Errorf("%w: %s is printing (%v): its counter is read when it is idle", device.ErrUsed, d.name, d.status)
 }
 
 func sleep(ctx context.Context, d time.Duration) error {

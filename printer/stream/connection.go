@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"printq/printer/document"
-	"printq/printer/pjl"
 )
 
 // writeSlice limits one write, so that the context and the printer's messages are looked at while the printer takes
@@ -25,15 +24,16 @@ var errNoAnswer = errors.New("no answer")
 type connection struct {
 	conn      Conn
 	endTurn   func() // lets another name of the printer connect
-	answers   bool   // the printer answers PJL
+	asked     bool   // the printer has to answer, in any dialect
+	answers   bool   // it answers PJL
 	writeOnly bool   // nothing can be read
 
-	messages chan pjl.Message
-	notPJL   chan struct{} // closed when the printer has sent much data without any PJL
-	monitor  monitor       // nil without the option status
+	monitor  monitor
+	listener *silence      // the reader of PJL; nil with the option status
 	news     chan struct{} // has an element after an answer was queued for the monitor
 	ended    chan struct{} // closed when reading has ended
 	readErr  error         // why; valid once ended is closed
+	closing  chan struct{} // closed when answers no longer matter
 	quit     chan struct{}
 	reading  sync.WaitGroup
 	heard    atomic.Bool // the printer has sent something since awaitEnd last looked
@@ -51,22 +51,19 @@ type connection struct {
 
 func (d *Device) newConnection(conn Conn) *connection {
 	c := &connection{
-		conn: conn, messages: make(chan pjl.Message, 16), notPJL: make(chan struct{}), news: make(chan struct{}, 1),
+		conn: conn, closing: make(chan struct{}), news: make(chan struct{}, 1),
 		ended: make(chan struct{}), quit: make(chan struct{}), lastWrite: time.Now(), endTurn: func() {},
 	}
-	c.monitor = d.newMonitor(c)
+	c.monitor, c.asked = d.newMonitor(c), d.o.dialect() != nil
 	if w, ok := conn.(interface{ WriteOnly() bool }); ok && w.WriteOnly() {
 		c.writeOnly = true
 		return c
 	}
-	if c.monitor != nil {
-		c.reading.Go(func() {
-			defer close(c.ended)
-			c.readErr = c.monitor.read()
-		})
-	} else {
-		c.reading.Go(c.readPJL)
-	}
+	read := c.monitor.read
+	c.reading.Go(func() {
+		defer close(c.ended)
+		c.readErr = read()
+	})
 	return c
 }
 
@@ -111,7 +108,7 @@ func (c *connection) write(p []byte) (int, error) {
 func (c *connection) writeAll(ctx context.Context, limit time.Duration, p []byte) (int, error) {
 	size := len(p)
 	for until := time.Now().Add(limit); len(p) > 0; {
-		c.dropMessages() // before the write: the answer may arrive with its last byte
+		c.monitor.skip() // before the write: the answer may arrive with its last byte
 		n, err := c.write(p)
 		p = p[n:]
 		switch {
@@ -124,16 +121,6 @@ func (c *connection) writeAll(ctx context.Context, limit time.Duration, p []byte
 		}
 	}
 	return size, nil
-}
-
-func (c *connection) dropMessages() {
-	for {
-		select {
-		case <-c.messages:
-		default:
-			return
-		}
-	}
 }
 
 // unacknowledged returns how many bytes the other side has not acknowledged. If that is not known, a positive

@@ -129,30 +129,17 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	if err != nil {
 		return device.State{}, err
 	}
-	if err := d.awaitBatch(ctx, c, o.Discard); err != nil {
-		c.abort()
-		return device.State{}, err
-	}
-	state, err := d.identify(ctx, c)
-	if l, ok := c.monitor.(*labelCounter); ok && err == nil {
-		err = l.open(ctx, o, &state)
-	}
-	if p, ok := c.monitor.(*receiptPrinter); ok && err == nil && o.InFlight {
-		err = p.trouble()
-	}
+	state, err := d.identify(ctx, c, o)
 	if err == nil && o.Printable {
-		err = d.checkPrintable(ctx, c)
+		err = c.monitor.checkPrintable(ctx)
+	}
+	if err == nil && c.answers {
+		_, err = c.writeAll(ctx, time.Second, []byte(pjl.UEL))
+		err = d.unreachable(err)
 	}
 	if err != nil {
 		c.abort()
 		return device.State{}, err
-	}
-	if c.answers {
-		_, err = c.writeAll(ctx, time.Second, []byte(pjl.UEL))
-	}
-	if err != nil {
-		c.abort()
-		return device.State{}, d.unreachable(err)
 	}
 	d.close(c)
 	if o.InFlight && d.counts && state.Counts && !d.watch.OnSince(o.Since) {
@@ -166,79 +153,21 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 func (d *Device) Traits() queue.Traits { return d.traits }
 
 // identify finds out what the printer can tell, and reads its counter if it has one.
-func (d *Device) identify(ctx context.Context, c *connection) (device.State, error) {
-	state := device.State{Class: queue.Blind, Mark: device.Mark{Closed: true}, About: d.describeSilent(c)}
+func (d *Device) identify(ctx context.Context, c *connection, o device.Opening) (device.State, error) {
+	state := device.State{Class: queue.Blind, Mark: device.Mark{Closed: true}, Reports: c.asked && !c.answers}
 	d.counts, d.speaks = false, d.o.Speaks
-	switch {
-	case c.answers:
-		state.Learned = answersPJL
-	case d.o.PJL == Auto && !c.writeOnly:
-		state.Learned = silent
+	if err := d.awaitBatch(ctx, c, o.Discard); err != nil {
+		return state, err
 	}
-	if c.monitor != nil {
-		state.Reports = true
-		if err := c.monitor.identify(ctx, &state); err != nil {
-			return state, err
-		}
-	}
-	if c.answers {
-		if err := d.ask(ctx, c, &state); err != nil {
-			return state, err
-		}
+	if err := c.monitor.open(ctx, o, &state); err != nil {
+		return state, err
 	}
 	if err := d.o.checkDrawing(d.speaks); err != nil {
 		return state, &device.Trouble{Reason: "other", Detail: fmt.Sprintf("%s: %v: change its device", d.name, err)}
 	}
-	if d.counts {
-		counter, err := d.awaitIdle(ctx, c)
-		if err != nil {
-			return state, err
-		}
-		state.Class, state.Counts, state.Counter, state.Skips = queue.Counted, !d.counting.withheld, counter, d.o.Start
-	}
 	state.Window = d.window()
 	d.describe(&state)
 	return state, nil
-}
-
-// ask finds out what a printer that answers PJL is, which languages it knows, and whether it counts pages.
-func (d *Device) ask(ctx context.Context, c *connection, state *device.State) error {
-	var id string
-	var listed []string
-	err := c.query(ctx, d.answerTimeout(), pjl.Begin().Info("ID").Info("PAGECOUNT").Info("CONFIG"), func(m pjl.Message) {
-		listed = append(listed, m.Languages()...)
-		if text, ok := m.ID(); ok {
-			id = text
-		}
-		if _, ok := m.PageCount(); ok {
-			d.counts = true
-		}
-	})
-	if err != nil {
-		return d.unreachable(err)
-	}
-	state.About = fmt.Sprintf("%.200q answers PJL, but has no page counter", id)
-	if d.counts {
-		state.About = fmt.Sprintf("%.200q answers PJL and counts pages", id)
-	}
-	if len(d.speaks) == 0 {
-		d.speaks = languagesOf(listed)
-		return nil
-	}
-	return d.tryLanguage(ctx, c, listed)
-}
-
-// describeSilent says why the printer is not asked, or does not answer.
-func (d *Device) describeSilent(c *connection) string {
-	switch {
-	case d.o.PJL == Off:
-		return "is not asked anything (pjl=off)"
-	case d.o.PJL == OneWay:
-		return "understands PJL, but cannot answer (pjl=oneway)"
-	case c.writeOnly:
-		return "cannot answer"
-	}
-	return fmt.Sprintf("did not answer a PJL ECHO within %v, and is not asked again (if it was busy then, run printq printer adopt)", d.o.Probe)
 }
 
 func (d *Device) window() int {
@@ -266,19 +195,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 	c.job = pjlJob{attempt: j.Attempt, framed: d.printer().PJL}
 	d.conn, d.counting.withheld, d.drain = c, false, drain{}
 	ready := device.Readiness{Counts: d.counts, Single: !d.counts && c.job.single(j)}
-	if d.counts {
-		ready.Counter, err = d.readCounter(ctx, c)
-		if err == nil && d.status.Busy() {
-			ready.Counter, err = d.awaitIdle(ctx, c)
-		}
-	}
-	if err == nil {
-		err = d.checkPrintable(ctx, c)
-	}
-	if l, ok := c.monitor.(*labelCounter); ok && err == nil {
-		err = l.ready(ctx, &ready)
-	}
-	if err != nil {
+	if err := c.monitor.ready(ctx, &ready); err != nil {
 		d.abort()
 		return device.Readiness{}, err
 	}
@@ -322,26 +239,13 @@ func (d *Device) abort() {
 	}
 }
 
-// updateStatus records a status. A warning stays until the printer reports that it is idle without one: while it is
-// busy or stopped, the code tells only that.
-func (d *Device) updateStatus(s pjl.Status) {
-	d.status = s
-	switch {
-	case s.Stopped():
-	case s.Reason() != "":
-		d.warning = s
-	case !s.Busy():
-		d.warning = pjl.Status{}
-	}
-}
-
 // answerTimeout is how long a printer that has answered before may take to answer again. It may have to finish a page
 // first.
 func (d *Device) answerTimeout() time.Duration { return max(d.o.Probe, 10*time.Second) }
 
-// unreachable wraps an error in device.ErrUnreachable, unless it already is an error of package device.
+// unreachable wraps an error in device.ErrUnreachable, unless it is nil or an error of package device.
 func (d *Device) unreachable(err error) error {
-	if errors.Is(err, device.ErrUsed) || errors.Is(err, device.ErrUnreachable) || errors.Is(err, device.ErrFormat) {
+	if err == nil || errors.Is(err, device.ErrUsed) || errors.Is(err, device.ErrUnreachable) || errors.Is(err, device.ErrFormat) {
 		return err
 	}
 	return fmt.Errorf("%w: %s: %w", device.ErrUnreachable, d.name, err)

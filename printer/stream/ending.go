@@ -58,7 +58,7 @@ func (s *sending) cutTorn(number int) []byte {
 		return nil
 	}
 	var zeros []byte
-	if s.monitor == nil || !s.monitor.confirms() { // nothing has shown that the printer is outside of an image
+	if s.answers || !s.monitor.confirms() { // nothing has shown that the printer is outside of an image
 		zeros = make([]byte, min(max(blindPadding, j.TornBytes), maxImage))
 	}
 	return append(zeros, escpos.Reset+escpos.Cut...)

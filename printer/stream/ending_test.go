@@ -144,7 +144,7 @@ func TestPCLDoesNotSwallowPJL(t *testing.T) {
 func TestTallestImageIsFilledUp(t *testing.T) {
 	const tallest = 104 * 65535 // on a roll of 112 mm
 	for _, size := range []int64{tallest, 1 << 40} {
-		s := &sending{connection: new(connection), d: new(Device), w: &device.Window{Job: device.Job{Format: document.ESCPOS, Torn: true, TornBytes: size}}}
+		s := &sending{connection: &connection{monitor: new(silence)}, d: new(Device), w: &device.Window{Job: device.Job{Format: document.ESCPOS, Torn: true, TornBytes: size}}}
 		if n := len(s.cutTorn(1)); n < tallest || n > 2*tallest {
 			t.Errorf("%d bytes follow a document of %d", n, size)
 		}

@@ -74,7 +74,8 @@ func TestDoubtBeginsAtTheJam(t *testing.T) {
 	for reported, want := range map[int]int{5: 2, 6: 6} {
 		s := &sending{connection: new(connection), d: new(Device), w: &device.Window{Job: textJob(6)}, begun: 6}
 		s.job.pages = reported
-		if got := (&progress{s: s, jammed: true, pagesBeforeJam: 2}).unitsCounted(); got != want {
+		p := &pjlPrinter{silence: &silence{basics: basics{d: s.d}, progress: &progress{s: s, jammed: true}}, pagesBeforeJam: 2}
+		if got := p.unitsCounted(); got != want {
 			t.Errorf("with %d pages reported, %d are out, want %d", reported, got, want)
 		}
 	}

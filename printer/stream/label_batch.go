@@ -37,12 +37,6 @@ func (i *idleness) note(idle, busy bool) {
 
 func (i *idleness) done() bool { return i.answers >= idleAnswersNeeded && (i.busy || i.lasted) }
 
-// A batchPrinter is the monitor of a printer that goes on printing long after it has received a unit.
-type batchPrinter interface {
-	// backlog asks what is left to print. Its error is a Trouble if the printer has stopped with that.
-	backlog(context.Context) (backlog, error)
-}
-
 // cancelCommand returns the command that makes the printer drop what it has left to print, if there is one.
 func (o *Options) cancelCommand() string {
 	if d := o.dialect(); d != nil {
@@ -62,13 +56,12 @@ const (
 // awaitBatch waits until a label printer has finished the units of an earlier claim, as device.Opening.Discard describes. Until
 // then it is too early for anybody to count them.
 func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan struct{}) error {
-	p, ok := c.monitor.(batchPrinter)
-	if !ok || d.o.cancelCommand() == "" || discard == nil {
+	if d.o.cancelCommand() == "" || discard == nil {
 		return nil
 	}
 	d.drain.running = false
 	for begun, canceled := time.Now(), false; ; {
-		left, err := p.backlog(ctx)
+		left, err := c.monitor.backlog(ctx)
 		if err == nil && d.socket {
 			d.watch.Seen(time.Now())
 		}

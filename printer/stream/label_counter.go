@@ -34,7 +34,7 @@ type labelCounter struct {
 }
 
 func newLabelCounter(d *Device, c *connection) monitor {
-	return &labelCounter{labelPrinter: newLabelPrinter(d, c).(*labelPrinter), values: make(chan string, 1)}
+	return &labelCounter{labelPrinter: newLabelPrinter(d, c), values: make(chan string, 1)}
 }
 
 func (l *labelCounter) read() error {
@@ -71,6 +71,8 @@ func (l *labelCounter) afterUnit(s *sending, number int) error {
 	}
 	return l.labelPrinter.afterUnit(s, number)
 }
+
+func (l *labelCounter) counter() uint64 { return l.base.count }
 
 func (l *labelCounter) out(s *sending) int { return l.unitsOut(s, l.counted) }
 

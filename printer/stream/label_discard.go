@@ -2,11 +2,9 @@ package stream
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"printq/internal/device/dialect"
-	"printq/printer/device"
 	"printq/printer/zpl"
 )
 
@@ -22,7 +20,7 @@ func (l *labelPrinter) backlog(ctx context.Context) (backlog, error) {
 	case err != nil, !hasLabels(s):
 		return noLabels, err
 	case s.Stopped():
-		return manyLabels, &device.Trouble{Reason: s.Reason(), Detail: fmt.Sprintf("%s reports: %v", l.d.name, s)}
+		return manyLabels, trouble(l.d.name, s)
 	case s.Formats == 0 && s.Labels <= fewLabels:
 		return lastLabels, nil
 	}

@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,8 +44,7 @@ const silenceCauses = "it may be out of labels or ribbon, or its print head may 
 
 // A labelPrinter is the monitor of status=zpl.
 type labelPrinter struct {
-	d *Device
-	c *connection
+	basics
 
 	answers         chan zpl.Status
 	asked, answered int
@@ -64,8 +64,8 @@ type labelPrinter struct {
 	errorsAfter int       // the value of asked when ~HQES was sent; 0: it was answered
 }
 
-func newLabelPrinter(d *Device, c *connection) monitor {
-	return &labelPrinter{d: d, c: c, answers: make(chan zpl.Status, 16)}
+func newLabelPrinter(d *Device, c *connection) *labelPrinter {
+	return &labelPrinter{basics: basics{d, c}, answers: make(chan zpl.Status, 16)}
 }
 
 func (l *labelPrinter) read() error { return l.readFrom(l.c) }
@@ -74,7 +74,7 @@ func (l *labelPrinter) readFrom(from io.Reader) error {
 	return dialect.Each(zpl.NewReader(from).Next, func(s zpl.Status) bool { return deliver(l.c, l.answers, s) })
 }
 
-func (l *labelPrinter) identify(ctx context.Context, state *device.State) error {
+func (l *labelPrinter) open(ctx context.Context, _ device.Opening, state *device.State) error {
 	if _, err := l.probe(ctx); err != nil {
 		return err
 	}
@@ -85,10 +85,7 @@ func (l *labelPrinter) identify(ctx context.Context, state *device.State) error 
 
 func (l *labelPrinter) checkPrintable(ctx context.Context) error {
 	status, err := l.probe(ctx)
-	if err == nil && status.Stopped() {
-		return &device.Trouble{Reason: status.Reason(), Detail: fmt.Sprintf("the printer reports: %v", status)}
-	}
-	return err
+	return cmp.Or(err, trouble("the printer", status))
 }
 
 func (l *labelPrinter) afterUnit(s *sending, _ int) error {
@@ -180,11 +177,7 @@ func (l *labelPrinter) receive(s zpl.Status) {
 	}
 }
 
-func (l *labelPrinter) receiveAll() {
-	for len(l.answers) > 0 {
-		l.receive(<-l.answers)
-	}
-}
+func (l *labelPrinter) receiveAll() { takeAll(l.answers, l.receive) }
 
 // waitingFor returns why the printer does not print, as it reports or as its silence suggests.
 func (l *labelPrinter) waitingFor() (reason, detail string) {
@@ -201,43 +194,26 @@ func (l *labelPrinter) waitingFor() (reason, detail string) {
 // probe makes sure that the printer answers ~HS, and returns its answer.
 func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
 	d := l.d
-	if err := d.checkReadable(l.c); err != nil {
-		return zpl.Status{}, err
-	}
 	status, err := l.query(ctx, zpl.HostStatus, d.o.Probe)
 	if errors.Is(err, errNoAnswer) {
 		status, err = l.query(ctx, zpl.ErrorStatus, min(d.o.Probe, errorsInterval))
 	}
 	switch {
 	case status.ErrorsOnly && status.Stopped():
-		return status, &device.Trouble{Reason: status.Reason(), Detail: fmt.Sprintf("%s reports: %v", d.name, status)}
+		return status, trouble(d.name, status)
 	case status.ErrorsOnly, errors.Is(err, errNoAnswer):
 		return status, fmt.Errorf("%s does not answer ~HS within %v: %s; otherwise %w by another host, or does not know ~HS (then remove status=zpl)",
 			d.name, d.o.Probe, silenceCauses, device.ErrUsed)
-	case errors.Is(err, io.EOF), isReset(err):
-		return status, d.closesAtOnce(readable(err))
-	case err != nil:
-		return status, d.unreachable(err)
 	}
-	return status, nil
+	return status, d.broken(err)
 }
 
 // query sends a question and returns the next answer.
 func (l *labelPrinter) query(ctx context.Context, question string, limit time.Duration) (s zpl.Status, err error) {
-	c := l.c
-	if _, err := c.writeAll(ctx, limit, []byte(question)); err != nil {
+	if _, err := l.c.writeAll(ctx, limit, []byte(question)); err != nil {
 		return s, err
 	}
-	select {
-	case s = <-l.answers:
-		return s, nil
-	case <-c.ended:
-		return s, c.readErr
-	case <-time.After(limit):
-		return s, errNoAnswer
-	case <-ctx.Done():
-		return s, ctx.Err()
-	}
+	return takeNext(ctx, l.c, l.answers, limit, errNoAnswer)
 }
 
 // awaitReady waits until the printer would print the next label at once. Nothing of the label is sent meanwhile.

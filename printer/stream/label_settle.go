@@ -16,6 +16,9 @@ const settleInterval = 100 * time.Millisecond
 
 // open adds to the state what the label count says about a unit in flight.
 func (l *labelCounter) open(ctx context.Context, o device.Opening, state *device.State) error {
+	if err := l.labelPrinter.open(ctx, o, state); err != nil {
+		return err
+	}
 	state.Class, state.About = queue.Counted, "a label printer that answers ~HS and counts its labels"
 	if o.Batch == nil {
 		return l.checkCount(ctx)
@@ -54,6 +57,9 @@ func (l *labelCounter) checkCount(ctx context.Context) error {
 
 // ready reads the count before the first unit on a connection.
 func (l *labelCounter) ready(ctx context.Context, ready *device.Readiness) error {
+	if err := l.checkPrintable(ctx); err != nil {
+		return err
+	}
 	known := l.d.settled
 	r, err := l.settle(ctx, func(r labelReading) time.Duration {
 		if r.count == known.count && r.count > 0 {
@@ -88,7 +94,7 @@ func (l *labelCounter) settle(ctx context.Context, needed func(labelReading) tim
 		case err != nil:
 			return r, err
 		case status.Stopped():
-			return r, &device.Trouble{Reason: status.Reason(), Detail: fmt.Sprintf("%s reports: %v", d.name, status)}
+			return r, trouble(d.name, status)
 		case status.Idle():
 			if r, err = l.readVariables(ctx); err != nil {
 				return r, err

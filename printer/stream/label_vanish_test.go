@@ -27,7 +27,7 @@ func TestLabelsVanishFromAStoppedPrinter(t *testing.T) {
 		{zpl.Status{NoLabels: true, Labels: 1}, zpl.Status{NoLabels: true}, time.Minute, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			l := &labelPrinter{d: new(Device), sighted: sighting{Status: c.before, asked: time.Now(), stopped: time.Now().Add(-c.stood)}}
+			l := &labelPrinter{basics: basics{d: new(Device)}, sighted: sighting{Status: c.before, asked: time.Now(), stopped: time.Now().Add(-c.stood)}}
 			l.bounds.addUnit(&document.LabelTracker{Batches: []document.Quantity{{Labels: 10}, {Labels: 5}, {Labels: 5}}})
 			if got := l.vanished(c.now); got != c.want {
 				t.Errorf("%#v: got %v", c, got)
@@ -37,7 +37,7 @@ func TestLabelsVanishFromAStoppedPrinter(t *testing.T) {
 }
 
 func TestSpoiledLabelStandsInForNoCanceledOne(t *testing.T) {
-	l := &labelCounter{labelPrinter: &labelPrinter{d: new(Device), lost: true, interruptions: 1}}
+	l := &labelCounter{labelPrinter: &labelPrinter{basics: basics{d: new(Device)}, lost: true, interruptions: 1}}
 	l.bounds.Labels = 6
 	if out, err := l.judge(labelReading{count: 6}, time.Minute); out || err == nil {
 		t.Errorf("out is %v, %v", out, err)
@@ -47,7 +47,7 @@ func TestSpoiledLabelStandsInForNoCanceledOne(t *testing.T) {
 func TestFewLabelsVanishAtARefill(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for left, want := range map[int]bool{6: true, 2: false} {
-			l, now := &labelPrinter{d: new(Device), firstAnswer: time.Now().Add(-time.Minute)}, time.Now()
+			l, now := &labelPrinter{basics: basics{d: new(Device)}, firstAnswer: time.Now().Add(-time.Minute)}, time.Now()
 			l.bounds.Labels, l.bounds.batches = 14, []int{0}
 			l.sighted = sighting{Status: zpl.Status{NoLabels: true, Labels: left}, pace: 1, asked: now.Add(-260 * time.Millisecond), stopped: now.Add(-9 * time.Second)}
 			if l.vanished(zpl.Status{}) != want {
@@ -59,7 +59,7 @@ func TestFewLabelsVanishAtARefill(t *testing.T) {
 
 func TestQuantityOfAStoredFormatVanishes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := &labelPrinter{d: new(Device), firstAnswer: time.Now().Add(-time.Minute)}
+		l := &labelPrinter{basics: basics{d: new(Device)}, firstAnswer: time.Now().Add(-time.Minute)}
 		l.bounds.Labels, l.bounds.Recalls, l.bounds.batches = 1, true, []int{0}
 		l.sighted = sighting{Status: zpl.Status{Labels: 22}, pace: 1, asked: time.Now().Add(-maxInterval)}
 		if prints, canceled := l.vanished(zpl.Status{Labels: 21}), l.vanished(zpl.Status{}); prints || !canceled {
@@ -82,7 +82,7 @@ func TestPausedPrinterFinishesOnlyOneLabel(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		answers := []zpl.Status{{Labels: 2}, {Paused: true, Labels: 2}, {Paused: true, Labels: 1}, {Paused: true, Labels: 1}, {Paused: true}}
 		for n, want := range map[int]bool{4: false, 5: true} {
-			l := &labelPrinter{d: new(Device)}
+			l := &labelPrinter{basics: basics{d: new(Device)}}
 			if l.hears(document.Quantity{Labels: 5}, maxInterval, answers[:n]...); l.lost != want {
 				t.Errorf("after %d answers, lost is %v", n, l.lost)
 			}
@@ -106,9 +106,9 @@ func TestStoredFormatIsMissing(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			d := new(Device)
 			if c.shown {
-				(&labelPrinter{d: d}).hears(document.Quantity{Labels: 1}, idleInterval, zpl.Status{Labels: 1})
+				(&labelPrinter{basics: basics{d: d}}).hears(document.Quantity{Labels: 1}, idleInterval, zpl.Status{Labels: 1})
 			}
-			l := &labelPrinter{d: d}
+			l := &labelPrinter{basics: basics{d: d}}
 			if l.hears(c.Quantity, c.pause, make([]zpl.Status, 50)...); l.lost != c.want {
 				t.Errorf("%s: lost is %v", name, l.lost)
 			}
@@ -129,7 +129,7 @@ func TestBatchVanishesFasterThanItHasPrinted(t *testing.T) {
 	for _, format := range []document.Quantity{{Labels: 12}, {Labels: 1, Recalls: true}} {
 		for left, want := range map[int]bool{1: false, 3: false, 4: true} {
 			synctest.Test(t, func(t *testing.T) {
-				l := &labelPrinter{d: new(Device)}
+				l := &labelPrinter{basics: basics{d: new(Device)}}
 				l.hears(format, 0)
 				var answers []zpl.Status
 				for n := 12; n >= left; n-- {
@@ -144,7 +144,7 @@ func TestBatchVanishesFasterThanItHasPrinted(t *testing.T) {
 }
 
 func TestCountMustReachWhatAStoredFormatHasShown(t *testing.T) {
-	l := &labelCounter{labelPrinter: &labelPrinter{d: new(Device)}}
+	l := &labelCounter{labelPrinter: &labelPrinter{basics: basics{d: new(Device)}}}
 	l.hears(document.Quantity{Labels: 1, Recalls: true}, 0, zpl.Status{Labels: 12})
 	for count, want := range map[uint64]bool{11: false, 12: true, 13: true} {
 		if out, err := l.judge(labelReading{count: count}, time.Minute); out != want || (err == nil) != want {
@@ -162,7 +162,7 @@ func TestBufferedBatchVanishes(t *testing.T) {
 		want    bool
 	}{{60, []int{1}, false, true}, {30, []int{1}, true, true}, {60, []int{1, 0}, true, false}, {60, []int{2, 1}, false, false}} {
 		synctest.Test(t, func(t *testing.T) {
-			l := &labelPrinter{d: &Device{omitsCurrent: c.known}, sighted: sighting{asked: time.Now()}}
+			l := &labelPrinter{basics: basics{d: &Device{omitsCurrent: c.known}}, sighted: sighting{asked: time.Now()}}
 			var answers []zpl.Status
 			for _, formats := range c.formats {
 				for n := c.labels; n > 0; n-- {
@@ -179,7 +179,7 @@ func TestBufferedBatchVanishes(t *testing.T) {
 
 func TestBatchVanishesAfterItsFirstLabels(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := &labelPrinter{d: new(Device)}
+		l := &labelPrinter{basics: basics{d: new(Device)}}
 		if l.hears(document.Quantity{Labels: 12}, maxInterval, []zpl.Status{{Labels: 12}, {Labels: 11}, {Labels: 11}, {Labels: 10}, {Labels: 1}}...); !l.lost {
 			t.Error("nine labels have gone unnoticed")
 		}

@@ -59,23 +59,12 @@ func (l *labelCounter) createBootID(ctx context.Context) error {
 
 // get returns the value of a variable.
 func (l *labelCounter) get(ctx context.Context, name string) (string, error) {
-	for len(l.values) > 0 { // a document may ask questions of its own
-		<-l.values
-	}
+	takeAll(l.values, func(string) {}) // a document may ask questions of its own
 	if err := l.write(ctx, []byte(sgd.Get(name))); err != nil {
 		return "", err
 	}
 	limit := l.d.answerTimeout()
-	select {
-	case value := <-l.values:
-		return value, nil
-	case <-l.c.ended:
-		return "", l.c.readErr
-	case <-time.After(limit):
-		return "", fmt.Errorf("%w to getvar %q within %v", errNoAnswer, name, limit)
-	case <-ctx.Done():
-		return "", ctx.Err()
-	}
+	return takeNext(ctx, l.c, l.values, limit, fmt.Errorf("%w to getvar %q within %v", errNoAnswer, name, limit))
 }
 
 func (l *labelCounter) write(ctx context.Context, p []byte) error {
@@ -85,11 +74,8 @@ func (l *labelCounter) write(ctx context.Context, p []byte) error {
 
 // explain turns an error of readVariables into one for Open and Ready.
 func (l *labelCounter) explain(err error) error {
-	switch {
-	case errors.Is(err, errNoCount), errors.Is(err, errNoAnswer):
+	if errors.Is(err, errNoCount) || errors.Is(err, errNoAnswer) {
 		return &device.Trouble{Reason: "other", Detail: fmt.Sprintf("%s: %v: remove count=on from its device, or run printq printer check", l.d.name, err)}
-	case err != nil:
-		return l.d.unreachable(readable(err))
 	}
-	return nil
+	return l.d.unreachable(readable(err))
 }

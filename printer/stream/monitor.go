@@ -2,17 +2,20 @@ package stream
 
 import (
 	"context"
-	"errors"
+	"fmt"
+	"time"
 
 	"printq/internal/device/dialect"
 	"printq/printer/device"
+	"printq/printer/pjl"
 )
 
-// newMonitor returns the monitor of a new connection, or nil if the URI has no option status.
+// newMonitor returns the monitor of a new connection. Device.probe replaces it if the printer answers PJL.
 func (d *Device) newMonitor(c *connection) monitor {
 	switch d.o.dialect() {
 	case nil:
-		return nil
+		c.listener = &silence{basics: basics{d, c}, messages: make(chan pjl.Message, 16), notPJL: make(chan struct{})}
+		return c.listener
 	case dialect.ZPL:
 		if d.o.CountLabels {
 			return newLabelCounter(d, c)
@@ -35,37 +38,89 @@ func (o *Options) statusLanguage() string {
 	return o.status
 }
 
-// A monitor asks the printer for its state on one connection, and knows what it has answered.
+// A monitor asks the printer for its state on one connection, and knows what it has answered. Each kind weighs its own evidence:
+// see silence, pjlPrinter, stateWatcher, labelPrinter, labelCounter and receiptPrinter.
 type monitor interface {
 	// read is run by the connection's goroutine. It queues the printer's answers with deliver until reading fails.
 	read() error
-	// receiveAll processes the queued answers. It does not touch the Device: a closing connection outlives the calls.
+	// receiveAll processes the queued answers. Outside of Send, skip drops those that nobody will ask for.
 	receiveAll()
+	skip()
 
-	// identify makes sure that the printer answers, and adds to the state what it can tell. Open calls it.
-	identify(context.Context, *device.State) error
-	// checkPrintable returns a Trouble if the printer says that it has stopped.
+	// open makes sure that the printer answers, and adds to the state what it can tell.
+	open(context.Context, device.Opening, *device.State) error
+	// backlog asks what is left to print. Its error is a Trouble if the printer has stopped with that.
+	backlog(context.Context) (backlog, error)
+	// checkPrintable returns a Trouble if the printer says that it has stopped. A job that is refused here has not been announced,
+	// so the log knows that nothing of it was sent.
 	checkPrintable(context.Context) error
+	// ready is like checkPrintable, and also reads the counter before a job.
+	ready(context.Context, *device.Readiness) error
 
-	// awaitReady waits until the printer would print. Nothing of the window has been sent.
+	// awaitReady begins a window, and waits until the printer would print. Nothing is in doubt however long that takes.
 	awaitReady(*sending) error
+	// beforeUnit returns commands that go after the first used bytes of a unit.
+	beforeUnit(head []byte) (commands []byte, used int)
 	// afterUnit is called when all of a unit was written. It may ask the printer about that unit.
 	afterUnit(s *sending, number int) error
+	// stopInside ends a long document of which a part was written.
+	stopInside(*sending) error
 	// poll is called again and again while the units of a window are sent but not out.
 	poll(*sending) error
-	// out returns how many units of the attempt are out.
+	// shortfall returns an error if the rest of the window will not come out.
+	shortfall() error
+	// carryOver is called when a window is out or canceled.
+	carryOver()
+
+	// out returns how many units of the attempt are out, and confirms whether that is the printer's own word.
 	out(*sending) int
-	// confirms reports whether out is the printer's own word.
 	confirms() bool
-	// waitingFor returns why the printer does not print, or a warning, as in progress.waitingFor.
+	// counter returns Sent.Counter.
+	counter() uint64
+	// waitingFor returns why the printer does not print, or a warning, as in progress.cause.
 	waitingFor() (reason, detail string)
+	// isFull reports whether the printer takes no more data, the only sign that many an empty one gives.
+	isFull(*sending) bool
+}
+
+// basics has what a monitor does unless it knows better.
+type basics struct {
+	d *Device
+	c *connection
+}
+
+func (basics) skip()                                    {}
+func (basics) backlog(context.Context) (backlog, error) { return noLabels, nil }
+func (basics) checkPrintable(context.Context) error     { return nil }
+func (basics) beforeUnit([]byte) ([]byte, int)          { return nil, 0 }
+func (basics) afterUnit(*sending, int) error            { return nil }
+func (basics) stopInside(s *sending) error              { return s.stopInside() }
+func (basics) poll(*sending) error                      { return nil }
+func (basics) shortfall() error                         { return nil }
+func (basics) carryOver()                               {}
+func (basics) confirms() bool                           { return false }
+func (basics) counter() uint64                          { return 0 }
+func (basics) waitingFor() (string, string)             { return "", "" }
+func (basics) isFull(s *sending) bool                   { return s.backedUp() }
+
+func (b basics) ready(ctx context.Context, _ *device.Readiness) error {
+	return b.c.monitor.checkPrintable(ctx)
+}
+
+// trouble returns a Trouble if a printer has said that it has stopped.
+func trouble(printer string, s dialect.Status) error {
+	if s.Stopped() {
+		return &device.Trouble{Reason: s.Reason(), Detail: fmt.Sprintf("%s reports: %v", printer, s)}
+	}
+	return nil
 }
 
 // deliver queues an answer for a monitor and wakes whoever waits for the printer. It returns false if the connection
-// is being closed.
+// has ended.
 func deliver[T any](c *connection, answers chan<- T, answer T) bool {
 	select {
 	case answers <- answer:
+	case <-c.closing: // dropped: a closing connection outlives the calls of its Device
 	case <-c.quit:
 		return false
 	}
@@ -76,10 +131,23 @@ func deliver[T any](c *connection, answers chan<- T, answer T) bool {
 	return true
 }
 
-// checkReadable returns an error if the printer cannot answer on this connection.
-func (d *Device) checkReadable(c *connection) error {
-	if c.writeOnly {
-		return d.unreachable(errors.New("it cannot be read from: remove status=" + d.o.statusLanguage()))
+// takeAll passes the queued answers to receive.
+func takeAll[T any](answers <-chan T, receive func(T)) {
+	for len(answers) > 0 {
+		receive(<-answers)
 	}
-	return nil
+}
+
+// takeNext waits for an answer. After the limit it returns late.
+func takeNext[T any](ctx context.Context, c *connection, answers <-chan T, limit time.Duration, late error) (answer T, err error) {
+	select {
+	case answer = <-answers:
+	case <-c.ended:
+		err = c.readErr
+	case <-time.After(limit):
+		err = late
+	case <-ctx.Done():
+		err = ctx.Err()
+	}
+	return answer, err
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"printq/internal/device/dialect"
 	"printq/internal/device/language"
 	"printq/printer/device"
 	"printq/printer/pjl"
@@ -21,23 +22,12 @@ const maxGarbage = 16 << 10
 // errNotPJL is also an errNoAnswer.
 var errNotPJL = fmt.Errorf("%w in the first %d bytes, which are not PJL", errNoAnswer, maxGarbage)
 
-func (c *connection) readPJL() {
-	defer close(c.ended)
-	limit := garbageLimit{from: c, left: maxGarbage, exceeded: func() { close(c.notPJL) }}
-	r := pjl.NewReader(&limit)
-	for {
-		m, err := r.Next()
-		if err != nil {
-			c.readErr = err
-			return
-		}
+func (p *silence) read() error {
+	limit := garbageLimit{from: p.c, left: maxGarbage, exceeded: func() { close(p.notPJL) }}
+	return dialect.Each(pjl.NewReader(&limit).Next, func(m pjl.Message) bool {
 		limit.left = 0 // the printer speaks PJL, whatever else it sends
-		select {
-		case c.messages <- m:
-		case <-c.quit:
-			return
-		}
-	}
+		return deliver(p.c, p.messages, m)
+	})
 }
 
 // A garbageLimit calls exceeded once, when that many bytes were read.
@@ -70,7 +60,7 @@ func (c *connection) query(ctx context.Context, limit time.Duration, commands pj
 	defer timer.Stop()
 	for {
 		select {
-		case m := <-c.messages:
+		case m := <-c.listener.messages:
 			if echo, ok := m.Echo(); ok && echo == token {
 				return nil
 			}
@@ -78,10 +68,10 @@ func (c *connection) query(ctx context.Context, limit time.Duration, commands pj
 				receive(m)
 			}
 		case <-c.ended:
-			if len(c.messages) == 0 { // else the answer may be among them
+			if len(c.listener.messages) == 0 { // else the answer may be among them
 				return c.readErr
 			}
-		case <-c.notPJL:
+		case <-c.listener.notPJL:
 			return errNotPJL
 		case <-timer.C:
 			return fmt.Errorf("%w within %v", errNoAnswer, limit)

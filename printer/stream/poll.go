@@ -24,21 +24,14 @@ func (d *Device) Poll(ctx context.Context) (*queue.Condition, error) {
 	switch {
 	case !d.socket:
 		return nil, errors.ErrUnsupported
-	case d.idleQuestion() != nil:
+	case d.o.status != "", d.pollsInZPL():
 		return d.visit(ctx)
 	}
 	return d.agent.Poll(ctx, d.visit)
 }
 
-// idleQuestion returns how an idle printer is asked in its own language, or nil.
-func (d *Device) idleQuestion() func(*Device, net.Conn, *queue.Condition) error {
-	if d.o.status != "" {
-		return (*Device).askState
-	}
-	if d.o.HostStatus || slices.Equal(d.o.Speaks, []string{"zpl"}) {
-		return (*Device).askHostStatus
-	}
-	return nil
+func (d *Device) pollsInZPL() bool {
+	return d.o.HostStatus || slices.Equal(d.o.Speaks, []string{"zpl"})
 }
 
 func (d *Device) visit(ctx context.Context) (*queue.Condition, error) {
@@ -55,8 +48,10 @@ func (d *Device) visit(ctx context.Context) (*queue.Condition, error) {
 	}
 	c, tcp := &queue.Condition{Source: device.ByConnect}, conn.(*net.TCPConn)
 	device.Visit(ctx, tcp, func() {
-		if ask := d.idleQuestion(); ask != nil {
-			err = ask(d, tcp, c)
+		if d.o.status != "" {
+			err = d.askState(tcp, c)
+		} else if d.pollsInZPL() {
+			err = d.askHostStatus(tcp, c)
 		}
 	})
 	return c, err

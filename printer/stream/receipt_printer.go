@@ -88,12 +88,15 @@ func (p *receiptPrinter) receive(a escpos.Answer) {
 
 func (p *receiptPrinter) confirms() bool { return !p.d.o.noConfirm }
 
-func (p *receiptPrinter) identify(ctx context.Context, state *device.State) error {
+func (p *receiptPrinter) open(ctx context.Context, o device.Opening, state *device.State) error {
 	state.About = "a receipt printer that tells its state: a receipt is sent when it is ready, but not confirmed (confirm=off)"
 	if state.Confirms = p.confirms(); state.Confirms {
 		state.About = "a receipt printer that tells its state: a receipt is out when the printer confirms it (GS ( H)"
 	}
-	return p.probe(ctx)
+	if err := p.probe(ctx); err != nil || !o.InFlight {
+		return err
+	}
+	return p.trouble()
 }
 
 func (p *receiptPrinter) checkPrintable(ctx context.Context) error {
@@ -153,9 +156,17 @@ func (p *receiptPrinter) poll(s *sending) error {
 	return nil
 }
 
-// holdInside is stopInside for a printer whose automatic status may be off. The open command is filled up first, or it would
+// isFull allows for a printer that ignores questions after it has stopped inside an image.
+func (p *receiptPrinter) isFull(s *sending) bool {
+	return s.backedUp() || !p.answered() && time.Since(p.silentSince) > stallTime
+}
+
+// stopInside asks during a hold, because automatic status may be off. The open command is filled up first, or it would
 // take the questions for its data.
-func (p *receiptPrinter) holdInside(s *sending) error {
+func (p *receiptPrinter) stopInside(s *sending) error {
+	if !s.holding() {
+		return errStopped
+	}
 	rest, _ := s.ending.Fill()
 	err := s.writeCommands(bytes.TrimSuffix(rest, []byte("\n"+escpos.Cut))) // the next receipt cuts it off
 	s.partial = false                                                       // the questions are no progress of the unit

@@ -27,9 +27,6 @@ const (
 
 // probe makes sure that the printer answers DLE EOT. Some do not inside an image.
 func (p *receiptPrinter) probe(ctx context.Context) error {
-	if err := p.d.checkReadable(p.c); err != nil {
-		return err
-	}
 	before := p.realTimes
 	err := p.exchange(ctx, p.ask(), p.answered)
 	if errors.Is(err, errNoAnswer) { // one block only: silence has more likely causes

@@ -70,16 +70,14 @@ func (d *Device) Send(ctx context.Context, w device.Window) (device.Sent, error)
 	w.Next = s.job.continued(&w)
 	s.progress.begin(s)
 	sent, err := s.finish(s.run())
-	if l, ok := s.monitor.(*labelCounter); ok {
-		sent.Counter = l.base.count
-	}
+	sent.Counter = s.monitor.counter()
 	return sent, err
 }
 
 // checkConnection makes sure that the connection is still the one that Ready made for this attempt. Send must not make
 // another one: whoever opened the printer since then has waited only for this one to end.
 func (d *Device) checkConnection(w *device.Window) error {
-	if d.conn != nil && (d.conn.job.attempt != w.Job.Attempt || (d.answers || d.conn.monitor != nil) && d.conn.readError() != nil) {
+	if d.conn != nil && (d.conn.job.attempt != w.Job.Attempt || d.conn.asked && d.conn.readError() != nil) {
 		d.abort()
 	}
 	if d.conn == nil {
@@ -91,7 +89,7 @@ func (d *Device) checkConnection(w *device.Window) error {
 // run sends the window and waits until all that was sent is out. A documentError is returned after that, if the units
 // before it could be finished.
 func (s *sending) run() error {
-	if err := s.awaitReady(); err != nil {
+	if err := s.monitor.awaitReady(s); err != nil {
 		return err
 	}
 	var document error
@@ -114,55 +112,26 @@ func (s *sending) run() error {
 		if err := s.awaitOut(); err != nil {
 			return err
 		}
-		s.progress.carryOver()
+		s.monitor.carryOver()
 	}
 	return document
-}
-
-// awaitReady waits until the printer would print. Nothing has been sent yet, so nothing is in doubt however long that
-// takes.
-func (s *sending) awaitReady() error {
-	if s.monitor != nil {
-		return s.monitor.awaitReady(s)
-	}
-	for s.answers {
-		s.receiveAll() // query would drop a cancellation that came between two windows
-		if err := s.query(s.ctx, s.d.answerTimeout(), s.progress.question(), s.progress.receive); err != nil {
-			return err
-		}
-		if s.job.canceled {
-			return errCanceled
-		}
-		if !s.d.status.Stopped() {
-			break
-		}
-		s.progress.reportWaiting()
-		if s.stopping() {
-			return errStopped
-		}
-		if err := sleep(s.ctx, time.Second); err != nil {
-			return err
-		}
-	}
-	s.progress.start()
-	return nil
 }
 
 // check processes everything that has happened and reports progress. It returns an error if the window cannot go on.
 func (s *sending) check() error {
 	readErr := s.readError() // first, so that messages from before the end are processed below
-	s.receiveAll()
+	s.monitor.receiveAll()
 	writeErr := s.updateAcknowledged()
 	s.report()
 	s.progress.reportWaiting()
-	switch shortfall := s.progress.shortfall(); {
+	switch shortfall := s.monitor.shortfall(); {
 	case s.job.canceled:
 		return errCanceled
 	case shortfall != nil:
 		return shortfall
 	case writeErr != nil:
 		return writeErr
-	case readErr != nil && (s.answers || s.monitor != nil || !errors.Is(readErr, io.EOF)):
+	case readErr != nil && (s.asked || !errors.Is(readErr, io.EOF)):
 		return readErr
 	case s.stopping() && s.awaitsRefill():
 		s.stopped = time.Now()
@@ -175,12 +144,11 @@ func (s *sending) check() error {
 // awaitsRefill reports whether a hold has to wait for units that the printer puts out once somebody has seen to it.
 func (s *sending) awaitsRefill() bool {
 	reason := s.progress.reason
-	full := !s.dropsLabels() && (s.blocked || s.progress.inFlight > 0) // the only sign that many an empty printer gives
-	if p, ok := s.monitor.(*receiptPrinter); ok && !p.answered() && time.Since(p.silentSince) > stallTime {
-		full = true // one that has stopped inside an image may ignore questions
-	}
+	full := !s.dropsLabels() && s.monitor.isFull(s)
 	return s.holding() && s.begun > s.sent.Out && queue.Blocking(reason) && (reason != timedOut || full)
 }
+
+func (s *sending) backedUp() bool { return s.blocked || s.progress.inFlight > 0 }
 
 func (s *sending) holding() bool { return s.w.Holding != nil && s.w.Holding() }
 
@@ -190,24 +158,12 @@ func (s *sending) dropsLabels() bool { return s.d.o.cancelCommand() != "" }
 // stopInside ends a long document of which a part was written. A hold lets the printer put out what it has, since somebody is
 // going to count it.
 func (s *sending) stopInside() error {
-	if p, ok := s.monitor.(*receiptPrinter); ok && s.holding() {
-		return p.holdInside(s)
-	}
 	for s.holding() && !s.dropsLabels() {
 		if err := cmp.Or(s.check(), sleep(s.ctx, writeSlice)); err != nil {
 			return err
 		}
 	}
 	return s.cutShort()
-}
-
-func (s *sending) receiveAll() {
-	for len(s.messages) > 0 {
-		s.progress.receive(<-s.messages)
-	}
-	if s.monitor != nil {
-		s.monitor.receiveAll()
-	}
 }
 
 // updateAcknowledged counts the units that have arrived at the other side.
@@ -237,7 +193,7 @@ func (s *sending) mayHaveArrived() int {
 
 // report tells the caller how far the printer is, if that has changed.
 func (s *sending) report() {
-	now := device.Sent{Whole: max(s.acknowledged, s.sent.Whole), Out: max(s.progress.out(), s.sent.Out)}
+	now := device.Sent{Whole: max(s.acknowledged, s.sent.Whole), Out: max(s.monitor.out(s), s.sent.Out)}
 	now.Whole, now.NoPaper = max(now.Whole, now.Out), s.noPaper
 	if now.Part = s.part; now.Out == s.sent.Out && time.Since(s.reported) < partInterval {
 		now.Part = s.sent.Part
@@ -273,13 +229,11 @@ func (s *sending) awaitOut() error {
 		} else if err != nil {
 			return err
 		}
-		if err := s.progress.poll(); err != nil {
+		if err := s.monitor.poll(s); err != nil {
 			return err
 		}
 		timer.Reset(pause)
 		select {
-		case m := <-s.messages:
-			s.progress.receive(m)
 		case <-s.news:
 			pause = time.Millisecond
 		case <-ended:
@@ -294,14 +248,14 @@ func (s *sending) awaitOut() error {
 func (s *sending) finish(err error) (device.Sent, error) {
 	s.progress.end()
 	if s.job.canceled && s.begun > s.w.From {
-		s.progress.carryOver()
+		s.monitor.carryOver()
 	}
 	var document documentError
 	stopped, unread := errors.Is(err, errStopped), errors.As(err, &document)
 	lost := errors.As(err, new(device.Lost))
 	settled := s.begun <= s.sent.Out && !lost // nothing is in doubt
 	if s.begun > s.w.From {
-		s.unconfirmed = !settled || !s.d.counts && (s.monitor == nil || !s.monitor.confirms())
+		s.unconfirmed = !settled || !s.monitor.confirms()
 	}
 	switch {
 	case errors.Is(context.Cause(s.ctx), device.ErrCalledOff):

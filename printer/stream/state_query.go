@@ -21,8 +21,7 @@ func reported(s dialect.Status) string { return fmt.Sprintf("the printer reports
 // A stateQuery is the part of a monitor that asks for the printer's state before each unit. It cannot tell what was
 // printed: a unit is out when it has arrived.
 type stateQuery struct {
-	d       *Device
-	c       *connection
+	basics
 	dialect *dialect.Dialect
 
 	inbox chan func() // each processes something that the printer has sent
@@ -34,14 +33,10 @@ type stateQuery struct {
 }
 
 func newStateQuery(d *Device, c *connection) *stateQuery {
-	return &stateQuery{d: d, c: c, dialect: d.o.dialect(), inbox: make(chan func(), 256)}
+	return &stateQuery{basics: basics{d, c}, dialect: d.o.dialect(), inbox: make(chan func(), 256)}
 }
 
-func (q *stateQuery) receiveAll() {
-	for len(q.inbox) > 0 {
-		(<-q.inbox)()
-	}
-}
+func (q *stateQuery) receiveAll() { takeAll(q.inbox, func(process func()) { process() }) }
 
 // answer records the answer to the question.
 func (q *stateQuery) answer(s dialect.Status) { q.state, q.silentSince = s, time.Time{} }
@@ -106,35 +101,16 @@ func (q *stateQuery) pause(ctx context.Context) {
 	}
 }
 
-// probe makes sure that the printer answers.
-func (q *stateQuery) probe(ctx context.Context) error {
-	if err := q.d.checkReadable(q.c); err != nil {
-		return err
-	}
-	return q.explain(q.exchange(ctx, q.ask(), q.answered))
-}
-
 // explain turns an error of exchange into one of package device.
 func (q *stateQuery) explain(err error) error {
-	switch d := q.d; {
-	case err == nil:
-		return nil
-	case errors.Is(err, errNoAnswer):
+	if d := q.d; errors.Is(err, errNoAnswer) {
 		return fmt.Errorf("%s does not answer %s within %v: it may be out of paper, or open; otherwise %w by another host, "+
 			"or does not know the question (then remove status=%s)", d.name, q.dialect.Query, d.o.Probe, device.ErrUsed, d.o.status)
-	case errors.Is(err, io.EOF), isReset(err):
-		return d.closesAtOnce(readable(err))
 	}
-	return q.d.unreachable(err)
+	return q.d.broken(err)
 }
 
-// trouble returns a Trouble if the printer has said that it has stopped.
-func (q *stateQuery) trouble() error {
-	if q.state.Stopped() {
-		return &device.Trouble{Reason: q.state.Reason(), Detail: reported(q.state)}
-	}
-	return nil
-}
+func (q *stateQuery) trouble() error { return trouble("the printer", q.state) }
 
 // awaitReady does not give up on a silent printer. The question may be stuck behind the last unit, which a reset of the
 // connection would tear.
@@ -168,8 +144,6 @@ func (q *stateQuery) afterUnit(s *sending, number int) error {
 	}
 	return q.awaitReady(s)
 }
-
-func (q *stateQuery) confirms() bool { return false }
 
 func (q *stateQuery) waitingFor() (reason, detail string) {
 	switch silent := time.Since(q.silentSince); {

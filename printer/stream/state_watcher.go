@@ -3,10 +3,10 @@ package stream
 import (
 	"context"
 	"errors"
-	"strings"
 	"time"
 
 	"printq/internal/device/dialect"
+	"printq/internal/device/language"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 )
@@ -43,13 +43,18 @@ func (p *stateWatcher) read() error {
 	})
 }
 
-func (p *stateWatcher) identify(ctx context.Context, state *device.State) error {
-	state.About = p.dialect.Words("a {sheet} printer that tells its state in " + strings.ToUpper(p.dialect.Name) +
+func (p *stateWatcher) open(ctx context.Context, _ device.Opening, state *device.State) error {
+	state.About = p.dialect.Words("a {sheet} printer that tells its state in " + language.Named(p.dialect.Name).Title +
 		": a {sheet} is sent when it is ready, but not confirmed")
 	if state.Drain.First = uint32(p.d.drain.first); !p.idle.busy || p.lost {
 		state.Drain.Last = state.Drain.First
 	}
 	return p.probe(ctx)
+}
+
+// probe makes sure that the printer answers.
+func (p *stateWatcher) probe(ctx context.Context) error {
+	return p.explain(p.exchange(ctx, p.ask(), p.answered))
 }
 
 func (p *stateWatcher) checkPrintable(ctx context.Context) error {

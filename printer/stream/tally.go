@@ -98,7 +98,7 @@ func (b *blanks) add(j device.Job, number int, body []byte) {
 }
 
 // unitsCounted returns how many units are out at a counted printer.
-func (p *progress) unitsCounted() int {
+func (p *pjlPrinter) unitsCounted() int {
 	s, job := p.s, &p.s.job
 	units, perUnit := s.w.From, s.w.Job.PagesPerUnit()
 	switch {
@@ -122,7 +122,7 @@ func (p *progress) unitsCounted() int {
 }
 
 // pagesSent returns how many pages of the window were sent, at least.
-func (p *progress) pagesSent() int {
+func (p *pjlPrinter) pagesSent() int {
 	return (p.s.begun - p.s.w.From) * max(p.s.w.Job.PagesPerUnit(), 1)
 }
 
@@ -135,7 +135,7 @@ func sheetSides(j device.Job) int {
 }
 
 // sheetsSent returns how many sheets these pages take.
-func (p *progress) sheetsSent() int {
+func (p *pjlPrinter) sheetsSent() int {
 	switch j := p.s.w.Job; {
 	case sheetSides(j) == 1:
 		return p.pagesSent()
@@ -146,7 +146,7 @@ func (p *progress) sheetsSent() int {
 }
 
 // pagesOut returns how many pages of the window are out, including those that the printer was told to skip.
-func (p *progress) pagesOut() int {
+func (p *pjlPrinter) pagesOut() int {
 	pages := p.pagesReported()
 	if p.counterAtRest > p.counterBefore {
 		pages = max(pages, int(min(p.counterAtRest-p.counterBefore, math.MaxInt32/2))+p.s.w.Pages)
@@ -155,22 +155,22 @@ func (p *progress) pagesOut() int {
 }
 
 // atRest reports whether every sheet that the printer has just counted is out.
-func (p *progress) atRest() bool {
-	switch status, job := p.s.d.status, &p.s.job; {
+func (p *pjlPrinter) atRest() bool {
+	switch status, job := p.d.status, &p.s.job; {
 	case p.jammed:
 		return false
 	case status.Stopped(): // an empty tray lets the sheets before it run out
 		return status.Reason() == "media-empty" && time.Since(p.advanced) >= pathTime
 	case status.Busy(): // some say so for minutes after a job
 		return time.Since(p.advanced) >= pathTime
-	case p.s.d.counting.reports && !job.ended(), job.reportsJobs && job.endsDue > 0: // some say "ready" while they print
+	case p.d.counting.reports && !job.ended(), job.reportsJobs && job.endsDue > 0: // some say "ready" while they print
 		return p.idleEnough()
 	}
 	return true
 }
 
 // pagesReported is like pagesOut, but without the counter.
-func (p *progress) pagesReported() int {
+func (p *pjlPrinter) pagesReported() int {
 	job := &p.s.job
 	ended := 0
 	for _, pages := range job.unitPages {
@@ -184,7 +184,7 @@ func (p *progress) pagesReported() int {
 
 // addsUp reports whether a printer that has finished the window has printed all of it. Fewer pages than were sent need
 // an explanation that fits their number exactly.
-func (p *progress) addsUp() bool {
+func (p *pjlPrinter) addsUp() bool {
 	out, sent, job := p.pagesOut(), p.pagesSent(), &p.s.job
 	switch {
 	case p.copyIsShort():
@@ -199,13 +199,13 @@ func (p *progress) addsUp() bool {
 
 // bySheet reports whether the printer seems to count sheets instead of sides: its count is too low for the pages that were sent,
 // but equals their sheets, and it has never been seen to count sides.
-func (p *progress) bySheet() bool {
+func (p *pjlPrinter) bySheet() bool {
 	out := p.pagesOut()
-	return out < p.pagesSent()-p.blanks.trailing && out == p.sheetsSent() && p.s.d.traits&queue.CountsSides == 0
+	return out < p.pagesSent()-p.blanks.trailing && out == p.sheetsSent() && p.d.traits&queue.CountsSides == 0
 }
 
 // copyIsShort reports whether a copy has ended with too few pages and another with more. The sum may hide that.
-func (p *progress) copyIsShort() bool {
+func (p *pjlPrinter) copyIsShort() bool {
 	fewest, most := math.MaxInt, 0
 	for number, pages := range p.s.job.unitPages {
 		if p.blanks.units[number] {
@@ -220,26 +220,26 @@ func (p *progress) copyIsShort() bool {
 }
 
 // carryOver is called when a window is out or canceled. It keeps late reports of its pages from counting for the next one.
-func (p *progress) carryOver() {
-	c, out := &p.s.d.counting, p.pagesOut()
+func (p *pjlPrinter) carryOver() {
+	c, out := &p.d.counting, p.pagesOut()
 	p.s.job.pagesBefore += out
 	c.due, c.dueBy = p.counterBefore+uint64(max(out-p.s.w.Pages, 0)), time.Now().Add(lagTime)
 	c.inexact = c.inexact || out < p.pagesSent() && !p.s.job.canceled
 	if sheets := p.sheetsSent(); sheets < p.pagesSent() && out > sheets {
-		p.s.d.traits |= queue.CountsSides
+		p.d.traits |= queue.CountsSides
 	}
 }
 
 // shortfall returns an error if the printer has finished the window, its counter has had time to catch up, and the pages
 // do not add up. It is device.ErrFormat if the printer has shown no sign of understanding the attempt.
-func (p *progress) shortfall() error {
+func (p *pjlPrinter) shortfall() error {
 	s := p.s
 	switch {
 	case !s.d.counts || !p.idleEnough() || p.idleFor < lagTime || p.addsUp():
 		return nil
 	case p.jammed:
 		return device.Lost(fmt.Sprintf("paper was stuck, and the printer has confirmed %d of the last %d pages", p.pagesOut(), p.pagesSent()))
-	case p.counted && p.counter == p.counterAtStart && !s.job.reportsPages && !s.job.ended() && s.w.From == s.w.Job.Start && s.w.Pages == 0:
+	case p.counted && p.count == p.counterAtStart && !s.job.reportsPages && !s.job.ended() && s.w.From == s.w.Job.Start && s.w.Pages == 0:
 		return fmt.Errorf("%w: %s has received the whole document, is idle (%v) and has printed nothing: it may not support %s",
 			device.ErrFormat, s.d.name, s.d.status, s.w.Job.Format)
 	}

@@ -34,8 +34,7 @@ func (s *sending) awaitWindow(n int) error {
 		}
 		timer.Reset(pause)
 		select {
-		case m := <-s.messages:
-			s.progress.receive(m)
+		case <-s.news:
 		case <-timer.C:
 		case <-s.ctx.Done():
 		}

@@ -35,10 +35,8 @@ func (s *sending) sendUnit(number int, piece device.Piece) error {
 	}
 	s.begun = max(s.begun, number) // also for an empty unit
 	s.ends = append(s.ends, s.written)
-	if s.monitor != nil {
-		if err := s.monitor.afterUnit(s, number); err != nil {
-			return err
-		}
+	if err := s.monitor.afterUnit(s, number); err != nil {
+		return err
 	}
 	return s.check()
 }
@@ -97,7 +95,7 @@ func (s *sending) sendChunks(number int, piece device.Piece) error {
 				return err
 			}
 			if s.w.Job.Units == 1 && size < piece.Size && s.stopping() {
-				return s.stopInside()
+				return s.monitor.stopInside(s)
 			}
 		}
 		if errors.Is(err, io.EOF) {
@@ -122,9 +120,8 @@ func (s *sending) header(number int, head []byte) (header []byte, used int) {
 	before, _ := s.settings(number)
 	if len(before) > 0 {
 		used, s.job.settingsSent = settingsAt(s.w.Job, head), true
-	}
-	if p, ok := s.monitor.(*receiptPrinter); ok && len(before) == 0 {
-		before, used = p.beforeUnit(head)
+	} else {
+		before, used = s.monitor.beforeUnit(head)
 	}
 	rawLines := s.d.o.RawLines || setting.Raw(s.w.Job.Options)
 	return slices.Concat(s.cutTorn(number), s.job.begin(s.w, number, head, rawLines, s.answers), head[:used], s.track(before), s.beginLabel()), used

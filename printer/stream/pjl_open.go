@@ -1,0 +1,126 @@
+package stream
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"printq/internal/device/dialect"
+	"printq/printer/device"
+	"printq/printer/pjl"
+	"printq/queue"
+)
+
+// This file has what a printer that answers PJL is asked before a job.
+
+func (p *pjlPrinter) open(ctx context.Context, _ device.Opening, state *device.State) (err error) {
+	d := p.d
+	var said dialect.Facts
+	if err := p.c.query(ctx, d.answerTimeout(), pjl.Begin().Info("ID").Info("PAGECOUNT").Info("CONFIG"), said.AddPJL); err != nil {
+		return d.unreachable(err)
+	}
+	if d.counts = said.Counts; len(d.speaks) == 0 {
+		d.speaks = languagesOf(said.Languages)
+	} else if err := d.tryLanguage(ctx, p.c, said.Languages); err != nil {
+		return err
+	}
+	state.Learned, state.About = answersPJL, fmt.Sprintf("%.200q answers PJL, but has no page counter", said.Model)
+	if d.counts {
+		state.About = fmt.Sprintf("%.200q answers PJL and counts pages", said.Model)
+		state.Counter, err = d.awaitIdle(ctx, p.c)
+		state.Class, state.Counts, state.Skips = queue.Counted, !d.counting.withheld, d.o.Start
+	}
+	return err
+}
+
+func (p *pjlPrinter) ready(ctx context.Context, ready *device.Readiness) (err error) {
+	d := p.d
+	if ready.Counter, err = d.readCounter(ctx, p.c); err == nil && d.counts && d.status.Busy() {
+		ready.Counter, err = d.awaitIdle(ctx, p.c)
+	}
+	return cmp.Or(err, p.trouble())
+}
+
+func (p *pjlPrinter) checkPrintable(ctx context.Context) (err error) {
+	if !p.d.counts { // else the status came with the counter
+		_, err = p.d.readCounter(ctx, p.c)
+	}
+	return cmp.Or(err, p.trouble())
+}
+
+func (p *pjlPrinter) trouble() error {
+	if s := p.d.status; s.Stopped() {
+		return &device.Trouble{Reason: s.Reason(), Detail: describe(s)}
+	}
+	return nil
+}
+
+// readCounter reads the printer's status, and its page counter if it has one.
+func (d *Device) readCounter(ctx context.Context, c *connection) (counter uint64, err error) {
+	found := false
+	d.status = pjl.Status{}
+	err = c.query(ctx, d.answerTimeout(), d.question(), func(m pjl.Message) {
+		if s, ok := m.Status(); ok {
+			d.updateStatus(s)
+		}
+		if n, ok := m.PageCount(); ok {
+			counter, found = n, true
+		}
+	})
+	switch {
+	case err != nil:
+		return 0, d.unreachable(err)
+	case d.counts && !found:
+		return 0, fmt.Errorf("%w: %s no longer reports its page count", device.ErrUnreachable, d.name)
+	}
+	d.watch.Seen(time.Now())
+	return counter, nil
+}
+
+const (
+	// The counter is final once it has not changed for this long, if the printer reports that it is idle, and if it
+	// reports no state.
+	settleIdle    = 500 * time.Millisecond
+	settleUnknown = 10 * time.Second
+	// awaitIdle gives up after idleLimit, so that the caller learns what it waits for. The first time that a printer
+	// has stopped it gives up after stoppedLimit.
+	idleLimit    = 30 * time.Second
+	stoppedLimit = 5 * time.Second
+)
+
+// awaitIdle waits until the printer has nothing left to print and returns its counter.
+func (d *Device) awaitIdle(ctx context.Context, c *connection) (uint64, error) {
+	begun := time.Now()
+	var last uint64
+	since := begun
+	for first := true; ; first = false {
+		counter, err := d.readCounter(ctx, c)
+		if err != nil {
+			return 0, err
+		}
+		d.counting.withheld = d.counting.withheld || d.status.Reason() == queue.Jammed
+		now := time.Now()
+		if first || counter != last || d.status.Busy() || d.status.Stopped() {
+			last, since = counter, now
+		}
+		if unchanged := now.Sub(since); unchanged >= settleUnknown || unchanged >= settleIdle && d.status.Idle() {
+			d.stopReported = false
+			return counter, nil
+		}
+		if waited := now.Sub(begun); waited > idleLimit || waited > stoppedLimit && d.status.Stopped() && !d.stopReported {
+			return 0, d.notIdle()
+		}
+		if err := sleep(ctx, settleIdle); err != nil {
+			return 0, d.unreachable(err)
+		}
+	}
+}
+
+func (d *Device) notIdle() error {
+	if d.stopReported = d.status.Stopped(); d.stopReported {
+		return &device.Trouble{Reason: d.status.Reason(), Detail: fmt.Sprintf(
+			"%s has stopped (%v) with pages left to print, so its counter is not final: attend to the printer", d.name, d.status)}
+	}
+	return fmt.Errorf("%w: %s is printing (%v): its counter is read when it is idle", device.ErrUsed, d.name, d.status)
+}

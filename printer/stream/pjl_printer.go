@@ -1,0 +1,183 @@
+package stream
+
+import (
+	"fmt"
+	"time"
+
+	"printq/printer/internal/motion"
+	"printq/printer/pjl"
+	"printq/queue"
+)
+
+const (
+	// The printer is asked for its state when nothing has happened for this long: one that does not report pages, and
+	// one that does.
+	pollSilent, pollReporting = time.Second, stallTime
+	// A printer that has read everything and stays idle for idleTime is done with it; for idleTimeNoEnd, if it should
+	// have reported the end of the job and has not.
+	idleTime, idleTimeNoEnd = 3 * time.Second, 30 * time.Second
+)
+
+// A pjlPrinter is the monitor of a printer that answers PJL. It begins anew with each window. tally.go adds up the pages.
+type pjlPrinter struct {
+	*silence
+
+	counted               bool // the printer has reported its counter
+	count, counterAtStart uint64
+	counterBefore         uint64 // what counterAtStart would be without lag
+	counterAtRest         uint64 // the last value that no sheet on its way had raised
+	pagesBeforeJam        int
+
+	echo   string // text of the ECHO that was not answered yet; empty: none
+	polled time.Time
+}
+
+func (p *pjlPrinter) awaitReady(s *sending) error {
+	*p, p.progress = pjlPrinter{silence: p.silence}, &s.progress
+	for {
+		p.receiveAll() // query would drop a cancellation that came between two windows
+		if err := s.query(s.ctx, p.d.answerTimeout(), p.d.question(), p.receive); err != nil {
+			return err
+		}
+		if s.job.canceled {
+			return errCanceled
+		}
+		if !p.d.status.Stopped() {
+			break
+		}
+		if p.reportWaiting(); s.stopping() {
+			return errStopped
+		}
+		if err := sleep(s.ctx, time.Second); err != nil {
+			return err
+		}
+	}
+	p.counterAtStart, p.counterBefore = p.count, p.d.counting.base(p.count)
+	if p.counted && p.counterAtStart < p.counterBefore {
+		p.d.traits |= queue.CountsShort
+	}
+	p.start()
+	return nil
+}
+
+// question returns the commands that ask the printer for its state.
+func (d *Device) question() pjl.Commands {
+	c := pjl.Begin().Info("STATUS")
+	if d.counts {
+		c = c.Info("PAGECOUNT")
+	}
+	return c
+}
+
+func (p *pjlPrinter) receiveAll() { takeAll(p.messages, p.receive) }
+
+func (p *pjlPrinter) receive(m pjl.Message) {
+	if p.silence.receive(m); p.s.job.canceled {
+		return
+	}
+	if status, ok := m.Status(); ok && !p.jammed && status.Reason() == queue.Jammed {
+		p.jammed, p.pagesBeforeJam = true, p.pagesOut()
+	}
+	if n, ok := m.PageCount(); ok {
+		if !p.counted || n != p.count {
+			p.advance()
+		}
+		p.count, p.counted = n, true
+	}
+	if text, ok := m.Echo(); ok && text == p.echo && text != "" {
+		p.echo = ""
+		p.updateIdle()
+		if p.atRest() {
+			p.counterAtRest = p.count
+		}
+		if p.printsUncounted() {
+			motion.Note(p.s.ctx)
+		}
+	}
+}
+
+// poll asks the printer for its state if it has reported nothing for a while. All data has been sent, so the printer is
+// in PJL.
+func (p *pjlPrinter) poll(*sending) error {
+	job, interval := &p.s.job, pollReporting
+	switch {
+	case job.ended() && p.polled.IsZero(): // only the counter is missing
+		interval = 0
+	case job.ended() || !job.reportsPages:
+		interval = pollSilent
+	}
+	if p.echo != "" || p.inactive() < interval || time.Since(p.polled) < interval {
+		return nil
+	}
+	var commands []byte
+	if job.open && p.idleEnough() {
+		// The pages do not add up. Some printers count only at the end of a job, and only there do they report its result.
+		// The next window begins another one.
+		commands = job.eject(true)
+		p.idleSince, p.idleFor = time.Time{}, 0
+	}
+	p.echo, p.polled = newEchoToken(), time.Now()
+	return p.s.writeCommands(append(commands, p.d.question().Echo(p.echo)...))
+}
+
+// updateIdle is called when the printer has answered a poll, so it has read everything that was sent.
+func (p *pjlPrinter) updateIdle() {
+	switch status := p.d.status; {
+	case status.Busy() || status.Stopped():
+		p.idleSince, p.idleFor = time.Time{}, 0
+	case p.idleSince.IsZero():
+		p.idleSince = time.Now()
+	default:
+		p.idleFor = time.Since(p.idleSince)
+	}
+}
+
+// printsUncounted reports whether a printer that has counted nothing is still believed to print. Some count only at the end of a job.
+func (p *pjlPrinter) printsUncounted() bool {
+	return p.d.status.Busy() && p.count == p.counterAtStart && p.pagesReported() == 0 &&
+		int(time.Since(p.advanced)/motion.PageTime) < p.pagesSent()
+}
+
+// idleEnough reports whether the printer has been idle for so long that it will print nothing more.
+func (p *pjlPrinter) idleEnough() bool {
+	if job := &p.s.job; !p.d.status.Idle() || job.reportsJobs && job.endsDue > 0 {
+		return p.idleFor >= idleTimeNoEnd
+	}
+	return p.idleFor >= idleTime
+}
+
+func (p *pjlPrinter) confirms() bool { return p.d.counts }
+
+func (p *pjlPrinter) out(s *sending) int {
+	if p.d.counts {
+		return min(p.unitsCounted(), s.mayHaveArrived()) // a torn page is reported like any other
+	}
+	return p.silence.out(s)
+}
+
+func (p *pjlPrinter) waitingFor() (reason, detail string) {
+	switch d := p.d; {
+	case d.status.Stopped():
+		return d.status.Reason(), describe(d.status)
+	case p.echo != "" && time.Since(p.polled) > stallTime && p.inactive() >= stallTime:
+		return p.stalled(timedOut, fmt.Sprintf("the printer has not answered for at least %v", time.Since(p.polled).Round(time.Second)))
+	case d.warning.Code != 0:
+		return d.warning.Reason(), describe(d.warning)
+	}
+	return "", ""
+}
+
+func describe(status pjl.Status) string { return fmt.Sprintf("the printer reports %v", status) }
+
+// updateStatus records a status. A warning stays until the printer reports that it is idle without one: while it is
+// busy or stopped, the code tells only that.
+func (d *Device) updateStatus(s pjl.Status) {
+	d.status = s
+	switch {
+	case s.Stopped():
+	case s.Reason() != "":
+		d.warning = s
+	case !s.Busy():
+		d.warning = pjl.Status{}
+	}
+}
