@@ -94,13 +94,6 @@ func (t *transition) endUnclear(d *device, m *queuepb.Done) {
 	}
 }
 
-// The languages of label printers.
-const (
-	formatZPL  = "application/vnd.zebra-zpl"
-	formatEPL  = "application/vnd.eltron-epl"
-	formatTSPL = "application/vnd.tsc-tspl"
-)
-
 // countsLabels reports whether the log knows how many labels each unit makes.
 func (j *job) countsLabels() bool { return isLabelFormat(j.Format) && unitOf(&j.Job) == unitLabel }
 

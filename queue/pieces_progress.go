@@ -19,8 +19,6 @@ const (
 	unitFormat  = "format" // of ZPL, with an unknown number of labels
 )
 
-const formatReceipt = "application/vnd.escpos"
-
 // maxIndivisible limits Progress.Indivisible.
 const maxIndivisible = 64
 

@@ -55,7 +55,7 @@ func (j *job) likelyOut(seen *queuepb.Drain, last uint32) uint32 {
 	from, end := j.piecesOut(), j.pieces().in(last)
 	likely := max(from+min(seen.Gone, math.MaxInt32), j.beyond(j.Printed, max(seen.Counted, seen.Part)))
 	switch {
-	case j.Format == formatTSPL && seen.First > 0 && (end-from > 1 || !j.countsLabels()): // its printer only says that it prints
+	case onlyReportsBusy(j.Format) && seen.First > 0 && (end-from > 1 || !j.countsLabels()):
 		return unknownLabels
 	case seen.Orphaned && (!j.countsLabels() || end-from == 1 && j.pieces().after(from).obstacle == obstacleStored): // it may make any number
 		return unknownLabels

@@ -121,10 +121,6 @@ func (m measure) ofPages(pages uint32) paper {
 	return paper{sides, sides}
 }
 
-func isLabelFormat(format string) bool {
-	return format == formatZPL || format == formatEPL || format == formatTSPL
-}
-
 // printsLabels reports whether a device reads a language for labels, and none for office paper.
 func (d *device) printsLabels() bool {
 	isOffice := func(format string) bool {

@@ -1,0 +1,52 @@
+package queue
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"printq/internal/device/language"
+	"printq/internal/device/uri"
+)
+
+func TestLanguagesAgreeWithTheTable(t *testing.T) {
+	ungated := strings.Split("pcl, "+otherLanguages, ", ")
+	for _, name := range ungated {
+		if language.Named(name).Keyword != name {
+			t.Errorf("a message names %s, which is no language", name)
+		}
+	}
+	for _, l := range language.Table {
+		if isLabelFormat(l.Format) != (l.Paper == language.Labels) || (l.Format == formatReceipt) != (l.Paper == language.Receipts) {
+			t.Errorf("%s prints %s, but is not counted so", l.Title, l.Paper)
+		}
+		d := new(device)
+		if d.Formats = append([]string{formatZPL, l.Format}, l.AlsoReads...); d.printsLabels() != l.Roll() {
+			t.Errorf("a device with ZPL and %s prints labels: %t", l.Title, d.printsLabels())
+		}
+		if slices.Contains(ungated, l.Keyword) {
+			continue
+		}
+		for _, name := range append([]string{l.Keyword, l.Title}, l.Typed...) {
+			for _, option := range []string{"speaks=" + name, "speaks=zpl," + name, "status=" + l.Keyword} {
+				if devicesVersion([]string{uri.WithAll("socket://h?site=a", option)}) <= SiteVersion {
+					t.Errorf("older members do not know %s: give it a cluster version in devicesVersion", option)
+				}
+			}
+		}
+	}
+}
+
+func TestAddressesAgreeWithPackageURI(t *testing.T) {
+	for scheme, p := range protocols {
+		if p.port != uri.DefaultPort(scheme) || (p.name == "ipp") != uri.IsIPP(scheme) {
+			t.Errorf("%s is %v, but package uri has port %s", scheme, p, uri.DefaultPort(scheme))
+		}
+	}
+	for _, query := range []string{"", "site=a&site=b", "s%69te=a+b", "site=a&site", "x=%&site=a", "x=1;site=a", "x=#&site=a", "member=1&member=2"} {
+		device := "socket://h?" + query
+		if SiteOf(device) != uri.Get(device, "site") || memberOf(query) != uri.Get(device, "member") {
+			t.Errorf("%s is read in two ways", device)
+		}
+	}
+}
