@@ -30,28 +30,6 @@ var (
 	otherLabels = regexp.MustCompile(`^(?:(?:[~^][A-Z]+\S*\s+)*[~^](?:CREATE|EXECUTE);\w|(?:[\x01\x02]\w+\s*)*\x02L\s*[A-Z\d]\d|\x02?\x1bA\s*\x1b|<STX><ESC>)`)
 )
 
-// A lineLanguage has one command on each line.
-type lineLanguage struct {
-	format  string
-	command *regexp.Regexp // a line that may be a command
-	sure    *regexp.Regexp // a line that is hardly anything else
-}
-
-var lineLanguages = []lineLanguage{
-	{
-		EPL,
-		regexp.MustCompile(`^(?:;|EPL2$|[A-Za-z^?@]{1,3}(?:$|[\d,+"-]\S*$)|[VC]\d+,\d)`),
-		regexp.MustCompile(`^(?:[AB] ?\d+, ?\d+, ?[0-7], ?\w+, ?\d+, ?\d+,.*["VCT]|b\d+,\d+,[ADMPQ],|(?:GW|L[OEWS]|X)\d+,\d+,\d+,\d|GG\d+,\d+,"|(?:F[KRS]|G[KM])"[^"]+"\d*$)`),
-	},
-	{
-		TSPL,
-		regexp.MustCompile(`(?i)^(?:(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|(?:BACK|LIMIT)?FEED|SOUND|PRINT) +[\d.-]|` +
-			`(?:SET|CODEPAGE|REM|KILL) |(?:CLS|HOME|CUT|FORMFEED)$|\x1b!|;)`),
-		regexp.MustCompile(`(?i)^(?:(?:TEXT|BARCODE|PUTBMP|PUTPCX) +[\d.]+ *, *[\d.]+ *, *"|QRCODE +\d+ *, *\d+ *, *[LMQH] *,|` +
-			`(?:BITMAP|BLOCK|DMATRIX|PDF417) +(?:\d+ *, *){4}|DOWNLOAD +(?:[FE] *, *)?"[^"]+\.\w+"|(?:GAP|BLINE) +[\d.]+ *(?:mm|dot)? *, *[\d.]+ *(?:mm|dot)?$)`),
-	},
-}
-
 // xpmlTags surround the commands of Seagull's drivers, in every language.
 var xpmlTags = regexp.MustCompile(`<xpml>.*?</xpml>`)
 
@@ -74,9 +52,9 @@ func (d detector) labelLanguage(head []byte) string {
 	if indexAny(head[:min(len(head), 1)], "~^\x01\x02\x1b<") == 0 && otherLabels.Match(head) {
 		return OctetStream
 	}
-	for _, l := range lineLanguages {
-		if l.matches(head, d.speaks(l.format)) {
-			return l.format
+	for _, format := range labelLanguages {
+		if l := lineSyntaxes[format]; l != nil && l.matches(head, d.speaks(format)) {
+			return format
 		}
 	}
 	if !mayBeZPL || !d.speaks(ZPL) {
@@ -126,7 +104,7 @@ func indexAny(b []byte, few string) int {
 
 // matches reports whether head has only commands up to one that is unmistakable. If the device speaks the language, every
 // second one may be unknown, and it is enough that a label is cleared and then printed.
-func (l lineLanguage) matches(head []byte, spoken bool) bool {
+func (l *lineSyntax) matches(head []byte, spoken bool) bool {
 	if !spoken && indexAny(head, `,"`) < 0 { // each unmistakable command has one of them
 		return false
 	}

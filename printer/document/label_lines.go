@@ -11,7 +11,9 @@ import (
 
 // A lineSyntax describes a label language with one command on each line. The patterns match from the beginning of a line.
 type lineSyntax struct {
-	ends string // the characters that end a line
+	command *regexp.Regexp // a line that may be a command
+	sure    *regexp.Regexp // a line that is hardly anything else
+	ends    string         // the characters that end a line
 	// data is a command up to its binary data, whose size is the product of the groups.
 	data *regexp.Regexp
 	// print is a print command. Its groups are its numbers together, the sets, and the copies of each.
@@ -29,8 +31,10 @@ type lineSyntax struct {
 
 // From Zebra's EPL2 Programmer's Manual. Counters exist only in forms.
 var eplLines = &lineSyntax{
-	ends:  "\n",
-	store: regexp.MustCompile(`^FS *"`), endStore: "FE",
+	command: regexp.MustCompile(`^(?:;|EPL2$|[A-Za-z^?@]{1,3}(?:$|[\d,+"-]\S*$)|[VC]\d+,\d)`),
+	sure:    regexp.MustCompile(`^(?:[AB] ?\d+, ?\d+, ?[0-7], ?\w+, ?\d+, ?\d+,.*["VCT]|b\d+,\d+,[ADMPQ],|(?:GW|L[OEWS]|X)\d+,\d+,\d+,\d|GG\d+,\d+,"|(?:F[KRS]|G[KM])"[^"]+"\d*$)`),
+	ends:    "\n",
+	store:   regexp.MustCompile(`^FS *"`), endStore: "FE",
 	data:   regexp.MustCompile(`^(?:GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})[^\d\r]|GW ?\d+, ?\d+, ?(\d{1,9}), ?(\d{1,9})\r\n|GM"[^"]*",?(\d{1,9})\r?\n)$`),
 	print:  regexp.MustCompile(`^P *((\d{1,9})(?: *, *(\d{1,9}))?)\s*$`),
 	clear:  regexp.MustCompile(`^N\s*$`),
@@ -42,6 +46,10 @@ var eplLines = &lineSyntax{
 
 // From TSC's TSPL/TSPL2 Programming Manual. A counter is named @0 to @55.
 var tsplLines = &lineSyntax{
+	command: regexp.MustCompile(`(?i)^(?:(?:SIZE|GAP|BLINE|OFFSET|SPEED|DENSITY|DIRECTION|REFERENCE|SHIFT|COUNTRY|(?:BACK|LIMIT)?FEED|SOUND|PRINT) +[\d.-]|` +
+		`(?:SET|CODEPAGE|REM|KILL) |(?:CLS|HOME|CUT|FORMFEED)$|\x1b!|;)`),
+	sure: regexp.MustCompile(`(?i)^(?:(?:TEXT|BARCODE|PUTBMP|PUTPCX) +[\d.]+ *, *[\d.]+ *, *"|QRCODE +\d+ *, *\d+ *, *[LMQH] *,|` +
+		`(?:BITMAP|BLOCK|DMATRIX|PDF417) +(?:\d+ *, *){4}|DOWNLOAD +(?:[FE] *, *)?"[^"]+\.\w+"|(?:GAP|BLINE) +[\d.]+ *(?:mm|dot)? *, *[\d.]+ *(?:mm|dot)?$)`),
 	ends:  "\r\n",
 	store: regexp.MustCompile(`(?i)^DOWNLOAD +(?:\w *, *)?"[^"]*\.BAS"\s*$`), endStore: "EOP",
 	data:  regexp.MustCompile(`(?i)^(?:BITMAP +\d+ *, *\d+ *, *(\d{1,9}) *, *(\d{1,9}) *, *[0-2] *,|DOWNLOAD +(?:\w *, *)?"[^"]*" *, *(\d{1,9}) *,)$`),
