@@ -100,6 +100,20 @@ func TestConsoleAddsByAddress(t *testing.T) {
 	added("spare")
 	b.reads("Not checked")
 
+	// The form of a device has the same kinds: a ZPL clone must get no query there, either.
+	clone := socketOf(t, emulator.NewJetDirect(emulator.Options{}), "")
+	b.choose("Change: Prints on")
+	b.sees("dialog[open] [name=kind]")
+	if offered := evaluate[string](b, `document.querySelector("dialog[open] [name=kind]").textContent`); !strings.Contains(offered, "Other label printer, with ZPL") {
+		t.Fatalf("no kind fits a ZPL clone: %s", offered)
+	}
+	b.pick("Kind", "Other label printer, with ZPL")
+	b.fill("Address", strings.TrimPrefix(clone, "socket://"))
+	harness.Until(ctx, t, "the device is changed", func() bool { return strings.HasPrefix(added("spare"), clone+"?") })
+	if got := added("spare"); got != clone+"?speaks=zpl&poll=off" {
+		t.Errorf("the ZPL clone is %s", got)
+	}
+
 	for name, want := range map[string]string{"payslips": "Only sent", "kitchen": "Confirmed by the printer"} {
 		id := h.submitAs(ctx, name, "Letter", "Ana", []byte("Hello\n"))
 		harness.Until(ctx, t, "the job is printed", func() bool { return h.job(ctx, id).State == "completed" })

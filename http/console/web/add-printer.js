@@ -6,6 +6,7 @@ import { atSite, isURI } from "./devices.js";
 import { confirmed } from "./dialog.js";
 import { html } from "./html.js";
 import { paperName } from "./job-words.js";
+import { languages, socketKinds } from "./printer-languages.js";
 import { promiseOf } from "./promises.js";
 import { call, Problem, post, put } from "./server.js";
 import { SiteField } from "./site-field.js";
@@ -29,18 +30,8 @@ import { sentence } from "./words.js";
  * @property {{what: string, result: string}[]} [tried]
  */
 
-/** What a person can say about a printer, and the query of its socket: URI. */
-const kinds = [
-  ["Office printer (PCL)", "speaks=pcl&pjl=off"],
-  ["Zebra label printer (ZPL)", "status=zpl"],
-  ["Other label printer, with TSPL", "speaks=tspl"],
-  ["Other label printer, with ZPL", "speaks=zpl&poll=off"],
-  ["Older label printer (EPL)", "speaks=epl"],
-  ["Receipt printer (ESC/POS)", "speaks=escpos"],
-];
-
 /** @type {Record<string, string>} */
-const languages = { pclxl: "PCL 6", ps: "PostScript", escpos: "ESC/POS", pwg: "PWG Raster", urf: "AirPrint" };
+const titles = { ...Object.fromEntries(languages.map((l) => [l.keyword, l.title])), pwg: "PWG Raster", urf: "AirPrint" };
 
 /** @type {Record<string, string>} */
 const ways = { ipp: "IPP", ipps: "IPP, encrypted", socket: "Raw TCP", lpd: "LPD" };
@@ -96,7 +87,7 @@ function Found({ found }) {
   const option = (c) => html`<option value=${c.device} selected=${c === chosen}>${ways[c.device.split(":")[0]] ?? "Other"}: ${c.device}</option>`;
   const facts = [
     ["Model", found.model || "Not known"],
-    ["Language", found.languages?.map((language) => languages[language] ?? language.toUpperCase()).join(", ")],
+    ["Language", found.languages?.map((language) => titles[language] ?? language.toUpperCase()).join(", ")],
     ["Resolution", found.dpi && `${found.dpi} dpi`],
     ["Paper", found.media && paperName(found.media)],
     ["Promise", chosen && (promiseOf(chosen.promise) ?? chosen.note)],
@@ -114,7 +105,7 @@ function Found({ found }) {
 function Unknown({ found, address }) {
   const host = /^[^[]*:.*:/.test(address) ? `[${address}]` : address;
   const socket = found.candidates?.[0]?.device.split("?")[0] ?? `socket://${host}`;
-  const choices = kinds.map(([text, query]) => [text, `${socket}?${query}`]);
+  const choices = socketKinds.map(({ title, query }) => [title, `${socket}?${query}`]);
   if (!found.ask) choices.unshift(["Office printer (IPP, AirPrint)", `ipp://${host}/ipp/print`]);
   const [device, setDevice] = useState("");
   return html`${!found.ask && found.tried && html`<${Facts} facts=${found.tried.map(({ what, result }) => [what, result])}/>`}
@@ -122,7 +113,7 @@ function Unknown({ found, address }) {
       <option value="">Choose one</option>${choices.map(([text, uri]) => html`<option value=${uri}>${text}</option>`)}</select>
       <small>Its manual or its configuration page says so. With the wrong one, it prints pages of nonsense.</small></label>
     ${
-      /=(zpl|tspl|epl)\b/.test(device) &&
+      socketKinds.some(({ query, paper }) => paper === "labels" && device === `${socket}?${query}`) &&
       html`<label class="field"><span>Size of a label</span><input name="paper" spellcheck="false" autocapitalize="off" placeholder="100x50mm"/>
         <small>Width and height, in mm or in. Without it, each page keeps its own size.</small></label>`
     }`;

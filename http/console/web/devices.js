@@ -1,16 +1,14 @@
 // Devices: what a printer is connected to, as people say it and as the servers want it.
 
 import { html } from "./html.js";
+import { socketKinds } from "./printer-languages.js";
 import { isolate, plain } from "./text.js";
 
 /** The kinds of devices: what people call them, and what is around the address in the device's URI. */
 const kinds = [
   ["Office printer (IPP, AirPrint)", "ipp://", "/ipp/print"],
   ["Network printer, port 9100", "socket://", ""],
-  ["Label printer that knows ZPL", "socket://", "?status=zpl"],
-  ["Label printer that knows EPL", "socket://", "?speaks=epl"],
-  ["Label printer that knows TSPL", "socket://", "?speaks=tspl"],
-  ["Receipt printer (ESC/POS)", "socket://", "?speaks=escpos"],
+  ...socketKinds.map(({ title, query }) => [title, "socket://", `?${query}`]),
   ["Print server (LPD), queue lp", "lpd://", "/lp"],
   ["Print head beside the printer", "head://", ""],
   ["Something else, by its URI", "", ""],

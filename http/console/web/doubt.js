@@ -9,6 +9,7 @@ import { useDoubts, useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { aboutUnits } from "./job-words.js";
 import { t } from "./messages.js";
+import { languages } from "./printer-languages.js";
 import { pagesOf } from "./progress.js";
 import { senderOf } from "./sender.js";
 import { mayAnswer, me, post } from "./server.js";
@@ -84,8 +85,8 @@ function yesOrNo(job, unit) {
 
 /** What to check, where a glance at the top of the pile would mislead. */
 function adviceOn(job) {
-  const kind = unitOf(job), n = pagesOf(job), labels = /zpl|epl|tspl/.test(job.format);
-  const size = n > 1 && !/escpos/.test(job.format) && t("doubt.size", { kind: labels && "label", n });
+  const kind = unitOf(job), n = pagesOf(job), paper = languages.find((l) => l.format === job.format)?.paper;
+  const size = n > 1 && paper !== "receipts" && t("doubt.size", { kind: paper === "labels" && "label", n });
   if (kind === "batch" || kind === "document") return [t("doubt.check", { kind }), size].filter(Boolean).join(" ");
   if (job.per_sheet > 1 && job.options?.sides?.startsWith("two")) return t("doubt.check", { kind: "sides" });
   return !isCounted(job) && total(job) > 1 && (kind === "label" || job.copies > 1) ? t("doubt.check", { kind: "alike" }) : "";

@@ -5,23 +5,13 @@ import { attempt, confirmed } from "./dialog.js";
 import { getAllJobs } from "./fetched.js";
 import { html } from "./html.js";
 import { continues } from "./job-words.js";
+import { languages } from "./printer-languages.js";
 import { saveSettings } from "./save.js";
 import { get, may, owns, post } from "./server.js";
 import { titleOf } from "./watch.js";
 
 /** The reason of jobs that are held for it. */
 export const unknownLanguage = "language-unknown";
-
-const languages = {
-  pcl: "PCL: most office printers",
-  pclxl: "PCL 6 (PCL XL)",
-  ps: "PostScript",
-  pdf: "PDF",
-  zpl: "ZPL: Zebra label printers",
-  epl: "EPL: older Zebra and Eltron label printers",
-  tspl: "TSPL: TSC label printers",
-  escpos: "ESC/POS: receipt printers",
-};
 
 /** @typedef {{status: {uri: string, class?: string, formats?: string[]}[]}} Printer */
 
@@ -49,7 +39,7 @@ export async function askLanguage(name) {
   const uris = withoutLanguage(printer);
   /** @param {string} uri */
   const field = (uri) => html`<label class="field"><span>${uris.length > 1 ? placeOf(uri) : "Language"}</span><select name=${uri} required>
-    <option value="">Choose one</option>${Object.entries(languages).map(([value, text]) => html`<option value=${value}>${text}</option>`)}</select></label>`;
+    <option value="">Choose one</option>${languages.map((l) => html`<option value=${l.keyword}>${l.title}${l.hint && `: ${l.hint}`}</option>`)}</select></label>`;
   /** @param {FormData} form */
   const work = async (form) => {
     /** @param {string} uri */

@@ -1,0 +1,34 @@
+package console
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"printq/internal/device/language"
+)
+
+var rewrite = flag.Bool("rewrite", false, "rewrite web/printer-languages.js")
+
+func TestPrinterLanguagesAreGenerated(t *testing.T) {
+	const file = "web/printer-languages.js"
+	want := "// Code generated from internal/device/language by go test ./http/console -rewrite. DO NOT EDIT.\n\nexport const languages = [\n"
+	for _, l := range language.Table {
+		want += fmt.Sprintf("  { keyword: %q, title: %q, hint: %q, format: %q, paper: %q },\n", l.Keyword, l.Title, l.Hint, l.Format, l.Paper)
+	}
+	want += "];\n\n/** What a person can say about a printer, and the query of its socket: URI. */\nexport const socketKinds = [\n"
+	for _, k := range language.Kinds {
+		want += fmt.Sprintf("  { title: %q, query: %q, paper: %q },\n", k.Title, strings.Join(k.Options("socket"), "&"), language.Named(k.Language).Paper)
+	}
+	want += "];\n"
+	if *rewrite {
+		if err := os.WriteFile(file, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got, err := os.ReadFile(file); string(got) != want {
+		t.Errorf("%s is out of date (%v): run go test ./http/console -rewrite", file, err)
+	}
+}

@@ -1,0 +1,22 @@
+// Code generated from internal/device/language by go test ./http/console -rewrite. DO NOT EDIT.
+
+export const languages = [
+  { keyword: "pcl", title: "PCL", hint: "most office printers", format: "application/vnd.hp-pcl", paper: "sheets" },
+  { keyword: "pclxl", title: "PCL XL", hint: "also called PCL 6", format: "application/vnd.hp-pclxl", paper: "sheets" },
+  { keyword: "ps", title: "PostScript", hint: "", format: "application/postscript", paper: "sheets" },
+  { keyword: "pdf", title: "PDF", hint: "", format: "application/pdf", paper: "sheets" },
+  { keyword: "zpl", title: "ZPL", hint: "Zebra label printers", format: "application/vnd.zebra-zpl", paper: "labels" },
+  { keyword: "epl", title: "EPL", hint: "older Zebra and Eltron label printers", format: "application/vnd.eltron-epl", paper: "labels" },
+  { keyword: "tspl", title: "TSPL", hint: "TSC label printers", format: "application/vnd.tsc-tspl", paper: "labels" },
+  { keyword: "escpos", title: "ESC/POS", hint: "receipt printers", format: "application/vnd.escpos", paper: "receipts" },
+];
+
+/** What a person can say about a printer, and the query of its socket: URI. */
+export const socketKinds = [
+  { title: "Office printer (PCL)", query: "speaks=pcl&pjl=off", paper: "sheets" },
+  { title: "Zebra label printer (ZPL)", query: "status=zpl", paper: "labels" },
+  { title: "Other label printer, with TSPL", query: "speaks=tspl", paper: "labels" },
+  { title: "Other label printer, with ZPL", query: "speaks=zpl&poll=off", paper: "labels" },
+  { title: "Older label printer (EPL)", query: "speaks=epl", paper: "labels" },
+  { title: "Receipt printer (ESC/POS)", query: "speaks=escpos", paper: "receipts" },
+];
