@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/internal/device/dialect"
 	"printq/internal/site/tunnel"
 	"printq/printer/device"
 	"printq/printer/head"
@@ -121,6 +122,15 @@ func (w *worker) runFenced(ctx context.Context, op *Operation, unit device.Unit,
 	}
 }
 
+// shortDocument returns device.Job.Short, or nil. Send reports a document that cannot be read.
+func (w *worker) shortDocument(ctx context.Context, d *Driver, op *Operation) []byte {
+	piece, err := w.document.piece(ctx, d, op, 1)
+	if err != nil {
+		return nil
+	}
+	return dialect.ReadShort(piece.Body, piece.Size)
+}
+
 func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job device.Job, r *Result) {
 	stream, ok := w.device.(device.Stream)
 	if !ok {
@@ -133,6 +143,9 @@ func (w *worker) runStream(ctx context.Context, d *Driver, op *Operation, job de
 			if _, r.Err = w.document.piece(ctx, d, op, op.From+1); r.Err != nil {
 				return
 			}
+		}
+		if job.Bytes <= dialect.MaxRealTime && job.Total() == 1 && !op.makesUnits() {
+			job.Short = w.shortDocument(ctx, d, op)
 		}
 		r.Ready, r.Err = stream.Ready(ctx, job)
 		if r.Err == nil && r.Ready.Labels {

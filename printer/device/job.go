@@ -37,6 +37,8 @@ type Job struct {
 	// Start is the number of units before the attempt's first one, over all copies.
 	Start int
 	Bytes int64
+	// Short is the document, if it has only a few bytes and is sent as it is. Ready may let it pass a printer that has stopped.
+	Short []byte
 	// Edition is the job's queue.Edition. A print head does not know it.
 	Edition uint32
 }

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/internal/device/dialect"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/internal/setting"
@@ -160,6 +161,7 @@ func (s *Server) send(ctx context.Context, t *task, after device.Mark, spooled *
 	defer s.printing.Unlock()
 	u := t.unit
 	job, to := u.job(), (u.Copy-1)*u.PerCopy+u.Page
+	job.Short = dialect.ReadShort(io.NewSectionReader(spooled, 0, u.Size), u.Size)
 	begun, err := s.prepare(ctx, u, job, to)
 	if err != nil {
 		return err

@@ -98,8 +98,9 @@ type Device struct {
 	warned       bool       // the reason that the caller was given last is a warning
 	stopReported bool       // the caller knows that the printer stopped before it was idle
 
-	showsOneLabel bool // ~HS has shown a single label while it printed
-	omitsCurrent  bool // ~HS does not count the format that is printing among the buffered ones
+	presented     time.Time // since when a label waits to be taken; zero: none does
+	showsOneLabel bool      // ~HS has shown a single label while it printed
+	omitsCurrent  bool      // ~HS does not count the format that is printing among the buffered ones
 }
 
 var _ device.Stream = (*Device)(nil)
@@ -122,6 +123,7 @@ const (
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
 	_ = d.Release() // it never fails
 	d.answers, d.traits = o.Learned == answersPJL, o.Traits
+	d.counting.left = rest{}
 	if d.term != o.Token.Term {
 		d.term, d.cut, d.drain = o.Token.Term, false, drain{}
 	}
@@ -154,7 +156,7 @@ func (d *Device) Traits() queue.Traits { return d.traits }
 
 // identify finds out what the printer can tell, and reads its counter if it has one.
 func (d *Device) identify(ctx context.Context, c *connection, o device.Opening) (device.State, error) {
-	state := device.State{Class: queue.Blind, Mark: device.Mark{Closed: true}, Reports: c.asked && !c.answers}
+	state := device.State{Class: queue.Blind, Mark: device.Mark{Closed: true}, Reports: c.asked}
 	d.counts, d.speaks = false, d.o.Speaks
 	if err := d.awaitBatch(ctx, c, o.Discard); err != nil {
 		return state, err
@@ -194,13 +196,21 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 	}
 	c.job = pjlJob{attempt: j.Attempt, framed: d.printer().PJL}
 	d.conn, d.counting.withheld, d.drain = c, false, drain{}
-	ready := device.Readiness{Counts: d.counts, Single: !d.counts && c.job.single(j)}
-	if err := c.monitor.ready(ctx, &ready); err != nil {
-		d.abort()
-		return device.Readiness{}, err
+	for {
+		ready := device.Readiness{Counts: d.counts, Single: !d.counts && c.job.single(j)}
+		err := c.monitor.ready(ctx, &ready)
+		switch stop, stopped := errors.AsType[*device.Trouble](err); {
+		case err == nil:
+			c.tracker, d.presented = d.newTracker(j.Format), time.Time{} // last: a restart changes the traits
+			return ready, nil
+		case stopped && d.isRealTime(j):
+			c.monitor = bypass{basics{d, c}, c.monitor}
+			return device.Readiness{}, nil
+		case !stopped || !d.peeling(stop.Reason) || sleep(ctx, settleInterval) != nil:
+			d.abort()
+			return device.Readiness{}, err
+		}
 	}
-	c.tracker = d.newTracker(j.Format) // last: a restart changes the traits
-	return ready, nil
 }
 
 // Release implements device.Device.

@@ -81,6 +81,7 @@ func TestTornReceiptIsCutOffOnce(t *testing.T) {
 type lateConn struct {
 	pipeConn
 	question string
+	delay    time.Duration
 	asked    chan struct{}
 }
 
@@ -96,19 +97,21 @@ func (c *lateConn) Read(p []byte) (int, error) {
 	n, err := c.pipeConn.Read(p)
 	if len(c.asked) > 0 {
 		<-c.asked
-		time.Sleep(4 * time.Second)
+		time.Sleep(c.delay)
 	}
 	return n, err
 }
 
 func TestSlowPrinterMakesNoBlankSlip(t *testing.T) {
-	for _, question := range []string{escpos.AskStatus, escpos.AskInOrder} {
+	for delay, question := range map[time.Duration]string{
+		3300 * time.Millisecond: escpos.AskStatus, 5 * time.Second: escpos.AskStatus, 4 * time.Second: escpos.AskInOrder, 10 * time.Second: escpos.AskInOrder,
+	} {
 		p := new(fakeReceiptPrinter)
 		withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
 			d.dial = func(context.Context) (Conn, error) {
 				here, there := net.Pipe()
 				p.serve(there)
-				return &lateConn{pipeConn{here}, question, make(chan struct{}, 1)}, nil
+				return &lateConn{pipeConn{here}, question, delay, make(chan struct{}, 1)}, nil
 			}
 			w, _ := receipts(t, d, 1, receipt)
 			wantOut(t, d, w)

@@ -185,7 +185,7 @@ func (l *labelPrinter) waitingFor() (reason, detail string) {
 	switch silent := time.Since(l.silentSince); {
 	case !l.silentSince.IsZero() && silent > stallTime && !explained:
 		return timedOut, fmt.Sprintf("the printer has not answered for at least %v: %s", silent.Round(time.Second), silenceCauses)
-	case l.status.Stopped():
+	case l.status.Reason() != "":
 		return l.status.Reason(), fmt.Sprintf("the printer reports: %v", l.status)
 	}
 	return "", ""
@@ -197,6 +197,9 @@ func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
 	status, err := l.query(ctx, zpl.HostStatus, d.o.Probe)
 	if errors.Is(err, errNoAnswer) {
 		status, err = l.query(ctx, zpl.ErrorStatus, min(d.o.Probe, errorsInterval))
+		if status.ErrorsOnly && !status.Stopped() { // it may have been refilled between the two
+			status, err = l.query(ctx, zpl.HostStatus, min(d.o.Probe, errorsInterval))
+		}
 	}
 	switch {
 	case status.ErrorsOnly && status.Stopped():

@@ -81,8 +81,8 @@ func hostStatusText(s zpl.Status) string {
 		}
 		return 0
 	}
-	return fmt.Sprintf("\x02030,%d,%d,1245,%03d,0,0,%d,000,0,0,0\x03\r\n\x02000,0,%d,%d,1,2,4,0,%08d,1,000\x03\r\n\x021234,0\x03\r\n",
-		n(s.NoLabels), n(s.Paused), s.Formats, n(s.Partial), n(s.HeadOpen), n(s.NoRibbon), s.Labels)
+	return fmt.Sprintf("\x02030,%d,%d,1245,%03d,0,0,%d,000,0,%d,0\x03\r\n\x02000,0,%d,%d,1,2,4,%d,%08d,1,000\x03\r\n\x021234,0\x03\r\n",
+		n(s.NoLabels), n(s.Paused), s.Formats, n(s.Partial), n(s.TooCold), n(s.HeadOpen), n(s.NoRibbon), n(s.Waiting), s.Labels)
 }
 
 // count returns how many labels were received, and how many times the printer was asked since then.

@@ -7,8 +7,11 @@ import (
 	"net"
 	"testing"
 	"testing/synctest"
+	"time"
 
+	"printq/integration/emulator"
 	"printq/printer/device"
+	"printq/queue"
 )
 
 // A printer that does not know PJL prints the question. So it gets it once, and not at every change of the leader.
@@ -54,6 +57,25 @@ func TestAnsweringPrinterStaysCounted(t *testing.T) {
 		}
 		if s, err := New("socket://printer", busy, Options{}).Open(t.Context(), device.Opening{Learned: state.Learned}); !errors.Is(err, device.ErrUsed) {
 			t.Errorf("%+v, %v", s, err)
+		}
+	})
+}
+
+// Detection proposes these options for a printer that lists PJL and has not answered.
+func TestSleepingPrinterIsCounted(t *testing.T) {
+	withEmulator(t, emulator.Options{}, "pjl=auto&probe=30s", func(x *labelRig) {
+		x.Hang(true)
+		time.AfterFunc(25*time.Second, func() { x.Hang(false) })
+		if s, err := x.d.Open(x.t.Context(), device.Opening{}); err != nil || s.Class != queue.Counted {
+			x.t.Errorf("%+v, %v", s, err)
+		}
+	})
+}
+
+func TestPrinterWithoutACounterIsWatched(t *testing.T) {
+	withEmulator(t, emulator.LaserJet4, "pjl=on", func(x *labelRig) {
+		if s, err := x.d.Open(x.t.Context(), device.Opening{}); err != nil || s.Feedback() != queue.ReportsState {
+			x.t.Errorf("%+v, %v", s, err)
 		}
 	})
 }

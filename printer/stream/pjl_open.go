@@ -104,7 +104,8 @@ func (d *Device) awaitIdle(ctx context.Context, c *connection) (uint64, error) {
 		if first || counter != last || d.status.Busy() || d.status.Stopped() {
 			last, since = counter, now
 		}
-		if unchanged := now.Sub(since); unchanged >= settleUnknown || unchanged >= settleIdle && d.status.Idle() {
+		if unchanged := now.Sub(since); unchanged >= settleUnknown || unchanged >= settleIdle && d.status.Idle() ||
+			d.counting.onlySeemsBusy(d.status, counter, now.Sub(begun)) {
 			d.stopReported = false
 			return counter, nil
 		}

@@ -16,7 +16,12 @@ const (
 	// A printer that has read everything and stays idle for idleTime is done with it; for idleTimeNoEnd, if it should
 	// have reported the end of the job and has not.
 	idleTime, idleTimeNoEnd = 3 * time.Second, 30 * time.Second
+	// busyTime is how long a printer may say that it prints without a page to show for it.
+	busyTime = time.Minute
 )
+
+// noPages is the detail after that. Unlike other warnings, it ends with its window.
+const noPages = "the printer says that it is printing, but has reported no page for over a minute"
 
 // A pjlPrinter is the monitor of a printer that answers PJL. It begins anew with each window. tally.go adds up the pages.
 type pjlPrinter struct {
@@ -56,6 +61,7 @@ func (p *pjlPrinter) awaitReady(s *sending) error {
 	if p.counted && p.counterAtStart < p.counterBefore {
 		p.d.traits |= queue.CountsShort
 	}
+	p.d.counting.left = rest{}
 	p.start()
 	return nil
 }
@@ -110,7 +116,7 @@ func (p *pjlPrinter) poll(*sending) error {
 		return nil
 	}
 	var commands []byte
-	if job.open && p.idleEnough() {
+	if job.open && (p.idleEnough() || p.busyWithoutPages() && !job.reportsPages) {
 		// The pages do not add up. Some printers count only at the end of a job, and only there do they report its result.
 		// The next window begins another one.
 		commands = job.eject(true)
@@ -138,6 +144,10 @@ func (p *pjlPrinter) printsUncounted() bool {
 		int(time.Since(p.advanced)/motion.PageTime) < p.pagesSent()
 }
 
+func (p *pjlPrinter) busyWithoutPages() bool {
+	return p.d.status.Busy() && !p.d.status.Stopped() && !p.polled.IsZero() && time.Since(p.advanced) >= busyTime
+}
+
 // idleEnough reports whether the printer has been idle for so long that it will print nothing more.
 func (p *pjlPrinter) idleEnough() bool {
 	if job := &p.s.job; !p.d.status.Idle() || job.reportsJobs && job.endsDue > 0 {
@@ -161,6 +171,8 @@ func (p *pjlPrinter) waitingFor() (reason, detail string) {
 		return d.status.Reason(), describe(d.status)
 	case p.echo != "" && time.Since(p.polled) > stallTime && p.inactive() >= stallTime:
 		return p.stalled(timedOut, fmt.Sprintf("the printer has not answered for at least %v", time.Since(p.polled).Round(time.Second)))
+	case p.busyWithoutPages():
+		return "other-warning", noPages
 	case d.warning.Code != 0:
 		return d.warning.Reason(), describe(d.warning)
 	}

@@ -70,10 +70,13 @@ func (d *Device) askHostStatus(conn net.Conn, c *queue.Condition) error {
 	status, err := ask(zpl.HostStatus, d.o.Probe)
 	if isTimeout(err) {
 		status, err = ask(zpl.ErrorStatus, min(d.o.Probe, errorsInterval))
+		if status.ErrorsOnly && !status.Stopped() { // as in labelPrinter.probe
+			status, err = ask(zpl.HostStatus, min(d.o.Probe, errorsInterval))
+		}
 	}
 	status.Waiting = false // a label that waits to be taken is normal
 	switch {
-	case status.Stopped():
+	case status.Reason() != "":
 		c.Source, c.Reasons, c.Detail = device.ByZPL, []string{status.Reason()}, fmt.Sprintf("the printer reports: %v", status)
 	case err == nil && !status.ErrorsOnly:
 		c.Source = device.ByZPL

@@ -16,13 +16,16 @@ func (p *progress) reportWaiting() {
 	if reason == timedOut && p.s.losesPackets() {
 		detail = packetsLost
 	}
+	if p.s.d.peeling(reason) && !p.s.stopping() { // a hold needs the reason, to wait for the label
+		reason, detail = "", ""
+	}
 	warningIsOver := reason == "" && p.s.d.warned // it may be from an earlier window
 	unchanged := reason == p.reason && (detail == p.detail || reason == timedOut)
 	if unchanged && !warningIsOver || p.s.w.Waits == nil {
 		return
 	}
 	p.reason, p.detail = reason, detail
-	p.s.d.warned = reason != "" && !queue.Blocking(reason)
+	p.s.d.warned = reason != "" && !queue.Blocking(reason) && detail != noPages
 	p.s.w.Waits(reason, detail)
 }
 

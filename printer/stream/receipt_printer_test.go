@@ -490,3 +490,21 @@ func TestHoldWaitsForTheRefill(t *testing.T) {
 		})
 	}
 }
+
+func TestDrawerOpensWithoutPaper(t *testing.T) {
+	const pulse = "\x10\x14\x01\x00\x05"
+	p := &fakeReceiptPrinter{status: escpos.Status{NoPaper: true}}
+	withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
+		job := receiptJob(1)
+		for _, data := range []string{"", pulse + "\n", "tea" + pulse, pulse} {
+			job.Short = []byte(data)
+			if _, err := d.Ready(t.Context(), job); (err == nil) != (data == pulse) {
+				t.Fatalf("%q: %v", data, err)
+			}
+		}
+		sent, err := d.Send(t.Context(), window(job, 0, 1, func(int) (device.Piece, error) { return piece(pulse), nil }))
+		if synctest.Wait(); err != nil || sent.Out != 1 || !sent.NoPaper || !strings.HasSuffix(p.got, escpos.AskStatus+pulse) {
+			t.Errorf("%+v, %v, sent %q", sent, err, p.got)
+		}
+	})
+}

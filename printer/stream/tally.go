@@ -37,6 +37,9 @@ type counting struct {
 	due   uint64
 	dueBy time.Time
 
+	left      rest // by the last window
+	staysBusy bool // the printer was seen to say "printing" long after its last page
+
 	// withheld means that the last window lost pages, or broke off after a jam or while the counter is inexact. The counter cannot tell
 	// which pages are missing then, so Open does not report it.
 	withheld bool
@@ -225,6 +228,9 @@ func (p *pjlPrinter) carryOver() {
 	p.s.job.pagesBefore += out
 	c.due, c.dueBy = p.counterBefore+uint64(max(out-p.s.w.Pages, 0)), time.Now().Add(lagTime)
 	c.inexact = c.inexact || out < p.pagesSent() && !p.s.job.canceled
+	if c.left = (rest{}); p.addsUp() && !p.s.job.canceled && !p.jammed {
+		c.left = rest{at: time.Now(), final: p.s.job.ended() || p.counterAtRest == c.due || p.s.w.Job.Frame != nil}
+	}
 	if sheets := p.sheetsSent(); sheets < p.pagesSent() && out > sheets {
 		p.d.traits |= queue.CountsSides
 	}

@@ -49,7 +49,10 @@ func (s Status) Idle() bool {
 }
 
 // Stopped reports whether nothing is printed until a person intervenes.
-func (s Status) Stopped() bool { return s.Reason() != "" }
+func (s Status) Stopped() bool { return s.Reason() != "" && s.Reason() != coldWarning }
+
+// coldWarning is the reason for TooCold. The printer goes on, and printing warms its head.
+const coldWarning = "other-warning"
 
 // Reason returns the state as a printer-state-reasons keyword (RFC 8011 §5.4.12, PWG 5100.9), or the empty string.
 func (s Status) Reason() string {
@@ -62,12 +65,14 @@ func (s Status) Reason() string {
 		return "marker-supply-empty"
 	case s.Jammed:
 		return "media-jam"
-	case s.TooCold || s.TooHot || s.Fault:
+	case s.TooHot || s.Fault:
 		return "other"
 	case s.Waiting:
 		return "output-area-full"
-	case s.Paused: // last, because each of the above also pauses the printer
+	case s.Paused: // late, because each of the above also pauses the printer
 		return "paused"
+	case s.TooCold:
+		return coldWarning
 	}
 	return ""
 }
@@ -81,7 +86,7 @@ func (s Status) String() string {
 		return "no labels"
 	case s.NoRibbon:
 		return "no ribbon"
-	case s.TooCold:
+	case s.Reason() == coldWarning:
 		return "print head is too cold"
 	case s.TooHot:
 		return "print head is too hot"

@@ -60,6 +60,7 @@ func TestReason(t *testing.T) {
 		{NoRibbon: true}:               "marker-supply-empty",
 		{Paused: true}:                 "paused",
 		{Waiting: true}:                "output-area-full",
+		{TooCold: true, Paused: true}:  "paused",
 		{Jammed: true}:                 "media-jam",
 		{Fault: true}:                  "other",
 		{TooHot: true}:                 "other",

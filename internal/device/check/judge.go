@@ -128,7 +128,7 @@ func (j *judge) decidePJL() Verdict {
 	options := map[string]string{"status": "", "confirm": "", "count": "", "pjl": "on"}
 	switch support := j.support(); {
 	case !j.has(hasCount):
-		return j.advise(promise.Sent, options)
+		return j.advise(j.unconfirmed(), options)
 	case support == bad:
 		return j.advise(promise.Sent, j.withoutQueries())
 	case support == unknown: // no reason to stop asking the printer

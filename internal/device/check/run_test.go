@@ -75,7 +75,7 @@ var variants = []variant{
 	{name: "pjl-lags-long", uri: laser, printer: func(o *options) { o.CounterLag = 25 * time.Second }, promise: "sent", query: oneWay, findings: "lag:bad"},
 	{name: "pjl-forgets", uri: laser, printer: func(o *options) { o.SavesEvery = 10 }, promise: "counted", query: "speaks=pcl", findings: "power:note", kept: true},
 	{name: "pjl-counts-sheets", uri: laser, printer: func(o *options) { o.Duplex, o.CountsSheets, o.NoStatus = true, true, true }, promise: "counted", query: "speaks=pcl", findings: "confirmation:note double:note"},
-	{name: "pjl-no-counter", uri: laser, printer: func(o *options) { o.NoPageCount = true }, promise: "sent", query: "speaks=pcl", findings: "counter:bad"},
+	{name: "pjl-no-counter", uri: laser, printer: func(o *options) { o.NoPageCount = true }, promise: "watched", query: "speaks=pcl", findings: "counter:bad"},
 	{name: "pjl-two-connections", uri: laser, printer: func(o *options) { o.ServesTwo = true }, promise: "sent", query: oneWay, findings: "connections:bad"},
 	{name: "pjl-mute", uri: laser, printer: func(o *options) { o.PJL = emulator.PJLMute }, promise: "sent", query: oneWay, findings: "queries:bad"},
 	{name: "pjl-printed", uri: laser, printer: func(o *options) { o.PJL = emulator.PJLPrinted }, promise: "sent", query: "speaks=pcl&pjl=off", findings: "queries:bad"},

@@ -6,6 +6,7 @@ package dialect
 
 import (
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -43,12 +44,25 @@ type Dialect struct {
 	CreateBootID         func(value string) string
 	// Cancel makes the printer drop what it has not printed. Farewell turns off the reports that jobs have asked for.
 	Cancel, Farewell string
+	// RealTime matches documents that print nothing, and that a printer obeys even while it has stopped.
+	RealTime *regexp.Regexp
 
 	// Confirming has the URI options with which the driver takes the printer's word for what is out; nil: it only reports its state.
 	// Watching has those with which it does not. An empty value removes an option.
 	Confirming, Watching map[string]string
 	// IdleConfirms says that an idle printer stands in for a receipt. The driver believes it only together with the counter.
 	IdleConfirms bool
+}
+
+// MaxRealTime is the size of the largest document that is matched against Dialect.RealTime, in bytes.
+const MaxRealTime = 16
+
+// ReadShort returns all of a document of at most MaxRealTime bytes, or else nil.
+func ReadShort(document io.Reader, size int64) []byte {
+	if data, _ := io.ReadAll(io.LimitReader(document, MaxRealTime)); int64(len(data)) == size {
+		return data
+	}
+	return nil
 }
 
 // Named returns the dialect of that name, or nil.

@@ -18,6 +18,7 @@ var ESCPOS = &Dialect{
 	Name: "escpos", Printers: "a receipt printer", Paper: receipts, Maker: "EPSON", Series: "TM-",
 	AskState: escpos.AskStatus, Query: "DLE EOT", Read: readESCPOS, Job: escposJob,
 	Greeting: escposIdentify + escposReceipt(0) + escpos.AskInOrder, Identity: escposIdentity,
+	RealTime:   regexp.MustCompile(`^(\x10\x14\x01[\x00\x01][\x01-\x08])+$`), // DLE DC4 opens a cash drawer
 	Confirming: map[string]string{"confirm": ""}, Watching: map[string]string{"confirm": "off"},
 }
 

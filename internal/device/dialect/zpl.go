@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -18,6 +19,7 @@ var ZPL = &Dialect{
 	AskState: zpl.HostStatus, Query: "~HS", Read: readZPL, Job: zplJob,
 	Greeting: sgd.HostIdentification, Identity: zplIdentity, Survey: surveyZPL, AskWhy: zpl.ErrorStatus, Cancel: "~JA\r\n",
 	AskCount: sgd.Get(sgd.LabelCount), AskUptime: sgd.Get(sgd.Uptime), AskBootID: sgd.Get(sgd.BootID), CreateBootID: sgd.CreateBootID,
+	RealTime:   regexp.MustCompile(`^\s*~PS\s*$`),                                              // ends a pause
 	Confirming: map[string]string{"count": "on", "window": "", "unit": ""}, IdleConfirms: true, // one unit is counted at a time
 }
 

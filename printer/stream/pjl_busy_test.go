@@ -1,0 +1,69 @@
+package stream
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"printq/printer/device"
+)
+
+func TestPrinterThatStaysBusyAfterAJob(t *testing.T) {
+	p, job := &fakePrinter{status: ready}, textJob(2)
+	withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
+		p.show(printing)
+		for n := range 3 {
+			wantOut(t, d, window(job, 0, 2, page))
+			began := time.Now()
+			if r, err := d.Ready(t.Context(), job); err != nil || r.Counter != uint64(2*n+2) || n > 0 && time.Since(began) > 0 {
+				t.Fatalf("after job %d: %+v, %v after %v", n+1, r, err, time.Since(began))
+			}
+		}
+		wantOut(t, d, window(job, 0, 2, page))
+		p.answer("another host's page\f", new(0))
+		if _, err := d.Ready(t.Context(), job); !errors.Is(err, device.ErrUsed) {
+			t.Errorf("while another host prints: %v", err)
+		}
+	})
+}
+
+// The counter is where the last job left it, but only because the other host's first page is not out yet.
+func TestAnotherHostsJobIsWaitedFor(t *testing.T) {
+	p, job := &fakePrinter{status: ready, pages: true, ends: "END"}, textJob(2)
+	withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
+		wantOut(t, d, window(job, 0, 2, page))
+		p.show(printing)
+		time.AfterFunc(20*time.Second, func() {
+			p.answer("\f", new(0))
+			p.show(ready)
+		})
+		if r, err := d.Ready(t.Context(), job); err != nil || r.Counter != 3 {
+			t.Errorf("%+v, %v", r, err)
+		}
+	})
+}
+
+func TestBusyPrinterThatCountsAtTheEndOfAJob(t *testing.T) {
+	p, job := &fakePrinter{status: ready, blank: true}, textJob(10)
+	withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
+		p.show(printing)
+		time.AfterFunc(90*time.Second, func() {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			if strings.Count(p.got.String(), "@PJL EOJ") == 1 {
+				p.count, p.status = 8, ready
+			}
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+		defer cancel()
+		var reasons []string
+		w := window(job, 0, 8, page)
+		w.Waits = func(reason, _ string) { reasons = append(reasons, reason) }
+		if sent, err := d.Send(ctx, w); err != nil || sent.Out != 8 || !slices.Equal(reasons, []string{"other-warning", ""}) {
+			t.Errorf("%+v, %v, reasons %q", sent, err, reasons)
+		}
+	})
+}
