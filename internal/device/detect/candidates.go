@@ -99,7 +99,8 @@ func (s *survey) rawCandidates() []candidate {
 			}
 		case s.speaks().lists("PJL"):
 			c.option("pjl", "auto")
-			c.note("The printer lists PJL. If it answers that later, its pages are counted.")
+			c.option("probe", "30s")
+			c.note("The printer lists PJL, but may be asleep. It is asked again for 30 seconds: if it answers, its pages are counted.")
 		default:
 			c.option("pjl", "off")
 		}

@@ -35,7 +35,7 @@ func TestEmulators(t *testing.T) {
 		},
 		"laser that never answers": {
 			emulator.Options{PJL: emulator.PJLMute, HalfCloses: true, DeviceID: "MFG:Acme;CMD:PJL,POSTSCRIPT;MDL:L1;"},
-			pjlQuery, "socket://RAW?speaks=ps&pjl=auto sent", "Acme L1", "",
+			pjlQuery, "socket://RAW?speaks=ps&pjl=auto&probe=30s sent", "Acme L1", "",
 		},
 		"PCL without PJL": {withID(printsAll, "MFG:Acme;CMD:PCL;MDL:L2;"), "", "socket://RAW?speaks=pcl&pjl=off sent", "Acme L2", ""},
 		"host-based laser": {
