@@ -58,7 +58,7 @@ type Drive struct {
 	Others bool
 	// Condition is what polling has found; nil: nothing.
 	Condition *Condition
-	// Wanted reports that the device is not claimed, and that a job waits for it.
+	// Wanted reports that the device is not claimed or does not answer its claim, and that a job waits for it.
 	Wanted bool
 	// Work is the job that the device is bound to; nil: none.
 	Work *Work
