@@ -33,6 +33,7 @@ var decided = []string{
 	"./integration/emulator.Thermal.ParseTime",
 	"./integration/sim.Defect",
 	"./printer/head.State.ColumnDrawing",
+	"./printer/render/encode.PCLSources",
 	"./printer/render/encode.Setup.Columns",
 	"./integration/sim.DefectKind",
 	"./integration/sim.HangingReads",

@@ -10,9 +10,12 @@ import (
 	"strings"
 
 	"printq/internal/device/dialect"
+	"printq/internal/device/language"
+	"printq/internal/device/uri"
 	"printq/internal/ticket"
 	"printq/printer/document"
 	"printq/printer/ipp"
+	"printq/printer/render/encode"
 	"printq/queue"
 )
 
@@ -31,7 +34,7 @@ type candidate struct {
 	media     string
 }
 
-var formatNames = map[string]string{document.PWG: "pwg", document.URF: "urf", document.PCLXL: "pclxl", document.PCL: "pcl", document.PostScript: "ps"}
+var rasterNames = map[string]string{document.PWG: "pwg", document.URF: "urf"}
 
 func ippCandidate(f ipp.Found) candidate {
 	c := candidate{uri: f.URI, class: f.State.Class, dpi: f.State.Drawing.DPI}
@@ -41,7 +44,7 @@ func ippCandidate(f ipp.Found) candidate {
 	if slices.ContainsFunc(f.State.Formats, func(format string) bool { return strings.EqualFold(format, document.PDF) }) {
 		c.languages = []string{"pdf"}
 	}
-	if name := formatNames[f.State.Drawing.Format]; name != "" {
+	if name := cmp.Or(rasterNames[f.State.Drawing.Format], language.Of(f.State.Drawing.Format).Keyword); name != "" {
 		c.languages = append(c.languages, name)
 	}
 	if f.Pinned {
@@ -52,16 +55,7 @@ func ippCandidate(f ipp.Found) candidate {
 
 func (c *candidate) note(text string) { c.notes = append(c.notes, text) }
 
-func (c *candidate) option(name, value string) { c.uri = withOption(c.uri, name, value) }
-
-// withOption adds an option to a URI. The value must need no escaping.
-func withOption(uri, name, value string) string {
-	separator := "?"
-	if strings.Contains(uri, "?") {
-		separator = "&"
-	}
-	return uri + separator + name + "=" + value
-}
+func (c *candidate) option(name, value string) { c.uri = uri.With(c.uri, name, value) }
 
 // uri returns that of a port, which it names unless it is the scheme's own.
 func (s *survey) uri(scheme string, port, standard uint16) string {
@@ -78,9 +72,7 @@ func (f *facts) speaks() deviceID {
 	return id
 }
 
-func isOffice(language string) bool {
-	return language == "pclxl" || language == "pcl" || language == "ps"
-}
+func isOffice(keyword string) bool { return language.Named(keyword).Paper == language.Sheets }
 
 // rawCandidates returns the ways to use the raw port, the best first.
 func (s *survey) rawCandidates() []candidate {
@@ -122,7 +114,7 @@ func (s *survey) rawCandidates() []candidate {
 		}
 		return []candidate{c, plain}
 	}
-	if s.describePages(&c, ""); len(languages) > 0 && languages[0] != "epl" {
+	if s.describePages(&c, ""); len(languages) > 0 && language.Named(languages[0]).Dialect != "" {
 		c.note("It is not known to answer status queries, and might print them: printq printer check finds that out.")
 	}
 	if slices.Equal(c.languages, []string{"zpl"}) {
@@ -161,10 +153,8 @@ func (s *survey) describePages(c *candidate, status string) {
 }
 
 func (s *survey) describeSheets(c *candidate) {
-	if c.dpi = 300; c.languages[0] == "pclxl" {
-		c.dpi = 600
-	}
-	if s.color && c.languages[0] != "pcl" {
+	l := language.Named(c.languages[0])
+	if c.dpi = l.DPI; s.color && encode.Color(l.Format) {
 		c.option("color", "on")
 	}
 	if c.media = cmp.Or(s.media, s.loaded); c.media == "" {

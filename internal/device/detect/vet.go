@@ -43,14 +43,14 @@ func (s *Service) vet(said api.Detection, at siteAddress, hosts map[string]strin
 		d.Tried = append(d.Tried, api.Probe{What: clean(p.What, maxText), Result: clean(p.Result, maxSentences)})
 	}
 	for _, c := range firstOf(said.Candidates) {
-		uri := withOption(c.Device, "site", at.Site)
-		if !fits(c, at.Address) || queue.SiteOf(uri) != at.Site || s.checkDevice(uri) != nil {
+		device := uri.With(c.Device, "site", at.Site)
+		if !fits(c, at.Address) || queue.SiteOf(device) != at.Site || s.checkDevice(device) != nil {
 			return api.Detection{}, fmt.Errorf("its agent proposes %.100q, which is no valid device at that address: give the device's URI", c.Device)
 		}
 		if c.Device == said.Device {
-			d.Device, d.Promise = uri, c.Promise
+			d.Device, d.Promise = device, c.Promise
 		}
-		d.Candidates = append(d.Candidates, api.Candidate{Device: uri, Class: c.Class, Promise: c.Promise, Note: clean(c.Note, maxSentences)})
+		d.Candidates = append(d.Candidates, api.Candidate{Device: device, Class: c.Class, Promise: c.Promise, Note: clean(c.Note, maxSentences)})
 	}
 	if said.Ask == askLanguage && len(d.Candidates) > 0 {
 		d.Ask = askLanguage

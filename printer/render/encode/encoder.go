@@ -63,20 +63,20 @@ type language interface {
 }
 
 var languages = map[string]struct {
-	create func(Setup) (language, error)
-	color  bool // it knows RGB
-	cuts   bool // it can cut paper from a roll
-	roll   bool // its printers take labels or receipts
+	create   func(Setup) (language, error)
+	color    bool               // it knows RGB
+	cuts     bool               // it can cut paper from a roll
+	settings func(Setup) string // the commands that go before a document in the language
 }{
 	document.PWG:        {create: newPWG, color: true},
 	document.URF:        {create: newApple, color: true},
 	document.PCLXL:      {create: newPCLXL, color: true},
 	document.PostScript: {create: newPostScript, color: true},
 	document.PCL:        {create: newPCL},
-	document.ZPL:        {create: newZPL, roll: true},
-	document.EPL:        {create: newEPL, cuts: true, roll: true},
-	document.TSPL:       {create: newTSPL, cuts: true, roll: true},
-	document.ESCPOS:     {create: newESCPOS, cuts: true, roll: true},
+	document.ZPL:        {create: newZPL},
+	document.EPL:        {create: newEPL, cuts: true},
+	document.TSPL:       {create: newTSPL, cuts: true, settings: Setup.tsplSettings},
+	document.ESCPOS:     {create: newESCPOS, cuts: true},
 }
 
 // Formats returns the media types of all languages.

@@ -28,6 +28,10 @@ func (l epl) page(w *bufio.Writer, p *picture, _ bool) {
 	_, _ = w.WriteString("\nP1\n")
 }
 
+func (s Setup) eplSettings() string {
+	return s.densityCommand("D%d\n", 10) + s.speedCommand("S%d\n", 6)
+}
+
 // tspl writes TSPL, the language of TSC's printers and of many cheap ones (TSC, TSPL/TSPL2 Programming Manual).
 type tspl struct{ Setup }
 
@@ -47,6 +51,10 @@ func (l tspl) page(w *bufio.Writer, p *picture, _ bool) {
 	_, _ = fmt.Fprintf(w, "BITMAP 0,0,%d,%d,0,", (p.width+7)/8, p.height)
 	whiteBits(w, p)
 	_, _ = w.WriteString("\r\nPRINT 1,1\r\n")
+}
+
+func (s Setup) tsplSettings() string {
+	return s.densityCommand("DENSITY %d\r\n", 8) + s.speedCommand("SPEED %d\r\n", 14)
 }
 
 // whiteBits writes a picture with a bit for each pixel: 1 is white.

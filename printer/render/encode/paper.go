@@ -2,6 +2,7 @@ package encode
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"printq/printer/document"
@@ -85,6 +86,12 @@ var trays = map[string]tray{
 	"by-pass-tray": {4, 3, 3}, "tray-1": {4, 3, 3},
 	"main": {1, 4, 0}, "tray-2": {1, 4, 0},
 	"tray-3": {5, 5, 1}, "tray-4": {8, 7, 4},
+}
+
+// PCLSources returns the values of media-source that select a tray of PCL 5 (ESC & l N H), the shortest first.
+func PCLSources(n int) []string {
+	all := slices.SortedFunc(maps.Keys(trays), func(a, b string) int { return len(a) - len(b) })
+	return slices.DeleteFunc(all, func(source string) bool { return trays[source].pcl != n })
 }
 
 // paperTypes are the names that LaserJets have for IPP's media-type, in all their languages.

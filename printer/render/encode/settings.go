@@ -4,27 +4,29 @@ import (
 	"fmt"
 	"math"
 
+	known "printq/internal/device/language"
 	"printq/printer/document"
 )
 
 // Roll reports whether the language is one of label or receipt printers.
-func (s Setup) Roll() bool { return languages[s.Format].roll }
+func (s Setup) Roll() bool { return known.Of(s.Format).Roll() }
 
 // Around returns the commands that apply the Setup to a document that is in the printer's language already, and those that
 // undo them afterwards, as far as the language can. Commands in the document take precedence. For plain text they are in PCL.
 // Settings for which there is no command are left out.
 func (s Setup) Around() (before, after []byte) {
+	if settings := languages[s.Format].settings; settings != nil {
+		return []byte(settings(s)), nil
+	}
 	switch s.Format {
-	case document.ZPL:
-		if set, undo := s.zplSettings(); set != "" {
-			return []byte("^XA" + set + "^XZ\n"), []byte(undo)
-		}
 	case document.EPL:
 		if set := s.eplSettings(); set != "" {
 			return []byte("\n" + set), nil
 		}
-	case document.TSPL:
-		return []byte(s.tsplSettings()), nil
+	case document.ZPL:
+		if set, undo := s.zplSettings(); set != "" {
+			return []byte("^XA" + set + "^XZ\n"), []byte(undo)
+		}
 	case document.PostScript:
 		if set := s.pageDevice(); len(set) > 0 { // a printer that lacks a feature must still print the document
 			return fmt.Appendf(nil, "%%!PS\nmark { <<%s >> setpagedevice } stopped cleartomark\n", set), nil
@@ -48,14 +50,6 @@ func (s Setup) zplSettings() (set, undo string) {
 		set, undo = fmt.Sprintf("^MD%d", share(s.Darkness, 30)), "^XA^MD0^XZ\n"
 	}
 	return set + s.speedCommand("^PR%d", 14), undo
-}
-
-func (s Setup) eplSettings() string {
-	return s.densityCommand("D%d\n", 10) + s.speedCommand("S%d\n", 6)
-}
-
-func (s Setup) tsplSettings() string {
-	return s.densityCommand("DENSITY %d\r\n", 8) + s.speedCommand("SPEED %d\r\n", 14)
 }
 
 // densityCommand formats the darkness for a language that has only absolute values, 0 to 15, and starts out at usual.

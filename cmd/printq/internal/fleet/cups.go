@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"printq/internal/device/uri"
 	"printq/internal/printersetting"
 	"printq/internal/ticket"
 )
@@ -144,7 +145,7 @@ func (l *List) finishQueue(q *cupsQueue) {
 	if resolution := defaults[ticket.Resolution]; q.speaks != "" && resolution != "" { // that of a label printer is fixed
 		delete(defaults, ticket.Resolution)
 		if dpi, err := strconv.Atoi(strings.TrimSuffix(resolution, "dpi")); err == nil {
-			q.Cells[deviceColumn] += "&dpi=" + strconv.Itoa(dpi)
+			q.Cells[deviceColumn] = uri.With(q.Cells[deviceColumn], "dpi", strconv.Itoa(dpi))
 		} else {
 			l.warn(q.Place, "the resolution %s is not imported: printq renders square dots, at 203 dpi unless the device has dpi=", resolution)
 		}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"printq/internal/device/uri"
 )
 
 // otherBackends says what to do instead, for the backends of CUPS whose URIs name no address that a member can use.
@@ -57,7 +59,7 @@ func (l *List) deviceOf(q *cupsQueue) (string, error) {
 	o := l.backendOptions(q, scheme, m[5])
 	switch scheme {
 	case "socket":
-		return "socket://" + host + streamOptions(l.languageOptions(q, true), o), nil
+		return streamDevice("socket://"+host, l.languageOptions(q, true), o), nil
 	case "lpd":
 		if userinfo != "" {
 			l.warn(q.Place, "the user in its URI is not imported: the server sees the user of each job")
@@ -65,7 +67,7 @@ func (l *List) deviceOf(q *cupsQueue) (string, error) {
 		if o.reserve == "" {
 			l.warn(q.Place, "CUPS connects from a privileged port, and printq does not: if the server refuses its jobs, add reserve=any to the device")
 		}
-		return "lpd://" + host + cmp.Or(strings.ReplaceAll(path, " ", "%20"), "/") + streamOptions(l.languageOptions(q, false), o), nil
+		return streamDevice("lpd://"+host+cmp.Or(strings.ReplaceAll(path, " ", "%20"), "/"), l.languageOptions(q, false), o), nil
 	}
 	if o.encrypted && scheme == "http" && !hasPort.MatchString(host) {
 		host += ":80"
@@ -90,8 +92,8 @@ func (q *cupsQueue) isIPP() bool {
 	return !strings.HasPrefix(q.Cells[deviceColumn], "socket:") && !strings.HasPrefix(q.Cells[deviceColumn], "lpd:")
 }
 
-func usesTLS(uri string) bool {
-	scheme, _, _ := strings.Cut(strings.ToLower(uri), ":")
+func usesTLS(device string) bool {
+	scheme := uri.Scheme(device)
 	return scheme == "ipps" || scheme == "https"
 }
 
@@ -129,15 +131,15 @@ func reserveOf(value string) string {
 	return "none"
 }
 
-// streamOptions returns the query of a socket: or lpd: device, with some options and those of its backend.
-func streamOptions(options []string, o backend) string {
+// streamDevice returns a socket: or lpd: device, with some options and those of its backend.
+func streamDevice(address string, options []string, o backend) string {
 	if o.noSNMP {
 		options = append(options, "snmp=off")
 	}
 	if o.reserve != "" && o.reserve != "none" {
 		options = append(options, "reserve="+o.reserve)
 	}
-	return strings.TrimSuffix("?"+strings.Join(options, "&"), "?")
+	return uri.WithAll(address, options...)
 }
 
 func backendError(uri string) error {

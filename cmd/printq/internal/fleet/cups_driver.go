@@ -3,8 +3,10 @@ package fleet
 import (
 	"regexp"
 	"slices"
+	"strconv"
 
 	"printq/internal/ticket"
+	"printq/printer/render/encode"
 )
 
 // The values of cupsModelNumber that matter here (filter/rastertolabel.c of CUPS, and the PPD files of its sample drivers).
@@ -74,11 +76,6 @@ func (l *List) warnOfLabels(q *cupsQueue) {
 // mediaPosition matches the code of a tray in a PPD file.
 var mediaPosition = regexp.MustCompile(`/MediaPosition\s+(\d+)`)
 
-// pclTrays are the values of media-source for which printq sends ESC & l N H, by N (printer/render/encode).
-var pclTrays = map[string][]string{
-	"1": {"main", "tray-2"}, "2": {"manual"}, "4": {"tray-1", "by-pass-tray"}, "5": {"tray-3"}, "6": {"envelope"}, "7": {"auto"}, "8": {"tray-4"},
-}
-
 // trayOf returns the media-source for a choice of InputSlot, or "" if there is none.
 func (l *List) trayOf(q *cupsQueue, choice string) string {
 	code := q.ppd.code["InputSlot "+choice]
@@ -94,7 +91,8 @@ func (l *List) trayOf(q *cupsQueue, choice string) string {
 		return named
 	}
 	// That filter sends the position as N, unless it is 0 (filter/rastertohp.c).
-	switch same := pclTrays[position[1]]; {
+	n, _ := strconv.Atoi(position[1]) // one that is too large has no source
+	switch same := encode.PCLSources(n); {
 	case position[1] == "0":
 		return "auto"
 	case len(same) == 0, q.isIPP(): // an IPP printer gets the name, not the command

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"printq/http/api"
+	"printq/internal/device/uri"
 	"printq/queue"
 )
 
@@ -100,14 +101,11 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 	l.putAtSite(w.Row, w.site, uris)
 }
 
-// usualPorts are the ports of URIs that name none.
-var usualPorts = map[string]string{"socket": "9100", "ipp": "631", "ipps": "631", "lpd": "515", "http": "80", "https": "443"}
-
 // isAt reports whether a device has the host of a bare address, and its port if it names one.
-func isAt(uri, address string) bool {
-	u, err := url.Parse(uri)
+func isAt(device, address string) bool {
+	u, err := url.Parse(device)
 	port := (&url.URL{Host: address}).Port()
-	return err == nil && hostOf(uri) == hostOf(address) && (port == "" || port == cmp.Or(u.Port(), usualPorts[u.Scheme]))
+	return err == nil && hostOf(device) == hostOf(address) && (port == "" || port == cmp.Or(u.Port(), uri.DefaultPort(u.Scheme)))
 }
 
 // known returns the device that a printer of the list has at an address already, or else the address. The row's own devices come first.
@@ -119,7 +117,7 @@ func known(address, site string, own []string, byHost map[siteHost][]string) str
 	}
 	if others := slices.DeleteFunc(slices.Clone(byHost[siteHost{site, hostOf(address)}]), elsewhere); len(others) == 1 {
 		u, _ := url.Parse(others[0]) // isAt has parsed it
-		if usual, ok := usualPorts[u.Scheme]; ok && (u.Port() == "" || u.Port() == usual || strings.HasSuffix(address, ":"+u.Port())) {
+		if usual := uri.DefaultPort(u.Scheme); usual != "" && u.Scheme != "head" && (u.Port() == "" || u.Port() == usual || strings.HasSuffix(address, ":"+u.Port())) {
 			return others[0]
 		}
 	}

@@ -3,11 +3,12 @@ package fleet
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"printq/http/api"
+	"printq/internal/device/language"
+	"printq/internal/device/uri"
 	"printq/internal/printersetting"
 	"printq/queue"
 )
@@ -88,8 +89,13 @@ func (l *List) share(c, owner *claim) {
 // fromDriver says where the options come from that an import adds to the URI of a CUPS queue.
 var fromDriver = map[string]string{"dpi": " (in CUPS, the option Resolution)", "speaks": " (in CUPS, the driver)"}
 
-// officeLanguages matches a list of languages that one printer may all have.
-var officeLanguages = regexp.MustCompile(`^(pclxl|pcl|ps)(,(pclxl|pcl|ps))*$`)
+// allForSheets reports whether a list has only languages of office printers, which one printer may all have.
+func allForSheets(list string) bool {
+	return !slices.ContainsFunc(strings.Split(list, ","), func(name string) bool {
+		l := language.Named(name)
+		return l.Paper != language.Sheets || l.RenderedAs != ""
+	})
+}
 
 // withLanguages adds to a list of languages those that only another one has.
 func withLanguages(list, other string) string {
@@ -103,26 +109,17 @@ func withLanguages(list, other string) string {
 
 // withOptions adds to a URI the options that only another one has. It returns an error if they give one different values,
 // except for office languages, which add up.
-func withOptions(uri, other string) (string, error) {
-	address, query, _ := strings.Cut(uri, "?")
-	_, more, _ := strings.Cut(other, "?")
-	for option := range strings.SplitSeq(more, "&") {
-		name, _, _ := strings.Cut(option, "=")
-		has := "&" + query + "&"
-		switch _, rest, differs := strings.Cut(has, "&"+name+"="); {
-		case option == "", strings.Contains(has, "&"+option+"&"):
-		case differs:
-			value, _, _ := strings.Cut(rest, "&")
-			if theirs := strings.TrimPrefix(option, "speaks="); name == "speaks" && officeLanguages.MatchString(value+","+theirs) {
-				query = strings.Replace(query, "speaks="+value, "speaks="+withLanguages(value, theirs), 1)
-				uri = address + "?" + query
-				continue
-			}
-			return uri, fmt.Errorf("%.32s=%.64s there, but %.96s here%s. A device has only one: correct the one that is wrong", name, value, option, fromDriver[name])
+func withOptions(device, other string) (string, error) {
+	for _, name := range uri.Names(other) {
+		switch ours, theirs := uri.Get(device, name), uri.Get(other, name); {
+		case !uri.Has(device, name):
+			device = uri.With(device, name, theirs)
+		case ours == theirs:
+		case name == "speaks" && allForSheets(ours+","+theirs):
+			device = uri.With(device, name, withLanguages(ours, theirs))
 		default:
-			query = strings.TrimPrefix(query+"&"+option, "&")
-			uri = address + "?" + query
+			return device, fmt.Errorf("%.32s=%.64s there, but %.32s=%.64s here%s. A device has only one: correct the one that is wrong", name, ours, name, theirs, fromDriver[name])
 		}
 	}
-	return uri, nil
+	return device, nil
 }

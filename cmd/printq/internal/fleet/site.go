@@ -3,32 +3,28 @@ package fleet
 import (
 	"cmp"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 	"unicode"
 
 	"printq/http/api"
+	"printq/internal/device/uri"
 	"printq/internal/printersetting"
 	"printq/internal/text/typed"
 	"printq/queue"
 )
 
 // AtSite returns the URI of a device at a site. A path such as /dev/usb/lp0 stands for its file: URI. Without a site, nothing changes.
-func AtSite(uri, site string) (string, error) {
-	switch named := queue.SiteOf(uri); {
+func AtSite(device, site string) (string, error) {
+	switch named := queue.SiteOf(device); {
 	case site == "", named == site:
-		return uri, nil
+		return device, nil
 	case named != "":
 		return "", fmt.Errorf("the device names the site %.64s, but the site is given as %s: leave out one of them", named, site)
-	case strings.HasPrefix(uri, "/"):
-		uri = "file:" + uri
+	case strings.HasPrefix(device, "/"):
+		device = "file:" + device
 	}
-	separator := "?"
-	if strings.Contains(uri, "?") {
-		separator = "&"
-	}
-	return uri + separator + "site=" + url.QueryEscape(site), nil
+	return uri.With(device, "site", site), nil
 }
 
 // SocketAt returns the URI of a raw TCP printer at an address, as an example for messages.
