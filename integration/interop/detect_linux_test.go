@@ -130,7 +130,7 @@ func TestDetectBySNMP(t *testing.T) {
 		{"1.3.6.1.4.1.367.3.2.1.1.1.11.0" + laser, emulator.Options{}, counted},
 		{
 			"1.3.6.1.4.1.10642.1.3.0|4|MANUFACTURER:Zebra Technologies ;COMMAND SET:ZPL;MODEL:ZTC ZD421-203dpi ZPL;CLASS:PRINTER;OPTIONS:XML;", emulator.ZebraZT410,
-			"?status=zpl&dpi=203&media=104.1x155.8mm watched Zebra Technologies ZTC ZD421-203dpi ZPL [zpl] 203 104.1x155.8mm",
+			"?status=zpl&dpi=203 watched Zebra Technologies ZTC ZD421-203dpi ZPL [zpl] 203 ",
 		},
 		{
 			"1.3.6.1.4.1.1248.1.2.2.1.1.1.1.1|4|MFG:EPSON;CMD:ESC/POS;MDL:TM-m30II;CLS:PRINTER;DES:EPSON TM-m30II", emulator.EpsonTMT20,
@@ -139,7 +139,7 @@ func TestDetectBySNMP(t *testing.T) {
 		{ // no ID, but the tables of the Printer MIB
 			"1.3.6.1.2.1.25.3.2.1.3.1|4|Acme 5\n1.3.6.1.2.1.43.15.1.1.2.1.1|2|6\n1.3.6.1.2.1.43.15.1.1.2.1.2|2|47\n1.3.6.1.2.1.43.10.2.1.6.1.1|2|4\n" +
 				"1.3.6.1.2.1.43.8.2.1.4.1.1|2|110000\n1.3.6.1.2.1.43.8.2.1.5.1.1|2|85000", emulator.EpsonTMT20,
-			"?speaks=pclxl,ps&color=on&media=Letter&pjl=off sent Acme 5 [pclxl ps] 600 na_letter_8.5x11in",
+			"?speaks=pclxl,ps&color=on&media=Letter&pjl=oneway sent Acme 5 [pclxl ps] 600 na_letter_8.5x11in",
 		},
 	} {
 		ip := fmt.Sprint("127.0.43.", 1+i)
@@ -193,7 +193,7 @@ func TestDetectInCluster(t *testing.T) {
 	harness.Until(ctx, t, "the cluster has its version", func() bool { return follower.Status(ctx).Version >= 11 })
 
 	d := ask(zebra)
-	wantDetected(t, d, "socket://"+zebra+"?status=zpl&dpi=203&media=104.1x155.8mm watched Zebra Technologies ZTC ZT410-203dpi ZPL [zpl] 203 104.1x155.8mm")
+	wantDetected(t, d, "socket://"+zebra+"?status=zpl&dpi=203 watched Zebra Technologies ZTC ZT410-203dpi ZPL [zpl] 203 ")
 	if err := leader.Call(ctx, "PUT", "/v1/printers/labels", api.PrinterSettings{Device: d.Device}, nil); err != nil {
 		t.Fatal(err)
 	}

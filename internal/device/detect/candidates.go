@@ -3,14 +3,15 @@ package detect
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/language"
+	"printq/internal/device/quirk"
 	"printq/internal/device/uri"
 	"printq/internal/ticket"
 	"printq/printer/document"
@@ -93,7 +94,7 @@ func (s *survey) rawCandidates() []candidate {
 			c.option("pjl", "auto")
 			c.option("probe", "30s")
 			c.note("The printer lists PJL, but may be asleep. It is asked again for 30 seconds: if it answers, its pages are counted.")
-		default:
+		case !uri.Has(c.uri, "pjl"):
 			c.option("pjl", "off")
 		}
 		return []candidate{c}
@@ -109,8 +110,11 @@ func (s *survey) rawCandidates() []candidate {
 		plain := c
 		s.describePages(&plain, "")
 		s.describePages(&c, languages[0])
-		if c.confirms = withProcessID.MatchString(s.id.model); languages[0] == "escpos" && !c.confirms {
-			c.option("confirm", "off")
+		if c.confirms = quirk.Confirms(s.id.name(), languages[0]); !c.confirms {
+			watching := dialect.Named(languages[0]).Watching
+			for _, name := range slices.Sorted(maps.Keys(watching)) {
+				c.option(name, watching[name])
+			}
 		}
 		return []candidate{c, plain}
 	}
@@ -147,6 +151,7 @@ func (s *survey) describePages(c *candidate, status string) {
 	}
 	if office {
 		s.describeSheets(c)
+		s.applyQuirks(c)
 	} else {
 		s.describeRoll(c)
 	}
@@ -165,47 +170,29 @@ func (s *survey) describeSheets(c *candidate) {
 }
 
 func (s *survey) describeRoll(c *candidate) {
-	if c.dpi = cmp.Or(s.dpi, resolutionOf(s.id)); c.dpi != 0 {
-		c.option("dpi", strconv.Itoa(c.dpi))
-	} else {
-		c.note("The printer does not name its resolution, so 203 dpi is assumed: otherwise add &dpi=300, for example.")
+	l := language.Named(c.languages[0])
+	if s.dpi != 0 {
+		c.option("dpi", strconv.Itoa(s.dpi))
 	}
-	switch {
-	case s.label != "":
-		c.media = s.label
-	case isEpsonTM(s.id) && strings.HasPrefix(s.id.model, "TM-m10"):
-		c.media = "58mm"
-	case c.languages[0] == "escpos":
+	if s.label != "" && !s.wholeHead {
+		c.option("media", s.label)
+	}
+	s.applyQuirks(c)
+	if c.dpi, _ = strconv.Atoi(uri.Get(c.uri, "dpi")); c.dpi == 0 {
+		c.note(fmt.Sprintf("The printer does not name its resolution, so %d dpi is assumed: otherwise add &dpi=300, for example.", l.DPI))
+	}
+	switch c.media = uri.Get(c.uri, "media"); {
+	case c.media != "":
+	case s.wholeHead:
+		c.note("The printer is set to " + s.label + ", but that may be the width of its head: add the size of its labels, such as &media=100x50mm.")
+	case l.Paper == language.Receipts:
 		c.note("A roll of 80 mm is assumed: otherwise add &media=58mm, for example.")
-		return
 	default:
 		c.note("The printer does not name the size of its labels: add &media=100x50mm, for example.")
-		return
 	}
-	c.option("media", c.media)
 }
 
-// isEpsonTM reports whether the printer is one of Epson's receipt printers, which all answer DLE EOT.
-func isEpsonTM(id deviceID) bool { return id.madeBy("EPSON") && strings.HasPrefix(id.model, "TM-") }
-
-var (
-	// withProcessID matches those that have GS ( H: the thermal models from the TM-T90 and the TM-T88IV on.
-	withProcessID = regexp.MustCompile(`^TM-(T20|T70|T8[123]|T88(IV|V)|T90|T100|L90|L100|m[135]0)`)
-	// Other thermal models have 203 dpi, but for the TM-T70 and the TM-T90, which are made with either.
-	with180DPI, with203DPI = regexp.MustCompile(`^TM-T88`), regexp.MustCompile(`^TM-(T20|T8[123]|L90|m[13]0)`)
-	inModel                = regexp.MustCompile(`\b(152|200|203|300|600)dpi\b`)
-)
-
-// resolutionOf returns the resolution that follows from a model's name, or 0.
-func resolutionOf(id deviceID) int {
-	switch named := inModel.FindStringSubmatch(id.model); {
-	case named != nil:
-		dpi, _ := strconv.Atoi(strings.Replace(named[1], "200", "203", 1))
-		return dpi
-	case isEpsonTM(id) && with180DPI.MatchString(id.model):
-		return 180
-	case isEpsonTM(id) && with203DPI.MatchString(id.model):
-		return 203
-	}
-	return 0
+func (s *survey) applyQuirks(c *candidate) {
+	device, notes := quirk.Apply(c.uri, s.id.name(), c.languages[0])
+	c.uri, c.notes = device, append(c.notes, notes...)
 }

@@ -73,8 +73,6 @@ func (id deviceID) lists(commands ...string) bool {
 	return slices.ContainsFunc(id.commands, func(c string) bool { return slices.Contains(commands, c) })
 }
 
-func (id deviceID) madeBy(maker string) bool { return strings.Contains(keyword(id.maker), maker) }
-
 func (id deviceID) isZebraWithZPL() bool {
 	return dialect.ZPL.SafeFor(id.maker, id.model) && slices.Contains(id.languages(), "zpl")
 }

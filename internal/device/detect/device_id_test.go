@@ -49,6 +49,7 @@ func FuzzDeviceID(f *testing.F) {
 			}
 			has := func(part string) bool { return strings.Contains(c.Device, part) }
 			safe := slices.ContainsFunc([]string{"lpd:", "pjl=off", "status=", "speaks=zpl", "speaks=epl", "speaks=tspl", "speaks=escpos"}, has)
+			safe = safe || has("speaks=pclxl") && has("pjl=oneway") // which asks nothing
 			if !safe && !slices.Contains(s.id.commands, "PJL") {
 				t.Errorf("%s would ask in PJL", c.Device)
 			}

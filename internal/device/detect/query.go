@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"printq/internal/device/dialect"
+	"printq/internal/device/quirk"
 )
 
 // maxAnswers is how many bytes are read from a raw port.
@@ -43,6 +44,7 @@ func (f *facts) learn(said dialect.Facts) {
 		f.interpreters = parseDeviceID("CMD:" + strings.Join(said.Languages, ",")).commands
 	}
 	if said.Width > 0 {
+		f.wholeHead = quirk.IsHeadWidth(said.Width)
 		f.label = strings.ReplaceAll(fmt.Sprintf("%.1fx%.1fmm", said.Width, said.Length), ".0", "")
 	}
 }

@@ -44,7 +44,7 @@ func TestEmulators(t *testing.T) {
 		},
 		"a word that contains PJL": {withID(printsAll, "MFG:Brother;CMD:HBP,BRPJL;MDL:PJL;"), "", "socket://RAW?pjl=off sent", "Brother PJL", "cannot render"},
 		"Zebra": {
-			emulator.ZebraZT410, zplQuery, "socket://RAW?status=zpl&dpi=203&media=104.1x155.8mm watched", "Zebra Technologies ZTC ZT410-203dpi ZPL", "",
+			emulator.ZebraZT410, zplQuery, "socket://RAW?status=zpl&dpi=203 watched", "Zebra Technologies ZTC ZT410-203dpi ZPL", "",
 		},
 		"Zebra in EPL mode": {
 			withID(printsAll, "MANUFACTURER:Zebra Technologies ;COMMAND SET:EPL;MODEL:ZTC GC420d (EPL);CLASS:PRINTER;"),
@@ -62,7 +62,7 @@ func TestEmulators(t *testing.T) {
 			withID(printsAll, "MFG:EPSON;CMD:ESC/POS;MDL:TM-T88III;"),
 			"", "socket://RAW?status=escpos&dpi=180&confirm=off watched, socket://RAW?speaks=escpos&dpi=180 sent", "EPSON TM-T88III", "",
 		},
-		"clone":            {withID(printsAll, "MFG:Xprinter;MDL:TM-T88V;CMD:ESC/POS;"), "", "socket://RAW?speaks=escpos sent", "Xprinter TM-T88V", ""},
+		"clone":            {withID(printsAll, "MFG:Xprinter;MDL:TM-T88V;CMD:ESC/POS;"), "", "socket://RAW?speaks=escpos&dpi=180 sent", "Xprinter TM-T88V", ""},
 		"TSC":              {emulator.TSCTE210, "", "socket://RAW?status=tspl watched, socket://RAW?speaks=tspl sent", "TSC TE210", ""},
 		"TSPL of another":  {withID(printsAll, "MFG:4BARCODE;CMD:TSPL2;MDL:3B-363B;CLS:PRINTER;"), "", "socket://RAW?speaks=tspl sent", "4BARCODE 3B-363B", ""},
 		"only sysDescr":    {emulator.Options{ID: "ZebraNet Wired PS", DeviceID: "?"}, "", "socket://RAW?pjl=off sent", "ZebraNet Wired PS", "which language"},
@@ -90,11 +90,31 @@ func TestEmulators(t *testing.T) {
 	}
 }
 
+func TestQuirks(t *testing.T) {
+	for _, c := range []struct{ id, raw, lpd, note string }{
+		{"MFG:Samsung;CMD:PCL6;MDL:CLX-6260;", "speaks=pclxl&pjl=oneway", "speaks=pclxl&pjl=oneway", ""},
+		{"MFG:Acme;CMD:PJL,PCLXL;MDL:L3;", "speaks=pclxl&pjl=auto&probe=30s", "speaks=pclxl&pjl=oneway", ""},
+		{"MFG:EPSON;CMD:ESC/POS;MDL:TM-T81;", "status=escpos&dpi=180", "speaks=escpos&dpi=180", ""},
+		{"MFG:EPSON;CMD:ESC/POS;MDL:TM-T70II;", "status=escpos&dpi=180", "speaks=escpos&dpi=180", "write dpi=203"},
+		{
+			"MFG:EPSON;CMD:ESC/POS;MDL:TM-U220;", "status=escpos&images=columns&dpi=80&media=63.5mm&confirm=off",
+			"speaks=escpos&images=columns&dpi=80&media=63.5mm", "impact printer",
+		},
+	} {
+		s := survey{host: "h", ports: Standard, raw: true, lpd: true, facts: facts{id: parseDeviceID(c.id)}}
+		d := s.conclude()
+		want(t, c.id, d.Device, "socket://h?"+c.raw)
+		want(t, c.id, d.Candidates[len(d.Candidates)-1].Device, "lpd://h/lp?"+c.lpd)
+		wantIn(t, d.Candidates[0].Note, c.note)
+	}
+}
+
 func TestZebra(t *testing.T) {
 	r := newRig(t)
 	r.startRaw(emulator.ZebraZT410)
 	d := r.detect(at(r.Ports.Raw))
-	want(t, "facts", fmt.Sprint(d.Languages, d.DPI, " ", d.Media), "[zpl] 203 104.1x155.8mm")
+	want(t, "facts", fmt.Sprint(d.Languages, d.DPI, " ", d.Media), "[zpl] 203 ")
+	wantIn(t, d.Candidates[0].Note, "104.1x155.8mm, but that may be the width of its head")
 	wantIn(t, d.Candidates[0].Note, "printq printer check")
 }
 
@@ -102,6 +122,10 @@ func TestZebraAnswers(t *testing.T) {
 	const hi300 = "\x02ZD421-300dpi,V93.21.07Z,12,8176KB\x03\r\n"
 	for answers, wanted := range map[string]string{
 		hi300 + `"600"` + "\r\n" + `"300"`: "status=zpl&dpi=300&media=50.8x25.4mm",
+		hi300 + `"1200""300"`:              "status=zpl&dpi=300&media=101.6x25.4mm",
+		hi300 + `"1248""300"`:              "status=zpl&dpi=300",
+		hi300 + `"1280""300"`:              "status=zpl&dpi=300",
+		hi300 + `"640""300"`:               "status=zpl&dpi=300",
 		hi300 + `"?"`:                      "status=zpl&dpi=300",
 		hi300 + `"600""99999999"`:          "status=zpl&dpi=300",
 		hi300 + `"-600""&pjl=on"`:          "status=zpl&dpi=300",

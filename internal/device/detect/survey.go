@@ -45,6 +45,7 @@ type facts struct {
 	interpreters []string // by the Printer MIB, or by PJL, in the words of a device ID
 	model        string
 	media, label string // the default size of its sheets, or that of its labels
+	wholeHead    bool   // the width in label may be that of the print head
 	loaded       string // the paper in a tray
 	dpi          int
 	color        bool

@@ -43,8 +43,8 @@ func (l *List) resolveAddresses(current map[string]*api.Printer, detect Detector
 			l.refuse(r, "%v", err)
 		default:
 			for i, place := range w.places {
-				if isBare(place) {
-					w.places[i] = known(place, w.site, own, byHost)
+				if address := w.address(place); address != "" {
+					w.places[i] = cmp.Or(known(address, w.site, own, byHost), place)
 				}
 			}
 			if p != nil && p.AliasOf != "" && slices.Equal(w.places, own) {
@@ -75,6 +75,7 @@ func wishOf(r *Row) (w wish, err error) {
 		w.guess = "it is taken for a raw TCP printer, socket://: for IPP, LPD or a language, give the URI in a column device"
 	case r.Cells[portColumn] != "":
 		w.places, err = placesOfPorts(r.Cells[portColumn])
+		w.ports = true
 		w.guess = "the name of its port is taken for the address of a raw TCP printer, socket://, but the port may have another address or use LPR: " +
 			"the PowerShell command in printq printers apply --help exports what is set"
 	}

@@ -16,7 +16,7 @@ type cupsQueue struct {
 	*Row
 	uri, model string
 	ppd        ppd         // empty if it has none
-	speaks     string      // the label language in its device's URI; empty: none
+	speaks     string      // the label or receipt language in its device's URI; empty: none
 	color      bool        // that URI has color=on
 	options    [][2]string // names and values, the later ones overriding
 }
@@ -149,6 +149,12 @@ func (l *List) finishQueue(q *cupsQueue) {
 		} else {
 			l.warn(q.Place, "the resolution %s is not imported: printq renders square dots, at 203 dpi unless the device has dpi=", resolution)
 		}
+	}
+	if speaks := uri.Get(q.Cells[deviceColumn], "speaks"); speaks != "" {
+		q.Cells[deviceColumn] = l.withQuirks(q.Row, q.Cells[deviceColumn], q.model, speaks)
+	}
+	if q.speaks != "" && len(q.ppd.defaults) > 0 && q.ppd.defaults["Resolution"] == "" && !uri.Has(q.Cells[deviceColumn], "dpi") {
+		l.warn(q.Place, "its PPD file names no resolution: unless the printer has 203 dpi, add dpi= to the device")
 	}
 	q.Cells[defaultsColumn] = strings.Join(printersetting.Pairs(defaults), " ")
 }

@@ -32,20 +32,6 @@ var networkURI = regexp.MustCompile(`(?i)^(socket|lpd|ipps?|https?)://(?:([^/]*|
 
 var hasPort = regexp.MustCompile(`:\d+$`)
 
-// driverLanguage matches the name of a driver for a language that printers cannot be asked about.
-var driverLanguage = regexp.MustCompile(`(?i)\b(ZPL|EPL|TSPL)(?:2|II)?\b`)
-
-// epsonLaser matches the name of a driver for Epson's EPL series, which are laser printers.
-var epsonLaser = regexp.MustCompile(`(?i)\bEpson\b.*\bEPL\b|\bEPL-[A-Z]?\d{3}`)
-
-// labelLanguage returns the value of speaks= for the name of a label driver, and "" for other names.
-func labelLanguage(model string) string {
-	if language := driverLanguage.FindStringSubmatch(model); language != nil && !epsonLaser.MatchString(model) {
-		return strings.ToLower(language[1])
-	}
-	return ""
-}
-
 // deviceOf translates the DeviceURI of a queue. No error or warning contains its password.
 func (l *List) deviceOf(q *cupsQueue) (string, error) {
 	m := networkURI.FindStringSubmatch(q.uri)
@@ -59,7 +45,7 @@ func (l *List) deviceOf(q *cupsQueue) (string, error) {
 	o := l.backendOptions(q, scheme, m[5])
 	switch scheme {
 	case "socket":
-		return streamDevice("socket://"+host, l.languageOptions(q, true), o), nil
+		return l.streamDevice(q, "socket://"+host, o), nil
 	case "lpd":
 		if userinfo != "" {
 			l.warn(q.Place, "the user in its URI is not imported: the server sees the user of each job")
@@ -67,7 +53,7 @@ func (l *List) deviceOf(q *cupsQueue) (string, error) {
 		if o.reserve == "" {
 			l.warn(q.Place, "CUPS connects from a privileged port, and printq does not: if the server refuses its jobs, add reserve=any to the device")
 		}
-		return streamDevice("lpd://"+host+cmp.Or(strings.ReplaceAll(path, " ", "%20"), "/"), l.languageOptions(q, false), o), nil
+		return l.streamDevice(q, "lpd://"+host+cmp.Or(strings.ReplaceAll(path, " ", "%20"), "/"), o), nil
 	}
 	if o.encrypted && scheme == "http" && !hasPort.MatchString(host) {
 		host += ":80"
@@ -131,8 +117,9 @@ func reserveOf(value string) string {
 	return "none"
 }
 
-// streamDevice returns a socket: or lpd: device, with some options and those of its backend.
-func streamDevice(address string, options []string, o backend) string {
+// streamDevice returns a socket: or lpd: device, with the options for its driver and its backend.
+func (l *List) streamDevice(q *cupsQueue, address string, o backend) string {
+	options := l.languageOptions(q, uri.Scheme(address) == "socket")
 	if o.noSNMP {
 		options = append(options, "snmp=off")
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"printq/internal/device/quirk"
 	"printq/internal/ticket"
 	"printq/printer/render/encode"
 )
@@ -25,7 +26,7 @@ func (p ppd) officeLanguage() string {
 		return "pcl"
 	case p.filters["gstopxl"]:
 		return "pclxl"
-	case p.isPostScript() && p.attributes["LanguageLevel"] == "3":
+	case p.isPostScript() && slices.Contains([]string{"2", "3"}, p.attributes["LanguageLevel"]):
 		return "ps"
 	}
 	return ""
@@ -35,7 +36,7 @@ func (p ppd) officeLanguage() string {
 // printer that can be asked knows its languages better than an office driver does.
 func (l *List) languageOptions(q *cupsQueue, canAsk bool) []string {
 	p, office := q.ppd, q.ppd.officeLanguage()
-	switch q.speaks = labelLanguage(q.model); {
+	switch q.speaks = quirk.RollLanguage(q.model); {
 	case q.model == "":
 	case q.speaks != "":
 		l.warnOfLabels(q)
@@ -49,7 +50,7 @@ func (l *List) languageOptions(q *cupsQueue, canAsk bool) []string {
 	case p.filters["rastertoepson"], p.filters["rastertolabel"] && p.attributes["cupsModelNumber"] != intelliTech:
 		l.warn(q.Place, "printq cannot render pages in the language of the driver %.80q: clients need that driver, and must send their jobs raw", q.model)
 	case !canAsk && p.isPostScript():
-		l.warn(q.Place, "the driver %.80q does not say that the printer has PostScript level 3, which printq needs: if it has, add ?speaks=ps to the device", q.model)
+		l.warn(q.Place, "the driver %.80q does not say that the printer has PostScript level 2, which printq needs: if it has, add ?speaks=ps to the device", q.model)
 	default:
 		l.warn(q.Place, "the driver %.80q is not imported: if printq cannot ask the printer for its language, add ?speaks= to the device", q.model)
 	}

@@ -59,9 +59,10 @@ func TestLanguageOfAPPD(t *testing.T) {
 	const lpd, postScript = "lpd://h/q?reserve=none", "*DefaultPageSize: A4\n*LanguageLevel: "
 	for _, c := range []struct{ uri, ppd, want, warning string }{
 		{lpd, driver("rastertohp", 0), "speaks=pcl", ""},
-		{lpd, driver("/usr/lib/cups/filter/gstopxl", 0) + "*ColorDevice: True\n" + offer("ColorModel", "RGB"), "speaks=pclxl&color=on", ""},
+		{lpd, driver("/usr/lib/cups/filter/gstopxl", 0) + "*ColorDevice: True\n" + offer("ColorModel", "RGB"), "speaks=pclxl&color=on&pjl=oneway", ""},
 		{lpd, postScript + `"3"`, "speaks=ps", ""},
-		{lpd, postScript + `"2"`, "", "level 3"},
+		{lpd, postScript + `"2"`, "speaks=ps", ""},
+		{lpd, postScript + `"1"`, "", "level 2"},
 		{lpd, postScript + "\"3\"\n*cupsFilter2: \"application/pdf application/x 0 -\"", "", "add ?speaks="},
 		{lpd, driver("rastertohp", 1), "", "add ?speaks="}, // a DeskJet
 		{lpd, "", "", "add ?speaks="},

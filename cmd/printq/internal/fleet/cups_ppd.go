@@ -81,12 +81,8 @@ func (q *cupsQueue) hasPPD() bool {
 
 // checkPPD warns of what the PPD file of a queue should have told.
 func (l *List) checkPPD(q *cupsQueue) {
-	switch {
-	case !q.hasPPD():
-	case len(q.ppd.defaults) == 0:
+	if q.hasPPD() && len(q.ppd.defaults) == 0 {
 		l.warn(q.Place, "its PPD file cannot be read, so its default paper, tray, sides and resolution are not imported: copy the folder ppd along with the file")
-	case q.speaks != "" && q.ppd.defaults["Resolution"] == "":
-		l.warn(q.Place, "its PPD file names no resolution: unless the printer has 203 dpi, add dpi= to the device")
 	}
 }
 

@@ -39,7 +39,8 @@ func offer(pairs ...string) (ppd string) {
 
 func TestDriverLanguages(t *testing.T) {
 	for model, want := range map[string]string{
-		"Zebra EPL2 Label Printer": "epl", "ZDesigner GK420d (EPL)": "epl", "Zebra ZPLII": "zpl", "Epson CW-C6000 ZPL": "zpl", "TSC TSPL2": "tspl",
+		"Zebra EPL2 Label Printer": "epl", "ZDesigner GK420d (EPL)": "epl&dpi=203", "Zebra ZPLII": "zpl", "Epson CW-C6000 ZPL": "zpl", "TSC TSPL2": "tspl",
+		"EPSON TM-T88V": "escpos&dpi=180", "Zebra ZT410-300dpi ZPL": "zpl&dpi=300",
 		"EPSON EPL-6200 PS3": "", "Epson EPL 5900 Foomatic/eplaser": "", "EPL-N2050+ Foomatic/ljet4": "", "Zebra EPL1 Label Printer": "",
 	} {
 		row, said := importQueue(t, "DeviceURI socket://h\nMakeModel "+model, offer("PageSize", "A4"))

@@ -2,11 +2,13 @@ package fleet
 
 import (
 	"cmp"
+	"net"
 	"net/url"
 	"slices"
 	"strings"
 
 	"printq/http/api"
+	"printq/internal/device/quirk"
 	"printq/internal/device/uri"
 	"printq/queue"
 )
@@ -47,6 +49,19 @@ type wish struct {
 	site string
 	// guess is the warning for an address that is taken for socket://. Without one, such a row is refused.
 	guess string
+	// ports says that its places are ports of Windows.
+	ports bool
+}
+
+// address returns what detection is asked about a place, or "". The URI of a raw port of Windows says no more than its address.
+func (w wish) address(place string) string {
+	if isBare(place) {
+		return place
+	}
+	if u, err := url.Parse(place); err == nil && w.ports && u.Scheme == "socket" && place == uri.Base(place) {
+		return net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), uri.DefaultPort(u.Scheme)))
+	}
+	return ""
 }
 
 func isBare(place string) bool { return !strings.Contains(place, ":/") }
@@ -57,8 +72,9 @@ func (l *List) grant(wishes []wish, detect Detector) error {
 	findings := map[siteHost]Finding{}
 	for _, w := range wishes {
 		for _, place := range w.places {
-			if _, asked := findings[siteHost{w.site, place}]; isBare(place) && !asked {
-				findings[siteHost{w.site, place}], questions = Finding{}, append(questions, api.Detect{Address: place, Printer: w.Name, Site: w.site})
+			at := siteHost{w.site, w.address(place)}
+			if _, asked := findings[at]; at.name != "" && !asked {
+				findings[at], questions = Finding{}, append(questions, api.Detect{Address: at.name, Printer: w.Name, Site: w.site})
 			}
 		}
 	}
@@ -80,12 +96,13 @@ func (l *List) grant(wishes []wish, detect Detector) error {
 func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 	var uris []string
 	for _, place := range w.places {
-		found := findings[siteHost{w.site, place}]
+		found := findings[siteHost{w.site, w.address(place)}]
 		uri, cause := found.device()
 		switch {
+		case uri != "":
+			uri = l.withModel(w.Row, uri, cmp.Or(found.Detection.Languages...))
 		case !isBare(place):
 			uri = l.withDriver(w.Row, place)
-		case uri != "":
 		case w.guess == "" && found.Detection != nil && found.Detection.InUse:
 			l.refuse(w.Row, "%s: to share its device, name that printer in alias_of instead", cause)
 			return
@@ -101,6 +118,15 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 	l.putAtSite(w.Row, w.site, uris)
 }
 
+// withQuirks adds the options that a model needs to a device.
+func (l *List) withQuirks(r *Row, device, model, speaks string) string {
+	device, notes := quirk.Apply(device, model, speaks)
+	for _, note := range notes {
+		l.warn(r.Place, "%s", strings.ToLower(note[:1])+strings.TrimSuffix(note[1:], "."))
+	}
+	return device
+}
+
 // isAt reports whether a device has the host of a bare address, and its port if it names one.
 func isAt(device, address string) bool {
 	u, err := url.Parse(device)
@@ -108,7 +134,7 @@ func isAt(device, address string) bool {
 	return err == nil && hostOf(device) == hostOf(address) && (port == "" || port == cmp.Or(u.Port(), uri.DefaultPort(u.Scheme)))
 }
 
-// known returns the device that a printer of the list has at an address already, or else the address. The row's own devices come first.
+// known returns the device that a printer of the list has at an address already, or "". The row's own devices come first.
 // That of another printer counts only if it is the one device there, on the port that is named or usual: a print server has many.
 func known(address, site string, own []string, byHost map[siteHost][]string) string {
 	elsewhere := func(uri string) bool { return !isAt(uri, address) || queue.SiteOf(uri) != site }
@@ -121,5 +147,5 @@ func known(address, site string, own []string, byHost map[siteHost][]string) str
 			return others[0]
 		}
 	}
-	return address
+	return ""
 }

@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"printq/internal/device/language"
+	"printq/internal/device/quirk"
+	"printq/internal/device/uri"
 	"printq/internal/text/clip"
 )
 
@@ -100,15 +103,26 @@ func placesOfPorts(cell string) (places []string, err error) {
 // localPort matches USB, parallel and serial ports, and the shares of other computers.
 var localPort = regexp.MustCompile(`(?i)^((USB|DOT4_|LPT|COM)\d+:?$|\\\\)`)
 
-// withDriver adds the language that a label printer's driver has in its name to a device that cannot be asked for it.
-func (l *List) withDriver(r *Row, uri string) string {
-	language := labelLanguage(r.Cells[driverColumn])
-	switch scheme, _, _ := strings.Cut(uri, ":"); {
-	case r.Cells[driverColumn] == "", strings.Contains(uri, "?"), scheme != "socket" && scheme != "lpd":
-	case language != "":
-		return uri + "?speaks=" + language
+// withDriver adds what the name of a label or receipt printer's driver tells to a device that was not detected.
+func (l *List) withDriver(r *Row, device string) string {
+	driver := r.Cells[driverColumn]
+	switch speaks, scheme := quirk.RollLanguage(driver), uri.Scheme(device); {
+	case driver == "", device != uri.Base(device), scheme != "socket" && scheme != "lpd":
+	case speaks != "":
+		return l.withModel(r, uri.With(device, "speaks", speaks), speaks)
 	default:
 		l.warn(r.Place, "its driver is not imported: if printq cannot ask the printer for its language, add ?speaks= to the device")
 	}
-	return uri
+	return device
+}
+
+// withModel adds the options that follow from the name of a row's driver, if it has one, to a label or receipt printer.
+func (l *List) withModel(r *Row, device, speaks string) string {
+	if r.Cells[driverColumn] == "" || !language.Named(speaks).Roll() {
+		return device
+	}
+	if device = l.withQuirks(r, device, r.Cells[driverColumn], speaks); !uri.Has(device, "dpi") {
+		l.warn(r.Place, "its driver names no resolution: unless the printer has %d dpi, add dpi= to the device", language.Named(speaks).DPI)
+	}
+	return device
 }

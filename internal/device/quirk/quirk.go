@@ -1,0 +1,91 @@
+// Package quirk holds what others have recorded about printer models, with a source for each fact. Detection and the imports turn it
+// into URI options. The driver never reads it, so a new row changes no stored device.
+package quirk
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"printq/internal/device/language"
+	"printq/internal/device/uri"
+)
+
+// A row is one fact about some models.
+type row struct {
+	models string // for the manual
+	// match finds them by maker and model, as in a device ID or the name of a driver; nil: all models.
+	match *regexp.Regexp
+	// speaks has the languages for which the fact holds. The first is that of a driver whose name has none.
+	speaks []string
+
+	options  []string // for the URI, as NAME=VALUE
+	confirms bool     // the printer says when a receipt is out
+	note     string   // for whoever adds the printer, if the first option is taken
+	handling string   // for the manual: what printq does, if that is no option
+
+	fact, source string
+}
+
+func named(pattern string) *regexp.Regexp { return regexp.MustCompile(`(?i)` + pattern) }
+
+func (r row) fits(name, speaks string) bool {
+	return slices.Contains(r.speaks, speaks) && (r.match == nil || r.match.MatchString(name))
+}
+
+var dpiInName = named(`\b(152|180|200|203|300|600) ?dpi\b`)
+
+// Apply adds the options that a model needs in a language to a device URI, and returns sentences for the person who adds it. Options
+// that the URI has are kept.
+func Apply(device, name, speaks string) (_ string, notes []string) {
+	if dpi := dpiInName.FindStringSubmatch(name); dpi != nil && language.Named(speaks).Roll() && !uri.Has(device, "dpi") {
+		device = uri.With(device, "dpi", strings.Replace(dpi[1], "200", "203", 1))
+	}
+	for _, r := range table {
+		if !r.fits(name, speaks) {
+			continue
+		}
+		for i, option := range r.options {
+			if key, _, _ := strings.Cut(option, "="); uri.Has(device, key) {
+				continue
+			}
+			if device = uri.WithAll(device, option); i == 0 && r.note != "" {
+				notes = append(notes, r.note)
+			}
+		}
+	}
+	return device, notes
+}
+
+// Confirms reports whether a model is known to say when a receipt is out.
+func Confirms(name, speaks string) bool {
+	return slices.ContainsFunc(table, func(r row) bool { return r.confirms && r.fits(name, speaks) })
+}
+
+var (
+	word = named(`ESC/\w+|\w+`)
+	// epsonLaser matches Epson's EPL series, which has nothing to do with the language.
+	epsonLaser = named(`\bEpson\b.*\bEPL\b|\bEPL-[A-Z]?\d{3}`)
+)
+
+// RollLanguage returns the keyword of the label or receipt language that the name of a driver states or implies, or "".
+func RollLanguage(name string) string {
+	candidates := word.FindAllString(epsonLaser.ReplaceAllString(name, ""), -1)
+	for _, r := range table {
+		if r.match != nil && r.match.MatchString(name) {
+			candidates = append(candidates, r.speaks[0])
+		}
+	}
+	for _, c := range candidates {
+		if l := language.Named(c); l.Roll() {
+			return l.Keyword
+		}
+	}
+	return ""
+}
+
+// IsHeadWidth reports whether a label printer's print width, in millimeters, may be that of its whole head, and so says nothing about
+// its labels.
+func IsHeadWidth(width float64) bool {
+	return slices.ContainsFunc(headWidths, func(w [2]float64) bool { return w[0] <= width && width <= w[1] })
+}

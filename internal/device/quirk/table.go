@@ -1,0 +1,114 @@
+package quirk
+
+const (
+	printerDB = "receipt-print-hq/escpos-printer-db"
+	pdfToPS   = "OpenPrinting/libppd, `ppd/pdftops.c`"
+	gSeries   = "L-Tron, `l-tron.com/zebra-2844-vs-zebra-gc420-meet-the-new-boss-same-as-the-old-boss`"
+)
+
+var (
+	postScript = []string{"ps"}
+	zebra      = []string{"zpl", "epl"}
+	receipts   = []string{"escpos"}
+)
+
+// table has all quirks. A model gets the options of every row that fits. If two rows have the same option, the first one wins.
+var table = []row{
+	{
+		models: "Brother", speaks: postScript, handling: "all printers get run lengths instead",
+		fact:   "`CCITTFaxDecode` fails, above all on short data",
+		source: "Ghostscript, `NoT3CCITT` in `devices/vector/gdevpdfx.h`",
+	},
+	{
+		models: "Brother, HP LaserJet", speaks: postScript, handling: "all printers get level 2",
+		fact:   "Some fail on level 3, although they claim it",
+		source: pdfToPS,
+	},
+	{
+		models: "Kyocera, Utax", speaks: postScript, handling: "no printer gets `bind`",
+		fact:   "`bind` can stop the interpreter",
+		source: pdfToPS,
+	},
+	{
+		models: "all", speaks: []string{"pclxl"}, options: []string{"pjl=oneway"},
+		handling: "unless the printer may answer PJL. Rendered pages get these commands even with `pjl=off`",
+		fact:     "Ghostscript precedes every job with PJL's `SET RESOLUTION` and `ENTER LANGUAGE`",
+		source:   "Ghostscript, `devices/gdevpxut.c`",
+	},
+
+	{
+		models: "Zebra", speaks: zebra, handling: "`dpi=` is taken from the name of any label or receipt printer",
+		fact:   "Models that are made with several heads have the resolution in their name, as in `ZD621-300dpi`",
+		source: "LPrint, `lprint-zpl.h`",
+	},
+	{
+		models: "Zebra GX430", match: named(`(Zebra|ZDesigner).*\bGX430`), speaks: zebra, options: []string{"dpi=300"},
+		fact:   "300 dpi",
+		source: gSeries,
+	},
+	{
+		models: "Zebra GK420, GX420", match: named(`(Zebra|ZDesigner).*\bG[KX]420`), speaks: zebra, options: []string{"dpi=203"},
+		fact:   "203 dpi",
+		source: gSeries + "; LPrint, `lprint-zpl.h`",
+	},
+	{
+		models: "Zebra", speaks: zebra, handling: "detection leaves out `media=` if the width is that of a usual head",
+		fact:   "The print width is a setting. By default it is that of the head, whatever labels are loaded",
+		source: "Zebra, EPL2 Programmer's Manual 980009-001 F, page 1-13",
+	},
+
+	{
+		models: "Epson TM-U", match: named(`Epson.*\bTM-U\d`), speaks: receipts, options: []string{"images=columns", "dpi=80", "media=63.5mm"},
+		note:   "It is an impact printer with 200 dots a line: plain text has 16 to 21 columns, and small print in a PDF is not legible.",
+		fact:   "Impact printers lack `GS v 0`. They take `ESC *` with 8 by 200 dots",
+		source: printerDB + " for the TM-U220; Epson, TM-U230 Specification, sheet 88",
+	},
+	{
+		models: "Wincor Nixdorf TH230", match: named(`\bTH230\b`), speaks: receipts, options: []string{"images=columns", "dpi=203"},
+		fact:   "It lacks `GS v 0`, and has 203 dpi",
+		source: printerDB,
+	},
+	{
+		models: "Epson TM-T81, TM-T88", match: named(`Epson.*\bTM-T(81\b|88)`), speaks: receipts, options: []string{"dpi=180"},
+		fact:   "180 dpi",
+		source: "Epson, TM-T81 Specification, 1.1; " + printerDB,
+	},
+	{
+		models: "Epson TM-T20, TM-T82, TM-L90, TM-P80, TM-m30", match: named(`Epson.*\bTM-(T20|T82|L90|P80|m30)`), speaks: receipts, options: []string{"dpi=203"},
+		fact:   "203 dpi",
+		source: printerDB + "; LPrint, `lprint-escpos.c`, for the TM-T82",
+	},
+	{
+		models: "Epson TM-m10", match: named(`Epson.*\bTM-m10`), speaks: receipts, options: []string{"dpi=203", "media=58mm"},
+		fact:   "203 dpi on a narrow roll",
+		source: "cognitivegears/ha-escpos-thermal-printer, `CHANGELOG.md`",
+	},
+	{
+		models: "Bixolon SRP-S300, Citizen CT-S651, Rongta RP326 and RP332", match: named(`\b(SRP-S300|CT-S651|RP326|RP332)`),
+		speaks: receipts, options: []string{"dpi=203"},
+		fact:   "203 dpi",
+		source: printerDB,
+	},
+	{
+		models: "POS-58, POS-5890, Netum NT-5890K, Zjiang ZJ-5870", match: named(`\b(POS-?58(90)?|NT-5890K|ZJ-5870)\b`),
+		speaks: receipts, options: []string{"dpi=203", "media=58mm"},
+		fact:   "203 dpi and 384 dots",
+		source: printerDB,
+	},
+	{
+		models: "all others", speaks: receipts, options: []string{"dpi=180"},
+		note:   "Its resolution is not known, so dpi=180 is assumed, which cuts nothing off: if it has 203 dpi, write dpi=203 for the full width.",
+		fact:   "A roll of 80 mm has 512 dots at 180 dpi, or 576 at 203 dpi. The TM-T70 and TM-T70II are made with either. 512 dots fit both",
+		source: printerDB,
+	},
+	{
+		models: "Epson TM-T20, T70, T81 to T83, T88IV and later, T90, T100, L90, L100, m10, m30, m50",
+		match:  named(`Epson.*\bTM-(T20|T70|T8[123]|T88(IV|V)|T90|T100|L90|L100|m[135]0)`), speaks: receipts, confirms: true,
+		handling: "other TM models get `confirm=off`. The command is tried before a job is sent",
+		fact:     "`GS ( H` is answered when a receipt is out",
+		source:   "Epson, TM-T81 Specification, sheet 81, and TM-L90 Specification, sheet 145. It is assumed for the others",
+	},
+}
+
+// headWidths are ranges in millimeters around the usual heads of 2, 3, 4, 5, 6 and 8 inches. A head's width varies with its resolution.
+var headWidths = [][2]float64{{47.5, 49}, {53.5, 57}, {71.5, 73.5}, {103, 109}, {127.5, 130.5}, {167, 171}, {213, 220}}
