@@ -11,6 +11,8 @@ import (
 	"unicode/utf8"
 
 	"printq/integration/outside"
+	"printq/internal/device/quirk"
+	"printq/internal/device/uri"
 	"printq/printer"
 )
 
@@ -57,10 +59,14 @@ func FuzzDeviceID(f *testing.F) {
 	})
 }
 
-// The database of escpos-printer-db has the resolutions of Epson's models.
+// The database of escpos-printer-db has the resolutions and image formats of receipt printers.
 func TestReceiptResolutions(t *testing.T) {
 	var db struct {
-		Profiles map[string]struct{ Media struct{ DPI any } }
+		Profiles map[string]struct {
+			Vendor   string
+			Media    struct{ DPI any }
+			Features struct{ BitImageColumn, BitImageRaster bool }
+		}
 	}
 	data, err := os.ReadFile(outside.Path(t, "printers/escpos/capabilities.json"))
 	if err != nil || json.Unmarshal(data, &db) != nil {
@@ -68,14 +74,14 @@ func TestReceiptResolutions(t *testing.T) {
 	}
 	compared := 0
 	for model, p := range db.Profiles {
-		if listed, ok := p.Media.DPI.(float64); ok {
-			if dpi := resolutionOf(deviceID{maker: "EPSON", model: model}); dpi != 0 {
-				want(t, model, dpi, int(listed))
-				compared++
-			}
+		device, notes := quirk.Apply("socket://h", p.Vendor+" "+model, "escpos")
+		want(t, model+" in columns", uri.Has(device, "images"), p.Features.BitImageColumn && !p.Features.BitImageRaster)
+		if listed, ok := p.Media.DPI.(float64); ok && notes == nil { // a guess has a note
+			want(t, model, uri.Get(device, "dpi"), fmt.Sprint(listed))
+			compared++
 		}
 	}
-	want(t, "enough models", compared >= 9, true)
+	want(t, "enough models", compared >= 20, true)
 }
 
 func TestOfficePaper(t *testing.T) {

@@ -20,6 +20,7 @@ type row struct {
 	speaks []string
 
 	options  []string // for the URI, as NAME=VALUE
+	firm     bool     // they work only together, so they replace those of the URI
 	confirms bool     // the printer says when a receipt is out
 	note     string   // for whoever adds the printer, if the first option is taken
 	handling string   // for the manual: what printq does, if that is no option
@@ -36,7 +37,7 @@ func (r row) fits(name, speaks string) bool {
 var dpiInName = named(`\b(152|180|200|203|300|600) ?dpi\b`)
 
 // Apply adds the options that a model needs in a language to a device URI, and returns sentences for the person who adds it. Options
-// that the URI has are kept.
+// that the URI has are kept, unless the model cannot print with them.
 func Apply(device, name, speaks string) (_ string, notes []string) {
 	if dpi := dpiInName.FindStringSubmatch(name); dpi != nil && language.Named(speaks).Roll() && !uri.Has(device, "dpi") {
 		device = uri.With(device, "dpi", strings.Replace(dpi[1], "200", "203", 1))
@@ -46,7 +47,7 @@ func Apply(device, name, speaks string) (_ string, notes []string) {
 			continue
 		}
 		for i, option := range r.options {
-			if key, _, _ := strings.Cut(option, "="); uri.Has(device, key) {
+			if key, _, _ := strings.Cut(option, "="); uri.Has(device, key) && !r.firm {
 				continue
 			}
 			if device = uri.WithAll(device, option); i == 0 && r.note != "" {

@@ -23,6 +23,7 @@ var examples = []struct{ name, speaks, want string }{
 	{"ZDesigner GK420d (EPL)", "epl", "dpi=203"},
 	{"Zebra ZPL Label Printer", "zpl", ""},
 	{"EPSON TM-U220", "escpos", "images=columns&dpi=80&media=63.5mm"},
+	{"EPSON TM-U220 (180dpi)", "escpos", "dpi=80&images=columns&media=63.5mm"},
 	{"Wincor Nixdorf TH230+", "escpos", "images=columns&dpi=203"},
 	{"EPSON TM-T81", "escpos", "dpi=180"},
 	{"EPSON TM-T88V Receipt", "escpos", "dpi=180"},
@@ -32,6 +33,7 @@ var examples = []struct{ name, speaks, want string }{
 	{"EPSON TM-m10", "escpos", "dpi=203&media=58mm"},
 	{"CITIZEN CT-S651", "escpos", "dpi=203"},
 	{"POS-58", "escpos", "dpi=203&media=58mm"},
+	{"SII RP-F10", "escpos", "dpi=203"},
 	{"Acme Till", "escpos", "dpi=180"},
 }
 

@@ -58,13 +58,13 @@ var table = []row{
 	},
 
 	{
-		models: "Epson TM-U", match: named(`Epson.*\bTM-U\d`), speaks: receipts, options: []string{"images=columns", "dpi=80", "media=63.5mm"},
+		models: "Epson TM-U", match: named(`Epson.*\bTM-U\d`), speaks: receipts, options: []string{"images=columns", "dpi=80", "media=63.5mm"}, firm: true,
 		note:   "It is an impact printer with 200 dots a line: plain text has 16 to 21 columns, and small print in a PDF is not legible.",
 		fact:   "Impact printers lack `GS v 0`. They take `ESC *` with 8 by 200 dots",
 		source: printerDB + " for the TM-U220; Epson, TM-U230 Specification, sheet 88",
 	},
 	{
-		models: "Wincor Nixdorf TH230", match: named(`\bTH230\b`), speaks: receipts, options: []string{"images=columns", "dpi=203"},
+		models: "Wincor Nixdorf TH230", match: named(`\bTH230`), speaks: receipts, options: []string{"images=columns", "dpi=203"},
 		fact:   "It lacks `GS v 0`, and has 203 dpi",
 		source: printerDB,
 	},
@@ -93,6 +93,11 @@ var table = []row{
 		models: "POS-58, POS-5890, Netum NT-5890K, Zjiang ZJ-5870", match: named(`\b(POS-?58(90)?|NT-5890K|ZJ-5870)\b`),
 		speaks: receipts, options: []string{"dpi=203", "media=58mm"},
 		fact:   "203 dpi and 384 dots",
+		source: printerDB,
+	},
+	{
+		models: "Seiko RP-F10", match: named(`\bRP-F10`), speaks: receipts, options: []string{"dpi=203"},
+		fact:   "203 dpi",
 		source: printerDB,
 	},
 	{

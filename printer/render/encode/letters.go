@@ -226,7 +226,7 @@ func fontsOf(glyphs []glyph, letters []mark) (fonts []font) {
 	return fonts
 }
 
-// findChanges appends where the color of a line changes, first to black. Three more changes are at its end, so that there is always a
+// findChanges appends where the color of a line changes, first to black. Two more changes are at its end, so that there is always a
 // next one of each color.
 func findChanges(out []int, dots []byte, width int) []int {
 	var before uint32
@@ -239,5 +239,5 @@ func findChanges(out []int, dots []byte, width int) []int {
 		}
 		before = word
 	}
-	return append(out, width, width, width)
+	return append(out, width, width)
 }
