@@ -3,8 +3,9 @@ package head
 import (
 	"context"
 
+	"printq/internal/device/dialect"
+	"printq/internal/device/language"
 	"printq/printer/device"
-	"printq/printer/document"
 )
 
 // This file ends a task early, by the same means as the driver uses for a printer of its own.
@@ -48,7 +49,8 @@ func (s *Server) expire(t *task) {
 func (s *Server) discardRest(ctx context.Context, c Close) error {
 	s.mu.Lock()
 	if b := s.store.record.Begun; c.Discard && b != nil && b.Unit.Attempt == c.Attempt && !s.claimed && s.options.Open == nil {
-		s.forced = s.forced || b.Unit.Format == document.ZPL || b.Unit.Format == document.TSPL
+		d := dialect.Named(language.Of(b.Unit.Format).Dialect)
+		s.forced = s.forced || d != nil && d.Cancel != ""
 	}
 	due, uri := s.forced && s.task == nil, s.uri
 	s.mu.Unlock()

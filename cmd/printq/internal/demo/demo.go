@@ -19,6 +19,7 @@ import (
 	"printq/cmd/printq/internal/tail"
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/device/uri"
 )
 
 // ErrViolation means that printq lost, doubled, mixed or altered a page.
@@ -156,7 +157,7 @@ func since(t time.Time) time.Duration { return time.Since(t).Round(10 * time.Mil
 
 // setPrinter makes or changes the printer, which takes a while for each page.
 func setPrinter(ctx context.Context, c *cluster, page time.Duration) error {
-	settings := api.PrinterSettings{Device: "tray:" + filepath.ToSlash(c.trayDir()) + "?delay=" + page.String()}
+	settings := api.PrinterSettings{Device: uri.With("tray:"+filepath.ToSlash(c.trayDir()), "delay", page.String())}
 	r := &client.Request{Method: http.MethodPut, Path: client.PrinterPath(printer), Repeatable: true}
 	if err := c.client.Call(ctx, r, settings, nil); err != nil {
 		return fmt.Errorf("set up the printer: %w", err)
