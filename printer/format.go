@@ -28,8 +28,7 @@ func (c *Core) renders(w *queue.Work) bool {
 
 // reads reports whether the device lists a format, in any spelling.
 func (c *Core) reads(format string) bool {
-	format = document.Canonical(format)
-	return slices.ContainsFunc(c.session.state.Formats, func(f string) bool { return document.Canonical(f) == format })
+	return document.Listed(c.session.state.Formats, document.Canonical(format)) != ""
 }
 
 // drawingFor returns how pages of a job would be drawn for the device.

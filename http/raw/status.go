@@ -42,9 +42,7 @@ func statusOf(p *node.PrinterStatus) status {
 	return s
 }
 
-func (s status) speaks(format string) bool {
-	return slices.ContainsFunc(s.formats, func(f string) bool { return strings.EqualFold(f, format) })
-}
+func (s status) speaks(format string) bool { return document.Listed(s.formats, format) != "" }
 
 // A question is a command of a label or receipt printer to which the client expects an answer.
 type question struct {

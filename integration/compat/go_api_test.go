@@ -140,6 +140,7 @@ var decided = []string{
 	"./printer/document.Found.Runs",
 	"./printer/document.LabelMemory",
 	"./printer/document.LabelTracker",
+	"./printer/document.Listed",
 	"./printer/document.NewLabelTracker",
 	"./printer/document.Omit",
 	"./printer/document.OpenPayload",

@@ -56,6 +56,19 @@ func Canonical(format string) string {
 	return name
 }
 
+// Listed returns a format as a device spells it in its list, or "" if it is not there. The format's own name goes before an alias.
+// An entry with parameters, such as a character set, only matches itself.
+func Listed(formats []string, format string) (spelled string) {
+	for _, f := range formats {
+		if strings.EqualFold(f, format) {
+			return f
+		} else if spelled == "" && !strings.Contains(f+format, ";") && Canonical(f) == Canonical(format) {
+			spelled = f
+		}
+	}
+	return spelled
+}
+
 var extensions = map[string]string{PWG: "pwg", URF: "urf", JPEG: "jpg", PNG: "png", GIF: "gif", TIFF: "tif", Text: "txt"}
 
 // Ext returns the file name extension of a format, without a dot, or "bin" if the format is not known.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"printq/internal/text/clip"
 	"printq/internal/ticket"
 	"printq/printer/device"
+	"printq/printer/document"
 	"printq/queue"
 )
 
@@ -171,8 +171,7 @@ func (c *capabilities) maxCopies() int {
 // device.Unsupported if its sheets would not be those that the log has planned.
 func (c *capabilities) check(j device.Job) error {
 	formats := c.formats()
-	same := func(f string) bool { return strings.EqualFold(f, j.Format) }
-	if j.Format != "" && len(formats) > 0 && !slices.ContainsFunc(formats, same) {
+	if j.Format != "" && len(formats) > 0 && document.Listed(formats, j.Format) == "" {
 		return fmt.Errorf("%w: it is %s, the printer supports %s", device.ErrFormat, j.Format, clip.UTF8(strings.Join(formats, ", "), 700))
 	}
 	if copies, _ := remaining(j); copies > c.maxCopies() {

@@ -1,16 +1,17 @@
 package ipp
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/OpenPrinting/goipp"
 
 	"printq/internal/text/clip"
 	"printq/printer/device"
+	"printq/printer/document"
 	"printq/printer/internal/ending"
 )
 
@@ -53,11 +54,7 @@ func (m *monitor) sendDocument(ctx context.Context) error {
 
 // documentAttributes names the format as the printer spells it, such as application/PCLm.
 func (c *capabilities) documentAttributes(j device.Job) (attributes goipp.Attributes) {
-	for _, own := range c.formats() {
-		if strings.EqualFold(own, j.Format) {
-			j.Format = own
-		}
-	}
+	j.Format = cmp.Or(document.Listed(c.formats(), j.Format), j.Format)
 	if j.Name != "" {
 		attributes.Add(name("document-name", j.Name))
 	}
