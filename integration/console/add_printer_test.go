@@ -124,6 +124,14 @@ func TestConsoleAddsByAddress(t *testing.T) {
 	b.reads("PDFs and pictures are held")
 	b.reads("Cannot say what came out")
 	b.usableAtAnyWidth("no-language")
+	b.choose("Choose its language")
+	b.sees("dialog[open]")
+	b.pick("Language", "ZPL")
+	b.choose("Save it")
+	harness.Until(ctx, t, "the language is saved", func() bool { return strings.Contains(added("payslips"), "speaks=zpl") })
+	if got := added("payslips"); !strings.HasSuffix(got, "speaks=zpl&poll=off") {
+		t.Errorf("%s may be a clone that prints each poll", got)
+	}
 
 	office := emulator.NewIPP(emulator.IPPOptions{})
 	if err := office.StartAt("127.43.13.1:631"); err != nil {

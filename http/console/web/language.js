@@ -5,7 +5,7 @@ import { attempt, confirmed } from "./dialog.js";
 import { getAllJobs } from "./fetched.js";
 import { html } from "./html.js";
 import { continues } from "./job-words.js";
-import { languages } from "./printer-languages.js";
+import { languages, socketKinds } from "./printer-languages.js";
 import { saveSettings } from "./save.js";
 import { get, may, owns, post } from "./server.js";
 import { titleOf } from "./watch.js";
@@ -32,6 +32,16 @@ async function heldAt(name) {
   return jobs.filter((job) => may("operate", name) || (owns(job) && may("submit"))).reverse();
 }
 
+/**
+ * The options for a language. A label printer of an unknown maker also gets those that turn off queries, which it might print.
+ * @param {string} uri
+ * @param {string} keyword
+ */
+function queryFor(uri, keyword) {
+  const quiet = socketKinds.find(({ query, paper }) => paper !== "sheets" && query.startsWith(`speaks=${keyword}&`));
+  return quiet && uri.startsWith("socket:") ? quiet.query : `speaks=${keyword}`;
+}
+
 /** @param {string} name */
 export async function askLanguage(name) {
   const printer = await get(`/v1/printers/${encodeURIComponent(name)}`);
@@ -43,7 +53,7 @@ export async function askLanguage(name) {
   /** @param {FormData} form */
   const work = async (form) => {
     /** @param {string} uri */
-    const answered = (uri) => (form.has(uri) ? `${uri}${uri.includes("?") ? "&" : "?"}speaks=${form.get(uri)}` : uri);
+    const answered = (uri) => (form.has(uri) ? `${uri}${uri.includes("?") ? "&" : "?"}${queryFor(uri, `${form.get(uri)}`)}` : uri);
     if (uris.length) await saveSettings(printer, { devices: printer.devices.map(answered) });
     for (const job of await heldAt(name)) await post(`/v1/jobs/${job.id}/release`);
   };
