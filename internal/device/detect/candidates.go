@@ -42,7 +42,7 @@ func ippCandidate(f ipp.Found) candidate {
 	if _, _, ok := ticket.MediaSize(f.Media); ok {
 		c.media = clean(f.Media, maxText)
 	}
-	if slices.ContainsFunc(f.State.Formats, func(format string) bool { return strings.EqualFold(format, document.PDF) }) {
+	if document.Listed(f.State.Formats, document.PDF) != "" {
 		c.languages = []string{"pdf"}
 	}
 	if name := cmp.Or(rasterNames[f.State.Drawing.Format], language.Of(f.State.Drawing.Format).Keyword); name != "" {
