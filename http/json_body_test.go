@@ -6,6 +6,7 @@ import (
 	"net/http/httptest"
 	"regexp"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -38,6 +39,10 @@ func allocated(f func()) int {
 
 // A body with too many values is refused before they are built, so it costs only a few copies of its bytes.
 func TestLongListsTakeLittleMemory(t *testing.T) {
+	factor := 12
+	if info, ok := debug.ReadBuildInfo(); ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		factor = 20 // the race detector turns off optimizations that save allocations
+	}
 	const check, submit, batch = "/v1/printers:check", "/v1/printers/p/jobs:json", "/v1/printers/p/jobs:batch"
 	const multipart = "Content-Type: multipart/form-data; boundary=b"
 	longHeader := "--b\r\nContent-Type: text/plain" + strings.ReplaceAll(commas(";p%d=1", 100_000), ",", "") + "\r\n\r\nx\r\n--b--\r\n"
@@ -57,7 +62,7 @@ func TestLongListsTakeLittleMemory(t *testing.T) {
 	} {
 		var w *httptest.ResponseRecorder
 		used := allocated(func() { w = ask(s, "POST", c.path, c.body, multipart) })
-		if most := 20*len(c.body) + 1<<20; used > most || w.Code != 400 || !strings.Contains(w.Body.String(), c.words) {
+		if most := factor*len(c.body) + 1<<20; used > most || w.Code != 400 || !strings.Contains(w.Body.String(), c.words) {
 			t.Errorf("%s: allocated %d bytes, at most %d are allowed: %d %.200s", c.name, used, most, w.Code, w.Body)
 		}
 	}
