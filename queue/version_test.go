@@ -61,9 +61,11 @@ func TestSchema(t *testing.T) {
 
 // addedIn lists what a version added to the commands.
 func addedIn(version uint32) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(schema(version))), func(line string) bool {
-		return version > firstVersion && schema(version - 1)[line]
-	})
+	var before map[string]bool
+	if version > firstVersion {
+		before = schema(version - 1)
+	}
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(schema(version))), func(line string) bool { return before[line] })
 }
 
 func schema(version uint32) map[string]bool {
