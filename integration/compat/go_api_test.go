@@ -52,6 +52,7 @@ var decided = []string{
 	"./integration/sim.ShortDisk",
 	"./integration/sim.SlowSyncs",
 	"./integration/sim.WrongClock",
+	"./log/logtest.(*Disk).Used",
 	"./node/consensus.(*Core).ClockOffset",
 	"./node/consensus.(*Core).Introduction",
 	"./node/consensus.(*Core).LearnMembers",

@@ -35,6 +35,9 @@ func runBackup(t *testing.T, seed uint64) Result {
 
 // TestBackups makes new clusters of backups.
 func TestBackups(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	start, count := uint64(1), uint64(backupSeeds)
 	if testing.Short() {
 		count = 5

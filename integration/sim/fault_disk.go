@@ -21,12 +21,8 @@ func (m *member) injectDisk(s Step) bool {
 		m.disk.FailSync(1 + s.B%4)
 	case FillDisk:
 		m.diskFault = "full"
-		used := int64(0)
-		for _, b := range m.disk.Files() {
-			used += int64(len(b))
-		}
 		disk := m.disk
-		disk.SetCapacity(used + int64(s.B%2000))
+		disk.SetCapacity(disk.Used() + int64(s.B%2000))
 		m.w.after(s.For, func() {
 			disk.SetCapacity(0)
 			if m.diskFault == "full" {

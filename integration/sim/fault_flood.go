@@ -68,10 +68,7 @@ func (f *flood) free(m *member) int {
 	if m == f.roomy || f.w.healed {
 		free *= 4
 	}
-	for _, b := range m.disk.Files() {
-		free -= len(b)
-	}
-	return free
+	return free - int(m.disk.Used())
 }
 
 func (f *flood) measure() {

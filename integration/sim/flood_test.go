@@ -20,6 +20,9 @@ func floodPlan(seed uint64) Plan {
 }
 
 func TestFlood(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	for seed := range uint64(12) {
 		if v := run(t, floodPlan(seed), Mutant{}).Violation; v != nil {
 			t.Errorf("seed %d: %v", seed, v)

@@ -35,6 +35,9 @@ func mixedPlan(seed uint64) Plan {
 
 // TestPolicies runs the plans that bugs in the source need, without the bugs.
 func TestPolicies(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	for _, b := range slices.Concat(clusterBugs, policyBugs, siteBugs) {
 		for seed := uint64(1); seed <= 4 && b.plan != nil; seed++ {
 			if v := run(t, b.plan(seed), Mutant{}).Violation; v != nil {

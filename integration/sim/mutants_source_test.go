@@ -339,6 +339,7 @@ func TestMutantsInSource(t *testing.T) {
 	if testing.Short() || *active != "" {
 		t.Skip("builds a program")
 	}
+	t.Parallel()
 	program, missing := plant(t)
 	child := func(t *testing.T, bug string, args ...string) {
 		t.Parallel()

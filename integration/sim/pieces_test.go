@@ -27,6 +27,9 @@ func piecesPlan(seed uint64) Plan {
 
 // TestPieces runs jobs with quantities beside the other faults and features.
 func TestPieces(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	var required []string
 	for _, what := range []string{
 		"attempt begins inside a unit, counted", "attempt begins inside a unit, blind", "attempt begins inside a unit, head",

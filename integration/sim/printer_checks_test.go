@@ -11,6 +11,9 @@ var checkSeeds = flag.Uint64("checks", 24, "the number of plans that TestPrinter
 
 // TestPrinterChecks adds checks of printers to ordinary plans, with all their faults and features.
 func TestPrinterChecks(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	if testing.Short() {
 		t.Skip("it needs all its seeds to see every end of a check")
 	}

@@ -9,6 +9,9 @@ import (
 // print, and leadership must hardly move: followers take a reset as a hint that the leader has died, but each mistaken
 // hint makes the next ones count less.
 func TestResetStorm(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	const duration = 45 * time.Second
 	seeds := uint64(5)
 	if testing.Short() {

@@ -12,6 +12,9 @@ var (
 
 // TestRollbacks rolls one member's disk back while everything else breaks as usual (rule R14).
 func TestRollbacks(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	seeds := *rollbacks
 	if testing.Short() {
 		seeds = min(seeds, 5)

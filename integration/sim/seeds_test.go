@@ -40,7 +40,12 @@ func run(t *testing.T, p Plan, m Mutant) Result {
 }
 
 // TestSeeds runs the plans of many seeds, and checks that every kind of fault and every race occurred.
-func TestSeeds(t *testing.T) { runPlans(t, plans(t, defaultSeeds), enoughSeeds, Required()) }
+func TestSeeds(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
+	runPlans(t, plans(t, defaultSeeds), enoughSeeds, Required())
+}
 
 // runPlans runs plans. If there are enough of them, everything that is required must occur.
 func runPlans(t *testing.T, all iter.Seq[Plan], enough int, required []string) {

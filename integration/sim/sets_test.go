@@ -11,6 +11,9 @@ var setSeeds = flag.Uint64("sets", 30, "the number of plans that TestSets runs")
 
 // TestSets runs plans in which all devices but the trays are IPP printers that staple.
 func TestSets(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
 	if testing.Short() {
 		t.Skip("it needs all its seeds to see every kind of stapling")
 	}

@@ -24,4 +24,9 @@ func siteRequired() (all []string) {
 }
 
 // TestSites runs plans in which most devices are at sites, beside all other faults and features.
-func TestSites(t *testing.T) { runPlans(t, plans(t, siteSeeds, Reconnect), siteSeeds, siteRequired()) }
+func TestSites(t *testing.T) {
+	if ranApart(t) {
+		return
+	}
+	runPlans(t, plans(t, siteSeeds, Reconnect), siteSeeds, siteRequired())
+}
