@@ -1,13 +1,15 @@
 package stream
 
 import (
+	"cmp"
 	"time"
 
 	"printq/printer/pjl"
 )
 
-// Some printers say "printing" for minutes after a job. The next job need not wait for that. But a printer that works on the first
-// page of another host's job looks the same, and those pages must not be counted as ours. So a printer has to show the habit once.
+// Some printers say "printing" for minutes after a job. The next job may begin early, without waiting for that to end. But a printer
+// that works on the first page of another host's job looks the same. So the first window of an early job is confirmed only as a
+// whole, and no job begins early at a printer that has shown another host's pages.
 
 const (
 	processingJob = 10023 // the PJL status code
@@ -17,21 +19,61 @@ const (
 
 // A rest is the end of a window whose pages were all confirmed. The zero rest is none.
 type rest struct {
-	at    time.Time
-	final bool // no further page can follow, as from wrapped text
+	at      time.Time
+	final   bool      // no further page can follow, as from wrapped text
+	busy    bool      // the printer has said nothing but "printing" since
+	watched time.Time // since when a job waits for that to end
 }
 
-// onlySeemsBusy takes an answer of a printer that was watched for some time, and reports whether it has nothing left to print.
-func (c *counting) onlySeemsBusy(s pjl.Status, counter uint64, watched time.Duration) bool {
-	switch since := time.Since(c.left.at); {
-	case since > staysBusyLimit:
-	case counter > c.due: // others print there, too
-		c.left, c.staysBusy = rest{}, false
-	case s.Code != processingJob || s.Stopped():
-		c.left = rest{}
-	case counter == c.due:
-		c.staysBusy = c.staysBusy || watched >= pathTime
-		return c.staysBusy && (c.left.final || since >= pathTime)
+func processing(s pjl.Status) bool { return s.Code == processingJob && !s.Stopped() }
+
+// observe takes an answer between two jobs.
+func (c *counting) observe(s pjl.Status, counter uint64) {
+	c.shared = c.shared || c.left.final && counter > c.due
+	c.staysBusy = c.staysBusy && (processing(s) || time.Since(c.left.at) >= pathTime)
+	c.left.busy, c.left.watched = c.left.busy && processing(s), cmp.Or(c.left.watched, time.Now())
+}
+
+// mayBeginEarly reports whether a printer that says "printing" seems to have nothing left to print.
+func (c *counting) mayBeginEarly(counter uint64) bool {
+	return !c.shared && c.left.busy && counter == c.due && time.Since(c.left.at) <= staysBusyLimit &&
+		(c.staysBusy && c.left.final || time.Since(c.left.watched) >= pathTime)
+}
+
+// earlyUnitsCounted is unitsCounted for the first window of an early job.
+func (p *pjlPrinter) earlyUnitsCounted() int {
+	s, job, c := p.s, &p.s.job, &p.d.counting
+	endIsDue := job.reportsJobs && job.endsDue > 0
+	finished := job.ended() || p.idleEnough() || p.rested && !endIsDue && p.addsUp()
+	if s.begun == s.w.From || !finished {
+		return s.w.From
 	}
-	return false
+	own, named := p.pagesNamed()
+	if !named {
+		own = p.pagesSent()
+	}
+	if named || s.w.Job.PagesPerUnit() > 0 {
+		surplus := p.pagesSeen() > own
+		c.shared, c.staysBusy = c.shared || surplus, !surplus
+		s.noPaper = s.noPaper || surplus && !named // it may hide a loss
+	}
+	if !named && !p.addsUp() {
+		return s.w.From
+	}
+	return p.unitsCounted()
+}
+
+// pagesNamed returns the pages of that window that the printer has reported under the job's name, if it has.
+func (p *pjlPrinter) pagesNamed() (pages int, ok bool) {
+	job := &p.s.job
+	return job.named + p.s.w.Pages, job.early && job.ended() && job.namesPages
+}
+
+// noteRest is called when a window is out or canceled.
+func (p *pjlPrinter) noteRest() {
+	c, job := &p.d.counting, &p.s.job
+	if c.left = (rest{}); p.addsUp() && !job.canceled && !p.jammed {
+		c.left = rest{at: time.Now(), final: job.ended() || p.counterAtRest == c.due || p.s.w.Job.Frame != nil, busy: processing(p.d.status)}
+	}
+	c.staysBusy, job.early = c.staysBusy && c.left.busy, false
 }

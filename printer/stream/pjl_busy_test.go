@@ -3,6 +3,7 @@ package stream
 import (
 	"context"
 	"errors"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -34,8 +35,8 @@ func TestPrinterThatStaysBusyAfterAJob(t *testing.T) {
 func TestAnotherHostsJobIsWaitedFor(t *testing.T) {
 	p, job := &fakePrinter{status: ready, pages: true, ends: "END"}, textJob(2)
 	withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
-		wantOut(t, d, window(job, 0, 2, page))
 		p.show(printing)
+		wantOut(t, d, window(job, 0, 2, page))
 		time.AfterFunc(20*time.Second, func() {
 			p.answer("\f", new(0))
 			p.show(ready)
@@ -66,4 +67,55 @@ func TestBusyPrinterThatCountsAtTheEndOfAJob(t *testing.T) {
 			t.Errorf("%+v, %v, reasons %q", sent, err, reasons)
 		}
 	})
+}
+
+func TestPrinterThatWasIdleAfterAJobIsWaitedFor(t *testing.T) {
+	p, job := &fakePrinter{status: ready}, textJob(2)
+	withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
+		wantOut(t, d, window(job, 0, 2, page))
+		p.show(printing)
+		if r, err := d.Ready(t.Context(), job); !errors.Is(err, device.ErrUsed) {
+			t.Errorf("%+v, %v", r, err)
+		}
+	})
+}
+
+// Another host's job follows ours at once, and needs 40 seconds for its first page. Its three pages precede those of our next job.
+func TestEarlyJobIsNotConfirmedByOtherPages(t *testing.T) {
+	for name, c := range map[string]struct {
+		reports bool
+		end     string
+		out     int
+		noPaper bool
+	}{
+		"counter":      {false, "", 2, true},
+		"page reports": {true, "", 2, true},
+		"job report":   {true, "PAGES=2", 2, false},
+		"lost page":    {true, "PAGES=1", 1, false},
+	} {
+		p, job := &fakePrinter{status: ready, pages: c.reports}, textJob(2)
+		withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
+			p.show(printing)
+			wantOut(t, d, window(job, 0, 2, page))
+			if r, err := d.Ready(t.Context(), job); err != nil || r.Counts {
+				t.Errorf("%s: %+v, %v", name, r, err)
+			}
+			conn := p.conns[len(p.conns)-1]
+			time.AfterFunc(10*time.Second, func() { io.WriteString(conn, p.answer("\f\f\f", new(0))) })
+			time.AfterFunc(20*time.Second, func() {
+				if c.end != "" {
+					p.show(ready)
+					io.WriteString(conn, "@PJL USTATUS JOB\r\nEND\r\nNAME=\""+job.Title()+"\"\r\n"+c.end+"\r\n\f")
+				}
+			})
+			sent, err := d.Send(t.Context(), window(job, 0, 2, func(int) (device.Piece, error) { return piece("a\n"), nil }))
+			if sent.Out != c.out || sent.NoPaper != c.noPaper || (err == nil) != (c.out == 2) {
+				t.Errorf("%s: %+v, %v", name, sent, err)
+			}
+			p.show(printing)
+			if r, err := d.Ready(t.Context(), job); !errors.Is(err, device.ErrUsed) {
+				t.Errorf("%s: the next job: %+v, %v", name, r, err)
+			}
+		})
+	}
 }

@@ -38,6 +38,10 @@ type pjlJob struct {
 	succeeded bool        // the last one was reported with RESULT=OK
 	unitPages map[int]int // by unit of the window, the pages with which its own PJL job has ended
 	canceled  bool
+
+	early      bool // this is the first window, and the printer said "printing" before it
+	namesPages bool // the end of a PJL job had a number of pages
+	named      int  // their sum
 }
 
 // beginWindow is called before the first byte of a window.
@@ -180,6 +184,7 @@ func (p *pjlJob) jobStatus(m pjl.Message, w *device.Window) {
 	case event == pjl.JobEnded && ours:
 		p.endsDue, p.succeeded = max(p.endsDue-1, 0), m.JobSucceeded()
 		pages, known := m.JobPages()
+		p.named, p.namesPages = p.named+pages, p.namesPages || known
 		if n := unitNumber(name, title); known && n > w.From && n <= w.To && p.unitPages != nil {
 			p.unitPages[n] = pages
 		} else if p.ended() {

@@ -38,6 +38,8 @@ func (p *pjlPrinter) ready(ctx context.Context, ready *device.Readiness) (err er
 	d := p.d
 	if ready.Counter, err = d.readCounter(ctx, p.c); err == nil && d.counts && d.status.Busy() {
 		ready.Counter, err = d.awaitIdle(ctx, p.c)
+		p.c.job.early = d.status.Busy()
+		ready.Counts = !p.c.job.early // the next leader could not tell whose pages were counted
 	}
 	return cmp.Or(err, p.trouble())
 }
@@ -75,6 +77,7 @@ func (d *Device) readCounter(ctx context.Context, c *connection) (counter uint64
 		return 0, fmt.Errorf("%w: %s no longer reports its page count", device.ErrUnreachable, d.name)
 	}
 	d.watch.Seen(time.Now())
+	d.counting.observe(d.status, counter)
 	return counter, nil
 }
 
@@ -105,7 +108,7 @@ func (d *Device) awaitIdle(ctx context.Context, c *connection) (uint64, error) {
 			last, since = counter, now
 		}
 		if unchanged := now.Sub(since); unchanged >= settleUnknown || unchanged >= settleIdle && d.status.Idle() ||
-			d.counting.onlySeemsBusy(d.status, counter, now.Sub(begun)) {
+			d.counting.mayBeginEarly(counter) {
 			d.stopReported = false
 			return counter, nil
 		}

@@ -32,6 +32,7 @@ type pjlPrinter struct {
 	counterBefore         uint64 // what counterAtStart would be without lag
 	counterAtRest         uint64 // the last value that no sheet on its way had raised
 	pagesBeforeJam        int
+	rested                bool // its last message has shown it at rest, and not stopped
 
 	echo   string // text of the ECHO that was not answered yet; empty: none
 	polled time.Time
@@ -81,6 +82,7 @@ func (p *pjlPrinter) receive(m pjl.Message) {
 	if p.silence.receive(m); p.s.job.canceled {
 		return
 	}
+	p.rested = false
 	if status, ok := m.Status(); ok && !p.jammed && status.Reason() == queue.Jammed {
 		p.jammed, p.pagesBeforeJam = true, p.pagesOut()
 	}
@@ -94,7 +96,7 @@ func (p *pjlPrinter) receive(m pjl.Message) {
 		p.echo = ""
 		p.updateIdle()
 		if p.atRest() {
-			p.counterAtRest = p.count
+			p.counterAtRest, p.rested = p.count, !p.d.status.Stopped()
 		}
 		if p.printsUncounted() {
 			motion.Note(p.s.ctx)
@@ -159,6 +161,9 @@ func (p *pjlPrinter) idleEnough() bool {
 func (p *pjlPrinter) confirms() bool { return p.d.counts }
 
 func (p *pjlPrinter) out(s *sending) int {
+	if s.job.early {
+		return min(p.earlyUnitsCounted(), s.mayHaveArrived())
+	}
 	if p.d.counts {
 		return min(p.unitsCounted(), s.mayHaveArrived()) // a torn page is reported like any other
 	}

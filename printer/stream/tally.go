@@ -38,7 +38,8 @@ type counting struct {
 	dueBy time.Time
 
 	left      rest // by the last window
-	staysBusy bool // the printer was seen to say "printing" long after its last page
+	staysBusy bool // a job that began early has met no other pages
+	shared    bool // the printer has shown pages that printq did not send
 
 	// withheld means that the last window lost pages, or broke off after a jam or while the counter is inexact. The counter cannot tell
 	// which pages are missing then, so Open does not report it.
@@ -150,6 +151,14 @@ func (p *pjlPrinter) sheetsSent() int {
 
 // pagesOut returns how many pages of the window are out, including those that the printer was told to skip.
 func (p *pjlPrinter) pagesOut() int {
+	if pages, ok := p.pagesNamed(); ok {
+		return pages
+	}
+	return p.pagesSeen()
+}
+
+// pagesSeen is like pagesOut, but may include pages of another host.
+func (p *pjlPrinter) pagesSeen() int {
 	pages := p.pagesReported()
 	if p.counterAtRest > p.counterBefore {
 		pages = max(pages, int(min(p.counterAtRest-p.counterBefore, math.MaxInt32/2))+p.s.w.Pages)
@@ -225,12 +234,10 @@ func (p *pjlPrinter) copyIsShort() bool {
 // carryOver is called when a window is out or canceled. It keeps late reports of its pages from counting for the next one.
 func (p *pjlPrinter) carryOver() {
 	c, out := &p.d.counting, p.pagesOut()
-	p.s.job.pagesBefore += out
 	c.due, c.dueBy = p.counterBefore+uint64(max(out-p.s.w.Pages, 0)), time.Now().Add(lagTime)
 	c.inexact = c.inexact || out < p.pagesSent() && !p.s.job.canceled
-	if c.left = (rest{}); p.addsUp() && !p.s.job.canceled && !p.jammed {
-		c.left = rest{at: time.Now(), final: p.s.job.ended() || p.counterAtRest == c.due || p.s.w.Job.Frame != nil}
-	}
+	p.noteRest()
+	p.s.job.pagesBefore += out // from here on, the reports no longer add up
 	if sheets := p.sheetsSent(); sheets < p.pagesSent() && out > sheets {
 		p.d.traits |= queue.CountsSides
 	}
