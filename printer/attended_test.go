@@ -62,3 +62,62 @@ func TestResumeCommandPassesAPausedPrinter(t *testing.T) {
 		}
 	}
 }
+
+func TestRetriesOfAPrinterThatIsOff(t *testing.T) {
+	for uri, atSite := range map[string]bool{routeURI + "?status=zpl": false, routeURI + "?status=zpl&site=shop": true} {
+		onRoute(t, atSite, emulator.ZebraZT410, askedInZPL, func(x *route) {
+			submit := func() {
+				x.submitDocument(&queuepb.Submit{Printer: "p", Format: document.ZPL, Units: 1, Copies: 1}, "^XA^FDa^FS^XZ")
+			}
+			entries := func() int {
+				x.mu.Lock()
+				defer x.mu.Unlock()
+				return len(x.decided)
+			}
+			wantTries := func(when string, least, most int64) {
+				before := entries()
+				x.dials.Store(0)
+				time.Sleep(time.Minute)
+				if n := x.dials.Load(); n < least || n > most || entries() != before {
+					x.t.Errorf("%s, %s: %d tries and %d entries in a minute", uri, when, n, entries()-before)
+				}
+			}
+			x.off.Store(true)
+			x.printer("p", uri)
+			time.Sleep(2 * time.Minute)
+			wantTries("without a job", 2, 3)
+			submit()
+			wantTries("with a job", 29, 31)
+			x.cancelJob(false)
+			wantTries("after its cancellation", 2, 3)
+			submit()
+			time.Sleep(maxHurried * attendedRetry)
+			wantTries("after a long wait", 2, 3)
+			x.off.Store(false)
+			x.want(1, "canceled")
+		})
+	}
+}
+
+func TestPrinterThatListsPJLIsAskedAgain(t *testing.T) {
+	for _, atSite := range []bool{false, true} {
+		onRoute(t, atSite, emulator.Options{}, stream.Options{PJL: stream.Listed}, func(x *route) {
+			learned := func() string {
+				x.mu.Lock()
+				defer x.mu.Unlock()
+				return x.state.Drive(1).Learned
+			}
+			x.onWrite.Store(new(func(data string) string { return strings.ReplaceAll(data, "ECHO", "COMMENT") }))
+			x.fact(&queuepb.Command{Body: &queuepb.Command_AdoptPrinter{AdoptPrinter: &queuepb.AdoptPrinter{Name: "p"}}})
+			time.Sleep(4 * time.Minute)
+			expect(x.t, learned(), "does not answer PJL")
+			x.submitPages(1, 0)
+			x.want(1, "completed")
+			x.onWrite.Store(nil)
+			x.submitPages(2, 0)
+			x.want(3, "completed")
+			expect(x.t, learned(), "answers PJL")
+			x.wantNeverStopped()
+		})
+	}
+}

@@ -1,15 +1,12 @@
 package printer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"strings"
 	"syscall"
 	"time"
 
-	"printq/internal/device/language"
-	"printq/internal/device/uri"
 	"printq/internal/text/clip"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
@@ -117,9 +114,10 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 			c.retry.count = min(c.retry.count, watchRetries)
 		}
 		c.delay(&c.retry, now)
-		if soon := now.Add(attendedRetry); (needsAttention(r.Err) || c.batchRunsOn() || c.rollIsAwaited(op, r.Err)) && soon.Before(c.retry.until) {
+		if soon := now.Add(attendedRetry); (needsAttention(r.Err) || c.batchRunsOn()) && soon.Before(c.retry.until) {
 			c.retry.until = soon
 		}
+		c.noteRollOff(now, op, r.Err)
 		c.noteTrouble(r.Err)
 	}
 }
@@ -147,14 +145,6 @@ func (c *Core) noteTrouble(err error) {
 func needsAttention(err error) bool {
 	t, is := errors.AsType[*device.Trouble](err)
 	return is && t.Reason != reasonConnecting && t.Reason != reasonFull && t.Reason != queue.WaitsForSite
-}
-
-// rollIsAwaited reports whether a job waits for a label or receipt printer that is off or silent. Somebody usually stands beside it.
-// One that is silent when it is opened may print the queries, so it keeps the long backoff. A site does not tell the two apart.
-func (c *Core) rollIsAwaited(op *Operation, err error) bool {
-	first, _, _ := strings.Cut(cmp.Or(uri.Get(c.drive.URI, "status"), uri.Get(c.drive.URI, "speaks")), ",")
-	off := errors.Is(err, device.ErrUnreachable) && c.options.site == ""
-	return (c.drive.Work != nil || c.drive.Wanted) && language.Named(first).Roll() && reasonOf(err) == reasonConnecting && (off || op.Kind != OpenDevice)
 }
 
 // documentFault returns the failure if the document is to blame for the error.

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -28,6 +29,8 @@ type route struct {
 	dir     string
 	server  atomic.Pointer[head.Server]
 	hangsUp atomic.Bool // see idleConn
+	off     atomic.Bool
+	dials   atomic.Int64
 
 	slow  atomic.Bool  // the line carries 100 kB a second
 	cut   atomic.Bool  // it carries no new request, and no news of one that is given up
@@ -102,6 +105,9 @@ func (b slowBody) Read(p []byte) (int, error) {
 }
 
 func (x *route) connect(ctx context.Context) (stream.Conn, error) {
+	if x.dials.Add(1); x.off.Load() {
+		return nil, syscall.EHOSTUNREACH
+	}
 	c, err := x.dial(ctx)
 	if x.hangsUp.Load() {
 		return idleConn{c.(net.Conn), time.AfterFunc(15*time.Second, func() { c.Close() })}, err

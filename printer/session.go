@@ -103,4 +103,7 @@ type trouble struct{ reason, detail string }
 type backoff struct {
 	count int
 	until time.Time
+
+	soon    time.Time // replaces until if a job waits; zero: nothing does
+	hurried int       // how often it has
 }

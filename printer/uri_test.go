@@ -56,7 +56,7 @@ func TestURIs(t *testing.T) {
 		"socket://printer:0":           "port",
 		"socket://printer:99999":       "port",
 		"socket://printer:x":           "socket://HOST",
-		"socket://p?pjl=maybe":         "auto, off, on, oneway",
+		"socket://p?pjl=maybe":         "auto, listed, off, on, oneway",
 		"socket://p?window=65":         "1 to 64",
 		"socket://p?window=0":          "1 to 64",
 		"socket://p?window=2&unit=job": "contradict",

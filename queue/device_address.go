@@ -93,7 +93,7 @@ func devicesVersion(uris []string) (version uint32) {
 		address, query, _ := strings.Cut(rest, "?")
 		options, _ := url.ParseQuery(query) // a malformed query is refused where devices are opened
 		switch {
-		case strings.EqualFold(lastOption(query, "images"), "columns"):
+		case strings.EqualFold(lastOption(query, "images"), "columns"), strings.EqualFold(lastOption(query, "pjl"), "listed"):
 			version = max(version, PaperVersion)
 		case options.Has("site"):
 			version = max(version, SiteVersion)

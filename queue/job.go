@@ -216,6 +216,7 @@ func (t *transition) withdraw(j *job) {
 	if j.state() == Pending && t.mayBePastTTL(j) { // a device may be idle behind it (R28)
 		t.reconsider(j.printer)
 	}
+	t.noteUnwanted(j)
 	j.leaveQueue()
 	j.printer.counts[j.State]--
 	j.printer.bytes -= ownBytes(&j.Job)

@@ -55,7 +55,7 @@ const (
 	// SiteVersion added sites, and devices that are at one.
 	SiteVersion = 12
 	// PaperVersion added edition 4 of the rules for documents, progress and answers in labels (R25), and releases that continue.
-	// It also lets a device have images=columns.
+	// It also lets a device have images=columns or pjl=listed.
 	PaperVersion = 13
 )
 

@@ -156,6 +156,7 @@ type Problem struct {
 	Reason string `json:"reason,omitempty"` // of kind waits: a printer-state-reasons keyword
 	Detail string `json:"detail"`
 	Moves  bool   `json:"moves,omitempty"` // of kind waits: the unit is printing, and nobody has to help
+	Off    bool   `json:"off,omitempty"`   // of kind waits: the head cannot reach its printer
 	State  *State `json:"state,omitempty"` // if Open refused a stale token
 }
 
@@ -180,7 +181,9 @@ func problemOf(err error) (status int, p Problem) {
 		}
 	}
 	if trouble, ok := errors.AsType[*device.Trouble](err); ok {
-		return 503, Problem{Kind: "waits", Reason: trouble.Reason, Detail: err.Error(), Moves: errors.As(err, new(motion.Underway))}
+		return 503, Problem{
+			Kind: "waits", Reason: trouble.Reason, Detail: err.Error(), Moves: errors.As(err, new(motion.Underway)), Off: errors.As(err, new(offError)),
+		}
 	}
 	return 500, Problem{Kind: "failed", Detail: err.Error()}
 }
@@ -196,6 +199,9 @@ func errorOf(who string, p Problem) error {
 		trouble := &device.Trouble{Reason: clip.Line(p.Reason, maxWord), Detail: p.Detail}
 		if p.Moves {
 			return motion.Underway{Err: trouble}
+		}
+		if p.Off {
+			return offError{trouble}
 		}
 		return trouble
 	}

@@ -317,14 +317,27 @@ func (s *Server) save(r record) error {
 	return nil
 }
 
-// asTrouble makes a device.Trouble of the error of a printer that got nothing, unless it is one or the document is to blame.
+// asTrouble makes a device.Trouble of the error of a printer that got nothing, unless it is one, the document is to blame,
+// or the printer has to be opened again.
 func asTrouble(err error) error {
 	var trouble *device.Trouble
-	if errors.As(err, &trouble) || errors.Is(err, device.ErrFormat) || errors.Is(err, device.ErrLanguage) {
+	if errors.As(err, &trouble) || errors.Is(err, device.ErrFormat) || errors.Is(err, device.ErrLanguage) || errors.Is(err, device.ErrRefused) {
 		return err
 	}
-	return &device.Trouble{Reason: "connecting-to-device", Detail: err.Error()}
+	trouble = &device.Trouble{Reason: "connecting-to-device", Detail: err.Error()}
+	if errors.Is(err, device.ErrUnreachable) {
+		return offError{trouble}
+	}
+	return trouble
 }
+
+// An offError is the trouble of a printer that the head cannot reach, as opposed to one that is busy or silent.
+type offError struct{ error }
+
+func (e offError) Unwrap() error { return e.error }
+
+// PrinterOff marks the error for the driver.
+func (offError) PrinterOff() {}
 
 func discard(f *os.File) {
 	if f != nil {

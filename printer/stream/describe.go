@@ -32,5 +32,5 @@ func (d *Device) describe(state *device.State) {
 }
 
 func (d *Device) printer() setting.Printer {
-	return setting.Printer{Drawing: d.o.drawing(d.speaks), PJL: d.answers || d.o.PJL == OneWay}
+	return setting.Printer{Drawing: d.o.drawing(d.speaks), PJL: d.answers || d.o.PJL == OneWay || d.o.PJL == Listed}
 }

@@ -27,6 +27,7 @@ const (
 	On
 	OneWay
 	Off
+	Listed
 )
 
 // MaxWindow is the largest value of the option window.
@@ -83,6 +84,7 @@ type Device struct {
 	answers bool     // the printer has answered an ECHO, now or to an earlier leader
 	counts  bool     // and INFO PAGECOUNT
 
+	reprobe  reprobe
 	counting counting
 	traits   queue.Traits
 	watch    device.Watch
@@ -108,6 +110,9 @@ var _ device.Stream = (*Device)(nil)
 // New returns the device that dial connects to. Errors contain its name.
 func New(name string, dial Dial, o Options) *Device {
 	o.Connect = cmp.Or(o.Connect, 5*time.Second)
+	if o.PJL == Listed {
+		o.Probe = cmp.Or(o.Probe, wakeTime)
+	}
 	o.Probe = cmp.Or(o.Probe, 3*time.Second)
 	return &Device{name: name, dial: dial, o: o, lingering: make(chan struct{}, maxLingering)}
 }
@@ -121,13 +126,16 @@ const (
 
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
-	_ = d.Release() // it never fails
+	_ = d.Release()                                            // it never fails
+	if d.o.PJL == Listed && d.answers && o.Learned == silent { // it has answered in Ready
+		o.Learned = answersPJL
+	}
 	d.answers, d.traits = o.Learned == answersPJL, o.Traits
 	d.counting.left = rest{}
 	if d.term != o.Token.Term {
 		d.term, d.cut, d.drain = o.Token.Term, false, drain{}
 	}
-	c, err := d.connect(ctx, d.o.PJL == On || d.o.PJL == Auto && o.Learned != silent)
+	c, err := d.connect(ctx, d.o.PJL == On || (d.o.PJL == Auto || d.o.PJL == Listed) && o.Learned != silent)
 	if err != nil {
 		return device.State{}, err
 	}
@@ -190,12 +198,19 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 	if err := d.checkFormat(j.Format); err != nil && !setting.Raw(j.Options) {
 		return device.Readiness{}, err
 	}
-	c, err := d.connect(ctx, d.answers)
+	again := d.o.PJL == Listed && !d.answers && d.reprobe.due()
+	c, err := d.connect(ctx, d.answers || again)
 	if err != nil {
 		return device.Readiness{}, err
 	}
 	c.job = pjlJob{attempt: j.Attempt, framed: d.printer().PJL}
 	d.conn, d.counting.withheld, d.drain = c, false, drain{}
+	if again && c.answers {
+		d.finishJob(ctx)
+		return device.Readiness{}, fmt.Errorf("%w: %s now answers PJL, and has to be opened again", device.ErrRefused, d.name)
+	} else if again {
+		d.reprobe.postpone()
+	}
 	for {
 		ready := device.Readiness{Counts: d.counts, Single: !d.counts && c.job.single(j)}
 		err := c.monitor.ready(ctx, &ready)

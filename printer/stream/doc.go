@@ -9,6 +9,7 @@
 //
 //	pjl=auto    ask with ECHO whether the printer answers PJL (default for sockets). A printer that does not know PJL
 //	            may print the question, one line. It is asked once: the log remembers the answer
+//	pjl=listed  the printer understands PJL and may answer. While it is silent, it is asked again before a job
 //	pjl=on      the printer answers PJL; if it does not, it is busy or broken
 //	pjl=oneway  the printer understands PJL but cannot answer
 //	pjl=off     send documents only (default for files)

@@ -61,11 +61,11 @@ func TestAnsweringPrinterStaysCounted(t *testing.T) {
 	})
 }
 
-// Detection proposes these options for a printer that lists PJL and has not answered.
+// Detection proposes this option for a printer that lists PJL and has not answered.
 func TestSleepingPrinterIsCounted(t *testing.T) {
-	withEmulator(t, emulator.Options{}, "pjl=auto&probe=30s", func(x *labelRig) {
+	withEmulator(t, emulator.Options{}, "pjl=listed", func(x *labelRig) {
 		x.Hang(true)
-		time.AfterFunc(25*time.Second, func() { x.Hang(false) })
+		time.AfterFunc(12*time.Second, func() { x.Hang(false) })
 		if s, err := x.d.Open(x.t.Context(), device.Opening{}); err != nil || s.Class != queue.Counted {
 			x.t.Errorf("%+v, %v", s, err)
 		}
@@ -76,6 +76,24 @@ func TestPrinterWithoutACounterIsWatched(t *testing.T) {
 	withEmulator(t, emulator.LaserJet4, "pjl=on", func(x *labelRig) {
 		if s, err := x.d.Open(x.t.Context(), device.Opening{}); err != nil || s.Feedback() != queue.ReportsState {
 			x.t.Errorf("%+v, %v", s, err)
+		}
+	})
+}
+
+func TestMutePrinterDelaysFewJobs(t *testing.T) {
+	withEmulator(t, emulator.Options{PJL: emulator.PJLMute}, "pjl=listed", func(x *labelRig) {
+		delayed := 0
+		for range 60 {
+			began := time.Now()
+			if _, err := x.d.Ready(x.t.Context(), textJob(1)); err != nil {
+				x.t.Fatal(err)
+			}
+			delayed += int(time.Since(began) / wakeTime)
+			x.d.abort()
+			time.Sleep(time.Minute)
+		}
+		if delayed != 6 {
+			x.t.Errorf("%d jobs of an hour were delayed", delayed)
 		}
 	})
 }

@@ -25,6 +25,8 @@ func (p *silence) open(_ context.Context, _ device.Opening, state *device.State)
 		state.About = "understands PJL, but cannot answer (pjl=oneway)"
 	case p.c.writeOnly:
 		state.About = "cannot answer"
+	case o.PJL == Listed:
+		state.Learned, state.About = silent, "understands PJL, but has not answered yet: it is asked again before a job"
 	default:
 		state.Learned = silent
 		state.About = fmt.Sprintf("did not answer a PJL ECHO within %v, and is not asked again (if it was busy then, run printq printer adopt)", o.Probe)

@@ -83,7 +83,7 @@ func File(address string, options url.Values, policy *reach.Policy) (*Device, er
 	if err := policy.CheckFile(path); err != nil {
 		return nil, err
 	}
-	read := o.PJL == On || o.PJL == Auto || o.statusLanguage() != ""
+	read := o.PJL == On || o.PJL == Auto || o.PJL == Listed || o.statusLanguage() != ""
 	p := &port{policy: policy, path: path, read: read, line: line, devices: deviceDir}
 	d := New("file:"+path, p.open, o)
 	d.port = p
@@ -132,7 +132,7 @@ func parseOptions(options url.Values, pjl Mode) (o Options, err error) {
 func (o *Options) set(name, value string) (err error) {
 	switch name {
 	case "pjl":
-		o.PJL, err = choose(value, map[string]Mode{"auto": Auto, "on": On, "oneway": OneWay, "off": Off})
+		o.PJL, err = choose(value, map[string]Mode{"auto": Auto, "listed": Listed, "on": On, "oneway": OneWay, "off": Off})
 	case "unit":
 		o.WholeJob, err = choose(value, map[string]bool{"page": false, "job": true})
 	case "start":

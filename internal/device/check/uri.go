@@ -32,7 +32,7 @@ func parseURI(device string) (scheme string, options url.Values, err error) {
 // spoken returns what is known of a printer's languages, the surest first.
 func spoken(options url.Values, known []string) (speaks []string) {
 	names := slices.Concat([]string{options.Get("status")}, strings.Split(options.Get("speaks"), ","), known)
-	if pjl := strings.ToLower(options.Get("pjl")); pjl == "on" || pjl == "oneway" {
+	if pjl := strings.ToLower(options.Get("pjl")); pjl == "on" || pjl == "oneway" || pjl == "listed" {
 		names = append(names, "pjl")
 	}
 	for _, name := range names {
@@ -55,7 +55,7 @@ func QueryWarning(uri string) string {
 	switch {
 	case options.Has("status"):
 		return "printq asks this printer for its state" + risk + "to avoid that, use " + WithoutStatus(uri)
-	case pjl == "on", pjl == "auto":
+	case pjl == "on", pjl == "auto", pjl == "listed":
 		return "printq asks this printer in PJL" + risk + "to avoid that, use pjl=off"
 	case pjl == "" && !thermal:
 		return "printq asks this printer in PJL" + risk + "to avoid that, add pjl=off to the URI"

@@ -91,9 +91,8 @@ func (s *survey) rawCandidates() []candidate {
 				c.class = queue.Counted
 			}
 		case s.speaks().lists("PJL"):
-			c.option("pjl", "auto")
-			c.option("probe", "30s")
-			c.note("The printer lists PJL, but may be asleep. It is asked again for 30 seconds: if it answers, its pages are counted.")
+			c.option("pjl", "listed")
+			c.note("The printer lists PJL, but may be asleep. It is asked again before a job: once it answers, its pages are counted.")
 		case !uri.Has(c.uri, "pjl"):
 			c.option("pjl", "off")
 		}

@@ -35,7 +35,7 @@ func TestEmulators(t *testing.T) {
 		},
 		"laser that never answers": {
 			emulator.Options{PJL: emulator.PJLMute, HalfCloses: true, DeviceID: "MFG:Acme;CMD:PJL,POSTSCRIPT;MDL:L1;"},
-			pjlQuery, "socket://RAW?speaks=ps&pjl=auto&probe=30s sent", "Acme L1", "",
+			pjlQuery, "socket://RAW?speaks=ps&pjl=listed sent", "Acme L1", "",
 		},
 		"PCL without PJL": {withID(printsAll, "MFG:Acme;CMD:PCL;MDL:L2;"), "", "socket://RAW?speaks=pcl&pjl=off sent", "Acme L2", ""},
 		"host-based laser": {
@@ -93,7 +93,7 @@ func TestEmulators(t *testing.T) {
 func TestQuirks(t *testing.T) {
 	for _, c := range []struct{ id, raw, lpd, note string }{
 		{"MFG:Samsung;CMD:PCL6;MDL:CLX-6260;", "speaks=pclxl&pjl=oneway", "speaks=pclxl&pjl=oneway", ""},
-		{"MFG:Acme;CMD:PJL,PCLXL;MDL:L3;", "speaks=pclxl&pjl=auto&probe=30s", "speaks=pclxl&pjl=oneway", ""},
+		{"MFG:Acme;CMD:PJL,PCLXL;MDL:L3;", "speaks=pclxl&pjl=listed", "speaks=pclxl&pjl=oneway", ""},
 		{"MFG:EPSON;CMD:ESC/POS;MDL:TM-T81;", "status=escpos&dpi=180", "speaks=escpos&dpi=180", ""},
 		{"MFG:EPSON;CMD:ESC/POS;MDL:TM-T70II;", "status=escpos&dpi=180", "speaks=escpos&dpi=180", "write dpi=203"},
 		{
