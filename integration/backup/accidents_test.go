@@ -69,7 +69,7 @@ func printAll(ctx context.Context, c *harness.Cluster) {
 func TestBadBackups(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 2*time.Minute)
-	c := waitingJobs(ctx, t, harness.PDFLike("office", "large", 5<<20, 1), harness.TextOf("office", "letter", 3, 2))
+	c := waitingJobs(ctx, t, harness.Opaque("office", "large", 5<<20, 1), harness.TextOf("office", "letter", 3, 2))
 	recipient, key := newKey(t)
 	_, otherKey := newKey(t)
 	plain, encrypted := backUp(ctx, c), backUp(ctx, c, "-r", recipient)

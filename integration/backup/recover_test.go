@@ -28,7 +28,7 @@ func TestRecover(t *testing.T) {
 	c.Kill(third)
 	c.Printer(ctx, "later", "")
 	c.Post(ctx, "/v1/printers/later/pause")
-	c.MustSubmit(ctx, c.Client, harness.PDFLike("later", "in chunks", 700<<10, 1))
+	c.MustSubmit(ctx, c.Client, harness.Opaque("later", "in chunks", 700<<10, 1))
 	for _, p := range presses {
 		p.Make(ctx, c)
 		p.Submit(ctx, c, 150)

@@ -19,7 +19,7 @@ import (
 func TestFullDisk(t *testing.T) {
 	t.Parallel()
 	ctx := harness.Within(t, 2*time.Minute)
-	c := waitingJobs(ctx, t, harness.PDFLike("office", "large", 12<<20, 1))
+	c := waitingJobs(ctx, t, harness.Opaque("office", "large", 12<<20, 1))
 	file := backUp(ctx, c)
 	c.Kill(c.Members...)
 	disk := t.TempDir()
@@ -84,7 +84,7 @@ func largeBackup(t *testing.T, documents int) {
 	c.Post(ctx, "/v1/printers/office/pause")
 	var last *harness.Document
 	for i := range documents {
-		last = harness.PDFLike("office", "scan", 100e6, uint64(i))
+		last = harness.Opaque("office", "scan", 100e6, uint64(i))
 		if _, err := last.Send(ctx, c.Client); err != nil {
 			t.Fatal(err)
 		}

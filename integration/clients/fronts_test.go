@@ -92,7 +92,7 @@ func TestLargeOverRawAndLPD(t *testing.T) {
 	c.Ready(ctx, c.Members...)
 	c.Printer(ctx, "labels", "")
 	m := c.Others(c.Leader(ctx))[0].ID - 1
-	sent := []harness.Body{harness.Noise("%PDF-1.7\n", bytes, 1), harness.Noise("%PDF-1.7\n", bytes, 2)}
+	sent := []harness.Body{harness.Noise("%!PS\n", bytes, 1), harness.Noise("%!PS\n", bytes, 2)}
 	over := func(addr string, send func(net.Conn) error) {
 		t.Helper()
 		l, err := connect(ctx, addr)

@@ -59,7 +59,7 @@ func submitWaiting(ctx context.Context, c *harness.Cluster, name string) {
 	for range 5 {
 		c.MustSubmit(ctx, c.Client, harness.TextOf("later", name, 3, 1))
 	}
-	c.MustSubmit(ctx, c.Client, harness.PDFLike("later", name, 2<<20, uint64(len(name))))
+	c.MustSubmit(ctx, c.Client, harness.Opaque("later", name, 2<<20, uint64(len(name))))
 }
 
 func pausePrinter(ctx context.Context, c *harness.Cluster, name string, pause bool) {

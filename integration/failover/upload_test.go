@@ -19,7 +19,7 @@ func TestBigUpload(t *testing.T) {
 	c := harness.StartCluster(ctx, t)
 	c.Printer(ctx, "office", "")
 	for i, size := range sizes {
-		d := harness.PDFLike("office", "large.pdf", size, uint64(i))
+		d := harness.Opaque("office", "large.ps", size, uint64(i))
 		leader := c.Leader(ctx)
 		follower := c.Others(leader)[0]
 		killed := time.Time{}

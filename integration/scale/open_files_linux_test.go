@@ -35,7 +35,7 @@ func TestFewOpenFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	large := harness.PDFLike("office", "a large picture", 90<<20, 1)
+	large := harness.Opaque("office", "a large picture", 90<<20, 1)
 	r := large.Request()
 	r.Timeout = 30 * time.Second // a busy machine needs more than the usual five
 	c.MustSubmitAs(ctx, m, large, r)

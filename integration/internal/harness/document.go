@@ -51,9 +51,15 @@ func Label(printer string, n, size int) *Document {
 	return d
 }
 
-// PDFLike returns a document that begins like a PDF and cannot be split into pages.
+// PDFLike returns a document that begins like a PDF and cannot be split into pages. Printing it uses up a renderer.
 func PDFLike(printer, name string, size int64, seed uint64) *Document {
 	data := Noise("%PDF-1.7\n", size, seed)
+	return &Document{Printer: printer, Name: name, Key: rand.Text(), Copies: 1, Data: data, Pages: []Body{data}}
+}
+
+// Opaque returns a document that has no pages to count, and so needs no renderer.
+func Opaque(printer, name string, size int64, seed uint64) *Document {
+	data := Noise("%!PS\n", size, seed)
 	return &Document{Printer: printer, Name: name, Key: rand.Text(), Copies: 1, Data: data, Pages: []Body{data}}
 }
 
@@ -62,8 +68,10 @@ func PDFLike(printer, name string, size int64, seed uint64) *Document {
 func Assorted(printer string) func(n int) *Document {
 	return func(n int) *Document {
 		switch {
+		case n == 49:
+			return PDFLike(printer, "damaged picture", 300<<10, 1)
 		case n%50 == 49:
-			return PDFLike(printer, fmt.Sprintf("picture %d", n), 300<<10, uint64(n))
+			return Opaque(printer, fmt.Sprintf("picture %d", n), 300<<10, uint64(n))
 		case n%5 == 4:
 			return TextOf(printer, fmt.Sprintf("letter %d", n), 1+n%9, 1+n%2)
 		}
