@@ -92,7 +92,7 @@ func (s *survey) rawCandidates() []candidate {
 			}
 		case s.speaks().lists("PJL"):
 			c.option("pjl", "listed")
-			c.note("The printer lists PJL, but may be asleep. It is asked again before a job: once it answers, its pages are counted.")
+			c.note("The printer lists PJL, but may be asleep. " + askedAgain)
 		case !uri.Has(c.uri, "pjl"):
 			c.option("pjl", "off")
 		}

@@ -25,6 +25,7 @@ type Node interface {
 	Answer(subject string, answer func(ctx context.Context, question []byte) ([]byte, error))
 	AskLeader(ctx context.Context, subject string, question []byte) ([]byte, error)
 	PrinterSettings() ([]node.PrinterStatus, error)
+	Cluster() node.ClusterStatus
 	Sites() (*queue.Sites, <-chan struct{})
 }
 
@@ -60,7 +61,7 @@ func NewService(n Node, policy *reach.Policy, agents Agents, checkDevice func(ur
 		if err != nil {
 			return nil, err
 		}
-		return json.Marshal(answerOf(d.Detect(ctx, string(address), devices)))
+		return json.Marshal(answerOf(d.Detect(ctx, string(address), devices)).forVersion(n.Cluster().Version))
 	})
 	n.Answer(siteSubject, func(ctx context.Context, question []byte) ([]byte, error) {
 		var at siteAddress
@@ -71,7 +72,7 @@ func NewService(n Node, policy *reach.Policy, agents Agents, checkDevice func(ur
 		if err != nil {
 			return nil, err
 		}
-		return json.Marshal(a)
+		return json.Marshal(a.forVersion(n.Cluster().Version))
 	})
 	return s
 }

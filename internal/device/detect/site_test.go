@@ -52,6 +52,8 @@ func newLeader(t *testing.T, agent http.Handler) *leader {
 	return l
 }
 
+func (l *leader) Cluster() node.ClusterStatus { return l.state.Cluster() }
+
 func (l *leader) Answer(subject string, f func(context.Context, []byte) ([]byte, error)) {
 	l.subjects[subject] = f
 }

@@ -1,0 +1,21 @@
+package detect
+
+import (
+	"testing"
+
+	"printq/http/api"
+	"printq/queue"
+)
+
+func TestSleepingPrinterIsAddedDuringAnUpgrade(t *testing.T) {
+	const device = "socket://127.0.0.1?speaks=pcl&pjl="
+	for version, c := range map[uint32]api.Candidate{
+		queue.PaperVersion - 1: {Device: device + "auto", Note: askedOnce},
+		queue.PaperVersion:     {Device: device + "listed", Note: askedAgain},
+	} {
+		found := api.Detection{Device: device + "listed", Candidates: []api.Candidate{{Device: device + "listed", Note: askedAgain}}}
+		if d := answerOf(found, nil).forVersion(version).Detection; d.Device != c.Device || d.Candidates[0] != c {
+			t.Errorf("version %d: %+v", version, d)
+		}
+	}
+}
