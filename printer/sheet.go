@@ -107,6 +107,7 @@ func frame(d *device.Drawing, w *queue.Work, units int) (*device.Frame, error) {
 // encoder returns an Encoder for the header and the footer of that many units.
 func encoder(d *device.Drawing, w *queue.Work, units int) (*encode.Encoder, error) {
 	s := setup(d, w)
+	s.FrameOnly = true
 	if s.Format == document.URF { // it begins with the number of its pages
 		s.Pages = s.Pages / w.Units * units
 	}

@@ -35,6 +35,7 @@ var decided = []string{
 	"./printer/head.State.ColumnDrawing",
 	"./printer/render/encode.PCLSources",
 	"./printer/render/encode.Setup.Columns",
+	"./printer/render/encode.Setup.FrameOnly",
 	"./integration/sim.DefectKind",
 	"./integration/sim.HangingReads",
 	"./integration/sim.NarrowLinks",

@@ -41,6 +41,8 @@ type Setup struct {
 	Plain bool `json:",omitempty"`
 	// Columns sends the images of ESC/POS in column format (ESC *), for printers that lack the raster format (GS v 0).
 	Columns bool `json:",omitempty"`
+	// FrameOnly says that other encoders write the pages. PostScript then does not state their number.
+	FrameOnly bool
 }
 
 // IPP's values of sides.

@@ -13,8 +13,7 @@ import (
 // postScript writes PostScript level 2, because some printers that claim level 3 fail on it. It avoids CCITTFaxDecode and bind for the
 // same reason: docs/reference/quirks.md has the sources.
 //
-// Comments of the Document Structuring Conventions let spoolers find the pages. They do not state how many there are, because sheets are
-// encoded separately and a document can end after any of them.
+// Comments of the Document Structuring Conventions let spoolers find the pages.
 type postScript struct {
 	Setup
 	pages int // so far
@@ -49,11 +48,20 @@ func (s Setup) pageDevice() (b []byte) {
 func (l *postScript) header() []byte {
 	width, height := dots(l.Width, 72), dots(l.Height, 72)
 	b := fmt.Appendf(nil, "%%!PS-Adobe-3.0\n%%%%BoundingBox: 0 0 %d %d\n", width, height)
-	b = append(b, "%%LanguageLevel: 2\n%%DocumentData: Clean7Bit\n%%EndComments\n%%BeginProlog\n%%EndProlog\n%%BeginSetup\n"...)
+	b = append(b, "%%LanguageLevel: 2\n%%DocumentData: Clean7Bit\n"...)
+	if !l.FrameOnly {
+		b = append(b, "%%Pages: (atend)\n"...)
+	}
+	b = append(b, "%%EndComments\n%%BeginProlog\n%%EndProlog\n%%BeginSetup\n"...)
 	return fmt.Appendf(b, "<<%s >> setpagedevice\n%%%%EndSetup\n", l.pageDevice())
 }
 
-func (*postScript) footer() []byte { return []byte("%%Trailer\n%%EOF\n") }
+func (l *postScript) footer() []byte {
+	if l.FrameOnly {
+		return []byte("%%Trailer\n%%EOF\n")
+	}
+	return fmt.Appendf(nil, "%%%%Trailer\n%%%%Pages: %d\n%%%%EOF\n", l.pages)
+}
 
 func (l *postScript) page(w *bufio.Writer, p *picture, back bool) {
 	l.pages++

@@ -42,6 +42,7 @@ func TestPostScriptForAllPrinters(t *testing.T) {
 // The driver joins sheets from several encoders, so none of them knows the number of pages. CUPS finds it all the same.
 func TestPostScriptPages(t *testing.T) {
 	s := a4(document.PostScript, 72, false)
+	s.FrameOnly = true
 	encoder := func() *encode.Encoder {
 		e, err := encode.New(s)
 		if err != nil {
