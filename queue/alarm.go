@@ -43,13 +43,13 @@ type tally [len(needs)]struct {
 	first *job
 }
 
-// tally asks need once for each group of jobs that must have the same answer.
+// tally classifies one job of each group that must have the same answer.
 func (s *State) tally(p *printer) (t tally) {
 	count := func(j *job, jobs int) {
 		if jobs == 0 {
 			return
 		}
-		if i := slices.Index(needs[:], s.need(j)); i >= 0 {
+		if i := slices.Index(needs[:], s.classify(j).need); i >= 0 {
 			if t[i].jobs == 0 || j.lane != nil && t[i].first.lane != nil && p.waiting.before(j, t[i].first) {
 				t[i].first = j
 			}
@@ -94,3 +94,33 @@ func (c *NeedCounts) add(other NeedCounts) {
 		c.jobs[i] += n
 	}
 }
+
+// A Need is the cause for which a job needs a person. It is empty if the job moves by itself, or if somebody has held it or
+// paused its printer on purpose, or if a [TroubledSite] stands for it.
+// The values are part of the API.
+type Need string
+
+// The needs.
+const (
+	// NeedInDoubt means that somebody has to look at the paper.
+	NeedInDoubt Need = "in-doubt"
+	// NeedFailed means that the job is held because it could not be printed.
+	NeedFailed Need = "failed"
+	// NeedRestored means that a restore has held the job.
+	NeedRestored Need = "restored"
+	// NeedDuplicate means that the job is held because it may have been sent twice.
+	NeedDuplicate Need = "possible-duplicate"
+	// NeedStopping means that a cancel, hold or move waits for a device that cannot print or does not answer.
+	NeedStopping Need = "cannot-stop"
+	// NeedStopped means that the job's device, or each one that could take it, cannot print or has to be adopted.
+	NeedStopped Need = "printer-stopped"
+	// NeedDevice means that the job's printer has no device.
+	NeedDevice Need = "no-device"
+	// NeedBlocked means that the device is reserved for a job that does not move, or that the job is redirected to a paused printer.
+	NeedBlocked Need = "blocked"
+)
+
+// Needs returns all needs: first those of single jobs, then those of whole queues.
+func Needs() []Need { return slices.Clone(needs[:]) }
+
+var needs = [...]Need{NeedInDoubt, NeedFailed, NeedRestored, NeedDuplicate, NeedStopping, NeedStopped, NeedDevice, NeedBlocked}

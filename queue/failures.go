@@ -47,7 +47,7 @@ func Failure(code string, values ...string) string {
 
 // FailureOf returns in words why a held job could not be printed, or a check has ended early. It is empty for all other jobs.
 func FailureOf(j *Job) string {
-	if shelfOf(j) != shelfFailed {
+	if reasonOf(JobState(j.State), j.Reason).need != NeedFailed {
 		return checkFailure(j)
 	}
 	return explainFailure(j)

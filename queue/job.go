@@ -9,66 +9,6 @@ import (
 	"printq/queue/queuepb"
 )
 
-// A JobState is an IPP job state (RFC 8011 section 5.3.7).
-type JobState uint32
-
-// The job states.
-const (
-	Pending    JobState = 3
-	Held       JobState = 4 // pending-held
-	Processing JobState = 5
-	Stopped    JobState = 6 // processing-stopped: the job's device cannot print at the moment
-	Canceled   JobState = 7
-	Aborted    JobState = 8
-	Completed  JobState = 9
-)
-
-// String returns the name that the API and the command line use.
-func (s JobState) String() string {
-	switch s {
-	case Pending:
-		return "pending"
-	case Held:
-		return "held"
-	case Processing:
-		return "processing"
-	case Stopped:
-		return "stopped"
-	case Canceled:
-		return "canceled"
-	case Aborted:
-		return "aborted"
-	case Completed:
-		return "completed"
-	}
-	return "unknown"
-}
-
-// Ended reports whether the state is final.
-func (s JobState) Ended() bool { return s >= Canceled && s <= Completed }
-
-// Why a job is in its state: keywords of RFC 8011 section 5.3.8, followed by our own.
-const (
-	reasonIncoming  = "job-incoming"
-	reasonHold      = "job-hold-until-specified"
-	reasonPrinting  = "job-printing"
-	reasonStopping  = "processing-to-stop-point"
-	reasonStopped   = "printer-stopped"
-	reasonCompleted = "job-completed-successfully"
-	reasonWarnings  = "job-completed-with-warnings" // some pages were in doubt, or may be missing
-	reasonCanceled  = "job-canceled-by-user"
-
-	reasonInDoubt    = "in-doubt"
-	reasonRecovering = "recovering"
-	reasonTTL        = "job-ttl-expired"
-	reasonHeldNew    = "job-held-on-create"
-	reasonDuplicate  = "possible-duplicate"
-	reasonNoDocument = "no-document"
-	reasonOpen       = "document-timed-out"
-	reasonClosed     = "attempt-closed"  // the device ended the attempt, for an unrecorded failure
-	reasonNoPrinter  = "printer-removed" // the target of a move
-)
-
 // A job is a job's record with what the state derives from it. It is in memory until it has ended and was drained.
 type job struct {
 	record
@@ -160,45 +100,6 @@ func (t *transition) liveJob(id uint64) (*job, error) {
 		return nil, refuse("job-ended", id, j.state(), stamp(j.Ended))
 	}
 	return j, nil
-}
-
-// to changes the state of a job. It is the only function that does. The values are those of a failure.
-func (t *transition) to(j *job, state JobState, reason string, values ...string) {
-	state, reason = t.keepForOwner(j, state, reason)
-	p, doubted := j.printer, j.inDoubt()
-	if j.state() != state {
-		t.withdraw(j)
-		j.State = uint32(state)
-		p.counts[state]++
-		p.bytes += ownBytes(&j.Job)
-		t.counts[state]++
-		t.countWaiting(j, +1)
-		j.lineUp()
-		if state.Ended() {
-			t.retire(j)
-		}
-	}
-	j.Reason, j.ReasonValues = reason, values
-	j.shelve()
-	t.followHold(j)
-	if reason != Restored {
-		j.Restored = nil
-	}
-	if now := j.inDoubt(); now && !doubted {
-		t.doubts++
-	} else if doubted && !now {
-		t.doubts--
-	}
-	if state.Ended() || reason == reasonHold || reason == HeldForRelease {
-		t.unreserve(j)
-	}
-	if state == Pending {
-		t.reconsider(p)
-	}
-	t.jobChanged(j)
-	if state.Ended() && j.Joined != nil {
-		t.leaveJoined(j)
-	}
 }
 
 // lineUp puts a pending job into its printer's queue, unless it has a device reserved, follows another document or is a check.

@@ -153,20 +153,6 @@ func (t *transition) writeChecked(j *job) {
 	t.end()
 }
 
-// checkWaits says why a pending check has not begun.
-func (s *State) checkWaits(j *job) string {
-	switch d := s.devices[j.ChecksDevice]; {
-	case d.printer.Paused:
-		return fmt.Sprintf("printer %s is paused: run printq printer resume %[1]s", d.printer.Name)
-	case d.blocker() != nil:
-		return d.blocker().blocks()
-	case d.job != nil:
-		return fmt.Sprintf("waiting for job %d%s", d.job.Id, d.reported())
-	default:
-		return "waiting for the device to answer" + d.reported()
-	}
-}
-
 // runningCheck returns a check that keeps a job waiting; nil if there is none, or another device works.
 func (p *printer) runningCheck(j *job) (check *job) {
 	for _, d := range p.devices {

@@ -1,7 +1,6 @@
 package queue
 
 import (
-	"fmt"
 	"slices"
 	"time"
 )
@@ -101,8 +100,4 @@ func holdUntil(hold bool, until int64) int64 {
 		return 0
 	}
 	return until
-}
-
-func (j *job) timedSentence() string {
-	return fmt.Sprintf("held until %s; printq job release %d prints it now", stamp(j.HoldUntil), j.Id)
 }

@@ -18,36 +18,13 @@ const (
 	shelves
 )
 
-// shelfNeeds says what the held jobs on a shelf need.
-var shelfNeeds = [shelves]Need{shelfInDoubt: NeedInDoubt, shelfFailed: NeedFailed, shelfRestored: NeedRestored, shelfDuplicate: NeedDuplicate}
-
-// shelfOf returns where a job belongs. Any reason for a hold that is not listed here is a failure.
-func shelfOf(j *Job) shelf {
-	if state := JobState(j.State); state == Processing || state == Stopped {
-		return shelfBound
-	} else if state != Held {
-		return noShelf
-	}
-	switch j.Reason {
-	case reasonIncoming, reasonHold, reasonHeldNew, HeldForRelease:
-		return noShelf
-	case reasonInDoubt:
-		return shelfInDoubt
-	case Restored:
-		return shelfRestored
-	case reasonDuplicate:
-		return shelfDuplicate
-	}
-	return shelfFailed
-}
-
 func byID(*job) sortKey { return sortKey{} }
 
 func shelfSlot(j *job) *int32 { return &j.shelfSlot }
 
 // shelve follows a change of the job's state or reason.
 func (j *job) shelve() {
-	to := shelfOf(&j.Job)
+	to := reasonOf(j.state(), j.Reason).shelf
 	if to == j.shelf {
 		return
 	}

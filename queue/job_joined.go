@@ -259,24 +259,6 @@ func (j *job) staysAt() *device {
 	return nil
 }
 
-// waitsInJob says what a pending document waits for because of the other documents of its job; empty: nothing.
-func (s *State) waitsInJob(j *job) string {
-	if j.Joined == nil || j.Reserved != 0 {
-		return ""
-	}
-	if ahead := s.liveDocuments(j, nil)[0]; ahead != j {
-		sentence := fmt.Sprintf("waiting for job %d, an earlier document of the same job", ahead.Id)
-		if ahead.state() == Held {
-			sentence += fmt.Sprintf(", which is held (%s): see printq job show %d", ahead.Reason, ahead.Id)
-		}
-		return sentence
-	}
-	if d := j.staysAt(); d != nil && d.job != nil && len(d.printer.devices) > 1 {
-		return fmt.Sprintf("waiting for device %s, which has the earlier pages of the same job and is printing job %d", d.Uri, d.Job)
-	}
-	return ""
-}
-
 func (d *device) awaitsSentence() string {
 	return fmt.Sprintf("waiting for the next document of job %d, until %s at the latest", d.AwaitsPart, stamp(d.AwaitsSince+int64(PartWait)))
 }

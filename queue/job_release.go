@@ -1,7 +1,6 @@
 package queue
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -162,17 +161,4 @@ func (t *transition) checkReleaseElsewhere(j *job, p *printer) error {
 		return refuse("release-format", p.Name, j.Id, j.Format, strings.Join(formats, ", "))
 	}
 	return p.checkArrivals(j)
-}
-
-// releaseSentence is what Waits says of a job that waits for its owner.
-func (s *State) releaseSentence(j *job) string {
-	at := j.Printer
-	if j.printer.onlyHolds() {
-		at = "PRINTER"
-	}
-	rest := ""
-	if j.piecesOut() > 0 && s.version >= PaperVersion {
-		rest = ", which " + s.releaseEffect(j)
-	}
-	return fmt.Sprintf("waiting for its owner until %s: scan the sign at the printer, or run printq job release %d --at %s%s", stamp(Expires(&j.Job).UnixNano()), j.Id, at, rest)
 }

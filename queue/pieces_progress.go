@@ -176,7 +176,7 @@ func (j *job) question(whose string) string {
 	if g.Uncertain > 0 {
 		fmt.Fprintf(&b, ", taking the first %d as there, since in_doubt=skip has passed over %d of them", g.Out, g.Uncertain)
 	}
-	fmt.Fprintf(&b, ", then run printq job resolve %d", j.Id)
+	fmt.Fprintf(&b, ", then run "+runResolve, j.Id)
 	if j.inDoubt() && j.InDoubt.Id != 0 {
 		fmt.Fprintf(&b, " --doubt %d", j.InDoubt.Id)
 	}

@@ -196,8 +196,8 @@ func (j *job) find(f Finding, d *device) bool {
 	return true
 }
 
-// restoredSentence says what is known about a restored job, and what a person can do.
-func (s *State) restoredSentence(j *job) string {
+// restoredAdvice says what is known about a restored job, and what a person can do.
+func (s *State) restoredAdvice(j *job) (sentence string, remedies []string) {
 	r, pages, from := j.Restored, "it", ""
 	if start := j.counted(j.pieces().position(j.Start, j.StartPiece)); start > 0 {
 		pages = fmt.Sprintf("the rest (at least %d of %d are out)", start, ProgressOf(&j.Job).Total)
@@ -205,37 +205,37 @@ func (s *State) restoredSentence(j *job) string {
 	if r.WasHeld {
 		from = ", and was held before"
 	}
-	release := fmt.Sprintf("printq job release %d", j.Id)
+	release, remedies := fmt.Sprintf(runRelease, j.Id), []string{remedyRelease}
 	switch FindingOf(r) {
 	case NotPrinted:
-		return fmt.Sprintf("restored%s: its printer has not printed %s; run %s", from, pages, release)
+		return fmt.Sprintf("restored%s: its printer has not printed %s; run %s", from, pages, release), remedies
 	case Unanswered:
 		if r.Unanswered[0] == otherTrays {
 			d := s.silentTrays()[0] // endRecall leaves otherTrays only while there is one
 			return fmt.Sprintf("restored%s: it may have been moved to printer %s; waiting for device %s to say whether it has printed %s",
-				from, d.Printer, d.Uri, pages)
+				from, d.Printer, d.Uri, pages), nil
 		}
-		return fmt.Sprintf("restored%s: waiting for its printer to say whether it has printed %s", from, pages)
+		return fmt.Sprintf("restored%s: waiting for its printer to say whether it has printed %s", from, pages), nil
 	case Unknown:
 		if j.ReleaseBy != 0 {
-			return fmt.Sprintf("restored%s: it may have been released and printed since; %s returns it to its owner", from, release)
+			return fmt.Sprintf("restored%s: it may have been released and printed since; %s returns it to its owner", from, release), remedies
 		}
 		remedy := "look at the paper, then run " + release
 		if len(j.Attempts) > 0 && j.pieces().in(j.total()) > 1 {
-			remedy = j.question("its") + ","
+			remedy, remedies = j.question("its")+",", []string{remedyResolve}
 		}
-		return fmt.Sprintf("restored%s: its printer cannot say whether it has printed %s; %s or cancel it", from, pages, remedy)
+		return fmt.Sprintf("restored%s: its printer cannot say whether it has printed %s; %s or cancel it", from, pages, remedy), append(remedies, remedyCancel)
 	case PartlyPrinted:
 		if s.needsCount(j) {
-			release += " --start-over"
+			release, remedies = fmt.Sprintf(runStartOver, j.Id), []string{remedyStartOver}
 		}
-		remedy := j.question("its")
+		remedy, proposed := j.question("its"), []string{remedyResolve}
 		if unitOf(&j.Job) == unitCopy { // an answer would count copies, and be taken for sheets
-			remedy = "look at the paper, then cancel it, or print it again with " + release
+			remedy, proposed = "look at the paper, then cancel it, or print it again with "+release, append(remedies, remedyCancel)
 		}
-		return fmt.Sprintf("restored%s: device %s has printed %s; %s", from, cmp.Or(r.Device, "(removed)"), partOf(r), remedy)
+		return fmt.Sprintf("restored%s: device %s has printed %s; %s", from, cmp.Or(r.Device, "(removed)"), partOf(r), remedy), proposed
 	}
-	return fmt.Sprintf("restored%s: device %s has printed all of it; %s completes it without printing", from, r.Device, release)
+	return fmt.Sprintf("restored%s: device %s has printed all of it; %s completes it without printing", from, r.Device, release), remedies
 }
 
 func partOf(r *queuepb.RestoredJob) string {

@@ -31,7 +31,7 @@ func (s *State) StuckJobs() (list []StuckJob) {
 		failed = append(failed, p.shelved[shelfFailed].firstFew(maxStuckAtPrinter)...)
 		duplicates = append(duplicates, p.shelved[shelfDuplicate].firstFew(maxStuckAtPrinter)...)
 		for _, j := range p.shelved[shelfBound].list {
-			if s.need(j.job) == NeedStopping {
+			if s.classify(j.job).need == NeedStopping {
 				others = append(others, j.job)
 			}
 		}
@@ -51,7 +51,7 @@ func (s *State) StuckJobs() (list []StuckJob) {
 // behindOwnHeld reports whether a job waits for a held job of its own printer. That one is reported, and to the same people.
 func (s *State) behindOwnHeld(j *job) bool {
 	blocker := j.waitsFor()
-	return s.obstacle(j).paused == nil && blocker.printer == j.printer && blocker.state() == Held
+	return s.classify(j).cause != waitPaused && blocker.printer == j.printer && blocker.state() == Held
 }
 
 // oldest sorts jobs by id, and returns the first n.
@@ -61,14 +61,15 @@ func oldest(jobs []*job, n int) []*job {
 }
 
 func (s *State) stuck(j *job, standsFor int) StuckJob {
-	x := StuckJob{Need: s.need(j), Job: j.Id, Name: j.Name, Printer: j.Printer, Location: j.printer.Description.GetLocation(), StandsFor: standsFor}
+	w := s.classify(j)
+	x := StuckJob{Need: w.need, Job: j.Id, Name: j.Name, Printer: j.Printer, Location: j.printer.Description.GetLocation(), StandsFor: standsFor}
 	switch x.Need {
 	case NeedFailed:
 		x.Cause = Failure(j.Reason, j.ReasonValues...)
-		x.Remedy = fmt.Sprintf("remove the cause and run printq job release %d, or move the job to another printer, or cancel it", j.Id)
+		x.Remedy = fmt.Sprintf("remove the cause and run "+runRelease+", or move the job to another printer, or cancel it", j.Id)
 	case NeedDuplicate:
 		x.Cause = fmt.Sprintf("it is the same as job %d, whose sender may not have received the answer", j.DuplicateOf)
-		x.Remedy = fmt.Sprintf("cancel it, or if both are wanted, run printq job release %d", j.Id)
+		x.Remedy = fmt.Sprintf("cancel it, or if both are wanted, run "+runRelease, j.Id)
 	case NeedStopping:
 		x.Cause = fmt.Sprintf("the %s waits until printer %s says what came out", j.stopping(), j.device.printer.Name)
 		x.Remedy = "repair the printer; or if it will not come back, run " + j.forceCommand()
@@ -80,9 +81,9 @@ func (s *State) stuck(j *job, standsFor int) StuckJob {
 	case NeedDevice:
 		x.Cause, x.Remedy = j.printer.host().vacancy(j)
 	case NeedBlocked:
-		if paused := s.obstacle(j).paused; paused != nil {
-			x.Cause = fmt.Sprintf("they print at printer %s, which is paused", paused.Name)
-			x.Remedy = fmt.Sprintf("run printq printer resume %s, or redirect %s elsewhere", paused.Name, j.Printer)
+		if w.cause == waitPaused {
+			x.Cause = fmt.Sprintf("they print at printer %s, which is paused", w.printer.Name)
+			x.Remedy = fmt.Sprintf("run "+runResume+"%s, or redirect %s elsewhere", w.printer.Name, j.Printer)
 		} else {
 			x.Cause, x.Remedy = j.waitsFor().blocking()
 		}

@@ -31,10 +31,11 @@ func checkAlarms(r interface{ Fatalf(string, ...any) }, s *State) {
 		})
 	}
 	for _, j := range s.order {
-		need := s.need(j)
+		need := s.classify(j).need
 		if !j.state().Ended() && (j.state() != Processing || need != "") && s.Waits(j.Id) == "" {
 			r.Fatalf("job %d is %s, and does not say why", j.Id, j.state())
 		}
+		checkWait(r, s.Wait(j.Id))
 		if need == "" || j.follows() {
 			continue
 		}

@@ -1,6 +1,8 @@
 package queue
 
 import (
+	"cmp"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -114,4 +116,67 @@ func TestHeldJobSaysHowToContinue(t *testing.T) {
 	if got := w.Drive(1).Work.Printed; got != 2 {
 		t.Errorf("it continues after page %d, want 2", got)
 	}
+}
+
+// checkWait checks that the parts of an explanation agree.
+func checkWait(r interface{ Fatalf(string, ...any) }, w Wait) {
+	if (w.Cause == "") != (w.Summary == "") || (w.Cause == "") != (w.Sentence == "") {
+		r.Fatalf("a cause, its summary or its sentence is missing: %+v", w)
+	}
+	for _, remedy := range w.Remedies {
+		word := cmp.Or(map[string]string{remedyReleaseAt: "--at", remedySetDevice: "--device"}[remedy], remedy)
+		if !strings.Contains(w.Sentence, word) {
+			r.Fatalf("the sentence does not propose %s: %+v", remedy, w)
+		}
+	}
+}
+
+func TestCausesAndRemedies(t *testing.T) {
+	fails := func(out uint32, failure string) func(*world) {
+		return func(w *world) { w.done(1, out, true, failure) }
+	}
+	for _, c := range []struct {
+		event func(*world)
+		job   uint64
+		want  string
+	}{
+		{func(*world) {}, 1, " [] "},
+		{func(*world) {}, 2, "turn [] "},
+		{func(w *world) { w.must(holdJob(2)) }, 2, "held [release] "},
+		{func(w *world) { w.must(pausing("p", true)) }, 2, "paused [resume] "},
+		{fails(0, "renderer-broken"), 1, "failed [release] failed"},
+		{fails(0, "document-locked"), 1, "unprintable [cancel] failed"},
+		{fails(1, "layout-changed"), 1, "cannot-continue [start-over] failed"},
+		{func(w *world) { w.deviceSays(1, "media-jam") }, 2, "device-down [] printer-stopped"},
+		{func(w *world) { w.printed(1, 1); w.deviceSays(1, Offline); w.must(cancelJob(1)) }, 1, "stopping [force] cannot-stop"},
+	} {
+		w := setUp(t, nil)
+		w.raise(Version)
+		w.submit("p", 3, 1)
+		w.submit("p", 1, 1)
+		c.event(w)
+		x := w.Wait(c.job)
+		checkWait(t, x)
+		if got := fmt.Sprintf("%s %s %s", x.Cause, x.Remedies, x.Need); got != c.want {
+			t.Errorf("got %q, want %q", got, c.want)
+		}
+	}
+}
+
+// Every answer to a submit explains its job.
+func TestWaitAllocatesLittle(t *testing.T) {
+	w := setUp(t, nil)
+	w.raise(Version)
+	var id uint64
+	for range 3 * manyBefore {
+		id = w.submit("p", 1, 1)
+	}
+	atMost := func(want float64) {
+		if got := testing.AllocsPerRun(100, func() { w.Wait(id) }); got > want {
+			t.Errorf("%s: %v allocations, want at most %v", w.Wait(id).Cause, got, want)
+		}
+	}
+	atMost(6)
+	w.must(pausing("p", true))
+	atMost(2)
 }

@@ -1,0 +1,290 @@
+package queue
+
+import "slices"
+
+// This file is rule R18: it says of any live job why it waits, and whether only a person can make it move. The API, alarms, mail
+// and metrics follow from it, and wait_words.go puts it into words. It changes nothing. Apply uses only blocker.
+//
+// It has no clock. A device that does not answer needs a person from the moment that its driver reports it; those who
+// wake a person wait for some minutes first.
+
+// The causes of waiting. The values are part of the API.
+const (
+	waitIncoming    = "incoming"
+	waitHeld        = "held"
+	waitHeldUntil   = "held-until"
+	waitHeldNew     = "held-new"
+	waitOwner       = "owner"
+	waitDuplicate   = "possible-duplicate"
+	waitInDoubt     = "in-doubt"
+	waitRestored    = "restored"
+	waitFailed      = "failed"
+	waitUnprintable = "unprintable"
+	waitMidway      = "cannot-continue"
+
+	waitTurn      = "turn"
+	waitPaused    = "paused"
+	waitNoDevice  = "no-device"
+	waitAdoption  = "adoption"
+	waitDown      = "device-down"
+	waitOwnDevice = "own-device"
+	waitBlocked   = "blocked"
+	waitEarlier   = "earlier-document"
+	waitCheck     = "check"
+	waitClock     = "clock"
+
+	waitRecovering = "recovering"
+	waitClosing    = "closing"
+	waitStopping   = "stopping"
+	waitExpired    = "expired"
+	waitRendering  = "rendering"
+)
+
+// A wait is the classification of a job. It is zero for one that prints without delay, or has ended.
+type wait struct {
+	cause string
+	need  Need
+	// What the job waits for, as far as the cause has any of them.
+	printer *printer
+	device  *device
+	other   *job
+}
+
+// Need returns why only a person can make a job move. It is empty for any other job, and for one that does not exist.
+func (s *State) Need(job uint64) Need {
+	if j := s.jobs[job]; j != nil {
+		return s.classify(j).need
+	}
+	return ""
+}
+
+// NeedsPerson reports whether the job has a [Need], and so an alarm.
+func (s *State) NeedsPerson(job uint64) bool { return s.Need(job) != "" }
+
+// classify says why a job waits. Its time does not depend on the length of the queue.
+func (s *State) classify(j *job) (w wait) {
+	switch {
+	case j.state().Ended():
+	case j.state() == Held:
+		w = s.whileHeld(j)
+		w.need = reasonOf(Held, j.Reason).need
+	case j.device != nil:
+		w = wait{cause: j.device.delay(), need: j.device.need(), device: j.device}
+	case j.isCheck():
+		w = s.devices[j.ChecksDevice].beforeCheck()
+	default:
+		w = s.inQueue(j)
+	}
+	if j.follows() {
+		w.need = s.classify(s.firstLive(j)).need
+	}
+	return w
+}
+
+func (s *State) whileHeld(j *job) wait {
+	switch {
+	case j.inDoubt():
+		return wait{cause: waitInDoubt}
+	case j.incoming():
+		return wait{cause: waitIncoming}
+	case j.Reason == reasonDuplicate:
+		return wait{cause: waitDuplicate}
+	case j.Reason == reasonHeldNew:
+		return wait{cause: waitHeldNew}
+	case j.HoldUntil != 0:
+		return wait{cause: waitHeldUntil}
+	case j.Reason == reasonHold && j.Joined != nil && s.firstLive(j).inDoubt(): // a release is refused
+		return wait{cause: waitEarlier, other: s.firstLive(j)}
+	case j.Reason == HeldForRelease:
+		return wait{cause: waitOwner}
+	case j.Restored != nil:
+		return wait{cause: waitRestored}
+	case slices.Contains(midway, j.Reason) && j.Printed > 0 && s.version >= PaperVersion:
+		return wait{cause: waitMidway}
+	case slices.Contains(lasting, j.Reason):
+		return wait{cause: waitUnprintable}
+	case j.shelf == shelfFailed:
+		return wait{cause: waitFailed}
+	}
+	return wait{cause: waitHeld}
+}
+
+// firstLive returns the first live document of a joined job, which may be j.
+func (s *State) firstLive(j *job) *job { return s.liveDocuments(j, nil)[0] }
+
+// delay returns the cause for which the device's job waits.
+func (d *device) delay() string {
+	switch {
+	case d.Stopped:
+		return waitAdoption
+	case d.Overdue && d.Withdrawn && d.address.site != "":
+		return waitExpired
+	case d.away() && d.job.Stopping == notStopping:
+		return waitDown
+	case d.Recovering:
+		return waitRecovering
+	case d.Closing != 0:
+		return waitClosing
+	case d.job.Stopping != notStopping:
+		return waitStopping
+	case d.job.state() == Stopped:
+		return waitDown
+	case d.Reason == Drawing:
+		return waitRendering
+	}
+	return ""
+}
+
+// need returns that of the device's job. A check has none, because a person is there already.
+func (d *device) need() Need {
+	switch {
+	case !d.down(), d.job.isCheck():
+		return ""
+	case d.job.Stopping != notStopping:
+		return NeedStopping
+	case d.reportedWithSite():
+		return ""
+	}
+	return NeedStopped
+}
+
+// mayForce reports whether somebody may want to take a job from its device by force. Nobody does if the device only lacks
+// something, such as paper.
+func (s *State) mayForce(j *job) bool {
+	d := j.device
+	if d == nil || !d.down() {
+		return false
+	}
+	return j.Stopping != notStopping || s.version >= OutageVersion && !s.unsent(d) && (d.silent() || j.printer.host() != d.printer)
+}
+
+// beforeCheck says why a check of the device has not begun.
+func (d *device) beforeCheck() wait {
+	switch {
+	case d.printer.Paused:
+		return wait{cause: waitPaused, printer: d.printer}
+	case d.blocker() != nil:
+		return wait{cause: waitBlocked, other: d.blocker()}
+	}
+	return wait{cause: waitTurn, device: d, other: d.job}
+}
+
+func (s *State) inQueue(j *job) wait {
+	w, host := s.obstacle(j), j.printer.host()
+	switch {
+	case w.cause != "":
+	case s.mayBePastTTL(j) && !s.pastTTL(j):
+		w.cause = waitClock
+	case j.Reserved != 0:
+		w.cause, w.device = waitOwnDevice, s.devices[j.Reserved]
+	case j.Joined != nil && s.firstLive(j) != j:
+		w.cause, w.other = waitEarlier, s.firstLive(j)
+	case j.Joined != nil && j.staysAt() != nil && j.staysAt().job != nil && len(j.staysAt().printer.devices) > 1:
+		w.cause, w.device, w.other = waitTurn, j.staysAt(), j.staysAt().job
+	case j.waitsFor() != nil:
+		w.cause, w.other = waitBlocked, j.waitsFor()
+	case host.runningCheck(j) != nil:
+		w.cause, w.other = waitCheck, host.runningCheck(j)
+	case w.device == nil:
+		w.cause = waitTurn
+	case w.device.Stopped:
+		w.cause = waitAdoption
+	default:
+		w.cause = waitDown
+	}
+	return w
+}
+
+// obstacle returns what keeps a pending job from beginning until a person acts. It is the same for all jobs in a lane of a printer's
+// queue. If it lies with the devices, the cause is left to inQueue.
+func (s *State) obstacle(j *job) wait {
+	p, kept := j.printer, s.devices[j.Reserved]
+	host, first := p.host(), p.onRoute
+	devices := host.devicesFor(j)
+	if kept != nil { // it goes on there, whatever its route is by now
+		host, devices = kept.printer, []*device{kept}
+		first = func(is func(*printer) bool) *printer {
+			if is(p) {
+				return p
+			} else if is(host) {
+				return host
+			}
+			return nil
+		}
+	}
+	toAdopt, paused := first((*printer).needsAdoption), first(func(x *printer) bool { return x.Paused })
+	switch {
+	case toAdopt != nil:
+		return wait{cause: waitAdoption, need: NeedStopped, printer: toAdopt}
+	case len(devices) > 0 && !slices.ContainsFunc(devices, func(d *device) bool { return !d.Stopped }):
+		return wait{need: NeedStopped, device: devices[0]} // resuming the printer would not help
+	case paused == p || paused == p.home(): // an alias is only another name for its base
+		return wait{cause: waitPaused, printer: paused}
+	case paused != nil:
+		return wait{cause: waitPaused, need: NeedBlocked, printer: paused}
+	case len(devices) == 0:
+		return wait{cause: waitNoDevice, need: NeedDevice}
+	}
+	return obstacleAt(devices, j)
+}
+
+// obstacleAt returns an obstacle if none of the devices will get to a job.
+func obstacleAt(devices []*device, j *job) wait {
+	var down *device
+	blocked := false
+	for _, d := range devices {
+		switch {
+		case d.down():
+			if down == nil || down.reportedWithSite() {
+				down = d
+			}
+		case d.blocker() != nil:
+			blocked = true
+		case j.Reserved != 0 || d.needed(j):
+			return wait{}
+		}
+	}
+	switch {
+	case blocked:
+		return wait{need: NeedBlocked}
+	case down != nil && down.reportedWithSite():
+		return wait{device: down}
+	}
+	return wait{need: NeedStopped, device: down}
+}
+
+// follows reports whether the job only waits for an earlier document of its job (R19). It shares that one's need and alarm, and is
+// not counted again.
+func (j *job) follows() bool { return j.state() == Pending && j.Joined.GetEarlier() != 0 }
+
+// down reports whether the device's driver, or a poll, has found that it cannot print, or whether it is stalled or its site is away.
+func (d *device) down() bool {
+	return d.Stopped || d.Stalled || d.away() || Blocking(d.Reason) || Blocking(d.polledReason())
+}
+
+// silent reports whether the device is known not to answer.
+func (d *device) silent() bool { return d.Reason == Offline || d.Reason == WaitsForSite || d.away() }
+
+// blocker returns the job that the device is reserved for, if that job cannot begin although the device could; nil: none.
+func (d *device) blocker() *job {
+	if j := d.reserved; j != nil && j.state() == Pending && j.printer.halted() && !d.printer.halted() {
+		return j
+	}
+	return d.waitsFor()
+}
+
+// waitsFor returns the job that keeps a pending one from printing; nil if there is none, or another device works.
+func (j *job) waitsFor() (blocker *job) {
+	if j.state() != Pending || j.Reserved != 0 {
+		return nil
+	}
+	for _, d := range j.printer.host().devicesFor(j) {
+		if blocker == nil {
+			blocker = d.blocker()
+		}
+		if d.blocker() == nil && d.canPrint() && d.needed(j) {
+			return nil
+		}
+	}
+	return blocker
+}

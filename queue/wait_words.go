@@ -1,0 +1,328 @@
+package queue
+
+import (
+	"fmt"
+	"slices"
+)
+
+// A Wait says why a job does not print at the moment. It is zero for a job that prints without delay, has ended or does not exist.
+type Wait struct {
+	// Cause is a keyword, Summary is a few words, and Sentence also says what to do.
+	Cause, Summary, Sentence string
+	// Need is set if only a person can make the job move.
+	Need Need
+	// Remedies are keywords for what the sentence proposes. The slice is shared, and must not be changed.
+	Remedies []string
+}
+
+// The remedies, whose keywords are part of the API, and their commands.
+const (
+	remedyRelease, runRelease     = "release", "printq job release %d"
+	remedyReleaseAt, runReleaseAt = "release-at", "printq job release %d --at %s"
+	remedyStartOver, runStartOver = "start-over", "printq job release %d --start-over"
+	remedyResolve, runResolve     = "resolve", "printq job resolve %d"
+	remedyCancel, runCancel       = "cancel", "printq job cancel %d"
+	remedyMove, runMove           = "move", "printq job move %d --to PRINTER"
+	remedyForce, runForce         = "force", "printq job %s %d --force"
+	remedyStepAside, runStepAside = "step-aside", "printq job step-aside %d"
+	remedyResume, runResume       = "resume", "printq printer resume "
+	remedyAdopt, runAdopt         = "adopt", "printq printer adopt "
+	remedySetDevice, runSetDevice = "set-device", "printq printer set %s --device URI"
+)
+
+// causes has the summary and the usual remedies of each cause.
+var causes = map[string]struct {
+	summary  string
+	remedies []string
+}{
+	waitIncoming:    {"waiting for its document", nil},
+	waitHeld:        {"held by a user", []string{remedyRelease}},
+	waitHeldUntil:   {"held until a set time", []string{remedyRelease}},
+	waitHeldNew:     {"new jobs of the printer are held", []string{remedyRelease}},
+	waitOwner:       {"waiting for its owner", []string{remedyReleaseAt}},
+	waitDuplicate:   {"possible duplicate", []string{remedyRelease, remedyCancel}},
+	waitInDoubt:     {"in doubt", []string{remedyResolve}},
+	waitRestored:    {"held after a restore", nil},
+	waitFailed:      {"could not be printed", []string{remedyRelease}},
+	waitUnprintable: {"cannot be printed as it is", []string{remedyCancel}},
+	waitMidway:      {"cannot be continued", []string{remedyStartOver}},
+	waitTurn:        {"waiting for its turn", nil},
+	waitPaused:      {"paused", []string{remedyResume}},
+	waitNoDevice:    {"the printer has no device", []string{remedyMove, remedySetDevice}},
+	waitAdoption:    {"the printer must be adopted", []string{remedyAdopt}},
+	waitDown:        {"the device cannot print", nil},
+	waitOwnDevice:   {"waiting for the device that began it", []string{remedyStepAside}},
+	waitBlocked:     {"behind a partly printed job", []string{remedyStepAside}},
+	waitEarlier:     {"behind an earlier document of its job", nil},
+	waitCheck:       {"somebody is checking the printer", nil},
+	waitClock:       {"the members' clocks must be set", nil},
+	waitRecovering:  {"asking the device what came out", nil},
+	waitClosing:     {"closing an earlier attempt", nil},
+	waitStopping:    {"stopping after this page", nil},
+	waitExpired:     {"expired, unless some came out", nil},
+	waitRendering:   {"a page takes long to draw", nil},
+}
+
+// Waits returns the sentence of [State.Wait].
+func (s *State) Waits(id uint64) string { return s.Wait(id).Sentence }
+
+// Wait explains why a job does not print at the moment.
+func (s *State) Wait(id uint64) Wait {
+	j := s.jobs[id]
+	if j == nil {
+		return Wait{}
+	}
+	w := s.classify(j)
+	row, host := causes[w.cause], j.printer.host()
+	x := Wait{Cause: w.cause, Summary: row.summary, Sentence: s.sentence(j, w), Need: w.need, Remedies: row.remedies}
+	switch {
+	case s.mayForce(j):
+		x.Sentence, x.Remedies = x.Sentence+j.forceAdvice(), slices.Concat(x.Remedies, []string{remedyForce})
+	case w.cause == waitRestored:
+		x.Sentence, x.Remedies = s.restoredAdvice(j)
+	case w.cause == waitNoDevice && host.onlyHolds():
+		x.Remedies = []string{remedyMove}
+	}
+	if j.state() == Pending && host != j.printer.home() && j.Reserved == 0 && !j.isCheck() {
+		x.Sentence = "redirected to " + host.Name + ": " + x.Sentence
+	}
+	return x
+}
+
+// sentence words a cause. That of a restored job comes from restoredAdvice.
+func (s *State) sentence(j *job, w wait) string {
+	d, host := w.device, j.printer.host()
+	switch w.cause {
+	case waitHeld:
+		return s.heldSentence(j)
+	case waitHeldUntil:
+		return fmt.Sprintf("held until %s; "+runRelease+" prints it now", stamp(j.HoldUntil), j.Id)
+	case waitHeldNew:
+		return fmt.Sprintf("new jobs of the printer are held: run "+runRelease, j.Id)
+	case waitOwner:
+		return s.releaseSentence(j)
+	case waitDuplicate:
+		return fmt.Sprintf("possible duplicate of job %d, whose client may not have received the answer: run "+runRelease+", or cancel it", j.DuplicateOf, j.Id)
+	case waitInDoubt:
+		return j.doubtSentence()
+	case waitFailed:
+		return fmt.Sprintf("held: %s; "+runRelease+" %s", explainFailure(&j.Job), j.Id, s.releaseEffect(j))
+	case waitUnprintable:
+		return fmt.Sprintf("held: %s; "+runCancel+" discards this job", explainFailure(&j.Job), j.Id)
+	case waitMidway:
+		return fmt.Sprintf("held: %s; "+runStartOver+" prints all of it again", explainFailure(&j.Job), j.Id)
+	case waitTurn:
+		return s.turnSentence(j, w)
+	case waitPaused:
+		return "printer " + w.printer.Name + " is paused: run " + runResume + w.printer.Name
+	case waitNoDevice:
+		return withRemedy(host.vacancy(j))
+	case waitAdoption:
+		if d != nil {
+			return d.stopSentence()
+		}
+		_, why := w.printer.whyAdopt()
+		return fmt.Sprintf("printer %s is stopped: %s", w.printer.Name, why)
+	case waitDown:
+		if d == j.device {
+			return "the device cannot print" + d.reported()
+		} else if len(host.devicesFor(j)) < len(host.devices) {
+			return fmt.Sprintf("waiting for device %s, since not every device of printer %s can print this job%s", d.Uri, host.Name, d.reported())
+		}
+		return "printer " + host.Name + " cannot print" + d.reported()
+	case waitOwnDevice:
+		return fmt.Sprintf("waiting for device %s, which has its first pages%s; "+runStepAside+" lets it go on at any device", d.Uri, d.reported(), j.Id)
+	case waitBlocked:
+		return w.other.blocks()
+	case waitEarlier:
+		sentence := fmt.Sprintf("waiting for job %d, an earlier document of the same job", w.other.Id)
+		if w.other.state() == Held {
+			sentence += fmt.Sprintf(", which is held (%s): see printq job show %d", w.other.Reason, w.other.Id)
+		}
+		return sentence
+	case waitCheck:
+		return fmt.Sprintf("somebody is checking printer %s, which takes about five minutes; "+runCancel+" ends the check", host.Name, w.other.Id)
+	case waitClock:
+		return "its time to live may be over, but the time is unknown: set the members' clocks"
+	case waitRecovering:
+		if d.Token == nil {
+			return "recovering: waiting for the leader to claim the device" + d.reported()
+		}
+		return "recovering: waiting for the device to say what came out" + d.reported()
+	case waitClosing:
+		return "waiting for an earlier attempt to be closed at the device" + d.reported()
+	case waitStopping:
+		return "stopping: waiting for the device to finish the page" + d.reported()
+	case waitExpired:
+		return "expired: it ends as soon as the device says that nothing came out" + d.reported()
+	}
+	return causes[w.cause].summary
+}
+
+func (s *State) heldSentence(j *job) string {
+	switch {
+	case j.piecesOut() > 0 && s.version >= PaperVersion:
+		return fmt.Sprintf("held by a user: "+runRelease+" %s", j.Id, s.releaseEffect(j))
+	case j.Printed > j.Start:
+		return fmt.Sprintf("held by a user: run "+runResolve+" --printed %d to print the rest; "+runRelease+" prints it again from %s", j.Id, j.Printed, j.Id, j.restart())
+	}
+	return fmt.Sprintf("held by a user: run "+runRelease, j.Id)
+}
+
+// releaseSentence is what Waits says of a job that waits for its owner.
+func (s *State) releaseSentence(j *job) string {
+	at := j.Printer
+	if j.printer.onlyHolds() {
+		at = "PRINTER"
+	}
+	rest := ""
+	if j.piecesOut() > 0 && s.version >= PaperVersion {
+		rest = ", which " + s.releaseEffect(j)
+	}
+	return fmt.Sprintf("waiting for its owner until %s: scan the sign at the printer, or run "+runReleaseAt+"%s", stamp(Expires(&j.Job).UnixNano()), j.Id, at, rest)
+}
+
+func (j *job) doubtSentence() string {
+	why, at := bracketed(Sentence(j.InDoubt.Why, j.InDoubt.Values)), "the printer"
+	if j.PrintsAt != "" {
+		at = "printer " + j.PrintsAt
+	}
+	return fmt.Sprintf("in doubt, %s%s: %sonce %s has paper and is idle, %s", ProgressOf(&j.Job).InDoubt(), why, j.gaveUp()+j.tornAdvice(), at, j.question("this job's"))
+}
+
+// manyBefore is how many jobs ahead Waits counts at most. Every answer to a submit counts them, so the limit is low.
+const manyBefore = 100
+
+func (s *State) turnSentence(j *job, w wait) string {
+	switch {
+	case j.isCheck() && w.other != nil:
+		return fmt.Sprintf("waiting for job %d%s", w.other.Id, w.device.reported())
+	case j.isCheck():
+		return "waiting for the device to answer" + w.device.reported()
+	case w.other != nil:
+		return fmt.Sprintf("waiting for device %s, which has the earlier pages of the same job and is printing job %d", w.device.Uri, w.other.Id)
+	}
+	p, before := j.printer.host(), -1 // the walk may visit j itself
+	p.eachQueue(func(h *jobHeap) {
+		h.walk(manyBefore-before, func(x *job) bool { return !h.before(j, x) }, func(*job) { before++ })
+	})
+	switch {
+	case before >= manyBefore:
+		return fmt.Sprintf("waiting for at least %d jobs ahead of it", manyBefore)
+	case before == 1:
+		return "waiting for one job ahead of it"
+	case before > 1:
+		return fmt.Sprintf("waiting for %d jobs ahead of it", before)
+	}
+	return s.beforeNext(p)
+}
+
+// beforeNext says what keeps a printer from its next job.
+func (s *State) beforeNext(p *printer) string {
+	sentence := "waiting for a device"
+	for _, d := range p.devices {
+		switch {
+		case d.job != nil && d.job.state() == Processing:
+			return "waiting for the job that is printing"
+		case d.Stopped:
+			sentence = d.stopSentence()
+		case d.Token == nil:
+			sentence = "waiting for the leader to claim the device" + d.reported()
+		case !d.Resumed:
+			sentence = "waiting for the device to answer" + d.reported()
+		case d.job != nil:
+			sentence = "waiting for the current job: " + s.sentence(d.job, s.classify(d.job))
+		case d.AwaitsPart != 0:
+			sentence = d.awaitsSentence()
+		case d.Closing != 0:
+			sentence = "waiting for an earlier attempt to be closed at the device" + d.reported()
+		}
+	}
+	return sentence
+}
+
+// forceAdvice says how a job can leave a device that is down.
+func (j *job) forceAdvice() string {
+	switch {
+	case j.Stopping == notStopping:
+		return fmt.Sprintf("; if it will not come back, run "+runForce+", and then say what came out", "hold", j.Id)
+	case j.pieces().after(j.piecesOut()).of > 1:
+		return "; if it is still printing, press Cancel on it; if it will not come back, run " + j.forceCommand()
+	}
+	return "; if it will not come back, run " + j.forceCommand()
+}
+
+// forceCommand returns the command that does what was asked of a stopping job without its device.
+func (j *job) forceCommand() string {
+	if j.Stopping == stopMove && j.StartsOver {
+		return fmt.Sprintf("printq job move %d --to %s --force --start-over", j.Id, j.MoveTo)
+	}
+	if j.Stopping == stopMove {
+		return fmt.Sprintf("printq job move %d --to %s --force --rest, or without --rest to print it again", j.Id, j.MoveTo)
+	}
+	return fmt.Sprintf(runForce, j.stopping(), j.Id)
+}
+
+// releaseEffect says what the release of a held job prints.
+func (s *State) releaseEffect(j *job) string {
+	switch {
+	case s.version < PaperVersion || j.piecesOut() == 0:
+		return "prints it from " + j.restart()
+	case j.attempt().GetOnlySent():
+		return "continues after what was sent, or with --start-over prints all of it again; the printer confirms nothing, so if some of that " +
+			"is missing, use printq job resolve instead"
+	}
+	return "continues after what is out, or with --start-over prints all of it again"
+}
+
+// restart says where the job's next attempt begins.
+func (j *job) restart() string {
+	if j.Start == 0 {
+		return "the beginning"
+	}
+	return "where it was last continued"
+}
+
+// vacancy tells a job that its host has no device, and what helps.
+func (p *printer) vacancy(j *job) (cause, remedy string) {
+	move := fmt.Sprintf(runMove, j.Id)
+	if p.onlyHolds() {
+		return fmt.Sprintf("printer %s has no device, and holds only new jobs for their owners", p.Name), "run " + move
+	}
+	return fmt.Sprintf("printer %s has no device", p.Name), fmt.Sprintf("run "+runSetDevice+", or %s", p.Name, move)
+}
+
+func withRemedy(cause, remedy string) string { return cause + ": " + remedy }
+
+func bracketed(why string) string {
+	if why == "" {
+		return ""
+	}
+	return " (" + why + ")"
+}
+
+func (j *job) blocks() string { return withRemedy(j.blocking()) }
+
+// blocking tells those who wait for a job why they do, and what ends it.
+func (j *job) blocking() (cause, remedy string) {
+	state, remedy := "is partly printed and has failed", "release or cancel it"
+	switch {
+	case j.state() == Pending && j.printer.Paused:
+		state, remedy = "is partly printed, and whose printer "+j.Printer+" is paused", "run "+runResume+j.Printer
+	case j.state() == Pending:
+		state, remedy = "is partly printed, and whose printer "+j.Printer+" is stopped", "run "+runAdopt+j.Printer
+	case j.Restored != nil:
+		state = "may have been partly printed before the cluster was restored"
+	case j.inDoubt():
+		state, remedy = "may be partly printed", j.question("its")
+	}
+	return fmt.Sprintf("waiting for job %d, which %s", j.Id, state), fmt.Sprintf("%s, or let the others go first with "+runStepAside, remedy, j.Id)
+}
+
+// tornAdvice begins the remedy for a doubt about a page that the printer may have ejected unfinished. It is empty for any other.
+func (j *job) tornAdvice() string {
+	if why := j.InDoubt.Why; why != "page-torn" && why != "counter-short" || j.countsLabels() {
+		return ""
+	}
+	return "a torn page can look whole, so take the last one for missing unless it matches the document; "
+}
