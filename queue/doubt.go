@@ -26,6 +26,11 @@ func (t *transition) defaultPolicy(p *printer) string {
 // inDoubt ends the current attempt because nobody can know what came out after the recorded progress, up to the unit
 // last (0: to the end). A stopping job stops; any other goes on as the printer's in_doubt setting says.
 func (t *transition) inDoubt(d *device, last uint32, why string, values ...any) {
+	t.inDoubtNear(d, 0, last, why, values...)
+}
+
+// inDoubtNear is inDoubt with the position that the paper has probably reached.
+func (t *transition) inDoubtNear(d *device, likely, last uint32, why string, values ...any) {
 	j := d.job
 	tries := t.failedTries(j) + 1
 	t.recordDoubt(j, last, why, values...)
@@ -39,7 +44,7 @@ func (t *transition) inDoubt(d *device, last uint32, why string, values ...any) 
 			t.awaitRelease(j) // once the doubt is answered
 		}
 		t.holdInDoubt(d)
-	case policy == "reprint" && t.version >= PaperVersion && j.repeatsBatch():
+	case policy == "reprint" && t.version >= PaperVersion && j.repeatsBatch(likely):
 		t.holdInDoubt(d)
 	case policy == "reprint":
 		if t.version >= PaperVersion {
@@ -66,22 +71,6 @@ const (
 	// cleanRun is how many pieces beyond a doubt show that the device works again.
 	cleanRun = 20
 )
-
-// repeatsBatch reports whether continuing the job could repeat many labels that are out: their batch prints only whole, or its
-// printer cannot say how far it has come.
-func (j *job) repeatsBatch() bool {
-	at := j.pieces().after(j.piecesOut())
-	many := j.pieces().in(cmp.Or(j.InDoubt.Last, j.total())) > j.piecesOut()+maxSeenAgain
-	switch {
-	case at.stuck() && at.part+unreported > maxSeenAgain, j.RecallsBatch:
-		return true
-	case j.InDoubt.Why == "reported" && (many && j.countsLabels() || at.obstacle == obstacleStored):
-		return true // the printer stayed connected: it may have printed in silence, or somebody has canceled the batch
-	case j.Edition < Edition(PaperVersion), j.Planned, !isLabelFormat(j.Format): // no quantities were read
-		return false
-	}
-	return !j.countsLabels() || many && j.Format != formatZPL
-}
 
 // failedTries returns how many tries before the current attempt count against a job. None does once the job has left its last
 // doubt well behind. A failover is not the device's fault, so then it is enough that the pieces of that doubt are out.

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"math"
 
 	"printq/queue/queuepb"
@@ -40,13 +41,24 @@ func (t *transition) doubtUnits(d *device, seen *queuepb.Drain, e evidence) bool
 	case seen.Last < left-1 && (reprints || j.insideUnit()):
 		j.PrintedPiece = end - seen.Last - 1 // Last may leave out the label that was printing
 	}
-	if reprints && likely > j.piecesOut()+maxSeenAgain {
-		t.recordDoubt(j, e.doubt, e.why, e.values...)
-		t.holdInDoubt(d)
-	} else {
-		t.inDoubt(d, e.doubt, e.why, e.values...)
-	}
+	t.inDoubtNear(d, likely, e.doubt, e.why, e.values...)
 	return true
+}
+
+// repeatsBatch reports whether continuing the job could repeat many labels that are out: the paper has likely got that far, their
+// batch prints only whole, or its printer cannot say how far it has come. likely is from likelyOut, or 0 if nothing was seen.
+func (j *job) repeatsBatch(likely uint32) bool {
+	at := j.pieces().after(j.piecesOut())
+	many := j.pieces().in(cmp.Or(j.InDoubt.Last, j.total())) > j.piecesOut()+maxSeenAgain
+	switch {
+	case likely > j.piecesOut()+maxSeenAgain, at.stuck() && at.part+unreported > maxSeenAgain, j.RecallsBatch:
+		return true
+	case j.InDoubt.Why == "reported" && (many && j.countsLabels() || at.obstacle == obstacleStored):
+		return true // the printer stayed connected: it may have printed in silence, or somebody has canceled the batch
+	case j.Edition < Edition(PaperVersion), j.Planned, !isLabelFormat(j.Format): // no quantities were read
+		return false
+	}
+	return !j.countsLabels() || many && j.Format != formatZPL
 }
 
 // likelyOut returns the position that the paper has probably reached, with the units up to last in flight. It can lie beyond them,
