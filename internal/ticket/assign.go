@@ -85,6 +85,12 @@ func Assign(options Options, doc Document, dev Device) Assignment {
 	return a
 }
 
+// Refusal words the warning of Assign about an option as the reason for refusing a request.
+func Refusal(name string, options Options, doc Document, dev Device) string {
+	j, o := job{options, doc, dev}, Find(name)
+	return o.Say(options[name]) + " cannot be carried out: " + j.obstacle(o)
+}
+
 type job struct {
 	options Options
 	Document

@@ -44,8 +44,8 @@ func (m *Member) CheckVersion(ctx context.Context, needed uint32) error {
 
 func RequireVersion(have, needed uint32) error {
 	if have < needed {
-		return fmt.Errorf("%w: this needs cluster version %d, and the cluster has %d: upgrade all members, and run printq version release if the version is held",
-			queue.ErrState, needed, have)
+		return Impossible("this needs cluster version %d, and the cluster has %d: upgrade all members, and run printq version release if the version is held",
+			needed, have)
 	}
 	return nil
 }

@@ -43,6 +43,14 @@ func (e invalidError) Unwrap() error { return ErrInvalid }
 
 func Invalid(format string, args ...any) error { return invalidError(fmt.Sprintf(format, args...)) }
 
+// A stateError is a queue.ErrState whose text does not repeat the problem's title.
+type stateError string
+
+func (e stateError) Error() string { return string(e) }
+func (e stateError) Unwrap() error { return queue.ErrState }
+
+func Impossible(format string, args ...any) error { return stateError(fmt.Sprintf(format, args...)) }
+
 // AsInvalid makes an error the client's fault. Nil stays nil.
 func AsInvalid(err error) error {
 	if err == nil {

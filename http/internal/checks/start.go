@@ -67,20 +67,23 @@ func deviceOf(p *node.PrinterStatus, device string) (id uint64, err error) {
 	}
 	switch {
 	case len(all) == 0:
-		return 0, fmt.Errorf("%w: printer %s has no device to check", queue.ErrState, p.Name)
+		return 0, call.Impossible("printer %s has no device to check", p.Name)
 	case len(found) == 0:
 		return 0, call.Invalid("printer %s has no device with that URI: --device takes one of %s", p.Name, strings.Join(all, ", "))
 	case len(found) != 1:
 		return 0, call.Invalid("say which device of printer %s to check (--device): %s", p.Name, strings.Join(all, ", "))
 	}
 	if err := check.Supports(found[0].Uri); err != nil {
-		return 0, fmt.Errorf("%w: %w: %s", queue.ErrState, check.ErrUnsupported, instead(p.Name, found[0].Uri, err))
+		if advice := instead(p.Name, found[0].Uri); advice != "" {
+			return 0, call.Impossible("printer %s cannot be checked, because %s", p.Name, advice)
+		}
+		return 0, call.Impossible("%v", err)
 	}
 	return found[0].Id, nil
 }
 
-// instead says why a device cannot be checked, and what to do.
-func instead(printer, uri string, err error) string {
+// instead says why a device cannot be checked, and what to do. It is empty if the scheme is not the cause.
+func instead(printer, uri string) string {
 	const bySocket = "if the printer also has a raw port, pause this printer, so that no pages mix, add a second one with socket://HOST, check that, and remove it again"
 	switch scheme, _, _ := strings.Cut(strings.ToLower(uri), ":"); scheme {
 	case "tray":
@@ -90,7 +93,7 @@ func instead(printer, uri string, err error) string {
 	case "lpd":
 		return "LPD reports nothing about paper; " + bySocket
 	case "ipp", "ipps", "http", "https":
-		return fmt.Sprintf("over IPP it reports the state of each job itself: printq printer test %s prints a test page; %s", printer, bySocket)
+		return fmt.Sprintf("the check does not work over IPP: printq printer test %s prints a test page; %s", printer, bySocket)
 	}
-	return strings.TrimPrefix(err.Error(), check.ErrUnsupported.Error()+": ")
+	return ""
 }

@@ -22,7 +22,7 @@ func (j *Job) settle() error {
 		offered := u.stored || p.offered(name, value)
 		switch asked := j.request.Options[name] == value; {
 		case asked && j.request.Strict && u.essential && !p.offered(name, value):
-			return p.refuse(u.Warning, value)
+			return p.refuse(u, value)
 		case !u.everywhere, p.Edition == 0 && (j.request.Strict || offered): // the driver warns, if it can
 		case j.wanted[name] == "" && !j.keepsDefault(name):
 			if value == p.Defaults[name] && p.speaks != nil && !p.MayCarry(name, value) { // the administrator's mistake
@@ -65,9 +65,10 @@ func (j *Job) keepsDefault(name string) bool {
 // An unmet option is one that some of a printer's devices do not carry out.
 type unmet struct {
 	ticket.Warning
-	everywhere bool // none of them does
-	essential  bool // the paper would be wasted
-	stored     bool // a tray accepts it, and only records it
+	refusal    string // the message, if the request is refused
+	everywhere bool   // none of them does
+	essential  bool   // the paper would be wasted
+	stored     bool   // a tray accepts it, and only records it
 }
 
 func (p *Printer) unmet(options ticket.Options, doc ticket.Document) (all []*unmet) {
@@ -76,7 +77,7 @@ func (p *Printer) unmet(options ticket.Options, doc ticket.Document) (all []*unm
 		for _, w := range d.warnings(options, doc) {
 			i := slices.IndexFunc(all, func(u *unmet) bool { return u.Option == w.Option })
 			if i < 0 {
-				i, all = len(all), append(all, &unmet{Warning: w})
+				i, all = len(all), append(all, &unmet{Warning: w, refusal: ticket.Refusal(w.Option, options, doc, d.Device)})
 			}
 			devices[w.Option]++
 			wrongTray := w.Option == ticket.MediaSource && !d.Spools && d.Carries(ticket.Rendered, w.Option, "main") &&
@@ -89,22 +90,16 @@ func (p *Printer) unmet(options ticket.Options, doc ticket.Document) (all []*unm
 	return all
 }
 
-func (p *Printer) refuse(w ticket.Warning, value string) error {
-	switch o := ticket.Find(w.Option); o.Name {
+func (p *Printer) refuse(u *unmet, value string) error {
+	switch o := ticket.Find(u.Option); o.Name {
 	case ticket.MediaSource:
 		return invalid("printq has no command for %s=%s at printer %s: use one of %s", o.Name, value, p.Name, strings.Join(o.Values, ", "))
 	case ticket.Media:
 		return invalid("%s must be %s for printer %s, got %q", o.Name, o.Takes, p.Name, value)
 	case ticket.PageRanges:
-		return invalid("%s: send it as a PDF, or leave the option out", refused(w).Message)
+		return invalid("%s: send it as a PDF, or leave the option out", u.refusal)
 	}
-	return invalid("printer %s cannot do %s=%s: leave it out, or choose a printer with an ipp: device", p.Name, w.Option, value)
-}
-
-// refused words a warning as the reason for a refusal.
-func refused(w ticket.Warning) ticket.Warning {
-	w.Message = strings.Replace(w.Message, " is ignored: ", " cannot be carried out: ", 1)
-	return w
+	return invalid("printer %s cannot do %s=%s: leave it out, or choose a printer with an ipp: device", p.Name, u.Option, value)
 }
 
 // Check refuses a request with an option that the printer carries out for no document.
@@ -131,7 +126,7 @@ func (p *Printer) Unmet(j *queue.Job, changes ticket.Options) (warnings []ticket
 	doc := ticket.Document{Format: j.Format, Edition: j.Edition, Separable: j.Selects || j.Format == document.PDF, Split: j.Units > 1}
 	for _, u := range p.unmet(options, doc) {
 		if changes[u.Option] != "" && u.everywhere && !u.stored && !(u.essential && p.offered(u.Option, options[u.Option])) {
-			warnings = append(warnings, refused(u.Warning))
+			warnings = append(warnings, ticket.Warning{Option: u.Option, Code: u.Code, Message: u.refusal})
 		}
 	}
 	return warnings

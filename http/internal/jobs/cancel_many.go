@@ -2,7 +2,6 @@ package jobs
 
 import (
 	"cmp"
-	"fmt"
 	nethttp "net/http"
 
 	"printq/http/access"
@@ -77,7 +76,7 @@ func (h *Handler) checkStillAt(c *access.Caller, id uint64, printer string) erro
 		return nil
 	}
 	if state := queue.JobState(j.State); j.Printer != printer || state.Ended() && state != queue.Canceled { // a repeat finds it canceled
-		return fmt.Errorf("%w: job %d has ended, or is not at %s", queue.ErrState, id, printer)
+		return call.Impossible("job %d has ended, or is not at %s", id, printer)
 	}
 	return nil
 }

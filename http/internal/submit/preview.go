@@ -156,7 +156,7 @@ func (h *Handler) previewPrinter(name, format string) (*node.PrinterStatus, erro
 	case p.Route.OnlyHolds:
 		return nil, fmt.Errorf("%w: it depends on the printer at which the job is released", call.ErrNoPicture)
 	case len(p.Devices) == 0:
-		return nil, fmt.Errorf("%w: printer %s has no device", queue.ErrState, name)
+		return nil, call.Impossible("printer %s has no device", name)
 	}
 	return p, h.node.Takes(name, format)
 }
