@@ -1,6 +1,42 @@
 package queue
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+	"strings"
+)
+
+const (
+	noAnswer   = "does not answer"
+	needsAdmin = "needs whoever looks after the printers"
+)
+
+// troubles words the usual reasons of a device that cannot print (RFC 8011 section 5.4.12). A test keeps the console's words the same.
+var troubles = map[string]string{
+	Offline: noAnswer, "timed-out": noAnswer, "shutdown": noAnswer,
+	"media-empty": "out of paper", "media-needed": "needs other paper", "media-jam": "paper is stuck",
+	"cover-open": "a cover is open", "interlock-open": "a cover is open", "door-open": "a door is open",
+	"input-tray-missing": "the drawer is open", "output-tray-missing": "the tray is missing", "output-area-full": "the tray is full",
+	"toner-empty": "out of toner", "marker-supply-empty": "out of ink or ribbon",
+	"marker-supply-missing": "the cartridge is missing", "marker-waste-full": "the waste box is full",
+	"paused": "paused at the printer", "offline": "switched off line", reasonStalled: "makes no progress",
+	WaitsForSite: "its site is not connected", Restored: needsAdmin, HistoryLost: needsAdmin, "identity-changed": needsAdmin,
+}
+
+// Trouble returns a few words for the reason of a device that cannot print. It is empty for a notice, and for an unusual reason.
+func Trouble(reason string) string { return troubles[strings.TrimSuffix(reason, "-error")] }
+
+// PlainDetail replaces an error of package net in the detail of an [Offline] device by plain words. It keeps any advice after
+// that, and every other detail: such a device may also be busy, or refuse a password.
+func PlainDetail(detail string) string {
+	first, _, _ := strings.Cut(detail, ". ")
+	for _, operation := range []string{"dial tcp", "read tcp", "write tcp"} {
+		if strings.Contains(first, operation) {
+			return noAnswer + detail[len(first):]
+		}
+	}
+	return detail
+}
 
 func (d *device) stopSentence() string {
 	return fmt.Sprintf("device %s is stopped%s", d.Uri, d.reported())
@@ -11,11 +47,17 @@ func (d *device) reported() string {
 	if polled := d.polledReason(); Blocking(polled) {
 		reason, why = polled, ""
 	}
-	switch {
+	switch words := Trouble(reason); {
 	case reason == "":
 		return ""
-	case why == "":
+	case reason == Offline:
+		return ": " + cmp.Or(PlainDetail(why), words) + " (see printq printer show " + d.printer.Name + ")"
+	case why == "" && words == "":
 		return ": " + reason
+	case why == "":
+		why = words
+	case words != "" && !d.Stopped && reason != WaitsForSite && reason != reasonStalled: // why is from the device
+		return ": " + words + ": " + why + " (" + reason + ")"
 	}
 	return ": " + why + " (" + reason + ")"
 }

@@ -213,22 +213,6 @@ func (t *transition) removePrinter(m *queuepb.RemovePrinter) error {
 	return nil
 }
 
-// pause pauses or resumes a printer. The current job finishes, but no other begins.
-func (t *transition) pause(name string, pause bool, c *queuepb.Cause) error {
-	p := t.printers[name]
-	switch {
-	case p == nil:
-		return refuse("no-printer", name)
-	case p.Paused == pause:
-		return nil
-	}
-	p.Paused = pause
-	t.touch(p)
-	t.reconsider(p)
-	t.writePrinterLine(map[bool]string{true: "printer-paused", false: "printer-resumed"}[pause], p, c)
-	return nil
-}
-
 // adopt accepts whatever identity and cluster the printer's devices answer with next.
 func (t *transition) adopt(m *queuepb.AdoptPrinter) error {
 	p := t.printers[m.Name]

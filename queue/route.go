@@ -6,6 +6,8 @@ import (
 	"iter"
 	"maps"
 	"slices"
+
+	"printq/queue/queuepb"
 )
 
 // This file says which devices print the jobs of a printer. A job always belongs to the printer that it was sent to. Its
@@ -122,6 +124,8 @@ type Route struct {
 	Redirected bool
 	// PausedBy is the first paused printer on the way, which may be the printer itself.
 	PausedBy string
+	// Pause says who has paused that printer, and why; nil: unknown. It is shared, and must not be changed.
+	Pause *queuepb.Pause
 	// ToAdopt is the first printer on the way that waits to be adopted, which may be the printer itself.
 	ToAdopt string
 	// Reserving are the jobs for which the printer's own devices are reserved.
@@ -150,7 +154,7 @@ func (s *State) Route(name string) (r Route) {
 	}
 	r.Aliases, r.RedirectedFrom, r.Limits = namesOf(p.aliases), namesOf(p.redirected), p.limits()
 	if x := p.pausedBy(); x != nil {
-		r.PausedBy = x.Name
+		r.PausedBy, r.Pause = x.Name, x.Pause
 	}
 	if x := p.holder(); x != nil {
 		r.HeldBy, r.OnlyHolds = x.Name, p.onlyHolds()

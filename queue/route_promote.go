@@ -35,6 +35,8 @@ func (t *transition) promoteAlias(m *queuepb.PromoteAlias) error {
 	t.outdateCaches()
 	if base.Paused { // the pause stays with the devices
 		_ = t.pause(p.Name, true, m.Cause)
+		p.Pause = base.Pause
+		t.touch(p)
 		_ = t.pause(base.Name, false, m.Cause)
 	}
 	return nil

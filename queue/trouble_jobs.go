@@ -67,6 +67,12 @@ func (s *State) stuck(j *job, standsFor int) StuckJob {
 	case NeedFailed:
 		x.Cause = Failure(j.Reason, j.ReasonValues...)
 		x.Remedy = fmt.Sprintf("remove the cause and run "+runRelease+", or move the job to another printer, or cancel it", j.Id)
+		switch w.cause { // a release would only hold these again
+		case waitUnprintable:
+			x.Remedy = fmt.Sprintf("tell its sender; "+runCancel+" discards the job", j.Id)
+		case waitMidway:
+			x.Remedy = fmt.Sprintf(runStartOver+" prints all of it again", j.Id)
+		}
 	case NeedDuplicate:
 		x.Cause = fmt.Sprintf("it is the same as job %d, whose sender may not have received the answer", j.DuplicateOf)
 		x.Remedy = fmt.Sprintf("cancel it, or if both are wanted, run "+runRelease, j.Id)

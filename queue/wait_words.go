@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -79,9 +80,16 @@ func (s *State) Wait(id uint64) Wait {
 	case s.mayForce(j):
 		x.Sentence, x.Remedies = x.Sentence+j.forceAdvice(), slices.Concat(x.Remedies, []string{remedyForce})
 	case w.cause == waitRestored:
+		x.Summary = "restored, " + FindingOf(j.Restored).String()
 		x.Sentence, x.Remedies = s.restoredAdvice(j)
+	case w.cause == waitPaused:
+		x.Summary = PauseWords(w.printer.Pause)
+		x.Sentence = "printer " + w.printer.Name + " is " + x.Summary + ": run " + runResume + w.printer.Name
 	case w.cause == waitNoDevice && host.onlyHolds():
 		x.Remedies = []string{remedyMove}
+	}
+	if d := w.device; d != nil && !d.Stopped && w.other == nil && w.cause != "" && w.cause != waitExpired {
+		x.Summary = cmp.Or(Trouble(d.shownReason()), x.Summary)
 	}
 	if j.state() == Pending && host != j.printer.home() && j.Reserved == 0 && !j.isCheck() {
 		x.Sentence = "redirected to " + host.Name + ": " + x.Sentence
@@ -89,7 +97,7 @@ func (s *State) Wait(id uint64) Wait {
 	return x
 }
 
-// sentence words a cause. That of a restored job comes from restoredAdvice.
+// sentence words a cause. Wait words a restore and a pause itself, together with their summaries.
 func (s *State) sentence(j *job, w wait) string {
 	d, host := w.device, j.printer.host()
 	switch w.cause {
@@ -113,8 +121,6 @@ func (s *State) sentence(j *job, w wait) string {
 		return fmt.Sprintf("held: %s; "+runStartOver+" prints all of it again", explainFailure(&j.Job), j.Id)
 	case waitTurn:
 		return s.turnSentence(j, w)
-	case waitPaused:
-		return "printer " + w.printer.Name + " is paused: run " + runResume + w.printer.Name
 	case waitNoDevice:
 		return withRemedy(host.vacancy(j))
 	case waitAdoption:

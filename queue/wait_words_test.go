@@ -180,3 +180,31 @@ func TestWaitAllocatesLittle(t *testing.T) {
 	w.must(pausing("p", true))
 	atMost(2)
 }
+
+func TestTroubleInPlainWords(t *testing.T) {
+	for _, c := range []struct{ reason, detail, summary, sentence string }{
+		{Offline, "dial tcp: connection refused", "does not answer", "does not answer (see printq printer show p)"},
+		{Offline, "dial tcp 127.0.0.1:1: refused. Switch it off", "does not answer", "does not answer. Switch it off (see printq printer show p)"},
+		{Offline, "it is busy", "does not answer", "it is busy (see printq printer show p)"},
+		{"media-jam-error", "13.20 REAR", "paper is stuck", "paper is stuck: 13.20 REAR (media-jam-error)"},
+		{"fuser-over-temp", "50.3", "the device cannot print", "50.3 (fuser-over-temp)"},
+	} {
+		w := setUp(t, nil)
+		w.submit("p", 1, 1)
+		id := w.submit("p", 1, 1)
+		report := &queuepb.Report{Device: 1, Token: w.Drive(1).Token.message(), Reason: c.reason, Detail: c.detail}
+		w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Report{Report: report}}))
+		if got := w.Wait(id); got.Summary != c.summary || got.Sentence != "printer p cannot print: "+c.sentence {
+			t.Errorf("%s: %+v", c.reason, got)
+		}
+	}
+}
+
+func TestMailProposesNoFutileRelease(t *testing.T) {
+	w := setUp(t, nil)
+	w.submit("p", 1, 1)
+	w.done(1, 0, true, "document-locked")
+	if got := w.StuckJobs()[0].Remedy; got != "tell its sender; printq job cancel 1 discards the job" {
+		t.Error(got)
+	}
+}

@@ -72,6 +72,20 @@ func TestStrangersAttributes(t *testing.T) {
 	}
 }
 
+func TestStrangersLearnNoReasonForAPause(t *testing.T) {
+	w := newWorld(t)
+	w.Commit(&queuepb.Command{By: "olaf", Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: "p", Cause: &queuepb.Cause{Why: "toner"}}}})
+	body, err := operationRequest(goipp.OpGetPrinterAttributes).EncodeBytes()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range [][2]string{{"stranger", "paused: printq"}, {"ann", "paused by olaf (toner): printq"}} {
+		if answer := w.ask(callers[c[0]], "POST", "/", string(body), goipp.ContentType).Body.Bytes(); !bytes.Contains(answer, []byte(c[1])) {
+			t.Errorf("%s is not told %q", c[0], c[1])
+		}
+	}
+}
+
 // Over LPD and raw TCP nobody can say who they are. They print, and see and remove only what came from their address for
 // the user whom they name.
 func TestNamelessProtocols(t *testing.T) {

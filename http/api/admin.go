@@ -105,6 +105,8 @@ type Device struct {
 	Unchecked bool `json:"unchecked,omitempty"`
 	// About is the device's description of itself.
 	About string `json:"about,omitempty"`
+	// Model is its make and model, if it has told them.
+	Model string `json:"model,omitempty"`
 	// Formats are the document formats that the device supports. It is empty if the device does not say.
 	Formats []string `json:"formats,omitempty"`
 	// Announced is the number of units that may have been sent to the device. Those after Printed may or may not be

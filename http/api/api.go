@@ -41,6 +41,11 @@ type Job struct {
 	Reason string `json:"reason,omitempty"`
 	// Waits says in a sentence what the job is waiting for. It is empty after the job's end, and while pages come out.
 	Waits string `json:"waits,omitempty"`
+	// WaitCause is the same as a keyword, and WaitSummary in a few words. Remedies are keywords for what Waits proposes.
+	// docs/reference/job-states.md lists the keywords, and more may be added. Older members send none of these.
+	WaitCause   string   `json:"wait_cause,omitempty"`
+	WaitSummary string   `json:"wait_summary,omitempty"`
+	Remedies    []string `json:"remedies,omitempty"`
 	// NeedsPerson is set if only a person can make the job move, to the Cause of one of its printer's alarms (see [Need]). It is empty
 	// for a job that somebody has held, or whose printer somebody has paused.
 	NeedsPerson string `json:"needs_person,omitempty"`

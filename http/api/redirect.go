@@ -23,6 +23,8 @@ type Route struct {
 	PrintsAtLocation string `json:"prints_at_location,omitempty"`
 	// PausedBy is another printer whose pause keeps the jobs from beginning.
 	PausedBy string `json:"paused_by,omitempty"`
+	// Pause is about the pause of this printer, or else of PausedBy. It is nil if there is none, or nothing is known about it.
+	Pause *Pause `json:"pause,omitempty"`
 	// ToAdopt is the first printer on the way that waits to be adopted, which may be this one.
 	ToAdopt string `json:"to_adopt,omitempty"`
 	// HeldBy is the first printer on the way that holds jobs until their owners release them, which may be this one.
@@ -32,4 +34,13 @@ type Route struct {
 	// Aliases and RedirectedFrom are the printers that name this one in AliasOf and in RedirectTo.
 	Aliases        []string `json:"aliases,omitempty"`
 	RedirectedFrom []string `json:"redirected_from,omitempty"`
+}
+
+// A Pause says who has paused a printer, and why.
+type Pause struct {
+	// By is the name of a token or a person, as verified.
+	By string `json:"by,omitempty"`
+	// For and Why are the first 100 characters of those in the request's [Cause].
+	For string `json:"for,omitempty"`
+	Why string `json:"why,omitempty"`
 }

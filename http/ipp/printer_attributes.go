@@ -51,6 +51,7 @@ func (h *Handler) targetPrinter(ctx context.Context, t target) (*node.PrinterSta
 // printerGroup returns the requested attributes of a printer.
 func (h *Handler) printerGroup(q *request, r requested, p *node.PrinterStatus) goipp.Group {
 	if !q.caller.MayLook() {
+		p.Route.Pause = nil
 		for _, d := range p.Devices {
 			d.Detail = "" // it may say where the device is
 		}

@@ -73,8 +73,10 @@ func printerState(p *node.PrinterStatus) (state int, reasons []string, message s
 	if p.HoldNew && !paused {
 		reasons = append(reasons, "hold-new-jobs")
 	}
-	if paused && message == "" {
-		message = "paused: printq printer resume " + p.PausedBy()
+	if paused && message != "" && p.Route.Pause != nil {
+		message = queue.PauseWords(p.Route.Pause) + "; " + message
+	} else if paused && message == "" {
+		message = queue.PauseWords(p.Route.Pause) + ": printq printer resume " + p.PausedBy()
 	}
 	if p.Route.Redirected {
 		message = strings.TrimSuffix("redirected to "+p.Route.At+": "+message, ": ")
@@ -99,6 +101,9 @@ func deviceReasons(devices []*queue.Device) (reasons []string, detail string, bl
 			reasons = append(reasons, reason)
 		}
 		detail = cmp.Or(d.Detail, detail)
+		if d.Reason == queue.Offline { // printer-alert-description has the error
+			detail = queue.PlainDetail(detail)
+		}
 	}
 	for _, warning := range polledWarnings(devices) {
 		if !slices.Contains(reasons, warning) {

@@ -59,7 +59,7 @@ func (n *session) state(ctx context.Context, c command) error {
 func condition(p *node.PrinterStatus) string {
 	switch {
 	case p.PausedBy() != "":
-		return "paused: new jobs will wait"
+		return clean(queue.PauseWords(p.Route.Pause)) + ": new jobs will wait"
 	case p.Route.OnlyHolds:
 		return "only holds the jobs of people who have signed in"
 	case len(p.Devices) == 0:
@@ -70,7 +70,7 @@ func condition(p *node.PrinterStatus) string {
 			return "ready"
 		}
 	}
-	return "waiting: " + cmp.Or(clean(p.Devices[0].Detail), p.Devices[0].Reason)
+	return "waiting: " + cmp.Or(clean(queue.PlainDetail(p.Devices[0].Detail)), queue.Trouble(p.Devices[0].Reason), p.Devices[0].Reason)
 }
 
 // clean removes what a terminal would act on: line breaks, other control characters, and marks that change the direction

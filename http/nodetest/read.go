@@ -7,6 +7,7 @@ import (
 	"sort"
 
 	"printq/node"
+	"printq/node/consensus"
 	"printq/queue"
 )
 
@@ -44,7 +45,7 @@ func (n *Node) job(id uint64) (*node.JobStatus, error) {
 	if err != nil || job == nil {
 		return nil, fmt.Errorf("%w: %d", queue.ErrNoJob, id)
 	}
-	return &node.JobStatus{Job: job, Waits: n.state.Waits(id), Need: n.state.Need(id)}, nil
+	return consensus.StatusOf(n.state, job), nil
 }
 
 // ChangedJobs returns those of the jobs that an entry after index has changed.

@@ -125,7 +125,7 @@ func TestMailAboutPrinters(t *testing.T) {
 	addMail(ctx, t, m, "desk", "smtp://"+box.addr, "--printer", "ward*", "--link", "https://print.example.org/")
 	awaitTarget(ctx, t, c, "desk", "fails", func(d api.Target) bool { return strings.Contains(d.Failure, "refused") })
 	box.start(ctx, t, "plain")
-	box.expect(ctx, t, 1, "printq: 3 printers stopped", "Printer ward2 is stopped", "It does not answer", "What to do", "https://print.example.org/console/#/printers/ward2")
+	box.expect(ctx, t, 1, "printq: 3 printers stopped", "Printer ward2 is stopped", "Does not answer", "What to do", "https://print.example.org/console/#/printers/ward2")
 	awaitTarget(ctx, t, c, "desk", "is told", func(d api.Target) bool { return d.Open == 3 && d.Failure == "" })
 
 	leader := c.Leader(ctx)

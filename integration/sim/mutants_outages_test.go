@@ -53,8 +53,8 @@ var outageBugs = []sourceBug{
 	},
 	{
 		name:  "no-alarm-for-a-job-that-cannot-stop",
-		old:   `case !j.device.down():`,
-		new:   `case !j.device.down(), PLANTED && j.Stopping != notStopping:`,
+		old:   `case !d.down(), d.job.isCheck():`,
+		new:   `case !d.down(), d.job.isCheck(), PLANTED && d.job.Stopping != notStopping:`,
 		focus: []Kind{Die, Cancel},
 		text:  "does not move, and there is no alarm",
 	},

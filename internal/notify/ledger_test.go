@@ -98,7 +98,7 @@ func TestStoppedPrinterBeginsWithPlainWords(t *testing.T) {
 		Name: "w4-lab", Info: "Lab results", Location: "Ward 4", Serves: []string{"w4-lab"}, Reason: queue.Offline, Detail: "dial tcp: refused", Waiting: 3,
 	}}
 	l := letterOf(workProblems(&queuepb.TargetSettings{Mail: &queuepb.MailSettings{JobNames: true}}, printers, nil))
-	if !strings.HasPrefix(l.body, "Lab results (Ward 4): It does not answer.\n  Printer w4-lab is stopped. Jobs waiting: 3.\n  What to do: ") ||
+	if !strings.HasPrefix(l.body, "Lab results (Ward 4): Does not answer.\n  Printer w4-lab is stopped. Jobs waiting: 3.\n  What to do: ") ||
 		!strings.Contains(l.body, "/printers/w4-lab\n  Technical detail: dial tcp: refused\n") {
 		t.Error(l.body)
 	}

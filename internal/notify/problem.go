@@ -83,25 +83,11 @@ func (n *Notifier) link(s *queuepb.TargetSettings) string {
 	return cmp.Or(s.Mail.GetLink(), n.Link) + "/console/#/"
 }
 
-// reasons has words for the usual keywords of stopped devices (RFC 8011 section 5.4.12).
-var reasons = map[string]string{
-	"connecting-to-device": "It does not answer", "timed-out": "It does not answer", "shutdown": "It is switched off",
-	"media-empty": "It is out of paper", "media-needed": "It needs paper", "media-jam": "Paper is stuck",
-	"cover-open": "A cover is open", "door-open": "A door is open", "output-area-full": "Its output tray is full",
-	"toner-empty": "It is out of toner", "marker-supply-empty": "It is out of ink, toner or ribbon",
-	"marker-supply-missing": "A cartridge is missing", "marker-waste-full": "Its waste container is full",
-	"input-tray-missing": "A paper tray is missing", "output-tray-missing": "Its output tray is missing",
-	"no-progress": "Its job has made no progress for minutes",
-	"offline":     "It is offline", "paused": "It was paused at the printer",
-	queue.Restored: "It waits for an administrator after a restore", queue.HistoryLost: "It waits for an administrator",
-	queue.WaitsForSite: "Its site is not connected",
-}
-
 func reasonInWords(keyword string) string {
-	if words, known := reasons[strings.TrimSuffix(keyword, "-error")]; known {
-		return words
+	if words := queue.Trouble(keyword); words != "" {
+		return capital(words)
 	}
-	return "It cannot print (" + plain(cmp.Or(keyword, "no reason given"), 100) + ")"
+	return "Cannot print (" + plain(cmp.Or(keyword, "no reason given"), 100) + ")"
 }
 
 // workProblems returns the problems of the printers that a target covers, by key.

@@ -13,11 +13,18 @@ type JobStatus struct {
 	Waits string
 	// Need is set if only a person can make the job move.
 	Need queue.Need
+	// Wait has both, and the cause and its remedies. It may be nil.
+	Wait *queue.Wait
 }
 
 // StatusOf returns the status of a job whose record is the caller's own copy.
 func StatusOf(state *queue.State, j *queue.Job) *JobStatus {
-	return &JobStatus{Job: j, Waits: state.Waits(j.Id), Need: state.Need(j.Id)}
+	both := &struct { // one allocation
+		status JobStatus
+		wait   queue.Wait
+	}{wait: state.Wait(j.Id)}
+	both.status = JobStatus{Job: j, Waits: both.wait.Sentence, Need: both.wait.Need, Wait: &both.wait}
+	return &both.status
 }
 
 // State returns the queue's state, to be read until the next call of a method of the core.

@@ -1624,7 +1624,9 @@ type Printer struct {
 	// The cluster was restored, and nobody has adopted the printer since: it begins no job.
 	Restored bool `protobuf:"varint,15,opt,name=restored,proto3" json:"restored,omitempty"`
 	// The printer whose devices print the jobs of this one for the time being.
-	RedirectTo    string `protobuf:"bytes,20,opt,name=redirect_to,json=redirectTo,proto3" json:"redirect_to,omitempty"`
+	RedirectTo string `protobuf:"bytes,20,opt,name=redirect_to,json=redirectTo,proto3" json:"redirect_to,omitempty"`
+	// Set while it is paused, if anything is known about that. From cluster version 13 on.
+	Pause         *Pause `protobuf:"bytes,21,opt,name=pause,proto3" json:"pause,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1778,6 +1780,76 @@ func (x *Printer) GetRedirectTo() string {
 	return ""
 }
 
+func (x *Printer) GetPause() *Pause {
+	if x != nil {
+		return x.Pause
+	}
+	return nil
+}
+
+// Who has paused a printer, and why.
+type Pause struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of a token or a person, as verified.
+	By string `protobuf:"bytes,1,opt,name=by,proto3" json:"by,omitempty"`
+	// As in the request's Cause, but shortened.
+	For           string `protobuf:"bytes,2,opt,name=for,proto3" json:"for,omitempty"`
+	Why           string `protobuf:"bytes,3,opt,name=why,proto3" json:"why,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Pause) Reset() {
+	*x = Pause{}
+	mi := &file_records_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Pause) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Pause) ProtoMessage() {}
+
+func (x *Pause) ProtoReflect() protoreflect.Message {
+	mi := &file_records_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Pause.ProtoReflect.Descriptor instead.
+func (*Pause) Descriptor() ([]byte, []int) {
+	return file_records_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *Pause) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+func (x *Pause) GetFor() string {
+	if x != nil {
+		return x.For
+	}
+	return ""
+}
+
+func (x *Pause) GetWhy() string {
+	if x != nil {
+		return x.Why
+	}
+	return ""
+}
+
 // PrinterDescription has texts for people.
 type PrinterDescription struct {
 	state              protoimpl.MessageState `protogen:"open.v1"`
@@ -1794,7 +1866,7 @@ type PrinterDescription struct {
 
 func (x *PrinterDescription) Reset() {
 	*x = PrinterDescription{}
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1806,7 +1878,7 @@ func (x *PrinterDescription) String() string {
 func (*PrinterDescription) ProtoMessage() {}
 
 func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[12]
+	mi := &file_records_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1819,7 +1891,7 @@ func (x *PrinterDescription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterDescription.ProtoReflect.Descriptor instead.
 func (*PrinterDescription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{12}
+	return file_records_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *PrinterDescription) GetInfo() string {
@@ -1882,7 +1954,7 @@ type PrinterTimes struct {
 
 func (x *PrinterTimes) Reset() {
 	*x = PrinterTimes{}
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1894,7 +1966,7 @@ func (x *PrinterTimes) String() string {
 func (*PrinterTimes) ProtoMessage() {}
 
 func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[13]
+	mi := &file_records_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1907,7 +1979,7 @@ func (x *PrinterTimes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrinterTimes.ProtoReflect.Descriptor instead.
 func (*PrinterTimes) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{13}
+	return file_records_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *PrinterTimes) GetState() int64 {
@@ -1950,7 +2022,7 @@ type Unseen struct {
 
 func (x *Unseen) Reset() {
 	*x = Unseen{}
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1962,7 +2034,7 @@ func (x *Unseen) String() string {
 func (*Unseen) ProtoMessage() {}
 
 func (x *Unseen) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[14]
+	mi := &file_records_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1975,7 +2047,7 @@ func (x *Unseen) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unseen.ProtoReflect.Descriptor instead.
 func (*Unseen) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{14}
+	return file_records_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Unseen) GetJob() uint64 {
@@ -2072,7 +2144,7 @@ type Subscription struct {
 
 func (x *Subscription) Reset() {
 	*x = Subscription{}
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2084,7 +2156,7 @@ func (x *Subscription) String() string {
 func (*Subscription) ProtoMessage() {}
 
 func (x *Subscription) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[15]
+	mi := &file_records_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2097,7 +2169,7 @@ func (x *Subscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Subscription.ProtoReflect.Descriptor instead.
 func (*Subscription) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{15}
+	return file_records_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Subscription) GetId() uint64 {
@@ -2208,7 +2280,7 @@ type AccessToken struct {
 
 func (x *AccessToken) Reset() {
 	*x = AccessToken{}
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2220,7 +2292,7 @@ func (x *AccessToken) String() string {
 func (*AccessToken) ProtoMessage() {}
 
 func (x *AccessToken) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[16]
+	mi := &file_records_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2233,7 +2305,7 @@ func (x *AccessToken) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AccessToken.ProtoReflect.Descriptor instead.
 func (*AccessToken) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{16}
+	return file_records_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *AccessToken) GetId() uint64 {
@@ -2385,7 +2457,7 @@ type Device struct {
 
 func (x *Device) Reset() {
 	*x = Device{}
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2397,7 +2469,7 @@ func (x *Device) String() string {
 func (*Device) ProtoMessage() {}
 
 func (x *Device) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[17]
+	mi := &file_records_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2410,7 +2482,7 @@ func (x *Device) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Device.ProtoReflect.Descriptor instead.
 func (*Device) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{17}
+	return file_records_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Device) GetId() uint64 {
@@ -2831,7 +2903,7 @@ type AbandonedJob struct {
 
 func (x *AbandonedJob) Reset() {
 	*x = AbandonedJob{}
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2843,7 +2915,7 @@ func (x *AbandonedJob) String() string {
 func (*AbandonedJob) ProtoMessage() {}
 
 func (x *AbandonedJob) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[18]
+	mi := &file_records_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2856,7 +2928,7 @@ func (x *AbandonedJob) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AbandonedJob.ProtoReflect.Descriptor instead.
 func (*AbandonedJob) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{18}
+	return file_records_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *AbandonedJob) GetJob() uint64 {
@@ -2894,7 +2966,7 @@ type Recall struct {
 
 func (x *Recall) Reset() {
 	*x = Recall{}
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2906,7 +2978,7 @@ func (x *Recall) String() string {
 func (*Recall) ProtoMessage() {}
 
 func (x *Recall) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[19]
+	mi := &file_records_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2919,7 +2991,7 @@ func (x *Recall) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Recall.ProtoReflect.Descriptor instead.
 func (*Recall) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{19}
+	return file_records_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Recall) GetCluster() string {
@@ -2956,7 +3028,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2968,7 +3040,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[20]
+	mi := &file_records_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2981,7 +3053,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{20}
+	return file_records_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Gap) GetLastJob() uint64 {
@@ -3023,7 +3095,7 @@ type RemovedDevice struct {
 
 func (x *RemovedDevice) Reset() {
 	*x = RemovedDevice{}
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3035,7 +3107,7 @@ func (x *RemovedDevice) String() string {
 func (*RemovedDevice) ProtoMessage() {}
 
 func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[21]
+	mi := &file_records_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3048,7 +3120,7 @@ func (x *RemovedDevice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovedDevice.ProtoReflect.Descriptor instead.
 func (*RemovedDevice) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{21}
+	return file_records_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *RemovedDevice) GetIdentity() string {
@@ -3080,7 +3152,7 @@ type Upload struct {
 
 func (x *Upload) Reset() {
 	*x = Upload{}
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3092,7 +3164,7 @@ func (x *Upload) String() string {
 func (*Upload) ProtoMessage() {}
 
 func (x *Upload) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[22]
+	mi := &file_records_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3105,7 +3177,7 @@ func (x *Upload) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Upload.ProtoReflect.Descriptor instead.
 func (*Upload) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{22}
+	return file_records_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Upload) GetId() []byte {
@@ -3162,7 +3234,7 @@ type Session struct {
 
 func (x *Session) Reset() {
 	*x = Session{}
-	mi := &file_records_proto_msgTypes[23]
+	mi := &file_records_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3174,7 +3246,7 @@ func (x *Session) String() string {
 func (*Session) ProtoMessage() {}
 
 func (x *Session) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[23]
+	mi := &file_records_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3187,7 +3259,7 @@ func (x *Session) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Session.ProtoReflect.Descriptor instead.
 func (*Session) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{23}
+	return file_records_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Session) GetId() uint64 {
@@ -3261,7 +3333,7 @@ type SessionAnswer struct {
 
 func (x *SessionAnswer) Reset() {
 	*x = SessionAnswer{}
-	mi := &file_records_proto_msgTypes[24]
+	mi := &file_records_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3273,7 +3345,7 @@ func (x *SessionAnswer) String() string {
 func (*SessionAnswer) ProtoMessage() {}
 
 func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[24]
+	mi := &file_records_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3286,7 +3358,7 @@ func (x *SessionAnswer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SessionAnswer.ProtoReflect.Descriptor instead.
 func (*SessionAnswer) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{24}
+	return file_records_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *SessionAnswer) GetSeq() uint64 {
@@ -3343,7 +3415,7 @@ type Key struct {
 
 func (x *Key) Reset() {
 	*x = Key{}
-	mi := &file_records_proto_msgTypes[25]
+	mi := &file_records_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3355,7 +3427,7 @@ func (x *Key) String() string {
 func (*Key) ProtoMessage() {}
 
 func (x *Key) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[25]
+	mi := &file_records_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3368,7 +3440,7 @@ func (x *Key) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Key.ProtoReflect.Descriptor instead.
 func (*Key) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{25}
+	return file_records_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Key) GetJob() uint64 {
@@ -3420,7 +3492,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_records_proto_msgTypes[26]
+	mi := &file_records_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3432,7 +3504,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[26]
+	mi := &file_records_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3445,7 +3517,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{26}
+	return file_records_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Member) GetId() uint64 {
@@ -3571,7 +3643,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_records_proto_msgTypes[27]
+	mi := &file_records_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3583,7 +3655,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[27]
+	mi := &file_records_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3596,7 +3668,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{27}
+	return file_records_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Meta) GetTerm() uint64 {
@@ -3805,7 +3877,7 @@ type Requests struct {
 
 func (x *Requests) Reset() {
 	*x = Requests{}
-	mi := &file_records_proto_msgTypes[28]
+	mi := &file_records_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3817,7 +3889,7 @@ func (x *Requests) String() string {
 func (*Requests) ProtoMessage() {}
 
 func (x *Requests) ProtoReflect() protoreflect.Message {
-	mi := &file_records_proto_msgTypes[28]
+	mi := &file_records_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3830,7 +3902,7 @@ func (x *Requests) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Requests.ProtoReflect.Descriptor instead.
 func (*Requests) Descriptor() ([]byte, []int) {
-	return file_records_proto_rawDescGZIP(), []int{28}
+	return file_records_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Requests) GetHashes() [][]byte {
@@ -4012,7 +4084,7 @@ const file_records_proto_rawDesc = "" +
 	"\afinding\x18\x03 \x01(\rR\afinding\x12\x16\n" +
 	"\x06device\x18\x04 \x01(\tR\x06device\x12\x12\n" +
 	"\x04copy\x18\x05 \x01(\rR\x04copy\x12\x12\n" +
-	"\x04page\x18\x06 \x01(\rR\x04page\"\xd3\x04\n" +
+	"\x04page\x18\x06 \x01(\rR\x04page\"\x81\x05\n" +
 	"\aPrinter\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12<\n" +
 	"\bsettings\x18\x02 \x01(\v2 .printq.queue.v1.PrinterSettingsR\bsettings\x12\x16\n" +
@@ -4032,7 +4104,12 @@ const file_records_proto_rawDesc = "" +
 	"\breceipts\x18\x0e \x03(\v2\x18.printq.queue.v1.ReceiptR\breceipts\x12\x1a\n" +
 	"\brestored\x18\x0f \x01(\bR\brestored\x12\x1f\n" +
 	"\vredirect_to\x18\x14 \x01(\tR\n" +
-	"redirectTo\"\xec\x01\n" +
+	"redirectTo\x12,\n" +
+	"\x05pause\x18\x15 \x01(\v2\x16.printq.queue.v1.PauseR\x05pause\";\n" +
+	"\x05Pause\x12\x0e\n" +
+	"\x02by\x18\x01 \x01(\tR\x02by\x12\x10\n" +
+	"\x03for\x18\x02 \x01(\tR\x03for\x12\x10\n" +
+	"\x03why\x18\x03 \x01(\tR\x03why\"\xec\x01\n" +
 	"\x12PrinterDescription\x12\x12\n" +
 	"\x04info\x18\x01 \x01(\tR\x04info\x12\x1a\n" +
 	"\blocation\x18\x02 \x01(\tR\blocation\x12!\n" +
@@ -4255,7 +4332,7 @@ func file_records_proto_rawDescGZIP() []byte {
 	return file_records_proto_rawDescData
 }
 
-var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
+var file_records_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
 var file_records_proto_goTypes = []any{
 	(*Extent)(nil),             // 0: printq.queue.v1.Extent
 	(*Position)(nil),           // 1: printq.queue.v1.Position
@@ -4269,71 +4346,73 @@ var file_records_proto_goTypes = []any{
 	(*Coming)(nil),             // 9: printq.queue.v1.Coming
 	(*RestoredJob)(nil),        // 10: printq.queue.v1.RestoredJob
 	(*Printer)(nil),            // 11: printq.queue.v1.Printer
-	(*PrinterDescription)(nil), // 12: printq.queue.v1.PrinterDescription
-	(*PrinterTimes)(nil),       // 13: printq.queue.v1.PrinterTimes
-	(*Unseen)(nil),             // 14: printq.queue.v1.Unseen
-	(*Subscription)(nil),       // 15: printq.queue.v1.Subscription
-	(*AccessToken)(nil),        // 16: printq.queue.v1.AccessToken
-	(*Device)(nil),             // 17: printq.queue.v1.Device
-	(*AbandonedJob)(nil),       // 18: printq.queue.v1.AbandonedJob
-	(*Recall)(nil),             // 19: printq.queue.v1.Recall
-	(*Gap)(nil),                // 20: printq.queue.v1.Gap
-	(*RemovedDevice)(nil),      // 21: printq.queue.v1.RemovedDevice
-	(*Upload)(nil),             // 22: printq.queue.v1.Upload
-	(*Session)(nil),            // 23: printq.queue.v1.Session
-	(*SessionAnswer)(nil),      // 24: printq.queue.v1.SessionAnswer
-	(*Key)(nil),                // 25: printq.queue.v1.Key
-	(*Member)(nil),             // 26: printq.queue.v1.Member
-	(*Meta)(nil),               // 27: printq.queue.v1.Meta
-	(*Requests)(nil),           // 28: printq.queue.v1.Requests
-	(*Token)(nil),              // 29: printq.queue.v1.Token
-	(*Option)(nil),             // 30: printq.queue.v1.Option
-	(*Warning)(nil),            // 31: printq.queue.v1.Warning
-	(*CreateJob)(nil),          // 32: printq.queue.v1.CreateJob
-	(*Quantity)(nil),           // 33: printq.queue.v1.Quantity
-	(*PrinterSettings)(nil),    // 34: printq.queue.v1.PrinterSettings
-	(*Condition)(nil),          // 35: printq.queue.v1.Condition
-	(*LabelBatch)(nil),         // 36: printq.queue.v1.LabelBatch
-	(*Mark)(nil),               // 37: printq.queue.v1.Mark
-	(*ClockJump)(nil),          // 38: printq.queue.v1.ClockJump
+	(*Pause)(nil),              // 12: printq.queue.v1.Pause
+	(*PrinterDescription)(nil), // 13: printq.queue.v1.PrinterDescription
+	(*PrinterTimes)(nil),       // 14: printq.queue.v1.PrinterTimes
+	(*Unseen)(nil),             // 15: printq.queue.v1.Unseen
+	(*Subscription)(nil),       // 16: printq.queue.v1.Subscription
+	(*AccessToken)(nil),        // 17: printq.queue.v1.AccessToken
+	(*Device)(nil),             // 18: printq.queue.v1.Device
+	(*AbandonedJob)(nil),       // 19: printq.queue.v1.AbandonedJob
+	(*Recall)(nil),             // 20: printq.queue.v1.Recall
+	(*Gap)(nil),                // 21: printq.queue.v1.Gap
+	(*RemovedDevice)(nil),      // 22: printq.queue.v1.RemovedDevice
+	(*Upload)(nil),             // 23: printq.queue.v1.Upload
+	(*Session)(nil),            // 24: printq.queue.v1.Session
+	(*SessionAnswer)(nil),      // 25: printq.queue.v1.SessionAnswer
+	(*Key)(nil),                // 26: printq.queue.v1.Key
+	(*Member)(nil),             // 27: printq.queue.v1.Member
+	(*Meta)(nil),               // 28: printq.queue.v1.Meta
+	(*Requests)(nil),           // 29: printq.queue.v1.Requests
+	(*Token)(nil),              // 30: printq.queue.v1.Token
+	(*Option)(nil),             // 31: printq.queue.v1.Option
+	(*Warning)(nil),            // 32: printq.queue.v1.Warning
+	(*CreateJob)(nil),          // 33: printq.queue.v1.CreateJob
+	(*Quantity)(nil),           // 34: printq.queue.v1.Quantity
+	(*PrinterSettings)(nil),    // 35: printq.queue.v1.PrinterSettings
+	(*Condition)(nil),          // 36: printq.queue.v1.Condition
+	(*LabelBatch)(nil),         // 37: printq.queue.v1.LabelBatch
+	(*Mark)(nil),               // 38: printq.queue.v1.Mark
+	(*ClockJump)(nil),          // 39: printq.queue.v1.ClockJump
 }
 var file_records_proto_depIdxs = []int32{
-	29, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
+	30, // 0: printq.queue.v1.Attempt.token:type_name -> printq.queue.v1.Token
 	1,  // 1: printq.queue.v1.Job.submitted:type_name -> printq.queue.v1.Position
 	0,  // 2: printq.queue.v1.Job.document:type_name -> printq.queue.v1.Extent
-	30, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
+	31, // 3: printq.queue.v1.Job.options:type_name -> printq.queue.v1.Option
 	8,  // 4: printq.queue.v1.Job.joined:type_name -> printq.queue.v1.Joined
 	4,  // 5: printq.queue.v1.Job.attempts:type_name -> printq.queue.v1.Attempt
 	2,  // 6: printq.queue.v1.Job.in_doubt:type_name -> printq.queue.v1.Doubt
 	7,  // 7: printq.queue.v1.Job.unplanned:type_name -> printq.queue.v1.Count
 	3,  // 8: printq.queue.v1.Job.receipts:type_name -> printq.queue.v1.Receipt
-	31, // 9: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
-	30, // 10: printq.queue.v1.Job.moot:type_name -> printq.queue.v1.Option
-	32, // 11: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
+	32, // 9: printq.queue.v1.Job.warnings:type_name -> printq.queue.v1.Warning
+	31, // 10: printq.queue.v1.Job.moot:type_name -> printq.queue.v1.Option
+	33, // 11: printq.queue.v1.Job.asked:type_name -> printq.queue.v1.CreateJob
 	10, // 12: printq.queue.v1.Job.restored:type_name -> printq.queue.v1.RestoredJob
 	6,  // 13: printq.queue.v1.Job.sender:type_name -> printq.queue.v1.Sender
-	33, // 14: printq.queue.v1.Job.quantities:type_name -> printq.queue.v1.Quantity
+	34, // 14: printq.queue.v1.Job.quantities:type_name -> printq.queue.v1.Quantity
 	9,  // 15: printq.queue.v1.Joined.coming:type_name -> printq.queue.v1.Coming
-	34, // 16: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
-	12, // 17: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
+	35, // 16: printq.queue.v1.Printer.settings:type_name -> printq.queue.v1.PrinterSettings
+	13, // 17: printq.queue.v1.Printer.description:type_name -> printq.queue.v1.PrinterDescription
 	3,  // 18: printq.queue.v1.Printer.receipts:type_name -> printq.queue.v1.Receipt
-	29, // 19: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
-	29, // 20: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
-	29, // 21: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
-	19, // 22: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
-	35, // 23: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
-	36, // 24: printq.queue.v1.Device.batch:type_name -> printq.queue.v1.LabelBatch
-	37, // 25: printq.queue.v1.Device.reached:type_name -> printq.queue.v1.Mark
-	18, // 26: printq.queue.v1.Device.abandoned:type_name -> printq.queue.v1.AbandonedJob
-	0,  // 27: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
-	24, // 28: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
-	20, // 29: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
-	38, // 30: printq.queue.v1.Meta.clock_jump:type_name -> printq.queue.v1.ClockJump
-	31, // [31:31] is the sub-list for method output_type
-	31, // [31:31] is the sub-list for method input_type
-	31, // [31:31] is the sub-list for extension type_name
-	31, // [31:31] is the sub-list for extension extendee
-	0,  // [0:31] is the sub-list for field type_name
+	12, // 19: printq.queue.v1.Printer.pause:type_name -> printq.queue.v1.Pause
+	30, // 20: printq.queue.v1.Device.token:type_name -> printq.queue.v1.Token
+	30, // 21: printq.queue.v1.Device.last:type_name -> printq.queue.v1.Token
+	30, // 22: printq.queue.v1.Device.announced:type_name -> printq.queue.v1.Token
+	20, // 23: printq.queue.v1.Device.recall:type_name -> printq.queue.v1.Recall
+	36, // 24: printq.queue.v1.Device.condition:type_name -> printq.queue.v1.Condition
+	37, // 25: printq.queue.v1.Device.batch:type_name -> printq.queue.v1.LabelBatch
+	38, // 26: printq.queue.v1.Device.reached:type_name -> printq.queue.v1.Mark
+	19, // 27: printq.queue.v1.Device.abandoned:type_name -> printq.queue.v1.AbandonedJob
+	0,  // 28: printq.queue.v1.Upload.chunks:type_name -> printq.queue.v1.Extent
+	25, // 29: printq.queue.v1.Session.answers:type_name -> printq.queue.v1.SessionAnswer
+	21, // 30: printq.queue.v1.Meta.gaps:type_name -> printq.queue.v1.Gap
+	39, // 31: printq.queue.v1.Meta.clock_jump:type_name -> printq.queue.v1.ClockJump
+	32, // [32:32] is the sub-list for method output_type
+	32, // [32:32] is the sub-list for method input_type
+	32, // [32:32] is the sub-list for extension type_name
+	32, // [32:32] is the sub-list for extension extendee
+	0,  // [0:32] is the sub-list for field type_name
 }
 
 func init() { file_records_proto_init() }
@@ -4352,7 +4431,7 @@ func file_records_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_records_proto_rawDesc), len(file_records_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   29,
+			NumMessages:   30,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -39,6 +39,9 @@ func JobOf(s *node.JobStatus) api.Job {
 		Parts: j.Parts, PartOf: j.PartOf, ChecksDevice: j.ChecksDevice,
 		NeedsPerson: string(s.Need), Output: queue.OutputOf(j),
 	}
+	if w := s.Wait; w != nil {
+		job.WaitCause, job.WaitSummary, job.Remedies = w.Cause, w.Summary, w.Remedies
+	}
 	if j.Ttl > 0 {
 		job.TTL = time.Duration(j.Ttl).String()
 	}
@@ -200,7 +203,7 @@ func deviceOf(d *queue.Device) api.Device {
 		Job: d.Job, Attempt: d.Attempt, Printed: d.Progress, Recovering: d.Recovering,
 		Reason: d.Reason, Detail: d.Detail, Stopped: d.Stopped, About: d.About, Formats: d.Formats, Remote: d.Remote, WaitsFor: d.WaitsFor,
 	}
-	device.Condition = deviceConditionOf(d.Condition)
+	device.Model, device.Condition = modelOf(d.About), deviceConditionOf(d.Condition)
 	if d.Known {
 		p := promise.At(d)
 		device.Class, device.Promise, device.PromiseKeyword = queue.Class(d.Class).String(), p.Sentence(), string(p)
@@ -250,6 +253,9 @@ func RouteOf(s *node.PrinterStatus) api.Route {
 		AliasOf: s.Settings.AliasOf, RedirectTo: s.RedirectTo, PrintsAt: s.Route.At, PrintsAtLocation: s.Route.Location,
 		Aliases: s.Route.Aliases, RedirectedFrom: s.Route.RedirectedFrom, OnlyHolds: s.Route.OnlyHolds, ToAdopt: s.Route.ToAdopt,
 		HeldBy: s.Route.HeldBy,
+	}
+	if p := s.Route.Pause; p != nil {
+		r.Pause = &api.Pause{By: p.By, For: p.For, Why: p.Why}
 	}
 	if !s.Paused {
 		r.PausedBy = s.PausedBy()

@@ -1,0 +1,56 @@
+package queue
+
+import (
+	"cmp"
+	"fmt"
+
+	"printq/queue/queuepb"
+)
+
+// maxPauseText is how many characters of a pause's reason the printer keeps. The log has all of it.
+const maxPauseText = 100
+
+// pause pauses or resumes a printer. The current job finishes, but no other begins. A second pause can give another reason.
+func (t *transition) pause(name string, pause bool, c *queuepb.Cause) error {
+	p := t.printers[name]
+	var note *queuepb.Pause
+	if pause {
+		note = t.pauseNote(c)
+	}
+	switch {
+	case p == nil:
+		return refuse("no-printer", name)
+	case p.Paused == pause && (note.GetWhy() == "" || note.Why == p.Pause.GetWhy()):
+		return nil
+	}
+	p.Paused, p.Pause = pause, note
+	t.touch(p)
+	t.reconsider(p)
+	t.writePrinterLine(map[bool]string{true: "printer-paused", false: "printer-resumed"}[pause], p, c)
+	return nil
+}
+
+func (t *transition) pauseNote(c *queuepb.Cause) *queuepb.Pause {
+	by := t.origin.GetBy()
+	if t.version < PaperVersion || by+c.GetFor()+c.GetWhy() == "" {
+		return nil
+	}
+	short := func(text string) string { return fmt.Sprintf("%.*s", maxPauseText, text) }
+	return &queuepb.Pause{By: cmp.Or(t.people.nameOf(by), by), For: short(c.GetFor()), Why: short(c.GetWhy())}
+}
+
+// PauseWords returns "paused", with who did that and why, as far as that is known. p may be nil.
+func PauseWords(p *queuepb.Pause) string {
+	words := append(make([]byte, 0, 256), "paused"...)
+	add := func(before, text, after string) {
+		if text != "" {
+			words = append(append(append(words, before...), text...), after...)
+		}
+	}
+	add(" by ", p.GetBy(), "")
+	if p.GetFor() != p.GetBy() {
+		add(" for ", p.GetFor(), "")
+	}
+	add(" (", p.GetWhy(), ")")
+	return string(words)
+}
