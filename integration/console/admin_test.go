@@ -91,7 +91,7 @@ func (b *browser) networks(ctx context.Context, h *hospital) {
 		b.choose("Change: Prints without a password")
 		b.tabTo("Go back")
 		b.fill("Addresses or networks", typed)
-		b.reads(strings.Join(append([]string{"Who sits at a server"}, want...), ", ") + "\n")
+		b.reads(strings.Join(append([]string{"Programs on the servers"}, want...), ", ") + "\n")
 		p := new(api.Printer)
 		h.must(ctx, http.MethodGet, "/v1/printers/kitchen", nil, p)
 		if !slices.Equal(p.Networks, want) {

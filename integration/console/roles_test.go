@@ -23,7 +23,7 @@ operate: Printers, Jobs, In doubt, Usage, Servers, Find a job
   #/: Answer
   #/jobs/1: Move, Cancel, Let the others go first, Answer
   #/doubt: Yes, it is complete, No, missing or half printed, An earlier page is missing, too, Do not print the rest, Let the others go first
-  #/printers/kitchen: Let it print, Redirect, Takes new jobs, Open: Sign for the printer
+  #/printers/kitchen: Let it print, Redirect, Say why, Takes new jobs, Open: Sign for the printer
 admin: Printers, Jobs, In doubt, Usage, Servers, People, Find a job
   #/: Answer, Add a printer
   #/jobs/1: Let the others go first, Answer
@@ -33,7 +33,7 @@ admin: Printers, Jobs, In doubt, Usage, Servers, People, Find a job
   #/people: Give somebody a password, Change: Ana, Take back: Ana, Change: Ben, Take back: Ben, Change: Ben, Take back: Ben, Change: Ben, Take back: Ben
 audit: Printers, Jobs, Usage, Log, Servers, Find a job
 operate:kitchen: Printers, Jobs, In doubt, Usage, Servers, Find a job
-  #/printers/kitchen: Let it print, Redirect, Takes new jobs, Open: Sign for the printer
+  #/printers/kitchen: Let it print, Redirect, Say why, Takes new jobs, Open: Sign for the printer
 admin:kitchen: Printers, Jobs, In doubt, Usage, Servers, Find a job
   #/printers/kitchen: Change: When a page is in doubt, Change: A job may wait, Change: Jobs wait for their owner, Open: Sign for the printer, Change: Files are kept, Change: Jobs are listed, Used when none is named, Change: Name and place, Change: Prints on, Change: Default options, Change: People can choose, Change: A job is taken, Change: Prints without a password, Remove this printer
 `

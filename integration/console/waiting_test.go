@@ -92,3 +92,26 @@ func TestConsoleStopAtDeadPrinter(t *testing.T) {
 	}
 	b.usable("a job that waits to be canceled")
 }
+
+func TestConsolePauseSaysWhy(t *testing.T) {
+	t.Parallel()
+	ctx, b, h := atConsole(t)
+	h.add(ctx, "laser", "Laser", "Finance", socketOf(t, emulator.NewJetDirect(emulator.LaserJet4), ""))
+	b.open("#/printers/laser")
+	b.reads("If you switch this off")
+	b.reads("LASERJET 4")
+	b.press("Pause")
+	b.reads("Paused by ")
+	b.press("Say why")
+	b.retype("[name=why]", "Technician until 14:00")
+	b.choose("Save")
+	b.reads("Technician until 14:00")
+	b.usableAtAnyWidth("pause-reason")
+	id := h.submitAs(ctx, "laser", "Rota", "", []byte("rota"))
+	b.open(fmt.Sprint("#/jobs/", id))
+	b.reads("Waiting, printer is paused")
+	b.reads("Technician until 14:00")
+	b.open("#/")
+	b.reads(": Technician until 14:00)")
+	b.usableAtAnyWidth("pause-board")
+}

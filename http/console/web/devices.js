@@ -2,7 +2,7 @@
 
 import { html } from "./html.js";
 import { socketKinds } from "./printer-languages.js";
-import { isolate, plain } from "./text.js";
+import { isolate } from "./text.js";
 
 /** The kinds of devices: what people call them, and what is around the address in the device's URI. */
 const kinds = [
@@ -67,6 +67,3 @@ export function placeOf(uri) {
 
 /** The same with its site, since sites often have the same addresses. */
 export const placeAndSite = (uri) => [placeOf(uri), isolate(siteOf(uri))].filter(Boolean).join(" at ");
-
-/** The model of a device, if it has told: what is said about it then begins with that name, in quotes or before a colon. */
-export const modelOf = ({ about = "" }) => isolate(plain(about).match(/^"([^"]+)"|^(\p{Lu}[^:]*):/u)?.slice(1).find(Boolean) ?? "");

@@ -1,7 +1,7 @@
 // Finds printers by their names, places, sites, addresses, models and low supplies, for the board and the printer picker.
 
 import { signal } from "@preact/signals";
-import { modelOf, placeOf } from "./devices.js";
+import { placeOf } from "./devices.js";
 import { search, searchText } from "./search.js";
 import { get } from "./server.js";
 import { afterVisit } from "./visit.js";
@@ -24,9 +24,9 @@ async function readDevices() {
   if (performance.now() < due) return;
   due = performance.now() + 60_000;
   try {
-    /** @type {{printers: {name: string, status: {uri: string, about?: string, site?: string}[]}[]}} */
+    /** @type {{printers: {name: string, status: {uri: string, model?: string, site?: string}[]}[]}} */
     const { printers } = await get("/v1/printers");
-    devices.value = new Map(printers.map((p) => [p.name, searchText(p.status.flatMap((d) => [placeOf(d.uri), modelOf(d), d.site]))]));
+    devices.value = new Map(printers.map((p) => [p.name, searchText(p.status.flatMap((d) => [placeOf(d.uri), d.model, d.site]))]));
   } catch {
     due = Math.min(due, performance.now() + 5000); // names and places are found meanwhile
   }

@@ -1,6 +1,7 @@
 // The words for a job's state, its pages and its paper. They are apart from words.js because the first view does not need them.
 
 import { t } from "./messages.js";
+import { pauseSentence } from "./pause.js";
 import { cluster } from "./watch.js";
 import { clock, doubtOf, hasQuantities, isAway, lacksDevice, lower, nextOf, number, outOf, pageOf, plural, trouble, unitName, unitOf, upper } from "./words.js";
 
@@ -76,14 +77,14 @@ export function stateOf(job, printer) {
   /** @param {string} drawing */
   const is = (drawing, why = "", kind = drawing) => [drawing, t("state", { kind }), why];
   /** @param {string} kind */
-  const because = (kind, values = {}) => t("state.why", { kind, ...values });
+  const because = (kind) => t("state.why", { kind });
   switch (job.state) {
     case "pending":
-      return is("waiting", job.waits_for ? because("behind", { id: String(job.waits_for) }) : waitsFor(printer));
+      return is("waiting", whyPending(job, printer));
     case "processing":
-      return is("printing", job.stopping ? because(unitOf(job) === "label" ? "lastLabel" : "lastPage") : slow(printer));
+      return is("printing", job.stopping ? because(unitOf(job) === "label" ? "lastLabel" : "lastPage") : causeOf(job));
     case "stopped":
-      return is("stopped", [printer && lower(stopOf(printer)[0]), job.stopping && because(job.stopping)].filter(Boolean).join(", "));
+      return is("stopped", [printer ? lower(stopOf(printer)[0]) : causeOf(job), job.stopping && because(job.stopping)].filter(Boolean).join(", "));
     case "completed":
       return is("printed");
     case "canceled":
@@ -92,11 +93,9 @@ export function stateOf(job, printer) {
       return is("canceled", job.reason === "job-ttl-expired" ? because("overdue") : "", "failed");
   }
   if (job.reason === "in-doubt") return is("doubt", job.in_doubt ? t("units.name", aboutUnits(job, doubtOf(job).from, doubtOf(job).to)) : "");
-  if (job.failure) return is("stopped", because("failed"), "held");
+  if (job.failure) return is("stopped", causeOf(job), "held");
   if (job.restored) return is("held", findingOf(job)[0]);
-  if (waitsForOwner(job)) return is("held", because("owner"));
-  if (job.hold_until) return is("held", because("until", { time: clock(job.hold_until) }));
-  return is("held", job.duplicate_of ? because("duplicate", { id: String(job.duplicate_of) }) : "");
+  return is("held", job.wait_cause === "held" ? "" : causeOf(job));
 }
 
 /**
@@ -110,7 +109,7 @@ export const stopOf = (p) => (p.reason || !p.recovering ? trouble(p) : [t("print
  * @param {Printer} p
  */
 export function holdUp(p) {
-  if (p?.paused || p?.paused_by) return ["Paused", "It goes on when somebody lets it print."];
+  if (p?.paused || p?.paused_by) return ["Paused", `${pauseSentence(p)} It goes on when somebody lets it print.`.trim()];
   return p?.state === "stopped" || lacksDevice(p) ? trouble(p) : undefined;
 }
 
@@ -135,13 +134,24 @@ export const findingOf = (job) => [
   }[String(job.restored.finding)] ?? "The printer cannot say whether it has printed this job. Look for it before you release it.",
 ];
 
-/** @param {Printer} [p] */
-const slow = (p) => (p?.reason === "drawing-page-report" ? lower(t("printer.notice", { kind: "drawing-page" })) : "");
+/**
+ * The cause of waiting in a few words. An older server sends only a sentence, and a newer one may send a cause that the catalog lacks.
+ * @param {Job} job
+ */
+export function causeOf(job) {
+  const { wait_cause: kind, wait_summary: summary } = job;
+  const id = kind === "blocked" ? job.waits_for : job.duplicate_of;
+  if (kind === "blocked" && !id) return summary; // a check of one device of a pool
+  return kind ? t("wait", { kind, summary, id: String(id), time: job.hold_until && clock(job.hold_until) }) : (job.waits ?? "");
+}
 
-/** @param {Printer} [p] */
-function waitsFor(p) {
-  if (!p) return "";
-  if (p.paused || p.paused_by) return t("state.why", { kind: "paused" });
-  if (p.state === "stopped" || lacksDevice(p)) return isAway(p) ? t("state.why", { kind: "away" }) : lower(trouble(p)[0]);
-  return p.processing ? t("state.why", { kind: "turn" }) : "";
+/**
+ * A stopped printer says more than the cause does.
+ * @param {Job} job
+ * @param {Printer} [p]
+ */
+function whyPending(job, p) {
+  const stopped = p && !p.paused && !p.paused_by && (p.state === "stopped" || lacksDevice(p));
+  if (stopped && job.wait_cause !== "blocked") return isAway(p) ? t("state.why", { kind: "away" }) : lower(trouble(p)[0]);
+  return job.wait_cause === "turn" && !p?.processing ? "" : causeOf(job);
 }

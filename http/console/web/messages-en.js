@@ -155,7 +155,7 @@ export default {
     cover: "A cover is open",
     door: "A door is open",
     toner: "Out of toner",
-    ink: "Out of ink",
+    ink: "Out of ink or ribbon",
     cartridge: "The cartridge is missing",
     waste: "The waste box is full",
     output: "The tray is full",

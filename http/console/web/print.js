@@ -111,7 +111,7 @@ function showJob(job) {
 
 /** How the printer is, where it stands, and whether a job will wait. holds: until its owner releases it. */
 function readiness(p, holds) {
-  const stopped = p.paused || p.paused_by ? t("printer.paused") : p.state === "stopped" && (isAway(p) ? t("print.away") : trouble(p)[0]);
+  const stopped = p.paused || p.paused_by ? notice(p) : p.state === "stopped" && (isAway(p) ? t("print.away") : trouble(p)[0]);
   const state = (p.accepting && stopped) || notice({ ...p, paused: false }) || t("print.state", { kind: p.processing ? "printing" : p.only_holds ? "state" : p.unchecked ? "unchecked" : p.checked });
   const wait = p.accepting && (holds ? t("print.held") : stopped && t("print.waits"));
   return `${[state, wait, isRedirected(p) ? t("picker.redirected", { place: destinationOf(p) }) : p.location].filter(Boolean).join(". ")}.`;

@@ -2,13 +2,14 @@
 
 import { adopt, pause, resume, strangeness, testPage } from "./actions.js";
 import { BlankSheet } from "./blank-sheet.js";
-import { kindOf, modelOf, placeOf } from "./devices.js";
+import { kindOf, placeOf } from "./devices.js";
 import { useFetched } from "./fetched.js";
 import { html } from "./html.js";
 import { linkOf, Progress, State } from "./jobs.js";
 import { AskLanguage, withoutLanguage } from "./language.js";
 import { needOf, troubleFor } from "./needs.js";
 import { outageInWords } from "./outages.js";
+import { PauseNotice } from "./pause-notice.js";
 import { placeIn } from "./progress.js";
 import { promiseOf } from "./promises.js";
 import { isRedirected } from "./redirect.js";
@@ -37,7 +38,7 @@ export function Printer({ id }) {
         ${operates && html`<button class="btn" type="button" onClick=${() => (p.paused ? resume(p) : pause(p))}>${p.paused ? "Let it print" : "Pause"}</button>`}
         <${RedirectButton} p=${p}/></div>
     </div>
-    <${Advice} p=${p} devices=${settings?.status}/><${Language} settings=${settings}/><${RouteNotice} p=${p} warnings=${settings?.warnings}/>
+    <${PauseNotice} p=${p}/><${Advice} p=${p} devices=${settings?.status}/><${Language} settings=${settings}/><${RouteNotice} p=${p} warnings=${settings?.warnings}/>
     <div class="with-side"><div>
       <section aria-label="Queue"><${Now} p=${p}/>${data && html`<${Queue} jobs=${data.jobs}/>`}
         ${data?.cursor && html`<p class="note">These are the newest ${data.jobs.length}. Older ones print first: see <a href="#/jobs">Jobs</a>.</p>`}</section>
@@ -103,8 +104,8 @@ function Side({ p, settings }) {
     <h2>Supplies</h2>
     <dl class="facts"><div><dt>Now</dt><dd>${now}</dd></div><${Levels} devices=${settings.status} low=${settings.low_supplies}/></dl>
     <h2>${settings.status.length === 1 ? "Device" : "Devices"}</h2>
-    <ul class="devices">${settings.status.map((d) => html`<li key=${d.id}><b>${modelOf(d) || placeOf(d.uri)}</b>, ${state(d)}
+    <ul class="devices">${settings.status.map((d) => html`<li key=${d.id}><b>${d.model || placeOf(d.uri)}</b>, ${state(d)}
       ${d.site && html`<span class="note">At the site ${administers() ? html`<a href=${`#/sites/${d.site}`}>${d.site}</a>` : d.site}</span>`}
-      <span class="note">${modelOf(d) && `${placeOf(d.uri)}. `}${promiseOf(d.promise_keyword ?? d.class) ?? "Has not answered yet."}</span></li>`)}</ul>
+      <span class="note">${d.model && `${placeOf(d.uri)}. `}${promiseOf(d.promise_keyword ?? d.class) ?? "Has not answered yet."}</span></li>`)}</ul>
   </aside>`;
 }

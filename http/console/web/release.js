@@ -11,7 +11,7 @@ import { t } from "./messages.js";
 import { pagesOf } from "./progress.js";
 import { destinationOf, isRedirected } from "./redirect.js";
 import { get, may, me, post } from "./server.js";
-import { isolate } from "./text.js";
+import { isolate, withPause } from "./text.js";
 import { printers, titleOf } from "./watch.js";
 import { WhoAnswers } from "./who-answers.js";
 import {
@@ -68,7 +68,7 @@ async function readJobs(path, shown) {
 function riskOf(p) {
   const later = t("release.later");
   if (isRedirected(p)) return [t("release.redirected"), t("release.comesOut", { place: destinationOf(p) })];
-  if (p.paused || p.paused_by) return [t("release.paused"), later];
+  if (p.paused || p.paused_by) return [t("release.paused"), withPause(later, p)];
   if (["connecting", "absent"].includes(p.waits_for_site?.state)) return [trouble(p)[0], `${t("release.checkSite")} ${later}`];
   if (p.state === "stopped") return [trouble(p)[0], later];
   if (p.waits_for) return [t("release.blocked"), later];

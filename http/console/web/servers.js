@@ -25,13 +25,13 @@ export function Servers() {
     return () => clearInterval(timer);
   }, [pause]);
   if (!known) return null;
-  const all = known.members, working = all.filter((m) => m.connected).length, details = new Map(data?.members.map((m) => [m.id, m])), wrong = notices(all, known);
+  const all = known.members, absent = all.filter((m) => !m.connected), working = all.length - absent.length, details = new Map(data?.members.map((m) => [m.id, m])), wrong = notices(all, known); // those about the absent come first
   return html`<div class="head"><div>
       <h1>${working === all.length ? (all.length === 1 ? "The server works" : `All ${lower(count(all.length, "server"))} work`) : html`<mark>${count(all.length - working, "server")}</mark> ${all.length - working === 1 ? "does" : "do"} not ${all.some((m) => m.cut_off) ? "work" : "answer"}`}</h1>
       <p>${reserve(all, data)}</p></div></div>
     <ul class="members">${all.map((m) => html`<${Member} key=${m.id} m=${m} known=${known} more=${details.get(m.id)} next=${data?.next_version}/>`)}</ul>
     ${wrong.length > 0 && html`<section class="section" id="notices"><div class="bar"><h2>Needs a person</h2></div>
-      <ul class="rows loose">${wrong.map((text) => html`<li key=${text}><b><mark>${upper(text)}</mark></b><span>${/does not answer$/.test(text) ? "Is it switched on? Is the cable in? It catches up by itself when it is back." : "Tell whoever looks after the servers."}</span></li>`)}</ul></section>`}
+      <ul class="rows loose">${wrong.map((text, i) => html`<li key=${text}><b><mark>${upper(text)}</mark></b><span>${absent[i] && !absent[i].cut_off ? "Is it switched on? Is the cable in? It catches up by itself when it is back." : "Tell whoever looks after the servers."}</span></li>`)}</ul></section>`}
     ${data?.next_version && html`<${Update} status=${data}/>`}
     ${data && html`<${Backup} begun=${data.backup}/>`}
     ${administers() && html`<${Targets}/>`}

@@ -57,7 +57,7 @@ export function Settings({ p, settings }) {
   return html`<section class="section">
     <div class="bar"><h2>Settings</h2><span class="note">Every change is written down with your name</span></div>
     <ul class="rows">
-      <li><b>Takes new jobs</b><span>${p.accepting ? "Yes" : "No"}<span class="note">Off: what is here still prints, and nothing new is taken.</span></span>
+      <li><b>Takes new jobs</b><span>${p.accepting ? "Yes" : "No"}<span class="note">${p.accepting ? "If you switch this off, the" : "The"} jobs that are here still print.</span></span>
         <${Switch} label="Takes new jobs" on=${p.accepting} change=${may("operate", p.name) && ((on) => setAccepting(p, on))}/></li>
       ${pick("in_doubt", "When a page is in doubt", Object.fromEntries(Object.entries(doubts).map(([key, [text]]) => [key, text])), doubts[settings.in_doubt]?.[1])}
       ${pick("ttl", "A job may wait", waits)}
@@ -75,7 +75,7 @@ export function Settings({ p, settings }) {
       <${Row} title="People can choose" value=${choicesOf(settings.choices)} change=${admin && (() => changeOffers(settings.offers, (offers) => save({ offers })))}/>
       ${settings.devices.length > 1 && pick("pool", "The next job goes", pools)}
       ${pick("durability", "A job is taken", safeties)}
-      <${Row} title="Prints without a password" value=${["Who sits at a server", ...settings.networks ?? []].join(", ")} note=${networksNote(settings)} change=${admin && (() => changeNetworks(settings, path))}/>
+      <${Row} title="Prints without a password" value=${["Programs on the servers", ...settings.networks ?? []].join(", ")} note=${networksNote(settings)} change=${admin && (() => changeNetworks(settings, path))}/>
     </ul>
     ${admin && html`<p class="asked"><button class="word" type="button" onClick=${() => removePrinter(p, settings)}>Remove this printer</button></p>`}</section>`;
 }

@@ -1,9 +1,9 @@
 // Turns the log's lines about a job into what happened, for people.
 
-import { findingOf, holdUp, range, resumption, stopOf, stoppedAs } from "./job-words.js";
+import { range } from "./job-words.js";
 import { answerIn, isByPerson, remarksOf, sentenceOf } from "./lines.js";
-import { printers, titleOf } from "./watch.js";
-import { clock, doubtOf, failureOf, lower, outOf, total, unitName, upper } from "./words.js";
+import { waitOf } from "./story-wait.js";
+import { doubtOf, failureOf, outOf, total, unitName, upper } from "./words.js";
 
 /** Whether a line says that somebody got the job's document, on the screen or on paper. That also happens after its end. */
 export const isReading = (job, line) => line.type === "document-read" || line.type === "reprint" && line.of === job.id;
@@ -121,22 +121,11 @@ function* finish(job, events, began, out, all) {
   yield* events;
   const ended = ["completed", "canceled", "aborted"].includes(job.state);
   if (began && (ended || job.state === "held")) yield { key: "run", time: began.line.time, what: range(job, began.from, out, [" printed", " printed"]), pages: [began.from, out] };
-  const printer = printers.value.get(job.printer);
   const from = began && job.state !== "held" ? began.from : out + 1;
   if (job.reason === "in-doubt" && job.state === "held") yield { key: "doubt", is: "now", doubt: true, pages: [out + 1, all] };
   else if (ended) yield { key: "end", time: job.ended, is: "now", what: { completed: completion(job, events), canceled: job.reason === "job-release-expired" ? "Nobody collected it in time" : "It was canceled", aborted: job.reason === "job-ttl-expired" ? "It waited too long, and has expired" : "It failed" }[job.state], pages: out < all ? [out + 1, all] : undefined, note: comfort(job, events) };
-  else if (job.state === "stopped" && job.stopping) yield { key: "now", is: "now", what: `It is not ${stoppedAs[job.stopping]} yet.`, more: "It waits until the printer says what came out.", note: stuck(job), pages: [from, all] };
-  else if (job.state === "stopped" && job.waits?.startsWith("expired")) yield { key: "now", is: "now", what: "It waited too long.", more: "It expires as soon as the printer says that nothing came out.", pages: [from, all] };
-  else if (job.state === "stopped") yield { key: "now", is: "now", what: "It cannot go on.", ...because(job, printer && stopOf(printer)), pages: [from, all] };
   else if (job.state === "processing") yield { key: "now", time: began?.line.time, is: "now", what: from > 1 ? `${upper(unitName(job, from))} was sent, and the rest follows` : "It is printing", pages: [from, all] };
-  else if (job.failure) yield { key: "now", is: "now", what: "It is held.", more: failureOf(job), note: job.waits?.includes("printq job cancel") ? "Releasing it would only hold it again." : `Release tries it again, from ${resumption(job)}.`, pages: [out + 1, all] };
-  else if (job.restored) yield { key: "now", is: "now", what: "It is held.", more: findingOf(job)[1], pages: out < all ? [out + 1, all] : undefined };
-  else if (job.needs_person === "possible-duplicate") yield { key: "now", is: "now", what: "It is held.", more: `It is the same as job ${job.duplicate_of}.`, note: "Cancel it, or release it if both are wanted.", pages: [out + 1, all] };
-  else if (job.waits_for) yield { key: "now", is: "ahead", what: `It waits for job ${job.waits_for}.`, more: "That job is partly printed, and needs a person.", pages: [out + 1, all] };
-  else if (job.reason === "job-incoming") yield { key: "now", is: "ahead", what: "It waits for its file" };
-  else if (job.hold_until) yield { key: "now", is: "ahead", what: `It is held until ${clock(job.hold_until)}.`, note: "Then it prints by itself. Release prints it now.", pages: [out + 1, all] };
-  else if (job.state === "pending" && holdUp(printer)) yield { key: "now", is: "now", what: "It waits for the printer.", ...because(job, holdUp(printer)), pages: [out + 1, all] };
-  else yield { key: "now", is: "ahead", what: job.state === "held" ? "It is held" : "It waits for its turn", note: job.state === "held" && out > 0 && `Release prints it from ${resumption(job)}.`, pages: [out + 1, all] };
+  else yield { key: "now", is: "now", pages: job.state === "stopped" ? [from, all] : out < all ? [out + 1, all] : undefined, ...waitOf(job) };
 }
 
 function completion(job, events) {
@@ -144,15 +133,6 @@ function completion(job, events) {
   if (events.some((event) => event.gap)) return "It is printed, except for what was left out";
   if (!job.in_doubt && job.reason === "job-completed-with-warnings") return "It has ended. Some of it may be missing";
   return job.in_doubt ? "It has ended. What was in doubt may be missing, or there twice" : "All of it is printed";
-}
-
-/** The part of an event that says what is wrong with the printer, and what to do. */
-const because = (job, trouble) => trouble && { more: `${titleOf(job.prints_at ?? job.printer)}: ${lower(trouble[0])}.`, note: trouble[1] };
-
-/** What to do about a job that has to stop, while its printer cannot say how far it has come. */
-function stuck(job) {
-  const p = printers.value.get(job.printer), remedy = p ? `${stopOf(p).join(". ")} ` : "";
-  return remedy + { move: "If the printer is broken, press Move again.", hold: "If the printer is broken, move the job.", cancel: "If the printer is broken, cancel without it." }[job.stopping];
 }
 
 function tookOver(job, line, out) {

@@ -58,3 +58,10 @@ export function parse(json) {
   const value = JSON.parse(json);
   return /[\u0590-\uffff]|\\u/.test(json) ? isolateAll(value, "") : value; // most responses have nothing to isolate
 }
+
+/**
+ * "Paused (ana: new toner)", if a reason was given.
+ * @param {string} words
+ * @param {Record<string, any>} p
+ */
+export const withPause = (words, { pause }) => (pause?.why ? `${words} (${[pause.by, pause.why].filter(Boolean).join(": ")})` : words);

@@ -2,6 +2,7 @@
 // What the translated pages show comes from the catalogs (messages.js). What is spelled out here is only for English pages.
 
 import { inEnglish, numerals, pageLanguage, t } from "./messages.js";
+import { withPause } from "./text.js";
 
 /** "Three", "13": numbers up to twelve are words at the beginning of a sentence. */
 export const word = (n) => upper(numerals[n] ?? number(n));
@@ -170,7 +171,7 @@ const notices = ["toner-low", "marker-supply-low", "media-low", "media-empty", "
 
 /** What a printer that works has to say; "": nothing. */
 export function notice(p) {
-  if (p.paused || p.paused_by) return t("printer.paused");
+  if (p.paused || p.paused_by) return withPause(t("printer.paused"), p);
   if (!p.accepting) return t("printer.rejects");
   const kind = p.reason?.replace(/-(warning|report)$/, "");
   return notices.includes(kind) ? t("printer.notice", { kind }) : "";

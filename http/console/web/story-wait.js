@@ -1,0 +1,71 @@
+// The last event in the story of a job that waits.
+
+import { causeOf, findingOf, holdUp, resumption, stopOf, stoppedAs } from "./job-words.js";
+import { printers, titleOf } from "./watch.js";
+import { clock, failureOf, lower, outOf, sentence } from "./words.js";
+
+/** @typedef {Record<string, any>} Job */
+/** @typedef {Record<string, any>} Printer */
+
+/**
+ * Returns the event's words, as storyOf describes them.
+ * @param {Job} job
+ */
+export function waitOf(job) {
+  const p = printers.value.get(job.printer);
+  if (job.state === "stopped") return stopped(job, p);
+  if (job.state === "held") return held(job);
+  if (job.waits_for) return { is: "ahead", what: `It waits for job ${job.waits_for}.`, more: "That job is partly printed, and needs a person." };
+  if (holdUp(p)) return { what: "It waits for the printer.", ...because(job, holdUp(p)) };
+  return { is: "ahead", what: job.wait_cause === "turn" ? "It waits for its turn" : `It waits: ${causeOf(job)}` };
+}
+
+/** @param {Job} job */
+function held(job) {
+  const what = "It is held.";
+  if (job.failure) return { what, more: failureOf(job), note: afterFailure(job) };
+  if (job.restored) return { what, more: findingOf(job)[1] };
+  switch (job.wait_cause) {
+    case "possible-duplicate":
+      return { what, more: `It is the same as job ${job.duplicate_of}.`, note: "Cancel it, or release it if both are wanted." };
+    case "incoming":
+      return { is: "ahead", what: "It waits for its file", pages: undefined };
+    case "held-until":
+      return { is: "ahead", what: `It is held until ${clock(job.hold_until)}.`, note: "Then it prints by itself. Release prints it now." };
+    case "held":
+    case "owner":
+      return { is: "ahead", what: "It is held", note: outOf(job) > 0 && `Release prints it from ${resumption(job)}.` };
+  }
+  return { is: "ahead", what, more: sentence(causeOf(job)) };
+}
+
+/** @param {Job} job */
+function afterFailure(job) {
+  if (!job.remedies) return job.waits;
+  if (job.remedies.includes("release")) return `Release tries it again, from ${resumption(job)}.`;
+  return job.remedies.includes("start-over") ? "It cannot go on from here. Start over prints all of it again." : "Releasing it would only hold it again.";
+}
+
+const ifBroken = { move: "press Move again", hold: "move the job", cancel: "cancel without it" };
+
+/**
+ * @param {Job} job
+ * @param {Printer} [p]
+ */
+function stopped(job, p) {
+  /** @type {keyof typeof stoppedAs | undefined} */
+  const action = job.stopping;
+  if (action) {
+    const note = `${p ? `${stopOf(p).join(". ")} ` : ""}If the printer is broken, ${ifBroken[action]}.`;
+    return { what: `It is not ${stoppedAs[action]} yet.`, more: "It waits until the printer says what came out.", note };
+  }
+  if (job.wait_cause === "expired") return { what: "It waited too long.", more: "It expires as soon as the printer says that nothing came out." };
+  return { what: "It cannot go on.", ...because(job, p && stopOf(p)) };
+}
+
+/**
+ * The part of an event that says what is wrong with the printer, and what to do.
+ * @param {Job} job
+ * @param {string[]} [trouble]
+ */
+const because = (job, trouble) => trouble && { more: `${titleOf(job.prints_at ?? job.printer)}: ${lower(trouble[0])}.`, note: trouble[1] };
