@@ -172,7 +172,7 @@ func TestWaitAllocatesLittle(t *testing.T) {
 		id = w.submit("p", 1, 1)
 	}
 	atMost := func(want float64) {
-		if got := testing.AllocsPerRun(100, func() { w.Wait(id) }); got > want {
+		if got := testing.AllocsPerRun(2000, func() { w.Wait(id) }); got > want {
 			t.Errorf("%s: %v allocations, want at most %v", w.Wait(id).Cause, got, want)
 		}
 	}

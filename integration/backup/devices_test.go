@@ -72,7 +72,7 @@ func TestOldBackup(t *testing.T) {
 		}
 	}
 	administer(ctx, c, "job", "release", "--restored")
-	if jobs := administer(ctx, c, "jobs", "--state", "pending"); strings.Count(jobs, "printq printer adopt") != len(devices)+1 {
+	if jobs := administer(ctx, c, "jobs", "--state", "pending"); strings.Count(jobs, "the printer must be adopted") != len(devices)+1 {
 		t.Errorf("the new jobs and the tray's second one should wait for their printers:\n%s", jobs)
 	}
 	administer(ctx, c, "printer", "adopt", "--all")

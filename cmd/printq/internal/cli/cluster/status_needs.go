@@ -34,7 +34,11 @@ func (s *status) workAlarms() (list []string) {
 		}
 	}
 	if g := groups[queue.NeedStopped]; g.jobs > 0 {
-		list = append(list, fmt.Sprintf("%s stopped with %s waiting", cli.Counted(len(g.printers), "printer"), cli.Counted(g.jobs, "job")))
+		stopped := cli.Counted(len(g.printers), "printer") + " stopped"
+		if len(s.Stopped) > len(g.printers) {
+			stopped = fmt.Sprintf("%d printers stopped, %d of them", len(s.Stopped), len(g.printers))
+		}
+		list = append(list, fmt.Sprintf("%s with %s waiting", stopped, cli.Counted(g.jobs, "job")))
 	}
 	if n := max(groups[queue.NeedInDoubt].jobs, s.heldInDoubt()); n > 0 {
 		list = append(list, cli.Counted(n, "job")+" in doubt: somebody has to look at the paper")

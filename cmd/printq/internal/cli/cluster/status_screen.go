@@ -14,6 +14,7 @@ import (
 	"printq/cmd/printq/internal/cli/jobs"
 	"printq/cmd/printq/internal/cli/printers"
 	"printq/http/api"
+	"printq/queue"
 )
 
 // The screen that the status is to fit on. Longer lines are not cut, since they end with the remedy: they count as wrapped.
@@ -59,9 +60,9 @@ func (s *status) render(limit int) string {
 		}
 	}
 	if len(s.Stopped) <= max(limit, namesShown) {
-		section("Stopped printers", eachLine(s.Stopped, stoppedLine))
+		section("Stopped printers", eachLine(mostWaitingFirst(s.Stopped), stoppedLine))
 	} else {
-		section("Stopped printers (printq printers lists them)", atMost(stoppedByCause(s.Stopped), limit+1, "other causes"))
+		section("Stopped printers (printq printers --state stopped lists them)", stoppedByCause(s.Stopped, limit+1))
 	}
 	section("Redirected printers", atMost(printers.RedirectLines(s.printers), limit, "more: printq printers"))
 	section("Jobs in doubt", atMost(eachLine(s.InDoubt, doubtLine), limit, "more: printq jobs --state held"))
@@ -69,7 +70,7 @@ func (s *status) render(limit int) string {
 		section("Waiting jobs (printq jobs --state pending,held,stopped lists them)", s.waitingByCause())
 	} else if len(s.Waiting) > 0 {
 		fmt.Fprintln(&b, "\nWaiting jobs:")
-		_ = jobs.PrintJobs(a, s.Waiting...)
+		_ = jobs.PrintBriefly(a, s.Waiting)
 		if len(s.Waiting) == maxWaiting {
 			fmt.Fprintf(&b, "These are the newest %d: printq jobs --state pending,held,stopped --limit N lists more.\n", maxWaiting)
 		}
@@ -177,27 +178,38 @@ func (g *group) names() string {
 	return cli.FirstNames(eachLine(g.printers, func(p **api.Printer) string { return (*p).Name }), namesShown)
 }
 
-// stoppedByCause returns a line for each reason of stopped printers, first the one that holds up most jobs.
-func stoppedByCause(printers []api.Printer) []string {
+func mostWaitingFirst(printers []api.Printer) []api.Printer {
+	return slices.SortedStableFunc(slices.Values(printers), func(a, b api.Printer) int { return b.Pending + b.Stopped - a.Pending - a.Stopped })
+}
+
+func troubleOf(p *api.Printer) string { return cmp.Or(queue.Trouble(p.Reason), p.Reason) }
+
+// stoppedByCause returns a line for each trouble of stopped printers, first the one that holds up most jobs. The limit never hides
+// one that holds up any.
+func stoppedByCause(printers []api.Printer, limit int) []string {
 	var groups []group
 	for i := range printers {
 		p := &printers[i]
-		at := slices.IndexFunc(groups, func(g group) bool { return g.printers[0].Reason == p.Reason })
+		at := slices.IndexFunc(groups, func(g group) bool { return troubleOf(g.printers[0]) == troubleOf(p) })
 		if at < 0 {
 			at, groups = len(groups), append(groups, group{})
 		}
 		groups[at].add(p, p.Pending+p.Stopped)
 	}
 	slices.SortStableFunc(groups, func(a, b group) int { return cmp.Or(b.jobs-a.jobs, len(b.printers)-len(a.printers)) })
-	return eachLine(groups, func(g *group) string {
+	for limit < len(groups) && groups[limit].jobs > 0 {
+		limit++
+	}
+	lines := eachLine(groups, func(g *group) string {
 		if len(g.printers) == 1 {
 			return stoppedLine(g.printers[0])
 		}
 		return g.names() + ": " + g.cause()
 	})
+	return atMost(lines, limit, "other causes")
 }
 
-// cause returns the words with which the explanations of all printers begin, or else the keyword of their reason.
+// cause returns the words with which the explanations of all printers begin, or else their trouble.
 func (g *group) cause() string {
 	gist := func(p *api.Printer) string {
 		why := printers.StoppedWhy(p)
@@ -208,7 +220,7 @@ func (g *group) cause() string {
 	}
 	first := g.printers[0]
 	if slices.ContainsFunc(g.printers, func(p *api.Printer) bool { return gist(p) != gist(first) }) {
-		return cmp.Or(first.Reason, "various causes")
+		return cmp.Or(troubleOf(first), "various causes")
 	}
 	return gist(first)
 }

@@ -58,14 +58,14 @@ func TestStatusFitsOnAScreen(t *testing.T) {
 		t.Errorf("%d rows", n)
 	}
 	for _, want := range []string{
-		"ALARM    200 printers stopped with 10000 jobs waiting", "ALARM    1 job in doubt", "job 7 on lab", "lab: media-jam",
-		"ward-0, ward-1, ward-2 and 197 more: device cannot be reached\n", "10000 on stopped printers", "2 on paused printers: shop",
+		"ALARM    201 printers stopped, 200 of them with 10000 jobs waiting", "ALARM    1 job in doubt", "job 7 on lab", "lab: paper is stuck",
+		"ward-0, ward-1, ward-2 and 197 more: does not answer\n", "10000 on stopped printers", "2 on paused printers: shop",
 	} {
 		if !strings.Contains(screen, want) {
 			t.Errorf("the status lacks %q", want)
 		}
 	}
-	if all := status("--all"); strings.Count(all, "device cannot be reached") != 200 || rows(all) < maxWaiting {
+	if all := status("--all"); strings.Count(all, "does not answer") != 200 || rows(all) < maxWaiting {
 		t.Errorf("--all prints %d rows", rows(all))
 	}
 	var fields map[string]json.RawMessage
@@ -91,5 +91,16 @@ func TestStatusBlamesOnlyTheUnfitMember(t *testing.T) {
 		if strings.Count(screen, want) != 1 {
 			t.Errorf("want %q once in\n%s", want, screen)
 		}
+	}
+}
+
+func TestStatusHidesNoTroubleWithWaitingJobs(t *testing.T) {
+	var list []api.Printer
+	for i, reason := range []string{"door-open", "toner-empty", "media-jam", "media-empty-error", "timed-out", "connecting-to-device"} {
+		list = append(list, api.Printer{Name: fmt.Sprint("p", i), State: "stopped", Reason: reason, Pending: max(0, i-1)})
+	}
+	const want = "p5 and p4: does not answer|p3: out of paper|p2: paper is stuck|and 2 other causes"
+	if got := strings.Join(stoppedByCause(list, 1), "|"); got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -46,6 +46,27 @@ func recorded(j *api.Job, value any) any {
 
 func PrintJobs(a *cli.App, jobs ...api.Job) error { return cli.PrintList(a, jobs, jobColumns) }
 
+// PrintBriefly is PrintJobs for a list, in which one long WHY would widen every row.
+func PrintBriefly(a *cli.App, jobs []api.Job, more ...cli.Column[api.Job]) error {
+	columns := slices.Concat(jobColumns, more)
+	at := slices.IndexFunc(columns, func(c cli.Column[api.Job]) bool { return c.Name == "WHY" })
+	columns[at].Value = func(j *api.Job) any { return briefWhy(*j) }
+	return cli.PrintList(a, jobs, columns)
+}
+
+// maxWhy is the length up to which a list has the whole sentence.
+const maxWhy = 50
+
+func briefWhy(j api.Job) string {
+	if len(j.Waits) > maxWhy && j.WaitSummary != "" {
+		j.Waits = j.WaitSummary
+		if len(j.Warnings) == 0 && (len(j.Remedies) > 0 || j.NeedsPerson != "") {
+			j.Waits += fmt.Sprint(": printq job show ", j.ID)
+		}
+	}
+	return whyAndWarnings(&j)
+}
+
 // units is what a job prints in all copies: pages, or whole documents if their pages cannot be printed one by one.
 func units(j *api.Job) uint64 { return uint64(j.Units) * uint64(j.Copies) }
 
@@ -135,7 +156,7 @@ func (f *jobsFlags) run(ctx context.Context, a *cli.App) error {
 	if csv {
 		err = writeCSV(a.Stdout, list.Jobs)
 	} else {
-		err = cli.PrintList(a, list.Jobs, append(slices.Clip(jobColumns), submittedColumn))
+		err = PrintBriefly(a, list.Jobs, submittedColumn)
 	}
 	if err != nil {
 		return err

@@ -2,9 +2,7 @@
 package printers
 
 import (
-	"cmp"
 	"context"
-	"crypto/rand"
 	"net/http"
 	"slices"
 
@@ -22,10 +20,10 @@ func PrinterCmd(a *cli.App) *cobra.Command {
 	c.AddCommand(
 		newPrinterAddCmd(a),
 		newPrinterShowCmd(a), newPrinterSetCmd(a), newPrinterEditCmd(a), newPrinterDescribeCmd(a), newPrinterTestCmd(a), newPrinterAllowCmd(a),
-		newPrinterActionCmd(a, "pause", http.MethodPost, "/pause", "Start no more jobs; the current one is finished"),
-		newPrinterActionCmd(a, "resume", http.MethodPost, "/resume", "Print again after a pause"),
-		newPrinterActionCmd(a, "reject", http.MethodPost, "/reject", "Refuse new jobs; those in the queue still print"),
-		newPrinterActionCmd(a, "accept", http.MethodPost, "/accept", "Accept new jobs again"),
+		newPrinterSwitchCmd(a, "pause", "Start no more jobs; the current one is finished"),
+		newPrinterSwitchCmd(a, "resume", "Print again after a pause"),
+		newPrinterSwitchCmd(a, "reject", "Refuse new jobs; those in the queue still print"),
+		newPrinterSwitchCmd(a, "accept", "Accept new jobs again"),
 		newPrinterActionCmd(a, "default", http.MethodPost, "/default", "Make this the printer of clients that name none"),
 		newPrinterRedirectCmd(a), newPrinterAdoptCmd(a), newPrinterRenameCmd(a), newPrinterCheckCmd(a),
 		newPrinterActionCmd(a, "rm", http.MethodDelete, "", "Remove a printer, and the roles for it alone"),
@@ -36,23 +34,12 @@ func PrinterCmd(a *cli.App) *cobra.Command {
 // newPrinterActionCmd makes a command for an action that needs only the printer.
 func newPrinterActionCmd(a *cli.App, name, method, suffix, short string) *cobra.Command {
 	var cause api.Cause
-	var key string
-	keyed := name == "pause" || name == "resume"
 	c := &cobra.Command{
 		Use: name + " NAME", Short: short, Example: "  printq printer " + name + " office", Args: cobra.ExactArgs(1),
 		RunE: a.WithName(func(ctx context.Context, c *client.Client, printer string) error {
 			r := &client.Request{Method: method, Path: client.PrinterPath(printer) + suffix, Repeatable: method == http.MethodPost}
-			if keyed {
-				r.Key = cmp.Or(key, rand.Text())
-			}
-			if name == "reject" || name == "accept" {
-				return changePrinter(ctx, a, c, r, cause, "accepting")
-			}
 			return changePrinter(ctx, a, c, r, cause)
 		}),
-	}
-	if keyed {
-		cli.KeyFlag(c, &key)
 	}
 	a.CauseFlags(c, &cause)
 	return c

@@ -1,6 +1,7 @@
 package printers
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // printerColumns are the columns of printq printers, and of every other table of printers.
@@ -37,6 +39,8 @@ var printerColumns = []cli.Column[api.Printer]{
 	}},
 	{Name: "WHY", Value: func(p *api.Printer) any { return PrinterWhy(p) }},
 }
+
+var printerStates = []string{"idle", "processing", "stopped", "attention", "unchecked"}
 
 // printerState is the printer's state, but never idle while one of its jobs needs a person, or before a device has answered.
 func printerState(p *api.Printer) string {
@@ -69,27 +73,38 @@ func PrinterWhy(p *api.Printer) string {
 // StoppedWhy says why a printer begins no job, or else gives its notice.
 func StoppedWhy(p *api.Printer) string {
 	toAdopt := slices.IndexFunc(p.Status, func(d api.Device) bool { return d.Stopped })
+	trouble := queue.Trouble(p.Reason)
 	switch {
 	case p.PausedBy != "":
-		return p.PausedBy + " is paused: printq printer resume " + p.PausedBy
+		return p.PausedBy + " is " + pauseWords(p) + ": printq printer resume " + p.PausedBy
 	case p.ToAdopt != "" && (p.PrintsAt != "" || p.OnlyHolds):
 		return p.ToAdopt + " waits to be adopted: printq printer adopt " + p.ToAdopt
 	case p.PrintsAt != "" && !p.Paused: // its own devices do not matter
-		return p.Reason
+		return cmp.Or(trouble, p.Reason)
 	case p.State == "stopped" && toAdopt >= 0:
 		return p.Status[toAdopt].Detail
 	case p.Paused:
-		return "paused: printq printer resume " + p.Name
+		return pauseWords(p) + ": printq printer resume " + p.Name
+	case trouble != "" && p.Reason != queue.WaitsForSite: // that one's detail names the site
+		return trouble
 	}
 	for _, d := range p.Status {
 		if p.State == "stopped" && d.Detail != "" {
+			if d.Reason == queue.Offline {
+				return queue.Trouble(d.Reason)
+			}
 			return d.Detail
 		}
 	}
 	if p.Unchecked && p.Reason == "" {
 		return "not checked yet"
 	}
-	return p.Reason
+	return cmp.Or(trouble, p.Reason)
+}
+
+func pauseWords(p *api.Printer) string {
+	x := cmp.Or(p.Pause, &api.Pause{})
+	return queue.PauseWords(&queuepb.Pause{By: x.By, For: x.For, Why: x.Why})
 }
 
 func printPrinters(a *cli.App, printers ...api.Printer) error {
@@ -98,10 +113,16 @@ func printPrinters(a *cli.App, printers ...api.Printer) error {
 
 func PrintersCmd(a *cli.App) *cobra.Command {
 	var low bool
-	var site string
+	var site, pattern string
+	var states []string
 	c := &cobra.Command{
 		Use: "printers [flags]", Short: "List printers, or export and apply their settings", Example: "  printq printers -o json", Args: cobra.NoArgs,
 		RunE: a.WithClient(func(ctx context.Context, c *client.Client) error {
+			for _, state := range states {
+				if !slices.Contains(printerStates, state) {
+					return cli.Usage("--state must be one of %s, got %q", strings.Join(printerStates, ", "), state)
+				}
+			}
 			var list api.Printers
 			if err := c.Get(ctx, "/v1/printers", nil, &list); err != nil {
 				return err
@@ -114,6 +135,9 @@ func PrintersCmd(a *cli.App) *cobra.Command {
 					return err
 				}
 			}
+			list.Printers = slices.DeleteFunc(list.Printers, func(p api.Printer) bool {
+				return pattern != "" && !queue.Matches(pattern, p.Name) || len(states) > 0 && !slices.Contains(states, printerState(&p))
+			})
 			if low {
 				return printLowSupplies(a, list.Printers)
 			}
@@ -122,6 +146,8 @@ func PrintersCmd(a *cli.App) *cobra.Command {
 	}
 	c.Flags().BoolVar(&low, "low-supplies", false, "list only printers that are low on toner or other supplies, and on which")
 	c.Flags().StringVar(&site, "site", "", "list only printers that have a device at the site `NAME`")
+	c.Flags().StringVarP(&pattern, "printer", "p", "", "list only `PRINTER`, or those of a pattern such as ward4-*")
+	c.Flags().StringSliceVar(&states, "state", nil, "list only printers in one of `STATE,...`: "+strings.Join(printerStates, ", "))
 	c.AddCommand(newPrintersExportCmd(a), newPrintersApplyCmd(a))
 	return c
 }
