@@ -51,7 +51,7 @@ func TestEveryCauseHasWords(t *testing.T) {
 
 // New logic belongs in modules that .ci/check-js checks. Lower the limit when the others shrink.
 func TestUncheckedModulesDoNotGrow(t *testing.T) {
-	const limit = 3193
+	const limit = 3190
 	lines := 0
 	for name := range strings.FieldsSeq(repositoryFile(t, ".ci/unchecked-js")) {
 		if !strings.Contains(name, "/vendor/") {

@@ -10,12 +10,12 @@ import { Icon } from "./icons.js";
 import { continues, stateOf } from "./job-words.js";
 import { useKeys } from "./keys.js";
 import { progressOf, unitAtHand } from "./progress.js";
-import { Unread, useReport } from "./report.js";
+import { day, Unread, useReport } from "./report.js";
 import { Sender } from "./sender.js";
 import { may, mayAnswer, me, post } from "./server.js";
 import { isolate } from "./text.js";
 import { printers, titleOf } from "./watch.js";
-import { clock, count, day, failure, jobName, lower, total, warningOf } from "./words.js";
+import { clock, count, failure, jobName, lower, total, warningOf } from "./words.js";
 
 const stateNames = { "": "All", waiting: "Waiting", printing: "Printing", held: "Held", ended: "Ended" };
 const states = { waiting: "pending", printing: "processing,stopped", held: "held", ended: "completed,canceled,aborted" };

@@ -5,11 +5,11 @@ import { attempt } from "./dialog.js";
 import { backwards, Choice, Field, PrinterFilter, periodOf, queryOf, useFilter } from "./filters.js";
 import { html } from "./html.js";
 import { PrinterLink, remarksOf, sentenceOf } from "./lines.js";
-import { download, Unread, useReport } from "./report.js";
+import { day, download, Unread, useReport } from "./report.js";
 import { call, Problem, readLines } from "./server.js";
 import { isolate } from "./text.js";
 import { cluster, jobs, printers } from "./watch.js";
-import { clock, count, day, number } from "./words.js";
+import { clock, count, number } from "./words.js";
 
 /** @typedef {import("./lines.js").Line} Line */
 /** @typedef {import("./filters.js").Filter} Filter */

@@ -3,9 +3,10 @@
 import { confirmed } from "./dialog.js";
 import { Command } from "./first-run.js";
 import { html } from "./html.js";
+import { day } from "./report.js";
 import { me, post, remove } from "./server.js";
 import { Act, changeRoles, rolesOf, TaskFields, TaskList } from "./tasks.js";
-import { compare, day } from "./words.js";
+import { compare } from "./words.js";
 
 /**
  * @typedef {object} Token As /v1/tokens has it.

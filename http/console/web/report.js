@@ -66,3 +66,9 @@ export const download = (path, name, done = "downloaded") =>
     link.click();
     setTimeout(() => URL.revokeObjectURL(link.href), 1000); // Safari reads it only after the click
   });
+
+/**
+ * "23 Dec 2026", for what is far away.
+ * @param {string | number | Date} time
+ */
+export const day = (time) => new Date(time).toLocaleDateString("en-GB", { day: "numeric", month: "short", year: "numeric" });

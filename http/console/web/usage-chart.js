@@ -2,7 +2,8 @@
 
 import { dayAfter } from "./filters.js";
 import { html } from "./html.js";
-import { day, number, plural } from "./words.js";
+import { day } from "./report.js";
+import { number, plural } from "./words.js";
 
 /** @typedef {{key: string, confirmed?: number, sent?: number, unknown?: number}} Day */
 

@@ -25,9 +25,6 @@ export function clock(time, seconds = false, language = pageLanguage()) {
   return today ? at : `${date.getDate()} ${day.slice(4, 7)} ${at}`;
 }
 
-/** "23 Dec 2026", for what is far away. */
-export const day = (time) => new Date(time).toLocaleDateString("en-GB", { day: "numeric", month: "short", year: "numeric" });
-
 /** What a printer is called: its description, with its place or else its name if another has the same. watch.js sets toldBy. */
 export const printerName = (p) => (p?.toldBy === "place" ? `${p.info}, ${p.location}` : nameBesidePlace(p));
 /** The same, where its place is shown anyway. */
