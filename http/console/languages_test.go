@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"printq/internal/device/language"
+	"printq/internal/device/quirk"
 )
 
 var rewrite = flag.Bool("rewrite", false, "rewrite web/printer-languages.js")
@@ -20,7 +21,8 @@ func TestPrinterLanguagesAreGenerated(t *testing.T) {
 	}
 	want += "];\n\n/** What a person can say about a printer, and the query of its socket: URI. */\nexport const socketKinds = [\n"
 	for _, k := range language.Kinds {
-		want += fmt.Sprintf("  { title: %q, query: %q, paper: %q },\n", k.Title, strings.Join(k.Options("socket"), "&"), language.Named(k.Language).Paper)
+		device, _ := quirk.Apply("socket://h?"+strings.Join(k.Options("socket"), "&"), "", k.Language)
+		want += fmt.Sprintf("  { title: %q, query: %q, paper: %q },\n", k.Title, strings.TrimPrefix(device, "socket://h?"), language.Named(k.Language).Paper)
 	}
 	want += "];\n"
 	if *rewrite {

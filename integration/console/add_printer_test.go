@@ -141,6 +141,7 @@ func TestConsoleAddsByAddress(t *testing.T) {
 	lookFor("Letters, Ward 5", "127.43.13.1")
 	b.reads("A printer answers at 127.43.13.1")
 	b.reads("Remembers its jobs")
+	b.reads("printq asks the device about the job") // from the note
 	b.usableAtAnyWidth("add-printer")
 	b.choose("Add it")
 	if got := added("letters-ward-5"); !strings.HasPrefix(got, "ipp://127.43.13.1") || office.PageCount() > 0 {

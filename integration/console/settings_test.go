@@ -61,7 +61,7 @@ func TestConsoleSettings(t *testing.T) {
 	}
 	p := new(api.Printer)
 	h.must(ctx, http.MethodGet, "/v1/printers/till", nil, p)
-	if p.Device != "socket://localhost:1?speaks=escpos" || p.Retention != "168h0m0s" || len(p.Choices["sides"]) != 3 {
+	if p.Device != "socket://localhost:1?speaks=escpos&dpi=180" || p.Retention != "168h0m0s" || len(p.Choices["sides"]) != 3 {
 		t.Errorf("the printer is %+v", p)
 	}
 }

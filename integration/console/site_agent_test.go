@@ -47,7 +47,7 @@ func TestConsoleSite(t *testing.T) {
 	b.run(chromedp.KeyEvent("Receipt"))
 	b.choose("Add it")
 	b.reads("At the site shop-17")
-	h.hasDevices(ctx, "till", device+"?speaks=escpos&site=shop-17")
+	h.hasDevices(ctx, "till", device+"?speaks=escpos&dpi=180&site=shop-17")
 	h.add(ctx, "shelf", "Shelf labels", "Shop 17", noPrinter+"?speaks=zpl&poll=off&site=shop-17")
 	b.open("#/sites")
 	b.reads("Shelf labels; Till")

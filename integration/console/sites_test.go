@@ -124,5 +124,5 @@ func (b *browser) addsAtSiteThatIsOut(ctx context.Context, h *hospital) {
 	b.choose("Add it")
 	b.reads("shop-5 has not joined yet")
 	b.sees("body:not(:has(dialog[open]))") // the dialog says so, too
-	h.hasDevices(ctx, "scales", noPrinter+"?speaks=escpos&site=shop-5")
+	h.hasDevices(ctx, "scales", noPrinter+"?speaks=escpos&dpi=180&site=shop-5")
 }

@@ -3,7 +3,9 @@ package head
 import (
 	"context"
 	"net/http"
+	"strings"
 
+	"printq/internal/device/quirk"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -50,6 +52,9 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 	s.about = about
 	if about.Learned == o.Learned && s.store.record.Traits == o.Traits {
 		return nil
+	}
+	if about.Learned != o.Learned && about.Learned != quirk.Learned && strings.HasPrefix(about.Learned, quirk.Learned) {
+		s.newModel.Store(true)
 	}
 	r := s.store.record
 	r.URI, r.Learned, r.Traits = s.uri, about.Learned, o.Traits

@@ -57,6 +57,8 @@ type Server struct {
 	stop      context.CancelCauseFunc
 	running   sync.WaitGroup
 
+	newModel atomic.Bool // the printer has named another model since the last claim
+
 	printing sync.Mutex // guards the printer, opened and ready; locked before mu
 	opened   bool       // the printer has answered Open since the head started, and the last time
 	ready    readiness
@@ -320,6 +322,7 @@ func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
 		}
 	}
 	s.claimed = true
+	s.newModel.Store(false)
 	return s.state(), nil
 }
 

@@ -241,6 +241,9 @@ func (s *Server) prepare(ctx context.Context, u Unit, job device.Job, to int) (*
 			return nil, err
 		}
 	}
+	if s.newModel.Load() {
+		return nil, fmt.Errorf("%w: the page may be rendered for another model", device.ErrRefused)
+	}
 	if u.Confirmed && !confirms(s.about) { // a new claim tells the log
 		return nil, fmt.Errorf("%w: the printer no longer confirms its pages", device.ErrRefused)
 	}

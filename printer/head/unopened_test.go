@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 
+	"printq/internal/device/quirk"
 	"printq/printer/device"
 )
 
@@ -64,5 +65,50 @@ func TestClaimAtASiteEndsWithARestart(t *testing.T) {
 	}
 	if err := d.Print(t.Context(), page(state, 2, 7, 1, "one")); err != nil || len(p.out()) != 1 {
 		t.Errorf("under a new claim: %v, paper %q", err, p.out())
+	}
+}
+
+// A namedPrinter names its model when it is opened, or finds it out when it gets ready.
+type namedPrinter struct {
+	fakePrinter
+	late  bool
+	opens int
+}
+
+func (p *namedPrinter) Open(ctx context.Context, o device.Opening) (device.State, error) {
+	s, err := p.fakePrinter.Open(ctx, o)
+	if p.opens++; p.opens > 1 {
+		s.Learned, p.late = quirk.Learned+"EPSON TM-U220", false
+	}
+	return s, err
+}
+
+func (p *namedPrinter) Ready(ctx context.Context, j device.Job) (device.Readiness, error) {
+	if p.late {
+		return device.Readiness{}, device.ErrRefused
+	}
+	return p.fakePrinter.Ready(ctx, j)
+}
+
+func TestNewModelNeedsANewClaim(t *testing.T) {
+	for _, late := range []bool{false, true} {
+		p := &namedPrinter{late: late}
+		server, d := start(t, t.TempDir(), p)
+		s, err := d.Open(t.Context(), opening(5))
+		if err != nil {
+			t.Fatal(err)
+		}
+		server.printing.Lock()
+		server.opened = late // otherwise as after a restart
+		server.printing.Unlock()
+		if err := d.Print(t.Context(), page(s, 5, 7, 1, "a")); !errors.Is(err, device.ErrRefused) || len(p.out()) != 0 {
+			t.Fatalf("late %t: got %v and paper %q, want a refusal", late, err, p.out())
+		}
+		if s, err = d.Open(t.Context(), opening(6)); err != nil {
+			t.Fatal(err)
+		}
+		if err := d.Print(t.Context(), page(s, 6, 7, 1, "a")); err != nil || len(p.out()) != 1 {
+			t.Errorf("late %t: got %v and paper %q", late, err, p.out())
+		}
 	}
 }

@@ -23,9 +23,11 @@ import (
 	"strings"
 	"time"
 
+	"printq/internal/device/quirk"
 	"printq/internal/device/snmp"
 	"printq/internal/device/uri"
 	"printq/printer/device"
+	"printq/printer/document"
 	"printq/printer/reach"
 	"printq/printer/stream"
 	"printq/queue"
@@ -99,8 +101,17 @@ func (q *Queue) Open(ctx context.Context, o device.Opening) (device.State, error
 		return device.State{}, err
 	}
 	q.data = new(dataFile)
+	if q.Describe().Drawing.Format == document.ESCPOS && o.Learned != quirk.Learned { // the composer has no SNMP agent
+		if model := q.agent.Model(ctx); model != "" {
+			o.Learned = quirk.Learned + model
+		}
+	}
 	state, err := q.composer.Open(ctx, o)
+	_, ofModel, found := strings.Cut(state.About, "; ")
 	state.Class, state.About = queue.Blind, "an LPD queue: a job is completed when the server has accepted it"
+	if found {
+		state.About += "; " + ofModel
+	}
 	return state, err
 }
 

@@ -16,6 +16,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"printq/integration/emulator"
+	"printq/internal/device/snmp"
 	"printq/printer/device"
 	"printq/printer/reach"
 )
@@ -268,4 +270,19 @@ func TestRenderedPCLXLIsFramed(t *testing.T) {
 			t.Errorf("the server got\n%q, want\n%q", s.got[4], want)
 		}
 	})
+}
+
+func TestModelOfAReceiptPrinter(t *testing.T) {
+	p := emulator.NewJetDirect(emulator.Options{DeviceID: "MFG:EPSON;MDL:TM-U220;"})
+	defer p.Close()
+	agent, err := p.StartSNMP("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	host, port, _ := net.SplitHostPort(agent)
+	q := new(server).queue(t, "speaks=escpos&snmp=off")
+	q.agent, _ = snmp.Take(host, url.Values{"snmp": {port}}, reach.Unlimited())
+	if s, err := q.Open(t.Context(), device.Opening{}); err != nil || !s.Drawing.Columns || !strings.Contains(s.About, "TM-U220") {
+		t.Errorf("got %+v, %v", s, err)
+	}
 }

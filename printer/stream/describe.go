@@ -10,7 +10,7 @@ import (
 // formats and the State.Learned in the log's record of the device. Both are empty before the first Open; a printer that will
 // be asked is then expected to answer PJL.
 func (d *Device) Describe(accepted []string, learned string) device.State {
-	known := Device{o: d.o, speaks: d.o.Speaks, answers: d.o.PJL == On || d.o.PJL == Auto && learned != silent}
+	known := Device{o: d.o, speaks: d.o.Speaks, model: recallModel(learned), answers: d.o.PJL == On || d.o.PJL == Auto && learned != silent}
 	if len(d.o.Speaks) == 0 {
 		var listed []string
 		for _, format := range accepted {
@@ -32,5 +32,6 @@ func (d *Device) describe(state *device.State) {
 }
 
 func (d *Device) printer() setting.Printer {
-	return setting.Printer{Drawing: d.o.drawing(d.speaks), PJL: d.answers || d.o.PJL == OneWay || d.o.PJL == Listed}
+	drawing, _ := d.drawing()
+	return setting.Printer{Drawing: drawing, PJL: d.answers || d.o.PJL == OneWay || d.o.PJL == Listed}
 }

@@ -52,6 +52,7 @@ type Options struct {
 	Probe       time.Duration // 0: 3 s
 
 	status    string // any other value of status
+	hasImages bool   // the option images is given
 	noConfirm bool   // confirm=off, with status=escpos
 }
 
@@ -85,6 +86,7 @@ type Device struct {
 	counts  bool     // and INFO PAGECOUNT
 
 	reprobe  reprobe
+	model    model
 	counting counting
 	traits   queue.Traits
 	watch    device.Watch
@@ -172,6 +174,9 @@ func (d *Device) identify(ctx context.Context, c *connection, o device.Opening) 
 	if err := c.monitor.open(ctx, o, &state); err != nil {
 		return state, err
 	}
+	if err := d.openModel(ctx, c, o, &state); err != nil {
+		return state, err
+	}
 	if err := d.o.checkDrawing(d.speaks); err != nil {
 		return state, &device.Trouble{Reason: "other", Detail: fmt.Sprintf("%s: %v: change its device", d.name, err)}
 	}
@@ -214,6 +219,9 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 	for {
 		ready := device.Readiness{Counts: d.counts, Single: !d.counts && c.job.single(j)}
 		err := c.monitor.ready(ctx, &ready)
+		if err == nil {
+			err = d.readyModel(ctx, c)
+		}
 		switch stop, stopped := errors.AsType[*device.Trouble](err); {
 		case err == nil:
 			c.tracker, d.presented = d.newTracker(j.Format), time.Time{} // last: a restart changes the traits

@@ -37,7 +37,8 @@ type receiptPrinter struct {
 	// the printer would confirm the rest of the unit.
 	restarted bool
 
-	realTimes, inOrders int // answers of these kinds
+	realTimes, inOrders int      // answers of these kinds
+	texts               []string // the first two answers to GS I
 
 	wellSince time.Time
 	wellFor   time.Duration // how long it has answered that it is well since the last unit was sent
@@ -62,6 +63,10 @@ func (p *receiptPrinter) receive(a escpos.Answer) {
 	case escpos.Processed:
 		if a.ID == p.id && !p.restarted {
 			p.id = ""
+		}
+	case escpos.Text:
+		if len(p.texts) < 2 {
+			p.texts = append(p.texts, a.ID)
 		}
 	case escpos.InOrder:
 		p.inOrder = true

@@ -24,10 +24,11 @@ import (
 type fakeReceiptPrinter struct {
 	mu      sync.Mutex
 	status  escpos.Status
-	old     bool // ignores GS ( H
-	deaf    bool // does not answer DLE EOT inside an image
-	small   bool // takes no data while it has stopped
-	runsOut bool // of paper, at the next image
+	model   string // after its maker and a space
+	old     bool   // ignores GS ( H
+	deaf    bool   // does not answer DLE EOT inside an image
+	small   bool   // takes no data while it has stopped
+	runsOut bool   // of paper, at the next image
 
 	got, buffer, recent, paper string
 	image                      int // bytes that are missing of it
@@ -133,7 +134,9 @@ func (p *fakeReceiptPrinter) print() {
 			p.automatic = c == escpos.AutomaticOn
 		case name == "\x1dr":
 			p.answers <- "\x00"
-		case name == "\x1dI":
+		case name == "\x1dI" && p.model != "":
+			p.answers <- "_" + strings.Fields(p.model)[c[2]-'B'] + "\x00"
+		case c == "\x1dIC":
 			p.answers <- "_TM-T20\x00"
 		case name == "\x1dV":
 			p.paper += "|"
@@ -243,7 +246,7 @@ func TestWhatEachURISends(t *testing.T) {
 	for query, want := range map[string]string{
 		"speaks=escpos":             receipt + receipt,
 		"speaks=tspl":               receipt + receipt,
-		"status=escpos&confirm=off": strings.Repeat(escpos.AskStatus, 3) + receipt + escpos.AskStatus + receipt,
+		"status=escpos&confirm=off": escpos.AskStatus + escpos.AskModel + escpos.AskInOrder + strings.Repeat(escpos.AskStatus, 2) + receipt + escpos.AskStatus + receipt,
 		"status=tspl":               strings.Repeat(dialect.TSPL.AskState, 3) + receipt + dialect.TSPL.AskState + receipt + dialect.TSPL.AskState,
 	} {
 		p := new(fakeReceiptPrinter)

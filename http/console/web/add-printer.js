@@ -75,6 +75,11 @@ function Where({ draft, onAddress }) {
 const Facts = ({ facts }) =>
   html`<dl class="facts">${facts.filter(([, value]) => value).map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
 
+function LabelSize() {
+  return html`<label class="field"><span>Size of a label</span><input name="paper" spellcheck="false" autocapitalize="off" placeholder="100x50mm"/>
+    <small>Width and height, in mm or in. Without it, each page keeps its own size.</small></label>`;
+}
+
 /**
  * What has answered, and the ways to reach it.
  * @param {{found: Detection}} props
@@ -90,12 +95,17 @@ function Found({ found }) {
     ["Language", found.languages?.map((language) => titles[language] ?? language.toUpperCase()).join(", ")],
     ["Resolution", found.dpi && `${found.dpi} dpi`],
     ["Paper", found.media && paperName(found.media)],
-    ["Promise", chosen && (promiseOf(chosen.promise) ?? chosen.note)],
+    ["Promise", chosen && promiseOf(chosen.promise)],
+    ["Notes", chosen?.note],
   ];
+  const options = new URLSearchParams(device.split("?")[1]);
+  const speaks = (options.get("status") ?? options.get("speaks"))?.split(",")[0];
+  const lacksSize = !options.has("media") && languages.some((l) => l.keyword === speaks && l.paper === "labels");
   return html`<div aria-live="polite"><${Facts} facts=${facts}/></div>
     <label class="field"><span>Reach it by</span><select name="device" required onChange=${typing(setDevice)}>
       ${!found.device && html`<option value="">Choose one</option>`}${candidates.map(option)}</select>
-      ${found.device && candidates.length > 1 && html`<small>The first has the strongest promise.</small>`}</label>`;
+      ${found.device && candidates.length > 1 && html`<small>The first has the strongest promise.</small>`}</label>
+    ${lacksSize && html`<${LabelSize}/>`}`;
 }
 
 /**
@@ -112,11 +122,7 @@ function Unknown({ found, address }) {
     <label class="field"><span>Kind</span><select name="device" required onChange=${typing(setDevice)}>
       <option value="">Choose one</option>${choices.map(([text, uri]) => html`<option value=${uri}>${text}</option>`)}</select>
       <small>Its manual or its configuration page says so. With the wrong one, it prints pages of nonsense.</small></label>
-    ${
-      socketKinds.some(({ query, paper }) => paper === "labels" && device === `${socket}?${query}`) &&
-      html`<label class="field"><span>Size of a label</span><input name="paper" spellcheck="false" autocapitalize="off" placeholder="100x50mm"/>
-        <small>Width and height, in mm or in. Without it, each page keeps its own size.</small></label>`
-    }`;
+    ${socketKinds.some(({ query, paper }) => paper === "labels" && device === `${socket}?${query}`) && html`<${LabelSize}/>`}`;
 }
 
 /**

@@ -1,18 +1,8 @@
 // Devices: what a printer is connected to, as people say it and as the servers want it.
 
+import { endOf, kinds } from "./device-kinds.js";
 import { html } from "./html.js";
-import { socketKinds } from "./printer-languages.js";
 import { isolate } from "./text.js";
-
-/** The kinds of devices: what people call them, and what is around the address in the device's URI. */
-const kinds = [
-  ["Office printer (IPP, AirPrint)", "ipp://", "/ipp/print"],
-  ["Network printer, port 9100", "socket://", ""],
-  ...socketKinds.map(({ title, query }) => [title, "socket://", `?${query}`]),
-  ["Print server (LPD), queue lp", "lpd://", "/lp"],
-  ["Print head beside the printer", "head://", ""],
-  ["Something else, by its URI", "", ""],
-];
 
 /** The site that a device is at; "": none. */
 export const siteOf = (uri) => new URLSearchParams(uri.split("?")[1]).getAll("site").at(-1) ?? "";
@@ -26,7 +16,7 @@ export const atSite = (uri, site) => (site && !siteOf(uri) ? `${uri}${uri.includ
 function partsOf(whole) {
   const uri = withoutSite(whole);
   for (const kind of kinds) {
-    const [, begin, end] = kind, address = uri.slice(begin.length, uri.length - end.length);
+    const begin = kind[1], end = endOf(kind, uri), address = uri.slice(begin.length, uri.length - end.length);
     if (begin + address + end === uri && !/[/?]/.test(address)) return [kind, address];
   }
   return [kinds.at(-1), uri];
@@ -42,8 +32,8 @@ export const isURI = (typed) => /^[a-z]+:(?![\da-f:]+$)/.test(typed);
 export function urisOf(form) {
   const chosen = form.getAll("kind"), sites = form.getAll("site"), old = form.getAll("uri");
   return form.getAll("address").map((typed, i) => {
-    const address = typed.trim(), [, begin, end] = kinds[chosen[i]];
-    const uri = isURI(address) ? address : begin + address + end;
+    const address = typed.trim(), kind = kinds[chosen[i]];
+    const uri = isURI(address) ? address : kind[1] + address + endOf(kind, withoutSite(old[i]));
     return uri === withoutSite(old[i]) && sites[i] === siteOf(old[i]) ? old[i] : atSite(uri, sites[i]);
   });
 }

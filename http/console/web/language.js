@@ -33,13 +33,16 @@ async function heldAt(name) {
 }
 
 /**
- * The options for a language. A label printer of an unknown maker also gets those that turn off queries, which it might print.
+ * The options for a language. A label or receipt printer also gets those of its kind that the URI lacks. Only a socket is polled.
  * @param {string} uri
  * @param {string} keyword
  */
 function queryFor(uri, keyword) {
-  const quiet = socketKinds.find(({ query, paper }) => paper !== "sheets" && query.startsWith(`speaks=${keyword}&`));
-  return quiet && uri.startsWith("socket:") ? quiet.query : `speaks=${keyword}`;
+  const kind = socketKinds.find(({ query, paper }) => paper !== "sheets" && query.startsWith(`speaks=${keyword}&`));
+  const options = new URLSearchParams(kind?.query ?? `speaks=${keyword}`);
+  for (const name of new URLSearchParams(uri.split("?")[1]).keys()) options.delete(name);
+  if (!uri.startsWith("socket:")) options.delete("poll");
+  return `${options}`;
 }
 
 /** @param {string} name */

@@ -18,5 +18,5 @@ export const socketKinds = [
   { title: "Other label printer, with TSPL", query: "speaks=tspl", paper: "labels" },
   { title: "Other label printer, with ZPL", query: "speaks=zpl&poll=off", paper: "labels" },
   { title: "Older label printer (EPL)", query: "speaks=epl", paper: "labels" },
-  { title: "Receipt printer (ESC/POS)", query: "speaks=escpos", paper: "receipts" },
+  { title: "Receipt printer (ESC/POS)", query: "speaks=escpos&dpi=180", paper: "receipts" },
 ];

@@ -168,6 +168,8 @@ func (s *survey) describeSheets(c *candidate) {
 	c.option("media", ticket.PageSize(c.media))
 }
 
+const rollAssumed = "A roll of 80 mm is assumed: otherwise add &media=58mm, for example."
+
 func (s *survey) describeRoll(c *candidate) {
 	l := language.Named(c.languages[0])
 	if s.dpi != 0 {
@@ -185,7 +187,7 @@ func (s *survey) describeRoll(c *candidate) {
 	case s.wholeHead:
 		c.note("The printer is set to " + s.label + ", but that may be the width of its head: add the size of its labels, such as &media=100x50mm.")
 	case l.Paper == language.Receipts:
-		c.note("A roll of 80 mm is assumed: otherwise add &media=58mm, for example.")
+		c.note(rollAssumed)
 	default:
 		c.note("The printer does not name the size of its labels: add &media=100x50mm, for example.")
 	}

@@ -193,3 +193,19 @@ func TestTextsOfAnAgent(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestQuirksThatAnOlderAgentLacks(t *testing.T) {
+	const base = "socket://127.0.0.1?speaks=escpos"
+	for _, c := range []struct{ model, said, want, note string }{
+		{"EPSON TM-U220", "", "&images=columns&dpi=80&media=63.5mm", "Update the site's agent"},
+		{"EPSON TM-T81", "&dpi=203", "&dpi=180", "80 mm"},
+		{"Acme Till", "", "&dpi=180", "write dpi=203"},
+		{"EPSON TM-T20", "&dpi=203", "&dpi=203", "its own"},
+	} {
+		said := api.Candidate{Device: base + c.said, Class: queue.Fenced.String(), Promise: "relayed", Note: "its own"}
+		d, err := told(t, api.Detection{Model: c.model, Device: said.Device, Candidates: []api.Candidate{said}})
+		if err != nil || !strings.HasPrefix(d.Device, base+c.want+"&site=") || !strings.Contains(d.Candidates[0].Note, c.note) {
+			t.Errorf("%+v: got %+v, %v", c, d, err)
+		}
+	}
+}

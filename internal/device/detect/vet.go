@@ -1,14 +1,18 @@
 package detect
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 
 	"printq/http/api"
 	"printq/internal/device/hostaddr"
+	"printq/internal/device/language"
 	"printq/internal/device/promise"
+	"printq/internal/device/quirk"
 	"printq/internal/device/uri"
 	"printq/queue"
 )
@@ -43,11 +47,16 @@ func (s *Service) vet(said api.Detection, at siteAddress, hosts map[string]strin
 		d.Tried = append(d.Tried, api.Probe{What: clean(p.What, maxText), Result: clean(p.Result, maxSentences)})
 	}
 	for _, c := range firstOf(said.Candidates) {
+		best := c.Device == said.Device
+		if addQuirks(&c, d.Model) && best {
+			d.DPI, _ = strconv.Atoi(uri.Get(c.Device, "dpi"))
+			d.Media = clean(uri.Get(c.Device, "media"), maxText)
+		}
 		device := uri.With(c.Device, "site", at.Site)
 		if !fits(c, at.Address) || queue.SiteOf(device) != at.Site || s.checkDevice(device) != nil {
 			return api.Detection{}, fmt.Errorf("its agent proposes %.100q, which is no valid device at that address: give the device's URI", c.Device)
 		}
-		if c.Device == said.Device {
+		if best {
 			d.Device, d.Promise = device, c.Promise
 		}
 		d.Candidates = append(d.Candidates, api.Candidate{Device: device, Class: c.Class, Promise: c.Promise, Note: clean(c.Note, maxSentences)})
@@ -56,6 +65,27 @@ func (s *Service) vet(said api.Detection, at siteAddress, hosts map[string]strin
 		d.Ask = askLanguage
 	}
 	return d, nil
+}
+
+// addQuirks corrects what an agent with an older table proposes for a receipt printer, and reports whether that was needed.
+func addQuirks(c *api.Candidate, model string) bool {
+	l := language.Named(cmp.Or(uri.Get(c.Device, "status"), uri.Get(c.Device, "speaks")))
+	if l.Paper != language.Receipts {
+		return false
+	}
+	needs, _ := quirk.Needs(model, l.Keyword)
+	device, notes := quirk.Apply(uri.WithAll(c.Device, needs...), model, l.Keyword)
+	if device == c.Device {
+		return false
+	}
+	if uri.Has(device, "images") {
+		notes = append(notes, "Update the site's agent first: an older one refuses this URI.")
+	}
+	if !uri.Has(device, "media") {
+		notes = append(notes, rollAssumed)
+	}
+	c.Device, c.Note = device, strings.Join(append([]string{promise.Promise(c.Promise).Sentence()}, notes...), " ")
+	return true
 }
 
 func firstOf[T any](list []T) []T { return list[:min(len(list), maxItems)] }

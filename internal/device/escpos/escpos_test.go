@@ -21,7 +21,7 @@ func TestReader(t *testing.T) {
 	for text, want := range map[string][]Answer{
 		"7\"a2 ~\x00":              {id},
 		"7\"a\x132\x11 ~\x00":      {id}, // XOFF and XON
-		"_TM-T20\x007\"a2 ~\x00":   {id},
+		"_TM-T20\x007\"a2 ~\x00":   {{Kind: Text, ID: "TM-T20"}, id},
 		"_7\"a2 ~\x00":             {id}, // after a torn block
 		"7\"a2\x00":                nil,
 		"7\"a2 ~":                  nil,

@@ -15,14 +15,18 @@ const (
 	Automatic                 // automatic status
 	Processed                 // to GS ( H
 	PowerOn                   // the notice after a restart, if memory switch 1-1 is on
+	Text                      // to GS I
 )
+
+// AskModel is GS I for the maker and the model. Each is answered with a Text, in its turn.
+const AskModel = "\x1dIB\x1dIC"
 
 // An Answer is something that the printer has sent.
 type Answer struct {
 	Kind   Kind
 	Byte   byte   // of RealTime and InOrder
 	Status Status // of Automatic
-	ID     string // of Processed
+	ID     string // of Processed and Text
 }
 
 // A Reader reads answers. It skips all others, such as those to the queries in a document.
@@ -81,7 +85,7 @@ func (r *Reader) automatic(first byte) (a Answer, err error) {
 // maxBlock limits what a stray byte that looks like a header can hide.
 const maxBlock = 256
 
-// block reads from a header to NUL. It returns no answer unless that is a process ID or the power-on notice.
+// block reads from a header to NUL. It returns no answer unless that is a process ID, a text or the power-on notice.
 func (r *Reader) block(header byte) (Answer, error) {
 	const prefix = "\x37\x22"
 	for data := []byte{header}; len(data) < maxBlock; {
@@ -93,6 +97,8 @@ func (r *Reader) block(header byte) (Answer, error) {
 			return Answer{Kind: Processed, ID: string(data[start+len(prefix):])}, nil
 		case b == 0 && string(data) == "\x3b\x31":
 			return Answer{Kind: PowerOn}, nil
+		case b == 0 && header == '_':
+			return Answer{Kind: Text, ID: string(data[1:])}, nil
 		case b == 0:
 			return Answer{}, nil
 		case b&0xf3 == 0x12: // no text: a real-time status

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"printq/internal/device/language"
-	"printq/printer"
 )
 
 // examples are names of models and drivers, each with a language and the options that it gets.
@@ -37,14 +36,22 @@ var examples = []struct{ name, speaks, want string }{
 	{"Acme Till", "escpos", "dpi=180"},
 }
 
+// Queries returns those of the examples, for a test that needs the driver, which imports this package.
+func Queries() (queries []string) {
+	for _, e := range examples {
+		queries = append(queries, strings.TrimSuffix("?speaks="+e.speaks+"&"+e.want, "&"))
+	}
+	return queries
+}
+
 func TestOptions(t *testing.T) {
 	untested := slices.Clone(table)
 	for _, e := range examples {
 		for _, address := range []string{"socket://printer.invalid", "lpd://printer.invalid/lp"} {
 			base := address + "?speaks=" + e.speaks
 			got, _ := Apply(base, e.name, e.speaks)
-			if _, err := printer.Open(got); err != nil || got != strings.TrimSuffix(base+"&"+e.want, "&") { // Open does not connect
-				t.Errorf("%s gets %s, want %s: %v", e.name, got, e.want, err)
+			if got != strings.TrimSuffix(base+"&"+e.want, "&") {
+				t.Errorf("%s gets %s, want %s", e.name, got, e.want)
 			}
 		}
 		untested = slices.DeleteFunc(untested, func(r row) bool { return r.fits(e.name, e.speaks) })

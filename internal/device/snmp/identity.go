@@ -2,6 +2,7 @@ package snmp
 
 import (
 	"context"
+	"regexp"
 	"strings"
 
 	"github.com/gosnmp/gosnmp"
@@ -69,6 +70,22 @@ func Identify(ctx context.Context, host string, port uint16, policy *reach.Polic
 	}
 	id.readPrinter(c)
 	return id, nil
+}
+
+var makerField, modelField = regexp.MustCompile(`(?i)\b(?:MFG|MFR|MANUFACTURER):([^;]*)`), regexp.MustCompile(`(?i)\b(?:MDL|MODEL):([^;]*)`)
+
+// Model returns the printer's maker and model, or "" if the agent does not say.
+func (a *Agent) Model(ctx context.Context) string {
+	if a == nil {
+		return ""
+	}
+	id, _ := Identify(ctx, a.host, a.port, a.policy) // empty after an error
+	for _, text := range id.DeviceIDs {
+		if maker, model := makerField.FindStringSubmatch(text), modelField.FindStringSubmatch(text); maker != nil && model != nil {
+			return maker[1] + " " + model[1]
+		}
+	}
+	return id.Printer
 }
 
 func (id *Identity) readPrinter(c *gosnmp.GoSNMP) {

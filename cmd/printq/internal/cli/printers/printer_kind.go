@@ -12,6 +12,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/internal/device/language"
+	"printq/internal/device/quirk"
 	"printq/internal/device/uri"
 	"printq/printer"
 )
@@ -74,7 +75,11 @@ func completeDevice(ctx context.Context, a *cli.App, device string, d *api.Detec
 		if uri.Has(device, k.Quiet) || uri.Has(device, "status") { // the person has chosen the queries
 			options = options[:1]
 		}
-		device = uri.WithAll(device, options...)
+		var notes []string
+		device, notes = quirk.Apply(uri.WithAll(device, options...), cmp.Or(d, new(api.Detection)).Model, k.Language)
+		for _, note := range notes {
+			fmt.Fprintln(a.Stderr, note)
+		}
 	}
 	if paper == "" {
 		return device, nil

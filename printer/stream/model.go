@@ -1,0 +1,130 @@
+package stream
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"printq/internal/device/escpos"
+	"printq/internal/device/language"
+	"printq/internal/device/quirk"
+	"printq/internal/text/clip"
+	"printq/printer/device"
+)
+
+// A receipt printer reports no error for an image that is too wide, or whose command it lacks. So it is asked for its model, and gets
+// the options of package quirk that its URI leaves out. The log keeps the answer, so that all members render alike.
+
+// maxModel keeps State.Learned within what a site's agent may report.
+const maxModel = 80
+
+// A model is what a receipt printer has said about itself.
+type model struct {
+	name     string // with the maker; empty: not known
+	asked    bool   // now or by an earlier leader
+	due      bool   // Open could not ask, so Ready does
+	outdated bool   // the Drawing that Open has returned does not suit it
+}
+
+func recallModel(learned string) model {
+	if name, ok := strings.CutPrefix(learned, quirk.Learned); ok {
+		return model{name: clip.Line(name, maxModel), asked: true}
+	}
+	return model{}
+}
+
+// dependsOnModel reports whether the URI is that of a receipt printer, and leaves open how pages are rendered.
+func (o *Options) dependsOnModel() bool {
+	return o.PJL == Off && len(o.Speaks) > 0 && language.Named(o.Speaks[0]).Paper == language.Receipts && (!o.hasImages || o.DPI == 0)
+}
+
+// drawing returns how pages are rendered, and tells people what the model has changed. Nothing is rendered if it would print as junk.
+func (d *Device) drawing() (_ device.Drawing, note string) {
+	asWritten := d.o.drawing(d.speaks)
+	if !d.o.dependsOnModel() {
+		return asWritten, ""
+	}
+	needs, firm := quirk.Needs(d.model.name, d.o.Speaks[0])
+	given := map[string]bool{"images": d.o.hasImages, "dpi": d.o.DPI != 0, "media": d.o.Media != ""}
+	filled, ideal, added := d.o, d.o, []string{}
+	for _, option := range needs {
+		name, value, _ := strings.Cut(option, "=")
+		if ideal.set(name, value) == nil && !given[name] && filled.set(name, value) == nil {
+			added = append(added, option)
+		}
+	}
+	got, want := filled.drawing(d.speaks), ideal.drawing(d.speaks)
+	switch {
+	case got == asWritten, firm && got.Columns != want.Columns:
+		return asWritten, ""
+	case firm && !d.o.hasImages && (got.DPI != want.DPI || got.Width > want.Width):
+		return device.Drawing{}, fmt.Sprintf("; the model %q prints no text, PDF or image until its URI has %s", d.model.name, strings.Join(needs, " and "))
+	}
+	return got, fmt.Sprintf("; the model %q gets %s", d.model.name, strings.Join(added, " and "))
+}
+
+// openModel asks at each claim, because the printer may have been replaced. One that has named no model is not asked again: it may
+// print the question.
+func (d *Device) openModel(ctx context.Context, c *connection, o device.Opening, state *device.State) error {
+	if !d.o.dependsOnModel() {
+		return nil
+	}
+	if !d.model.outdated {
+		d.model = recallModel(o.Learned)
+	}
+	d.model.due, d.model.outdated = !d.model.asked || d.model.name != "", false
+	if d.model.due && !o.InFlight { // or the question might become part of an image
+		if err := d.askModel(ctx, c); err != nil {
+			return err
+		}
+	}
+	if d.model.asked {
+		state.Learned = quirk.Learned + d.model.name
+	}
+	_, note := d.drawing()
+	state.About += note
+	return nil
+}
+
+// readyModel asks a printer that was stopped or busy when it was opened. If its answer changes the pages, it needs a new claim.
+func (d *Device) readyModel(ctx context.Context, c *connection) error {
+	if d.model.due {
+		before, _ := d.drawing()
+		if err := d.askModel(ctx, c); err != nil {
+			return err
+		}
+		after, _ := d.drawing()
+		d.model.due, d.model.outdated = false, after != before
+	}
+	if d.model.outdated {
+		return fmt.Errorf("%w: %s is the model %q, for which pages are rendered differently", device.ErrRefused, d.name, d.model.name)
+	}
+	return nil
+}
+
+// askModel asks the printer if its URI allows queries, and otherwise its SNMP agent. The question stays due if it was not read.
+func (d *Device) askModel(ctx context.Context, c *connection) error {
+	name, read := "", true
+	if p, ok := c.monitor.(*receiptPrinter); ok {
+		if p.trouble() != nil {
+			return nil
+		}
+		p.texts, p.inOrder = nil, false
+		err := p.exchange(ctx, []byte(escpos.AskModel+escpos.AskInOrder), func() bool { return p.inOrder })
+		if err != nil && !errors.Is(err, errNoAnswer) {
+			return p.explain(err)
+		}
+		if read = err == nil; len(p.texts) == 2 {
+			name = strings.Join(p.texts, " ")
+		}
+	}
+	if name == "" {
+		name = d.agent.Model(ctx)
+	}
+	if read || name != "" {
+		d.model = model{name: clip.Line(cmp.Or(name, d.model.name), maxModel), asked: true}
+	}
+	return nil
+}

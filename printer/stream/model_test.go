@@ -1,0 +1,105 @@
+package stream
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"strings"
+	"testing"
+
+	"printq/integration/emulator"
+	"printq/internal/device/escpos"
+	"printq/printer/device"
+	"printq/printer/reach"
+)
+
+const impact = "80 dpi, 6350 wide, columns true"
+
+// wantRendering opens the device, and checks how it and the other members render.
+func wantRendering(t *testing.T, d *Device, o device.Opening, want string) device.State {
+	t.Helper()
+	s, err := d.Open(t.Context(), o)
+	if got := fmt.Sprintf("%d dpi, %d wide, columns %t", s.Drawing.DPI, s.Drawing.Width, s.Drawing.Columns); err != nil || got != want {
+		t.Errorf("%s: got %s, %v, want %s", s.About, got, err, want)
+	}
+	if other := d.Describe(s.Formats, s.Learned).Drawing; other != s.Drawing {
+		t.Errorf("%s: the log says %+v, and the device %+v", s.About, other, s.Drawing)
+	}
+	return s
+}
+
+func TestModelFillsInOptions(t *testing.T) {
+	const usual, nothing = "203 dpi, 7200 wide, columns false", "0 dpi, 0 wide, columns false"
+	for _, c := range []struct{ model, query, want, about string }{
+		{"EPSON TM-U220", "&confirm=off", impact, `"EPSON TM-U220" gets images=columns and dpi=80`},
+		{"EPSON TM-U220", "&images=columns", impact, "gets dpi=80"},
+		{"EPSON TM-U220", "&images=compact", usual, ""},
+		{"EPSON TM-U220", "&dpi=180", nothing, "until its URI has images=columns and dpi=80 and media=63.5mm"},
+		{"EPSON TM-U220", "&media=80mm", nothing, "until its URI has"},
+		{"EPSON TM-T88V", "", "180 dpi, 7200 wide, columns false", "gets dpi=180"},
+		{"EPSON TM-T88V", "&dpi=203", usual, ""},
+		{"EPSON TM-T20", "", usual, ""},
+		{"Acme TM-T88V", "", usual, ""},
+	} {
+		p := &fakeReceiptPrinter{model: c.model}
+		withReceiptPrinter(t, p, "status=escpos"+c.query, func(t *testing.T, d *Device) {
+			if s := wantRendering(t, d, device.Opening{}, c.want); !strings.Contains(s.About, c.about) {
+				t.Errorf("%+v: %s", c, s.About)
+			}
+			w, _ := receipts(t, d, 1, receipt)
+			wantOut(t, d, w)
+			p.wantPaper(t, "tea|")
+		})
+	}
+}
+
+func TestModelOfAStoppedPrinter(t *testing.T) {
+	p := &fakeReceiptPrinter{model: "EPSON TM-U220", status: escpos.Status{NoPaper: true}}
+	withReceiptPrinter(t, p, "status=escpos&confirm=off", func(t *testing.T, d *Device) {
+		wantRendering(t, d, device.Opening{}, "203 dpi, 7200 wide, columns false")
+		p.set(func() { p.status = escpos.Status{} })
+		for range 2 {
+			if _, err := d.Ready(t.Context(), receiptJob(1)); !errors.Is(err, device.ErrRefused) {
+				t.Fatalf("got %v, want a new claim", err)
+			}
+		}
+		s := wantRendering(t, d, device.Opening{InFlight: true}, impact)
+		receipts(t, d, 1, receipt)
+		p.set(func() { p.model = "EPSON TM-T88V" })
+		wantRendering(t, d, device.Opening{Learned: s.Learned}, "180 dpi, 7200 wide, columns false")
+	})
+}
+
+func TestNamelessPrinterIsAskedOnce(t *testing.T) {
+	p := new(fakeReceiptPrinter)
+	withReceiptPrinter(t, p, "status=escpos", func(t *testing.T, d *Device) {
+		var s device.State
+		for range 2 {
+			s = wantRendering(t, d, device.Opening{Learned: s.Learned}, "203 dpi, 7200 wide, columns false")
+			receipts(t, d, 1, receipt)
+		}
+	})
+	if n := strings.Count(p.got, escpos.AskModel); n != 1 {
+		t.Errorf("it was asked %d times", n)
+	}
+}
+
+func TestModelFromSNMP(t *testing.T) {
+	p := emulator.NewJetDirect(emulator.Options{DeviceID: "MDL:TM-U220;CMD:ESC/POS;MFG:EPSON;"})
+	address, err := p.Start()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Close()
+	agent, err := p.StartSNMP("127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, port, _ := net.SplitHostPort(agent)
+	d, err := Socket("//"+address, url.Values{"speaks": {"escpos"}, "snmp": {port}}, reach.Unlimited())
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantRendering(t, d, device.Opening{}, impact)
+}
