@@ -1,6 +1,7 @@
 package log
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"sync"
@@ -27,21 +28,14 @@ type Options struct {
 const minSegmentBytes = 256
 
 func (o Options) withDefaults() (Options, error) {
-	o.SegmentBytes = orDefault(o.SegmentBytes, 64<<20)
-	o.CacheBytes = max(0, orDefault(o.CacheBytes, 32<<20))
-	o.WriteAheadBytes = max(0, orDefault(o.WriteAheadBytes, 1<<20))
-	o.FreeFiles = max(0, orDefault(o.FreeFiles, 2))
+	o.SegmentBytes = cmp.Or(o.SegmentBytes, 64<<20)
+	o.CacheBytes = max(0, cmp.Or(o.CacheBytes, 32<<20))
+	o.WriteAheadBytes = max(0, cmp.Or(o.WriteAheadBytes, 1<<20))
+	o.FreeFiles = max(0, cmp.Or(o.FreeFiles, 2))
 	if o.SegmentBytes < minSegmentBytes || o.SegmentBytes > maxOffset/2 {
 		return o, fmt.Errorf("segments of %d bytes: want %d to %d", o.SegmentBytes, minSegmentBytes, int64(maxOffset/2))
 	}
 	return o, nil
-}
-
-func orDefault[T int | int64](v, zero T) T {
-	if v == 0 {
-		return zero
-	}
-	return v
 }
 
 // Base is the position that the log is compacted to: the index and term of the last entry

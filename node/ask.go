@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
@@ -92,7 +91,7 @@ func (n *Node) askOnce(ctx context.Context, subject string, question []byte) ([]
 	if leader == n.cfg.ID {
 		return decodeAnswer(n.answer(ctx, request))
 	}
-	answer, err := n.fetchAnswer(ctx, leader, request)
+	answer, err := n.fetch(ctx, leader, append([]byte{streamQuestion}, request...), 1+maxAnswer)
 	if err != nil && n.tooOldToAsk(leader) {
 		return nil, ErrLeaderTooOld
 	} else if err != nil {
@@ -125,15 +124,6 @@ func (n *Node) whileLeads(ctx context.Context, leader uint64) (context.Context, 
 		cancel()
 		<-done
 	}
-}
-
-func (n *Node) fetchAnswer(ctx context.Context, leader uint64, request []byte) ([]byte, error) {
-	stream, err := n.transport.Stream(ctx, leader, append([]byte{streamQuestion}, request...))
-	if err != nil {
-		return nil, err
-	}
-	defer stream.Close()
-	return io.ReadAll(io.LimitReader(stream, 1+maxAnswer))
 }
 
 // answer returns the encoded answer to a request, which is a subject, a zero byte and the question.

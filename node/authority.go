@@ -140,12 +140,7 @@ func (n *Node) fetchAuthority(ctx context.Context) (*authority.Authority, error)
 
 func (n *Node) fetchAuthorityFrom(ctx context.Context, id uint64) (*authority.Authority, error) {
 	const limit = 64 << 10
-	stream, err := n.transport.Stream(ctx, id, []byte{streamAuthority})
-	if err != nil {
-		return nil, err
-	}
-	defer stream.Close()
-	text, err := io.ReadAll(io.LimitReader(stream, limit))
+	text, err := n.fetch(ctx, id, []byte{streamAuthority}, limit)
 	if err != nil {
 		return nil, err
 	}

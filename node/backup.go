@@ -38,7 +38,7 @@ func (n *Node) BackupWithDamagedLog(ctx context.Context, w io.Writer) error {
 // awaitStored waits until the store has all that is applied now.
 func (n *Node) awaitStored(ctx context.Context) error {
 	var applied uint64
-	return n.askUntil(ctx, func(c *consensus.Core) bool {
+	return n.askUntil(ctx, n.cfg.Tick, func(c *consensus.Core) bool {
 		if applied == 0 {
 			applied = c.Applied().Index
 		}

@@ -12,19 +12,21 @@ import (
 
 // A documentReader reads a document from the log entries that hold it.
 type documentReader struct {
+	*io.SectionReader // adds Read, Seek and Size to ReadAt
+
 	log     *log.Log
 	extents []queue.Extent
 	starts  []int64 // where each extent begins in the document
-	size    int64
-	offset  int64 // of Read
 }
 
 func newDocumentReader(lg *log.Log, extents []queue.Extent) *documentReader {
 	d := &documentReader{log: lg, extents: extents, starts: make([]int64, len(extents))}
+	var size int64
 	for i, e := range extents {
-		d.starts[i] = d.size
-		d.size += int64(e.Length)
+		d.starts[i] = size
+		size += int64(e.Length)
 	}
+	d.SectionReader = io.NewSectionReader(d, 0, size)
 	return d
 }
 
@@ -53,28 +55,4 @@ func (d *documentReader) ReadAt(p []byte, off int64) (n int, err error) {
 	return n, nil
 }
 
-func (d *documentReader) Read(p []byte) (int, error) {
-	if d.offset >= d.size {
-		return 0, io.EOF
-	}
-	n, err := d.ReadAt(p[:min(int64(len(p)), d.size-d.offset)], d.offset)
-	d.offset += int64(n)
-	return n, err
-}
-
-func (d *documentReader) Seek(offset int64, whence int) (int64, error) {
-	switch whence {
-	case io.SeekCurrent:
-		offset += d.offset
-	case io.SeekEnd:
-		offset += d.size
-	}
-	if offset < 0 {
-		return 0, errors.New("negative offset in a document")
-	}
-	d.offset = offset
-	return offset, nil
-}
-
-func (d *documentReader) Size() int64  { return d.size }
 func (d *documentReader) Close() error { return nil }

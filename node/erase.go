@@ -77,5 +77,5 @@ func (n *Node) erase(ctx context.Context, last lastRound) lastRound {
 
 // compact returns when the log's base has reached an index, or all that is applied.
 func (n *Node) compact(ctx context.Context, index uint64) error {
-	return n.askUntil(ctx, func(c *consensus.Core) bool { return c.Compact(index) })
+	return n.askUntil(ctx, n.cfg.Tick, func(c *consensus.Core) bool { return c.Compact(index) })
 }

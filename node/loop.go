@@ -143,9 +143,9 @@ func (n *Node) ask(ctx context.Context, fn func(*consensus.Core)) error {
 	}
 }
 
-// askUntil asks once a tick, until fn returns true.
-func (n *Node) askUntil(ctx context.Context, fn func(*consensus.Core) bool) error {
-	poll := time.NewTicker(n.cfg.Tick)
+// askUntil asks at an interval, until fn returns true.
+func (n *Node) askUntil(ctx context.Context, interval time.Duration, fn func(*consensus.Core) bool) error {
+	poll := time.NewTicker(interval)
 	defer poll.Stop()
 	for {
 		done := false

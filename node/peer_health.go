@@ -56,12 +56,7 @@ func (n *Node) fetchHealth(ctx context.Context, id uint64) (*nodepb.Health, erro
 	const limit = 4 << 10
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	stream, err := n.transport.Stream(ctx, id, []byte{streamHealth})
-	if err != nil {
-		return nil, err
-	}
-	defer stream.Close()
-	body, err := io.ReadAll(io.LimitReader(stream, limit))
+	body, err := n.fetch(ctx, id, []byte{streamHealth}, limit)
 	if err != nil {
 		return nil, err
 	}

@@ -70,11 +70,7 @@ func (n *Node) repairLines(ctx context.Context, s *boltStore, pause time.Duratio
 // findHole checks some groups from a key on, up to the first damaged one. If there are more, next is the key to go on with.
 // A page that cannot be read ends the search.
 func (s *boltStore) findHole(from uint64) (h *hole, next uint64, more bool) {
-	_ = s.db.View(func(tx *bbolt.Tx) error {
-		b := tx.Bucket([]byte(queue.Lines))
-		if b == nil {
-			return nil
-		}
+	_ = s.db.ViewBucket([]byte(queue.Lines), func(b *bbolt.Bucket) error {
 		c := b.Cursor()
 		key, record := c.Seek(lineKey(from))
 		for i := 0; key != nil && h == nil && i < searchGroupsAtOnce; i++ {
@@ -153,12 +149,7 @@ func (n *Node) groupLines(first, last uint64) ([]queue.Line, error) {
 func (n *Node) fetchLines(ctx context.Context, from, first, last uint64) ([]queue.Line, error) {
 	ctx, cancel := context.WithTimeout(ctx, copyTimeout)
 	defer cancel()
-	r, err := n.transport.Stream(ctx, from, slices.Concat([]byte{streamLines}, lineKey(first), lineKey(last)))
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	record, err := io.ReadAll(io.LimitReader(r, maxCopyBytes))
+	record, err := n.fetch(ctx, from, slices.Concat([]byte{streamLines}, lineKey(first), lineKey(last)), maxCopyBytes)
 	if err != nil {
 		return nil, err
 	}

@@ -176,6 +176,16 @@ const (
 	streamSnapshot  = 's'
 )
 
+// fetch returns the first limit bytes of what another member's ServeStream writes.
+func (n *Node) fetch(ctx context.Context, from uint64, header []byte, limit int64) ([]byte, error) {
+	stream, err := n.transport.Stream(ctx, from, header)
+	if err != nil {
+		return nil, err
+	}
+	defer stream.Close()
+	return io.ReadAll(io.LimitReader(stream, limit))
+}
+
 // ServeStream writes a snapshot, a document, lines, the certificate authority, this member's health or the answer to
 // a question. Only members get here.
 func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Writer) error {

@@ -148,12 +148,7 @@ func (n *Node) fetchEntry(ctx context.Context, from, index uint64, parts []log.P
 			header = binary.AppendUvarint(binary.AppendUvarint(header, uint64(p.Offset)), uint64(p.Length))
 		}
 	}
-	r, err := n.transport.Stream(ctx, from, header)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	b, err := io.ReadAll(io.LimitReader(r, maxSnapshotEntry))
+	b, err := n.fetch(ctx, from, header, maxSnapshotEntry)
 	if err != nil {
 		return nil, err
 	}

@@ -127,12 +127,7 @@ func valueOf(tx *bbolt.Tx, bucket, key []byte) []byte {
 
 // Each calls fn for every record of a bucket, in the order of the keys.
 func (s *boltStore) Each(bucket queue.Bucket, fn func(key, value []byte) error) error {
-	return s.db.View(func(tx *bbolt.Tx) error {
-		if b := tx.Bucket([]byte(bucket)); b != nil {
-			return b.ForEach(fn)
-		}
-		return nil
-	})
+	return s.db.ViewBucket([]byte(bucket), func(b *bbolt.Bucket) error { return b.ForEach(fn) })
 }
 
 // Commit writes a batch in one transaction and syncs it.

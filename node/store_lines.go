@@ -69,9 +69,8 @@ func groupsBelow(b *bbolt.Bucket, trim uint64, most int) (seqs []uint64) {
 
 // canTrim reports whether a batch would delete any line below trim.
 func (s *boltStore) canTrim(trim uint64) (can bool) {
-	_ = s.db.View(func(tx *bbolt.Tx) error {
-		b := tx.Bucket([]byte(queue.Lines))
-		can = b != nil && len(groupsBelow(b, trim, 1)) > 0
+	_ = s.db.ViewBucket([]byte(queue.Lines), func(b *bbolt.Bucket) error {
+		can = len(groupsBelow(b, trim, 1)) > 0
 		return nil
 	})
 	return can
@@ -153,11 +152,7 @@ func lineSeq(key []byte) uint64 { return binary.BigEndian.Uint64(key) }
 
 // Lines returns up to limit lines, from seq on. Damage among them is a consensus.ErrDamagedLine.
 func (s *boltStore) Lines(seq uint64, limit int) (lines []queue.Line, err error) {
-	err = s.db.View(func(tx *bbolt.Tx) error {
-		b := tx.Bucket([]byte(queue.Lines))
-		if b == nil {
-			return nil
-		}
+	err = s.db.ViewBucket([]byte(queue.Lines), func(b *bbolt.Bucket) error {
 		c := b.Cursor()
 		for k, v := seekGroup(c, seq); k != nil && len(lines) < limit; k, v = c.Next() {
 			group, err := readGroup(b, k, v)
@@ -192,11 +187,9 @@ func seekGroup(c *bbolt.Cursor, seq uint64) (key, record []byte) {
 
 // oldestLine returns the seq of the oldest line; 0: there is none.
 func (s *boltStore) oldestLine() (seq uint64) {
-	_ = s.db.View(func(tx *bbolt.Tx) error {
-		if b := tx.Bucket([]byte(queue.Lines)); b != nil {
-			if k, _ := b.Cursor().First(); k != nil {
-				seq = lineSeq(k)
-			}
+	_ = s.db.ViewBucket([]byte(queue.Lines), func(b *bbolt.Bucket) error {
+		if k, _ := b.Cursor().First(); k != nil {
+			seq = lineSeq(k)
 		}
 		return nil
 	})

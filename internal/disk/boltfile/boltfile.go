@@ -82,6 +82,16 @@ func Guard(path string, fn func() error) (err error) {
 // View calls fn in a transaction that only reads.
 func (db *DB) View(fn func(*bbolt.Tx) error) error { return db.transact(false, fn) }
 
+// ViewBucket is View for one bucket. It does not call fn if there is no such bucket.
+func (db *DB) ViewBucket(name []byte, fn func(*bbolt.Bucket) error) error {
+	return db.View(func(tx *bbolt.Tx) error {
+		if b := tx.Bucket(name); b != nil {
+			return fn(b)
+		}
+		return nil
+	})
+}
+
 // Update calls fn in a transaction, and commits that unless fn fails.
 func (db *DB) Update(fn func(*bbolt.Tx) error) error { return db.transact(true, fn) }
 

@@ -94,12 +94,7 @@ func (d *Data) Close() error { return errors.Join(d.log.Close(), d.db.Close()) }
 
 // each calls fn for every record of a bucket. Key and value are valid only during the call.
 func (d *Data) each(bucket queue.Bucket, fn func(key, value []byte) error) error {
-	return d.db.View(func(tx *bbolt.Tx) error {
-		if b := tx.Bucket([]byte(bucket)); b != nil {
-			return b.ForEach(fn)
-		}
-		return nil
-	})
+	return d.db.ViewBucket([]byte(bucket), func(b *bbolt.Bucket) error { return b.ForEach(fn) })
 }
 
 // A Target receives converted data. Its store and its log must be empty.
