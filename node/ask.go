@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 	"printq/queue"
 )
@@ -67,10 +68,7 @@ func (n *Node) AskLeader(ctx context.Context, subject string, question []byte) (
 		if failing.IsZero() {
 			failing = time.Now()
 		}
-		select {
-		case <-limited.Done():
-		case <-time.After(askPause):
-		}
+		_ = wait.Sleep(limited, askPause)
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		} else if limited.Err() != nil || time.Since(failing) > electionWait {

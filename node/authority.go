@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"printq/internal/wait"
 	"printq/node/authority"
 )
 
@@ -73,9 +74,7 @@ func (n *Node) Authority(ctx context.Context) (*authority.Authority, error) {
 // PrepareAuthority makes another authority and returns its hash. It replaces the current one when the log names it
 // (RenewAuthority).
 func (n *Node) PrepareAuthority() (hash [sha256.Size]byte, err error) {
-	select {
-	case <-n.started:
-	default:
+	if !wait.Closed(n.started) {
 		return hash, fmt.Errorf("%w: this member is starting", ErrNoQuorum)
 	}
 	n.mu.Lock()
@@ -93,7 +92,7 @@ func (n *Node) keepAuthority(ctx context.Context) {
 	if _, err := n.dir.readAuthority(authorityFile); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		n.logger.Warn("asking the other members for the certificate authority, because this one's cannot be read", "error", err)
 	}
-	every(ctx, time.Second, func() {
+	wait.Every(ctx, time.Second, func() {
 		if a := n.authority.Load(); a != nil && n.isCurrent(a) {
 			return
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"printq/internal/wait"
 	"printq/log"
 	"printq/node/consensus"
 	"printq/queue"
@@ -45,8 +46,7 @@ func (n *Node) reclaimLog(ctx context.Context) {
 		n.dropRecycled(ctx)
 	}
 	<-n.started
-	tidy()
-	every(ctx, min(2*time.Second, interval/4), tidy)
+	wait.NowAndEvery(ctx, min(2*time.Second, interval/4), tidy)
 }
 
 func (n *Node) reclaim(ctx context.Context) {
@@ -106,13 +106,12 @@ func (n *Node) watchDisk(ctx context.Context) {
 			n.post(func(c *consensus.Core) error { c.SetDisk(free, n.cfg.LowDisk, applied); return nil })
 		}
 	}
-	look()
-	every(ctx, time.Second, look)
+	wait.NowAndEvery(ctx, time.Second, look)
 }
 
 // trimLines deletes the log lines that are no longer kept. Each batch does so by their number, but a quiet cluster writes none.
 func (n *Node) trimLines(ctx context.Context) {
-	every(ctx, 10*time.Second, func() {
+	wait.Every(ctx, 10*time.Second, func() {
 		var seq uint64
 		var before time.Time
 		if n.ask(ctx, func(c *consensus.Core) { seq, before = c.LineLimits() }) != nil {
@@ -141,19 +140,5 @@ func (t *tail) forget(seq uint64) {
 	for len(t.lines) > 0 && t.lines[0].Seq < seq {
 		t.bytes -= len(t.lines[0].JSON)
 		t.lines[0], t.lines = queue.Line{}, t.lines[1:]
-	}
-}
-
-// every calls do at an interval until ctx ends.
-func every(ctx context.Context, interval time.Duration, do func()) {
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			do()
-		}
 	}
 }

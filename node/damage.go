@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"printq/internal/disk/boltfile"
+	"printq/internal/wait"
 	"printq/log"
 	"printq/node/consensus"
 	"printq/queue"
@@ -82,10 +83,8 @@ func (s *boltStore) checkChain(ctx context.Context, pause time.Duration) (last q
 			return last, s.noteDamage(err)
 		}
 		last = lines[len(lines)-1]
-		select {
-		case <-ctx.Done():
-			return last, ctx.Err()
-		case <-time.After(pause):
+		if err := wait.Sleep(ctx, pause); err != nil {
+			return last, err
 		}
 	}
 }
@@ -116,7 +115,7 @@ func (n *Node) scrub(ctx context.Context) {
 	var checked *boltStore
 	var due time.Time
 	var logged *error
-	every(ctx, time.Second, func() {
+	wait.Every(ctx, time.Second, func() {
 		store := n.currentStore()
 		known := store.damage.Load()
 		if known != nil && known != logged {

@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 )
 
@@ -16,11 +17,9 @@ type Health struct {
 
 // Health returns when the loop has answered, or at once if there is no loop yet. A member without a quorum answers, too.
 func (n *Node) Health(ctx context.Context) (Health, error) {
-	select {
-	case <-n.started:
+	if wait.Closed(n.started) {
 		err := n.ask(ctx, func(*consensus.Core) {})
 		return Health{Leader: n.leader.Load()}, err
-	default:
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()

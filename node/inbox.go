@@ -3,6 +3,7 @@ package node
 import (
 	"sync"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 )
 
@@ -48,10 +49,7 @@ func (b *inbox) put(bytes int, e event) bool {
 
 // poke wakes the loop.
 func (b *inbox) poke() {
-	select {
-	case b.wake <- struct{}{}:
-	default:
-	}
+	wait.Signal(b.wake)
 }
 
 // take returns all events that wait.

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 )
 
@@ -124,9 +125,7 @@ func (n *Node) post(e event) bool { return n.inbox.put(0, e) }
 
 // ask runs fn in the loop and waits for it.
 func (n *Node) ask(ctx context.Context, fn func(*consensus.Core)) error {
-	select {
-	case <-n.started:
-	default:
+	if !wait.Closed(n.started) {
 		return fmt.Errorf("%w: this member is starting", ErrNoQuorum)
 	}
 	done := make(chan struct{})

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 )
 
@@ -95,7 +96,7 @@ func (o *ownReads) tick() int64 {
 
 // watchReads gives up reads that hang, and tells the core if that lasts.
 func (n *Node) watchReads(ctx context.Context) {
-	every(ctx, time.Second, func() {
+	wait.Every(ctx, time.Second, func() {
 		unfit := n.ownReads.tick() >= unfitSeconds
 		n.post(func(c *consensus.Core) error { c.SetReadHangs(unfit); return nil })
 	})

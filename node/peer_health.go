@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 	"printq/node/nodepb"
 )
@@ -38,7 +39,7 @@ func (n *Node) SetNoRenderer(on bool) {
 // pollSilent dials the members whose messages do not arrive, and asks for their health. One that answers is not down: its
 // connections to this member are blocked.
 func (n *Node) pollSilent(ctx context.Context) {
-	every(ctx, time.Second, func() {
+	wait.Every(ctx, time.Second, func() {
 		silent, _ := read(n, func(c *consensus.Core) ([]uint64, error) { return c.Silent(), nil })
 		var polls sync.WaitGroup
 		for _, id := range silent {

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 	"printq/node/nodepb"
 	"printq/queue"
@@ -92,7 +93,7 @@ func (n *Node) readsDocuments() bool {
 // watchSyncs tells the core how long the log's syncs take.
 func (n *Node) watchSyncs(ctx context.Context) {
 	last := n.currentLog().Stats()
-	every(ctx, time.Second, func() {
+	wait.Every(ctx, time.Second, func() {
 		now := n.currentLog().Stats()
 		if now.Syncs > last.Syncs && now.SyncTotal >= last.SyncTotal { // a snapshot replaces the log
 			mean := (now.SyncTotal - last.SyncTotal) / time.Duration(now.Syncs-last.Syncs)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -57,9 +58,7 @@ type outcome struct {
 }
 
 func (n *Node) propose(cmd *queuepb.Command, payload []byte) (*proposal, error) {
-	select {
-	case <-n.started:
-	default:
+	if !wait.Closed(n.started) {
 		return nil, fmt.Errorf("%w: %w; nothing was stored: retry, or ask another member", ErrNoQuorum, n.Ready())
 	}
 	p := &proposal{n: n, done: make(chan outcome, 1)}
@@ -142,9 +141,7 @@ func (n *Node) withTimeout(ctx context.Context) (context.Context, context.Cancel
 // Barrier waits until this member has applied everything that was committed when it was called. A read that follows is
 // linearizable.
 func (n *Node) Barrier(ctx context.Context) (Position, error) {
-	select {
-	case <-n.started:
-	default:
+	if !wait.Closed(n.started) {
 		return Position{}, fmt.Errorf("%w: %w", ErrNoQuorum, n.Ready())
 	}
 	type result struct {

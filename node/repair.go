@@ -12,6 +12,7 @@ import (
 	"go.etcd.io/bbolt"
 	"google.golang.org/protobuf/proto"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -58,10 +59,8 @@ func (n *Node) repairLines(ctx context.Context, s *boltStore, pause time.Duratio
 				repaired++
 			}
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(pause):
+		if err := wait.Sleep(ctx, pause); err != nil {
+			return err
 		}
 	}
 	return nil

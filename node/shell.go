@@ -10,6 +10,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 	"printq/queue"
 )
@@ -136,10 +137,7 @@ func (n *Node) Connected(id uint64) {
 // Disconnected tells that they no longer do. reset is true if the connection ended without a goodbye.
 func (n *Node) Disconnected(id uint64, reset bool) {
 	n.post(func(c *consensus.Core) error { c.Disconnected(id, reset); return nil })
-	select {
-	case n.memberGone <- struct{}{}:
-	default:
-	}
+	wait.Signal(n.memberGone)
 }
 
 // ErrRemoved: this member was removed from the cluster. Its data directory cannot be used any more.
@@ -189,9 +187,7 @@ func (n *Node) fetch(ctx context.Context, from uint64, header []byte, limit int6
 // ServeStream writes a snapshot, a document, lines, the certificate authority, this member's health or the answer to
 // a question. Only members get here.
 func (n *Node) ServeStream(ctx context.Context, _ uint64, header []byte, w io.Writer) error {
-	select {
-	case <-n.started:
-	default:
+	if !wait.Closed(n.started) {
 		return fmt.Errorf("member %d is starting", n.cfg.ID)
 	}
 	switch {

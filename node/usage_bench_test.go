@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"printq/internal/audit/usage"
+	"printq/internal/wait"
 	"printq/queue"
 )
 
@@ -110,7 +111,7 @@ func (l *load) during(b *testing.B, m *month, work func()) {
 	defer running.Wait()
 	defer stop()
 	running.Go(func() {
-		every(ctx, 50*time.Millisecond, func() {
+		wait.Every(ctx, 50*time.Millisecond, func() {
 			lines, began := m.lines(50), time.Now()
 			commitLines(b, m.tail.store, lines, 0)
 			l.batch = max(l.batch, time.Since(began))
@@ -120,7 +121,7 @@ func (l *load) during(b *testing.B, m *month, work func()) {
 		})
 	})
 	running.Go(func() {
-		every(ctx, time.Millisecond, func() {
+		wait.Every(ctx, time.Millisecond, func() {
 			began := time.Now()
 			_, _ = m.tail.store.Get(queue.Keys, []byte("key"))
 			l.read = max(l.read, time.Since(began))

@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"printq/internal/ticket"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/render/failure"
@@ -129,10 +130,8 @@ func (r *documentReader) review(ctx context.Context, op *Operation) (warnings []
 // drawAll draws all sheets and keeps none. If one of them cannot be drawn, nothing of the document is printed.
 func (r *documentReader) drawAll(ctx context.Context, op *Operation) error {
 	for n := range op.Work.Units {
-		select {
-		case <-op.stop: // the job has been canceled or held
+		if wait.Closed(op.stop) { // the job has been canceled or held
 			return nil
-		default:
 		}
 		if err := r.writeUnit(ctx, op, n+1, io.Discard); err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 	"os"
 	"sync"
 
+	"printq/internal/wait"
 	"printq/printer/device"
 )
 
@@ -56,7 +57,7 @@ func (d *drawer) unit(ctx context.Context, number int) (device.Piece, error) {
 		}
 	}
 	u := d.begin(number)
-	late := !u.made()
+	late := !wait.Closed(u.done)
 	select {
 	case <-u.done:
 	case <-ctx.Done():
@@ -75,7 +76,7 @@ func (d *drawer) unit(ctx context.Context, number int) (device.Piece, error) {
 // beginAfter begins the units that follow one. late says that the device had to wait for it, so that more renderers would help.
 func (d *drawer) beginAfter(number int, late bool) {
 	for _, u := range d.units {
-		if u.made() {
+		if wait.Closed(u.done) {
 			d.largest = max(d.largest, u.size)
 		}
 	}
@@ -88,15 +89,6 @@ func (d *drawer) beginAfter(number int, late bool) {
 			d.begin(n)
 			idle--
 		}
-	}
-}
-
-func (u *drawnUnit) made() bool {
-	select {
-	case <-u.done:
-		return true
-	default:
-		return false
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/render/failure"
 )
 
@@ -30,10 +31,7 @@ func (d *Driver) rendererStarts(ctx context.Context) bool {
 }
 
 func (d *Driver) suspectRenderer() {
-	select {
-	case d.unrendered <- struct{}{}:
-	default:
-	}
+	wait.Signal(d.unrendered)
 }
 
 // watchRenderer starts a renderer without a document whenever one has failed. Only if that fails, too, is the member to blame.
@@ -46,10 +44,8 @@ func (d *Driver) watchRenderer(ctx context.Context) {
 		}
 		for pause := pagesRetry; !d.rendererStarts(ctx); pause = min(2*pause, maxRendererRetry) {
 			d.options.NoRenderer(true)
-			select {
-			case <-ctx.Done():
+			if wait.Sleep(ctx, pause) != nil {
 				return
-			case <-time.After(pause):
 			}
 		}
 		d.options.NoRenderer(false)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -66,18 +67,12 @@ func (p *poll) interrupt() (wait func()) {
 
 // tickPolls makes the loop poll until the leadership ends.
 func (d *Driver) tickPolls(ctx context.Context) {
-	ticker := time.NewTicker(min(d.options.Poll/confirmShare, maxPollTick))
-	defer ticker.Stop()
-	for allowed := false; ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	allowed := false
+	wait.Every(ctx, min(d.options.Poll/confirmShare, maxPollTick), func() {
 		if allowed = allowed || d.options.Version() >= queue.FleetVersion; allowed {
 			d.post((*loop).startPolls)
 		}
-	}
+	})
 }
 
 // startPolls polls the devices that are due, first those that have waited longest.

@@ -10,6 +10,7 @@ import (
 
 	"printq/internal/device/uri"
 	"printq/internal/site/tunnel"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/head"
 	"printq/printer/lpd"
@@ -139,12 +140,10 @@ func (w *worker) awaitLine(ctx context.Context, op *Operation) error {
 		return nil
 	}
 	err := h.Ping(ctx)
-	select {
-	case <-op.stop:
+	if wait.Closed(op.stop) {
 		return context.Canceled
-	default:
-		return err
 	}
+	return err
 }
 
 // closeUnsent counts an attempt as closed if its site has got nothing of it, and reports whether it did (R23). The error says why the agent

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"printq/internal/wait"
 	"printq/queue"
 )
 
@@ -83,20 +84,11 @@ func (m *answers[K, V]) store(key K, a *answer[V]) {
 	m.byKey[key] = a
 }
 
-func (a *answer[V]) isDone() bool {
-	select {
-	case <-a.done:
-		return true
-	default:
-		return false
-	}
-}
-
-func (a *answer[V]) isStale() bool { return a.isDone() && !time.Now().Before(a.until) }
+func (a *answer[V]) isStale() bool { return wait.Closed(a.done) && !time.Now().Before(a.until) }
 
 // await returns the answer, or the last one if it has not come within a time after it was asked for.
 func (a *answer[V]) await(ctx context.Context, within time.Duration) V {
-	if !a.isDone() {
+	if !wait.Closed(a.done) {
 		ctx, cancel := context.WithDeadline(ctx, a.asked.Add(within))
 		defer cancel()
 		select {

@@ -2,7 +2,8 @@ package access
 
 import (
 	"context"
-	"time"
+
+	"printq/internal/wait"
 )
 
 // outageAlarms has the cause and the remedy for each [Code] of an unavailable directory.
@@ -14,13 +15,8 @@ var outageAlarms = map[string]string{
 
 // WatchDirectory pings the directory until the context ends, so that its alarm begins and ends though nobody signs in.
 func (g *Gate) WatchDirectory(ctx context.Context) {
-	for g.directory != nil {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(retryTime):
-			g.DirectoryProblem(ctx)
-		}
+	for g.directory != nil && wait.Sleep(ctx, retryTime) == nil {
+		g.DirectoryProblem(ctx)
 	}
 }
 

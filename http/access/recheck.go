@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"printq/internal/directory"
+	"printq/internal/wait"
 	"printq/queue"
 )
 
@@ -83,7 +84,7 @@ func (g *Gate) DirectoryProblem(ctx context.Context) string {
 		}
 		return "", pingTime
 	})
-	if a.await(ctx, pingTime); !a.isDone() {
+	if a.await(ctx, pingTime); !wait.Closed(a.done) {
 		return Code(refusalFor(directory.ErrUnreachable))
 	}
 	return a.value

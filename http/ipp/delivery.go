@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"printq/internal/wait"
 	"printq/queue"
 )
 
@@ -59,7 +60,7 @@ func (s *seen) follow(list ...*delivery) {
 	defer s.mu.Unlock()
 	s.deliveries = append(s.deliveries, list...)
 	s.deliveries = s.deliveries[max(0, len(s.deliveries)-maxSeen):]
-	s.wake()
+	wait.Signal(s.ready)
 }
 
 // checkDeliveries collects the receipts of the responses that have arrived.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"printq/http/internal/intake"
+	"printq/internal/wait"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -43,14 +44,7 @@ func (s *seen) add(jobs ...receipt) {
 	defer s.mu.Unlock()
 	s.jobs = append(s.jobs, jobs...)
 	s.jobs = s.jobs[max(0, len(s.jobs)-maxSeen):]
-	s.wake()
-}
-
-func (s *seen) wake() {
-	select {
-	case s.ready <- struct{}{}:
-	default:
-	}
+	wait.Signal(s.ready)
 }
 
 // take removes and returns up to n jobs.
@@ -111,10 +105,8 @@ func (h *Handler) Run(ctx context.Context) error {
 			return nil
 		case <-h.seen.ready:
 		}
-		select {
-		case <-ctx.Done():
+		if wait.Sleep(ctx, delay) != nil {
 			return nil
-		case <-time.After(delay):
 		}
 		if delay = seenDelay; !h.recordSeen(ctx) {
 			delay = seenRetry

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"printq/http/admission"
+	"printq/internal/wait"
 )
 
 // Options of [Serve]. All fields but Persist are required.
@@ -82,10 +83,7 @@ func (s *server) accept(ctx, work context.Context, l net.Listener) error {
 			return fmt.Errorf("serve %s on %s: %w", s.options.Name, l.Addr(), err)
 		case err != nil:
 			s.options.Logger.Warn("cannot accept a connection", "server", s.options.Name, "error", err)
-			select {
-			case <-time.After(acceptPause):
-			case <-ctx.Done():
-			}
+			_ = wait.Sleep(ctx, acceptPause)
 		default:
 			s.start(work, &Conn{Conn: inner, idle: s.options.Idle, guest: s.options.Limiter.Admit(inner)})
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"printq/internal/wait"
 	"printq/node"
 	"printq/queue"
 )
@@ -34,7 +35,7 @@ func (w *worker) postEvents(ctx context.Context) {
 			w.cursor = s.seq
 			w.mu.Unlock()
 		}
-		if len(steps) < readLines && !sleep(ctx, rest) {
+		if len(steps) < readLines && wait.Sleep(ctx, rest) != nil {
 			return
 		}
 	}

@@ -8,7 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/retry"
+	"printq/internal/wait"
+	"printq/internal/wait/retry"
 	"printq/queue/queuepb"
 )
 
@@ -80,7 +81,7 @@ func (w *worker) mailProblems(ctx context.Context) {
 			m.pause.after(err)
 			w.note(cmp.Or(err, m.refusal()))
 		}
-		if !sleep(ctx, min(max(delay/6, tick), 10*tick)) {
+		if wait.Sleep(ctx, min(max(delay/6, tick), 10*tick)) != nil {
 			return
 		}
 	}

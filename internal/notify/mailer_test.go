@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/retry"
+	"printq/internal/wait/retry"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

@@ -18,6 +18,7 @@ import (
 	"sync"
 	"time"
 
+	"printq/internal/wait"
 	"printq/node"
 	"printq/printer/reach"
 	"printq/queue"
@@ -81,7 +82,7 @@ func (n *Notifier) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
 	workers := map[workerID]*worker{}
-	for sleep(ctx, tick) {
+	for wait.Sleep(ctx, tick) == nil {
 		targets, term, _ := n.Node.Targets() // a member that cannot answer does not lead
 		if term == 0 {
 			targets = nil
@@ -142,14 +143,4 @@ func (n *Notifier) Test(ctx context.Context, s *queuepb.TargetSettings) error {
 	hook := n.newWebhook(s)
 	defer hook.close()
 	return hook.post(ctx, testEvent(time.Now()))
-}
-
-// sleep reports false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }

@@ -17,7 +17,7 @@ import (
 	"github.com/wneessen/go-mail/smtp"
 
 	"printq/internal/expiry"
-	"printq/internal/retry"
+	"printq/internal/wait/retry"
 	"printq/queue/queuepb"
 )
 

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"printq/internal/expiry"
-	"printq/internal/retry"
+	"printq/internal/wait/retry"
 	"printq/queue/queuepb"
 )
 

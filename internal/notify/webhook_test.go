@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"printq/internal/retry"
+	"printq/internal/wait/retry"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

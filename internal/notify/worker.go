@@ -9,7 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"printq/internal/retry"
+	"printq/internal/wait"
+	"printq/internal/wait/retry"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -50,7 +51,7 @@ func (w *worker) confirmLead(ctx context.Context) bool {
 		if err == nil && at.Term == w.term {
 			w.confirmed = asked
 			answers++
-		} else if err == nil || !sleep(ctx, tick) {
+		} else if err == nil || wait.Sleep(ctx, tick) != nil {
 			break
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"printq/internal/wait"
 )
 
 // A peer is another member, with the connections in both directions.
@@ -104,10 +106,7 @@ func (t *Transport) accept(ctx context.Context) error {
 				return fmt.Errorf("accept members: %w", err)
 			}
 			t.opts.Logger.Warn("cannot accept a member's connection", "err", err)
-			select {
-			case <-time.After(pause):
-			case <-ctx.Done():
-			}
+			_ = wait.Sleep(ctx, pause)
 			continue
 		}
 		if tcp, ok := conn.(*net.TCPConn); ok {

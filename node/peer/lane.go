@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"printq/internal/wait"
 	"printq/node/consensus"
 )
 
@@ -49,15 +50,8 @@ func (l *lane) push(f consensus.Frame) bool {
 	l.queue = append(l.queue, f)
 	l.frames++
 	l.bytes += n
-	signal(l.wake)
+	wait.Signal(l.wake)
 	return true
-}
-
-func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
 }
 
 func (l *lane) open(conn net.Conn, run uint64) {
@@ -88,7 +82,7 @@ func (l *lane) peerConnected(run uint64) {
 	if l.conn != nil && l.run != run {
 		l.conn.Close()
 	}
-	signal(l.redial)
+	wait.Signal(l.redial)
 }
 
 // carry writes frames until the connection breaks. When ctx ends it sends what is queued and a goodbye, within the

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"printq/internal/wait"
 	"printq/queue"
 )
 
@@ -114,7 +115,7 @@ func (r *recorder) note(list *[]string, text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	*list = append(*list, text)
-	signal(r.changed)
+	wait.Signal(r.changed)
 }
 
 func (r *recorder) Receive(from uint64, kind byte, body []byte) {

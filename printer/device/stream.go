@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"printq/internal/wait"
 	"printq/queue"
 )
 
@@ -77,10 +78,7 @@ func UntilStopped(ctx context.Context, stop <-chan struct{}, grace time.Duration
 		case <-stop:
 		case <-ctx.Done():
 		}
-		select {
-		case <-time.After(grace):
-		case <-ctx.Done():
-		}
+		_ = wait.Sleep(ctx, grace)
 	}()
 	return ctx, func() {
 		cancel()

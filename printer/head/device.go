@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"printq/internal/text/clip"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/queue"
@@ -112,10 +113,8 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	d.expect(strings.TrimPrefix(o.Identity, identityPrefix))
 	var s State
 	request := Open{Token: tokenOf(o.Token), Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew, Printable: o.Printable}
-	select {
-	case <-o.Discard:
+	if wait.Closed(o.Discard) {
 		request.Discard, request.Force, request.Hold = true, o.Force, o.Hold
-	default:
 	}
 	err := d.call(ctx, "/v1/open", request, &s)
 	s.Epoch, s.Cluster = clip.Line(s.Epoch, maxWord), clip.Line(s.Cluster, maxWord)

@@ -5,6 +5,7 @@ import (
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/language"
+	"printq/internal/wait"
 	"printq/printer/device"
 )
 
@@ -61,9 +62,7 @@ func (s *Server) discardRest(ctx context.Context, c Close) error {
 }
 
 func closeOnce(c chan struct{}) {
-	select {
-	case <-c:
-	default:
+	if !wait.Closed(c) {
 		close(c)
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"sync"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer"
 	"printq/printer/document"
 	"printq/printer/render"
@@ -119,20 +120,13 @@ func (a *Album) RunWithin(ctx context.Context, within time.Duration) {
 	a.mu.Lock()
 	a.within = within
 	a.mu.Unlock()
-	tick := time.NewTicker(within / 6)
-	defer tick.Stop()
-	for {
+	wait.NowAndEvery(ctx, within/6, func() {
 		a.mu.Lock()
 		if err := a.tidy(); err != nil {
 			a.logger.Warn("cannot delete old pictures of pages", "error", err)
 		}
 		a.mu.Unlock()
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-	}
+	})
 }
 
 // tidy deletes the pictures that are too old, and the oldest ones until the others take three quarters of the space. The

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/render/failure"
 )
 
@@ -35,10 +36,8 @@ func overrun(ctx context.Context, limit time.Duration, worked func() time.Durati
 		if left <= 0 {
 			return failure.TooSlow
 		}
-		select {
-		case <-time.After(max(left, limit/10)):
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := wait.Sleep(ctx, max(left, limit/10)); err != nil {
+			return err
 		}
 	}
 	return failure.Broken

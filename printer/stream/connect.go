@@ -117,14 +117,3 @@ func (d *Device) closesAtOnce(err error) error {
 	return fmt.Errorf("%w: %s closes connections at once: it is serving another host, or does not allow this one to print (%w)",
 		device.ErrUsed, d.name, err)
 }
-
-func sleep(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-timer.C:
-		return nil
-	}
-}

@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/document"
 )
 
@@ -69,12 +70,10 @@ func (d *Device) newConnection(conn Conn) *connection {
 
 // readError returns why nothing more can be read, or nil.
 func (c *connection) readError() error {
-	select {
-	case <-c.ended:
+	if wait.Closed(c.ended) {
 		return c.readErr
-	default:
-		return nil
 	}
+	return nil
 }
 
 // Read is for the goroutine that reads.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"printq/internal/device/snmp"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/setting"
 	"printq/printer/pjl"
@@ -229,7 +230,7 @@ func (d *Device) Ready(ctx context.Context, j device.Job) (device.Readiness, err
 		case stopped && d.isRealTime(j):
 			c.monitor = bypass{basics{d, c}, c.monitor}
 			return device.Readiness{}, nil
-		case !stopped || !d.peeling(stop.Reason) || sleep(ctx, settleInterval) != nil:
+		case !stopped || !d.peeling(stop.Reason) || wait.Sleep(ctx, settleInterval) != nil:
 			d.abort()
 			return device.Readiness{}, err
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/zpl"
@@ -70,7 +71,7 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 			motion.Note(ctx)
 		}
 		switch {
-		case left == manyLabels && isClosed(discard) && !canceled && ctx.Err() == nil:
+		case left == manyLabels && wait.Closed(discard) && !canceled && ctx.Err() == nil:
 			if _, err := c.writeAll(ctx, d.o.Probe, []byte(d.o.cancelCommand())); err != nil {
 				return d.unreachable(err)
 			}
@@ -82,7 +83,7 @@ func (d *Device) awaitBatch(ctx context.Context, c *connection, discard <-chan s
 		case time.Since(begun) > idleLimit:
 			return fmt.Errorf("%w: %s is printing: its labels are counted when it is idle", device.ErrUsed, d.name)
 		}
-		if err := sleep(ctx, settleInterval); err != nil {
+		if err := wait.Sleep(ctx, settleInterval); err != nil {
 			return d.unreachable(err)
 		}
 	}
@@ -136,22 +137,13 @@ func (d *drain) result(counts bool) device.Drain {
 
 // cutShort gives up a long document of which a part was sent. A label printer would print all that it has received.
 func (s *sending) cutShort() error {
-	if !s.dropsLabels() || !isClosed(s.w.Discard) {
+	if !s.dropsLabels() || !wait.Closed(s.w.Discard) {
 		return errStopped
 	}
 	s.discarded = true
 	err := s.writeCommands(append(s.endLabel(s.begun), s.d.o.cancelCommand()...))
 	for err == nil && s.unsent() {
-		err = cmp.Or(sleep(s.ctx, settleInterval), s.check())
+		err = cmp.Or(wait.Sleep(s.ctx, settleInterval), s.check())
 	}
 	return cmp.Or(err, errStopped)
-}
-
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"printq/internal/device/dialect"
+	"printq/internal/wait"
 	"printq/printer/zpl"
 )
 
@@ -32,7 +33,7 @@ func hasLabels(s zpl.Status) bool { return s.Formats > 0 || s.Labels > 0 }
 // mustDiscard reports whether the job was called off, and its labels will not be out in a moment.
 func (l *labelPrinter) mustDiscard(s *sending) bool {
 	switch status := l.status; {
-	case !isClosed(s.w.Discard):
+	case !wait.Closed(s.w.Discard):
 		return false
 	case l.unanswered():
 		return status.ErrorsOnly && status.Stopped() || !l.silentSince.IsZero() && time.Since(l.silentSince) > stallTime
@@ -74,7 +75,7 @@ func (l *labelPrinter) discard(s *sending) (most int, known bool) {
 			}
 			return most, !l.bounds.Recalls && most >= l.bounds.least
 		}
-		ok = ok && sleep(s.ctx, idleInterval) == nil
+		ok = ok && wait.Sleep(s.ctx, idleInterval) == nil
 	}
 	return 0, false
 }
@@ -92,7 +93,7 @@ func (l *labelPrinter) endDiscarded(s *sending, most int, known bool) error {
 func (l *labelCounter) discard(s *sending) error {
 	b := &l.bounds
 	most, known := l.labelPrinter.discard(s)
-	if !known || sleep(s.ctx, labelLag) != nil {
+	if !known || wait.Sleep(s.ctx, labelLag) != nil {
 		return l.endDiscarded(s, most, known)
 	}
 	r, err := l.readVariables(s.ctx)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"printq/internal/device/dialect"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/zpl"
@@ -230,7 +231,7 @@ func (l *labelPrinter) awaitReady(s *sending) error {
 		if err := ask(s); err != nil {
 			return err
 		}
-		if err := sleep(s.ctx, pause); err != nil {
+		if err := wait.Sleep(s.ctx, pause); err != nil {
 			return err
 		}
 		if err := s.check(); err != nil {

@@ -7,6 +7,7 @@ import (
 	"math"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/queue"
 )
@@ -112,7 +113,7 @@ func (l *labelCounter) settle(ctx context.Context, needed func(labelReading) tim
 		if time.Since(begun) > idleLimit {
 			return r, fmt.Errorf("%w: %s is printing (%v): its labels are counted when it is idle", device.ErrUsed, d.name, status)
 		}
-		if err := sleep(ctx, settleInterval); err != nil {
+		if err := wait.Sleep(ctx, settleInterval); err != nil {
 			return r, err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"printq/internal/device/dialect"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/pjl"
 )
@@ -124,10 +125,7 @@ func deliver[T any](c *connection, answers chan<- T, answer T) bool {
 	case <-c.quit:
 		return false
 	}
-	select {
-	case c.news <- struct{}{}:
-	default:
-	}
+	wait.Signal(c.news)
 	return true
 }
 

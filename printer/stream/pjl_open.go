@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"printq/internal/device/dialect"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/pjl"
 	"printq/queue"
@@ -115,7 +116,7 @@ func (d *Device) awaitIdle(ctx context.Context, c *connection) (uint64, error) {
 		if waited := now.Sub(begun); waited > idleLimit || waited > stoppedLimit && d.status.Stopped() && !d.stopReported {
 			return 0, d.notIdle()
 		}
-		if err := sleep(ctx, settleIdle); err != nil {
+		if err := wait.Sleep(ctx, settleIdle); err != nil {
 			return 0, d.unreachable(err)
 		}
 	}

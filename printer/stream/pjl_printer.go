@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/internal/motion"
 	"printq/printer/pjl"
 	"printq/queue"
@@ -54,7 +55,7 @@ func (p *pjlPrinter) awaitReady(s *sending) error {
 		if p.reportWaiting(); s.stopping() {
 			return errStopped
 		}
-		if err := sleep(s.ctx, time.Second); err != nil {
+		if err := wait.Sleep(s.ctx, time.Second); err != nil {
 			return err
 		}
 	}

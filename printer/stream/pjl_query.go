@@ -11,6 +11,7 @@ import (
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/language"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/pjl"
 )
@@ -115,7 +116,7 @@ func (c *connection) stillAccepts(ctx context.Context) bool {
 		if _, err := c.writeAll(ctx, writeSlice, []byte(pjl.UEL)); err != nil {
 			return false
 		}
-		if sleep(ctx, writeSlice) != nil {
+		if wait.Sleep(ctx, writeSlice) != nil {
 			return false
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/escpos"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/ending"
 )
@@ -176,7 +177,7 @@ func (p *receiptPrinter) stopInside(s *sending) error {
 	err := s.writeCommands(bytes.TrimSuffix(rest, []byte("\n"+escpos.Cut))) // the next receipt cuts it off
 	s.partial = false                                                       // the questions are no progress of the unit
 	for err == nil && s.holding() {
-		if err = cmp.Or(sleep(s.ctx, writeSlice), s.check()); err == nil && p.due() {
+		if err = cmp.Or(wait.Sleep(s.ctx, writeSlice), s.check()); err == nil && p.due() {
 			err = s.writeCommands(p.ask())
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/ending"
 	"printq/queue"
@@ -159,7 +160,7 @@ func (s *sending) dropsLabels() bool { return s.d.o.cancelCommand() != "" }
 // going to count it.
 func (s *sending) stopInside() error {
 	for s.holding() && !s.dropsLabels() {
-		if err := cmp.Or(s.check(), sleep(s.ctx, writeSlice)); err != nil {
+		if err := cmp.Or(s.check(), wait.Sleep(s.ctx, writeSlice)); err != nil {
 			return err
 		}
 	}
@@ -207,15 +208,13 @@ func (s *sending) report() {
 }
 
 func (s *sending) stopping() bool {
-	select {
-	case <-s.w.Stop:
+	if wait.Closed(s.w.Stop) {
 		if s.stopped.IsZero() {
 			s.stopped = time.Now()
 		}
 		return true
-	default:
-		return false
 	}
+	return false
 }
 
 // awaitOut waits until all that was sent is out.

@@ -7,6 +7,7 @@ import (
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/language"
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 )
@@ -83,7 +84,7 @@ func (p *stateWatcher) awaitReady(s *sending) error {
 			}
 			return err
 		}
-		if err := sleep(s.ctx, settleInterval); err != nil {
+		if err := wait.Sleep(s.ctx, settleInterval); err != nil {
 			return err
 		}
 	}
@@ -114,7 +115,7 @@ func (p *stateWatcher) poll(s *sending) error {
 	if p.status.Busy && p.answered() && s.tracker != nil && int64(time.Since(s.progress.advanced)/labelTime) < s.tracker.LineLabels {
 		motion.Note(s.ctx)
 	}
-	if p.calledOff.IsZero() && isClosed(s.w.Discard) && s.dropsLabels() {
+	if p.calledOff.IsZero() && wait.Closed(s.w.Discard) && s.dropsLabels() {
 		p.calledOff = time.Now()
 	}
 	switch {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"printq/internal/site/sitehub"
+	"printq/internal/wait"
 	"printq/queue"
 )
 
@@ -42,10 +43,8 @@ func (m *Member) JoinAddresses(ctx context.Context, except uint64) []string {
 		if addrs := m.recordedAddresses(except); len(addrs) > 0 {
 			return addrs
 		}
-		select {
-		case <-ctx.Done():
+		if wait.Sleep(ctx, 50*time.Millisecond) != nil {
 			return nil
-		case <-time.After(50 * time.Millisecond):
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"io"
 	"time"
 
+	"printq/internal/wait"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"
@@ -119,10 +120,8 @@ func AwaitJob(ctx context.Context, find func(id uint64) (*node.JobStatus, error)
 		if j, err := find(id); err != nil || meets(j) {
 			return err == nil
 		}
-		select {
-		case <-ctx.Done():
+		if wait.Sleep(ctx, pause) != nil {
 			return false
-		case <-time.After(pause):
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"printq/internal/wait"
 	"printq/queue"
 )
 
@@ -84,10 +85,7 @@ func pause(ctx context.Context, subscribers int) {
 	if subscribers <= 16 {
 		return
 	}
-	select {
-	case <-time.After(time.Duration(subscribers) * 20 * time.Microsecond):
-	case <-ctx.Done():
-	}
+	_ = wait.Sleep(ctx, time.Duration(subscribers)*20*time.Microsecond)
 }
 
 // publish adds lines on behalf of the run that done belongs to, and returns the number of subscribers.

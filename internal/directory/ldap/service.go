@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"printq/internal/directory"
-	"printq/internal/retry"
+	"printq/internal/wait/retry"
 )
 
 // slowBind is how long a bind of the service account holds up the next one. A server that hangs must not block the others.

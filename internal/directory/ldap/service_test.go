@@ -12,7 +12,7 @@ import (
 
 	"printq/internal/directory"
 	"printq/internal/directory/ldap/ldaptest"
-	"printq/internal/retry"
+	"printq/internal/wait/retry"
 )
 
 func TestOutdatedPasswordFileLocksNoAccount(t *testing.T) {

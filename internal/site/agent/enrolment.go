@@ -24,6 +24,7 @@ import (
 	"printq/internal/disk/boltfile"
 	"printq/internal/disk/durable"
 	"printq/internal/site/tunnel"
+	"printq/internal/wait"
 )
 
 const (
@@ -168,7 +169,7 @@ func present(ctx context.Context, dialer tunnel.Dialer, addresses []string, hell
 	failures := make([]error, len(addresses))
 	began := time.Now()
 	for round := 0; round < joinRounds && time.Since(began) < 2*tunnel.HandshakeTimeout; round++ {
-		if !pause(ctx, time.Duration(round)*time.Second) {
+		if wait.Sleep(ctx, time.Duration(round)*time.Second) != nil {
 			return tunnel.Welcome{}, ctx.Err()
 		}
 		for i, address := range addresses {

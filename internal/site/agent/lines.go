@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"printq/internal/site/tunnel"
+	"printq/internal/wait"
 )
 
 // The pause before a tunnel is tried again doubles from firstPause to maxPause, and is up to half less. After a tunnel that has lasted for
@@ -80,8 +81,8 @@ func (a *Agent) keepLine(ctx context.Context, member uint64, handler http.Handle
 			failures = max(failures, patientTries)
 		}
 		a.note(ctx, member, err)
-		wait := min(firstPause<<min(max(failures, 0), 10), maxPause)
-		if !pause(ctx, wait-rand.N(wait/2)) {
+		delay := min(firstPause<<min(max(failures, 0), 10), maxPause)
+		if wait.Sleep(ctx, delay-rand.N(delay/2)) != nil {
 			return
 		}
 	}
@@ -125,14 +126,6 @@ func (a *Agent) dialAt(ctx context.Context, dialer tunnel.Dialer, address string
 	other.Close()
 	a.takeRoster(other.Roster)
 	return nil, err
-}
-
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err() == nil
 }
 
 // note records why there is no tunnel to a member, or nil. It logs changes, but not each try.
@@ -212,10 +205,7 @@ func (a *Agent) takeRoster(roster tunnel.Roster) {
 	if !a.enrolment.learn(roster) {
 		return
 	}
-	select {
-	case a.changed <- struct{}{}:
-	default:
-	}
+	wait.Signal(a.changed)
 	path := filepath.Join(a.options.Dir, siteFile)
 	if saved, err := readEnrolment(path); err != nil || !bytes.Equal(saved.Seed, a.enrolment.Seed) {
 		return // the computer has joined anew

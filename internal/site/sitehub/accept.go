@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"printq/internal/site/tunnel"
+	"printq/internal/wait"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
@@ -162,7 +163,7 @@ func (h *Hub) keep(site string, l *link, known func()) {
 	}
 	known()
 	h.Arrived(site)
-	signal(h.arrival)
+	wait.Signal(h.arrival)
 	for {
 		if sites, _ := h.Node.Sites(); !isLive(sites.ByName(site), l.key) {
 			return

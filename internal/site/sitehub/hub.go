@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"printq/internal/site/tunnel"
+	"printq/internal/wait"
 	"printq/node"
 	"printq/node/authority"
 	"printq/queue"
@@ -142,14 +143,7 @@ func (h *Hub) revoke(sites *queue.Sites) {
 }
 
 // check makes the link's goroutine look at the key and send the roster.
-func (l *link) check() { signal(l.stale) }
-
-func signal(token chan struct{}) {
-	select {
-	case token <- struct{}{}:
-	default:
-	}
-}
+func (l *link) check() { wait.Signal(l.stale) }
 
 // find returns the tunnel of a site, or nil, and since when there has been none. The caller holds mu.
 func (h *Hub) find(name string) (l *link, lost time.Time) {
@@ -160,12 +154,8 @@ func (h *Hub) find(name string) (l *link, lost time.Time) {
 		}
 		return nil, lost
 	}
-	select {
-	case <-l.Done():
-	default:
-		if isLive(sites.ByName(name), l.key) {
-			return l, time.Time{}
-		}
+	if !wait.Closed(l.Done()) && isLive(sites.ByName(name), l.key) {
+		return l, time.Time{}
 	}
 	return nil, time.Now()
 }

@@ -7,6 +7,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/wait"
 )
 
 // A failover is a leader that was killed while a page of a job printed, and the one that took over.
@@ -75,11 +76,4 @@ func waitUntilPrinting(ctx context.Context, c *cluster, job *api.Job) (*api.Job,
 	return job, nil
 }
 
-func pause(ctx context.Context) error {
-	select {
-	case <-time.After(5 * time.Millisecond):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
+func pause(ctx context.Context) error { return wait.Sleep(ctx, 5*time.Millisecond) }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"printq/http/api"
+	"printq/internal/wait"
 )
 
 // A show lets people watch in a browser what happens when the leader dies. Whoever opens its address sees a document print,
@@ -107,12 +108,10 @@ func (s *show) killWhilePrinting(ctx context.Context, job *api.Job) error {
 	}
 	m.kill()
 	s.progress("member %d, the leader, was killed while page %d of %d of job %d printed", m.id, job.Printed+1, job.Units, job.ID)
-	select {
-	case <-time.After(showDeath):
-		return s.start(m)
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := wait.Sleep(ctx, showDeath); err != nil {
+		return err
 	}
+	return s.start(m)
 }
 
 // checkPaper waits until the job has ended, and says what is on the paper.

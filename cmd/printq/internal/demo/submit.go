@@ -16,6 +16,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/client"
+	"printq/internal/wait"
 	"printq/printer/render"
 )
 
@@ -86,7 +87,7 @@ func feed(ctx context.Context, list []*source, next chan<- *source, done <-chan 
 		s := label(i)
 		if i < len(list) {
 			s = list[i]
-		} else if isClosed(done) {
+		} else if wait.Closed(done) {
 			return nil
 		}
 		select {
@@ -101,15 +102,6 @@ func feed(ctx context.Context, list []*source, next chan<- *source, done <-chan 
 		}
 	}
 	return nil
-}
-
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
 }
 
 // acceptedSince reports whether a document was accepted after a time.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"printq/internal/expiry"
+	"printq/internal/wait"
 	"printq/node/authority"
 )
 
@@ -118,7 +119,7 @@ func calledName(hello *tls.ClientHelloInfo) string {
 const certificateInterval = 10 * time.Second
 
 func (c *signedCertificate) watch(ctx context.Context) {
-	every(ctx, certificateInterval, func() {
+	wait.NowAndEvery(ctx, certificateInterval, func() {
 		a, err := c.authority(ctx)
 		if err != nil {
 			return // the member is stopping
@@ -159,18 +160,4 @@ func (c *signedCertificate) renew(a *authority.Authority, now time.Time) error {
 	c.signedFor, c.signedBy = names, a.Hash()
 	c.logger.Info("clients can use TLS", "names", names, "until", signed.Leaf.NotAfter, "authority_sha256", fmt.Sprintf("%x", a.Hash()))
 	return nil
-}
-
-// every calls check now and then at each interval, until ctx ends.
-func every(ctx context.Context, interval time.Duration, check func()) {
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	for {
-		check()
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"printq/internal/expiry"
+	"printq/internal/wait"
 )
 
 // maxExpiryAlarms is how many certificates and tokens are named. A fleet's certificates may all end on one day.
@@ -28,7 +29,7 @@ type expiries struct {
 // watchExpiries looks once a second, and logs the alarms when they change.
 func (m *Member) watchExpiries(ctx context.Context) {
 	var logged []string
-	every(ctx, time.Second, func() {
+	wait.NowAndEvery(ctx, time.Second, func() {
 		m.expiries.items.Store(new(m.expiring()))
 		alarms := m.expiries.alarms()
 		for _, text := range alarms {

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"printq/internal/disk/ration"
+	"printq/internal/wait"
 	"printq/node"
 )
 
@@ -104,7 +105,7 @@ func (f *failoverPorts) run(ctx context.Context) error {
 		return nil
 	}
 	group, ctx := errgroup.WithContext(ctx)
-	every(ctx, probeInterval, func() {
+	wait.NowAndEvery(ctx, probeInterval, func() {
 		cause := f.probe(ctx)
 		if errors.Is(cause, node.ErrDiskFull) {
 			f.drainBacklogs(ctx, cause)
@@ -147,10 +148,7 @@ func (f *failoverPorts) drainBacklogs(ctx context.Context, cause error) {
 		}
 	}
 	if draining {
-		select {
-		case <-ctx.Done():
-		case <-time.After(probeInterval):
-		}
+		_ = wait.Sleep(ctx, probeInterval)
 	}
 }
 

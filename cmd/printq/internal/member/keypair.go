@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"printq/internal/text/typed"
+	"printq/internal/wait"
 )
 
 // reloadInterval is how often the files of a certificate are checked for a new one.
@@ -37,7 +38,7 @@ func (p *keyPair) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	return p.current.Load(), nil
 }
 
-func (p *keyPair) watch(ctx context.Context) { every(ctx, reloadInterval, p.reload) }
+func (p *keyPair) watch(ctx context.Context) { wait.NowAndEvery(ctx, reloadInterval, p.reload) }
 
 // reload logs each change once. A pair that cannot be used is ignored: while both files are being replaced, they do not
 // match for a moment.

@@ -22,6 +22,7 @@ import (
 	"printq/internal/site/agent"
 	"printq/internal/site/tunnel"
 	"printq/internal/text/typed"
+	"printq/internal/wait"
 )
 
 // A siteJoin makes this host the agent of a site. A code works once, so it makes every check that it can before it uses the code.
@@ -279,10 +280,8 @@ func (j *siteJoin) await(ctx context.Context, service cli.Service) error {
 		if time.Now().After(deadline) {
 			return fmt.Errorf("after %v it is %s", j.Flags.Timeout, cmp.Or(status, "not connected"))
 		}
-		select {
-		case <-ctx.Done():
+		if wait.Sleep(ctx, 200*time.Millisecond) != nil {
 			return context.Cause(ctx)
-		case <-time.After(200 * time.Millisecond):
 		}
 	}
 }

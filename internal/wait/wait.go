@@ -1,0 +1,55 @@
+// Package wait has pauses that end with a context, and the operations on channels that must not block.
+package wait
+
+import (
+	"context"
+	"time"
+)
+
+// Sleep waits for d. If ctx ends first, it returns its error.
+func Sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-time.After(d):
+		return nil
+	}
+}
+
+// Every calls do after each interval, until ctx ends.
+func Every(ctx context.Context, interval time.Duration, do func()) {
+	tick := time.NewTicker(interval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+			do()
+		}
+	}
+}
+
+// NowAndEvery calls do at once, and then as Every does.
+func NowAndEvery(ctx context.Context, interval time.Duration, do func()) {
+	do()
+	Every(ctx, interval, do)
+}
+
+// Closed reports whether c is closed. Nobody may send on c. A nil channel is never closed.
+func Closed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+// Signal wakes the receiver of c, which needs a buffer of one. Signals that were not received yet count as one.
+func Signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
