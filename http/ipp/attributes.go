@@ -135,12 +135,7 @@ func textOf(attrs goipp.Attributes, name string) (string, error) {
 
 // printable replaces control characters by spaces and invalid UTF-8 by U+FFFD.
 func printable(s string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) {
-			return ' '
-		}
-		return r
-	}, strings.ToValidUTF8(s, "\uFFFD"))
+	return clip.Replace(strings.ToValidUTF8(s, "\uFFFD"), ' ', unicode.IsControl)
 }
 
 // toKeyword spells s as a keyword (RFC 8011 §5.1.4). It is empty if s has no letter to begin with.

@@ -12,6 +12,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/tcpserver"
+	"printq/internal/text/clip"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"
@@ -76,12 +77,7 @@ func condition(p *node.PrinterStatus) string {
 // clean removes what a terminal would act on: line breaks, other control characters, and marks that change the direction
 // of text.
 func clean(s string) string {
-	return tcpserver.Text([]byte(strings.Map(func(r rune) rune {
-		if unicode.Is(unicode.Bidi_Control, r) {
-			return -1
-		}
-		return r
-	}, s)))
+	return tcpserver.Text([]byte(clip.Remove(s, func(r rune) bool { return unicode.Is(unicode.Bidi_Control, r) })))
 }
 
 // A ranked job has a position in the queue: "active", "1st", "held".

@@ -19,11 +19,6 @@ func Text(b []byte) string {
 		}
 		s = string(runes)
 	}
-	s = strings.TrimSpace(strings.Map(func(r rune) rune {
-		if r < ' ' || 0x7f <= r && r < 0xa0 {
-			return -1
-		}
-		return r
-	}, s))
+	s = strings.TrimSpace(clip.Remove(s, func(r rune) bool { return r < ' ' || 0x7f <= r && r < 0xa0 }))
 	return clip.UTF8(s, queue.MaxText)
 }

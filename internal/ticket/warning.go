@@ -2,7 +2,6 @@ package ticket
 
 import (
 	"slices"
-	"strings"
 	"unicode"
 
 	"printq/internal/text/clip"
@@ -29,12 +28,7 @@ const (
 // Record returns warnings for a command: each once, and within the queue's limits.
 func Record(warnings []Warning) (list []*queuepb.Warning) {
 	clean := func(s string) string {
-		return strings.Map(func(r rune) rune {
-			if unicode.IsControl(r) { // warnings quote senders, and are shown in terminals
-				return -1
-			}
-			return r
-		}, clip.UTF8(s, queue.MaxText))
+		return clip.Remove(clip.UTF8(s, queue.MaxText), unicode.IsControl) // warnings quote senders, and are shown in terminals
 	}
 	for i, w := range warnings {
 		if len(list) < queue.MaxWarnings && !slices.Contains(warnings[:i], w) {

@@ -26,12 +26,11 @@ import (
 	"math/rand/v2"
 	"net"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
-	"unicode"
 
+	"printq/internal/text/clip"
 	"printq/node/consensus"
 	"printq/queue"
 )
@@ -65,12 +64,7 @@ type RemoteError struct{ Text string }
 
 // remoteError leaves out what is not to be shown on a terminal: anybody may have sent the text.
 func remoteError(text string) *RemoteError {
-	return &RemoteError{strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) {
-			return r
-		}
-		return -1
-	}, text)}
+	return &RemoteError{clip.Remove(text, clip.Unprintable)}
 }
 
 func (e *RemoteError) Error() string { return e.Text }

@@ -21,24 +21,16 @@ func controlFile(j device.Job, data string) []byte {
 
 // jobName returns a name as one line of at most 99 bytes. Each line of a control file is a command.
 func jobName(name string) string {
-	name = strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return ' '
-		}
-		return r
-	}, name)
+	name = clip.Replace(name, ' ', clip.Unprintable)
 	name = strings.TrimLeft(name, " -") // servers pass it to filters as an argument
 	return strings.TrimSpace(clip.UTF8(name, 99))
 }
 
 // userName returns a user as a login name of at most 31 bytes. Servers use it in file names and command lines.
 func userName(user string) string {
-	user = strings.Map(func(r rune) rune {
-		if r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(".-@", r) {
-			return '_'
-		}
-		return r
-	}, user)
+	user = clip.Replace(user, '_', func(r rune) bool {
+		return r > unicode.MaxASCII || !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune(".-@", r)
+	})
 	user = strings.TrimLeft(user, ".-")
 	return user[:min(len(user), 31)]
 }

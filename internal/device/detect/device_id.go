@@ -51,12 +51,7 @@ func keyword(text string) string {
 
 // clean returns a printer's text as one line of at most limit bytes, without characters that control a terminal or reorder text.
 func clean(text string, limit int) string {
-	text = strings.Map(func(r rune) rune {
-		if unicode.IsGraphic(r) {
-			return r
-		}
-		return ' '
-	}, text)
+	text = clip.Replace(text, ' ', func(r rune) bool { return !unicode.IsGraphic(r) })
 	return strings.TrimSpace(clip.UTF8(strings.Join(strings.Fields(text), " "), limit))
 }
 

@@ -15,6 +15,7 @@ import (
 	"unicode"
 
 	"printq/internal/device/hostaddr"
+	"printq/internal/text/clip"
 )
 
 // A Code lets one agent join as a site. It says where the cluster is, and how to recognize it.
@@ -63,12 +64,9 @@ var errDamagedCode = errors.New("the code is incomplete or mistyped: copy all of
 // ParseCode reads what String has returned. It ignores the spaces, line breaks and quotes that mail programs add. Its errors do not
 // repeat the text.
 func ParseCode(text string) (c Code, err error) {
-	text, found := strings.CutPrefix(strings.Map(func(r rune) rune {
-		if unicode.In(r, unicode.White_Space, unicode.Quotation_Mark, unicode.Cf) || r == '`' {
-			return -1
-		}
-		return r
-	}, text), codePrefix)
+	text, found := strings.CutPrefix(clip.Remove(text, func(r rune) bool {
+		return unicode.In(r, unicode.White_Space, unicode.Quotation_Mark, unicode.Cf) || r == '`'
+	}), codePrefix)
 	if !found {
 		return c, fmt.Errorf("this is not the code of a site, which begins with %s: printq site add prints one", codePrefix)
 	}

@@ -1,4 +1,4 @@
-// Package clip shortens text to a limit in bytes.
+// Package clip shortens text to a limit in bytes, and takes unwanted characters out of it.
 package clip
 
 import (
@@ -12,10 +12,21 @@ func UTF8(s string, n int) string { return strings.ToValidUTF8(s[:min(len(s), n)
 // Line returns s as one line of at most n bytes, with a space for each character that is not printable. It is for text from a device or
 // another program.
 func Line(s string, n int) string {
-	return strings.TrimSpace(UTF8(strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return ' '
+	return strings.TrimSpace(UTF8(Replace(s, ' ', Unprintable), n))
+}
+
+// Unprintable is the opposite of [unicode.IsPrint].
+func Unprintable(r rune) bool { return !unicode.IsPrint(r) }
+
+// Replace returns s with another character for each unwanted one. Invalid UTF-8 is read as U+FFFD.
+func Replace(s string, with rune, unwanted func(rune) bool) string {
+	return strings.Map(func(r rune) rune {
+		if unwanted(r) {
+			return with
 		}
 		return r
-	}, s), n))
+	}, s)
 }
+
+// Remove is like Replace, but leaves the unwanted characters out.
+func Remove(s string, unwanted func(rune) bool) string { return Replace(s, -1, unwanted) }

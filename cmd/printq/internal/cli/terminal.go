@@ -7,6 +7,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"printq/internal/text/clip"
 )
 
 // Names of jobs and other texts come from whoever can print. On a terminal, control characters in them could hide lines,
@@ -30,12 +32,7 @@ func ShellWord(s string) string {
 
 // Printable returns text with a replacement character for each control character, line break and invalid byte.
 func Printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if isControl(r) {
-			return utf8.RuneError
-		}
-		return r
-	}, text)
+	return clip.Replace(text, utf8.RuneError, isControl)
 }
 
 // JSONOut returns where JSON is written. Its text stays as it is, byte for byte, except on a terminal.

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"printq/internal/text/clip"
 	"printq/queue"
 )
 
@@ -21,12 +22,7 @@ var (
 // ValidName returns a name that a printer may have: the given one, or else one without accents, and with hyphens for spaces and
 // signs. It is empty if letters would be lost, or nothing is left.
 func ValidName(name string) string {
-	plain := strings.Map(func(r rune) rune {
-		if unicode.Is(unicode.Mn, r) {
-			return -1
-		}
-		return r
-	}, plainLetters.Replace(norm.NFKD.String(name)))
+	plain := clip.Remove(plainLetters.Replace(norm.NFKD.String(name)), func(r rune) bool { return unicode.Is(unicode.Mn, r) })
 	if strings.ContainsFunc(plain, func(r rune) bool { return r > unicode.MaxASCII && unicode.IsLetter(r) }) {
 		return ""
 	}
