@@ -36,7 +36,7 @@ func newGuard(allowed []string) *guard {
 		if name == "*" {
 			g.any = true
 		}
-		g.names[strings.ToLower(hostOf(name))] = true
+		g.names[strings.ToLower(connect.HostOf(name))] = true
 		g.places[strings.ToLower(name)] = true
 	}
 	return g
@@ -54,7 +54,7 @@ func (g *guard) check(r *nethttp.Request) error {
 		return nil // browsers cannot reach it
 	}
 	// Only HTTP/1.0 requests lack a Host, and browsers do not send those.
-	if !g.any && r.Host != "" && !g.isLocal(hostOf(r.Host), r) {
+	if !g.any && r.Host != "" && !g.isLocal(connect.HostOf(r.Host), r) {
 		return fmt.Errorf("%w: %q is not a name of this server: use its address, or start it with --host NAME", call.ErrForeign, r.Host)
 	}
 	for _, origin := range r.Header["Origin"] {
@@ -103,8 +103,6 @@ func onSocket(r *nethttp.Request) bool {
 	_, socket := r.Context().Value(nethttp.LocalAddrContextKey).(*net.UnixAddr)
 	return socket
 }
-
-func hostOf(addr string) string { return connect.HostOf(addr) }
 
 // IsLoopback reports whether a listener on addr (host:port) can only be reached from this host. It returns false for an
 // empty host and for all names but localhost.

@@ -23,50 +23,28 @@ var (
 	languages  = stringSyntax(goipp.TagLanguage)
 	integers   = integerSyntax(goipp.TagInteger)
 	enums      = integerSyntax(goipp.TagEnum)
+
+	octetStrings = syntaxOf(goipp.TagString, func(v string) goipp.Value { return goipp.Binary(v) })
+	collections  = syntaxOf(goipp.TagBeginCollection, func(v goipp.Collection) goipp.Value { return v })
+	dpi          = syntaxOf(goipp.TagResolution, func(v int) goipp.Value { return goipp.Resolution{Xres: v, Yres: v, Units: goipp.UnitsDpi} })
 )
 
-func stringSyntax(tag goipp.Tag) func(name string, values ...string) goipp.Attribute {
-	return func(name string, values ...string) goipp.Attribute {
+func syntaxOf[T any](tag goipp.Tag, encode func(T) goipp.Value) func(name string, values ...T) goipp.Attribute {
+	return func(name string, values ...T) goipp.Attribute {
 		a := goipp.Attribute{Name: name}
 		for _, v := range values {
-			a.Values.Add(tag, goipp.String(clip.UTF8(v, maxValue(tag))))
+			a.Values.Add(tag, encode(v))
 		}
 		return a
 	}
+}
+
+func stringSyntax(tag goipp.Tag) func(name string, values ...string) goipp.Attribute {
+	return syntaxOf(tag, func(v string) goipp.Value { return goipp.String(clip.UTF8(v, maxValue(tag))) })
 }
 
 func integerSyntax(tag goipp.Tag) func(name string, values ...int) goipp.Attribute {
-	return func(name string, values ...int) goipp.Attribute {
-		a := goipp.Attribute{Name: name}
-		for _, v := range values {
-			a.Values.Add(tag, goipp.Integer(min(v, 1<<31-1)))
-		}
-		return a
-	}
-}
-
-func octetStrings(name string, values ...string) goipp.Attribute {
-	a := goipp.Attribute{Name: name}
-	for _, v := range values {
-		a.Values.Add(goipp.TagString, goipp.Binary(v))
-	}
-	return a
-}
-
-func dpi(name string, values ...int) goipp.Attribute {
-	a := goipp.Attribute{Name: name}
-	for _, v := range values {
-		a.Values.Add(goipp.TagResolution, goipp.Resolution{Xres: v, Yres: v, Units: goipp.UnitsDpi})
-	}
-	return a
-}
-
-func collections(name string, values ...goipp.Collection) goipp.Attribute {
-	a := goipp.Attribute{Name: name}
-	for _, v := range values {
-		a.Values.Add(goipp.TagBeginCollection, v)
-	}
-	return a
+	return syntaxOf(tag, func(v int) goipp.Value { return goipp.Integer(min(v, 1<<31-1)) })
 }
 
 func boolean(name string, value bool) goipp.Attribute {

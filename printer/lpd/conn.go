@@ -11,6 +11,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/internal/motion"
+	"printq/printer/internal/unsent"
 )
 
 const (
@@ -128,9 +129,7 @@ func (c *conn) abort() {
 
 // reset drops what the server has not received yet.
 func (c *conn) reset() {
-	if tcp, ok := c.Conn.(*net.TCPConn); ok {
-		_ = tcp.SetLinger(0) // the connection is closed in any case
-	}
+	unsent.Drop(c.Conn)
 	_ = c.Close()
 }
 

@@ -187,7 +187,7 @@ func (l *labelPrinter) waitingFor() (reason, detail string) {
 	case !l.silentSince.IsZero() && silent > stallTime && !explained:
 		return timedOut, fmt.Sprintf("the printer has not answered for at least %v: %s", silent.Round(time.Second), silenceCauses)
 	case l.status.Reason() != "":
-		return l.status.Reason(), fmt.Sprintf("the printer reports: %v", l.status)
+		return l.status.Reason(), reported(l.status)
 	}
 	return "", ""
 }
@@ -195,13 +195,8 @@ func (l *labelPrinter) waitingFor() (reason, detail string) {
 // probe makes sure that the printer answers ~HS, and returns its answer.
 func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
 	d := l.d
-	status, err := l.query(ctx, zpl.HostStatus, d.o.Probe)
-	if errors.Is(err, errNoAnswer) {
-		status, err = l.query(ctx, zpl.ErrorStatus, min(d.o.Probe, errorsInterval))
-		if status.ErrorsOnly && !status.Stopped() { // it may have been refilled between the two
-			status, err = l.query(ctx, zpl.HostStatus, min(d.o.Probe, errorsInterval))
-		}
-	}
+	ask := func(question string, limit time.Duration) (zpl.Status, error) { return l.query(ctx, question, limit) }
+	status, err := d.hostStatus(ask, errNoAnswer)
 	switch {
 	case status.ErrorsOnly && status.Stopped():
 		return status, trouble(d.name, status)
@@ -210,6 +205,18 @@ func (l *labelPrinter) probe(ctx context.Context) (zpl.Status, error) {
 			d.name, d.o.Probe, silenceCauses, device.ErrUsed)
 	}
 	return status, d.broken(err)
+}
+
+// hostStatus asks with ~HS, and a silent printer with ~HQES. ask returns late if there is no answer within the limit.
+func (d *Device) hostStatus(ask func(question string, limit time.Duration) (zpl.Status, error), late error) (zpl.Status, error) {
+	status, err := ask(zpl.HostStatus, d.o.Probe)
+	if errors.Is(err, late) {
+		status, err = ask(zpl.ErrorStatus, min(d.o.Probe, errorsInterval))
+		if status.ErrorsOnly && !status.Stopped() { // it may have been refilled between the two
+			status, err = ask(zpl.HostStatus, min(d.o.Probe, errorsInterval))
+		}
+	}
+	return status, err
 }
 
 // query sends a question and returns the next answer.

@@ -118,7 +118,7 @@ func TestStoredFormatIsMissing(t *testing.T) {
 
 func TestSingleTSPLLabelVanishes(t *testing.T) {
 	for before, want := range map[dialect.State]bool{{Fault: dialect.Condition{Reason: "media-empty"}}: true, {Paused: true}: false, {Waiting: true}: false} {
-		p := newStateWatcher(new(Device), &connection{tracker: &document.LabelTracker{LineLabels: 1}}).(*stateWatcher)
+		p := &stateWatcher{stateQuery: newStateQuery(new(Device), &connection{tracker: &document.LabelTracker{LineLabels: 1}})}
 		if p.status, p.idle.busy = before, true; p.vanished(dialect.State{}) != want {
 			t.Errorf("idle after %v: vanished is %v", before, !want)
 		}

@@ -23,9 +23,9 @@ func (d *Device) newMonitor(c *connection) monitor {
 		}
 		return newLabelPrinter(d, c)
 	case dialect.ESCPOS:
-		return newReceiptPrinter(d, c)
+		return &receiptPrinter{stateQuery: newStateQuery(d, c)}
 	}
-	return newStateWatcher(d, c)
+	return &stateWatcher{stateQuery: newStateQuery(d, c)}
 }
 
 // dialect returns that of the option status, or nil.

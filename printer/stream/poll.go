@@ -3,7 +3,6 @@ package stream
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"os"
@@ -67,17 +66,11 @@ func (d *Device) askHostStatus(conn net.Conn, c *queue.Condition) error {
 		}
 		return answers.Next()
 	}
-	status, err := ask(zpl.HostStatus, d.o.Probe)
-	if isTimeout(err) {
-		status, err = ask(zpl.ErrorStatus, min(d.o.Probe, errorsInterval))
-		if status.ErrorsOnly && !status.Stopped() { // as in labelPrinter.probe
-			status, err = ask(zpl.HostStatus, min(d.o.Probe, errorsInterval))
-		}
-	}
+	status, err := d.hostStatus(ask, os.ErrDeadlineExceeded)
 	status.Waiting = false // a label that waits to be taken is normal
 	switch {
 	case status.Reason() != "":
-		c.Source, c.Reasons, c.Detail = device.ByZPL, []string{status.Reason()}, fmt.Sprintf("the printer reports: %v", status)
+		c.Source, c.Reasons, c.Detail = device.ByZPL, []string{status.Reason()}, reported(status)
 	case err == nil && !status.ErrorsOnly:
 		c.Source = device.ByZPL
 	case !d.o.HostStatus: // not every printer that reads ZPL answers

@@ -49,10 +49,6 @@ type receiptPrinter struct {
 	limit     time.Duration // for wellFor
 }
 
-func newReceiptPrinter(d *Device, c *connection) monitor {
-	return &receiptPrinter{stateQuery: newStateQuery(d, c)}
-}
-
 func (p *receiptPrinter) read() error {
 	return dialect.Each(escpos.NewReader(p.c).Next, func(a escpos.Answer) bool { return deliver(p.c, p.inbox, func() { p.receive(a) }) })
 }

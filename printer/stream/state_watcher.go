@@ -34,10 +34,6 @@ const labelTime = 4 * time.Second
 // finishTime is how long a running printer may take to finish after its job was called off. Cutting it short causes a doubt.
 const finishTime = time.Second
 
-func newStateWatcher(d *Device, c *connection) monitor {
-	return &stateWatcher{stateQuery: newStateQuery(d, c)}
-}
-
 func (p *stateWatcher) read() error {
 	return p.dialect.Read(p.c, func(r dialect.Report) bool {
 		return r.State == nil || deliver(p.c, p.inbox, func() { p.receive(*r.State) })

@@ -73,13 +73,7 @@ func (h *Handler) pinLeader(w *call.Response, r *nethttp.Request) error {
 	if h.node.Cluster().Version >= queue.PaperVersion {
 		pin.Now = now.UnixNano()
 	}
-	c := &queuepb.Command{Body: &queuepb.Command_PinLeader{PinLeader: pin}}
-	answer, err := h.Propose(r.Context(), c, nil)
-	if err != nil {
-		return err
-	}
-	w.At = answer.Position
-	return w.JSON(nethttp.StatusOK, h.describeCluster())
+	return h.change(w, r, &queuepb.Command{Body: &queuepb.Command_PinLeader{PinLeader: pin}})
 }
 
 // confirmClock says that the members' clocks are right (R31).
@@ -89,12 +83,7 @@ func (h *Handler) confirmClock(w *call.Response, r *nethttp.Request) error {
 	if err != nil {
 		return err
 	}
-	answer, err := h.Propose(r.Context(), &queuepb.Command{Body: &queuepb.Command_ConfirmClock{ConfirmClock: &queuepb.ConfirmClock{Cause: cause}}}, nil)
-	if err != nil {
-		return err
-	}
-	w.At = answer.Position
-	return w.JSON(nethttp.StatusOK, h.describeCluster())
+	return h.change(w, r, &queuepb.Command{Body: &queuepb.Command_ConfirmClock{ConfirmClock: &queuepb.ConfirmClock{Cause: cause}}})
 }
 
 // holdVersion keeps the cluster version where it is, or lets the leader raise it again.
@@ -105,12 +94,16 @@ func (h *Handler) holdVersion(hold bool) func(*call.Response, *nethttp.Request) 
 		if err != nil {
 			return err
 		}
-		c := &queuepb.Command{Body: &queuepb.Command_HoldVersion{HoldVersion: &queuepb.HoldVersion{Hold: hold, Cause: cause}}}
-		answer, err := h.Propose(r.Context(), c, nil)
-		if err != nil {
-			return err
-		}
-		w.At = answer.Position
-		return w.JSON(nethttp.StatusOK, h.describeCluster())
+		return h.change(w, r, &queuepb.Command{Body: &queuepb.Command_HoldVersion{HoldVersion: &queuepb.HoldVersion{Hold: hold, Cause: cause}}})
 	}
+}
+
+// change commits a command, and answers with the cluster.
+func (h *Handler) change(w *call.Response, r *nethttp.Request, c *queuepb.Command) error {
+	answer, err := h.Propose(r.Context(), c, nil)
+	if err != nil {
+		return err
+	}
+	w.At = answer.Position
+	return w.JSON(nethttp.StatusOK, h.describeCluster())
 }

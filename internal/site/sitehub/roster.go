@@ -5,9 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"encoding/json"
-	"net"
 	"net/http"
-	"net/netip"
 	"time"
 
 	"printq/internal/connect"
@@ -46,16 +44,7 @@ func (h *Hub) identity(ctx context.Context) (identity, error) {
 }
 
 // Address returns where others reach a member's client port, or "" if that is not known.
-func Address(m *queue.Member) string {
-	host, port, err := net.SplitHostPort(m.Http)
-	if err != nil {
-		return ""
-	}
-	if ip, err := netip.ParseAddr(host); host == "" || err == nil && ip.IsUnspecified() {
-		host = connect.HostOf(m.Peer) // the other members reach it there
-	}
-	return net.JoinHostPort(host, port)
-}
+func Address(m *queue.Member) string { return connect.MemberAddr(m.Http, m.Peer) }
 
 // members returns those that belong to the cluster. One that has no vote may get it at any time.
 func (h *Hub) members() (members []tunnel.Member) {
