@@ -1,8 +1,9 @@
-// Package wait has pauses that end with a context, and the operations on channels that must not block.
+// Package wait has pauses and reads that end with a context, and the operations on channels that must not block.
 package wait
 
 import (
 	"context"
+	"io"
 	"time"
 )
 
@@ -34,6 +35,21 @@ func Every(ctx context.Context, interval time.Duration, do func()) {
 func NowAndEvery(ctx context.Context, interval time.Duration, do func()) {
 	do()
 	Every(ctx, interval, do)
+}
+
+// Reader returns a reader that fails once ctx has ended. It does not interrupt a Read that has begun.
+func Reader(ctx context.Context, r io.Reader) io.Reader { return reader{ctx, r} }
+
+type reader struct {
+	ctx  context.Context
+	from io.Reader
+}
+
+func (r reader) Read(p []byte) (int, error) {
+	if err := r.ctx.Err(); err != nil {
+		return 0, err
+	}
+	return r.from.Read(p)
 }
 
 // Closed reports whether c is closed. Nobody may send on c. A nil channel is never closed.

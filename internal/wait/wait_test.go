@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -52,5 +53,17 @@ func TestSignal(t *testing.T) {
 	Signal(c)
 	if len(c) != 1 {
 		t.Errorf("%d signals are pending, want 1", len(c))
+	}
+}
+
+func TestReader(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	r, b := Reader(ctx, strings.NewReader("ab")), make([]byte, 1)
+	if n, err := r.Read(b); n != 1 || err != nil {
+		t.Errorf("read %d bytes: %v", n, err)
+	}
+	cancel()
+	if n, err := r.Read(b); n != 0 || !errors.Is(err, context.Canceled) {
+		t.Errorf("read %d bytes after the end: %v", n, err)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/internal/preview"
+	"printq/internal/wait"
 	"printq/node"
 	"printq/queue"
 )
@@ -110,7 +111,7 @@ func (h *Handler) receivePreview(w *call.Response, r *nethttp.Request, file *os.
 	}
 	t.store = func(body io.Reader) (*node.Document, error) {
 		limit := min(h.maxDocument, maxPreviewBytes)
-		n, err := io.Copy(file, io.LimitReader(contextReader{r.Context(), body}, limit+1))
+		n, err := io.Copy(file, io.LimitReader(wait.Reader(r.Context(), body), limit+1)) // an upload may trickle on after its context
 		if n > limit {
 			err = fmt.Errorf("%w for a preview: it may have %d bytes", node.ErrTooLarge, limit)
 		}
@@ -130,19 +131,6 @@ func (h *Handler) receivePreview(w *call.Response, r *nethttp.Request, file *os.
 		Copies: int(job.Copies), Options: job.Options, Warnings: job.Warnings,
 	}
 	return nil
-}
-
-// A contextReader ends an upload that trickles on after its context has ended.
-type contextReader struct {
-	ctx context.Context
-	io.Reader
-}
-
-func (r contextReader) Read(p []byte) (int, error) {
-	if err := r.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return r.Reader.Read(p)
 }
 
 // previewPrinter returns a printer that would accept a job in that format.

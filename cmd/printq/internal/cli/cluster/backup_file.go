@@ -15,6 +15,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/internal/backup"
 	"printq/internal/disk/durable"
+	"printq/internal/wait"
 )
 
 // replaceBackup puts what write writes in the place of a file, by one rename after a sync.
@@ -94,7 +95,7 @@ func readBackup(ctx context.Context, a *cli.App, file string, keyFiles []string,
 	}
 	bar := a.NewBar(file, size)
 	defer bar.Done()
-	r, err := backup.Open(contextReader{ctx, bar.Reader(in)}, identities)
+	r, err := backup.Open(wait.Reader(ctx, bar.Reader(in)), identities) // so that Ctrl-C ends a long read
 	if err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
@@ -102,17 +103,4 @@ func readBackup(ctx context.Context, a *cli.App, file string, keyFiles []string,
 		return fmt.Errorf("%s: %w", file, r.Err())
 	}
 	return err
-}
-
-// A contextReader ends with its context, so that Ctrl-C ends a long read.
-type contextReader struct {
-	ctx context.Context
-	r   io.Reader
-}
-
-func (c contextReader) Read(p []byte) (int, error) {
-	if err := c.ctx.Err(); err != nil {
-		return 0, err
-	}
-	return c.r.Read(p)
 }
