@@ -106,19 +106,11 @@ func (d *Device) readyModel(ctx context.Context, c *connection) error {
 
 // askModel asks the printer if its URI allows queries, and otherwise its SNMP agent. The question stays due if it was not read.
 func (d *Device) askModel(ctx context.Context, c *connection) error {
-	name, read := "", true
-	if p, ok := c.monitor.(*receiptPrinter); ok {
-		if p.trouble() != nil {
-			return nil
-		}
-		p.texts, p.inOrder = nil, false
-		err := p.exchange(ctx, []byte(escpos.AskModel+escpos.AskInOrder), func() bool { return p.inOrder })
-		if err != nil && !errors.Is(err, errNoAnswer) {
-			return p.explain(err)
-		}
-		if read = err == nil; len(p.texts) == 2 {
-			name = strings.Join(p.texts, " ")
-		}
+	name, read, err := c.monitor.askModel(ctx)
+	if errors.Is(err, errAskLater) {
+		return nil
+	} else if err != nil {
+		return err
 	}
 	if name == "" {
 		name = d.agent.Model(ctx)
@@ -127,4 +119,21 @@ func (d *Device) askModel(ctx context.Context, c *connection) error {
 		d.model = model{name: clip.Line(cmp.Or(name, d.model.name), maxModel), asked: true}
 	}
 	return nil
+}
+
+var errAskLater = errors.New("a printer that has stopped is not asked for its model")
+
+func (p *receiptPrinter) askModel(ctx context.Context) (name string, read bool, err error) {
+	if p.trouble() != nil {
+		return "", false, errAskLater
+	}
+	p.texts, p.inOrder = nil, false
+	err = p.exchange(ctx, []byte(escpos.AskModel+escpos.AskInOrder), func() bool { return p.inOrder })
+	if err != nil && !errors.Is(err, errNoAnswer) {
+		return "", false, p.explain(err)
+	}
+	if len(p.texts) == 2 {
+		name = strings.Join(p.texts, " ")
+	}
+	return name, err == nil, nil
 }

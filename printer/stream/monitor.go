@@ -50,6 +50,8 @@ type monitor interface {
 
 	// open makes sure that the printer answers, and adds to the state what it can tell.
 	open(context.Context, device.Opening, *device.State) error
+	// askModel returns the maker and model, or "". read is false if the printer has left a question unread.
+	askModel(context.Context) (name string, read bool, err error)
 	// backlog asks what is left to print. Its error is a Trouble if the printer has stopped with that.
 	backlog(context.Context) (backlog, error)
 	// checkPrintable returns a Trouble if the printer says that it has stopped. A job that is refused here has not been announced,
@@ -103,6 +105,8 @@ func (basics) confirms() bool                           { return false }
 func (basics) counter() uint64                          { return 0 }
 func (basics) waitingFor() (string, string)             { return "", "" }
 func (basics) isFull(s *sending) bool                   { return s.backedUp() }
+
+func (basics) askModel(context.Context) (string, bool, error) { return "", true, nil }
 
 func (b basics) ready(ctx context.Context, _ *device.Readiness) error {
 	return b.c.monitor.checkPrintable(ctx)
