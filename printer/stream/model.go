@@ -57,6 +57,8 @@ func (d *Device) drawing() (_ device.Drawing, note string) {
 	}
 	got, want := filled.drawing(d.speaks), ideal.drawing(d.speaks)
 	switch {
+	case !firm && got.DPI*got.Width > want.DPI*want.Width: // some are made with either resolution, so the URI may be right
+		return got, fmt.Sprintf("; the model %q usually needs %s: check that the right edge of a receipt is not cut off", d.model.name, strings.Join(needs, " and "))
 	case got == asWritten, firm && got.Columns != want.Columns:
 		return asWritten, ""
 	case firm && !d.o.hasImages && (got.DPI != want.DPI || got.Width > want.Width):

@@ -38,7 +38,7 @@ func TestModelFillsInOptions(t *testing.T) {
 		{"EPSON TM-U220", "&dpi=180", nothing, "until its URI has images=columns and dpi=80 and media=63.5mm"},
 		{"EPSON TM-U220", "&media=80mm", nothing, "until its URI has"},
 		{"EPSON TM-T88V", "", "180 dpi, 7200 wide, columns false", "gets dpi=180"},
-		{"EPSON TM-T88V", "&dpi=203", usual, ""},
+		{"EPSON TM-T88V", "&dpi=203", usual, "usually needs dpi=180"},
 		{"EPSON TM-T20", "", usual, ""},
 		{"Acme TM-T88V", "", usual, ""},
 	} {
