@@ -40,7 +40,7 @@ func (o *Options) dependsOnModel() bool {
 	return o.PJL == Off && len(o.Speaks) > 0 && language.Named(o.Speaks[0]).Paper == language.Receipts && (!o.hasImages || o.DPI == 0)
 }
 
-// drawing returns how pages are rendered, and tells people what the model has changed. Nothing is rendered if it would print as junk.
+// drawing returns how pages are rendered, and tells people what the model has changed.
 func (d *Device) drawing() (_ device.Drawing, note string) {
 	asWritten := d.o.drawing(d.speaks)
 	if !d.o.dependsOnModel() {
@@ -62,7 +62,8 @@ func (d *Device) drawing() (_ device.Drawing, note string) {
 	case got == asWritten, firm && got.Columns != want.Columns:
 		return asWritten, ""
 	case firm && !d.o.hasImages && (got.DPI != want.DPI || got.Width > want.Width):
-		return device.Drawing{}, fmt.Sprintf("; the model %q prints no text, PDF or image until its URI has %s", d.model.name, strings.Join(needs, " and "))
+		want.Width = min(want.Width, got.Width)
+		got, added = want, needs // as written, its pages would print as junk
 	}
 	return got, fmt.Sprintf("; the model %q gets %s", d.model.name, strings.Join(added, " and "))
 }

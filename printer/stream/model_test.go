@@ -30,13 +30,13 @@ func wantRendering(t *testing.T, d *Device, o device.Opening, want string) devic
 }
 
 func TestModelFillsInOptions(t *testing.T) {
-	const usual, nothing = "203 dpi, 7200 wide, columns false", "0 dpi, 0 wide, columns false"
+	const usual = "203 dpi, 7200 wide, columns false"
 	for _, c := range []struct{ model, query, want, about string }{
 		{"EPSON TM-U220", "&confirm=off", impact, `"EPSON TM-U220" gets images=columns and dpi=80`},
 		{"EPSON TM-U220", "&images=columns", impact, "gets dpi=80"},
 		{"EPSON TM-U220", "&images=compact", usual, ""},
-		{"EPSON TM-U220", "&dpi=180", nothing, "until its URI has images=columns and dpi=80 and media=63.5mm"},
-		{"EPSON TM-U220", "&media=80mm", nothing, "until its URI has"},
+		{"EPSON TM-U220", "&dpi=180", impact, "gets images=columns and dpi=80 and media=63.5mm"},
+		{"EPSON TM-U220", "&media=80mm", impact, "gets"},
 		{"EPSON TM-T88V", "", "180 dpi, 7200 wide, columns false", "gets dpi=180"},
 		{"EPSON TM-T88V", "&dpi=203", usual, "usually needs dpi=180"},
 		{"EPSON TM-T20", "", usual, ""},

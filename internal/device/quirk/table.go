@@ -109,7 +109,7 @@ var table = []row{
 	{
 		models: "Epson TM-T20, T70, T81 to T83, T88IV and later, T90, T100, L90, L100, m10, m30, m50",
 		match:  named(`Epson.*\bTM-(T20|T70|T8[123]|T88(IV|V)|T90|T100|L90|L100|m[135]0)`), speaks: receipts, confirms: true,
-		handling: "other TM models get `confirm=off`. The command is tried before a job is sent",
+		handling: "detection gives other TM models `confirm=off`. The command is tried before a job is sent",
 		fact:     "`GS ( H` is answered when a receipt is out",
 		source:   "Epson, TM-T81 Specification, sheet 81, and TM-L90 Specification, sheet 145. It is assumed for the others",
 	},
