@@ -309,7 +309,7 @@ func reasonOf(err error) string {
 		return reasonConnecting
 	case errors.Is(err, syscall.ENOSPC): // of the device, or of this member, which stores drawn pages
 		return reasonFull
-	case !errors.Is(err, device.ErrUnreachable):
+	case !errors.Is(err, device.ErrUnreachable), errors.Is(err, device.ErrSecret):
 		return reasonOther
 	}
 	return reasonConnecting

@@ -27,7 +27,7 @@ var troubles = map[string]string{
 func Trouble(reason string) string { return troubles[strings.TrimSuffix(reason, "-error")] }
 
 // PlainDetail replaces an error of package net in the detail of an [Offline] device by plain words. It keeps any advice after
-// that, and every other detail: such a device may also be busy, or refuse a password.
+// that, and every other detail: such a device may also be busy.
 func PlainDetail(detail string) string {
 	first, _, _ := strings.Cut(detail, ". ")
 	for _, operation := range []string{"dial tcp", "read tcp", "write tcp"} {
@@ -56,7 +56,7 @@ func (d *device) reported() string {
 		return ": " + reason
 	case why == "":
 		why = words
-	case words != "" && !d.Stopped && reason != WaitsForSite && reason != reasonStalled: // why is from the device
+	case !strings.Contains(why, words) && !d.Stopped && reason != WaitsForSite && reason != reasonStalled: // why is from the device
 		return ": " + words + ": " + why + " (" + reason + ")"
 	}
 	return ": " + why + " (" + reason + ")"

@@ -132,6 +132,7 @@ var decided = []string{
 	"./printer/device.Closing.Hold",
 	"./printer/device.ErrExpired",
 	"./printer/device.Job.Limited",
+	"./printer/device.ErrSecret",
 	"./printer/device.Job.Short",
 	"./printer/device.Job.Torn",
 	"./printer/device.Job.TornBytes",

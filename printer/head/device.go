@@ -241,7 +241,7 @@ func (d *Device) do(r *http.Request, answer any) error {
 		}
 		return nil
 	case status == http.StatusUnauthorized:
-		return fmt.Errorf("%w: %s refuses the secret: set the right one with --device-secrets", device.ErrUnreachable, where)
+		return fmt.Errorf("%w: %s %w: set the right one with --device-secrets", device.ErrUnreachable, where, device.ErrSecret)
 	}
 	var p Problem
 	if err := read(resp.Body, &p); err != nil {

@@ -74,7 +74,7 @@ func httpError(r *http.Response) error {
 	case http.StatusServiceUnavailable, http.StatusTooManyRequests:
 		return fmt.Errorf("%w: HTTP %s", device.ErrUnreachable, r.Status)
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return fmt.Errorf("HTTP %s: the printer requires another user and password: write ipp://USER@HOST/…, and the password into the file of printq serve --device-secrets", r.Status)
+		return fmt.Errorf("HTTP %s: the printer %w, and requires another user and password: write ipp://USER@HOST/…, and the password into the file of printq serve --device-secrets", r.Status, device.ErrSecret)
 	case http.StatusUpgradeRequired:
 		return fmt.Errorf("HTTP %s: %w: write ipps://", r.Status, errNeedsTLS)
 	case http.StatusBadRequest:

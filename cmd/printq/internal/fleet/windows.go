@@ -111,7 +111,7 @@ func (l *List) withDriver(r *Row, device string) string {
 	case speaks != "":
 		return l.withModel(r, uri.With(device, "speaks", speaks), speaks)
 	default:
-		l.warn(r.Place, "its driver is not imported: if printq cannot ask the printer for its language, add ?speaks= to the device")
+		l.warn(r.Place, "its driver is not imported: if printq cannot ask the printer for its language, add ?speaks= to the device, and dpi= for labels")
 	}
 	return device
 }

@@ -89,7 +89,7 @@ func StoppedWhy(p *api.Printer) string {
 		return trouble
 	}
 	for _, d := range p.Status {
-		if p.State == "stopped" && d.Detail != "" {
+		if (p.State == "stopped" || d.Reason == "other-warning") && d.Detail != "" {
 			if d.Reason == queue.Offline {
 				return queue.Trouble(d.Reason)
 			}
