@@ -78,6 +78,9 @@ func (t *transition) joinPart(part, first *job) {
 		t.touch(last)
 	} else if d := t.stopAwaiting(first); d != nil {
 		d.goOnWith(part)
+	} else if d := t.devices[c.Device]; t.version >= PaperVersion && d != nil && d.idleSince(first) {
+		d.goOnWith(part)
+		t.touch(d)
 	}
 	t.awaitRelease(part) // also if the others were released: their owner may have left
 	c.Since = t.time
@@ -161,6 +164,15 @@ func (t *transition) stillAt(j *job) *device {
 		return nil
 	}
 	return d
+}
+
+// idleSince reports whether the device has begun nothing since a document of a job, so that a late one can still follow.
+func (d *device) idleSince(first *job) bool {
+	if d.job != nil || d.nextPart != nil || len(d.Output) == 0 {
+		return false
+	}
+	last := d.Output[len(d.Output)-1]
+	return last == first.Id || slices.Contains(first.Parts, last)
 }
 
 // goOnWith makes a document the one that the device begins next; nil: none.

@@ -668,3 +668,16 @@ func checkJoined(r interface{ Fatalf(string, ...any) }, s *State) {
 		}
 	}
 }
+
+func TestLateDocumentFollowsIfNothingElseHasBegun(t *testing.T) {
+	w := trays(t)
+	a := w.begun("p")
+	w.now = w.now.Add(PartWait)
+	w.output(1, a)
+	w.must(&queuepb.Command{Body: &queuepb.Command_PausePrinter{PausePrinter: &queuepb.PausePrinter{Name: "p"}}})
+	urgent := w.submit("p", 1, 1)
+	w.must(withPriority(urgent, 100))
+	b := w.addDocument(a, true)
+	w.must(&queuepb.Command{Body: &queuepb.Command_ResumePrinter{ResumePrinter: &queuepb.ResumePrinter{Name: "p"}}})
+	w.output(1, b, urgent)
+}
