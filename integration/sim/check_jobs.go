@@ -320,6 +320,11 @@ func (h *committedLog) checkDoubt(l line, j *jobHistory) {
 	for _, t := range h.w.trays {
 		planLost := t.printedBefore != nil && job.GetFormat() == document.PDF && !job.GetPlanned() // with the disks
 		a := h.attempts[attemptKey{l.Job, l.Attempt}]
+		for _, earlier := range job.GetAttempts() { // the line may name the attempt that a policy begins next
+			if a == nil && earlier.Device == l.Device {
+				a = h.attempts[attemptKey{l.Job, earlier.Number}]
+			}
+		}
 		removed := t.deviceID() == 0 && a != nil && a.tray == t // later in the same entry
 		if (t.deviceID() == l.Device || removed) && (planLost || t.timesForgotten > 0 || t.plain != nil || t.head != nil && t.head.crashedMidUnit > 0) {
 			return
