@@ -33,7 +33,8 @@ type Options struct {
 // longer than ctx. A connection that handle does not close with Conn.End is reset.
 //
 // The caller may close l to send clients to another member. Idle connections then end, and so does the context of handle
-// unless Options.Persist is set. Serve returns net.ErrClosed.
+// unless Options.Persist is set. Serve returns net.ErrClosed. With Options.Persist, a listener with a method
+// Dismissed() <-chan struct{} keeps its idle connections until that channel is closed.
 func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.Context, *Conn)) error {
 	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
@@ -46,12 +47,24 @@ func Serve(ctx context.Context, l net.Listener, o Options, handle func(context.C
 	if err != nil && !o.Persist {
 		cancel()
 	}
+	ended := make(chan struct{})
+	go func() {
+		s.open.Wait()
+		close(ended)
+	}()
 	if err != nil && o.Persist {
+		if l, ok := l.(interface{ Dismissed() <-chan struct{} }); ok {
+			select {
+			case <-l.Dismissed():
+			case <-ended:
+			case <-ctx.Done():
+			}
+		}
 		s.each(func(c *Conn) { c.stopAfter(lastCall) })
 	} else {
 		s.each(func(c *Conn) { c.stopAfter(0) })
 	}
-	s.drain(ctx, cancel)
+	s.drain(ctx, cancel, ended)
 	return err
 }
 
@@ -113,12 +126,7 @@ func (s *server) start(work context.Context, c *Conn) {
 }
 
 // drain waits until all connections have ended. It resets those that remain Options.Drain after ctx has ended.
-func (s *server) drain(ctx context.Context, cancel context.CancelFunc) {
-	ended := make(chan struct{})
-	go func() {
-		s.open.Wait()
-		close(ended)
-	}()
+func (s *server) drain(ctx context.Context, cancel context.CancelFunc, ended <-chan struct{}) {
 	select {
 	case <-ended:
 		return

@@ -43,7 +43,7 @@ func startFlooded(ctx context.Context, t *testing.T, leaderDisk int) floodedClus
 	for i, m := range c.Members {
 		mountSmallDisk(t, c.Launcher, m.Dir, []int{leaderDisk, floodDisk, floodDisk}[i])
 		p := addrs[3*i:]
-		m.Dir, m.Args, c.ports[m] = filepath.Join(m.Dir, "data"), []string{"--raw", p[0] + "=bands", "--raw", p[1] + "=reports", "--lpd", p[2]}, p
+		m.Dir, m.Args, c.ports[m] = filepath.Join(m.Dir, "data"), []string{"--raw", p[0] + "=bands", "--raw", p[1] + "=reports,end=label", "--lpd", p[2]}, p
 	}
 	c.Start(c.Members...)
 	c.Ready(ctx, c.Members...)
@@ -219,6 +219,11 @@ func TestShortageLosesNoRawJob(t *testing.T) {
 	var senders errgroup.Group
 	var sent atomic.Int64
 	var freed atomic.Bool
+	idle, err := net.Dial("tcp", ports[1])
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer idle.Close()
 	for range 4 {
 		senders.Go(func() error {
 			for n := 0; n < 250 && !freed.Load(); n++ {
@@ -238,6 +243,12 @@ func TestShortageLosesNoRawJob(t *testing.T) {
 	awaitStatus(ctx, t, c.Members, "raw jobs wait")
 	c.Printer(ctx, "letters", "")
 	c.MustSubmit(ctx, c.Client, harness.Label("letters", 0, 500))
+	harness.Sleep(ctx, time.Second) // a port that dismisses idle senders has done so by now
+	if _, err := io.WriteString(idle, label(10)); err != nil {
+		t.Fatalf("the sender that was idle when its port closed: %v", err)
+	}
+	idle.Close()
+	sent.Add(1)
 	freed.Store(true)
 	for _, m := range c.Members {
 		c.disk(m).free()

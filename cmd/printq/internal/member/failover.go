@@ -47,6 +47,9 @@ type failoverPorts struct {
 	ports  []*failoverPort
 	probe  func(context.Context) error
 	logger *slog.Logger
+	// dismissed is closed and replaced when raw senders should turn to another member. A shortage of disk space is no such
+	// cause: their jobs can wait here, and they may miss a reset.
+	dismissed chan struct{}
 
 	mu     sync.Mutex
 	closed error // why a port is closed; nil: all are open. Guarded by mu.
@@ -68,6 +71,14 @@ type failoverPort struct {
 	blocked  bool             // the last attempt to open it failed
 	reset    time.Time        // when it last closed with a backlog that could not be drained
 }
+
+// A mutePortListener tells package tcpserver when to end the idle connections of a closed port.
+type mutePortListener struct {
+	net.Listener
+	dismissed <-chan struct{}
+}
+
+func (l mutePortListener) Dismissed() <-chan struct{} { return l.dismissed }
 
 // outlasts reports whether the port stays open in spite of a hindrance.
 func (p *failoverPort) outlasts(cause error) bool {
@@ -105,10 +116,14 @@ func (f *failoverPorts) run(ctx context.Context) error {
 		return nil
 	}
 	group, ctx := errgroup.WithContext(ctx)
+	f.dismissed = make(chan struct{})
 	wait.NowAndEvery(ctx, probeInterval, func() {
 		cause := f.probe(ctx)
 		if errors.Is(cause, node.ErrDiskFull) {
 			f.drainBacklogs(ctx, cause)
+		} else if cause != nil {
+			close(f.dismissed)
+			f.dismissed = make(chan struct{})
 		}
 		if ctx.Err() != nil {
 			return // the servers shut down gracefully
@@ -163,6 +178,9 @@ func (f *failoverPorts) open(ctx context.Context, group *errgroup.Group, p *fail
 	}
 	if p.blocked = err != nil; p.blocked {
 		return err
+	}
+	if p.mute {
+		l = mutePortListener{l, f.dismissed}
 	}
 	p.listener = l
 	f.logger.Info("listening", "for", p.protocol, "on", l.Addr())

@@ -40,6 +40,9 @@ func TestFailoverPorts(t *testing.T) {
 				serve: func(ctx context.Context, l net.Listener) error {
 					open.Add(1)
 					defer open.Add(-1)
+					if mute, ok := l.(mutePortListener); ok {
+						l = mute.Listener
+					}
 					select {
 					case <-l.(closingListener).closed:
 						return net.ErrClosed
