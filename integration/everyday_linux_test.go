@@ -46,6 +46,7 @@ func TestEverydayTasks(t *testing.T) {
 		`(?m)^ana +(1 +2|2 +4) `, `account,jobs,sides`, // the reprint may be out already
 		`ward4-office.*Black cartridge`,
 		`ward4-office`, `ward3`, `ward3`, `1 of 1 job moved`, `0 of 0 jobs canceled`, `ward3`,
+		`(?s)ward3 .*ward4-office `, `ward4-office .*Technician`, `(?s)ward3 .*ward4-office `,
 		`ward3`, `ward3`, `ward3-office`,
 		`(?s)ward5.*ipp://10.0.0.14.*promise`, `pharmacy`, `pharmacy`,
 		`(?s)backup.*VERSION|VERSION.*backup`,

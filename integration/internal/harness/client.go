@@ -50,7 +50,7 @@ type Request struct {
 	Key          string
 	ContentType  string
 	Body         Body // optional
-	// The time for one attempt; 0 means attemptTime. It is needed for members that are stopped, because they do not even
+	// The time for one attempt; 0 means attemptTime, and a second for each MiB. It is needed for members that are stopped, because they do not even
 	// refuse a connection.
 	Timeout time.Duration
 	// The number of attempts that Do has made.
@@ -106,7 +106,7 @@ func (c *Client) Doubtful() []string {
 func (c *Client) Try(ctx context.Context, addr string, r *Request) (http.Header, []byte, error) {
 	patience := r.Timeout
 	if patience == 0 {
-		patience = attemptTime
+		patience = attemptTime + time.Duration(r.Body.Size>>20)*time.Second // or a busy machine would start a large upload over and over
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
