@@ -102,7 +102,7 @@ var table = []row{
 	},
 	{
 		models: "all others", speaks: receipts, options: []string{"dpi=180"},
-		note:   "Its resolution is not known, so dpi=180 is assumed, which cuts nothing off: if it has 203 dpi, write dpi=203 for the full width.",
+		note:   "Its resolution is not known, so dpi=180 is assumed, which cuts nothing off: if it has 203 dpi, write dpi=203 for the full width. An impact printer, such as a TM-U220, prints junk without images=columns&dpi=80&media=63.5mm.",
 		fact:   "A roll of 80 mm has 512 dots at 180 dpi, or 576 at 203 dpi. The TM-T70 and TM-T70II are made with either. 512 dots fit both",
 		source: printerDB,
 	},

@@ -17,6 +17,8 @@ import (
 	"printq/http/api"
 	"printq/http/client"
 	"printq/internal/device/check"
+	"printq/internal/device/language"
+	"printq/internal/device/uri"
 	"printq/internal/printersetting"
 )
 
@@ -220,6 +222,9 @@ func (added addition) write(w io.Writer) {
 		cli.Fact(w, "resolution", fmt.Sprintf("%d dpi", d.DPI))
 	}
 	cli.Fact(w, "paper", d.Media)
+	if d.Media == "" && len(d.Languages) > 0 && language.Named(d.Languages[0]).Paper == language.Labels && !uri.Has(added.Devices[0], "media") {
+		cli.Fact(w, "paper", "NOT KNOWN: a page that is larger than a label would cover several. Give their size with --paper, or as media= in the device.")
+	}
 	if d.Device == "" {
 		cli.Fact(w, "promise", "Not known yet. printq printer check "+added.Name+" finds out whether this printer can confirm what it prints.")
 		return
