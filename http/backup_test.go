@@ -14,7 +14,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/backup"
+	"printq/internal/disk/backup"
 )
 
 type snapshotFunc func(io.Writer) error

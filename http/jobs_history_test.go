@@ -11,7 +11,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/audit/usage"
+	"printq/internal/usage"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

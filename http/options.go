@@ -17,7 +17,7 @@ import (
 	"printq/http/api"
 	"printq/internal/directory/oidc"
 	"printq/internal/preview"
-	"printq/internal/site/sitehub"
+	"printq/internal/sitehub"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"

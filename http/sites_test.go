@@ -13,8 +13,8 @@ import (
 
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/site/sitehub"
 	"printq/internal/site/tunnel"
+	"printq/internal/sitehub"
 	"printq/queue"
 	"printq/queue/queuepb"
 )

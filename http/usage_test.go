@@ -14,7 +14,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/nodetest"
-	"printq/internal/audit/usage"
+	"printq/internal/usage"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

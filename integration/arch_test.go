@@ -38,7 +38,7 @@ var walls = []wall{
 	{of: "printq/http/client", never: []string{"printq"}, allowed: []string{"printq/http/api", "printq/internal/connect"}},
 	{of: "printq/internal/device/uri", never: []string{"printq"}},
 	{of: "printq/internal/device/language", never: []string{"printq"}},
-	{of: "printq/internal/device/dialect", never: []string{"printq/printer/stream", "printq/internal/device/check", "printq/internal/device/detect"}},
+	{of: "printq/internal/device/dialect", never: []string{"printq/printer/stream", "printq/internal/check", "printq/internal/device/detect"}},
 	{of: "printq/internal/printersetting", never: []string{"printq/http", "printq/node", "printq/cmd"}},
 	{of: "printq", never: []string{"printq/integration", "github.com/anishathalye/porcupine"}, free: []string{"printq/integration"}},
 }

@@ -10,7 +10,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"printq/internal/audit/usage"
+	"printq/internal/usage"
 	"printq/queue"
 )
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/audit/usage"
+	"printq/internal/usage"
 	"printq/internal/wait"
 	"printq/queue"
 )

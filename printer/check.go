@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"printq/internal/device/check"
+	"printq/internal/check"
 	"printq/printer/head"
 	"printq/printer/internal/unsent"
 	"printq/printer/stream"

@@ -16,7 +16,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/cmd/printq/internal/login"
 	"printq/cmd/printq/internal/secret"
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 )
 
 func TestCommandsFollowLogin(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 )
 
 func TestNotifiesSystemd(t *testing.T) {

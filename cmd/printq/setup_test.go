@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 )
 
 // A testHost is an installed package whose service runs in this process.

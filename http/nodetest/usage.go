@@ -3,7 +3,7 @@ package nodetest
 import (
 	"context"
 
-	"printq/internal/audit/usage"
+	"printq/internal/usage"
 )
 
 // Usage calls visit for the lines of type usage in a range, and returns the gaps of the log.

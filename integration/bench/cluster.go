@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"printq/integration/bench/load"
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 )
 
 const members = 3

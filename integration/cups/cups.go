@@ -20,7 +20,7 @@ import (
 	"syscall"
 	"time"
 
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 )
 
 // A Scheduler is a running cupsd.

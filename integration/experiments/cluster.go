@@ -22,7 +22,7 @@ import (
 
 	"printq/http/access"
 	"printq/http/api"
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 )
 
 const members = 3

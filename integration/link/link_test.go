@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"printq/integration/link"
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 )
 
 // An echo is a member that sends back what it receives, and counts the bytes.

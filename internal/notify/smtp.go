@@ -16,7 +16,7 @@ import (
 	"github.com/wneessen/go-mail"
 	"github.com/wneessen/go-mail/smtp"
 
-	"printq/internal/expiry"
+	"printq/internal/notify/expiry"
 	"printq/internal/wait/retry"
 	"printq/queue/queuepb"
 )

@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"printq/internal/expiry"
+	"printq/internal/notify/expiry"
 	"printq/internal/wait/retry"
 	"printq/queue/queuepb"
 )

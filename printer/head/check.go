@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"printq/internal/device/check"
+	"printq/internal/check"
 	"printq/internal/site/tunnel"
 	"printq/queue"
 )

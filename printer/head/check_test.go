@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"printq/internal/device/check"
+	"printq/internal/check"
 	"printq/printer/device"
 )
 

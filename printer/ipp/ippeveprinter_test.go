@@ -16,7 +16,7 @@ import (
 	"testing/iotest"
 	"time"
 
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 	"printq/printer/device"
 	"printq/printer/reach"
 	"printq/queue"

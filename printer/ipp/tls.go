@@ -12,7 +12,7 @@ import (
 	"net"
 	"time"
 
-	"printq/internal/expiry"
+	"printq/internal/notify/expiry"
 	"printq/internal/text/typed"
 	"printq/printer/reach"
 )

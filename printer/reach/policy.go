@@ -21,7 +21,7 @@ import (
 	"strings"
 	"sync"
 
-	"printq/internal/expiry"
+	"printq/internal/notify/expiry"
 )
 
 // ErrForbidden means that the flags of this member do not let it use a device. The wrapping error says which flag would.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"printq/internal/site/sitehub"
+	"printq/internal/sitehub"
 	"printq/internal/wait"
 	"printq/queue"
 )

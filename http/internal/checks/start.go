@@ -7,7 +7,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/device/check"
+	"printq/internal/check"
 	"printq/internal/device/uri"
 	"printq/node"
 	"printq/queue"

@@ -11,7 +11,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/backup"
+	"printq/internal/disk/backup"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

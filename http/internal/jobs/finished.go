@@ -9,7 +9,7 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/view"
-	"printq/internal/audit/usage"
+	"printq/internal/usage"
 	"printq/node"
 	"printq/queue"
 	"printq/queue/queuepb"

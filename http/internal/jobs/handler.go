@@ -7,7 +7,7 @@ import (
 
 	"printq/http/internal/call"
 	"printq/http/internal/history"
-	"printq/internal/audit/usage"
+	"printq/internal/usage"
 	"printq/node"
 	"printq/printer/document"
 	"printq/queue"

@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"printq/http/internal/call"
-	"printq/internal/site/sitehub"
+	"printq/internal/sitehub"
 	"printq/node"
 )
 

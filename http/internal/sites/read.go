@@ -9,7 +9,7 @@ import (
 	"printq/http/api"
 	"printq/http/internal/call"
 	"printq/http/internal/view"
-	"printq/internal/site/sitehub"
+	"printq/internal/sitehub"
 	"printq/queue"
 )
 

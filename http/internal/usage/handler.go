@@ -10,7 +10,7 @@ import (
 	"printq/http/access"
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/audit/usage"
+	"printq/internal/usage"
 	"printq/node"
 	"printq/queue"
 )

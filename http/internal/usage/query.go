@@ -8,7 +8,7 @@ import (
 
 	"printq/http/internal/call"
 	"printq/internal/audit/period"
-	"printq/internal/audit/usage"
+	"printq/internal/usage"
 )
 
 // parse reads what a report is to be about. By default, the period ends with today, and begins with the month in which it ends.

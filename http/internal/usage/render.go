@@ -7,8 +7,8 @@ import (
 
 	"printq/http/api"
 	"printq/http/internal/call"
-	"printq/internal/audit/usage"
-	"printq/internal/audit/usage/usagecsv"
+	"printq/internal/usage"
+	"printq/internal/usage/usagecsv"
 )
 
 func render(q usage.Query, scope string, report *usage.Report, gaps usage.Coverage) *api.Usage {

@@ -12,7 +12,7 @@ import (
 
 	"printq/http/api"
 	"printq/integration/bench/load"
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 )
 
 // A member accepts documents as printq does, and records the requests.

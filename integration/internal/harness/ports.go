@@ -3,7 +3,7 @@ package harness
 import (
 	"testing"
 
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 )
 
 // FreeAddrs reserves n TCP addresses on loopback until the test ends.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/internal/device/check"
+	"printq/internal/check"
 )
 
 // Subject is that of the questions to the leader.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/internal/device/check"
+	"printq/internal/check"
 	"printq/queue"
 )
 

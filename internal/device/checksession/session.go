@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"printq/http/api"
-	"printq/internal/device/check"
+	"printq/internal/check"
 )
 
 // A check keeps all other jobs from a printer, so it does not wait long for a person who has left.

@@ -15,7 +15,7 @@ import (
 	goldap "github.com/go-ldap/ldap/v3"
 
 	"printq/internal/directory"
-	"printq/internal/expiry"
+	"printq/internal/notify/expiry"
 	"printq/internal/text/typed"
 )
 

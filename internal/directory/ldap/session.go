@@ -13,7 +13,7 @@ import (
 	goldap "github.com/go-ldap/ldap/v3"
 
 	"printq/internal/directory"
-	"printq/internal/expiry"
+	"printq/internal/notify/expiry"
 )
 
 // The bytes that a server may send on one connection, before and after it has proved who it is.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"printq/internal/directory"
-	"printq/internal/expiry"
+	"printq/internal/notify/expiry"
 )
 
 const (

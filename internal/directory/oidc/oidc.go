@@ -20,7 +20,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"printq/internal/expiry"
+	"printq/internal/notify/expiry"
 )
 
 // The reasons for which a sign-in fails while the provider works.

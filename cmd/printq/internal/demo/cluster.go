@@ -17,7 +17,7 @@ import (
 	"printq/cmd/printq/internal/secret"
 	"printq/http/access"
 	"printq/http/client"
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 )
 
 // A cluster is three members, each a process of its own.

@@ -12,7 +12,7 @@ import (
 	"printq/http/fetch"
 	"printq/http/raw"
 	"printq/internal/directory/ldap"
-	"printq/internal/expiry"
+	"printq/internal/notify/expiry"
 	"printq/node"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"printq/internal/site/sitehub"
+	"printq/internal/sitehub"
 	"printq/printer"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"printq/cmd/printq/internal/proxy"
 	"printq/internal/device/checksession"
-	"printq/internal/site/sitehub"
+	"printq/internal/sitehub"
 	"printq/node"
 	"printq/node/peer"
 	"printq/printer"

@@ -17,7 +17,7 @@ import (
 
 	goldap "github.com/go-ldap/ldap/v3"
 
-	"printq/internal/freeport"
+	"printq/internal/connect/freeport"
 )
 
 // The directory's layout, and the account with which printq searches it.

@@ -18,7 +18,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/backup"
+	"printq/internal/disk/backup"
 	"printq/internal/text/typed"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/backup"
+	"printq/internal/disk/backup"
 	"printq/internal/disk/durable"
 	"printq/internal/wait"
 )

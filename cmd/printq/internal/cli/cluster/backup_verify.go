@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/backup"
+	"printq/internal/disk/backup"
 	"printq/node"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"printq/cmd/printq/internal/account"
 	"printq/cmd/printq/internal/cli"
-	"printq/internal/backup"
+	"printq/internal/disk/backup"
 	"printq/node"
 	"printq/node/authority"
 	"printq/node/peer"

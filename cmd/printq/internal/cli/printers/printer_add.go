@@ -16,7 +16,7 @@ import (
 	"printq/cmd/printq/internal/fleet"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/device/check"
+	"printq/internal/check"
 	"printq/internal/device/language"
 	"printq/internal/device/uri"
 	"printq/internal/printersetting"

@@ -14,7 +14,7 @@ import (
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
 	"printq/http/client"
-	"printq/internal/device/check"
+	"printq/internal/check"
 	"printq/internal/device/uri"
 	"printq/queue"
 )

@@ -13,7 +13,7 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	"printq/internal/device/check"
+	"printq/internal/check"
 )
 
 // A checkReport is the result of printer check.

@@ -9,8 +9,8 @@ import (
 
 	"printq/cmd/printq/internal/cli"
 	"printq/http/api"
-	"printq/internal/audit/usage"
-	"printq/internal/audit/usage/usagecsv"
+	"printq/internal/usage"
+	"printq/internal/usage/usagecsv"
 )
 
 func write(a *cli.App, format string, u *api.Usage) error {

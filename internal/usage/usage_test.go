@@ -61,7 +61,7 @@ func FuzzGroup(f *testing.F) {
 
 // Pack ignores what it cannot read, so this test has to notice when the queue writes something else.
 func TestRecordHasWhatTheQueueWrites(t *testing.T) {
-	files, _ := filepath.Glob("../../../queue/testdata/golden-*.ndjson")
+	files, _ := filepath.Glob("../../queue/testdata/golden-*.ndjson")
 	found := 0
 	for _, name := range files {
 		text, err := os.ReadFile(name)
