@@ -372,10 +372,17 @@ func TestKilledMemberNamesItsWaitingRawJobs(t *testing.T) {
 	c := startFlooded(ctx, t, floodDisk)
 	m := c.Members[1]
 	harness.Until(ctx, t, "the raw port is open", func() bool { return sendTCP(c.ports[m][0], "") == nil })
+	recorded := func() (text string) {
+		_ = c.Launcher.Do(func() error { text = harness.TailOf(filepath.Join(m.Dir, "RAW-WAITS"), 1); return nil })
+		return text
+	}
+	if got := recorded(); got != "" {
+		t.Fatalf("the record has no space of its own, so a full disk would lose it: %s", got)
+	}
 	var sender errgroup.Group
 	sender.Go(func() error { return sendTCP(c.ports[m][0], "^XA^FD"+strings.Repeat("x", floodDisk)) })
 	harness.Until(ctx, t, "the wait is recorded", func() bool {
-		return c.Launcher.Do(func() error { return syscall.Access(filepath.Join(m.Dir, "RAW-WAITS"), 0) }) == nil
+		return strings.Contains(recorded(), "bands")
 	})
 	c.Kill(m)
 	if sender.Wait() == nil {

@@ -1,6 +1,7 @@
 package ration
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -31,7 +32,7 @@ type Waits struct {
 
 const (
 	alarmTime = time.Hour
-	maxLost   = 1000
+	fileSize  = 32 << 10
 	maxNamed  = 10 // in the alarm; the log names all
 )
 
@@ -39,19 +40,25 @@ const (
 func OpenWaits(path string, logger *slog.Logger) *Waits {
 	w := &Waits{path: path, logger: logger, waiting: map[string]int{}}
 	b, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return w
-	}
 	for line := range strings.Lines(string(b)) {
-		if strings.HasPrefix(line, "from ") && len(w.lost) < maxLost {
+		if strings.HasPrefix(line, "from ") {
 			w.lost = append(w.lost, strings.TrimSpace(line))
 		}
 	}
-	if len(w.lost) == 0 { // the file is unreadable or damaged
-		w.lost = []string{"from unknown senders"}
+	if len(w.lost) == 0 && (err != nil && !errors.Is(err, fs.ErrNotExist) || len(bytes.Trim(b, "\n\x00")) > 0) {
+		w.lost = []string{"from unknown senders"} // the file is unreadable or damaged
 	}
-	logger.Warn("raw jobs were waiting for disk space when this member stopped", "jobs", w.lost)
+	if len(w.lost) > 0 {
+		logger.Warn("raw jobs were waiting for disk space when this member stopped", "jobs", w.lost)
+	}
 	return w
+}
+
+// Reserve takes the file's space now, because the disk may be full by the time that a job waits.
+func (w *Waits) Reserve() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.save()
 }
 
 type waitsKey struct{}
@@ -98,16 +105,18 @@ func (w *Waits) add(c Claim, n int) {
 	}
 }
 
+// save overwrites the file in place, which needs no free space. It leaves out the lines that do not fit.
 func (w *Waits) save() {
 	lines := slices.AppendSeq(slices.Clone(w.lost), maps.Keys(w.waiting))
 	slices.Sort(lines)
-	var err error
-	if len(lines) == 0 {
-		err = os.Remove(w.path)
-	} else {
-		err = durable.WritePrivate(w.path, "raw-waits-*.tmp", []byte(strings.Join(slices.Compact(lines), "\n")+"\n"), os.Rename)
+	content := bytes.Repeat([]byte{'\n'}, fileSize)
+	copy(content, strings.Join(slices.Compact(lines), "\n"))
+	f, err := os.OpenFile(w.path, os.O_WRONLY|os.O_CREATE, 0o600)
+	if err == nil {
+		_, err = f.Write(content)
+		err = errors.Join(err, f.Sync(), f.Close(), durable.SyncDir(filepath.Dir(w.path)))
 	}
-	if err = errors.Join(err, durable.SyncDir(filepath.Dir(w.path))); err != nil {
+	if err != nil {
 		w.logger.Error("cannot record the raw jobs that wait for disk space", "jobs", lines, "error", err)
 	}
 }

@@ -95,6 +95,9 @@ func (m *Member) newLegacyServers() (err error) {
 		}
 	}
 	m.rawWaits = ration.OpenWaits(filepath.Join(m.Dir, "RAW-WAITS"), m.logger)
+	if len(m.Raw) > 0 {
+		m.rawWaits.Reserve()
+	}
 	for _, r := range m.Raw {
 		s, err := raw.New(raw.Options{
 			Node: m.node, Access: m.access, Limiter: m.limiter, Printer: r.Printer, MaxDocument: m.MaxDocument, CommitTimeout: m.RequestTimeout,
