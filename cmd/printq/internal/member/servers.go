@@ -95,9 +95,6 @@ func (m *Member) newLegacyServers() (err error) {
 		}
 	}
 	m.rawWaits = ration.OpenWaits(filepath.Join(m.Dir, "RAW-WAITS"), m.logger)
-	if len(m.Raw) > 0 {
-		m.rawWaits.Reserve()
-	}
 	for _, r := range m.Raw {
 		s, err := raw.New(raw.Options{
 			Node: m.node, Access: m.access, Limiter: m.limiter, Printer: r.Printer, MaxDocument: m.MaxDocument, CommitTimeout: m.RequestTimeout,
@@ -131,6 +128,9 @@ func (m *Member) newFailoverPorts() error {
 			l, err := config.Listen(context.Background(), "tcp", addr.String())
 			if err != nil {
 				return nil, err
+			}
+			if p.mute {
+				m.rawWaits.Reserve()
 			}
 			p.socket = l.(*net.TCPListener)
 			return proxy.Listen(l, m.proxies, silence, m.logger), nil
