@@ -37,6 +37,7 @@ func TestModelFillsInOptions(t *testing.T) {
 		{"EPSON TM-U220", "&images=compact", usual, ""},
 		{"EPSON TM-U220", "&dpi=180", impact, "gets images=columns and dpi=80 and media=63.5mm"},
 		{"EPSON TM-U220", "&media=80mm", impact, "gets"},
+		{"EPSON TM-U220", "&images=columns&dpi=80&media=76mm", impact, ""},
 		{"EPSON TM-T88V", "", "180 dpi, 7200 wide, columns false", "gets dpi=180"},
 		{"EPSON TM-T88V", "&dpi=203", usual, "usually needs dpi=180"},
 		{"EPSON TM-T20", "", usual, ""},

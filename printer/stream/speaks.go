@@ -48,6 +48,9 @@ func (o *Options) drawing(speaks []string) device.Drawing {
 	}
 	drawing.Plain, drawing.Columns = o.Plain, o.columns
 	drawing, _ = drawing.Loaded(o.Media)
+	if o.columns && o.DPI == 80 && drawing.Width <= l.Width { // an impact printer has 200 dots a line, even on a roll of 76 mm
+		drawing.Width = min(drawing.Width, 6350)
+	}
 	return drawing
 }
 

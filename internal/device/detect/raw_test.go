@@ -125,7 +125,7 @@ func TestZebraAnswers(t *testing.T) {
 		hi300 + `"1200""300"`:              "status=zpl&dpi=300&media=101.6x25.4mm",
 		hi300 + `"1248""300"`:              "status=zpl&dpi=300",
 		hi300 + `"1280""300"`:              "status=zpl&dpi=300",
-		hi300 + `"640""300"`:               "status=zpl&dpi=300",
+		hi300 + `"640""300"`:               "status=zpl&dpi=300&media=54.2x25.4mm",
 		hi300 + `"?"`:                      "status=zpl&dpi=300",
 		hi300 + `"600""99999999"`:          "status=zpl&dpi=300",
 		hi300 + `"-600""&pjl=on"`:          "status=zpl&dpi=300",

@@ -52,7 +52,7 @@ var table = []row{
 		source: gSeries + "; LPrint, `lprint-zpl.h`",
 	},
 	{
-		models: "Zebra", speaks: zebra, handling: "detection leaves out `media=` if the width is that of a usual head",
+		models: "Zebra", speaks: zebra, handling: "detection leaves out `media=` if the width is that of a usual head of 4 inches or more",
 		fact:   "The print width is a setting. By default it is that of the head, whatever labels are loaded",
 		source: "Zebra, EPL2 Programmer's Manual 980009-001 F, page 1-13",
 	},
@@ -115,5 +115,6 @@ var table = []row{
 	},
 }
 
-// headWidths are ranges in millimeters around the usual heads of 2, 3, 4, 5, 6 and 8 inches. A head's width varies with its resolution.
-var headWidths = [][2]float64{{47.5, 49}, {53.5, 57}, {71.5, 73.5}, {103, 109}, {127.5, 130.5}, {167, 171}, {213, 220}}
+// headWidths are ranges in millimeters around the usual heads of 4, 5, 6 and 8 inches. A head's width varies with its resolution.
+// Narrower heads are left out: without media=, pages are rendered up to 4 inches wide, and would be cut off there.
+var headWidths = [][2]float64{{103, 109}, {127.5, 130.5}, {167, 171}, {213, 220}}
