@@ -51,8 +51,10 @@ func Await(ctx context.Context, err error, retry func() error) error {
 	waits, _ := ctx.Value(waitsKey{}).(*Waits)
 	waits.add(From(ctx), 1)
 	defer func() {
-		if err == nil || ctx.Err() == nil { // otherwise the member stops, and only its next run can raise an alarm
+		if err == nil {
 			waits.add(From(ctx), -1)
+		} else { // the refusal has an alarm of its own, but the member may stop before anybody sees that
+			time.AfterFunc(alarmTime, func() { waits.add(From(ctx), -1) })
 		}
 	}()
 	for began := time.Now(); storedNothing(err) && time.Since(began) < maxWait; err = retry() {

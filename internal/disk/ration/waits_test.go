@@ -1,7 +1,6 @@
 package ration
 
 import (
-	"context"
 	"log/slog"
 	"path/filepath"
 	"strings"
@@ -23,13 +22,13 @@ func TestWaitsOutlastTheMember(t *testing.T) {
 				t.Errorf("%s: alarms %q", when, got)
 			}
 		}
-		ctx, stop := context.WithCancel(With(open().Context(t.Context()), Claim{Printer: "bands", Host: "ward"}))
+		ctx := With(open().Context(t.Context()), Claim{Printer: "bands", Host: "ward"})
 		_ = Await(ctx, consensus.ErrDiskFull, func() error { check("killed during a wait", open(), true); return nil })
 		check("stopped after the job was stored", open(), false)
 
-		_ = Await(ctx, consensus.ErrDiskFull, func() error { stop(); return consensus.ErrDiskFull })
+		_ = Await(ctx, consensus.ErrDiskFull, func() error { return consensus.ErrStopping })
 		w := open()
-		time.Sleep(2 * alarmTime)
+		time.Sleep(alarmTime / 2)
 		check("stopped during a wait", w, true)
 		check("restarted twice", open(), true)
 		time.Sleep(alarmTime)
