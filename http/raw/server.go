@@ -9,6 +9,8 @@ import (
 	"net"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"printq/http/access"
 	"printq/http/tcpserver"
 	"printq/internal/disk/ration"
@@ -20,6 +22,8 @@ type Server struct {
 	options  Options
 	finder   jobFinder
 	refusals refusals
+	// turn is held by the oldest job that waits for disk space, so that such jobs keep their order.
+	turn *semaphore.Weighted
 }
 
 // New returns a server that is not serving yet.
@@ -28,7 +32,7 @@ func New(o Options) (*Server, error) {
 	if err := o.fill(); err != nil {
 		return nil, err
 	}
-	return &Server{options: o, finder: finder}, nil
+	return &Server{options: o, finder: finder, turn: semaphore.NewWeighted(1)}, nil
 }
 
 // Serve takes jobs on l until ctx ends, and closes l. Idle connections are then reset. Jobs in progress have
@@ -110,7 +114,7 @@ func (s *Server) submit(ctx context.Context, j tcpserver.Job, body io.Reader) (i
 		id = a.Job
 		return err
 	}
-	if err = ration.Await(ctx, try(), try); err == nil {
+	if err = ration.AwaitInTurn(ctx, s.turn, try(), try); err == nil {
 		s.options.Logger.Debug("submitted a job over raw TCP", "printer", j.Printer, "host", j.User, "job", id)
 	}
 	return id, err

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"printq/node/consensus"
 	"printq/queue"
 )
@@ -65,6 +67,21 @@ func Await(ctx context.Context, err error, retry func() error) error {
 		}
 	}
 	return err
+}
+
+// AwaitInTurn is Await, but retries only after the earlier calls with the same turn have returned.
+func AwaitInTurn(ctx context.Context, turn *semaphore.Weighted, err error, retry func() error) error {
+	held := false
+	result := Await(ctx, err, func() error {
+		if held = held || turn.Acquire(ctx, 1) == nil; !held {
+			return err
+		}
+		return retry()
+	})
+	if held {
+		turn.Release(1)
+	}
+	return result
 }
 
 // storedNothing includes what a retry meets when all waiting senders go on at once, or members restart with larger disks.

@@ -8,6 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"printq/node/consensus"
 )
 
@@ -34,5 +36,26 @@ func TestWaitsOutlastTheMember(t *testing.T) {
 		time.Sleep(alarmTime)
 		check("an hour after it was read", w, false)
 		check("restarted after that", open(), false)
+	})
+}
+
+func TestWaitingJobsKeepTheirOrder(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		turn, freed, stored := semaphore.NewWeighted(1), time.Now().Add(5500*time.Millisecond), make(chan int, 5)
+		for job := range cap(stored) {
+			go AwaitInTurn(t.Context(), turn, consensus.ErrDiskFull, func() error {
+				if time.Now().Before(freed) {
+					return consensus.ErrDiskFull
+				}
+				stored <- job
+				return nil
+			})
+			time.Sleep(300 * time.Millisecond)
+		}
+		for want := range cap(stored) {
+			if got := <-stored; got != want {
+				t.Errorf("job %d is stored in place %d", got, want)
+			}
+		}
 	})
 }
