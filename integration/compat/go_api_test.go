@@ -10,6 +10,7 @@ import (
 // decided lists what was added to the Go API since the newest release, as apidiff names it: "./http/api.Job.Account" or
 // "package printq/printer/epl". Each entry is promised for good, so put it below an internal folder if you can.
 var decided = []string{
+	"package printq/integration/docs",
 	"package printq/integration/gray",
 	"package printq/integration/announce",
 	"./http/api.Device.Model",
