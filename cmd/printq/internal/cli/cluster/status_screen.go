@@ -174,12 +174,14 @@ func (g *group) add(p *api.Printer, jobs int) {
 
 // names returns the first names, of the printers at which most jobs wait.
 func (g *group) names() string {
-	slices.SortStableFunc(g.printers, func(a, b *api.Printer) int { return b.Pending + b.Stopped - a.Pending - a.Stopped })
+	slices.SortStableFunc(g.printers, byMostWaiting)
 	return cli.FirstNames(eachLine(g.printers, func(p **api.Printer) string { return (*p).Name }), namesShown)
 }
 
+func byMostWaiting(a, b *api.Printer) int { return b.Pending + b.Stopped - a.Pending - a.Stopped }
+
 func mostWaitingFirst(printers []api.Printer) []api.Printer {
-	return slices.SortedStableFunc(slices.Values(printers), func(a, b api.Printer) int { return b.Pending + b.Stopped - a.Pending - a.Stopped })
+	return slices.SortedStableFunc(slices.Values(printers), func(a, b api.Printer) int { return byMostWaiting(&a, &b) })
 }
 
 func troubleOf(p *api.Printer) string { return cmp.Or(queue.Trouble(p.Reason), p.Reason) }
