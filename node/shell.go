@@ -174,7 +174,7 @@ const (
 	streamSnapshot  = 's'
 )
 
-// fetch returns the first limit bytes of what another member's ServeStream writes.
+// fetch sends a request to another member's ServeStream, and returns at most limit bytes of the response.
 func (n *Node) fetch(ctx context.Context, from uint64, header []byte, limit int64) ([]byte, error) {
 	stream, err := n.transport.Stream(ctx, from, header)
 	if err != nil {

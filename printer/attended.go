@@ -16,7 +16,8 @@ import (
 // maxHurried limits such retries in a row to half an hour or more, so that a fleet that is off for the night stays cheap.
 const maxHurried = 900
 
-// noteRollOff takes an operation that has failed. A printer that is silent when it is opened may print the queries, so it keeps the long backoff.
+// noteRollOff allows an early retry after a failed operation at a label or receipt printer.
+// A printer that is silent when it is opened may print the queries, so it keeps the long backoff.
 func (c *Core) noteRollOff(now time.Time, op *Operation, err error) {
 	first, _, _ := strings.Cut(cmp.Or(uri.Get(c.drive.URI, "status"), uri.Get(c.drive.URI, "speaks")), ",")
 	off := errors.Is(err, device.ErrUnreachable) && c.options.site == "" || errors.As(err, new(interface{ PrinterOff() }))

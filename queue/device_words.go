@@ -26,8 +26,8 @@ var troubles = map[string]string{
 // Trouble returns a few words for the reason of a device that cannot print. It is empty for a notice, and for an unusual reason.
 func Trouble(reason string) string { return troubles[strings.TrimSuffix(reason, "-error")] }
 
-// PlainDetail replaces an error of package net in the detail of an [Offline] device by plain words. It keeps any advice after
-// that, and every other detail: such a device may also be busy.
+// PlainDetail rewords the detail of an [Offline] device. A network error becomes "does not answer", and any advice after it stays.
+// Other details are returned unchanged, because the device may only be busy.
 func PlainDetail(detail string) string {
 	first, _, _ := strings.Cut(detail, ". ")
 	for _, operation := range []string{"dial tcp", "read tcp", "write tcp"} {

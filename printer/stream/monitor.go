@@ -52,7 +52,7 @@ type monitor interface {
 	open(context.Context, device.Opening, *device.State) error
 	// askModel returns the maker and model, or "". read is false if the printer has left a question unread.
 	askModel(context.Context) (name string, read bool, err error)
-	// backlog asks what is left to print. Its error is a Trouble if the printer has stopped with that.
+	// backlog asks what is left to print. It returns a Trouble if the printer has stopped with labels left.
 	backlog(context.Context) (backlog, error)
 	// checkPrintable returns a Trouble if the printer says that it has stopped. A job that is refused here has not been announced,
 	// so the log knows that nothing of it was sent.
@@ -82,11 +82,11 @@ type monitor interface {
 	counter() uint64
 	// waitingFor returns why the printer does not print, or a warning, as in progress.cause.
 	waitingFor() (reason, detail string)
-	// isFull reports whether the printer takes no more data, the only sign that many an empty one gives.
+	// isFull reports whether the printer takes no more data. Many printers give no other sign of being out of paper.
 	isFull(*sending) bool
 }
 
-// basics has what a monitor does unless it knows better.
+// basics provides default methods for the monitors that embed it.
 type basics struct {
 	d *Device
 	c *connection

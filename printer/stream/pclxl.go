@@ -10,7 +10,7 @@ import (
 	"printq/printer/pjl"
 )
 
-// renderedXL begins the PCL XL of package encode. The resolution follows. A print agent has no other sign that a unit was rendered.
+// renderedXL is the header that package encode writes, up to the resolution. It is how a print agent recognizes a rendered unit.
 const renderedXL = ") HP-PCL XL;1;1\n\xd1"
 
 // enterXL returns the PJL that rendered PCL XL needs, or nil if data does not begin such a document. Not all printers recognize the

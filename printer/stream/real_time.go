@@ -13,7 +13,7 @@ func (d *Device) isRealTime(j device.Job) bool {
 	return asked != nil && asked.RealTime != nil && j.Total() == 1 && !j.Torn && asked.RealTime.Match(j.Short)
 }
 
-// A bypass is the monitor of such a job at a printer that has stopped. The job is sent at once, and is never confirmed.
+// A bypass is the monitor for a job of real-time commands at a stopped printer. The job is sent at once, and is never confirmed.
 type bypass struct {
 	basics
 	replaced monitor

@@ -13,7 +13,7 @@ const escposIdentify = "\x1dIC\x1dIA"
 
 var escposText = regexp.MustCompile("_([ -~]*)\x00")
 
-// ESCPOS confirms each receipt, unless the model is old. All of Epson's receipt printers answer DLE EOT.
+// ESCPOS is the dialect of receipt printers. All Epson models report their state, and newer ones also confirm each receipt.
 var ESCPOS = &Dialect{
 	Name: "escpos", Printers: "a receipt printer", Paper: receipts, Maker: "EPSON", Series: "TM-",
 	AskState: escpos.AskStatus, Query: "DLE EOT", Read: readESCPOS, Job: escposJob,

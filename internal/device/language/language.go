@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Paper is what the printers of a language print on.
+// Paper is the kind of media that a language is used for.
 type Paper string
 
 // The kinds of paper.
@@ -102,7 +102,7 @@ func Formats(papers ...Paper) (formats []string) {
 	return formats
 }
 
-// Listed returns the keywords of the languages among a printer's Commands, the best first.
+// Listed translates the command set of a device ID into language keywords, in order of preference.
 func Listed(commands []string) (keywords []string) {
 	for _, l := range slices.SortedStableFunc(slices.Values(Table), func(a, b Language) int { return a.Rank - b.Rank }) {
 		if slices.ContainsFunc(l.Commands, func(c string) bool { return slices.Contains(commands, c) }) {

@@ -18,7 +18,7 @@ import (
 	"printq/internal/disk/durable"
 )
 
-// Waits records in a file whose raw jobs wait for space. The jobs are not stored, and their senders may ignore a reset. So if the
+// Waits keeps a file with the senders of raw jobs that wait for space. The jobs are not stored, and their senders may ignore a reset. So if the
 // member stops, its next run raises an alarm that names them.
 type Waits struct {
 	path   string
@@ -105,7 +105,7 @@ func (w *Waits) add(c Claim, n int) {
 	}
 }
 
-// save overwrites the file in place, which needs no free space. It leaves out the lines that do not fit.
+// save overwrites the file in place, which needs no free space. Text beyond fileSize is cut off.
 func (w *Waits) save() {
 	lines := slices.AppendSeq(slices.Clone(w.lost), maps.Keys(w.waiting))
 	slices.Sort(lines)

@@ -39,7 +39,7 @@ func TestPostScriptForAllPrinters(t *testing.T) {
 	}
 }
 
-// The driver joins sheets from several encoders, so none of them knows the number of pages. CUPS finds it all the same.
+// The driver joins sheets from several encoders, so none of them knows the number of pages. CUPS must still count them correctly.
 func TestPostScriptPages(t *testing.T) {
 	s := a4(document.PostScript, 72, false)
 	s.FrameOnly = true
