@@ -2,6 +2,7 @@ package printer
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -154,34 +155,25 @@ func TestFaultsWhileLabelsSlide(t *testing.T) {
 	drops := func(x *zebraRig) {
 		x.onWrite.Store(new(func(data string) string { return strings.Replace(data, "^XA^FD9^FS^XZ", "", 1) }))
 	}
-	unsent := func(x *zebraRig) { // the leader goes when the ninth label is announced, and before its first byte
-		before := false
-		x.onWrite.Store(new(func(data string) string {
-			if before = before || strings.Contains(data, "^FD8"); !before || data != sgd.SetDue(0) {
-				return data
-			}
-			x.onWrite.Store(nil)
-			x.lead()
-			return ""
-		}))
-	}
 	const never, uncounted, always = "never", "uncounted", "always"
 	faults := map[string]struct {
 		do      func(*zebraRig)
 		doubt   string
 		counted bool // only a count shows it
 	}{
-		"failover":                  {do: during((*zebraRig).lead), doubt: uncounted},
-		"a second without a leader": {do: func(x *zebraRig) { x.zebra.AfterPages(8, func() { x.lose(); later(1, x.lead) }) }, doubt: uncounted},
-		"failover before a format":  {do: unsent, doubt: never, counted: true},
-		"failover in a format":      {do: func(x *zebraRig) { x.cutAt("9", 6) }, doubt: always},
-		"broken connection":         {do: during(func(x *zebraRig) { x.zebra.Reset() }), doubt: uncounted},
-		"handover":                  {do: during(func(x *zebraRig) { later(0, func() { x.driver.Finish(x.closed); x.lead() }) }), doubt: never},
-		"empty roll":                {do: during(func(x *zebraRig) { x.zebra.PaperOut(); later(20, x.zebra.PaperIn) }), doubt: never},
-		"pause":                     {do: during(func(x *zebraRig) { time.AfterFunc(time.Second/5, x.zebra.Offline); later(5, x.zebra.Online) }), doubt: never},
-		"power cut":                 {do: during((*zebraRig).powerCut), doubt: always},
-		"dropped format":            {do: drops, doubt: always, counted: true},
-		"dropped, and a failover":   {do: func(x *zebraRig) { drops(x); x.zebra.DuringPage(8, x.lead) }, doubt: always, counted: true},
+		"failover":                    {do: during((*zebraRig).lead), doubt: uncounted},
+		"a second without a leader":   {do: func(x *zebraRig) { x.zebra.AfterPages(8, func() { x.lose(); later(1, x.lead) }) }, doubt: uncounted},
+		"failover before a format":    {do: func(x *zebraRig) { x.cutAt("9", 0) }, doubt: never, counted: true},
+		"failover in a format":        {do: func(x *zebraRig) { x.cutAt("9", len(sgd.SetDue(0))+6) }, doubt: always, counted: true},
+		"failover in the first bytes": {do: func(x *zebraRig) { x.cutAt("9", 6) }, doubt: uncounted},
+		"failover after a format":     {do: func(x *zebraRig) { x.cutAt("9", math.MaxInt) }, doubt: uncounted},
+		"broken connection":           {do: during(func(x *zebraRig) { x.zebra.Reset() }), doubt: uncounted},
+		"handover":                    {do: during(func(x *zebraRig) { later(0, func() { x.driver.Finish(x.closed); x.lead() }) }), doubt: never},
+		"empty roll":                  {do: during(func(x *zebraRig) { x.zebra.PaperOut(); later(20, x.zebra.PaperIn) }), doubt: never},
+		"pause":                       {do: during(func(x *zebraRig) { time.AfterFunc(time.Second/5, x.zebra.Offline); later(5, x.zebra.Online) }), doubt: never},
+		"power cut":                   {do: during((*zebraRig).powerCut), doubt: always},
+		"dropped format":              {do: drops, doubt: always, counted: true},
+		"dropped, and a failover":     {do: func(x *zebraRig) { drops(x); x.zebra.DuringPage(8, x.lead) }, doubt: always, counted: true},
 		"dropped, and an empty roll": {doubt: always, counted: true, do: func(x *zebraRig) {
 			drops(x)
 			x.zebra.DuringPage(8, func() { x.zebra.PaperOut(); later(20, x.zebra.PaperIn) })

@@ -75,7 +75,7 @@ func (x *zebraRig) cutAt(text string, bytes int) {
 		}
 		x.onWrite.Store(nil)
 		x.lead()
-		return data[:bytes]
+		return data[:min(bytes, len(data))]
 	}
 	x.onWrite.Store(&tap)
 }
@@ -274,5 +274,36 @@ func TestCountedLabels(t *testing.T) {
 				t.Errorf("got  %s\nwant %s", got, c.want)
 			}
 		})
+	}
+}
+
+// The count is the same whether the printer repeats a spoiled label and leaves it out, or counts it and has the repeat canceled.
+func TestLabelCanceledDuringAStop(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		quantity           int
+		canceled, failover bool
+	}{{1, false, false}, {3, false, false}, {1, true, false}, {3, true, false}, {1, true, true}, {3, true, true}} {
+		for _, silent := range []bool{false, true} {
+			m := emulator.ZebraZT410
+			m.Thermal.CountsSpoiled, m.SilentWhenStopped, m.ServesTwo = c.canceled, silent, true
+			var rig *zebraRig
+			got := withZebra(t, m, fmt.Sprintf("^XA^FDa^FS^PQ%d^XZ", c.quantity), "", func(x *zebraRig) {
+				rig = x
+				x.zebra.DuringPage(c.quantity, func() {
+					time.AfterFunc(295*time.Millisecond, x.zebra.PaperOut) // the label has been seen by then
+					if c.failover {
+						time.AfterFunc(5*time.Second, x.lead)
+					}
+					if c.canceled {
+						time.AfterFunc(10*time.Second, func() { x.otherHost("~JA") })
+					}
+					time.AfterFunc(20*time.Second, x.zebra.PaperIn)
+				})
+			})
+			if j, _ := rig.state.Job(1, rig.records); (j.InDoubt == nil && !j.Attempts[0].OnlySent) == c.canceled {
+				t.Errorf("%+v, silent %v: %s, only sent: %v", c, silent, got, j.Attempts[0].OnlySent)
+			}
+		}
 	}
 }

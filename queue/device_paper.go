@@ -22,15 +22,20 @@ func (t *transition) noteJam(d *device) {
 	}
 }
 
-// spoilsLabel lists the reasons after which a printer repeats its current label, and may count it twice.
-var spoilsLabel = []string{"cover-open", "media-empty", "marker-supply-empty", Jammed}
+// SpoilsLabel reports whether a printer that stops for this reason repeats its current label, and may count it twice.
+func SpoilsLabel(reason string) bool {
+	return reason == "cover-open" || reason == "media-empty" || reason == "marker-supply-empty" || reason == Jammed
+}
 
-// noteSpoiled keeps a label count from deciding about several labels that were in flight during such a stop. The spoiled one could stand
-// in for one that somebody has canceled at the panel, which only the leader that watches can tell.
+// noteSpoiled keeps a later leader from confirming labels that were in flight during such a stop. In the count, the spoiled label could
+// stand in for one that somebody has canceled at the panel. Several units are then in doubt, and a single one is only sent.
 func (t *transition) noteSpoiled(d *device) {
-	several := len(d.Ahead) > 0 && d.Ahead[0].Batch != nil || d.Batch != nil && d.Intended > d.Base+1
-	if t.version >= PaperVersion && several && slices.Contains(spoilsLabel, d.Reason) {
+	switch {
+	case t.version < PaperVersion || !SpoilsLabel(d.Reason):
+	case len(d.Ahead) > 0 && d.Ahead[0].Batch != nil, d.Batch != nil && d.Intended > d.Base+1:
 		d.Due, d.Counts = 0, false
+	case d.Batch != nil:
+		d.SpoiledUnit = d.Intended
 	}
 }
 

@@ -239,6 +239,7 @@ var decided = []string{
 	"./queue.NoReprint",
 	"./queue.PaperVersion",
 	"./queue.PauseWords",
+	"./queue.SpoilsLabel",
 	"./queue.PlainDetail",
 	"./queue.Progress",
 	"./queue.ProgressOf",

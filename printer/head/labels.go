@@ -28,6 +28,15 @@ func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
 	s.labels = labelReport{attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper}
 }
 
+// noteSpoiled saves that the label count can no longer confirm the unit under way, if the printer's trouble means that. The caller holds mu.
+func (s *Server) noteSpoiled(reason string) {
+	if r := s.store.record; r.Begun != nil && r.Begun.Labels && !r.Begun.Spoiled && queue.SpoilsLabel(reason) {
+		b := *r.Begun
+		b.Spoiled, r.Begun = true, &b
+		_ = s.save(r) // after an error the server stops
+	}
+}
+
 // completeDrain adds what only the head knows to the printer's answer about a unit that did not end. The caller holds mu.
 func (s *Server) completeDrain(b *begun) {
 	d, u := &s.about.Drain, b.Unit

@@ -14,8 +14,9 @@ import (
 // A labelPrinter counts three labels for each unit, and breaks the connection before the second.
 type labelPrinter struct {
 	fakePrinter
-	asked chan queue.Batch
-	late  uint64 // labels that come out after that
+	asked  chan queue.Batch
+	late   uint64 // labels that come out after that
+	reason string // that it reports before
 }
 
 func (p *labelPrinter) Open(_ context.Context, o device.Opening) (device.State, error) {
@@ -31,6 +32,7 @@ func (p *labelPrinter) Ready(context.Context, device.Job) (device.Readiness, err
 
 func (p *labelPrinter) Send(_ context.Context, w device.Window) (device.Sent, error) {
 	if w.To > 1 {
+		w.Waits(p.reason, "")
 		return device.Sent{Whole: 1, Out: 1, Part: 2, Unclear: true}, device.ErrUnclear
 	}
 	return device.Sent{Whole: 1, Out: 1, Counter: 103}, nil
@@ -63,6 +65,19 @@ func TestLabelCountShowsThatAUnitIsOut(t *testing.T) {
 		}
 		if s, err = d.Open(t.Context(), opening(6)); err != nil || s.Mark.Page != want || s.Mark.Unclear != (want == 1) || s.Drain != (device.Drain{Part: 2}) {
 			t.Errorf("after %d of 30 labels the mark is %+v, with %+v: %v", late, s.Mark, s.Drain, err)
+		}
+	}
+}
+
+func TestLabelCountConfirmsNothingAfterAStop(t *testing.T) {
+	for reason, want := range map[string]uint64{"paused": 0, "media-empty": 7} {
+		_, d := start(t, t.TempDir(), &labelPrinter{asked: make(chan queue.Batch, 8), late: 30, reason: reason})
+		s, err := d.Open(t.Context(), opening(5))
+		if err != nil || d.Print(t.Context(), page(s, 5, 7, 1, "one")) != nil || d.Print(t.Context(), page(s, 5, 7, 2, "^XA^FDa^PQ30^XZ")) == nil {
+			t.Fatal("the second unit must be the one that fails: ", err)
+		}
+		if s, err = d.Open(t.Context(), opening(6)); err != nil || s.Mark.Page != 2 || s.NoPaper != want {
+			t.Errorf("%s: the mark is %+v, and NoPaper %d: %v", reason, s.Mark, s.NoPaper, err)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package head
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 
@@ -44,11 +45,14 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 	s.mu.Unlock()
 	o.Token, o.Adopt = queue.Token{Term: 1, Index: 1}, false
 	about, err := s.printer.Open(ctx, o)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if trouble, ok := errors.AsType[*device.Trouble](err); ok {
+		s.noteSpoiled(trouble.Reason)
+	}
 	if s.opened = err == nil; err != nil {
 		return asTrouble(err)
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
 	s.about = about
 	if about.Learned == o.Learned && s.store.record.Traits == o.Traits {
 		return nil

@@ -425,7 +425,9 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	case s.task != nil, b == nil, r.Begun != b, r.Traits&queue.CountsShort != 0:
 		return nil
 	case b.proved(s.about, now) && r.Traits&queue.NoReprint == 0:
-		r.Mark = b.After
+		if r.Mark = b.After; b.Spoiled {
+			r.NoPaper = b.Unit.Attempt
+		}
 	case !b.disproved(s.about, now):
 		return nil
 	}

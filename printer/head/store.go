@@ -55,6 +55,8 @@ type begun struct {
 	Broken bool `json:"broken,omitempty"`
 	// Lost means that the printer stayed connected, and no longer had the unit.
 	Lost bool `json:"lost,omitempty"`
+	// Spoiled means that the printer has stopped, and may have counted a label that it did not finish.
+	Spoiled bool `json:"spoiled,omitempty"`
 	// Labels and BootID are as in device.Readiness.
 	Labels bool   `json:"labels,omitempty"`
 	BootID string `json:"boot_id,omitempty"`

@@ -301,6 +301,7 @@ func (s *Server) waits(reason, detail string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reason, s.detail = reason, detail
+	s.noteSpoiled(reason)
 }
 
 // waitsFor returns an error that tells the driver to try again: what the printer waits for, or else the given

@@ -1,7 +1,6 @@
 package stream
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -69,7 +68,7 @@ func (l *labelCounter) afterUnit(s *sending, number int) error {
 		l.d.traits |= queue.NoReprint
 	}
 	l.still = time.Time{}
-	return cmp.Or(l.labelPrinter.afterUnit(s, number), l.markDue(s))
+	return l.labelPrinter.afterUnit(s, number)
 }
 
 func (l *labelCounter) counter() uint64 { return l.base.count }
@@ -99,6 +98,8 @@ func (l *labelCounter) poll(s *sending) error {
 	}
 	if l.counted, err = l.judge(r, l.stillFor(r)); l.counted {
 		l.calibrate(s.ctx, r.count)
+		mayLackOne := l.sighted.slipped && (l.bounds.Recalls || r.count < l.due()+uint64(l.interruptions))
+		l.run.unwatched = l.run.unwatched || mayLackOne
 		s.noPaper = r.count == l.base.count
 		l.base, l.d.settled = r, r
 	}

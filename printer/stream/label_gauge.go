@@ -45,7 +45,7 @@ func (l *labelCounter) follows(j device.Job) device.Readiness {
 
 func (l *labelCounter) firstAhead(s *sending) (device.Outcome, bool) { return l.aheadOut(s, l.counted) }
 
-// preamble voids the due count before each further unit of a run. A connection may end between a label and its markDue, and
+// preamble voids the due count before each further unit of a run. A connection may end between a label and its postamble, and
 // with the old value that label could stand in for a missing one.
 func (l *labelCounter) preamble() []byte {
 	if l.run.active && len(l.run.sent) > 0 && l.gauged() {
@@ -54,16 +54,16 @@ func (l *labelCounter) preamble() []byte {
 	return nil
 }
 
-// markDue follows each unit of a run.
-func (l *labelCounter) markDue(s *sending) error {
+// postamble stores the count that is due after each unit of a run, which is one label.
+func (l *labelCounter) postamble() []byte {
 	if !l.run.active || l.base.bootID == "" {
 		return nil
 	}
-	command := sgd.SetDue(l.due())
+	command := sgd.SetDue(l.due() + 1)
 	if !l.gauged() {
 		command = sgd.CreateDue + command
 	}
-	return s.writeCommands([]byte(command))
+	return []byte(command)
 }
 
 // isDue reports whether the printer has counted just the labels that have arrived.

@@ -322,7 +322,7 @@ func (l *labelPrinter) ask(s *sending) error {
 // askErrors asks a printer that has not answered ~HS for the reason, one question at a time.
 func (l *labelPrinter) askErrors(s *sending) error {
 	interval := errorsInterval
-	if l.run.several() && l.status.ErrorsOnly { // to see its buffer before it prints again
+	if (l.run.several() || l.d.o.CountLabels && l.bounds.Labels > 0) && l.status.ErrorsOnly { // to see its buffer before it prints again
 		interval = settleInterval
 	}
 	if !l.unanswered() || l.errorsAfter > 0 || time.Since(l.lastAsked) < interval {

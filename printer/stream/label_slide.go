@@ -45,7 +45,7 @@ type labelRun struct {
 	showsCurrent bool          // Status.Labels has the label that is printing
 	hidesNext    bool          // a format has left the buffer before it showed there
 	disturbed    bool          // the printer has stopped
-	unwatched    bool          // nobody has asked it for long enough to miss a cancel at its panel
+	unwatched    bool          // a cancel at its panel may have gone unnoticed
 }
 
 // several reports whether the printer was sent a unit while it had another.

@@ -40,6 +40,8 @@ type sighting struct {
 
 	heard   time.Time // the last answer of any kind
 	stopped time.Time // the first answer of the present stop; zero: the printer runs
+	stops   int       // labelPrinter.interruptions at the last answer to ~HS
+	slipped bool      // a label has gone around such a stop, so it was either printed or canceled
 	away    bool      // since the last answer to ~HS, it was silent for long enough to restart
 
 	ran      time.Duration // for which it has printed
@@ -89,6 +91,7 @@ func (l *labelPrinter) sight(s zpl.Status) {
 	x.blinked = x.blinked || now.Sub(cmp.Or(x.heard, l.lastAsked)) > shortestLabel
 	if !s.ErrorsOnly {
 		l.lost = l.lost || l.vanished(s)
+		x.slipped, x.stops = x.slipped || l.slipped(s), l.interruptions
 		l.d.showsOneLabel = l.d.showsOneLabel || l.bounds.Labels == 1 && s.Labels == 1 && x.Labels == 0
 		l.d.omitsCurrent = l.d.omitsCurrent || s.Formats == 0 && s.Labels > fewLabels
 		x.finished = x.Paused && s.Paused && (x.finished || s.Labels < x.Labels || s.Formats < x.Formats && x.Labels > 0)
@@ -134,6 +137,16 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 		pace = max(pace, topPace)
 	}
 	return gone > pace*int(1+elapsed/maxInterval)
+}
+
+// slipped reports whether an answer has fewer labels than the one before, with a stop in between. It matters only once a label may be spoiled.
+func (l *labelPrinter) slipped(now zpl.Status) bool {
+	before, b := &l.sighted, &l.bounds
+	unseenStop := before.stops < l.interruptions && (l.status.ErrorsOnly || !spoils(now))
+	if l.interruptions == 0 || !before.Stopped() && !unseenStop {
+		return false
+	}
+	return !hasLabels(now) || now.Formats+now.Labels < before.Formats+before.Labels || before.Labels > 0 && b.begun(now) > b.begun(before.Status)
 }
 
 // mostOut returns how many labels were out at most at the last answer. The bounds allow for a printer that counts the current

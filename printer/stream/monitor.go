@@ -59,8 +59,9 @@ type monitor interface {
 
 	// awaitReady begins a window, and waits until the printer would print. Nothing is in doubt however long that takes.
 	awaitReady(*sending) error
-	// preamble returns commands that go before a unit, in a write of their own.
+	// preamble and postamble return the commands around a unit. They share its write, so that a crash does not part them.
 	preamble() []byte
+	postamble() []byte
 	// beforeUnit returns commands that go after the first used bytes of a unit.
 	beforeUnit(head []byte) (commands []byte, used int)
 	// afterUnit is called when all of a unit was written. It may ask the printer about that unit.
@@ -118,6 +119,7 @@ func (basics) waitingFor() (string, string)             { return "", "" }
 func (basics) isFull(s *sending) bool                   { return s.backedUp() }
 
 func (basics) preamble() []byte                           { return nil }
+func (basics) postamble() []byte                          { return nil }
 func (basics) room(*sending) int                          { return 0 }
 func (basics) follows(device.Job) device.Readiness        { return device.Readiness{} }
 func (basics) join(*sending)                              {}

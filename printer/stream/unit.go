@@ -30,9 +30,6 @@ func (s *sending) sendUnit(number int, piece device.Piece) error {
 	if piece.Size > maxWholeUnit {
 		send = s.sendChunks
 	}
-	if err := s.writeCommands(s.monitor.preamble()); err != nil {
-		return err
-	}
 	if err := send(number, piece); err != nil {
 		return err
 	}
@@ -127,14 +124,15 @@ func (s *sending) header(number int, head []byte) (header []byte, used int) {
 		before, used = s.monitor.beforeUnit(head)
 	}
 	rawLines := s.d.o.RawLines || setting.Raw(s.w.Job.Options)
-	return slices.Concat(s.cutTorn(number), s.job.begin(s.w, number, head, rawLines, s.answers), head[:used], s.track(before), s.beginLabel()), used
+	lead := slices.Concat(s.monitor.preamble(), s.cutTorn(number))
+	return slices.Concat(lead, s.job.begin(s.w, number, head, rawLines, s.answers), head[:used], s.track(before), s.beginLabel()), used
 }
 
 // trailer returns the commands after a unit. After the last of a window they make the printer eject the page without waiting
 // for more data.
 func (s *sending) trailer(number int) []byte {
 	_, after := s.settings(number)
-	after = slices.Concat(s.fill(), s.endLabel(number), s.track(after))
+	after = slices.Concat(s.fill(), s.endLabel(number), s.track(after), s.monitor.postamble())
 	if !s.endsWindow(number) {
 		return after
 	}
