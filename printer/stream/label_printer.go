@@ -167,7 +167,9 @@ func (l *labelPrinter) receive(s zpl.Status) {
 		if !s.Stopped() || s.Fault { // only now is ~HS worth repeating; a printer may print in spite of a fault
 			l.answered = max(l.answered, l.errorsAfter)
 		}
-		l.errorsAfter = 0
+		if l.errorsAfter = 0; !s.Stopped() {
+			l.interval = min(l.interval, idleInterval)
+		}
 		return
 	}
 	l.moved = l.moved || s.Labels < l.status.Labels || s.Formats < l.status.Formats
