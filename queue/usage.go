@@ -22,6 +22,7 @@ type usage struct {
 	job *job
 	// The job's printer at that moment, and the one at which the paper came out.
 	printer, at string
+	device      *device // from which it came; nil: none did, or that was removed
 	paper
 	labels bool
 	count  string // empty: nothing came out
@@ -39,6 +40,24 @@ func (t *transition) usageOf(j *job, count string) *usage {
 	}
 	t.used = append(t.used, usage{job: j, printer: j.Printer, at: cmp.Or(j.PrintsAt, j.Printer), count: count})
 	return &t.used[len(t.used)-1]
+}
+
+// usageAt is usageOf for an output.
+func (t *transition) usageAt(j *job, count string, o output) *usage {
+	u := t.usageOf(j, count)
+	u.at, u.device = o.at, o.device
+	return u
+}
+
+// siteOf returns where the paper of a line came out. Without paper, that is the site of the printer's first device.
+func (t *transition) siteOf(u *usage) string {
+	if u.device != nil {
+		return u.device.address.site
+	}
+	if p := t.printers[u.at]; p != nil && len(p.devices) > 0 {
+		return p.devices[0].address.site
+	}
+	return ""
 }
 
 // An output is a range of a job's pieces that has come out at one place.
@@ -154,11 +173,11 @@ func (t *transition) countOutput(j *job, o output) {
 	m := measureOf(j, o.device)
 	if m.byCopy || j.CopyOpenAt != 0 {
 		if lost := j.wholeCopies(&o, m.byCopy); lost {
-			t.usageOf(j, countUnknown).at = o.at
+			t.usageAt(j, countUnknown, o)
 		}
 	}
 	if j.chargedPages() == 0 {
-		t.usageOf(j, countUnknown).at = o.at
+		t.usageAt(j, countUnknown, o)
 		return
 	}
 	p := m.between(o.begin, o.to).less(m.between(o.begin, o.from)).plus(m.ofPages(o.pages))
@@ -169,8 +188,8 @@ func (t *transition) countOutput(j *job, o output) {
 	p, ahead = p.less(ahead), ahead.less(p)
 	j.SidesAhead, j.SheetsAhead = ahead.sides, ahead.sheets
 	if p.sides > 0 {
-		u := t.usageOf(j, o.count)
-		u.at, u.paper, u.labels = o.at, u.plus(p), m.labels
+		u := t.usageAt(j, o.count, o)
+		u.paper, u.labels = u.plus(p), m.labels
 	}
 }
 
@@ -229,6 +248,9 @@ func (t *transition) writeUsed(u *usage) {
 	}
 	if p := t.printers[u.at]; p != nil {
 		t.str("location", p.Description.GetLocation())
+	}
+	if t.version >= PaperVersion {
+		t.str("site", t.siteOf(u))
 	}
 	t.str("owner", j.Owner)
 	t.str("owner_name", j.OwnerName)

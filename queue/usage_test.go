@@ -49,7 +49,7 @@ func (w *world) uses(want ...string) {
 			continue
 		}
 		short := fmt.Sprint(l["printer"])
-		for _, name := range []string{"at", "labels", "sides", "sheets", "doubts", "of", "count", "ended"} {
+		for _, name := range []string{"at", "site", "labels", "sides", "sheets", "doubts", "of", "count", "ended"} {
 			switch v := l[name].(type) {
 			case float64:
 				short += fmt.Sprintf(" %s=%.0f", name, v)
@@ -397,4 +397,16 @@ func TestLogOfNewClusters(t *testing.T) {
 			t.Errorf("an older cluster has %+v in version %d", got, s.Version())
 		}
 	}
+}
+
+func TestUsageNamesTheSite(t *testing.T) {
+	w := siteWorld(t)
+	w.raise(PaperVersion)
+	w.must(withDevices("p", till, "socket://192.168.1.50?site=b"))
+	w.takeOver(2, &queuepb.Mark{Closed: true}, "e1")
+	w.submit("p", 2, 1)
+	w.submit("p", 2, 1)
+	w.must(cancelJob(2))
+	w.done(2, 2, false, "")
+	w.uses("p a canceled", "p b sides=2 sheets=2 confirmed completed")
 }

@@ -7,7 +7,7 @@ type Usage struct {
 	// Since is inclusive, and Until exclusive.
 	Since time.Time `json:"since"`
 	Until time.Time `json:"until"`
-	// By says what the rows are: user, printer, location, account or day.
+	// By says what the rows are: user, printer, location, site, account or day.
 	By string `json:"by"`
 	// Complete is false if the log lacks a part of the period. Gaps lists those parts.
 	Complete bool       `json:"complete"`
@@ -33,7 +33,7 @@ type UsageGap struct {
 	Until time.Time `json:"until,omitzero"`
 }
 
-// A UsageRow has the amounts of one user, printer, location, account or day.
+// A UsageRow has the amounts of one user, printer, location, site, account or day.
 type UsageRow struct {
 	// Key identifies the row, and works as a filter. It is empty for jobs without a user, location or account.
 	Key string `json:"key"`

@@ -17,7 +17,7 @@ import (
 //	its numbers
 //	its texts, each after its length
 //
-// and all numbers are varints. The output, if there is one, follows the state in its text, after a space.
+// and all numbers are varints. The output, if there is one, follows the state in its text, after a space. So does the site after At.
 // A change of this format needs a new name for the bucket in which members store groups.
 type Group string
 
@@ -65,6 +65,9 @@ func (r *Record) appendTo(b []byte) []byte {
 	if r.Output != "" {
 		packed.State += " " + r.Output
 	}
+	if r.Site != "" {
+		packed.At += " " + r.Site
+	}
 	for _, s := range packed.texts() {
 		b = append(binary.AppendUvarint(b, uint64(len(*s))), *s...)
 	}
@@ -88,6 +91,7 @@ func (g Group) AppendRecords(records []Record) ([]Record, error) {
 			*s = d.text()
 		}
 		r.State, r.Output, _ = strings.Cut(r.State, " ")
+		r.At, r.Site, _ = strings.Cut(r.At, " ")
 		if d.short {
 			return nil, errCorrupt
 		}

@@ -20,6 +20,7 @@ type Record struct {
 	Job      uint64 `json:"job,omitempty"`
 	At       string `json:"at,omitempty"`
 	Location string `json:"location,omitempty"`
+	Site     string `json:"site,omitempty"`
 
 	Owner     string `json:"owner,omitempty"`
 	OwnerName string `json:"owner_name,omitempty"`

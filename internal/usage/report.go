@@ -12,7 +12,7 @@ import (
 )
 
 // Groupings lists what the rows of a report can be.
-var Groupings = []string{"user", "printer", "location", "account", "day"}
+var Groupings = []string{"user", "printer", "location", "site", "account", "day"}
 
 // The limits of a report. Clients choose user names and accounts freely, so there may be any number of them.
 const (
@@ -29,7 +29,7 @@ const claimedPrefix = "claimed:"
 // Amounts are the sums of some records. api.UsageAmounts describes them.
 type Amounts struct{ Jobs, Sides, Labels, Sheets, Confirmed, Sent, Unknown, Reprints, Doubts uint64 }
 
-// A Row has the amounts of one user, printer, location, account or day. Records without one have the empty key.
+// A Row has the amounts of one user, printer, location, site, account or day. Records without one have the empty key.
 // Locations, accounts and claimed names that differ only in case share a row, which has the spelling of its first record.
 type Row struct {
 	Key, Name, Login string
@@ -48,8 +48,8 @@ type Query struct {
 	// Printer is a name or a pattern, for the job's printer or the one where the paper came out.
 	Printer string
 	// User is an owner's id, login or name, or the name that a job without an owner claims.
-	User              string
-	Account, Location string
+	User                    string
+	Account, Location, Site string
 }
 
 // A Report adds up records.
@@ -112,6 +112,7 @@ func (q *Query) matches(r *Record) bool {
 	return (q.Printer == "" || queue.Matches(q.Printer, r.Printer) || queue.Matches(q.Printer, r.Place())) &&
 		(q.Account == "" || strings.EqualFold(q.Account, r.Account)) &&
 		(q.Location == "" || strings.EqualFold(q.Location, r.Location)) &&
+		(q.Site == "" || strings.EqualFold(q.Site, r.Site)) &&
 		(q.User == "" || r.isOf(q.User))
 }
 
@@ -160,6 +161,8 @@ func (q *Query) keyOf(r *Record) rowKey {
 		return rowKey{text: r.Place()}
 	case "location":
 		return rowKey{text: r.Location}
+	case "site":
+		return rowKey{text: r.Site}
 	case "account":
 		return rowKey{text: r.Account}
 	}

@@ -154,7 +154,7 @@ func TestRowsAndFilters(t *testing.T) {
 	records := []Record{
 		{Sides: 1, Printer: "ward4-a", Location: "Ward 4", Owner: "person:z", OwnerName: "Zoë Abe", Login: "zoe", Account: "finance"},
 		{Sides: 2, Printer: "duplex", At: "ward4-a", Location: "Ward 4", Owner: "person:z", OwnerName: "Zoë Ito", Login: "zoe"},
-		{Sides: 4, Printer: "ward4-b", At: "ward14", Location: "Ward 14", User: "zoe"},
+		{Sides: 4, Printer: "ward4-b", At: "ward14", Location: "Ward 14", Site: "north", User: "zoe"},
 		{Sides: 8, Printer: "lab", User: "person:z"},
 		{Sides: 16, Printer: "lab", Owner: "app", User: "zoe", Account: "finance"},
 		{Sides: 32, Printer: "lab"},
@@ -162,6 +162,8 @@ func TestRowsAndFilters(t *testing.T) {
 	for q, want := range map[Query]string{
 		{By: "printer"}:                        "lab=56 ward14=4 ward4-a=3",
 		{By: "location"}:                       "=56 Ward 14=4 Ward 4=3",
+		{By: "site"}:                           "=59 north=4",
+		{By: "printer", Site: "North"}:         "ward14=4",
 		{By: "account"}:                        "=46 finance=17",
 		{By: "user"}:                           "=32 app=16 claimed:person:z=8 claimed:zoe=4 person:z=3",
 		{By: "printer", Printer: "ward4-*"}:    "ward14=4 ward4-a=3",

@@ -8,7 +8,7 @@ import { download, Unread, useReport } from "./report.js";
 import { search, searchText } from "./search.js";
 import { isolate } from "./text.js";
 import { Chart, dayName, isoDay } from "./usage-chart.js";
-import { titleOf } from "./watch.js";
+import { cluster, titleOf } from "./watch.js";
 import { clock, count, lower, number, plural } from "./words.js";
 
 /** @typedef {Record<string, any>} Report As GET /v1/usage has it. */
@@ -17,7 +17,8 @@ import { clock, count, lower, number, plural } from "./words.js";
 const periods = { "": "This month", last: "Last month", days: "Other days" };
 
 /** @type {Filter} */
-const groups = { user: "Person", printer: "Printer", location: "Place", account: "Account", day: "Day" };
+const groups = { user: "Person", printer: "Printer", location: "Place", site: "Site", account: "Account", day: "Day" };
+const withoutSites = Object.fromEntries(Object.entries(groups).filter(([name]) => name !== "site"));
 
 /**
  * Returns the first and the last day of a filter's period, and what a sentence calls it.
@@ -56,7 +57,7 @@ export function Usage() {
     ${
       data?.rows.length > 0 &&
       html`<div aria-busy=${stale || undefined}>${current ? html`<${Chart} days=${data.days} first=${first} last=${last}/>` : html`<div class="chart"></div>`}
-      <section class="section"><div class="filters"><h2>By</h2><${Choice} label="By" choices=${groups} ...${bound("by")} value=${by}/></div>
+      <section class="section"><div class="filters"><h2>By</h2><${Choice} label="By" choices=${cluster.value?.sites || by === "site" ? groups : withoutSites} ...${bound("by")} value=${by}/></div>
         <${Rows} key=${data.by} report=${data}/></section></div>`
     }`;
 }
@@ -121,7 +122,7 @@ const columns = Object.entries({
 });
 
 /** @type {Filter} */
-const nameless = { user: "Nobody known", location: "No place", account: "No account" };
+const nameless = { user: "Nobody known", location: "No place", site: "No site", account: "No account" };
 
 /**
  * @param {string} by

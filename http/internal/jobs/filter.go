@@ -22,6 +22,8 @@ type filter struct {
 	people *queue.Access
 
 	printer string // a name or a pattern
+	site    string
+	atSite  map[string]bool // the printers that print there
 	states  []queue.JobState
 	reason  string
 	failed  bool
@@ -42,7 +44,7 @@ func phraseOf(typed string) phrase { return phrase{typed, strings.ToLower(typed)
 
 func (h *Handler) parseFilter(q *call.Query, r *nethttp.Request) *filter {
 	f := &filter{
-		caller: access.From(r.Context()), printer: h.PrinterNamed(q.Text("printer")), states: parseStates(q, "state"),
+		caller: access.From(r.Context()), printer: h.PrinterNamed(q.Text("printer")), site: q.Text("site"), states: parseStates(q, "state"),
 		reason: q.Text("reason"), failed: q.Flag("failed"), owner: q.Text("owner"), find: phraseOf(q.Text("find")), words: phraseOf(q.Text("words")),
 	}
 	f.period, _ = q.Period(h.Now())
@@ -55,10 +57,27 @@ func (h *Handler) parseFilter(q *call.Query, r *nethttp.Request) *filter {
 	return f
 }
 
+func (h *Handler) printersAt(site string) (map[string]bool, error) {
+	if site == "" {
+		return nil, nil
+	}
+	printers, err := h.node.Printers()
+	names := map[string]bool{}
+	for i := range printers {
+		if slices.Contains(view.SitesOf(&printers[i]), strings.ToLower(site)) {
+			names[printers[i].Name] = true
+		}
+	}
+	if err == nil && len(names) == 0 {
+		err = call.Invalid("no printer is at a site named %.64q: see printq site list", site)
+	}
+	return names, err
+}
+
 // selects reports whether a job is listed. formerLogin is what the log knows as its owner's login, if anything.
 func (f *filter) selects(j *queue.Job, formerLogin string) bool {
 	// Callers who may not see the name and the owner of a job cannot search by them either.
-	return (f.printer == "" || queue.Matches(f.printer, j.Printer)) &&
+	return (f.printer == "" || queue.Matches(f.printer, j.Printer)) && (f.site == "" || f.atSite[j.Printer]) &&
 		(f.states == nil || slices.Contains(f.states, queue.JobState(j.State))) &&
 		(f.reason == "" || f.reason == j.Reason) && (!f.failed || queue.FailureOf(j) != "") &&
 		f.period.Contains(view.TimeOf(j.Submitted.GetTime())) &&

@@ -18,7 +18,7 @@ import (
 
 // jobs lists jobs, newest first, one page at a time.
 func (h *Handler) jobs(w *call.Response, r *nethttp.Request) (err error) {
-	q := call.ParseQuery(r, "consistency", "printer", "state", "reason", "failed", "user", "person", "owner", "find", "words",
+	q := call.ParseQuery(r, "consistency", "printer", "site", "state", "reason", "failed", "user", "person", "owner", "find", "words",
 		"key", "since", "until", "tz", "history", "limit", "cursor")
 	f, limit, withHistory := h.parseFilter(q, r), int(q.Number("limit", 1, call.MaxList, call.DefaultList)), q.Flag("history")
 	records := node.JobFilter{
@@ -34,6 +34,9 @@ func (h *Handler) jobs(w *call.Response, r *nethttp.Request) (err error) {
 		return err
 	}
 	f.people = h.Node.Access()
+	if f.atSite, err = h.printersAt(f.site); err != nil {
+		return err
+	}
 	var list api.Jobs
 	var jobs []*node.JobStatus
 	if withHistory { // first, so that a job that ends meanwhile is not missed

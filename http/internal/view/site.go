@@ -1,9 +1,11 @@
 package view
 
 import (
+	"slices"
 	"time"
 
 	"printq/http/api"
+	"printq/node"
 	"printq/queue"
 )
 
@@ -28,4 +30,14 @@ func SiteOf(s *queue.Site) api.Site {
 		site.State = "absent"
 	}
 	return site
+}
+
+// SitesOf returns the sites at which a printer has a device, or prints by an alias or a redirect.
+func SitesOf(p *node.PrinterStatus) (sites []string) {
+	for _, d := range slices.Concat(p.Devices, p.OwnDevices()) {
+		if site := queue.SiteOf(d.Uri); site != "" && !slices.Contains(sites, site) {
+			sites = append(sites, site)
+		}
+	}
+	return sites
 }

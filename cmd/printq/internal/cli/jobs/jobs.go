@@ -103,12 +103,12 @@ func whyAndWarnings(j *api.Job) string {
 
 // jobsFlags are the flags of printq jobs.
 type jobsFlags struct {
-	printer, state      string
-	user, person, owner string
-	find, words         string
-	period              PeriodFlags
-	history             bool
-	limit               int
+	printer, site, state string
+	user, person, owner  string
+	find, words          string
+	period               PeriodFlags
+	history              bool
+	limit                int
 }
 
 func JobsCmd(a *cli.App) *cobra.Command {
@@ -131,6 +131,7 @@ client that has not signed in. PRINTED counts pages, sheets that hold several, o
 	}
 	p := c.Flags()
 	p.StringVarP(&f.printer, "printer", "p", "", "list only jobs of `PRINTER`, or of a pattern such as ward4-*")
+	p.StringVar(&f.site, "site", "", "list only jobs of the printers at the site `NAME`")
 	p.StringVar(&f.state, "state", "", "list only jobs in one of `STATE,...`: pending, held, processing, stopped, completed, canceled, aborted")
 	p.StringVar(&f.user, "user", "", "list only jobs of `USER`, whether verified or claimed: a user name, login or full name, spelled exactly")
 	p.StringVar(&f.person, "person", "", "like --user, but for everybody called `NAME` in any case, with or without accents")
@@ -188,7 +189,7 @@ func (f *jobsFlags) run(ctx context.Context, a *cli.App) error {
 func (f *jobsFlags) query(p period.Period) url.Values {
 	q := url.Values{}
 	for name, value := range map[string]string{
-		"printer": f.printer, "state": f.state, "user": f.user, "person": f.person, "owner": f.owner, "find": f.find, "words": f.words,
+		"printer": f.printer, "site": f.site, "state": f.state, "user": f.user, "person": f.person, "owner": f.owner, "find": f.find, "words": f.words,
 	} {
 		if value != "" {
 			q.Set(name, value)

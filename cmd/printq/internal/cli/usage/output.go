@@ -89,7 +89,7 @@ func describe(g api.UsageGap, zone *time.Location) string {
 // noMatch explains a report that filters have left empty. A printer that was removed still has its usage, so the list of
 // printers matters only then.
 func (r *request) noMatch(u *api.Usage, printers []api.Printer, listed bool) []string {
-	if u.Total != (api.UsageAmounts{}) || cmp.Or(r.printer, r.user, r.account, r.location) == "" {
+	if u.Total != (api.UsageAmounts{}) || cmp.Or(r.printer, r.user, r.account, r.location, r.site) == "" {
 		return nil
 	}
 	if listed && !slices.ContainsFunc(printers, func(p api.Printer) bool { return cli.Selects(r.printer, p.Name) }) {

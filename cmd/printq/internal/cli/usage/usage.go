@@ -18,15 +18,15 @@ import (
 
 // A request is what the flags ask for.
 type request struct {
-	since, until, month, tz              string
-	by, printer, user, account, location string
+	since, until, month, tz                    string
+	by, printer, user, account, location, site string
 }
 
 // Cmd returns the command usage.
 func Cmd(a *cli.App) *cobra.Command {
 	var r request
 	c := &cobra.Command{
-		Use: "usage", Short: "Report jobs, pages and sheets by user, printer, location, account or day",
+		Use: "usage", Short: "Report jobs, pages and sheets by user, printer, location, site, account or day",
 		Long: `Report what was printed in a period, by default in this month. With -o csv, the report is for a spreadsheet.
 
 A TIME is ` + period.Forms + `.
@@ -44,11 +44,12 @@ If the log does not cover the whole period, a warning says what is missing.`,
 	p.StringVar(&r.until, "until", "", "count up to, but not including, `TIME` (default the end of today)")
 	p.StringVar(&r.month, "month", "", "count one `MONTH`: last, this, or such as 2026-11")
 	p.StringVar(&r.tz, "tz", "", "take dates and days in `ZONE`, such as Europe/Berlin (default that of this machine)")
-	p.StringVar(&r.by, "by", "printer", "make a row for each `KIND`: user, printer, location, account or day")
+	p.StringVar(&r.by, "by", "printer", "make a row for each `KIND`: user, printer, location, site, account or day")
 	p.StringVarP(&r.printer, "printer", "p", "", "count only the printer `NAME`, or those of a pattern such as 'ward4-*'")
 	p.StringVar(&r.user, "user", "", "count only the jobs of `NAME`: a login, a full name or an id")
 	p.StringVar(&r.account, "account", "", "count only jobs whose job-account-id is `ACCOUNT`")
 	p.StringVar(&r.location, "location", "", "count only paper that came out at `LOCATION`")
+	p.StringVar(&r.site, "site", "", "count only paper that came out at the site `NAME`")
 	c.RunE = func(c *cobra.Command, _ []string) error { return r.run(c.Context(), a) }
 	return c
 }
@@ -102,7 +103,7 @@ func (r *request) query(now time.Time) (url.Values, error) {
 	}
 	q := url.Values{"by": {r.by}}
 	p.AddTo(q)
-	for name, value := range map[string]string{"tz": r.tz, "printer": r.printer, "user": r.user, "account": r.account, "location": r.location} {
+	for name, value := range map[string]string{"tz": r.tz, "printer": r.printer, "user": r.user, "account": r.account, "location": r.location, "site": r.site} {
 		if value != "" {
 			q.Set(name, value)
 		}
