@@ -107,6 +107,9 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 		case w.guess == "" && found.Detection != nil && found.Detection.InUse:
 			l.refuse(w.Row, "%s: to share its device, name that printer in alias_of instead", cause)
 			return
+		case w.guess == "" && found.Detection != nil && found.Detection.Ask != "":
+			l.refuse(w.Row, "%s: write a device URI that names it, such as %s for receipts, or use printq printer add --kind", cause, receiptsAt(place, w.site))
+			return
 		case w.guess == "":
 			l.refuse(w.Row, "%s: write a device URI instead, such as %s", cause, SocketAt(place, w.site))
 			return
@@ -120,6 +123,10 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 		uris = append(uris, uri)
 	}
 	l.putAtSite(w.Row, w.site, uris)
+}
+
+func receiptsAt(address, site string) string {
+	return uri.With(SocketAt(address, site), "speaks", "escpos")
 }
 
 // withQuirks adds the options that a model needs to a device.
