@@ -15,22 +15,47 @@ var (
 		"Sites by state: invited (no agent has joined yet), joined, absent (the leader has had no tunnel for a minute) or cloned.", []string{"state"}, nil)
 	siteDownDesc = prometheus.NewDesc("printq_site_down",
 		"1 for each site that is absent, cloned or only invited. Other sites have no series.", []string{"site", "state"}, nil)
+	siteJobsDesc = prometheus.NewDesc("printq_site_waiting_jobs", "Pending and stopped jobs of the printers at each absent site.", []string{"site"}, nil)
 )
 
 func (siteMetrics) Describe(ch chan<- *prometheus.Desc) {
 	ch <- sitesDesc
 	ch <- siteDownDesc
+	ch <- siteJobsDesc
 }
 
 func (m siteMetrics) Collect(ch chan<- prometheus.Metric) {
 	counts := map[string]float64{"invited": 0, "joined": 0, "absent": 0, "cloned": 0}
+	var absent []string
 	for _, record := range m.node.Access().Sites().All() {
 		s := view.SiteOf(record)
 		if counts[s.State]++; s.State != "joined" {
 			ch <- prometheus.MustNewConstMetric(siteDownDesc, prometheus.GaugeValue, 1, s.Name, s.State)
 		}
+		if s.State == "absent" {
+			absent = append(absent, s.Name)
+		}
 	}
 	for state, n := range counts {
 		ch <- prometheus.MustNewConstMetric(sitesDesc, prometheus.GaugeValue, n, state)
+	}
+	if len(absent) > 0 {
+		m.collectWaiting(ch, absent)
+	}
+}
+
+func (m siteMetrics) collectWaiting(ch chan<- prometheus.Metric, sites []string) {
+	printers, err := m.node.Printers()
+	if err != nil { // without the series, the alert takes jobs to be waiting
+		return
+	}
+	waiting := map[string]int{}
+	for i := range printers {
+		for _, site := range view.SitesOf(&printers[i]) {
+			waiting[site] += printers[i].Pending + printers[i].Stopped
+		}
+	}
+	for _, site := range sites {
+		ch <- prometheus.MustNewConstMetric(siteJobsDesc, prometheus.GaugeValue, float64(waiting[site]), site)
 	}
 }

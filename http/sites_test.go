@@ -146,3 +146,28 @@ func TestSiteStates(t *testing.T) {
 		}
 	})
 }
+
+func TestJobsOfASite(t *testing.T) {
+	n := nodetest.New()
+	s := newServer(t, n)
+	for _, name := range []string{"a", "b"} {
+		joinSite(t, s, n, name)
+		n.SetPrinter("till-"+name, &queuepb.PrinterSettings{Devices: []string{"file:/1?site=" + name, "file:/2?site=" + name}})
+	}
+	n.SetPrinter("alias", &queuepb.PrinterSettings{AliasOf: "till-a"})
+	n.Commit(&queuepb.Command{Body: &queuepb.Command_ObserveSites{ObserveSites: &queuepb.ObserveSites{Absent: []string{"a"}}}})
+	for _, printer := range []string{"till-a", "till-b", "alias"} {
+		n.AddJobs(printer, "ada", queue.Pending)
+	}
+	var list api.Jobs
+	json.Unmarshal(ask(s, "GET", "/v1/jobs?site=a", "").Body.Bytes(), &list)
+	if len(list.Jobs) != 2 || list.Jobs[0].Printer != "alias" || list.Jobs[1].Printer != "till-a" {
+		t.Errorf("the jobs are %+v", list.Jobs)
+	}
+	if w := ask(s, "GET", "/v1/jobs?site=c", ""); w.Code != 400 {
+		t.Errorf("an unknown site: %d %s", w.Code, w.Body)
+	}
+	if metrics := ask(s, "GET", "/metrics", "").Body.String(); !strings.Contains(metrics, `printq_site_waiting_jobs{site="a"} 2`) {
+		t.Errorf("the metrics are\n%s", metrics)
+	}
+}

@@ -111,6 +111,8 @@ func (s *State) TroubledSites() (list []TroubledSite) {
 		for _, p := range printers {
 			if p.onward() == nil {
 				all.serve(p)
+			} else {
+				all.Waiting += p.counts[Stopped] // a redirect leaves a begun job where it is
 			}
 		}
 		names := namesOf(printers)

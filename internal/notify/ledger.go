@@ -54,6 +54,8 @@ func (l *ledger) due(problems map[string]problem, now time.Time) (began, ended [
 	for key, since := range l.changed {
 		late := now.Sub(since) - max(l.mustLast(key), problems[key].grace)
 		switch {
+		case problems[key].harmless:
+			continue
 		case late < 0:
 			more = more || -late <= l.delay
 			continue

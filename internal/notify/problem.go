@@ -49,6 +49,8 @@ type problem struct {
 	message string
 	// grace is how long it must last before it is mailed, if that is longer than the target's delay.
 	grace time.Duration
+	// harmless means that it needs no mail for now. If it has had one, it is not over yet.
+	harmless bool
 }
 
 // problems returns the problems that the target is to be told of, by key.

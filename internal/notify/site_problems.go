@@ -31,7 +31,7 @@ func addSites(problems map[string]problem, s *queuepb.TargetSettings, sites []qu
 			continue
 		}
 		problems[kindSite+"/"+x.Name] = problem{
-			title: "site " + x.Name + " is absent", page: "sites",
+			title: "site " + x.Name + " is absent", page: "sites", harmless: x.Waiting == 0,
 			details: "Its agent has not been connected since " + x.Since.UTC().Format("2006-01-02 15:04 UTC") + ". " + details,
 			remedy:  "check its power, its line and its agent; its jobs print when it is back",
 		}

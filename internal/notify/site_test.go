@@ -16,7 +16,7 @@ func TestSitesShareMails(t *testing.T) {
 	mailTest(t, mailTarget("smtp://relay.invalid", "a@x"), func(t *testing.T, n *fakeNode, r *relay) {
 		var sites []queue.TroubledSite
 		for i := range 2000 {
-			sites = append(sites, queue.TroubledSite{Name: fmt.Sprint("shop-", i), Printers: []string{fmt.Sprint("till-", i)}})
+			sites = append(sites, queue.TroubledSite{Name: fmt.Sprint("shop-", i), Printers: []string{fmt.Sprint("till-", i)}, Waiting: 1})
 		}
 		n.stop()
 		// In delays, which are seconds here. One site's line comes and goes.
@@ -27,6 +27,19 @@ func TestSitesShareMails(t *testing.T) {
 		want := []string{"printq: 2000 sites absent", "printq: 2000 problems resolved", "printq: site shop-0 is absent", "printq: resolved: site shop-0 is no longer absent"}
 		if got := r.got("a@x", "Subject"); !slices.Equal(got, want) {
 			t.Errorf("got %q", got)
+		}
+	})
+}
+
+func TestClosedShopIsMailedOnlyIfJobsWait(t *testing.T) {
+	mailTest(t, mailTarget("smtp://relay.invalid", "a@x"), func(t *testing.T, n *fakeNode, r *relay) {
+		n.stop()
+		for _, step := range []struct{ waiting, mails int }{{0, 0}, {1, 1}, {0, 1}} {
+			n.with(func() { n.sites = []queue.TroubledSite{{Name: "shop", Printers: []string{"p"}, Waiting: step.waiting}} })
+			time.Sleep(time.Minute)
+			if got := r.got("a@x", "Subject"); len(got) != step.mails {
+				t.Errorf("%+v: got %q", step, got)
+			}
 		}
 	})
 }
@@ -93,7 +106,9 @@ func TestPrintersWaitForTheirSite(t *testing.T) {
 		waiting := []queue.StoppedPrinter{{Name: "p", Serves: []string{"p"}, Reason: queue.WaitsForSite}}
 		n.with(func() { n.stopped = waiting })
 		time.Sleep(70 * time.Second)
-		n.with(func() { n.stopped, n.sites = nil, []queue.TroubledSite{{Name: "shop", Printers: []string{"p"}}} })
+		n.with(func() {
+			n.stopped, n.sites = nil, []queue.TroubledSite{{Name: "shop", Printers: []string{"p"}, Waiting: 1}}
+		})
 		time.Sleep(time.Minute)
 		n.with(func() { n.stopped, n.sites = waiting, nil }) // the site is removed
 		time.Sleep(time.Hour)

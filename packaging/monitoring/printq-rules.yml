@@ -69,8 +69,10 @@ groups:
           description: printq status lists them by cause.
 
       - alert: PrintqSiteAbsent
-        # PrintqPrintersStopped leaves out the printers of such a site.
-        expr: max by (job, site) (printq_site_down{state="absent"} and ignoring (site, state) printq_leading == 1) == 1
+        # PrintqPrintersStopped leaves out the printers of such a site. A job that has expired in the meantime still counts.
+        expr: |
+          max by (job, site) (printq_site_down{state="absent"} and ignoring (site, state) printq_leading == 1
+            unless ignoring (state) max_over_time(printq_site_waiting_jobs[10m]) == 0) == 1
         for: 5m
         labels: {severity: warning}
         annotations:

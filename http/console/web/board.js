@@ -107,6 +107,7 @@ function Call({ own, some, kindOf, doubts, aborted, children }) {
     <h1>${who.length
       ? html`<mark>${who.join(" and ")}</mark> ${sites + needed === 1 ? "needs" : "need"} a person`
       : aborted ? html`<mark>${count(aborted, "job")}</mark> ${aborted === 1 ? "has" : "have"} failed`
+      : own.some((p) => p.waits_for_site) ? "No job waits for a site that is not connected"
       : own.some((p) => p.checked !== "state") ? `${some ? "None of your printers" : "No printer"} reports a problem`
       : redirected ? `${those(redirected)} ${redirected === 1 ? "is" : "are"} redirected`
       : own.length === 1 ? `${some ? "Your" : "The"} printer is fine` : `All ${number(own.length)} ${some ? "of your " : ""}printers are fine`}</h1>

@@ -5,7 +5,7 @@ import { administers } from "./server.js";
 import { clock, compare, count, number, siteRemedy } from "./words.js";
 
 /** @typedef {{name: string, state: string, since?: string}} Outage */
-/** @typedef {{waits_for_site?: Outage, prints_at?: string}} Printer */
+/** @typedef {{waits_for_site?: Outage, prints_at?: string, pending?: number, stopped?: number}} Printer */
 
 /** What is wrong with one site and with several, by state. @type {Record<string, string[]>} */
 const faults = {
@@ -25,14 +25,17 @@ const faultOf = ({ state }) => (state in faults ? state : "absent");
 export const outageInWords = (site) => `${site.name} ${faults[faultOf(site)][0]}${site.since ? ` since ${clock(site.since)}` : ""}`;
 
 /**
- * Returns the sites that printers wait for, by name, each with their number. An alias is not another printer.
+ * Returns the sites that printers wait for, by name, each with their number. An alias is not another printer. A site that is only
+ * not connected needs nobody until a job waits for it.
  * @param {Printer[]} printers
  */
 export function outagesOf(printers) {
+  const awaited = new Set(printers.filter((p) => p.pending || p.stopped).map((p) => p.waits_for_site?.name));
   /** @type {Map<string, Outage & {waiting: number}>} */
   const sites = new Map();
   for (const { waits_for_site: site, prints_at } of printers)
-    if (site && !prints_at) sites.set(site.name, { ...site, waiting: (sites.get(site.name)?.waiting ?? 0) + 1 });
+    if (site && !prints_at && (faultOf(site) !== "absent" || awaited.has(site.name)))
+      sites.set(site.name, { ...site, waiting: (sites.get(site.name)?.waiting ?? 0) + 1 });
   return [...sites.values()].sort((a, b) => compare(a.name, b.name));
 }
 

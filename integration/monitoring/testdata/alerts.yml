@@ -205,12 +205,15 @@ tests:
         eval_time: 80m
         exp_samples: []
 
-  - name: one site goes away, one only for a moment, one is cloned, and one has not joined yet
+  - name: one site goes away, one is closed for the night, one is away only for a moment, one is cloned, and one has not joined yet
     interval: 1m
     input_series:
       - {series: 'printq_leading{job="printq", instance="a"}', values: 1x10}
       - {series: 'printq_leading{job="printq", instance="b"}', values: 0x10}
       - {series: 'printq_site_down{job="printq", instance="a", site="gone", state="absent"}', values: 1x10}
+      - {series: 'printq_site_waiting_jobs{job="printq", instance="a", site="gone"}', values: 1 0x9}
+      - {series: 'printq_site_down{job="printq", instance="a", site="closed", state="absent"}', values: 1x10}
+      - {series: 'printq_site_waiting_jobs{job="printq", instance="a", site="closed"}', values: 0x10}
       - {series: 'printq_site_down{job="printq", instance="a", site="brief", state="absent"}', values: 1x3 stale}
       - {series: 'printq_site_down{job="printq", instance="a", site="twin", state="cloned"}', values: 1x10}
       - {series: 'printq_site_down{job="printq", instance="a", site="new", state="invited"}', values: 1x10}

@@ -50,7 +50,7 @@ func StatusCmd(a *cli.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "status", Short: "Show alarms, members, stopped printers, jobs in doubt and waiting jobs",
 		Long: `Show alarms, members, stopped printers, jobs in doubt, and waiting jobs with what they wait for. What does not
-fit on a screen is summed up by cause. An absent or cloned site is one alarm, which stands for its printers.
+fit on a screen is summed up by cause. A site that is cloned, or absent while jobs wait, is one alarm for all its printers.
 
 Name all servers in --server or PRINTQ_SERVER, so that each one reports its own alarms. The command works without a
 quorum. The reserve is how many more members may fail. LAG is how many log entries a member is behind. VERSION is

@@ -51,14 +51,27 @@ func printersBehind(down []api.Site, printers []api.Printer) map[string]string {
 	return behind
 }
 
-// siteAlarms names each absent or cloned site. With merge, many in one state share a line.
-func (s *status) siteAlarms(merge bool) (list []string) {
-	waiting := map[string]int{}
-	for i := range s.printers {
-		waiting[s.behindSite[s.printers[i].Name]] += s.printers[i].Pending + s.printers[i].Stopped
+// waitingBySite counts the waiting jobs of the printers that print at each site.
+func waitingBySite(printers []api.Printer) map[string]int {
+	atPrinter, atSite := map[string]int{}, map[string]int{}
+	for _, p := range printers {
+		atPrinter[cmp.Or(p.PrintsAt, p.Name)] += p.Pending + p.Stopped
 	}
+	for _, p := range printers {
+		for i, d := range p.Status {
+			if !slices.ContainsFunc(p.Status[:i], func(earlier api.Device) bool { return earlier.Site == d.Site }) {
+				atSite[d.Site] += max(atPrinter[p.Name], p.Stopped) // a redirect leaves a begun job where it is
+			}
+		}
+	}
+	return atSite
+}
+
+// siteAlarms names each site that is cloned, or absent while jobs wait for it. With merge, many in one state share a line.
+func (s *status) siteAlarms(merge bool) (list []string) {
+	waiting := waitingBySite(s.printers)
 	for _, state := range []string{"cloned", "absent"} {
-		some := slices.DeleteFunc(slices.Clone(s.Sites), func(x api.Site) bool { return x.State != state })
+		some := slices.DeleteFunc(slices.Clone(s.Sites), func(x api.Site) bool { return x.State != state || state == "absent" && waiting[x.Name] == 0 })
 		if !merge || len(some) <= namesShown {
 			list = append(list, eachLine(some, func(x *api.Site) string { return siteLine(x, waiting[x.Name]) })...)
 			continue
