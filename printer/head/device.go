@@ -154,40 +154,12 @@ func (d *Device) Close(ctx context.Context, c device.Closing) (device.Mark, erro
 // Print implements device.Fenced.
 func (d *Device) Print(ctx context.Context, u device.Unit) error {
 	d.mu.Lock()
-	confirmed, waiting := d.confirms, d.waiting
+	confirmed := d.confirms
 	d.mu.Unlock()
-	header, err := json.Marshal(Unit{
+	return d.offer(ctx, u, Unit{
 		Token: tokenOf(u.Token), Epoch: u.Epoch, Attempt: u.Attempt, Job: u.Job, Copy: u.Copy, Page: u.Page, PerCopy: u.PerCopy, Torn: u.Torn, TornBytes: u.TornBytes, Limited: u.Limited,
 		First: u.First, Last: u.Last, Sides: u.Sides, Format: u.Format, Size: u.Size, Options: u.Options, Confirmed: confirmed,
 	})
-	if err != nil {
-		return fmt.Errorf("encode the unit: %w", err)
-	}
-	reads, cancel := context.WithCancel(ctx)
-	body := d.newTransfer(reads, u)
-	defer body.end()
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.base+"/v1/print", body)
-	if err != nil {
-		return fmt.Errorf("print at the head: %w", err)
-	}
-	r.ContentLength = u.Size
-	r.Header.Set("Printq-Unit", string(header))
-	if err := d.putDeadline(ctx, r.Header, u.Expires); err != nil {
-		return err
-	}
-	if waiting == string(header) || body.expired() {
-		r.Header.Set("Expect", "100-continue") // the head does not ask for the bytes of a unit that it is printing
-	}
-	err = d.do(r, nil)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.waiting = ""; errors.As(err, new(*device.Trouble)) {
-		d.waiting = string(header)
-	} else if err == nil {
-		d.answered = time.Now()
-	}
-	return err
 }
 
 // Release implements device.Device.

@@ -246,17 +246,9 @@ func (s *Server) receive(r *http.Request) error {
 	if s.stopwatch.until(deadline) <= 0 {
 		return device.ErrExpired
 	}
-	f, err := os.CreateTemp(s.options.Dir, "unit-")
+	f, err := s.spool(r, u)
 	if err != nil {
-		return &device.Trouble{Reason: "spool-area-full", Detail: err.Error()}
-	}
-	n, err := io.Copy(f, io.LimitReader(r.Body, u.Size+1))
-	if err == nil && n != u.Size {
-		err = fmt.Errorf("unit is %d bytes, not %d", n, u.Size)
-	}
-	if err != nil {
-		discard(f)
-		return &device.Trouble{Reason: "connecting-to-device", Detail: err.Error()}
+		return err
 	}
 	return s.print(r.Context(), u, deadline, f)
 }

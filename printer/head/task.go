@@ -48,7 +48,9 @@ const (
 func (s *Server) print(ctx context.Context, u Unit, deadline reading, spooled *os.File) error {
 	t, err := s.begin(u, deadline, spooled)
 	if t == nil {
-		discard(spooled)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.setAside(u, spooled)
 		return err
 	}
 	return s.await(ctx, t)
@@ -121,7 +123,6 @@ func (s *Server) busyWith(t *task, detail string) error {
 
 // run prints the task's unit. The argument after is the mark when the unit is out.
 func (s *Server) run(ctx context.Context, t *task, after device.Mark, spooled *os.File) {
-	defer discard(spooled)
 	defer t.abort(nil)
 	defer time.AfterFunc(s.stopwatch.until(t.deadline), func() { s.expire(t) }).Stop()
 	err := s.send(ctx, t, after, spooled)
@@ -151,6 +152,11 @@ func (s *Server) run(ctx context.Context, t *task, after device.Mark, spooled *o
 			err = errors.Join(err, s.save(r))
 		}
 		err = fmt.Errorf("%w: %w", device.ErrRefused, err) // the driver must open the head again to learn the mark
+	}
+	if err != nil && r.Begun == nil {
+		s.setAside(t.unit, spooled)
+	} else {
+		discard(spooled)
 	}
 	t.err = err
 	s.task, s.last = nil, t
@@ -347,10 +353,3 @@ func (e offError) Unwrap() error { return e.error }
 
 // PrinterOff marks the error for the driver.
 func (offError) PrinterOff() {}
-
-func discard(f *os.File) {
-	if f != nil {
-		_ = f.Close() // first: Windows cannot remove an open file
-		_ = os.Remove(f.Name())
-	}
-}

@@ -2,7 +2,11 @@ package head
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
 	"io"
+	"net/http"
 	"sync"
 	"time"
 
@@ -60,4 +64,40 @@ func (t *transfer) end() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.body.N = 0
+}
+
+// offer makes the request to print a unit.
+func (d *Device) offer(ctx context.Context, u device.Unit, unit Unit) error {
+	d.mu.Lock()
+	waiting := d.waiting
+	d.mu.Unlock()
+	header, err := json.Marshal(unit)
+	if err != nil {
+		return fmt.Errorf("encode the unit: %w", err)
+	}
+	reads, cancel := context.WithCancel(ctx)
+	body := d.newTransfer(reads, u)
+	defer body.end()
+	defer cancel()
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.base+"/v1/print", body)
+	if err != nil {
+		return fmt.Errorf("print at the head: %w", err)
+	}
+	r.ContentLength = u.Size
+	r.Header.Set("Printq-Unit", string(header))
+	if err := d.putDeadline(ctx, r.Header, u.Expires); err != nil {
+		return err
+	}
+	if waiting == string(header) || body.expired() {
+		r.Header.Set("Expect", "100-continue") // the head does not ask for the bytes of a unit that it is printing
+	}
+	err = d.do(r, nil)
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.waiting = ""; errors.As(err, new(*device.Trouble)) {
+		d.waiting = string(header)
+	} else if err == nil {
+		d.answered = time.Now()
+	}
+	return err
 }
