@@ -61,7 +61,7 @@ func (p *Policy) Stat(path string) (info fs.FileInfo, err error) {
 	return info, err
 }
 
-// OpenFile is os.OpenFile for an allowed path. No symbolic link can lead it out of the named path, even one that is made
+// OpenFile is os.OpenFile for an allowed path. No symbolic link can lead it out of the named paths, even one that is made
 // in the same moment.
 func (p *Policy) OpenFile(path string, flag int, perm fs.FileMode) (f *os.File, err error) {
 	err = p.at(path, func(root *os.Root, name string) error {
@@ -76,6 +76,12 @@ func (p *Policy) at(path string, use func(root *os.Root, name string) error) err
 	named, err := p.allowed(path, p.o.Paths)
 	if err != nil {
 		return err
+	}
+	if real, err := filepath.EvalSymlinks(filepath.Clean(path)); err == nil && !below(real, named) {
+		// The links in /dev/serial lead to other allowed paths. The target is opened as if it had been asked for.
+		if other, err := p.allowed(real, p.o.Paths); err == nil {
+			path, named = real, other
+		}
 	}
 	dir := named
 	if path = filepath.Clean(path); path == named {

@@ -106,3 +106,16 @@ func TestTrays(t *testing.T) {
 		t.Errorf("a file where only trays are allowed: %v", err)
 	}
 }
+
+// As from /dev/serial/by-id/NAME to /dev/ttyUSB1.
+func TestLinkToAnotherAllowedPath(t *testing.T) {
+	dir, allowed := makeTree(t)
+	o := Options{Paths: []string{allowed, filepath.Join(dir, "secret")}}
+	if b, err := newPolicy(t, o).ReadFile(filepath.Join(allowed, "link"), 10); err != nil || string(b) != "secret" {
+		t.Errorf("%q, %v", b, err)
+	}
+	o = Options{Paths: []string{allowed, dir}, Private: filepath.Join(dir, "elsewhere")}
+	if _, err := newPolicy(t, o).Stat(filepath.Join(allowed, "out")); err == nil {
+		t.Error("a link leads into the data directory")
+	}
+}
