@@ -31,7 +31,7 @@ func (h *Hub) ServeTunnel(w http.ResponseWriter, r *http.Request, known func()) 
 	case err != nil:
 		tunnel.Decline(w, http.StatusBadRequest, err)
 	case q.Member == 0, q.Member == h.Member:
-		h.accept(w, r, q.From, known)
+		h.accept(w, r, q, known)
 	case q.Relayed:
 		tunnel.Decline(w, http.StatusBadGateway, fmt.Errorf("the address of member %d leads to member %d: start it with its own --advertise-http", q.Member, h.Member))
 	default:
@@ -57,36 +57,40 @@ func (h *Hub) relay(w http.ResponseWriter, r *http.Request, id uint64, known fun
 		return
 	}
 	defer time.AfterFunc(2*tunnel.HandshakeTimeout, known).Stop() // the other member has sent a stranger away by then
-	tunnel.Relay(h.ctx, w, r, id, members[i].Address, h.Proxies)
+	tunnel.Relay(h.ctx, w, r, h.Member, id, members[i].Address, h.Proxies)
 }
 
-func (h *Hub) accept(w http.ResponseWriter, r *http.Request, from string, known func()) {
+func (h *Hub) accept(w http.ResponseWriter, r *http.Request, q tunnel.Request, known func()) {
 	ctx, cancel := context.WithTimeout(h.ctx, tunnel.HandshakeTimeout)
 	defer cancel()
+	sites, _ := h.Node.Sites()
 	id, err := h.identity(ctx)
+	if err == nil {
+		err = h.gate.admit(ctx, sites.ByKey(q.Key).GetName())
+	}
 	if err != nil {
 		tunnel.Decline(w, http.StatusServiceUnavailable, fmt.Errorf("member %d is not ready: %w", h.Member, err))
 		return
 	}
 	c, err := tunnel.Accept(ctx, w, r, id.certificate)
 	if err != nil {
-		h.Logger.Debug("no tunnel", "from", from, "err", err)
+		h.Logger.Debug("no tunnel", "from", q.From, "err", err)
 		return
 	}
 	defer c.Close()
 	site, err := h.siteOf(ctx, c)
-	welcome := tunnel.Welcome{Site: site, Roster: h.roster(id.cluster)}
+	welcome := tunnel.Welcome{Site: site, Roster: h.roster(id.cluster), Via: q.Via, Rest: min(time.Duration(len(sites.All()))*restPerSite, maxRest)}
 	switch refusal, refused := errors.AsType[tunnel.Refusal](err); {
 	case refused:
 		c.Dismiss(ctx, tunnel.Welcome{Refusal: refusal})
 	case err != nil:
-		h.Logger.Debug("no tunnel", "from", from, "err", err)
+		h.Logger.Debug("no tunnel", "from", q.From, "err", err)
 	case c.Secret != nil:
 		c.Dismiss(ctx, welcome)
 	default:
 		if t, err := c.Open(ctx, welcome); err == nil {
 			l := &link{Tunnel: t, key: c.Key, start: c.Start, stale: make(chan struct{}, 1)}
-			l.Connection = Connection{Since: time.Now(), From: from, Software: c.Software, Protocol: c.Protocol}
+			l.Connection = Connection{Since: time.Now(), From: q.From, Software: c.Software, Protocol: c.Protocol}
 			h.keep(site, l, known)
 		}
 	}
@@ -163,7 +167,9 @@ func (h *Hub) keep(site string, l *link, known func()) {
 	}
 	known()
 	h.Arrived(site)
-	wait.Signal(h.arrival)
+	if sites, _ := h.Node.Sites(); sites.ByName(site).GetAbsentSince() != 0 {
+		wait.Signal(h.arrival)
+	}
 	for {
 		if sites, _ := h.Node.Sites(); !isLive(sites.ByName(site), l.key) {
 			return
@@ -199,8 +205,10 @@ func (h *Hub) add(site string, l *link) bool {
 	added := now == old || now == nil // else another has come meanwhile, and this one has to show itself again
 	if added {
 		h.links[site] = l
-		close(h.opened)
-		h.opened = make(chan struct{})
+		if opened := h.opened[site]; opened != nil {
+			close(opened)
+			delete(h.opened, site)
+		}
 	}
 	h.mu.Unlock()
 	if added && old != nil {

@@ -6,6 +6,7 @@
 //     replacing its key, ends the tunnel as soon as this member has applied that.
 //  2. Tunnels that come and go write no entries. The leader records only that a site has been absent for a minute, and that it is back.
 //  3. A site whose key two processes use at the same time is stopped.
+//  4. Handshakes take a limited share of the cores, and sites at which jobs wait go first.
 package sitehub
 
 import (
@@ -13,8 +14,10 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/netip"
+	"runtime"
 	"sync"
 	"time"
 
@@ -63,12 +66,13 @@ type Hub struct {
 	ctx     context.Context // of the tunnels; ends with Run
 	stop    context.CancelFunc
 	serving sync.WaitGroup // calls of ServeTunnel
-	arrival chan struct{}  // holds a token if a tunnel was opened since Run has looked
+	arrival chan struct{}  // holds a token if an absent site has connected since Run has looked
+	gate    *gate
 
-	mu      sync.Mutex           // guards what follows, and the beginning of ServeTunnel
-	links   map[string]*link     // by site
-	lost    map[string]time.Time // when the last tunnel of a site has ended
-	opened  chan struct{}        // closed and replaced when a tunnel is added
+	mu      sync.Mutex               // guards what follows, and the beginning of ServeTunnel
+	links   map[string]*link         // by site
+	lost    map[string]time.Time     // when the last tunnel of a site has ended
+	opened  map[string]chan struct{} // by site; closed and deleted when its tunnel is added
 	current identity
 }
 
@@ -85,7 +89,8 @@ type link struct {
 func New(o Options) *Hub {
 	h := &Hub{
 		Options: o, started: time.Now(), arrival: make(chan struct{}, 1),
-		links: map[string]*link{}, lost: map[string]time.Time{}, opened: make(chan struct{}),
+		links: map[string]*link{}, lost: map[string]time.Time{}, opened: map[string]chan struct{}{},
+		gate: &gate{interval: time.Second / time.Duration(handshakeRate*runtime.GOMAXPROCS(0)), passes: map[string]chan struct{}{}},
 	}
 	h.ctx, h.stop = context.WithCancel(context.Background())
 	o.Node.Answer(subject, h.answer)
@@ -128,6 +133,7 @@ func isLive(site *queue.Site, key []byte) bool {
 
 // revoke ends the tunnels whose keys no longer count, and forgets the sites that are gone.
 func (h *Hub) revoke(sites *queue.Sites) {
+	h.gate.forget(func(name string) bool { return sites.ByName(name) == nil })
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for name, l := range h.links {
@@ -135,6 +141,7 @@ func (h *Hub) revoke(sites *queue.Sites) {
 			l.check()
 		}
 	}
+	maps.DeleteFunc(h.opened, func(name string, _ chan struct{}) bool { return sites.ByName(name) == nil })
 	for name := range h.lost {
 		if sites.ByName(name) == nil {
 			delete(h.lost, name)
@@ -170,15 +177,19 @@ func (h *Hub) Reaches(site string) bool {
 
 // await returns the tunnel of a site. If the last one ended less than grace ago, it waits for the next.
 func (h *Hub) await(ctx context.Context, site string) (*link, error) {
-	for {
+	for patience := grace; ; {
 		h.mu.Lock()
 		l, lost := h.find(site)
-		opened := h.opened
+		if l == nil && h.opened[site] == nil {
+			h.opened[site] = make(chan struct{})
+		}
+		opened := h.opened[site]
 		h.mu.Unlock()
 		if l != nil {
 			return l, nil
 		}
-		wait := time.Until(lost.Add(grace))
+		patience = max(patience, h.gate.grace())
+		wait := time.Until(lost.Add(patience))
 		if sites, _ := h.Node.Sites(); wait <= 0 || sites.ByName(site) == nil {
 			return nil, tunnel.ErrNotConnected
 		}

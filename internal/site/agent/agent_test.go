@@ -2,6 +2,8 @@ package agent
 
 import (
 	"errors"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -84,5 +86,42 @@ func TestStoredEnrolment(t *testing.T) {
 	os.WriteFile(filepath.Join(o.Dir, siteFile), []byte(stored[:50]), 0o600)
 	if _, err := New(o); err == nil || !strings.Contains(err.Error(), "printq site renew") {
 		t.Errorf("half a file: %v", err)
+	}
+}
+
+func TestProxyRulesAreExplained(t *testing.T) {
+	for _, c := range []struct {
+		status        int
+		offers, wants string
+	}{
+		{403, "", "on port 443, the only one that many proxies pass, and name that with --address"},
+		{407, `NTLM, Digest realm="a, Basic b", qop=auth, Negotiate`, "only NTLM or Digest or Negotiate authentication"},
+		{407, `NTLM, basic realm="a"`, "wants a password"},
+	} {
+		t.Run(c.offers, func(t *testing.T) {
+			t.Parallel()
+			proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				w.Header().Set("Proxy-Authenticate", c.offers)
+				w.WriteHeader(c.status)
+			}))
+			defer proxy.Close()
+			code := tunnel.NewCode("shop", [32]byte{}, []string{proxy.Listener.Addr().String()}, false)
+			err := Join(t.Context(), Options{Dir: t.TempDir(), Proxy: proxy.URL}, code)
+			if !errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), c.wants) || strings.Contains(err.Error(), "later") {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+func TestOnlyADeadMemberIsLeftAlone(t *testing.T) {
+	a := &Agent{lines: map[uint64]error{1: errEnded, 2: errEnded, 3: nil}}
+	for via, want := range []bool{false, true, false, true} {
+		if a.seemsDead(1, uint64(via)) != want {
+			t.Errorf("via member %d: want %v", via, want)
+		}
+	}
+	if a.lines[3] = errEnded; a.seemsDead(1, 1) {
+		t.Error("a broken line is taken for a dead member")
 	}
 }

@@ -182,6 +182,9 @@ func present(ctx context.Context, dialer tunnel.Dialer, addresses []string, hell
 			}
 			failures[i] = err
 		}
+		if !slices.ContainsFunc(failures, func(err error) bool { return !errors.Is(err, tunnel.ErrProxyRules) }) {
+			return tunnel.Welcome{}, fmt.Errorf("%w: %w", ErrUnreachable, errors.Join(failures...))
+		}
 	}
 	return tunnel.Welcome{}, fmt.Errorf("%w, so try the same code again later: %w", ErrUnreachable, errors.Join(failures...))
 }

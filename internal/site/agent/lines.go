@@ -64,11 +64,13 @@ func (a *Agent) keepLines(ctx context.Context) {
 // keepLine keeps a tunnel to one member until ctx ends.
 func (a *Agent) keepLine(ctx context.Context, member uint64, handler http.Handler) {
 	direct := false // the last tunnel went to the member's own address
+	var last tunnel.Welcome
 	for failures, turn := 0, 0; ; failures, turn = failures+1, turn+1 {
 		line, own, err := a.dial(ctx, member, turn, direct)
 		switch {
 		case err == nil:
 			began := time.Now()
+			last = line.Welcome
 			a.note(ctx, member, nil)
 			line.Serve(ctx, handler, a.logger)
 			if err, direct, turn = errEnded, own, -1; time.Since(began) >= steady {
@@ -79,10 +81,25 @@ func (a *Agent) keepLine(ctx context.Context, member uint64, handler http.Handle
 		}
 		a.note(ctx, member, err)
 		delay := min(firstPause<<min(max(failures, 0), 10), maxPause)
-		if wait.Sleep(ctx, delay-rand.N(delay/2)) != nil {
+		if wait.Sleep(ctx, delay-rand.N(delay/2)) != nil { // by now, the tunnels that end with this one have ended
+			return
+		}
+		if rest := min(last.Rest, maxPause) - delay; rest > firstPause && a.seemsDead(member, last.Via) && wait.Sleep(ctx, rest-rand.N(rest/2)) != nil {
 			return
 		}
 	}
+}
+
+// seemsDead reports whether a member itself is why its tunnel has ended: the line works, and so does any member that relayed it.
+func (a *Agent) seemsDead(member, via uint64) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for other, err := range a.lines {
+		if err == nil && (via == member || via == other) {
+			return true
+		}
+	}
+	return false
 }
 
 // dial asks for a member at the address whose turn it is, and reports whether that is its own. If that has worked, the others have their turns

@@ -77,18 +77,18 @@ func (c *Caller) Open(ctx context.Context, w Welcome) (*Tunnel, error) {
 			SendPingTimeout: pingAfter, PingTimeout: pingTimeout,
 		},
 	}
-	t := &Tunnel{conn: c.conn}
+	var client *http.ClientConn
 	w.Version = c.Protocol
 	err := c.conn.during(ctx, func() (err error) {
 		if err = writeMessage(c.conn, w); err == nil {
-			t.client, err = transport.NewClientConn(context.Background(), "http", Host+":80")
+			client, err = transport.NewClientConn(context.Background(), "http", Host+":80")
 		}
 		return err
 	})
 	if err != nil {
 		return nil, errors.Join(err, c.conn.Close())
 	}
-	return t, nil
+	return &Tunnel{c.conn, newPacer(client, &c.conn.written)}, nil
 }
 
 // Host is the host in the URLs of requests to an agent, whose scheme is http. It is never resolved.
@@ -100,10 +100,10 @@ var ErrNotConnected = errors.New("the site is not connected")
 // A Tunnel is the member's end. Its methods may be called from any goroutine.
 type Tunnel struct {
 	conn   *conn
-	client *http.ClientConn
+	client *pacer
 }
 
-// RoundTrip sends a request to the agent.
+// RoundTrip sends a request to the agent. A small one passes large ones.
 func (t *Tunnel) RoundTrip(r *http.Request) (*http.Response, error) { return t.client.RoundTrip(r) }
 
 // Done is closed when the tunnel has ended.

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"net"
 	"sync"
+	"sync/atomic"
 
 	"github.com/coder/websocket"
 )
@@ -12,9 +13,15 @@ import (
 // A conn is TLS inside a WebSocket. It hides its type, so that net/http does not negotiate a protocol.
 type conn struct {
 	net.Conn
-	socket *websocket.Conn
-	once   sync.Once
-	closed chan struct{}
+	socket  *websocket.Conn
+	once    sync.Once
+	closed  chan struct{}
+	written atomic.Int64 // bytes
+}
+
+func (c *conn) Write(p []byte) (int, error) {
+	c.written.Add(int64(len(p)))
+	return c.Conn.Write(p)
 }
 
 // secure begins TLS on a WebSocket, with tls.Client or tls.Server. After an error the socket is closed.

@@ -2,14 +2,19 @@ package tunnel
 
 import (
 	"context"
+	"crypto/ed25519"
 	"crypto/sha256"
 	"crypto/tls"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
 	"net/url"
+	"regexp"
+	"slices"
+	"strings"
 
 	"printq/internal/text/clip"
 
@@ -24,6 +29,9 @@ var ErrNoRelay = errors.New("the tunnel cannot be passed on")
 
 // ErrNoMember means that a member has answered, and does not know the one that was asked for.
 var ErrNoMember = errors.New("the members have changed")
+
+// ErrProxyRules means that an HTTP proxy will pass no tunnel until somebody changes a setting. Its text begins a sentence.
+var ErrProxyRules = errors.New("the proxy")
 
 // A Dialer makes the tunnels of an agent.
 type Dialer struct {
@@ -82,7 +90,11 @@ func (d Dialer) upgrade(ctx context.Context, address string, member uint64) (*we
 	}
 	defer transport.CloseIdleConnections()
 	client := &http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	socket, response, err := websocket.Dial(ctx, u.String(), &websocket.DialOptions{HTTPClient: client})
+	header := http.Header{}
+	if key, ok := d.Certificate.PrivateKey.(ed25519.PrivateKey); ok {
+		header.Set(keyHeader, hex.EncodeToString(key.Public().(ed25519.PublicKey)))
+	}
+	socket, response, err := websocket.Dial(ctx, u.String(), &websocket.DialOptions{HTTPClient: client, HTTPHeader: header})
 	if failed, ok := errors.AsType[*url.Error](err); ok {
 		if dial, ok := failed.Err.(*net.OpError); ok && dial.Op == "dial" {
 			return nil, dial.Err // without the address, which the caller names
@@ -110,14 +122,38 @@ func declined(response *http.Response) error {
 		clip.Line(response.Status, 64))
 }
 
-func checkProxy(_ context.Context, proxy *url.URL, _ *http.Request, response *http.Response) error {
+func checkProxy(_ context.Context, proxy *url.URL, connect *http.Request, response *http.Response) error {
 	switch response.StatusCode {
 	case http.StatusOK:
 		return nil
 	case http.StatusProxyAuthRequired, http.StatusUnauthorized:
-		return fmt.Errorf("the proxy %s wants a password, or another one: write it as http://USER:PASSWORD@%[1]s", proxy.Host)
+		if offered := schemes(response.Header); len(offered) > 0 && !slices.ContainsFunc(offered, func(s string) bool { return strings.EqualFold(s, "Basic") }) {
+			return fmt.Errorf("%w %s takes only %s authentication, and printq has only Basic: have it allow Basic, or let this computer pass without a password",
+				ErrProxyRules, proxy.Host, clip.Line(strings.Join(offered, " or "), 64))
+		}
+		return fmt.Errorf("%w %s wants a password, or another one: write it as http://USER:PASSWORD@%[2]s", ErrProxyRules, proxy.Host)
+	case http.StatusForbidden:
+		advice := "have it allow that address"
+		if !strings.HasSuffix(connect.Host, ":443") {
+			advice += ", or offer the cluster on port 443, the only one that many proxies pass, and name that with --address"
+		}
+		return fmt.Errorf("%w %s answers %s for %s: %s", ErrProxyRules, proxy.Host, clip.Line(response.Status, 64), connect.Host, advice)
 	}
 	return fmt.Errorf("the proxy %s answers %s", proxy.Host, clip.Line(response.Status, 64))
+}
+
+var quoted = regexp.MustCompile(`"(\\.|[^"\\])*"`)
+
+// schemes returns the kinds of authentication that a proxy offers. Commas separate both challenges and their parameters.
+func schemes(h http.Header) (names []string) {
+	list := quoted.ReplaceAllString(strings.Join(h.Values("Proxy-Authenticate"), ","), "")
+	for item := range strings.SplitSeq(list, ",") {
+		before, _, parameter := strings.Cut(item, "=")
+		if words := strings.Fields(before); len(words) > 1 || len(words) == 1 && !parameter {
+			names = append(names, words[0])
+		}
+	}
+	return names
 }
 
 // verify accepts any server whose certificate the authority has signed: only members have one. It ignores the dates, because a small

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"printq/internal/text/clip"
 )
@@ -30,6 +31,9 @@ type Welcome struct {
 	Version int     `json:"version,omitempty"`
 	Site    string  `json:"site,omitempty"`
 	Roster  Roster  `json:"roster,omitzero"`
+	// Via is as in Request. Rest is how long the agent should pause between tries if this member seems to have died. Older members send neither.
+	Via  uint64        `json:"via,omitempty"`
+	Rest time.Duration `json:"rest_ns,omitempty"`
 }
 
 // A Refusal says why a member does not take an agent. Trying again does not help until somebody has changed something.

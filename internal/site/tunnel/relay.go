@@ -2,6 +2,7 @@ package tunnel
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -20,6 +21,10 @@ import (
 const (
 	// fromHeader has the agent's address in a request that a member has passed on.
 	fromHeader = "Printq-From"
+	// viaHeader has the ID of that member.
+	viaHeader = "Printq-Via"
+	// keyHeader has the agent's public key in hex.
+	keyHeader = "Printq-Key"
 	// problemHeader says why a member opens no tunnel. It tells a member's answer from a proxy's.
 	problemHeader = "Printq-Problem"
 	maxProblem    = 1000 // bytes
@@ -35,6 +40,10 @@ type Request struct {
 	From string
 	// Relayed reports that another member has passed the request on. It must not be passed on again.
 	Relayed bool
+	// Via is the member that the agent's connection leads to; 0: not known.
+	Via uint64
+	// Key is the one that the agent says it has, or empty. It only decides the order of handshakes.
+	Key []byte
 }
 
 // ParseRequest checks a request to Path.
@@ -45,9 +54,12 @@ func ParseRequest(r *http.Request) (q Request, err error) {
 	if q.Member, err = strconv.ParseUint(r.URL.Query().Get("member"), 10, 64); err != nil {
 		return q, errors.New("member must be a member's ID, or 0 for any")
 	}
+	q.Key, _ = hex.DecodeString(r.Header.Get(keyHeader)) // junk is no site's key
+	q.Via = q.Member
 	from := r.RemoteAddr
 	if q.Relayed = r.Header.Get(fromHeader) != ""; q.Relayed {
 		from = r.Header.Get(fromHeader)
+		q.Via, _ = strconv.ParseUint(r.Header.Get(viaHeader), 10, 64) // older members send none
 	}
 	if at, err := netip.ParseAddrPort(from); err == nil {
 		q.From = at.Addr().Unmap().WithZone("").String()
@@ -65,7 +77,7 @@ func Decline(w http.ResponseWriter, status int, why error) {
 // Relay passes a request for a tunnel on to the client port at HOST:PORT, and then the bytes in both directions, until one side or ctx
 // ends. It adds no TLS: the tunnel has its own. proxies are the addresses from which members want a header of the PROXY protocol; this host
 // has one of them if a load balancer runs on it.
-func Relay(ctx context.Context, w http.ResponseWriter, r *http.Request, member uint64, address string, proxies []netip.Prefix) {
+func Relay(ctx context.Context, w http.ResponseWriter, r *http.Request, via, member uint64, address string, proxies []netip.Prefix) {
 	back, err := (&net.Dialer{Timeout: relayTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		Decline(w, http.StatusBadGateway, fmt.Errorf("member %d cannot be reached", member))
@@ -84,7 +96,7 @@ func Relay(ctx context.Context, w http.ResponseWriter, r *http.Request, member u
 	if slices.ContainsFunc(proxies, func(p netip.Prefix) bool { return p.Contains(own) }) {
 		_, _ = io.WriteString(back, "PROXY UNKNOWN\r\n") // if it fails, so does the request
 	}
-	if passOn(r, member, address).Write(back) != nil {
+	if passOn(r, via, member, address).Write(back) != nil {
 		return
 	}
 	var copying sync.WaitGroup
@@ -94,11 +106,12 @@ func Relay(ctx context.Context, w http.ResponseWriter, r *http.Request, member u
 	pump(front, back, back)
 }
 
-// passOn returns the request for the other member. It has only the headers of the WebSocket handshake.
-func passOn(r *http.Request, member uint64, address string) *http.Request {
+// passOn returns the request for the other member. It has only the headers of the handshake.
+func passOn(r *http.Request, via, member uint64, address string) *http.Request {
 	next := &http.Request{Method: http.MethodGet, Host: address, Header: http.Header{fromHeader: {r.RemoteAddr}}, URL: new(*r.URL)}
 	next.URL.Path, next.URL.RawPath, next.URL.RawQuery = Path, "", "member="+strconv.FormatUint(member, 10)
-	for _, name := range []string{"Connection", "Upgrade", "Origin", "Sec-Websocket-Key", "Sec-Websocket-Version"} {
+	next.Header.Set(viaHeader, strconv.FormatUint(via, 10))
+	for _, name := range []string{keyHeader, "Connection", "Upgrade", "Origin", "Sec-Websocket-Key", "Sec-Websocket-Version"} {
 		next.Header[name] = r.Header[name]
 	}
 	return next
