@@ -22,6 +22,8 @@ import (
 	"printq/printer/reach"
 )
 
+var receipts = flag.Bool("receipts", false, "runs TestReceiptFigures")
+
 var sizes = flag.String("sites", "", "runs TestSiteFigures with these numbers of sites, such as 200,2000")
 
 // TestSiteFigures is the benchmark of docs/reference/performance.md. It logs figures, and fails on none of them.
@@ -49,6 +51,38 @@ func TestSiteFigures(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// TestReceiptFigures prints receipts while a large job crosses the same line. It fails on no figure, either.
+func TestReceiptFigures(t *testing.T) {
+	if !*receipts {
+		t.Skip("a benchmark: it runs with -receipts")
+	}
+	const lineTime = 15 * time.Second // of the large job
+	for _, c := range []struct{ kbits, ms int }{{1000, 100}, {256, 100}, {5000, 300}} {
+		t.Run(fmt.Sprintf("%dkbit-%dms", c.kbits, c.ms), func(t *testing.T) {
+			ctx := harness.Within(t, time.Minute)
+			f := &fleet{dataCenter: newDataCenter(ctx, t)}
+			s := f.newShop()
+			s.setRoundTrip(time.Duration(c.ms) * time.Millisecond)
+			s.bits.Store(int64(c.kbits) * 1000)
+			a := newAgent(f.Cluster, s.computer, "far").enroll(ctx)
+			till := a.serve(ctx, s.printer("till", "192.168.1.50", "?status=zpl", emulator.Options{HostStatus: true}).WithLabels())
+			large := a.serve(ctx, s.printer("large", "192.168.1.51", "?status=zpl", emulator.Options{HostStatus: true}).WithLabels())
+			f.timeLabel(ctx, till)
+			f.timeLabel(ctx, large)
+			large.Size = c.kbits * 1000 / 8 * int(lineTime.Seconds())
+			began := time.Now()
+			large.Submit(ctx, f.Cluster, 1)
+			var seconds []float64
+			for harness.Sleep(ctx, time.Second); len(large.Pages()) < 2; harness.Sleep(ctx, 1100*time.Millisecond) {
+				out, _ := f.timeLabel(ctx, till)
+				seconds = append(seconds, out.Seconds())
+			}
+			t.Logf("%d receipts were out after %s s; the large job had %.2f of the line's speed",
+				len(seconds), median(seconds), lineTime.Seconds()/large.Pages()[1].Time.Sub(began).Seconds())
+		})
 	}
 }
 

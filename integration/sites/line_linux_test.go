@@ -16,6 +16,8 @@ import (
 type line struct {
 	// delay is the time.Duration that a packet takes in each direction.
 	delay atomic.Int64
+	// bits is how many it carries in a second in each direction; 0: any number. Its queue is long, like that of a cheap router.
+	bits atomic.Int64
 }
 
 // newLine gives each of two hosts an interface with a name, which is still down.
@@ -48,12 +50,19 @@ func (l *line) pass(from, to *os.File) {
 			_, _ = to.Write(p.data) // an interface that is down loses it
 		}
 	})
+	var sent time.Time // when the last packet has left the queue
 	for b := make([]byte, 2048); ; {
 		n, err := from.Read(b)
 		if err != nil {
 			return
 		}
-		underWay <- packet{slices.Clone(b[:n]), time.Now().Add(time.Duration(l.delay.Load()))}
+		if now := time.Now(); sent.Before(now) {
+			sent = now
+		}
+		if bits := l.bits.Load(); bits > 0 {
+			sent = sent.Add(time.Duration(n) * 8 * time.Second / time.Duration(bits))
+		}
+		underWay <- packet{slices.Clone(b[:n]), sent.Add(time.Duration(l.delay.Load()))}
 	}
 }
 
