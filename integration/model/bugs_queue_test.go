@@ -129,6 +129,8 @@ func (m *model) recordsWithBug(n *node, c *queuepb.Command) *node {
 				a.MayBeTorn = false
 			}
 		}
+	case m.bug == noReached:
+		change = func(d *queue.Device) { d.Reached = nil }
 	case m.bug == noInside:
 		change = func(d *queue.Device) { d.Output = nil }
 	case m.bug == resumeTwice && r != nil:

@@ -78,6 +78,12 @@ const (
 	lastIsAlone    // the due count is not read for a follower whose jobs ahead have ended
 	keepsCounter   // the counter that a follower expects holds although a job ahead has ended in doubt
 	neverTorn      // a broken connection tears no job ahead
+	// Bugs of a site (R23, R24).
+	cutIsUnsent  // a unit whose tunnel has ended never arrives
+	savesLate    // the agent does not save that a unit is begun
+	answersEarly // it closes an attempt while the printer has units of it
+	staysOpen    // it serves a claim from before its restart
+	noReached    // the log does not keep the last recorded unit
 	// Bugs of a restore (R13).
 	notHeld        // unfinished jobs go on
 	notStopped     // printers go on
@@ -207,7 +213,7 @@ func TestBugsAreFound(t *testing.T) {
 	if testing.Short() {
 		t.Skip("searches 200,000 states for each bug")
 	}
-	for _, b := range slices.Concat(bugs, outageBugs, policyBugs, backupBugs, aheadBugs) {
+	for _, b := range slices.Concat(bugs, outageBugs, policyBugs, backupBugs, aheadBugs, siteBugs) {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
 			b.states = 200_000

@@ -23,6 +23,9 @@ type layout struct {
 
 // setup returns the commands that create the printers.
 func (m *model) setup() (list commands) {
+	if m.site {
+		list = enroll(0)
+	}
 	device := 0
 	for _, p := range m.printers {
 		s := &queuepb.PrinterSettings{InDoubt: p.inDoubt, AliasOf: p.aliasOf}
@@ -32,7 +35,11 @@ func (m *model) setup() (list commands) {
 			if slices.Contains(m.heads, t) {
 				scheme = "head"
 			}
-			s.Devices = append(s.Devices, fmt.Sprintf("%s:/%d", scheme, device))
+			uri := fmt.Sprintf("%s:/%d", scheme, device)
+			if m.atSite(device) {
+				uri = "file:/1?site=" + siteName
+			}
+			s.Devices = append(s.Devices, uri)
 		}
 		list = append(list, &queuepb.Command{Body: &queuepb.Command_SetPrinter{SetPrinter: &queuepb.SetPrinter{Name: p.name, Settings: s}}})
 	}

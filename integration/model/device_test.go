@@ -13,6 +13,7 @@ import (
 type tray struct {
 	device.Fence
 	memory
+	agent
 	served queue.Token // the highest token whose request was accepted
 	paper  []sheet
 	// nil unless the device lists what it has printed, and may be asked for that.
@@ -31,17 +32,10 @@ type sheet struct {
 const first = "e" // the epoch of a device that has not forgotten anything
 
 func (t *tray) name(d *ident, e encoder) {
-	d.text(t.Epoch)
-	d.text(t.Cluster)
+	nameFence(d, &t.Fence)
 	t.nameLedger(d)
-	for _, k := range []queue.Token{t.High, t.served} {
-		d.num(k.Term)
-		d.index(k.Index)
-	}
-	d.index(t.Mark.Attempt)
-	d.num(uint64(t.Mark.Copy))
-	d.num(uint64(t.Mark.Page))
-	d.flag(t.Mark.Closed)
+	d.num(t.served.Term)
+	d.index(t.served.Index)
 	d.num(uint64(len(t.paper)))
 	for _, p := range t.paper {
 		d.num(p.job)
@@ -54,6 +48,18 @@ func (t *tray) name(d *ident, e encoder) {
 	if t.class != queue.Fenced {
 		t.memory.name(d)
 	}
+}
+
+func nameFence(d *ident, f *device.Fence) {
+	d.text(f.Epoch)
+	d.text(f.Cluster)
+	d.num(f.High.Term)
+	d.index(f.High.Index)
+	d.index(f.Mark.Attempt)
+	d.num(uint64(f.Mark.Copy))
+	d.num(uint64(f.Mark.Page))
+	d.flag(f.Mark.Closed)
+	d.flag(f.Mark.Unclear)
 }
 
 // do lets the device execute one request.
@@ -125,11 +131,17 @@ func (m *model) close(f *tray, c device.Closing) error {
 	return f.Close(c.Token, c.Attempt)
 }
 
-func (m *model) print(s *state, f *tray, op request) error {
-	u := op.Unit
-	p := device.Page{
+func pageOf(u device.Unit) device.Page {
+	return device.Page{
 		Token: u.Token, Attempt: u.Attempt, Copy: u.Copy, Page: u.Page, First: u.First, Last: u.Last, PerCopy: u.PerCopy,
 	}
+}
+
+// unitOf returns a unit's number over all copies, from 1.
+func unitOf(u device.Unit) int { return (u.Copy-1)*u.PerCopy + u.Page }
+
+func (m *model) print(s *state, f *tray, op request) error {
+	u, p := op.Unit, pageOf(op.Unit)
 	verdict, err := device.Prints, error(nil)
 	if m.bug == noFence {
 		f.Mark = device.Mark{Attempt: u.Attempt, Copy: u.Copy, Page: u.Page, Closed: u.Last}
@@ -140,16 +152,21 @@ func (m *model) print(s *state, f *tray, op request) error {
 		m.forget(f, u, &p)
 		verdict, err = f.Print(p)
 	}
-	if verdict != device.Prints {
-		return err
+	if verdict == device.Prints {
+		m.comesOut(s, f, op)
 	}
-	if w := s.node.drives[op.device-1].Work; (w == nil || w.Attempt != u.Attempt) && s.torn[op.device-1] != u.Attempt && !m.paperOnly {
+	return err
+}
+
+// comesOut puts a unit on the paper of a fenced device.
+func (m *model) comesOut(s *state, f *tray, op request) {
+	u := op.Unit
+	if w := workOf(s.node.drives[op.device-1], u.Job); (w == nil || w.Attempt != u.Attempt) && s.torn[op.device-1] != u.Attempt && !m.paperOnly {
 		s.wrong("R9: a page came out of attempt %d, which has ended", u.Attempt)
 	}
-	f.paper = append(slices.Clip(f.paper), sheet{u.Job, u.Attempt, (u.Copy-1)*u.PerCopy + u.Page, false, false, unplanned(op.Work)})
+	f.paper = append(slices.Clip(f.paper), sheet{u.Job, u.Attempt, unitOf(u), false, false, unplanned(op.Work)})
 	f.list(ledgerLine{unit: device.Trace{Job: u.Job, Attempt: u.Attempt, Copy: u.Copy, Page: u.Page, Whole: u.Last}})
 	s.checkAllowed(op)
-	return err
 }
 
 // forget hides from the fence what a device with a bug cannot distinguish.

@@ -4,10 +4,10 @@
 // It is a breadth-first search. A move is anything that may happen next: a proposal commits, perhaps in a later term;
 // a request reaches a device, late, twice or not at all; its answer is lost; a new leader is elected while the old one
 // goes on; a client cancels, holds, releases, moves, reprints or resolves a job; a device forgets its mark; a document
-// cannot be read; a backup is restored as a new cluster.
+// cannot be read; a backup is restored as a new cluster; the line to a site is cut, or its agent restarts.
 //
 // The code that makes the decisions is production code: queue.State, printer.Core and device.Fence. The package adds
-// the network between them, the paper, devices without a fence, printers that keep several jobs in a buffer, and a number
+// the network between them, the paper, devices without a fence, an agent, printers that keep several jobs in a buffer, and a number
 // of bugs that the search must find.
 //
 // A state consists of the queue's records (a node), one driver for each device in each term, the devices with their

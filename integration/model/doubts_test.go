@@ -81,7 +81,7 @@ func ending(j *queue.Job, attempt uint64) string {
 func (m *model) ends(s *state, j *queue.Job, was *queuepb.Attempt) {
 	a := find(j, was.Number)
 	switch {
-	case m.classes[m.trays[was.Device-1]] == queue.Fenced:
+	case m.classes[m.trays[was.Device-1]] == queue.Fenced && !m.atSite(int(was.Device)):
 		return
 	case a == nil: // given back
 		a = &queuepb.Attempt{Number: was.Number, From: was.From, Printed: was.From}

@@ -93,7 +93,7 @@ var unnamed = []string{
 // The core uses only the constant fields of an operation's Work.
 var operationType = reflect.TypeFor[printer.Operation]()
 
-var ordinals = []string{"Attempt", "attempt", "Closing", "unclear", "expired", "waits"}
+var ordinals = []string{"Attempt", "attempt", "Closing", "unclear", "expired", "waits", "offered"}
 
 type field struct {
 	number  int
@@ -206,6 +206,7 @@ func command(d *ident, c *queuepb.Command) {
 		d.num(uint64(m.GetCopy()))
 		d.num(uint64(m.GetPage()))
 		d.flag(m.GetClosed())
+		d.flag(m.GetUnclear())
 		d.text(b.Resume.Epoch)
 		resumed(d, b.Resume)
 	case *queuepb.Command_Printed:

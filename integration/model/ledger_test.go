@@ -89,6 +89,10 @@ func (s *state) inTurn(j *queue.Job) {
 // doubted checks that everything that was not recorded is in doubt, and that a device had forgotten its mark or a stop
 // was forced (invariants 8 and 15).
 func (m *model) doubted(s *state, before *node, was, j *queue.Job, c *queuepb.Command) {
+	if m.atSite(int(was.Device)) {
+		m.doubtedAtSite(s, j, c)
+		return
+	}
 	if m.classOf(was) != queue.Fenced {
 		m.doubtedWindow(s, before, was, j, c)
 		return

@@ -39,6 +39,12 @@ func (m *model) next(s *state, emit emit) {
 			emit(m.say("late: %v", r), false, &t)
 			continue
 		}
+		if m.atSite(r.device) {
+			m.discards(&t, r, emit)
+			m.askAgent(&t, r)
+			emit(m.say("late: %v", r), false, &t)
+			continue
+		}
 		answered := m.do(&t, r)
 		emit(m.say("late: %v", exchange{r, 0, answered}), false, &t)
 	}
@@ -62,6 +68,9 @@ func (m *model) next(s *state, emit emit) {
 	m.restores(s, emit)
 	m.makesCluster(s, emit)
 	m.recovers(s, emit)
+	if m.site {
+		m.siteMoves(s, emit)
+	}
 	if m.streams {
 		m.deviceMoves(s, emit)
 	}
@@ -189,6 +198,10 @@ func (m *model) delivers(s *state, i int, emit emit) {
 		m.counts(s, i, emit)
 		return
 	}
+	if m.atSite(l.device) {
+		m.crossesLine(s, i, emit)
+		return
+	}
 	if m.class(s, l.device) != queue.Fenced {
 		m.unfenced(s, i, emit)
 		return
@@ -252,7 +265,7 @@ func (s *state) send(r request) { s.late = append(slices.Clip(s.late), r) }
 func (m *model) answered(s *state, i int, r printer.Result) {
 	l := s.driver(i)
 	op := l.op
-	l.op, l.void, l.aborted = nil, false, false
+	l.op, l.void, l.aborted, l.arrived = nil, false, false, false
 	if m.bug == oldMark && op.Kind == printer.OpenDevice {
 		r.State.Mark = l.oldMark
 	}

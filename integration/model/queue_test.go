@@ -24,6 +24,7 @@ type node struct {
 	jobs        []*queue.Job  // job n is at n-1
 	last        []queue.Token // by device, the highest token so far
 	flights     []flight      // by device
+	absent      bool          // the site is
 	ident       ident
 	after       map[string]*node
 	// The first nodes of the clusters that were made of this one, by the number of the restore.
@@ -109,7 +110,7 @@ func (l *library) node(before *node, s *queue.State, c *queuepb.Command) *node {
 		must(err)
 	}
 	n.drives = s.Drives()
-	n.read(l.group, l.streams)
+	n.read(l.group, l.streams || l.site)
 	if known, ok := l.nodes[n.ident.exact()]; ok {
 		return known
 	}
@@ -153,9 +154,11 @@ func (n *node) write(changes []queue.Change) {
 func (n *node) read(group func(device int) uint64, streams bool) {
 	d := &n.ident
 	d.num(n.term)
-	for _, b := range []queue.Bucket{queue.Printers, queue.Devices, queue.Live, queue.Finished} {
+	for _, b := range []queue.Bucket{queue.SiteRecords, queue.Printers, queue.Devices, queue.Live, queue.Finished} {
 		_ = n.each(b, func(_, value []byte) error {
 			switch b {
+			case queue.SiteRecords:
+				n.site(value)
 			case queue.Printers:
 				n.printer(value)
 			case queue.Devices:
@@ -223,6 +226,11 @@ func (n *node) device(value []byte, group func(device int) uint64) {
 	d.flag(r.Reason == empty)
 	d.flag(r.Overdue)
 	d.flag(r.Withdrawn)
+	if d.flag(r.Reached != nil); r.Reached != nil {
+		d.index(r.Reached.Attempt)
+		d.num(uint64(r.Reached.Copy))
+		d.num(uint64(r.Reached.Page))
+	}
 	n.flight(r)
 	d.text(fmt.Sprint(r.Output))
 	d.group = 0 // it is compared with those of the printer's other devices

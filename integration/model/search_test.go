@@ -51,6 +51,14 @@ type bounds struct {
 	tears bool
 	// The search must reach a state with this many jobs ahead at one device.
 	ahead int
+	// The first device is behind the agent of a site.
+	site bool
+	// The numbers of times that its line is cut, and that the agent restarts: as it was, with new data, and from a copy of its disk.
+	cuts, kills, renewals, rollbacks int
+	// The leader may record that the site is absent while its line is cut.
+	absence bool
+	// The copy may lack only units that the log has not recorded.
+	anyRollback bool
 	// Trays that answer but cannot begin a job.
 	broken []int
 	// A leader may see committed entries late.
@@ -66,7 +74,7 @@ type bounds struct {
 }
 
 func (b *bounds) faults() remainingFaults {
-	return remainingFaults{b.duplicated, b.lost, b.reclaims, b.wipes, b.damaged, b.foreignPages, b.becomeBlind, b.aborts, b.restored, b.newClusters, b.restarts, b.drops, b.repeats}
+	return remainingFaults{b.duplicated, b.lost, b.reclaims, b.wipes, b.damaged, b.foreignPages, b.becomeBlind, b.aborts, b.restored, b.newClusters, b.restarts, b.drops, b.repeats, b.cuts, b.kills, b.renewals, b.rollbacks}
 }
 
 type model struct {

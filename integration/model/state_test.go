@@ -37,10 +37,12 @@ type state struct {
 // remainingFaults is how often each fault may still happen: see bounds.
 type remainingFaults struct {
 	duplicated, lost, reclaims, wipes, damaged, foreignPages, becomeBlind, aborts, restored, newClusters, restarts, drops, repeats int
+
+	cuts, kills, renewals, rollbacks int
 }
 
 func (l remainingFaults) list() []int {
-	return []int{l.duplicated, l.lost, l.reclaims, l.wipes, l.damaged, l.foreignPages, l.becomeBlind, l.aborts, l.restored, l.newClusters, l.restarts, l.drops, l.repeats}
+	return []int{l.duplicated, l.lost, l.reclaims, l.wipes, l.damaged, l.foreignPages, l.becomeBlind, l.aborts, l.restored, l.newClusters, l.restarts, l.drops, l.repeats, l.cuts, l.kills, l.renewals, l.rollbacks}
 }
 
 func (l remainingFaults) sum() (n int) {
@@ -68,6 +70,8 @@ type driver struct {
 	void bool
 	// op has to end without another byte.
 	aborted bool
+	// op waits at an agent.
+	arrived bool
 	// Committed entries that it has not seen yet, if lag is set.
 	unseen []queue.Drive
 	// The mark that a driver with the bug oldMark resumes with.
@@ -156,10 +160,10 @@ func (m *model) spent(s *state, device int, t queue.Token) bool {
 	return m.skipSpent && !m.streams && s.wipes == 0 && t.Less(s.trays[m.trays[device-1]].High)
 }
 
-// over reports whether the driver can have no effect any more: its tokens are spent or, for a device that ignores
+// over reports whether the driver can have no effect any more: its tokens are spent or, at a site or a device that ignores
 // tokens, its term is over and nothing is under way.
 func (m *model) over(s *state, l *driver) bool {
-	if m.streams && m.bug != noTag && s.old(l) && l.op == nil && len(l.unseen) == 0 {
+	if (m.streams || m.site) && m.bug != noTag && s.old(l) && l.op == nil && len(l.unseen) == 0 {
 		return true
 	}
 	return m.spent(s, l.device, queue.Token{Term: l.term + 1})
@@ -172,6 +176,7 @@ func (m *model) identOf(l *driver) *ident {
 	d := m.naming.reset(m.group(l.device))
 	m.encoder.value(d, reflect.ValueOf(&l.core).Elem())
 	d.flag(l.void)
+	d.flag(l.arrived)
 	if m.streams {
 		l.addStream(d)
 	}
@@ -222,6 +227,9 @@ func (m *model) hash(s *state) uint64 {
 	for i, t := range s.trays {
 		d.group = uint64(i + 1)
 		t.name(d, m.encoder)
+		if m.atSite(i + 1) {
+			t.agent.name(d)
+		}
 	}
 	for _, e := range s.entitlements {
 		d.text(string(e.times))
