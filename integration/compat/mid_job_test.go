@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -35,17 +36,7 @@ func testUpgradeMidJob(t *testing.T, old build) {
 		harness.Until(ctx, t, p.Name+" has run empty", func() bool { return len(p.Pages()) >= 3 })
 	}
 
-	leader := c.Leader(ctx)
-	for _, m := range append(c.Others(leader), leader) {
-		c.Kill(m)
-		m.Program = harness.Program()
-		c.Start(m)
-		c.Ready(ctx, c.Members...)
-	}
-	harness.Until(ctx, t, fmt.Sprint("the cluster has version ", queue.Version), func() bool {
-		s := c.Leader(ctx).Status(ctx)
-		return s != nil && s.Version == queue.Version
-	})
+	upgradeAll(ctx, c)
 	for _, p := range presses {
 		p.Printer.PaperIn()
 	}
@@ -55,4 +46,19 @@ func testUpgradeMidJob(t *testing.T, old build) {
 	if n := engine.Starts() - <-before; n >= burst {
 		t.Errorf("the laser started %d times for %d jobs that the release had accepted", n, burst)
 	}
+}
+
+// upgradeAll kills and upgrades each member, the leader last, and waits for the new cluster version.
+func upgradeAll(ctx context.Context, c *harness.Cluster) {
+	leader := c.Leader(ctx)
+	for _, m := range append(c.Others(leader), leader) {
+		c.Kill(m)
+		m.Program = harness.Program()
+		c.Start(m)
+		c.Ready(ctx, c.Members...)
+	}
+	harness.Until(ctx, c.T, fmt.Sprint("the cluster has version ", queue.Version), func() bool {
+		s := c.Leader(ctx).Status(ctx)
+		return s != nil && s.Version == queue.Version
+	})
 }

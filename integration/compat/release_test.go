@@ -77,6 +77,7 @@ func TestReleases(t *testing.T) {
 			}
 			if r.version == 12 { // the last one that lets a printer run empty after each window
 				t.Run("mid-job", func(t *testing.T) { testUpgradeMidJob(t, old) })
+				t.Run("relays", func(t *testing.T) { testRelays(t, old) })
 			}
 			if r.version == 8 { // the last one whose sign-out only removes a cookie
 				t.Run("sessions", func(t *testing.T) { testSessions(t, old) })
