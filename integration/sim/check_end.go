@@ -10,7 +10,7 @@ import (
 	"printq/queue"
 )
 
-// drainTime is how long a healed world may take to finish everything.
+// drainTime is how long a healed world may take to finish everything. Printers with mechanics may spend as much again on their paper.
 const drainTime = 150 * time.Second
 
 // heal ends all faults but the defect, and removes members with damaged disks, as an operator would.
@@ -99,9 +99,11 @@ func (w *World) restless() (invariant int, text string) {
 
 // drain lets time pass until everything has finished (invariant 14).
 func (w *World) drain() {
-	end := w.now + drainTime
-	for w.now < end {
-		w.runUntil(w.now + time.Second)
+	end, latest := w.now+drainTime, w.now+2*drainTime
+	for w.now < min(end, latest) {
+		if w.runUntil(w.now + time.Second); w.now-w.lastSlowUnit < time.Second {
+			end += time.Second
+		}
 		if w.defect.member != nil && w.unprinted() == "" { // the member has yet to show that it catches up
 			w.counts.add("defect outlasts all jobs")
 			w.repairDefect()

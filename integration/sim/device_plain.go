@@ -132,6 +132,9 @@ func (p *plainPrinter) printed(i printedUnit) {
 		p.counter += uint64(i.batch.left())
 		i.batch.finish()
 	}
+	if p.w.plan.Mechanics {
+		p.w.lastSlowUnit = p.w.now
+	}
 	p.w.paper.checkPlainPage(p, i)
 	if i.spooled != nil {
 		i.spooled.unitPrinted(i)

@@ -28,6 +28,7 @@ type World struct {
 	trace            trace
 	counts           Counts
 	healed           bool
+	lastSlowUnit     time.Duration      // when a printer with mechanics last put out a unit
 	medianHolds      bool               // at most one clock was ever wrong, and no member started with a wrong one: the median of the clocks is the true time
 	misled           bool               // misleadClocks has struck
 	maxBehind        time.Duration      // the most that a believed clock was behind
