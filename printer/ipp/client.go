@@ -97,6 +97,22 @@ func (b *requestBody) Close() error {
 	return nil
 }
 
+// maxShortBody is how many bytes of a body the HTTP transport reads at once.
+const maxShortBody = 32 << 10
+
+// A fullReader fills the buffer of each Read. A short document then leaves together with its attributes, so a leader that dies
+// does not leave a part of it at the printer.
+type fullReader struct{ io.Reader }
+
+func (r fullReader) Read(p []byte) (n int, err error) {
+	for n < len(p) && err == nil { // io.ReadFull would confuse the end with a document's own io.ErrUnexpectedEOF
+		var more int
+		more, err = r.Reader.Read(p[n:])
+		n += more
+	}
+	return n, err
+}
+
 // query sends a request that changes nothing at the printer. An unclear outcome is therefore only
 // device.ErrUnreachable.
 func (c *client) query(ctx context.Context, q request) (*goipp.Message, error) {
@@ -163,6 +179,9 @@ func (c *client) newHTTPRequest(ctx context.Context, q request, d *documentBody)
 		r.Body, r.GetBody, r.ContentLength = b, nil, -1
 		if d.size >= 0 {
 			r.ContentLength = int64(len(head)) + d.size
+			if r.ContentLength <= maxShortBody {
+				b.Reader = fullReader{b.Reader}
+			}
 		}
 	}
 	if q.once {
