@@ -251,7 +251,7 @@ func (s *sending) awaitOut() error {
 		if err := s.monitor.poll(s); err != nil {
 			return err
 		}
-		timer.Reset(pause)
+		timer.Reset(s.shorten(pause))
 		select {
 		case <-s.news:
 			pause = time.Millisecond
@@ -263,6 +263,15 @@ func (s *sending) awaitOut() error {
 		case <-s.ctx.Done():
 		}
 	}
+}
+
+// shorten limits a pause while a unit awaits its acknowledgement, which a printer may delay and no event announces. Until the log has
+// it, a failover leaves the unit in doubt.
+func (s *sending) shorten(pause time.Duration) time.Duration {
+	if len(s.ends) == 0 || s.unseen {
+		return pause
+	}
+	return min(pause, max(time.Millisecond, time.Since(s.lastWrite)/16))
 }
 
 // finish decides what happens to the connection after run has returned err, and what Send returns.

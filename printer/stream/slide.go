@@ -61,7 +61,7 @@ func (s *sending) awaitUnit(number int) (bool, error) {
 			pause = time.Millisecond
 		case <-s.w.Stop:
 		case <-s.ctx.Done():
-		case <-time.After(pause):
+		case <-time.After(s.shorten(pause)):
 		}
 	}
 	return number <= s.w.To && !s.stopping(), nil
