@@ -107,7 +107,8 @@ func newBurstCampaign(ctx context.Context, c *harness.Cluster, pageTime time.Dur
 func (g *burstCampaign) lines() []*burstLine { return slices.Concat(g.lasers, g.zebras) }
 
 // fill returns at a random moment at which all windows are full. The lasers begin first, because they take longer.
-func (g *burstCampaign) fill(ctx context.Context) {
+// It asks for the leader before that moment, since the answers of busy members would tie the moment to their work.
+func (g *burstCampaign) fill(ctx context.Context) (leader *harness.Member) {
 	g.Ready(ctx, g.Members...)
 	for _, l := range g.lines() {
 		g.Post(ctx, "/v1/printers/"+l.Name+"/pause")
@@ -123,14 +124,15 @@ func (g *burstCampaign) fill(ctx context.Context) {
 			harness.Until(ctx, g.T, l.Name+" prints", func() bool { return len(l.Pages()) > l.read })
 		}
 	}
+	leader = g.Leader(ctx)
 	harness.Sleep(ctx, rand.N(g.pageTime))
+	return leader
 }
 
 func (l *burstLine) hasSheetsLeft() bool { return len(l.Pages()) < l.read+l.jobs*l.units }
 
 func (g *burstCampaign) killLeader(ctx context.Context) {
-	g.fill(ctx)
-	leader, hit := g.Leader(ctx), map[*burstLine]string{}
+	leader, hit := g.fill(ctx), map[*burstLine]string{}
 	g.Kill(leader)
 	for _, l := range g.lines() {
 		if l.hasSheetsLeft() {
@@ -173,7 +175,7 @@ func (g *burstCampaign) finish(ctx context.Context, hit map[*burstLine]string) {
 	for _, l := range slices.Backward(g.lines()) {
 		l.doubts = nil
 		if l.finish(ctx); l.counts && len(l.doubts) > 0 {
-			g.T.Logf("%s needed a person (%s): %v", l.Name, hit[l], l.doubts)
+			g.T.Logf("%s needed a person (%s) for %d jobs: %q", l.Name, hit[l], len(l.doubts), slices.Compact(slices.Clone(l.doubts)))
 		}
 		if hit[l] != "" {
 			g.score.add(burstCase{l.Name, hit[l], l.counts}, len(l.doubts))

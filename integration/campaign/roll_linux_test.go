@@ -155,7 +155,7 @@ func (r *roll) resolve(ctx context.Context, job *rollJob, j *api.Job) {
 		t.Fatalf("%s: job %d has %d units out, but calls %d printed and doubts %+v", r.Name, j.ID, units, j.Printed, j.InDoubt)
 	}
 	r.strip = slices.DeleteFunc(r.strip, func(label int) bool { return slices.Contains(out[whole:], label) })
-	r.doubts, job.doubted = append(r.doubts, j.InDoubt.Code), true
+	r.doubts, job.doubted = append(r.doubts, fmt.Sprintf("%s (%s)", j.InDoubt.Code, j.InDoubt.Why)), true
 	if err := r.c.Call(ctx, http.MethodPost, fmt.Sprintf("/v1/jobs/%d/resolve", j.ID), api.Resolve{Printed: &units, Doubt: j.InDoubt.ID}, nil); err != nil {
 		t.Fatal(err)
 	}
