@@ -178,6 +178,10 @@ func TestFaultsWhileLabelsSlide(t *testing.T) {
 			drops(x)
 			x.zebra.DuringPage(8, func() { x.zebra.PaperOut(); later(20, x.zebra.PaperIn) })
 		}},
+		"canceled, and an empty roll": {doubt: always, counted: true, do: func(x *zebraRig) {
+			x.zebra.DuringPage(9, func() { time.AfterFunc(280*time.Millisecond, x.zebra.CancelFormat) })
+			x.zebra.DuringPage(11, func() { time.AfterFunc(290*time.Millisecond, x.zebra.PaperOut); later(20, x.zebra.PaperIn) })
+		}},
 		"failover at an empty roll": {doubt: always, do: during(func(x *zebraRig) {
 			x.zebra.PaperOut()
 			later(5, x.lead)

@@ -131,6 +131,16 @@ func (t *thermal) cancelAll() {
 	}
 }
 
+// CancelFormat drops the first format that is not printing, as the key on a Zebra's panel does.
+func (p *JetDirect) CancelFormat() {
+	p.change(func() {
+		t := p.thermal
+		if i := slices.IndexFunc(t.tasks, func(k *task) bool { return k.command == nil && (!k.begun || p.sheet == nil) }); i >= 0 {
+			t.tasks = slices.Delete(t.tasks, i, i+1)
+		}
+	})
+}
+
 // say sends a text to a host, or to the next one if that has gone.
 func (t *thermal) say(to *session, text string) {
 	if !slices.Contains(t.p.sessions, to) && len(t.p.sessions) > 0 {

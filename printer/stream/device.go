@@ -88,15 +88,16 @@ type Device struct {
 
 	awaitsEnd bool // it prints only when the data has ended, so no window slides
 
-	reprobe  reprobe
-	model    model
-	counting counting
-	traits   queue.Traits
-	watch    device.Watch
-	settled  labelReading // the last label count of an idle printer
-	settles  time.Time    // when that is final, if it stays
-	gauge    gauge
-	drain    drain // since the last Ready in this term
+	reprobe   reprobe
+	model     model
+	counting  counting
+	traits    queue.Traits
+	watch     device.Watch
+	settled   labelReading // the last label count of an idle printer
+	settles   time.Time    // when that is final, if it stays
+	gauge     gauge
+	labelTime time.Duration // of its latest labels; 0: not known
+	drain     drain         // since the last Ready in this term
 
 	cut       bool      // a torn receipt was cut off in this term, and no unit was sent since
 	term      uint64    // of the last Open

@@ -98,8 +98,7 @@ func (l *labelCounter) poll(s *sending) error {
 	}
 	if l.counted, err = l.judge(r, l.stillFor(r)); l.counted {
 		l.calibrate(s.ctx, r.count)
-		mayLackOne := l.sighted.slipped && (l.bounds.Recalls || r.count < l.due()+uint64(l.interruptions))
-		l.run.unwatched = l.run.unwatched || mayLackOne
+		l.run.unwatched = l.run.unwatched || l.mayLackLabel(r.count)
 		s.noPaper = r.count == l.base.count
 		l.base, l.d.settled = r, r
 	}
@@ -136,6 +135,8 @@ func (l *labelCounter) judge(r labelReading, still time.Duration) (bool, error) 
 	case counted < due:
 		return false, device.Lost(fmt.Sprintf("the printer is idle and has counted %d of %d labels", counted, due))
 	case l.lost && (l.bounds.Recalls || counted < due+int64(l.interruptions)): // a spoiled label may stand in for one that was canceled
+		return false, errVanished
+	case l.sampling.lackedLabel() && counted < due+int64(l.interruptions):
 		return false, errVanished
 	case l.run.several() && l.run.entered < l.bounds.Labels && counted < due+int64(l.interruptions):
 		return false, device.Lost("the printer stopped before it had shown all its labels, so any of the last ones may be missing" + l.run.gapAdvice())

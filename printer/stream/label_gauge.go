@@ -1,8 +1,10 @@
 package stream
 
 import (
+	"cmp"
 	"context"
 	"strconv"
+	"time"
 
 	"printq/internal/device/sgd"
 	"printq/printer/device"
@@ -27,7 +29,22 @@ type sampling struct {
 	count   uint64
 	after   int // questions about the state before it arrived
 	surplus int // the highest in this run
+
+	// Of the sums before a label was spoiled, which would hide a missing one:
+	prompt             bool      // one has added up after a label was out, so the count does not lag
+	shortFrom, shortTo time.Time // the latest ones were too low; zero: the last has added up
 }
+
+func (x *sampling) noteSum(short bool, counted int) {
+	if short {
+		x.shortFrom, x.shortTo = cmp.Or(x.shortFrom, time.Now()), time.Now()
+	} else {
+		x.shortFrom, x.shortTo, x.prompt = time.Time{}, time.Time{}, x.prompt || counted > 0
+	}
+}
+
+// lackedLabel reports whether the sums were too low for longer than a format usually takes to show.
+func (x *sampling) lackedLabel() bool { return x.prompt && x.shortTo.Sub(x.shortFrom) > showTime/2 }
 
 func (l *labelCounter) gauged() bool { return l.base.bootID != "" && l.d.gauge.bootID == l.base.bootID }
 
@@ -82,6 +99,9 @@ func (l *labelCounter) sample(s *sending) error {
 		counted := int(int64(x.count) - int64(l.base.count))
 		surplus := counted + status.Formats + status.Labels - b.Labels
 		x.taken, x.surplus = false, max(x.surplus, surplus)
+		if l.gauged() && l.interruptions == 0 {
+			x.noteSum(surplus < l.d.gauge.surplus, counted)
+		}
 		if l.gauged() && !l.run.disturbed && l.interruptions == 0 && surplus == l.d.gauge.surplus && surplus == x.surplus && !status.Partial && l.inOrder() {
 			out := min(counted, b.begun(status))
 			if surplus > 0 || status.Labels == 0 { // the count may include a label that is still printing
@@ -107,6 +127,12 @@ func (l *labelCounter) spoiled() int64 {
 		return 0
 	}
 	return int64(min(max(0, l.sampling.surplus-l.d.gauge.surplus), l.interruptions))
+}
+
+// mayLackLabel reports whether a spoiled label could stand in for a canceled one in the window's final count.
+func (l *labelCounter) mayLackLabel(count uint64) bool {
+	unexplained := l.sighted.slipped || !l.sampling.shortFrom.IsZero()
+	return unexplained && l.interruptions > 0 && (l.bounds.Recalls || count < l.due()+uint64(l.interruptions))
 }
 
 // calibrate learns from a run that has ended with this count.

@@ -41,7 +41,7 @@ type sighting struct {
 	heard   time.Time // the last answer of any kind
 	stopped time.Time // the first answer of the present stop; zero: the printer runs
 	stops   int       // labelPrinter.interruptions at the last answer to ~HS
-	slipped bool      // a label has gone around such a stop, so it was either printed or canceled
+	slipped bool      // a label has gone around a stop, so it was either printed or canceled
 	away    bool      // since the last answer to ~HS, it was silent for long enough to restart
 
 	ran      time.Duration // for which it has printed
@@ -95,6 +95,7 @@ func (l *labelPrinter) sight(s zpl.Status) {
 		l.d.showsOneLabel = l.d.showsOneLabel || l.bounds.Labels == 1 && s.Labels == 1 && x.Labels == 0
 		l.d.omitsCurrent = l.d.omitsCurrent || s.Formats == 0 && s.Labels > fewLabels
 		x.finished = x.Paused && s.Paused && (x.finished || s.Labels < x.Labels || s.Formats < x.Formats && x.Labels > 0)
+		l.noteLabelTime(s)
 		x.notePace(s)
 		x.Status, x.asked, x.away = s, cmp.Or(l.silentSince, l.lastAsked), false
 	} else if spoils(s) && spoils(l.status) {
@@ -123,7 +124,7 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 	case spoils(before.Status) && spoils(now) && elapsed < showTime && stood >= showTime:
 		return fewer > 0
 	case before.Paused && now.Paused && !spoils(now) && elapsed < showTime:
-		return fewer > 1 || fewer == 1 && (before.finished || stood >= longestLabel) // it finishes one label
+		return fewer > 1 || fewer == 1 && (before.finished || stood >= l.d.timeToPause()) // it finishes one label
 	case before.batch.pace > 0 && before.ran-before.batch.began >= 2*maxInterval && ofBatch > before.batch.pace*int(2+elapsed/maxInterval):
 		return true
 	case before.asked.Sub(l.firstAnswer) < showTime, before.pace == 0 && spoils(before.Status): // a virtual printer takes no time
@@ -139,11 +140,27 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 	return gone > pace*int(1+elapsed/maxInterval)
 }
 
-// slipped reports whether an answer has fewer labels than the one before, with a stop in between. It matters only once a label may be spoiled.
+// noteLabelTime learns from an answer how long the printer takes for a label.
+func (l *labelPrinter) noteLabelTime(now zpl.Status) {
+	x, out := &l.sighted, l.bounds.Labels
+	if hasLabels(now) {
+		out = l.bounds.begun(now)
+	}
+	if out > 0 && !l.run.disturbed && now.Formats+now.Labels < x.Formats+x.Labels {
+		l.d.labelTime = x.ran / time.Duration(out)
+	}
+}
+
+// timeToPause returns how long a paused printer may take to finish its label. One that goes later was canceled.
+func (d *Device) timeToPause() time.Duration {
+	return min(max(2*cmp.Or(d.labelTime, longestLabel), time.Second), longestLabel)
+}
+
+// slipped reports whether an answer has fewer labels than the one before, with a stop in between.
 func (l *labelPrinter) slipped(now zpl.Status) bool {
 	before, b := &l.sighted, &l.bounds
 	unseenStop := before.stops < l.interruptions && (l.status.ErrorsOnly || !spoils(now))
-	if l.interruptions == 0 || !before.Stopped() && !unseenStop {
+	if !before.Stopped() && !unseenStop {
 		return false
 	}
 	return !hasLabels(now) || now.Formats+now.Labels < before.Formats+before.Labels || before.Labels > 0 && b.begun(now) > b.begun(before.Status)

@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -184,4 +185,18 @@ func TestBatchVanishesAfterItsFirstLabels(t *testing.T) {
 			t.Error("nine labels have gone unnoticed")
 		}
 	})
+}
+
+func TestLabelGoesLaterThanAPauseTakes(t *testing.T) {
+	for answers, want := range map[int]bool{5: false, 20: true} {
+		synctest.Test(t, func(t *testing.T) {
+			l := newLabelPrinter(new(Device), new(connection))
+			says := slices.Repeat([]zpl.Status{{Labels: 3}}, 6)
+			says = append(says, zpl.Status{Labels: 2}, zpl.Status{Labels: 2})
+			says = append(says, slices.Repeat([]zpl.Status{{Paused: true, Labels: 2}}, answers)...)
+			if l.hears(document.Quantity{Labels: 3}, 100*time.Millisecond, append(says, zpl.Status{Paused: true, Labels: 1})...); l.lost != want {
+				t.Errorf("after %d tenths of a second, lost is %v", answers, l.lost)
+			}
+		})
+	}
 }
