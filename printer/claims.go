@@ -25,9 +25,8 @@ func (q *claimQueue) holds(w *worker) bool {
 	if q.claiming[w] {
 		return false
 	}
-	d := w.core.drive
 	switch urgent, waits := q.waiting[w]; {
-	case !urgent && (d.Oldest() != nil || d.Wanted || d.Closing != 0 || d.Abandoned != nil):
+	case !urgent && w.core.urgent():
 		q.urgent, q.waiting[w] = append(q.urgent, w), true
 	case !waits:
 		q.idle, q.waiting[w] = append(q.idle, w), false
@@ -62,4 +61,17 @@ func (l *loop) claimNext() {
 func (c *Core) unclaimed() bool {
 	d, reachable := c.drive, c.options.member == 0 || c.options.member == c.member
 	return c.leads && !c.drain && reachable && !d.Removed && !d.Stopped && d.Token.Term != c.term
+}
+
+// urgent reports whether the device has something to print or to call off.
+func (c *Core) urgent() bool {
+	d := &c.drive
+	return d.Oldest() != nil || d.Wanted || d.Closing != 0 || d.Abandoned != nil
+}
+
+// expectSite lets the agent of an urgent device connect before the others.
+func (l *loop) expectSite(w *worker) {
+	if sites, ok := l.options.Sites.(interface{ Expect(site string) }); ok && w.core.leads && w.core.urgent() && l.cutOff(w) {
+		sites.Expect(w.core.options.site)
+	}
 }

@@ -58,7 +58,18 @@ func (c *Core) noteEnded(next queue.Drive) {
 	case w != nil && (next.Closing == w.Attempt || !w.Stopping && next.Work != nil && next.Work.Stopping), slices.ContainsFunc(c.remoteJobs(), stops):
 		c.retry.until = time.Time{}
 	}
+	c.abandonUnused(w, next)
 	c.remoteEnds = slices.DeleteFunc(slices.Clone(c.remoteEnds), func(e ended) bool { return findWork(next, e.attempt) == nil })
+}
+
+// abandonUnused has a spooler's job canceled if its attempt, which may be nil, has ended in d before the log had its ID. It has no document,
+// but the printer may wait minutes for one.
+func (c *Core) abandonUnused(w *queue.Work, d queue.Drive) {
+	if w != nil && w.Remote == "" && c.session.created.attempt == w.Attempt && findWork(d, w.Attempt) == nil && c.abandoned == nil {
+		unused := *w
+		unused.Remote = c.session.created.id
+		c.abandoned = &unused
+	}
 }
 
 // cleared reports whether a spooler has no job that the log has ended, and cancels it if there is one. From

@@ -120,6 +120,7 @@ func (l *loop) worker(id uint64) *worker {
 
 // step asks the core of a device what to do next, and does it.
 func (l *loop) step(w *worker) {
+	l.expectSite(w)
 	if l.claims.holds(w) {
 		l.releaseIdle(w)
 		return

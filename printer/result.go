@@ -264,6 +264,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 		if op.OneCopy {
 			c.session.created.last = lastUnit(op.Work)
 		}
+		c.abandonUnused(op.Work, c.drive)
 	case FollowJob, CancelJob:
 		c.remoteAnswered(op, r.Outcome)
 	}
