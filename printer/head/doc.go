@@ -159,6 +159,7 @@ type Problem struct {
 	Detail string `json:"detail"`
 	Moves  bool   `json:"moves,omitempty"` // of kind waits: the unit is printing, and nobody has to help
 	Off    bool   `json:"off,omitempty"`   // of kind waits: the head cannot reach its printer
+	Has    int64  `json:"has,omitempty"`   // of kind waits: the bytes of the unit that need not be sent again
 	State  *State `json:"state,omitempty"` // if Open refused a stale token
 }
 
@@ -183,8 +184,10 @@ func problemOf(err error) (status int, p Problem) {
 		}
 	}
 	if trouble, ok := errors.AsType[*device.Trouble](err); ok {
+		has, _ := errors.AsType[hasError](err)
 		return 503, Problem{
 			Kind: "waits", Reason: trouble.Reason, Detail: err.Error(), Moves: errors.As(err, new(motion.Underway)), Off: errors.As(err, new(offError)),
+			Has: int64(has),
 		}
 	}
 	return 500, Problem{Kind: "failed", Detail: err.Error()}
@@ -199,6 +202,9 @@ func errorOf(who string, p Problem) error {
 	}
 	if p.Kind == "waits" {
 		trouble := &device.Trouble{Reason: clip.Line(p.Reason, maxWord), Detail: p.Detail}
+		if p.Has > 0 {
+			return hasError(p.Has)
+		}
 		if p.Moves {
 			return motion.Underway{Err: trouble}
 		}

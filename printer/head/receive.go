@@ -1,33 +1,105 @@
 package head
 
 import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"os"
 
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 )
+
+// resumeHeader has the number of bytes that a unit's request leaves out, and their SHA-256 in hex. If the number is 0 and the head has a part
+// of the unit, it answers with Problem.Has. Older members send no such header, and older heads ignore it.
+const resumeHeader = "Printq-Resume"
+
+// errOfferAgain makes the driver repeat a request at once.
+var errOfferAgain = motion.Underway{Err: &device.Trouble{Reason: "connecting-to-device", Detail: "the page has to be sent again"}}
+
+// A hasError is the number of bytes that the head has of a unit.
+type hasError int64
+
+func (n hasError) Error() string { return fmt.Sprintf("%d bytes of the page have arrived", int64(n)) }
+func (hasError) Unwrap() error   { return errOfferAgain }
+
+// sumOf returns the SHA-256 of the next n bytes. It reads less at a time than a line does, so that a transfer that resumes further on has
+// made more motions.
+func sumOf(r io.Reader, n int64) (string, error) {
+	h := sha256.New()
+	got, err := io.CopyBuffer(h, io.LimitReader(r, n), make([]byte, 2<<10))
+	if err == nil && got < n {
+		err = io.ErrUnexpectedEOF
+	}
+	return hex.EncodeToString(h.Sum(nil)), err
+}
 
 // spool stores a unit's bytes in a file. The caller passes that to discard or setAside.
 func (s *Server) spool(r *http.Request, u Unit) (*os.File, error) {
-	f, err := os.CreateTemp(s.options.Dir, "unit-")
+	f, from, err := s.beginning(r, u)
 	if err != nil {
-		return nil, &device.Trouble{Reason: "spool-area-full", Detail: err.Error()}
+		return nil, err
 	}
-	n, err := io.Copy(f, io.LimitReader(r.Body, u.Size+1))
-	if err == nil && n != u.Size {
-		err = fmt.Errorf("unit is %d bytes, not %d", n, u.Size)
+	p := s.shelf.put(u, f, from) // already, since a request on a silent line outlasts the next one
+	n, err := io.Copy(io.MultiWriter(p, useNoter{s}), io.LimitReader(r.Body, u.Size-from+1))
+	if !s.shelf.remove(p) {
+		return nil, &device.Trouble{Reason: "connecting-to-device", Detail: errTaken.Error()}
 	}
-	if err != nil {
+	switch {
+	case errors.As(err, new(*fs.PathError)):
 		discard(f)
-		return nil, &device.Trouble{Reason: "connecting-to-device", Detail: err.Error()}
+		return nil, &device.Trouble{Reason: "spool-area-full", Detail: err.Error()}
+	case err != nil:
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.setAside(u, f)
+	case from+n != u.Size:
+		discard(f)
+		err = fmt.Errorf("unit is %d bytes, not %d", from+n, u.Size)
+	default:
+		return f, nil
 	}
-	return f, nil
+	return nil, &device.Trouble{Reason: "connecting-to-device", Detail: err.Error()}
+}
+
+// beginning returns a file with exactly the bytes that a request leaves out. Another leader may render the same unit differently.
+func (s *Server) beginning(r *http.Request, u Unit) (f *os.File, from int64, err error) {
+	var sum string
+	fields, _ := fmt.Sscan(r.Header.Get(resumeHeader), &from, &sum)
+	if has := s.shelf.has(u); fields > 0 && from == 0 && has >= minPart {
+		return nil, 0, hasError(has)
+	}
+	f = s.shelf.take(u)
+	s.shelf.clear(max(u.Attempt, 1) - 1)
+	if from > 0 && f != nil {
+		if own, err := sumOf(io.NewSectionReader(f, 0, from), from); err == nil && own == sum && f.Truncate(from) == nil {
+			return f, from, nil
+		}
+	}
+	if discard(f); from != 0 {
+		return nil, 0, errOfferAgain
+	}
+	if f, err = os.CreateTemp(s.options.Dir, "unit-"); err != nil {
+		return nil, 0, &device.Trouble{Reason: "spool-area-full", Detail: err.Error()}
+	}
+	return f, 0, nil
 }
 
 // setAside takes the file of a unit that has not printed, and that the driver may offer again. The caller holds mu.
-func (s *Server) setAside(_ Unit, f *os.File) { discard(f) }
+func (s *Server) setAside(u Unit, f *os.File) {
+	m := s.store.record.Mark
+	due := u.Attempt > m.Attempt || u.Attempt == m.Attempt && !m.Closed && cmp.Or(u.Copy-m.Copy, u.Page-m.Page) > 0
+	if info, err := f.Stat(); err == nil && info.Size() >= minPart && due && s.ctx.Err() == nil {
+		s.shelf.put(u, f, info.Size())
+	} else {
+		discard(f)
+	}
+}
 
 func discard(f *os.File) {
 	if f != nil {

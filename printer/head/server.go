@@ -58,6 +58,8 @@ type Server struct {
 	stop      context.CancelCauseFunc
 	running   sync.WaitGroup
 
+	shelf shelf
+
 	newModel atomic.Bool // the printer has named another model since the last claim
 
 	printing sync.Mutex // guards the printer, opened and ready; locked before mu
@@ -68,6 +70,7 @@ type Server struct {
 	store          *store
 	about          device.State // the printer's last answer to Open
 	uri            string       // of printer; who changes the two also holds printing
+	unused         *time.Timer  // calls release; nil: the printer was never used
 	poll           *poll        // the last one, or nil
 	task           *task        // under way, or nil
 	last           *task        // the last unit that has ended, or nil
@@ -130,6 +133,7 @@ func (s *Server) Close() error {
 	s.stop(errors.New("the print head is closed"))
 	s.endPoll()
 	s.running.Wait()
+	s.shelf.clear(math.MaxUint64)
 	s.printing.Lock()
 	defer s.printing.Unlock()
 	return errors.Join(s.printer.Release(), s.store.close())
@@ -190,8 +194,10 @@ func (s *Server) serve(r *http.Request) (any, error) {
 		if err := read(r.Body, &o); err != nil {
 			return nil, err
 		}
+		defer s.noteUse()
 		return s.open(r.Context(), o, s.uriOf(r))
 	case "POST /v1/print":
+		defer s.noteUse()
 		return nil, s.receive(r)
 	case "POST /v1/close":
 		var c Close
@@ -282,6 +288,9 @@ func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
 	o.Discard = o.Discard && o.Cluster == s.status().Cluster
 	if err := s.idle(ctx, Close{Token: o.Token, Attempt: math.MaxUint64, Discard: o.Discard, Force: o.Force, Hold: o.Hold}); err != nil {
 		return nil, err
+	}
+	if o.Discard {
+		s.shelf.clear(math.MaxUint64)
 	}
 	if err := s.settle(ctx, o, uri); err != nil {
 		return nil, err
@@ -449,6 +458,7 @@ func (s *Server) close(ctx context.Context, c Close) (*State, error) {
 	if err := f.Close(c.Token.queue(), c.Attempt); err != nil {
 		return nil, err
 	}
+	s.shelf.clear(c.Attempt)
 	if f.Mark.Closed {
 		r.setFence(f)
 		r.Begun = nil // the mark is unclear instead

@@ -60,6 +60,7 @@ func (s *Server) ping(ctx context.Context, uri string) error {
 	if !restarted {
 		return nil
 	}
+	defer s.noteUse()
 	return s.settle(ctx, Open{}, uri)
 }
 

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 	"sync"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 )
@@ -66,38 +68,55 @@ func (t *transfer) end() {
 	t.body.N = 0
 }
 
-// offer makes the request to print a unit.
+// offer makes the request to print a unit, without the bytes that the head has.
 func (d *Device) offer(ctx context.Context, u device.Unit, unit Unit) error {
-	d.mu.Lock()
-	waiting := d.waiting
-	d.mu.Unlock()
 	header, err := json.Marshal(unit)
 	if err != nil {
 		return fmt.Errorf("encode the unit: %w", err)
 	}
-	reads, cancel := context.WithCancel(ctx)
-	body := d.newTransfer(reads, u)
-	defer body.end()
-	defer cancel()
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.base+"/v1/print", body)
-	if err != nil {
-		return fmt.Errorf("print at the head: %w", err)
+	rest := &io.LimitedReader{R: u.Body, N: u.Size}
+	u.Body = rest
+	err = d.post(ctx, u, string(header), 0)
+	if has, ok := errors.AsType[hasError](err); ok && rest.N == u.Size && u.Size > 0 { // else the next try asks before it sends
+		err = d.post(ctx, u, string(header), min(int64(has), u.Size-1)) // the last byte is what lets it print
 	}
-	r.ContentLength = u.Size
-	r.Header.Set("Printq-Unit", string(header))
-	if err := d.putDeadline(ctx, r.Header, u.Expires); err != nil {
-		return err
-	}
-	if waiting == string(header) || body.expired() {
-		r.Header.Set("Expect", "100-continue") // the head does not ask for the bytes of a unit that it is printing
-	}
-	err = d.do(r, nil)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.waiting = ""; errors.As(err, new(*device.Trouble)) {
+	if d.waiting = ""; errors.As(err, new(*device.Trouble)) || err != nil && u.Size >= minPart {
 		d.waiting = string(header)
 	} else if err == nil {
 		d.answered = time.Now()
 	}
 	return err
+}
+
+// post sends a unit from one of its bytes on.
+func (d *Device) post(ctx context.Context, u device.Unit, header string, from int64) (err error) {
+	d.mu.Lock()
+	again := d.waiting == header
+	d.mu.Unlock()
+	reads, cancel := context.WithCancel(ctx)
+	body := d.newTransfer(reads, u)
+	defer body.end()
+	defer cancel()
+	var sum string
+	if from > 0 {
+		if sum, err = sumOf(wait.Reader(ctx, &body.body), from); err != nil {
+			return fmt.Errorf("read the unit: %w", err)
+		}
+	}
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.base+"/v1/print", body)
+	if err != nil {
+		return fmt.Errorf("print at the head: %w", err)
+	}
+	r.ContentLength = u.Size - from
+	r.Header.Set("Printq-Unit", header)
+	r.Header.Set(resumeHeader, strings.TrimSpace(fmt.Sprint(from, " ", sum)))
+	if err := d.putDeadline(ctx, r.Header, u.Expires); err != nil {
+		return err
+	}
+	if again && from == 0 || body.expired() {
+		r.Header.Set("Expect", "100-continue") // the head does not ask for bytes that it has
+	}
+	return d.do(r, nil)
 }

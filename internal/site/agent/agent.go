@@ -6,6 +6,7 @@
 //     The connections of IPP and LPD printers are only forwarded.
 //  2. It touches only the addresses and files that its own Options allow. The cluster cannot widen them.
 //  3. It keeps a document only until it is out, and prints nothing by itself.
+//  4. Once the cluster refuses it, it stops printing, erases its documents and releases its printers.
 //
 // Its directory has site.json, with the key and the way to the cluster, and heads/SITE-NAME/head.db for each printer.
 package agent

@@ -66,6 +66,17 @@ func (h *heads) close() error {
 	return err
 }
 
+// dismiss lets go of all printers, so that the site's next agent can have them.
+func (h *heads) dismiss(ctx context.Context) {
+	var dismissing sync.WaitGroup
+	defer dismissing.Wait()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, s := range h.servers {
+		dismissing.Go(func() { s.Dismiss(ctx) })
+	}
+}
+
 // ServeHTTP passes a request to the head of the printer that it names.
 func (h *heads) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	uri := r.Header.Get(head.DeviceHeader)

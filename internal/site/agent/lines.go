@@ -76,6 +76,8 @@ func (a *Agent) keepLine(ctx context.Context, member uint64, handler http.Handle
 			if err, direct, turn = errEnded, own, -1; time.Since(began) >= steady {
 				failures = -1
 			}
+		case errors.As(err, new(tunnel.Refusal)) && a.Status().Connected == 0: // else it may only be that member's version
+			a.heads.dismiss(ctx)
 		case errors.Is(err, tunnel.ErrNoRelay):
 			failures = max(failures, patientTries)
 		}

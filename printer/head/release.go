@@ -1,0 +1,57 @@
+package head
+
+import (
+	"context"
+	"math"
+	"time"
+)
+
+// This file lets go of the printer in the middle of an attempt. Many printers serve one connection at a time.
+
+// unusedTime is how long the connection is kept while no unit arrives or prints.
+const unusedTime = time.Minute
+
+// noteUse lets unusedTime begin anew.
+func (s *Server) noteUse() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.unused != nil {
+		s.unused.Reset(unusedTime)
+		return
+	}
+	s.unused = time.AfterFunc(unusedTime, s.release)
+}
+
+// A useNoter counts each write as a use.
+type useNoter struct{ *Server }
+
+func (n useNoter) Write(p []byte) (int, error) {
+	n.noteUse()
+	return len(p), nil
+}
+
+// release closes the printer's connection, or tries again later if it is in use. The next unit makes a new one.
+func (s *Server) release() {
+	s.mu.Lock()
+	own := &poll{func() {}, make(chan struct{})} // so that requests wait for it
+	idle := s.task == nil && s.ctx.Err() == nil && s.printing.TryLock()
+	if idle {
+		s.poll = own
+	}
+	s.mu.Unlock()
+	if idle {
+		defer close(own.done)
+		defer s.printing.Unlock()
+		s.ready, _ = readiness{}, s.printer.Release() // what it has taken is recorded
+	} else if s.ctx.Err() == nil {
+		s.noteUse()
+	}
+}
+
+// Dismiss is for a head that may no longer serve its printer. It cuts off what is printing, which is then unclear in the mark, erases all
+// documents, and releases the printer. The head can be opened again.
+func (s *Server) Dismiss(ctx context.Context) {
+	_ = s.idle(ctx, Close{Token: Token{math.MaxUint64, math.MaxUint64}, Attempt: math.MaxUint64, Discard: true, Force: true}) // release tries again
+	s.shelf.clear(math.MaxUint64)
+	s.release()
+}
