@@ -116,7 +116,7 @@ func (l *fakeLog) Decide(term uint64, c *queuepb.Command) bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		if l.term == term {
-			l.commit(queue.Pack(0, []queue.Packed{{Head: head}}))
+			l.commit(queue.Pack(time.Now().UnixNano(), []queue.Packed{{Head: head}}))
 		}
 	})
 	return true

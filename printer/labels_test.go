@@ -144,14 +144,11 @@ func withZebra(t *testing.T, o emulator.Options, doc, option string, before func
 }
 
 func driveZebra(t *testing.T, o emulator.Options, open func(*zebraRig) device.Device, test func(*zebraRig)) {
-	x := new(zebraRig)
+	var x *zebraRig
 	driveWith(t, 0, func(_ *fakeLog, o *Options) {
 		o.Open = func(string) (device.Device, error) { return open(x), nil }
 	}, func(l *fakeLog, _ []*fakeDevice) {
-		o.PageTime, o.Thermal.Count = 300*time.Millisecond, 1000
-		x.fakeLog, x.zebra, x.conns = l, emulator.NewJetDirect(o), make(chan net.Conn, 100)
-		x.closed, x.close = context.WithCancel(l.t.Context())
-		go x.zebra.Serve(x)
+		x = l.plugIn(o)
 		defer x.zebra.Close()
 		test(x)
 	})

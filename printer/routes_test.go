@@ -3,6 +3,8 @@ package printer
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -14,22 +16,35 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/internal/site/tunnel"
 	"printq/printer/device"
 	"printq/printer/document"
 	"printq/printer/head"
+	"printq/printer/reach"
 	"printq/printer/stream"
 	"printq/queue"
 	"printq/queue/queuepb"
 )
 
-// A route leads to a printer, directly or through a print head.
+// The ways to a printer.
+const (
+	direct     = "direct"
+	behindHead = "head"
+	atShop     = "site"
+)
+
+// A route leads to the printer p in one of these ways, in virtual time.
 type route struct {
 	*zebraRig
+	way     string
+	uri     string    // in the log
+	spare   *zebraRig // a local printer of the same model, at spareURI
 	options stream.Options
 	dir     string
 	server  atomic.Pointer[head.Server]
 	hangsUp atomic.Bool // see idleConn
 	off     atomic.Bool
+	silent  atomic.Bool // it is off, and no router says so
 	dials   atomic.Int64
 
 	slow  atomic.Bool  // the line carries 100 kB a second
@@ -39,7 +54,7 @@ type route struct {
 
 func (x *route) RoundTrip(r *http.Request) (*http.Response, error) {
 	if x.cut.Load() {
-		return nil, &device.Trouble{Reason: queue.WaitsForSite}
+		return nil, errors.Join(&device.Trouble{Reason: queue.WaitsForSite}, tunnel.ErrNotConnected)
 	}
 	ctx, cancel := context.WithCancel(x.t.Context())
 	var response *http.Response
@@ -108,6 +123,12 @@ func (x *route) connect(ctx context.Context) (stream.Conn, error) {
 	if x.dials.Add(1); x.off.Load() {
 		return nil, syscall.EHOSTUNREACH
 	}
+	if x.silent.Load() {
+		ctx, cancel := context.WithTimeout(ctx, 5*time.Second+time.Millisecond)
+		defer cancel()
+		<-ctx.Done()
+		return nil, errors.New("dial tcp printer:9100: i/o timeout")
+	}
 	c, err := x.dial(ctx)
 	if x.hangsUp.Load() {
 		return idleConn{c.(net.Conn), time.AfterFunc(15*time.Second, func() { c.Close() })}, err
@@ -115,30 +136,90 @@ func (x *route) connect(ctx context.Context) (stream.Conn, error) {
 	return c, err
 }
 
-const routeURI = "socket://printer"
+const routeURI, spareURI = "socket://printer", "socket://spare"
 
 func (x *route) startAgent() {
 	p := stream.New("printer", x.connect, x.options)
-	s, err := head.NewServer("", head.Options{Dir: x.dir, Printer: p, URI: routeURI, Open: func(string) (device.Stream, error) { return p, nil }})
+	o := head.Options{Dir: x.dir, Printer: p, URI: routeURI, Secret: "secret"}
+	if x.way == atShop {
+		o.Secret, o.Open = "", func(string) (device.Stream, error) { return p, nil }
+	}
+	s, err := head.NewServer("", o)
 	if err != nil {
 		x.t.Fatal(err)
 	}
 	x.server.Store(s)
 }
 
+// listen returns a rig that is only a listener so far.
+func (l *fakeLog) listen() *zebraRig {
+	x := &zebraRig{fakeLog: l, conns: make(chan net.Conn, 100)}
+	x.closed, x.close = context.WithCancel(l.t.Context())
+	return x
+}
+
+// plugIn starts a printer, which the caller closes.
+func (l *fakeLog) plugIn(model emulator.Options) *zebraRig {
+	model.PageTime, model.Thermal.Count = cmp.Or(model.PageTime, 300*time.Millisecond), 1000
+	x := l.listen()
+	x.zebra = emulator.NewJetDirect(model)
+	go x.zebra.Serve(x)
+	return x
+}
+
+// serveHead serves HTTPS as printq head does, and returns the device that leads there.
+func (x *route) serveHead() device.Device {
+	key, _, err := head.LoadKey(x.dir)
+	if err != nil {
+		x.t.Fatal(err)
+	}
+	port := x.listen()
+	s := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { x.server.Load().ServeHTTP(w, r) })}
+	go s.Serve(tls.NewListener(port, head.TLSConfig(key)))
+	x.t.Cleanup(func() { s.Close(); time.Sleep(time.Minute) })
+	return head.New("head:8634", "secret", "", reach.Unlimited().At("", func(context.Context, reach.Ports, string, time.Duration) (net.Conn, error) {
+		here, near := net.Pipe() // the copies are buffers, without which both ends of TLS may wait to write
+		far, there := net.Pipe()
+		go func() { io.Copy(far, near); far.Close() }()
+		go func() { io.Copy(near, far); near.Close() }()
+		port.conns <- there
+		return here, nil
+	}))
+}
+
 func onRoute(t *testing.T, atSite bool, model emulator.Options, o stream.Options, test func(*route)) {
+	onWay(t, map[bool]string{false: direct, true: atShop}[atSite], model, o, test)
+}
+
+func onWay(t *testing.T, way string, model emulator.Options, o stream.Options, test func(*route)) {
 	var opened device.Device
-	driveZebra(t, model, func(*zebraRig) device.Device { return opened }, func(rig *zebraRig) {
-		x := &route{zebraRig: rig, options: o, dir: t.TempDir()}
+	x := &route{way: way, uri: routeURI, options: o, dir: t.TempDir()}
+	driveWith(t, 0, func(_ *fakeLog, driver *Options) {
+		driver.Version = func() uint32 { return queue.Version }
+		driver.Open = func(uri string) (device.Device, error) {
+			if uri == spareURI {
+				return stream.New("spare", x.spare.dial, o), nil
+			}
+			return opened, nil
+		}
+	}, func(l *fakeLog, _ []*fakeDevice) {
+		x.zebraRig, x.spare = l.plugIn(model), l.plugIn(model)
+		defer x.zebra.Close()
+		defer x.spare.zebra.Close()
 		x.fact(&queuepb.Command{Term: 1, Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: queue.Version}}})
-		p, uri := stream.New("printer", x.connect, o), routeURI
-		if opened = p; atSite {
+		p := stream.New("printer", x.connect, o)
+		if opened = p; way != direct {
 			x.startAgent()
 			defer func() { x.server.Load().Close() }()
-			x.joinShop()
-			opened, uri = head.AtSite(head.Site{Name: "shop", Agent: x, URI: uri, Describe: p.Describe}), uri+"?site=shop"
 		}
-		x.printer("p", uri)
+		switch way {
+		case behindHead:
+			opened, x.uri = x.serveHead(), "head://head"
+		case atShop:
+			x.joinShop()
+			opened, x.uri = head.AtSite(head.Site{Name: "shop", Agent: x, URI: routeURI, Describe: p.Describe}), routeURI+"?site=shop"
+		}
+		x.printer("p", x.uri)
 		time.Sleep(time.Minute)
 		test(x)
 	})
@@ -187,59 +268,10 @@ func (x *route) wantNeverStopped() {
 	}
 }
 
-func TestDocumentStopsAtASiteAsItDoesLocally(t *testing.T) {
-	t.Parallel()
-	empty := func(x *route, stop func(), lasts time.Duration) {
-		x.zebra.PaperOut()
-		time.Sleep(8 * time.Second)
-		stop()
-		time.Sleep(lasts)
-		x.zebra.PaperIn()
-	}
-	for name, stop := range map[string]func(*route){
-		"cancel": func(x *route) { x.cancelJob(false) },
-		"hold":   func(x *route) { x.hold(false) },
-		"force":  func(x *route) { x.cancelJob(true) },
-		"force, failover": func(x *route) {
-			x.cut.Store(true)
-			x.hold(true)
-			time.Sleep(time.Millisecond)
-			x.lead()
-			x.cut.Store(false)
-		},
-		"empty, cancel": func(x *route) { empty(x, func() { x.cancelJob(false) }, time.Minute) },
-		"empty, hold":   func(x *route) { empty(x, func() { x.hold(false) }, time.Minute) },
-		"empty, force":  func(x *route) { empty(x, func() { x.hold(true) }, time.Second) },
-		"empty, hold, force": func(x *route) {
-			empty(x, func() { x.hold(false); time.Sleep(time.Second); x.hold(true) }, time.Second)
-		},
-	} {
-		for kind, o := range map[string]stream.Options{"blind": withoutPJL, "PJL": withPJL} {
-			t.Run(name+"/"+kind, func(t *testing.T) {
-				run := func(atSite bool) (pages int, job string) {
-					onRoute(t, atSite, emulator.Options{Buffer: 4096}, o, func(x *route) {
-						x.submitPages(60, 0)
-						x.zebra.Wait(x.t.Context(), func(p []emulator.Page) bool { return len(p) >= 2 })
-						stop(x)
-						pages, job = x.end()
-						x.submitPages(1, 0)
-						x.end()
-						job += "; then " + x.job(2)
-					})
-					return pages, job
-				}
-				wantPages, want := run(false)
-				if pages, job := run(true); job != want || pages > wantPages+1 || pages < wantPages-1 || pages > 15 {
-					t.Errorf("%d pages and %s; locally %d and %s", pages, job, wantPages, want)
-				}
-			})
-		}
-	}
-}
+func slowDial(x *route, d time.Duration) { x.onDial.Store(new(func() { time.Sleep(d) })) }
 
 func TestUnitOnItsWay(t *testing.T) {
 	t.Parallel()
-	slowDial := func(x *route, d time.Duration) { x.onDial.Store(new(func() { time.Sleep(d) })) }
 	for name, test := range map[string]func(*route){
 		"canceled on the line": func(x *route) {
 			x.slow.Store(true)
@@ -272,12 +304,6 @@ func TestUnitOnItsWay(t *testing.T) {
 			x.want(0, "aborted")
 			x.wantNeverStopped()
 		},
-		"refilled just after the ttl": func(x *route) {
-			x.zebra.PaperOut()
-			x.submitPages(1, 10*time.Second)
-			time.AfterFunc(10*time.Second+time.Millisecond, x.zebra.PaperIn)
-			x.want(0, "aborted")
-		},
 		"expires while the line is cut": func(x *route) {
 			slowDial(x, 3*time.Second)
 			x.submitPages(1, 2*time.Second)
@@ -287,40 +313,26 @@ func TestUnitOnItsWay(t *testing.T) {
 			x.cut.Store(false)
 			x.want(0, "aborted")
 		},
-		"begun in time": func(x *route) {
-			x.submitPages(60, 2*time.Second)
-			x.want(60, "completed")
-			x.wantNeverStopped()
-		},
 		"long transfer": func(x *route) {
 			x.slow.Store(true)
 			x.submitPages(320, 0)
 			x.want(320, "completed")
 			x.wantNeverStopped()
 		},
-		"failover": func(x *route) {
-			x.submitPages(60, 0)
-			time.Sleep(2 * time.Second)
+		"another agent joins": func(x *route) {
+			x.cut.Store(true)
+			x.server.Load().Close()
+			x.submitPages(3, 0)
+			x.submitPages(1, 0)
+			time.Sleep(time.Second)
 			x.lead()
-			x.want(60, "completed")
-			x.wantNeverStopped()
-		},
-		"printer wakes up": func(x *route) {
-			slowDial(x, 8*time.Second)
-			x.submitPages(1, 0)
-			x.want(1, "completed")
-			x.wantNeverStopped()
-		},
-		"printer hangs": func(x *route) {
-			x.zebra.Hang(true)
-			x.submitPages(1, 0)
-			time.Sleep(20 * time.Second)
-			for range 100 {
-				time.Sleep(time.Second)
-				expect(x.t, x.reason(1), queue.Offline)
-			}
-			x.zebra.Hang(false)
-			x.want(1, "completed")
+			code := []byte(strings.Repeat("c", 32))
+			x.fact(&queuepb.Command{Body: &queuepb.Command_InviteSite{InviteSite: &queuepb.InviteSite{Name: "shop", Sha256: code, Expires: 1 << 62, Renew: true}}})
+			x.fact(&queuepb.Command{Body: &queuepb.Command_JoinSite{JoinSite: &queuepb.JoinSite{Sha256: code, Key: code}}})
+			x.dir = x.t.TempDir()
+			x.startAgent()
+			x.cut.Store(false)
+			x.want(4, "completed")
 		},
 	} {
 		t.Run(name, func(t *testing.T) { onRoute(t, true, emulator.Options{}, withPJL, test) })

@@ -21,6 +21,7 @@ type session struct {
 	unclear uint64 // the attempt of which one unit may or may not be out
 	noPaper uint64 // the attempt of which a unit is out without evidence of paper; the next session inherits it
 	offered uint64 // the last attempt of which a unit may have reached a fenced device
+	missed  uint64 // the attempt whose first unit has not reached its printer
 	expired uint64 // the attempt whose first unit was too late for a print head
 
 	checked *queuepb.Done // how its check has ended; nil: it has not

@@ -168,3 +168,17 @@ func (c *Core) closeUnsent(attempt uint64, err error) bool {
 func (c *Core) neverOffered(attempt uint64) bool {
 	return attempt > c.drive.Token.Index && attempt > c.session.offered
 }
+
+// noteMissed takes an operation that has failed, and notes if its printer is off or its site was gone before the attempt began.
+func (c *Core) noteMissed(op *Operation, err error) {
+	gone := reasonOf(err) == queue.WaitsForSite && c.neverOffered(op.Unit.Attempt)
+	if c.session.missed = 0; op.Kind == PrintUnit && (gone || errors.As(err, new(interface{ PrinterOff() }))) {
+		c.session.missed = op.Unit.Attempt
+	}
+}
+
+// givesBack reports whether such a job is to wait in the queue. That it is unsent would otherwise be forgotten with the claim.
+func (c *Core) givesBack(w *queue.Work) bool {
+	lasts := c.trouble.reason == reasonConnecting || c.trouble.reason == queue.WaitsForSite
+	return w.Returnable && c.session.missed == w.Attempt && lasts && c.op == nil && c.unitsOut() == w.Start
+}

@@ -34,6 +34,13 @@ type distantDevice struct {
 
 var errNoTunnel = errors.Join(device.ErrUnreachable, tunnel.ErrNotConnected)
 
+func (d distantDevice) Open(ctx context.Context, o device.Opening) (device.State, error) {
+	if d.sites.down.Load() {
+		return device.State{}, errNoTunnel
+	}
+	return d.polledDevice.Open(ctx, o)
+}
+
 func (d distantDevice) Print(ctx context.Context, u device.Unit) error {
 	if d.sites.down.Load() {
 		return errNoTunnel
@@ -82,12 +89,14 @@ func TestCancelWhileTheLineIsDown(t *testing.T) {
 				d.failWith(device.ErrUnreachable)
 				l.submit("till", "a\f")
 				settle()
-				sites.down.Store(true)
 				d.failWith(nil)
 				if c.newTerm { // the device is opened, and the line breaks before the next unit
 					l.lead()
-					settle()
+					time.Sleep(time.Millisecond) // for the claim
+					synctest.Wait()
 				}
+				sites.down.Store(true)
+				settle()
 				l.fact(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: 1}}})
 				time.Sleep(2 * maxRetry)
 				settle()
@@ -129,7 +138,8 @@ func TestLineToASite(t *testing.T) {
 		d.failWith(nil)
 		sites.down.Store(false)
 		l.driver.SiteArrived("shop")
-		synctest.Wait() // no time passes
+		time.Sleep(time.Millisecond) // for the one entry that resumes the device
+		synctest.Wait()
 		expect(t, d.paper.String(), "a\fa\f")
 		settle()
 		expect(t, l.reason(1), "")

@@ -114,6 +114,8 @@ type Work struct {
 	Stopping bool
 	// Withdrawn, with Stopping, reports that nobody has called the job off: what has begun to print is still wanted.
 	Withdrawn bool
+	// Returnable reports that Yield withdraws the attempt from a fenced device that cannot be reached (R17).
+	Returnable bool
 	// Holding, with Stopping, reports that the job is to be held, and will continue after what came out.
 	Holding bool
 	// Expires is when it is too late for a fenced device to begin the attempt (R28); zero: never.
@@ -192,6 +194,7 @@ func (s *State) Drive(id uint64) Drive {
 		w.Attempt, w.Stopping, w.Start = d.Attempt, j.Stopping != notStopping || d.Withdrawn, int(j.attempt().From)
 		w.Intended, w.Sent, w.PagesOut, w.Remote = int(d.Intended), int(d.Sent), int(d.Pages), d.Remote
 		w.Withdrawn, w.Holding = d.Withdrawn && j.Stopping == notStopping, j.Stopping == stopHold
+		w.Returnable = s.returnable(d)
 		w.Watcher, w.RemoteLast, w.Room = d.watcher(), int(d.RemoteLast), int(d.Room)
 		if b := d.Batch; b != nil {
 			w.Batch = &Batch{Counter: d.Counter, Labels: int(b.Labels), BootID: b.BootId}

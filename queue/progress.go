@@ -121,7 +121,7 @@ func (t *transition) done(m *queuepb.Done) error {
 		t.unbind(d, outcomeContinued)
 		t.bind(d, j)
 	case m.Failure == "":
-		t.giveBack(d, cmp.Or(d.causeToLeave(), causeWithdrawn))
+		t.giveBack(d, t.causeOfReturn(d))
 		return nil
 	default:
 		t.fail(d, m.Failure, m.FailureValues)

@@ -89,6 +89,28 @@ func (t *transition) withdrawStuck() {
 	}
 }
 
+// returnable reports whether a fenced device gives its job back if its printer cannot be reached. The log then knows that the job is
+// unsent, whatever becomes of the leader, the agent or the address.
+func (s *State) returnable(d *device) bool {
+	j := d.job
+	return s.version >= PaperVersion && d.class() == Fenced && len(d.Ahead) == 0 &&
+		j.Stopping == notStopping && j.Reserved == 0 && !j.isCheck() && !j.begunAtDevice()
+}
+
+// causeOfReturn returns why a withdrawn attempt, which has left no paper, ends.
+func (s *State) causeOfReturn(d *device) string {
+	switch cause := d.causeToLeave(); {
+	case cause != "":
+		return cause
+	case s.returnable(d) && unreached(d.Reason):
+		return causePool // the device is set aside, or it would get the job again
+	}
+	return causeWithdrawn
+}
+
+// unreached reports whether a device with this reason does not answer.
+func unreached(reason string) bool { return reason == Offline || reason == WaitsForSite }
+
 // withdrawAttempt asks the driver to close the attempt, and to say whether anything came out.
 func (t *transition) withdrawAttempt(d *device, cause string) {
 	d.Withdrawn = true

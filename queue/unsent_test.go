@@ -241,6 +241,26 @@ func TestWithdrawal(t *testing.T) {
 	}
 }
 
+func TestUnreachedFencedDeviceGivesItsJobBack(t *testing.T) {
+	w := trays(t)
+	id := w.submit("p", 2, 1)
+	yield := func(reason string) *queuepb.Command {
+		d := w.devices[1]
+		return w.tag(&queuepb.Command{Body: &queuepb.Command_Yield{Yield: &queuepb.Yield{Device: 1, Token: d.Token, Attempt: d.Attempt, Reason: reason}}})
+	}
+	w.refusesWith("no-yield-in-class", yield("media-empty"))
+	w.reports(1, Offline)
+	w.must(yield(Offline))
+	w.refusesWith("device-busy", replacing("p", "tray:/new")) // only the mark shows that nothing is out
+	w.done(1, 0, true, "")
+	w.is(id, Pending, "")
+
+	w.takeOver(1, &queuepb.Mark{Closed: true}, "e2")
+	w.must(yield(Offline))
+	w.done(1, 1, true, "")
+	w.refusesWith("no-yield-in-class", yield(Offline))
+}
+
 func TestWorkingFencedDeviceKeepsItsJob(t *testing.T) {
 	w := trays(t)
 	w.submitUrgent("p")

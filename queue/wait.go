@@ -263,7 +263,7 @@ func (d *device) down() bool {
 }
 
 // silent reports whether the device is known not to answer.
-func (d *device) silent() bool { return d.Reason == Offline || d.Reason == WaitsForSite || d.away() }
+func (d *device) silent() bool { return unreached(d.Reason) || d.away() }
 
 // blocker returns the job that the device is reserved for, if that job cannot begin although the device could; nil: none.
 func (d *device) blocker() *job {

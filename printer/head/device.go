@@ -11,6 +11,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -50,7 +51,9 @@ var _ device.Fenced = (*Device)(nil)
 func New(address, secret, pin string, policy *reach.Policy) *Device {
 	d := &Device{base: "https://" + address, secret: secret, pin: pin}
 	d.client = &http.Client{Transport: &http.Transport{
-		DialContext:         policy.Dialer(5 * time.Second).DialContext,
+		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
+			return policy.Dial(ctx, address, 5*time.Second)
+		},
 		TLSHandshakeTimeout: 5 * time.Second, ResponseHeaderTimeout: 10 * Patience, MaxConnsPerHost: 2, IdleConnTimeout: time.Minute,
 		ExpectContinueTimeout: 10 * Patience,
 		TLSClientConfig: &tls.Config{
