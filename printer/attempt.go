@@ -57,6 +57,9 @@ func (p *planner) endEarly(w *queue.Work, units int) {
 			end.PartAtMost = new(uint32(s.PartAtMost))
 		}
 	}
+	if f := p.session.further; end.Unclear && f.attempt == w.Attempt {
+		end.Further = uint32(f.units)
+	}
 	if p.session.failed.attempt == w.Attempt {
 		end.Failure, end.FailureValues = p.session.failed.reason, p.session.failed.values
 	}

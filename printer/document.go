@@ -33,6 +33,7 @@ type documentReader struct {
 	document Document    // nil: none is open
 	units    *unitReader // nil: none were read
 	token    queue.Token // of the claim under which they were read
+	run      runReader
 
 	renderer *render.Renderer
 	drawn    *render.Document // nil: its pages cannot be drawn
@@ -112,9 +113,14 @@ func (r *documentReader) fill(ctx context.Context, d *Driver, op *Operation, u *
 	if err := r.open(ctx, d, op); err != nil {
 		return err
 	}
+	if op.inRun() {
+		if err := r.completeRun(ctx, d, op, &u.Run); err != nil {
+			return err
+		}
+	}
 	u.Ext, u.Format = document.Ext(op.format()), document.Canonical(op.format())
 	if !op.makesUnits() {
-		piece, err := r.part(op, (u.Copy-1)*w.Units+op.Number, false)
+		piece, err := r.part(op, (u.Copy-1)*w.Units+op.Number, op.inRun())
 		u.Size, u.Body = piece.Size, piece.Body
 		return err
 	}

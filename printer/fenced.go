@@ -8,7 +8,7 @@ import (
 	"printq/queue"
 )
 
-// fenced goes on with a job on a device that keeps a mark: unit after unit, each acknowledged when it is out.
+// fenced goes on with a job on a device that keeps a mark: unit after unit, each acknowledged when it is out, or taken (head_run.go).
 func (p *planner) fenced(w *queue.Work) {
 	switch {
 	case !p.stops(w) && p.allOut():
@@ -19,7 +19,7 @@ func (p *planner) fenced(w *queue.Work) {
 		p.yield(w) // likewise (R17)
 	case !p.stops(w):
 		p.recordProgress(w)
-		p.printUnit(w, p.unitsOut())
+		p.printUnit(w, p.unitsTaken(w))
 	case p.session.closed.attempt != w.Attempt:
 		p.closeAttempt(w.Attempt, w) // before it ends in the log, so that nothing of it can come out later (R9)
 	default:
@@ -44,7 +44,7 @@ func (p *planner) printUnit(w *queue.Work, n int) {
 	p.begin(&Operation{Kind: PrintUnit, Work: w, Number: page, Unit: device.Unit{
 		Token: p.drive.Token, Epoch: p.drive.Epoch, Attempt: w.Attempt, Job: w.Job,
 		Copy: n/w.Units + 1, Page: page, PerCopy: w.Units, Torn: w.Torn && n == w.Start, TornBytes: w.TornBytes, Limited: w.Watched,
-		First: n == w.Start, Last: n+1 == w.Units*w.Copies, Sides: sides, Options: options, Expires: expires,
+		First: n == w.Start, Last: n+1 == w.Units*w.Copies, Sides: sides, Options: options, Expires: expires, Run: p.run(w, n+1),
 	}})
 }
 

@@ -118,6 +118,7 @@ type Result struct {
 	Mark     device.Mark      // CloseAttempt
 	Ready    device.Readiness // ReadyDevice
 	Sent     device.Sent      // SendWindow
+	Intake   device.Intake    // PrintUnit in a device.Run, also with an error
 	Remote   string           // CreateJob
 	Outcome  device.Outcome   // FollowJob, CancelJob
 	Pages    int              // CountPages; 0: the document stays one unit

@@ -68,6 +68,9 @@ func (c *Core) Result(now time.Time, r Result) {
 	if op.Kind == CancelJob && c.abandoned != nil && c.abandoned.Attempt == op.Work.Attempt && !errors.Is(r.Err, device.ErrUnreachable) {
 		c.abandoned = nil // also if the device refuses: that must not keep it from other jobs
 	}
+	if op.inRun() {
+		c.noteIntake(op, r.Intake)
+	}
 	if op.Kind == SendWindow {
 		c.advance(op, r.Sent) // even if the window failed: the units before are out
 	} else if r.Sent != (device.Sent{}) && op.Work != nil { // from a print head
@@ -238,7 +241,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 		c.awaitLabel(op.Opening)
 	case PrintUnit:
 		c.returns = returns{}
-		c.session.printed = progress{op.Unit.Attempt, (op.Unit.Copy-1)*op.Work.Units + op.Unit.Page}
+		c.unitAnswered(op, r.Intake)
 	case CloseAttempt:
 		c.attemptClosed(op, r.Mark)
 	case ReadyDevice:
@@ -279,7 +282,7 @@ func (c *Core) attemptClosed(op *Operation, m device.Mark) {
 	}
 	c.session.closed.units = m.Units(op.Work.Units)
 	if m.Unclear {
-		c.session.unclear = attempt
+		c.session.unclear, c.session.further = attempt, progress{attempt, m.Further}
 	}
 }
 

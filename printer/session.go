@@ -16,6 +16,8 @@ type session struct {
 	broken bool         // the device refused a request, or a window was interrupted: only a new claim helps
 
 	printed progress // units known to be out
+	taken   progress // device.Intake.Taken
+	further progress // device.Mark.Further
 	closed  progress // of the attempt that was closed last
 	failed  failedAttempt
 	unclear uint64 // the attempt of which one unit may or may not be out

@@ -73,7 +73,9 @@ func (s *Stats) succeeded(op *Operation) {
 	case OpenDevice:
 		s.Opens++
 	case PrintUnit, FollowJob:
-		s.Units++
+		if !op.inRun() { // else noteIntake counts
+			s.Units++
+		}
 	case CloseAttempt:
 		s.Closes++
 	case SendWindow:

@@ -107,7 +107,7 @@ func (p *planner) position(w *queue.Work) position {
 		return position{taken: w.Sent}
 	}
 	out := p.unitsOut()
-	return position{out: out, part: max(w.PagesOut, p.session.labels.beyond(w.Attempt, out).Part), taken: max(w.Sent, p.unitsSent(w))}
+	return position{out: out, part: max(w.PagesOut, p.session.labels.beyond(w.Attempt, out).Part), taken: max(w.Sent, p.unitsSent(w), p.unitsTaken(w))}
 }
 
 func (p *planner) reportStall(job uint64) {

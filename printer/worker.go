@@ -112,13 +112,13 @@ func (w *worker) runFenced(ctx context.Context, op *Operation, unit device.Unit,
 	case op.Kind == CloseAttempt:
 		r.Mark, r.Err = fenced.Close(ctx, op.Closing)
 	}
-	if r.Err == nil {
+	if h, ok := w.device.(*head.Device); ok && op.Work != nil {
+		r.Sent, r.Intake = h.Labels(op.Work.Attempt), h.Intake(unit)
+	}
+	if r.Err == nil && (!op.inRun() || r.Intake.Out >= op.unitNumber()) {
 		w.unended = nil
 	} else if op.Kind == PrintUnit {
 		w.unended = &device.Closing{Token: unit.Token, Epoch: unit.Epoch, Attempt: unit.Attempt, Discard: true, Force: true}
-	}
-	if h, ok := w.device.(*head.Device); ok && op.Work != nil {
-		r.Sent = h.Labels(op.Work.Attempt)
 	}
 }
 

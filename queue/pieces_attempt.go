@@ -62,7 +62,7 @@ func (d *device) lastInFlight() uint32 {
 	switch j := d.job; {
 	case d.class().announced():
 		return max(d.Intended, j.Printed+1)
-	case d.class() == Fenced: // a fenced device prints one unit at a time
+	case d.class() == Fenced: // unless its mark says more
 		return j.Printed + 1
 	}
 	return d.lastAtDevice()
@@ -72,6 +72,9 @@ func (d *device) lastInFlight() uint32 {
 // has said where.
 func (t *transition) endUnclear(d *device, m *queuepb.Done) {
 	j, p, last := d.job, d.job.pieces(), d.lastInFlight()
+	if d.class() == Fenced {
+		last = j.cutOff(m.Further).doubt
+	}
 	sent := p.in(cmp.Or(last, j.total()))
 	most := sent
 	if m.PartAtMost != nil && j.Stopping != notStopping && m.Units == j.Printed && j.countsLabels() && p.after(j.piecesOut()).obstacle != obstacleStored {

@@ -67,7 +67,7 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, seen *queuepb.
 	j.Printed = units
 	switch {
 	case mark.GetUnclear() && units < j.total(), mark.GetClosed() && j.insideUnit():
-		if !t.doubtUnits(d, seen, evidence{doubt: units + 1, why: "cut-off"}) { // the mark cannot go on, so a new attempt does
+		if !t.doubtUnits(d, seen, j.cutOff(mark.GetFurther())) { // the mark cannot go on, so a new attempt does
 			d.notePart(units, math.MaxInt32) // all but the last label
 			t.recordDoubt(j, units+1, "cut-off")
 			t.continueAfter(d, units+1)
@@ -90,6 +90,15 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, seen *queuepb.
 		t.to(j, Held, reasonClosed)
 		return reasonClosed
 	}
+}
+
+// cutOff returns the doubt of an unclear mark at the recorded progress (R37).
+func (j *job) cutOff(further uint32) evidence {
+	e := evidence{doubt: j.Printed + 1 + min(further, j.total()-j.Printed-1), why: "cut-off"}
+	if further > 0 && isLabelFormat(j.Format) {
+		e.why = "labels-gap"
+	}
+	return e
 }
 
 // unit returns the number of units, over all copies, that a mark of the current attempt stands for. An attempt that was

@@ -185,6 +185,8 @@ var since = map[protoreflect.FullName]uint32{
 
 	"printq.queue.v1.Printed.room":   PaperVersion,
 	"printq.queue.v1.Intent.follows": PaperVersion,
+	"printq.queue.v1.Mark.further":   PaperVersion,
+	"printq.queue.v1.Done.further":   PaperVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

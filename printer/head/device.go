@@ -39,6 +39,7 @@ type Device struct {
 	confirms bool        // as the last Open has returned it
 	waiting  string      // the header of the last unit if the head has said that it waits, so that it may have its bytes
 	labels   labelReport // of the last response
+	intake   intake      // of the last response
 	answered time.Time   // when the last unit was acknowledged
 	reading  reading     // of the head's stopwatch
 	readAt   time.Time   // when that arrived; zero: never
@@ -140,7 +141,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	}
 	state.Class, state.Mark, state.Epoch, state.Cluster, state.High = queue.Fenced, s.Mark.device(), s.Epoch, s.Cluster, s.Token.queue()
 	state.Relays, state.Confirms, state.Drain = s.Confirms != nil, s.Confirms != nil && *s.Confirms, s.Drain
-	state.NoPaper = s.NoPaper
+	state.NoPaper, state.TakesAhead = s.NoPaper, s.TakesAhead
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.confirms = state.Confirms
@@ -159,10 +160,14 @@ func (d *Device) Print(ctx context.Context, u device.Unit) error {
 	d.mu.Lock()
 	confirmed := d.confirms
 	d.mu.Unlock()
-	return d.offer(ctx, u, Unit{
+	unit := Unit{
 		Token: tokenOf(u.Token), Epoch: u.Epoch, Attempt: u.Attempt, Job: u.Job, Copy: u.Copy, Page: u.Page, PerCopy: u.PerCopy, Torn: u.Torn, TornBytes: u.TornBytes, Limited: u.Limited,
-		First: u.First, Last: u.Last, Sides: u.Sides, Format: u.Format, Size: u.Size, Options: u.Options, Confirmed: confirmed,
-	})
+		First: u.First, Last: u.Last, Sides: u.Sides, Format: u.Format, Size: u.Size, Options: u.Options, Confirmed: confirmed, Run: u.Run,
+	}
+	if unit.inRun() {
+		return d.printInRun(ctx, u, unit)
+	}
+	return d.offer(ctx, u, unit)
 }
 
 // Release implements device.Device.
@@ -206,6 +211,7 @@ func (d *Device) do(r *http.Request, answer any) error {
 		return fmt.Errorf("%w: %s: %w", device.ErrUnreachable, where, err)
 	}
 	defer resp.Body.Close()
+	d.readIntake(resp.Header)
 	d.readLabels(resp.Header)
 	d.readStopwatch(resp.Header)
 	switch status := resp.StatusCode; {

@@ -11,6 +11,7 @@
 //
 //	POST /v1/open    Open    → State        opens a token, returns the mark
 //	POST /v1/print   Unit in the header Printq-Unit, its bytes in the body → 204
+//	POST /v1/await   Unit    → 204          repeats /v1/print for a unit that the head holds
 //	POST /v1/close   Close   → State        closes an attempt
 //	POST /v1/poll    → the printer's condition, if it is idle
 //	POST /v1/ping    → 204                  shows that the line works
@@ -22,6 +23,9 @@
 // same request waits for it again. But a unit of which the printer has no byte yet is dropped if the printer has stopped,
 // the request is given up, or the head is opened or closed: it must not print after its job was called off.
 // It is also dropped at the time in its header Printq-Deadline, which refers to the header Printq-Stopwatch of the responses.
+//
+// A unit of a [device.Run] is answered once the head has room for the next one, and the header Printq-Intake says what is out. The
+// printer then has a window of units, and all of them can be in doubt (Mark.Further, rule R37).
 //
 // The head's certificate is self-signed. Its identity is the SHA-256 of its public key. The log records it when the
 // head is opened first; if it changes, the printer stops until the head is adopted.
@@ -103,6 +107,8 @@ type Unit struct {
 	Torn      bool  `json:"torn,omitempty"`
 	TornBytes int64 `json:"torn_bytes,omitempty"`
 	Limited   bool  `json:"limited,omitempty"`
+	// Run is set only for a head that has State.TakesAhead.
+	Run device.Run `json:"run,omitzero"`
 }
 
 // Mark is the last unit that came out. See [device.Mark].
@@ -113,6 +119,8 @@ type Mark struct {
 	Closed  bool   `json:"closed"`
 	// Unclear means that the next unit was begun, and nobody can say whether it came out.
 	Unclear bool `json:"unclear,omitempty"`
+	// Further is how many units after that one are unclear, too.
+	Further int `json:"further,omitempty"`
 }
 
 // State is the response to Open and Close.
@@ -139,6 +147,8 @@ type State struct {
 	Drain device.Drain `json:"drain,omitzero"`
 	// NoPaper is the last attempt of which a unit is out without evidence of paper. Older heads leave it out.
 	NoPaper uint64 `json:"no_paper,omitempty"`
+	// TakesAhead is as in device.State. Older heads leave it out.
+	TakesAhead bool `json:"takes_ahead,omitempty"`
 }
 
 // Status is the response of /v1/status.
@@ -217,9 +227,9 @@ func errorOf(who string, p Problem) error {
 }
 
 func markOf(m device.Mark) Mark {
-	return Mark{Attempt: m.Attempt, Copy: m.Copy, Page: m.Page, Closed: m.Closed, Unclear: m.Unclear}
+	return Mark{Attempt: m.Attempt, Copy: m.Copy, Page: m.Page, Closed: m.Closed, Unclear: m.Unclear, Further: m.Further}
 }
 
 func (m Mark) device() device.Mark {
-	return device.Mark{Attempt: m.Attempt, Copy: m.Copy, Page: m.Page, Closed: m.Closed, Unclear: m.Unclear}
+	return device.Mark{Attempt: m.Attempt, Copy: m.Copy, Page: m.Page, Closed: m.Closed, Unclear: m.Unclear, Further: m.Further}
 }

@@ -22,15 +22,14 @@ type labelReport struct {
 	NoPaper    bool   `json:"no_paper,omitempty"`
 }
 
+// noteLabels keeps NoPaper from earlier windows, which the driver may not have heard of. The caller holds mu.
 func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.labels = labelReport{attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper}
+	s.labels = labelReport{attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper || s.store.record.NoPaper == attempt}
 }
 
-// noteSpoiled saves that the label count can no longer confirm the unit under way, if the printer's trouble means that. The caller holds mu.
+// noteSpoiled saves that the counter can no longer confirm the units under way, if the printer's trouble means that. The caller holds mu.
 func (s *Server) noteSpoiled(reason string) {
-	if r := s.store.record; r.Begun != nil && r.Begun.Labels && !r.Begun.Spoiled && queue.SpoilsLabel(reason) {
+	if r := s.store.record; r.Begun != nil && (r.Begun.Labels || reason == queue.Jammed) && !r.Begun.Spoiled && queue.SpoilsLabel(reason) {
 		b := *r.Begun
 		b.Spoiled, r.Begun = true, &b
 		_ = s.save(r) // after an error the server stops
@@ -41,7 +40,7 @@ func (s *Server) noteSpoiled(reason string) {
 func (s *Server) completeDrain(b *begun) {
 	d, u := &s.about.Drain, b.Unit
 	d.Orphaned = d.Orphaned || b.Lost || !b.Broken && !b.Counts
-	if s.labels.Attempt == u.Attempt && s.labels.Out == (u.Copy-1)*u.PerCopy+u.Page-1 {
+	if s.labels.Attempt == u.Attempt && s.store.record.Begun != nil && s.labels.Out == s.store.record.out() {
 		d.Part = uint32(s.labels.Part)
 	}
 	if b.Labels && (b.Due == 0 || s.store.record.Traits&queue.NoReprint != 0) { // labels may be missing between the others

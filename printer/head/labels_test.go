@@ -30,7 +30,10 @@ func (p *labelPrinter) Ready(context.Context, device.Job) (device.Readiness, err
 	return device.Readiness{Counts: true, Counter: 100, Labels: true, BootID: "b"}, nil
 }
 
-func (p *labelPrinter) Send(_ context.Context, w device.Window) (device.Sent, error) {
+func (p *labelPrinter) Send(ctx context.Context, w device.Window) (device.Sent, error) {
+	if _, err := w.Next(ctx); err != nil {
+		return device.Sent{}, err
+	}
 	if w.To > 1 {
 		w.Waits(p.reason, "")
 		return device.Sent{Whole: 1, Out: 1, Part: 2, Unclear: true}, device.ErrUnclear
@@ -114,7 +117,10 @@ func TestCancelReachesABatchAfterARestart(t *testing.T) {
 // An unprovenPrinter has no evidence of paper for its first unit.
 type unprovenPrinter struct{ fakePrinter }
 
-func (*unprovenPrinter) Send(_ context.Context, w device.Window) (device.Sent, error) {
+func (*unprovenPrinter) Send(ctx context.Context, w device.Window) (device.Sent, error) {
+	if _, err := w.Next(ctx); err != nil {
+		return device.Sent{}, err
+	}
 	return device.Sent{Whole: w.To, Out: w.To, NoPaper: w.From == 0}, nil
 }
 

@@ -23,7 +23,29 @@ func (b *begun) since(boot string) time.Time {
 	if b.Broken || b.Boot != boot {
 		return time.Time{}
 	}
-	return b.At
+	if b.Seen.IsZero() {
+		return b.At
+	}
+	return b.Seen
+}
+
+// counted returns how many units are out by the printer's answer about the window that was begun, and whether that leaves no doubt.
+func (r *record) counted(s device.State, now time.Time) (out int, certain bool) {
+	b, rise := r.Begun, s.Counter-r.Begun.Counter
+	switch several := b.Flight.Several(); {
+	case r.Traits&queue.CountsShort != 0:
+	case !several && b.Flight.Whole == b.Flight.From && b.disproved(s, now):
+		return r.out(), true
+	case b.Labels && r.Traits&queue.NoReprint != 0:
+	case b.proved(s, now):
+		return b.Unit.number(), true
+	case !b.Unit.inRun(), b.Spoiled, b.Lost, s.Counter < b.Counter, !b.roseBy(rise, s, now):
+	case b.Labels && several:
+		return b.Flight.Labels(r.out(), rise)
+	case !b.Labels && !b.Broken: // a printer that ends its connection may lose what it has acknowledged
+		return b.Flight.Pages(r.out(), rise, b.Unit.Run.Pages)
+	}
+	return 0, false
 }
 
 // disproved reports whether the printer's answer shows that the unit did not come out.

@@ -46,7 +46,7 @@ type Options struct {
 	After func(time.Duration) (<-chan time.Time, func())
 }
 
-// A Server is a print head. At most one unit prints at a time.
+// A Server is a print head. One attempt prints at a time.
 type Server struct {
 	options   Options
 	printer   device.Stream
@@ -118,10 +118,13 @@ func EraseUnits(dir string) {
 	}
 }
 
-// Finish waits until the unit under way has ended, or ctx has.
+// Finish waits until the units that the printer has are out, or ctx has ended.
 func (s *Server) Finish(ctx context.Context) {
 	s.mu.Lock()
 	t := s.task
+	if t != nil && t.unit.inRun() {
+		s.shed(t)
+	}
 	s.mu.Unlock()
 	if t != nil {
 		_ = wait.For(ctx, t.done)
@@ -153,6 +156,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	answer, err := s.serve(r)
 	if !errors.Is(err, errForbidden) {
+		s.reportIntake(w.Header()) // first, so that the labels cover its units
 		s.reportLabels(w.Header())
 		s.stopwatch.read().put(w.Header(), stopwatchHeader)
 	}
@@ -199,6 +203,8 @@ func (s *Server) serve(r *http.Request) (any, error) {
 	case "POST /v1/print":
 		defer s.noteUse()
 		return nil, s.receive(r)
+	case "POST /v1/await":
+		return nil, s.awaitHeld(r)
 	case "POST /v1/close":
 		var c Close
 		if err := read(r.Body, &c); err != nil {
@@ -242,9 +248,13 @@ func (s *Server) receive(r *http.Request) error {
 	if u.Size < 0 || u.Size > MaxUnit || u.PerCopy < 1 || u.Copy < 1 || u.Page < 1 || u.Page > u.PerCopy {
 		return fmt.Errorf("bad unit: %d bytes, copy %d, page %d of %d", u.Size, u.Copy, u.Page, u.PerCopy)
 	}
+	if err := u.checkRun(); err != nil {
+		return err
+	}
+	s.hear(u)
 	switch t, done, err := s.decided(u, s.uriOf(r)); { // without reading its bytes
 	case t != nil:
-		return s.await(r.Context(), t)
+		return s.await(r.Context(), t, u)
 	case done, err != nil:
 		return err
 	}
@@ -252,6 +262,8 @@ func (s *Server) receive(r *http.Request) error {
 	if s.stopwatch.until(deadline) <= 0 {
 		return device.ErrExpired
 	}
+	r = r.WithContext(r.Context()) // a copy: net/http looks at the body of its own
+	r.Body = heardBody{r.Body, func() { s.hear(u) }}
 	f, err := s.spool(r, u)
 	if err != nil {
 		return err
@@ -263,7 +275,9 @@ func (s *Server) receive(r *http.Request) error {
 func (s *Server) decided(u Unit, uri string) (t *task, done bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.task != nil && s.task.unit == u {
+	if s.task.takes(u) {
+		return nil, false, nil
+	} else if s.task.concerns(u) {
 		return s.task, false, nil
 	}
 	f := s.store.record.fence()
@@ -273,7 +287,7 @@ func (s *Server) decided(u Unit, uri string) (t *task, done bool, err error) {
 	if uri != s.uri {
 		return nil, false, fmt.Errorf("%w: the printer was opened with other options", device.ErrRefused)
 	}
-	if t := s.last; t != nil && t.unit == u && t.saidToWork && t.dropped == nil { // it has ended between two requests
+	if t := s.last; t != nil && t.unit == u && t.saidToWork && t.dropped == nil || s.followsDropped(u) { // it has ended between two requests
 		return t, false, nil
 	}
 	verdict, err := f.Print(u.page())
@@ -351,7 +365,7 @@ func (s *Server) idle(ctx context.Context, c Close) error {
 	s.mu.Lock()
 	t := s.task
 	if t != nil && !c.Token.queue().Less(t.unit.Token.queue()) && c.Attempt >= t.unit.Attempt {
-		t.callOff(c)
+		s.callOff(t, c)
 	}
 	s.mu.Unlock()
 	if t == nil {
@@ -370,8 +384,7 @@ func (s *Server) idle(ctx context.Context, c Close) error {
 	return s.busyWith(t, "a unit is printing")
 }
 
-// settle opens the printer. If a unit was begun and did not end, the printer's page counter may show that it did
-// not come out, and a label count also that it did.
+// settle opens the printer. If a window was begun and did not end, the printer's counter may show how far it came.
 func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	s.endPoll()
 	if !s.printing.TryLock() {
@@ -400,6 +413,9 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		opening.Since = b.since(s.boot)
 		if b.Labels {
 			opening.Batch = &queue.Batch{Counter: b.Counter, BootID: b.BootID}
+			if f := b.Flight; f.Several() {
+				opening.Batch.Due = b.Counter + uint64(f.Sent-f.From)
+			}
 		}
 	}
 	if b != nil {
@@ -422,15 +438,17 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	if b != nil {
 		s.completeDrain(b)
 	}
-	switch now := time.Now(); {
-	case s.task != nil, b == nil, r.Begun != b, r.Traits&queue.CountsShort != 0:
+	if s.task != nil || b == nil || r.Begun != b {
 		return nil
-	case b.proved(s.about, now) && r.Traits&queue.NoReprint == 0:
-		if r.Mark = b.After; b.Spoiled {
+	}
+	out, certain := r.counted(s.about, time.Now())
+	if !certain {
+		return nil
+	}
+	if out > r.out() {
+		if r.Mark = b.Unit.markAt(out); b.Spoiled {
 			r.NoPaper = b.Unit.Attempt
 		}
-	case !b.disproved(s.about, now):
-		return nil
 	}
 	r.Begun = nil
 	return s.save(r)
@@ -478,7 +496,7 @@ func (s *Server) state() *State {
 	f := s.store.record.fence()
 	state := &State{
 		Mark: markOf(f.Mark), Epoch: f.Epoch, Cluster: f.Cluster, Token: s.store.record.High, About: s.about.About,
-		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, PJL: s.about.Options.PJL,
+		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, TakesAhead: true, PJL: s.about.Options.PJL,
 		Confirms: new(confirms(s.about)), Learned: s.about.Learned, Drain: s.about.Drain, NoPaper: s.store.record.NoPaper,
 	}
 	if state.Drawing.Columns {

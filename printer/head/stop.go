@@ -13,17 +13,17 @@ import (
 
 var errDropped = &device.Trouble{Reason: "connecting-to-device", Detail: "the printer was not ready for the page"}
 
-// drop keeps the unit from printing, unless it has begun. The caller holds Server.mu.
+// drop keeps the window from printing, unless it has begun. The caller holds Server.mu.
 func (t *task) drop(why error) {
 	if !t.begun && t.dropped == nil {
-		t.dropped = why
+		t.dropped, t.closing = why, true
 		closeOnce(t.stop)
 	}
 }
 
-// callOff drops the unit, or stops it if it has begun and is unwanted. The caller holds Server.mu.
-func (t *task) callOff(c Close) {
-	if t.drop(errDropped); !t.begun || !c.Discard {
+// callOff drops the unsent units, and stops the others if they are unwanted. The caller holds mu.
+func (s *Server) callOff(t *task, c Close) {
+	if s.shed(t); !t.begun || !c.Discard {
 		return
 	}
 	t.holding.Store(c.Hold)
@@ -40,6 +40,9 @@ func (t *task) callOff(c Close) {
 func (s *Server) expire(t *task) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if t.out >= t.unit.number() {
+		return
+	}
 	if t.drop(device.ErrExpired); t.motions.Load() == 0 {
 		t.abort(device.ErrCalledOff)
 	}

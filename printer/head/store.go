@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -42,20 +43,24 @@ type record struct {
 	Traits queue.Traits `json:"traits,omitempty"`
 }
 
-// begun is a unit that may have reached the printer. It is saved before the unit's first byte is sent.
+// begun is a window that may have reached the printer. It is saved before the first byte of each unit.
 type begun struct {
-	Unit Unit `json:"unit"`
+	Unit Unit `json:"unit"` // the first
+	// Flight is set if that is in a run.
+	Flight device.Flight `json:"flight,omitzero"`
 	// Counter is the printer's page counter before the unit. It is valid if Counts is set.
 	Counts  bool   `json:"counts,omitempty"`
 	Counter uint64 `json:"counter,omitempty"`
 	// At is when the unit was begun, and Boot is hostBoot then. Older heads saved neither.
 	At   time.Time `json:"at,omitzero"`
 	Boot string    `json:"boot,omitempty"`
+	// Seen is when the printer last showed progress in the window.
+	Seen time.Time `json:"seen,omitzero"`
 	// Broken means that the connection to the printer broke during the unit.
 	Broken bool `json:"broken,omitempty"`
 	// Lost means that the printer stayed connected, and no longer had the unit.
 	Lost bool `json:"lost,omitempty"`
-	// Spoiled means that the printer has stopped, and may have counted a label that it did not finish.
+	// Spoiled means that the printer has stopped, and may have counted a label or sheet that it did not finish.
 	Spoiled bool `json:"spoiled,omitempty"`
 	// Labels and BootID are as in device.Readiness.
 	Labels bool   `json:"labels,omitempty"`
@@ -129,7 +134,18 @@ func (r *record) decode(raw []byte) error {
 	if fields, _, ok := bytes.Cut(raw, []byte(checksumField)); ok && !bytes.Equal(raw, withChecksum(fields)) {
 		return errors.New("its record has a wrong checksum")
 	}
-	return json.Unmarshal(raw, r)
+	err := json.Unmarshal(raw, r)
+	r.Epoch = strings.TrimSuffix(r.Epoch, r.epochSuffix())
+	return err
+}
+
+// epochSuffix is added to the epoch on the disk while several units may be in doubt. An older head would doubt only one, and print the
+// others again. With another epoch, the log doubts the rest of the job.
+func (r *record) epochSuffix() string {
+	if r.Mark.Further > 0 || r.Begun != nil && r.Begun.Flight.Several() {
+		return "-window"
+	}
+	return ""
 }
 
 // renew makes durable what was read. After a failed sync, the kernel may show data that is not on the disk. An
@@ -145,7 +161,9 @@ func (s *store) renew() error {
 
 // save replaces the record durably. After an error the head must stop, because it is not known what the disk has.
 func (s *store) save(r record) error {
-	raw, err := json.Marshal(r)
+	stored := r
+	stored.Epoch += r.epochSuffix()
+	raw, err := json.Marshal(stored)
 	if err != nil {
 		return fmt.Errorf("encode the head's record: %w", err)
 	}
@@ -173,9 +191,18 @@ func (r *record) fence() device.Fence {
 		if b.Unit.Attempt > f.Mark.Attempt {
 			f.Mark = device.Mark{Attempt: b.Unit.Attempt}
 		}
-		f.Mark.Unclear = true
+		f.Mark.Unclear, f.Mark.Further = true, b.Flight.Further(r.out())
 	}
 	return f
+}
+
+// out returns how many units of Begun's attempt are in the mark, or were out before it.
+func (r *record) out() int {
+	u := &r.Begun.Unit
+	if r.Mark.Attempt != u.Attempt {
+		return u.number() - 1
+	}
+	return max(u.number()-1, r.Mark.device().Units(u.PerCopy))
 }
 
 // setFence takes over the state of a Fence.

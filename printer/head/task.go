@@ -4,21 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"sync/atomic"
 	"time"
 
-	"printq/internal/device/dialect"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/printer/internal/setting"
 	"printq/queue"
 )
 
-// A task prints one unit. It belongs to the server: once the printer gets the unit, it goes on if the request ends.
+// A task prints a unit, and those of its run that arrive before it has nothing left to do. It belongs to the server: once the
+// printer gets a unit, that goes on if the request ends.
 type task struct {
-	unit     Unit
+	unit     Unit    // the first
 	deadline reading // for its first byte
 	done     chan struct{}
 	err      error // valid when done is closed
@@ -27,7 +26,14 @@ type task struct {
 	motions atomic.Int64
 	holding atomic.Bool // device.Window.Holding
 
-	// Server.mu guards the rest. A task is never both begun and dropped.
+	// Server.mu guards the rest. A task is never both begun and dropped. Both are about its current window.
+	out, sent      int           // units in the mark, and those that the printer was given
+	told           int           // out, in the last answer
+	held           []heldUnit    // those after sent
+	closing        bool          // no further unit is sent
+	window         *window       // nil: none is being sent
+	changed        chan struct{} // closed and replaced by notify
+	lease          *time.Timer   // calls lapse
 	begun, forced  bool
 	dropped        error         // why; nil: it was not
 	stop, unwanted chan struct{} // device.Window.Stop and Discard
@@ -53,7 +59,7 @@ func (s *Server) print(ctx context.Context, u Unit, deadline reading, spooled *o
 		s.setAside(u, spooled)
 		return err
 	}
-	return s.await(ctx, t)
+	return s.await(ctx, t, u)
 }
 
 // begin starts a task for the unit, or returns the one that prints it already. A nil task with a nil error means
@@ -69,11 +75,20 @@ func (s *Server) begin(u Unit, deadline reading, spooled *os.File) (*task, error
 		return nil, err
 	}
 	if t := s.task; t != nil {
-		if t.unit == u {
+		switch {
+		case !t.concerns(u):
+			return nil, s.waitsFor("another unit is printing")
+		case t.takes(u):
+			t.held = append(t.held, heldUnit{u, spooled})
+			t.window.extend()
+			t.notify()
+		default:
 			discard(spooled)
-			return t, nil
 		}
-		return nil, s.waitsFor("another unit is printing")
+		return t, nil
+	}
+	if s.followsDropped(u) {
+		return nil, s.last.result(u)
 	}
 	verdict, err := f.Print(u.page())
 	if err != nil || verdict != device.Prints {
@@ -85,26 +100,50 @@ func (s *Server) begin(u Unit, deadline reading, spooled *os.File) (*task, error
 		t.worksUntil = time.Now().Add(readyTime)
 	}
 	s.task = t
-	s.running.Go(func() { s.run(ctx, t, f.Mark, spooled) })
+	t.out, t.sent, t.told = u.number()-1, u.number()-1, u.number()-1
+	t.held, t.changed, t.lease = []heldUnit{{u, spooled}}, make(chan struct{}), time.AfterFunc(leaseTime, func() { s.lapse(t) })
+	s.running.Go(func() { s.run(motion.Count(ctx, &t.motions), t) })
 	return t, nil
 }
 
-// await waits until the task is done, for at most Patience.
-func (s *Server) await(ctx context.Context, t *task) error {
+// followsDropped reports whether the last task has dropped units before this one. The caller holds mu.
+func (s *Server) followsDropped(u Unit) bool {
+	m := s.store.record.fence().Mark
+	return s.task == nil && s.last.concerns(u) && u.number() > s.last.out+1 && (m.Attempt < u.Attempt || m.Attempt == u.Attempt && !m.Closed)
+}
+
+// await waits until the task is done, has room for another unit, or has progress to report, for at most Patience.
+func (s *Server) await(ctx context.Context, t *task, u Unit) error {
 	timer, stop := s.after(Patience)
 	defer stop()
-	select {
-	case <-t.done:
-	case <-timer:
-	case <-ctx.Done():
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.task != t {
-		t.saidToWork = false
-		return t.err
+	var news <-chan time.Time
+	for waits := true; waits && s.task == t && !t.hasRoom(); {
+		if news == nil && t.out > t.told {
+			news = time.After(newsDelay)
+		}
+		changed := t.changed
+		s.mu.Unlock()
+		select {
+		case <-changed:
+		case <-news:
+			waits = false
+		case <-timer:
+			waits = false
+		case <-ctx.Done():
+			waits = false
+		}
+		s.mu.Lock()
 	}
-	if ctx.Err() != nil || s.reason != "" {
+	switch t.told, t.saidToWork = t.out, false; {
+	case s.task != t:
+		return t.result(u)
+	case ctx.Err() != nil:
+		s.shed(t)
+	case t.hasRoom(), news != nil && s.reason == "":
+		return nil
+	case s.reason != "":
 		t.drop(errDropped)
 	}
 	return s.busyWith(t, "the printer has not finished the page yet")
@@ -121,13 +160,31 @@ func (s *Server) busyWith(t *task, detail string) error {
 	return s.waitsFor(detail)
 }
 
-// run prints the task's unit. The argument after is the mark when the unit is out.
-func (s *Server) run(ctx context.Context, t *task, after device.Mark, spooled *os.File) {
+// run prints the task's units, window after window.
+func (s *Server) run(ctx context.Context, t *task) {
 	defer t.abort(nil)
+	defer t.lease.Stop()
 	defer time.AfterFunc(s.stopwatch.until(t.deadline), func() { s.expire(t) }).Stop()
-	err := s.send(ctx, t, after, spooled)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	for more := true; more; more = t.err == nil && len(t.held) > 0 && !t.closing && ctx.Err() == nil {
+		first := t.held[0]
+		t.begun = false
+		s.mu.Unlock()
+		out, err := s.send(ctx, t, first)
+		s.mu.Lock()
+		t.err = s.recordWindow(t, out, err)
+	}
+	for _, u := range t.held {
+		s.setAside(u.Unit, u.file)
+	}
+	s.task, s.last, t.held = nil, t, nil
+	t.notify()
+	close(t.done)
+}
+
+// recordWindow saves the results of send, and returns the error for the driver. The caller holds mu.
+func (s *Server) recordWindow(t *task, out int, err error) error {
 	s.reason, s.detail = "", ""
 	r := s.store.record
 	if t.dropped != nil {
@@ -135,98 +192,22 @@ func (s *Server) run(ctx context.Context, t *task, after device.Mark, spooled *o
 	}
 	switch {
 	case err == nil:
-		r.Mark, r.Begun = markOf(after), nil
-		if s.labels.NoPaper {
-			r.NoPaper = t.unit.Attempt
-		}
-		err = s.save(r)
-	case r.Begun == nil: // the unit was not begun
-	case errors.Is(err, device.ErrUnreachable), errors.Is(err, device.ErrExpired): // nothing of the unit reached the printer
 		r.Begun = nil
+		return s.saveOut(t, r, min(out, t.sent))
+	case r.Begun == nil: // the window was not begun
+		return err
+	case r.Begun.Flight.Further(t.out) > 0: // earlier units are in the printer, whatever kept this one out
+	case errors.Is(err, device.ErrUnreachable), errors.Is(err, device.ErrExpired): // nothing beyond the mark reached the printer
+		r.Begun = nil
+		return errors.Join(err, s.save(r))
+	}
+	s.forced = t.forced
+	if s.ctx.Err() == nil { // else the head itself has ended the connection
+		b := *r.Begun
+		b.Broken, b.Lost, r.Begun = true, errors.As(err, new(device.Lost)), &b
 		err = errors.Join(err, s.save(r))
-	default:
-		s.forced = t.forced
-		if s.ctx.Err() == nil { // else the head itself has ended the connection
-			b := *r.Begun
-			b.Broken, b.Lost, r.Begun = true, errors.As(err, new(device.Lost)), &b
-			err = errors.Join(err, s.save(r))
-		}
-		err = fmt.Errorf("%w: %w", device.ErrRefused, err) // the driver must open the head again to learn the mark
 	}
-	if err != nil && r.Begun == nil {
-		s.setAside(t.unit, spooled)
-	} else {
-		discard(spooled)
-	}
-	t.err = err
-	s.task, s.last = nil, t
-	close(t.done)
-}
-
-// send saves that the unit is begun, and sends it to the printer.
-func (s *Server) send(ctx context.Context, t *task, after device.Mark, spooled *os.File) error {
-	s.endPoll()
-	s.printing.Lock()
-	defer s.printing.Unlock()
-	u := t.unit
-	job, to := u.job(), (u.Copy-1)*u.PerCopy+u.Page
-	job.Short = dialect.ReadShort(io.NewSectionReader(spooled, 0, u.Size), u.Size)
-	ctx = motion.Count(ctx, &t.motions)
-	begun, err := s.prepare(ctx, u, job, to)
-	if err != nil {
-		return err
-	}
-	if begun.Labels {
-		begun.Due, begun.After = labelsIn(io.NewSectionReader(spooled, 0, u.Size)), markOf(after)
-	}
-	s.mu.Lock()
-	r := s.store.record
-	r.Begun = begun
-	err = s.save(r)
-	s.mu.Unlock()
-	if err != nil {
-		return err
-	}
-	motionsBefore := t.motions.Load()
-	sent, err := s.printer.Send(ctx, device.Window{
-		Token: u.Token.queue(), Job: job, From: to - 1, To: to,
-		Next: func(context.Context) (device.Piece, error) {
-			if !s.startSending(t) {
-				return device.Piece{}, errDropped
-			}
-			_, err := spooled.Seek(0, io.SeekStart)
-			return device.Piece{Size: u.Size, Body: io.LimitReader(spooled, u.Size)}, err
-		},
-		Progress: func(sent device.Sent) { s.noteLabels(u.Attempt, sent) }, Waits: s.waits, Stop: t.stop, Discard: t.unwanted, Holding: t.holding.Load,
-	})
-	s.noteLabels(u.Attempt, sent)
-	s.saveTraits()
-	switch aborted := errors.Is(context.Cause(ctx), device.ErrCalledOff); {
-	case err != nil && (!aborted || errors.Is(err, device.ErrUnclear)):
-	case sent.Out >= to:
-		err = nil
-	case sent.Unclear || t.motions.Load() > motionsBefore:
-		err = fmt.Errorf("%w: the printer stopped", device.ErrUnclear)
-	default:
-		err = errDropped
-	}
-	if s.ready.used = time.Now(); err != nil {
-		s.ready = readiness{}
-	} else if s.ready.Labels {
-		s.ready.base, s.ready.Counter = to, sent.Counter
-	}
-	return err
-}
-
-// startSending reports whether the task may send its first byte. From then on it cannot be dropped.
-func (s *Server) startSending(t *task) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.stopwatch.until(t.deadline) <= 0 {
-		t.drop(device.ErrExpired)
-	}
-	t.begun = t.dropped == nil
-	return t.begun
+	return fmt.Errorf("%w: %w", device.ErrRefused, err) // the driver must open the head again to learn the mark
 }
 
 // A readiness is what the printer answered before the first unit on its current connection.
@@ -266,9 +247,12 @@ func (s *Server) prepare(ctx context.Context, u Unit, job device.Job, to int) (*
 		s.ready = readiness{attempt: u.Attempt, base: to - 1, Readiness: ready}
 	}
 	since := to - 1 - s.ready.base
-	pages := since * max(u.Sides, 1)
+	pages, known := since*max(u.Sides, 1), u.PerCopy > 1
+	if u.inRun() {
+		pages, known = since*u.Run.Pages, u.Run.Pages > 0
+	}
 	return &begun{
-		Unit: u, Counts: s.ready.Counts && (since == 0 || u.PerCopy > 1), Counter: s.ready.Counter + uint64(pages), At: time.Now(), Boot: s.boot,
+		Unit: u, Counts: s.ready.Counts && (since == 0 || known), Counter: s.ready.Counter + uint64(pages), At: time.Now(), Boot: s.boot,
 		Labels: s.ready.Labels, BootID: s.ready.BootID,
 	}, nil
 }
@@ -280,7 +264,7 @@ func (u *Unit) page() device.Page {
 	}
 }
 
-// job describes the unit's job to the printer. The head does not know the number of copies before the last unit, so
+// job describes the unit's job to the printer. Outside a run, the head does not know the number of copies before the last unit, so
 // it says that there is one more.
 func (u *Unit) job() device.Job {
 	j := device.Job{
@@ -295,6 +279,9 @@ func (u *Unit) job() device.Job {
 	}
 	if u.PerCopy == 1 {
 		j.Pages = 0
+	}
+	if u.inRun() {
+		j.Copies, j.Pages = u.Run.Copies, u.PerCopy*u.Run.Pages
 	}
 	return j
 }

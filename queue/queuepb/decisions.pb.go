@@ -199,7 +199,9 @@ type Mark struct {
 	Page    uint32                 `protobuf:"varint,3,opt,name=page,proto3" json:"page,omitempty"`
 	Closed  bool                   `protobuf:"varint,4,opt,name=closed,proto3" json:"closed,omitempty"`
 	// The device was cut off while it printed the next unit.
-	Unclear       bool `protobuf:"varint,5,opt,name=unclear,proto3" json:"unclear,omitempty"`
+	Unclear bool `protobuf:"varint,5,opt,name=unclear,proto3" json:"unclear,omitempty"`
+	// With unclear: how many units after that one it may have got, too.
+	Further       uint32 `protobuf:"varint,6,opt,name=further,proto3" json:"further,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -267,6 +269,13 @@ func (x *Mark) GetUnclear() bool {
 		return x.Unclear
 	}
 	return false
+}
+
+func (x *Mark) GetFurther() uint32 {
+	if x != nil {
+		return x.Further
+	}
+	return 0
 }
 
 type Resume struct {
@@ -967,8 +976,10 @@ type Done struct {
 	OnlySent bool `protobuf:"varint,40,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
 	// With unclear: the least and the most labels that are out beyond units, of those that this attempt has sent. The most is
 	// known only if the printer has discarded the others.
-	Part          uint32  `protobuf:"varint,9,opt,name=part,proto3" json:"part,omitempty"`
-	PartAtMost    *uint32 `protobuf:"varint,10,opt,name=part_at_most,json=partAtMost,proto3,oneof" json:"part_at_most,omitempty"`
+	Part       uint32  `protobuf:"varint,9,opt,name=part,proto3" json:"part,omitempty"`
+	PartAtMost *uint32 `protobuf:"varint,10,opt,name=part_at_most,json=partAtMost,proto3,oneof" json:"part_at_most,omitempty"`
+	// With unclear, from a fenced device: as in Mark.
+	Further       uint32 `protobuf:"varint,11,opt,name=further,proto3" json:"further,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1076,6 +1087,13 @@ func (x *Done) GetPart() uint32 {
 func (x *Done) GetPartAtMost() uint32 {
 	if x != nil && x.PartAtMost != nil {
 		return *x.PartAtMost
+	}
+	return 0
+}
+
+func (x *Done) GetFurther() uint32 {
+	if x != nil {
+		return x.Further
 	}
 	return 0
 }
@@ -2040,13 +2058,14 @@ const file_decisions_proto_rawDesc = "" +
 	"StaleClaim\x12,\n" +
 	"\x05token\x18\x01 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12*\n" +
 	"\x04seen\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x04seen\x12\x14\n" +
-	"\x05epoch\x18\x03 \x01(\tR\x05epoch\"z\n" +
+	"\x05epoch\x18\x03 \x01(\tR\x05epoch\"\x94\x01\n" +
 	"\x04Mark\x12\x18\n" +
 	"\aattempt\x18\x01 \x01(\x04R\aattempt\x12\x12\n" +
 	"\x04copy\x18\x02 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\rR\x04page\x12\x16\n" +
 	"\x06closed\x18\x04 \x01(\bR\x06closed\x12\x18\n" +
-	"\aunclear\x18\x05 \x01(\bR\aunclear\"\x8c\x06\n" +
+	"\aunclear\x18\x05 \x01(\bR\aunclear\x12\x18\n" +
+	"\afurther\x18\x06 \x01(\rR\afurther\"\x8c\x06\n" +
 	"\x06Resume\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12)\n" +
@@ -2108,7 +2127,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x04sent\x18\x05 \x01(\rR\x04sent\x12\x12\n" +
 	"\x04part\x18\x06 \x01(\rR\x04part\x12\x1b\n" +
 	"\tonly_sent\x18\a \x01(\bR\bonlySent\x12\x12\n" +
-	"\x04room\x18\b \x01(\rR\x04room\"\xda\x02\n" +
+	"\x04room\x18\b \x01(\rR\x04room\"\xf4\x02\n" +
 	"\x04Done\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12\x18\n" +
@@ -2122,7 +2141,8 @@ const file_decisions_proto_rawDesc = "" +
 	"\x04part\x18\t \x01(\rR\x04part\x12%\n" +
 	"\fpart_at_most\x18\n" +
 	" \x01(\rH\x00R\n" +
-	"partAtMost\x88\x01\x01B\x0f\n" +
+	"partAtMost\x88\x01\x01\x12\x18\n" +
+	"\afurther\x18\v \x01(\rR\afurtherB\x0f\n" +
 	"\r_part_at_most\"\xa7\x02\n" +
 	"\x06Intent\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +

@@ -1,0 +1,57 @@
+package device
+
+import "errors"
+
+// ErrLate is an error of Window.Next: the unit has not arrived. The window ends before it, and the next one may use the connection.
+var ErrLate = errors.New("the next unit has not arrived")
+
+// A Run lets a print head take a unit before the earlier ones are out (State.TakesAhead). It has what the head needs to form windows.
+type Run struct {
+	// Copies is the job's. If it is 0, the unit is in no run.
+	Copies int `json:"copies"`
+	// Pages is Job.PagesPerUnit.
+	Pages int `json:"pages,omitempty"`
+	// Alone keeps all units of the job from sharing a window.
+	Alone bool `json:"alone,omitempty"`
+	// OneLabel means that the unit may join a window of single labels (Readiness.SingleLabels).
+	OneLabel bool `json:"one_label,omitempty"`
+	// Begin and End are how many bytes at each end of the unit are its Job.Frame.
+	Begin int64 `json:"begin,omitempty"`
+	End   int64 `json:"end,omitempty"`
+}
+
+// An Intake is a print head's answer to a unit of a Run, in units over all copies.
+type Intake struct {
+	// Out is how many are durably in the mark.
+	Out int `json:"out"`
+	// Taken is the number before the unit to offer next. That is the same unit again while the head has no room, and an earlier one if
+	// it has dropped some.
+	Taken int `json:"taken"`
+}
+
+// A Flight is the window that a print head is sending, in units over all copies. The head saves it before the first byte of each
+// unit. Its methods decide what is known after an interruption, given the units that are out by the mark.
+type Flight struct {
+	From  int `json:"from"`  // were out when the counter was read
+	Whole int `json:"whole"` // as in Sent
+	Sent  int `json:"sent"`  // may have reached the printer
+}
+
+// Several reports whether the window has had more than one unit.
+func (f Flight) Several() bool { return f.Sent > f.From+1 }
+
+// Further returns Mark.Further.
+func (f Flight) Further(out int) int { return max(0, f.Sent-out-1) }
+
+// Pages returns how many units are out if a page counter has risen by that much, and whether that leaves no doubt. It must show exactly
+// the units that arrived whole: with fewer pages any of them may be missing, and a further page may be torn.
+func (f Flight) Pages(out int, rise uint64, perUnit int) (units int, certain bool) {
+	units = max(f.Whole, out)
+	return units, perUnit > 0 && rise == uint64((units-f.From)*perUnit)
+}
+
+// Labels is Pages for units of one label each, if the printer has shown that its count has no gap (queue.Batch.Due).
+func (f Flight) Labels(out int, rise uint64) (units int, certain bool) {
+	units = f.From + int(rise)
+	return units, rise <= uint64(f.Sent-f.From) && units >= max(f.Whole, out)
+}

@@ -1,0 +1,255 @@
+package head
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"printq/internal/device/dialect"
+	"printq/printer/device"
+	"printq/queue"
+)
+
+// A window is one call of the printer's Send. It gets its units from a task, as the driver's window gets them from a document.
+// Server.mu guards it.
+type window struct {
+	s *Server
+	t *task
+
+	from, to int
+	size     int      // up to which it slides
+	labels   bool     // only single labels may join it
+	extended chan int // nil: it does not slide
+	slides   bool     // device.Sent.Slides
+	out      int      // device.Sent.Out
+	file     *os.File // of the last unit that the printer was given
+}
+
+// newWindow returns a window that begins with a unit, of the size that the driver would announce. The caller holds printing.
+func (s *Server) newWindow(t *task, u Unit) *window {
+	n, total, ready := u.number(), u.PerCopy*u.Run.Copies, &s.ready
+	w := &window{s: s, t: t, from: n - 1, out: n - 1, to: n}
+	switch size := s.about.Window; {
+	case !u.inRun(), u.Run.Alone, ready.Single:
+	case ready.Labels, ready.SingleLabels > 0:
+		if w.labels = true; u.Run.OneLabel {
+			w.size = ready.SingleLabels
+		}
+	case size == 0:
+		w.to = total
+	default:
+		if w.to = min(total, w.from+size); ready.Counts && device.TraitsOf(s.printer)&queue.CountsShort == 0 {
+			w.size = size
+		}
+	}
+	if w.size > 1 {
+		w.extended = make(chan int, 1)
+	}
+	return w
+}
+
+// send saves that the task's next unit is begun, and prints a window from there. It returns how many units are out, and no error
+// if nothing else has reached the printer.
+func (s *Server) send(ctx context.Context, t *task, first heldUnit) (out int, err error) {
+	s.endPoll()
+	s.printing.Lock()
+	defer s.printing.Unlock()
+	u, job := first.Unit, first.job()
+	job.Short = dialect.ReadShort(first.body(), u.Size)
+	if job.Frame, err = first.frame(); err != nil {
+		return 0, err
+	}
+	begun, err := s.prepare(ctx, u, job, u.number())
+	if err != nil {
+		return 0, err
+	}
+	if begun.Labels {
+		begun.Due, begun.After = labelsIn(first.body()), u.markAt(u.number())
+	}
+	w := s.newWindow(t, u)
+	if u.inRun() {
+		begun.Flight = device.Flight{From: w.from, Whole: w.from, Sent: w.from + 1}
+	}
+	s.mu.Lock()
+	r, to := s.store.record, w.to
+	r.Begun, t.window = begun, w
+	err = s.save(r)
+	s.mu.Unlock()
+	if err != nil {
+		return 0, err
+	}
+	motionsBefore := t.motions.Load()
+	sent, err := s.printer.Send(ctx, device.Window{
+		Token: u.Token.queue(), Job: job, From: w.from, To: to, Extended: w.extended, Next: w.next,
+		Progress: w.progress, Waits: s.waits, Stop: t.stop, Discard: t.unwanted, Holding: t.holding.Load,
+	})
+	w.progress(sent)
+	s.saveTraits()
+	return sent.Out, w.end(ctx, first, sent, t.motions.Load() > motionsBefore, err)
+}
+
+// end takes the results of Send, and returns the error of send. The caller holds printing.
+func (w *window) end(ctx context.Context, first heldUnit, sent device.Sent, moved bool, err error) error {
+	s, t := w.s, w.t
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	connected, allOut := err == nil, t.begun && sent.Out >= t.sent
+	switch aborted := errors.Is(context.Cause(ctx), device.ErrCalledOff); {
+	case allOut && first.inRun() && !sent.Unclear: // any error came while the next unit was awaited
+		err = nil
+	case err != nil && (!aborted || errors.Is(err, device.ErrUnclear)):
+	case allOut:
+		err = nil
+	case sent.Unclear, t.begun && sent.Out < t.sent-1, moved && sent.Out <= w.from:
+		err = fmt.Errorf("%w: the printer stopped", device.ErrUnclear)
+	default:
+		err = errDropped
+	}
+	if w.file == first.file && errors.Is(err, device.ErrUnreachable) {
+		s.setAside(first.Unit, w.file)
+	} else {
+		discard(w.file)
+	}
+	switch s.ready.used = time.Now(); {
+	case err != nil, !connected:
+		s.ready = readiness{}
+	case s.ready.Labels:
+		s.ready.base, s.ready.Counter = sent.Out, sent.Counter
+	case s.store.record.Begun.Spoiled: // the counter may include sheets that were printed again
+		s.ready.Counts = false
+	}
+	t.window = nil
+	return err
+}
+
+// next is device.Window.Next. Once it has returned a unit, that can no longer be dropped.
+func (w *window) next(ctx context.Context) (device.Piece, error) {
+	s, t := w.s, w.t
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if t.sent < t.unit.number() && s.stopwatch.until(t.deadline) <= 0 {
+		t.drop(device.ErrExpired)
+	}
+	if t.dropped != nil {
+		return device.Piece{}, errDropped
+	}
+	if t.begun {
+		if !w.awaitUnit(ctx) {
+			return device.Piece{}, device.ErrLate
+		}
+		if err := w.save(t.sent+1, 0); err != nil {
+			return device.Piece{}, err
+		}
+	}
+	u := t.held[0]
+	discard(w.file)
+	t.begun, t.sent, t.held, w.file = true, t.sent+1, t.held[1:], u.file
+	t.notify()
+	return device.Piece{Size: u.body().Size(), Body: u.body()}, nil
+}
+
+// awaitUnit reports whether a further unit is to be sent. It releases mu while it waits, which is not for long: nobody watches the printer.
+func (w *window) awaitUnit(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, Patience)
+	defer cancel()
+	t := w.t
+	for len(t.held) == 0 && !t.closing && ctx.Err() == nil {
+		changed := t.changed
+		w.s.mu.Unlock()
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+		w.s.mu.Lock()
+	}
+	return !t.closing && ctx.Err() == nil
+}
+
+// progress is device.Window.Progress.
+func (w *window) progress(sent device.Sent) {
+	w.s.mu.Lock()
+	defer w.s.mu.Unlock()
+	if w.s.noteLabels(w.t.unit.Attempt, sent); w.t.unit.inRun() && w.t.begun {
+		w.out, w.slides = max(w.out, sent.Out), sent.Slides
+		_ = w.save(w.t.sent, sent.Whole) // after an error the server stops
+		w.extend()
+	}
+}
+
+// save records how far the window has come, if that is news. Its last unit enters the mark only when Send has returned.
+func (w *window) save(sent, whole int) error {
+	r := w.s.store.record
+	b, out := *r.Begun, min(w.out, sent-1)
+	if b.Flight.Sent = sent; b.Counts && !b.Labels { // a label printer itself stores what has arrived
+		b.Flight.Whole = max(b.Flight.Whole, whole)
+	}
+	if b.Flight.Several() {
+		b.Due = 0
+	}
+	if b.Flight == r.Begun.Flight && out <= w.t.out {
+		return nil
+	}
+	if out > w.t.out || b.Flight.Whole > r.Begun.Flight.Whole {
+		b.Seen = time.Now()
+	}
+	r.Begun = &b
+	return w.s.saveOut(w.t, r, out)
+}
+
+// saveOut saves a record whose mark includes that many units of the task. The caller holds mu.
+func (s *Server) saveOut(t *task, r record, out int) error {
+	if out > t.out {
+		if r.Mark = t.unit.markAt(out); s.labels.NoPaper {
+			r.NoPaper = t.unit.Attempt
+		}
+	}
+	if err := s.save(r); err != nil {
+		return err
+	}
+	t.out = max(t.out, out)
+	t.notify()
+	return nil
+}
+
+// extend lets held units join a window that slides. The window may be nil.
+func (w *window) extend() {
+	if w == nil || w.extended == nil || !w.slides || w.t.closing {
+		return
+	}
+	to := w.t.sent
+	for _, u := range w.t.held {
+		if to >= w.out+w.size || w.labels && !u.Run.OneLabel {
+			break
+		}
+		to++
+	}
+	if to > w.to {
+		select {
+		case <-w.extended: // an earlier one that the printer has not needed yet
+		default:
+		}
+		w.to = to
+		w.extended <- to
+	}
+}
+
+// body returns the unit without its frame.
+func (u heldUnit) body() *io.SectionReader {
+	return io.NewSectionReader(u.file, u.Run.Begin, u.Size-u.Run.Begin-u.Run.End)
+}
+
+// frame returns device.Job.Frame.
+func (u heldUnit) frame() (*device.Frame, error) {
+	if u.Run.Begin+u.Run.End == 0 {
+		return nil, nil
+	}
+	f := &device.Frame{Begin: make([]byte, u.Run.Begin), End: make([]byte, u.Run.End)}
+	_, err := u.file.ReadAt(f.Begin, 0)
+	if err == nil {
+		_, err = u.file.ReadAt(f.End, u.Size-u.Run.End)
+	}
+	return f, err
+}

@@ -1,0 +1,95 @@
+package printer
+
+import (
+	"context"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/document"
+	"printq/queue"
+)
+
+// This file is the driver's part of rule R37: a print head takes the units of a job ahead of the paper, and forms the windows itself.
+
+// run returns Unit.Run, as far as it does not depend on the document.
+func (c *Core) run(w *queue.Work, unit int) device.Run {
+	if !c.session.state.TakesAhead || !w.Watched || w.Units*w.Copies == 1 {
+		return device.Run{}
+	}
+	blanks := w.Sheets != nil && w.Sheets.Sides > 1 && w.Sheets.Reordered() // the head does not know where they are
+	return device.Run{Copies: w.Copies, Alone: blanks || w.WindowEnd > 0, OneLabel: c.labelsOf(w, unit) == 1 && !overflows(w, c.drawing(w))}
+}
+
+// unitsTaken returns how many units of the attempt a fenced device need not be offered again.
+func (c *Core) unitsTaken(w *queue.Work) int {
+	if c.session.taken.attempt != w.Attempt {
+		return c.unitsOut()
+	}
+	return max(c.unitsOut(), c.session.taken.units)
+}
+
+func (op *Operation) inRun() bool { return op.Unit.Run.Copies > 0 }
+
+// unitNumber returns the number of a PrintUnit's unit over all copies.
+func (op *Operation) unitNumber() int { return (op.Unit.Copy-1)*op.Work.Units + op.Unit.Page }
+
+// noteIntake takes a head's answer. It cannot confirm more than it was offered.
+func (c *Core) noteIntake(op *Operation, in device.Intake) {
+	s, w, n := &c.session, op.Work, op.unitNumber()
+	s.printed.raise(w.Attempt, w.Printed)
+	c.stats.Units += uint64(max(0, min(in.Out, n)-s.printed.units))
+	s.printed.raise(w.Attempt, min(in.Out, n))
+	s.taken = progress{w.Attempt, min(in.Taken, n, w.Units*w.Copies-1)}
+}
+
+// unitAnswered takes the success of a PrintUnit.
+func (c *Core) unitAnswered(op *Operation, in device.Intake) {
+	if n := op.unitNumber(); !op.inRun() {
+		c.session.printed = progress{op.Unit.Attempt, n}
+	} else if in.Out < n && c.session.taken.units < n { // a head that answers at once must not keep the driver busy
+		c.retry.until = c.flow.since.Add(repeatInterval)
+	}
+}
+
+// repeatInterval is the least time between two requests that bring a head no further unit.
+const repeatInterval = 50 * time.Millisecond
+
+// A runReader is what a documentReader keeps between the units of a run.
+type runReader struct {
+	attempt  uint64
+	last     int                // the unit that was read last
+	quantity func(unit int) int // as in Result
+	alone    bool
+}
+
+// completeRun adds to a unit's Run what the document says.
+func (r *documentReader) completeRun(ctx context.Context, d *Driver, op *Operation, run *device.Run) error {
+	n := op.unitNumber()
+	if r.run.attempt == op.Work.Attempt && n < r.run.last { // the head has dropped units, and the settings in them
+		r.close()
+	}
+	if err := r.open(ctx, d, op); err != nil {
+		return err
+	}
+	if r.run.attempt != op.Work.Attempt {
+		quantity, alone, err := r.quantities(ctx, d, op)
+		if err != nil {
+			return err
+		}
+		r.run = runReader{attempt: op.Work.Attempt, quantity: quantity, alone: alone}
+	}
+	if r.run.last = n; r.run.quantity != nil {
+		run.OneLabel = !r.run.alone && r.run.quantity(n) == 1
+	}
+	one := *op
+	one.From, one.To = n-1, n
+	job, err := one.job()
+	switch run.Pages = job.PagesPerUnit(); {
+	case job.Frame == nil:
+	case job.Format == document.URF: // its frame depends on the number of pages
+		run.Alone = true
+	case op.framed:
+		run.Begin, run.End = int64(len(job.Frame.Begin)), int64(len(job.Frame.End))
+	}
+	return err
+}
