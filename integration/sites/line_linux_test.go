@@ -18,6 +18,8 @@ type line struct {
 	delay atomic.Int64
 	// bits is how many it carries in a second in each direction; 0: any number. Its queue is long, like that of a cheap router.
 	bits atomic.Int64
+	// carried counts the bytes of both directions.
+	carried atomic.Int64
 }
 
 // newLine gives each of two hosts an interface with a name, which is still down.
@@ -56,6 +58,7 @@ func (l *line) pass(from, to *os.File) {
 		if err != nil {
 			return
 		}
+		l.carried.Add(int64(n))
 		if now := time.Now(); sent.Before(now) {
 			sent = now
 		}
