@@ -111,7 +111,9 @@ func (s *sending) run() error {
 			break
 		}
 		piece, err := s.w.Next(s.ctx)
-		if err != nil {
+		if errors.Is(err, device.ErrLate) {
+			break
+		} else if err != nil {
 			document = documentError{err}
 		} else if err := s.sendUnit(n+1, piece); errors.As(err, new(documentError)) && s.begun <= n {
 			document = err
