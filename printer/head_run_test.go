@@ -1,7 +1,9 @@
 package printer
 
 import (
+	"cmp"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -116,6 +118,10 @@ func TestFaultsInTheWindowOfAHead(t *testing.T) {
 		}
 	}
 	const all, labels = "count=on window=auto window=4 status=zpl laser", "count=on window=auto window=4 status=zpl"
+	usual := "count=on laser"
+	if os.Getenv("PRINTQ_LONG") != "" {
+		usual = all
+	}
 	faults := map[string]struct {
 		do          func(*route)
 		only, doubt string // printers
@@ -123,7 +129,7 @@ func TestFaultsInTheWindowOfAHead(t *testing.T) {
 		stops       bool
 	}{
 		"failover":        {do: func(x *route) { x.lead() }},
-		"cut line":        {do: cut},
+		"cut line":        {do: cut, only: all},
 		"slow line":       {do: func(x *route) { x.delay.Store(int64(7 * time.Second)) }},
 		"empty":           {do: empty(func(*route) {})},
 		"empty, cut line": {do: empty(cut)},
@@ -140,13 +146,16 @@ func TestFaultsInTheWindowOfAHead(t *testing.T) {
 		"hold":            {do: func(x *route) { x.hold(false) }, only: "count=on window=auto status=zpl laser", stops: true},
 		"empty, cancel":   {do: empty(func(x *route) { x.cancelJob(false); time.Sleep(time.Minute) }), only: "laser", doubt: all, stops: true},
 	}
-	for kind, window := range map[string]int{"count=on": 5, "window=auto": 5, "window=4": 4, "status=zpl": 1, "laser": 8} {
+	for kind, window := range map[string]int{"count=on": 5, "window=auto": 5, "window=4": 4, "status=zpl": 1, "laser": 5} {
 		for name, f := range faults {
-			if f.only != "" && !strings.Contains(f.only, kind) {
+			if !strings.Contains(cmp.Or(f.only, usual), kind) {
 				continue
 			}
 			t.Run(kind+", "+name, func(t *testing.T) {
 				p := runPrinters()[kind]
+				if kind == "laser" { // it runs empty within device.BootTime: a pipe gives no sign of life meanwhile
+					p.options.Window = window
+				}
 				onWay(t, atShop, p.model, p.options, func(x *route) {
 					if f.drops {
 						x.onWrite.Store(new(strings.NewReplacer("^XA^FD11^FS^XZ", "", "^FD15\n\f", "").Replace))
