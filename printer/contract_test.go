@@ -22,6 +22,8 @@ var (
 	whileOff = difference{"stopped", "pending"}
 	// For the same reason, a printer that answers but cannot print keeps its job when its device is to be replaced. A hold frees it.
 	replacedWhileEmpty = difference{"done", "stopped, ALARM printer-stopped media-empty"}
+	// An agent's mark has one attempt, so a job begins only when the one before is out. Locally, jobs of one sheet overlap (R36).
+	betweenJobs = difference{"runs on", "rests"}
 	// The agent goes on sending a document while the cluster has no leader. A leader's own connection ends with it.
 	afterFailover = difference{"held (doubt to 1: pages-unknown), ALARM in-doubt", "done"}
 )
