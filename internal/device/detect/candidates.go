@@ -96,12 +96,11 @@ func (s *survey) rawCandidates() []candidate {
 		return []candidate{c}
 	case s.id.isZebraWithZPL():
 		s.describePages(&c, "zpl")
+		c.option("window", "auto")
+		c.note(promise.AutoWindow)
 		gain := "a failover needs no person"
 		if s.atSite {
 			gain = "each label is confirmed"
-		} else {
-			c.option("window", "auto")
-			c.note(promise.AutoWindow)
 		}
 		c.note("If its label counter is exact, " + gain + ": printq printer check finds that out.")
 		return []candidate{c}

@@ -45,7 +45,7 @@ func (s *Service) askAgent(ctx context.Context, at siteAddress) (answer, error) 
 		return answer{}, err
 	}
 	hosts := hostsOf(devices)
-	a, err := s.exchange(ctx, at.Site, siteQuestion{at.Address, slices.Sorted(maps.Keys(hosts))})
+	a, err := s.exchange(ctx, at.Site, siteQuestion{at.Address, slices.Sorted(maps.Keys(hosts)), s.node.Cluster().Version})
 	if err == nil && a.Refusal != "" {
 		return answer{Refusal: refusal(fmt.Sprintf("at site %s: %s", at.Site, clean(string(a.Refusal), maxSentences)))}, nil
 	}
