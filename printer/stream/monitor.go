@@ -66,6 +66,8 @@ type monitor interface {
 	beforeUnit(head []byte) (commands []byte, used int)
 	// afterUnit is called when all of a unit was written. It may ask the printer about that unit.
 	afterUnit(s *sending, number int) error
+	// warmsUp reports whether the printer may still be at its first page, and need neither read nor answer.
+	warmsUp() bool
 	// slides reports whether further units may join the window while its first ones print.
 	slides(*sending) bool
 	// stopInside ends a long document of which a part was written.
@@ -120,6 +122,7 @@ func (basics) isFull(s *sending) bool                   { return s.backedUp() }
 
 func (basics) preamble() []byte                           { return nil }
 func (basics) postamble() []byte                          { return nil }
+func (basics) warmsUp() bool                              { return false }
 func (basics) room(*sending) int                          { return 0 }
 func (basics) follows(device.Job) device.Readiness        { return device.Readiness{} }
 func (basics) join(*sending)                              {}

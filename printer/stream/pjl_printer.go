@@ -203,6 +203,13 @@ func (p *pjlPrinter) waitingFor() (reason, detail string) {
 	return "", ""
 }
 
+// warmUpTime is how long a laser may take for its first page.
+const warmUpTime = 20 * time.Second
+
+func (p *pjlPrinter) warmsUp() bool {
+	return !p.s.stopping() && p.pagesOut() == 0 && p.inactive() < warmUpTime
+}
+
 func describe(status pjl.Status) string { return fmt.Sprintf("the printer reports %v", status) }
 
 // updateStatus records a status. A warning stays until the printer reports that it is idle without one: while it is

@@ -15,7 +15,7 @@ func (p *progress) reportWaiting() {
 	reason, detail := p.cause()
 	if reason == timedOut && p.s.losesPackets() {
 		detail = packetsLost
-	} else if reason == timedOut && p.warmsUp() {
+	} else if reason == timedOut && p.s.monitor.warmsUp() {
 		reason, detail = "", ""
 	}
 	if p.s.d.peeling(reason) && !p.s.stopping() { // a hold needs the reason, to wait for the label
@@ -29,15 +29,6 @@ func (p *progress) reportWaiting() {
 	p.reason, p.detail = reason, detail
 	p.s.d.warned = reason != "" && !queue.Blocking(reason) && detail != noPages
 	p.s.w.Waits(reason, detail)
-}
-
-// warmUpTime is how long a laser may take for its first page. It need not read or answer meanwhile.
-const warmUpTime = 20 * time.Second
-
-// warmsUp reports whether a printer that has just said in PJL that it is ready may still be at its first page.
-func (p *progress) warmsUp() bool {
-	laser, ok := p.s.monitor.(*pjlPrinter)
-	return ok && !p.s.stopping() && laser.pagesOut() == 0 && p.inactive() < warmUpTime
 }
 
 // packetsLost is the detail for a connection that loses packets.
