@@ -9,14 +9,16 @@ import (
 // behindTicks is for how long a member may be out of touch before it sends its readers away: time for three rounds of an election.
 const behindTicks = 6 * electionTicks
 
-// contact is when a member last had reason to believe that it gets what is committed, and what it had applied then.
-type contact struct{ tick, applied uint64 }
+// contact is when a member last had reason to believe that it gets what is committed, and what it has applied as of the last tick.
+type contact struct{ tick, applied, seq uint64 }
 
-// noteContact is called at every tick.
+// noteContact is called at every tick. An entry without a line gives a reader nothing, so it does not end a long silence.
 func (c *Core) noteContact() {
-	if c.applied.Index > c.contact.applied || c.leader == c.id || c.keepsUp() {
-		c.contact = contact{c.ticks, c.applied.Index}
+	steady := c.applied.Index > c.contact.applied && c.ticks-c.contact.tick < behindTicks/2
+	if steady || c.State().Seq() > c.contact.seq || c.leader == c.id || c.keepsUp() {
+		c.contact.tick = c.ticks
 	}
+	c.contact.applied, c.contact.seq = c.applied.Index, c.State().Seq()
 }
 
 // keepsUp reports whether this member has all that a working leader has applied. That raft names a leader is not enough: a member
