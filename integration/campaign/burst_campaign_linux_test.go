@@ -29,9 +29,19 @@ var printerFaults = []string{"power cuts", "jams", "empty"}
 // leader is killed or every printer has a fault. The paper must have each sheet once, and in order unless it was in doubt.
 //
 // With PRINTQ_LONG=1, ten clusters lose 50 leaders each, and their printers have 300 faults. Fewer than 1 kill in 100 may then need
-// a person at each printer that counts.
+// a person at each printer that counts. That share grows with the time that a commit takes, so the lasers and the Zebras take turns:
+// together, they keep two cores busy.
 func TestBurstCampaign(t *testing.T) {
 	t.Parallel()
+	if !harness.Long() {
+		runBursts(t, (*burstCampaign).addLasers, (*burstCampaign).addZebras)
+		return
+	}
+	t.Run("lasers", func(t *testing.T) { runBursts(t, (*burstCampaign).addLasers) })
+	t.Run("zebras", func(t *testing.T) { runBursts(t, (*burstCampaign).addZebras) })
+}
+
+func runBursts(t *testing.T, printers ...func(*burstCampaign, context.Context)) {
 	clusters, kills, faults, pageTime := 1, 2, len(printerFaults), 400*time.Millisecond
 	if harness.Long() {
 		clusters, kills, faults, pageTime = 10, 50, 5, time.Second
@@ -43,7 +53,10 @@ func TestBurstCampaign(t *testing.T) {
 			t.Run(fmt.Sprint("cluster ", n+1), func(t *testing.T) {
 				ctx := harness.Within(t, 5*time.Minute)
 				harness.Sleep(ctx, time.Duration(2*n)*pageTime)
-				g := newBurstCampaign(ctx, harness.StartCluster(ctx, t), pageTime, score)
+				g := &burstCampaign{Cluster: harness.StartCluster(ctx, t), pageTime: pageTime, score: score}
+				for _, add := range printers {
+					add(g, ctx)
+				}
 				for round := range kills {
 					if g.killLeader(ctx); n == 0 && round%10 == 9 {
 						t.Log(score)
@@ -80,8 +93,8 @@ type burstLine struct {
 	counts      bool // it can tell a new leader what it has printed
 }
 
-func newBurstCampaign(ctx context.Context, c *harness.Cluster, pageTime time.Duration, score *burstScore) *burstCampaign {
-	g := &burstCampaign{Cluster: c, pageTime: pageTime, score: score}
+func (g *burstCampaign) addLasers(ctx context.Context) {
+	c, pageTime := g.Cluster, g.pageTime
 	path := emulator.Mechanics{PathTime: 3 * pageTime, StartTime: pageTime / 2, StatusLag: pageTime / 10}
 	for _, p := range []*press.Press{
 		press.Socket(c.T, "pjl-jobs", "", emulator.Options{PageTime: pageTime, Mechanics: path}, true),
@@ -90,6 +103,10 @@ func newBurstCampaign(ctx context.Context, c *harness.Cluster, pageTime time.Dur
 		p.Make(ctx, c)
 		g.lasers = append(g.lasers, &burstLine{&roll{Press: p, c: c}, asText, pagesPerBurst, 1, true})
 	}
+}
+
+func (g *burstCampaign) addZebras(ctx context.Context) {
+	c := g.Cluster
 	zebra := func(name, query string, jobs int) {
 		o := emulator.ZebraZT410
 		o.PageTime, o.Mechanics.StartTime, o.Thermal.Count = burstLabelTime, 400*time.Millisecond, rand.N(100_000)
@@ -101,7 +118,6 @@ func newBurstCampaign(ctx context.Context, c *harness.Cluster, pageTime time.Dur
 	zebra("counted-jobs", countedZebra, labelsPerBurst)
 	zebra("auto-labels", plainZebra+"&window=auto", 1)
 	zebra("auto-jobs", plainZebra+"&window=auto", labelsPerBurst)
-	return g
 }
 
 func (g *burstCampaign) lines() []*burstLine { return slices.Concat(g.lasers, g.zebras) }
