@@ -307,3 +307,21 @@ func TestLabelCanceledDuringAStop(t *testing.T) {
 		}
 	}
 }
+
+func TestCounterAfterALongOutage(t *testing.T) {
+	t.Parallel()
+	for _, outage := range []time.Duration{2 * time.Second, time.Minute} {
+		for _, jobs := range []bool{false, true} {
+			var rig *zebraRig
+			r := labelRun{counted: true, jobs: jobs}
+			got := r.print(t, func(x *zebraRig) {
+				rig = x
+				x.zebra.AfterPages(8, func() { x.lose(); time.AfterFunc(outage, x.lead) })
+			})
+			id, _ := r.place(9)
+			if j, _ := rig.state.Job(id, rig.records); got.confirmed != runLength || j.Attempts[0].OnlySent != (outage == time.Minute) {
+				t.Errorf("after %v, %+v has %+v and %v", outage, r, got, j.Attempts)
+			}
+		}
+	}
+}

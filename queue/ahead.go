@@ -101,7 +101,7 @@ func (d *device) checkFollower(follows bool) error {
 type flight struct {
 	job                                    *job
 	attempt, counter                       uint64
-	intended, sent, room                   uint32
+	intended, sent, room, spoiled          uint32
 	announced                              *queuepb.Token
 	batch                                  *queuepb.LabelBatch
 	remote                                 string
@@ -110,11 +110,11 @@ type flight struct {
 
 // setFlight makes an attempt of one sheet the current one, and returns the one that was.
 func (d *device) setFlight(f flight) flight {
-	was := flight{d.job, d.Attempt, d.Counter, d.Intended, d.Sent, d.Room, d.Announced, d.Batch, d.Remote, d.Counts, d.Overdue, d.Withdrawn, d.Recovering}
+	was := flight{d.job, d.Attempt, d.Counter, d.Intended, d.Sent, d.Room, d.SpoiledUnit, d.Announced, d.Batch, d.Remote, d.Counts, d.Overdue, d.Withdrawn, d.Recovering}
 	if d.job, d.Job = f.job, 0; f.job != nil {
 		d.Job = f.job.Id
 	}
-	d.Attempt, d.Counter, d.Intended, d.Sent, d.Room = f.attempt, f.counter, f.intended, f.sent, f.room
+	d.Attempt, d.Counter, d.Intended, d.Sent, d.Room, d.SpoiledUnit = f.attempt, f.counter, f.intended, f.sent, f.room, f.spoiled
 	d.Announced, d.Batch, d.Remote = f.announced, f.batch, f.remote
 	d.Counts, d.Overdue, d.Withdrawn, d.Recovering = f.counts, f.overdue, f.withdrawn, f.recovering
 	return was

@@ -153,3 +153,19 @@ func TestCounterAgainstSingleLabels(t *testing.T) {
 		})
 	}
 }
+
+func TestSilenceMayHideASpoiledLabel(t *testing.T) {
+	for _, labels := range []bool{false, true} {
+		p := threeInside(t, Counted, labels)
+		p.reports(1, "timed-out")
+		p.failsOver()
+		p.drain()
+		p.answers(1, counterAt(103))
+		p.are("completed completed completed")
+		for id := range uint64(3) {
+			if got := p.job(id + 1).Output; (got == outputSent) != labels {
+				t.Errorf("labels %v: job %d has the output %d", labels, id+1, got)
+			}
+		}
+	}
+}

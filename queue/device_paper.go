@@ -29,13 +29,18 @@ func SpoilsLabel(reason string) bool {
 
 // noteSpoiled keeps a later leader from confirming labels that were in flight during such a stop. In the count, the spoiled label could
 // stand in for one that somebody has canceled at the panel. Several units are then in doubt, and a single one is only sent.
+// A silence may hide such a stop, so all are only sent after one.
 func (t *transition) noteSpoiled(d *device) {
+	ahead := len(d.Ahead) > 0 && d.Ahead[0].Batch != nil
 	switch {
-	case t.version < PaperVersion || !SpoilsLabel(d.Reason):
-	case len(d.Ahead) > 0 && d.Ahead[0].Batch != nil, d.Batch != nil && d.Intended > d.Base+1:
+	case t.version < PaperVersion, !ahead && d.Batch == nil:
+	case SpoilsLabel(d.Reason) && (ahead || d.Intended > d.Base+1):
 		d.Due, d.Counts = 0, false
-	case d.Batch != nil:
+	case SpoilsLabel(d.Reason), d.Reason == "timed-out":
 		d.SpoiledUnit = d.Intended
+		for _, j := range d.ahead {
+			t.noteOnlySent(j, true)
+		}
 	}
 }
 

@@ -160,6 +160,7 @@ var decided = []string{
 	"./printer/device.Sent.Slides",
 	"./printer/device.State.Drain",
 	"./printer/device.State.NoPaper",
+	"./printer/device.State.Unwatched",
 	"./printer/device.TraitsOf",
 	"./printer/device.Unit.Expires",
 	"./printer/device.Unit.Limited",

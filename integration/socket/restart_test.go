@@ -67,11 +67,24 @@ func TestSignsOfLife(t *testing.T) {
 				time.Sleep(pause)
 				j.openWith(o)
 			}
-			if j.state.MayHaveRestarted != c.restarted {
-				t.Errorf("may have restarted: %v", j.state.MayHaveRestarted)
+			if j.state.MayHaveRestarted != c.restarted || j.state.Unwatched != slices.Contains(c.pauses, time.Minute) {
+				t.Errorf("may have restarted: %v, unwatched: %v", j.state.MayHaveRestarted, j.state.Unwatched)
 			}
 		})
 	}
+}
+
+func TestBrokenQuestionIsASignOfARestart(t *testing.T) {
+	inVirtualTime(t, "reset", emulator.Options{}, stream.Options{}, func(t *testing.T, j *jet) {
+		o := device.Opening{InFlight: true, Since: time.Now()}
+		time.AfterFunc(200*time.Millisecond, j.Reset) // while its counter settles
+		if _, err := j.device.Open(t.Context(), o); err == nil {
+			t.Fatal("the connection has not broken")
+		}
+		if j.openWith(o); !j.state.MayHaveRestarted {
+			t.Error("a restart was ruled out")
+		}
+	})
 }
 
 func TestUptime(t *testing.T) {

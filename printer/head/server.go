@@ -425,7 +425,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	case s.task != nil, b == nil, r.Begun != b, r.Traits&queue.CountsShort != 0:
 		return nil
 	case b.proved(s.about, now) && r.Traits&queue.NoReprint == 0:
-		if r.Mark = b.After; b.Spoiled {
+		if r.Mark = b.After; b.Spoiled || s.about.Unwatched {
 			r.NoPaper = b.Unit.Attempt
 		}
 	case !b.disproved(s.about, now):

@@ -96,6 +96,7 @@ type Device struct {
 	settled   labelReading // the last label count of an idle printer
 	settles   time.Time    // when that is final, if it stays
 	gauge     gauge
+	hearing   hearing
 	labelTime time.Duration // of its latest labels; 0: not known
 	drain     drain         // since the last Ready in this term
 
@@ -145,6 +146,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	if d.term != o.Token.Term {
 		d.term, d.cut, d.drain = o.Token.Term, false, drain{}
 	}
+	d.hearing.since(o.Since)
 	c, err := d.connect(ctx, d.o.PJL == On || (d.o.PJL == Auto || d.o.PJL == Listed) && o.Learned != silent)
 	if err != nil {
 		return device.State{}, err
@@ -162,7 +164,8 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		return device.State{}, err
 	}
 	d.close(c)
-	if o.InFlight && d.counts && state.Counts && !d.watch.OnSince(o.Since) {
+	state.Unwatched = o.InFlight && state.Counts && d.hearing.gapEnd.After(o.Since)
+	if o.InFlight && d.counts && state.Counts && (!d.watch.OnSince(o.Since) || d.hearing.broke.After(o.Since)) {
 		// After the counter, so that the uptime covers the time until it was read.
 		state.MayHaveRestarted, state.Uptime = true, d.agent.Uptime(ctx)
 	}

@@ -241,7 +241,10 @@ func (l *labelPrinter) query(ctx context.Context, question string, limit time.Du
 	if _, err := l.c.writeAll(ctx, limit, []byte(question)); err != nil {
 		return s, err
 	}
-	return takeNext(ctx, l.c, l.answers, limit, errNoAnswer)
+	if s, err = takeNext(ctx, l.c, l.answers, limit, errNoAnswer); err == nil {
+		l.d.noteAnswer()
+	}
+	return s, err
 }
 
 // awaitReady waits until the printer would print the next label at once. Nothing of the label is sent meanwhile.
@@ -346,6 +349,7 @@ func (l *labelPrinter) poll(s *sending) error {
 	if l.lost && (!l.d.o.CountLabels || l.run.several() && hasLabels(l.status)) {
 		if hasLabels(l.status) { // they would follow a gap, which a count does not show
 			l.discard(s)
+			return errVanished + "; printq has dropped the labels after them"
 		}
 		return errVanished
 	}

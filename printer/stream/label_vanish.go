@@ -88,6 +88,7 @@ func (l *labelPrinter) sight(s zpl.Status) {
 	if hasLabels(x.Status) && x.stopped.IsZero() && !s.Stopped() && !x.away {
 		x.ran += now.Sub(x.heard)
 	}
+	l.run.unwatched = l.d.noteAnswer() && l.d.o.CountLabels || l.run.unwatched
 	x.blinked = x.blinked || now.Sub(cmp.Or(x.heard, l.lastAsked)) > shortestLabel
 	if !s.ErrorsOnly {
 		l.lost = l.lost || l.vanished(s)

@@ -3,6 +3,7 @@ package stream
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -81,11 +82,15 @@ func (d *Device) readCounter(ctx context.Context, c *connection) (counter uint64
 	})
 	switch {
 	case err != nil:
+		if ctx.Err() == nil && !errors.Is(err, errNoAnswer) {
+			d.hearing.broke = time.Now()
+		}
 		return 0, d.unreachable(err)
 	case d.counts && !found:
 		return 0, fmt.Errorf("%w: %s no longer reports its page count", device.ErrUnreachable, d.name)
 	}
 	d.watch.Seen(time.Now())
+	d.noteAnswer()
 	d.counting.observe(d.status, counter)
 	return counter, nil
 }

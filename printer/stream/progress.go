@@ -34,6 +34,7 @@ func (p *progress) begin(s *sending) {
 // start is called before the first byte.
 func (p *progress) start() {
 	p.changed, p.jammed = time.Now(), false
+	p.s.d.hearing = hearing{last: p.changed}
 	p.s.job.beginWindow()
 }
 

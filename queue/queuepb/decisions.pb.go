@@ -311,7 +311,9 @@ type Resume struct {
 	Feedback uint32 `protobuf:"varint,40,opt,name=feedback,proto3" json:"feedback,omitempty"`
 	Drain    *Drain `protobuf:"bytes,41,opt,name=drain,proto3" json:"drain,omitempty"`
 	// As in Done, for the current attempt.
-	OnlySent      bool `protobuf:"varint,42,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
+	OnlySent bool `protobuf:"varint,42,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
+	// Nobody has watched the printer for long enough to miss a fault, so what only the counter shows counts as sent.
+	Unwatched     bool `protobuf:"varint,50,opt,name=unwatched,proto3" json:"unwatched,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -517,6 +519,13 @@ func (x *Resume) GetDrain() *Drain {
 func (x *Resume) GetOnlySent() bool {
 	if x != nil {
 		return x.OnlySent
+	}
+	return false
+}
+
+func (x *Resume) GetUnwatched() bool {
+	if x != nil {
+		return x.Unwatched
 	}
 	return false
 }
@@ -2046,7 +2055,7 @@ const file_decisions_proto_rawDesc = "" +
 	"\x04copy\x18\x02 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\rR\x04page\x12\x16\n" +
 	"\x06closed\x18\x04 \x01(\bR\x06closed\x12\x18\n" +
-	"\aunclear\x18\x05 \x01(\bR\aunclear\"\x8c\x06\n" +
+	"\aunclear\x18\x05 \x01(\bR\aunclear\"\xaa\x06\n" +
 	"\x06Resume\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12)\n" +
@@ -2074,7 +2083,8 @@ const file_decisions_proto_rawDesc = "" +
 	"\x0euptime_seconds\x18\x1a \x01(\rR\ruptimeSeconds\x12\x1a\n" +
 	"\bfeedback\x18( \x01(\rR\bfeedback\x12,\n" +
 	"\x05drain\x18) \x01(\v2\x16.printq.queue.v1.DrainR\x05drain\x12\x1b\n" +
-	"\tonly_sent\x18* \x01(\bR\bonlySent\"\x8f\x01\n" +
+	"\tonly_sent\x18* \x01(\bR\bonlySent\x12\x1c\n" +
+	"\tunwatched\x182 \x01(\bR\tunwatched\"\x8f\x01\n" +
 	"\x05Drain\x12\x14\n" +
 	"\x05first\x18\x01 \x01(\rR\x05first\x12\x12\n" +
 	"\x04last\x18\x02 \x01(\rR\x04last\x12\x12\n" +

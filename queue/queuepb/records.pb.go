@@ -2530,7 +2530,7 @@ type Device struct {
 	Due uint64 `protobuf:"varint,202,opt,name=due,proto3" json:"due,omitempty"`
 	// As in Doubt, until the next attempt begins.
 	Together []uint64 `protobuf:"varint,203,rep,packed,name=together,proto3" json:"together,omitempty"`
-	// The last unit of the current attempt that was in flight when the printer stopped in a way that spoils a label.
+	// The last unit of the current attempt that was in flight when the printer fell silent, or stopped in a way that spoils a label.
 	SpoiledUnit   uint32 `protobuf:"varint,204,opt,name=spoiled_unit,json=spoiledUnit,proto3" json:"spoiled_unit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
