@@ -446,7 +446,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		return nil
 	}
 	if out > r.out() {
-		if r.Mark = b.Unit.markAt(out); b.Spoiled {
+		if r.Mark = b.Unit.markAt(out); b.Spoiled || s.about.Unwatched {
 			r.NoPaper = b.Unit.Attempt
 		}
 	}
