@@ -18,7 +18,7 @@ import (
 )
 
 // A fakeLog is the log of a cluster with one member. It applies entries with the real state machine. Decisions
-// commit after a millisecond.
+// commit after a millisecond, in order.
 type fakeLog struct {
 	t      *testing.T
 	driver *Driver
@@ -35,6 +35,7 @@ type fakeLog struct {
 	damaged   bool
 	opened    int // documents that were not closed
 	decided   []*queuepb.Command
+	latest    chan struct{} // closed when the last of them has had its turn
 }
 
 func newFakeLog(t *testing.T) *fakeLog {
@@ -108,11 +109,17 @@ func (l *fakeLog) lose() {
 }
 
 func (l *fakeLog) Decide(term uint64, c *queuepb.Command) bool {
-	head := queue.Encode(c)
+	head, committed := queue.Encode(c), make(chan struct{})
 	l.mu.Lock()
+	before := l.latest
+	l.latest = committed
 	l.decided = append(l.decided, c)
 	l.mu.Unlock()
 	time.AfterFunc(time.Millisecond, func() {
+		defer close(committed)
+		if before != nil {
+			<-before
+		}
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		if l.term == term {
