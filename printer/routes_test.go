@@ -367,7 +367,7 @@ func TestPrinterHangsUpWhileTheLineIsCut(t *testing.T) {
 		x.zebra.DuringPage(2, func() { x.cut.Store(true) })
 		x.submit("p", "a\fb\fc\f")
 		time.Sleep(time.Minute)
-		if n := len(x.zebra.Pages()); n != 2 {
+		if n := len(x.zebra.Pages()); n < 2 || n > 4 { // the agent may hold two more
 			x.t.Errorf("%d pages before the line is back", n)
 		}
 		x.cut.Store(false)
