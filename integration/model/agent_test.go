@@ -35,6 +35,16 @@ func (a *agent) name(d *ident) {
 	}
 }
 
+// flight returns the units that the printer may have. The last one may not have arrived whole.
+func (a *agent) flight() device.Flight {
+	from := unitOf(a.taken[0].Unit) - 1
+	return device.Flight{From: from, Whole: from + a.sent - 1, Sent: from + a.sent}
+}
+
+func markAfter(u device.Unit) device.Mark {
+	return device.Mark{Attempt: u.Attempt, Copy: u.Copy, Page: u.Page, Closed: u.Last}
+}
+
 // onDisk returns the fence that the agent would find after a restart.
 func (m *model) onDisk(f *tray) device.Fence {
 	disk := f.Fence
@@ -44,7 +54,10 @@ func (m *model) onDisk(f *tray) device.Fence {
 	if a := f.taken[0].Unit.Attempt; a != disk.Mark.Attempt {
 		disk.Mark = device.Mark{Attempt: a}
 	}
-	disk.Mark.Unclear = true
+	if disk.Mark.Unclear = true; m.bug != savesFirstOnly {
+		flight := f.flight()
+		disk.Mark.Further = flight.Further(flight.From)
+	}
 	return disk
 }
 
@@ -70,22 +83,62 @@ func (m *model) askAgent(s *state, r request) (_ printer.Result, answered bool) 
 }
 
 // take is askAgent for a unit.
-func (m *model) take(f *tray, r request) (_ printer.Result, answered bool) {
-	next, verdict := f.Fence, device.Refused
-	err := next.Check(r.Token, r.Unit.Epoch)
-	if err == nil {
-		verdict, err = next.Print(pageOf(r.Unit))
+func (m *model) take(f *tray, r request) (result printer.Result, answered bool) {
+	u, next := r.Unit, f.Fence
+	if err := next.Check(u.Token, u.Epoch); err != nil {
+		return printer.Result{ID: r.ID, Err: err}, true
 	}
+	inRun := u.Run.Copies > 0
+	if inRun && len(f.taken) > 0 && f.taken[0].Unit.Attempt == u.Attempt {
+		return printer.Result{ID: r.ID, Intake: m.join(f, r)}, f.sent > 0
+	}
+	verdict, err := next.Print(pageOf(u))
 	if verdict == device.Prints && len(f.taken) == 0 {
 		f.taken = []request{r}
 	}
-	return printer.Result{ID: r.ID, Err: err}, verdict != device.Prints
+	result = printer.Result{ID: r.ID, Err: err}
+	if inRun && f.Mark.Attempt == u.Attempt {
+		out := f.Mark.Units(u.PerCopy)
+		if result.Intake = (device.Intake{Out: out, Taken: out}); !f.Mark.Closed && !f.Mark.Unclear {
+			result.Err = nil // it leaves a gap after units that were dropped
+		}
+	}
+	return result, verdict != device.Prints
+}
+
+// join offers a unit to the run under way (R37).
+func (m *model) join(f *tray, r request) device.Intake {
+	out := f.flight().From
+	if f.hasRoom() && (unitOf(r.Unit) == out+len(f.taken)+1 || m.bug == takesGap && unitOf(r.Unit) > out+len(f.taken)) {
+		f.taken = append(slices.Clip(f.taken), r)
+	}
+	in := device.Intake{Out: out, Taken: out + len(f.taken)}
+	if !f.hasRoom() {
+		in.Taken--
+	}
+	if m.bug == sentIsOut {
+		in.Out += f.sent
+	}
+	return in
+}
+
+// maxHeld is how many unsent units an agent holds.
+const maxHeld = 2
+
+func (a *agent) hasRoom() bool {
+	return a.sent > 0 && len(a.taken)-a.sent < maxHeld && !a.taken[len(a.taken)-1].Unit.Last
 }
 
 // feeds makes the moves between an agent and its printer.
 func (m *model) feeds(s *state, d int, emit emit) {
 	f := s.trays[m.trays[d-1]]
-	if f.sent < len(f.taken) {
+	if f.sent < len(f.taken) && s.lapses > 0 {
+		t := *s
+		t.lapses--
+		m.tray(&t, d).taken = f.taken[:f.sent]
+		emit(m.say("the agent drops the units that it has not sent"), true, &t)
+	}
+	if f.sent < min(len(f.taken), max(m.window, 1)) {
 		t := *s
 		m.tray(&t, d).sent++
 		emit(m.say("the agent sends %v", f.taken[f.sent]), false, &t)
@@ -94,7 +147,7 @@ func (m *model) feeds(s *state, d int, emit emit) {
 		t, r := *s, f.taken[0]
 		f := m.tray(&t, d)
 		m.comesOut(&t, f, r)
-		f.Mark = device.Mark{Attempt: r.Unit.Attempt, Copy: r.Unit.Copy, Page: r.Unit.Page, Closed: r.Unit.Last}
+		f.Mark = markAfter(r.Unit)
 		f.taken, f.sent = f.taken[1:], f.sent-1
 		emit(m.say("the printer confirms %v", r), false, &t)
 	}
@@ -108,10 +161,25 @@ func (m *model) losesPrinter(s *state, d int, then func(t *state, f *tray, out i
 		for _, r := range f.taken[:out] {
 			m.comesOut(&t, f, r)
 		}
-		f.Fence, f.confused = m.onDisk(f), f.confused || f.sent > 0
+		if !m.counterDecides(f, out) {
+			f.Fence, f.confused = m.onDisk(f), f.confused || f.sent > 0
+		}
 		f.taken, f.sent = nil, 0
 		then(&t, f, out)
 	}
+}
+
+// counterDecides moves the mark if the printer's page counter, which has risen by that much, leaves no doubt.
+func (m *model) counterDecides(f *tray, rise int) bool {
+	if !m.slides || f.sent == 0 {
+		return false
+	}
+	flight := f.flight()
+	units, certain := flight.Pages(flight.From, uint64(rise), 1)
+	if certain && units > flight.From {
+		f.Mark = markAfter(f.taken[units-flight.From-1].Unit)
+	}
+	return certain
 }
 
 // discards lets a request stop the units that the printer has, if it calls them off.

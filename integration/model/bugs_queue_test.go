@@ -53,6 +53,9 @@ func (m *model) misreadCommand(n *node, c *queuepb.Command) *queuepb.Command {
 		live(b.Closed.Device, b.Closed.Token)
 	case *queuepb.Command_Done:
 		live(b.Done.Device, b.Done.Token)
+		if m.bug == stopDoubtsOne {
+			b.Done.Further = 0
+		}
 		if m.bug == withdrawsBlindly && b.Done.Stopped {
 			b.Done.Units = 0
 		}

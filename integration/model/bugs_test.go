@@ -84,6 +84,11 @@ const (
 	answersEarly // it closes an attempt while the printer has units of it
 	staysOpen    // it serves a claim from before its restart
 	noReached    // the log does not keep the last recorded unit
+	// Bugs of an agent's window (R37).
+	savesFirstOnly // it does not save how far it has sent
+	sentIsOut      // it reports what it has sent as out
+	takesGap       // it takes a unit after those that it has dropped
+	stopDoubtsOne  // the log ignores how far the doubt of a closed attempt reaches
 	// Bugs of a restore (R13).
 	notHeld        // unfinished jobs go on
 	notStopped     // printers go on
@@ -213,7 +218,7 @@ func TestBugsAreFound(t *testing.T) {
 	if testing.Short() {
 		t.Skip("searches 200,000 states for each bug")
 	}
-	for _, b := range slices.Concat(bugs, outageBugs, policyBugs, backupBugs, aheadBugs, siteBugs) {
+	for _, b := range slices.Concat(bugs, outageBugs, policyBugs, backupBugs, aheadBugs, siteBugs, runBugs) {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
 			b.states = 200_000

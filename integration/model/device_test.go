@@ -60,6 +60,7 @@ func nameFence(d *ident, f *device.Fence) {
 	d.num(uint64(f.Mark.Page))
 	d.flag(f.Mark.Closed)
 	d.flag(f.Mark.Unclear)
+	d.num(uint64(f.Mark.Further))
 }
 
 // do lets the device execute one request.
@@ -73,6 +74,7 @@ func (m *model) do(s *state, op request) printer.Result {
 	case printer.OpenDevice:
 		r.Err = m.open(f, op.Opening)
 		r.State = device.State{Mark: f.Mark, Epoch: f.Epoch, Cluster: f.Cluster, High: f.High, Identity: m.identity(op.device)}
+		r.State.TakesAhead = m.atSite(op.device) && m.window > 0
 		r.State.Traces, r.State.AllTraces = m.traces(f, op.Opening.Recall)
 		if f.Cluster != op.Opening.Cluster {
 			return r

@@ -82,7 +82,7 @@ func (d *ident) exact() string {
 // unnamed are fields that are not part of an ident: they change only waiting times, counters and texts. In the search
 // every wait is over at once, and operations are compared by their content.
 var unnamed = []string{
-	"random", "retry", "reclaim", "trouble", "stats", "sequence", "leadership", "flow", "outdated", "ID", "tries", "again",
+	"random", "retry", "returns", "reclaim", "trouble", "stats", "sequence", "leadership", "flow", "outdated", "ID", "tries", "again",
 	"URI", "Printer", "Cluster", "Identity", "Reason", "values", "Detail", "Name", "User", "Format", "Bytes",
 	"SHA256", "Document", "Ext", "Size", "Body", "About", "Formats", "Capabilities", "Options", "progress", "waits", "draws", "stop", "abort", "extend", "pass",
 	"Drawing", "Layout", "layout", "ranges", "Warnings", "content", "inspection", "takeover", "Watcher", "Unwatched", "Uptime",
@@ -93,7 +93,7 @@ var unnamed = []string{
 // The core uses only the constant fields of an operation's Work.
 var operationType = reflect.TypeFor[printer.Operation]()
 
-var ordinals = []string{"Attempt", "attempt", "Closing", "unclear", "expired", "waits", "offered"}
+var ordinals = []string{"Attempt", "attempt", "Closing", "unclear", "expired", "waits", "offered", "missed"}
 
 type field struct {
 	number  int
@@ -147,7 +147,7 @@ func (e encoder) value(d *ident, v reflect.Value) {
 		}
 	case reflect.Uint64, reflect.Uint32, reflect.Uint8:
 		d.num(v.Uint())
-	case reflect.Int:
+	case reflect.Int, reflect.Int64:
 		d.num(uint64(v.Int()))
 	case reflect.Bool:
 		d.flag(v.Bool())
@@ -207,6 +207,7 @@ func command(d *ident, c *queuepb.Command) {
 		d.num(uint64(m.GetPage()))
 		d.flag(m.GetClosed())
 		d.flag(m.GetUnclear())
+		d.num(uint64(m.GetFurther()))
 		d.text(b.Resume.Epoch)
 		resumed(d, b.Resume)
 	case *queuepb.Command_Printed:
@@ -219,6 +220,7 @@ func command(d *ident, c *queuepb.Command) {
 		d.num(uint64(b.Done.Units))
 		d.flag(b.Done.Stopped)
 		d.flag(b.Done.Unclear)
+		d.num(uint64(b.Done.Further))
 		d.text(b.Done.Failure)
 	case *queuepb.Command_Intent:
 		token(7, b.Intent.Token, b.Intent.Attempt)

@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 
 // TestRules checks that the rules hold in every state within the bounds. With -v it reports the number of states.
 func TestRules(t *testing.T) {
-	for _, c := range slices.Concat(fencedSearches, restoreSearches, forgetfulSearches, poolSearches, blindSearches, countedSearches, spoolerSearches, spoolerAheadSearches, unmixedSearches, routeSearches, outageSearches, policySearches, backupSearches, aheadSearches, bufferSearches, siteSearches) {
+	for _, c := range slices.Concat(fencedSearches, restoreSearches, forgetfulSearches, poolSearches, blindSearches, countedSearches, spoolerSearches, spoolerAheadSearches, unmixedSearches, routeSearches, outageSearches, policySearches, backupSearches, aheadSearches, bufferSearches, siteSearches, runSearches) {
 		t.Run(c.name, func(t *testing.T) {
 			if strings.HasPrefix(c.name, "larger") && !*full {
 				t.Skip("with -full")
@@ -45,7 +45,7 @@ func TestRules(t *testing.T) {
 			if !r.capped && (r.asked != 1<<len(c.facts)-1 || r.least > 0) {
 				t.Errorf("not everything happened: facts %b, %d faults are left", r.asked, r.least)
 			}
-			if !r.capped && (r.ahead < c.ahead || c.mechanism != unbuffered && r.buffered <= max(c.ahead, 1)) {
+			if !r.capped && (r.ahead < c.ahead || (c.mechanism != unbuffered || c.site && c.window > 1) && r.buffered <= max(c.ahead, 1)) {
 				t.Errorf("at most %d jobs were ahead, and %d sheets in a buffer", r.ahead, r.buffered)
 			}
 			for _, line := range r.trace {

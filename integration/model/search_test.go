@@ -51,10 +51,12 @@ type bounds struct {
 	tears bool
 	// The search must reach a state with this many jobs ahead at one device.
 	ahead int
-	// The first device is behind the agent of a site.
+	// The first device is behind the agent of a site. With a window, that takes units ahead; with slides, it reads a page counter.
 	site bool
 	// The numbers of times that its line is cut, and that the agent restarts: as it was, with new data, and from a copy of its disk.
 	cuts, kills, renewals, rollbacks int
+	// The number of times that it drops the units that it holds.
+	lapses int
 	// The leader may record that the site is absent while its line is cut.
 	absence bool
 	// The copy may lack only units that the log has not recorded.
@@ -74,7 +76,7 @@ type bounds struct {
 }
 
 func (b *bounds) faults() remainingFaults {
-	return remainingFaults{b.duplicated, b.lost, b.reclaims, b.wipes, b.damaged, b.foreignPages, b.becomeBlind, b.aborts, b.restored, b.newClusters, b.restarts, b.drops, b.repeats, b.cuts, b.kills, b.renewals, b.rollbacks}
+	return remainingFaults{b.duplicated, b.lost, b.reclaims, b.wipes, b.damaged, b.foreignPages, b.becomeBlind, b.aborts, b.restored, b.newClusters, b.restarts, b.drops, b.repeats, b.cuts, b.kills, b.renewals, b.rollbacks, b.lapses}
 }
 
 type model struct {
@@ -212,7 +214,7 @@ func (s *search) number(t *state, parent uint32, move uint16) (id uint32, fresh 
 	s.parent, s.move, s.ended = append(s.parent, parent), append(s.move, move), append(s.ended, t.ended())
 	for i, d := range t.node.drives {
 		s.report.ahead = max(s.report.ahead, len(d.Ahead()))
-		s.report.buffered = max(s.report.buffered, len(t.trays[s.trays[i]].buffer))
+		s.report.buffered = max(s.report.buffered, len(t.trays[s.trays[i]].buffer), t.trays[s.trays[i]].sent)
 	}
 	s.report.asked |= t.asked
 	s.report.least = min(s.report.least, t.sum())

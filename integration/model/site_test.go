@@ -21,6 +21,13 @@ const (
 
 var errNoTunnel = &device.Trouble{Reason: queue.WaitsForSite}
 
+// printerOff is the answer of an agent that cannot reach its printer.
+type printerOff struct{}
+
+func (printerOff) Error() string { return "the printer is off" }
+func (printerOff) Unwrap() error { return device.ErrUnreachable }
+func (printerOff) PrinterOff()   {}
+
 func (m *model) atSite(device int) bool { return m.site && device == siteDevice }
 
 // enroll returns the commands by which the site's nth agent joins, from 0.
@@ -63,6 +70,12 @@ func (m *model) crossesLine(s *state, i int, emit emit) {
 		t := *s
 		m.answered(&t, i, printer.Result{ID: r.ID, Err: &device.Trouble{Reason: queue.Offline}})
 		emit(m.say("the agent tells leader %d to ask again about %v", l.term, r), false, &t)
+	}
+	if s.lost > 0 && r.Kind == printer.PrintUnit && len(s.trays[0].taken) == 0 {
+		t := *s
+		t.lost--
+		m.answered(&t, i, printer.Result{ID: r.ID, Err: printerOff{}})
+		emit(m.say("the printer is off for %v", r), true, &t)
 	}
 	if s.damaged > 0 && !l.arrived && r.Kind == printer.PrintUnit {
 		t := *s

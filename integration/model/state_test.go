@@ -38,11 +38,11 @@ type state struct {
 type remainingFaults struct {
 	duplicated, lost, reclaims, wipes, damaged, foreignPages, becomeBlind, aborts, restored, newClusters, restarts, drops, repeats int
 
-	cuts, kills, renewals, rollbacks int
+	cuts, kills, renewals, rollbacks, lapses int
 }
 
 func (l remainingFaults) list() []int {
-	return []int{l.duplicated, l.lost, l.reclaims, l.wipes, l.damaged, l.foreignPages, l.becomeBlind, l.aborts, l.restored, l.newClusters, l.restarts, l.drops, l.repeats, l.cuts, l.kills, l.renewals, l.rollbacks}
+	return []int{l.duplicated, l.lost, l.reclaims, l.wipes, l.damaged, l.foreignPages, l.becomeBlind, l.aborts, l.restored, l.newClusters, l.restarts, l.drops, l.repeats, l.cuts, l.kills, l.renewals, l.rollbacks, l.lapses}
 }
 
 func (l remainingFaults) sum() (n int) {
@@ -72,6 +72,8 @@ type driver struct {
 	aborted bool
 	// op waits at an agent.
 	arrived bool
+	// How far its clock is past late.
+	paused time.Duration
 	// Committed entries that it has not seen yet, if lag is set.
 	unseen []queue.Drive
 	// The mark that a driver with the bug oldMark resumes with.
@@ -95,6 +97,9 @@ type driver struct {
 // late.
 var early, late = time.Unix(0, 0), time.Unix(3600, 0)
 
+// The pause between two offers to an agent counts from a step, so the clock has to move for it.
+const longestPause = 100 * time.Millisecond
+
 func (m *model) step(l *driver) {
 	m.once(l)
 	switch m.bug {
@@ -105,7 +110,8 @@ func (m *model) step(l *driver) {
 }
 
 func (m *model) once(l *driver) {
-	todo := l.core.Step(late)
+	now := late.Add(l.paused)
+	todo := l.core.Step(now)
 	for _, c := range todo.Decisions {
 		same := func(p *queuepb.Command) bool { return proto.Equal(p, c) }
 		if c.GetReport() == nil && !slices.ContainsFunc(l.pending, same) {
@@ -132,6 +138,10 @@ func (m *model) once(l *driver) {
 		l.aborted = true
 	}
 	l.ident = nil
+	if pause := todo.Wake.Sub(now); m.site && l.op == nil && pause > 0 && pause <= longestPause {
+		l.paused += pause
+		m.once(l)
+	}
 }
 
 // driver returns a copy of a driver, to be changed.
