@@ -33,6 +33,9 @@ func runBackup(t *testing.T, seed uint64) Result {
 		p = p.withAhead()
 		p.Quantities, p.Checks = false, false
 	}
+	if seed > mostSeeds && seed%7 > 2 {
+		p = p.withRuns()
+	}
 	cryptotest.SetGlobalRandom(t, seed)
 	return RunBackup(p, Mutant{})
 }

@@ -97,6 +97,9 @@ func (h *committedLog) noteDoubt(l line) {
 		h.doubts[l.Job][u] = true
 	}
 	a := h.attempts[attemptKey{l.Job, l.Attempt}]
+	if a != nil && a.tray != nil && a.tray.headWindow() > 0 {
+		h.checkRunDoubt(l, a.tray, first, last)
+	}
 	if a == nil || a.tray == nil || a.tray.plain == nil {
 		return
 	}
@@ -107,6 +110,19 @@ func (h *committedLog) noteDoubt(l line) {
 	}
 	if p.window > 0 && last-first >= max(2*p.window, p.singles) { // the next window may be announced before all of this one is recorded
 		h.w.violated(8, "job %d attempt %d: units %d to %d are in doubt, more than two windows of %d", l.Job, l.Attempt, first, last, p.window)
+	}
+}
+
+// checkRunDoubt checks that a doubt at a head includes all paper, and no more than a window unless the head could not say.
+func (h *committedLog) checkRunDoubt(l line, t *tray, first, last int) {
+	switch out := h.w.paper.lastUnit(l.Job, l.Attempt); {
+	case out > last:
+		h.w.violated(8, "job %d attempt %d: unit %d is out, beyond the doubt of units %d to %d", l.Job, l.Attempt, out, first, last)
+	case l.Force || t.timesForgotten > 0:
+	case last-first >= t.headWindow():
+		h.w.violated(8, "job %d attempt %d: units %d to %d are in doubt, more than the head's window", l.Job, l.Attempt, first, last)
+	case last > first:
+		h.w.counts.add("run: several units in doubt")
 	}
 }
 

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"time"
 
 	"printq/printer/device"
@@ -100,7 +101,7 @@ func (t *tray) printBatch(r request, finish func()) {
 			t.endUnit(r, refusal(r, "its labels were discarded"))
 		default:
 			if b.advance(); w.oneIn(2) {
-				s := b.progress()
+				s, r := b.progress(), cmp.Or(h.asker, &r)
 				r.from.run(r.incarnation, func() { r.progress(s) })
 			}
 			t.printBatch(r, finish)

@@ -19,17 +19,43 @@ type head struct {
 	unwanted  bool
 	discarded uint64
 	report    device.Sent
+	backlog
+}
+
+// printerOff is the answer of a head that cannot reach its printer.
+type printerOff struct{}
+
+func (printerOff) Error() string { return "the printer is off" }
+func (printerOff) Unwrap() error { return device.ErrUnreachable }
+func (printerOff) PrinterOff()   {}
+
+// answersForPrinter reports whether only the printer is down, and its head takes the request.
+func (t *tray) answersForPrinter(r request) bool {
+	return t.headWindow() > 0 && !t.dead && r.op.Kind != printer.OpenDevice
 }
 
 // printOnHead prints a unit in these steps; the head may crash between them.
 func (t *tray) printOnHead(r request) {
-	w, h, u := t.w, t.head, r.unit
+	if t.leavesGap(r) {
+		t.w.counts.add("run: offer leaves a gap")
+		t.answer(r, printer.Result{ID: r.op.ID})
+		return
+	}
 	ahead := t.fence
-	verdict, err := fencePrint(&ahead, u)
+	verdict, err := fencePrint(&ahead, r.unit)
 	if err != nil || verdict == device.Repeats {
 		t.answer(r, t.execute(r))
 		return
 	}
+	t.head.unwanted = false
+	if t.beginUnit(r); r.inRun() {
+		t.joinRun(r)
+	}
+}
+
+// beginUnit makes a unit the one that comes out next.
+func (t *tray) beginUnit(r request) {
+	w, h, u := t.w, t.head, r.unit
 	before := t.fence.Mark
 	begun := before
 	if before.Attempt != u.Attempt {
@@ -37,7 +63,7 @@ func (t *tray) printOnHead(r request) {
 	}
 	begun.Unclear = true
 	t.fence.Mark = begun
-	h.busy, h.unit, h.unwanted = true, r, false
+	h.busy, h.unit = true, r
 	t.triggerFault(r.from)
 	life, epoch := t.incarnation, t.fence.Epoch
 	dies := w.oneIn(150) && !w.healed
@@ -49,6 +75,8 @@ func (t *tray) printOnHead(r request) {
 				w.paper.checkPage(t, r)
 			}
 			t.crash()
+		case h.unwanted && h.further > 0 && w.oneIn(2):
+			t.stopWindow()
 		default:
 			if t.fence.Epoch == epoch {
 				t.fence.Mark = before
@@ -56,13 +84,24 @@ func (t *tray) printOnHead(r request) {
 			t.endUnit(r, t.execute(r))
 		}
 	}
-	t.printBatch(r, func() { w.after(w.between(2*time.Millisecond, 30*time.Millisecond), finish) })
+	longest := 30 * time.Millisecond
+	if w.plan.Runs {
+		longest = 600 * time.Millisecond
+	}
+	t.printBatch(r, func() { w.after(w.between(2*time.Millisecond, longest), finish) })
 }
 
 // endUnit answers the request that a head was busy with, and serves those that wait.
 func (t *tray) endUnit(r request, result printer.Result) {
+	if r.inRun() {
+		if result.Err == nil && t.continueRun() {
+			return
+		}
+		r = *t.head.asker
+		result.ID = r.op.ID
+	}
 	waiting := t.head.waiting
-	t.head.busy, t.head.waiting = false, nil
+	t.head.busy, t.head.waiting, t.head.backlog = false, nil, backlog{}
 	t.answer(r, result)
 	for _, do := range waiting {
 		t.w.after(0, do)
@@ -75,5 +114,8 @@ func (h *head) crashed(t *tray) {
 		t.disturb()
 		t.w.counts.add("fault: head crashed in the middle of a unit")
 	}
-	h.busy, h.waiting, h.discarded = false, nil, 0
+	if h.further > 0 {
+		t.loseWindow()
+	}
+	h.busy, h.waiting, h.discarded, h.backlog = false, nil, 0, backlog{}
 }

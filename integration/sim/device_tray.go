@@ -94,6 +94,7 @@ func refusal(r request, why string) printer.Result {
 // arrive is called for each copy of a request that reaches the device.
 func (t *tray) arrive(r request) {
 	switch {
+	case t.down && t.answersForPrinter(r):
 	case t.down:
 		r.execution.inFlight--
 		r.reply(printer.Result{ID: r.op.ID, Err: fmt.Errorf("%w: connection refused", device.ErrUnreachable)})
@@ -101,7 +102,14 @@ func (t *tray) arrive(r request) {
 	case t.hung:
 		t.waiting = append(t.waiting, func() { t.arrive(r) })
 		return
+	case t.head != nil && t.head.concerns(r):
+		r.execution.inFlight--
+		t.joinRun(r)
+		return
 	case t.head != nil && t.head.busy:
+		if !r.op.Token.Less(t.fence.High) && (r.op.Kind == printer.OpenDevice || r.op.Closing.Attempt >= t.head.unit.unit.Attempt) {
+			t.shed("open or close")
+		}
 		t.head.unwanted = t.head.unwanted || t.callsOff(r)
 		t.head.waiting = append(t.head.waiting, func() { t.arrive(r) })
 		return
@@ -118,8 +126,13 @@ func (t *tray) arrive(r request) {
 		t.answer(r, refusal(r, "the agent has restarted"))
 		return
 	}
-	if u := r.unit; r.op.Kind == printer.PrintUnit {
-		r.batch = t.batchOf(r.op.Work, (u.Copy-1)*u.PerCopy+u.Page, r.body)
+	if r.op.Kind == printer.PrintUnit {
+		r.batch = t.batchOf(r.op.Work, r.number(), r.body)
+	}
+	if t.down && r.op.Kind == printer.PrintUnit {
+		t.w.counts.add("run: the head's printer is off")
+		t.answer(r, printer.Result{ID: r.op.ID, Err: printerOff{}})
+		return
 	}
 	if t.head != nil && r.op.Kind == printer.PrintUnit {
 		t.printOnHead(r)
@@ -131,6 +144,7 @@ func (t *tray) arrive(r request) {
 // answer sends a result back.
 func (t *tray) answer(r request, result printer.Result) {
 	life := t.incarnation
+	result.Intake = t.intake(r)
 	t.checkTokenOrder(r, result)
 	t.w.trace.mix(10, uint64(t.number), uint64(r.op.Kind), r.op.Token.Term, r.op.Token.Index)
 	t.w.trace.logf(t.w.now, "device %d gets %s from m%d: %v, mark %+v", t.number, describeOperation(r.op), r.from.id, result.Err, t.fence.Mark)
@@ -193,6 +207,7 @@ func (t *tray) execute(r request) printer.Result {
 		}
 		result.State = device.State{
 			Mark: f.Mark, Epoch: w.mutant.epoch(f.Epoch), Cluster: f.Cluster, High: f.High, Identity: t.identity, Formats: w.formats(t),
+			TakesAhead: t.headWindow() > 0,
 		}
 		result.State.Traces, result.State.AllTraces = t.recall(r.op.Opening)
 	case printer.CloseAttempt:

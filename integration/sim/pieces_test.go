@@ -20,6 +20,10 @@ func piecesPlan(seed uint64) Plan {
 			p.Devices = append(p.Devices, []DeviceKind{Counted, Blind, Head, Blind, Counted, Blind, Tray}[(seed+i)%7])
 		}
 	}
+	return withQuantities(p)
+}
+
+func withQuantities(p Plan) Plan {
 	p.Quantities, p.Labels, p.Version = true, true, queue.Version
 	p.Steps = slices.DeleteFunc(p.Steps, func(s Step) bool { return s.Kind == RestoreDisks })
 	return p

@@ -26,6 +26,8 @@ type Plan struct {
 	Mechanics bool `json:",omitempty"`
 	// Ahead lets jobs of one sheet follow each other into the printers (rule R36), and single labels slide. It needs Mechanics.
 	Ahead bool `json:",omitempty"`
+	// Runs lets heads take units ahead of the paper (rule R37), and gives their printers a paper path. It rules out RestoreDisks.
+	Runs bool `json:",omitempty"`
 	// Quantities makes most jobs ZPL with ^PQ, and spoolers heads. It needs Labels and the newest Version, and rules out RestoreDisks.
 	Quantities bool `json:",omitempty"`
 	// Outages allows the steps from Die on. Devices that are broken at the end stay so for a while after all else is healed.
