@@ -57,6 +57,8 @@ func TestRemovedSite(t *testing.T) {
 	ctx := harness.Within(t, 30*time.Second)
 	c := harness.StartCluster(ctx, t)
 	north, south := newKiosk(ctx, c, "north"), newKiosk(ctx, c, "south")
+	north.till.URI += "&window=1" // or the printer may have the whole job
+	north.till.Make(ctx, c)
 	goOn := north.stallInJob(ctx)
 	south.print(ctx, 3)
 	if len(filesWithPages(north.dir, north.till)) == 0 {
@@ -71,7 +73,7 @@ func TestRemovedSite(t *testing.T) {
 	awaitWaiting(ctx, c, north.till)
 	south.print(ctx, 3)
 	checkPaper(ctx, t, south.till)
-	if n := len(north.till.Pages()); n != 3 {
+	if n := len(north.till.Pages()); n < 3 || n > 5 { // the agent may hold two more
 		t.Errorf("the site has printed %d pages, and was removed during the third", n)
 	}
 	awaitErased(ctx, t, north.dir, north.till, south.till)
