@@ -38,17 +38,22 @@ var engineRows = []engineRow{
 	{"copies", "100 copies of a label", zebraEngine, nil, numberedZPL, 1, 1, 100},
 	{"labels-pdf", "a PDF of 100 labels", zebraEngine, []string{"media", "4x6in"}, numberedPDF, 1, 100, 1},
 	{"single", "a single label", zebraEngine, nil, numberedZPL, 1, 1, 1},
+	{"site-labels", "100 labels at a site", zebraEngine, atSite, numberedZPL, 1, 100, 1},
+	{"site-label-jobs", "30 jobs of one label at a site", zebraEngine, atSite, numberedZPL, 30, 1, 1},
+	{"site-pages", "40 pages on a PJL laser at a site", pjlEngine, atSite, numberedText, 1, 40, 1},
 }
 
-var counted = []string{"count", "on"}
+var counted, atSite = []string{"count", "on"}, []string{"site", siteName}
 
 const (
-	aimedShare = 0.95
+	aimedShare, aimedShareAtSite = 0.95, 0.9
 	// stagger is the time between the starts of two trials, so that their submissions do not compete for the CPU.
 	stagger = time.Second
 )
 
 func (r engineRow) sheets() int { return r.jobs * r.pages * r.copies }
+
+func (r engineRow) atSite() bool { return slices.Equal(r.options, atSite) }
 
 // compareEngines measures the rows with mechanics, and prints the table. It returns an error if any trial has failed.
 func compareEngines(ctx context.Context, o options, list bool, out, progress io.Writer) error {
@@ -71,13 +76,23 @@ func compareEngines(ctx context.Context, o options, list bool, out, progress io.
 				return err
 			}
 		}
+		for _, w := range wards {
+			if w.cluster != nil && slices.ContainsFunc(chosen, engineRow.atSite) {
+				stop, err := w.cluster.openSite(ctx)
+				defer stop()
+				if err != nil {
+					return err
+				}
+			}
+		}
 		lines := make([][]*trial, len(chosen)*len(wards))
 		for run := range o.runs {
 			var trials []*trial
 			for i := range lines {
-				r := chosen[i/len(wards)]
-				trials = append(trials, &trial{engineRow: r, ward: wards[i%len(wards)], queue: fmt.Sprintf("%s-%d-%d", r.name, run, i)})
-				lines[i] = append(lines[i], trials[i])
+				if r, w := chosen[i/len(wards)], wards[i%len(wards)]; w.cluster != nil || !r.atSite() { // CUPS has no sites
+					next := &trial{engineRow: r, ward: w, queue: fmt.Sprintf("%s-%d-%d", r.name, run, i)}
+					trials, lines[i] = append(trials, next), append(lines[i], next)
+				}
 			}
 			if runTrials(ctx, trials, dir, progress); ctx.Err() != nil {
 				return context.Cause(ctx)
@@ -87,7 +102,9 @@ func compareEngines(ctx context.Context, o options, list bool, out, progress io.
 			runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), about, o.runs)
 		t.printf("| work | system | URI options | streamed, s | time, s | starts | share of the printer's speed | jobs | aim |\n|---|---|---|--:|--:|--:|---|---|---|\n")
 		for _, trials := range lines {
-			t.engineLine(trials)
+			if len(trials) > 0 {
+				t.engineLine(trials)
+			}
 		}
 		if t.footer(); len(t.problems) > 0 {
 			return errors.New("some runs have failed: see the problems below the table")
@@ -151,7 +168,11 @@ func (t *table) engineLine(trials []*trial) {
 		return
 	}
 	if first.ward.name == printq && first.sheets() > 1 {
-		aim = fmt.Sprintf("%g: %s", aimedShare, verdicts[load.Median(shares) >= aimedShare])
+		share := aimedShare
+		if first.atSite() {
+			share = aimedShareAtSite
+		}
+		aim = fmt.Sprintf("%g: %s", share, verdicts[load.Median(shares) >= share])
 	}
 	slices.Sort(outcomes)
 	t.printf("%s | %s | %s | %s | %s |\n",

@@ -52,7 +52,11 @@ func (t *trial) run(ctx context.Context, dir string) error {
 			return err
 		}
 	}
-	if err := sleep(ctx, settleTime); err != nil { // the server opens its new printer
+	opens := settleTime
+	if t.atSite() {
+		opens += 5 * lineRoundTrip
+	}
+	if err := sleep(ctx, opens); err != nil { // the server opens its new printer
 		return err
 	}
 	began := time.Now()

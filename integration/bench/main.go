@@ -21,7 +21,7 @@
 // CUPS, its filters and Ghostscript, and takes three to five minutes. A run fails if a page is missing.
 //
 // With -engines, the emulated printers have mechanics, and all rows print at the same time. A run takes up to six minutes. It fails
-// unless each page comes out once and in order.
+// unless each page comes out once and in order. The rows site-* share one agent, behind a line of 100 ms and 2 Mbit/s.
 //
 // The table is written to standard output in Markdown, and progress to standard error.
 package main
