@@ -80,6 +80,14 @@ func (c *connection) fits(n int) bool {
 	return b.unacknowledged == 0 || b.unacknowledged+n <= b.send
 }
 
+// limitBuffer keeps the system from taking megabytes of a document, which a cancel would then come too late for.
+func (c *connection) limitBuffer() {
+	if conn, ok := c.conn.(interface{ SetWriteBuffer(int) error }); ok {
+		c.bufferGrown = false
+		_ = conn.SetWriteBuffer(maxWholeUnit / 2) // Linux doubles it
+	}
+}
+
 // resetMaxWindow forgets that the printer once offered a larger window. A printer that is short of memory may never do so again,
 // and must not be waited for before each unit.
 func (c *connection) resetMaxWindow() {

@@ -71,6 +71,9 @@ func (s *sending) sendWhole(number int, piece device.Piece) error {
 
 // sendChunks writes a large unit as it is read.
 func (s *sending) sendChunks(number int, piece device.Piece) error {
+	if s.w.Job.Units == 1 {
+		s.limitBuffer()
+	}
 	body := bufio.NewReaderSize(piece.Body, chunkSize)
 	head, _ := body.Peek(chunkSize) // Read returns the error again
 	header, used := s.header(number, head)
