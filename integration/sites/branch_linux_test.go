@@ -18,12 +18,16 @@ import (
 
 const pageTime = 60 * time.Millisecond
 
-// A branch is a shop of the campaign, with its agent and four printers. It gets a load of jobs and one fault at a time.
+// A branch is a shop of the campaign, with its agent and five printers. It gets a load of jobs and one fault at a time.
 type branch struct {
 	*shop
 	c       *harness.Cluster
 	agent   *agentProcess
 	presses []*press.Press
+
+	bulk       *press.Press // gets the large jobs
+	bulkSheets int          // of those that have ended
+	large      *largeJob    // of this load; nil: none
 
 	waiting map[*press.Press][]uint64 // the jobs that were not seen completed yet
 	excused map[*press.Press]bool     // the agent dies during this load, and the printer has had no doubt since
@@ -33,15 +37,21 @@ type branch struct {
 	slowest map[string]time.Duration
 }
 
-func (d *dataCenter) newBranch(name string) *branch {
+// newBranch returns a branch whose label printer has that value for the option count.
+func (d *dataCenter) newBranch(name, count string) *branch {
+	laser, zebra := emulator.Options{Mechanics: emulator.Mechanics{PathTime: 3 * pageTime, StartTime: 2 * pageTime}}, emulator.ZebraZT410
+	blind := emulator.Options{PJL: emulator.PJLSkipped, Mechanics: laser.Mechanics}
+	zebra.PageTime, zebra.Mechanics.StartTime = pageTime, pageTime
 	s, dev := d.newShop(), d.T.TempDir()
+	s.devices.must(s.devices.sh("echo 4096 65536 65536 >/proc/sys/net/ipv4/tcp_rmem")) // or a printer may take megabytes at once
 	return &branch{
 		shop: s, c: d.Cluster, agent: newAgent(d.Cluster, s.computer, name, "--device-path", dev),
 		waiting: map[*press.Press][]uint64{}, excused: map[*press.Press]bool{}, slowest: map[string]time.Duration{},
+		bulk: s.printer(name+"-bulk", "192.168.1.53", "?pjl=on", press.Small(laser, 2*pageTime)),
 		presses: []*press.Press{
-			s.printer(name+"-counted", "192.168.1.50", "", press.Small(emulator.Options{}, pageTime)),
-			s.printer(name+"-labels", "192.168.1.51", "?status=zpl", press.Small(emulator.Options{HostStatus: true}, pageTime)).WithLabels(),
-			s.printer(name+"-blind", "192.168.1.52", "?pjl=off", press.Small(emulator.Options{PJL: emulator.PJLSkipped}, pageTime)),
+			s.printer(name+"-counted", "192.168.1.50", "", press.Small(laser, pageTime)),
+			s.printer(name+"-labels", "192.168.1.51", "?status=zpl&window=auto&count="+count, zebra).WithLabels(),
+			s.printer(name+"-blind", "192.168.1.52", "?pjl=off", press.Small(blind, pageTime)),
 			press.FIFO(d.T, name+"-usb", dev, pageTime/2),
 		},
 	}
@@ -53,6 +63,7 @@ func (b *branch) open(ctx context.Context, addresses ...string) *branch {
 	for _, p := range b.presses {
 		b.agent.serve(ctx, p)
 	}
+	b.agent.serve(ctx, b.bulk)
 	return b
 }
 
@@ -61,13 +72,17 @@ func (b *branch) load(ctx context.Context, random *rand.Rand) (pages int) {
 	for range 2 {
 		for _, p := range b.presses {
 			n := 1 + random.IntN(5)
-			p.Submit(ctx, b.c, n)
-			b.waiting[p] = append(b.waiting[p], p.Jobs[len(p.Jobs)-1])
+			b.submit(ctx, p, n)
 			pages += n
 		}
 	}
 	b.loaded = time.Now()
 	return pages
+}
+
+func (b *branch) submit(ctx context.Context, p *press.Press, pages int) {
+	p.Submit(ctx, b.c, pages)
+	b.waiting[p] = append(b.waiting[p], p.Jobs[len(p.Jobs)-1])
 }
 
 // A siteFault happens to a site. Its function calls wait while the fault lasts.
@@ -110,7 +125,7 @@ func (b *branch) suffer(ctx context.Context, faulting *sync.WaitGroup, f siteFau
 	for _, p := range b.presses {
 		b.excused[p] = f.excuses
 	}
-	b.fault = f.name
+	b.fault, b.excused[b.bulk] = f.name, f.excuses
 	b.faulty.Store(true)
 	faulting.Go(func() {
 		defer b.faulty.Store(false)
@@ -123,7 +138,7 @@ func (b *branch) suffer(ctx context.Context, faulting *sync.WaitGroup, f siteFau
 
 // attend answers doubts as a person would, by looking at the paper. It reports whether the load is printed and the fault is over.
 func (b *branch) attend(ctx context.Context) (idle bool) {
-	if b.faulty.Load() {
+	if b.cancelLarge(ctx); b.faulty.Load() {
 		return false
 	}
 	if !b.agent.process.Running() {
@@ -139,7 +154,7 @@ func (b *branch) attend(ctx context.Context) (idle bool) {
 	if idle && !b.loaded.IsZero() {
 		b.slowest[b.fault], b.loaded = max(b.slowest[b.fault], harness.Since(b.loaded)), time.Time{}
 	}
-	return idle
+	return idle && b.largeHasEnded(ctx)
 }
 
 // completed reports whether a job is completed. If it is in doubt, and the printer is at rest, it resolves the doubt.
@@ -170,5 +185,9 @@ func (b *branch) judge(ctx context.Context) {
 		t.Logf("%-16s %3d jobs, %2d in doubt: %v", p.Name, len(p.Jobs), p.Doubts, checkPaper(ctx, t, p))
 	}
 	t.Logf("%s: the longest time to print a load: %v", b.agent.site, b.slowest)
-	awaitErased(ctx, t, b.agent.dir, b.presses...)
+	t.Logf("%-16s %3d jobs canceled, with %d sheets", b.bulk.Name, len(b.bulk.Jobs), b.bulkSheets)
+	if late := len(b.bulk.Pages()) - b.bulkSheets; late > 0 {
+		t.Errorf("%s: %d sheets after the last job had ended", b.bulk.Name, late)
+	}
+	awaitErased(ctx, t, b.agent.dir, append(b.presses, b.bulk)...)
 }

@@ -23,6 +23,7 @@ var seed = flag.Uint64("seed", 1, "chooses the jobs and the faults of the campai
 
 // TestSiteCampaign prints at four shops that reach the cluster in four ways, while members and agents are killed and lines fail. Every
 // page must come out once, in its job, at its printer. Only the death of an agent may leave a doubt, at that agent's printers.
+// The printers have several sheets under way, and every fifth load has a large document that is canceled in the middle.
 func TestSiteCampaign(t *testing.T) {
 	t.Parallel()
 	pages := 400
@@ -54,7 +55,7 @@ type campaign struct {
 	memberFaults deck[memberFault]
 	siteFaults   deck[siteFault]
 	faulting     sync.WaitGroup // the faults of sites
-	pages        int
+	pages, loads int
 	happened     map[string]int
 }
 
@@ -72,13 +73,13 @@ func newCampaign(ctx context.Context, t *testing.T) *campaign {
 		g.siteFaults.kinds = append(slices.Clone(siteFaults), longCut)
 	}
 	g.balancer = g.startBalancer(ctx)
-	proxied := g.newBranch("proxied")
+	proxied := g.newBranch("proxied", "off")
 	proxied.onlyByProxy(ctx)
 	proxied.agent.route = []string{"--proxy", "http://" + proxyAddr}
 	g.branches = []*branch{
-		g.newBranch("tcp").open(ctx, g.balancer.tcp),
-		g.newBranch("http").open(ctx, "https://"+g.balancer.http),
-		g.newBranch("direct").open(ctx),
+		g.newBranch("tcp", "on").open(ctx, g.balancer.tcp),
+		g.newBranch("http", "off").open(ctx, "https://"+g.balancer.http),
+		g.newBranch("direct", "on").open(ctx),
 		proxied.open(ctx),
 	}
 	t.Cleanup(g.faulting.Wait)
@@ -96,6 +97,9 @@ func (g *campaign) round(ctx context.Context) {
 	fault := g.memberFaults.draw(g.random)
 	victim := fault.victim(g, ctx)
 	for _, b := range idle {
+		if g.loads++; g.loads%5 == 1 {
+			b.submitLarge(ctx, g.loads%10 == 1)
+		}
 		g.pages += b.load(ctx, g.random)
 		f, lasts := g.siteFaults.draw(g.random), g.between(300, 2000)
 		g.happened[f.name]++

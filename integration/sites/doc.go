@@ -4,7 +4,7 @@
 // namespaces, and all shops have the same private addresses:
 //
 //	members, HAProxy ── line ── router ─┬─ computer  192.168.1.10       the agent
-//	203.0.113.1                 NAT     └─ devices   192.168.1.50 to 52 printers, and a proxy at 192.168.1.2
+//	203.0.113.1                 NAT     └─ devices   192.168.1.50 to 53 printers, and a proxy at 192.168.1.2
 //
 // The router lets nothing in. The line passes IP packets through the test's process, which can delay them: not every kernel has netem.
 //

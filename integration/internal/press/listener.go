@@ -16,6 +16,6 @@ func At(t *testing.T, name string, ln net.Listener, o emulator.Options) *Press {
 	t.Cleanup(func() { jet.Close(); serving.Wait() })
 	return &Press{
 		Name: name, URI: "socket://" + addr, Pages: jet.Pages, Printer: jet,
-		Rests: func() bool { return !jet.Connected() && servesAll(addr) },
+		Rests: func() bool { return !jet.Connected() && servesAll(addr) && jet.Idle() },
 	}
 }
