@@ -101,7 +101,13 @@ func TestHeadIsAsFastAsALocalDevice(t *testing.T) {
 
 func TestFaultsInTheWindowOfAHead(t *testing.T) {
 	t.Parallel()
-	kill := func(x *route) { x.cut.Store(true); x.server.Load().Close(); x.startAgent(); x.cut.Store(false) }
+	kill := func(x *route) {
+		x.cut.Store(true)
+		x.server.Load().Close()
+		x.onWrite.Store(nil)
+		x.startAgent()
+		x.cut.Store(false)
+	}
 	killLater := func(x *route) { // a pipe acknowledges nothing, so a page counts as arrived after a second
 		x.zebra.Wait(x.closed, func(p []emulator.Page) bool { return len(p) >= 11 })
 		time.Sleep(1400 * time.Millisecond)
@@ -158,7 +164,7 @@ func TestFaultsInTheWindowOfAHead(t *testing.T) {
 				}
 				onWay(t, atShop, p.model, p.options, func(x *route) {
 					if f.drops {
-						x.onWrite.Store(new(strings.NewReplacer("^XA^FD11^FS^XZ", "", "^FD15\n\f", "").Replace))
+						x.onWrite.Store(new(strings.NewReplacer("^XA^FD12^FS^XZ", "", "^FD15\n\f", "").Replace))
 					}
 					reached := make(chan struct{})
 					x.zebra.DuringPage(10, func() { close(reached) })

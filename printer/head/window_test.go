@@ -5,10 +5,12 @@ import (
 	"encoding/json"
 	"io"
 	"testing"
+	"time"
 
 	"go.etcd.io/bbolt"
 
 	"printq/printer/device"
+	"printq/queue"
 )
 
 // A framingPrinter reports the document that it makes of a window, and then loses its connection.
@@ -51,5 +53,34 @@ func TestWindowIsOneDocumentAndOneDoubt(t *testing.T) {
 	want := device.Mark{Attempt: 7, Copy: 1, Page: 1, Unclear: true, Further: 1}
 	if now, err := d.Open(t.Context(), opening(8)); err != nil || now.Mark != want || now.Epoch != state.Epoch {
 		t.Errorf("after a restart: %+v, %v", now, err)
+	}
+}
+
+func TestCounterDecidesAboutAWindow(t *testing.T) {
+	for name, c := range map[string]struct {
+		begun  begun
+		traits queue.Traits
+		rise   uint64
+		out    int // 0: a doubt
+	}{
+		"all that arrived":      {rise: 4, out: 4},
+		"a page is missing":     {rise: 3},
+		"a page may be torn":    {rise: 5},
+		"nothing":               {},
+		"jam":                   {rise: 4, begun: begun{Spoiled: true}},
+		"broken connection":     {rise: 4, begun: begun{Broken: true}},
+		"counter lags":          {rise: 4, traits: queue.CountsShort},
+		"labels":                {rise: 5, out: 5, begun: begun{Labels: true}},
+		"too many labels":       {rise: 6, begun: begun{Labels: true}},
+		"labels were lost":      {rise: 5, begun: begun{Labels: true, Lost: true}},
+		"spoiled, not repeated": {rise: 5, begun: begun{Labels: true}, traits: queue.NoReprint},
+	} {
+		b := c.begun
+		b.Unit = Unit{Attempt: 7, Copy: 1, Page: 1, PerCopy: 9, Run: device.Run{Copies: 1, Pages: 1}}
+		b.Counts, b.Counter, b.Flight = true, 100, device.Flight{Whole: 4, Sent: 5}
+		r := record{Begun: &b, Mark: b.Unit.markAt(2), Traits: c.traits}
+		if out, certain := r.counted(device.State{Counts: true, Counter: 100 + c.rise}, time.Now()); certain != (c.out > 0) || certain && out != c.out {
+			t.Errorf("%s: %d units, certain: %v", name, out, certain)
+		}
 	}
 }
