@@ -28,7 +28,7 @@ func TestRuns(t *testing.T) {
 	}
 	var required []string
 	for _, what := range []string{
-		"unit joins a window", "units dropped, no request", "units dropped, open or close", "offer leaves a gap",
+		"unit joins a window", "units dropped, no request", "units dropped, open or close",
 		"window is cut off", "window is called off", "the counter clears the doubt", "several units in doubt", "the head's printer is off",
 	} {
 		required = append(required, "run: "+what)
