@@ -48,6 +48,8 @@ import (
 const (
 	// Patience is how long a request waits for the printer. Then the answer says what the printer waits for.
 	Patience = 5 * time.Second
+	// FinishTime is how long a head that is told to stop should wait for the pages in its printer. The packaged services allow 30 seconds.
+	FinishTime = 20 * time.Second
 	// MaxUnit is the largest unit in bytes. It is stored in the data directory until it is out.
 	MaxUnit = 4 << 30
 	maxJSON = 64 << 10 // bytes

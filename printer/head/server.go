@@ -20,7 +20,6 @@ import (
 	"time"
 
 	"printq/internal/text/typed"
-	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
 	"printq/queue"
@@ -118,7 +117,7 @@ func EraseUnits(dir string) {
 	}
 }
 
-// Finish waits until the units that the printer has are out, or ctx has ended.
+// Finish waits until the units that the printer has are out, or ctx has ended. It does not wait long for a printer that has stopped.
 func (s *Server) Finish(ctx context.Context) {
 	s.mu.Lock()
 	t := s.task
@@ -126,8 +125,14 @@ func (s *Server) Finish(ctx context.Context) {
 		s.shed(t)
 	}
 	s.mu.Unlock()
-	if t != nil {
-		_ = wait.For(ctx, t.done)
+	for waits := t != nil; waits; waits = s.status().Reason == "" {
+		select {
+		case <-t.done:
+			return
+		case <-ctx.Done():
+			return
+		case <-time.After(Patience):
+		}
 	}
 }
 

@@ -56,7 +56,7 @@ func (h *heads) close() error {
 	h.servers = nil
 	h.mu.Unlock()
 	h.requests.Wait()
-	ctx, cancel := context.WithTimeout(context.Background(), head.Patience)
+	ctx, cancel := context.WithTimeout(context.Background(), head.FinishTime)
 	defer cancel()
 	for _, s := range servers {
 		s.Finish(ctx)

@@ -116,6 +116,9 @@ func (f *headFlags) run(ctx context.Context, stderr io.Writer) error {
 		return err
 	}
 	err = f.serve(ctx, server, certificate, logger, identity)
+	finishing, cancel := context.WithTimeout(context.WithoutCancel(ctx), head.FinishTime)
+	defer cancel()
+	server.Finish(finishing)
 	return errors.Join(err, server.Close())
 }
 
@@ -134,7 +137,7 @@ func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certif
 	})()
 	select {
 	case <-ctx.Done():
-		logger.Info("stopping: the current page has 5 s to finish")
+		logger.Info("stopping: the pages in the printer may finish", "within", head.FinishTime)
 	case <-server.Failed():
 		err = server.Err()
 	case err := <-done:
