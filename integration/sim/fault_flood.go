@@ -108,9 +108,20 @@ func (f *flood) checkAnswer(sub *submission, err error) {
 	case err == nil:
 		f.w.counts.add(floodSpares)
 	case f.w.now-f.largeAt[sub.printer] < 2*time.Second: // the refusal may be from before its documents were dropped
-	case strings.Contains(err.Error(), "used up its share") && f.usesLittle(sub.printer):
+	case strings.Contains(err.Error(), "used up its share") && f.usesLittle(sub.printer) && !f.bursts(sub.printer):
 		f.w.violated(14, "%s is refused because of another printer's flood: %v", sub.key, err)
 	}
+}
+
+// bursts reports whether a printer's own submits that are under way fill the smallest share.
+func (f *flood) bursts(printer string) bool {
+	underWay := 0
+	for _, sub := range f.w.clients.submissions {
+		if sub.printer == printer && sub.job == 0 {
+			underWay++
+		}
+	}
+	return underWay > 5
 }
 
 func (f *flood) usesLittle(printer string) bool {

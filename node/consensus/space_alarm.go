@@ -18,6 +18,9 @@ func (x consumer) String() string {
 	if x.KeptBytes+jobBytes*x.KeptJobs > x.Bytes+jobBytes*x.Jobs {
 		return fmt.Sprintf("printer %s keeps %s for ended jobs (printq printer edit %[1]s --keep none)", x.printer, mebibytes(x.KeptBytes+jobBytes*x.KeptJobs))
 	}
+	if weight(x.Footprint) == 0 {
+		return fmt.Sprintf("printer %s is receiving many jobs at once (try again when they have printed)", x.printer)
+	}
 	if x.Jobs == 0 {
 		return fmt.Sprintf("printer %s has %s of unfinished uploads (they are dropped after a minute without data)", x.printer, mebibytes(x.Bytes))
 	}
