@@ -161,7 +161,7 @@ func (s *State) sentence(j *job, w wait) string {
 	case waitStopping:
 		return "stopping: waiting for the device to finish the page" + d.reported()
 	case waitExpired:
-		return "expired: it ends as soon as the device says that nothing came out" + d.reported()
+		return "expired: it ends if the device says that nothing came out, but prints to its end if it has begun" + d.reported()
 	}
 	return causes[w.cause].summary
 }

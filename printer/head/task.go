@@ -43,8 +43,8 @@ type task struct {
 }
 
 const (
-	// stillTime is how long a unit counts as printing after its last motion.
-	stillTime = time.Minute
+	// stillTime is how long a unit counts as printing after its last motion, as at a local printer (R26).
+	stillTime = 3 * time.Minute
 	// readyTime is how long a printer may take to get ready. It is less than the driver waits for an answer.
 	readyTime = 25 * time.Second
 )
