@@ -128,7 +128,7 @@ func (t *transition) unbind(d *device, outcome string) {
 	a := j.attempt()
 	a.Printed, a.PrintedPiece, a.Outcome = j.Printed, j.PrintedPiece, outcome
 	if t.version >= PaperVersion && j.Printed < j.total() {
-		j.Reach = cmp.Or(d.lastInFlight(), j.total())
+		j.Reach = max(cmp.Or(d.lastInFlight(), j.total()), j.reachBeforeReprint())
 	}
 	t.countAttempt(d, a)
 	t.noteTorn(d, a)

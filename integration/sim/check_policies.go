@@ -44,10 +44,13 @@ func (h *committedLog) observePolicies(l line, j *jobHistory) {
 	}
 }
 
-// checkCount checks that an answer passes over no unit that was never announced.
+// checkCount checks that an answer passes over no unit that was never announced. Under reprint, it also covers the attempts that nobody was asked about.
 func (h *committedLog) checkCount(l line, j *jobHistory) {
 	a := h.attempts[attemptKey{l.Job, j.latest}]
-	if h.w.successor == nil && a != nil && a.paperRules && a.announced > 0 && l.Printed > a.announced {
+	reached := func(x *attemptFacts) bool {
+		return h.w.plan.InDoubt == "reprint" && x.round == a.round && l.Printed <= x.announced
+	}
+	if h.w.successor == nil && a != nil && a.paperRules && a.announced > 0 && l.Printed > a.announced && !slices.ContainsFunc(j.facts, reached) {
 		h.w.violated(answerInvariant, "job %d is answered up to unit %d (%s), but only %d were announced", l.Job, l.Printed, l.Answer, a.announced)
 	}
 }
