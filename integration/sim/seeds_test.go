@@ -179,6 +179,8 @@ func replay(p Plan) string {
 	test := "Seeds"
 	if p.Ahead {
 		test = "TestAhead"
+	} else if p.Runs {
+		test = "TestRuns"
 	} else if p.Quantities {
 		test = "TestPieces"
 	} else if p.Mechanics {
