@@ -80,10 +80,10 @@ func TestContractUnsent(t *testing.T) {
 		"pool":        {(*route).addStandby, "done", 0, 2},
 		"new address": {func(x *route) { x.printer("p", spareURI) }, "done", 0, 2},
 	} {
-		for fault, printers := range map[string]string{"off": "blind zebra", "off, restart": "zebra", "empty": "PJL zebra"} {
+		for fault, printers := range map[string]string{"off": "blind zebra", "off, restart": "zebra", "empty": "PJL zebra", "empty, restart": "zebra"} {
 			onAllWays(t, name+", "+fault, printers, func(x *route) {
 				c, down := c, whileOff.on(x)+", ALARM printer-stopped "+queue.Offline
-				if x.off.Store(fault != "empty"); fault == "empty" {
+				if x.off.Store(strings.HasPrefix(fault, "off")); !x.off.Load() {
 					x.zebra.PaperOut()
 					if down = "stopped, ALARM printer-stopped media-empty"; name == "new address" {
 						c.shown = replacedWhileEmpty.on(x)
@@ -93,7 +93,7 @@ func TestContractUnsent(t *testing.T) {
 					c.shown, c.here, c.spare = down, 2, 0
 				}
 				x.submitSheets(1, 2, 4*time.Minute)
-				if x.shows(down); fault == "off, restart" {
+				if x.shows(down); strings.HasSuffix(fault, "restart") {
 					x.restart()
 				}
 				c.act(x)

@@ -116,7 +116,7 @@ const identityPrefix = "head:"
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
 	d.expect(strings.TrimPrefix(o.Identity, identityPrefix))
 	var s State
-	request := Open{Token: tokenOf(o.Token), Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew, Printable: o.Printable}
+	request := Open{Token: tokenOf(o.Token), Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew, Printable: o.Printable, Ending: o.Ending}
 	if wait.Closed(o.Discard) {
 		request.Discard, request.Force, request.Hold = true, o.Force, o.Hold
 	}

@@ -54,14 +54,15 @@ func (s *Server) openPrinter(ctx context.Context, o device.Opening) error {
 		return asTrouble(err)
 	}
 	s.about = about
-	if about.Learned == o.Learned && s.store.record.Traits == o.Traits {
+	said := encodeAnswer(s.uri, about)
+	if about.Learned == o.Learned && s.store.record.Traits == o.Traits && s.store.record.Answer == said {
 		return nil
 	}
 	if about.Learned != o.Learned && about.Learned != quirk.Learned && strings.HasPrefix(about.Learned, quirk.Learned) {
 		s.newModel.Store(true)
 	}
 	r := s.store.record
-	r.URI, r.Learned, r.Traits = s.uri, about.Learned, o.Traits
+	r.URI, r.Learned, r.Traits, r.Answer = s.uri, about.Learned, o.Traits, said
 	return s.save(r)
 }
 

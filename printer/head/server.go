@@ -311,8 +311,10 @@ func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
 	if o.Discard {
 		s.shelf.clear(math.MaxUint64)
 	}
-	if err := s.settle(ctx, o, uri); err != nil {
-		return nil, err
+	if !s.recordSuffices(o, uri) {
+		if err := s.settle(ctx, o, uri); err != nil {
+			return nil, err
+		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -326,7 +328,7 @@ func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
 	f := r.fence()
 	if f.Adopts(device.Opening{Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew}) {
 		f = device.NewFence(rand.Text(), o.Cluster)
-		r = record{Mark: markOf(f.Mark), URI: r.URI, Learned: r.Learned, Traits: r.Traits}
+		r = record{Mark: markOf(f.Mark), URI: r.URI, Learned: r.Learned, Traits: r.Traits, Answer: r.Answer}
 		s.labels = labelReport{}
 	}
 	if err := f.Open(o.Token.queue()); err != nil {

@@ -41,6 +41,8 @@ type record struct {
 	Learned string `json:"learned,omitempty"`
 	// Traits are those of the same printer.
 	Traits queue.Traits `json:"traits,omitempty"`
+	// Answer is the printer's last answer, as JSON.
+	Answer string `json:"answer,omitempty"`
 }
 
 // begun is a window that may have reached the printer. It is saved before the first byte of each unit.

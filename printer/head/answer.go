@@ -1,0 +1,49 @@
+package head
+
+import (
+	"encoding/json"
+
+	"printq/printer/device"
+	"printq/queue"
+)
+
+// This file lets a job leave a printer that is off or has stopped, even under a new claim.
+
+// An answer has the parts of a printer's device.State that the head passes on.
+type answer struct {
+	URI      string         `json:"uri"`
+	About    string         `json:"about"`
+	Learned  string         `json:"learned"`
+	Class    queue.Class    `json:"class"`
+	Confirms bool           `json:"confirms"`
+	Formats  []string       `json:"formats"`
+	Drawing  device.Drawing `json:"drawing"`
+	PJL      bool           `json:"pjl"`
+}
+
+func encodeAnswer(uri string, s device.State) string {
+	text, _ := json.Marshal(answer{uri, s.About, s.Learned, s.Class, s.Confirms, s.Formats, s.Drawing, s.Options.PJL}) // as in State
+	return string(text)
+}
+
+// recordSuffices reports whether a request needs nothing of the printer, whose last answer then stands in. The next unit opens it.
+func (s *Server) recordSuffices(o Open, uri string) bool {
+	if !o.Ending || o.Adopt || o.Printable {
+		return false
+	}
+	if s.endPoll(); !s.printing.TryLock() {
+		return false
+	}
+	defer s.printing.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var a answer
+	if r := s.store.record; r.Begun != nil || s.forced || json.Unmarshal([]byte(r.Answer), &a) != nil || a.URI != uri || s.uri != uri {
+		return false
+	}
+	s.opened, s.ready = false, readiness{}
+	s.about = device.State{
+		About: a.About, Learned: a.Learned, Class: a.Class, Confirms: a.Confirms, Formats: a.Formats, Drawing: a.Drawing, Options: device.Choices{PJL: a.PJL},
+	}
+	return true
+}
