@@ -47,6 +47,7 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, seen *queuepb.
 	if t.version >= WaitVersion && j.Units == 1 && units == j.total() && !mark.GetClosed() {
 		mapped = false // the last unit closes its attempt, so the mark counts the sheets of a plan that the log has lost
 	}
+	lacksLabels := units == j.Printed && j.insideUnit() && !mark.GetUnclear() && !mark.GetClosed() // it denies a unit that has begun
 	switch {
 	case amnesia && d.address.site != "":
 		t.inDoubt(d, 0, "agent-new")
@@ -57,7 +58,7 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, seen *queuepb.
 	case mark.GetAttempt() > d.Attempt:
 		t.inDoubt(d, 0, "mark-later")
 		return reasonInDoubt
-	case !same && (j.Printed > a.From || j.insideUnit()), same && (!mapped || units < j.Printed):
+	case !same && (j.Printed > a.From || j.insideUnit()), same && (!mapped || units < j.Printed || lacksLabels):
 		t.inDoubt(d, 0, "mark-behind")
 		return reasonInDoubt
 	case !same:
