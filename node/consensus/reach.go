@@ -117,11 +117,22 @@ func (c *Core) askOthers() {
 			return id != c.id && c.linked(c.id, id) && c.peer(id).version >= queue.PaperVersion
 		})
 		c.beginStep(voters, append(missed, c.lead.survey.obstacles...), c.askHeirs)
+	} else {
+		c.spareSites()
 	}
+}
+
+// spareSites drops the suspects at sites, unless only others have reached them for a while.
+func (c *Core) spareSites() {
+	s, gains := &c.lead.survey, c.gains(c.Others()...)
+	s.suspects = slices.DeleteFunc(s.suspects, func(d queue.DueDevice) bool {
+		return queue.SiteOf(c.queue.Drive(d.Device).URI) != "" && !s.standing.lasts(d.Device, slices.Contains(gains, d.Device), c.ticks)
+	})
 }
 
 // askHeirs is step 3.
 func (c *Core) askHeirs() {
+	c.spareSites()
 	if len(c.gains(c.Others()...)) == 0 {
 		return
 	}

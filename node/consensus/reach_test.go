@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"printq/node/nodepb"
+	"printq/queue/queuepb"
 )
 
 // probing makes a member a Prober.
@@ -112,6 +113,23 @@ func TestPrinterThatIsOffMovesNothing(t *testing.T) {
 			if w.run(statusTicks); w.leader() != leader || leader.alarmed("unfit") {
 				t.Fatalf("case %d: member %d leads, alarms %q", on, w.leader().id, leader.core.Alarms())
 			}
+		}
+	}
+}
+
+func TestSiteThatReachesTheLeaderLast(t *testing.T) {
+	for late, moves := range map[time.Duration]bool{10 * time.Second: false, time.Hour: true} {
+		w, leader, a, b := ward(t)
+		code := make([]byte, 32)
+		leader.must(&queuepb.Command{Body: &queuepb.Command_InviteSite{InviteSite: &queuepb.InviteSite{Name: "s", Sha256: code, Expires: 1 << 62}}}, nil)
+		leader.must(&queuepb.Command{Body: &queuepb.Command_JoinSite{JoinSite: &queuepb.JoinSite{Sha256: code, Key: code}}}, nil)
+		leader.must(setPrinter("x", "socket://x?site=s"), nil)
+		back := w.now.Steady + 3*time.Second
+		for m, at := range map[*member]time.Duration{a: back, b: back, leader: back + late} {
+			m.misses = func(uri string) bool { return strings.Contains(uri, "site=") && w.now.Steady < at }
+		}
+		if w.run(28 * statusTicks); (w.leader() != leader) != moves {
+			t.Errorf("the leader's tunnel is %v late, and member %d leads", late, w.leader().id)
 		}
 	}
 }

@@ -119,6 +119,7 @@ type Agent struct {
 	mu        sync.Mutex // guards what follows, and site.json
 	enrolment enrolment
 	lines     map[uint64]error // why there is no tunnel to a member; nil: there is one
+	back      chan struct{}    // see lineBack
 }
 
 // New returns the agent of a directory, or ErrNotJoined.
@@ -128,7 +129,7 @@ func New(o Options) (*Agent, error) {
 	}
 	a := &Agent{
 		options: o, logger: cmp.Or(o.Logger, slog.New(slog.DiscardHandler)), start: rand.Text(),
-		changed: make(chan struct{}, 1), lines: map[uint64]error{},
+		changed: make(chan struct{}, 1), lines: map[uint64]error{}, back: make(chan struct{}),
 	}
 	a.policy, _ = o.policy() // checked
 	proxy, _ := o.proxy()

@@ -66,6 +66,7 @@ func (a *Agent) keepLine(ctx context.Context, member uint64, handler http.Handle
 	direct := false // the last tunnel went to the member's own address
 	var last tunnel.Welcome
 	for failures, turn := 0, 0; ; failures, turn = failures+1, turn+1 {
+		back := a.lineBack()
 		line, own, err := a.dial(ctx, member, turn, direct)
 		switch {
 		case err == nil:
@@ -73,6 +74,7 @@ func (a *Agent) keepLine(ctx context.Context, member uint64, handler http.Handle
 			last = line.Welcome
 			a.note(ctx, member, nil)
 			line.Serve(ctx, handler, a.logger)
+			back = a.lineBack()
 			if err, direct, turn = errEnded, own, -1; time.Since(began) >= steady {
 				failures = -1
 			}
@@ -83,13 +85,24 @@ func (a *Agent) keepLine(ctx context.Context, member uint64, handler http.Handle
 		}
 		a.note(ctx, member, err)
 		delay := min(firstPause<<min(max(failures, 0), 10), maxPause)
-		if wait.Sleep(ctx, delay-rand.N(delay/2)) != nil { // by now, the tunnels that end with this one have ended
+		select {
+		case <-ctx.Done():
 			return
+		case <-back: // a leader that had to wait for its tunnel would hand over
+			_ = wait.Sleep(ctx, min(delay, time.Second))
+		case <-time.After(delay - rand.N(delay/2)): // by now, the tunnels that end with this one have ended
 		}
 		if rest := min(last.Rest, maxPause) - delay; rest > firstPause && a.seemsDead(member, last.Via) && wait.Sleep(ctx, rest-rand.N(rest/2)) != nil {
 			return
 		}
 	}
+}
+
+// lineBack returns a channel that is closed when the agent next gets a tunnel after having none.
+func (a *Agent) lineBack() <-chan struct{} {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.back
 }
 
 // seemsDead reports whether a member itself is why its tunnel has ended: the line works, and so does any member that relayed it.
@@ -150,6 +163,10 @@ func (a *Agent) note(ctx context.Context, member uint64, err error) {
 	defer a.mu.Unlock()
 	if ctx.Err() != nil {
 		return
+	}
+	if err == nil && !slices.Contains(slices.Collect(maps.Values(a.lines)), nil) {
+		close(a.back)
+		a.back = make(chan struct{})
 	}
 	before := a.lines[member]
 	a.lines[member] = err
