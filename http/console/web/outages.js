@@ -2,10 +2,11 @@
 
 import { html } from "./html.js";
 import { administers } from "./server.js";
+import { waitingAt } from "./triage.js";
 import { clock, compare, count, number, siteRemedy } from "./words.js";
 
 /** @typedef {{name: string, state: string, since?: string}} Outage */
-/** @typedef {{waits_for_site?: Outage, prints_at?: string, pending?: number, stopped?: number}} Printer */
+/** @typedef {{waits_for_site?: Outage, prints_at?: string}} Printer */
 
 /** What is wrong with one site and with several, by state. @type {Record<string, string[]>} */
 const faults = {
@@ -30,7 +31,7 @@ export const outageInWords = (site) => `${site.name} ${faults[faultOf(site)][0]}
  * @param {Printer[]} printers
  */
 export function outagesOf(printers) {
-  const awaited = new Set(printers.filter((p) => p.pending || p.stopped).map((p) => p.waits_for_site?.name));
+  const awaited = new Set(printers.filter((p) => p.waits_for_site && waitingAt(p)).map((p) => p.waits_for_site?.name));
   /** @type {Map<string, Outage & {waiting: number}>} */
   const sites = new Map();
   for (const { waits_for_site: site, prints_at } of printers)
