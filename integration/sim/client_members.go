@@ -58,6 +58,9 @@ func (c *clients) replaceLost() {
 			m.gone = true
 		}
 		if m.lost() && c.w.now-m.replaced > 20*time.Second {
+			if l := c.w.leader(); l != nil && l.alarms("ahead of the clocks") { // or the invitation is refused
+				c.command(&queuepb.Command{Body: &queuepb.Command_ConfirmClock{ConfirmClock: &queuepb.ConfirmClock{}}})
+			}
 			c.replace(m)
 		}
 	}
