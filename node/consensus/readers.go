@@ -15,7 +15,8 @@ type contact struct{ tick, applied, seq uint64 }
 // noteContact is called at every tick. An entry without a line gives a reader nothing, so it does not end a long silence.
 func (c *Core) noteContact() {
 	steady := c.applied.Index > c.contact.applied && c.ticks-c.contact.tick < behindTicks/2
-	if steady || c.State().Seq() > c.contact.seq || c.leader == c.id || c.keepsUp() {
+	commits := c.leader == c.id && c.applied.Term == c.term
+	if steady || c.State().Seq() > c.contact.seq || commits || c.keepsUp() {
 		c.contact.tick = c.ticks
 	}
 	c.contact.applied, c.contact.seq = c.applied.Index, c.State().Seq()
@@ -24,7 +25,7 @@ func (c *Core) noteContact() {
 // keepsUp reports whether this member has all that a working leader has applied. That raft names a leader is not enough: a member
 // without a vote never gives up on its last one. Nor are other frames than a status: a leader still answers the reads of a removed member.
 func (c *Core) keepsUp() bool {
-	if c.leader == 0 || !c.receives(c.leader) || c.ticks-c.peer(c.leader).heardAt > linkTicks {
+	if c.leader == 0 || c.leader == c.id || !c.receives(c.leader) || c.ticks-c.peer(c.leader).heardAt > linkTicks {
 		return false
 	}
 	// It must say that it leads, unless its program may be too old for that. A greeting does not say so.
