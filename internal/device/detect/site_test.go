@@ -115,18 +115,19 @@ func TestIPPAtASite(t *testing.T) {
 }
 
 func TestOnlyTheSitesOwnDevicesAreInUse(t *testing.T) {
+	version := fmt.Sprintf(`,"version":%d}`, queue.Version)
 	r := newRig(t)
 	port, number := r.startTrap()
 	r.Ports.Raw = number
 	l := r.leader()
 	l.devices = map[string]string{"local": "socket://" + at(number), "theirs": "socket://" + at(number) + "?site=away", "usb": "file:/dev/usb/lp0?site=shop"}
 	d, err := l.DetectAtSite(t.Context(), "shop", "127.0.0.1")
-	want(t, "free", fmt.Sprint(d.InUse, d.Ask, err, port.connections(), l.told), fmt.Sprint(false, "language", nil, 1, `{"address":"127.0.0.1"}`))
+	want(t, "free", fmt.Sprint(d.InUse, d.Ask, err, port.connections(), l.told), fmt.Sprint(false, "language", nil, 1, `{"address":"127.0.0.1"`+version))
 
 	l.devices["till"] = "socket://" + at(number) + "?speaks=zpl&site=shop"
 	d, err = l.DetectAtSite(t.Context(), "shop", "127.0.0.1")
 	want(t, "in use", fmt.Sprint(d.InUse, d.UsedBy, err, port.connections()), fmt.Sprint(true, "till", nil, 0))
-	want(t, "question", l.told, `{"address":"127.0.0.1","devices":["socket://`+at(number)+`"]}`)
+	want(t, "question", l.told, `{"address":"127.0.0.1","devices":["socket://`+at(number)+`"]`+version)
 
 	own, _ := l.devicesAt("")
 	want(t, "the cluster's own", fmt.Sprint(own), "map[socket://"+at(number)+":local]")
