@@ -13,6 +13,17 @@ import (
 // drainTime is how long a healed world may take to finish everything. Printers with mechanics may spend as much again on their paper.
 const drainTime = 150 * time.Second
 
+// A deadline is drainTime away, not counting the seconds in which such a printer puts out paper.
+type deadline struct{ end, latest time.Duration }
+
+func (w *World) newDeadline() deadline { return deadline{w.now + drainTime, w.now + 2*drainTime} }
+
+func (w *World) runSecond(d *deadline) {
+	if w.runUntil(w.now + time.Second); w.now-w.lastSlowUnit < time.Second {
+		d.end = min(d.end+time.Second, d.latest)
+	}
+}
+
 // heal ends all faults but the defect, and removes members with damaged disks, as an operator would.
 func (w *World) heal() {
 	w.trace.logf(w.now, "HEAL")
@@ -59,13 +70,13 @@ func (w *World) outlast() {
 		return
 	}
 	w.neglected = true
-	for end := w.now + drainTime; ; {
-		w.runUntil(w.now + time.Second)
+	for limit := w.newDeadline(); ; {
+		w.runSecond(&limit)
 		invariant, text := w.restless()
 		if text == "" {
 			break
 		}
-		if w.now >= end {
+		if w.now >= limit.end {
 			w.violated(invariant, "%s", text)
 			break
 		}
@@ -99,11 +110,8 @@ func (w *World) restless() (invariant int, text string) {
 
 // drain lets time pass until everything has finished (invariant 14).
 func (w *World) drain() {
-	end, latest := w.now+drainTime, w.now+2*drainTime
-	for w.now < min(end, latest) {
-		if w.runUntil(w.now + time.Second); w.now-w.lastSlowUnit < time.Second {
-			end += time.Second
-		}
+	for limit := w.newDeadline(); w.now < limit.end; {
+		w.runSecond(&limit)
 		if w.defect.member != nil && w.unprinted() == "" { // the member has yet to show that it catches up
 			w.counts.add("defect outlasts all jobs")
 			w.repairDefect()

@@ -170,7 +170,10 @@ func (c *clients) inspectPaper(j *queue.Job) (out uint32, atRest bool) {
 		rounds = &roundOutput{}
 	}
 	out = j.Printed
-	for rounds.whole[int(out)+1] > 0 && out < j.Units*j.Copies {
+	thrownAway := func(unit uint32) bool { // it lay after a gap at an earlier answer
+		return w.committed.jobs[j.Id].wishes.answered && j.Reach > 0 && unit > j.Reach && w.committed.doubts[j.Id][int(unit)]
+	}
+	for rounds.whole[int(out)+1] > 0 && out < j.Units*j.Copies && !thrownAway(out+1) {
 		out++
 	}
 	return out, true
