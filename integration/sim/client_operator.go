@@ -171,7 +171,7 @@ func (c *clients) inspectPaper(j *queue.Job) (out uint32, atRest bool) {
 	}
 	out = j.Printed
 	thrownAway := func(unit uint32) bool { // it lay after a gap at an earlier answer
-		return w.committed.jobs[j.Id].wishes.answered && j.Reach > 0 && unit > j.Reach && w.committed.doubts[j.Id][int(unit)]
+		return w.plan.InDoubt != "reprint" && j.Reach > 0 && unit > j.Reach && w.committed.doubts[j.Id][int(unit)]
 	}
 	for rounds.whole[int(out)+1] > 0 && out < j.Units*j.Copies && !thrownAway(out+1) {
 		out++
