@@ -15,7 +15,7 @@ var (
 		"Sites by state: invited (no agent has joined yet), joined, absent (the leader has had no tunnel for a minute) or cloned.", []string{"state"}, nil)
 	siteDownDesc = prometheus.NewDesc("printq_site_down",
 		"1 for each site that is absent, cloned or only invited. Other sites have no series.", []string{"site", "state"}, nil)
-	siteJobsDesc = prometheus.NewDesc("printq_site_waiting_jobs", "Pending and stopped jobs of the printers at each absent site.", []string{"site"}, nil)
+	siteJobsDesc = prometheus.NewDesc("printq_site_waiting_jobs", "Pending and stopped jobs of the printers at each site that is down.", []string{"site"}, nil)
 )
 
 func (siteMetrics) Describe(ch chan<- *prometheus.Desc) {
@@ -26,21 +26,19 @@ func (siteMetrics) Describe(ch chan<- *prometheus.Desc) {
 
 func (m siteMetrics) Collect(ch chan<- prometheus.Metric) {
 	counts := map[string]float64{"invited": 0, "joined": 0, "absent": 0, "cloned": 0}
-	var absent []string
+	var down []string
 	for _, record := range m.node.Access().Sites().All() {
 		s := view.SiteOf(record)
 		if counts[s.State]++; s.State != "joined" {
 			ch <- prometheus.MustNewConstMetric(siteDownDesc, prometheus.GaugeValue, 1, s.Name, s.State)
-		}
-		if s.State == "absent" {
-			absent = append(absent, s.Name)
+			down = append(down, s.Name)
 		}
 	}
 	for state, n := range counts {
 		ch <- prometheus.MustNewConstMetric(sitesDesc, prometheus.GaugeValue, n, state)
 	}
-	if len(absent) > 0 {
-		m.collectWaiting(ch, absent)
+	if len(down) > 0 {
+		m.collectWaiting(ch, down)
 	}
 }
 
