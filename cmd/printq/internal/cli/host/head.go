@@ -137,7 +137,7 @@ func (f *headFlags) serve(ctx context.Context, server *head.Server, c tls.Certif
 	})()
 	select {
 	case <-ctx.Done():
-		logger.Info("stopping: the pages in the printer may finish", "within", head.FinishTime)
+		logger.Info("stopping: the current page has 5 s to finish", "extra_while_printing", head.FinishTime)
 	case <-server.Failed():
 		err = server.Err()
 	case err := <-done:
