@@ -269,7 +269,7 @@ func (u *Unit) page() device.Page {
 func (u *Unit) job() device.Job {
 	j := device.Job{
 		Cluster: "head", ID: u.Job, Attempt: u.Attempt, Format: u.Format, Units: u.PerCopy, Pages: u.PerCopy, Copies: u.Copy + 1, Sides: u.Sides, Bytes: u.Size,
-		Start: (u.Copy-1)*u.PerCopy + u.Page - 1, Options: setting.Decode(u.Options), Torn: u.Torn, TornBytes: u.TornBytes, Limited: u.Limited,
+		Start: u.number() - 1, Options: setting.Decode(u.Options), Torn: u.Torn, TornBytes: u.TornBytes, Limited: u.Limited,
 	}
 	if u.Last {
 		j.Copies = u.Copy
