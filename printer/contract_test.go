@@ -20,7 +20,7 @@ type difference struct{ local, agent string }
 var (
 	// Units go to an agent unannounced, so the log knows that a job is unsent only once it is back in the queue (R17).
 	whileOff = difference{"stopped", "pending"}
-	// For the same reason, a printer that answers but cannot print keeps its job when its device is to be replaced. A hold frees it.
+	// Only the agent knows that an empty printer got nothing, so its job must be held before the device can be replaced.
 	replacedWhileEmpty = difference{"done", "stopped, ALARM printer-stopped media-empty"}
 	// An agent's mark has one attempt, so a job begins only when the one before is out. Locally, jobs of one sheet overlap (R36).
 	betweenJobs = difference{"runs on", "rests"}

@@ -93,7 +93,7 @@ func (t *transition) recoverFenced(d *device, mark *queuepb.Mark, seen *queuepb.
 	}
 }
 
-// cutOff returns the doubt of an unclear mark at the recorded progress (R37).
+// cutOff returns a doubt about the next unit and that many further ones (R37).
 func (j *job) cutOff(further uint32) evidence {
 	e := evidence{doubt: j.Printed + 1 + min(further, j.total()-j.Printed-1), why: "cut-off"}
 	if further > 0 && isLabelFormat(j.Format) {

@@ -182,7 +182,7 @@ func (m *model) counterDecides(f *tray, rise int) bool {
 	return certain
 }
 
-// discards lets a request stop the units that the printer has, if it calls them off.
+// discards makes the moves in which a request calls off the units that are in the printer.
 func (m *model) discards(s *state, r request, emit emit) {
 	f := s.trays[m.trays[r.device-1]]
 	if !r.Closing.Discard || r.Token.Less(f.High) || !slices.ContainsFunc(f.taken[:f.sent], func(x request) bool { return x.Unit.Attempt <= r.Closing.Attempt }) {

@@ -24,8 +24,7 @@ type Run struct {
 type Intake struct {
 	// Out is how many are durably in the mark.
 	Out int `json:"out"`
-	// Taken is the number before the unit to offer next. That is the same unit again while the head has no room, and an earlier one if
-	// it has dropped some.
+	// Taken tells the driver to offer unit Taken+1 next. It stays the same while the head has no room, and falls if the head drops units.
 	Taken int `json:"taken"`
 }
 
@@ -50,7 +49,8 @@ func (f Flight) Pages(out int, rise uint64, perUnit int) (units int, certain boo
 	return units, perUnit > 0 && rise == uint64((units-f.From)*perUnit)
 }
 
-// Labels is Pages for units of one label each, if the printer has shown that its count has no gap (queue.Batch.Due).
+// Labels returns how many single labels are out if the label count has risen by that much, and whether that leaves no doubt.
+// The caller must have ruled out a gap among them (queue.Batch.Due).
 func (f Flight) Labels(out int, rise uint64) (units int, certain bool) {
 	units = f.From + int(rise)
 	return units, rise <= uint64(f.Sent-f.From) && units >= max(f.Whole, out)

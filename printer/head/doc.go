@@ -71,7 +71,7 @@ type Open struct {
 	Renew   string `json:"renew,omitempty"`
 	// Printable is device.Opening.Printable.
 	Printable bool `json:"printable,omitempty"`
-	// Ending is device.Opening.Ending. Older heads ignore it.
+	// Ending means that the attempt is about to be closed, so the head need not ask its printer. Older heads ignore it.
 	Ending bool `json:"ending,omitempty"`
 	// Discard, Force and Hold are as in Close, for a unit of an older token.
 	Discard bool `json:"discard,omitempty"`

@@ -28,8 +28,8 @@ type hasError int64
 func (n hasError) Error() string { return fmt.Sprintf("%d bytes of the page have arrived", int64(n)) }
 func (hasError) Unwrap() error   { return errOfferAgain }
 
-// sumOf returns the SHA-256 of the next n bytes. It reads less at a time than a line does, so that a transfer that resumes further on has
-// made more motions.
+// sumOf returns the SHA-256 of the next n bytes. The watchdog measures progress in reads, so the buffer is small: skipping bytes must
+// count for at least as much as sending them.
 func sumOf(r io.Reader, n int64) (string, error) {
 	h := sha256.New()
 	got, err := io.CopyBuffer(h, io.LimitReader(r, n), make([]byte, 2<<10))

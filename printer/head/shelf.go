@@ -19,7 +19,7 @@ const (
 
 var errTaken = errors.New("the page was called off, or another request sends it")
 
-// A shelf keeps what has arrived of units that are not printing. Nothing prints from it without a new request.
+// A shelf keeps the received bytes of unprinted units, so that their transfer can resume. Nothing prints from it without a new request.
 type shelf struct {
 	mu    sync.Mutex // guards parts, and their files and sizes; locked after Server.mu
 	parts []*part    // the oldest first

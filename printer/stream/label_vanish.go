@@ -41,7 +41,7 @@ type sighting struct {
 	heard   time.Time // the last answer of any kind
 	stopped time.Time // the first answer of the present stop; zero: the printer runs
 	stops   int       // labelPrinter.interruptions at the last answer to ~HS
-	slipped bool      // a label has gone around a stop, so it was either printed or canceled
+	slipped bool      // a label left the printer during a stop, and may have been canceled
 	away    bool      // since the last answer to ~HS, it was silent for long enough to restart
 
 	ran      time.Duration // for which it has printed
