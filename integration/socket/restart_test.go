@@ -54,11 +54,13 @@ func TestSignsOfLife(t *testing.T) {
 		name      string
 		pauses    []time.Duration // before each Open
 		restarted bool
+		unwatched bool
 	}{
-		{"a failover", []time.Duration{2 * time.Second}, false},
-		{"a long wait", []time.Duration{device.BootTime}, true},
-		{"asked all the time", slices.Repeat([]time.Duration{5 * time.Second}, 6), false},
-		{"silent in between", []time.Duration{time.Second, time.Minute, time.Second}, true},
+		{"a failover", []time.Duration{2 * time.Second}, false, false},
+		{"a leader that hangs", []time.Duration{6 * time.Second}, false, true},
+		{"a long wait", []time.Duration{device.BootTime}, true, true},
+		{"asked all the time", slices.Repeat([]time.Duration{4 * time.Second}, 6), false, false},
+		{"silent in between", []time.Duration{time.Second, time.Minute, time.Second}, true, true},
 	} {
 		inVirtualTime(t, c.name, emulator.Options{}, stream.Options{}, func(t *testing.T, j *jet) {
 			time.Sleep(time.Hour)
@@ -67,7 +69,7 @@ func TestSignsOfLife(t *testing.T) {
 				time.Sleep(pause)
 				j.openWith(o)
 			}
-			if j.state.MayHaveRestarted != c.restarted || j.state.Unwatched != slices.Contains(c.pauses, time.Minute) {
+			if j.state.MayHaveRestarted != c.restarted || j.state.Unwatched != c.unwatched {
 				t.Errorf("may have restarted: %v, unwatched: %v", j.state.MayHaveRestarted, j.state.Unwatched)
 			}
 		})

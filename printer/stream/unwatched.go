@@ -5,11 +5,8 @@ import "time"
 // A counter may include a sheet that has jammed, or a label that an empty roll has spoiled. So it confirms paper only if the printer has told its
 // state often enough for such a fault to be noticed.
 
-// The least time that a person takes to get a printer going again.
-const (
-	refillTime = 10 * time.Second
-	unjamTime  = 30 * time.Second
-)
+// clearTime is less than it takes to open a printer, put it right and close it, and for the printer to start again.
+const clearTime = 5 * time.Second
 
 // A hearing has the times of a printer's answers about its state.
 type hearing struct {
@@ -27,11 +24,8 @@ func (h *hearing) since(t time.Time) {
 
 // noteAnswer reports whether an answer ends a silence that could hide a fault.
 func (d *Device) noteAnswer() (late bool) {
-	h, now, limit := &d.hearing, time.Now(), unjamTime
-	if d.o.CountLabels {
-		limit = refillTime
-	}
-	if late = now.Sub(h.last) > limit; late {
+	h, now := &d.hearing, time.Now()
+	if late = now.Sub(h.last) > clearTime; late {
 		h.gapEnd = now
 	}
 	h.last = now
