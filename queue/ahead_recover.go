@@ -38,6 +38,10 @@ func (t *transition) recoverAhead(d *device, m *queuepb.Resume, replaced bool, b
 		t.updateAhead(d)
 		return
 	}
+	if before == Fenced {
+		t.recoverAtHead(d, m.Mark, same)
+		return
+	}
 	addsUp := same && t.addsUp(d, m)
 	for len(d.ahead) > 0 {
 		a, j := d.Ahead[0], d.ahead[0]
@@ -55,6 +59,38 @@ func (t *transition) recoverAhead(d *device, m *queuepb.Resume, replaced bool, b
 		t.writeDone(d, j, a.Attempt, printer)
 		t.writeUsage()
 		restore()
+	}
+}
+
+// recoverAtHead ends the attempts ahead by a print head's record (R37). The printer had each of them, so one that is not out is in doubt.
+func (t *transition) recoverAtHead(d *device, mark *queuepb.Mark, same bool) {
+	find := func(attempt uint64) *queuepb.JobMark {
+		if i := slices.IndexFunc(mark.GetRecent(), func(m *queuepb.JobMark) bool { return m.Attempt == attempt }); i >= 0 && same {
+			return mark.Recent[i]
+		}
+		return nil
+	}
+	last := d.Ahead[len(d.Ahead)-1].Attempt
+	rolledBack := same && d.address.site != "" && find(last) == nil && mark.GetAttempt() < last
+	if d.job != nil && (!same || rolledBack || mark.GetAttempt() == d.Attempt && mark.GetUnclear()) {
+		d.Intended = 1 // so that their doubts list it
+	}
+	for len(d.ahead) > 0 {
+		attempt, j := d.Ahead[0].Attempt, d.ahead[0]
+		printer, restore := j.Printer, d.focus(attempt)
+		if m := find(attempt); m.GetOut() {
+			t.noteOnlySent(j, m.OnlySent)
+			j.Printed = j.total()
+			t.complete(d)
+		} else {
+			t.inDoubt(d, j.total(), "jobs-together")
+		}
+		t.writeDone(d, j, attempt, printer)
+		t.writeUsage()
+		restore()
+	}
+	if d.Intended = 0; rolledBack {
+		d.Reached = &queuepb.Mark{Attempt: last} // for noticeRollback
 	}
 }
 

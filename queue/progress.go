@@ -38,7 +38,7 @@ func (t *transition) printed(m *queuepb.Printed) error {
 	if moved {
 		j.Printed, d.Pages = m.Units, 0
 	}
-	if room := min(m.Room, maxTogether); room > d.Room && d.class() != Fenced && d.RemoteLast == 0 {
+	if room := min(m.Room, maxTogether); room > d.Room && d.RemoteLast == 0 {
 		d.Room = room
 		t.deviceChanged(d)
 		t.reconsider(d.printer)

@@ -188,6 +188,11 @@ var since = map[protoreflect.FullName]uint32{
 	"printq.queue.v1.Intent.follows": PaperVersion,
 	"printq.queue.v1.Mark.further":   PaperVersion,
 	"printq.queue.v1.Done.further":   PaperVersion,
+
+	"printq.queue.v1.Mark.recent":       PaperVersion,
+	"printq.queue.v1.JobMark.attempt":   PaperVersion,
+	"printq.queue.v1.JobMark.out":       PaperVersion,
+	"printq.queue.v1.JobMark.only_sent": PaperVersion,
 }
 
 // keywords holds the values that each printer setting takes, with the version in which they were added.

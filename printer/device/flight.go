@@ -26,6 +26,16 @@ type Intake struct {
 	Out int `json:"out"`
 	// Taken tells the driver to offer unit Taken+1 next. It stays the same while the head has no room, and falls if the head drops units.
 	Taken int `json:"taken"`
+	// Room is 1 once a job of one unit has begun, and then rises to Sent.Room.
+	Room int `json:"room,omitempty"`
+}
+
+// A JobMark is what a print head remembers of a job of one unit in a Run. Others may have followed it before it was out.
+type JobMark struct {
+	Attempt uint64 `json:"attempt,omitempty"`
+	Out     bool   `json:"out,omitempty"`
+	// OnlySent is Sent.NoPaper.
+	OnlySent bool `json:"only_sent,omitempty"`
 }
 
 // A Flight is the window that a print head is sending, in units over all copies. The head saves it before the first byte of each

@@ -201,7 +201,9 @@ type Mark struct {
 	// The device was cut off while it printed the next unit.
 	Unclear bool `protobuf:"varint,5,opt,name=unclear,proto3" json:"unclear,omitempty"`
 	// With unclear: how many units after that one it may have got, too.
-	Further       uint32 `protobuf:"varint,6,opt,name=further,proto3" json:"further,omitempty"`
+	Further uint32 `protobuf:"varint,6,opt,name=further,proto3" json:"further,omitempty"`
+	// The last jobs of one sheet that a print head has begun.
+	Recent        []*JobMark `protobuf:"bytes,7,rep,name=recent,proto3" json:"recent,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -278,6 +280,75 @@ func (x *Mark) GetFurther() uint32 {
 	return 0
 }
 
+func (x *Mark) GetRecent() []*JobMark {
+	if x != nil {
+		return x.Recent
+	}
+	return nil
+}
+
+// JobMark is what a print head remembers of a job that may have shared its printer (rule R37).
+type JobMark struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Attempt uint64                 `protobuf:"varint,1,opt,name=attempt,proto3" json:"attempt,omitempty"`
+	Out     bool                   `protobuf:"varint,2,opt,name=out,proto3" json:"out,omitempty"`
+	// As in Done.
+	OnlySent      bool `protobuf:"varint,3,opt,name=only_sent,json=onlySent,proto3" json:"only_sent,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *JobMark) Reset() {
+	*x = JobMark{}
+	mi := &file_decisions_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *JobMark) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*JobMark) ProtoMessage() {}
+
+func (x *JobMark) ProtoReflect() protoreflect.Message {
+	mi := &file_decisions_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use JobMark.ProtoReflect.Descriptor instead.
+func (*JobMark) Descriptor() ([]byte, []int) {
+	return file_decisions_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *JobMark) GetAttempt() uint64 {
+	if x != nil {
+		return x.Attempt
+	}
+	return 0
+}
+
+func (x *JobMark) GetOut() bool {
+	if x != nil {
+		return x.Out
+	}
+	return false
+}
+
+func (x *JobMark) GetOnlySent() bool {
+	if x != nil {
+		return x.OnlySent
+	}
+	return false
+}
+
 type Resume struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Device uint64                 `protobuf:"varint,1,opt,name=device,proto3" json:"device,omitempty"`
@@ -329,7 +400,7 @@ type Resume struct {
 
 func (x *Resume) Reset() {
 	*x = Resume{}
-	mi := &file_decisions_proto_msgTypes[4]
+	mi := &file_decisions_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -341,7 +412,7 @@ func (x *Resume) String() string {
 func (*Resume) ProtoMessage() {}
 
 func (x *Resume) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[4]
+	mi := &file_decisions_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -354,7 +425,7 @@ func (x *Resume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resume.ProtoReflect.Descriptor instead.
 func (*Resume) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{4}
+	return file_decisions_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Resume) GetDevice() uint64 {
@@ -554,7 +625,7 @@ type Drain struct {
 
 func (x *Drain) Reset() {
 	*x = Drain{}
-	mi := &file_decisions_proto_msgTypes[5]
+	mi := &file_decisions_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -566,7 +637,7 @@ func (x *Drain) String() string {
 func (*Drain) ProtoMessage() {}
 
 func (x *Drain) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[5]
+	mi := &file_decisions_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -579,7 +650,7 @@ func (x *Drain) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drain.ProtoReflect.Descriptor instead.
 func (*Drain) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{5}
+	return file_decisions_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Drain) GetFirst() uint32 {
@@ -642,7 +713,7 @@ type Trace struct {
 
 func (x *Trace) Reset() {
 	*x = Trace{}
-	mi := &file_decisions_proto_msgTypes[6]
+	mi := &file_decisions_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -654,7 +725,7 @@ func (x *Trace) String() string {
 func (*Trace) ProtoMessage() {}
 
 func (x *Trace) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[6]
+	mi := &file_decisions_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -667,7 +738,7 @@ func (x *Trace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Trace.ProtoReflect.Descriptor instead.
 func (*Trace) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{6}
+	return file_decisions_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Trace) GetJob() uint64 {
@@ -729,7 +800,7 @@ type Plan struct {
 
 func (x *Plan) Reset() {
 	*x = Plan{}
-	mi := &file_decisions_proto_msgTypes[7]
+	mi := &file_decisions_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -741,7 +812,7 @@ func (x *Plan) String() string {
 func (*Plan) ProtoMessage() {}
 
 func (x *Plan) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[7]
+	mi := &file_decisions_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -754,7 +825,7 @@ func (x *Plan) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Plan.ProtoReflect.Descriptor instead.
 func (*Plan) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{7}
+	return file_decisions_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Plan) GetDevice() uint64 {
@@ -805,7 +876,7 @@ type Warn struct {
 
 func (x *Warn) Reset() {
 	*x = Warn{}
-	mi := &file_decisions_proto_msgTypes[8]
+	mi := &file_decisions_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -817,7 +888,7 @@ func (x *Warn) String() string {
 func (*Warn) ProtoMessage() {}
 
 func (x *Warn) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[8]
+	mi := &file_decisions_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -830,7 +901,7 @@ func (x *Warn) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Warn.ProtoReflect.Descriptor instead.
 func (*Warn) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{8}
+	return file_decisions_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Warn) GetDevice() uint64 {
@@ -882,7 +953,7 @@ type Printed struct {
 
 func (x *Printed) Reset() {
 	*x = Printed{}
-	mi := &file_decisions_proto_msgTypes[9]
+	mi := &file_decisions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -894,7 +965,7 @@ func (x *Printed) String() string {
 func (*Printed) ProtoMessage() {}
 
 func (x *Printed) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[9]
+	mi := &file_decisions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -907,7 +978,7 @@ func (x *Printed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Printed.ProtoReflect.Descriptor instead.
 func (*Printed) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{9}
+	return file_decisions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Printed) GetDevice() uint64 {
@@ -995,7 +1066,7 @@ type Done struct {
 
 func (x *Done) Reset() {
 	*x = Done{}
-	mi := &file_decisions_proto_msgTypes[10]
+	mi := &file_decisions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1007,7 +1078,7 @@ func (x *Done) String() string {
 func (*Done) ProtoMessage() {}
 
 func (x *Done) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[10]
+	mi := &file_decisions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1020,7 +1091,7 @@ func (x *Done) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Done.ProtoReflect.Descriptor instead.
 func (*Done) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{10}
+	return file_decisions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Done) GetDevice() uint64 {
@@ -1131,7 +1202,7 @@ type Intent struct {
 
 func (x *Intent) Reset() {
 	*x = Intent{}
-	mi := &file_decisions_proto_msgTypes[11]
+	mi := &file_decisions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1143,7 +1214,7 @@ func (x *Intent) String() string {
 func (*Intent) ProtoMessage() {}
 
 func (x *Intent) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[11]
+	mi := &file_decisions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1156,7 +1227,7 @@ func (x *Intent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Intent.ProtoReflect.Descriptor instead.
 func (*Intent) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{11}
+	return file_decisions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Intent) GetDevice() uint64 {
@@ -1242,7 +1313,7 @@ type LabelBatch struct {
 
 func (x *LabelBatch) Reset() {
 	*x = LabelBatch{}
-	mi := &file_decisions_proto_msgTypes[12]
+	mi := &file_decisions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1254,7 +1325,7 @@ func (x *LabelBatch) String() string {
 func (*LabelBatch) ProtoMessage() {}
 
 func (x *LabelBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[12]
+	mi := &file_decisions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1267,7 +1338,7 @@ func (x *LabelBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LabelBatch.ProtoReflect.Descriptor instead.
 func (*LabelBatch) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{12}
+	return file_decisions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *LabelBatch) GetLabels() uint32 {
@@ -1299,7 +1370,7 @@ type Remote struct {
 
 func (x *Remote) Reset() {
 	*x = Remote{}
-	mi := &file_decisions_proto_msgTypes[13]
+	mi := &file_decisions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1311,7 +1382,7 @@ func (x *Remote) String() string {
 func (*Remote) ProtoMessage() {}
 
 func (x *Remote) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[13]
+	mi := &file_decisions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1324,7 +1395,7 @@ func (x *Remote) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Remote.ProtoReflect.Descriptor instead.
 func (*Remote) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{13}
+	return file_decisions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Remote) GetDevice() uint64 {
@@ -1376,7 +1447,7 @@ type Doubtful struct {
 
 func (x *Doubtful) Reset() {
 	*x = Doubtful{}
-	mi := &file_decisions_proto_msgTypes[14]
+	mi := &file_decisions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1388,7 +1459,7 @@ func (x *Doubtful) String() string {
 func (*Doubtful) ProtoMessage() {}
 
 func (x *Doubtful) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[14]
+	mi := &file_decisions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1401,7 +1472,7 @@ func (x *Doubtful) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Doubtful.ProtoReflect.Descriptor instead.
 func (*Doubtful) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{14}
+	return file_decisions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Doubtful) GetDevice() uint64 {
@@ -1453,7 +1524,7 @@ type Yield struct {
 
 func (x *Yield) Reset() {
 	*x = Yield{}
-	mi := &file_decisions_proto_msgTypes[15]
+	mi := &file_decisions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1465,7 +1536,7 @@ func (x *Yield) String() string {
 func (*Yield) ProtoMessage() {}
 
 func (x *Yield) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[15]
+	mi := &file_decisions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1478,7 +1549,7 @@ func (x *Yield) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Yield.ProtoReflect.Descriptor instead.
 func (*Yield) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{15}
+	return file_decisions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Yield) GetDevice() uint64 {
@@ -1527,7 +1598,7 @@ type Closed struct {
 
 func (x *Closed) Reset() {
 	*x = Closed{}
-	mi := &file_decisions_proto_msgTypes[16]
+	mi := &file_decisions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1539,7 +1610,7 @@ func (x *Closed) String() string {
 func (*Closed) ProtoMessage() {}
 
 func (x *Closed) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[16]
+	mi := &file_decisions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1552,7 +1623,7 @@ func (x *Closed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Closed.ProtoReflect.Descriptor instead.
 func (*Closed) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{16}
+	return file_decisions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Closed) GetDevice() uint64 {
@@ -1595,7 +1666,7 @@ type Report struct {
 
 func (x *Report) Reset() {
 	*x = Report{}
-	mi := &file_decisions_proto_msgTypes[17]
+	mi := &file_decisions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1607,7 +1678,7 @@ func (x *Report) String() string {
 func (*Report) ProtoMessage() {}
 
 func (x *Report) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[17]
+	mi := &file_decisions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1620,7 +1691,7 @@ func (x *Report) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Report.ProtoReflect.Descriptor instead.
 func (*Report) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{17}
+	return file_decisions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Report) GetDevice() uint64 {
@@ -1701,7 +1772,7 @@ type Expire struct {
 
 func (x *Expire) Reset() {
 	*x = Expire{}
-	mi := &file_decisions_proto_msgTypes[18]
+	mi := &file_decisions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1713,7 +1784,7 @@ func (x *Expire) String() string {
 func (*Expire) ProtoMessage() {}
 
 func (x *Expire) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[18]
+	mi := &file_decisions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1726,7 +1797,7 @@ func (x *Expire) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Expire.ProtoReflect.Descriptor instead.
 func (*Expire) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{18}
+	return file_decisions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Expire) GetTtl() []uint64 {
@@ -1836,7 +1907,7 @@ type Checkpoint struct {
 
 func (x *Checkpoint) Reset() {
 	*x = Checkpoint{}
-	mi := &file_decisions_proto_msgTypes[19]
+	mi := &file_decisions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1848,7 +1919,7 @@ func (x *Checkpoint) String() string {
 func (*Checkpoint) ProtoMessage() {}
 
 func (x *Checkpoint) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[19]
+	mi := &file_decisions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1861,7 +1932,7 @@ func (x *Checkpoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Checkpoint.ProtoReflect.Descriptor instead.
 func (*Checkpoint) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{19}
+	return file_decisions_proto_rawDescGZIP(), []int{20}
 }
 
 type RaiseVersion struct {
@@ -1873,7 +1944,7 @@ type RaiseVersion struct {
 
 func (x *RaiseVersion) Reset() {
 	*x = RaiseVersion{}
-	mi := &file_decisions_proto_msgTypes[20]
+	mi := &file_decisions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1885,7 +1956,7 @@ func (x *RaiseVersion) String() string {
 func (*RaiseVersion) ProtoMessage() {}
 
 func (x *RaiseVersion) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[20]
+	mi := &file_decisions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1898,7 +1969,7 @@ func (x *RaiseVersion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RaiseVersion.ProtoReflect.Descriptor instead.
 func (*RaiseVersion) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{20}
+	return file_decisions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *RaiseVersion) GetVersion() uint32 {
@@ -1919,7 +1990,7 @@ type PromoteMembers struct {
 
 func (x *PromoteMembers) Reset() {
 	*x = PromoteMembers{}
-	mi := &file_decisions_proto_msgTypes[21]
+	mi := &file_decisions_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1931,7 +2002,7 @@ func (x *PromoteMembers) String() string {
 func (*PromoteMembers) ProtoMessage() {}
 
 func (x *PromoteMembers) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[21]
+	mi := &file_decisions_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1944,7 +2015,7 @@ func (x *PromoteMembers) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PromoteMembers.ProtoReflect.Descriptor instead.
 func (*PromoteMembers) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{21}
+	return file_decisions_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *PromoteMembers) GetMembers() []uint64 {
@@ -1964,7 +2035,7 @@ type DismissMember struct {
 
 func (x *DismissMember) Reset() {
 	*x = DismissMember{}
-	mi := &file_decisions_proto_msgTypes[22]
+	mi := &file_decisions_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1976,7 +2047,7 @@ func (x *DismissMember) String() string {
 func (*DismissMember) ProtoMessage() {}
 
 func (x *DismissMember) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[22]
+	mi := &file_decisions_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1989,7 +2060,7 @@ func (x *DismissMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DismissMember.ProtoReflect.Descriptor instead.
 func (*DismissMember) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{22}
+	return file_decisions_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *DismissMember) GetMember() uint64 {
@@ -2010,7 +2081,7 @@ type UseSpare struct {
 
 func (x *UseSpare) Reset() {
 	*x = UseSpare{}
-	mi := &file_decisions_proto_msgTypes[23]
+	mi := &file_decisions_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2022,7 +2093,7 @@ func (x *UseSpare) String() string {
 func (*UseSpare) ProtoMessage() {}
 
 func (x *UseSpare) ProtoReflect() protoreflect.Message {
-	mi := &file_decisions_proto_msgTypes[23]
+	mi := &file_decisions_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2035,7 +2106,7 @@ func (x *UseSpare) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UseSpare.ProtoReflect.Descriptor instead.
 func (*UseSpare) Descriptor() ([]byte, []int) {
-	return file_decisions_proto_rawDescGZIP(), []int{23}
+	return file_decisions_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *UseSpare) GetSpare() uint64 {
@@ -2067,14 +2138,19 @@ const file_decisions_proto_rawDesc = "" +
 	"StaleClaim\x12,\n" +
 	"\x05token\x18\x01 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12*\n" +
 	"\x04seen\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x04seen\x12\x14\n" +
-	"\x05epoch\x18\x03 \x01(\tR\x05epoch\"\x94\x01\n" +
+	"\x05epoch\x18\x03 \x01(\tR\x05epoch\"\xc6\x01\n" +
 	"\x04Mark\x12\x18\n" +
 	"\aattempt\x18\x01 \x01(\x04R\aattempt\x12\x12\n" +
 	"\x04copy\x18\x02 \x01(\rR\x04copy\x12\x12\n" +
 	"\x04page\x18\x03 \x01(\rR\x04page\x12\x16\n" +
 	"\x06closed\x18\x04 \x01(\bR\x06closed\x12\x18\n" +
 	"\aunclear\x18\x05 \x01(\bR\aunclear\x12\x18\n" +
-	"\afurther\x18\x06 \x01(\rR\afurther\"\xaa\x06\n" +
+	"\afurther\x18\x06 \x01(\rR\afurther\x120\n" +
+	"\x06recent\x18\a \x03(\v2\x18.printq.queue.v1.JobMarkR\x06recent\"R\n" +
+	"\aJobMark\x12\x18\n" +
+	"\aattempt\x18\x01 \x01(\x04R\aattempt\x12\x10\n" +
+	"\x03out\x18\x02 \x01(\bR\x03out\x12\x1b\n" +
+	"\tonly_sent\x18\x03 \x01(\bR\bonlySent\"\xaa\x06\n" +
 	"\x06Resume\x12\x16\n" +
 	"\x06device\x18\x01 \x01(\x04R\x06device\x12,\n" +
 	"\x05token\x18\x02 \x01(\v2\x16.printq.queue.v1.TokenR\x05token\x12)\n" +
@@ -2242,60 +2318,62 @@ func file_decisions_proto_rawDescGZIP() []byte {
 	return file_decisions_proto_rawDescData
 }
 
-var file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
+var file_decisions_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_decisions_proto_goTypes = []any{
 	(*Token)(nil),          // 0: printq.queue.v1.Token
 	(*Claim)(nil),          // 1: printq.queue.v1.Claim
 	(*StaleClaim)(nil),     // 2: printq.queue.v1.StaleClaim
 	(*Mark)(nil),           // 3: printq.queue.v1.Mark
-	(*Resume)(nil),         // 4: printq.queue.v1.Resume
-	(*Drain)(nil),          // 5: printq.queue.v1.Drain
-	(*Trace)(nil),          // 6: printq.queue.v1.Trace
-	(*Plan)(nil),           // 7: printq.queue.v1.Plan
-	(*Warn)(nil),           // 8: printq.queue.v1.Warn
-	(*Printed)(nil),        // 9: printq.queue.v1.Printed
-	(*Done)(nil),           // 10: printq.queue.v1.Done
-	(*Intent)(nil),         // 11: printq.queue.v1.Intent
-	(*LabelBatch)(nil),     // 12: printq.queue.v1.LabelBatch
-	(*Remote)(nil),         // 13: printq.queue.v1.Remote
-	(*Doubtful)(nil),       // 14: printq.queue.v1.Doubtful
-	(*Yield)(nil),          // 15: printq.queue.v1.Yield
-	(*Closed)(nil),         // 16: printq.queue.v1.Closed
-	(*Report)(nil),         // 17: printq.queue.v1.Report
-	(*Expire)(nil),         // 18: printq.queue.v1.Expire
-	(*Checkpoint)(nil),     // 19: printq.queue.v1.Checkpoint
-	(*RaiseVersion)(nil),   // 20: printq.queue.v1.RaiseVersion
-	(*PromoteMembers)(nil), // 21: printq.queue.v1.PromoteMembers
-	(*DismissMember)(nil),  // 22: printq.queue.v1.DismissMember
-	(*UseSpare)(nil),       // 23: printq.queue.v1.UseSpare
-	(*Warning)(nil),        // 24: printq.queue.v1.Warning
+	(*JobMark)(nil),        // 4: printq.queue.v1.JobMark
+	(*Resume)(nil),         // 5: printq.queue.v1.Resume
+	(*Drain)(nil),          // 6: printq.queue.v1.Drain
+	(*Trace)(nil),          // 7: printq.queue.v1.Trace
+	(*Plan)(nil),           // 8: printq.queue.v1.Plan
+	(*Warn)(nil),           // 9: printq.queue.v1.Warn
+	(*Printed)(nil),        // 10: printq.queue.v1.Printed
+	(*Done)(nil),           // 11: printq.queue.v1.Done
+	(*Intent)(nil),         // 12: printq.queue.v1.Intent
+	(*LabelBatch)(nil),     // 13: printq.queue.v1.LabelBatch
+	(*Remote)(nil),         // 14: printq.queue.v1.Remote
+	(*Doubtful)(nil),       // 15: printq.queue.v1.Doubtful
+	(*Yield)(nil),          // 16: printq.queue.v1.Yield
+	(*Closed)(nil),         // 17: printq.queue.v1.Closed
+	(*Report)(nil),         // 18: printq.queue.v1.Report
+	(*Expire)(nil),         // 19: printq.queue.v1.Expire
+	(*Checkpoint)(nil),     // 20: printq.queue.v1.Checkpoint
+	(*RaiseVersion)(nil),   // 21: printq.queue.v1.RaiseVersion
+	(*PromoteMembers)(nil), // 22: printq.queue.v1.PromoteMembers
+	(*DismissMember)(nil),  // 23: printq.queue.v1.DismissMember
+	(*UseSpare)(nil),       // 24: printq.queue.v1.UseSpare
+	(*Warning)(nil),        // 25: printq.queue.v1.Warning
 }
 var file_decisions_proto_depIdxs = []int32{
 	2,  // 0: printq.queue.v1.Claim.stale:type_name -> printq.queue.v1.StaleClaim
 	0,  // 1: printq.queue.v1.StaleClaim.token:type_name -> printq.queue.v1.Token
 	0,  // 2: printq.queue.v1.StaleClaim.seen:type_name -> printq.queue.v1.Token
-	0,  // 3: printq.queue.v1.Resume.token:type_name -> printq.queue.v1.Token
-	3,  // 4: printq.queue.v1.Resume.mark:type_name -> printq.queue.v1.Mark
-	0,  // 5: printq.queue.v1.Resume.before:type_name -> printq.queue.v1.Token
-	6,  // 6: printq.queue.v1.Resume.traces:type_name -> printq.queue.v1.Trace
-	5,  // 7: printq.queue.v1.Resume.drain:type_name -> printq.queue.v1.Drain
-	0,  // 8: printq.queue.v1.Plan.token:type_name -> printq.queue.v1.Token
-	0,  // 9: printq.queue.v1.Warn.token:type_name -> printq.queue.v1.Token
-	24, // 10: printq.queue.v1.Warn.warnings:type_name -> printq.queue.v1.Warning
-	0,  // 11: printq.queue.v1.Printed.token:type_name -> printq.queue.v1.Token
-	0,  // 12: printq.queue.v1.Done.token:type_name -> printq.queue.v1.Token
-	0,  // 13: printq.queue.v1.Intent.token:type_name -> printq.queue.v1.Token
-	12, // 14: printq.queue.v1.Intent.batch:type_name -> printq.queue.v1.LabelBatch
-	0,  // 15: printq.queue.v1.Remote.token:type_name -> printq.queue.v1.Token
-	0,  // 16: printq.queue.v1.Doubtful.token:type_name -> printq.queue.v1.Token
-	0,  // 17: printq.queue.v1.Yield.token:type_name -> printq.queue.v1.Token
-	0,  // 18: printq.queue.v1.Closed.token:type_name -> printq.queue.v1.Token
-	0,  // 19: printq.queue.v1.Report.token:type_name -> printq.queue.v1.Token
-	20, // [20:20] is the sub-list for method output_type
-	20, // [20:20] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	4,  // 3: printq.queue.v1.Mark.recent:type_name -> printq.queue.v1.JobMark
+	0,  // 4: printq.queue.v1.Resume.token:type_name -> printq.queue.v1.Token
+	3,  // 5: printq.queue.v1.Resume.mark:type_name -> printq.queue.v1.Mark
+	0,  // 6: printq.queue.v1.Resume.before:type_name -> printq.queue.v1.Token
+	7,  // 7: printq.queue.v1.Resume.traces:type_name -> printq.queue.v1.Trace
+	6,  // 8: printq.queue.v1.Resume.drain:type_name -> printq.queue.v1.Drain
+	0,  // 9: printq.queue.v1.Plan.token:type_name -> printq.queue.v1.Token
+	0,  // 10: printq.queue.v1.Warn.token:type_name -> printq.queue.v1.Token
+	25, // 11: printq.queue.v1.Warn.warnings:type_name -> printq.queue.v1.Warning
+	0,  // 12: printq.queue.v1.Printed.token:type_name -> printq.queue.v1.Token
+	0,  // 13: printq.queue.v1.Done.token:type_name -> printq.queue.v1.Token
+	0,  // 14: printq.queue.v1.Intent.token:type_name -> printq.queue.v1.Token
+	13, // 15: printq.queue.v1.Intent.batch:type_name -> printq.queue.v1.LabelBatch
+	0,  // 16: printq.queue.v1.Remote.token:type_name -> printq.queue.v1.Token
+	0,  // 17: printq.queue.v1.Doubtful.token:type_name -> printq.queue.v1.Token
+	0,  // 18: printq.queue.v1.Yield.token:type_name -> printq.queue.v1.Token
+	0,  // 19: printq.queue.v1.Closed.token:type_name -> printq.queue.v1.Token
+	0,  // 20: printq.queue.v1.Report.token:type_name -> printq.queue.v1.Token
+	21, // [21:21] is the sub-list for method output_type
+	21, // [21:21] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_decisions_proto_init() }
@@ -2304,15 +2382,15 @@ func file_decisions_proto_init() {
 		return
 	}
 	file_facts_proto_init()
-	file_decisions_proto_msgTypes[10].OneofWrappers = []any{}
-	file_decisions_proto_msgTypes[17].OneofWrappers = []any{}
+	file_decisions_proto_msgTypes[11].OneofWrappers = []any{}
+	file_decisions_proto_msgTypes[18].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_decisions_proto_rawDesc), len(file_decisions_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   24,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
