@@ -6,13 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"net/url"
 	"strings"
 
 	"printq/internal/device/uri"
+	"printq/internal/site/tunnel"
 )
 
-// Probe returns nil if this member could reach the device. It sends no byte and changes nothing, so any member may call it. If a job
+// Probe returns nil if this member could reach the device. It sends the device no byte and changes nothing, so any member may call it. If a job
 // may be on its way (busy) and this system cannot probe without connecting, the error is errors.ErrUnsupported.
 func (x Opener) Probe(ctx context.Context, device string, busy bool) error {
 	_, o, err := x.parse(device)
@@ -24,7 +26,7 @@ func (x Opener) Probe(ctx context.Context, device string, busy bool) error {
 	case o.site != "" && (x.Sites == nil || !x.Sites.Reaches(o.site)):
 		return errors.New(o.notConnected())
 	case o.site != "":
-		return nil
+		return x.probeAgent(ctx, o.site)
 	}
 	u, err := url.Parse(device)
 	if err != nil {
@@ -35,4 +37,17 @@ func (x Opener) Probe(ctx context.Context, device string, busy bool) error {
 	}
 	port := cmp.Or(strings.TrimLeft(u.Port(), "0"), uri.DefaultPort(u.Scheme))
 	return x.Policy.Probe(ctx, net.JoinHostPort(u.Hostname(), port), busy && u.Scheme == "socket")
+}
+
+// probeAgent waits for any answer from a site's agent. A tunnel whose packets are dropped looks open for 20 seconds.
+func (x Opener) probeAgent(ctx context.Context, site string) error {
+	r, err := http.NewRequestWithContext(ctx, http.MethodHead, "http://"+tunnel.Host+"/", nil)
+	if err != nil {
+		return err
+	}
+	response, err := x.Sites.RoundTrip(site, r)
+	if err != nil {
+		return fmt.Errorf("the agent of site %s does not answer: %w", site, err)
+	}
+	return response.Body.Close()
 }

@@ -3,6 +3,7 @@ package printer
 import (
 	"errors"
 	"net"
+	"net/http"
 	"os"
 	"runtime"
 	"syscall"
@@ -65,4 +66,19 @@ func TestPrinterDoesNotSeeAProbe(t *testing.T) {
 		}
 	}
 	t.Error("the printer has accepted the probes")
+}
+
+type silentSites struct{}
+
+func (silentSites) Reaches(string) bool { return true }
+
+func (silentSites) RoundTrip(string, *http.Request) (*http.Response, error) {
+	return nil, os.ErrDeadlineExceeded
+}
+
+func TestProbeOfASilentTunnel(t *testing.T) {
+	x := Opener{Policy: reach.Unlimited(), Sites: silentSites{}}
+	if err := x.Probe(t.Context(), "socket://till?site=shop", false); !errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Errorf("got %v", err)
+	}
 }
