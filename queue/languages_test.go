@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"printq/internal/device/dialect"
 	"printq/internal/device/language"
 	"printq/internal/device/uri"
 )
@@ -19,6 +20,9 @@ func TestLanguagesAgreeWithTheTable(t *testing.T) {
 	for _, l := range language.Table {
 		if isLabelFormat(l.Format) != (l.Paper == language.Labels) || (l.Format == formatReceipt) != (l.Paper == language.Receipts) {
 			t.Errorf("%s prints %s, but is not counted so", l.Title, l.Paper)
+		}
+		if d := dialect.Named(l.Dialect); onlyReportsBusy(l.Format) != (l.Paper == language.Labels && d != nil && d.Confirming == nil) {
+			t.Errorf("onlyReportsBusy disagrees with the dialect of %s: a running batch could be printed again after a failover", l.Title)
 		}
 		d := new(device)
 		if d.Formats = append([]string{formatZPL, l.Format}, l.AlsoReads...); d.printsLabels() != l.Roll() {
