@@ -16,7 +16,10 @@ import (
 	"printq/integration/internal/press"
 )
 
-const pageTime = 60 * time.Millisecond
+const (
+	pageTime   = 60 * time.Millisecond
+	labelPress = 1 // its index in branch.presses
+)
 
 // A branch is a shop of the campaign, with its agent and five printers. It gets a load of jobs and one fault at a time.
 type branch struct {
@@ -67,8 +70,8 @@ func (b *branch) open(ctx context.Context, addresses ...string) *branch {
 	return b
 }
 
-// load submits two jobs to each printer, and returns the number of their pages.
-func (b *branch) load(ctx context.Context, random *rand.Rand) (pages int) {
+// load submits two jobs to each printer, and then a burst of jobs of one label. It returns the number of their pages.
+func (b *branch) load(ctx context.Context, random *rand.Rand, burst int) (pages int) {
 	for range 2 {
 		for _, p := range b.presses {
 			n := 1 + random.IntN(5)
@@ -76,8 +79,11 @@ func (b *branch) load(ctx context.Context, random *rand.Rand) (pages int) {
 			pages += n
 		}
 	}
+	for range burst {
+		b.submit(ctx, b.presses[labelPress], 1)
+	}
 	b.loaded = time.Now()
-	return pages
+	return pages + burst
 }
 
 func (b *branch) submit(ctx context.Context, p *press.Press, pages int) {

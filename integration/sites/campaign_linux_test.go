@@ -23,7 +23,8 @@ var seed = flag.Uint64("seed", 1, "chooses the jobs and the faults of the campai
 
 // TestSiteCampaign prints at four shops that reach the cluster in four ways, while members and agents are killed and lines fail. Every
 // page must come out once, in its job, at its printer. Only the death of an agent may leave a doubt, at that agent's printers.
-// The printers have several sheets under way, and every fifth load has a large document that is canceled in the middle.
+// The printers have several sheets under way, jobs of one label come in bursts, and every fifth load has a large document that is
+// canceled in the middle.
 func TestSiteCampaign(t *testing.T) {
 	t.Parallel()
 	pages := 400
@@ -100,7 +101,7 @@ func (g *campaign) round(ctx context.Context) {
 		if g.loads++; g.loads%5 == 1 {
 			b.submitLarge(ctx, g.loads%10 == 1)
 		}
-		g.pages += b.load(ctx, g.random)
+		g.pages += b.load(ctx, g.random, g.random.IntN(13))
 		f, lasts := g.siteFaults.draw(g.random), g.between(300, 2000)
 		g.happened[f.name]++
 		b.suffer(ctx, &g.faulting, f, g.between(0, 200), lasts)
