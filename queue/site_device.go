@@ -107,15 +107,7 @@ func (s *State) TroubledSites() (list []TroubledSite) {
 			continue
 		}
 		printers := s.printersAt(x.Name)
-		var all StoppedPrinter
-		for _, p := range printers {
-			if p.onward() == nil {
-				all.serve(p)
-			} else {
-				all.Waiting += p.counts[Stopped] // a redirect leaves a begun job where it is
-			}
-		}
-		names := namesOf(printers)
+		all, names := servedBy(printers), namesOf(printers)
 		list = append(list, TroubledSite{
 			Name: x.Name, Cloned: x.Cloned != 0, Since: timeOf(cmp.Or(x.Cloned, x.AbsentSince)), Printers: names, Waiting: all.Waiting,
 			Serves: slices.DeleteFunc(all.Serves, func(name string) bool { _, own := slices.BinarySearch(names, name); return own }),
@@ -123,4 +115,25 @@ func (s *State) TroubledSites() (list []TroubledSite) {
 	}
 	slices.SortFunc(list, func(a, b TroubledSite) int { return cmp.Compare(a.Name, b.Name) })
 	return list
+}
+
+// WaitingAtSites returns for each site the jobs that [TroubledSite.Waiting] counts, whatever the site's state.
+func (s *State) WaitingAtSites() map[string]int {
+	waiting := make(map[string]int, len(s.sites))
+	for name := range s.sites {
+		waiting[name] = servedBy(s.printersAt(name)).Waiting
+	}
+	return waiting
+}
+
+// servedBy returns the printers and jobs that depend on the devices of these printers.
+func servedBy(printers []*printer) (all StoppedPrinter) {
+	for _, p := range printers {
+		if p.onward() == nil {
+			all.serve(p)
+		} else {
+			all.Waiting += p.counts[Stopped] // a redirect leaves a begun job where it is
+		}
+	}
+	return all
 }
