@@ -16,3 +16,8 @@ func (n *Node) Sites() (*queue.Sites, <-chan struct{}) {
 func (n *Node) TroubledSites() ([]queue.TroubledSite, error) {
 	return readMuch(n, func(c *consensus.Core) ([]queue.TroubledSite, error) { return c.State().TroubledSites(), nil })
 }
+
+// WaitingAtSites returns how many jobs wait for each site, as of what is applied here.
+func (n *Node) WaitingAtSites() (map[string]int, error) {
+	return readMuch(n, func(c *consensus.Core) (map[string]int, error) { return c.State().WaitingAtSites(), nil })
+}
