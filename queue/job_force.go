@@ -11,7 +11,7 @@ func (t *transition) cutOff(j *job, what uint32) (doubt bool) {
 	d, outcome := j.device, stoppedAs[what]
 	defer d.focus(j.attempt().Number)()
 	why := [...]string{stopCancel: "canceled-by-force", stopHold: "held-by-force", stopMove: "moved-by-force"}[what]
-	if d.class() == Fenced && d.Resumed && d.Closing == 0 {
+	if d.class() == Fenced && d.Resumed && (d.Closing == 0 || d.suspended != nil) { // closing its follower does not stop a job ahead
 		d.Closing = d.Attempt
 	}
 	if d.Remote != "" && t.version >= PaperVersion {

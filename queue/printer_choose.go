@@ -129,6 +129,9 @@ func (t *transition) unbind(d *device, outcome string) {
 	a.Printed, a.PrintedPiece, a.Outcome = j.Printed, j.PrintedPiece, outcome
 	if t.version >= PaperVersion && j.Printed < j.total() {
 		j.Reach = max(cmp.Or(d.lastInFlight(), j.total()), j.reachBeforeReprint())
+		if d.class() == Fenced && outcome == reasonInDoubt { // only its mark knows the window
+			j.Reach = max(j.Reach, cmp.Or(j.InDoubt.GetLast(), j.total()))
+		}
 	}
 	t.countAttempt(d, a)
 	t.noteTorn(d, a)
