@@ -117,13 +117,15 @@ func (l *List) grantOne(w wish, findings map[siteHost]Finding) {
 			uri = l.withDriver(w.Row, "socket://"+place)
 			l.warn(w.Place, "%s, so %s", cause, w.guess)
 		}
-		if !strings.Contains(place, "window=auto") && strings.Contains(uri, "window=auto") {
+		if !hasAutoWindow(place) && hasAutoWindow(uri) {
 			l.note(w.Row, promise.AutoWindow)
 		}
 		uris = append(uris, uri)
 	}
 	l.putAtSite(w.Row, w.site, uris)
 }
+
+func hasAutoWindow(device string) bool { return strings.EqualFold(uri.Get(device, "window"), "auto") }
 
 func receiptsAt(address, site string) string {
 	return uri.With(SocketAt(address, site), "speaks", "escpos")
