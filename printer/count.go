@@ -107,7 +107,7 @@ func (op *Operation) withPlan(pages int) *Operation {
 
 // review checks a document whose pages are rendered.
 func (r *documentReader) review(ctx context.Context, op *Operation) (warnings []ticket.Warning, err error) {
-	unscannable, err := r.drawn.InspectFonts(ctx)
+	unscannable, incomplete, err := r.drawn.Inspect(ctx)
 	if err == nil && op.DrawAll {
 		err = r.drawAll(ctx, op)
 	}
@@ -122,6 +122,10 @@ func (r *documentReader) review(ctx context.Context, op *Operation) (warnings []
 	if unscannable != "" {
 		warnings = append(warnings, ticket.Warning{Code: ticket.Content + "font-replaced", Message: fmt.Sprintf(
 			"the barcode or cheque font %q is not embedded, so it prints as ordinary characters that do not scan: embed it in the PDF", unscannable)})
+	}
+	if incomplete != 0 {
+		warnings = append(warnings, ticket.Warning{Code: ticket.Content + "left-out", Message: fmt.Sprintf(
+			"a part of page %d may not print, because its font, color or line style cannot be rendered: check the printout, or save the PDF again with another program", incomplete)})
 	}
 	layout, err := r.layoutWarnings(ctx, op)
 	return append(warnings, layout...), err

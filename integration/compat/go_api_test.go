@@ -228,6 +228,8 @@ var decided = []string{
 	"./printer/reach.(*Policy).ProbePath",
 	"./printer/reach.(*Policy).TakeTurn",
 	"./printer/reach.Options.Certificates",
+	"./printer/document.Found.PDFSource",
+	"./printer/render.(*Document).Inspect",
 	"./printer/render.Sheet.Columns",
 	"./printer/render.Sheet.FrameOnly",
 	"./printer/render/encode.PCLSources",

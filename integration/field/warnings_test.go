@@ -22,6 +22,9 @@ func TestWarningsAboutDocuments(t *testing.T) {
 		"<< /Type /Catalog /Pages 2 0 R /Collection << /View /D >> /Names << /EmbeddedFiles << /Names [(a) << /F (a.pdf) /EF << /F 4 0 R >> >>] >> >> >>",
 		"<< /Type /Pages /Count 1 /Kids [3 0 R] >>", "<< /Type /Page /Parent 2 0 R /MediaBox [0 0 200 100] >>",
 		streamOf("/Type /EmbeddedFile /Filter /ASCIIHexDecode", fmt.Sprintf("%x>", rendertest.PDF(""))))
+	offPalette := rendertest.Assemble("/Root 1 0 R", "<< /Type /Catalog /Pages 2 0 R >>", "<< /Type /Pages /Count 1 /Kids [3 0 R] >>",
+		"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 200 100] /Contents 4 0 R /Resources << /ColorSpace << /C [/Indexed /DeviceGray 0 <00>] >> >> >>",
+		streamOf("", "/C cs 5 sc 50 40 9 9 re f"))
 	attachment := bytes.Replace(portfolio, []byte("/Collection"), []byte("/PieceInfo "), 1)
 	const label, epl, tspl = "^XA^FO9,9^FDlot^FS", "\nN\nA9,9,0,3,1,1,N,\"lot\"\nP1", "CLS\r\nTEXT 9,9,\"3\",0,1,1,\"lot\"\r\nPRINT 1"
 	const figure = "%!PS-Adobe-3.0 EPSF-3.0\n%%BoundingBox: 0 0 9 9\n0 0 moveto 9 9 lineto stroke 0 0 moveto\n"
@@ -45,6 +48,8 @@ func TestWarningsAboutDocuments(t *testing.T) {
 		{"epl", epl + ",3\n", "copies=3", multiplied},
 		{"tspl", tspl + "2\r\n", "copies=3", multiplied},
 
+		{"ps", "%comment\n1 0 obj\n<< /Type /Catalog /Pages 2 0 R >>\nendobj\n%%EOF\n", "", "document-pdf-source"},
+		{"ps", string(offPalette), "", "content-left-out"},
 		{"escpos", "<div><h1>Receipt</h1></div>", "", "document-markup"},
 
 		{"ps", figure, "", unfinished},

@@ -91,6 +91,8 @@ func flaws(found document.Found) []Warning {
 	case found.Markup:
 		return []Warning{{Code: Flaw + "markup", Message: "the document is HTML or XML, and its tags print as text: " +
 			"save it as a PDF, or declare it as text/plain to drop this warning"}}
+	case found.PDFSource:
+		return []Warning{{Code: Flaw + "pdf-source", Message: "the document is a PDF without its header, and its source prints as text: save it as a PDF again"}}
 	case found.Portfolio:
 		return []Warning{{Code: Flaw + "portfolio", Message: "only the cover of this PDF portfolio prints: send each of its files as a job"}}
 	case found.Unfinished && found.Format == document.ZPL:

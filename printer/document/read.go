@@ -52,6 +52,8 @@ type Found struct {
 
 	// Markup is set for HTML or XML that prints as text, although it was not declared to be text.
 	Markup bool
+	// PDFSource is set for a PDF that lacks its header and so prints as text, although it was not declared to be text.
+	PDFSource bool
 	// PreambleSkipped is set if the device does not get what a driver has put before the document's PJL, such as a job ticket.
 	PreambleSkipped bool
 	// Label is the size that the first label in ZPL or EPL sets.
@@ -105,6 +107,7 @@ func Read[S any](body io.Reader, h Hints, store func(io.Reader) (S, error)) (S, 
 		found.noteFlaws(payload.to.scan, head, payload.tail)
 		if h.Edition >= 2 {
 			found.Label = labelSize(found.Format, payload.to.scan, head)
+			found.PDFSource = found.Format == Text && d.declared != Text && headerlessPDF.Match(head[:min(len(head), SniffLen)])
 			found.Markup = found.Format == Text && d.declared != Text && markupOf(head) != noMarkup
 		}
 		if l, ok := payload.to.scan.(*labelScanner); ok && h.Edition >= piecesEdition {

@@ -91,6 +91,9 @@ func unwraps(format string) bool {
 // pdfBeginning is a PDF up to its first object, which a text that mentions PDF does not have.
 var pdfBeginning = regexp.MustCompile(`%PDF-\d\.\d[^\r\n]{0,32}[\r\n]\s*(?:%[^\r\n]*\s+)*\d+\s+\d+\s+obj`)
 
+// headerlessPDF is a PDF that has only comments before its first object.
+var headerlessPDF = regexp.MustCompile(`^\s*(?:%[^\r\n]*\s+)*\d+\s+\d+\s+obj\s*<<`)
+
 // pdfStart returns where a PDF begins in head, or -1.
 func pdfStart(head []byte) int {
 	if !bytes.Contains(head, []byte("%PDF")) {

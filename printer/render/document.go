@@ -95,14 +95,20 @@ func (d *Document) CheckFonts(ctx context.Context) error {
 
 // InspectFonts is CheckFonts, and also returns the name of a barcode or MICR font that has to be replaced, if there is one.
 func (d *Document) InspectFonts(ctx context.Context) (unscannable string, err error) {
+	unscannable, _, err = d.Inspect(ctx)
+	return unscannable, err
+}
+
+// Inspect is InspectFonts, and also returns the first page of a PDF of which a part is known to be left out, or 0.
+func (d *Document) Inspect(ctx context.Context) (unscannable string, incomplete int, err error) {
 	a, err := d.renderer.ask(ctx, d, request{CheckFonts: d.renderer.options.PageTimeout / 10}, io.Discard)
 	if errors.Is(err, failure.TooSlow) || errors.Is(err, failure.TooLarge) { // the page to blame may not be among those to print
 		a, err = d.renderer.ask(ctx, d, request{}, io.Discard)
 	}
 	if err == nil && a.Missing.Page != 0 {
-		return "", a.Missing
+		return "", 0, a.Missing
 	}
-	return a.Unscannable, err
+	return a.Unscannable, a.Incomplete, err
 }
 
 // Size returns the size of a page, which is numbered from 1.

@@ -15,15 +15,16 @@ import (
 
 // A pdf is an open PDF.
 type pdf struct {
-	pdfium   pdfium.Pdfium
-	document references.FPDF_DOCUMENT
-	content  *fpdf.Document
-	file     file
-	pages    int
-	hasForm  bool
-	units    userUnits
-	part     part   // from which pages were extracted last
-	sheet    *Sheet // for which pages are drawn; nil: for a preview
+	pdfium     pdfium.Pdfium
+	document   references.FPDF_DOCUMENT
+	content    *fpdf.Document
+	file       file
+	pages      int
+	hasForm    bool
+	units      userUnits
+	incomplete int    // the first page of which findMissing saw that a part is left out; 0: none
+	part       part   // from which pages were extracted last
+	sheet      *Sheet // for which pages are drawn; nil: for a preview
 }
 
 func openPDF(p pdfium.Pdfium, f file) (*pdf, error) {

@@ -52,6 +52,9 @@ func (d *pdf) findMissing(limit time.Duration) (failure.NoFont, error) {
 		if missing, err := d.load(page); missing.Page != 0 || errors.Is(err, failure.TooLarge) {
 			return missing, err
 		}
+		if d.incomplete == 0 && d.content.Omits() {
+			d.incomplete = page
+		}
 		tidy(page)
 	}
 	return failure.NoFont{}, nil

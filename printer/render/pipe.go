@@ -64,8 +64,10 @@ type answer struct {
 	Pages       int          `json:",omitempty"`
 	Missing     failure.NoFont
 	Unscannable string `json:",omitempty"`
-	Paper       Size
-	Picture     image.Point
+	// Incomplete is the first page of which a part is left out.
+	Incomplete int `json:",omitempty"`
+	Paper      Size
+	Picture    image.Point
 }
 
 func (a answer) err() error {

@@ -105,7 +105,7 @@ func (e *engine) serve(p pipe, q request) error {
 	switch {
 	case q.CheckFonts != 0 && isPDF:
 		a.Missing, err = d.findMissing(q.CheckFonts)
-		a.Unscannable = d.content.Unscannable
+		a.Unscannable, a.Incomplete = d.content.Unscannable, d.incomplete
 	case q.Sheet != nil:
 		err = e.print(*q.Sheet, result{p})
 	case q.Extract != nil:

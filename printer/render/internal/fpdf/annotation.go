@@ -90,6 +90,9 @@ func (d *Document) trace(a, kind handle) {
 	if d.call("FPDFAnnot_GetLine", a, at, at+8) == 0 && d.call("FPDFAnnot_GetVertices", a, at, n) < 2 {
 		return
 	}
+	if d.call("FPDFAnnot_HasKey", a, d.key("BS")) != 0 {
+		d.unstyled[d.number] = true
+	}
 	width := 1.0
 	if d.into(3, "FPDFAnnot_GetBorder", a) {
 		width = d.float(2)

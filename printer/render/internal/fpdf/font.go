@@ -14,6 +14,7 @@ import (
 type font struct {
 	handle
 	embedded bool
+	type3    bool
 	style    substitute.Style
 	glyphs   map[rune]bool // the results of has
 	last     rune          // the result of lastGlyph
@@ -41,6 +42,7 @@ func (d *Document) fontOf(text handle) *font {
 	d.fonts[h] = &font{
 		handle: h, glyphs: map[rune]bool{}, last: d.lastGlyph(h, size), symbols: named("dings", "dingbats"),
 		scanned:  scannedFonts.MatchString(name[strings.IndexByte(name, '+')+1:]), // without the tag of a subset
+		type3:    size == 0,
 		embedded: size == 0 || d.call("FPDFFont_GetIsEmbedded", h) != 0,
 		style: substitute.Style{
 			Mono: flags&fixedPitch != 0 || named("courier"), Serif: flags&serif != 0 || named("times"),

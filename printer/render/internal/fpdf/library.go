@@ -52,7 +52,7 @@ func Open(implementation, reference any) *Document {
 	opened := l.instance.Elem().FieldByName("documentRefs").MapIndex(reflect.ValueOf(reference))
 	return &Document{
 		library: l, document: handle(opened.Elem().FieldByName("handle").Elem().Uint()),
-		missing: map[int]rune{}, gapless: map[int]bool{}, annotated: map[int]bool{},
+		missing: map[int]rune{}, gapless: map[int]bool{}, annotated: map[int]bool{}, unstyled: map[int]bool{},
 	}
 }
 

@@ -20,6 +20,7 @@ type Document struct {
 	missing        map[int]rune // by page, the first letter that no font has
 	gapless        map[int]bool // by page: it need not be searched again
 	annotated      map[int]bool // by page: changes to annotations last, unlike those to its content
+	unstyled       map[int]bool // by page: a line was traced without its border style
 	fonts          map[handle]*font
 	glyphs         *glyphCache  // nil until text is stamped
 	stamps         []glyphStamp // of the page, from the bottom to the top

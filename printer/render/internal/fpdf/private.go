@@ -60,6 +60,18 @@ func (l *library) solid(object, paint handle) (rgb [3]byte, ok bool) {
 		rgb != [3]byte{0xff, 0xff, 0xff} // an invalid color is reported as white, and paints nothing
 }
 
+// rgbAt is where the colors have a word for the fill, and then one for the stroke. TestPDFOmissions fails if it has moved.
+const rgbAt = 8
+
+// colorless reports which colors of an object PDFium could not convert. These paint nothing.
+func (l *library) colorless(object handle) (fill, stroke bool) {
+	colors := l.peek(object + colorsAt)
+	invalid := func(rgb, paint handle) bool {
+		return colors != 0 && l.peek(colors+rgb) == math.MaxUint32 && byte(l.peek(colors+paint)) < patternColor
+	}
+	return invalid(rgbAt, fillAt), invalid(rgbAt+4, strokeAt)
+}
+
 // The API cannot name a layer either. TestPDFForms fails if one of these offsets has moved.
 const (
 	dictionaryAt = 4 // in CPDF_AnnotContext

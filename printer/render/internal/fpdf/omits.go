@@ -1,0 +1,69 @@
+package fpdf
+
+import (
+	"math"
+	"slices"
+)
+
+const (
+	// minBlank is how many different characters of a font must be blank before they are taken for more than spaces.
+	minBlank = 3
+	// maxTrials is how many texts of a page are rendered alone, and trialSize their largest width and height in dots.
+	maxTrials, trialSize = 64, 512
+)
+
+// Omits reports whether Render leaves out something of the completed page: the style of a line annotation, a shape or text in an
+// invalid color, or all text in a Type 3 font.
+func (d *Document) Omits() bool { return d.unstyled[d.number] || d.omitsPath() || d.omitsText() }
+
+func (d *Document) omitsPath() (omits bool) {
+	d.walk(pathObject, func(o object) {
+		fill, stroke := d.colorless(o.handle)
+		if (fill || stroke) && d.into(2, "FPDFPath_GetDrawMode", o.handle) {
+			omits = omits || fill && d.word(0) != 0 || stroke && d.word(1) != 0
+		}
+	})
+	return omits
+}
+
+func (d *Document) omitsText() (omits bool) {
+	blank, inked, trials := map[*font]map[uint32]bool{}, map[*font]bool{}, 0
+	d.walk(textObject, func(o object) {
+		f := d.fontOf(o.handle)
+		colorless, _ := d.colorless(o.handle)
+		switch {
+		case !colorless && (!f.type3 || inked[f] || trials == maxTrials):
+		case d.call("FPDFTextObj_GetTextRenderMode", o.handle) != fillText, d.color(o.handle)[3] == 0:
+		case colorless:
+			omits = true
+		default:
+			trials++
+			if inked[f] = d.paints(o.handle); blank[f] == nil {
+				blank[f] = map[uint32]bool{}
+			}
+			for _, code := range d.codes(o.handle) {
+				blank[f][code] = true
+			}
+		}
+	})
+	for f, codes := range blank {
+		omits = omits || !inked[f] && len(codes) >= minBlank
+	}
+	return omits
+}
+
+// paints reports whether a text leaves a mark when it is rendered alone.
+func (d *Document) paints(text handle) bool {
+	b := d.bounds(text)
+	if b.width() <= 0 || b.height() <= 0 {
+		return false
+	}
+	zoom := trialSize / max(b.width(), b.height(), 8*min(b.width(), b.height()))
+	bitmap := d.call("FPDFTextObj_GetRenderedBitmap", d.document, d.page, text, math.Float32bits(float32(zoom)))
+	if bitmap == 0 {
+		return true // it is not known
+	}
+	defer d.call("FPDFBitmap_Destroy", bitmap)
+	size := d.call("FPDFBitmap_GetStride", bitmap) * d.call("FPDFBitmap_GetHeight", bitmap)
+	return slices.ContainsFunc(d.bytes(d.call("FPDFBitmap_GetBuffer", bitmap), size), func(b byte) bool { return b != 0 })
+}
