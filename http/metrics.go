@@ -39,7 +39,7 @@ func newMetrics(s *Server) (*metrics, error) {
 		gauge("printq_http_tails", "Open log streams.", s.tails),
 		gauge("printq_http_requests", "Requests in progress, without log streams.", s.requests),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}), newNodeCollector(s.node),
-		siteMetrics{s.node},
+		siteMetrics{s.node, s.siteJobs},
 		s.options.Access.Collector(),
 	}, s.options.Collectors...) {
 		if err := s.options.Registry.Register(c); err != nil {

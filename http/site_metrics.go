@@ -1,6 +1,8 @@
 package http
 
 import (
+	"sync"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"printq/http/internal/view"
@@ -8,7 +10,10 @@ import (
 
 // siteMetrics exports what the records of sites say, the same on every member. A cluster may have thousands, so a site has a series of
 // its own only while it cannot print.
-type siteMetrics struct{ node Node }
+type siteMetrics struct {
+	node Node
+	jobs func() view.SiteJobs
+}
 
 var (
 	sitesDesc = prometheus.NewDesc("printq_sites",
@@ -26,34 +31,17 @@ func (siteMetrics) Describe(ch chan<- *prometheus.Desc) {
 
 func (m siteMetrics) Collect(ch chan<- prometheus.Metric) {
 	counts := map[string]float64{"invited": 0, "joined": 0, "absent": 0, "cloned": 0}
-	var down []string
+	jobs := sync.OnceValue(m.jobs)
 	for _, record := range m.node.Access().Sites().All() {
 		s := view.SiteOf(record)
 		if counts[s.State]++; s.State != "joined" {
 			ch <- prometheus.MustNewConstMetric(siteDownDesc, prometheus.GaugeValue, 1, s.Name, s.State)
-			down = append(down, s.Name)
+			if n, known := jobs()[s.Name]; known {
+				ch <- prometheus.MustNewConstMetric(siteJobsDesc, prometheus.GaugeValue, float64(n), s.Name)
+			}
 		}
 	}
 	for state, n := range counts {
 		ch <- prometheus.MustNewConstMetric(sitesDesc, prometheus.GaugeValue, n, state)
-	}
-	if len(down) > 0 {
-		m.collectWaiting(ch, down)
-	}
-}
-
-func (m siteMetrics) collectWaiting(ch chan<- prometheus.Metric, sites []string) {
-	printers, err := m.node.Printers()
-	if err != nil { // without the series, the alert takes jobs to be waiting
-		return
-	}
-	waiting := map[string]int{}
-	for i := range printers {
-		for _, site := range view.SitesOf(&printers[i]) {
-			waiting[site] += printers[i].Pending + printers[i].Stopped
-		}
-	}
-	for _, site := range sites {
-		ch <- prometheus.MustNewConstMetric(siteJobsDesc, prometheus.GaugeValue, float64(waiting[site]), site)
 	}
 }

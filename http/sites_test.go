@@ -167,7 +167,17 @@ func TestJobsOfASite(t *testing.T) {
 	if w := ask(s, "GET", "/v1/jobs?site=c", ""); w.Code != 400 {
 		t.Errorf("an unknown site: %d %s", w.Code, w.Body)
 	}
-	if metrics := ask(s, "GET", "/metrics", "").Body.String(); !strings.Contains(metrics, `printq_site_waiting_jobs{site="a"} 2`) {
-		t.Errorf("the metrics are\n%s", metrics)
+	waiting := func(count string) {
+		t.Helper()
+		const field = `"waiting_jobs":`
+		for path, name := range map[string]string{"/metrics": `printq_site_waiting_jobs{site="a"} `, "/v1/sites/a": field, "/v1/watch": field} {
+			if body := ask(newServer(t, n), "GET", path, "").Body.String(); !strings.Contains(body, name+count) {
+				t.Errorf("%s does not count %s jobs:\n%s", path, count, body)
+			}
+		}
 	}
+	waiting("2")
+	n.SetPrinter("idle", &queuepb.PrinterSettings{Devices: []string{"file:/3?site=a"}})
+	n.Commit(&queuepb.Command{Body: &queuepb.Command_RedirectPrinter{RedirectPrinter: &queuepb.RedirectPrinter{Name: "till-a", To: "till-b"}}})
+	waiting("0")
 }

@@ -32,6 +32,8 @@ type Site struct {
 	Addresses []string `json:"addresses,omitempty"`
 	// Printers are the names of the printers that have a device at the site.
 	Printers []string `json:"printers"`
+	// WaitingJobs is the number of pending and stopped jobs that wait for those devices, also by an alias or a redirect. Nil means unknown.
+	WaitingJobs *int `json:"waiting_jobs,omitempty"`
 }
 
 // Sites lists all sites by name.

@@ -63,6 +63,8 @@ type WatchedSite struct {
 	State string `json:"state"`
 	// Since is set for an absent or cloned site.
 	Since time.Time `json:"since,omitzero"`
+	// WaitingJobs is as in Site.
+	WaitingJobs *int `json:"waiting_jobs,omitempty"`
 }
 
 // A WatchedJob is what a board of printers shows of a Job. Callers who may not know whose it is get it without name, user

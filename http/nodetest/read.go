@@ -142,6 +142,16 @@ func (n *Node) Printers() (list []node.PrinterStatus, err error) {
 	return list, nil
 }
 
+// WaitingAtSites returns how many jobs wait for each site.
+func (n *Node) WaitingAtSites() (map[string]int, error) {
+	if err := n.failure("WaitingAtSites"); err != nil {
+		return nil, err
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.state.WaitingAtSites(), nil
+}
+
 // Takes accepts every format unless it is made to fail.
 func (n *Node) Takes(string, string) error { return n.failure("Takes") }
 

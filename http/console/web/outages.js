@@ -2,10 +2,9 @@
 
 import { html } from "./html.js";
 import { administers } from "./server.js";
-import { waitingAt } from "./triage.js";
 import { clock, compare, count, number, siteRemedy } from "./words.js";
 
-/** @typedef {{name: string, state: string, since?: string}} Outage */
+/** @typedef {{name: string, state: string, since?: string, waiting_jobs?: number}} Outage */
 /** @typedef {{waits_for_site?: Outage, prints_at?: string}} Printer */
 
 /** What is wrong with one site and with several, by state. @type {Record<string, string[]>} */
@@ -31,11 +30,10 @@ export const outageInWords = (site) => `${site.name} ${faults[faultOf(site)][0]}
  * @param {Printer[]} printers
  */
 export function outagesOf(printers) {
-  const awaited = new Set(printers.filter((p) => p.waits_for_site && waitingAt(p)).map((p) => p.waits_for_site?.name));
   /** @type {Map<string, Outage & {waiting: number}>} */
   const sites = new Map();
   for (const { waits_for_site: site, prints_at } of printers)
-    if (site && !prints_at && (faultOf(site) !== "absent" || awaited.has(site.name)))
+    if (site && !prints_at && (faultOf(site) !== "absent" || site.waiting_jobs !== 0))
       sites.set(site.name, { ...site, waiting: (sites.get(site.name)?.waiting ?? 0) + 1 });
   return [...sites.values()].sort((a, b) => compare(a.name, b.name));
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"printq/http/internal/call"
+	"printq/http/internal/view"
 	"printq/internal/sitehub"
 	"printq/node"
 )
@@ -22,11 +23,12 @@ type Handler struct {
 	*call.Member
 	node        Node
 	connections ConnectionsFunc
+	jobs        func() view.SiteJobs
 }
 
 // New returns a Handler. connections may be nil.
-func New(m *call.Member, n Node, connections ConnectionsFunc) *Handler {
-	return &Handler{Member: m, node: n, connections: connections}
+func New(m *call.Member, n Node, connections ConnectionsFunc, jobs func() view.SiteJobs) *Handler {
+	return &Handler{Member: m, node: n, connections: connections, jobs: jobs}
 }
 
 // Routes returns the routes of this package.

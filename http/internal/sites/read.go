@@ -57,10 +57,11 @@ func (h *Handler) describe(ctx context.Context, records []*queue.Site) ([]api.Si
 		return nil, err
 	}
 	tunnels, known := h.tunnels(ctx)
+	jobs := h.jobs()
 	for i, record := range records {
 		s := &sites[i]
 		*s = view.SiteOf(record)
-		s.Printers = append([]string{}, printers[s.Name]...)
+		s.Printers, s.WaitingJobs = append([]string{}, printers[s.Name]...), jobs.At(s.Name)
 		// A site that has a tunnel again is absent in its record for a moment longer.
 		if t, ok := tunnels[s.Name]; ok && (s.State == "joined" || s.State == "absent") {
 			s.State, s.AbsentSince = "connected", time.Time{}

@@ -22,6 +22,7 @@ import (
 type board struct {
 	node       Node
 	leftBehind func() error
+	siteJobs   func() view.SiteJobs
 
 	mu   sync.Mutex // guards last, and is held while the next snapshot is taken: all streams wait for the same
 	last *snapshot
@@ -91,9 +92,12 @@ func (b *board) take(last *snapshot) (*snapshot, error) {
 	}
 	v.printers, v.jobs = make(map[string]*shown, len(printers)), map[uint64]*shown{}
 	var printing []uint64
+	siteJobs := sync.OnceValue(b.siteJobs)
 	for i := range printers {
 		p := watchedPrinter(&printers[i])
-		p.WaitsForSite = awaitedSite(printers[i].Devices, sites)
+		if p.WaitsForSite = awaitedSite(printers[i].Devices, sites); p.WaitsForSite != nil {
+			p.WaitsForSite.WaitingJobs = siteJobs().At(p.WaitsForSite.Name)
+		}
 		v.printers[p.Name] = (&shown{whole: encode(p)}).or(last.printers[p.Name])
 		printing = append(printing, p.Jobs...)
 	}

@@ -8,6 +8,7 @@ import (
 	"printq/http/internal/call"
 	"printq/http/internal/history"
 	"printq/http/internal/jobs"
+	"printq/http/internal/view"
 	"printq/node"
 	"printq/queue"
 )
@@ -36,8 +37,11 @@ type Handler struct {
 }
 
 // New returns a Handler whose log streams send a bookmark after bookmarkEvery of silence.
-func New(m *call.Member, n Node, j *jobs.Handler, log *history.Log, bookmarkEvery time.Duration) *Handler {
-	return &Handler{Member: m, node: n, jobs: j, history: log, bookmarkEvery: bookmarkEvery, feed: feed{node: n}, board: board{node: n, leftBehind: m.LeftBehind}}
+func New(m *call.Member, n Node, j *jobs.Handler, log *history.Log, siteJobs func() view.SiteJobs, bookmarkEvery time.Duration) *Handler {
+	return &Handler{
+		Member: m, node: n, jobs: j, history: log, bookmarkEvery: bookmarkEvery, feed: feed{node: n},
+		board: board{node: n, leftBehind: m.LeftBehind, siteJobs: siteJobs},
+	}
 }
 
 // Routes returns the routes of this package.

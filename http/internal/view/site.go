@@ -41,3 +41,14 @@ func SitesOf(p *node.PrinterStatus) (sites []string) {
 	}
 	return sites
 }
+
+// SiteJobs has the number of jobs that wait for each site. Nil means unknown.
+type SiteJobs map[string]int
+
+// At returns api.Site.WaitingJobs.
+func (j SiteJobs) At(site string) *int {
+	if n, known := j[site]; known {
+		return &n
+	}
+	return nil
+}

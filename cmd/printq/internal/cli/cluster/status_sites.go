@@ -51,49 +51,43 @@ func printersBehind(down []api.Site, printers []api.Printer) map[string]string {
 	return behind
 }
 
-// waitingBySite counts the waiting jobs of the printers that print at each site.
-func waitingBySite(printers []api.Printer) map[string]int {
-	atPrinter, atSite := map[string]int{}, map[string]int{}
-	for _, p := range printers {
-		atPrinter[cmp.Or(p.PrintsAt, p.Name)] += p.Pending + p.Stopped
+// waitingAt returns the jobs that wait for a site, or -1 if the member does not say.
+func waitingAt(x api.Site) int { return *cmp.Or(x.WaitingJobs, new(-1)) }
+
+// jobsInWords takes a result of waitingAt, or a sum of them.
+func jobsInWords(n int) string {
+	if n < 0 {
+		return "an unknown number of jobs"
 	}
-	for _, p := range printers {
-		for i, d := range p.Status {
-			if !slices.ContainsFunc(p.Status[:i], func(earlier api.Device) bool { return earlier.Site == d.Site }) {
-				atSite[d.Site] += max(atPrinter[p.Name], p.Stopped) // a redirect leaves a begun job where it is
-			}
-		}
-	}
-	return atSite
+	return cli.Counted(n, "job")
 }
 
 // siteAlarms names each site that is cloned, or absent while jobs wait for it. With merge, many in one state share a line.
 func (s *status) siteAlarms(merge bool) (list []string) {
-	waiting := waitingBySite(s.printers)
 	for _, state := range []string{"cloned", "absent"} {
-		some := slices.DeleteFunc(slices.Clone(s.Sites), func(x api.Site) bool { return x.State != state || state == "absent" && waiting[x.Name] == 0 })
+		some := slices.DeleteFunc(slices.Clone(s.Sites), func(x api.Site) bool { return x.State != state || state == "absent" && waitingAt(x) == 0 })
 		if !merge || len(some) <= namesShown {
-			list = append(list, eachLine(some, func(x *api.Site) string { return siteLine(x, waiting[x.Name]) })...)
+			list = append(list, eachLine(some, siteLine)...)
 			continue
 		}
-		slices.SortStableFunc(some, func(a, b api.Site) int { return waiting[b.Name] - waiting[a.Name] })
+		slices.SortStableFunc(some, func(a, b api.Site) int { return waitingAt(b) - waitingAt(a) })
 		jobs := 0
 		for _, x := range some {
-			jobs += waiting[x.Name]
+			jobs += waitingAt(x)
 		}
 		list = append(list, fmt.Sprintf("%d sites are %s, with %s waiting: %s: printq site list --state %[2]s", len(some), state,
-			cli.Counted(jobs, "job"), cli.FirstNames(eachLine(some, func(x *api.Site) string { return x.Name }), namesShown)))
+			jobsInWords(jobs), cli.FirstNames(eachLine(some, func(x *api.Site) string { return x.Name }), namesShown)))
 	}
 	return list
 }
 
-func siteLine(x *api.Site, waiting int) string {
+func siteLine(x *api.Site) string {
 	text := fmt.Sprintf("site %s is %s", x.Name, x.State)
 	if x.State == "absent" {
 		text += " (since " + x.AbsentSince.Local().Format(time.DateTime) + ")"
 	}
 	if len(x.Printers) > 0 {
-		text += fmt.Sprintf(", with %s waiting for %s", cli.Counted(waiting, "job"), cli.FirstNames(x.Printers, namesShown))
+		text += fmt.Sprintf(", with %s waiting for %s", jobsInWords(waitingAt(*x)), cli.FirstNames(x.Printers, namesShown))
 	}
 	return text + ": " + sites.Remedy(x)
 }

@@ -63,3 +63,11 @@ func TestClosedShopIsNoAlarm(t *testing.T) {
 		t.Errorf("the status is\n%s", text)
 	}
 }
+
+func TestAbsentSiteIsAnAlarmIfAnOlderMemberCountsNoJobs(t *testing.T) {
+	s := statusOf(t, absentSites(1))
+	s.Sites[0].WaitingJobs = nil
+	if alarms := s.siteAlarms(true); len(alarms) != 1 || !strings.Contains(alarms[0], "an unknown number of jobs") {
+		t.Errorf("alarms: %q", alarms)
+	}
+}
