@@ -51,7 +51,9 @@ func public(addr string) string { return publicIP + ":" + portOf(addr) }
 
 // The addresses of a load balancer.
 type balancer struct {
-	// tcp is the shipped configuration, which passes TLS through and keeps a client at one member.
+	// routed is the shipped configuration, which passes TLS through and sends each tunnel to its own member.
+	routed string
+	// tcp is the same without the rule for tunnels: it keeps an agent at one member.
 	tcp string
 	// http ends TLS, and sends each request to the next member.
 	http string
@@ -61,9 +63,9 @@ type balancer struct {
 
 // startBalancer starts HAProxy in front of the members.
 func (d *dataCenter) startBalancer(ctx context.Context) balancer {
-	t, dir, ports := d.T, d.T.TempDir(), harness.FreeAddrs(d.T, 3)
+	t, dir, ports := d.T, d.T.TempDir(), harness.FreeAddrs(d.T, 4)
 	t.Helper()
-	b := balancer{public(ports[0]), public(ports[1]), public(ports[2])}
+	b := balancer{public(ports[0]), public(ports[1]), public(ports[2]), public(ports[3])}
 	shipped, err := os.ReadFile("../../packaging/examples/haproxy.cfg")
 	d.host.must(err)
 	certificate, path := filepath.Join(dir, "balancer.pem"), filepath.Join(dir, "haproxy.cfg")
@@ -73,7 +75,9 @@ func (d *dataCenter) startBalancer(ctx context.Context) balancer {
 	config, _, _ := strings.Cut(string(shipped), "listen ipp")
 	changes := []string{
 		"user haproxy", "", "group haproxy", "", // a program that changes its user is no longer killed with its parent
-		"bind :8631", "bind " + b.tcp + "\n    source " + balancerIP,
+		"bind :8631", "bind " + b.tcp + "," + b.routed + "\n    source " + balancerIP,
+		"\nbackend tunnels", "\nbackend tunnels\n    source " + balancerIP,
+		"use_backend tunnels if", "use_backend tunnels if { dst_port " + portOf(b.routed) + " }",
 	}
 	terminating := fmt.Sprintf("listen terminating\n mode http\n bind %s ssl crt %s\n source %s\n balance roundrobin\n", b.http, certificate, balancerIP)
 	anonymous := fmt.Sprintf("listen anonymous\n bind %s\n balance roundrobin\n", b.anonymous)

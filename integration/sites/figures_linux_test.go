@@ -36,11 +36,14 @@ func TestSiteFigures(t *testing.T) {
 		if err != nil || n < 1 {
 			t.Fatalf("-sites must list positive numbers, got %q", size)
 		}
-		for _, way := range []string{"direct", "balanced"} {
+		for _, way := range []string{"direct", "routed", "balanced"} {
 			t.Run(size+"/"+way, func(t *testing.T) {
 				ctx := harness.Within(t, 2*time.Minute)
 				f := &fleet{dataCenter: newDataCenter(ctx, t)}
-				if way == "balanced" {
+				switch way {
+				case "routed":
+					f.addresses = []string{f.startBalancer(ctx).routed}
+				case "balanced":
 					f.addresses = []string{f.startBalancer(ctx).anonymous}
 				}
 				f.measureMemory(ctx, n)

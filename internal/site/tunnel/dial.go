@@ -80,10 +80,14 @@ func (d Dialer) upgrade(ctx context.Context, address string, member uint64) (*we
 	if err != nil {
 		return nil, err
 	}
+	// The TLS inside is verified, and has the post-quantum key exchange. This one is cheap, since all agents reconnect at once.
+	outer := &tls.Config{InsecureSkipVerify: true, CurvePreferences: []tls.CurveID{tls.CurveP256, tls.CurveP384}}
+	// No server chooses the second protocol. A load balancer can route by it, so that no member has to relay.
+	outer.NextProtos = []string{"http/1.1", fmt.Sprint("printq-", member)}
 	transport := &http.Transport{
 		Proxy: http.ProxyFromEnvironment, OnProxyConnectResponse: checkProxy, MaxResponseHeaderBytes: maxHeader,
-		// The TLS inside is verified, and has the post-quantum key exchange. This one is cheap, since all agents reconnect at once.
-		TLSClientConfig: &tls.Config{InsecureSkipVerify: true, CurvePreferences: []tls.CurveID{tls.CurveP256, tls.CurveP384}},
+		// net/http drops NextProtos for a WebSocket when it makes the handshake itself, as it does behind a proxy.
+		TLSClientConfig: outer, DialTLSContext: (&tls.Dialer{Config: outer}).DialContext,
 	}
 	if d.Proxy != nil {
 		transport.Proxy = http.ProxyURL(d.Proxy)
