@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -32,12 +33,13 @@ type branch struct {
 	bulkSheets int          // of those that have ended
 	large      *largeJob    // of this load; nil: none
 
-	waiting map[*press.Press][]uint64 // the jobs that were not seen completed yet
-	excused map[*press.Press]bool     // the agent dies during this load, and the printer has had no doubt since
-	faulty  atomic.Bool
-	fault   string    // of this load
-	loaded  time.Time // zero once the load is done
-	slowest map[string]time.Duration
+	waiting  map[*press.Press][]uint64 // the jobs that were not seen completed yet
+	excused  map[*press.Press]bool     // the agent dies during this load, and the printer has had no doubt since
+	together map[*press.Press][]uint64 // the jobs that shared the printer at that doubt
+	faulty   atomic.Bool
+	fault    string    // of this load
+	loaded   time.Time // zero once the load is done
+	slowest  map[string]time.Duration
 }
 
 // newBranch returns a branch whose label printer has that value for the option count.
@@ -50,7 +52,8 @@ func (d *dataCenter) newBranch(name, count string) *branch {
 	return &branch{
 		shop: s, c: d.Cluster, agent: newAgent(d.Cluster, s.computer, name, "--device-path", dev),
 		waiting: map[*press.Press][]uint64{}, excused: map[*press.Press]bool{}, slowest: map[string]time.Duration{},
-		bulk: s.printer(name+"-bulk", "192.168.1.53", "?pjl=on", press.Small(laser, 2*pageTime)),
+		together: map[*press.Press][]uint64{},
+		bulk:     s.printer(name+"-bulk", "192.168.1.53", "?pjl=on", press.Small(laser, 2*pageTime)),
 		presses: []*press.Press{
 			s.printer(name+"-counted", "192.168.1.50", "", press.Small(laser, pageTime)),
 			s.printer(name+"-labels", "192.168.1.51", "?status=zpl&window=auto&count="+count, zebra).WithLabels(),
@@ -166,8 +169,11 @@ func (b *branch) attend(ctx context.Context) (idle bool) {
 // completed reports whether a job is completed. If it is in doubt, and the printer is at rest, it resolves the doubt.
 func (b *branch) completed(ctx context.Context, p *press.Press, id uint64) bool {
 	j := jobOf(ctx, b.c, id)
-	if j.State == "held" && b.excused[p] {
+	if j.State == "held" && (b.excused[p] || slices.Contains(b.together[p], id)) {
 		if p.Rests() {
+			if b.excused[p] && j.InDoubt != nil && j.InDoubt.Together != nil {
+				b.together[p] = *j.InDoubt.Together
+			}
 			b.excused[p] = false
 			if !p.Resolve(ctx, b.c, []*api.Job{j}) {
 				b.c.T.FailNow()
