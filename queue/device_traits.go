@@ -14,7 +14,16 @@ const (
 	CountsShort
 	// NoReprint means that a document has told the printer not to repeat a spoiled label (^JZN).
 	NoReprint
+	// CountsPromptly means that the page counter has shown all pages as soon as they were out.
+	CountsPromptly
+	// Shared means that the page counter has shown pages that printq did not send.
+	Shared
 )
+
+// MayBeSheets reports whether a page counter that has risen while so many two-sided sheets were sent may have counted sheets.
+func (t Traits) MayBeSheets(rise uint64, sheets int) bool {
+	return t&CountsSides == 0 && rise > 0 && rise <= uint64(sheets)
+}
 
 func (d *device) has(trait Traits) bool { return Traits(d.Traits)&trait != 0 }
 

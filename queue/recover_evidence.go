@@ -33,7 +33,7 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 		}
 	}
 	e = t.doubtRestart(d, m, e)
-	if d.has(CountsShort) && max(e.out, e.doubt) < d.Intended {
+	if (d.has(CountsShort) || t.version >= PaperVersion && d.mayHaveCountedSheets(m)) && max(e.out, e.doubt) < d.Intended {
 		e = evidence{out: e.out, doubt: d.Intended, why: "counter-lags"}
 	}
 	t.noteOnlySent(j, e.out > j.Printed && (m.Unwatched || d.SpoiledUnit > j.Printed))
@@ -70,6 +70,13 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 // where the device can skip into a document.
 func (d *device) counterMayMislead() bool {
 	return d.class() == Counted && (!d.Skips || d.job.Units > 1)
+}
+
+// mayHaveCountedSheets reports whether an answer about a two-sided job also fits a counter of sheets.
+func (d *device) mayHaveCountedSheets(m *queuepb.Resume) bool {
+	twoSided := strings.HasPrefix(OptionValue(d.job.Options, "sides"), "two-sided")
+	sheets := (d.Intended - d.Base) * ((d.job.pagesPerUnit() + 1) / 2)
+	return twoSided && d.Batch == nil && d.counterMayMislead() && Traits(d.Traits).MayBeSheets(m.Counter-d.Counter, int(sheets))
 }
 
 // evidence is what a device's answer says about the units that were announced.

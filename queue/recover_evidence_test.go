@@ -283,3 +283,23 @@ func TestResetAndThenTakeover(t *testing.T) {
 		t.Errorf("in doubt: %v", d)
 	}
 }
+
+// Two sheets were announced, and the log knows only of the first. A count of two may be its sides, or both sheets.
+func TestTwoSheetsAreNotTakenForTwoSides(t *testing.T) {
+	for traits, want := range map[Traits]string{0: "counter-lags", CountsSides: ""} {
+		w := newWorld(t)
+		w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_RaiseVersion{RaiseVersion: &queuepb.RaiseVersion{Version: Version}}}))
+		w.must(setPrinter("p", &queuepb.PrinterSettings{Devices: []string{"socket://a"}}))
+		w.answers(1, counterAt(100))
+		w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Report{Report: &queuepb.Report{Device: 1, Token: w.devices[1].Token, Traits: new(uint32(traits))}}}))
+		c := submitPages("p", 4, 1, 4)
+		c.GetSubmit().Options = []*queuepb.Option{{Name: "sides", Value: "two-sided-long-edge"}}
+		id := w.send(c)
+		if err := errors.Join(w.intends(1, &queuepb.Intent{Units: 4, Counts: true, Counter: 100}), w.sent(1, 2, 2)); err != nil {
+			t.Fatal(err)
+		}
+		if w.answers(1, counterAt(102)); w.job(id).InDoubt.GetWhy() != want {
+			t.Errorf("with traits %d, in doubt: %v", traits, w.job(id).InDoubt)
+		}
+	}
+}

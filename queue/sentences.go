@@ -219,7 +219,7 @@ var sentences = map[string]sentence{
 	"counter-back":       {nil, "the device's page counter went back"},
 	"counter-behind":     {nil, "the device's page counter shows less than was recorded"},
 	"counter-short":      {nil, "the device has counted fewer pages than it received"},
-	"counter-lags":       {nil, "the device's page counter lags or counts sheets, so more may have come out than it shows"},
+	"counter-lags":       {nil, "the device's page counter may lag or count sheets, so more may have come out than it shows"},
 	"labels-spoiled":     {nil, "the printer's label count rose by %s, but an earlier job told it not to repeat a spoiled label (^JZN)"},
 	"sheets-under-way":   {nil, "the device may have restarted, and its page counter may include sheets that never came out"},
 	"counter-restarted":  {nil, "the device may have restarted, and its page counter may have lost pages that came out"},

@@ -42,6 +42,7 @@ func (r *record) counted(s device.State, now time.Time) (out int, certain bool) 
 	case !b.Unit.inRun(), b.Spoiled, b.Lost, s.Counter < b.Counter, !b.roseBy(rise, s, now):
 	case b.Labels && several:
 		return b.Flight.Labels(r.out(), rise)
+	case b.Unit.Run.Pages > 1 && r.Traits.MayBeSheets(rise, (b.Flight.Sent-b.Flight.From)*((b.Unit.Run.Pages+1)/2)):
 	case !b.Labels && !b.Broken: // a printer that ends its connection may lose what it has acknowledged
 		return b.Flight.Pages(r.out(), rise, b.Unit.Run.Pages)
 	}

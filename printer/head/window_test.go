@@ -56,6 +56,17 @@ func TestWindowIsOneDocumentAndOneDoubt(t *testing.T) {
 	}
 }
 
+func TestTwoSheetsAreNotTakenForTwoSides(t *testing.T) {
+	b := begun{Counts: true, Flight: device.Flight{Whole: 1, Sent: 2}}
+	b.Unit = Unit{Attempt: 7, Copy: 1, Page: 2, PerCopy: 9, Run: device.Run{Copies: 1, Pages: 2}}
+	for traits, want := range map[queue.Traits]bool{0: false, queue.CountsSides: true} {
+		r := record{Begun: &b, Mark: b.Unit.markAt(0), Traits: traits}
+		if _, certain := r.counted(device.State{Counts: true, Counter: 2}, time.Now()); certain != want {
+			t.Errorf("with traits %d, certain is %v", traits, certain)
+		}
+	}
+}
+
 func TestCounterDecidesAboutAWindow(t *testing.T) {
 	for name, c := range map[string]struct {
 		begun  begun

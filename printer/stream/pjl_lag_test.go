@@ -50,3 +50,38 @@ func TestCounterDoesNotOutweighAnEndWithoutPages(t *testing.T) {
 		}
 	})
 }
+
+// A page that the counter does not show yet would print twice.
+func TestUntriedCounterSettlesBeforeAPageIsSentAgain(t *testing.T) {
+	for traits, want := range map[queue.Traits]uint64{0: 1, queue.CountsPromptly: 0} {
+		p := &fakePrinter{status: ready, pages: true}
+		withPrinter(t, p, Options{}, textJob(1), func(t *testing.T, d *Device) {
+			defer time.AfterFunc(14*time.Second, func() { p.answer("\f", new(0)) }).Stop()
+			if s, err := d.Open(t.Context(), device.Opening{InFlight: true, MayResend: true, Traits: traits}); err != nil || s.Counter != want {
+				t.Errorf("with traits %d, the counter is %d: %v", traits, s.Counter, err)
+			}
+		})
+	}
+}
+
+func TestCounterOfASharedPrinterConfirmsNothingAfterAFailover(t *testing.T) {
+	for count, want := range map[int]queue.Traits{1: queue.CountsPromptly, 2: queue.Shared} {
+		p, job := &fakePrinter{status: ready, ends: "END\r\nPAGES=1"}, textJob(1)
+		job.Limited = true
+		withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
+			wantOut(t, d, window(job, 0, 1, page))
+			p.mu.Lock()
+			p.count = count
+			p.mu.Unlock()
+			if _, err := d.Ready(t.Context(), job); err != nil {
+				t.Fatal(err)
+			}
+			wantOut(t, d, window(job, 0, 1, page))
+			got := d.Traits()
+			s, err := d.Open(t.Context(), device.Opening{InFlight: true, Since: time.Now(), Traits: got})
+			if err != nil || got != want || s.Unwatched != (want == queue.Shared) {
+				t.Errorf("at %d: traits %d, unwatched is %v, %v", count, got, s.Unwatched, err)
+			}
+		})
+	}
+}

@@ -31,14 +31,21 @@ func (p *pjlPrinter) open(ctx context.Context, o device.Opening, state *device.S
 	state.Learned, state.About = answersPJL, fmt.Sprintf("%.200q answers PJL, but has no page counter", said.Model)
 	if d.counts {
 		state.About = fmt.Sprintf("%.200q answers PJL and counts pages", said.Model)
-		settle := settleIdle
-		if d.traits&queue.CountsShort != 0 && (o.InFlight || o.Force) { // a late count could stand in for a page of the next job
-			settle = settleUnknown
-		}
-		state.Counter, err = d.awaitIdle(ctx, p.c, settle)
+		state.Counter, err = d.awaitIdle(ctx, p.c, timeToSettle(o))
 		state.Class, state.Counts, state.Skips = queue.Counted, !d.counting.withheld && !d.status.Busy(), d.o.Start
 	}
 	return err
+}
+
+// timeToSettle returns for how long the counter of an idle printer must stand still to be final.
+func timeToSettle(o device.Opening) time.Duration {
+	switch {
+	case o.Traits&queue.CountsShort != 0 && (o.InFlight || o.Force): // a late count could stand in for a page of the next job
+		return settleUnknown
+	case o.Traits&queue.CountsPromptly == 0 && o.MayResend:
+		return lagTime
+	}
+	return settleIdle
 }
 
 func (p *pjlPrinter) ready(ctx context.Context, ready *device.Readiness) (err error) {
@@ -91,7 +98,9 @@ func (d *Device) readCounter(ctx context.Context, c *connection) (counter uint64
 	}
 	d.watch.Seen(time.Now())
 	d.noteAnswer()
-	d.counting.observe(d.status, counter)
+	if d.counting.observe(d.status, counter); d.counting.shared {
+		d.traits |= queue.Shared
+	}
 	return counter, nil
 }
 
@@ -121,7 +130,7 @@ func (d *Device) awaitIdle(ctx context.Context, c *connection, settle time.Durat
 		if first || counter != last || d.status.Busy() || d.status.Stopped() {
 			last, since = counter, now
 		}
-		if unchanged := now.Sub(since); unchanged >= settleUnknown || unchanged >= settle && d.status.Idle() ||
+		if unchanged := now.Sub(since); unchanged >= max(settle, settleUnknown) || unchanged >= settle && d.status.Idle() ||
 			d.counting.mayBeginEarly(counter) {
 			d.stopReported = false
 			return counter, nil

@@ -67,7 +67,9 @@ func (p *pjlPrinter) awaitReady(s *sending) error {
 		p.d.traits |= queue.CountsShort
 	}
 	p.d.counting.left = rest{}
-	p.d.counting.try(p.count)
+	if p.d.counting.try(p.count); p.d.counting.triedSides > 0 {
+		p.d.traits |= queue.CountsPromptly
+	}
 	p.start()
 	return nil
 }
