@@ -70,8 +70,11 @@ func (c *Core) awaitsAhead() bool {
 	})
 }
 
-// owesAhead reports whether this leader can still record the end of a job ahead.
+// owesAhead reports whether this leader can still record the end of a job ahead. A print head tells the next leader.
 func (c *Core) owesAhead() bool {
+	if c.drive.Class == queue.Fenced {
+		return false
+	}
 	return c.leads && len(c.streamedAhead()) > 0 && c.drive.Resumed && c.session.token == c.drive.Token && !c.session.broken
 }
 
@@ -138,6 +141,9 @@ func (c *Core) readyToFollow(w *queue.Work) {
 
 // room returns Printed.Room.
 func (c *Core) room(w *queue.Work) uint32 {
+	if r := c.session.room; r.attempt == w.Attempt && r.units > 1 && !c.drain {
+		return uint32(r.units)
+	}
 	if op := c.op; op != nil && op.MayPass && op.room > 1 && op.Work.Attempt == w.Attempt && !c.drain && c.current(op) {
 		return uint32(op.room)
 	}
@@ -148,8 +154,9 @@ func (c *Core) room(w *queue.Work) uint32 {
 // it, so the session ends, as it does for the current job.
 func (c *Core) noteForcedAhead(next queue.Drive) {
 	recovered := next.Resumed && !c.drive.Resumed
+	atHead := next.Class == queue.Fenced && next.CalledOff // the log keeps only one attempt to close, and a new claim fences them all
 	for _, w := range c.streamedAhead() {
-		if _, known := c.outcome(w); !known && !recovered && findWork(next, w.Attempt) == nil {
+		if _, known := c.outcome(w); (!known || atHead) && !recovered && findWork(next, w.Attempt) == nil {
 			c.forced, c.session.broken = true, true
 		}
 	}

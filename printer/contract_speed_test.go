@@ -44,12 +44,8 @@ func TestContractSpeed(t *testing.T) {
 			x.shows("done")
 			x.wantSheets(sheets, 0)
 			x.wantNeverStopped()
-			want := "runs on"
-			if each == 1 {
-				want = betweenJobs.on(x)
-			}
-			if n := x.zebra.Starts(); (n <= 2) != (want == "runs on") {
-				x.t.Errorf("the engine has started %d times, want one that %s", n, want)
+			if n := x.zebra.Starts(); n > 2 {
+				x.t.Errorf("the engine has started %d times", n)
 			}
 		})
 	}

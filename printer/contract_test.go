@@ -22,8 +22,6 @@ var (
 	whileOff = difference{"stopped", "pending"}
 	// Only the agent knows that an empty printer got nothing, so its job must be held before the device can be replaced.
 	replacedWhileEmpty = difference{"done", "stopped, ALARM printer-stopped media-empty"}
-	// An agent's mark has one attempt, so a job begins only when the one before is out. Locally, jobs of one sheet overlap (R36).
-	betweenJobs = difference{"runs on", "rests"}
 	// The agent goes on sending a document while the cluster has no leader. A leader's own connection ends with it.
 	afterFailover = difference{"held (doubt to 1: pages-unknown), ALARM in-doubt", "done"}
 )

@@ -50,7 +50,7 @@ func (p *planner) checkUnwanted() {
 	}
 	outdated := p.op.Kind == CloseAttempt && p.op.Closing != p.closing(p.op.Closing.Attempt)
 	sends := p.op.Kind == SendWindow && (p.op.stopped || p.stopsAhead()) || p.op.Kind == AwaitAhead && p.stopsAhead()
-	if outdated || p.unwanted() && (sends || p.op.Kind == PrintUnit || p.op.inherits) {
+	if outdated || p.unwanted() && (sends || p.op.Kind == PrintUnit || p.op.Kind == AwaitJob || p.op.inherits) {
 		p.editOperation().discards = true
 		p.todo.discard = p.op.ID
 	}

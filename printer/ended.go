@@ -57,6 +57,8 @@ func (c *Core) noteEnded(next queue.Drive) {
 		c.abandoned, c.retry.until = w, time.Time{}
 	case w != nil && (next.Closing == w.Attempt || !w.Stopping && next.Work != nil && next.Work.Stopping), slices.ContainsFunc(c.remoteJobs(), stops):
 		c.retry.until = time.Time{}
+	case c.drive.Class == queue.Fenced && slices.ContainsFunc(c.drive.Ahead(), stops):
+		c.retry.until = time.Time{}
 	}
 	c.abandonUnused(w, next)
 	c.remoteEnds = slices.DeleteFunc(slices.Clone(c.remoteEnds), func(e ended) bool { return findWork(next, e.attempt) == nil })

@@ -29,6 +29,9 @@ func (p *planner) fenced(w *queue.Work) {
 
 // printUnit prints the unit after the first n of the attempt.
 func (p *planner) printUnit(w *queue.Work, n int) {
+	if p.room(w) > 0 && w.Room == 0 { // a request would be in the way of the job that the log is about to bind
+		return
+	}
 	page, sides := n%w.Units+1, 0
 	if w.Sheets != nil {
 		sides = w.Sheets.Sides
@@ -41,7 +44,7 @@ func (p *planner) printUnit(w *queue.Work, n int) {
 	if n == w.Start {
 		expires = w.Expires
 	}
-	p.begin(&Operation{Kind: PrintUnit, Work: w, Number: page, Unit: device.Unit{
+	p.begin(&Operation{Kind: PrintUnit, Work: w, Number: page, Follows: len(p.drive.Ahead()) > 0, Unit: device.Unit{
 		Token: p.drive.Token, Epoch: p.drive.Epoch, Attempt: w.Attempt, Job: w.Job,
 		Copy: n/w.Units + 1, Page: page, PerCopy: w.Units, Torn: w.Torn && n == w.Start, TornBytes: w.TornBytes, Limited: w.Watched,
 		First: n == w.Start, Last: n+1 == w.Units*w.Copies, Sides: sides, Options: options, Expires: expires, Run: p.run(w, n+1),
@@ -55,8 +58,8 @@ func (p *planner) closeAttempt(attempt uint64, w *queue.Work) {
 
 // closing returns the request to close an attempt. Of one that the log has ended, no further byte may be sent (R15).
 func (c *Core) closing(attempt uint64) device.Closing {
-	w := c.drive.Work
-	ended := w == nil || w.Attempt != attempt
+	w := findWork(c.drive, attempt)
+	ended := w == nil
 	return device.Closing{
 		Token: c.drive.Token, Epoch: c.drive.Epoch, Attempt: attempt, Discard: ended || c.unwanted(), Force: ended, Hold: !ended && w.Holding,
 	}

@@ -2,6 +2,7 @@ package printer
 
 import (
 	"context"
+	"math"
 	"time"
 
 	"printq/printer/device"
@@ -13,7 +14,7 @@ import (
 
 // run returns Unit.Run, as far as it does not depend on the document.
 func (c *Core) run(w *queue.Work, unit int) device.Run {
-	if !c.session.state.TakesAhead || !w.Watched || w.Units*w.Copies == 1 {
+	if !c.session.state.TakesAhead || !w.Watched || w.Units*w.Copies == 1 && !mayShare(w) {
 		return device.Run{}
 	}
 	blanks := w.Sheets != nil && w.Sheets.Sides > 1 && w.Sheets.Reordered() // the head does not know where they are
@@ -40,6 +41,9 @@ func (c *Core) noteIntake(op *Operation, in device.Intake) {
 	c.stats.Units += uint64(max(0, min(in.Out, n)-s.printed.units))
 	s.printed.raise(w.Attempt, min(in.Out, n))
 	s.taken = progress{w.Attempt, min(in.Taken, n, w.Units*w.Copies-1)}
+	if w.Units*w.Copies == 1 && in.Room > 1 {
+		s.room, s.accepted = progress{w.Attempt, min(in.Room, math.MaxInt8)}, progress{w.Attempt, 1}
+	}
 }
 
 // unitAnswered takes the success of a PrintUnit.

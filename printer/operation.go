@@ -29,6 +29,7 @@ const (
 	CountPages                   // without a device
 	RunCheck                     // Options.Check
 	AwaitAhead                   // device.Stream.Send, with an empty window
+	AwaitJob                     // head.Device.Await
 )
 
 // long reports whether operations of this kind may take long. They report what they wait for and can be stopped.
@@ -61,7 +62,7 @@ type Operation struct {
 	Closing device.Closing // CloseAttempt
 
 	// PrintUnit: the unit without Ext, Format, Size and Body. Those come from unit Number of the document, counted
-	// from 1 within a copy.
+	// from 1 within a copy. AwaitJob has only its Token, Epoch and Attempt.
 	Unit   device.Unit
 	Number int
 
@@ -119,6 +120,7 @@ type Result struct {
 	Ready    device.Readiness // ReadyDevice
 	Sent     device.Sent      // SendWindow
 	Intake   device.Intake    // PrintUnit in a device.Run, also with an error
+	Recent   []device.JobMark // PrintUnit, CloseAttempt and AwaitJob at a print head, also with an error
 	Remote   string           // CreateJob
 	Outcome  device.Outcome   // FollowJob, CancelJob
 	Pages    int              // CountPages; 0: the document stays one unit

@@ -71,6 +71,7 @@ func (c *Core) Result(now time.Time, r Result) {
 	if op.inRun() {
 		c.noteIntake(op, r.Intake)
 	}
+	c.noteRecent(op, r)
 	if op.Kind == SendWindow {
 		c.advance(op, r.Sent) // even if the window failed: the units before are out
 	} else if r.Sent != (device.Sent{}) && op.Work != nil { // from a print head
@@ -242,6 +243,8 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 	case PrintUnit:
 		c.returns = returns{}
 		c.unitAnswered(op, r.Intake)
+	case AwaitJob:
+		c.retry.until = c.flow.since.Add(repeatInterval)
 	case CloseAttempt:
 		c.attemptClosed(op, r.Mark)
 	case ReadyDevice:

@@ -17,6 +17,7 @@ type session struct {
 
 	printed progress // units known to be out
 	taken   progress // device.Intake.Taken
+	room    progress // device.Intake.Room
 	further progress // device.Mark.Further
 	closed  progress // of the attempt that was closed last
 	failed  failedAttempt

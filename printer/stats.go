@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 )
 
 // Stats count what happened at one device. All but LastError only grow.
@@ -55,6 +56,8 @@ func (s *Stats) count(op *Operation, err error) {
 	switch {
 	case err == nil:
 		s.succeeded(op)
+		return
+	case errors.As(err, new(motion.Underway)): // the printer is at work
 		return
 	case errors.Is(err, ErrNotLeader), errors.Is(err, context.Canceled):
 		s.Abandoned++

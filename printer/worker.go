@@ -73,7 +73,7 @@ func (w *worker) run(ctx context.Context, d *Driver, uri string, op *Operation) 
 		}
 		r.State, r.Err = w.device.Open(ctx, opening)
 		return r
-	case PrintUnit, CloseAttempt:
+	case PrintUnit, CloseAttempt, AwaitJob:
 		w.runFenced(ctx, op, unit, &r)
 		return r
 	}
@@ -103,17 +103,22 @@ func (d *Driver) checkLeads(ctx context.Context, op *Operation) error {
 
 func (w *worker) runFenced(ctx context.Context, op *Operation, unit device.Unit, r *Result) {
 	fenced, ok := w.device.(device.Fenced)
+	h, isHead := w.device.(*head.Device)
 	switch {
-	case !ok:
+	case !ok, op.Kind == AwaitJob && !isHead:
 		r.Err = errClass
+	case op.Kind == AwaitJob:
+		r.Err = h.Await(ctx, unit)
+		r.Recent = h.Recent(op.Token)
+		return
 	case op.Kind == PrintUnit:
 		r.Err = fenced.Print(ctx, unit)
 		r.Unsent = errors.Is(r.Err, tunnel.ErrNotConnected)
 	case op.Kind == CloseAttempt:
 		r.Mark, r.Err = fenced.Close(ctx, op.Closing)
 	}
-	if h, ok := w.device.(*head.Device); ok && op.Work != nil {
-		r.Sent, r.Intake = h.Labels(op.Work.Attempt), h.Intake(unit)
+	if isHead && op.Work != nil {
+		r.Sent, r.Intake, r.Recent = h.Labels(op.Work.Attempt), h.Intake(unit), h.Recent(op.Token)
 	}
 	if r.Err == nil && (!op.inRun() || r.Intake.Out >= op.unitNumber()) {
 		w.unended = nil

@@ -118,7 +118,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	var s State
 	request := Open{Token: tokenOf(o.Token), Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew, Printable: o.Printable, Ending: o.Ending}
 	if wait.Closed(o.Discard) {
-		request.Discard, request.Force, request.Hold = true, o.Force, o.Hold
+		request.Discard, request.Force, request.Hold, request.Unwanted = true, o.Force, o.Hold, o.Unwanted
 	}
 	err := d.call(ctx, "/v1/open", request, &s)
 	s.Epoch, s.Cluster = clip.Line(s.Epoch, maxWord), clip.Line(s.Cluster, maxWord)
@@ -141,7 +141,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	}
 	state.Class, state.Mark, state.Epoch, state.Cluster, state.High = queue.Fenced, s.Mark.device(), s.Epoch, s.Cluster, s.Token.queue()
 	state.Relays, state.Confirms, state.Drain = s.Confirms != nil, s.Confirms != nil && *s.Confirms, s.Drain
-	state.NoPaper, state.TakesAhead = s.NoPaper, s.TakesAhead
+	state.NoPaper, state.TakesAhead, state.Recent = s.NoPaper, s.TakesAhead, s.Recent
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.confirms = state.Confirms

@@ -12,6 +12,7 @@
 //	POST /v1/open    Open    → State        opens a token, returns the mark
 //	POST /v1/print   Unit in the header Printq-Unit, its bytes in the body → 204
 //	POST /v1/await   Unit    → 204          repeats /v1/print for a unit that the head holds
+//	POST /v1/ahead   Unit    → 204          waits for a job that has made way for another
 //	POST /v1/close   Close   → State        closes an attempt
 //	POST /v1/poll    → the printer's condition, if it is idle
 //	POST /v1/ping    → 204                  shows that the line works
@@ -25,7 +26,7 @@
 // It is also dropped at the time in its header Printq-Deadline, which refers to the header Printq-Stopwatch of the responses.
 //
 // A unit of a [device.Run] is answered once the head has room for the next one, and the header Printq-Intake says what is out. The
-// printer then has a window of units, and all of them can be in doubt (Mark.Further, rule R37).
+// printer then has a window of units, and all of them can be in doubt (Mark.Further, rule R37). Jobs of one sheet share a window, too.
 //
 // The head's certificate is self-signed. Its identity is the SHA-256 of its public key. The log records it when the
 // head is opened first; if it changes, the printer stops until the head is adopted.
@@ -77,6 +78,8 @@ type Open struct {
 	Discard bool `json:"discard,omitempty"`
 	Force   bool `json:"force,omitempty"`
 	Hold    bool `json:"hold,omitempty"`
+	// Unwanted is as in device.Opening.
+	Unwanted uint64 `json:"unwanted,omitempty"`
 }
 
 // Close is the request body of /v1/close.
@@ -153,6 +156,8 @@ type State struct {
 	NoPaper uint64 `json:"no_paper,omitempty"`
 	// TakesAhead is as in device.State. Older heads leave it out.
 	TakesAhead bool `json:"takes_ahead,omitempty"`
+	// Recent is as in device.State.
+	Recent []device.JobMark `json:"recent,omitempty"`
 }
 
 // Status is the response of /v1/status.

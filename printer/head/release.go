@@ -51,7 +51,7 @@ func (s *Server) release() {
 // Dismiss is for a head that may no longer serve its printer. It cuts off what is printing, which is then unclear in the mark, erases all
 // documents, and releases the printer. The head can be opened again.
 func (s *Server) Dismiss(ctx context.Context) {
-	_ = s.idle(ctx, Close{Token: Token{math.MaxUint64, math.MaxUint64}, Attempt: math.MaxUint64, Discard: true, Force: true}) // release tries again
+	_ = s.idle(ctx, Close{Token: Token{math.MaxUint64, math.MaxUint64}, Attempt: anyAttempt, Discard: true, Force: true}) // release tries again
 	s.shelf.clear(math.MaxUint64)
 	s.release()
 }

@@ -33,7 +33,7 @@ func (b *begun) since(boot string) time.Time {
 func (r *record) counted(s device.State, now time.Time) (out int, certain bool) {
 	b, rise := r.Begun, s.Counter-r.Begun.Counter
 	switch several := b.Flight.Several(); {
-	case r.Traits&queue.CountsShort != 0:
+	case r.Traits&queue.CountsShort != 0, b.Follows:
 	case !several && b.Flight.Whole == b.Flight.From && b.disproved(s, now):
 		return r.out(), true
 	case b.Labels && r.Traits&queue.NoReprint != 0:

@@ -10,6 +10,7 @@ import (
 	"os"
 	"time"
 
+	"printq/internal/wait"
 	"printq/printer/device"
 )
 
@@ -37,7 +38,8 @@ type intake struct {
 	Token   Token  `json:"token"`
 	Attempt uint64 `json:"attempt"`
 	device.Intake
-	Held int `json:"held"` // the last unit whose bytes are not needed
+	Held   int    `json:"held"` // the last unit whose bytes are not needed
+	Recent recent `json:"recent,omitzero"`
 }
 
 func (u *Unit) inRun() bool { return u.Run.Copies > 0 }
@@ -85,6 +87,14 @@ func (t *task) takes(u Unit) bool {
 func (t *task) notify() {
 	close(t.changed)
 	t.changed = make(chan struct{})
+}
+
+// awaitChange releases mu until the task has changed or ctx has ended.
+func (s *Server) awaitChange(ctx context.Context, t *task) {
+	changed := t.changed
+	s.mu.Unlock()
+	defer s.mu.Lock()
+	_ = wait.For(ctx, changed)
 }
 
 // shed gives up the units that the printer has nothing of, and lets the task end. The caller holds mu.
@@ -142,8 +152,11 @@ func (s *Server) reportIntake(h http.Header) {
 	if t == nil || !t.unit.inRun() {
 		return
 	}
-	in := intake{t.unit.Token, t.unit.Attempt, device.Intake{Out: t.out, Taken: t.out}, t.out}
+	in := intake{t.unit.Token, t.unit.Attempt, device.Intake{Out: t.out, Taken: t.out}, t.out, s.store.record.Recent}
 	if t == s.task {
+		if t.unit.wholeJob() && t.begun {
+			in.Room = max(1, t.room)
+		}
 		if in.Held, in.Taken = t.lastHeld(), t.lastHeld(); !t.hasRoom() {
 			in.Taken--
 		}

@@ -1,6 +1,7 @@
 package head
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -210,6 +211,8 @@ func (s *Server) serve(r *http.Request) (any, error) {
 		return nil, s.receive(r)
 	case "POST /v1/await":
 		return nil, s.awaitHeld(r)
+	case "POST /v1/ahead":
+		return nil, s.awaitAhead(r)
 	case "POST /v1/close":
 		var c Close
 		if err := read(r.Body, &c); err != nil {
@@ -280,7 +283,7 @@ func (s *Server) receive(r *http.Request) error {
 func (s *Server) decided(u Unit, uri string) (t *task, done bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.task.takes(u) {
+	if s.task.takes(u) || s.task.precedes(u) {
 		return nil, false, nil
 	} else if s.task.concerns(u) {
 		return s.task, false, nil
@@ -305,7 +308,7 @@ func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
 		return state, err
 	}
 	o.Discard = o.Discard && o.Cluster == s.status().Cluster
-	if err := s.idle(ctx, Close{Token: o.Token, Attempt: math.MaxUint64, Discard: o.Discard, Force: o.Force, Hold: o.Hold}); err != nil {
+	if err := s.idle(ctx, Close{Token: o.Token, Attempt: cmp.Or(o.Unwanted, anyAttempt), Discard: o.Discard, Force: o.Force, Hold: o.Hold}); err != nil {
 		return nil, err
 	}
 	if o.Discard {
@@ -371,7 +374,7 @@ func (s *Server) refuseStale(o Open) (*State, error) {
 func (s *Server) idle(ctx context.Context, c Close) error {
 	s.mu.Lock()
 	t := s.task
-	if t != nil && !c.Token.queue().Less(t.unit.Token.queue()) && c.Attempt >= t.unit.Attempt {
+	if t != nil && !c.Token.queue().Less(t.unit.Token.queue()) && (c.Attempt >= t.unit.Attempt || t.unit.wholeJob() && (t.hasAhead(c.Attempt) || c.Token != t.unit.Token)) {
 		s.callOff(t, c)
 	}
 	s.mu.Unlock()
@@ -421,7 +424,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 		opening.Since = b.since(s.boot)
 		if b.Labels {
 			opening.Batch = &queue.Batch{Counter: b.Counter, BootID: b.BootID}
-			if f := b.Flight; f.Several() {
+			if f := b.Flight; f.Several() || b.Follows {
 				opening.Batch.Due = b.Counter + uint64(f.Sent-f.From)
 			}
 		}
@@ -506,6 +509,7 @@ func (s *Server) state() *State {
 		Mark: markOf(f.Mark), Epoch: f.Epoch, Cluster: f.Cluster, Token: s.store.record.High, About: s.about.About,
 		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, TakesAhead: true, PJL: s.about.Options.PJL,
 		Confirms: new(confirms(s.about)), Learned: s.about.Learned, Drain: s.about.Drain, NoPaper: s.store.record.NoPaper,
+		Recent: s.store.record.Recent.list(),
 	}
 	if state.Drawing.Columns {
 		state.Drawing, state.ColumnDrawing = device.Drawing{}, state.Drawing

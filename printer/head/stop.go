@@ -2,6 +2,7 @@ package head
 
 import (
 	"context"
+	"math"
 
 	"printq/internal/device/dialect"
 	"printq/internal/device/language"
@@ -10,6 +11,9 @@ import (
 )
 
 // This file ends a task early, by the same means as the driver uses for a printer of its own.
+
+// anyAttempt is the Close.Attempt that calls off whatever prints.
+const anyAttempt uint64 = math.MaxUint64
 
 var errDropped = &device.Trouble{Reason: "connecting-to-device", Detail: "the printer was not ready for the page"}
 
@@ -24,6 +28,13 @@ func (t *task) drop(why error) {
 // callOff drops the unsent units, and stops the others if they are unwanted. The caller holds mu.
 func (s *Server) callOff(t *task, c Close) {
 	if s.shed(t); !t.begun || !c.Discard {
+		return
+	}
+	other := t.unit.wholeJob() && c.Attempt != t.unit.Attempt && c.Attempt != anyAttempt
+	if other && !c.Force { // the task's own job is still wanted
+		if t.hasAhead(c.Attempt) {
+			closeOnce(t.unwanted)
+		}
 		return
 	}
 	t.holding.Store(c.Hold)

@@ -36,6 +36,8 @@ type record struct {
 	Begun *begun `json:"begun,omitempty"`
 	// NoPaper is as in State.
 	NoPaper uint64 `json:"no_paper,omitempty"`
+	// Recent is as in State.
+	Recent recent `json:"recent,omitzero"`
 	// Learned is device.State.Learned of the printer with this URI. A printer that has printed a question is not asked again.
 	URI     string `json:"uri,omitempty"`
 	Learned string `json:"learned,omitempty"`
@@ -50,6 +52,8 @@ type begun struct {
 	Unit Unit `json:"unit"` // the first
 	// Flight is set if that is in a run.
 	Flight device.Flight `json:"flight,omitzero"`
+	// Follows means that the printer had other jobs. A counter does not say whose sheet is missing, so it decides nothing.
+	Follows bool `json:"follows,omitempty"`
 	// Counter is the printer's page counter before the unit. It is valid if Counts is set.
 	Counts  bool   `json:"counts,omitempty"`
 	Counter uint64 `json:"counter,omitempty"`
@@ -144,7 +148,7 @@ func (r *record) decode(raw []byte) error {
 // epochSuffix is added to the epoch on the disk while several units may be in doubt. An older head would doubt only one, and print the
 // others again. With another epoch, the log doubts the rest of the job.
 func (r *record) epochSuffix() string {
-	if r.Mark.Further > 0 || r.Begun != nil && r.Begun.Flight.Several() {
+	if r.Mark.Further > 0 || r.Begun != nil && (r.Begun.Flight.Several() || r.Begun.Follows) {
 		return "-window"
 	}
 	return ""
@@ -163,6 +167,7 @@ func (s *store) renew() error {
 
 // save replaces the record durably. After an error the head must stop, because it is not known what the disk has.
 func (s *store) save(r record) error {
+	r.updateRecent()
 	stored := r
 	stored.Epoch += r.epochSuffix()
 	raw, err := json.Marshal(stored)

@@ -17,7 +17,7 @@ import (
 // A task prints a unit, and those of its run that arrive before it has nothing left to do. It belongs to the server: once the
 // printer gets a unit, that goes on if the request ends.
 type task struct {
-	unit     Unit    // the first
+	unit     Unit    // the first of its job; a follower replaces it, under Server.mu
 	deadline reading // for its first byte
 	done     chan struct{}
 	err      error // valid when done is closed
@@ -40,6 +40,11 @@ type task struct {
 	seen           int64         // motions
 	worksUntil     time.Time     // unless there are more
 	saidToWork     bool          // in the last answer about it
+
+	ahead    []device.JobMark // earlier jobs that are still in the printer
+	room     int              // device.Sent.Room
+	follower *heldUnit        // the next job, until it begins
+	news     bool             // since the last answer, room has risen or a job ahead has ended
 }
 
 const (
@@ -59,6 +64,9 @@ func (s *Server) print(ctx context.Context, u Unit, deadline reading, spooled *o
 		s.setAside(u, spooled)
 		return err
 	}
+	if !s.awaitJoin(ctx, t, u) {
+		return errOfferAgain
+	}
 	return s.await(ctx, t, u)
 }
 
@@ -76,6 +84,10 @@ func (s *Server) begin(u Unit, deadline reading, spooled *os.File) (*task, error
 	}
 	if t := s.task; t != nil {
 		switch {
+		case t.precedes(u) && t.takesFollower():
+			t.admit(heldUnit{u, spooled})
+		case t.precedes(u):
+			return nil, errOfferAgain
 		case !t.concerns(u):
 			return nil, s.waitsFor("another unit is printing")
 		case t.takes(u):
@@ -119,8 +131,11 @@ func (s *Server) await(ctx context.Context, t *task, u Unit) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var news <-chan time.Time
-	for waits := true; waits && s.task == t && !t.hasRoom(); {
-		if news == nil && t.out > t.told {
+	if t.takesFollower() { // the driver cannot offer one while it waits here
+		timer = time.After(newsDelay)
+	}
+	for waits := true; waits && s.task == t && !t.hasRoom() && !(t.news && t.room > 1); {
+		if news == nil && (t.out > t.told || t.news) {
 			news = time.After(newsDelay)
 		}
 		changed := t.changed
@@ -136,12 +151,13 @@ func (s *Server) await(ctx context.Context, t *task, u Unit) error {
 		}
 		s.mu.Lock()
 	}
-	switch t.told, t.saidToWork = t.out, false; {
+	tells := news != nil || t.news
+	switch t.told, t.saidToWork, t.news = t.out, false, false; {
 	case s.task != t:
 		return t.result(u)
 	case ctx.Err() != nil:
 		s.shed(t)
-	case t.hasRoom(), news != nil && s.reason == "":
+	case t.hasRoom(), tells && s.reason == "":
 		return nil
 	case s.reason != "":
 		t.drop(errDropped)
@@ -175,6 +191,9 @@ func (s *Server) run(ctx context.Context, t *task) {
 		s.mu.Lock()
 		t.err = s.recordWindow(t, out, err)
 	}
+	if t.follower != nil {
+		t.held = append(t.held, *t.follower)
+	}
 	for _, u := range t.held {
 		s.setAside(u.Unit, u.file)
 	}
@@ -196,7 +215,7 @@ func (s *Server) recordWindow(t *task, out int, err error) error {
 		return s.saveOut(t, r, min(out, t.sent))
 	case r.Begun == nil: // the window was not begun
 		return err
-	case r.Begun.Flight.Further(t.out) > 0: // earlier units are in the printer, whatever kept this one out
+	case r.Begun.Flight.Further(t.out) > 0, r.Begun.Follows: // earlier units are in the printer, whatever kept this one out
 	case errors.Is(err, device.ErrUnreachable), errors.Is(err, device.ErrExpired): // nothing beyond the mark reached the printer
 		r.Begun = nil
 		return errors.Join(err, s.save(r))

@@ -20,12 +20,13 @@ type window struct {
 	t *task
 
 	from, to int
-	size     int      // up to which it slides
-	labels   bool     // only single labels may join it
-	extended chan int // nil: it does not slide
-	slides   bool     // device.Sent.Slides
-	out      int      // device.Sent.Out
-	file     *os.File // of the last unit that the printer was given
+	size     int           // up to which it slides
+	labels   bool          // only single labels may join it
+	extended chan int      // nil: it does not slide
+	pass     chan struct{} // nil: no job can follow
+	slides   bool          // device.Sent.Slides
+	out      int           // device.Sent.Out
+	file     *os.File      // of the last unit that the printer was given
 }
 
 // newWindow returns a window that begins with a unit, of the size that the driver would announce. The caller holds printing.
@@ -47,6 +48,9 @@ func (s *Server) newWindow(t *task, u Unit) *window {
 	}
 	if w.size > 1 {
 		w.extended = make(chan int, 1)
+		if u.wholeJob() {
+			w.pass = make(chan struct{})
+		}
 	}
 	return w
 }
@@ -57,9 +61,9 @@ func (s *Server) send(ctx context.Context, t *task, first heldUnit) (out int, er
 	s.endPoll()
 	s.printing.Lock()
 	defer s.printing.Unlock()
-	u, job := first.Unit, first.job()
-	job.Short = dialect.ReadShort(first.body(), u.Size)
-	if job.Frame, err = first.frame(); err != nil {
+	u := first.Unit
+	job, err := first.describe()
+	if err != nil {
 		return 0, err
 	}
 	begun, err := s.prepare(ctx, u, job, u.number())
@@ -82,10 +86,14 @@ func (s *Server) send(ctx context.Context, t *task, first heldUnit) (out int, er
 		return 0, err
 	}
 	motionsBefore := t.motions.Load()
-	sent, err := s.printer.Send(ctx, device.Window{
+	call := device.Window{
 		Token: u.Token.queue(), Job: job, From: w.from, To: to, Extended: w.extended, Next: w.next,
-		Progress: w.progress, Waits: s.waits, Stop: t.stop, Discard: t.unwanted, Holding: t.holding.Load,
-	})
+		Progress: w.progress, Waits: s.waits, Stop: t.stop, Discard: t.unwanted, Holding: t.holding.Load, Pass: w.pass,
+	}
+	sent, err := s.printer.Send(ctx, call)
+	for w.madeWay(sent, err) {
+		sent, err = w.follow(ctx, call, sent)
+	}
 	w.progress(sent)
 	s.saveTraits()
 	return sent.Out, w.end(ctx, first, sent, t.motions.Load() > motionsBefore, err)
@@ -157,13 +165,7 @@ func (w *window) awaitUnit(ctx context.Context) bool {
 	defer cancel()
 	t := w.t
 	for len(t.held) == 0 && !t.closing && ctx.Err() == nil {
-		changed := t.changed
-		w.s.mu.Unlock()
-		select {
-		case <-changed:
-		case <-ctx.Done():
-		}
-		w.s.mu.Lock()
+		w.s.awaitChange(ctx, t)
 	}
 	return !t.closing && ctx.Err() == nil
 }
@@ -176,6 +178,7 @@ func (w *window) progress(sent device.Sent) {
 		w.out, w.slides = max(w.out, sent.Out), sent.Slides
 		_ = w.save(w.t.sent, sent.Whole) // after an error the server stops
 		w.extend()
+		w.noteRoom(sent.Room)
 	}
 }
 
@@ -239,6 +242,14 @@ func (w *window) extend() {
 // body returns the unit without its frame.
 func (u heldUnit) body() *io.SectionReader {
 	return io.NewSectionReader(u.file, u.Run.Begin, u.Size-u.Run.Begin-u.Run.End)
+}
+
+// describe is job with what the unit's bytes say.
+func (u heldUnit) describe() (job device.Job, err error) {
+	job = u.job()
+	job.Short = dialect.ReadShort(u.body(), u.Size)
+	job.Frame, err = u.frame()
+	return job, err
 }
 
 // frame returns device.Job.Frame.

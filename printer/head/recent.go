@@ -1,0 +1,80 @@
+package head
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"printq/printer/device"
+	"printq/queue"
+)
+
+// This file tells the driver which jobs ahead are out.
+
+// maxRecent is as many jobs as the log binds to a device.
+const maxRecent = 8
+
+// recent has the last jobs of one unit that were begun, the newest first.
+type recent [maxRecent]device.JobMark
+
+// updateRecent copies what the record says about such jobs, before the next one replaces that.
+func (r *record) updateRecent() {
+	if b := r.Begun; b != nil && b.Unit.wholeJob() && b.Unit.Attempt != r.Recent[0].Attempt {
+		copy(r.Recent[1:], r.Recent[:])
+		r.Recent[0] = device.JobMark{Attempt: b.Unit.Attempt}
+	}
+	for i, m := range r.Recent {
+		if m.Attempt == r.Mark.Attempt && r.Mark.Page > 0 && !m.Out {
+			r.Recent[i].Out, r.Recent[i].OnlySent = true, r.NoPaper == m.Attempt
+		}
+	}
+}
+
+func (r recent) isOut(attempt uint64) bool {
+	return slices.ContainsFunc(r[:], func(m device.JobMark) bool { return m.Attempt == attempt && m.Out })
+}
+
+func (r recent) list() []device.JobMark {
+	return slices.DeleteFunc(r[:], func(m device.JobMark) bool { return m.Attempt == 0 })
+}
+
+// awaitAhead serves /v1/ahead.
+func (s *Server) awaitAhead(r *http.Request) error {
+	var u Unit
+	if err := read(r.Body, &u); err != nil {
+		return err
+	}
+	s.mu.Lock()
+	t, f := s.task, s.store.record.fence()
+	out, err := s.store.record.Recent.isOut(u.Attempt), s.checkClaim(&f, u.Token, u.Epoch)
+	prints := t != nil && t.unit.wholeJob() && (t.unit.Attempt == u.Attempt || t.hasAhead(u.Attempt))
+	s.mu.Unlock()
+	switch {
+	case err != nil, out:
+		return err
+	case !prints:
+		return fmt.Errorf("%w: nobody can say whether attempt %d came out", device.ErrRefused, u.Attempt)
+	}
+	return s.await(r.Context(), t, u)
+}
+
+// Await waits for news of a job ahead, which Recent then has. Only the unit's token, epoch and attempt count. The errors are those of Print.
+func (d *Device) Await(ctx context.Context, u device.Unit) error {
+	err := d.call(ctx, "/v1/ahead", Unit{Token: tokenOf(u.Token), Epoch: u.Epoch, Attempt: u.Attempt}, nil)
+	if err == nil && len(d.Recent(u.Token)) == 0 || err != nil && ctx.Err() == nil && !errors.Is(err, device.ErrUnreachable) {
+		return errors.Join(device.ErrRefused, err) // it may have restarted, even as an older release, which does not know the request
+	}
+	return err
+}
+
+// Recent returns device.State.Recent as of the head's last response, if that was about this claim.
+func (d *Device) Recent(token queue.Token) []device.JobMark {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.intake.Token != tokenOf(token) {
+		return nil
+	}
+	return d.intake.Recent.list()
+}

@@ -1,0 +1,86 @@
+package printer
+
+import (
+	"slices"
+	"time"
+
+	"printq/printer/device"
+	"printq/queue"
+	"printq/queue/queuepb"
+)
+
+// This file is the driver's part of rule R36 at a print head. Each answer says which jobs ahead are out. Any other end of theirs
+// takes a new claim.
+
+// mayShare reports whether a print head is asked for room after a job of one unit. The log decides whether another follows.
+func mayShare(w *queue.Work) bool { return (w.Pages == 1 || w.Sheets != nil) && w.Expires.IsZero() }
+
+// followAtHead is follow for a fenced device.
+func (p *planner) followAtHead(w *queue.Work) {
+	first, stopping := p.drive.Oldest(), p.stoppingJobs()
+	_, out := p.outcome(first) // then a request would be in the way of the job that the log is about to bind
+	joins := p.mayJoin(w) && !p.unwanted() && !p.allOut()
+	if joins {
+		p.recordProgress(w)
+	} else if p.op != nil && (p.op.Kind == CountPages || p.unwanted()) {
+		p.stopOperation()
+	}
+	switch {
+	case len(stopping) > 0 && p.session.closed.attempt != stopping[0].Attempt:
+		p.closeAttempt(stopping[0].Attempt, stopping[0])
+	case joins && !p.planned(w):
+	case joins && p.mayJoin(w) && mayShare(w):
+		if p.session.offered != w.Attempt {
+			p.retry.until = time.Time{} // that pause is between requests for the job before
+		} else if out {
+			return
+		}
+		p.printUnit(w, 0)
+	case !out:
+		unit := device.Unit{Token: p.drive.Token, Epoch: p.drive.Epoch, Attempt: first.Attempt}
+		p.begin(&Operation{Kind: AwaitJob, Work: first, Unit: unit, discards: p.unwanted()})
+	}
+}
+
+// stoppingJobs returns the bound jobs that somebody has called off, and whose end is not known.
+func (c *Core) stoppingJobs() []*queue.Work {
+	return slices.DeleteFunc(append(slices.Clone(c.drive.Ahead()), c.drive.Work), func(w *queue.Work) bool {
+		if w == nil || !w.Stopping || w.Withdrawn {
+			return true
+		}
+		_, known := c.outcome(w)
+		return known
+	})
+}
+
+// noteRecent takes what a head's answer says about the jobs ahead, and about a job that was to follow them.
+func (c *Core) noteRecent(op *Operation, r Result) {
+	for _, w := range c.drive.Ahead() {
+		if m := findMark(r.Recent, w); m.Out && !slices.ContainsFunc(c.session.outcomes, func(e ended) bool { return e.attempt == w.Attempt }) {
+			if c.session.printed != (progress{w.Attempt, 1}) {
+				c.stats.Units++
+			}
+			c.noteOutcome(w.Attempt, device.Outcome{End: device.Completed, PassedOn: m.OnlySent})
+		}
+	}
+	if op.Kind == PrintUnit && op.Follows && r.Err != nil && r.Intake.Room == 0 {
+		c.session.waits = op.Work.Attempt
+	}
+}
+
+// recentAhead returns Mark.Recent, as far as the log needs it.
+func (c *Core) recentAhead() (recent []*queuepb.JobMark) {
+	for _, w := range c.drive.Ahead() {
+		if m := findMark(c.session.state.Recent, w); m.Attempt != 0 {
+			recent = append(recent, &queuepb.JobMark{Attempt: m.Attempt, Out: m.Out, OnlySent: m.OnlySent})
+		}
+	}
+	return recent
+}
+
+func findMark(recent []device.JobMark, w *queue.Work) device.JobMark {
+	if i := slices.IndexFunc(recent, func(m device.JobMark) bool { return m.Attempt == w.Attempt }); i >= 0 {
+		return recent[i]
+	}
+	return device.JobMark{}
+}
