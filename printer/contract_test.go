@@ -24,6 +24,8 @@ var (
 	replacedWhileEmpty = difference{"done", "stopped, ALARM printer-stopped media-empty"}
 	// The agent goes on sending a document while the cluster has no leader. A leader's own connection ends with it.
 	afterFailover = difference{"held (doubt to 1: pages-unknown), ALARM in-doubt", "done"}
+	// For the same reason, only local printers can then have a run of jobs in doubt.
+	doubtsAfterFailover = difference{allMoving, ""}
 )
 
 func (d difference) on(x *route) string {

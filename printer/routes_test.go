@@ -50,11 +50,16 @@ type route struct {
 	slow  atomic.Bool  // the line carries 100 kB a second
 	cut   atomic.Bool  // it carries no new request, and no news of one that is given up
 	delay atomic.Int64 // it takes a unit at once, and delivers it this much later
+
+	lostJob atomic.Uint64 // it loses the units of this job
 }
 
 func (x *route) RoundTrip(r *http.Request) (*http.Response, error) {
 	if x.cut.Load() {
 		return nil, errors.Join(&device.Trouble{Reason: queue.WaitsForSite}, tunnel.ErrNotConnected)
+	}
+	if strings.Contains(r.Header.Get("Printq-Unit"), fmt.Sprintf(`"job":%d,`, x.lostJob.Load())) {
+		return nil, io.ErrUnexpectedEOF
 	}
 	ctx, cancel := context.WithCancel(x.t.Context())
 	var response *http.Response
@@ -174,7 +179,12 @@ func (x *route) serveHead() device.Device {
 		x.t.Fatal(err)
 	}
 	port := x.listen()
-	s := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { x.server.Load().ServeHTTP(w, r) })}
+	s := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if x.cut.Load() {
+			panic(http.ErrAbortHandler)
+		}
+		x.server.Load().ServeHTTP(w, r)
+	})}
 	go s.Serve(tls.NewListener(port, head.TLSConfig(key)))
 	x.t.Cleanup(func() { s.Close(); time.Sleep(time.Minute) })
 	return head.New("head:8634", "secret", "", reach.Unlimited().At("", func(context.Context, reach.Ports, string, time.Duration) (net.Conn, error) {
@@ -392,5 +402,26 @@ func TestAgentRestartsInABatch(t *testing.T) {
 			expect(x.t, x.reason(1), "")
 		}
 		x.want(200, "completed")
+	})
+}
+
+// A head that is back waits for the labels that its printer still has. Nobody has to help meanwhile.
+func TestRestartedHeadAnswersWhileBatchDrains(t *testing.T) {
+	t.Parallel()
+	onWay(t, behindHead, contractPrinters["count"].model, contractPrinters["count"].options, func(x *route) {
+		x.submitDocument(&queuepb.Submit{Printer: "p", Format: document.ZPL, Units: 1, Copies: 1}, "^XA^FDx^FS^PQ300^XZ")
+		x.awaitSheets(3)
+		x.cut.Store(true)
+		x.server.Load().Close()
+		time.Sleep(3 * time.Second)
+		expect(t, x.reason(1), queue.Offline)
+		x.startAgent()
+		x.cut.Store(false)
+		for time.Sleep(10 * time.Second); len(x.zebra.Pages()) < 300; time.Sleep(time.Second) {
+			if d := x.drive(); d.Reason != "" {
+				x.t.Fatalf("at label %d: %s: %s", len(x.zebra.Pages()), d.Reason, d.Detail)
+			}
+		}
+		x.want(300, "completed")
 	})
 }

@@ -1,6 +1,7 @@
 package queue
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -167,5 +168,41 @@ func TestSilenceMayHideASpoiledLabel(t *testing.T) {
 				t.Errorf("labels %v: job %d has the output %d", labels, id+1, got)
 			}
 		}
+	}
+}
+
+func TestHeadsRecordAgainstJobsAhead(t *testing.T) {
+	for name, c := range map[string]struct {
+		record, epoch  string // for each job that was begun: o is out, ? is not
+		want, together string
+	}{
+		"all out":         {"ooo", "e1", "completed completed completed", "[]"},
+		"follower unsent": {"oo", "e1", "completed completed processing", "[]"},
+		"killed":          {"o??", "e1", "completed jobs-together cut-off", "[2 3]"},
+		"killed earlier":  {"??", "e1", "jobs-together jobs-together processing", "[1 2]"},
+		"one is skipped":  {"o?o", "e1", "completed jobs-together completed", "[]"},
+		"old disk":        {"o", "e1", "completed jobs-together mark-rolled-back", "[2 3]"},
+		"new agent":       {"ooo", "e2", "jobs-together jobs-together agent-new", "[1 2 3]"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p, mark := pipeline{world: tillWorld(t)}, new(queuepb.Mark)
+			p.raise(PaperVersion)
+			for range 3 {
+				p.send(oneSheet())
+				p.must(p.tag(hasRoomFor(p.Drive(1), 4)))
+			}
+			p.has(1, "[1 2] 3")
+			for i, state := range c.record {
+				m := &queuepb.JobMark{Attempt: p.jobs[uint64(i+1)].attempt().Number, Out: state == 'o'}
+				if mark = (&queuepb.Mark{Attempt: m.Attempt, Closed: m.Out, Unclear: !m.Out, Recent: append(mark.Recent, m)}); m.Out {
+					mark.Copy, mark.Page = 1, 1
+				}
+			}
+			p.takeOver(1, mark, c.epoch)
+			p.are(c.want)
+			if got := fmt.Sprint(p.job(2).InDoubt.GetTogether()); got != c.together {
+				t.Errorf("in doubt together: %s, want %s", got, c.together)
+			}
+		})
 	}
 }
