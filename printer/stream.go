@@ -44,17 +44,13 @@ func (p *planner) stopOperation() bool {
 // window sends the next window if the log has announced it, and proposes to announce it if not. Everything before
 // it must be recorded, so that never more than one window is in doubt.
 func (p *planner) window(w *queue.Work) {
-	from, to := p.unitsOut(), w.Units*w.Copies
-	if n := p.session.state.Window; n > 0 {
-		to = min(to, from+n)
-	}
+	from := p.unitsOut()
+	to := p.session.ready.WindowEnd(p.session.state.Window, from, w.Units*w.Copies)
 	if w.WindowEnd > from && p.session.state.Reports {
 		to = min(to, w.WindowEnd)
 	}
 	if p.copyByCopy(w) {
 		to = endOfCopy(w, from)
-	} else if p.session.ready.Single {
-		to = from + 1
 	}
 	if w.Printed < from { // an Intent may commit where a Printed gets lost
 		return
@@ -68,14 +64,10 @@ func (p *planner) window(w *queue.Work) {
 	}
 }
 
-// maySlide reports whether units may be announced while others print. A sliding window is always full, so the next leader must be
-// able to tell from the counter how far it has come, or the URI must allow for the doubt.
+// maySlide reports whether units may be announced while others print.
 func (c *Core) maySlide(w *queue.Work) bool {
 	r := &c.session.ready
-	if r.SingleLabels > 0 {
-		return r.SingleLabels > 1 && w.Watched && w.WindowEnd == 0 && !c.copyByCopy(w)
-	}
-	return c.session.state.Window > 1 && r.Counts && !r.Labels && c.traits&queue.CountsShort == 0 && w.WindowEnd == 0 && !c.copyByCopy(w)
+	return r.SlidingSize(c.session.state.Window, c.traits) > 1 && (r.SingleLabels == 0 || w.Watched) && w.WindowEnd == 0 && !c.copyByCopy(w)
 }
 
 // slide refills the window that is being sent, as far as the log has recorded its first units. It does so by a quarter of the

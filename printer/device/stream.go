@@ -41,6 +41,26 @@ type Readiness struct {
 	Follows bool
 }
 
+// SlidingSize returns up to how many units a window may slide, given State.Window and the device's traits. Below 2, it does not slide.
+// A sliding window is always full, so a counter must be able to tell how far it has come, or the URI must allow for the doubt.
+func (r Readiness) SlidingSize(window int, traits queue.Traits) int {
+	if r.SingleLabels == 0 && r.Counts && !r.Labels && traits&queue.CountsShort == 0 {
+		return window
+	}
+	return r.SingleLabels
+}
+
+// WindowEnd returns the last unit of a new window after from, given State.Window and the job's units.
+func (r Readiness) WindowEnd(window, from, total int) int {
+	switch {
+	case r.Single:
+		return from + 1
+	case window == 0:
+		return total
+	}
+	return min(total, from+window)
+}
+
 // A Window is a range of units that the log has announced: those after From, up to To, counted over all copies.
 type Window struct {
 	Token    queue.Token

@@ -10,7 +10,6 @@ import (
 
 	"printq/internal/device/dialect"
 	"printq/printer/device"
-	"printq/queue"
 )
 
 // A window is one call of the printer's Send. It gets its units from a task, as the driver's window gets them from a document.
@@ -33,18 +32,12 @@ type window struct {
 func (s *Server) newWindow(t *task, u Unit) *window {
 	n, total, ready := u.number(), u.PerCopy*u.Run.Copies, &s.ready
 	w := &window{s: s, t: t, from: n - 1, out: n - 1, to: n}
-	switch size := s.about.Window; {
-	case !u.inRun(), u.Run.Alone, ready.Single:
-	case ready.Labels, ready.SingleLabels > 0:
-		if w.labels = true; u.Run.OneLabel {
-			w.size = ready.SingleLabels
-		}
-	case size == 0:
-		w.to = total
-	default:
-		if w.to = min(total, w.from+size); ready.Counts && device.TraitsOf(s.printer)&queue.CountsShort == 0 {
-			w.size = size
-		}
+	w.labels = ready.Labels || ready.SingleLabels > 0
+	if !u.inRun() || u.Run.Alone || ready.Single || w.labels && !u.Run.OneLabel {
+		return w
+	}
+	if w.size = ready.SlidingSize(s.about.Window, device.TraitsOf(s.printer)); !w.labels { // further labels join as they arrive
+		w.to = ready.WindowEnd(s.about.Window, w.from, total)
 	}
 	if w.size > 1 {
 		w.extended = make(chan int, 1)
