@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"net/http"
 	"os"
+	"strings"
 
 	"printq/printer/device"
 	"printq/printer/internal/motion"
@@ -37,6 +38,61 @@ func sumOf(r io.Reader, n int64) (string, error) {
 		err = io.ErrUnexpectedEOF
 	}
 	return hex.EncodeToString(h.Sum(nil)), err
+}
+
+// receive stores a unit's bytes in a file and prints it.
+func (s *Server) receive(r *http.Request) error {
+	var u Unit
+	if err := read(strings.NewReader(r.Header.Get("Printq-Unit")), &u); err != nil {
+		return err
+	}
+	if u.Size < 0 || u.Size > MaxUnit || u.PerCopy < 1 || u.Copy < 1 || u.Page < 1 || u.Page > u.PerCopy {
+		return fmt.Errorf("bad unit: %d bytes, copy %d, page %d of %d", u.Size, u.Copy, u.Page, u.PerCopy)
+	}
+	if err := u.checkRun(); err != nil {
+		return err
+	}
+	s.hear(u)
+	switch t, done, err := s.decided(u, s.uriOf(r)); { // without reading its bytes
+	case t != nil:
+		return s.await(r.Context(), t, u)
+	case done, err != nil:
+		return err
+	}
+	deadline := readingIn(r.Header, deadlineHeader)
+	if s.stopwatch.until(deadline) <= 0 {
+		return device.ErrExpired
+	}
+	r = r.WithContext(r.Context()) // a copy: net/http looks at the body of its own
+	r.Body = heardBody{r.Body, func() { s.hear(u) }}
+	f, err := s.spool(r, u)
+	if err != nil {
+		return err
+	}
+	return s.print(r.Context(), u, deadline, f)
+}
+
+// decided returns the task that prints a unit already, or reports whether it is out, or returns why it is refused.
+func (s *Server) decided(u Unit, uri string) (t *task, done bool, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.task.takes(u) || s.task.precedes(u) {
+		return nil, false, nil
+	} else if s.task.concerns(u) {
+		return s.task, false, nil
+	}
+	f := s.store.record.fence()
+	if err := s.checkClaim(&f, u.Token, u.Epoch); err != nil {
+		return nil, false, err
+	}
+	if uri != s.uri {
+		return nil, false, fmt.Errorf("%w: the printer was opened with other options", device.ErrRefused)
+	}
+	if t := s.last; t != nil && t.unit == u && t.saidToWork && t.dropped == nil || s.followsDropped(u) { // it has ended between two requests
+		return t, false, nil
+	}
+	verdict, err := f.Print(u.page())
+	return nil, verdict == device.Repeats, err
 }
 
 // spool stores a unit's bytes in a file. The caller passes that to discard or setAside.

@@ -1,0 +1,217 @@
+package head
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"math"
+	"sync/atomic"
+	"time"
+
+	"printq/printer/device"
+	"printq/printer/internal/motion"
+	"printq/queue"
+)
+
+// This file opens tokens and closes attempts. Both wait for the task under way.
+
+// open opens a token when no unit of an older token prints any more.
+func (s *Server) open(ctx context.Context, o Open, uri string) (*State, error) {
+	if state, err := s.refuseStale(o); err != nil {
+		return state, err
+	}
+	o.Discard = o.Discard && o.Cluster == s.status().Cluster
+	if err := s.idle(ctx, Close{Token: o.Token, Attempt: cmp.Or(o.Unwanted, anyAttempt), Discard: o.Discard, Force: o.Force, Hold: o.Hold}); err != nil {
+		return nil, err
+	}
+	if o.Discard {
+		s.shelf.clear(math.MaxUint64)
+	}
+	if !s.recordSuffices(o, uri) {
+		if err := s.settle(ctx, o, uri); err != nil {
+			return nil, err
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.task != nil {
+		return nil, s.waitsFor("a unit of an older claim is printing")
+	}
+	r := s.store.record
+	if r.Cluster != "" && r.Cluster != o.Cluster && !o.Adopt {
+		return s.state(), nil
+	}
+	f := r.fence()
+	if f.Adopts(device.Opening{Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew}) {
+		f = device.NewFence(rand.Text(), o.Cluster)
+		r = record{Mark: markOf(f.Mark), URI: r.URI, Learned: r.Learned, Traits: r.Traits, Answer: r.Answer}
+		s.labels = labelReport{}
+	}
+	if err := f.Open(o.Token.queue()); err != nil {
+		return s.state(), err
+	}
+	f.Mark = r.Mark.device() // without Begun, which the printer's counter may still disprove
+	f.Cluster = o.Cluster
+	if r.setFence(f); r != s.store.record {
+		if err := s.save(r); err != nil {
+			return nil, err
+		}
+	}
+	s.claimed = true
+	s.newModel.Store(false)
+	return s.state(), nil
+}
+
+// checkClaim checks the token and the epoch of a request. At a site, no claim outlasts a restart: the disk may be an older copy, and only
+// the answer to a new claim shows its mark to the log (rule R24). The caller holds mu.
+func (s *Server) checkClaim(f *device.Fence, t Token, epoch string) error {
+	err := f.Check(t.queue(), epoch)
+	if err == nil && s.options.Open != nil && !s.claimed {
+		return fmt.Errorf("%w: the agent has restarted since the printer was opened", device.ErrRefused)
+	}
+	return err
+}
+
+// refuseStale refuses an old leader before it can disturb the printer's connection.
+func (s *Server) refuseStale(o Open) (*State, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f := s.store.record.fence()
+	if f.Cluster != o.Cluster || f.Adopts(device.Opening{Cluster: o.Cluster, Adopt: o.Adopt, Renew: o.Renew}) {
+		return nil, nil
+	}
+	return s.state(), f.Open(o.Token.queue())
+}
+
+// idle waits for the task under way, for at most Patience. It calls it off first, unless it is of a later token or attempt.
+func (s *Server) idle(ctx context.Context, c Close) error {
+	s.mu.Lock()
+	t := s.task
+	if t != nil && !c.Token.queue().Less(t.unit.Token.queue()) && (c.Attempt >= t.unit.Attempt || t.unit.wholeJob() && (t.hasAhead(c.Attempt) || c.Token != t.unit.Token)) {
+		s.callOff(t, c)
+	}
+	s.mu.Unlock()
+	if t == nil {
+		return nil
+	}
+	timer, stop := s.after(Patience)
+	defer stop()
+	select {
+	case <-t.done:
+		return nil
+	case <-timer:
+	case <-ctx.Done():
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.busyWith(t, "a unit is printing")
+}
+
+// settle opens the printer. If a window was begun and did not end, the printer's counter may show how far it came.
+func (s *Server) settle(ctx context.Context, o Open, uri string) error {
+	s.endPoll()
+	if !s.printing.TryLock() {
+		return &device.Trouble{Reason: "connecting-to-device", Detail: "the printer is busy with another request"}
+	}
+	defer s.printing.Unlock()
+	var motions atomic.Int64
+	ctx, cancel := context.WithTimeout(motion.Count(ctx, &motions), 30*time.Second)
+	defer cancel()
+	defer time.AfterFunc(readyTime, func() {
+		if motions.Load() > 0 { // say so before the driver takes the head for silent
+			cancel()
+		}
+	}).Stop()
+	s.ready = readiness{}
+	if err := s.use(uri); err != nil {
+		return err
+	}
+	opening := device.Opening{Printable: o.Printable}
+	s.mu.Lock()
+	b := s.store.record.Begun
+	o.Discard = o.Discard || s.forced
+	s.mu.Unlock()
+	opening.InFlight = b != nil // a receipt may still come out when the printer is refilled
+	opening.MayResend = b != nil && b.Flight.Whole < b.Unit.number()
+	if b != nil && b.Counts {
+		opening.Since = b.since(s.boot)
+		if b.Labels {
+			opening.Batch = &queue.Batch{Counter: b.Counter, BootID: b.BootID}
+			if f := b.Flight; f.Several() || b.Follows {
+				opening.Batch.Due = b.Counter + uint64(f.Sent-f.From)
+			}
+		}
+	}
+	if b != nil {
+		unwanted := make(chan struct{})
+		if opening.Discard = unwanted; o.Discard {
+			close(unwanted)
+		}
+	}
+	opening.Adopt = o.Adopt
+	if err := s.openPrinter(ctx, opening); err != nil {
+		if ctx.Err() != nil && motions.Load() > 0 { // the unit's labels are still coming out
+			return motion.Underway{Err: err}
+		}
+		return err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.forced = false
+	r := s.store.record
+	if b != nil {
+		s.completeDrain(b)
+	}
+	if s.task != nil || b == nil || r.Begun != b {
+		return nil
+	}
+	out, certain := r.counted(s.about, time.Now())
+	if !certain {
+		return nil
+	}
+	if out > r.out() {
+		if r.Mark = b.Unit.markAt(out); b.Spoiled || s.about.Unwatched {
+			r.NoPaper = b.Unit.Attempt
+		}
+	}
+	r.Begun = nil
+	return s.save(r)
+}
+
+// close closes an attempt after its unit under way has ended.
+func (s *Server) close(ctx context.Context, c Close) (*State, error) {
+	c.Discard = c.Discard && c.Epoch == s.status().Epoch
+	if err := s.idle(ctx, c); err != nil {
+		return nil, err
+	}
+	if err := s.discardRest(ctx, c); err != nil {
+		return nil, err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.task != nil {
+		return nil, s.waitsFor("a unit is printing")
+	}
+	r := s.store.record
+	f := r.fence()
+	if err := s.checkClaim(&f, c.Token, c.Epoch); err != nil {
+		return nil, err
+	}
+	if err := f.Close(c.Token.queue(), c.Attempt); err != nil {
+		return nil, err
+	}
+	s.shelf.clear(c.Attempt)
+	if f.Mark.Closed {
+		r.setFence(f)
+		r.Begun = nil // the mark is unclear instead
+	}
+	if err := s.save(r); err != nil {
+		return nil, err
+	}
+	if f.Mark.Closed && s.printing.TryLock() { // else somebody uses the printer anew
+		defer s.printing.Unlock()
+		s.ready, _ = readiness{}, s.printer.Release() // what it has taken is recorded
+	}
+	return s.state(), nil
+}
