@@ -72,8 +72,9 @@ func (t *transition) recoverAtHead(d *device, mark *queuepb.Mark, same bool) {
 	}
 	last := d.Ahead[len(d.Ahead)-1].Attempt
 	rolledBack := same && d.address.site != "" && find(last) == nil && mark.GetAttempt() < last
-	if d.job != nil && (!same || rolledBack || mark.GetAttempt() == d.Attempt && mark.GetUnclear()) {
-		d.Intended = 1 // so that their doubts list it
+	if same && !rolledBack && (mark.GetAttempt() != d.Attempt || !mark.GetUnclear()) {
+		current := d.setFlight(flight{}) // so that their doubts do not list it
+		defer d.setFlight(current)
 	}
 	for len(d.ahead) > 0 {
 		attempt, j := d.Ahead[0].Attempt, d.ahead[0]
@@ -89,7 +90,7 @@ func (t *transition) recoverAtHead(d *device, mark *queuepb.Mark, same bool) {
 		t.writeUsage()
 		restore()
 	}
-	if d.Intended = 0; rolledBack {
+	if rolledBack {
 		d.Reached = &queuepb.Mark{Attempt: last} // for noticeRollback
 	}
 }
@@ -111,7 +112,7 @@ func (d *device) together(j *job) []uint64 {
 	case d == nil:
 		return nil
 	case slices.Contains(d.Together, j.Id):
-		if f := d.suspended; f != nil && (f.intended > 0 || f.remote != "") && !slices.Contains(d.Together, f.job.Id) {
+		if f := d.suspended; f != nil && d.mayHave(f) && !slices.Contains(d.Together, f.job.Id) {
 			d.Together = append(d.Together, f.job.Id) // it was announced after the first doubt
 		}
 		return slices.Clone(d.Together)
@@ -122,7 +123,7 @@ func (d *device) together(j *job) []uint64 {
 	}
 	if f := d.suspended; f == nil {
 		ids = append(ids, j.Id)
-	} else if f.intended > 0 || f.remote != "" {
+	} else if d.mayHave(f) {
 		ids = append(ids, f.job.Id)
 	}
 	if len(ids) < 2 {
@@ -130,4 +131,9 @@ func (d *device) together(j *job) []uint64 {
 	}
 	d.Together = ids
 	return slices.Clone(ids)
+}
+
+// mayHave reports whether an attempt may have reached the printer. A fenced device gets it unannounced.
+func (d *device) mayHave(f *flight) bool {
+	return f.intended > 0 || f.remote != "" || f.job != nil && d.class() == Fenced
 }

@@ -185,13 +185,7 @@ func TestHeadsRecordAgainstJobsAhead(t *testing.T) {
 		"new agent":       {"ooo", "e2", "jobs-together jobs-together agent-new", "[1 2 3]"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p, mark := pipeline{world: tillWorld(t)}, new(queuepb.Mark)
-			p.raise(PaperVersion)
-			for range 3 {
-				p.send(oneSheet())
-				p.must(p.tag(hasRoomFor(p.Drive(1), 4)))
-			}
-			p.has(1, "[1 2] 3")
+			p, mark := threeAtHead(t), new(queuepb.Mark)
 			for i, state := range c.record {
 				m := &queuepb.JobMark{Attempt: p.jobs[uint64(i+1)].attempt().Number, Out: state == 'o'}
 				if mark = (&queuepb.Mark{Attempt: m.Attempt, Closed: m.Out, Unclear: !m.Out, Recent: append(mark.Recent, m)}); m.Out {
@@ -204,5 +198,28 @@ func TestHeadsRecordAgainstJobsAhead(t *testing.T) {
 				t.Errorf("in doubt together: %s, want %s", got, c.together)
 			}
 		})
+	}
+}
+
+func threeAtHead(t *testing.T) pipeline {
+	p := pipeline{world: tillWorld(t)}
+	p.raise(PaperVersion)
+	for range 3 {
+		p.send(oneSheet())
+		p.must(p.tag(hasRoomFor(p.Drive(1), 4)))
+	}
+	p.has(1, "[1 2] 3")
+	return p
+}
+
+func (p pipeline) cancelsByForce(job uint64) {
+	p.must(&queuepb.Command{Body: &queuepb.Command_Cancel{Cancel: &queuepb.Cancel{Job: job, Force: true}}})
+}
+
+func TestForcedDoubtAtHeadNamesTheCurrentJob(t *testing.T) {
+	p := threeAtHead(t)
+	p.cancelsByForce(1)
+	if got := p.job(1).InDoubt.Together; !slices.Equal(got, []uint64{1, 2, 3}) {
+		t.Errorf("in doubt together: %v", got)
 	}
 }
