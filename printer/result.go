@@ -111,8 +111,6 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		c.breakSession(now, op)
 		if op.Kind == OpenDevice {
 			c.session.state = r.State // the next claim says what the device has served
-		} else if op.Kind == PrintUnit && c.trouble.reason == reasonConnecting && c.session.missed == 0 {
-			c.trouble, c.outdated = trouble{}, true // a head is back, and opening may have to wait for its labels
 		}
 	case errors.Is(r.Err, ErrNotLeader), errors.Is(r.Err, context.Canceled):
 		c.reset()

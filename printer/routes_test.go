@@ -419,7 +419,8 @@ func TestRestartedHeadAnswersWhileBatchDrains(t *testing.T) {
 		x.cut.Store(false)
 		for time.Sleep(10 * time.Second); len(x.zebra.Pages()) < 300; time.Sleep(time.Second) {
 			if d := x.drive(); d.Reason != "" {
-				x.t.Fatalf("at label %d: %s: %s", len(x.zebra.Pages()), d.Reason, d.Detail)
+				x.t.Errorf("at label %d: %s: %s", len(x.zebra.Pages()), d.Reason, d.Detail)
+				break
 			}
 		}
 		x.want(300, "completed")

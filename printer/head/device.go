@@ -16,11 +16,13 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"printq/internal/text/clip"
 	"printq/internal/wait"
 	"printq/printer/device"
+	"printq/printer/internal/motion"
 	"printq/printer/reach"
 	"printq/queue"
 )
@@ -32,6 +34,8 @@ type Device struct {
 	pin    string
 	client *http.Client
 	site   *Site // nil: the head is dialed
+
+	wasGone atomic.Bool // a request has got no response since the last Open
 
 	mu       sync.Mutex  // guards all below
 	expected string      // the identity that the next TLS handshake must find; empty: any
@@ -120,7 +124,10 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	if wait.Closed(o.Discard) {
 		request.Discard, request.Force, request.Hold, request.Unwanted = true, o.Force, o.Hold, o.Unwanted
 	}
-	err := d.call(ctx, "/v1/open", request, &s)
+	err := d.noteReturn(ctx)
+	if err == nil {
+		err = d.call(ctx, "/v1/open", request, &s)
+	}
 	s.Epoch, s.Cluster = clip.Line(s.Epoch, maxWord), clip.Line(s.Cluster, maxWord)
 	switch identity := d.reached(); {
 	case errors.Is(err, errOther):
@@ -146,6 +153,21 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 	defer d.mu.Unlock()
 	d.confirms = state.Confirms
 	return state, nil
+}
+
+// noteReturn counts it as motion if a head answers again, since its answer to Open may have to wait for a batch. A site's tunnel
+// shows that by itself. It returns an error only if the head is still gone.
+func (d *Device) noteReturn(ctx context.Context) error {
+	if !d.wasGone.Swap(false) {
+		return nil
+	}
+	switch err := d.ping(ctx); {
+	case err == nil:
+		motion.Note(ctx)
+	case d.wasGone.Load():
+		return err
+	}
+	return nil
 }
 
 // Close implements device.Fenced.
@@ -208,6 +230,7 @@ func (d *Device) do(r *http.Request, answer any) error {
 		case errors.Is(err, errOther) && r.URL.Path != "/v1/open":
 			return fmt.Errorf("%w: %w at %s now", device.ErrRefused, err, r.URL.Host)
 		}
+		d.wasGone.Store(d.site == nil)
 		return fmt.Errorf("%w: %s: %w", device.ErrUnreachable, where, err)
 	}
 	defer resp.Body.Close()
