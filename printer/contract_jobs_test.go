@@ -38,7 +38,7 @@ func TestContractRunOfJobs(t *testing.T) {
 		"empty":           {act: func(x *route) { empty(x); refill(x) }},
 		"empty, cancel": {func(x *route) {
 			empty(x)
-			job := x.drive().Oldest().Job
+			job := uint64(len(x.sheets()) + 1)
 			x.callOff(job, false)
 			refill(x)
 			if time.Sleep(time.Minute); x.options.HostStatus && slices.Contains(x.sheets(), job) {

@@ -118,6 +118,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	var motions atomic.Int64
 	ctx, cancel := context.WithTimeout(motion.Count(ctx, &motions), 30*time.Second)
 	defer cancel()
+	defer context.AfterFunc(s.ctx, cancel)()
 	defer time.AfterFunc(readyTime, func() {
 		if motions.Load() > 0 { // say so before the driver takes the head for silent
 			cancel()
