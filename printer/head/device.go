@@ -230,7 +230,7 @@ func (d *Device) do(r *http.Request, answer any) error {
 		case errors.Is(err, errOther) && r.URL.Path != "/v1/open":
 			return fmt.Errorf("%w: %w at %s now", device.ErrRefused, err, r.URL.Host)
 		}
-		d.wasGone.Store(d.site == nil)
+		d.wasGone.Store(d.site == nil && !errors.Is(err, errOther))
 		return fmt.Errorf("%w: %s: %w", device.ErrUnreachable, where, err)
 	}
 	defer resp.Body.Close()
