@@ -69,6 +69,7 @@ func (s *simDriver) discard(h *deviceHandler, x *execution) {
 		case x.done:
 			return
 		case h.tray.head != nil && !opensToDiscard(x.op): // it gives way to a request that tells the head
+			x.aborted = true
 			s.finish(h, x, printer.Result{ID: x.op.ID, Err: context.Canceled})
 		case l != nil && l.p.confirms() && !l.closedByMember && x.acknowledged == x.sent && x.ctx.Err() == nil:
 			l.send(func() { l.takeDiscard(x) })
