@@ -12,12 +12,16 @@ import (
 
 // An agent is what a tray at a site has beside its fence, whose mark is the last unit that the printer has confirmed.
 type agent struct {
-	taken    []request // not confirmed yet
-	sent     int       // how many of them the printer may have; this is on disk
-	unopened bool      // no token was opened since it started
-	cutOff   bool      // its line is down
-	confused bool      // it has lost track of a unit or of its disk, so a doubt is in order
-	oldDisk  *device.Fence
+	taken    []request        // not confirmed yet
+	sent     int              // how many of them the printer may have; this is on disk
+	unopened bool             // no token was opened since it started
+	cutOff   bool             // its line is down
+	confused bool             // it has lost track of a unit or of its disk, so a doubt is in order
+	shared   bool             // a job has followed another since the printer was idle
+	recent   []device.JobMark // on disk
+
+	oldDisk   *device.Fence
+	oldRecent []device.JobMark
 }
 
 func (a *agent) name(d *ident) {
@@ -30,8 +34,11 @@ func (a *agent) name(d *ident) {
 	d.flag(a.unopened)
 	d.flag(a.cutOff)
 	d.flag(a.confused)
+	d.flag(a.shared && a.sent > 0)
+	nameRecent(d, a.recent)
 	if d.flag(a.oldDisk != nil); a.oldDisk != nil {
 		nameFence(d, a.oldDisk)
+		nameRecent(d, a.oldRecent)
 	}
 }
 
@@ -41,8 +48,11 @@ func (a *agent) flight() device.Flight {
 	return device.Flight{From: from, Whole: from + a.sent - 1, Sent: from + a.sent}
 }
 
-func markAfter(u device.Unit) device.Mark {
-	return device.Mark{Attempt: u.Attempt, Copy: u.Copy, Page: u.Page, Closed: u.Last}
+// confirm saves that a unit is out.
+func (t *tray) confirm(r request) {
+	u := r.Unit
+	t.Mark = device.Mark{Attempt: u.Attempt, Copy: u.Copy, Page: u.Page, Closed: u.Last}
+	t.remember(r, true)
 }
 
 // onDisk returns the fence that the agent would find after a restart.
@@ -51,10 +61,14 @@ func (m *model) onDisk(f *tray) device.Fence {
 	if f.sent == 0 || m.bug == savesLate {
 		return disk
 	}
-	if a := f.taken[0].Unit.Attempt; a != disk.Mark.Attempt {
+	last := f.sent - 1
+	if m.bug == savesFirstOnly {
+		last = 0
+	}
+	if a := f.taken[last].Unit.Attempt; a != disk.Mark.Attempt {
 		disk.Mark = device.Mark{Attempt: a}
 	}
-	if disk.Mark.Unclear = true; m.bug != savesFirstOnly {
+	if disk.Mark.Unclear = true; last > 0 && !f.shared {
 		flight := f.flight()
 		disk.Mark.Further = flight.Further(flight.From)
 	}
@@ -62,13 +76,25 @@ func (m *model) onDisk(f *tray) device.Fence {
 }
 
 // askAgent lets a request arrive. If it has to wait for the printer, it is not answered, and can arrive again.
-func (m *model) askAgent(s *state, r request) (_ printer.Result, answered bool) {
+func (m *model) askAgent(s *state, r request) (result printer.Result, answered bool) {
+	result, answered = m.serveAgent(s, r)
+	if f := s.trays[0]; r.Kind == printer.OpenDevice {
+		result.State.Recent = f.recent
+	} else if !f.unopened && r.Token == f.High {
+		result.Recent = f.recent
+	}
+	return result, answered
+}
+
+func (m *model) serveAgent(s *state, r request) (_ printer.Result, answered bool) {
 	f := m.tray(s, r.device)
 	switch {
 	case r.Kind != printer.OpenDevice && f.unopened && m.bug != staysOpen:
 		return printer.Result{ID: r.ID, Err: fmt.Errorf("%w: the agent has restarted", device.ErrRefused)}, true
 	case r.Kind == printer.PrintUnit:
 		return m.take(f, r)
+	case r.Kind == printer.AwaitJob:
+		return f.await(r), true
 	case r.Token.Less(f.High):
 		return m.do(s, r), true
 	}
@@ -88,13 +114,16 @@ func (m *model) take(f *tray, r request) (result printer.Result, answered bool) 
 	if err := next.Check(u.Token, u.Epoch); err != nil {
 		return printer.Result{ID: r.ID, Err: err}, true
 	}
+	if f.sent > 0 && f.taken[0].wholeJob() && r.wholeJob() {
+		return m.follow(f, r), true
+	}
 	inRun := u.Run.Copies > 0
 	if inRun && len(f.taken) > 0 && f.taken[0].Unit.Attempt == u.Attempt {
 		return printer.Result{ID: r.ID, Intake: m.join(f, r)}, f.sent > 0
 	}
 	verdict, err := next.Print(pageOf(u))
 	if verdict == device.Prints && len(f.taken) == 0 {
-		f.taken = []request{r}
+		f.taken, f.shared = []request{r}, false
 	}
 	result = printer.Result{ID: r.ID, Err: err}
 	if inRun && f.Mark.Attempt == u.Attempt {
@@ -141,13 +170,14 @@ func (m *model) feeds(s *state, d int, emit emit) {
 	if f.sent < min(len(f.taken), max(m.window, 1)) {
 		t := *s
 		m.tray(&t, d).sent++
+		m.tray(&t, d).remember(f.taken[f.sent], false)
 		emit(m.say("the agent sends %v", f.taken[f.sent]), false, &t)
 	}
 	if f.sent > 0 {
 		t, r := *s, f.taken[0]
 		f := m.tray(&t, d)
 		m.comesOut(&t, f, r)
-		f.Mark = markAfter(r.Unit)
+		f.confirm(r)
 		f.taken, f.sent = f.taken[1:], f.sent-1
 		emit(m.say("the printer confirms %v", r), false, &t)
 	}
@@ -171,13 +201,17 @@ func (m *model) losesPrinter(s *state, d int, then func(t *state, f *tray, out i
 
 // counterDecides moves the mark if the printer's page counter, which has risen by that much, leaves no doubt.
 func (m *model) counterDecides(f *tray, rise int) bool {
-	if !m.slides || f.sent == 0 {
+	if !m.slides || f.sent == 0 || f.shared {
 		return false
 	}
 	flight := f.flight()
 	units, certain := flight.Pages(flight.From, uint64(rise), 1)
+	if f.taken[0].wholeJob() { // a label count decides either way, but the log may have the job ahead already
+		units, certain = flight.Labels(0, uint64(rise))
+		f.confused = f.confused || rise == 0
+	}
 	if certain && units > flight.From {
-		f.Mark = markAfter(f.taken[units-flight.From-1].Unit)
+		f.confirm(f.taken[units-flight.From-1])
 	}
 	return certain
 }
@@ -185,7 +219,12 @@ func (m *model) counterDecides(f *tray, rise int) bool {
 // discards makes the moves in which a request calls off the units that are in the printer.
 func (m *model) discards(s *state, r request, emit emit) {
 	f := s.trays[m.trays[r.device-1]]
-	if !r.Closing.Discard || r.Token.Less(f.High) || !slices.ContainsFunc(f.taken[:f.sent], func(x request) bool { return x.Unit.Attempt <= r.Closing.Attempt }) {
+	c := r.Closing
+	unwanted := func(x request) bool {
+		earlier := x.Unit.Attempt < c.Attempt && (c.Force || !x.wholeJob())
+		return c.Discard && (x.Unit.Attempt == c.Attempt || earlier) || x.wholeJob() && (r.Opening.Force || r.Opening.Unwanted == x.Unit.Attempt)
+	}
+	if r.Token.Less(f.High) || !slices.ContainsFunc(f.taken[:f.sent], unwanted) {
 		return
 	}
 	m.losesPrinter(s, r.device, func(t *state, _ *tray, out int) {

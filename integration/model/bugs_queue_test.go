@@ -73,6 +73,10 @@ func (m *model) misreadCommand(n *node, c *queuepb.Command) *queuepb.Command {
 			if d := n.drives[b.Resume.Device-1]; d.Recall != nil {
 				b.Resume.Epoch, b.Resume.Cluster = d.Epoch, d.Recall.Cluster
 			}
+		case markConfirms:
+			for _, j := range b.Resume.Mark.Recent {
+				j.Out = j.Out || b.Resume.Mark.Closed
+			}
 		case alwaysClear:
 			b.Resume.Clear = b.Resume.Before != nil
 		case tornIsWhole:

@@ -89,6 +89,7 @@ const (
 	sentIsOut      // it reports what it has sent as out
 	takesGap       // it takes a unit after those that it has dropped
 	stopDoubtsOne  // the log ignores how far the doubt of a closed attempt reaches
+	markConfirms   // the log takes all jobs before a closed mark for out
 	// Bugs of a restore (R13).
 	notHeld        // unfinished jobs go on
 	notStopped     // printers go on
@@ -218,7 +219,7 @@ func TestBugsAreFound(t *testing.T) {
 	if testing.Short() {
 		t.Skip("searches 200,000 states for each bug")
 	}
-	for _, b := range slices.Concat(bugs, outageBugs, policyBugs, backupBugs, aheadBugs, siteBugs, runBugs) {
+	for _, b := range slices.Concat(bugs, outageBugs, policyBugs, backupBugs, aheadBugs, siteBugs, runBugs, followBugs) {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
 			b.states = 200_000

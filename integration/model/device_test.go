@@ -163,7 +163,7 @@ func (m *model) print(s *state, f *tray, op request) error {
 // comesOut puts a unit on the paper of a fenced device.
 func (m *model) comesOut(s *state, f *tray, op request) {
 	u := op.Unit
-	if w := workOf(s.node.drives[op.device-1], u.Job); (w == nil || w.Attempt != u.Attempt) && s.torn[op.device-1] != u.Attempt && !m.paperOnly {
+	if w := workOf(s.node.drives[op.device-1], u.Job); (w == nil || w.Attempt != u.Attempt) && s.torn[op.device-1] != u.Attempt && !m.forcedAtAgent(s, op) && !m.paperOnly {
 		s.wrong("R9: a page came out of attempt %d, which has ended", u.Attempt)
 	}
 	f.paper = append(slices.Clip(f.paper), sheet{u.Job, u.Attempt, unitOf(u), false, false, unplanned(op.Work)})
@@ -199,7 +199,7 @@ func (m *model) wipe(t *tray) {
 	if m.bug == noEpoch {
 		epoch = t.Epoch
 	}
-	t.Fence, t.served = device.NewFence(epoch, t.Cluster), queue.Token{}
+	t.Fence, t.served, t.recent = device.NewFence(epoch, t.Cluster), queue.Token{}, nil
 	t.list(ledgerLine{epoch: t.Epoch, cluster: t.Cluster})
 }
 

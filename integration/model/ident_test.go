@@ -93,7 +93,7 @@ var unnamed = []string{
 // The core uses only the constant fields of an operation's Work.
 var operationType = reflect.TypeFor[printer.Operation]()
 
-var ordinals = []string{"Attempt", "attempt", "Closing", "unclear", "expired", "waits", "offered", "missed"}
+var ordinals = []string{"Attempt", "attempt", "Closing", "unclear", "expired", "waits", "offered", "missed", "Unwanted"}
 
 type field struct {
 	number  int
@@ -208,6 +208,11 @@ func command(d *ident, c *queuepb.Command) {
 		d.flag(m.GetClosed())
 		d.flag(m.GetUnclear())
 		d.num(uint64(m.GetFurther()))
+		d.num(uint64(len(m.GetRecent())))
+		for _, j := range m.GetRecent() {
+			d.index(j.Attempt)
+			d.flag(j.Out)
+		}
 		d.text(b.Resume.Epoch)
 		resumed(d, b.Resume)
 	case *queuepb.Command_Printed:

@@ -96,6 +96,7 @@ func (r request) String() string {
 	if r.Kind >= printer.ReadyDevice {
 		what := map[printer.Kind]string{
 			printer.ReadyDevice: "ready", printer.SendWindow: "window", printer.CreateJob: "create", printer.FollowJob: "document", printer.CancelJob: "cancel",
+			printer.AwaitAhead: "await", printer.AwaitJob: "await",
 		}[r.Kind]
 		return fmt.Sprintf("%s of job %d attempt %d %s, unit %d, %s", what, r.Work.Job, r.Work.Attempt, r.Remote, r.unit, t)
 	}

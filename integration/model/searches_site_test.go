@@ -86,3 +86,44 @@ var runBugs = []plantedBug{
 	{"site window: it goes on after dropped units", takesGap, falseRecord, inRun(bounds{terms: 1, lapses: 1})},
 	{"site window: a stop leaves one unit in doubt", stopDoubtsOne, falseRecord, inRun(bounds{terms: 1, facts: commands{hold(1)}})},
 }
+
+// following returns bounds in which jobs of one sheet follow each other at an agent. The default is two jobs.
+func following(b bounds) bounds {
+	if b.jobs == nil {
+		b.jobs = single
+	}
+	b.window, b.ahead = len(b.jobs), max(b.ahead, 1)
+	return inShop(b)
+}
+
+// followSearches are searches with jobs ahead at the agent (R36).
+var followSearches = []searchCase{
+	{"site ahead, failover", following(bounds{terms: 2})},
+	{"site ahead, three jobs, skipped", following(bounds{terms: 1, jobs: triple, ahead: 2, drops: 1})},
+	{"site ahead, a longer job", following(bounds{terms: 1, jobs: commands{pdf(1, 1), uncounted(pdf(2, 1))}})},
+	{"site ahead, cut", following(bounds{terms: 1, cuts: 1})},
+	{"site ahead, refused", following(bounds{terms: 1, lost: 1})},
+	{"site ahead, a damaged document", following(bounds{terms: 1, damaged: 1})},
+	{"site ahead, cancel", following(bounds{terms: 1, facts: commands{cancel(1), cancel(2)}})},
+	{"site ahead, hold", following(bounds{terms: 1, facts: commands{hold(2), release(2)}})},
+	{"site ahead, forced cancel", following(bounds{terms: 1, facts: commands{byForce(cancel(1)), byForce(cancel(2))}})},
+	{"site ahead, move", following(bounds{terms: 1, printers: pair, facts: commands{move(1, "q")}})},
+	{"site ahead, restart", following(bounds{terms: 1, kills: 1, slides: true})},
+	{"site ahead, renewed", following(bounds{terms: 1, renewals: 1})},
+	{"site ahead, rolled back", following(bounds{terms: 1, rollbacks: 1})},
+	{"site ahead, pool", following(bounds{terms: 1, printers: pool, jobs: triple, facts: commands{runsEmpty(1)}})},
+	{"larger: site ahead, restart, hold", following(bounds{terms: 1, kills: 1, slides: true, facts: commands{hold(2), release(2)}})},
+	{"larger: site ahead, lag", following(bounds{terms: 1, lag: true, facts: commands{byForce(cancel(1))}})},
+	{"larger: site ahead, doubled", following(bounds{terms: 1, duplicated: 1, reclaims: 1})},
+	{"larger: site ahead, failover, cancel", following(bounds{terms: 2, facts: commands{cancel(1)}})},
+	{"larger: site ahead, failover, forced cancel", following(bounds{terms: 2, facts: commands{byForce(cancel(1))}})},
+	{"larger: site ahead, cut, cancel", following(bounds{terms: 1, cuts: 1, facts: commands{cancel(2)}})},
+	{"larger: site ahead, cut, forced cancel", following(bounds{terms: 1, cuts: 1, facts: commands{byForce(cancel(1)), byForce(cancel(2))}})},
+	{"larger: site ahead, three jobs, restart", following(bounds{terms: 1, jobs: triple, ahead: 2, kills: 1, facts: commands{cancel(2)}})},
+	{"larger: site ahead, three jobs, rolled back", following(bounds{terms: 1, jobs: triple, ahead: 2, rollbacks: 1})},
+}
+
+var followBugs = []plantedBug{
+	{"site ahead: a follower is not saved", savesFirstOnly, falseRecord, following(bounds{terms: 1, kills: 1})},
+	{"site ahead: a later mark confirms a job", markConfirms, falseRecord, following(bounds{terms: 1, drops: 1})},
+}

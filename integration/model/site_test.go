@@ -68,7 +68,7 @@ func (m *model) crossesLine(s *state, i int, emit emit) {
 	m.discards(s, r, emit)
 	if l.arrived && r.Kind == printer.PrintUnit && !s.old(l) && s.asked != 0 { // otherwise the leader only repeats it
 		t := *s
-		m.answered(&t, i, printer.Result{ID: r.ID, Err: &device.Trouble{Reason: queue.Offline}})
+		m.answered(&t, i, printer.Result{ID: r.ID, Err: errBusy})
 		emit(m.say("the agent tells leader %d to ask again about %v", l.term, r), false, &t)
 	}
 	if s.lost > 0 && r.Kind == printer.PrintUnit && len(s.trays[0].taken) == 0 {
@@ -76,6 +76,12 @@ func (m *model) crossesLine(s *state, i int, emit emit) {
 		t.lost--
 		m.answered(&t, i, printer.Result{ID: r.ID, Err: printerOff{}})
 		emit(m.say("the printer is off for %v", r), true, &t)
+	}
+	if f := s.trays[0]; s.lost > 0 && r.wholeJob() && f.sent > 0 && !f.has(r.Unit.Attempt) {
+		t := *s
+		t.lost--
+		m.answered(&t, i, printer.Result{ID: r.ID, Err: errBusy})
+		emit(m.say("%v cannot follow", r), true, &t)
 	}
 	if s.damaged > 0 && !l.arrived && r.Kind == printer.PrintUnit {
 		t := *s
@@ -111,6 +117,7 @@ func (m *model) endTunnels(s *state) {
 func (m *model) siteMoves(s *state, emit emit) {
 	f := s.trays[0]
 	m.feeds(s, siteDevice, emit)
+	m.skipsJob(s, emit)
 	if t := *s; f.cutOff {
 		m.tray(&t, siteDevice).cutOff = false
 		emit(m.say("the line is back"), false, &t)
@@ -167,12 +174,13 @@ func (m *model) rollsBack(s *state, emit emit) {
 	if s.trays[0].oldDisk == nil {
 		t := *s
 		f := m.tray(&t, siteDevice)
-		f.oldDisk = new(m.onDisk(f))
+		f.oldDisk, f.oldRecent = new(m.onDisk(f)), f.recent
 		emit(m.say("somebody copies the agent's disk"), true, &t)
 		return
 	}
 	m.killsAgent(s, func(t *state, f *tray, out int) {
 		t.rollbacks--
+		f.recent = f.oldRecent
 		f.Fence, f.served, f.oldDisk, f.confused = *f.oldDisk, f.oldDisk.High, nil, true
 		if m.anyRollback || !t.hidesPaper(f) {
 			emit(m.say("the agent restarts from the copy; %d more units come out", out), true, t)
@@ -188,6 +196,9 @@ func (s *state) hidesPaper(f *tray) (hides bool) {
 			continue
 		}
 		if a := find(j, p.attempt); a != nil && (p.unit <= int(a.Printed) || a.Outcome == "" && p.unit <= int(j.Printed)) {
+			return false
+		}
+		if slices.ContainsFunc(s.node.drives[0].Ahead(), func(w *queue.Work) bool { return w.Attempt == p.attempt && p.attempt > f.Mark.Attempt }) {
 			return false
 		}
 		hides = true
