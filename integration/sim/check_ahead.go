@@ -30,10 +30,10 @@ func (h *committedLog) checkFollower(l line, began *queue.Job) {
 	if len(d.Ahead()) == 0 {
 		return
 	}
-	p := w.trayAt(d.URI).plain
-	if n := len(bound(d)); p == nil || n > p.capacity() {
+	t := w.trayAt(d.URI)
+	if n := len(bound(d)); n > t.capacity() {
 		w.violated(aheadInvariant, "device %d is given %d jobs, which is more than its window", l.Device, n)
-	} else if n == p.capacity() {
+	} else if n == t.capacity() {
 		w.counts.add("ahead: window is full")
 	}
 	for _, x := range bound(d) {
@@ -92,22 +92,24 @@ func (h *committedLog) oneSheet(job uint64) bool {
 	return j.Units*j.Copies == 1 && j.Pages <= 1
 }
 
-// observeTogether notes which attempts a new doubt names. They must include those that the same entry has put in doubt at a stream.
+// observeTogether notes which attempts a new doubt names. They must include those that the same entry has put in doubt at a stream,
+// and those that share a head's printer with it.
 func (h *committedLog) observeTogether(old *queue.Drive, j *queue.Job) {
-	ids := j.InDoubt.GetTogether()
+	ids, head := j.InDoubt.GetTogether(), h.w.trayAt(old.URI).head
 	var list []attemptKey
 	for _, x := range bound(old) {
 		switch {
 		case slices.Contains(ids, x.Job):
 			list = append(list, attemptKey{x.Job, x.Attempt})
-		case x.Job != j.Id && x.Intended > 0 && h.job(x.Job).GetInDoubt().GetId() == x.Attempt:
+		case x.Job == j.Id:
+		case x.Intended > 0 && h.job(x.Job).GetInDoubt().GetId() == x.Attempt, head != nil && head.has(x.Attempt) && head.has(j.InDoubt.Id):
 			h.w.violated(aheadInvariant, "job %d is in doubt together with %v, which leaves out job %d", j.Id, ids, x.Job)
 		}
 	}
 	if len(list) > 1 {
 		slices.SortFunc(list, func(a, b attemptKey) int { return slices.Index(ids, a.job) - slices.Index(ids, b.job) })
 		h.together = append(h.together, list)
-		h.w.counts.add("ahead: in doubt together, " + h.w.trayAt(old.URI).plain.model())
+		h.w.counts.add("ahead: in doubt together, " + h.w.trayAt(old.URI).model())
 	}
 }
 
@@ -130,7 +132,7 @@ func (w *World) checkTogether() {
 func (h *committedLog) countAhead(old *queue.Drive, a *attemptFacts, outcome string) {
 	h.w.counts.add("ahead: ends as " + outcome)
 	if !old.Resumed && outcome == "completed" {
-		h.w.counts.add("ahead: confirmed under a new claim, " + a.tray.plain.model())
+		h.w.counts.add("ahead: confirmed under a new claim, " + a.tray.model())
 	}
 }
 

@@ -86,9 +86,12 @@ func (p *paper) checkPage(t *tray, r request) {
 func (p *paper) checkAttempt(t *tray, u device.Unit, unit int, first bool) {
 	h := &p.w.committed
 	d := h.drive(t.deviceID())
-	if d != nil && d.Work != nil && d.Work.Attempt == u.Attempt {
-		if first && unit != d.Work.Start+1 {
-			p.w.violated(6, "job %d attempt %d begins with unit %d, not %d", u.Job, u.Attempt, unit, d.Work.Start+1)
+	for _, w := range bound(d) {
+		if w.Attempt != u.Attempt {
+			continue
+		}
+		if first && unit != w.Start+1 {
+			p.w.violated(6, "job %d attempt %d begins with unit %d, not %d", u.Job, u.Attempt, unit, w.Start+1)
 		}
 		return
 	}

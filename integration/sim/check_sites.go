@@ -129,11 +129,11 @@ func (w *World) watchSites() {
 	}
 }
 
-// disturb notes that the attempt at a device may end in doubt, because its head has lost track of it.
+// disturb notes that the attempts at a device may end in doubt, because its head has lost track of them.
 func (t *tray) disturb() {
 	h := &t.w.committed
-	if d := h.drive(t.deviceID()); d != nil && d.Work != nil {
-		h.attempts[attemptKey{d.Work.Job, d.Work.Attempt}].disturbed = true
+	for _, w := range bound(h.drive(t.deviceID())) {
+		h.attempts[attemptKey{w.Job, w.Attempt}].disturbed = true
 	}
 }
 

@@ -28,7 +28,7 @@ func (h *committedLog) unsentAt(d *queue.Drive, j *queue.Job) bool {
 // asked to give it back.
 func (h *committedLog) unasked(j *queue.Job) bool {
 	d := h.drive(j.Device)
-	return d != nil && d.Class == queue.Fenced && h.down(d) && !d.Work.Stopping && d.Work.Printed == d.Work.Start &&
+	return d != nil && d.Class == queue.Fenced && d.Work != nil && d.Work.Job == j.Id && h.down(d) && !d.Work.Stopping && d.Work.Printed == d.Work.Start &&
 		j.PrintedPiece == 0 && len(j.Attempts) == 1 && j.Reserved == 0 && h.attempts[attemptKey{j.Id, d.Work.Attempt}].modern
 }
 

@@ -111,7 +111,7 @@ func (t *tray) printBatch(r request, finish func()) {
 
 // callsOff reports whether a request tells a busy head to discard its labels.
 func (t *tray) callsOff(r request) bool {
-	c := r.op.Closing
-	return c.Discard && c.Attempt == t.head.unit.unit.Attempt && t.fence.Check(c.Token, c.Epoch) == nil ||
-		opensToDiscard(r.op) && t.fence.High.Less(r.op.Token)
+	c, only := r.op.Closing, r.op.Opening.Unwanted
+	return c.Discard && t.head.has(c.Attempt) && t.fence.Check(c.Token, c.Epoch) == nil ||
+		opensToDiscard(r.op) && t.fence.High.Less(r.op.Token) && (only == 0 || t.head.has(only))
 }

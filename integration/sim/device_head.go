@@ -19,6 +19,7 @@ type head struct {
 	unwanted  bool
 	discarded uint64
 	report    device.Sent
+	recent    []device.JobMark // durable; never changed in place
 	backlog
 }
 
@@ -64,6 +65,7 @@ func (t *tray) beginUnit(r request) {
 	begun.Unclear = true
 	t.fence.Mark = begun
 	h.busy, h.unit = true, r
+	h.remember(r, false)
 	t.triggerFault(r.from)
 	life, epoch := t.incarnation, t.fence.Epoch
 	dies := w.oneIn(150) && !w.healed
@@ -77,11 +79,16 @@ func (t *tray) beginUnit(r request) {
 			t.crash()
 		case h.unwanted && h.further > 0 && w.oneIn(2):
 			t.stopWindow()
+		case t.skipsJob():
+			t.fence.Mark = before
+			t.continueRun()
 		default:
 			if t.fence.Epoch == epoch {
 				t.fence.Mark = before
 			}
-			t.endUnit(r, t.execute(r))
+			result := t.execute(r)
+			h.remember(r, result.Err == nil)
+			t.endUnit(r, result)
 		}
 	}
 	longest := 30 * time.Millisecond

@@ -44,7 +44,7 @@ func (t *tray) headWindow() int {
 
 // concerns reports whether a request is for the run under way.
 func (h *head) concerns(r request) bool {
-	u := h.unit.unit
+	u := h.newest().unit
 	return h.busy && r.inRun() && h.unit.inRun() && u.Token == r.unit.Token && u.Epoch == r.unit.Epoch && u.Attempt == r.unit.Attempt
 }
 
@@ -65,6 +65,12 @@ func (t *tray) joinRun(r request) {
 	}
 	if h.asker = &r; h.hasRoom() {
 		t.answer(r, printer.Result{ID: r.op.ID})
+	} else if t.takesFollower() {
+		t.w.after(t.w.between(0, newsDelay), func() {
+			if h.asker == &r {
+				t.answer(r, printer.Result{ID: r.op.ID})
+			}
+		})
 	}
 }
 
@@ -76,7 +82,11 @@ func (t *tray) fillWindow() {
 		t.w.counts.add("run: unit joins a window")
 		t.disturbRun()
 	}
-	if f := h.flight(); t.fence.Mark.Unclear {
+	switch f := h.flight(); {
+	case !t.fence.Mark.Unclear:
+	case h.unit.wholeJob():
+		t.fence.Mark.Attempt = h.newest().unit.Attempt
+	default:
 		t.fence.Mark.Further = f.Further(f.From)
 	}
 }
@@ -123,6 +133,8 @@ func (t *tray) intake(r request) (in device.Intake) {
 	h, u := t.head, r.unit
 	switch {
 	case !r.inRun() || h.unopened || t.fence.Check(u.Token, u.Epoch) != nil || t.fence.Mark.Attempt != u.Attempt:
+	case h.concerns(r) && r.wholeJob():
+		in.Room = t.room()
 	case h.concerns(r):
 		if in.Out, in.Taken = h.flight().From, h.lastHeld(); !h.hasRoom() {
 			in.Taken--
@@ -135,11 +147,11 @@ func (t *tray) intake(r request) (in device.Intake) {
 }
 
 // loseWindow ends the connection to a printer that has several units. If the first one has come out, others may. The page counter
-// may then clear the doubt.
+// may then clear the doubt within a job.
 func (t *tray) loseWindow() {
 	w, h, u, rise := t.w, t.head, t.head.unit.unit, 0
 	w.counts.add("run: window is cut off")
-	window := append([]request{h.unit}, h.next[:h.further]...)
+	window := h.inPrinter()
 	if w.paper.lastUnit(u.Job, u.Attempt) == h.unit.number() {
 		rise = 1 + w.random.IntN(len(window))
 		for _, r := range window[1:rise] {
@@ -147,7 +159,7 @@ func (t *tray) loseWindow() {
 		}
 	}
 	f := h.flight()
-	if units, certain := f.Pages(f.From, uint64(rise), 1); certain && t.fence.Epoch == u.Epoch {
+	if units, certain := f.Pages(f.From, uint64(rise), 1); certain && !h.unit.wholeJob() && t.fence.Epoch == u.Epoch {
 		w.counts.add("run: the counter clears the doubt")
 		last := window[units-f.From-1].unit
 		t.fence.Mark = device.Mark{Attempt: last.Attempt, Copy: last.Copy, Page: last.Page, Closed: last.Last}

@@ -106,6 +106,14 @@ func (t *tray) arrive(r request) {
 		r.execution.inFlight--
 		t.joinRun(r)
 		return
+	case t.head != nil && t.head.precedes(r):
+		r.execution.inFlight--
+		t.follow(r)
+		return
+	case r.op.Kind == printer.AwaitJob:
+		r.execution.inFlight--
+		t.awaitJob(r)
+		return
 	case t.head != nil && t.head.busy:
 		if !r.op.Token.Less(t.fence.High) && (r.op.Kind == printer.OpenDevice || r.op.Closing.Attempt >= t.head.unit.unit.Attempt) {
 			t.shed("open or close")
@@ -145,6 +153,13 @@ func (t *tray) arrive(r request) {
 func (t *tray) answer(r request, result printer.Result) {
 	life := t.incarnation
 	result.Intake = t.intake(r)
+	if h := t.head; h != nil && !h.unopened && r.op.Token == t.fence.High {
+		if r.op.Kind == printer.OpenDevice {
+			result.State.Recent = h.recent
+		} else {
+			result.Recent = h.recent
+		}
+	}
 	t.checkTokenOrder(r, result)
 	t.w.trace.mix(10, uint64(t.number), uint64(r.op.Kind), r.op.Token.Term, r.op.Token.Index)
 	t.w.trace.logf(t.w.now, "device %d gets %s from m%d: %v, mark %+v", t.number, describeOperation(r.op), r.from.id, result.Err, t.fence.Mark)
@@ -258,7 +273,9 @@ func fenceClose(f *device.Fence, c device.Closing) error {
 
 // forget makes the device forget its mark. It continues with a new epoch.
 func (t *tray) forget() {
-	t.timesForgotten++
+	if t.timesForgotten++; t.head != nil {
+		t.head.recent = nil
+	}
 	t.highestToken, t.firstSheet, t.printedBefore = queue.Token{}, len(t.w.paper.sheets), nil
 	t.fence = device.NewFence(fmt.Sprintf("e%d.%d", t.number, t.timesForgotten), t.w.committed.state.Cluster())
 	t.w.counts.add("device forgot its mark")

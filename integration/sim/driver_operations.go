@@ -218,7 +218,7 @@ func describeOperation(op *printer.Operation) string {
 		return fmt.Sprintf("close attempt %d under %s", op.Closing.Attempt, token)
 	}
 	switch op.Kind {
-	case printer.ReadyDevice, printer.SendWindow, printer.CreateJob, printer.FollowJob, printer.CancelJob, printer.AwaitAhead:
+	case printer.ReadyDevice, printer.SendWindow, printer.CreateJob, printer.FollowJob, printer.CancelJob, printer.AwaitAhead, printer.AwaitJob:
 		return fmt.Sprintf("%s job %d (attempt %d) units %d to %d %s under %s", plainOperations[op.Kind], op.Work.Job, op.Work.Attempt, op.From+1, op.To, op.Remote, token)
 	}
 	return fmt.Sprintf("print job %d copy %d page %d (attempt %d) under %s", op.Unit.Job, op.Unit.Copy, op.Unit.Page, op.Unit.Attempt, token)
@@ -226,5 +226,5 @@ func describeOperation(op *printer.Operation) string {
 
 var plainOperations = map[printer.Kind]string{
 	printer.ReadyDevice: "make ready for", printer.SendWindow: "send", printer.CreateJob: "create", printer.FollowJob: "follow",
-	printer.CancelJob: "cancel", printer.AwaitAhead: "await",
+	printer.CancelJob: "cancel", printer.AwaitAhead: "await", printer.AwaitJob: "await",
 }

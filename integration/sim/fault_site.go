@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"time"
 
 	"printq/printer/device"
@@ -128,11 +129,17 @@ func (s *site) kill(d time.Duration) {
 	s.w.after(d, func() { s.down = s.down && s.incarnation != life })
 }
 
+// A headRecord is what a head has on its disk.
+type headRecord struct {
+	device.Fence
+	recent []device.JobMark
+}
+
 // copyDisk copies the agent's disk, and puts the copy back later.
 func (s *site) copyDisk(step Step) {
-	key, marks := s.key, map[*tray]device.Fence{}
+	key, marks := s.key, map[*tray]headRecord{}
 	for _, t := range s.heads() {
-		marks[t] = t.fence
+		marks[t] = headRecord{t.fence, t.head.recent}
 	}
 	if putBack := func() { s.rollBack(key, marks) }; step.B%2 == 0 {
 		s.w.after(step.For/8, func() { s.inUnit = func() { s.w.after(s.w.between(0, time.Second), putBack) } })
@@ -143,7 +150,7 @@ func (s *site) copyDisk(step Step) {
 
 // rollBack kills the agent, which starts from an old copy of its disk. It leaves out the rollbacks that nobody can notice, and
 // those that would hide a rollback of all members' disks.
-func (s *site) rollBack(key string, marks map[*tray]device.Fence) {
+func (s *site) rollBack(key string, marks map[*tray]headRecord) {
 	w := s.w
 	if w.healed || w.backup != nil {
 		return
@@ -160,9 +167,9 @@ func (s *site) rollBack(key string, marks map[*tray]device.Fence) {
 	for _, t := range s.heads() {
 		if old, copied := marks[t]; !copied {
 			t.forget()
-		} else if old != t.fence {
+		} else if old.Fence != t.fence || !slices.Equal(old.recent, t.head.recent) {
 			w.counts.add("site: mark rolled back")
-			t.fence, t.highestToken = old, old.High
+			t.fence, t.highestToken, t.head.recent = old.Fence, old.High, old.recent
 			t.timesForgotten++
 			t.disturb()
 			t.rolledBackAt, t.behind = w.committed.last(), true
@@ -180,6 +187,9 @@ func (t *tray) hidesPaper(old device.Mark) bool {
 		if a.device == d.Device && a.number > old.Attempt && a.recorded > a.from && a.epoch == d.Epoch && a.number > t.rolledBackAt {
 			return false
 		}
+	}
+	if ahead := d.Ahead(); len(ahead) > 0 && ahead[len(ahead)-1].Attempt > old.Attempt {
+		return false
 	}
 	marked := d.Work.Start
 	if old.Attempt == d.Work.Attempt {

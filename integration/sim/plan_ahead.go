@@ -9,7 +9,7 @@ import (
 	"printq/queue"
 )
 
-// withAhead gives a plan printers that take several jobs at once, and bursts of jobs for them. Half of these begin just before a fault.
+// withAhead gives a plan printers that take several jobs at once, and bursts of jobs for them.
 func (p Plan) withAhead() Plan {
 	r := rand.New(rand.NewPCG(p.Seed, 0xa4ead))
 	p.Ahead, p.Mechanics = true, true
@@ -28,6 +28,21 @@ func (p Plan) withAhead() Plan {
 		p.Devices = append(p.Devices, kinds[r.IntN(len(kinds))])
 	}
 	p.Steps = slices.DeleteFunc(slices.Clone(p.Steps), func(s Step) bool { return s.Kind == RestoreDisks })
+	return p.withBursts(r)
+}
+
+// withFollowers adds such bursts to a plan whose heads take units ahead.
+func (p Plan) withFollowers() Plan {
+	r := rand.New(rand.NewPCG(p.Seed, 0xf0110))
+	if p.Ahead = true; r.IntN(6) > 0 {
+		p.InDoubt = []string{"", "hold"}[r.IntN(2)]
+	}
+	return p.withBursts(r)
+}
+
+// withBursts adds bursts of jobs. Half of them begin just before a fault.
+func (p Plan) withBursts(r *rand.Rand) Plan {
+	p.Steps = slices.Clone(p.Steps)
 	events := slices.DeleteFunc(slices.Clone(p.Steps), func(s Step) bool { return s.Kind < firstFault })
 	for range 2 + r.IntN(3) {
 		s := events[r.IntN(len(events))]
@@ -52,7 +67,11 @@ func (p *Plan) addBurst(r *rand.Rand, at time.Duration, printer int) {
 // disturbAhead now and then lets something happen while a printer has several jobs or labels.
 func (w *World) disturbAhead(t *tray, leader *member) {
 	d := w.committed.drive(t.deviceID())
-	if w.healed || leader == nil || d == nil || d.Oldest() == nil || !w.oneIn(6) {
+	rarity := 6
+	if t.head != nil && t.head.unit.wholeJob() {
+		rarity = 3
+	}
+	if w.healed || leader == nil || d == nil || d.Oldest() == nil || !w.oneIn(rarity) {
 		return
 	}
 	jobs := bound(d)

@@ -29,5 +29,8 @@ func (t *tray) disturbRun() {
 		return
 	}
 	s := Step{For: w.between(time.Second, 3*time.Second), Kind: []Kind{KillAgent, CutLine}[w.random.IntN(2)], A: t.number, B: 1, C: w.random.IntN(4)}
+	if t.head.unit.wholeJob() && w.oneIn(2) {
+		s.Kind, s.For = []Kind{WipeAgent, RollBackAgent, RollBackAgent}[w.random.IntN(3)], s.For/4
+	}
 	w.after(w.between(0, 100*time.Millisecond), func() { w.siteStep(s) })
 }

@@ -177,7 +177,9 @@ func write(t *testing.T, file string, b []byte) {
 // replay returns the command that runs a plan again.
 func replay(p Plan) string {
 	test := "Seeds"
-	if p.Ahead {
+	if p.Ahead && p.Runs {
+		test = "TestFollowers"
+	} else if p.Ahead {
 		test = "TestAhead"
 	} else if p.Runs {
 		test = "TestRuns"
