@@ -37,7 +37,9 @@ func (t *takeover) date(now time.Time) {
 // askRestart lets an Opening ask whether the printer has restarted, if its counter is going to decide about units.
 // A blind printer is only told that units are in flight.
 func (c *Core) askRestart(o *device.Opening) {
-	switch w := c.drive.Oldest(); {
+	w := c.drive.Oldest()
+	o.Midway = w != nil && max(w.Printed, w.Intended) > w.Start
+	switch {
 	case w == nil || w.Intended <= w.Printed:
 	case c.drive.Class == queue.Counted:
 		o.InFlight, o.Since, o.Batch = true, c.takeover.since, w.Batch

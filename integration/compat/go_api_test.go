@@ -163,6 +163,7 @@ var decided = []string{
 	"./printer/device.Opening.Force",
 	"./printer/device.Opening.Hold",
 	"./printer/device.Opening.MayResend",
+	"./printer/device.Opening.Midway",
 	"./printer/device.Opening.Traits",
 	"./printer/device.Opening.Unwanted",
 	"./printer/device.Readiness.Follows",

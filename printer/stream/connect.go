@@ -5,11 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"syscall"
 	"time"
 
-	"printq/internal/wait"
 	"printq/printer/device"
 )
 
@@ -48,25 +46,6 @@ func (d *Device) connect(ctx context.Context, ask bool) (*connection, error) {
 		d.watch.Seen(time.Now())
 	}
 	return c, nil
-}
-
-// dialInTurn connects when no other name of the printer's address has a connection, so that their pages cannot mix.
-func (d *Device) dialInTurn(ctx context.Context) (_ Conn, endTurn func(), _ error) {
-	for {
-		conn, err := d.dial(ctx)
-		socket, ok := conn.(net.Conn)
-		if err != nil || !ok || d.policy == nil {
-			return conn, func() {}, err
-		}
-		release, holder, over := d.policy.TakeTurn(socket.RemoteAddr().String(), d.name)
-		if release != nil {
-			return conn, release, nil
-		}
-		_ = conn.Close() // or the printer might serve it first
-		if wait.For(ctx, over) != nil {
-			return nil, nil, fmt.Errorf("%w: %s is the same printer as %s, which has a job", device.ErrUsed, d.name, holder)
-		}
-	}
 }
 
 // probe finds out whether the printer answers PJL. No answer is an error only if the printer has answered before, or if

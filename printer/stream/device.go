@@ -97,6 +97,7 @@ type Device struct {
 	settles   time.Time    // when that is final, if it stays
 	gauge     gauge
 	hearing   hearing
+	resolved  string        // where its last connection led
 	labelTime time.Duration // of its latest labels; 0: not known
 	drain     drain         // since the last Ready in this term
 
@@ -135,6 +136,7 @@ const (
 
 // Open implements device.Device.
 func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, error) {
+	d.keepTurn(o)
 	_ = d.Release()                                            // it never fails
 	if d.o.PJL == Listed && d.answers && o.Learned == silent { // it has answered in Ready
 		o.Learned = answersPJL
@@ -152,6 +154,7 @@ func (d *Device) Open(ctx context.Context, o device.Opening) (device.State, erro
 		return device.State{}, err
 	}
 	state, err := d.identify(ctx, c, o)
+	d.keepTurn(o)
 	if err == nil && o.Printable {
 		err = c.monitor.checkPrintable(ctx)
 	}

@@ -83,7 +83,7 @@ func File(address string, options url.Values, policy *reach.Policy) (*Device, er
 	read := o.PJL == On || o.PJL == Auto || o.PJL == Listed || o.dialect() != nil
 	p := &port{policy: policy, path: path, read: read, line: line, devices: deviceDir}
 	d := New("file:"+path, p.open, o)
-	d.port = p
+	d.port, d.policy = p, policy
 	return d, nil
 }
 
