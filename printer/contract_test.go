@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"printq/integration/emulator"
+	"printq/printer/document"
 	"printq/printer/stream"
 	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // A printer behaves the same whether it is local, behind a print head or at a site. Each scenario here runs in all three ways, and
@@ -270,6 +272,17 @@ func TestContractTrouble(t *testing.T) {
 		if x.shows(afterFailover.on(x)); afterFailover.on(x) == "done" {
 			x.want(60, "completed")
 			x.wantNeverStopped()
+		}
+	})
+}
+
+// The printer makes only two of the three pages of a document that cannot be split.
+func TestContractPageIsDropped(t *testing.T) {
+	t.Parallel()
+	onAllWays(t, "one unit", "PJL", func(x *route) {
+		x.submitDocument(&queuepb.Submit{Printer: "p", Format: document.PCL, Pages: 3, Units: 1, Copies: 1}, "\x1bEa\fb\f")
+		if pages, job := x.end(); pages != 2 || !strings.HasPrefix(job, "held") {
+			x.t.Errorf("%d pages are out, and the job is %s", pages, job)
 		}
 	})
 }

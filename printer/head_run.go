@@ -14,8 +14,11 @@ import (
 
 // run returns Unit.Run, as far as it does not depend on the document.
 func (c *Core) run(w *queue.Work, unit int) device.Run {
-	if !c.session.state.TakesAhead || !w.Watched || w.Units*w.Copies == 1 && !mayShare(w) {
+	if !c.session.state.TakesAhead || !w.Watched {
 		return device.Run{}
+	}
+	if w.Units*w.Copies == 1 && !mayShare(w) {
+		return device.Run{Pages: w.Pages}
 	}
 	blanks := w.Sheets != nil && w.Sheets.Sides > 1 && w.Sheets.Reordered() // the head does not know where they are
 	return device.Run{Copies: w.Copies, Alone: blanks || w.WindowEnd > 0, OneLabel: c.labelsOf(w, unit) == 1 && !overflows(w, c.drawing(w))}

@@ -7,7 +7,7 @@ var ErrLate = errors.New("the next unit has not arrived")
 
 // A Run lets a print head take a unit before the earlier ones are out (State.TakesAhead). It has what the head needs to form windows.
 type Run struct {
-	// Copies is the job's. If it is 0, the unit is in no run.
+	// Copies is the job's. If it is 0, the unit is in no run, and only Pages may be set.
 	Copies int `json:"copies"`
 	// Pages is Job.PagesPerUnit.
 	Pages int `json:"pages,omitempty"`

@@ -132,6 +132,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	s.mu.Lock()
 	b := s.store.record.Begun
 	o.Discard = o.Discard || s.forced
+	opening.Midway = b != nil || s.store.record.Mark.Page > 0 && !s.store.record.Mark.Closed
 	s.mu.Unlock()
 	opening.InFlight = b != nil // a receipt may still come out when the printer is refilled
 	opening.MayResend = b != nil && b.Flight.Whole < b.Unit.number()

@@ -55,7 +55,7 @@ func (u *Unit) markAt(n int) Mark {
 func (u *Unit) checkRun() error {
 	r := u.Run
 	fits := u.Copy <= r.Copies && u.Last == (u.number() == u.PerCopy*r.Copies) && r.Pages >= 0
-	if r != (device.Run{}) && (!fits || min(r.Begin, r.End) < 0 || max(r.Begin, r.End) > largeUnit || r.Begin+r.End > u.Size) {
+	if r != (device.Run{Pages: max(r.Pages, 0)}) && (!fits || min(r.Begin, r.End) < 0 || max(r.Begin, r.End) > largeUnit || r.Begin+r.End > u.Size) {
 		return fmt.Errorf("bad unit: %+v does not fit copy %d, page %d of %d", r, u.Copy, u.Page, u.PerCopy)
 	}
 	return nil

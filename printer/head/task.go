@@ -297,7 +297,7 @@ func (u *Unit) job() device.Job {
 		j.Start = 0
 	}
 	if u.PerCopy == 1 {
-		j.Pages = 0
+		j.Pages = u.Run.Pages
 	}
 	if u.inRun() {
 		j.Copies, j.Pages = u.Run.Copies, u.PerCopy*u.Run.Pages
