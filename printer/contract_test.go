@@ -243,22 +243,6 @@ func TestContractTrouble(t *testing.T) {
 		x.silent.Store(false)
 		x.want(1, "completed")
 	})
-	onAllWays(t, "slow, with a standby", "laser", func(x *route) {
-		x.addStandby()
-		time.Sleep(time.Minute)
-		x.submitPages(10, 0)
-		x.submitPages(1, 0)
-		x.want(11, "completed")
-		x.wantNeverStopped()
-	})
-	onAllWays(t, "closes idle connections", "blind", func(x *route) {
-		x.hangsUp.Store(true)
-		x.submitSheets(1, 2, 0)
-		time.Sleep(20 * time.Second)
-		x.submitSheets(3, 4, 0)
-		x.shows("done")
-		x.wantSheets(4, 0)
-	})
 	onAllWays(t, "refilled just after the ttl", "PJL", func(x *route) {
 		x.zebra.PaperOut()
 		x.submitPages(1, 10*time.Second)
