@@ -18,6 +18,9 @@ func (c *Core) run(w *queue.Work, unit int) device.Run {
 		return device.Run{}
 	}
 	if w.Units*w.Copies == 1 && !mayShare(w) {
+		if w.Omit > 0 || overflows(w, c.drawing(w)) { // its pages are not known
+			return device.Run{}
+		}
 		return device.Run{Pages: w.Pages}
 	}
 	blanks := w.Sheets != nil && w.Sheets.Sides > 1 && w.Sheets.Reordered() // the head does not know where they are
