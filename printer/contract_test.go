@@ -270,3 +270,20 @@ func TestContractPageIsDropped(t *testing.T) {
 		}
 	})
 }
+
+// A printer whose job has gone to the standby keeps saying why.
+func TestContractEmptyPrinterOfAPool(t *testing.T) {
+	t.Parallel()
+	onAllWays(t, "standby", "PJL zebra", func(x *route) {
+		x.addStandby()
+		time.Sleep(time.Minute)
+		x.zebra.PaperOut()
+		x.submitSheets(1, 2, 0)
+		x.shows("done")
+		for range 120 {
+			if time.Sleep(time.Second); x.drive().Reason != "media-empty" {
+				x.t.Fatalf("its reason is %q", x.drive().Reason)
+			}
+		}
+	})
+}

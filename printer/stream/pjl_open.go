@@ -31,6 +31,7 @@ func (p *pjlPrinter) open(ctx context.Context, o device.Opening, state *device.S
 	state.Learned, state.About = answersPJL, fmt.Sprintf("%.200q answers PJL, but has no page counter", said.Model)
 	if d.counts {
 		state.About = fmt.Sprintf("%.200q answers PJL and counts pages", said.Model)
+		d.stopReported = d.stopReported && !o.Printable // a head must pass the reason on before it counts as silent
 		state.Counter, err = d.awaitIdle(ctx, p.c, timeToSettle(o))
 		state.Class, state.Counts, state.Skips = queue.Counted, !d.counting.withheld && !d.status.Busy(), d.o.Start
 	}
