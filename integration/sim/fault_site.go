@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"printq/printer/device"
+	"printq/queue"
 	"printq/queue/queuepb"
 )
 
@@ -195,7 +196,14 @@ func (t *tray) hidesPaper(old device.Mark) bool {
 	if old.Attempt == d.Work.Attempt {
 		marked = max(marked, old.Units(d.Work.Units))
 	}
-	return d.Work.Printed <= marked && marked < t.w.paper.lastUnit(d.Work.Job, d.Work.Attempt)
+	begun := old.Attempt == d.Work.Attempt && old.Unclear
+	return d.Work.Printed <= marked && (marked < t.w.paper.lastUnit(d.Work.Job, d.Work.Attempt) || !begun && t.w.committed.missesLabels(d.Work, marked))
+}
+
+// missesLabels reports whether labels beyond these units are out, and the log has recorded none of them.
+func (h *committedLog) missesLabels(w *queue.Work, units int) bool {
+	l, out := h.labelsOf(w.Job), h.attempts[attemptKey{w.Job, w.Attempt}].labels.out
+	return len(out) > 0 && out[len(out)-1] > l.in(units) && int(h.job(w.Job).PrintedPiece) <= l.in(units)
 }
 
 // runClone is a second agent with the site's key. It dials only members that have a tunnel to the first one, since the others
