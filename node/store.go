@@ -161,13 +161,15 @@ func putHead(tx *bbolt.Tx, h consensus.Head) error {
 	)
 }
 
-func putChanges(tx *bbolt.Tx, changes []queue.Change) error {
-	for _, c := range changes {
-		b, err := tx.CreateBucketIfNotExists([]byte(c.Bucket))
-		if err != nil {
-			return err
+func putChanges(tx *bbolt.Tx, changes []queue.Change) (err error) {
+	var b *bbolt.Bucket
+	for i, c := range changes {
+		if i == 0 || c.Bucket != changes[i-1].Bucket {
+			if b, err = tx.CreateBucketIfNotExists([]byte(c.Bucket)); err != nil {
+				return err
+			}
+			b.FillPercent = 0.9 // most keys are ids, which grow: pages can be filled
 		}
-		b.FillPercent = 0.9 // most keys are ids, which grow: pages can be filled
 		if c.Value == nil && c.Bucket == queue.AccessTokens {
 			if err := keepFormerToken(tx, b.Get(c.Key)); err != nil {
 				return err

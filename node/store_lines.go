@@ -90,10 +90,13 @@ func groupLength(lines []queue.Line) int {
 
 func encodeLines(lines []queue.Line) ([]byte, error) {
 	m := &nodepb.Lines{Lines: make([]*nodepb.Line, len(lines))}
+	all := make([]nodepb.Line, len(lines)) // one allocation
 	for i, l := range lines {
-		m.Lines[i] = &nodepb.Line{Seq: l.Seq, Job: l.Job, Printer: l.Printer, Json: l.JSON}
+		all[i] = nodepb.Line{Seq: l.Seq, Job: l.Job, Printer: l.Printer, Json: l.JSON}
+		m.Lines[i] = &all[i]
 	}
-	record, err := proto.Marshal(m)
+	record := make([]byte, 0, proto.Size(m)+1+crc32.Size)
+	record, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(record, m)
 	return binary.LittleEndian.AppendUint32(append(record, checksumTag), crc32.ChecksumIEEE(record)), err
 }
 

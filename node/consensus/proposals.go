@@ -63,7 +63,8 @@ func (c *Core) propose() {
 	}
 	c.counts.Proposals += uint64(len(now))
 	q.unapplied += size
-	q.waiting, q.bytes = nil, 0
+	clear(q.waiting) // the entries have copies
+	q.waiting, q.bytes = q.waiting[:0], 0
 	for _, p := range later {
 		q.push(p)
 	}
@@ -103,14 +104,14 @@ func (q *proposals) choose() (now, later []proposal) {
 // pack makes entries of proposals, all with the same time.
 func (c *Core) pack(proposals []proposal) (entries []*raftpb.Entry, size int) {
 	now := max(c.timestamp(), c.queue.Time().UnixNano())
-	var group []queue.Packed
+	group := make([]queue.Packed, 0, min(len(proposals), packCommands))
 	bytes := 0
 	seal := func() {
 		if len(group) > 0 {
 			e := &raftpb.Entry{Data: queue.Pack(now, group)}
 			entries = append(entries, e)
 			size += len(e.Data)
-			group, bytes = nil, 0
+			group, bytes = group[:0], 0
 		}
 	}
 	for _, p := range proposals {
