@@ -49,8 +49,8 @@ func TestServe(t *testing.T) {
 		}
 		answer, _ := io.ReadAll(r.Body)
 		r.Body.Close()
-		if r.StatusCode != 201 {
-			t.Errorf("%d %s", r.StatusCode, answer)
+		if r.StatusCode != 201 || r.ContentLength != int64(len(answer)) {
+			t.Errorf("%d, length %d: %s", r.StatusCode, r.ContentLength, answer)
 		}
 		r, err = nethttp.Get("http://" + addr + r.Header.Get("Location") + "/document")
 		if err != nil {

@@ -1,6 +1,7 @@
 package call
 
 import (
+	"bytes"
 	"encoding/json"
 	nethttp "net/http"
 	"strconv"
@@ -37,18 +38,30 @@ func (w *Response) WriteHeader(status int) {
 		if w.At == (node.Position{}) {
 			w.At = w.member.Node.Applied()
 		}
-		h := w.Header()
-		h.Set(api.HeaderIndex, strconv.FormatUint(w.At.Index, 10))
-		h.Set(api.HeaderTerm, strconv.FormatUint(w.At.Term, 10))
-		h.Set(api.HeaderMember, strconv.FormatUint(w.member.ID, 10))
-		h.Set(api.HeaderTime, w.member.Now().UTC().Format(timeLayout))
-		h.Set("X-Content-Type-Options", "nosniff")
+		w.setHeaders(
+			header{api.HeaderIndex, strconv.FormatUint(w.At.Index, 10)},
+			header{api.HeaderTerm, strconv.FormatUint(w.At.Term, 10)},
+			header{api.HeaderMember, strconv.FormatUint(w.member.ID, 10)},
+			header{api.HeaderTime, w.member.Now().UTC().Format(timeLayout)},
+			header{"X-Content-Type-Options", "nosniff"},
+		)
 		if w.member.Stopping.Err() != nil || w.refused != nil {
-			h.Set("Connection", "close")
+			w.Header().Set("Connection", "close")
 		}
 		w.extendWriteDeadline()
 	}
 	w.ResponseWriter.WriteHeader(status)
+}
+
+type header struct{ canonicalName, value string }
+
+// setHeaders is Header().Set for several headers, with one allocation.
+func (w *Response) setHeaders(list ...header) {
+	h, values := w.Header(), make([]string, len(list))
+	for i, x := range list {
+		values[i] = x.value
+		h[x.canonicalName] = values[i : i+1 : i+1]
+	}
 }
 
 // WriteBareHeader is WriteHeader without the headers that every response has, such as the member and its position in the log.
@@ -129,19 +142,29 @@ func (w *Response) readUntil(t time.Time) {
 
 // JSON writes v, a value of package api, as the whole response.
 func (w *Response) JSON(status int, v any) error {
-	body, err := json.Marshal(v)
-	if err != nil {
+	space := jsonSpaces.Get().(*[smallBody]byte)
+	defer jsonSpaces.Put(space)
+	body := bytes.NewBuffer(space[:0])
+	if err := json.NewEncoder(body).Encode(v); err != nil {
 		return err
 	}
-	w.Send(status, "application/json", append(body, '\n'))
+	w.Send(status, "application/json", body.Bytes())
 	return nil
 }
+
+// smallBody is enough bytes for most jobs, and fewer than net/http buffers before it sends the header.
+const smallBody = 1 << 10
+
+var jsonSpaces = sync.Pool{New: func() any { return new([smallBody]byte) }}
 
 // Send writes the whole response.
 func (w *Response) Send(status int, contentType string, body []byte) {
 	h := w.Header()
 	h.Set("Content-Type", contentType)
-	h.Set("Content-Length", strconv.Itoa(len(body)))
+	// net/http adds the length of a small body itself. That leaves a submit with eight headers: a ninth makes the map grow.
+	if status != nethttp.StatusCreated || len(body) > smallBody {
+		h.Set("Content-Length", strconv.Itoa(len(body)))
+	}
 	if h.Get("Cache-Control") == "" {
 		h.Set("Cache-Control", "no-store")
 	}
