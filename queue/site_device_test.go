@@ -240,3 +240,20 @@ func TestStuckCancelNamesTheSite(t *testing.T) {
 		t.Errorf("%+v", stuck)
 	}
 }
+
+// The log has labels of the second format, and the agent's disk is from before that began.
+func TestAgentRolledBackInsideABatch(t *testing.T) {
+	w := tillWorld(t)
+	w.raise(PaperVersion)
+	c := document(zpl, 2, 1, 20)
+	c.GetSubmit().Intake.Quantities = []*queuepb.Quantity{formats(2, 10, "")}
+	w.send(c)
+	d := w.Drive(1)
+	w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Printed{Printed: &queuepb.Printed{
+		Device: 1, Token: d.Token.message(), Attempt: d.Work.Attempt, Units: 1, Part: 4,
+	}}}))
+	w.takeOver(1, &queuepb.Mark{Attempt: d.Work.Attempt, Copy: 1, Page: 1}, "e1")
+	if doubt := w.job(1).InDoubt; doubt.GetWhy() != "mark-behind" {
+		t.Errorf("in doubt: %v", doubt)
+	}
+}
