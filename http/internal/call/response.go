@@ -152,7 +152,7 @@ func (w *Response) JSON(status int, v any) error {
 	return nil
 }
 
-// smallBody is enough bytes for most jobs, and fewer than net/http buffers before it sends the header.
+// smallBody is enough bytes for most jobs.
 const smallBody = 1 << 10
 
 var jsonSpaces = sync.Pool{New: func() any { return new([smallBody]byte) }}
@@ -161,10 +161,7 @@ var jsonSpaces = sync.Pool{New: func() any { return new([smallBody]byte) }}
 func (w *Response) Send(status int, contentType string, body []byte) {
 	h := w.Header()
 	h.Set("Content-Type", contentType)
-	// net/http adds the length of a small body itself. That leaves a submit with eight headers: a ninth makes the map grow.
-	if status != nethttp.StatusCreated || len(body) > smallBody {
-		h.Set("Content-Length", strconv.Itoa(len(body)))
-	}
+	h.Set("Content-Length", strconv.Itoa(len(body)))
 	if h.Get("Cache-Control") == "" {
 		h.Set("Cache-Control", "no-store")
 	}
