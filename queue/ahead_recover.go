@@ -52,7 +52,7 @@ func (t *transition) recoverAhead(d *device, m *queuepb.Resume, replaced bool, b
 		case a.MayBeTorn:
 			t.inDoubt(d, 1, "page-torn")
 		default:
-			t.noteOnlySent(j, m.Unwatched)
+			t.noteUnwatched(j, m.Unwatched)
 			j.Printed = 1
 			t.complete(d)
 		}

@@ -78,6 +78,20 @@ func TestCounterAgainstJobsAhead(t *testing.T) {
 	}
 }
 
+func TestUnwatchedSheetsAreOnlySent(t *testing.T) {
+	for unwatched, want := range map[bool]string{false: "confirmed", true: "sent"} {
+		p, answer := threeInside(t, Counted, false), counterAt(103)
+		p.failsOver()
+		answer.Unwatched = unwatched
+		p.answers(1, answer)
+		for id := range uint64(3) {
+			if j := p.job(id + 1); OutputOf(j) != want || (len(j.Warnings) == 1) != unwatched {
+				t.Errorf("job %d is %s, want %s; warnings: %v", j.Id, OutputOf(j), want, j.Warnings)
+			}
+		}
+	}
+}
+
 func TestDoubtNamesTheJobsThatWereInThePrinter(t *testing.T) {
 	p := threeInside(t, Blind, false)
 	p.send(oneSheet()) // it is not announced

@@ -54,6 +54,19 @@ func (t *transition) warn(m *queuepb.Warn) error {
 	return nil
 }
 
+// WarningUnwatched is the code of the one warning that the log itself gives.
+const WarningUnwatched = "printer-unwatched"
+
+// noteUnwatched records that only a counter shows some of a job's paper, and may include other or spoiled sheets.
+func (t *transition) noteUnwatched(j *job, unwatched bool) {
+	t.noteOnlySent(j, unwatched)
+	warned := slices.ContainsFunc(j.Warnings, func(w *queuepb.Warning) bool { return w.Code == WarningUnwatched })
+	if unwatched && !warned && len(j.Warnings) < MaxWarnings {
+		j.Warnings = append(slices.Clip(j.Warnings), &queuepb.Warning{Code: WarningUnwatched, Message: "printq was out of touch with the printer, " +
+			"and has gone by its counter: if it jammed, ran empty or printed for others meanwhile, check that nothing is missing"})
+	}
+}
+
 // writeWarnings adds the messages of a job's warnings to the line.
 func (t *transition) writeWarnings(j *job) {
 	var messages []string

@@ -36,7 +36,7 @@ func (t *transition) recoverUnfenced(d *device, m *queuepb.Resume, replaced bool
 	if (d.has(CountsShort) || t.version >= PaperVersion && d.mayHaveCountedSheets(m)) && max(e.out, e.doubt) < d.Intended {
 		e = evidence{out: e.out, doubt: d.Intended, why: "counter-lags"}
 	}
-	t.noteOnlySent(j, e.out > j.Printed && (m.Unwatched || d.SpoiledUnit > j.Printed))
+	t.noteUnwatched(j, e.out > j.Printed && (m.Unwatched || d.SpoiledUnit > j.Printed))
 	j.Printed, d.Pages = max(j.Printed, e.out), e.pages
 	if e.doubt == 0 && j.insideUnit() { // the unit must not be sent again
 		e.doubt, e.why = d.lastInFlight(), "counter-behind"

@@ -291,6 +291,7 @@ var decided = []string{
 	"./queue.SpoilsLabel",
 	"./queue.Shared",
 	"./queue.Traits",
+	"./queue.WarningUnwatched",
 	"./queue.Trouble",
 	"./queue.UnitWith",
 	"./queue.Wait",
