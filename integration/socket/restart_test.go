@@ -56,10 +56,11 @@ func TestSignsOfLife(t *testing.T) {
 		restarted bool
 		unwatched bool
 	}{
-		{"a failover", []time.Duration{2 * time.Second}, false, false},
-		{"a leader that hangs", []time.Duration{6 * time.Second}, false, true},
+		{"a failover", []time.Duration{time.Second}, false, false},
+		{"a leader that hangs", []time.Duration{3 * time.Second}, false, true},
 		{"a long wait", []time.Duration{device.BootTime}, true, true},
-		{"asked all the time", slices.Repeat([]time.Duration{4 * time.Second}, 6), false, false},
+		{"asked all the time", slices.Repeat([]time.Duration{time.Second}, 30), false, false},
+		{"asked now and then", slices.Repeat([]time.Duration{5 * time.Second}, 6), false, true},
 		{"silent in between", []time.Duration{time.Second, time.Minute, time.Second}, true, true},
 	} {
 		inVirtualTime(t, c.name, emulator.Options{}, stream.Options{}, func(t *testing.T, j *jet) {

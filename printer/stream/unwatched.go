@@ -5,8 +5,12 @@ import "time"
 // A counter may include a sheet that has jammed, or a label that an empty roll has spoiled. So it confirms paper only if the printer has told its
 // state often enough for such a fault to be noticed.
 
-// clearTime is less than it takes to open a printer, put it right and close it, and for the printer to start again.
-const clearTime = 5 * time.Second
+const (
+	// unjamTime is less than it takes to open a printer, pull a sheet out and close it. An ordinary failover is shorter still.
+	unjamTime = 2 * time.Second
+	// refillTime is less than it takes to cancel a label at an empty printer and load a roll.
+	refillTime = 5 * time.Second
+)
 
 // A hearing has the times of a printer's answers about its state.
 type hearing struct {
@@ -24,8 +28,11 @@ func (h *hearing) since(t time.Time) {
 
 // noteAnswer reports whether an answer ends a silence that could hide a fault.
 func (d *Device) noteAnswer() (late bool) {
-	h, now := &d.hearing, time.Now()
-	if late = now.Sub(h.last) > clearTime; late {
+	h, now, limit := &d.hearing, time.Now(), unjamTime
+	if d.o.CountLabels {
+		limit = refillTime
+	}
+	if late = now.Sub(h.last) > limit; late {
 		h.gapEnd = now
 	}
 	h.last = now
