@@ -14,6 +14,7 @@ func (t *transition) continueJob(d *device, m *queuepb.Resume, amnesia bool, bef
 	if j != nil {
 		printer = j.Printer // before a move
 		t.noteOnlySent(j, m.OnlySent)
+		t.noteUnwatched(j, m.OnlySent && m.Unwatched)
 	}
 	rolledBack := !amnesia && before == Fenced && d.class() == Fenced && t.noticeRollback(d, mark)
 	switch {

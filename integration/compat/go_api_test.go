@@ -227,6 +227,7 @@ var decided = []string{
 	"./printer/head.State.NoPaper",
 	"./printer/head.State.Recent",
 	"./printer/head.State.TakesAhead",
+	"./printer/head.State.Unwatched",
 	"./printer/head.Status.ColumnDrawing",
 	"./printer/head.Status.Drain",
 	"./printer/head.Status.NoPaper",

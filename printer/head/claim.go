@@ -174,7 +174,7 @@ func (s *Server) settle(ctx context.Context, o Open, uri string) error {
 	}
 	if out > r.out() {
 		if r.Mark = b.Unit.markAt(out); b.Spoiled || s.about.Unwatched {
-			r.NoPaper = b.Unit.Attempt
+			r.NoPaper, r.Unwatched = b.Unit.Attempt, b.Unit.Attempt
 		}
 	}
 	r.Begun = nil

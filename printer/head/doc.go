@@ -154,6 +154,8 @@ type State struct {
 	Drain device.Drain `json:"drain,omitzero"`
 	// NoPaper is the last attempt of which a unit is out without evidence of paper. Older heads leave it out.
 	NoPaper uint64 `json:"no_paper,omitempty"`
+	// Unwatched is the last such attempt for which the head has gone by a counter after an interruption.
+	Unwatched uint64 `json:"unwatched,omitempty"`
 	// TakesAhead is as in device.State. Older heads leave it out.
 	TakesAhead bool `json:"takes_ahead,omitempty"`
 	// Recent is as in device.State.

@@ -36,6 +36,8 @@ type record struct {
 	Begun *begun `json:"begun,omitempty"`
 	// NoPaper is as in State.
 	NoPaper uint64 `json:"no_paper,omitempty"`
+	// Unwatched is as in State.
+	Unwatched uint64 `json:"unwatched,omitempty"`
 	// Recent is as in State.
 	Recent recent `json:"recent,omitzero"`
 	// Learned is device.State.Learned of the printer with this URI. A printer that has printed a question is not asked again.
