@@ -233,6 +233,7 @@ var decided = []string{
 	"./printer/head.Status.NoPaper",
 	"./printer/head.Status.Recent",
 	"./printer/head.Status.TakesAhead",
+	"./printer/head.Status.Unwatched",
 	"./printer/head.Unit.Limited",
 	"./printer/head.Unit.Run",
 	"./printer/head.Unit.Torn",
