@@ -19,7 +19,7 @@ func TestExperiments(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts four clusters")
 	}
-	ctx, stop := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, stop := context.WithTimeout(t.Context(), 6*time.Minute) // each new printer has an untried counter, which a failover waits for
 	defer stop()
 	var out strings.Builder
 	ok, err := run(ctx, &out, scale{pageTime: 40 * time.Millisecond, shortPages: 12, longPages: 40}, "off", "")
