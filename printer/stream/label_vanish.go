@@ -122,7 +122,7 @@ func (l *labelPrinter) vanished(now zpl.Status) bool {
 		return false
 	case before.away:
 		return empty && (midway(before.Status) || !before.stopped.IsZero())
-	case spoils(before.Status) && spoils(now) && elapsed < showTime:
+	case spoils(before.Status) && spoils(now) && elapsed < showTime && stood >= showTime: // until then, the last label of a roll may finish
 		return fewer > 0
 	case before.Paused && now.Paused && !spoils(now) && elapsed < showTime:
 		return fewer > 1 || fewer == 1 && (before.finished || stood >= l.d.timeToPause()) // it finishes one label

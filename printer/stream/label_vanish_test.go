@@ -26,7 +26,7 @@ func TestLabelsVanishFromAStoppedPrinter(t *testing.T) {
 		{paused(2, 7), paused(1, 5), time.Second, true},
 		{paused(2, 1), paused(1, 5), time.Minute, true},
 		{zpl.Status{NoLabels: true, Labels: 1}, zpl.Status{NoLabels: true}, time.Minute, true},
-		{zpl.Status{NoLabels: true, Labels: 1}, zpl.Status{NoLabels: true}, 0, true},
+		{zpl.Status{NoLabels: true, Labels: 1}, zpl.Status{NoLabels: true}, 0, false}, // the last label of the roll
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			l := &labelPrinter{basics: basics{d: new(Device)}, sighted: sighting{Status: c.before, asked: time.Now(), stopped: time.Now().Add(-c.stood)}}
