@@ -147,7 +147,7 @@ func (p *pjlPrinter) settleRun() {
 	}
 	counted := int64(p.count - p.counterBefore)
 	switch {
-	case p.jammed:
+	case p.jammed, p.hasHung():
 		r.lose(r.jobs, "the printer has finished without reporting the page of this job")
 	case counted == int64(len(r.jobs)):
 		for _, j := range r.jobs {

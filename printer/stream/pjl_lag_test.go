@@ -85,3 +85,33 @@ func TestCounterOfASharedPrinterConfirmsNothingAfterAFailover(t *testing.T) {
 		})
 	}
 }
+
+// The printer makes two of four pages and says so, while its counter rises by four.
+func TestCounterDoesNotOutweighAShortEnd(t *testing.T) {
+	p, job := &fakePrinter{status: ready, pages: true, silent: 3, ends: "END\r\nPAGES=2"}, textJob(4)
+	withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
+		if sent, err := d.Send(t.Context(), window(job, 0, 4, page)); err == nil || sent.Out != 2 {
+			t.Errorf("%+v, %v", sent, err)
+		}
+	})
+}
+
+func TestCounterConfirmsNothingAfterAHang(t *testing.T) {
+	for hang, want := range map[time.Duration]bool{0: false, 20 * time.Second: true} {
+		p, job := &fakePrinter{status: ready}, textJob(2)
+		say := func(status string) { p.mu.Lock(); p.status = status; p.mu.Unlock() }
+		withPrinter(t, p, Options{}, job, func(t *testing.T, d *Device) {
+			w := window(job, 0, 2, page)
+			time.AfterFunc(pollSilent/2, func() { say("CODE=41000\r\nONLINE=FALSE") })
+			w.Waits = func(reason, _ string) {
+				if reason != "" {
+					time.Sleep(hang)
+					say(ready)
+				}
+			}
+			if sent, err := d.Send(t.Context(), w); err != nil || sent.Out != 2 || sent.NoPaper != want {
+				t.Errorf("after %v: %+v, %v", hang, sent, err)
+			}
+		})
+	}
+}

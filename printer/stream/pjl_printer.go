@@ -123,6 +123,7 @@ func (p *pjlPrinter) receiveInWindow(m pjl.Message) {
 // poll asks the printer for its state if it has reported nothing for a while. It does so only when all data has been sent,
 // so that the printer is in PJL.
 func (p *pjlPrinter) poll(*sending) error {
+	p.hung, p.awake = p.hasHung(), time.Now()
 	job, interval := &p.s.job, pollReporting
 	switch {
 	case job.ended() && p.polled.IsZero(): // only the counter is missing

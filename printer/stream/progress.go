@@ -19,6 +19,9 @@ type progress struct {
 	jammed bool // since the window's first byte
 	blanks blanks
 
+	awake time.Time // the last call of poll
+	hung  bool      // there was a long pause between two calls
+
 	idleSince time.Time     // zero: the printer is not idle
 	idleFor   time.Duration // at its last answer
 
@@ -34,6 +37,7 @@ func (p *progress) begin(s *sending) {
 // start is called before the first byte.
 func (p *progress) start() {
 	p.changed, p.jammed = time.Now(), false
+	p.awake, p.hung = time.Time{}, false
 	p.s.d.hearing = hearing{last: p.changed}
 	p.s.job.beginWindow()
 }

@@ -111,6 +111,7 @@ func (b *blanks) add(j device.Job, number int, body []byte) {
 func (p *pjlPrinter) unitsCounted() int {
 	s, job := p.s, &p.s.job
 	units, perUnit := s.w.From, s.w.Job.PagesPerUnit()
+	s.noPaper = s.noPaper || p.hasHung() && p.pagesReported() < p.pagesOut()
 	switch {
 	case !job.canceled && (p.idleEnough() || job.ended()) && p.addsUp():
 		if p.bySheet() {
@@ -172,10 +173,12 @@ func (p *pjlPrinter) pagesSeen() int {
 	return pages
 }
 
-// deniesPages reports whether the printer has ended the job with 0 pages, although it reports those of other jobs.
+// deniesPages reports whether the end of the job outweighs the counter: it has 0 pages, although the printer reports those of
+// other jobs, or the number of a one-sided job whose pages were also reported one by one.
 func (p *pjlPrinter) deniesPages() bool {
 	job := &p.s.job
-	return (p.d.counting.namesPages || p.d.counting.reports) && job.ended() && job.namesPages && job.named == 0
+	none := (p.d.counting.namesPages || p.d.counting.reports) && job.named == 0
+	return job.ended() && job.namesPages && (none || job.reportsPages && sheetSides(p.s.w.Job) == 1)
 }
 
 // atRest reports whether every sheet that the printer has just counted is out.

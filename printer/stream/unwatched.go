@@ -38,3 +38,8 @@ func (d *Device) noteAnswer() (late bool) {
 	h.last = now
 	return late
 }
+
+// hasHung reports whether this process has stood still while it waited for pages. Some printers tell of a jam only when asked.
+func (p *progress) hasHung() bool {
+	return p.hung || !p.awake.IsZero() && time.Since(p.awake) > stallTime
+}
