@@ -45,11 +45,7 @@ func TestContractRunOfJobs(t *testing.T) {
 				x.t.Errorf("label %d has come out after the refill", job)
 			}
 		}, everywhere("zebra count")},
-		"power cut": {func(x *route) {
-			x.zebra.PowerOff()
-			time.Sleep(20 * time.Second)
-			_ = x.zebra.PowerOn()
-		}, everywhere(allMoving)},
+		"power cut":       {(*route).cutPower, everywhere(allMoving)},
 		"cut line":        {act: func(x *route) { x.cut.Store(true); time.Sleep(time.Minute); x.cut.Store(false) }},
 		"failover":        {func(x *route) { x.lead() }, doubtsAfterFailover},
 		"empty, failover": {func(x *route) { empty(x); x.lead(); refill(x) }, doubtsAfterFailover},

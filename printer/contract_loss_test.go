@@ -1,11 +1,15 @@
 package printer
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"printq/integration/emulator"
+	"printq/printer/document"
+	"printq/queue"
+	"printq/queue/queuepb"
 )
 
 // A printer that confirms nothing may have lost what it had when a fault struck.
@@ -54,15 +58,92 @@ func TestContractWarnsOfLoss(t *testing.T) {
 					x.awaitSheets(c.out)
 					c.fault(x)
 					_, state := x.end()
-					var codes []string
-					for _, w := range x.firstJob().Warnings {
-						codes = append(codes, w.Code)
-					}
-					if got := strings.Join(codes, " "); got != c.warning {
+					if got := x.warningCodes(); got != c.warning {
 						x.t.Errorf("the job is %s with the warnings %q, want %q", state, got, c.warning)
 					}
 				})
 			})
 		}
 	}
+}
+
+// uncountedLasers have no page counter, and report less and less.
+var uncountedLasers = map[string]emulator.Options{"pages": {}, "jobs": {NoPageStatus: true}, "state": {NoStatus: true}}
+
+func onUncounted(t *testing.T, name, printers string, scenario func(*route)) {
+	for printer := range strings.FieldsSeq(printers) {
+		model := uncountedLasers[printer]
+		model.NoPageCount, model.PageTime, model.Mechanics = true, time.Second, contractPrinters["laser"].model.Mechanics
+		for _, way := range []string{direct, behindHead, atShop} {
+			t.Run(name+"/"+printer+"/"+way, func(t *testing.T) { onWay(t, way, model, withPJL, scenario) })
+		}
+	}
+}
+
+func (x *route) cutPower() {
+	x.zebra.PowerOff()
+	time.Sleep(20 * time.Second)
+	_ = x.zebra.PowerOn()
+}
+
+func (x *route) warningCodes() string {
+	var codes []string
+	for _, w := range x.firstJob().Warnings {
+		codes = append(codes, w.Code)
+	}
+	return strings.Join(codes, " ")
+}
+
+// No job ends while its last page is inside a laser that can tell.
+func TestContractUncountedJobs(t *testing.T) {
+	t.Parallel()
+	onUncounted(t, "power cut", "pages jobs state", func(x *route) {
+		x.submitJobs()
+		x.awaitSheets(4)
+		time.Sleep(8 * time.Second)
+		x.cutPower()
+		if doubts := x.auditRun(); !slices.Equal(doubts, []uint64{5}) {
+			x.t.Errorf("jobs %v are in doubt", doubts)
+		}
+	})
+}
+
+// A job that such a laser has received whole is still watched.
+func TestContractUncountedPages(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		printers string
+		pages    int
+		fault    func(*route)
+		doubt    bool
+		warning  string
+	}{
+		"no fault":  {"pages jobs state", 100, func(*route) {}, false, ""},
+		"power cut": {"pages jobs state", 12, (*route).cutPower, true, "connection-lost"},
+		"canceled":  {"pages jobs", 14, func(x *route) { x.zebra.CancelJob() }, true, ""},
+	} {
+		onUncounted(t, name, c.printers, func(x *route) {
+			x.submitSheets(1, c.pages, 0)
+			x.awaitSheets(7)
+			c.fault(x)
+			pages, job := x.end()
+			if c.doubt != strings.Contains(job, "doubt") || c.doubt == (pages == c.pages) || x.warningCodes() != c.warning {
+				x.t.Errorf("%d pages and %s with the warnings %q", pages, job, x.warningCodes())
+			}
+			if !c.doubt {
+				x.wantNeverStopped()
+			}
+		})
+	}
+	onUncounted(t, "jam in one unit", "pages jobs state", func(x *route) {
+		m := &queuepb.Submit{Printer: "p", Format: document.OctetStream, Units: 1, Copies: 1, Intake: &queuepb.Intake{Edition: queue.Edition(queue.Version)}}
+		x.submitDocument(m, strings.Repeat("x\f", 4))
+		x.awaitSheets(1)
+		x.zebra.Jam()
+		time.Sleep(30 * time.Second)
+		x.zebra.ClearJam()
+		if _, job := x.end(); job != "completed" || x.warningCodes() != "paper-jammed" {
+			x.t.Errorf("the job is %s with the warnings %q", job, x.warningCodes())
+		}
+	})
 }

@@ -1,9 +1,11 @@
 package printer
 
 import (
+	"errors"
 	"slices"
 
 	"printq/internal/ticket"
+	"printq/printer/internal/motion"
 	"printq/queue"
 )
 
@@ -30,7 +32,7 @@ func (c *Core) noteLoss(attempt uint64, warning ticket.Warning) {
 
 // noteFault takes the error of an operation that has left the session intact.
 func (c *Core) noteFault(op *Operation, err error) {
-	if !c.unconfirmed(op) || c.unitsOut() == op.Work.Start {
+	if !c.unconfirmed(op) || c.unitsOut() == op.Work.Start && !unfinished(err) {
 		return
 	}
 	if reasonOf(err) == queue.Jammed {
@@ -38,6 +40,21 @@ func (c *Core) noteFault(op *Operation, err error) {
 	} else if offBehindAgent(err) {
 		c.noteLoss(op.Work.Attempt, connectionLost)
 	}
+}
+
+// noteCutOff takes the error of an operation that has ended the session. The doubt that follows is only about the unit under way.
+func (c *Core) noteCutOff(op *Operation, err error) {
+	if unfinished(err) && c.unconfirmed(op) && c.unitsOut() > op.Work.Start {
+		c.noteLoss(op.Work.Attempt, connectionLost)
+	}
+}
+
+func unfinished(err error) bool { return errors.As(err, new(motion.Unfinished)) }
+
+// toldLoss reports whether the log has the warning of such a loss, and proposes it if not. A new claim may end the attempt.
+func (p *planner) toldLoss() bool {
+	w := p.drive.Work
+	return w == nil || p.loss.attempt != w.Attempt || !p.drive.Resumed || p.session.token != p.drive.Token || p.warned(w)
 }
 
 // unconfirmed reports whether an operation is about the current attempt, at a printer that confirms nothing.

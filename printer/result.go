@@ -98,6 +98,7 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		c.session.failed = failedAttempt{attempt: op.Work.Attempt, reason: truncate(string(lost))}
 	case op.Kind == SendWindow && errors.Is(r.Err, device.ErrRejected) && c.fallBack(op),
 		op.Kind == SendWindow && (fault == "" || !untouched(r.Err)):
+		c.noteCutOff(op, r.Err)
 		c.interrupt(now, op, r)
 	case errors.As(r.Err, new(motion.Underway)):
 		c.retry, c.trouble, c.outdated = backoff{until: now.Add(firstRetry)}, trouble{}, true
@@ -108,6 +109,7 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		}
 	case op.Kind == CloseAttempt && c.closeUnsent(op.Closing.Attempt, r.Err):
 	case errors.Is(r.Err, device.ErrStale), errors.Is(r.Err, device.ErrRefused), errors.Is(r.Err, errClass):
+		c.noteCutOff(op, r.Err)
 		c.breakSession(now, op)
 		if op.Kind == OpenDevice {
 			c.session.state = r.State // the next claim says what the device has served

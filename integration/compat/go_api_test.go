@@ -233,6 +233,7 @@ var decided = []string{
 	"./printer/head.Problem.Has",
 	"./printer/head.Problem.Moves",
 	"./printer/head.Problem.Off",
+	"./printer/head.Problem.Unfinished",
 	"./printer/head.State.Address",
 	"./printer/head.State.ColumnDrawing",
 	"./printer/head.State.Drain",

@@ -184,6 +184,8 @@ type Problem struct {
 	Off    bool   `json:"off,omitempty"`   // of kind waits: the head cannot reach its printer
 	Has    int64  `json:"has,omitempty"`   // of kind waits: the bytes of the unit that need not be sent again
 	State  *State `json:"state,omitempty"` // if Open refused a stale token
+	// Unfinished, of kind waits or refused, means that the printer has received units, and may not have put them out yet.
+	Unfinished bool `json:"unfinished,omitempty"`
 }
 
 // kinds are the errors that a driver distinguishes, beside device.Trouble, with their Problem.Kind and HTTP status.
@@ -201,22 +203,27 @@ var kinds = []struct {
 
 // problemOf converts an error to a response, and errorOf converts it back.
 func problemOf(err error) (status int, p Problem) {
+	unfinished := errors.As(err, new(motion.Unfinished))
 	for _, k := range kinds {
 		if errors.Is(err, k.err) {
-			return k.status, Problem{Kind: k.kind, Detail: err.Error()}
+			return k.status, Problem{Kind: k.kind, Detail: err.Error(), Unfinished: unfinished}
 		}
 	}
 	if trouble, ok := errors.AsType[*device.Trouble](err); ok {
 		has, _ := errors.AsType[hasError](err)
 		return 503, Problem{
 			Kind: "waits", Reason: trouble.Reason, Detail: err.Error(), Moves: errors.As(err, new(motion.Underway)), Off: errors.As(err, new(offError)),
-			Has: int64(has),
+			Has: int64(has), Unfinished: unfinished,
 		}
 	}
 	return 500, Problem{Kind: "failed", Detail: err.Error()}
 }
 
 func errorOf(who string, p Problem) error {
+	if p.Unfinished {
+		p.Unfinished = false
+		return motion.Unfinished{Err: errorOf(who, p)}
+	}
 	p.Detail = clip.Line(p.Detail, queue.MaxText)
 	for _, k := range kinds {
 		if p.Kind == k.kind {

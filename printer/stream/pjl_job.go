@@ -35,6 +35,9 @@ type pjlJob struct {
 	pagesBefore  int  // those of earlier windows
 	foreign      int  // pages of other jobs that the numbers in the page statuses include
 
+	earlierPages  int // that were reported before the open PJL job
+	earlierSheets int // that earlier windows have sent to a printer without a counter
+
 	endsDue   int         // EOJ commands that the printer has not reported yet
 	succeeded bool        // the last one was reported with RESULT=OK
 	unitPages map[int]int // by unit of the window, the pages with which its own PJL job has ended
@@ -51,9 +54,13 @@ func (p *pjlJob) beginWindow() {
 	if p.open {
 		p.pagesBefore = max(p.pagesBefore, p.pages)
 	} else {
+		p.earlierPages += p.pages
 		p.statuses, p.pages, p.pagesBefore, p.foreign = 0, 0, 0, 0
 	}
 }
+
+// allPages returns how many pages the printer has reported on the connection.
+func (p *pjlJob) allPages() int { return max(p.named, p.earlierPages+p.pages) }
 
 // ended reports whether the printer has reported the end of every PJL job that was begun.
 func (p *pjlJob) ended() bool { return !p.open && p.endsDue == 0 }

@@ -187,7 +187,7 @@ func (p *pjlPrinter) updateIdle() {
 // printsUncounted reports whether a printer that has counted nothing is still believed to print. Some count only at the end of a job.
 func (p *pjlPrinter) printsUncounted() bool {
 	return p.d.status.Busy() && p.count == p.counterAtStart && p.pagesReported() == 0 &&
-		int(time.Since(p.advanced)/motion.PageTime) < p.pagesSent()
+		int(time.Since(p.advanced)/motion.PageTime) < p.pagesSent()+p.s.job.earlierSheets
 }
 
 func (p *pjlPrinter) busyWithoutPages() bool {
@@ -217,7 +217,7 @@ func (p *pjlPrinter) out(s *sending) int {
 	if p.d.counts {
 		return min(p.unitsCounted(), s.mayHaveArrived()) // a torn page is reported like any other
 	}
-	return p.silence.out(s)
+	return p.unitsUncounted()
 }
 
 func (p *pjlPrinter) waitingFor() (reason, detail string) {

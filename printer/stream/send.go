@@ -11,6 +11,7 @@ import (
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/ending"
+	"printq/printer/internal/motion"
 	"printq/queue"
 )
 
@@ -326,6 +327,9 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	s.d.counting.withheld = lost || s.d.counts && (s.d.counting.inexact || s.progress.jammed)
 	if stopped {
 		return s.sent, nil
+	}
+	if s.listener != nil && !s.d.counts && !lost && s.ctx.Err() == nil { // units count as out when they have arrived
+		err = motion.Unfinished{Err: readable(err)}
 	}
 	return s.sent, fmt.Errorf("%w: %s: %w", device.ErrUnclear, s.d.name, readable(err))
 }

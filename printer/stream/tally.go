@@ -271,6 +271,9 @@ func (p *pjlPrinter) carryOver() {
 		return
 	}
 	c, out := &p.d.counting, p.pagesOut()
+	if !p.d.counts {
+		p.s.job.earlierSheets = p.sheetsDue()
+	}
 	if j := p.run.own; j != nil && j.started && !j.out && !j.blank && !p.s.job.canceled {
 		c.unnamed = true
 	}
@@ -296,9 +299,11 @@ func (p *pjlPrinter) shortfall() error {
 	switch pages, named := p.pagesNamed(); {
 	case p.run.joined:
 		return p.runShortfall()
+	case !s.d.counts:
+		return p.uncountedShortfall()
 	case named && s.begun > s.w.From && !p.addsUp(): // the printer may say "printing" for minutes more
 		return device.Lost(fmt.Sprintf("the printer has ended the job with %d of the last %d pages", pages, p.pagesSent()))
-	case !s.d.counts || !p.idleEnough() || p.idleFor < lagTime || p.addsUp():
+	case !p.idleEnough() || p.idleFor < lagTime || p.addsUp():
 		return nil
 	case p.jammed:
 		return device.Lost(fmt.Sprintf("paper was stuck, and the printer has confirmed %d of the last %d pages", p.pagesOut(), p.pagesSent()))

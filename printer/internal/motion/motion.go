@@ -42,3 +42,9 @@ func (n noter) Write(p []byte) (int, error) {
 	Note(n.ctx)
 	return len(p), nil
 }
+
+// Unfinished marks the error of a printer that has received units, and may not have put them out yet.
+type Unfinished struct{ Err error }
+
+func (e Unfinished) Error() string { return e.Err.Error() }
+func (e Unfinished) Unwrap() error { return e.Err }
