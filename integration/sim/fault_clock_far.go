@@ -96,7 +96,9 @@ func (h *committedLog) checkTrueAge(id uint64, ttl time.Duration) {
 
 // waitsForTime reports whether a printer may stand still behind a job of which nobody knows whether it has expired.
 func (h *committedLog) waitsForTime(printer string, jobs []*queue.Job) bool {
-	return !h.w.medianHolds && slices.ContainsFunc(jobs, func(j *queue.Job) bool {
+	unheard := func(m *member) bool { return !m.up || h.w.now-m.startedAt < 2*time.Second }
+	oneAgainstOne := !h.w.clocksAgree && (h.w.network.cutAnywhere() || slices.ContainsFunc(h.w.members, unheard))
+	return (!h.w.medianHolds || oneAgainstOne) && slices.ContainsFunc(jobs, func(j *queue.Job) bool {
 		over := h.state.Time().Sub(time.Unix(0, j.Submitted.GetTime()+j.Ttl))
 		awaitsSweep := j.Ttl > 0 && over >= 0 && over <= time.Second
 		return h.routes.host(j.Printer) == printer && (awaitsSweep || strings.Contains(h.state.Waits(j.Id), "the time is unknown"))

@@ -24,6 +24,7 @@ type member struct {
 
 	// The running process.
 	up          bool
+	startedAt   time.Duration
 	incarnation uint64 // counts processes; events of an older one are dropped
 	core        *consensus.Core
 	log         *memberLog

@@ -122,6 +122,7 @@ func (m *member) start() {
 	}
 	m.w.medianHolds = m.w.medianHolds && m.clockOffset == 0 // it cannot know that its clock jumped, and may hear only one other
 	m.incarnation++
+	m.startedAt = m.w.now
 	m.w.coreSeed++
 	m.log = newMemberLog(m, lg)
 	m.driver = newDriver(m)
