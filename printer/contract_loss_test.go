@@ -120,7 +120,7 @@ func TestContractUncountedPages(t *testing.T) {
 	}{
 		"no fault":  {"pages jobs state", 100, func(*route) {}, false, ""},
 		"power cut": {"pages jobs state", 12, (*route).cutPower, true, "connection-lost"},
-		"canceled":  {"pages jobs", 14, func(x *route) { x.zebra.CancelJob() }, true, ""},
+		"canceled":  {"pages jobs", 14, func(x *route) { x.zebra.CancelJob() }, true, "pages-dropped"},
 	} {
 		onUncounted(t, name, c.printers, func(x *route) {
 			x.submitSheets(1, c.pages, 0)
@@ -132,6 +132,8 @@ func TestContractUncountedPages(t *testing.T) {
 			}
 			if !c.doubt {
 				x.wantNeverStopped()
+			} else if least := queue.ProgressOf(x.firstJob()).AtLeast; int(least) > pages {
+				x.t.Errorf("the question takes %d pages for granted, but %d are out", least, pages)
 			}
 		})
 	}

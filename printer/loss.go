@@ -12,20 +12,22 @@ import (
 // At a printer that confirms nothing, a unit counts as out when it has arrived. A fault after that may destroy it, so the job gets a warning.
 
 var (
-	connectionLost = ticket.Warning{Code: "connection-lost", Message: "the connection broke in the middle of the job, and the printer " +
+	connectionLost = ticket.Warning{Code: queue.WarningConnectionLost, Message: "the connection broke in the middle of the job, and the printer " +
 		"may have dropped what it had received: check that no page is missing"}
-	paperJammed = ticket.Warning{Code: "paper-jammed", Message: "paper was stuck in the middle of the job, and the printer " +
+	paperJammed = ticket.Warning{Code: queue.WarningJammed, Message: "paper was stuck in the middle of the job, and the printer " +
 		"may not have repeated those sheets: check that no page is missing"}
+	pagesDropped = ticket.Warning{Code: queue.WarningDropped, Message: "the printer ended the job before it had printed " +
+		"all that it had received: check that no page is missing"}
 )
 
-// A loss is the first such fault of an attempt.
+// A loss is the first such fault of an attempt, or one that has certainly cost pages.
 type loss struct {
 	attempt uint64
 	warning ticket.Warning
 }
 
 func (c *Core) noteLoss(attempt uint64, warning ticket.Warning) {
-	if c.loss.attempt != attempt {
+	if c.loss.attempt != attempt || warning == pagesDropped {
 		c.loss = loss{attempt, warning}
 	}
 }
@@ -42,9 +44,13 @@ func (c *Core) noteFault(op *Operation, err error) {
 	}
 }
 
-// noteCutOff takes the error of an operation that has ended the session. The doubt that follows is only about the unit under way.
+// noteCutOff takes the error of an operation that has ended the session or the attempt. The log then doubts only the unit under way.
 func (c *Core) noteCutOff(op *Operation, err error) {
-	if unfinished(err) && c.unconfirmed(op) && c.unitsOut() > op.Work.Start {
+	switch cause, is := errors.AsType[motion.Unfinished](err); {
+	case !is || !c.unconfirmed(op) || c.unitsOut() <= op.Work.Start:
+	case cause.Dropped:
+		c.noteLoss(op.Work.Attempt, pagesDropped)
+	default:
 		c.noteLoss(op.Work.Attempt, connectionLost)
 	}
 }
@@ -66,7 +72,9 @@ func (c *Core) unconfirmed(op *Operation) bool {
 // lossWarnings warns if a device may have dropped units that count as out, since the job last began at its first page.
 func (c *Core) lossWarnings(w *queue.Work) (warnings []ticket.Warning) {
 	if w.Printed > 0 {
-		warnings = slices.Concat(withCode(w, connectionLost.Code), withCode(w, paperJammed.Code), withCode(w, queue.WarningUnwatched))
+		for _, code := range []string{connectionLost.Code, paperJammed.Code, queue.WarningUnwatched, pagesDropped.Code} {
+			warnings = append(warnings, withCode(w, code)...)
+		}
 	}
 	known := func(x ticket.Warning) bool { return x.Code == c.loss.warning.Code }
 	if c.loss.attempt == w.Attempt && !slices.ContainsFunc(warnings, known) {

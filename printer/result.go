@@ -94,6 +94,7 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 	case op.mustWait(r.Err):
 		c.session.waits = op.Work.Attempt
 	case fault == "" && errors.As(r.Err, &lost): // a new claim would learn nothing more
+		c.noteCutOff(op, r.Err)
 		c.session.unclear = op.Work.Attempt
 		c.session.failed = failedAttempt{attempt: op.Work.Attempt, reason: truncate(string(lost))}
 	case op.Kind == SendWindow && errors.Is(r.Err, device.ErrRejected) && c.fallBack(op),

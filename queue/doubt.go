@@ -47,7 +47,7 @@ func (t *transition) inDoubtNear(d *device, likely, last uint32, why string, val
 			t.awaitRelease(j) // once the doubt is answered
 		}
 		t.holdInDoubt(d)
-	case policy == "reprint" && t.version >= PaperVersion && j.repeatsBatch(likely):
+	case policy == "reprint" && t.version >= PaperVersion && (j.repeatsBatch(likely) || hasWarning(&j.Job, WarningDropped)):
 		t.holdInDoubt(d)
 	case policy == "reprint":
 		if t.version >= PaperVersion {

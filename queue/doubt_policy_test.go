@@ -91,3 +91,33 @@ func TestReprintSurvivesSeparateDoubts(t *testing.T) {
 	w.finish(1)
 	w.is(id, Completed, reasonWarnings)
 }
+
+func TestDoubtAfterALoss(t *testing.T) {
+	for _, c := range []struct{ policy, warning, asks string }{
+		{"wait", "content-scaled", "page 7 of 10"},
+		{"wait", "connection-lost", "pages 1 to 7 of 10"},
+		{"hold", "paper-jammed", "pages 1 to 7 of 10"},
+		{"reprint", "pages-dropped", "pages 1 to 7 of 10"},
+		{"reprint", "connection-lost", ""},
+		{"skip", "pages-dropped", ""},
+	} {
+		w := worldOf(t, Blind, c.policy)
+		id := w.submit("p", 10, 1)
+		d := w.Drive(1)
+		w.must(w.tag(&queuepb.Command{Body: &queuepb.Command_Warn{Warn: &queuepb.Warn{
+			Device: 1, Token: d.Token.message(), Attempt: d.Work.Attempt, Warnings: []*queuepb.Warning{{Code: c.warning}},
+		}}}))
+		if w.doubtsAfter(6); c.asks == "" {
+			w.prints(id)
+			continue
+		}
+		w.waitsWith(id, c.asks)
+		if says := w.Waits(id); strings.Contains(says, "expect at least") != (c.warning == "content-scaled") {
+			t.Errorf("with %s, the job says %q", c.warning, says)
+		}
+		w.must(&queuepb.Command{Body: &queuepb.Command_Resolve{Resolve: &queuepb.Resolve{Job: id, Answer: &queuepb.Resolve_CameOut{CameOut: 3}}}})
+		w.drain()
+		w.doubtsAfter(0)
+		w.waitsWith(id, "page 4 of 10")
+	}
+}

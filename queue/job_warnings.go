@@ -57,11 +57,22 @@ func (t *transition) warn(m *queuepb.Warn) error {
 // WarningUnwatched is the code of the one warning that the log itself gives.
 const WarningUnwatched = "printer-unwatched"
 
+// With these warnings, a driver says that a printer which confirms nothing may have lost units that count as out.
+const (
+	WarningConnectionLost = "connection-lost"
+	WarningJammed         = "paper-jammed"
+	// WarningDropped means that the printer itself has reported a loss.
+	WarningDropped = "pages-dropped"
+)
+
+func hasWarning(j *Job, codes ...string) bool {
+	return slices.ContainsFunc(j.Warnings, func(w *queuepb.Warning) bool { return slices.Contains(codes, w.Code) })
+}
+
 // noteUnwatched records that only a counter shows some of a job's paper, and may include other or spoiled sheets.
 func (t *transition) noteUnwatched(j *job, unwatched bool) {
 	t.noteOnlySent(j, unwatched)
-	warned := slices.ContainsFunc(j.Warnings, func(w *queuepb.Warning) bool { return w.Code == WarningUnwatched })
-	if unwatched && !warned && len(j.Warnings) < MaxWarnings {
+	if unwatched && !hasWarning(&j.Job, WarningUnwatched) && len(j.Warnings) < MaxWarnings {
 		j.Warnings = append(slices.Clip(j.Warnings), &queuepb.Warning{Code: WarningUnwatched, Message: "printq was out of touch with the printer, " +
 			"and has gone by its counter: if it jammed, ran empty or printed for others meanwhile, check that nothing is missing"})
 	}

@@ -55,6 +55,9 @@ func ProgressOf(j *Job) Progress {
 		return g
 	}
 	least, most := p.position((d.Copy-1)*j.Units+d.From-1, d.AfterPiece), cmp.Or(d.LastPiece, p.in(cmp.Or(d.Last, j.Units*j.Copies)))
+	if doubtsProgress(j) {
+		least = min(least, j.Start)
+	}
 	g.AtLeast, g.AtMost = countedOf(j, least), countedOf(j, most)
 	if d.Tries >= maxTries {
 		g.GaveUpAfter = d.Tries
@@ -65,6 +68,13 @@ func ProgressOf(j *Job) Progress {
 		}
 	}
 	return g
+}
+
+// doubtsProgress reports whether a job's open question is also about the units that count as out since it last continued. It leaves
+// out quantities, whose bounds are in the log, and skipped units, behind which no answer can go.
+func doubtsProgress(j *Job) bool {
+	return j.Reason == reasonInDoubt && j.Uncertain == 0 && piecesOf(j).runs == nil &&
+		hasWarning(j, WarningConnectionLost, WarningJammed, WarningDropped)
 }
 
 // UnitWith returns the unit that makes a piece, as [Progress] counts them. Both are numbered from 1.
@@ -181,7 +191,7 @@ func (j *job) question(whose string) string {
 		fmt.Fprintf(&b, " --doubt %d", j.InDoubt.Id)
 	}
 	b.WriteString(" --came-out N")
-	if g.Out > 0 {
+	if g.Out > 0 && !doubtsProgress(&j.Job) {
 		fmt.Fprintf(&b, " (expect at least %d)", g.Out)
 	}
 	if len(g.Indivisible) > 0 {

@@ -186,6 +186,8 @@ type Problem struct {
 	State  *State `json:"state,omitempty"` // if Open refused a stale token
 	// Unfinished, of kind waits or refused, means that the printer has received units, and may not have put them out yet.
 	Unfinished bool `json:"unfinished,omitempty"`
+	// Dropped, with Unfinished, means that it has said that it will not.
+	Dropped bool `json:"dropped,omitempty"`
 }
 
 // kinds are the errors that a driver distinguishes, beside device.Trouble, with their Problem.Kind and HTTP status.
@@ -203,10 +205,10 @@ var kinds = []struct {
 
 // problemOf converts an error to a response, and errorOf converts it back.
 func problemOf(err error) (status int, p Problem) {
-	unfinished := errors.As(err, new(motion.Unfinished))
+	cause, unfinished := errors.AsType[motion.Unfinished](err)
 	for _, k := range kinds {
 		if errors.Is(err, k.err) {
-			return k.status, Problem{Kind: k.kind, Detail: err.Error(), Unfinished: unfinished}
+			return k.status, Problem{Kind: k.kind, Detail: err.Error(), Unfinished: unfinished, Dropped: cause.Dropped}
 		}
 	}
 	if trouble, ok := errors.AsType[*device.Trouble](err); ok {
@@ -222,7 +224,7 @@ func problemOf(err error) (status int, p Problem) {
 func errorOf(who string, p Problem) error {
 	if p.Unfinished {
 		p.Unfinished = false
-		return motion.Unfinished{Err: errorOf(who, p)}
+		return motion.Unfinished{Err: errorOf(who, p), Dropped: p.Dropped}
 	}
 	p.Detail = clip.Line(p.Detail, queue.MaxText)
 	for _, k := range kinds {

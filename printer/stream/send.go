@@ -328,8 +328,8 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	if stopped {
 		return s.sent, nil
 	}
-	if s.listener != nil && !s.d.counts && !lost && s.ctx.Err() == nil { // units count as out when they have arrived
-		err = motion.Unfinished{Err: readable(err)}
+	if s.listener != nil && !s.d.counts && s.ctx.Err() == nil { // units count as out when they have arrived
+		err = motion.Unfinished{Err: readable(err), Dropped: lost}
 	}
 	return s.sent, fmt.Errorf("%w: %s: %w", device.ErrUnclear, s.d.name, readable(err))
 }

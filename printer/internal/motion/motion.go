@@ -44,7 +44,10 @@ func (n noter) Write(p []byte) (int, error) {
 }
 
 // Unfinished marks the error of a printer that has received units, and may not have put them out yet.
-type Unfinished struct{ Err error }
+type Unfinished struct {
+	Err     error
+	Dropped bool // it has said that it will not
+}
 
 func (e Unfinished) Error() string { return e.Err.Error() }
 func (e Unfinished) Unwrap() error { return e.Err }
