@@ -49,6 +49,9 @@ func (p *planner) complete(w *queue.Work) {
 
 // endEarly proposes to end an attempt of which only that many units are known to be out.
 func (p *planner) endEarly(w *queue.Work, units int) {
+	if !p.toldUnwatched(w, units) {
+		return
+	}
 	end := &queuepb.Done{
 		Units: uint32(units), Stopped: true, Unclear: p.session.unclear == w.Attempt && units < lastUnit(w),
 	}

@@ -1,6 +1,7 @@
 package printer
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -119,8 +120,16 @@ func TestContractUncountedPages(t *testing.T) {
 		warning  string
 	}{
 		"no fault":  {"pages jobs state", 100, func(*route) {}, false, ""},
-		"power cut": {"pages jobs state", 12, (*route).cutPower, true, "connection-lost"},
-		"canceled":  {"pages jobs", 14, func(x *route) { x.zebra.CancelJob() }, true, "pages-dropped"},
+		"power cut": {"pages jobs state", 12, (*route).cutPower, true, "pages-dropped"},
+		"canceled, by its display": {"pages jobs state", 14, func(x *route) {
+			x.zebra.Show(emulator.Status{Code: 10007, Display: "CANCELING JOB", Online: true})
+			x.zebra.CancelJob()
+			time.Sleep(10 * time.Second)
+			x.zebra.Show(emulator.Status{})
+		}, true, "pages-dropped"},
+		"held": {"pages state", 30, func(x *route) { x.hold(false); time.Sleep(time.Minute); x.release() }, false, "printer-unwatched"},
+
+		"canceled": {"pages jobs", 14, func(x *route) { x.zebra.CancelJob() }, true, "pages-dropped"},
 	} {
 		onUncounted(t, name, c.printers, func(x *route) {
 			x.submitSheets(1, c.pages, 0)
@@ -147,5 +156,70 @@ func TestContractUncountedPages(t *testing.T) {
 		if _, job := x.end(); job != "completed" || x.warningCodes() != "paper-jammed" {
 			x.t.Errorf("the job is %s with the warnings %q", job, x.warningCodes())
 		}
+	})
+}
+
+// A printer whose power fails without a reset falls silent. Its last word was "printing".
+func TestContractUncountedSilence(t *testing.T) {
+	t.Parallel()
+	onUncounted(t, "hangs", "pages jobs state", func(x *route) {
+		x.submitSheets(1, 2, 0)
+		time.Sleep(9500 * time.Millisecond)
+		x.zebra.Hang(true)
+		if time.Sleep(3 * time.Minute); !strings.Contains(x.shown(), "ALARM") {
+			x.t.Errorf("%d pages are out, and the job is %s", len(x.zebra.Pages()), x.shown())
+		}
+	})
+}
+
+// Drivers write their own PJL, which may switch the reports off or leave a job open.
+func TestContractUncountedOwnPJL(t *testing.T) {
+	t.Parallel()
+	for command, limit := range map[string]time.Duration{"USTATUSOFF": 20 * time.Second, "JOB": time.Minute} {
+		onUncounted(t, command, "pages jobs", func(x *route) {
+			x.submitSheets(1, 1, 0)
+			x.shows("sent")
+			x.submitDocument(&queuepb.Submit{Printer: "p", Format: document.PCL, Pages: 2, Units: 1, Copies: 1},
+				"\x1b%-12345X@PJL "+command+"\r\n@PJL ENTER LANGUAGE=PCL\r\n\x1bEsheet2\fsheet3\f")
+			time.Sleep(limit)
+			expect(x.t, x.shown(), "sent")
+			x.wantSheets(3, 0)
+		})
+	}
+}
+
+// What a printer has shown of its reports outlasts the leader and the agent.
+func TestContractUncountedTraits(t *testing.T) {
+	t.Parallel()
+	for name, lossy := range map[string]string{"no page": "\x1bE", "one of two sheets": "\x1bEa\fb\f"} {
+		onUncounted(t, name, "pages jobs", func(x *route) {
+			submit := func(data string) {
+				options := []*queuepb.Option{{Name: "sides", Value: "two-sided-long-edge"}}
+				x.submitDocument(&queuepb.Submit{Printer: "p", Format: document.PCL, Pages: 4, Units: 1, Copies: 1, Options: options}, data)
+			}
+			submit("\x1bEa\fb\fc\fd\f")
+			x.shows("sent")
+			x.restart()
+			submit(lossy)
+			if time.Sleep(time.Minute); !strings.HasPrefix(x.shown(), "sent, held (doubt") {
+				x.t.Errorf("%d of 8 pages are out, and the jobs are %s", len(x.zebra.Pages()), x.shown())
+			}
+		})
+	}
+}
+
+// A planned handover needs no person, however long the last page takes.
+func TestContractUncountedHandover(t *testing.T) {
+	t.Parallel()
+	onUncounted(t, "last page", "pages state", func(x *route) {
+		x.submitSheets(1, 1, 0)
+		time.Sleep(3 * time.Second)
+		ctx, cancel := context.WithTimeout(x.t.Context(), 5*time.Second)
+		defer cancel()
+		_ = x.driver.Finish(ctx)
+		x.lead()
+		x.shows("sent")
+		x.wantSheets(1, 0)
+		expect(x.t, x.warningCodes(), warningAfterHandover.on(x))
 	})
 }

@@ -16,11 +16,13 @@ var (
 		"may have dropped what it had received: check that no page is missing"}
 	paperJammed = ticket.Warning{Code: queue.WarningJammed, Message: "paper was stuck in the middle of the job, and the printer " +
 		"may not have repeated those sheets: check that no page is missing"}
-	pagesDropped = ticket.Warning{Code: queue.WarningDropped, Message: "the printer ended the job before it had printed " +
-		"all that it had received: check that no page is missing"}
+	pagesDropped = ticket.Warning{Code: queue.WarningDropped, Message: "the printer broke off the job before it had reported " +
+		"all pages that it had received: check that no page is missing"}
+	unwatched = ticket.Warning{Code: queue.WarningUnwatched, Message: "printq let go of the printer while pages were still inside: " +
+		"if it jammed or lost power just then, check that no page is missing"}
 )
 
-// A loss is the first such fault of an attempt, or one that has certainly cost pages.
+// A loss is the first such fault of an attempt, or one that has probably cost pages.
 type loss struct {
 	attempt uint64
 	warning ticket.Warning
@@ -63,16 +65,42 @@ func (p *planner) toldLoss() bool {
 	return w == nil || p.loss.attempt != w.Attempt || !p.drive.Resumed || p.session.token != p.drive.Token || p.warned(w)
 }
 
+func (c *Core) confirmsNothing() bool {
+	s := &c.session.state
+	return (s.Class == queue.Blind || s.Relays) && !s.Confirms
+}
+
+func (c *Core) uncountedLaser() bool { return c.confirmsNothing() && c.session.state.Options.PJL }
+
+// leaveLastUnit stops waiting for such a laser's last page before a handover. The job gets a warning, since the next leader could
+// only ask a person.
+func (p *planner) leaveLastUnit(w *queue.Work) {
+	sends := p.op != nil && p.op.Kind == SendWindow
+	if p.drain && sends && w != nil && p.uncountedLaser() && p.session.accepted == (progress{w.Attempt, lastUnit(w)}) &&
+		!p.allOut() && !queue.Blocking(p.trouble.reason) {
+		p.noteLoss(w.Attempt, unwatched)
+		p.session.printed.raise(w.Attempt, lastUnit(w))
+	}
+}
+
+// toldUnwatched is toldLoss for a job that stops after so many units at such a printer, and will continue from there.
+func (p *planner) toldUnwatched(w *queue.Work, units int) bool {
+	if (w.Holding || w.Moving) && p.uncountedLaser() && units > w.Start && units < lastUnit(w) {
+		p.noteLoss(w.Attempt, unwatched)
+	}
+	return p.toldLoss()
+}
+
 // unconfirmed reports whether an operation is about the current attempt, at a printer that confirms nothing.
 func (c *Core) unconfirmed(op *Operation) bool {
-	w, s := c.drive.Work, &c.session.state
-	return w != nil && op.Work != nil && op.Work.Attempt == w.Attempt && (s.Class == queue.Blind || s.Relays) && !s.Confirms
+	w := c.drive.Work
+	return w != nil && op.Work != nil && op.Work.Attempt == w.Attempt && c.confirmsNothing()
 }
 
 // lossWarnings warns if a device may have dropped units that count as out, since the job last began at its first page.
 func (c *Core) lossWarnings(w *queue.Work) (warnings []ticket.Warning) {
 	if w.Printed > 0 {
-		for _, code := range []string{connectionLost.Code, paperJammed.Code, queue.WarningUnwatched, pagesDropped.Code} {
+		for _, code := range []string{connectionLost.Code, paperJammed.Code, unwatched.Code, pagesDropped.Code} {
 			warnings = append(warnings, withCode(w, code)...)
 		}
 	}

@@ -20,6 +20,8 @@ const (
 	Shared
 	// CountsLate means that the counter of pages or labels has risen after the printer had come to rest.
 	CountsLate
+	// ReportsPages means that a printer without a counter has reported the pages of a job.
+	ReportsPages
 )
 
 // MayCountOthers reports whether a rise of the counter may be another host's paper, so that it confirms nothing. A counter that

@@ -122,6 +122,8 @@ type Work struct {
 	Returnable bool
 	// Holding, with Stopping, reports that the job is to be held, and will continue after what came out.
 	Holding bool
+	// Moving, with Stopping, reports that it goes to another printer.
+	Moving bool
 	// Expires is when it is too late for the device to begin the attempt (R28); zero: never.
 	Expires time.Time
 
@@ -198,7 +200,7 @@ func (s *State) Drive(id uint64) Drive {
 		w := j.work()
 		w.Attempt, w.Stopping, w.Start = d.Attempt, j.Stopping != notStopping || d.Withdrawn, int(j.attempt().From)
 		w.Intended, w.Sent, w.PagesOut, w.Remote = int(d.Intended), int(d.Sent), int(d.Pages), d.Remote
-		w.Withdrawn, w.Holding = d.Withdrawn && j.Stopping == notStopping, j.Stopping == stopHold
+		w.Withdrawn, w.Holding, w.Moving = d.Withdrawn && j.Stopping == notStopping, j.Stopping == stopHold, j.Stopping == stopMove
 		w.Returnable = s.returnable(d)
 		w.Watcher, w.RemoteLast, w.Room = d.watcher(), int(d.RemoteLast), int(d.Room)
 		if b := d.Batch; b != nil {

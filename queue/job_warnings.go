@@ -61,7 +61,7 @@ const WarningUnwatched = "printer-unwatched"
 const (
 	WarningConnectionLost = "connection-lost"
 	WarningJammed         = "paper-jammed"
-	// WarningDropped means that the printer itself has reported a loss.
+	// WarningDropped means that the printer has reported a loss, or was cut off before it could report the job's end.
 	WarningDropped = "pages-dropped"
 )
 

@@ -186,7 +186,7 @@ type Problem struct {
 	State  *State `json:"state,omitempty"` // if Open refused a stale token
 	// Unfinished, of kind waits or refused, means that the printer has received units, and may not have put them out yet.
 	Unfinished bool `json:"unfinished,omitempty"`
-	// Dropped, with Unfinished, means that it has said that it will not.
+	// Dropped, with Unfinished, means that it has reported a loss, or was cut off before it could report the job's end.
 	Dropped bool `json:"dropped,omitempty"`
 }
 

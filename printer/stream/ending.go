@@ -34,6 +34,7 @@ func (s *sending) sendsReceipts() bool {
 // follow takes the next bytes of a unit, of which left more are to come. It returns an error if they must not be sent.
 func (s *sending) follow(number int, p []byte, left int64) error {
 	_, _ = s.ending.Write(p) // it never fails
+	s.noteOwnPJL(p)
 	switch {
 	case !s.ending.Endless(left):
 		return nil

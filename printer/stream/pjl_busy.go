@@ -12,7 +12,7 @@ import (
 // report that names the job and its number of pages. No job begins early at a printer that has shown another host's pages.
 
 const (
-	warmingUp, processingJob = 10003, 10023 // PJL status codes
+	warmingUp, cancelingJob, processingJob = 10003, 10007, 10023 // PJL status codes
 	// staysBusyLimit is for how long after a job that code may still be about it.
 	staysBusyLimit = 10 * time.Minute
 )

@@ -35,8 +35,9 @@ type pjlJob struct {
 	pagesBefore  int  // those of earlier windows
 	foreign      int  // pages of other jobs that the numbers in the page statuses include
 
-	earlierPages  int // that were reported before the open PJL job
-	earlierSheets int // that earlier windows have sent to a printer without a counter
+	earlierPages int    // that were reported before the open PJL job
+	earlier      volume // what earlier windows have sent to a printer without a counter
+	ownPJL       bool   // a document for such a printer has PJL commands
 
 	endsDue   int         // EOJ commands that the printer has not reported yet
 	succeeded bool        // the last one was reported with RESULT=OK
@@ -68,6 +69,9 @@ func (p *pjlJob) ended() bool { return !p.open && p.endsDue == 0 }
 func (p *pjlJob) endJob(c pjl.Commands) pjl.Commands {
 	p.open = false
 	p.endsDue++
+	if p.ownPJL {
+		c = c.UnsolicitedStatus()
+	}
 	return c.EndJob(p.name)
 }
 

@@ -123,6 +123,10 @@ func (p *pjlPrinter) receiveInWindow(m pjl.Message) {
 	if status, ok := m.Status(); ok && !p.jammed && status.Reason() == queue.Jammed {
 		p.jammed, p.pagesBeforeJam = true, p.pagesOut()
 	}
+	// Not all printers report the job as canceled. In a run, the end of each job shows which one it was.
+	if status, ok := m.Status(); ok && status.Code == cancelingJob && !p.s.job.ended() && !p.run.joined {
+		p.s.job.canceled = true
+	}
 	if n, ok := m.PageCount(); ok {
 		if !p.counted || n != p.count {
 			if p.d.status.Code == warmingUp && !p.warm && p.counted && n > p.counterBefore && p.echo != "" {
@@ -187,7 +191,7 @@ func (p *pjlPrinter) updateIdle() {
 // printsUncounted reports whether a printer that has counted nothing is still believed to print. Some count only at the end of a job.
 func (p *pjlPrinter) printsUncounted() bool {
 	return p.d.status.Busy() && p.count == p.counterAtStart && p.pagesReported() == 0 &&
-		int(time.Since(p.advanced)/motion.PageTime) < p.pagesSent()+p.s.job.earlierSheets
+		int(time.Since(p.advanced)/motion.PageTime) < p.pagesSent()+p.s.job.earlier.sheets
 }
 
 func (p *pjlPrinter) busyWithoutPages() bool {

@@ -1,9 +1,11 @@
 package stream
 
 import (
+	"bytes"
 	"fmt"
 
 	"printq/printer/device"
+	"printq/queue"
 )
 
 // Without a counter, a unit is out when it has arrived, so that a failure leaves no more in doubt than at a printer that never answers. Only
@@ -12,8 +14,7 @@ import (
 // unitsUncounted returns how many units are out at such a printer.
 func (p *pjlPrinter) unitsUncounted() int {
 	out := p.silence.out(p.s)
-	givesUp := !p.s.job.reportsJobs && p.busyWithoutPages() // some say "printing" for minutes after a job
-	if out == p.s.w.Job.Total() && (!p.finished() && !givesUp || p.lacksPages()) {
+	if out == p.s.w.Job.Total() && (!p.finished() && !p.neverRests() || p.lacksPages()) {
 		return out - 1
 	}
 	return out
@@ -22,19 +23,55 @@ func (p *pjlPrinter) unitsUncounted() int {
 // finished reports whether the printer will print no more of what was sent.
 func (p *pjlPrinter) finished() bool { return p.s.job.ended() || p.idleEnough() }
 
-// sheetsDue returns the fewest pages that the printer can report for all that the connection has carried.
-func (p *pjlPrinter) sheetsDue() int {
+// neverRests reports whether a printer without job reports has answered "printing" after busyTime. Some do for minutes after a job.
+func (p *pjlPrinter) neverRests() bool {
+	return !p.s.job.reportsJobs && p.busyWithoutPages() && p.echo == "" && p.polled.Sub(p.advanced) >= busyTime
+}
+
+// A volume is an amount of paper.
+type volume struct{ sheets, pages, blanks int }
+
+// carried returns all that the connection has carried.
+func (p *pjlPrinter) carried() volume {
 	if p.s.w.Job.PagesPerUnit() == 0 { // the document may hold only fonts or settings
-		return 0
+		return volume{}
 	}
-	return p.s.job.earlierSheets + max(p.sheetsSent()-p.blanks.all, 0)
+	v := p.s.job.earlier
+	return volume{v.sheets + p.sheetsSent(), v.pages + p.pagesSent(), v.blanks + p.blanks.all}
+}
+
+// pagesDue returns the fewest pages that the printer can report for that.
+func (p *pjlPrinter) pagesDue() int {
+	v := p.carried()
+	if p.d.traits&queue.CountsSides != 0 {
+		return v.pages - v.blanks
+	}
+	return v.sheets - v.blanks
 }
 
 // lacksPages reports whether the printer has reported fewer, although it is known to report them or had a jam.
 func (p *pjlPrinter) lacksPages() bool {
 	job := &p.s.job
-	tells := job.reportsPages || job.named > 0 || p.d.counting.namesPages || p.d.counting.reports
-	return (tells || p.jammed) && job.allPages() < p.sheetsDue()
+	tells := job.named > 0 || !job.ownPJL && (job.reportsPages || p.d.traits&queue.ReportsPages != 0)
+	return (tells || p.jammed) && job.allPages() < p.pagesDue()
+}
+
+// carryUncountedOver adds a window to the earlier ones, and notes what the printer's reports can show.
+func (p *pjlPrinter) carryUncountedOver() {
+	job := &p.s.job
+	if job.earlier = p.carried(); job.allPages() > 0 {
+		p.d.traits |= queue.ReportsPages
+	}
+	if v := job.earlier; v.sheets < v.pages && job.allPages() > v.sheets {
+		p.d.traits |= queue.CountsSides
+	}
+}
+
+// noteOwnPJL takes the next bytes of a unit. A document's own PJL can switch the reports off, or claim the pages for a job of its own.
+func (s *sending) noteOwnPJL(data []byte) {
+	if s.answers && !s.d.counts && s.w.Job.Frame == nil && bytes.Contains(data, []byte("@PJL")) {
+		s.job.ownPJL = true
+	}
 }
 
 // uncountedShortfall is shortfall at such a printer.
@@ -42,5 +79,5 @@ func (p *pjlPrinter) uncountedShortfall() error {
 	if p.s.acknowledged < p.s.w.Job.Total() || !p.finished() || !p.lacksPages() {
 		return nil
 	}
-	return device.Lost(fmt.Sprintf("the printer has finished, and has reported %d of the last %d pages", p.s.job.allPages(), p.sheetsDue()))
+	return device.Lost(fmt.Sprintf("the printer has finished, and has reported %d of the last %d pages", p.s.job.allPages(), p.pagesDue()))
 }

@@ -329,7 +329,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 		return s.sent, nil
 	}
 	if s.listener != nil && !s.d.counts && s.ctx.Err() == nil { // units count as out when they have arrived
-		err = motion.Unfinished{Err: readable(err), Dropped: lost}
+		err = motion.Unfinished{Err: readable(err), Dropped: lost || s.answers}
 	}
 	return s.sent, fmt.Errorf("%w: %s: %w", device.ErrUnclear, s.d.name, readable(err))
 }

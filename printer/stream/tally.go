@@ -272,7 +272,7 @@ func (p *pjlPrinter) carryOver() {
 	}
 	c, out := &p.d.counting, p.pagesOut()
 	if !p.d.counts {
-		p.s.job.earlierSheets = p.sheetsDue()
+		p.carryUncountedOver()
 	}
 	if j := p.run.own; j != nil && j.started && !j.out && !j.blank && !p.s.job.canceled {
 		c.unnamed = true
@@ -287,7 +287,7 @@ func (p *pjlPrinter) carryOver() {
 	c.reportsAll = p.s.job.reportsPages && p.pagesReported() >= p.pagesSent()
 	p.noteRest()
 	p.s.job.pagesBefore += out // from here on, the reports no longer add up
-	if sheets := p.sheetsSent(); sheets < p.pagesSent() && out > sheets {
+	if sheets := p.sheetsSent(); p.d.counts && sheets < p.pagesSent() && out > sheets {
 		p.d.traits |= queue.CountsSides
 	}
 }

@@ -46,7 +46,7 @@ func (n noter) Write(p []byte) (int, error) {
 // Unfinished marks the error of a printer that has received units, and may not have put them out yet.
 type Unfinished struct {
 	Err     error
-	Dropped bool // it has said that it will not
+	Dropped bool // it has reported a loss, or was cut off before it could report the job's end
 }
 
 func (e Unfinished) Error() string { return e.Err.Error() }
