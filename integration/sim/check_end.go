@@ -214,7 +214,7 @@ func (w *World) checkSubmission(sub *submission) {
 	switch state := queue.JobState(j.State); {
 	case state == queue.Completed:
 	case state == queue.Canceled && h != nil && h.canceled:
-	case state == queue.Aborted && sub.ttl > 0 && h != nil && (!w.medianHolds || h.abortedAt-sub.submittedAt >= sub.ttl-w.expiryTolerance()):
+	case state == queue.Aborted && sub.ttl > 0 && h != nil && (!w.medianHolds || h.abortedAt-sub.submittedAt+h.stampLag >= sub.ttl-w.expiryTolerance()):
 		w.counts.add("job expired")
 	case state == queue.Canceled && j.Reason == queue.ReleaseExpired && sub.owner != "":
 		w.counts.add("job not collected")

@@ -37,7 +37,7 @@ func (h *committedLog) checkExpiry(j *jobHistory, l line) {
 	if l.Reason == queue.ReleaseExpired {
 		ttl = holdForRelease
 	}
-	if lived := w.now - sub.submittedAt; lived < ttl-w.expiryTolerance() {
+	if lived := w.now - sub.submittedAt; lived+j.stampLag < ttl-w.expiryTolerance() {
 		w.violated(0, "job %d expired after %v, but its time to live is %v", id, lived, ttl)
 	}
 	if w.clockWasOff(j.submittedAt) {

@@ -32,6 +32,7 @@ type jobHistory struct {
 	latest uint64 // attempt
 	// When the submission was committed.
 	submittedAt time.Duration
+	stampLag    time.Duration // unknownLag then
 	facts       []*attemptFacts
 	restored    bool // it is from a backup, so its attempts are not among the facts
 	unreleased  bool // no release has followed its submission, or the last hold or move
@@ -219,7 +220,7 @@ func (h *committedLog) observeLine(l line) {
 	case "start":
 		h.checkStart(l, j)
 	case "submit":
-		j.submittedAt = h.w.now
+		j.submittedAt, j.stampLag = h.w.now, h.unknownLag()
 		h.w.clients.logged(l.Job, l.SHA256)
 	case "create":
 		h.observePart(l.Job, l.Job)
@@ -227,7 +228,7 @@ func (h *committedLog) observeLine(l line) {
 		j.whole.held, j.whole.holdAsked, j.held = held, l.Hold, held
 		j.whole.timed = !l.HoldUntil.IsZero()
 	case "attach", "part":
-		j.submittedAt = h.w.now
+		j.submittedAt, j.stampLag = h.w.now, h.unknownLag()
 		j.sentAt = h.w.clients.loggedPart(l.Job, l.SHA256)
 		if l.PartOf != 0 {
 			h.observePart(l.Job, l.PartOf)

@@ -14,27 +14,28 @@ import (
 // committedLog is the sequence of committed entries, as the first member that knew of each had it. Every member's log
 // must be a prefix of it. It applies the entries to a state of its own, and checks each one.
 type committedLog struct {
-	w            *World
-	entries      []entry // entries[i] has index i+2
-	state        *queue.State
-	lines        []queue.Line // lines[i] has seq i+1
-	leaders      map[uint64]leader
-	jobs         map[uint64]*jobHistory
-	drives       []queue.Drive // after the last entry
-	lastDrive    uint64        // the last entry that has changed one
-	acknowledged uint64        // the highest index that a client was told
-	claims       map[queue.Token]bool
-	reprints     map[string]bool
-	attempts     map[attemptKey]*attemptFacts
-	doubts       map[uint64]map[int]bool // units that were ever in doubt, by job
-	together     [][]attemptKey          // as doubts have named them
-	routes       routes
-	reconfigured bool                   // the last entry has changed a printer
-	paperRules   bool                   // the last entry began in a version with the rules R27 to R30
-	lastBegun    map[uint64]*jobHistory // by device
-	members      memberHistory
-	raised       uint64   // the last entry that was applied in a version without rule R11
-	pastCommits  []uint64 // the last index of each of the last three seconds
+	w             *World
+	entries       []entry // entries[i] has index i+2
+	state         *queue.State
+	lines         []queue.Line // lines[i] has seq i+1
+	leaders       map[uint64]leader
+	jobs          map[uint64]*jobHistory
+	drives        []queue.Drive // after the last entry
+	lastDrive     uint64        // the last entry that has changed one
+	acknowledged  uint64        // the highest index that a client was told
+	claims        map[queue.Token]bool
+	reprints      map[string]bool
+	attempts      map[attemptKey]*attemptFacts
+	doubts        map[uint64]map[int]bool // units that were ever in doubt, by job
+	together      [][]attemptKey          // as doubts have named them
+	routes        routes
+	reconfigured  bool                   // the last entry has changed a printer
+	paperRules    bool                   // the last entry began in a version with the rules R27 to R30
+	lastBegun     map[uint64]*jobHistory // by device
+	members       memberHistory
+	raised        uint64   // the last entry that was applied in a version without rule R11
+	timeUnknownIn uint64   // the current term, if its leader does not know the time
+	pastCommits   []uint64 // the last index of each of the last three seconds
 
 	// In a cluster that was made of a backup: by how much indexes and seqs are higher, and the records of that time.
 	skippedEntries, skippedLines uint64
@@ -171,6 +172,7 @@ func (h *committedLog) apply(e entry) {
 	h.w.successor.observe(r)
 	commands := h.commands(q)
 	h.checkTags(q, commands, r)
+	h.noteClockDoubt(q, commands)
 	h.checkTokens(old)
 	h.checkSites(sites)
 	h.checkProgress(r)

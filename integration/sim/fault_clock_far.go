@@ -104,3 +104,24 @@ func (h *committedLog) waitsForTime(printer string, jobs []*queue.Job) bool {
 		return h.routes.host(j.Printer) == printer && (awaitsSweep || strings.Contains(h.state.Waits(j.Id), "the time is unknown"))
 	})
 }
+
+func (h *committedLog) noteClockDoubt(e queue.Entry, commands []*queuepb.Command) {
+	unknown := h.timeUnknownIn == e.Term
+	for _, c := range commands {
+		if d := c.GetDoubtClock(); d != nil && c.Term == e.Term {
+			unknown = d.By > 0
+		}
+	}
+	if h.timeUnknownIn = 0; unknown {
+		h.timeUnknownIn = e.Term
+	}
+}
+
+// unknownLag returns how far the log is behind the true time while it says that the time is unknown. A job that it takes now
+// must expire that much earlier: the step that catches up looks like a host that slept (R31).
+func (h *committedLog) unknownLag() time.Duration {
+	if h.timeUnknownIn == 0 {
+		return 0
+	}
+	return max(epoch.Add(h.w.now).Sub(h.state.Time()), 0)
+}

@@ -184,10 +184,6 @@ type Problem struct {
 	Off    bool   `json:"off,omitempty"`   // of kind waits: the head cannot reach its printer
 	Has    int64  `json:"has,omitempty"`   // of kind waits: the bytes of the unit that need not be sent again
 	State  *State `json:"state,omitempty"` // if Open refused a stale token
-	// Unfinished, of kind waits or refused, means that the printer has received units, and may not have put them out yet.
-	Unfinished bool `json:"unfinished,omitempty"`
-	// Dropped, with Unfinished, means that it has reported a loss, or was cut off before it could report the job's end.
-	Dropped bool `json:"dropped,omitempty"`
 }
 
 // kinds are the errors that a driver distinguishes, beside device.Trouble, with their Problem.Kind and HTTP status.
@@ -205,27 +201,22 @@ var kinds = []struct {
 
 // problemOf converts an error to a response, and errorOf converts it back.
 func problemOf(err error) (status int, p Problem) {
-	cause, unfinished := errors.AsType[motion.Unfinished](err)
 	for _, k := range kinds {
 		if errors.Is(err, k.err) {
-			return k.status, Problem{Kind: k.kind, Detail: err.Error(), Unfinished: unfinished, Dropped: cause.Dropped}
+			return k.status, Problem{Kind: k.kind, Detail: err.Error()}
 		}
 	}
 	if trouble, ok := errors.AsType[*device.Trouble](err); ok {
 		has, _ := errors.AsType[hasError](err)
 		return 503, Problem{
 			Kind: "waits", Reason: trouble.Reason, Detail: err.Error(), Moves: errors.As(err, new(motion.Underway)), Off: errors.As(err, new(offError)),
-			Has: int64(has), Unfinished: unfinished,
+			Has: int64(has),
 		}
 	}
 	return 500, Problem{Kind: "failed", Detail: err.Error()}
 }
 
 func errorOf(who string, p Problem) error {
-	if p.Unfinished {
-		p.Unfinished = false
-		return motion.Unfinished{Err: errorOf(who, p), Dropped: p.Dropped}
-	}
 	p.Detail = clip.Line(p.Detail, queue.MaxText)
 	for _, k := range kinds {
 		if p.Kind == k.kind {

@@ -173,9 +173,6 @@ func (s *Server) busyWith(t *task, detail string) error {
 	if t.saidToWork = s.reason == "" && time.Now().Before(t.worksUntil); t.saidToWork {
 		return motion.Underway{Err: s.waitsFor(detail)}
 	}
-	if t.begun {
-		return motion.Unfinished{Err: s.waitsFor(detail)}
-	}
 	return s.waitsFor(detail)
 }
 

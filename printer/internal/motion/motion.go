@@ -42,12 +42,3 @@ func (n noter) Write(p []byte) (int, error) {
 	Note(n.ctx)
 	return len(p), nil
 }
-
-// Unfinished marks the error of a printer that has received units, and may not have put them out yet.
-type Unfinished struct {
-	Err     error
-	Dropped bool // it has reported a loss, or was cut off before it could report the job's end
-}
-
-func (e Unfinished) Error() string { return e.Err.Error() }
-func (e Unfinished) Unwrap() error { return e.Err }
