@@ -49,7 +49,7 @@ func (p *planner) complete(w *queue.Work) {
 
 // endEarly proposes to end an attempt of which only that many units are known to be out.
 func (p *planner) endEarly(w *queue.Work, units int) {
-	if !p.toldUnwatched(w, units) {
+	if p.noteStop(w, units); !p.toldRisk() {
 		return
 	}
 	end := &queuepb.Done{

@@ -2,6 +2,7 @@ package printer
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -44,6 +45,11 @@ func TestContractWarnsOfLoss(t *testing.T) {
 		"jam, counted": {true, 1, jam, ""},
 		"jam before":   {false, 0, func(x *route) { time.Sleep(30 * time.Second); x.zebra.ClearJam() }, ""},
 		"empty":        {false, 1, func(x *route) { at(x, "sheet9", x.zebra.PaperOut); x.zebra.PaperIn() }, ""},
+		"empty, answers": {false, 1, func(x *route) {
+			x.zebra.AfterPages(3, x.zebra.PaperOut)
+			time.Sleep(2 * time.Minute)
+			x.zebra.PaperIn()
+		}, ""},
 		"off between two pages": {false, 3, func(x *route) {
 			at(x, "INFO STATUS", func() { x.off.Store(true); x.zebra.Reset() })
 			x.off.Store(false)
@@ -59,6 +65,10 @@ func TestContractWarnsOfLoss(t *testing.T) {
 					x.awaitSheets(c.out)
 					c.fault(x)
 					_, state := x.end()
+					c := c
+					if name == "empty" {
+						c.warning = emptyAndSilent.on(x)
+					}
 					if got := x.warningCodes(); got != c.warning {
 						x.t.Errorf("the job is %s with the warnings %q, want %q", state, got, c.warning)
 					}
@@ -222,4 +232,37 @@ func TestContractUncountedHandover(t *testing.T) {
 		x.wantSheets(1, 0)
 		expect(x.t, x.warningCodes(), warningAfterHandover.on(x))
 	})
+}
+
+// A fault may strike while no leader hears from the agent, or just as a new one takes over.
+func TestContractUncountedUnheard(t *testing.T) {
+	t.Parallel()
+	faults := map[string]func(*route){
+		"power cut": (*route).cutPower,
+		"jam":       func(x *route) { x.zebra.Jam(); time.Sleep(10 * time.Second); x.zebra.ClearJam() },
+	}
+	outages := map[string]func(x *route, fault func(*route)){
+		"cut line":  func(x *route, fault func(*route)) { x.cut.Store(true); fault(x); x.cut.Store(false) },
+		"no leader": func(x *route, fault func(*route)) { x.lose(); fault(x); x.lead() },
+		"restart":   func(x *route, fault func(*route)) { x.lose(); fault(x); x.restart() },
+		"failover":  func(x *route, fault func(*route)) { x.lead(); fault(x) },
+	}
+	for what, fault := range faults {
+		for when, outage := range outages {
+			for _, pages := range []int{10, 30} {
+				onUncounted(t, fmt.Sprint(what, ", ", when, ", ", pages), "pages", func(x *route) {
+					x.submitSheets(1, pages, 0)
+					x.awaitSheets(7)
+					outage(x, fault)
+					out, job := x.end()
+					if x.warningCodes() == "" {
+						x.t.Errorf("%d pages and %s, without a warning", out, job)
+					}
+					if least := queue.ProgressOf(x.firstJob()).AtLeast; int(least) > out && x.way != direct {
+						x.t.Errorf("the question takes %d pages for granted, but %d are out", least, out)
+					}
+				})
+			}
+		}
+	}
 }

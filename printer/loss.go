@@ -1,68 +1,25 @@
 package printer
 
 import (
-	"errors"
 	"slices"
 
 	"printq/internal/ticket"
-	"printq/printer/internal/motion"
+	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
 // At a printer that confirms nothing, a unit counts as out when it has arrived. A fault after that may destroy it, so the job gets a warning.
+// The device reports what happens on its connection (device.Sent.Risk). This file adds what happens between two connections.
 
-var (
-	connectionLost = ticket.Warning{Code: queue.WarningConnectionLost, Message: "the connection broke in the middle of the job, and the printer " +
-		"may have dropped what it had received: check that no page is missing"}
-	paperJammed = ticket.Warning{Code: queue.WarningJammed, Message: "paper was stuck in the middle of the job, and the printer " +
-		"may not have repeated those sheets: check that no page is missing"}
-	pagesDropped = ticket.Warning{Code: queue.WarningDropped, Message: "the printer broke off the job before it had reported " +
-		"all pages that it had received: check that no page is missing"}
-	unwatched = ticket.Warning{Code: queue.WarningUnwatched, Message: "printq let go of the printer while pages were still inside: " +
-		"if it jammed or lost power just then, check that no page is missing"}
-)
-
-// A loss is the first such fault of an attempt, or one that has probably cost pages.
-type loss struct {
-	attempt uint64
-	warning ticket.Warning
-}
-
-func (c *Core) noteLoss(attempt uint64, warning ticket.Warning) {
-	if c.loss.attempt != attempt || warning == pagesDropped {
-		c.loss = loss{attempt, warning}
-	}
-}
-
-// noteFault takes the error of an operation that has left the session intact.
-func (c *Core) noteFault(op *Operation, err error) {
-	if !c.unconfirmed(op) || c.unitsOut() == op.Work.Start && !unfinished(err) {
-		return
-	}
-	if reasonOf(err) == queue.Jammed {
-		c.noteLoss(op.Work.Attempt, paperJammed)
-	} else if offBehindAgent(err) {
-		c.noteLoss(op.Work.Attempt, connectionLost)
-	}
-}
-
-// noteCutOff takes the error of an operation that has ended the session or the attempt. The log then doubts only the unit under way.
-func (c *Core) noteCutOff(op *Operation, err error) {
-	switch cause, is := errors.AsType[motion.Unfinished](err); {
-	case !is || !c.unconfirmed(op) || c.unitsOut() <= op.Work.Start:
-	case cause.Dropped:
-		c.noteLoss(op.Work.Attempt, pagesDropped)
-	default:
-		c.noteLoss(op.Work.Attempt, connectionLost)
-	}
-}
-
-func unfinished(err error) bool { return errors.As(err, new(motion.Unfinished)) }
-
-// toldLoss reports whether the log has the warning of such a loss, and proposes it if not. A new claim may end the attempt.
-func (p *planner) toldLoss() bool {
-	w := p.drive.Work
-	return w == nil || p.loss.attempt != w.Attempt || !p.drive.Resumed || p.session.token != p.drive.Token || p.warned(w)
+var riskWarnings = [...]ticket.Warning{
+	risk.Unwatched: {Code: queue.WarningUnwatched, Message: "printq was out of touch with the printer while pages were inside: " +
+		"if it jammed or lost power meanwhile, check that no page is missing"},
+	risk.Disconnected: {Code: queue.WarningConnectionLost, Message: "the connection broke in the middle of the job, and the printer " +
+		"may have dropped what it had received: check that no page is missing"},
+	risk.Jammed: {Code: queue.WarningJammed, Message: "paper was stuck in the middle of the job, and the printer " +
+		"may not have repeated those sheets: check that no page is missing"},
+	risk.Dropped: {Code: queue.WarningDropped, Message: "the printer broke off the job before it had reported " +
+		"all pages that it had received: check that no page is missing"},
 }
 
 func (c *Core) confirmsNothing() bool {
@@ -72,41 +29,78 @@ func (c *Core) confirmsNothing() bool {
 
 func (c *Core) uncountedLaser() bool { return c.confirmsNothing() && c.session.state.Options.PJL }
 
+// noteFault takes the error of an operation that has left the session intact.
+func (c *Core) noteFault(op *Operation, err error) {
+	w := c.drive.Work
+	switch {
+	case w == nil || op.Work == nil || op.Work.Attempt != w.Attempt || !c.confirmsNothing() || c.unitsOut() == w.Start:
+	case reasonOf(err) == queue.Jammed:
+		c.risk.Raise(w.Attempt, risk.Jammed)
+	case offBehindAgent(err):
+		c.risk.Raise(w.Attempt, risk.Disconnected)
+	}
+}
+
+// inheritRisk is called when the device was opened, perhaps in the middle of a job.
+func (c *Core) inheritRisk() {
+	w, s := c.drive.Work, &c.session.state
+	if w == nil {
+		return
+	}
+	c.risk.Raise(w.Attempt, s.Risk.Of(w.Attempt))
+	local := s.Reports && w.Printed > w.Start
+	cutOff := s.Mark.Unclear && s.Mark.Attempt == w.Attempt && s.Mark.Units(w.Units) > w.Start
+	if c.uncountedLaser() && (local || cutOff) {
+		c.risk.Raise(w.Attempt, risk.Unwatched)
+	}
+}
+
 // leaveLastUnit stops waiting for such a laser's last page before a handover. The job gets a warning, since the next leader could
 // only ask a person.
 func (p *planner) leaveLastUnit(w *queue.Work) {
 	sends := p.op != nil && p.op.Kind == SendWindow
 	if p.drain && sends && w != nil && p.uncountedLaser() && p.session.accepted == (progress{w.Attempt, lastUnit(w)}) &&
 		!p.allOut() && !queue.Blocking(p.trouble.reason) {
-		p.noteLoss(w.Attempt, unwatched)
+		p.risk.Raise(w.Attempt, risk.Unwatched)
 		p.session.printed.raise(w.Attempt, lastUnit(w))
 	}
 }
 
-// toldUnwatched is toldLoss for a job that stops after so many units at such a printer, and will continue from there.
-func (p *planner) toldUnwatched(w *queue.Work, units int) bool {
-	if (w.Holding || w.Moving) && p.uncountedLaser() && units > w.Start && units < lastUnit(w) {
-		p.noteLoss(w.Attempt, unwatched)
+// noteStop is called before a job stops after so many units. Nobody watches them come out, but the job may continue from there.
+func (c *Core) noteStop(w *queue.Work, units int) {
+	if (w.Holding || w.Moving) && c.uncountedLaser() && units > w.Start && units < lastUnit(w) {
+		c.risk.Raise(w.Attempt, risk.Unwatched)
 	}
-	return p.toldLoss()
 }
 
-// unconfirmed reports whether an operation is about the current attempt, at a printer that confirms nothing.
-func (c *Core) unconfirmed(op *Operation) bool {
-	w := c.drive.Work
-	return w != nil && op.Work != nil && op.Work.Attempt == w.Attempt && c.confirmsNothing()
+// toldRisk reports whether the log has the warning of the current attempt's risk, and proposes it if not. That must come before anything
+// that may end the attempt, even the device's answer to a claim. An older cluster takes warnings only after that answer.
+func (p *planner) toldRisk() bool {
+	w := p.drive.Work
+	if w == nil || p.risk.Of(w.Attempt) == risk.None || w.Edition == 0 || p.session.token != p.drive.Token || !p.drive.Resumed && !w.Watched {
+		return true
+	}
+	return p.recorded(w, p.withRisk(w, slices.Clone(w.Warnings)))
+}
+
+// withRisk adds the warning of the attempt's risk, unless the list has it. Any warning of a risk covers the lowest.
+func (c *Core) withRisk(w *queue.Work, warnings []ticket.Warning) []ticket.Warning {
+	level := c.risk.Of(w.Attempt)
+	covers := func(x ticket.Warning) bool {
+		return x.Code == riskWarnings[level].Code || level == risk.Unwatched && isRisk(x)
+	}
+	if level == risk.None || slices.ContainsFunc(warnings, covers) {
+		return warnings
+	}
+	return append(warnings, riskWarnings[level])
+}
+
+func isRisk(x ticket.Warning) bool {
+	return slices.ContainsFunc(riskWarnings[risk.Unwatched:], func(r ticket.Warning) bool { return r.Code == x.Code })
 }
 
 // lossWarnings warns if a device may have dropped units that count as out, since the job last began at its first page.
-func (c *Core) lossWarnings(w *queue.Work) (warnings []ticket.Warning) {
-	if w.Printed > 0 {
-		for _, code := range []string{connectionLost.Code, paperJammed.Code, unwatched.Code, pagesDropped.Code} {
-			warnings = append(warnings, withCode(w, code)...)
-		}
-	}
-	known := func(x ticket.Warning) bool { return x.Code == c.loss.warning.Code }
-	if c.loss.attempt == w.Attempt && !slices.ContainsFunc(warnings, known) {
-		warnings = append(warnings, c.loss.warning)
-	}
-	return warnings
+func (c *Core) lossWarnings(w *queue.Work) []ticket.Warning {
+	outdated := func(x ticket.Warning) bool { return w.Printed == 0 || !isRisk(x) }
+	return c.withRisk(w, slices.DeleteFunc(slices.Clone(w.Warnings), outdated))
 }

@@ -20,9 +20,7 @@ func (p *planner) planned(w *queue.Work) bool {
 	counted, mayCount, drawAll := p.session.counted, p.mayCount(w), p.options.renderFirst && p.drawing(w) != nil
 	switch {
 	case p.stops(w):
-		if p.stopOperation(); p.loss.attempt == w.Attempt {
-			return p.warned(w)
-		}
+		p.stopOperation()
 		return p.unwarned(w)
 	case !p.continuesText(w) && (!w.CanPlan || !mayCount && !drawAll && !p.inspects(w)):
 		return p.warned(w)

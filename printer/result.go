@@ -11,6 +11,7 @@ import (
 	"printq/internal/text/clip"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
+	"printq/printer/internal/risk"
 	"printq/printer/render/failure"
 	"printq/queue"
 )
@@ -94,12 +95,10 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 	case op.mustWait(r.Err):
 		c.session.waits = op.Work.Attempt
 	case fault == "" && errors.As(r.Err, &lost): // a new claim would learn nothing more
-		c.noteCutOff(op, r.Err)
 		c.session.unclear = op.Work.Attempt
 		c.session.failed = failedAttempt{attempt: op.Work.Attempt, reason: truncate(string(lost))}
 	case op.Kind == SendWindow && errors.Is(r.Err, device.ErrRejected) && c.fallBack(op),
 		op.Kind == SendWindow && (fault == "" || !untouched(r.Err)):
-		c.noteCutOff(op, r.Err)
 		c.interrupt(now, op, r)
 	case errors.As(r.Err, new(motion.Underway)):
 		c.retry, c.trouble, c.outdated = backoff{until: now.Add(firstRetry)}, trouble{}, true
@@ -110,7 +109,6 @@ func (c *Core) failed(now time.Time, op *Operation, r Result) {
 		}
 	case op.Kind == CloseAttempt && c.closeUnsent(op.Closing.Attempt, r.Err):
 	case errors.Is(r.Err, device.ErrStale), errors.Is(r.Err, device.ErrRefused), errors.Is(r.Err, errClass):
-		c.noteCutOff(op, r.Err)
 		c.breakSession(now, op)
 		if op.Kind == OpenDevice {
 			c.session.state = r.State // the next claim says what the device has served
@@ -217,7 +215,7 @@ func (c *Core) interrupt(now time.Time, op *Operation, r Result) {
 			i.sent = i.units
 		}
 		if c.drive.Class == queue.Blind && op.From > c.session.ready.base && errors.Is(r.Err, device.ErrUnreachable) && !needsAttention(r.Err) {
-			c.noteLoss(i.attempt, connectionLost)
+			c.risk.Raise(i.attempt, risk.Disconnected)
 		}
 	}
 	c.interruption = i
@@ -246,6 +244,7 @@ func (c *Core) succeeded(now time.Time, op *Operation, r Result) {
 		c.session = session{token: op.Token, state: r.State, adopt: op.Opening.Adopt, noPaper: cmp.Or(r.State.NoPaper, c.session.noPaper)}
 		c.forced, c.traits = false, op.Opening.Traits
 		c.awaitLabel(op.Opening)
+		c.inheritRisk()
 	case PrintUnit:
 		c.returns = returns{}
 		c.unitAnswered(op, r.Intake)

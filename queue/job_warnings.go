@@ -34,9 +34,13 @@ func checkWarnings(list []*queuepb.Warning) error {
 	return nil
 }
 
-// warn replaces the warnings of the job that a device is about to print.
+// warn replaces the warnings of the job that a device is about to print. A warning of lost pages may come before the Resume that
+// ends the attempt.
 func (t *transition) warn(m *queuepb.Warn) error {
-	d, err := t.deviceAtAttempt(m.Device, m.Token, m.Attempt)
+	d, err := t.deviceWithToken(m.Device, m.Token)
+	if early := err == nil && t.version >= PaperVersion && d.job != nil && d.Attempt == m.Attempt && !d.job.isCheck(); !early {
+		d, err = t.deviceAtAttempt(m.Device, m.Token, m.Attempt)
+	}
 	if err != nil {
 		return err
 	}

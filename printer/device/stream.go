@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"printq/internal/wait"
+	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
@@ -136,6 +137,8 @@ type Sent struct {
 	// NoPaper means that the printer has processed one of these units without evidence of paper, so the job is only sent, not
 	// confirmed. It must be set by the time that Out includes that unit.
 	NoPaper bool
+	// Risk says why a printer that confirms nothing may have lost units of the attempt that count as out.
+	Risk risk.Level
 	// Sides is how many sides each copy of a document that is one unit has made, if the printer has reported that.
 	Sides int
 	// Slides means that the device would take further units of the attempt while these print.

@@ -43,6 +43,7 @@ import (
 	"printq/internal/text/clip"
 	"printq/printer/device"
 	"printq/printer/internal/motion"
+	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
@@ -156,6 +157,8 @@ type State struct {
 	NoPaper uint64 `json:"no_paper,omitempty"`
 	// Unwatched is the last such attempt for which the head has gone by a counter after an interruption.
 	Unwatched uint64 `json:"unwatched,omitempty"`
+	// Risk is as in device.State. Older heads leave it out.
+	Risk risk.Note `json:"risk,omitzero"`
 	// Address is as in device.State. Older heads leave it out.
 	Address string `json:"address,omitempty"`
 	// TakesAhead is as in device.State. Older heads leave it out.

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"printq/printer/device"
+	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
@@ -14,18 +15,23 @@ const labelsHeader = "Printq-Labels"
 // A labelReport is what the printer has said about the latest unit beyond the mark, as in device.Sent. It is not saved: without
 // it, the whole unit is in doubt.
 type labelReport struct {
-	Attempt    uint64 `json:"attempt"`
-	Out        int    `json:"out"`
-	Part       int    `json:"part,omitempty"`
-	Discarded  bool   `json:"discarded,omitempty"`
-	PartAtMost int    `json:"part_at_most,omitempty"`
-	NoPaper    bool   `json:"no_paper,omitempty"`
-	Sides      int    `json:"sides,omitempty"`
+	Attempt    uint64     `json:"attempt"`
+	Out        int        `json:"out"`
+	Part       int        `json:"part,omitempty"`
+	Discarded  bool       `json:"discarded,omitempty"`
+	PartAtMost int        `json:"part_at_most,omitempty"`
+	NoPaper    bool       `json:"no_paper,omitempty"`
+	Sides      int        `json:"sides,omitempty"`
+	Risk       risk.Level `json:"risk,omitempty"`
 }
 
-// noteLabels keeps NoPaper from earlier windows, which the driver may not have heard of. The caller holds mu.
+// noteLabels keeps NoPaper and Risk from earlier windows, which the driver may not have heard of. The caller holds mu.
 func (s *Server) noteLabels(attempt uint64, sent device.Sent) {
-	s.labels = labelReport{attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper || s.store.record.NoPaper == attempt, sent.Sides}
+	r := s.store.record
+	if r.Risk.Raise(attempt, sent.Risk) {
+		_ = s.save(r) // after an error the server stops
+	}
+	s.labels = labelReport{attempt, sent.Out, sent.Part, sent.Discarded, sent.PartAtMost, sent.NoPaper || r.NoPaper == attempt, sent.Sides, r.Risk.Of(attempt)}
 }
 
 // noteSpoiled saves that the counter can no longer confirm the units under way, if the printer's trouble means that. The caller holds mu.
@@ -52,7 +58,7 @@ func (s *Server) completeDrain(b *begun) {
 func (s *Server) reportLabels(h http.Header) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if l := s.labels; l.Part > 0 || l.Discarded || l.NoPaper || l.Sides > 0 {
+	if l := s.labels; l.Part > 0 || l.Discarded || l.NoPaper || l.Sides > 0 || l.Risk != risk.None {
 		text, _ := json.Marshal(l) // it has only numbers
 		h.Set(labelsHeader, string(text))
 	}
@@ -73,7 +79,7 @@ func (d *Device) Labels(attempt uint64) device.Sent {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if l := d.labels; l.Attempt == attempt {
-		return device.Sent{Out: l.Out, Part: l.Part, Discarded: l.Discarded, PartAtMost: l.PartAtMost, NoPaper: l.NoPaper, Sides: l.Sides}
+		return device.Sent{Out: l.Out, Part: l.Part, Discarded: l.Discarded, PartAtMost: l.PartAtMost, NoPaper: l.NoPaper, Sides: l.Sides, Risk: l.Risk}
 	}
 	return device.Sent{}
 }

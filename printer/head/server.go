@@ -152,7 +152,7 @@ func (s *Server) state() *State {
 		Mark: markOf(f.Mark), Epoch: f.Epoch, Cluster: f.Cluster, Token: s.store.record.High, About: s.about.About,
 		Formats: s.about.Formats, Drawing: s.about.Drawing, Options: true, TakesAhead: true, PJL: s.about.Options.PJL,
 		Confirms: new(confirms(s.about)), Learned: s.about.Learned, Drain: s.about.Drain, NoPaper: s.store.record.NoPaper,
-		Unwatched: s.store.record.Unwatched, Recent: s.store.record.Recent.list(), Address: s.about.Address,
+		Unwatched: s.store.record.Unwatched, Risk: s.store.record.Risk, Recent: s.store.record.Recent.list(), Address: s.about.Address,
 	}
 	if state.Drawing.Columns {
 		state.Drawing, state.ColumnDrawing = device.Drawing{}, state.Drawing

@@ -16,6 +16,7 @@ import (
 
 	"printq/internal/disk/boltfile"
 	"printq/printer/device"
+	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
@@ -38,6 +39,8 @@ type record struct {
 	NoPaper uint64 `json:"no_paper,omitempty"`
 	// Unwatched is as in State.
 	Unwatched uint64 `json:"unwatched,omitempty"`
+	// Risk is as in State.
+	Risk risk.Note `json:"risk,omitzero"`
 	// Recent is as in State.
 	Recent recent `json:"recent,omitzero"`
 	// Learned is device.State.Learned of the printer with this URI. A printer that has printed a question is not asked again.

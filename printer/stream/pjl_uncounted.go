@@ -3,8 +3,10 @@ package stream
 import (
 	"bytes"
 	"fmt"
+	"time"
 
 	"printq/printer/device"
+	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
@@ -80,4 +82,30 @@ func (p *pjlPrinter) uncountedShortfall() error {
 		return nil
 	}
 	return device.Lost(fmt.Sprintf("the printer has finished, and has reported %d of the last %d pages", p.s.job.allPages(), p.pagesDue()))
+}
+
+// risk returns what may have happened to the units at such a printer, as long as the connection lasts.
+func (s *sending) risk() risk.Level {
+	switch {
+	case !s.answers || s.d.counts:
+	case s.progress.jammed:
+		return risk.Jammed
+	case s.w.From > s.w.Job.Start && !s.unconfirmed && !s.d.watch.OnSince(s.d.leftStopped): // earlier units came over another connection
+		return risk.Unwatched
+	}
+	return risk.None
+}
+
+// noteLeft is called after a window. A print head lets go of an empty printer, but keeps asking it. That is no risk while it stays on.
+func (d *Device) noteLeft() {
+	if d.leftStopped = (time.Time{}); d.status.Stopped() {
+		d.leftStopped = time.Now()
+	}
+}
+
+// noteBreak records the risk of a window that has failed, if earlier units count as out because they have arrived.
+func (s *sending) noteBreak(level risk.Level) {
+	if s.listener != nil && !s.d.counts && s.ctx.Err() == nil && s.sent.Out > s.w.Job.Start {
+		s.sent.Risk = max(s.sent.Risk, level)
+	}
 }

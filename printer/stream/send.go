@@ -11,7 +11,7 @@ import (
 	"printq/internal/wait"
 	"printq/printer/device"
 	"printq/printer/internal/ending"
-	"printq/printer/internal/motion"
+	"printq/printer/internal/risk"
 	"printq/queue"
 )
 
@@ -215,7 +215,7 @@ func (s *sending) mayHaveArrived() int {
 // report tells the caller how far the printer is, if that has changed.
 func (s *sending) report() {
 	s.reportAhead()
-	now := device.Sent{Whole: max(s.acknowledged, s.sent.Whole), Out: s.sent.Out, Room: s.room()}
+	now := device.Sent{Whole: max(s.acknowledged, s.sent.Whole), Out: s.sent.Out, Room: s.room(), Risk: max(s.sent.Risk, s.risk())}
 	if len(s.ahead) == 0 {
 		now.Out = max(s.monitor.out(s), now.Out)
 	}
@@ -281,6 +281,7 @@ func (s *sending) shorten(pause time.Duration) time.Duration {
 // finish decides what happens to the connection after run has returned err, and what Send returns.
 func (s *sending) finish(err error) (device.Sent, error) {
 	s.progress.end()
+	s.d.noteLeft()
 	s.d.hearing.since(s.progress.advanced)
 	if s.job.canceled && s.begun > s.w.From {
 		s.monitor.carryOver()
@@ -319,6 +320,7 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	case lost && !s.d.counting.lose(lostUnit{s.w.Job.ID, s.sent.Out + 1}) && !s.w.Job.Limited:
 		return s.sent, fmt.Errorf("%w: %s has stopped at the same place %d times: %w", device.ErrFormat, s.d.name, maxLosses, err)
 	case s.begun == s.w.From && !lost:
+		s.noteBreak(risk.Disconnected)
 		return s.sent, s.d.unreachable(readable(err))
 	}
 	s.sent.Unclear, s.sent.Part = !settled, s.part
@@ -328,8 +330,8 @@ func (s *sending) finish(err error) (device.Sent, error) {
 	if stopped {
 		return s.sent, nil
 	}
-	if s.listener != nil && !s.d.counts && s.ctx.Err() == nil { // units count as out when they have arrived
-		err = motion.Unfinished{Err: readable(err), Dropped: lost || s.answers}
+	if s.noteBreak(risk.Disconnected); lost || s.answers {
+		s.noteBreak(risk.Dropped)
 	}
 	return s.sent, fmt.Errorf("%w: %s: %w", device.ErrUnclear, s.d.name, readable(err))
 }
