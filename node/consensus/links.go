@@ -17,6 +17,7 @@ const linkTicks = 3 * statusTicks
 // A report is what another member has last said about itself.
 type report struct {
 	health     *nodepb.Health // nil: none, or its program is too old to tell
+	lastDisk   *nodepb.Disk   // outlasts its connection; nil: it has never told
 	reportedAt uint64         // tick
 	fitAt      uint64         // the tick from which a shortage that it had is forgotten
 }
@@ -47,6 +48,9 @@ func (c *Core) NoteHealth(id uint64, h *nodepb.Health) {
 	p := c.peer(id)
 	c.countDryReport(id, h)
 	p.health, p.reportedAt = h, c.ticks
+	if d := h.GetDisk(); d != nil {
+		p.lastDisk = d
+	}
 	if h.GetShortage() != nodepb.Health_NONE {
 		p.fitAt = c.ticks + recoveryTicks
 	}

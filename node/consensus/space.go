@@ -188,8 +188,8 @@ func (c *Core) majorityRoom() room {
 	}
 	if len(all) <= len(voters)/2 {
 		for _, id := range voters {
-			if id != c.id && !c.stores(id) && c.peer(id).health.GetDisk() != nil {
-				add(c.roomOn(c.peer(id).health.GetDisk(), ampleBytes))
+			if id != c.id && !c.stores(id) && c.peer(id).lastDisk != nil {
+				add(c.roomOn(c.peer(id).lastDisk, ampleBytes))
 			}
 		}
 	}
