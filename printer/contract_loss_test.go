@@ -65,10 +65,6 @@ func TestContractWarnsOfLoss(t *testing.T) {
 					x.awaitSheets(c.out)
 					c.fault(x)
 					_, state := x.end()
-					c := c
-					if name == "empty" {
-						c.warning = emptyAndSilent.on(x)
-					}
 					if got := x.warningCodes(); got != c.warning {
 						x.t.Errorf("the job is %s with the warnings %q, want %q", state, got, c.warning)
 					}
@@ -264,5 +260,27 @@ func TestContractUncountedUnheard(t *testing.T) {
 				})
 			}
 		}
+	}
+}
+
+// A cancel at the panel stops the job, even if the agent has just given up the next page for want of a leader.
+func TestContractUncountedCancelUnheard(t *testing.T) {
+	t.Parallel()
+	for _, way := range []string{behindHead, atShop} {
+		t.Run(way, func(t *testing.T) {
+			onWay(t, way, emulator.Options{NoPageCount: true, PageTime: 5 * time.Second}, withPJL, func(x *route) {
+				x.submitSheets(1, 10, 0)
+				x.awaitSheets(1)
+				time.Sleep(2500 * time.Millisecond) // the agent's question waits behind the second page
+				x.lose()
+				x.zebra.Show(emulator.Status{Code: 10007, Display: "CANCELING JOB", Online: true})
+				time.Sleep(20 * time.Second)
+				x.zebra.Show(emulator.Status{})
+				x.lead()
+				if pages, job := x.end(); pages != 2 || !strings.Contains(job, "doubt") {
+					x.t.Errorf("%d pages and %s with the warnings %q", pages, job, x.warningCodes())
+				}
+			})
+		})
 	}
 }

@@ -30,8 +30,6 @@ var (
 	doubtsAfterFailover = difference{allMoving, ""}
 	// And only a leader has to stop watching a printer when it hands over.
 	warningAfterHandover = difference{queue.WarningUnwatched, ""}
-	// An agent lets go of an empty printer. If that answers no new connection, the agent cannot rule out that it was switched off.
-	emptyAndSilent = difference{"", queue.WarningUnwatched}
 )
 
 func (d difference) on(x *route) string {

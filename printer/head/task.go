@@ -10,6 +10,7 @@ import (
 
 	"printq/printer/device"
 	"printq/printer/internal/motion"
+	"printq/printer/internal/risk"
 	"printq/printer/internal/setting"
 	"printq/queue"
 )
@@ -159,10 +160,16 @@ func (s *Server) await(ctx context.Context, t *task, u Unit) error {
 		s.shed(t)
 	case t.hasRoom(), tells && s.reason == "":
 		return nil
-	case s.reason != "":
+	case s.reason != "" && !s.watchesPages(t):
 		t.drop(errDropped)
 	}
 	return s.busyWith(t, "the printer has not finished the page yet")
+}
+
+// watchesPages reports whether earlier units of the task's job may be inside a laser without a counter. Only the connection that
+// carried them hears what becomes of them, so it must outlast a stop, until the run's lease ends. The caller holds mu.
+func (s *Server) watchesPages(t *task) bool {
+	return t.unit.inRun() && s.about.Reports && s.about.Options.PJL && !confirms(s.about) && s.store.record.Mark.Attempt == t.unit.Attempt
 }
 
 // busyWith is waitsFor for a task, and also says whether the printer is at work. The caller holds mu.
@@ -206,7 +213,7 @@ func (s *Server) run(ctx context.Context, t *task) {
 func (s *Server) recordWindow(t *task, out int, err error) error {
 	s.reason, s.detail = "", ""
 	r := s.store.record
-	if t.dropped != nil {
+	if t.dropped != nil && r.Risk.Of(t.unit.Attempt) != risk.Dropped { // a loss of earlier units ends the attempt all the same
 		err = t.dropped
 	}
 	switch {

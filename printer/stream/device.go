@@ -111,7 +111,6 @@ type Device struct {
 	status       pjl.Status // reported last
 	warning      pjl.Status // the last warning, until the printer reports that all is well
 	warned       bool       // the reason that the caller was given last is a warning
-	leftStopped  time.Time  // when the last window ended, if the printer had stopped then
 	stopReported bool       // the caller knows that the printer stopped before it was idle
 
 	presented     time.Time // since when a label waits to be taken; zero: none does

@@ -3,7 +3,6 @@ package stream
 import (
 	"bytes"
 	"fmt"
-	"time"
 
 	"printq/printer/device"
 	"printq/printer/internal/risk"
@@ -90,17 +89,10 @@ func (s *sending) risk() risk.Level {
 	case !s.answers || s.d.counts:
 	case s.progress.jammed:
 		return risk.Jammed
-	case s.w.From > s.w.Job.Start && !s.unconfirmed && !s.d.watch.OnSince(s.d.leftStopped): // earlier units came over another connection
+	case s.w.From > s.w.Job.Start && !s.unconfirmed: // earlier units came over another connection
 		return risk.Unwatched
 	}
 	return risk.None
-}
-
-// noteLeft is called after a window. A print head lets go of an empty printer, but keeps asking it. That is no risk while it stays on.
-func (d *Device) noteLeft() {
-	if d.leftStopped = (time.Time{}); d.status.Stopped() {
-		d.leftStopped = time.Now()
-	}
 }
 
 // noteBreak records the risk of a window that has failed, if earlier units count as out because they have arrived.
