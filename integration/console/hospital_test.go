@@ -159,6 +159,13 @@ func (h *hospital) cutPowerMidPage(ctx context.Context, job uint64) {
 	})
 }
 
+// loseFirstPage cuts the power of the payslips printer, which is out of paper, when it has taken the job's first page.
+func (h *hospital) loseFirstPage(ctx context.Context, job uint64) {
+	h.T.Helper()
+	harness.Until(ctx, h.T, "the second page is arriving", func() bool { return h.job(ctx, job).Printed == 1 && h.payslips.Buffered() > 0 })
+	h.cutPowerMidPage(ctx, job)
+}
+
 // rests waits until nothing more comes out of the printer of payslips.
 func (h *hospital) rests(ctx context.Context) {
 	h.T.Helper()

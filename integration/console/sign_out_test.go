@@ -223,9 +223,11 @@ func TestNextUserSeesNoSearches(t *testing.T) {
 func TestSignOutSendsAnswer(t *testing.T) {
 	t.Parallel()
 	ctx, b, h := atConsole(t)
+	h.payslips.PaperOut()
 	job := h.submitAs(ctx, "payslips", "Cheques", "Finance", cheques(24).Text())
-	h.cutPowerMidPage(ctx, job)
+	h.loseFirstPage(ctx, job)
 	b.open("#/doubt")
+	b.press("None")
 	b.sees(".answer")
 	b.run(chromedp.Evaluate[chromedp.Void](`document.querySelector(".answer").click(); document.querySelector(".tools > :last-child").click()`))
 	b.reads("You are signed out")

@@ -104,7 +104,7 @@ func TestConsoleDeadPrinter(t *testing.T) {
 	b.usable("a job that was moved")
 }
 
-// An open page offers the new question when the same job is in doubt a second time.
+// An open page offers the new question when the same job is in doubt a second time. Both include a page that counts as sent.
 func TestConsoleDoubtTwice(t *testing.T) {
 	t.Parallel()
 	ctx, b, h := atConsole(t)
@@ -113,12 +113,14 @@ func TestConsoleDoubtTwice(t *testing.T) {
 	h.payslips.PaperOut()
 	id := h.submitAs(ctx, "payslips", "Cheques", "Ana", cheques(20).Text())
 	for i := range 2 {
-		h.cutPowerMidPage(ctx, id)
+		h.loseFirstPage(ctx, id)
 		if i > 0 {
 			b.press("Open this question")
 		}
 		b.reads("Look at the paper")
-		b.choose("No, missing or half printed")
+		b.reads("Check all of them")
+		b.choose("None")
+		b.choose("None of them is complete")
 		b.reads("There is no other question")
 	}
 }

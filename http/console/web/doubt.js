@@ -121,7 +121,7 @@ function Ask({ job, answered, isOver }) {
     <div class="q1">
       <h1><span>${accident(job)}</span>${t(counted ? "doubt.count" : row ? "doubt.pressLast" : "doubt.look", aboutUnit(job, from))}</h1>
       <p>${t("doubt.go", { kind: p?.location && "located", printer: nameBesidePlace(p) || job.printer, location: p?.location })} ${!counted && html`<${Lies} job=${job} unit=${from} several=${several}/>`}${" "}
-        <b>${adviceOn(job)}${tornAdvice(job)}</b> ${t(sender ? "doubt.jobFrom" : "doubt.job", { job: link, sender })}${job.reserved && ` ${t("doubt.blocks")}`}</p>
+        <b>${adviceOn(job)}${row && ` ${t("doubt.gap")}`}${tornAdvice(job)}</b> ${t(sender ? "doubt.jobFrom" : "doubt.job", { job: link, sender })}${job.reserved && ` ${t("doubt.blocks")}`}</p>
       ${job.in_doubt.gave_up_after && html`<p>${t("doubt.gaveUp", { tries: job.in_doubt.gave_up_after })}</p>`}
     </div>
     <div class=${row ? "evidence row" : "evidence"}>${row
