@@ -55,8 +55,8 @@ func (c *Core) inheritRisk() {
 	}
 }
 
-// leaveLastUnit stops waiting for such a laser's last page before a handover. The job gets a warning, since the next leader could
-// only ask a person.
+// leaveLastUnit stops waiting for an uncounted laser's last page before a handover. The job gets a warning, since the next
+// leader could only ask a person.
 func (p *planner) leaveLastUnit(w *queue.Work) {
 	sends := p.op != nil && p.op.Kind == SendWindow
 	if p.drain && sends && w != nil && p.uncountedLaser() && p.session.accepted == (progress{w.Attempt, lastUnit(w)}) &&
@@ -83,7 +83,7 @@ func (p *planner) toldRisk() bool {
 	return p.recorded(w, p.withRisk(w, slices.Clone(w.Warnings)))
 }
 
-// withRisk adds the warning of the attempt's risk, unless the list has it. Any warning of a risk covers the lowest.
+// withRisk adds the warning of the attempt's risk, unless the list has it. It leaves out printer-unwatched beside a more specific one.
 func (c *Core) withRisk(w *queue.Work, warnings []ticket.Warning) []ticket.Warning {
 	level := c.risk.Of(w.Attempt)
 	covers := func(x ticket.Warning) bool {

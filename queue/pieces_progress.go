@@ -70,8 +70,8 @@ func ProgressOf(j *Job) Progress {
 	return g
 }
 
-// doubtsProgress reports whether a job's open question is also about the units that count as out since it last continued. It leaves
-// out quantities, whose bounds are in the log, and skipped units, behind which no answer can go.
+// doubtsProgress reports whether a job's open question is also about the units that count as out since it last continued. That never
+// applies to quantities, whose bounds are in the log. Nor does it after a skip, since a lower answer would be refused.
 func doubtsProgress(j *Job) bool {
 	return j.Reason == reasonInDoubt && j.Uncertain == 0 && piecesOf(j).runs == nil &&
 		hasWarning(j, WarningConnectionLost, WarningJammed, WarningDropped)

@@ -32,7 +32,7 @@ func (p *pjlPrinter) neverRests() bool {
 // A volume is an amount of paper.
 type volume struct{ sheets, pages, blanks int }
 
-// carried returns all that the connection has carried.
+// carried returns the paper of all windows on this connection, including the current one.
 func (p *pjlPrinter) carried() volume {
 	if p.s.w.Job.PagesPerUnit() == 0 { // the document may hold only fonts or settings
 		return volume{}
@@ -41,7 +41,7 @@ func (p *pjlPrinter) carried() volume {
 	return volume{v.sheets + p.sheetsSent(), v.pages + p.pagesSent(), v.blanks + p.blanks.all}
 }
 
-// pagesDue returns the fewest pages that the printer can report for that.
+// pagesDue returns the fewest pages that the printer reports if it has lost none.
 func (p *pjlPrinter) pagesDue() int {
 	v := p.carried()
 	if p.d.traits&queue.CountsSides != 0 {

@@ -1,7 +1,7 @@
 // Package risk names the reasons why a printer that confirms nothing may have lost units that count as out.
 package risk
 
-// A Level is such a reason. A higher one says more, and replaces a lower one. Print heads store and send the values.
+// A Level is a reason why units may be lost. A higher level replaces a lower one. Print heads store and send the values.
 type Level uint8
 
 // The levels.
@@ -31,7 +31,7 @@ func (n Note) Of(attempt uint64) Level {
 	return min(n.Level, Dropped)
 }
 
-// Raise records a level, and reports whether that is news.
+// Raise records a level, and reports whether it is higher than the attempt's previous one.
 func (n *Note) Raise(attempt uint64, l Level) bool {
 	if l <= n.Of(attempt) {
 		return false
